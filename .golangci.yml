@@ -2,6 +2,9 @@ version: "2"
 linters:
   default: none
   enable: [depguard, errcheck, errorlint, govet, ineffassign, misspell, nolintlint, revive, staticcheck, unconvert, unparam, unused, usetesting, whitespace]
+  exclusions:
+    rules:
+      - {path: gate/tracer/, linters: [errcheck], text: '\.Close`'} # sockets and files that were only read
   settings:
     misspell:
       ignore-rules: [recieved, wnat] # what a test types wrong on purpose
@@ -120,7 +123,7 @@ linters:
         role:
           files: ["**/cmd/mqlab/role/**/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/labs, mqlab/gate, mqlab/brokers$, mqlab/brokers/process, mqlab/cmd/mqlab/role, modernc.org/sqlite, github.com/jackc/pgx/v5, github.com/redis/go-redis/v9]
+          allow: [$gostd, mqlab/labs, mqlab/gate, mqlab/brokers$, mqlab/brokers/process, mqlab/cmd/mqlab/role, mqlab/cmd/mqlab/consumertest/launch, modernc.org/sqlite, github.com/jackc/pgx/v5, github.com/redis/go-redis/v9]
         story:
           files: ["**/cmd/mqlab/story/*.go", "!**/*_test.go"]
           list-mode: strict
@@ -128,7 +131,11 @@ linters:
         report:
           files: ["**/cmd/mqlab/report/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/assert, mqlab/brokers$, github.com/google/jsonschema-go]
+          allow: [$gostd, mqlab/assert, mqlab/brokers$, mqlab/labs/evidence, mqlab/labs/source, github.com/google/jsonschema-go]
+        consumertest:
+          files: ["**/cmd/mqlab/consumertest/*.go", "**/cmd/mqlab/consumertest/launch/*.go", "!**/*_test.go"]
+          list-mode: strict
+          allow: [$gostd, mqlab/labs$, mqlab/labs/evidence, mqlab/labs/source, mqlab/assert, mqlab/gate, mqlab/brokers$, mqlab/brokers/process, mqlab/cmd/mqlab/report, mqlab/cmd/mqlab/role/probe, mqlab/cmd/mqlab/consumertest]
         trial:
           files: ["**/cmd/mqlab/trial/*.go", "!**/*_test.go"]
           list-mode: strict

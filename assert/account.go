@@ -297,7 +297,7 @@ func (j *judge) looks() ([]evidence.StepLog, error) {
 		}
 		store := cmp.Or(j.record(s.Name).Store, j.scenario.StoreOf(s))
 		if !slices.ContainsFunc(j.scenario.Steps, func(c labs.Step) bool {
-			return c.RoleName() == labs.RoleConsumer && j.scenario.ConsumerOf(c).Store == store
+			return c.Consumes() && j.scenario.ConsumerOf(c).Store == store
 		}) {
 			continue // a producer's own
 		}
@@ -316,7 +316,7 @@ func (j *judge) looks() ([]evidence.StepLog, error) {
 		return nil, errNoRows
 	}
 	for _, c := range j.scenario.Steps {
-		if c.RoleName() != labs.RoleConsumer {
+		if !c.Consumes() {
 			continue
 		}
 		look, ok := stores[j.scenario.ConsumerOf(c).Store]

@@ -24,7 +24,7 @@ func (d *decoder) step(n source.Node) string { return d.oneOf(n, "step of this l
 func (d *decoder) sender(n source.Node) string {
 	name := d.process(n)
 	s, ok := d.sc.Step(name)
-	if ok && slices.Contains([]string{labs.RoleSetup, labs.RoleConsumer, labs.RoleInspectDB}, s.RoleName()) {
+	if ok && slices.Contains([]string{labs.RoleSetup, labs.RoleConsumer, labs.RoleInspectDB}, s.LoggedRole()) {
 		d.At(n.Place, "the step %q is a %s: it sends nothing", name, s.RoleName())
 	}
 	return name
@@ -159,7 +159,7 @@ func (d *decoder) written(at source.Place, status string, keys, steps []string) 
 	var roles, having []string
 	for _, name := range steps {
 		if s, ok := d.sc.Step(name); ok && s.RoleName() != "" {
-			roles = append(roles, s.RoleName())
+			roles = append(roles, s.LoggedRole())
 		} else if name == labs.Sink {
 			roles = append(roles, name)
 		}

@@ -21,7 +21,7 @@ func (j *judge) cut(s labs.Step, r evidence.StepRecord) string {
 	}
 	if *r.Exit == 0 {
 		// The last word of a role that ended in order. A setup need not say anything.
-		word := map[string]string{labs.RoleProducer: "done", labs.RoleRelay: "done", labs.RoleReconcile: "done", labs.RoleConsumer: "done", labs.RoleArchive: "archived", labs.RoleRedrive: "done", labs.RoleOutput: "done", labs.RoleInspectDB: "snapshot", labs.RoleTools: "done"}[s.RoleName()]
+		word := map[string]string{labs.RoleProducer: "done", labs.RoleRelay: "done", labs.RoleReconcile: "done", labs.RoleConsumer: "done", labs.RoleArchive: "archived", labs.RoleRedrive: "done", labs.RoleOutput: "done", labs.RoleInspectDB: "snapshot", labs.RoleTools: "done"}[s.LoggedRole()]
 		if word != "" && !logged(log, word) {
 			return fmt.Sprintf("%s ended with exit 0, but its log does not end with %s: it was cut", s.Name, word)
 		}

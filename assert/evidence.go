@@ -153,7 +153,7 @@ func (v Evidence) String() string {
 func brief(l labs.Line) string {
 	short := labs.Line{Prefix: "-"}
 	for _, key := range []string{"aggregateId", "checkpoint", "attempt", "redelivered", "affected", "table", "state",
-		"business_rows", "processed_rows", "errorType", "error"} {
+		"business_rows", "processed_rows", "errorType", "error", "moment", "fault"} {
 		if v := l.Get(key); v != "" {
 			short.Pairs = append(short.Pairs, labs.Pair{Key: key, Value: v})
 		}

@@ -69,7 +69,7 @@ func (j *judge) escaped() []string {
 			i := slices.IndexFunc(j.run.Record.States, func(st evidence.StateRecord) bool {
 				return st.Step == s.Name && st.Checkpoint == string(f.At) && (f.Message == "" || st.Message == j.e.id(f.Message))
 			})
-			if s.Command == nil || f.At == "after-ack" || i < 0 || err != nil || len(forgets) > 0 {
+			if s.RoleName() != labs.RoleProgram || f.At == "after-ack" || i < 0 || err != nil || len(forgets) > 0 {
 				continue
 			}
 			if st := j.run.Record.States[i]; st.State != nil && st.State.Left == 0 {

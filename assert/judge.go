@@ -56,11 +56,16 @@ type Report struct {
 	Account []Entry  `json:"account,omitempty"`
 	// Plain says in a sentence each what was not done exactly once.
 	Plain []string `json:"plain,omitempty"`
+	// Finding is set for a fault of `mqlab test`.
+	Finding *evidence.Finding `json:"finding,omitempty"`
 }
 
 // Judge decides every assertion over a run, and whether the account is even
 // when no assertion says what it should be.
 func Judge(run *evidence.Run, e *Expected) *Report {
+	if run.Record != nil && run.Record.Finding != nil {
+		return Found(run)
+	}
 	j := newJudge(run, e)
 	j.account()
 	r := &Report{Product: run.Product, Lab: run.Lab, Dir: run.Dir, File: cmp.Or(e.lab.Expected.Path, e.lab.File.Path), Account: j.book}

@@ -1,12 +1,16 @@
 package assert
 
 import (
+	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 
+	"mqlab/labs"
+	"mqlab/labs/evidence"
 	"mqlab/labs/source"
 )
 
@@ -154,4 +158,12 @@ func indent(b *strings.Builder, depth int, label, text string) {
 	if text != "" {
 		b.WriteString(strings.Repeat("  ", depth) + label + source.Printable(text, ' ') + "\n")
 	}
+}
+
+// Seal adds the report to a run folder and gives the folder its final name.
+func (r *Report) Seal(folder *evidence.Folder) error {
+	var text bytes.Buffer
+	err := errors.Join(r.Text(&text), folder.WriteFile(labs.ReportFile, text.Bytes()), folder.Seal())
+	r.Dir = folder.Dir()
+	return err
 }

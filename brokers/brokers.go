@@ -369,3 +369,16 @@ type Inspector interface {
 	// Close is idempotent.
 	Close() error
 }
+
+// Surveyor is an inspector that knows all queues of its broker.
+type Surveyor interface {
+	// Survey returns all queues by name. Consumers are counted for d only.
+	Survey(ctx context.Context, d Destination) (map[string]Queue, error)
+}
+
+// Queue is the state of one queue in a survey.
+type Queue struct {
+	Messages, Consumers int64
+	Forwards            bool          // expired messages go to another queue
+	TTL                 time.Duration // when messages expire; 0: never
+}

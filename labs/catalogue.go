@@ -218,7 +218,7 @@ func (c *Catalogue) whole(l *Lab, err error) (*Lab, error) {
 	if err := l.Decode(); err != nil {
 		return nil, err
 	}
-	l.Make(fresh())
+	l.Make(FreshNumber())
 	return l, c.fixtures(l)
 }
 

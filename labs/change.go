@@ -52,7 +52,7 @@ func (l *Lab) Apply(c Change) error {
 	var consumers []int
 	for i := range sc.Steps {
 		s := &sc.Steps[i]
-		if s.RoleName() != RoleConsumer {
+		if !s.Consumes() {
 			continue
 		}
 		consumers = append(consumers, i)

@@ -42,6 +42,9 @@ var word = regexp.MustCompile(`^[A-Za-z0-9._-]+$`)
 func (l *Lab) Check(d brokers.Driver) error {
 	c := &checker{Mistakes: source.Mistakes{File: l.File}, lab: l, driver: d, sc: &l.Scenario, plan: l.Scenario.Plan()}
 	c.scenario()
+	if c.sc.Test != nil {
+		c.test(c.sc.Test)
+	}
 	names := map[string]bool{}
 	for i, s := range c.sc.Steps {
 		at := fmt.Sprintf("$.steps[%d]", i)
@@ -87,7 +90,7 @@ func (c *checker) scenario() {
 	for i, r := range c.sc.Requires {
 		c.oneOf(fmt.Sprintf("$.requires[%d]", i), "capability", string(r), texts(brokers.Capabilities()))
 	}
-	c.refuse(len(c.sc.Steps) == 0, "$.steps", "a scenario needs at least one step")
+	c.refuse(len(c.sc.Steps) == 0 && c.sc.Test == nil, "$.steps", "a scenario needs at least one step")
 	c.refuse(c.sc.Message != "" && c.sc.Send != "", "$.send", "messages are made from `message`, or sent by `send`")
 	c.refuse(c.sc.made() != "" && !strings.Contains(c.sc.made(), Placeholder), "$.message", "the message has no %s, so that nobody could tell one from another", Placeholder)
 	c.refuse(c.sc.made() != "" && len(c.sc.Messages) != c.sc.count(), "$.messages", "the messages are made, or they are fixtures")
@@ -255,6 +258,7 @@ func (c *checker) step(at string, i int, s Step) {
 		c.fail(at+".name", "no role is named %q%s (a step with another name says its role)", s.Name, source.Nearest(s.Name, Roles()))
 	}
 	c.settings(at, s)
+	c.haltAtMoment(at+".halt", s)
 	if is := c.sc.brokerBefore(i); is != isUp && s.After == nil && !s.Background && s.Broker == "" && s.RoleName() != RoleInspectDB {
 		c.fail(at, "the broker %s then, so this step cannot end", is)
 	}
@@ -285,7 +289,7 @@ func (c *checker) act(at string, i int, s Step) {
 		j := c.sc.Index(s.Client)
 		client, _ := c.sc.Step(s.Client)
 		c.refuse(j < i && c.plan.Follows(i, j), at+".client", "%q has ended by then", s.Client)
-		c.refuse(j >= i || client.RoleName() != RoleConsumer && !client.Sends(),
+		c.refuse(j >= i || !client.Consumes() && !client.Sends(),
 			at+".client", "client names an earlier producer or consumer, not %q", s.Client)
 		return
 	}
@@ -348,10 +352,10 @@ func (sc *Scenario) brokerBefore(i int) string {
 
 // settings refuses what a step of another role would silently ignore.
 func (c *checker) settings(at string, s Step) {
-	consumes, produces, reads := s.RoleName() == RoleConsumer, s.Produces(), s.RoleName() == RoleInspectDB
+	consumes, produces, reads := s.Consumes(), s.Produces(), s.RoleName() == RoleInspectDB
 	c.consumer(at, s.Consumer)
 	c.producer(at, s.Producer)
-	if consumes && s.Command == nil {
+	if s.RoleName() == RoleConsumer {
 		c.instance(at, s)
 	}
 	c.refuse(s.Consumer.Settings["group"] != "" || s.Consumer.Settings["subscription"] != "",
@@ -366,7 +370,7 @@ func (c *checker) settings(at string, s Step) {
 	c.refuse(s.Changes != nil && s.Broker == "", at+".settings", "settings belong to an act on the broker")
 	c.refuse(!reads && s.Store != "", at+".store", "only inspect-db reads a store; a consumer's is consumer.store")
 	c.refuse(s.RoleName() == RoleRedrive && c.sc.Destination.DLQ == nil, at, "there are no dead letters to put back: the destination has no dlq")
-	c.refuse(s.Command != nil && s.Consumer.Design != "", at+".consumer.design", "a command has a design of its own")
+	c.refuse(s.RoleName() == RoleProgram && s.Consumer.Design != "", at+".consumer.design", "a command has a design of its own")
 	c.outbox(at, s)
 	_, sendsOn := c.sc.Destination.Output()
 	c.refuse(s.RoleName() == RoleOutput && !sendsOn, at, "nobody sends anything on: the destination has no output")
@@ -396,7 +400,7 @@ func (c *checker) outbox(at string, s Step) {
 		c.refuse(s.Producer.Store != "", at+".producer.store", "a producer with design: %s has no database", p.Design)
 	}
 	c.refuse(Producers()[p.Design].Stores && s.RoleName() == RoleProducer && slices.ContainsFunc(c.sc.Steps, func(o Step) bool {
-		return o.RoleName() == RoleConsumer && o.Command == nil && c.sc.ConsumerOf(o).Store == p.Store
+		return o.RoleName() == RoleConsumer && c.sc.ConsumerOf(o).Store == p.Store
 	}), at, "the producer's database is the consumers' too: give it a store of its own")
 }
 
@@ -409,7 +413,7 @@ func (c *checker) instance(at string, s Step) {
 	}
 	i := c.sc.Index(s.Name)
 	for j, p := range c.sc.Steps {
-		if j <= i || name == "" || p.RoleName() != RoleConsumer || !c.plan.together(i, j) {
+		if j <= i || name == "" || !p.Consumes() || !c.plan.together(i, j) {
 			continue
 		}
 		if other, _ := c.driver.Instance(c.sc.ReaderOf(p)); other == name { // an error is told of its own step
@@ -421,7 +425,7 @@ func (c *checker) instance(at string, s Step) {
 func (c *checker) hasStore(name string) bool {
 	return slices.ContainsFunc(c.sc.Steps, func(s Step) bool {
 		p := c.sc.ProducerOf(s)
-		return s.RoleName() == RoleConsumer && c.sc.ConsumerOf(s).Store == name || s.RoleName() == RoleProducer && Producers()[p.Design].Stores && p.Store == name
+		return s.Consumes() && c.sc.ConsumerOf(s).Store == name || s.RoleName() == RoleProducer && Producers()[p.Design].Stores && p.Store == name
 	})
 }
 

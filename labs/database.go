@@ -29,7 +29,7 @@ func OnDatabase(run string) string { return "mqlab_" + run + "_" }
 func (sc *Scenario) Databases() []string {
 	return slices.DeleteFunc(Databases(), func(name string) bool {
 		return sc.Database != name && !slices.ContainsFunc(sc.Steps, func(s Step) bool {
-			return s.RoleName() == RoleConsumer && s.Command == nil && Designs()[sc.ConsumerOf(s).Design].Markers == name
+			return s.RoleName() == RoleConsumer && Designs()[sc.ConsumerOf(s).Design].Markers == name
 		})
 	})
 }

@@ -13,12 +13,13 @@ import (
 // Fault is one declared fault of a step, whatever its kind.
 type Fault struct {
 	Where
-	Kind  string // halt, hold, freeze, fail or hand
-	How   string // of a halt
-	Until *Condition
-	Times int           // of a fail
-	Write int           // of a command's halt
-	Delay time.Duration // likewise
+	Moment        // of a command's halt
+	Kind   string // halt, hold, freeze, fail or hand
+	How    string // of a halt
+	Until  *Condition
+	Times  int           // of a fail
+	Write  int           // of a command's halt
+	Delay  time.Duration // likewise
 }
 
 // The kinds of faults.
@@ -44,7 +45,11 @@ func (s Step) Faults() []Fault {
 		fs = append(fs, Fault{Where: s.Fail.Where, Kind: KindFail, Times: max(1, s.Fail.Times)})
 	}
 	if s.Halt != nil {
-		fs = append(fs, Fault{Where: s.Halt.Where, Kind: KindHalt, How: cmp.Or(s.Halt.How, HowExit), Until: s.Halt.When, Write: s.Halt.Write, Delay: s.Halt.Delay.Std()})
+		where := s.Halt.Where
+		if s.Halt.Before != "" { // moments are counted from there
+			where.At = gate.AfterDelivery
+		}
+		fs = append(fs, Fault{Where: where, Moment: s.Halt.Moment, Kind: KindHalt, How: cmp.Or(s.Halt.How, HowExit), Until: s.Halt.When, Write: s.Halt.Write, Delay: s.Halt.Delay.Std()})
 	}
 	if s.Hand != nil {
 		fs = append(fs, Fault{Where: *s.Hand, Kind: KindHand})
@@ -86,12 +91,11 @@ func (c *checker) passes(s Step) []gate.Checkpoint {
 		return sendingCheckpoints()
 	case RoleRelay:
 		return append(sendingCheckpoints(), gate.BeforeMarkSent)
+	case RoleProgram:
+		return slices.DeleteFunc(gate.Checkpoints(), func(cp gate.Checkpoint) bool {
+			return slices.Contains(append(sendingCheckpoints(), gate.BeforeMarkSent), cp)
+		})
 	case RoleConsumer:
-		if s.Command != nil {
-			return slices.DeleteFunc(gate.Checkpoints(), func(cp gate.Checkpoint) bool {
-				return slices.Contains(append(sendingCheckpoints(), gate.BeforeMarkSent), cp)
-			})
-		}
 		d := Designs()[c.sc.ConsumerOf(s).Design]
 		return slices.Concat(d.First, d.Again, c.sc.failing())
 	case RoleRedrive:
@@ -106,15 +110,15 @@ func (c *checker) passed(at string, cp gate.Checkpoint, s Step) bool {
 		return cp != ""
 	}
 	switch design := c.sc.ConsumerOf(s).Design; {
-	case s.Command == nil && s.RoleName() == RoleConsumer && slices.Contains([]gate.Checkpoint{gate.BeforeRetry, gate.BeforeDLQ, gate.AfterDLQ}, cp):
+	case s.RoleName() == RoleConsumer && slices.Contains([]gate.Checkpoint{gate.BeforeRetry, gate.BeforeDLQ, gate.AfterDLQ}, cp):
 		c.fail(at, "a consumer passes %s only where the destination has a dlq, max-attempts that lead there, and by is not broker", cp)
-	case s.Command != nil:
+	case s.RoleName() == RoleProgram:
 		c.fail(at, "a consumer never passes %s", cp)
 	case s.RoleName() == "":
 		c.fail(at, "a step without a role has no checkpoints")
 	case len(c.passes(s)) == 0:
 		c.fail(at, "the role %s has no checkpoints", s.RoleName())
-	case s.RoleName() != RoleConsumer:
+	case !s.Consumes():
 		c.fail(at, "a %s never passes %s", s.RoleName(), cp)
 	case slices.Contains(DesignNames(), design):
 		c.fail(at, "the design %s never passes %s; it passes %s", design, cp, strings.Join(texts(Designs()[design].First), ", "))
@@ -140,20 +144,20 @@ func (c *checker) fault(at string, i int, s Step, f Fault) {
 	if f.Kind == KindHand {
 		return
 	}
-	if s.RoleName() == RoleConsumer && s.Command == nil {
+	if s.RoleName() == RoleConsumer {
 		c.gets(at, s, f)
 	}
 	c.refuse(f.Arrival < 0, at+".arrival", "arrivals count from 1")
 	c.oneOf(at+".how", "way to halt", f.How, []string{HowExit, HowKill, HowTerm, HowTermKill, HowCut})
 	c.refuse(several(f.How == HowCut, f.Write != 0, f.Delay != 0), at, "a halt has one of how: cut, write and delay")
-	c.refuse(s.Command == nil && (f.How == HowCut || f.Later()) || f.Write < 0 || f.Write > 0 && f.At != gate.AfterDelivery,
+	c.refuse(s.RoleName() != RoleProgram && (f.How == HowCut || f.Later()) || f.Write < 0 || f.Write > 0 && f.At != gate.AfterDelivery,
 		at, "only a command is cut by a halt, or ends at one of its writes after-delivery")
 	c.refuse(f.Delay > 0 && f.At != gate.AfterDelivery && f.At != gate.AfterAck, at+".delay", "a halt has a delay after-delivery or after-ack")
-	c.refuse(s.Command != nil && f.Kind == KindFail, at, "nobody can make the handler of a command fail")
-	c.refuse(s.RoleName() != RoleConsumer && (f.How == HowTerm || f.How == HowTermKill),
+	c.refuse(s.RoleName() == RoleProgram && f.Kind == KindFail, at, "nobody can make the handler of a command fail")
+	c.refuse(!s.Consumes() && (f.How == HowTerm || f.How == HowTermKill),
 		at+".how", "only a consumer takes SIGTERM as a request to stop")
 	if f.Kind == KindFail {
-		handles := s.RoleName() == RoleConsumer || s.RoleName() == RoleProducer && c.sc.ProducerOf(s).Design != DefaultProducer
+		handles := s.Consumes() || s.RoleName() == RoleProducer && c.sc.ProducerOf(s).Design != DefaultProducer
 		c.refuse(!handles, at, "only a consumer's handler can fail, and a producer whose design goes on then")
 		c.refuse(s.Fail.Times < 0 || s.Fail.Times >= MaxDeliveries,
 			at+".times", "times is between 1 and %d, not %d", MaxDeliveries-1, s.Fail.Times)

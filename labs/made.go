@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"mqlab/brokers"
 )
 
 // Placeholder is what a message that is made has in the place of its number.
@@ -18,9 +20,9 @@ const maxMade = 10_000
 // numbered is the word around the number, by which people know the message.
 var numbered = regexp.MustCompile(`[A-Za-z0-9_.:-]*\{n\}[A-Za-z0-9_.:-]*`)
 
-// fresh is a number that no earlier message had, and that a program which reads
+// FreshNumber is a number that no earlier message had, and that a program which reads
 // 32 bits can hold: 16 a second since 2026 last for four years.
-func fresh() int64 {
+func FreshNumber() int64 {
 	return int64(time.Since(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)) / (time.Second / 16))
 }
 
@@ -30,16 +32,41 @@ func (sc *Scenario) made() string { return cmp.Or(sc.Message, sc.Send) }
 
 func (sc *Scenario) count() int { return max(1, sc.Count) }
 
-// Round is the lab with messages of its own for another round, from 0; a lab that
-// makes none stays what it is.
-func (l *Lab) Round(n int) *Lab {
-	if l.Scenario.made() == "" || n == 0 {
-		return l
+// Renumbered returns a copy of the lab whose messages have numbers that no other run with this
+// state folder has. A lab with fixtures is returned as it is.
+func (l *Lab) Renumbered(state string) (*Lab, error) {
+	if l.Scenario.made() == "" {
+		return l, nil
 	}
+	first, err := Reserve(state, FreshNumber(), int64(l.Scenario.count()))
 	c := *l
 	c.Fixtures = maps.Clone(l.Fixtures)
-	c.Make(l.First + int64(n*len(l.Scenario.Messages)))
-	return &c
+	c.Make(first)
+	return &c, err
+}
+
+// Generate returns the message with a number, made from the scenario's template.
+func (sc *Scenario) Generate(name string, number int64) Fixture {
+	n := strconv.FormatInt(number, 10)
+	own := func(text string) string { return strings.ReplaceAll(text, Placeholder, n) }
+	id := own(numbered.FindString(sc.made()))
+	f := Fixture{Name: name, Number: n, Body: []byte(own(sc.made())), Envelope: Envelope{MessageID: id, AggregateID: id},
+		Key: own(sc.Key), Seed: own(sc.Seed), Headers: map[string]string{}}
+	if e, err := ReadEnvelope(f.Body); err == nil && !sc.Foreign() { // mqlab's consumer logs the IDs in the body
+		f.Envelope = e
+	}
+	for _, h := range sc.Headers {
+		header, text, _ := strings.Cut(own(h), "=")
+		f.Headers[header] = text
+	}
+	return f
+}
+
+// Message returns the fixture as a producer sends it.
+func (f Fixture) Message() brokers.Message {
+	e := f.Envelope
+	return brokers.Message{ID: e.MessageID, Key: cmp.Or(f.Key, e.AggregateID), Type: e.EventType,
+		CorrelationID: e.CorrelationID, TraceID: e.TraceID, Headers: f.Headers, Body: f.Body, Sequence: f.Sequence}
 }
 
 // Make makes the messages of a scenario that has a template for them. They are
@@ -51,16 +78,8 @@ func (l *Lab) Make(first int64) {
 	}
 	l.First = first
 	for i := range min(sc.count(), maxMade) {
-		n, name := strconv.FormatInt(first+int64(i), 10), strconv.Itoa(i+1)
-		own := func(text string) string { return strings.ReplaceAll(text, Placeholder, n) }
-		id := own(numbered.FindString(sc.made()))
-		f := Fixture{Name: name, Number: n, Body: []byte(own(sc.made())), Envelope: Envelope{MessageID: id, AggregateID: id},
-			Key: own(sc.Key), Seed: own(sc.Seed), Headers: map[string]string{}}
-		for _, h := range sc.Headers {
-			header, text, _ := strings.Cut(own(h), "=")
-			f.Headers[header] = text
-		}
-		l.Fixtures[name] = f
+		name := strconv.Itoa(i + 1)
+		l.Fixtures[name] = sc.Generate(name, first+int64(i))
 		if len(sc.Messages) < sc.count() {
 			sc.Messages = append(sc.Messages, name)
 		}

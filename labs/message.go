@@ -90,7 +90,7 @@ func (e Envelope) Pairs() []Pair {
 // row per key to work on.
 func (l *Lab) Work(messageID, key string) string {
 	for _, s := range l.Scenario.Steps {
-		if s.RoleName() == RoleConsumer && Designs()[l.Scenario.ConsumerOf(s).Design].Seeded {
+		if s.Consumes() && Designs()[l.Scenario.ConsumerOf(s).Design].Seeded {
 			return key
 		}
 	}

@@ -40,7 +40,7 @@ func (sc *Scenario) Plan() Plan {
 		if s.Inspects() && !s.WhileRunning {
 			e.ended |= e.started & consumers
 		}
-		if s.RoleName() == RoleConsumer {
+		if s.Consumes() {
 			consumers |= 1 << j
 		}
 		p = append(p, e)

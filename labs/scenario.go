@@ -32,7 +32,8 @@ type Scenario struct {
 	Database    string               `json:"database,omitempty" jsonschema:"where consumers write: sqlite (default), a file in the run's folder; or postgres"`
 	BusinessKey string               `json:"business-key,omitempty" jsonschema:"unique: the database itself refuses a second row for an order"`
 	Sink        SinkPlan             `json:"sink,omitempty" jsonschema:"the service outside the database that effects go to, such as one that sends text messages"`
-	Steps       []Step               `json:"steps" jsonschema:"what is started, in order"`
+	Steps       []Step               `json:"steps,omitempty" jsonschema:"what is started, in order"`
+	Test        *Test                `json:"test,omitempty" jsonschema:"instead of steps: faults for a program, injected and judged as by mqlab test"`
 }
 
 // Producer are the settings of a producer, of a relay and of a reconciliation.
@@ -93,11 +94,12 @@ type Where struct {
 
 // Halt ends a role at a checkpoint.
 type Halt struct {
-	Where `json:",inline"`
-	How   string          `json:"how,omitempty" jsonschema:"exit (default): os.Exit(137); kill: SIGKILL; term: SIGTERM, then the role goes on; term-kill: SIGTERM, then SIGKILL without letting it go on; cut: a command loses its connections"`
-	When  *Condition      `json:"when,omitempty" jsonschema:"the role waits until this holds, then ends"`
-	Write int             `json:"write,omitempty" jsonschema:"of a command at after-delivery: it ends when it has changed a file, or sent something to somebody else than the broker, so many times after that"`
-	Delay source.Duration `json:"delay,omitempty" jsonschema:"of a command at after-delivery: it ends so long after that, where no write can be waited for; at after-ack: its first write to disk takes so long, so that an acknowledgement that does not wait for the work comes first"`
+	Where  `json:",inline"`
+	Moment `json:",inline"`
+	How    string          `json:"how,omitempty" jsonschema:"exit (default): os.Exit(137); kill: SIGKILL; term: SIGTERM, then the role goes on; term-kill: SIGTERM, then SIGKILL without letting it go on; cut: a command loses its connections"`
+	When   *Condition      `json:"when,omitempty" jsonschema:"the role waits until this holds, then ends"`
+	Write  int             `json:"write,omitempty" jsonschema:"of a command at after-delivery: it ends when it has changed a file, or sent something to somebody else than the broker, so many times after that"`
+	Delay  source.Duration `json:"delay,omitempty" jsonschema:"of a command at after-delivery: it ends so long after that, where no write can be waited for; at after-ack: its first write to disk takes so long, so that an acknowledgement that does not wait for the work comes first"`
 }
 
 // Hold keeps a role, or its whole process, at a checkpoint.
@@ -135,6 +137,7 @@ const (
 	RoleSetup     = "setup"
 	RoleProducer  = "producer"
 	RoleConsumer  = "consumer"
+	RoleProgram   = "program"     // a user's consumer: the role of every step with a command
 	RoleRelay     = "relay"       // sends what the producers' outbox holds
 	RoleReconcile = "reconcile"   // sends what the producers have and the consumers lack
 	RoleArchive   = "archive"     // takes the dedupe markers away, as a job does when they are old enough
@@ -179,10 +182,22 @@ func (s Step) RoleName() string {
 	case s.Inspect != "":
 		return RoleInspectDB
 	case s.Command != nil:
-		return RoleConsumer
+		return RoleProgram
 	}
 	return cmp.Or(s.Role, s.Name)
 }
+
+// LoggedRole returns the role in log lines, records and command lines, where a user's program
+// is a consumer.
+func (s Step) LoggedRole() string {
+	if s.Consumes() {
+		return RoleConsumer
+	}
+	return s.RoleName()
+}
+
+// Consumes reports whether the step runs mqlab's consumer or a user's program.
+func (s Step) Consumes() bool { return s.RoleName() == RoleConsumer || s.RoleName() == RoleProgram }
 
 // Sends reports whether the step gives consumers something to do.
 func (s Step) Sends() bool { return s.Produces() || s.RoleName() == RoleRedrive }
@@ -203,7 +218,7 @@ const InspectBroker = "broker"
 // Foreign reports whether a program of somebody else's takes part. It knows the
 // destination by its plain name, which is therefore no run's own.
 func (sc *Scenario) Foreign() bool {
-	return slices.ContainsFunc(sc.Steps, func(s Step) bool { return s.Command != nil })
+	return sc.Test != nil || slices.ContainsFunc(sc.Steps, func(s Step) bool { return s.RoleName() == RoleProgram })
 }
 
 // Disturbed reports whether any step has a fault.
@@ -235,7 +250,7 @@ func actNames() []string { return append(texts(brokers.Acts()), Cut, Set, Rewind
 // OwnBroker reports whether the scenario does something to the broker's process or to its
 // settings, so that it must be the run's own.
 func (sc *Scenario) OwnBroker() bool {
-	return slices.ContainsFunc(sc.Steps, func(s Step) bool {
+	return sc.Test.restartsBroker() || slices.ContainsFunc(sc.Steps, func(s Step) bool {
 		return s.Broker == Set || slices.Contains(brokers.Acts(), brokers.Act(s.Broker))
 	})
 }
@@ -277,7 +292,7 @@ func (sc *Scenario) DestinationOf(run string) brokers.Destination {
 // ReaderOf is what a consumer step asks of the broker.
 func (sc *Scenario) ReaderOf(s Step) brokers.ConsumerOptions {
 	c, plan, i := sc.ConsumerOf(s), sc.Plan(), sc.Index(s.Name)
-	together := func(o Step) bool { return o.RoleName() == RoleConsumer && plan.together(i, sc.Index(o.Name)) }
+	together := func(o Step) bool { return o.Consumes() && plan.together(i, sc.Index(o.Name)) }
 	return brokers.ConsumerOptions{Consumer: c.Name, Prefetch: max(1, c.Int("prefetch")), Pod: c.Store, Attempts: sc.Destination.Attempts(),
 		Alone: !slices.ContainsFunc(sc.Steps, together), Settings: c.Settings}
 }
@@ -325,7 +340,7 @@ func (sc *Scenario) failing() []gate.Checkpoint {
 // a consumer, and what the scenario names.
 func (sc *Scenario) Stops(s Step) []gate.Checkpoint {
 	var stops []gate.Checkpoint
-	if s.RoleName() == RoleConsumer && s.Command == nil { // holding an ack hides who acknowledges first
+	if s.RoleName() == RoleConsumer { // holding an ack hides who acknowledges first
 		stops = append(stops, gate.AfterDelivery, gate.BeforeAck)
 	}
 	for _, f := range s.Faults() {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/google/jsonschema-go/jsonschema"
@@ -108,8 +109,17 @@ func enumerate(s *jsonschema.Schema) {
 			}
 		}
 	}
-	step.Properties[KindHalt].Properties["how"].Enum = Enum([]string{HowExit, HowKill, HowTerm, HowTermKill})
+	step.Properties[KindHalt].Properties["how"].Enum = Enum([]string{HowExit, HowKill, HowTerm, HowTermKill, HowCut})
+	either(step.Properties[KindHalt], "at", "before")
+	either(s, "steps", "test")
+	s.Properties["test"].Properties["faults"].Items.Properties["halt"].Properties["how"].Enum = Enum(strikeNames())
 	step.Properties[KindFail].Properties["times"].Minimum = jsonschema.Ptr(0.0)
+}
+
+// either requires exactly one of two keys.
+func either(s *jsonschema.Schema, a, b string) {
+	s.Required = slices.DeleteFunc(s.Required, func(key string) bool { return key == a })
+	s.OneOf = []*jsonschema.Schema{{Required: []string{a}}, {Required: []string{b}}}
 }
 
 func condition(c *jsonschema.Schema, checkpoints []any) {

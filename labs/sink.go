@@ -36,6 +36,6 @@ func SinkAnswers() []string { return []string{AnswerRefuse, AnswerLate, AnswerCu
 // Affects reports whether any consumer does something outside its database.
 func (sc *Scenario) Affects() bool {
 	return slices.ContainsFunc(sc.Steps, func(s Step) bool {
-		return s.RoleName() == RoleConsumer && s.Command == nil && Designs()[sc.ConsumerOf(s).Design].Affects()
+		return s.RoleName() == RoleConsumer && Designs()[sc.ConsumerOf(s).Design].Affects()
 	})
 }

@@ -44,7 +44,7 @@ func (c *checker) comes(at string, j int, w *Condition) bool {
 	if s.Halt != nil && s.Halt.How != HowTerm {
 		exits = []string{strconv.Itoa(gate.ExitHalt)}
 	}
-	role := s.RoleName()
+	role := s.LoggedRole()
 	switch {
 	case w.Exit != "" && w.Exit != "any" && !slices.Contains(exits, w.Exit):
 		c.fail(at+".exit", "%s ends with exit %s, or say any; not %q", s.Name, strings.Join(exits, ", "), w.Exit)
@@ -65,7 +65,7 @@ func (c *checker) comes(at string, j int, w *Condition) bool {
 // gone on.
 func (c *checker) comesBeforeEnd(at string, i, j int, f Fault) {
 	s, o, w := c.sc.Steps[i], c.sc.Steps[j], f.Until
-	drains := o.RoleName() == RoleConsumer && o.Halt == nil && o.Until == nil && w.Ends()
+	drains := o.Consumes() && o.Halt == nil && o.Until == nil && w.Ends()
 	switch {
 	case i == j && w.Ends():
 		c.fail(at, "the step waits for its own end")
@@ -73,9 +73,9 @@ func (c *checker) comesBeforeEnd(at string, i, j int, f Fault) {
 		c.fail(at, "the step stands there already, so this waits for nothing")
 	case c.plan.Follows(j, i):
 		c.fail(at, "%q starts only after %q has ended, so this can never hold", o.Name, s.Name)
-	case o.Inspects() && !o.WhileRunning && s.RoleName() == RoleConsumer:
+	case o.Inspects() && !o.WhileRunning && s.Consumes():
 		c.fail(at, "%q looks only when no consumer runs, so this can never hold", o.Name)
-	case drains && f.Kind != KindFreeze && s.RoleName() == RoleConsumer:
+	case drains && f.Kind != KindFreeze && s.Consumes():
 		c.fail(at, "a %s cannot wait for the end of %q: the delivery in hand keeps the destination undrained, so it never ends", f.Kind, o.Name)
 	}
 }
@@ -88,11 +88,11 @@ func (c *checker) lets(at string, i int, s Step, f Fault) {
 		c.fail(at, "a %s without `until` can never end: the delivery in hand keeps the destination undrained, and the process gets to no halt", f.Kind)
 	}
 	stands := f.Kind == KindHold || f.Kind == KindFreeze || f.Until != nil
-	if s.RoleName() != RoleConsumer || !stands || !slices.Contains(d.InTx, f.At) || c.sc.Database == Postgres { // it locks rows
+	if !s.Consumes() || !stands || !slices.Contains(d.InTx, f.At) || c.sc.Database == Postgres { // it locks rows
 		return
 	}
 	for j, o := range c.sc.Steps {
-		if o.RoleName() == RoleConsumer && c.sc.ConsumerOf(o).Store == c.sc.ConsumerOf(s).Store && c.plan.together(i, j) {
+		if o.Consumes() && c.sc.ConsumerOf(o).Store == c.sc.ConsumerOf(s).Store && c.plan.together(i, j) {
 			c.fail(at+".at", "%s is inside the transaction, and %q can write to the same store at that time: it would wait for the lock", f.At, o.Name)
 		}
 	}

@@ -53,7 +53,9 @@ func Words() map[string]Word {
 		"acknowledged":        {"the command has acknowledged the message", consumer, message},
 		"given_back":          {"the command has refused the message; requeued says whether it comes again", consumer, failed},
 		"buried":              {"the broker was told that the command has ended, so that the next one need not wait until it is missed", consumer, with("done", "error")},
-		"published":           {"the command has sent a message of its own about this one", consumer, message},
+		"published":           {"the command has sent a message of its own about this one", consumer, append(message[:13:13], "moment")},
+		"changed":             {"the command changes a file or sends data to another server; moment describes the change", consumer, append(message[:13:13], "moment")},
+		"disturbed":           {"a test's fault has struck that is neither a kill nor a cut", consumer, with("fault")},
 		"ended":               {"the command has ended by itself", consumer, with("exit")},
 		"duplicate_skipped":   {"the design saw that this work was done before", consumer, worked},
 		"redelivered_skipped": {"the design skipped a delivery because the broker had marked it as redelivered", consumer, worked},
@@ -70,8 +72,8 @@ func Words() map[string]Word {
 		"ack_refused":         {"the broker refused the acknowledgement", consumer, failed},
 		"ack_unanswered":      {"nobody knows whether the broker has taken the acknowledgement", consumer, failed},
 		"read":                {"a message that a consumer has sent on was read", []string{RoleOutput}, received},
-		"crash_injected":      {"the process ends here with os.Exit(137)", gated, message},
-		"cut":                 {"the process broke its connections to the broker, as it was told to", gated, with("connections", "error")},
+		"crash_injected":      {"the process ends here with os.Exit(137)", gated, append(message[:13:13], "fault")},
+		"cut":                 {"the process broke its connections to the broker, as it was told to", gated, with("connections", "error", "fault")},
 		"stopping":            {"SIGTERM has come; no new delivery is taken", consumer, with("queue", "topic")},
 		"row":                 {"one row of a table, as inspect-db read it", inspect, with("messageId", "aggregateId", "table", "customerId", "amountCents", "currency", "state", "ttlSeconds")},
 		"snapshot":            {"the number of rows, as inspect-db counted them", inspect, with("business_rows", "processed_rows")},
@@ -138,7 +140,7 @@ func (l *Lab) Vocabulary(d brokers.Driver) *Vocabulary {
 			add("amountCents", strconv.FormatInt(o.Cents, 10))
 		}
 		for _, s := range l.Scenario.Steps {
-			if s.RoleName() == RoleConsumer && l.Scenario.ConsumerOf(s).Key == "aggregateId" {
+			if s.Consumes() && l.Scenario.ConsumerOf(s).Key == "aggregateId" {
 				add("messageId", f.Envelope.AggregateID) // of a marker
 			}
 		}

@@ -2,7 +2,7 @@
 # Kills small consumers, written as their clients' tutorials have them, on the real
 # brokers, and writes what became of the messages into labs/FOREIGN.md. With words as
 # arguments only the clients with one of them in their name, and no file. It needs
-# Python with venv, Node with npm, Java with Maven, Go and strace; what is missing is
+# Python with venv, Node with npm, Java with Maven, Go and, for topics, strace; what is missing is
 # left out. It gets the clients from their registries.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -25,18 +25,19 @@ row() {
   if [[ " $* " == *' --send '* ]]; then message=(); fi
   rm -f "$work/done.txt"
   (cd "$work" && ./mqlab test "${message[@]}" --probe 'exec: cat done.txt 2>/dev/null || true' "$@" "$kind" >out.txt 2>err.txt) || true
-  if ! grep -q '^undisturbed .* once, ' "$work/out.txt"; then
+  if ! grep -qE '^(undisturbed|baseline run) .* once, ' "$work/out.txt"; then
     echo "left out: $client, $kind: $(cat "$work/out.txt" "$work/err.txt" | head -3 | tr '\n' ' ')" >&2
     return 0
   fi
   awk -v client="$client" -v kind="$kind" '
-    function put(column, word) { if (word != "-" && (cell[column] == "" || cell[column] == "once")) cell[column] = word }
-    /^(SAFE|NOT SAFE|INCONCLUSIVE|undisturbed)/ { next }
+    function put(column, word) { if (word !~ /^(-|not|warning)$/ && (cell[column] == "" || cell[column] == "once")) cell[column] = word }
+    /^(SAFE|NOT SAFE|INCONCLUSIVE)/ { print client ", " kind ": " $0 >"/dev/stderr"; next }
+    /^(undisturbed|baseline run|To fix)/ { next }
     {
-      word = tolower(substr($0, 25)); sub(/ .*/, "", word)
+      word = tolower($0); sub(/^([^ ]+ )+ +/, "", word); sub(/[ :].*/, "", word); sub(/doubled/, "duplicated", word)
       if (/^on delivery/) put(1, word)
-      else if (/^at its|^sampled/) put(2, word)
       else if (/^before the ack/) put(3, word)
+      else if (/^at its|^sampled|^before /) put(2, word)
       else if (/^after the ack/) put(4, word)
       else if (/^SIGTERM/) put(5, word)
       else if (/^connection cut/) put(6, word)

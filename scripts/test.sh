@@ -91,6 +91,7 @@ packages() {
   fi
   if ! command -v strace >/dev/null; then install strace || echo "no strace can be installed"; fi
   if ! command -v python3 >/dev/null; then install python3 || left_out "the gate's client in Python: it cannot be installed"; fi
+  if ! command -v node >/dev/null; then install nodejs || left_out "tracing of Node: it cannot be installed"; fi
   if ! compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null; then
     install postgresql || left_out "probes of PostgreSQL: it cannot be installed"
   fi
@@ -207,6 +208,7 @@ compile_race() {
 # The race detector costs each of the program's 10,000 processes a tenth of a second: it
 # watches the labs, which run the same code, and every other package.
 program=mqlab/cmd/mqlab
+consumertest=$program/consumertest # its tests need processors in time, so they run alone
 drivers=$(printf 'mqlab/brokers/%s\n' $products)
 race_drivers() {
   # Two at a time would starve the program's tests. 10,000 messages are for what counts or
@@ -221,7 +223,7 @@ many_messages() {
 }
 race_others() {
   # shellcheck disable=SC2046
-  race_test $(go list ./... | grep -vxF "$program"$'\n'"$drivers")
+  race_test $(go list ./... | grep -vxF "$program"$'\n'"$consumertest"$'\n'"$drivers")
 }
 
 computing() {
@@ -245,7 +247,7 @@ labs_in_containers() {
 }
 
 part "gofmt" format
-part "rabbitmq-server, strace, Python, databases, Java, Maven" packages
+part "rabbitmq-server, strace, Python, Node, databases, Java, Maven" packages
 part "build" go build -o "$work/mqlab" ./cmd/mqlab
 part "the real brokers: install" install_brokers
 part "build with the race detector" compile_race # beside tests the compiler would starve them of processors
@@ -269,6 +271,7 @@ part "go test: the program" program_test -skip "$verdicts"
 part "go test -race: the last driver" race_drivers "$last"
 join messages
 join drivers
+MQLAB_TEST_LOAD=1 part "go test -race: the engine of mqlab test" race_test "$consumertest"
 
 printf '\n== left out\n'
 if [ -e "$work/left_out" ]; then cat "$work/left_out"; else echo "nothing"; fi

@@ -72,6 +72,9 @@ type queue struct {
 	Type           string `json:"type"`
 	Ready          int64  `json:"messages_ready"`
 	Unacknowledged int64  `json:"messages_unacknowledged"`
+	// Both are objects, but some versions write an empty object as a list.
+	Arguments any `json:"arguments"`
+	Policy    any `json:"effective_policy_definition"`
 }
 
 // queues reads the totals of every queue of the vhost. With disable_stats and
@@ -106,6 +109,38 @@ func (i *inspector) queues(ctx context.Context) ([]queue, error) {
 		return nil, fmt.Errorf("ask for the queues: %w", err)
 	}
 	return qs, nil
+}
+
+// Survey returns the queues of the virtual host.
+func (i *inspector) Survey(ctx context.Context, d brokers.Destination) (map[string]brokers.Queue, error) {
+	qs, err := i.queues(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ready, consumers, err := i.look(ctx, d)                // the totals of a quorum queue can be seconds old
+	if err != nil && !errors.Is(err, brokers.ErrRefused) { // refused: the queue is missing or exclusive
+		return nil, err
+	}
+	all := map[string]brokers.Queue{}
+	for _, q := range qs {
+		ttl, _ := q.setting("message-ttl").(float64)
+		found := brokers.Queue{Messages: q.Ready + q.Unacknowledged, Forwards: q.setting("dead-letter-exchange") != nil, TTL: time.Duration(ttl) * time.Millisecond}
+		if q.Name == d.OnWire(d.Queue) {
+			found.Messages, found.Consumers = max(found.Messages, ready), consumers
+		}
+		all[q.Name] = found
+	}
+	return all, nil
+}
+
+// setting returns a queue's argument, or else the value from its policy.
+func (q queue) setting(name string) any {
+	arguments, _ := q.Arguments.(map[string]any)
+	if value, ok := arguments["x-"+name]; ok {
+		return value
+	}
+	policy, _ := q.Policy.(map[string]any)
+	return policy[name]
 }
 
 // State is taken between two looks at the queue itself: it is an answer only

@@ -5,6 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
+	"strconv"
+	"strings"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -36,6 +39,9 @@ func (Driver) OpenProducer(ctx context.Context, at brokers.Address, d brokers.De
 		p.mode = amqp.Transient
 	}
 	err = s.barrier(ctx, d.OnWire(d.Queue))
+	if errors.Is(err, errLocked) { // an exclusive queue takes messages from every connection
+		err = s.reopen(ctx)
+	}
 	if err == nil {
 		err = s.call(ctx, func() error { return s.ch.Confirm(false) })
 	}
@@ -52,8 +58,7 @@ func (Driver) OpenProducer(ctx context.Context, at brokers.Address, d brokers.De
 // back before its confirm, which is positive all the same.
 func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt, error) {
 	start := time.Now()
-	out := publishing(m)
-	out.DeliveryMode = p.mode
+	out := publishing(m, p.mode)
 	var wait *amqp.DeferredConfirmation
 	err := p.s.call(ctx, func() (err error) {
 		wait, err = p.s.ch.PublishWithDeferredConfirm("", p.d.OnWire(p.to), p.mandatory, false, out)
@@ -77,7 +82,7 @@ func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt
 	}
 	receipt := brokers.Receipt{Fields: []brokers.Field{{Key: "routingKey", Value: p.to}}, Took: time.Since(start)}
 	for len(p.returns) > 0 {
-		if r := <-p.returns; r.MessageId == m.ID {
+		if r := <-p.returns; r.MessageId == out.MessageId {
 			receipt.Fields = append(receipt.Fields, brokers.Field{Key: "confirm", Value: "positive"})
 			return receipt, fmt.Errorf("publish %s: %w: %w: %d %s", m.ID, brokers.ErrRefused, brokers.ErrUnroutable, r.ReplyCode, r.ReplyText)
 		}
@@ -85,21 +90,47 @@ func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt
 	return receipt, nil
 }
 
-// publishing is the message as AMQP has it. A header that is called as one of the
-// properties of AMQP 0-9-1's basic class, such as content-type, is that property.
-func publishing(m brokers.Message) amqp.Publishing {
-	out := amqp.Publishing{ContentType: "application/json", MessageId: m.ID, CorrelationId: m.CorrelationID, Type: m.Type,
+// publishing returns the message as AMQP has it. A header with the name of an AMQP property
+// sets that property. Other spellings, such as message_id and messageId, set the property and
+// remain headers too.
+func publishing(m brokers.Message, mode uint8) amqp.Publishing {
+	out := amqp.Publishing{ContentType: "application/json", MessageId: m.ID, CorrelationId: m.CorrelationID, Type: m.Type, DeliveryMode: mode,
 		Headers: amqp.Table{"traceId": m.TraceID, "eventType": m.Type, "aggregateId": m.Key}, Body: m.Body}
 	properties := map[string]*string{"content-type": &out.ContentType, "content-encoding": &out.ContentEncoding, "message-id": &out.MessageId,
 		"correlation-id": &out.CorrelationId, "reply-to": &out.ReplyTo, "type": &out.Type, "app-id": &out.AppId}
 	for name, text := range m.Headers {
-		if p := properties[name]; p != nil {
-			*p = text
-		} else {
+		if properties[name] == nil {
 			out.Headers[name] = text
 		}
+		for property, field := range properties {
+			if bare(property) == bare(name) {
+				*field = text
+			}
+		}
+		setNumber(&out, bare(name), text)
 	}
 	return out
+}
+
+// bare returns a name in lower case and without separators.
+func bare(name string) string {
+	return strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(name))
+}
+
+// setNumber sets a numeric property, unless the text is no valid value for it.
+func setNumber(out *amqp.Publishing, property, text string) {
+	n, err := strconv.ParseUint(text, 10, 32)
+	switch {
+	case err != nil:
+	case property == "expiration":
+		out.Expiration = text
+	case property == "timestamp":
+		out.Timestamp = time.Unix(int64(n), 0)
+	case property == "priority" && n <= math.MaxUint8:
+		out.Priority = uint8(n)
+	case property == "deliverymode" && (n == 1 || n == 2):
+		out.DeliveryMode = uint8(n)
+	}
 }
 
 // Close ends the connection.

@@ -145,7 +145,10 @@ func (s *session) close(ctx context.Context) error {
 	return fmt.Errorf("close the connection: %w", err)
 }
 
-var errInternal = errors.New("541")
+var (
+	errInternal = errors.New("541")
+	errLocked   = errors.New("405")
+)
 
 // translate wraps what the client says in the contract's errors. The codes are
 // those of the AMQP 0-9-1 reference, section 1.2.
@@ -161,7 +164,9 @@ func translate(err error) error {
 		switch e.Code {
 		case amqp.NotFound:
 			return fmt.Errorf("%w: %w: %s", brokers.ErrRefused, brokers.ErrNotFound, e.Reason)
-		case amqp.AccessRefused, amqp.ResourceLocked, amqp.PreconditionFailed, amqp.NotAllowed, amqp.NotImplemented:
+		case amqp.ResourceLocked:
+			return fmt.Errorf("%w: %w %s", brokers.ErrRefused, errLocked, e.Reason)
+		case amqp.AccessRefused, amqp.PreconditionFailed, amqp.NotAllowed, amqp.NotImplemented:
 			return fmt.Errorf("%w: %d %s", brokers.ErrRefused, e.Code, e.Reason)
 		case amqp.InternalError:
 			return fmt.Errorf("%w: %w: %s", brokers.ErrConnectionLost, errInternal, e.Reason)

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"testing"
 
 	"mqlab/compose/database"
+	"mqlab/gate/tracer"
 	"mqlab/labs"
 )
 
@@ -21,12 +21,12 @@ import (
 // ones are safe, and each wrong one is caught in its own way.
 func TestDesignsAsPrograms(t *testing.T) {
 	t.Parallel()
-	if _, err := exec.LookPath("strace"); err != nil {
-		t.Skip("strace is not installed: some die wrongly between two writes only")
+	if err := tracer.Check(); err != nil {
+		t.Skip(err)
 	}
 	caught := map[string]string{
 		"ack-first": "LOST", "async-pool": "LOST", "split-transaction": "LOST", "skip-redelivered": "LOST", "setnx": "LOST",
-		"no-dedupe": "DOUBLED", "business-first": "DOUBLED", "memory-dedupe": "DOUBLED", "balance-only": "DOUBLED", "effect-then-commit": "DOUBLED",
+		"no-dedupe": "DUPLICATED", "business-first": "DUPLICATED", "memory-dedupe": "DUPLICATED", "balance-only": "DUPLICATED", "effect-then-commit": "DUPLICATED",
 		"check-then-insert": "", // safe as long as it is alone
 	}
 	const balances = "orders.db: SELECT customer_id, balance_cents / 100 AS times FROM accounts"
@@ -60,24 +60,12 @@ func TestDesignsAsPrograms(t *testing.T) {
 			if strings.Contains(out, "INCONCLUSIVE") || d.Wrong != known || (want != "") != (code == exitViolated) || want == "" && code != exitHeld {
 				t.Fatalf("exit %d\n%s%s", code, out, errs)
 			}
-			for _, other := range []string{"LOST", "DOUBLED"} {
+			for _, other := range []string{"LOST", "DUPLICATED"} {
 				if strings.Contains(out, other) != (want == other) {
 					t.Errorf("%s is to be %q:\n%s", name, want, out)
 				}
 			}
 		})
-	}
-}
-
-// Without strace the deaths within the handler are sampled, and mqlab says so. On a busy
-// machine none of them may strike.
-func TestWithoutStrace(t *testing.T) {
-	t.Parallel()
-	m := newMqlab(t)
-	m.env = append(m.env, "PATH="+m.dir)
-	out, errs := m.must(exitHeld, m.testOf("transactional-dedupe")...)
-	if !strings.Contains(out, "sampled, 10 of 10") || !strings.Contains(errs, "apt-get install strace") {
-		t.Error(out, errs)
 	}
 }
 
@@ -134,7 +122,7 @@ func TestInterruptedTest(t *testing.T) {
 			if err := c.Start(); err != nil {
 				t.Fatal(err)
 			}
-			eventually(t, "a death is under way", func() bool { return strings.Contains(out.String(), "on delivery") })
+			eventually(t, "a fault has struck", func() bool { return strings.Contains(errs.String(), ": duplicated") })
 			if err := c.Process.Signal(sig); err != nil {
 				t.Fatal(err)
 			}

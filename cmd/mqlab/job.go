@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -56,11 +55,7 @@ func (a *app) jobs(names []string, f runFlags) ([]job, error) {
 		e, err := read(l)
 		errs = append(errs, err)
 		for n := range f.repeat {
-			round := l.Round(n)
-			if round != l && err == nil {
-				e, err = read(round)
-			}
-			jobs = append(jobs, job{round, e, n + 1})
+			jobs = append(jobs, job{l, e, n + 1})
 		}
 	}
 	if err := errors.Join(errs...); err != nil {
@@ -142,6 +137,14 @@ send:
 // runOne runs a lab, on another broker if the first was gone before the lab
 // could begin.
 func (a *app) runOne(ctx context.Context, j job, p *pool) *result {
+	own, err := j.lab.Renumbered(p.opener.State)
+	if err == nil && own != j.lab {
+		j.lab = own
+		j.expected, err = read(own)
+	}
+	if err != nil {
+		return (&result{job: j}).failed(ctx, err)
+	}
 	res, lost := a.attempt(ctx, j, p, nil)
 	if lost != nil {
 		res, _ = a.attempt(ctx, j, p, lost)
@@ -165,7 +168,7 @@ func (a *app) attempt(ctx context.Context, j job, p *pool, but *runner.Runner) (
 		return res, nil
 	}
 	start := time.Now()
-	ev, err := r.Run(ctx, j.lab)
+	ev, err := a.execute(ctx, r, j.lab)
 	if ev == nil {
 		if errors.Is(err, brokers.ErrConnectionLost) && gone(r.Control) {
 			lost = r
@@ -188,12 +191,11 @@ func (a *app) attempt(ctx context.Context, j job, p *pool, but *runner.Runner) (
 	if ev.Record.Interrupted {
 		res.code = exitInterrupted
 	}
-	a.mention(seal(ev, res.report))
+	a.mention(res.report.Seal(ev))
 	if left := ev.Record.Left; left != "" {
 		a.say("mqlab: %s: left behind: %s", j.lab.ID, left)
 	}
 	res.dir = ev.Dir()
-	res.report.Dir = res.dir
 	res.took = time.Since(start)
 	return res, nil
 }
@@ -208,11 +210,4 @@ func (r *result) failed(ctx context.Context, err error) *result {
 		r.err, r.skip, r.code = nil, err.Error(), exitInconclusive
 	}
 	return r
-}
-
-// seal adds the report to the evidence and closes it.
-func seal(ev *evidence.Folder, r *assert.Report) error {
-	var text bytes.Buffer
-	r.Text(&text) //nolint:errcheck // a buffer takes everything
-	return errors.Join(ev.WriteFile(labs.ReportFile, text.Bytes()), ev.Seal())
 }

@@ -21,6 +21,17 @@ const toOutput = "-"
 func (f *reports) flags(c *cobra.Command) {
 	c.Flags().StringVar(&f.json, "json", "", "write the verdicts to `FILE` as JSON, too; - is standard output, and then the text goes to standard error")
 	c.Flags().StringVar(&f.junit, "junit", "", "write them to `FILE` as JUnit's XML, too; - as above")
+	c.Flags().Func("format", "text or json: the former name of --json -", func(format string) error {
+		switch format {
+		case "json":
+			f.json = toOutput
+		case "text":
+		default:
+			return errors.New("the format must be text or json")
+		}
+		return nil
+	})
+	c.Flags().Lookup("format").Hidden = true
 }
 
 func (f reports) check() error {

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"mqlab/gate/tracer"
+
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
@@ -34,6 +36,9 @@ func runScripts(t *testing.T, dir string) {
 			return nil
 		},
 		Condition: func(cond string) (bool, error) {
+			if cond == "tracer" {
+				return tracer.Check() == nil, nil
+			}
 			if cond != "native" {
 				return false, fmt.Errorf("no condition is named %q", cond)
 			}

@@ -13,26 +13,35 @@ import (
 	"github.com/spf13/cobra"
 
 	"mqlab/brokers"
+	"mqlab/cmd/mqlab/consumertest"
 	"mqlab/cmd/mqlab/report"
 	"mqlab/cmd/mqlab/trial"
 	"mqlab/compose"
+	"mqlab/labs/source"
 )
 
 // testFlags are the flags of `mqlab test`.
 type testFlags struct {
 	runFlags
 	trial.Program
-	report   string
-	dry, all bool
+	report, stop string
+	dry, all     bool
 }
+
+// The values of --stop.
+const (
+	stopMain  = "main"
+	stopGroup = "group"
+)
 
 func (a *app) testCommand() *cobra.Command {
 	f := testFlags{runFlags: runFlags{repeat: 1, parallel: 1}}
 	c := &cobra.Command{
 		Use: "test --queue QUEUE --message BODY --probe PROBE -- COMMAND...", Short: "kill a consumer of your own at every point that matters, and say whether it is safe",
-		Long: "test runs an unmodified program behind a proxy, once undisturbed and then once for each death, starts it again, and looks whether every\n" +
-			"message was handled exactly once. Each death has messages of its own; nothing is reset.\n\n" +
-			"The proxy takes the broker's usual port if it is free, and the place of every broker address in the program's environment.\n\n" + exitHelp(),
+		Long: "test runs an unmodified program behind a proxy: first a baseline run, then one fault after another, each with new messages.\n" +
+			"It restarts the program after each fault and checks that every message was handled exactly once. Nothing is reset.\n\n" +
+			"On RabbitMQ and Linux, the program's connections lead to the proxy whatever address it uses. Elsewhere the proxy takes the\n" +
+			"broker's usual port if that port is free, and replaces every broker address in the program's environment.\n\n" + exitHelp(),
 		Example: `  mqlab test --queue payments --message '{"order_id": "order-{n}", "amount": 100}' \
     --probe 'ledger.db: SELECT order_id FROM payments' -- python3 consumer.py`,
 		Args: func(_ *cobra.Command, args []string) error {
@@ -55,12 +64,13 @@ func (a *app) testCommand() *cobra.Command {
 	c.Flags().StringVar(&f.Send, "send", "", "instead of --message: the `COMMAND` of a producer of your own, run once for each message, with {n} in it")
 	c.Flags().StringVar(&f.report, "report", "", "write what was found into a `FILE` of Markdown too, for a review")
 	c.Flags().StringArrayVar(&f.Env, "env", nil, "a variable for the program, `NAME=VALUE`; ${broker.url}, ${broker.host} and ${broker.port} are the proxy's")
-	c.Flags().DurationVar(&f.Settle, "settle", 0, "how long nothing new must have come before what is missing counts as lost (default 1s); longer than a worker of yours sleeps")
-	c.Flags().BoolVar(&f.all, "all", false, "more deaths: at the first, middle and last message, frozen and taken for dead, a restart of the broker, all of it once more, two instances at once")
-	c.Flags().BoolVar(&f.dry, "dry", false, "only the undisturbed run, with what was seen")
+	c.Flags().DurationVar(&f.Settle, "settle", 0, "how long to wait for late writes before a message counts as lost (default: measured in the baseline run, at least 1s)")
+	c.Flags().BoolVar(&f.all, "all", false, "more faults: every crash point, at the first, middle and last message, frozen and taken for dead, a restart of the broker, all of it once more, two instances at once")
+	c.Flags().StringVar(&f.stop, "stop", stopMain, "the `PROCESSES` that get SIGTERM in production: main (Docker, Kubernetes) or group (systemd, Ctrl-C)")
+	c.Flags().BoolVar(&f.dry, "dry", false, "only the baseline run, without faults")
 	c.Flags().StringArrayVar(&f.broker, "broker", nil, "auto, real, container, native, embedded or a `URL`")
 	c.Flags().StringVar(&f.runs, "runs", "runs", "the `DIR` of the run folders")
-	c.Flags().DurationVar(&f.timeout, "timeout", 0, "bound each run; default 3m")
+	c.Flags().DurationVar(&f.timeout, "timeout", 0, "how long to wait for a start or for the next finished message (default 70s); with --topic, the limit for each fault (default 3m)")
 	completeProviders(c)
 	f.reports.flags(c)
 	return c
@@ -111,8 +121,11 @@ func (a *app) test(ctx context.Context, command []string, f testFlags) error {
 	if (f.Queue == "") == (f.Topic == "") || (f.Message == "") == (f.Send == "") || f.Probe == "" {
 		return usage("--queue or --topic, --message or --send, and --probe say what to test; see `mqlab test --help`")
 	}
-	if f.Settle < 0 || f.timeout < 0 {
-		return usage("--settle and --timeout are no times before now")
+	if min(f.Settle, f.timeout) < 0 || max(f.Settle, f.timeout) > source.MaxDuration {
+		return usage("--settle and --timeout must be between 0 and 24h")
+	}
+	if f.stop != stopMain && f.stop != stopGroup {
+		return usage("--stop must be main or group, not %q", f.stop)
 	}
 	if err := f.choose(); err != nil {
 		return err
@@ -136,10 +149,13 @@ func (a *app) test(ctx context.Context, command []string, f testFlags) error {
 	defer a.close(opener)
 	p := &pool{app: a, opener: opener, choices: choices, flags: f.runFlags, several: true, shared: map[string]*shared{}}
 	defer p.close(ctx)
-	dir := filepath.Join(f.runs, f.Driver.Name(), "test-"+kebab(f.Queue+f.Topic))
+	if protocolOf(f.Driver.Name()).Greeting != "" {
+		return a.testTraced(ctx, f, p)
+	}
+	dir := filepath.Join(f.runs, f.Driver.Name(), "test-"+consumertest.Kebab(f.Queue+f.Topic))
 	t := trial.Trial{Program: f.Program, Dry: f.dry, All: f.all, Out: a.page(f.reports), Say: a.say,
 		Lab: func(ctx context.Context, name, text string) (report.Run, string, error) {
-			file := filepath.Join(dir, kebab(name)+".yaml")
+			file := filepath.Join(dir, consumertest.Kebab(name)+".yaml")
 			run, err := a.runText(ctx, file, text, p)
 			return run, file, err
 		}}
@@ -171,18 +187,13 @@ func (a *app) runText(ctx context.Context, file, text string, p *pool) (run repo
 		return run, usage("%w", err)
 	}
 	l.Name = filepath.Base(dir)
-	first, err := trial.Reserve(p.opener.State, l.First, int64(len(l.Fixtures)))
-	if err != nil {
-		return run, environment(err)
-	}
-	l.Make(first)
 	e, err := read(l)
 	if err != nil {
 		return run, usage("%w", err)
 	}
 	res := a.runOne(ctx, job{lab: l, expected: e, round: 1}, p)
 	if ctx.Err() != nil {
-		return run, codeError{exitInterrupted, fmt.Errorf("interrupted; what the program has written stays, for messages with numbers up to %d", first+int64(len(l.Fixtures))-1)}
+		return run, codeError{exitInterrupted, fmt.Errorf("interrupted; what the program has written stays, for messages with numbers up to %d", res.lab.First+int64(len(l.Fixtures))-1)}
 	}
 	if res.err != nil {
 		return run, codeError{res.code, res.err}
@@ -208,10 +219,4 @@ func (a *app) tell(r *trial.Result, f testFlags) error {
 		return nil
 	}
 	return codeError{total, nil}
-}
-
-// kebab is a name in which a folder can lie.
-func kebab(s string) string {
-	parts := strings.FieldsFunc(strings.ToLower(s), func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') })
-	return cmp.Or(strings.Join(parts, "-"), "queue")
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mqlab/cmd/mqlab/consumertest"
 	"mqlab/labs"
 )
 
@@ -33,7 +34,7 @@ func (a *app) writeLab(id, from string) error {
 	if _, err := registry().Driver(product); err != nil {
 		return usage("a lab is called BROKER/NAME, such as kafka/my-crash: %w", err)
 	}
-	if name != kebab(name) {
+	if name != consumertest.Kebab(name) {
 		return usage("a lab is called BROKER/NAME, the name in kebab-case such as my-crash, not %q", name)
 	}
 	if from == "" {

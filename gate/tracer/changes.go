@@ -6,29 +6,43 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"golang.org/x/sys/unix"
 )
 
-// file identifies a file whatever its name.
-type file struct{ device, inode uint64 }
-
-func files(open ...*os.File) []file {
-	var all []file
-	for _, f := range open {
-		var s unix.Stat_t
-		if f != nil && unix.Fstat(int(f.Fd()), &s) == nil {
-			all = append(all, file{s.Dev, s.Ino})
-		}
-	}
-	return all
-}
-
 // change describes what a call is about to change. The result is false for a call without a
 // lasting effect.
 func (l *loop) change(c *call) (Change, bool) {
+	change, lasts := l.decode(c)
+	if lasts && change.Verb != "send" {
+		change = inSQLite(change)
+	}
+	return change, lasts
+}
+
+// writes reports whether Options.Wrote counts a call.
+func (l *loop) writes(c *call) bool {
+	switch c.number() {
+	case unix.SYS_OPEN:
+		return c.arg(1)&unix.O_CREAT != 0
+	case unix.SYS_OPENAT:
+		return c.arg(2)&unix.O_CREAT != 0
+	case unix.SYS_CREAT, unix.SYS_MSYNC, unix.SYS_RENAME, unix.SYS_RENAMEAT, unix.SYS_RENAMEAT2,
+		unix.SYS_UNLINK, unix.SYS_UNLINKAT, unix.SYS_LINK, unix.SYS_LINKAT, unix.SYS_MKDIR, unix.SYS_MKDIRAT:
+		return true
+	case unix.SYS_WRITE, unix.SYS_WRITEV, unix.SYS_PWRITE64, unix.SYS_PWRITEV, unix.SYS_SENDTO, unix.SYS_SENDMSG,
+		unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_FTRUNCATE:
+		name := c.opened(0)
+		if s := l.sockets[name]; s != nil {
+			return s.peer != ""
+		}
+		return strings.HasPrefix(name, "socket:") || !passing(name)
+	}
+	return false
+}
+
+func (l *loop) decode(c *call) (Change, bool) {
 	here := func(path int) string { return c.path(unix.AT_FDCWD, path) }
 	at := func(dir, path int) string { return c.path(int32(c.arg(dir)), path) }
 	switch c.number() {
@@ -64,6 +78,14 @@ func (l *loop) change(c *call) (Change, bool) {
 		return truncate(here(0), here(0), c.arg(1))
 	case unix.SYS_FTRUNCATE:
 		return truncate(c.opened(0), c.descriptor(0), c.arg(1))
+	case unix.SYS_CHMOD, unix.SYS_SETXATTR:
+		return Change{Verb: "mark", Target: here(0)}, !passing(here(0))
+	case unix.SYS_FCHMODAT:
+		return Change{Verb: "mark", Target: at(0, 1)}, !passing(at(0, 1))
+	case unix.SYS_FSETXATTR:
+		return Change{Verb: "mark", Target: c.opened(0)}, !passing(c.opened(0))
+	case unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_MSYNC:
+		return Change{}, false // written data survives the death of a process anyway
 	case unix.SYS_COPY_FILE_RANGE, unix.SYS_SPLICE:
 		return l.write(c, 2)
 	}
@@ -87,6 +109,9 @@ func (c *call) path(dir int32, argument int) string {
 
 // passing reports whether a path belongs to a device or a process instead of a disk.
 func passing(path string) bool {
+	if strings.HasPrefix(path, "/dev/shm/") {
+		return false
+	}
 	return !strings.HasPrefix(path, "/") || strings.HasPrefix(path, "/dev/") || strings.HasPrefix(path, "/proc/") || strings.HasPrefix(path, "/memfd:")
 }
 
@@ -131,6 +156,9 @@ func truncate(name, path string, size uint64) (Change, bool) {
 
 // write describes a call that writes to the open file in an argument.
 func (l *loop) write(c *call, argument int) (Change, bool) {
+	if c.number() == unix.SYS_WRITE && c.arg(2) == 0 {
+		return Change{}, false
+	}
 	name := c.opened(argument)
 	change := Change{Verb: "write", Target: name}
 	if strings.HasPrefix(name, "socket:") {
@@ -138,7 +166,7 @@ func (l *loop) write(c *call, argument int) (Change, bool) {
 		if change.Target == "" {
 			return change, false
 		}
-	} else if passing(name) || !l.lasting(c.descriptor(argument)) {
+	} else if passing(name) || !lasting(c.descriptor(argument)) {
 		return change, false
 	}
 	change.Data = c.data()
@@ -146,14 +174,14 @@ func (l *loop) write(c *call, argument int) (Change, bool) {
 	return change, true
 }
 
-// lasting reports whether a descriptor leads to a file on a disk that is not the program's
-// own output. A removed file does not outlive the program.
-func (l *loop) lasting(descriptor string) bool {
+// lasting reports whether a descriptor leads to a file or a named pipe.
+// A removed file does not outlive the program.
+func lasting(descriptor string) bool {
 	var s unix.Stat_t
 	if unix.Stat(descriptor, &s) != nil {
 		return false
 	}
-	return s.Mode&unix.S_IFMT == unix.S_IFREG && s.Nlink > 0 && !slices.Contains(l.own, file{s.Dev, s.Ino})
+	return s.Nlink > 0
 }
 
 // number finds an integer behind its label in a file of /proc.

@@ -4,7 +4,9 @@ package tracer
 
 import (
 	"encoding/binary"
+	"errors"
 	"net/netip"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,7 +19,7 @@ import (
 type socket struct {
 	peer        string // empty: data sent here is no change
 	destination Destination
-	fresh       bool // nothing was sent to this unrouted server yet
+	fresh       bool // nothing was sent on this TCP connection yet
 	resolver    bool // leads to the DNS server of this package
 }
 
@@ -36,13 +38,17 @@ func (l *loop) network(c *call) bool {
 		return true
 	}
 	l.ask(c)
-	return l.fresh > 0 && l.greet(c)
+	return l.greet(c)
 }
 
 func (l *loop) connect(c *call) {
 	b := c.read(c.arg(1), min(c.arg(2), unix.SizeofSockaddrAny))
 	name := c.opened(0)
-	l.drop(name)
+	if _, err := os.Stat(c.descriptor(0)); errors.Is(err, os.ErrPermission) && c.alive() {
+		l.refuse(errors.New("the program has changed its user, and mqlab may not inspect its calls; start the program as that user, or add the capability: docker run --cap-add SYS_PTRACE"))
+		c.fail(unix.ECONNREFUSED)
+		return
+	}
 	if path := unixPath(b); path != "" {
 		l.connectUnix(c, name, path)
 		return
@@ -53,9 +59,6 @@ func (l *loop) connect(c *call) {
 	}
 	s := &socket{peer: addr.String(), destination: Destination{Addr: addr}}
 	l.sockets[name] = s
-	if l.options.Route == nil {
-		return
-	}
 	protocol := c.protocol()
 	if addr.Port() == 53 {
 		l.resolve(c, s, c.arg(1), b, protocol)
@@ -64,23 +67,13 @@ func (l *loop) connect(c *call) {
 	}
 }
 
-// drop forgets the former peer of a socket.
-func (l *loop) drop(name string) {
-	if s := l.sockets[name]; s != nil && s.fresh {
-		l.fresh--
-	}
-	delete(l.sockets, name)
-}
-
 // nameServices answer questions about names over a Unix socket. Unless they are refused,
 // names that they do not know never reach the DNS server of this package.
 var nameServices = []string{"/run/systemd/resolve/io.systemd.Resolve", "/var/run/nscd/socket", "/run/nscd/socket"}
 
 func (l *loop) connectUnix(c *call, name, path string) {
 	if slices.Contains(nameServices, path) {
-		if l.options.Route != nil {
-			c.fail(unix.ECONNREFUSED)
-		}
+		c.fail(unix.ECONNREFUSED)
 		return
 	}
 	l.sockets[name] = &socket{peer: path}
@@ -89,16 +82,14 @@ func (l *loop) connectUnix(c *call, name, path string) {
 // route asks Options.Route where a TCP connection leads.
 func (l *loop) route(c *call, s *socket, b []byte) {
 	s.destination.Name = l.names.name(s.destination.Addr.Addr())
+	s.fresh = true
 	r := l.options.Route(s.destination)
 	switch {
 	case r.Refuse, !r.To.IsValid() && s.destination.Name != "":
 		c.fail(unix.ECONNREFUSED)
 	case r.To.IsValid():
-		s.peer = ""
+		s.peer, s.destination.Routed = "", true
 		l.redirect(c, c.arg(1), b, r.To)
-	case len(l.options.Greetings) > 0:
-		s.fresh = true
-		l.fresh++
 	}
 }
 
@@ -128,9 +119,6 @@ func (l *loop) resolve(c *call, s *socket, at uint64, b []byte, protocol string)
 
 // ask handles questions to a DNS server that are sent without connect().
 func (l *loop) ask(c *call) {
-	if l.names == nil {
-		return
-	}
 	for _, at := range c.addresses() {
 		b := c.read(at, unix.SizeofSockaddrInet6)
 		if addr, ok := parse(b); ok && addr.Port() == 53 {
@@ -160,7 +148,7 @@ func (c *call) addresses() []uint64 {
 // receive makes an answer appear to come from the DNS server that the program has asked. at
 // is where the kernel stores the sender.
 func (l *loop) receive(c *call, at uint64) {
-	if at == 0 || l.names == nil {
+	if at == 0 {
 		return
 	}
 	if s := l.sockets[c.opened(0)]; s == nil || !s.resolver {
@@ -180,7 +168,7 @@ func (l *loop) receive(c *call, at uint64) {
 	}
 }
 
-// greet breaks a connection whose first bytes are a greeting of the broker's protocol.
+// greet breaks a connection whose first bytes Options.Greet refuses.
 func (l *loop) greet(c *call) bool {
 	s := l.sockets[c.opened(0)]
 	if s == nil || !s.fresh {
@@ -191,15 +179,10 @@ func (l *loop) greet(c *call) bool {
 		return false
 	}
 	s.fresh = false
-	l.fresh--
-	greets := func(greeting string) bool { return strings.HasPrefix(string(data), greeting) }
-	if !slices.ContainsFunc(l.options.Greetings, greets) {
+	if l.options.Greet(s.destination, data) {
 		return false
 	}
 	l.shutdown(c)
-	if l.options.Stranger != nil {
-		l.options.Stranger(s.destination)
-	}
 	return true
 }
 

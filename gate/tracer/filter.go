@@ -9,9 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// changing are the calls that always stop the program. fsync is missing: data survives the
-// death of a process without it.
-var changing = []uint32{
+// stopping are the calls that always stop the program.
+var stopping = []uint32{
 	unix.SYS_WRITE, unix.SYS_WRITEV, unix.SYS_PWRITE64, unix.SYS_PWRITEV, unix.SYS_PWRITEV2,
 	unix.SYS_SENDTO, unix.SYS_SENDMSG, unix.SYS_SENDMMSG,
 	unix.SYS_SENDFILE, unix.SYS_COPY_FILE_RANGE, unix.SYS_SPLICE,
@@ -20,7 +19,9 @@ var changing = []uint32{
 	unix.SYS_UNLINK, unix.SYS_UNLINKAT, unix.SYS_RMDIR,
 	unix.SYS_LINK, unix.SYS_LINKAT, unix.SYS_SYMLINK, unix.SYS_SYMLINKAT,
 	unix.SYS_MKDIR, unix.SYS_MKDIRAT,
-	unix.SYS_CONNECT,
+	unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_MSYNC,
+	unix.SYS_CHMOD, unix.SYS_FCHMODAT, unix.SYS_SETXATTR, unix.SYS_FSETXATTR,
+	unix.SYS_CONNECT, unix.SYS_RECVMSG,
 }
 
 // Offsets in the kernel's struct seccomp_data.
@@ -50,24 +51,26 @@ func unless(comparison uint16, k uint32, n uint8) unix.SockFilter {
 	return unix.SockFilter{Code: unix.BPF_JMP | comparison, K: k, Jf: n}
 }
 
-// filter is the seccomp program. With names, it also stops calls that ask for the sender
+// filter is the seccomp program. It also stops calls that ask for the sender
 // of a datagram, because a resolver compares the sender with its DNS server.
-func filter(names bool) []unix.SockFilter {
+func filter() []unix.SockFilter {
 	f := []unix.SockFilter{
 		load(offsetArch), {Code: unix.BPF_JMP | unix.BPF_JEQ, K: unix.AUDIT_ARCH_X86_64, Jt: 1}, give(unix.SECCOMP_RET_KILL_PROCESS),
 		load(offsetCall), unless(unix.BPF_JGE, x32, 1), give(missing),
 		// Without io_uring every runtime falls back to calls that can be traced.
 		unless(unix.BPF_JEQ, unix.SYS_IO_URING_SETUP, 1), give(missing),
 	}
-	for _, call := range changing {
+	for _, call := range stopping {
 		f = append(f, unless(unix.BPF_JEQ, call, 1), give(trace))
 	}
 	f = append(f, traceIf(unix.SYS_OPEN, 1, unix.O_CREAT|unix.O_TRUNC)...)
 	f = append(f, traceIf(unix.SYS_OPENAT, 2, unix.O_CREAT|unix.O_TRUNC)...)
-	if names {
-		f = append(f, unless(unix.BPF_JEQ, unix.SYS_RECVMSG, 1), give(trace))
-		f = append(f, traceIf(unix.SYS_RECVFROM, 4, ^uint32(0))...)
-	}
+	f = append(f, traceIf(unix.SYS_RECVFROM, 4, ^uint32(0))...)
+	f = append(f, traceIf(unix.SYS_MMAP, 3, unix.MAP_SHARED)...)
+	// The tracer could not read the memory of a process that forbids core dumps, so that call
+	// succeeds without an effect.
+	f = append(f, unless(unix.BPF_JEQ, unix.SYS_PRCTL, 5), load(offsetArgs), unless(unix.BPF_JEQ, unix.PR_SET_DUMPABLE, 3),
+		load(offsetArgs+8), unless(unix.BPF_JEQ, 0, 1), give(unix.SECCOMP_RET_ERRNO))
 	return append(f, give(allow))
 }
 
@@ -81,8 +84,8 @@ func traceIf(call uint32, argument uint32, bits uint32) []unix.SockFilter {
 
 // install puts the filter on the calling thread. Root installs it without no_new_privs, so
 // that sudo and su keep working.
-func install(names bool) error {
-	f := filter(names)
+func install() error {
+	f := filter()
 	program := unix.SockFprog{Len: uint16(len(f)), Filter: &f[0]}
 	set := func() error {
 		return unix.Prctl(unix.PR_SET_SECCOMP, unix.SECCOMP_MODE_FILTER, uintptr(unsafe.Pointer(&program)), 0, 0)

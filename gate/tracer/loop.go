@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"slices"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -17,45 +17,37 @@ import (
 // thread that traces the program: the kernel accepts ptrace calls from no other.
 type loop struct {
 	*Process
-	child     *os.File // the connection to Enter
+	child     *os.File // the connection to enter
 	loaded    chan struct{}
 	loadError error
-	names     *names             // nil without Options.Route
+	names     *names
 	sockets   map[string]*socket // by the name in /proc/PID/fd, such as socket:[4711]
-	fresh     int                // sockets whose first bytes must be compared with Options.Greetings
 	after     map[int]after      // by thread
-	own       []file             // Options.Out and Options.Err
 
-	line    []held         // threads that wait for a call to Options.Change
-	current int            // the thread whose change Options.Change is looking at; 0 if it was killed
-	telling bool           // Options.Change runs
-	told    chan struct{}  // Options.Change has returned
+	telling int            // running calls to Options.Change
+	told    chan int       // the thread whose call has returned
 	stopped chan os.Signal // SIGCHLD: a thread has stopped
 }
 
 // after runs when a thread's system call returns.
 type after func(*unix.PtraceRegsAmd64)
 
-// held is a thread that stands still before a change.
-type held struct {
-	thread int
-	change Change
-}
-
 func newLoop(o Options) *loop {
 	return &loop{
-		Process: &Process{options: o, wake: make(chan struct{}, 1), done: make(chan struct{}), mainDone: make(chan struct{}), threads: map[int]int{}},
+		Process: &Process{options: o, held: map[int]bool{}, mapped: map[string]bool{},
+			done: make(chan struct{}), mainDone: make(chan struct{}), threads: map[int]int{}},
 		loaded:  make(chan struct{}),
 		sockets: map[string]*socket{},
 		after:   map[int]after{},
-		own:     files(o.Out, o.Err),
-		told:    make(chan struct{}, 1), // Change may return after the end of the loop
+		names:   newNames(),
+		told:    make(chan int),
 		stopped: make(chan os.Signal, 1),
 	}
 }
 
 func (l *loop) run() {
 	signal.Notify(l.stopped, unix.SIGCHLD)
+	defer signal.Stop(l.stopped)
 	for {
 		thread, status, err := l.next()
 		if err != nil { // ECHILD: the program has ended
@@ -63,7 +55,6 @@ func (l *loop) run() {
 		}
 		l.handle(thread, status)
 	}
-	signal.Stop(l.stopped)
 	l.names.close()
 	if l.loadError == nil && !isClosed(l.loaded) {
 		l.loadError = errors.New("tracer: the child ended before it executed the command")
@@ -85,8 +76,13 @@ func isClosed(c chan struct{}) bool {
 // of the program can cause anything to do, so that the wait needs no signal.
 func (l *loop) next() (int, unix.WaitStatus, error) {
 	for {
+		select { // other threads may stop so often that the wait below is never reached
+		case thread := <-l.told:
+			l.release(thread)
+		default:
+		}
 		options := unix.WALL | unix.WNOTHREAD
-		if l.telling {
+		if l.telling > 0 {
 			options |= unix.WNOHANG
 		}
 		var status unix.WaitStatus
@@ -99,10 +95,8 @@ func (l *loop) next() (int, unix.WaitStatus, error) {
 		}
 		select {
 		case <-l.stopped:
-		case <-l.told:
-			l.release()
-		case <-l.wake:
-			l.dismiss()
+		case thread := <-l.told:
+			l.release(thread)
 		}
 	}
 }
@@ -126,7 +120,6 @@ func (l *loop) handle(thread int, status unix.WaitStatus) {
 		l.resume(thread, 0)
 	case sig == unix.SIGTRAP|0x80:
 		l.returned(thread)
-		l.resume(thread, 0)
 	default:
 		l.resume(thread, sig)
 	}
@@ -167,15 +160,21 @@ func processOf(thread int) int {
 func (l *loop) ended(thread int, status unix.WaitStatus) {
 	delete(l.after, thread)
 	l.mu.Lock()
+	if thread != l.pid && l.threads[thread] == thread {
+		l.childEnded = time.Now()
+	}
 	delete(l.threads, thread)
+	delete(l.held, thread)
 	if thread == l.pid {
 		l.code, l.signal = max(0, status.ExitStatus()), max(0, status.Signal())
 	}
 	l.mu.Unlock()
+	if status.Signal() == unix.SIGSYS {
+		l.refuse(errors.New("a process of the program died of SIGSYS: mqlab traces 64-bit programs only"))
+	}
 	if thread == l.pid {
 		close(l.mainDone)
 	}
-	l.forget(thread)
 }
 
 // executed handles a thread that has loaded a new executable. All other threads of the
@@ -188,6 +187,7 @@ func (l *loop) executed(pid int) {
 		l.mu.Unlock()
 	}
 	delete(l.after, pid)
+	l.checkSetuid(pid)
 	if pid == l.pid && !isClosed(l.loaded) {
 		close(l.loaded)
 	}
@@ -201,6 +201,9 @@ func (l *loop) returned(thread int) {
 	if after != nil && unix.PtraceGetRegsAmd64(thread, &r) == nil {
 		after(&r)
 	}
+	if !l.held[thread] { // only this loop writes to the map
+		l.resume(thread, 0)
+	}
 }
 
 // call handles a thread that stands before a system call.
@@ -209,60 +212,67 @@ func (l *loop) call(thread int) {
 	if unix.PtraceGetRegsAmd64(thread, &c.regs) != nil {
 		return // killed
 	}
-	if l.network(c) || !l.watched.Load() || l.options.Change == nil {
-		l.resume(thread, 0)
-		return
+	switch {
+	case c.number() == unix.SYS_MMAP:
+		l.noteMapping(c)
+	case l.network(c):
+	case l.options.Wrote != nil && l.writes(c):
+		l.after[thread] = func(*unix.PtraceRegsAmd64) { l.hold(thread, l.options.Wrote) }
+	case l.options.Change != nil:
+		if change, ok := l.change(c); ok {
+			l.hold(thread, func() { l.options.Change(change) })
+			return
+		}
 	}
-	change, ok := l.change(c)
-	if !ok {
-		l.resume(thread, 0)
-		return
-	}
-	change.Thread = thread
-	l.line = append(l.line, held{thread, change})
-	l.tell()
+	l.resume(thread, 0)
 }
 
-// tell calls Options.Change for the first thread in line.
-func (l *loop) tell() {
-	if l.telling || len(l.line) == 0 || l.killed.Load() {
-		return
+// noteMapping remembers a file that is shared with the program's memory.
+func (l *loop) noteMapping(c *call) {
+	if name := c.opened(4); c.arg(2)&unix.PROT_WRITE != 0 && !passing(name) {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.mapped[name] = true
 	}
-	next := l.line[0]
-	l.line = l.line[1:]
-	l.current, l.telling = next.thread, true
+}
+
+// hold keeps a thread stopped until tell returns.
+func (l *loop) hold(thread int, tell func()) {
+	l.mu.Lock()
+	l.held[thread] = true
+	l.mu.Unlock()
+	l.telling++
 	go func() {
-		l.options.Change(next.change)
-		l.told <- struct{}{}
+		tell()
+		select {
+		case l.told <- thread:
+		case <-l.done:
+		}
 	}()
 }
 
-// release lets the current thread make its change.
-func (l *loop) release() {
-	l.telling = false
-	if l.current != 0 {
-		l.resume(l.current, 0)
-		l.current = 0
+// release resumes a held thread, unless the thread was killed in the meantime.
+func (l *loop) release(thread int) {
+	l.telling--
+	l.mu.Lock()
+	alive := l.held[thread]
+	delete(l.held, thread)
+	l.mu.Unlock()
+	if alive && !l.killed.Load() {
+		l.resume(thread, 0)
 	}
-	l.dismiss()
-	l.tell()
 }
 
-// dismiss lets the threads in line go on if changes are no longer watched.
-func (l *loop) dismiss() {
-	if l.watched.Load() {
+// checkSetuid refuses an executable that would run without its privileges.
+func (l *loop) checkSetuid(pid int) {
+	exe := fmt.Sprintf("/proc/%d/exe", pid)
+	var s unix.Stat_t
+	if os.Geteuid() == 0 || unix.Stat(exe, &s) != nil {
 		return
 	}
-	for _, h := range l.line {
-		l.resume(h.thread, 0)
+	if s.Mode&unix.S_ISUID != 0 && int(s.Uid) != os.Geteuid() || s.Mode&unix.S_ISGID != 0 && int(s.Gid) != os.Getegid() {
+		path, _ := os.Readlink(exe)
+		l.refuse(fmt.Errorf("%s is a setuid or setgid program and loses its privileges when traced; run mqlab as root: sudo -E mqlab test ...", path)) //nolint:staticcheck // the dots stand for the arguments
+		l.Kill()
 	}
-	l.line = nil
-}
-
-// forget removes a thread that was killed while it stood before a change.
-func (l *loop) forget(thread int) {
-	if l.current == thread {
-		l.current = 0
-	}
-	l.line = slices.DeleteFunc(l.line, func(h held) bool { return h.thread == thread })
 }

@@ -102,3 +102,6 @@ func (c *call) opened(argument int) string {
 	name, _ := os.Readlink(c.descriptor(argument))
 	return name
 }
+
+// alive reports whether the thread still stands before its call.
+func (c *call) alive() bool { return unix.PtraceGetRegsAmd64(c.thread, &c.regs) == nil }

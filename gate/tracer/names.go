@@ -9,6 +9,8 @@ import (
 	"io"
 	"net"
 	"net/netip"
+	"os"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -47,9 +49,6 @@ func newNames() *names {
 
 // close stops all servers and waits for their goroutines.
 func (n *names) close() {
-	if n == nil {
-		return
-	}
 	n.stop()
 	n.tasks.Wait()
 }
@@ -161,7 +160,7 @@ func (n *names) answer(u upstream, question []byte) []byte {
 	if end == 0 {
 		return nil
 	}
-	if answer, err := n.forward(u, question); err == nil && known(answer) {
+	if answer, err := n.forward(u, question); err == nil && (known(answer) || n.searchFinds(name)) {
 		return answer
 	}
 	if n.ctx.Err() != nil {
@@ -172,6 +171,28 @@ func (n *names) answer(u upstream, question []byte) []byte {
 	}
 	return compose(question[:end], n.invent(name))
 }
+
+// searchFinds reports whether the program will find a name under another search domain. A
+// resolver goes on to the next domain only if it is told that the name does not exist.
+func (n *names) searchFinds(name string) bool {
+	conf, _ := os.ReadFile("/etc/resolv.conf") // without the file there are no search domains
+	line := searchLine.FindSubmatch(conf)
+	if line == nil {
+		return false
+	}
+	for _, domain := range strings.Fields(strings.ToLower(string(line[1]))) {
+		if short, ok := strings.CutSuffix(name, "."+strings.TrimSuffix(domain, ".")); ok {
+			name = short
+			break
+		}
+	}
+	ctx, cancel := context.WithTimeout(n.ctx, patience)
+	defer cancel()
+	_, err := net.DefaultResolver.LookupHost(ctx, name)
+	return err == nil
+}
+
+var searchLine = regexp.MustCompile(`(?m)^(?:search|domain)[ \t]+(.*)`)
 
 // forward sends a question to the program's server.
 func (n *names) forward(u upstream, question []byte) ([]byte, error) {

@@ -3,12 +3,12 @@
 package tracer
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"runtime"
 	"strings"
 	"syscall"
@@ -16,19 +16,36 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// enterName is the name under which Start runs the caller's own executable.
+const enterName = "mqlab-tracer"
+
+// The child becomes the program before the other packages of the executable are initialized.
+func init() {
+	if len(os.Args) > 0 && os.Args[0] == enterName {
+		enter(os.Args[1:])
+	}
+}
+
+// Check returns an error if programs cannot be traced here.
+func Check() error {
+	p, err := launch("/proc/self/exe", Options{Command: []string{enterName}}) // exits at once
+	if err == nil {
+		<-p.Done()
+	}
+	return err
+}
+
 // Start runs a program. It returns when the program's executable is loaded.
 func Start(o Options) (*Process, error) {
-	if len(os.Args) > 1 && os.Args[1] == EnterArg {
-		return nil, errors.New("tracer: the main function must call Enter if the first argument is " + EnterArg)
-	}
-	path, err := find(o)
+	path, err := exec.LookPath(o.Command[0])
 	if err != nil {
 		return nil, err
 	}
+	return launch(path, o)
+}
+
+func launch(path string, o Options) (*Process, error) {
 	l := newLoop(o)
-	if o.Route != nil {
-		l.names = newNames()
-	}
 	started := make(chan error)
 	onOwnThread(func() {
 		err := l.start(path)
@@ -46,27 +63,6 @@ func Start(o Options) (*Process, error) {
 		return nil, err
 	}
 	return l.Process, nil
-}
-
-// find returns the path of the executable, like exec.Command.
-func find(o Options) (string, error) {
-	if len(o.Command) == 0 {
-		return "", errors.New("no command")
-	}
-	if o.Dir != "" {
-		if _, err := os.Stat(o.Dir); err != nil {
-			return "", err
-		}
-	}
-	name := o.Command[0]
-	if strings.Contains(name, "/") && !filepath.IsAbs(name) {
-		path, err := filepath.Abs(filepath.Join(o.Dir, name))
-		if err != nil {
-			return "", err
-		}
-		name = path
-	}
-	return exec.LookPath(name)
 }
 
 // onOwnThread runs f on a thread without children, because f waits for every child of its
@@ -109,19 +105,9 @@ func (l *loop) start(path string) error {
 		return err
 	}
 	defer null.Close()
-	out, errs := l.options.Out, l.options.Err
-	if out == nil {
-		out = null
-	}
-	if errs == nil {
-		errs = null
-	}
-	names := ""
-	if l.names != nil {
-		names = "names"
-	}
-	child, err := os.StartProcess("/proc/self/exe", append([]string{os.Args[0], EnterArg, names, path}, l.options.Command...),
-		&os.ProcAttr{Dir: l.options.Dir, Env: l.options.Env, Files: []*os.File{null, out, errs, there}, Sys: &syscall.SysProcAttr{Setpgid: true}})
+	out := cmp.Or(l.options.Output, null)
+	child, err := os.StartProcess("/proc/self/exe", append([]string{enterName, path}, l.options.Command...),
+		&os.ProcAttr{Env: l.options.Env, Files: []*os.File{null, out, out, there}, Sys: &syscall.SysProcAttr{Setpgid: true}})
 	if err != nil {
 		here.Close()
 		return err
@@ -151,10 +137,10 @@ const follow = unix.PTRACE_O_TRACESECCOMP | unix.PTRACE_O_TRACESYSGOOD | unix.PT
 func (l *loop) attach() error {
 	var thread int
 	if _, err := fmt.Fscanln(l.child, &thread); err != nil {
-		return errors.New("tracer: the child ended before it called Enter")
+		return errors.New("attach to the child process: it ended too early")
 	}
 	if err := ptrace(unix.PTRACE_SEIZE, thread, follow); err != nil {
-		return fmt.Errorf("%w: %s", ErrUnavailable, refusal(err))
+		return errors.New(refusal(err))
 	}
 	l.threads[thread] = l.pid
 	_, err := fmt.Fprintln(l.child, "go")
@@ -197,28 +183,32 @@ func (l *loop) entered(path string) error {
 		return err
 	}
 	if step == "filter" {
-		return fmt.Errorf("%w: the kernel accepts no seccomp filter (%w)", ErrUnavailable, number)
+		return fmt.Errorf("the kernel accepts no seccomp filter (%w)", number)
 	}
 	return &os.PathError{Op: "exec", Path: path, Err: number}
 }
 
-// Enter turns the child that Start has created into the program. args are the arguments
-// after EnterArg. Enter never returns.
-func Enter(args []string) {
+// enter turns the child that Start has created into the program, and never returns. args are
+// the executable's path and the command.
+func enter(args []string) {
+	env, err := os.ReadFile("/proc/self/environ") // other packages may have changed os.Environ
+	if err != nil || len(args) < 2 {
+		os.Exit(2)
+	}
 	runtime.LockOSThread() // the tracer and the filter belong to this thread
 	unix.CloseOnExec(3)
 	parent := os.NewFile(3, "parent")
-	fmt.Fprintln(parent, unix.Gettid())
+	_, _ = fmt.Fprintln(parent, unix.Gettid())
 	var word string
-	if _, err := fmt.Fscanln(parent, &word); err != nil || len(args) < 3 {
+	if _, err := fmt.Fscanln(parent, &word); err != nil {
 		os.Exit(2) // the parent has ended or may not trace
 	}
-	step, err := "filter", install(args[0] == "names")
+	step, err := "filter", install()
 	if err == nil {
-		step, err = "exec", syscall.Exec(args[1], args[2:], os.Environ())
+		step, err = "exec", syscall.Exec(args[0], args[1:], strings.FieldsFunc(string(env), func(r rune) bool { return r == 0 }))
 	}
 	var number syscall.Errno
 	errors.As(err, &number)
-	fmt.Fprintln(parent, step, uint(number))
+	_, _ = fmt.Fprintln(parent, step, uint(number))
 	os.Exit(2)
 }

@@ -2,15 +2,10 @@
 
 package tracer
 
-import (
-	"fmt"
-	"os"
-)
+import "errors"
 
-// Start returns ErrUnavailable on this system.
-func Start(Options) (*Process, error) {
-	return nil, fmt.Errorf("%w: tracing needs Linux on x86-64", ErrUnavailable)
-}
+// Check returns an error: programs cannot be traced on this system.
+func Check() error { return errors.New("tracing needs Linux on x86-64") }
 
-// Enter ends the process: Start never creates a child on this system.
-func Enter([]string) { os.Exit(2) }
+// Start returns the error of Check.
+func Start(Options) (*Process, error) { return nil, Check() }

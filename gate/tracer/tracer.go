@@ -7,38 +7,38 @@
 package tracer
 
 import (
-	"errors"
 	"net/netip"
 	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
+	"time"
 )
 
 // Options say what to run and how its calls are handled.
 type Options struct {
-	Command  []string
-	Dir      string   // working directory; empty: the caller's
-	Env      []string // complete environment
-	Out, Err *os.File // nil: /dev/null. Writes to these files are no changes.
+	Command []string
+	Env     []string // complete environment
+	Output  *os.File // a pipe for standard output and standard error
 	// Route decides where a TCP connection leads. Route must not block.
 	Route func(Destination) Route
-	// Greetings are the first bytes of the broker's protocol, such as "AMQP". If the program
-	// greets a server that Route has left unchanged, the greeting is not sent: the call fails
-	// with ECONNRESET, the connection is closed, and the tracer calls Stranger.
-	Greetings []string
-	Stranger  func(Destination)
-	// Change is called before each lasting change while changes are watched. The thread that
-	// makes the change stands still until Change returns. All other threads run on, and their
-	// changes wait in line. Calls never overlap.
+	// Greet is called with the first bytes for each TCP connection. If Greet returns false,
+	// the bytes are not sent and the connection is reset. Greet must not block.
+	Greet func(to Destination, data []byte) bool
+	// Change is called before each lasting change; it may be nil. The thread that makes the
+	// change stands still until Change returns. All other threads run on, so calls can overlap.
 	Change func(Change)
+	// Wrote takes the place of Change. It is called after each system call that is meant to
+	// write, including fsync and calls that change nothing.
+	Wrote func()
 }
 
 // Destination is where the program wants to connect.
 type Destination struct {
-	Addr netip.AddrPort
-	Name string // the host name, if no DNS server knows it
+	Addr   netip.AddrPort
+	Name   string // the host name, if no DNS server knows it
+	Routed bool   // the connection was led elsewhere
 }
 
 // Route is where a connection leads. The zero value leaves the destination unchanged.
@@ -49,47 +49,43 @@ type Route struct {
 
 // Change is a system call with an effect that outlives the program.
 type Change struct {
-	Verb   string // create, write, send, rename, remove or truncate
+	Verb   string // create, write, send, rename, remove, truncate, or mark for a file's attributes
 	Target string // a file's absolute path, or the peer: 127.0.0.1:5432 or a Unix socket's path
 	Text   string // the readable beginning of Data; empty for binary data
 	Data   []byte // the written bytes, at most 64 KB
-	Thread int
+	// Provisional marks a part of a SQLite transaction that a crash would roll back.
+	Provisional bool
 }
-
-// ErrUnavailable is returned by Start, with the reason, if programs cannot be traced here.
-var ErrUnavailable = errors.New("programs cannot be traced")
-
-// EnterArg is the first argument of the child process that Start creates from the caller's
-// own executable. The caller's main function must then call Enter.
-const EnterArg = "enter"
 
 // Process is a traced program: its main process and all descendants.
 type Process struct {
 	options  Options
 	pid      int
-	watched  atomic.Bool
 	killed   atomic.Bool
-	wake     chan struct{} // asks the loop to look at watched again
 	done     chan struct{}
 	mainDone chan struct{}
 
-	mu      sync.Mutex
-	threads map[int]int // the process of each thread
-	refused error
-	code    int
-	signal  syscall.Signal
+	mu         sync.Mutex
+	threads    map[int]int  // the process of each thread
+	held       map[int]bool // threads that wait for Options.Change
+	mapped     map[string]bool
+	refused    error
+	code       int
+	signal     syscall.Signal
+	childEnded time.Time
 }
 
 // PID returns the process ID of the main process.
 func (p *Process) PID() int { return p.pid }
 
-// Watch switches calls to Options.Change on or off. They are off at first.
-func (p *Process) Watch(on bool) {
-	p.watched.Store(on)
-	select {
-	case p.wake <- struct{}{}:
-	default:
+// Forked reports whether the program has had a second process since a given time.
+func (p *Process) Forked(since time.Time) bool {
+	if len(p.processes()) > 1 {
+		return true
 	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.childEnded.After(since)
 }
 
 // Kill sends SIGKILL to every process of the program and does not wait for their end.
@@ -100,15 +96,15 @@ func (p *Process) Kill() {
 
 // Signal sends a signal to the main process or to all processes.
 func (p *Process) Signal(s syscall.Signal, all bool) {
-	for _, pid := range p.Processes() {
+	for _, pid := range p.processes() {
 		if all || pid == p.pid {
 			_ = syscall.Kill(pid, s) // fails if the process has just ended
 		}
 	}
 }
 
-// Processes returns the IDs of all running processes in ascending order.
-func (p *Process) Processes() []int {
+// processes returns the IDs of all running processes in ascending order.
+func (p *Process) processes() []int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var pids []int

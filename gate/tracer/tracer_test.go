@@ -3,70 +3,195 @@
 package tracer
 
 import (
+	"io"
 	"net"
 	"net/netip"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
+	"sync"
+	"syscall"
 	"testing"
+	"time"
+	"unicode/utf8"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
 )
 
+// The test binary plays a program if this variable names a part.
+const envPart = "TRACER_PART"
+
 func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && os.Args[1] == EnterArg {
-		Enter(os.Args[2:])
-	}
-	os.Exit(m.Run())
-}
-
-func TestChangesOfAShell(t *testing.T) {
-	dir := t.TempDir()
-	var changes []string
-	var p *Process
-	watching := make(chan struct{})
-	p, err := Start(Options{
-		Command: []string{"sh", "-c", "echo first >a; read line <go; echo second >a; mv a b"},
-		Dir:     dir,
-		Env:     os.Environ(),
-		Change: func(c Change) {
-			<-watching
-			changes = append(changes, c.Verb+" "+filepath.Base(c.Target)+" "+c.Text)
-		},
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	p.Watch(true)
-	close(watching)
-	<-p.Done()
-	if code, signal := p.Exit(); signal != 0 {
-		t.Errorf("exit code %d, signal %v", code, signal)
-	}
-	if !slices.Contains(changes, "rename b ") {
-		t.Errorf("changes: %q", changes)
+	switch os.Getenv(envPart) {
+	case "":
+		os.Exit(m.Run())
+	case "go":
+		must(must(net.Dial("tcp", "broker.invalid:5672")).Write([]byte("hello")))
+		must(must(os.Create("out")).WriteString("order-1"))
+	case "io_uring":
+		var parameters [120]byte
+		_, _, e := unix.Syscall(unix.SYS_IO_URING_SETUP, 1, uintptr(unsafe.Pointer(&parameters)), 0)
+		os.Exit(int(e))
 	}
 }
 
-func TestConnectIsRouted(t *testing.T) {
-	proxy, err := net.Listen("tcp", "127.0.0.1:0")
+func must[T any](v T, err error) T {
 	if err != nil {
-		t.Fatal(err)
+		panic(err)
 	}
-	defer proxy.Close()
-	p, err := Start(Options{
-		Command: []string{"bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/5672"},
-		Env:     os.Environ(),
-		Route:   func(Destination) Route { return Route{To: netip.MustParseAddrPort(proxy.Addr().String())} },
-	})
-	if err != nil {
-		t.Fatal(err)
+	return v
+}
+
+// run runs a command to its end in a new folder, and returns its changes there.
+func run(t *testing.T, o Options) (p *Process, changes []string) {
+	t.Helper()
+	if _, err := exec.LookPath(o.Command[0]); err != nil {
+		t.Skipf("%s is not installed", o.Command[0])
 	}
-	conn, err := proxy.Accept()
-	if err != nil {
-		t.Fatal(err)
+	dir := must(filepath.EvalSymlinks(t.TempDir()))
+	t.Chdir(dir)
+	var mu sync.Mutex
+	if o.Change == nil && o.Wrote == nil {
+		o.Change = func(c Change) {
+			mu.Lock()
+			defer mu.Unlock()
+			if name, inside := strings.CutPrefix(c.Target, dir+"/"); inside && !c.Provisional {
+				changes = append(changes, strings.TrimSpace(c.Verb+" "+name+" "+c.Text))
+			}
+		}
 	}
-	conn.Close()
+	o.Env, o.Greet = append(os.Environ(), o.Env...), func(Destination, []byte) bool { return true }
+	p = must(Start(o))
+	defer time.AfterFunc(2*time.Minute, p.Kill).Stop()
 	<-p.Done()
-	if code, _ := p.Exit(); code != 0 {
-		t.Errorf("exit code %d", code)
+	return p, changes
+}
+
+func TestChanges(t *testing.T) {
+	_, got := run(t, Options{Command: []string{"sh", "-c", "echo first >a; echo second >a; : >>a; sync a; echo nothing | cat; mv a b; chmod 600 b; rm -f b c"}})
+	if want := []string{"create a", "write a first", "truncate a", "write a second", "rename b", "mark b", "remove b"}; !slices.Equal(got, want) {
+		t.Errorf("changes %q, want %q", got, want)
 	}
+}
+
+// Each runtime connects to a name that no DNS server knows, and then writes a file.
+func TestRuntimes(t *testing.T) {
+	java := filepath.Join(t.TempDir(), "Main.java")
+	must(0, os.WriteFile(java, []byte(`class Main { public static void main(String[] a) throws Exception {
+		new java.net.Socket("broker.invalid", 5672).getOutputStream().write("hello".getBytes());
+		java.nio.file.Files.writeString(java.nio.file.Path.of("out"), "order-1"); } }`), 0o666))
+	for name, command := range map[string][]string{
+		"go":     {must(os.Executable())},
+		"jvm":    {"java", java},
+		"node":   {"node", "-e", `net.connect(5672, "broker.invalid").end("hello", () => fs.writeFile("out", "order-1", () => process.exit()))`},
+		"python": {"python3", "-c", `import socket; socket.create_connection(("broker.invalid", 5672)).send(b"hello"); open("out", "w").write("order-1")`},
+		"bash":   {"bash", "-c", "printf hello >/dev/tcp/broker.invalid/5672 && (printf order-1 >out)"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			proxy := must(net.Listen("tcp", "127.0.0.1:0"))
+			defer proxy.Close()
+			_, got := run(t, Options{Command: command, Env: []string{envPart + "=go", "UV_USE_IO_URING=1"},
+				Route: func(Destination) Route { return Route{To: netip.MustParseAddrPort(proxy.Addr().String())} }})
+			if want := []string{"create out", "write out order-1"}; !slices.Equal(got, want) {
+				t.Fatalf("changes %q, want %q", got, want)
+			}
+			if sent := string(must(io.ReadAll(must(proxy.Accept())))); sent != "hello" {
+				t.Errorf("the proxy got %q", sent)
+			}
+		})
+	}
+}
+
+func TestSQLiteCommits(t *testing.T) {
+	for _, mode := range []string{"DELETE", "TRUNCATE", "PERSIST", "WAL"} {
+		_, got := run(t, Options{Command: []string{"python3", "-c", `import os, sqlite3
+db = sqlite3.connect("a.db"); db.execute("PRAGMA journal_mode=` + mode + `"); db.execute("CREATE TABLE t (id)")
+os.mkdir("begin")
+for rows in 1, 5000:
+    with db: db.executemany("INSERT INTO t VALUES (?)", [[i] for i in range(rows)])
+os._exit(0)`}})
+		if got = got[slices.Index(got, "create begin")+1:]; !slices.Equal(got, []string{"write a.db COMMIT", "write a.db COMMIT"}) {
+			t.Errorf("%s: %q", mode, got)
+		}
+	}
+}
+
+func TestOnlyTheWritingThreadIsHeld(t *testing.T) {
+	var meeting sync.WaitGroup
+	meeting.Add(2)
+	p, _ := run(t, Options{Command: []string{"sh", "-c", ": >a & : >b; wait"}, Change: func(Change) {
+		meeting.Done()
+		meeting.Wait()
+	}})
+	if _, signal := p.Exit(); signal != 0 || !p.Forked(time.Time{}) {
+		t.Errorf("signal %v, forked %v", signal, p.Forked(time.Time{}))
+	}
+}
+
+func TestWroteComesAfterTheCallAndCountsFsync(t *testing.T) {
+	var sizes []int64
+	run(t, Options{Command: []string{"sh", "-c", "echo abc >a; sync a; : >>a"}, Wrote: func() { sizes = append(sizes, must(os.Stat("a")).Size()) }})
+	if want := []int64{0, 4, 4, 4}; !slices.Equal(sizes, want) {
+		t.Errorf("sizes %v, want %v", sizes, want)
+	}
+}
+
+func TestIOUringIsMissing(t *testing.T) {
+	p, _ := run(t, Options{Command: []string{must(os.Executable())}, Env: []string{envPart + "=io_uring"}})
+	if code, _ := p.Exit(); code != int(unix.ENOSYS) {
+		t.Errorf("io_uring_setup returned %v", unix.Errno(code))
+	}
+}
+
+func TestSetuid(t *testing.T) {
+	p, _ := run(t, Options{Command: []string{"su", "--version"}})
+	if os.Geteuid() != 0 {
+		if err := p.Refused(); err == nil || !strings.Contains(err.Error(), "sudo -E mqlab") {
+			t.Errorf("refusal: %v", err)
+		}
+		return
+	}
+	if err := p.Refused(); err != nil {
+		t.Errorf("root was refused: %v", err)
+	}
+	const nobody = 65534
+	again := exec.CommandContext(t.Context(), "/proc/self/exe", "-test.run=^(TestSetuid|TestChanges)$")
+	again.Dir, again.Env = "/", []string{"PATH=/usr/bin:/bin"}
+	again.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
+	if out, err := again.CombinedOutput(); err != nil {
+		t.Errorf("as an ordinary user: %v\n%s", err, out)
+	}
+}
+
+func TestReadable(t *testing.T) {
+	for data, want := range map[string]string{
+		"Q\x00\x00\x00\x0bCOMMIT\x00": "COMMIT", "p\x00\x00\x00\x0bsecret\x00": "login", "*2\r\n$4\r\nAUTH\r\n$6\r\nsecret\r\n": "login",
+		"*3\r\n$3\r\nSET\r\n$6\r\nseen:1\r\n$1\r\n1\r\n": "SET seen:1", "\x07\x00\x00\x00\x03COMMIT": "COMMIT", "\x17\x03\x03\x00\x02\x99\xf0": "",
+		"POST /pay?key=secret HTTP/1.1\r\nAuthorization: Bearer a-very-long-secret-token\r\n": "POST /pay",
+	} {
+		if got := readable([]byte(data)); got != want {
+			t.Errorf("%q reads %q, want %q", data, got, want)
+		}
+	}
+}
+
+// A program can send any bytes to a server, or to the DNS server of this package.
+func FuzzSentBytes(f *testing.F) {
+	question := []byte("\x00\x01\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00\x06broker\x07invalid\x00\x00\x01\x00\x01")
+	for n := range len(question) + 1 {
+		f.Add(question[:n])
+	}
+	f.Fuzz(func(t *testing.T, data []byte) {
+		if text := readable(data); !utf8.ValidString(text) {
+			t.Errorf("%q reads %q", data, text)
+		}
+		if name, _, end := parseQuestion(data); end > 0 {
+			if again, _, _ := parseQuestion(compose(data[:end], netip.Addr{})); again != name {
+				t.Errorf("the answer is about %q, not %q", again, name)
+			}
+		}
+	})
 }

@@ -5,7 +5,6 @@ import (
 	"net"
 	"os"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 )
@@ -24,44 +23,85 @@ func (p Protocol) Whereabouts(port int) *strings.Replacer {
 	return strings.NewReplacer("${broker.url}", p.at(port), "${broker.host}", "127.0.0.1", "${broker.port}", strconv.Itoa(port))
 }
 
-// Environment is that of a foreign program: ours without what belongs to mqlab,
-// with the proxy wherever a variable names a broker, and with the step's own. It
-// tells which variables were replaced. A program under test must never get to
-// another broker than the test's.
-func (p Protocol) Environment(port int, own []string) (env []string, replaced string, err error) {
-	host, url := net.JoinHostPort("127.0.0.1", strconv.Itoa(port)), p.at(port)
-	addresses := regexp.MustCompile(`(?i)\b(?:` + strings.ReplaceAll(strings.Join(p.Schemes, "|"), "+", `\+`) + `)://[^\s,;"']+`)
-	ports := regexp.MustCompile(`[\w.-]+:` + strconv.Itoa(p.Port) + `\b`)
-	anywhere := regexp.MustCompile(`[\w.-]+:\d+\b`)
-	var names []string
+// Environment holds the variables of a program under test.
+type Environment struct {
+	Variables []string // each NAME=VALUE
+	Replaced  []string // the names of the variables that now point to the proxy
+	// Told is set if a variable now holds the proxy's port. A host alone would lead to any
+	// broker on the usual port of this machine.
+	Told bool
+}
+
+// Environment returns mqlab's environment without its own variables, and with the proxy in
+// the place of every broker address. The entries in own are added.
+func (p Protocol) Environment(port int, own []string) (e Environment, err error) {
+	replace := p.replacer(port)
 	for _, kv := range os.Environ() {
 		name, value, _ := strings.Cut(kv, "=")
 		if strings.HasPrefix(name, "MQLAB_") {
 			continue
 		}
-		upper := strings.ToUpper(name)
-		about := slices.ContainsFunc(p.Names, func(part string) bool { return strings.Contains(upper, part) })
-		fresh := ports.ReplaceAllString(addresses.ReplaceAllString(value, url), host)
-		switch {
-		case fresh != value:
-		case about && !strings.Contains(value, "://") && anywhere.MatchString(value):
-			fresh = anywhere.ReplaceAllString(value, host)
-		case about && (strings.HasSuffix(upper, "HOST") || strings.HasSuffix(upper, "SERVER") || strings.HasSuffix(upper, "HOSTNAME")):
-			fresh = "127.0.0.1"
-		case value == strconv.Itoa(p.Port), about && strings.HasSuffix(upper, "PORT"):
-			fresh = strconv.Itoa(port)
-		}
+		fresh := replace(name, value)
 		if fresh != value {
-			names = append(names, name)
+			e.Replaced = append(e.Replaced, name)
+			e.Told = e.Told || strings.Contains(fresh, strconv.Itoa(port))
 		}
-		env = append(env, name+"="+fresh)
+		e.Variables = append(e.Variables, name+"="+fresh)
 	}
 	for _, kv := range own {
 		name, value, ok := strings.Cut(kv, "=")
 		if !ok || name == "" {
-			return nil, "", fmt.Errorf("env: %q is not NAME=VALUE", kv)
+			return e, fmt.Errorf("env: %q is not NAME=VALUE", kv)
 		}
-		env = append(env, name+"="+p.Whereabouts(port).Replace(value))
+		e.Variables = append(e.Variables, name+"="+p.Whereabouts(port).Replace(value))
 	}
-	return env, strings.Join(names, ","), nil
+	return e, nil
+}
+
+const loopback = "127.0.0.1"
+
+var (
+	anyAddress = regexp.MustCompile(`[\w.-]+:\d+\b`)
+	hostList   = regexp.MustCompile(`^[\w.-]*[a-zA-Z.][\w.-]*(, ?[\w.-]+)*$`)
+	hostName   = regexp.MustCompile(`(?i)(HOST|HOSTNAME|SERVER)$`)
+	listName   = regexp.MustCompile(`(?i)(ADDRESSES|BROKERS|SERVERS)$`)
+	portName   = regexp.MustCompile(`(?i)PORT$`)
+	// otherName matches variables that mention the broker but do not hold its address.
+	otherName = regexp.MustCompile(`(?i)V(IRTUAL)?_?HOST|METRICS|MANAGEMENT|JMX|HEALTH|EXPORTER|PROMETHEUS|REGISTRY|HTTP|PASSWORD|(TRANS|SUP|RE|IM|EX)PORT$`)
+)
+
+// replacer returns a function that puts the proxy's address into the value of a variable.
+func (p Protocol) replacer(port int) func(name, value string) string {
+	number, names := strconv.Itoa(port), strings.Join(p.Names, "|")
+	address := net.JoinHostPort(loopback, number)
+	urls := regexp.MustCompile(`(?i)\b(?:` + strings.ReplaceAll(strings.Join(p.Schemes, "|"), "+", `\+`) + `)://[^\s,;"']+`)
+	if p.Greeting != "" { // the tap replaces login and virtual host, so an address without TLS keeps its path and options
+		urls = regexp.MustCompile(`(?i)\b` + p.Schemes[0] + `://(?:[^\s,;"']*@)?[^\s,;"'/?]+|` + urls.String())
+	}
+	usualPort := regexp.MustCompile(`[\w.-]+:` + strconv.Itoa(p.Port) + `\b`)
+	mentions := regexp.MustCompile(`(?i)` + names)
+	inJSON := func(key, value string) *regexp.Regexp { // as in SPRING_APPLICATION_JSON
+		return regexp.MustCompile(`(?i)((?:` + names + `)\w*(?:\.|"\s*:\s*\{[^{}]*")(?:` + key + `)"\s*:\s*"?)` + value)
+	}
+	jsonHost, jsonPort, jsonList := inJSON("host", `[\w.-]+`), inJSON("port", `\d+`), inJSON("addresses|bootstrap-servers", `\w[^"]*`)
+	return func(name, value string) string {
+		fresh := usualPort.ReplaceAllString(urls.ReplaceAllString(value, p.at(port)), address)
+		fresh = jsonHost.ReplaceAllString(fresh, "${1}"+loopback)
+		fresh = jsonPort.ReplaceAllString(fresh, "${1}"+number)
+		fresh = jsonList.ReplaceAllString(fresh, "${1}"+address)
+		switch {
+		case value == strconv.Itoa(p.Port):
+			return number
+		case !mentions.MatchString(name), otherName.MatchString(name), strings.Contains(value, "://"):
+		case anyAddress.MatchString(value):
+			return anyAddress.ReplaceAllString(value, address)
+		case listName.MatchString(name) && hostList.MatchString(value):
+			return address
+		case hostName.MatchString(name):
+			return loopback
+		case portName.MatchString(name):
+			return number
+		}
+		return fresh
+	}
 }

@@ -9,7 +9,14 @@ import (
 	"strconv"
 	"sync"
 	"sync/atomic"
+	"time"
 )
+
+// drainEvery is the pause between two looks at what the program has sent.
+const drainEvery = 50 * time.Microsecond
+
+// leaveTimeout bounds the wait for a broker to confirm the end of a connection.
+const leaveTimeout = 5 * time.Second
 
 // Proxy stands between one program and its broker.
 type Proxy struct {
@@ -18,7 +25,8 @@ type Proxy struct {
 	broker *url.URL
 	watch  Watcher
 
-	forsaken atomic.Bool // the broker's side was ended behind the program's back
+	accepted atomic.Int64 // connections so far
+	forsaken atomic.Int64 // calls to Forsake
 
 	wg    sync.WaitGroup
 	mu    sync.Mutex
@@ -29,8 +37,13 @@ type Proxy struct {
 // Listen opens the proxy on 127.0.0.1: at the protocol's usual port if nobody has
 // it, else at a free one.
 func Listen(ctx context.Context, p Protocol, broker *url.URL, w Watcher) (*Proxy, error) {
+	return ListenAt(ctx, p.Port, p, broker, w)
+}
+
+// ListenAt is Listen with another preferred port. Port 0 means any free port.
+func ListenAt(ctx context.Context, port int, p Protocol, broker *url.URL, w Watcher) (*Proxy, error) {
 	var lc net.ListenConfig
-	ln, err := lc.Listen(ctx, "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(p.Port)))
+	ln, err := lc.Listen(ctx, "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 	if err != nil {
 		ln, err = lc.Listen(ctx, "tcp", "127.0.0.1:0")
 	}
@@ -85,7 +98,13 @@ func (x *Proxy) accept(ctx context.Context, ln net.Listener, server string) {
 		if err != nil {
 			return // it was closed
 		}
-		x.wg.Go(func() { x.serve(ctx, c, server) })
+		x.accepted.Add(1)
+		followed, err := follow(c)
+		if err != nil {
+			c.Close() //nolint:errcheck // nothing was read
+			continue
+		}
+		x.wg.Go(func() { x.serve(ctx, followed, server) })
 	}
 }
 
@@ -106,18 +125,23 @@ func (x *Proxy) serve(ctx context.Context, program net.Conn, server string) {
 	t := x.proto.Tap(x.watch, x.broker, func(server string) (int, error) { return x.through(proxy, server) })
 	ctx, over := context.WithCancel(ctx)
 	defer over()
+	forsaken := x.forsaken.Load()
 	var back sync.WaitGroup
 	back.Go(func() {
 		x.refuse(t.FromBroker(ctx, broker, program))
-		if x.forsaken.Load() {
+		if x.forsaken.Load() > forsaken {
 			<-ctx.Done()
 		}
 		x.end(program)
 		over()
 	})
 	x.refuse(t.FromProgram(ctx, program, broker))
-	x.end(broker)
+	x.end(program)
 	over()
+	leaver, ok := t.(Leaver)
+	if !ok || broker.SetDeadline(time.Now().Add(leaveTimeout)) != nil || !leaver.Leave(broker) {
+		x.end(broker)
+	}
 	back.Wait()
 }
 
@@ -150,17 +174,66 @@ func (x *Proxy) Bury(ctx context.Context) (done string, err error) {
 	return x.proto.Bury(ctx, x.broker)
 }
 
+// Drained returns when the tap has handled everything that the program has sent on any of
+// its connections.
+func (x *Proxy) Drained(ctx context.Context) error {
+	for !x.drained() {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(drainEvery):
+		}
+	}
+	return nil
+}
+
+func (x *Proxy) drained() bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for c := range x.conns {
+		if p, ok := c.(*inbound); ok && !p.drained() {
+			return false
+		}
+	}
+	return true
+}
+
+// Closed returns when no program is connected.
+func (x *Proxy) Closed(ctx context.Context) error {
+	for x.connected() {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(time.Millisecond):
+		}
+	}
+	return nil
+}
+
+func (x *Proxy) connected() bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return len(x.conns) > 0
+}
+
 // Forsake breaks the broker's side of the program's connections, as a broker does
 // that has lost its patience, and returns how many there were. The program keeps
 // what is on its way to it, and learns of the end when it speaks again.
 func (x *Proxy) Forsake() int {
-	x.forsaken.Store(true)
+	x.forsaken.Add(1)
 	return x.endAll(func(broker bool) bool { return broker })
 }
 
 // Cut breaks the program's connections, on both sides, and returns how many there
 // were.
 func (x *Proxy) Cut() int { return x.endAll(func(bool) bool { return true }) / 2 }
+
+// Sever breaks the program's side of its connections. The broker still carries out the
+// commands that were passed on.
+func (x *Proxy) Sever() int { return x.endAll(func(broker bool) bool { return !broker }) }
+
+// Accepted returns the number of connections that were ever made to the proxy.
+func (x *Proxy) Accepted() int { return int(x.accepted.Load()) }
 
 func (x *Proxy) endAll(which func(broker bool) bool) int {
 	x.mu.Lock()

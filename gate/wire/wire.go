@@ -17,8 +17,22 @@ import (
 type Delivery struct {
 	Body        []byte
 	ID          string // the message's own, if it has one
+	From        string // the queue, if the tap knows it
+	Labels      string // the values of headers and properties
 	Redelivered string // the broker's mark: true, false, or nothing where it has none
 	Settled     bool   // the broker forgets it as soon as it is sent
+}
+
+// Publication is a message that the program sends.
+type Publication struct {
+	To     string // the queue or topic; in RabbitMQ EXCHANGE/ROUTING-KEY if it goes through an exchange
+	Labels string // the values of headers and properties
+	Body   []byte
+	// Expires is set for a message with its own time to live. Delayed is set for a message
+	// that an exchange holds back.
+	Expires, Delayed bool
+	// Committed means that the broker has the message already, as a part of a transaction.
+	Committed bool
 }
 
 // Subscription is what the program has asked for.
@@ -28,6 +42,7 @@ type Subscription struct {
 	Settled   bool   // messages are not acknowledged
 	Alone     bool   // nobody else can read at the same time
 	Transient bool   // it ends with the broker, as the program has declared it
+	Vanishes  bool   // it is deleted with its messages when its last consumer goes
 	Prefetch  int    // how many may be unacknowledged; 0: any number
 }
 
@@ -46,16 +61,50 @@ type Watcher interface {
 	Acknowledged(ctx context.Context, ds []*Delivery, pass func() error) error
 	// GivenBack is called when the program has refused messages, before the broker
 	// knows; again says whether they are to come again.
-	GivenBack(ds []*Delivery, again bool)
-	// Published is called when the program sends a message of its own.
-	Published(body []byte)
+	GivenBack(ds []*Delivery, again bool) error
+	// Published is called when the program sends a message of its own, before the
+	// broker gets the message.
+	Published(p Publication) error
 }
+
+// Unwatched is a Watcher that lets everything pass.
+type Unwatched struct{}
+
+// Subscribed does nothing.
+func (Unwatched) Subscribed(Subscription) {}
+
+// Refused does nothing.
+func (Unwatched) Refused(error) {}
+
+// Missing does nothing.
+func (Unwatched) Missing(string) {}
+
+// Delivered lets the message pass.
+func (Unwatched) Delivered(context.Context, *Delivery) error { return nil }
+
+// Acknowledged lets the acknowledgement pass.
+func (Unwatched) Acknowledged(_ context.Context, _ []*Delivery, pass func() error) error {
+	return pass()
+}
+
+// GivenBack lets the refusal pass.
+func (Unwatched) GivenBack([]*Delivery, bool) error { return nil }
+
+// Published lets the message pass.
+func (Unwatched) Published(Publication) error { return nil }
 
 // Tap follows one connection. Each of its methods copies one direction until it
 // ends.
 type Tap interface {
 	FromProgram(ctx context.Context, from io.Reader, to io.Writer) error
 	FromBroker(ctx context.Context, from io.Reader, to io.Writer) error
+}
+
+// Leaver is a tap whose broker can drop the last commands of a broken connection.
+type Leaver interface {
+	// Leave closes the connection in order after the program has gone. If Leave returns true,
+	// FromBroker returns when the broker has carried out every command.
+	Leave(to io.Writer) bool
 }
 
 // Through opens the way to a server, HOST:PORT, through the proxy.
@@ -65,6 +114,12 @@ type Through func(server string) (port int, err error)
 type Protocol struct {
 	// Port is where a program looks for the broker when nobody tells it.
 	Port int
+	// Secure is the usual port for TLS, and Beside are those of the broker's other servers,
+	// such as its web page. Zero and nil where no tracer leads the program.
+	Secure int
+	Beside []int
+	// Greeting starts every connection. It is empty if programs of this protocol are not traced.
+	Greeting string
 	// Schemes begin the addresses of such a broker, as in amqp://.
 	Schemes []string
 	// Bare says that programs expect HOST:PORT all the same.

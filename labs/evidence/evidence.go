@@ -52,7 +52,9 @@ func (e *Folder) Dir() string { return e.dir }
 // Note adds a moment and returns its number.
 func (e *Folder) Note(m Moment) int {
 	m.Seq = len(e.Replay.Moments) + 1
-	m.Time = time.Now().UTC()
+	if m.Time.IsZero() {
+		m.Time = time.Now().UTC()
+	}
 	e.Replay.Moments = append(e.Replay.Moments, m)
 	if e.watch != nil {
 		e.watch(m)
@@ -61,8 +63,11 @@ func (e *Folder) Note(m Moment) int {
 }
 
 // Line adds a log line.
-func (e *Folder) Line(l LogLine) {
-	e.Note(Moment{Kind: "line", Step: l.Step, File: l.File, Line: l.Number, SHA256: lineDigest(l.Text),
+func (e *Folder) Line(l LogLine) { e.LineAt(l, time.Now()) }
+
+// LineAt adds a log line that was seen at an earlier time.
+func (e *Folder) LineAt(l LogLine, seen time.Time) {
+	e.Note(Moment{Time: seen.UTC(), Kind: "line", Step: l.Step, File: l.File, Line: l.Number, SHA256: lineDigest(l.Text),
 		Content: strings.ToValidUTF8(l.Text[:min(len(l.Text), MaxLine)], "\uFFFD")})
 }
 

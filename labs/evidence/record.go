@@ -36,6 +36,8 @@ type Record struct {
 	Steps    []StepRecord      `json:"steps"`
 	Faults   []FaultRecord     `json:"faults"`
 	States   []StateRecord     `json:"states"`
+	// Finding is set for a fault of `mqlab test`.
+	Finding *Finding `json:"finding,omitempty"`
 	// Spoiled says why nothing can be concluded from the run, whatever the
 	// lines say; empty for a run that went as planned.
 	Spoiled []string `json:"spoiled,omitempty"`

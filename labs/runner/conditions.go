@@ -113,10 +113,10 @@ func (x *execution) stuck(ctx context.Context) bool {
 		case s.ended, !s.started && !x.due(ctx, s):
 		case !s.started, s.told, s.signaled:
 			return false
-		case s.Command != nil && s.last("subscribed").Text == "": // its role bounds its start
+		case s.RoleName() == labs.RoleProgram && s.last("subscribed").Text == "": // its role bounds its start
 			return false
 		case s.undecided() != nil && !x.sc.Busy(s.Step):
-		case s.RoleName() == labs.RoleConsumer:
+		case s.Consumes():
 			free = true
 		default:
 			return false

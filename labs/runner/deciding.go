@@ -41,7 +41,7 @@ func (x *execution) decide(ctx context.Context, s *stepRun, a *standing) bool {
 	}
 	// A step that was let go late finds the destination drained: it must not
 	// take what is left in its buffers.
-	if !a.since.IsZero() && x.drained.After(a.since) && s.RoleName() == labs.RoleConsumer {
+	if !a.since.IsZero() && x.drained.After(a.since) && s.Consumes() {
 		x.tell(s)
 	}
 	do := gate.Pass
@@ -73,7 +73,7 @@ func (x *execution) strike(ctx context.Context, s *stepRun, a *standing, f *faul
 	case labs.KindHand:
 		return x.byHand(ctx, s, a, false)
 	}
-	frozen := f.Kind == labs.KindFreeze && s.Command == nil // a command's role does it: its proxy goes on
+	frozen := f.Kind == labs.KindFreeze && s.RoleName() != labs.RoleProgram // a command's role does it: its proxy goes on
 	over := f.Until != nil && x.holds(ctx, f.Until)
 	switch {
 	case over && !a.begun && f.Kind == labs.KindHold && slices.Contains(f.Until.Step, s.Name):
@@ -109,7 +109,7 @@ func (x *execution) halt(ctx context.Context, s *stepRun, a *standing, f *faultR
 		return false
 	}
 	how := f.How
-	if s.Command != nil { // its role does it, which alone knows the program's processes
+	if s.RoleName() == labs.RoleProgram { // its role does it, which alone knows the program's processes
 		how = labs.HowExit
 		if f.How == labs.HowCut {
 			f.rec.Struck++

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"syscall"
 
-	"mqlab/labs"
 	"mqlab/labs/evidence"
 )
 
@@ -44,7 +43,7 @@ func (x *execution) drainable(ctx context.Context) []*stepRun {
 	for _, s := range x.steps {
 		switch {
 		case s.started:
-			others = others || !s.ended && s.RoleName() != labs.RoleConsumer
+			others = others || !s.ended && !s.Consumes()
 		case s.Inspects() && !s.WhileRunning && x.due(ctx, s):
 			return running
 		case next == nil:

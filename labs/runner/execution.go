@@ -90,7 +90,7 @@ func (x *execution) layOut() {
 	x.plan = x.sc.Plan()
 	for i, s := range x.sc.Steps {
 		rec := &x.ev.Record.Steps[i]
-		rec.Name, rec.Role = s.Name, s.RoleName()
+		rec.Name, rec.Role = s.Name, s.LoggedRole()
 		switch rec.Role {
 		case labs.RoleConsumer:
 			rec.Store = x.sc.ConsumerOf(s).Store
@@ -101,7 +101,7 @@ func (x *execution) layOut() {
 		for _, f := range s.Faults() {
 			st.faults = append(st.faults, &faultRun{Fault: f, rec: evidence.FaultRecord{Step: s.Name, Kind: f.Kind, How: f.How,
 				At: string(f.At), Message: f.Message, Arrival: f.Arrival, Wanted: f.Wanted()}})
-			if f.Kind == labs.KindHalt && f.How != labs.HowCut && (f.How != labs.HowTerm || s.Command != nil) {
+			if f.Kind == labs.KindHalt && f.How != labs.HowCut && (f.How != labs.HowTerm || s.RoleName() == labs.RoleProgram) {
 				rec.Planned = gate.ExitHalt
 			}
 		}

@@ -162,5 +162,5 @@ func (x *execution) argv(s labs.Step) []string {
 	if abs, err := filepath.Abs(folder); err == nil {
 		folder = abs
 	}
-	return append(slices.Clip(x.Program), "role", s.RoleName(), "--step", s.Name, "--folder", folder)
+	return append(slices.Clip(x.Program), "role", s.LoggedRole(), "--step", s.Name, "--folder", folder)
 }

@@ -46,7 +46,7 @@ func (x *execution) canStart(ctx context.Context, s *stepRun) bool {
 // far as the step minds: a second consumer that subscribed too early would get
 // the messages in another order.
 func (x *execution) quiet(ctx context.Context, s *stepRun) bool {
-	receives := func(s labs.Step) bool { return s.RoleName() == labs.RoleConsumer || s.RoleName() == labs.RoleRedrive }
+	receives := func(s labs.Step) bool { return s.Consumes() || s.RoleName() == labs.RoleRedrive }
 	gone := slices.ContainsFunc(x.steps, func(o *stepRun) bool { return receives(o.Step) && o.ended })
 	if !gone || !receives(s.Step) && s.Inspect == "" || len(x.running()) > 0 {
 		return true
@@ -59,7 +59,7 @@ func (x *execution) quiet(ctx context.Context, s *stepRun) bool {
 func (x *execution) running() []*stepRun {
 	var rs []*stepRun
 	for _, s := range x.steps {
-		if s.RoleName() == labs.RoleConsumer && s.started && !s.ended {
+		if s.Consumes() && s.started && !s.ended {
 			rs = append([]*stepRun{s}, rs...)
 		}
 	}

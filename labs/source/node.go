@@ -271,7 +271,7 @@ func (f File) excerpt(at Place) string {
 // Printable replaces what a terminal would act on.
 func Printable(s string, by rune) string {
 	return strings.Map(func(r rune) rune {
-		if r < ' ' || r >= 0x7f && r < 0xa0 || r == '\u2028' || r == '\u2029' {
+		if r < ' ' || r >= 0x7f && r < 0xa0 || r >= '\u2028' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069' { // with the controls of text direction
 			return by
 		}
 		return r

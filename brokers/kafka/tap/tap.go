@@ -117,6 +117,16 @@ func request(b []byte) (r kmsg.Request, id int32, err error) {
 	return r, id, nil
 }
 
+// published tells the watcher of each message.
+func (t *tap) published(bodies [][]byte) error {
+	for _, body := range bodies {
+		if err := t.watch.Published(wire.Publication{Body: body}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // said takes a request and sends it on when it may go.
 func (t *tap) said(ctx context.Context, r kmsg.Request, id int32, raw []byte, to io.Writer) error {
 	var done []commit
@@ -137,8 +147,8 @@ func (t *tap) said(ctx context.Context, r kmsg.Request, id int32, raw []byte, to
 			t.sendsLater(*r.TransactionID, bodies)
 			break
 		}
-		for _, body := range bodies {
-			t.watch.Published(body)
+		if err := t.published(bodies); err != nil {
+			return err
 		}
 	case *kmsg.FetchRequest:
 		t.await(id, r)
@@ -156,8 +166,8 @@ func (t *tap) said(ctx context.Context, r kmsg.Request, id int32, raw []byte, to
 	case *kmsg.EndTxnRequest:
 		var bodies [][]byte
 		done, bodies = t.ends(r)
-		for _, body := range bodies {
-			t.watch.Published(body)
+		if err := t.published(bodies); err != nil {
+			return err
 		}
 	case *kmsg.OffsetCommitRequest:
 		done = t.commits(r)

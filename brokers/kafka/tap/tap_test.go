@@ -28,11 +28,11 @@ type watcher struct {
 	hold chan struct{} // acknowledgements wait until it is closed; may be nil
 }
 
-func (w *watcher) Subscribed(s wire.Subscription)   { w.told <- "subscribed to " + s.To + " by " + s.By }
-func (w *watcher) Refused(why error)                { w.told <- why.Error() }
-func (w *watcher) Missing(string)                   {}
-func (w *watcher) GivenBack([]*wire.Delivery, bool) {}
-func (w *watcher) Published([]byte)                 {}
+func (w *watcher) Subscribed(s wire.Subscription)         { w.told <- "subscribed to " + s.To + " by " + s.By }
+func (w *watcher) Refused(why error)                      { w.told <- why.Error() }
+func (w *watcher) Missing(string)                         {}
+func (w *watcher) GivenBack([]*wire.Delivery, bool) error { return nil }
+func (w *watcher) Published(wire.Publication) error       { return nil }
 func (w *watcher) Delivered(_ context.Context, d *wire.Delivery) error {
 	w.told <- "delivered " + string(d.Body)
 	return nil
@@ -292,7 +292,10 @@ func TestRefuses(t *testing.T) {
 // sender is told what the program sends, too.
 type sender struct{ *watcher }
 
-func (s sender) Published(body []byte) { s.told <- "published " + string(body) }
+func (s sender) Published(p wire.Publication) error {
+	s.told <- "published " + string(p.Body)
+	return nil
+}
 
 func TestPublished(t *testing.T) {
 	s := open(t, 1)

@@ -114,10 +114,10 @@ func (t *tap) said(f pulsar.Frame) []*wire.Delivery {
 			}
 			c.unsettled = nil
 		}
-		t.watch.GivenBack(ds, true)
+		t.watch.GivenBack(ds, true) //nolint:errcheck // this tap cannot hold anything back but an acknowledgement
 	case pulsar.Send:
 		for _, e := range messages(f.Payload) {
-			t.watch.Published(e.d.Body)
+			t.watch.Published(wire.Publication{Body: e.d.Body}) //nolint:errcheck // as above
 		}
 	}
 	return nil

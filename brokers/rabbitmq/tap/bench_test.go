@@ -19,19 +19,6 @@ import (
 	"mqlab/gate/wire"
 )
 
-// nobody watches, and lets everything pass.
-type nobody struct{}
-
-func (nobody) Subscribed(wire.Subscription)                    {}
-func (nobody) Refused(error)                                   {}
-func (nobody) Missing(string)                                  {}
-func (nobody) Published([]byte)                                {}
-func (nobody) GivenBack([]*wire.Delivery, bool)                {}
-func (nobody) Delivered(context.Context, *wire.Delivery) error { return nil }
-func (nobody) Acknowledged(_ context.Context, _ []*wire.Delivery, pass func() error) error {
-	return pass()
-}
-
 // both runs a benchmark directly on the broker and through the proxy. The broker is
 // the one that MQLAB_TEST_BROKER_RABBITMQ names, or the stand-in.
 func both(b *testing.B, run func(b *testing.B, ch *client.Channel)) {
@@ -41,7 +28,7 @@ func both(b *testing.B, run func(b *testing.B, ch *client.Channel)) {
 			defer s.Close() //nolint:errcheck // it is over
 			at := must[*url.URL](b)(url.Parse(cmp.Or(os.Getenv("MQLAB_TEST_BROKER_RABBITMQ"), s.URL())))
 			if way == "proxy" {
-				p := must[*wire.Proxy](b)(wire.Listen(context.WithoutCancel(b.Context()), tap.Protocol(), at, nobody{}))
+				p := must[*wire.Proxy](b)(wire.Listen(context.WithoutCancel(b.Context()), tap.Protocol(), at, wire.Unwatched{}))
 				defer p.Close()
 				at = &url.URL{Scheme: "amqp", User: at.User, Host: fmt.Sprint("127.0.0.1:", p.Port())}
 			}

@@ -2,11 +2,11 @@
 package tap
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -17,14 +17,12 @@ import (
 
 // Protocol is RabbitMQ's.
 func Protocol() wire.Protocol {
-	return wire.Protocol{Port: 5672, Schemes: []string{"amqp", "amqps"}, Names: []string{"RABBIT", "AMQP"},
+	return wire.Protocol{Port: 5672, Secure: 5671, Beside: []int{5551, 5552, 15671, 15672}, Greeting: "AMQP",
+		Schemes: []string{"amqp", "amqps", "pyamqp", "librabbitmq"}, Names: []string{"RABBIT", "AMQP", "RMQ"},
 		Tap: func(w wire.Watcher, broker *url.URL, _ wire.Through) wire.Tap {
-			return &tap{watch: w, broker: broker, channels: map[uint16]*channel{}, transient: map[string]bool{}}
+			return &tap{watch: w, broker: broker, channels: map[uint16]*channel{}, declared: map[string]amqp.Method{}}
 		}}
 }
-
-// pulls stands for basic.get among the consumer tags; no tag is a blank.
-const pulls = " "
 
 // beat is how often the side that waits for a watcher gets a heartbeat; clients
 // ask for one in 10 to 60 s.
@@ -37,25 +35,29 @@ const largest = 128 << 20
 type tap struct {
 	watch  wire.Watcher
 	broker *url.URL
+	closed bool // the broker has confirmed the end; only FromBroker uses the field
 
-	mu        sync.Mutex
-	channels  map[uint16]*channel
-	transient map[string]bool // queues
+	mu       sync.Mutex
+	open     bool // the program has opened a channel and has not closed the connection
+	channels map[uint16]*channel
+	declared map[string]amqp.Method // the program's queue.declare, by queue
 }
 
 // channel is what is known of one.
 type channel struct {
 	prefetch  int
-	asked     []amqp.Method   // the basic.consume without an answer yet
-	settled   map[string]bool // consumer tags whose messages are not acknowledged
-	polls     []bool          // the basic.get without an answer: whether without an ack
-	unsettled []entry         // in the order of their tags
+	asked     []amqp.Method          // the basic.consume without an answer yet
+	consumers map[string]amqp.Method // basic.consume by tag
+	polled    map[string]bool        // queues that were read with basic.get
+	polls     []amqp.Method          // the basic.get without an answer
+	unsettled []entry                // in the order of their tags
 
 	sent  amqp.Assembly // of what the program sends
 	inTx  bool
-	later [][]byte      // what it publishes when its transaction is committed
-	whole amqp.Assembly // of what the broker sends
-	part  []byte        // its frames, until they go on together
+	later []wire.Publication // what it publishes when its transaction is committed
+	acked []entry            // what it acknowledges then
+	whole amqp.Assembly      // of what the broker sends
+	part  []byte             // its frames, until they go on together
 }
 
 type entry struct {
@@ -66,7 +68,7 @@ type entry struct {
 func (t *tap) channel(n uint16) *channel {
 	c := t.channels[n]
 	if c == nil {
-		c = &channel{settled: map[string]bool{}}
+		c = &channel{consumers: map[string]amqp.Method{}, polled: map[string]bool{}}
 		t.channels[n] = c
 	}
 	return c
@@ -128,40 +130,76 @@ func (t *tap) said(ctx context.Context, f amqp.Frame, to io.Writer) ([]byte, err
 		t.mu.Unlock()
 		return f.Raw, nil
 	}
-	switch m.ID {
-	case amqp.ConnectionStartOk:
-		if user := t.broker.User; user != nil && m.Mechanism == "PLAIN" {
-			password, _ := user.Password()
-			m.Response = []byte("\x00" + user.Username() + "\x00" + password)
-			t.mu.Unlock()
-			return m.Method.Append(nil, f.Channel), nil
-		}
-	case amqp.ConnectionOpen:
-		m.VirtualHost = strings.TrimPrefix(t.broker.Path, "/")
-		if m.VirtualHost == "" {
-			m.VirtualHost = "/"
-		}
+	if t.enters(m) {
 		t.mu.Unlock()
 		return m.Method.Append(nil, f.Channel), nil
+	}
+	act := t.acts(c, m, f.Channel)
+	t.mu.Unlock()
+	if act == nil {
+		return f.Raw, nil
+	}
+	raw := slices.Clone(f.Raw) // of a message the last frame: without it the broker has nothing
+	passed := false
+	err = wait(to, func() error {
+		return act(ctx, func() error {
+			passed = true
+			_, err := to.Write(raw)
+			return err
+		})
+	})
+	if passed {
+		raw = nil
+	}
+	return raw, err
+}
+
+// enters replaces the program's login and virtual host with those of the broker's
+// address, and reports whether the method has changed.
+func (t *tap) enters(m *amqp.Command) bool {
+	switch m.ID {
+	case amqp.ConnectionStartOk:
+		user := t.broker.User
+		if user == nil || m.Mechanism != "PLAIN" && m.Mechanism != "AMQPLAIN" {
+			return false
+		}
+		password, _ := user.Password()
+		m.Mechanism, m.Response = "PLAIN", []byte("\x00"+user.Username()+"\x00"+password)
+		return true
+	case amqp.ConnectionOpen:
+		m.VirtualHost = cmp.Or(strings.TrimPrefix(t.broker.Path, "/"), "/")
+		return true
+	}
+	return false
+}
+
+// action tells the watcher about a command. pass sends the command to the broker.
+type action func(ctx context.Context, pass func() error) error
+
+// acts notes what a command means for its channel, and returns what the watcher has to be
+// told before the broker gets the command. It needs the lock.
+func (t *tap) acts(c *channel, m *amqp.Command, n uint16) action {
+	switch m.ID {
 	case amqp.ChannelOpen:
-		t.channels[f.Channel] = nil
+		t.channels[n], t.open = nil, true
+	case amqp.ConnectionClose, amqp.ConnectionCloseOk:
+		t.open = false
 	case amqp.TxSelect:
 		c.inTx = true
 	case amqp.TxRollback:
-		c.later = nil
+		c.rollBack()
 	case amqp.TxCommit:
-		for _, body := range c.later {
-			t.watch.Published(body)
-		}
-		c.later = nil
+		return t.commits(c)
 	case amqp.BasicPublish:
-		if c.inTx {
-			c.later = append(c.later, m.Body)
-		} else {
-			t.watch.Published(m.Body)
+		p := publication(m)
+		if !c.inTx {
+			return func(context.Context, func() error) error { return t.watch.Published(p) }
 		}
+		c.later = append(c.later, p)
 	case amqp.QueueDeclare:
-		t.transient[m.Queue] = !m.Durable && !m.Passive
+		if !m.Passive {
+			t.declared[m.Queue] = m.Method
+		}
 	case amqp.BasicQos:
 		c.prefetch = int(m.PrefetchCount)
 	case amqp.BasicConsume:
@@ -171,125 +209,116 @@ func (t *tap) said(ctx context.Context, f amqp.Frame, to io.Writer) ([]byte, err
 			c.asked = append(c.asked, m.Method)
 		}
 	case amqp.BasicGet:
-		if !c.settled[pulls] {
-			c.settled[pulls] = true
-			t.watch.Subscribed(wire.Subscription{To: m.Queue, Settled: m.NoAck, Transient: t.transient[m.Queue], Prefetch: 1})
-		}
-		c.polls = append(c.polls, m.NoAck)
+		c.polls = append(c.polls, m.Method)
 	case amqp.BasicNack, amqp.BasicReject:
-		ds := c.take(m.DeliveryTag, m.Multiple)
-		t.mu.Unlock()
-		t.watch.GivenBack(ds, m.Requeue)
-		return f.Raw, nil
+		ds := ofEntries(c.take(m.DeliveryTag, m.Multiple))
+		return func(context.Context, func() error) error { return t.watch.GivenBack(ds, m.Requeue) }
 	case amqp.BasicAck:
-		ds := c.take(m.DeliveryTag, m.Multiple)
-		t.mu.Unlock()
-		raw := slices.Clone(f.Raw)
-		passed := false
-		err := wait(to, func() error {
-			return t.watch.Acknowledged(ctx, ds, func() error {
-				passed = true
-				_, err := to.Write(raw)
-				return err
-			})
-		})
-		if passed {
-			raw = nil
+		es := c.take(m.DeliveryTag, m.Multiple)
+		if c.inTx {
+			c.acked = append(c.acked, es...)
+			return nil
 		}
-		return raw, err
+		return func(ctx context.Context, pass func() error) error {
+			return t.watch.Acknowledged(ctx, ofEntries(es), pass)
+		}
 	}
+	return nil
+}
+
+// commits tells of everything that a transaction makes true. It needs the lock.
+func (t *tap) commits(c *channel) action {
+	sent, acked := c.later, ofEntries(c.acked)
+	c.later, c.acked = nil, nil
+	return func(ctx context.Context, pass func() error) error {
+		var err error
+		switch { // the acks or the first message stand for the whole transaction
+		case len(acked) > 0:
+			err = t.watch.Acknowledged(ctx, acked, pass)
+		case len(sent) > 0:
+			if err, sent = t.watch.Published(sent[0]), sent[1:]; err == nil {
+				err = pass()
+			}
+		}
+		for i := 0; i < len(sent) && err == nil; i++ {
+			sent[i].Committed = true
+			err = t.watch.Published(sent[i])
+		}
+		return err
+	}
+}
+
+// rollBack forgets a transaction: its acknowledgements never came.
+func (c *channel) rollBack() {
+	c.unsettled = append(c.unsettled, c.acked...)
+	slices.SortFunc(c.unsettled, func(a, b entry) int { return cmp.Compare(a.tag, b.tag) })
+	c.later, c.acked = nil, nil
+}
+
+func publication(m *amqp.Command) wire.Publication {
+	to := m.RoutingKey
+	if m.Exchange != "" {
+		to = m.Exchange + "/" + m.RoutingKey
+	}
+	_, delayed := m.Message.Headers.Get("x-delay")
+	return wire.Publication{To: to, Labels: labels(m), Body: m.Body, Expires: m.Message.Expiration != "", Delayed: delayed}
+}
+
+// labels joins the texts that a message carries beside its body.
+func labels(m *amqp.Command) string {
+	all := []string{m.Message.MessageID, m.Message.CorrelationID, m.RoutingKey}
+	for _, header := range m.Message.Headers {
+		text, _ := m.Message.Headers.Text(header.Name)
+		all = append(all, text)
+	}
+	return strings.Join(all, " ")
+}
+
+// Leave sends connection.close for the program. After a broken connection RabbitMQ ends the
+// channels at once, and an ack that it has received may or may not count.
+func (t *tap) Leave(to io.Writer) bool {
+	t.mu.Lock()
+	open := t.open
 	t.mu.Unlock()
-	return f.Raw, nil
+	if !open {
+		return false
+	}
+	m := amqp.Method{ID: amqp.ConnectionClose, ReplyCode: 200, ReplyText: "the program has gone"}
+	_, err := to.Write(m.Append(nil, 0))
+	return err == nil
 }
 
 // subscribed needs the lock.
 func (t *tap) subscribed(c *channel, m amqp.Method, tag string) {
-	c.settled[tag] = m.NoAck
-	t.watch.Subscribed(wire.Subscription{To: m.Queue, Settled: m.NoAck, Alone: m.Exclusive, Transient: t.transient[m.Queue], Prefetch: c.prefetch})
+	c.consumers[tag] = m
+	s := t.subscription(m)
+	s.Alone, s.Prefetch = m.Exclusive, c.prefetch
+	t.watch.Subscribed(s)
+}
+
+// subscription describes what a basic.consume or basic.get reads. It needs the lock.
+func (t *tap) subscription(m amqp.Method) wire.Subscription {
+	q := t.declared[m.Queue]
+	return wire.Subscription{To: m.Queue, Settled: m.NoAck, Transient: q.ID != 0 && !q.Durable,
+		Vanishes: q.AutoDelete || q.Exclusive}
 }
 
 // take removes what an acknowledgement is about; an unknown tag is about nothing.
-func (c *channel) take(tag uint64, multiple bool) []*wire.Delivery {
-	var ds []*wire.Delivery
+func (c *channel) take(tag uint64, multiple bool) []entry {
+	var es []entry
 	c.unsettled = slices.DeleteFunc(c.unsettled, func(e entry) bool {
 		about := e.tag == tag || multiple && (e.tag < tag || tag == 0)
 		if about {
-			ds = append(ds, e.d)
+			es = append(es, e)
 		}
 		return about
 	})
+	return es
+}
+
+func ofEntries(es []entry) (ds []*wire.Delivery) {
+	for _, e := range es {
+		ds = append(ds, e.d)
+	}
 	return ds
-}
-
-// FromBroker follows what the broker says. The frames of a message go on together.
-func (t *tap) FromBroker(ctx context.Context, from io.Reader, to io.Writer) error {
-	r := amqp.NewReader(from)
-	r.Max = largest
-	for {
-		f, err := r.Next()
-		if err != nil {
-			return err
-		}
-		out := f.Raw
-		if f.Kind != amqp.FrameHeartbeat {
-			if out, err = t.answered(ctx, f, to); err != nil {
-				return err
-			}
-		}
-		if _, err := to.Write(out); err != nil {
-			return err
-		}
-	}
-}
-
-func (t *tap) answered(ctx context.Context, f amqp.Frame, to io.Writer) ([]byte, error) {
-	t.mu.Lock()
-	c := t.channel(f.Channel)
-	c.part = append(c.part, f.Raw...)
-	cmd, err := c.whole.Add(f)
-	if err == nil && cmd == nil {
-		t.mu.Unlock()
-		return nil, nil // the rest of the message is to come
-	}
-	out := c.part
-	c.part = out[:0] // out is written before the next frame is read
-	if err != nil {  // nobody knows it, so it passes as it is
-		c.whole = amqp.Assembly{}
-		t.mu.Unlock()
-		return out, nil
-	}
-	d := &wire.Delivery{Body: cmd.Body, ID: cmd.Message.MessageID, Redelivered: strconv.FormatBool(cmd.Redelivered)}
-	switch cmd.ID {
-	case amqp.BasicConsumeOk:
-		if len(c.asked) > 0 {
-			t.subscribed(c, c.asked[0], cmd.ConsumerTag)
-			c.asked = c.asked[1:]
-		}
-		d = nil
-	case amqp.BasicGetEmpty, amqp.BasicGetOk:
-		if len(c.polls) > 0 {
-			d.Settled, c.polls = c.polls[0], c.polls[1:]
-		}
-		if cmd.ID == amqp.BasicGetEmpty {
-			d = nil
-		}
-	case amqp.ChannelClose:
-		if _, name, found := strings.Cut(cmd.ReplyText, "no queue '"); found && cmd.ReplyCode == amqp.NotFound {
-			name, _, _ = strings.Cut(name, "'")
-			defer t.watch.Missing(name)
-		}
-		d = nil
-	case amqp.BasicDeliver:
-		d.Settled = c.settled[cmd.ConsumerTag]
-	default:
-		d = nil
-	}
-	if d != nil && !d.Settled {
-		c.unsettled = append(c.unsettled, entry{cmd.DeliveryTag, d})
-	}
-	t.mu.Unlock()
-	if d == nil {
-		return out, nil
-	}
-	return out, wait(to, func() error { return t.watch.Delivered(ctx, d) })
 }

@@ -1,10 +1,14 @@
 package tap_test
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
+	"io"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,6 +18,7 @@ import (
 	"mqlab/brokers/rabbitmq/tap"
 	"mqlab/brokers/standin"
 	"mqlab/brokers/standin/amqp"
+	codec "mqlab/brokers/wire/amqp"
 	"mqlab/gate/wire"
 	"mqlab/gate/wire/wiretest"
 )
@@ -141,4 +146,32 @@ func TestRefused(t *testing.T) {
 		t.Fatal("TLS went through")
 	}
 	d.Told(t, "refused: the program speaks TLS")
+}
+
+// An ack and a publish in a transaction count at the commit, and never after a rollback.
+func TestTransaction(t *testing.T) {
+	frames := func(methods ...codec.Method) (b []byte) {
+		for _, m := range methods {
+			b = m.Append(b, 1)
+			if m.ID == codec.BasicDeliver || m.ID == codec.BasicPublish {
+				b = codec.AppendFrame(b, codec.FrameHeader, 1, []byte{0, 60, 11: 1, 13: 0}) // a body of one byte
+				b = codec.AppendFrame(b, codec.FrameBody, 1, []byte("a"))
+			}
+		}
+		return b
+	}
+	ack, publish := codec.Method{ID: codec.BasicAck, DeliveryTag: 1}, codec.Method{ID: codec.BasicPublish}
+	d := &wiretest.Diary{}
+	follower := tap.Protocol().Tap(d, &url.URL{}, nil)
+	delivered := frames(codec.Method{ID: codec.BasicDeliver, DeliveryTag: 1})
+	sent := frames(codec.Method{ID: codec.TxSelect}, publish, ack, codec.Method{ID: codec.TxRollback}, publish, ack, codec.Method{ID: codec.TxCommit}, publish)
+	for _, err := range []error{follower.FromBroker(t.Context(), bytes.NewReader(delivered), io.Discard),
+		follower.FromProgram(t.Context(), strings.NewReader(codec.Greeting+string(sent)), io.Discard)} {
+		if !errors.Is(err, io.EOF) {
+			t.Fatal(err)
+		}
+	}
+	if got, want := d.Lines()[1:], []string{"acknowledged [a]", "published a"}; !slices.Equal(got, want) {
+		t.Errorf("told %q, want %q", got, want)
+	}
 }

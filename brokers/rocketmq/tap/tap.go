@@ -123,7 +123,7 @@ func (t *tap) said(f *remoting.Frame) (done commit) {
 	case remoting.UpdateOffset:
 		return commit{q, f.Number("commitOffset")}
 	case remoting.SendMessage, remoting.SendShort:
-		t.watch.Published(f.Body)
+		t.watch.Published(wire.Publication{Body: f.Body}) //nolint:errcheck // this tap cannot hold a message back
 	}
 	return done
 }

@@ -22,12 +22,13 @@ func (s *Server) manage(w http.ResponseWriter, r *http.Request) {
 // totals are what RabbitMQ says of a queue with disable_stats=true and
 // enable_queue_totals=true, as far as somebody reads it.
 type totals struct {
-	Name           string `json:"name"`
-	VHost          string `json:"vhost"`
-	Type           string `json:"type"`
-	Messages       int    `json:"messages"`
-	Ready          int    `json:"messages_ready"`
-	Unacknowledged int    `json:"messages_unacknowledged"`
+	Name           string         `json:"name"`
+	VHost          string         `json:"vhost"`
+	Type           string         `json:"type"`
+	Messages       int            `json:"messages"`
+	Ready          int            `json:"messages_ready"`
+	Unacknowledged int            `json:"messages_unacknowledged"`
+	Arguments      map[string]any `json:"arguments,omitempty"`
 }
 
 func (b *broker) totals() []totals {
@@ -35,7 +36,14 @@ func (b *broker) totals() []totals {
 	_ = b.do(func() error {
 		for _, q := range b.queues {
 			b.dropExpired(q)
-			list = append(list, totals{q.name, "/", q.kind, q.ready.len() + q.unacked, q.ready.len(), q.unacked})
+			arguments := map[string]any{}
+			if q.ttl >= 0 {
+				arguments["x-message-ttl"] = q.ttl
+			}
+			if q.deadLetter {
+				arguments["x-dead-letter-exchange"] = q.dlx
+			}
+			list = append(list, totals{q.name, "/", q.kind, q.ready.len() + q.unacked, q.ready.len(), q.unacked, arguments})
 		}
 		return nil
 	})

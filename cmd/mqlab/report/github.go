@@ -120,6 +120,11 @@ func cell(s string) string {
 	if r := []rune(s); len(r) > maxCell {
 		s = string(r[:maxCell]) + "…"
 	}
+	return escaped(s)
+}
+
+// escaped returns a text that Markdown shows as it is.
+func escaped(s string) string {
 	s = markup.ReplaceAllStringFunc(visible(s), func(c string) string { return fmt.Sprintf("&#%d;", c[0]) })
 	return strings.ReplaceAll(strings.TrimSpace(s), "\n", "<br>")
 }

@@ -105,8 +105,14 @@ func (d *Document) suite(r *Run, several bool) suite {
 		s.add(c)
 		return s
 	}
+	if f := r.Report.Finding; f != nil {
+		s.Properties = append(s.Properties, property{"fault", visible(f.Fault)}, property{"finding", visible(f.String())})
+	}
 	for _, res := range r.Report.Results {
 		c := caseOf(res)
+		if r.Report.Finding != nil && c.Failure != nil {
+			c.Failure.Text += "\n" + visible(strings.Join(r.Report.Plain, "\n"))
+		}
 		c.File = visible(r.Report.File)
 		s.add(c)
 	}

@@ -22,6 +22,7 @@ type Document struct {
 	Version  string     `json:"mqlab" jsonschema:"mqlab's own version"`
 	Exit     int        `json:"exit" jsonschema:"mqlab's exit code"`
 	Unstable []Unstable `json:"unstable,omitempty" jsonschema:"labs whose verdicts differ from round to round"`
+	Test     *Test      `json:"test,omitempty" jsonschema:"set by mqlab test"`
 	Runs     []Run      `json:"runs"`
 }
 

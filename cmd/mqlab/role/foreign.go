@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os/exec"
 	"slices"
 	"strings"
 	"sync"
@@ -15,7 +14,9 @@ import (
 
 	"mqlab/brokers"
 	"mqlab/brokers/process"
+	"mqlab/cmd/mqlab/consumertest/launch"
 	"mqlab/gate"
+	"mqlab/gate/moment"
 	"mqlab/gate/wire"
 	"mqlab/labs"
 )
@@ -31,9 +32,6 @@ const (
 	graceTimeout = 10 * time.Second
 	// lastWords is longer than a program needs to die of a signal that it does not handle.
 	lastWords = 500 * time.Millisecond
-	// portTimeout is what a program that can only reach its broker's usual port waits for
-	// it: another test lets go of it between two deaths.
-	portTimeout = 5 * time.Second
 	// elsewhere is how long a program may take from one subscription to the next.
 	elsewhere = 5 * time.Second
 	// mostEnds bounds how often a program is started again that has lost its broker.
@@ -54,24 +52,26 @@ var (
 // foreign runs a consumer of somebody else's behind a proxy, which is its gate.
 type foreign struct {
 	*role
-	proxy    *wire.Proxy
-	door     *gate.Server      // for checkpoints that only the program knows
-	where    *strings.Replacer // of the proxy, for the command's arguments
-	env      []string
-	failed   chan error    // something without which the run proves nothing
-	ready    chan struct{} // closed when the program has subscribed
-	once     sync.Once
-	striking sync.Mutex                    // held by who ends the program
-	armed    atomic.Pointer[labs.Envelope] // the message in hand when the program is to end at a write of its own
-	writes   atomic.Int64                  // what it has changed since the first delivery; below 0: nobody can tell
-	counting sync.WaitGroup                // who does it
-	acks     atomic.Int64                  // how often it has acknowledged
-	end      atomic.Pointer[string]        // how the program has ended; nil while it runs
-	others   atomic.Int64                  // deliveries of messages that are not the run's
-	again    atomic.Bool                   // a message came again
-	held     atomic.Bool                   // it was kept waiting with a message in hand: another instance may have done it
-	tracing  sync.Once
-	received atomic.Int64 // deliveries of the run's messages
+	proxy     *launch.Launcher
+	door      *gate.Server             // for checkpoints that only the program knows
+	finder    func(moment.Moment) bool // of a halt before a moment
+	finding   sync.Mutex
+	slowed    sync.Map      // files whose first change was delayed
+	finishing atomic.Bool   // the program was told to end
+	failed    chan error    // something without which the run proves nothing
+	ready     chan struct{} // closed when the program has subscribed
+	once      sync.Once
+	striking  sync.Mutex                    // held by who ends the program
+	armed     atomic.Pointer[labs.Envelope] // the message in hand when the program is to end at a write of its own
+	writes    atomic.Int64                  // what it has changed since the first delivery; below 0: nobody can tell
+	counting  sync.WaitGroup                // who does it
+	acks      atomic.Int64                  // how often it has acknowledged
+	end       atomic.Pointer[string]        // how the program has ended; nil while it runs
+	others    atomic.Int64                  // deliveries of messages that are not the run's
+	again     atomic.Bool                   // a message came again
+	held      atomic.Bool                   // it was kept waiting with a message in hand: another instance may have done it
+	tracing   sync.Once
+	received  atomic.Int64 // deliveries of the run's messages
 }
 
 // command ends the program when the runner asks for the end, and itself when the
@@ -82,7 +82,10 @@ func (r *role) command(ctx context.Context) error {
 		return fmt.Errorf("%w: no proxy speaks the protocol of %s, so a command cannot consume from it", brokers.ErrRefused, r.lab.Product)
 	}
 	c := &foreign{role: r, failed: make(chan error, 1), ready: make(chan struct{})}
-	replaced, err := c.open(ctx, *protocol)
+	err := launch.CheckCommand(c.step.Command)
+	if err == nil {
+		c.proxy, err = launch.OpenFor(ctx, c.step.Command, *protocol, c.o.Address.URL(), c, c.step.Env)
+	}
 	if err != nil {
 		return err
 	}
@@ -93,8 +96,7 @@ func (r *role) command(ctx context.Context) error {
 	}
 	defer door.Close() //nolint:errcheck // the program has ended
 	c.door = door
-	c.where = protocol.Whereabouts(c.proxy.Port())
-	over, err := c.start(ctx, replaced)
+	over, err := c.start(ctx, strings.Join(c.proxy.Environment.Replaced, ","))
 	if err != nil {
 		return err
 	}
@@ -108,33 +110,6 @@ func (r *role) command(ctx context.Context) error {
 			number("others", c.others.Load()))
 	}
 	return err
-}
-
-// open opens the proxy where the program will find it, and tells which variables of its
-// environment were replaced for that.
-func (c *foreign) open(ctx context.Context, p wire.Protocol) (replaced string, err error) {
-	told := strings.Contains(strings.Join(slices.Concat(c.step.Command, c.step.Env), " "), "${broker.")
-	for until := time.Now().Add(portTimeout); ; {
-		if c.proxy, err = wire.Listen(ctx, p, c.o.Address.URL(), c); err != nil {
-			return "", err
-		}
-		c.env, replaced, err = p.Environment(c.proxy.Port(), c.step.Env)
-		if err == nil && (c.proxy.Port() == p.Port || replaced != "" || told) {
-			return replaced, nil
-		}
-		c.proxy.Close()
-		if err != nil {
-			return "", err
-		}
-		if time.Now().After(until) {
-			return "", fmt.Errorf("port %d belongs to somebody else, and nothing tells the command where its broker is, so it could consume from another one; --env NAME='${broker.url}' tells it", p.Port)
-		}
-		select {
-		case <-ctx.Done():
-			return "", ctx.Err()
-		case <-time.After(probeEvery):
-		}
-	}
 }
 
 // bury lets the broker forget the program, which has ended.
@@ -151,25 +126,24 @@ func (c *foreign) bury() {
 
 // start starts the program in a process group of its own.
 func (c *foreign) start(ctx context.Context, replaced string) (ended func() error, err error) {
-	var argv []string
-	for _, arg := range c.step.Command {
-		argv = append(argv, c.where.Replace(arg))
-	}
-	p := exec.Command(argv[0], argv[1:]...) //nolint:noctx // it is ended by signals
-	p.Env, p.Stdout, p.Stderr = append(slices.Clip(c.env), append(c.welcome(ctx), c.mark())...), c.o.Err, c.o.Err
-	p.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	wait, err := process.Start(p)
+	p, err := c.proxy.Start(ctx, c.traced(launch.Options{Command: c.step.Command, Env: append(c.welcome(ctx), c.mark()), Output: c.o.Err}))
 	if err != nil {
-		return nil, fmt.Errorf("start the command: %w", err)
+		return nil, err
 	}
 	c.end.Store(nil)
-	c.program.Store(int64(p.Process.Pid))
-	c.log.line("started", number("pid", int64(p.Process.Pid)), number("port", int64(c.proxy.Port())), labs.Pair{Key: "replaced", Value: replaced})
+	c.program.Store(int64(p.PID()))
+	c.log.line("started", number("pid", int64(p.PID())), number("port", int64(c.proxy.Port())), labs.Pair{Key: "replaced", Value: replaced})
 	return func() error {
-		err := wait()
-		how := how(err)
+		<-p.MainDone()
+		how := launch.Ending(p)
 		c.end.Store(&how)
-		return err
+		if err := p.Refused(); err != nil {
+			c.Refused(err)
+		}
+		if code, signal := p.Exit(); code != 0 || signal != 0 {
+			return errors.New(how)
+		}
+		return nil
 	}, nil
 }
 
@@ -291,7 +265,7 @@ func (c *foreign) ended(err error, times int) (again bool, why error) {
 	select {
 	case <-c.ready:
 	default:
-		if err != nil && times == 1 { // a busy broker can refuse the first time
+		if c.proxy.Guess() || err != nil && times == 1 { // a busy broker can refuse the first time
 			return true, nil
 		}
 		return false, fmt.Errorf("%w: %s", errEndedEarly, how(err))
@@ -349,6 +323,7 @@ func (c *foreign) finish(ctx context.Context, over <-chan error) error {
 	if err := c.settled(ctx, doubt); err != nil {
 		return err
 	}
+	c.finishing.Store(true)
 	c.armed.Store(nil) // this is not the signal that was planned
 	c.signalProgram(syscall.SIGTERM)
 	c.signalProgram(syscall.SIGCONT)

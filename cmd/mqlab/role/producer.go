@@ -1,7 +1,6 @@
 package role
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
@@ -69,14 +68,7 @@ func (r *role) send(ctx context.Context, p brokers.Producer, f labs.Fixture) err
 	if err := probe.Write(ctx, f.Seed); err != nil {
 		return err
 	}
-	return r.publish(ctx, p, messageOf(f), f.Envelope, r.driver.SentWord())
-}
-
-// messageOf is a fixture as it is sent.
-func messageOf(f labs.Fixture) brokers.Message {
-	e := f.Envelope
-	return brokers.Message{ID: e.MessageID, Key: cmp.Or(f.Key, e.AggregateID), Type: e.EventType,
-		CorrelationID: e.CorrelationID, TraceID: e.TraceID, Headers: f.Headers, Body: f.Body, Sequence: f.Sequence}
+	return r.publish(ctx, p, f.Message(), f.Envelope, r.driver.SentWord())
 }
 
 // publish sends one message; its line is written when the confirm is handled.

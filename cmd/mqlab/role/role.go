@@ -97,7 +97,7 @@ func newRole(o Options) (*role, error) {
 		}
 	}
 	for _, s := range lab.Scenario.Steps {
-		if s.RoleName() == o.Role && (o.Step == "" || o.Step == s.Name) {
+		if s.LoggedRole() == o.Role && (o.Step == "" || o.Step == s.Name) {
 			r.step = s
 			break
 		}
@@ -181,7 +181,7 @@ func (r *role) cut(ctx context.Context) {
 }
 
 func (r *role) work(ctx context.Context) error {
-	switch r.o.Role {
+	switch r.step.RoleName() {
 	case labs.RoleSetup:
 		return r.setup(ctx)
 	case labs.RoleProducer:
@@ -198,10 +198,9 @@ func (r *role) work(ctx context.Context) error {
 		return r.readOutput(ctx)
 	case labs.RoleTools:
 		return r.inspectTools(ctx)
+	case labs.RoleProgram:
+		return r.command(ctx)
 	case labs.RoleConsumer:
-		if r.step.Command != nil {
-			return r.command(ctx)
-		}
 		return r.consume(ctx)
 	}
 	if r.step.Inspect != "" {

@@ -19,7 +19,7 @@ func (r *role) setup(ctx context.Context) error {
 	r.log.line("prepared", labs.Pair{Key: "destination", Value: r.dest.Name()})
 	seeded := map[string]bool{} // by store
 	for _, s := range r.lab.Scenario.Steps {
-		if c := r.lab.Scenario.ConsumerOf(s); s.RoleName() == labs.RoleConsumer {
+		if c := r.lab.Scenario.ConsumerOf(s); s.Consumes() {
 			seeded[c.Store] = seeded[c.Store] || labs.Designs()[c.Design].Seeded
 		}
 	}

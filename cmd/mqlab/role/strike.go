@@ -33,7 +33,13 @@ func (c *foreign) strike(ctx context.Context, cp gate.Checkpoint, e labs.Envelop
 			c.die(e)
 		})
 		return nil
-	case h.Write > 0 || h.How == labs.HowTerm && cp == gate.AfterDelivery:
+	case h.Before != "" && c.proxy.Untraced != nil:
+		c.Refused(fmt.Errorf("halt before %s: %w", h.Before, c.proxy.Untraced))
+		return nil
+	case h.Before != "", atWrite(h) && c.proxy.Untraced == nil:
+		c.armed.Store(&e) // see traced
+		return nil
+	case atWrite(h):
 		return c.arm(ctx, max(1, h.Write), h.How == labs.HowTerm, e) // the message goes on, and the program's own call is the moment
 	}
 	c.striking.Lock()

@@ -3,26 +3,23 @@ package role
 import (
 	"bytes"
 	"cmp"
-	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"strconv"
 	"syscall"
 	"time"
 
 	"mqlab/brokers"
+	"mqlab/cmd/mqlab/consumertest/launch"
 	"mqlab/cmd/mqlab/role/probe"
 	"mqlab/gate"
+	"mqlab/gate/moment"
 	"mqlab/gate/wire"
 	"mqlab/labs"
 )
 
 // What the proxy tells of a foreign program, and what that leads to.
-
-// mostUnzipped bounds what is looked at of a compressed body, in bytes.
-const mostUnzipped = 16 << 20
 
 // Refused ends a test in which not everything can be seen; the first reason counts.
 func (c *foreign) Refused(why error) {
@@ -41,26 +38,13 @@ func (c *foreign) Missing(name string) {
 
 // which finds the run's message that a delivery brings.
 func (c *foreign) which(d *wire.Delivery) (e labs.Envelope, ours bool) {
-	body := unzipped(d.Body)
+	body := wire.Unzipped(d.Body)
 	for _, name := range c.lab.Scenario.Messages {
 		if f := c.lab.Fixtures[name]; bytes.Equal(f.Body, body) || f.Envelope.MessageID == d.ID || probe.Has(body, f.Number) {
 			return f.Envelope, true
 		}
 	}
 	return labs.Envelope{}, false
-}
-
-// unzipped is a body as it was before its sender compressed it.
-func unzipped(body []byte) []byte {
-	r, err := gzip.NewReader(bytes.NewReader(body))
-	if err != nil {
-		return body // it was not
-	}
-	plain, err := io.ReadAll(io.LimitReader(r, mostUnzipped))
-	if err != nil {
-		return body
-	}
-	return plain
 }
 
 // about is what a line about a message begins with.
@@ -84,6 +68,10 @@ func (c *foreign) Subscribed(s wire.Subscription) {
 		c.Refused(fmt.Errorf("%w: the command reads %s in the group %s, not in %s", brokers.ErrRefused, s.To, s.By, c.dest.Readers()))
 		return
 	}
+	if c.proxy.Outsider() {
+		c.Refused(launch.ErrOutsider)
+		return
+	}
 	c.log.line("subscribed", labs.Pair{Key: "destination", Value: s.To}, number("prefetch", int64(s.Prefetch)), labs.Pair{Key: "settled", Value: strconv.FormatBool(s.Settled)},
 		labs.Pair{Key: "alone", Value: strconv.FormatBool(s.Alone)}, labs.Pair{Key: "transient", Value: strconv.FormatBool(s.Transient)})
 	c.once.Do(func() { close(c.ready); close(c.connected) })
@@ -100,9 +88,11 @@ func (c *foreign) Delivered(ctx context.Context, d *wire.Delivery) error {
 		c.again.Store(true)
 	}
 	c.received.Add(1)
-	if !c.lab.Scenario.Disturbed() {
+	switch h := c.step.Halt; {
+	case c.proxy.Untraced == nil: // see traced
+	case !c.lab.Scenario.Disturbed():
 		c.tracing.Do(func() { c.countWrites(ctx) })
-	} else if h := c.step.Halt; h != nil && h.At == gate.AfterAck && h.Delay > 0 {
+	case h != nil && h.At == gate.AfterAck && h.Delay > 0:
 		c.tracing.Do(func() { c.slow(ctx, h.Delay.Std()) })
 	}
 	c.log.line("received", append(c.about(e), number("attempt", 1), labs.Pair{Key: "redelivered", Value: cmp.Or(d.Redelivered, string(brokers.Unknown))})...)
@@ -117,6 +107,9 @@ func (c *foreign) Acknowledged(ctx context.Context, ds []*wire.Delivery, pass fu
 		if e, ours := c.which(d); ours {
 			about = append(about, e)
 		}
+	}
+	if len(about) > 0 {
+		c.before(moment.Moment{Verb: moment.Ack})
 	}
 	if len(about) > 0 && c.gate.Stops(gate.BeforeAck) {
 		// One that acknowledges first must not get any further while this is decided.
@@ -197,19 +190,23 @@ func (c *foreign) atRest(ctx context.Context, i brokers.Inspector) (brokers.Stat
 }
 
 // GivenBack tells which messages the program has refused.
-func (c *foreign) GivenBack(ds []*wire.Delivery, again bool) {
+func (c *foreign) GivenBack(ds []*wire.Delivery, again bool) error {
+	c.before(moment.Refusal(again))
 	for _, d := range ds {
 		if e, ours := c.which(d); ours {
 			c.log.line("given_back", append(c.about(e), labs.Pair{Key: "requeued", Value: strconv.FormatBool(again)})...)
 		}
 	}
+	return nil
 }
 
 // Published tells what the program itself has sent about a message.
-func (c *foreign) Published(body []byte) {
-	if e, ours := c.which(&wire.Delivery{Body: body}); ours {
+func (c *foreign) Published(p wire.Publication) error {
+	c.before(moment.Moment{Verb: moment.Publish, Target: p.To, Provisional: p.Committed})
+	if e, ours := c.which(&wire.Delivery{Body: p.Body}); ours {
 		c.log.line("published", c.about(e)...)
 	}
+	return nil
 }
 
 // stop asks the runner what is to happen here, and does it.

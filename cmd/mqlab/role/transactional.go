@@ -61,7 +61,7 @@ func (t *transactor) handle(ctx context.Context, f labs.Fixture) error {
 	if err := t.passing(ctx, gate.BeforePublish, f.Envelope); err != nil {
 		return err
 	}
-	h, err := t.p.Begin(ctx, messageOf(f))
+	h, err := t.p.Begin(ctx, f.Message())
 	if err != nil {
 		return err
 	}

@@ -33,7 +33,7 @@ func TestTransactionalProducer(t *testing.T) {
 		t.Errorf("told %q, want %q", got, want)
 	}
 	for _, name := range []string{"order-1001", "order-1002"} {
-		st.broker.open = append(st.broker.open, messageOf(st.lab.Fixtures[name]))
+		st.broker.open = append(st.broker.open, st.lab.Fixtures[name].Message())
 	}
 	if got, want := play("second"), []string{"end order-1001 commit=true", "end order-1002 commit=false", "end order-1003 commit=true"}; !slices.Equal(got, want) {
 		t.Errorf("answered %q, want %q", got, want)
@@ -45,7 +45,7 @@ func TestTransactionalProducer(t *testing.T) {
 	if want := []string{"order-1001 commit", "order-1002 rollback"}; !slices.Equal(answers, want) {
 		t.Errorf("logged %q, want %q", answers, want)
 	}
-	st.broker.open = []brokers.Message{messageOf(st.lab.Fixtures["order-1003"])}
+	st.broker.open = []brokers.Message{st.lab.Fixtures["order-1003"].Message()}
 	if got, want := play("second"), []string{"end order-1003 commit=false", "end order-1003 commit=true"}; !slices.Equal(got, want) {
 		t.Errorf("told %q about a copy of what was decided, want %q", got, want)
 	}

@@ -53,7 +53,7 @@ func wrong(l *labs.Lab) bool {
 		return regexp.MustCompile(`account:.*\b(lost|doubled|phantom):`).MatchString(l.Expected.Text)
 	}
 	return slices.ContainsFunc(l.Scenario.Steps, func(s labs.Step) bool {
-		return s.RoleName() == labs.RoleConsumer && labs.Designs()[l.Scenario.ConsumerOf(s).Design].Wrong
+		return s.Consumes() && labs.Designs()[l.Scenario.ConsumerOf(s).Design].Wrong
 	})
 }
 
@@ -90,10 +90,17 @@ func lines(l *labs.Lab) []string {
 		width = max(width, len(s.Name))
 	}
 	var out []string
+	if t := l.Scenario.Test; t != nil {
+		out = append(out, "runs "+strings.Join(t.Command, " ")+", first without a fault")
+		for _, f := range t.Faults {
+			out = append(out, fmt.Sprintf("sends %d message(s): %s", max(1, f.Messages), f.Halt))
+		}
+		return append(out, "looks at "+t.Probe)
+	}
 	known := ""
 	for _, s := range l.Scenario.Steps {
 		does := append(begins(s), work(l, s)...)
-		if d := l.Scenario.ConsumerOf(s).Design; s.RoleName() == labs.RoleConsumer && s.Command == nil && d != known {
+		if d := l.Scenario.ConsumerOf(s).Design; s.RoleName() == labs.RoleConsumer && d != known {
 			does, known = append(does, order(labs.Designs()[d])), d
 		}
 		for _, f := range s.Faults() {
@@ -127,14 +134,14 @@ func work(l *labs.Lab, s labs.Step) []string {
 		return []string{"reads the broker's numbers"}
 	case s.Inspect != "":
 		return []string{"looks at " + s.Inspect}
-	case s.Command != nil:
-		return []string{"runs " + strings.Join(s.Command, " ") + beside}
 	case s.Client != "":
 		return []string{"breaks the connections of " + s.Client}
 	case s.Broker != "":
 		return []string{"does to the broker: " + s.Broker}
 	}
 	switch s.RoleName() {
+	case labs.RoleProgram:
+		return []string{"runs " + strings.Join(s.Command, " ") + beside}
 	case labs.RoleSetup:
 		var names []string
 		for _, p := range sc.Destination.Parts() {
@@ -226,6 +233,9 @@ func strike(f labs.Fault) string {
 		does = "loses its connections"
 	}
 	text := fmt.Sprintf("%s at %s", does, f.At)
+	if f.Before != "" {
+		text = labs.Strike{Moment: f.Moment, How: does}.String()
+	}
 	if f.Write > 0 {
 		text = fmt.Sprintf("%s at its write %d after %s", does, f.Write, f.At)
 	}

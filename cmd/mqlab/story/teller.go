@@ -50,6 +50,9 @@ func New(out io.Writer, s Screen, l *labs.Lab, d brokers.Driver) *Teller {
 		t.figures = append(slices.Clone(t.figures[:len(t.figures)-1]), brokers.FigureDead)
 	}
 	t.width = [2]int{len("broker"), len("order-1001")}
+	if l.Scenario.Test != nil {
+		t.width[0] = len("consumer-run1")
+	}
 	for _, s := range l.Scenario.Steps {
 		t.width[0] = min(24, max(t.width[0], runewidth.StringWidth(s.Name)))
 	}
@@ -120,7 +123,12 @@ func (t *Teller) line(m evidence.Moment, l labs.Line) {
 // want to know.
 func says(l labs.Line) (string, tone) {
 	why := func(text string) string { return text + ": " + cmp.Or(l.Get("error"), l.Get("errorType")) }
+	if fault := l.Get("fault"); fault != "" {
+		return "FAULT: " + fault, bad
+	}
 	switch l.Get("status") {
+	case "changed", "published":
+		return l.Get("moment"), plain
 	case "confirmed", "produced":
 		return "sent, and the broker has it", plain
 	case "unconfirmed":
@@ -194,7 +202,7 @@ func says(l labs.Line) (string, tone) {
 		switch l.Get("table") {
 		case "accounts":
 			return l.Get("customerId") + " has " + l.Get("amountCents") + " cents", plain
-		case "orders":
+		case "orders", "":
 			return strings.TrimSpace("has a row " + strings.Replace(l.Get("state"), "PAID", "", 1)), plain
 		}
 	case "snapshot":

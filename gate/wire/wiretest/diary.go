@@ -82,12 +82,16 @@ func (d *Diary) Acknowledged(ctx context.Context, ds []*wire.Delivery, pass func
 }
 
 // GivenBack notes the bodies.
-func (d *Diary) GivenBack(ds []*wire.Delivery, again bool) {
+func (d *Diary) GivenBack(ds []*wire.Delivery, again bool) error {
 	d.note("given back %v again=%v", bodies(ds), again)
+	return nil
 }
 
 // Published notes the body.
-func (d *Diary) Published(body []byte) { d.note("published %s", body) }
+func (d *Diary) Published(p wire.Publication) error {
+	d.note("published %s", p.Body)
+	return nil
+}
 
 // Refused notes the reason.
 func (d *Diary) Refused(why error) { d.note("refused: %v", why) }

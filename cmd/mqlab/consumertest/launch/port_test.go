@@ -1,4 +1,4 @@
-package role
+package launch
 
 import (
 	"net"
@@ -22,12 +22,12 @@ func TestPortThatIsTakenForAMoment(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &foreign{role: &role{o: Options{Address: address}}}
-	if _, err = c.open(t.Context(), wire.Protocol{Port: port, Schemes: []string{"none"}}); err != nil {
+	l, err := OpenFor(t.Context(), nil, wire.Protocol{Port: port, Schemes: []string{"none"}, Names: []string{"NONESUCH"}}, address.URL(), wire.Unwatched{}, nil)
+	if err != nil {
 		t.Fatal(err)
 	}
-	defer c.proxy.Close()
-	if got := c.proxy.Port(); got != port {
+	defer l.Close()
+	if got := l.Port(); got != port {
 		t.Errorf("the proxy has port %d, want %d", got, port)
 	}
 }

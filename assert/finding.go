@@ -1,0 +1,63 @@
+package assert
+
+import (
+	"slices"
+
+	"mqlab/labs/evidence"
+)
+
+// OutcomeOf returns the meaning of a finding for a verdict.
+func OutcomeOf(f *evidence.Finding) Outcome {
+	switch {
+	case f.Outcome == evidence.Once, f.Warning:
+		return Held
+	case f.Outcome.Failed():
+		return Violated
+	case f.Outcome == evidence.Inconclusive, f.Required:
+		return Inconclusive
+	}
+	return Skipped
+}
+
+// Found returns the report of a run that has a finding. A finding rests on the last look of
+// the whole test, so it is recorded instead of being derived from one fault's logs.
+func Found(run *evidence.Run) *Report {
+	f, a := run.Record.Finding, evenly()
+	r := &Report{Product: run.Product, Lab: run.Lab, Run: run.Record.Run, Dir: run.Dir, File: f.Lab, Simulated: run.Record.Broker.Simulated(),
+		Spoiled: slices.Concat(run.Altered, run.Unreadable()), Finding: f}
+	res := Result{Name: a.Name, Outcome: OutcomeOf(f), Want: a.Want.String()}
+	switch {
+	case len(r.Spoiled) > 0:
+		res.Outcome, res.Reason = Inconclusive, r.Spoiled[0]
+	case res.Outcome == Held:
+		res.Value = valueOf(Balance{})
+	case res.Outcome == Violated:
+		res.Value = valueOf(Balance{Lost: f.With(evidence.Lost), Doubled: f.With(evidence.Duplicated)})
+		res.Why, res.Reason = a.Why, f.Reason
+		if f.Outcome == evidence.Stuck {
+			res.Value = Value{Text: string(f.Outcome)}
+		}
+		if ids := f.With(f.Outcome); len(ids) > 0 {
+			res.Message, res.Timeline = ids[0], history(run, ids[0])
+		}
+	default:
+		res.Reason = f.Reason
+	}
+	for _, m := range f.Messages {
+		r.Account = append(r.Account, Entry{Key: m.ID, Produced: true, Rows: m.Times, Queued: m.Outcome == evidence.Stuck})
+	}
+	if f.Outcome.Failed() && len(r.Spoiled) == 0 {
+		r.Plain = []string{f.String(), "To fix: " + f.Advice}
+	}
+	r.Results = []Result{res}
+	return r
+}
+
+// history returns the lines about a message and about the fault.
+func history(run *evidence.Run, id string) []Evidence {
+	var lines []evidence.LogLine
+	for _, s := range run.Steps {
+		lines = append(lines, s.Lines...)
+	}
+	return evidenceOf(slices.DeleteFunc(lines, func(l evidence.LogLine) bool { return l.Get("messageId") != id && l.Get("fault") == "" }))
+}

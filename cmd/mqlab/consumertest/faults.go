@@ -1,0 +1,117 @@
+package consumertest
+
+import (
+	"slices"
+	"time"
+
+	"mqlab/gate/moment"
+	"mqlab/labs"
+	"mqlab/labs/source"
+)
+
+// row is a fault and the condition under which it makes sense.
+type row struct {
+	applies             bool
+	name                string
+	messages, meanwhile int
+	halt                labs.Strike
+	how                 string
+}
+
+var (
+	onDelivery = before(moment.Place{Pattern: moment.Delivery})
+	beforeAck  = before(moment.Place{Pattern: moment.Ack})
+	afterAck   = labs.Strike{After: moment.Ack}
+)
+
+// faults returns the faults that come before the search. The faults that find the most come first.
+func (h *habits) faults() []labs.Injection {
+	acks := h.one.index(moment.Ack) >= 0
+	works := slices.ContainsFunc(h.one.steps(), moment.Moment.Works)
+	first, pause, amid := before(moment.Place{Pattern: moment.Any}), h.inLongestPause(), h.amid()
+	return applicable([]row{
+		{acks, "six messages, before the first ack", several, 2, beforeAck, ""},
+		{acks, "six messages, after the first ack", several, 0, afterAck, ""},
+		{acks && h.traced, "six messages, at a write after its ack", several, 0, labs.Strike{Moment: first.Moment, Acked: true, Slow: true}, ""},
+		{true, "SIGTERM in the longest pause", 0, 0, pause, labs.HowTerm},
+		{works && h.graceful, "SIGTERM in the handler", 0, 0, first, labs.HowTerm},
+		{h.forks, "SIGTERM to all processes", 0, 0, pause, labs.HowTermGroup},
+		{true, "SIGTERM amid six messages", several, 0, amid, labs.HowTerm},
+		{true, "amid six messages", several, 0, amid, ""},
+		{acks, "connection cut", 0, 1, beforeAck, labs.HowCut},
+		{acks, "connection cut after the ack", 0, 1, afterAck, labs.HowCut},
+		{!acks, "connection cut", 0, 1, onDelivery, labs.HowCut},
+	})
+}
+
+// lastFaults returns the faults that come after the search. all adds the faults that take long
+// or seldom find more.
+func (h *habits) lastFaults(all bool) []labs.Injection {
+	acks := h.one.index(moment.Ack) >= 0
+	single := acks && (moment.Place{Pattern: moment.Ack}).Count(h.many, len(h.many)-1).Nth >= several
+	nthAck := func(n int) labs.Strike { return before(moment.Place{Pattern: moment.Ack, Nth: n}) }
+	return append(applicable([]row{
+		{acks, "after the ack", 0, 0, labs.Strike{After: moment.Ack, Slow: h.traced}, ""},
+		{all && acks, "SIGTERM before the ack", 0, 0, beforeAck, labs.HowTerm},
+		{all && acks, "at the first of 5", 5, 0, beforeAck, ""},
+		{all && single, "at the middle of 5", 5, 0, nthAck(3), ""},
+		{all && single, "at the last of 5", 5, 0, nthAck(5), ""},
+		{all && acks, "frozen, taken for dead", 0, 0, onDelivery, labs.HowFreeze},
+		{all && acks, "broker restarted", 0, 1, beforeAck, labs.HowRestartBroker},
+		{all && !h.Alone, "two at once", 0, 2 * several, onDelivery, labs.HowTwin},
+	}), labs.Injection{Name: "on delivery", Fresh: !h.Vanishes, Meanwhile: 1, Halt: onDelivery})
+}
+
+func applicable(rows []row) (faults []labs.Injection) {
+	for _, r := range rows {
+		if r.applies {
+			r.halt.How = r.how
+			faults = append(faults, labs.Injection{Name: r.name, Messages: r.messages, Meanwhile: r.meanwhile, Halt: r.halt})
+		}
+	}
+	return faults
+}
+
+func before(p moment.Place) labs.Strike {
+	if p.Nth == 1 {
+		p.Nth = 0 // the default is left out of a lab
+	}
+	return labs.Strike{Moment: labs.Moment{Before: p.Pattern, Nth: p.Nth, Since: p.Since}}
+}
+
+// inLongestPause returns the place where a real SIGTERM most likely falls.
+func (h *habits) inLongestPause() labs.Strike {
+	l := slices.DeleteFunc(slices.Clone(h.one), func(m moment.Moment) bool { return m.Provisional })
+	s := onDelivery
+	i, pause := l.longestPause()
+	if i > 0 {
+		s = before(moment.PlaceOf(l, i))
+	}
+	s.Before, s.After, s.Delay = "", s.Before, source.Duration(max(time.Millisecond, (pause/2).Round(time.Millisecond)))
+	return s
+}
+
+// alternatives returns a rougher place for a strike whose moment may not come again.
+func (h *habits) alternatives(s labs.Strike) []labs.Strike {
+	switch i, _ := h.one.longestPause(); {
+	case s.Delay > 0 && i > 0:
+		return []labs.Strike{{After: h.one[i].Verb, Delay: s.Delay, How: s.How}}
+	case s.Nth > 1:
+		s.Nth /= 2
+		return []labs.Strike{s}
+	}
+	return nil
+}
+
+// amid returns a place in the middle of the work for several messages.
+func (h *habits) amid() labs.Strike {
+	steps := h.many.steps()
+	if len(steps) == 0 {
+		return before(moment.Place{Pattern: moment.Delivery, Nth: several / 2})
+	}
+	i := (len(steps) - 1) / 2
+	if i > 0 && !steps[i].Works() {
+		i--
+	}
+	return before(moment.Place{Pattern: steps[i].Verb}.Count(steps, i))
+}

@@ -1,0 +1,129 @@
+package consumertest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"mqlab/brokers"
+	"mqlab/gate/moment"
+	"mqlab/gate/wire"
+)
+
+const (
+	// leastQuiet is the shortest silence that counts as rest.
+	leastQuiet = 20 * time.Millisecond
+	// leastSettle is the shortest silence after which a missing message counts as lost.
+	leastSettle = time.Second
+	// longSettle is the same where no measurement helps: in the baseline run, and for a
+	// background worker whose lease may have to expire first.
+	longSettle = 12 * time.Second
+)
+
+// habits describe how the program works without a fault.
+type habits struct {
+	wire.Subscription
+	many, one line          // for several messages at once, and for a single message
+	startup   time.Duration // until the subscription
+	lag       time.Duration // from the last ack until the work is done
+	settle    time.Duration // the user's --settle
+
+	events   map[string]int           // publishes about each message, by destination
+	unmarked map[string]int           // the same for publishes that mention no message
+	queues   map[string]brokers.Queue // before the test
+	sinks    map[string]bool          // queues that fill up without a fault
+
+	traced    bool
+	graceful  bool // the main process handles SIGTERM
+	forks     bool
+	stubborn  bool // SIGTERM does not end the program
+	exclusive bool // the probe works only while the program is down
+	deferred  bool // the work appeared only after a restart
+}
+
+func (h *habits) recoveryWindow() window {
+	return window{complete: h.lag * 5 / 4, missing: 2*h.lag + 2*pollEvery}
+}
+
+func (h *habits) armedWindow() window {
+	return window{complete: h.lag * 5 / 4, missing: max(leastSettle, 3*h.lag)}
+}
+
+func (h *habits) lastWindow(confirming bool) window {
+	w := window{complete: max(leastSettle/2, 2*h.lag), missing: max(leastSettle, 3*h.lag)}
+	if h.hasInbox() && !confirming {
+		w.missing = max(w.missing, longSettle)
+	}
+	return window{complete: cmp.Or(h.settle, w.complete), missing: cmp.Or(h.settle, w.missing)}
+}
+
+// hasInbox reports whether the program writes both before and after its ack.
+func (h *habits) hasInbox() bool {
+	ack := h.one.index(moment.Ack)
+	return ack > 0 && slices.ContainsFunc(h.one[:ack], moment.Moment.Works) && slices.ContainsFunc(h.one[ack:], func(m moment.Moment) bool {
+		return m.Works() && m.Numbers != nil
+	})
+}
+
+// shortPatience is enough for a healthy program to start and to finish its messages.
+func (h *habits) shortPatience() time.Duration { return 5*time.Second + 3*h.startup }
+
+// slowFor returns how long a write is held, so that a timer that acknowledges can fire.
+func (h *habits) slowFor() time.Duration {
+	_, pause := h.one.longestPause()
+	return leastQuiet + 2*pause
+}
+
+// String returns a description such as `acked one by one, 0.2 s to subscribe`.
+func (h *habits) String() string {
+	mode := fmt.Sprintf("acked, with up to %d in hand", h.Prefetch)
+	switch {
+	case h.Settled:
+		mode = "never acked (auto-ack)"
+	case h.Prefetch == 1:
+		mode = "acked one by one"
+	case h.Prefetch == 0:
+		mode = "acked, with any number in hand"
+	}
+	return fmt.Sprintf("%s, %.1f s to subscribe", mode, h.startup.Seconds())
+}
+
+// line is the program's moments in their true order.
+type line []moment.Moment
+
+// steps returns the moments before which a crash makes a difference.
+func (l line) steps() line {
+	return slices.DeleteFunc(slices.Clone(l), func(m moment.Moment) bool { return m.Provisional || m.Verb == moment.Delivery })
+}
+
+func (l line) index(verb string) int {
+	return slices.IndexFunc(l, func(m moment.Moment) bool { return m.Verb == verb })
+}
+
+// duration returns the time until the last moment that mentions a message.
+func (l line) duration() time.Duration {
+	for _, m := range slices.Backward(l) {
+		if m.Numbers != nil {
+			return m.Time.Sub(l[0].Time)
+		}
+	}
+	return 0
+}
+
+// longestPause returns the moment that starts the longest pause before the last ack, or in the
+// whole line if there is no ack.
+func (l line) longestPause() (after int, pause time.Duration) {
+	end := len(l)
+	for i, m := range l {
+		if m.Verb == moment.Ack {
+			end = i + 1
+		}
+	}
+	for i := 1; i < end; i++ {
+		if gap := l[i].Time.Sub(l[i-1].Time); gap > pause {
+			after, pause = i-1, gap
+		}
+	}
+	return after, pause
+}

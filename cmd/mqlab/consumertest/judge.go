@@ -1,0 +1,135 @@
+package consumertest
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"strconv"
+
+	"mqlab/labs"
+	"mqlab/labs/evidence"
+)
+
+// judge returns the finding of a trial, as of the latest look.
+func (s *session) judge(t *trial) evidence.Finding {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f := evidence.Finding{Fault: t.Name, Where: t.where, Outcome: evidence.Once}
+	if t.Halt != (labs.Strike{}) {
+		f.How = cmp.Or(t.Halt.How, labs.HowKill)
+	}
+	if f.How != "" && !t.struck() && !t.Halt.Acked { // a right program has no write after its ack
+		f.Outcome, f.Reason = evidence.NotReached, "the program did not come to this moment"
+	}
+	blame := func(c *cause, detail string) {
+		worse := f
+		worse.Outcome, worse.Cause, worse.Reason, worse.Advice = c.outcome, c.word, c.explain(detail), c.advice
+		worse.Warning = c == eventRepeated && s.scenario.Test.Probe != probeSent
+		if gravity(&worse) > gravity(&f) {
+			f = worse
+		}
+	}
+	if t.stall != nil {
+		blame(t.stall.cause, t.stall.detail)
+	}
+	for _, m := range slices.Concat(t.erased, t.messages) {
+		handled := evidence.Handled{ID: m.Envelope.MessageID, Times: s.seen.times[m.Number], Outcome: evidence.Once}
+		if c, detail := s.fate(t, m); c != nil {
+			handled.Outcome = c.outcome
+			blame(c, detail)
+		}
+		f.Messages = append(f.Messages, handled)
+	}
+	return f
+}
+
+// gravity orders findings from harmless to worst.
+func gravity(f *evidence.Finding) int {
+	if f.Warning {
+		return 1
+	}
+	order := []evidence.Outcome{evidence.Once, evidence.NotTried, evidence.NotReached, evidence.Inconclusive, evidence.Duplicated, evidence.Lost, evidence.Stuck}
+	return 2 * slices.Index(order, f.Outcome)
+}
+
+// fate returns why a message was not handled exactly once, or nil.
+func (s *session) fate(t *trial, m *message) (c *cause, detail string) {
+	times := s.seen.times[m.Number]
+	queue, returns := s.whereabouts(m)
+	missing, repeated := compare(m.sentTo(), s.habits.events)
+	switch {
+	case m.trial != t && times == 0:
+		return erased, ""
+	case m.trial != t, m.erased && times == 0: // only one of the two trials is to blame
+		return nil, ""
+	case t.stall != nil && slices.Contains(t.stall.messages, m):
+		return t.stall.cause, t.stall.detail
+	case times > 1:
+		return redone, strconv.Itoa(times)
+	case m.owed > 0:
+		return waiting, s.dest.Name()
+	case returns, queue != "" && (times == 0 || missing != ""):
+		return waiting, queue
+	case times == 0:
+		return s.whyLost(m)
+	case missing != "":
+		return eventLost, missing
+	case repeated != "":
+		return eventRepeated, repeated
+	case m == t.messages[0]:
+		return s.unmarkedEvents(t)
+	}
+	return nil, ""
+}
+
+// unmarkedEvents checks the events that mention no message, by counting them.
+func (s *session) unmarkedEvents(t *trial) (c *cause, detail string) {
+	want := map[string]int{}
+	for to, each := range s.habits.unmarked {
+		want[to] = each * len(t.messages)
+	}
+	if missing, _ := compare(t.unmarked, want); missing != "" {
+		return eventLost, missing
+	}
+	return nil, ""
+}
+
+func (s *session) whyLost(m *message) (c *cause, detail string) {
+	for _, p := range m.detours(s.habits.events) {
+		if bytes.Equal(p.Body, m.body) {
+			return misrouted, p.To
+		}
+	}
+	how := m.trial.Halt.How
+	switch {
+	case m.ending == dropped && (s.habits.Vanishes || s.habits.Transient && how == labs.HowRestartBroker):
+		return queueDeleted, ""
+	case s.habits.Settled:
+		return autoAck, ""
+	case m.ending == dropped:
+		return expired, ""
+	case m.ending == rejected:
+		return discarded, ""
+	case m.ending == ackedStopping && how == labs.HowTermGroup:
+		return childStopped, ""
+	case m.ending == ackedStopping:
+		return ackedAtStop, ""
+	case m.redelivered:
+		return skipped, ""
+	}
+	return ackedEarly, ""
+}
+
+// giveUp ends a test that an obstacle has interrupted. Without a last look only a duplicate
+// and a stuck program are certain.
+func (s *session) giveUp(o obstacle) {
+	for _, t := range s.trials {
+		if t != s.current && t.finding.Outcome != "" {
+			continue
+		}
+		if t.finding = s.judge(t); t.struck() && t.fails() && t.finding.Outcome != evidence.Lost {
+			continue
+		}
+		t.finding = evidence.Finding{Fault: t.Name, How: t.finding.How, Where: t.where, Outcome: evidence.Inconclusive, Reason: o.Error()}
+	}
+}

@@ -1,0 +1,206 @@
+// Package launch starts a user's program behind a proxy and keeps the program away from every
+// other broker.
+package launch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"mqlab/gate/moment"
+	"mqlab/gate/tracer"
+	"mqlab/gate/wire"
+)
+
+// portTimeout bounds the wait for the usual port, which another test may be about to release.
+const portTimeout = 5 * time.Second
+
+// Process is a running program with all its descendants. See tracer.Process for the methods.
+type Process interface {
+	PID() int
+	Kill()
+	Signal(s syscall.Signal, all bool)
+	Done() <-chan struct{}
+	MainDone() <-chan struct{}
+	Exit() (code int, signal syscall.Signal)
+	Refused() error
+	Idle() (idle, alone bool)
+	Handles(s syscall.Signal) bool
+	Forked(since time.Time) bool
+	Mapped() []string
+}
+
+// Launcher starts programs behind one proxy.
+type Launcher struct {
+	*wire.Proxy
+	*router
+	Environment wire.Environment
+	Untraced    error // why programs are not traced; nil if they are
+
+	dir    string
+	output sync.WaitGroup
+}
+
+var checkTracer = sync.OnceValue(tracer.Check)
+
+// Open opens the proxy. env holds additional variables for the programs.
+func Open(ctx context.Context, p wire.Protocol, broker *url.URL, w wire.Watcher, env []string) (_ *Launcher, err error) {
+	l := &Launcher{Untraced: fmt.Errorf("mqlab does not trace programs that speak %s", p.Schemes[0])}
+	if l.dir, err = syscall.Getwd(); err != nil { // without symbolic links, like the tracer's paths
+		return nil, fmt.Errorf("find the working directory: %w", err)
+	}
+	if p.Greeting != "" {
+		l.Untraced = checkTracer()
+	}
+	port := p.Port
+	if l.Untraced == nil {
+		port = 0
+	}
+	if l.Proxy, err = wire.ListenAt(ctx, port, p, broker, w); err != nil {
+		return nil, err
+	}
+	l.router = newRouter(p, l.Port())
+	if l.Environment, err = p.Environment(l.Port(), env); err != nil {
+		l.Close()
+		return nil, err
+	}
+	return l, nil
+}
+
+// OpenFor is Open, but refuses a command that could reach another broker than the proxy.
+func OpenFor(ctx context.Context, command []string, p wire.Protocol, broker *url.URL, w wire.Watcher, env []string) (*Launcher, error) {
+	for until := time.Now().Add(portTimeout); ; {
+		l, err := Open(ctx, p, broker, w, env)
+		if err != nil || l.Contains(slices.Concat(command, env)) {
+			return l, err
+		}
+		l.Close()
+		if time.Now().After(until) {
+			return nil, fmt.Errorf("port %d is in use and no variable gives the program the proxy's address, so the program could reach another broker; add --env NAME='${broker.url}'", p.Port)
+		}
+		select {
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-time.After(portTimeout / 100):
+		}
+	}
+}
+
+// Contains reports whether a program with these arguments and variables will find the proxy.
+func (l *Launcher) Contains(words []string) bool {
+	told := slices.ContainsFunc(words, func(w string) bool {
+		return strings.Contains(w, "${broker.url}") || strings.Contains(w, "${broker.port}")
+	})
+	return l.Untraced == nil || l.Port() == l.protocol.Port || l.Environment.Told || told
+}
+
+// Close ends the proxy and waits for the output of the programs, which must have ended.
+func (l *Launcher) Close() {
+	l.Proxy.Close()
+	l.Flush()
+}
+
+// Flush waits for the output of the programs, which must have ended.
+func (l *Launcher) Flush() { l.output.Wait() }
+
+// Options describe one start of a program.
+type Options struct {
+	Command []string
+	Env     []string // in addition to the launcher's environment
+	Output  io.Writer
+	// Change is called before each lasting change, after the proxy has handled everything that
+	// the program sent before. Without tracing Change and Wrote are never called.
+	Change func(m moment.Moment, data []byte)
+	Wrote  func() // see tracer.Options
+}
+
+// Start starts a program. When the main process ends, all other processes are killed, as in
+// a container. The end of ctx kills the program, too.
+func (l *Launcher) Start(ctx context.Context, o Options) (Process, error) {
+	r, w, err := os.Pipe()
+	if err != nil {
+		return nil, fmt.Errorf("start the command: %w", err)
+	}
+	p, err := l.start(ctx, o, w)
+	w.Close() //nolint:errcheck // the program has its own copy
+	if err != nil {
+		r.Close() //nolint:errcheck // nothing was read
+		return nil, fmt.Errorf("start the command: %w", err)
+	}
+	l.output.Go(func() {
+		defer r.Close()      //nolint:errcheck // only read
+		io.Copy(o.Output, r) //nolint:errcheck // the output changes no verdict
+	})
+	l.output.Go(func() {
+		select {
+		case <-p.MainDone():
+		case <-ctx.Done():
+		}
+		p.Kill()
+		<-p.Done()
+		// A daemon may have been given the pipe.
+		r.SetReadDeadline(time.Now().Add(time.Second)) //nolint:errcheck // fails if the pipe is closed already
+	})
+	return p, nil
+}
+
+func (l *Launcher) start(ctx context.Context, o Options, output *os.File) (Process, error) {
+	t := tracer.Options{Env: unique(slices.Concat(l.Environment.Variables, o.Env)), Output: output, Route: l.route, Greet: l.greet, Wrote: o.Wrote}
+	for _, arg := range o.Command {
+		t.Command = append(t.Command, l.protocol.Whereabouts(l.Port()).Replace(arg))
+	}
+	if l.Untraced != nil {
+		return startUntraced(t)
+	}
+	if o.Change != nil {
+		t.Change = func(c tracer.Change) {
+			if l.Drained(ctx) == nil {
+				target := strings.TrimPrefix(c.Target, l.dir+string(filepath.Separator))
+				o.Change(moment.Moment{Verb: c.Verb, Target: target, Text: c.Text, Provisional: c.Provisional}, c.Data)
+			}
+		}
+	}
+	return tracer.Start(t)
+}
+
+// Shell runs a command line to its end. A command that fails because it looks for the broker
+// on an unusual port is run again.
+func (l *Launcher) Shell(ctx context.Context, command string, output io.Writer) error {
+	for {
+		learned := l.Learned()
+		p, err := l.Start(ctx, Options{Command: []string{"sh", "-c", command}, Output: output})
+		if err != nil {
+			return err
+		}
+		l.Flush()
+		if code, signal := p.Exit(); code == 0 && signal == 0 {
+			return nil
+		}
+		if ctx.Err() != nil || l.Learned() == learned && !l.Guess() {
+			return cmp.Or(ctx.Err(), p.Refused(), errors.New(Ending(p)))
+		}
+	}
+}
+
+// unique keeps the last value of each variable.
+func unique(env []string) []string { return (&exec.Cmd{Env: append([]string{}, env...)}).Environ() }
+
+// Ending describes how the main process has ended, in the words of os/exec.
+func Ending(p Process) string {
+	code, signal := p.Exit()
+	if signal != 0 {
+		return "signal: " + signal.String()
+	}
+	return fmt.Sprintf("exit status %d", code)
+}

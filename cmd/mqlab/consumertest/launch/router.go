@@ -1,0 +1,105 @@
+package launch
+
+import (
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+
+	"mqlab/gate/tracer"
+	"mqlab/gate/wire"
+)
+
+// use says what the program uses a port for.
+type use int
+
+const (
+	unanswered use = iota // the program has connected and sent nothing, perhaps because no server listens
+	guessed               // leads to the proxy until the first bytes show the protocol
+	forBroker
+	forOthers
+	denied // another service of a broker, such as the management API
+)
+
+// router decides where the connections of traced programs lead.
+type router struct {
+	protocol wire.Protocol
+	proxy    netip.AddrPort
+
+	mu      sync.Mutex
+	ports   map[uint16]use
+	routed  int // connections that were led to the proxy
+	learned int
+}
+
+func newRouter(p wire.Protocol, port int) *router {
+	return &router{protocol: p, proxy: netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), uint16(port)),
+		ports: map[uint16]use{uint16(port): forBroker, uint16(p.Port): forBroker, uint16(p.Secure): forBroker}}
+}
+
+func (r *router) route(to tracer.Destination) tracer.Route {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	port := to.Addr.Port()
+	if slices.Contains(r.protocol.Beside, int(port)) {
+		r.ports[port] = denied
+		return tracer.Route{Refuse: true}
+	}
+	switch r.ports[port] {
+	case forBroker, guessed:
+		r.routed++
+		return tracer.Route{To: r.proxy}
+	case unanswered:
+		r.ports[port] = unanswered
+	}
+	return tracer.Route{}
+}
+
+// greet refuses the broker's protocol on every connection that does not lead to the proxy.
+func (r *router) greet(to tracer.Destination, data []byte) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	port, greeting := to.Addr.Port(), r.protocol.Greeting
+	greets := strings.HasPrefix(greeting, string(data[:min(len(data), len(greeting))]))
+	switch {
+	case greets:
+		r.ports[port] = forBroker
+	case r.ports[port] == forBroker:
+		return true // the proxy explains why it cannot follow
+	default:
+		r.ports[port] = forOthers
+	}
+	if greets != to.Routed {
+		r.learned++
+	}
+	return greets == to.Routed
+}
+
+// Learned counts the connections that were broken because they led to the wrong server. The
+// next connection to the same port leads to the right server.
+func (r *router) Learned() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.learned
+}
+
+// Guess leads all unanswered ports to the proxy if the program has never reached the proxy.
+// Guess reports whether there was such a port.
+func (r *router) Guess() (found bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for port, u := range r.ports {
+		if u == unanswered && r.routed == 0 {
+			r.ports[port], found = guessed, true
+		}
+	}
+	return found
+}
+
+// Denied returns the ports of the broker's other services that the program has tried.
+func (r *router) Denied() []uint16 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.ports)), func(port uint16) bool { return r.ports[port] != denied })
+}

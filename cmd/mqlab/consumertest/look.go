@@ -1,0 +1,160 @@
+package consumertest
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"mqlab/brokers"
+	"mqlab/cmd/mqlab/role/probe"
+)
+
+// probeSent is the probe that counts the program's own messages.
+const probeSent = "sent"
+
+// sighting is the latest result of the probe and of the broker's survey.
+type sighting struct {
+	times  map[string]int // how often each message was handled, by number
+	rows   []string
+	err    error // times and rows are then from an earlier look
+	at     time.Time
+	took   time.Duration
+	queues map[string]brokers.Queue
+}
+
+func (v *sighting) nothingYet() bool { return errors.Is(v.err, probe.ErrNothingYet) }
+
+// look reads the probe.
+func (s *session) look(ctx context.Context) {
+	v, how := &s.seen, s.scenario.Test.Probe
+	v.at = time.Now()
+	if s.habits.exclusive && !s.program.ended() {
+		return
+	}
+	if how != probeSent {
+		rows, err := probe.Read(ctx, how, "")
+		if v.took, v.err = time.Since(v.at), err; err != nil {
+			return
+		}
+		v.rows = rows
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	times := map[string]int{}
+	for _, row := range v.rows {
+		for _, n := range s.numbersIn([]byte(row)) {
+			times[n]++
+		}
+	}
+	for n, m := range s.messages {
+		if how == probeSent && len(m.published) > 0 {
+			times[n] = 1 // the events are counted by destination when the message is judged
+		}
+	}
+	if !maps.Equal(times, v.times) && s.moved.Before(v.at) {
+		s.moved = v.at
+	}
+	v.times = times
+}
+
+// done reports whether all messages of the trials have their rows and their events.
+func (s *session) done(trials []*trial) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return !slices.ContainsFunc(messagesOf(trials), func(m *message) bool {
+		missing, _ := compare(m.sentTo(), s.habits.events)
+		return s.seen.times[m.Number] == 0 || missing != ""
+	})
+}
+
+// whereabouts returns the queue in which a message may wait that the program has rejected or
+// published again, and whether the message returns from there by itself. The caller holds the lock.
+func (s *session) whereabouts(m *message) (queue string, returns bool) {
+	detours := m.detours(s.habits.events)
+	whole, expires := m.ending == rejected || m.ending == dropped, false
+	if !whole && len(detours) == 0 {
+		return "", false
+	}
+	for _, p := range detours {
+		if p.Delayed {
+			return p.To, true
+		}
+		whole, expires = whole || bytes.Contains(p.Body, m.body), expires || p.Expires
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.seen.queues)) {
+		switch q := s.seen.queues[name]; {
+		case q.Messages == 0:
+		case name == s.dest.Name():
+			return name, true
+		case s.habits.sinks[name], q.Messages == s.habits.queues[name].Messages:
+		case q.Forwards && (q.TTL > 0 || expires):
+			return name, true
+		case whole:
+			queue = name
+		}
+	}
+	return queue, false
+}
+
+// lastLook starts the program once more, waits until nothing moves, and reads the probe.
+func (s *session) lastLook(ctx context.Context, trials []*trial) error {
+	s.Status("last look")
+	if err := s.stop(ctx); err != nil {
+		return err
+	}
+	if s.blocked != "" { // the program has had its time
+		s.patience = min(s.patience, s.habits.shortPatience())
+	}
+	stall, err := s.await(ctx, s.habits.lastWindow(s.confirming), trials...)
+	if err != nil {
+		return err
+	}
+	switch {
+	case stall == nil:
+		s.blocked = ""
+	case s.blocked == "":
+		s.current.stall, s.blocked = stall, notRecovered
+	}
+	if s.seen.queues, err = s.survey(ctx); err != nil {
+		return err
+	}
+	if s.look(ctx); s.seen.err != nil || s.habits.exclusive {
+		return s.lookStopped(ctx)
+	}
+	return nil
+}
+
+// lookStopped reads the probe while the program is down, because the program may lock its database.
+func (s *session) lookStopped(ctx context.Context) error {
+	if err := s.stop(ctx); err != nil {
+		return err
+	}
+	s.look(ctx)
+	switch {
+	case s.seen.err == nil:
+		s.habits.exclusive = true
+	case s.blocked != "": // the stuck program is the finding
+	case s.seen.nothingYet():
+		return obstacle{fmt.Errorf("%w: is it spelt right?", s.seen.err)}
+	default:
+		return obstacle{s.seen.err}
+	}
+	return nil
+}
+
+// compare returns a destination with too few events, and a destination with too many.
+func compare(got, want map[string]int) (missing, repeated string) {
+	for _, to := range slices.Sorted(maps.Keys(want)) {
+		if got[to] < want[to] {
+			missing = cmp.Or(missing, to)
+		} else if got[to] > want[to] {
+			repeated = cmp.Or(repeated, to)
+		}
+	}
+	return missing, repeated
+}

@@ -1,0 +1,138 @@
+package consumertest
+
+import (
+	"cmp"
+	"crypto/rand"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"mqlab/labs"
+	"mqlab/labs/evidence"
+)
+
+const (
+	// mostEntries bounds the log of a trial. Changes may fill only half of the log.
+	mostEntries = 20_000
+	// mostOutput is how many bytes are kept of the end of a program's output.
+	mostOutput = 256 << 10
+)
+
+// entry is a log line that has not been written yet.
+type entry struct {
+	step  string
+	time  time.Time
+	pairs []labs.Pair
+}
+
+// newEntry takes keys and values in turn. about may be nil.
+func newEntry(step string, about *message, status string, pairs ...string) entry {
+	e := entry{step: step, time: time.Now()}
+	if about != nil {
+		pairs = append([]string{"messageId", about.Envelope.MessageID, "aggregateId", about.Envelope.AggregateID}, pairs...)
+	}
+	for pair := range slices.Chunk(append(pairs, "status", status), 2) {
+		if pair[1] != "" {
+			e.pairs = append(e.pairs, labs.Pair{Key: pair[0], Value: pair[1]})
+		}
+	}
+	return e
+}
+
+// step returns the name of the running instance in a trial's logs.
+func (t *trial) step() string {
+	if t.restarted {
+		return "consumer-run2"
+	}
+	return "consumer-run1"
+}
+
+// note logs an action of the program. The caller holds the session's lock.
+func (t *trial) note(about *message, status string, pairs ...string) {
+	if len(t.log) < mostEntries/2 || len(t.log) < mostEntries && status != "changed" {
+		t.log = append(t.log, newEntry(t.step(), about, status, pairs...))
+	}
+}
+
+// tail keeps the end of a program's output.
+type tail []byte
+
+func (t *tail) Write(b []byte) (int, error) {
+	*t = append(*t, b...)
+	*t = (*t)[max(0, len(*t)-mostOutput):]
+	return len(b), nil
+}
+
+// lines returns the last n lines, each cut to a readable length.
+func (t *tail) lines(n int) string {
+	const longest = 300
+	all := strings.Split(strings.TrimSpace(string(*t)), "\n")
+	all = all[max(0, len(all)-n):]
+	for i, line := range all {
+		all[i] = strings.ToValidUTF8(line[:min(len(line), longest)], "")
+	}
+	return strings.Join(all, "\n")
+}
+
+// Write takes the program's output.
+func (s *session) Write(b []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	t := s.current
+	if t.output[t.step()] == nil {
+		t.output[t.step()] = &tail{}
+	}
+	s.program.output.Write(b) //nolint:errcheck // never fails
+	return t.output[t.step()].Write(b)
+}
+
+// lastWords returns the last lines of the latest instance. The caller holds the lock.
+func (s *session) lastWords(n int) string {
+	if s.program == nil {
+		return ""
+	}
+	return s.program.output.lines(n)
+}
+
+// record writes a trial's run folder. The caller seals the folder.
+func (s *session) record(t *trial, lab *labs.Lab, watch func(evidence.Moment)) (*evidence.Folder, error) {
+	folder, err := evidence.New(s.Runs, lab, strings.ToLower(rand.Text()[:10]), t.began, watch)
+	if err != nil {
+		return nil, err
+	}
+	r := &folder.Record
+	t.finding.Lab = lab.File.Path
+	r.Broker, r.Version, r.Client, r.Finding = s.Broker.Origin(), s.Version, s.Client, &t.finding
+	r.Ended, r.Complete = cmp.Or(t.ended, t.began).UTC(), true
+	logs := map[string][]string{}
+	for _, e := range append(t.log, rows(t)...) {
+		role := cmp.Or(map[string]string{"producer": "producer", "look": "inspect"}[e.step], labs.RoleConsumer)
+		common := []labs.Pair{{Key: "timestamp", Value: e.time.UTC().Format("2006-01-02T15:04:05.000000000Z")},
+			{Key: "level", Value: "INFO"}, {Key: "service", Value: "order-service"}, {Key: "product", Value: lab.Product}, {Key: "lab", Value: lab.Name}}
+		text := labs.Line{Prefix: role, Pairs: append(common, e.pairs...)}.String()
+		logs[e.step] = append(logs[e.step], text)
+		folder.LineAt(evidence.ReadLine(e.step, e.step+labs.OutSuffix, len(logs[e.step]), text), e.time)
+	}
+	for step, lines := range logs {
+		err = errors.Join(err, folder.WriteFile(step+labs.OutSuffix, []byte(strings.Join(lines, "\n")+"\n")))
+	}
+	for step, output := range t.output {
+		err = errors.Join(err, folder.WriteFile(step+evidence.ErrSuffix, *output))
+	}
+	return folder, errors.Join(err, folder.Write())
+}
+
+// rows returns the last look's result as log entries.
+func rows(t *trial) (all []entry) {
+	if t.finding.Messages == nil {
+		return nil
+	}
+	for _, m := range t.finding.Messages {
+		for range m.Times {
+			all = append(all, newEntry("look", nil, "row", "messageId", m.ID, "aggregateId", m.ID))
+		}
+	}
+	return append(all, newEntry("look", nil, "snapshot", "business_rows", strconv.Itoa(len(all))))
+}

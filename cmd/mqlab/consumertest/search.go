@@ -1,0 +1,201 @@
+package consumertest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"mqlab/gate/moment"
+	"mqlab/labs"
+)
+
+const (
+	// mostPoints bounds the turning points that are tried without --all.
+	mostPoints = 32
+	// mostHalvings bounds the crashes between turning points. Timers can make any two crashes differ.
+	mostHalvings = 12
+	// fewAlike is how often a moment may occur and still be tried each time.
+	fewAlike = 4
+)
+
+// search crashes the program wherever it turns to something else, and then halves the distance
+// between neighbours whose crashes have different results.
+func (s *session) search(ctx context.Context) error {
+	if err := s.observeAgain(ctx); err != nil {
+		return err
+	}
+	steps := s.habits.one.steps()
+	points := slices.Sorted(slices.Values(s.limit(turningPoints(steps))))
+	err := bisect(points, func(i int) (string, error) {
+		t, err := s.crashBefore(ctx, steps, i, 0)
+		if err != nil {
+			return "", err
+		}
+		return s.class(t), nil
+	})
+	many := s.habits.many.steps()
+	for _, i := range occasional(many) {
+		if err == nil {
+			_, err = s.crashBefore(ctx, many, i, several)
+		}
+	}
+	return err
+}
+
+// observeAgain records the lines of an instance that has recovered, like the instances that the
+// search will crash. By now the program has created its files, and a slow outbox has shown itself.
+func (s *session) observeAgain(ctx context.Context) error {
+	if s.blocked != "" {
+		return nil
+	}
+	known, w := len(s.habits.events), s.habits.armedWindow()
+	if s.learnEvents(); len(s.habits.events) > known {
+		w.missing = s.patience
+	}
+	if _, err := s.sample(ctx, 1, w); err != nil || s.blocked != "" { // the first message is not typical
+		return err
+	}
+	return s.observe(ctx, w)
+}
+
+func (s *session) limit(points []int) []int {
+	if s.All || len(points) <= mostPoints {
+		return points
+	}
+	s.skipped += len(points) - mostPoints
+	return points[:mostPoints]
+}
+
+// crashBefore kills the program before a step. If the step's name does not come again, for
+// example because it holds a random word, the step is found by its file or by its verb.
+func (s *session) crashBefore(ctx context.Context, steps line, i, messages int) (*trial, error) {
+	m := steps[i]
+	f := labs.Injection{Name: "before " + label(steps, i), Messages: messages, Halt: before(moment.PlaceOf(steps, i))}
+	if messages > 0 {
+		f.Name = "six messages, " + f.Name
+	}
+	// A new instance first connects and prepares statements, which would shift the count.
+	if f.Halt.Nth > 1 && s.blocked == "" {
+		if _, err := s.sample(ctx, 1, s.habits.armedWindow()); err != nil {
+			return nil, err
+		}
+	}
+	by := func(pattern string) labs.Strike { return before(moment.Place{Pattern: pattern}.Count(steps, i)) }
+	return s.inject(ctx, f, f.Halt, by(m.Object()), by(m.Verb))
+}
+
+// leadingFolders matches an absolute path; the last two parts of the path name a file well enough.
+var leadingFolders = regexp.MustCompile(`^(\w+ )/[^:]+(/[^/:]+/[^/:]+)`)
+
+// label names a step for people.
+func label(steps line, i int) string {
+	const longest = 44
+	pattern := steps[i].Pattern()
+	text := []rune(leadingFolders.ReplaceAllString(pattern, "$1…$2"))
+	if len(text) > longest {
+		text = append(text[:longest-1], '…')
+	}
+	name := string(text)
+	if !steps[i].Works() {
+		name = "the " + name
+	}
+	if nth := (moment.Place{Pattern: pattern}).Count(steps, i).Nth; nth > 1 {
+		name += fmt.Sprintf(" (no. %d)", nth)
+	}
+	return name
+}
+
+// turningPoints returns the steps that differ from their predecessors, the rarest first. A
+// crash there tries the state that the preceding step has left.
+func turningPoints(steps line) (points []int) {
+	names, objects := make([]string, len(steps)), make([]string, len(steps))
+	count := map[string]int{}
+	for i, m := range steps {
+		names[i], objects[i] = m.Name(), " "+m.Object()
+		count[names[i]]++
+		count[objects[i]]++
+	}
+	for i, m := range steps {
+		// Two commits or two encrypted requests look alike, but seldom are.
+		opaque := m.Text == "" || m.Text == "COMMIT"
+		if i == 0 || i == len(steps)-1 || names[i] != names[i-1] || opaque || count[names[i]] <= fewAlike {
+			points = append(points, i)
+		}
+	}
+	rarity := func(of []string, i int) int {
+		if i == 0 || i == len(steps)-1 || !steps[i].Works() {
+			return 0
+		}
+		return min(count[of[i]], count[of[i-1]])
+	}
+	slices.SortStableFunc(points, func(a, b int) int {
+		return cmp.Or(cmp.Compare(rarity(objects, a), rarity(objects, b)), cmp.Compare(rarity(names, a), rarity(names, b)))
+	})
+	return points
+}
+
+// occasional returns the steps around the work that not every message causes, such as a
+// snapshot after every fifth message or the commit of a batch.
+func occasional(many line) (points []int) {
+	kind := func(m moment.Moment) string {
+		words := strings.Fields(m.Name())
+		return strings.Join(words[:min(len(words), 5)], " ") // enough for the table of a statement
+	}
+	count := map[string]int{}
+	for _, m := range many {
+		count[kind(m)]++
+	}
+	for i, m := range many {
+		if m.Works() && count[kind(m)] < several && len(points) < 4*fewAlike {
+			count[kind(m)] = several // once is enough
+			points = append(points, i, min(i+1, len(many)-1))
+		}
+	}
+	return slices.Compact(points)
+}
+
+// bisect crashes at all points, and then between neighbours of different classes. An empty
+// class means that the crash did not happen.
+func bisect(points []int, crash func(int) (class string, err error)) (err error) {
+	class := map[int]string{}
+	var pairs [][2]int
+	for i, p := range points {
+		if class[p], err = crash(p); err != nil {
+			return err
+		}
+		if i > 0 {
+			pairs = append(pairs, [2]int{points[i-1], p})
+		}
+	}
+	for ; len(pairs) > 0 && len(class) < len(points)+mostHalvings; pairs = pairs[1:] {
+		a, b := pairs[0][0], pairs[0][1]
+		if b-a < 2 || class[a] == class[b] || class[a] == "" || class[b] == "" {
+			continue
+		}
+		middle := (a + b) / 2
+		if class[middle], err = crash(middle); err != nil {
+			return err
+		}
+		pairs = append(pairs, [2]int{a, middle}, [2]int{middle, b})
+	}
+	return nil
+}
+
+// class describes the result of a crash: the probe right after the crash and after the
+// recovery, and the files and servers that the next instance changed for the redelivery.
+func (s *session) class(t *trial) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !t.struck() {
+		return ""
+	}
+	changed := map[string]bool{}
+	for _, m := range t.recovery[t.recovery.index(moment.Delivery)+1:].steps() {
+		changed[m.Object()] = true
+	}
+	return fmt.Sprint(t.left, s.seen.times[t.messages[t.fed].Number], slices.Sorted(maps.Keys(changed)))
+}

@@ -1,0 +1,50 @@
+package consumertest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"mqlab/gate/moment"
+)
+
+func logLines(n int) line {
+	return slices.Repeat(line{{Verb: "write", Target: "debug.log", Text: "field 1"}}, n)
+}
+
+func TestAGapAmong300WritesCostsFiveCrashes(t *testing.T) {
+	t.Parallel()
+	steps := slices.Concat(logLines(170), line{{Verb: "create", Target: "seen/1"}, {Verb: "create", Target: "done/1"}}, logLines(128), line{{Verb: moment.Ack}})
+	if got, want := slices.Sorted(slices.Values(turningPoints(steps))), []int{0, 170, 171, 172, 300}; !slices.Equal(got, want) {
+		t.Errorf("the turning points are %v, want %v", got, want)
+	}
+}
+
+func TestRareWritesComeBeforeTheLimit(t *testing.T) {
+	t.Parallel()
+	var steps line
+	for i := range 200 {
+		steps = append(steps, moment.Moment{Verb: "write", Target: "debug.log", Text: strings.Repeat("x", i+1)})
+	}
+	steps[150] = moment.Moment{Verb: "create", Target: "seen/1"}
+	s := &session{Test: &Test{}}
+	if points := s.limit(turningPoints(steps)); !slices.Contains(points, 151) || s.skipped != 200-mostPoints {
+		t.Errorf("tried %v, skipped %d", points, s.skipped)
+	}
+}
+
+func TestBisectFindsAGapOfOneMoment(t *testing.T) {
+	t.Parallel()
+	for gap := 1; gap < 300; gap++ {
+		found := false
+		err := bisect([]int{0, 300}, func(i int) (string, error) {
+			found = found || i == gap
+			return fmt.Sprint(cmp.Compare(i, gap)), nil
+		})
+		if err != nil || !found {
+			t.Errorf("the gap at %d was missed (%v)", gap, err)
+		}
+	}
+}

@@ -1,0 +1,130 @@
+package consumertest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"mqlab/brokers"
+	"mqlab/cmd/mqlab/consumertest/launch"
+	"mqlab/gate/wire"
+	"mqlab/labs"
+)
+
+// defaultPatience bounds the wait for a start or for the next finished message. It outlasts a
+// lock that expires after a minute.
+const defaultPatience = 70 * time.Second
+
+// session is the state of a running test. One goroutine drives the test. The proxy and the
+// tracer call in from other goroutines, and use only the fields below mu.
+type session struct {
+	*Test
+	scenario  *labs.Scenario
+	dest      brokers.Destination
+	launcher  *launch.Launcher
+	inspector brokers.Inspector
+	post      *post
+	began     time.Time
+
+	trials     []*trial // the baseline run comes first
+	habits     habits
+	seen       sighting
+	patience   time.Duration
+	blocked    string // why no further fault can be tried
+	planned    int    // the expected number of faults
+	skipped    int    // crash points beyond the limit of the search
+	confirming bool
+	instances  []*instance
+	lastEnd    string // the last line and exit status of the latest instance that ended by itself
+
+	mu           sync.Mutex
+	program      *instance // written by the driving goroutine only, like current
+	current      *trial
+	messages     map[string]*message // by number
+	inHand       map[*wire.Delivery]context.Context
+	subscription wire.Subscription
+	subscribed   bool      // since the last fault or planned start
+	moved        time.Time // when something last happened to a message
+	advanced     time.Time // when a message was last sent, or settled for the first time
+	refused      error     // why the proxy cannot follow the program
+	missing      bool      // the program expects its queue to exist
+	elsewhere    string    // another queue that the program reads
+	others       int       // deliveries of messages that the test has not sent
+}
+
+func newSession(t *Test) *session {
+	sc := &t.Lab.Scenario
+	s := &session{Test: t, scenario: sc, dest: sc.DestinationOf(""), began: time.Now(), patience: cmp.Or(sc.Timeout.Std(), defaultPatience),
+		post: &post{Test: t}, messages: map[string]*message{}, inHand: map[*wire.Delivery]context.Context{}}
+	s.begin(labs.Injection{Name: "baseline run"})
+	return s
+}
+
+// open connects to the broker and opens the proxy.
+func (s *session) open(ctx context.Context) (err error) {
+	if err := launch.CheckCommand(s.scenario.Test.Command); err != nil {
+		return obstacle{err}
+	}
+	if s.habits.queues, err = s.survey(ctx); err != nil {
+		return err
+	}
+	if s.habits.queues[s.dest.Name()].Consumers > 0 {
+		return obstacle{fmt.Errorf("another consumer reads %s and would take the test's messages; stop that consumer or use another broker", s.dest.Name())}
+	}
+	s.mu.Lock() // a connection can arrive at once
+	defer s.mu.Unlock()
+	test := s.scenario.Test
+	if s.launcher, err = launch.OpenFor(ctx, test.Command, s.Protocol, s.Broker.Origin().Address.URL(), s, test.Env); err != nil {
+		return obstacle{err}
+	}
+	s.post.ownsPort = s.launcher.Port() == s.Protocol.Port
+	return nil
+}
+
+// brokerTimeout bounds one request to the broker.
+const brokerTimeout = 30 * time.Second
+
+func (s *session) survey(ctx context.Context) (all map[string]brokers.Queue, err error) {
+	ctx, cancel := context.WithTimeout(ctx, brokerTimeout)
+	defer cancel()
+	if s.inspector == nil {
+		s.inspector, err = s.Driver.OpenInspector(ctx, s.Broker.Origin().Address)
+	}
+	if err == nil {
+		all, err = s.inspector.(brokers.Surveyor).Survey(ctx, s.dest)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("ask the broker for its queues: %w", err)
+	}
+	return all, nil
+}
+
+// disconnect closes mqlab's own connections to the broker. They are reopened on demand.
+func (s *session) disconnect(ctx context.Context) {
+	if s.inspector != nil {
+		s.inspector.Close() //nolint:errcheck // the broker may be gone
+		s.inspector = nil
+	}
+	s.post.close(ctx)
+}
+
+// close ends the program and all connections.
+func (s *session) close(ctx context.Context) {
+	s.disarm()
+	for _, i := range s.instances {
+		s.terminate(ctx, i)
+	}
+	if s.launcher != nil {
+		s.launcher.Close()
+	}
+	s.disconnect(ctx)
+}
+
+// locked calls f with the lock held.
+func (s *session) locked(f func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f()
+}

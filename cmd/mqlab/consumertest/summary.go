@@ -1,0 +1,111 @@
+package consumertest
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"mqlab/assert"
+	"mqlab/labs/evidence"
+)
+
+// summary returns the last line of a test. The line is true by itself: it names everything
+// that limits the verdict.
+func (s *session) summary(r *Result) string {
+	baseline, faults := &s.trials[0].finding, s.trials[1:]
+	count, tried := map[evidence.Outcome]int{}, 0
+	for _, t := range faults {
+		if o := t.finding.Outcome; o != evidence.NotTried && o != evidence.NotReached {
+			tried++
+		}
+		if t.finding.Cause == eventRepeated.word && t.finding.Warning {
+			count[evidence.Once]++
+		} else if !t.finding.Warning {
+			count[t.finding.Outcome]++
+		}
+	}
+	switch {
+	case r.Outcome == assert.Violated:
+		return "NOT SAFE: " + s.damage(count, tried) + s.limits() + ". " + s.reproduce()
+	case len(faults) == 0 && r.Outcome == assert.Held:
+		return "The baseline run worked; no fault was tried."
+	case len(faults) == 0:
+		return fmt.Sprintf("INCONCLUSIVE: no fault was tried, because the baseline run failed: %s. Details: mqlab show %s", strings.TrimSuffix(baseline.Reason, "."), quoted(r.Runs[0].Dir))
+	case r.Outcome == assert.Held:
+		return fmt.Sprintf("SAFE: %d of %d faults left every message handled once%s", count[evidence.Once], tried, s.limits())
+	}
+	return fmt.Sprintf("INCONCLUSIVE: %d faults left every message handled once%s", count[evidence.Once], s.limits())
+}
+
+func (s *session) damage(count map[evidence.Outcome]int, tried int) string {
+	effects := map[evidence.Outcome]string{evidence.Lost: "lost a message", evidence.Duplicated: "duplicated a message", evidence.Stuck: "left the program stuck"}
+	var parts []string
+	for _, o := range []evidence.Outcome{evidence.Lost, evidence.Duplicated, evidence.Stuck} {
+		if count[o] > 0 {
+			parts = append(parts, fmt.Sprintf("%d of %d faults %s", count[o], tried, effects[o]))
+		}
+	}
+	switch f := s.trials[0].finding; {
+	case parts != nil:
+		return strings.Join(parts, ", ")
+	case tried > 0:
+		return fmt.Sprintf("by the end of %d faults, a message of the baseline run was %s: %s", tried, f.Outcome, f.Reason)
+	default:
+		return fmt.Sprintf("the baseline run %s without any fault: %s", effects[f.Outcome], f.Reason)
+	}
+}
+
+// limits lists the warnings and the faults without a result.
+func (s *session) limits() string {
+	parts := []string{""}
+	if s.Broker.Origin().Simulated() {
+		parts[0] = " (simulated broker)"
+	}
+	var kinds []string
+	names := map[string][]string{}
+	for _, t := range s.trials {
+		kind := ""
+		switch f := t.finding; {
+		case f.Required:
+			parts = append(parts, f.Fault+" were not tried: "+f.Reason)
+		case f.Warning && f.Cause == eventRepeated.word:
+			kind = "warning, an event was repeated"
+		case f.Warning:
+			kind = fmt.Sprintf("warning, a message was %s (--stop group makes this count)", f.Outcome)
+		case f.Outcome == evidence.NotReached:
+			kind = string(f.Outcome)
+		case f.Outcome == evidence.NotTried, f.Outcome == evidence.Inconclusive:
+			kind = fmt.Sprintf("%s (%s)", f.Outcome, f.Reason)
+		}
+		if names[kind] = append(names[kind], t.Name); kind != "" && len(names[kind]) == 1 {
+			kinds = append(kinds, kind)
+		}
+	}
+	for _, kind := range kinds {
+		part := fmt.Sprintf(`%s: "%s"`, kind, names[kind][0])
+		if more := len(names[kind]) - 1; more > 0 {
+			part += fmt.Sprintf(" and %d more", more)
+		}
+		parts = append(parts, part)
+	}
+	return strings.Join(parts, "; ")
+}
+
+// reproduce names the lab of the first failed fault, or else the lab of the baseline run.
+func (s *session) reproduce() string {
+	t := s.trials[firstFailure(s.trials[1:])+1]
+	if t.sporadic {
+		return "The failure did not return when its fault was repeated. Run all faults again: mqlab run " + quoted(t.finding.Lab)
+	}
+	return "Reproduce: mqlab run " + quoted(t.finding.Lab)
+}
+
+var shellWord = regexp.MustCompile(`^[\w./-]+$`)
+
+// quoted returns a path as a shell needs it.
+func quoted(path string) string {
+	if shellWord.MatchString(path) {
+		return path
+	}
+	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
+}

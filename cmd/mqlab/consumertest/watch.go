@@ -1,0 +1,176 @@
+package consumertest
+
+import (
+	"cmp"
+	"context"
+	"strconv"
+	"time"
+
+	"mqlab/cmd/mqlab/consumertest/launch"
+	"mqlab/gate/moment"
+	"mqlab/gate/wire"
+)
+
+// The session is the proxy's wire.Watcher. These methods turn its calls into moments.
+
+func (s *session) Subscribed(sub wire.Subscription) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.launcher.Outsider() {
+		s.refused = launch.ErrOutsider
+	}
+	if !s.tested(sub.To) {
+		s.elsewhere = sub.To
+		return
+	}
+	if !s.subscribed {
+		s.moved, s.advanced = time.Now(), time.Now()
+	}
+	s.subscription, s.subscribed = sub, true
+	s.current.note(nil, "subscribed", "destination", s.dest.Name(), "prefetch", strconv.Itoa(sub.Prefetch), "settled", strconv.FormatBool(sub.Settled))
+}
+
+// tested reports whether a name means the tested queue. AMQP allows an empty name for the
+// queue that was declared last.
+func (s *session) tested(name string) bool { return name == "" || name == s.dest.Name() }
+
+func (s *session) Refused(why error) { s.locked(func() { s.refused = cmp.Or(s.refused, why) }) }
+
+func (s *session) Missing(name string) {
+	s.locked(func() { s.missing = s.missing || name == s.dest.Name() })
+}
+
+// Delivered never fails: a struck program cannot read the message anyway, and the proxy must
+// go on reading until the broker has confirmed the end of the connection.
+func (s *session) Delivered(ctx context.Context, d *wire.Delivery) error {
+	numbers := s.about(d)
+	if numbers == nil && s.tested(d.From) {
+		s.locked(func() { s.others++ })
+	}
+	err := s.pass(ctx, moment.Moment{Verb: moment.Delivery, Numbers: numbers}, func() error {
+		for _, n := range numbers {
+			m := s.messages[n]
+			m.deliver(d, s.tested(d.From))
+			m.trial.awaited--
+			m.trial.note(m, "received", "redelivered", d.Redelivered)
+			s.inHand[d], s.moved = ctx, time.Now()
+		}
+		if d.Settled {
+			s.settle([]*wire.Delivery{d}, numbers, autoAcked)
+		}
+		return nil
+	})
+	if err != nil && d.Settled {
+		s.locked(func() { s.settle(nil, numbers, autoAcked) })
+	}
+	return nil
+}
+
+func (s *session) Acknowledged(ctx context.Context, ds []*wire.Delivery, forward func() error) error {
+	numbers := s.about(ds...)
+	return s.pass(ctx, moment.Moment{Verb: moment.Ack, Numbers: numbers}, func() error {
+		if err := forward(); err != nil {
+			return err
+		}
+		end := acked
+		if s.program.stopping {
+			end = ackedStopping
+		}
+		s.settle(ds, numbers, end)
+		s.noteAll(numbers, "acknowledged")
+		return nil
+	})
+}
+
+func (s *session) GivenBack(ds []*wire.Delivery, again bool) error {
+	m := moment.Refusal(again)
+	m.Numbers = s.about(ds...)
+	return s.pass(context.Background(), m, func() error {
+		if again {
+			s.settle(ds, nil, unsettled)
+		} else {
+			s.settle(ds, m.Numbers, rejected)
+		}
+		s.noteAll(m.Numbers, "given_back", "requeued", strconv.FormatBool(again))
+		return nil
+	})
+}
+
+func (s *session) Published(p wire.Publication) error {
+	m := moment.Moment{Verb: moment.Publish, Target: p.To, Numbers: s.mentioned(wire.Unzipped(p.Body), p.Labels)}
+	happen := func() error {
+		for _, n := range m.Numbers {
+			s.messages[n].publish(p)
+		}
+		if m.Numbers == nil {
+			s.current.unmarked[moment.General(p.To)]++
+		}
+		s.worked(m, "published")
+		return nil
+	}
+	if p.Committed { // too late for a fault
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return happen()
+	}
+	return s.pass(context.Background(), m, happen)
+}
+
+// changed is called by the tracer before each lasting change.
+func (s *session) changed(ctx context.Context, m moment.Moment, data []byte) {
+	m.Numbers = s.mentioned(data, m.Target)
+	m.Late = s.slow(ctx, m)
+	s.pass(ctx, m, func() error { //nolint:errcheck // a killed thread does not continue
+		s.worked(m, "changed")
+		return nil
+	})
+}
+
+// worked notes a change or a publish. A moment that repeats itself, such as a polling query,
+// does not keep the program from being at rest.
+func (s *session) worked(m moment.Moment, status string) {
+	name := m.Name()
+	var about *message
+	for _, n := range m.Numbers {
+		msg := s.messages[n]
+		if !msg.work[name] && len(msg.work) < mostWork {
+			msg.work[name], s.moved = true, time.Now()
+		}
+		if about == nil || msg.trial == s.current {
+			about = msg
+		}
+	}
+	if !m.Provisional && len(s.current.line) > 0 {
+		s.current.note(about, status, "moment", m.String())
+	}
+}
+
+// mostWork bounds the different moments that count as movement for one message.
+const mostWork = 100
+
+func (s *session) settle(ds []*wire.Delivery, numbers []string, end ending) {
+	for _, d := range ds {
+		delete(s.inHand, d)
+	}
+	for _, n := range numbers {
+		m, now := s.messages[n], time.Now()
+		if m.ending == unsettled {
+			s.advanced = now
+		}
+		m.owed, m.ending, m.settled, s.moved = max(0, m.owed-1), end, now, now
+	}
+}
+
+func (s *session) noteAll(numbers []string, status string, pairs ...string) {
+	for _, n := range numbers {
+		s.messages[n].trial.note(s.messages[n], status, pairs...)
+	}
+}
+
+// about returns the numbers of the test's messages among the deliveries.
+func (s *session) about(ds ...*wire.Delivery) (numbers []string) {
+	for _, d := range ds {
+		numbers = append(numbers, s.mentioned(wire.Unzipped(d.Body), d.ID+" "+d.Labels)...)
+	}
+	return numbers
+}

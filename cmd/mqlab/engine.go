@@ -1,0 +1,99 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"mqlab/cmd/mqlab/consumertest"
+	"mqlab/cmd/mqlab/report"
+	"mqlab/cmd/mqlab/story"
+	"mqlab/labs"
+	"mqlab/labs/evidence"
+	"mqlab/labs/runner"
+	"mqlab/labs/source"
+)
+
+// lab returns the test that the flags describe, without faults.
+func (f *testFlags) lab() *labs.Lab {
+	product, name := f.Driver.Name(), "test-"+consumertest.Kebab(f.Queue+f.Topic)
+	sc := labs.Scenario{Product: product, Summary: "test of " + strings.Join(f.Command, " "), Message: f.Message, Send: f.Send, Key: f.Key, Headers: f.Headers, Seed: f.Seed,
+		Settle: source.Duration(f.Settle), Test: &labs.Test{Command: f.Command, Env: f.Env, Probe: f.Probe}}
+	sc.Destination.Queue = f.Queue
+	l := &labs.Lab{ID: product + "/" + name, Product: product, Name: name, File: source.File{Path: "test"}, Scenario: sc, Fixtures: map[string]labs.Fixture{}}
+	l.Make(labs.FreshNumber())
+	return l
+}
+
+// testTraced runs `mqlab test` with the engine of package consumertest.
+func (a *app) testTraced(ctx context.Context, f testFlags, p *pool) error {
+	l := f.lab()
+	if err := l.Check(f.Driver); err != nil {
+		return usage("%w", err)
+	}
+	if err := os.MkdirAll(filepath.Join(f.runs, l.ID), 0o777); err != nil {
+		return environment(fmt.Errorf("make the folder for the test: %w", err))
+	}
+	r, done, err := p.take(ctx, l, nil)
+	if err != nil {
+		return environment(err)
+	}
+	defer done()
+	t := a.engine(r, l)
+	t.Dry, t.All, t.StopGroup = f.dry, f.all, f.stop == stopGroup
+	result, err := t.Run(ctx)
+	if err != nil {
+		return environment(err)
+	}
+	for i, run := range result.Runs {
+		result.Runs[i].Exit = codeOf(run.Outcome)
+	}
+	d := report.New(version, codeOf(result.Outcome), result.Runs)
+	d.Test = &result.Test
+	d.Table(a.page(f.reports)) //nolint:errcheck // a.out remembers the error
+	a.write(d, f.reports)
+	a.mention(a.writeReport("JSON", filepath.Join(result.Dir, "test.json"), d.JSON))
+	a.mention(a.writeReport("Markdown", f.report, d.Markdown))
+	if d.Exit == exitHeld {
+		return nil
+	}
+	return codeError{d.Exit, nil}
+}
+
+// execute runs a lab's steps or its test.
+func (a *app) execute(ctx context.Context, r *runner.Runner, l *labs.Lab) (*evidence.Folder, error) {
+	if l.Scenario.Test == nil {
+		return r.Run(ctx, l)
+	}
+	t := a.engine(r, l)
+	if r.Watch == nil { // several labs share the terminal
+		t.Status = func(string) {}
+		return t.Repeat(ctx, nil)
+	}
+	return t.Repeat(ctx, r.Watch(l))
+}
+
+// engine prepares a lab's test on the runner's broker.
+func (a *app) engine(r *runner.Runner, l *labs.Lab) *consumertest.Test {
+	l.Scenario.Timeout = cmp.Or(source.Duration(r.Timeout), l.Scenario.Timeout)
+	return &consumertest.Test{Lab: l, Driver: r.Driver, Broker: r.Control, Protocol: *protocolOf(l.Product), State: r.State, Runs: r.Root, Version: r.Version, Client: r.Client,
+		Status: a.progress,
+		Say: func(format string, args ...any) {
+			a.progress("")
+			a.say("%s", source.Printable(fmt.Sprintf(format, args...), ' '))
+		}}
+}
+
+// progress replaces the last line of a terminal.
+func (a *app) progress(text string) {
+	screen, terminal := story.ScreenOf(a.err)
+	if !terminal {
+		return
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	fmt.Fprintf(a.err, "\r%-*.*s\r", screen.Width-1, screen.Width-1, source.Printable(text, ' ')) //nolint:errcheck // progress is optional
+}

@@ -1,0 +1,73 @@
+package role
+
+import (
+	"syscall"
+	"time"
+
+	"mqlab/cmd/mqlab/consumertest/launch"
+	"mqlab/gate"
+	"mqlab/gate/moment"
+	"mqlab/labs"
+)
+
+// atWrite reports whether a halt strikes after a write of the program.
+func atWrite(h *labs.Halt) bool {
+	return h.Write > 0 || h.How == labs.HowTerm && h.At == gate.AfterDelivery && h.Delay == 0
+}
+
+// traced adds the tracer's callback that the step needs.
+func (c *foreign) traced(o launch.Options) launch.Options {
+	switch h := c.step.Halt; {
+	case !c.lab.Scenario.Disturbed():
+		o.Wrote = func() {
+			if c.received.Load() > 0 && !c.finishing.Load() {
+				c.writes.Add(1)
+			}
+		}
+	case h == nil:
+	case h.Before != "":
+		c.finder = labs.Strike{Moment: h.Moment}.Place().Finder()
+		o.Change = func(m moment.Moment, _ []byte) { c.before(m) }
+	case atWrite(h):
+		o.Wrote = func() { c.haltIf(func() bool { return c.writes.Add(1) == int64(max(1, h.Write)) }) }
+	case h.At == gate.AfterAck && h.Delay > 0:
+		o.Change = func(m moment.Moment, _ []byte) { c.delayFirst(m, h.Delay.Std()) }
+	}
+	return o
+}
+
+// delayFirst delays the first change to each file after the first delivery.
+func (c *foreign) delayFirst(m moment.Moment, delay time.Duration) {
+	if c.received.Load() == 0 {
+		return
+	}
+	if _, delayed := c.slowed.LoadOrStore(m.Object(), true); !delayed {
+		c.awaitEnd(delay)
+	}
+}
+
+// before halts the program if the step's halt names this moment.
+func (c *foreign) before(m moment.Moment) {
+	c.haltIf(func() bool { return c.finder != nil && c.finder(m) })
+}
+
+// haltIf halts an armed program that has reached its place. The calling thread of the program
+// is held meanwhile.
+func (c *foreign) haltIf(reached func() bool) {
+	c.finding.Lock()
+	defer c.finding.Unlock()
+	e := c.armed.Load()
+	if e == nil || !reached() {
+		return
+	}
+	c.striking.Lock()
+	if c.step.Halt.How != labs.HowTerm {
+		c.die(*e)
+	}
+	c.signalProgram(syscall.SIGTERM)
+	c.awaitEnd(lastWords) // another thread may handle the signal
+	go func() {           // ends the role
+		c.awaitEnd(graceTimeout)
+		c.die(*e)
+	}()
+}

@@ -1,0 +1,73 @@
+// Package moment describes what a program does with its messages as one ordered line, and
+// finds the place in that line where a fault strikes.
+package moment
+
+import (
+	"regexp"
+	"strings"
+	"time"
+)
+
+// The verbs of the moments that the proxy sees. The tracer adds the verbs of lasting changes.
+const (
+	Delivery = "delivery"
+	Publish  = "publish"
+	Ack      = "ack"
+	Reject   = "reject"
+	Requeue  = "requeue"
+)
+
+// Moment is one action of a program, or one delivery to it.
+type Moment struct {
+	Verb    string
+	Target  string   // a file, a server, or the destination of a published message
+	Text    string   // the readable beginning of the written data
+	Numbers []string // the messages that the moment mentions
+	// Provisional marks a part of a transaction. A crash before this moment has the same
+	// result as a crash before the commit.
+	Provisional bool
+	Late        bool // the program has acknowledged the message that this moment works on
+	Time        time.Time
+}
+
+// Refusal returns the moment at which a program refuses messages.
+func Refusal(requeue bool) Moment {
+	if requeue {
+		return Moment{Verb: Requeue}
+	}
+	return Moment{Verb: Reject}
+}
+
+// Works reports whether the moment is a lasting change or a publish.
+func (m Moment) Works() bool {
+	return m.Verb != Delivery && m.Verb != Ack && m.Verb != Reject && m.Verb != Requeue
+}
+
+// String returns a description such as `send 127.0.0.1:5432: COMMIT`.
+func (m Moment) String() string {
+	s := strings.TrimSpace(m.Verb + " " + m.Target)
+	if m.Text != "" {
+		s += ": " + m.Text
+	}
+	return s
+}
+
+// Name returns the description without the parts that differ from message to message.
+func (m Moment) Name() string { return General(m.String()) }
+
+// Object returns the name without the text.
+func (m Moment) Object() string { return General(strings.TrimSpace(m.Verb + " " + m.Target)) }
+
+// changing matches UUIDs, hashes, the names of temporary files, and numbers.
+var changing = regexp.MustCompile(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\b[0-9a-f]{8,}\b|\btmp\.?\w{6,}|\d+([.:]\d+)*`)
+
+// General replaces the parts of a text that differ from message to message with #.
+func General(text string) string {
+	for { // a replacement can uncover another part
+		general := changing.ReplaceAllString(text, "#")
+		if general == text {
+			return general
+		}
+		text = general
+	}
+}

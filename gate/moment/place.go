@@ -1,0 +1,119 @@
+package moment
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Any is the pattern that matches every moment but a delivery.
+const Any = "*"
+
+// Place says at which moment a fault strikes. The line starts with the first delivery.
+type Place struct {
+	// Pattern is the beginning of a moment's name or text. A * stands for any text, and every
+	// number matches any other number.
+	Pattern string
+	Nth     int    // which match counts; 0 means the first
+	Since   string // matches count only after the first moment with this pattern
+	Late    bool   // only late moments count
+}
+
+// Finder returns a function that takes the moments of a line in their order, and returns
+// true for the moment at the place.
+func (p Place) Finder() func(Moment) bool {
+	counts, left := p.counter(), max(1, p.Nth)
+	return func(m Moment) bool {
+		if !counts(m) {
+			return false
+		}
+		left--
+		return left == 0
+	}
+}
+
+// counter is like Finder, but its function returns true for every match.
+func (p Place) counter() func(Moment) bool {
+	matches, starts, started := matcher(p.Pattern), matcher(p.Since), p.Since == ""
+	return func(m Moment) bool {
+		switch {
+		case !started:
+			started = starts(m) && !m.Provisional
+			return false
+		case p.Late:
+			return m.Late && matches(m)
+		}
+		return !m.Provisional && matches(m)
+	}
+}
+
+func matcher(pattern string) func(Moment) bool {
+	if !(Moment{Verb: pattern}).Works() { // a log line may start with "ack", too
+		return func(m Moment) bool { return m.Verb == pattern }
+	}
+	quoted := regexp.QuoteMeta(General(strings.ToValidUTF8(pattern, "*")))
+	re := regexp.MustCompile(`(?is)^` + strings.ReplaceAll(quoted, `\*`, ".*"))
+	return func(m Moment) bool {
+		return m.Verb != Delivery && (re.MatchString(m.Name()) || re.MatchString(General(m.Text)))
+	}
+}
+
+// patternLength keeps a pattern readable, and clear of the cut end of a long text.
+const patternLength = 60
+
+// Pattern returns a pattern that matches the moment, and its like for other messages.
+func (m Moment) Pattern() string {
+	if m.Text == "" {
+		return m.Name()
+	}
+	text := []rune(General(m.Text))
+	short := string(text[:min(len(text), patternLength)])
+	patterns := []string{short, m.Object() + ": " + short}
+	if m.Verb != "send" && m.Text != "COMMIT" { // a statement is clear without its server
+		patterns = patterns[1:]
+	}
+	for _, pattern := range patterns {
+		if matcher(pattern)(m) { // a cut word may look like a hash
+			return pattern
+		}
+	}
+	return m.Object()
+}
+
+// Count returns the place of line[i] for a given pattern and starting point.
+func (p Place) Count(line []Moment, i int) Place {
+	counts := p.counter()
+	p.Nth = 0
+	for _, m := range line[:i+1] {
+		if counts(m) {
+			p.Nth++
+		}
+	}
+	return p
+}
+
+// PlaceOf returns the place of line[i]. Where possible the place is counted from a nearby
+// landmark, so that a polling thread or a varying number of writes cannot shift it.
+func PlaceOf(line []Moment, i int) Place {
+	p := Place{Pattern: line[i].Pattern()}.Count(line, i)
+	if !line[i].Works() || p.Nth == 1 && line[i].Numbers != nil {
+		return p
+	}
+	for j, m := range slices.Backward(line[:i]) {
+		if !m.Works() || m.Provisional || m.Numbers == nil && (j < i-1 || p.Nth == 1) {
+			continue
+		}
+		// A landmark is the first of its kind that mentions a message, or the only one of its kind.
+		landmark, end := Place{Pattern: m.Pattern()}, len(line)-1
+		if m.Numbers != nil {
+			end = j
+		}
+		if landmark.Count(line, end).Nth == 1 {
+			p.Since = landmark.Pattern
+		}
+		if p.Since != "" || m.Numbers != nil {
+			break
+		}
+	}
+	return p.Count(line, i)
+}

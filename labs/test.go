@@ -1,0 +1,133 @@
+package labs
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"mqlab/gate/moment"
+	"mqlab/labs/source"
+)
+
+// Test takes the place of a scenario's steps. The engine of `mqlab test` runs it: a baseline
+// run, the faults, and a last look.
+type Test struct {
+	Command []string    `json:"command" jsonschema:"the program and its arguments"`
+	Env     []string    `json:"env,omitempty" jsonschema:"variables for the program, each NAME=VALUE"`
+	Probe   string      `json:"probe" jsonschema:"where to look up which messages were handled, as in --probe"`
+	Faults  []Injection `json:"faults,omitempty" jsonschema:"the faults, in order; the instance that recovers from a fault gets the next fault"`
+}
+
+// Injection is one fault of a test, with its messages.
+type Injection struct {
+	Name      string `json:"name,omitempty" jsonschema:"the fault's name in reports"`
+	Messages  int    `json:"messages,omitempty" jsonschema:"how many messages the program gets at once; default 1"`
+	Meanwhile int    `json:"meanwhile,omitempty" jsonschema:"how many more messages are sent after the fault, before the restart"`
+	Fresh     bool   `json:"fresh,omitempty" jsonschema:"the fault strikes a new instance, and the messages are sent before that instance starts"`
+	Halt      Strike `json:"halt" jsonschema:"where and how the fault strikes"`
+}
+
+// Moment names a moment of a traced program.
+type Moment struct {
+	Before string `json:"before,omitempty" jsonschema:"a command's moment, counted from the first delivery: ack, reject, requeue, or the beginning of a write as reports name it, such as COMMIT, 'create out/' or 'publish receipts'; * matches any text"`
+	Nth    int    `json:"nth,omitempty" jsonschema:"which of the matching moments; default 1"`
+	Since  string `json:"since,omitempty" jsonschema:"count from the first moment that matches this text"`
+}
+
+// Strike says where and how a test's fault strikes.
+type Strike struct {
+	Moment `json:",inline"`
+	After  string          `json:"after,omitempty" jsonschema:"instead of before: ack, or any moment together with delay"`
+	Delay  source.Duration `json:"delay,omitempty" jsonschema:"strike this long after the moment, or before the next moment if that comes first"`
+	Acked  bool            `json:"acked,omitempty" jsonschema:"count only writes about a message that the program has acknowledged"`
+	Slow   bool            `json:"slow,omitempty" jsonschema:"hold the writes for the first message while the other threads run, so that an ack can overtake a write"`
+	How    string          `json:"how,omitempty" jsonschema:"kill (default); term: SIGTERM to the main process; term-group: SIGTERM to all processes; cut: the connections break; freeze: a second instance takes over, then the first continues; twin: a second instance joins; restart-broker"`
+}
+
+// The ways to strike that only a test has.
+const (
+	HowTermGroup     = "term-group"
+	HowFreeze        = "freeze"
+	HowTwin          = "twin"
+	HowRestartBroker = "restart-broker"
+)
+
+func strikeNames() []string {
+	return []string{HowKill, HowTerm, HowTermGroup, HowCut, HowFreeze, HowTwin, HowRestartBroker}
+}
+
+// Place returns the place in the program's line of moments.
+func (s Strike) Place() moment.Place {
+	return moment.Place{Pattern: cmp.Or(s.Before, s.After), Nth: s.Nth, Since: s.Since, Late: s.Acked}
+}
+
+// String returns a description such as `kill before COMMIT (no. 2)`.
+func (s Strike) String() string {
+	text := cmp.Or(s.How, HowKill) + " before " + s.Before
+	if s.After != "" {
+		text = cmp.Or(s.How, HowKill) + " after " + s.After
+	}
+	if s.Nth > 1 {
+		text += fmt.Sprintf(" (no. %d)", s.Nth)
+	}
+	return text
+}
+
+func (t *Test) restartsBroker() bool {
+	return t != nil && slices.ContainsFunc(t.Faults, func(f Injection) bool { return f.Halt.How == HowRestartBroker })
+}
+
+// The limits of a test.
+const (
+	maxInjected = 1000 // messages of one fault
+	maxPattern  = 5000 // bytes in the name of a moment
+)
+
+func (c *checker) test(t *Test) {
+	c.refuse(len(c.sc.Steps) > 0, "$.steps", "a lab has steps or a test, not both")
+	c.refuse(c.sc.made() == "", "$.test", "a test requires `message` or `send`")
+	c.refuse(c.sc.Count != 0, "$.count", "count cannot be combined with test: set `messages` in each fault")
+	c.refuse(c.lab.Expected != source.File{}, "$.test", "a test expects every message to be handled once: remove %s", c.lab.Expected.Path)
+	c.refuse(len(t.Command) == 0 || t.Command[0] == "", "$.test.command", "the command is empty")
+	c.refuse(hasPassword(t.Probe), "$.test.probe", noPassword)
+	c.refuse(!isProbe(t.Probe), "$.test.probe", "a probe is %s", ProbeForms)
+	c.traceable("$.test")
+	for i, variable := range t.Env {
+		c.refuse(strings.Index(variable, "=") < 1, fmt.Sprintf("$.test.env[%d]", i), "env: %q is not NAME=VALUE", variable)
+	}
+	for i, f := range t.Faults {
+		at, h := fmt.Sprintf("$.test.faults[%d]", i), f.Halt
+		c.refuse(min(f.Messages, f.Meanwhile) < 0 || max(f.Messages, f.Meanwhile) > maxInjected, at, "messages and meanwhile must be between 0 and %d", maxInjected)
+		at += ".halt"
+		c.refuse((h.Before == "") == (h.After == ""), at, "halt requires either `before` or `after`, such as `before: COMMIT`")
+		c.refuse(h.After != "" && h.After != moment.Ack && h.Delay == 0, at+".after", "`after` requires `delay`, except for `after: ack`")
+		c.refuse(h.After == "" && h.Delay != 0, at+".delay", "`delay` requires `after`")
+		c.oneOf(at+".how", "way to strike", h.How, strikeNames())
+		c.moment(at, h.Place())
+	}
+}
+
+func (c *checker) moment(at string, p moment.Place) {
+	c.refuse(p.Nth < 0, at+".nth", "nth counts from 1")
+	c.refuse(max(len(p.Pattern), len(p.Since)) > maxPattern, at, "the name of a moment must not be longer than %d bytes", maxPattern)
+}
+
+func (c *checker) traceable(at string) {
+	c.refuse(c.sc.Destination.Queue == "", at, "mqlab follows the moments of a program on RabbitMQ only; on %s use steps with `halt: {at: after-delivery, write: N}`", c.driver.Name())
+}
+
+// haltAtMoment checks the keys that name a moment in a step's halt.
+func (c *checker) haltAtMoment(at string, s Step) {
+	h := s.Halt
+	if h == nil || h.Moment == (Moment{}) {
+		return
+	}
+	c.refuse(h.Before == "", at, "`nth` and `since` require `before`")
+	c.refuse(s.RoleName() != RoleProgram, at+".before", "`before` requires `command`; a role halts at a checkpoint, such as `at: before-commit`")
+	c.refuse(h.At != "" || h.Write != 0 || h.Delay != 0, at, "`before` cannot be combined with `at`, `write` or `delay`")
+	c.refuse(h.How == HowCut, at+".how", "a step's connections are cut at a checkpoint, such as `at: before-ack`")
+	c.refuse(h.Before == moment.Delivery, at+".before", "a step halts before a delivery with `at: after-delivery`")
+	c.traceable(at + ".before")
+	c.moment(at, Strike{Moment: h.Moment}.Place())
+}
