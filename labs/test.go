@@ -37,12 +37,13 @@ type Moment struct {
 
 // Strike says where and how a test's fault strikes.
 type Strike struct {
-	Moment `json:",inline"`
-	After  string          `json:"after,omitempty" jsonschema:"instead of before: ack, or any moment together with delay"`
-	Delay  source.Duration `json:"delay,omitempty" jsonschema:"strike this long after the moment, or before the next moment if that comes first"`
-	Acked  bool            `json:"acked,omitempty" jsonschema:"count only writes about a message that the program has acknowledged"`
-	Slow   bool            `json:"slow,omitempty" jsonschema:"hold the writes for the first message while the other threads run, so that an ack can overtake a write"`
-	How    string          `json:"how,omitempty" jsonschema:"kill (default); term: SIGTERM to the main process; term-group: SIGTERM to all processes; cut: the connections break; freeze: a second instance takes over, then the first continues; twin: a second instance joins; restart-broker"`
+	Moment   `json:",inline"`
+	After    string          `json:"after,omitempty" jsonschema:"instead of before: ack, or any moment together with delay"`
+	Delay    source.Duration `json:"delay,omitempty" jsonschema:"strike this long after the moment, or before the next moment if that comes first"`
+	Acked    bool            `json:"acked,omitempty" jsonschema:"count only writes about a message that the program has acknowledged"`
+	Starting bool            `json:"starting,omitempty" jsonschema:"count the moments from the start of a fresh instance"`
+	Slow     bool            `json:"slow,omitempty" jsonschema:"hold the writes for the first message while the other threads run, so that an ack can overtake a write"`
+	How      string          `json:"how,omitempty" jsonschema:"kill (default); term: SIGTERM to the main process; term-group: SIGTERM to all processes; cut: the connections break; freeze: a second instance takes over, then the first continues; twin: a second instance joins; restart-broker"`
 }
 
 // The ways to strike that only a test has.
@@ -103,6 +104,7 @@ func (c *checker) test(t *Test) {
 		c.refuse((h.Before == "") == (h.After == ""), at, "halt requires either `before` or `after`, such as `before: COMMIT`")
 		c.refuse(h.After != "" && h.After != moment.Ack && h.Delay == 0, at+".after", "`after` requires `delay`, except for `after: ack`")
 		c.refuse(h.After == "" && h.Delay != 0, at+".delay", "`delay` requires `after`")
+		c.refuse(h.Starting && !f.Fresh, at+".starting", "`starting` requires `fresh: true`")
 		c.oneOf(at+".how", "way to strike", h.How, strikeNames())
 		c.moment(at, h.Place())
 	}

@@ -100,7 +100,8 @@ Each consumer writes a line into a file and syncs it. The naive one acknowledges
 after the work, and it knows what it has done before. `scripts/foreign.sh` wrote this table with `mqlab test` on the real brokers; the programs lie in
 [cmd/mqlab/testdata/foreign](../cmd/mqlab/testdata/foreign). A dash: there is no such moment. Celery acknowledges while
 its worker still works: which of the two is first differs from run to run, and so do its cells. confluent-kafka commits by a timer what it
-has handed out, done or not.
+has handed out, done or not. On RabbitMQ "at its writes" means before each write, and SIGTERM goes to the main process.
+On the other brokers the kill comes after each write, and SIGTERM goes to all processes.
 
 | client | | on delivery | at its writes | before the ack | after the ack | SIGTERM | connection cut |
 |---|---|---|---|---|---|---|---|

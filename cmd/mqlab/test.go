@@ -65,7 +65,7 @@ func (a *app) testCommand() *cobra.Command {
 	c.Flags().StringVar(&f.report, "report", "", "write what was found into a `FILE` of Markdown too, for a review")
 	c.Flags().StringArrayVar(&f.Env, "env", nil, "a variable for the program, `NAME=VALUE`; ${broker.url}, ${broker.host} and ${broker.port} are the proxy's")
 	c.Flags().DurationVar(&f.Settle, "settle", 0, "how long to wait for late writes before a message counts as lost (default: measured in the baseline run, at least 1s)")
-	c.Flags().BoolVar(&f.all, "all", false, "more faults: every crash point, at the first, middle and last message, frozen and taken for dead, a restart of the broker, all of it once more, two instances at once")
+	c.Flags().BoolVar(&f.all, "all", false, "more faults: every crash point, at the first, middle and last message, frozen and taken for dead, a restart of the broker, a topic read again from its beginning, two instances at once")
 	c.Flags().StringVar(&f.stop, "stop", stopMain, "the `PROCESSES` that get SIGTERM in production: main (Docker, Kubernetes) or group (systemd, Ctrl-C)")
 	c.Flags().BoolVar(&f.dry, "dry", false, "only the baseline run, without faults")
 	c.Flags().StringArrayVar(&f.broker, "broker", nil, "auto, real, container, native, embedded or a `URL`")

@@ -166,6 +166,7 @@ func (l *loop) write(c *call, argument int) (Change, bool) {
 		if change.Target == "" {
 			return change, false
 		}
+		l.noteQuery()
 	} else if passing(name) || !lasting(c.descriptor(argument)) {
 		return change, false
 	}

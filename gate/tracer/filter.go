@@ -67,6 +67,7 @@ func filter() []unix.SockFilter {
 	f = append(f, traceIf(unix.SYS_OPENAT, 2, unix.O_CREAT|unix.O_TRUNC)...)
 	f = append(f, traceIf(unix.SYS_RECVFROM, 4, ^uint32(0))...)
 	f = append(f, traceIf(unix.SYS_MMAP, 3, unix.MAP_SHARED)...)
+	f = append(f, unless(unix.BPF_JEQ, unix.SYS_FCNTL, 4), load(offsetArgs+8), unless(unix.BPF_JEQ, unix.F_SETLK, 1), give(trace), give(allow))
 	// The tracer could not read the memory of a process that forbids core dumps, so that call
 	// succeeds without an effect.
 	f = append(f, unless(unix.BPF_JEQ, unix.SYS_PRCTL, 5), load(offsetArgs), unless(unix.BPF_JEQ, unix.PR_SET_DUMPABLE, 3),

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"syscall"
+	"time"
 )
 
 // Idle reports whether every thread sleeps or is held before a change. alone is true if all
@@ -43,8 +44,9 @@ func (p *Process) Handles(s syscall.Signal) bool {
 	})
 }
 
-// bookkeeping matches removed files, SQLite's index, LMDB's locks, semaphores and the JVM's counters.
-var bookkeeping = regexp.MustCompile(` \(deleted\)$|-shm$|/lock\.mdb$|^/dev/shm/sem\.|/hsperfdata_`)
+// bookkeeping matches removed files, SQLite's index, LMDB's locks, semaphores, and the
+// counters of the JVM and of Prometheus.
+var bookkeeping = regexp.MustCompile(` \(deleted\)$|-shm$|/lock\.mdb$|^/dev/shm/sem\.|/hsperfdata_|/(counter|gauge|histogram|summary)_[\w-]+\.db$`)
 
 // Mapped returns the files that the program has mapped for writing. The tracer does not see
 // writes to these files.
@@ -52,4 +54,12 @@ func (p *Process) Mapped() []string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(p.mapped)), bookkeeping.MatchString)
+}
+
+// Queried returns when the program last sent data to a server or locked a file, as SQLite does
+// for every query.
+func (p *Process) Queried() time.Time {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.queried
 }

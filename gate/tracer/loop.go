@@ -215,6 +215,8 @@ func (l *loop) call(thread int) {
 	switch {
 	case c.number() == unix.SYS_MMAP:
 		l.noteMapping(c)
+	case c.number() == unix.SYS_FCNTL:
+		l.noteQuery()
 	case l.network(c):
 	case l.options.Wrote != nil && l.writes(c):
 		l.after[thread] = func(*unix.PtraceRegsAmd64) { l.hold(thread, l.options.Wrote) }
@@ -225,6 +227,12 @@ func (l *loop) call(thread int) {
 		}
 	}
 	l.resume(thread, 0)
+}
+
+func (l *loop) noteQuery() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.queried = time.Now()
 }
 
 // noteMapping remembers a file that is shared with the program's memory.

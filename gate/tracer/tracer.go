@@ -72,6 +72,7 @@ type Process struct {
 	refused    error
 	code       int
 	signal     syscall.Signal
+	queried    time.Time
 	childEnded time.Time
 }
 

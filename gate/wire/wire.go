@@ -67,6 +67,13 @@ type Watcher interface {
 	Published(p Publication) error
 }
 
+// Forewarned is a Watcher that wants to know whether events are to be expected.
+type Forewarned interface {
+	// MayPublish is called when the program declares a queue. It is called without a name for
+	// an exchange, for publisher confirms and for a second channel.
+	MayPublish(queue string)
+}
+
 // Unwatched is a Watcher that lets everything pass.
 type Unwatched struct{}
 

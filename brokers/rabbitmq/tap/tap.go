@@ -135,6 +135,9 @@ func (t *tap) said(ctx context.Context, f amqp.Frame, to io.Writer) ([]byte, err
 		return m.Method.Append(nil, f.Channel), nil
 	}
 	act := t.acts(c, m, f.Channel)
+	if w, ok := t.watch.(wire.Forewarned); ok && prepares(m.ID, f.Channel) {
+		w.MayPublish(m.Queue)
+	}
 	t.mu.Unlock()
 	if act == nil {
 		return f.Raw, nil
@@ -152,6 +155,11 @@ func (t *tap) said(ctx context.Context, f amqp.Frame, to io.Writer) ([]byte, err
 		raw = nil
 	}
 	return raw, err
+}
+
+// prepares reports whether a command may prepare for publishing.
+func prepares(id amqp.ID, channel uint16) bool {
+	return id == amqp.QueueDeclare || id == amqp.ExchangeDeclare || id == amqp.ConfirmSelect || id == amqp.ChannelOpen && channel > 1
 }
 
 // enters replaces the program's login and virtual host with those of the broker's

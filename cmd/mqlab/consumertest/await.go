@@ -69,13 +69,14 @@ func (s *session) state() state {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	maps.DeleteFunc(s.inHand, func(_ *wire.Delivery, connection context.Context) bool { return connection.Err() != nil })
-	st := state{struck: s.current.struck() && s.current.armed, subscribed: s.subscribed, holding: s.current.holding, inHand: len(s.inHand) > 0,
-		moved: s.moved, advanced: s.advanced, refused: cmp.Or(s.refused, s.program.Refused())}
+	st := state{struck: s.current.struck() && s.current.armed, subscribed: s.subscribed, holding: s.current.holding || s.current.timer != nil && s.current.reached != nil,
+		inHand: len(s.inHand) > 0,
+		moved:  s.moved, advanced: s.advanced, refused: cmp.Or(s.refused, s.program.Refused())}
 	for _, m := range s.messages {
 		if m.owed > 0 {
 			st.owed = append(st.owed, m)
 		}
-		st.away = st.away || m.ending == rejected || len(m.detours(s.habits.events)) > 0
+		st.away = st.away || m.ending == rejected || len(s.habits.events.detours(m)) > 0
 	}
 	return st
 }
@@ -183,7 +184,9 @@ func (w *waiter) resting(ctx context.Context, st state) bool {
 	case w.habits.exclusive, w.done(w.trials):
 		need = w.complete
 	}
-	still := w.seen.at.Sub(w.state().moved)
+	moved := w.state().moved
+	w.notePolling(moved)
+	still := w.seen.at.Sub(moved)
 	return still >= need && (w.program.idle() || still > need+idleTimeout)
 }
 

@@ -5,12 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"syscall"
 	"time"
 
-	"mqlab/gate/moment"
 	"mqlab/labs/evidence"
 )
 
@@ -51,7 +49,10 @@ func (s *session) baseline(ctx context.Context) error {
 	if err := s.doubtBaseline(t); err != nil {
 		return obstacle{err}
 	}
-	return s.learnSinks(ctx)
+	if s.Dry || t.finding.Outcome != evidence.Once {
+		return nil
+	}
+	return s.learnEvents(ctx)
 }
 
 // completeBaseline looks again for messages that the probe has not shown.
@@ -100,44 +101,6 @@ func (s *session) sample(ctx context.Context, count int, w window) (line, error)
 	return slices.Clone(t.line), err
 }
 
-// learnEvents finds the destinations to which the program has published about every message of
-// the baseline run. It is called again later, because an outbox may be slow.
-func (s *session) learnEvents() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	messages := s.trials[0].messages[:several+1]
-	events := messages[0].sentTo()
-	for _, m := range messages {
-		times := m.sentTo()
-		for to := range events {
-			events[to] = min(events[to], times[to])
-		}
-	}
-	maps.DeleteFunc(events, func(_ string, times int) bool { return times == 0 })
-	maps.Copy(events, s.habits.events) // faults may have repeated events since
-	s.habits.events = events
-}
-
-// learnSinks finds the program's events and the queues in which the events stay.
-func (s *session) learnSinks(ctx context.Context) error {
-	s.learnEvents()
-	t, h := s.trials[0], &s.habits
-	queues, err := s.survey(ctx)
-	h.sinks, h.unmarked = map[string]bool{}, map[string]int{}
-	for name, q := range queues {
-		h.sinks[name] = q.Messages > h.queues[name].Messages
-	}
-	for _, m := range h.one {
-		if m.Verb == moment.Publish && m.Numbers == nil {
-			h.unmarked[moment.General(m.Target)]++
-		}
-	}
-	s.locked(func() { // a heartbeat does not keep step with the messages
-		maps.DeleteFunc(h.unmarked, func(to string, each int) bool { return t.unmarked[to] != each*len(t.messages) })
-	})
-	return err
-}
-
 // doubtBaseline returns an error if a mistyped option could explain the baseline run's result.
 func (s *session) doubtBaseline(t *trial) error {
 	s.mu.Lock()
@@ -149,7 +112,7 @@ func (s *session) doubtBaseline(t *trial) error {
 		return s.seen.times[m.Number] == 0 && m.ending != rejected && m.ending != dropped
 	})
 	switch undelivered := every(func(m *message) bool { return m.deliveries == 0 }); {
-	case undelivered && (s.scenario.Send != "" || len(s.seen.times) > 0):
+	case undelivered && (s.scenario.Send != "" || s.others > 0 || len(s.seen.times) > 0):
 		return fmt.Errorf("the proxy has seen no message from %s with the number {n} in its body or headers", s.dest.Name())
 	case unexplained && t.finding.Outcome == evidence.Lost:
 		return errors.New("the probe shows none of the messages")

@@ -98,7 +98,7 @@ func (s *session) explore(ctx context.Context) error {
 	if err := s.search(ctx); err != nil {
 		return err
 	}
-	if err := s.replay(ctx, last); err != nil {
+	if err := s.replay(ctx, append(last, s.startFaults()...)); err != nil {
 		return err
 	}
 	s.applyPolicy()

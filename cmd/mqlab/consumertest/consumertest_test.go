@@ -146,6 +146,34 @@ func TestExpiredMessagesAreLost(t *testing.T) {
 	expect(t, test, notSafe)
 }
 
+func TestProbeOnOneLineShowsDuplicates(t *testing.T) {
+	t.Parallel()
+	test := newTest(t, "appends")
+	test.Lab.Scenario.Test.Probe += " | xargs"
+	expect(t, test, notSafe)
+}
+
+func TestNumberWithinOtherDigits(t *testing.T) {
+	t.Parallel()
+	test := newTest(t, "idempotent")
+	test.Lab.Scenario.Message = "00000000-0000-4000-8000-000{n}"
+	expect(t, test, safe)
+}
+
+func TestFaultsOfALab(t *testing.T) {
+	t.Parallel()
+	for halt, want := range map[labs.Strike]evidence.Outcome{
+		{After: "ack", Delay: source.Duration(time.Second)}:    evidence.Once,
+		{Moment: labs.Moment{Before: "nonesuch"}, Acked: true}: evidence.NotReached,
+	} {
+		test := newTest(t, "idempotent")
+		test.Lab.Scenario.Test.Faults = []labs.Injection{{Halt: halt}}
+		if got := must(test.Repeat(t.Context(), nil)).Record.Finding.Outcome; got != want {
+			t.Errorf("%s: %s, want %s", halt, got, want)
+		}
+	}
+}
+
 func TestRareFaults(t *testing.T) {
 	t.Parallel()
 	test := newTest(t, "appends")

@@ -62,6 +62,20 @@ func (h *habits) lastFaults(all bool) []labs.Injection {
 	}), labs.Injection{Name: "on delivery", Fresh: !h.Vanishes, Meanwhile: 1, Halt: onDelivery})
 }
 
+// startFaults returns crashes for a program that writes its stored data again at each start.
+func (s *session) startFaults() (faults []labs.Injection) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	recent := s.instances[max(0, len(s.instances)-manyTimes):]
+	steps := slices.MinFunc(recent, func(a, b *instance) int { return len(a.rewrites) - len(b.rewrites) }).rewrites
+	for i, m := range steps {
+		halt := before(moment.Place{Pattern: m.Pattern()}.Count(steps, i))
+		halt.Starting = true
+		faults = append(faults, labs.Injection{Name: "at start-up, before " + label(steps, i), Fresh: true, Halt: halt})
+	}
+	return faults
+}
+
 func applicable(rows []row) (faults []labs.Injection) {
 	for _, r := range rows {
 		if r.applies {

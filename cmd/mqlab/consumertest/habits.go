@@ -29,8 +29,8 @@ type habits struct {
 	lag       time.Duration // from the last ack until the work is done
 	settle    time.Duration // the user's --settle
 
-	events   map[string]int           // publishes about each message, by destination
-	unmarked map[string]int           // the same for publishes that mention no message
+	events   events                   // publishes about each message, by destination
+	unmarked events                   // the same for publishes that mention no message
 	queues   map[string]brokers.Queue // before the test
 	sinks    map[string]bool          // queues that fill up without a fault
 
@@ -39,21 +39,26 @@ type habits struct {
 	forks     bool
 	stubborn  bool // SIGTERM does not end the program
 	exclusive bool // the probe works only while the program is down
+	polls     bool // the program queries its database without a message
+	sweeps    bool // the program has finished a message long after its fault
 	deferred  bool // the work appeared only after a restart
 }
 
 func (h *habits) recoveryWindow() window {
+	if len(h.unmarked) > 0 { // a late event would count for the next fault
+		return h.armedWindow()
+	}
 	return window{complete: h.lag * 5 / 4, missing: 2*h.lag + 2*pollEvery}
 }
 
 func (h *habits) armedWindow() window {
-	return window{complete: h.lag * 5 / 4, missing: max(leastSettle, 3*h.lag)}
+	return window{complete: h.lag * 5 / 4, missing: max(leastSettle, 3*h.lag, h.settle)}
 }
 
-func (h *habits) lastWindow(confirming bool) window {
+func (h *habits) lastWindow() window {
 	w := window{complete: max(leastSettle/2, 2*h.lag), missing: max(leastSettle, 3*h.lag)}
-	if h.hasInbox() && !confirming {
-		w.missing = max(w.missing, longSettle)
+	if h.hasInbox() || h.sweeps {
+		w = window{complete: max(w.complete, longSettle), missing: max(w.missing, longSettle)}
 	}
 	return window{complete: cmp.Or(h.settle, w.complete), missing: cmp.Or(h.settle, w.missing)}
 }

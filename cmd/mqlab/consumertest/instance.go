@@ -21,11 +21,14 @@ const (
 // instance is one start of the program.
 type instance struct {
 	launch.Process
-	started time.Time
-	buried  bool
+	started   time.Time
+	buried    bool
+	connected int // connections to the proxy before this start
 
 	// Guarded by the session's lock.
 	killed, stopping bool // by a fault
+	subscriptions    int
+	rewrites         line // changes about earlier messages before the subscription
 	output           tail
 }
 
@@ -47,12 +50,13 @@ func (i *instance) idle() bool {
 func (s *session) start(ctx context.Context) error {
 	s.mu.Lock() // the program's first moment waits for s.program
 	defer s.mu.Unlock()
+	connected := s.launcher.Accepted()
 	p, err := s.launcher.Start(ctx, launch.Options{Command: s.scenario.Test.Command, Output: s,
 		Change: func(m moment.Moment, data []byte) { s.changed(ctx, m, data) }})
 	if err != nil {
 		return obstacle{err}
 	}
-	s.program = &instance{Process: p, started: time.Now()}
+	s.program = &instance{Process: p, started: time.Now(), connected: connected}
 	s.instances = append(s.instances, s.program)
 	s.current.restarted = s.current.struck()
 	s.current.note(nil, "started", "pid", strconv.Itoa(p.PID()), "port", strconv.Itoa(s.launcher.Port()))

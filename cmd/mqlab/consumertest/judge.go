@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"mqlab/gate/moment"
 	"mqlab/labs"
 	"mqlab/labs/evidence"
 )
@@ -18,7 +19,8 @@ func (s *session) judge(t *trial) evidence.Finding {
 	if t.Halt != (labs.Strike{}) {
 		f.How = cmp.Or(t.Halt.How, labs.HowKill)
 	}
-	if f.How != "" && !t.struck() && !t.Halt.Acked { // a right program has no write after its ack
+	optional := t.Halt.Acked && t.Halt.Before == moment.Any // a right program needs no write after its ack
+	if f.How != "" && !t.struck() && !optional {
 		f.Outcome, f.Reason = evidence.NotReached, "the program did not come to this moment"
 	}
 	blame := func(c *cause, detail string) {
@@ -56,7 +58,8 @@ func gravity(f *evidence.Finding) int {
 func (s *session) fate(t *trial, m *message) (c *cause, detail string) {
 	times := s.seen.times[m.Number]
 	queue, returns := s.whereabouts(m)
-	missing, repeated := compare(m.sentTo(), s.habits.events)
+	missing, repeated := s.habits.events.check(m)
+	unmarked, _ := s.habits.unmarked.compare(t.unmarked, len(t.messages))
 	switch {
 	case m.trial != t && times == 0:
 		return erased, ""
@@ -74,28 +77,16 @@ func (s *session) fate(t *trial, m *message) (c *cause, detail string) {
 		return s.whyLost(m)
 	case missing != "":
 		return eventLost, missing
+	case unmarked != "" && m == t.messages[0]: // the first message stands for the trial
+		return eventLost, unmarked
 	case repeated != "":
 		return eventRepeated, repeated
-	case m == t.messages[0]:
-		return s.unmarkedEvents(t)
-	}
-	return nil, ""
-}
-
-// unmarkedEvents checks the events that mention no message, by counting them.
-func (s *session) unmarkedEvents(t *trial) (c *cause, detail string) {
-	want := map[string]int{}
-	for to, each := range s.habits.unmarked {
-		want[to] = each * len(t.messages)
-	}
-	if missing, _ := compare(t.unmarked, want); missing != "" {
-		return eventLost, missing
 	}
 	return nil, ""
 }
 
 func (s *session) whyLost(m *message) (c *cause, detail string) {
-	for _, p := range m.detours(s.habits.events) {
+	for _, p := range s.habits.events.detours(m) {
 		if bytes.Equal(p.Body, m.body) {
 			return misrouted, p.To
 		}

@@ -2,7 +2,6 @@ package consumertest
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -47,7 +46,11 @@ func (s *session) look(ctx context.Context) {
 	defer s.mu.Unlock()
 	times := map[string]int{}
 	for _, row := range v.rows {
-		for _, n := range s.numbersIn([]byte(row)) {
+		numbers := s.occurrences([]byte(row))
+		if len(distinct(numbers)) == 1 { // a record may name its message twice; a list on one line may not
+			numbers = numbers[:1]
+		}
+		for _, n := range numbers {
 			times[n]++
 		}
 	}
@@ -67,15 +70,16 @@ func (s *session) done(trials []*trial) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return !slices.ContainsFunc(messagesOf(trials), func(m *message) bool {
-		missing, _ := compare(m.sentTo(), s.habits.events)
-		return s.seen.times[m.Number] == 0 || missing != ""
+		missing, _ := s.habits.events.check(m)
+		unmarked, _ := s.habits.unmarked.compare(m.trial.unmarked, len(m.trial.messages))
+		return s.seen.times[m.Number] == 0 || missing != "" || unmarked != ""
 	})
 }
 
 // whereabouts returns the queue in which a message may wait that the program has rejected or
 // published again, and whether the message returns from there by itself. The caller holds the lock.
 func (s *session) whereabouts(m *message) (queue string, returns bool) {
-	detours := m.detours(s.habits.events)
+	detours := s.habits.events.detours(m)
 	whole, expires := m.ending == rejected || m.ending == dropped, false
 	if !whole && len(detours) == 0 {
 		return "", false
@@ -110,7 +114,8 @@ func (s *session) lastLook(ctx context.Context, trials []*trial) error {
 	if s.blocked != "" { // the program has had its time
 		s.patience = min(s.patience, s.habits.shortPatience())
 	}
-	stall, err := s.await(ctx, s.habits.lastWindow(s.confirming), trials...)
+	w := s.habits.lastWindow()
+	stall, err := s.await(ctx, w, trials...)
 	if err != nil {
 		return err
 	}
@@ -119,6 +124,16 @@ func (s *session) lastLook(ctx context.Context, trials []*trial) error {
 		s.blocked = ""
 	case s.blocked == "":
 		s.current.stall, s.blocked = stall, notRecovered
+	}
+	swept, err := s.awaitSweeper(ctx, trials)
+	if err != nil {
+		return err
+	}
+	if !s.confirming {
+		s.waited = swept + w.missing
+		if s.done(trials) {
+			s.waited = swept + w.complete
+		}
 	}
 	if s.seen.queues, err = s.survey(ctx); err != nil {
 		return err
@@ -145,16 +160,4 @@ func (s *session) lookStopped(ctx context.Context) error {
 		return obstacle{s.seen.err}
 	}
 	return nil
-}
-
-// compare returns a destination with too few events, and a destination with too many.
-func compare(got, want map[string]int) (missing, repeated string) {
-	for _, to := range slices.Sorted(maps.Keys(want)) {
-		if got[to] < want[to] {
-			missing = cmp.Or(missing, to)
-		} else if got[to] > want[to] {
-			repeated = cmp.Or(repeated, to)
-		}
-	}
-	return missing, repeated
 }

@@ -2,10 +2,11 @@ package consumertest
 
 import (
 	"bytes"
+	"cmp"
+	"regexp"
 	"slices"
 	"time"
 
-	"mqlab/gate/moment"
 	"mqlab/gate/wire"
 	"mqlab/labs"
 )
@@ -13,8 +14,9 @@ import (
 // message is one message of the test and what the proxy has seen of it.
 type message struct {
 	labs.Fixture
-	trial  *trial
-	erased bool // a later fault has removed the message from the probe
+	trial   *trial
+	suspect bool // not done when its trial ended
+	erased  bool // a later fault has removed the message from the probe
 
 	owed        int    // copies that are in the queue or in the program's hands
 	body        []byte // as delivered
@@ -37,12 +39,6 @@ const (
 	rejected
 	dropped // by the broker
 )
-
-// publication is a message that the program has published about a message of the test.
-type publication struct {
-	wire.Publication
-	to string // without the parts that differ from message to message
-}
 
 // deliver notes a delivery. fromTested is false for the program's other queues.
 func (m *message) deliver(d *wire.Delivery, fromTested bool) {
@@ -74,41 +70,34 @@ func (m *message) cameBack(d *wire.Delivery) {
 	}
 }
 
-func (m *message) publish(p wire.Publication) {
-	p.Body = bytes.Clone(p.Body)
-	m.published = append(m.published, publication{Publication: p, to: moment.General(p.To)})
-}
-
-// sentTo returns how often the program has published about the message to each destination.
-func (m *message) sentTo() map[string]int {
-	times := map[string]int{}
-	for _, p := range m.published {
-		times[p.to]++
-	}
-	return times
-}
-
-// detours returns the publications that are no events, and so may come back.
-func (m *message) detours(events map[string]int) []publication {
-	return slices.DeleteFunc(slices.Clone(m.published), func(p publication) bool { return events[p.to] > 0 })
-}
-
-// numbersIn returns the numbers of the test's messages in a text. The caller holds the lock.
-func (s *session) numbersIn(text []byte) (found []string) {
+// occurrences returns the numbers of the test's messages in a text, each as often as it occurs.
+// The caller holds the lock.
+func (s *session) occurrences(text []byte) (found []string) {
 	for digits := range bytes.FieldsFuncSeq(text, func(r rune) bool { return r < '0' || r > '9' }) {
-		if m := s.messages[string(digits)]; m != nil && !slices.Contains(found, m.Number) {
-			found = append(found, m.Number)
+		width := cmp.Or(s.padded, len(digits))
+		for ; len(digits) >= width; digits = digits[1:] {
+			if m := s.messages[string(digits[:width])]; m != nil {
+				found = append(found, m.Number)
+				break
+			}
 		}
 	}
 	return found
+}
+
+// touchesDigit matches a template such as 0000-000{n}, whose number is a part of a longer number.
+var touchesDigit = regexp.MustCompile(`\d\{n\}|\{n\}\d`)
+
+func distinct(numbers []string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(numbers)))
 }
 
 // mentioned returns the numbers in data, or else the numbers in its labels.
 func (s *session) mentioned(data []byte, labels string) []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if found := s.numbersIn(data); found != nil {
+	if found := distinct(s.occurrences(data)); found != nil {
 		return found
 	}
-	return s.numbersIn([]byte(labels))
+	return distinct(s.occurrences([]byte(labels)))
 }

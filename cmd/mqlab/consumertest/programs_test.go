@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"database/sql"
 	"encoding/hex"
 	"math/rand/v2"
 	"os"
@@ -156,7 +157,52 @@ var programs = map[string]program{
 			}
 		})
 	}},
+	"events-flushed-by-a-timer": {notSafe, eventLost, func(c consumer) {
+		c.declare("events", nil)
+		c.once(func(id string) {
+			store(id)
+			time.AfterFunc(1300*time.Millisecond, func() { c.publish("events", "paid "+id) })
+		})
+	}},
+	"event-with-random-key": {notSafe, eventLost, func(c consumer) {
+		c.once(func(id string) {
+			if !exists("done/" + id) {
+				store(id)
+				c.publish("paid."+string('g'+rand.Int32N(20)), "paid "+id)
+			}
+		})
+	}},
+	"sweeper-pays-again": {notSafe, redone, func(c consumer) {
+		db := must(sql.Open("sqlite", "file:claims.db?_pragma=busy_timeout(10000)"))
+		must(db.Exec("CREATE TABLE IF NOT EXISTS claims (id PRIMARY KEY, expires)"))
+		pay := func(id string) {
+			appendLine("ledger", id)
+			must(db.Exec("UPDATE claims SET expires = NULL WHERE id = ?", id))
+		}
+		go func() {
+			for range time.Tick(200 * time.Millisecond) {
+				var id string
+				if db.QueryRow("SELECT id FROM claims WHERE expires < unixepoch()").Scan(&id) == nil {
+					pay(id)
+				}
+			}
+		}()
+		c.once(func(id string) {
+			if must(must(db.Exec("INSERT OR IGNORE INTO claims VALUES (?, unixepoch() + 8)", id)).RowsAffected()) == 1 {
+				pay(id)
+			}
+		})
+	}},
+	"compacts-at-start": {notSafe, erased, func(c consumer) {
+		check(os.WriteFile("ledger", []byte(read("ledger")), 0o666))
+		c.once(func(id string) {
+			if !strings.Contains(read("ledger"), id) {
+				appendLine("ledger", id)
+			}
+		})
+	}},
 	"event-without-number": {notSafe, eventLost, func(c consumer) {
+		c.publish("events", "the service has started")
 		c.once(func(id string) {
 			if !exists("done/" + id) {
 				store(id)

@@ -29,16 +29,21 @@ func (s *session) search(ctx context.Context) error {
 		return err
 	}
 	steps := s.habits.one.steps()
-	points := slices.Sorted(slices.Values(s.limit(turningPoints(steps))))
-	err := bisect(points, func(i int) (string, error) {
+	points := slices.Sorted(slices.Values(s.limit(turningPoints(steps), mostPoints)))
+	halvings := mostHalvings
+	if s.All {
+		halvings = len(steps)
+	}
+	open, err := bisect(points, halvings, func(i int) (string, error) {
 		t, err := s.crashBefore(ctx, steps, i, 0)
 		if err != nil {
 			return "", err
 		}
 		return s.class(t), nil
 	})
+	s.skipped += open
 	many := s.habits.many.steps()
-	for _, i := range occasional(many) {
+	for _, i := range s.limit(occasional(many), mostPoints/2) {
 		if err == nil {
 			_, err = s.crashBefore(ctx, many, i, several)
 		}
@@ -53,7 +58,8 @@ func (s *session) observeAgain(ctx context.Context) error {
 		return nil
 	}
 	known, w := len(s.habits.events), s.habits.armedWindow()
-	if s.learnEvents(); len(s.habits.events) > known {
+	s.locked(func() { s.habits.events.learn(s.trials[0].messages) })
+	if len(s.habits.events) > known {
 		w.missing = s.patience
 	}
 	if _, err := s.sample(ctx, 1, w); err != nil || s.blocked != "" { // the first message is not typical
@@ -62,12 +68,12 @@ func (s *session) observeAgain(ctx context.Context) error {
 	return s.observe(ctx, w)
 }
 
-func (s *session) limit(points []int) []int {
-	if s.All || len(points) <= mostPoints {
+func (s *session) limit(points []int, most int) []int {
+	if s.All || len(points) <= most {
 		return points
 	}
-	s.skipped += len(points) - mostPoints
-	return points[:mostPoints]
+	s.skipped += len(points) - most
+	return points[:most]
 }
 
 // crashBefore kills the program before a step. If the step's name does not come again, for
@@ -150,7 +156,7 @@ func occasional(many line) (points []int) {
 		count[kind(m)]++
 	}
 	for i, m := range many {
-		if m.Works() && count[kind(m)] < several && len(points) < 4*fewAlike {
+		if m.Works() && count[kind(m)] < several {
 			count[kind(m)] = several // once is enough
 			points = append(points, i, min(i+1, len(many)-1))
 		}
@@ -159,30 +165,34 @@ func occasional(many line) (points []int) {
 }
 
 // bisect crashes at all points, and then between neighbours of different classes. An empty
-// class means that the crash did not happen.
-func bisect(points []int, crash func(int) (class string, err error)) (err error) {
+// class means that the crash did not happen. open counts the pairs that are left after all halvings.
+func bisect(points []int, halvings int, crash func(int) (class string, err error)) (open int, err error) {
 	class := map[int]string{}
 	var pairs [][2]int
 	for i, p := range points {
 		if class[p], err = crash(p); err != nil {
-			return err
+			return 0, err
 		}
 		if i > 0 {
 			pairs = append(pairs, [2]int{points[i-1], p})
 		}
 	}
-	for ; len(pairs) > 0 && len(class) < len(points)+mostHalvings; pairs = pairs[1:] {
+	for ; len(pairs) > 0; pairs = pairs[1:] {
 		a, b := pairs[0][0], pairs[0][1]
 		if b-a < 2 || class[a] == class[b] || class[a] == "" || class[b] == "" {
 			continue
 		}
+		if len(class) >= len(points)+halvings {
+			open++
+			continue
+		}
 		middle := (a + b) / 2
 		if class[middle], err = crash(middle); err != nil {
-			return err
+			return 0, err
 		}
 		pairs = append(pairs, [2]int{a, middle}, [2]int{middle, b})
 	}
-	return nil
+	return open, nil
 }
 
 // class describes the result of a crash: the probe right after the crash and after the

@@ -30,7 +30,7 @@ func TestRareWritesComeBeforeTheLimit(t *testing.T) {
 	}
 	steps[150] = moment.Moment{Verb: "create", Target: "seen/1"}
 	s := &session{Test: &Test{}}
-	if points := s.limit(turningPoints(steps)); !slices.Contains(points, 151) || s.skipped != 200-mostPoints {
+	if points := s.limit(turningPoints(steps), mostPoints); !slices.Contains(points, 151) || s.skipped != 200-mostPoints {
 		t.Errorf("tried %v, skipped %d", points, s.skipped)
 	}
 }
@@ -39,7 +39,7 @@ func TestBisectFindsAGapOfOneMoment(t *testing.T) {
 	t.Parallel()
 	for gap := 1; gap < 300; gap++ {
 		found := false
-		err := bisect([]int{0, 300}, func(i int) (string, error) {
+		_, err := bisect([]int{0, 300}, mostHalvings, func(i int) (string, error) {
 			found = found || i == gap
 			return fmt.Sprint(cmp.Compare(i, gap)), nil
 		})

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strconv"
 	"sync"
 	"time"
 
@@ -36,6 +37,7 @@ type session struct {
 	planned    int    // the expected number of faults
 	skipped    int    // crash points beyond the limit of the search
 	confirming bool
+	waited     time.Duration // for late work, in the last look
 	instances  []*instance
 	lastEnd    string // the last line and exit status of the latest instance that ended by itself
 
@@ -45,19 +47,26 @@ type session struct {
 	messages     map[string]*message // by number
 	inHand       map[*wire.Delivery]context.Context
 	subscription wire.Subscription
-	subscribed   bool      // since the last fault or planned start
-	moved        time.Time // when something last happened to a message
-	advanced     time.Time // when a message was last sent, or settled for the first time
-	refused      error     // why the proxy cannot follow the program
-	missing      bool      // the program expects its queue to exist
-	elsewhere    string    // another queue that the program reads
-	others       int       // deliveries of messages that the test has not sent
+	subscribed   bool            // since the last fault or planned start
+	moved        time.Time       // when something last happened to a message
+	advanced     time.Time       // when a message was last sent, or settled for the first time
+	refused      error           // why the proxy cannot follow the program
+	missing      bool            // the program expects its queue to exist
+	elsewhere    string          // another queue that the program reads
+	publisher    bool            // the program has prepared to publish
+	greetings    map[string]bool // the messages that the program publishes when it starts
+	padded       int             // the width of a number that may touch other digits; else 0
+	others       int             // deliveries of messages that the test has not sent
 }
 
 func newSession(t *Test) *session {
 	sc := &t.Lab.Scenario
 	s := &session{Test: t, scenario: sc, dest: sc.DestinationOf(""), began: time.Now(), patience: cmp.Or(sc.Timeout.Std(), defaultPatience),
 		post: &post{Test: t}, messages: map[string]*message{}, inHand: map[*wire.Delivery]context.Context{}}
+	s.habits.events, s.greetings = events{}, map[string]bool{}
+	if touchesDigit.MatchString(sc.Message + sc.Send) {
+		s.padded = len(strconv.FormatInt(labs.FreshNumber(), 10))
+	}
 	s.begin(labs.Injection{Name: "baseline run"})
 	return s
 }

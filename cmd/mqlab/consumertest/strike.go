@@ -104,7 +104,7 @@ func (s *session) place(t *trial, m moment.Moment) bool {
 	case t.struck():
 		t.recovery = append(t.recovery[:min(len(t.recovery), longestLine)], m)
 		return false
-	case !own && !m.Works(), len(t.line) == 0 && m.Verb != moment.Delivery:
+	case !own && !m.Works(), len(t.line) == 0 && m.Verb != moment.Delivery && !t.Halt.Starting:
 		return false
 	}
 	t.line = append(t.line[:min(len(t.line), longestLine)], m)

@@ -88,6 +88,9 @@ func (s *session) limits() string {
 		}
 		parts = append(parts, part)
 	}
+	if s.waited > 0 && s.blocked == "" {
+		parts = append(parts, fmt.Sprintf("waited %.1f s for late work (--settle)", s.waited.Seconds()))
+	}
 	return strings.Join(parts, "; ")
 }
 

@@ -145,6 +145,9 @@ func (s *session) review(t *trial, before map[string]int) {
 		if before[m.Number] > 0 && s.seen.times[m.Number] == 0 && !m.erased {
 			m.erased, t.erased = true, append(t.erased, m)
 		}
+		done := s.seen.times[m.Number] > 0
+		s.habits.sweeps = s.habits.sweeps || m.suspect && done
+		m.suspect = !done && !s.habits.exclusive && s.seen.err == nil
 	}
 	if s.confirming || s.habits.exclusive || s.seen.err != nil {
 		return

@@ -16,9 +16,11 @@ import (
 func (s *session) Subscribed(sub wire.Subscription) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.launcher.Outsider() {
+	if s.launcher.Outsider() || s.program == nil {
 		s.refused = launch.ErrOutsider
+		return
 	}
+	s.program.subscriptions++
 	if !s.tested(sub.To) {
 		s.elsewhere = sub.To
 		return
@@ -35,6 +37,10 @@ func (s *session) Subscribed(sub wire.Subscription) {
 func (s *session) tested(name string) bool { return name == "" || name == s.dest.Name() }
 
 func (s *session) Refused(why error) { s.locked(func() { s.refused = cmp.Or(s.refused, why) }) }
+
+func (s *session) MayPublish(queue string) {
+	s.locked(func() { s.publisher = s.publisher || queue != s.dest.Name() })
+}
 
 func (s *session) Missing(name string) {
 	s.locked(func() { s.missing = s.missing || name == s.dest.Name() })
@@ -102,7 +108,9 @@ func (s *session) Published(p wire.Publication) error {
 		for _, n := range m.Numbers {
 			s.messages[n].publish(p)
 		}
-		if m.Numbers == nil {
+		if kind := moment.General(p.To + " " + string(p.Body)); len(s.messages) == 0 {
+			s.greetings[kind] = true
+		} else if m.Numbers == nil && !s.greetings[kind] {
 			s.current.unmarked[moment.General(p.To)]++
 		}
 		s.worked(m, "published")
@@ -139,6 +147,9 @@ func (s *session) worked(m moment.Moment, status string) {
 		if about == nil || msg.trial == s.current {
 			about = msg
 		}
+	}
+	if !s.subscribed && m.Numbers != nil && !m.Provisional && len(s.program.rewrites) < fewAlike {
+		s.program.rewrites = append(s.program.rewrites, m)
 	}
 	if !m.Provisional && len(s.current.line) > 0 {
 		s.current.note(about, status, "moment", m.String())

@@ -38,6 +38,7 @@ type Process interface {
 	Idle() (idle, alone bool)
 	Handles(s syscall.Signal) bool
 	Forked(since time.Time) bool
+	Queried() time.Time
 	Mapped() []string
 }
 

@@ -63,3 +63,4 @@ func (u *untraced) Idle() (idle, alone bool)    { return true, false }
 func (u *untraced) Handles(syscall.Signal) bool { return true }
 func (u *untraced) Forked(time.Time) bool       { return true }
 func (u *untraced) Mapped() []string            { return nil }
+func (u *untraced) Queried() time.Time          { return time.Time{} }
