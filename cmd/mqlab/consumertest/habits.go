@@ -40,6 +40,7 @@ type habits struct {
 	stubborn  bool // SIGTERM does not end the program
 	exclusive bool // the probe works only while the program is down
 	polls     bool // the program queries its database without a message
+	abandons  bool // a crash has left work half done
 	sweeps    bool // the program has finished a message long after its fault
 	deferred  bool // the work appeared only after a restart
 }

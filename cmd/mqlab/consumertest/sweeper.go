@@ -21,7 +21,8 @@ func (s *session) notePolling(since time.Time) {
 // awaitSweeper gives a polling program the time to take up work that a fault has left half
 // done. A sweeper waits for a lease to expire, and then finishes the work or does it twice.
 func (s *session) awaitSweeper(ctx context.Context, trials []*trial) (waited time.Duration, err error) {
-	if !s.habits.polls || s.habits.settle > 0 || s.blocked != "" || !slices.ContainsFunc(trials, s.halfDone) {
+	s.habits.abandons = s.habits.abandons || slices.ContainsFunc(trials, s.halfDone) // a repeated fault gets the same time
+	if !s.habits.polls || !s.habits.abandons || s.habits.settle > 0 || s.blocked != "" {
 		return 0, nil
 	}
 	duplicated := func(m *message) bool { return s.seen.times[m.Number] > 1 }
@@ -38,13 +39,10 @@ func (s *session) awaitSweeper(ctx context.Context, trials []*trial) (waited tim
 func (s *session) halfDone(t *trial) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	owed, each := map[string]int{}, 1
-	if s.confirming { // the search's kills are missing, so a fault with several messages must count
-		each = len(t.messages)
-	}
+	owed := map[string]int{}
 	for _, m := range s.habits.one.steps() {
 		if m.Verb == "send" && m.Numbers != nil || m.Verb == "write" && m.Text == "COMMIT" {
-			owed[m.Name()] += each
+			owed[m.Name()]++
 		}
 	}
 	if !t.struck() || t.Halt.How != "" || t.Halt.After != "" { // the kills of the search cover these faults
@@ -57,5 +55,5 @@ func (s *session) halfDone(t *trial) bool {
 	for _, m := range slices.Concat(done, t.recovery) {
 		owed[m.Name()]--
 	}
-	return slices.Max(slices.Collect(maps.Values(owed))) > 0
+	return slices.ContainsFunc(slices.Collect(maps.Values(owed)), func(n int) bool { return n > 0 })
 }
