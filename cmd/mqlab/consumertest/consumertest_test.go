@@ -174,6 +174,17 @@ func TestFaultsOfALab(t *testing.T) {
 	}
 }
 
+func TestStartUpWritesStayOutOfTheLog(t *testing.T) {
+	t.Parallel()
+	test := newTest(t, "idempotent")
+	test.Lab.Scenario.Test.Command = []string{"sh", "-c", `echo unpacking >"$DIR/library"; exec "$0"`, os.Args[0]}
+	test.Lab.Scenario.Test.Faults = []labs.Injection{{Halt: onDelivery}}
+	logged := read(must(test.Repeat(t.Context(), nil)).Dir() + "/consumer-run2.out.txt")
+	if strings.Contains(logged, "unpacking") || !strings.Contains(logged, "status=changed") {
+		t.Error(logged)
+	}
+}
+
 func TestRareFaults(t *testing.T) {
 	t.Parallel()
 	test := newTest(t, "appends")

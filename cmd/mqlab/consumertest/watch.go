@@ -137,6 +137,9 @@ func (s *session) changed(ctx context.Context, m moment.Moment, data []byte) {
 // worked notes a change or a publish. A moment that repeats itself, such as a polling query,
 // does not keep the program from being at rest.
 func (s *session) worked(m moment.Moment, status string) {
+	if m.Numbers == nil && !s.subscribed && status == "changed" {
+		return // a runtime makes hundreds of writes when it starts
+	}
 	name := m.Name()
 	var about *message
 	for _, n := range m.Numbers {
