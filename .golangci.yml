@@ -81,9 +81,13 @@ linters:
           list-mode: strict
           allow: [$gostd, mqlab/brokers/standin$, mqlab/brokers/wire/pulsar]
         wire:
-          files: ["**/brokers/wire/*/*.go", "!**/brokers/wire/pulsar/*.go", "!**/*_test.go"]
+          files: ["**/brokers/wire/*/*.go", "!**/brokers/wire/pulsar/*.go", "!**/brokers/wire/remoting/*.go", "!**/*_test.go"]
           list-mode: strict
           allow: [$gostd]
+        wire-remoting:
+          files: ["**/brokers/wire/remoting/*.go", "!**/*_test.go"]
+          list-mode: strict
+          allow: [$gostd, github.com/klauspost/compress/zstd, github.com/pierrec/lz4/v4]
         wire-pulsar:
           files: ["**/brokers/wire/pulsar/*.go", "!**/*_test.go"]
           list-mode: strict

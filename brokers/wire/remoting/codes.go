@@ -29,6 +29,8 @@ const (
 	DeleteInBroker   = 215
 	DeleteInNames    = 216
 	SendShort        = 310 // SendMessage with names of one letter
+	SendBatch        = 320 // SendShort with several messages in the body
+	LitePull         = 361 // PullMessage from a lite pull consumer
 )
 
 // The answers, by their codes in org.apache.rocketmq.remoting.protocol.ResponseCode.

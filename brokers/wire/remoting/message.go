@@ -1,13 +1,10 @@
 package remoting
 
 import (
-	"bytes"
-	"compress/zlib"
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
 	"hash/crc32"
-	"io"
 	"net/netip"
 	"strings"
 )
@@ -82,8 +79,7 @@ func appendHost(b []byte, a netip.AddrPort) []byte {
 
 var errMessage = errors.New("the message's lengths are wrong")
 
-// Messages reads what a pull's answer has in its body. What a producer has compressed
-// with zlib comes out plain; LZ4 and Zstandard stay as they are.
+// Messages returns the messages in the body of a pull's answer, with bodies decompressed.
 func Messages(b []byte) ([]Message, error) {
 	var out []Message
 	for len(b) > 0 {
@@ -146,11 +142,7 @@ func (r *reader) message() (m Message) {
 	m.Reconsumed = int32(r.number(4))
 	r.next(8) // of a transaction
 	m.Body = r.next(int(r.number(4)))
-	if m.Sys&compressed != 0 {
-		if plain, err := inflate(m.Body); err == nil {
-			m.Body, m.Sys = plain, m.Sys&^compressed
-		}
-	}
+	m.decompress()
 	size := 1
 	if long {
 		size = 2
@@ -158,12 +150,4 @@ func (r *reader) message() (m Message) {
 	m.Topic = string(r.next(int(r.number(size))))
 	m.Properties = ParseProperties(string(r.next(int(r.number(2)))))
 	return m
-}
-
-func inflate(b []byte) ([]byte, error) {
-	r, err := zlib.NewReader(bytes.NewReader(b))
-	if err != nil {
-		return nil, err
-	}
-	return io.ReadAll(io.LimitReader(r, maxFrame))
 }

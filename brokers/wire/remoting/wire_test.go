@@ -48,6 +48,7 @@ func FuzzMessages(f *testing.F) {
 		if messages, err := Messages(raw); err == nil && (len(messages) == 0) != (len(raw) == 0) {
 			t.Errorf("%d messages in %d bytes", len(messages), len(raw))
 		}
+		_, _ = Sent(&Frame{Code: SendBatch, Body: raw})
 		ps := FormatProperties(ParseProperties(string(raw)))
 		if got := FormatProperties(ParseProperties(ps)); got != ps {
 			t.Errorf("%q and %q", ps, got)
