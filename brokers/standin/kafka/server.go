@@ -41,7 +41,7 @@ type Server struct {
 }
 
 // Open starts a single broker on 127.0.0.1.
-func Open(_ context.Context, o standin.Options) (*Server, error) {
+func Open(ctx context.Context, o standin.Options) (*Server, error) {
 	s := &Server{}
 	opts := []kfake.Opt{kfake.NumBrokers(1), kfake.Ports(o.Port), kfake.DefaultNumPartitions(1),
 		kfake.GroupMinSessionTimeout(minSession), kfake.BrokerConfigs(Settings()), kfake.AllowAutoTopicCreation()}
@@ -62,6 +62,10 @@ func Open(_ context.Context, o standin.Options) (*Server, error) {
 	if host, _, err := net.SplitHostPort(s.cluster.ListenAddrs()[0]); err != nil || !net.ParseIP(host).IsLoopback() {
 		s.cluster.Close()
 		return nil, fmt.Errorf("start the embedded kafka: it listens on %s", s.cluster.ListenAddrs()[0])
+	}
+	if err := s.supportOldClients(ctx); err != nil {
+		s.cluster.Close()
+		return nil, fmt.Errorf("start the embedded kafka: %w", err)
 	}
 	return s, nil
 }
