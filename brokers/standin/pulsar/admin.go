@@ -160,6 +160,7 @@ func move(r *http.Request, t *topic) (int, any) {
 		}
 	}
 	clear(s.acked)
+	clear(s.ackSets)
 	s.mark = to
 	s.rewind()
 	return http.StatusNoContent, nil

@@ -25,10 +25,10 @@ func newBroker(addr string) *broker {
 	return &broker{url: "pulsar://" + addr, requests: requests(), topics: map[string]*topic{}}
 }
 
-// topic finds a topic by its full name.
+// topic finds a topic named T, public/default/T or persistent://public/default/T.
 func (b *broker) topic(full string) (*topic, *refusal) {
-	name, ok := strings.CutPrefix(full, "persistent://"+namespace+"/")
-	if !ok {
+	name, ok := strings.CutPrefix(strings.TrimPrefix(full, "persistent://"), namespace+"/")
+	if !ok && strings.Contains(full, "/") {
 		return nil, refuse(codeInvalidName, "topics lie in persistent://%s here", namespace)
 	}
 	t := b.topics[name]

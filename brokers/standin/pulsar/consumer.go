@@ -13,6 +13,7 @@ type consumer struct {
 	name    string
 	sub     *subscription
 	permits int64
+	epoch   uint64 // lets the client drop deliveries older than its last redelivery request
 }
 
 func (c *conn) subscribe(f wire.Frame) *refusal {
@@ -31,12 +32,15 @@ func (c *conn) subscribe(f wire.Frame) *refusal {
 	case k == exclusive:
 		return refuse(codeConsumerBusy, "Exclusive consumer is already connected")
 	}
+	if len(t.schemas) == 0 {
+		t.register(f.Blob(12))
+	}
 	s = t.subscribe(f.Text(2), f.Number(13, 0) == 1)
 	if s.kind != k {
 		s.kind = k
 		s.rewind()
 	}
-	co := &consumer{c: c, id: f.Number(4, 0), name: f.Text(6), sub: s}
+	co := &consumer{c: c, id: f.Number(4, 0), name: f.Text(6), sub: s, epoch: f.Number(19, none)}
 	c.consumers[co.id] = co
 	s.consumers = append(s.consumers, co)
 	c.succeed(f.Number(5, 0))
@@ -60,8 +64,6 @@ func (c *conn) servable(f wire.Frame) *refusal {
 		return notServed(featureReader)
 	case f.Flag(11):
 		return notServed(featureCompacted)
-	case f.Has(12):
-		return notServed(featureSchema)
 	case sticky:
 		return notServed(featureSticky)
 	case c.consumers[f.Number(4, 0)] != nil:
@@ -137,16 +139,13 @@ func (co *consumer) settle(f wire.Frame) *refusal {
 		if err != nil || id.Number(1, 0) != s.t.ledger {
 			continue // Pulsar takes an ack of something unknown too
 		}
-		if id.Has(5) {
-			return notServed(featureBatchIndex)
-		}
 		n := id.Number(2, 0)
 		if cumulative {
 			for k := s.mark; k < min(n, s.t.end()); k++ {
 				s.settle(k)
 			}
 		}
-		s.settle(n)
+		s.settle(n, id.Numbers[5]...)
 	}
 	s.dispatch() // a key may be free now
 	return nil
@@ -159,6 +158,7 @@ func (co *consumer) redeliver(f wire.Frame) {
 	s, ids := co.sub, f.Blobs[2]
 	switch {
 	case s.kind.single():
+		co.epoch = f.Number(3, co.epoch)
 		if s.active == co {
 			s.rewind()
 		}
@@ -186,7 +186,7 @@ func (co *consumer) redeliver(f wire.Frame) {
 func (co *consumer) unacknowledged() (n int64) {
 	for e, h := range co.sub.held {
 		if h == co {
-			n += co.sub.t.at(e).messages
+			n += co.sub.unacknowledged(e)
 		}
 	}
 	return n

@@ -16,5 +16,5 @@
 // (activeConsumerFailoverDelayTimeMillis=0); a silent client is cut after 4 s
 // (keepAliveIntervalSeconds=2); there is one ledger for each topic, never rolled
 // over; numbers that the driver does not ask for are missing in the admin API's
-// answers.
+// answers. Schemas are stored and returned but never checked for compatibility.
 package pulsar

@@ -23,8 +23,6 @@ func (c *conn) openProducer(f wire.Frame) *refusal {
 	switch {
 	case r != nil:
 		return r
-	case f.Has(7):
-		return notServed(featureSchema)
 	case f.Number(10, 0) != 0:
 		return notServed(featureAccessMode)
 	case f.Flag(12):
@@ -48,7 +46,7 @@ func (c *conn) openProducer(f wire.Frame) *refusal {
 	if !known {
 		last = none
 	}
-	c.tell(wire.ProducerSuccess, wire.Body(nil).Number(1, f.Number(3, 0)).Text(2, p.name).Number(3, last).Number(6, 1))
+	c.tell(wire.ProducerSuccess, wire.Body(nil).Number(1, f.Number(3, 0)).Text(2, p.name).Number(3, last).Blob(4, t.register(f.Blob(7))).Number(6, 1))
 	return nil
 }
 

@@ -87,6 +87,17 @@ func (r *raw) next() wire.Frame {
 	}
 }
 
+// call sends a command and returns the next command, which must be of the kind want.
+func (r *raw) call(kind int, b wire.Body, want int) wire.Frame {
+	r.Helper()
+	r.send(kind, b, nil)
+	f := r.next()
+	if f.Kind != want {
+		r.Fatalf("command %d: got command %d %q, want %d", kind, f.Kind, f.Text(3), want)
+	}
+	return f
+}
+
 // ended waits for the server to hang up.
 func (r *raw) ended() {
 	r.Helper()

@@ -1,6 +1,7 @@
 package pulsar
 
 import (
+	"math/bits"
 	"slices"
 
 	wire "mqlab/brokers/wire/pulsar"
@@ -33,6 +34,7 @@ type subscription struct {
 
 	mark, next uint64
 	acked      map[uint64]struct{}
+	ackSets    map[uint64][]uint64  // of partly acknowledged batches
 	held       map[uint64]*consumer // handed out; only where many share it
 	again      []uint64             // handed out before, in order
 	count      map[uint64]uint64    // redeliveries
@@ -45,11 +47,34 @@ type subscription struct {
 // backlog is what is not acknowledged.
 func (s *subscription) backlog() int64 { return int64(s.t.end()-s.mark) - int64(len(s.acked)) }
 
-// settle acknowledges one entry; twice is fine.
-func (s *subscription) settle(n uint64) {
-	if n < s.mark || n >= s.t.end() {
+// unacknowledged returns the number of unacknowledged messages in the unsettled entry n.
+func (s *subscription) unacknowledged(n uint64) (count int64) {
+	set, partly := s.ackSets[n]
+	if !partly {
+		return s.t.at(n).messages
+	}
+	for _, word := range set {
+		count += int64(bits.OnesCount64(word))
+	}
+	return count
+}
+
+// settle acknowledges entry n, except for the messages of a batch whose bits are set in ackSet.
+func (s *subscription) settle(n uint64, ackSet ...uint64) {
+	if _, done := s.acked[n]; done || n < s.mark || n >= s.t.end() {
 		return
 	}
+	if earlier, ok := s.ackSets[n]; ok {
+		ackSet = ackSet[:min(len(ackSet), len(earlier))]
+		for i := range ackSet {
+			ackSet[i] &= earlier[i]
+		}
+	}
+	s.ackSets[n] = ackSet
+	if s.unacknowledged(n) > 0 {
+		return
+	}
+	delete(s.ackSets, n)
 	s.acked[n] = struct{}{}
 	delete(s.held, n)
 	delete(s.count, n)
@@ -153,13 +178,19 @@ func (s *subscription) take() (n uint64, ok bool) {
 
 func (s *subscription) hand(co *consumer, n uint64) {
 	e := s.t.at(n)
-	co.permits -= e.messages
+	co.permits -= s.unacknowledged(n)
 	if !s.kind.single() {
 		s.held[n] = co
 	}
 	b := wire.Body(nil).Number(1, co.id).Blob(2, s.t.id(n))
 	if c := s.count[n]; c > 0 {
 		b = b.Number(3, c)
+	}
+	for _, word := range s.ackSets[n] {
+		b = b.Number(4, word)
+	}
+	if s.kind.single() && co.epoch != none {
+		b = b.Number(5, co.epoch)
 	}
 	co.c.out.Add(func(out []byte) []byte { return wire.Append(out, wire.Message, b, e.payload) })
 }

@@ -37,8 +37,8 @@ func requests() map[int]request {
 		28:                 {"SEEK", 2, nil},
 		29:                 {"GET_LAST_MESSAGE_ID", 2, nil},
 		32:                 {"GET_TOPICS_OF_NAMESPACE", 1, nil},
-		34:                 {"GET_SCHEMA", 1, nil},
-		39:                 {"GET_OR_CREATE_SCHEMA", 1, nil},
+		getSchema:          {"GET_SCHEMA", 1, (*conn).getSchema},
+		getOrCreateSchema:  {"GET_OR_CREATE_SCHEMA", 1, (*conn).getOrCreateSchema},
 		50:                 {"NEW_TXN", 1, nil},
 		52:                 {"ADD_PARTITION_TO_TXN", 1, nil},
 		54:                 {"ADD_SUBSCRIPTION_TO_TXN", 1, nil},
@@ -55,12 +55,10 @@ type feature string
 // The refused features.
 const (
 	featureReader       feature = "subscriptions that are not durable (readers)"
-	featureSchema       feature = "schemas"
 	featureCompacted    feature = "reading of a compacted topic"
 	featureSticky       feature = "key-shared subscriptions with hash ranges of the client"
 	featureAccessMode   feature = "producer access modes other than shared"
 	featureTransactions feature = "transactions"
-	featureBatchIndex   feature = "acknowledgement of a part of a batch"
 	featureDelay        feature = "delayed delivery"
 	featureChunks       feature = "chunked messages"
 )
@@ -77,8 +75,8 @@ func NotServed() []string {
 			list = append(list, fmt.Sprintf("command %d %s", n, all[n].name))
 		}
 	}
-	for _, f := range []feature{featureReader, featureSchema, featureCompacted, featureSticky, featureAccessMode,
-		featureTransactions, featureBatchIndex, featureDelay, featureChunks} {
+	for _, f := range []feature{featureReader, featureCompacted, featureSticky, featureAccessMode,
+		featureTransactions, featureDelay, featureChunks} {
 		list = append(list, string(f))
 	}
 	return append(list, "topics that nobody has created", "the admin API but for "+servedAdmin)

@@ -35,12 +35,6 @@ func TestUnservedFeatures(t *testing.T) {
 			r.send(wire.Subscribe, subscribeBody(9, 1, exclusive).Number(11, 1), nil)
 			r.refused("compacted", 1, codeNotAllowed)
 		},
-		featureSchema: func(r *raw) {
-			r.send(wire.Subscribe, subscribeBody(9, 1, exclusive).Blob(12, wire.Body(nil).Text(1, "s")), nil)
-			r.refused("a consumer's schema", 1, codeNotAllowed)
-			r.send(wire.Producer, producerBody(9, 2).Blob(7, wire.Body(nil).Text(1, "s")), nil)
-			r.refused("a producer's schema", 2, codeNotAllowed)
-		},
 		featureSticky: func(r *raw) {
 			r.send(wire.Subscribe, subscribeBody(9, 1, keyShared).Blob(17, wire.Body(nil).Number(1, 1)), nil)
 			r.refused("hash ranges", 1, codeNotAllowed)
@@ -52,15 +46,6 @@ func TestUnservedFeatures(t *testing.T) {
 		featureTransactions: func(r *raw) { r.sendRefused(wire.Body(nil).Number(4, 1), meta()) },
 		featureDelay:        func(r *raw) { r.sendRefused(nil, meta().Number(19, 1)) },
 		featureChunks:       func(r *raw) { r.sendRefused(nil, meta().Number(27, 2)) },
-		featureBatchIndex: func(r *raw) {
-			r.send(wire.Subscribe, subscribeBody(1, 1, shared), nil)
-			r.next()
-			id := wire.Body(nil).Number(1, 1).Number(2, 0).Number(5, 1)
-			r.send(wire.Ack, wire.Body(nil).Number(1, 1).Number(2, 0).Blob(3, id).Number(8, 5), nil)
-			if c := r.next(); c.Kind != wire.AckResponse || c.Number(4, 0) != codeNotAllowed {
-				r.Errorf("got %+v", c)
-			}
-		},
 	}
 	for _, name := range NotServed() {
 		if strings.HasPrefix(name, "command ") || strings.HasPrefix(name, "topics that") || strings.HasPrefix(name, "the admin") {

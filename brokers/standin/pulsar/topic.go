@@ -10,6 +10,7 @@ type topic struct {
 	entries   []entry
 	producers map[*producer]struct{}
 	subs      map[string]*subscription
+	schemas   []string // encoded Schema messages, by version
 	// last are the highest sequence ids by the names of their producers, where the topic
 	// drops what is not above them; nil where it takes everything.
 	last map[string]uint64
@@ -75,7 +76,8 @@ func (t *topic) subscribe(name string, earliest bool) *subscription {
 	if s := t.subs[name]; s != nil {
 		return s
 	}
-	s := &subscription{t: t, name: name, mark: t.end(), acked: map[uint64]struct{}{}, held: map[uint64]*consumer{}, count: map[uint64]uint64{}}
+	s := &subscription{t: t, name: name, mark: t.end(), acked: map[uint64]struct{}{},
+		ackSets: map[uint64][]uint64{}, held: map[uint64]*consumer{}, count: map[uint64]uint64{}}
 	if earliest {
 		s.mark = t.first
 	}
