@@ -20,8 +20,8 @@ func TestConformance(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer s.Close()                                                             //nolint:errcheck // it never fails
-	conform(t, brokertest.Address(t, s.URL()+"&quorum-tick=1ms"), "classic", 1) // its numbers are never old
+	defer s.Close() //nolint:errcheck // it never fails
+	conform(t, brokertest.Address(t, s.URL()), "classic", 1)
 }
 
 // TestConformanceOfRealBroker runs it on RabbitMQ, against the same golden file. Quorum

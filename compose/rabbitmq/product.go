@@ -29,7 +29,7 @@ func Product() compose.Product {
 		},
 		Page:    func(a brokers.Address) string { return a.URL().Query().Get("management") },
 		Recipe:  server{},
-		StandIn: compose.Served(amqp.Open), Lacks: []brokers.Capability{brokers.Durable, brokers.Quorum}, NotServed: amqp.NotServed,
+		StandIn: compose.Served(amqp.Open), Lacks: []brokers.Capability{brokers.Durable}, NotServed: amqp.NotServed,
 	}
 }
 

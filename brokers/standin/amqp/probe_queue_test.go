@@ -45,7 +45,9 @@ func roundTrip(p *probe) {
 
 func deliveryLimit(p *probe) {
 	p.queue("dlq", nil)
-	p.queue("work", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(2), "x-dead-letter-exchange": "", "x-dead-letter-routing-key": name("dlq")})
+	p.queue("work", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(2),
+		"x-quorum-initial-group-size": int32(3), "x-queue-leader-locator": "balanced", "x-max-in-memory-length": int32(9), "x-max-in-memory-bytes": int32(999),
+		"x-dead-letter-exchange": "", "x-dead-letter-routing-key": name("dlq")})
 	p.publish("", name("work"), "w", func(m *amqp.Publishing) { m.Headers = amqp.Table{"n": int32(7)} })
 	p.publish("", name("work"), "next", nil)
 	c, ch := p.client()

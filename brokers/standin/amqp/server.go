@@ -30,13 +30,14 @@ func Open(ctx context.Context, o standin.Options) (*Server, error) {
 }
 
 // URL is the address for clients. Its query carries the management address.
+// The quorum tick is minimal because the totals of a queue are always current.
 func (s *Server) URL() string {
 	u := url.URL{
 		Scheme:   "amqp",
 		User:     url.UserPassword(s.user, s.password),
 		Host:     s.Clients.Addr().String(),
 		Path:     "/",
-		RawQuery: url.Values{"management": {"http://" + s.Admin.Addr().String()}}.Encode(),
+		RawQuery: url.Values{"management": {"http://" + s.Admin.Addr().String()}, "quorum-tick": {"1ms"}}.Encode(),
 	}
 	return u.String()
 }
