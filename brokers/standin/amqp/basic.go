@@ -75,17 +75,26 @@ func (ch *channel) settle(m *wire.Command) error {
 		}
 		ds = append(ds, last...)
 	}
-	ch.settled(ds)
+	if ch.tx != nil {
+		ch.tx.settlements = append(ch.tx.settlements, settlement{m, ds})
+	} else {
+		ch.apply(settlement{m, ds})
+	}
+	return nil
+}
+
+// apply removes, requeues or dead-letters the deliveries of a settlement.
+func (ch *channel) apply(s settlement) {
+	ds := ch.settled(s.deliveries)
 	switch {
-	case m.ID == wire.BasicAck:
-	case m.Requeue:
+	case s.by.ID == wire.BasicAck:
+	case s.by.Requeue:
 		ch.requeue(ds)
 	default:
 		for _, d := range ds {
 			ch.conn.b.die(d.q, d.m, "rejected")
 		}
 	}
-	return nil
 }
 
 // settled takes note that the client no longer has the deliveries and lets

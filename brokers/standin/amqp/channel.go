@@ -24,6 +24,7 @@ type channel struct {
 	limit     int    // of the channel as a whole, 0 for none
 	pending   int    // unsettled deliveries to consumers
 	unacked   ledger
+	tx        *transaction // nil before tx.select
 	consumers map[string]*consumer
 }
 
@@ -100,6 +101,9 @@ func (ch *channel) shut() {
 	for _, c := range ch.consumers {
 		ch.conn.b.removeConsumer(c)
 	}
+	if ch.tx != nil {
+		ch.rollback()
+	}
 	ch.requeue(ch.settled(ch.unacked.through(ch.lastTag)))
 }
 
@@ -122,6 +126,9 @@ func (ch *channel) flow(m *wire.Command) error {
 }
 
 func (ch *channel) confirmSelect(m *wire.Command) error {
+	if ch.tx != nil {
+		return preconditionFailed("cannot switch from tx to confirm mode")
+	}
 	ch.confirm = true
 	return ch.reply(m, wire.Method{ID: wire.ConfirmSelectOk})
 }

@@ -1,7 +1,9 @@
 package amqp
 
 import (
+	"encoding/binary"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -36,7 +38,7 @@ func (c *conn) greet() error {
 		c.out.Add(func(b []byte) []byte { return append(b, wire.Greeting...) })
 		return errors.New("not AMQP 0-9-1")
 	}
-	c.send(0, wire.Command{Method: wire.Method{ID: wire.ConnectionStart, VersionMinor: 9, Mechanisms: []byte("PLAIN"), Locales: []byte("en_US"),
+	c.send(0, wire.Command{Method: wire.Method{ID: wire.ConnectionStart, VersionMinor: 9, Mechanisms: []byte("PLAIN AMQPLAIN"), Locales: []byte("en_US"),
 		Properties: wire.Fields("product", "mqlab embedded", "version", standin.Version, "information", "a stand-in for labs, not a RabbitMQ node",
 			"capabilities", wire.Fields("publisher_confirms", true, "basic.nack", true, "consumer_cancel_notify", true,
 				"authentication_failure_close", true, "per_consumer_qos", true))}})
@@ -73,25 +75,41 @@ func (c *conn) method(payload []byte) error {
 	return blame(m.ID, err)
 }
 
-func (c *conn) login(m *wire.Method) error {
+// credentials returns the login in a connection.start-ok.
+func credentials(m *wire.Method) (user, password string, err error) {
 	switch m.Mechanism {
 	case "PLAIN":
+		if parts := strings.Split(string(m.Response), "\x00"); len(parts) == 3 && parts[0] == "" {
+			return parts[1], parts[2], nil
+		}
 	case "AMQPLAIN":
-		return notServed(plainInATable)
+		// The response is a field table without a length. Parse the table as the properties of an empty start-ok.
+		b := binary.BigEndian.AppendUint32(nil, uint32(wire.ConnectionStartOk))
+		b = binary.BigEndian.AppendUint32(b, uint32(len(m.Response)))
+		wrapped, err := wire.ParseMethod(slices.Concat(b, m.Response, make([]byte, 6)))
+		user, hasUser := wrapped.Properties.Text("LOGIN")
+		password, hasPassword := wrapped.Properties.Text("PASSWORD")
+		if err == nil && hasUser && hasPassword {
+			return user, password, nil
+		}
 	default:
-		return wire.Errorf(wire.CommandInvalid, "unknown authentication mechanism '%s'", m.Mechanism)
+		return "", "", wire.Errorf(wire.CommandInvalid, "unknown authentication mechanism '%s'", m.Mechanism)
 	}
-	parts := strings.Split(string(m.Response), "\x00")
-	if len(parts) != 3 || parts[0] != "" {
-		return wire.Errorf(wire.SyntaxError, "PLAIN response invalid")
+	return "", "", wire.Errorf(wire.SyntaxError, "%s response invalid", m.Mechanism)
+}
+
+func (c *conn) login(m *wire.Method) error {
+	user, password, err := credentials(m)
+	if err != nil {
+		return err
 	}
 	v, _ := m.Properties.Get("capabilities")
 	capabilities, _ := v.(wire.Table)
-	c.user, c.cancelNotify = parts[1], capabilities.Flag("consumer_cancel_notify")
+	c.user, c.cancelNotify = user, capabilities.Flag("consumer_cancel_notify")
 	switch {
-	case c.s.allowed(parts[1], parts[2]):
+	case c.s.allowed(user, password):
 	case capabilities.Flag("authentication_failure_close"):
-		return wire.Errorf(wire.AccessRefused, "Login was refused using authentication mechanism PLAIN. For details see the broker logfile.")
+		return wire.Errorf(wire.AccessRefused, "Login was refused using authentication mechanism %s. For details see the broker logfile.", m.Mechanism)
 	default: // who does not say that it understands is cut
 		return errors.New("login refused")
 	}

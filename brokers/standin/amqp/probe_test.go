@@ -36,11 +36,6 @@ func instead() []string {
 		"x-match of another type: 540 NOT_IMPLEMENTED - headers exchange is not served by mqlab embedded",
 		"recover without requeue: 540 NOT_IMPLEMENTED - requeue=false",
 		"recover without requeue: 540 NOT_IMPLEMENTED - basic.recover is not served by mqlab embedded",
-		// The only mechanism is PLAIN, which every client knows.
-		"wrong user: 403 username or password not allowed",
-		"wrong user: 403 SASL could not negotiate a shared mechanism",
-		"AMQPLAIN: <nil>",
-		"AMQPLAIN: 403 SASL could not negotiate a shared mechanism",
 	}
 }
 
@@ -114,7 +109,7 @@ func features() map[string]string {
 
 func sections() []section {
 	var all []section
-	for _, part := range [][]section{deliverySections(), deathSections(), routingSections(), contentSections(), errorSections(), queueSections()} {
+	for _, part := range [][]section{deliverySections(), deathSections(), routingSections(), contentSections(), errorSections(), queueSections(), txSections()} {
 		all = append(all, part...)
 	}
 	return all

@@ -29,8 +29,20 @@ func (ch *channel) publish(m *wire.Command) error {
 		return err
 	}
 	queues := ch.conn.b.route(x, m.RoutingKey)
+	if ch.tx != nil {
+		ch.tx.publishes = append(ch.tx.publishes, func() { ch.store(m, queues, ttl) })
+	} else {
+		ch.store(m, queues, ttl)
+	}
+	return nil
+}
+
+// store enqueues a routed message and sends the return and the confirm.
+func (ch *channel) store(m *wire.Command, queues []*queue, ttl int64) {
 	for _, q := range queues {
-		ch.conn.b.enqueue(q, message{Command: m}, ttl)
+		if !q.deleted { // a queue can be deleted before the commit
+			ch.conn.b.enqueue(q, message{Command: m}, ttl)
+		}
 	}
 	if len(queues) == 0 && m.Mandatory {
 		ch.conn.send(ch.id, wire.Command{Message: m.Message, Body: m.Body,
@@ -40,7 +52,6 @@ func (ch *channel) publish(m *wire.Command) error {
 		ch.confirmed++
 		ch.send(wire.Method{ID: wire.BasicAck, DeliveryTag: ch.confirmed})
 	}
-	return nil
 }
 
 // check returns the message's own time to live in milliseconds, -1 for none.

@@ -168,7 +168,7 @@ func TestLoginOnTheWire(t *testing.T) {
 		{"wrong", startOk("PLAIN", "\x00guest\x00wrong", "authentication_failure_close", true), 403,
 			"ACCESS_REFUSED - Login was refused using authentication mechanism PLAIN. For details see the broker logfile."},
 		{"wrong, a client that is not told", startOk("PLAIN", "\x00guest\x00wrong"), 0, ""},
-		{"another mechanism", startOk("AMQPLAIN", ""), 540, "NOT_IMPLEMENTED - login by AMQPLAIN is not served by mqlab embedded"},
+		{"empty table", startOk("AMQPLAIN", ""), 502, "SYNTAX_ERROR - AMQPLAIN response invalid"},
 		{"unknown mechanism", startOk("EXTERNAL", ""), 503, "COMMAND_INVALID - unknown authentication mechanism 'EXTERNAL'"},
 		{"malformed", startOk("PLAIN", "guest"), 502, "SYNTAX_ERROR - PLAIN response invalid"},
 	} {
@@ -262,7 +262,7 @@ func TestBrokenFrames(t *testing.T) {
 }
 
 // TestNotServed asks for everything that the server says it does not serve, but for
-// what is no matter of an open connection: see TestLoginOnTheWire and TestAdmin.
+// what is no matter of an open connection: see TestAdmin.
 func TestNotServed(t *testing.T) {
 	declare := func(a argument, value any) []byte {
 		args := wire.Fields(a.name, value)
@@ -296,7 +296,7 @@ func TestNotServed(t *testing.T) {
 		}
 	}
 	for _, what := range NotServed() {
-		if what == plainInATable || what == management {
+		if what == management {
 			continue
 		}
 		t.Run(what, func(t *testing.T) {

@@ -43,9 +43,9 @@ func methods() map[wire.ID]method {
 		wire.BasicRecoverAsync:      {"basic.recover-async", nil},
 		wire.BasicRecover:           {"basic.recover", nil},
 		wire.ConfirmSelect:          {"confirm.select", (*channel).confirmSelect},
-		wire.TxSelect:               {"tx.select", nil},
-		wire.TxCommit:               {"tx.commit", nil},
-		wire.TxRollback:             {"tx.rollback", nil},
+		wire.TxSelect:               {"tx.select", (*channel).txSelect},
+		wire.TxCommit:               {"tx.commit", (*channel).txCommit},
+		wire.TxRollback:             {"tx.rollback", (*channel).txRollback},
 	}
 }
 
@@ -57,14 +57,13 @@ const (
 	consumerCredit    = "consumer argument x-credit"
 	directReply       = "direct reply-to"
 	headersExchange   = "headers exchange"
-	plainInATable     = "login by AMQPLAIN"
 	management        = "management API except for the queues' totals" // 501 in HTTP
 )
 
 // NotServed lists what the server refuses with 540 NOT_IMPLEMENTED although
 // RabbitMQ serves it: methods, queue arguments, and what is inside of others.
 func NotServed() []string {
-	names := []string{alternateExchange, carbonCopies, consumerPriority, consumerCredit, directReply, headersExchange, plainInATable, management}
+	names := []string{alternateExchange, carbonCopies, consumerPriority, consumerCredit, directReply, headersExchange, management}
 	for m := range maps.Values(methods()) {
 		if m.serve == nil {
 			names = append(names, m.name)
