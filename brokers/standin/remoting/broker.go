@@ -22,6 +22,7 @@ type broker struct {
 	mu      sync.Mutex
 	topics  map[string]*topic
 	groups  map[string]*group
+	locks   map[lockKey]queueLock
 	log     map[int64]*wire.Message // every message by its place in the commit log
 	logEnd  int64
 	waiting []*pull
@@ -33,7 +34,7 @@ type broker struct {
 func newBroker(addr netip.AddrPort) *broker {
 	b := &broker{addr: addr, requests: requests(), passed: make([]int, len(delays())),
 		topics: map[string]*topic{}, groups: map[string]*group{}, log: map[int64]*wire.Message{},
-		halves: map[int64]int{}, senders: map[string][]*conn{}}
+		locks: map[lockKey]queueLock{}, halves: map[int64]int{}, senders: map[string][]*conn{}}
 	b.topics[scheduleTopic] = newTopic(len(delays()), readWrite)
 	b.topics[halfTopic] = newTopic(1, readWrite)
 	for _, name := range []string{"TOOLS_CONSUMER", "CID_ONSAPI_PERMISSION", "FILTERSRV_CONSUMER"} {

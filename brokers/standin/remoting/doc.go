@@ -3,10 +3,10 @@
 // on one loopback port, keeps everything in memory and loses it with the process.
 //
 // What an unmodified client of the 4.x protocol needs to send, pull, commit, send
-// back and share queues behaves as in the real broker, down to its codes; what is
+// back and share or lock queues behaves as in the real broker, down to its codes; what is
 // not there is answered with the protocol's own REQUEST_CODE_NOT_SUPPORTED and
 // listed in table.go. Beyond whole requests these are missing: the binary header
 // serialization, TLS, timer messages, filters other than "*"
-// and tags (which clients apply themselves), batches, replicas, and topics that are
+// and tags (which clients apply themselves), replicas, and topics that are
 // made by sending to them.
 package remoting

@@ -78,9 +78,7 @@ func (b *broker) heartbeat(c *conn, q *wire.Frame) *wire.Frame {
 			g = newGroup()
 			b.groups[d.Group] = g
 		}
-		if retry := retryPrefix + d.Group; b.topics[retry] == nil {
-			b.topics[retry] = newTopic(1, readWrite)
-		}
+		b.ensureTopic(retryPrefix + d.Group)
 		m := &member{c: c, reads: map[string]string{}}
 		for _, s := range d.Subscriptions {
 			m.reads[s.Topic] = s.Tags

@@ -34,6 +34,9 @@ func (b *broker) updateOffset(_ *conn, q *wire.Frame) *wire.Frame {
 	return good()
 }
 
+// minOffset answers 0, because messages never expire.
+func (b *broker) minOffset(*conn, *wire.Frame) *wire.Frame { return good("offset", 0) }
+
 // maxOffset is where the next message will lie; a missing queue has 0.
 func (b *broker) maxOffset(_ *conn, q *wire.Frame) *wire.Frame {
 	return good("offset", len(b.topics[q.Fields["topic"]].queue(q.Number("queueId"))))

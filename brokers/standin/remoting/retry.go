@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"strconv"
+	"strings"
 
 	wire "mqlab/brokers/wire/remoting"
 )
@@ -45,9 +46,18 @@ func (b *broker) sendBack(_ *conn, q *wire.Frame) *wire.Frame {
 		}
 		ps[propDelay] = strconv.FormatInt(level, 10)
 	}
-	if b.topics[back.Topic] == nil {
-		b.topics[back.Topic] = newTopic(1, readWrite)
-	}
+	b.ensureTopic(back.Topic)
 	b.put(&back)
 	return good()
+}
+
+// divertExhausted readdresses a message from a retry topic to the dead-letter topic if no retry is left.
+// An orderly consumer gives up on a message with such a send request instead of SendBack.
+func (b *broker) divertExhausted(q *wire.Frame, m *wire.Message) {
+	group, retry := strings.CutPrefix(m.Topic, retryPrefix)
+	limit, err := strconv.Atoi(cmp.Or(q.Fields["maxReconsumeTimes"], q.Fields["l"]))
+	if retry && err == nil && int(m.Reconsumed) > limit {
+		m.Topic, m.Queue = deadPrefix+group, 0
+		b.ensureTopic(m.Topic)
+	}
 }

@@ -9,9 +9,14 @@ import (
 	wire "mqlab/brokers/wire/remoting"
 )
 
-// sendMessage stores a message.
+// sendMessage stores a message or a batch. A batch is stored whole or not at all.
 func (b *broker) sendMessage(c *conn, q *wire.Frame) *wire.Frame {
-	name, queue := q.Fields["topic"], max(0, q.Number("queueId"))
+	messages, err := wire.SentRaw(q)
+	if err != nil {
+		return bad(wire.IllegalMessage, "the message is illegal, %v", err)
+	}
+	first := &messages[0]
+	name, queue := first.Topic, max(0, first.Queue)
 	t := b.topics[name]
 	switch {
 	case name == scheduleTopic, name == halfTopic:
@@ -20,38 +25,32 @@ func (b *broker) sendMessage(c *conn, q *wire.Frame) *wire.Frame {
 		return bad(wire.TopicMissing, "topic[%s] not exist, apply first please!", name)
 	case t.perm&permWrite == 0:
 		return bad(wire.NoPermission, "the broker[%v] sending message is forbidden", b.addr)
-	case queue >= int64(t.write):
+	case queue >= int32(t.write):
 		return bad(wire.BadParameter, "request queueId[%d] is illegal, topic:[%s] topicConfig.writeQueueNums:[%d]", queue, name, t.write)
 	}
-	m := &wire.Message{Topic: name, Queue: int32(queue), Flag: int32(q.Number("flag")), Sys: int32(q.Number("sysFlag")),
-		Born: q.Number("bornTimestamp"), BornHost: c.nc.RemoteAddr().(*net.TCPAddr).AddrPort(), Reconsumed: int32(q.Number("reconsumeTimes")),
-		Properties: wire.ParseProperties(q.Fields["properties"]), Body: q.Body}
-	if refusal := illegal(m); refusal != nil {
-		return refusal
+	for i := range messages {
+		if refusal := illegal(&messages[i]); refusal != nil {
+			return refusal
+		}
 	}
-	half := m.Properties[propHalf] == "true"
-	if half {
-		b.storeHalf(m)
-	} else {
-		b.put(m)
+	var ids []string
+	for i := range messages {
+		m := &messages[i]
+		m.Queue, m.BornHost = queue, c.nc.RemoteAddr().(*net.TCPAddr).AddrPort()
+		b.divertExhausted(q, m)
+		if m.Properties[propHalf] == "true" {
+			b.storeHalf(m)
+		} else {
+			b.put(m)
+		}
+		ids = append(ids, m.ID())
 	}
-	offset := m.Offset
-	if m.Topic != name && !half { // it is delayed
+	offset := first.Offset
+	if first.Topic == scheduleTopic {
 		offset = 0
 	}
-	return good("msgId", m.ID(), "queueId", queue, "queueOffset", offset, "transactionId", m.Properties[propUnique],
+	return good("msgId", strings.Join(ids, ","), "queueId", queue, "queueOffset", offset, "transactionId", first.Properties[propUnique],
 		"MSG_REGION", "DefaultRegion", "TRACE_ON", "true")
-}
-
-// sendShort is sendMessage with field names of one letter.
-func (b *broker) sendShort(c *conn, q *wire.Frame) *wire.Frame {
-	f, long := q.Fields, *q
-	if f["m"] == "true" {
-		return bad(wire.NotSupported, "batches of messages are not served here")
-	}
-	long.Fields = map[string]string{"topic": f["b"], "queueId": f["e"], "sysFlag": f["f"], "bornTimestamp": f["g"], "flag": f["h"],
-		"properties": f["i"], "reconsumeTimes": f["j"]}
-	return b.sendMessage(c, &long)
 }
 
 // illegal refuses what the real broker refuses, and what only it can do.

@@ -121,8 +121,7 @@ func TestRefusedMessages(t *testing.T) {
 	}
 }
 
-// The Java client sends with short names, and batches in the same way, which are
-// refused.
+// The Java client sends with short names.
 func TestShortNames(t *testing.T) {
 	c := connect(t, standin.Options{})
 	c.prepare()
@@ -130,11 +129,40 @@ func TestShortNames(t *testing.T) {
 	a := c.pull("t", "g", 0, 0)
 	has(t, a, "short")
 	has(t, a, "KEYS\x01k\x02")
-	q := good("b", "t", "e", 0, "m", true)
-	q.Code, q.Body = 310, []byte("a batch")
-	if a := c.call(q); a.Code != wire.NotSupported {
-		t.Errorf("a batch: %d %s", a.Code, a.Remark)
+}
+
+func TestBatch(t *testing.T) {
+	c := connect(t, standin.Options{})
+	c.prepare()
+	batch := func(bodies ...string) (b []byte) {
+		for _, body := range bodies {
+			b = binary.BigEndian.AppendUint32(b, uint32(22+len(body)))
+			b = binary.BigEndian.AppendUint32(append(b, make([]byte, 12)...), uint32(len(body)))
+			b = append(b, body+"\x00\x00"...)
+		}
+		return b
 	}
+	for _, body := range [][]byte{batch("valid", ""), []byte("garbage")} {
+		if a := c.call(&wire.Frame{Code: wire.SendBatch, Fields: map[string]string{"b": "t", "e": "1"}, Body: body}); a.Code == wire.Success {
+			t.Errorf("batch %q was accepted", body)
+		}
+	}
+	a := c.must(wire.SendBatch, batch("first", "second"), "b", "t", "e", 1, "m", true)
+	got, err := wire.Messages(c.pull("t", "g", 1, 0).Body)
+	if err != nil || len(got) != 2 || string(got[0].Body) != "first" || string(got[1].Body) != "second" {
+		t.Fatalf("pulled %+v, %v", got, err)
+	}
+	if a.Fields["msgId"] != got[0].ID()+","+got[1].ID() || a.Fields["queueOffset"] != "0" {
+		t.Errorf("answer %v", a.Fields)
+	}
+}
+
+func TestLitePullFromMinOffset(t *testing.T) {
+	c := connect(t, standin.Options{})
+	c.prepare()
+	c.produce(0, "first")
+	from := c.must(wire.MinOffset, nil, "topic", "t").Fields["offset"]
+	has(t, c.must(wire.LitePull, nil, "topic", "t", "consumerGroup", "g", "queueOffset", from, "sysFlag", pullSubscribes), "first")
 }
 
 // Offsets are none before the first commit, and can go back.

@@ -15,7 +15,7 @@ type request struct {
 }
 
 // requests are those of the 4.x protocol and of the tools that go with it, by
-// code. The 5.x ones (pop, 200050 and so on), those among servers and what is
+// code. Other 5.x requests (pop, 200050 and so on), those among servers and what is
 // not listed are not served either.
 func requests() map[int]request {
 	return map[int]request{
@@ -30,7 +30,7 @@ func requests() map[int]request {
 		wire.RuntimeInfo:    {"GET_BROKER_RUNTIME_INFO", (*broker).runtimeInfo},
 		wire.SearchOffset:   {"SEARCH_OFFSET_BY_TIMESTAMP", (*broker).searchOffset},
 		wire.MaxOffset:      {"GET_MAX_OFFSET", (*broker).maxOffset},
-		31:                  {"GET_MIN_OFFSET", nil},
+		wire.MinOffset:      {"GET_MIN_OFFSET", (*broker).minOffset},
 		wire.EarliestTime:   {"GET_EARLIEST_MSG_STORETIME", (*broker).earliestTime},
 		33:                  {"VIEW_MESSAGE_BY_ID", nil},
 		wire.Heartbeat:      {"HEART_BEAT", (*broker).heartbeat},
@@ -38,8 +38,8 @@ func requests() map[int]request {
 		wire.SendBack:       {"CONSUMER_SEND_MSG_BACK", (*broker).sendBack},
 		wire.EndTransaction: {"END_TRANSACTION", (*broker).endTransaction},
 		wire.ConsumerList:   {"GET_CONSUMER_LIST_BY_GROUP", (*broker).consumerList},
-		41:                  {"LOCK_BATCH_MQ", nil},
-		42:                  {"UNLOCK_BATCH_MQ", nil},
+		wire.LockQueues:     {"LOCK_BATCH_MQ", (*broker).lockQueues},
+		wire.UnlockQueues:   {"UNLOCK_BATCH_MQ", (*broker).lockQueues},
 		wire.CheckClient:    {"CHECK_CLIENT_CONFIG", (*broker).nothing},
 		wire.Route:          {"GET_ROUTEINFO_BY_TOPIC", (*broker).routeInfo},
 		wire.ClusterInfo:    {"GET_BROKER_CLUSTER_INFO", (*broker).clusterInfo},
@@ -56,10 +56,11 @@ func requests() map[int]request {
 		222:                 {"INVOKE_BROKER_TO_RESET_OFFSET", nil},
 		307:                 {"GET_CONSUMER_RUNNING_INFO", nil},
 		309:                 {"CONSUME_MESSAGE_DIRECTLY", nil},
-		wire.SendShort:      {"SEND_MESSAGE_V2", (*broker).sendShort},
-		320:                 {"SEND_BATCH_MESSAGE", nil},
+		wire.SendShort:      {"SEND_MESSAGE_V2", (*broker).sendMessage},
+		wire.SendBatch:      {"SEND_BATCH_MESSAGE", (*broker).sendMessage},
 		324:                 {"SEND_REPLY_MESSAGE", nil},
 		325:                 {"SEND_REPLY_MESSAGE_V2", nil},
+		wire.LitePull:       {"LITE_PULL_MESSAGE", (*broker).pullMessage},
 	}
 }
 
@@ -73,7 +74,7 @@ func NotServed() []string {
 			names = append(names, all[code].name)
 		}
 	}
-	return append(names, "everything of the 5.x protocol")
+	return append(names, "the 5.x protocol except LITE_PULL_MESSAGE")
 }
 
 // run serves a request under the broker's lock. It returns nil when the answer

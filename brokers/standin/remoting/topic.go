@@ -53,6 +53,13 @@ func newTopic(queues, perm int) *topic {
 	return &topic{read: queues, write: queues, perm: perm, queues: make([][]*wire.Message, queues)}
 }
 
+// ensureTopic creates a missing retry or dead-letter topic.
+func (b *broker) ensureTopic(name string) {
+	if b.topics[name] == nil {
+		b.topics[name] = newTopic(1, readWrite)
+	}
+}
+
 // queue is what lies in one queue, nothing if there is no such queue.
 func (t *topic) queue(n int64) []*wire.Message {
 	if t == nil || n < 0 || n >= int64(len(t.queues)) {

@@ -12,6 +12,7 @@ const (
 	RuntimeInfo      = 28
 	SearchOffset     = 29
 	MaxOffset        = 30
+	MinOffset        = 31
 	EarliestTime     = 32
 	Heartbeat        = 34
 	Unregister       = 35
@@ -20,6 +21,8 @@ const (
 	ConsumerList     = 38
 	CheckTransaction = 39 // from the broker to a producer
 	ConsumersChanged = 40 // from the broker to a group's members
+	LockQueues       = 41
+	UnlockQueues     = 42
 	CheckClient      = 46
 	Route            = 105
 	ClusterInfo      = 106

@@ -1,0 +1,56 @@
+package remoting
+
+import (
+	"encoding/json"
+	"time"
+
+	wire "mqlab/brokers/wire/remoting"
+)
+
+// lockLife is how long a queue lock lasts without renewal (rocketmq.broker.rebalance.lockMaxLiveTime).
+// The value matches the real broker that mqlab starts; the default is a minute.
+// A lock outlives its client's connection, as on the real broker.
+const lockLife = 5 * time.Second
+
+// messageQueue names a queue in a lock request.
+type messageQueue struct {
+	Topic  string `json:"topic"`
+	Broker string `json:"brokerName"`
+	Queue  int    `json:"queueId"`
+}
+
+type lockKey struct {
+	group string
+	queue messageQueue
+}
+
+// queueLock reserves a queue for a single orderly consumer of a group.
+type queueLock struct {
+	client  string
+	renewed time.Time
+}
+
+// lockQueues serves LockQueues and UnlockQueues. A queue that another client has locked is skipped.
+func (b *broker) lockQueues(_ *conn, q *wire.Frame) *wire.Frame {
+	var body struct {
+		Group  string         `json:"consumerGroup"`
+		Client string         `json:"clientId"`
+		Queues []messageQueue `json:"mqSet"`
+	}
+	if err := json.Unmarshal(q.Body, &body); err != nil {
+		return bad(wire.SystemError, "read the lock request: %v", err)
+	}
+	locked := []messageQueue{}
+	for _, queue := range body.Queues {
+		key := lockKey{body.Group, queue}
+		switch l := b.locks[key]; {
+		case l.client != body.Client && time.Since(l.renewed) <= lockLife:
+		case q.Code == wire.UnlockQueues:
+			delete(b.locks, key)
+		default:
+			b.locks[key] = queueLock{body.Client, time.Now()}
+			locked = append(locked, queue)
+		}
+	}
+	return goodBody(map[string]any{"lockOKMQSet": locked})
+}
