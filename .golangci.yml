@@ -91,7 +91,7 @@ linters:
         wire-pulsar:
           files: ["**/brokers/wire/pulsar/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, google.golang.org/protobuf/encoding/protowire]
+          allow: [$gostd, google.golang.org/protobuf/encoding/protowire, github.com/klauspost/compress, github.com/pierrec/lz4/v4]
         pulsar:
           files: ["**/brokers/pulsar/*.go", "!**/*_test.go"]
           list-mode: strict
@@ -140,10 +140,6 @@ linters:
           files: ["**/cmd/mqlab/consumertest/*.go", "**/cmd/mqlab/consumertest/launch/*.go", "!**/*_test.go"]
           list-mode: strict
           allow: [$gostd, mqlab/labs$, mqlab/labs/evidence, mqlab/labs/source, mqlab/assert, mqlab/gate, mqlab/brokers$, mqlab/brokers/process, mqlab/cmd/mqlab/report, mqlab/cmd/mqlab/role/probe, mqlab/cmd/mqlab/consumertest]
-        trial:
-          files: ["**/cmd/mqlab/trial/*.go", "!**/*_test.go"]
-          list-mode: strict
-          allow: [$gostd, mqlab/labs$, mqlab/labs/evidence, mqlab/labs/source, mqlab/assert, mqlab/brokers$, mqlab/cmd/mqlab/report]
         topic:
           files: ["**/cmd/mqlab/topic/*.go", "!**/*_test.go"]
           list-mode: strict

@@ -2,6 +2,7 @@ package labs
 
 import (
 	"cmp"
+	"encoding/base64"
 	"fmt"
 	"maps"
 	"net/url"
@@ -92,7 +93,9 @@ func (c *checker) scenario() {
 	}
 	c.refuse(len(c.sc.Steps) == 0 && c.sc.Test == nil, "$.steps", "a scenario needs at least one step")
 	c.refuse(c.sc.Message != "" && c.sc.Send != "", "$.send", "messages are made from `message`, or sent by `send`")
-	c.refuse(c.sc.made() != "" && !strings.Contains(c.sc.made(), Placeholder), "$.message", "the message has no %s, so that nobody could tell one from another", Placeholder)
+	_, err := base64.StdEncoding.DecodeString(c.sc.Message)
+	c.refuse(c.sc.Base64 && (err != nil || c.sc.Message == ""), "$.base64", "base64 requires a `message` in Base64")
+	c.refuse(c.sc.made() != "" && !strings.Contains(c.sc.Templates(), Placeholder), "$.message", "the message has no %s in its body, key or headers, so mqlab cannot tell the messages apart", Placeholder)
 	c.refuse(c.sc.made() != "" && len(c.sc.Messages) != c.sc.count(), "$.messages", "the messages are made, or they are fixtures")
 	c.refuse(c.sc.Count < 0 || c.sc.Count > maxMade || c.sc.Count > 0 && c.sc.made() == "", "$.count", "count says how many of `message` are made, up to %d", maxMade)
 	c.refuse(hasPassword(c.sc.Seed), "$.seed", noPassword)
@@ -191,21 +194,21 @@ func (c *checker) own(at, of string, s brokers.Settings, common []string) {
 		i := slices.IndexFunc(c.driver.Keys(), func(k brokers.Key) bool { return k.Name == of+"."+name })
 		if i < 0 {
 			c.fail(path, "%s has no %s key %q%s", c.driver.Name(), of, source.Printable(name, '?'), source.Nearest(name, keys))
-		} else if want := wanted(c.driver.Keys()[i], c.lab.root.Find(path)); want != "" {
+		} else if want := wanted(c.driver.Keys()[i], s[name], c.lab.root.Find(path)); want != "" {
 			c.fail(path, "%s is %s, not %s", name, want, source.Printable(s[name], '?'))
 		}
 	}
 }
 
 // wanted says what the value of a key has to be, unless it is so.
-func wanted(k brokers.Key, n source.Node) string {
+func wanted(k brokers.Key, text string, n source.Node) string {
 	switch k.Kind {
 	case brokers.Name: // what a destination may be called is for the driver to say
-		if !strings.HasPrefix(k.Name, "destination.") && (!word.MatchString(n.Text) || len(n.Text) > maxName) {
+		if !strings.HasPrefix(k.Name, "destination.") && (!word.MatchString(text) || len(text) > maxName) {
 			return fmt.Sprintf("of letters, digits and . _ -, and not longer than %d characters", maxName)
 		}
 	case brokers.Word:
-		if !slices.Contains(k.Words, n.Text) {
+		if !slices.Contains(k.Words, text) {
 			return strings.Join(k.Words, " or ")
 		}
 	case brokers.Number:
@@ -217,7 +220,7 @@ func wanted(k brokers.Key, n source.Node) string {
 			return "true or false"
 		}
 	case brokers.Length:
-		d, err := time.ParseDuration(n.Text)
+		d, err := time.ParseDuration(text)
 		if err != nil || int64(d) < k.Min || int64(d) > k.Max || k.Step > 0 && int64(d)%k.Step != 0 {
 			want := fmt.Sprintf("a duration from %s to %s", time.Duration(k.Min), time.Duration(k.Max))
 			if k.Step > 0 {

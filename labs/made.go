@@ -2,11 +2,13 @@ package labs
 
 import (
 	"cmp"
+	"encoding/base64"
 	"maps"
 	"regexp"
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"mqlab/brokers"
 )
@@ -28,7 +30,26 @@ func FreshNumber() int64 {
 
 // made is the text that each message is made from: its body, or the command that
 // sends it.
-func (sc *Scenario) made() string { return cmp.Or(sc.Message, sc.Send) }
+func (sc *Scenario) made() string {
+	if sc.Base64 {
+		body, _ := base64.StdEncoding.DecodeString(sc.Message) // Check reports the error
+		return string(body)
+	}
+	return cmp.Or(sc.Message, sc.Send)
+}
+
+// Templates joins the texts that may carry a message's number: body or command, key and headers.
+func (sc *Scenario) Templates() string {
+	return strings.Join(append([]string{sc.made(), sc.Key}, sc.Headers...), " ")
+}
+
+// SetMessage sets the body of the messages. A binary body is encoded, because YAML holds only text.
+func (sc *Scenario) SetMessage(body string) {
+	sc.Message, sc.Base64 = body, !utf8.ValidString(body) || strings.ContainsRune(body, 0)
+	if sc.Base64 {
+		sc.Message = base64.StdEncoding.EncodeToString([]byte(body))
+	}
+}
 
 func (sc *Scenario) count() int { return max(1, sc.Count) }
 
@@ -49,7 +70,7 @@ func (l *Lab) Renumbered(state string) (*Lab, error) {
 func (sc *Scenario) Generate(name string, number int64) Fixture {
 	n := strconv.FormatInt(number, 10)
 	own := func(text string) string { return strings.ReplaceAll(text, Placeholder, n) }
-	id := own(numbered.FindString(sc.made()))
+	id := own(numbered.FindString(sc.Templates()))
 	f := Fixture{Name: name, Number: n, Body: []byte(own(sc.made())), Envelope: Envelope{MessageID: id, AggregateID: id},
 		Key: own(sc.Key), Seed: own(sc.Seed), Headers: map[string]string{}}
 	if e, err := ReadEnvelope(f.Body); err == nil && !sc.Foreign() { // mqlab's consumer logs the IDs in the body

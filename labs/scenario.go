@@ -21,6 +21,7 @@ type Scenario struct {
 	Destination brokers.Destination  `json:"destination" jsonschema:"where the messages go, in the broker's own words"`
 	Messages    []string             `json:"messages,omitempty" jsonschema:"fixtures by name"`
 	Message     string               `json:"message,omitempty" jsonschema:"the body of messages that are made for this run; {n} is a number that no other message ever had"`
+	Base64      bool                 `json:"base64,omitempty" jsonschema:"message is a binary body in Base64"`
 	Send        string               `json:"send,omitempty" jsonschema:"instead of message: the command line of a producer of one's own, run once for each, with {n} as in message"`
 	Key         string               `json:"key,omitempty" jsonschema:"the key of each made message, with {n} as in message; default: the word around its number"`
 	Headers     []string             `json:"headers,omitempty" jsonschema:"what each made message carries beside its body, each NAME=TEXT, with {n} as in message: headers, or properties of RocketMQ and Pulsar; RabbitMQ's own properties too, such as content-type"`

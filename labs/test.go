@@ -24,7 +24,8 @@ type Injection struct {
 	Name      string `json:"name,omitempty" jsonschema:"the fault's name in reports"`
 	Messages  int    `json:"messages,omitempty" jsonschema:"how many messages the program gets at once; default 1"`
 	Meanwhile int    `json:"meanwhile,omitempty" jsonschema:"how many more messages are sent after the fault, before the restart"`
-	Fresh     bool   `json:"fresh,omitempty" jsonschema:"the fault strikes a new instance, and the messages are sent before that instance starts"`
+	Fresh     bool   `json:"fresh,omitempty" jsonschema:"the fault strikes an instance that has had no message; a queue gets the messages before that instance starts"`
+	NewGroup  bool   `json:"new-group,omitempty" jsonschema:"the fault strikes a new instance whose consumer group seems never to have committed"`
 	Halt      Strike `json:"halt" jsonschema:"where and how the fault strikes"`
 }
 
@@ -43,7 +44,7 @@ type Strike struct {
 	Acked    bool            `json:"acked,omitempty" jsonschema:"count only writes about a message that the program has acknowledged"`
 	Starting bool            `json:"starting,omitempty" jsonschema:"count the moments from the start of a fresh instance"`
 	Slow     bool            `json:"slow,omitempty" jsonschema:"hold the writes for the first message while the other threads run, so that an ack can overtake a write"`
-	How      string          `json:"how,omitempty" jsonschema:"kill (default); term: SIGTERM to the main process; term-group: SIGTERM to all processes; cut: the connections break; freeze: a second instance takes over, then the first continues; twin: a second instance joins; restart-broker"`
+	How      string          `json:"how,omitempty" jsonschema:"kill (default); term: SIGTERM to the main process; term-group: SIGTERM to all processes; cut: the connections break; freeze: a second instance takes over, then the first continues; twin: a second instance joins; restart-broker; rewind: the group reads the messages again"`
 }
 
 // The ways to strike that only a test has.
@@ -55,7 +56,7 @@ const (
 )
 
 func strikeNames() []string {
-	return []string{HowKill, HowTerm, HowTermGroup, HowCut, HowFreeze, HowTwin, HowRestartBroker}
+	return []string{HowKill, HowTerm, HowTermGroup, HowCut, HowFreeze, HowTwin, HowRestartBroker, Rewind}
 }
 
 // Place returns the place in the program's line of moments.
@@ -93,13 +94,13 @@ func (c *checker) test(t *Test) {
 	c.refuse(len(t.Command) == 0 || t.Command[0] == "", "$.test.command", "the command is empty")
 	c.refuse(hasPassword(t.Probe), "$.test.probe", noPassword)
 	c.refuse(!isProbe(t.Probe), "$.test.probe", "a probe is %s", ProbeForms)
-	c.traceable("$.test")
 	for i, variable := range t.Env {
 		c.refuse(strings.Index(variable, "=") < 1, fmt.Sprintf("$.test.env[%d]", i), "env: %q is not NAME=VALUE", variable)
 	}
 	for i, f := range t.Faults {
 		at, h := fmt.Sprintf("$.test.faults[%d]", i), f.Halt
 		c.refuse(min(f.Messages, f.Meanwhile) < 0 || max(f.Messages, f.Meanwhile) > maxInjected, at, "messages and meanwhile must be between 0 and %d", maxInjected)
+		c.refuse(c.sc.Destination.Topic == "" && (f.NewGroup || h.How == Rewind), at, "new-group and rewind require a topic")
 		at += ".halt"
 		c.refuse((h.Before == "") == (h.After == ""), at, "halt requires either `before` or `after`, such as `before: COMMIT`")
 		c.refuse(h.After != "" && h.After != moment.Ack && h.Delay == 0, at+".after", "`after` requires `delay`, except for `after: ack`")
@@ -115,10 +116,6 @@ func (c *checker) moment(at string, p moment.Place) {
 	c.refuse(max(len(p.Pattern), len(p.Since)) > maxPattern, at, "the name of a moment must not be longer than %d bytes", maxPattern)
 }
 
-func (c *checker) traceable(at string) {
-	c.refuse(c.sc.Destination.Queue == "", at, "mqlab follows the moments of a program on RabbitMQ only; on %s use steps with `halt: {at: after-delivery, write: N}`", c.driver.Name())
-}
-
 // haltAtMoment checks the keys that name a moment in a step's halt.
 func (c *checker) haltAtMoment(at string, s Step) {
 	h := s.Halt
@@ -130,6 +127,5 @@ func (c *checker) haltAtMoment(at string, s Step) {
 	c.refuse(h.At != "" || h.Write != 0 || h.Delay != 0, at, "`before` cannot be combined with `at`, `write` or `delay`")
 	c.refuse(h.How == HowCut, at+".how", "a step's connections are cut at a checkpoint, such as `at: before-ack`")
 	c.refuse(h.Before == moment.Delivery, at+".before", "a step halts before a delivery with `at: after-delivery`")
-	c.traceable(at + ".before")
 	c.moment(at, Strike{Moment: h.Moment}.Place())
 }

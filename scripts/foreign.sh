@@ -2,7 +2,7 @@
 # Kills small consumers, written as their clients' tutorials have them, on the real
 # brokers, and writes what became of the messages into labs/FOREIGN.md. With words as
 # arguments only the clients with one of them in their name, and no file. It needs
-# Python with venv, Node with npm, Java with Maven, Go and, for topics, strace; what is missing is
+# Python with venv, Node with npm, Java with Maven, and Go; what is missing is
 # left out. It gets the clients from their registries.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -25,19 +25,19 @@ row() {
   if [[ " $* " == *' --send '* ]]; then message=(); fi
   rm -f "$work/done.txt"
   (cd "$work" && ./mqlab test "${message[@]}" --probe 'exec: cat done.txt 2>/dev/null || true' "$@" "$kind" >out.txt 2>err.txt) || true
-  if ! grep -qE '^(undisturbed|baseline run) .* once, ' "$work/out.txt"; then
+  if ! grep -qE '^baseline run .* once, ' "$work/out.txt"; then
     echo "left out: $client, $kind: $(cat "$work/out.txt" "$work/err.txt" | head -3 | tr '\n' ' ')" >&2
     return 0
   fi
   awk -v client="$client" -v kind="$kind" '
-    function put(column, word) { if (word !~ /^(-|not|warning)$/ && (cell[column] == "" || cell[column] == "once")) cell[column] = word }
+    function put(column, word) { if (word !~ /^(not|warning)$/ && (cell[column] == "" || cell[column] == "once")) cell[column] = word }
     /^(SAFE|NOT SAFE|INCONCLUSIVE)/ { print client ", " kind ": " $0 >"/dev/stderr"; next }
-    /^(undisturbed|baseline run|To fix)/ { next }
+    /^(baseline run|To fix)/ { next }
     {
-      word = tolower($0); sub(/^([^ ]+ )+ +/, "", word); sub(/[ :].*/, "", word); sub(/doubled/, "duplicated", word)
+      word = tolower($0); sub(/^([^ ]+ )+ +/, "", word); sub(/[ :].*/, "", word)
       if (/^on delivery/) put(1, word)
       else if (/^before the ack/) put(3, word)
-      else if (/^at its|^sampled|^before /) put(2, word)
+      else if (/^before /) put(2, word)
       else if (/^after the ack/) put(4, word)
       else if (/^SIGTERM/) put(5, word)
       else if (/^connection cut/) put(6, word)
@@ -94,14 +94,15 @@ cd "$root"
 if [ "$only" != . ]; then sort "$work/table.md"; exit; fi
 {
   cat <<'TEXT'
-# What popular clients do when their program dies
+# Popular clients under `mqlab test`
 
-Each consumer writes a line into a file and syncs it. The naive one acknowledges as the first page of its client's tutorial does; the right one
-after the work, and it knows what it has done before. `scripts/foreign.sh` wrote this table with `mqlab test` on the real brokers; the programs lie in
-[cmd/mqlab/testdata/foreign](../cmd/mqlab/testdata/foreign). A dash: there is no such moment. Celery acknowledges while
-its worker still works: which of the two is first differs from run to run, and so do its cells. confluent-kafka commits by a timer what it
-has handed out, done or not. On RabbitMQ "at its writes" means before each write, and SIGTERM goes to the main process.
-On the other brokers the kill comes after each write, and SIGTERM goes to all processes.
+Each consumer appends a line to a file. The naive consumer acknowledges as the first page of its client's tutorial does. The right consumer
+acknowledges after the work and skips a message that is in the file. `scripts/foreign.sh` wrote this table on the real brokers, from the programs in
+[cmd/mqlab/testdata/foreign](../cmd/mqlab/testdata/foreign).
+
+"At its writes" means before each write; a crash after the last write is "before the ack". A dash means that the program has no such moment.
+Celery acknowledges while its worker runs, so its cells can differ from run to run. By default, confluent-kafka commits by a timer
+every message that the program has received, finished or not.
 
 | client | | on delivery | at its writes | before the ack | after the ack | SIGTERM | connection cut |
 |---|---|---|---|---|---|---|---|

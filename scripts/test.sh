@@ -2,7 +2,7 @@
 # Tests everything: format, lint, vulnerabilities, go test with the race detector, and
 # every lab on the embedded brokers and on the real ones, as processes and in
 # containers. It needs Go and a C compiler (for -race). As root on
-# Debian it installs RabbitMQ, strace, PostgreSQL, Java and Maven, with Maven the other brokers, and a
+# Debian it installs RabbitMQ, PostgreSQL, Java and Maven, with Maven the other brokers, and a
 # container engine, which it starts and ends; elsewhere it says what it leaves out.
 # With MQLAB_REQUIRE_DOCKER=1 it fails where no engine can run.
 set -euo pipefail
@@ -89,7 +89,6 @@ packages() {
   if [ ! -x /usr/lib/rabbitmq/bin/rabbitmq-server ] && [ -z "${RABBITMQ_HOME:-}" ] && ! command -v rabbitmq-server >/dev/null; then
     install rabbitmq-server || echo "no rabbitmq-server can be installed"
   fi
-  if ! command -v strace >/dev/null; then install strace || echo "no strace can be installed"; fi
   if ! command -v python3 >/dev/null; then install python3 || left_out "the gate's client in Python: it cannot be installed"; fi
   if ! command -v node >/dev/null; then install nodejs || left_out "tracing of Node: it cannot be installed"; fi
   if ! compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null; then
@@ -247,7 +246,7 @@ labs_in_containers() {
 }
 
 part "gofmt" format
-part "rabbitmq-server, strace, Python, Node, databases, Java, Maven" packages
+part "rabbitmq-server, Python, Node, databases, Java, Maven" packages
 part "build" go build -o "$work/mqlab" ./cmd/mqlab
 part "the real brokers: install" install_brokers
 part "build with the race detector" compile_race # beside tests the compiler would starve them of processors

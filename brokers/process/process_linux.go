@@ -6,7 +6,6 @@ import (
 	"maps"
 	"os"
 	"os/exec"
-	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -74,27 +73,4 @@ func threads(pid int) map[int]byte {
 		}
 	}
 	return states
-}
-
-// Threads names the process of a thread, and lists all its threads.
-func Threads(thread int) (pid int, all []int) {
-	b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", thread)) // it may have ended
-	_, rest, _ := strings.Cut(string(b), "\nTgid:\t")           // proc_pid_status(5)
-	group, _, _ := strings.Cut(rest, "\n")
-	pid, err := strconv.Atoi(group)
-	if err != nil {
-		return 0, nil
-	}
-	return pid, slices.Collect(maps.Keys(threads(pid)))
-}
-
-// SignalThread sends a signal to one thread, which handles it before it does anything
-// else; one to a process is handled by any thread, while the others go on. It returns
-// the thread's process.
-func SignalThread(thread int, s syscall.Signal) (pid int, err error) {
-	pid, _ = Threads(thread)
-	if _, _, e := syscall.RawSyscall(syscall.SYS_TGKILL, uintptr(pid), uintptr(thread), uintptr(s)); e != 0 {
-		return pid, e
-	}
-	return pid, nil
 }

@@ -4,11 +4,9 @@ package process
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os/exec"
 	"strings"
-	"syscall"
 	"time"
 )
 
@@ -29,9 +27,3 @@ func Stopped(pid int) (bool, error) {
 
 // Marked finds nobody here: who leaves its group is out of reach.
 func Marked(string) []int { return nil }
-
-// Threads knows no threads here.
-func Threads(int) (int, []int) { return 0, nil }
-
-// SignalThread knows no threads here.
-func SignalThread(int, syscall.Signal) (int, error) { return 0, errors.ErrUnsupported }

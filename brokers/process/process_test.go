@@ -157,23 +157,3 @@ func TestStartFails(t *testing.T) {
 		t.Error("nothing was started, and no error")
 	}
 }
-
-func TestSignalThread(t *testing.T) {
-	if runtime.GOOS != "linux" {
-		t.Skip("only Linux names threads")
-	}
-	c := exec.CommandContext(t.Context(), "sleep", "60")
-	wait, err := Start(c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if pid, err := SignalThread(c.Process.Pid, syscall.SIGTERM); pid != c.Process.Pid || err != nil {
-		t.Errorf("signalled a thread of process %d, %v", pid, err)
-	}
-	if err := wait(); err == nil || !strings.Contains(err.Error(), "terminated") {
-		t.Errorf("it ended with %v", err)
-	}
-	if _, err := SignalThread(0, syscall.SIGTERM); err == nil {
-		t.Error("there is no thread 0")
-	}
-}

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"mqlab/brokers"
 	"mqlab/cmd/mqlab/consumertest"
 	"mqlab/cmd/mqlab/report"
 	"mqlab/cmd/mqlab/story"
@@ -19,19 +20,26 @@ import (
 
 // lab returns the test that the flags describe, without faults.
 func (f *testFlags) lab() *labs.Lab {
-	product, name := f.Driver.Name(), "test-"+consumertest.Kebab(f.Queue+f.Topic)
-	sc := labs.Scenario{Product: product, Summary: "test of " + strings.Join(f.Command, " "), Message: f.Message, Send: f.Send, Key: f.Key, Headers: f.Headers, Seed: f.Seed,
-		Settle: source.Duration(f.Settle), Test: &labs.Test{Command: f.Command, Env: f.Env, Probe: f.Probe}}
-	sc.Destination.Queue = f.Queue
+	product, name := f.driver.Name(), "test-"+consumertest.Kebab(f.queue+f.topic)
+	sc := labs.Scenario{Product: product, Summary: "test of " + strings.Join(f.command, " "), Send: f.send, Key: f.key, Headers: f.headers, Seed: f.seed,
+		Settle: source.Duration(f.settle), Test: &labs.Test{Command: f.command, Env: f.env, Probe: f.probe}}
+	sc.SetMessage(f.message)
+	sc.Destination.Queue, sc.Destination.Topic = f.queue, f.topic
+	if key := "group"; f.group != "" {
+		if hasKey(f.driver, "consumer.subscription") {
+			key = "subscription"
+		}
+		sc.Consumer.Settings = brokers.Settings{key: f.group}
+	}
 	l := &labs.Lab{ID: product + "/" + name, Product: product, Name: name, File: source.File{Path: "test"}, Scenario: sc, Fixtures: map[string]labs.Fixture{}}
 	l.Make(labs.FreshNumber())
 	return l
 }
 
-// testTraced runs `mqlab test` with the engine of package consumertest.
-func (a *app) testTraced(ctx context.Context, f testFlags, p *pool) error {
+// runTest runs `mqlab test` and writes its reports.
+func (a *app) runTest(ctx context.Context, f testFlags, p *pool) error {
 	l := f.lab()
-	if err := l.Check(f.Driver); err != nil {
+	if err := l.Check(f.driver); err != nil {
 		return usage("%w", err)
 	}
 	if err := os.MkdirAll(filepath.Join(f.runs, l.ID), 0o777); err != nil {

@@ -51,7 +51,6 @@ func allowed() map[string][]string {
 		"mqlab/cmd/mqlab/story":          {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/gate", "mqlab/brokers"},
 		"mqlab/cmd/mqlab/report":         {"mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/source"},
 		"mqlab/cmd/mqlab/consumertest":   {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/assert", "mqlab/brokers", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/role/probe", "mqlab/cmd/mqlab/consumertest/launch"},
-		"mqlab/cmd/mqlab/trial":          {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/assert", "mqlab/brokers", "mqlab/cmd/mqlab/report"},
 		"mqlab/cmd/mqlab/topic":          {"mqlab/labs", "mqlab/gate", "mqlab/assert", "mqlab/brokers", "mqlab/compose"},
 		"mqlab/cmd/mqlab/hand":           {"mqlab/labs", "mqlab/labs/runner", "mqlab/labs/source"},
 		"mqlab/cmd/mqlab/role":           {"mqlab/labs", "mqlab/labs/evidence", "mqlab/gate", "mqlab/gate/wire", "mqlab/brokers", "mqlab/brokers/process", "mqlab/cmd/mqlab/role/designs", "mqlab/cmd/mqlab/role/store", "mqlab/cmd/mqlab/role/probe", "mqlab/gate/moment", "mqlab/cmd/mqlab/consumertest/launch"},
@@ -60,7 +59,7 @@ func allowed() map[string][]string {
 		"mqlab/cmd/mqlab/role/store":     {"mqlab/labs", "mqlab/cmd/mqlab/role/designs"},
 		"mqlab/cmd/mqlab": {"mqlab/gate", "mqlab/gate/wire", "mqlab/brokers", "mqlab/brokers/brokertest", "mqlab/brokers/standin", "mqlab/brokers/NAME", "mqlab/brokers/NAME/tap",
 			"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/runner", "mqlab/labs/source", "mqlab/assert", "mqlab/expected",
-			"mqlab/compose", "mqlab/compose/container", "mqlab/compose/database", "mqlab/compose/native", "mqlab/compose/NAME", "mqlab/cmd/mqlab/role", "mqlab/cmd/mqlab/start", "mqlab/cmd/mqlab/story", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/trial", "mqlab/cmd/mqlab/topic", "mqlab/cmd/mqlab/hand", "mqlab/cmd/mqlab/consumertest"},
+			"mqlab/compose", "mqlab/compose/container", "mqlab/compose/database", "mqlab/compose/native", "mqlab/compose/NAME", "mqlab/cmd/mqlab/role", "mqlab/cmd/mqlab/start", "mqlab/cmd/mqlab/story", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/topic", "mqlab/cmd/mqlab/hand", "mqlab/cmd/mqlab/consumertest"},
 		"mqlab/cmd/mqlab/consumertest/launch": {"mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
 		"mqlab/compose/database/databasetest": {"mqlab/compose/database"},
 	}
@@ -83,7 +82,6 @@ func fences() map[string][]string {
 		"github.com/jackc/pgx":                {"mqlab/cmd/mqlab/role", "mqlab/compose/database"},
 		"github.com/redis/go-redis":           {"mqlab/cmd/mqlab/role", "mqlab/compose/database"},
 		"github.com/alicebob/miniredis":       {"mqlab/cmd/mqlab/role", "mqlab/compose/database"},
-		"github.com/rabbitmq/amqp091-go":      {"mqlab/cmd/mqlab/consumertest"}, // for the programs in its tests
 		"github.com/spf13/cobra":              {"mqlab/cmd/mqlab"},
 		"github.com/goccy/go-yaml":            {"mqlab/labs", "mqlab/compose/container"},
 		"github.com/google/jsonschema-go":     {"mqlab/labs", "mqlab/assert", "mqlab/cmd/mqlab/report"},
@@ -91,7 +89,7 @@ func fences() map[string][]string {
 		"google.golang.org/protobuf":          {"mqlab/brokers/wire/pulsar"},
 	}
 	for _, p := range products() {
-		homes[p.client] = append(homes[p.client], "mqlab/brokers/"+p.driver.Name(), "mqlab/brokers/standin")
+		homes[p.client] = append(homes[p.client], "mqlab/brokers/"+p.driver.Name(), "mqlab/brokers/standin", "mqlab/cmd/mqlab/consumertest") // the engine's tests contain programs
 	}
 	return homes
 }
@@ -133,7 +131,7 @@ func checkImports(t *testing.T, p goPackage) {
 		if p.ImportPath == "mqlab/brokers/standin/pulsar" && strings.HasPrefix(i, "github.com/") {
 			t.Errorf("%s imports %s, a stand-in has its own protocol code", p.ImportPath, i)
 		}
-		std := []string{"mqlab/gate", "mqlab/gate/wire", "mqlab/brokers", "mqlab/brokers/process", "mqlab/expected", "mqlab/brokers/wire/amqp", "mqlab/brokers/wire/remoting",
+		std := []string{"mqlab/gate", "mqlab/gate/wire", "mqlab/brokers", "mqlab/brokers/process", "mqlab/expected", "mqlab/brokers/wire/amqp",
 			"mqlab/brokers/standin/amqp", "mqlab/brokers/standin/remoting", "mqlab/compose/reaper"}
 		if slices.Contains(std, p.ImportPath) {
 			if first, _, _ := strings.Cut(i, "/"); strings.Contains(first, ".") {

@@ -46,9 +46,9 @@ func (h *hasty) Delivered(ctx context.Context, d *wire.Delivery) error {
 	return nil
 }
 
-func (h *hasty) Acknowledged(ctx context.Context, ds []*wire.Delivery, pass func() error) error {
+func (h *hasty) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []wire.Publication, pass func() error) error {
 	err := pass()
-	h.told <- func() { h.Watcher.Acknowledged(context.WithoutCancel(ctx), ds, func() error { return err }) } //nolint:errcheck // as above
+	h.told <- func() { h.Watcher.Acknowledged(context.WithoutCancel(ctx), ds, sent, func() error { return err }) } //nolint:errcheck // as above
 	return err
 }
 

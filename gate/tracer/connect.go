@@ -19,7 +19,8 @@ import (
 type socket struct {
 	peer        string // empty: data sent here is no change
 	destination Destination
-	fresh       bool // nothing was sent on this TCP connection yet
+	fresh       bool // this TCP connection has not carried a whole greeting yet
+	greeting    []byte
 	resolver    bool // leads to the DNS server of this package
 }
 
@@ -178,7 +179,10 @@ func (l *loop) greet(c *call) bool {
 	if len(data) == 0 {
 		return false
 	}
-	s.fresh = false
+	data = slices.Concat(s.greeting, data)
+	if s.fresh = len(data) <= Preamble; s.fresh {
+		s.greeting = data
+	}
 	if l.options.Greet(s.destination, data) {
 		return false
 	}

@@ -146,3 +146,7 @@ func (p *Process) refuse(err error) {
 		p.refused = err
 	}
 }
+
+// Preamble is how many bytes a client may send before its protocol shows, such as a frame's
+// lengths. Options.Greet is called again until more bytes have been sent.
+const Preamble = 8

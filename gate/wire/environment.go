@@ -66,6 +66,8 @@ var (
 	hostName   = regexp.MustCompile(`(?i)(HOST|HOSTNAME|SERVER)$`)
 	listName   = regexp.MustCompile(`(?i)(ADDRESSES|BROKERS|SERVERS)$`)
 	portName   = regexp.MustCompile(`(?i)PORT$`)
+	// lookupURL matches a client's own service URL, but not the URL of an admin API or a login server.
+	lookupURL = regexp.MustCompile(`(?i)^(SPRING_)?[A-Z]+(_CLIENT|_BROKER)?(_SERVICE)?_?UR[LI]=https?://[^/]+/?$`)
 	// otherName matches variables that mention the broker but do not hold its address.
 	otherName = regexp.MustCompile(`(?i)V(IRTUAL)?_?HOST|METRICS|MANAGEMENT|JMX|HEALTH|EXPORTER|PROMETHEUS|REGISTRY|HTTP|PASSWORD|(TRANS|SUP|RE|IM|EX)PORT$`)
 )
@@ -75,7 +77,7 @@ func (p Protocol) replacer(port int) func(name, value string) string {
 	number, names := strconv.Itoa(port), strings.Join(p.Names, "|")
 	address := net.JoinHostPort(loopback, number)
 	urls := regexp.MustCompile(`(?i)\b(?:` + strings.ReplaceAll(strings.Join(p.Schemes, "|"), "+", `\+`) + `)://[^\s,;"']+`)
-	if p.Greeting != "" { // the tap replaces login and virtual host, so an address without TLS keeps its path and options
+	if p.KeepsPath {
 		urls = regexp.MustCompile(`(?i)\b` + p.Schemes[0] + `://(?:[^\s,;"']*@)?[^\s,;"'/?]+|` + urls.String())
 	}
 	usualPort := regexp.MustCompile(`[\w.-]+:` + strconv.Itoa(p.Port) + `\b`)
@@ -92,7 +94,10 @@ func (p Protocol) replacer(port int) func(name, value string) string {
 		switch {
 		case value == strconv.Itoa(p.Port):
 			return number
-		case !mentions.MatchString(name), otherName.MatchString(name), strings.Contains(value, "://"):
+		case !mentions.MatchString(name), otherName.MatchString(name):
+		case p.WebLookup && lookupURL.MatchString(name+"="+value):
+			return p.at(port)
+		case strings.Contains(value, "://"):
 		case anyAddress.MatchString(value):
 			return anyAddress.ReplaceAllString(value, address)
 		case listName.MatchString(name) && hostList.MatchString(value):

@@ -8,7 +8,8 @@ import (
 
 // A program under test must not find another broker in any variable.
 func TestEnvironment(t *testing.T) {
-	amqp := Protocol{Port: 5672, Schemes: []string{"amqp", "amqps", "pyamqp"}, Names: []string{"RABBIT", "AMQP", "RMQ"}, Greeting: "AMQP"}
+	amqp := Protocol{Port: 5672, Schemes: []string{"amqp", "amqps", "pyamqp"}, Names: []string{"RABBIT", "AMQP", "RMQ"}, KeepsPath: true}
+	pulsar := Protocol{Port: 6650, Schemes: []string{"pulsar"}, Names: []string{"PULSAR"}, WebLookup: true}
 	kafka := Protocol{Port: 9092, Schemes: []string{"kafka", "ssl", "kafka+ssl"}, Bare: true, Names: []string{"KAFKA", "BROKER"}}
 	for _, c := range []struct {
 		p           Protocol
@@ -28,6 +29,8 @@ func TestEnvironment(t *testing.T) {
 		{amqp, "RMQ_PORT", "5673", "7000"},
 		{kafka, "KAFKA_BROKERS", "a,b", "127.0.0.1:7000"},
 		{kafka, "KAFKA_METRICS_PORT", "9404", "9404"},
+		{pulsar, "PULSAR_SERVICE_URL", "http://prod:8080", "pulsar://127.0.0.1:7000"},
+		{pulsar, "PULSAR_ADMIN_URL", "http://prod:8080", "http://prod:8080"},
 		{amqp, "OTHER", "host:80", "host:80"},
 		{kafka, "KAFKA_BOOTSTRAP_SERVERS", "prod-1:9094,prod-2:9094", "127.0.0.1:7000,127.0.0.1:7000"},
 		{kafka, "SERVERS", "prod:9092", "127.0.0.1:7000"},
@@ -52,7 +55,7 @@ func TestEnvironment(t *testing.T) {
 			if e.Told != strings.Contains(c.want, "7000") {
 				t.Errorf("told is %v, replaced: %s", e.Told, replaced)
 			}
-			if own := "OWN=amqp://127.0.0.1:7000"; slices.Contains(env, own) == c.p.Bare {
+			if own := "OWN=" + c.p.Schemes[0] + "://127.0.0.1:7000"; slices.Contains(env, own) == c.p.Bare {
 				t.Errorf("%s: %v", own, c.p.Bare)
 			}
 		})

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/url"
 	"strconv"
@@ -30,8 +31,14 @@ type Proxy struct {
 
 	wg    sync.WaitGroup
 	mu    sync.Mutex
-	conns map[net.Conn]bool       // both sides of every connection; true for the broker's
+	conns map[net.Conn]side       // both sides of every connection
 	ways  map[string]net.Listener // to its other servers, by address
+}
+
+// side is one half of a connection through the proxy.
+type side struct {
+	broker bool
+	tap    Tap // nil until the broker has been reached
 }
 
 // Listen opens the proxy on 127.0.0.1: at the protocol's usual port if nobody has
@@ -53,7 +60,7 @@ func ListenAt(ctx context.Context, port int, p Protocol, broker *url.URL, w Watc
 	if broker.Port() == "" {
 		broker.Host = net.JoinHostPort(broker.Hostname(), strconv.Itoa(p.Port))
 	}
-	x := &Proxy{ln: ln, proto: p, broker: broker, watch: w, conns: map[net.Conn]bool{}, ways: map[string]net.Listener{}}
+	x := &Proxy{ln: ln, proto: p, broker: broker, watch: w, conns: map[net.Conn]side{}, ways: map[string]net.Listener{}}
 	x.wg.Go(func() { x.accept(ctx, ln, broker.Host) })
 	return x, nil
 }
@@ -104,6 +111,9 @@ func (x *Proxy) accept(ctx context.Context, ln net.Listener, server string) {
 			c.Close() //nolint:errcheck // nothing was read
 			continue
 		}
+		x.mu.Lock()
+		x.conns[followed] = side{}
+		x.mu.Unlock()
 		x.wg.Go(func() { x.serve(ctx, followed, server) })
 	}
 }
@@ -118,17 +128,17 @@ func (x *Proxy) serve(ctx context.Context, program net.Conn, server string) {
 		return // as if there were none
 	}
 	defer x.end(broker)
-	x.mu.Lock()
-	x.conns[program], x.conns[broker] = false, true
-	x.mu.Unlock()
 	proxy := ctx // other ways outlive this connection
 	t := x.proto.Tap(x.watch, x.broker, func(server string) (int, error) { return x.through(proxy, server) })
+	x.mu.Lock()
+	x.conns[program], x.conns[broker] = side{tap: t}, side{broker: true}
+	x.mu.Unlock()
 	ctx, over := context.WithCancel(ctx)
 	defer over()
 	forsaken := x.forsaken.Load()
 	var back sync.WaitGroup
 	back.Go(func() {
-		x.refuse(t.FromBroker(ctx, broker, program))
+		x.refuse(t.FromBroker(ctx, broker, lenient{program}))
 		if x.forsaken.Load() > forsaken {
 			<-ctx.Done()
 		}
@@ -138,11 +148,27 @@ func (x *Proxy) serve(ctx context.Context, program net.Conn, server string) {
 	x.refuse(t.FromProgram(ctx, program, broker))
 	x.end(program)
 	over()
-	leaver, ok := t.(Leaver)
-	if !ok || broker.SetDeadline(time.Now().Add(leaveTimeout)) != nil || !leaver.Leave(broker) {
+	if broker.SetDeadline(time.Now().Add(leaveTimeout)) != nil || !leave(t, broker) {
 		x.end(broker)
 	}
 	back.Wait()
+}
+
+// leave ends a connection in order, and reports whether the broker will confirm the end.
+func leave(t Tap, broker net.Conn) bool {
+	if leaver, ok := t.(Leaver); ok {
+		return leaver.Leave(broker)
+	}
+	return broker.(*net.TCPConn).CloseWrite() == nil
+}
+
+// lenient writes to a program that may have gone. The tap still reads the program's last
+// commands and the broker's responses to them.
+type lenient struct{ program io.Writer }
+
+func (l lenient) Write(b []byte) (int, error) {
+	l.program.Write(b) //nolint:errcheck // FromProgram notices the end
+	return len(b), nil
 }
 
 // refuse tells of a mistake that is no end of a connection.
@@ -158,6 +184,12 @@ type Error struct{ Why string }
 
 func (e *Error) Error() string { return e.Why }
 
+// Ended reports whether an error means the end of a connection, and not unreadable data.
+func Ended(err error) bool {
+	_, network := errors.AsType[net.Error](err) // includes a bare errno
+	return network || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
+}
+
 func (x *Proxy) end(c net.Conn) {
 	x.mu.Lock()
 	delete(x.conns, c)
@@ -168,6 +200,9 @@ func (x *Proxy) end(c net.Conn) {
 // Bury makes the broker forget the program, which has ended, and says what it did;
 // nothing where the end of its connections was enough.
 func (x *Proxy) Bury(ctx context.Context) (done string, err error) {
+	if x.proto.Offsets != nil {
+		x.proto.Offsets.reset()
+	}
 	if x.proto.Bury == nil {
 		return "", nil
 	}
@@ -221,25 +256,30 @@ func (x *Proxy) connected() bool {
 // what is on its way to it, and learns of the end when it speaks again.
 func (x *Proxy) Forsake() int {
 	x.forsaken.Add(1)
-	return x.endAll(func(broker bool) bool { return broker })
+	return x.endAll(func(s side) bool { return s.broker })
 }
 
 // Cut breaks the program's connections, on both sides, and returns how many there
 // were.
-func (x *Proxy) Cut() int { return x.endAll(func(bool) bool { return true }) / 2 }
+func (x *Proxy) Cut() int { return x.endAll(func(side) bool { return true }) / 2 }
 
-// Sever breaks the program's side of its connections. The broker still carries out the
-// commands that were passed on.
-func (x *Proxy) Sever() int { return x.endAll(func(broker bool) bool { return !broker }) }
+// Sever breaks the program's side of the connections on which the program consumes. The broker
+// still carries out the commands that were passed on.
+func (x *Proxy) Sever() int {
+	return x.endAll(func(s side) bool {
+		b, ok := s.tap.(Bystander)
+		return !s.broker && (!ok || !b.Uninvolved())
+	})
+}
 
 // Accepted returns the number of connections that were ever made to the proxy.
 func (x *Proxy) Accepted() int { return int(x.accepted.Load()) }
 
-func (x *Proxy) endAll(which func(broker bool) bool) int {
+func (x *Proxy) endAll(which func(side) bool) int {
 	x.mu.Lock()
 	var open []net.Conn
-	for c, broker := range x.conns {
-		if which(broker) {
+	for c, s := range x.conns {
+		if which(s) {
 			open = append(open, c)
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"net/url"
 	"sync"
 	"time"
 )
@@ -16,11 +15,12 @@ import (
 // Delivery is a message on its way to the program.
 type Delivery struct {
 	Body        []byte
-	ID          string // the message's own, if it has one
-	From        string // the queue, if the tap knows it
-	Labels      string // the values of headers and properties
-	Redelivered string // the broker's mark: true, false, or nothing where it has none
-	Settled     bool   // the broker forgets it as soon as it is sent
+	ID          string   // the message's own, if it has one
+	From        string   // the queue or topic
+	At          Position // zero in a queue
+	Labels      string   // the key, and the values of headers and properties
+	Redelivered string   // the broker's mark: true, false, or nothing where it has none
+	Settled     bool     // the broker forgets it as soon as it is sent
 }
 
 // Publication is a message that the program sends.
@@ -31,8 +31,8 @@ type Publication struct {
 	// Expires is set for a message with its own time to live. Delayed is set for a message
 	// that an exchange holds back.
 	Expires, Delayed bool
-	// Committed means that the broker has the message already, as a part of a transaction.
-	Committed bool
+	// Returned is set for a copy that the broker makes of a message whose handling has failed.
+	Returned bool
 }
 
 // Subscription is what the program has asked for.
@@ -41,6 +41,7 @@ type Subscription struct {
 	By        string // the group that reads it, if there are such and it is known
 	Settled   bool   // messages are not acknowledged
 	Alone     bool   // nobody else can read at the same time
+	Standby   bool   // the member has joined its group and may get no partition
 	Transient bool   // it ends with the broker, as the program has declared it
 	Vanishes  bool   // it is deleted with its messages when its last consumer goes
 	Prefetch  int    // how many may be unacknowledged; 0: any number
@@ -57,21 +58,56 @@ type Watcher interface {
 	// Delivered is called before the program gets the message.
 	Delivered(ctx context.Context, d *Delivery) error
 	// Acknowledged is called when the program has acknowledged messages; pass hands
-	// the word on to the broker.
-	Acknowledged(ctx context.Context, ds []*Delivery, pass func() error) error
+	// the command on to the broker. sent holds the messages of the same transaction.
+	Acknowledged(ctx context.Context, ds []*Delivery, sent []Publication, pass func() error) error
 	// GivenBack is called when the program has refused messages, before the broker
 	// knows; again says whether they are to come again.
 	GivenBack(ds []*Delivery, again bool) error
-	// Published is called when the program sends a message of its own, before the
-	// broker gets the message.
-	Published(p Publication) error
+	// Published is called when the program sends messages, before the broker gets them. The
+	// broker gets all of the messages or none.
+	Published(ctx context.Context, sent []Publication) error
+}
+
+// Forward tells a watcher what a command acknowledges and publishes, and calls pass unless the
+// watcher objects.
+func Forward(ctx context.Context, w Watcher, acked []*Delivery, sent []Publication, pass func() error) error {
+	if len(acked) > 0 {
+		return w.Acknowledged(ctx, acked, sent, pass)
+	}
+	if len(sent) > 0 {
+		if err := w.Published(ctx, sent); err != nil {
+			return err
+		}
+	}
+	return pass()
+}
+
+// Pacer is a Watcher that makes a quiet topic look like a busy topic: messages come in batches,
+// and a poll that keeps a commit waiting ends early.
+type Pacer interface {
+	// Withhold reports whether a fetch must come back empty, so that a later fetch brings more
+	// messages at once. Withhold may wait briefly.
+	Withhold() bool
+}
+
+// Withhold calls the method of that name if w is a Pacer.
+func Withhold(w Watcher) bool {
+	p, ok := w.(Pacer)
+	return ok && p.Withhold()
 }
 
 // Forewarned is a Watcher that wants to know whether events are to be expected.
 type Forewarned interface {
 	// MayPublish is called when the program declares a queue. It is called without a name for
-	// an exchange, for publisher confirms and for a second channel.
+	// an exchange, publisher confirms, a second channel and a producer.
 	MayPublish(queue string)
+}
+
+// MayPublish calls the method of that name if w is Forewarned.
+func MayPublish(w Watcher, queue string) {
+	if f, ok := w.(Forewarned); ok {
+		f.MayPublish(queue)
+	}
 }
 
 // Unwatched is a Watcher that lets everything pass.
@@ -90,7 +126,7 @@ func (Unwatched) Missing(string) {}
 func (Unwatched) Delivered(context.Context, *Delivery) error { return nil }
 
 // Acknowledged lets the acknowledgement pass.
-func (Unwatched) Acknowledged(_ context.Context, _ []*Delivery, pass func() error) error {
+func (Unwatched) Acknowledged(_ context.Context, _ []*Delivery, _ []Publication, pass func() error) error {
 	return pass()
 }
 
@@ -98,7 +134,7 @@ func (Unwatched) Acknowledged(_ context.Context, _ []*Delivery, pass func() erro
 func (Unwatched) GivenBack([]*Delivery, bool) error { return nil }
 
 // Published lets the message pass.
-func (Unwatched) Published(Publication) error { return nil }
+func (Unwatched) Published(context.Context, []Publication) error { return nil }
 
 // Tap follows one connection. Each of its methods copies one direction until it
 // ends.
@@ -107,42 +143,18 @@ type Tap interface {
 	FromBroker(ctx context.Context, from io.Reader, to io.Writer) error
 }
 
-// Leaver is a tap whose broker can drop the last commands of a broken connection.
+// Bystander is a tap whose clients keep connections that play no part in consuming.
+type Bystander interface {
+	// Uninvolved reports whether the connection has carried neither a fetch nor an ack.
+	Uninvolved() bool
+}
+
+// Leaver is a tap with its own way to end a connection. For other taps the proxy closes its
+// sending side and waits for the broker to hang up.
 type Leaver interface {
 	// Leave closes the connection in order after the program has gone. If Leave returns true,
 	// FromBroker returns when the broker has carried out every command.
 	Leave(to io.Writer) bool
-}
-
-// Through opens the way to a server, HOST:PORT, through the proxy.
-type Through func(server string) (port int, err error)
-
-// Protocol is what differs by product.
-type Protocol struct {
-	// Port is where a program looks for the broker when nobody tells it.
-	Port int
-	// Secure is the usual port for TLS, and Beside are those of the broker's other servers,
-	// such as its web page. Zero and nil where no tracer leads the program.
-	Secure int
-	Beside []int
-	// Greeting starts every connection. It is empty if programs of this protocol are not traced.
-	Greeting string
-	// Schemes begin the addresses of such a broker, as in amqp://.
-	Schemes []string
-	// Bare says that programs expect HOST:PORT all the same.
-	Bare bool
-	// Names are parts of the names of variables that say where it is, in capitals.
-	Names []string
-	// Tap makes the tap of a new connection; the program's login and virtual host
-	// give way to those of the broker's address, and the addresses that the broker
-	// names to the proxy's: through is the port of 127.0.0.1 that leads there.
-	Tap func(w Watcher, broker *url.URL, through Through) Tap
-	// Expects says that programs expect their queue or topic to be there.
-	Expects bool
-	// Bury makes the broker forget a program that has ended without a goodbye, and
-	// says what it did; else the next one would wait until it is missed. Nil where the
-	// end of the connections is enough.
-	Bury func(ctx context.Context, broker *url.URL) (done string, err error)
 }
 
 // Meanwhile lets f take its time, and calls alive every so often until it returns.

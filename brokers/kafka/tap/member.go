@@ -11,74 +11,85 @@ import (
 	"mqlab/gate/wire"
 )
 
-// byInstance is the first version of Heartbeat that knows static members; every
-// broker since 2.4 serves it.
-const byInstance = 3
+const (
+	// byInstance is the first version of Heartbeat that knows static members. Every broker since
+	// 2.4 serves that version.
+	byInstance = 3
+	// leaving is the epoch in the last heartbeat of a member.
+	leaving = -1
+)
 
-// joins notes how a member of the group would say goodbye, by the id that it names
-// or is given. The group waits also for one that has only begun to join. A static
-// one says none: whoever comes back takes its place, if not by KIP-848.
-func (p *program) joins(r kmsg.Request, id string) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	var goodbye kmsg.Request
+// member is a consumer of the program.
+type member struct {
+	group string
+	leave kmsg.Request
+}
+
+// join notes a member under the ID that the member names or is given. A group also waits for
+// a member that has only begun to join.
+func (p *program) join(r kmsg.Request, id string) {
+	var m member
 	switch r := r.(type) {
 	case *kmsg.JoinGroupRequest:
-		bye, member := kmsg.NewPtrLeaveGroupRequest(), kmsg.NewLeaveGroupRequestMember()
-		member.MemberID = id
-		bye.Group, bye.MemberID, bye.Members = r.Group, id, append(bye.Members, member) // before version 3 one
-		p.group = r.Group
-		if r.InstanceID == nil {
-			goodbye = bye
-		}
+		leave := kmsg.NewPtrLeaveGroupRequest()
+		leave.Group, leave.MemberID, leave.Members = r.Group, id, []kmsg.LeaveGroupRequestMember{{MemberID: id, InstanceID: r.InstanceID}}
+		m = member{r.Group, leave}
 	case *kmsg.ConsumerGroupHeartbeatRequest:
-		bye := kmsg.NewPtrConsumerGroupHeartbeatRequest()
-		bye.Group, bye.MemberID, bye.MemberEpoch = r.Group, id, -1
-		p.group, goodbye = r.Group, bye
+		leave := kmsg.NewPtrConsumerGroupHeartbeatRequest()
+		leave.Group, leave.MemberID, leave.MemberEpoch = r.Group, id, leaving
+		m = member{r.Group, leave}
+	case *kmsg.StreamsGroupHeartbeatRequest:
+		leave := kmsg.NewPtrStreamsGroupHeartbeatRequest()
+		leave.Group, leave.MemberID, leave.MemberEpoch = r.Group, id, leaving
+		m = member{r.Group, leave}
 	}
-	if id != "" && goodbye != nil {
-		p.goodbyes[id] = goodbye
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if id != "" {
+		p.members[id] = m
 	}
 }
 
-// wants lists what a member that joins wants to read.
-func wants(r *kmsg.JoinGroupRequest) (all []wire.Subscription) {
+// joined reports a member that shares its topics with others, because that member may never fetch.
+func (t *tap) joined(r *kmsg.JoinGroupRequest, a *kmsg.JoinGroupResponse) {
+	t.join(r, a.MemberID)
 	m := kmsg.NewConsumerMemberMetadata()
-	if len(r.Protocols) == 0 || m.ReadFrom(r.Protocols[0].Metadata) != nil {
-		return nil
+	follows := a.ErrorCode == 0 && a.LeaderID != a.MemberID
+	if !follows || len(r.Protocols) == 0 || m.ReadFrom(r.Protocols[0].Metadata) != nil {
+		return
 	}
 	for _, topic := range m.Topics {
-		all = append(all, wire.Subscription{To: topic, By: r.Group})
+		t.watch.Subscribed(wire.Subscription{To: topic, By: r.Group, Standby: true})
 	}
-	return all
 }
 
-// heartbeat is one of the member that commits.
+// heartbeat returns a heartbeat for the member that commits.
 func heartbeat(r *kmsg.OffsetCommitRequest) kmsg.Request {
 	h := kmsg.NewPtrHeartbeatRequest()
 	h.Version, h.Group, h.Generation, h.MemberID, h.InstanceID = byInstance, r.Group, r.Generation, r.MemberID, r.InstanceID
 	return h
 }
 
-// bury says goodbye for the members that the program has had: the group would wait
-// for them until their session ends, which takes 45 s by default.
+// bury removes the program's members from their groups. Otherwise a group waits for their
+// sessions to expire, which takes 45 s by default.
 func (p *program) bury(ctx context.Context, broker *url.URL) (done string, err error) {
 	p.mu.Lock()
-	defer p.mu.Unlock()
-	if len(p.goodbyes) == 0 {
+	members := p.members
+	p.members = map[string]member{}
+	p.mu.Unlock()
+	if len(members) == 0 {
 		return "", nil
 	}
 	cl, err := kgo.NewClient(kgo.SeedBrokers(broker.Host), kgo.DisableClientMetrics())
 	if err != nil {
-		return "", fmt.Errorf("take the dead program out of group %s: %w", p.group, err)
+		return "", fmt.Errorf("take the dead program out of its group: %w", err)
 	}
 	defer cl.Close()
-	n := len(p.goodbyes)
-	for id, bye := range p.goodbyes {
-		delete(p.goodbyes, id)
-		if _, err := cl.Request(ctx, bye); err != nil { // a refusal is no error: it has left already
-			return "", fmt.Errorf("take the dead program out of group %s: %w", p.group, err)
+	for _, m := range members {
+		if _, err := cl.Request(ctx, m.leave); err != nil { // an error code means that the member has left already
+			return "", fmt.Errorf("take the dead program out of group %s: %w", m.group, err)
 		}
+		done = fmt.Sprintf("%d member(s) taken out of group %s", len(members), m.group)
 	}
-	return fmt.Sprintf("%d member(s) taken out of group %s", n, p.group), nil
+	return done, nil
 }

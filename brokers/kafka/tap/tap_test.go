@@ -1,8 +1,10 @@
 package tap
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"io"
 	"net/url"
 	"strconv"
 	"strings"
@@ -28,17 +30,17 @@ type watcher struct {
 	hold chan struct{} // acknowledgements wait until it is closed; may be nil
 }
 
-func (w *watcher) Subscribed(s wire.Subscription)         { w.told <- "subscribed to " + s.To + " by " + s.By }
-func (w *watcher) Refused(why error)                      { w.told <- why.Error() }
-func (w *watcher) Missing(string)                         {}
-func (w *watcher) GivenBack([]*wire.Delivery, bool) error { return nil }
-func (w *watcher) Published(wire.Publication) error       { return nil }
+func (w *watcher) Subscribed(s wire.Subscription)                      { w.told <- "subscribed to " + s.To + " by " + s.By }
+func (w *watcher) Refused(why error)                                   { w.told <- why.Error() }
+func (w *watcher) Missing(string)                                      {}
+func (w *watcher) GivenBack([]*wire.Delivery, bool) error              { return nil }
+func (w *watcher) Published(context.Context, []wire.Publication) error { return nil }
 func (w *watcher) Delivered(_ context.Context, d *wire.Delivery) error {
 	w.told <- "delivered " + string(d.Body)
 	return nil
 }
 
-func (w *watcher) Acknowledged(_ context.Context, ds []*wire.Delivery, pass func() error) error {
+func (w *watcher) Acknowledged(_ context.Context, ds []*wire.Delivery, _ []wire.Publication, pass func() error) error {
 	var bodies []string
 	for _, d := range ds {
 		bodies = append(bodies, string(d.Body))
@@ -230,7 +232,7 @@ func TestHeldCommit(t *testing.T) {
 
 // A dead member is taken out of the group, once.
 func TestBury(t *testing.T) {
-	for name, opts := range map[string][]kgo.Opt{"classic": nil, "KIP-848": {kgo.ServerSideBalancer()}} {
+	for name, opts := range map[string][]kgo.Opt{"classic": nil, "static": {kgo.InstanceID("pod")}, "KIP-848": {kgo.ServerSideBalancer()}} {
 		t.Run(name, func(t *testing.T) {
 			s := open(t, 1)
 			s.reader(t, opts...)
@@ -292,8 +294,10 @@ func TestRefuses(t *testing.T) {
 // sender is told what the program sends, too.
 type sender struct{ *watcher }
 
-func (s sender) Published(p wire.Publication) error {
-	s.told <- "published " + string(p.Body)
+func (s sender) Published(_ context.Context, sent []wire.Publication) error {
+	for _, p := range sent {
+		s.told <- "published " + string(p.Body)
+	}
 	return nil
 }
 
@@ -311,4 +315,34 @@ func TestPublished(t *testing.T) {
 	}
 	s.next(t, "published a")
 	s.next(t, "published b")
+}
+
+// The simulated broker has no streams groups, so this test checks the request.
+func TestStreamsMemberLeaves(t *testing.T) {
+	x := Protocol().Tap(wire.Unwatched{}, &url.URL{}, nil).(*tap)
+	beat := kmsg.NewPtrStreamsGroupHeartbeatRequest()
+	beat.Group, beat.MemberID = "ledger", "m1"
+	if err := x.FromProgram(t.Context(), bytes.NewReader(encode(beat)), io.Discard); !errors.Is(err, io.EOF) {
+		t.Fatal(err)
+	}
+	beat.MemberEpoch = -1
+	if leave := x.members["m1"].leave; leave == nil || !bytes.Equal(encode(leave), encode(beat)) {
+		t.Errorf("the member leaves with %+v", leave)
+	}
+}
+
+func encode(r kmsg.Request) []byte { return kmsg.NewRequestFormatter().AppendRequest(nil, r, 1) }
+
+func TestGreets(t *testing.T) {
+	for first, want := range map[string]bool{
+		string(encode(kmsg.NewPtrApiVersionsRequest())):                       true,
+		string(encode(kmsg.NewPtrMetadataRequest())):                          true,
+		"\x00\x00\x00\x88\x00\x03\x00\x00user\x00" + strings.Repeat("a", 123): false, // PostgreSQL
+		"GET / HTTP/1.1\r\n": false,
+		"\xff\xff\xff\xff":   false,
+	} {
+		if greets([]byte(first)) != want {
+			t.Errorf("%q: want %v", first, want)
+		}
+	}
 }

@@ -24,6 +24,13 @@ import (
 // A client behind the proxy is followed: a batch message by message, what is given
 // back, and what an acknowledgement is about.
 func TestTap(t *testing.T) {
+	for name, codec := range map[string]client.CompressionType{"none": client.NoCompression, "LZ4": client.LZ4, "zlib": client.ZLib, "ZSTD": client.ZSTD, "Snappy": client.SNAPPY} {
+		t.Run(name, func(t *testing.T) { follow(t, codec) })
+	}
+}
+
+func follow(t *testing.T, codec client.CompressionType) {
+	t.Helper()
 	s, err := server.Open(t.Context(), standin.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -52,7 +59,7 @@ func TestTap(t *testing.T) {
 		t.Fatal(err)
 	}
 	d.Told(t, "subscribed to orders by ledger")
-	producer, err := c.CreateProducer(client.ProducerOptions{Topic: "orders", BatchingMaxPublishDelay: time.Minute, BatchingMaxMessages: 9})
+	producer, err := c.CreateProducer(client.ProducerOptions{Topic: "orders", CompressionType: codec, BatchingMaxPublishDelay: time.Minute, BatchingMaxMessages: 9})
 	if err != nil {
 		t.Fatal(err)
 	}

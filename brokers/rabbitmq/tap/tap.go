@@ -2,6 +2,7 @@
 package tap
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"io"
@@ -17,7 +18,8 @@ import (
 
 // Protocol is RabbitMQ's.
 func Protocol() wire.Protocol {
-	return wire.Protocol{Port: 5672, Secure: 5671, Beside: []int{5551, 5552, 15671, 15672}, Greeting: "AMQP",
+	return wire.Protocol{Port: 5672, Secure: 5671, Beside: []int{5551, 5552, 15671, 15672}, KeepsPath: true,
+		Greets:  func(first []byte) bool { return bytes.HasPrefix(first, []byte("AMQP")) },
 		Schemes: []string{"amqp", "amqps", "pyamqp", "librabbitmq"}, Names: []string{"RABBIT", "AMQP", "RMQ"},
 		Tap: func(w wire.Watcher, broker *url.URL, _ wire.Through) wire.Tap {
 			return &tap{watch: w, broker: broker, channels: map[uint16]*channel{}, declared: map[string]amqp.Method{}}
@@ -135,8 +137,8 @@ func (t *tap) said(ctx context.Context, f amqp.Frame, to io.Writer) ([]byte, err
 		return m.Method.Append(nil, f.Channel), nil
 	}
 	act := t.acts(c, m, f.Channel)
-	if w, ok := t.watch.(wire.Forewarned); ok && prepares(m.ID, f.Channel) {
-		w.MayPublish(m.Queue)
+	if prepares(m.ID, f.Channel) {
+		wire.MayPublish(t.watch, m.Queue)
 	}
 	t.mu.Unlock()
 	if act == nil {
@@ -197,11 +199,13 @@ func (t *tap) acts(c *channel, m *amqp.Command, n uint16) action {
 	case amqp.TxRollback:
 		c.rollBack()
 	case amqp.TxCommit:
-		return t.commits(c)
+		act := t.forward(c.acked, c.later...)
+		c.later, c.acked = nil, nil
+		return act
 	case amqp.BasicPublish:
 		p := publication(m)
 		if !c.inTx {
-			return func(context.Context, func() error) error { return t.watch.Published(p) }
+			return t.forward(nil, p)
 		}
 		c.later = append(c.later, p)
 	case amqp.QueueDeclare:
@@ -227,32 +231,14 @@ func (t *tap) acts(c *channel, m *amqp.Command, n uint16) action {
 			c.acked = append(c.acked, es...)
 			return nil
 		}
-		return func(ctx context.Context, pass func() error) error {
-			return t.watch.Acknowledged(ctx, ofEntries(es), pass)
-		}
+		return t.forward(es)
 	}
 	return nil
 }
 
-// commits tells of everything that a transaction makes true. It needs the lock.
-func (t *tap) commits(c *channel) action {
-	sent, acked := c.later, ofEntries(c.acked)
-	c.later, c.acked = nil, nil
+func (t *tap) forward(acked []entry, sent ...wire.Publication) action {
 	return func(ctx context.Context, pass func() error) error {
-		var err error
-		switch { // the acks or the first message stand for the whole transaction
-		case len(acked) > 0:
-			err = t.watch.Acknowledged(ctx, acked, pass)
-		case len(sent) > 0:
-			if err, sent = t.watch.Published(sent[0]), sent[1:]; err == nil {
-				err = pass()
-			}
-		}
-		for i := 0; i < len(sent) && err == nil; i++ {
-			sent[i].Committed = true
-			err = t.watch.Published(sent[i])
-		}
-		return err
+		return wire.Forward(ctx, t.watch, ofEntries(acked), sent, pass)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -85,5 +86,37 @@ func TestTap(t *testing.T) {
 	want := []string{"subscribed to orders by ledger, prefetch 0", "delivered a redelivered= id=", "delivered b redelivered= id=", "acknowledged [a]", "acknowledged [a]", "published c"}
 	if diff := cmp.Diff(want, d.Lines()); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
+	}
+}
+
+func TestHalfMessageCountsAtItsCommit(t *testing.T) {
+	d, p := &wiretest.Diary{}, tap.Protocol()
+	var in []byte
+	for _, id := range []string{"a", "b", "c"} {
+		properties := remoting.FormatProperties(map[string]string{"TRAN_MSG": "true", "UNIQ_KEY": id})
+		in = append(in, frame(t, remoting.Frame{Code: remoting.SendMessage, Fields: map[string]string{"properties": properties}, Body: []byte(id)})...)
+	}
+	for id, decision := range map[string]int{"a": remoting.Rollback, "b": remoting.Commit, "c": 0} {
+		in = append(in, frame(t, remoting.Frame{Code: remoting.EndTransaction, Fields: map[string]string{"msgId": id, "commitOrRollback": strconv.Itoa(decision)}})...)
+	}
+	if err := p.Tap(d, nil, nil).FromProgram(t.Context(), bytes.NewReader(in), io.Discard); !errors.Is(err, io.EOF) {
+		t.Fatal(err)
+	}
+	if !slices.Equal(d.Lines(), []string{"published b"}) || p.Undecided() != 1 {
+		t.Errorf("%q, %d undecided", d.Lines(), p.Undecided())
+	}
+}
+
+func TestRefusals(t *testing.T) {
+	for first, want := range map[string]string{
+		"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n":             "gRPC",
+		"\x16\x03\x01\x02\x00\x01\x00\x03\x02h2":       "gRPC",
+		"\x16\x03\x01\x02\x00\x01\x00\x03":             "without TLS",
+		string(frame(t, remoting.Frame{Code: 200050})): "pop mode",
+	} {
+		err := tap.Protocol().Tap(&wiretest.Diary{}, nil, nil).FromProgram(t.Context(), strings.NewReader(first), io.Discard)
+		if !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v", first, err)
+		}
 	}
 }

@@ -28,4 +28,5 @@ const (
 	LookupResponse     = 24
 	ActiveConsumer     = 31
 	AckResponse        = 38
+	EndTransaction     = 56
 )

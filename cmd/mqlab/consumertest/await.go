@@ -47,6 +47,7 @@ type window struct {
 	complete time.Duration // if every message is done
 	missing  time.Duration // otherwise
 	patience time.Duration // 0: the session's
+	hasty    bool          // do not wait for a commit by a slow timer
 }
 
 // stall says why the program has not come to rest.
@@ -58,11 +59,12 @@ type stall struct {
 
 // state is a snapshot of the fields that the proxy changes.
 type state struct {
-	struck, subscribed, holding, inHand bool
-	owed                                []*message
-	away                                bool // a message may be on its way through other queues
-	moved, advanced                     time.Time
-	refused                             error
+	armed, struck, subscribed, holding, inHand bool
+	owed                                       []*message
+	uncommitted                                []*message // finished, and not among owed
+	away                                       bool       // a message may be on its way through other queues
+	moved, advanced                            time.Time
+	refused                                    error
 }
 
 func (s *session) state() state {
@@ -70,13 +72,16 @@ func (s *session) state() state {
 	defer s.mu.Unlock()
 	maps.DeleteFunc(s.inHand, func(_ *wire.Delivery, connection context.Context) bool { return connection.Err() != nil })
 	st := state{struck: s.current.struck() && s.current.armed, subscribed: s.subscribed, holding: s.current.holding || s.current.timer != nil && s.current.reached != nil,
-		inHand: len(s.inHand) > 0,
-		moved:  s.moved, advanced: s.advanced, refused: cmp.Or(s.refused, s.program.Refused())}
+		inHand: len(s.inHand) > 0, armed: s.current.armed, away: s.habits.topic,
+		moved: s.moved, advanced: s.advanced, refused: cmp.Or(s.refused, s.program.Refused())}
 	for _, m := range s.messages {
 		if m.owed > 0 {
 			st.owed = append(st.owed, m)
 		}
 		st.away = st.away || m.ending == rejected || len(s.habits.events.detours(m)) > 0
+	}
+	if s.habits.offsets {
+		s.sortOwed(&st)
 	}
 	return st
 }
@@ -129,6 +134,7 @@ func (w *waiter) busy(ctx context.Context, st state) (bool, error) {
 	if ended {
 		w.ends++
 	}
+	w.peek(ctx, st)
 	if err != nil || !st.subscribed || st.holding || st.inHand && st.owed != nil {
 		return true, err
 	}
@@ -149,10 +155,10 @@ func (w *waiter) askBroker(ctx context.Context, st state) (err error) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.delayedIn != "" { // the message may be between two queues
+	if w.delayedIn != "" && !w.habits.topic { // the message may be between two queues
 		w.moved = asked
 	}
-	w.surveyed, w.delayedIn = asked, ""
+	w.surveyed, w.delayedIn = asked, w.backlog()
 	for _, m := range messagesOf(w.trials) {
 		if queue, returns := w.whereabouts(m); returns && w.seen.queues[queue].TTL < w.session.patience {
 			w.delayedIn = queue
@@ -161,17 +167,35 @@ func (w *waiter) askBroker(ctx context.Context, st state) (err error) {
 	switch {
 	case w.seen.queues[w.dest.Name()].Messages > 0 || w.empty.Before(w.moved):
 		w.empty = asked
-	case asked.Sub(w.empty) > droppedAfter:
+	default:
 		for _, m := range st.owed {
-			m.owed, m.ending = 0, cmp.Or(m.ending, dropped)
+			w.giveUpOn(m, asked.Sub(w.empty))
 		}
 	}
 	return nil
 }
 
+// giveUpOn stops waiting for a message if the tested queue or topic has been empty for long
+// enough. The caller holds the lock.
+func (w *waiter) giveUpOn(m *message, empty time.Duration) {
+	limit, end := droppedAfter, dropped
+	for at := range m.copies {
+		if !w.tested(at.Topic) { // the survey does not cover a retry topic
+			limit = w.session.patience / 2
+		}
+	}
+	if w.habits.offsets {
+		end = passedOver
+	}
+	if empty > limit {
+		m.owed, m.ending = 0, cmp.Or(m.ending, end)
+		clear(m.copies)
+	}
+}
+
 // resting reports whether nothing has moved for as long as the window demands.
 func (w *waiter) resting(ctx context.Context, st state) bool {
-	if time.Since(st.moved) < leastQuiet {
+	if time.Since(st.moved) < max(leastQuiet, w.commitWait(st)) {
 		return false
 	}
 	if w.seen.at.Before(st.moved) || time.Since(w.seen.at) > max(pollEvery, 2*w.seen.took) {

@@ -41,6 +41,9 @@ func (s *session) baseline(ctx context.Context) error {
 	if t.stall != nil {
 		return obstacle{errors.New(t.stall.cause.explain(t.stall.detail))}
 	}
+	if h.topic {
+		h.learn(h.many, h.one)
+	}
 	h.graceful, h.forks = s.program.Handles(syscall.SIGTERM), s.program.Forked(subscribed)
 	if err := s.completeBaseline(ctx); err != nil {
 		return err
@@ -73,7 +76,7 @@ func (s *session) completeBaseline(ctx context.Context) error {
 // follows at once, so that it has to wait for a whole period of a polling worker.
 func (s *session) observe(ctx context.Context, w window) (err error) {
 	t, h := s.trials[0], &s.habits
-	if h.many, err = s.sample(ctx, several, window{complete: h.lag * 5 / 4, missing: w.missing}); err != nil || t.stall != nil {
+	if h.many, err = s.sample(ctx, several, window{complete: h.lag * 5 / 4, missing: w.missing, hasty: true}); err != nil || t.stall != nil {
 		return err
 	}
 	if !s.done(s.trials[:1]) {
@@ -94,7 +97,10 @@ func (s *session) sample(ctx context.Context, count int, w window) (line, error)
 		s.blocked = notRecovered
 	} else if err == nil {
 		last := slices.MaxFunc(t.messages, func(a, b *message) int { return a.settled.Compare(b.settled) })
-		if last.deliveries > 0 {
+		if s.habits.offsets && len(t.messages) == several {
+			s.habits.learnLag(t.messages)
+		}
+		if last.deliveries > 0 && t.messages[len(t.messages)-1].owed == 0 {
 			s.habits.lag = max(s.habits.lag, s.moved.Sub(last.settled))
 		}
 	}
@@ -113,7 +119,9 @@ func (s *session) doubtBaseline(t *trial) error {
 	})
 	switch undelivered := every(func(m *message) bool { return m.deliveries == 0 }); {
 	case undelivered && (s.scenario.Send != "" || s.others > 0 || len(s.seen.times) > 0):
-		return fmt.Errorf("the proxy has seen no message from %s with the number {n} in its body or headers", s.dest.Name())
+		return fmt.Errorf("the proxy has seen no message from %s with the number {n} in its body, key or headers", s.dest.Name())
+	case undelivered && s.habits.offsets:
+		return fmt.Errorf("the program has passed over all messages in %s; if it filters them, set its tag with --header", s.dest.Name())
 	case unexplained && t.finding.Outcome == evidence.Lost:
 		return errors.New("the probe shows none of the messages")
 	case every(func(m *message) bool { return s.seen.times[m.Number] > 1 }):

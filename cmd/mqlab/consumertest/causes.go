@@ -21,6 +21,14 @@ var (
 		"write the duplicate marker and the work in one transaction, or let an unfinished claim expire"}
 	ackedEarly = &cause{"acked-early", evidence.Lost, "acknowledged before its work was stored",
 		"acknowledge a message only after its own work is committed"}
+	committedEarly = &cause{"committed-early", evidence.Lost, "a commit passed its offset before its work was stored",
+		"commit an offset only when all messages below that offset are done"}
+	timerCommit = &cause{"timer-commit", evidence.Lost, "a timer committed its offset before its work was stored",
+		"turn auto-commit off, or hand an offset to the client only after the work"}
+	startsAtLatest = &cause{"starts-at-latest", evidence.Lost, "the group had no offset yet, and the next instance began at the end of the topic",
+		"start at the earliest offset (auto.offset.reset=earliest), or commit when a partition is assigned"}
+	startsLater = &cause{"passed-over", evidence.Lost, "the next instance went on from a later offset",
+		"store an offset together with the work below that offset, and do not seek past it"}
 	ackedAtStop = &cause{"acked-at-stop", evidence.Lost, "acknowledged after SIGTERM although its work was not done",
 		"on SIGTERM, finish the messages in hand or leave them unacknowledged"}
 	childStopped = &cause{"child-stopped", evidence.Lost, "SIGTERM reached the child processes too, and unfinished work was acknowledged",
@@ -42,6 +50,9 @@ var (
 
 	redone = &cause{"redone", evidence.Duplicated, "handled %s times",
 		"store the message's ID under a unique key in the same transaction as the work"}
+	uncommitted  = &cause{"uncommitted", evidence.Duplicated, "done before this fault but not committed, so handled %s times", redone.advice}
+	offsetTooLow = &cause{"offset-too-low", evidence.Duplicated, "handled %s times; the program commits an offset that is one too low",
+		"commit the message's offset plus 1, and " + redone.advice}
 	eventRepeated = &cause{"event-repeated", evidence.Duplicated, "its event was published to %s more than once",
 		"give each event a stable ID, and let its consumers drop duplicates"}
 

@@ -15,7 +15,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 )
 
-// The test binary becomes one of the programs in programs_test.go if this variable names it.
+// The test binary becomes one of the programs in programs or topicPrograms if this variable names it.
 const envProgram = "CONSUMER_PROGRAM"
 
 const queue = "orders"
@@ -27,6 +27,10 @@ func TestMain(m *testing.M) {
 		os.Exit(m.Run())
 	}
 	check(os.Chdir(os.Getenv("DIR")))
+	if p, ok := topicPrograms[name]; ok {
+		p.run()
+		return
+	}
 	c := consumer{dial(cmp.Or(os.Getenv("ADDRESS"), "localhost"))}
 	programs[name].run(c)
 }

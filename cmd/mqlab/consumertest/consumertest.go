@@ -88,7 +88,7 @@ type obstacle struct{ error }
 
 // explore is the whole test after the baseline run.
 func (s *session) explore(ctx context.Context) error {
-	first, last := s.habits.faults(), s.habits.lastFaults(s.All)
+	first, last := s.habits.faults(), s.lastFaults()
 	s.planned = len(first) + len(turningPoints(s.habits.one.steps())) + len(last)
 	for _, f := range first {
 		if _, err := s.inject(ctx, f, s.habits.alternatives(f.Halt)...); err != nil {

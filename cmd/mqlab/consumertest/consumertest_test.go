@@ -74,14 +74,20 @@ func expect(t *testing.T, test *Test, verdict assert.Outcome) *Result {
 func testProgram(t *testing.T, name string) {
 	t.Helper()
 	p := programs[name]
+	expectCause(t, expect(t, newTest(t, name), p.verdict), p.cause)
+}
+
+// expectCause checks that a cause is among the findings. nil means that no finding has a cause.
+func expectCause(t *testing.T, r *Result, want *cause) {
+	t.Helper()
 	var causes []string
-	for _, run := range expect(t, newTest(t, name), p.verdict).Runs {
+	for _, run := range r.Runs {
 		if word := run.Report.Finding.Cause; word != "" {
 			causes = append(causes, word)
 		}
 	}
-	if p.cause == nil && causes != nil || p.cause != nil && !slices.Contains(causes, p.cause.word) {
-		t.Errorf("the causes are %q, want %v", causes, p.cause)
+	if want == nil && causes != nil || want != nil && !slices.Contains(causes, want.word) {
+		t.Errorf("the causes are %q, want %v", causes, want)
 	}
 }
 

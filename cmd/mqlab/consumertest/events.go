@@ -21,7 +21,8 @@ type publication struct {
 	wire.Publication
 	// to names the destination three times: exactly, by its exchange, and in general. The
 	// rougher names serve for a routing key that differs from message to message.
-	to [3]string
+	to   [3]string
+	read bool // the program has got the publication from another queue or topic
 }
 
 func (m *message) publish(p wire.Publication) {
@@ -31,7 +32,7 @@ func (m *message) publish(p wire.Publication) {
 		kind = " (as a copy)"
 	}
 	exchange := to[:strings.IndexByte(to, '/')+1]
-	m.published = append(m.published, publication{p, [3]string{to, exchange + "*" + kind, "any destination" + kind}})
+	m.published = append(m.published, publication{Publication: p, to: [3]string{to, exchange + "*" + kind, "any destination" + kind}})
 }
 
 // sort counts a message's events. The other publications are detours, and may come back.
@@ -115,7 +116,8 @@ func (s *session) awaitOutbox(ctx context.Context) error {
 	expected := slices.ContainsFunc(h.one, func(m moment.Moment) bool { return strings.Contains(strings.ToLower(m.Name()), "outbox") })
 	published := func() (found bool) {
 		s.locked(func() {
-			expected = expected || s.publisher || s.launcher.Accepted()-s.program.connected > s.program.subscriptions
+			spareConnection := !h.topic && s.launcher.Accepted()-s.program.connected > s.program.subscriptions
+			expected = expected || s.publisher || spareConnection
 			found = len(t.messages[len(t.messages)-1].published) > 0 || len(t.unmarked) > 0
 		})
 		return found

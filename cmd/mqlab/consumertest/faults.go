@@ -31,7 +31,7 @@ func (h *habits) faults() []labs.Injection {
 	first, pause, amid := before(moment.Place{Pattern: moment.Any}), h.inLongestPause(), h.amid()
 	return applicable([]row{
 		{acks, "six messages, before the first ack", several, 2, beforeAck, ""},
-		{acks, "six messages, after the first ack", several, 0, afterAck, ""},
+		{acks && !h.timed, "six messages, after the first ack", several, 0, afterAck, ""},
 		{acks && h.traced, "six messages, at a write after its ack", several, 0, labs.Strike{Moment: first.Moment, Acked: true, Slow: true}, ""},
 		{true, "SIGTERM in the longest pause", 0, 0, pause, labs.HowTerm},
 		{works && h.graceful, "SIGTERM in the handler", 0, 0, first, labs.HowTerm},
@@ -44,22 +44,40 @@ func (h *habits) faults() []labs.Injection {
 	})
 }
 
-// lastFaults returns the faults that come after the search. all adds the faults that take long
-// or seldom find more.
-func (h *habits) lastFaults(all bool) []labs.Injection {
+// lastFaults returns the faults that come after the search.
+func (s *session) lastFaults() (faults []labs.Injection) {
+	h := &s.habits
+	if h.one.index(moment.Ack) >= 0 {
+		faults = append(faults, labs.Injection{Name: "after the ack", Halt: labs.Strike{After: moment.Ack, Slow: h.traced}})
+		if h.topic { // the first message of an instance is often slow, and a commit may pass that message
+			faults = append(faults, labs.Injection{Name: "a new instance, six messages, after the first ack", Fresh: true, Messages: several, Halt: afterAck})
+		}
+	}
+	faults = append(faults, labs.Injection{Name: "on delivery", Fresh: !h.Vanishes && !h.topic, Meanwhile: 1, Halt: onDelivery})
+	if s.Protocol.HideCommits != nil {
+		faults = append(faults, labs.Injection{Name: "a new group, before its first commit", NewGroup: true, Meanwhile: 1, Halt: onDelivery})
+	}
+	if s.All {
+		return append(h.rareFaults(), faults...)
+	}
+	return faults
+}
+
+// rareFaults returns the faults that take long or seldom find more.
+func (h *habits) rareFaults() []labs.Injection {
 	acks := h.one.index(moment.Ack) >= 0
 	single := acks && (moment.Place{Pattern: moment.Ack}).Count(h.many, len(h.many)-1).Nth >= several
 	nthAck := func(n int) labs.Strike { return before(moment.Place{Pattern: moment.Ack, Nth: n}) }
-	return append(applicable([]row{
-		{acks, "after the ack", 0, 0, labs.Strike{After: moment.Ack, Slow: h.traced}, ""},
-		{all && acks, "SIGTERM before the ack", 0, 0, beforeAck, labs.HowTerm},
-		{all && acks, "at the first of 5", 5, 0, beforeAck, ""},
-		{all && single, "at the middle of 5", 5, 0, nthAck(3), ""},
-		{all && single, "at the last of 5", 5, 0, nthAck(5), ""},
-		{all && acks, "frozen, taken for dead", 0, 0, onDelivery, labs.HowFreeze},
-		{all && acks, "broker restarted", 0, 1, beforeAck, labs.HowRestartBroker},
-		{all && !h.Alone, "two at once", 0, 2 * several, onDelivery, labs.HowTwin},
-	}), labs.Injection{Name: "on delivery", Fresh: !h.Vanishes, Meanwhile: 1, Halt: onDelivery})
+	return applicable([]row{
+		{acks, "SIGTERM before the ack", 0, 0, beforeAck, labs.HowTerm},
+		{acks, "at the first of 5", 5, 0, beforeAck, ""},
+		{single, "at the middle of 5", 5, 0, nthAck(3), ""},
+		{single, "at the last of 5", 5, 0, nthAck(5), ""},
+		{acks, "frozen, taken for dead", 0, 0, onDelivery, labs.HowFreeze},
+		{acks, "broker restarted", 0, 1, beforeAck, labs.HowRestartBroker},
+		{!h.Alone, "two at once", 0, 2 * several, onDelivery, labs.HowTwin},
+		{h.topic, "all of it once more", 5, 0, onDelivery, labs.Rewind},
+	})
 }
 
 // startFaults returns crashes for a program that writes its stored data again at each start.
@@ -95,7 +113,7 @@ func before(p moment.Place) labs.Strike {
 
 // inLongestPause returns the place where a real SIGTERM most likely falls.
 func (h *habits) inLongestPause() labs.Strike {
-	l := slices.DeleteFunc(slices.Clone(h.one), func(m moment.Moment) bool { return m.Provisional })
+	l := h.handling()
 	s := onDelivery
 	i, pause := l.longestPause()
 	if i > 0 {
@@ -107,9 +125,10 @@ func (h *habits) inLongestPause() labs.Strike {
 
 // alternatives returns a rougher place for a strike whose moment may not come again.
 func (h *habits) alternatives(s labs.Strike) []labs.Strike {
-	switch i, _ := h.one.longestPause(); {
+	l := h.handling()
+	switch i, _ := l.longestPause(); {
 	case s.Delay > 0 && i > 0:
-		return []labs.Strike{{After: h.one[i].Verb, Delay: s.Delay, How: s.How}}
+		return []labs.Strike{{After: l[i].Verb, Delay: s.Delay, How: s.How}}
 	case s.Nth > 1:
 		s.Nth /= 2
 		return []labs.Strike{s}

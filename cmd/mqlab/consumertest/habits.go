@@ -24,6 +24,7 @@ const (
 // habits describe how the program works without a fault.
 type habits struct {
 	wire.Subscription
+	rhythm
 	many, one line          // for several messages at once, and for a single message
 	startup   time.Duration // until the subscription
 	lag       time.Duration // from the last ack until the work is done
@@ -34,6 +35,8 @@ type habits struct {
 	queues   map[string]brokers.Queue // before the test
 	sinks    map[string]bool          // queues that fill up without a fault
 
+	topic     bool // the program reads a topic
+	offsets   bool // the program acknowledges by committing offsets
 	traced    bool
 	graceful  bool // the main process handles SIGTERM
 	forks     bool
@@ -49,7 +52,7 @@ func (h *habits) recoveryWindow() window {
 	if len(h.unmarked) > 0 { // a late event would count for the next fault
 		return h.armedWindow()
 	}
-	return window{complete: h.lag * 5 / 4, missing: 2*h.lag + 2*pollEvery}
+	return window{complete: h.lag * 5 / 4, missing: 2*h.lag + 2*pollEvery, hasty: true}
 }
 
 func (h *habits) armedWindow() window {
@@ -77,8 +80,18 @@ func (h *habits) shortPatience() time.Duration { return 5*time.Second + 3*h.star
 
 // slowFor returns how long a write is held, so that a timer that acknowledges can fire.
 func (h *habits) slowFor() time.Duration {
-	_, pause := h.one.longestPause()
+	_, pause := h.handling().longestPause()
 	return leastQuiet + 2*pause
+}
+
+// handling returns the line of a single message without provisional writes. On a topic the line
+// ends before the ack, because the wait for a timer is no part of the handler.
+func (h *habits) handling() line {
+	l := slices.DeleteFunc(slices.Clone(h.one), func(m moment.Moment) bool { return m.Provisional })
+	if ack := l.index(moment.Ack); h.topic && ack > 1 {
+		return l[:ack]
+	}
+	return l
 }
 
 // String returns a description such as `acked one by one, 0.2 s to subscribe`.
@@ -87,6 +100,12 @@ func (h *habits) String() string {
 	switch {
 	case h.Settled:
 		mode = "never acked (auto-ack)"
+	case h.tooLow:
+		mode = "committed up to the last message but one"
+	case h.lags:
+		mode = "not committed to the broker"
+	case h.timed:
+		mode = fmt.Sprintf("acked within %.0f s, as if by a timer", h.period.Seconds())
 	case h.Prefetch == 1:
 		mode = "acked one by one"
 	case h.Prefetch == 0:
@@ -107,6 +126,15 @@ func (l line) index(verb string) int {
 	return slices.IndexFunc(l, func(m moment.Moment) bool { return m.Verb == verb })
 }
 
+func (l line) lastIndex(verb string) int {
+	for i, m := range slices.Backward(l) {
+		if m.Verb == verb {
+			return i
+		}
+	}
+	return -1
+}
+
 // duration returns the time until the last moment that mentions a message.
 func (l line) duration() time.Duration {
 	for _, m := range slices.Backward(l) {
@@ -120,12 +148,7 @@ func (l line) duration() time.Duration {
 // longestPause returns the moment that starts the longest pause before the last ack, or in the
 // whole line if there is no ack.
 func (l line) longestPause() (after int, pause time.Duration) {
-	end := len(l)
-	for i, m := range l {
-		if m.Verb == moment.Ack {
-			end = i + 1
-		}
-	}
+	end := cmp.Or(l.lastIndex(moment.Ack)+1, len(l))
 	for i := 1; i < end; i++ {
 		if gap := l[i].Time.Sub(l[i-1].Time); gap > pause {
 			after, pause = i-1, gap

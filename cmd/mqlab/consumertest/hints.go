@@ -23,8 +23,9 @@ func (s *session) hints() {
 		text    string
 	}{
 		{failed && s.program != nil && !s.habits.traced && s.launcher.Accepted() == 0, "the program has not connected to the proxy; --env NAME='${broker.url}' gives it the address"},
-		{s.others > 0, fmt.Sprintf("%d delivered messages had none of this test's numbers; keep {n} readable, and give the test an empty queue of its own", s.others)},
+		{s.others > 0, fmt.Sprintf("%d delivered messages had none of this test's numbers; keep {n} readable, and give the test an empty %s of its own", s.others, s.dest.Kind())},
 		{failed && s.trials[0].finding.Cause == discarded.word, "the program rejects messages without any fault; check that --message is what the program expects"},
+		{s.habits.tooLow, "the program commits an offset that is one too low: each start gets the latest message again"},
 		{s.habits.Transient, "the program declares its queue as not durable: a restart of the broker deletes the queue and its messages"},
 		{s.habits.stubborn, fmt.Sprintf("SIGTERM does not end the program: mqlab kills it after %s", graceTimeout)},
 	} {

@@ -27,6 +27,7 @@ type instance struct {
 
 	// Guarded by the session's lock.
 	killed, stopping bool // by a fault
+	used             bool // the instance has got a message
 	subscriptions    int
 	rewrites         line // changes about earlier messages before the subscription
 	output           tail
@@ -101,7 +102,7 @@ func (s *session) bury(ctx context.Context) error {
 	s.launcher.Flush()
 	s.program.buried = true
 	s.locked(func() { s.subscribed = false })
-	return nil
+	return s.leaveGroup(ctx)
 }
 
 // supervise restarts a program that has ended, as its platform would. The longer the program
@@ -125,6 +126,14 @@ func (s *session) supervise(ctx context.Context, stalled time.Duration) (ended b
 	})
 	if struck { // the fault has struck since await last looked
 		return false, nil
+	}
+	if s.habits.topic {
+		closing, cancel := context.WithTimeout(ctx, idleTimeout)
+		defer cancel()
+		s.launcher.Closed(closing) //nolint:errcheck // a second instance may be connected
+		if err := s.leaveGroup(ctx); err != nil {
+			return true, err
+		}
 	}
 	return true, s.start(ctx)
 }

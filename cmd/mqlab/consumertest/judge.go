@@ -34,7 +34,7 @@ func (s *session) judge(t *trial) evidence.Finding {
 	if t.stall != nil {
 		blame(t.stall.cause, t.stall.detail)
 	}
-	for _, m := range slices.Concat(t.erased, t.messages) {
+	for _, m := range slices.Concat(t.erased, t.messages, t.repeated) {
 		handled := evidence.Handled{ID: m.Envelope.MessageID, Times: s.seen.times[m.Number], Outcome: evidence.Once}
 		if c, detail := s.fate(t, m); c != nil {
 			handled.Outcome = c.outcome
@@ -63,13 +63,15 @@ func (s *session) fate(t *trial, m *message) (c *cause, detail string) {
 	switch {
 	case m.trial != t && times == 0:
 		return erased, ""
+	case slices.Contains(t.repeated, m):
+		return s.whyRedone(uncommitted), strconv.Itoa(times)
 	case m.trial != t, m.erased && times == 0: // only one of the two trials is to blame
 		return nil, ""
 	case t.stall != nil && slices.Contains(t.stall.messages, m):
 		return t.stall.cause, t.stall.detail
-	case times > 1:
-		return redone, strconv.Itoa(times)
-	case m.owed > 0:
+	case times-m.repeats > 1:
+		return s.whyRedone(redone), strconv.Itoa(times)
+	case m.owed > 0 && (!s.habits.offsets || !s.finished(m)):
 		return waiting, s.dest.Name()
 	case returns, queue != "" && (times == 0 || missing != ""):
 		return waiting, queue
@@ -85,9 +87,16 @@ func (s *session) fate(t *trial, m *message) (c *cause, detail string) {
 	return nil, ""
 }
 
+func (s *session) whyRedone(usual *cause) *cause {
+	if s.habits.tooLow {
+		return offsetTooLow
+	}
+	return usual
+}
+
 func (s *session) whyLost(m *message) (c *cause, detail string) {
 	for _, p := range s.habits.events.detours(m) {
-		if bytes.Equal(p.Body, m.body) {
+		if !p.read && bytes.Equal(p.Body, m.body) {
 			return misrouted, p.To
 		}
 	}
@@ -99,6 +108,10 @@ func (s *session) whyLost(m *message) (c *cause, detail string) {
 		return autoAck, ""
 	case m.ending == dropped:
 		return expired, ""
+	case m.ending == passedOver && m.trial.NewGroup:
+		return startsAtLatest, ""
+	case m.ending == passedOver:
+		return startsLater, ""
 	case m.ending == rejected:
 		return discarded, ""
 	case m.ending == ackedStopping && how == labs.HowTermGroup:
@@ -107,6 +120,10 @@ func (s *session) whyLost(m *message) (c *cause, detail string) {
 		return ackedAtStop, ""
 	case m.redelivered:
 		return skipped, ""
+	case s.habits.offsets && s.habits.timed:
+		return timerCommit, ""
+	case s.habits.offsets:
+		return committedEarly, ""
 	}
 	return ackedEarly, ""
 }

@@ -55,7 +55,7 @@ func (s *session) look(ctx context.Context) {
 		}
 	}
 	for n, m := range s.messages {
-		if how == probeSent && len(m.published) > 0 {
+		if how == probeSent && slices.ContainsFunc(m.published, func(p publication) bool { return !p.Returned }) {
 			times[n] = 1 // the events are counted by destination when the message is judged
 		}
 	}
@@ -69,16 +69,22 @@ func (s *session) look(ctx context.Context) {
 func (s *session) done(trials []*trial) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return !slices.ContainsFunc(messagesOf(trials), func(m *message) bool {
-		missing, _ := s.habits.events.check(m)
-		unmarked, _ := s.habits.unmarked.compare(m.trial.unmarked, len(m.trial.messages))
-		return s.seen.times[m.Number] == 0 || missing != "" || unmarked != ""
-	})
+	return !slices.ContainsFunc(messagesOf(trials), func(m *message) bool { return !s.finished(m) })
+}
+
+// finished reports whether a message has its row and its events. The caller holds the lock.
+func (s *session) finished(m *message) bool {
+	missing, _ := s.habits.events.check(m)
+	unmarked, _ := s.habits.unmarked.compare(m.trial.unmarked, len(m.trial.messages))
+	return s.seen.times[m.Number] > 0 && missing == "" && unmarked == ""
 }
 
 // whereabouts returns the queue in which a message may wait that the program has rejected or
 // published again, and whether the message returns from there by itself. The caller holds the lock.
 func (s *session) whereabouts(m *message) (queue string, returns bool) {
+	if s.habits.topic {
+		return s.copiedTo(m)
+	}
 	detours := s.habits.events.detours(m)
 	whole, expires := m.ending == rejected || m.ending == dropped, false
 	if !whole && len(detours) == 0 {
@@ -108,7 +114,7 @@ func (s *session) whereabouts(m *message) (queue string, returns bool) {
 // lastLook starts the program once more, waits until nothing moves, and reads the probe.
 func (s *session) lastLook(ctx context.Context, trials []*trial) error {
 	s.Status("last look")
-	if err := s.stop(ctx); err != nil {
+	if err := s.retire(ctx); err != nil {
 		return err
 	}
 	if s.blocked != "" { // the program has had its time

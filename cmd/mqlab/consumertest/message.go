@@ -3,6 +3,7 @@ package consumertest
 import (
 	"bytes"
 	"cmp"
+	"maps"
 	"regexp"
 	"slices"
 	"time"
@@ -17,9 +18,12 @@ type message struct {
 	trial   *trial
 	suspect bool // not done when its trial ended
 	erased  bool // a later fault has removed the message from the probe
+	repeats int  // rows that later faults have added
 
-	owed        int    // copies that are in the queue or in the program's hands
-	body        []byte // as delivered
+	copies      map[wire.Position]*instance // in topics: delivered and not acknowledged, with the instance that got each
+	deliveredIn *trial                      // during which the latest delivery came
+	owed        int                         // copies that are in the queue or in the program's hands
+	body        []byte                      // as delivered
 	deliveries  int
 	redelivered bool // delivered both before and after the fault
 	settled     time.Time
@@ -37,36 +41,56 @@ const (
 	ackedStopping // between SIGTERM and the program's end
 	autoAcked
 	rejected
-	dropped // by the broker
+	dropped    // by the broker
+	passedOver // the program went on from a later offset
 )
 
-// deliver notes a delivery. fromTested is false for the program's other queues.
-func (m *message) deliver(d *wire.Delivery, fromTested bool) {
+// deliver notes a delivery to an instance. fromTested is false for the program's other queues.
+func (m *message) deliver(d *wire.Delivery, to *instance, fromTested bool) {
 	m.redelivered = m.redelivered || m.deliveries > 0 && m.trial.struck()
+	inTopic := d.At != wire.Position{}
 	switch {
 	case m.deliveries == 0:
 		m.owed, m.body = 1, bytes.Clone(d.Body)
-	case d.Redelivered == "true":
+	case m.copies[d.At] != nil, !inTopic && d.Redelivered == "true":
 		m.owed = max(1, m.owed)
 	default:
 		m.owed++
-		if fromTested {
-			m.cameBack(d)
-		}
+		m.cameBack(d, fromTested)
+	}
+	if inTopic {
+		m.copies[d.At] = to
 	}
 	m.deliveries++
 }
 
-// cameBack forgets the publication that has led to a delivery. Such a copy is no event.
-func (m *message) cameBack(d *wire.Delivery) {
+// settle notes that deliveries have left the broker. The deliveries may belong to other messages too.
+func (m *message) settle(ds []*wire.Delivery, end ending) {
+	for _, d := range ds {
+		delete(m.copies, d.At)
+	}
+	m.owed, m.ending, m.settled = max(len(m.copies), m.owed-1), end, time.Now()
+}
+
+func (m *message) heldBy(i *instance) bool {
+	return slices.Contains(slices.Collect(maps.Values(m.copies)), i)
+}
+
+// cameBack finds the publication that has led to a delivery. A copy in the tested queue is no event.
+func (m *message) cameBack(d *wire.Delivery, fromTested bool) {
 	found := -1
 	for i, p := range m.published {
-		if bytes.Equal(p.Body, d.Body) && (found < 0 || m.published[found].To != d.From) {
+		mayLead := !p.read && (d.At == wire.Position{} || p.To == d.From) // only a queue gets messages from elsewhere
+		if mayLead && bytes.Equal(p.Body, d.Body) && (found < 0 || m.published[found].To != d.From) {
 			found = i
 		}
 	}
-	if found >= 0 {
+	switch {
+	case found < 0:
+	case fromTested:
 		m.published = slices.Delete(m.published, found, found+1)
+	case m.published[found].To == d.From:
+		m.published[found].read = true
 	}
 }
 

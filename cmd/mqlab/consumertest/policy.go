@@ -28,6 +28,9 @@ func (s *session) applyPolicy() {
 	if to := s.unchecked(); to != "" {
 		s.omit(labs.Injection{Name: "lost events to " + to}, "the program does not publish equally often for every message")
 	}
+	if s.habits.lags && !s.habits.tooLow {
+		s.omit(labs.Injection{Name: "crashes at commits"}, fmt.Sprintf("finished messages were still uncommitted after %s", s.firstCommitWait()))
+	}
 	if s.skipped > 0 {
 		s.omit(labs.Injection{Name: fmt.Sprintf("%d more crash points", s.skipped)}, "--all tries every point")
 	}
@@ -43,10 +46,12 @@ func (s *session) blind() string {
 			return "the program writes " + paths[0] + " through memory (mmap), where mqlab cannot stop it"
 		}
 	}
+	transacts := false
+	s.locked(func() { transacts = s.transacts })
 	switch {
 	case s.habits.deferred:
 		return "the baseline run's work appeared only after a restart; raise --settle above the interval of the program's worker"
-	case !slices.ContainsFunc(s.habits.one, moment.Moment.Works):
+	case !transacts && !slices.ContainsFunc(s.habits.one, moment.Moment.Works):
 		return "mqlab has seen none of the writes that the probe reads"
 	}
 	return ""

@@ -26,7 +26,7 @@ type post struct {
 func (s *session) send(ctx context.Context, t *trial, count int) error {
 	first, err := labs.Reserve(s.State, labs.FreshNumber(), int64(count))
 	for n := first; n < first+int64(count) && err == nil; n++ {
-		m := &message{Fixture: s.scenario.Generate("", n), trial: t, owed: 1, work: map[string]bool{}}
+		m := &message{Fixture: s.scenario.Generate("", n), trial: t, owed: 1, work: map[string]bool{}, copies: map[wire.Position]*instance{}}
 		s.locked(func() {
 			s.messages[m.Number], t.messages = m, append(t.messages, m)
 			t.log = append(t.log, newEntry("producer", m, s.Driver.SentWord(), "destination", s.dest.Name()))

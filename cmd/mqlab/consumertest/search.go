@@ -62,10 +62,17 @@ func (s *session) observeAgain(ctx context.Context) error {
 	if len(s.habits.events) > known {
 		w.missing = s.patience
 	}
-	if _, err := s.sample(ctx, 1, w); err != nil || s.blocked != "" { // the first message is not typical
+	if err := s.warmUp(ctx, w); err != nil || s.blocked != "" {
 		return err
 	}
 	return s.observe(ctx, w)
+}
+
+// warmUp sends a message without a fault, because the first message of an instance is not typical.
+func (s *session) warmUp(ctx context.Context, w window) error {
+	w.hasty = true
+	_, err := s.sample(ctx, 1, w)
+	return err
 }
 
 func (s *session) limit(points []int, most int) []int {
@@ -86,7 +93,7 @@ func (s *session) crashBefore(ctx context.Context, steps line, i, messages int) 
 	}
 	// A new instance first connects and prepares statements, which would shift the count.
 	if f.Halt.Nth > 1 && s.blocked == "" {
-		if _, err := s.sample(ctx, 1, s.habits.armedWindow()); err != nil {
+		if err := s.warmUp(ctx, s.habits.armedWindow()); err != nil {
 			return nil, err
 		}
 	}

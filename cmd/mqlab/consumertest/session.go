@@ -53,6 +53,8 @@ type session struct {
 	refused      error           // why the proxy cannot follow the program
 	missing      bool            // the program expects its queue to exist
 	elsewhere    string          // another queue that the program reads
+	reads        map[string]bool // all queues and topics that the program has subscribed to
+	transacts    bool            // the program publishes and acknowledges in one transaction
 	publisher    bool            // the program has prepared to publish
 	greetings    map[string]bool // the messages that the program publishes when it starts
 	padded       int             // the width of a number that may touch other digits; else 0
@@ -64,7 +66,8 @@ func newSession(t *Test) *session {
 	s := &session{Test: t, scenario: sc, dest: sc.DestinationOf(""), began: time.Now(), patience: cmp.Or(sc.Timeout.Std(), defaultPatience),
 		post: &post{Test: t}, messages: map[string]*message{}, inHand: map[*wire.Delivery]context.Context{}}
 	s.habits.events, s.greetings = events{}, map[string]bool{}
-	if touchesDigit.MatchString(sc.Message + sc.Send) {
+	s.habits.topic, s.habits.offsets, s.reads = s.dest.Topic != "", t.Protocol.Offsets != nil, map[string]bool{}
+	if touchesDigit.MatchString(sc.Templates()) {
 		s.padded = len(strconv.FormatInt(labs.FreshNumber(), 10))
 	}
 	s.begin(labs.Injection{Name: "baseline run"})
@@ -75,6 +78,11 @@ func newSession(t *Test) *session {
 func (s *session) open(ctx context.Context) (err error) {
 	if err := launch.CheckCommand(s.scenario.Test.Command); err != nil {
 		return obstacle{err}
+	}
+	if s.habits.topic {
+		if err := s.prepareTopic(ctx); err != nil {
+			return err
+		}
 	}
 	if s.habits.queues, err = s.survey(ctx); err != nil {
 		return err
@@ -101,11 +109,13 @@ func (s *session) survey(ctx context.Context) (all map[string]brokers.Queue, err
 	if s.inspector == nil {
 		s.inspector, err = s.Driver.OpenInspector(ctx, s.Broker.Origin().Address)
 	}
-	if err == nil {
-		all, err = s.inspector.(brokers.Surveyor).Survey(ctx, s.dest)
+	if surveyor, ok := s.inspector.(brokers.Surveyor); ok {
+		all, err = surveyor.Survey(ctx, s.dest)
+	} else if err == nil {
+		all, err = s.surveyTopic(ctx)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("ask the broker for its queues: %w", err)
+		return nil, fmt.Errorf("ask the broker about %s: %w", s.dest.Name(), err)
 	}
 	return all, nil
 }
@@ -127,6 +137,9 @@ func (s *session) close(ctx context.Context) {
 	}
 	if s.launcher != nil {
 		s.launcher.Close()
+		if !died(s.Broker) {
+			s.leaveGroup(context.WithoutCancel(ctx)) //nolint:errcheck // the members' sessions expire anyway
+		}
 	}
 	s.disconnect(ctx)
 }

@@ -17,10 +17,6 @@ const (
 	gatherTimeout = 500 * time.Millisecond
 	// idleTimeout bounds the wait for the threads of a program to sleep.
 	idleTimeout = time.Second
-	// slowBudget is the total time for which writes are held so that a timer can fire.
-	slowBudget = 6 * time.Second
-	// mostSlowed bounds the number of writes that one fault holds.
-	mostSlowed = 24
 	// longestLine bounds the moments that are kept of one trial.
 	longestLine = 100_000
 )
@@ -30,17 +26,19 @@ var errStruck = errors.New("a fault has struck")
 
 // strike is the state of a fault that waits for its place.
 type strike struct {
-	armed   bool                     // the driving goroutine waits for the strike
-	reached func(moment.Moment) bool // nil: the fault cannot strike any more
-	passed  string                   // the moment after which the fault is to strike
-	timer   *time.Timer
-	where   string        // the moment at which the fault has struck
-	sent    chan struct{} // closed when all messages are in the queue; deliveries wait for it
-	awaited int           // deliveries that the program's first action waits for
-	slowed  map[string]bool
-	slowFor time.Duration
-	holding bool // a write is being slowed
-	fed     int  // the index of the first message that was sent for this attempt
+	armed    bool                     // the driving goroutine waits for the strike
+	reached  func(moment.Moment) bool // nil: the fault cannot strike any more
+	passed   string                   // the moment after which the fault is to strike
+	timer    *time.Timer
+	where    string        // the moment at which the fault has struck
+	sent     chan struct{} // closed when all messages are in the queue; deliveries wait for it
+	batching bool          // fetches come back empty until all messages are in the topic
+	awaited  int           // deliveries that the program's first action waits for
+	slowed   map[string]bool
+	slowFor  time.Duration
+	rhythm   rhythm // a copy for the goroutines of the proxy and the tracer
+	holding  bool   // a write is being slowed
+	fed      int    // the index of the first message that was sent for this attempt
 }
 
 // arm starts a new line for count messages. Deliveries wait until release is called.
@@ -49,7 +47,8 @@ func (s *session) arm(t *trial, count int) (release func()) {
 	defer s.mu.Unlock()
 	sent := make(chan struct{})
 	s.current, t.line = t, nil
-	t.strike = strike{armed: true, sent: sent, awaited: min(count, cmp.Or(s.subscription.Prefetch, count)), slowed: map[string]bool{}, slowFor: s.habits.slowFor(), fed: len(t.messages)}
+	t.strike = strike{armed: true, sent: sent, batching: count > 1, rhythm: s.habits.rhythm,
+		awaited: min(count, cmp.Or(s.subscription.Prefetch, count)), slowed: map[string]bool{}, slowFor: s.habits.slowFor(), fed: len(t.messages)}
 	if t.Halt != (labs.Strike{}) {
 		t.reached = t.Halt.Place().Finder()
 	}
@@ -94,12 +93,13 @@ func (s *session) pass(ctx context.Context, m moment.Moment, happen func() error
 
 // survivable reports whether the moment still happens at which such a fault strikes.
 func survivable(how string) bool {
-	return slices.Contains([]string{labs.HowTerm, labs.HowTermGroup, labs.HowFreeze, labs.HowTwin}, how)
+	return slices.Contains([]string{labs.HowTerm, labs.HowTermGroup, labs.HowFreeze, labs.HowTwin, labs.Rewind}, how)
 }
 
 // place adds a moment to a trial's line, and reports whether the fault has struck before it.
 func (s *session) place(t *trial, m moment.Moment) bool {
 	own := slices.ContainsFunc(m.Numbers, func(n string) bool { return s.messages[n].trial == t })
+	own = own || t.rhythm.lags && m.Verb == moment.Ack // a lagging commit covers only earlier messages
 	switch {
 	case t.struck():
 		t.recovery = append(t.recovery[:min(len(t.recovery), longestLine)], m)
@@ -139,7 +139,7 @@ func (s *session) fire(t *trial, where string) bool {
 		status, s.subscribed = "cut", false
 	case labs.HowFreeze:
 		s.program.Signal(syscall.SIGSTOP, true)
-	case labs.HowTwin:
+	case labs.HowTwin, labs.Rewind:
 	default:
 		s.program.Kill()
 		status, s.program.killed = "crash_injected", true
@@ -176,40 +176,4 @@ func (s *session) late(m moment.Moment) bool {
 	return m.Works() && (!open || slices.ContainsFunc(ours, func(o *message) bool {
 		return o.owed == 0 && len(o.work) == 0 && slices.Contains(m.Numbers, o.Number)
 	}))
-}
-
-// slow holds a write for the trial's first message while the program's other threads run on.
-// It reports whether that message was acknowledged in the meantime.
-func (s *session) slow(ctx context.Context, m moment.Moment) (overtaken bool) {
-	s.mu.Lock()
-	t, program := s.current, s.program
-	if !t.slows(m) {
-		s.mu.Unlock()
-		return false
-	}
-	first, least := t.messages[t.fed], t.slowFor
-	if time.Duration(len(t.slowed))*least > slowBudget {
-		least = leastQuiet
-	}
-	t.holding, t.slowed[m.Name()] = true, true
-	s.mu.Unlock()
-	began := time.Now()
-	until(ctx, least+idleTimeout, func() bool {
-		idle, alone := program.Idle()
-		gone := s.launcher.Drained(ctx) != nil
-		s.locked(func() { overtaken = first.owed == 0 })
-		return overtaken || gone || alone || idle && time.Since(began) > least
-	})
-	s.locked(func() { t.holding = false })
-	return overtaken
-}
-
-// slows reports whether the trial's fault holds this write.
-func (t *trial) slows(m moment.Moment) bool {
-	if !t.Halt.Slow || t.reached == nil || len(t.line) == 0 || t.holding || t.slowed[m.Name()] || len(t.slowed) >= mostSlowed {
-		return false
-	}
-	ours := t.messages[t.fed:]
-	mentioned := slices.IndexFunc(ours, func(o *message) bool { return slices.Contains(m.Numbers, o.Number) })
-	return ours[0].owed > 0 && mentioned <= 0
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -19,6 +20,7 @@ type trial struct {
 	began, ended time.Time
 	stall        *stall     // why the program did not recover
 	erased       []*message // messages of earlier trials that this fault removed from the probe
+	repeated     []*message // uncommitted messages of earlier trials that this fault has duplicated
 	left         int        // how often the probe showed the first message right after the crash
 	finding      evidence.Finding
 	needs        []labs.Injection // the faults that repeat the failure
@@ -62,17 +64,24 @@ func (s *session) inject(ctx context.Context, f labs.Injection, alternatives ...
 	if reason := s.impossible(f); reason != "" {
 		return s.omit(f, reason), nil
 	}
-	if f.Fresh {
-		if err := s.stop(ctx); err != nil {
+	if s.needsRestart(f) {
+		if err := s.retire(ctx); err != nil {
 			return nil, err
 		}
 	}
 	t, before := s.begin(f), s.seen.times
 	s.progress(t.Name)
-	err := s.feed(ctx, t, max(1, f.Messages), s.habits.armedWindow())
+	if f.NewGroup {
+		if joined, err := s.joinAsNew(ctx, t); !joined {
+			return t, err
+		}
+	}
+	w := s.habits.armedWindow()
+	w.hasty = f.Halt.Acked && f.Halt.Slow // the timer fires while a write is held
+	err := s.feed(ctx, t, max(1, f.Messages), w)
 	for ; err == nil && t.stall == nil && !t.struck() && len(alternatives) > 0; alternatives = alternatives[1:] {
 		s.locked(func() { t.Halt = alternatives[0] })
-		err = s.feed(ctx, t, max(1, f.Messages), s.habits.armedWindow())
+		err = s.feed(ctx, t, max(1, f.Messages), w)
 	}
 	if err == nil && t.struck() {
 		err = s.recover(ctx, t)
@@ -85,9 +94,19 @@ func (s *session) inject(ctx context.Context, f labs.Injection, alternatives ...
 	return t, nil
 }
 
+// needsRestart reports whether the running instance is too old for a fault.
+func (s *session) needsRestart(f labs.Injection) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	asGoodAsNew := s.habits.topic && !s.program.used && !f.Halt.Starting
+	return f.NewGroup || f.Fresh && !asGoodAsNew
+}
+
 // impossible returns why a fault cannot be tried, or "".
 func (s *session) impossible(f labs.Injection) string {
 	switch origin := s.Broker.Origin(); {
+	case f.NewGroup && s.Protocol.HideCommits == nil:
+		return "mqlab cannot make a group look new on this broker"
 	case f.Halt.How != labs.HowRestartBroker, s.blocked != "":
 		return s.blocked
 	case slices.Contains(origin.Lacks, brokers.Durable):
@@ -117,6 +136,10 @@ func (s *session) recover(ctx context.Context, t *trial) (err error) {
 	case labs.HowCut: // the program reconnects, or it ends and is restarted
 	case labs.HowFreeze, labs.HowTwin:
 		return s.rival(ctx, t)
+	case labs.Rewind:
+		if err = s.rewind(ctx, t); err != nil {
+			return err
+		}
 	case labs.HowRestartBroker:
 		s.disconnect(ctx)
 		if err = s.Broker.Act(ctx, brokers.Restart); err != nil {
@@ -132,7 +155,7 @@ func (s *session) recover(ctx context.Context, t *trial) (err error) {
 	if err = s.send(ctx, t, t.Meanwhile); err != nil {
 		return err
 	}
-	t.stall, err = s.await(ctx, s.habits.recoveryWindow(), t)
+	t.stall, err = s.awaitRecovery(ctx, t)
 	return err
 }
 
@@ -149,6 +172,7 @@ func (s *session) review(t *trial, before map[string]int) {
 		s.habits.sweeps = s.habits.sweeps || m.suspect && done
 		m.suspect = !done && !s.habits.exclusive && s.seen.err == nil
 	}
+	s.blameRepeats(t, before)
 	if s.confirming || s.habits.exclusive || s.seen.err != nil {
 		return
 	}
@@ -157,6 +181,22 @@ func (s *session) review(t *trial, before map[string]int) {
 		s.Say("  %s: %s is not done yet", t.Name, f.With(f.Outcome)[0])
 	case f.Outcome.Failed() && !f.Warning:
 		s.Say("  %s: %s", t.Name, f.Outcome)
+	}
+}
+
+// blameRepeats charges a fault with the duplicates of earlier messages that came again after it.
+func (s *session) blameRepeats(t *trial, before map[string]int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, n := range slices.Sorted(maps.Keys(before)) {
+		m := s.messages[n]
+		cameAgain := m.trial != t && m.deliveredIn == t
+		if added := s.seen.times[n] - before[n]; s.habits.offsets && cameAgain && added > 0 {
+			m.repeats, t.repeated = m.repeats+added, append(t.repeated, m)
+		}
+	}
+	if i := len(s.trials) - 2; t.repeated != nil && i > 0 && s.trials[i].struck() {
+		t.needs = injections(s.trials[i:])
 	}
 }
 

@@ -3,12 +3,14 @@ package consumertest
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"strconv"
 	"time"
 
 	"mqlab/cmd/mqlab/consumertest/launch"
 	"mqlab/gate/moment"
 	"mqlab/gate/wire"
+	"mqlab/labs"
 )
 
 // The session is the proxy's wire.Watcher. These methods turn its calls into moments.
@@ -21,8 +23,15 @@ func (s *session) Subscribed(sub wire.Subscription) {
 		return
 	}
 	s.program.subscriptions++
-	if !s.tested(sub.To) {
-		s.elsewhere = sub.To
+	s.reads[sub.To] = true
+	switch {
+	case !s.tested(sub.To):
+		s.elsewhere = cmp.Or(s.elsewhere, sub.To)
+		return
+	case sub.By != "" && sub.By != s.dest.Readers():
+		s.refused = fmt.Errorf("the command reads %s in the group %s, not in %s; name its group with --group", sub.To, sub.By, s.dest.Readers())
+		return
+	case sub.Standby && s.current.Halt.How != labs.HowTwin:
 		return
 	}
 	if !s.subscribed {
@@ -56,10 +65,14 @@ func (s *session) Delivered(ctx context.Context, d *wire.Delivery) error {
 	err := s.pass(ctx, moment.Moment{Verb: moment.Delivery, Numbers: numbers}, func() error {
 		for _, n := range numbers {
 			m := s.messages[n]
-			m.deliver(d, s.tested(d.From))
+			m.deliver(d, s.program, s.tested(d.From))
+			m.deliveredIn, s.program.used = s.current, true
 			m.trial.awaited--
 			m.trial.note(m, "received", "redelivered", d.Redelivered)
-			s.inHand[d], s.moved = ctx, time.Now()
+			s.moved = time.Now()
+			if !s.habits.topic {
+				s.inHand[d] = ctx
+			}
 		}
 		if d.Settled {
 			s.settle([]*wire.Delivery{d}, numbers, autoAcked)
@@ -72,12 +85,14 @@ func (s *session) Delivered(ctx context.Context, d *wire.Delivery) error {
 	return nil
 }
 
-func (s *session) Acknowledged(ctx context.Context, ds []*wire.Delivery, forward func() error) error {
-	numbers := s.about(ds...)
+func (s *session) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []wire.Publication, forward func() error) error {
+	numbers, publishes := s.about(ds...), s.publishes(sent)
 	return s.pass(ctx, moment.Moment{Verb: moment.Ack, Numbers: numbers}, func() error {
 		if err := forward(); err != nil {
 			return err
 		}
+		s.publish(sent, publishes)
+		s.transacts = s.transacts || sent != nil
 		end := acked
 		if s.program.stopping {
 			end = ackedStopping
@@ -102,9 +117,34 @@ func (s *session) GivenBack(ds []*wire.Delivery, again bool) error {
 	})
 }
 
-func (s *session) Published(p wire.Publication) error {
-	m := moment.Moment{Verb: moment.Publish, Target: p.To, Numbers: s.mentioned(wire.Unzipped(p.Body), p.Labels)}
-	happen := func() error {
+// Published makes one moment of a batch, because the broker gets all of its messages or none.
+func (s *session) Published(ctx context.Context, sent []wire.Publication) error {
+	publishes := s.publishes(sent)
+	m := moment.Moment{Verb: moment.Publish, Target: sent[0].To}
+	for _, p := range publishes {
+		m.Numbers = append(m.Numbers, p.Numbers...)
+	}
+	if s.habits.topic { // an ack can overtake the publish on another connection
+		m.Late = s.slow(ctx, m)
+	}
+	return s.pass(ctx, m, func() error {
+		s.publish(sent, publishes)
+		return nil
+	})
+}
+
+// publishes returns a moment for each publication.
+func (s *session) publishes(sent []wire.Publication) (all line) {
+	for _, p := range sent {
+		all = append(all, moment.Moment{Verb: moment.Publish, Target: p.To, Numbers: s.mentioned(wire.Unzipped(p.Body), p.Labels)})
+	}
+	return all
+}
+
+// publish notes publications that reach the broker. The caller holds the lock.
+func (s *session) publish(sent []wire.Publication, publishes line) {
+	for i, p := range sent {
+		m := publishes[i]
 		for _, n := range m.Numbers {
 			s.messages[n].publish(p)
 		}
@@ -114,14 +154,7 @@ func (s *session) Published(p wire.Publication) error {
 			s.current.unmarked[moment.General(p.To)]++
 		}
 		s.worked(m, "published")
-		return nil
 	}
-	if p.Committed { // too late for a fault
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		return happen()
-	}
-	return s.pass(context.Background(), m, happen)
 }
 
 // changed is called by the tracer before each lasting change.
@@ -167,11 +200,12 @@ func (s *session) settle(ds []*wire.Delivery, numbers []string, end ending) {
 		delete(s.inHand, d)
 	}
 	for _, n := range numbers {
-		m, now := s.messages[n], time.Now()
+		m := s.messages[n]
+		s.moved = time.Now()
 		if m.ending == unsettled {
-			s.advanced = now
+			s.advanced = s.moved
 		}
-		m.owed, m.ending, m.settled, s.moved = max(0, m.owed-1), end, now, now
+		m.settle(ds, end)
 	}
 }
 

@@ -64,14 +64,12 @@ type foreign struct {
 	striking  sync.Mutex                    // held by who ends the program
 	armed     atomic.Pointer[labs.Envelope] // the message in hand when the program is to end at a write of its own
 	writes    atomic.Int64                  // what it has changed since the first delivery; below 0: nobody can tell
-	counting  sync.WaitGroup                // who does it
 	acks      atomic.Int64                  // how often it has acknowledged
 	end       atomic.Pointer[string]        // how the program has ended; nil while it runs
 	others    atomic.Int64                  // deliveries of messages that are not the run's
 	again     atomic.Bool                   // a message came again
 	held      atomic.Bool                   // it was kept waiting with a message in hand: another instance may have done it
-	tracing   sync.Once
-	received  atomic.Int64 // deliveries of the run's messages
+	received  atomic.Int64                  // deliveries of the run's messages
 }
 
 // command ends the program when the runner asks for the end, and itself when the
@@ -90,6 +88,12 @@ func (r *role) command(ctx context.Context) error {
 		return err
 	}
 	defer c.proxy.Close()
+	if err := c.proxy.Untraced; err != nil {
+		if needsTracing(c.step.Halt) {
+			return fmt.Errorf("halt at a write of the command: %w", err)
+		}
+		c.writes.Store(-1)
+	}
 	door, err := gate.Listen(ctx)
 	if err != nil {
 		return err
@@ -103,7 +107,6 @@ func (r *role) command(ctx context.Context) error {
 	err = c.watch(ctx, over)
 	r.killProgram()
 	c.proxy.Close() // nothing follows the last line
-	c.counting.Wait()
 	c.bury()
 	if err == nil {
 		c.log.line("done", labs.Pair{Key: c.dest.Kind(), Value: c.dest.Name()}, number("received", c.received.Load()), number("writes", c.writes.Load()),

@@ -33,14 +33,9 @@ func (c *foreign) strike(ctx context.Context, cp gate.Checkpoint, e labs.Envelop
 			c.die(e)
 		})
 		return nil
-	case h.Before != "" && c.proxy.Untraced != nil:
-		c.Refused(fmt.Errorf("halt before %s: %w", h.Before, c.proxy.Untraced))
-		return nil
-	case h.Before != "", atWrite(h) && c.proxy.Untraced == nil:
+	case h.Before != "", atWrite(h):
 		c.armed.Store(&e) // see traced
 		return nil
-	case atWrite(h):
-		return c.arm(ctx, max(1, h.Write), h.How == labs.HowTerm, e) // the message goes on, and the program's own call is the moment
 	}
 	c.striking.Lock()
 	if h.How == labs.HowTerm {
@@ -87,18 +82,4 @@ func (c *foreign) awaitEnd(patience time.Duration) (how string) {
 			return ""
 		}
 	}
-}
-
-// slow makes the program's first file and its first write to one take their time.
-func (c *foreign) slow(ctx context.Context, delay time.Duration) {
-	const toFiles = "fsync,fdatasync,msync,pwrite64,?open,openat,?creat,?rename,renameat,renameat2,?mkdir,mkdirat"
-	lines, err := c.trace(ctx, toFiles, "-e", fmt.Sprintf("inject=%s:delay_enter=%dus:when=1", toFiles, delay.Microseconds()))
-	if err != nil {
-		c.Refused(err)
-		return
-	}
-	go func() { // ends with the program
-		for lines.Scan() { // or strace would wait for a reader
-		}
-	}()
 }

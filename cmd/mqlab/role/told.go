@@ -40,11 +40,15 @@ func (c *foreign) Missing(name string) {
 func (c *foreign) which(d *wire.Delivery) (e labs.Envelope, ours bool) {
 	body := wire.Unzipped(d.Body)
 	for _, name := range c.lab.Scenario.Messages {
-		if f := c.lab.Fixtures[name]; bytes.Equal(f.Body, body) || f.Envelope.MessageID == d.ID || probe.Has(body, f.Number) {
+		f := c.lab.Fixtures[name]
+		if f.Number == "" && bytes.Equal(f.Body, body) || f.Envelope.MessageID == d.ID || probe.Has(body, f.Number) {
 			return f.Envelope, true
 		}
+		if probe.Has([]byte(d.Labels), f.Number) {
+			e, ours = f.Envelope, true
+		}
 	}
-	return labs.Envelope{}, false
+	return e, ours
 }
 
 // about is what a line about a message begins with.
@@ -88,20 +92,20 @@ func (c *foreign) Delivered(ctx context.Context, d *wire.Delivery) error {
 		c.again.Store(true)
 	}
 	c.received.Add(1)
-	switch h := c.step.Halt; {
-	case c.proxy.Untraced == nil: // see traced
-	case !c.lab.Scenario.Disturbed():
-		c.tracing.Do(func() { c.countWrites(ctx) })
-	case h != nil && h.At == gate.AfterAck && h.Delay > 0:
-		c.tracing.Do(func() { c.slow(ctx, h.Delay.Std()) })
-	}
 	c.log.line("received", append(c.about(e), number("attempt", 1), labs.Pair{Key: "redelivered", Value: cmp.Or(d.Redelivered, string(brokers.Unknown))})...)
 	return c.stop(ctx, gate.AfterDelivery, e)
 }
 
 // Acknowledged is the checkpoints around the acknowledgement. One of several
 // messages at once stands at them for each.
-func (c *foreign) Acknowledged(ctx context.Context, ds []*wire.Delivery, pass func() error) error {
+func (c *foreign) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []wire.Publication, forward func() error) error {
+	pass := func() error {
+		err := forward()
+		if err == nil {
+			c.logPublished(sent)
+		}
+		return err
+	}
 	var about []labs.Envelope
 	for _, d := range ds {
 		if e, ours := c.which(d); ours {
@@ -201,12 +205,18 @@ func (c *foreign) GivenBack(ds []*wire.Delivery, again bool) error {
 }
 
 // Published tells what the program itself has sent about a message.
-func (c *foreign) Published(p wire.Publication) error {
-	c.before(moment.Moment{Verb: moment.Publish, Target: p.To, Provisional: p.Committed})
-	if e, ours := c.which(&wire.Delivery{Body: p.Body}); ours {
-		c.log.line("published", c.about(e)...)
-	}
+func (c *foreign) Published(_ context.Context, sent []wire.Publication) error {
+	c.before(moment.Moment{Verb: moment.Publish, Target: sent[0].To})
+	c.logPublished(sent)
 	return nil
+}
+
+func (c *foreign) logPublished(sent []wire.Publication) {
+	for _, p := range sent {
+		if e, ours := c.which(&wire.Delivery{Body: p.Body}); ours && !p.Returned {
+			c.log.line("published", c.about(e)...)
+		}
+	}
 }
 
 // stop asks the runner what is to happen here, and does it.

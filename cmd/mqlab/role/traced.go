@@ -15,6 +15,10 @@ func atWrite(h *labs.Halt) bool {
 	return h.Write > 0 || h.How == labs.HowTerm && h.At == gate.AfterDelivery && h.Delay == 0
 }
 
+func needsTracing(h *labs.Halt) bool {
+	return h != nil && (h.Before != "" || atWrite(h) || h.At == gate.AfterAck && h.Delay > 0)
+}
+
 // traced adds the tracer's callback that the step needs.
 func (c *foreign) traced(o launch.Options) launch.Options {
 	switch h := c.step.Halt; {

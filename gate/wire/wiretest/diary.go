@@ -69,7 +69,7 @@ func (d *Diary) Delivered(_ context.Context, m *wire.Delivery) error {
 }
 
 // Acknowledged notes the bodies, and holds the acknowledgement if it is to.
-func (d *Diary) Acknowledged(ctx context.Context, ds []*wire.Delivery, pass func() error) error {
+func (d *Diary) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []wire.Publication, pass func() error) error {
 	d.note("acknowledged %v", bodies(ds))
 	if d.Hold != nil {
 		select {
@@ -78,7 +78,10 @@ func (d *Diary) Acknowledged(ctx context.Context, ds []*wire.Delivery, pass func
 			return ctx.Err()
 		}
 	}
-	return pass()
+	if err := pass(); err != nil {
+		return err
+	}
+	return d.Published(ctx, sent)
 }
 
 // GivenBack notes the bodies.
@@ -87,9 +90,11 @@ func (d *Diary) GivenBack(ds []*wire.Delivery, again bool) error {
 	return nil
 }
 
-// Published notes the body.
-func (d *Diary) Published(p wire.Publication) error {
-	d.note("published %s", p.Body)
+// Published notes the bodies.
+func (d *Diary) Published(_ context.Context, sent []wire.Publication) error {
+	for _, p := range sent {
+		d.note("published %s", p.Body)
+	}
 	return nil
 }
 

@@ -57,12 +57,9 @@ var checkTracer = sync.OnceValue(tracer.Check)
 
 // Open opens the proxy. env holds additional variables for the programs.
 func Open(ctx context.Context, p wire.Protocol, broker *url.URL, w wire.Watcher, env []string) (_ *Launcher, err error) {
-	l := &Launcher{Untraced: fmt.Errorf("mqlab does not trace programs that speak %s", p.Schemes[0])}
+	l := &Launcher{Untraced: checkTracer()}
 	if l.dir, err = syscall.Getwd(); err != nil { // without symbolic links, like the tracer's paths
 		return nil, fmt.Errorf("find the working directory: %w", err)
-	}
-	if p.Greeting != "" {
-		l.Untraced = checkTracer()
 	}
 	port := p.Port
 	if l.Untraced == nil {
@@ -71,7 +68,7 @@ func Open(ctx context.Context, p wire.Protocol, broker *url.URL, w wire.Watcher,
 	if l.Proxy, err = wire.ListenAt(ctx, port, p, broker, w); err != nil {
 		return nil, err
 	}
-	l.router = newRouter(p, l.Port())
+	l.router = newRouter(p, l.Ports)
 	if l.Environment, err = p.Environment(l.Port(), env); err != nil {
 		l.Close()
 		return nil, err

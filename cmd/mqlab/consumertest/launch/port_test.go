@@ -1,6 +1,7 @@
 package launch
 
 import (
+	"errors"
 	"net"
 	"testing"
 	"time"
@@ -11,7 +12,9 @@ import (
 
 // Another test has the usual port for a moment, and the program knows no other.
 func TestPortThatIsTakenForAMoment(t *testing.T) {
-	t.Parallel()
+	check := checkTracer
+	checkTracer = func() error { return errors.ErrUnsupported }
+	t.Cleanup(func() { checkTracer = check })
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
-	"strings"
 	"sync"
 
 	"mqlab/gate/tracer"
@@ -25,7 +24,7 @@ const (
 // router decides where the connections of traced programs lead.
 type router struct {
 	protocol wire.Protocol
-	proxy    netip.AddrPort
+	proxy    func() []int // the proxy's ports; the first port leads to the broker's address
 
 	mu      sync.Mutex
 	ports   map[uint16]use
@@ -33,9 +32,8 @@ type router struct {
 	learned int
 }
 
-func newRouter(p wire.Protocol, port int) *router {
-	return &router{protocol: p, proxy: netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), uint16(port)),
-		ports: map[uint16]use{uint16(port): forBroker, uint16(p.Port): forBroker, uint16(p.Secure): forBroker}}
+func newRouter(p wire.Protocol, proxy func() []int) *router {
+	return &router{protocol: p, proxy: proxy, ports: map[uint16]use{uint16(p.Port): forBroker, uint16(p.Secure): forBroker}}
 }
 
 func (r *router) route(to tracer.Destination) tracer.Route {
@@ -46,10 +44,15 @@ func (r *router) route(to tracer.Destination) tracer.Route {
 		r.ports[port] = denied
 		return tracer.Route{Refuse: true}
 	}
+	own := r.proxy()
+	way := own[0]
+	if slices.Contains(own, int(port)) {
+		r.ports[port], way = forBroker, int(port)
+	}
 	switch r.ports[port] {
 	case forBroker, guessed:
 		r.routed++
-		return tracer.Route{To: r.proxy}
+		return tracer.Route{To: netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), uint16(way))}
 	case unanswered:
 		r.ports[port] = unanswered
 	}
@@ -60,13 +63,15 @@ func (r *router) route(to tracer.Destination) tracer.Route {
 func (r *router) greet(to tracer.Destination, data []byte) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	port, greeting := to.Addr.Port(), r.protocol.Greeting
-	greets := strings.HasPrefix(greeting, string(data[:min(len(data), len(greeting))]))
+	port := to.Addr.Port()
+	greets := r.protocol.Greets(data) || r.unfollowed(port, data)
 	switch {
 	case greets:
 		r.ports[port] = forBroker
 	case r.ports[port] == forBroker:
 		return true // the proxy explains why it cannot follow
+	case to.Routed && len(data) <= tracer.Preamble:
+		return true // too early to tell
 	default:
 		r.ports[port] = forOthers
 	}
@@ -74,6 +79,13 @@ func (r *router) greet(to tracer.Destination, data []byte) bool {
 		r.learned++
 	}
 	return greets == to.Routed
+}
+
+// unfollowed reports whether the program tries the broker's second protocol. A program that has
+// found its broker is talking to another service.
+func (r *router) unfollowed(port uint16, data []byte) bool {
+	searching := r.routed == 0 || r.ports[port] == guessed
+	return searching && r.protocol.Unfollowed != nil && r.protocol.Unfollowed(int(port), data)
 }
 
 // Learned counts the connections that were broken because they led to the wrong server. The

@@ -1,0 +1,106 @@
+package tap
+
+import (
+	"cmp"
+	"context"
+	"math/big"
+	"strings"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"mqlab/gate/wire"
+)
+
+// fetching notes where the program reads. A topic counts as subscribed when the program reads
+// all of its partitions, because from then on the program sees every new message.
+func (t *tap) fetching(r *kmsg.FetchRequest) (subscribed []wire.Subscription) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, topic := range r.Topics {
+		name := cmp.Or(topic.Topic, t.names[topic.TopicID])
+		for _, x := range topic.Partitions {
+			t.offsets.Ask(wire.Position{Partition: t.partition(name, topic.TopicID, x.Partition), Offset: x.FetchOffset})
+		}
+		if n, _ := t.offsets.Read(name); t.announced[name] || n < t.partitions[name] {
+			continue
+		}
+		t.announced[name] = true
+		for _, group := range t.groups[name] {
+			subscribed = append(subscribed, wire.Subscription{To: name, By: group})
+		}
+		if t.groups[name] == nil {
+			subscribed = append(subscribed, wire.Subscription{To: name})
+		}
+	}
+	return subscribed
+}
+
+// shortPollMillis is how long an empty fetch takes while the program has uncommitted messages.
+const shortPollMillis = 50
+
+// shorten ends a long poll early for a wire.Pacer, and reports whether the request has changed.
+// In clients with a single connection, such as Sarama, a commit waits behind the fetch.
+func (t *tap) shorten(r kmsg.Request) bool {
+	_, paced := t.watch.(wire.Pacer)
+	fetch, fetches := r.(*kmsg.FetchRequest)
+	if !paced || !fetches || !t.offsets.Uncommitted() {
+		return false
+	}
+	fetch.MaxWaitMillis = min(fetch.MaxWaitMillis, shortPollMillis)
+	return true
+}
+
+// fetched tells the watcher about the records of a response, or removes the records.
+func (t *tap) fetched(ctx context.Context, r *kmsg.FetchRequest, a *kmsg.FetchResponse) error {
+	withhold := sync.OnceValue(func() bool { return ctx.Err() != nil || wire.Withhold(t.watch) })
+	var o kgo.ProcessFetchPartitionOpts
+	if r.IsolationLevel == 1 {
+		o.IsolationLevel = kgo.ReadCommitted()
+	}
+	for _, topic := range a.Topics {
+		for i := range topic.Partitions {
+			x := &topic.Partitions[i]
+			t.mu.Lock()
+			at := t.partition(topic.Topic, topic.TopicID, x.Partition)
+			t.mu.Unlock()
+			o.Offset = t.offsets.Asked(at)
+			got, next := kgo.ProcessFetchPartition(o, x, t.decompressor, nil)
+			if len(got.Records) > 0 && withhold() {
+				x.RecordBatches, x.HighWatermark, x.LastStableOffset = []byte{}, o.Offset, o.Offset
+				continue
+			}
+			if err := t.offsets.Deliver(ctx, t.watch, deliveries(at, got.Records), wire.Position{Partition: at, Offset: next}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func deliveries(at wire.Partition, records []*kgo.Record) (ds []*wire.Delivery) {
+	for _, r := range records {
+		d := &wire.Delivery{Body: r.Value, Labels: labels(r), From: at.Topic, At: wire.Position{Partition: at, Offset: r.Offset}}
+		for _, h := range r.Headers {
+			if h.Key == "messageId" {
+				d.ID = string(h.Value)
+			}
+		}
+		ds = append(ds, d)
+	}
+	return ds
+}
+
+// labels joins a record's key and header values. A key of 4 or 8 bytes is also read as a
+// number, as Kafka's integer serializers write it.
+func labels(r *kgo.Record) string {
+	all := []string{string(r.Key)}
+	if len(r.Key) == 4 || len(r.Key) == 8 {
+		all = append(all, new(big.Int).SetBytes(r.Key).String())
+	}
+	for _, h := range r.Headers {
+		all = append(all, string(h.Value))
+	}
+	return strings.Join(all, " ")
+}

@@ -1,0 +1,76 @@
+package tap
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/url"
+	"sync"
+
+	"mqlab/brokers/wire/remoting"
+	"mqlab/gate/wire"
+)
+
+// Protocol returns RocketMQ's protocol for one program. The proxy stands before the name
+// server, and before each broker that the name server names.
+func Protocol() wire.Protocol {
+	p := &program{pulled: map[int64]remoting.Message{}, halves: map[string]wire.Publication{}, brokers: map[string]bool{}, locks: map[string]*remoting.Frame{}}
+	return wire.Protocol{Port: 9876, Greets: greets, Schemes: []string{"rocketmq"}, Bare: true, Names: []string{"ROCKETMQ", "NAMESRV", "NAMESERVER"},
+		Unfollowed: func(port int, first []byte) bool { return port == grpcPort && isGRPC(first) },
+		Offsets:    &p.offsets, Bury: p.unlock, Undecided: p.undecided,
+		Tap: func(w wire.Watcher, _ *url.URL, way wire.Through) wire.Tap {
+			return &tap{program: p, watch: w, way: way, asked: map[int32]request{}, announced: map[string]bool{}}
+		}}
+}
+
+// program holds the state that all connections of a program share.
+type program struct {
+	offsets wire.Offsets
+
+	mu      sync.Mutex                  // never held while the watcher is called
+	pulled  map[int64]remoting.Message  // by place in the commit log
+	halves  map[string]wire.Publication // transactional messages without a decision, by ID
+	brokers map[string]bool             // the addresses in routes
+	locks   map[string]*remoting.Frame  // the requests of an orderly consumer, by body
+}
+
+func (p *program) undecided() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.halves)
+}
+
+// unlock releases the queues of a dead orderly consumer. The broker would keep them locked for a minute.
+func (p *program) unlock(ctx context.Context, _ *url.URL) (done string, err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, f := range p.locks {
+		f.Code, done = remoting.UnlockQueues, "queues unlocked"
+		for broker := range p.brokers {
+			if err := call(ctx, broker, f); err != nil {
+				return "", fmt.Errorf("unlock the queues of the dead program: %w", err)
+			}
+		}
+	}
+	clear(p.locks)
+	return done, nil
+}
+
+// call sends a request on a new connection and waits for the response.
+func call(ctx context.Context, server string, f *remoting.Frame) error {
+	b, err := f.Append(nil)
+	if err != nil {
+		return err
+	}
+	c, err := new(net.Dialer).DialContext(ctx, "tcp", server)
+	if err != nil {
+		return err
+	}
+	ctx, hangUp := context.WithCancel(ctx)
+	defer hangUp()
+	context.AfterFunc(ctx, func() { _ = c.Close() })
+	if _, err = c.Write(b); err == nil {
+		_, err = remoting.Read(c)
+	}
+	return err
+}

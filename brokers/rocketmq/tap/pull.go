@@ -1,0 +1,74 @@
+package tap
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"time"
+
+	"mqlab/brokers/wire/remoting"
+	"mqlab/gate/wire"
+)
+
+// The bits of a pull's sysFlag.
+const (
+	commits  = 1
+	suspends = 2
+)
+
+// shortPoll is how long an empty pull takes while the program has uncommitted messages.
+const shortPoll = 100 * time.Millisecond
+
+// position returns the queue of a request with the offset in a field.
+func position(f *remoting.Frame, field string) wire.Position {
+	return wire.Position{Partition: wire.Partition{Topic: f.Fields["topic"], Name: f.Fields["consumerGroup"] + "/" + f.Fields["queueId"]}, Offset: f.Number(field)}
+}
+
+// pulling notes a pull and returns the deliveries that its offset commits.
+//
+// A push consumer commits with its next pull, or by a timer that first fires after 10 s. On a
+// busy topic the next pull follows at once, so the tap shortens the long poll for a wire.Pacer.
+func (t *tap) pulling(f *remoting.Frame) (acked []*wire.Delivery, err error) {
+	from, flags := position(f, "queueOffset"), f.Number("sysFlag")
+	t.offsets.Ask(from)
+	if name := from.Topic + " " + f.Fields["consumerGroup"]; !t.announced[name] {
+		t.announced[name] = true
+		t.watch.Subscribed(wire.Subscription{To: from.Topic, By: f.Fields["consumerGroup"]})
+	}
+	if flags&commits != 0 {
+		acked = t.offsets.Below(position(f, "commitOffset"))
+	}
+	_, paced := t.watch.(wire.Pacer)
+	mayShorten := paced && f.Code == remoting.PullMessage && f.Fields["Signature"] == ""
+	r := request{pull: &from, shortened: mayShorten && len(t.offsets.Below(from)) > len(acked)}
+	if r.shortened {
+		f.Fields["sysFlag"] = strconv.FormatInt(flags&^suspends, 10)
+		f.Raw, err = f.Append(nil)
+	}
+	t.await(f, r)
+	return acked, err
+}
+
+// deliver tells the watcher about the messages of a response, or removes the messages.
+func (t *tap) deliver(ctx context.Context, from wire.Position, f *remoting.Frame) error {
+	ms, err := remoting.Messages(f.Body)
+	if err != nil {
+		return &wire.Error{Why: fmt.Sprintf("a pull's answer cannot be read: %v", err)}
+	}
+	if f.Fields != nil && wire.Withhold(t.watch) {
+		f.Code, f.Body, f.Fields["nextBeginOffset"] = remoting.PullNotFound, nil, strconv.FormatInt(from.Offset, 10)
+		f.Raw, err = f.Append(nil)
+		return err
+	}
+	var ds []*wire.Delivery
+	t.mu.Lock()
+	for _, m := range ms {
+		d := &wire.Delivery{Body: m.Body, ID: m.Properties[uniqueKey], Labels: labels(m), From: topicOf(m), At: wire.Position{Partition: from.Partition, Offset: m.Offset}}
+		if m.Reconsumed > 0 {
+			d.Redelivered = "true" // never "false", because the broker does not count a crash
+		}
+		ds, t.pulled[m.Place] = append(ds, d), m
+	}
+	t.mu.Unlock()
+	return t.offsets.Deliver(ctx, t.watch, ds, wire.Position{Partition: from.Partition, Offset: f.Number("nextBeginOffset")})
+}

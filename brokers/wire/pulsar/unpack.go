@@ -1,0 +1,104 @@
+package pulsar
+
+import (
+	"bytes"
+	"compress/zlib"
+	"encoding/base64"
+	"encoding/binary"
+	"io"
+	"strings"
+
+	"github.com/klauspost/compress/snappy"
+	"github.com/klauspost/compress/zstd"
+	"github.com/pierrec/lz4/v4"
+)
+
+// maxUnpacked bounds a decompressed payload, in bytes.
+const maxUnpacked = 64 << 20
+
+// The values of CompressionType.
+const (
+	codecLZ4 = iota + 1
+	codecZlib
+	codecZstd
+	codecSnappy
+)
+
+// Unpacked is one message of a payload.
+type Unpacked struct {
+	Body   []byte
+	Labels string // the key and the values of the properties
+}
+
+// Unpack decompresses a payload and splits a batch. A payload that cannot be decompressed, such
+// as an encrypted payload, counts as one message.
+func Unpack(payload []byte) (all []Unpacked) {
+	m, packed, ok := Content(payload)
+	if !ok {
+		return nil
+	}
+	body, err := decompress(m.Number(8, 0), packed, min(m.Number(9, 0), maxUnpacked))
+	if err != nil {
+		body = packed
+	}
+	if encrypted := m.Has(13); err != nil || encrypted || !m.Has(11) {
+		return []Unpacked{{body, labels(m.Text(6), m.Flag(17), m.Blobs[4])}}
+	}
+	for len(body) > 4 {
+		end := 4 + uint64(binary.BigEndian.Uint32(body))
+		if end > uint64(len(body)) {
+			break
+		}
+		single, err := Decode(body[4:end])
+		size := single.Number(3, 0)
+		if body = body[end:]; err != nil || size > uint64(len(body)) {
+			break
+		}
+		all = append(all, Unpacked{body[:size:size], labels(single.Text(2), single.Flag(6), single.Blobs[1])})
+		body = body[size:]
+	}
+	return all
+}
+
+func labels(key string, encoded bool, properties [][]byte) string {
+	if plain, err := base64.StdEncoding.DecodeString(key); encoded && err == nil {
+		key = string(plain)
+	}
+	all := []string{key}
+	for _, raw := range properties {
+		if property, err := Decode(raw); err == nil {
+			all = append(all, property.Text(2))
+		}
+	}
+	return strings.Join(all, " ")
+}
+
+func decompress(codec uint64, packed []byte, size uint64) ([]byte, error) {
+	switch codec {
+	case codecLZ4:
+		plain := make([]byte, size)
+		_, err := lz4.UncompressBlock(packed, plain)
+		return plain, err
+	case codecZlib:
+		r, err := zlib.NewReader(bytes.NewReader(packed))
+		if err != nil {
+			return nil, err
+		}
+		plain := make([]byte, size)
+		_, err = io.ReadFull(r, plain) // the Java client flushes the stream and never ends it
+		return plain, err
+	case codecZstd:
+		r, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxUnpacked))
+		if err != nil {
+			return nil, err
+		}
+		defer r.Close()
+		return r.DecodeAll(packed, nil)
+	case codecSnappy:
+		if n, err := snappy.DecodedLen(packed); err != nil || n > maxUnpacked {
+			return nil, errWire
+		}
+		return snappy.Decode(nil, packed)
+	}
+	return packed, nil
+}

@@ -1,0 +1,94 @@
+//go:build linux && amd64
+
+package consumertest
+
+import (
+	"path"
+	"testing"
+
+	"mqlab/brokers"
+	"mqlab/brokers/kafka"
+	kafkatap "mqlab/brokers/kafka/tap"
+	"mqlab/brokers/pulsar"
+	pulsartap "mqlab/brokers/pulsar/tap"
+	"mqlab/brokers/rocketmq"
+	rockettap "mqlab/brokers/rocketmq/tap"
+	"mqlab/brokers/standin"
+	fakekafka "mqlab/brokers/standin/kafka"
+	fakepulsar "mqlab/brokers/standin/pulsar"
+	fakerocket "mqlab/brokers/standin/remoting"
+	"mqlab/labs"
+	"mqlab/labs/evidence"
+)
+
+// newTopicTest is newTest for topicPrograms. The messages are binary, with the number only in the key.
+func newTopicTest(t *testing.T, name string, env ...string) *Test {
+	t.Helper()
+	test := newTest(t, name, env...)
+	var server interface {
+		URL() string
+		Close() error
+	}
+	switch path.Dir(name) {
+	case "kafka":
+		test.Driver, test.Protocol, server = kafka.Driver{}, kafkatap.Protocol(), must(fakekafka.Open(t.Context(), standin.Options{}))
+	case "pulsar":
+		test.Driver, test.Protocol, server = pulsar.Driver{}, pulsartap.Protocol(), must(fakepulsar.Open(t.Context(), standin.Options{}))
+	default:
+		test.Driver, test.Protocol, server = rocketmq.Driver{}, rockettap.Protocol(), must(fakerocket.Open(t.Context(), standin.Options{}))
+	}
+	t.Cleanup(func() { check(server.Close()) })
+	test.Broker = fakeBroker{address: must(brokers.ParseAddress(server.URL()))}
+	sc := &test.Lab.Scenario
+	sc.Product, sc.Destination, sc.Key = path.Dir(name), brokers.Destination{Topic: queue}, "order-{n}"
+	sc.SetMessage("\x00\x00\x00\x00\x00\x00\x00\xff")
+	return test
+}
+
+func TestTopicPrograms(t *testing.T) {
+	t.Parallel()
+	for name, p := range topicPrograms {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			verdict := notSafe
+			if p.cause == nil {
+				verdict = safe
+			}
+			r := expect(t, newTopicTest(t, name), verdict)
+			expectCause(t, r, p.cause)
+			if faults := len(r.Runs) - 1; p.cause == nil && r.Starts > faults+3 {
+				t.Errorf("%d starts for %d faults", r.Starts, faults)
+			}
+		})
+	}
+}
+
+func TestRareFaultsOnTopics(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		program, how string
+		want         evidence.Outcome
+	}{
+		{"kafka/appends", labs.Rewind, evidence.Duplicated},
+		{"pulsar/appends", labs.Rewind, evidence.Duplicated},
+		{"kafka/idempotent", labs.HowFreeze, evidence.Once},
+		{"kafka/idempotent", labs.HowTwin, evidence.Once},
+	} {
+		test := newTopicTest(t, c.program)
+		test.Lab.Scenario.Test.Faults = []labs.Injection{{Halt: labs.Strike{Moment: onDelivery.Moment, How: c.how}}}
+		if got := must(test.Repeat(t.Context(), nil)).Record.Finding; got.Outcome != c.want {
+			t.Errorf("%s, %s: %+v, want %s", c.program, c.how, got, c.want)
+		}
+	}
+}
+
+// The program is configured for a second broker on an unusual port, which lacks the messages.
+func TestSecondBrokerWithTopics(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"kafka/idempotent", "pulsar/idempotent", "rocketmq/idempotent"} {
+		second := newTopicTest(t, name).Broker.Origin().Address.URL().Host
+		test := newTopicTest(t, name, "ADDRESS="+second)
+		test.Dry = true
+		expect(t, test, safe)
+	}
+}

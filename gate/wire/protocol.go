@@ -1,0 +1,43 @@
+package wire
+
+import (
+	"context"
+	"net/url"
+)
+
+// Through returns the port of 127.0.0.1 that leads through the proxy to a server, HOST:PORT.
+type Through func(server string) (port int, err error)
+
+// Protocol describes a broker's protocol. A value holds the state of one program.
+type Protocol struct {
+	// Port is the broker's usual port, and Secure is its usual port for TLS, or 0. Beside lists
+	// the ports of the broker's other services, which a program must not reach.
+	Port, Secure int
+	Beside       []int
+	// Greets reports whether the first bytes of a connection belong to the protocol.
+	Greets func(first []byte) bool
+	// Unfollowed reports whether the first bytes to a port look like a second protocol of the
+	// broker, which the tap refuses. Unfollowed may be nil.
+	Unfollowed func(port int, first []byte) bool
+
+	Schemes   []string // of the broker's URLs; the first scheme is the proxy's
+	Names     []string // words in the names of variables that hold the broker's address
+	Bare      bool     // programs expect HOST:PORT instead of a URL
+	KeepsPath bool     // a URL keeps its path and options, because the tap replaces the virtual host
+	WebLookup bool     // clients also accept an http:// URL as the broker's address
+
+	// Tap returns the tap for a new connection. The tap replaces the addresses that the broker
+	// names with the proxy's addresses.
+	Tap func(w Watcher, broker *url.URL, through Through) Tap
+	// Bury removes an ended program from its groups and describes the result. Bury is nil if
+	// the end of the connections is enough.
+	Bury func(ctx context.Context, broker *url.URL) (done string, err error)
+	// Offsets is nil unless programs acknowledge by committing offsets.
+	Offsets *Offsets
+	// HideCommits makes a topic look new to the program: the group has no offsets, and the topic
+	// begins with the first uncommitted message. A commit or an empty name ends the pretence.
+	// HideCommits is nil unless a new group can miss messages.
+	HideCommits func(topic string)
+	// Undecided counts the transactions about which the broker will ask the program. It may be nil.
+	Undecided func() int
+}
