@@ -128,8 +128,8 @@ linters:
           files: ["**/cmd/mqlab/role/**/*.go", "!**/*_test.go"]
           list-mode: strict
           allow: [$gostd, mqlab/labs, mqlab/gate, mqlab/brokers$, mqlab/brokers/process, mqlab/cmd/mqlab/role, mqlab/cmd/mqlab/consumertest/launch, modernc.org/sqlite, github.com/jackc/pgx/v5, github.com/redis/go-redis/v9]
-        story:
-          files: ["**/cmd/mqlab/story/*.go", "!**/*_test.go"]
+        timeline:
+          files: ["**/cmd/mqlab/timeline/*.go", "!**/*_test.go"]
           list-mode: strict
           allow: [$gostd, mqlab/labs$, mqlab/labs/evidence, mqlab/labs/source, mqlab/gate, mqlab/brokers$, github.com/mattn/go-runewidth, golang.org/x/term]
         report:
@@ -140,12 +140,12 @@ linters:
           files: ["**/cmd/mqlab/consumertest/*.go", "**/cmd/mqlab/consumertest/launch/*.go", "!**/*_test.go"]
           list-mode: strict
           allow: [$gostd, mqlab/labs$, mqlab/labs/evidence, mqlab/labs/source, mqlab/assert, mqlab/gate, mqlab/brokers$, mqlab/brokers/process, mqlab/cmd/mqlab/report, mqlab/cmd/mqlab/role/probe, mqlab/cmd/mqlab/consumertest]
-        topic:
-          files: ["**/cmd/mqlab/topic/*.go", "!**/*_test.go"]
+        helptext:
+          files: ["**/cmd/mqlab/helptext/*.go", "!**/*_test.go"]
           list-mode: strict
           allow: [$gostd, mqlab/labs$, mqlab/gate, mqlab/assert, mqlab/brokers$, mqlab/compose$]
-        hand:
-          files: ["**/cmd/mqlab/hand/*.go", "!**/*_test.go"]
+        interactive:
+          files: ["**/cmd/mqlab/interactive/*.go", "!**/*_test.go"]
           list-mode: strict
           allow: [$gostd, mqlab/labs, golang.org/x/term]
         fences:

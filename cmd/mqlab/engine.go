@@ -11,7 +11,7 @@ import (
 	"mqlab/brokers"
 	"mqlab/cmd/mqlab/consumertest"
 	"mqlab/cmd/mqlab/report"
-	"mqlab/cmd/mqlab/story"
+	"mqlab/cmd/mqlab/timeline"
 	"mqlab/labs"
 	"mqlab/labs/evidence"
 	"mqlab/labs/runner"
@@ -97,7 +97,7 @@ func (a *app) engine(r *runner.Runner, l *labs.Lab) *consumertest.Test {
 
 // progress replaces the last line of a terminal.
 func (a *app) progress(text string) {
-	screen, terminal := story.ScreenOf(a.err)
+	screen, terminal := timeline.ScreenOf(a.err)
 	if !terminal {
 		return
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"mqlab/brokers"
-	"mqlab/cmd/mqlab/hand"
+	"mqlab/cmd/mqlab/interactive"
 	"mqlab/compose"
 	"mqlab/compose/database"
 	"mqlab/labs"
@@ -117,7 +117,7 @@ func (p *pool) runner(product string, control brokers.Control) *runner.Runner {
 	r := &runner.Runner{Driver: known.driver, Control: control, Program: p.opener.Program, Env: roleEnv(), Root: p.flags.runs, State: p.opener.State, Kept: p.flags.keep,
 		Database: openDatabase, NoDatabase: noDatabase, Timeout: p.flags.timeout, Version: version, Client: clientVersion(known.client)}
 	if !p.several {
-		h := hand.Hand{Program: p.opener.Program, Note: p.app.say}
+		h := interactive.Hand{Program: p.opener.Program, Note: p.app.say}
 		if at := control.Origin(); known.compose.Page != nil && !at.Simulated() {
 			h.Page = known.compose.Page(at.Address)
 		}

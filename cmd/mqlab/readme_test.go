@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"mqlab/assert"
-	"mqlab/cmd/mqlab/topic"
+	"mqlab/cmd/mqlab/helptext"
 	"mqlab/labs"
 )
 
@@ -27,7 +27,7 @@ func TestReadme(t *testing.T) {
 			t.Errorf("the README lacks %q", row)
 		}
 	}
-	for _, v := range topic.Variables(drivers()) {
+	for _, v := range helptext.Variables(drivers()) {
 		if row := fmt.Sprintf("| `%s` | %s |", strings.Join(v.Names, "`, `"), v.Text); !strings.Contains(text, row) {
 			t.Errorf("the README lacks %q", row)
 		}

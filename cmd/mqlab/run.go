@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/cmd/mqlab/hand"
+	"mqlab/cmd/mqlab/interactive"
 	"mqlab/compose"
 	"mqlab/gate"
 	"mqlab/labs"
@@ -75,7 +75,7 @@ func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 		return err
 	}
 	if f.change.Hold != "" {
-		tty, err := hand.Terminal()
+		tty, err := interactive.Terminal()
 		if err != nil {
 			return usage("--hold asks whoever sits at a terminal, and there is none: %w", err)
 		}

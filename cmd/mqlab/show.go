@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mqlab/assert"
-	"mqlab/cmd/mqlab/story"
+	"mqlab/cmd/mqlab/timeline"
 	"mqlab/labs"
 	"mqlab/labs/evidence"
 )
@@ -24,7 +24,7 @@ func (a *app) showCommand() *cobra.Command {
 	c.Flags().StringVar(&twin, "twin", "", "draw the lab with the wrong design below the right one; or another `LAB`, as --twin=LAB")
 	c.Flags().Lookup("twin").NoOptDefVal = nearestTwin
 	c.RunE = func(_ *cobra.Command, args []string) error {
-		screen, _ := story.ScreenOf(a.out.w)
+		screen, _ := timeline.ScreenOf(a.out.w)
 		if st, err := os.Stat(args[0]); err == nil && st.IsDir() {
 			return a.showRun(screen, args[0])
 		}
@@ -46,15 +46,15 @@ func (a *app) showCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) showLab(screen story.Screen, c *labs.Catalogue, l *labs.Lab, twin string) error {
+func (a *app) showLab(screen timeline.Screen, c *labs.Catalogue, l *labs.Lab, twin string) error {
 	if twin != "" {
 		other, err := twinOf(c, l, twin)
 		if err != nil {
 			return err
 		}
-		return story.Twins(a.out, screen, l, other)
+		return timeline.Twins(a.out, screen, l, other)
 	}
-	if err := story.Plan(a.out, screen, l); err != nil {
+	if err := timeline.Plan(a.out, screen, l); err != nil {
 		return err
 	}
 	fmt.Fprintf(a.out, "\n# %s\n%s\n# %s\n%s", l.File.Path, l.File.Text, l.Expected.Path, l.Expected.Text) //nolint:errcheck // a reader that is gone needs no more
@@ -76,14 +76,14 @@ func twinOf(c *labs.Catalogue, l *labs.Lab, name string) (*labs.Lab, error) {
 			others = append(others, o)
 		}
 	}
-	if twin := story.Nearest(l, others); twin != nil {
+	if twin := timeline.Nearest(l, others); twin != nil {
 		return twin, nil
 	}
 	return nil, usage("%s has no twin among the labs of %s", l.ID, l.Product)
 }
 
 // showRun tells a saved run again, with the verdict.
-func (a *app) showRun(screen story.Screen, dir string) error {
+func (a *app) showRun(screen timeline.Screen, dir string) error {
 	run, err := evidence.LoadRun(dir, true)
 	if err != nil {
 		return environment(err)
@@ -96,7 +96,7 @@ func (a *app) showRun(screen story.Screen, dir string) error {
 	if err != nil {
 		return usage("%w", err)
 	}
-	t := story.New(a.out, screen, l, d)
+	t := timeline.New(a.out, screen, l, d)
 	for _, m := range run.Moments {
 		t.Tell(m)
 	}

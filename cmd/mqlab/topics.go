@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/cmd/mqlab/topic"
+	"mqlab/cmd/mqlab/helptext"
 	"mqlab/labs"
 )
 
@@ -16,7 +16,7 @@ import (
 // when somebody asks for them.
 func (a *app) topics() []*cobra.Command {
 	order := strings.Trim(strings.ReplaceAll(fmt.Sprint(precedence()), " ", ", "), "[]")
-	from := topic.Source{Drivers: drivers(), Example: a.example, Exits: exitHelp() + "\nOver several labs the first of " + order + " wins.\n"}
+	from := helptext.Source{Drivers: drivers(), Example: a.example, Exits: exitHelp() + "\nOver several labs the first of " + order + " wins.\n"}
 	var cs []*cobra.Command
 	for _, t := range from.Topics() {
 		c := &cobra.Command{Use: t.Name, Short: t.Short}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/cmd/mqlab/topic"
+	"mqlab/cmd/mqlab/helptext"
 )
 
 // TestExamples has some on every page, whose commands and flags exist.
@@ -75,7 +75,7 @@ func parse(t *testing.T, where, line string) {
 func TestVariables(t *testing.T) {
 	t.Parallel()
 	var known []string
-	for _, v := range topic.Variables(drivers()) {
+	for _, v := range helptext.Variables(drivers()) {
 		known = append(known, v.Names...)
 	}
 	// Between mqlab's own processes, and in its compose files.

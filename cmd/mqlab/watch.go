@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"time"
 
-	"mqlab/cmd/mqlab/story"
+	"mqlab/cmd/mqlab/timeline"
 	"mqlab/labs"
 	"mqlab/labs/evidence"
 )
@@ -12,10 +12,10 @@ import (
 // watch is who is told what happens in a run: on a terminal its story, elsewhere
 // a line for each step that has ended.
 func (a *app) watch(l *labs.Lab) func(evidence.Moment) {
-	screen, terminal := story.ScreenOf(a.err)
+	screen, terminal := timeline.ScreenOf(a.err)
 	d, err := registry().Driver(l.Product)
 	if terminal && err == nil {
-		return story.New(notes{a}, screen, l, d).Tell
+		return timeline.New(notes{a}, screen, l, d).Tell
 	}
 	started := map[string]time.Time{}
 	return func(m evidence.Moment) {

@@ -1,4 +1,4 @@
-package topic
+package helptext
 
 import (
 	"testing"

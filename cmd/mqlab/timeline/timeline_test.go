@@ -1,4 +1,4 @@
-package story_test
+package timeline_test
 
 import (
 	"bytes"
@@ -10,7 +10,7 @@ import (
 	"github.com/mattn/go-runewidth"
 
 	"mqlab/brokers"
-	"mqlab/cmd/mqlab/story"
+	"mqlab/cmd/mqlab/timeline"
 	"mqlab/labs"
 	"mqlab/labs/evidence"
 )
@@ -35,10 +35,10 @@ func line(n int, message, more string) evidence.Moment {
 		Pairs: []labs.Pair{{Key: "messageId", Value: message}, {Key: "aggregateId", Value: message}}}.String() + " " + more}
 }
 
-func tell(t *testing.T, s story.Screen, ms ...evidence.Moment) string {
+func tell(t *testing.T, s timeline.Screen, ms ...evidence.Moment) string {
 	t.Helper()
 	var b bytes.Buffer
-	teller := story.New(&b, s, lab(t, "rabbitmq/consumer-crash"), figures{})
+	teller := timeline.New(&b, s, lab(t, "rabbitmq/consumer-crash"), figures{})
 	for _, m := range ms {
 		teller.Tell(m)
 	}
@@ -52,7 +52,7 @@ func TestNarrowAndStrange(t *testing.T) {
 	state := brokers.State{Figures: map[string]*int64{"ready": new(int64)}}
 	for _, width := range []int{20, 40, 60, 99} {
 		for _, name := range []string{"order-1", "订单一千零一号的一个很长的名字以及更多", "🦀🦀🦀", "a\x1b[31m\nb\u2028c", strings.Repeat("long", 40)} {
-			text := tell(t, story.Screen{Width: width}, line(1, name, "redelivered=false status=received"), line(2, name, "status=crash_injected"),
+			text := tell(t, timeline.Screen{Width: width}, line(1, name, "redelivered=false status=received"), line(2, name, "status=crash_injected"),
 				evidence.Moment{Kind: "state", Step: "consumer-run1", Checkpoint: "before-ack", State: &state})
 			if strings.Contains(text, "\x1b") {
 				t.Errorf("a terminal would obey %q", text)
@@ -72,7 +72,7 @@ func TestFolded(t *testing.T) {
 	for i := range 1000 {
 		ms = append(ms, line(i, "order", "redelivered=false status=business_committed"))
 	}
-	text := tell(t, story.Screen{Width: 99}, append(ms, line(1000, "order", "status=crash_injected"))...)
+	text := tell(t, timeline.Screen{Width: 99}, append(ms, line(1000, "order", "status=crash_injected"))...)
 	if n := strings.Count(text, "\n"); n > 10 || !strings.Contains(text, "... 994 more like these\n") || !strings.Contains(text, "DIES (exit 137)") {
 		t.Errorf("%d lines:\n%s", n, text)
 	}
@@ -82,10 +82,10 @@ func TestFolded(t *testing.T) {
 // come only where they are wanted.
 func TestAgain(t *testing.T) {
 	ms := []evidence.Moment{line(1, "a", "redelivered=unknown status=received"), line(2, "a", "redelivered=unknown status=received"), line(3, "b", "redelivered=true status=received")}
-	if text := tell(t, story.Screen{Width: 99}, ms...); strings.Count(text, "delivered AGAIN") != 2 || !strings.Contains(text, "(redelivered=true)") {
+	if text := tell(t, timeline.Screen{Width: 99}, ms...); strings.Count(text, "delivered AGAIN") != 2 || !strings.Contains(text, "(redelivered=true)") {
 		t.Error(text)
 	}
-	if text := tell(t, story.Screen{Width: 99, Colour: true}, ms...); !strings.Contains(text, "\x1b[33mdelivered AGAIN") {
+	if text := tell(t, timeline.Screen{Width: 99, Colour: true}, ms...); !strings.Contains(text, "\x1b[33mdelivered AGAIN") {
 		t.Errorf("%q", text)
 	}
 }
@@ -93,11 +93,11 @@ func TestAgain(t *testing.T) {
 // The nearest lab of the other kind is one word away.
 func TestTwins(t *testing.T) {
 	right, wrong, far := lab(t, "rabbitmq/consumer-crash"), lab(t, "rabbitmq/no-dedupe-crash"), lab(t, "rabbitmq/ack-first-crash")
-	if twin := story.Nearest(right, []*labs.Lab{far, right, wrong}); twin != wrong {
+	if twin := timeline.Nearest(right, []*labs.Lab{far, right, wrong}); twin != wrong {
 		t.Errorf("the twin is %s", twin.ID)
 	}
 	var b bytes.Buffer
-	if err := story.Twins(&b, story.Screen{Width: 99}, right, wrong); err != nil {
+	if err := timeline.Twins(&b, timeline.Screen{Width: 99}, right, wrong); err != nil {
 		t.Fatal(err)
 	}
 	if text := b.String(); !strings.Contains(text, "\n> consumer-run1  consumes as transactional-dedupe\n") || !strings.Contains(text, "\n  inspect-db     reads the rows\n") {

@@ -1,6 +1,6 @@
-// Package story tells what happens in a run, one line for each thing that one
+// Package timeline tells what happens in a run, one line for each thing that one
 // would point at on a blackboard, and draws the plan of a lab before it runs.
-package story
+package timeline
 
 import (
 	"fmt"

@@ -1,6 +1,6 @@
-// Package topic writes the pages of help that belong to no command, off the tables that
+// Package helptext writes the pages of help that belong to no command, off the tables that
 // the checks use.
-package topic
+package helptext
 
 import (
 	"fmt"

@@ -1,6 +1,6 @@
-// Package hand asks whoever sits at the terminal what is to happen to a role that stands at
+// Package interactive asks whoever sits at the terminal what is to happen to a role that stands at
 // a checkpoint.
-package hand
+package interactive
 
 import (
 	"bytes"
