@@ -27,43 +27,43 @@ linters:
           list-mode: strict
           allow: [$gostd]
           deny:
-            - {pkg: mqlab, desc: "gate, brokers and expected are leaves"}
+            - {pkg: github.com/mqlab/mqlab, desc: "gate, brokers and expected are leaves"}
         labs:
           files: ["**/labs/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/gate, mqlab/brokers$, mqlab/labs/source, github.com/google/jsonschema-go]
+          allow: [$gostd, github.com/mqlab/mqlab/gate, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/labs/source, github.com/google/jsonschema-go]
         source:
           files: ["**/labs/source/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/gate, github.com/goccy/go-yaml]
+          allow: [$gostd, github.com/mqlab/mqlab/gate, github.com/goccy/go-yaml]
         evidence:
           files: ["**/labs/evidence/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/labs$, mqlab/labs/source, mqlab/brokers$, github.com/google/jsonschema-go]
+          allow: [$gostd, github.com/mqlab/mqlab/labs$, github.com/mqlab/mqlab/labs/source, github.com/mqlab/mqlab/brokers$, github.com/google/jsonschema-go]
         runner:
           files: ["**/labs/runner/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/labs$, mqlab/labs/evidence, mqlab/gate, mqlab/brokers$, mqlab/brokers/process]
+          allow: [$gostd, github.com/mqlab/mqlab/labs$, github.com/mqlab/mqlab/labs/evidence, github.com/mqlab/mqlab/gate, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/process]
         assert:
           files: ["**/assert/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/labs$, mqlab/labs/evidence, mqlab/labs/source, mqlab/expected, github.com/google/jsonschema-go]
+          allow: [$gostd, github.com/mqlab/mqlab/labs$, github.com/mqlab/mqlab/labs/evidence, github.com/mqlab/mqlab/labs/source, github.com/mqlab/mqlab/expected, github.com/google/jsonschema-go]
         rabbitmq:
           files: ["**/brokers/rabbitmq/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/brokers$, github.com/rabbitmq/amqp091-go]
+          allow: [$gostd, github.com/mqlab/mqlab/brokers$, github.com/rabbitmq/amqp091-go]
         kafka:
           files: ["**/brokers/kafka/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/brokers$, github.com/twmb/franz-go]
+          allow: [$gostd, github.com/mqlab/mqlab/brokers$, github.com/twmb/franz-go]
         taps:
           files: ["**/brokers/*/tap/*.go", "!**/brokers/kafka/tap/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/gate/wire$, mqlab/brokers/wire]
+          allow: [$gostd, github.com/mqlab/mqlab/gate/wire$, github.com/mqlab/mqlab/brokers/wire]
         tap-kafka:
           files: ["**/brokers/kafka/tap/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/gate/wire$, github.com/twmb/franz-go]
+          allow: [$gostd, github.com/mqlab/mqlab/gate/wire$, github.com/twmb/franz-go]
         standin:
           files: ["**/brokers/standin/*.go", "!**/*_test.go"]
           list-mode: strict
@@ -71,15 +71,15 @@ linters:
         standin-own:
           files: ["**/brokers/standin/amqp/*.go", "**/brokers/standin/remoting/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/brokers/standin$, mqlab/brokers/wire]
+          allow: [$gostd, github.com/mqlab/mqlab/brokers/standin$, github.com/mqlab/mqlab/brokers/wire]
         standin-kafka:
           files: ["**/brokers/standin/kafka/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/brokers/standin$, github.com/twmb/franz-go]
+          allow: [$gostd, github.com/mqlab/mqlab/brokers/standin$, github.com/twmb/franz-go]
         standin-pulsar:
           files: ["**/brokers/standin/pulsar/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/brokers/standin$, mqlab/brokers/wire/pulsar]
+          allow: [$gostd, github.com/mqlab/mqlab/brokers/standin$, github.com/mqlab/mqlab/brokers/wire/pulsar]
         wire:
           files: ["**/brokers/wire/*/*.go", "!**/brokers/wire/pulsar/*.go", "!**/brokers/wire/remoting/*.go", "!**/*_test.go"]
           list-mode: strict
@@ -95,31 +95,31 @@ linters:
         pulsar:
           files: ["**/brokers/pulsar/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/brokers$, mqlab/brokers/wire/pulsar, github.com/apache/pulsar-client-go, github.com/prometheus/client_golang]
+          allow: [$gostd, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/wire/pulsar, github.com/apache/pulsar-client-go, github.com/prometheus/client_golang]
         rocketmq:
           files: ["**/brokers/rocketmq/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/brokers$, mqlab/brokers/wire/remoting, github.com/apache/rocketmq-client-go/v2]
+          allow: [$gostd, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/wire/remoting, github.com/apache/rocketmq-client-go/v2]
         compose:
           files: ["**/compose/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/brokers$, mqlab/brokers/standin$]
+          allow: [$gostd, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/standin$]
         container:
           files: ["**/compose/container/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/compose$, mqlab/brokers$, mqlab/brokers/process, github.com/goccy/go-yaml, github.com/testcontainers/testcontainers-go, github.com/moby/moby, github.com/containerd/errdefs]
+          allow: [$gostd, github.com/mqlab/mqlab/compose$, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/process, github.com/goccy/go-yaml, github.com/testcontainers/testcontainers-go, github.com/moby/moby, github.com/containerd/errdefs]
         native:
           files: ["**/compose/native/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/compose$, mqlab/brokers$, mqlab/brokers/process, github.com/shirou/gopsutil]
+          allow: [$gostd, github.com/mqlab/mqlab/compose$, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/process, github.com/shirou/gopsutil]
         databases:
           files: ["**/compose/database/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/brokers$, mqlab/brokers/process, github.com/redis/go-redis/v9, github.com/alicebob/miniredis/v2, github.com/jackc/pgx/v5]
+          allow: [$gostd, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/process, github.com/redis/go-redis/v9, github.com/alicebob/miniredis/v2, github.com/jackc/pgx/v5]
         compose-products:
           files: ["**/compose/rabbitmq/*.go", "**/compose/kafka/*.go", "**/compose/rocketmq/*.go", "**/compose/pulsar/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/compose$, mqlab/compose/native, mqlab/brokers$, mqlab/brokers/standin, mqlab/brokers/wire]
+          allow: [$gostd, github.com/mqlab/mqlab/compose$, github.com/mqlab/mqlab/compose/native, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/standin, github.com/mqlab/mqlab/brokers/wire]
         reaper:
           files: ["**/compose/reaper/*.go"]
           list-mode: strict
@@ -127,27 +127,27 @@ linters:
         role:
           files: ["**/cmd/mqlab/role/**/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/labs, mqlab/gate, mqlab/brokers$, mqlab/brokers/process, mqlab/cmd/mqlab/role, mqlab/cmd/mqlab/consumertest/launch, modernc.org/sqlite, github.com/jackc/pgx/v5, github.com/redis/go-redis/v9]
+          allow: [$gostd, github.com/mqlab/mqlab/labs, github.com/mqlab/mqlab/gate, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/process, github.com/mqlab/mqlab/cmd/mqlab/role, github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch, modernc.org/sqlite, github.com/jackc/pgx/v5, github.com/redis/go-redis/v9]
         timeline:
           files: ["**/cmd/mqlab/timeline/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/labs$, mqlab/labs/evidence, mqlab/labs/source, mqlab/gate, mqlab/brokers$, github.com/mattn/go-runewidth, golang.org/x/term]
+          allow: [$gostd, github.com/mqlab/mqlab/labs$, github.com/mqlab/mqlab/labs/evidence, github.com/mqlab/mqlab/labs/source, github.com/mqlab/mqlab/gate, github.com/mqlab/mqlab/brokers$, github.com/mattn/go-runewidth, golang.org/x/term]
         report:
           files: ["**/cmd/mqlab/report/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/assert, mqlab/brokers$, mqlab/labs/evidence, mqlab/labs/source, github.com/google/jsonschema-go]
+          allow: [$gostd, github.com/mqlab/mqlab/assert, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/labs/evidence, github.com/mqlab/mqlab/labs/source, github.com/google/jsonschema-go]
         consumertest:
           files: ["**/cmd/mqlab/consumertest/*.go", "**/cmd/mqlab/consumertest/launch/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/labs$, mqlab/labs/evidence, mqlab/labs/source, mqlab/assert, mqlab/gate, mqlab/brokers$, mqlab/brokers/process, mqlab/cmd/mqlab/report, mqlab/cmd/mqlab/role/probe, mqlab/cmd/mqlab/consumertest]
+          allow: [$gostd, github.com/mqlab/mqlab/labs$, github.com/mqlab/mqlab/labs/evidence, github.com/mqlab/mqlab/labs/source, github.com/mqlab/mqlab/assert, github.com/mqlab/mqlab/gate, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/process, github.com/mqlab/mqlab/cmd/mqlab/report, github.com/mqlab/mqlab/cmd/mqlab/role/probe, github.com/mqlab/mqlab/cmd/mqlab/consumertest]
         helptext:
           files: ["**/cmd/mqlab/helptext/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/labs$, mqlab/gate, mqlab/assert, mqlab/brokers$, mqlab/compose$]
+          allow: [$gostd, github.com/mqlab/mqlab/labs$, github.com/mqlab/mqlab/gate, github.com/mqlab/mqlab/assert, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/compose$]
         interactive:
           files: ["**/cmd/mqlab/interactive/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, mqlab/labs, golang.org/x/term]
+          allow: [$gostd, github.com/mqlab/mqlab/labs, golang.org/x/term]
         fences:
           files: ["**/cmd/mqlab/*.go"]
           list-mode: lax
@@ -166,7 +166,7 @@ formatters:
   enable: [gofmt, goimports]
   settings:
     goimports:
-      local-prefixes: [mqlab]
+      local-prefixes: [github.com/mqlab/mqlab]
 issues:
   max-issues-per-linter: 0
   max-same-issues: 0

@@ -1,4 +1,4 @@
-module mqlab
+module github.com/mqlab/mqlab
 
 go 1.26.0
 

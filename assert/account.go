@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // Entry is what became of one piece of work.

@@ -8,8 +8,8 @@
 package assert
 
 import (
-	"mqlab/labs"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Expected is an expected file: what a lab must show, in the file's order.

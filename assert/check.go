@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/labs"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // process reads the name of a step that runs a process.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // cut says what the log of a step that has ended lacks: what is missing in it

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // unreceived drops a key's received lines, as if no consumer ever took it.

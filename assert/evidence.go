@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/labs"
-	"mqlab/labs/evidence"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // judge is one run seen through one expected file.

@@ -3,7 +3,7 @@ package assert
 import (
 	"slices"
 
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // OutcomeOf returns the meaning of a finding for a verdict.

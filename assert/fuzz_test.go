@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/brokers/rabbitmq"
-	"mqlab/labs/evidence"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // An expected file never ends the program: it is refused with a place, or it is

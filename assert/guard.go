@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"mqlab/labs"
-	"mqlab/labs/evidence"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // spoiled says why nothing can be concluded from the run, and shows it.

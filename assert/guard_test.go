@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // spoiling is one way in which a run that would pass proves nothing.

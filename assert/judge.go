@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // Outcome is what became of an assertion, or of a run.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/brokers/rabbitmq"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // The recorded runs in testdata: each folder has the report that it must give.

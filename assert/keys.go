@@ -5,8 +5,8 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
-	"mqlab/labs"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // key is a key of an assertion: what it means, how it is read, and what a value

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // measure is one way to compute a value from a run.

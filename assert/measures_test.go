@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // verdicts of one assertion over a recorded run.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // sentences says in plain words what became of each piece of work that was not

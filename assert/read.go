@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/labs"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // namePattern is what an assertion's name looks like: crashExitCode,

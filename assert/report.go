@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/labs"
-	"mqlab/labs/evidence"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // shownLines bounds a timeline and a list of counted lines in the text report;

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // Schema is the JSON Schema of an expected file, off the tables of measures and

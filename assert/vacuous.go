@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // beyond is a number that nothing ever reaches.

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Want is what an assertion claims: Value, or with Not anything but Value, or a

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // password has to be encoded in a URL, and so could leak in two forms.

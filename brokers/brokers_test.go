@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // fake is a driver that does as it is told; what it was not told panics.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // shelf is an inspector that knows how much lies where.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // The providers, in the order in which auto tries them; a URL from the

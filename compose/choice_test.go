@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // named is a driver that is only asked for its names.

@@ -15,7 +15,7 @@ import (
 	"strconv"
 	"time"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // Kept is a broker that `mqlab broker up` has left running.

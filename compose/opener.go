@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // Opener opens brokers for runs. Close ends what they had in common.

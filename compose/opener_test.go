@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // offered is a provider that is missing, or that starts nothing.

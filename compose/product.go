@@ -4,8 +4,8 @@ import (
 	"context"
 	"io/fs"
 
-	"mqlab/brokers"
-	"mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/standin"
 )
 
 // Product is what differs by product where a broker is brought up.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"io"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // ErrMissing says that a provider cannot start on this machine; its text says

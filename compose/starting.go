@@ -7,7 +7,7 @@ import (
 	"os"
 	"time"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 const (

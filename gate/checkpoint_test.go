@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/gate"
 )
 
 func TestOnlyNamedCheckpointsStop(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/gate"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

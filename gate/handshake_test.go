@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/gate"
 )
 
 // TestOpenGate: without a gate in the environment nothing waits.

@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/brokers"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // builtin is mqlab's own labs and fixtures: BROKER/NAME.yaml and messages/*.json.

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"testing"
 
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 const tiny = "summary: s\ndestination: {queue: q}\nsteps: [{name: setup}]\n"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/gate"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Change is what one run does otherwise than its lab's file says. What the lab

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // maxSteps bounds a scenario; ours have five to eight steps.

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/brokers"
-	"mqlab/brokers/rabbitmq"
-	"mqlab/gate"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // mistake is one that is made in a good scenario: to takes the place of from, and is

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/brokers/rabbitmq"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 func decodeScenario(text string) (Scenario, error) {

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/gate"
 )
 
 // Design is the order in which a consumer claims, writes and acknowledges.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/gate"
 )
 
 // Fault is one declared fault of a step, whatever its kind.

@@ -10,7 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // Placeholder is what a message that is made has in the place of its number.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/gate"
 )
 
 func TestOrder(t *testing.T) {

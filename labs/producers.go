@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/gate"
 )
 
 // Sending is the order in which a producer writes its own data and sends.

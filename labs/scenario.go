@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/gate"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Scenario is the ordered plan of a lab, as its YAML file says it.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
-	"mqlab/brokers"
-	"mqlab/gate"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Schema is the JSON Schema of a scenario. It comes from the struct that the file

@@ -9,7 +9,7 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/google/jsonschema-go/jsonschema"
 
-	"mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
 )
 
 // schemaOf is a schema, as `mqlab schema` prints it, ready to validate.

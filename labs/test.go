@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/gate/moment"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Test takes the place of a scenario's steps. The engine of `mqlab test` runs it: a baseline

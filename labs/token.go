@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/gate"
 )
 
 // Token names one arrival in the log: STEP-PID-CHECKPOINT-MESSAGE-N. Role and

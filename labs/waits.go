@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"mqlab/brokers"
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate"
 )
 
 func (c *checker) condition(at string, w *Condition) {

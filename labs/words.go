@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // Word is a status word: what a line with it says, which roles log it, and

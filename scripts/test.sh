@@ -206,9 +206,9 @@ compile_race() {
 
 # The race detector costs each of the program's 10,000 processes a tenth of a second: it
 # watches the labs, which run the same code, and every other package.
-program=mqlab/cmd/mqlab
+program=github.com/mqlab/mqlab/cmd/mqlab
 consumertest=$program/consumertest # its tests need processors in time, so they run alone
-drivers=$(printf 'mqlab/brokers/%s\n' $products)
+drivers=$(printf 'github.com/mqlab/mqlab/brokers/%s\n' $products)
 race_drivers() {
   # Two at a time would starve the program's tests. 10,000 messages are for what counts or
   # leaks, not for races.

@@ -17,7 +17,7 @@ import (
 	"sync"
 	"time"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 func addressCases() []testCase {

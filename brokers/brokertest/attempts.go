@@ -1,6 +1,6 @@
 package brokertest
 
-import "mqlab/brokers"
+import "github.com/mqlab/mqlab/brokers"
 
 func attemptCases() []testCase {
 	return []testCase{

@@ -22,7 +22,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // Subject is a driver with a running broker, and what is known of the two. A case

@@ -11,7 +11,7 @@ import (
 	"runtime"
 	"strings"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // The names of the children, by how they end.

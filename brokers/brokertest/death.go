@@ -5,7 +5,7 @@ import (
 	"os"
 	"syscall"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 func deathCases() []testCase {

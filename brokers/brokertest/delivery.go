@@ -3,7 +3,7 @@ package brokertest
 import (
 	"fmt"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 func deliveryCases() []testCase {

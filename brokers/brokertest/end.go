@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"sync"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 func endCases() []testCase {

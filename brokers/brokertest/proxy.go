@@ -9,7 +9,7 @@ import (
 	"sync"
 	"testing"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // Cut puts a proxy in front of the address's host, which speaks TLS with the client

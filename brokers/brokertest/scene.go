@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 func sendingCases() []testCase {

@@ -3,7 +3,7 @@ package brokertest
 import (
 	"errors"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 func stateCases() []testCase {

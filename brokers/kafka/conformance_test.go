@@ -6,11 +6,11 @@ import (
 	"strconv"
 	"testing"
 
-	"mqlab/brokers"
-	"mqlab/brokers/brokertest"
-	"mqlab/brokers/kafka"
-	"mqlab/brokers/standin"
-	embedded "mqlab/brokers/standin/kafka"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/brokertest"
+	"github.com/mqlab/mqlab/brokers/kafka"
+	"github.com/mqlab/mqlab/brokers/standin"
+	embedded "github.com/mqlab/mqlab/brokers/standin/kafka"
 )
 
 func TestMain(m *testing.M) { brokertest.Main(m, kafka.Driver{}) }

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // consumer is one member of a group that hands out the polled records one by

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // A broker that its controller misses for a moment leads nothing; the topic is

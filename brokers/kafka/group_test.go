@@ -14,10 +14,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"mqlab/brokers"
-	"mqlab/brokers/brokertest"
-	"mqlab/brokers/kafka"
-	"mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/brokertest"
+	"github.com/mqlab/mqlab/brokers/kafka"
+	"github.com/mqlab/mqlab/brokers/standin"
 )
 
 // everywhere runs a test on the stand-in and, if there is one, on the real broker.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // Keys are those of topics and of group members.

@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"strings"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // site is what an address says: where the broker is, how to get in, and the

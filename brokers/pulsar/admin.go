@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // maxAnswer bounds an answer of the admin API, in bytes.

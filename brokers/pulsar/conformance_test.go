@@ -5,11 +5,11 @@ import (
 
 	"go.uber.org/goleak"
 
-	"mqlab/brokers"
-	"mqlab/brokers/brokertest"
-	"mqlab/brokers/pulsar"
-	"mqlab/brokers/standin"
-	embedded "mqlab/brokers/standin/pulsar"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/brokertest"
+	"github.com/mqlab/mqlab/brokers/pulsar"
+	"github.com/mqlab/mqlab/brokers/standin"
+	embedded "github.com/mqlab/mqlab/brokers/standin/pulsar"
 )
 
 func TestMain(m *testing.M) { brokertest.Main(m, pulsar.Driver{}, told()) }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/apache/pulsar-client-go/pulsar"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"strings"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // Driver implements brokers.Driver; the zero value is ready.

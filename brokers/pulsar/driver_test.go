@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/brokers"
-	"mqlab/brokers/pulsar"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/pulsar"
 )
 
 func TestCheck(t *testing.T) {

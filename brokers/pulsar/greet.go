@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"mqlab/brokers"
-	wire "mqlab/brokers/wire/pulsar"
+	"github.com/mqlab/mqlab/brokers"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
 // greetTimeout bounds the handshake where the caller's context does not.

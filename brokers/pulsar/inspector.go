@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // inspector asks the admin API.

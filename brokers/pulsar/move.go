@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // Move resets the subscription's cursor, or skips all that it has not acknowledged.

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"testing"
 
-	"mqlab/brokers"
-	wire "mqlab/brokers/wire/pulsar"
+	"github.com/mqlab/mqlab/brokers"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
 // relay passes frames on to a broker, whose own address it hides. Unlike the

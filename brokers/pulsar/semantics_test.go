@@ -11,11 +11,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"mqlab/brokers"
-	"mqlab/brokers/brokertest"
-	"mqlab/brokers/pulsar"
-	"mqlab/brokers/standin"
-	embedded "mqlab/brokers/standin/pulsar"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/brokertest"
+	"github.com/mqlab/mqlab/brokers/pulsar"
+	"github.com/mqlab/mqlab/brokers/standin"
+	embedded "github.com/mqlab/mqlab/brokers/standin/pulsar"
 )
 
 // stage is a broker with a topic of its own.

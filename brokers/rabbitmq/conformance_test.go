@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/brokers"
-	"mqlab/brokers/brokertest"
-	"mqlab/brokers/rabbitmq"
-	"mqlab/brokers/standin"
-	embedded "mqlab/brokers/standin/amqp"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/brokertest"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/brokers/standin"
+	embedded "github.com/mqlab/mqlab/brokers/standin/amqp"
 )
 
 func TestMain(m *testing.M) { brokertest.Main(m, rabbitmq.Driver{}) }

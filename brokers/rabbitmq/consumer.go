@@ -10,7 +10,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // consumer turns the pushed deliveries into one at a time.

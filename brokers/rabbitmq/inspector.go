@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // maxAnswer bounds a management answer, in bytes.

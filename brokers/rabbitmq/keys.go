@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // Keys are those of queues and of AMQP's channels.

@@ -11,9 +11,9 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"mqlab/brokers"
-	"mqlab/brokers/standin"
-	embedded "mqlab/brokers/standin/amqp"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/standin"
+	embedded "github.com/mqlab/mqlab/brokers/standin/amqp"
 )
 
 // queueOn is a stand-in with a queue, and an address that leads to it.

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/brokers"
-	"mqlab/brokers/rabbitmq"
-	"mqlab/brokers/standin"
-	embedded "mqlab/brokers/standin/amqp"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/brokers/standin"
+	embedded "github.com/mqlab/mqlab/brokers/standin/amqp"
 )
 
 // A channel that the broker closes alone is no lost connection: the consumer

@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"time"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // settings are what the query of a broker's URL says.

@@ -8,11 +8,11 @@ import (
 
 	"go.uber.org/goleak"
 
-	"mqlab/brokers"
-	"mqlab/brokers/brokertest"
-	"mqlab/brokers/rocketmq"
-	"mqlab/brokers/standin"
-	"mqlab/brokers/standin/remoting"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/brokertest"
+	"github.com/mqlab/mqlab/brokers/rocketmq"
+	"github.com/mqlab/mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/brokers/standin/remoting"
 )
 
 // withTLS lets this test binary play the case that needs a process of its own.
@@ -61,8 +61,8 @@ func conform(t *testing.T, at brokers.Address) {
 		Cut:         cut,
 		Skip:        skip,
 		// The stand-in's side of the connections that the client leaves open.
-		Leaks: append(leaks(), goleak.IgnoreAnyFunction("mqlab/brokers/standin.(*Outbox).Serve"),
-			goleak.IgnoreAnyFunction("mqlab/brokers/standin.(*Outbox).drain")),
+		Leaks: append(leaks(), goleak.IgnoreAnyFunction("github.com/mqlab/mqlab/brokers/standin.(*Outbox).Serve"),
+			goleak.IgnoreAnyFunction("github.com/mqlab/mqlab/brokers/standin.(*Outbox).drain")),
 	}, "conformance.txt")
 }
 

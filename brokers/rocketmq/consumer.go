@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"mqlab/brokers"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // beatEvery is the pause between two heartbeats; after 120 s without one the broker

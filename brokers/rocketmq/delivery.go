@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strconv"
 
-	"mqlab/brokers"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // The delay levels of a message that is given back.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/apache/rocketmq-client-go/v2/rlog"
 
-	"mqlab/brokers"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // Driver implements brokers.Driver; the zero value is ready.

@@ -3,7 +3,7 @@ package rocketmq
 import (
 	"context"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // BrokerOf is the broker's address as the name server advertises it. It asks without

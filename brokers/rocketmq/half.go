@@ -10,8 +10,8 @@ import (
 
 	"github.com/apache/rocketmq-client-go/v2/primitive"
 
-	"mqlab/brokers"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // transactional sends half messages on the driver's own connection. The official client

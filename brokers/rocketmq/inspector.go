@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"time"
 
-	"mqlab/brokers"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 const (

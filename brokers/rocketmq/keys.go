@@ -1,6 +1,6 @@
 package rocketmq
 
-import "mqlab/brokers"
+import "github.com/mqlab/mqlab/brokers"
 
 // Keys are those of topics and of group members.
 func (Driver) Keys() []brokers.Key {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/apache/rocketmq-client-go/v2/primitive"
 
-	"mqlab/brokers"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // The properties that carry what RocketMQ has no field for.

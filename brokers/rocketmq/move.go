@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"time"
 
-	"mqlab/brokers"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // Move sets the group's offset of every queue, and forgets what it has given back.

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/brokers/brokertest"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/brokertest"
 )
 
 // official is a run of testdata/Reader.java, which reads with the official client.

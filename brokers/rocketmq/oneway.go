@@ -8,8 +8,8 @@ import (
 
 	"github.com/apache/rocketmq-client-go/v2/primitive"
 
-	"mqlab/brokers"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // oneWay sends and waits for nothing. It has its route and its connection before the

@@ -3,11 +3,11 @@ package rocketmq_test
 import (
 	"testing"
 
-	"mqlab/brokers"
-	"mqlab/brokers/brokertest"
-	"mqlab/brokers/rocketmq"
-	"mqlab/brokers/standin"
-	"mqlab/brokers/standin/remoting"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/brokertest"
+	"github.com/mqlab/mqlab/brokers/rocketmq"
+	"github.com/mqlab/mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/brokers/standin/remoting"
 )
 
 // A message that nobody waits for comes all the same, and nobody is told that it did.

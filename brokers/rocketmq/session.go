@@ -17,8 +17,8 @@ import (
 
 	"github.com/apache/rocketmq-client-go/v2/primitive"
 
-	"mqlab/brokers"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 const (

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"mqlab/brokers"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // Set changes the broker's settings, and the file that it reads them from.

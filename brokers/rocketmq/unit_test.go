@@ -9,11 +9,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"mqlab/brokers"
-	"mqlab/brokers/brokertest"
-	"mqlab/brokers/standin"
-	"mqlab/brokers/standin/remoting"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/brokertest"
+	"github.com/mqlab/mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/brokers/standin/remoting"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 func TestCheck(t *testing.T) {

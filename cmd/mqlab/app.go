@@ -16,10 +16,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/compose"
-	"mqlab/compose/native"
-	"mqlab/expected"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/compose/native"
+	"github.com/mqlab/mqlab/expected"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // version is mqlab's own; the linker may set another.

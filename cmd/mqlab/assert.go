@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/assert"
-	"mqlab/cmd/mqlab/report"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 func (a *app) assertCommand() *cobra.Command {

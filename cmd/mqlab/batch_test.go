@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/assert"
-	"mqlab/brokers"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // TestBrokerDiesInBatch kills the broker that several runs share: the one that

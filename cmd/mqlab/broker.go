@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/brokers"
-	"mqlab/compose"
-	"mqlab/labs/runner"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/labs/runner"
 )
 
 func (a *app) brokerCommand() *cobra.Command {

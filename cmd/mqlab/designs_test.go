@@ -12,9 +12,9 @@ import (
 	"syscall"
 	"testing"
 
-	"mqlab/compose/database"
-	"mqlab/gate/tracer"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/compose/database"
+	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // Each of mqlab's own designs, as a program that knows nothing of the test: the right

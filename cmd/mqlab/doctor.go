@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/cmd/mqlab/report"
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // diagnosed is one provider of one product.

@@ -8,14 +8,14 @@ import (
 	"path/filepath"
 	"strings"
 
-	"mqlab/brokers"
-	"mqlab/cmd/mqlab/consumertest"
-	"mqlab/cmd/mqlab/report"
-	"mqlab/cmd/mqlab/timeline"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
-	"mqlab/labs/runner"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/consumertest"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/runner"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // lab returns the test that the flags describe, without faults.

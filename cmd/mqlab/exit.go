@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"mqlab/assert"
+	"github.com/mqlab/mqlab/assert"
 )
 
 // The exit codes. Over several labs the first of precedence wins.

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // wrongFlag names the nearest flags to one that nobody knows, and the page that

@@ -11,8 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/brokers/standin"
-	"mqlab/compose/native"
+	"github.com/mqlab/mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/compose/native"
 )
 
 // embeddedCommand serves a stand-in until it is killed by its guard.

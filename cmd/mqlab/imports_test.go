@@ -95,11 +95,11 @@ func fences() map[string][]string {
 }
 
 func TestImports(t *testing.T) {
-	out, err := exec.CommandContext(t.Context(), "go", "list", "-json=ImportPath,Imports,TestImports,XTestImports", "mqlab/...").Output()
+	out, err := exec.CommandContext(t.Context(), "go", "list", "-json=ImportPath,Imports,TestImports,XTestImports", "../../...").Output()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
 	}
-	d := json.NewDecoder(strings.NewReader(string(out)))
+	d := json.NewDecoder(strings.NewReader(strings.ReplaceAll(string(out), "github.com/mqlab/", "")))
 	seen := map[string]bool{}
 	for {
 		var p goPackage

@@ -10,11 +10,11 @@ import (
 	"sync"
 	"time"
 
-	"mqlab/assert"
-	"mqlab/brokers"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
-	"mqlab/labs/runner"
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/runner"
 )
 
 // job is one run of one lab.

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // TestKillAtEveryStep kills mqlab with SIGKILL while each step runs: the roles

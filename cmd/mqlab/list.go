@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/cmd/mqlab/report"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // listed is a lab in the list.

@@ -8,12 +8,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/assert"
-	"mqlab/brokers"
-	"mqlab/cmd/mqlab/report"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 func (a *app) versionCommand() *cobra.Command {

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"syscall"
 
-	"mqlab/cmd/mqlab/role"
-	"mqlab/cmd/mqlab/start"
+	"github.com/mqlab/mqlab/cmd/mqlab/role"
+	"github.com/mqlab/mqlab/cmd/mqlab/start"
 )
 
 func main() {

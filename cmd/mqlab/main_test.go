@@ -9,7 +9,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"mqlab/cmd/mqlab/start"
+	"github.com/mqlab/mqlab/cmd/mqlab/start"
 )
 
 // envMain makes the test binary be mqlab, so that the children of a run (role,

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/brokers/brokertest"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/brokertest"
 )
 
 // moments is how many moments of a run TestKillAtMoments tries; the variable

@@ -7,12 +7,12 @@ import (
 	"sync"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/cmd/mqlab/interactive"
-	"mqlab/compose"
-	"mqlab/compose/database"
-	"mqlab/labs"
-	"mqlab/labs/runner"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/interactive"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/compose/database"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/runner"
 )
 
 // pool has the brokers of one `mqlab run`. Labs of a product share one, which is

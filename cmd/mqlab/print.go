@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"mqlab/assert"
-	"mqlab/cmd/mqlab/report"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // print writes one result: a single run whole, of several those that held as

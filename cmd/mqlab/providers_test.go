@@ -8,8 +8,8 @@ import (
 	"syscall"
 	"testing"
 
-	"mqlab/brokers/rabbitmq"
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // keptGuard is the pid of the guard of the kept broker.

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/assert"
-	"mqlab/cmd/mqlab/helptext"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/helptext"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // TestReadme holds the README to the tables of the code.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
 )
 
 // reports are the files that a verdict is written to beside the text.

@@ -10,12 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/brokers"
-	"mqlab/cmd/mqlab/role"
-	"mqlab/expected"
-	"mqlab/gate/wire"
-	"mqlab/labs"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/role"
+	"github.com/mqlab/mqlab/expected"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // roleMain is the hidden command that a step's process runs. It parses its own

@@ -6,11 +6,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/cmd/mqlab/interactive"
-	"mqlab/compose"
-	"mqlab/gate"
-	"mqlab/labs"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/cmd/mqlab/interactive"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // runFlags are the flags of `mqlab run`.

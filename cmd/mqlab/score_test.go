@@ -8,11 +8,11 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/assert"
-	"mqlab/brokers"
-	"mqlab/cmd/mqlab/report"
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // TestScore is the harness's own examination: every design is halted at every

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/gate/tracer"
 
 	"github.com/rogpeppe/go-internal/testscript"
 )

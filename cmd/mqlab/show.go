@@ -6,10 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/assert"
-	"mqlab/cmd/mqlab/timeline"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // nearestTwin is --twin without a name.

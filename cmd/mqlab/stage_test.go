@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // ours lists the living processes whose environment or command line names this test's

@@ -8,8 +8,8 @@ import (
 	"syscall"
 	"testing"
 
-	"mqlab/brokers/standin"
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // TestStandInStartsAgain starts each stand-in again on its port: it has the

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/cmd/mqlab/report"
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // kept is a broker as `broker status` tells of it.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/brokers"
-	"mqlab/compose"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // testFlags are the flags of `mqlab test`.

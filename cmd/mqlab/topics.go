@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/cmd/mqlab/helptext"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/helptext"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // topics are the pages of `mqlab help` that belong to no command. They are written

@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/cmd/mqlab/helptext"
+	"github.com/mqlab/mqlab/cmd/mqlab/helptext"
 )
 
 // TestExamples has some on every page, whose commands and flags exist.

@@ -6,7 +6,7 @@ import (
 	"os/signal"
 	"syscall"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // tutorial is a consumer as a client's tutorial has it: it handles no signal, and takes a

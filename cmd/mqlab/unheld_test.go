@@ -6,9 +6,9 @@ import (
 	"os"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/brokers/rabbitmq"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // unheld is an mqlab whose proxy keeps nobody waiting: the watcher is told of a message

@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"time"
 
-	"mqlab/cmd/mqlab/timeline"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // watch is who is told what happens in a run: on a terminal its story, elsewhere

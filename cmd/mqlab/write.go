@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mqlab/cmd/mqlab/consumertest"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/consumertest"
+	"github.com/mqlab/mqlab/labs"
 )
 
 func (a *app) newCommand() *cobra.Command {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/moby/moby/client"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // An engine that could not freeze a busy container is asked again, and after any other

@@ -19,8 +19,8 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 	tclog "github.com/testcontainers/testcontainers-go/log"
 
-	"mqlab/brokers/process"
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // engine is a container engine that has answered.

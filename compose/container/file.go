@@ -16,7 +16,7 @@ import (
 	"github.com/moby/moby/api/types/network"
 	"github.com/moby/moby/client"
 
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // composeFile is the one source of how a broker's container looks, for

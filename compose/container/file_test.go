@@ -11,7 +11,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // TestComposeFiles reads what the products have, as a start does.

@@ -9,7 +9,7 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/moby/moby/client"
 
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // hostOf is the registry that an image names, or nothing for the public hub.

@@ -15,7 +15,7 @@ import (
 	box "github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // engineOf connects to the engine that a kept container runs on, whatever the

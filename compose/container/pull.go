@@ -12,7 +12,7 @@ import (
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/compose"
 )
 
 const (

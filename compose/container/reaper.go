@@ -17,8 +17,8 @@ import (
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 
-	"mqlab/brokers"
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // reaper is a container that removes what this process has made when the

@@ -13,8 +13,8 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/brokers/process"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/process"
 )
 
 // startTimeout bounds the start of a server.

@@ -17,8 +17,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	_ "github.com/jackc/pgx/v5/stdlib" // under the name pgx
 
-	"mqlab/brokers"
-	"mqlab/brokers/process"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/process"
 )
 
 // programsOf finds PostgreSQL's programs: the newest of Debian's versions, else those on

@@ -10,10 +10,10 @@ import (
 	"path/filepath"
 	"strconv"
 
-	"mqlab/brokers"
-	"mqlab/brokers/standin/kafka"
-	"mqlab/compose"
-	"mqlab/compose/native"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/standin/kafka"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/compose/native"
 )
 
 //go:embed compose.yml pom.xml server.properties

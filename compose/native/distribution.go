@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // Distribution is a broker that runs on Java: where its jars are and how it is

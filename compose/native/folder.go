@@ -10,8 +10,8 @@ import (
 	"regexp"
 	"strings"
 
-	"mqlab/brokers/process"
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // brokersFolder, in the state folder, has a folder for each broker process and

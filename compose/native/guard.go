@@ -17,9 +17,9 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/brokers/process"
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // guardSpec is the guard's first line of standard input.

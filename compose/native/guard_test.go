@@ -14,9 +14,9 @@ import (
 
 	"go.uber.org/goleak"
 
-	"mqlab/brokers"
-	"mqlab/brokers/process"
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // TestMain is the guard's own program too.

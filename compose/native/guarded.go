@@ -16,8 +16,8 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // guarded is a broker that runs under a guard.

@@ -12,8 +12,8 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // copyJars is the goal that copies an artifact's jars, with the plugin's

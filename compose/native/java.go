@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // leastJava is what the brokers of today need: Kafka 4 and Pulsar 4 are built

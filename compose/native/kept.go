@@ -13,8 +13,8 @@ import (
 
 	gops "github.com/shirou/gopsutil/v4/process"
 
-	"mqlab/brokers/process"
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // guards looks after the kept brokers that run under a guard.

@@ -14,8 +14,8 @@ import (
 	"strconv"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // Provider starts the real broker as a plain child process with its own ports and

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/compose"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // StandIns starts mqlab's own stand-in, in a process of its own.

@@ -10,10 +10,10 @@ import (
 	"strconv"
 	"strings"
 
-	"mqlab/brokers"
-	"mqlab/brokers/standin/pulsar"
-	"mqlab/compose"
-	"mqlab/compose/native"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/standin/pulsar"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/compose/native"
 )
 
 //go:embed compose.yml pom.xml standalone.conf log4j2.properties

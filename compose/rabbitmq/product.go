@@ -11,10 +11,10 @@ import (
 	"strconv"
 	"strings"
 
-	"mqlab/brokers"
-	"mqlab/brokers/standin/amqp"
-	"mqlab/compose"
-	"mqlab/compose/native"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/standin/amqp"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/compose/native"
 )
 
 //go:embed compose.yml rabbitmq.conf enabled_plugins

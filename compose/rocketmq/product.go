@@ -15,11 +15,11 @@ import (
 	"strconv"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/brokers/standin/remoting"
-	wire "mqlab/brokers/wire/remoting"
-	"mqlab/compose"
-	"mqlab/compose/native"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/standin/remoting"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/compose/native"
 )
 
 //go:embed compose.yml pom.xml Node.java broker.conf namesrv.conf

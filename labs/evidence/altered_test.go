@@ -10,7 +10,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // A log that is not what the runner saw is told apart, line by line.

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // Folder is that of one run while it is written. It belongs to the

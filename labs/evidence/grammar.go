@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // maxReasons bounds how many unreadable lines are told.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // MaxLine bounds what is parsed of one line, in bytes; a longer one is foreign.

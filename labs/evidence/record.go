@@ -5,9 +5,9 @@ package evidence
 import (
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/labs"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // RecordSchema is the version of run.json and replay.json.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // Schema is the JSON Schema of run (run.json) or replay (replay.json), from the

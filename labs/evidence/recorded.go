@@ -3,7 +3,7 @@ package evidence
 import (
 	"fmt"
 
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // Recorded is the lab as it was run, from the run's own record: nothing in the

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // actTimeout bounds what a step does to the broker; its stop and its start have

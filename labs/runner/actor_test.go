@@ -15,8 +15,8 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // partRole is the part of a role's process.

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
 )
 
 // fakeBroker is driver, inspector and control in one: a broker that is nothing

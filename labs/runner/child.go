@@ -13,9 +13,9 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/brokers/process"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // orphanTimeout is how long the output may stay open after the process has

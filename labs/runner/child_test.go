@@ -5,7 +5,7 @@ import (
 	"syscall"
 	"testing"
 
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // A process that has ended gets no signal: its number may be another's. Here it

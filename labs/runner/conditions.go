@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // holds reports whether a condition is true now.

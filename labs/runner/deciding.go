@@ -6,9 +6,9 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/gate"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // decideAll answers every arrival that can be answered now and reports whether

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/brokers/process"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 func TestDraining(t *testing.T) {

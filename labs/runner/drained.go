@@ -5,7 +5,7 @@ import (
 	"slices"
 	"syscall"
 
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // conclude ends what is over: the consumers of a drained destination, or a run

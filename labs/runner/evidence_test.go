@@ -13,7 +13,7 @@ import (
 	"sync"
 	"testing"
 
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // recorded is a whole run with a crash in it.

@@ -9,11 +9,11 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/brokers/process"
-	"mqlab/gate"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // execution is one run while it goes on. Everything in it belongs to the

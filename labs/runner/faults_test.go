@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/brokers"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // twoRuns is the shape of most crash labs: the fault strikes in the first run.

@@ -5,9 +5,9 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/gate"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // Order is what a hand decides about a process that stands at a checkpoint.

@@ -7,9 +7,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"mqlab/brokers"
-	"mqlab/brokers/process"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // leftover is the record of a run that goes on: what the next run has to remove

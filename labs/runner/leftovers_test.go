@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"mqlab/brokers"
-	"mqlab/brokers/process"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/process"
 )
 
 // remembered writes the record of a run, as another mqlab would have.

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/gate"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 func TestRolesThatMisbehave(t *testing.T) {

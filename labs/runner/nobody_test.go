@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // partNobody is the part of a runner that is not root: root may write anywhere,

@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // outlook is what the broker said last, with the times that tell what that is

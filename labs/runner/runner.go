@@ -14,11 +14,11 @@ import (
 	"strings"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/brokers/process"
-	"mqlab/gate"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // serve brings up what the consumers need beside the broker and their files.

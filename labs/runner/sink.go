@@ -13,8 +13,8 @@ import (
 	"sync"
 	"time"
 
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // maxEffect bounds a request to the sink, in bytes.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // sinkOf is a sink with this plan, and what closes it and gives its log as

@@ -13,10 +13,10 @@ import (
 	"testing/fstest"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/brokers/process"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // patience bounds what must happen soon; a scene that needs it has failed.

@@ -10,10 +10,10 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/gate"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // due reports whether a step's time has come, as far as the steps before it and

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/gate"
 )
 
 // Decode reads a file's one document into a struct, by its json names. An

@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // producer identifies an idempotent producer. A restart changes the epoch, so the open

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // fetching notes where the program reads. A topic counts as subscribed when the program reads

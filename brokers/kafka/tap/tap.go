@@ -14,7 +14,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 const (

@@ -19,7 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"go.uber.org/goleak"
 
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"sync"
 
-	"mqlab/brokers/wire/pulsar"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/brokers/wire/pulsar"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // Protocol returns Pulsar's protocol for one program.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"mqlab/brokers/wire/pulsar"
-	"mqlab/gate/wire/wiretest"
+	"github.com/mqlab/mqlab/brokers/wire/pulsar"
+	"github.com/mqlab/mqlab/gate/wire/wiretest"
 )
 
 func field(n int, v uint64) pulsar.Body { return pulsar.Body(nil).Number(n, v) }

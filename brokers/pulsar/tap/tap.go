@@ -8,8 +8,8 @@ import (
 	"net/url"
 	"time"
 
-	"mqlab/brokers/wire/pulsar"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/brokers/wire/pulsar"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // beat is how often the tap pings a side that waits for the watcher. The brokers that mqlab

@@ -12,13 +12,13 @@ import (
 	"github.com/apache/pulsar-client-go/pulsar/log"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"mqlab/brokers"
-	"mqlab/brokers/pulsar"
-	"mqlab/brokers/pulsar/tap"
-	"mqlab/brokers/standin"
-	server "mqlab/brokers/standin/pulsar"
-	"mqlab/gate/wire"
-	"mqlab/gate/wire/wiretest"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/pulsar"
+	"github.com/mqlab/mqlab/brokers/pulsar/tap"
+	"github.com/mqlab/mqlab/brokers/standin"
+	server "github.com/mqlab/mqlab/brokers/standin/pulsar"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/gate/wire/wiretest"
 )
 
 // A client behind the proxy is followed: a batch message by message, what is given

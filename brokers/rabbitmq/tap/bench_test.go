@@ -13,10 +13,10 @@ import (
 
 	client "github.com/rabbitmq/amqp091-go"
 
-	"mqlab/brokers/rabbitmq/tap"
-	"mqlab/brokers/standin"
-	"mqlab/brokers/standin/amqp"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/brokers/rabbitmq/tap"
+	"github.com/mqlab/mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/brokers/standin/amqp"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // both runs a benchmark directly on the broker and through the proxy. The broker is

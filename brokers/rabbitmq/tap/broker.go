@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"mqlab/brokers/wire/amqp"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/brokers/wire/amqp"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // FromBroker follows what the broker says. The frames of a message go on together.

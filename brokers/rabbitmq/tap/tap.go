@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
-	"mqlab/brokers/wire/amqp"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/brokers/wire/amqp"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // Protocol is RabbitMQ's.

@@ -15,12 +15,12 @@ import (
 	client "github.com/rabbitmq/amqp091-go"
 	"go.uber.org/goleak"
 
-	"mqlab/brokers/rabbitmq/tap"
-	"mqlab/brokers/standin"
-	"mqlab/brokers/standin/amqp"
-	codec "mqlab/brokers/wire/amqp"
-	"mqlab/gate/wire"
-	"mqlab/gate/wire/wiretest"
+	"github.com/mqlab/mqlab/brokers/rabbitmq/tap"
+	"github.com/mqlab/mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/brokers/standin/amqp"
+	codec "github.com/mqlab/mqlab/brokers/wire/amqp"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/gate/wire/wiretest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -5,8 +5,8 @@ import (
 	"bytes"
 	"fmt"
 
-	"mqlab/brokers/wire/remoting"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // grpcPort is the usual port of RocketMQ 5's gRPC service.

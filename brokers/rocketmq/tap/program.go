@@ -7,8 +7,8 @@ import (
 	"net/url"
 	"sync"
 
-	"mqlab/brokers/wire/remoting"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // Protocol returns RocketMQ's protocol for one program. The proxy stands before the name

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"time"
 
-	"mqlab/brokers/wire/remoting"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // The bits of a pull's sysFlag.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/brokers/wire/remoting"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // uniqueKey is the property that holds a message's ID.

@@ -14,8 +14,8 @@ import (
 	"sync"
 	"time"
 
-	"mqlab/brokers/wire/remoting"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // pop is the code of the request that replaces a pull in pop mode.

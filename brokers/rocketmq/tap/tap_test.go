@@ -13,9 +13,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"mqlab/brokers/rocketmq/tap"
-	"mqlab/brokers/wire/remoting"
-	"mqlab/gate/wire/wiretest"
+	"github.com/mqlab/mqlab/brokers/rocketmq/tap"
+	"github.com/mqlab/mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/gate/wire/wiretest"
 )
 
 // frame is a request, or an answer with the same number.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	wire "mqlab/brokers/wire/amqp"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 // argument is a queue argument that RabbitMQ knows.

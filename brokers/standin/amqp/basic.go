@@ -1,6 +1,6 @@
 package amqp
 
-import wire "mqlab/brokers/wire/amqp"
+import wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 
 // qos is per consumer unless global, and then for the channel as a whole. A per
 // consumer call lifts the channel's limit, as on RabbitMQ.

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	wire "mqlab/brokers/wire/amqp"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 // broker is the state of the one vhost. One mutex guards all of it, also what

@@ -3,7 +3,7 @@ package amqp
 import (
 	"errors"
 
-	wire "mqlab/brokers/wire/amqp"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 // maxBody is RabbitMQ's default limit for a message, in octets.

@@ -7,8 +7,8 @@ import (
 	"net"
 	"time"
 
-	"mqlab/brokers/standin"
-	wire "mqlab/brokers/wire/amqp"
+	"github.com/mqlab/mqlab/brokers/standin"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 const (

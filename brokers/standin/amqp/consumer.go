@@ -3,7 +3,7 @@ package amqp
 import (
 	"slices"
 
-	wire "mqlab/brokers/wire/amqp"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 // consumer is a subscription of a channel to a queue.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	wire "mqlab/brokers/wire/amqp"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 // death is a message that left a queue which dead letters.

@@ -3,7 +3,7 @@ package amqp
 import (
 	"errors"
 
-	wire "mqlab/brokers/wire/amqp"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 // blame notes the method that failed.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	wire "mqlab/brokers/wire/amqp"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 type exchange struct {

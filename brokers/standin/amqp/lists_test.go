@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	wire "mqlab/brokers/wire/amqp"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 // TestReadyList compares it with a sorted slice under random pushes, pops and

@@ -16,10 +16,10 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"mqlab/brokers/brokertest"
-	"mqlab/brokers/rabbitmq"
-	"mqlab/brokers/standin"
-	embedded "mqlab/brokers/standin/amqp"
+	"github.com/mqlab/mqlab/brokers/brokertest"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/brokers/standin"
+	embedded "github.com/mqlab/mqlab/brokers/standin/amqp"
 )
 
 // golden is what RabbitMQ says.

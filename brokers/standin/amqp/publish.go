@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	wire "mqlab/brokers/wire/amqp"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 // replyQueue is what RabbitMQ's clients use to get an answer without a queue.

@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	wire "mqlab/brokers/wire/amqp"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 // queue is a classic queue, or a quorum queue of one member.

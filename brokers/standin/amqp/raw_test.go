@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/brokers/standin"
-	wire "mqlab/brokers/wire/amqp"
+	"github.com/mqlab/mqlab/brokers/standin"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 // rawClient speaks AMQP octet by octet, also wrongly.

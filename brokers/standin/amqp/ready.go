@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	wire "mqlab/brokers/wire/amqp"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 // message is a message in one queue. What was published is shared by all queues

@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/brokers/standin"
 )
 
 // Server is a running stand-in for RabbitMQ.

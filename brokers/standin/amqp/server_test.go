@@ -10,8 +10,8 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"mqlab/brokers/standin"
-	embedded "mqlab/brokers/standin/amqp"
+	"github.com/mqlab/mqlab/brokers/standin"
+	embedded "github.com/mqlab/mqlab/brokers/standin/amqp"
 )
 
 func TestLogin(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/brokers/standin"
-	wire "mqlab/brokers/wire/amqp"
+	"github.com/mqlab/mqlab/brokers/standin"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 // TestReturnBeforeConfirm looks at the order on the wire.

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	wire "mqlab/brokers/wire/amqp"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 // method is what a client may ask for: its name, and what serves it here; nil

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	wire "mqlab/brokers/wire/amqp"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 func checkName(kind, name string) error {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	wire "mqlab/brokers/wire/amqp"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 // transaction is the work of a channel since the last commit or rollback.

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/brokers/standin"
 )
 
 func TestOldClientsSeeNoLevelZeroFeaturesOrTelemetry(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/brokers/standin"
 )
 
 // Settings are the broker's own, by Kafka's names. They are those of the real

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/brokers/standin"
 )
 
 // TestNotServed holds the table to what the stand-in says of itself: a request

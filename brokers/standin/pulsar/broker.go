@@ -4,7 +4,7 @@ import (
 	"strings"
 	"sync"
 
-	wire "mqlab/brokers/wire/pulsar"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
 // namespace is the only one.

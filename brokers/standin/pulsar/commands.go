@@ -1,6 +1,6 @@
 package pulsar
 
-import wire "mqlab/brokers/wire/pulsar"
+import wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 
 // handle runs a command under the broker's lock; false ends the connection, as
 // Pulsar ends it at a command that no client sends.

@@ -8,8 +8,8 @@ import (
 	"os"
 	"time"
 
-	"mqlab/brokers/standin"
-	wire "mqlab/brokers/wire/pulsar"
+	"github.com/mqlab/mqlab/brokers/standin"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
 // conn is a client's connection. Its reader also runs the client's commands,

@@ -3,7 +3,7 @@ package pulsar
 import (
 	"slices"
 
-	wire "mqlab/brokers/wire/pulsar"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
 // consumer is a client's consumer.

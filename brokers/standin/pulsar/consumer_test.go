@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	wire "mqlab/brokers/wire/pulsar"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
 func TestShortTopicNames(t *testing.T) {

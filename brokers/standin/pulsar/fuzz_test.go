@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"testing"
 
-	wire "mqlab/brokers/wire/pulsar"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
 // FuzzFrame feeds the decoders of everything that a client can send.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	wire "mqlab/brokers/wire/pulsar"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
 // none is -1, which stands for what is not there.

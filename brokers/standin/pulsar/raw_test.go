@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/brokers/standin"
-	wire "mqlab/brokers/wire/pulsar"
+	"github.com/mqlab/mqlab/brokers/standin"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
 // raw is a client that can say anything.

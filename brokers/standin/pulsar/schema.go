@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
-	wire "mqlab/brokers/wire/pulsar"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
 // The commands of the schema registry (PulsarApi.proto, BaseCommand).

@@ -3,7 +3,7 @@ package pulsar
 import (
 	"testing"
 
-	wire "mqlab/brokers/wire/pulsar"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
 func TestSchemas(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"time"
 
-	"mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/brokers/standin"
 )
 
 // keepAlive is how long a client may say nothing before it is asked, and then again

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/brokers/standin"
-	wire "mqlab/brokers/wire/pulsar"
+	"github.com/mqlab/mqlab/brokers/standin"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
 func TestCloseTwice(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"math/bits"
 	"slices"
 
-	wire "mqlab/brokers/wire/pulsar"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
 // kind is a subscription's type (CommandSubscribe.SubType).

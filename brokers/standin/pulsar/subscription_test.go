@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	wire "mqlab/brokers/wire/pulsar"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
 // fill sends n messages, on a producer of their own. It waits only when all are sent:

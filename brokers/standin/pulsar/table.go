@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	wire "mqlab/brokers/wire/pulsar"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
 // request is a command that clients send: its name, the field that holds the

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	wire "mqlab/brokers/wire/pulsar"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
 // Every command of the table is refused, and the connection goes on.

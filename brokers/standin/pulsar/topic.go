@@ -1,6 +1,6 @@
 package pulsar
 
-import wire "mqlab/brokers/wire/pulsar"
+import wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 
 // topic is a list of entries, from the oldest that somebody still needs.
 type topic struct {

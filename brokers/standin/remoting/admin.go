@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"regexp"
 
-	wire "mqlab/brokers/wire/remoting"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	wire "mqlab/brokers/wire/remoting"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // good is an answer of success with fields, given as name and value in turn.

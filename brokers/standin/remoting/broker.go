@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync"
 
-	wire "mqlab/brokers/wire/remoting"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // brokerName and clusterName are how the name server lists the broker.

@@ -10,8 +10,8 @@ import (
 
 	"go.uber.org/goleak"
 
-	"mqlab/brokers/standin"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers/standin"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

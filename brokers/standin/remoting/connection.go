@@ -7,8 +7,8 @@ import (
 	"io"
 	"net"
 
-	"mqlab/brokers/standin"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers/standin"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // protocolVersion is the ordinal of RocketMQ 5.4.0 in MQVersion.

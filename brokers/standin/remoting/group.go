@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	wire "mqlab/brokers/wire/remoting"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // group is a subscription group: who is in it and how far it has come.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	wire "mqlab/brokers/wire/remoting"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 const (

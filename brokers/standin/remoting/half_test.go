@@ -3,8 +3,8 @@ package remoting
 import (
 	"testing"
 
-	"mqlab/brokers/standin"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers/standin"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // Nobody sees a half message before its sender has decided. When no word comes, another

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"time"
 
-	wire "mqlab/brokers/wire/remoting"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // lockLife is how long a queue lock lasts without renewal (rocketmq.broker.rebalance.lockMaxLiveTime).

@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mqlab/brokers/standin"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers/standin"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 const lockedQueue = `{"topic":"t","brokerName":"b","queueId":1}`

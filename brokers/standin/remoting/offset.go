@@ -3,7 +3,7 @@ package remoting
 import (
 	"sort"
 
-	wire "mqlab/brokers/wire/remoting"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // queryOffset is a group's offset. One that was never committed is 0, since no

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	wire "mqlab/brokers/wire/remoting"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // The bits of a pull's sysFlag.

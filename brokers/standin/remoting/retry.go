@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	wire "mqlab/brokers/wire/remoting"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // firstRetry is the delay level of a message that is given back for the first

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	wire "mqlab/brokers/wire/remoting"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // sendMessage stores a message or a batch. A batch is stored whole or not at all.

@@ -5,7 +5,7 @@ import (
 	"net"
 	"net/url"
 
-	"mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/brokers/standin"
 )
 
 // Server is a running stand-in for a name server and a broker.

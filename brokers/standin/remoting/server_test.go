@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/brokers/standin"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers/standin"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // Wrong credentials are refused on every request, and the right ones need all

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	wire "mqlab/brokers/wire/remoting"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // request is a request that the real servers know: its name in RequestCode, and

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"mqlab/brokers/standin"
-	wire "mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/brokers/standin"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 // TestTable holds the table to what a client sees: every request of it is served

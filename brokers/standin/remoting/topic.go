@@ -3,7 +3,7 @@ package remoting
 import (
 	"time"
 
-	wire "mqlab/brokers/wire/remoting"
+	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
 const (

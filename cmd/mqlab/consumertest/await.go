@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 const (

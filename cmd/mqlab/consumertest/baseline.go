@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // several is how many messages the program gets at once.

@@ -3,7 +3,7 @@ package consumertest
 import (
 	"strings"
 
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // cause is a reason why a message was not handled exactly once.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/moment"
 )
 
 // On Kafka and RocketMQ a finished message may stay uncommitted: until a timer fires, until the

@@ -13,10 +13,10 @@ import (
 	"fmt"
 	"slices"
 
-	"mqlab/brokers"
-	"mqlab/gate/wire"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // Test is one test of a program.

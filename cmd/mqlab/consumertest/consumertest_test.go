@@ -17,17 +17,17 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/assert"
-	"mqlab/brokers"
-	"mqlab/brokers/process"
-	"mqlab/brokers/rabbitmq"
-	"mqlab/brokers/rabbitmq/tap"
-	"mqlab/brokers/standin"
-	fake "mqlab/brokers/standin/amqp"
-	"mqlab/cmd/mqlab/report"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/brokers/rabbitmq/tap"
+	"github.com/mqlab/mqlab/brokers/standin"
+	fake "github.com/mqlab/mqlab/brokers/standin/amqp"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // fakeBroker is a simulated broker in this process.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"mqlab/gate/moment"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // events holds how many messages the program publishes for each message, by destination.

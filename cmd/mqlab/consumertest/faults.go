@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"mqlab/gate/moment"
-	"mqlab/labs"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // row is a fault and the condition under which it makes sense.

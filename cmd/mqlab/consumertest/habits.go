@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/gate/moment"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // hints prints what the user should know about the set-up. The program must have ended.

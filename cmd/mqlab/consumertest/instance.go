@@ -7,8 +7,8 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/cmd/mqlab/consumertest/launch"
-	"mqlab/gate/moment"
+	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
+	"github.com/mqlab/mqlab/gate/moment"
 )
 
 const (

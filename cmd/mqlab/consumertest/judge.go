@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strconv"
 
-	"mqlab/gate/moment"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // judge returns the finding of a trial, as of the latest look.

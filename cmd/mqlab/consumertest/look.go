@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/cmd/mqlab/role/probe"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/probe"
 )
 
 // probeSent is the probe that counts the program's own messages.

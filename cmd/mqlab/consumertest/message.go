@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"mqlab/gate/wire"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // message is one message of the test and what the proxy has seen of it.

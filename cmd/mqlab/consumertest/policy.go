@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"mqlab/gate/moment"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // applyPolicy decides which findings count for the verdict, and adds a finding for the crash

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"slices"
 
-	"mqlab/brokers"
-	"mqlab/cmd/mqlab/consumertest/launch"
-	"mqlab/cmd/mqlab/role/probe"
-	"mqlab/gate/wire"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/probe"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // post sends the test's messages, with mqlab's producer or with the user's command.

@@ -20,7 +20,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"mqlab/assert"
+	"github.com/mqlab/mqlab/assert"
 )
 
 // program is a consumer whose true behaviour is known. Its pauses stand for work.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 const (

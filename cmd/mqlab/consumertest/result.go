@@ -10,11 +10,11 @@ import (
 	"strings"
 	"time"
 
-	"mqlab/assert"
-	"mqlab/cmd/mqlab/report"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Result is a finished test.

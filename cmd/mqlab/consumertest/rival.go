@@ -4,7 +4,7 @@ import (
 	"context"
 	"syscall"
 
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // rival starts a second instance beside the struck instance. A frozen instance continues when

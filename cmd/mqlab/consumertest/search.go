@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/gate/moment"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
 )
 
 const (

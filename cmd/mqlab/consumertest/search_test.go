@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/moment"
 )
 
 func logLines(n int) line {

@@ -8,10 +8,10 @@ import (
 	"sync"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/cmd/mqlab/consumertest/launch"
-	"mqlab/gate/wire"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // defaultPatience bounds the wait for a start or for the next finished message. It outlasts a

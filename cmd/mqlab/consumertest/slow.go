@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/moment"
 )
 
 const (

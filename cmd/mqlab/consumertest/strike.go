@@ -8,8 +8,8 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/gate/moment"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
 )
 
 const (

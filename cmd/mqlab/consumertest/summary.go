@@ -5,8 +5,8 @@ import (
 	"regexp"
 	"strings"
 
-	"mqlab/assert"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // summary returns the last line of a test. The line is true by itself: it names everything

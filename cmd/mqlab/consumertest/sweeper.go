@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/moment"
 )
 
 // pollsAfter separates a query of a background worker from the end of a message's work.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // prepareTopic creates the tested topic, which programs expect to exist.

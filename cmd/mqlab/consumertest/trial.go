@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // trial is one fault with its messages and its evidence. The baseline run is a trial without

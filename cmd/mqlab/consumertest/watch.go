@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"time"
 
-	"mqlab/cmd/mqlab/consumertest/launch"
-	"mqlab/gate/moment"
-	"mqlab/gate/wire"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // The session is the proxy's wire.Watcher. These methods turn its calls into moments.

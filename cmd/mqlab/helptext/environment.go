@@ -3,9 +3,9 @@ package helptext
 import (
 	"strings"
 
-	"mqlab/brokers"
-	"mqlab/compose"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // Variable is what one or several variables of the environment do.

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/assert"
-	"mqlab/brokers"
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // Source is what the pages are written from.

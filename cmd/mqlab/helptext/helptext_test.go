@@ -3,7 +3,7 @@ package helptext
 import (
 	"testing"
 
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/gate"
 )
 
 // TestMeanings has one for each checkpoint.

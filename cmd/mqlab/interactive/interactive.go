@@ -13,9 +13,9 @@ import (
 
 	"golang.org/x/term"
 
-	"mqlab/labs"
-	"mqlab/labs/runner"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/runner"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // rowsTimeout bounds the look at a database that a stopped process may have locked.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/assert"
+	"github.com/mqlab/mqlab/assert"
 )
 
 // Annotations are GitHub's workflow commands, one a lab that did not hold: it shows

@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"mqlab/assert"
+	"github.com/mqlab/mqlab/assert"
 )
 
 // The elements of JUnit's XML, as its readers agree on them.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
-	"mqlab/assert"
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // Document is everything that one command has judged.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
-	"mqlab/assert"
-	"mqlab/brokers"
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/brokers"
 )
 
 // odd is what a name or a message may hold: CJK, an emoji, and what terminals,

@@ -8,9 +8,9 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"mqlab/assert"
-	"mqlab/labs/evidence"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Test describes a whole `mqlab test`. Each run of its document has a finding.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // article reads the lines that the source article prints, by status word.

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
-	"mqlab/brokers"
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate"
 )
 
 // ways lead to where a consumer sends what it could not handle; a nil one means that

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/brokers"
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate"
 )
 
 // withDeadLetters is scenario on another destination.

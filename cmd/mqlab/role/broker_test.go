@@ -7,8 +7,8 @@ import (
 	"strings"
 	"sync"
 
-	"mqlab/brokers"
-	"mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
 )
 
 // fakeBroker is a driver whose one queue lies in memory. Fields that are set

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"os"
 
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // errInjected is what a handler returns where the scenario makes it fail.

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"strconv"
 
-	"mqlab/brokers"
-	"mqlab/cmd/mqlab/role/designs"
-	"mqlab/cmd/mqlab/role/store"
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/store"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // consumer takes deliveries one after the other and lets its design handle

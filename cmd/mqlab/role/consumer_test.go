@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 const opened = "open consumer-1 prefetch 1 heartbeat 0s"

@@ -12,13 +12,13 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/brokers/process"
-	"mqlab/cmd/mqlab/consumertest/launch"
-	"mqlab/gate"
-	"mqlab/gate/moment"
-	"mqlab/gate/wire"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
 )
 
 const (

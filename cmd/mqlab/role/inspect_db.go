@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"mqlab/cmd/mqlab/role/store"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/store"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // inspectDB writes what the consumers left behind: a line per row, then the

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"mqlab/brokers"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // inspectTools writes what the broker's own tools say about the lab's orders and about

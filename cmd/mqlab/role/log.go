@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // log writes structured lines, one Write each, so that those of several

@@ -8,9 +8,9 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"mqlab/compose/database/databasetest"
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/compose/database/databasetest"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // A handler that fails once is tried again, unless the marker of the first try is still

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 
-	"mqlab/brokers"
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // relay sends what the outbox holds. The broker's confirm and the mark in the outbox

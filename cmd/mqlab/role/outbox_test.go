@@ -3,9 +3,9 @@ package role
 import (
 	"testing"
 
-	"mqlab/cmd/mqlab/role/designs"
-	"mqlab/cmd/mqlab/role/store"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/store"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // An outbox that nobody has emptied for long.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // lookAgain is the pause between two questions whether anything is left.

@@ -7,8 +7,8 @@ import (
 	"os/exec"
 	"testing"
 
-	"mqlab/brokers"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // partConsumer is the part that the test binary can play.

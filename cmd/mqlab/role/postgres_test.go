@@ -5,10 +5,10 @@ import (
 	"slices"
 	"testing"
 
-	"mqlab/cmd/mqlab/role/store"
-	"mqlab/compose/database/databasetest"
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/store"
+	"github.com/mqlab/mqlab/compose/database/databasetest"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // on is a stage whose consumers write to a PostgreSQL.

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"time"
 
-	"mqlab/cmd/mqlab/role/probe"
-	"mqlab/cmd/mqlab/role/store"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/probe"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/store"
+	"github.com/mqlab/mqlab/labs"
 )
 
 const (

@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 
-	"mqlab/brokers"
-	"mqlab/cmd/mqlab/role/probe"
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/probe"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // produce handles the messages one by one, in the order of the producer's design.

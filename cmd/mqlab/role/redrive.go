@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 
-	"mqlab/brokers"
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // redrive puts the dead letters that are there now back to where the consumer reads,

@@ -13,12 +13,12 @@ import (
 	"sync/atomic"
 	"syscall"
 
-	"mqlab/brokers"
-	"mqlab/cmd/mqlab/role/designs"
-	"mqlab/gate"
-	"mqlab/gate/wire"
-	"mqlab/labs"
-	"mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // The exit codes of a role.

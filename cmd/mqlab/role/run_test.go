@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/brokers"
-	"mqlab/cmd/mqlab/role/store"
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/store"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 func TestUsage(t *testing.T) {

@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 
-	"mqlab/brokers"
-	"mqlab/cmd/mqlab/consumertest/launch"
-	"mqlab/cmd/mqlab/role/probe"
-	"mqlab/gate/wire"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/probe"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // sendByCommand lets a producer of somebody else's send the messages, one after the

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 
-	"mqlab/brokers"
-	"mqlab/cmd/mqlab/role/designs"
-	"mqlab/cmd/mqlab/role/store"
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/store"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // service is a producer with an order in which it writes its own data and sends.

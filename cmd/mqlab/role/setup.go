@@ -7,8 +7,8 @@ import (
 	"maps"
 	"slices"
 
-	"mqlab/cmd/mqlab/role/store"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/store"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // setup makes the destination, and the orders that a design needs to find.

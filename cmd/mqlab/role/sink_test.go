@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/gate"
 )
 
 // fakeSink remembers the keys under which it did something.

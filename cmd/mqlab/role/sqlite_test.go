@@ -4,9 +4,9 @@ import (
 	"slices"
 	"testing"
 
-	"mqlab/cmd/mqlab/role/designs"
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // Somebody else keeps the file locked for longer than a consumer waits: the delivery is

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"mqlab/cmd/mqlab/role/store"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/store"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // openStore opens a store of the scenario by its name. One that must be there is not made.

@@ -7,8 +7,8 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // strike ends the program as its step says, or breaks its connections. Of a

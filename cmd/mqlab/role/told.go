@@ -10,13 +10,13 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/cmd/mqlab/consumertest/launch"
-	"mqlab/cmd/mqlab/role/probe"
-	"mqlab/gate"
-	"mqlab/gate/moment"
-	"mqlab/gate/wire"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/probe"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // What the proxy tells of a foreign program, and what that leads to.

@@ -5,8 +5,8 @@ import (
 	"compress/gzip"
 	"testing"
 
-	"mqlab/gate/wire"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // A producer of somebody else's writes what it likes around the number of a message.

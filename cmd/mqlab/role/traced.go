@@ -4,10 +4,10 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/cmd/mqlab/consumertest/launch"
-	"mqlab/gate"
-	"mqlab/gate/moment"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // atWrite reports whether a halt strikes after a write of the program.

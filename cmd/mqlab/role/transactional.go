@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"sync"
 
-	"mqlab/brokers"
-	"mqlab/cmd/mqlab/role/store"
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/store"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // transactor sends messages that nobody sees before the order that they are about is

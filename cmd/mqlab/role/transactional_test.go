@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/brokers"
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // A transaction that fails takes its message back, and about messages of a process that

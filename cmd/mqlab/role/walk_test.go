@@ -14,8 +14,8 @@ import (
 	"modernc.org/sqlite"
 	sqlite3 "modernc.org/sqlite/lib"
 
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 const asyncPool = "async-pool"

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"mqlab/gate"
-	"mqlab/labs"
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Plan draws a lab before it runs.

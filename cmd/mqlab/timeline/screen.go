@@ -10,7 +10,7 @@ import (
 	"github.com/mattn/go-runewidth"
 	"golang.org/x/term"
 
-	"mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Screen is where a story is told.

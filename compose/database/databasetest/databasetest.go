@@ -5,7 +5,7 @@ import (
 	"context"
 	"testing"
 
-	"mqlab/compose/database"
+	"github.com/mqlab/mqlab/compose/database"
 )
 
 // Open starts a server for one test, which is skipped where none is installed.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // Diary is a watcher that writes down what it is told.

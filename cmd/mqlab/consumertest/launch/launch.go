@@ -18,9 +18,9 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/gate/moment"
-	"mqlab/gate/tracer"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // portTimeout bounds the wait for the usual port, which another test may be about to release.

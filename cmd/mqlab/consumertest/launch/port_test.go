@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"mqlab/brokers"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // Another test has the usual port for a moment, and the program knows no other.

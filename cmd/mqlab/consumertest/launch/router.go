@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sync"
 
-	"mqlab/gate/tracer"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // use says what the program uses a port for.

@@ -4,8 +4,8 @@ import (
 	"net/netip"
 	"testing"
 
-	"mqlab/gate/tracer"
-	"mqlab/gate/wire"
+	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 func testRouter() *router {

@@ -6,8 +6,8 @@ import (
 	"syscall"
 	"time"
 
-	"mqlab/brokers/process"
-	"mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/gate/tracer"
 )
 
 // untraced is a program in its own process group. Descendants that leave the group are found

@@ -3,7 +3,7 @@ package designs
 import (
 	"context"
 
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/gate"
 )
 
 // BusinessFirst looks for the marker, commits the business row, and writes the

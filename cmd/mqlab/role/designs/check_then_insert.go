@@ -3,7 +3,7 @@ package designs
 import (
 	"context"
 
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/gate"
 )
 
 // CheckThenInsert looks whether the business row is there, and writes it if not. That

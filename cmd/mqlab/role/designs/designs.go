@@ -9,8 +9,8 @@ import (
 	"errors"
 	"fmt"
 
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // ErrDuplicate says that a marker with the same key was there before.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // Every design of the table can be made, and no other.

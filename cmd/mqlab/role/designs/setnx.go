@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/gate"
 )
 
 // SetNX puts its marker into Redis (SET NX) before the work. Redis and the business

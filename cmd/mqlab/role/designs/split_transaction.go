@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/gate"
 )
 
 // SplitTransaction commits the marker alone, then the business row. A crash

@@ -4,8 +4,8 @@ import (
 	"context"
 	"strconv"
 
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // StateMachine changes a row only from the state that the message expects:

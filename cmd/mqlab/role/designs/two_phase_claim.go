@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"mqlab/gate"
+	"github.com/mqlab/mqlab/gate"
 )
 
 // TwoPhaseClaim commits a marker that says "begun" before the effect, and says

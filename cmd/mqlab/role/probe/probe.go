@@ -24,7 +24,7 @@ import (
 	"github.com/jackc/pgx/v5/stdlib"
 	_ "modernc.org/sqlite" // for database/sql
 
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/labs"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/compose/database/databasetest"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/compose/database/databasetest"
+	"github.com/mqlab/mqlab/labs"
 )
 
 func TestProbePostgres(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"mqlab/cmd/mqlab/role/designs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
 )
 
 // Enqueue writes a message, by its fixture's name, beside the business row of the same

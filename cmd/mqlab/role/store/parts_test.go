@@ -11,9 +11,9 @@ import (
 
 	"go.uber.org/goleak"
 
-	"mqlab/cmd/mqlab/role/designs"
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // envPart makes the test binary be a process that the tests watch from outside.

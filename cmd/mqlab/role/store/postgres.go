@@ -12,8 +12,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	_ "github.com/jackc/pgx/v5/stdlib" // as pgx, for database/sql
 
-	"mqlab/cmd/mqlab/role/designs"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // OpenPostgres opens or makes a store as a schema of its own on a server that others may

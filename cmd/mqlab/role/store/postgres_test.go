@@ -4,9 +4,9 @@ import (
 	"errors"
 	"testing"
 
-	"mqlab/cmd/mqlab/role/designs"
-	"mqlab/compose/database/databasetest"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
+	"github.com/mqlab/mqlab/compose/database/databasetest"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // meet runs two transactions of which the second gets to what the first has locked, and

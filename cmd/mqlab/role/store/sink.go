@@ -10,7 +10,7 @@ import (
 	"net/url"
 	"time"
 
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // sinkPatience is how long a consumer waits for the sink's answer. After it nobody

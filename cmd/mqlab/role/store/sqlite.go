@@ -13,7 +13,7 @@ import (
 	"modernc.org/sqlite"
 	sqlite3 "modernc.org/sqlite/lib"
 
-	"mqlab/cmd/mqlab/role/designs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
 )
 
 // busyTimeout is how long a transaction waits for another process's, in ms.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/cmd/mqlab/role/designs"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
+	"github.com/mqlab/mqlab/labs"
 )
 
 func TestFileThatIsReadOnly(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"fmt"
 	"time"
 
-	"mqlab/cmd/mqlab/role/designs"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // The states of an order.

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"mqlab/cmd/mqlab/role/designs"
-	"mqlab/gate"
-	"mqlab/labs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
+	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 func open(t testing.TB, path string) *Store {
