@@ -86,7 +86,7 @@ func (p *program) bury(ctx context.Context, broker *url.URL) (done string, err e
 	}
 	defer cl.Close()
 	for _, m := range members {
-		if _, err := cl.Request(ctx, m.leave); err != nil { // an error code means that the member has left already
+		if _, err := cl.SeedBrokers()[0].RetriableRequest(ctx, m.leave); err != nil { // an error code means that the member has left already
 			return "", fmt.Errorf("take the dead program out of group %s: %w", m.group, err)
 		}
 		done = fmt.Sprintf("%d member(s) taken out of group %s", len(members), m.group)

@@ -317,17 +317,30 @@ func TestPublished(t *testing.T) {
 	s.next(t, "published b")
 }
 
-// The simulated broker has no streams groups, so this test checks the request.
+// The simulated broker has no streams groups, so the test announces and answers their heartbeat.
 func TestStreamsMemberLeaves(t *testing.T) {
-	x := Protocol().Tap(wire.Unwatched{}, &url.URL{}, nil).(*tap)
-	beat := kmsg.NewPtrStreamsGroupHeartbeatRequest()
+	s, p, epoch := open(t, 1), Protocol(), make(chan int32, 1)
+	s.cluster.Control(func(r kmsg.Request) (kmsg.Response, error, bool) {
+		s.cluster.KeepControl()
+		switch a := r.ResponseKind().(type) {
+		case *kmsg.ApiVersionsResponse:
+			for _, key := range followed() {
+				a.ApiKeys = append(a.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: int16(key), MaxVersion: 3})
+			}
+			return a, nil, true
+		case *kmsg.StreamsGroupHeartbeatResponse:
+			epoch <- r.(*kmsg.StreamsGroupHeartbeatRequest).MemberEpoch
+			return a, nil, true
+		}
+		return nil, nil, false
+	})
+	beat, broker := kmsg.NewPtrStreamsGroupHeartbeatRequest(), &url.URL{Host: s.cluster.ListenAddrs()[0]}
 	beat.Group, beat.MemberID = "ledger", "m1"
-	if err := x.FromProgram(t.Context(), bytes.NewReader(encode(beat)), io.Discard); !errors.Is(err, io.EOF) {
+	if err := p.Tap(s, broker, nil).FromProgram(t.Context(), bytes.NewReader(encode(beat)), io.Discard); !errors.Is(err, io.EOF) {
 		t.Fatal(err)
 	}
-	beat.MemberEpoch = -1
-	if leave := x.members["m1"].leave; leave == nil || !bytes.Equal(encode(leave), encode(beat)) {
-		t.Errorf("the member leaves with %+v", leave)
+	if _, err := p.Bury(t.Context(), broker); err != nil || len(epoch) == 0 || <-epoch != -1 {
+		t.Errorf("the member has not left: %v", err)
 	}
 }
 

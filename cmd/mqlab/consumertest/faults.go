@@ -143,8 +143,11 @@ func (h *habits) amid() labs.Strike {
 		return before(moment.Place{Pattern: moment.Delivery, Nth: several / 2})
 	}
 	i := (len(steps) - 1) / 2
-	if i > 0 && !steps[i].Works() {
-		i--
+	for j, m := range slices.Backward(steps[:i+1]) { // the number of acks may depend on a timer
+		if m.Works() {
+			i = j
+			break
+		}
 	}
 	return before(moment.Place{Pattern: steps[i].Verb}.Count(steps, i))
 }
