@@ -96,11 +96,14 @@ func (p Place) Count(line []Moment, i int) Place {
 // landmark, so that a polling thread or a varying number of writes cannot shift it.
 func PlaceOf(line []Moment, i int) Place {
 	p := Place{Pattern: line[i].Pattern()}.Count(line, i)
-	if !line[i].Works() || p.Nth == 1 && line[i].Numbers != nil {
+	unmistakable := p.Nth == 1 && line[i].Numbers != nil
+	if !line[i].Works() || unmistakable {
 		return p
 	}
 	for j, m := range slices.Backward(line[:i]) {
-		if !m.Works() || m.Provisional || m.Numbers == nil && (j < i-1 || p.Nth == 1) {
+		fleeting := !m.Works() || m.Provisional
+		unrelated := m.Numbers == nil && (j < i-1 || p.Nth == 1)
+		if fleeting || unrelated {
 			continue
 		}
 		// A landmark is the first of its kind that mentions a message, or the only one of its kind.

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// change describes what a call is about to change. The result is false for a call without a
+// change describes the change that a call is about to make. The result is false for a call without a
 // lasting effect.
 func (l *loop) change(c *call) (Change, bool) {
 	change, lasts := l.decode(c)
@@ -42,6 +42,7 @@ func (l *loop) writes(c *call) bool {
 	return false
 }
 
+// decode describes a call that creates, removes or renames a file, and passes other calls on.
 func (l *loop) decode(c *call) (Change, bool) {
 	here := func(path int) string { return c.path(unix.AT_FDCWD, path) }
 	at := func(dir, path int) string { return c.path(int32(c.arg(dir)), path) }
@@ -74,16 +75,24 @@ func (l *loop) decode(c *call) (Change, bool) {
 		return rename(here(0), here(1))
 	case unix.SYS_RENAMEAT, unix.SYS_RENAMEAT2:
 		return rename(at(0, 1), at(2, 3))
+	}
+	return l.decodeInPlace(c)
+}
+
+// decodeInPlace describes a call that changes an existing file or sends data.
+func (l *loop) decodeInPlace(c *call) (Change, bool) {
+	here := func(path int) string { return c.path(unix.AT_FDCWD, path) }
+	switch c.number() {
 	case unix.SYS_TRUNCATE:
 		return truncate(here(0), here(0), c.arg(1))
 	case unix.SYS_FTRUNCATE:
 		return truncate(c.opened(0), c.descriptor(0), c.arg(1))
 	case unix.SYS_CHMOD, unix.SYS_SETXATTR:
-		return Change{Verb: "mark", Target: here(0)}, !passing(here(0))
+		return mark(here(0))
 	case unix.SYS_FCHMODAT:
-		return Change{Verb: "mark", Target: at(0, 1)}, !passing(at(0, 1))
+		return mark(c.path(int32(c.arg(0)), 1))
 	case unix.SYS_FSETXATTR:
-		return Change{Verb: "mark", Target: c.opened(0)}, !passing(c.opened(0))
+		return mark(c.opened(0))
 	case unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_MSYNC:
 		return Change{}, false // written data survives the death of a process anyway
 	case unix.SYS_COPY_FILE_RANGE, unix.SYS_SPLICE:
@@ -91,6 +100,8 @@ func (l *loop) decode(c *call) (Change, bool) {
 	}
 	return l.write(c, 0)
 }
+
+func mark(path string) (Change, bool) { return Change{Verb: "mark", Target: path}, !passing(path) }
 
 // path returns the absolute path in an argument. dir is the descriptor that a relative path
 // starts from.

@@ -108,7 +108,7 @@ func (l *loop) redirect(c *call, at uint64, b []byte, to netip.AddrPort) {
 	}
 }
 
-// resolve leads questions for a DNS server to the one of this package.
+// resolve redirects DNS questions to the server of this package.
 func (l *loop) resolve(c *call, s *socket, at uint64, b []byte, protocol string) {
 	to, err := l.names.server(protocol, s.destination.Addr)
 	if err != nil {
@@ -190,7 +190,7 @@ func (l *loop) greet(c *call) bool {
 	return true
 }
 
-// shutdown turns the call into one that closes the connection. The program sees ECONNRESET.
+// shutdown replaces the call with shutdown(2). The program sees ECONNRESET.
 func (l *loop) shutdown(c *call) {
 	how := c.regs.Rsi
 	c.regs.Orig_rax, c.regs.Rsi = unix.SYS_SHUTDOWN, unix.SHUT_RDWR

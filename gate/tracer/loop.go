@@ -278,7 +278,9 @@ func (l *loop) checkSetuid(pid int) {
 	if os.Geteuid() == 0 || unix.Stat(exe, &s) != nil {
 		return
 	}
-	if s.Mode&unix.S_ISUID != 0 && int(s.Uid) != os.Geteuid() || s.Mode&unix.S_ISGID != 0 && int(s.Gid) != os.Getegid() {
+	changesUser := s.Mode&unix.S_ISUID != 0 && int(s.Uid) != os.Geteuid()
+	changesGroup := s.Mode&unix.S_ISGID != 0 && int(s.Gid) != os.Getegid()
+	if changesUser || changesGroup {
 		path, _ := os.Readlink(exe)
 		l.refuse(fmt.Errorf("%s is a setuid or setgid program and loses its privileges when traced; run mqlab as root: sudo -E mqlab test ...", path)) //nolint:staticcheck // the dots stand for the arguments
 		l.Kill()

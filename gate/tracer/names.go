@@ -3,6 +3,7 @@
 package tracer
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -160,7 +161,8 @@ func (n *names) answer(u upstream, question []byte) []byte {
 	if end == 0 {
 		return nil
 	}
-	if answer, err := n.forward(u, question); err == nil && (known(answer) || n.searchFinds(name)) {
+	answer, err := n.forward(u, question)
+	if resolved := err == nil && (known(answer) || n.searchFinds(name)); resolved {
 		return answer
 	}
 	if n.ctx.Err() != nil {
@@ -219,7 +221,7 @@ func (n *names) forward(u upstream, question []byte) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		if size >= headerSize && answer[0] == question[0] && answer[1] == question[1] {
+		if size >= headerSize && bytes.Equal(answer[:2], question[:2]) {
 			return answer[:size], nil
 		}
 	}

@@ -26,7 +26,8 @@ func inSQLite(c Change) Change {
 	suffix := sqliteSuffix.FindString(c.Target)
 	database := c.Target[:len(c.Target)-len(suffix)]
 	journaled := c.Verb == "write" && (exists(database+"-journal") || exists(database+"-wal"))
-	if suffix == "" && !journaled || !isSQLite(database) {
+	outsideTransaction := suffix == "" && !journaled
+	if outsideTransaction || !isSQLite(database) {
 		return c
 	}
 	if commits(c, suffix) {

@@ -16,7 +16,7 @@ import (
 	"time"
 )
 
-// Options say what to run and how its calls are handled.
+// Options name the command and the handlers for its calls.
 type Options struct {
 	Command []string
 	Env     []string // complete environment
@@ -138,7 +138,7 @@ func (p *Process) Refused() error {
 	return p.refused
 }
 
-// refuse keeps the first obstacle only: later ones may follow from it.
+// refuse keeps only the first obstacle, which may cause the later obstacles.
 func (p *Process) refuse(err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

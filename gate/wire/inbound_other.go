@@ -4,7 +4,7 @@ package wire
 
 import "net"
 
-// inbound needs Linux: elsewhere no tracer asks what a program has sent.
+// inbound tracks unread bytes only on Linux, where the tracer needs them.
 type inbound struct{ net.Conn }
 
 func follow(c net.Conn) (net.Conn, error) { return c, nil }

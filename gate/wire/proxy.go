@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// drainEvery is the pause between two looks at what the program has sent.
+// drainEvery is the pause between two checks for unread bytes.
 const drainEvery = 50 * time.Microsecond
 
 // leaveTimeout bounds the wait for a broker to confirm the end of a connection.
@@ -21,7 +21,7 @@ const leaveTimeout = 5 * time.Second
 
 // Proxy stands between one program and its broker.
 type Proxy struct {
-	ln     net.Listener // the way to the broker's address
+	ln     net.Listener // forwards to the broker's address
 	proto  Protocol
 	broker *url.URL
 	watch  Watcher
@@ -32,7 +32,7 @@ type Proxy struct {
 	wg    sync.WaitGroup
 	mu    sync.Mutex
 	conns map[net.Conn]side       // both sides of every connection
-	ways  map[string]net.Listener // to its other servers, by address
+	ways  map[string]net.Listener // forward to the broker's other servers, by address
 }
 
 // side is one half of a connection through the proxy.
@@ -41,8 +41,8 @@ type side struct {
 	tap    Tap // nil until the broker has been reached
 }
 
-// Listen opens the proxy on 127.0.0.1: at the protocol's usual port if nobody has
-// it, else at a free one.
+// Listen opens the proxy on 127.0.0.1. The proxy takes the protocol's usual port if that port
+// is free, and otherwise any free port.
 func Listen(ctx context.Context, p Protocol, broker *url.URL, w Watcher) (*Proxy, error) {
 	return ListenAt(ctx, p.Port, p, broker, w)
 }
@@ -65,10 +65,10 @@ func ListenAt(ctx context.Context, port int, p Protocol, broker *url.URL, w Watc
 	return x, nil
 }
 
-// Port is where the program finds the broker.
+// Port returns the port that forwards to the broker's address.
 func (x *Proxy) Port() int { return x.ln.Addr().(*net.TCPAddr).Port }
 
-// Ports are those at which the program finds the broker's servers.
+// Ports returns all ports of the proxy, beginning with Port.
 func (x *Proxy) Ports() []int {
 	ports := []int{x.Port()}
 	x.mu.Lock()
@@ -79,7 +79,7 @@ func (x *Proxy) Ports() []int {
 	return ports
 }
 
-// through is a Through. It needs no listener for the broker's own address.
+// through returns the local port that forwards to server.
 func (x *Proxy) through(ctx context.Context, server string) (int, error) {
 	if server == x.broker.Host {
 		return x.Port(), nil
@@ -103,7 +103,7 @@ func (x *Proxy) accept(ctx context.Context, ln net.Listener, server string) {
 	for {
 		c, err := ln.Accept()
 		if err != nil {
-			return // it was closed
+			return // the listener was closed
 		}
 		x.accepted.Add(1)
 		followed, err := follow(c)
@@ -118,14 +118,14 @@ func (x *Proxy) accept(ctx context.Context, ln net.Listener, server string) {
 	}
 }
 
-// serve follows one connection. When one side ends, so does the other: the broker
-// learns of a death as if nobody stood between.
+// serve follows a connection. When either side ends, serve ends the other side, so the broker
+// notices a crash as it would without the proxy.
 func (x *Proxy) serve(ctx context.Context, program net.Conn, server string) {
 	defer x.end(program)
 	var d net.Dialer
 	broker, err := d.DialContext(ctx, "tcp", server)
 	if err != nil {
-		return // as if there were none
+		return // the program sees a closed connection
 	}
 	defer x.end(broker)
 	proxy := ctx // other ways outlive this connection
@@ -171,7 +171,7 @@ func (l lenient) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// refuse tells of a mistake that is no end of a connection.
+// refuse reports an Error to the watcher.
 func (x *Proxy) refuse(err error) {
 	var wrong *Error
 	if errors.As(err, &wrong) {
@@ -179,7 +179,7 @@ func (x *Proxy) refuse(err error) {
 	}
 }
 
-// Error is what a tap cannot follow.
+// Error explains why a tap cannot follow a connection.
 type Error struct{ Why string }
 
 func (e *Error) Error() string { return e.Why }
@@ -194,11 +194,11 @@ func (x *Proxy) end(c net.Conn) {
 	x.mu.Lock()
 	delete(x.conns, c)
 	x.mu.Unlock()
-	c.Close() //nolint:errcheck // ending it is the point
+	c.Close() //nolint:errcheck // the connection may be closed already
 }
 
-// Bury makes the broker forget the program, which has ended, and says what it did;
-// nothing where the end of its connections was enough.
+// Bury removes the ended program from its groups and describes the result. The description
+// is empty if the program was in no group.
 func (x *Proxy) Bury(ctx context.Context) (done string, err error) {
 	if x.proto.Offsets != nil {
 		x.proto.Offsets.reset()
@@ -251,16 +251,15 @@ func (x *Proxy) connected() bool {
 	return len(x.conns) > 0
 }
 
-// Forsake breaks the broker's side of the program's connections, as a broker does
-// that has lost its patience, and returns how many there were. The program keeps
-// what is on its way to it, and learns of the end when it speaks again.
+// Forsake breaks the broker's side of the program's connections, as a broker does after a
+// timeout, and returns their number. The program keeps the data that is on its way, and
+// notices the end at its next write.
 func (x *Proxy) Forsake() int {
 	x.forsaken.Add(1)
 	return x.endAll(func(s side) bool { return s.broker })
 }
 
-// Cut breaks the program's connections, on both sides, and returns how many there
-// were.
+// Cut breaks both sides of the program's connections and returns their number.
 func (x *Proxy) Cut() int { return x.endAll(func(side) bool { return true }) / 2 }
 
 // Sever breaks the program's side of the connections on which the program consumes. The broker
@@ -290,10 +289,10 @@ func (x *Proxy) endAll(which func(side) bool) int {
 	return len(open)
 }
 
-// Yield takes no new connections any more, so that the proxy of another instance of
+// Yield stops accepting connections, so that the proxy of another instance of
 // the program finds the usual port free.
 func (x *Proxy) Yield() {
-	x.ln.Close() //nolint:errcheck // ending it is the point
+	x.ln.Close() //nolint:errcheck // the listener may be closed already
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for _, ln := range x.ways {

@@ -1,7 +1,6 @@
-// Package wire is the gate in front of a program that knows nothing of it: a
-// proxy between the program and its broker. What passes is read by a tap, which
-// knows the broker's protocol, and told to a watcher, which may take its time: a
-// message or an acknowledgement goes on when the watcher has returned.
+// Package wire is a proxy between an unmodified program and its broker. A tap reads the
+// broker's protocol and reports to a watcher. A message or an ack continues on its way when
+// the watcher returns, so the watcher can hold the program at an exact point.
 package wire
 
 import (
@@ -15,12 +14,12 @@ import (
 // Delivery is a message on its way to the program.
 type Delivery struct {
 	Body        []byte
-	ID          string   // the message's own, if it has one
+	ID          string   // empty if the message has no ID
 	From        string   // the queue or topic
 	At          Position // zero in a queue
 	Labels      string   // the key, and the values of headers and properties
-	Redelivered string   // the broker's mark: true, false, or nothing where it has none
-	Settled     bool     // the broker forgets it as soon as it is sent
+	Redelivered string   // the broker's mark: true, false, or empty if the broker has no mark
+	Settled     bool     // auto-ack: the broker forgets the message on delivery
 }
 
 // Publication is a message that the program sends.
@@ -35,23 +34,23 @@ type Publication struct {
 	Returned bool
 }
 
-// Subscription is what the program has asked for.
+// Subscription describes how the program reads a queue or topic.
 type Subscription struct {
 	To        string // the queue or topic
-	By        string // the group that reads it, if there are such and it is known
+	By        string // the consumer group, if known
 	Settled   bool   // messages are not acknowledged
-	Alone     bool   // nobody else can read at the same time
+	Alone     bool   // no other consumer can read at the same time
 	Standby   bool   // the member has joined its group and may get no partition
-	Transient bool   // it ends with the broker, as the program has declared it
-	Vanishes  bool   // it is deleted with its messages when its last consumer goes
+	Transient bool   // the program has declared the queue as not durable
+	Vanishes  bool   // the broker deletes the queue when its last consumer leaves
 	Prefetch  int    // how many may be unacknowledged; 0: any number
 }
 
-// Watcher is told what passes on all connections of a program. Its methods are
+// Watcher observes all connections of a program. Its methods are
 // called from several goroutines. An error ends the connection.
 type Watcher interface {
 	Subscribed(Subscription)
-	// Refused is called when a connection cannot be followed, and so is ended.
+	// Refused is called when the tap cannot follow a connection and ends it.
 	Refused(why error)
 	// Missing is called when the program has asked for a queue or topic that is not there.
 	Missing(name string)
@@ -61,14 +60,14 @@ type Watcher interface {
 	// the command on to the broker. sent holds the messages of the same transaction.
 	Acknowledged(ctx context.Context, ds []*Delivery, sent []Publication, pass func() error) error
 	// GivenBack is called when the program has refused messages, before the broker
-	// knows; again says whether they are to come again.
+	// gets the command. again is set if the broker must redeliver the messages.
 	GivenBack(ds []*Delivery, again bool) error
 	// Published is called when the program sends messages, before the broker gets them. The
 	// broker gets all of the messages or none.
 	Published(ctx context.Context, sent []Publication) error
 }
 
-// Forward tells a watcher what a command acknowledges and publishes, and calls pass unless the
+// Forward reports a command's acks and publishes to a watcher, and calls pass unless the
 // watcher objects.
 func Forward(ctx context.Context, w Watcher, acked []*Delivery, sent []Publication, pass func() error) error {
 	if len(acked) > 0 {
@@ -157,7 +156,7 @@ type Leaver interface {
 	Leave(to io.Writer) bool
 }
 
-// Meanwhile lets f take its time, and calls alive every so often until it returns.
+// Meanwhile runs f, and calls alive at every interval until f returns.
 func Meanwhile(every time.Duration, alive, f func() error) error {
 	var mu sync.Mutex
 	var beat *time.Timer

@@ -22,7 +22,7 @@ func (t *tap) redirect(a kmsg.Response) (err error) {
 	switch a := a.(type) {
 	case *kmsg.MetadataResponse:
 		if len(a.Brokers) > 1 {
-			return &wire.Error{Why: "the Kafka cluster has several brokers, and the proxy can stand before one only"}
+			return &wire.Error{Why: "the Kafka cluster has several brokers, and the proxy supports only a single broker"}
 		}
 		for i := range a.Brokers {
 			replace(&a.Brokers[i].Host, &a.Brokers[i].Port)

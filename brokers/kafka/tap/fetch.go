@@ -45,7 +45,7 @@ const shortPollMillis = 50
 func (t *tap) shorten(r kmsg.Request) bool {
 	_, paced := t.watch.(wire.Pacer)
 	fetch, fetches := r.(*kmsg.FetchRequest)
-	if !paced || !fetches || !t.offsets.Uncommitted() {
+	if commitDue := paced && fetches && t.offsets.Uncommitted(); !commitDue {
 		return false
 	}
 	fetch.MaxWaitMillis = min(fetch.MaxWaitMillis, shortPollMillis)

@@ -35,7 +35,7 @@ func greets(first []byte) bool {
 	return in.Ok() && opens && version <= math.MaxInt8
 }
 
-// frame reads a request or an answer with its length in front.
+// frame reads a request or a response, including its length.
 func frame(from io.Reader) ([]byte, error) {
 	head := make([]byte, 4)
 	if _, err := io.ReadFull(from, head); err != nil {
@@ -44,7 +44,7 @@ func frame(from io.Reader) ([]byte, error) {
 	n := binary.BigEndian.Uint32(head)
 	switch {
 	case head[0] == 0x16 && head[1] == 3: // a TLS handshake record
-		return nil, &wire.Error{Why: "the program speaks TLS: let it connect without (security.protocol=PLAINTEXT), since mqlab has to read what passes"}
+		return nil, &wire.Error{Why: "the program speaks TLS: set security.protocol=PLAINTEXT, because mqlab must read the traffic"}
 	case n < 4 || n > largest:
 		return nil, &wire.Error{Why: "the program does not speak Kafka's protocol"}
 	}
@@ -60,7 +60,7 @@ func request(b []byte) (r kmsg.Request, head []byte, err error) {
 	in.Int32() // the correlation ID
 	switch {
 	case key == kmsg.SASLHandshake:
-		return nil, nil, &wire.Error{Why: "the program logs in by SASL: let it connect without (security.protocol=PLAINTEXT), the broker behind the proxy asks for no login"}
+		return nil, nil, &wire.Error{Why: "the program logs in by SASL: set security.protocol=PLAINTEXT; the broker behind the proxy asks for no login"}
 	case key == kmsg.ShareGroupHeartbeat:
 		return nil, nil, &wire.Error{Why: "the program reads in a share group, which mqlab cannot follow yet"}
 	case !slices.Contains(followed(), key):
@@ -68,7 +68,7 @@ func request(b []byte) (r kmsg.Request, head []byte, err error) {
 	}
 	r = key.Request()
 	if version > r.MaxVersion() {
-		return nil, nil, nil // only ApiVersions: the answer to it names no other that is newer
+		return nil, nil, nil // only ApiVersions can be too new; see limitVersions
 	}
 	r.SetVersion(version)
 	in.NullableString() // the client's id
@@ -81,10 +81,10 @@ func request(b []byte) (r kmsg.Request, head []byte, err error) {
 	return r, b[:len(b)-len(in.Src)], nil
 }
 
-// read reads an answer and returns what stands before it.
+// read decodes a response and returns the bytes before its body.
 func read(a kmsg.Response, b []byte) (head []byte, err error) {
 	in := kbin.Reader{Src: b[8:]}
-	if a.IsFlexible() && a.Key() != int16(kmsg.ApiVersions) { // whose answer an old client must be able to read
+	if a.IsFlexible() && a.Key() != int16(kmsg.ApiVersions) { // an old client must be able to read that response
 		kmsg.SkipTags(&in)
 	}
 	return b[:len(b)-len(in.Src)], a.ReadFrom(in.Src)

@@ -55,7 +55,8 @@ func (t *tap) joined(r *kmsg.JoinGroupRequest, a *kmsg.JoinGroupResponse) {
 	t.join(r, a.MemberID)
 	m := kmsg.NewConsumerMemberMetadata()
 	follows := a.ErrorCode == 0 && a.LeaderID != a.MemberID
-	if !follows || len(r.Protocols) == 0 || m.ReadFrom(r.Protocols[0].Metadata) != nil {
+	unreadable := len(r.Protocols) == 0 || m.ReadFrom(r.Protocols[0].Metadata) != nil
+	if !follows || unreadable {
 		return
 	}
 	for _, topic := range m.Topics {

@@ -40,7 +40,7 @@ type tap struct {
 // FromProgram follows the requests.
 func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) error {
 	if t.broker.User != nil || t.broker.Query().Has("tls") {
-		return &wire.Error{Why: "the broker wants a login or TLS, which the proxy cannot do for the program yet"}
+		return &wire.Error{Why: "the broker requires a login or TLS, which the proxy does not support"}
 	}
 	for {
 		b, err := frame(from)
@@ -110,7 +110,9 @@ func (t *tap) forward(ctx context.Context, r kmsg.Request, raw []byte, to io.Wri
 
 // await remembers a followed request that gets a response.
 func (t *tap) await(r kmsg.Request, raw []byte) {
-	if produce, ok := r.(*kmsg.ProduceRequest); r == nil || ok && produce.Acks == 0 {
+	produce, ok := r.(*kmsg.ProduceRequest)
+	oneWay := ok && produce.Acks == 0
+	if r == nil || oneWay {
 		return
 	}
 	t.asking.Lock()

@@ -24,7 +24,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// watcher passes everything on and tells what it was told.
+// watcher lets everything pass and records its calls.
 type watcher struct {
 	told chan string
 	hold chan struct{} // acknowledgements wait until it is closed; may be nil
@@ -52,7 +52,7 @@ func (w *watcher) Acknowledged(_ context.Context, ds []*wire.Delivery, _ []wire.
 	return pass()
 }
 
-// next waits for what the watcher is told; the test's own time limit bounds it.
+// next waits for the watcher's next call.
 func (w *watcher) next(t *testing.T, want string) {
 	t.Helper()
 	select {
@@ -67,7 +67,7 @@ func (w *watcher) next(t *testing.T, want string) {
 	}
 }
 
-// stage is a stand-in with a proxy in front of it.
+// stage is a simulated broker behind a proxy.
 type stage struct {
 	*watcher
 	cluster *kfake.Cluster
@@ -91,7 +91,7 @@ func open(t *testing.T, partitions int32) *stage {
 	return s
 }
 
-// client is one that knows the proxy only.
+// client returns a client that knows only the proxy.
 func (s *stage) client(t *testing.T, opts ...kgo.Opt) *kgo.Client {
 	t.Helper()
 	cl, err := kgo.NewClient(append(opts, kgo.SeedBrokers("127.0.0.1:"+strconv.Itoa(s.proxy.Port())), kgo.DisableClientMetrics(), kgo.RetryTimeout(time.Second))...)
@@ -102,7 +102,7 @@ func (s *stage) client(t *testing.T, opts ...kgo.Opt) *kgo.Client {
 	return cl
 }
 
-// reader is a member of a group that sees only what comes after its first fetch.
+// reader returns a group member that starts at the latest offset.
 func (s *stage) reader(t *testing.T, opts ...kgo.Opt) *kgo.Client {
 	t.Helper()
 	cl := s.client(t, append(opts, kgo.ConsumerGroup("ledger"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit(),
@@ -141,7 +141,7 @@ func done(t *testing.T, cl *kgo.Client, partition int32, offset int64) {
 	}
 }
 
-// A commit is about every record below it, whatever the versions and the codec.
+// A commit covers every record below its offset, with any version and codec.
 func TestFollows(t *testing.T) {
 	for name, c := range map[string]struct {
 		codec kgo.CompressionCodec
@@ -172,7 +172,7 @@ func TestFollows(t *testing.T) {
 	}
 }
 
-// What a transaction consumes is acknowledged by its end, unless that is an abort.
+// The commit of a transaction acknowledges its records. An abort does not.
 func TestTransaction(t *testing.T) {
 	s := open(t, 1)
 	session, err := kgo.NewGroupTransactSession(kgo.SeedBrokers("127.0.0.1:"+strconv.Itoa(s.proxy.Port())), kgo.DisableClientMetrics(),
@@ -199,7 +199,7 @@ func TestTransaction(t *testing.T) {
 	s.next(t, "acknowledged a")
 }
 
-// The heartbeats of a member whose commit is held are sent for it.
+// The tap sends heartbeats for a member whose commit is held.
 func TestHeldCommit(t *testing.T) {
 	s := open(t, 1)
 	cl := s.reader(t, kgo.HeartbeatInterval(40*time.Second))
@@ -254,7 +254,7 @@ func TestBuryWhoJoins(t *testing.T) {
 	s.cluster.ControlKey(int16(kmsg.JoinGroup), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		s.cluster.KeepControl()
 		if r.(*kmsg.JoinGroupRequest).MemberID == "" {
-			return nil, nil, false // it is given one, and comes again
+			return nil, nil, false // the member gets an ID and joins again
 		}
 		joined <- struct{}{}
 		return nil, errors.New("it is never answered"), true
@@ -267,7 +267,7 @@ func TestBuryWhoJoins(t *testing.T) {
 	}
 }
 
-// Who cannot be followed is told why.
+// A refusal names its reason.
 func TestRefuses(t *testing.T) {
 	for name, c := range map[string]struct {
 		opt  kgo.Opt
@@ -291,7 +291,7 @@ func TestRefuses(t *testing.T) {
 	}
 }
 
-// sender is told what the program sends, too.
+// sender also records publishes.
 type sender struct{ *watcher }
 
 func (s sender) Published(_ context.Context, sent []wire.Publication) error {

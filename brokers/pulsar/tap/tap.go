@@ -42,7 +42,7 @@ func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) err
 			return err
 		}
 		if err != nil {
-			return &wire.Error{Why: "the program does not speak Pulsar's protocol in plain text: let it connect without TLS, since mqlab has to read what passes"}
+			return &wire.Error{Why: "the program does not speak Pulsar's protocol in plain text: turn TLS off, because mqlab must read the traffic"}
 		}
 		if err := wire.Meanwhile(beat, ping(to), func() error { return t.forward(ctx, f, to) }); err != nil {
 			return err

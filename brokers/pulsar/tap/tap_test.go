@@ -21,8 +21,7 @@ import (
 	"github.com/mqlab/mqlab/gate/wire/wiretest"
 )
 
-// A client behind the proxy is followed: a batch message by message, what is given
-// back, and what an acknowledgement is about.
+// The tap follows a client: each message of a batch, acks and redeliveries.
 func TestTap(t *testing.T) {
 	for name, codec := range map[string]client.CompressionType{"none": client.NoCompression, "LZ4": client.LZ4, "zlib": client.ZLib, "ZSTD": client.ZSTD, "Snappy": client.SNAPPY} {
 		t.Run(name, func(t *testing.T) { follow(t, codec) })

@@ -10,7 +10,7 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 )
 
-// FromBroker follows what the broker says. The frames of a message go on together.
+// FromBroker follows the broker's commands. The frames of a message pass together.
 func (t *tap) FromBroker(ctx context.Context, from io.Reader, to io.Writer) error {
 	r := amqp.NewReader(from)
 	r.Max = largest
@@ -43,11 +43,24 @@ func (t *tap) answered(ctx context.Context, f amqp.Frame, to io.Writer) ([]byte,
 	}
 	out := c.part
 	c.part = out[:0] // out is written before the next frame is read
-	if err != nil {  // nobody knows it, so it passes as it is
+	if err != nil {  // an unknown command passes unchanged
 		c.whole = amqp.Assembly{}
 		t.mu.Unlock()
 		return out, nil
 	}
+	d := t.deliveryOf(c, cmd)
+	if d != nil && !d.Settled {
+		c.unsettled = append(c.unsettled, entry{cmd.DeliveryTag, d})
+	}
+	t.mu.Unlock()
+	if d == nil || ctx.Err() != nil { // the program has gone
+		return out, nil
+	}
+	return out, wait(to, func() error { return t.watch.Delivered(ctx, d) })
+}
+
+// deliveryOf follows a command of the broker and returns its message, or nil. The caller holds the lock.
+func (t *tap) deliveryOf(c *channel, cmd *amqp.Command) *wire.Delivery {
 	d := &wire.Delivery{Body: cmd.Body, ID: cmd.Message.MessageID, Labels: labels(cmd), Redelivered: strconv.FormatBool(cmd.Redelivered)}
 	switch cmd.ID {
 	case amqp.BasicConsumeOk:
@@ -68,7 +81,7 @@ func (t *tap) answered(ctx context.Context, f amqp.Frame, to io.Writer) ([]byte,
 	case amqp.ChannelClose:
 		if _, name, found := strings.Cut(cmd.ReplyText, "no queue '"); found && cmd.ReplyCode == amqp.NotFound {
 			name, _, _ = strings.Cut(name, "'")
-			defer t.watch.Missing(name)
+			t.watch.Missing(name)
 		}
 		d = nil
 	case amqp.BasicDeliver:
@@ -78,14 +91,7 @@ func (t *tap) answered(ctx context.Context, f amqp.Frame, to io.Writer) ([]byte,
 	default:
 		d = nil
 	}
-	if d != nil && !d.Settled {
-		c.unsettled = append(c.unsettled, entry{cmd.DeliveryTag, d})
-	}
-	t.mu.Unlock()
-	if d == nil || ctx.Err() != nil { // the program has gone
-		return out, nil
-	}
-	return out, wait(to, func() error { return t.watch.Delivered(ctx, d) })
+	return d
 }
 
 // polled reports the first answered basic.get of a queue as a subscription. It needs the lock.

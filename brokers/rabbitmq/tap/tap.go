@@ -1,4 +1,4 @@
-// Package tap is what a proxy in front of RabbitMQ must know of AMQP 0-9-1.
+// Package tap follows AMQP 0-9-1 for the proxy.
 package tap
 
 import (
@@ -16,7 +16,7 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 )
 
-// Protocol is RabbitMQ's.
+// Protocol returns RabbitMQ's protocol.
 func Protocol() wire.Protocol {
 	return wire.Protocol{Port: 5672, Secure: 5671, Beside: []int{5551, 5552, 15671, 15672}, KeepsPath: true,
 		Greets:  func(first []byte) bool { return bytes.HasPrefix(first, []byte("AMQP")) },
@@ -27,10 +27,10 @@ func Protocol() wire.Protocol {
 }
 
 // beat is how often the side that waits for a watcher gets a heartbeat; clients
-// ask for one in 10 to 60 s.
+// expect a heartbeat every 10 to 60 s.
 const beat = 4 * time.Second
 
-// largest is more than any peer agrees to as a frame, in octets.
+// largest bounds a frame, in bytes. No peer agrees to larger frames.
 const largest = 128 << 20
 
 // tap follows one connection.
@@ -45,7 +45,7 @@ type tap struct {
 	declared map[string]amqp.Method // the program's queue.declare, by queue
 }
 
-// channel is what is known of one.
+// channel holds the state of an AMQP channel.
 type channel struct {
 	prefetch  int
 	asked     []amqp.Method          // the basic.consume without an answer yet
@@ -54,12 +54,12 @@ type channel struct {
 	polls     []amqp.Method          // the basic.get without an answer
 	unsettled []entry                // in the order of their tags
 
-	sent  amqp.Assembly // of what the program sends
+	sent  amqp.Assembly // assembles the program's commands
 	inTx  bool
-	later []wire.Publication // what it publishes when its transaction is committed
-	acked []entry            // what it acknowledges then
-	whole amqp.Assembly      // of what the broker sends
-	part  []byte             // its frames, until they go on together
+	later []wire.Publication // the publishes of the open transaction
+	acked []entry            // the acks of the open transaction
+	whole amqp.Assembly      // assembles the broker's commands
+	part  []byte             // the frames of the broker's unfinished command
 }
 
 type entry struct {
@@ -76,8 +76,7 @@ func (t *tap) channel(n uint16) *channel {
 	return c
 }
 
-// wait lets a watcher take its time while the side that waits for it is kept
-// alive.
+// wait runs f, and meanwhile sends heartbeats to the waiting side.
 func wait(to io.Writer, f func() error) error {
 	return wire.Meanwhile(beat, func() error {
 		_, err := to.Write(amqp.AppendFrame(nil, amqp.FrameHeartbeat, 0, nil))
@@ -85,7 +84,7 @@ func wait(to io.Writer, f func() error) error {
 	}, f)
 }
 
-// FromProgram follows what the program says.
+// FromProgram follows the program's commands.
 func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) error {
 	r := amqp.NewReader(from)
 	r.Max = largest
@@ -95,7 +94,7 @@ func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) err
 	}
 	if string(hello) != amqp.Greeting {
 		if hello[0] == 0x16 { // a TLS handshake record
-			return &wire.Error{Why: "the program speaks TLS: give it an address without, since mqlab has to read what passes"}
+			return &wire.Error{Why: "the program speaks TLS: give the program an address without TLS, because mqlab must read the traffic"}
 		}
 		return &wire.Error{Why: "the program does not speak AMQP 0-9-1"}
 	}
@@ -119,8 +118,8 @@ func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) err
 	}
 }
 
-// said takes a frame of the program and returns what goes to the broker. One that
-// nobody knows passes as it is.
+// said takes a frame of the program and returns the bytes for the broker. An unknown frame
+// passes unchanged.
 func (t *tap) said(ctx context.Context, f amqp.Frame, to io.Writer) ([]byte, error) {
 	t.mu.Lock()
 	c := t.channel(f.Channel)
@@ -136,7 +135,8 @@ func (t *tap) said(ctx context.Context, f amqp.Frame, to io.Writer) ([]byte, err
 		t.mu.Unlock()
 		return m.Method.Append(nil, f.Channel), nil
 	}
-	act := t.acts(c, m, f.Channel)
+	t.note(c, m, f.Channel)
+	act := t.actionFor(c, m)
 	if prepares(m.ID, f.Channel) {
 		wire.MayPublish(t.watch, m.Queue)
 	}
@@ -144,7 +144,7 @@ func (t *tap) said(ctx context.Context, f amqp.Frame, to io.Writer) ([]byte, err
 	if act == nil {
 		return f.Raw, nil
 	}
-	raw := slices.Clone(f.Raw) // of a message the last frame: without it the broker has nothing
+	raw := slices.Clone(f.Raw) // the broker ignores a message without this last frame
 	passed := false
 	err = wait(to, func() error {
 		return act(ctx, func() error {
@@ -170,7 +170,8 @@ func (t *tap) enters(m *amqp.Command) bool {
 	switch m.ID {
 	case amqp.ConnectionStartOk:
 		user := t.broker.User
-		if user == nil || m.Mechanism != "PLAIN" && m.Mechanism != "AMQPLAIN" {
+		otherLogin := m.Mechanism != "PLAIN" && m.Mechanism != "AMQPLAIN"
+		if user == nil || otherLogin {
 			return false
 		}
 		password, _ := user.Password()
@@ -186,9 +187,8 @@ func (t *tap) enters(m *amqp.Command) bool {
 // action tells the watcher about a command. pass sends the command to the broker.
 type action func(ctx context.Context, pass func() error) error
 
-// acts notes what a command means for its channel, and returns what the watcher has to be
-// told before the broker gets the command. It needs the lock.
-func (t *tap) acts(c *channel, m *amqp.Command, n uint16) action {
+// note follows the commands that are no moments. The caller holds the lock.
+func (t *tap) note(c *channel, m *amqp.Command, n uint16) {
 	switch m.ID {
 	case amqp.ChannelOpen:
 		t.channels[n], t.open = nil, true
@@ -198,16 +198,6 @@ func (t *tap) acts(c *channel, m *amqp.Command, n uint16) action {
 		c.inTx = true
 	case amqp.TxRollback:
 		c.rollBack()
-	case amqp.TxCommit:
-		act := t.forward(c.acked, c.later...)
-		c.later, c.acked = nil, nil
-		return act
-	case amqp.BasicPublish:
-		p := publication(m)
-		if !c.inTx {
-			return t.forward(nil, p)
-		}
-		c.later = append(c.later, p)
 	case amqp.QueueDeclare:
 		if !m.Passive {
 			t.declared[m.Queue] = m.Method
@@ -222,6 +212,23 @@ func (t *tap) acts(c *channel, m *amqp.Command, n uint16) action {
 		}
 	case amqp.BasicGet:
 		c.polls = append(c.polls, m.Method)
+	}
+}
+
+// actionFor follows publishes, acks and refusals. The result is nil unless the watcher must see the
+// command before the broker does. The caller holds the lock.
+func (t *tap) actionFor(c *channel, m *amqp.Command) action {
+	switch m.ID {
+	case amqp.TxCommit:
+		act := t.forward(c.acked, c.later...)
+		c.later, c.acked = nil, nil
+		return act
+	case amqp.BasicPublish:
+		p := publication(m)
+		if !c.inTx {
+			return t.forward(nil, p)
+		}
+		c.later = append(c.later, p)
 	case amqp.BasicNack, amqp.BasicReject:
 		ds := ofEntries(c.take(m.DeliveryTag, m.Multiple))
 		return func(context.Context, func() error) error { return t.watch.GivenBack(ds, m.Requeue) }
@@ -282,7 +289,7 @@ func (t *tap) Leave(to io.Writer) bool {
 	return err == nil
 }
 
-// subscribed needs the lock.
+// subscribed reports a new consumer. The caller holds the lock.
 func (t *tap) subscribed(c *channel, m amqp.Method, tag string) {
 	c.consumers[tag] = m
 	s := t.subscription(m)
@@ -290,14 +297,14 @@ func (t *tap) subscribed(c *channel, m amqp.Method, tag string) {
 	t.watch.Subscribed(s)
 }
 
-// subscription describes what a basic.consume or basic.get reads. It needs the lock.
+// subscription describes a basic.consume or basic.get. The caller holds the lock.
 func (t *tap) subscription(m amqp.Method) wire.Subscription {
 	q := t.declared[m.Queue]
 	return wire.Subscription{To: m.Queue, Settled: m.NoAck, Transient: q.ID != 0 && !q.Durable,
 		Vanishes: q.AutoDelete || q.Exclusive}
 }
 
-// take removes what an acknowledgement is about; an unknown tag is about nothing.
+// take removes and returns the deliveries that an ack covers.
 func (c *channel) take(tag uint64, multiple bool) []entry {
 	var es []entry
 	c.unsettled = slices.DeleteFunc(c.unsettled, func(e entry) bool {

@@ -65,7 +65,7 @@ func must[T any](t testing.TB) func(T, error) T {
 	}
 }
 
-// What a client does is told in its order, a message in many frames as one.
+// The watcher sees the commands in order, and a message of many frames once.
 func TestTap(t *testing.T) {
 	d := &wiretest.Diary{}
 	ch, _ := stage(t, d)

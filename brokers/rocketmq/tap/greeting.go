@@ -39,7 +39,7 @@ func next(from *bufio.Reader) (*remoting.Frame, error) {
 	}
 	f, err := remoting.Read(from)
 	if err != nil && !wire.Ended(err) {
-		return nil, &wire.Error{Why: fmt.Sprintf("the program cannot be followed (%v): let it connect without TLS, with rocketmq.serialize.type=JSON", err)}
+		return nil, &wire.Error{Why: fmt.Sprintf("the program cannot be followed (%v): turn TLS off, and set rocketmq.serialize.type=JSON", err)}
 	}
 	return f, err
 }

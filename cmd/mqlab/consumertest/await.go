@@ -135,7 +135,8 @@ func (w *waiter) busy(ctx context.Context, st state) (bool, error) {
 		w.ends++
 	}
 	w.peek(ctx, st)
-	if err != nil || !st.subscribed || st.holding || st.inHand && st.owed != nil {
+	occupied := !st.subscribed || st.holding || st.inHand && st.owed != nil
+	if err != nil || occupied {
 		return true, err
 	}
 	if st.owed == nil && !st.away {

@@ -117,8 +117,9 @@ func (s *session) doubtBaseline(t *trial) error {
 	unexplained := every(func(m *message) bool {
 		return s.seen.times[m.Number] == 0 && m.ending != rejected && m.ending != dropped
 	})
+	maybeUnrecognized := s.scenario.Send != "" || s.others > 0 || len(s.seen.times) > 0
 	switch undelivered := every(func(m *message) bool { return m.deliveries == 0 }); {
-	case undelivered && (s.scenario.Send != "" || s.others > 0 || len(s.seen.times) > 0):
+	case undelivered && maybeUnrecognized:
 		return fmt.Errorf("the proxy has seen no message from %s with the number {n} in its body, key or headers", s.dest.Name())
 	case undelivered && s.habits.offsets:
 		return fmt.Errorf("the program has passed over all messages in %s; if it filters them, set its tag with --header", s.dest.Name())

@@ -55,7 +55,8 @@ func (s *session) sortOwed(st *state) {
 	st.owed, st.inHand = nil, false
 	for _, m := range owed {
 		held := m.heldBy(s.program)
-		if held && (s.finished(m) || blind && len(m.work) > 0) {
+		done := s.finished(m) || blind && len(m.work) > 0
+		if held && done {
 			st.uncommitted = append(st.uncommitted, m)
 			continue
 		}
@@ -66,7 +67,8 @@ func (s *session) sortOwed(st *state) {
 // peek reads the probe when a program has messages in hand and nothing moves.
 func (w *waiter) peek(ctx context.Context, st state) {
 	still := st.inHand && !st.holding && time.Since(st.moved) > promptly
-	if w.habits.offsets && still && time.Since(w.seen.at) > max(promptly, 2*w.seen.took) {
+	due := still && time.Since(w.seen.at) > max(promptly, 2*w.seen.took)
+	if w.habits.offsets && due {
 		w.look(ctx)
 	}
 }
@@ -95,7 +97,8 @@ func (s *session) firstCommitWait() time.Duration { return s.patience / 2 }
 
 // retire stops the program after its pending commit, so that the stop is no fault.
 func (s *session) retire(ctx context.Context) error {
-	if s.habits.timed && s.blocked == "" && !s.program.ended() {
+	healthy := s.blocked == "" && !s.program.ended()
+	if s.habits.timed && healthy {
 		if _, err := s.await(ctx, window{}); err != nil {
 			return err
 		}
@@ -117,7 +120,8 @@ func (s *session) awaitRecovery(ctx context.Context, t *trial) (*stall, error) {
 	s.locked(func() {
 		skipped = slices.ContainsFunc(t.messages, func(m *message) bool { return m.ending == passedOver && !s.finished(m) })
 	})
-	if err != nil || stall == nil && !skipped {
+	recovered := stall == nil && !skipped
+	if err != nil || recovered {
 		return nil, err
 	}
 	if err := s.send(ctx, t, 1); err != nil {

@@ -66,7 +66,8 @@ func (t *Test) run(ctx context.Context, faults func(*session, context.Context) e
 	if err == nil {
 		err = s.baseline(ctx)
 	}
-	if err == nil && !t.Dry && s.trials[0].finding.Outcome == evidence.Once {
+	goOn := err == nil && !t.Dry && s.trials[0].finding.Outcome == evidence.Once
+	if goOn {
 		err = faults(s, ctx)
 	}
 	s.close(ctx)

@@ -122,7 +122,8 @@ func (s *session) awaitOutbox(ctx context.Context) error {
 		})
 		return found
 	}
-	if published() || !expected || h.settle > 0 || s.program.ended() || !until(ctx, longSettle, published) {
+	needless := published() || !expected || h.settle > 0 || s.program.ended()
+	if needless || !until(ctx, longSettle, published) {
 		return nil
 	}
 	h.lag = time.Since(s.program.started) // the relay's period at most

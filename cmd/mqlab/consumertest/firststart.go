@@ -34,9 +34,10 @@ func (s *session) firstStart(ctx context.Context) error {
 		if err := cmp.Or(s.bury(ctx), ctx.Err()); err != nil {
 			return err
 		}
+		mayNeedQueue := ended || s.missing
 		switch {
 		case again, s.launcher.Guess():
-		case !prepared && (ended || s.missing): // the program may expect its queue to exist
+		case !prepared && mayNeedQueue:
 			s.missing, prepared = false, true
 			if err := s.Driver.Prepare(ctx, s.Broker.Origin().Address, s.dest); err != nil && !errors.Is(err, brokers.ErrRefused) {
 				return err

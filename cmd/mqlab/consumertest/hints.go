@@ -12,7 +12,8 @@ import (
 func (s *session) hints() {
 	failed := s.trials[0].finding.Outcome != evidence.Once && len(s.trials) == 1
 	rows := slices.DeleteFunc(s.seen.rows, func(row string) bool { return row == "" })
-	if failed && len(s.seen.times) == 0 && len(rows) > 0 {
+	onlyOtherRows := len(s.seen.times) == 0 && len(rows) > 0
+	if failed && onlyOtherRows {
 		s.Say("  the probe has found %d rows, such as %.100q, and none has the number of one of this run's messages: is it the right column?", len(rows), rows[0])
 	}
 	if s.launcher != nil && len(s.launcher.Denied()) > 0 {

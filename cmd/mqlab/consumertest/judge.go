@@ -20,7 +20,8 @@ func (s *session) judge(t *trial) evidence.Finding {
 		f.How = cmp.Or(t.Halt.How, labs.HowKill)
 	}
 	optional := t.Halt.Acked && t.Halt.Before == moment.Any // a right program needs no write after its ack
-	if f.How != "" && !t.struck() && !optional {
+	missed := f.How != "" && !t.struck()
+	if missed && !optional {
 		f.Outcome, f.Reason = evidence.NotReached, "the program did not come to this moment"
 	}
 	blame := func(c *cause, detail string) {
@@ -57,9 +58,7 @@ func gravity(f *evidence.Finding) int {
 // fate returns why a message was not handled exactly once, or nil.
 func (s *session) fate(t *trial, m *message) (c *cause, detail string) {
 	times := s.seen.times[m.Number]
-	queue, returns := s.whereabouts(m)
-	missing, repeated := s.habits.events.check(m)
-	unmarked, _ := s.habits.unmarked.compare(t.unmarked, len(t.messages))
+	needsAck := !s.habits.offsets || !s.finished(m)
 	switch {
 	case m.trial != t && times == 0:
 		return erased, ""
@@ -71,9 +70,21 @@ func (s *session) fate(t *trial, m *message) (c *cause, detail string) {
 		return t.stall.cause, t.stall.detail
 	case times-m.repeats > 1:
 		return s.whyRedone(redone), strconv.Itoa(times)
-	case m.owed > 0 && (!s.habits.offsets || !s.finished(m)):
+	case m.owed > 0 && needsAck:
 		return waiting, s.dest.Name()
-	case returns, queue != "" && (times == 0 || missing != ""):
+	}
+	return s.settledFate(m, times)
+}
+
+// settledFate is fate for a message that has left the tested queue and has no duplicate row.
+func (s *session) settledFate(m *message, times int) (c *cause, detail string) {
+	t := m.trial
+	queue, returns := s.whereabouts(m)
+	missing, repeated := s.habits.events.check(m)
+	unmarked, _ := s.habits.unmarked.compare(t.unmarked, len(t.messages))
+	unfinished := times == 0 || missing != ""
+	switch {
+	case returns, queue != "" && unfinished:
 		return waiting, queue
 	case times == 0:
 		return s.whyLost(m)
@@ -100,9 +111,9 @@ func (s *session) whyLost(m *message) (c *cause, detail string) {
 			return misrouted, p.To
 		}
 	}
-	how := m.trial.Halt.How
+	vanished := s.habits.Vanishes || s.habits.Transient && m.trial.Halt.How == labs.HowRestartBroker
 	switch {
-	case m.ending == dropped && (s.habits.Vanishes || s.habits.Transient && how == labs.HowRestartBroker):
+	case m.ending == dropped && vanished:
 		return queueDeleted, ""
 	case s.habits.Settled:
 		return autoAck, ""
@@ -114,18 +125,25 @@ func (s *session) whyLost(m *message) (c *cause, detail string) {
 		return startsLater, ""
 	case m.ending == rejected:
 		return discarded, ""
-	case m.ending == ackedStopping && how == labs.HowTermGroup:
-		return childStopped, ""
-	case m.ending == ackedStopping:
-		return ackedAtStop, ""
-	case m.redelivered:
-		return skipped, ""
-	case s.habits.offsets && s.habits.timed:
-		return timerCommit, ""
-	case s.habits.offsets:
-		return committedEarly, ""
 	}
-	return ackedEarly, ""
+	return s.whyAcked(m), ""
+}
+
+// whyAcked returns why the program has acknowledged a lost message.
+func (s *session) whyAcked(m *message) *cause {
+	switch {
+	case m.ending == ackedStopping && m.trial.Halt.How == labs.HowTermGroup:
+		return childStopped
+	case m.ending == ackedStopping:
+		return ackedAtStop
+	case m.redelivered:
+		return skipped
+	case s.habits.offsets && s.habits.timed:
+		return timerCommit
+	case s.habits.offsets:
+		return committedEarly
+	}
+	return ackedEarly
 }
 
 // giveUp ends a test that an obstacle has interrupted. Without a last look only a duplicate
@@ -135,7 +153,9 @@ func (s *session) giveUp(o obstacle) {
 		if t != s.current && t.finding.Outcome != "" {
 			continue
 		}
-		if t.finding = s.judge(t); t.struck() && t.fails() && t.finding.Outcome != evidence.Lost {
+		t.finding = s.judge(t)
+		certain := t.fails() && t.finding.Outcome != evidence.Lost
+		if t.struck() && certain {
 			continue
 		}
 		t.finding = evidence.Finding{Fault: t.Name, How: t.finding.How, Where: t.where, Outcome: evidence.Inconclusive, Reason: o.Error()}

@@ -96,13 +96,21 @@ func (s *session) whereabouts(m *message) (queue string, returns bool) {
 		}
 		whole, expires = whole || bytes.Contains(p.Body, m.body), expires || p.Expires
 	}
+	return s.filledQueue(whole, expires)
+}
+
+// filledQueue returns a queue that has gained messages. whole says that the sought message was
+// passed on in full, and expires that the message has its own time to live.
+func (s *session) filledQueue(whole, expires bool) (queue string, returns bool) {
 	for _, name := range slices.Sorted(maps.Keys(s.seen.queues)) {
-		switch q := s.seen.queues[name]; {
+		q := s.seen.queues[name]
+		delays := q.Forwards && (q.TTL > 0 || expires)
+		switch {
 		case q.Messages == 0:
 		case name == s.dest.Name():
 			return name, true
 		case s.habits.sinks[name], q.Messages == s.habits.queues[name].Messages:
-		case q.Forwards && (q.TTL > 0 || expires):
+		case delays:
 			return name, true
 		case whole:
 			queue = name

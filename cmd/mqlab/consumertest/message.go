@@ -81,7 +81,9 @@ func (m *message) cameBack(d *wire.Delivery, fromTested bool) {
 	found := -1
 	for i, p := range m.published {
 		mayLead := !p.read && (d.At == wire.Position{} || p.To == d.From) // only a queue gets messages from elsewhere
-		if mayLead && bytes.Equal(p.Body, d.Body) && (found < 0 || m.published[found].To != d.From) {
+		searching := found < 0 || m.published[found].To != d.From
+		matches := mayLead && bytes.Equal(p.Body, d.Body)
+		if matches && searching {
 			found = i
 		}
 	}

@@ -51,7 +51,11 @@ func (t *trial) step() string {
 
 // note logs an action of the program. The caller holds the session's lock.
 func (t *trial) note(about *message, status string, pairs ...string) {
-	if len(t.log) < mostEntries/2 || len(t.log) < mostEntries && status != "changed" {
+	limit := mostEntries
+	if status == "changed" {
+		limit /= 2
+	}
+	if len(t.log) < limit {
 		t.log = append(t.log, newEntry(t.step(), about, status, pairs...))
 	}
 }

@@ -132,15 +132,18 @@ func turningPoints(steps line) (points []int) {
 		count[names[i]]++
 		count[objects[i]]++
 	}
+	atEdge := func(i int) bool { return i == 0 || i == len(steps)-1 }
 	for i, m := range steps {
 		// Two commits or two encrypted requests look alike, but seldom are.
 		opaque := m.Text == "" || m.Text == "COMMIT"
-		if i == 0 || i == len(steps)-1 || names[i] != names[i-1] || opaque || count[names[i]] <= fewAlike {
+		turns := atEdge(i) || names[i] != names[i-1]
+		mayDiffer := opaque || count[names[i]] <= fewAlike
+		if turns || mayDiffer {
 			points = append(points, i)
 		}
 	}
 	rarity := func(of []string, i int) int {
-		if i == 0 || i == len(steps)-1 || !steps[i].Works() {
+		if atEdge(i) || !steps[i].Works() {
 			return 0
 		}
 		return min(count[of[i]], count[of[i-1]])
@@ -186,7 +189,8 @@ func bisect(points []int, halvings int, crash func(int) (class string, err error
 	}
 	for ; len(pairs) > 0; pairs = pairs[1:] {
 		a, b := pairs[0][0], pairs[0][1]
-		if b-a < 2 || class[a] == class[b] || class[a] == "" || class[b] == "" {
+		noDifference := class[a] == class[b] || class[a] == "" || class[b] == ""
+		if b-a < 2 || noDifference {
 			continue
 		}
 		if len(class) >= len(points)+halvings {

@@ -21,7 +21,8 @@ func (s *session) slow(ctx context.Context, m moment.Moment) (overtaken bool) {
 	s.mu.Lock()
 	t, program := s.current, s.program
 	held, name := t.slows(m, s.habits.topic)
-	if held == nil || held.owed == 0 || t.slowed[name] {
+	nothingToOvertake := held == nil || held.owed == 0
+	if nothingToOvertake || t.slowed[name] {
 		s.mu.Unlock()
 		return false
 	}
@@ -49,7 +50,8 @@ func (s *session) slow(ctx context.Context, m moment.Moment) (overtaken bool) {
 // message, and in a topic also a message that has fallen behind. Each name is held once.
 func (t *trial) slows(m moment.Moment, inTopic bool) (held *message, name string) {
 	waiting := t.Halt.Slow && t.reached != nil && len(t.line) > 0
-	if !waiting || t.holding || len(t.slowed) >= mostSlowed {
+	full := t.holding || len(t.slowed) >= mostSlowed
+	if !waiting || full {
 		return nil, ""
 	}
 	ours := t.messages[t.fed:]

@@ -80,7 +80,8 @@ func (s *session) pass(ctx context.Context, m moment.Moment, happen func() error
 	if !hit || survivable(t.Halt.How) {
 		err = happen()
 	}
-	if err == nil && t.passed == moment.Ack && t.Halt.Delay == 0 {
+	strikesAfter := t.passed == moment.Ack && t.Halt.Delay == 0
+	if err == nil && strikesAfter {
 		s.fire(t, "after ack")
 	}
 	signalled := hit && (t.Halt.How == labs.HowTerm || t.Halt.How == labs.HowTermGroup)
@@ -100,11 +101,12 @@ func survivable(how string) bool {
 func (s *session) place(t *trial, m moment.Moment) bool {
 	own := slices.ContainsFunc(m.Numbers, func(n string) bool { return s.messages[n].trial == t })
 	own = own || t.rhythm.lags && m.Verb == moment.Ack // a lagging commit covers only earlier messages
+	beforeTheLine := len(t.line) == 0 && m.Verb != moment.Delivery && !t.Halt.Starting
 	switch {
 	case t.struck():
 		t.recovery = append(t.recovery[:min(len(t.recovery), longestLine)], m)
 		return false
-	case !own && !m.Works(), len(t.line) == 0 && m.Verb != moment.Delivery && !t.Halt.Starting:
+	case !own && !m.Works(), beforeTheLine:
 		return false
 	}
 	t.line = append(t.line[:min(len(t.line), longestLine)], m)

@@ -22,12 +22,13 @@ func (s *session) notePolling(since time.Time) {
 // done. A sweeper waits for a lease to expire, and then finishes the work or does it twice.
 func (s *session) awaitSweeper(ctx context.Context, trials []*trial) (waited time.Duration, err error) {
 	s.habits.abandons = s.habits.abandons || slices.ContainsFunc(trials, s.halfDone) // a repeated fault gets the same time
-	if !s.habits.polls || !s.habits.abandons || s.habits.settle > 0 || s.blocked != "" {
+	if maySweep := s.habits.polls && s.habits.abandons && s.blocked == ""; !maySweep || s.habits.settle > 0 {
 		return 0, nil
 	}
 	duplicated := func(m *message) bool { return s.seen.times[m.Number] > 1 }
 	decided := func() bool { return s.done(trials) && slices.ContainsFunc(messagesOf(trials), duplicated) }
-	for began := time.Now(); err == nil && waited < s.patience && !decided(); waited = time.Since(began) {
+	open := func() bool { return waited < s.patience && !decided() }
+	for began := time.Now(); err == nil && open(); waited = time.Since(began) {
 		s.Status(fmt.Sprintf("last look, about %s left: a background worker may take up unfinished work", (s.patience - waited).Round(time.Second)))
 		_, err = s.await(ctx, window{complete: leastSettle, missing: leastSettle}, trials...)
 	}
@@ -41,11 +42,14 @@ func (s *session) halfDone(t *trial) bool {
 	defer s.mu.Unlock()
 	owed := map[string]int{}
 	for _, m := range s.habits.one.steps() {
-		if m.Verb == "send" && m.Numbers != nil || m.Verb == "write" && m.Text == "COMMIT" {
+		statement := m.Verb == "send" && m.Numbers != nil
+		commit := m.Verb == "write" && m.Text == "COMMIT"
+		if statement || commit {
 			owed[m.Name()]++
 		}
 	}
-	if !t.struck() || t.Halt.How != "" || t.Halt.After != "" { // the kills of the search cover these faults
+	otherFault := t.Halt.How != "" || t.Halt.After != ""
+	if !t.struck() || otherFault { // the kills of the search cover these faults
 		return false
 	}
 	done := t.line[:len(t.line)-1] // the fault came before the last moment

@@ -79,7 +79,8 @@ func (s *session) inject(ctx context.Context, f labs.Injection, alternatives ...
 	w := s.habits.armedWindow()
 	w.hasty = f.Halt.Acked && f.Halt.Slow // the timer fires while a write is held
 	err := s.feed(ctx, t, max(1, f.Messages), w)
-	for ; err == nil && t.stall == nil && !t.struck() && len(alternatives) > 0; alternatives = alternatives[1:] {
+	missed := func() bool { return err == nil && t.stall == nil && !t.struck() }
+	for ; missed() && len(alternatives) > 0; alternatives = alternatives[1:] {
 		s.locked(func() { t.Halt = alternatives[0] })
 		err = s.feed(ctx, t, max(1, f.Messages), w)
 	}
@@ -165,7 +166,8 @@ func (s *session) review(t *trial, before map[string]int) {
 		s.blocked = notRecovered
 	}
 	for _, m := range messagesOf(s.trials) {
-		if before[m.Number] > 0 && s.seen.times[m.Number] == 0 && !m.erased {
+		gone := before[m.Number] > 0 && s.seen.times[m.Number] == 0
+		if gone && !m.erased {
 			m.erased, t.erased = true, append(t.erased, m)
 		}
 		done := s.seen.times[m.Number] > 0
@@ -173,7 +175,8 @@ func (s *session) review(t *trial, before map[string]int) {
 		m.suspect = !done && !s.habits.exclusive && s.seen.err == nil
 	}
 	s.blameRepeats(t, before)
-	if s.confirming || s.habits.exclusive || s.seen.err != nil {
+	blind := s.habits.exclusive || s.seen.err != nil
+	if s.confirming || blind {
 		return
 	}
 	switch f := s.judge(t); {
@@ -190,12 +193,12 @@ func (s *session) blameRepeats(t *trial, before map[string]int) {
 	defer s.mu.Unlock()
 	for _, n := range slices.Sorted(maps.Keys(before)) {
 		m := s.messages[n]
-		cameAgain := m.trial != t && m.deliveredIn == t
-		if added := s.seen.times[n] - before[n]; s.habits.offsets && cameAgain && added > 0 {
+		cameAgain := s.habits.offsets && m.trial != t && m.deliveredIn == t
+		if added := s.seen.times[n] - before[n]; cameAgain && added > 0 {
 			m.repeats, t.repeated = m.repeats+added, append(t.repeated, m)
 		}
 	}
-	if i := len(s.trials) - 2; t.repeated != nil && i > 0 && s.trials[i].struck() {
+	if i := len(s.trials) - 2; t.repeated != nil && i > 0 {
 		t.needs = injections(s.trials[i:])
 	}
 }

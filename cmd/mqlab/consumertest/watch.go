@@ -170,7 +170,8 @@ func (s *session) changed(ctx context.Context, m moment.Moment, data []byte) {
 // worked notes a change or a publish. A moment that repeats itself, such as a polling query,
 // does not keep the program from being at rest.
 func (s *session) worked(m moment.Moment, status string) {
-	if m.Numbers == nil && !s.subscribed && status == "changed" {
+	startUpWrite := !s.subscribed && status == "changed"
+	if m.Numbers == nil && startUpWrite {
 		return // a runtime makes hundreds of writes when it starts
 	}
 	name := m.Name()
@@ -184,7 +185,8 @@ func (s *session) worked(m moment.Moment, status string) {
 			about = msg
 		}
 	}
-	if !s.subscribed && m.Numbers != nil && !m.Provisional && len(s.program.rewrites) < fewAlike {
+	rewrite := !s.subscribed && m.Numbers != nil && !m.Provisional
+	if rewrite && len(s.program.rewrites) < fewAlike {
 		s.program.rewrites = append(s.program.rewrites, m)
 	}
 	if !m.Provisional && len(s.current.line) > 0 {

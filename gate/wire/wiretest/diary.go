@@ -13,9 +13,9 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 )
 
-// Diary is a watcher that writes down what it is told.
+// Diary is a watcher that records its calls.
 type Diary struct {
-	Hold chan struct{} // who acknowledges waits until it is closed; may be nil
+	Hold chan struct{} // acks wait until the channel is closed; may be nil
 
 	mu    sync.Mutex
 	lines []string
@@ -27,14 +27,14 @@ func (d *Diary) note(format string, a ...any) {
 	d.lines = append(d.lines, fmt.Sprintf(format, a...))
 }
 
-// Lines are what was told so far.
+// Lines returns the recorded calls.
 func (d *Diary) Lines() []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return slices.Clone(d.lines)
 }
 
-// Told waits for a line that begins so.
+// Told waits for a line with a prefix.
 func (d *Diary) Told(t *testing.T, line string) {
 	t.Helper()
 	for start := time.Now(); ; time.Sleep(time.Millisecond) {
@@ -42,7 +42,7 @@ func (d *Diary) Told(t *testing.T, line string) {
 			return
 		}
 		if time.Since(start) > 10*time.Second {
-			t.Fatalf("nobody told %.80q, but %.1000q", line, d.Lines())
+			t.Fatalf("no line begins with %.80q: %.1000q", line, d.Lines())
 		}
 	}
 }
@@ -54,7 +54,7 @@ func bodies(ds []*wire.Delivery) (all []string) {
 	return all
 }
 
-// Subscribed notes such as `subscribed to orders by ledger, prefetch 4`.
+// Subscribed notes a line such as `subscribed to orders by ledger, prefetch 4`.
 func (d *Diary) Subscribed(s wire.Subscription) {
 	d.note("subscribed to %s by %s, prefetch %d", s.To, s.By, s.Prefetch)
 	if s.Transient {
@@ -68,7 +68,7 @@ func (d *Diary) Delivered(_ context.Context, m *wire.Delivery) error {
 	return nil
 }
 
-// Acknowledged notes the bodies, and holds the acknowledgement if it is to.
+// Acknowledged notes the bodies, and waits for Hold.
 func (d *Diary) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []wire.Publication, pass func() error) error {
 	d.note("acknowledged %v", bodies(ds))
 	if d.Hold != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 )
 
-// use says what the program uses a port for.
+// use is the purpose of a port.
 type use int
 
 const (

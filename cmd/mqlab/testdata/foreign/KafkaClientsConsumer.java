@@ -7,7 +7,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 public class KafkaClientsConsumer {
   public static void main(String[] args) {
     Done.right = args[0].equals("right");
-    // The naive one commits as the client does by itself, every five seconds.
+    // The naive consumer keeps the default: an automatic commit every five seconds.
     var consumer = new KafkaConsumer<byte[], byte[]>(Map.of("bootstrap.servers", "localhost:9092", "group.id", "workers",
         "auto.offset.reset", "earliest", "enable.auto.commit", !Done.right), new ByteArrayDeserializer(), new ByteArrayDeserializer());
     consumer.subscribe(List.of("tasks"));

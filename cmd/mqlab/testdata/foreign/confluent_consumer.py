@@ -1,7 +1,7 @@
 from confluent_kafka import Consumer
 from done import RIGHT, work
 
-# The naive one commits as the client does by itself, every five seconds.
+# The naive consumer keeps the default: an automatic commit every five seconds.
 consumer = Consumer({"bootstrap.servers": "localhost:9092", "group.id": "workers",
                      "auto.offset.reset": "earliest", "enable.auto.commit": not RIGHT})
 consumer.subscribe(["tasks"])
