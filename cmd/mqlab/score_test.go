@@ -15,21 +15,24 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// TestScore is the harness's own examination: every design is halted at every
-// checkpoint that it passes, on every broker. Each wrong one has to be caught, and no
-// right one accused. UPDATE=1 writes the result into the README.
+// TestScore crashes every design at each of its checkpoints, on every simulated broker.
+// Every wrong design must be caught, and every correct design must pass.
+// docs/performance.md must show the result.
 func TestScore(t *testing.T) {
+	if os.Getenv("MQLAB_TEST") != "full" {
+		t.Skip("runs only with MQLAB_TEST=full")
+	}
 	t.Parallel()
 	m := newMqlab(t)
-	whose := map[string]string{} // designs, by lab
+	designOf := map[string]string{} // by lab
 	for _, p := range products() {
 		for name, d := range labs.Designs() {
-			if !d.Wrong { // it has to come through all of them
-				whose[m.halted(p.driver, name, d.First...)] = name
+			if !d.Wrong { // a correct design must survive all crashes in a single lab
+				designOf[m.writeCrashLab(p.driver, name, d.First...)] = name
 				continue
 			}
 			for _, cp := range d.First {
-				whose[m.halted(p.driver, name, cp)] = name
+				designOf[m.writeCrashLab(p.driver, name, cp)] = name
 			}
 		}
 	}
@@ -42,10 +45,10 @@ func TestScore(t *testing.T) {
 	if err := json.Unmarshal(b, &all); err != nil {
 		t.Fatal(err)
 	}
-	caught, accused := map[string]bool{}, map[string]int{}
+	caught, falseAlarms := map[string]bool{}, map[string]int{}
 	for _, r := range all.Runs {
 		product, _, _ := strings.Cut(r.Lab, "/")
-		switch name := whose[r.Lab]; {
+		switch name := designOf[r.Lab]; {
 		case r.Report == nil:
 			t.Errorf("%s has no verdict: %s%s", r.Lab, r.Error, r.Skip)
 		case r.Outcome != assert.Held && r.Outcome != assert.Violated:
@@ -53,14 +56,14 @@ func TestScore(t *testing.T) {
 		case labs.Designs()[name].Wrong:
 			caught[product+" "+name] = caught[product+" "+name] || r.Outcome == assert.Violated
 		case r.Outcome == assert.Violated:
-			accused[product]++
-			t.Errorf("%s is right, and was accused: see %s", r.Lab, r.Dir)
+			falseAlarms[product]++
+			t.Errorf("%s failed although its design is correct: see %s", r.Lab, r.Dir)
 		}
 	}
-	// One halt does not show these for sure: two have to look at the same time, or the
-	// pool to stand still, as in their own labs.
+	// A crash alone does not reliably expose these designs. Their own labs add a race
+	// between two consumers, or a held worker.
 	own := map[string]string{"check-then-insert": "check-then-insert-race", "async-pool": "async-pool-crash"}
-	table := "| broker | wrong designs caught | right ones accused |\n|---|---|---|\n"
+	table := "| broker | wrong designs caught | false alarms |\n|---|---|---|\n"
 	for _, p := range products() {
 		product, found, of := p.driver.Name(), 0, 0
 		for name, lab := range own {
@@ -78,14 +81,17 @@ func TestScore(t *testing.T) {
 				t.Errorf("%s was not caught on %s", name, product)
 			}
 		}
-		table += fmt.Sprintf("| %s | %d of %d | %d |\n", product, found, of, accused[product])
+		table += fmt.Sprintf("| %s | %d of %d | %d |\n", product, found, of, falseAlarms[product])
 	}
-	inReadme(t, table)
+	const page = "docs/performance.md"
+	if !strings.Contains(string(markdownFiles(t)[page]), table) {
+		t.Errorf("%s lacks this table:\n%s", page, table)
+	}
 }
 
-// halted writes a lab in which a design is halted at each of the checkpoints, one after
-// the other and each time with a message that it has not seen before.
-func (m *mqlab) halted(d brokers.Driver, design string, at ...gate.Checkpoint) (id string) {
+// writeCrashLab writes a lab that crashes a design at each checkpoint in turn, each time
+// on a new message.
+func (m *mqlab) writeCrashLab(d brokers.Driver, design string, at ...gate.Checkpoint) (id string) {
 	m.t.Helper()
 	kind := "topic"
 	if hasKey(d, "destination.queue") {
@@ -97,7 +103,7 @@ func (m *mqlab) halted(d brokers.Driver, design string, at ...gate.Checkpoint) (
 	messages := []string{"order-1001", "order-1002", "order-1003"}
 	for n, cp := range at {
 		if n == len(messages) {
-			messages = append(messages, m.another(n+1))
+			messages = append(messages, m.writeOrder(n+1))
 		}
 		fmt.Fprintf(&halts, "  - {name: consumer-run%d, role: consumer, halt: {at: %s, message: %s}}\n", n+1, cp, messages[n])
 	}
@@ -120,8 +126,8 @@ steps:
 	return id
 }
 
-// another writes the fixture of an order like the first one, of another customer.
-func (m *mqlab) another(n int) (name string) {
+// writeOrder writes the fixture of the n-th order: a copy of order-1001 for a new customer.
+func (m *mqlab) writeOrder(n int) (name string) {
 	m.t.Helper()
 	first, err := os.ReadFile("../../labs/messages/order-1001.json")
 	if err != nil {
@@ -136,26 +142,4 @@ func (m *mqlab) another(n int) (name string) {
 		m.t.Fatal(err)
 	}
 	return name
-}
-
-// inReadme demands that the README has a table, or writes it there.
-func inReadme(t *testing.T, table string) {
-	t.Helper()
-	const path = "../../README.md"
-	b, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if strings.Contains(string(b), table) {
-		return
-	}
-	head, rest, found := strings.Cut(string(b), strings.SplitAfterN(table, "\n", 2)[0])
-	if os.Getenv("UPDATE") == "" || !found {
-		t.Errorf("the README has not this table (UPDATE=1 writes it):\n%s", table)
-		return
-	}
-	_, rest, _ = strings.Cut(rest, "\n\n")
-	if err := os.WriteFile(path, []byte(head+table+"\n"+rest), 0o644); err != nil {
-		t.Fatal(err)
-	}
 }

@@ -9,15 +9,15 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// tutorial is a consumer as a client's tutorial has it: it handles no signal, and takes a
-// message for new whenever it comes. It writes down what it has done. With an argument it
-// ends itself after SIGTERM, whatever it has in hand.
+// tutorial is a naive consumer, as in a client library's tutorial. The consumer appends
+// every delivery to done.txt, without a duplicate check or a signal handler. With an
+// argument, the consumer exits with code 0 on SIGTERM, even in the middle of a message.
 func tutorial() {
 	if len(os.Args) > 1 {
-		told := make(chan os.Signal, 1)
-		signal.Notify(told, syscall.SIGTERM)
+		sigterm := make(chan os.Signal, 1)
+		signal.Notify(sigterm, syscall.SIGTERM)
 		go func() {
-			<-told
+			<-sigterm
 			os.Exit(0)
 		}()
 	}
