@@ -37,7 +37,7 @@ func TestDecide(t *testing.T) {
 		}
 		select {
 		case v := <-answered:
-			t.Errorf("it did not wait: %+v", v)
+			t.Errorf("the client did not wait: %+v", v)
 		default:
 		}
 		if err := p.Decide(a.N, do); err != nil {
@@ -47,11 +47,11 @@ func TestDecide(t *testing.T) {
 			t.Errorf("%+v, want %s", v, do)
 		}
 		if err := p.Decide(a.N, do); err == nil {
-			t.Error("it was decided twice")
+			t.Error("the arrival was decided twice")
 		}
 	}
 	if err := p.Decide(99, gate.Pass); err == nil || !strings.Contains(err.Error(), "consumer") {
-		t.Errorf("an arrival that never was: %v", err)
+		t.Errorf("Decide of an unknown arrival: %v", err)
 	}
 }
 
@@ -89,7 +89,7 @@ func TestSeveralWait(t *testing.T) {
 	}
 }
 
-// TestTwoGuests do not hear each other's decisions.
+// Guests do not receive each other's decisions.
 func TestTwoGuests(t *testing.T) {
 	s := listen(t)
 	p1, p2 := expect(s, "run1", gate.BeforeAck), expect(s, "run2", gate.BeforeAck)
@@ -126,7 +126,7 @@ func TestTwoGuests(t *testing.T) {
 func TestFinish(t *testing.T) {
 	p := expect(listen(t), "consumer", gate.BeforeAck)
 	if err := p.Finish(); err == nil {
-		t.Error("one that has not come was asked to finish")
+		t.Error("Finish succeeded before the guest connected")
 	}
 	r := dial(t, p)
 	a, answered := r.arrive(t.Context(), gate.BeforeAck, "m1")
@@ -136,7 +136,7 @@ func TestFinish(t *testing.T) {
 	}
 	next(t, "the request to finish", r.Finishing())
 	if len(answered) != 0 {
-		t.Error("finish let the waiting one through")
+		t.Error("Finish released a waiting arrival")
 	}
 	if err := p.Decide(a.N, gate.Pass); err != nil {
 		t.Error(err)
@@ -149,11 +149,11 @@ func TestFinish(t *testing.T) {
 	}
 	next(t, "the end", p.gone)
 	if err := p.Finish(); err == nil {
-		t.Error("one that has left was asked to finish")
+		t.Error("Finish succeeded after the guest left")
 	}
 }
 
-// TestLost: the gate breaks while the role waits, and while it does not.
+// The gate can break both at and between checkpoints.
 func TestLost(t *testing.T) {
 	for _, waiting := range []bool{false, true} {
 		s := listen(t)
@@ -170,12 +170,12 @@ func TestLost(t *testing.T) {
 		_ = next(t, "the loss", r.lost)
 		if waiting {
 			if v := next(t, "the end of the wait", answered); v.err == nil {
-				t.Errorf("it went on with %q", v.do)
+				t.Errorf("the client continued with %q", v.do)
 			}
 		}
 		next(t, "the end", p.gone)
 		if _, err := r.Wait(t.Context(), r.Next(gate.BeforeAck, "m2", "")); err == nil {
-			t.Error("a broken gate let one through")
+			t.Error("a broken gate released an arrival")
 		}
 		_ = r.Close() // waits for the reader
 		if n := r.n.Load(); n != 1 || len(p.gone) != 0 {
@@ -184,7 +184,7 @@ func TestLost(t *testing.T) {
 	}
 }
 
-// TestServerCloseEndsEveryone, those too who have not said hello.
+// Close also ends connections that have not sent a hello.
 func TestServerCloseEndsEveryone(t *testing.T) {
 	s := listen(t)
 	var roles []*role
@@ -211,7 +211,7 @@ func TestServerCloseEndsEveryone(t *testing.T) {
 	}
 }
 
-// TestClientClose is no loss, and may come from several places.
+// Closing the client does not call lost and is safe to repeat.
 func TestClientClose(t *testing.T) {
 	p := expect(listen(t), "consumer", gate.BeforeAck)
 	r := dial(t, p)
@@ -227,7 +227,7 @@ func TestClientClose(t *testing.T) {
 	}
 	closers.Wait()
 	if v := next(t, "the end of the wait", answered); v.err == nil {
-		t.Errorf("it went on with %q", v.do)
+		t.Errorf("the client continued with %q", v.do)
 	}
 	next(t, "the end", p.gone)
 	if n := r.n.Load(); n != 0 {
@@ -245,7 +245,7 @@ func TestWaitEndsWithItsContext(t *testing.T) {
 	if v := next(t, "the end of the wait", answered); !errors.Is(v.err, context.Canceled) {
 		t.Error(v)
 	}
-	// A decision that comes too late neither blocks nor reaches the next one.
+	// A late decision neither blocks nor applies to the next arrival.
 	b, answered := r.arrive(t.Context(), gate.BeforeAck, "m2")
 	next(t, "the arrival", p.came)
 	if err := errors.Join(p.Decide(a.N, gate.Halt), p.Decide(b.N, gate.Pass)); err != nil {
@@ -256,7 +256,7 @@ func TestWaitEndsWithItsContext(t *testing.T) {
 	}
 }
 
-// TestBrokenProtocol: who stops speaking it loses the gate.
+// A client that violates the protocol loses its connection.
 func TestBrokenProtocol(t *testing.T) {
 	for name, line := range map[string]string{
 		"garbage":      "what?\n",

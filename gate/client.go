@@ -13,8 +13,8 @@ import (
 	"sync/atomic"
 )
 
-// Client is the role's side of the gate. The zero value is an open gate: every
-// checkpoint passes at once and nobody asks for a finish.
+// Client is the role's side of the gate. The zero value is an open gate: every checkpoint passes
+// at once, and no finish is ever requested.
 type Client struct {
 	conn    net.Conn
 	stop    []Checkpoint
@@ -29,13 +29,12 @@ type Client struct {
 	waits map[int]chan Decision
 }
 
-// Dial connects to the gate that the environment names and removes it
-// there. Without one it returns an open gate. lost is called
-// once, from the reader, when the gate breaks before Close: the process must
-// then end with ExitGateLost.
+// Dial connects to the gate named in the environment and unsets the gate's variables. If no gate
+// is named, Dial returns an open gate. If the connection breaks before Close, the reader goroutine
+// calls lost once; the process must then exit with ExitGateLost.
 func Dial(ctx context.Context, step string, lost func(error)) (*Client, error) {
 	addr, key := os.Getenv(EnvAddress), os.Getenv(EnvKey)
-	// Whatever the process starts is no guest.
+	// Child processes must not inherit the gate.
 	if err := errors.Join(os.Unsetenv(EnvKey), os.Unsetenv(EnvAddress)); err != nil {
 		return nil, fmt.Errorf("remove the gate from the environment: %w", err)
 	}
@@ -44,27 +43,33 @@ func Dial(ctx context.Context, step string, lost func(error)) (*Client, error) {
 	}
 	hostPort, ok := strings.CutPrefix(addr, "tcp:")
 	if !ok {
-		return nil, fmt.Errorf("connect to the gate: %s=%q is no tcp: address", EnvAddress, addr)
+		return nil, fmt.Errorf("connect to the gate: %s=%q is not a tcp: address", EnvAddress, addr)
 	}
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "tcp", hostPort)
 	if err != nil {
 		return nil, fmt.Errorf("connect to the gate: %w", err)
 	}
-	c := &Client{conn: conn, lost: lost, finish: make(chan struct{}), cut: make(chan struct{}, 1),
-		done: make(chan struct{}), waits: map[int]chan Decision{}}
+	c := &Client{
+		conn:   conn,
+		lost:   lost,
+		finish: make(chan struct{}),
+		cut:    make(chan struct{}, 1),
+		done:   make(chan struct{}),
+		waits:  map[int]chan Decision{},
+	}
 	lines := bufio.NewScanner(conn)
 	lines.Buffer(nil, maxLine)
-	stop := context.AfterFunc(ctx, func() { conn.Close() }) //nolint:errcheck // cutting it ends the greeting
+	stop := context.AfterFunc(ctx, func() { conn.Close() }) //nolint:errcheck // closing aborts the handshake
 	err = c.hello(step, key, lines)
 	if !stop() {
 		err = fmt.Errorf("greet the gate: %w", ctx.Err())
 	}
 	if err != nil {
-		conn.Close() //nolint:errcheck // the error before it says more
+		conn.Close() //nolint:errcheck // the handshake error matters more
 		return nil, err
 	}
-	go c.read(lines) // ends with the connection; Close waits for it
+	go c.read(lines) // ends with the connection; Close waits for the reader
 	return c, nil
 }
 
@@ -74,14 +79,13 @@ func (c *Client) hello(step, key string, lines *bufio.Scanner) error {
 	}
 	w, ok := receive(lines)
 	if !ok || w.Welcome == nil {
-		return fmt.Errorf("greet the gate: it did not welcome this process")
+		return fmt.Errorf("greet the gate: the gate did not welcome this process")
 	}
 	c.stop = w.Welcome.Stop
 	return nil
 }
 
-// read is the one reader for the client's whole life: a broken gate is noticed
-// between checkpoints too.
+// read runs for the client's lifetime, so a broken gate is also noticed between checkpoints.
 func (c *Client) read(lines *bufio.Scanner) {
 	defer close(c.done)
 	finishing := false
@@ -101,7 +105,7 @@ func (c *Client) read(lines *bufio.Scanner) {
 		case w.Do == doCut:
 			select {
 			case c.cut <- struct{}{}:
-			default: // two at once are one
+			default: // a cut is already pending
 			}
 		}
 	}
@@ -113,15 +117,15 @@ func (c *Client) read(lines *bufio.Scanner) {
 // Stops reports whether this process has to wait at a checkpoint.
 func (c *Client) Stops(cp Checkpoint) bool { return slices.Contains(c.stop, cp) }
 
-// Finishing is closed when the runner asks the process to end in order; on an
-// open gate it is nil and never ready.
+// Finishing returns a channel that is closed when the runner requests a graceful exit. The channel
+// of an open gate is nil.
 func (c *Client) Finishing() <-chan struct{} { return c.finish }
 
-// Cutting yields once for each time that the runner asks the process to break
-// its connections; on an open gate it is nil and never ready.
+// Cutting returns a channel that receives the runner's requests to break the process's
+// connections. The channel of an open gate is nil.
 func (c *Client) Cutting() <-chan struct{} { return c.cut }
 
-// Address is the gate's own, host:port, or empty on an open gate.
+// Address returns the gate's host:port, or "" for an open gate.
 func (c *Client) Address() string {
 	if c.conn == nil {
 		return ""
@@ -129,7 +133,7 @@ func (c *Client) Address() string {
 	return c.conn.RemoteAddr().String()
 }
 
-// Next numbers an arrival. The caller logs it as waiting before it calls Wait.
+// Next numbers an arrival. The caller must log the arrival as waiting before calling Wait.
 func (c *Client) Next(cp Checkpoint, message, key string) Arrival {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -137,8 +141,8 @@ func (c *Client) Next(cp Checkpoint, message, key string) Arrival {
 	return Arrival{N: c.n, Checkpoint: cp, Message: message, Key: key}
 }
 
-// Wait sends the arrival and stands still until it is decided. There is no
-// deadline: the connection is the lifeline.
+// Wait sends the arrival and blocks until the runner decides. Wait has no timeout: a dead runner
+// shows as a broken connection.
 func (c *Client) Wait(ctx context.Context, a Arrival) (Decision, error) {
 	if c.conn == nil { // an open gate
 		return Pass, nil
@@ -161,7 +165,7 @@ func (c *Client) Wait(ctx context.Context, a Arrival) (Decision, error) {
 	}
 }
 
-// Close leaves the gate in order. It is idempotent and waits for the reader.
+// Close disconnects from the gate and waits for the reader. Close is idempotent.
 func (c *Client) Close() error {
 	if c.conn == nil {
 		return nil

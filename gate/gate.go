@@ -1,14 +1,10 @@
-// Package gate is where a process that handles messages waits for a decision.
+// Package gate pauses a process at named checkpoints until the runner decides how to continue.
 //
-// A role that reaches a named checkpoint sends an arrival and stands still
-// until the runner decides. The package knows nothing of brokers, log lines or
-// scenarios: an arrival says who came where and with which message, a decision
-// says what happens there. How a process is stopped from outside (a signal)
-// is not the gate's business, so that arrivals can come from something other
-// than mqlab's own roles.
+// A role that reaches a checkpoint sends an arrival, which names the checkpoint and the message,
+// and blocks until a decision comes back. The package is independent of brokers, log lines,
+// scenarios and signals, so programs other than mqlab's roles can use the gate too.
 //
-// The protocol is one JSON object a line over loopback TCP; README.md beside this
-// file has it on one page.
+// The protocol is newline-delimited JSON over loopback TCP; see README.md in this folder.
 package gate
 
 import (
@@ -16,20 +12,20 @@ import (
 	"slices"
 )
 
-// Checkpoint is a named moment in handling one delivery or one send.
+// Checkpoint is a named point in the handling of a delivery or a send.
 type Checkpoint string
 
 // The checkpoints, named by the operation before or after them.
 const (
-	AfterDelivery Checkpoint = "after-delivery" // the role has the delivery in hand, nothing was done
-	AfterCheck    Checkpoint = "after-check"    // the work was looked for and is not there
+	AfterDelivery Checkpoint = "after-delivery" // the role has received the delivery and done nothing yet
+	AfterCheck    Checkpoint = "after-check"    // the duplicate check found nothing
 	AfterClaim    Checkpoint = "after-claim"    // a dedupe marker is written
 	BeforeEffect  Checkpoint = "before-effect"  // the next operation is the call to the sink, outside the database
-	AfterEffect   Checkpoint = "after-effect"   // the sink has done what nobody can take back
-	BeforeCommit  Checkpoint = "before-commit"  // inside the business transaction, its end is next
+	AfterEffect   Checkpoint = "after-effect"   // the sink has performed an irreversible effect
+	BeforeCommit  Checkpoint = "before-commit"  // inside the business transaction, just before the commit
 	AfterCommit   Checkpoint = "after-commit"   // the business row is durable
 	BeforeRetry   Checkpoint = "before-retry"   // the handler has failed, the next operation gives the message another attempt
-	BeforeDLQ     Checkpoint = "before-dlq"     // it has failed for the last time, the next operation sends the dead letter
+	BeforeDLQ     Checkpoint = "before-dlq"     // the last attempt has failed, the next operation sends the dead letter
 	AfterDLQ      Checkpoint = "after-dlq"      // the broker has the dead letter, and the original is not acknowledged
 	BeforeAck     Checkpoint = "before-ack"     // the next operation is the acknowledgement
 	AfterAck      Checkpoint = "after-ack"      // the broker has the acknowledgement
@@ -37,7 +33,7 @@ const (
 	BeforeConfirm Checkpoint = "before-confirm" // sent, the confirm is not handled yet
 	AfterConfirm  Checkpoint = "after-confirm"  // the broker has confirmed
 
-	BeforeMarkSent Checkpoint = "before-mark-sent" // the broker has it, the outbox does not know
+	BeforeMarkSent Checkpoint = "before-mark-sent" // the broker has the message, but the outbox row is not marked as sent
 )
 
 // Checkpoints lists every name, in the order in which a delivery can meet them.
@@ -46,7 +42,7 @@ func Checkpoints() []Checkpoint {
 		AfterDelivery, AfterCheck, AfterClaim, BeforeEffect, AfterEffect, BeforeCommit, AfterCommit, BeforeRetry, BeforeDLQ, AfterDLQ, BeforeAck, AfterAck}
 }
 
-// ParseCheckpoint reads a name; before-offset-commit is read as before-ack.
+// ParseCheckpoint parses a checkpoint name. before-offset-commit is an alias of before-ack.
 func ParseCheckpoint(s string) (Checkpoint, error) {
 	if s == "before-offset-commit" {
 		return BeforeAck, nil
@@ -57,21 +53,20 @@ func ParseCheckpoint(s string) (Checkpoint, error) {
 	return "", fmt.Errorf("no checkpoint is named %q", s)
 }
 
-// Arrival is a process getting to a checkpoint.
+// Arrival reports that a process has reached a checkpoint.
 type Arrival struct {
-	N          int        `json:"n"` // counts the arrivals of one process from 1
+	N          int        `json:"n"` // counts a process's arrivals from 1
 	Checkpoint Checkpoint `json:"checkpoint"`
 	Message    string     `json:"message"`       // the message's id
 	Key        string     `json:"key,omitempty"` // its business key
 }
 
-// Decision is what happens to an arrival.
+// Decision is the runner's answer to an arrival.
 type Decision string
 
-// The decisions. The role knows no others: kill, term and freeze come from
-// outside as signals.
+// The decisions. Kill, term and freeze are not decisions: the runner sends them as signals.
 const (
-	Pass Decision = "pass" // go on
+	Pass Decision = "pass" // continue
 	Halt Decision = "halt" // end the process here, at once
 	Fail Decision = "fail" // the handler returns an error here
 )
@@ -85,10 +80,10 @@ const ExitHalt = 137
 // The environment variables of the handshake.
 const (
 	EnvAddress = "MQLAB_GATE"     // tcp:127.0.0.1:PORT
-	EnvKey     = "MQLAB_GATE_KEY" // the process's secret, good for one connection
+	EnvKey     = "MQLAB_GATE_KEY" // the process's single-use secret
 )
 
-// wire is one line in either direction.
+// wire is a protocol line in either direction.
 type wire struct {
 	Hello   *hello   `json:"hello,omitempty"`
 	Welcome *welcome `json:"welcome,omitempty"`
@@ -117,5 +112,5 @@ const (
 	doCut    = "cut"
 )
 
-// maxLine bounds one protocol line; ids and keys are short, so more is an error.
+// maxLine limits a protocol line. IDs and keys are short, so a longer line is an error.
 const maxLine = 64 << 10

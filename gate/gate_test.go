@@ -19,24 +19,24 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // patience bounds a wait for something that must come.
 const patience = 10 * time.Second
 
-// next is the next value of a channel; a test that waits for ever says nothing.
+// next receives from a channel, or fails the test after a timeout.
 func next[T any](t testing.TB, what string, ch <-chan T) T {
 	t.Helper()
 	select {
 	case v := <-ch:
 		return v
 	case <-time.After(patience):
-		t.Fatalf("%s did not come", what)
+		t.Fatalf("timed out waiting for %s", what)
 		panic("unreachable")
 	}
 }
 
-// party is a guest with what the runner is told about it.
+// party is a guest that records its callbacks.
 type party struct {
 	*gate.Guest
 	env  []string
 	came chan gate.Arrival
-	gone chan struct{} // one place for each call, and one to notice a second
+	gone chan struct{} // has spare capacity to detect a second call
 }
 
 func listen(t testing.TB) *gate.Server {
@@ -70,15 +70,15 @@ func (p *party) set(t testing.TB) {
 	}
 }
 
-// address and key are what the environment says.
+// address and key return the values in the guest's environment.
 func (p *party) address() string { return strings.TrimPrefix(p.env[0], gate.EnvAddress+"=tcp:") }
 func (p *party) key() string     { return strings.TrimPrefix(p.env[1], gate.EnvKey+"=") }
 
-// role is a client with what it is told when the gate breaks.
+// role is a client that records the loss of its gate.
 type role struct {
 	*gate.Client
 	lost chan error
-	n    atomic.Int32 // how often it was told
+	n    atomic.Int32 // number of calls to lost
 }
 
 func dial(t testing.TB, p *party) *role {
@@ -90,17 +90,17 @@ func dial(t testing.TB, p *party) *role {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = r.Close() }) // its error is that of a broken gate
+	t.Cleanup(func() { _ = r.Close() }) // fails only if the gate is broken
 	return r
 }
 
-// verdict is what Wait returned.
+// verdict is the result of Wait.
 type verdict struct {
 	do  gate.Decision
 	err error
 }
 
-// arrive goes to a checkpoint and stands there in a goroutine.
+// arrive waits at a checkpoint in a goroutine.
 func (r *role) arrive(ctx context.Context, cp gate.Checkpoint, message string) (gate.Arrival, <-chan verdict) {
 	a := r.Next(cp, message, "order-"+message)
 	ch := make(chan verdict, 1)
@@ -111,7 +111,7 @@ func (r *role) arrive(ctx context.Context, cp gate.Checkpoint, message string) (
 	return a, ch
 }
 
-// stranger speaks the protocol by hand.
+// stranger is a raw protocol connection.
 type stranger struct {
 	t     testing.TB
 	conn  net.Conn
@@ -124,17 +124,17 @@ func connect(t testing.TB, p *party) *stranger {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = conn.Close() }) // it may be closed already
+	t.Cleanup(func() { _ = conn.Close() }) // may be closed already
 	if err := conn.SetDeadline(time.Now().Add(patience)); err != nil {
 		t.Fatal(err)
 	}
 	return &stranger{t, conn, bufio.NewScanner(conn)}
 }
 
-// say writes as it is; a peer that has hung up is no failure.
+// say writes raw text and ignores a closed connection.
 func (s *stranger) say(text string) { _, _ = s.conn.Write([]byte(text)) }
 
-// hears reads one line, or "" at the end.
+// hears reads a line, or returns "" at EOF.
 func (s *stranger) hears() string {
 	s.t.Helper()
 	if s.lines.Scan() {
@@ -166,7 +166,7 @@ func TestCheckpoints(t *testing.T) {
 	}
 }
 
-// BenchmarkCheckpoint is one arrival that is passed.
+// BenchmarkCheckpoint measures the round trip of an arrival.
 func BenchmarkCheckpoint(b *testing.B) {
 	s := listen(b)
 	p := expect(s, "consumer", gate.BeforeAck)

@@ -32,7 +32,7 @@ func TestOpenGate(t *testing.T) {
 			t.Errorf("%s: %s, %v", name, do, err)
 		}
 		if c.Finishing() != nil {
-			t.Errorf("%s: somebody could ask for a finish", name)
+			t.Errorf("%s: an open gate has a finish channel", name)
 		}
 		if err := errors.Join(c.Close(), c.Close()); err != nil {
 			t.Errorf("%s: %v", name, err)
@@ -53,7 +53,7 @@ func TestSecretLeavesTheEnvironment(t *testing.T) {
 	}
 }
 
-// TestOnTheWire is the protocol of the package comment, to the letter.
+// TestOnTheWire checks the exact bytes of the protocol in README.md.
 func TestOnTheWire(t *testing.T) {
 	p := expect(listen(t), "consumer-run1", gate.AfterDelivery, gate.BeforeAck)
 	s := connect(t, p)
@@ -76,13 +76,12 @@ func TestOnTheWire(t *testing.T) {
 	}
 }
 
-// TestRefused: nobody is let in, and the expected one still is, unless its
-// secret has been used.
+// A bad hello is refused. The expected guest can still connect, unless its secret was used.
 func TestRefused(t *testing.T) {
 	tests := []struct {
 		name  string
 		says  func(key string) string
-		burnt bool // the secret was right and is worthless now
+		burnt bool // the hello used up the secret
 	}{
 		{"wrong key", func(string) string { return hello("consumer", "AAAAAAAAAAAAAAAAAAAAAAAAAA") }, false},
 		{"no key", func(string) string { return hello("consumer", "") }, false},
@@ -108,7 +107,7 @@ func TestRefused(t *testing.T) {
 			s = connect(t, p)
 			s.say(hello("consumer", p.key()))
 			if got := s.hears(); (got == "") != tt.burnt {
-				t.Errorf("the expected one was told %q", got)
+				t.Errorf("the expected guest got %q", got)
 			}
 			if len(p.came) != 0 {
 				t.Error("an arrival came through")
@@ -126,15 +125,14 @@ func TestKeyIsGoodForOneConnection(t *testing.T) {
 		t.Fatal("the secret worked twice")
 	}
 	if strings.Contains(err.Error(), p.key()) {
-		t.Error("the secret stands in the error")
+		t.Error("the error contains the secret")
 	}
 	if len(p.gone) != 0 {
-		t.Error("the second one has pushed the first out")
+		t.Error("the second connection replaced the first")
 	}
 }
 
-// TestForget: a process that ended without a hello leaves no open door, and
-// was never there to go.
+// Forget invalidates the secret and does not call Gone.
 func TestForget(t *testing.T) {
 	server := listen(t)
 	p, other := expect(server, "consumer"), expect(server, "consumer")
@@ -146,7 +144,7 @@ func TestForget(t *testing.T) {
 		t.Errorf("a forgotten guest was told %s", got)
 	}
 	if len(p.gone) != 0 {
-		t.Error("one that never came has gone")
+		t.Error("Gone was called for a guest that never connected")
 	}
 	dial(t, other)
 }
@@ -195,22 +193,22 @@ func TestDialErrors(t *testing.T) {
 			t.Setenv(gate.EnvKey, "top-secret")
 			c, err := gate.Dial(t.Context(), "consumer", func(error) { t.Error("lost") })
 			if err == nil {
-				t.Fatal("it was let in", c)
+				t.Fatal("Dial succeeded", c)
 			}
 			if strings.Contains(err.Error(), "top-secret") {
-				t.Error("the secret stands in the error")
+				t.Error("the error contains the secret")
 			}
 		})
 	}
 }
 
-// TestDialEndsWithItsContext when a gate takes the connection and says nothing.
+// Dial returns on cancellation if the gate accepts the connection but stays silent.
 func TestDialEndsWithItsContext(t *testing.T) {
-	ln, err := net.Listen("tcp", "127.0.0.1:0") // the kernel accepts, nobody else
+	ln, err := net.Listen("tcp", "127.0.0.1:0") // only the kernel accepts
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer ln.Close() //nolint:errcheck // nothing depends on it
+	defer ln.Close() //nolint:errcheck // clean-up only
 	t.Setenv(gate.EnvAddress, "tcp:"+ln.Addr().String())
 	ctx, cancel := context.WithCancel(t.Context())
 	failed := make(chan error)

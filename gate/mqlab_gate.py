@@ -1,11 +1,11 @@
-"""Checkpoints for mqlab (see README.md beside this file). For one thread at a time."""
+"""Checkpoints for mqlab (see README.md beside this file). Not thread-safe."""
 import json
 import os
 import socket
 
 
 class Gate:
-    """The way to the gate that the environment names; without one every checkpoint is open."""
+    """A connection to the gate in MQLAB_GATE. If that variable is unset, every checkpoint passes."""
 
     def __init__(self):
         self._stops, self._count = [], 0
@@ -17,7 +17,7 @@ class Gate:
             self._stops = self._ask({"hello": hello})["welcome"]["stop"]
 
     def reach(self, checkpoint, message):
-        """Tells that the program is at a checkpoint with a message, and returns when it may go on."""
+        """Report a checkpoint for a message and block until the program may continue."""
         if checkpoint in self._stops:
             self._count += 1
             self._ask({"arrive": {"n": self._count, "checkpoint": checkpoint, "message": str(message)}})
@@ -28,4 +28,4 @@ class Gate:
             self._lines.flush()
             return json.loads(self._lines.readline())
         except (OSError, ValueError):
-            os._exit(70)  # nobody watches any more
+            os._exit(70)  # mqlab is gone

@@ -16,8 +16,7 @@ import (
 // newServer is a server without a listener; its connections are pipes.
 func newServer() *Server { return &Server{guests: map[string]*Guest{}} }
 
-// TestSilence: one that says nothing is shown out, and one that has said hello
-// may be silent for as long as it likes. The clock is not the real one.
+// A silent connection times out before the hello, but not after. The test uses a fake clock.
 func TestSilence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newServer()
@@ -25,7 +24,7 @@ func TestSilence(t *testing.T) {
 		near, far := net.Pipe()
 		go s.serve(t.Context(), far)
 		if _, err := near.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
-			t.Errorf("got %v, want the end", err)
+			t.Errorf("got %v, want EOF", err)
 		}
 		if took := time.Since(start); took != helloTimeout {
 			t.Errorf("it took %v, want %v", took, helloTimeout)
@@ -59,9 +58,8 @@ func TestSilence(t *testing.T) {
 	})
 }
 
-// FuzzServe feeds the server's reader with anything; KEY stands for the
-// secret. Nobody gets an arrival through without it, whoever was welcomed goes
-// once, and the reader always ends.
+// FuzzServe sends arbitrary input to the server; KEY stands for the secret. No arrival gets
+// through without the secret, Gone is called once per welcomed guest, and the reader always ends.
 func FuzzServe(f *testing.F) {
 	const greeting = `{"hello":{"step":"consumer","pid":1,"key":"KEY"}}` + "\n"
 	for _, s := range []string{
@@ -102,8 +100,7 @@ func FuzzServe(f *testing.F) {
 	})
 }
 
-// decodes reports whether the secret stands in the text. JSON may spell a
-// letter as an escape, in which case it cannot be told from here.
+// decodes reports whether the text may contain the secret, which JSON escapes can disguise.
 func decodes(said []byte, secret string) bool {
 	return bytes.Contains(said, []byte(secret)) || bytes.Contains(said, []byte(`\u`))
 }

@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// The client for programs in Python: it waits where it has to, goes on where it need
-// not, and ends when its gate does.
+// The Python client waits only at the requested checkpoints, and exits when the gate closes.
 func TestPythonClient(t *testing.T) {
 	python, err := exec.LookPath("python3")
 	if err != nil {
@@ -27,7 +26,7 @@ for order in ("order-1", "order-2"):
 		came []string
 		exit int
 	}{
-		"passes":         {true, func(_ *Server, g *Guest, a Arrival) { g.Decide(a.N, Pass) }, []string{"order-1", "order-2"}, 0}, //nolint:errcheck // the exit code tells
+		"passes":         {true, func(_ *Server, g *Guest, a Arrival) { g.Decide(a.N, Pass) }, []string{"order-1", "order-2"}, 0}, //nolint:errcheck // the exit code is checked instead
 		"loses its gate": {true, func(s *Server, _ *Guest, _ Arrival) { s.end() }, []string{"order-1"}, ExitGateLost},
 		"has no gate":    {false, nil, nil, 0},
 	} {

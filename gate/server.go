@@ -16,13 +16,13 @@ import (
 // helloTimeout bounds how long an unknown connection may stay silent.
 const helloTimeout = 5 * time.Second
 
-// Server is the runner's side: it admits the processes it expects and hands
-// their arrivals on. Close it when the run is over; every role then ends.
+// Server is the runner's side of the gate. The server admits expected processes and forwards their
+// arrivals. Closing the server makes every role exit.
 type Server struct {
 	ln     net.Listener
 	end    context.CancelFunc // closes every connection
 	mu     sync.Mutex
-	guests map[string]*Guest // by secret, until the one connection has come
+	guests map[string]*Guest // by secret, until the guest connects
 	wg     sync.WaitGroup
 }
 
@@ -39,11 +39,11 @@ func Listen(ctx context.Context) (*Server, error) {
 	return s, nil
 }
 
-// Guest is one expected process. Its callbacks are called from one goroutine.
+// Guest is an expected process. A single goroutine calls its callbacks.
 type Guest struct {
-	Step string        // empty: whoever has its secret
+	Step string        // empty: accept any step name
 	Stop []Checkpoint  // where the process has to wait
-	Came func(Arrival) // a process got to a checkpoint
+	Came func(Arrival) // the process reached a checkpoint
 	Gone func()        // its connection ended; called once, only after a hello
 
 	mu   sync.Mutex
@@ -51,7 +51,7 @@ type Guest struct {
 	held map[int]bool // arrivals without a decision
 }
 
-// Expect makes a secret for one process and returns the environment it needs.
+// Expect creates a secret for a process and returns the variables to pass to that process.
 func (s *Server) Expect(g *Guest) (env []string) {
 	key := rand.Text()
 	g.held = map[int]bool{}
@@ -72,7 +72,7 @@ func (s *Server) Forget(g *Guest) {
 	}
 }
 
-// Close ends the gate: every connected process loses it and must end.
+// Close shuts down the gate. Every connected process loses its connection and must exit.
 func (s *Server) Close() error {
 	s.end()
 	err := s.ln.Close()
@@ -95,7 +95,7 @@ func (s *Server) accept(open context.Context) {
 
 func (s *Server) serve(open context.Context, c net.Conn) {
 	defer c.Close()                                       //nolint:errcheck // the peer is gone or refused
-	defer context.AfterFunc(open, func() { c.Close() })() //nolint:errcheck // ending it is the point
+	defer context.AfterFunc(open, func() { c.Close() })() //nolint:errcheck // closing only unblocks the reader
 	lines := bufio.NewScanner(c)
 	lines.Buffer(nil, maxLine)
 	g := s.greet(c, lines)
@@ -111,7 +111,7 @@ func (s *Server) serve(open context.Context, c net.Conn) {
 	for {
 		w, ok := receive(lines)
 		if !ok || w.Arrive == nil {
-			return // not our protocol: the role loses its gate and ends
+			return // EOF or a protocol error: the role loses its gate and exits
 		}
 		g.mu.Lock()
 		g.held[w.Arrive.N] = true
@@ -120,7 +120,7 @@ func (s *Server) serve(open context.Context, c net.Conn) {
 	}
 }
 
-// greet reads the hello and returns whose it is, or nil.
+// greet performs the handshake and returns the guest, or nil.
 func (s *Server) greet(c net.Conn, lines *bufio.Scanner) *Guest {
 	if c.SetReadDeadline(time.Now().Add(helloTimeout)) != nil {
 		return nil
@@ -130,7 +130,8 @@ func (s *Server) greet(c net.Conn, lines *bufio.Scanner) *Guest {
 		return nil
 	}
 	g := s.redeem(w.Hello.Key)
-	if g == nil || g.Step != "" && g.Step != w.Hello.Step || c.SetReadDeadline(time.Time{}) != nil {
+	expected := g != nil && (g.Step == "" || g.Step == w.Hello.Step)
+	if !expected || c.SetReadDeadline(time.Time{}) != nil {
 		return nil
 	}
 	g.mu.Lock()
@@ -142,7 +143,7 @@ func (s *Server) greet(c net.Conn, lines *bufio.Scanner) *Guest {
 	return g
 }
 
-// redeem finds the guest of a secret and makes the secret worthless.
+// redeem returns the guest for a secret and invalidates the secret.
 func (s *Server) redeem(key string) *Guest {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -157,8 +158,8 @@ func (s *Server) redeem(key string) *Guest {
 	return found
 }
 
-// Decide answers an arrival. An arrival is answered once; an answer that no
-// longer finds the process is an error.
+// Decide answers an arrival. Decide fails if the arrival was already answered or the process has
+// disconnected.
 func (g *Guest) Decide(n int, do Decision) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -166,7 +167,7 @@ func (g *Guest) Decide(n int, do Decision) error {
 		return fmt.Errorf("decide arrival %d of %s: the process has left the gate", n, g.Step)
 	}
 	if !g.held[n] {
-		return fmt.Errorf("decide arrival %d of %s: it is not waiting", n, g.Step)
+		return fmt.Errorf("decide arrival %d of %s: the arrival is not waiting", n, g.Step)
 	}
 	delete(g.held, n)
 	if err := send(g.conn, wire{Decide: &decide{N: n, Do: do}}); err != nil {
@@ -175,10 +176,10 @@ func (g *Guest) Decide(n int, do Decision) error {
 	return nil
 }
 
-// Cut asks the process to break its connections to everybody but the gate.
+// Cut asks the process to break all its connections except the gate's.
 func (g *Guest) Cut() error { return g.tell(doCut) }
 
-// Finish asks the process to end in order after what it has in hand.
+// Finish asks the process to exit gracefully after its current message.
 func (g *Guest) Finish() error { return g.tell(doFinish) }
 
 func (g *Guest) tell(do string) error {
@@ -193,7 +194,7 @@ func (g *Guest) tell(do string) error {
 	return nil
 }
 
-// send writes one line; a stopped peer must not stop the runner.
+// send writes a line with a deadline, because a frozen peer must not block the runner.
 func send(c net.Conn, w wire) error {
 	b, err := json.Marshal(w)
 	if err != nil {
@@ -206,7 +207,7 @@ func send(c net.Conn, w wire) error {
 	return err
 }
 
-// receive reads one line; ok is false at the end and for what is no protocol.
+// receive reads a line. ok is false at EOF and for invalid JSON.
 func receive(lines *bufio.Scanner) (w wire, ok bool) {
 	ok = lines.Scan() && json.Unmarshal(lines.Bytes(), &w) == nil
 	return w, ok
