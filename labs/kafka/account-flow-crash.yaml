@@ -1,4 +1,4 @@
-summary: money is credited with a numbered movement, and the consumer dies before the ack
+summary: a consumer credits money with a numbered ledger entry and dies before the ack
 lesson: |
   The movement has a number that is unique, and it commits together with the balance. The redelivery of order-1001
   finds the number taken: nothing is added twice. Compare balance-only-crash: one word is different.

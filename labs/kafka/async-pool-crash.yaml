@@ -1,4 +1,4 @@
-summary: a consumer hands over to a pool, acknowledges at once and dies
+summary: a consumer hands a message to a pool, acknowledges at once and dies
 lesson: |
   The worker stands inside its transaction when the main loop commits the position behind order-1001.
   The crash rolls the work back, and the group has passed the message: it is lost, as with ack-first.

@@ -1,4 +1,4 @@
-summary: money is added to a balance and to nothing else, and the consumer dies before the ack
+summary: a consumer credits money without a ledger entry and dies before the ack
 lesson: |
   The redelivery of order-1001 adds its amount again: customer-42 has 398.00 instead of 199.00. Worse, no query can find
   that out afterwards, because nothing says what the balance is made of. Compare account-flow-crash: one word is different.

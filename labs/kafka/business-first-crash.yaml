@@ -1,4 +1,4 @@
-summary: a consumer commits its business row and dies before it writes the marker
+summary: a consumer commits its business row and dies before writing the marker
 lesson: |
   The row is durable, the marker is not there yet. The redelivery looks for the marker, finds none, and
   writes a second row.

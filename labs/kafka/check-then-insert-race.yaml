@@ -1,4 +1,4 @@
-summary: two consumers look for the order, and both write it
+summary: two consumers check for the same order, and both insert a row
 lesson: |
   The first consumer stands still for longer than its session, so the group gives order-1001 to the second one.
   Both look for its row before either has written one, and both write. What is looked up outside the transaction is

@@ -1,4 +1,4 @@
-summary: two consumers claim the order, and one of them gets it
+summary: two consumers claim the same order, and only the first claim succeeds
 lesson: |
   The first consumer stands still for longer than its session, so the group gives order-1001 to the second one.
   Both claim its key in the transaction that writes the row. The key is unique, so the database lets one of them win,

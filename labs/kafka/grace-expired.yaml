@@ -1,4 +1,4 @@
-summary: SIGTERM comes while a message is in hand, and SIGKILL before it is acknowledged
+summary: a consumer gets SIGTERM while handling a message, and SIGKILL before the ack
 lesson: |
   A platform waits for some seconds and then kills. Work that was committed and not acknowledged comes again, as after
   any crash; the marker beside the business row makes a skipped duplicate of it.

@@ -1,4 +1,4 @@
-summary: two transactions of PostgreSQL claim one order at the same time
+summary: two PostgreSQL transactions claim the same order at the same time
 lesson: |
   The first consumer stands still for longer than its session, so the group gives order-1001 to the second one.
   The first one stands inside its transaction, its marker written and not committed. A SQLite file lets nobody else write

@@ -1,4 +1,4 @@
-summary: a handler fails after its effect, and the delivery is given back
+summary: a handler fails after its effect, and the message is redelivered
 lesson: |
   Nothing crashed: an error after the text message is enough. Giving the delivery back (nack, RECONSUME_LATER) means
   "do all of it again", and the service does.

@@ -1,4 +1,4 @@
-summary: somebody sets the group's offset to the end, and what waited is never handled
+summary: an operator moves the group's offset to the end, and the backlog is never handled
 lesson: |
   "Skip the backlog" is one command. The broker then has nothing left to hand out, no consumer sees an error, and three
   confirmed orders have no row.

@@ -1,4 +1,4 @@
-summary: the consumer comes back later than the broker keeps its messages
+summary: the consumer returns after the broker's retention has expired
 lesson: |
   A backlog does not wait for ever. When the time of the topic is over, its messages go, whether anybody has read them or
   not: nobody gets an error, and nothing is left that could be counted. Watch the age of the oldest message, not only how many wait.

@@ -1,4 +1,4 @@
-summary: a consumer commits its marker alone and dies before its business write
+summary: a consumer commits its marker separately and dies before its business write
 lesson: |
   The marker says that order-1001 was handled; the crash came before the work. The redelivery finds the
   marker and skips what was never done: the message is lost although the broker delivered it twice.

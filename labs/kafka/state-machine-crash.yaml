@@ -1,4 +1,4 @@
-summary: a consumer that pays an order by its state dies between its commit and its ack
+summary: a consumer marks an order as paid with a conditional update and dies before the ack
 lesson: |
   UPDATE ... WHERE status='WAIT_PAY' changes a row once. The redelivery of order-1001 changes nothing,
   without any marker: the state of the row is the marker.

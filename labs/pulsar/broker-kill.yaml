@@ -1,4 +1,4 @@
-summary: the broker is killed with confirmed messages in it and started again
+summary: the broker is killed while holding confirmed messages and is restarted
 lesson: |
   A confirm is a promise: the messages are on disk, or as good as there. After SIGKILL and a start on
   the same data all three are handed out, each once, to a consumer that knows nothing of it.

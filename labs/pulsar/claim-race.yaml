@@ -1,4 +1,4 @@
-summary: two consumers claim the order, and one of them gets it
+summary: two consumers claim the same order, and only the first claim succeeds
 lesson: |
   Both consumers have a copy of order-1001, sent twice under two ids. The others are there because a standing
   consumer keeps up to three messages.

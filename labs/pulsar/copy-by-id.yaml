@@ -1,4 +1,4 @@
-summary: an order is sent twice under two ids, and the marker is about the id
+summary: an order is sent twice with different IDs, and the consumer deduplicates by message ID
 lesson: |
   A producer that is not sure whether the first one arrived sends again, and gives the copy a new id. The broker
   redelivers nothing, and the marker of the first id says nothing about the second: two rows. Compare copy-by-key.

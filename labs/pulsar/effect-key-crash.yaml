@@ -1,4 +1,4 @@
-summary: a consumer dies between a text message and its commit, and the service knows the key again
+summary: a consumer sends a text message and dies before its commit, and the service recognizes the idempotency key
 lesson: |
   The consumer sends an idempotency key with each request, the same for every delivery of a message. The service
   remembers it and sends nothing a second time. Compare effect-crash: one word is different.

@@ -1,4 +1,4 @@
-summary: SIGTERM comes while a message is in hand, and the consumer finishes it
+summary: a consumer gets SIGTERM while handling a message and finishes the message
 lesson: |
   A consumer that takes no new message, finishes the one it has and acknowledges it leaves nothing to repeat:
   the next one goes on where it stopped. This is what a deployment costs when the stop is orderly.

@@ -1,4 +1,4 @@
-summary: a relay dies between the broker's confirm and its mark in the outbox
+summary: a relay dies after the broker's confirm and before marking the outbox row as sent
 lesson: |
   The outbox loses nothing and promises nothing more: the next relay sends the order again. Since the message keeps the id
   that stands in the outbox, the consumer knows it.

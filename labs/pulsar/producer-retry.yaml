@@ -1,4 +1,4 @@
-summary: the answer to a send is lost, and the producer sends the order again as a new message
+summary: the response to a send is lost, and the producer resends the order as a new message
 lesson: |
   The broker has both copies, and nothing marks either: they are two messages. Whoever takes the message's id for the
   order's does the work twice.

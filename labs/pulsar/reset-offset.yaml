@@ -1,4 +1,4 @@
-summary: somebody sets the subscription's cursor back, and everything comes again
+summary: an operator rewinds the subscription's cursor, and every message is redelivered
 lesson: |
   A log keeps what was handled, and a position is all that stands between a consumer and doing it once more. The broker
   marks nothing: these deliveries look like new ones, and only the markers in the database know better.

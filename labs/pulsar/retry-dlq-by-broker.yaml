@@ -1,4 +1,4 @@
-summary: the broker counts the attempts, and its client makes the dead letter
+summary: the broker counts the attempts, and the client library dead-letters the message
 lesson: |
   No line of the consumer speaks of attempts: it gives back what it could not handle, and the client library
   (DLQPolicy) keeps the fourth delivery from it and sends the message to the dead letters itself.

@@ -1,4 +1,4 @@
-summary: a consumer dies when its dead letter is confirmed and the original is not acknowledged
+summary: a consumer dies after sending a dead letter and before acknowledging the original
 lesson: |
   Sending the dead letter and acknowledging the original are two steps. Between them a crash leaves both. Pulsar
   counts attempts in memory, as long as a subscription has a consumer: the original begins anew with its first.

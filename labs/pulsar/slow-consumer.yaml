@@ -1,4 +1,4 @@
-summary: a consumer stands still with a message in hand, another one takes over, and the first goes on late
+summary: a consumer stalls on a message, a second consumer takes over, and the first resumes late
 lesson: |
   The broker closes the connection of a client that answers no ping, and hands its messages to another one. When the first
   wakes up it knows nothing of this and does its work: the marker shows it that it was done. The broker takes its late

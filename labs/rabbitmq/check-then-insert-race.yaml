@@ -1,4 +1,4 @@
-summary: two consumers look for the order, and both write it
+summary: two consumers check for the same order, and both insert a row
 lesson: |
   Both consumers have a copy of order-1001, sent twice under two ids.
   Both look for its row before either has written one, and both write. What is looked up outside the transaction is

@@ -1,4 +1,4 @@
-summary: two consumers claim the order, and one of them gets it
+summary: two consumers claim the same order, and only the first claim succeeds
 lesson: |
   Both consumers have a copy of order-1001, sent twice under two ids.
   Both claim its key in the transaction that writes the row. The key is unique, so the database lets one of them win,

@@ -1,4 +1,4 @@
-summary: a dead letter lies there until somebody puts it back, and then it is handled like any other
+summary: a dead letter waits until an operator redrives the queue, and is then handled normally
 lesson: |
   The handler had an error that is mended by now. Nothing brings a dead letter back by itself: redrive does,
   and the order is written once, by the same handler as all the others.

@@ -1,4 +1,4 @@
-summary: two transactions of PostgreSQL claim one order at the same time
+summary: two PostgreSQL transactions claim the same order at the same time
 lesson: |
   Both consumers have a copy of order-1001, sent twice under two ids.
   The first one stands inside its transaction, its marker written and not committed. A SQLite file lets nobody else write

@@ -1,4 +1,4 @@
-summary: a dead letter whose work was done is put back, and a way around the idempotent flow does it again
+summary: an already processed dead letter is redriven, and a consumer that bypasses the idempotent flow repeats the work
 lesson: |
   The handler failed after its commit, so that the order was written and its message became a dead letter. A
   repair script that writes the row itself, without the marker of the first flow, writes it a second time.

@@ -1,4 +1,4 @@
-summary: a dead letter whose work was done is put back, and the same idempotent flow skips it
+summary: an already processed dead letter is redriven, and the idempotent flow skips the duplicate
 lesson: |
   The handler failed after its commit, so that the order was written and its message became a dead letter. Who
   reads what was put back has to use the marker of the first flow: only that knows the work to be done.

@@ -1,4 +1,4 @@
-summary: the marker is archived before the message comes again
+summary: the marker is archived before the duplicate arrives
 lesson: |
   A job keeps the table of markers small. A message that comes again after that finds no marker, and the right design
   writes a second row: a marker protects only as long as it is kept. Compare retention-window-unique.

@@ -1,4 +1,4 @@
-summary: a quorum queue counts the attempts itself and makes the dead letter
+summary: a quorum queue counts the attempts and dead-letters the message
 lesson: |
   No line of the consumer speaks of attempts: it gives back what it could not handle, and the queue's
   x-delivery-limit ends that. A crash counts as an attempt too.

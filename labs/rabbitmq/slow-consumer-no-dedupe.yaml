@@ -1,4 +1,4 @@
-summary: a consumer stands still with a message in hand, another one takes over, and the first goes on late
+summary: a consumer stalls on a message, a second consumer takes over, and the first resumes late
 lesson: |
   The broker gives up a client whose heartbeats stay away, and hands its message to another one.
   When the first wakes up it knows nothing of this and does its work: without a marker there are two rows for one order.

@@ -1,4 +1,4 @@
-summary: a consumer dies before the effect, and the next one asks and makes up for it
+summary: a consumer dies before the effect, and its successor asks the service and performs the effect
 lesson: |
   The marker of order-1001 says "begun", as in two-phase-claim-crash, but nothing was sent yet. A consumer that took
   the marker for proof would lose the text message; this one asks, hears no, and sends it.

@@ -1,4 +1,4 @@
-summary: a consumer hands over to a pool, acknowledges at once and dies
+summary: a consumer hands a message to a pool, acknowledges at once and dies
 lesson: |
   The worker stands inside its transaction when the main loop acknowledges order-1001. The crash rolls
   the work back, and the broker's offset has passed the message: it is lost, as with ack-first.

@@ -1,4 +1,4 @@
-summary: two consumers look for the order, and both write it
+summary: two consumers check for the same order, and both insert a row
 lesson: |
   The second consumer sorts before the first one, so the queue moves to it, with order-1001 still in the other's hands.
   Both look for its row before either has written one, and both write. What is looked up outside the transaction is

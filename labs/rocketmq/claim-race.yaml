@@ -1,4 +1,4 @@
-summary: two consumers claim the order, and one of them gets it
+summary: two consumers claim the same order, and only the first claim succeeds
 lesson: |
   The second consumer sorts before the first one, so the queue moves to it, with order-1001 still in the other's hands.
   Both claim its key in the transaction that writes the row. The key is unique, so the database lets one of them win,

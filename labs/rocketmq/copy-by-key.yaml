@@ -1,4 +1,4 @@
-summary: an order is sent twice under two ids, and the marker is about the order
+summary: an order is sent twice with different IDs, and the consumer deduplicates by business key
 lesson: |
   What must not happen twice is the order, not the message. A marker with the business key finds the copy, whatever
   id it has. Compare copy-by-id: one word is different.

@@ -1,4 +1,4 @@
-summary: a consumer dies between a text message that it has sent and its commit
+summary: a consumer sends a text message and dies before its commit
 lesson: |
   The text message is out, and no rollback takes it back. The redelivery finds neither marker nor row, rightly,
   and sends it again: one order, one row, two text messages. No order of claim, write and ack prevents that.

@@ -1,4 +1,4 @@
-summary: the effect was had, and the answer that says so is lost on its way
+summary: an external service performs the effect, but its response is lost
 lesson: |
   The consumer asks the service for a text message, and the connection breaks in mid-answer. Nobody can tell that from
   a request that never arrived: the handler fails, the message comes again, and so does the text message.

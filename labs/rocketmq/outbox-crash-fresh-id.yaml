@@ -1,4 +1,4 @@
-summary: a relay dies in the same place, and gives each message an id when it sends it
+summary: a relay that assigns a new ID to each send dies before marking the outbox row as sent
 lesson: |
   An id that is made at the send is another one the second time, and no marker knows it.
 destination: {topic: orders-outbox}

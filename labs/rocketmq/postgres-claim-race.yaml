@@ -1,4 +1,4 @@
-summary: two transactions of PostgreSQL claim one order at the same time
+summary: two PostgreSQL transactions claim the same order at the same time
 lesson: |
   The second consumer sorts before the first one, so the queue moves to it, with order-1001 still in the other's hands.
   The first one stands inside its transaction, its marker written and not committed. A SQLite file lets nobody else write

@@ -1,4 +1,4 @@
-summary: the same order comes as two messages, and the consumer knows it by its business key
+summary: an order arrives in two messages, and the consumer detects the duplicate by business key
 lesson: |
   An id is the message's, a business key the order's. A marker about the key meets the second copy, whatever id it has.
 destination: {topic: orders-retry}

@@ -1,4 +1,4 @@
-summary: the answer to a send is lost, and the producer sends the same message again
+summary: the response to a send is lost, and the producer resends the same message
 lesson: |
   A producer that fixes the id before it sends first makes its second try recognisable.
 destination: {topic: orders-retry}

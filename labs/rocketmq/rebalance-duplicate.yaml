@@ -1,4 +1,4 @@
-summary: the work is committed, and the queue moves to another consumer before its offset is
+summary: the queue moves to another consumer between the business commit and the offset commit
 lesson: |
   The group knows a position and no messages. What was done behind it is done again by whoever takes over, and neither
   consumer has made a mistake: only the marker in the database keeps order-1001 from a second row.

@@ -1,4 +1,4 @@
-summary: the broker counts the attempts itself and makes the dead letter
+summary: the broker counts the attempts and dead-letters the message
 lesson: |
   No line of the consumer speaks of attempts: it gives back what it could not handle, and maxReconsumeTimes
   ends that. The dead letter lies in the group's own %DLQ% topic. A crash is no attempt.

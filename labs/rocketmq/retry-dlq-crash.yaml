@@ -1,4 +1,4 @@
-summary: a consumer dies when its dead letter is confirmed and the original is not acknowledged
+summary: a consumer dies after sending a dead letter and before acknowledging the original
 lesson: |
   Sending the dead letter and acknowledging the original are two steps. Between them a crash leaves both: the
   original comes again with its third attempt and becomes a second dead letter with the same messageId.

@@ -1,4 +1,4 @@
-summary: a consumer dies after the effect, and the next one asks before it repeats it
+summary: a consumer dies after the effect, and its successor asks the service instead of repeating the effect
 lesson: |
   The marker of order-1001 says "begun". The next consumer cannot know whether the text message went out, so it
   asks the service, hears yes, and only writes the row. Compare two-phase-claim-resend, where the answer is no.
