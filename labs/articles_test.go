@@ -8,8 +8,7 @@ import (
 	"testing"
 )
 
-// The page about the articles names labs that exist, and leaves no claim without one or
-// a reason.
+// The page about the articles names only existing labs, and gives each claim a lab or a reason.
 func TestArticles(t *testing.T) {
 	t.Parallel()
 	b, err := os.ReadFile("ARTICLES.md")
@@ -26,7 +25,7 @@ func TestArticles(t *testing.T) {
 		names := regexp.MustCompile("`([a-z0-9-]+)`").FindAllStringSubmatch(cells[1], -1)
 		reason, without := strings.CutPrefix(cells[1], "not shown: ")
 		if without && len(reason) < 10 || !without && (len(names) == 0 || len(strings.Trim(cells[2], "| ")) == 0) {
-			t.Errorf("a claim without a lab and what it shows, or a reason: %s", line)
+			t.Errorf("a claim has neither a lab with its result nor a reason: %s", line)
 		}
 		for _, n := range names {
 			if found, err := filepath.Glob("*/" + n[1] + ".yaml"); err != nil || len(found) == 0 {
@@ -35,6 +34,6 @@ func TestArticles(t *testing.T) {
 		}
 	}
 	if rows < 30 {
-		t.Errorf("found %d claims, want some forty", rows)
+		t.Errorf("found %d claims, want about forty", rows)
 	}
 }

@@ -17,37 +17,48 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// builtin is mqlab's own labs and fixtures: BROKER/NAME.yaml and messages/*.json.
+// builtin holds the built-in labs and fixtures: BROKER/NAME.yaml and messages/*.json.
 //
 //go:embed */*.yaml messages/*.json
 var builtin embed.FS
 
-// Catalogue finds labs: a scenario and its expected twin, addressed BROKER/NAME.
+// Catalogue finds labs by BROKER/NAME. A lab is a scenario and its expected file.
 type Catalogue struct {
-	labs, expected    fs.FS
-	messages          []fs.FS    // searched in order
-	labsDir, twinsDir string     // how the folders are shown to the user
-	others            *Catalogue // whose labs are found by their full names only; nil: nobody's
+	labs, expected       fs.FS
+	messages             []fs.FS    // searched in order
+	labsDir, expectedDir string     // the folder names shown to the user
+	others               *Catalogue // a fallback, searched by full name only; may be nil
 }
 
-// NewCatalogue reads mqlab's own labs; expected is the folder of their twins.
+// NewCatalogue returns the built-in labs. expected holds their expected files.
 func NewCatalogue(expected fs.FS) *Catalogue {
 	m, err := fs.Sub(builtin, "messages")
 	if err != nil {
 		panic(err) // the folder is compiled in
 	}
-	return &Catalogue{labs: builtin, expected: expected, messages: []fs.FS{m}, labsDir: "labs", twinsDir: "expected"}
+	return &Catalogue{
+		labs:        builtin,
+		expected:    expected,
+		messages:    []fs.FS{m},
+		labsDir:     "labs",
+		expectedDir: "expected",
+	}
 }
 
-// In reads a user's own labs from dir/labs and dir/expected, with fixtures from
-// dir/messages beside ours. A glob means these labs alone; a full name finds c's
-// too.
+// In returns the user's labs in dir/labs and dir/expected. Fixtures in dir/messages take
+// precedence over built-in fixtures. A glob matches only the user's labs; a full name also finds
+// the labs of c.
 func (c *Catalogue) In(dir string) (*Catalogue, error) {
 	if st, err := os.Stat(filepath.Join(dir, "labs")); err != nil || !st.IsDir() {
-		return nil, fmt.Errorf("read labs from %s: there is no folder labs in it", dir)
+		return nil, fmt.Errorf("read labs from %s: there is no folder labs", dir)
 	}
-	n := &Catalogue{others: c, labs: os.DirFS(filepath.Join(dir, "labs")), expected: os.DirFS(filepath.Join(dir, "expected")),
-		labsDir: filepath.Join(dir, "labs"), twinsDir: filepath.Join(dir, "expected")}
+	n := &Catalogue{
+		others:      c,
+		labs:        os.DirFS(filepath.Join(dir, "labs")),
+		expected:    os.DirFS(filepath.Join(dir, "expected")),
+		labsDir:     filepath.Join(dir, "labs"),
+		expectedDir: filepath.Join(dir, "expected"),
+	}
 	n.messages = append([]fs.FS{os.DirFS(filepath.Join(dir, "messages"))}, c.messages...)
 	return n, nil
 }
@@ -61,7 +72,7 @@ func (c *Catalogue) Names() ([]string, error) {
 	return stems(files), nil
 }
 
-// stems are the files without their endings, each once, sorted.
+// stems returns the sorted, distinct file names without extensions.
 func stems(files []string) []string {
 	var names []string
 	for _, f := range files {
@@ -71,8 +82,8 @@ func stems(files []string) []string {
 	return slices.Compact(names)
 }
 
-// Match lists the labs that any of the globs names, each once, sorted. A glob
-// that matches nothing is an error with the nearest names.
+// Match returns the sorted, distinct names of the labs that match any glob. If a glob matches
+// nothing, the error suggests similar names.
 func (c *Catalogue) Match(globs ...string) ([]string, error) {
 	names, err := c.Names()
 	if err != nil {
@@ -114,7 +125,7 @@ func (c *Catalogue) has(name string) bool {
 	return err == nil && slices.Contains(names, name)
 }
 
-// nearestLab compares the whole address and the part behind the slash.
+// nearestLab suggests a lab with a similar full name, or with the same name on another broker.
 func nearestLab(g string, names []string) string {
 	if len(names) == 0 {
 		return "; there are none"
@@ -130,29 +141,29 @@ func nearestLab(g string, names []string) string {
 	return "; `mqlab list` shows them all"
 }
 
-// Lab is a scenario that was read, with its twin and its fixtures.
+// Lab is a decoded scenario with its expected file and fixtures.
 type Lab struct {
 	ID       string // rabbitmq/consumer-crash
 	Product  string // rabbitmq
 	Name     string // consumer-crash
 	File     source.File
-	Expected source.File // empty: every message ends once
+	Expected source.File // empty: every message must be handled exactly once
 	Scenario Scenario
 	Changed  Change
-	First    int64              // the number of the first message that was made
-	Fixtures map[string]Fixture // those that the scenario names
+	First    int64              // the number of the first generated message
+	Fixtures map[string]Fixture // the fixtures that the scenario names
 
 	root source.Node // the scenario's file
 }
 
-// Decode reads the scenario off the lab's file.
+// Decode parses the lab's file into Scenario.
 func (l *Lab) Decode() (err error) {
 	l.root, err = source.Decode(l.File, &l.Scenario)
 	return err
 }
 
-// Needs is what the broker must be able to do: what the scenario says, and what
-// its acts and its settings take for granted.
+// Needs returns the broker capabilities that the scenario requires, explicitly or through its
+// broker actions and settings.
 func (l *Lab) Needs(d brokers.Driver) []brokers.Capability {
 	needs := slices.Clone(l.Scenario.Requires)
 	for act, need := range map[string]brokers.Capability{string(brokers.Disconnect): brokers.Network, Set: brokers.Setup} {
@@ -168,7 +179,7 @@ func (l *Lab) Needs(d brokers.Driver) []brokers.Capability {
 	return needs
 }
 
-// errorAt is a mistake at a path such as $.messages[2].
+// errorAt returns an error located at a path like $.messages[2].
 func (l *Lab) errorAt(path, message string) error {
 	return l.File.ErrorAt(l.root.Find(path).Place, message)
 }
@@ -179,17 +190,17 @@ type Fixture struct {
 	Body     []byte // sent byte for byte
 	Envelope Envelope
 
-	Sequence int64 // its number in the outbox; 0: it was in none
+	Sequence int64 // position in the outbox; 0 if not from an outbox
 
-	// What a message has that was made, and no file can say.
-	Number  string // no other message has it
-	Key     string // by which the broker groups messages; empty: the envelope's
+	// Set for generated messages only.
+	Number  string // unique
+	Key     string // the partitioning key; empty: the envelope's aggregateId
 	Headers map[string]string
-	Seed    string // is written before it is sent; empty: nothing
+	Seed    string // SQL or command to run before the send; may be empty
 }
 
-// Load reads a lab's files and decodes the scenario strictly. It does not check
-// the scenario against a broker: see Check.
+// Load reads a lab's files and decodes the scenario strictly. Use Check to validate the scenario
+// against a broker.
 func (c *Catalogue) Load(id string) (*Lab, error) {
 	product, name, ok := strings.Cut(id, "/")
 	if !ok || !kebab.MatchString(name) {
@@ -204,12 +215,13 @@ func (c *Catalogue) Load(id string) (*Lab, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the scenario of %s: %w", id, err)
 	}
-	l.Expected, err = read(c.expected, c.twinsDir, id)
-	return c.whole(l, err)
+	l.Expected, err = read(c.expected, c.expectedDir, id)
+	return c.complete(l, err)
 }
 
-// whole completes a lab whose files were read; there need not be an expected one.
-func (c *Catalogue) whole(l *Lab, err error) (*Lab, error) {
+// complete decodes a lab and loads its fixtures. err is the result of reading the expected file,
+// which is optional.
+func (c *Catalogue) complete(l *Lab, err error) (*Lab, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		l.Expected = source.File{}
 	} else if err != nil {
@@ -222,21 +234,26 @@ func (c *Catalogue) whole(l *Lab, err error) (*Lab, error) {
 	return l, c.fixtures(l)
 }
 
-// LoadFile reads a lab from a file anywhere. Its product is the file's own word,
-// else its folder's name; what is expected stands in DIR/expected if it lies in
-// DIR/labs, else beside it in NAME.expected.yaml.
+// LoadFile reads a lab from any path. The broker comes from the product key, or else from the
+// folder name. For a lab in DIR/labs the expected file is in DIR/expected; otherwise the expected
+// file is NAME.expected.yaml, next to the lab.
 func (c *Catalogue) LoadFile(file string) (*Lab, error) {
 	file = filepath.ToSlash(file)
 	name := strings.TrimSuffix(path.Base(file), path.Ext(file))
 	if !kebab.MatchString(name) {
-		return nil, fmt.Errorf("lab %s: the file's name is in kebab-case", file)
+		return nil, fmt.Errorf("lab %s: the file name must be in kebab-case", file)
 	}
 	abs, err := filepath.Abs(file)
 	if err != nil {
 		return nil, fmt.Errorf("read the lab %s: %w", file, err)
 	}
 	folder := filepath.Dir(abs)
-	l := &Lab{Name: name, Product: filepath.Base(folder), File: source.File{Path: file}, Fixtures: map[string]Fixture{}}
+	l := &Lab{
+		Name:     name,
+		Product:  filepath.Base(folder),
+		File:     source.File{Path: file},
+		Fixtures: map[string]Fixture{},
+	}
 	b, err := source.Read(os.DirFS(folder), filepath.Base(abs))
 	if err != nil {
 		return nil, fmt.Errorf("read the lab %s: %w", file, err)
@@ -247,16 +264,16 @@ func (c *Catalogue) LoadFile(file string) (*Lab, error) {
 	}
 	l.Product = cmp.Or(l.Scenario.Product, l.Product)
 	l.ID = l.Product + "/" + name
-	home, twin := folder, strings.TrimSuffix(abs, path.Ext(file))+".expected.yaml"
+	home, expected := folder, strings.TrimSuffix(abs, path.Ext(file))+".expected.yaml"
 	if up := filepath.Dir(folder); filepath.Base(up) == "labs" {
 		home = filepath.Dir(up)
-		twin = filepath.Join(home, "expected", l.Product, name+".yaml")
+		expected = filepath.Join(home, "expected", l.Product, name+".yaml")
 	}
-	b, err = source.Read(os.DirFS(filepath.Dir(twin)), filepath.Base(twin))
-	l.Expected = source.File{Path: twin, Text: string(b)}
+	b, err = source.Read(os.DirFS(filepath.Dir(expected)), filepath.Base(expected))
+	l.Expected = source.File{Path: expected, Text: string(b)}
 	own := *c
 	own.messages = append([]fs.FS{os.DirFS(filepath.Join(home, "messages"))}, c.messages...)
-	return own.whole(l, err)
+	return own.complete(l, err)
 }
 
 func read(from fs.FS, dir, id string) (source.File, error) {
@@ -290,7 +307,7 @@ func (c *Catalogue) fixtures(l *Lab) error {
 				return l.errorAt(at, fmt.Sprintf("the fixture %s.json is not a message: %v", name, err))
 			}
 			if id := e.Payload.OrderID; id != nil && *id != e.AggregateID {
-				return l.errorAt(at, fmt.Sprintf("the fixture %s.json has aggregateId %q and payload.orderId %q: they are one business key", name, e.AggregateID, *id))
+				return l.errorAt(at, fmt.Sprintf("the fixture %s.json has aggregateId %q and payload.orderId %q: they must be equal", name, e.AggregateID, *id))
 			}
 			l.Fixtures[name] = Fixture{Name: name, Body: body, Envelope: e}
 		}
@@ -301,7 +318,7 @@ func (c *Catalogue) fixtures(l *Lab) error {
 func (c *Catalogue) fixture(name string) ([]byte, error) {
 	for _, m := range c.messages {
 		b, err := source.Read(m, name+".json")
-		if err == nil || !errors.Is(err, fs.ErrNotExist) {
+		if !errors.Is(err, fs.ErrNotExist) {
 			return b, err
 		}
 	}
@@ -312,13 +329,13 @@ func (c *Catalogue) fixture(name string) ([]byte, error) {
 func (c *Catalogue) FixtureNames() []string {
 	var files []string
 	for _, m := range c.messages {
-		found, _ := fs.Glob(m, "*.json") // the pattern is a constant and good
+		found, _ := fs.Glob(m, "*.json") // the pattern is valid
 		files = append(files, found...)
 	}
 	return stems(files)
 }
 
-// messageLists are the places in a scenario that name fixtures, by path.
+// messageLists returns the scenario's lists of fixture names, keyed by path.
 func (sc *Scenario) messageLists() map[string][]string {
 	lists := map[string][]string{"$.messages": sc.Messages, "$.producer.messages": sc.Producer.Messages}
 	for i, s := range sc.Steps {

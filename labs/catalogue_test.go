@@ -62,7 +62,7 @@ func TestCatalogueMatch(t *testing.T) {
 			got, err := c.Match(tt.globs...)
 			if tt.err != "" {
 				if err == nil || !strings.Contains(err.Error(), tt.err) {
-					t.Errorf("Match(%q): %v, want %q in it", tt.globs, err, tt.err)
+					t.Errorf("Match(%q): %v, want substring %q", tt.globs, err, tt.err)
 				}
 				return
 			}
@@ -89,18 +89,18 @@ func TestCatalogueLoadErrors(t *testing.T) {
 		"":                  "want BROKER/NAME",
 	} {
 		if _, err := c.Load(id); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("Load(%q): %v, want %q in it", id, err, want)
+			t.Errorf("Load(%q): %v, want substring %q", id, err, want)
 		}
 	}
 	if l, err := c.Load("kafka/alone"); err != nil || l.Expected != (source.File{}) {
-		t.Errorf("Load of a lab without its twin: %v, %+v", err, l)
+		t.Errorf("Load of a lab without an expected file: %v, %+v", err, l)
 	}
 }
 
 func TestCatalogueFixtures(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct{ message, want string }{
-		"a fixture of one's own":        {"mine", ""},
+		"a user's fixture":              {"mine", ""},
 		"ours":                          {"order-1002", ""},
 		"one that nobody has":           {"order-1009", `y.yaml:3:12: no fixture is named "order-1009"; did you mean "order-100`},
 		"one that is not JSON":          {"broken", "y.yaml:3:12: the fixture broken.json is not a message: read envelope: unexpected end of JSON input"},
@@ -108,7 +108,7 @@ func TestCatalogueFixtures(t *testing.T) {
 		"one without an id":             {"empty", "the fixture empty.json is not a message: read envelope: messageId and aggregateId must not be empty"},
 		"one outside the folder":        {"../labs/rabbitmq/y", `y.yaml:3:12: no fixture is named "../labs/rabbitmq/y"`},
 		"an absolute one":               {"/etc/passwd", `no fixture is named "/etc/passwd"`},
-		"one that is far too large":     {"large", "y.yaml:3:12: read the fixture: large.json has 1048577 bytes, more than the 1048576 "},
+		"an oversized fixture":          {"large", "y.yaml:3:12: read the fixture: large.json has 1048577 bytes; the limit is 1048576"},
 		"one whose name has a surprise": {"'*'", `no fixture is named "*"`},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -130,13 +130,13 @@ func TestCatalogueFixtures(t *testing.T) {
 				return
 			}
 			if err == nil || !strings.Contains(err.Error(), tt.want) {
-				t.Errorf("Load: %v, want %q in it", err, tt.want)
+				t.Errorf("Load: %v, want substring %q", err, tt.want)
 			}
 		})
 	}
 }
 
-// What is no file is refused before it is read, since it may have no end.
+// Devices and pipes are rejected unread, because they may never end.
 func TestCatalogueOfNoFiles(t *testing.T) {
 	t.Parallel()
 	const lab, twin, fixture = "labs/rabbitmq/y.yaml", "expected/rabbitmq/y.yaml", "messages/mine.json"
@@ -145,12 +145,12 @@ func TestCatalogueOfNoFiles(t *testing.T) {
 		file, want string
 		make       func(path string) error
 	}{
-		{lab, "labs: rabbitmq/y.yaml is no regular file (p", pipe},
-		{twin, "expected: rabbitmq/y.yaml is no regular file (p", pipe},
-		{fixture, "y.yaml:3:12: read the fixture: mine.json is no regular file (p", pipe},
-		{lab, "is no regular file (D", func(path string) error { return os.Symlink("/dev/zero", path) }},
-		{lab, "rabbitmq/y.yaml is a link that leads nowhere", func(path string) error { return os.Symlink("nowhere", path) }},
-		{lab, "rabbitmq/y.yaml has 10737418240 bytes, more than the 1048576 ", func(path string) error {
+		{lab, "labs: rabbitmq/y.yaml is not a regular file (p", pipe},
+		{twin, "expected: rabbitmq/y.yaml is not a regular file (p", pipe},
+		{fixture, "y.yaml:3:12: read the fixture: mine.json is not a regular file (p", pipe},
+		{lab, "is not a regular file (D", func(path string) error { return os.Symlink("/dev/zero", path) }},
+		{lab, "rabbitmq/y.yaml is a broken symlink", func(path string) error { return os.Symlink("nowhere", path) }},
+		{lab, "rabbitmq/y.yaml has 10737418240 bytes; the limit is 1048576", func(path string) error {
 			return errors.Join(os.WriteFile(path, nil, 0o600), os.Truncate(path, 10<<30))
 		}},
 	} {
@@ -172,13 +172,13 @@ func TestCatalogueOfNoFiles(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := c.Load("rabbitmq/y"); err == nil || !strings.Contains(err.Error(), tt.want) {
-			t.Errorf("%s: %v, want %q in it", tt.file, err, tt.want)
+			t.Errorf("%s: %v, want substring %q", tt.file, err, tt.want)
 		}
 	}
 }
 
-// A user's own fixture takes the place of ours with the same name; ours are
-// there for all others.
+// A user's fixture overrides the built-in fixture of the same name. The other built-in fixtures
+// stay available.
 func TestCatalogueFixtureOrder(t *testing.T) {
 	t.Parallel()
 	c := userCatalogue(t)

@@ -1,6 +1,7 @@
 package labs
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,15 +10,15 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// Change is what one run does otherwise than its lab's file says. What the lab
-// expects is then no measure any more: every message has to end once.
+// Change overrides parts of a lab for a single run. The lab's expected file no longer applies:
+// every message must be handled exactly once.
 type Change struct {
 	Design string          `json:"design,omitempty"` // of every consumer
 	At     gate.Checkpoint `json:"at,omitempty"`     // where the consumers' faults strike
-	Hold   string          `json:"hold,omitempty"`   // CHECKPOINT[:MESSAGE] or any: where a hand decides, in the place of the consumers' faults
+	Hold   string          `json:"hold,omitempty"`   // CHECKPOINT[:MESSAGE] or any: an interactive stop that replaces the consumers' faults
 }
 
-// String is the change as flags.
+// String formats the change as command-line flags.
 func (c Change) String() string {
 	s := ""
 	for _, f := range [][2]string{{" --design ", c.Design}, {" --at ", string(c.At)}, {" --hold ", c.Hold}} {
@@ -28,14 +29,13 @@ func (c Change) String() string {
 	return s
 }
 
-// HoldAny stands for every checkpoint.
+// HoldAny selects every checkpoint.
 const HoldAny = "any"
 
-// Again ends the name of the consumer that takes over from one that dies in a lab
-// with a single one.
+// Again is the name suffix of the step that takes over when a lab's only consumer crashes.
 const Again = "-again"
 
-// Apply changes the lab. Whether the new one makes sense is for Check to say.
+// Apply changes the lab. Call Check afterwards to validate the result.
 func (l *Lab) Apply(c Change) error {
 	if c == (Change{}) {
 		return nil
@@ -44,7 +44,7 @@ func (l *Lab) Apply(c Change) error {
 	if c.Design != "" && !slices.Contains(DesignNames(), c.Design) {
 		return fmt.Errorf("no design is named %q%s", c.Design, source.Nearest(c.Design, DesignNames()))
 	}
-	hand, err := l.hand(c.Hold)
+	hand, err := parseHold(c.Hold)
 	if err != nil {
 		return err
 	}
@@ -56,17 +56,7 @@ func (l *Lab) Apply(c Change) error {
 			continue
 		}
 		consumers = append(consumers, i)
-		if c.Design != "" {
-			s.Consumer.Design = c.Design
-		}
-		if c.Hold != "" {
-			s.Halt, s.Hold, s.Freeze, s.Fail, s.Hand = nil, nil, nil, nil, hand
-		}
-		for _, w := range s.wheres() {
-			if c.At != "" {
-				w.At = c.At
-			}
-		}
+		s.apply(c, hand)
 	}
 	if len(consumers) == 0 {
 		return fmt.Errorf("%s has no consumer to change", l.ID)
@@ -74,19 +64,40 @@ func (l *Lab) Apply(c Change) error {
 	if !sc.Affects() {
 		sc.Sink = SinkPlan{}
 	}
-	first := consumers[0]
-	if c.At != "" && !slices.ContainsFunc(consumers, func(i int) bool { return len(sc.Steps[i].wheres()) > 0 }) {
-		sc.Steps[first].Halt = &Halt{Where: Where{At: c.At}}
-	}
-	if len(consumers) == 1 && len(sc.Steps[first].Faults()) > 0 {
-		again := sc.Steps[first]
-		again.Name, again.Role, again.Halt, again.After = again.Name+Again, RoleConsumer, nil, nil
-		sc.Steps = slices.Insert(sc.Steps, first+1, again)
-	}
+	sc.ensureCrashAndRestart(c.At, consumers)
 	return nil
 }
 
-// wheres are the places of a step's faults.
+// apply changes a consumer step. stop is the parsed form of c.Hold.
+func (s *Step) apply(c Change, stop *Where) {
+	s.Consumer.Design = cmp.Or(c.Design, s.Consumer.Design)
+	if c.Hold != "" {
+		s.Halt, s.Hold, s.Freeze, s.Fail = nil, nil, nil, nil
+		s.Hand = stop
+	}
+	for _, w := range s.wheres() {
+		w.At = cmp.Or(c.At, w.At)
+	}
+}
+
+// ensureCrashAndRestart adds a halt at the given checkpoint if no consumer has a fault, and a
+// second consumer step if the only consumer has a fault. consumers are step indexes.
+func (sc *Scenario) ensureCrashAndRestart(at gate.Checkpoint, consumers []int) {
+	first := consumers[0]
+	hasFault := slices.ContainsFunc(consumers, func(i int) bool { return len(sc.Steps[i].wheres()) > 0 })
+	if at != "" && !hasFault {
+		sc.Steps[first].Halt = &Halt{Where: Where{At: at}}
+	}
+	if len(consumers) == 1 && len(sc.Steps[first].Faults()) > 0 {
+		again := sc.Steps[first]
+		again.Name += Again
+		again.Role = RoleConsumer
+		again.Halt, again.After = nil, nil
+		sc.Steps = slices.Insert(sc.Steps, first+1, again)
+	}
+}
+
+// wheres returns the locations of the step's faults.
 func (s *Step) wheres() []*Where {
 	var ws []*Where
 	if s.Halt != nil {
@@ -104,8 +115,8 @@ func (s *Step) wheres() []*Where {
 	return ws
 }
 
-// hand reads CHECKPOINT[:MESSAGE] or any.
-func (l *Lab) hand(at string) (*Where, error) {
+// parseHold parses CHECKPOINT[:MESSAGE] or any.
+func parseHold(at string) (*Where, error) {
 	name, message, _ := strings.Cut(at, ":")
 	if at == "" || name == HoldAny {
 		return &Where{Message: message}, nil
@@ -117,10 +128,10 @@ func (l *Lab) hand(at string) (*Where, error) {
 	return &Where{At: cp, Message: message}, nil
 }
 
-// CheckpointNames lists the checkpoints as texts.
+// CheckpointNames returns the names of all checkpoints.
 func CheckpointNames() []string { return texts(gate.Checkpoints()) }
 
-// CheckpointName is the name under which a checkpoint stands in the evidence.
+// CheckpointName resolves an alias to the checkpoint name used in the evidence.
 func CheckpointName(name string) string {
 	if cp, err := gate.ParseCheckpoint(name); err == nil {
 		return string(cp)
@@ -128,7 +139,6 @@ func CheckpointName(name string) string {
 	return name
 }
 
-// texts are the words as plain texts.
 func texts[T ~string](words []T) []string {
 	var out []string
 	for _, w := range words {

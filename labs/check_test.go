@@ -14,8 +14,8 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// mistake is one that is made in a good scenario: to takes the place of from, and is
-// shown at place, the text under the caret.
+// mistake breaks a valid scenario by replacing from with to. place is the text expected under the
+// caret.
 type mistake struct{ from, to, want, place string }
 
 func TestCheckRefuses(t *testing.T) {
@@ -44,53 +44,53 @@ steps:
 		"two steps of one name":               {"consumer-b", "consumer-a", `a second step is named "consumer-a"`, "consumer-a"},
 		"a role":                              {b, "{name: consumer-b, role: consumr}", `no role is named "consumr"; did you mean "consumer"?`, "consumr"},
 		"a step that is no role":              {b, "{name: consumer-b}", `no role is named "consumer-b"`, "consumer-b"},
-		"role and inspect":                    {b, "{name: consumer-b, role: consumer, inspect: broker}", "a step has one of role, command, inspect and broker", "name"},
-		"what is inspected":                   {b, "{name: consumer-b, inspect: queue}", "broker can be inspected, or with a probe", "queue"},
+		"role and inspect":                    {b, "{name: consumer-b, role: consumer, inspect: broker}", "role, command, inspect and broker are mutually exclusive", "name"},
+		"what is inspected":                   {b, "{name: consumer-b, inspect: queue}", "inspect must be broker", "queue"},
 		"a design":                            {"design: transactional-dedupe", "design: transactional-dedup", `no design is named "transactional-dedup"; did you mean "transactional-dedupe"?`, "transactional-dedup"},
 		"a design of a step":                  {b, "{name: consumer-b, role: consumer, consumer: {design: memory}}", `no design is named "memory"`, "memory"},
 		"a dedupe key":                        {"design: transactional-dedupe", "key: messageID", `did you mean "messageId"?`, "messageID"},
-		"a store's name":                      {"design: transactional-dedupe", "store: ../orders", "store is in kebab-case", "../orders"},
-		"a consumer's name":                   {"design: transactional-dedupe", "name: C 1", "name is in kebab-case", "C 1"},
-		"a prefetch":                          {"design: transactional-dedupe", "prefetch: -1", "prefetch is a whole number from 1 to 65535", "-1"},
-		"a heartbeat in parts of a second":    {"design: transactional-dedupe", "heartbeat: 1500ms", "heartbeat is a duration from 1s to 18h12m15s in steps of 1s, not 1500ms", "1500ms"},
-		"a prefetch that is too large":        {"design: transactional-dedupe", "prefetch: 65536", "prefetch is a whole number from 1 to 65535", "65536"},
-		"a consumer's settings in a producer": {"{name: producer}", "{name: producer, consumer: {name: c}}", "settings of a consumer in a step that is none", "name"},
-		"a producer's settings in a consumer": {b, "{name: consumer-b, role: consumer, producer: {transient: true}}", "settings of a producer in a step that is none", "transient"},
-		"a delay at another place":            {b, "{name: consumer-b, command: [./mine], halt: {at: before-ack, delay: 1s}}", "a halt has a delay after-delivery or after-ack", "1s"},
-		"a write after the ack":               {b, "{name: consumer-b, command: [./mine], halt: {at: after-ack, write: 1}}", "only a command is cut by a halt, or ends at one of its writes after-delivery", "at"},
-		"until in a producer":                 {"{name: producer}", "{name: producer, until: {received: 1}}", "only a consumer ends by a count", "received"},
-		"until nothing":                       {b, "{name: consumer-b, role: consumer, until: {received: 0}}", "until.received is at least 1", "0"},
+		"a store's name":                      {"design: transactional-dedupe", "store: ../orders", "store must be in kebab-case", "../orders"},
+		"a consumer's name":                   {"design: transactional-dedupe", "name: C 1", "name must be in kebab-case", "C 1"},
+		"a prefetch":                          {"design: transactional-dedupe", "prefetch: -1", "prefetch must be a whole number from 1 to 65535", "-1"},
+		"a heartbeat in parts of a second":    {"design: transactional-dedupe", "heartbeat: 1500ms", "heartbeat must be a duration from 1s to 18h12m15s in steps of 1s, not 1500ms", "1500ms"},
+		"a prefetch that is too large":        {"design: transactional-dedupe", "prefetch: 65536", "prefetch must be a whole number from 1 to 65535", "65536"},
+		"a consumer's settings in a producer": {"{name: producer}", "{name: producer, consumer: {name: c}}", "consumer settings require a consumer step", "name"},
+		"a producer's settings in a consumer": {b, "{name: consumer-b, role: consumer, producer: {transient: true}}", "producer settings require a producer step", "transient"},
+		"a delay at another place":            {b, "{name: consumer-b, command: [./mine], halt: {at: before-ack, delay: 1s}}", "delay requires at: after-delivery or after-ack", "1s"},
+		"a write after the ack":               {b, "{name: consumer-b, command: [./mine], halt: {at: after-ack, write: 1}}", "write must be positive and requires at: after-delivery", "at"},
+		"until in a producer":                 {"{name: producer}", "{name: producer, until: {received: 1}}", "until requires a consumer step", "received"},
+		"until nothing":                       {b, "{name: consumer-b, role: consumer, until: {received: 0}}", "until.received must be at least 1", "0"},
 		"a probe":                             {b, "{name: consumer-b, command: [./mine]}\n  - {name: look, inspect: ledger.db}", "a probe is FILE: SELECT key", "ledger.db"},
-		"while-running in a consumer":         {b, "{name: consumer-b, role: consumer, while-running: true}", "only a step that inspects", "true"},
-		"a store in a consumer":               {b, "{name: consumer-b, role: consumer, store: orders}", "only inspect-db reads a store", "orders"},
-		"a store that nobody has":             {"{name: inspect-db}", "{name: inspect-db, store: other}", `nobody has the store "other"`, "name"},
+		"while-running in a consumer":         {b, "{name: consumer-b, role: consumer, while-running: true}", "requires an inspecting step", "true"},
+		"a store in a consumer":               {b, "{name: consumer-b, role: consumer, store: orders}", "store requires an inspect-db step", "orders"},
+		"an unused store":                     {"{name: inspect-db}", "{name: inspect-db, store: other}", `no step writes to the store "other"`, "name"},
 		"a producer's design":                 {"{name: producer}", "{name: producer, producer: {design: outbx}}", `no producer's design is named "outbx"; did you mean "outbox"?`, "outbx"},
-		"a relay's id":                        {"{name: producer}", "{name: relay, producer: {relay-id: new}}", `no id of a relay's message is named "new"`, "new"},
+		"a relay's id":                        {"{name: producer}", "{name: relay, producer: {relay-id: new}}", `no relay-id is named "new"`, "new"},
 		"a producer that never commits":       {"{name: producer}", "{name: producer, halt: {at: before-commit}}", "a producer never passes before-commit", "before-commit"},
-		"a header without a text":             {"messages: [order-1001, order-1002]", "message: 'm-{n}'\nheaders: [event-id]", "a header is NAME=TEXT on one line", "event-id"},
+		"a header without a text":             {"messages: [order-1001, order-1002]", "message: 'm-{n}'\nheaders: [event-id]", "a header must be NAME=TEXT on a single line", "event-id"},
 		"a password in a seed":                {"steps:", "seed: 'postgres://me:secret@host/db: SELECT 1'\nsteps:", "would be kept with every run", "'postgres://me:secret@host/db: SELECT 1'"},
-		"a position of a queue":               {"{name: inspect-db}", "{name: back, broker: rewind}", "rabbitmq forgets what was acknowledged", "rewind"},
+		"a position of a queue":               {"{name: inspect-db}", "{name: back, broker: rewind}", "rabbitmq deletes acknowledged messages", "rewind"},
 		"no messages":                         {"messages: [order-1001, order-1002]\n", "", "the producer has no messages", "name"},
 		"no messages, in brackets":            {"[order-1001, order-1002]", "[]", "the producer has no messages", "name"},
 
-		"settings of a broker without them": {b, "{name: s, broker: set, settings: [a=b]}", "rabbitmq takes no settings while it runs", "set"},
-		"set without settings":              {b, "{name: s, broker: set}", "settings go with the act set", "name"},
-		"settings of a kill":                {b, "{name: s, broker: kill, settings: [a=b]}", "settings go with the act set", "["},
-		"tools that nobody asks":            {b, "{name: inspect-tools}", "mqlab asks none of the tools of rabbitmq", "name"},
-		"an output":                         {b, "{name: read-output}", "the destination has no output", "name"},
-		"a setting":                         {b, "{name: s, broker: set, settings: [a]}", "a setting is NAME=VALUE", "a]"},
-		"settings of a consumer":            {b, "{name: consumer-b, role: consumer, settings: [a=b]}", "settings belong to an act", "["},
-		"a design of another broker":        {"{name: producer}", "{name: producer, producer: {design: transactional}}", "rabbitmq keeps no message back", "transactional"},
+		"settings of a broker without them": {b, "{name: s, broker: set, settings: [a=b]}", "rabbitmq cannot change settings at run time", "set"},
+		"set without settings":              {b, "{name: s, broker: set}", "settings and broker: set require each other", "name"},
+		"settings of a kill":                {b, "{name: s, broker: kill, settings: [a=b]}", "settings and broker: set require each other", "["},
+		"unsupported tools":                 {b, "{name: inspect-tools}", "inspect-tools is not supported for rabbitmq", "name"},
+		"an output":                         {b, "{name: read-output}", "requires a destination with an output", "name"},
+		"a setting":                         {b, "{name: s, broker: set, settings: [a]}", "a setting must be NAME=VALUE", "a]"},
+		"settings of a consumer":            {b, "{name: consumer-b, role: consumer, settings: [a=b]}", "settings requires broker: set", "["},
+		"a design of another broker":        {"{name: producer}", "{name: producer, producer: {design: transactional}}", "rabbitmq has no transactional (half) messages", "transactional"},
 		"a pause without an end":            {b, "{name: p, broker: pause}", "the broker is never resumed", "pause"},
 		"a disconnect without an end":       {b, "{name: off, broker: disconnect}", "the broker is never connected again", "disconnect"},
-		"a connect of what is connected":    {b, "{name: on, broker: connect}", "connect: the broker runs then", "connect"},
-		"a kill of what is off":             {b, "{name: off, broker: disconnect}\n  - {name: k, broker: kill}\n  - {name: on, broker: connect}", "kill: the broker is off the network then", "kill"},
+		"a connect of what is connected":    {b, "{name: on, broker: connect}", "connect: the broker is running at this point", "connect"},
+		"a kill of what is off":             {b, "{name: off, broker: disconnect}\n  - {name: k, broker: kill}\n  - {name: on, broker: connect}", "kill: the broker is off the network at this point", "kill"},
 
 		"a sink that nobody calls": {"steps:", "sink: {idempotent: true}\nsteps:", "no consumer's design calls the sink", "idempotent"},
 		"a step called sink":       {b, "{name: sink, role: consumer}", `a step cannot be named "sink"`, "sink"},
 
-		"no checkpoint":              {b, "{name: consumer-b, role: consumer, halt: {message: order-1001}}", `a halt says where: at: before-ack`, "message"},
-		"a design's checkpoint":      {b, "{name: consumer-b, role: consumer, consumer: {design: no-dedupe}, halt: {at: after-claim}}", "the design no-dedupe never passes after-claim; it passes after-delivery", "after-claim"},
+		"no checkpoint":              {b, "{name: consumer-b, role: consumer, halt: {message: order-1001}}", "halt requires `at`, such as `at: before-ack`", "message"},
+		"a design's checkpoint":      {b, "{name: consumer-b, role: consumer, consumer: {design: no-dedupe}, halt: {at: after-claim}}", "the design no-dedupe never passes after-claim; its checkpoints are after-delivery", "after-claim"},
 		"a producer's checkpoint":    {"{name: producer}", "{name: producer, halt: {at: before-ack}}", "a producer never passes before-ack", "before-ack"},
 		"a consumer's checkpoint":    {b, "{name: consumer-b, role: consumer, halt: {at: before-publish}}", "never passes before-publish", "before-publish"},
 		"a fault where none is":      {"{name: setup}", "{name: setup, halt: {at: before-ack}}", "the role setup has no checkpoints", "before-ack"},
@@ -98,8 +98,8 @@ steps:
 		"a message":                  {b, "{name: consumer-b, role: consumer, halt: {at: before-ack, message: order-1003}}", `no message of this scenario is named "order-1003"`, "order-1003"},
 		"an arrival":                 {b, "{name: consumer-b, role: consumer, halt: {at: before-ack, arrival: -1}}", "arrivals count from 1", "-1"},
 		"a way to halt":              {b, "{name: consumer-b, role: consumer, halt: {at: before-ack, how: kil}}", `no way to halt is named "kil"; did you mean "kill"?`, "kil"},
-		"a producer that fails":      {"{name: producer}", "{name: producer, fail: {at: before-publish}}", "only a consumer's handler can fail", "at"},
-		"failing less than once":     {b, "{name: consumer-b, role: consumer, fail: {at: before-ack, times: -2}}", "times is between 1 and 999, not -2", "-2"},
+		"a producer that fails":      {"{name: producer}", "{name: producer, fail: {at: before-publish}}", "fail requires a consumer", "at"},
+		"failing less than once":     {b, "{name: consumer-b, role: consumer, fail: {at: before-ack, times: -2}}", "times must be between 1 and 999, not -2", "-2"},
 		"a hold without end":         {b, "{name: consumer-b, role: consumer, hold: {at: before-ack}}", "can never end", "at"},
 		"a freeze without end":       {b, "{name: consumer-b, role: consumer, freeze: {at: before-ack}}", "can never end", "at"},
 		"a freeze with a halt":       {b, "{name: consumer-b, role: consumer, freeze: {at: before-ack}, halt: {at: after-ack}}", "can never end", "at"},
@@ -107,32 +107,32 @@ steps:
 		"waiting for one's own done": {b, "{name: consumer-b, role: consumer, halt: {at: before-ack, when: {step: consumer-b, status: done}}}", "waits for its own end", "step"},
 		"waiting for what comes after it": {"{name: producer}", "{name: producer, hold: {at: before-publish, until: {step: consumer-b, checkpoint: before-ack}}}",
 			`"consumer-b" starts only after "producer" has ended`, "step"},
-		"holding back a consumer's end": {b, "{name: consumer-b, role: consumer, hold: {at: before-ack, until: {step: consumer-a, exit: any}}}", "it never ends", "step"},
+		"holding back a consumer's end": {b, "{name: consumer-b, role: consumer, hold: {at: before-ack, until: {step: consumer-a, exit: any}}}", "keeps the destination from draining", "step"},
 		"holding back an inspection": {b, "{name: consumer-b, role: consumer, background: true, hold: {at: before-ack, until: {step: inspect-db, exit: any}}}",
 			`"inspect-db" starts only after "consumer-b" has ended`, "step"},
 		"freezing until an inspection": {b, "{name: consumer-b, role: consumer, background: true, freeze: {at: before-ack, until: {step: inspect-db, exit: any}}}",
 			`"inspect-db" starts only after "consumer-b" has ended`, "step"},
 		"two writers": {b, "{name: consumer-b, role: consumer, hold: {at: before-commit, until: {step: consumer-a, checkpoint: before-ack}}}",
 			`before-commit is inside the transaction, and "consumer-a" can write to the same store`, "before-commit"},
-		"two writers, frozen": {b, "{name: consumer-b, role: consumer, freeze: {at: after-claim, until: {step: consumer-a, exit: any}}}", "it would wait for the lock", "after-claim"},
+		"two writers, frozen": {b, "{name: consumer-b, role: consumer, freeze: {at: after-claim, until: {step: consumer-a, exit: any}}}", "would wait for the lock", "after-claim"},
 
 		"after itself":             {b, "{name: consumer-b, role: consumer, after: {step: consumer-b, exit: any}}", "the step would wait for itself", "consumer-b"},
 		"after a later one":        {b, "{name: consumer-b, role: consumer, after: {step: inspect-db, exit: any}}", `the step would wait for "inspect-db", which comes later`, "inspect-db"},
 		"after a step unknown":     {b, "{name: consumer-b, role: consumer, after: {step: consumr-a, exit: any}}", `no step is named "consumr-a"; did you mean "consumer-a"?`, "consumr-a"},
 		"after nothing":            {b, "{name: consumer-b, role: consumer, after: {}}", "exactly one of checkpoint, status, exit and broker", "{"},
 		"after two things":         {b, "{name: consumer-b, role: consumer, after: {step: consumer-a, exit: any, status: done}}", "exactly one of", "step"},
-		"after no step":            {b, "{name: consumer-b, role: consumer, after: {exit: any}}", "a condition names a step", "exit"},
+		"after no step":            {b, "{name: consumer-b, role: consumer, after: {exit: any}}", "the condition requires `step`", "exit"},
 		"a status word":            {b, "{name: consumer-b, role: consumer, after: {step: consumer-a, status: recieved}}", `no status word is named "recieved"; did you mean "received"?`, "recieved"},
-		"an exit":                  {b, "{name: consumer-b, role: consumer, after: {step: consumer-a, exit: soon}}", `consumer-a ends with exit 0, 1, 75, 76, or say any; not "soon"`, "soon"},
-		"an exit with a count":     {b, "{name: consumer-b, role: consumer, after: {step: consumer-a, exit: any, count: 2}}", "an exit has no message and no count", "step"},
-		"a count":                  {b, "{name: consumer-b, role: consumer, after: {step: consumer-a, status: received, count: -1}}", "count is at least 1", "-1"},
+		"an exit":                  {b, "{name: consumer-b, role: consumer, after: {step: consumer-a, exit: soon}}", `the exit of consumer-a must be 0, 1, 75, 76 or any, not "soon"`, "soon"},
+		"an exit with a count":     {b, "{name: consumer-b, role: consumer, after: {step: consumer-a, exit: any, count: 2}}", "exit cannot be combined with message or count", "step"},
+		"a count":                  {b, "{name: consumer-b, role: consumer, after: {step: consumer-a, status: received, count: -1}}", "count must be at least 1", "-1"},
 		"a condition's message":    {b, "{name: consumer-b, role: consumer, after: {step: consumer-a, status: received, message: order-9}}", `no message of this scenario is named "order-9"`, "order-9"},
 		"a condition's checkpoint": {b, "{name: consumer-b, role: consumer, after: {step: producer, checkpoint: before-ack}}", "a producer never passes before-ack", "before-ack"},
 		"a figure":                 {b, "{name: consumer-b, role: consumer, after: {broker: dept, is: 1}}", `no figure of rabbitmq is named "dept"; did you mean "depth"?`, "dept"},
-		"a figure without a value": {b, "{name: consumer-b, role: consumer, after: {broker: depth}}", "`broker` and `is`", "broker"},
-		"a figure of a step":       {b, "{name: consumer-b, role: consumer, after: {broker: depth, is: 1, step: producer}}", "`broker` and `is`, and no step", "broker"},
-		"a value without a figure": {b, "{name: consumer-b, role: consumer, after: {step: consumer-a, exit: any, is: 1}}", "`is` goes with `broker`", "1"},
-		"a message of a figure":    {b, "{name: consumer-b, role: consumer, after: {broker: depth, is: 1, message: order-1001}}", "no step", "broker"},
+		"a figure without a value": {b, "{name: consumer-b, role: consumer, after: {broker: depth}}", "`broker` requires `is`", "broker"},
+		"a figure of a step":       {b, "{name: consumer-b, role: consumer, after: {broker: depth, is: 1, step: producer}}", "cannot be combined with step", "broker"},
+		"a value without a figure": {b, "{name: consumer-b, role: consumer, after: {step: consumer-a, exit: any, is: 1}}", "`is` requires `broker`", "1"},
+		"a message of a figure":    {b, "{name: consumer-b, role: consumer, after: {broker: depth, is: 1, message: order-1001}}", "cannot be combined with step, message", "broker"},
 	})
 }
 
@@ -150,27 +150,27 @@ steps:
 `
 	const retry, dlq, halt = "retry: {delay: 1s}", "dlq: {}", "halt: {at: after-dlq, message: poison-message}"
 	refuses(t, good, map[string]mistake{
-		"a retry without a bound":         {", dlq: {}, max-attempts: 3", "", "a retry without a bound", "delay"},
-		"no attempts":                     {"max-attempts: 3", "max-attempts: 0", "max-attempts is a whole number from 1", "0"},
-		"nobody says how many attempts":   {", max-attempts: 3", "", "after how many attempts", "{"},
-		"attempts that lead nowhere":      {retry + ", " + dlq + ", ", "", "where does a message go after so many attempts", "3"},
-		"a retry after the one attempt":   {"max-attempts: 3", "max-attempts: 1", "nothing is ever tried again", "delay"},
+		"a retry without a bound":         {", dlq: {}, max-attempts: 3", "", "retry requires dlq and max-attempts", "delay"},
+		"no attempts":                     {"max-attempts: 3", "max-attempts: 0", "max-attempts must be a whole number from 1", "0"},
+		"a dlq without max-attempts":      {", max-attempts: 3", "", "dlq requires max-attempts", "{"},
+		"attempts that lead nowhere":      {retry + ", " + dlq + ", ", "", "max-attempts requires dlq", "3"},
+		"a retry after the one attempt":   {"max-attempts: 3", "max-attempts: 1", "retry has no effect", "delay"},
 		"a classic queue that counts":     {retry + ", ", "", "a classic queue does not count", "queue"},
 		"a classic queue that buries":     {retry + ", " + dlq, "dlq: {by: broker}", "only a quorum queue makes dead letters", "queue"},
-		"dead letters that come back":     {dlq, "dlq: {queue: orders}", "orders cannot be two places at once", "queue"},
-		"a retry that is the dead letter": {dlq, "dlq: {queue: orders-retry}", "orders-retry cannot be two places at once", "queue"},
+		"dead letters that come back":     {dlq, "dlq: {queue: orders}", "orders is used twice", "queue"},
+		"a retry that is the dead letter": {dlq, "dlq: {queue: orders-retry}", "orders-retry is used twice", "queue"},
 		"a key of a place":                {"delay: 1s", "dely: 1s", `no destination.retry key "dely"; did you mean "delay"?`, "1s"},
-		"who makes the dead letters":      {dlq, "dlq: {by: magic}", "by is role or broker", "magic"},
-		"a checkpoint by the broker":      {"orders, " + retry + ", " + dlq, "orders, queue-type: quorum, dlq: {by: broker}", "a consumer passes after-dlq only where", "after-dlq"},
+		"who makes the dead letters":      {dlq, "dlq: {by: magic}", "by must be role or broker", "magic"},
+		"a checkpoint by the broker":      {"orders, " + retry + ", " + dlq, "orders, queue-type: quorum, dlq: {by: broker}", "a consumer passes after-dlq only if", "after-dlq"},
 		"a message that does not fail":    {halt, "halt: {at: before-dlq, message: order-1001}", "nothing makes order-1001 fail", "at"},
-		"failing after the failure":       {halt, "fail: {at: before-retry}", "the handler has failed by then", "before-retry"},
+		"failing after the failure":       {halt, "fail: {at: before-retry}", "the handler has already failed", "before-retry"},
 		"redrive at a commit":             {"at: before-ack", "at: before-commit", "a redrive never passes before-commit", "before-commit"},
-		"redrive of nothing":              {retry + ", " + dlq + ", max-attempts: 3", "transient: true", "there are no dead letters to put back", "name"},
-		"a program of one's own":          {"{name: consumer, " + halt + "}", "{name: consumer, command: [./mine]}", "a command has its own ways", "queue"},
+		"redrive of nothing":              {retry + ", " + dlq + ", max-attempts: 3", "transient: true", "redrive requires a destination with a dlq", "name"},
+		"a user's program":                {"{name: consumer, " + halt + "}", "{name: consumer, command: [./mine]}", "cannot be combined with command", "queue"},
 	})
 }
 
-// refuses demands that the good scenario is taken and that each mistake is not.
+// refuses checks that the valid scenario is accepted and each mistake is rejected.
 func refuses(t *testing.T, good string, tests map[string]mistake) {
 	t.Helper()
 	if err := labOf(t, good).Check(rabbitmq.Driver{}); err != nil {
@@ -185,7 +185,7 @@ func refuses(t *testing.T, good string, tests map[string]mistake) {
 			text := strings.Replace(good, tt.from, tt.to, 1)
 			l, err := loadText(t, text)
 			if err != nil {
-				t.Fatalf("it was refused before the check: %v", err)
+				t.Fatalf("rejected before Check: %v", err)
 			}
 			err = l.Check(rabbitmq.Driver{})
 			checkMistake(t, text, err, tt.want, tt.place)
@@ -193,7 +193,7 @@ func refuses(t *testing.T, good string, tests map[string]mistake) {
 	}
 }
 
-// checkMistake demands a mistake with that message, shown at that place.
+// checkMistake expects an error with the given message and position.
 func checkMistake(t *testing.T, text string, err error, want, place string) {
 	t.Helper()
 	for _, e := range all(err) {
@@ -219,7 +219,7 @@ func checkMistake(t *testing.T, text string, err error, want, place string) {
 	t.Errorf("Check: %v\nwant %q", err, want)
 }
 
-// all are the mistakes that an error joins.
+// all unwraps a joined error.
 func all(err error) []*source.FileError {
 	var many interface{ Unwrap() []error }
 	if errors.As(err, &many) {
@@ -236,7 +236,7 @@ func all(err error) []*source.FileError {
 	return nil
 }
 
-// What the design allows, though it looks like a mistake.
+// Valid scenarios that look like mistakes.
 func TestCheckAllows(t *testing.T) {
 	t.Parallel()
 	const top = "summary: a scene\ndestination: {queue: orders}\nmessages: [order-1001]\nsteps:\n  - {name: producer}\n"
@@ -266,7 +266,7 @@ func TestCheckKeysOfTheBroker(t *testing.T) {
 	b := &poorBroker{rabbitmq.Driver{}}
 	for text, want := range map[string]string{
 		"summary: s\ndestination: {queue: q, queue-type: quorum}\nsteps: [{name: setup}]\n":        `rabbitmq has no destination key "queue-type"`,
-		"summary: s\ndestination: {queue: q, retry: {}}\nsteps: [{name: setup}]\n":                 "rabbitmq has no destination.retry: leave it out",
+		"summary: s\ndestination: {queue: q, retry: {}}\nsteps: [{name: setup}]\n":                 "rabbitmq has no destination.retry: remove the key",
 		"summary: s\ndestination: {queue: q}\nconsumer: {heartbeat: 1s}\nsteps: [{name: setup}]\n": `rabbitmq has no consumer key "heartbeat"`,
 	} {
 		checkMistake(t, text, labOf(t, text).Check(b), want, "")
@@ -283,7 +283,7 @@ func TestCheckInTheFolderOfAnotherBroker(t *testing.T) {
 	t.Parallel()
 	l := labOf(t, "summary: s\ndestination: {queue: q}\nsteps: [{name: setup}]\n")
 	l.Product = "kafka"
-	checkMistake(t, l.File.Text, l.Check(rabbitmq.Driver{}), "lies in the folder of kafka, not of rabbitmq", "")
+	checkMistake(t, l.File.Text, l.Check(rabbitmq.Driver{}), "is in the folder of kafka, not of rabbitmq", "")
 }
 
 func TestCheckTooManySteps(t *testing.T) {
@@ -294,15 +294,15 @@ func TestCheckTooManySteps(t *testing.T) {
 		fmt.Fprintf(&b, "  - {name: look-%d, inspect: broker}\n", i)
 	}
 	text := b.String()
-	checkMistake(t, text, labOf(t, text).Check(rabbitmq.Driver{}), "65 steps are more than the 64", "-")
+	checkMistake(t, text, labOf(t, text).Check(rabbitmq.Driver{}), "65 steps; the limit is 64", "-")
 }
 
-// Every mistake is told at once.
+// All mistakes are reported together.
 func TestCheckTellsAll(t *testing.T) {
 	t.Parallel()
 	l := labOf(t, "summary: ''\ndestination: {}\nconsumer: {design: x, key: y}\nsteps: [{name: A, role: b, halt: {at: before-ack, how: d}}]\n")
 	if n := len(all(l.Check(rabbitmq.Driver{}))); n < 7 {
-		t.Errorf("%d mistakes were told, want at least 7:\n%v", n, l.Check(rabbitmq.Driver{}))
+		t.Errorf("%d mistakes reported, want at least 7:\n%v", n, l.Check(rabbitmq.Driver{}))
 	}
 }
 
@@ -328,7 +328,7 @@ func TestShippedLabs(t *testing.T) {
 	}
 }
 
-// A hand that decides everywhere decides about what fails, too.
+// --hold any also stops at the retry and dead-letter checkpoints.
 func TestHandStopsAtFailures(t *testing.T) {
 	t.Parallel()
 	l := labOf(t, "summary: s\ndestination: {queue: q, dlq: {}, max-attempts: 1}\nmessages: [poison-message]\nsteps:\n  - {name: producer}\n  - {name: consumer}\n")
@@ -337,6 +337,6 @@ func TestHandStopsAtFailures(t *testing.T) {
 	}
 	s, _ := l.Scenario.Step("consumer")
 	if stops := l.Scenario.Stops(s); !slices.Contains(stops, gate.BeforeDLQ) || slices.Contains(stops, gate.BeforeRetry) {
-		t.Errorf("it stops at %v", stops)
+		t.Errorf("the step stops at %v", stops)
 	}
 }

@@ -5,8 +5,7 @@ import (
 	"strings"
 )
 
-// The databases: for business rows and markers together, and for the markers of the
-// designs that keep them elsewhere.
+// The databases. SQLite and Postgres hold business rows and markers; Redis holds only markers.
 const (
 	SQLite   = "sqlite"
 	Postgres = "postgres"
@@ -16,16 +15,16 @@ const (
 // UniqueKey makes the database refuse a second business row for an order.
 const UniqueKey = "unique"
 
-// Databases lists those that are no file of the run.
+// Databases lists the databases that need a server.
 func Databases() []string { return []string{Postgres, Redis} }
 
 // EnvDatabase is the variable that holds the address of a database.
 func EnvDatabase(name string) string { return "MQLAB_" + strings.ToUpper(name) + "_URL" }
 
-// OnDatabase begins the name of everything that a run makes on a database.
+// OnDatabase returns the prefix of every name that a run creates in a database.
 func OnDatabase(run string) string { return "mqlab_" + run + "_" }
 
-// Databases lists what the scenario's consumers need.
+// Databases lists the database servers that the scenario needs.
 func (sc *Scenario) Databases() []string {
 	return slices.DeleteFunc(Databases(), func(name string) bool {
 		return sc.Database != name && !slices.ContainsFunc(sc.Steps, func(s Step) bool {

@@ -38,7 +38,7 @@ func TestDecodeRefuses(t *testing.T) {
 		"a list without a value":        {ok + "steps:\n", "y.yaml:3:1: steps has no value"},
 		"a part of a number":            {ok + "steps: [{name: consumer, until: {received: 1.5}}]\n", "expected a whole number, not 1.5"},
 		"an octal number":               {ok + "steps: [{name: consumer, until: {received: 010}}]\n", "expected a whole number, not 010"},
-		"an old truth":                  {ok + "steps: [{name: consumer, background: yes}]\n", "expected true or false, not a text"},
+		"an old truth":                  {ok + "steps: [{name: consumer, background: yes}]\n", "expected true or false, not a string"},
 		"a number that is too large":    {ok + "steps: [{name: consumer, until: {received: 99999999999999999999}}]\n", "y.yaml:3:"},
 		"a word for a truth":            {ok + "destination2: 1\n", `unknown key "destination2"; did you mean "destination"?`},
 		"a duration without a unit":     {ok + "timeout: 60\n", `"60" is not a duration such as 300ms or 2s`},
@@ -59,7 +59,7 @@ func TestDecodeRefuses(t *testing.T) {
 		"a broken bracket":              {ok + "messages: [a, b\n", "y.yaml:3:"},
 		"deep flow":                     {"summary: " + strings.Repeat("[", 100) + "\n", "the file nests too deep"},
 		"deep blocks":                   {deepBlocks(3000), "y.yaml:1:1: "},
-		"ten megabytes":                 {"summary: " + strings.Repeat("x", 10<<20), "the file has 10485769 bytes, more than the 1048576"},
+		"ten megabytes":                 {"summary: " + strings.Repeat("x", 10<<20), "the file has 10485769 bytes; the limit is 1048576"},
 		"a list of steps' names":        {ok + "steps: [producer]\n", "y.yaml:3:"},
 		"a mapping for a list":          {ok + "steps: {name: a}\n", "y.yaml:3:"},
 		"a scalar for the whole":        {"hello\n", "y.yaml:1:1: "},
@@ -75,7 +75,7 @@ func TestDecodeRefuses(t *testing.T) {
 				t.Fatalf("Decode: %v, want a *source.FileError", err)
 			}
 			if !strings.Contains(err.Error(), tt.want) {
-				t.Errorf("Decode: %v\nwant %q in it", err, tt.want)
+				t.Errorf("Decode: %v\nwant substring %q", err, tt.want)
 			}
 			if e.Line > 0 && e.Line <= strings.Count(tt.text, "\n")+1 && tt.text != "" && !strings.Contains(e.Message, "the file is empty") &&
 				(!strings.Contains(e.Excerpt, " | ") || !strings.HasSuffix(e.Excerpt, "^")) {

@@ -1,21 +1,20 @@
 package labs
 
-// The exit codes of a role, beside those of the gate.
+// The exit codes of a role. Package gate defines two more.
 const (
 	ExitDone   = 0
 	ExitFailed = 1
-	// ExitUsage is that of a role that refused its command line.
+	// ExitUsage means that the command line was invalid.
 	ExitUsage = 64
-	// ExitConnectionLost is that of a role whose broker went away, took its
-	// connection away, or did not answer.
+	// ExitConnectionLost means that the broker went away, closed the connection or did not answer.
 	ExitConnectionLost = 75
-	// ExitRefused is that of a role to which the broker said no.
+	// ExitRefused means that the broker rejected a request.
 	ExitRefused = 76
 )
 
-// EnvBroker is the variable that hands a role the broker's address, which may
-// contain a password and so never stands on a command line.
+// EnvBroker passes the broker's address to a role. The address may contain a password, so it must
+// not appear on a command line.
 const EnvBroker = "MQLAB_BROKER_URL"
 
-// EnvRun marks a tested program and whoever it starts: RUN/STEP.
+// EnvRun marks a tested program and its descendants with RUN/STEP.
 const EnvRun = "MQLAB_RUN"

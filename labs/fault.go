@@ -10,7 +10,7 @@ import (
 	"github.com/mqlab/mqlab/gate"
 )
 
-// Fault is one declared fault of a step, whatever its kind.
+// Fault is a declared fault of any kind.
 type Fault struct {
 	Where
 	Moment        // of a command's halt
@@ -28,11 +28,10 @@ const (
 	KindHold   = "hold"
 	KindFreeze = "freeze"
 	KindFail   = "fail"
-	KindHand   = "hand" // whoever runs the lab decides there what happens
+	KindHand   = "hand" // the user decides interactively
 )
 
-// Faults lists the step's faults. A halt's `when` and a hold's `until` are both
-// what the arrival waits for, so both stand in Until.
+// Faults lists the step's faults. Until holds either a halt's `when` or a hold's `until`.
 func (s Step) Faults() []Fault {
 	var fs []Fault
 	if s.Freeze != nil {
@@ -49,7 +48,15 @@ func (s Step) Faults() []Fault {
 		if s.Halt.Before != "" { // moments are counted from there
 			where.At = gate.AfterDelivery
 		}
-		fs = append(fs, Fault{Where: where, Moment: s.Halt.Moment, Kind: KindHalt, How: cmp.Or(s.Halt.How, HowExit), Until: s.Halt.When, Write: s.Halt.Write, Delay: s.Halt.Delay.Std()})
+		fs = append(fs, Fault{
+			Where:  where,
+			Moment: s.Halt.Moment,
+			Kind:   KindHalt,
+			How:    cmp.Or(s.Halt.How, HowExit),
+			Until:  s.Halt.When,
+			Write:  s.Halt.Write,
+			Delay:  s.Halt.Delay.Std(),
+		})
 	}
 	if s.Hand != nil {
 		fs = append(fs, Fault{Where: *s.Hand, Kind: KindHand})
@@ -57,10 +64,10 @@ func (s Step) Faults() []Fault {
 	return fs
 }
 
-// Later reports whether a command goes on for a while before it ends.
+// Later reports whether the command keeps running past the checkpoint before the halt.
 func (f Fault) Later() bool { return f.Write != 0 || f.Delay != 0 }
 
-// Wanted is how often the fault has to strike for the run to prove anything.
+// Wanted returns how often the fault must strike for the run to be conclusive.
 func (f Fault) Wanted() int {
 	if f.Kind == KindHand {
 		return 0
@@ -68,9 +75,8 @@ func (f Fault) Wanted() int {
 	return max(1, f.Times)
 }
 
-// Matches reports whether the fault strikes at an arrival: the seen-th one in
-// its process at that checkpoint, among those of the fault's message if it
-// names one.
+// Matches reports whether the fault strikes at the seen-th arrival of a process at the checkpoint.
+// If the fault names a message, seen counts only arrivals with that message.
 func (f Fault) Matches(seen int) bool {
 	if f.Kind == KindHand {
 		return true
@@ -82,7 +88,7 @@ func (f Fault) Matches(seen int) bool {
 	return seen == first
 }
 
-// passes lists the checkpoints that a step's role can get to.
+// passes lists the checkpoints that a step's role can reach.
 func (c *checker) passes(s Step) []gate.Checkpoint {
 	switch s.RoleName() {
 	case RoleProducer:
@@ -104,14 +110,14 @@ func (c *checker) passes(s Step) []gate.Checkpoint {
 	return nil
 }
 
-// passed refuses a checkpoint that a step never gets to.
+// passed reports whether the step can reach cp, and records a mistake if not.
 func (c *checker) passed(at string, cp gate.Checkpoint, s Step) bool {
 	if cp == "" || slices.Contains(c.passes(s), cp) {
 		return cp != ""
 	}
 	switch design := c.sc.ConsumerOf(s).Design; {
 	case s.RoleName() == RoleConsumer && slices.Contains([]gate.Checkpoint{gate.BeforeRetry, gate.BeforeDLQ, gate.AfterDLQ}, cp):
-		c.fail(at, "a consumer passes %s only where the destination has a dlq, max-attempts that lead there, and by is not broker", cp)
+		c.fail(at, "a consumer passes %s only if the destination has a dlq, max-attempts allows that path, and by is not broker", cp)
 	case s.RoleName() == RoleProgram:
 		c.fail(at, "a consumer never passes %s", cp)
 	case s.RoleName() == "":
@@ -121,69 +127,91 @@ func (c *checker) passed(at string, cp gate.Checkpoint, s Step) bool {
 	case !s.Consumes():
 		c.fail(at, "a %s never passes %s", s.RoleName(), cp)
 	case slices.Contains(DesignNames(), design):
-		c.fail(at, "the design %s never passes %s; it passes %s", design, cp, strings.Join(texts(Designs()[design].First), ", "))
+		c.fail(at, "the design %s never passes %s; its checkpoints are %s", design, cp, strings.Join(texts(Designs()[design].First), ", "))
 	}
 	return false
 }
 
-// message refuses the name of a message that the scenario does not send, or
-// that cannot be told from another one.
+// message rejects a fixture that the scenario does not send, or whose messageId is ambiguous.
 func (c *checker) message(at, name string) {
-	c.oneOf(at, "message of this scenario", name, slices.Sorted(maps.Keys(c.lab.Fixtures)))
-	for _, other := range slices.Sorted(maps.Keys(c.lab.Fixtures)) {
-		if f, ok := c.lab.Fixtures[name]; ok && other != name && c.lab.Fixtures[other].Envelope.MessageID == f.Envelope.MessageID {
-			c.fail(at, "%s and %s have the same messageId, so nobody can tell them apart", name, other)
-		}
+	names := slices.Sorted(maps.Keys(c.lab.Fixtures))
+	c.oneOf(at, "message of this scenario", name, names)
+	f, ok := c.lab.Fixtures[name]
+	if !ok {
+		return
+	}
+	for _, other := range names {
+		sameID := c.lab.Fixtures[other].Envelope.MessageID == f.Envelope.MessageID
+		c.refuse(sameID && other != name, at,
+			"%s and %s have the same messageId, so mqlab cannot tell them apart", name, other)
 	}
 }
 
 func (c *checker) fault(at string, i int, s Step, f Fault) {
-	c.refuse(f.At == "" && f.Kind != KindHand, at, "a %s says where: at: %s", f.Kind, gate.BeforeAck)
+	c.refuse(f.At == "" && f.Kind != KindHand, at, "%s requires `at`, such as `at: %s`", f.Kind, gate.BeforeAck)
 	passed := c.passed(at+".at", f.At, s)
 	c.message(at+".message", f.Message)
 	if f.Kind == KindHand {
 		return
 	}
 	if s.RoleName() == RoleConsumer {
-		c.gets(at, s, f)
+		c.messageReaches(at, s, f)
 	}
 	c.refuse(f.Arrival < 0, at+".arrival", "arrivals count from 1")
-	c.oneOf(at+".how", "way to halt", f.How, []string{HowExit, HowKill, HowTerm, HowTermKill, HowCut})
-	c.refuse(several(f.How == HowCut, f.Write != 0, f.Delay != 0), at, "a halt has one of how: cut, write and delay")
-	c.refuse(s.RoleName() != RoleProgram && (f.How == HowCut || f.Later()) || f.Write < 0 || f.Write > 0 && f.At != gate.AfterDelivery,
-		at, "only a command is cut by a halt, or ends at one of its writes after-delivery")
-	c.refuse(f.Delay > 0 && f.At != gate.AfterDelivery && f.At != gate.AfterAck, at+".delay", "a halt has a delay after-delivery or after-ack")
-	c.refuse(s.RoleName() == RoleProgram && f.Kind == KindFail, at, "nobody can make the handler of a command fail")
-	c.refuse(!s.Consumes() && (f.How == HowTerm || f.How == HowTermKill),
-		at+".how", "only a consumer takes SIGTERM as a request to stop")
+	c.haltOptions(at, s, f)
 	if f.Kind == KindFail {
-		handles := s.Consumes() || s.RoleName() == RoleProducer && c.sc.ProducerOf(s).Design != DefaultProducer
-		c.refuse(!handles, at, "only a consumer's handler can fail, and a producer whose design goes on then")
-		c.refuse(s.Fail.Times < 0 || s.Fail.Times >= MaxDeliveries,
-			at+".times", "times is between 1 and %d, not %d", MaxDeliveries-1, s.Fail.Times)
+		c.failOptions(at, s)
 	}
 	if f.Until != nil {
-		path := at + ".until"
-		if f.Kind == KindHalt {
-			path = at + ".when"
-		}
-		c.condition(path, f.Until)
-		for _, name := range f.Until.Step {
-			if j := c.sc.Index(name); j >= 0 && c.comes(path, j, f.Until) {
-				c.comesBeforeEnd(path, i, j, f)
-			}
-		}
+		c.releaseCondition(at, i, f)
 	}
 	if passed {
-		c.lets(at, i, s, f)
+		c.blocking(at, i, s, f)
 	}
 }
 
-// gets refuses a fault that the message never gets to: one that the business refuses
-// fails at once, and one that nothing makes fail never does.
-func (c *checker) gets(at string, s Step, f Fault) {
+// haltOptions checks the keys how, write and delay.
+func (c *checker) haltOptions(at string, s Step, f Fault) {
+	c.oneOf(at+".how", "way to halt", f.How, []string{HowExit, HowKill, HowTerm, HowTermKill, HowCut})
+	c.refuse(several(f.How == HowCut, f.Write != 0, f.Delay != 0),
+		at, "how: cut, write and delay are mutually exclusive")
+	needsCommand := f.How == HowCut || f.Later()
+	lacksCommand := needsCommand && s.RoleName() != RoleProgram
+	badWrite := f.Write < 0 || f.Write > 0 && f.At != gate.AfterDelivery
+	c.refuse(lacksCommand || badWrite, at,
+		"how: cut, write and delay require command; write must be positive and requires at: after-delivery")
+	canDelay := f.At == gate.AfterDelivery || f.At == gate.AfterAck
+	c.refuse(f.Delay > 0 && !canDelay, at+".delay", "delay requires at: after-delivery or after-ack")
+	sendsTerm := f.How == HowTerm || f.How == HowTermKill
+	c.refuse(sendsTerm && !s.Consumes(), at+".how", "only a consumer takes SIGTERM as a request to stop")
+}
+
+func (c *checker) failOptions(at string, s Step) {
+	c.refuse(s.RoleName() == RoleProgram, at, "fail cannot be combined with command")
+	handlesErrors := s.Consumes() || s.RoleName() == RoleProducer && c.sc.ProducerOf(s).Design != DefaultProducer
+	c.refuse(!handlesErrors, at, "fail requires a consumer, or a producer whose design handles errors")
+	c.times(at+".times", s.Fail.Times)
+}
+
+// releaseCondition checks the condition that a fault of step i waits for.
+func (c *checker) releaseCondition(at string, i int, f Fault) {
+	path := at + ".until"
+	if f.Kind == KindHalt {
+		path = at + ".when"
+	}
+	c.condition(path, f.Until)
+	for _, name := range f.Until.Step {
+		if j := c.sc.Index(name); j >= 0 && c.satisfiable(path, j, f.Until) {
+			c.deadlock(path, i, j, f)
+		}
+	}
+}
+
+// messageReaches rejects a fault at a checkpoint that its message cannot reach. An invalid order
+// fails right after delivery; a valid order fails only if the step has a fail.
+func (c *checker) messageReaches(at string, s Step, f Fault) {
 	failing := slices.Contains(c.sc.failing(), f.At)
-	c.refuse(failing && f.Kind == KindFail, at+".at", "the handler has failed by then: it cannot fail at %s", f.At)
+	c.refuse(failing && f.Kind == KindFail, at+".at", "fail cannot strike at %s: the handler has already failed", f.At)
 	refused := map[string]error{}
 	for name, m := range c.lab.Fixtures {
 		if _, err := m.Envelope.Payload.Order(); err != nil {
@@ -191,10 +219,12 @@ func (c *checker) gets(at string, s Step, f Fault) {
 		}
 	}
 	err := refused[f.Message]
+	failsEarlier := f.Message != "" && err != nil && !failing && f.At != gate.AfterDelivery
+	neverFails := failing && s.Fail == nil && (f.Message != "" && err == nil || len(refused) == 0)
 	switch {
-	case f.Message != "" && err != nil && !failing && f.At != gate.AfterDelivery:
-		c.fail(at+".message", "the business refuses %s (%v), so it never gets to %s", f.Message, err, f.At)
-	case failing && s.Fail == nil && (f.Message != "" && err == nil || len(refused) == 0):
-		c.fail(at, "nothing makes %s fail, so it never gets to %s: add a fail", cmp.Or(f.Message, "a message"), f.At)
+	case failsEarlier:
+		c.fail(at+".message", "%s is invalid (%v) and never reaches %s", f.Message, err, f.At)
+	case neverFails:
+		c.fail(at, "nothing makes %s fail, so the consumer never reaches %s: add a fail", cmp.Or(f.Message, "a message"), f.At)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"go.uber.org/goleak"
 )
 
-// labOf is a lab with the scenario's text, read as a user's own.
+// labOf loads a scenario text as a user's lab.
 func labOf(t *testing.T, text string) *Lab {
 	t.Helper()
 	l, err := loadText(t, text)

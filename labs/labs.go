@@ -1,7 +1,6 @@
-// Package labs is the language: the model of a scenario with its strict reader,
-// what is refused before any broker is touched, the catalogue, and the grammar
-// and vocabulary of log lines.
+// Package labs defines the lab language: the scenario model, its validation, the catalogue of
+// labs, and the grammar and vocabulary of log lines.
 //
-// The package knows no broker: who checks a lab passes it a brokers.Driver, whose
-// tables say what that product has.
+// The package is independent of any broker. Validation reads a broker's keys and features from a
+// brokers.Driver and needs no connection.
 package labs

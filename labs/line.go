@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 )
 
-// Line is one structured log line: a prefix in brackets, then ordered
+// Line is a structured log line: a prefix in brackets, then ordered
 // key=value pairs, such as
 //
 //	[consumer] timestamp=... messageId=... status=received
@@ -18,16 +18,16 @@ type Line struct {
 	Pairs  []Pair
 }
 
-// Pair is one key=value of a line.
+// Pair is a key=value field of a line.
 type Pair struct{ Key, Value string }
 
-// Prefixes lists what may stand in the brackets of our own lines; a line with
-// another prefix, or without one, is foreign: kept, but not parsed.
+// Prefixes lists the valid prefixes of structured lines. Any other line is foreign: kept, but not
+// parsed.
 func Prefixes() []string {
 	return []string{"producer", "relay", "reconcile", "consumer", "archive", "redrive", "read-output", "inspect", "setup", Sink, "replay-gate"}
 }
 
-// Get returns the value of a key, or "" when the line does not have it.
+// Get returns the value of a key, or "" if the key is absent.
 func (l Line) Get(key string) string {
 	for _, p := range l.Pairs {
 		if p.Key == key {
@@ -37,7 +37,7 @@ func (l Line) Get(key string) string {
 	return ""
 }
 
-// Has reports whether every given pair stands in the line.
+// Has reports whether the line contains all the given pairs.
 func (l Line) Has(where map[string]string) bool {
 	for k, v := range where {
 		if !slices.Contains(l.Pairs, Pair{k, v}) {
@@ -47,7 +47,7 @@ func (l Line) Has(where map[string]string) bool {
 	return true
 }
 
-// String writes the line without an end of line; it never contains one.
+// String formats the line. The result never contains a newline.
 func (l Line) String() string {
 	var b strings.Builder
 	b.WriteString("[" + l.Prefix + "]")
@@ -62,12 +62,13 @@ func (l Line) String() string {
 	return b.String()
 }
 
-// ParseLine is the inverse of String. ok is false for a foreign line; err says
-// at which column one of our own lines is broken.
+// ParseLine is the inverse of String. ok is false for a foreign line. For a malformed structured
+// line, err gives the column.
 func ParseLine(s string) (l Line, ok bool, err error) {
 	rest, found := strings.CutPrefix(s, "[")
 	prefix, rest, closed := strings.Cut(rest, "]")
-	if !found || !closed || !slices.Contains(Prefixes(), prefix) {
+	foreign := !found || !closed || !slices.Contains(Prefixes(), prefix)
+	if foreign {
 		return Line{}, false, nil
 	}
 	l.Prefix = prefix
@@ -91,7 +92,7 @@ func ParseLine(s string) (l Line, ok bool, err error) {
 	return l, true, nil
 }
 
-// parseValue reads one value at the beginning of s and says how long it is there.
+// parseValue parses the value at the start of s. n is the number of bytes consumed.
 func parseValue(s string) (value string, n int, err error) {
 	if !strings.HasPrefix(s, `"`) {
 		value, _, _ = strings.Cut(s, " ")
@@ -118,15 +119,13 @@ func plain(s string) bool {
 	if s == "" || !utf8.ValidString(s) {
 		return false
 	}
-	for _, r := range s {
-		if r <= ' ' || r == '"' || r == '=' || r == '\\' || !unicode.IsPrint(r) {
-			return false
-		}
+	needsQuotes := func(r rune) bool {
+		return strings.ContainsRune(` "=\`, r) || !unicode.IsPrint(r)
 	}
-	return true
+	return !strings.ContainsFunc(s, needsQuotes)
 }
 
-// quote is JSON's quoting; what is not UTF-8 becomes U+FFFD, visibly.
+// quote returns s as a JSON string. Invalid UTF-8 becomes U+FFFD.
 func quote(s string) string {
 	var b strings.Builder
 	e := json.NewEncoder(&b)

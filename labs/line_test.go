@@ -15,7 +15,7 @@ import (
 
 func TestLineRoundTrip(t *testing.T) {
 	t.Parallel()
-	tests := map[string]string{ // value: as it stands in the line
+	tests := map[string]string{ // value to its encoding
 		"plain":           "plain",
 		"":                `""`,
 		"a b":             `"a b"`,
@@ -48,7 +48,7 @@ func TestLineRoundTrip(t *testing.T) {
 		}
 	}
 	if got := (Line{Prefix: "consumer", Pairs: []Pair{{"a", "\xff"}}}).String(); got != `[consumer] a="\ufffd"` {
-		t.Errorf("what is not UTF-8 is written %s", got)
+		t.Errorf("invalid UTF-8 is written as %s", got)
 	}
 }
 
@@ -111,8 +111,7 @@ func TestLineHas(t *testing.T) {
 	}
 }
 
-// The article's own lines, in the text and as files, are ours to read, and
-// written again they are the same.
+// The article's log lines survive a round trip through ParseLine and String.
 func TestArticleLines(t *testing.T) {
 	t.Parallel()
 	files := append(glob("../assert/testdata/article", "*.out.txt"), "testdata/article.txt")
@@ -138,11 +137,11 @@ func TestArticleLines(t *testing.T) {
 				t.Errorf("%s:%d is written again as\n%s\nwas\n%s", f, i+1, l, text)
 			}
 			if !slices.Contains(WordNames(), l.Get("status")) {
-				t.Errorf("%s:%d: no word is %q", f, i+1, l.Get("status"))
+				t.Errorf("%s:%d: unknown status %q", f, i+1, l.Get("status"))
 			}
 			for _, p := range l.Pairs {
 				if !slices.Contains(Keys(), p.Key) {
-					t.Errorf("%s:%d: no key is %q", f, i+1, p.Key)
+					t.Errorf("%s:%d: unknown key %q", f, i+1, p.Key)
 				}
 			}
 		}
@@ -175,7 +174,7 @@ func FuzzLine(f *testing.F) {
 			}
 			secondOpinion(t, s, l)
 		}
-		// What was read is written in one way.
+		// Formatting a parsed line is stable.
 		first, own, err := ParseLine(text)
 		if !own || err != nil {
 			return
@@ -210,7 +209,7 @@ func secondOpinion(t *testing.T, s string, want Line) {
 	}
 }
 
-// What a role writes is ours: under another prefix its lines would count as foreign.
+// Every role needs a known prefix, or its lines would count as foreign.
 func TestPrefixOfEachRole(t *testing.T) {
 	t.Parallel()
 	for _, role := range Roles() {

@@ -9,8 +9,8 @@ import (
 	"slices"
 )
 
-// Envelope is what every fixture carries around its payload. Unknown fields are
-// ignored, as a consumer must.
+// Envelope is the JSON structure of every fixture. Unknown fields are ignored, as any consumer
+// should ignore them.
 type Envelope struct {
 	MessageID     string  `json:"messageId"`
 	EventType     string  `json:"eventType"`
@@ -30,14 +30,13 @@ type Payload struct {
 	Currency   *string  `json:"currency"`
 }
 
-// Order is a payload that passed the business's rules.
+// Order is a validated payload.
 type Order struct {
 	ID, CustomerID, Currency string
 	Cents                    int64
 }
 
-// ErrInvalidOrder says that the business refuses a payload; a second try will
-// not change that.
+// ErrInvalidOrder means that a payload breaks the business rules. A retry cannot succeed.
 var ErrInvalidOrder = errors.New("invalid order")
 
 // ReadEnvelope parses a message body.
@@ -55,26 +54,28 @@ func ReadEnvelope(body []byte) (Envelope, error) {
 	return e, nil
 }
 
-// maxID bounds a messageId, in bytes: AMQP 0-9-1 has it in a short string.
+// maxID limits a messageId, in bytes, to the size of an AMQP 0-9-1 short string.
 const maxID = 255
 
-// maxCents is what a float64 holds exactly.
+// maxCents is the limit up to which a float64 represents every integer exactly.
 const maxCents = 1 << 53
 
-// Order checks the payload: every field there, amount not negative and in whole
-// cents.
+// Order validates the payload. All fields are required, and the amount must be a non-negative,
+// whole number of cents.
 func (p Payload) Order() (Order, error) {
-	if p.OrderID == nil || p.CustomerID == nil || p.Amount == nil || p.Currency == nil {
+	incomplete := p.OrderID == nil || p.CustomerID == nil || p.Amount == nil || p.Currency == nil
+	if incomplete {
 		return Order{}, fmt.Errorf("%w: a required field is missing", ErrInvalidOrder)
 	}
 	cents := math.Round(*p.Amount * 100)
-	if *p.Amount < 0 || math.Abs(*p.Amount*100-cents) > 1e-6 || cents > maxCents {
+	badAmount := *p.Amount < 0 || math.Abs(*p.Amount*100-cents) > 1e-6 || cents > maxCents
+	if badAmount {
 		return Order{}, fmt.Errorf("%w: amount %v is not a number of cents", ErrInvalidOrder, *p.Amount)
 	}
 	return Order{ID: *p.OrderID, CustomerID: *p.CustomerID, Currency: *p.Currency, Cents: int64(cents)}, nil
 }
 
-// Pairs are the envelope's fields as every line about a message begins.
+// Pairs returns the envelope fields that start every log line about the message.
 func (e Envelope) Pairs() []Pair {
 	ps := []Pair{{"messageId", e.MessageID}, {"eventType", e.EventType}}
 	if e.SchemaVersion > 0 {
@@ -83,11 +84,10 @@ func (e Envelope) Pairs() []Pair {
 	return append(ps, Pair{"aggregateId", e.AggregateID}, Pair{"traceId", e.TraceID}, Pair{"correlationId", e.CorrelationID})
 }
 
-// Work names what a message asks for: its business key or, where several events
-// of the lab are about one key, the fixture of its event. Two messages that
-// differ in nothing but their ids are copies of one event. A message that is none
-// of the lab's stands for its key, and so does each where the consumers find one
-// row per key to work on.
+// Work returns the name of the unit of work that a message requests. The name is normally the
+// business key. If the lab has several events for that key, the name is the event's fixture name.
+// Messages that differ only in their IDs are copies of the same event. Unknown messages always map
+// to their key, as do all messages if the design updates a seeded row per key.
 func (l *Lab) Work(messageID, key string) string {
 	for _, s := range l.Scenario.Steps {
 		if s.Consumes() && Designs()[l.Scenario.ConsumerOf(s).Design].Seeded {
@@ -115,15 +115,15 @@ func (l *Lab) Work(messageID, key string) string {
 	return name
 }
 
-// event is the message without its ids.
+// event returns the message body without its IDs.
 func (f Fixture) event() string {
 	var e map[string]any
 	if json.Unmarshal(f.Body, &e) != nil {
-		return "" // refused when it was read
+		return "" // loading the fixture reports this error
 	}
 	for _, id := range []string{"messageId", "traceId", "correlationId"} {
 		delete(e, id)
 	}
-	b, _ := json.Marshal(e) // it came from JSON
+	b, _ := json.Marshal(e) // decoded JSON always encodes
 	return string(b)
 }

@@ -10,8 +10,9 @@ import (
 	"syscall"
 )
 
-// Reserve takes n numbers, from wanted or above, that no other mqlab with this state
-// folder has taken: two tests at once may write to the same table.
+// Reserve allocates n consecutive numbers, starting at wanted or above. The numbers are unique
+// among processes that share the state folder, because concurrent tests may write to the same
+// table.
 func Reserve(state string, wanted, n int64) (first int64, err error) {
 	path := filepath.Join(state, "numbers")
 	if err := os.MkdirAll(state, 0o700); err != nil {
@@ -21,7 +22,7 @@ func Reserve(state string, wanted, n int64) (first int64, err error) {
 	if err != nil {
 		return 0, fmt.Errorf("number the messages: %w", err)
 	}
-	defer func() { err = errors.Join(err, f.Close()) }() // which ends the lock
+	defer func() { err = errors.Join(err, f.Close()) }() // releases the lock
 	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX); err != nil {
 		return 0, fmt.Errorf("number the messages: lock %s: %w", path, err)
 	}
@@ -29,7 +30,7 @@ func Reserve(state string, wanted, n int64) (first int64, err error) {
 	if err != nil {
 		return 0, fmt.Errorf("number the messages: %w", err)
 	}
-	taken, _ := strconv.ParseInt(strings.TrimSpace(string(b)), 10, 64) // a new file has none
+	taken, _ := strconv.ParseInt(strings.TrimSpace(string(b)), 10, 64) // 0 for a new file
 	first = max(wanted, taken+1)
 	if _, err := f.WriteAt([]byte(fmt.Sprintf("%20d\n", first+n-1)), 0); err != nil {
 		return 0, fmt.Errorf("number the messages: %w", err)

@@ -1,14 +1,14 @@
 package labs
 
-// Plan is what a scenario makes sure of: for each step, which others have
-// started, and which have ended, when it starts. It answers every question
-// about who can be alive with whom.
+// Plan records, for each step, which steps are guaranteed to have started or ended before that
+// step starts. The plan thus tells which steps can run concurrently.
 type Plan []earlier
 
-// earlier are sets of steps by their places in the file, a bit for each.
+// earlier holds bit sets of steps, indexed by position in the file.
 type earlier struct{ started, ended uint64 }
 
-// Plan goes through the steps once: a condition names earlier steps only.
+// Plan computes the plan. A single pass suffices, because a start condition names only earlier
+// steps.
 func (sc *Scenario) Plan() Plan {
 	var p Plan
 	consumers := uint64(0)
@@ -16,7 +16,7 @@ func (sc *Scenario) Plan() Plan {
 		var e earlier
 		after := func(i int, ended bool) {
 			if i < 0 || i >= j {
-				return // refused elsewhere
+				return // Check reports this
 			}
 			e.started |= p[i].started | 1<<i
 			e.ended |= p[i].ended
@@ -50,11 +50,13 @@ func (sc *Scenario) Plan() Plan {
 
 // Follows reports whether step j cannot start before step i has ended.
 func (p Plan) Follows(j, i int) bool {
-	return j >= 0 && j < len(p) && i >= 0 && i < len(p) && p[j].ended&(1<<i) != 0
+	last := len(p) - 1
+	known := between(i, 0, last) && between(j, 0, last)
+	return known && p[j].ended&(1<<i) != 0
 }
 
 // together reports whether two different steps can run at the same time.
 func (p Plan) together(i, j int) bool { return i != j && !p.Follows(i, j) && !p.Follows(j, i) }
 
-// Ends reports whether the condition is a step's end.
+// Ends reports whether the condition waits for a step to end.
 func (c *Condition) Ends() bool { return c.Exit != "" || c.Status == "done" }

@@ -11,35 +11,57 @@ import (
 
 // Sending is the order in which a producer writes its own data and sends.
 type Sending struct {
-	Promise string // what it promises, or where it breaks
-	Wrong   bool   // it exists to be caught
-	Stores  bool   // it has business data of its own
-	// First are the checkpoints that a message passes; those inside the transaction of
-	// the producer's own data stand in InTx.
+	Promise string // the design's guarantee, or its flaw
+	Wrong   bool   // flawed on purpose
+	Stores  bool   // has its own database
+	// First lists the checkpoints that a message passes. InTx lists those inside the producer's
+	// database transaction.
 	First, InTx []gate.Checkpoint
 }
 
-// Producers is the table of producers' designs.
+// Producers returns the producer designs.
 func Producers() map[string]Sending {
 	const commit, committed = gate.BeforeCommit, gate.AfterCommit
 	send := sendingCheckpoints()
 	write, inTx := []gate.Checkpoint{commit, committed}, []gate.Checkpoint{commit}
 	return map[string]Sending{
-		DefaultProducer: {Promise: "sends, and waits for the broker's word; an error ends it", First: send},
-		"retry-same-id": {Promise: "sends again when no answer came, as the same message", First: send},
-		"retry-new-id":  {Promise: "sends again when no answer came, as a new message: an id tells nobody that they are one", Wrong: true, First: send},
-		"swallow-error": {Promise: "commits its own order, then sends, and ignores it when that fails: nobody ever hears of the order", Wrong: true, Stores: true,
-			First: slices.Concat(write, send), InTx: inTx},
-		"send-then-commit": {Promise: "sends, then commits its own order: a rollback leaves a message about nothing", Wrong: true, Stores: true,
-			First: slices.Concat(send, write), InTx: inTx},
-		TransactionalProducer: {Promise: "sends what nobody sees yet, commits its own order, then releases the message; the broker asks back when no word comes (RocketMQ)", Stores: true,
-			First: slices.Concat(send[:1], write, send[1:]), InTx: inTx},
-		OutboxProducer: {Promise: "writes order and message in one transaction, and sends nothing: a relay does", Stores: true,
-			First: write, InTx: inTx},
+		DefaultProducer: {Promise: "sends and waits for the broker's confirm; exits on an error", First: send},
+		"retry-same-id": {Promise: "resends an unconfirmed message with the same ID", First: send},
+		"retry-new-id": {
+			Promise: "resends an unconfirmed message with a new ID: consumers cannot detect the duplicate by ID",
+			Wrong:   true,
+			First:   send,
+		},
+		"swallow-error": {
+			Promise: "commits the order, then sends and ignores a send error: consumers never learn of the order",
+			Wrong:   true,
+			Stores:  true,
+			First:   slices.Concat(write, send),
+			InTx:    inTx,
+		},
+		"send-then-commit": {
+			Promise: "sends, then commits the order: a rollback leaves a message without an order",
+			Wrong:   true,
+			Stores:  true,
+			First:   slices.Concat(send, write),
+			InTx:    inTx,
+		},
+		TransactionalProducer: {
+			Promise: "sends an invisible half message, commits the order, then releases the message; without a decision the broker checks back (RocketMQ)",
+			Stores:  true,
+			First:   slices.Concat(send[:1], write, send[1:]),
+			InTx:    inTx,
+		},
+		OutboxProducer: {
+			Promise: "commits order and message together; a relay sends the message",
+			Stores:  true,
+			First:   write,
+			InTx:    inTx,
+		},
 	}
 }
 
-// The designs that are known by name elsewhere.
+// The producer designs that other code refers to by name.
 const (
 	DefaultProducer       = "confirmed"
 	OutboxProducer        = "outbox"
@@ -49,9 +71,8 @@ const (
 // ProducerNames lists the designs in alphabetical order.
 func ProducerNames() []string { return slices.Sorted(maps.Keys(Producers())) }
 
-// Busy reports whether a step's process does something even while it stands at a
-// checkpoint: a pool's worker stands beside the loop, and a producer's transaction
-// beside its answers to the broker.
+// Busy reports whether a step's process stays active while waiting at a checkpoint. A pool
+// consumer keeps receiving, and a transactional producer keeps answering the broker's checks.
 func (sc *Scenario) Busy(s Step) bool {
 	if s.RoleName() == RoleProducer {
 		return sc.ProducerOf(s).Design == TransactionalProducer
@@ -59,21 +80,21 @@ func (sc *Scenario) Busy(s Step) bool {
 	return len(Designs()[sc.ConsumerOf(s).Design].Pool) > 0
 }
 
-// DefaultService is the name of the database of a producer that names none.
+// DefaultService is the default name of a producer's database.
 const DefaultService = "service"
 
-// What a relay takes as a message's id.
+// The values of relay-id.
 const (
-	StoredID = "stored" // the one that stands in the outbox
-	FreshID  = "fresh"  // another one each time
+	StoredID = "stored" // the ID in the outbox
+	FreshID  = "fresh"  // a new ID for each send
 )
 
-// sendingCheckpoints are those of whoever sends.
+// sendingCheckpoints returns the checkpoints around a send.
 func sendingCheckpoints() []gate.Checkpoint {
 	return []gate.Checkpoint{gate.BeforePublish, gate.BeforeConfirm, gate.AfterConfirm}
 }
 
-// Renamed is the same event as a new message, under an id of its own.
+// Renamed returns the same event with a new message ID.
 func (f Fixture) Renamed() Fixture {
 	id := f.Envelope.MessageID + "-" + rand.Text()[:6]
 	f.Body = bytes.ReplaceAll(f.Body, []byte(f.Envelope.MessageID), []byte(id))

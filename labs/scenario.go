@@ -11,102 +11,101 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// Scenario is the ordered plan of a lab, as its YAML file says it.
+// Scenario is the content of a lab's YAML file.
 type Scenario struct {
-	Product     string               `json:"product,omitempty" jsonschema:"the broker; needed where the file's folder does not name it"`
-	Summary     string               `json:"summary" jsonschema:"one line: what happens"`
-	Lesson      string               `json:"lesson,omitempty" jsonschema:"what a reader should learn from it"`
-	Requires    []brokers.Capability `json:"requires,omitempty" jsonschema:"what the broker must be able to do; otherwise the lab is skipped"`
-	Timeout     source.Duration      `json:"timeout,omitempty" jsonschema:"bounds the run, without what its steps do to the broker; default 60s"`
-	Destination brokers.Destination  `json:"destination" jsonschema:"where the messages go, in the broker's own words"`
+	Product     string               `json:"product,omitempty" jsonschema:"the broker; required unless the file's folder is named after the broker"`
+	Summary     string               `json:"summary" jsonschema:"a single line that describes the lab"`
+	Lesson      string               `json:"lesson,omitempty" jsonschema:"the lesson that the lab teaches"`
+	Requires    []brokers.Capability `json:"requires,omitempty" jsonschema:"capabilities that the broker must have; otherwise the lab is skipped"`
+	Timeout     source.Duration      `json:"timeout,omitempty" jsonschema:"time limit for the run, not counting broker actions; default 60s"`
+	Destination brokers.Destination  `json:"destination" jsonschema:"where the messages go, in the broker's own terms"`
 	Messages    []string             `json:"messages,omitempty" jsonschema:"fixtures by name"`
-	Message     string               `json:"message,omitempty" jsonschema:"the body of messages that are made for this run; {n} is a number that no other message ever had"`
+	Message     string               `json:"message,omitempty" jsonschema:"the body of generated messages; {n} is replaced by a unique number"`
 	Base64      bool                 `json:"base64,omitempty" jsonschema:"message is a binary body in Base64"`
-	Send        string               `json:"send,omitempty" jsonschema:"instead of message: the command line of a producer of one's own, run once for each, with {n} as in message"`
-	Key         string               `json:"key,omitempty" jsonschema:"the key of each made message, with {n} as in message; default: the word around its number"`
-	Headers     []string             `json:"headers,omitempty" jsonschema:"what each made message carries beside its body, each NAME=TEXT, with {n} as in message: headers, or properties of RocketMQ and Pulsar; RabbitMQ's own properties too, such as content-type"`
-	Settle      source.Duration      `json:"settle,omitempty" jsonschema:"how long a probe must have found nothing new before what is missing counts as missing; default 1s"`
-	Seed        string               `json:"seed,omitempty" jsonschema:"what a made message needs to find, written before it is sent: SQL after a database as in a probe, or exec: COMMAND, with {n} as in message"`
-	Count       int                  `json:"count,omitempty" jsonschema:"how many are made; they are called 1, 2, ... (default 1)"`
+	Send        string               `json:"send,omitempty" jsonschema:"instead of message: your producer's command line, run once per message, with {n} as in message"`
+	Key         string               `json:"key,omitempty" jsonschema:"the key of each generated message, with {n} as in message; default: the word that contains {n}"`
+	Headers     []string             `json:"headers,omitempty" jsonschema:"headers of each generated message, each NAME=TEXT, with {n} as in message; sent as properties on RocketMQ and Pulsar; also sets RabbitMQ properties like content-type"`
+	Settle      source.Duration      `json:"settle,omitempty" jsonschema:"how long the probe waits for late writes before a message counts as lost; default 1s"`
+	Seed        string               `json:"seed,omitempty" jsonschema:"runs before each generated message is sent: a database and SQL as in a probe, or exec: COMMAND, with {n} as in message"`
+	Count       int                  `json:"count,omitempty" jsonschema:"number of generated messages, which are named 1, 2, ...; default 1"`
 	Producer    Producer             `json:"producer,omitempty" jsonschema:"settings of every producer step"`
 	Consumer    Consumer             `json:"consumer,omitempty" jsonschema:"settings of every consumer step"`
 	Database    string               `json:"database,omitempty" jsonschema:"where consumers write: sqlite (default), a file in the run's folder; or postgres"`
 	BusinessKey string               `json:"business-key,omitempty" jsonschema:"unique: the database itself refuses a second row for an order"`
-	Sink        SinkPlan             `json:"sink,omitempty" jsonschema:"the service outside the database that effects go to, such as one that sends text messages"`
-	Steps       []Step               `json:"steps,omitempty" jsonschema:"what is started, in order"`
+	Sink        SinkPlan             `json:"sink,omitempty" jsonschema:"the external service that receives side effects, like an SMS gateway"`
+	Steps       []Step               `json:"steps,omitempty" jsonschema:"the steps to run, in order"`
 	Test        *Test                `json:"test,omitempty" jsonschema:"instead of steps: faults for a program, injected and judged as by mqlab test"`
 }
 
-// Producer are the settings of a producer, of a relay and of a reconciliation.
+// Producer holds the settings of a producer, relay or reconcile step.
 type Producer struct {
-	Design   string   `json:"design,omitempty" jsonschema:"the order in which it writes its own data and sends"`
-	RelayID  string   `json:"relay-id,omitempty" jsonschema:"the id under which a relay sends what stands in the outbox: stored (default), or fresh each time"`
+	Design   string   `json:"design,omitempty" jsonschema:"the order in which the producer commits and sends"`
+	RelayID  string   `json:"relay-id,omitempty" jsonschema:"the message ID that a relay sends: stored (default), from the outbox; or fresh, new for each send"`
 	Store    string   `json:"store,omitempty" jsonschema:"the name of the producers' own database; default: service"`
 	Messages []string `json:"messages,omitempty" jsonschema:"fixtures by name, instead of the scenario's"`
 
-	brokers.Settings `json:"-"` // the product's own keys
+	brokers.Settings `json:"-"` // broker-specific keys
 }
 
-// Consumer are the settings of a consumer.
+// Consumer holds the settings of a consumer.
 type Consumer struct {
 	Design  string          `json:"design,omitempty" jsonschema:"the order of claim, write and acknowledgement"`
-	Key     string          `json:"key,omitempty" jsonschema:"what the dedupe marker is about: messageId or aggregateId"`
-	OnError string          `json:"on-error,omitempty" jsonschema:"what becomes of a marker in Redis when the work fails: keep (default) or delete"`
+	Key     string          `json:"key,omitempty" jsonschema:"the key of the dedupe marker: messageId or aggregateId"`
+	OnError string          `json:"on-error,omitempty" jsonschema:"keep (default) or delete the marker in Redis when the work fails"`
 	TTL     source.Duration `json:"ttl,omitempty" jsonschema:"how long a marker in Redis lives; default 24h"`
-	Store   string          `json:"store,omitempty" jsonschema:"the database's name; consumers with the same name share it"`
+	Store   string          `json:"store,omitempty" jsonschema:"the database name; consumers with the same store share a database"`
 	Name    string          `json:"name,omitempty" jsonschema:"the consumer's name on the broker"`
 
-	brokers.Settings `json:"-"` // the product's own keys
+	brokers.Settings `json:"-"` // broker-specific keys
 }
 
-// Step is one process run in a scenario, one look at the broker, or one act on
-// it.
+// Step is a process, a broker query or a broker action.
 type Step struct {
 	Name         string          `json:"name" jsonschema:"unique in the scenario"`
 	Role         string          `json:"role,omitempty" jsonschema:"the program that the step runs; default: the step's name"`
-	Command      []string        `json:"command,omitempty" jsonschema:"a consumer of one's own, as a command line; a proxy stands between it and the broker"`
-	Env          []string        `json:"env,omitempty" jsonschema:"variables for the command, each NAME=VALUE; ${broker.url}, ${broker.host} and ${broker.port} are the proxy's"`
-	Inspect      string          `json:"inspect,omitempty" jsonschema:"broker: record the broker's numbers here; else a probe, which reads what a command has written: FILE: SELECT key FROM table of SQLite, postgres://USER@HOST/DATABASE: SELECT ..., an http:// address, exec: COMMAND, or sent: what it has published"`
-	Broker       string          `json:"broker,omitempty" jsonschema:"an act on the broker's process: kill, stop, start, restart, pause, resume; cut: the connections of one client; set: its own settings; rewind, skip: whoever reads goes on from the run's first message, or behind the last one"`
+	Command      []string        `json:"command,omitempty" jsonschema:"your consumer's command line; the consumer reaches the broker through a proxy"`
+	Env          []string        `json:"env,omitempty" jsonschema:"variables for the command, each NAME=VALUE; ${broker.url}, ${broker.host} and ${broker.port} point to the proxy"`
+	Inspect      string          `json:"inspect,omitempty" jsonschema:"broker: record the broker's state; or a probe that reads a command's results: FILE: SELECT key FROM table (SQLite), postgres://USER@HOST/DATABASE: SELECT ..., an http:// address, exec: COMMAND, or sent (the messages that the command published)"`
+	Broker       string          `json:"broker,omitempty" jsonschema:"a broker action: kill, stop, start, restart, pause or resume the process; disconnect or connect its network; cut a client's connections; set broker settings; rewind the consumers to the run's first message, or skip past the last message"`
 	Client       string          `json:"client,omitempty" jsonschema:"the step whose connections are cut"`
-	Changes      []string        `json:"settings,omitempty" jsonschema:"what the act set changes, each NAME=VALUE in the broker's own words; some count from its next start only"`
-	Background   bool            `json:"background,omitempty" jsonschema:"the next step does not wait for this one to end"`
-	WhileRunning bool            `json:"while-running,omitempty" jsonschema:"an inspecting step that does not wait for the consumers to end"`
-	After        *Condition      `json:"after,omitempty" jsonschema:"when the step starts; default: when the step before it ended"`
-	Until        *Until          `json:"until,omitempty" jsonschema:"when a consumer ends before the destination is drained"`
-	Timeout      source.Duration `json:"timeout,omitempty" jsonschema:"bounds this step; default: the scenario's"`
-	Producer     Producer        `json:"producer,omitempty" jsonschema:"settings for this step alone"`
-	Consumer     Consumer        `json:"consumer,omitempty" jsonschema:"settings for this step alone"`
+	Changes      []string        `json:"settings,omitempty" jsonschema:"the broker settings that set changes, each NAME=VALUE; some take effect only after a restart"`
+	Background   bool            `json:"background,omitempty" jsonschema:"the next step does not wait for this step to end"`
+	WhileRunning bool            `json:"while-running,omitempty" jsonschema:"inspect without waiting for the consumers to end"`
+	After        *Condition      `json:"after,omitempty" jsonschema:"when the step starts; default: when the previous step has ended"`
+	Until        *Until          `json:"until,omitempty" jsonschema:"ends a consumer before the destination is drained"`
+	Timeout      source.Duration `json:"timeout,omitempty" jsonschema:"time limit for this step; default: the scenario's timeout"`
+	Producer     Producer        `json:"producer,omitempty" jsonschema:"settings for this step only"`
+	Consumer     Consumer        `json:"consumer,omitempty" jsonschema:"settings for this step only"`
 	Store        string          `json:"store,omitempty" jsonschema:"the database that inspect-db reads"`
 	Halt         *Halt           `json:"halt,omitempty" jsonschema:"the role ends at a checkpoint"`
 	Hold         *Hold           `json:"hold,omitempty" jsonschema:"the role waits at a checkpoint"`
 	Freeze       *Hold           `json:"freeze,omitempty" jsonschema:"the role's process is stopped at a checkpoint"`
 	Fail         *Fail           `json:"fail,omitempty" jsonschema:"the role's handler returns an error at a checkpoint"`
 
-	Hand *Where `json:"-"` // where a hand decides; see Change
+	Hand *Where `json:"-"` // the interactive stop; see Change
 }
 
 // Where says at which checkpoint and for which message a fault strikes.
 type Where struct {
 	At      gate.Checkpoint `json:"at" jsonschema:"the checkpoint"`
 	Message string          `json:"message,omitempty" jsonschema:"a fixture's name"`
-	Arrival int             `json:"arrival,omitempty" jsonschema:"which arrival there in this process, from 1; counted among those of message if both are given"`
+	Arrival int             `json:"arrival,omitempty" jsonschema:"strike at the n-th arrival of this process at the checkpoint, from 1; with message, only arrivals of that message count"`
 }
 
 // Halt ends a role at a checkpoint.
 type Halt struct {
 	Where  `json:",inline"`
 	Moment `json:",inline"`
-	How    string          `json:"how,omitempty" jsonschema:"exit (default): os.Exit(137); kill: SIGKILL; term: SIGTERM, then the role goes on; term-kill: SIGTERM, then SIGKILL without letting it go on; cut: a command loses its connections"`
-	When   *Condition      `json:"when,omitempty" jsonschema:"the role waits until this holds, then ends"`
-	Write  int             `json:"write,omitempty" jsonschema:"of a command at after-delivery: it ends when it has changed a file, or sent something to somebody else than the broker, so many times after that"`
-	Delay  source.Duration `json:"delay,omitempty" jsonschema:"of a command at after-delivery: it ends so long after that, where no write can be waited for; at after-ack: its first write to disk takes so long, so that an acknowledgement that does not wait for the work comes first"`
+	How    string          `json:"how,omitempty" jsonschema:"exit (default): os.Exit(137); kill: SIGKILL; term: SIGTERM, then the role continues; term-kill: SIGTERM, then SIGKILL at the checkpoint; cut: a command loses its connections"`
+	When   *Condition      `json:"when,omitempty" jsonschema:"the role waits for this condition, then ends"`
+	Write  int             `json:"write,omitempty" jsonschema:"for a command at after-delivery: halt at the n-th write after the delivery; a write changes a file or sends data to a server other than the broker"`
+	Delay  source.Duration `json:"delay,omitempty" jsonschema:"for a command at after-delivery: halt this long after the delivery, if writes cannot be traced; at after-ack: delay the first disk write by this long, so that an early acknowledgement overtakes the write"`
 }
 
 // Hold keeps a role, or its whole process, at a checkpoint.
 type Hold struct {
 	Where `json:",inline"`
-	Until *Condition `json:"until,omitempty" jsonschema:"when it is let go; default: never"`
+	Until *Condition `json:"until,omitempty" jsonschema:"when the role is released; default: never"`
 }
 
 // Fail makes a role's handler return an error at a checkpoint.
@@ -115,22 +114,22 @@ type Fail struct {
 	Times int `json:"times,omitempty" jsonschema:"how often, beginning with the first match; default 1"`
 }
 
-// Until ends a consumer by a count.
+// Until ends a consumer after a number of deliveries.
 type Until struct {
 	Received int `json:"received" jsonschema:"deliveries handled"`
 }
 
-// Condition is something that the runner can see: what a step did, or one of
-// the broker's numbers. It never speaks of time.
+// Condition is an observable fact about a step or the broker's state. Conditions never depend on
+// time.
 type Condition struct {
-	Step       source.Names    `json:"step,omitempty" jsonschema:"one step or several, all of which must have done it"`
-	Checkpoint gate.Checkpoint `json:"checkpoint,omitempty" jsonschema:"the step stands or stood at this checkpoint"`
-	Status     string          `json:"status,omitempty" jsonschema:"the step has logged this word"`
+	Step       source.Names    `json:"step,omitempty" jsonschema:"a step or a list of steps; all must meet the condition"`
+	Checkpoint gate.Checkpoint `json:"checkpoint,omitempty" jsonschema:"the step has reached this checkpoint"`
+	Status     string          `json:"status,omitempty" jsonschema:"the step has logged this status"`
 	Exit       string          `json:"exit,omitempty" jsonschema:"the step has ended with this code, or any"`
 	Message    string          `json:"message,omitempty" jsonschema:"a fixture's name"`
 	Count      int             `json:"count,omitempty" jsonschema:"how often; default 1"`
-	Broker     string          `json:"broker,omitempty" jsonschema:"one of the broker's numbers, such as depth"`
-	Is         *int64          `json:"is,omitempty" jsonschema:"the value that the broker's number must have"`
+	Broker     string          `json:"broker,omitempty" jsonschema:"a figure of the broker's state, like depth"`
+	Is         *int64          `json:"is,omitempty" jsonschema:"the value that the figure must have"`
 }
 
 // The roles that a step can run.
@@ -139,13 +138,13 @@ const (
 	RoleProducer  = "producer"
 	RoleConsumer  = "consumer"
 	RoleProgram   = "program"     // a user's consumer: the role of every step with a command
-	RoleRelay     = "relay"       // sends what the producers' outbox holds
-	RoleReconcile = "reconcile"   // sends what the producers have and the consumers lack
-	RoleArchive   = "archive"     // takes the dedupe markers away, as a job does when they are old enough
-	RoleRedrive   = "redrive"     // puts the dead letters back to where the consumer reads
-	RoleOutput    = "read-output" // reads what the consumers have sent on
+	RoleRelay     = "relay"       // sends the messages in the producers' outbox
+	RoleReconcile = "reconcile"   // resends the orders that the consumers lack
+	RoleArchive   = "archive"     // deletes the dedupe markers, like a retention job
+	RoleRedrive   = "redrive"     // moves dead letters back to the destination
+	RoleOutput    = "read-output" // reads the messages that the consumers published
 	RoleInspectDB = "inspect-db"
-	RoleTools     = "inspect-tools" // asks the broker's own tools
+	RoleTools     = "inspect-tools" // queries the broker's admin tools
 )
 
 // Roles lists the programs that a step can run.
@@ -159,23 +158,22 @@ const (
 	HowKill     = "kill"
 	HowTerm     = "term"
 	HowTermKill = "term-kill"
-	HowCut      = "cut" // of a command: its connections break, and it is started again if that ends it
+	HowCut      = "cut" // breaks a command's connections; the command is restarted if it exits
 )
 
-// What a consumer does with its marker in Redis when the work fails.
+// The values of on-error.
 const (
 	KeepMarker   = "keep"
 	DeleteMarker = "delete"
 )
 
-// DefaultTimeout bounds a run whose files name no timeout.
+// DefaultTimeout applies to scenarios without a timeout.
 const DefaultTimeout = 60 * time.Second
 
-// DefaultStore is the name of the database of a scenario that names none.
+// DefaultStore is the default name of the consumers' database.
 const DefaultStore = "orders"
 
-// RoleName is the program the step runs; empty for a look at the broker and for
-// an act on it.
+// RoleName returns the step's role, or "" for a broker query or action.
 func (s Step) RoleName() string {
 	switch {
 	case s.Inspect == InspectBroker, s.Broker != "":
@@ -200,7 +198,7 @@ func (s Step) LoggedRole() string {
 // Consumes reports whether the step runs mqlab's consumer or a user's program.
 func (s Step) Consumes() bool { return s.RoleName() == RoleConsumer || s.RoleName() == RoleProgram }
 
-// Sends reports whether the step gives consumers something to do.
+// Sends reports whether the step publishes to the destination.
 func (s Step) Sends() bool { return s.Produces() || s.RoleName() == RoleRedrive }
 
 // Produces reports whether the step sends messages of the lab.
@@ -208,18 +206,21 @@ func (s Step) Produces() bool {
 	return slices.Contains([]string{RoleProducer, RoleRelay, RoleReconcile}, s.RoleName())
 }
 
-// Inspects reports whether the step looks at what the consumers left behind.
+// Inspects reports whether the step reads the consumers' results or the broker's state.
 func (s Step) Inspects() bool {
 	return s.Inspect != "" || s.RoleName() == RoleInspectDB || s.RoleName() == RoleTools
 }
 
-// InspectBroker is the inspection of the broker's numbers; any other is a probe.
+// InspectBroker is the value of inspect that records the broker's state. Any other value is a
+// probe.
 const InspectBroker = "broker"
 
-// Foreign reports whether a program of somebody else's takes part. It knows the
-// destination by its plain name, which is therefore no run's own.
+// Foreign reports whether the scenario runs a user's program. That program uses the destination's
+// plain name, so the name gets no run suffix.
 func (sc *Scenario) Foreign() bool {
-	return sc.Test != nil || slices.ContainsFunc(sc.Steps, func(s Step) bool { return s.RoleName() == RoleProgram })
+	return sc.Test != nil || slices.ContainsFunc(sc.Steps, func(s Step) bool {
+		return s.RoleName() == RoleProgram
+	})
 }
 
 // Disturbed reports whether any step has a fault.
@@ -227,7 +228,7 @@ func (sc *Scenario) Disturbed() bool {
 	return slices.ContainsFunc(sc.Steps, func(s Step) bool { return len(s.Faults()) > 0 })
 }
 
-// Probe is how the data that commands have written is read; empty if no step does.
+// Probe returns the first probe among the steps, or "".
 func (sc *Scenario) Probe() string {
 	for _, s := range sc.Steps {
 		if s.Inspect != "" && s.Inspect != InspectBroker {
@@ -237,26 +238,26 @@ func (sc *Scenario) Probe() string {
 	return ""
 }
 
-// The acts that are not about the broker's process.
+// The broker actions that leave the broker's process alone.
 const (
-	Cut    = "cut"    // breaks the connections of one client
+	Cut    = "cut"    // breaks a client's connections
 	Set    = "set"    // changes the broker's own settings
-	Rewind = "rewind" // the readers go on from the run's first message
-	Skip   = "skip"   // the readers go on behind the last message
+	Rewind = "rewind" // consumers resume at the run's first message
+	Skip   = "skip"   // consumers resume after the last message
 )
 
-// acts lists every act, those on the process first.
+// actNames lists all broker actions, process actions first.
 func actNames() []string { return append(texts(brokers.Acts()), Cut, Set, Rewind, Skip) }
 
-// OwnBroker reports whether the scenario does something to the broker's process or to its
-// settings, so that it must be the run's own.
+// OwnBroker reports whether the scenario needs a dedicated broker because a step acts on the
+// broker's process or settings.
 func (sc *Scenario) OwnBroker() bool {
 	return sc.Test.restartsBroker() || slices.ContainsFunc(sc.Steps, func(s Step) bool {
 		return s.Broker == Set || slices.Contains(brokers.Acts(), brokers.Act(s.Broker))
 	})
 }
 
-// ConsumerOf is the scenario's consumer with the step's own settings over it.
+// ConsumerOf returns the scenario's consumer settings with the step's overrides.
 func (sc *Scenario) ConsumerOf(s Step) Consumer {
 	own, all := s.Consumer, sc.Consumer
 	return Consumer{
@@ -266,12 +267,12 @@ func (sc *Scenario) ConsumerOf(s Step) Consumer {
 		TTL:      cmp.Or(own.TTL, all.TTL, source.Duration(source.MaxDuration)),
 		Store:    cmp.Or(own.Store, all.Store, DefaultStore),
 		Name:     cmp.Or(own.Name, all.Name, "consumer-1"),
-		Settings: under(all.Settings, own.Settings),
+		Settings: merged(all.Settings, own.Settings),
 	}
 }
 
-// under are the settings of a scenario with those of a step over them.
-func under(all, own brokers.Settings) brokers.Settings {
+// merged returns a copy of all, overridden by own.
+func merged(all, own brokers.Settings) brokers.Settings {
 	all = maps.Clone(all)
 	if all == nil {
 		all = brokers.Settings{}
@@ -280,25 +281,32 @@ func under(all, own brokers.Settings) brokers.Settings {
 	return all
 }
 
-// DestinationOf is the destination with who reads it, in names of one run.
+// DestinationOf returns the destination with its consumer group and the run's name suffix.
 func (sc *Scenario) DestinationOf(run string) brokers.Destination {
 	d := sc.Destination
-	d.Group, d.Suffix = cmp.Or(sc.Consumer.Settings["group"], sc.Consumer.Settings["subscription"]), run
+	d.Group = cmp.Or(sc.Consumer.Settings["group"], sc.Consumer.Settings["subscription"])
+	d.Suffix = run
 	if sc.Foreign() {
 		d.Suffix = ""
 	}
 	return d
 }
 
-// ReaderOf is what a consumer step asks of the broker.
+// ReaderOf returns the driver options for a consumer step.
 func (sc *Scenario) ReaderOf(s Step) brokers.ConsumerOptions {
 	c, plan, i := sc.ConsumerOf(s), sc.Plan(), sc.Index(s.Name)
 	together := func(o Step) bool { return o.Consumes() && plan.together(i, sc.Index(o.Name)) }
-	return brokers.ConsumerOptions{Consumer: c.Name, Prefetch: max(1, c.Int("prefetch")), Pod: c.Store, Attempts: sc.Destination.Attempts(),
-		Alone: !slices.ContainsFunc(sc.Steps, together), Settings: c.Settings}
+	return brokers.ConsumerOptions{
+		Consumer: c.Name,
+		Prefetch: max(1, c.Int("prefetch")),
+		Pod:      c.Store,
+		Attempts: sc.Destination.Attempts(),
+		Alone:    !slices.ContainsFunc(sc.Steps, together),
+		Settings: c.Settings,
+	}
 }
 
-// ProducerOf is the scenario's producer with the step's own settings over it.
+// ProducerOf returns the scenario's producer settings with the step's overrides.
 func (sc *Scenario) ProducerOf(s Step) Producer {
 	p := sc.Producer
 	if len(p.Messages) == 0 {
@@ -310,11 +318,11 @@ func (sc *Scenario) ProducerOf(s Step) Producer {
 	p.Design = cmp.Or(s.Producer.Design, p.Design, DefaultProducer)
 	p.RelayID = cmp.Or(s.Producer.RelayID, p.RelayID, StoredID)
 	p.Store = cmp.Or(s.Producer.Store, p.Store, DefaultService)
-	p.Settings = under(p.Settings, s.Producer.Settings)
+	p.Settings = merged(p.Settings, s.Producer.Settings)
 	return p
 }
 
-// StoreOf is the database that an inspect-db step reads.
+// StoreOf returns the database that an inspect-db step reads.
 func (sc *Scenario) StoreOf(s Step) string { return cmp.Or(s.Store, sc.ConsumerOf(Step{}).Store) }
 
 // Step returns the step of that name.
@@ -325,8 +333,8 @@ func (sc *Scenario) Step(name string) (Step, bool) {
 	return Step{}, false
 }
 
-// failing are the checkpoints of a delivery whose handling has failed, where the
-// consumer decides what becomes of it.
+// failing returns the checkpoints after a handler error, if the consumer rather than the broker
+// handles retries and dead letters.
 func (sc *Scenario) failing() []gate.Checkpoint {
 	switch d := sc.Destination; {
 	case d.DLQ == nil || d.Buries():
@@ -337,15 +345,15 @@ func (sc *Scenario) failing() []gate.Checkpoint {
 	return []gate.Checkpoint{gate.BeforeRetry, gate.BeforeDLQ, gate.AfterDLQ}
 }
 
-// Stops are the checkpoints at which a step has to wait: the article's two for
-// a consumer, and what the scenario names.
+// Stops returns the checkpoints at which a step must wait: those that the scenario names, plus
+// after-delivery and before-ack for mqlab's consumer, as in the article.
 func (sc *Scenario) Stops(s Step) []gate.Checkpoint {
 	var stops []gate.Checkpoint
-	if s.RoleName() == RoleConsumer { // holding an ack hides who acknowledges first
+	if s.RoleName() == RoleConsumer { // not for a user's program: holding its ack would hide an early ack
 		stops = append(stops, gate.AfterDelivery, gate.BeforeAck)
 	}
 	for _, f := range s.Faults() {
-		if f.At == "" { // a hand's
+		if f.At == "" { // an interactive stop at every checkpoint
 			stops = slices.Concat(stops, Designs()[sc.ConsumerOf(s).Design].First, sc.failing())
 			continue
 		}
@@ -357,7 +365,8 @@ func (sc *Scenario) Stops(s Step) []gate.Checkpoint {
 			waits = append(waits, f.Until)
 		}
 		for _, c := range waits {
-			if c != nil && c.Checkpoint != "" && slices.Contains(c.Step, s.Name) {
+			awaitsStep := c != nil && c.Checkpoint != "" && slices.Contains(c.Step, s.Name)
+			if awaitsStep {
 				stops = append(stops, c.Checkpoint)
 			}
 		}

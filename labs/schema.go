@@ -14,8 +14,7 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// Schema is the JSON Schema of a scenario. It comes from the struct that the file
-// is read into, and from the drivers' tables of keys.
+// Schema returns the JSON Schema of a scenario, derived from Scenario and the drivers' keys.
 func Schema(drivers ...brokers.Driver) ([]byte, error) {
 	text := &jsonschema.Schema{Type: "string"}
 	s, err := jsonschema.For[Scenario](&jsonschema.ForOptions{TypeSchemas: map[reflect.Type]*jsonschema.Schema{
@@ -27,13 +26,13 @@ func Schema(drivers ...brokers.Driver) ([]byte, error) {
 	}
 	enumerate(s)
 	for _, d := range drivers {
-		own(s, d)
+		addDriverKeys(s, d)
 	}
 	return json.MarshalIndent(s, "", "  ")
 }
 
-// own adds the keys that a product has, in every place where they can stand.
-func own(s *jsonschema.Schema, d brokers.Driver) {
+// addDriverKeys adds a broker's keys to the scenario and to its steps.
+func addDriverKeys(s *jsonschema.Schema, d brokers.Driver) {
 	for _, k := range d.Keys() {
 		parts := strings.Split(k.Name, ".")
 		name := parts[len(parts)-1]
@@ -58,7 +57,9 @@ func own(s *jsonschema.Schema, d brokers.Driver) {
 			case brokers.Word:
 				p.Enum = Enum(k.Words)
 			case brokers.Number:
-				p.Type, p.Minimum, p.Maximum = "integer", jsonschema.Ptr(float64(k.Min)), jsonschema.Ptr(float64(k.Max))
+				p.Type = "integer"
+				p.Minimum = jsonschema.Ptr(float64(k.Min))
+				p.Maximum = jsonschema.Ptr(float64(k.Max))
 			case brokers.Truth:
 				p.Type = "boolean"
 			case brokers.Length:
@@ -70,8 +71,7 @@ func own(s *jsonschema.Schema, d brokers.Driver) {
 
 const durationPattern = `^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$`
 
-// enumerate adds the words that the checker knows, and the bounds of numbers
-// and names.
+// enumerate adds the enums and limits that the checker enforces.
 func enumerate(s *jsonschema.Schema) {
 	checkpoints := Enum(append(texts(gate.Checkpoints()), "before-offset-commit"))
 	s.Properties["requires"].Items.Enum = Enum(brokers.Capabilities())
@@ -133,7 +133,7 @@ func condition(c *jsonschema.Schema, checkpoints []any) {
 
 func named(s *jsonschema.Schema) { s.Pattern, s.MaxLength = kebab.String(), jsonschema.Ptr(maxName) }
 
-// Enum are words as the enum of a schema.
+// Enum converts strings to a schema enum.
 func Enum[T ~string](list []T) []any {
 	var out []any
 	for _, w := range list {

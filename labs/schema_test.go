@@ -12,7 +12,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
 )
 
-// schemaOf is a schema, as `mqlab schema` prints it, ready to validate.
+// schemaOf prepares the output of `mqlab schema` for validation.
 func schemaOf(t *testing.T) *jsonschema.Resolved {
 	t.Helper()
 	b, err := Schema(rabbitmq.Driver{})
@@ -30,7 +30,7 @@ func schemaOf(t *testing.T) *jsonschema.Resolved {
 	return r
 }
 
-// validate reads a YAML text as JSON and holds it against a schema.
+// validate checks a YAML text against a schema.
 func validate(t *testing.T, r *jsonschema.Resolved, text string) error {
 	t.Helper()
 	b, err := yaml.YAMLToJSON([]byte(text))
@@ -44,7 +44,7 @@ func validate(t *testing.T, r *jsonschema.Resolved, text string) error {
 	return r.Validate(v)
 }
 
-// Schema and decoder (with the check behind it) take and refuse the same.
+// The schema accepts the same files as Decode and Check.
 func TestSchemaOfScenario(t *testing.T) {
 	t.Parallel()
 	r := schemaOf(t)
@@ -132,7 +132,7 @@ func TestSchemaOfShippedLabs(t *testing.T) {
 	}
 }
 
-// Every key of the scenario says what it is for.
+// Every scenario key has a description.
 func TestSchemaDescribesItsKeys(t *testing.T) {
 	t.Parallel()
 	b, err := Schema(rabbitmq.Driver{})

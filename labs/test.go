@@ -10,8 +10,8 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// Test takes the place of a scenario's steps. The engine of `mqlab test` runs it: a baseline
-// run, the faults, and a last look.
+// Test replaces a scenario's steps. The engine of `mqlab test` performs a baseline run, the
+// faults, and a final probe.
 type Test struct {
 	Command []string    `json:"command" jsonschema:"the program and its arguments"`
 	Env     []string    `json:"env,omitempty" jsonschema:"variables for the program, each NAME=VALUE"`
@@ -19,7 +19,7 @@ type Test struct {
 	Faults  []Injection `json:"faults,omitempty" jsonschema:"the faults, in order; the instance that recovers from a fault gets the next fault"`
 }
 
-// Injection is one fault of a test, with its messages.
+// Injection is a fault of a test, with its messages.
 type Injection struct {
 	Name      string `json:"name,omitempty" jsonschema:"the fault's name in reports"`
 	Messages  int    `json:"messages,omitempty" jsonschema:"how many messages the program gets at once; default 1"`
@@ -47,7 +47,7 @@ type Strike struct {
 	How      string          `json:"how,omitempty" jsonschema:"kill (default); term: SIGTERM to the main process; term-group: SIGTERM to all processes; cut: the connections break; freeze: a second instance takes over, then the first continues; twin: a second instance joins; restart-broker; rewind: the group reads the messages again"`
 }
 
-// The ways to strike that only a test has.
+// The fault actions that only a test supports.
 const (
 	HowTermGroup     = "term-group"
 	HowFreeze        = "freeze"
@@ -59,7 +59,7 @@ func strikeNames() []string {
 	return []string{HowKill, HowTerm, HowTermGroup, HowCut, HowFreeze, HowTwin, HowRestartBroker, Rewind}
 }
 
-// Place returns the place in the program's line of moments.
+// Place returns the strike's position in the program's sequence of moments.
 func (s Strike) Place() moment.Place {
 	return moment.Place{Pattern: cmp.Or(s.Before, s.After), Nth: s.Nth, Since: s.Since, Late: s.Acked}
 }
@@ -77,33 +77,41 @@ func (s Strike) String() string {
 }
 
 func (t *Test) restartsBroker() bool {
-	return t != nil && slices.ContainsFunc(t.Faults, func(f Injection) bool { return f.Halt.How == HowRestartBroker })
+	return t != nil && slices.ContainsFunc(t.Faults, func(f Injection) bool {
+		return f.Halt.How == HowRestartBroker
+	})
 }
 
 // The limits of a test.
 const (
-	maxInjected = 1000 // messages of one fault
+	maxInjected = 1000 // messages per fault
 	maxPattern  = 5000 // bytes in the name of a moment
 )
 
 func (c *checker) test(t *Test) {
 	c.refuse(len(c.sc.Steps) > 0, "$.steps", "a lab has steps or a test, not both")
-	c.refuse(c.sc.made() == "", "$.test", "a test requires `message` or `send`")
+	c.refuse(c.sc.template() == "", "$.test", "a test requires `message` or `send`")
 	c.refuse(c.sc.Count != 0, "$.count", "count cannot be combined with test: set `messages` in each fault")
-	c.refuse(c.lab.Expected != source.File{}, "$.test", "a test expects every message to be handled once: remove %s", c.lab.Expected.Path)
+	c.refuse(c.lab.Expected != source.File{},
+		"$.test", "a test expects every message to be handled once: remove %s", c.lab.Expected.Path)
 	c.refuse(len(t.Command) == 0 || t.Command[0] == "", "$.test.command", "the command is empty")
 	c.refuse(hasPassword(t.Probe), "$.test.probe", noPassword)
 	c.refuse(!isProbe(t.Probe), "$.test.probe", "a probe is %s", ProbeForms)
 	for i, variable := range t.Env {
-		c.refuse(strings.Index(variable, "=") < 1, fmt.Sprintf("$.test.env[%d]", i), "env: %q is not NAME=VALUE", variable)
+		c.refuse(strings.Index(variable, "=") < 1,
+			fmt.Sprintf("$.test.env[%d]", i), "env: %q is not NAME=VALUE", variable)
 	}
 	for i, f := range t.Faults {
 		at, h := fmt.Sprintf("$.test.faults[%d]", i), f.Halt
-		c.refuse(min(f.Messages, f.Meanwhile) < 0 || max(f.Messages, f.Meanwhile) > maxInjected, at, "messages and meanwhile must be between 0 and %d", maxInjected)
-		c.refuse(c.sc.Destination.Topic == "" && (f.NewGroup || h.How == Rewind), at, "new-group and rewind require a topic")
+		c.refuse(min(f.Messages, f.Meanwhile) < 0 || max(f.Messages, f.Meanwhile) > maxInjected,
+			at, "messages and meanwhile must be between 0 and %d", maxInjected)
+		lacksTopic := c.sc.Destination.Topic == "" && (f.NewGroup || h.How == Rewind)
+		c.refuse(lacksTopic, at, "new-group and rewind require a topic")
 		at += ".halt"
-		c.refuse((h.Before == "") == (h.After == ""), at, "halt requires either `before` or `after`, such as `before: COMMIT`")
-		c.refuse(h.After != "" && h.After != moment.Ack && h.Delay == 0, at+".after", "`after` requires `delay`, except for `after: ack`")
+		c.refuse((h.Before == "") == (h.After == ""),
+			at, "halt requires either `before` or `after`, such as `before: COMMIT`")
+		lacksDelay := h.After != "" && h.After != moment.Ack && h.Delay == 0
+		c.refuse(lacksDelay, at+".after", "`after` requires `delay`, except for `after: ack`")
 		c.refuse(h.After == "" && h.Delay != 0, at+".delay", "`delay` requires `after`")
 		c.refuse(h.Starting && !f.Fresh, at+".starting", "`starting` requires `fresh: true`")
 		c.oneOf(at+".how", "way to strike", h.How, strikeNames())
@@ -113,7 +121,8 @@ func (c *checker) test(t *Test) {
 
 func (c *checker) moment(at string, p moment.Place) {
 	c.refuse(p.Nth < 0, at+".nth", "nth counts from 1")
-	c.refuse(max(len(p.Pattern), len(p.Since)) > maxPattern, at, "the name of a moment must not be longer than %d bytes", maxPattern)
+	c.refuse(max(len(p.Pattern), len(p.Since)) > maxPattern,
+		at, "the name of a moment must not be longer than %d bytes", maxPattern)
 }
 
 // haltAtMoment checks the keys that name a moment in a step's halt.
@@ -123,8 +132,10 @@ func (c *checker) haltAtMoment(at string, s Step) {
 		return
 	}
 	c.refuse(h.Before == "", at, "`nth` and `since` require `before`")
-	c.refuse(s.RoleName() != RoleProgram, at+".before", "`before` requires `command`; a role halts at a checkpoint, such as `at: before-commit`")
-	c.refuse(h.At != "" || h.Write != 0 || h.Delay != 0, at, "`before` cannot be combined with `at`, `write` or `delay`")
+	c.refuse(s.RoleName() != RoleProgram, at+".before",
+		"`before` requires `command`; a role halts at a checkpoint, such as `at: before-commit`")
+	conflicts := h.At != "" || h.Write != 0 || h.Delay != 0
+	c.refuse(conflicts, at, "`before` cannot be combined with `at`, `write` or `delay`")
 	c.refuse(h.How == HowCut, at+".how", "a step's connections are cut at a checkpoint, such as `at: before-ack`")
 	c.refuse(h.Before == moment.Delivery, at+".before", "a step halts before a delivery with `at: after-delivery`")
 	c.moment(at, Strike{Moment: h.Moment}.Place())

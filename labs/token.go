@@ -2,20 +2,17 @@ package labs
 
 import (
 	"fmt"
-	"strings"
+	"regexp"
 
 	"github.com/mqlab/mqlab/gate"
 )
 
-// Token names one arrival in the log: STEP-PID-CHECKPOINT-MESSAGE-N. Role and
-// runner build it alike, so that the runner can wait for the line.
+var unsafeInToken = regexp.MustCompile(`[^A-Za-z0-9_.-]`)
+
+// Token identifies an arrival in the log: STEP-PID-CHECKPOINT-MESSAGE-N. The role and the runner
+// compute the same token, so the runner can wait for the line.
 func Token(step string, pid int, a gate.Arrival) string {
-	message := strings.Map(func(r rune) rune {
-		if r >= '0' && r <= '9' || r >= 'A' && r <= 'Z' || r >= 'a' && r <= 'z' || strings.ContainsRune("_.-", r) {
-			return r
-		}
-		return '_'
-	}, a.Message)
+	message := unsafeInToken.ReplaceAllString(a.Message, "_")
 	if message == "" {
 		message = "none"
 	}

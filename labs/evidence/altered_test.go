@@ -13,7 +13,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// A log that is not what the runner saw is told apart, line by line.
+// A log that differs from the recorded digests is detected, line by line.
 func TestAltered(t *testing.T) {
 	t.Parallel()
 	const log = "[setup] product=rabbitmq lab=basic status=prepared\n[setup] product=rabbitmq lab=basic status=seeded\n"
@@ -26,7 +26,7 @@ func TestAltered(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			dir := filepath.Join(t.TempDir(), "a [b]") // a glob would stumble
+			dir := filepath.Join(t.TempDir(), "a [b]") // would break a glob
 			if err := os.Mkdir(dir, 0o755); err != nil {
 				t.Fatal(err)
 			}
@@ -58,7 +58,7 @@ func TestAltered(t *testing.T) {
 	}
 }
 
-// A run is judged with what it was run with, whatever the catalogue says now.
+// A run is judged by its recorded files, not by the current catalogue.
 func TestRecordedLab(t *testing.T) {
 	t.Parallel()
 	c := labs.NewCatalogue(fstest.MapFS{"rabbitmq/consumer-crash.yaml": {Data: []byte("x: {exit: consumer-run1, want: 137}")}})
@@ -89,6 +89,6 @@ func TestReadLineThatIsTooLong(t *testing.T) {
 	t.Parallel()
 	text := "[consumer] a=" + strings.Repeat("x", MaxLine)
 	if l := ReadLine("s", "s.out.txt", 1, text); l.Own() || l.Text != text || l.Broken != nil {
-		t.Error("a line that is too long is foreign, and whole")
+		t.Error("an overlong line must be foreign and kept whole")
 	}
 }

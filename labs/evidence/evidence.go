@@ -15,8 +15,8 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// Folder is that of one run while it is written. It belongs to the
-// goroutine that runs the lab.
+// Folder is a run folder that is being written. Only the goroutine that runs the lab may use a
+// Folder.
 type Folder struct {
 	Record Record
 	dir    string // ends in .partial until Seal
@@ -25,28 +25,46 @@ type Folder struct {
 	watch  func(Moment)
 }
 
-// New makes ROOT/PRODUCT/LAB/TIME-RUN.partial. watch is called with each moment
-// as it is noted; it may be nil.
+// New creates ROOT/PRODUCT/LAB/TIME-RUN.partial. If watch is not nil, Note calls watch with each
+// moment.
 func New(root string, l *labs.Lab, run string, started time.Time, watch func(Moment)) (*Folder, error) {
 	parent := filepath.Join(root, l.Product, l.Name)
 	dir := filepath.Join(parent, started.UTC().Format("20060102T150405Z")+"-"+run+Partial)
 	if err := os.MkdirAll(dir, 0o777); err != nil {
-		return nil, fmt.Errorf("make the run folder: %w", err)
+		return nil, fmt.Errorf("create the run folder: %w", err)
 	}
-	e := &Folder{dir: dir, watch: watch, latest: filepath.Join(parent, "latest"), Replay: Replay{Schema: RecordSchema, Run: run},
-		Record: Record{Schema: RecordSchema, Run: run, Product: l.Product, Lab: l.Name, Started: started.UTC(), Scenario: l.File, Expected: l.Expected, Changed: l.Changed, First: l.First,
-			Fixtures: map[string]string{}, Steps: []StepRecord{}, Faults: []FaultRecord{}, States: []StateRecord{}}}
+	e := &Folder{
+		dir:    dir,
+		watch:  watch,
+		latest: filepath.Join(parent, "latest"),
+		Replay: Replay{Schema: RecordSchema, Run: run},
+		Record: Record{
+			Schema:   RecordSchema,
+			Run:      run,
+			Product:  l.Product,
+			Lab:      l.Name,
+			Started:  started.UTC(),
+			Scenario: l.File,
+			Expected: l.Expected,
+			Changed:  l.Changed,
+			First:    l.First,
+			Fixtures: map[string]string{},
+			Steps:    []StepRecord{},
+			Faults:   []FaultRecord{},
+			States:   []StateRecord{},
+		},
+	}
 	for name, f := range l.Fixtures {
 		e.Record.Fixtures[name] = string(f.Body)
 	}
-	// A first record, so that a folder whose run was killed says what it was.
+	// Write the record now, so that the folder of a killed run can be identified.
 	if _, err := e.writeJSON(RecordFile, e.Record); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
 	return e, nil
 }
 
-// Dir is the folder as it is called now.
+// Dir returns the folder's current path.
 func (e *Folder) Dir() string { return e.dir }
 
 // Note adds a moment and returns its number.
@@ -67,11 +85,18 @@ func (e *Folder) Line(l LogLine) { e.LineAt(l, time.Now()) }
 
 // LineAt adds a log line that was seen at an earlier time.
 func (e *Folder) LineAt(l LogLine, seen time.Time) {
-	e.Note(Moment{Time: seen.UTC(), Kind: "line", Step: l.Step, File: l.File, Line: l.Number, SHA256: lineDigest(l.Text),
-		Content: strings.ToValidUTF8(l.Text[:min(len(l.Text), MaxLine)], "\uFFFD")})
+	e.Note(Moment{
+		Time:    seen.UTC(),
+		Kind:    "line",
+		Step:    l.Step,
+		File:    l.File,
+		Line:    l.Number,
+		SHA256:  lineDigest(l.Text),
+		Content: strings.ToValidUTF8(l.Text[:min(len(l.Text), MaxLine)], "\uFFFD"),
+	})
 }
 
-// State adds the broker's answer, or that there was none.
+// State records the broker's state, or the error of the query.
 func (e *Folder) State(r StateRecord, s brokers.State, err error) {
 	m := Moment{Kind: "state", Step: r.Step, Checkpoint: r.Checkpoint, Message: r.Message, Key: r.Key}
 	if err != nil {
@@ -79,12 +104,12 @@ func (e *Folder) State(r StateRecord, s brokers.State, err error) {
 	} else {
 		r.State, m.State = &s, &s
 	}
-	r.Time = time.Now().UTC() // the answer's; State.Took says how long before it was asked
+	r.Time = time.Now().UTC() // when the answer arrived; State.Took is the latency
 	r.Seq = e.Note(m)
 	e.Record.States = append(e.Record.States, r)
 }
 
-// Spoil adds a reason why nothing can be concluded, once.
+// Spoil records a reason why the run is inconclusive, ignoring duplicates.
 func (e *Folder) Spoil(format string, a ...any) {
 	reason := fmt.Sprintf(format, a...)
 	if !slices.Contains(e.Record.Spoiled, reason) {
@@ -92,7 +117,7 @@ func (e *Folder) Spoil(format string, a ...any) {
 	}
 }
 
-// write puts what is known into the folder, each file whole or not at all.
+// Write saves replay.json and run.json, each atomically.
 func (e *Folder) Write() error {
 	replay, err := e.writeJSON(ReplayFile, e.Replay)
 	e.Record.Replay = digest(string(replay))
@@ -109,7 +134,7 @@ func (e *Folder) writeJSON(name string, v any) ([]byte, error) {
 	return b, e.WriteFile(name, b)
 }
 
-// WriteFile puts a file into the folder: whole and on disk, or not at all.
+// WriteFile writes a file to the folder atomically and durably.
 func (e *Folder) WriteFile(name string, b []byte) (err error) {
 	f, err := os.CreateTemp(e.dir, "."+name+"-*")
 	if err != nil {
@@ -132,18 +157,18 @@ func (e *Folder) WriteFile(name string, b []byte) (err error) {
 	return nil
 }
 
-// Seal gives a complete run its final name and points `latest` to it. The
-// folder of an interrupted run stays partial.
+// Seal gives the folder of a complete run its final name and updates the `latest` link. The folder
+// of an interrupted run stays partial.
 func (e *Folder) Seal() error {
 	if !e.Record.Complete {
 		return nil
 	}
 	final := strings.TrimSuffix(e.dir, Partial)
 	if err := os.Rename(e.dir, final); err != nil {
-		return fmt.Errorf("name the run folder: %w", err)
+		return fmt.Errorf("rename the run folder: %w", err)
 	}
 	e.dir = final
-	// Made beside and renamed, so that two runs at once never find it missing.
+	// Replace the link by renaming, so that concurrent runs always find a link.
 	tmp := e.latest + "-" + e.Record.Run
 	if err := os.Symlink(filepath.Base(final), tmp); err != nil && !errors.Is(err, fs.ErrExist) {
 		return fmt.Errorf("point latest to the run: %w", err)

@@ -2,10 +2,11 @@ package evidence
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
-// Outcome says what became of the messages of one fault.
+// Outcome is the effect of a fault on its messages.
 type Outcome string
 
 // The outcomes of a fault.
@@ -19,7 +20,7 @@ const (
 	NotTried     Outcome = "not tried"
 )
 
-// Finding is the result of one fault of `mqlab test`. Every report is written from findings.
+// Finding is the result of a fault of `mqlab test`. Every report is written from findings.
 type Finding struct {
 	Fault    string    `json:"fault" jsonschema:"the fault's name"`
 	How      string    `json:"how,omitempty" jsonschema:"the action, as in a lab's halt"`
@@ -34,7 +35,7 @@ type Finding struct {
 	Lab      string    `json:"lab,omitempty" jsonschema:"the file that repeats the fault"`
 }
 
-// Handled is the fate of one message.
+// Handled is the result for a single message.
 type Handled struct {
 	ID      string  `json:"id"`
 	Times   int     `json:"times" jsonschema:"how often the probe shows the message"`
@@ -42,7 +43,9 @@ type Handled struct {
 }
 
 // Failed reports whether the fault has shown a defect.
-func (o Outcome) Failed() bool { return o == Lost || o == Duplicated || o == Stuck }
+func (o Outcome) Failed() bool {
+	return slices.Contains([]Outcome{Lost, Duplicated, Stuck}, o)
+}
 
 // With returns the IDs of the messages that have an outcome.
 func (f *Finding) With(o Outcome) (ids []string) {

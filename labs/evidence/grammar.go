@@ -8,18 +8,19 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// maxReasons bounds how many unreadable lines are told.
+// maxReasons limits how many unreadable lines are reported.
 const maxReasons = 50
 
-// Unreadable names lines of ours that are broken, and in a run of ours also words
-// and keys that nobody knows: what they would have said is missing everywhere.
+// Unreadable describes malformed structured lines and, if mqlab recorded the run, unknown status
+// words and keys. Assertions would silently miss these lines.
 func (r *Run) Unreadable() []string {
 	var out []string
 	words := labs.Words()
 	for _, s := range r.Steps {
 		for _, l := range s.Lines {
 			wrong := unreadable(l)
-			if wrong == "" && l.Own() && r.Record != nil {
+			strict := l.Own() && r.Record != nil
+			if wrong == "" && strict {
 				wrong = strange(l, words)
 			}
 			if wrong != "" {
@@ -38,8 +39,9 @@ func unreadable(l LogLine) string {
 		return fmt.Sprintf("cannot be read: %v", l.Broken)
 	}
 	prefix, _, _ := strings.Cut(strings.TrimPrefix(l.Text, "["), "]")
-	if l.Prefix == "" && strings.HasPrefix(l.Text, "[") && slices.Contains(labs.Prefixes(), prefix) {
-		return fmt.Sprintf("is too long to be read: %d bytes", len(l.Text)) // the only reason why ours is taken for foreign
+	looksStructured := strings.HasPrefix(l.Text, "[") && slices.Contains(labs.Prefixes(), prefix)
+	if looksStructured && !l.Own() {
+		return fmt.Sprintf("is too long to be read: %d bytes", len(l.Text)) // the only reason why ReadLine skips a structured line
 	}
 	return ""
 }
@@ -47,7 +49,7 @@ func unreadable(l LogLine) string {
 func strange(l LogLine, words map[string]labs.Word) string {
 	w, ok := words[l.Get("status")]
 	if !ok {
-		return fmt.Sprintf("has a status word that nobody knows: %q", l.Get("status"))
+		return fmt.Sprintf("has an unknown status word: %q", l.Get("status"))
 	}
 	var seen []string
 	for _, p := range l.Pairs {

@@ -16,21 +16,22 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// MaxLine bounds what is parsed of one line, in bytes; a longer one is foreign.
+// MaxLine is the length of the longest line that is parsed, in bytes. Longer lines count as
+// foreign.
 const MaxLine = 256 << 10
 
-// Run is the evidence of one run as the judge reads it.
+// Run is the evidence loaded from a run folder.
 type Run struct {
 	Dir     string
 	Record  *Record // nil for a folder written by another program
 	Product string
 	Lab     string
 	Steps   []StepLog // in the order of the plan; without a record, by name
-	// Altered says which log lines are not those that the runner saw, by the
-	// SHA-256 sums of replay.json; empty where there is no replay.json.
+	// Altered describes the log lines that do not match the SHA-256 sums in replay.json. Altered is
+	// empty for a run that recorded no replay.json.
 	Altered []string
-	// Moments are what the runner saw and did, in its order; of another program's
-	// run the lines in the order of time.
+	// Moments are the runner's events, in order. For another program's run they are the log lines,
+	// sorted by time.
 	Moments []Moment
 }
 
@@ -41,21 +42,21 @@ type StepLog struct {
 	Lines []LogLine
 }
 
-// LogLine is one line of a step's standard output.
+// LogLine is a line of a step's standard output.
 type LogLine struct {
-	labs.Line           // empty when the line is foreign or broken
-	Step      string    // whose it is
+	labs.Line // empty when the line is foreign or broken
+	Step      string
 	File      string    // relative to the run folder
 	Number    int       // from 1
-	Text      string    // without the end of line
-	Broken    error     // one of our own lines that does not follow the grammar
-	Time      time.Time // its timestamp; in a Run, of a line without one that of the line before it
+	Text      string    // without the line ending
+	Broken    error     // the parse error of a malformed structured line
+	Time      time.Time // in a Run, a line without a timestamp inherits the previous line's time
 }
 
-// Own reports whether the line is one of ours and well formed.
+// Own reports whether the line is a well-formed structured line.
 func (l LogLine) Own() bool { return l.Prefix != "" }
 
-// ReadLine parses one line of a step's output.
+// ReadLine parses a line of a step's output.
 func ReadLine(step, file string, number int, text string) LogLine {
 	l := LogLine{Step: step, File: file, Number: number, Text: text}
 	if len(text) > MaxLine {
@@ -65,17 +66,16 @@ func ReadLine(step, file string, number int, text string) LogLine {
 		l.Broken = err
 	} else {
 		l.Line = parsed
-		l.Time, _ = time.Parse(time.RFC3339Nano, l.Get("timestamp")) // the zero time when it cannot be read
+		l.Time, _ = time.Parse(time.RFC3339Nano, l.Get("timestamp")) // zero if invalid
 	}
 	return l
 }
 
-// ErrPartial says that a run folder was never completed.
+// ErrPartial means that a run folder was never completed.
 var ErrPartial = errors.New("the run is not complete")
 
-// LoadRun reads a run folder, also one written by another program, which has
-// logs and no run.json. A folder of a run that did not complete is ErrPartial
-// unless partialToo.
+// LoadRun reads a run folder. A folder written by another program has logs but no run.json. For an
+// incomplete run LoadRun returns ErrPartial, unless partialToo is set.
 func LoadRun(dir string, partialToo bool) (*Run, error) {
 	r := &Run{Dir: dir}
 	var err error
@@ -86,7 +86,8 @@ func LoadRun(dir string, partialToo bool) (*Run, error) {
 		r.Product, r.Lab = r.Record.Product, r.Record.Lab
 	}
 	clean := filepath.Clean(dir)
-	if !partialToo && (strings.HasSuffix(clean, Partial) || r.Record != nil && !r.Record.Complete) {
+	partial := strings.HasSuffix(clean, Partial) || r.Record != nil && !r.Record.Complete
+	if partial && !partialToo {
 		return nil, fmt.Errorf("read the run in %s: %w", dir, ErrPartial)
 	}
 	if err := r.logs(); err != nil {
@@ -98,13 +99,12 @@ func LoadRun(dir string, partialToo bool) (*Run, error) {
 		}
 	}
 	if r.Moments == nil {
-		r.Moments = r.told()
+		r.Moments = r.momentsFromLogs()
 	}
 	return r, r.identify()
 }
 
-// LoadRecord reads the record of a run folder; one that has none is
-// fs.ErrNotExist.
+// LoadRecord reads run.json. The error wraps fs.ErrNotExist if the file is missing.
 func LoadRecord(dir string) (*Record, error) {
 	path := filepath.Join(dir, RecordFile)
 	b, err := os.ReadFile(path)
@@ -121,15 +121,16 @@ func LoadRecord(dir string) (*Record, error) {
 	return r, nil
 }
 
-// compare holds the logs against what the runner saw.
+// compare checks the logs against the digests in replay.json.
 func (r *Run) compare() error {
 	b, err := os.ReadFile(filepath.Join(r.Dir, ReplayFile))
 	missing := errors.Is(err, fs.ErrNotExist)
 	if missing && r.Record.Replay == "" {
-		return nil // a record that another program wrote, or of a run that was killed
+		return nil // another program wrote the record, or the run was killed
 	}
-	if missing || err == nil && r.Record.Replay != "" && digest(string(b)) != r.Record.Replay {
-		r.Altered = append(r.Altered, ReplayFile+" is not that of the run, so nobody can tell whether the logs are")
+	replaced := err == nil && r.Record.Replay != "" && digest(string(b)) != r.Record.Replay
+	if missing || replaced {
+		r.Altered = append(r.Altered, ReplayFile+" is missing or was changed, so the logs cannot be verified")
 		return nil
 	}
 	var replay Replay
@@ -152,12 +153,18 @@ func (r *Run) compare() error {
 	return nil
 }
 
-// told are the moments that the logs alone tell of.
-func (r *Run) told() []Moment {
+func (r *Run) momentsFromLogs() []Moment {
 	var ms []Moment
 	for _, s := range r.Steps {
 		for _, l := range s.Lines {
-			ms = append(ms, Moment{Time: l.Time, Kind: "line", Step: l.Step, File: l.File, Line: l.Number, Content: l.Text})
+			ms = append(ms, Moment{
+				Time:    l.Time,
+				Kind:    "line",
+				Step:    l.Step,
+				File:    l.File,
+				Line:    l.Number,
+				Content: l.Text,
+			})
 		}
 	}
 	slices.SortStableFunc(ms, func(a, b Moment) int { return a.Time.Compare(b.Time) })
@@ -168,7 +175,7 @@ func (r *Run) compareStep(s StepLog, sums []string) {
 	for i, l := range s.Lines {
 		switch {
 		case l.Text == "" && i >= len(sums):
-			// an empty log reads as one empty line
+			// an empty log parses as a single empty line
 		case i >= len(sums):
 			r.Altered = append(r.Altered, fmt.Sprintf("%s:%d was added after the run", s.File, l.Number))
 			return
@@ -182,16 +189,15 @@ func (r *Run) compareStep(s StepLog, sums []string) {
 	}
 }
 
-// lineDigest is that of a line, of a very long one that of its beginning.
+// lineDigest hashes the first MaxLine bytes of a line.
 func lineDigest(text string) string { return digest(text[:min(len(text), MaxLine)]) }
 
-// digest is the SHA-256 of a text.
 func digest(text string) string {
 	return fmt.Sprintf("%x", sha256.Sum256([]byte(text)))
 }
 
 func (r *Run) logs() error {
-	files, err := os.ReadDir(r.Dir) // sorted; a glob would stumble over a [ in the path
+	files, err := os.ReadDir(r.Dir) // sorted; a glob would misread a [ in the path
 	if err != nil {
 		return fmt.Errorf("read the run: %w", err)
 	}
@@ -211,7 +217,7 @@ func (r *Run) logs() error {
 		if _, err := os.Stat(filepath.Join(r.Dir, "latest")); err == nil {
 			hint = "; did you mean " + filepath.Join(r.Dir, "latest") + "?"
 		}
-		return fmt.Errorf("read the run in %s: it holds neither %s nor a *%s%s", r.Dir, RecordFile, labs.OutSuffix, hint)
+		return fmt.Errorf("read the run in %s: the folder holds neither %s nor a *%s%s", r.Dir, RecordFile, labs.OutSuffix, hint)
 	}
 	if r.Record != nil {
 		slices.SortStableFunc(r.Steps, func(a, b StepLog) int { return r.place(a.Name) - r.place(b.Name) })
@@ -231,7 +237,7 @@ func readLog(step, file string, b []byte) StepLog {
 	return log
 }
 
-// place is a step's position in the plan.
+// place returns a step's position in the plan.
 func (r *Run) place(step string) int {
 	return slices.IndexFunc(r.Record.Steps, func(s StepRecord) bool { return s.Name == step })
 }
@@ -247,18 +253,19 @@ func (r *Run) identify() error {
 			if r.Product == "" {
 				r.Product, r.Lab = product, lab
 			}
-			if r.Record == nil && (product != r.Product || lab != r.Lab) {
-				return fmt.Errorf("read the run in %s: %s:%d speaks of %s/%s, the lines before it of %s/%s", r.Dir, l.File, l.Number, product, lab, r.Product, r.Lab)
+			otherLab := product != r.Product || lab != r.Lab
+			if r.Record == nil && otherLab {
+				return fmt.Errorf("read the run in %s: %s:%d belongs to %s/%s, but earlier lines belong to %s/%s", r.Dir, l.File, l.Number, product, lab, r.Product, r.Lab)
 			}
 		}
 	}
 	if r.Product == "" {
-		return fmt.Errorf("read the run in %s: no line says product= and lab=, so nobody knows which lab it is", r.Dir)
+		return fmt.Errorf("read the run in %s: cannot identify the lab: no line has product= and lab=", r.Dir)
 	}
 	return nil
 }
 
-// Step returns a step's log; ok is false when it left none.
+// Step returns a step's log and whether the log exists.
 func (r *Run) Step(name string) (StepLog, bool) {
 	for _, s := range r.Steps {
 		if s.Name == name {
@@ -268,5 +275,5 @@ func (r *Run) Step(name string) (StepLog, bool) {
 	return StepLog{}, false
 }
 
-// Wrote reports whether the step wrote at least one structured line.
+// Wrote reports whether the step wrote any structured line.
 func (s StepLog) Wrote() bool { return slices.ContainsFunc(s.Lines, LogLine.Own) }

@@ -1,5 +1,5 @@
-// Package evidence is what a run leaves behind: its record, what the runner saw
-// and did in its order, and the logs, written once and read by whoever judges.
+// Package evidence writes and reads run folders. A run folder holds the record of the run, the
+// runner's events in order, and the logs of the steps.
 package evidence
 
 import (
@@ -16,21 +16,21 @@ const RecordSchema = 1
 // Record is run.json: everything about a run that is not a log line.
 type Record struct {
 	Schema   int            `json:"schema"`
-	Complete bool           `json:"complete"` // false while the run goes on and after an interruption
-	Run      string         `json:"run"`      // the run's id, as it stands in names on the wire
+	Complete bool           `json:"complete"` // false during the run and after an interruption
+	Run      string         `json:"run"`      // the run ID, which is part of names on the broker
 	Product  string         `json:"product"`
-	Lab      string         `json:"lab"` // the name behind the slash
+	Lab      string         `json:"lab"` // without the broker prefix
 	Started  time.Time      `json:"started"`
 	Ended    time.Time      `json:"ended"`
 	Broker   brokers.Origin `json:"broker"`
-	// Databases are those beside the consumers' files, each with where it came from.
+	// Databases maps each database server of the run to its origin.
 	Databases map[string]string `json:"databases,omitempty"`
 	Version   string            `json:"mqlab"`
 	Client    string            `json:"client"` // the client library with its version
 	Scenario  source.File       `json:"scenario"`
 	Expected  source.File       `json:"expected"`
-	Changed   labs.Change       `json:"changed,omitzero"` // what the run did otherwise
-	First     int64             `json:"first,omitempty"`  // the number of the first message that was made for it
+	Changed   labs.Change       `json:"changed,omitzero"` // overrides from the command line
+	First     int64             `json:"first,omitempty"`  // the number of the first generated message
 	// Fixtures are the bodies of the messages that the scenario names.
 	Fixtures map[string]string `json:"fixtures,omitempty"`
 	Steps    []StepRecord      `json:"steps"`
@@ -38,34 +38,33 @@ type Record struct {
 	States   []StateRecord     `json:"states"`
 	// Finding is set for a fault of `mqlab test`.
 	Finding *Finding `json:"finding,omitempty"`
-	// Spoiled says why nothing can be concluded from the run, whatever the
-	// lines say; empty for a run that went as planned.
+	// Spoiled lists the reasons why the run is inconclusive, regardless of its logs. Spoiled is empty
+	// if the run went as planned.
 	Spoiled []string `json:"spoiled,omitempty"`
 	// Replay is the SHA-256 of replay.json, with which the logs are compared.
 	Replay string `json:"replay,omitempty"`
-	// Left says what could not be removed from a broker that goes on; the next
-	// run there does it.
+	// Left describes resources that could not be removed from a long-lived broker. The next run on
+	// that broker removes them.
 	Left        string `json:"left,omitempty"`
 	Interrupted bool   `json:"interrupted,omitempty"`
 }
 
-// StepRecord is one step as it was run.
+// StepRecord describes how a step ran.
 type StepRecord struct {
 	Name    string    `json:"name"`
 	Role    string    `json:"role"`
-	Store   string    `json:"store,omitempty"` // the database it writes or reads
+	Store   string    `json:"store,omitempty"` // the database that the step writes or reads
 	Command []string  `json:"command,omitempty"`
 	PID     int       `json:"pid,omitempty"`
 	Started time.Time `json:"started"`
 	Ended   time.Time `json:"ended"`
-	// Exit is the exit code, or 128 + the signal; nil while the step runs and
-	// when it never started.
+	// Exit is the exit code, or 128 + the signal; nil if the step is running or never started.
 	Exit    *int   `json:"exit"`
 	Signal  string `json:"signal,omitempty"`
-	Planned int    `json:"planned"` // the exit that the scenario leads to
+	Planned int    `json:"planned"` // the exit code that the scenario implies
 }
 
-// FaultRecord is one declared fault and whether it struck.
+// FaultRecord describes a declared fault and its result.
 type FaultRecord struct {
 	Step    string `json:"step"`
 	Kind    string `json:"kind"`
@@ -73,28 +72,28 @@ type FaultRecord struct {
 	At      string `json:"at"`
 	Message string `json:"message,omitempty"` // the fixture's name
 	Arrival int    `json:"arrival,omitempty"`
-	Struck  int    `json:"struck"`         // how often
-	Wanted  int    `json:"wanted"`         // how often it should have
-	Seen    int    `json:"seen"`           // matching arrivals, for the reason why it did not strike
-	Late    int    `json:"late,omitempty"` // those by which what it waits for had come already
+	Struck  int    `json:"struck"`         // actual number of strikes
+	Wanted  int    `json:"wanted"`         // required number of strikes
+	Seen    int    `json:"seen"`           // matching arrivals; helps to explain a fault that did not strike
+	Late    int    `json:"late,omitempty"` // arrivals at which the until condition already held
 }
 
-// StateRecord is the broker's answer at one instant.
+// StateRecord is a snapshot of the broker's state.
 type StateRecord struct {
-	Seq        int            `json:"seq"`           // the runner's own order
+	Seq        int            `json:"seq"`           // position among the runner's events
 	At         string         `json:"at"`            // end, inspect or checkpoint
-	Step       string         `json:"step"`          // whose arrival or inspection; empty at the end
+	Step       string         `json:"step"`          // the step that arrived or inspected; empty at the end
 	Checkpoint string         `json:"checkpoint"`    // empty unless at is checkpoint
 	Message    string         `json:"message"`       // the message's id
 	Key        string         `json:"key"`           // its business key
 	Of         string         `json:"of"`            // the destination's plain name
-	Time       time.Time      `json:"time"`          // when it answered
+	Time       time.Time      `json:"time"`          // when the broker answered
 	State      *brokers.State `json:"state"`         // nil when the broker did not answer
-	Err        string         `json:"err,omitempty"` // why it did not
+	Err        string         `json:"err,omitempty"` // why State is nil
 }
 
-// DeadLetters is how many the broker had that nobody had taken; nil where a
-// destination has none, or the broker did not answer.
+// DeadLetters returns the number of unconsumed dead letters, or nil if the destination has no dlq
+// or the broker did not answer.
 func (s StateRecord) DeadLetters() *int64 {
 	if s.State == nil {
 		return nil
@@ -102,27 +101,27 @@ func (s StateRecord) DeadLetters() *int64 {
 	return s.State.Figures[brokers.FigureDead]
 }
 
-// The places at which the broker is asked for its state.
+// The points at which the runner queries the broker's state.
 const (
 	AtEnd        = "end"
 	AtInspect    = "inspect"
 	AtCheckpoint = "checkpoint"
 )
 
-// Moment is one entry of replay.json: what the runner saw or did, in its order.
+// Moment is an entry of replay.json: an observation or an action of the runner.
 type Moment struct {
 	Seq  int       `json:"seq"`
 	Time time.Time `json:"time"`
 	Kind string    `json:"kind"` // line, start, arrival, state, decision, signal, finish, exit
 	Step string    `json:"step,omitempty"`
 
-	// Of a line: where it stands and its text's SHA-256.
+	// For a line: its position, SHA-256 and text.
 	File    string `json:"file,omitempty"`
 	Line    int    `json:"line,omitempty"`
 	SHA256  string `json:"sha256,omitempty"`
 	Content string `json:"content,omitempty"`
 
-	// Of an arrival and of the decision about it.
+	// For an arrival or a decision.
 	N          int    `json:"n,omitempty"`
 	Checkpoint string `json:"checkpoint,omitempty"`
 	Message    string `json:"message,omitempty"`
@@ -141,12 +140,11 @@ type Replay struct {
 	Moments []Moment `json:"moments"`
 }
 
-// The names of the files in a run folder beside STEP.out.txt and STEP.err.txt.
+// File names and suffixes in a run folder.
 const (
 	RecordFile = "run.json"
 	ReplayFile = "replay.json"
-	// BrokerLogFile is what the broker wrote, in the folder of a run that proves
-	// nothing.
+	// BrokerLogFile holds the broker's output. Only spoiled runs have this file.
 	BrokerLogFile = "broker.log"
 	ErrSuffix     = ".err.txt"
 	Partial       = ".partial"

@@ -10,8 +10,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// Schema is the JSON Schema of run (run.json) or replay (replay.json), from the
-// structs that they are written from.
+// Schema returns the JSON Schema of "run" (run.json) or "replay" (replay.json).
 func Schema(file string) ([]byte, error) {
 	opts := &jsonschema.ForOptions{TypeSchemas: map[reflect.Type]*jsonschema.Schema{reflect.TypeFor[brokers.Address](): {Type: "string"}}}
 	var s *jsonschema.Schema
@@ -22,7 +21,7 @@ func Schema(file string) ([]byte, error) {
 	case "replay":
 		s, err = jsonschema.For[Replay](opts)
 	default:
-		return nil, fmt.Errorf("no schema of %q; there is run and replay", file)
+		return nil, fmt.Errorf("no schema of %q; choose run or replay", file)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("derive the schema of %s: %w", file, err)

@@ -6,10 +6,17 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// Recorded is the lab as it was run, from the run's own record: nothing in the
-// catalogue can change the verdict about a run that is over.
+// Recorded rebuilds the lab from a run's record, so that later edits to the lab's files cannot
+// change the verdict.
 func Recorded(r *Record) (*labs.Lab, error) {
-	l := &labs.Lab{ID: r.Product + "/" + r.Lab, Product: r.Product, Name: r.Lab, File: r.Scenario, Expected: r.Expected, Fixtures: map[string]labs.Fixture{}}
+	l := &labs.Lab{
+		ID:       r.Product + "/" + r.Lab,
+		Product:  r.Product,
+		Name:     r.Lab,
+		File:     r.Scenario,
+		Expected: r.Expected,
+		Fixtures: map[string]labs.Fixture{},
+	}
 	if l.File.Text == "" {
 		return nil, fmt.Errorf("%s holds no scenario", RecordFile)
 	}
@@ -18,7 +25,7 @@ func Recorded(r *Record) (*labs.Lab, error) {
 	}
 	l.Make(r.First)
 	for name, body := range r.Fixtures {
-		if _, made := l.Fixtures[name]; made {
+		if _, generated := l.Fixtures[name]; generated {
 			continue
 		}
 		e, err := labs.ReadEnvelope([]byte(body))

@@ -7,15 +7,15 @@ import (
 	"strings"
 )
 
-// tailLines is how many of a step's last words are shown.
+// tailLines is the maximum number of lines that LastWords returns.
 const tailLines = 5
 
-// LastWords are the last lines that a step wrote for humans.
+// LastWords returns the last lines of a step's standard error.
 func (r *Run) LastWords(step string) []LogLine {
 	name := step + ErrSuffix
 	b, err := os.ReadFile(filepath.Join(r.Dir, name))
 	if err != nil {
-		return nil // it wrote none
+		return nil // the step wrote nothing
 	}
 	lines := withoutDump(bytes.Split(bytes.TrimRight(b, "\r\n"), []byte("\n")))
 	from := max(0, len(lines)-tailLines)
@@ -28,8 +28,8 @@ func (r *Run) LastWords(step string) []LogLine {
 	return out
 }
 
-// withoutDump leaves out what Go writes when SIGQUIT ends a process, but for
-// its first line: it ends with the registers, which tell nobody anything.
+// withoutDump cuts Go's SIGQUIT dump after its first line. The tail would otherwise show only CPU
+// registers.
 func withoutDump(lines [][]byte) [][]byte {
 	for i, l := range lines {
 		if bytes.HasPrefix(l, []byte("SIGQUIT: quit")) {

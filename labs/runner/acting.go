@@ -12,30 +12,29 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// actTimeout bounds what a step does to the broker; its stop and its start have
-// bounds of their own, which come before.
+// actTimeout limits a broker action. Stopping and starting have their own, shorter timeouts.
 const actTimeout = 4 * time.Minute
 
-// act does what a step says to the broker or to one client's connections. It
-// goes on beside the loop, because a start takes seconds; its end is an event. The
-// run's own bounds stand still meanwhile: how fast a broker starts is not the lab's.
+// act performs a step's action on the broker or on a client's connections. Starting a broker takes
+// seconds, so the action runs in a goroutine and posts an event when done. The run's deadlines are
+// suspended meanwhile: a slow broker start must not fail the lab.
 func (x *execution) act(ctx context.Context, s *stepRun) {
 	x.ev.Note(evidence.Moment{Kind: "act", Step: s.Name, Do: s.Broker})
 	if s.Broker == labs.Cut {
-		if client := x.steps[x.sc.Index(s.Client)]; !client.started || client.ended {
-			x.ev.Spoil("%s: %s has no connections to cut: it does not run", s.Name, s.Client)
+		if client := x.steps[x.sc.Index(s.Client)]; !client.active() {
+			x.ev.Spoil("%s: %s has no connections to cut: the step is not running", s.Name, s.Client)
 			x.stepEnded(ctx, s, exit{code: 1})
 			return
 		}
 		x.cut(s)
-		return // it ends with the client's line: see wasCut
+		return // wasCut ends the step when the client logs the cut
 	}
 	a := brokers.Act(s.Broker)
 	act := func(ctx context.Context) error { return x.Control.Act(ctx, a) }
 	switch s.Broker {
 	case labs.Set:
 		act = func(ctx context.Context) error {
-			return x.Driver.(brokers.Setter).Set(ctx, x.Control.Origin().Address, s.Changes) // the checker has seen that it can
+			return x.Driver.(brokers.Setter).Set(ctx, x.Control.Origin().Address, s.Changes) // Check verified the type
 		}
 	case labs.Rewind:
 		act = func(ctx context.Context) error { return x.move(ctx, x.ev.Record.Started) }
@@ -47,7 +46,7 @@ func (x *execution) act(ctx context.Context, s *stepRun) {
 	bounded, cancel := context.WithTimeout(ctx, cmp.Or(s.Timeout.Std(), actTimeout))
 	began := time.Now()
 	x.acting++
-	go func() { // ends with the act, which its context bounds
+	go func() { // limited by the context
 		defer cancel()
 		err := act(bounded)
 		x.events.post(func() {
@@ -58,13 +57,13 @@ func (x *execution) act(ctx context.Context, s *stepRun) {
 	}()
 }
 
-// move sets where the readers go on; the checker has seen that the driver can.
+// move sets the consumers' read position. Check has verified that the driver is a Mover.
 func (x *execution) move(ctx context.Context, since time.Time) error {
 	return x.Driver.(brokers.Mover).Move(ctx, x.Control.Origin().Address, x.dest, since)
 }
 
-// cut asks the client, again at the next tick if it has not come to the gate
-// yet.
+// cut asks the client to break its connections. If the client has not connected to the gate yet,
+// advance tries again.
 func (x *execution) cut(s *stepRun) {
 	client := x.steps[x.sc.Index(s.Client)]
 	s.told = !s.ended && client.guest != nil && client.guest.Cut() == nil
@@ -72,12 +71,13 @@ func (x *execution) cut(s *stepRun) {
 
 // cuts lists the steps that wait for their client to be cut.
 func (x *execution) cuts() []*stepRun {
-	return slices.DeleteFunc(slices.Clone(x.steps), func(s *stepRun) bool { return s.Broker != labs.Cut || !s.started || s.ended })
+	return slices.DeleteFunc(slices.Clone(x.steps), func(s *stepRun) bool {
+		return s.Broker != labs.Cut || !s.active()
+	})
 }
 
-// acted is the end of an act. After a start the broker is a new one, after a
-// connect a new way leads to it, and after a pause its side may have given up:
-// the runner's own connection is made again.
+// acted completes a broker action. When the broker comes back, the runner reconnects: the process
+// or the network route may be new, and a paused broker may have dropped the connection.
 func (x *execution) acted(ctx context.Context, s *stepRun, a brokers.Act, err error) {
 	e := exit{}
 	if err != nil {
@@ -93,18 +93,18 @@ func (x *execution) acted(ctx context.Context, s *stepRun, a brokers.Act, err er
 			x.inspector.Close() //nolint:errcheck // its broker is gone
 			x.inspector = fresh
 		} else if !x.ending {
-			x.ev.Spoil("%s: ask the broker for its numbers: %v", s.Name, err)
+			x.ev.Spoil("%s: query the broker's state: %v", s.Name, err)
 			e.code = 1
 		}
 	}
 	x.stepEnded(ctx, s, e)
 }
 
-// errDown is the answer of a broker that the scenario has ended.
+// errDown is the result of a query while the scenario has taken the broker down.
 var errDown = errors.New("the broker is down")
 
-// wasCut ends the steps that asked for a client to be cut; why says what went
-// wrong, and then the run proves nothing.
+// wasCut ends the steps that wait for the client to be cut. A non-empty why describes a failure
+// and spoils the run.
 func (x *execution) wasCut(ctx context.Context, client *stepRun, why string) {
 	for _, s := range x.cuts() {
 		if s.Client != client.Name {

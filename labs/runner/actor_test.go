@@ -19,21 +19,21 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// partRole is the part of a role's process.
+// partRole makes the test binary act as a role.
 const partRole = "role"
 
 // envScript names the file of the script.
 const envScript = "MQLAB_LABS_TEST_SCRIPT"
 
-// script is what the decoy roles of one run do: by step, one act a line.
+// script lists the commands of each fake role, by step.
 type script struct {
-	World string              `json:"world"` // the folder where roles and broker meet
+	World string              `json:"world"` // the folder shared by the fake roles and the fake broker
 	Acts  map[string][]string `json:"acts"`
 	IDs   map[string]string   `json:"ids"` // of the fixtures
 }
 
-// actor is a decoy role: it speaks the gate's protocol and the log's grammar,
-// and does the rest by the book of its script.
+// actor is a fake role. The actor uses the real gate protocol and log format, and follows a
+// script.
 type actor struct {
 	step, role string
 	world      string
@@ -43,7 +43,7 @@ type actor struct {
 	under      sync.WaitGroup
 }
 
-// act is the whole life of a decoy role.
+// act is the main function of a fake role.
 func act(args []string) int {
 	flags := map[string]string{}
 	for i := 2; i+1 < len(args); i += 2 {
@@ -75,7 +75,7 @@ func act(args []string) int {
 	return 0
 }
 
-// do is one act; a result that is not negative ends the process.
+// do runs a script command. A non-negative result is the exit code.
 func (a *actor) do(w []string) int {
 	switch w[0] {
 	case "stranger":
@@ -87,23 +87,23 @@ func (a *actor) do(w []string) int {
 		a.under.Go(func() { a.reach(w[2], w[3]) })
 	case "join":
 		a.under.Wait()
-	case "finish": // wait for the runner's word, then end in order
+	case "finish": // wait for the finish request, then exit normally
 		<-a.gate.Finishing()
 		a.tell("finished-"+a.step, int(time.Now().UnixNano()))
 		a.log("done")
-	case "left": // left N: what the broker still owes
+	case "left": // left N: set the number of queued messages
 		n, err := strconv.Atoi(w[1])
 		if err != nil {
 			return 64
 		}
 		a.tell("left", n)
-	case "await": // await FILE: until another role or the test has told it
+	case "await": // await FILE: wait until another role or the test writes FILE
 		for !exists(filepath.Join(a.world, w[1])) {
 			time.Sleep(time.Millisecond)
 		}
 	case "tell":
 		a.tell(w[1], 1)
-	case "trap": // SIGTERM ends in order
+	case "trap": // exit normally on SIGTERM
 		c := make(chan os.Signal, 1)
 		signal.Notify(c, syscall.SIGTERM)
 		go func() { <-c; a.log("stopping"); a.tell("trapped-"+a.step, 1) }()
@@ -113,7 +113,7 @@ func (a *actor) do(w []string) int {
 		time.Sleep(time.Hour)
 	case "raise":
 		n, _ := strconv.Atoi(w[1])
-		syscall.Kill(os.Getpid(), syscall.Signal(n)) //nolint:errcheck // the exit shows it
+		syscall.Kill(os.Getpid(), syscall.Signal(n)) //nolint:errcheck // a failure shows in the exit code
 		time.Sleep(time.Hour)
 	case "exit":
 		n, _ := strconv.Atoi(w[1])
@@ -138,7 +138,7 @@ func (a *actor) do(w []string) int {
 				time.Sleep(time.Millisecond)
 			}
 		}()
-	case "grandchild": // it keeps the output open
+	case "grandchild": // the grandchild keeps the output open
 		c := exec.Command("sleep", "300")
 		c.Stdout = os.Stdout
 		if err := c.Start(); err != nil {
@@ -152,7 +152,7 @@ func (a *actor) do(w []string) int {
 	return -1
 }
 
-// reach stands at a checkpoint as a role does: line, arrival, decision.
+// reach waits at a checkpoint like a real role: log line, arrival, decision.
 func (a *actor) reach(cp, fixture string) {
 	if !a.gate.Stops(gate.Checkpoint(cp)) {
 		return
@@ -193,10 +193,10 @@ func (a *actor) log(status string, fixture ...string) {
 func (a *actor) write(s string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	os.Stdout.WriteString(s) //nolint:errcheck // a reader that is gone is what some scenes are about
+	os.Stdout.WriteString(s) //nolint:errcheck // some tests close the reader on purpose
 }
 
-// tell leaves a number in the world, whole.
+// tell writes a number to the shared folder atomically.
 func (a *actor) tell(name string, n int) {
 	tmp := filepath.Join(a.world, "."+name+"-"+a.step)
 	if err := os.WriteFile(tmp, []byte(strconv.Itoa(n)), 0o644); err == nil {
@@ -204,7 +204,7 @@ func (a *actor) tell(name string, n int) {
 	}
 }
 
-// told reads a number that a role left in the world; 0 when there is none.
+// told reads a number from the shared folder, or returns 0.
 func told(world, name string) int {
 	b, err := os.ReadFile(filepath.Join(world, name))
 	if err != nil {

@@ -10,19 +10,18 @@ import (
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
 )
 
-// fakeBroker is driver, inspector and control in one: a broker that is nothing
-// but numbers. What it still owes stands in the world's file "left".
+// fakeBroker implements driver, inspector and control. The number of queued messages is in the
+// shared file "left".
 type fakeBroker struct {
-	rabbitmq.Driver // its words
+	rabbitmq.Driver // supplies the vocabulary
 
 	world  string
 	origin brokers.Origin
-	words  string        // its last words
-	slow   time.Duration // what is done to it takes so long
+	words  string        // the broker's output
+	slow   time.Duration // duration of each action
 	died   chan struct{}
 
-	// hook may change an answer; it is called from the runner's own goroutine,
-	// n counts the answers from 1.
+	// hook may change the n-th answer, counted from 1. The run loop calls hook.
 	hook func(n int, s *brokers.State) error
 	// onRemove is called before a removal.
 	onRemove func(brokers.Destination) error
@@ -90,7 +89,7 @@ func (b *fakeBroker) Died() <-chan struct{}  { return b.died }
 func (b *fakeBroker) Log() []byte            { return []byte(b.words) }
 func (b *fakeBroker) Release() error         { return nil }
 
-// Act takes its time.
+// Act takes as long as slow.
 func (b *fakeBroker) Act(ctx context.Context, _ brokers.Act) error {
 	select {
 	case <-time.After(b.slow):

@@ -18,38 +18,37 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// orphanTimeout is how long the output may stay open after the process has
-// ended: only a grandchild can keep it.
+// orphanTimeout is how long a grandchild may keep the output open after the process has exited.
 const orphanTimeout = 2 * time.Second
 
-// maxWords bounds what is kept of what a process says to people, in bytes. What a
-// program of somebody else's writes comes there too.
-const maxWords = 16 << 20
+// maxStderr limits the saved standard error of a process, in bytes, including the output of a
+// user's program.
+const maxStderr = 16 << 20
 
-// child is one role's process.
+// child is the process of a role.
 type child struct {
 	cmd     *exec.Cmd
-	program int // the group of a foreign program that the role has started; 0: none
+	program int // the process group of the user's program that the role started, or 0
 }
 
 // exit is how a process ended.
 type exit struct {
 	code   int    // the exit code, or 128 + the signal
-	signal string // empty when it exited by itself
-	cut    bool   // something kept the output open; the rest of it is unknown
-	failed error  // the output could not be kept
+	signal string // empty unless a signal ended the process
+	cut    bool   // another process kept the output open, so the log may be incomplete
+	failed error  // the output could not be saved
 }
 
-// startChild starts a process in a group of its own and reads both its outputs
-// to their end into STEP.out.txt and STEP.err.txt. line is given every line of the
-// first, lost is told when one of them cannot be kept, and ended is the last call.
+// startChild starts a process in a new process group and copies its output to STEP.out.txt and
+// STEP.err.txt. line receives each line of standard output. lost is called if output cannot be
+// saved. ended is called last.
 func startChild(dir, step string, argv, env []string, line func(evidence.LogLine), lost func(error), ended func(exit)) (*child, error) {
-	c := &child{cmd: exec.Command(argv[0], argv[1:]...)} //nolint:noctx // it is ended by signals, in the order that the scenario wants
+	c := &child{cmd: exec.Command(argv[0], argv[1:]...)} //nolint:noctx // the runner ends the process with signals, in the scenario's order
 	c.cmd.Env = env
 	c.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	c.cmd.WaitDelay = orphanTimeout
 	outputs := []*output{{step: step, name: step + labs.OutSuffix, line: line, lost: lost},
-		{step: step, name: step + evidence.ErrSuffix, line: func(evidence.LogLine) {}, lost: lost, most: maxWords}}
+		{step: step, name: step + evidence.ErrSuffix, line: func(evidence.LogLine) {}, lost: lost, most: maxStderr}}
 	c.cmd.Stdout, c.cmd.Stderr = outputs[0], outputs[1]
 	var err error
 	for _, o := range outputs {
@@ -75,7 +74,7 @@ func startChild(dir, step string, argv, env []string, line func(evidence.LogLine
 			x.failed = errors.Join(x.failed, o.failed, o.file.Close())
 		}
 		if x.cut {
-			c.kill(syscall.SIGKILL) //nolint:errcheck // who keeps it must not outlive the run; outside the group it is out of reach
+			c.kill(syscall.SIGKILL) //nolint:errcheck // best effort: the grandchild may have left the group
 		}
 		x.code, x.signal = exitCode(c.cmd.ProcessState, err)
 		ended(x)
@@ -93,28 +92,27 @@ func exitCode(s *os.ProcessState, err error) (int, string) {
 	return s.ExitCode(), ""
 }
 
-// output is one of a process's outputs on its way into a file.
+// output copies a process's standard output or standard error to a file.
 type output struct {
 	step, name string
 	file       *os.File
 	line       func(evidence.LogLine)
 	lost       func(error)
-	most       int64 // bytes that are kept; 0: all of them
+	most       int64 // maximum bytes to save; 0: no limit
 	kept       int64
 	full       bool  // a write has failed
-	cut        bool  // it was closed before its end
-	failed     error // it could not be read
+	cut        bool  // the pipe was closed before EOF
+	failed     error // the read error
 }
 
-// ReadFrom copies the output into its file and hands on every line when it is
-// there. A line that is too long to parse is handed on cut. It never fails, so
-// that exec's own copying goes on to the end.
+// ReadFrom copies the output to the file and passes each line to o.line, truncating lines that are
+// too long to parse. ReadFrom never fails, so os/exec copies until EOF.
 func (o *output) ReadFrom(from io.Reader) (int64, error) {
 	r := bufio.NewReaderSize(from, 64<<10)
 	var text []byte
 	for n := 1; ; {
 		part, err := r.ReadSlice('\n')
-		o.Write(part) //nolint:errcheck // it tells of it itself
+		o.Write(part) //nolint:errcheck // Write reports errors through o.lost
 		if room := evidence.MaxLine + 1 - len(text); room > 0 {
 			text = append(text, part[:min(room, len(part))]...)
 		}
@@ -139,8 +137,8 @@ func (o *output) ReadFrom(from io.Reader) (int64, error) {
 	}
 }
 
-// Write tells of the first write that failed, and takes everything after it, so
-// that the process never blocks on its own output.
+// Write reports the first write error to o.lost and discards later output, so that the process
+// never blocks.
 func (o *output) Write(b []byte) (int, error) {
 	if o.kept += int64(len(b)); o.most > 0 && o.kept > o.most {
 		return len(b), nil
@@ -148,7 +146,7 @@ func (o *output) Write(b []byte) (int, error) {
 	if !o.full {
 		if _, err := o.file.Write(b); err != nil {
 			o.full = true
-			o.lost(fmt.Errorf("keep the output of %s: %w", o.step, err))
+			o.lost(fmt.Errorf("save the output of %s: %w", o.step, err))
 		}
 	}
 	return len(b), nil
@@ -157,7 +155,7 @@ func (o *output) Write(b []byte) (int, error) {
 // signal sends a signal to the group of a process that has not ended.
 func (c *child) signal(s syscall.Signal) error {
 	if errors.Is(c.cmd.Process.Signal(syscall.Signal(0)), os.ErrProcessDone) {
-		return nil // its number may be another process's by now
+		return nil // the pid may have been reused
 	}
 	return c.kill(s)
 }
@@ -165,7 +163,7 @@ func (c *child) signal(s syscall.Signal) error {
 // kill sends a signal to the process's group.
 func (c *child) kill(s syscall.Signal) error {
 	if c.program != 0 {
-		syscall.Kill(-c.program, s) //nolint:errcheck // it may have ended
+		syscall.Kill(-c.program, s) //nolint:errcheck // the program may have exited
 	}
 	if err := syscall.Kill(-c.cmd.Process.Pid, s); err != nil && !errors.Is(err, syscall.ESRCH) {
 		return fmt.Errorf("send %s to %d: %w", s, c.cmd.Process.Pid, err)
@@ -173,8 +171,7 @@ func (c *child) kill(s syscall.Signal) error {
 	return nil
 }
 
-// freeze sends SIGSTOP or SIGCONT and returns when the process stands still, or
-// runs again.
+// freeze sends SIGSTOP or SIGCONT and waits until the process has stopped or resumed.
 func (c *child) freeze(ctx context.Context, sig syscall.Signal) error {
 	if err := c.signal(sig); err != nil {
 		return err

@@ -8,8 +8,8 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// A process that has ended gets no signal: its number may be another's. Here it
-// is that of a bystander.
+// An exited process must not be signalled, because its pid may be reused. Here a bystander has the
+// pid.
 func TestSignalAfterTheEnd(t *testing.T) {
 	t.Parallel()
 	ended := make(chan exit, 1)
@@ -18,7 +18,7 @@ func TestSignalAfterTheEnd(t *testing.T) {
 		t.Fatal(err)
 	}
 	if x := <-ended; x.code != 0 || x.failed != nil {
-		t.Fatalf("it ended with %+v", x)
+		t.Fatalf("the process ended with %+v", x)
 	}
 	bystander := exec.CommandContext(t.Context(), "cat")
 	bystander.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}

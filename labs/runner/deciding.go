@@ -11,23 +11,22 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// decideAll answers every arrival that can be answered now and reports whether
-// there was any.
+// decideAll answers every arrival that is ready and reports whether any was answered.
 func (x *execution) decideAll(ctx context.Context) bool {
-	any := false
+	answered := false
 	for _, s := range x.steps {
-		for _, a := range s.standing {
-			if !a.decided && !s.ended && x.decide(ctx, s, a) {
-				any = true
+		for _, a := range s.arrivals {
+			if s.waitsAt(a) && x.decide(ctx, s, a) {
+				answered = true
 			}
 		}
 	}
-	return any
+	return answered
 }
 
-// decide deals with the faults of one arrival, one after the other, and then
-// lets it go. It reports whether the arrival was answered.
-func (x *execution) decide(ctx context.Context, s *stepRun, a *standing) bool {
+// decide applies an arrival's faults in order, then releases the arrival. The result reports
+// whether the arrival was answered.
+func (x *execution) decide(ctx context.Context, s *stepRun, a *arrival) bool {
 	for a.next < len(a.faults) {
 		f := a.faults[a.next]
 		if !x.strike(ctx, s, a, f) {
@@ -39,9 +38,10 @@ func (x *execution) decide(ctx context.Context, s *stepRun, a *standing) bool {
 			return true
 		}
 	}
-	// A step that was let go late finds the destination drained: it must not
-	// take what is left in its buffers.
-	if !a.since.IsZero() && x.drained.After(a.since) && s.Consumes() {
+	// If the destination was drained during the hold, the consumer must not process the messages left
+	// in its buffers.
+	drainedMeanwhile := !a.since.IsZero() && x.drained.After(a.since)
+	if drainedMeanwhile && s.Consumes() {
 		x.tell(s)
 	}
 	do := gate.Pass
@@ -55,36 +55,51 @@ func (x *execution) decide(ctx context.Context, s *stepRun, a *standing) bool {
 	return true
 }
 
-func (x *execution) answer(s *stepRun, a *standing, do gate.Decision) {
+func (x *execution) answer(s *stepRun, a *arrival, do gate.Decision) {
 	a.decided = true
-	x.ev.Note(evidence.Moment{Kind: "decision", Step: s.Name, N: a.N, Checkpoint: string(a.Checkpoint), Message: a.Message, Key: a.Key, Do: string(do)})
+	x.ev.Note(evidence.Moment{
+		Kind:       "decision",
+		Step:       s.Name,
+		N:          a.N,
+		Checkpoint: string(a.Checkpoint),
+		Message:    a.Message,
+		Key:        a.Key,
+		Do:         string(do),
+	})
 	if err := s.guest.Decide(a.N, do); err != nil && !x.ending {
-		x.ev.Note(evidence.Moment{Kind: "decision", Step: s.Name, N: a.N, Err: err.Error()}) // its exit says the rest
+		x.ev.Note(evidence.Moment{Kind: "decision", Step: s.Name, N: a.N, Err: err.Error()}) // the step's exit reports the cause
 	}
 }
 
-// strike lets a fault strike and reports whether it is over.
-func (x *execution) strike(ctx context.Context, s *stepRun, a *standing, f *faultRun) bool {
+// strike applies a fault and reports whether the fault is over.
+func (x *execution) strike(ctx context.Context, s *stepRun, a *arrival, f *faultRun) bool {
 	switch f.Kind {
 	case labs.KindHalt:
 		return x.halt(ctx, s, a, f)
 	case labs.KindFail:
-		return true // it strikes with the answer, if nothing ends the process before
+		return true // decide applies a fail with the answer, unless the process ends first
 	case labs.KindHand:
-		return x.byHand(ctx, s, a, false)
+		return x.askUser(ctx, s, a, false)
 	}
-	frozen := f.Kind == labs.KindFreeze && s.RoleName() != labs.RoleProgram // a command's role does it: its proxy goes on
+	return x.hold(ctx, s, a, f)
+}
+
+// hold starts or ends a hold or a freeze, and reports whether the fault is over.
+func (x *execution) hold(ctx context.Context, s *stepRun, a *arrival, f *faultRun) bool {
+	frozen := f.Kind == labs.KindFreeze && s.RoleName() != labs.RoleProgram // a command's role freezes the program and keeps the proxy running
 	over := f.Until != nil && x.holds(ctx, f.Until)
+	late := over && !a.begun
+	waitedForItself := late && f.Kind == labs.KindHold && slices.Contains(f.Until.Step, s.Name)
 	switch {
-	case over && !a.begun && f.Kind == labs.KindHold && slices.Contains(f.Until.Step, s.Name):
-		f.rec.Struck++ // it was to live until it had done something, and has done it
-	case over && !a.begun:
+	case waitedForItself:
+		f.rec.Struck++ // the hold only had to last until the step got this far
+	case late:
 		f.rec.Late++
 	case over && frozen:
 		x.freeze(ctx, s, a, syscall.SIGCONT)
 	case !a.begun:
 		if frozen && !x.freeze(ctx, s, a, syscall.SIGSTOP) {
-			x.signal(s, syscall.SIGCONT) // the stop may still come into effect
+			x.signal(s, syscall.SIGCONT) // the SIGSTOP may still take effect
 			return true
 		}
 		a.begun, a.since = true, time.Now()
@@ -93,8 +108,8 @@ func (x *execution) strike(ctx context.Context, s *stepRun, a *standing, f *faul
 	return over
 }
 
-// freeze stops the whole process, its heartbeats too, or lets it go on.
-func (x *execution) freeze(ctx context.Context, s *stepRun, a *standing, sig syscall.Signal) bool {
+// freeze stops or resumes the whole process, including its heartbeats.
+func (x *execution) freeze(ctx context.Context, s *stepRun, a *arrival, sig syscall.Signal) bool {
 	x.ev.Note(evidence.Moment{Kind: "signal", Step: s.Name, Do: sig.String()})
 	err := s.child.freeze(ctx, sig)
 	if err != nil {
@@ -103,13 +118,13 @@ func (x *execution) freeze(ctx context.Context, s *stepRun, a *standing, sig sys
 	return err == nil
 }
 
-// halt ends the process here, when its condition holds.
-func (x *execution) halt(ctx context.Context, s *stepRun, a *standing, f *faultRun) bool {
+// halt ends the process at the checkpoint once the fault's condition holds.
+func (x *execution) halt(ctx context.Context, s *stepRun, a *arrival, f *faultRun) bool {
 	if f.Until != nil && !x.holds(ctx, f.Until) {
 		return false
 	}
 	how := f.How
-	if s.RoleName() == labs.RoleProgram { // its role does it, which alone knows the program's processes
+	if s.RoleName() == labs.RoleProgram { // only the role knows the program's processes, so the role ends them
 		how = labs.HowExit
 		if f.How == labs.HowCut {
 			f.rec.Struck++
@@ -141,9 +156,9 @@ func (x *execution) halt(ctx context.Context, s *stepRun, a *standing, f *faultR
 	return true
 }
 
-// kill ends a process that stands at the gate; it is never answered. The fault
-// has struck when the process has ended so.
-func (x *execution) kill(s *stepRun, a *standing, f *faultRun) {
+// kill ends a process that waits at the gate, without answering the arrival. stepEnded counts the
+// strike.
+func (x *execution) kill(s *stepRun, a *arrival, f *faultRun) {
 	s.halting, a.decided = f, true
 	x.signal(s, syscall.SIGKILL)
 }

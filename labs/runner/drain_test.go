@@ -66,7 +66,7 @@ func TestDraining(t *testing.T) {
 			func(t *testing.T, st *stage) {
 				st.clean(t)
 				if st.at("finish consumer") != 0 {
-					t.Error("it was told to finish")
+					t.Error("the consumer was told to finish")
 				}
 				if s := st.ev.Record.States; len(s) == 0 || *s[len(s)-1].State.Figures["depth"] != 5 {
 					t.Error("the broker's last state is not in the record")
@@ -91,7 +91,7 @@ func TestDraining(t *testing.T) {
 					}
 				}
 				if asked < 5 {
-					t.Errorf("the broker was asked %d times before the second consumer started, it was quiet at the fifth", asked)
+					t.Errorf("%d queries before the second consumer started, but the broker was idle only at the fifth", asked)
 				}
 			}},
 		"a broker that does not answer is not a drained one": {
@@ -126,7 +126,7 @@ func TestDrainedTwice(t *testing.T) {
 			"consumer-run1": {"await asked", "exit 3"},
 			"consumer-run2": {"finish"}},
 		hook: func(st *stage, n int, _ *brokers.State) error {
-			if n == 1 { // the first reading of run1; it ends before the second
+			if n == 1 { // run1 ends between its first and second reading
 				(&actor{world: st.world}).tell("asked", 1)
 				for end := time.Now().Add(patience); lives(told(st.world, "pid-consumer-run1")) && time.Now().Before(end); {
 					time.Sleep(time.Millisecond)
@@ -153,8 +153,8 @@ func TestDrainedTwice(t *testing.T) {
 	}
 }
 
-// While the runner waits for the broker's answer a process writes its last lines and
-// ends: its output must not seem to be kept open.
+// A process that exits while the runner waits for the broker must not seem to keep its output
+// open.
 func TestSlowAnswer(t *testing.T) {
 	t.Parallel()
 	st := scene{steps: "  - {name: consumer}\n",
@@ -172,7 +172,7 @@ func TestSlowAnswer(t *testing.T) {
 	st.clean(t)
 	st.exit(t, "consumer", 0)
 	if st.at("line consumer done") == 0 {
-		t.Error("its last line is lost")
+		t.Error("the last line is lost")
 	}
 }
 
@@ -184,7 +184,7 @@ func TestFreeze(t *testing.T) {
 			"consumer-a": {"reach after-delivery order-1001", "finish"},
 			"consumer-b": {"log received order-1001", "left 0", "finish"}},
 		hook: func(st *stage, _ int, s *brokers.State) error {
-			// While the second one works, the first must stand still.
+			// The first consumer must stay frozen while the second works.
 			if pid := told(st.world, "pid-consumer-b"); pid != 0 && s.Left == 0 && lives(pid) {
 				stopped, err := process.Stopped(told(st.world, "pid-consumer-a"))
 				if err != nil || !stopped {
@@ -195,7 +195,7 @@ func TestFreeze(t *testing.T) {
 		}}.play(t)
 	st.clean(t)
 	st.fault(t, 0, 1, 1)
-	// Let go after the destination was drained: it must end, not take more.
+	// A consumer released after the drain must exit without taking more messages.
 	st.before(t, "arrival consumer-a after-delivery", "signal consumer-a stopped (signal)", "start consumer-b", "finish consumer-b", "exit consumer-b 0",
 		"signal consumer-a continued", "finish consumer-a", "decision consumer-a after-delivery pass", "exit consumer-a 0")
 }

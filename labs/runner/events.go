@@ -1,22 +1,22 @@
 package runner
 
-// maxEvents bounds what may wait in the queue; a role that writes faster than
-// this for seconds is made to wait.
+// maxEvents is the capacity of the queue. A role that logs faster than the loop reads blocks when
+// the queue is full.
 const maxEvents = 1 << 16
 
-// events is the queue between the goroutines that see something happen and the
-// loop that decides. It takes an event at once: while the loop waits for the
-// broker's answer, a process that ends must not seem to keep its output open.
+// events is the queue from other goroutines to the run loop. The buffer is large so that output is
+// still read while the loop waits for the broker. Otherwise an exited process would seem to keep
+// its output open.
 type events struct {
 	queue chan func()
-	over  chan struct{} // closed when nobody listens any more
+	over  chan struct{} // closed when the loop has ended
 }
 
 func newEvents() events {
 	return events{queue: make(chan func(), maxEvents), over: make(chan struct{})}
 }
 
-// post hands something to the loop from another goroutine.
+// post schedules f on the run loop.
 func (e events) post(f func()) {
 	select {
 	case e.queue <- f:

@@ -16,7 +16,7 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// recorded is a whole run with a crash in it.
+// recorded returns a complete run with a crash.
 func recorded(t *testing.T) *stage {
 	st := scene{steps: twoRuns("halt: {at: before-ack, message: order-1001}") + "  - {name: inspect-broker, inspect: broker}\n", left: 3,
 		acts: map[string][]string{
@@ -31,7 +31,7 @@ func TestEvidence(t *testing.T) {
 	t.Parallel()
 	st := recorded(t)
 	if !strings.HasSuffix(st.ev.Dir(), evidence.Partial) {
-		t.Errorf("before Seal the folder is %s, want it partial", st.ev.Dir())
+		t.Errorf("before Seal the folder is %s, want a partial folder", st.ev.Dir())
 	}
 	run := st.load(t)
 	name := filepath.Base(run.Dir)
@@ -76,8 +76,7 @@ func TestEvidence(t *testing.T) {
 	}
 }
 
-// Every line of the logs stands in replay.json, in each step's own order, with
-// the sum of its text.
+// replay.json has every log line with its digest, in each step's order.
 func TestReplayHoldsEveryLine(t *testing.T) {
 	t.Parallel()
 	run := recorded(t).load(t)
@@ -139,8 +138,7 @@ func TestPartialRunIsRefused(t *testing.T) {
 	}
 }
 
-// Runs of one lab at the same time have a folder each, and latest is never
-// missing.
+// Concurrent runs of a lab get separate folders, and latest is never missing.
 func TestRunsAtOnce(t *testing.T) {
 	t.Parallel()
 	first := recorded(t)
@@ -197,8 +195,8 @@ func TestLoadRunErrors(t *testing.T) {
 		want  string
 	}{
 		"an empty folder":       {map[string]string{}, "neither run.json nor a *.out.txt"},
-		"no lab in the lines":   {map[string]string{"a.out.txt": "hello\n"}, "nobody knows which lab"},
-		"two labs":              {map[string]string{"a.out.txt": good + "[consumer] product=kafka lab=basic status=done\n"}, "a.out.txt:2 speaks of kafka/basic"},
+		"no lab in the lines":   {map[string]string{"a.out.txt": "hello\n"}, "cannot identify the lab"},
+		"two labs":              {map[string]string{"a.out.txt": good + "[consumer] product=kafka lab=basic status=done\n"}, "a.out.txt:2 belongs to kafka/basic"},
 		"a record that is torn": {map[string]string{"run.json": `{"schema":`}, "run.json: unexpected end"},
 		"another schema":        {map[string]string{"run.json": `{"schema":99,"complete":true}`}, "schema 99, this mqlab reads 1"},
 	}
@@ -212,11 +210,11 @@ func TestLoadRunErrors(t *testing.T) {
 				}
 			}
 			if _, err := evidence.LoadRun(dir, false); err == nil || !strings.Contains(err.Error(), tt.want) {
-				t.Errorf("LoadRun: %v, want %q in it", err, tt.want)
+				t.Errorf("LoadRun: %v, want substring %q", err, tt.want)
 			}
 		})
 	}
 	if _, err := evidence.LoadRun(filepath.Join(t.TempDir(), "missing"), false); err == nil {
-		t.Error("a folder that is not there was read")
+		t.Error("LoadRun accepted a missing folder")
 	}
 }

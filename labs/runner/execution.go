@@ -16,36 +16,36 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// execution is one run while it goes on. Everything in it belongs to the
-// goroutine of run; the children and the gate speak to it through events.
+// execution is the state of a run in progress. Only the run loop may access this state; child
+// processes and the gate post events.
 type execution struct {
 	*Runner
-	lab       *labs.Lab
-	sc        *labs.Scenario
-	dest      brokers.Destination
-	ev        *evidence.Folder
-	door      *gate.Server
-	inspector brokers.Inspector
-	events    events
+	lab        *labs.Lab
+	sc         *labs.Scenario
+	dest       brokers.Destination
+	ev         *evidence.Folder
+	gateServer *gate.Server
+	inspector  brokers.Inspector
+	events     events
 
 	plan   labs.Plan
 	steps  []*stepRun
 	sink   *sink               // nil unless a consumer has effects
-	stores map[string]Database // beside the consumers' files, by name
-	finish []*stepRun          // consumers to be told to finish, one after the other
-	outlook
-	limit    time.Duration // of the whole run
-	deadline time.Time
-	heard    time.Time // when the last line of ours came
-	down     bool      // the broker cannot answer: the scenario has ended or paused it
-	ending   bool      // the children are being ended early
-	hand     *asked    // nil unless somebody is asked
-	acting   int       // what is being done to the broker
-	handsOff bool      // nobody is asked any more
-	failed   error     // why there is nothing to judge
+	stores map[string]Database // database servers, by name
+	finish []*stepRun          // consumers to finish, in order
+	stateCache
+	limit      time.Duration // of the whole run
+	deadline   time.Time
+	heard      time.Time // when the last structured line arrived
+	down       bool      // the broker cannot answer: the scenario has ended or paused it
+	ending     bool      // the children are being ended early
+	prompt     *prompt   // the open interactive prompt, or nil
+	acting     int       // number of broker actions in progress
+	promptsOff bool      // the user wants no more prompts
+	failed     error     // why there is nothing to judge
 }
 
-// stepRun is one step of the plan.
+// stepRun is the state of a step.
 type stepRun struct {
 	labs.Step
 	index     int
@@ -55,30 +55,49 @@ type stepRun struct {
 	started   bool
 	ended     bool
 	deadline  time.Time
-	isDue     bool // what it waits for has come
-	told      bool // finish was sent; of a cut: the client was asked
+	isDue     bool // the start condition has been met
+	told      bool // finish was sent; for a cut step: the client was asked
 	signaled  bool // the runner has sent a signal that ends a process
-	cutByHand bool // a client may end of it, or come back
+	cutByUser bool // the user cut the connections; the client may exit or reconnect
 	faults    []*faultRun
-	halting   *faultRun          // what was to end the process
+	halting   *faultRun          // the fault that is ending the process
 	received  map[string]int     // deliveries by message
-	log       []evidence.LogLine // our own lines
+	log       []evidence.LogLine // structured lines only
 	tokens    map[string]bool    // waiting lines that were read
 	early     []gate.Arrival     // arrivals whose line was not read yet
-	standing  []*standing        // arrivals in the runner's order, decided ones too
+	arrivals  []*arrival         // all arrivals in order, including decided arrivals
 }
 
-// standing is one arrival at the gate.
-type standing struct {
+func (s *stepRun) active() bool {
+	return s.started && !s.ended
+}
+
+// hasDeadline reports whether the step is running under its own timeout.
+func (s *stepRun) hasDeadline() bool {
+	return s.active() && !s.deadline.IsZero()
+}
+
+// waitsAt reports whether the step still waits for a decision on a.
+func (s *stepRun) waitsAt(a *arrival) bool {
+	return !s.ended && !a.decided
+}
+
+// awaitsConsumers reports whether the step starts only when no consumer is running.
+func (s *stepRun) awaitsConsumers() bool {
+	return s.Inspects() && !s.WhileRunning
+}
+
+// arrival is the state of an arrival at the gate.
+type arrival struct {
 	gate.Arrival
-	faults  []*faultRun // what strikes here, in order
-	next    int         // the fault that is being dealt with
-	begun   bool        // its stop or signal was sent
-	since   time.Time   // from when on it was held or frozen
+	faults  []*faultRun // the faults that strike here, in order
+	next    int         // index of the current fault
+	begun   bool        // the current fault has started
+	since   time.Time   // when the hold or freeze began
 	decided bool
 }
 
-// faultRun is a declared fault and what became of it.
+// faultRun is a declared fault with its result.
 type faultRun struct {
 	labs.Fault
 	rec evidence.FaultRecord // copied into the run's record when the run is over
@@ -99,9 +118,17 @@ func (x *execution) layOut() {
 		}
 		st := &stepRun{Step: s, index: i, rec: rec, tokens: map[string]bool{}, received: map[string]int{}}
 		for _, f := range s.Faults() {
-			st.faults = append(st.faults, &faultRun{Fault: f, rec: evidence.FaultRecord{Step: s.Name, Kind: f.Kind, How: f.How,
-				At: string(f.At), Message: f.Message, Arrival: f.Arrival, Wanted: f.Wanted()}})
-			if f.Kind == labs.KindHalt && f.How != labs.HowCut && (f.How != labs.HowTerm || s.RoleName() == labs.RoleProgram) {
+			st.faults = append(st.faults, &faultRun{Fault: f, rec: evidence.FaultRecord{
+				Step:    s.Name,
+				Kind:    f.Kind,
+				How:     f.How,
+				At:      string(f.At),
+				Message: f.Message,
+				Arrival: f.Arrival,
+				Wanted:  f.Wanted(),
+			}})
+			killsProcess := f.Kind == labs.KindHalt && f.How != labs.HowCut && (f.How != labs.HowTerm || s.RoleName() == labs.RoleProgram)
+			if killsProcess {
 				rec.Planned = gate.ExitHalt
 			}
 		}
@@ -109,20 +136,20 @@ func (x *execution) layOut() {
 	}
 }
 
-// run is the loop: start what can start, decide what can be decided, then wait
-// for the next thing to happen.
+// run is the run loop: start the steps that are due, decide arrivals, then wait for the next
+// event.
 func (x *execution) run(ctx context.Context) {
 	x.limit = cmp.Or(x.Timeout, x.sc.Timeout.Std(), labs.DefaultTimeout)
 	x.deadline = time.Now().Add(x.limit)
 	polled := time.Now()
 	died, cancelled := x.Control.Died(), ctx.Done()
-	x.serve(ctx)
-	defer x.unserve(ctx)
-	for !x.settled() {
+	x.startServices(ctx)
+	defer x.stopServices(ctx)
+	for !x.finished() {
 		if !x.ending {
 			x.advance(ctx)
 		}
-		if x.settled() {
+		if x.finished() {
 			break
 		}
 		select {
@@ -144,7 +171,12 @@ func (x *execution) run(ctx context.Context) {
 			x.expire()
 		}
 	}
-	if x.sc.Foreign() { // a role that was killed could not do it
+	x.wrapUp(ctx)
+}
+
+// wrapUp ends leftover processes and records the faults and the broker's final state.
+func (x *execution) wrapUp(ctx context.Context) {
+	if x.sc.Foreign() { // a killed role cannot end its program
 		process.EndMarked(labs.EnvRun + "=" + x.ev.Record.Run + "/")
 	}
 	for _, s := range x.steps {
@@ -161,13 +193,12 @@ func (x *execution) run(ctx context.Context) {
 	}
 }
 
-// checkBroker looks whether the broker is still there after a connection was
-// lost: the news that its process has ended may come later.
+// checkBroker probes the broker after a lost connection, because Control.Died may fire only later.
 func (x *execution) checkBroker(ctx context.Context) {
 	bounded, cancel := context.WithTimeout(ctx, stateTimeout)
 	defer cancel()
 	if _, err := x.Driver.Probe(bounded, x.Control.Origin().Address); err != nil && ctx.Err() == nil {
-		select { // what it said last can be read when it has ended
+		select { // the broker's log is complete only after its exit
 		case <-x.Control.Died():
 		case <-time.After(lastChance):
 		}
@@ -175,31 +206,33 @@ func (x *execution) checkBroker(ctx context.Context) {
 	}
 }
 
-// brokerGone ends the run: what its roles did since then proves nothing.
+// brokerGone spoils and aborts the run.
 func (x *execution) brokerGone(how string) {
 	x.ev.Spoil("%s", how)
 	if s := brokers.LastWords(x.Control.Log()); s != "" {
-		x.ev.Spoil("the broker's last lines: %s", s) // a reason of its own: it is long, and the first is said for each assertion
+		x.ev.Spoil("the broker's last lines: %s", s) // kept separate, because the report repeats the first reason for each assertion
 	}
 	x.end(syscall.SIGKILL)
 }
 
-// settled reports whether there is nothing more to wait for.
-func (x *execution) settled() bool {
+// finished reports whether there is nothing more to wait for.
+func (x *execution) finished() bool {
 	for _, s := range x.steps {
-		if s.started && !s.ended || !s.started && !x.ending {
+		willStart := !s.started && !x.ending
+		if s.active() || willStart {
 			return false
 		}
 	}
 	return true
 }
 
-// advance does everything that can be done now.
+// advance decides arrivals and starts steps until no more progress is possible.
 func (x *execution) advance(ctx context.Context) {
 	for again := true; again && !x.ending; {
 		again = x.decideAll(ctx)
 		for _, s := range x.steps {
-			if !s.started && !x.ending && x.canStart(ctx, s) {
+			ready := !s.started && !x.ending && x.canStart(ctx, s)
+			if ready {
 				x.start(ctx, s)
 				again = true
 			}
@@ -209,7 +242,7 @@ func (x *execution) advance(ctx context.Context) {
 		}
 	}
 	for _, s := range x.cuts() {
-		if !s.told { // its client had not come to the gate yet
+		if !s.told { // the client had not connected to the gate yet
 			x.cut(s)
 		}
 	}
@@ -221,22 +254,23 @@ func (x *execution) interrupt() {
 	x.end(syscall.SIGKILL)
 }
 
-// nextDeadline is when the first of the bounds is reached. They stand still while
-// somebody is asked and while something is done to the broker.
+// nextDeadline returns the earliest deadline. Deadlines are suspended during an interactive prompt
+// or a broker action.
 func (x *execution) nextDeadline() time.Time {
-	if x.hand != nil || x.acting > 0 && !x.ending {
+	suspended := x.prompt != nil || x.acting > 0 && !x.ending
+	if suspended {
 		return time.Now().Add(time.Hour)
 	}
 	d := x.deadline
 	for _, s := range x.steps {
-		if s.started && !s.ended && !s.deadline.IsZero() && s.deadline.Before(d) {
+		if s.hasDeadline() && s.deadline.Before(d) {
 			d = s.deadline
 		}
 	}
 	return d
 }
 
-// extend moves the bounds by the time in which they stood still.
+// extend postpones all deadlines by d.
 func (x *execution) extend(d time.Duration) {
 	x.deadline = x.deadline.Add(d)
 	for _, s := range x.steps {
@@ -246,15 +280,15 @@ func (x *execution) extend(d time.Duration) {
 	}
 }
 
-// expire ends a run that waits for something that does not come.
+// expire aborts a run that has timed out.
 func (x *execution) expire() {
 	if x.ending { // SIGQUIT was not enough
 		x.signalAll(syscall.SIGKILL)
-		x.deadline = time.Now().Add(time.Hour) // a killed process ends
+		x.deadline = time.Now().Add(time.Hour) // SIGKILL needs no deadline
 		return
 	}
 	for _, s := range x.steps {
-		if s.started && !s.ended && !s.deadline.IsZero() && !time.Now().Before(s.deadline) {
+		if s.hasDeadline() && !time.Now().Before(s.deadline) {
 			x.ev.Spoil("%s timed out after %s: %s", s.Name, s.Timeout.Std(), x.waitingFor())
 		}
 	}
@@ -268,7 +302,7 @@ func (x *execution) expire() {
 	}
 }
 
-// waitingFor says where the steps stand.
+// waitingFor describes the state of the unfinished steps.
 func (x *execution) waitingFor() string {
 	var parts []string
 	for _, w := range x.waits() {
@@ -280,7 +314,7 @@ func (x *execution) waitingFor() string {
 			parts = append(parts, s.Name+" was never started")
 		case !s.started, s.ended, s.undecided() != nil:
 		case s.told:
-			parts = append(parts, s.Name+" was told to finish and goes on")
+			parts = append(parts, s.Name+" was told to finish but is still running")
 		case s.Until != nil:
 			n := 0
 			for _, times := range s.received {
@@ -288,19 +322,19 @@ func (x *execution) waitingFor() string {
 			}
 			parts = append(parts, fmt.Sprintf("%s has received %d of %d", s.Name, n, s.Until.Received))
 		default:
-			parts = append(parts, s.Name+" runs")
+			parts = append(parts, s.Name+" is running")
 		}
 	}
 	if x.err != nil {
-		parts = append(parts, "the broker did not say its numbers: "+x.err.Error())
+		parts = append(parts, "the broker did not report its state: "+x.err.Error())
 	} else if x.state.Left > 0 {
 		parts = append(parts, fmt.Sprintf("%s still holds %d", x.dest.Name(), x.state.Left))
 	}
 	return strings.Join(parts, ", ")
 }
 
-func (s *stepRun) undecided() *standing {
-	for _, a := range s.standing {
+func (s *stepRun) undecided() *arrival {
+	for _, a := range s.arrivals {
 		if !a.decided {
 			return a
 		}
@@ -308,18 +342,18 @@ func (s *stepRun) undecided() *standing {
 	return nil
 }
 
-// end stops every child early; a stopped one is thawed, or it could not end.
+// end aborts the run by signalling every child. Frozen children are resumed so that they can exit.
 func (x *execution) end(sig syscall.Signal) {
 	x.ending = true
-	if x.hand != nil {
-		x.hand.cancel()
+	if x.prompt != nil {
+		x.prompt.cancel()
 	}
 	x.signalAll(sig)
 }
 
 func (x *execution) signalAll(sig syscall.Signal) {
 	for _, s := range x.steps {
-		if s.started && !s.ended && s.child != nil {
+		if s.active() && s.child != nil {
 			x.signal(s, sig)
 			x.signal(s, syscall.SIGCONT)
 		}

@@ -14,7 +14,7 @@ func twoRuns(fault string) string {
 	return "  - {name: producer}\n  - {name: consumer-run1, role: consumer, " + fault + "}\n  - {name: consumer-run2, role: consumer}\n"
 }
 
-// handles are the acts of a consumer that takes one delivery.
+// handles returns the script of a consumer that handles a delivery.
 func handles(fixture string, more ...string) []string {
 	return append([]string{"log received " + fixture, "reach after-delivery " + fixture, "log business_committed " + fixture, "reach before-ack " + fixture}, more...)
 }
@@ -75,7 +75,7 @@ func TestFaults(t *testing.T) {
 				st.fault(t, 0, 1, 1)
 				st.before(t, "signal consumer-run1 terminated", "line consumer-run1 stopping", "signal consumer-run1 killed", "exit consumer-run1 137")
 				if st.at("line consumer-run1 done") != 0 {
-					t.Error("the role went on")
+					t.Error("the role continued")
 				}
 			}},
 		"halt waits for its condition, the hold of another arrival stays": {
@@ -91,10 +91,10 @@ func TestFaults(t *testing.T) {
 				st.fault(t, 1, 1, 1)
 				st.before(t, "arrival consumer-run1 before-commit", "decision consumer-run1 after-ack halt", "exit consumer-run1 137")
 				if st.at("decision consumer-run1 before-commit pass") != 0 {
-					t.Error("the held worker was let go")
+					t.Error("the held worker was released")
 				}
 			}},
-		"fail strikes so many times": {
+		"fail strikes N times": {
 			scene{steps: "  - {name: producer}\n  - {name: consumer, fail: {at: after-delivery, message: order-1001, times: 2}}\n", left: 3, acts: map[string][]string{
 				"consumer": {"reach after-delivery order-1001", "reach after-delivery order-1002", "reach after-delivery order-1001", "reach after-delivery order-1001", "left 0", "finish"}}},
 			func(t *testing.T, st *stage) {
@@ -112,7 +112,7 @@ func TestFaults(t *testing.T) {
 			scene{steps: twoRuns("halt: {at: before-ack, arrival: 9}"), left: 3, acts: map[string][]string{
 				"consumer-run1": append(handles("order-1001"), handles("order-1002", "left 0", "finish")...), "consumer-run2": second}},
 			func(t *testing.T, st *stage) {
-				st.clean(t) // whether a fault struck is for the judge to say
+				st.clean(t) // package assert reports faults that did not strike
 				st.fault(t, 0, 0, 2)
 				st.exit(t, "consumer-run1", 0)
 			}},

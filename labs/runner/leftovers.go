@@ -12,24 +12,29 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// leftover is the record of a run that goes on: what the next run has to remove
-// from the broker if this one is killed. Its mqlab holds it locked. It holds no
-// secret.
+// leftover tells the next run which destination to remove if this run is killed. The running mqlab
+// keeps the file locked. The record must not contain secrets.
 type leftover struct {
 	Run         string              `json:"run"`
 	Product     string              `json:"product"`
 	Address     string              `json:"address"` // without the password
 	Destination brokers.Destination `json:"destination"`
-	Group       string              `json:"group,omitempty"` // who reads it
+	Group       string              `json:"group,omitempty"` // the consumer group
 }
 
-// remember writes the record of a run on a broker that outlives it; it is nil
-// for one that does not.
+// remember writes and locks the run's leftover record. The lock is nil if the run can leave
+// nothing behind.
 func (r *Runner) remember(l *labs.Lab, id string, d brokers.Destination) (*process.Lock, error) {
 	if !r.outlived() || d.Suffix == "" {
 		return nil, nil
 	}
-	b, err := json.Marshal(leftover{Run: id, Product: l.Product, Address: r.Control.Origin().Address.String(), Destination: d, Group: d.Group})
+	b, err := json.Marshal(leftover{
+		Run:         id,
+		Product:     l.Product,
+		Address:     r.Control.Origin().Address.String(),
+		Destination: d,
+		Group:       d.Group,
+	})
 	dir := filepath.Join(r.State, "runs")
 	if err == nil {
 		err = os.MkdirAll(dir, 0o700)
@@ -39,13 +44,12 @@ func (r *Runner) remember(l *labs.Lab, id string, d brokers.Destination) (*proce
 		record, err = process.NewLock(filepath.Join(dir, id+".json"), b)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("remember the run: %w", err)
+		return nil, fmt.Errorf("write the run's clean-up record: %w", err)
 	}
 	return record, nil
 }
 
-// Sweep removes from the broker what killed runs have left on it and returns
-// how many there were.
+// Sweep removes the destinations of killed runs from the broker and returns their number.
 func (r *Runner) Sweep(ctx context.Context) (swept int, err error) {
 	o := r.Control.Origin()
 	err = killed(r.State, func(rec leftover) (bool, error) {
@@ -54,7 +58,7 @@ func (r *Runner) Sweep(ctx context.Context) (swept int, err error) {
 		}
 		rec.Destination.Suffix, rec.Destination.Group = rec.Run, rec.Group
 		if err := r.Driver.Remove(ctx, o.Address, rec.Destination); err != nil {
-			return false, fmt.Errorf("remove what the killed run %s left: %w", rec.Run, err)
+			return false, fmt.Errorf("clean up after the killed run %s: %w", rec.Run, err)
 		}
 		swept++
 		return true, nil
@@ -62,8 +66,7 @@ func (r *Runner) Sweep(ctx context.Context) (swept int, err error) {
 	return swept, err
 }
 
-// Forget removes the records of killed runs on a broker that is gone, with all
-// that they had left there.
+// Forget removes the records of killed runs on a broker that no longer exists.
 func Forget(state string, broker brokers.Address) error {
 	return killed(state, func(rec leftover) (bool, error) {
 		at, err := brokers.ParseAddress(rec.Address)
@@ -71,8 +74,9 @@ func Forget(state string, broker brokers.Address) error {
 	})
 }
 
-// killed visits the records of killed runs; those that have served go.
-func killed(state string, visit func(leftover) (served bool, err error)) error {
+// killed calls visit for the record of each killed run, and deletes the record if visit returns
+// true.
+func killed(state string, visit func(leftover) (done bool, err error)) error {
 	return process.Orphans(filepath.Join(state, "runs"), func(path string) (bool, error) {
 		var rec leftover
 		b, err := os.ReadFile(path)

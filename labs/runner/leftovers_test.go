@@ -71,14 +71,14 @@ func TestSweep(t *testing.T) {
 	}
 }
 
-// Of two runs that begin at once one sweeps.
+// Concurrent runs do not sweep the same record twice.
 func TestSweepTwiceAtOnce(t *testing.T) {
 	t.Parallel()
 	st := scene{steps: "  - {name: producer}\n"}.set(t)
 	st.remembered(t, leftover{Run: "gone", Product: "rabbitmq", Address: "amqp://guest@127.0.0.1:5672", Destination: brokers.Destination{Queue: "orders"}})
 	st.broker.onRemove = func(brokers.Destination) error {
 		if n, err := st.runner.Sweep(t.Context()); n != 0 || err != nil {
-			t.Errorf("the other one swept %d, %v", n, err)
+			t.Errorf("the second run swept %d, %v", n, err)
 		}
 		return nil
 	}
@@ -87,7 +87,7 @@ func TestSweepTwiceAtOnce(t *testing.T) {
 	}
 }
 
-// What was left on a broker that is gone is of no account, whoever had looked at it.
+// Forget drops the records of a removed broker, regardless of the login in the address.
 func TestForget(t *testing.T) {
 	t.Parallel()
 	st := scene{steps: "  - {name: producer}\n"}.set(t)
@@ -116,16 +116,15 @@ func TestSweepKeepsWhatItCouldNotRemove(t *testing.T) {
 	}
 }
 
-// A run on a broker that outlives it is remembered while it goes on, without
-// the password, and forgotten at its end.
+// On a long-lived broker, a record without the password exists for the duration of the run.
 func TestRunIsRememberedWhileItGoesOn(t *testing.T) {
 	t.Parallel()
 	var seen []byte
 	st := scene{steps: "  - {name: producer}\n", hook: func(st *stage, _ int, _ *brokers.State) error {
 		for _, f := range globFiles(st.runner.State, "runs/*.json") {
-			seen, _ = os.ReadFile(f) // an empty one fails below
+			seen, _ = os.ReadFile(f) // an empty record fails below
 			if n, err := st.runner.Sweep(t.Context()); n != 0 || err != nil {
-				t.Errorf("Sweep = %d, %v; it takes a living run for a killed one", n, err)
+				t.Errorf("Sweep = %d, %v; a live run was swept", n, err)
 			}
 		}
 		return nil
@@ -138,7 +137,7 @@ func TestRunIsRememberedWhileItGoesOn(t *testing.T) {
 		t.Errorf("the record is %q (%v)", seen, err)
 	}
 	if rec.Address != "amqp://guest@127.0.0.1:5672" {
-		t.Errorf("the address is %q, want it without the password", rec.Address)
+		t.Errorf("the address is %q, want no password", rec.Address)
 	}
 	if left := globFiles(st.runner.State, "runs/*"); len(left) != 0 {
 		t.Errorf("still remembered: %q", left)
@@ -155,15 +154,15 @@ func TestRunThatCannotBeRemembered(t *testing.T) {
 	st.runner.State = filepath.Join(st.world, "script.json") // a file, not a folder
 	st.play(t)
 	if st.err == nil {
-		t.Fatal("a run that nobody could clean up after was started")
+		t.Fatal("the run started without a clean-up record")
 	}
 	if left := globFiles(st.runner.Root, "rabbitmq/decoy/*"); len(left) != 0 {
 		t.Errorf("left behind: %q", left)
 	}
 }
 
-// A queue that cannot be removed from a broker that goes on is told, changes
-// nothing about the run, and stays remembered.
+// A failed queue removal on a long-lived broker is reported and keeps the record, but does not
+// spoil the run.
 func TestRunTellsWhatIsLeft(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct{ adopted, kept, told bool }{

@@ -21,17 +21,17 @@ func TestRolesThatMisbehave(t *testing.T) {
 		scene
 		want func(*testing.T, *stage)
 	}{
-		"one that hangs is ended with its stack": {
+		"a role that hangs is ended with its stack": {
 			scene{steps: one, left: 2, timeout: 3 * time.Second, acts: map[string][]string{"consumer": {"log received order-1001", "hang"}}},
 			func(t *testing.T, st *stage) {
-				st.spoiled(t, "timed out after 3s: consumer runs, orders still holds 2")
-				st.exit(t, "consumer", 2) // Go's own after SIGQUIT
+				st.spoiled(t, "timed out after 3s: consumer is running, orders still holds 2")
+				st.exit(t, "consumer", 2) // Go's exit code after SIGQUIT
 				st.before(t, "signal consumer quit", "exit consumer 2")
 				if b, err := os.ReadFile(filepath.Join(st.ev.Dir(), "consumer.err.txt")); err != nil || !bytes.Contains(b, []byte("goroutine ")) {
 					t.Errorf("no stack in its error output: %q, %v", b, err)
 				}
 				if !st.ev.Record.Complete {
-					t.Error("the record is not complete; it is evidence all the same")
+					t.Error("the record is incomplete, want a complete record")
 				}
 				st.gone(t, "consumer")
 			}},
@@ -46,18 +46,18 @@ func TestRolesThatMisbehave(t *testing.T) {
 				st.before(t, "signal consumer quit", "signal consumer killed", "exit consumer 137")
 				st.gone(t, "consumer")
 			}},
-		"one that hangs frozen is thawed to be ended": {
+		"a role that hangs frozen is thawed to be ended": {
 			scene{steps: "  - {name: producer}\n  - {name: consumer, freeze: {at: after-delivery, until: {broker: depth, is: 99}}}\n", left: 1, timeout: 3 * time.Second,
 				acts: map[string][]string{"consumer": {"reach after-delivery order-1001", "finish"}}},
 			func(t *testing.T, st *stage) {
-				st.spoiled(t, "consumer stands at after-delivery with order-1001")
+				st.spoiled(t, "consumer is held at after-delivery with order-1001")
 				st.exit(t, "consumer", 2)
 				st.gone(t, "consumer")
 			}},
 		"a step's own bound is named": {
 			scene{steps: "  - {name: producer, timeout: 1s}\n", acts: map[string][]string{"producer": {"hang"}}},
 			func(t *testing.T, st *stage) {
-				st.spoiled(t, "producer timed out after 1s: producer runs")
+				st.spoiled(t, "producer timed out after 1s: producer is running")
 				if len(st.ev.Record.Spoiled) != 1 {
 					t.Errorf("spoiled %q, want one reason", st.ev.Record.Spoiled)
 				}
@@ -106,10 +106,10 @@ func TestRolesThatMisbehave(t *testing.T) {
 		"one that ends before it has said hello": {
 			scene{steps: one, left: 1, acts: map[string][]string{"consumer": {"stranger", "exit 3"}}},
 			func(t *testing.T, st *stage) {
-				st.clean(t) // its exit is for the judge
+				st.clean(t) // package assert judges the exit code
 				st.exit(t, "consumer", 3)
 			}},
-		"one that ends by a signal": {
+		"a role that ends by a signal": {
 			scene{steps: one, left: 1, acts: map[string][]string{"consumer": {"raise 9"}}},
 			func(t *testing.T, st *stage) {
 				st.spoiled(t, "consumer was ended from outside: killed")
@@ -118,7 +118,7 @@ func TestRolesThatMisbehave(t *testing.T) {
 					t.Errorf("signal %q, planned %d; want killed, 0", s.Signal, s.Planned)
 				}
 			}},
-		"one that ends by another signal": {
+		"a role that ends by another signal": {
 			scene{steps: one, left: 1, acts: map[string][]string{"consumer": {"raise 15"}}},
 			func(t *testing.T, st *stage) { st.exit(t, "consumer", 143) }},
 		"one that dies while it is held": {
@@ -202,8 +202,7 @@ func (st *stage) load(t *testing.T) *evidence.Run {
 	return run
 }
 
-// What the evidence says about a step's command holds no secret, and the role
-// is told enough to run.
+// The recorded command line is complete and contains no secret.
 func TestCommandLine(t *testing.T) {
 	t.Parallel()
 	st := scene{steps: "  - {name: producer}\n"}.play(t)
@@ -211,7 +210,7 @@ func TestCommandLine(t *testing.T) {
 	c := st.ev.Record.Steps[0].Command
 	want := []string{os.Args[0], "role", "producer", "--step", "producer", "--folder"}
 	if len(c) < len(want) || !equal(c[:len(want)], want) {
-		t.Errorf("command line %q, want it to begin with %q", c, want)
+		t.Errorf("command line %q, want prefix %q", c, want)
 	}
 	for _, f := range globFiles(st.ev.Dir(), "*") {
 		if b, err := os.ReadFile(f); err != nil || bytes.Contains(b, []byte("hush")) || bytes.Contains(b, []byte(gate.EnvKey)) {
@@ -220,7 +219,7 @@ func TestCommandLine(t *testing.T) {
 	}
 }
 
-// A role that cannot be started is the end of the run, whatever waits for it.
+// A role that cannot start ends the run, even if other steps wait for that role.
 func TestProgramThatIsNotThere(t *testing.T) {
 	t.Parallel()
 	for name, steps := range map[string]string{
@@ -231,7 +230,7 @@ func TestProgramThatIsNotThere(t *testing.T) {
 			t.Parallel()
 			st := scene{steps: steps, program: filepath.Join(t.TempDir(), "no-such-mqlab")}.play(t)
 			if st.err == nil || !strings.Contains(st.err.Error(), "start producer: ") {
-				t.Errorf("Run: %v, want that producer could not be started", st.err)
+				t.Errorf("Run: %v, want a start error for producer", st.err)
 			}
 			if strings.Contains(st.err.Error(), "start consumer") {
 				t.Errorf("Run: %v; the consumer was tried too", st.err)
@@ -249,12 +248,12 @@ func TestSkips(t *testing.T) {
 		t.Errorf("skipped although nothing is lacking: %s", why)
 	}
 	b.origin.Provider, b.origin.Lacks = "embedded", []brokers.Capability{brokers.Durable}
-	if why := r.Skips(l); why != "it requires durable, which embedded (simulated) lacks" {
+	if why := r.Skips(l); why != "the lab requires durable, which embedded (simulated) lacks" {
 		t.Errorf("skipped because %q", why)
 	}
 	b.origin.Lacks = []brokers.Capability{brokers.Quorum}
 	quorum := sceneLab(t, "summary: s\ndestination: {queue: q, queue-type: quorum}\nsteps: [{name: setup}]\n")
-	if why := r.Skips(quorum); why != "it requires quorum, which embedded (simulated) lacks" {
+	if why := r.Skips(quorum); why != "the lab requires quorum, which embedded (simulated) lacks" {
 		t.Errorf("a quorum queue is skipped because %q", why)
 	}
 	if why := r.Skips(&labs.Lab{}); why != "" {
@@ -262,7 +261,7 @@ func TestSkips(t *testing.T) {
 	}
 }
 
-// How long a broker needs to start is not the lab's time.
+// The broker's start-up time does not count towards the lab's timeout.
 func TestSlowBroker(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {

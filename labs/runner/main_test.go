@@ -8,8 +8,7 @@ import (
 	"go.uber.org/goleak"
 )
 
-// envPart makes the test binary play a part instead of testing: a role of a
-// run, or a runner of its own.
+// envPart makes the test binary act as a role or a runner instead of running tests.
 const envPart = "MQLAB_LABS_TEST_PART"
 
 func TestMain(m *testing.M) {

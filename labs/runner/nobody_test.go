@@ -14,11 +14,10 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// partNobody is the part of a runner that is not root: root may write anywhere,
-// whatever the mode bits say.
+// partNobody makes the test binary act as an unprivileged runner, because root ignores mode bits.
 const partNobody = "nobody"
 
-// runAsNobody runs a lab as another user in a folder that is not his.
+// runAsNobody runs a lab as a user who does not own the run folder.
 func runAsNobody(root string) int {
 	if err := errors.Join(syscall.Setgid(65534), syscall.Setuid(65534)); err != nil {
 		fmt.Println(err)
@@ -46,7 +45,7 @@ func TestRunsFolderThatIsReadOnly(t *testing.T) {
 		c.Env = append(os.Environ(), envPart+"="+partNobody)
 		got, err := c.CombinedOutput()
 		if c.ProcessState == nil || c.ProcessState.ExitCode() != 3 {
-			t.Fatalf("the runner ended with %v, want that it may not write:\n%s", err, got)
+			t.Fatalf("the runner ended with %v, want a permission error:\n%s", err, got)
 		}
 		out = got
 	} else {
@@ -58,20 +57,20 @@ func TestRunsFolderThatIsReadOnly(t *testing.T) {
 		}
 		out = []byte(st.err.Error())
 	}
-	if !strings.Contains(string(out), "make the run folder: ") || !strings.Contains(string(out), root) {
-		t.Errorf("the message is %q, want what was attempted and the folder", out)
+	if !strings.Contains(string(out), "create the run folder: ") || !strings.Contains(string(out), root) {
+		t.Errorf("the message is %q, want the operation and the folder", out)
 	}
 	if left := globFiles(root, "*"); len(left) != 0 {
 		t.Errorf("left behind: %q", left)
 	}
 }
 
-// smallDisk is a file system of so many bytes.
+// smallDisk mounts a file system of the given size.
 func smallDisk(t *testing.T, size string) string {
 	t.Helper()
 	dir := t.TempDir()
 	if out, err := exec.CommandContext(t.Context(), "mount", "-t", "tmpfs", "-o", "size="+size, "none", dir).CombinedOutput(); err != nil {
-		t.Skipf("a full disk needs a small one: mount a tmpfs: %v %s", err, out)
+		t.Skipf("cannot mount a small tmpfs: %v %s", err, out)
 	}
 	t.Cleanup(func() {
 		if out, err := exec.CommandContext(context.Background(), "umount", dir).CombinedOutput(); err != nil {
@@ -92,7 +91,7 @@ func TestDiskThatIsFull(t *testing.T) {
 		}
 		st.play(t)
 		if !errors.Is(st.err, syscall.ENOSPC) {
-			t.Errorf("Run: %v, want that the disk is full", st.err)
+			t.Errorf("Run: %v, want ENOSPC", st.err)
 		}
 		if left := globFiles(st.runner.Root, "rabbitmq/*/*"); len(left) != 0 {
 			t.Errorf("left behind: %q", left)
@@ -104,8 +103,8 @@ func TestDiskThatIsFull(t *testing.T) {
 			acts: map[string][]string{"consumer": {"long 10485760", "log received order-1001", "exit 0"}}}.set(t)
 		st.runner.Root = smallDisk(t, "1m")
 		st.play(t)
-		if !errors.Is(st.err, syscall.ENOSPC) || !strings.Contains(fmt.Sprint(st.err), "keep the output of consumer") {
-			t.Errorf("Run: %v, want that the disk is full and whose output was lost", st.err)
+		if !errors.Is(st.err, syscall.ENOSPC) || !strings.Contains(fmt.Sprint(st.err), "save the output of consumer") {
+			t.Errorf("Run: %v, want ENOSPC and the step's name", st.err)
 		}
 		st.gone(t, "consumer")
 	})

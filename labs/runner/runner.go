@@ -1,6 +1,6 @@
-// Package runner runs a lab: it starts the roles, opens and closes the gate, asks
-// the broker for its numbers and writes the evidence. It knows no broker and no
-// provider, and nothing but cmd/mqlab imports it.
+// Package runner runs a lab. The runner starts the roles, decides arrivals at the gate, queries
+// the broker's state and writes the evidence. The package is independent of any broker or
+// provider. Only cmd/mqlab imports it.
 package runner
 
 import (
@@ -22,60 +22,57 @@ import (
 )
 
 const (
-	// stateTimeout bounds one question to the broker.
+	// stateTimeout limits a query to the broker.
 	stateTimeout = 5 * time.Second
-	// cleanTimeout bounds the removal of what a run made on the broker.
+	// cleanTimeout limits the clean-up after a run.
 	cleanTimeout = 5 * time.Second
-	// pollEvery is the least pause between two questions while the runner waits for
-	// something that only the broker can tell.
+	// pollEvery is the minimum interval between queries to the broker.
 	pollEvery = 10 * time.Millisecond
-	// settle is the least distance of the two readings that must agree before
-	// a destination counts as drained.
+	// settle is the minimum interval between the two readings that show a drained destination.
 	settle = 50 * time.Millisecond
-	// quietTime is how long nothing must have happened before a run in which
-	// everybody waits is taken for stuck; a database that is busy takes less.
+	// quietTime is how long all steps must be idle before the run counts as stuck. A busy database
+	// causes shorter delays.
 	quietTime = 500 * time.Millisecond
-	// lastChance is what a role or a broker that is ending gets to say why.
+	// lastChance is how long an exiting role or broker may take to write its last output.
 	lastChance = 2 * time.Second
 )
 
-// Runner runs labs on one broker. Its methods may be called from several
-// goroutines.
+// Runner runs labs on a broker. Its methods are safe for concurrent use.
 type Runner struct {
 	Driver  brokers.Driver
 	Control brokers.Control
 	Program []string // argv of mqlab's own executable
-	Env     []string // the roles' environment without what the runner adds
+	Env     []string // the roles' base environment
 	Root    string   // the folder of all runs
-	State   string   // the folder of the records that a killed run leaves to the next one
-	Kept    bool     // the broker goes on after the runs, though it was started for them
-	// NoDatabase says why there is none of that name, or nothing.
+	State   string   // the folder for clean-up records
+	Kept    bool     // mqlab started the broker but leaves it running
+	// NoDatabase returns why the named database is unavailable, or "".
 	NoDatabase func(name string) string
-	// Database brings up one that consumers need beside their files, or finds it. What
-	// the run makes on it has a name that begins with prefix.
+	// Database starts or finds a database server. Every name that the run creates there begins with
+	// prefix.
 	Database func(ctx context.Context, name, prefix string) (Database, error)
-	Timeout  time.Duration // instead of the scenarios' own; 0: theirs
-	Version  string        // mqlab's own
+	Timeout  time.Duration // overrides the scenarios' timeouts unless 0
+	Version  string        // mqlab's version
 	Client   string        // the client library with its version
-	// Watch makes for each run what is told its moments, from the running
-	// goroutine; it may be nil.
+	// Watch, if not nil, returns an observer for a run. The run loop calls the observer with each
+	// moment.
 	Watch func(*labs.Lab) func(evidence.Moment)
-	// Hand decides at the stops of a lab's change; it returns when ctx ends.
+	// Hand asks the user for a decision at an interactive stop. Hand must return when ctx is done.
 	Hand func(ctx context.Context, at Stop) Order
 }
 
-// Database is one that the consumers of a run use.
+// Database is a database server that a run uses.
 type Database struct {
 	Address string
-	Origin  string // where it comes from
+	Origin  string // how the server was provided
 	Close   func(context.Context) error
 }
 
-// Skips says why a lab cannot run on this broker, or nothing.
+// Skips returns why a lab cannot run on this broker, or "".
 func (r *Runner) Skips(l *labs.Lab) string {
 	for _, need := range l.Needs(r.Driver) {
 		if slices.Contains(r.Control.Origin().Lacks, need) {
-			return fmt.Sprintf("it requires %s, which %s lacks", need, r.Control.Origin())
+			return fmt.Sprintf("the lab requires %s, which %s lacks", need, r.Control.Origin())
 		}
 	}
 	for _, name := range l.Scenario.Databases() {
@@ -86,9 +83,9 @@ func (r *Runner) Skips(l *labs.Lab) string {
 	return ""
 }
 
-// Run runs one lab to its end and returns the evidence, which the caller judges
-// and seals. An error means that there is no run to judge; an interruption (the
-// end of ctx) and a broker that dies are evidence, not errors.
+// Run runs a lab and returns the evidence, which the caller judges and seals. An error means that
+// there is no run to judge. Cancellation of ctx and a broker crash are recorded as evidence, not
+// returned as errors.
 func (r *Runner) Run(ctx context.Context, l *labs.Lab) (*evidence.Folder, error) {
 	id := strings.ToLower(rand.Text()[:10])
 	started := time.Now()
@@ -100,7 +97,9 @@ func (r *Runner) Run(ctx context.Context, l *labs.Lab) (*evidence.Folder, error)
 	if err != nil {
 		return nil, err
 	}
-	e.Record.Broker, e.Record.Version, e.Record.Client = r.Control.Origin(), r.Version, r.Client
+	e.Record.Broker = r.Control.Origin()
+	e.Record.Version = r.Version
+	e.Record.Client = r.Client
 	dest := l.Scenario.DestinationOf(id)
 	record, err := r.remember(l, id, dest)
 	if err != nil {
@@ -108,20 +107,29 @@ func (r *Runner) Run(ctx context.Context, l *labs.Lab) (*evidence.Folder, error)
 	}
 	inspector, err := r.Driver.OpenInspector(ctx, r.Control.Origin().Address)
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("ask the broker for its numbers: %w", err), record.Remove(), os.RemoveAll(e.Dir()))
+		return nil, errors.Join(fmt.Errorf("query the broker's state: %w", err), record.Remove(), os.RemoveAll(e.Dir()))
 	}
-	door, err := gate.Listen(ctx)
+	gateServer, err := gate.Listen(ctx)
 	if err != nil {
 		return nil, errors.Join(err, inspector.Close(), record.Remove(), os.RemoveAll(e.Dir()))
 	}
-	x := &execution{Runner: r, lab: l, sc: &l.Scenario, dest: dest, ev: e, door: door, inspector: inspector, events: newEvents()}
+	x := &execution{
+		Runner:     r,
+		lab:        l,
+		sc:         &l.Scenario,
+		dest:       dest,
+		ev:         e,
+		gateServer: gateServer,
+		inspector:  inspector,
+		events:     newEvents(),
+	}
 	x.layOut()
 	x.run(ctx)
 	close(x.events.over)
 	if log := r.Control.Log(); len(log) > 0 && len(e.Record.Spoiled) > 0 {
 		x.failed = errors.Join(x.failed, e.WriteFile(evidence.BrokerLogFile, log))
 	}
-	left := errors.Join(r.clean(ctx, dest, record), x.inspector.Close(), door.Close())
+	left := errors.Join(r.clean(ctx, dest, record), x.inspector.Close(), gateServer.Close())
 	if left != nil {
 		e.Record.Left = left.Error()
 	}
@@ -130,19 +138,18 @@ func (r *Runner) Run(ctx context.Context, l *labs.Lab) (*evidence.Folder, error)
 	return e, errors.Join(x.failed, e.Write())
 }
 
-// outlived reports whether the broker goes on after the runs.
+// outlived reports whether the broker keeps running after the runs.
 func (r *Runner) outlived() bool { return r.Kept || r.Control.Origin().Adopted }
 
-// clean removes the run's destination and then its record, which stays for the
-// next run where that fails. On a broker that died, or that ends with the run,
-// there is nothing to remove.
+// clean removes the run's destination, then its leftover record. If the removal fails on a broker
+// that keeps running, the record stays for the next run. A dead broker needs no clean-up.
 func (r *Runner) clean(ctx context.Context, d brokers.Destination, record *process.Lock) error {
 	select {
 	case <-r.Control.Died():
 		return record.Remove()
 	default:
 	}
-	if d.Suffix == "" { // it is not the run's own
+	if d.Suffix == "" { // the destination belongs to the user
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanTimeout)
@@ -154,9 +161,9 @@ func (r *Runner) clean(ctx context.Context, d brokers.Destination, record *proce
 	return record.Remove()
 }
 
-// argv is a step's command line. It holds no secret: it goes into the evidence.
-// The role reads its scenario from the run's own folder, so that nothing that
-// happens to the lab's files in the meantime changes the run.
+// argv returns a step's command line, which goes into the evidence and must not contain secrets.
+// The role reads the scenario from the run folder, so edits to the lab's files cannot affect the
+// run.
 func (x *execution) argv(s labs.Step) []string {
 	folder := x.ev.Dir()
 	if abs, err := filepath.Abs(folder); err == nil {

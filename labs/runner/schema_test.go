@@ -12,7 +12,7 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// A real run's files are what their schemas say.
+// A real run's files match their schemas.
 func TestSchemaOfRun(t *testing.T) {
 	t.Parallel()
 	whole := recorded(t)
@@ -42,7 +42,7 @@ func TestSchemaOfRun(t *testing.T) {
 
 func TestSchemaOfSomethingElse(t *testing.T) {
 	t.Parallel()
-	if _, err := evidence.Schema("labs"); err == nil || !strings.Contains(err.Error(), "there is run and replay") {
+	if _, err := evidence.Schema("labs"); err == nil || !strings.Contains(err.Error(), "choose run or replay") {
 		t.Errorf("SchemaOf(labs): %v", err)
 	}
 }

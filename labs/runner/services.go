@@ -9,8 +9,8 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// serve brings up what the consumers need beside the broker and their files.
-func (x *execution) serve(ctx context.Context) {
+// startServices starts the database servers and the sink that the consumers need.
+func (x *execution) startServices(ctx context.Context) {
 	x.stores = map[string]Database{}
 	x.ev.Record.Databases = map[string]string{}
 	for _, name := range x.sc.Databases() {
@@ -25,13 +25,13 @@ func (x *execution) serve(ctx context.Context) {
 		return
 	}
 	var err error
-	if x.sink, err = openSink(ctx, x.lab, x.ev.Dir(), func() { x.events.post(x.hear) }); err != nil {
+	if x.sink, err = openSink(ctx, x.lab, x.ev.Dir(), func() { x.events.post(x.recordSink) }); err != nil {
 		x.lose(err)
 	}
 }
 
-// served tells a role where all that is.
-func (x *execution) served() []string {
+// serviceEnv returns the variables that give a role the services' addresses.
+func (x *execution) serviceEnv() []string {
 	var env []string
 	for _, name := range slices.Sorted(maps.Keys(x.stores)) {
 		env = append(env, labs.EnvDatabase(name)+"="+x.stores[name].Address)
@@ -42,17 +42,17 @@ func (x *execution) served() []string {
 	return env
 }
 
-// hear records what the sink has done since the last time.
-func (x *execution) hear() {
-	if x.sink != nil { // else it is not open yet, or over
+// recordSink records the sink's new log lines.
+func (x *execution) recordSink() {
+	if x.sink != nil { // nil before opening and after closing
 		if err := x.sink.record(x.ev.Line); err != nil {
 			x.lose(err)
 		}
 	}
 }
 
-// unserve ends it. A database that had ended by itself spoils the run.
-func (x *execution) unserve(ctx context.Context) {
+// stopServices stops the services. A database that exited early spoils the run.
+func (x *execution) stopServices(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanTimeout)
 	defer cancel()
 	for name, d := range x.stores {

@@ -20,31 +20,36 @@ import (
 // maxEffect bounds a request to the sink, in bytes.
 const maxEffect = 1 << 20
 
-// sink is the service that the consumers' effects go to. It lives as long as the run,
-// so that what one consumer did there another one can ask for. An effect stands in the
-// log before its answer goes out: who has the answer, or dies of it, has left its line.
+// sink is the external service that receives the consumers' side effects. The sink lives for the
+// whole run, so a consumer can look up the effects of its predecessors. Each effect is logged
+// before the response is sent, so a consumer crash cannot hide an effect.
 type sink struct {
 	plan    labs.SinkPlan
-	message string // the id of the one about which it goes wrong
+	message string // ID of the message that the fault applies to
 	common  []labs.Pair
 	server  http.Server
 	address string
 	served  chan error
-	told    func() // there are new lines
+	told    func() // called when there are new lines
 
 	mu    sync.Mutex
 	known map[string]bool // idempotency keys
-	wrong int             // how often an answer went wrong
+	wrong int             // number of faulty responses so far
 	lines []string        // not yet in the evidence
 
-	log    *os.File // of the running goroutine, as all below
+	log    *os.File // log and number belong to the run loop
 	number int
 }
 
-// openSink serves the sink on a port of its own. told is called from other goroutines.
+// openSink starts the sink on a free port. told is called from other goroutines.
 func openSink(ctx context.Context, l *labs.Lab, dir string, told func()) (*sink, error) {
-	k := &sink{plan: l.Scenario.Sink, told: told, known: map[string]bool{}, served: make(chan error, 1),
-		common: []labs.Pair{{Key: "level", Value: "INFO"}, {Key: "service", Value: labs.Sink}, {Key: "product", Value: l.Product}, {Key: "lab", Value: l.Name}}}
+	k := &sink{
+		plan:   l.Scenario.Sink,
+		told:   told,
+		known:  map[string]bool{},
+		served: make(chan error, 1),
+		common: []labs.Pair{{Key: "level", Value: "INFO"}, {Key: "service", Value: labs.Sink}, {Key: "product", Value: l.Product}, {Key: "lab", Value: l.Name}},
+	}
 	k.message = l.Fixtures[k.plan.Message].Envelope.MessageID
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
@@ -64,10 +69,10 @@ func openSink(ctx context.Context, l *labs.Lab, dir string, told func()) (*sink,
 	return k, nil
 }
 
-// affect does what a consumer asks for, unless the plan says otherwise.
+// affect handles a request for an effect and applies the planned fault.
 func (k *sink) affect(w http.ResponseWriter, r *http.Request) {
 	var e labs.Effect
-	b, err := io.ReadAll(io.LimitReader(r.Body, maxEffect)) // to its end, or nobody notices that the client goes
+	b, err := io.ReadAll(io.LimitReader(r.Body, maxEffect)) // net/http detects a disconnect only after the body is read
 	if err == nil {
 		err = json.Unmarshal(b, &e)
 	}
@@ -81,19 +86,21 @@ func (k *sink) affect(w http.ResponseWriter, r *http.Request) {
 	case labs.AnswerRefuse:
 		http.Error(w, "not now", http.StatusServiceUnavailable)
 	case labs.AnswerLate:
-		<-r.Context().Done() // its client has given up, or died
+		<-r.Context().Done() // wait until the client gives up or dies
 	case labs.AnswerCut:
 		w.Header().Set("Content-Length", "1000")
-		w.Write([]byte("{")) //nolint:errcheck // it breaks off here anyway
+		w.Write([]byte("{")) //nolint:errcheck // the response is aborted anyway
 		panic(http.ErrAbortHandler)
 	}
 }
 
-// do is the effect and its line. It returns what goes wrong with the answer.
+// do performs and logs the effect, and returns the fault to apply to the response.
 func (k *sink) do(e labs.Effect, key string) (wrong string) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.plan.Answer != "" && k.wrong < max(1, k.plan.Times) && (k.message == "" || k.message == e.MessageID) {
+	faultsLeft := k.plan.Answer != "" && k.wrong < max(1, k.plan.Times)
+	targeted := k.message == "" || k.message == e.MessageID
+	if faultsLeft && targeted {
 		k.wrong++
 		wrong = k.plan.Answer
 	}
@@ -110,7 +117,7 @@ func (k *sink) do(e labs.Effect, key string) (wrong string) {
 	return wrong
 }
 
-// answer says whether an effect was done under a key.
+// answer tells a client whether an idempotency key is known.
 func (k *sink) answer(w http.ResponseWriter, r *http.Request) {
 	q := r.URL.Query()
 	k.mu.Lock()
@@ -118,10 +125,10 @@ func (k *sink) answer(w http.ResponseWriter, r *http.Request) {
 	k.write("effect_asked", labs.Effect{MessageID: q.Get("messageId"), AggregateID: q.Get("aggregateId")}, labs.Pair{Key: "known", Value: fmt.Sprint(known)})
 	k.mu.Unlock()
 	k.told()
-	fmt.Fprint(w, known) //nolint:errcheck // who has gone asks again
+	fmt.Fprint(w, known) //nolint:errcheck // a disconnected client asks again
 }
 
-// write adds a line, whose lock the caller has.
+// write queues a log line. The caller must hold k.mu.
 func (k *sink) write(status string, e labs.Effect, pairs ...labs.Pair) {
 	all := append([]labs.Pair{{Key: "timestamp", Value: time.Now().UTC().Format("2006-01-02T15:04:05.000000000Z")}}, k.common...)
 	for _, p := range append([]labs.Pair{{Key: "messageId", Value: e.MessageID}, {Key: "aggregateId", Value: e.AggregateID}}, pairs...) {
@@ -132,7 +139,7 @@ func (k *sink) write(status string, e labs.Effect, pairs ...labs.Pair) {
 	k.lines = append(k.lines, labs.Line{Prefix: labs.Sink, Pairs: append(all, labs.Pair{Key: "status", Value: status})}.String())
 }
 
-// record puts the new lines into the log and hands them on.
+// record appends the queued lines to the log and passes each to line.
 func (k *sink) record(line func(evidence.LogLine)) error {
 	k.mu.Lock()
 	lines := k.lines
@@ -140,7 +147,7 @@ func (k *sink) record(line func(evidence.LogLine)) error {
 	k.mu.Unlock()
 	for _, text := range lines {
 		if _, err := k.log.WriteString(text + "\n"); err != nil {
-			return fmt.Errorf("keep the sink's log: %w", err)
+			return fmt.Errorf("write the sink's log: %w", err)
 		}
 		k.number++
 		line(evidence.ReadLine(labs.Sink, labs.Sink+labs.OutSuffix, k.number, text))
@@ -148,7 +155,7 @@ func (k *sink) record(line func(evidence.LogLine)) error {
 	return nil
 }
 
-// close ends the sink with whoever still waits for an answer, and records the rest.
+// close stops the sink, aborts open requests and records the remaining lines.
 func (k *sink) close(line func(evidence.LogLine)) error {
 	err := k.server.Close()
 	if served := <-k.served; !errors.Is(served, http.ErrServerClosed) {
@@ -157,12 +164,12 @@ func (k *sink) close(line func(evidence.LogLine)) error {
 	return errors.Join(err, k.record(line), k.log.Close())
 }
 
-// idle says that what was to go wrong with the sink did not, or nothing.
+// idle describes a planned sink fault that did not strike often enough, or returns "".
 func (k *sink) idle() string {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if want := max(1, k.plan.Times); k.plan.Answer != "" && k.wrong < want {
-		return fmt.Sprintf("the sink's answer did not go wrong (%s): %d of %d", k.plan.Answer, k.wrong, want)
+		return fmt.Sprintf("the sink's fault (%s) did not strike: %d of %d", k.plan.Answer, k.wrong, want)
 	}
 	return ""
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// sinkOf is a sink with this plan, and what closes it and gives its log as
-// "status order answer". lines has room for one element a line.
+// sinkOf opens a sink with this plan. The returned function closes the sink and returns its log as
+// "status order answer". lines can buffer an element per log line.
 func sinkOf(t *testing.T, p labs.SinkPlan, lines chan struct{}) (*sink, func() []string) {
 	t.Helper()
 	l := sceneLab(t, head+"  - {name: setup}\n")
@@ -37,7 +37,7 @@ func sinkOf(t *testing.T, p labs.SinkPlan, lines chan struct{}) (*sink, func() [
 	}
 }
 
-// call is one request for an effect, or without a body the question whether it was done.
+// call requests an effect or, without a body, asks whether the effect happened.
 func call(ctx context.Context, t *testing.T, k *sink, order string, ask bool) (string, error) {
 	t.Helper()
 	method, body, url := http.MethodPost, `{"messageId":"m-`+order+`","aggregateId":"`+order+`"}`, k.address
@@ -54,7 +54,7 @@ func call(ctx context.Context, t *testing.T, k *sink, order string, ask bool) (s
 	if err != nil {
 		return "", err
 	}
-	defer answer.Body.Close() //nolint:errcheck // it was read
+	defer answer.Body.Close() //nolint:errcheck // the body was read
 	b, err := io.ReadAll(answer.Body)
 	return strings.TrimSpace(answer.Status + " " + string(b)), err
 }
@@ -69,7 +69,7 @@ func TestSink(t *testing.T) {
 		}
 		for order, want := range map[string]string{"a": "200 OK true", "b": "200 OK false"} {
 			if said, err := call(t.Context(), t, k, order, true); err != nil || said != want {
-				t.Errorf("asked for %s it answered %q, %v", order, said, err)
+				t.Errorf("the lookup of %s returned %q, %v", order, said, err)
 			}
 		}
 		if got := log(); !slices.Equal(got[:3], []string{"listening", "effect_done a", again}) || len(got) != 5 {
@@ -78,7 +78,7 @@ func TestSink(t *testing.T) {
 	}
 }
 
-// Whatever goes wrong with the answer, the sink knows what it did.
+// The sink remembers an effect even if the response fails.
 func TestSinkAnswersWrong(t *testing.T) {
 	for how, want := range map[string]struct{ line, known string }{
 		labs.AnswerRefuse: {"effect_refused a", "200 OK false"},
@@ -90,12 +90,12 @@ func TestSinkAnswersWrong(t *testing.T) {
 			k, log := sinkOf(t, labs.SinkPlan{Answer: how}, lines)
 			<-lines
 			if k.idle() == "" {
-				t.Error("nothing went wrong, and that is no reason to doubt the run")
+				t.Error("a fault that did not strike must spoil the run")
 			}
 			ctx, die := context.WithCancel(t.Context())
 			defer die()
 			if how == labs.AnswerLate {
-				go func() { // ends with the effect, whose answer is not out then
+				go func() { // ends after the effect, before the response
 					<-lines
 					die()
 				}()
@@ -104,7 +104,7 @@ func TestSinkAnswersWrong(t *testing.T) {
 				t.Errorf("it answered %q", said)
 			}
 			if said, err := call(t.Context(), t, k, "a", true); err != nil || said != want.known {
-				t.Errorf("asked afterwards it answered %q, %v", said, err)
+				t.Errorf("the later lookup returned %q, %v", said, err)
 			}
 			if why := k.idle(); why != "" {
 				t.Error(why)

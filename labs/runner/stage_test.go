@@ -19,40 +19,40 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// patience bounds what must happen soon; a scene that needs it has failed.
+// patience is the timeout for events that must happen promptly.
 const patience = 30 * time.Second
 
-// head is the beginning of a decoy scenario; the steps follow.
+// head is the start of a test scenario; the steps follow.
 const head = `summary: a scene
 destination: {queue: orders}
 messages: [order-1001, order-1002, order-1003]
 steps:
 `
 
-// scene is one run with decoy roles.
+// scene describes a run with fake roles.
 type scene struct {
 	steps   string // the scenario's steps, as YAML list items
 	acts    map[string][]string
-	left    int // what the broker owes at the beginning
+	left    int // messages queued at the start
 	timeout time.Duration
 	hook    func(st *stage, n int, s *brokers.State) error
 	program string // instead of the test binary
 }
 
-// stage is where a scene plays, and what it left.
+// stage holds a scene's environment and results.
 type stage struct {
 	world  string
 	broker *fakeBroker
 	runner *Runner
 	lab    *labs.Lab
 	cancel context.CancelFunc
-	since  int // answers since something that the hook looks for
+	since  int // a counter of answers, for hooks
 
 	ev  *evidence.Folder
 	err error
 }
 
-// set builds the stage without playing.
+// set builds the stage without running the scene.
 func (sc scene) set(t *testing.T) *stage {
 	t.Helper()
 	st := &stage{world: t.TempDir()}
@@ -113,7 +113,7 @@ func (st *stage) play(t *testing.T) {
 	})
 }
 
-// dump shows what happened, for a scene that went wrong.
+// dump prints the events of a failed scene.
 func (st *stage) dump(t *testing.T) {
 	for _, m := range st.ev.Replay.Moments {
 		if m.Kind != "state" {
@@ -127,7 +127,7 @@ func (st *stage) dump(t *testing.T) {
 	}
 }
 
-// order lists the moments that match, as "kind step what".
+// order lists the matching moments as "kind step detail".
 func (st *stage) order(kinds ...string) []string {
 	var out []string
 	for _, m := range st.ev.Replay.Moments {
@@ -162,7 +162,7 @@ func (st *stage) at(what string) int {
 	return 0
 }
 
-// before demands that the moments stand in this order.
+// before checks that the moments occur in this order.
 func (st *stage) before(t *testing.T, whats ...string) {
 	t.Helper()
 	last := 0
@@ -172,7 +172,7 @@ func (st *stage) before(t *testing.T, whats ...string) {
 			t.Fatalf("no moment %q in %q", w, st.order("start", "arrival", "decision", "signal", "finish", "exit"))
 		}
 		if n <= last {
-			t.Errorf("%q is moment %d, it must come after %d: order wanted %q", w, n, last, whats)
+			t.Errorf("%q is moment %d, want after %d, in the order %q", w, n, last, whats)
 		}
 		last = n
 	}
@@ -194,18 +194,18 @@ func (st *stage) exit(t *testing.T, step string, want int) {
 	t.Errorf("no step %s in the record", step)
 }
 
-// clean demands a run that nothing spoiled.
+// clean checks that the run is not spoiled.
 func (st *stage) clean(t *testing.T) {
 	t.Helper()
 	if st.err != nil {
 		t.Fatalf("Run: %v", st.err)
 	}
 	if len(st.ev.Record.Spoiled) > 0 || !st.ev.Record.Complete {
-		t.Errorf("spoiled %q, complete %v; want neither", st.ev.Record.Spoiled, st.ev.Record.Complete)
+		t.Errorf("spoiled %q, complete %v; want an unspoiled, complete run", st.ev.Record.Spoiled, st.ev.Record.Complete)
 	}
 }
 
-// spoiled demands a run without a verdict, for that reason.
+// spoiled checks that the run is spoiled for the given reason.
 func (st *stage) spoiled(t *testing.T, parts ...string) {
 	t.Helper()
 	if st.err != nil {
@@ -214,7 +214,7 @@ func (st *stage) spoiled(t *testing.T, parts ...string) {
 	all := strings.Join(st.ev.Record.Spoiled, "\n")
 	for _, p := range parts {
 		if !strings.Contains(all, p) {
-			t.Errorf("spoiled %q, want %q in it", st.ev.Record.Spoiled, p)
+			t.Errorf("spoiled %q, want substring %q", st.ev.Record.Spoiled, p)
 		}
 	}
 }
@@ -223,7 +223,7 @@ func (st *stage) spoiled(t *testing.T, parts ...string) {
 func (st *stage) fault(t *testing.T, n, struck, seen int) {
 	t.Helper()
 	if len(st.ev.Record.Faults) <= n {
-		t.Fatalf("%d faults in the record, want one more than %d", len(st.ev.Record.Faults), n)
+		t.Fatalf("%d faults in the record, want more than %d", len(st.ev.Record.Faults), n)
 	}
 	if f := st.ev.Record.Faults[n]; f.Struck != struck || f.Seen != seen {
 		t.Errorf("%s of %s at %s: struck %d, seen %d; want %d, %d", f.Kind, f.Step, f.At, f.Struck, f.Seen, struck, seen)
@@ -235,12 +235,12 @@ func lives(pid int) bool {
 	return err == nil
 }
 
-// gone demands that a process that a role named is no more.
+// gone checks that the process whose pid a role reported has exited.
 func (st *stage) gone(t *testing.T, name string) {
 	t.Helper()
 	pid := told(st.world, "pid-"+name)
 	if pid == 0 {
-		t.Fatalf("%s never said its pid", name)
+		t.Fatalf("%s never reported its pid", name)
 	}
 	for end := time.Now().Add(patience); lives(pid); {
 		if time.Now().After(end) {
@@ -250,7 +250,7 @@ func (st *stage) gone(t *testing.T, name string) {
 	}
 }
 
-// sceneLab is a lab with the scenario's text, read as a user's own.
+// sceneLab loads a scenario text as a user's lab.
 func sceneLab(t *testing.T, text string) *labs.Lab {
 	t.Helper()
 	dir := t.TempDir()

@@ -16,15 +16,15 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// due reports whether a step's time has come, as far as the steps before it and
-// its condition go. A condition about the broker does not take the place of the
-// order of the file: without it a look at an empty queue would come before the
-// first message.
+// due reports whether a step's start condition is met. A condition on the broker also waits for
+// all earlier steps to start; otherwise a wait for an empty queue would end before the first
+// message.
 func (x *execution) due(ctx context.Context, s *stepRun) bool {
 	switch {
 	case s.isDue:
 	case s.After != nil && s.After.Broker != "":
-		s.isDue = !slices.ContainsFunc(x.steps[:s.index], func(o *stepRun) bool { return !o.started }) && x.holds(ctx, s.After)
+		earlierPending := slices.ContainsFunc(x.steps[:s.index], func(o *stepRun) bool { return !o.started })
+		s.isDue = !earlierPending && x.holds(ctx, s.After)
 	case s.After != nil:
 		s.isDue = x.holds(ctx, s.After)
 	case s.index > 0:
@@ -36,37 +36,42 @@ func (x *execution) due(ctx context.Context, s *stepRun) bool {
 	return s.isDue
 }
 
-// canStart reports whether a step can start now. An inspecting one lets the
-// consumers end first: see drainable.
+// canStart reports whether a step can start now. An inspecting step waits for the consumers to
+// end; see drainable.
 func (x *execution) canStart(ctx context.Context, s *stepRun) bool {
-	return x.due(ctx, s) && (!s.Inspects() || s.WhileRunning || len(x.running()) == 0) && x.quiet(ctx, s)
+	if !x.due(ctx, s) {
+		return false
+	}
+	blocked := s.awaitsConsumers() && len(x.running()) > 0
+	return !blocked && x.quiet(ctx, s)
 }
 
-// quiet reports whether the broker has forgotten the consumers that are gone, as
-// far as the step minds: a second consumer that subscribed too early would get
-// the messages in another order.
+// quiet reports whether the broker has dropped the exited consumers, if that matters to the step.
+// A successor that subscribed too early would get the messages in a different order.
 func (x *execution) quiet(ctx context.Context, s *stepRun) bool {
 	receives := func(s labs.Step) bool { return s.Consumes() || s.RoleName() == labs.RoleRedrive }
 	gone := slices.ContainsFunc(x.steps, func(o *stepRun) bool { return receives(o.Step) && o.ended })
-	if !gone || !receives(s.Step) && s.Inspect == "" || len(x.running()) > 0 {
+	affected := receives(s.Step) || s.Inspect != ""
+	mustWait := gone && affected && len(x.running()) == 0
+	if !mustWait {
 		return true
 	}
 	st, err := x.look(ctx)
-	return err == nil && st.Idle || errors.Is(err, brokers.ErrNotFound) // who reads what is not there is told so
+	return err == nil && st.Idle || errors.Is(err, brokers.ErrNotFound) // the step itself reports a missing queue
 }
 
-// running lists the consumers that run, the last started first.
+// running lists the running consumers in reverse file order.
 func (x *execution) running() []*stepRun {
 	var rs []*stepRun
 	for _, s := range x.steps {
-		if s.Consumes() && s.started && !s.ended {
+		if s.Consumes() && s.active() {
 			rs = append([]*stepRun{s}, rs...)
 		}
 	}
 	return rs
 }
 
-// start runs a step: a process, or a look at the broker.
+// start begins a step: a process, a broker query or a broker action.
 func (x *execution) start(ctx context.Context, s *stepRun) {
 	s.started = true
 	x.moved()
@@ -88,12 +93,16 @@ func (x *execution) start(ctx context.Context, s *stepRun) {
 		x.act(ctx, s)
 		return
 	}
-	s.guest = &gate.Guest{Step: s.Name, Stop: x.sc.Stops(s.Step), Gone: func() {},
-		Came: func(a gate.Arrival) { x.events.post(func() { x.arrived(ctx, s, a) }) }}
+	s.guest = &gate.Guest{
+		Step: s.Name,
+		Stop: x.sc.Stops(s.Step),
+		Gone: func() {},
+		Came: func(a gate.Arrival) { x.events.post(func() { x.arrived(ctx, s, a) }) },
+	}
 	s.rec.Command = x.argv(s.Step)
-	env := append(append([]string{}, x.Env...), x.door.Expect(s.guest)...)
+	env := append(append([]string{}, x.Env...), x.gateServer.Expect(s.guest)...)
 	env = append(env, labs.EnvBroker+"="+x.Control.Origin().Address.Secret())
-	env = append(env, x.served()...)
+	env = append(env, x.serviceEnv()...)
 	c, err := startChild(x.ev.Dir(), s.Name, s.rec.Command, env,
 		func(l evidence.LogLine) { x.events.post(func() { x.logged(ctx, s, l) }) },
 		func(err error) { x.events.post(func() { x.lose(err) }) },
@@ -101,7 +110,7 @@ func (x *execution) start(ctx context.Context, s *stepRun) {
 	if err != nil {
 		x.failed = err
 		s.ended = true
-		x.door.Forget(s.guest)
+		x.gateServer.Forget(s.guest)
 		x.end(syscall.SIGKILL)
 		return
 	}
@@ -109,7 +118,7 @@ func (x *execution) start(ctx context.Context, s *stepRun) {
 	s.rec.PID = c.cmd.Process.Pid
 }
 
-// stepEnded is the end of a process whose output was read to the end.
+// stepEnded handles the end of a step, after all its output was read.
 func (x *execution) stepEnded(ctx context.Context, s *stepRun, e exit) {
 	s.ended = true
 	s.rec.Ended = time.Now().UTC()
@@ -117,7 +126,7 @@ func (x *execution) stepEnded(ctx context.Context, s *stepRun, e exit) {
 	x.ev.Note(evidence.Moment{Kind: "exit", Step: s.Name, Exit: &e.code})
 	x.moved()
 	if s.guest != nil {
-		x.door.Forget(s.guest)
+		x.gateServer.Forget(s.guest)
 	}
 	if e.cut {
 		x.ev.Spoil("%s ended, but another process kept its output open", s.Name)
@@ -125,13 +134,14 @@ func (x *execution) stepEnded(ctx context.Context, s *stepRun, e exit) {
 	if e.failed != nil {
 		x.lose(e.failed)
 	}
-	if s.cutByHand && e.code == labs.ExitConnectionLost {
+	if s.cutByUser && e.code == labs.ExitConnectionLost {
 		s.rec.Planned = e.code
 	}
 	if s.halting != nil && e.code == gate.ExitHalt {
 		s.halting.rec.Struck++
 	}
-	if e.code == labs.ExitConnectionLost && !x.ending && !x.down {
+	lostUnexpectedly := e.code == labs.ExitConnectionLost && !x.ending && !x.down
+	if lostUnexpectedly {
 		x.checkBroker(ctx)
 	}
 	x.wasCut(ctx, s, "ended before its connections were cut")
@@ -141,7 +151,7 @@ func (x *execution) stepEnded(ctx context.Context, s *stepRun, e exit) {
 	}
 }
 
-// lose ends a run whose evidence cannot be kept.
+// lose aborts the run with an error, for example when the evidence cannot be saved.
 func (x *execution) lose(err error) {
 	if x.failed == nil {
 		x.failed = err
@@ -149,21 +159,20 @@ func (x *execution) lose(err error) {
 	x.end(syscall.SIGKILL)
 }
 
-// unplanned says why nothing can be concluded from a run after this end,
-// whatever the other steps do; empty for any other end.
+// unplanned returns why this exit makes the whole run inconclusive, or "".
 func (s *stepRun) unplanned(e exit) string {
 	switch failed := s.last("failed"); {
 	case e.signal != "" && !s.signaled:
 		return fmt.Sprintf("%s was ended from outside: %s", s.Name, e.signal)
 	case e.code == labs.ExitUsage:
-		return fmt.Sprintf("%s did not take its command line: see %s", s.Name, s.Name+evidence.ErrSuffix)
+		return fmt.Sprintf("%s rejected its command line: see %s", s.Name, s.Name+evidence.ErrSuffix)
 	case s.RoleName() == labs.RoleSetup && e.code != 0, slices.Contains([]string{"not_found", "database_lost"}, failed.Get("errorType")):
 		return fmt.Sprintf("%s failed: %s", s.Name, cmp.Or(failed.Get("error"), "see "+s.Name+evidence.ErrSuffix))
 	}
 	return ""
 }
 
-// last is the latest line with a status word, or an empty one.
+// last returns the latest line with the status, or the zero value.
 func (s *stepRun) last(status string) evidence.LogLine {
 	for _, l := range slices.Backward(s.log) {
 		if l.Get("status") == status {
@@ -173,7 +182,7 @@ func (s *stepRun) last(status string) evidence.LogLine {
 	return evidence.LogLine{}
 }
 
-// logged takes a line of a step's output.
+// logged handles a line of a step's output.
 func (x *execution) logged(ctx context.Context, s *stepRun, l evidence.LogLine) {
 	x.ev.Line(l)
 	if !l.Own() {
@@ -184,10 +193,19 @@ func (x *execution) logged(ctx context.Context, s *stepRun, l evidence.LogLine) 
 	}
 	s.log = append(s.log, l)
 	x.heard = time.Now()
+	x.handleStatus(ctx, s, l)
+	if l.Prefix == "replay-gate" && l.Get("status") == "waiting" {
+		x.announced(ctx, s, l.Get("token"))
+	}
+}
+
+func (x *execution) handleStatus(ctx context.Context, s *stepRun, l evidence.LogLine) {
 	switch l.Get("status") {
 	case "cut":
 		why := ""
-		if n := l.Get("connections"); n == "0" || n == "" || l.Get("error") != "" {
+		n := l.Get("connections")
+		cutFailed := n == "0" || n == "" || l.Get("error") != ""
+		if cutFailed {
 			why = fmt.Sprintf("cut %s connections: %s", cmp.Or(n, "no"), cmp.Or(l.Get("error"), "there was none"))
 		}
 		x.wasCut(ctx, s, why)
@@ -203,14 +221,15 @@ func (x *execution) logged(ctx context.Context, s *stepRun, l evidence.LogLine) 
 		x.moved()
 		id := l.Get("messageId")
 		if s.received[id]++; s.received[id] > labs.MaxDeliveries && !x.ending {
-			x.ev.Spoil("%s received %s more than %d times: it is given back each time", s.Name, id, labs.MaxDeliveries)
+			x.ev.Spoil("%s received %s more than %d times: the message is requeued endlessly", s.Name, id, labs.MaxDeliveries)
 			x.end(syscall.SIGKILL)
 		}
 	}
-	if l.Prefix != "replay-gate" || l.Get("status") != "waiting" {
-		return
-	}
-	s.tokens[l.Get("token")] = true
+}
+
+// announced records the token of a waiting line and retries the arrivals that preceded their lines.
+func (x *execution) announced(ctx context.Context, s *stepRun, token string) {
+	s.tokens[token] = true
 	early := s.early
 	s.early = nil
 	for _, a := range early {
@@ -218,23 +237,38 @@ func (x *execution) logged(ctx context.Context, s *stepRun, l evidence.LogLine) 
 	}
 }
 
-// arrived takes an arrival. It counts when the line that announces it was read,
-// so that the log up to there is known.
+// arrived handles an arrival. The arrival is deferred until its waiting line has been read, so
+// that decisions see the complete log.
 func (x *execution) arrived(ctx context.Context, s *stepRun, a gate.Arrival) {
 	if !s.tokens[labs.Token(s.Name, s.rec.PID, a)] {
 		s.early = append(s.early, a)
 		return
 	}
-	x.ev.Note(evidence.Moment{Kind: "arrival", Step: s.Name, N: a.N, Checkpoint: string(a.Checkpoint), Message: a.Message, Key: a.Key})
+	x.ev.Note(evidence.Moment{
+		Kind:       "arrival",
+		Step:       s.Name,
+		N:          a.N,
+		Checkpoint: string(a.Checkpoint),
+		Message:    a.Message,
+		Key:        a.Key,
+	})
 	x.moved()
 	if !x.ending {
 		st, err := x.look(ctx)
-		x.ev.State(evidence.StateRecord{At: evidence.AtCheckpoint, Step: s.Name, Checkpoint: string(a.Checkpoint), Message: a.Message, Key: a.Key, Of: x.dest.Name()}, st, err)
+		x.ev.State(evidence.StateRecord{
+			At:         evidence.AtCheckpoint,
+			Step:       s.Name,
+			Checkpoint: string(a.Checkpoint),
+			Message:    a.Message,
+			Key:        a.Key,
+			Of:         x.dest.Name(),
+		}, st, err)
 	}
-	at := &standing{Arrival: a}
-	s.standing = append(s.standing, at)
+	at := &arrival{Arrival: a}
+	s.arrivals = append(s.arrivals, at)
 	for _, f := range s.faults {
-		if f.At != "" && f.At != a.Checkpoint || !x.about(f.Message, a.Message) {
+		elsewhere := f.At != "" && f.At != a.Checkpoint
+		if elsewhere || !x.about(f.Message, a.Message) {
 			continue
 		}
 		f.rec.Seen++

@@ -9,9 +9,8 @@ import (
 	"github.com/mqlab/mqlab/gate"
 )
 
-// Decode reads a file's one document into a struct, by its json names. An
-// unknown or doubled key, a key without a value, a value of another kind is a
-// *FileError; all of them are joined.
+// Decode reads a single-document file into a struct, using the json tags. The error joins a
+// *FileError for each unknown key, duplicate key, missing value and wrong type.
 func Decode(f File, into any) (Node, error) {
 	n, err := f.Parse()
 	if err != nil {
@@ -24,7 +23,7 @@ func Decode(f File, into any) (Node, error) {
 
 type decoder struct{ Mistakes }
 
-// reader is a type that reads itself; what is wrong comes back as the message.
+// reader is a type with custom decoding. read returns an error message, or "".
 type reader interface{ read(n Node) (wrong string) }
 
 // fill puts a node's value into v.
@@ -35,80 +34,94 @@ func (d *decoder) fill(n Node, v reflect.Value) {
 		}
 		return
 	}
-	want := ""
+	if want := d.assign(n, v); want != "" {
+		d.At(n.Place, "expected %s, not %s", want, Printable(n.What(), '?'))
+	}
+}
+
+// assign stores n in v. If the node has the wrong kind, assign returns the expected kind.
+func (d *decoder) assign(n Node, v reflect.Value) (want string) {
 	switch v.Kind() {
 	case reflect.Pointer:
 		v.Set(reflect.New(v.Type().Elem()))
 		d.fill(n, v.Elem())
 	case reflect.Struct:
 		if n.Kind != Map {
-			want = "a mapping with " + strings.Join(keysOf(v.Type()), ", ")
-			break
+			return "a mapping with " + strings.Join(keysOf(v.Type()), ", ")
 		}
 		for _, e := range n.Entries {
 			d.field(e, v)
 		}
 	case reflect.Slice:
 		if n.Kind != List {
-			want = "a list"
-			break
+			return "a list"
 		}
 		v.Set(reflect.MakeSlice(v.Type(), len(n.Items), len(n.Items)))
 		for i, item := range n.Items {
 			d.fill(item, v.Index(i))
 		}
+	default:
+		return d.assignScalar(n, v)
+	}
+	return ""
+}
+
+func (d *decoder) assignScalar(n Node, v reflect.Value) (want string) {
+	switch v.Kind() {
 	case reflect.String:
 		if !n.Scalar() {
-			want = "a text"
-			break
+			return "a string"
 		}
 		v.SetString(n.Text)
-		if cp, ok := v.Addr().Interface().(*gate.Checkpoint); ok { // it may be an alias
-			var checkpoints []string
-			for _, known := range gate.Checkpoints() {
-				checkpoints = append(checkpoints, string(known))
-			}
-			var err error
-			if *cp, err = gate.ParseCheckpoint(n.Text); err != nil {
-				d.At(n.Place, "%v%s", err, Nearest(n.Text, checkpoints))
-			}
+		if cp, ok := v.Addr().Interface().(*gate.Checkpoint); ok {
+			*cp = d.checkpoint(n)
 		}
 	case reflect.Bool:
 		if n.Kind != Bool {
-			want = "true or false"
-			break
+			return "true or false"
 		}
 		v.SetBool(n.Text == "true")
 	case reflect.Int, reflect.Int64:
 		if !n.Whole || v.OverflowInt(n.Number) {
-			want = "a whole number"
-			break
+			return "a whole number"
 		}
 		v.SetInt(n.Number)
 	default:
-		panic(fmt.Sprintf("labs: a scenario has no %s", v.Type())) // a mistake in the program
+		panic(fmt.Sprintf("labs: cannot decode into %s", v.Type())) // a programming error
 	}
-	if want != "" {
-		d.At(n.Place, "expected %s, not %s", want, Printable(n.What(), '?'))
-	}
+	return ""
 }
 
-// field puts an entry into the field of its name. One without a value is
-// refused: where a fault belongs, nothing would strike.
+// checkpoint parses a checkpoint name or alias.
+func (d *decoder) checkpoint(n Node) gate.Checkpoint {
+	cp, err := gate.ParseCheckpoint(n.Text)
+	if err != nil {
+		var names []string
+		for _, known := range gate.Checkpoints() {
+			names = append(names, string(known))
+		}
+		d.At(n.Place, "%v%s", err, Nearest(n.Text, names))
+	}
+	return cp
+}
+
+// field stores an entry in the matching struct field. An entry without a value is rejected,
+// because an empty fault would silently never strike.
 func (d *decoder) field(e Entry, v reflect.Value) {
 	f, settings := fieldOf(v, e.Key), v.FieldByName("Settings")
+	driverKey := !f.IsValid() && settings.IsValid() // Lab.Check validates these keys
 	switch {
-	case !f.IsValid() && settings.IsValid() && e.Value.Scalar(): // a product's own key, for the checker
+	case driverKey && e.Value.Scalar():
 		if settings.IsNil() {
 			settings.Set(reflect.MakeMap(settings.Type()))
 		}
 		settings.SetMapIndex(reflect.ValueOf(e.Key), reflect.ValueOf(e.Value.Text))
-	case !f.IsValid() && settings.IsValid() && e.Value.Kind != Null:
-		d.At(e.Place, "%s is a single value, not %s", Printable(e.Key, '?'), e.Value.What())
+	case driverKey && e.Value.Kind != Null:
+		d.At(e.Place, "%s must be a single value, not %s", Printable(e.Key, '?'), e.Value.What())
 	case !f.IsValid() && !settings.IsValid():
 		d.Unknown(e, keysOf(v.Type()))
 	case e.Value.Kind == Null:
-		d.At(e.Place, "%s has no value: give it one, or take the key out", e.Key)
+		d.At(e.Place, "%s has no value: add a value or remove the key", e.Key)
 	default:
 		d.fill(e.Value, f)
 	}
@@ -148,8 +161,7 @@ func jsonName(f reflect.StructField) string {
 	return name
 }
 
-// Find returns the node of a path such as $.steps[2].halt.at, or the nearest one
-// above it that exists.
+// Find returns the node at a path like $.steps[2].halt.at, or its nearest existing ancestor.
 func (n Node) Find(path string) Node {
 	path = strings.ReplaceAll(strings.TrimPrefix(path, "$"), "[", ".[")
 	for part := range strings.SplitSeq(strings.TrimPrefix(path, "."), ".") {

@@ -22,9 +22,11 @@ func members(v reflect.Value) (all []member) {
 	for i := range v.NumField() {
 		switch field, value := v.Type().Field(i), v.Field(i); {
 		case value.IsZero():
-		case value.Kind() == reflect.Map: // a product's own keys
+		case value.Kind() == reflect.Map: // broker-specific keys
 			keys := value.MapKeys()
-			slices.SortFunc(keys, func(a, b reflect.Value) int { return strings.Compare(a.String(), b.String()) })
+			slices.SortFunc(keys, func(a, b reflect.Value) int {
+				return strings.Compare(a.String(), b.String())
+			})
 			for _, key := range keys {
 				all = append(all, member{key.String(), value.MapIndex(key)})
 			}
@@ -42,10 +44,11 @@ func block(v reflect.Value, indent string) string {
 	var b strings.Builder
 	for _, m := range members(v) {
 		b.WriteString(indent + m.key + ":")
+		listOfMappings := m.value.Kind() == reflect.Slice && m.value.Len() > 0 && m.value.Index(0).Kind() == reflect.Struct
 		switch {
 		case m.value.Kind() == reflect.Pointer:
 			b.WriteString("\n" + block(m.value.Elem(), indent+"  "))
-		case m.value.Kind() == reflect.Slice && m.value.Len() > 0 && m.value.Index(0).Kind() == reflect.Struct:
+		case listOfMappings:
 			for _, item := range m.value.Seq2() {
 				b.WriteString("\n" + indent + "  - " + flow(item))
 			}
@@ -57,7 +60,7 @@ func block(v reflect.Value, indent string) string {
 	return b.String()
 }
 
-// flow writes a value on one line.
+// flow formats a value in YAML flow style.
 func flow(v reflect.Value) string {
 	var parts []string
 	switch v = reflect.Indirect(v); v.Kind() {
@@ -90,7 +93,7 @@ func scalar(text string) string {
 	case bareWord.MatchString(text) && !keyword.MatchString(text):
 		return text
 	case strings.ContainsFunc(text, func(r rune) bool { return !strconv.IsPrint(r) || r == '\uFFFD' }):
-		return strconv.Quote(text) // YAML knows all of Go's escapes
+		return strconv.Quote(text) // YAML supports all of Go's escapes
 	}
 	return "'" + strings.ReplaceAll(text, "'", "''") + "'"
 }

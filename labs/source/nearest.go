@@ -5,16 +5,17 @@ import (
 	"strings"
 )
 
-// Nearest is a hint that names the known words closest to a wrong one, such as
-// `; did you mean "before-ack"?`, or the whole list when it is short and
-// nothing is close.
+// Nearest returns a hint with the known words closest to word, like `; did you mean
+// "before-ack"?`. If no word is close and the list is short, the hint lists all known words.
 func Nearest(word string, known []string) string {
 	best, found := 1+max(2, len(word)/3), []string(nil)
 	for _, k := range known {
-		switch d := distance(strings.ToLower(word), strings.ToLower(k)); {
+		d := distance(strings.ToLower(word), strings.ToLower(k))
+		tie := d == best && len(found) > 0
+		switch {
 		case d < best:
 			best, found = d, []string{k}
-		case d == best && len(found) > 0 && !slices.Contains(found, k):
+		case tie && !slices.Contains(found, k):
 			found = append(found, k)
 		}
 	}
@@ -22,12 +23,12 @@ func Nearest(word string, known []string) string {
 		return `; did you mean "` + strings.Join(found[:min(3, len(found))], `" or "`) + `"?`
 	}
 	if len(known) > 0 && len(known) <= 24 {
-		return "; there is " + strings.Join(known, ", ")
+		return "; choose from " + strings.Join(known, ", ")
 	}
 	return ""
 }
 
-// distance is the Levenshtein distance in bytes; our words are ASCII.
+// distance returns the Levenshtein distance in bytes. Known words are ASCII.
 func distance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {

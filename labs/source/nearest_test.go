@@ -17,12 +17,12 @@ func TestNearest(t *testing.T) {
 		{"befor-ack", known, `; did you mean "before-ack"?`},
 		{"BEFORE-ACK", known, `; did you mean "before-ack"?`},
 		{"before_ack", known, `; did you mean "before-ack"?`},
-		{"zzzzzzzzzzzzzzz", known, "; there is before-ack, after-ack, before-commit, after-commit"},
+		{"zzzzzzzzzzzzzzz", known, "; choose from before-ack, after-ack, before-commit, after-commit"},
 		{"zzzzzzzzzzzzzzz", many, ""},
 		{"x", nil, ""},
-		{"", known, "; there is before-ack, after-ack, before-commit, after-commit"},
+		{"", known, "; choose from before-ack, after-ack, before-commit, after-commit"},
 		{"aa", []string{"ab", "ac", "ad", "ae"}, `; did you mean "ab" or "ac" or "ad"?`},
-		{"Bestellung-é", known, "; there is before-ack, after-ack, before-commit, after-commit"},
+		{"Bestellung-é", known, "; choose from before-ack, after-ack, before-commit, after-commit"},
 	} {
 		if got := Nearest(tt.word, tt.known); got != tt.want {
 			t.Errorf("Nearest(%q) = %q, want %q", tt.word, got, tt.want)

@@ -1,5 +1,5 @@
-// Package source reads the files that labs are written in: strictly, and with the place of
-// every value, so that a mistake is shown where it stands.
+// Package source parses lab and expected files strictly. Every value keeps its position, so that
+// errors can point to a line and column.
 package source
 
 import (
@@ -7,8 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
@@ -17,23 +19,23 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// maxFile bounds a lab, expected or fixture file, in bytes; the longest of ours
-// has about three thousand.
+// maxFile limits a lab, expected or fixture file, in bytes. The largest built-in file has about 3
+// kB.
 const maxFile = 1 << 20
 
-// maxDepth bounds how deep a file nests; ours need about six levels.
+// maxDepth limits nesting. Built-in files need about six levels.
 const maxDepth = 64
 
-// maxMistakes bounds how many mistakes of one file are told.
+// maxMistakes limits the errors reported per file.
 const maxMistakes = 50
 
-// File is a lab or expected file as it was read.
+// File is the content of a lab or expected file.
 type File struct {
 	Path string `json:"path"` // as shown to the user
 	Text string `json:"text"`
 }
 
-// Kind is what a node of a file is.
+// Kind is the type of a node.
 type Kind int
 
 // The kinds of nodes.
@@ -44,23 +46,30 @@ const (
 	Null
 	List
 	Map
-	Other // a thing that the language does not have
+	Other // a YAML construct that labs do not support
 )
 
 func (k Kind) String() string {
-	return [...]string{"a text", "a number", "true or false", "nothing", "a list", "a mapping", "something that labs do not have"}[k]
+	return [...]string{
+		Text:   "a string",
+		Number: "a number",
+		Bool:   "true or false",
+		Null:   "nothing",
+		List:   "a list",
+		Map:    "a mapping",
+		Other:  "an unsupported value",
+	}[k]
 }
 
-// Place is where something stands in a file, from 1; the zero value is nowhere.
+// Place is a position in a file, counted from 1. The zero value means unknown.
 type Place struct{ Line, Col int }
 
-// Node is a value of a file with its place. The order of a mapping is that of
-// the file, which a Go map would lose.
+// Node is a value with its position. Unlike a Go map, a mapping node keeps the file's order.
 type Node struct {
 	Place
 	Kind    Kind
-	Text    string // of a scalar: as it stands there, without quotes
-	Number  int64  // of a number that is whole
+	Text    string // a scalar's text, without quotes
+	Number  int64  // valid if Whole
 	Whole   bool
 	Items   []Node  // of a list
 	Entries []Entry // of a mapping
@@ -73,7 +82,7 @@ type Entry struct {
 	Value Node
 }
 
-// Get returns the value of a key; nil when the mapping does not have it.
+// Get returns the value of a key, or nil if the key is absent.
 func (n Node) Get(key string) *Node {
 	for i := range n.Entries {
 		if n.Entries[i].Key == key {
@@ -83,30 +92,32 @@ func (n Node) Get(key string) *Node {
 	return nil
 }
 
-// Scalar reports whether the node is a text, a number, or true or false.
-func (n Node) Scalar() bool { return n.Kind == Text || n.Kind == Number || n.Kind == Bool }
+// Scalar reports whether the node is a string, number or boolean.
+func (n Node) Scalar() bool {
+	return slices.Contains([]Kind{Text, Number, Bool}, n.Kind)
+}
 
-// What names what stands there, for a message that wants something else.
+// What describes the node for an "expected X, not Y" message.
 func (n Node) What() string {
 	switch {
 	case n.Scalar() && n.Text == "":
-		return "an empty one"
+		return "an empty string"
 	case n.Kind == Number, n.Kind == Bool:
 		return n.Text
 	}
 	return n.Kind.String()
 }
 
-// Parse reads the file's one document. What the language does not have is a
-// *FileError: several documents, anchors, aliases, tags, doubled keys.
+// Parse parses the file. Multiple documents, anchors, aliases, tags and duplicate keys cause a
+// *FileError.
 func (f File) Parse() (n Node, err error) {
 	defer func() { // the YAML library has panicked on files that fuzzing found
 		if r := recover(); r != nil {
-			err = &FileError{File: f.Path, Message: fmt.Sprintf("this is not YAML that can be read: %v", r)}
+			err = &FileError{File: f.Path, Message: fmt.Sprintf("invalid YAML: %v", r)}
 		}
 	}()
 	if len(f.Text) > maxFile {
-		return n, &FileError{File: f.Path, Message: fmt.Sprintf("the file has %d bytes, more than the %d that a lab may have", len(f.Text), maxFile)}
+		return n, &FileError{File: f.Path, Message: fmt.Sprintf("the file has %d bytes; the limit is %d", len(f.Text), maxFile)}
 	}
 	if err := f.screen(); err != nil {
 		return n, err
@@ -131,11 +142,15 @@ func (f File) empty() error {
 	return &FileError{File: f.Path, Place: Place{1, 1}, Message: "the file is empty"}
 }
 
-// screen looks at the tokens, before anything is built from them: an alias can
-// make a small file huge, and deep nesting can end the parser.
+// screen checks the tokens before parsing: aliases can make a small file huge, and deep nesting
+// can crash the parser.
 func (f File) screen() error {
 	if strings.HasPrefix(f.Text, "\ufeff") {
-		return &FileError{File: f.Path, Place: Place{1, 1}, Message: "the file begins with a byte order mark: save it without one"}
+		return &FileError{
+			File:    f.Path,
+			Place:   Place{1, 1},
+			Message: "the file begins with a byte order mark: save the file without the mark",
+		}
 	}
 	flow, block, line, content := 0, 0, 0, false
 	for _, t := range lexer.Tokenize(f.Text) {
@@ -159,12 +174,12 @@ func (f File) screen() error {
 			flow++
 		case token.MappingEndType, token.SequenceEndType:
 			flow--
-		case token.SequenceEntryType, token.MappingKeyType: // "- - - a" nests on one line
+		case token.SequenceEntryType, token.MappingKeyType: // "- - - a" nests within a line
 			block++
 		}
 		content = true
-		if flow > maxDepth || block > maxDepth {
-			return refuse("the file nests too deep")
+		if max(flow, block) > maxDepth {
+			return refuse("the file nests too deeply")
 		}
 	}
 	if !content {
@@ -200,7 +215,7 @@ func newNode(n ast.Node) Node {
 			out.Entries = append(out.Entries, Entry{placeOf(it.Key().GetToken()), keyText(it.Key()), newNode(it.Value())})
 		}
 		if len(out.Entries) > 0 {
-			out.Place = out.Entries[0].Place // where a reader looks
+			out.Place = out.Entries[0].Place // errors point to the first key
 		}
 	}
 	return out
@@ -213,10 +228,12 @@ func keyText(k ast.MapKeyNode) string {
 	return k.GetToken().Value
 }
 
-// whole reads a number that is whole. One that begins with a zero is none: YAML
-// 1.1 reads it as octal, and no reader expects that.
+var leadingZero = regexp.MustCompile(`^[+-]*0[0-9]`)
+
+// whole converts a YAML number to an integer. Leading zeros are rejected, because YAML 1.1
+// surprisingly reads them as octal.
 func whole(v any, text string) (int64, bool) {
-	if digits := strings.TrimLeft(text, "+-"); len(digits) > 1 && digits[0] == '0' && digits[1] >= '0' && digits[1] <= '9' {
+	if leadingZero.MatchString(text) {
 		return 0, false
 	}
 	switch n := v.(type) {
@@ -230,7 +247,7 @@ func whole(v any, text string) (int64, bool) {
 	return 0, false
 }
 
-// FileError is a mistake in a file, with the place and an excerpt.
+// FileError is an error in a file, with its position and an excerpt.
 type FileError struct {
 	File string
 	Place
@@ -238,7 +255,7 @@ type FileError struct {
 	Excerpt string
 }
 
-// Error is file:line:column: message, then the excerpt on lines of its own.
+// Error returns "file:line:column: message", followed by the excerpt.
 func (e *FileError) Error() string {
 	s := e.File
 	if e.Line > 0 {
@@ -251,7 +268,7 @@ func (e *FileError) Error() string {
 	return s
 }
 
-// ErrorAt is a mistake at a place of the file.
+// ErrorAt returns an error at a position in the file.
 func (f File) ErrorAt(at Place, message string) *FileError {
 	return &FileError{File: f.Path, Place: at, Message: message, Excerpt: f.excerpt(at)}
 }
@@ -268,35 +285,36 @@ func (f File) excerpt(at Place) string {
 	return fmt.Sprintf("%5d | %s\n      | %s^", at.Line, Printable(string(text[from:to]), ' '), strings.Repeat(" ", max(0, at.Col-1-from)))
 }
 
-// Printable replaces what a terminal would act on.
+// Printable replaces the characters that a terminal would interpret.
 func Printable(s string, by rune) string {
 	return strings.Map(func(r rune) rune {
-		if r < ' ' || r >= 0x7f && r < 0xa0 || r >= '\u2028' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069' { // with the controls of text direction
+		changesLayout := r >= '\u2028' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069' // line separators, text direction
+		if unicode.IsControl(r) || changesLayout {
 			return by
 		}
 		return r
 	}, s)
 }
 
-// Mistakes gathers what is wrong with a file.
+// Mistakes collects the errors in a file.
 type Mistakes struct {
 	File File
 	list []*FileError
 }
 
-// At notes a mistake with its place and the line with a caret under it.
+// At records an error at a position.
 func (m *Mistakes) At(at Place, format string, a ...any) {
 	m.list = append(m.list, &FileError{File: m.File.Path, Place: at, Message: fmt.Sprintf(format, a...)})
 }
 
-// OneOf refuses a word that is not in the list.
+// OneOf rejects a word that is not in known.
 func (m *Mistakes) OneOf(at Place, what, word string, known []string) {
 	if !slices.Contains(known, word) {
 		m.At(at, "no %s is named %q%s", what, Printable(word, '?'), Nearest(word, known))
 	}
 }
 
-// Unknown refuses a key that is not in the list, and reports whether it did.
+// Unknown reports whether the key is unknown, and records an error if so.
 func (m *Mistakes) Unknown(e Entry, known []string) bool {
 	if slices.Contains(known, e.Key) {
 		return false
@@ -305,7 +323,7 @@ func (m *Mistakes) Unknown(e Entry, known []string) bool {
 	return true
 }
 
-// Err joins the mistakes in the order of the file; nil when there are none.
+// Err joins the errors in file order, or returns nil.
 func (m *Mistakes) Err() error {
 	slices.SortStableFunc(m.list, func(a, b *FileError) int { return cmp.Or(a.Line-b.Line, a.Col-b.Col) })
 	var errs []error

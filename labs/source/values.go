@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Names is one name or a list of them.
+// Names is a single name or a list of names.
 type Names []string
 
 func (n *Names) read(from Node) (wrong string) {
@@ -26,7 +26,7 @@ func (n *Names) read(from Node) (wrong string) {
 	return ""
 }
 
-// Duration is a length of time as Go writes it: 300ms, 2s.
+// Duration is a duration in Go syntax: 300ms, 2s.
 type Duration time.Duration
 
 // MaxDuration is more than any lab needs.
@@ -34,14 +34,15 @@ const MaxDuration = 24 * time.Hour
 
 func (d *Duration) read(from Node) (wrong string) {
 	v, err := time.ParseDuration(from.Text)
-	if err != nil || v <= 0 || v > MaxDuration {
+	inRange := v > 0 && v <= MaxDuration
+	if err != nil || !inRange {
 		return fmt.Sprintf("%q is not a duration such as 300ms or 2s, above zero and up to 24h", Printable(from.Text, '?'))
 	}
 	*d = Duration(v)
 	return ""
 }
 
-// Std is the duration as the standard library has it.
+// Std converts d to a time.Duration.
 func (d Duration) Std() time.Duration { return time.Duration(d) }
 
 // MarshalJSON writes the duration with its unit.

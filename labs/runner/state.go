@@ -9,32 +9,32 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// outlook is what the broker said last, with the times that tell what that is
-// worth: an answer counts only if it was asked for after the last change.
-type outlook struct {
+// stateCache holds the broker's latest state. The state is valid only if the query started after
+// the last change.
+type stateCache struct {
 	state   brokers.State
 	err     error
-	asked   time.Time     // zero when a new answer is due
-	took    time.Duration // for the last answer
-	changed time.Time     // when something last happened that can change the numbers
-	empty   time.Time     // since when every answer says that nothing is left
-	drained time.Time     // when the destination was last found drained, unless somebody sends again
+	asked   time.Time     // when the last query started; zero forces a new query
+	took    time.Duration // latency of the last query
+	changed time.Time     // time of the last event that can change the state
+	empty   time.Time     // start of the current series of empty results
+	drained time.Time     // when the destination was last found drained; reset when a sender starts
 }
 
-// moved notes that the broker's numbers can be others now.
-func (o *outlook) moved() { o.changed = time.Now() }
+// moved invalidates the cached state.
+func (o *stateCache) moved() { o.changed = time.Now() }
 
-// pause is how long the broker is left alone between two questions: twice as long as an
-// answer takes, but not for ever, and the longer the less happens. After one that says
-// that nothing is left, only one that comes settle later counts.
-func (o *outlook) pause() time.Duration {
+// pause returns the interval between queries: twice the last latency, capped, and longer when the
+// run is quiet. After an empty result the interval is settle, because isDrained ignores earlier
+// answers.
+func (o *stateCache) pause() time.Duration {
 	if o.empty.After(o.changed) {
 		return settle
 	}
 	return max(pollEvery, min(2*o.took, quietTime), min(time.Since(o.changed)/8, settle))
 }
 
-// look is the broker's answer, asked for again if it is too old to count.
+// look returns the broker's state, querying again if the cache is stale.
 func (x *execution) look(ctx context.Context) (brokers.State, error) {
 	if x.asked.Before(x.changed) || x.asked.IsZero() {
 		x.asked = time.Now()
@@ -51,7 +51,7 @@ func (x *execution) look(ctx context.Context) (brokers.State, error) {
 	return x.state, x.err
 }
 
-// ask asks the broker, bounded.
+// ask queries the broker's state with a timeout.
 func (x *execution) ask(ctx context.Context) (brokers.State, error) {
 	if x.down {
 		return brokers.State{}, errDown
@@ -61,8 +61,8 @@ func (x *execution) ask(ctx context.Context) (brokers.State, error) {
 	return brokers.Look(ctx, x.inspector, x.dest)
 }
 
-// isDrained reports whether two answers, at least settle apart and with no
-// change since the first, say that nothing is left.
+// isDrained reports whether two queries found the destination empty, at least settle apart and
+// with no change in between.
 func (x *execution) isDrained(ctx context.Context) bool {
 	st, err := x.look(ctx)
 	switch {

@@ -13,24 +13,24 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// Placeholder is what a message that is made has in the place of its number.
+// Placeholder is replaced by a unique number in each generated message.
 const Placeholder = "{n}"
 
-// maxMade bounds how many messages are made for a run.
-const maxMade = 10_000
+// maxGenerated limits the number of generated messages in a run.
+const maxGenerated = 10_000
 
-// numbered is the word around the number, by which people know the message.
+// numbered matches the word that contains the placeholder. That word identifies the message in
+// reports.
 var numbered = regexp.MustCompile(`[A-Za-z0-9_.:-]*\{n\}[A-Za-z0-9_.:-]*`)
 
-// FreshNumber is a number that no earlier message had, and that a program which reads
-// 32 bits can hold: 16 a second since 2026 last for four years.
+// FreshNumber returns a clock-based message number, higher than those of earlier runs. At 16
+// numbers a second from 2026, the result fits a signed 32-bit integer for four years.
 func FreshNumber() int64 {
 	return int64(time.Since(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)) / (time.Second / 16))
 }
 
-// made is the text that each message is made from: its body, or the command that
-// sends it.
-func (sc *Scenario) made() string {
+// template returns the body of generated messages, or the command that sends them.
+func (sc *Scenario) template() string {
 	if sc.Base64 {
 		body, _ := base64.StdEncoding.DecodeString(sc.Message) // Check reports the error
 		return string(body)
@@ -40,12 +40,13 @@ func (sc *Scenario) made() string {
 
 // Templates joins the texts that may carry a message's number: body or command, key and headers.
 func (sc *Scenario) Templates() string {
-	return strings.Join(append([]string{sc.made(), sc.Key}, sc.Headers...), " ")
+	return strings.Join(append([]string{sc.template(), sc.Key}, sc.Headers...), " ")
 }
 
 // SetMessage sets the body of the messages. A binary body is encoded, because YAML holds only text.
 func (sc *Scenario) SetMessage(body string) {
-	sc.Message, sc.Base64 = body, !utf8.ValidString(body) || strings.ContainsRune(body, 0)
+	sc.Message = body
+	sc.Base64 = !utf8.ValidString(body) || strings.ContainsRune(body, 0)
 	if sc.Base64 {
 		sc.Message = base64.StdEncoding.EncodeToString([]byte(body))
 	}
@@ -53,10 +54,10 @@ func (sc *Scenario) SetMessage(body string) {
 
 func (sc *Scenario) count() int { return max(1, sc.Count) }
 
-// Renumbered returns a copy of the lab whose messages have numbers that no other run with this
-// state folder has. A lab with fixtures is returned as it is.
+// Renumbered returns a copy of the lab whose message numbers are unique among the runs that share
+// the state folder. A lab with fixtures is returned unchanged.
 func (l *Lab) Renumbered(state string) (*Lab, error) {
-	if l.Scenario.made() == "" {
+	if l.Scenario.template() == "" {
 		return l, nil
 	}
 	first, err := Reserve(state, FreshNumber(), int64(l.Scenario.count()))
@@ -66,13 +67,20 @@ func (l *Lab) Renumbered(state string) (*Lab, error) {
 	return &c, err
 }
 
-// Generate returns the message with a number, made from the scenario's template.
+// Generate fills in the scenario's template with a number.
 func (sc *Scenario) Generate(name string, number int64) Fixture {
 	n := strconv.FormatInt(number, 10)
 	own := func(text string) string { return strings.ReplaceAll(text, Placeholder, n) }
 	id := own(numbered.FindString(sc.Templates()))
-	f := Fixture{Name: name, Number: n, Body: []byte(own(sc.made())), Envelope: Envelope{MessageID: id, AggregateID: id},
-		Key: own(sc.Key), Seed: own(sc.Seed), Headers: map[string]string{}}
+	f := Fixture{
+		Name:     name,
+		Number:   n,
+		Body:     []byte(own(sc.template())),
+		Envelope: Envelope{MessageID: id, AggregateID: id},
+		Key:      own(sc.Key),
+		Seed:     own(sc.Seed),
+		Headers:  map[string]string{},
+	}
 	if e, err := ReadEnvelope(f.Body); err == nil && !sc.Foreign() { // mqlab's consumer logs the IDs in the body
 		f.Envelope = e
 	}
@@ -83,22 +91,30 @@ func (sc *Scenario) Generate(name string, number int64) Fixture {
 	return f
 }
 
-// Message returns the fixture as a producer sends it.
+// Message converts the fixture to an outgoing message.
 func (f Fixture) Message() brokers.Message {
 	e := f.Envelope
-	return brokers.Message{ID: e.MessageID, Key: cmp.Or(f.Key, e.AggregateID), Type: e.EventType,
-		CorrelationID: e.CorrelationID, TraceID: e.TraceID, Headers: f.Headers, Body: f.Body, Sequence: f.Sequence}
+	return brokers.Message{
+		ID:            e.MessageID,
+		Key:           cmp.Or(f.Key, e.AggregateID),
+		Type:          e.EventType,
+		CorrelationID: e.CorrelationID,
+		TraceID:       e.TraceID,
+		Headers:       f.Headers,
+		Body:          f.Body,
+		Sequence:      f.Sequence,
+	}
 }
 
-// Make makes the messages of a scenario that has a template for them. They are
-// called 1, 2 and so on, and numbered from first.
+// Make generates the messages of a scenario that has a template. The messages are named 1, 2 and
+// so on, and numbered from first.
 func (l *Lab) Make(first int64) {
 	sc := &l.Scenario
-	if sc.made() == "" {
+	if sc.template() == "" {
 		return
 	}
 	l.First = first
-	for i := range min(sc.count(), maxMade) {
+	for i := range min(sc.count(), maxGenerated) {
 		name := strconv.Itoa(i + 1)
 		l.Fixtures[name] = sc.Generate(name, first+int64(i))
 		if len(sc.Messages) < sc.count() {
