@@ -1,10 +1,9 @@
 // Package assert reads expected files and judges runs against them.
 //
-// A judgement has three outcomes. A value that is not the wanted one violates
-// its assertion; a value that nobody can vouch for (the fault never struck, the
-// step never wrote, the broker did not answer) is inconclusive, whatever it is.
-// Nothing here touches a broker: a run folder can be judged again at any time,
-// also one that another program wrote.
+// An assertion holds, is violated, or is inconclusive. The result is inconclusive, regardless of
+// the measured value, if the evidence is unreliable: a fault never struck, a step wrote no log, or
+// the broker did not answer. The package never contacts a broker, so any run folder can be judged
+// again later, even if another program wrote the folder.
 package assert
 
 import (
@@ -12,21 +11,21 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// Expected is an expected file: what a lab must show, in the file's order.
+// Expected holds the assertions of an expected file, in file order.
 type Expected struct {
 	Assertions []Assertion
 
 	lab *labs.Lab
 }
 
-// Assertion is one named claim. Which of the keys from In to Of it can have is
-// said by its measure's row in the table of measures.
+// Assertion is a named claim about a run. The table of measures defines which of the fields from
+// In to Of apply.
 type Assertion struct {
 	Name    string
-	Line    int    // of the file; 0: it stands in none
+	Line    int    // line in the expected file; 0 for the implicit delivery check
 	Measure string // the key of the measure: exit, count, ...
-	Subject string // what is measured: a step, a key of the lines, one of the broker's numbers
-	Where   Pairs  // what a line has to have
+	Subject string // a step, a log key or a broker figure
+	Where   Pairs  // the pairs that a line must contain
 	Span    Span   // of a duration
 
 	In   []string
@@ -44,19 +43,17 @@ type Pairs map[string]string
 // At says when the broker was asked for its state. An empty Step is the end.
 type At struct{ Step, Checkpoint, Message string }
 
-// Span is the time between two lines: the first line that is From, and the
-// first line that is To and not earlier.
+// Span is the time from the first line that matches From to the next line that matches To.
 type Span struct{ From, To Mark }
 
-// Mark names a line by its step, its status word and perhaps a fixture.
+// Mark selects a line by step, status word and optional fixture.
 type Mark struct{ Step, Status, Message string }
 
-// Read decodes a lab's expected file strictly; says is the vocabulary of its
-// broker. The error joins every mistake as a *source.FileError. Of a lab without such
-// a file every message is expected to end once.
+// Read decodes a lab's expected file strictly, against the vocabulary says. The error joins a
+// *source.FileError for each mistake. A lab without an expected file gets only the delivery check.
 func Read(l *labs.Lab, says *labs.Vocabulary) (*Expected, error) {
 	if l.Expected == (source.File{}) {
-		return &Expected{Assertions: []Assertion{evenly()}, lab: l}, nil
+		return &Expected{Assertions: []Assertion{exactlyOnce()}, lab: l}, nil
 	}
 	root, err := l.Expected.Parse()
 	if err != nil {
@@ -67,5 +64,5 @@ func Read(l *labs.Lab, says *labs.Vocabulary) (*Expected, error) {
 	return e, d.Err()
 }
 
-// id is the messageId of a fixture.
+// id returns the messageId of a fixture.
 func (e *Expected) id(fixture string) string { return e.lab.Fixtures[fixture].Envelope.MessageID }

@@ -13,7 +13,7 @@ import (
 func (d *decoder) process(n source.Node) string {
 	name := d.step(n)
 	if s, ok := d.sc.Step(name); ok && s.RoleName() == "" {
-		d.At(n.Place, "the step %q looks at the broker: it runs no process, so it has no lines and no exit code", name)
+		d.At(n.Place, "the step %q runs no process and has neither a log nor an exit code", name)
 	}
 	return name
 }
@@ -25,15 +25,15 @@ func (d *decoder) sender(n source.Node) string {
 	name := d.process(n)
 	s, ok := d.sc.Step(name)
 	if ok && slices.Contains([]string{labs.RoleSetup, labs.RoleConsumer, labs.RoleInspectDB}, s.LoggedRole()) {
-		d.At(n.Place, "the step %q is a %s: it sends nothing", name, s.RoleName())
+		d.At(n.Place, "the step %q is a %s and sends nothing", name, s.RoleName())
 	}
 	return name
 }
 
 func (d *decoder) lineKey(n source.Node) string { return d.oneOf(n, "key of a log line", labs.Keys()) }
 
-// pairs reads what a line must have. Values that a key never has are refused: a
-// count over them would hold for ever.
+// pairs reads a line filter. Impossible values are rejected, because their count would always be
+// 0.
 func (d *decoder) pairs(n source.Node) Pairs {
 	if n.Kind != source.Map || len(n.Entries) == 0 {
 		d.At(n.Place, "expected pairs such as {status: received}, not %s", n.What())
@@ -48,7 +48,7 @@ func (d *decoder) pairs(n source.Node) Pairs {
 	return p
 }
 
-// valueOf refuses a value that a key never has in this lab.
+// valueOf rejects a value that the key cannot have in this lab.
 func (d *decoder) valueOf(key string, n source.Node) {
 	known, what := d.says.Values[key], "value of "+key
 	switch key {
@@ -62,7 +62,8 @@ func (d *decoder) valueOf(key string, n source.Node) {
 		slices.Sort(known)
 		known = slices.Compact(known)
 	}
-	if len(known) > 0 && n.Scalar() && n.Text != "" {
+	checkable := len(known) > 0 && n.Scalar() && n.Text != ""
+	if checkable {
 		d.OneOf(n.Place, what, n.Text, known)
 	}
 }
@@ -106,21 +107,22 @@ func (d *decoder) at(n source.Node) At {
 		field{"step", true, into(&at.Step, d.step)},
 		field{"checkpoint", false, func(v source.Node) { at.Checkpoint = labs.CheckpointName(d.text(v)) }},
 		field{"message", false, into(&at.Message, d.message)})
-	d.asked(n, at)
+	d.recorded(n, at)
 	return at
 }
 
-// asked refuses a moment at which nobody asks the broker.
-func (d *decoder) asked(n source.Node, at At) {
+// recorded rejects a point at which the runner does not record the broker's state.
+func (d *decoder) recorded(n source.Node, at At) {
 	s, ok := d.sc.Step(at.Step)
 	cp := n.Get("checkpoint")
+	neverStops := cp != nil && at.Checkpoint != "" && !slices.Contains(d.stops(s), at.Checkpoint)
 	switch {
 	case !ok:
 	case cp == nil && at.Message != "":
-		d.At(n.Get("message").Place, "a message needs a checkpoint: the broker is asked when a step stands there with it")
+		d.At(n.Get("message").Place, "message requires checkpoint")
 	case cp == nil && s.Inspect == "":
-		d.At(n.Get("step").Place, "the broker is not asked at %q; name a checkpoint, or a step with inspect: broker", at.Step)
-	case cp != nil && at.Checkpoint != "" && !slices.Contains(d.stops(s), at.Checkpoint):
+		d.At(n.Get("step").Place, "the broker's state is not recorded at %q; name a checkpoint, or a step with inspect: broker", at.Step)
+	case neverStops:
 		d.At(cp.Place, "%q does not stop at %q%s", at.Step, source.Printable(at.Checkpoint, '?'), source.Nearest(at.Checkpoint, d.stops(s)))
 	}
 }
@@ -153,10 +155,9 @@ func (d *decoder) mark(n source.Node) Mark {
 	return m
 }
 
-// written refuses a claim about lines that none of the steps ever writes: a
-// word of other roles, or keys that never stand in one line.
-func (d *decoder) written(at source.Place, status string, keys, steps []string) {
-	var roles, having []string
+// roles returns the logging roles of the named steps.
+func (d *decoder) roles(steps []string) []string {
+	var roles []string
 	for _, name := range steps {
 		if s, ok := d.sc.Step(name); ok && s.RoleName() != "" {
 			roles = append(roles, s.LoggedRole())
@@ -164,20 +165,31 @@ func (d *decoder) written(at source.Place, status string, keys, steps []string) 
 			roles = append(roles, name)
 		}
 	}
-	words := labs.Words()
-	if len(roles) == 0 || status != "" && words[status].Meaning == "" {
-		return // refused elsewhere
+	return roles
+}
+
+// written rejects a claim about lines that the steps never write: the status belongs to other
+// roles, or the keys never occur in the same line.
+func (d *decoder) written(at source.Place, status string, keys, steps []string) {
+	roles, words := d.roles(steps), labs.Words()
+	unknownStatus := status != "" && words[status].Meaning == ""
+	if len(roles) == 0 || unknownStatus {
+		return // reported elsewhere
 	}
+	var having []string
 	for _, name := range labs.WordNames() {
 		w := words[name]
 		logs := slices.ContainsFunc(roles, func(r string) bool { return slices.Contains(w.Roles, r) })
 		if !slices.ContainsFunc(keys, func(k string) bool { return !slices.Contains(w.Keys, k) }) {
-			if logs && (status == "" || status == name) {
+			possible := logs && (status == "" || status == name)
+			if possible {
 				return
 			}
 			having = append(having, name)
 		} else if name == status && logs {
-			keys = slices.DeleteFunc(slices.Clone(keys), func(k string) bool { return slices.Contains(w.Keys, k) })
+			keys = slices.DeleteFunc(slices.Clone(keys), func(k string) bool {
+				return slices.Contains(w.Keys, k)
+			})
 			d.At(at, "a line with status=%s never has %s", status, strings.Join(keys, " or "))
 			return
 		}
@@ -185,18 +197,18 @@ func (d *decoder) written(at source.Place, status string, keys, steps []string) 
 	roles = slices.Compact(slices.Sorted(slices.Values(roles)))
 	switch {
 	case status != "":
-		d.At(at, "%s never logs %s; that is a word of %s", strings.Join(roles, " or "), status, strings.Join(words[status].Roles, ", "))
+		d.At(at, "%s never logs %s; that status belongs to %s", strings.Join(roles, " or "), status, strings.Join(words[status].Roles, ", "))
 	case len(having) == 0:
-		d.At(at, "%s never stand in one line", strings.Join(keys, " and "))
+		d.At(at, "%s never occur in the same line", strings.Join(keys, " and "))
 	default:
-		d.At(at, "%s never logs %s; that stands in lines with status=%s", strings.Join(roles, " or "), strings.Join(keys, " and "), strings.Join(having, ", "))
+		d.At(at, "%s never logs %s; look in lines with status=%s", strings.Join(roles, " or "), strings.Join(keys, " and "), strings.Join(having, ", "))
 	}
 }
 
-// about refuses an assertion about lines that are never written.
+// about rejects an assertion about lines that are never written.
 func (d *decoder) about(a Assertion, n source.Node) {
 	if a.In == nil {
-		return // it is about no lines
+		return // the measure reads no lines
 	}
 	status := a.Where["status"]
 	switch a.Measure {
@@ -212,7 +224,7 @@ func (d *decoder) about(a Assertion, n source.Node) {
 	slices.Sort(asked)
 	asked = slices.DeleteFunc(slices.Compact(asked), func(k string) bool { return k == "" })
 	if slices.ContainsFunc(asked, func(k string) bool { return !slices.Contains(labs.Keys(), k) }) {
-		return // refused before
+		return // already reported
 	}
 	at := n.Place
 	for _, e := range n.Entries {

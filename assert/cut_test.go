@@ -9,7 +9,7 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// unreceived drops a key's received lines, as if no consumer ever took it.
+// unreceived drops a key's received lines, as if the message was never delivered.
 func unreceived(t testing.TB, dir, key string) {
 	t.Helper()
 	for _, name := range []string{"consumer-run1.out.txt", "consumer-run2.out.txt"} {
@@ -21,8 +21,7 @@ func unreceived(t testing.TB, dir, key string) {
 	}
 }
 
-// A log that was deleted, emptied or cut never turns a FAIL into a PASS, and
-// the run that violates is violated before.
+// A deleted, emptied or truncated log never turns a FAIL into a PASS.
 func TestCutLogs(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(t *testing.T, dir string)
@@ -31,16 +30,16 @@ func TestCutLogs(t *testing.T) {
 		"setup deleted":      {func(t *testing.T, dir string) { remove(t, dir, "setup.out.txt") }, "setup ran, but its log is missing"},
 		"setup silent":       {file("setup.out.txt", func(string) string { return "" }), ""},
 		"producer deleted":   {func(t *testing.T, dir string) { remove(t, dir, "producer.out.txt") }, "producer ran, but its log is missing"},
-		"producer emptied":   {file("producer.out.txt", func(string) string { return "" }), "producer ended with exit 0, but its log does not end with done: it was cut"},
-		"consumer cut":       {file("consumer-run2.out.txt", without("status=done")), "consumer-run2 ended with exit 0, but its log does not end with done: it was cut"},
-		"consumer emptied":   {file("consumer-run2.out.txt", func(string) string { return "" }), "consumer-run2 ended with exit 0, but its log does not end with done: it was cut"},
-		"crashed cut":        {file("consumer-run1.out.txt", without("crash_injected")), "the halt of consumer-run1 struck, but its log does not end with crash_injected: it was cut"},
-		"inspect-db cut":     {file("inspect-db.out.txt", without("snapshot")), "inspect-db ended with exit 0, but its log does not end with snapshot: it was cut"},
-		"inspect-db emptied": {file("inspect-db.out.txt", func(string) string { return "" }), "inspect-db ended with exit 0, but its log does not end with snapshot: it was cut"},
+		"producer emptied":   {file("producer.out.txt", func(string) string { return "" }), "producer ended with exit 0, but its log does not end with done: the log is truncated"},
+		"consumer cut":       {file("consumer-run2.out.txt", without("status=done")), "consumer-run2 ended with exit 0, but its log does not end with done: the log is truncated"},
+		"consumer emptied":   {file("consumer-run2.out.txt", func(string) string { return "" }), "consumer-run2 ended with exit 0, but its log does not end with done: the log is truncated"},
+		"crashed cut":        {file("consumer-run1.out.txt", without("crash_injected")), "the halt of consumer-run1 struck, but its log does not end with crash_injected: the log is truncated"},
+		"inspect-db cut":     {file("inspect-db.out.txt", without("snapshot")), "inspect-db ended with exit 0, but its log does not end with snapshot: the log is truncated"},
+		"inspect-db emptied": {file("inspect-db.out.txt", func(string) string { return "" }), "inspect-db ended with exit 0, but its log does not end with snapshot: the log is truncated"},
 		"killed and emptied": {func(t *testing.T, dir string) {
 			edit(t, dir, func(r *evidence.Record) { r.Faults[0].How = labs.HowKill })
 			rewrite(t, dir, "consumer-run1.out.txt", func(string) string { return "" })
-		}, "the halt of consumer-run1 struck, but its log has no structured line: it was cut"},
+		}, "the halt of consumer-run1 struck, but its log has no structured line: the log is truncated"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := copyRun(t, "no-dedupe")
@@ -58,7 +57,7 @@ func TestCutLogs(t *testing.T) {
 	}
 }
 
-// Lines that the runner never saw come first of all reasons.
+// Altered lines are the first reason reported.
 func TestAltered(t *testing.T) {
 	run := loadRun(t, copyRun(t, "consumer-crash"))
 	run.Record.Spoiled = []string{"the broker died"}
@@ -70,7 +69,7 @@ func TestAltered(t *testing.T) {
 	}
 }
 
-// Of a Go dump only its first line is told, after what stood before it.
+// The report shows the output before a Go dump, and only the dump's first line.
 func TestLastWordsOfDump(t *testing.T) {
 	dir := copyRun(t, "consumer-crash")
 	edit(t, dir, func(r *evidence.Record) { *step(r, "producer").Exit = 2 })

@@ -11,21 +11,21 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// judge is one run seen through one expected file.
+// judge evaluates an expected file against a run.
 type judge struct {
 	run      *evidence.Run
 	e        *Expected
 	scenario *labs.Scenario
 	keyOf    map[string]string  // messageId to business key, from lines that have both
-	own      []evidence.LogLine // every well-formed line of ours, in the order of time
+	own      []evidence.LogLine // all well-formed structured lines, sorted by time
 	doubtful string             // why only exits can be judged; see doubt
 	again    map[string]bool    // file:line of deliveries of a message that was received before
 
-	// The account, or why it cannot be drawn.
-	balance Balance
-	book    []Entry
-	looked  []evidence.StepLog // the inspect-db logs that it counts
-	closed  error
+	// The result of the delivery check.
+	balance     Balance
+	entries     []Entry
+	inspected   []evidence.StepLog // the inspect-db logs that were counted
+	deliveryErr error              // why the check is impossible
 }
 
 func newJudge(run *evidence.Run, e *Expected) *judge {
@@ -47,7 +47,7 @@ func newJudge(run *evidence.Run, e *Expected) *judge {
 	return j
 }
 
-// record is how a step went; empty for one that is in no record.
+// record returns a step's record, or the zero value.
 func (j *judge) record(step string) evidence.StepRecord {
 	if j.run.Record != nil {
 		for _, s := range j.run.Record.Steps {
@@ -59,9 +59,8 @@ func (j *judge) record(step string) evidence.StepRecord {
 	return evidence.StepRecord{}
 }
 
-// lines are those of the steps that have every pair, in the order of time. A step
-// that wrote nothing is no proof that it did nothing, and a broker that did not
-// mark what came again is no proof that it did not.
+// lines returns the steps' lines that match where, sorted by time. Missing evidence is an error: a
+// step without a log, or a filter on redelivered when the broker did not mark the redeliveries.
 func (j *judge) lines(in []string, where Pairs, from string) ([]evidence.LogLine, error) {
 	sent, err := j.sent(from)
 	if err != nil {
@@ -79,8 +78,9 @@ func (j *judge) lines(in []string, where Pairs, from string) ([]evidence.LogLine
 			return nil, fmt.Errorf("%s wrote no structured line", name)
 		}
 		for _, l := range log.Lines {
+			excluded := !l.Own() || sent != nil && !sent[l.Get("messageId")]
 			switch {
-			case !l.Own() || sent != nil && !sent[l.Get("messageId")]:
+			case excluded:
 			case l.Has(where):
 				found = append(found, l)
 			case l.Has(untold) && j.again[place(l)]:
@@ -89,20 +89,20 @@ func (j *judge) lines(in []string, where Pairs, from string) ([]evidence.LogLine
 		}
 	}
 	if unsure > 0 {
-		return nil, fmt.Errorf("%d deliveries that came again carry no mark of the broker", unsure)
+		return nil, fmt.Errorf("the broker did not mark %d repeated deliveries as redelivered", unsure)
 	}
 	return inTime(found), nil
 }
 
 func place(l evidence.LogLine) string { return fmt.Sprintf("%s:%d", l.File, l.Number) }
 
-// keyed are the lines that also have the key.
+// keyed is like lines, but keeps only the lines that have the key.
 func (j *judge) keyed(in []string, where Pairs, from, key string) ([]evidence.LogLine, error) {
 	lines, err := j.lines(in, where, from)
 	return slices.DeleteFunc(lines, func(l evidence.LogLine) bool { return l.Get(key) == "" }), err
 }
 
-// sent are the ids that a step got confirmed; nil when no step is given.
+// sent returns the IDs of the messages that a step sent, or nil if from is empty.
 func (j *judge) sent(from string) (map[string]bool, error) {
 	if from == "" {
 		return nil, nil
@@ -125,18 +125,20 @@ func confirms(l evidence.LogLine) bool {
 	return slices.Contains([]string{"confirmed", "produced", "unconfirmed"}, l.Get("status"))
 }
 
-// inTime are the lines in the order of time.
+// inTime returns the lines sorted by time.
 func inTime(lines []evidence.LogLine) []evidence.LogLine {
-	return slices.SortedStableFunc(slices.Values(lines), func(a, b evidence.LogLine) int { return a.Time.Compare(b.Time) })
+	return slices.SortedStableFunc(slices.Values(lines), func(a, b evidence.LogLine) int {
+		return a.Time.Compare(b.Time)
+	})
 }
 
-// Evidence is a line that a result rests on.
+// Evidence is a log line that supports a result.
 type Evidence struct {
 	File  string `json:"file"` // relative to the run folder
 	Line  int    `json:"line"`
 	Time  string `json:"time,omitempty"` // UTC, HH:MM:SS.mmm
 	Step  string `json:"step"`
-	Brief string `json:"brief,omitempty"` // the status and what belongs to it
+	Brief string `json:"brief,omitempty"` // the status and the main fields
 	Text  string `json:"text"`
 }
 
@@ -146,10 +148,12 @@ func (v Evidence) String() string {
 	if v.Brief == "" {
 		parts[3] = v.Text
 	}
-	return source.Printable(strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), "  "), '?')
+	return source.Printable(strings.Join(slices.DeleteFunc(parts, func(s string) bool {
+		return s == ""
+	}), "  "), '?')
 }
 
-// brief is what a reader of a timeline wants to know of a line.
+// brief shortens a line for a timeline.
 func brief(l labs.Line) string {
 	short := labs.Line{Prefix: "-"}
 	for _, key := range []string{"aggregateId", "checkpoint", "attempt", "redelivered", "affected", "table", "state",
@@ -173,35 +177,35 @@ func evidenceOf(lines []evidence.LogLine) []Evidence {
 	return out
 }
 
-// timeline is every line about a business key, over all steps, in time order.
+// timeline returns the lines of all steps about a business key, sorted by time.
 func (j *judge) timeline(key string) []Evidence {
-	return evidenceOf(slices.DeleteFunc(slices.Clone(j.own), func(l evidence.LogLine) bool { return j.about(l) != key }))
+	return evidenceOf(slices.DeleteFunc(slices.Clone(j.own), func(l evidence.LogLine) bool {
+		return j.about(l) != key
+	}))
 }
 
-// about is the work that a line is about; gate lines have the message's id alone.
+// about returns the unit of work that a line refers to. Gate lines have only a message ID.
 func (j *judge) about(l evidence.LogLine) string {
 	id, key := l.Get("messageId"), l.Get("aggregateId")
 	if key == "" {
 		key = j.keyOf[id]
 	}
 	if key == "" {
-		return id // of a marker whose key is the business key
+		return id // a marker keyed by business key logs that key as messageId
 	}
 	return j.e.lab.Work(id, key)
 }
 
-// guilty is the business key that made a number wrong, where one can be told:
-// among too many lines the only key, or the only one that stands there twice,
-// among too few the only produced key that is missing; else whom the account
-// names.
-func (j *judge) guilty(a Assertion, f found) string {
-	if a.Measure == "exit" || a.Measure == "state" || a.Measure == "duration" {
+// culprit returns the business key that explains a wrong value, or "". An outlier among the
+// counted lines takes precedence over the findings of the delivery check.
+func (j *judge) culprit(a Assertion, f found) string {
+	if slices.Contains([]string{"exit", "state", "duration"}, a.Measure) {
 		return ""
 	}
 	n, isNumber := number(f.value)
 	few := isNumber && a.Want.below(n)
 	if a.Measure == "count" || a.Measure == "rows" {
-		if key := j.odd(f.lines, few); key != "" {
+		if key := j.outlier(f.lines, few); key != "" {
 			return key
 		}
 	}
@@ -222,10 +226,12 @@ func (w Want) below(n int64) bool {
 	return w.Min != nil && n < *w.Min || ok && !w.Not && n < wanted
 }
 
-func (j *judge) odd(lines []evidence.LogLine, few bool) string {
+// outlier returns the only produced key without a line if there are too few lines. Otherwise
+// outlier returns the only key, or the only repeated key. The result is "" if no key stands out.
+func (j *judge) outlier(lines []evidence.LogLine, few bool) string {
 	times := map[string]int{}
 	if few {
-		for _, e := range j.book {
+		for _, e := range j.entries {
 			if e.Produced {
 				times[e.Key] = 0
 			}
@@ -238,7 +244,9 @@ func (j *judge) odd(lines []evidence.LogLine, few bool) string {
 	}
 	keys := slices.Collect(maps.Keys(times))
 	if few || len(keys) > 1 {
-		keys = slices.DeleteFunc(keys, func(key string) bool { return few && times[key] > 0 || !few && times[key] < 2 })
+		keys = slices.DeleteFunc(keys, func(key string) bool {
+			return few && times[key] > 0 || !few && times[key] < 2
+		})
 	}
 	if len(keys) != 1 {
 		return ""

@@ -19,12 +19,21 @@ func OutcomeOf(f *evidence.Finding) Outcome {
 	return Skipped
 }
 
-// Found returns the report of a run that has a finding. A finding rests on the last look of
-// the whole test, so it is recorded instead of being derived from one fault's logs.
+// Found returns the report of a run that has a finding. A finding depends on the final probe of
+// the whole test and cannot be derived from a single fault's logs, so the record stores the
+// finding.
 func Found(run *evidence.Run) *Report {
-	f, a := run.Record.Finding, evenly()
-	r := &Report{Product: run.Product, Lab: run.Lab, Run: run.Record.Run, Dir: run.Dir, File: f.Lab, Simulated: run.Record.Broker.Simulated(),
-		Spoiled: slices.Concat(run.Altered, run.Unreadable()), Finding: f}
+	f, a := run.Record.Finding, exactlyOnce()
+	r := &Report{
+		Product:   run.Product,
+		Lab:       run.Lab,
+		Run:       run.Record.Run,
+		Dir:       run.Dir,
+		File:      f.Lab,
+		Simulated: run.Record.Broker.Simulated(),
+		Spoiled:   slices.Concat(run.Altered, run.Unreadable()),
+		Finding:   f,
+	}
 	res := Result{Name: a.Name, Outcome: OutcomeOf(f), Want: a.Want.String()}
 	switch {
 	case len(r.Spoiled) > 0:
@@ -44,7 +53,12 @@ func Found(run *evidence.Run) *Report {
 		res.Reason = f.Reason
 	}
 	for _, m := range f.Messages {
-		r.Account = append(r.Account, Entry{Key: m.ID, Produced: true, Rows: m.Times, Queued: m.Outcome == evidence.Stuck})
+		r.Account = append(r.Account, Entry{
+			Key:      m.ID,
+			Produced: true,
+			Rows:     m.Times,
+			Queued:   m.Outcome == evidence.Stuck,
+		})
 	}
 	if f.Outcome.Failed() && len(r.Spoiled) == 0 {
 		r.Plain = []string{f.String(), "To fix: " + f.Advice}
@@ -59,5 +73,7 @@ func history(run *evidence.Run, id string) []Evidence {
 	for _, s := range run.Steps {
 		lines = append(lines, s.Lines...)
 	}
-	return evidenceOf(slices.DeleteFunc(lines, func(l evidence.LogLine) bool { return l.Get("messageId") != id && l.Get("fault") == "" }))
+	return evidenceOf(slices.DeleteFunc(lines, func(l evidence.LogLine) bool {
+		return l.Get("messageId") != id && l.Get("fault") == ""
+	}))
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// An expected file never ends the program: it is refused with a place, or it is
-// accepted, and then any run can be judged by it.
+// No expected file causes a panic. A file is either rejected with a position, or can judge any
+// run.
 func FuzzRead(f *testing.F) {
 	for _, c := range refusals() {
 		f.Add(c.text)
@@ -30,7 +30,7 @@ func FuzzRead(f *testing.F) {
 		if err != nil {
 			var at *source.FileError
 			if !errors.As(err, &at) {
-				t.Fatalf("%v is no FileError", err)
+				t.Fatalf("%v is not a FileError", err)
 			}
 			return
 		}
@@ -43,8 +43,7 @@ func FuzzRead(f *testing.F) {
 	})
 }
 
-// Whatever a consumer's log holds, judging it never ends the program, and the
-// report keeps its form.
+// No log content causes a panic or breaks the report's format.
 func FuzzJudge(f *testing.F) {
 	for _, name := range []string{"article", "consumer-crash", "no-dedupe", "ack-first"} {
 		for _, step := range []string{"consumer-run1", "consumer-run2", "inspect-db"} {
@@ -75,7 +74,7 @@ func FuzzJudge(f *testing.F) {
 	})
 }
 
-// claims are assertions of every measure over one run.
+// claims returns an assertion of every measure for a run.
 func claims(t testing.TB, run *evidence.Run) *Expected {
 	t.Helper()
 	return claim(t, run, `
@@ -101,7 +100,7 @@ func logOf(step, text string) evidence.StepLog {
 	return log
 }
 
-// sound checks what holds for every report.
+// sound checks the invariants of a report.
 func sound(t *testing.T, r *Report, asked int) {
 	t.Helper()
 	if len(r.Results) < asked || len(r.Results) > asked+1 {
@@ -145,8 +144,8 @@ func TestSound(t *testing.T) {
 	}
 }
 
-// BenchmarkJudge is `mqlab assert` without the program around it: a saved run
-// from disk to text.
+// BenchmarkJudge measures the core of `mqlab assert`: load a saved run, judge, and write the
+// report.
 func BenchmarkJudge(b *testing.B) {
 	e := expectedOf(b, loadRun(b, "testdata/consumer-crash"))
 	for b.Loop() {
@@ -154,7 +153,6 @@ func BenchmarkJudge(b *testing.B) {
 	}
 }
 
-// BenchmarkRead is one expected file.
 func BenchmarkRead(b *testing.B) {
 	l := loadLab(b, "rabbitmq/consumer-crash")
 	for b.Loop() {

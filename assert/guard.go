@@ -9,7 +9,7 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// spoiled says why nothing can be concluded from the run, and shows it.
+// spoiled returns the reasons why the whole run is inconclusive, with evidence.
 func (j *judge) spoiled() (reasons []string, shown []Evidence) {
 	reasons = slices.Clone(j.run.Altered)
 	if j.run.Record == nil {
@@ -22,7 +22,7 @@ func (j *judge) spoiled() (reasons []string, shown []Evidence) {
 		} else if !r.Complete {
 			reasons = append(reasons, "the run was never completed")
 		}
-		ends, tail := j.ends() // before the faults: who ended early is why they did not strike
+		ends, tail := j.ends() // first, because an early exit explains why a fault did not strike
 		reasons, shown = append(reasons, ends...), tail
 		reasons = append(append(reasons, j.faults()...), j.escaped()...)
 	}
@@ -33,8 +33,8 @@ func (j *judge) spoiled() (reasons []string, shown []Evidence) {
 	return reasons, shown
 }
 
-// faults names every declared fault that did not strike: without it the run is
-// a happy path under another name.
+// faults describes each declared fault that did not strike. Without its faults, a run tests only
+// the happy path.
 func (j *judge) faults() []string {
 	var out []string
 	for _, f := range j.run.Record.Faults {
@@ -42,7 +42,7 @@ func (j *judge) faults() []string {
 			reason := fmt.Sprintf("the %s of %s at %s%s did not strike: %d of %d, %d matching arrivals were seen",
 				f.Kind, f.Step, f.At, maybe(" for %s", f.Message), f.Struck, f.Wanted, f.Seen)
 			if f.Late > 0 {
-				reason += ", and what it waits for had come before"
+				reason += ", and its until condition already held"
 			}
 			out = append(out, reason)
 		}
@@ -59,28 +59,32 @@ func (j *judge) faults() []string {
 	return out
 }
 
-// escaped names the messages that a command was thought to have in hand when the
-// broker had their acknowledgement already: nothing had kept the command waiting.
+// escaped describes the messages that a command had already acknowledged when the command was
+// supposed to be held at a checkpoint.
 func (j *judge) escaped() []string {
 	var out []string
 	for _, s := range j.scenario.Steps {
-		forgets, err := j.lines([]string{s.Name}, Pairs{"status": "subscribed", "settled": "true"}, "")
+		autoAcks, err := j.lines([]string{s.Name}, Pairs{"status": "subscribed", "settled": "true"}, "")
+		acksManually := s.RoleName() == labs.RoleProgram && err == nil && len(autoAcks) == 0
+		if !acksManually {
+			continue
+		}
 		for _, f := range s.Faults() {
 			i := slices.IndexFunc(j.run.Record.States, func(st evidence.StateRecord) bool {
 				return st.Step == s.Name && st.Checkpoint == string(f.At) && (f.Message == "" || st.Message == j.e.id(f.Message))
 			})
-			if s.RoleName() != labs.RoleProgram || f.At == "after-ack" || i < 0 || err != nil || len(forgets) > 0 {
+			if f.At == "after-ack" || i < 0 {
 				continue
 			}
 			if st := j.run.Record.States[i]; st.State != nil && st.State.Left == 0 {
-				out = append(out, fmt.Sprintf("%s was to wait at %s with %s, but the broker had the acknowledgement by then", s.Name, f.At, st.Key))
+				out = append(out, fmt.Sprintf("%s should have waited at %s with %s, but the broker already had the acknowledgement", s.Name, f.At, st.Key))
 			}
 		}
 	}
 	return out
 }
 
-// maybe is the format with its word, or nothing without one.
+// maybe formats word, or returns "" if word is empty.
 func maybe(format, word string) string {
 	if word == "" {
 		return ""
@@ -88,8 +92,8 @@ func maybe(format, word string) string {
 	return fmt.Sprintf(format, word)
 }
 
-// foreignFaults does the same for a folder without a record, where only the
-// crash_injected line tells.
+// foreignFaults is like faults for a folder without a record, where crash_injected lines are the
+// only evidence.
 func (j *judge) foreignFaults() []string {
 	var out []string
 	for _, s := range j.scenario.Steps {
@@ -108,39 +112,43 @@ func (j *judge) foreignFaults() []string {
 	return out
 }
 
-// ends names the steps that never started, still run, ended otherwise than
-// planned while no assertion asks for their exit, or whose log was cut.
+// ends describes the steps that never started, are still running, have a truncated log, or had an
+// unplanned exit that no assertion covers.
 func (j *judge) ends() (reasons []string, tail []Evidence) {
 	for _, s := range j.scenario.Steps {
 		r := j.record(s.Name)
 		switch {
-		case s.RoleName() == "": // a look at the broker is no process
+		case s.RoleName() == "": // a broker step has no process
 		case r.Exit == nil && r.Started.IsZero():
 			reasons = append(reasons, s.Name+" was never started")
 		case r.Exit == nil:
 			reasons = append(reasons, s.Name+" was still running when the run was judged")
-		case *r.Exit != r.Planned && !j.asked(s.Name):
-			reasons = append(reasons, fmt.Sprintf("%s ended with exit %d%s, planned was %d", s.Name, *r.Exit, maybe(" (%s)", r.Signal), r.Planned))
+		case *r.Exit != r.Planned && !j.assertsExit(s.Name):
+			reasons = append(reasons, fmt.Sprintf("%s ended with exit %d%s instead of the planned %d", s.Name, *r.Exit, maybe(" (%s)", r.Signal), r.Planned))
 			tail = append(tail, evidenceOf(j.run.LastWords(s.Name))...)
 		}
-		if cut := j.cut(s, r); cut != "" {
+		if cut := j.truncated(s, r); cut != "" {
 			reasons = append(reasons, cut)
 		}
 	}
 	return reasons, tail
 }
 
-// asked reports whether an assertion judges the step's exit itself.
-func (j *judge) asked(step string) bool {
-	return slices.ContainsFunc(j.e.Assertions, func(a Assertion) bool { return a.Measure == "exit" && a.Subject == step })
+// assertsExit reports whether an assertion covers the step's exit code.
+func (j *judge) assertsExit(step string) bool {
+	return slices.ContainsFunc(j.e.Assertions, func(a Assertion) bool {
+		return a.Measure == "exit" && a.Subject == step
+	})
 }
 
-// doubt names a step that ended otherwise than an assertion wants: that is for
-// the assertion to say, and what the step wrote, or did not, is no proof.
+// doubt describes a step that violates an exit assertion, or returns "". That step's log is
+// unreliable, so only exit assertions can be judged.
 func (j *judge) doubt() string {
 	for _, a := range j.e.Assertions {
-		if r := j.record(a.Subject); a.Measure == "exit" && r.Exit != nil && !a.Want.Holds(int64(*r.Exit)) {
-			return fmt.Sprintf("%s ended with exit %d%s, wanted was %s", a.Subject, *r.Exit, maybe(" (%s)", r.Signal), a.Want)
+		r := j.record(a.Subject)
+		violated := a.Measure == "exit" && r.Exit != nil && !a.Want.Holds(int64(*r.Exit))
+		if violated {
+			return fmt.Sprintf("%s ended with exit %d%s, expected %s", a.Subject, *r.Exit, maybe(" (%s)", r.Signal), a.Want)
 		}
 	}
 	return ""

@@ -12,7 +12,7 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// spoiling is one way in which a run that would pass proves nothing.
+// spoiling is a change that makes a passing run inconclusive.
 type spoiling struct {
 	name   string
 	change func(t *testing.T, dir string)
@@ -45,33 +45,32 @@ func spoilings() []spoiling {
 		}),
 			"consumer-run2 was never started", true},
 		{"step not in the record", record(func(r *evidence.Record) { r.Steps = r.Steps[:4] }), "inspect-db was never started", true},
-		{"unplanned end", record(func(r *evidence.Record) { *step(r, "producer").Exit = 76 }), "producer ended with exit 76, planned was 0", true},
+		{"unplanned end", record(func(r *evidence.Record) { *step(r, "producer").Exit = 76 }), "producer ended with exit 76 instead of the planned 0", true},
 		{"broken line", file("consumer-run2.out.txt", add("[consumer] timestamp=2026 status")), "consumer-run2.out.txt:20 cannot be read: column 27", true},
-		{"unknown word", file("consumer-run2.out.txt", add("[consumer] status=recieved")), `consumer-run2.out.txt:20 has a status word that nobody knows: "recieved"`, true},
-		{"no word", file("consumer-run2.out.txt", add("[consumer] attempt=1")), `has a status word that nobody knows: ""`, true},
+		{"unknown word", file("consumer-run2.out.txt", add("[consumer] status=recieved")), `consumer-run2.out.txt:20 has an unknown status word: "recieved"`, true},
+		{"no word", file("consumer-run2.out.txt", add("[consumer] attempt=1")), `has an unknown status word: ""`, true},
 		{"unknown key", file("consumer-run2.out.txt", add("[consumer] colour=red status=done")), `has a key that lines with status=done never have: "colour"`, true},
 		{"doubled key", file("consumer-run2.out.txt", add("[consumer] received=1 received=2 status=done")), `has the key "received" twice`, true},
 		{"state not recorded", record(func(r *evidence.Record) { r.States = r.States[:1] }), "the broker's state was never recorded at the end", false},
 		{"missing queue", record(func(r *evidence.Record) {
 			r.States[1].State, r.States[1].Err = nil, "no such destination: orders.crash"
 		}),
-			"the broker did not tell its state at the end: no such destination: orders.crash", false},
+			"the broker did not report its state at the end: no such destination: orders.crash", false},
 		{"figure missing", record(func(r *evidence.Record) { delete(r.States[1].State.Figures, "depth") }), "the broker's state at the end has no depth", false},
 		{"log missing", func(t *testing.T, dir string) { remove(t, dir, "consumer-run1.out.txt") }, "consumer-run1 ran, but its log is missing", true},
-		{"log empty", file("consumer-run1.out.txt", func(string) string { return "" }), "the halt of consumer-run1 struck, but its log does not end with crash_injected: it was cut", true},
-		{"log foreign", file("consumer-run1.out.txt", func(string) string { return "hello\n" }), "the halt of consumer-run1 struck, but its log does not end with crash_injected: it was cut", true},
-		{"no snapshot", file("inspect-db.out.txt", without("snapshot")), "inspect-db ended with exit 0, but its log does not end with snapshot: it was cut", true},
+		{"log empty", file("consumer-run1.out.txt", func(string) string { return "" }), "the halt of consumer-run1 struck, but its log does not end with crash_injected: the log is truncated", true},
+		{"log foreign", file("consumer-run1.out.txt", func(string) string { return "hello\n" }), "the halt of consumer-run1 struck, but its log does not end with crash_injected: the log is truncated", true},
+		{"no snapshot", file("inspect-db.out.txt", without("snapshot")), "inspect-db ended with exit 0, but its log does not end with snapshot: the log is truncated", true},
 		{"inspect-db missing", func(t *testing.T, dir string) { remove(t, dir, "inspect-db.out.txt") }, "inspect-db ran, but its log is missing", true},
 		{"row line cut", file("inspect-db.out.txt", without("amountCents=8950")), "inspect-db counts 3 rows of finished work and lists 2", false},
 	}
 }
 
-// Each guard is what stands between a run that proves nothing and a PASS: the
-// same run without the spoiling passes.
+// Each guard must prevent a false PASS. The unspoiled run passes.
 func TestGuards(t *testing.T) {
 	run := loadRun(t, "testdata/consumer-crash")
 	if got := Judge(run, expectedOf(t, run)).Outcome(); got != Held {
-		t.Fatalf("the run is %s before it is spoiled", got)
+		t.Fatalf("the unspoiled run is %s", got)
 	}
 	for _, s := range spoilings() {
 		t.Run(s.name, func(t *testing.T) {
@@ -95,7 +94,7 @@ func TestGuards(t *testing.T) {
 	}
 }
 
-// A wrong value in a run that proves nothing is told, not judged.
+// A spoiled run reports a wrong value without a verdict.
 func TestViolatedInSpoiledRun(t *testing.T) {
 	dir := copyRun(t, "no-dedupe")
 	edit(t, dir, func(r *evidence.Record) { r.Faults[0].Struck = 0 })
@@ -109,8 +108,7 @@ func TestViolatedInSpoiledRun(t *testing.T) {
 	}
 }
 
-// An exit that an assertion names is judged by it, and what the step wrote then
-// proves nothing.
+// A violated exit assertion makes the other assertions inconclusive.
 func TestExitThatIsAsked(t *testing.T) {
 	dir := copyRun(t, "consumer-crash")
 	edit(t, dir, func(r *evidence.Record) { *step(r, "consumer-run2").Exit = 1 })
@@ -123,12 +121,12 @@ func TestExitThatIsAsked(t *testing.T) {
 		t.Errorf("got\n%s", got)
 	}
 	if r.Outcome() != Violated || len(r.Spoiled) > 0 || r.Results[8].Outcome != Violated || r.Results[0].Outcome != Held ||
-		r.Results[6].Outcome != Inconclusive || r.Results[6].Reason != "consumer-run2 ended with exit 1, wanted was 0" {
+		r.Results[6].Outcome != Inconclusive || r.Results[6].Reason != "consumer-run2 ended with exit 1, expected 0" {
 		t.Errorf("%s", textOf(t, r))
 	}
 }
 
-// A step that failed shows its last words.
+// The report shows the end of a failed step's standard error.
 func TestLastWords(t *testing.T) {
 	dir := copyRun(t, "consumer-crash")
 	edit(t, dir, func(r *evidence.Record) {
@@ -141,7 +139,7 @@ func TestLastWords(t *testing.T) {
 	golden(t, "testdata/reports/last-words.txt", textOf(t, Judge(run, expectedOf(t, run))))
 }
 
-// An account is not judged, or not to the end, where nobody can vouch for it.
+// The delivery check is inconclusive if its evidence is incomplete.
 func TestAccountGuards(t *testing.T) {
 	lost, dead := "{account: keys, want: {lost: [order-1001]}}", "{account: keys, want: {dead: [order-poison]}}"
 	atEnd := func(figure string, n int64) func(*testing.T, string) {
@@ -167,16 +165,16 @@ func TestAccountGuards(t *testing.T) {
 		"end unknown": {"ack-first", func(t *testing.T, dir string) {
 			unreceived(t, dir, "order-1001")
 			record(func(r *evidence.Record) { r.States = r.States[:1] })(t, dir)
-		}, lost, Inconclusive, "nobody knows whether it is still queued"},
+		}, lost, Inconclusive, "may or may not be queued"},
 		"no answer": {"ack-first", func(t *testing.T, dir string) {
 			unreceived(t, dir, "order-1001")
 			record(func(r *evidence.Record) { r.States[1].State, r.States[1].Err = nil, "timeout" })(t, dir)
-		}, lost, Inconclusive, "the broker did not tell its state at the end: timeout"},
+		}, lost, Inconclusive, "the broker did not report its state at the end: timeout"},
 		"read too early": {"ack-first", record(func(r *evidence.Record) {
 			step(r, "consumer-run2").Ended = step(r, "inspect-db").Started.Add(time.Millisecond)
 		}), lost, Inconclusive, "inspect-db read the store before consumer-run2 had ended"},
 		"nothing confirmed, yet received": {"ack-first", file("producer.out.txt", without("status=confirmed")), lost, Held, "lost order-1001"},
-		"no snapshot":                     {"ack-first", file("inspect-db.out.txt", without("snapshot")), lost, Inconclusive, "inspect-db ended with exit 0, but its log does not end with snapshot: it was cut"},
+		"no snapshot":                     {"ack-first", file("inspect-db.out.txt", without("snapshot")), lost, Inconclusive, "inspect-db ended with exit 0, but its log does not end with snapshot: the log is truncated"},
 		"store never read": {"ack-first", record(func(r *evidence.Record) {
 			r.Scenario.Text = strings.Replace(r.Scenario.Text, "{name: consumer-run2, role: consumer}",
 				"{name: consumer-run2, role: consumer, consumer: {store: other}}", 1)
@@ -190,7 +188,7 @@ func TestAccountGuards(t *testing.T) {
 		}), lost, Held, "lost order-1001"},
 		"phantom": {"consumer-crash", file("inspect-db.out.txt", func(s string) string { return strings.Replace(s, "aggregateId=order-1003", "aggregateId=order-77", 1) }),
 			"{account: keys, want: {lost: [order-1003], phantom: [order-77]}}", Held, "lost order-1003; phantom order-77"},
-		"more dead letters than were given back": {"dead-by-broker", atEnd("dead", 2), dead, Inconclusive, "1 messages were given back and have no row, and the broker has 2 dead letters"},
+		"more dead letters than were given back": {"dead-by-broker", atEnd("dead", 2), dead, Inconclusive, "1 messages were rejected and have no row, but the broker has 2 dead letters"},
 		"no dead letter, and given back":         {"dead-by-broker", atEnd("dead", 0), dead, Violated, "lost order-poison"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -201,7 +199,7 @@ func TestAccountGuards(t *testing.T) {
 	}
 }
 
-// With two keys without a row and one message left, nobody knows which is lost.
+// With two keys without a row and a single queued message, the lost key is unknown.
 func TestAccountUndecided(t *testing.T) {
 	dir := copyRun(t, "ack-first")
 	rewrite(t, dir, "inspect-db.out.txt", func(s string) string {
@@ -213,14 +211,14 @@ func TestAccountUndecided(t *testing.T) {
 	run := loadRun(t, dir)
 	r := Judge(run, claim(t, run, "received: {count: {status: received}, in: [consumer-run2], want: 1}"))
 	want := "PASS received: 1\n" +
-		"INCONCLUSIVE account: order-1001 has no row, and the broker still holds 1 messages of the 2 that can be there: it cannot be told whether it is lost\n" +
-		"RESULT: inconclusive: order-1001 has no row, and the broker still holds 1 messages of the 2 that can be there: it cannot be told whether it is lost\n"
+		"INCONCLUSIVE account: order-1001 has no row, and the broker still holds 1 of 2 unacknowledged messages: cannot tell whether the message is lost\n" +
+		"RESULT: inconclusive: order-1001 has no row, and the broker still holds 1 of 2 unacknowledged messages: cannot tell whether the message is lost\n"
 	if got := textOf(t, r); got != want {
 		t.Errorf("got\n%s", got)
 	}
 }
 
-// The account that nobody asked for is silent where it cannot be judged.
+// The implicit delivery check is silent when there is no evidence.
 func TestAccountUnasked(t *testing.T) {
 	dir := copyRun(t, "ack-first")
 	edit(t, dir, func(r *evidence.Record) { step(r, "inspect-db").Started = step(r, "consumer-run1").Started })
@@ -231,8 +229,8 @@ func TestAccountUnasked(t *testing.T) {
 	}
 }
 
-// A folder of another program: what its lines show is judged, unknown words and
-// other people's lines are passed over, broken lines of ours are not.
+// In another program's folder, unknown words and foreign lines are ignored, but malformed
+// structured lines are not.
 func TestForeignFolder(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(t *testing.T, dir string)
@@ -265,8 +263,8 @@ func TestForeignFolder(t *testing.T) {
 	}
 }
 
-// A folder without a record that lists its rows has an account that nobody
-// asked for: a second row is seen, and a missing one if its message was acknowledged.
+// A folder without a record gets the implicit delivery check if its log lists the rows. The check
+// finds a duplicate row, and a missing row whose message was acknowledged.
 func TestForeignAccount(t *testing.T) {
 	for name, want := range map[string]string{
 		"consumer-crash": "RESULT: all assertions passed\n",
@@ -281,7 +279,7 @@ func TestForeignAccount(t *testing.T) {
 			if got := textOf(t, Judge(loadRun(t, dir), e)); !strings.Contains(got, want) {
 				t.Errorf("got\n%s", got)
 			}
-			// A consumer that wrote after the look: the rows say nothing.
+			// The rows prove nothing if a consumer wrote after the inspection.
 			rewrite(t, dir, "consumer-run2.out.txt", func(s string) string { return s + "[consumer] timestamp=2027-01-01T00:00:00Z status=done\n" })
 			if got, want := textOf(t, Judge(loadRun(t, dir), e)), "PASS received: 1\nRESULT: all assertions passed\n"; got != want {
 				t.Errorf("got\n%s", got)
@@ -329,7 +327,7 @@ func TestPartialFolder(t *testing.T) {
 	}
 }
 
-// Only the listed outcomes make a run: nothing judged is not a pass.
+// A report without results is not a pass.
 func TestOutcome(t *testing.T) {
 	for want, list := range map[Outcome][]Outcome{
 		Violated:     {Held, Inconclusive, Violated, Skipped},

@@ -47,8 +47,7 @@ func loadRun(t testing.TB, dir string) *evidence.Run {
 	return run
 }
 
-// expectedOf reads the files with which a run was made; for a folder without a
-// record those of the catalogue.
+// expectedOf reads a run's recorded lab files, or the catalogue's files if there is no record.
 func expectedOf(t testing.TB, run *evidence.Run) *Expected {
 	t.Helper()
 	l := loadLab(t, run.Product+"/"+run.Lab)
@@ -67,7 +66,7 @@ func expectedOf(t testing.TB, run *evidence.Run) *Expected {
 	return e
 }
 
-// claim reads one assertion for a run's lab.
+// claim decodes an assertion for a run's lab.
 func claim(t testing.TB, run *evidence.Run, text string) *Expected {
 	t.Helper()
 	got, err := read(expectedOf(t, run).lab, text)
@@ -86,7 +85,7 @@ func textOf(t testing.TB, r *Report) string {
 	return b.String()
 }
 
-// golden compares with a file, or writes it under -update.
+// golden compares with a golden file, or rewrites the file under -update.
 func golden(t *testing.T, file, got string) {
 	t.Helper()
 	if *update {
@@ -122,7 +121,7 @@ func edit(t testing.TB, dir string, change func(*evidence.Record)) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// brokers.Address writes itself as text; an absent one stays absent.
+	// brokers.Address marshals as text; a missing address stays missing.
 	b = bytes.Replace(b, []byte(`"address":"(no address)"`), []byte(`"adopted":false`), 1)
 	if err := os.WriteFile(filepath.Join(dir, evidence.RecordFile), b, 0o644); err != nil {
 		t.Fatal(err)

@@ -10,7 +10,7 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// Outcome is what became of an assertion, or of a run.
+// Outcome is the verdict on an assertion or a run.
 type Outcome string
 
 // The outcomes. Only Held says that a claim is true.
@@ -21,21 +21,21 @@ const (
 	Skipped      Outcome = "skipped"
 )
 
-// Result is one assertion as it was judged.
+// Result is a judged assertion.
 type Result struct {
 	Name    string  `json:"name"`
-	Line    int     `json:"line,omitempty"` // where it stands in the report's File
+	Line    int     `json:"line,omitempty"` // line in the report's File
 	Outcome Outcome `json:"outcome"`
 	Value
 	Want     string `json:"want,omitempty"`
-	Measured string `json:"measured,omitempty"` // what the value is
-	Reason   string `json:"reason,omitempty"`   // why it is inconclusive or skipped
+	Measured string `json:"measured,omitempty"` // describes the measure
+	Reason   string `json:"reason,omitempty"`   // why the result is inconclusive or skipped
 	Why      string `json:"why,omitempty"`      // the promise behind a violated claim
-	// Message is the business key that made the value wrong, where one can be
-	// told, and Timeline all that happened to it.
+	// Message is the business key that explains the wrong value, if known. Timeline lists the lines
+	// about that key.
 	Message  string     `json:"message,omitempty"`
 	Timeline []Evidence `json:"timeline,omitempty"`
-	Evidence []Evidence `json:"evidence,omitempty"` // the lines counted, or a step's last words
+	Evidence []Evidence `json:"evidence,omitempty"` // the lines counted, or the tail of a step's standard error
 }
 
 // Report is a judged run.
@@ -44,31 +44,37 @@ type Report struct {
 	Lab     string `json:"lab"`
 	Run     string `json:"run,omitempty"`
 	Dir     string `json:"dir"`
-	File    string `json:"file,omitempty"` // with the assertions; without any, the lab's own
-	// Simulated says that the broker was a stand-in.
+	File    string `json:"file,omitempty"` // the expected file, or else the lab file
+	// Simulated is true if the broker was simulated.
 	Simulated bool `json:"simulated,omitempty"`
-	// StandIns are the databases that were none.
+	// StandIns lists the simulated databases.
 	StandIns []string `json:"standIns,omitempty"`
 	Results  []Result `json:"results"`
 	// Spoiled says why the run as a whole proves nothing.
 	Spoiled []string `json:"spoiled,omitempty"`
-	Left    string   `json:"left,omitempty"` // what the run could not clean up
+	Left    string   `json:"left,omitempty"` // resources that the run could not clean up
 	Account []Entry  `json:"account,omitempty"`
-	// Plain says in a sentence each what was not done exactly once.
+	// Plain has a sentence for each unit of work that was not done exactly once.
 	Plain []string `json:"plain,omitempty"`
 	// Finding is set for a fault of `mqlab test`.
 	Finding *evidence.Finding `json:"finding,omitempty"`
 }
 
-// Judge decides every assertion over a run, and whether the account is even
-// when no assertion says what it should be.
+// Judge evaluates every assertion against a run. If no assertion is a delivery check, Judge adds
+// an implicit check.
 func Judge(run *evidence.Run, e *Expected) *Report {
 	if run.Record != nil && run.Record.Finding != nil {
 		return Found(run)
 	}
 	j := newJudge(run, e)
-	j.account()
-	r := &Report{Product: run.Product, Lab: run.Lab, Dir: run.Dir, File: cmp.Or(e.lab.Expected.Path, e.lab.File.Path), Account: j.book}
+	j.checkDelivery()
+	r := &Report{
+		Product: run.Product,
+		Lab:     run.Lab,
+		Dir:     run.Dir,
+		File:    cmp.Or(e.lab.Expected.Path, e.lab.File.Path),
+		Account: j.entries,
+	}
 	if run.Record != nil {
 		r.Run, r.Left = run.Record.Run, run.Record.Left
 		r.Simulated = run.Record.Broker.Simulated()
@@ -90,7 +96,7 @@ func Judge(run *evidence.Run, e *Expected) *Report {
 	if len(spoiled) == 0 && j.doubtful == "" {
 		r.Plain = j.sentences(predicted)
 	}
-	if res, tell := j.even(spoiled); tell && !balanced {
+	if res, tell := j.implicitCheck(spoiled); tell && !balanced {
 		r.Results = append(r.Results, res)
 	}
 	if len(spoiled) > 0 && len(r.Results) > 0 {
@@ -99,8 +105,7 @@ func Judge(run *evidence.Run, e *Expected) *Report {
 	return r
 }
 
-// result decides one assertion. In a spoiled run the value is told and nothing
-// is concluded from it.
+// result evaluates an assertion. For a spoiled run the result has a value but is inconclusive.
 func (j *judge) result(a Assertion, spoiled []string) Result {
 	m := measures()[slices.Index(measureNames(), a.Measure)]
 	res := Result{Name: a.Name, Line: a.Line, Want: a.Want.String(), Measured: m.says(a)}
@@ -123,34 +128,40 @@ func (j *judge) result(a Assertion, spoiled []string) Result {
 		if a.Measure == "exit" {
 			res.Evidence = evidenceOf(j.run.LastWords(a.Subject))
 		}
-		if res.Message = j.guilty(a, f); res.Message != "" {
+		if res.Message = j.culprit(a, f); res.Message != "" {
 			res.Timeline = j.timeline(res.Message)
 		}
 	}
 	return res
 }
 
-// even judges the account that nobody asked for. It is silent when it holds,
-// and when there is nothing to judge it by.
-func (j *judge) even(spoiled []string) (res Result, tell bool) {
-	var left unasked
-	if len(spoiled) > 0 || j.doubtful != "" || errors.As(j.closed, &left) && len(j.looked) == 0 {
+// implicitCheck checks that every message was handled exactly once. tell is false if the check
+// holds or the run has no evidence for the check.
+func (j *judge) implicitCheck(spoiled []string) (res Result, tell bool) {
+	var left notApplicable
+	unreliable := len(spoiled) > 0 || j.doubtful != ""
+	noEvidence := errors.As(j.deliveryErr, &left) && len(j.inspected) == 0
+	if unreliable || noEvidence {
 		return res, false
 	}
 	if left != "" {
 		return Result{Name: "account", Outcome: Skipped, Reason: left.Error()}, true
 	}
-	res = j.result(evenly(), nil)
+	res = j.result(exactlyOnce(), nil)
 	return res, res.Outcome != Held
 }
 
-// evenly is the claim that needs no expected file.
-func evenly() Assertion {
-	return Assertion{Name: "account", Measure: "account", Want: Want{Value: Balance{}}, Why: "every message that the broker confirmed is handled once"}
+// exactlyOnce returns the implicit delivery check.
+func exactlyOnce() Assertion {
+	return Assertion{
+		Name:    "account",
+		Measure: "account",
+		Want:    Want{Value: Balance{}},
+		Why:     "every message that the broker confirmed is handled once",
+	}
 }
 
-// Outcome is that of the whole run: violated if any assertion is, else
-// inconclusive if any is.
+// Outcome returns the verdict on the run. The precedence is violated, inconclusive, held, skipped.
 func (r *Report) Outcome() Outcome {
 	for _, o := range []Outcome{Violated, Inconclusive, Held, Skipped} {
 		if slices.ContainsFunc(r.Results, func(res Result) bool { return res.Outcome == o }) {

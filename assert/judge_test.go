@@ -9,7 +9,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// The recorded runs in testdata: each folder has the report that it must give.
+// Each recorded run in testdata contains its golden report.
 func TestRecordedRuns(t *testing.T) {
 	for name, want := range map[string]Outcome{
 		"article":             Inconclusive, // no run.json: exits and states are not known
@@ -32,8 +32,7 @@ func TestRecordedRuns(t *testing.T) {
 	}
 }
 
-// The article's assert.out.txt, letter for letter. It is written here, because
-// -update must not be able to change it.
+// The article's assert.out.txt, verbatim. The text is inline so that -update cannot change it.
 func TestArticle(t *testing.T) {
 	const want = `PASS crashExitCode: 137
 PASS crashAfterBusinessCommit: 1
@@ -90,7 +89,7 @@ func TestCatalogue(t *testing.T) {
 	}
 }
 
-// A redelivered order's story is told in the order of time, with its places.
+// The timeline of a redelivered order is sorted by time and has file positions.
 func TestTimeline(t *testing.T) {
 	run := loadRun(t, "testdata/no-dedupe")
 	r := Judge(run, expectedOf(t, run))

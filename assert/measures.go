@@ -11,28 +11,31 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// measure is one way to compute a value from a run.
+// deliveryCheck is a synonym of the measure "account". Decoded assertions always use "account".
+const deliveryCheck = "delivery-check"
+
+// measure computes a value from a run.
 type measure struct {
 	name  string
-	want  shape                                  // what it finds
-	takes []string                               // the keys it takes beside want and why
-	needs []string                               // those of them that must be there
-	says  func(Assertion) string                 // what it measures, for a reader of a failure
-	find  func(*judge, Assertion) (found, error) // an error is why nobody can tell: the assertion is inconclusive
+	want  shape                                  // the type of the value
+	takes []string                               // the allowed keys besides want and why
+	needs []string                               // the required keys
+	says  func(Assertion) string                 // describes the measure in a failure report
+	find  func(*judge, Assertion) (found, error) // an error makes the assertion inconclusive
 }
 
-// found is a value with the lines that it comes from.
+// found is a measured value with its source lines.
 type found struct {
 	value any
 	lines []evidence.LogLine
 }
 
-// measures is the table of all measures: one row each.
 func measures() []measure {
 	in := []string{"in"}
 	says := func(format string) func(Assertion) string {
 		return func(a Assertion) string { return fmt.Sprintf(format, a.Subject) + lookedAt(a) }
 	}
+	delivery := func(Assertion) string { return "delivery check of the produced keys" }
 	return []measure{
 		{"exit", anExit, nil, nil, says("exit code of %s"), exitCode},
 		{"count", aCount, []string{"in", "from"}, in, says("lines%s"), count},
@@ -45,11 +48,12 @@ func measures() []measure {
 		{"rows", aCount, in, in, says("rows%s"), rows},
 		{"effects", aCount, nil, nil, says("lines%s"), count},
 		{"duration", aNumber, nil, nil, func(a Assertion) string { return fmt.Sprintf("milliseconds from %s to %s", a.Span.From, a.Span.To) }, duration},
-		{"account", aBalance, nil, nil, func(Assertion) string { return "account of the produced keys" }, accounted},
+		{deliveryCheck, aBalance, nil, nil, delivery, deliveryResult},
+		{"account", aBalance, nil, nil, delivery, deliveryResult},
 	}
 }
 
-// lookedAt names the lines that a measure looks at.
+// lookedAt describes an assertion's line filter.
 func lookedAt(a Assertion) string {
 	s := ""
 	if a.Per != "" {
@@ -81,7 +85,7 @@ func exitCode(j *judge, a Assertion) (found, error) {
 	}
 	exit := j.record(a.Subject).Exit
 	if exit == nil {
-		return found{}, fmt.Errorf("%s has no exit code: it never started or is still running", a.Subject)
+		return found{}, fmt.Errorf("%s has no exit code: the step never started or is still running", a.Subject)
 	}
 	return found{value: int64(*exit)}, nil
 }
@@ -98,8 +102,8 @@ func rows(j *judge, a Assertion) (found, error) {
 	return found{int64(len(lines)), lines}, err
 }
 
-// distinct counts the values of a key; with `per` it counts them for each value
-// of that key and takes the largest count, so that 1 means "always the same".
+// distinct counts the different values of a key. With `per`, the result is the largest count in
+// any group, so 1 means "always the same".
 func distinct(j *judge, a Assertion) (found, error) {
 	lines, err := j.keyed(a.In, a.Where, a.From, a.Subject)
 	if err != nil {
@@ -109,7 +113,8 @@ func distinct(j *judge, a Assertion) (found, error) {
 	seen, values, most := map[pair]bool{}, map[string]int64{}, int64(0)
 	for _, l := range lines {
 		p := pair{l.Get(a.Per), l.Get(a.Subject)}
-		if !seen[p] && (p.group != "" || a.Per == "") {
+		grouped := p.group != "" || a.Per == ""
+		if grouped && !seen[p] {
 			seen[p] = true
 			values[p.group]++
 			most = max(most, values[p.group])
@@ -121,8 +126,8 @@ func distinct(j *judge, a Assertion) (found, error) {
 	return found{most, lines}, nil
 }
 
-// repeats counts the received lines beyond the first of each message. Where
-// nothing was received nothing can repeat, so that proves nothing.
+// repeats counts the deliveries after the first of each message. Without any delivery the result
+// is inconclusive.
 func repeats(j *judge, a Assertion) (found, error) {
 	lines, err := j.keyed(a.In, Pairs{"status": "received"}, a.From, a.Subject)
 	if err != nil {
@@ -142,7 +147,7 @@ func repeats(j *judge, a Assertion) (found, error) {
 	return found{int64(len(again)), again}, nil
 }
 
-// outer is the value in the first line that has the key, or in the last.
+// outer returns the key's value in the first or last matching line.
 func outer(j *judge, a Assertion) (found, error) {
 	lines, err := j.keyed(a.In, a.Where, a.From, a.Subject)
 	if err != nil {
@@ -182,8 +187,8 @@ func state(j *judge, a Assertion) (found, error) {
 	return found{value: *figure}, nil
 }
 
-// state finds what the broker answered: at the end the last time, anywhere else
-// the first time. Without a name it is about the scenario's destination.
+// state returns the recorded broker state: the last record for the end, otherwise the first match.
+// An empty of means the scenario's destination.
 func (j *judge) state(at At, of string) (hit evidence.StateRecord, err error) {
 	if j.run.Record == nil {
 		return hit, fmt.Errorf("the broker's state is not recorded: there is no %s", evidence.RecordFile)
@@ -191,7 +196,10 @@ func (j *judge) state(at At, of string) (hit evidence.StateRecord, err error) {
 	of = cmp.Or(of, j.scenario.Destination.Name())
 	found := false
 	for _, s := range j.run.Record.States {
-		if at.matches(s, j.e) && (of == "" || s.Of == "" || s.Of == of) && (!found || at.Step == "") {
+		sameDestination := of == "" || s.Of == "" || s.Of == of
+		matches := sameDestination && at.matches(s, j.e)
+		preferred := !found || at.Step == ""
+		if matches && preferred {
 			hit, found = s, true
 		}
 	}
@@ -199,7 +207,7 @@ func (j *judge) state(at At, of string) (hit evidence.StateRecord, err error) {
 	case !found:
 		return hit, fmt.Errorf("the broker's state was never recorded %s", at)
 	case hit.Err != "" || hit.State == nil:
-		return hit, fmt.Errorf("the broker did not tell its state %s: %s", at, hit.Err)
+		return hit, fmt.Errorf("the broker did not report its state %s: %s", at, hit.Err)
 	}
 	return hit, nil
 }
@@ -216,7 +224,7 @@ func (at At) matches(s evidence.StateRecord, e *Expected) bool {
 	return s.At == evidence.AtCheckpoint && s.Checkpoint == at.Checkpoint && (at.Message == "" || s.Message == e.id(at.Message))
 }
 
-// String is such as `at the end` or `when consumer-run1 stood at before-ack`.
+// String returns text like `at the end` or `when consumer-run1 was at before-ack`.
 func (at At) String() string {
 	switch {
 	case at.Step == "":
@@ -224,12 +232,12 @@ func (at At) String() string {
 	case at.Checkpoint == "":
 		return "at " + at.Step
 	case at.Message == "":
-		return fmt.Sprintf("when %s stood at %s", at.Step, at.Checkpoint)
+		return fmt.Sprintf("when %s was at %s", at.Step, at.Checkpoint)
 	}
-	return fmt.Sprintf("when %s stood at %s with %s", at.Step, at.Checkpoint, at.Message)
+	return fmt.Sprintf("when %s was at %s with %s", at.Step, at.Checkpoint, at.Message)
 }
 
-// duration is the whole milliseconds from one line to another.
+// duration returns the whole milliseconds between two lines.
 func duration(j *judge, a Assertion) (found, error) {
 	from, err := j.mark(a.Span.From, nil)
 	if err != nil {
@@ -242,7 +250,7 @@ func duration(j *judge, a Assertion) (found, error) {
 	return found{to.Time.Sub(from.Time).Milliseconds(), []evidence.LogLine{from, to}}, nil
 }
 
-// mark finds the first line that m names; behind after, if that is given.
+// mark returns the first line that matches m and, unless after is nil, follows after.
 func (j *judge) mark(m Mark, after *evidence.LogLine) (none evidence.LogLine, err error) {
 	where := Pairs{"status": m.Status}
 	if m.Message != "" {
@@ -254,19 +262,20 @@ func (j *judge) mark(m Mark, after *evidence.LogLine) (none evidence.LogLine, er
 	}
 	for _, l := range lines {
 		if _, err := time.Parse(time.RFC3339Nano, l.Get("timestamp")); err != nil {
-			return none, fmt.Errorf("%s:%d has no timestamp that can be read", l.File, l.Number)
+			return none, fmt.Errorf("%s:%d has no valid timestamp", l.File, l.Number)
 		}
-		if after == nil || !l.Time.Before(after.Time) && (after.Step != l.Step || l.Number > after.Number) {
+		follows := after == nil || !l.Time.Before(after.Time) && (after.Step != l.Step || l.Number > after.Number)
+		if follows {
 			return l, nil
 		}
 	}
 	if after != nil {
-		return none, fmt.Errorf("there is no line %s behind %s:%d", m, after.File, after.Number)
+		return none, fmt.Errorf("there is no line %s after %s:%d", m, after.File, after.Number)
 	}
 	return none, fmt.Errorf("there is no line %s", m)
 }
 
-// String is such as `status=received aggregateId=order-1001 of consumer-run1`.
+// String returns text like `status=received about order-1001 of consumer-run1`.
 func (m Mark) String() string {
 	s := "status=" + m.Status
 	if m.Message != "" {

@@ -8,11 +8,11 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// verdicts of one assertion over a recorded run.
+// The expected verdict of an assertion on a recorded run.
 type verdict struct {
 	run, text string
 	want      Outcome
-	value     string // as a report shows it; for an inconclusive one a part of the reason
+	value     string // as in the report; if inconclusive, a part of the reason
 }
 
 func TestMeasures(t *testing.T) {
@@ -72,7 +72,7 @@ func TestMeasures(t *testing.T) {
 			{"consumer-crash", "{state: depth, of: orders.crash, at: end, want: 1}", Violated, "0"},
 			{"consumer-crash", "{state: ready, at: {step: consumer-run1, checkpoint: before-ack, message: order-1001}, want: 2}", Held, "2"},
 			{"consumer-crash", "{state: unacknowledged, at: {step: consumer-run1, checkpoint: before-offset-commit}, want: {max: 0}}", Violated, "1"},
-			{"consumer-crash", "{state: ready, at: {step: consumer-run1, checkpoint: before-ack, message: order-1002}, want: 2}", Inconclusive, "never recorded when consumer-run1 stood at before-ack with order-1002"},
+			{"consumer-crash", "{state: ready, at: {step: consumer-run1, checkpoint: before-ack, message: order-1002}, want: 2}", Inconclusive, "never recorded when consumer-run1 was at before-ack with order-1002"},
 			{"consumer-crash", "{state: ready, at: {step: consumer-run2, checkpoint: after-delivery}, want: 2}", Inconclusive, "never recorded"},
 			{"article", "{state: depth, at: end, want: 0}", Inconclusive, "not recorded: there is no run.json"},
 		},
@@ -92,18 +92,24 @@ func TestMeasures(t *testing.T) {
 			{"consumer-crash", "{duration: {from: {step: consumer-run1, status: received}, to: {step: consumer-run1, status: received}}, want: 0}", Inconclusive, "there is no line status=received of consumer-run1"},
 			{"article", "{duration: {from: {step: setup, status: prepared}, to: {step: consumer-run1, status: received}}, want: 0}", Inconclusive, "setup wrote no structured line"},
 		},
+		"delivery-check": { // the new words; reports keep the released words
+			{"consumer-crash", "{delivery-check: keys, want: exactly-once}", Held, "even"},
+			{"no-dedupe", "{delivery-check: keys, want: exactly-once}", Violated, "doubled order-1001"},
+			{"no-dedupe", "{delivery-check: keys, want: {duplicated: [order-1001]}}", Held, "doubled order-1001"},
+			{"no-dedupe", "{account: keys, want: {duplicated: [order-1002]}}", Violated, "doubled order-1001"},
+		},
 		"account": {
 			{"consumer-crash", "{account: keys, want: even}", Held, "even"},
 			{"no-dedupe", "{account: keys, want: {doubled: [order-1001]}}", Held, "doubled order-1001"},
 			{"no-dedupe", "{account: keys, want: even}", Violated, "doubled order-1001"},
 			{"effects", "{account: keys, want: {doubled: [order-1001]}}", Held, "doubled order-1001"}, // one row, two effects
-			{"balance", "{account: keys, want: {doubled: [order-1001]}}", Held, "doubled order-1001"}, // its amount stands there twice
+			{"balance", "{account: keys, want: {doubled: [order-1001]}}", Held, "doubled order-1001"}, // the balance includes the amount twice
 			{"balance", "{account: keys, want: even}", Violated, "doubled order-1001"},
 			{"ack-first", "{account: keys, want: {lost: [order-1001]}}", Held, "lost order-1001"},
 			{"ack-first", "{account: keys, want: {lost: [order-1002]}}", Violated, "lost order-1001"},
 			{"consumer-crash", "{account: keys, want: {lost: [order-1001]}}", Violated, "even"},
 			{"dead-letters", "{account: keys, want: {dead: [order-poison]}}", Held, "dead order-poison"},
-			{"dead-letters", "{account: keys, want: even}", Held, "dead order-poison"}, // somebody has it
+			{"dead-letters", "{account: keys, want: even}", Held, "dead order-poison"}, // a dead letter is not lost
 			{"dead-letters", "{account: keys, want: {lost: [order-poison]}}", Violated, "dead order-poison"},
 			{"dead-letters", "{account: keys, want: {dead: [order-1001]}}", Violated, "dead order-poison"},
 			{"dead-by-broker", "{account: keys, want: {dead: [order-poison]}}", Held, "dead order-poison"},
@@ -124,13 +130,13 @@ func TestMeasures(t *testing.T) {
 	}
 }
 
-// A balance that several orders have made says nothing about any of them.
+// A balance that sums several orders does not show which orders were applied.
 func TestBalanceOfSeveralOrders(t *testing.T) {
 	run := loadRun(t, filepath.Join("testdata", "balance"))
 	e := claim(t, run, "it: {account: keys, want: even}")
 	*e.lab.Fixtures["order-1002"].Envelope.Payload.CustomerID = "customer-42"
 	if r := Judge(run, e).Results[0]; r.Outcome != Inconclusive || !strings.HasPrefix(r.Reason, "customer-42 has several orders") {
-		t.Errorf("the account is %s: %s", r.Outcome, r.Reason)
+		t.Errorf("the delivery check is %s: %s", r.Outcome, r.Reason)
 	}
 }
 
@@ -144,8 +150,8 @@ func TestFrom(t *testing.T) {
 	check(t, loadRun(t, dir), verdict{dir, text, Inconclusive, "producer got no message confirmed"})
 }
 
-// Of several answers the first at a checkpoint counts and the last at the end,
-// each about the destination that was asked for.
+// The first state recorded at a checkpoint counts, and the last state at the end. Only states of
+// the named destination count.
 func TestSeveralStates(t *testing.T) {
 	dir := copyRun(t, "consumer-crash")
 	edit(t, dir, func(r *evidence.Record) {
@@ -166,7 +172,7 @@ func TestSeveralStates(t *testing.T) {
 	check(t, run, verdict{dir, "{state: depth, at: end, want: 0}", Held, "0"})
 }
 
-// The account that was asked for takes the place of the one that was not.
+// An explicit delivery check replaces the implicit check.
 func TestAccountAskedFor(t *testing.T) {
 	run := loadRun(t, "testdata/no-dedupe")
 	got := textOf(t, Judge(run, claim(t, run, "account: {account: keys, want: {doubled: [order-1001]}}")))
@@ -175,7 +181,7 @@ func TestAccountAskedFor(t *testing.T) {
 	}
 }
 
-// check judges one assertion and compares outcome, value and what the text says.
+// check judges an assertion and compares outcome, value and report text.
 func check(t *testing.T, run *evidence.Run, c verdict) {
 	t.Helper()
 	r := Judge(run, claim(t, run, "it: "+c.text))
@@ -198,7 +204,6 @@ func check(t *testing.T, run *evidence.Run, c verdict) {
 	}
 }
 
-// What a report shows of a want.
 func TestWantText(t *testing.T) {
 	n := func(i int64) *int64 { return &i }
 	for want, w := range map[string]Want{
@@ -223,9 +228,23 @@ func TestWantText(t *testing.T) {
 // A list is compared element by element: 1,2 is not [1, 2] joined.
 func TestEqual(t *testing.T) {
 	if (Want{Value: []string{"a,b"}}).Holds([]string{"a", "b"}) {
-		t.Error("a,b is taken for [a, b]")
+		t.Error("a,b matches [a, b]")
 	}
 	if (Want{Value: "3"}).Holds(int64(3)) {
-		t.Error("a text is taken for a number")
+		t.Error("a string matches a number")
+	}
+}
+
+// The new and the old words of a delivery check give the same report.
+func TestDeliveryCheckSynonyms(t *testing.T) {
+	run := loadRun(t, "testdata/no-dedupe")
+	for current, old := range map[string]string{
+		"a: {delivery-check: keys, want: exactly-once}":               "a: {account: keys, want: even}",
+		"a: {delivery-check: keys, want: {duplicated: [order-1001]}}": "a: {account: keys, want: {doubled: [order-1001]}}",
+	} {
+		got := textOf(t, Judge(run, claim(t, run, current)))
+		if want := textOf(t, Judge(run, claim(t, run, old))); got != want {
+			t.Errorf("%s gives\n%s\nwant\n%s", current, got, want)
+		}
 	}
 }

@@ -9,11 +9,10 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// sentences says in plain words what became of each piece of work that was not
-// done exactly once, and why where the log tells. What an assertion has predicted
-// is told as such.
+// sentences explains each unit of work that was not done exactly once, with the cause if the logs
+// show a cause. predicted means that an assertion expected this result.
 func (j *judge) sentences(predicted bool) []string {
-	if j.closed != nil {
+	if j.deliveryErr != nil {
 		return nil
 	}
 	lost, doubled, phantom, dead, prefix := "was LOST", "was done %d TIMES", "is a PHANTOM", "is a DEAD LETTER", ""
@@ -21,25 +20,25 @@ func (j *judge) sentences(predicted bool) []string {
 		lost, doubled, phantom, dead, prefix = "is lost", "is done %d times", "is a phantom", "is a dead letter", "as predicted: "
 	}
 	var out []string
-	for _, e := range j.book {
+	for _, e := range j.entries {
 		text, why := "", ""
 		switch {
 		case slices.Contains(j.balance.Lost, e.Key):
 			text, why = lost, j.whyLost(e.Key)
 		case slices.Contains(j.balance.Doubled, e.Key):
-			text, why = fmt.Sprintf(doubled, max(e.Rows, e.Effects)), j.whyDoubled(e)
+			text, why = fmt.Sprintf(doubled, max(e.Rows, e.Effects)), j.whyDuplicated(e)
 		case slices.Contains(j.balance.Phantom, e.Key):
-			text, why = phantom, "it has a row, and no producer got it confirmed"
-			if e.undone {
-				why = "its producer took its own order back after the send"
+			text, why = phantom, "a row exists, but no producer got a confirm"
+			if e.rolledBack {
+				why = "the producer rolled back the order after the send"
 			}
 		case slices.Contains(j.balance.Dead, e.Key):
-			text, why = dead, "it ended every consumer that took it"
+			text, why = dead, "every consumer that received the message crashed"
 			if n := j.failures(e.Key); n > 0 {
 				why = fmt.Sprintf("its handler failed %d times", n)
 			}
 		case e.Queued:
-			text = "still waits on the broker"
+			text = "is still queued on the broker"
 		default:
 			continue
 		}
@@ -51,9 +50,11 @@ func (j *judge) sentences(predicted bool) []string {
 	return out
 }
 
-// handled are the lines of consumers about a piece of work, in the order of time.
+// handled returns the consumers' lines about a unit of work, sorted by time.
 func (j *judge) handled(key string) []evidence.LogLine {
-	return slices.DeleteFunc(slices.Clone(j.own), func(l evidence.LogLine) bool { return l.Prefix != "consumer" || j.about(l) != key })
+	return slices.DeleteFunc(slices.Clone(j.own), func(l evidence.LogLine) bool {
+		return l.Prefix != "consumer" || j.about(l) != key
+	})
 }
 
 func (j *judge) whyLost(key string) string {
@@ -67,19 +68,19 @@ func (j *judge) whyLost(key string) string {
 	}
 	switch {
 	case len(lines) == 0:
-		return "no consumer ever saw it"
+		return "no consumer received the message"
 	case has("acknowledged") && j.again[place(lines[len(lines)-2])]:
-		return "killed, and taken for done when it came again"
+		return "killed half-way; skipped as a duplicate on redelivery"
 	case has("acknowledged"):
 		return "acknowledged before its work was done"
 	case ackFirst:
 		return "acknowledged before its row was written"
 	case has("duplicate_skipped"):
-		return "its marker outlived the crash, its row did not, and the redelivery was taken for a duplicate"
+		return "the marker survived the crash but the row did not, so the redelivery was skipped as a duplicate"
 	case has("redelivered_skipped"):
-		return "skipped because the broker had marked it as redelivered, though its row was never written"
+		return "skipped because of the broker's redelivered flag, though its row was never written"
 	case has("business_failed"):
-		return "its handler failed, and it was not given back"
+		return "the handler failed, and the message was not requeued"
 	}
 	return ""
 }
@@ -93,9 +94,9 @@ func (j *judge) failures(key string) (n int) {
 	return n
 }
 
-func (j *judge) whyDoubled(e Entry) string {
+func (j *judge) whyDuplicated(e Entry) string {
 	if e.Effects > e.Rows {
-		return "its effect is outside the database, which cannot take it back"
+		return "the effect is outside the database and cannot be rolled back"
 	}
 	var steps []string
 	for _, l := range j.handled(e.Key) {

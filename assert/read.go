@@ -9,8 +9,8 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// namePattern is what an assertion's name looks like: crashExitCode,
-// consumer-run2.exitCode, received:orders.routing.eu.
+// namePattern matches assertion names like crashExitCode, consumer-run2.exitCode and
+// received:orders.routing.eu.
 const namePattern = `^[A-Za-z0-9][A-Za-z0-9._:/-]*$`
 
 // decoder turns a file's nodes into assertions and gathers the mistakes.
@@ -19,43 +19,46 @@ type decoder struct {
 	lab  *labs.Lab
 	sc   *labs.Scenario
 	says *labs.Vocabulary
-	keys []key // the table, made once for all assertions
+	keys []key // cached result of keys()
 }
 
 func (d *decoder) assertions(root source.Node) []Assertion {
 	if root.Kind != source.Map || len(root.Entries) == 0 {
-		d.At(root.Place, "an expected file is a mapping from an assertion's name to what it claims")
+		d.At(root.Place, "an expected file must be a mapping from names to assertions")
 		return nil
 	}
 	name := regexp.MustCompile(namePattern)
 	var list []Assertion
 	for _, e := range root.Entries {
 		if !name.MatchString(e.Key) {
-			d.At(e.Place, "an assertion's name is made of letters, digits and . _ : / -, not %q", source.Printable(e.Key, '?'))
+			d.At(e.Place, "an assertion's name must consist of letters, digits and . _ : / -, not %q", source.Printable(e.Key, '?'))
 		}
 		list = append(list, d.assertion(e))
 	}
 	return list
 }
 
-// assertion decodes one claim: first which measure it has, because that says
-// which other keys it takes.
+// assertion decodes an assertion. The measure is identified first, because the allowed keys depend
+// on the measure.
 func (d *decoder) assertion(e source.Entry) Assertion {
 	a := Assertion{Name: e.Key, Line: e.Line}
 	if e.Value.Kind != source.Map {
-		d.At(e.Value.Place, "an assertion is a mapping such as {count: {status: received}, in: [consumer], want: 3}, not %s", e.Value.Kind)
+		d.At(e.Value.Place, "an assertion must be a mapping such as {count: {status: received}, in: [consumer], want: 3}, not %s", e.Value.Kind)
 		return a
 	}
 	found := slices.DeleteFunc(measures(), func(m measure) bool { return e.Value.Get(m.name) == nil })
 	switch {
 	case len(found) == 1:
 		a.Measure = found[0].name
+		if a.Measure == deliveryCheck {
+			a.Measure = "account"
+		}
 		d.fields(&a, e, found[0])
 		return a
 	case len(found) == 0:
-		d.At(e.Place, "%s has no measure; there is %s", e.Key, strings.Join(measureNames(), ", "))
+		d.At(e.Place, "%s has no measure; choose from %s", e.Key, strings.Join(measureNames(), ", "))
 	default:
-		d.At(e.Place, "%s has two measures, %s and %s; an assertion has one", e.Key, found[0].name, found[1].name)
+		d.At(e.Place, "%s has two measures, %s and %s; use separate assertions", e.Key, found[0].name, found[1].name)
 	}
 	d.unknown(e, nil)
 	return a
@@ -82,29 +85,29 @@ func (d *decoder) fields(a *Assertion, e source.Entry, m measure) {
 	d.vacuous(*a, m.want, e.Value.Get("want"))
 }
 
-// unknown refuses keys that nothing takes and, when takes is given, keys that
-// this measure does not take.
+// unknown rejects unknown keys and, if takes is not nil, keys outside takes.
 func (d *decoder) unknown(e source.Entry, takes []string) {
 	for _, f := range e.Value.Entries {
-		if !d.Unknown(f, d.keyNames()) && takes != nil && !slices.Contains(takes, f.Key) {
-			d.At(f.Place, "%s does not take `%s`; it takes %s", takes[0], f.Key, strings.Join(takes[1:], ", "))
+		misplaced := takes != nil && !slices.Contains(takes, f.Key)
+		if !d.Unknown(f, d.keyNames()) && misplaced {
+			d.At(f.Place, "%s does not take `%s`; its keys are %s", takes[0], f.Key, strings.Join(takes[1:], ", "))
 		}
 	}
 }
 
-// text reads a text; an empty one is a mistake everywhere.
+// text reads a non-empty string.
 func (d *decoder) text(n source.Node) string {
 	if n.Kind != source.Text || n.Text == "" {
-		d.At(n.Place, "expected a text, not %s", n.What())
+		d.At(n.Place, "expected a string, not %s", n.What())
 		return ""
 	}
 	return n.Text
 }
 
-// scalar reads a text, a number, or true or false, as its text.
+// scalar reads a string, number or boolean as text.
 func (d *decoder) scalar(n source.Node) string {
 	if !n.Scalar() || n.Text == "" {
-		d.At(n.Place, "expected a text, a number, or true or false, not %s", n.What())
+		d.At(n.Place, "expected a string, a number, or true or false, not %s", n.What())
 		return ""
 	}
 	return n.Text
@@ -129,27 +132,27 @@ func (d *decoder) list(n source.Node, what string) []source.Node {
 	return n.Items
 }
 
-// names reads a list in which each name stands once.
+// names reads a list of distinct names.
 func (d *decoder) names(n source.Node, what string, read func(source.Node) string) []string {
 	var out []string
 	for _, item := range d.list(n, what) {
 		s := read(item)
 		if s != "" && slices.Contains(out, s) {
-			d.At(item.Place, "%q stands in the list twice", source.Printable(s, '?'))
+			d.At(item.Place, "%q is listed twice", source.Printable(s, '?'))
 		}
 		out = append(out, s)
 	}
 	return out
 }
 
-// field is a key of a mapping, with what reads its value.
+// field is a mapping key with its decoder.
 type field struct {
 	key  string
 	must bool
 	read func(source.Node)
 }
 
-// into reads a value to where it belongs.
+// into returns a decoder that stores the result of read in *to.
 func into[T any](to *T, read func(source.Node) T) func(source.Node) {
 	return func(n source.Node) { *to = read(n) }
 }

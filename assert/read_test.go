@@ -14,7 +14,7 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// crashLab is consumer-crash with a look at the broker in the middle.
+// crashLab is consumer-crash with an added broker inspection.
 func crashLab(t testing.TB) *labs.Lab {
 	t.Helper()
 	l := loadLab(t, "rabbitmq/consumer-crash")
@@ -70,64 +70,64 @@ func refusals() []struct{ text, says, only string } {
 	return []struct{ text, says, only string }{
 		{"", "x.yaml:1:1: the file is empty", "decoder"},
 		{"# only a comment\n", "the file is empty", "decoder"},
-		{"{}", "an expected file is a mapping", ""},
+		{"{}", "an expected file must be a mapping", ""},
 		{"[a]", "x.yaml:1:1", ""},
 		{"a: 1\n---\nb: 2", "a second document", "decoder"},
 		{"a: &x {exit: producer, want: 0}", "anchors and aliases", "decoder"},
 		{"a: {exit: producer, want: 0}\na: {exit: producer, want: 0}", "x.yaml:2:1: ", "decoder"},
 		{"a: {exit: producer, want: 0", "x.yaml:1:", "decoder"},
-		{"a: null", "an assertion is a mapping", ""},
+		{"a: null", "an assertion must be a mapping", ""},
 		{"a: !!map {exit: producer, want: 0}", "tags are not part of the lab language", "decoder"},
 		{"a b: {exit: producer, want: 0}", `not "a b"`, ""},
-		{"a: {want: 0}", "a has no measure; there is exit, count", ""},
+		{"a: {want: 0}", "a has no measure; choose from exit, count", ""},
 		{"a: {cuont: {status: produced}, in: [producer], want: 0}", `unknown key "cuont"; did you mean "count"?`, ""},
 		{"a: {exit: producer, count: {status: produced}, in: [producer], want: 0}", "two measures, exit and count", ""},
 		{"a: {exit: producer}", "a: exit needs `want`", ""},
-		{"a: {exit: producer, want: 0, in: [producer]}", "x.yaml:1:30: exit does not take `in`; it takes want, why", ""},
+		{"a: {exit: producer, want: 0, in: [producer]}", "x.yaml:1:30: exit does not take `in`; its keys are want, why", ""},
 		{"a: {exit: producer, want: 0, wyh: x}", `unknown key "wyh"; did you mean "why"`, ""},
 		{"a: {exit: producr, want: 0}", `x.yaml:1:11: no step of this lab is named "producr"; did you mean "producer"?`, "decoder"},
-		{"a: {exit: look, want: 0}", "looks at the broker", "decoder"},
-		{"a: {exit: [producer], want: 0}", "expected a text, not a list", ""},
-		{"a: {exit: '', want: 0}", "expected a text, not an empty one", ""},
-		{"a: {exit: producer, want: 256}", "want is an exit code from 0 to 255 here, not 256", ""},
+		{"a: {exit: look, want: 0}", "runs no process", "decoder"},
+		{"a: {exit: [producer], want: 0}", "expected a string, not a list", ""},
+		{"a: {exit: '', want: 0}", "expected a string, not an empty string", ""},
+		{"a: {exit: producer, want: 256}", "want must be an exit code from 0 to 255 here, not 256", ""},
 		{"a: {exit: producer, want: {max: 255}}", "a bound of 255 says nothing", ""},
-		{"a: {exit: producer, want: '0'}", "want is an exit code from 0 to 255 here, not a text", ""},
-		{"a: {exit: producer, want: none}", "here, not a text", ""},
+		{"a: {exit: producer, want: '0'}", "want must be an exit code from 0 to 255 here, not a string", ""},
+		{"a: {exit: producer, want: none}", "here, not a string", ""},
 		{"a: {exit: producer, want: }", "here, not nothing", ""},
 		{"a: {exit: producer, want: [0]}", "here, not a list", ""},
 		{"a: {exit: producer, want: 0.5}", "here, not 0.5", ""},
 		{"a: {exit: producer, want: {}}", "want is empty", ""},
 		{"a: {exit: producer, want: {mni: 1}}", `unknown key "mni"; did you mean "min" or "max"?`, ""},
-		{"a: {exit: producer, want: {min: 1, not: 3}}", "either not, or min and max", ""},
+		{"a: {exit: producer, want: {min: 1, not: 3}}", "cannot be combined with min or max", ""},
 		{"a: {exit: producer, want: {min: 5, max: 3}}", "nothing is at least 5 and at most 3", "decoder"},
-		{"a: {exit: producer, want: 0, why: 3}", "expected a text, not 3", ""},
+		{"a: {exit: producer, want: 0, why: 3}", "expected a string, not 3", ""},
 		{"a: {count: {}, in: [producer], want: 0}", "expected pairs such as {status: received}", ""},
 		{"a: {count: received, in: [producer], want: 0}", "expected pairs such as {status: received}", ""},
 		{"a: {count: {status: recieved}, in: [producer], want: 0}", `x.yaml:1:21: no status word of this lab is named "recieved"; did you mean "received"?`, ""},
 		{"a: {count: {statsu: received}, in: [producer], want: 0}", `no key of a log line is named "statsu"; did you mean "state" or "status"?`, ""},
 		{"a: {count: {redelivered: yes}, in: [producer], want: 0}", `no value of redelivered is named "yes"`, ""},
-		{"a: {count: {attempt: }, in: [producer], want: 0}", "expected a text, a number, or true or false, not nothing", ""},
+		{"a: {count: {attempt: }, in: [producer], want: 0}", "expected a string, a number, or true or false, not nothing", ""},
 		{"a: {count: {attempt: [1]}, in: [producer], want: 0}", "not a list", ""},
 		{"a: {count: {aggregateId: order-101}, in: [producer], want: 0}", `no value of aggregateId is named "order-101"; did you mean "order-1001"`, "decoder"},
 		{"a: {count: {checkpoint: after-commit}, in: [consumer-run1], want: 0}", `no checkpoint at which a step of this lab stops is named "after-commit"`, "decoder"},
 		{"a: {count: {status: received}, want: 0}", "a: count needs `in`", ""},
 		{"a: {count: {status: received}, in: [], want: 0}", "the list of steps is empty", ""},
-		{"a: {count: {status: received}, in: producer, want: 0}", "expected a list of steps, not a text", ""},
-		{"a: {count: {status: produced}, in: [producer, producer], want: 0}", `x.yaml:1:47: "producer" stands in the list twice`, ""},
-		{"a: {count: {status: received}, in: [look], want: 0}", "looks at the broker", "decoder"},
-		{"a: {count: {status: produced}, in: [producer], want: -1}", "want is a number from 0 here, not -1", ""},
-		{"a: {count: {status: produced}, in: [producer], want: {min: 0}}", "a bound of 0 says nothing about a number from 0", ""},
+		{"a: {count: {status: received}, in: producer, want: 0}", "expected a list of steps, not a string", ""},
+		{"a: {count: {status: produced}, in: [producer, producer], want: 0}", `x.yaml:1:47: "producer" is listed twice`, ""},
+		{"a: {count: {status: received}, in: [look], want: 0}", "runs no process", "decoder"},
+		{"a: {count: {status: produced}, in: [producer], want: -1}", "want must be a non-negative number here, not -1", ""},
+		{"a: {count: {status: produced}, in: [producer], want: {min: 0}}", "a bound of 0 says nothing about a non-negative number", ""},
 		{"a: {count: {status: produced}, in: [producer], want: {max: -1}}", "a bound of -1 says nothing", ""},
-		{"a: {count: {status: produced}, in: [producer], from: consumer-run1, want: 0}", "it sends nothing", "decoder"},
+		{"a: {count: {status: produced}, in: [producer], from: consumer-run1, want: 0}", "sends nothing", "decoder"},
 		{"a: {count: {status: produced}, in: [producer], where: {attempt: 1}, want: 0}", "count does not take `where`", ""},
-		{"a: {count: {status: row}, in: [consumer-run1], want: 0}", "never logs row; that is a word of inspect-db", "decoder"},
+		{"a: {count: {status: row}, in: [consumer-run1], want: 0}", "never logs row; that status belongs to inspect-db", "decoder"},
 		{"a: {distinct: mesageId, in: [producer], want: 0}", `did you mean "messageId"?`, ""},
 		{"a: {distinct: messageId, per: consumr, in: [producer], want: 0}", `did you mean "consumer"?`, ""},
-		{"a: {repeats: aggregateId, in: [producer], want: 0}", "there is messageId", ""},
-		{"a: {last: business_rows, in: [consumer-run2], want: 3}", "consumer never logs business_rows; that stands in lines with status=snapshot", "decoder"},
-		{"a: {last: business_rows, in: [inspect-db], want: [3]}", "want is a text, a number, or true or false here, not a list", ""},
-		{"a: {last: business_rows, in: [inspect-db], want: ''}", "not an empty one", ""},
-		{"a: {sequence: attempt, in: [producer], want: 1,2}", "want is a list here, not", ""},
+		{"a: {repeats: aggregateId, in: [producer], want: 0}", "choose from messageId", ""},
+		{"a: {last: business_rows, in: [consumer-run2], want: 3}", "consumer never logs business_rows; look in lines with status=snapshot", "decoder"},
+		{"a: {last: business_rows, in: [inspect-db], want: [3]}", "want must be a string, a number, or true or false here, not a list", ""},
+		{"a: {last: business_rows, in: [inspect-db], want: ''}", "not an empty string", ""},
+		{"a: {sequence: attempt, in: [producer], want: 1,2}", "want must be a list here, not", ""},
 		{"a: {sequence: attempt, in: [producer], want: {min: 1}}", `unknown key "min"`, ""},
 		{"a: {state: deph, at: end, want: 0}", `no figure of this broker is named "deph"; did you mean "depth"?`, "decoder"},
 		{"a: {state: depth, want: 0}", "state needs `at`", ""},
@@ -136,43 +136,45 @@ func refusals() []struct{ text, says, only string } {
 		{"a: {state: depth, at: {step: consumer-run1, chekpoint: x}, want: 0}", `did you mean "checkpoint"?`, ""},
 		{"a: {state: depth, at: {step: consumer-run1, checkpoint: befor-ack}, want: 0}", `"consumer-run1" does not stop at "befor-ack"; did you mean "before-ack"?`, "decoder"},
 		{"a: {state: depth, at: {step: consumer-run1, checkpoint: after-ack}, want: 0}", `"consumer-run1" does not stop at "after-ack"`, "decoder"},
-		{"a: {state: depth, at: {step: consumer-run1}, want: 0}", "the broker is not asked at", "decoder"},
-		{"a: {state: depth, at: {step: look, message: order-1001}, want: 0}", "a message needs a checkpoint", ""},
+		{"a: {state: depth, at: {step: consumer-run1}, want: 0}", "state is not recorded at", "decoder"},
+		{"a: {state: depth, at: {step: look, message: order-1001}, want: 0}", "message requires checkpoint", ""},
 		{"a: {state: depth, at: {step: consumer-run1, checkpoint: before-ack, message: order-9}, want: 0}", `no message of this lab is named "order-9"`, "decoder"},
 		{"a: {state: depth, at: end, of: orders, want: 0}", `no destination of this lab is named "orders"`, "decoder"},
-		{"a: {state: depth, at: end, want: nil}", "want is a whole number or none here", ""},
-		{"a: {rows: {table: orders}, in: [producer], want: 0}", "never logs row; that is a word of inspect-db", "decoder"},
+		{"a: {state: depth, at: end, want: nil}", "want must be a whole number or none here", ""},
+		{"a: {rows: {table: orders}, in: [producer], want: 0}", "never logs row; that status belongs to inspect-db", "decoder"},
 		{"a: {rows: {status: row}, in: [inspect-db], want: 0}", "leave status out", ""},
 		{"a: {duration: {from: {step: producer, status: confirmed}}, want: 0}", "`to` is missing", ""},
 		{"a: {duration: {from: {step: producer}, to: {step: producer, status: done}}, want: 0}", "`status` is missing", ""},
 		{"a: {duration: {from: {step: producer, status: sent}, to: {step: producer, status: done}}, want: 0}", `no status word of this lab is named "sent"`, ""},
-		{"a: {last: business_rows, in: [inspect-db], want: {min: 0}}", "x.yaml:1:56: a bound of 0 says nothing about business_rows, a number from 0", "decoder"},
+		{"a: {last: business_rows, in: [inspect-db], want: {min: 0}}", "x.yaml:1:56: a bound of 0 says nothing about business_rows, a non-negative number", "decoder"},
 		{"a: {want: {min: -1}, first: attempt, in: [consumer-run1]}", "a bound of -1 says nothing about attempt", "decoder"},
-		{"a: {last: received, in: [consumer-run1], want: {not: x}}", "want is received, a number from 0 here, not x", "decoder"},
-		{"a: {last: received, in: [consumer-run1], want: {not: -1}}", "want is received, a number from 0 here, not -1", "decoder"},
-		{"a: {last: received, in: [consumer-run1], want: {not: 3.0}}", "want is received, a number from 0 here, not 3.0", "decoder"},
+		{"a: {last: received, in: [consumer-run1], want: {not: x}}", "want must be received, a non-negative number here, not x", "decoder"},
+		{"a: {last: received, in: [consumer-run1], want: {not: -1}}", "want must be received, a non-negative number here, not -1", "decoder"},
+		{"a: {last: received, in: [consumer-run1], want: {not: 3.0}}", "want must be received, a non-negative number here, not 3.0", "decoder"},
 		{"a: {last: amountCents, in: [inspect-db], want: {max: 9007199254740992}}", "a bound of 9007199254740992 says nothing about amountCents", ""},
 		{"a: {last: redelivered, in: [consumer-run1], want: {not: 5}}", `no value of redelivered is named "5"`, "decoder"},
 		{"a: {last: status, in: [consumer-run1], want: {not: dnoe}}", `no status word of this lab is named "dnoe"; did you mean "done"?`, "decoder"},
 		{"a: {state: depth, at: end, want: {min: 0}}", "a bound of 0 says nothing about a whole number or none", ""},
 		{"a: {state: depth, at: end, want: {not: -1}}", "not -1 says nothing about a whole number or none", ""},
-		{"a: {state: depth, at: end, want: {not: x}}", "want is a whole number or none here, not a text", ""},
-		{"a: {count: {status: received}, in: [consumer-run1], want: {max: 9007199254740992}}", "a bound of 9007199254740992 says nothing about a number from 0", ""},
-		{"a: {rows: {table: orders}, in: [inspect-db], want: {min: -1}}", "a bound of -1 says nothing about a number from 0", ""},
-		{"a: {distinct: messageId, in: [consumer-run1], want: {not: -1}}", "want is a number from 0 here, not -1", ""},
-		{"a: {repeats: messageId, in: [consumer-run1], want: {not: x}}", "want is a number from 0 here, not a text", ""},
-		{"a: {sequence: attempt, in: [consumer-run1], want: {not: 1}}", "want is a list here, not", ""},
-		{"a: {count: {status: confirmed}, in: [consumer-run1, consumer-run2], want: 0}", "x.yaml:1:21: consumer never logs confirmed; that is a word of producer", "decoder"},
+		{"a: {state: depth, at: end, want: {not: x}}", "want must be a whole number or none here, not a string", ""},
+		{"a: {count: {status: received}, in: [consumer-run1], want: {max: 9007199254740992}}", "a bound of 9007199254740992 says nothing about a non-negative number", ""},
+		{"a: {rows: {table: orders}, in: [inspect-db], want: {min: -1}}", "a bound of -1 says nothing about a non-negative number", ""},
+		{"a: {distinct: messageId, in: [consumer-run1], want: {not: -1}}", "want must be a non-negative number here, not -1", ""},
+		{"a: {repeats: messageId, in: [consumer-run1], want: {not: x}}", "want must be a non-negative number here, not a string", ""},
+		{"a: {sequence: attempt, in: [consumer-run1], want: {not: 1}}", "want must be a list here, not", ""},
+		{"a: {count: {status: confirmed}, in: [consumer-run1, consumer-run2], want: 0}", "x.yaml:1:21: consumer never logs confirmed; that status belongs to producer", "decoder"},
 		{"a: {in: [setup, consumer-run1], count: {status: produced}, want: 0}", "consumer or setup never logs produced", "decoder"},
 		{"a: {distinct: messageId, where: {status: received}, in: [producer], want: 0}", "producer never logs received", "decoder"},
-		{"a: {duration: {from: {step: consumer-run1, status: received}, to: {step: consumer-run2, status: prepared}}, want: 0}", "consumer never logs prepared; that is a word of setup", "decoder"},
+		{"a: {duration: {from: {step: consumer-run1, status: received}, to: {step: consumer-run2, status: prepared}}, want: 0}", "consumer never logs prepared; that status belongs to setup", "decoder"},
 		{"a: {duration: {from: {step: producer, status: row}, to: {step: producer, status: done}}, want: 0}", "producer never logs row", "decoder"},
-		{"a: {account: messages, want: even}", "there is keys", ""},
-		{"a: {account: keys, want: 0}", "want is even, or a mapping with lost, doubled, phantom, dead here", ""},
+		{"a: {account: messages, want: even}", "choose from keys", ""},
+		{"a: {account: keys, want: 0}", "want must be exactly-once (or even), or a mapping with lost, duplicated (or doubled), phantom, dead here", ""},
+		{"a: {delivery-check: keys, want: {duplicated: [order-1001], doubled: [order-1002]}}", "duplicated and doubled mean the same", ""},
+		{"a: {delivery-check: keys, account: keys, want: even}", "two measures", ""},
 		{"a: {account: keys, want: {lost: []}}", "the list of messages is empty", ""},
 		{"a: {account: keys, want: {gone: [order-1001]}}", `unknown key "gone"`, ""},
 		{"a: {account: keys, want: {lost: [order-9]}}", `no message of this lab is named "order-9"`, "decoder"},
-		{"a: {account: keys, want: {lost: [order-1001, order-1001]}}", "stands in the list twice", ""},
+		{"a: {account: keys, want: {lost: [order-1001, order-1001]}}", "is listed twice", ""},
 	}
 }
 
@@ -193,7 +195,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// All mistakes of a file come at once, each with its place and the line.
+// All mistakes of a file are reported together, each with its position and an excerpt.
 func TestAllMistakes(t *testing.T) {
 	_, err := readText(t, `a: {exit: producr, want: 0}
 b: {count: {status: recieved, redelivered: maybe}, in: [consumer-run3], wnat: 1}
@@ -202,7 +204,7 @@ c: {state: depth, at: {step: consumer-run1, checkpoint: nowhere}, want: [1]}
 	golden(t, "testdata/reports/mistakes.txt", fmt.Sprintln(err))
 }
 
-// However wrong a file is, what is told of it stays readable.
+// The number of reported mistakes is limited.
 func TestManyMistakes(t *testing.T) {
 	var b strings.Builder
 	for i := range 2_000 {
@@ -210,12 +212,11 @@ func TestManyMistakes(t *testing.T) {
 	}
 	_, err := readText(t, b.String())
 	if n := strings.Count(err.Error(), "nobody"); n < 50 || n > 150 {
-		t.Errorf("%d mistakes told", n)
+		t.Errorf("%d mistakes reported", n)
 	}
 }
 
-// The schema refuses what the decoder refuses, except what only a scenario and
-// a driver can know, and accepts what the decoder accepts.
+// The schema and the decoder agree, except for checks that need a scenario or a driver.
 func TestSchema(t *testing.T) {
 	b, err := Schema()
 	if err != nil {
@@ -251,7 +252,7 @@ func TestSchema(t *testing.T) {
 	}
 }
 
-// valid0 leaves out the files that are no single document of YAML at all.
+// valid0 excludes the files that are not a single YAML document.
 func valid0(only string, valid func(string) error, text string) error {
 	if only != "" {
 		return nil
@@ -259,7 +260,7 @@ func valid0(only string, valid func(string) error, text string) error {
 	return valid(text)
 }
 
-// plain is a node as JSON has it.
+// plain converts a node to a JSON value.
 func plain(n source.Node) any {
 	switch n.Kind {
 	case source.Map:
@@ -319,6 +320,8 @@ func acceptable(t testing.TB) []string {
 		"a: {rows: {table: orders, amountCents: 19900}, in: [inspect-db], want: 1}",
 		"a: {duration: {from: {step: producer, status: confirmed}, to: {step: consumer-run1, status: received}}, want: {max: 5000}}",
 		"a: {account: keys, want: even}",
+		"a: {delivery-check: keys, want: exactly-once}",
+		"a: {delivery-check: keys, want: {duplicated: [order-1002]}}",
 		"a: {account: keys, want: {lost: [order-1001], doubled: [order-1002], phantom: [order-77]}}",
 	}
 	return texts

@@ -14,19 +14,18 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// shownLines bounds a timeline and a list of counted lines in the text report;
-// the JSON report has all of them.
+// shownLines limits timelines and counted lines in the text report. The JSON report has all lines.
 const shownLines = 12
 
-// Text writes the report, one line for each assertion in the file's order, with
-// indented lines below one that failed, and the result as the last line.
+// Text writes the text report: a line per assertion in file order, indented details below each
+// failure, and the result.
 func (r *Report) Text(w io.Writer) error {
 	var b strings.Builder
 	told := map[string]string{}
 	for i, res := range r.Results {
 		res.text(&b, told)
 		if i == 0 {
-			some(&b, 1, "also: ", r.Spoiled[min(1, len(r.Spoiled)):], shownLines-1) // the first is the result's
+			some(&b, 1, "also: ", r.Spoiled[min(1, len(r.Spoiled)):], shownLines-1) // the result already shows the first reason
 		}
 		list(&b, res.Evidence)
 	}
@@ -39,7 +38,7 @@ func (r *Report) Text(w io.Writer) error {
 	return nil
 }
 
-// some writes the first of many texts, and how many more there are.
+// some writes up to most texts, then the number of omitted texts.
 func some(b *strings.Builder, depth int, label string, texts []string, most int) {
 	for i, text := range texts {
 		if i == most {
@@ -50,7 +49,7 @@ func some(b *strings.Builder, depth int, label string, texts []string, most int)
 	}
 }
 
-// Sum is the last line of the text report: all assertions passed, or what did not.
+// Sum returns the summary for the last line of the text report.
 func (r *Report) Sum() string {
 	simulated := r.StandIns
 	if r.Simulated {
@@ -62,7 +61,7 @@ func (r *Report) Sum() string {
 	return fmt.Sprintf("%s (simulated %s)", r.outcome(), strings.Join(simulated, ", "))
 }
 
-// outcome is the run's, with how many assertions or the reason.
+// outcome describes the verdict, with the number of failures or the reason.
 func (r *Report) outcome() string {
 	outcome, such, reason := r.Outcome(), 0, ""
 	for _, res := range r.Results {
@@ -83,7 +82,7 @@ func (r *Report) outcome() string {
 	return "inconclusive: " + source.Printable(reason, ' ')
 }
 
-// String is the result as the text report shows it.
+// String formats the result as in the text report.
 func (res Result) String() string {
 	var b strings.Builder
 	res.text(&b, map[string]string{})
@@ -91,13 +90,13 @@ func (res Result) String() string {
 	return b.String()
 }
 
-// Difference is what was wanted and what came.
+// Difference formats the expected and actual values.
 func (res Result) Difference() string {
 	return fmt.Sprintf("expected=%s actual=%s", res.Want, res.Text)
 }
 
-// text writes one result, without the lines that it rests on. A message's story is
-// told once; told remembers under which assertion.
+// text writes a result without its evidence. Each timeline is printed only once; told maps a
+// message to the assertion that printed its timeline.
 func (res Result) text(b *strings.Builder, told map[string]string) {
 	switch res.Outcome {
 	case Held:
@@ -133,7 +132,7 @@ func (res Result) text(b *strings.Builder, told map[string]string) {
 	}
 }
 
-// list shows lines; of too many it leaves the gate's out first.
+// list writes up to shownLines lines.
 func list(b *strings.Builder, lines []Evidence) {
 	shown := withoutGate(lines)
 	shown = shown[:min(len(shown), shownLines)]
@@ -145,13 +144,15 @@ func list(b *strings.Builder, lines []Evidence) {
 	}
 }
 
-// withoutGate leaves the gate's lines out of a timeline that is too long: they
-// say when the role stood still, not what it did.
+// withoutGate drops the gate's lines from a timeline that is too long. Those lines show only
+// pauses, not work.
 func withoutGate(lines []Evidence) []Evidence {
 	if len(lines) <= shownLines {
 		return lines
 	}
-	return slices.DeleteFunc(slices.Clone(lines), func(v Evidence) bool { return strings.HasPrefix(v.Text, "[replay-gate]") })
+	return slices.DeleteFunc(slices.Clone(lines), func(v Evidence) bool {
+		return strings.HasPrefix(v.Text, "[replay-gate]")
+	})
 }
 
 func indent(b *strings.Builder, depth int, label, text string) {

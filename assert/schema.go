@@ -12,9 +12,8 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// Schema is the JSON Schema of an expected file, off the tables of measures and
-// keys. What a schema cannot know (the steps and messages of the twin scenario,
-// the broker's words) is left to Read.
+// Schema returns the JSON Schema of an expected file, derived from the tables of measures and
+// keys. Only Read can check step names, messages and broker-specific words.
 func Schema() ([]byte, error) {
 	one := &jsonschema.Schema{}
 	for _, m := range measures() {
@@ -22,7 +21,7 @@ func Schema() ([]byte, error) {
 	}
 	b, err := json.MarshalIndent(&jsonschema.Schema{
 		Schema: "https://json-schema.org/draft/2020-12/schema", Title: "mqlab expected file",
-		Description:   "what a lab must show: assertions by name, in the order of the report",
+		Description:   "the assertions of a lab by name, in report order",
 		Type:          "object",
 		MinProperties: jsonschema.Ptr(1), PropertyNames: &jsonschema.Schema{Pattern: namePattern},
 		AdditionalProperties: one,
@@ -33,12 +32,13 @@ func Schema() ([]byte, error) {
 	return append(b, '\n'), nil
 }
 
-// schema is that of an assertion with this measure.
+// schema returns the schema of an assertion with this measure.
 func (m measure) schema() *jsonschema.Schema {
 	s := object(append([]string{m.name, "want"}, m.needs...), map[string]*jsonschema.Schema{})
 	s.Title = m.name
+	allowed := append([]string{m.name, "want", "why"}, m.takes...)
 	for _, k := range keys() {
-		if k.name != m.name && k.name != "want" && k.name != "why" && !slices.Contains(m.takes, k.name) {
+		if !slices.Contains(allowed, k.name) {
 			continue
 		}
 		if k.name == "want" {
@@ -52,7 +52,7 @@ func (m measure) schema() *jsonschema.Schema {
 	return s
 }
 
-// pairsSchema is that of pairs that a line can have.
+// pairsSchema returns the schema of a line filter.
 func pairsSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{Type: "object", MinProperties: jsonschema.Ptr(1),
 		PropertyNames: &jsonschema.Schema{Enum: labs.Enum(labs.Keys())}, AdditionalProperties: scalarSchema(),
@@ -61,7 +61,7 @@ func pairsSchema() *jsonschema.Schema {
 			"redelivered": {Enum: []any{"true", "false", "unknown", true, false}}}}
 }
 
-// columnsSchema is that of the pairs of rows, which are the lines with status=row.
+// columnsSchema returns the schema of a rows filter, which implies status=row.
 func columnsSchema() *jsonschema.Schema {
 	s := pairsSchema()
 	s.Properties["status"] = never()
@@ -85,21 +85,28 @@ func namesSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{Type: "array", Items: textSchema(), MinItems: jsonschema.Ptr(1), UniqueItems: true}
 }
 
-// schema is that of what may be wanted of a value of this shape. A single bound
-// that every value keeps claims nothing.
+// schema returns the schema of `want` for this shape, excluding single bounds that every value
+// satisfies.
 func (s shape) schema() *jsonschema.Schema {
 	integer := func(from, to *float64) *jsonschema.Schema {
 		return &jsonschema.Schema{Type: "integer", Minimum: from, Maximum: to}
 	}
 	zero, one := jsonschema.Ptr(0.0), jsonschema.Ptr(1.0)
 	value, low, high := integer(nil, nil), integer(nil, nil), integer(nil, nil)
-	var not, atLeast *jsonschema.Schema // where they are others than value and low
+	var not, atLeast *jsonschema.Schema // nil: the same as value and low
 	switch s {
 	case aBalance:
 		names := namesSchema()
-		account := object(nil, map[string]*jsonschema.Schema{"lost": names, "doubled": names, "phantom": names, "dead": names})
+		account := object(nil, map[string]*jsonschema.Schema{
+			"lost":       names,
+			"duplicated": names,
+			"doubled":    names,
+			"phantom":    names,
+			"dead":       names,
+		})
 		account.MinProperties = jsonschema.Ptr(1)
-		return anyOf(&jsonschema.Schema{Enum: []any{"even"}}, account)
+		account.Not = &jsonschema.Schema{Required: []string{"duplicated", "doubled"}}
+		return anyOf(&jsonschema.Schema{Enum: []any{"exactly-once", "even"}}, account)
 	case aList:
 		value = &jsonschema.Schema{Type: "array", Items: scalarSchema()}
 		return anyOf(value, object([]string{"not"}, map[string]*jsonschema.Schema{"not": value}))
@@ -125,8 +132,13 @@ func (s shape) schema() *jsonschema.Schema {
 func anyOf(list ...*jsonschema.Schema) *jsonschema.Schema { return &jsonschema.Schema{AnyOf: list} }
 
 func object(required []string, properties map[string]*jsonschema.Schema) *jsonschema.Schema {
-	return &jsonschema.Schema{Type: "object", Required: required, Properties: properties, AdditionalProperties: never(),
-		PropertyOrder: slices.Sorted(maps.Keys(properties))}
+	return &jsonschema.Schema{
+		Type:                 "object",
+		Required:             required,
+		Properties:           properties,
+		AdditionalProperties: never(),
+		PropertyOrder:        slices.Sorted(maps.Keys(properties)),
+	}
 }
 
 func textSchema() *jsonschema.Schema {

@@ -7,15 +7,15 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// beyond is a number that nothing ever reaches.
+// beyond is larger than any measured value.
 const beyond = 1 << 53
 
-// numberKeys are the keys of log lines whose values are numbers from 0.
+// numberKeys lists the log keys with non-negative integer values.
 func numberKeys() []string {
 	return []string{"business_rows", "processed_rows", "received", "confirmed", "produced", "durationMs", "attempt", "affected", "amountCents", "ttlSeconds"}
 }
 
-// vacuous refuses a want that every run fulfils: it claims nothing.
+// vacuous rejects a want that every run satisfies.
 func (d *decoder) vacuous(a Assertion, s shape, want *source.Node) {
 	if want == nil {
 		return
@@ -30,35 +30,48 @@ func (d *decoder) vacuous(a Assertion, s shape, want *source.Node) {
 		about = key + ", " + aCount.String()
 	}
 	switch {
-	case w.Max != nil && w.Min == nil && s != anExit && *w.Max >= beyond:
-		d.At(want.Get("max").Place, "a bound of %d says nothing about %s", *w.Max, about)
-	case w.Min != nil && w.Max == nil && (numeric || s == aFigure) && *w.Min <= 0:
-		d.At(want.Get("min").Place, "a bound of %d says nothing about %s", *w.Min, about)
-	case w.Min != nil || w.Max != nil:
+	case w.Min != nil && w.Max != nil:
+	case w.Max != nil:
+		if s != anExit && *w.Max >= beyond {
+			d.At(want.Get("max").Place, "a bound of %d says nothing about %s", *w.Max, about)
+		}
+	case w.Min != nil:
+		neverNegative := numeric || s == aFigure
+		if neverNegative && *w.Min <= 0 {
+			d.At(want.Get("min").Place, "a bound of %d says nothing about %s", *w.Min, about)
+		}
 	case key != "":
 		d.vacuousWord(key, numeric, about, *want)
-	case s == aFigure && w.Not:
-		if n, ok := w.Value.(int64); ok && n < 0 {
-			d.At(want.Get("not").Place, "not %d says nothing about %s: it is never below 0", n, about)
-		}
+	case s == aFigure:
+		d.vacuousFigure(w, *want)
 	}
 }
 
-// vacuousWord refuses a value that the key never has: it is never found, and
-// `not` always holds.
+// vacuousFigure rejects `not` with a negative number.
+func (d *decoder) vacuousFigure(w Want, at source.Node) {
+	n, _ := w.Value.(int64)
+	if w.Not && n < 0 {
+		d.At(at.Get("not").Place, "not %d says nothing about %s: a figure is never below 0", n, aFigure)
+	}
+}
+
+// vacuousWord rejects a value that the key cannot have. Equality would always fail, and `not`
+// would always hold.
 func (d *decoder) vacuousWord(key string, numeric bool, about string, n source.Node) {
 	if not := n.Get("not"); not != nil {
 		n = *not
 	}
 	if !n.Scalar() || n.Text == "" {
-		return // refused before
+		return // already reported
 	}
 	if !numeric {
 		d.valueOf(key, n)
 		return
 	}
-	// The text in the line is compared, and no line says 0x3 or 3.0.
-	if i, err := strconv.ParseInt(n.Text, 10, 64); err != nil || i < 0 || strconv.FormatInt(i, 10) != n.Text {
-		d.At(n.Place, "want is %s here, not %s", about, source.Printable(n.Text, '?'))
+	// Values are compared as text, and logs never contain 0x3 or 3.0.
+	i, err := strconv.ParseInt(n.Text, 10, 64)
+	impossible := err != nil || i < 0 || strconv.FormatInt(i, 10) != n.Text
+	if impossible {
+		d.At(n.Place, "want must be %s here, not %s", about, source.Printable(n.Text, '?'))
 	}
 }

@@ -1,11 +1,11 @@
 package assert
 
-// Value is what a measure found, with one type a field.
+// Value is a measured value, with a field for each type.
 type Value struct {
-	Text    string   `json:"value,omitempty" jsonschema:"as the text report shows it; without it nothing can be said"`
-	Number  *int64   `json:"number,omitempty" jsonschema:"the same, where it is a whole number"`
-	List    []string `json:"list,omitzero" jsonschema:"the same, where it is a list"`
-	Balance *Balance `json:"balance,omitempty" jsonschema:"the same, where it is an account"`
+	Text    string   `json:"value,omitempty" jsonschema:"the value as in the text report; absent if the value could not be measured"`
+	Number  *int64   `json:"number,omitempty" jsonschema:"the value, if a whole number"`
+	List    []string `json:"list,omitzero" jsonschema:"the value, if a list"`
+	Balance *Balance `json:"balance,omitempty" jsonschema:"the value, if the result of a delivery check"`
 }
 
 func valueOf(v any) Value {

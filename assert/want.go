@@ -12,25 +12,26 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// Want is what an assertion claims: Value, or with Not anything but Value, or a
-// number between Min and Max.
+// Want is the expected value: Value, anything but Value if Not is set, or a number between Min and
+// Max.
 type Want struct {
-	Value    any // as Result.Value; nil when Min or Max is set
+	Value    any // int64, string, []string or Balance; nil if Min or Max is set
 	Not      bool
 	Min, Max *int64
 }
 
-// Balance is what became of the business keys that were produced. The empty
-// one is even: each key was done once, or is still queued. Dead letters do not make
-// it uneven: somebody has them.
+// Balance is the result of the delivery check. The zero value means that each business key was
+// handled exactly once or is still queued. Dead letters do not fail an exactly-once check, because
+// the broker still has them.
 type Balance struct {
 	Lost    []string `json:"lost,omitempty"`    // produced, and nowhere to be found
 	Doubled []string `json:"doubled,omitempty"` // done more than once
-	Phantom []string `json:"phantom,omitempty"` // done, though nobody produced it
-	Dead    []string `json:"dead,omitempty"`    // given up: a dead letter, and not done
+	Phantom []string `json:"phantom,omitempty"` // done, but never produced or rolled back
+	Dead    []string `json:"dead,omitempty"`    // dead-lettered and not done
 }
 
-// String is `even`, or such as `lost order-1001; doubled order-1002,order-1003`.
+// String returns `even`, or text like `lost order-1001; doubled order-1002,order-1003`. Pipelines
+// read these words, so they must not change.
 func (b Balance) String() string {
 	var parts []string
 	for _, p := range []struct {
@@ -47,7 +48,7 @@ func (b Balance) String() string {
 	return strings.Join(parts, "; ")
 }
 
-// Holds reports whether a measure's value is the wanted one.
+// Holds reports whether a measured value satisfies w.
 func (w Want) Holds(v any) bool {
 	if w.Min != nil || w.Max != nil {
 		n, ok := number(v)
@@ -60,7 +61,7 @@ func (w Want) Holds(v any) bool {
 	return reflect.DeepEqual(v, w.Value) != w.Not
 }
 
-// String is the want as a report shows it: 3, 1,2,3, not 0, 3..5, at least 3.
+// String formats w for a report: `3`, `1,2,3`, `not 0`, `3..5` or `at least 3`.
 func (w Want) String() string {
 	switch {
 	case w.Min != nil && w.Max != nil:
@@ -75,7 +76,7 @@ func (w Want) String() string {
 	return show(w.Value)
 }
 
-// number reads a number, also one that stands in a log line as text.
+// number converts an int64 or a decimal string.
 func number(v any) (int64, bool) {
 	switch n := v.(type) {
 	case int64:
@@ -87,7 +88,7 @@ func number(v any) (int64, bool) {
 	return 0, false
 }
 
-// show writes a value on one line, whatever it came from.
+// show formats any value on a single line.
 func show(v any) string {
 	s := ""
 	switch v := v.(type) {
@@ -107,7 +108,7 @@ func show(v any) string {
 	return s
 }
 
-// shape is the sort of value that a measure finds, and with it what may be wanted of it.
+// shape is the type of a measured value and determines the valid forms of `want`.
 type shape int
 
 const (
@@ -116,11 +117,11 @@ const (
 	aNumber               // any whole number
 	aFigure               // a whole number, or none
 	aWord                 // the text of a value in a line
-	aList                 // several of them
-	aBalance              // even, or who was lost, doubled, a phantom or dead
+	aList                 // a list of words
+	aBalance              // the result of a delivery check
 )
 
-// bounds of a number of this shape.
+// bounds returns the range of a number of this shape.
 func (s shape) bounds() (low, high int64) {
 	switch s {
 	case aCount:
@@ -132,8 +133,15 @@ func (s shape) bounds() (low, high int64) {
 }
 
 func (s shape) String() string {
-	return [...]string{"a number from 0", "an exit code from 0 to 255", "a whole number", "a whole number or none",
-		"a text, a number, or true or false", "a list", "even, or a mapping with lost, doubled, phantom, dead"}[s]
+	return [...]string{
+		aCount:   "a non-negative number",
+		anExit:   "an exit code from 0 to 255",
+		aNumber:  "a whole number",
+		aFigure:  "a whole number or none",
+		aWord:    "a string, a number, or true or false",
+		aList:    "a list",
+		aBalance: "exactly-once (or even), or a mapping with lost, duplicated (or doubled), phantom, dead",
+	}[s]
 }
 
 func (d *decoder) want(n source.Node, s shape) Want {
@@ -153,25 +161,30 @@ func (d *decoder) want(n source.Node, s shape) Want {
 		fields = fields[2:]
 	}
 	d.mapping(n, fields...)
+	emptyRange := w.Min != nil && w.Max != nil && *w.Min > *w.Max
 	switch {
 	case len(n.Entries) == 0:
 		d.At(n.Place, "want is empty")
 	case w.Not && len(n.Entries) > 1:
-		d.At(n.Place, "want has either not, or min and max")
-	case w.Min != nil && w.Max != nil && *w.Min > *w.Max:
+		d.At(n.Place, "`not` cannot be combined with min or max")
+	case emptyRange:
 		d.At(n.Place, "nothing is at least %d and at most %d", *w.Min, *w.Max)
 	}
 	return w
 }
 
-// limit reads a bound. One that every value keeps is refused: it claims nothing.
+// limit reads a bound, and rejects a bound that gives the same result for every value.
 func (d *decoder) limit(n source.Node, s shape, least bool) *int64 {
 	if n.Kind != source.Number || !n.Whole {
 		d.At(n.Place, "expected a whole number, not %s", n.What())
 		return nil
 	}
 	low, high := s.bounds()
-	if least && low == 0 && n.Number <= low || !least && (n.Number < low || high == 255 && n.Number >= high) {
+	useless := n.Number < low || high == 255 && n.Number >= high
+	if least {
+		useless = low == 0 && n.Number <= low
+	}
+	if useless {
 		d.At(n.Place, "a bound of %d says nothing about %s", n.Number, s)
 	}
 	return &n.Number
@@ -179,6 +192,8 @@ func (d *decoder) limit(n source.Node, s shape, least bool) *int64 {
 
 func (d *decoder) value(n source.Node, s shape) any {
 	low, high := s.bounds()
+	isNone := n.Kind == source.Text && n.Text == "none"
+	inRange := n.Kind == source.Number && n.Whole && n.Number >= low && n.Number <= high
 	switch {
 	case s == aList && n.Kind == source.List:
 		list := []string{}
@@ -188,33 +203,38 @@ func (d *decoder) value(n source.Node, s shape) any {
 		return list
 	case s == aWord && n.Scalar():
 		return d.scalar(n)
-	case s == aFigure && n.Kind == source.Text && n.Text == "none":
+	case s == aFigure && isNone:
 		return n.Text
-	case s <= aFigure && n.Kind == source.Number && n.Whole && n.Number >= low && n.Number <= high:
+	case s <= aFigure && inRange:
 		return n.Number
 	}
 	what := n.What()
 	if n.Kind == source.Number {
 		what = n.Text
 	}
-	d.At(n.Place, "want is %s here, not %s", s, what)
+	d.At(n.Place, "want must be %s here, not %s", s, what)
 	return nil
 }
 
 func (d *decoder) balance(n source.Node) Balance {
 	var b Balance
-	if n.Kind == source.Text && n.Text == "even" {
+	if n.Kind == source.Text && slices.Contains([]string{"exactly-once", "even"}, n.Text) {
 		return b
 	}
 	if n.Kind != source.Map || len(n.Entries) == 0 {
-		d.At(n.Place, "want is %s here, not %s", aBalance, n.What())
+		d.At(n.Place, "want must be %s here, not %s", aBalance, n.What())
 		return b
 	}
+	if n.Get("duplicated") != nil && n.Get("doubled") != nil {
+		d.At(n.Place, "duplicated and doubled mean the same: use only duplicated")
+	}
+	duplicated := func(v source.Node) { b.Doubled = d.names(v, "messages", d.workName) }
 	d.mapping(n,
-		field{"lost", false, func(v source.Node) { b.Lost = d.names(v, "messages", d.owed) }},
-		field{"doubled", false, func(v source.Node) { b.Doubled = d.names(v, "messages", d.owed) }},
+		field{"lost", false, func(v source.Node) { b.Lost = d.names(v, "messages", d.workName) }},
+		field{"duplicated", false, duplicated},
+		field{"doubled", false, duplicated},
 		field{"dead", false, func(v source.Node) { b.Dead = d.dead(v) }},
-		field{"phantom", false, func(v source.Node) { b.Phantom = d.names(v, "business keys", d.scalar) }}) // it may be a key of no fixture
+		field{"phantom", false, func(v source.Node) { b.Phantom = d.names(v, "business keys", d.scalar) }}) // a phantom need not be a fixture
 	for _, list := range [][]string{b.Lost, b.Doubled, b.Phantom, b.Dead} {
 		slices.Sort(list)
 	}
@@ -223,13 +243,13 @@ func (d *decoder) balance(n source.Node) Balance {
 
 func (d *decoder) dead(n source.Node) []string {
 	if d.sc.Destination.DLQ == nil {
-		d.At(n.Place, "nothing can be dead here: the destination has no dlq")
+		d.At(n.Place, "dead requires a destination with a dlq")
 	}
-	return d.names(n, "messages", d.owed)
+	return d.names(n, "messages", d.workName)
 }
 
-// owed reads the name of a fixture, or of the work that one asks for.
-func (d *decoder) owed(n source.Node) string {
+// workName reads the name of a fixture or unit of work, and returns the name of the work.
+func (d *decoder) workName(n source.Node) string {
 	work := map[string]string{}
 	for name, f := range d.lab.Fixtures {
 		of := d.lab.Work(f.Envelope.MessageID, f.Envelope.AggregateID)

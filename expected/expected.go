@@ -1,6 +1,5 @@
-// Package expected holds what each lab must show: one file per lab, the path of
-// its scenario with expected/ in the place of labs/. It has no code beside the
-// folder itself; package assert reads the files.
+// Package expected embeds the assertions of the built-in labs. Each file has the path of its
+// scenario, with expected/ instead of labs/. Package assert reads the files.
 package expected
 
 import (
@@ -11,5 +10,5 @@ import (
 //go:embed */*.yaml
 var files embed.FS
 
-// Files is the folder, BROKER/NAME.yaml.
+// Files returns the expected files, named BROKER/NAME.yaml.
 func Files() fs.FS { return files }
