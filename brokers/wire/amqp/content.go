@@ -2,7 +2,7 @@ package amqp
 
 import "encoding/binary"
 
-// Properties are those of a message.
+// Properties are the basic properties of a message.
 type Properties struct {
 	ContentType, ContentEncoding                  string
 	Headers                                       Table
@@ -11,7 +11,7 @@ type Properties struct {
 	Timestamp                                     uint64 // in seconds since 1970
 	Type, UserID, AppID, ClusterID                string
 
-	present uint16 // a flag for each, from the left: zero is not absent
+	present uint16 // presence flags, from the high bit; a zero value can be present
 }
 
 const (
@@ -24,7 +24,7 @@ func (p *Properties) all() []any {
 		&p.Expiration, &p.MessageID, &p.Timestamp, &p.Type, &p.UserID, &p.AppID, &p.ClusterID}
 }
 
-// With returns a copy that has these headers and all other properties.
+// With returns a copy with the headers replaced.
 func (p Properties) With(headers Table) Properties {
 	p.Headers, p.present = headers, p.present|hasHeaders
 	return p
@@ -38,7 +38,7 @@ func (p Properties) WithoutExpiration() Properties {
 
 func (p *Properties) read(d *decoder) {
 	p.present = uint16(d.number(2))
-	if p.present&3 != 0 { // continuation and unused: no property has them
+	if p.present&3 != 0 { // the continuation bit and the unused bit
 		d.fail(SyntaxError, "malformed content header")
 	}
 	for i, to := range p.all() {
@@ -70,7 +70,7 @@ const classBasic = 60
 // Append adds the command as frames of at most frameMax octets.
 func (c *Command) Append(b []byte, channel uint16, frameMax int) []byte {
 	b = c.Method.Append(b, channel)
-	if !c.carries() {
+	if !c.hasContent() {
 		return b
 	}
 	header := binary.BigEndian.AppendUint64([]byte{0, classBasic, 0, 0}, uint64(len(c.Body)))
@@ -83,7 +83,7 @@ func (c *Command) Append(b []byte, channel uint16, frameMax int) []byte {
 	return b
 }
 
-func (c *Command) carries() bool {
+func (c *Command) hasContent() bool {
 	switch c.ID {
 	case BasicPublish, BasicReturn, BasicDeliver, BasicGetOk:
 		return true
@@ -91,11 +91,11 @@ func (c *Command) carries() bool {
 	return false
 }
 
-// Assembly puts the commands of one channel together, in one direction.
+// Assembly reassembles a channel's commands from the frames of a single direction.
 type Assembly struct {
-	MaxBody uint64 // octets; 0 for any
+	MaxBody uint64 // in octets; 0 for no limit
 
-	open    *Command // it waits for the rest of its message
+	open    *Command // the command whose content is incomplete
 	headed  bool
 	missing uint64 // octets of the body
 }
@@ -107,7 +107,7 @@ func (a *Assembly) Add(f Frame) (*Command, error) {
 	switch {
 	case a.open == nil && f.Kind == FrameMethod:
 		c := &Command{}
-		if err := c.parse(f.Payload); err != nil || !c.carries() {
+		if err := c.parse(f.Payload); err != nil || !c.hasContent() {
 			return c, err
 		}
 		a.open, a.headed = c, false
@@ -154,8 +154,7 @@ func (a *Assembly) header(payload []byte) *Error {
 	return nil
 }
 
-// body allocates what has arrived, or is about to for sure, never what the
-// header merely announced.
+// body allocates in proportion to the data received and never trusts the size in the header.
 func (a *Assembly) body(part []byte) *Error {
 	if uint64(len(part)) > a.missing {
 		return Errorf(FrameError, "content body is larger than the octets announced")

@@ -16,7 +16,7 @@ func whole(by Method) Command {
 	return Command{Method: by, Message: p, Body: bytes.Repeat([]byte("0123456789"), 1000)}
 }
 
-// follow reads frames to their end: the commands of channel 1 and all octets.
+// follow reads to EOF and returns the commands of channel 1 and the raw bytes.
 func follow(t *testing.T, r io.Reader) (commands []Command, raw []byte, err error) {
 	t.Helper()
 	var a Assembly
@@ -43,9 +43,8 @@ func follow(t *testing.T, r io.Reader) (commands []Command, raw []byte, err erro
 	}
 }
 
-// TestListening follows both directions of a connection as somebody between the
-// two sides does: every command is understood, and every octet is there to be
-// passed on.
+// TestListening reads both directions like a proxy, which must decode every command and
+// forward every byte.
 func TestListening(t *testing.T) {
 	for direction, said := range map[string][]Command{
 		"client": {
@@ -80,19 +79,19 @@ func TestListening(t *testing.T) {
 				t.Error(diff)
 			}
 			if !bytes.Equal(raw, sent) {
-				t.Error("the octets are not those that were sent")
+				t.Error("the raw bytes differ from the input")
 			}
 		})
 	}
 }
 
-// TestLargeFrames: a server may have been told to offer more than others do.
+// A server may be configured with a frame limit above the default.
 func TestLargeFrames(t *testing.T) {
 	const size = 3 * MaxFrame
 	sent := AppendFrame(AppendFrame(nil, FrameBody, 1, make([]byte, size)), FrameBody, 1, []byte("next"))
 	r := NewReader(bytes.NewReader(sent))
 	if _, err := r.Next(); err == nil {
-		t.Error("taken before it was agreed upon")
+		t.Error("a large frame was accepted before tuning")
 	}
 	r.Max = size + frameOverhead
 	if f, err := r.Next(); err != nil || len(f.Payload) != size {
@@ -109,7 +108,7 @@ func TestProperties(t *testing.T) {
 	for n := range len(raw) {
 		d := &decoder{b: raw[:n]}
 		if new(Properties).read(d); d.finish() == nil {
-			t.Errorf("%d of %d octets were taken for properties", n, len(raw))
+			t.Errorf("%d of %d octets were accepted as properties", n, len(raw))
 		}
 	}
 	var got Properties
@@ -123,7 +122,7 @@ func TestProperties(t *testing.T) {
 	}
 }
 
-// FuzzFrames: whatever can be understood is written and understood the same.
+// Every decodable command survives a round trip.
 func FuzzFrames(f *testing.F) {
 	for _, c := range []Command{whole(Method{ID: BasicDeliver}), {Method: Method{ID: QueueDeclare, Queue: "q"}}, {Method: Method{ID: BasicNack}}} {
 		f.Add(c.Append(nil, 1, MinFrame))

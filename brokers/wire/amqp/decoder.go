@@ -4,8 +4,8 @@ import "encoding/binary"
 
 const maxShort = 255 // octets of a short string
 
-// decoder reads octets. The first failure sticks and every later read gives a
-// zero value, so a caller looks at finish once, before it acts.
+// decoder reads octets. After the first failure every read returns a zero value, so
+// callers need only check finish before using the results.
 type decoder struct {
 	b   []byte
 	err *Error
@@ -37,7 +37,7 @@ func (d *decoder) take(n uint64) []byte {
 	return x
 }
 
-// number reads an unsigned integer of that many octets.
+// number reads a big-endian unsigned integer.
 func (d *decoder) number(octets uint64) (n uint64) {
 	for _, b := range d.take(octets) {
 		n = n<<8 | uint64(b)
@@ -48,7 +48,7 @@ func (d *decoder) number(octets uint64) (n uint64) {
 func (d *decoder) short() string { return string(d.take(d.number(1))) }
 func (d *decoder) long() []byte  { return d.take(d.number(4)) }
 
-// arguments reads what the pointers point to. Booleans beside each other share an octet.
+// arguments decodes into the given pointers. Adjacent booleans share an octet.
 func (d *decoder) arguments(to []any) {
 	bits, bit := uint8(0), 0
 	for _, a := range to {
@@ -130,8 +130,8 @@ func appendArgument(b []byte, from any) []byte {
 	return b
 }
 
-// appendShort cuts a string that does not fit: names come from short strings,
-// so only error texts could be longer, and those are cut before.
+// appendShort truncates s to maxShort. In practice s always fits: names come from short
+// strings, and Errorf shortens error texts.
 func appendShort(b []byte, s string) []byte {
 	s = s[:min(len(s), maxShort)]
 	return append(append(b, byte(len(s))), s...)

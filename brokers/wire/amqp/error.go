@@ -18,14 +18,14 @@ const (
 	NotImplemented     = 540
 )
 
-// Error is what a channel is closed for, or the connection when it is hard.
+// Error is an AMQP exception. A soft error closes the channel, a hard error the connection.
 type Error struct {
 	Code  uint16
 	Text  string
 	Cause ID // the method that failed, 0 when there is none
 }
 
-// Errorf words an error as RabbitMQ does: name, dash, explanation, at most 255
+// Errorf formats an error as RabbitMQ does: name, dash, explanation, at most 255
 // octets with an ellipsis.
 func Errorf(code uint16, format string, args ...any) *Error {
 	text := codeName(code) + " - " + fmt.Sprintf(format, args...)
@@ -44,13 +44,13 @@ func codeName(code uint16) string {
 	}[code]
 }
 
-// Error gives the code and the text.
+// Error returns the code and the text.
 func (e *Error) Error() string { return fmt.Sprintf("%d %s", e.Code, e.Text) }
 
-// Hard says whether the whole connection must end.
+// Hard reports whether the error closes the connection.
 func (e *Error) Hard() bool { return e.Code >= 500 }
 
-// Close is the method that tells the other side: ConnectionClose or ChannelClose.
+// Close returns the method that reports e to the peer; id is ConnectionClose or ChannelClose.
 func (e *Error) Close(id ID) Method {
 	return Method{ID: id, ReplyCode: e.Code, ReplyText: e.Text, Cause: e.Cause}
 }

@@ -1,6 +1,5 @@
-// Package amqp is the codec of AMQP 0-9-1: frames, the methods in them, and the
-// contents that several frames make up. It knows no connection, so it reads both
-// directions: for a server, and for whoever listens between a client and one.
+// Package amqp encodes and decodes AMQP 0-9-1 frames, methods and content. The codec has
+// no connection state and handles both directions, for servers and proxies.
 //
 // https://www.rabbitmq.com/resources/specs/amqp0-9-1.extended.xml
 package amqp
@@ -11,8 +10,8 @@ import (
 	"io"
 )
 
-// Greeting is what a client says first. A server that speaks another version
-// answers with its own and hangs up.
+// Greeting is the protocol header that a client sends first. A server that speaks another
+// version responds with its own header and disconnects.
 const Greeting = "AMQP\x00\x00\x09\x01"
 
 // The kinds of frames.
@@ -23,49 +22,47 @@ const (
 	FrameHeartbeat = 8
 )
 
-// The size of a frame in octets, all included.
+// Frame sizes in octets, including header and end marker.
 const (
 	MinFrame = 4096      // the limit until the two sides have agreed on another
-	MaxFrame = 128 << 10 // what RabbitMQ offers
+	MaxFrame = 128 << 10 // RabbitMQ's default
 
 	frameHead     = 7
 	frameOverhead = frameHead + 1
 	frameEnd      = 0xCE
 )
 
-// Frame is one frame. Its octets are valid until the next one is read.
+// Frame is an AMQP frame. Its slices are valid until the next read.
 type Frame struct {
 	Kind    byte
 	Channel uint16
 	Payload []byte
-	Raw     []byte // the whole frame, as it came
+	Raw     []byte // the whole frame, unchanged
 }
 
-// Reader hands out the frames of one direction without copying them.
+// Reader reads frames without copying them.
 type Reader struct {
 	Max int // the largest frame, in octets
 
 	r    *bufio.Reader
-	held int // octets that were handed out and are still in the buffer
+	held int // octets returned but still buffered
 }
 
-// NewReader reads frames of up to MinFrame; whoever follows connection.tune-ok
-// raises Max.
+// NewReader returns a Reader limited to MinFrame. Raise Max after connection.tune-ok.
 func NewReader(r io.Reader) *Reader {
 	return &Reader{r: bufio.NewReaderSize(r, MaxFrame+frameOverhead), Max: MinFrame}
 }
 
-// Greeting reads as many octets as a Greeting has; the caller compares them.
+// Greeting reads len(Greeting) octets for the caller to check.
 func (r *Reader) Greeting() ([]byte, error) { return r.hold(len(Greeting)) }
 
-// Next reads a frame. An *Error means that the end of the frame is not known, so
-// that nothing can be read any more.
+// Next reads a frame. After an *Error the frame boundary is unknown, so the stream is unusable.
 func (r *Reader) Next() (Frame, error) {
 	head, err := r.hold(frameHead)
 	if err != nil {
 		return Frame{}, err
 	}
-	r.held = 0 // the rest of it is to follow
+	r.held = 0 // keep the header buffered for the next hold
 	f := Frame{Kind: head[0], Channel: binary.BigEndian.Uint16(head[1:])}
 	size := binary.BigEndian.Uint32(head[3:])
 	if int64(size) > int64(r.Max) { // eight octets too many are tolerated, as on RabbitMQ
@@ -82,9 +79,9 @@ func (r *Reader) Next() (Frame, error) {
 	return f, nil
 }
 
-// hold hands out the next n octets.
+// hold returns the next n octets, which stay valid until the next call.
 func (r *Reader) hold(n int) ([]byte, error) {
-	_, _ = r.r.Discard(r.held) // they are in the buffer, so it cannot fail
+	_, _ = r.r.Discard(r.held) // discarding buffered octets cannot fail
 	r.held = 0
 	if n > r.r.Size() {
 		r.r = bufio.NewReaderSize(r.r, n)

@@ -2,11 +2,10 @@ package amqp
 
 import "encoding/binary"
 
-// ID is the number of a class and that of a method in it.
+// ID combines a class number and a method number.
 type ID uint32
 
-// The methods, with class and number as in the specification and RabbitMQ's
-// extensions of it.
+// Method IDs from the specification and RabbitMQ's extensions.
 const (
 	ConnectionStart        ID = 10<<16 | 10
 	ConnectionStartOk      ID = 10<<16 | 11
@@ -79,22 +78,22 @@ const (
 	TxRollbackOk ID = 90<<16 | 31
 )
 
-// Method is a method with its arguments. There is a field for each argument that
-// any method has; those that this one does not have are zero.
+// Method is an AMQP method. The struct has fields for the arguments of all methods;
+// unused fields are zero.
 type Method struct {
 	ID ID
 
-	// of a connection
+	// Connection negotiation.
 	VersionMajor, VersionMinor uint8
 	Properties                 Table // of the server or the client
 	Mechanisms, Locales        []byte
 	Mechanism, Locale          string
-	Response                   []byte // to the login
+	Response                   []byte // SASL response
 	ChannelMax, Heartbeat      uint16 // Heartbeat in seconds
 	FrameMax                   uint32 // in octets
 	VirtualHost                string
 
-	// why something is closed, returned or blocked
+	// The reason for a close, return or block.
 	ReplyCode uint16
 	ReplyText string
 	Cause     ID
@@ -109,14 +108,15 @@ type Method struct {
 	NoLocal, NoAck, Global, Mandatory, Immediate, Redelivered, Multiple, Requeue bool
 	Active                                                                       bool
 
-	// Without a meaning any more.
+	// Reserved arguments.
 	ticket uint16
 	text   string
 	data   []byte
 	bits   [5]bool
 }
 
-// arguments are those of this method, in their order; false: there is no such method.
+// arguments returns pointers to the method's arguments in wire order, or false for an
+// unknown method.
 func (m *Method) arguments() ([]any, bool) {
 	switch m.ID {
 	case ConnectionCloseOk, ConnectionUnblocked, ChannelCloseOk, ExchangeDeclareOk, ExchangeDeleteOk, ExchangeBindOk, ExchangeUnbindOk,
@@ -126,15 +126,15 @@ func (m *Method) arguments() ([]any, bool) {
 	}
 	switch m.ID >> 16 {
 	case ExchangeDeclare >> 16, QueueDeclare >> 16:
-		return m.ofQueue()
+		return m.queueArguments()
 	case BasicQos >> 16:
-		return m.ofBasic()
+		return m.basicArguments()
 	}
-	return m.ofConnection()
+	return m.connectionArguments()
 }
 
-// ofConnection are those of the classes connection, channel, access and confirm.
-func (m *Method) ofConnection() ([]any, bool) {
+// connectionArguments covers the classes connection, channel, access and confirm.
+func (m *Method) connectionArguments() ([]any, bool) {
 	switch m.ID {
 	case ConnectionStart:
 		return []any{&m.VersionMajor, &m.VersionMinor, &m.Properties, &m.Mechanisms, &m.Locales}, true
@@ -164,8 +164,8 @@ func (m *Method) ofConnection() ([]any, bool) {
 	return nil, false
 }
 
-// ofQueue are those of the classes exchange and queue.
-func (m *Method) ofQueue() ([]any, bool) {
+// queueArguments covers the classes exchange and queue.
+func (m *Method) queueArguments() ([]any, bool) {
 	switch m.ID {
 	case ExchangeDeclare:
 		return []any{&m.ticket, &m.Exchange, &m.Type, &m.Passive, &m.Durable, &m.AutoDelete, &m.Internal, &m.NoWait, &m.Arguments}, true
@@ -191,8 +191,8 @@ func (m *Method) ofQueue() ([]any, bool) {
 	return nil, false
 }
 
-// ofBasic are those of the class basic.
-func (m *Method) ofBasic() ([]any, bool) {
+// basicArguments covers the class basic.
+func (m *Method) basicArguments() ([]any, bool) {
 	switch m.ID {
 	case BasicGetEmpty:
 		return []any{&m.text}, true
@@ -226,8 +226,8 @@ func (m *Method) ofBasic() ([]any, bool) {
 	return nil, false
 }
 
-// ParseMethod reads the payload of a method frame. With an error, which is an
-// *Error, the method has an ID at most.
+// ParseMethod decodes the payload of a method frame. On failure the error is an *Error
+// and at most m.ID is set.
 func ParseMethod(payload []byte) (m Method, err error) {
 	err = m.parse(payload)
 	return m, err

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// filled is a method with something in each argument.
+// filled returns a method with non-zero arguments.
 func filled(id ID) (Method, bool) {
 	m := Method{ID: id}
 	args, known := m.arguments()
@@ -38,7 +38,7 @@ func filled(id ID) (Method, bool) {
 	return m, known
 }
 
-// TestMethods: each method comes back as it was sent, and in no other length.
+// Every method survives a round trip and is rejected if truncated or extended.
 func TestMethods(t *testing.T) {
 	known := 0
 	for class := ID(0); class <= 100; class++ {
@@ -76,7 +76,7 @@ func TestMethods(t *testing.T) {
 	}
 }
 
-// TestOnTheWire holds the order of packed booleans to what a client sends.
+// TestOnTheWire checks the order of packed booleans against a client's bytes.
 func TestOnTheWire(t *testing.T) {
 	got := Method{ID: QueueDeclare, Queue: "q", Durable: true, NoWait: true}.Append(nil, 1)
 	want := []byte{FrameMethod, 0, 1, 0, 0, 0, 13, 0, 50, 0, 10, 0, 0, 1, 'q', 0b10010, 0, 0, 0, 0, frameEnd}

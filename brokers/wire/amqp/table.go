@@ -32,7 +32,7 @@ type Decimal struct {
 // Array is a list of field values.
 type Array []any
 
-// Fields makes a table of names and values in turn.
+// Fields builds a table from alternating names and values.
 func Fields(pairs ...any) Table {
 	t := make(Table, 0, len(pairs)/2)
 	for i := 0; i < len(pairs); i += 2 {
@@ -58,7 +58,7 @@ func (t Table) Text(name string) (string, bool) {
 	return s, ok
 }
 
-// Flag says whether the field is true.
+// Flag reports whether the field is true.
 func (t Table) Flag(name string) bool {
 	v, _ := t.Get(name)
 	return v == true
@@ -90,8 +90,7 @@ func (d *decoder) array(depth int) Array {
 	return a
 }
 
-// nested reads the elements of a table or an array. It is the whole that is bad,
-// whatever was missing in it.
+// nested reads the elements of a table or array. Any error inside is reported as a malformed table.
 func (d *decoder) nested(depth int, element func(*decoder)) {
 	in := decoder{b: d.long()}
 	if depth > maxDepth {
@@ -110,6 +109,26 @@ func (d *decoder) value(depth int) any {
 	switch kind := d.number(1); kind {
 	case 't':
 		return d.number(1) != 0
+	case 'S':
+		return string(d.long())
+	case 'x':
+		return append([]byte{}, d.long()...)
+	case 'T':
+		return Timestamp(d.number(8))
+	case 'V':
+		return nil
+	case 'F':
+		return d.table(depth + 1)
+	case 'A':
+		return d.array(depth + 1)
+	default:
+		return d.numeric(kind)
+	}
+}
+
+// numeric reads a field value of a numeric kind and fails for any other kind.
+func (d *decoder) numeric(kind uint64) any {
+	switch kind {
 	case 'b':
 		return int8(d.number(1))
 	case 'B':
@@ -130,18 +149,6 @@ func (d *decoder) value(depth int) any {
 		return math.Float64frombits(d.number(8))
 	case 'D':
 		return Decimal{uint8(d.number(1)), uint32(d.number(4))}
-	case 'S':
-		return string(d.long())
-	case 'x':
-		return append([]byte{}, d.long()...)
-	case 'T':
-		return Timestamp(d.number(8))
-	case 'V':
-		return nil
-	case 'F':
-		return d.table(depth + 1)
-	case 'A':
-		return d.array(depth + 1)
 	default:
 		d.fail(SyntaxError, "malformed field table")
 		return nil
@@ -165,12 +172,32 @@ func closeLength(b []byte, at int) []byte {
 }
 
 func appendValue(b []byte, v any) []byte {
-	be := binary.BigEndian
 	switch x := v.(type) {
 	case nil:
 		return append(b, 'V')
 	case bool:
 		return appendArguments(append(b, 't'), []any{&x})
+	case string:
+		return appendLong(append(b, 'S'), x)
+	case []byte:
+		return appendLong(append(b, 'x'), x)
+	case Timestamp:
+		return binary.BigEndian.AppendUint64(append(b, 'T'), uint64(x))
+	case Table:
+		return appendTable(append(b, 'F'), x)
+	case Array:
+		b, at := openLength(append(b, 'A'))
+		for _, e := range x {
+			b = appendValue(b, e)
+		}
+		return closeLength(b, at)
+	}
+	return appendNumeric(b, v)
+}
+
+func appendNumeric(b []byte, v any) []byte {
+	be := binary.BigEndian
+	switch x := v.(type) {
 	case int8:
 		return append(b, 'b', byte(x))
 	case uint8:
@@ -191,20 +218,6 @@ func appendValue(b []byte, v any) []byte {
 		return be.AppendUint64(append(b, 'd'), math.Float64bits(x))
 	case Decimal:
 		return be.AppendUint32(append(b, 'D', x.Scale), x.Value)
-	case string:
-		return appendLong(append(b, 'S'), x)
-	case []byte:
-		return appendLong(append(b, 'x'), x)
-	case Timestamp:
-		return be.AppendUint64(append(b, 'T'), uint64(x))
-	case Table:
-		return appendTable(append(b, 'F'), x)
-	case Array:
-		b, at := openLength(append(b, 'A'))
-		for _, e := range x {
-			b = appendValue(b, e)
-		}
-		return closeLength(b, at)
 	}
-	panic(fmt.Sprintf("no field encoding for %T", v)) // only our own tables could do that
+	panic(fmt.Sprintf("no field encoding for %T", v)) // a programming error: decoded tables always encode
 }

@@ -40,7 +40,7 @@ func TestTruncatedTable(t *testing.T) {
 	raw := appendTable(nil, sample())
 	for n := range len(raw) {
 		if _, err := parse(raw[:n]); err == nil {
-			t.Errorf("%d of %d octets were taken for a table", n, len(raw))
+			t.Errorf("%d of %d octets were accepted as a table", n, len(raw))
 		}
 	}
 }
@@ -58,7 +58,7 @@ func TestTableDepth(t *testing.T) {
 	}
 }
 
-// FuzzTable: what can be read is written the same, and read again.
+// Every decodable table survives a round trip.
 func FuzzTable(f *testing.F) {
 	f.Add(appendTable(nil, sample()))
 	f.Add(appendTable(nil, nil))

@@ -1,7 +1,7 @@
 package pulsar
 
-// The commands of the protocol, by the number of their type, which is also the
-// number of the field that holds them (PulsarApi.proto, BaseCommand).
+// Command types (PulsarApi.proto, BaseCommand). The type number is also the number of the
+// field that holds the command.
 const (
 	Connect            = 2
 	Connected          = 3

@@ -6,7 +6,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-var errWire = errors.New("this is no frame of Pulsar's protocol")
+var errWire = errors.New("malformed Pulsar frame")
 
 // Fields is a decoded message: the values of each field in their order.
 type Fields struct {
@@ -14,8 +14,8 @@ type Fields struct {
 	Blobs   map[int][][]byte
 }
 
-// Decode reads numbers and byte strings and skips the other wire types, none of
-// which the commands use. The byte strings lie in b.
+// Decode reads varints and byte strings and skips other wire types, which the commands do
+// not use. The byte strings alias b.
 func Decode(b []byte) (Fields, error) {
 	f := Fields{map[int][]uint64{}, map[int][][]byte{}}
 	for len(b) > 0 {
@@ -42,7 +42,7 @@ func Decode(b []byte) (Fields, error) {
 	return f, nil
 }
 
-// Number is a field's last value, or what the protocol takes for a missing one.
+// Number returns the last value of field n, or missing if the field is absent.
 func (f Fields) Number(n int, missing uint64) uint64 {
 	if v := f.Numbers[n]; len(v) > 0 {
 		return v[len(v)-1]
@@ -50,13 +50,13 @@ func (f Fields) Number(n int, missing uint64) uint64 {
 	return missing
 }
 
-// Flag is a field's last value as a bool, false if it is missing.
+// Flag returns the last value of field n as a bool, or false if absent.
 func (f Fields) Flag(n int) bool { return f.Number(n, 0) != 0 }
 
-// Has reports whether the field is there.
+// Has reports whether the field is present.
 func (f Fields) Has(n int) bool { return len(f.Numbers[n]) > 0 || len(f.Blobs[n]) > 0 }
 
-// Blob is a field's last value, nil if it is missing.
+// Blob returns the last value of field n, or nil if absent.
 func (f Fields) Blob(n int) []byte {
 	if v := f.Blobs[n]; len(v) > 0 {
 		return v[len(v)-1]
@@ -70,15 +70,15 @@ func (f Fields) Text(n int) string { return string(f.Blob(n)) }
 // Body is a message under construction.
 type Body []byte
 
-// Number appends a field.
+// Number appends a varint field.
 func (b Body) Number(n int, v uint64) Body {
 	return protowire.AppendVarint(protowire.AppendTag(b, protowire.Number(n), protowire.VarintType), v)
 }
 
-// Blob appends a field of bytes, or of another message.
+// Blob appends a bytes field or a nested message.
 func (b Body) Blob(n int, v []byte) Body {
 	return protowire.AppendBytes(protowire.AppendTag(b, protowire.Number(n), protowire.BytesType), v)
 }
 
-// Text appends a field of text.
+// Text appends a string field.
 func (b Body) Text(n int, v string) Body { return b.Blob(n, []byte(v)) }

@@ -1,8 +1,8 @@
-// Package pulsar is the binary protocol of Apache Pulsar, as its clients, the
-// stand-in and whoever listens between them read and write it.
+// Package pulsar encodes and decodes Apache Pulsar's binary protocol for the driver, the
+// simulated broker and the proxy.
 //
-// The official client keeps its generated code for PulsarApi.proto to itself, so that
-// commands are read here by the numbers of their fields.
+// The official client's generated code for PulsarApi.proto is internal, so this package
+// accesses commands by field number.
 package pulsar
 
 import (
@@ -14,23 +14,23 @@ import (
 )
 
 const (
-	// MaxMessage is what a broker tells its clients by default, in bytes.
+	// MaxMessage is the broker's default message size limit, in bytes.
 	MaxMessage = 5 << 20
 	// maxFrame leaves room for a command beside the largest message.
 	maxFrame = MaxMessage + 64<<10
-	// ChecksumMagic stands before a checksum of what follows it.
+	// ChecksumMagic precedes the checksum of the remaining payload.
 	ChecksumMagic = 0x0e01
 )
 
-// Frame is a command and, for Send and Message, what follows it.
+// Frame is a command and, for Send and Message, a payload.
 type Frame struct {
 	Kind int
 	Fields
-	Payload []byte // checksum, metadata and body, as they came
-	Raw     []byte // the whole frame, as it came
+	Payload []byte // checksum, metadata and body, unchanged
+	Raw     []byte // the whole frame, unchanged
 }
 
-// Read reads one frame:
+// Read reads a frame:
 //
 //	[total size][command size][command]( [magic][checksum][metadata size][metadata][body] )
 func Read(r io.Reader) (Frame, error) {
@@ -39,7 +39,8 @@ func Read(r io.Reader) (Frame, error) {
 		return Frame{}, err
 	}
 	total, size := binary.BigEndian.Uint32(head[:]), binary.BigEndian.Uint32(head[4:])
-	if total < 4 || total > maxFrame || size > total-4 {
+	badLengths := total < 4 || total > maxFrame || size > total-4
+	if badLengths {
 		return Frame{}, errWire
 	}
 	raw := append(make([]byte, 0, 4+total), head[:]...)[:4+total]
@@ -63,14 +64,14 @@ func Append(out []byte, kind int, b Body, payload []byte) []byte {
 	return append(append(out, cmd...), payload...)
 }
 
-// Metadata checks a message's checksum, if it has one, and reads its metadata.
+// Metadata verifies a payload's checksum, if present, and decodes the metadata.
 func Metadata(payload []byte) (m Fields, ok bool) {
 	m, _, ok = Content(payload)
 	return m, ok
 }
 
-// Content is Metadata with what follows it: the body or, if field 11 is there, the
-// bodies of so many messages.
+// Content is like Metadata but also returns the body. If metadata field 11 is present,
+// the body is a batch of that many messages.
 func Content(payload []byte) (m Fields, body []byte, ok bool) {
 	if len(payload) >= 6 && binary.BigEndian.Uint16(payload) == ChecksumMagic {
 		sum := binary.BigEndian.Uint32(payload[2:])

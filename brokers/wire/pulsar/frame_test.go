@@ -13,12 +13,12 @@ func TestFrame(t *testing.T) {
 	}
 	for n := range raw {
 		if _, err := Read(bytes.NewReader(raw[:n])); err == nil {
-			t.Errorf("%d of %d bytes were taken for a frame", n, len(raw))
+			t.Errorf("%d of %d bytes were accepted as a frame", n, len(raw))
 		}
 	}
 }
 
-// FuzzRead: what was read can be forwarded as it came and written again.
+// A decoded frame keeps its raw bytes and can be encoded again.
 func FuzzRead(f *testing.F) {
 	f.Add(Append(nil, Connect, Body(nil).Text(1, "x").Number(4, 20), nil))
 	f.Add(Append(nil, Send, Body(nil).Number(1, 1), []byte("\x0e\x01 and so on")))

@@ -41,7 +41,9 @@ func Unpack(payload []byte) (all []Unpacked) {
 	if err != nil {
 		body = packed
 	}
-	if encrypted := m.Has(13); err != nil || encrypted || !m.Has(11) {
+	encrypted := m.Has(13)
+	opaque := err != nil || encrypted
+	if opaque || !m.Has(11) {
 		return []Unpacked{{body, labels(m.Text(6), m.Flag(17), m.Blobs[4])}}
 	}
 	for len(body) > 4 {

@@ -31,16 +31,16 @@ const (
 	DeleteGroup      = 207
 	DeleteInBroker   = 215
 	DeleteInNames    = 216
-	SendShort        = 310 // SendMessage with names of one letter
+	SendShort        = 310 // SendMessage with single-letter field names
 	SendBatch        = 320 // SendShort with several messages in the body
 	LitePull         = 361 // PullMessage from a lite pull consumer
 )
 
-// The answers, by their codes in org.apache.rocketmq.remoting.protocol.ResponseCode.
+// The responses, by their codes in org.apache.rocketmq.remoting.protocol.ResponseCode.
 const (
 	Success        = 0
 	SystemError    = 1
-	SystemBusy     = 2 // the request lay in a queue for too long, and nobody has looked at it
+	SystemBusy     = 2 // the request timed out in the server's queue, unprocessed
 	NotSupported   = 3
 	IllegalMessage = 13
 	NoPermission   = 16
@@ -55,9 +55,9 @@ const (
 	NotOnline      = 206 // the group has no member
 )
 
-// What the sender of a half message has decided, in the field commitOrRollback of
-// EndTransaction (org.apache.rocketmq.common.sysflag.MessageSysFlag); Half is the bit
-// of such a message.
+// Transaction flags (org.apache.rocketmq.common.sysflag.MessageSysFlag). Half marks a
+// half message. Commit and Rollback are values of EndTransaction's commitOrRollback
+// field.
 const (
 	Half     = 1 << 2
 	Commit   = 2 << 2

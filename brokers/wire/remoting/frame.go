@@ -1,10 +1,10 @@
-// Package remoting is RocketMQ's remoting protocol with headers in JSON, as its
-// clients, the stand-in and whoever listens between them read and write it.
+// Package remoting encodes and decodes RocketMQ's remoting protocol with JSON headers for
+// the driver, the simulated broker and the proxy.
 package remoting
 
 import (
 	"crypto/hmac"
-	"crypto/sha1" // the protocol's own signature
+	"crypto/sha1" // required by the protocol's signature
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/json"
@@ -22,37 +22,37 @@ const maxFrame = 16 << 20
 // The bits of a frame's flag.
 const (
 	Answer = 1
-	OneWay = 2 // nobody waits for an answer
+	OneWay = 2 // the sender expects no response
 )
 
 var (
-	errFrame     = errors.New("the frame's lengths are wrong")
+	errFrame     = errors.New("invalid frame length")
 	errSerialize = errors.New("the header's serialization is not JSON")
 )
 
-// Frame is a request or an answer.
+// Frame is a request or a response.
 type Frame struct {
 	Code      int               `json:"code"`
 	Language  string            `json:"language"`
 	Version   int               `json:"version"`
-	Opaque    int32             `json:"opaque"` // an answer has that of its request
+	Opaque    int32             `json:"opaque"` // request ID, echoed in the response
 	Flag      int               `json:"flag"`
 	Remark    string            `json:"remark,omitempty"`
 	Fields    map[string]string `json:"extFields,omitempty"`
 	Serialize string            `json:"serializeTypeCurrentRPC,omitempty"`
 
 	Body []byte `json:"-"`
-	Raw  []byte `json:"-"` // the whole frame, as it came
+	Raw  []byte `json:"-"` // the whole frame, unchanged
 }
 
-// Number is a field as a number, 0 if it is missing or is none.
+// Number returns a numeric field, or 0 if the field is missing or not a number.
 func (f *Frame) Number(name string) int64 {
 	n, _ := strconv.ParseInt(f.Fields[name], 10, 64)
 	return n
 }
 
-// Signature is that of RocketMQ's access control: HMAC-SHA1 over the values of all
-// other fields in the order of their names, and the body.
+// Signature computes RocketMQ's ACL signature: HMAC-SHA1 over the values of all other
+// fields, sorted by name, and the body.
 func (f *Frame) Signature(secret string) string {
 	mac := hmac.New(sha1.New, []byte(secret))
 	for _, name := range slices.Sorted(maps.Keys(f.Fields)) {
@@ -64,8 +64,8 @@ func (f *Frame) Signature(secret string) string {
 	return base64.StdEncoding.EncodeToString(mac.Sum(nil))
 }
 
-// Read reads a length, the header's length, whose first byte is the
-// serialization, the header and the body.
+// Read reads a frame: total length, header length, header and body. The first byte of the
+// header length is the serialization type.
 func Read(r io.Reader) (*Frame, error) {
 	var lengths [8]byte
 	if _, err := io.ReadFull(r, lengths[:]); err != nil {
@@ -75,7 +75,8 @@ func Read(r io.Reader) (*Frame, error) {
 	if head>>24 != 0 {
 		return nil, errSerialize
 	}
-	if total < 4 || total > maxFrame || head > total-4 {
+	badLengths := total < 4 || total > maxFrame || head > total-4
+	if badLengths {
 		return nil, errFrame
 	}
 	raw := append(make([]byte, 0, 4+total), lengths[:]...)[:4+total]
@@ -89,7 +90,7 @@ func Read(r io.Reader) (*Frame, error) {
 	return f, nil
 }
 
-// Append is the other direction.
+// Append appends the encoded frame to b.
 func (f *Frame) Append(b []byte) ([]byte, error) {
 	head, err := json.Marshal(f)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Message is a message as a broker stores it and hands it out
+// Message is a message in the broker's storage format
 // (org.apache.rocketmq.common.message.MessageDecoder).
 type Message struct {
 	Topic      string
@@ -18,9 +18,9 @@ type Message struct {
 	Sys        int32
 	Offset     int64 // in its queue
 	Place      int64 // in the commit log
-	Born       int64 // milliseconds of the Unix time, as the client says
+	Born       int64 // Unix milliseconds, set by the client
 	BornHost   netip.AddrPort
-	Stored     int64 // milliseconds of the Unix time
+	Stored     int64 // Unix milliseconds
 	StoreHost  netip.AddrPort
 	Reconsumed int32
 	Properties map[string]string
@@ -28,23 +28,23 @@ type Message struct {
 }
 
 const (
-	magic     = 0xDAA320A7 // what a message begins with, after its length
-	longMagic = 0xDAA320AB // the same where the topic's name has a length of two bytes
+	magic     = 0xDAA320A7 // follows the message length
+	longMagic = 0xDAA320AB // replaces magic if the topic length takes two bytes
 )
 
-// The bits of Message.Sys that say how it is written.
+// Encoding flags in Message.Sys.
 const (
 	compressed  = 1
 	bornHostV6  = 1 << 4
 	storeHostV6 = 1 << 5
 )
 
-// ID is the broker's own id of a message: its address and the message's place.
+// ID returns the broker's message ID, which encodes the store host and the commit log offset.
 func (m *Message) ID() string {
 	return strings.ToUpper(hex.EncodeToString(binary.BigEndian.AppendUint64(appendHost(nil, m.StoreHost), uint64(m.Place))))
 }
 
-// Append encodes a message as a pull's answer has it.
+// Append encodes the message for a pull response.
 func (m *Message) Append(b []byte) []byte {
 	be := binary.BigEndian
 	start := len(b)
@@ -77,7 +77,7 @@ func appendHost(b []byte, a netip.AddrPort) []byte {
 	return binary.BigEndian.AppendUint32(append(b, a.Addr().AsSlice()...), uint32(a.Port()))
 }
 
-var errMessage = errors.New("the message's lengths are wrong")
+var errMessage = errors.New("invalid message length")
 
 // Messages returns the messages in the body of a pull's answer, with bodies decompressed.
 func Messages(b []byte) ([]Message, error) {
@@ -98,10 +98,10 @@ func Messages(b []byte) ([]Message, error) {
 	return out, nil
 }
 
-// reader takes bytes from the front; what is missing reads as nothing.
+// reader consumes a byte slice. A read past the end returns the remaining bytes and sets short.
 type reader struct {
 	b     []byte
-	short bool // something was missing
+	short bool
 }
 
 func (r *reader) next(n int) []byte {
@@ -129,7 +129,7 @@ func (r *reader) host(v6 bool) netip.AddrPort {
 	return netip.AddrPortFrom(a, uint16(r.number(4)))
 }
 
-// message reads what comes after the length.
+// message decodes the fields after the length.
 func (r *reader) message() (m Message) {
 	long := r.number(4) == longMagic
 	r.next(4) // checksum
@@ -140,7 +140,7 @@ func (r *reader) message() (m Message) {
 	m.Stored = int64(r.number(8))
 	m.StoreHost = r.host(m.Sys&storeHostV6 != 0)
 	m.Reconsumed = int32(r.number(4))
-	r.next(8) // of a transaction
+	r.next(8) // prepared transaction offset
 	m.Body = r.next(int(r.number(4)))
 	m.decompress()
 	size := 1

@@ -11,19 +11,21 @@ const (
 	propertyEnd = "\x02"
 )
 
-// ParseProperties reads name \x01 value \x02 and so on; what has another form is left
-// out, as the real broker does.
+// ParseProperties parses name \x01 value \x02 pairs. Malformed pairs are skipped, as on
+// the real broker.
 func ParseProperties(s string) map[string]string {
 	ps := map[string]string{}
 	for item := range strings.SplitSeq(s, propertyEnd) {
-		if name, value, ok := strings.Cut(item, nameEnd); ok && name != "" && !strings.Contains(value, nameEnd) {
+		name, value, ok := strings.Cut(item, nameEnd)
+		wellFormed := ok && name != "" && !strings.Contains(value, nameEnd)
+		if wellFormed {
 			ps[name] = value
 		}
 	}
 	return ps
 }
 
-// FormatProperties is the other direction, in the order of the names.
+// FormatProperties encodes properties, sorted by name.
 func FormatProperties(ps map[string]string) string {
 	var b strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(ps)) {

@@ -1,6 +1,9 @@
 package remoting
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // Sent returns the messages of a SendMessage, SendShort or SendBatch request, with bodies decompressed.
 func Sent(f *Frame) ([]Message, error) {
@@ -14,7 +17,7 @@ func Sent(f *Frame) ([]Message, error) {
 // SentRaw is like Sent but leaves the bodies compressed, as a broker stores them.
 // It returns at least one message or an error.
 func SentRaw(f *Frame) ([]Message, error) {
-	if f.Code != SendMessage && f.Code != SendShort && f.Code != SendBatch {
+	if !slices.Contains([]int{SendMessage, SendShort, SendBatch}, f.Code) {
 		return nil, fmt.Errorf("request %d is not a send request", f.Code)
 	}
 	name := func(long, short string) string {

@@ -9,8 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// FuzzFrame: what comes from outside must never end a server, a frame can be
-// forwarded as it came, and it can be written and read again.
+// Decoding never panics, keeps the raw bytes and survives a round trip.
 func FuzzFrame(f *testing.F) {
 	for _, c := range []*Frame{{Code: 10, Fields: map[string]string{"topic": "t"}, Body: []byte("x")}, {Code: 3, Remark: "no"}} {
 		b, err := c.Append(nil)
@@ -40,7 +39,7 @@ func FuzzFrame(f *testing.F) {
 	})
 }
 
-// FuzzMessages reads what has messages in it, and properties.
+// FuzzMessages exercises the message and property decoders.
 func FuzzMessages(f *testing.F) {
 	f.Add([]byte("a\x01b\x02c\x01d"))
 	f.Add(sample().Append(nil))
@@ -62,7 +61,7 @@ func sample() *Message {
 		Properties: map[string]string{"KEYS": "k", "a": ""}, Body: []byte("body")}
 }
 
-// Each message of a pull comes back as it was, and half of one is none.
+// Messages survive a round trip, and a truncated message is an error.
 func TestMessages(t *testing.T) {
 	other := sample()
 	other.Topic, other.Sys, other.BornHost = "other", 0, other.StoreHost
@@ -75,14 +74,14 @@ func TestMessages(t *testing.T) {
 		t.Error(diff)
 	}
 	if _, err := Messages(raw[:len(raw)-1]); err == nil {
-		t.Error("half a message was taken for one")
+		t.Error("a truncated message was accepted")
 	}
 	if id := got[0].ID(); id != "7F000001000000090000000000000004" {
-		t.Errorf("its id is %s", id)
+		t.Errorf("got ID %s", id)
 	}
 }
 
-// What the Java client has made smaller, and a topic whose name has more than 127 bytes.
+// Messages decodes a body compressed by the Java client and a topic name longer than 127 bytes.
 func TestCompressedAndLong(t *testing.T) {
 	m := sample()
 	m.Sys |= compressed
