@@ -7,49 +7,47 @@ import (
 	"time"
 )
 
-// lastWords bounds how long a client may take to read what is left when a
-// connection ends.
-const lastWords = time.Second
+// flushTimeout is how long a client has to read the remaining frames of a closing connection.
+const flushTimeout = time.Second
 
-// Outbox holds the frames that a connection still has to write. Adding never
-// blocks, so that a server can do it under its lock and never waits for a slow client.
+// Outbox buffers a connection's outgoing frames. Add never blocks, so a server can call
+// Add under its lock without waiting for a slow client.
 type Outbox struct {
 	mu      sync.Mutex
-	moved   sync.Cond // there is something to write, it was written, or the end has come
+	changed sync.Cond // signalled after an add, a write or a close
 	buf     []byte
-	writing int    // octets on their way
+	writing int    // bytes being written
 	resume  func() // set by Full until everything is written
 	closed  bool
 }
 
-// NewOutbox is an empty one.
+// NewOutbox returns an empty Outbox.
 func NewOutbox() *Outbox {
 	o := &Outbox{}
-	o.moved.L = &o.mu
+	o.changed.L = &o.mu
 	return o
 }
 
-// Add lets put append frames. It reports false at the end of the connection, when
-// nothing is taken any more.
+// Add calls put to append frames. Once the outbox is closed, Add does nothing and returns false.
 func (o *Outbox) Add(put func([]byte) []byte) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if !o.closed {
 		o.buf = put(o.buf)
-		o.moved.Broadcast()
+		o.changed.Broadcast()
 	}
 	return !o.closed
 }
 
-// Waiting counts the octets that the client has still to take.
+// Waiting returns the number of unwritten bytes.
 func (o *Outbox) Waiting() int {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return len(o.buf) + o.writing
 }
 
-// Full says that limit octets are waiting; then the writer calls resume, without any
-// lock, as soon as all is written.
+// Full reports whether at least limit bytes are unwritten. If so, the writer calls
+// resume, with no lock held, once the outbox is empty.
 func (o *Outbox) Full(limit int, resume func()) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -60,32 +58,32 @@ func (o *Outbox) Full(limit int, resume func()) bool {
 	return true
 }
 
-// Room waits until no more than limit octets are waiting.
+// Room waits until at most limit bytes are unwritten.
 func (o *Outbox) Room(limit int) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for len(o.buf)+o.writing > limit && !o.closed {
-		o.moved.Wait()
+		o.changed.Wait()
 	}
 }
 
-// Serve writes what is added as long as read runs, and then what is left. The
-// connection is the caller's to close, who has the rest of a second for it.
+// Serve writes frames while read runs, then flushes the rest. The caller must close nc,
+// whose deadline expires a second after read returns.
 func (o *Outbox) Serve(nc net.Conn, read func()) {
 	var writer sync.WaitGroup
 	writer.Go(func() { o.drain(nc) })
 	read()
-	// A client that does not read its last frames must not hold up the end.
-	_ = nc.SetDeadline(time.Now().Add(lastWords))
+	// A client that stops reading must not block the shutdown.
+	_ = nc.SetDeadline(time.Now().Add(flushTimeout))
 	o.mu.Lock()
 	o.closed = true
-	o.moved.Broadcast()
+	o.changed.Broadcast()
 	o.mu.Unlock()
 	writer.Wait()
 }
 
-// drain writes until the end is there and nothing is left. After an error it closes
-// the connection, so that the reader notices.
+// drain writes until the outbox is closed and empty. A write error closes the connection,
+// which stops the reader.
 func (o *Outbox) drain(nc io.WriteCloser) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -99,7 +97,7 @@ func (o *Outbox) drain(nc io.WriteCloser) {
 			_, err := nc.Write(chunk)
 			o.mu.Lock()
 			o.writing = 0
-			o.moved.Broadcast()
+			o.changed.Broadcast()
 			if err != nil {
 				o.closed, o.buf = true, nil
 				_ = nc.Close()
@@ -112,7 +110,7 @@ func (o *Outbox) drain(nc io.WriteCloser) {
 			resume()
 			o.mu.Lock()
 		default:
-			o.moved.Wait()
+			o.changed.Wait()
 		}
 	}
 }

@@ -1,6 +1,6 @@
-// Package standin is the common floor of mqlab's own servers, which speak a
-// broker's protocol on a machine that has none: their ports, their connections
-// and what waits to be written. Each protocol has a folder below this one.
+// Package standin provides listeners, connection tracking and write buffers for the
+// simulated brokers, which let mqlab run without an installed broker. Each protocol has a
+// subpackage.
 package standin
 
 import (
@@ -15,33 +15,31 @@ import (
 	"time"
 )
 
-// Version is what a stand-in answers when it is asked for its own.
+// Version is the version that simulated brokers report.
 const Version = "1.0.0"
 
 // Options configure a server; the zero value is ready to use.
 type Options struct {
-	// Port of 127.0.0.1 to listen on, for a server that comes back after a kill;
-	// 0: a free one.
+	// Port is the port on 127.0.0.1, for restarting after a kill; 0 picks a free port.
 	Port int
-	// Dir keeps the messages over a kill, where the stand-in can do that.
+	// Dir stores messages across a kill, if the simulated broker supports persistence.
 	Dir string
-	// User and Password are the only login, or Password alone a token.
+	// User and Password are the only valid login. A Password without a User is a token.
 	User, Password string
-	// Log gets a line for each connection and each refusal; nil means silence.
+	// Log gets a line for each connection and each refusal; nil disables logging.
 	Log io.Writer
 }
 
-// Server is a running stand-in.
+// Server is a running simulated broker.
 type Server interface {
-	// URL is the address for clients, with the login.
+	// URL returns the client address, including the login.
 	URL() string
-	// Close cuts all connections and waits until nothing of the server runs any
-	// more. It is idempotent.
+	// Close closes all connections and waits for the server's goroutines. Close is idempotent.
 	Close() error
 }
 
-// Door takes the connections of one server. Each is served in a goroutine of its
-// own and cut when the door closes, at the latest when its context ends.
+// Door accepts a server's connections and serves each in its own goroutine. Closing the
+// Door or cancelling its context closes all connections.
 type Door struct {
 	Clients net.Listener
 	Admin   net.Listener // nil without an admin API
@@ -57,11 +55,11 @@ type Door struct {
 	closed bool
 }
 
-// pairTries bounds the search for two free ports side by side.
+// pairTries bounds the search for two adjacent free ports.
 const pairTries = 100
 
-// Listen takes a port of 127.0.0.1 and, for an admin API, the next one too, so
-// that a server that starts again on the first finds the second.
+// Listen binds a port on 127.0.0.1 and, with admin, the next port too. A server that
+// restarts on the same client port therefore keeps its admin port.
 func Listen(ctx context.Context, o Options, admin bool) (*Door, error) {
 	d := &Door{conns: map[net.Conn]bool{}, Log: log.New(io.Discard, "", log.LstdFlags|log.Lmicroseconds)}
 	if o.Log != nil {
@@ -85,18 +83,18 @@ func Listen(ctx context.Context, o Options, admin bool) (*Door, error) {
 			break
 		}
 	}
-	return nil, fmt.Errorf("embedded: %w", err)
+	return nil, fmt.Errorf("simulated broker: %w", err)
 }
 
-// Open lets the clients in: serve runs one connection to its end. The functions
-// of beside run as long as the door is open.
-func (d *Door) Open(ctx context.Context, serve func(net.Conn), admin http.Handler, beside ...func(context.Context)) {
+// Open starts accepting clients and calls serve for each connection. The background
+// functions run until the Door closes.
+func (d *Door) Open(ctx context.Context, serve func(net.Conn), admin http.Handler, background ...func(context.Context)) {
 	ctx, d.stop = context.WithCancel(ctx)
 	d.serve = serve
 	d.running.Go(d.accept)
 	if d.Admin != nil {
 		d.http = &http.Server{Handler: admin, ErrorLog: d.Log, ReadHeaderTimeout: 10 * time.Second, ConnState: func(_ net.Conn, s http.ConnState) {
-			switch s { // so that Close waits for its goroutine too
+			switch s { // make Close wait for the connection's goroutine
 			case http.StateNew:
 				d.running.Add(1)
 			case http.StateClosed:
@@ -105,7 +103,7 @@ func (d *Door) Open(ctx context.Context, serve func(net.Conn), admin http.Handle
 		}}
 		d.running.Go(func() { _ = d.http.Serve(d.Admin) }) // ends with ErrServerClosed
 	}
-	for _, f := range beside {
+	for _, f := range background {
 		d.running.Go(func() { f(ctx) })
 	}
 	d.running.Go(func() {
@@ -114,14 +112,14 @@ func (d *Door) Open(ctx context.Context, serve func(net.Conn), admin http.Handle
 	})
 }
 
-// Close is a server's.
+// Close implements Server.
 func (d *Door) Close() error {
 	d.stop()
 	d.running.Wait()
 	return nil
 }
 
-// cut ends what waits for the network; every reader then cleans up by itself.
+// cut closes all listeners and connections. Each reader then does its own cleanup.
 func (d *Door) cut() {
 	_ = d.Clients.Close()
 	if d.http != nil {

@@ -5,22 +5,22 @@ import (
 	"net/http"
 )
 
-// manage answers the one request of the management API that the driver makes:
-// the queues with the totals of ready and unacknowledged messages.
+// manage serves the only management API request that the driver makes: the list of queues
+// with their ready and unacknowledged totals.
 func (s *Server) manage(w http.ResponseWriter, r *http.Request) {
 	user, password, _ := r.BasicAuth()
 	switch {
 	case !s.allowed(user, password):
 		writeJSON(w, http.StatusUnauthorized, map[string]string{"error": "not_authorized", "reason": "Login failed"})
 	case r.Method != http.MethodGet || r.URL.EscapedPath() != "/api/queues/%2F":
-		writeJSON(w, http.StatusNotImplemented, map[string]string{"error": "not_implemented", "reason": r.Method + " " + r.URL.Path + " is not served here"})
+		writeJSON(w, http.StatusNotImplemented, map[string]string{"error": "not_implemented", "reason": r.Method + " " + r.URL.Path + " is not supported by mqlab's simulated broker"})
 	default:
 		writeJSON(w, http.StatusOK, s.b.totals())
 	}
 }
 
-// totals are what RabbitMQ says of a queue with disable_stats=true and
-// enable_queue_totals=true, as far as somebody reads it.
+// totals is the part of RabbitMQ's response to
+// disable_stats=true&enable_queue_totals=true that mqlab reads.
 type totals struct {
 	Name           string         `json:"name"`
 	VHost          string         `json:"vhost"`
@@ -53,5 +53,5 @@ func (b *broker) totals() []totals {
 func writeJSON(w http.ResponseWriter, status int, v any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(v) // the client has gone if it fails
+	_ = json.NewEncoder(w).Encode(v) // fails only if the client has disconnected
 }

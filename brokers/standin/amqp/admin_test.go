@@ -102,7 +102,7 @@ func TestAdmin(t *testing.T) {
 	for _, path := range []string{"/", "/api/overview", "/api/queues/other"} {
 		var answer object
 		a.want(a.get(path, &answer), 501)
-		a.want(answer, object{"error": "not_implemented", "reason": "GET " + path + " is not served here"})
+		a.want(answer, object{"error": "not_implemented", "reason": "GET " + path + " is not supported by mqlab's simulated broker"})
 	}
 	a.user = "nobody"
 	var answer object

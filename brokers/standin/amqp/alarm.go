@@ -5,13 +5,13 @@ import (
 	"time"
 )
 
-// alarm is when the next message at the head of a queue expires, or a queue itself.
+// alarm is the next expiry of a queue or of a message at the head of a queue.
 type alarm struct {
 	at      int64 // on the broker's clock, 0 for never
 	changed chan struct{}
 }
 
-// wakeAt makes the reaper look at the queues at that time at the latest.
+// wakeAt makes reap check the queues no later than t.
 func (b *broker) wakeAt(t int64) {
 	if b.alarm.at != 0 && b.alarm.at <= t {
 		return
@@ -23,15 +23,15 @@ func (b *broker) wakeAt(t int64) {
 	}
 }
 
-// renew notes that a queue is in use.
+// renew restarts the queue's x-expires timer.
 func (b *broker) renew(q *queue) {
 	if q.idle >= 0 {
-		q.givenUp = b.now() + q.idle*int64(time.Millisecond)
-		b.wakeAt(q.givenUp)
+		q.idleDeadline = b.now() + q.idle*int64(time.Millisecond)
+		b.wakeAt(q.idleDeadline)
 	}
 }
 
-// reap expires messages and queues until the context ends: one goroutine for all queues.
+// reap expires messages and queues until ctx is done. A single goroutine serves all queues.
 func (b *broker) reap(ctx context.Context) {
 	for {
 		b.mu.Lock()
@@ -56,10 +56,10 @@ func (b *broker) expire() error {
 		b.dropExpired(q)
 		switch {
 		case q.idle < 0 || len(q.consumers) > 0:
-		case q.givenUp <= b.now():
+		case q.idleDeadline <= b.now():
 			b.deleteQueue(q)
 		default:
-			b.wakeAt(q.givenUp)
+			b.wakeAt(q.idleDeadline)
 		}
 	}
 	return nil

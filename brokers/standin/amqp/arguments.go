@@ -13,14 +13,14 @@ import (
 // argument is a queue argument that RabbitMQ knows.
 type argument struct {
 	name string
-	only string // the one type of queue that has it
-	// problem says in Erlang's notation, as RabbitMQ does, what is wrong with a
-	// value; nil means that the argument is not served.
+	only string // the queue type that supports the argument; empty for all
+	// problem describes an invalid value in Erlang notation, as RabbitMQ does. A nil function
+	// marks an unsupported argument.
 	problem func(value any) string
-	refused []string // values that RabbitMQ takes and this server does not
+	refused []string // values that RabbitMQ supports but this server does not
 }
 
-// queueArguments are in the order in which RabbitMQ compares them.
+// queueArguments returns the arguments in the order in which RabbitMQ compares them.
 func queueArguments() []argument {
 	return []argument{
 		{name: "x-expires", problem: number(idleProblem)},
@@ -37,7 +37,7 @@ func queueArguments() []argument {
 		{name: "x-overflow", problem: word("invalid_overflow", "drop-head"), refused: []string{"reject-publish", "reject-publish-dlx"}},
 		{name: "x-queue-mode", only: "classic", problem: word(`"unsupported queue mode '%s'"`, "default", "lazy")},
 		{name: "x-queue-version", only: "classic", problem: number(version)},
-		{name: "x-single-active-consumer", problem: truth},
+		{name: "x-single-active-consumer", problem: boolean},
 		{name: "x-queue-type", problem: word(`"unsupported queue type '%s'"`, "classic", "quorum"), refused: []string{"stream"}},
 		{name: "x-queue-master-locator", only: "classic", problem: unchecked},
 		{name: "x-quorum-initial-group-size", only: "quorum", problem: number(negative)},
@@ -50,7 +50,7 @@ func queueArguments() []argument {
 
 func unchecked(any) string { return "" }
 
-// number is an argument that must be an integer; check looks at its value.
+// number returns a validator for integers that pass check.
 func number(check func(int64) string) func(any) string {
 	return func(v any) string {
 		n, ok := integer(v)
@@ -77,7 +77,7 @@ func expiryProblem(n int64) string {
 	return negative(n)
 }
 
-// idleProblem: a queue cannot be given up at once.
+// idleProblem validates x-expires, which must not be zero.
 func idleProblem(n int64) string {
 	if n == 0 {
 		return "{value_zero,0}"
@@ -92,14 +92,14 @@ func version(n int64) string {
 	return ""
 }
 
-func truth(v any) string {
+func boolean(v any) string {
 	if _, ok := v.(bool); !ok {
 		return "{unacceptable_type," + kindOf(v) + "}"
 	}
 	return ""
 }
 
-// word is an argument that must be a text, one of known if there are any.
+// word returns a validator for strings, restricted to known unless that is empty.
 func word(problem string, known ...string) func(any) string {
 	return func(v any) string {
 		s, ok := v.(string)
@@ -113,7 +113,7 @@ func word(problem string, known ...string) func(any) string {
 	}
 }
 
-// checkArguments words the problems as rabbit_amqqueue does.
+// checkArguments validates args with the error texts of rabbit_amqqueue.
 func checkArguments(r, kind string, args wire.Table) error {
 	for _, a := range queueArguments() {
 		v, ok := args.Get(a.name)
@@ -131,7 +131,9 @@ func checkArguments(r, kind string, args wire.Table) error {
 			return preconditionFailed("invalid type '%s' for arg '%s' in %s", kindOf(v), a.name, r)
 		}
 		problem := a.problem(v)
-		if _, dlx := args.Get("x-dead-letter-exchange"); problem == "" && a.name == "x-dead-letter-routing-key" && !dlx {
+		_, hasExchange := args.Get("x-dead-letter-exchange")
+		keyWithoutExchange := a.name == "x-dead-letter-routing-key" && !hasExchange
+		if problem == "" && keyWithoutExchange {
 			problem = "routing_key_but_no_dlx_defined"
 		}
 		if problem != "" {
@@ -141,16 +143,17 @@ func checkArguments(r, kind string, args wire.Table) error {
 	return nil
 }
 
-// sameArguments compares those of a queue with those of a declaration.
+// sameArguments compares a queue's arguments with a redeclaration.
 func sameArguments(r string, have, got wire.Table) error {
 	for _, a := range queueArguments() {
 		was, had := have.Get(a.name)
 		is, has := got.Get(a.name)
+		defaultType := a.name == "x-queue-type" && (was == "classic" || is == "classic")
 		switch {
 		case had == has && equivalent(was, is):
 		case had && has:
 			return inequivalent(a.name, r, quoted(is), quoted(was))
-		case a.name == "x-queue-type" && (was == "classic" || is == "classic"): // said or not, it is one
+		case defaultType: // classic is equivalent to no type
 		default:
 			return inequivalent(a.name, r, described(is, has), described(was, had))
 		}
@@ -165,7 +168,7 @@ func described(v any, there bool) string {
 	return fmt.Sprintf("the value '%v' of type '%s'", v, kindOf(v))
 }
 
-// equivalent: integers of every width are one class, all else must agree in type and value.
+// equivalent compares integers regardless of width, and other values by type and value.
 func equivalent(a, b any) bool {
 	x, okX := integer(a)
 	y, okY := integer(b)

@@ -2,8 +2,8 @@ package amqp
 
 import wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 
-// qos is per consumer unless global, and then for the channel as a whole. A per
-// consumer call lifts the channel's limit, as on RabbitMQ.
+// qos sets the prefetch per consumer or, with global, per channel. A per-consumer call
+// clears the channel's limit, as on RabbitMQ.
 func (ch *channel) qos(m *wire.Command) error {
 	if m.PrefetchSize != 0 {
 		return wire.Errorf(wire.NotImplemented, "prefetch_size!=0 (%d)", m.PrefetchSize)
@@ -27,14 +27,14 @@ func (ch *channel) get(m *wire.Command) error {
 		return ch.reply(m, wire.Method{ID: wire.BasicGetEmpty})
 	}
 	first := q.ready.pop()
-	ch.conn.b.dropExpired(q) // those behind it are not counted
-	tag := ch.hand(delivery{q: q, m: first}, !m.NoAck)
+	ch.conn.b.dropExpired(q) // exclude expired messages from MessageCount
+	tag := ch.track(delivery{q: q, m: first}, !m.NoAck)
 	ch.pass(first, wire.Method{ID: wire.BasicGetOk, DeliveryTag: tag, MessageCount: uint32(q.ready.len())})
 	return nil
 }
 
-// hand gives a delivery its tag and remembers it if it must be acknowledged.
-func (ch *channel) hand(d delivery, ack bool) uint64 {
+// track assigns a delivery tag and records deliveries that need an ack.
+func (ch *channel) track(d delivery, ack bool) uint64 {
 	ch.lastTag++
 	if ack {
 		d.tag = ch.lastTag
@@ -48,7 +48,7 @@ func (ch *channel) hand(d delivery, ack bool) uint64 {
 	return ch.lastTag
 }
 
-// pass sends a message with the method that hands it over.
+// pass sends a message with basic.deliver or basic.get-ok.
 func (ch *channel) pass(m *message, by wire.Method) {
 	by.Exchange, by.RoutingKey, by.Redelivered = m.Exchange, m.RoutingKey, m.redelivered
 	properties := m.Message
@@ -58,8 +58,8 @@ func (ch *channel) pass(m *message, by wire.Method) {
 	ch.conn.send(ch.id, wire.Command{Method: by, Message: properties, Body: m.Body})
 }
 
-// settle is ack, reject and nack. Tag 0 with multiple means all; any other tag
-// must be one that is outstanding.
+// settle handles ack, reject and nack. Tag 0 with multiple means all; any other tag must
+// be outstanding.
 func (ch *channel) settle(m *wire.Command) error {
 	var ds []delivery
 	switch {
@@ -92,13 +92,12 @@ func (ch *channel) apply(s settlement) {
 		ch.requeue(ds)
 	default:
 		for _, d := range ds {
-			ch.conn.b.die(d.q, d.m, "rejected")
+			ch.conn.b.discard(d.q, d.m, "rejected")
 		}
 	}
 }
 
-// settled takes note that the client no longer has the deliveries and lets
-// consumers go on that waited for room.
+// settled releases the deliveries' prefetch slots and resumes blocked consumers.
 func (ch *channel) settled(ds []delivery) []delivery {
 	for _, d := range ds {
 		d.q.unacked--
@@ -111,7 +110,7 @@ func (ch *channel) settled(ds []delivery) []delivery {
 	return ds
 }
 
-// requeue gives messages back to their places, marked as redelivered.
+// requeue returns messages to their original positions, marked as redelivered.
 func (ch *channel) requeue(ds []delivery) {
 	back := map[*queue][]*message{}
 	for _, d := range ds {
@@ -121,7 +120,7 @@ func (ch *channel) requeue(ds []delivery) {
 		switch {
 		case d.q.deleted:
 		case d.m.returns > d.q.maxReturns:
-			ch.conn.b.die(d.q, d.m, "delivery_limit")
+			ch.conn.b.discard(d.q, d.m, "delivery_limit")
 		default:
 			d.m.redelivered = true
 			back[d.q] = append(back[d.q], d.m)

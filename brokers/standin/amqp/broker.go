@@ -9,9 +9,8 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
-// broker is the state of the one vhost. One mutex guards all of it, also what
-// channels and consumers keep; nothing is written to a socket while it is held,
-// frames only go to an outbox.
+// broker is the state of the only vhost. mu also guards the state of channels and
+// consumers. Code that holds mu must write to an outbox, never to a socket.
 type broker struct {
 	methods map[wire.ID]method // constant
 	started time.Time
@@ -30,8 +29,8 @@ func newBroker() *broker {
 		alarm: alarm{changed: make(chan struct{}, 1)}}
 }
 
-// do runs one operation under the lock and brings the state to rest after it. It
-// is a loop and not a recursion because a dead letter can cause the next one.
+// do runs op under the lock, then routes the resulting dead letters and deliveries. A
+// dead letter can cause another, so do loops rather than recursing.
 func (b *broker) do(op func() error) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -40,7 +39,7 @@ func (b *broker) do(op func() error) error {
 		deaths, runnable := b.deaths, b.runnable
 		b.deaths, b.runnable = nil, nil
 		for _, d := range deaths {
-			b.bury(d)
+			b.publishDeadLetter(d)
 		}
 		for _, q := range runnable {
 			q.scheduled = false
@@ -50,7 +49,7 @@ func (b *broker) do(op func() error) error {
 	return err
 }
 
-// schedule makes do look at the queue.
+// schedule marks the queue for processing by do.
 func (b *broker) schedule(q *queue) {
 	if !q.scheduled {
 		q.scheduled = true
@@ -58,10 +57,10 @@ func (b *broker) schedule(q *queue) {
 	}
 }
 
-// now is the broker's clock in nanoseconds; it starts at 1 since 0 means never.
+// now returns the broker's clock in nanoseconds. The clock starts at 1 because 0 means never.
 func (b *broker) now() int64 { return int64(time.Since(b.started)) + 1 }
 
-// randomName is a name as rabbit_guid makes them.
+// randomName generates a name in the format of rabbit_guid.
 func randomName(prefix string) string {
 	var raw [16]byte
 	_, _ = rand.Read(raw[:]) // never fails

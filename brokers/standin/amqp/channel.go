@@ -9,8 +9,8 @@ import (
 // maxBody is RabbitMQ's default limit for a message, in octets.
 const maxBody = 128 << 20
 
-// channel is one channel of a connection. The reader of the connection alone puts
-// its commands together and closes it; all else is under the broker's lock.
+// channel is an AMQP channel. Only the connection's reader uses assembly and closing; the
+// broker's lock guards the other fields.
 type channel struct {
 	conn      *conn
 	id        uint16
@@ -19,9 +19,9 @@ type channel struct {
 	confirm   bool
 	confirmed uint64 // the number of the last publish that was confirmed
 	lastTag   uint64
-	lastQueue string // what an empty queue name means
-	prefetch  int    // of consumers to come
-	limit     int    // of the channel as a whole, 0 for none
+	lastQueue string // the default for an empty queue name
+	prefetch  int    // applies to new consumers
+	limit     int    // channel-wide prefetch; 0 for no limit
 	pending   int    // unsettled deliveries to consumers
 	unacked   ledger
 	tx        *transaction // nil before tx.select
@@ -34,7 +34,7 @@ func newChannel(c *conn, id uint16) *channel {
 
 func (ch *channel) send(m wire.Method) { ch.conn.send(ch.id, wire.Command{Method: m}) }
 
-// reply sends the answer unless the client did not want one.
+// reply sends m unless the request has no-wait set.
 func (ch *channel) reply(to *wire.Command, m wire.Method) error {
 	if !to.NoWait {
 		ch.send(m)
@@ -42,8 +42,7 @@ func (ch *channel) reply(to *wire.Command, m wire.Method) error {
 	return nil
 }
 
-// frame takes one frame for this channel; the lock is only taken when there is
-// something to do.
+// frame handles a frame, taking the lock only for a complete command or an error.
 func (ch *channel) frame(f wire.Frame) error {
 	if ch.closing {
 		return ch.end(f)
@@ -61,7 +60,7 @@ func (ch *channel) frame(f wire.Frame) error {
 			return err
 		}
 		ch.conn.logf("channel %d closed: %v", ch.id, e)
-		ch.shut() // the client has nothing any more when it hears of the end
+		ch.shut() // requeue before the client learns of the close
 		ch.closing = true
 		ch.send(e.Close(wire.ChannelClose))
 		return nil
@@ -72,14 +71,14 @@ func (ch *channel) run(m *wire.Command) error {
 	served, known := ch.conn.b.methods[m.ID]
 	switch {
 	case !known:
-		return blame(m.ID, wire.Errorf(wire.CommandInvalid, "unexpected method %d.%d", m.ID>>16, uint16(m.ID)))
+		return withCause(m.ID, wire.Errorf(wire.CommandInvalid, "unexpected method %d.%d", m.ID>>16, uint16(m.ID)))
 	case served.serve == nil:
-		return blame(m.ID, notServed(served.name))
+		return withCause(m.ID, notServed(served.name))
 	}
-	return blame(m.ID, served.serve(ch, m))
+	return withCause(m.ID, served.serve(ch, m))
 }
 
-// end throws everything away but the end of the channel.
+// end discards all frames except channel.close and channel.close-ok.
 func (ch *channel) end(f wire.Frame) error {
 	if f.Kind != wire.FrameMethod {
 		return nil
@@ -89,14 +88,14 @@ func (ch *channel) end(f wire.Frame) error {
 		switch m.ID {
 		case wire.ChannelCloseOk:
 			delete(ch.conn.channels, ch.id)
-		case wire.ChannelClose: // crossed with ours
+		case wire.ChannelClose: // both sides closed at the same time
 			ch.send(wire.Method{ID: wire.ChannelCloseOk})
 		}
 		return nil
 	})
 }
 
-// shut takes the consumers away and gives back what was not settled.
+// shut removes the consumers and requeues unacknowledged messages.
 func (ch *channel) shut() {
 	for _, c := range ch.consumers {
 		ch.conn.b.removeConsumer(c)

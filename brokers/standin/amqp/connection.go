@@ -16,14 +16,14 @@ const (
 	closeTimeout     = 3 * time.Second // for the answer to our connection.close
 )
 
-// The two marks of an outbox, in octets. One message may exceed each of them.
+// Outbox thresholds in bytes. A single message may exceed either.
 const (
-	outboxHigh  = 1 << 20 // above it no delivery is added
-	outboxLimit = 8 << 20 // above it the client's own requests have to wait
+	outboxHigh  = 1 << 20 // pauses deliveries
+	outboxLimit = 8 << 20 // pauses reading the client's requests
 )
 
-// conn is a client's connection. Two goroutines own it: the reader, which also
-// runs the client's methods, and the writer.
+// conn is a client connection, served by a reader and a writer goroutine. The reader also
+// executes the client's methods.
 type conn struct {
 	b   *broker
 	s   *Server
@@ -32,11 +32,11 @@ type conn struct {
 
 	frames  *wire.Reader
 	stage   stage
-	silence time.Duration // how long the client may say nothing, 0 for ever
+	silence time.Duration // read timeout; 0 for none
 
-	// Constant since the connection is open.
+	// These fields are constant after the handshake.
 	user         string
-	cancelNotify bool // the client wants to hear when its queue is deleted
+	cancelNotify bool // notify the client when its queue is deleted
 	channelMax   int
 	frameMax     int
 
@@ -54,8 +54,8 @@ func (c *conn) logf(format string, args ...any) {
 	c.s.Log.Printf("%s: %s", c.nc.RemoteAddr(), fmt.Sprintf(format, args...))
 }
 
-// serve returns when the connection is over and all that the client held is back in
-// its queues.
+// serve returns once the connection is closed and the client's unacknowledged messages
+// are requeued.
 func (c *conn) serve() {
 	asked := false
 	c.out.Serve(c.nc, func() {
@@ -64,8 +64,8 @@ func (c *conn) serve() {
 		c.logf("closed: %v", err)
 		asked = errors.Is(err, errDone)
 	})
-	// A socket that is closed with unread input would reset the connection and take the
-	// last frames away. A client that has asked for the end hangs up first, as with RabbitMQ.
+	// Closing a socket with unread input resets the connection and discards the last frames.
+	// A client that requested the close hangs up first, as with RabbitMQ.
 	if tcp, ok := c.nc.(*net.TCPConn); ok && !asked {
 		_ = tcp.CloseWrite()
 	}
@@ -89,7 +89,7 @@ func (c *conn) read() error {
 		case err == nil:
 		case c.stage == closing || !errors.As(err, &e):
 			return err
-		default: // the client is told, and its answer is waited for
+		default: // send connection.close and wait for close-ok
 			c.logf("error: %v", e)
 			c.shut()
 			c.send(0, wire.Command{Method: e.Close(wire.ConnectionClose)})
@@ -101,7 +101,7 @@ func (c *conn) read() error {
 	}
 }
 
-// Read is how the frame reader gets octets.
+// Read reads from the socket with the current timeout.
 func (c *conn) Read(p []byte) (int, error) {
 	if c.silence > 0 {
 		if err := c.nc.SetDeadline(time.Now().Add(c.silence)); err != nil {
@@ -111,14 +111,14 @@ func (c *conn) Read(p []byte) (int, error) {
 	return c.nc.Read(p)
 }
 
-// How a connection ends in peace.
+// Reasons for a graceful close.
 var (
 	errDone     = errors.New("by the client")
-	errAnswered = errors.New("by the server, and the client has heard of it")
+	errAnswered = errors.New("by the server, confirmed by the client")
 )
 
-// shut gives back all that the client held. RabbitMQ too does it before the client
-// can hear of the end.
+// shut releases the client's messages and exclusive queues. As on RabbitMQ, this happens
+// before the client learns of the close.
 func (c *conn) shut() {
 	_ = c.b.do(func() error {
 		for _, ch := range c.channels {
@@ -177,7 +177,7 @@ func (c *conn) frame(f wire.Frame) error {
 	return ch.frame(f)
 }
 
-// openChannel takes the first frame for a channel that is not open.
+// openChannel handles the first frame of a new channel.
 func (c *conn) openChannel(f wire.Frame) error {
 	if f.Kind != wire.FrameMethod {
 		return wire.Errorf(wire.UnexpectedFrame, "expected method frame, got non method frame instead")
@@ -187,7 +187,7 @@ func (c *conn) openChannel(f wire.Frame) error {
 	case err != nil:
 		return err
 	case m.ID != wire.ChannelOpen:
-		return blame(m.ID, wire.Errorf(wire.ChannelError, "expected 'channel.open'"))
+		return withCause(m.ID, wire.Errorf(wire.ChannelError, "expected 'channel.open'"))
 	case len(c.channels) >= c.channelMax:
 		return wire.Errorf(wire.NotAllowed, "number of channels opened (%d) has reached the negotiated channel_max (%d)", len(c.channels), c.channelMax)
 	}

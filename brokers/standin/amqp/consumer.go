@@ -37,7 +37,9 @@ func (ch *channel) consume(m *wire.Command) error {
 			return notServed(consumerCredit)
 		}
 	}
-	if held := slices.ContainsFunc(q.consumers, func(o *consumer) bool { return o.exclusive }); held || m.Exclusive && len(q.consumers) > 0 {
+	held := slices.ContainsFunc(q.consumers, func(o *consumer) bool { return o.exclusive })
+	cannotHold := m.Exclusive && len(q.consumers) > 0
+	if held || cannotHold {
 		return accessRefused("%s in exclusive use", resource("queue", q.name))
 	}
 	if m.ConsumerTag == "" {
@@ -53,7 +55,7 @@ func (ch *channel) consume(m *wire.Command) error {
 	return ch.reply(m, wire.Method{ID: wire.BasicConsumeOk, ConsumerTag: c.tag})
 }
 
-// cancel leaves what was delivered with the channel. An unknown tag is no error.
+// cancel leaves outstanding deliveries with the channel. An unknown tag is not an error.
 func (ch *channel) cancel(m *wire.Command) error {
 	if c := ch.consumers[m.ConsumerTag]; c != nil {
 		ch.conn.b.removeConsumer(c)
@@ -61,7 +63,7 @@ func (ch *channel) cancel(m *wire.Command) error {
 	return ch.reply(m, wire.Method{ID: wire.BasicCancelOk, ConsumerTag: m.ConsumerTag})
 }
 
-// removeConsumer ends a subscription; an auto-delete queue goes with its last one.
+// removeConsumer ends a subscription. An auto-delete queue is deleted with its last consumer.
 func (b *broker) removeConsumer(c *consumer) {
 	gone := func(o *consumer) bool { return o == c }
 	delete(c.ch.consumers, c.tag)
@@ -73,20 +75,20 @@ func (b *broker) removeConsumer(c *consumer) {
 		b.schedule(c.q)
 	}
 	b.renew(c.q)
-	c.parked = false // a late settlement must not bring it back
+	c.parked = false // a late ack must not reactivate the consumer
 	if c.q.autoDelete && len(c.q.consumers) == 0 {
 		b.deleteQueue(c.q)
 	}
 }
 
-// blocked says that the consumer cannot take a message now: its prefetch or
-// the channel's is used up, or its client does not read.
+// blocked reports whether the consumer or its channel has reached the prefetch limit, or
+// the client has stopped reading.
 func (c *consumer) blocked() bool {
 	return !c.noAck && c.prefetch > 0 && c.pending >= c.prefetch ||
 		c.ch.limit > 0 && c.ch.pending >= c.ch.limit || c.ch.conn.out.Full(outboxHigh, c.ch.conn.resume)
 }
 
-// unpark lets the consumers take part again; feed parks those once more that are
+// unpark reactivates the channel's consumers. The next dispatch parks consumers that are
 // still blocked.
 func (ch *channel) unpark() {
 	for _, c := range ch.consumers {
@@ -99,6 +101,6 @@ func (ch *channel) unpark() {
 }
 
 func (c *consumer) deliver(m *message) {
-	tag := c.ch.hand(delivery{q: c.q, m: m, c: c}, !c.noAck)
+	tag := c.ch.track(delivery{q: c.q, m: m, c: c}, !c.noAck)
 	c.ch.pass(m, wire.Method{ID: wire.BasicDeliver, ConsumerTag: c.tag, DeliveryTag: tag})
 }

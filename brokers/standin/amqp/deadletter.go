@@ -7,22 +7,22 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
-// death is a message that left a queue which dead letters.
+// death is a pending dead letter, named after RabbitMQ's x-death header.
 type death struct {
 	m      *message
 	q      *queue
 	reason string
 }
 
-// die drops a message, as a dead letter if the queue says so.
-func (b *broker) die(q *queue, m *message, reason string) {
+// discard drops a message, or dead-letters it if the queue has a dead-letter exchange.
+func (b *broker) discard(q *queue, m *message, reason string) {
 	if q.deadLetter && !q.deleted {
 		b.deaths = append(b.deaths, death{m, q, reason})
 	}
 }
 
-// bury publishes a dead letter; without its exchange it is gone.
-func (b *broker) bury(d death) {
+// publishDeadLetter routes a dead letter. The message is dropped if the exchange is missing.
+func (b *broker) publishDeadLetter(d death) {
 	x := b.exchanges[d.q.dlx]
 	if x == nil {
 		return
@@ -35,8 +35,7 @@ func (b *broker) bury(d death) {
 	}
 }
 
-// letter is the new message, with the death written into its headers and without
-// its own time to live.
+// letter returns a copy of the message with updated x-death headers and no expiration.
 func (d death) letter() *wire.Command {
 	old := d.m.Command
 	info := wire.Fields("count", int64(1), "reason", d.reason, "queue", d.q.name, "time", wire.Timestamp(time.Now().Unix()),
@@ -52,8 +51,8 @@ func (d death) letter() *wire.Command {
 	return c
 }
 
-// withDeath does what rabbit_dead_letter:update_x_death_header does: one entry
-// a queue and reason, the newest first, of which only the count rises.
+// withDeath mirrors rabbit_dead_letter:update_x_death_header: one entry per queue and
+// reason, newest first. A repeat only increments the count.
 func withDeath(headers, info wire.Table) wire.Table {
 	v, known := headers.Get("x-death")
 	if !known {
@@ -76,7 +75,7 @@ func withDeath(headers, info wire.Table) wire.Table {
 	return headers.With("x-death", append(wire.Array{entry}, rest...))
 }
 
-// deaths reads an x-death header; what a client has put there instead is left out.
+// deaths parses an x-death header and skips malformed values from clients.
 func deaths(header any) []wire.Table {
 	var all []wire.Table
 	list, _ := header.(wire.Array)
@@ -98,8 +97,8 @@ func sameDeath(a, b wire.Table) bool {
 	return true
 }
 
-// isCycle says that the message was in the queue before and came round without
-// any client rejecting it: it would go round for ever.
+// isCycle reports whether the message is returning to a queue with no rejection in
+// between, and so would loop forever.
 func isCycle(queue string, headers wire.Table) bool {
 	v, _ := headers.Get("x-death")
 	for _, d := range deaths(v) {

@@ -6,8 +6,8 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
-// blame notes the method that failed.
-func blame(m wire.ID, err error) error {
+// withCause records the failed method in an AMQP error.
+func withCause(m wire.ID, err error) error {
 	var e *wire.Error
 	if errors.As(err, &e) && e.Cause == 0 {
 		e.Cause = m

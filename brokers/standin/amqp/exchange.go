@@ -23,7 +23,7 @@ type binding struct {
 	args wire.Table // sorted by name
 }
 
-// predeclared are the exchanges that every vhost has.
+// predeclared returns the exchanges that every vhost has.
 func predeclared() map[string]*exchange {
 	all := map[string]*exchange{"": {kind: "direct", durable: true}}
 	for _, kind := range []string{"direct", "fanout", "topic", "headers"} {
@@ -44,7 +44,7 @@ func (b *broker) lookupExchange(name string) (*exchange, error) {
 	return x, nil
 }
 
-// newBinding is what queue.bind and queue.unbind name.
+// newBinding returns the binding named by queue.bind or queue.unbind.
 func newBinding(q *queue, m *wire.Command) binding {
 	slices.SortStableFunc(m.Arguments, func(a, b wire.Field) int { return strings.Compare(a.Name, b.Name) })
 	return binding{q, m.RoutingKey, m.Arguments}
@@ -54,12 +54,13 @@ func (bd binding) same(o binding) bool {
 	return bd.q == o.q && bd.key == o.key && reflect.DeepEqual(bd.args, o.args)
 }
 
-// unbind removes the bindings that gone picks; an auto-delete exchange goes with
-// its last one.
+// unbind removes the bindings that match gone. An auto-delete exchange is deleted with
+// its last binding.
 func (b *broker) unbind(x *exchange, gone func(binding) bool) {
 	before := len(x.bindings)
 	x.bindings = slices.DeleteFunc(x.bindings, gone)
-	if x.autoDelete && before > 0 && len(x.bindings) == 0 {
+	lastRemoved := before > 0 && len(x.bindings) == 0
+	if x.autoDelete && lastRemoved {
 		delete(b.exchanges, x.name)
 	}
 }
@@ -91,18 +92,18 @@ func words(key string) []string {
 	return strings.Split(key, ".")
 }
 
-// topicMatch matches in time proportional to the two lengths multiplied, so
-// that a pattern full of # cannot hold up the broker: it goes back to the
-// last # only, as shell patterns do with a star.
+// topicMatch runs in O(len(pattern) * len(key)), so a pattern full of # cannot stall the
+// broker. Like a shell glob, the match backtracks only to the last #.
 func topicMatch(pattern, key []string) bool {
 	p, k := 0, 0
 	hash, from := -1, 0
 	for k < len(key) {
+		wordMatches := p < len(pattern) && (pattern[p] == "*" || pattern[p] == key[k])
 		switch {
 		case p < len(pattern) && pattern[p] == "#":
 			hash, from = p, k
 			p++
-		case p < len(pattern) && (pattern[p] == "*" || pattern[p] == key[k]):
+		case wordMatches:
 			p++
 			k++
 		case hash >= 0:

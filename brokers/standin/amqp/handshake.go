@@ -11,13 +11,13 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
-// What is offered to a client, as RabbitMQ does by default.
+// RabbitMQ's default tuning values.
 const (
 	maxChannels      = 2047
 	heartbeatSeconds = 60
 )
 
-// stage is how far a connection is; it only goes forward.
+// stage is a connection's lifecycle state, which only advances.
 type stage int
 
 const (
@@ -28,7 +28,7 @@ const (
 	closing               // we sent connection.close and wait for the answer
 )
 
-// greet checks what the client says first and answers with connection.start.
+// greet checks the protocol header and responds with connection.start.
 func (c *conn) greet() error {
 	hello, err := c.frames.Greeting()
 	if err != nil {
@@ -39,13 +39,13 @@ func (c *conn) greet() error {
 		return errors.New("not AMQP 0-9-1")
 	}
 	c.send(0, wire.Command{Method: wire.Method{ID: wire.ConnectionStart, VersionMinor: 9, Mechanisms: []byte("PLAIN AMQPLAIN"), Locales: []byte("en_US"),
-		Properties: wire.Fields("product", "mqlab embedded", "version", standin.Version, "information", "a stand-in for labs, not a RabbitMQ node",
+		Properties: wire.Fields("product", "mqlab embedded", "version", standin.Version, "information", "a simulated broker for labs, not a RabbitMQ node",
 			"capabilities", wire.Fields("publisher_confirms", true, "basic.nack", true, "consumer_cancel_notify", true,
 				"authentication_failure_close", true, "per_consumer_qos", true))}})
 	return nil
 }
 
-// method takes a method on channel 0.
+// method handles a method on channel 0.
 func (c *conn) method(payload []byte) error {
 	m, err := wire.ParseMethod(payload)
 	switch {
@@ -55,7 +55,7 @@ func (c *conn) method(payload []byte) error {
 		return nil
 	case err != nil:
 		return err
-	case m.ID == wire.ConnectionClose && c.stage >= opening: // all is given back before the answer
+	case m.ID == wire.ConnectionClose && c.stage >= opening: // requeue before responding
 		c.shut()
 		c.send(0, wire.Command{Method: wire.Method{ID: wire.ConnectionCloseOk}})
 		return errDone
@@ -72,7 +72,7 @@ func (c *conn) method(payload []byte) error {
 	default:
 		err = wire.Errorf(wire.ChannelError, "unexpected method in this state of the connection")
 	}
-	return blame(m.ID, err)
+	return withCause(m.ID, err)
 }
 
 // credentials returns the login in a connection.start-ok.
@@ -89,7 +89,8 @@ func credentials(m *wire.Method) (user, password string, err error) {
 		wrapped, err := wire.ParseMethod(slices.Concat(b, m.Response, make([]byte, 6)))
 		user, hasUser := wrapped.Properties.Text("LOGIN")
 		password, hasPassword := wrapped.Properties.Text("PASSWORD")
-		if err == nil && hasUser && hasPassword {
+		complete := hasUser && hasPassword
+		if err == nil && complete {
 			return user, password, nil
 		}
 	default:
@@ -110,7 +111,7 @@ func (c *conn) login(m *wire.Method) error {
 	case c.s.allowed(user, password):
 	case capabilities.Flag("authentication_failure_close"):
 		return wire.Errorf(wire.AccessRefused, "Login was refused using authentication mechanism %s. For details see the broker logfile.", m.Mechanism)
-	default: // who does not say that it understands is cut
+	default: // clients without that capability are just disconnected
 		return errors.New("login refused")
 	}
 	c.stage = tuning
@@ -126,7 +127,7 @@ func (c *conn) tune(m *wire.Method) error {
 		return wire.Errorf(wire.NotAllowed, "negotiated channel_max = %d is not from 1 to %d", m.ChannelMax, maxChannels)
 	}
 	c.frameMax, c.frames.Max, c.channelMax = int(m.FrameMax), int(m.FrameMax), int(m.ChannelMax)
-	c.silence = time.Duration(m.Heartbeat) * time.Second * 9 / 4 // two intervals, and some patience
+	c.silence = time.Duration(m.Heartbeat) * time.Second * 9 / 4 // two intervals plus a margin
 	if m.Heartbeat > 0 {
 		c.beat(time.Duration(m.Heartbeat) * time.Second / 2)
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// delivery is a message that a client has and has not settled.
+// delivery is a message that a client has not yet acked or nacked.
 type delivery struct {
 	tag uint64
 	q   *queue
@@ -13,16 +13,16 @@ type delivery struct {
 	c   *consumer // nil after basic.get
 }
 
-// ledger is the unsettled deliveries of a channel in order of their tags.
+// ledger holds a channel's outstanding deliveries, sorted by tag.
 type ledger []delivery
 
-// take removes the delivery of that tag, which must be there; nil: it is not.
+// take removes and returns the delivery with the tag, or returns nil for an unknown tag.
 func (l *ledger) take(tag uint64) []delivery {
 	i, ok := slices.BinarySearchFunc(*l, tag, func(d delivery, tag uint64) int { return cmp.Compare(d.tag, tag) })
 	switch {
 	case !ok:
 		return nil
-	case i == 0: // mostly: then nothing has to move
+	case i == 0: // the common case needs no shifting
 		return l.first(1)
 	}
 	d := (*l)[i]
@@ -30,7 +30,7 @@ func (l *ledger) take(tag uint64) []delivery {
 	return []delivery{d}
 }
 
-// through removes all up to that tag.
+// through removes and returns the deliveries up to and including tag.
 func (l *ledger) through(tag uint64) []delivery {
 	n := 0
 	for n < len(*l) && (*l)[n].tag <= tag {
@@ -41,7 +41,7 @@ func (l *ledger) through(tag uint64) []delivery {
 
 func (l *ledger) first(n int) []delivery {
 	out := slices.Clone((*l)[:n])
-	clear((*l)[:n]) // the array lives on until it is full
+	clear((*l)[:n]) // drop the backing array's references
 	*l = (*l)[n:]
 	return out
 }

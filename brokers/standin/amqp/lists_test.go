@@ -8,8 +8,7 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
-// TestReadyList compares it with a sorted slice under random pushes, pops and
-// returns.
+// TestReadyList compares readyList with a sorted slice under random pushes, pops and requeues.
 func TestReadyList(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(1, 2))
 	var r readyList
@@ -46,7 +45,7 @@ func TestReadyList(t *testing.T) {
 	}
 }
 
-// TestLedger compares it with a map, tags with gaps.
+// TestLedger compares ledger with a map, using non-consecutive tags.
 func TestLedger(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(3, 4))
 	var l ledger
@@ -81,13 +80,13 @@ func TestLedger(t *testing.T) {
 	}
 }
 
-// TestDeepQueue: settling must not cost more because a queue is deep.
+// The cost of an ack or nack must not grow with the queue's depth.
 func TestDeepQueue(t *testing.T) {
 	var r readyList
 	for i := range 200_000 {
 		r.push(&message{seq: uint64(i), Command: &wire.Command{}})
 	}
-	for range 200_000 { // a nack a message: quadratic if each moved the queue
+	for range 200_000 { // quadratic if each nack shifted the queue
 		r.putBack(r.pop())
 	}
 	if r.len() != 200_000 || r.first().seq != 0 {

@@ -42,11 +42,11 @@ func TestTopicMatch(t *testing.T) {
 	}
 }
 
-// TestTopicMatchIsBounded would not end if each # were tried at each place.
+// TestTopicMatchIsBounded would hang if the match backtracked to every #.
 func TestTopicMatchIsBounded(t *testing.T) {
 	pattern := words(strings.Repeat("#.a.", 60) + "b")
 	key := words(strings.Repeat("a.", 127) + "c")
 	if topicMatch(pattern, key) {
-		t.Error("matches")
+		t.Error("unexpected match")
 	}
 }

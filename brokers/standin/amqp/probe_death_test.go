@@ -20,7 +20,7 @@ func deathSections() []section {
 	}
 }
 
-// deaths writes down the headers that dead lettering leaves.
+// deaths records the x-death headers.
 func (p *probe) deaths(h amqp.Table) {
 	all, _ := h["x-death"].([]any)
 	for _, x := range all {
@@ -39,7 +39,7 @@ func bare(v any) string {
 	return strings.ReplaceAll(fmt.Sprintf("%q", v), prefix, "")
 }
 
-// graveyard is an exchange with the queue for dead letters.
+// graveyard declares a dead-letter exchange and queue.
 func (p *probe) graveyard() amqp.Table {
 	p.must(p.ch.ExchangeDeclare(name("dlx"), "direct", true, false, false, false, nil))
 	p.queue("dlq", nil)
@@ -109,7 +109,7 @@ func expired(p *probe) {
 	p.publish("", name("ttl"), "short", func(m *amqp.Publishing) { m.Expiration = "1" })
 	p.publish("", name("ttl"), "other", func(m *amqp.Publishing) { m.Expiration = "600000" })
 	p.counts("only the head expires", "ttl", 3, 0)
-	d, _, err := p.ch.Get(name("ttl"), true) // what is left depends on whether the second one's time is over
+	d, _, err := p.ch.Get(name("ttl"), true) // the remaining count depends on whether the second message has expired
 	p.must(err)
 	p.say("  then %s", d.MessageId)
 	p.deaths(p.get("dlq", true).Headers)
@@ -162,7 +162,7 @@ func limited(p *probe) {
 func circle(p *probe) {
 	p.queue("cycle", amqp.Table{"x-message-ttl": int32(1), "x-dead-letter-exchange": "", "x-dead-letter-routing-key": name("cycle")})
 	p.publish("", name("cycle"), "round", nil)
-	p.counts("dropped when nobody rejects", "cycle", 0, 0)
+	p.counts("dropped without a rejection", "cycle", 0, 0)
 	p.queue("cycle", amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": name("cycle")})
 	p.publish("", name("cycle"), "round", nil)
 	p.must(p.get("cycle", false).Reject(false))

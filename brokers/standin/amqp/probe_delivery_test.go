@@ -10,9 +10,9 @@ import (
 
 func deliverySections() []section {
 	return []section{
-		{"what the server says it can do", capabilities},
+		{"server capabilities", capabilities},
 		{"confirms and mandatory", confirms},
-		{"prefetch, the next one comes with the ack", prefetch},
+		{"prefetch, the next delivery follows the ack", prefetch},
 		{"connection closed, connection cut, channel closed", redelivery},
 		{"consumer cancelled only", cancelOnly},
 		{"nack, reject, multiple, tag 0", nacks},
@@ -147,7 +147,7 @@ func nacks(p *probe) {
 	d := p.next(ds)
 	third := p.next(ds)
 	p.must(d.Reject(true))
-	p.say("the middle one given back")
+	p.say("the middle message requeued")
 	d = p.next(ds)
 	p.must(d.Ack(false))
 	p.next(ds)
@@ -280,7 +280,7 @@ func lifetimes(p *probe) {
 	p.must(ch.Confirm(false))
 	sent, err := ch.PublishWithDeferredConfirm("", name("excl"), false, false, amqp.Publishing{})
 	p.must(err)
-	sent.Wait() // without it the message may still be on its way to the queue
+	sent.Wait() // otherwise the message may not be enqueued yet
 	q, err = ch.QueueDeclare(name("excl"), true, false, true, false, nil)
 	p.say("exclusive, declared again by its owner: %v %v", q.Messages, err)
 	for _, try := range []struct {
@@ -343,8 +343,7 @@ func tenThousand(p *probe) {
 	p.counts("consumed", "many", 0, 1)
 }
 
-// take consumes messages that must come in order, acknowledging every fiftieth
-// with all before it.
+// take consumes messages in order and acks them in batches of fifty.
 func (p *probe) take(ds <-chan amqp.Delivery, from, n int) string {
 	p.t.Helper()
 	redelivered, wrong := 0, 0

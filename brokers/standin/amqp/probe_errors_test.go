@@ -21,8 +21,7 @@ func errorSections() []section {
 	}
 }
 
-// fault returns the error of f, or the one with which the channel is closed
-// soon after.
+// fault returns the error of f, or the channel error that follows.
 func (p *probe) fault(ch *amqp.Channel, f func() error) string {
 	p.t.Helper()
 	closed := ch.NotifyClose(make(chan *amqp.Error, 1))
@@ -37,15 +36,15 @@ func (p *probe) fault(ch *amqp.Channel, f func() error) string {
 	}
 }
 
-// failing writes down with what a channel is closed.
+// failing records the error that closes a channel.
 func (p *probe) failing(what string, f func(*amqp.Channel) error) {
 	p.t.Helper()
-	c, ch := p.client() // of its own, which an error may end
+	c, ch := p.client() // a separate connection, which the error may close
 	defer func() { _ = c.Close() }()
 	p.say("%s: %s", what, p.fault(ch, func() error { return f(ch) }))
 }
 
-// declaring declares the queue "args" afresh or again.
+// declaring declares or redeclares the queue "args".
 func declaring(durable, autoDelete, exclusive bool, args amqp.Table) func(*amqp.Channel) error {
 	return func(ch *amqp.Channel) error {
 		return second(ch.QueueDeclare(name("args"), durable, autoDelete, exclusive, false, args))
@@ -149,7 +148,7 @@ func queueUse(p *probe) {
 	defer func() { _ = c.Close() }()
 	_, err := ch.Consume(name("a"), "c3", false, true, false, false, nil)
 	p.must(err)
-	p.failing("consume beside an exclusive one", func(ch *amqp.Channel) error {
+	p.failing("consume beside an exclusive consumer", func(ch *amqp.Channel) error {
 		return second(ch.Consume(name("a"), "c4", false, false, false, false, nil))
 	})
 	p.must(ch.Cancel("c3", false))
@@ -180,8 +179,8 @@ func exchangeErrors(p *probe) {
 	p.failing("passive", func(ch *amqp.Channel) error {
 		return ch.ExchangeDeclarePassive(name("nope"), "direct", true, false, false, false, nil)
 	})
-	p.failing("delete a predeclared one", func(ch *amqp.Channel) error { return ch.ExchangeDelete("amq.fanout", false, false) })
-	p.failing("delete the default one", func(ch *amqp.Channel) error { return ch.ExchangeDelete("", false, false) })
+	p.failing("delete a predeclared exchange", func(ch *amqp.Channel) error { return ch.ExchangeDelete("amq.fanout", false, false) })
+	p.failing("delete the default exchange", func(ch *amqp.Channel) error { return ch.ExchangeDelete("", false, false) })
 }
 
 func publishErrors(p *probe) {
@@ -214,7 +213,7 @@ func settleErrors(p *probe) {
 		{"nack", func(ch *amqp.Channel) error { return ch.Nack(99, false, true) }},
 		{"reject", func(ch *amqp.Channel) error { return ch.Reject(99, true) }},
 		{"acked twice", func(ch *amqp.Channel) error { return first(ch.Ack(1, false), ch.Ack(1, false)) }},
-		{"multiple up to one that is settled", func(ch *amqp.Channel) error { return first(ch.Ack(2, false), ch.Ack(2, true)) }},
+		{"multiple up to an acked tag", func(ch *amqp.Channel) error { return first(ch.Ack(2, false), ch.Ack(2, true)) }},
 	} {
 		ch := p.channel(p.c)
 		for range 2 {
@@ -223,11 +222,11 @@ func settleErrors(p *probe) {
 		}
 		p.say("%s: %s", try.what, p.fault(ch, func() error { return try.f(ch) }))
 	}
-	p.counts("what was not settled is back", "a", 1, 0)
+	p.counts("unacked messages are requeued", "a", 1, 0)
 	p.get("a", true)
 }
 
-// first is the first error of several.
+// first returns the first non-nil error.
 func first(errs ...error) error {
 	for _, err := range errs {
 		if err != nil {

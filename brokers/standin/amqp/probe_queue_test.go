@@ -10,10 +10,10 @@ func queueSections() []section {
 	return []section{
 		{"dead letters keep their key", keptKeys},
 		{"dead letters come round", roundTrip},
-		{"a quorum queue counts what comes back", deliveryLimit},
+		{"a quorum queue counts requeues", deliveryLimit},
 		{"quorum queues: declare", quorumErrors},
 		{"one consumer at a time", singleActive},
-		{"a queue that nobody uses", unused},
+		{"an unused queue", unused},
 	}
 }
 
@@ -27,7 +27,7 @@ func keptKeys(p *probe) {
 	p.deaths(p.get("dlq", true).Headers)
 }
 
-// roundTrip shows the order of the deaths.
+// roundTrip records the order of x-death entries.
 func roundTrip(p *probe) {
 	stations := []string{"work", "retry", "dlq"}
 	for i, q := range stations {
@@ -97,8 +97,8 @@ func singleActive(p *probe) {
 	p.counts("settled", "a", 0, 1)
 }
 
-// unused looks at exchanges that go with their last binding: to look at the queue
-// itself would be to use it.
+// unused detects queue expiry through auto-delete exchanges, because inspecting a queue
+// would renew it.
 func unused(p *probe) {
 	expiring := func(q, exchange string, after int32) {
 		p.queue(q, amqp.Table{"x-expires": after})
@@ -122,5 +122,5 @@ func unused(p *probe) {
 	p.fill("a", 1)
 	p.must(p.next(ds).Ack(false))
 	p.must(ch.Cancel("c1", false))
-	p.say("and with its consumer the other one: %s", reason(p.ch.ExchangeDeclarePassive(name("gone"), "fanout", false, true, false, false, nil)))
+	p.say("and the other queue after its consumer: %s", reason(p.ch.ExchangeDeclarePassive(name("gone"), "fanout", false, true, false, false, nil)))
 }

@@ -117,7 +117,7 @@ func bindings(p *probe) {
 	p.must(p.ch.QueueUnbind(name("a"), "k", name("direct"), nil))
 	p.publish(name("direct"), "k", "d3", nil)
 	p.say("direct: a=%s b=%s", p.drain("a"), p.drain("b"))
-	p.say("unbinding what is not bound: %v", p.ch.QueueUnbind(name("a"), "k", name("direct"), nil))
+	p.say("unbind without a binding: %v", p.ch.QueueUnbind(name("a"), "k", name("direct"), nil))
 	p.say("or not there: %v %v", p.ch.QueueUnbind(name("nope"), "k", name("direct"), nil), p.ch.QueueUnbind(name("a"), "k", name("nope"), nil))
 	p.must(p.ch.QueueBind(name("a"), "k", name("direct"), false, amqp.Table{"x": "1"}))
 	p.must(p.ch.QueueUnbind(name("a"), "k", name("direct"), amqp.Table{"x": "2"}))
@@ -143,12 +143,12 @@ func exchanges(p *probe) {
 	p.must(p.ch.QueueBind(name("bound"), "k", name("gone"), false, nil))
 	p.failing("delete if-unused with a binding", func(ch *amqp.Channel) error { return ch.ExchangeDelete(name("gone"), true, false) })
 	p.must(p.ch.ExchangeDelete(name("gone"), false, false))
-	p.failing("publish to it when it is deleted", func(ch *amqp.Channel) error {
+	p.failing("publish to the deleted exchange", func(ch *amqp.Channel) error {
 		return ch.Publish(name("gone"), "k", false, false, amqp.Publishing{})
 	})
 	p.say("deleted again: %v", p.ch.ExchangeDelete(name("gone"), false, false))
 	p.must(p.ch.ExchangeDeclare(name("internal"), "direct", false, false, true, false, nil))
-	p.failing("publish to an internal one", func(ch *amqp.Channel) error {
+	p.failing("publish to an internal exchange", func(ch *amqp.Channel) error {
 		return ch.Publish(name("internal"), "k", false, false, amqp.Publishing{})
 	})
 }

@@ -22,25 +22,24 @@ import (
 	embedded "github.com/mqlab/mqlab/brokers/standin/amqp"
 )
 
-// golden is what RabbitMQ says.
+// golden is the transcript of a real RabbitMQ.
 const golden = "probe.txt"
 
 var update = flag.Bool("update", false, "write the real broker's transcript to "+golden)
 
-// instead is what this server says otherwise.
+// instead lists where this server's texts differ from golden.
 func instead() []string {
 	return []string{
 		"x-match: 406 PRECONDITION_FAILED - Invalid x-match field value <<\"some\">>; expected all, any, all-with-x, or any-with-x",
-		"x-match: 540 NOT_IMPLEMENTED - headers exchange is not served by mqlab embedded",
+		"x-match: 540 NOT_IMPLEMENTED - headers exchange is not supported by mqlab's simulated broker",
 		"x-match of another type: 406 PRECONDITION_FAILED - Invalid x-match field type signedint (value 1); expected longstr",
-		"x-match of another type: 540 NOT_IMPLEMENTED - headers exchange is not served by mqlab embedded",
+		"x-match of another type: 540 NOT_IMPLEMENTED - headers exchange is not supported by mqlab's simulated broker",
 		"recover without requeue: 540 NOT_IMPLEMENTED - requeue=false",
-		"recover without requeue: 540 NOT_IMPLEMENTED - basic.recover is not served by mqlab embedded",
+		"recover without requeue: 540 NOT_IMPLEMENTED - basic.recover is not supported by mqlab's simulated broker",
 	}
 }
 
-// TestProbe compares what a client sees on this server with the transcript of a
-// real RabbitMQ.
+// TestProbe compares this server's transcript with that of a real RabbitMQ.
 func TestProbe(t *testing.T) {
 	s, err := embedded.Open(t.Context(), standin.Options{})
 	if err != nil {
@@ -61,7 +60,7 @@ func TestProbeOnRealBroker(t *testing.T) {
 	brokertest.Compare(t, golden, got)
 }
 
-// probe is one run. It writes down what a client sees, never how long it took.
+// probe records a client's observations, without timings.
 type probe struct {
 	t   *testing.T
 	url string
@@ -70,14 +69,14 @@ type probe struct {
 	ch  *amqp.Channel // in confirm mode
 }
 
-// bound is how long a thing may take that is sure to happen.
+// bound is the timeout for expected events.
 const bound = 15 * time.Second
 
 const prefix = "mqlab-probe."
 
 func name(s string) string { return prefix + s }
 
-// runProbe leaves out the sections about something that is not served.
+// runProbe skips sections about unsupported features.
 func runProbe(t *testing.T, url string, notServed []string) string {
 	p := &probe{t: t, url: url}
 	p.c = p.dial(amqp.Config{})
@@ -102,7 +101,7 @@ type section struct {
 	run   func(*probe)
 }
 
-// features names what a section is all about, if a server may lack it.
+// features names the optional feature that a section needs.
 func features() map[string]string {
 	return map[string]string{"headers": "headers exchange", "CC and BCC": "CC and BCC headers", "recover": "basic.recover"}
 }
@@ -115,10 +114,10 @@ func sections() []section {
 	return all
 }
 
-// clean removes what a probe leaves or a broken one left.
+// clean removes the leftovers of this probe or an earlier failed probe.
 func (p *probe) clean() {
 	for _, q := range append(queueNames(), patternNames()...) {
-		_, _ = p.ch.QueueDelete(name(q), false, false, false) // one that is not there is no error
+		_, _ = p.ch.QueueDelete(name(q), false, false, false) // the queue may be missing
 	}
 	for _, x := range exchangeNames() {
 		_ = p.ch.ExchangeDelete(name(x), false, false)
@@ -159,7 +158,7 @@ func (p *probe) channel(c *amqp.Connection) *amqp.Channel {
 	return ch
 }
 
-// client is a connection of its own with a channel.
+// client opens a separate connection and channel.
 func (p *probe) client() (*amqp.Connection, *amqp.Channel) {
 	p.t.Helper()
 	c := p.dial(amqp.Config{})
@@ -211,7 +210,7 @@ func (p *probe) consume(ch *amqp.Channel, q, tag string) <-chan amqp.Delivery {
 	return ds
 }
 
-// next writes down the next delivery.
+// next records the next delivery.
 func (p *probe) next(ds <-chan amqp.Delivery) amqp.Delivery {
 	p.t.Helper()
 	select {
@@ -229,7 +228,7 @@ func (p *probe) next(ds <-chan amqp.Delivery) amqp.Delivery {
 	}
 }
 
-// counts polls until the queue has the two figures and writes down the last ones.
+// counts polls until the queue has the two expected counts and records the last values.
 func (p *probe) counts(label, q string, ready, consumers int) {
 	p.t.Helper()
 	end := time.Now().Add(bound)
@@ -244,7 +243,7 @@ func (p *probe) counts(label, q string, ready, consumers int) {
 	}
 }
 
-// get polls until there is a message and writes it down.
+// get polls for a message and records it.
 func (p *probe) get(q string, autoAck bool) amqp.Delivery {
 	p.t.Helper()
 	end := time.Now().Add(bound)
@@ -263,7 +262,7 @@ func (p *probe) get(q string, autoAck bool) amqp.Delivery {
 	}
 }
 
-// reason words an error of the client.
+// reason formats a client error.
 func reason(err error) string {
 	var ae *amqp.Error
 	if errors.As(err, &ae) {

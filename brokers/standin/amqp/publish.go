@@ -8,11 +8,11 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
-// replyQueue is what RabbitMQ's clients use to get an answer without a queue.
+// replyQueue is the pseudo-queue of RabbitMQ's direct reply-to.
 const replyQueue = "amq.rabbitmq.reply-to"
 
-// publish routes a message. The order of the checks, and return before confirm,
-// are rabbit_channel's.
+// publish routes a message. As in rabbit_channel, the checks run in this order and a
+// return precedes the confirm.
 func (ch *channel) publish(m *wire.Command) error {
 	if m.Immediate {
 		return wire.Errorf(wire.NotImplemented, "immediate=true")
@@ -54,7 +54,7 @@ func (ch *channel) store(m *wire.Command, queues []*queue, ttl int64) {
 	}
 }
 
-// check returns the message's own time to live in milliseconds, -1 for none.
+// check validates the properties and returns the message's TTL in milliseconds, or -1 for none.
 func (ch *channel) check(p *wire.Properties) (ttl int64, err error) {
 	for _, name := range []string{"CC", "BCC"} {
 		if _, ok := p.Headers.Get(name); ok {
@@ -78,7 +78,7 @@ func (ch *channel) check(p *wire.Properties) (ttl int64, err error) {
 	return ttl, nil
 }
 
-// parseExpiration words the problem as RabbitMQ prints it.
+// parseExpiration returns the TTL, or RabbitMQ's error text.
 func parseExpiration(s string) (int64, string) {
 	rest := strings.TrimLeft(strings.TrimPrefix(s, "-"), "0123456789")
 	n, err := strconv.ParseInt(strings.TrimSuffix(s, rest), 10, 64)

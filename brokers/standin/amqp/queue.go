@@ -7,7 +7,7 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
-// queue is a classic queue, or a quorum queue of one member.
+// queue is a classic queue or a single-member quorum queue.
 type queue struct {
 	name       string
 	durable    bool
@@ -15,25 +15,25 @@ type queue struct {
 	owner      *conn // of an exclusive queue
 	args       wire.Table
 
-	// What the arguments say.
+	// Parsed from args.
 	kind       string // classic or quorum
-	single     bool   // one consumer at a time
-	idle       int64  // how long it may go unused, in milliseconds, -1 for ever
+	single     bool   // x-single-active-consumer
+	idle       int64  // x-expires in milliseconds; -1 for never
 	ttl        int64  // of a message, in milliseconds, -1 for none
-	maxReturns int64  // how often a quorum queue takes a message back
+	maxReturns int64  // x-delivery-limit of a quorum queue
 	maxLength  int64
 	maxBytes   int64
 	deadLetter bool
 	dlx, dlk   string // without dlk dead letters keep their routing key
 	keepKey    bool
 
-	ready     readyList
-	unacked   int
-	consumers []*consumer // all of them, oldest first
-	active    []*consumer // those that are not parked, in turn
-	scheduled bool
-	deleted   bool
-	givenUp   int64 // when an unused one expires, on the broker's clock
+	ready        readyList
+	unacked      int
+	consumers    []*consumer // oldest first
+	active       []*consumer // unparked consumers in round-robin order
+	scheduled    bool
+	deleted      bool
+	idleDeadline int64 // when the queue expires if unused, on the broker's clock
 }
 
 func newQueue(m *wire.Command) *queue {
@@ -56,7 +56,7 @@ func newQueue(m *wire.Command) *queue {
 	return q
 }
 
-// nameQueue: an empty name is the queue that this channel declared last.
+// nameQueue replaces an empty name with the channel's last declared queue.
 func (ch *channel) nameQueue(m *wire.Command) error {
 	if m.Queue == "" {
 		m.Queue = ch.lastQueue
@@ -104,8 +104,8 @@ func (ch *channel) queueDeclare(m *wire.Command) error {
 	return ch.reply(m, wire.Method{ID: wire.QueueDeclareOk, Queue: q.name, MessageCount: uint32(q.ready.len()), ConsumerCount: uint32(len(q.consumers))})
 }
 
-// create makes the queue unless there is an equivalent one; the owner must be the
-// same, also none.
+// create creates the queue or checks that the existing queue is equivalent, including its
+// exclusive owner.
 func (ch *channel) create(m *wire.Command) error {
 	b := ch.conn.b
 	if m.Queue == "" {
@@ -134,7 +134,9 @@ func (ch *channel) create(m *wire.Command) error {
 			return preconditionFailed("invalid property '%s' for %s", f.name, r)
 		}
 	}
-	if x := b.exchanges[want.dlx]; want.deadLetter && x != nil && x.kind == "headers" {
+	x := b.exchanges[want.dlx]
+	isHeaders := x != nil && x.kind == "headers"
+	if want.deadLetter && isHeaders {
 		return notServed(headersExchange)
 	}
 	b.queues[m.Queue] = want
@@ -152,7 +154,7 @@ func (ch *channel) queuePurge(m *wire.Command) error {
 	return ch.reply(m, wire.Method{ID: wire.QueuePurgeOk, MessageCount: uint32(n)})
 }
 
-// queueDelete of a queue that is not there is done already.
+// queueDelete succeeds for a missing queue.
 func (ch *channel) queueDelete(m *wire.Command) error {
 	if err := ch.nameQueue(m); err != nil {
 		return err
@@ -175,8 +177,8 @@ func (ch *channel) queueDelete(m *wire.Command) error {
 	return ch.reply(m, wire.Method{ID: wire.QueueDeleteOk, MessageCount: uint32(n)})
 }
 
-// deleteQueue removes the queue and tells its consumers. Messages that clients
-// still hold vanish with it: their acknowledgement is accepted.
+// deleteQueue removes the queue and notifies its consumers. Outstanding deliveries are
+// dropped, but their acks are still accepted.
 func (b *broker) deleteQueue(q *queue) {
 	delete(b.queues, q.name)
 	q.deleted, q.ready = true, readyList{}
@@ -192,12 +194,13 @@ func (b *broker) deleteQueue(q *queue) {
 	q.consumers, q.active = nil, nil
 }
 
-// enqueue puts a message at the end. A consumer that has room gets it before
-// its time to live is looked at, so that a ttl of 0 means "now or never".
+// enqueue appends a message. Delivery is attempted before the TTL check, so a TTL of 0
+// means "now or never".
 func (b *broker) enqueue(q *queue, m message, ttl int64) {
 	b.seq++
 	m.seq = b.seq
-	if q.ttl >= 0 && (ttl < 0 || q.ttl < ttl) {
+	queueTTLApplies := q.ttl >= 0 && (ttl < 0 || q.ttl < ttl)
+	if queueTTLApplies {
 		ttl = q.ttl
 	}
 	if ttl >= 0 {
@@ -208,17 +211,16 @@ func (b *broker) enqueue(q *queue, m message, ttl int64) {
 	b.run(q)
 }
 
-// run brings a queue to rest after something has changed.
+// run enforces the queue's limits and delivers ready messages.
 func (b *broker) run(q *queue) {
 	for int64(q.ready.len()) > q.maxLength || q.ready.bytes > q.maxBytes {
-		b.die(q, q.ready.pop(), "maxlen")
+		b.discard(q, q.ready.pop(), "maxlen")
 	}
 	b.dropExpired(q)
 	b.feed(q)
 }
 
-// feed delivers in turn, as rabbit_queue_consumers does: the one that got a
-// message goes to the end, one without room is parked until it has some.
+// feed delivers round-robin, like rabbit_queue_consumers, and parks blocked consumers.
 func (b *broker) feed(q *queue) {
 	for q.ready.len() > 0 && len(q.active) > 0 {
 		c := q.active[0]
@@ -228,18 +230,18 @@ func (b *broker) feed(q *queue) {
 		}
 		q.active = append(q.active, c)
 		c.deliver(q.ready.pop())
-		b.dropExpired(q) // the next one may have expired behind a longer living one
+		b.dropExpired(q) // the new head may already have expired
 	}
 }
 
-// dropExpired looks at the head only, as RabbitMQ does, and sets the alarm for
-// the next one.
+// dropExpired checks only the head of the queue, as RabbitMQ does, and sets the alarm for
+// the next expiry.
 func (b *broker) dropExpired(q *queue) {
 	for q.ready.len() > 0 && q.ready.first().expires != 0 {
 		if at := q.ready.first().expires; at > b.now() {
 			b.wakeAt(at)
 			return
 		}
-		b.die(q, q.ready.pop(), "expired")
+		b.discard(q, q.ready.pop(), "expired")
 	}
 }

@@ -12,7 +12,7 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
-// rawClient speaks AMQP octet by octet, also wrongly.
+// rawClient sends raw AMQP, including malformed frames.
 type rawClient struct {
 	t      *testing.T
 	nc     net.Conn
@@ -31,7 +31,7 @@ func openServer(t *testing.T) *Server {
 	return s
 }
 
-// connect does not say a word yet.
+// connect opens a socket without a handshake.
 func connect(t *testing.T, s *Server) *rawClient {
 	t.Helper()
 	nc, err := net.Dial("tcp", s.Clients.Addr().String())
@@ -92,7 +92,7 @@ func (c *rawClient) expect(id wire.ID) *wire.Command {
 func (c *rawClient) expectEnd() {
 	c.t.Helper()
 	if m, err := c.next(); err == nil {
-		c.t.Errorf("%+v instead of the end", m)
+		c.t.Errorf("got %+v, want a closed connection", m)
 	}
 }
 
@@ -111,7 +111,7 @@ func startOk(mechanism, response string, capabilities ...any) wire.Method {
 		Properties: wire.Fields("capabilities", wire.Fields(capabilities...))}
 }
 
-// handshake is all that a client sends until it is open on channel 1.
+// handshake returns the bytes that open a connection and channel 1.
 func handshake(heartbeat uint16) []byte {
 	b := []byte(wire.Greeting)
 	b = startOk("PLAIN", "\x00guest\x00guest", "consumer_cancel_notify", true, "authentication_failure_close", true).Append(b, 0)
@@ -129,7 +129,7 @@ func (c *rawClient) open(heartbeat uint16) *rawClient {
 	return c
 }
 
-// declare makes a queue on channel 1.
+// declare declares a queue on channel 1.
 func (c *rawClient) declare(queue string) {
 	c.t.Helper()
 	c.send(1, wire.Method{ID: wire.QueueDeclare, Queue: queue})
@@ -162,12 +162,12 @@ func TestLoginOnTheWire(t *testing.T) {
 	for _, c := range []struct {
 		what string
 		say  wire.Method
-		code uint16 // 0 for an end without a word
+		code uint16 // 0 for a disconnect without connection.close
 		text string
 	}{
 		{"wrong", startOk("PLAIN", "\x00guest\x00wrong", "authentication_failure_close", true), 403,
 			"ACCESS_REFUSED - Login was refused using authentication mechanism PLAIN. For details see the broker logfile."},
-		{"wrong, a client that is not told", startOk("PLAIN", "\x00guest\x00wrong"), 0, ""},
+		{"wrong, without authentication_failure_close", startOk("PLAIN", "\x00guest\x00wrong"), 0, ""},
 		{"empty table", startOk("AMQPLAIN", ""), 502, "SYNTAX_ERROR - AMQPLAIN response invalid"},
 		{"unknown mechanism", startOk("EXTERNAL", ""), 503, "COMMAND_INVALID - unknown authentication mechanism 'EXTERNAL'"},
 		{"malformed", startOk("PLAIN", "guest"), 502, "SYNTAX_ERROR - PLAIN response invalid"},
@@ -255,14 +255,13 @@ func TestBrokenFrames(t *testing.T) {
 			cl := connect(t, openServer(t)).open(0)
 			cl.write(c.send)
 			t.Log(cl.expectClose(wire.ConnectionClose, c.code))
-			_, _ = cl.nc.Write(method(0, wire.ConnectionCloseOk)) // after the worst ones nobody listens
+			_, _ = cl.nc.Write(method(0, wire.ConnectionCloseOk)) // the server may already have disconnected
 			cl.expectEnd()
 		})
 	}
 }
 
-// TestNotServed asks for everything that the server says it does not serve, but for
-// what is no matter of an open connection: see TestAdmin.
+// TestNotServed requests every feature in NotServed, except the management API (see TestAdmin).
 func TestNotServed(t *testing.T) {
 	declare := func(a argument, value any) []byte {
 		args := wire.Fields(a.name, value)
@@ -303,17 +302,17 @@ func TestNotServed(t *testing.T) {
 			cl := connect(t, openServer(t)).open(0)
 			cl.declare("there")
 			if ask[what] == nil {
-				t.Fatal("no way to ask for it")
+				t.Fatal("no test case for this feature")
 			}
 			cl.write(ask[what])
-			if text := cl.expectClose(wire.ConnectionClose, wire.NotImplemented); text != "NOT_IMPLEMENTED - "+what+" is not served by mqlab embedded" {
+			if text := cl.expectClose(wire.ConnectionClose, wire.NotImplemented); text != "NOT_IMPLEMENTED - "+what+" is not supported by mqlab's simulated broker" {
 				t.Error(text)
 			}
 		})
 	}
 }
 
-// TestPredeclaredHeadersExchanges are refused wherever they are named.
+// Every use of a predeclared headers exchange is refused.
 func TestPredeclaredHeadersExchanges(t *testing.T) {
 	for _, m := range []wire.Method{
 		{ID: wire.QueueBind, Queue: "there", Exchange: "amq.match"},

@@ -7,26 +7,25 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
-// message is a message in one queue. What was published is shared by all queues
-// that hold it, so nothing in there may be changed.
+// message is a queue entry. Queues share the published Command, which must not be modified.
 type message struct {
 	*wire.Command
-	seq         uint64 // place in the queue, kept when it comes back
+	seq         uint64 // position in the queue, preserved on requeue
 	redelivered bool
-	returns     int64 // how often it came back, in a quorum queue
+	returns     int64 // requeue count, in a quorum queue
 	expires     int64 // on the broker's clock, 0 for never
 }
 
-// readyList is the ready messages of a queue in order of their seq.
+// readyList holds a queue's ready messages, sorted by seq.
 type readyList struct {
-	back  []*message // came back from consumers: they are older than all that never left
+	back  []*message // requeued messages, all older than fresh
 	fresh []*message
 	bytes int64
 }
 
 func (r *readyList) len() int { return len(r.back) + len(r.fresh) }
 
-// front is the part that holds the first message.
+// front returns the list that holds the first message.
 func (r *readyList) front() *[]*message {
 	if len(r.back) > 0 {
 		return &r.back
@@ -44,13 +43,13 @@ func (r *readyList) push(m *message) {
 func (r *readyList) pop() *message {
 	list := r.front()
 	m := (*list)[0]
-	(*list)[0] = nil // the array lives on until it is full
+	(*list)[0] = nil // drop the backing array's reference
 	*list = (*list)[1:]
 	r.bytes -= int64(len(m.Body))
 	return m
 }
 
-// putBack gives messages their old places.
+// putBack restores messages to their original positions.
 func (r *readyList) putBack(ms ...*message) {
 	r.back = append(r.back, ms...)
 	slices.SortFunc(r.back, func(a, b *message) int { return cmp.Compare(a.seq, b.seq) })

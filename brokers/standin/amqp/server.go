@@ -11,14 +11,14 @@ import (
 	"github.com/mqlab/mqlab/brokers/standin"
 )
 
-// Server is a running stand-in for RabbitMQ.
+// Server is a simulated RabbitMQ broker.
 type Server struct {
 	*standin.Door
 	b              *broker
 	user, password string
 }
 
-// Open starts the server; the only login is guest and guest if none is named.
+// Open starts the server. The default login is guest:guest.
 func Open(ctx context.Context, o standin.Options) (*Server, error) {
 	door, err := standin.Listen(ctx, o, true)
 	if err != nil {
@@ -29,7 +29,7 @@ func Open(ctx context.Context, o standin.Options) (*Server, error) {
 	return s, nil
 }
 
-// URL is the address for clients. Its query carries the management address.
+// URL returns the address for clients. Its query carries the management address.
 // The quorum tick is minimal because the totals of a queue are always current.
 func (s *Server) URL() string {
 	u := url.URL{
@@ -42,7 +42,7 @@ func (s *Server) URL() string {
 	return u.String()
 }
 
-// allowed compares in constant time, for the habit of it.
+// allowed checks a login in constant time.
 func (s *Server) allowed(user, password string) bool {
 	u := subtle.ConstantTimeCompare([]byte(user), []byte(s.user))
 	p := subtle.ConstantTimeCompare([]byte(password), []byte(s.password))

@@ -27,11 +27,11 @@ func TestLogin(t *testing.T) {
 	_ = c.Close()
 }
 
-// TestStart: a lab must not wait for its broker. The best of several counts,
-// for the machine has other work to do.
+// The server must start quickly. The test takes the best of several runs because the
+// machine may be busy.
 func TestStart(t *testing.T) {
 	best := time.Hour
-	for range 100 { // a busy machine may need several tries to show it once
+	for range 100 {
 		if best <= 10*time.Millisecond {
 			break
 		}
@@ -49,11 +49,11 @@ func TestStart(t *testing.T) {
 		_ = s.Close()
 	}
 	if t.Logf("%v", best); best > 10*time.Millisecond {
-		t.Errorf("%v from nothing to a connected client", best)
+		t.Errorf("starting and connecting took %v", best)
 	}
 }
 
-// TestClose cuts busy clients, also through the context, and may come twice.
+// Close and context cancellation both disconnect busy clients. Close is idempotent.
 func TestClose(t *testing.T) {
 	for _, byContext := range []bool{false, true} {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -71,7 +71,7 @@ func TestClose(t *testing.T) {
 		for range 4 {
 			<-running
 		}
-		silent, err := net.Dial("tcp", amqpAddr(t, s)) // never says a word
+		silent, err := net.Dial("tcp", amqpAddr(t, s)) // never sends anything
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -88,7 +88,7 @@ func TestClose(t *testing.T) {
 		_ = silent.Close()
 		if c, err := amqp.Dial(s.URL()); err == nil {
 			_ = c.Close()
-			t.Error("still there")
+			t.Error("the server still accepts connections")
 		}
 	}
 }
@@ -102,7 +102,7 @@ func amqpAddr(t *testing.T, s *embedded.Server) string {
 	return net.JoinHostPort(u.Host, strconv.Itoa(u.Port))
 }
 
-// busy publishes to itself until it is cut.
+// busy publishes to itself until disconnected.
 func busy(t *testing.T, url string, running chan<- struct{}) {
 	c, err := amqp.Dial(url)
 	if err != nil {
@@ -195,8 +195,8 @@ func produce(t *testing.T, url string, n int) {
 	}
 }
 
-// consumeSome settles 200 messages: a hundred acknowledged, fifty given back,
-// fifty dead; then it ends with some unsettled.
+// consumeSome acks 100 messages, requeues 50 and rejects 50, then exits with outstanding
+// deliveries.
 func consumeSome(t *testing.T, url string, i int) {
 	c, err := amqp.Dial(url)
 	if err != nil {

@@ -27,7 +27,7 @@ func TestReturnBeforeConfirm(t *testing.T) {
 	}
 }
 
-// TestAnswerBeforeDelivery: consume-ok comes before what it causes.
+// consume-ok precedes the first delivery.
 func TestAnswerBeforeDelivery(t *testing.T) {
 	c := connect(t, openServer(t)).open(0)
 	c.declare("q")
@@ -58,7 +58,7 @@ func TestNoWait(t *testing.T) {
 	c.expect(wire.BasicQosOk)
 }
 
-// TestChannelNumberIsFreeAgain after either side has closed the channel.
+// A channel number is reusable after either side closes the channel.
 func TestChannelNumberIsFreeAgain(t *testing.T) {
 	c := connect(t, openServer(t)).open(0)
 	c.send(1, wire.Method{ID: wire.ChannelClose, ReplyCode: 200})
@@ -67,7 +67,7 @@ func TestChannelNumberIsFreeAgain(t *testing.T) {
 	c.expect(wire.ChannelOpenOk)
 	c.send(1, wire.Method{ID: wire.BasicAck, DeliveryTag: 9})
 	c.expectClose(wire.ChannelClose, wire.PreconditionFailed)
-	c.write(publish("q", false, []byte("thrown away"))) // sent before the client has read of the end
+	c.write(publish("q", false, []byte("thrown away"))) // sent before the client reads channel.close
 	c.send(1, wire.Method{ID: wire.ChannelCloseOk})
 	c.send(1, wire.Method{ID: wire.ChannelOpen})
 	c.expect(wire.ChannelOpenOk)
@@ -86,8 +86,8 @@ func TestChannelMax(t *testing.T) {
 	}
 }
 
-// TestClientHangsUpFirst: some clients take an end of the stream that comes close
-// behind connection.close-ok for a broken connection, and one of them hangs then.
+// The server lets the client hang up first. Some clients treat EOF right after
+// connection.close-ok as a broken connection, and one client then hangs.
 func TestClientHangsUpFirst(t *testing.T) {
 	c := connect(t, openServer(t)).open(0)
 	c.send(0, wire.Method{ID: wire.ConnectionClose, ReplyCode: 200})
@@ -98,7 +98,7 @@ func TestClientHangsUpFirst(t *testing.T) {
 	}
 }
 
-// TestHeartbeats: they come unasked, and a silent client is cut after two intervals.
+// The server sends heartbeats and disconnects a client that is silent for two intervals.
 func TestHeartbeats(t *testing.T) {
 	c := connect(t, openServer(t)).open(1)
 	start := time.Now()
@@ -108,7 +108,7 @@ func TestHeartbeats(t *testing.T) {
 	}
 }
 
-// TestTooLargeMessage is refused by its header, before anything is allocated.
+// An oversized message is refused at its header, before any allocation.
 func TestTooLargeMessage(t *testing.T) {
 	c := connect(t, openServer(t)).open(0)
 	c.send(1, wire.Method{ID: wire.BasicPublish})
@@ -116,7 +116,7 @@ func TestTooLargeMessage(t *testing.T) {
 	c.expectClose(wire.ChannelClose, wire.PreconditionFailed)
 }
 
-// waiting is what the outbox of the queue's owner holds, in octets.
+// waiting returns the unwritten bytes in the outbox of the queue's owner.
 func waiting(s *Server, queue string) (ready, octets int) {
 	_ = s.b.do(func() error {
 		q := s.b.queues[queue]
@@ -126,7 +126,7 @@ func waiting(s *Server, queue string) (ready, octets int) {
 	return ready, octets
 }
 
-// TestClientThatDoesNotRead neither holds up others nor piles up memory.
+// A client that does not read neither blocks other clients nor exhausts memory.
 func TestClientThatDoesNotRead(t *testing.T) {
 	s := openServer(t)
 	deaf := connect(t, s).open(0)
@@ -146,12 +146,12 @@ func TestClientThatDoesNotRead(t *testing.T) {
 	if ready, octets := waiting(s, "q"); ready == 0 || octets > 2*outboxHigh {
 		t.Errorf("%d ready, %d octets waiting", ready, octets)
 	}
-	for range n { // and when it reads, it gets all
+	for range n { // all messages arrive once the client reads
 		deaf.expect(wire.BasicDeliver)
 	}
 }
 
-// TestClientThatAsksAndDoesNotRead is not read from any more.
+// The server stops reading requests from a client that does not read responses.
 func TestClientThatAsksAndDoesNotRead(t *testing.T) {
 	s := openServer(t)
 	c := connect(t, s).open(0)
@@ -173,7 +173,7 @@ func TestClientThatAsksAndDoesNotRead(t *testing.T) {
 	}
 }
 
-// TestHalfAFrame: an answer does not wait for the rest of the next question.
+// A partly received request does not delay the previous response.
 func TestHalfAFrame(t *testing.T) {
 	c := connect(t, openServer(t)).open(0)
 	qos := wire.Method{ID: wire.BasicQos}.Append(nil, 1)
@@ -183,8 +183,8 @@ func TestHalfAFrame(t *testing.T) {
 	c.expect(wire.BasicQosOk)
 }
 
-// FuzzFrame throws octets at a connection, before or after its handshake: it
-// must end, without a panic, and leave nothing behind.
+// FuzzFrame sends random bytes before or after the handshake. The connection must close
+// without a panic or leftover state.
 func FuzzFrame(f *testing.F) {
 	f.Add(false, []byte(wire.Greeting))
 	f.Add(false, handshake(0))

@@ -7,15 +7,14 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
-// method is what a client may ask for: its name, and what serves it here; nil
-// means that nothing does.
+// method is an AMQP method and its handler, which is nil if the method is unsupported.
 type method struct {
 	name  string
 	serve func(*channel, *wire.Command) error
 }
 
-// methods are those that RabbitMQ takes on a channel. Those of the connection
-// itself are served in handshake.go.
+// methods returns the methods that RabbitMQ accepts on a channel. See handshake.go for
+// connection methods.
 func methods() map[wire.ID]method {
 	return map[wire.ID]method{
 		wire.ConnectionUpdateSecret: {"connection.update-secret", nil},
@@ -49,7 +48,7 @@ func methods() map[wire.ID]method {
 	}
 }
 
-// What is refused inside of methods that are served.
+// Unsupported features of supported methods.
 const (
 	alternateExchange = "alternate-exchange"
 	carbonCopies      = "CC and BCC headers"
@@ -60,8 +59,8 @@ const (
 	management        = "management API except for the queues' totals" // 501 in HTTP
 )
 
-// NotServed lists what the server refuses with 540 NOT_IMPLEMENTED although
-// RabbitMQ serves it: methods, queue arguments, and what is inside of others.
+// NotServed lists the RabbitMQ methods, queue arguments and features that the server
+// refuses with 540 NOT_IMPLEMENTED.
 func NotServed() []string {
 	names := []string{alternateExchange, carbonCopies, consumerPriority, consumerCredit, directReply, headersExchange, management}
 	for m := range maps.Values(methods()) {
@@ -82,5 +81,5 @@ func NotServed() []string {
 }
 
 func notServed(what string) error {
-	return wire.Errorf(wire.NotImplemented, "%s is not served by mqlab embedded", what)
+	return wire.Errorf(wire.NotImplemented, "%s is not supported by mqlab's simulated broker", what)
 }

@@ -63,7 +63,7 @@ func (b *broker) declareExchange(m *wire.Command) error {
 	return nil
 }
 
-// flag is a property of a queue or exchange: as it is, and as it was asked for.
+// flag is the current and the requested value of a queue or exchange property.
 type flag struct {
 	name      string
 	have, got bool
@@ -84,24 +84,25 @@ func inequivalent(name, r, received, current string) error {
 
 func quoted(v any) string { return fmt.Sprintf("'%v'", v) }
 
-// exchangeDelete of an exchange that is not there is done already.
+// exchangeDelete succeeds for a missing exchange.
 func (ch *channel) exchangeDelete(m *wire.Command) error {
 	x := ch.conn.b.exchanges[m.Exchange]
 	r := resource("exchange", m.Exchange)
+	inUse := x != nil && len(x.bindings) > 0
 	switch {
 	case m.Exchange == "":
 		return checkNotDefault(m.Exchange)
 	case strings.HasPrefix(m.Exchange, "amq."):
 		return accessRefused("deletion of system %s not allowed", r)
-	case x != nil && m.IfUnused && len(x.bindings) > 0:
+	case m.IfUnused && inUse:
 		return preconditionFailed("%s in use", r)
 	}
 	delete(ch.conn.b.exchanges, m.Exchange)
 	return ch.reply(m, wire.Method{ID: wire.ExchangeDeleteOk})
 }
 
-// bound resolves what queue.bind and queue.unbind share. An empty queue name with
-// an empty key means the last declared queue for both.
+// bound applies the defaults of queue.bind and queue.unbind. If both queue name and key
+// are empty, both default to the last declared queue.
 func (ch *channel) bound(m *wire.Command) error {
 	if m.Queue == "" && m.RoutingKey == "" {
 		m.RoutingKey = ch.lastQueue
@@ -130,7 +131,7 @@ func (ch *channel) queueBind(m *wire.Command) error {
 	return ch.reply(m, wire.Method{ID: wire.QueueBindOk})
 }
 
-// queueUnbind: since 3.2 RabbitMQ takes it as done when something is missing.
+// queueUnbind succeeds if the queue, exchange or binding is missing, as in RabbitMQ since 3.2.
 func (ch *channel) queueUnbind(m *wire.Command) error {
 	if err := ch.bound(m); err != nil {
 		return err

@@ -1,5 +1,5 @@
-// Package kafka is a stand-in for Kafka: kfake, the Kafka of the client
-// library's own tests, set up as mqlab sets up the real broker.
+// Package kafka simulates Kafka with franz-go's kfake, configured like the real broker
+// that mqlab starts.
 package kafka
 
 import (
@@ -17,8 +17,8 @@ import (
 	"github.com/mqlab/mqlab/brokers/standin"
 )
 
-// Settings are the broker's own, by Kafka's names. They are those of the real
-// broker that mqlab starts (compose/kafka), as far as the stand-in knows them.
+// Settings returns the broker configuration. The values match the real broker
+// (compose/kafka) where kfake supports them.
 func Settings() map[string]string {
 	return map[string]string{
 		"group.initial.rebalance.delay.ms":         "0",
@@ -27,14 +27,14 @@ func Settings() map[string]string {
 		"group.consumer.heartbeat.interval.ms":     "250",
 		"group.consumer.min.heartbeat.interval.ms": "100",
 		"auto.create.topics.enable":                "true",
-		"log.cleaner.backoff.ms":                   "500", // here it is also that of log.retention.check.interval.ms
+		"log.cleaner.backoff.ms":                   "500", // kfake also uses this as log.retention.check.interval.ms
 	}
 }
 
 // minSession is group.min.session.timeout.ms.
 const minSession = time.Second
 
-// Server is a running stand-in.
+// Server is a simulated Kafka broker.
 type Server struct {
 	cluster *kfake.Cluster
 	user    *url.Userinfo
@@ -54,18 +54,18 @@ func Open(ctx context.Context, o standin.Options) (*Server, error) {
 	}
 	var err error
 	if s.cluster, err = kfake.NewCluster(opts...); err != nil {
-		return nil, fmt.Errorf("start the embedded kafka: %w", err)
+		return nil, fmt.Errorf("start the simulated Kafka broker: %w", err)
 	}
 	if o.User != "" {
 		s.cluster.ControlKey(int16(kmsg.SASLAuthenticate), s.login(o))
 	}
 	if host, _, err := net.SplitHostPort(s.cluster.ListenAddrs()[0]); err != nil || !net.ParseIP(host).IsLoopback() {
 		s.cluster.Close()
-		return nil, fmt.Errorf("start the embedded kafka: it listens on %s", s.cluster.ListenAddrs()[0])
+		return nil, fmt.Errorf("start the simulated Kafka broker: %s is not a loopback address", s.cluster.ListenAddrs()[0])
 	}
 	if err := s.supportOldClients(ctx); err != nil {
 		s.cluster.Close()
-		return nil, fmt.Errorf("start the embedded kafka: %w", err)
+		return nil, fmt.Errorf("start the simulated Kafka broker: %w", err)
 	}
 	return s, nil
 }
@@ -86,13 +86,13 @@ func (s *Server) login(o standin.Options) func(kmsg.Request) (kmsg.Response, err
 	}
 }
 
-// URL is the address with the login.
+// URL returns the client address, including the login.
 func (s *Server) URL() string {
 	u := url.URL{Scheme: "kafka", Host: s.cluster.ListenAddrs()[0], User: s.user}
 	return u.String()
 }
 
-// Close ends the broker and its connections.
+// Close stops the broker and its connections.
 func (s *Server) Close() error {
 	s.cluster.Close()
 	return nil

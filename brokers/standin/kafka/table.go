@@ -1,12 +1,10 @@
 package kafka
 
-// NotServed lists the requests of Kafka's protocol that the stand-in does not
-// serve, by their names there. It says so in its answer to ApiVersions, as a
-// broker does, so that clients do not send them; one that is sent all the same
-// ends its connection.
+// NotServed lists the Kafka requests that the simulated broker does not support. The
+// ApiVersions response omits them, so clients do not send them. Sending such a request
+// anyway closes the connection.
 func NotServed() []string {
-	// Delegation tokens, Kafka Streams, and what brokers and controllers say to
-	// each other.
+	// Delegation tokens, Kafka Streams, and requests between brokers and controllers.
 	return []string{
 		"LeaderAndISR", "StopReplica", "UpdateMetadata", "ControlledShutdown", "CreateDelegationToken", "RenewDelegationToken",
 		"ExpireDelegationToken", "DescribeDelegationToken", "Vote", "BeginQuorumEpoch", "EndQuorumEpoch", "DescribeQuorum",

@@ -10,14 +10,13 @@ import (
 	"github.com/mqlab/mqlab/brokers/standin"
 )
 
-// TestNotServed holds the table to what the stand-in says of itself: a request
-// that is not in its answer to ApiVersions is one that no client sends.
+// TestNotServed checks the table against the server's ApiVersions response.
 func TestNotServed(t *testing.T) {
 	s, err := Open(t.Context(), standin.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer s.Close() //nolint:errcheck // it never fails
+	defer s.Close() //nolint:errcheck // never fails
 	cl, err := kgo.NewClient(kgo.SeedBrokers(s.cluster.ListenAddrs()...))
 	if err != nil {
 		t.Fatal(err)
@@ -38,6 +37,6 @@ func TestNotServed(t *testing.T) {
 		}
 	}
 	if diff := cmp.Diff(NotServed(), missing); diff != "" {
-		t.Errorf("the table (-), the stand-in (+):\n%s", diff)
+		t.Errorf("the table (-), the simulated broker (+):\n%s", diff)
 	}
 }

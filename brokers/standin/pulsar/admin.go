@@ -10,10 +10,10 @@ import (
 	"strconv"
 )
 
-// maxQuestion bounds a request's body, in bytes.
-const maxQuestion = 64 << 10
+// maxRequestBody bounds a request's body, in bytes.
+const maxRequestBody = 64 << 10
 
-// handler is the admin REST API.
+// handler returns the admin REST API.
 func (s *Server) handler() http.Handler {
 	mux := http.NewServeMux()
 	const topics = "/admin/v2/persistent/{tenant}/{namespace}/{topic}"
@@ -39,26 +39,25 @@ func (s *Server) handler() http.Handler {
 	mux.HandleFunc("POST "+topics+"/subscription/{subscription}/skip_all", s.in(s.with(move)))
 	mux.HandleFunc("POST "+topics+"/subscription/{subscription}/resetcursor/{since}", s.in(s.with(move)))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		write(w, http.StatusNotImplemented, because(r.Method+" "+r.URL.Path+" is not served here"))
+		write(w, http.StatusNotImplemented, errorBody(r.Method+" "+r.URL.Path+" is not supported by mqlab's simulated broker"))
 	})
-	return s.guarded(mux)
+	return s.requireToken(mux)
 }
 
-// guarded lets in who knows the token.
-func (s *Server) guarded(h http.Handler) http.Handler {
+// requireToken rejects requests without the server's token, if a token is set.
+func (s *Server) requireToken(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if s.token != "" && subtle.ConstantTimeCompare([]byte(r.Header.Get("Authorization")), []byte("Bearer "+s.token)) == 0 {
-			write(w, http.StatusUnauthorized, because("HTTP 401 Unauthorized"))
+			write(w, http.StatusUnauthorized, errorBody("HTTP 401 Unauthorized"))
 			return
 		}
 		h.ServeHTTP(w, r)
 	})
 }
 
-// because is the body of an error.
-func because(reason string) any { return map[string]string{"reason": reason} }
+func errorBody(reason string) any { return map[string]string{"reason": reason} }
 
-// write sends an answer; no body means 204.
+// write sends a JSON response, or only the status if answer is nil.
 func write(w http.ResponseWriter, status int, answer any) {
 	if answer == nil {
 		w.WriteHeader(status)
@@ -66,17 +65,17 @@ func write(w http.ResponseWriter, status int, answer any) {
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(answer) // a client that is gone does not matter
+	_ = json.NewEncoder(w).Encode(answer) // fails only if the client has disconnected
 }
 
-// in answers under the broker's lock, in the one namespace.
+// in checks the namespace and runs f under the broker's lock.
 func (s *Server) in(f func(*http.Request) (int, any)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if r.PathValue("tenant")+"/"+r.PathValue("namespace") != namespace {
-			write(w, http.StatusNotFound, because("Namespace does not exist"))
+			write(w, http.StatusNotFound, errorBody("Namespace does not exist"))
 			return
 		}
-		r.Body = http.MaxBytesReader(w, r.Body, maxQuestion)
+		r.Body = http.MaxBytesReader(w, r.Body, maxRequestBody)
 		s.b.mu.Lock()
 		status, answer := f(r)
 		s.b.mu.Unlock()
@@ -84,12 +83,12 @@ func (s *Server) in(f func(*http.Request) (int, any)) http.HandlerFunc {
 	}
 }
 
-// with finds the topic.
+// with looks up the request's topic and passes it to f.
 func (s *Server) with(f func(*http.Request, *topic) (int, any)) func(*http.Request) (int, any) {
 	return func(r *http.Request) (int, any) {
 		t := s.b.topics[r.PathValue("topic")]
 		if t == nil {
-			return http.StatusNotFound, because("Topic persistent://" + namespace + "/" + r.PathValue("topic") + " not found")
+			return http.StatusNotFound, errorBody("Topic persistent://" + namespace + "/" + r.PathValue("topic") + " not found")
 		}
 		return f(r, t)
 	}
@@ -97,24 +96,25 @@ func (s *Server) with(f func(*http.Request, *topic) (int, any)) func(*http.Reque
 
 func (s *Server) putTopic(r *http.Request) (int, any) {
 	if !s.b.create(r.PathValue("topic")) {
-		return http.StatusConflict, because("This topic already exists")
+		return http.StatusConflict, errorBody("This topic already exists")
 	}
 	return http.StatusNoContent, nil
 }
 
 func (s *Server) deleteTopic(r *http.Request, t *topic) (int, any) {
-	if r.URL.Query().Get("force") != "true" && (len(t.subs) > 0 || len(t.producers) > 0) {
-		return http.StatusPreconditionFailed, because("Topic has active producers/subscriptions")
+	inUse := len(t.subs) > 0 || len(t.producers) > 0
+	if r.URL.Query().Get("force") != "true" && inUse {
+		return http.StatusPreconditionFailed, errorBody("Topic has active producers/subscriptions")
 	}
 	s.b.remove(t)
 	return http.StatusNoContent, nil
 }
 
-// deduplicate switches it on or off. What was sent before is not known.
+// deduplicate enables or disables deduplication, which ignores messages sent earlier.
 func deduplicate(r *http.Request, t *topic) (int, any) {
 	var on bool
 	if err := json.NewDecoder(r.Body).Decode(&on); err != nil {
-		return http.StatusBadRequest, because("the body is neither true nor false")
+		return http.StatusBadRequest, errorBody("the body is neither true nor false")
 	}
 	switch {
 	case !on:
@@ -125,33 +125,33 @@ func deduplicate(r *http.Request, t *topic) (int, any) {
 	return http.StatusNoContent, nil
 }
 
-// putSubscription makes one at the end, or before the first message if the
-// body names that position; others are not served.
+// putSubscription creates a subscription at the latest position or, on request, the
+// earliest. Other positions are unsupported.
 func putSubscription(r *http.Request, t *topic) (int, any) {
 	at := struct {
 		Ledger int64 `json:"ledgerId"`
 		Entry  int64 `json:"entryId"`
 	}{1<<63 - 1, 1<<63 - 1}
 	if err := json.NewDecoder(r.Body).Decode(&at); err != nil && !errors.Is(err, io.EOF) {
-		return http.StatusBadRequest, because("the body is not a position")
+		return http.StatusBadRequest, errorBody("the body is not a position")
 	}
 	earliest, latest := at.Ledger == -1 && at.Entry == -1, at.Ledger == 1<<63-1 && at.Entry == 1<<63-1
 	switch {
 	case t.subs[r.PathValue("subscription")] != nil:
-		return http.StatusConflict, because("Subscription already exists for topic")
+		return http.StatusConflict, errorBody("Subscription already exists for topic")
 	case !earliest && !latest:
-		return http.StatusNotImplemented, because("positions other than the earliest and the latest are not served here")
+		return http.StatusNotImplemented, errorBody("mqlab's simulated broker supports only the earliest and the latest position")
 	}
 	t.subscribe(r.PathValue("subscription"), earliest)
 	return http.StatusNoContent, nil
 }
 
-// move puts a subscription's cursor before the first entry since a time in ms, or
-// behind the last one.
+// move sets a subscription's cursor to the first entry published at or after {since}
+// (Unix milliseconds), or past the last entry.
 func move(r *http.Request, t *topic) (int, any) {
 	s, to := t.subs[r.PathValue("subscription")], t.end()
 	if s == nil {
-		return http.StatusNotFound, because("Subscription not found")
+		return http.StatusNotFound, errorBody("Subscription not found")
 	}
 	if since, err := strconv.ParseUint(r.PathValue("since"), 10, 64); err == nil {
 		to = t.first

@@ -7,18 +7,18 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
-// namespace is the only one.
+// namespace is the server's only namespace.
 const namespace = "public/default"
 
-// broker is everything that the server holds, under one lock.
+// broker is the server's state, guarded by a single lock.
 type broker struct {
-	url      string // what a lookup answers
+	url      string // returned by lookups
 	requests map[int]request
 
 	mu      sync.Mutex
 	topics  map[string]*topic // by their name without the namespace
 	ledgers uint64
-	names   uint64 // producers that got a name
+	names   uint64 // counter for generated producer names
 }
 
 func newBroker(addr string) *broker {
@@ -29,7 +29,7 @@ func newBroker(addr string) *broker {
 func (b *broker) topic(full string) (*topic, *refusal) {
 	name, ok := strings.CutPrefix(strings.TrimPrefix(full, "persistent://"), namespace+"/")
 	if !ok && strings.Contains(full, "/") {
-		return nil, refuse(codeInvalidName, "topics lie in persistent://%s here", namespace)
+		return nil, refuse(codeInvalidName, "topics must be in persistent://%s", namespace)
 	}
 	t := b.topics[name]
 	if t == nil {
@@ -38,7 +38,7 @@ func (b *broker) topic(full string) (*topic, *refusal) {
 	return t, nil
 }
 
-// create makes a topic; false says that it is there already.
+// create adds a topic, or returns false if the topic exists.
 func (b *broker) create(name string) bool {
 	if b.topics[name] != nil {
 		return false
@@ -48,7 +48,7 @@ func (b *broker) create(name string) bool {
 	return true
 }
 
-// remove deletes a topic with everybody on it, who is told.
+// remove deletes a topic and closes its producers and consumers.
 func (b *broker) remove(t *topic) {
 	delete(b.topics, t.name)
 	for p := range t.producers {

@@ -2,8 +2,8 @@ package pulsar
 
 import wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 
-// handle runs a command under the broker's lock; false ends the connection, as
-// Pulsar ends it at a command that no client sends.
+// handle runs a command under the broker's lock. For an unknown command handle returns
+// false, which closes the connection, as Pulsar does.
 func (c *conn) handle(f wire.Frame) bool {
 	q, known := c.b.requests[f.Kind]
 	if !known {
@@ -34,9 +34,9 @@ func (c *conn) ping(wire.Frame) *refusal {
 	return nil
 }
 
-func (c *conn) nothing(wire.Frame) *refusal { return nil }
+func (c *conn) ignore(wire.Frame) *refusal { return nil }
 
-// partitions says that a topic has none.
+// partitions reports every existing topic as non-partitioned.
 func (c *conn) partitions(f wire.Frame) *refusal {
 	b := wire.Body(nil).Number(2, f.Number(2, 0))
 	if _, r := c.b.topic(f.Text(1)); r != nil {
@@ -48,13 +48,13 @@ func (c *conn) partitions(f wire.Frame) *refusal {
 	return nil
 }
 
-// lookup finds every topic here.
+// lookup directs the client to this server for every topic.
 func (c *conn) lookup(f wire.Frame) *refusal {
 	c.tell(wire.LookupResponse, wire.Body(nil).Text(1, c.b.url).Number(3, lookupConnect).Number(4, f.Number(2, 0)).Number(5, 1))
 	return nil
 }
 
-// toConsumer serves what is said to a consumer, unless that is gone.
+// toConsumer adapts a consumer's handler. Commands for an unknown consumer are ignored.
 func toConsumer(serve func(*consumer, wire.Frame)) func(*conn, wire.Frame) *refusal {
 	return func(c *conn, f wire.Frame) *refusal {
 		if co := c.consumers[f.Number(1, 0)]; co != nil {

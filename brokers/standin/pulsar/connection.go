@@ -20,7 +20,7 @@ type conn struct {
 	token string
 	out   *standin.Outbox
 
-	producers map[uint64]*producer // under the broker's lock, as the next
+	producers map[uint64]*producer // both maps are guarded by the broker's lock
 	consumers map[uint64]*consumer
 }
 
@@ -29,8 +29,8 @@ func newConn(b *broker, nc net.Conn, token string) *conn {
 		producers: map[uint64]*producer{}, consumers: map[uint64]*consumer{}}
 }
 
-// read handles commands until the connection is over and what the client held is
-// back in its subscriptions.
+// read handles commands until the connection closes, then releases the client's
+// unacknowledged messages.
 func (c *conn) read() {
 	defer c.leave()
 	r := bufio.NewReaderSize(c.nc, 64<<10)
@@ -42,10 +42,10 @@ func (c *conn) read() {
 	}
 }
 
-// wait waits for the next command, and asks a client that may have died.
+// wait waits for the next command and pings a silent client.
 func (c *conn) wait(r *bufio.Reader) bool {
 	for range 2 {
-		_ = c.nc.SetReadDeadline(time.Now().Add(keepAlive)) // fails only if it is closed already
+		_ = c.nc.SetReadDeadline(time.Now().Add(keepAlive)) // fails only on a closed connection
 		_, err := r.Peek(1)
 		if !errors.Is(err, os.ErrDeadlineExceeded) {
 			_ = c.nc.SetReadDeadline(time.Now().Add(2 * keepAlive))
@@ -56,7 +56,7 @@ func (c *conn) wait(r *bufio.Reader) bool {
 	return false
 }
 
-// leave gives back all that the client held.
+// leave removes the client's producers and consumers.
 func (c *conn) leave() {
 	c.b.mu.Lock()
 	defer c.b.mu.Unlock()
@@ -73,7 +73,8 @@ func (c *conn) greet(f wire.Frame) bool {
 	if f.Kind != wire.Connect {
 		return false
 	}
-	if c.token != "" && (f.Text(5) != "token" || subtle.ConstantTimeCompare(f.Blob(3), []byte(c.token)) == 0) {
+	validToken := f.Text(5) == "token" && subtle.ConstantTimeCompare(f.Blob(3), []byte(c.token)) == 1
+	if c.token != "" && !validToken {
 		c.fail(^uint64(0), refuse(codeAuthentication, "Unable to authenticate"))
 		return false
 	}

@@ -6,7 +6,6 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
-// consumer is a client's consumer.
 type consumer struct {
 	c       *conn
 	id      uint64
@@ -49,7 +48,7 @@ func (c *conn) subscribe(f wire.Frame) *refusal {
 	return nil
 }
 
-// servable says what of a SUBSCRIBE is not served.
+// servable refuses an invalid or unsupported SUBSCRIBE.
 func (c *conn) servable(f wire.Frame) *refusal {
 	var sticky bool
 	if m, err := wire.Decode(f.Blob(17)); err == nil {
@@ -72,7 +71,7 @@ func (c *conn) servable(f wire.Frame) *refusal {
 	return nil
 }
 
-// announce tells the consumers of a failover subscription who is the active one.
+// announce tells each consumer of a failover subscription whether it is active.
 func (s *subscription) announce() {
 	if s.kind != failover {
 		return
@@ -86,8 +85,8 @@ func (s *subscription) announce() {
 	}
 }
 
-// leave gives back what the consumer held, uncounted. When the last one goes,
-// the counts go with it.
+// leave requeues the consumer's messages without counting a redelivery. The counts are
+// reset when the last consumer leaves.
 func (co *consumer) leave() {
 	s := co.sub
 	i := slices.Index(s.consumers, co)
@@ -97,7 +96,7 @@ func (co *consumer) leave() {
 	s.consumers = slices.Delete(s.consumers, i, i+1)
 	for n, h := range s.held {
 		if h == co {
-			s.giveBack(n)
+			s.requeue(n)
 		}
 	}
 	if len(s.consumers) == 0 {
@@ -112,7 +111,7 @@ func (co *consumer) flow(f wire.Frame) {
 	co.sub.dispatch()
 }
 
-// ack settles messages, whoever has them by now: so does Pulsar.
+// ack acknowledges messages even if another consumer now holds them, as Pulsar does.
 func (co *consumer) ack(f wire.Frame) {
 	r := co.settle(f)
 	if !f.Has(8) {
@@ -125,7 +124,7 @@ func (co *consumer) ack(f wire.Frame) {
 	co.c.tell(wire.AckResponse, b.Number(6, f.Number(8, 0)))
 }
 
-// settle acknowledges entries one by one or up to one.
+// settle applies an individual or cumulative ack.
 func (co *consumer) settle(f wire.Frame) *refusal {
 	s, cumulative := co.sub, f.Number(2, 0) == 1
 	if cumulative && !s.kind.single() {
@@ -137,7 +136,7 @@ func (co *consumer) settle(f wire.Frame) *refusal {
 	for _, raw := range f.Blobs[3] {
 		id, err := wire.Decode(raw)
 		if err != nil || id.Number(1, 0) != s.t.ledger {
-			continue // Pulsar takes an ack of something unknown too
+			continue // Pulsar also accepts acks for unknown messages
 		}
 		n := id.Number(2, 0)
 		if cumulative {
@@ -151,9 +150,9 @@ func (co *consumer) settle(f wire.Frame) *refusal {
 	return nil
 }
 
-// redeliver hands out again what the consumer has not settled: on a shared
-// subscription the named entries, or all of its own, each counted; on others
-// everything, uncounted.
+// redeliver requeues unacknowledged entries. A shared subscription requeues the named
+// entries (by default all that the consumer holds) and counts each redelivery. Other
+// types rewind without counting.
 func (co *consumer) redeliver(f wire.Frame) {
 	s, ids := co.sub, f.Blobs[2]
 	switch {
@@ -165,7 +164,7 @@ func (co *consumer) redeliver(f wire.Frame) {
 	case len(ids) == 0:
 		for n, h := range s.held {
 			if h == co {
-				s.giveBack(n)
+				s.requeue(n)
 				s.count[n]++
 			}
 		}
@@ -174,7 +173,7 @@ func (co *consumer) redeliver(f wire.Frame) {
 			id, err := wire.Decode(raw)
 			n := id.Number(2, 0)
 			if err == nil && s.held[n] == co {
-				s.giveBack(n)
+				s.requeue(n)
 				s.count[n]++
 			}
 		}
@@ -182,7 +181,7 @@ func (co *consumer) redeliver(f wire.Frame) {
 	s.dispatch()
 }
 
-// unacknowledged is what the consumer holds.
+// unacknowledged counts the messages that the consumer holds.
 func (co *consumer) unacknowledged() (n int64) {
 	for e, h := range co.sub.held {
 		if h == co {

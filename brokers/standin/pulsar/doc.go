@@ -1,20 +1,19 @@
-// Package pulsar is a stand-in for Apache Pulsar: a server of the binary
-// protocol in this process and the few answers of the admin REST API that mqlab
-// asks for.
+// Package pulsar simulates Apache Pulsar with an in-process server for the binary
+// protocol and the admin REST endpoints that mqlab uses.
 //
-// It behaves as non-partitioned persistent topics of Pulsar 4.2 do, as far as a
-// client can see: durable subscriptions of all four types with the same order,
-// the same redelivery counts and the same error codes. The driver's conformance
-// suite holds it to that: its transcripts are the same on a real broker. It
-// keeps everything in memory, has the namespace public/default only, and makes
-// no topic by itself.
+// To a client, the server behaves like the non-partitioned persistent topics of Pulsar
+// 4.2: durable subscriptions of all four types have the same order, redelivery counts and
+// error codes. The driver's conformance suite checks both against the same transcripts.
+// The server keeps all state in memory, has only the namespace public/default and never
+// creates topics automatically.
 //
-// What Pulsar serves and this server does not, it refuses in the protocol's own
-// words and never passes over in silence; table.go lists it.
+// The server refuses unsupported features with a protocol error and never ignores them
+// silently; table.go lists them.
 //
-// Knowingly different: an active consumer is followed at once
-// (activeConsumerFailoverDelayTimeMillis=0); a silent client is cut after 4 s
-// (keepAliveIntervalSeconds=2); there is one ledger for each topic, never rolled
-// over; numbers that the driver does not ask for are missing in the admin API's
-// answers. Schemas are stored and returned but never checked for compatibility.
+// Known differences:
+//   - Failover is immediate (activeConsumerFailoverDelayTimeMillis=0).
+//   - A silent client is disconnected after 4 s (keepAliveIntervalSeconds=2).
+//   - Each topic has a single ledger that never rolls over.
+//   - The admin API omits statistics that the driver does not read.
+//   - Schemas are stored and returned but never checked for compatibility.
 package pulsar

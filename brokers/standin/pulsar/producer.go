@@ -7,10 +7,9 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
-// none is -1, which stands for what is not there.
+// none is the protocol's -1, meaning absent.
 const none = ^uint64(0)
 
-// producer is a client's producer.
 type producer struct {
 	c    *conn
 	id   uint64
@@ -52,8 +51,8 @@ func (c *conn) openProducer(f wire.Frame) *refusal {
 
 func (p *producer) leave() { delete(p.t.producers, p) }
 
-// send stores a message and answers with its receipt. One of a producer that is
-// gone is dropped without an answer, as Pulsar does: its client has been told.
+// send stores a message and responds with a receipt. As on Pulsar, a message from a
+// closed producer is dropped without a response; the client was already notified.
 func (c *conn) send(f wire.Frame) *refusal {
 	p := c.producers[f.Number(1, 0)]
 	if p == nil {
@@ -72,7 +71,7 @@ func (c *conn) send(f wire.Frame) *refusal {
 	return nil
 }
 
-// stored is the entry for a SEND.
+// stored converts a SEND to an entry.
 func stored(f wire.Frame) (entry, *refusal) {
 	m, ok := wire.Metadata(f.Payload)
 	switch {

@@ -16,7 +16,7 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
-// raw is a client that can say anything.
+// raw is a client that sends arbitrary frames.
 type raw struct {
 	*testing.T
 	s  *Server
@@ -57,7 +57,7 @@ func enter(t *testing.T) *raw {
 	s := open(t, standin.Options{})
 	r := dial(t, s)
 	if status, _ := r.ask(http.MethodPut, "persistent/public/default/t"); status != http.StatusNoContent {
-		t.Fatalf("make a topic: HTTP %d", status)
+		t.Fatalf("create a topic: HTTP %d", status)
 	}
 	r.send(wire.Connect, wire.Body(nil).Text(1, "test").Number(4, 20), nil)
 	if c := r.next(); c.Kind != wire.Connected {
@@ -73,7 +73,7 @@ func (r *raw) send(kind int, b wire.Body, payload []byte) {
 	}
 }
 
-// next is the next command that is not a ping.
+// next returns the next command that is not a ping.
 func (r *raw) next() wire.Frame {
 	r.Helper()
 	for {
@@ -105,7 +105,7 @@ func (r *raw) ended() {
 		_, err := wire.Read(r.nc)
 		var timeout net.Error
 		if errors.As(err, &timeout) && timeout.Timeout() {
-			r.Fatal("the connection is still there")
+			r.Fatal("the connection is still open")
 		}
 		if err != nil {
 			return
@@ -122,7 +122,7 @@ func (r *raw) refused(what string, request, code uint64) {
 	}
 }
 
-// ask asks the admin API.
+// ask sends an admin API request.
 func (r *raw) ask(method, path string) (status int, answer string) {
 	r.Helper()
 	req, err := http.NewRequestWithContext(context.WithoutCancel(r.Context()), method, "http://"+r.s.Admin.Addr().String()+"/admin/v2/"+path, nil)
@@ -134,7 +134,7 @@ func (r *raw) ask(method, path string) (status int, answer string) {
 	if err != nil {
 		r.Fatal(err)
 	}
-	defer res.Body.Close() //nolint:errcheck // it was read
+	defer res.Body.Close() //nolint:errcheck // read-only
 	b, err := io.ReadAll(res.Body)
 	if err != nil {
 		r.Fatal(err)
@@ -142,7 +142,7 @@ func (r *raw) ask(method, path string) (status int, answer string) {
 	return res.StatusCode, string(b)
 }
 
-// message is a payload with its checksum; its body is x.
+// message returns a payload with its checksum; its body is x.
 func message(meta wire.Body) []byte {
 	m := binary.BigEndian.AppendUint32(nil, uint32(len(meta)))
 	m = append(append(m, meta...), 'x')
@@ -151,7 +151,7 @@ func message(meta wire.Body) []byte {
 	return append(out, m...)
 }
 
-// meta is the least that a message's metadata holds.
+// meta returns minimal message metadata.
 func meta() wire.Body { return wire.Body(nil).Text(1, "p").Number(2, 0).Number(3, 1) }
 
 const topicName = "persistent://public/default/t"

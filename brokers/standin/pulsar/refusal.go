@@ -14,7 +14,7 @@ const (
 	codeNotAllowed     = 22
 )
 
-// refusal is an error that the client is told.
+// refusal is an error sent to the client.
 type refusal struct {
 	code uint64
 	text string
@@ -24,4 +24,6 @@ func refuse(code uint64, format string, args ...any) *refusal {
 	return &refusal{code, fmt.Sprintf(format, args...)}
 }
 
-func notServed(f feature) *refusal { return refuse(codeNotAllowed, "%s: not served here", f) }
+func notServed(f feature) *refusal {
+	return refuse(codeNotAllowed, "%s: not supported by mqlab's simulated broker", f)
+}

@@ -7,12 +7,11 @@ import (
 	"slices"
 )
 
-// replicas is how many points each consumer has on the ring that decides who gets
-// what, the broker's default.
+// replicas is Pulsar's default number of points per consumer on the hash ring.
 const replicas = 100
 
-// first is who gets everything: the consumer with the next point after the topic's
-// (AbstractDispatcherSingleActiveConsumer). Of two equal points the later one's counts.
+// first selects the active consumer: the owner of the first point after the topic's hash
+// (AbstractDispatcherSingleActiveConsumer). The newer consumer wins a tie.
 func (s *subscription) first() *consumer {
 	latest := slices.Clone(s.consumers)
 	slices.Reverse(latest)
@@ -21,8 +20,9 @@ func (s *subscription) first() *consumer {
 	})
 }
 
-// owner is who gets a key's messages (ConsistentHashingStickyKeyConsumerSelector), on
-// a ring of 65535 places. When a consumer comes or goes, only its own keys move.
+// owner selects the consumer for a key on a ring of 65535 slots
+// (ConsistentHashingStickyKeyConsumerSelector). When a consumer joins or leaves, only
+// that consumer's keys move.
 func (s *subscription) owner(key string) *consumer {
 	twins, twin := map[string]int{}, map[*consumer]int{} // consumers of the same name are numbered
 	for _, co := range s.consumers {
@@ -34,12 +34,12 @@ func (s *subscription) owner(key string) *consumer {
 	})
 }
 
-// next is the consumer with the first point from a place on.
+// next returns the consumer with the first point at or after place.
 func next(cs []*consumer, place uint32, point func(co *consumer, n int) uint32) (best *consumer) {
 	var least uint32
 	for _, co := range cs {
 		for n := range replicas {
-			if d := point(co, n) - place; best == nil || d < least { // what lies before it wraps around
+			if d := point(co, n) - place; best == nil || d < least { // earlier points wrap around
 				best, least = co, d
 			}
 		}

@@ -25,7 +25,9 @@ const (
 // The version is empty if the schema describes no data.
 func (t *topic) register(schema []byte) []byte {
 	fields, err := wire.Decode(schema)
-	if k := fields.Number(4, schemaNone); err != nil || k == schemaNone || k == schemaAutoConsume {
+	k := fields.Number(4, schemaNone)
+	noData := k == schemaNone || k == schemaAutoConsume
+	if err != nil || noData {
 		return nil
 	}
 	if !slices.Contains(t.schemas, string(schema)) {

@@ -9,18 +9,17 @@ import (
 	"github.com/mqlab/mqlab/brokers/standin"
 )
 
-// keepAlive is how long a client may say nothing before it is asked, and then again
-// before it is taken for dead.
+// keepAlive is how long a client may be silent before a ping, and again before a disconnect.
 const keepAlive = 2 * time.Second
 
-// Server is a running stand-in for Pulsar.
+// Server is a simulated Pulsar broker.
 type Server struct {
 	*standin.Door
 	b     *broker
 	token string
 }
 
-// Open starts the server. The password is the token that a client has to know.
+// Open starts the server. o.Password is the token that clients must present.
 func Open(ctx context.Context, o standin.Options) (*Server, error) {
 	door, err := standin.Listen(ctx, o, true)
 	if err != nil {
@@ -34,7 +33,7 @@ func Open(ctx context.Context, o standin.Options) (*Server, error) {
 	return s, nil
 }
 
-// URL is the address for clients. Its query carries the admin address.
+// URL returns the address for clients. Its query carries the admin address.
 func (s *Server) URL() string {
 	u := url.URL{Scheme: "pulsar", Host: s.Clients.Addr().String(),
 		RawQuery: url.Values{"admin": {"http://" + s.Admin.Addr().String()}}.Encode()}

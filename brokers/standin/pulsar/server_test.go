@@ -47,13 +47,13 @@ func TestToken(t *testing.T) {
 func TestNoise(t *testing.T) {
 	s := open(t, standin.Options{})
 	for name, noise := range map[string]string{
-		"http":          "GET / HTTP/1.1\r\nHost: x\r\n\r\n",
-		"ping first":    string(wire.Append(nil, wire.Ping, nil, nil)),
-		"short frame":   "\x00\x00\x00\x03\x00\x00\x00\x00",
-		"long command":  "\x00\x00\x00\x08\x00\x00\x00\x09aaaa",
-		"no protobuf":   "\x00\x00\x00\x08\x00\x00\x00\x04\xff\xff\xff\xff",
-		"unknown":       string(wire.Append(wire.Append(nil, wire.Connect, nil, nil), 60, nil, nil)),
-		"far above all": string(wire.Append(wire.Append(nil, wire.Connect, nil, nil), 4000, nil, nil)),
+		"http":            "GET / HTTP/1.1\r\nHost: x\r\n\r\n",
+		"ping first":      string(wire.Append(nil, wire.Ping, nil, nil)),
+		"short frame":     "\x00\x00\x00\x03\x00\x00\x00\x00",
+		"long command":    "\x00\x00\x00\x08\x00\x00\x00\x09aaaa",
+		"no protobuf":     "\x00\x00\x00\x08\x00\x00\x00\x04\xff\xff\xff\xff",
+		"unknown":         string(wire.Append(wire.Append(nil, wire.Connect, nil, nil), 60, nil, nil)),
+		"unknown command": string(wire.Append(wire.Append(nil, wire.Connect, nil, nil), 4000, nil, nil)),
 	} {
 		r := dial(t, s)
 		if _, err := r.nc.Write([]byte(noise)); err != nil {
@@ -63,7 +63,7 @@ func TestNoise(t *testing.T) {
 	}
 }
 
-// A client that says nothing is cut, and what it held is free.
+// A silent client is disconnected and its resources are released.
 func TestSilentClient(t *testing.T) {
 	r := enter(t)
 	r.send(wire.Subscribe, subscribeBody(1, 1, exclusive), nil)

@@ -1,7 +1,6 @@
 package pulsar
 
-// stats are the numbers of a topic at the moment of the question, under the names of
-// the admin API.
+// stats returns the topic's current statistics in the admin API's format.
 func (t *topic) stats() any {
 	subs := map[string]any{}
 	for name, s := range t.subs {

@@ -21,12 +21,12 @@ func (k kind) String() string {
 	return []string{"Exclusive", "Shared", "Failover", "Key_Shared"}[k]
 }
 
-// single reports whether one consumer gets everything.
+// single reports whether the type has a single active consumer.
 func (k kind) single() bool { return k == exclusive || k == failover }
 
-// subscription is a durable cursor: everything below mark is acknowledged, and
-// what lies in acked; everything from next on was never handed out, below it
-// lies what is held by a consumer or has to be handed out again.
+// subscription is a durable cursor. Entries below mark or in acked are acknowledged.
+// Entries from next onward await delivery. All other entries are held by a consumer or
+// await redelivery.
 type subscription struct {
 	t    *topic
 	name string
@@ -35,16 +35,16 @@ type subscription struct {
 	mark, next uint64
 	acked      map[uint64]struct{}
 	ackSets    map[uint64][]uint64  // of partly acknowledged batches
-	held       map[uint64]*consumer // handed out; only where many share it
-	again      []uint64             // handed out before, in order
+	held       map[uint64]*consumer // delivered entries; shared and key-shared only
+	again      []uint64             // entries awaiting redelivery, sorted
 	count      map[uint64]uint64    // redeliveries
 
-	consumers []*consumer // in the order of their coming
-	active    *consumer   // who gets everything; only where that is one
+	consumers []*consumer // oldest first
+	active    *consumer   // exclusive and failover only
 	turn      int
 }
 
-// backlog is what is not acknowledged.
+// backlog counts the unacknowledged entries.
 func (s *subscription) backlog() int64 { return int64(s.t.end()-s.mark) - int64(len(s.acked)) }
 
 // unacknowledged returns the number of unacknowledged messages in the unsettled entry n.
@@ -61,7 +61,9 @@ func (s *subscription) unacknowledged(n uint64) (count int64) {
 
 // settle acknowledges entry n, except for the messages of a batch whose bits are set in ackSet.
 func (s *subscription) settle(n uint64, ackSet ...uint64) {
-	if _, done := s.acked[n]; done || n < s.mark || n >= s.t.end() {
+	_, done := s.acked[n]
+	outOfRange := n < s.mark || n >= s.t.end()
+	if done || outOfRange {
 		return
 	}
 	if earlier, ok := s.ackSets[n]; ok {
@@ -92,24 +94,24 @@ func (s *subscription) settle(n uint64, ackSet ...uint64) {
 	s.t.trim()
 }
 
-// rewind hands out from the first entry that is not acknowledged, uncounted.
+// rewind restarts delivery at the first unacknowledged entry and resets the redelivery counts.
 func (s *subscription) rewind() {
 	s.next, s.again = s.mark, nil
 	clear(s.held)
 	clear(s.count)
 }
 
-// giveBack makes an entry one that comes again.
-func (s *subscription) giveBack(n uint64) {
+// requeue schedules an entry for redelivery.
+func (s *subscription) requeue(n uint64) {
 	delete(s.held, n)
 	if i, ok := slices.BinarySearch(s.again, n); !ok {
 		s.again = slices.Insert(s.again, i, n)
 	}
 }
 
-// elect finds the active consumer after one has come or gone. As on Pulsar it
-// is the names that decide, not who came first; another one begins with what
-// is not acknowledged.
+// elect selects the active consumer after a join or leave. As on Pulsar, names decide
+// rather than arrival order. A new active consumer starts at the first unacknowledged
+// entry.
 func (s *subscription) elect() {
 	if !s.kind.single() {
 		return
@@ -121,7 +123,7 @@ func (s *subscription) elect() {
 	}
 }
 
-// dispatch hands out what it can.
+// dispatch delivers entries while consumers have permits.
 func (s *subscription) dispatch() {
 	switch {
 	case len(s.consumers) == 0:
@@ -137,12 +139,12 @@ func (s *subscription) dispatch() {
 			if !ok {
 				return
 			}
-			s.hand(co, n)
+			s.deliver(co, n)
 		}
 	}
 }
 
-// ready is the next consumer in turn that has asked for more.
+// ready returns the next consumer with permits, round-robin.
 func (s *subscription) ready() *consumer {
 	if s.kind.single() {
 		if s.active.permits > 0 {
@@ -159,7 +161,7 @@ func (s *subscription) ready() *consumer {
 	return nil
 }
 
-// take is the entry that comes next.
+// take returns the next entry to deliver.
 func (s *subscription) take() (n uint64, ok bool) {
 	if len(s.again) > 0 {
 		n = s.again[0]
@@ -176,7 +178,7 @@ func (s *subscription) take() (n uint64, ok bool) {
 	return 0, false
 }
 
-func (s *subscription) hand(co *consumer, n uint64) {
+func (s *subscription) deliver(co *consumer, n uint64) {
 	e := s.t.at(n)
 	co.permits -= s.unacknowledged(n)
 	if !s.kind.single() {
@@ -195,8 +197,8 @@ func (s *subscription) hand(co *consumer, n uint64) {
 	co.c.out.Add(func(out []byte) []byte { return wire.Append(out, wire.Message, b, e.payload) })
 }
 
-// dispatchByKey hands a key's entries to its owner, in order. Entries of a key
-// that another consumer still holds wait until it has settled them.
+// dispatchByKey delivers each key's entries in order to the key's owner. A key is blocked
+// while another consumer holds unacknowledged entries for that key.
 func (s *subscription) dispatchByKey() {
 	waiting := map[string]bool{}
 	holder := map[string]*consumer{}
@@ -212,13 +214,15 @@ func (s *subscription) dispatchByKey() {
 		}
 		key := s.t.at(n).key
 		co := s.owner(key)
-		if h := holder[key]; waiting[key] || co.permits <= 0 || h != nil && h != co {
+		heldByOther := holder[key] != nil && holder[key] != co
+		keyBlocked := waiting[key] || heldByOther
+		if keyBlocked || co.permits <= 0 {
 			waiting[key] = true
 			later = append(later, n)
 			continue
 		}
 		holder[key] = co
-		s.hand(co, n)
+		s.deliver(co, n)
 	}
 	s.again = append(later, s.again...)
 }

@@ -11,8 +11,8 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
-// fill sends n messages, on a producer of their own. It waits only when all are sent:
-// other connections say nothing meanwhile, and must not be taken for dead.
+// fill sends n messages on a new producer. fill reads the receipts only at the end, to
+// finish before other idle connections time out.
 func (r *raw) fill(n int) {
 	r.Helper()
 	r.send(wire.Producer, producerBody(99, 99), nil)
@@ -31,7 +31,7 @@ func (r *raw) fill(n int) {
 	}
 }
 
-// subscribe opens a consumer and asks for so many messages.
+// subscribe opens a consumer and grants permits.
 func (r *raw) subscribe(id uint64, k kind, permits uint64) {
 	r.Helper()
 	r.send(wire.Subscribe, subscribeBody(id, id, k).Text(6, fmt.Sprint("c-", id)), nil)
@@ -43,7 +43,7 @@ func (r *raw) subscribe(id uint64, k kind, permits uint64) {
 	r.send(wire.Flow, wire.Body(nil).Number(1, id).Number(2, permits), nil)
 }
 
-// messages reads n of them, as consumer:entry/redeliveries.
+// messages reads n messages, formatted as consumer:entry/redeliveries.
 func (r *raw) messages(n int) (got []string) {
 	r.Helper()
 	for len(got) < n {
@@ -142,20 +142,20 @@ func TestRedeliver(t *testing.T) {
 	r.want("one", r.messages(1), "1:1/1")
 	r.send(wire.Redeliver, wire.Body(nil).Number(1, 1), nil)
 	r.want("all", r.messages(3), "1:0/1", "1:1/2", "1:2/1")
-	// What another consumer gets because the first one left is not counted.
+	// A redelivery caused by a departing consumer is not counted.
 	r.subscribe(2, shared, 9)
 	r.send(wire.CloseConsumer, wire.Body(nil).Number(1, 1).Number(2, 5), nil)
-	r.want("after its end", r.messages(3), "2:0/1", "2:1/2", "2:2/1")
+	r.want("after the first consumer left", r.messages(3), "2:0/1", "2:1/2", "2:2/1")
 	r.send(wire.CloseConsumer, wire.Body(nil).Number(1, 2).Number(2, 6), nil)
 	r.subscribe(3, shared, 9)
-	r.want("after the last one's end", r.messages(3), "3:0/0", "3:1/0", "3:2/0")
+	r.want("after the last consumer left", r.messages(3), "3:0/0", "3:1/0", "3:2/0")
 }
 
 func TestSubscriptionTypes(t *testing.T) {
 	r := enter(t)
 	r.subscribe(1, exclusive, 1)
 	r.send(wire.Subscribe, subscribeBody(2, 2, exclusive), nil)
-	r.refused("a second exclusive one", 2, codeConsumerBusy)
+	r.refused("a second exclusive consumer", 2, codeConsumerBusy)
 	r.send(wire.Subscribe, subscribeBody(3, 3, shared), nil)
 	r.refused("another type", 3, codeConsumerBusy)
 	r.send(wire.Subscribe, subscribeBody(1, 4, exclusive), nil)
@@ -179,11 +179,11 @@ func TestUnsubscribe(t *testing.T) {
 		t.Errorf("got %+v", c)
 	}
 	if _, names := r.ask(http.MethodGet, "persistent/public/default/t/subscriptions"); strings.TrimSpace(names) != "[]" {
-		t.Errorf("left is %s", names)
+		t.Errorf("remaining subscriptions: %s", names)
 	}
 }
 
-// TestTrim: what everybody has acknowledged is forgotten, the numbers go on.
+// Fully acknowledged entries are dropped without changing entry numbers.
 func TestTrim(t *testing.T) {
 	r := enter(t)
 	const n = 3 * trimAt

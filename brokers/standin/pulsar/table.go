@@ -8,16 +8,15 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
-// request is a command that clients send: its name, the field that holds the
-// request's id, and what serves it here; nil means that nothing does.
+// request describes a client command: the name, the field number of the request ID and
+// the handler, which is nil if the command is unsupported.
 type request struct {
 	name  string
 	id    int
 	serve func(*conn, wire.Frame) *refusal
 }
 
-// requests are those commands, by the number of their type (PulsarApi.proto,
-// BaseCommand).
+// requests returns the client commands by type number (PulsarApi.proto, BaseCommand).
 func requests() map[int]request {
 	return map[int]request{
 		wire.Subscribe:     {"SUBSCRIBE", 5, (*conn).subscribe},
@@ -29,7 +28,7 @@ func requests() map[int]request {
 		wire.CloseProducer: {"CLOSE_PRODUCER", 2, (*conn).closeProducer},
 		wire.CloseConsumer: {"CLOSE_CONSUMER", 2, (*conn).closeConsumer},
 		wire.Ping:          {"PING", 0, (*conn).ping},
-		wire.Pong:          {"PONG", 0, (*conn).nothing},
+		wire.Pong:          {"PONG", 0, (*conn).ignore},
 		wire.Redeliver:     {"REDELIVER_UNACKNOWLEDGED_MESSAGES", 0, toConsumer((*consumer).redeliver)},
 		wire.Partitions:    {"PARTITIONED_METADATA", 2, (*conn).partitions},
 		wire.Lookup:        {"LOOKUP", 2, (*conn).lookup},
@@ -55,18 +54,17 @@ type feature string
 // The refused features.
 const (
 	featureReader       feature = "subscriptions that are not durable (readers)"
-	featureCompacted    feature = "reading of a compacted topic"
-	featureSticky       feature = "key-shared subscriptions with hash ranges of the client"
+	featureCompacted    feature = "reading a compacted topic"
+	featureSticky       feature = "key-shared subscriptions with client-defined hash ranges"
 	featureAccessMode   feature = "producer access modes other than shared"
 	featureTransactions feature = "transactions"
 	featureDelay        feature = "delayed delivery"
 	featureChunks       feature = "chunked messages"
 )
 
-// NotServed lists what the server refuses although Pulsar serves it: commands
-// and features with NotAllowedError, the rest of the admin API with HTTP 501.
-// Topics that nobody has created are refused with TopicNotFound, as Pulsar does
-// with allowAutoTopicCreation=false.
+// NotServed lists the Pulsar features that the server refuses: commands and their options
+// with NotAllowedError, admin endpoints with HTTP 501. Missing topics yield
+// TopicNotFound, as on Pulsar with allowAutoTopicCreation=false.
 func NotServed() []string {
 	var list []string
 	all := requests()
@@ -79,8 +77,8 @@ func NotServed() []string {
 		featureTransactions, featureDelay, featureChunks} {
 		list = append(list, string(f))
 	}
-	return append(list, "topics that nobody has created", "the admin API but for "+servedAdmin)
+	return append(list, "topics created on first use", "the admin API except "+servedAdmin)
 }
 
-// servedAdmin is what the admin API has.
+// servedAdmin lists the supported admin endpoints.
 const servedAdmin = "namespaces/T/N, and below persistent/T/N/TOPIC: PUT, DELETE, GET partitions, subscriptions and stats, PUT subscription/S, POST subscription/S/skip_all and resetcursor/MS"

@@ -9,7 +9,7 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
-// Every command of the table is refused, and the connection goes on.
+// Every unsupported command is refused, and the connection stays open.
 func TestUnservedCommands(t *testing.T) {
 	r := enter(t)
 	for kind, q := range requests() {
@@ -48,13 +48,13 @@ func TestUnservedFeatures(t *testing.T) {
 		featureChunks:       func(r *raw) { r.sendRefused(nil, meta().Number(27, 2)) },
 	}
 	for _, name := range NotServed() {
-		if strings.HasPrefix(name, "command ") || strings.HasPrefix(name, "topics that") || strings.HasPrefix(name, "the admin") {
-			continue // the other tests
+		if strings.HasPrefix(name, "command ") || strings.HasPrefix(name, "topics created") || strings.HasPrefix(name, "the admin") {
+			continue // covered by other tests
 		}
 		t.Run(name, func(t *testing.T) {
 			try := refusals[feature(name)]
 			if try == nil {
-				t.Fatal("nothing tries it")
+				t.Fatal("no test case for this feature")
 			}
 			try(enter(t))
 		})
@@ -81,7 +81,7 @@ func TestMissingTopicIsNotMade(t *testing.T) {
 	r.send(wire.Subscribe, wire.Body(nil).Text(1, "persistent://public/default/nope").Text(2, "s").Number(3, 0).Number(4, 1).Number(5, 6), nil)
 	r.refused("consumer", 6, codeTopicNotFound)
 	if status, _ := r.ask(http.MethodGet, "persistent/public/default/nope/stats"); status != http.StatusNotFound {
-		t.Errorf("the topic is there: HTTP %d", status)
+		t.Errorf("the topic was created: HTTP %d", status)
 	}
 }
 

@@ -2,7 +2,7 @@ package pulsar
 
 import wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 
-// topic is a list of entries, from the oldest that somebody still needs.
+// topic is a log of entries, from which acknowledged entries are trimmed.
 type topic struct {
 	name      string
 	ledger    uint64
@@ -11,12 +11,11 @@ type topic struct {
 	producers map[*producer]struct{}
 	subs      map[string]*subscription
 	schemas   []string // encoded Schema messages, by version
-	// last are the highest sequence ids by the names of their producers, where the topic
-	// drops what is not above them; nil where it takes everything.
+	// last holds the highest sequence ID per producer name, or is nil without deduplication.
 	last map[string]uint64
 }
 
-// fresh reports whether the topic takes a message with that sequence id, and notes it.
+// fresh reports whether the sequence IDs are new, and records them.
 func (t *topic) fresh(producer string, first, last uint64) bool {
 	if before, known := t.last[producer]; known && first <= before {
 		return false
@@ -27,20 +26,20 @@ func (t *topic) fresh(producer string, first, last uint64) bool {
 	return true
 }
 
-// entry is what one SEND brought: a message or a batch.
+// entry is the content of a SEND: a message or a batch.
 type entry struct {
-	payload   []byte // checksum, metadata and body, as they came
+	payload   []byte // checksum, metadata and body, unchanged
 	messages  int64
-	key       string // what key-shared subscriptions spread by
-	published uint64 // in ms, as its producer says
+	key       string // routing key for key-shared subscriptions
+	published uint64 // the producer's publish time in Unix milliseconds
 }
 
-// end is the number of the entry that comes next.
+// end returns the number of the next entry.
 func (t *topic) end() uint64 { return t.first + uint64(len(t.entries)) }
 
 func (t *topic) at(n uint64) entry { return t.entries[n-t.first] }
 
-// add stores an entry and offers it to everybody.
+// add stores an entry and dispatches to all subscriptions.
 func (t *topic) add(e entry) (number uint64) {
 	number = t.end()
 	t.entries = append(t.entries, e)
@@ -51,11 +50,11 @@ func (t *topic) add(e entry) (number uint64) {
 	return number
 }
 
-// trimAt is how many entries that nobody needs are worth a copy.
+// trimAt is the number of obsolete entries that justifies copying the log.
 const trimAt = 1024
 
-// trim forgets what every subscription has acknowledged. Without a subscription
-// everything stays: one may come that begins at the earliest.
+// trim drops entries that every subscription has acknowledged. A topic without
+// subscriptions keeps all entries for a future subscriber.
 func (t *topic) trim() {
 	if len(t.subs) == 0 {
 		return
@@ -71,7 +70,7 @@ func (t *topic) trim() {
 	t.first = mark
 }
 
-// subscribe makes a subscription unless it is there.
+// subscribe returns the named subscription, creating it if necessary.
 func (t *topic) subscribe(name string, earliest bool) *subscription {
 	if s := t.subs[name]; s != nil {
 		return s
@@ -86,7 +85,7 @@ func (t *topic) subscribe(name string, earliest bool) *subscription {
 	return s
 }
 
-// id is MessageIdData.
+// id encodes a MessageIdData.
 func (t *topic) id(number uint64) wire.Body {
 	return wire.Body(nil).Number(1, t.ledger).Number(2, number)
 }

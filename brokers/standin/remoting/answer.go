@@ -7,8 +7,8 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
-// good is an answer of success with fields, given as name and value in turn.
-func good(pairs ...any) *wire.Frame {
+// success builds a response from alternating field names and values.
+func success(pairs ...any) *wire.Frame {
 	c := &wire.Frame{Fields: map[string]string{}}
 	for i := 0; i+1 < len(pairs); i += 2 {
 		c.Fields[fmt.Sprint(pairs[i])] = fmt.Sprint(pairs[i+1])
@@ -16,16 +16,15 @@ func good(pairs ...any) *wire.Frame {
 	return c
 }
 
-// goodBody is an answer of success with a JSON body.
-func goodBody(v any) *wire.Frame {
+// successBody builds a response with a JSON body.
+func successBody(v any) *wire.Frame {
 	b, err := json.Marshal(v)
 	if err != nil {
-		return bad(wire.SystemError, "%v", err)
+		return failure(wire.SystemError, "%v", err)
 	}
 	return &wire.Frame{Body: b}
 }
 
-// bad is a refusal.
-func bad(code int, format string, args ...any) *wire.Frame {
+func failure(code int, format string, args ...any) *wire.Frame {
 	return &wire.Frame{Code: code, Remark: fmt.Sprintf(format, args...)}
 }

@@ -14,7 +14,7 @@ const (
 	clusterName = "mqlab"
 )
 
-// broker is the state of both servers. Its lock guards everything below it.
+// broker is the state of the name server and the broker. mu guards the fields that follow.
 type broker struct {
 	addr     netip.AddrPort
 	requests map[int]request
@@ -23,12 +23,12 @@ type broker struct {
 	topics  map[string]*topic
 	groups  map[string]*group
 	locks   map[lockKey]queueLock
-	log     map[int64]*wire.Message // every message by its place in the commit log
+	log     map[int64]*wire.Message // by commit log offset
 	logEnd  int64
 	waiting []*pull
-	halves  map[int64]int      // how often the sender of a half message was asked, by its place
-	senders map[string][]*conn // whom to ask, by producer group
-	passed  []int              // how many messages of each delay level have gone on
+	halves  map[int64]int      // checks per open half message, by commit log offset
+	senders map[string][]*conn // targets of transaction checks, by producer group
+	passed  []int              // messages released per delay level
 }
 
 func newBroker(addr netip.AddrPort) *broker {
@@ -43,7 +43,7 @@ func newBroker(addr netip.AddrPort) *broker {
 	return b
 }
 
-// leave forgets a connection: its memberships, and the pulls that wait on it.
+// leave removes a connection's memberships and suspended pulls.
 func (b *broker) leave(c *conn) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

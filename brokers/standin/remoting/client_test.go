@@ -16,7 +16,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// client is a connection that speaks the protocol by hand.
+// client sends raw remoting requests.
 type client struct {
 	t      *testing.T
 	nc     net.Conn
@@ -31,11 +31,11 @@ func connect(t *testing.T, o standin.Options) *client {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { s.Close() }) //nolint:errcheck // it never fails
+	t.Cleanup(func() { s.Close() }) //nolint:errcheck // never fails
 	return again(t, s)
 }
 
-// again is another connection to the same server.
+// again opens another connection to the same server.
 func again(t *testing.T, s *Server) *client {
 	t.Helper()
 	u, err := url.Parse(s.URL())
@@ -46,7 +46,7 @@ func again(t *testing.T, s *Server) *client {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { nc.Close() }) //nolint:errcheck // it may be closed already
+	t.Cleanup(func() { nc.Close() }) //nolint:errcheck // may already be closed
 	if err := nc.SetDeadline(time.Now().Add(10 * time.Second)); err != nil {
 		t.Fatal(err)
 	}
@@ -66,7 +66,7 @@ func (c *client) send(q *wire.Frame) {
 	}
 }
 
-// next is the next frame from the server.
+// next returns the next frame from the server.
 func (c *client) next() *wire.Frame {
 	c.t.Helper()
 	a, err := wire.Read(c.nc)
@@ -76,7 +76,7 @@ func (c *client) next() *wire.Frame {
 	return a
 }
 
-// call is the answer to a request; notifications before it are skipped.
+// call returns the response to a request and skips notifications.
 func (c *client) call(q *wire.Frame) *wire.Frame {
 	c.t.Helper()
 	c.send(q)
@@ -90,7 +90,7 @@ func (c *client) call(q *wire.Frame) *wire.Frame {
 // must is call for a request that has to succeed.
 func (c *client) must(code int, body any, pairs ...any) *wire.Frame {
 	c.t.Helper()
-	q := good(pairs...)
+	q := success(pairs...)
 	q.Code = code
 	if b, ok := body.([]byte); ok {
 		q.Body = b
@@ -108,7 +108,7 @@ func (c *client) must(code int, body any, pairs ...any) *wire.Frame {
 	return a
 }
 
-// prepare makes topic t with two queues and group g.
+// prepare creates topic t with two queues and group g.
 func (c *client) prepare() {
 	c.t.Helper()
 	c.must(17, nil, "topic", "t", "readQueueNums", 2, "writeQueueNums", 2, "perm", readWrite)
@@ -122,7 +122,7 @@ func (c *client) produce(queue int, body string, pairs ...any) {
 
 func (c *client) pull(topic, group string, queue, from int, pairs ...any) *wire.Frame {
 	c.t.Helper()
-	q := good(append([]any{"topic", topic, "consumerGroup", group, "queueId", queue, "queueOffset", from,
+	q := success(append([]any{"topic", topic, "consumerGroup", group, "queueId", queue, "queueOffset", from,
 		"maxMsgNums", 32, "sysFlag", pullSubscribes}, pairs...)...)
 	q.Code = 11
 	return c.call(q)

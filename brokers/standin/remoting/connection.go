@@ -33,13 +33,13 @@ func (c *conn) read() {
 			}
 			return
 		}
-		if q.Flag&wire.Answer == 0 { // an answer is to a notification, which wants none
+		if q.Flag&wire.Answer == 0 { // ignore responses: the server sends only one-way requests
 			c.serve(q)
 		}
 	}
 }
 
-// serve runs one request. An answer may come later, from the broker.
+// serve runs a request. The broker may respond later.
 func (c *conn) serve(q *wire.Frame) {
 	a := admit(c.s.o, q)
 	if a == nil {
@@ -54,7 +54,7 @@ func (c *conn) serve(q *wire.Frame) {
 	c.answer(q, a)
 }
 
-// answer sends an answer, unless the client wants none.
+// answer sends a response unless the request is one-way.
 func (c *conn) answer(q, a *wire.Frame) {
 	if q.Flag&wire.OneWay != 0 {
 		return
@@ -63,7 +63,7 @@ func (c *conn) answer(q, a *wire.Frame) {
 	c.send(a)
 }
 
-// send leaves a frame to the writer.
+// send queues a frame for the writer.
 func (c *conn) send(f *wire.Frame) {
 	f.Language, f.Version, f.Serialize = "JAVA", protocolVersion, "JSON"
 	b, err := f.Append(nil)
@@ -73,10 +73,13 @@ func (c *conn) send(f *wire.Frame) {
 	c.out.Add(func(out []byte) []byte { return append(out, b...) })
 }
 
-// admit checks a request's signature. It returns the refusal.
+// admit returns an error response if the request's signature is invalid, and nil otherwise.
 func admit(o standin.Options, q *wire.Frame) *wire.Frame {
-	if o.User == "" || q.Fields["AccessKey"] == o.User && hmac.Equal([]byte(q.Fields["Signature"]), []byte(q.Signature(o.Password))) {
+	if o.User == "" {
 		return nil
 	}
-	return bad(wire.NoPermission, "the access key or the signature is wrong")
+	if q.Fields["AccessKey"] == o.User && hmac.Equal([]byte(q.Fields["Signature"]), []byte(q.Signature(o.Password))) {
+		return nil
+	}
+	return failure(wire.NoPermission, "the access key or the signature is wrong")
 }

@@ -1,12 +1,12 @@
-// Package remoting is a stand-in for a RocketMQ 5.4 name server and broker, for
-// the laboratory's own process. It speaks the remoting protocol with JSON headers
-// on one loopback port, keeps everything in memory and loses it with the process.
+// Package remoting simulates a RocketMQ 5.4 name server and broker in-process. The server
+// speaks the remoting protocol with JSON headers on a single loopback port and keeps all
+// state in memory.
 //
-// What an unmodified client of the 4.x protocol needs to send, pull, commit, send
-// back and share or lock queues behaves as in the real broker, down to its codes; what is
-// not there is answered with the protocol's own REQUEST_CODE_NOT_SUPPORTED and
-// listed in table.go. Beyond whole requests these are missing: the binary header
-// serialization, TLS, timer messages, filters other than "*"
-// and tags (which clients apply themselves), replicas, and topics that are
-// made by sending to them.
+// An unmodified client of the 4.x protocol can send, pull, commit, send back, and share
+// or lock queues, with the same behavior and response codes as on the real broker.
+// Unsupported requests, listed in table.go, yield REQUEST_CODE_NOT_SUPPORTED.
+//
+// Also unsupported: binary header serialization, TLS, timer messages, filters other than
+// "*" and tags (which clients apply themselves), replicas, and creating a topic by
+// sending to it.
 package remoting

@@ -8,11 +8,11 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
-// group is a subscription group: who is in it and how far it has come.
+// group is a subscription group with its members and offsets.
 type group struct {
-	retries int // how often a message is given back before it is dead
+	retries int // retries before a message is dead-lettered
 	members map[string]*member
-	reads   map[string]string          // the tags that the latest member wants, by topic: there is one subscription for all
+	reads   map[string]string          // tag filters by topic; the latest member's filters apply to the whole group
 	offsets map[string]map[int64]int64 // by topic and queue
 }
 
@@ -20,10 +20,9 @@ func newGroup() *group {
 	return &group{retries: 16, members: map[string]*member{}, offsets: map[string]map[int64]int64{}}
 }
 
-// member is a client of a group, by its id.
 type member struct {
 	c     *conn
-	reads map[string]string // the tags that it wants, by topic
+	reads map[string]string // tag filters by topic
 }
 
 func (g *group) commit(topic string, queue, offset int64) {
@@ -40,16 +39,15 @@ func (g *group) leave(is func(*member) bool) bool {
 	return len(g.members) != before
 }
 
-// notify tells the members that the group has changed, so that they share out
-// the queues anew.
+// notify tells the members to rebalance.
 func (g *group) notify(name string) {
 	for _, m := range g.members {
 		m.c.send(&wire.Frame{Code: wire.ConsumersChanged, Flag: wire.OneWay, Fields: map[string]string{"consumerGroup": name}})
 	}
 }
 
-// heartbeat says which groups a client is in. A group that is not there is made,
-// with its retry topic, as the real broker does by default.
+// heartbeat registers a client's group memberships. A missing group and its retry topic
+// are created, as on the real broker by default.
 func (b *broker) heartbeat(c *conn, q *wire.Frame) *wire.Frame {
 	var beat struct {
 		Client    string `json:"clientID"`
@@ -65,7 +63,7 @@ func (b *broker) heartbeat(c *conn, q *wire.Frame) *wire.Frame {
 		} `json:"consumerDataSet"`
 	}
 	if err := json.Unmarshal(q.Body, &beat); err != nil {
-		return bad(wire.SystemError, "the heartbeat: %v", err)
+		return failure(wire.SystemError, "parse the heartbeat: %v", err)
 	}
 	for _, p := range beat.Producers {
 		if !slices.Contains(b.senders[p.Group], c) {
@@ -85,36 +83,39 @@ func (b *broker) heartbeat(c *conn, q *wire.Frame) *wire.Frame {
 		}
 		old := g.members[beat.Client]
 		g.members[beat.Client], g.reads = m, m.reads
-		if old == nil || old.c != c || !maps.Equal(old.reads, m.reads) {
+		changed := old == nil || old.c != c || !maps.Equal(old.reads, m.reads)
+		if changed {
 			g.notify(d.Group)
 		}
 	}
-	return good()
+	return success()
 }
 
-// unregister takes a client out of a group, if it asks on its own connection.
+// unregister removes a member, but only at the request of the member's own connection.
 func (b *broker) unregister(c *conn, q *wire.Frame) *wire.Frame {
 	name, client := q.Fields["consumerGroup"], q.Fields["clientID"]
-	if g := b.groups[name]; g != nil && g.members[client] != nil && g.members[client].c == c {
+	g := b.groups[name]
+	isMember := g != nil && g.members[client] != nil
+	if isMember && g.members[client].c == c {
 		delete(g.members, client)
 		g.notify(name)
 	}
-	return good()
+	return success()
 }
 
 func (b *broker) consumerList(_ *conn, q *wire.Frame) *wire.Frame {
 	g := b.groups[q.Fields["consumerGroup"]]
 	if g == nil || len(g.members) == 0 {
-		return bad(wire.SystemError, "no consumer for this group, %s", q.Fields["consumerGroup"])
+		return failure(wire.SystemError, "no consumer for this group, %s", q.Fields["consumerGroup"])
 	}
-	return goodBody(map[string]any{"consumerIdList": slices.Sorted(maps.Keys(g.members))})
+	return successBody(map[string]any{"consumerIdList": slices.Sorted(maps.Keys(g.members))})
 }
 
-// connections are the members of a group and what it reads.
+// connections returns a group's members and subscriptions.
 func (b *broker) connections(_ *conn, q *wire.Frame) *wire.Frame {
 	g := b.groups[q.Fields["consumerGroup"]]
 	if g == nil || len(g.members) == 0 {
-		return bad(wire.NotOnline, "the consumer group[%s] not online", q.Fields["consumerGroup"])
+		return failure(wire.NotOnline, "the consumer group[%s] not online", q.Fields["consumerGroup"])
 	}
 	members, reads := []any{}, map[string]any{}
 	for _, id := range slices.Sorted(maps.Keys(g.members)) {
@@ -123,5 +124,5 @@ func (b *broker) connections(_ *conn, q *wire.Frame) *wire.Frame {
 	for topic, tags := range g.reads {
 		reads[topic] = map[string]any{"topic": topic, "subString": tags, "expressionType": "TAG"}
 	}
-	return goodBody(map[string]any{"connectionSet": members, "subscriptionTable": reads})
+	return successBody(map[string]any{"connectionSet": members, "subscriptionTable": reads})
 }

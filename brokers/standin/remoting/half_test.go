@@ -7,8 +7,8 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
-// Nobody sees a half message before its sender has decided. When no word comes, another
-// sender of the group is asked; a decision counts once, and only from the group.
+// A half message is invisible until committed. Without a decision the broker asks another
+// producer of the group. Only the group's first decision counts.
 func TestHalfMessages(t *testing.T) {
 	c := connect(t, standin.Options{})
 	c.prepare()
@@ -16,13 +16,13 @@ func TestHalfMessages(t *testing.T) {
 		c.must(wire.SendMessage, []byte(body), "topic", "t", "queueId", 1, "properties", "TRAN_MSG\x01true\x02PGROUP\x01p\x02UNIQ_KEY\x01"+body+"\x02")
 	}
 	end := func(group string, decision int, place, offset string) int {
-		return c.call(&wire.Frame{Code: wire.EndTransaction, Fields: good("producerGroup", group, "commitOrRollback", decision,
+		return c.call(&wire.Frame{Code: wire.EndTransaction, Fields: success("producerGroup", group, "commitOrRollback", decision,
 			"commitLogOffset", place, "tranStateTableOffset", offset).Fields}).Code
 	}
 	send("kept")
 	send("dropped")
 	if a := c.pull("t", "g", 1, 0); a.Code != wire.PullNotFound {
-		t.Fatalf("a half message is seen: %d %s", a.Code, a.Body)
+		t.Fatalf("a half message is visible: %d %s", a.Code, a.Body)
 	}
 	other := again(t, c.s)
 	other.must(wire.Heartbeat, map[string]any{"clientID": "p1", "producerDataSet": []any{map[string]any{"groupName": "p"}}})
@@ -37,7 +37,7 @@ func TestHalfMessages(t *testing.T) {
 			decision = wire.Rollback
 		}
 		if code := end("somebody", decision, place, offset); code != wire.SystemError {
-			t.Errorf("somebody else's decision: %d", code)
+			t.Errorf("another group's decision: %d", code)
 		}
 		if code := end("p", decision, place, "77"); code != wire.SystemError {
 			t.Errorf("a decision about another offset: %d", code)
@@ -48,6 +48,6 @@ func TestHalfMessages(t *testing.T) {
 	}
 	has(t, c.pull("t", "g", 1, 0), "kept")
 	if a := c.pull("t", "g", 1, 1); a.Code != wire.PullNotFound {
-		t.Errorf("behind it lies %d %s", a.Code, a.Body)
+		t.Errorf("pull after the committed message: %d %s", a.Code, a.Body)
 	}
 }

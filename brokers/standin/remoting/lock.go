@@ -38,7 +38,7 @@ func (b *broker) lockQueues(_ *conn, q *wire.Frame) *wire.Frame {
 		Queues []messageQueue `json:"mqSet"`
 	}
 	if err := json.Unmarshal(q.Body, &body); err != nil {
-		return bad(wire.SystemError, "read the lock request: %v", err)
+		return failure(wire.SystemError, "read the lock request: %v", err)
 	}
 	locked := []messageQueue{}
 	for _, queue := range body.Queues {
@@ -52,5 +52,5 @@ func (b *broker) lockQueues(_ *conn, q *wire.Frame) *wire.Frame {
 			locked = append(locked, queue)
 		}
 	}
-	return goodBody(map[string]any{"lockOKMQSet": locked})
+	return successBody(map[string]any{"lockOKMQSet": locked})
 }

@@ -6,18 +6,18 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
-// queryOffset is a group's offset. One that was never committed is 0, since no
-// message ever leaves its queue, unless the client wants to know.
+// queryOffset returns a group's offset. Messages never expire, so the offset defaults to
+// 0 unless the client sets setZeroIfNotFound=false.
 func (b *broker) queryOffset(_ *conn, q *wire.Frame) *wire.Frame {
 	if g := b.groups[q.Fields["consumerGroup"]]; g != nil {
 		if n, ok := g.offsets[q.Fields["topic"]][q.Number("queueId")]; ok && n >= 0 {
-			return good("offset", n)
+			return success("offset", n)
 		}
 	}
 	if q.Fields["setZeroIfNotFound"] == "false" {
-		return bad(wire.QueryNotFound, "Not found, do not set to zero, maybe this group boot first")
+		return failure(wire.QueryNotFound, "Not found, do not set to zero, maybe this group boot first")
 	}
-	return good("offset", 0)
+	return success("offset", 0)
 }
 
 // updateOffset commits, forwards or backwards.
@@ -26,34 +26,34 @@ func (b *broker) updateOffset(_ *conn, q *wire.Frame) *wire.Frame {
 	g, t := b.groups[name], b.topics[topic]
 	switch {
 	case g == nil:
-		return bad(wire.GroupMissing, "Group %s not exist!", name)
+		return failure(wire.GroupMissing, "Group %s not exist!", name)
 	case t == nil:
-		return bad(wire.TopicMissing, "Topic %s not exist!", topic)
+		return failure(wire.TopicMissing, "Topic %s not exist!", topic)
 	}
 	g.commit(topic, q.Number("queueId"), q.Number("commitOffset"))
-	return good()
+	return success()
 }
 
 // minOffset answers 0, because messages never expire.
-func (b *broker) minOffset(*conn, *wire.Frame) *wire.Frame { return good("offset", 0) }
+func (b *broker) minOffset(*conn, *wire.Frame) *wire.Frame { return success("offset", 0) }
 
-// maxOffset is where the next message will lie; a missing queue has 0.
+// maxOffset returns a queue's next offset, or 0 for a missing queue.
 func (b *broker) maxOffset(_ *conn, q *wire.Frame) *wire.Frame {
-	return good("offset", len(b.topics[q.Fields["topic"]].queue(q.Number("queueId"))))
+	return success("offset", len(b.topics[q.Fields["topic"]].queue(q.Number("queueId"))))
 }
 
-// searchOffset is the first message that was stored at a time or later.
+// searchOffset returns the offset of the first message stored at or after a timestamp.
 func (b *broker) searchOffset(_ *conn, q *wire.Frame) *wire.Frame {
 	messages := b.topics[q.Fields["topic"]].queue(q.Number("queueId"))
 	since := q.Number("timestamp")
-	return good("offset", sort.Search(len(messages), func(i int) bool { return messages[i].Stored >= since }))
+	return success("offset", sort.Search(len(messages), func(i int) bool { return messages[i].Stored >= since }))
 }
 
-// earliestTime is when the first message was stored, -1 for none.
+// earliestTime returns when the first message was stored, or -1 for an empty queue.
 func (b *broker) earliestTime(_ *conn, q *wire.Frame) *wire.Frame {
 	messages := b.topics[q.Fields["topic"]].queue(q.Number("queueId"))
 	if len(messages) == 0 {
-		return good("timestamp", -1)
+		return success("timestamp", -1)
 	}
-	return good("timestamp", messages[0].Stored)
+	return success("timestamp", messages[0].Stored)
 }

@@ -16,37 +16,37 @@ const (
 )
 
 const (
-	maxTransfer = 256 << 10        // bytes of one answer, the real broker's default
-	maxSuspend  = 20 * time.Second // the same
+	maxTransfer = 256 << 10        // bytes per response, the real broker's default
+	maxSuspend  = 20 * time.Second // the real broker's default
 )
 
-// pull is a request for messages, perhaps one that waits.
+// pull is a request for messages, possibly suspended.
 type pull struct {
 	c     *conn
 	q     *wire.Frame
 	topic string
 	queue int64
 	from  int64
-	timer *time.Timer // ends the waiting
+	timer *time.Timer // ends the suspension
 }
 
-// pullMessage answers with what lies at an offset, or waits for it.
+// pullMessage returns the messages at an offset, or suspends the request until a message arrives.
 func (b *broker) pullMessage(c *conn, q *wire.Frame) *wire.Frame {
 	name, group, flags := q.Fields["topic"], q.Fields["consumerGroup"], q.Number("sysFlag")
 	t, g := b.topics[name], b.groups[group]
 	switch {
 	case g == nil:
-		return bad(wire.GroupMissing, "subscription group [%s] does not exist", group)
+		return failure(wire.GroupMissing, "subscription group [%s] does not exist", group)
 	case t == nil:
-		return bad(wire.TopicMissing, "topic[%s] not exist, apply first please!", name)
+		return failure(wire.TopicMissing, "topic[%s] not exist, apply first please!", name)
 	case t.perm&permRead == 0:
-		return bad(wire.NoPermission, "the topic[%s] pulling message is forbidden", name)
+		return failure(wire.NoPermission, "the topic[%s] pulling message is forbidden", name)
 	case q.Number("queueId") < 0 || q.Number("queueId") >= int64(t.read):
-		return bad(wire.BadParameter, "queueId[%d] is illegal, topic:[%s] topicConfig.readQueueNums:[%d]", q.Number("queueId"), name, t.read)
+		return failure(wire.BadParameter, "queueId[%d] is illegal, topic:[%s] topicConfig.readQueueNums:[%d]", q.Number("queueId"), name, t.read)
 	case q.Fields["expressionType"] != "" && q.Fields["expressionType"] != "TAG":
-		return bad(wire.SystemError, "The broker does not support consumer to filter message by %s", q.Fields["expressionType"])
+		return failure(wire.SystemError, "The broker does not support consumer to filter message by %s", q.Fields["expressionType"])
 	case flags&pullSubscribes == 0 && len(g.members) == 0:
-		return bad(wire.NotSubscribed, "the consumer's group info not exist")
+		return failure(wire.NotSubscribed, "the consumer's group info not exist")
 	}
 	p := &pull{c: c, q: q, topic: name, queue: q.Number("queueId"), from: q.Number("queueOffset")}
 	if flags&pullCommits != 0 {
@@ -54,7 +54,8 @@ func (b *broker) pullMessage(c *conn, q *wire.Frame) *wire.Frame {
 	}
 	a := b.found(p)
 	wait := min(time.Duration(q.Number("suspendTimeoutMillis"))*time.Millisecond, maxSuspend)
-	if a.Code != wire.PullNotFound || flags&pullSuspends == 0 || wait <= 0 {
+	maySuspend := flags&pullSuspends != 0 && wait > 0
+	if a.Code != wire.PullNotFound || !maySuspend {
 		return a
 	}
 	b.waiting = append(b.waiting, p)
@@ -66,11 +67,11 @@ func (b *broker) pullMessage(c *conn, q *wire.Frame) *wire.Frame {
 	return nil
 }
 
-// found is the answer to a pull as things are now.
+// found builds the response to a pull from the current state.
 func (b *broker) found(p *pull) *wire.Frame {
 	messages := b.topics[p.topic].queue(p.queue)
 	end := int64(len(messages))
-	a := good("suggestWhichBrokerId", 0, "minOffset", 0, "maxOffset", end, "topicSysFlag", 0, "groupSysFlag", 0)
+	a := success("suggestWhichBrokerId", 0, "minOffset", 0, "maxOffset", end, "topicSysFlag", 0, "groupSysFlag", 0)
 	next := p.from
 	switch {
 	case end == 0 && p.from == 0:
@@ -91,11 +92,11 @@ func (b *broker) found(p *pull) *wire.Frame {
 			next++
 		}
 	}
-	a.Fields["nextBeginOffset"] = good("", next).Fields[""]
+	a.Fields["nextBeginOffset"] = success("", next).Fields[""]
 	return a
 }
 
-// release answers some of the pulls that wait.
+// release answers the suspended pulls that match the predicate.
 func (b *broker) release(some func(*pull) bool) {
 	b.waiting = slices.DeleteFunc(b.waiting, func(p *pull) bool {
 		if !some(p) {
@@ -107,9 +108,9 @@ func (b *broker) release(some func(*pull) bool) {
 	})
 }
 
-// queryMessage finds messages by one of their keys.
+// queryMessage finds messages by key.
 func (b *broker) queryMessage(_ *conn, q *wire.Frame) *wire.Frame {
-	a := good()
+	a := success()
 	if t := b.topics[q.Fields["topic"]]; t != nil {
 		for _, m := range slices.Concat(t.queues...) {
 			if len(a.Body) < maxTransfer && slices.Contains(strings.Fields(m.Properties[propKeys]), q.Fields["key"]) {
@@ -118,7 +119,7 @@ func (b *broker) queryMessage(_ *conn, q *wire.Frame) *wire.Frame {
 		}
 	}
 	if len(a.Body) == 0 {
-		return bad(wire.QueryNotFound, "can not find message, maybe time range not correct")
+		return failure(wire.QueryNotFound, "can not find message, maybe time range not correct")
 	}
 	return a
 }

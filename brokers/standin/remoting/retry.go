@@ -9,21 +9,20 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
-// firstRetry is the delay level of a message that is given back for the first
-// time by a client that names none.
+// firstRetry is the default delay level of a message's first retry.
 const firstRetry = 3
 
-// sendBack copies a message to the group's retry topic, to come again later, or
-// to its dead-letter topic.
+// sendBack copies a message to the group's retry topic, with a delay, or to the group's
+// dead-letter topic.
 func (b *broker) sendBack(_ *conn, q *wire.Frame) *wire.Frame {
 	m := b.log[q.Number("offset")]
 	if m == nil {
-		return bad(wire.SystemError, "look message by offset failed, %d", q.Number("offset"))
+		return failure(wire.SystemError, "look message by offset failed, %d", q.Number("offset"))
 	}
 	name := q.Fields["group"]
 	g := b.groups[name]
 	if g == nil {
-		return bad(wire.GroupMissing, "subscription group not exist, %s", name)
+		return failure(wire.GroupMissing, "subscription group not exist, %s", name)
 	}
 	retries := int64(g.retries)
 	if _, ok := q.Fields["maxReconsumeTimes"]; ok {
@@ -48,7 +47,7 @@ func (b *broker) sendBack(_ *conn, q *wire.Frame) *wire.Frame {
 	}
 	b.ensureTopic(back.Topic)
 	b.put(&back)
-	return good()
+	return success()
 }
 
 // divertExhausted readdresses a message from a retry topic to the dead-letter topic if no retry is left.
@@ -56,7 +55,8 @@ func (b *broker) sendBack(_ *conn, q *wire.Frame) *wire.Frame {
 func (b *broker) divertExhausted(q *wire.Frame, m *wire.Message) {
 	group, retry := strings.CutPrefix(m.Topic, retryPrefix)
 	limit, err := strconv.Atoi(cmp.Or(q.Fields["maxReconsumeTimes"], q.Fields["l"]))
-	if retry && err == nil && int(m.Reconsumed) > limit {
+	exhausted := err == nil && int(m.Reconsumed) > limit
+	if retry && exhausted {
 		m.Topic, m.Queue = deadPrefix+group, 0
 		b.ensureTopic(m.Topic)
 	}

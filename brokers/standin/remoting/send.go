@@ -13,20 +13,20 @@ import (
 func (b *broker) sendMessage(c *conn, q *wire.Frame) *wire.Frame {
 	messages, err := wire.SentRaw(q)
 	if err != nil {
-		return bad(wire.IllegalMessage, "the message is illegal, %v", err)
+		return failure(wire.IllegalMessage, "the message is illegal, %v", err)
 	}
 	first := &messages[0]
 	name, queue := first.Topic, max(0, first.Queue)
 	t := b.topics[name]
 	switch {
 	case name == scheduleTopic, name == halfTopic:
-		return bad(wire.NoPermission, "Sending message to topic[%s] is forbidden.", name)
+		return failure(wire.NoPermission, "Sending message to topic[%s] is forbidden.", name)
 	case t == nil:
-		return bad(wire.TopicMissing, "topic[%s] not exist, apply first please!", name)
+		return failure(wire.TopicMissing, "topic[%s] not exist, apply first please!", name)
 	case t.perm&permWrite == 0:
-		return bad(wire.NoPermission, "the broker[%v] sending message is forbidden", b.addr)
+		return failure(wire.NoPermission, "the broker[%v] sending message is forbidden", b.addr)
 	case queue >= int32(t.write):
-		return bad(wire.BadParameter, "request queueId[%d] is illegal, topic:[%s] topicConfig.writeQueueNums:[%d]", queue, name, t.write)
+		return failure(wire.BadParameter, "request queueId[%d] is illegal, topic:[%s] topicConfig.writeQueueNums:[%d]", queue, name, t.write)
 	}
 	for i := range messages {
 		if refusal := illegal(&messages[i]); refusal != nil {
@@ -49,21 +49,21 @@ func (b *broker) sendMessage(c *conn, q *wire.Frame) *wire.Frame {
 	if first.Topic == scheduleTopic {
 		offset = 0
 	}
-	return good("msgId", strings.Join(ids, ","), "queueId", queue, "queueOffset", offset, "transactionId", first.Properties[propUnique],
+	return success("msgId", strings.Join(ids, ","), "queueId", queue, "queueOffset", offset, "transactionId", first.Properties[propUnique],
 		"MSG_REGION", "DefaultRegion", "TRACE_ON", "true")
 }
 
-// illegal refuses what the real broker refuses, and what only it can do.
+// illegal refuses messages that the real broker refuses, and timer messages, which are unsupported.
 func illegal(m *wire.Message) *wire.Frame {
 	switch {
 	case len(m.Body) == 0:
-		return bad(wire.SystemError, "java.lang.NullPointerException: the message has no body")
+		return failure(wire.SystemError, "java.lang.NullPointerException: the message has no body")
 	case len(m.Body) > maxBody || len(wire.FormatProperties(m.Properties)) > maxProperties:
-		return bad(wire.IllegalMessage, "the message is illegal, maybe msg body or properties length not matched. msg body length limit %dB, msg properties length limit 32KB.", maxBody)
+		return failure(wire.IllegalMessage, "the message is illegal, maybe msg body or properties length not matched. msg body length limit %dB, msg properties length limit 32KB.", maxBody)
 	}
 	for _, name := range []string{"TIMER_DELIVER_MS", "TIMER_DELAY_SEC", "TIMER_DELAY_MS"} {
 		if m.Properties[name] != "" {
-			return bad(wire.IllegalMessage, "the message is illegal, timer messages are not supported")
+			return failure(wire.IllegalMessage, "the message is illegal, timer messages are not supported")
 		}
 	}
 	return nil
@@ -80,18 +80,18 @@ func (b *broker) put(m *wire.Message) {
 	m.Properties[propRealTopic], m.Properties[propRealQueue] = m.Topic, strconv.Itoa(int(m.Queue))
 	m.Topic, m.Queue = scheduleTopic, int32(level-1)
 	b.store(m)
-	time.AfterFunc(delays()[level-1], func() { b.passOn(level - 1) })
+	time.AfterFunc(delays()[level-1], func() { b.releaseDelayed(level - 1) })
 }
 
-// passOn moves the next message of a delay level to where it was meant for, if that
-// is still there. The schedule topic keeps its copy.
-func (b *broker) passOn(level int) {
+// releaseDelayed copies the next message of a delay level to its target queue, if that
+// queue still exists. The schedule topic keeps the original.
+func (b *broker) releaseDelayed(level int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	m := *b.topics[scheduleTopic].queues[level][b.passed[level]]
 	b.passed[level]++
 	queue, _ := strconv.Atoi(m.Properties[propRealQueue])
-	m.Topic, m.Queue = m.Properties[propRealTopic], int32(queue) // its properties still speak of the delay
+	m.Topic, m.Queue = m.Properties[propRealTopic], int32(queue) // the delay properties remain
 	if t := b.topics[m.Topic]; t != nil && queue < len(t.queues) {
 		b.store(&m)
 	}

@@ -8,15 +8,15 @@ import (
 	"github.com/mqlab/mqlab/brokers/standin"
 )
 
-// Server is a running stand-in for a name server and a broker.
+// Server is a simulated RocketMQ name server and broker.
 type Server struct {
 	*standin.Door
 	b *broker
 	o standin.Options
 }
 
-// Open starts the server. User and password are the access key and the secret
-// key; without them requests need none.
+// Open starts the server. o.User and o.Password are the access key and secret key;
+// without them, requests need no signature.
 func Open(ctx context.Context, o standin.Options) (*Server, error) {
 	door, err := standin.Listen(ctx, o, false)
 	if err != nil {
@@ -30,7 +30,7 @@ func Open(ctx context.Context, o standin.Options) (*Server, error) {
 	return s, nil
 }
 
-// URL is the address for clients.
+// URL returns the address for clients.
 func (s *Server) URL() string {
 	u := url.URL{Scheme: "rocketmq", Host: s.Clients.Addr().String()}
 	if s.o.User != "" {

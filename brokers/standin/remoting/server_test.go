@@ -10,8 +10,7 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
-// Wrong credentials are refused on every request, and the right ones need all
-// fields and the body.
+// Every request needs valid credentials and a signature over all fields and the body.
 func TestSignature(t *testing.T) {
 	c := connect(t, standin.Options{User: "key", Password: "secret"})
 	for _, q := range []*wire.Frame{{Code: 106}, {Code: 106, Fields: map[string]string{"AccessKey": "key", "Signature": "bm8="}}} {
@@ -21,7 +20,7 @@ func TestSignature(t *testing.T) {
 	}
 }
 
-// Pulls answer as the real broker did when it was asked the same.
+// Pull responses match those recorded from the real broker.
 func TestPullOffsets(t *testing.T) {
 	c := connect(t, standin.Options{})
 	c.prepare()
@@ -51,12 +50,12 @@ func TestPullOffsets(t *testing.T) {
 	}
 }
 
-// A pull that suspends waits for its queue only, and for its time.
+// A suspended pull ends only on a message in its own queue or on its timeout.
 func TestLongPull(t *testing.T) {
 	c := connect(t, standin.Options{})
 	c.prepare()
 	other := again(t, c.s)
-	q := good("topic", "t", "consumerGroup", "g", "queueId", 1, "queueOffset", 0, "maxMsgNums", 32,
+	q := success("topic", "t", "consumerGroup", "g", "queueId", 1, "queueOffset", 0, "maxMsgNums", 32,
 		"sysFlag", pullSubscribes|pullSuspends, "suspendTimeoutMillis", 20_000)
 	q.Code = 11
 	other.send(q)
@@ -70,8 +69,8 @@ func TestLongPull(t *testing.T) {
 	}
 }
 
-// A message that is given back comes after its level's time with its marks; after
-// the group's number of retries it is dead.
+// A nacked message returns after its level's delay with retry properties, and is
+// dead-lettered at the group's retry limit.
 func TestSendBack(t *testing.T) {
 	c := connect(t, standin.Options{})
 	c.prepare()
@@ -81,13 +80,13 @@ func TestSendBack(t *testing.T) {
 	place := binary.BigEndian.Uint64(a.Body[28:])
 	c.must(36, nil, "group", "g", "offset", place, "delayLevel", 1)
 	if n := c.must(30, nil, "topic", scheduleTopic, "queueId", 0).Fields["offset"]; n != "1" {
-		t.Errorf("%s messages are under way", n)
+		t.Errorf("%s messages are scheduled", n)
 	}
 	a = c.pull("%RETRY%g", "g", 0, 0, "sysFlag", pullSubscribes|pullSuspends, "suspendTimeoutMillis", 5000)
 	has(t, a, "work")
 	has(t, a, "RETRY_TOPIC\x01t\x02")
 	if n := binary.BigEndian.Uint32(a.Body[72:]); n != 1 {
-		t.Errorf("it was reconsumed %d times", n)
+		t.Errorf("the message was reconsumed %d times", n)
 	}
 	c.must(36, nil, "group", "g", "offset", binary.BigEndian.Uint64(a.Body[28:]), "delayLevel", 1, "maxReconsumeTimes", 1)
 	has(t, c.pull("%DLQ%g", "g", 0, 0), "work")
@@ -96,7 +95,7 @@ func TestSendBack(t *testing.T) {
 	}
 }
 
-// What the stand-in cannot do with a message it refuses.
+// Invalid and unsupported messages are refused.
 func TestRefusedMessages(t *testing.T) {
 	c := connect(t, standin.Options{})
 	c.prepare()
@@ -113,7 +112,7 @@ func TestRefusedMessages(t *testing.T) {
 		{"a timer", "t", "TIMER_DELIVER_MS\x011\x02", []byte("x"), 0, wire.IllegalMessage},
 		{"the schedule topic", scheduleTopic, "", []byte("x"), 0, wire.NoPermission},
 	} {
-		q := good("topic", row.topic, "queueId", row.queue, "properties", row.properties)
+		q := success("topic", row.topic, "queueId", row.queue, "properties", row.properties)
 		q.Code, q.Body = 10, row.body
 		if a := c.call(q); a.Code != row.code {
 			t.Errorf("%s: %d %s", row.what, a.Code, a.Remark)
@@ -165,12 +164,12 @@ func TestLitePullFromMinOffset(t *testing.T) {
 	has(t, c.must(wire.LitePull, nil, "topic", "t", "consumerGroup", "g", "queueOffset", from, "sysFlag", pullSubscribes), "first")
 }
 
-// Offsets are none before the first commit, and can go back.
+// An offset is unset before the first commit and can move backwards.
 func TestOffsets(t *testing.T) {
 	c := connect(t, standin.Options{})
 	c.prepare()
 	ask := func(pairs ...any) *wire.Frame {
-		q := good(append([]any{"consumerGroup", "g", "topic", "t", "queueId", 0}, pairs...)...)
+		q := success(append([]any{"consumerGroup", "g", "topic", "t", "queueId", 0}, pairs...)...)
 		q.Code = 14
 		return c.call(q)
 	}
@@ -197,7 +196,7 @@ func TestOffsets(t *testing.T) {
 	}
 }
 
-// The members of a group hear of each other, and of a connection's end.
+// Members are notified when another member joins or disconnects.
 func TestMembers(t *testing.T) {
 	c := connect(t, standin.Options{})
 	join := func(c *client, id string) {
@@ -209,7 +208,7 @@ func TestMembers(t *testing.T) {
 	if list := string(c.must(38, nil, "consumerGroup", "g").Body); !strings.Contains(list, `["a","b"]`) {
 		t.Errorf("the members are %s", list)
 	}
-	other.nc.Close() //nolint:errcheck // the server sees the end
+	other.nc.Close() //nolint:errcheck // the server sees EOF
 	for {
 		if a := c.next(); a.Code == wire.ConsumersChanged {
 			break
@@ -217,6 +216,6 @@ func TestMembers(t *testing.T) {
 	}
 	c.must(35, nil, "consumerGroup", "g", "clientID", "a")
 	for c.call(&wire.Frame{Code: 38, Fields: map[string]string{"consumerGroup": "g"}}).Code == wire.Success {
-		// b's end may still be under way
+		// The server may not have noticed b's disconnect yet.
 	}
 }

@@ -7,16 +7,15 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
-// request is a request that the real servers know: its name in RequestCode, and
-// what serves it here; nil means that nothing does.
+// request is a RequestCode name and its handler, which is nil if the request is unsupported.
 type request struct {
 	name  string
 	serve func(*broker, *conn, *wire.Frame) *wire.Frame
 }
 
-// requests are those of the 4.x protocol and of the tools that go with it, by
-// code. Other 5.x requests (pop, 200050 and so on), those among servers and what is
-// not listed are not served either.
+// requests returns the requests of the 4.x protocol and its tools, by code. Unlisted
+// requests are unsupported too, including other 5.x requests (pop, 200050 and so on) and
+// requests between servers.
 func requests() map[int]request {
 	return map[int]request{
 		wire.SendMessage:    {"SEND_MESSAGE", (*broker).sendMessage},
@@ -40,7 +39,7 @@ func requests() map[int]request {
 		wire.ConsumerList:   {"GET_CONSUMER_LIST_BY_GROUP", (*broker).consumerList},
 		wire.LockQueues:     {"LOCK_BATCH_MQ", (*broker).lockQueues},
 		wire.UnlockQueues:   {"UNLOCK_BATCH_MQ", (*broker).lockQueues},
-		wire.CheckClient:    {"CHECK_CLIENT_CONFIG", (*broker).nothing},
+		wire.CheckClient:    {"CHECK_CLIENT_CONFIG", (*broker).noop},
 		wire.Route:          {"GET_ROUTEINFO_BY_TOPIC", (*broker).routeInfo},
 		wire.ClusterInfo:    {"GET_BROKER_CLUSTER_INFO", (*broker).clusterInfo},
 		wire.CreateGroup:    {"UPDATE_AND_CREATE_SUBSCRIPTIONGROUP", (*broker).createGroup},
@@ -52,7 +51,7 @@ func requests() map[int]request {
 		wire.DeleteGroup:    {"DELETE_SUBSCRIPTIONGROUP", (*broker).deleteGroup},
 		208:                 {"GET_CONSUME_STATS", nil},
 		wire.DeleteInBroker: {"DELETE_TOPIC_IN_BROKER", (*broker).deleteTopic},
-		wire.DeleteInNames:  {"DELETE_TOPIC_IN_NAMESRV", (*broker).nothing}, // the broker has done it
+		wire.DeleteInNames:  {"DELETE_TOPIC_IN_NAMESRV", (*broker).noop}, // DeleteInBroker has removed the topic
 		222:                 {"INVOKE_BROKER_TO_RESET_OFFSET", nil},
 		307:                 {"GET_CONSUMER_RUNNING_INFO", nil},
 		309:                 {"CONSUME_MESSAGE_DIRECTLY", nil},
@@ -64,8 +63,8 @@ func requests() map[int]request {
 	}
 }
 
-// NotServed lists the requests that the server answers with "not supported"
-// although the real ones serve them; that of the 5.x protocol is another list.
+// NotServed lists the RocketMQ requests that the server refuses. A single entry stands
+// for the 5.x protocol.
 func NotServed() []string {
 	all := requests()
 	var names []string
@@ -82,12 +81,12 @@ func NotServed() []string {
 func (b *broker) run(c *conn, q *wire.Frame) *wire.Frame {
 	r, known := b.requests[q.Code]
 	if !known || r.serve == nil {
-		return bad(wire.NotSupported, " request type %d not supported", q.Code)
+		return failure(wire.NotSupported, " request type %d not supported", q.Code)
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return r.serve(b, c, q)
 }
 
-// nothing is for what has no effect here.
-func (b *broker) nothing(*conn, *wire.Frame) *wire.Frame { return good() }
+// noop accepts a request that has no effect on this server.
+func (b *broker) noop(*conn, *wire.Frame) *wire.Frame { return success() }

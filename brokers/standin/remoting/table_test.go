@@ -9,8 +9,8 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
-// TestTable holds the table to what a client sees: every request of it is served
-// or refused with the protocol's own code, and so is one that nobody knows.
+// Every request, listed or unknown, is either served or refused with NotSupported, as the
+// table says.
 func TestTable(t *testing.T) {
 	c := connect(t, standin.Options{})
 	served := 0

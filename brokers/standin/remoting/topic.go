@@ -7,9 +7,9 @@ import (
 )
 
 const (
-	// scheduleTopic holds what is passed on later, a queue for each delay level.
+	// scheduleTopic holds delayed messages, with a queue per delay level.
 	scheduleTopic = "SCHEDULE_TOPIC_XXXX"
-	// halfTopic holds messages whose senders have not decided.
+	// halfTopic holds uncommitted half messages.
 	halfTopic   = "RMQ_SYS_TRANS_HALF_TOPIC"
 	retryPrefix = "%RETRY%"
 	deadPrefix  = "%DLQ%"
@@ -22,7 +22,7 @@ const (
 	maxProperties = 1<<15 - 1
 )
 
-// The properties that the broker itself reads or writes, of MessageConst.
+// The properties that the broker itself reads or writes (MessageConst).
 const (
 	propKeys       = "KEYS"
 	propDelay      = "DELAY"
@@ -35,14 +35,13 @@ const (
 	propSender     = "PGROUP"
 )
 
-// delays are the levels' times, the real broker's default.
+// delays returns the real broker's default delay for each level.
 func delays() []time.Duration {
 	const m, h = time.Minute, time.Hour
 	return []time.Duration{time.Second, 5 * time.Second, 10 * time.Second, 30 * time.Second,
 		m, 2 * m, 3 * m, 4 * m, 5 * m, 6 * m, 7 * m, 8 * m, 9 * m, 10 * m, 20 * m, 30 * m, h, 2 * h}
 }
 
-// topic is a topic with its queues.
 type topic struct {
 	read, write int // how many queues may be read and written
 	perm        int
@@ -60,28 +59,28 @@ func (b *broker) ensureTopic(name string) {
 	}
 }
 
-// queue is what lies in one queue, nothing if there is no such queue.
+// queue returns the messages of queue n, or nil if the topic or queue is missing.
 func (t *topic) queue(n int64) []*wire.Message {
-	if t == nil || n < 0 || n >= int64(len(t.queues)) {
+	exists := t != nil && 0 <= n && n < int64(len(t.queues))
+	if !exists {
 		return nil
 	}
 	return t.queues[n]
 }
 
-// store puts a message at the end of its queue and hands it to who waits there.
-// The topic is there and has the queue. A stored message is never changed, and neither
-// are its properties.
+// store appends a message to its queue and wakes suspended pulls. The topic and queue
+// must exist. A stored message and its properties must not be modified.
 func (b *broker) store(m *wire.Message) {
 	t := b.topics[m.Topic]
 	m.Offset, m.Place, m.Stored, m.StoreHost = int64(len(t.queues[m.Queue])), b.logEnd, time.Now().UnixMilli(), b.addr
-	b.logEnd += int64(len(m.Body) + 256) // places only have to grow
+	b.logEnd += int64(len(m.Body) + 256) // offsets only need to increase
 	t.queues[m.Queue] = append(t.queues[m.Queue], m)
 	b.log[m.Place] = m
 	b.release(func(p *pull) bool { return p.topic == m.Topic && p.queue == int64(m.Queue) && p.from <= m.Offset })
 }
 
-// forget deletes a topic and its messages.
-func (b *broker) forget(name string) {
+// removeTopic deletes a topic and its messages.
+func (b *broker) removeTopic(name string) {
 	t := b.topics[name]
 	if t == nil {
 		return
