@@ -1,6 +1,6 @@
-// Package process is what mqlab must know of the operating system: whether an
-// owner still lives, whether a process stands still, and how one is started
-// that does not outlive its parent.
+// Package process provides operating-system helpers: checking that a file's owner is
+// alive, checking that a process is stopped, and starting children that die with their
+// parent.
 package process
 
 import (
@@ -13,25 +13,24 @@ import (
 	"syscall"
 )
 
-// Lock is a file that its owner keeps locked (flock(2)) for as long as it lives,
-// in whatever way it ends. Other than a pid that is right for owners in other
-// containers and on other hosts with the same folder, and after a reboot. Only
-// who holds the lock may clean up what the file is about. A nil Lock is one of no
-// file.
+// Lock is a file that stays locked (flock(2)) until its owner exits, even by a crash.
+// Unlike a pid, a lock also works across containers, across hosts that share the folder,
+// and after a reboot. Only the lock holder may clean up the resource that the file
+// describes. A nil Lock has no file.
 type Lock struct {
 	path   string
 	f      *os.File
-	shared bool // with a child
+	shared bool // a child has inherited the lock
 }
 
-// unfinished begins the names of files that are not whole yet.
+// unfinished is the name prefix of partly written files.
 const unfinished = ".new-"
 
-// ErrOwned says that the owner of a file lives.
-var ErrOwned = errors.New("its owner lives")
+// ErrOwned means that a file's owner is still running.
+var ErrOwned = errors.New("the owner is still running")
 
-// NewLock writes a new file and holds it. Nobody can see it before it is whole
-// and locked. Its name must never be used again.
+// NewLock creates and locks a file, which appears at path only when complete and locked.
+// The path must never be reused.
 func NewLock(path string, b []byte) (*Lock, error) {
 	f, err := os.CreateTemp(filepath.Dir(path), unfinished+"*")
 	if err != nil {
@@ -44,7 +43,7 @@ func NewLock(path string, b []byte) (*Lock, error) {
 	if err == nil {
 		err = os.Rename(f.Name(), path)
 	}
-	if errors.Is(err, fs.ErrNotExist) { // taken for a killed owner's before it was locked
+	if errors.Is(err, fs.ErrNotExist) { // Orphans removed the file before it was locked
 		l.Close() //nolint:errcheck // the file is gone
 		return NewLock(path, b)
 	}
@@ -54,8 +53,8 @@ func NewLock(path string, b []byte) (*Lock, error) {
 	return l, nil
 }
 
-// TakeLock takes the place of an owner that is gone. One that lives is
-// ErrOwned, a file that somebody has removed fs.ErrNotExist.
+// TakeLock locks the file of an owner that has exited. The error is ErrOwned if the owner
+// is alive and fs.ErrNotExist if the file was removed.
 func TakeLock(path string) (*Lock, error) {
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
@@ -63,7 +62,7 @@ func TakeLock(path string) (*Lock, error) {
 	}
 	l := &Lock{path: path, f: f}
 	if err = l.take(); err == nil {
-		_, err = os.Stat(path) // who had the lock until now may have removed it
+		_, err = os.Stat(path) // the previous holder may have removed the file
 	}
 	if err != nil {
 		return nil, errors.Join(err, l.Close())
@@ -77,15 +76,15 @@ func (l *Lock) take() error {
 	case errors.Is(err, syscall.EWOULDBLOCK):
 		return ErrOwned
 	case err != nil:
-		return fmt.Errorf("lock %s: %w (MQLAB_STATE names a folder on another file system)", l.path, err)
+		return fmt.Errorf("lock %s: %w (set MQLAB_STATE to a folder on another file system)", l.path, err)
 	}
 	return nil
 }
 
-// Orphans visits the files of a folder whose owner is gone, one after the other
-// under its lock. A file that has served its purpose goes, and so does one that
-// was never finished; the others stay for the next time.
-func Orphans(dir string, visit func(path string) (served bool, err error)) error {
+// Orphans locks and visits each file in dir whose owner has exited. Orphans removes
+// partly written files and files for which visit returns true; the rest stay for the next
+// call.
+func Orphans(dir string, visit func(path string) (done bool, err error)) error {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -100,12 +99,12 @@ func Orphans(dir string, visit func(path string) (served bool, err error)) error
 		if errors.Is(err, ErrOwned) || errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		served := strings.HasPrefix(e.Name(), unfinished)
-		if err == nil && !served {
-			served, err = visit(path)
+		done := strings.HasPrefix(e.Name(), unfinished)
+		if err == nil && !done {
+			done, err = visit(path)
 		}
 		errs = append(errs, err)
-		if served {
+		if done {
 			errs = append(errs, l.Remove())
 		} else {
 			errs = append(errs, l.Close())
@@ -114,7 +113,7 @@ func Orphans(dir string, visit func(path string) (served bool, err error)) error
 	return errors.Join(errs...)
 }
 
-// Owned reports whether the owner of a file lives.
+// Owned reports whether the file's owner is still running.
 func Owned(path string) bool {
 	l, err := TakeLock(path)
 	if err == nil {
@@ -123,25 +122,26 @@ func Owned(path string) bool {
 	return errors.Is(err, ErrOwned)
 }
 
-// File is for a child that shall own the file too; other children do not.
+// File returns the locked file, to pass to a child that must share the lock. Other
+// children do not inherit the lock.
 func (l *Lock) File() *os.File {
 	l.shared = true
 	return l.f
 }
 
-// Close ends this process's part in the lock and leaves the file.
+// Close releases this process's hold on the lock and keeps the file.
 func (l *Lock) Close() error {
 	if l == nil {
 		return nil
 	}
 	var err error
-	if !l.shared { // any child has every file, and would keep the lock, until it is its own program
+	if !l.shared { // unlock explicitly: between fork and exec, any child holds the descriptor too
 		err = syscall.Flock(int(l.f.Fd()), syscall.LOCK_UN)
 	}
 	return errors.Join(err, l.f.Close())
 }
 
-// Remove deletes the file, if somebody has not done so, and ends the lock.
+// Remove deletes the file, if still present, and releases the lock.
 func (l *Lock) Remove() error {
 	if l == nil {
 		return nil

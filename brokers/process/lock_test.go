@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// TestLock runs alone: a child that another test starts has every file, and so a lock
-// that is shared, until it is its own program.
+// TestLock must not run in parallel: between fork and exec, another test's child would
+// hold the shared lock.
 func TestLock(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "lock")
 	l, err := NewLock(path, []byte("text"))
@@ -19,10 +19,10 @@ func TestLock(t *testing.T) {
 		t.Fatal(err)
 	}
 	if b, err := os.ReadFile(path); string(b) != "text" || err != nil {
-		t.Errorf("it says %q, %v", b, err)
+		t.Errorf("the file contains %q, %v", b, err)
 	}
 	if _, err := TakeLock(path); !errors.Is(err, ErrOwned) || !Owned(path) {
-		t.Errorf("TakeLock of a living owner's: %v", err)
+		t.Errorf("TakeLock with a live owner: %v", err)
 	}
 	heir := exec.CommandContext(t.Context(), "cat")
 	heir.ExtraFiles = []*os.File{l.File()}
@@ -35,28 +35,28 @@ func TestLock(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer func() { in.Close(); c.Wait() }() //nolint:errcheck // one is killed below
+		defer func() { in.Close(); c.Wait() }() //nolint:errcheck // the test kills a child below
 	}
 	if err := l.Close(); err != nil || !Owned(path) {
-		t.Errorf("the heir does not own it: %v", err)
+		t.Errorf("the child does not hold the lock: %v", err)
 	}
 	if err := heir.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	heir.Wait() //nolint:errcheck // it was killed
+	heir.Wait() //nolint:errcheck // the process was killed
 	l, err = TakeLock(path)
 	if err != nil {
-		t.Fatalf("TakeLock with the heir gone: %v", err)
+		t.Fatalf("TakeLock after the child exited: %v", err)
 	}
 	if err := l.Remove(); err != nil {
 		t.Error(err)
 	}
 	if _, err := TakeLock(path); !errors.Is(err, fs.ErrNotExist) || Owned(path) {
-		t.Errorf("TakeLock of none: %v", err)
+		t.Errorf("TakeLock of a missing file: %v", err)
 	}
 }
 
-// TestClose ends a lock while a child that is just being started has its file.
+// Close releases the lock even while a starting child still holds the descriptor.
 func TestClose(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "lock")
@@ -70,7 +70,7 @@ func TestClose(t *testing.T) {
 	}
 	defer syscall.Close(childs) //nolint:errcheck // nothing was written
 	if err := l.Close(); err != nil || Owned(path) {
-		t.Errorf("it is still owned: %v", err)
+		t.Errorf("the file is still locked: %v", err)
 	}
 }
 
@@ -78,7 +78,7 @@ func TestOrphans(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	if err := Orphans(filepath.Join(dir, "none"), nil); err != nil {
-		t.Errorf("a folder that is not there: %v", err)
+		t.Errorf("missing folder: %v", err)
 	}
 	for _, name := range []string{"served", "needed", "owned"} {
 		l, err := NewLock(filepath.Join(dir, name), nil)
@@ -94,7 +94,7 @@ func TestOrphans(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(dir, "folder"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	// Its owner was killed before it had a name.
+	// The owner was killed before renaming the file.
 	if err := os.WriteFile(filepath.Join(dir, unfinished+"1"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}

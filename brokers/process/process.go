@@ -9,17 +9,16 @@ import (
 	"time"
 )
 
-// Start starts a process and returns what waits for its end. Where the system
-// can promise it, on Linux, the process does not outlive this one, whatever
-// state it is in.
+// Start starts c and returns a function that waits for its exit. On Linux the child, in
+// any state, is killed when this process exits.
 func Start(c *exec.Cmd) (wait func() error, err error) {
 	started, ended := make(chan error), make(chan error, 1)
 	go func() { // ends with the process
-		// The kernel's promise is about the thread that starts it, which therefore
-		// lives as long: PR_SET_PDEATHSIG(2const).
+		// The kernel signals the child when the starting thread exits, so that thread must
+		// outlive the child: PR_SET_PDEATHSIG(2const).
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
-		tie(c)
+		dieWithParent(c)
 		err := c.Start()
 		started <- err
 		if err == nil {
@@ -29,8 +28,7 @@ func Start(c *exec.Cmd) (wait func() error, err error) {
 	return func() error { return <-ended }, <-started
 }
 
-// AwaitStopped returns when every thread of a process stands still after
-// SIGSTOP, or none does any more.
+// AwaitStopped waits until Stopped(pid) equals want.
 func AwaitStopped(ctx context.Context, pid int, want bool) error {
 	for {
 		stopped, err := Stopped(pid)
@@ -48,8 +46,7 @@ func AwaitStopped(ctx context.Context, pid int, want bool) error {
 // endTimeout bounds EndMarked.
 const endTimeout = 10 * time.Second
 
-// EndMarked kills every process that is marked so, also those that are started
-// meanwhile.
+// EndMarked kills every process that Marked finds, including processes started meanwhile.
 func EndMarked(entry string) {
 	for end := time.Now().Add(endTimeout); time.Now().Before(end); time.Sleep(time.Millisecond) {
 		left := Marked(entry)
@@ -57,7 +54,7 @@ func EndMarked(entry string) {
 			return
 		}
 		for _, pid := range left {
-			syscall.Kill(pid, syscall.SIGKILL) //nolint:errcheck // it may have ended
+			syscall.Kill(pid, syscall.SIGKILL) //nolint:errcheck // the process may have exited
 		}
 	}
 }

@@ -11,18 +11,18 @@ import (
 	"syscall"
 )
 
-func tie(c *exec.Cmd) {
+func dieWithParent(c *exec.Cmd) {
 	if c.SysProcAttr == nil {
 		c.SysProcAttr = &syscall.SysProcAttr{}
 	}
 	c.SysProcAttr.Pdeathsig = syscall.SIGKILL
 }
 
-// Marked lists the processes whose environment has an entry that begins so: whoever a
-// program starts inherits it, in whatever group or session it is.
+// Marked lists the processes with an environment entry that starts with entry.
+// Descendants inherit the entry regardless of their process group or session.
 func Marked(entry string) (pids []int) {
 	for _, pid := range numbers("/proc") {
-		b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/environ", pid)) // one that has ended has none
+		b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/environ", pid)) // empty if the process has exited
 		if bytes.HasPrefix(b, []byte(entry)) || bytes.Contains(b, []byte("\x00"+entry)) {
 			pids = append(pids, pid)
 		}
@@ -30,10 +30,10 @@ func Marked(entry string) (pids []int) {
 	return pids
 }
 
-// numbers are the names in a folder of the kernel's that are numbers. filepath.Glob
-// would list the folders of all of them too, which costs several times as much.
+// numbers returns the numeric names in a /proc directory. filepath.Glob would also list
+// each subdirectory, which is several times slower.
 func numbers(dir string) (all []int) {
-	names, _ := os.ReadDir(dir) // of a process that has ended there is none
+	names, _ := os.ReadDir(dir) // empty if the process has exited
 	for _, name := range names {
 		if n, err := strconv.Atoi(name.Name()); err == nil {
 			all = append(all, n)
@@ -54,19 +54,19 @@ func Stopped(pid int) (bool, error) {
 			return false, nil
 		}
 	}
-	// The last thing that a thread did may have been to make another one.
+	// A thread may have created another thread just before stopping.
 	return maps.Equal(states, threads(pid)), nil
 }
 
-// threads are the states of a process's threads that have not ended.
+// threads returns the states of a process's live threads.
 func threads(pid int) map[int]byte {
 	states := map[int]byte{}
 	for _, id := range numbers(fmt.Sprintf("/proc/%d/task", pid)) {
 		b, err := os.ReadFile(fmt.Sprintf("/proc/%d/task/%d/stat", pid, id))
 		if err != nil {
-			continue // it has just ended
+			continue // the thread just exited
 		}
-		// proc(5): the state stands behind the program's name, which may hold anything.
+		// proc(5): the state follows the program name, which may contain any character.
 		s := string(b)
 		if state := s[strings.LastIndex(s, ")")+2]; state != 'Z' && state != 'X' {
 			states[id] = state

@@ -10,11 +10,10 @@ import (
 	"time"
 )
 
-// tie can promise nothing here.
-func tie(*exec.Cmd) {}
+// dieWithParent is supported only on Linux.
+func dieWithParent(*exec.Cmd) {}
 
-// Stopped reports whether a process is stopped by a signal; one that has ended
-// is an error.
+// Stopped reports whether a process is stopped by a signal. An exited process is an error.
 func Stopped(pid int) (bool, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
@@ -25,5 +24,5 @@ func Stopped(pid int) (bool, error) {
 	return strings.HasPrefix(string(out), "T"), nil
 }
 
-// Marked finds nobody here: who leaves its group is out of reach.
+// Marked always returns nil outside Linux, so a process that leaves its group cannot be found.
 func Marked(string) []int { return nil }

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// envParent makes the test binary a parent that starts what the variable says.
+// envParent makes the test binary start the command in the variable.
 const envParent = "MQLAB_TEST_PARENT"
 
 func TestMain(m *testing.M) {
@@ -40,8 +40,7 @@ func busy() {
 	select {}
 }
 
-// TestAwaitStopped stops a process of busy threads, of which the first says
-// nothing about the others.
+// AwaitStopped must check every thread of a busy process, not just the first.
 func TestAwaitStopped(t *testing.T) {
 	t.Parallel()
 	if runtime.GOOS != "linux" {
@@ -77,13 +76,13 @@ func TestAwaitStopped(t *testing.T) {
 	if err := p.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	p.Wait() //nolint:errcheck // it was killed
+	p.Wait() //nolint:errcheck // the process was killed
 	if err := AwaitStopped(t.Context(), p.Process.Pid, true); err == nil {
-		t.Error("a process that has ended was waited for")
+		t.Error("AwaitStopped succeeded for an exited process")
 	}
 }
 
-// parent starts a command, says its pid and waits to be killed.
+// parent starts a command, prints its pid and waits to be killed.
 func parent(command string) {
 	c := exec.Command("sh", "-c", command)
 	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
@@ -97,8 +96,8 @@ func parent(command string) {
 	os.Exit(0)
 }
 
-// TestStart kills the parent of a process that nobody else would end: the
-// hang-up that orphans get from the kernel does not impress it.
+// A child dies with its parent even if the child ignores the SIGHUP that the kernel sends
+// to orphans.
 func TestStart(t *testing.T) {
 	t.Parallel()
 	if runtime.GOOS != "linux" {
@@ -132,17 +131,17 @@ func TestStart(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			p.Wait() //nolint:errcheck // it was killed
+			p.Wait() //nolint:errcheck // the process was killed
 			for end := time.Now().Add(10 * time.Second); command(pid) != ""; time.Sleep(time.Millisecond) {
 				if time.Now().After(end) {
-					t.Fatalf("it outlives its parent: %v", syscall.Kill(pid, syscall.SIGKILL))
+					t.Fatalf("the child outlived its parent: %v", syscall.Kill(pid, syscall.SIGKILL))
 				}
 			}
 		})
 	}
 }
 
-// command is the command line of a process, nothing for one that has ended.
+// command returns a process's command line, or "" after its exit.
 func command(pid int) string {
 	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
 	if err != nil {
@@ -153,7 +152,7 @@ func command(pid int) string {
 
 func TestStartFails(t *testing.T) {
 	t.Parallel()
-	if _, err := Start(exec.Command("/nowhere")); err == nil { //nolint:noctx // it cannot start
-		t.Error("nothing was started, and no error")
+	if _, err := Start(exec.Command("/nowhere")); err == nil { //nolint:noctx // the command never starts
+		t.Error("Start succeeded for a missing program")
 	}
 }
