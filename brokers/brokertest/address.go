@@ -24,23 +24,23 @@ func addressCases() []testCase {
 	return []testCase{
 		{name: "wrong-password", run: wrongPassword},
 		{name: "elsewhere", run: elsewhere},
-		{name: "nobody-listens", run: nobodyListens},
-		{name: "nobody-answers", run: nobodyAnswers},
+		{name: "closed-port", run: closedPort},
+		{name: "silent-server", run: silentServer},
 		{name: "tls", run: encrypted},
 	}
 }
 
-// quickly bounds what needs no answer from anybody.
-const quickly = 2 * time.Second
+// failFastLimit bounds calls that must fail without waiting for a response.
+const failFastLimit = 2 * time.Second
 
-// entry is one way into a driver.
+// entry is a driver method that connects to the broker.
 type entry struct {
 	name string
 	open func(context.Context, brokers.Address) error
 }
 
-// entries are all of them. A broker that lets a stranger in is a failure of
-// the case; what was opened by mistake is closed.
+// entries returns every connecting method. The callers expect failure, so each entry
+// closes a client that opens unexpectedly.
 func (sc *scene) entries() []entry {
 	d := sc.s.Driver
 	return []entry{
@@ -71,8 +71,8 @@ func (sc *scene) entries() []entry {
 	}
 }
 
-// enter tries every entry with an address that must not work. They go at the
-// same time: some brokers make a wrong password wait.
+// enter calls every entry with an address that must fail. The calls run concurrently
+// because some brokers delay their response to a wrong password.
 func (sc *scene) enter(ctx context.Context, at brokers.Address) []error {
 	entries := sc.entries()
 	errs := make([]error, len(entries))
@@ -83,16 +83,16 @@ func (sc *scene) enter(ctx context.Context, at brokers.Address) []error {
 	wg.Wait()
 	for n, e := range entries {
 		if errs[n] == nil {
-			sc.Errorf("%s: it worked", e.name)
+			sc.Errorf("%s: succeeded, want an error", e.name)
 			continue
 		}
-		sc.silent(at, errs[n])
+		sc.checkNoPassword(at, errs[n])
 	}
 	return errs
 }
 
-// nowhere wants the same kind of error from every entry.
-func (sc *scene) nowhere(at brokers.Address, kind error) {
+// wantAllFail expects the same kind of error from every entry.
+func (sc *scene) wantAllFail(at brokers.Address, kind error) {
 	sc.Helper()
 	for n, err := range sc.enter(sc.ctx, at) {
 		sc.want(sc.entries()[n].name, err, kind)
@@ -100,19 +100,20 @@ func (sc *scene) nowhere(at brokers.Address, kind error) {
 	}
 }
 
-// silent looks for the address's password in every form of an error.
-func (sc *scene) silent(at brokers.Address, err error) {
+// checkNoPassword fails the case if any formatting of err reveals the password.
+func (sc *scene) checkNoPassword(at brokers.Address, err error) {
 	sc.Helper()
 	user := at.URL().User
 	password, _ := user.Password()
-	if password == "" || password == user.Username() || len(password) < 4 {
-		return // it cannot be told from other words
+	ambiguous := password == "" || password == user.Username() || len(password) < 4
+	if ambiguous {
+		return // the password could match ordinary text
 	}
 	_, encoded, _ := strings.Cut(user.String(), ":")
 	for _, form := range []string{password, encoded, url.QueryEscape(password), url.PathEscape(password)} {
 		for _, text := range []string{err.Error(), fmt.Sprintf("%+v", err), fmt.Sprintf("%#v", err)} {
 			if strings.Contains(text, form) {
-				sc.Errorf("the password stands in an error: %s", strings.ReplaceAll(text, form, "[password]"))
+				sc.Errorf("an error reveals the password: %s", strings.ReplaceAll(text, form, "[password]"))
 			}
 		}
 	}
@@ -123,25 +124,25 @@ func wrongPassword(sc *scene) {
 	if u.User == nil {
 		sc.skip("the address has no password")
 	}
-	// One that has to be encoded in a URL, and so can leak in two forms.
+	// This password needs URL encoding, so it can leak in two forms.
 	u.User = url.UserPassword(u.User.Username(), "wr/ng p@ss?"+rand.Text())
-	sc.nowhere(Address(sc, u.String()), brokers.ErrRefused)
+	sc.wantAllFail(Address(sc, u.String()), brokers.ErrRefused)
 }
 
 func elsewhere(sc *scene) {
 	if sc.s.Elsewhere == "" {
-		sc.skip("the subject knows no place that does not exist")
+		sc.skip("Subject.Elsewhere is not set")
 	}
 	u := sc.s.Address.URL()
 	u.Path = sc.s.Elsewhere
-	sc.nowhere(Address(sc, u.String()), brokers.ErrRefused)
+	sc.wantAllFail(Address(sc, u.String()), brokers.ErrRefused)
 }
 
-// encrypted has TLS between the driver and a proxy. Its certificate is trusted, since
-// the first look at the system's authorities finds it there.
+// encrypted uses TLS between the driver and a proxy. The driver trusts the proxy's
+// certificate because SSL_CERT_FILE is set before the system roots are first loaded.
 func encrypted(sc *scene) {
 	if runtime.GOOS == "windows" || runtime.GOOS == "darwin" {
-		sc.skip("the system's authorities are not in a file")
+		sc.skip("this system does not read root certificates from a file")
 	}
 	file := filepath.Join(sc.TempDir(), "authority.pem")
 	sc.must(os.WriteFile(file, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate().Certificate[0]}), 0o600))
@@ -159,7 +160,7 @@ func encrypted(sc *scene) {
 	sc.say("a message went through TLS")
 }
 
-// certificate is a well-known one for 127.0.0.1.
+// certificate returns httptest's certificate for 127.0.0.1.
 func certificate() tls.Certificate {
 	s := httptest.NewUnstartedServer(nil)
 	s.StartTLS()
@@ -167,33 +168,33 @@ func certificate() tls.Certificate {
 	return s.TLS.Certificates[0]
 }
 
-// nobodyListens uses a port that was free a moment ago.
-func nobodyListens(sc *scene) {
+// closedPort uses a port that was free a moment ago.
+func closedPort(sc *scene) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	sc.must(err)
 	sc.must(ln.Close())
 	start := time.Now()
-	sc.nowhere(moved(sc.T, sc.s.Address, ln.Addr().String()), brokers.ErrConnectionLost)
-	if took := time.Since(start); took > quickly {
-		sc.Errorf("it took %v", took)
+	sc.wantAllFail(moved(sc.T, sc.s.Address, ln.Addr().String()), brokers.ErrConnectionLost)
+	if took := time.Since(start); took > failFastLimit {
+		sc.Errorf("failed only after %v", took)
 	}
 }
 
-// nobodyAnswers: the connection is made and then nothing comes. The caller's
-// patience is the context, not the driver's own.
-func nobodyAnswers(sc *scene) {
-	ln, err := net.Listen("tcp", "127.0.0.1:0") // the kernel accepts, nobody else
+// silentServer accepts connections but never responds. The driver must honor the caller's
+// context rather than its own timeouts.
+func silentServer(sc *scene) {
+	ln, err := net.Listen("tcp", "127.0.0.1:0") // only the kernel accepts connections
 	sc.must(err)
-	defer ln.Close() //nolint:errcheck // nothing depends on it
+	defer ln.Close() //nolint:errcheck // test cleanup
 	ctx, cancel := context.WithTimeout(sc.ctx, 200*time.Millisecond)
 	defer cancel()
 	start := time.Now()
 	for n, err := range sc.enter(ctx, moved(sc.T, sc.s.Address, ln.Addr().String())) {
 		if !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, brokers.ErrConnectionLost) {
-			sc.Errorf("%s: got error %v, want the end of the context or a lost connection", sc.entries()[n].name, err)
+			sc.Errorf("%s: got error %v, want an expired context or a lost connection", sc.entries()[n].name, err)
 		}
 	}
-	if took := time.Since(start); took > quickly {
+	if took := time.Since(start); took > failFastLimit {
 		sc.Errorf("the context ended after 200 ms, the last entry returned after %v", took)
 	}
 	sc.say("every entry ends with its context")

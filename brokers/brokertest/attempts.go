@@ -9,7 +9,7 @@ func attemptCases() []testCase {
 	}
 }
 
-// elsewhere is the scene at another destination.
+// elsewhere returns a copy of the scene that uses destination d.
 func (sc *scene) elsewhere(d brokers.Destination) *scene {
 	there := *sc
 	there.dest = d
@@ -17,16 +17,16 @@ func (sc *scene) elsewhere(d brokers.Destination) *scene {
 	return &there
 }
 
-// sendOn sends a delivery's message here, with everything that its broker has added.
-func (sc *scene) sendOn(d brokers.Delivery, attempt int) {
+// republish sends a delivery's message, including the broker's headers, to the scene's destination.
+func (sc *scene) republish(d brokers.Delivery, attempt int) {
 	sc.Helper()
 	_, err := sc.producer().Send(sc.ctx, d.Message().ForAttempt(attempt))
 	sc.must(err)
 }
 
-// holds asks once what a destination and the places beside it hold: what was answered
-// before has to count.
-func (sc *scene) holds(i brokers.Inspector, what string, left, dead int64) {
+// wantCounts checks the pending and dead-lettered counts without retrying: they must
+// reflect every answered request.
+func (sc *scene) wantCounts(i brokers.Inspector, what string, left, dead int64) {
 	sc.Helper()
 	st, err := brokers.Look(sc.ctx, i, sc.dest)
 	sc.must(err)
@@ -36,11 +36,11 @@ func (sc *scene) holds(i brokers.Inspector, what string, left, dead int64) {
 	sc.say("%s: left=%d dead=%d", what, left, dead)
 }
 
-// attempts gives a message a second attempt, as a consumer does whose handler has
-// failed, makes it a dead letter, and puts that back.
+// attempts retries a message like a consumer with a failing handler, then dead-letters
+// and redrives the message.
 func attempts(sc *scene) {
 	if sc.s.Failing.DLQ == nil {
-		sc.skip("the subject names no place for dead letters")
+		sc.skip("Subject.Failing has no DLQ")
 	}
 	sc = sc.elsewhere(sc.s.Failing)
 	sc.prepare()
@@ -52,26 +52,26 @@ func attempts(sc *scene) {
 	if sc.dest.Retry == nil {
 		sc.must(d.Nack(sc.ctx, true))
 	} else {
-		sc.elsewhere(sc.dest.Waiting()).sendOn(d, 2)
+		sc.elsewhere(sc.dest.Waiting()).republish(d, 2)
 		sc.ack(d)
 	}
-	sc.holds(i, "to be tried again", 1, 0)
+	sc.wantCounts(i, "to be tried again", 1, 0)
 	d = sc.receive(c, "m1")
 	sc.say("second: %s", show(d))
 	if d.Marks().Attempt != 2 {
 		sc.Errorf("the second attempt counts as %d", d.Marks().Attempt)
 	}
 	dead := sc.elsewhere(sc.dest.Dead())
-	dead.sendOn(d, 2)
-	sc.holds(i, "given up", 1, 1)
+	dead.republish(d, 2)
+	sc.wantCounts(i, "given up", 1, 1)
 	sc.ack(d)
-	sc.holds(i, "acknowledged", 0, 1)
+	sc.wantCounts(i, "acknowledged", 0, 1)
 
 	r := dead.consumer("r", 1)
 	d = dead.receive(r, "m1")
-	sc.sendOn(d, 1)
+	sc.republish(d, 1)
 	dead.ack(d)
-	sc.holds(i, "put back", 1, 0)
+	sc.wantCounts(i, "put back", 1, 0)
 	sc.marked(sc.receive(c, "m1"), sc.s.Marks.First)
 
 	sc.must(c.Close(sc.ctx))
@@ -84,11 +84,10 @@ func attempts(sc *scene) {
 	sc.say("removed: nothing is left")
 }
 
-// deadByBroker gives a message back until the broker, or its client, makes it a dead
-// letter.
+// deadByBroker nacks a message until the broker or its client library dead-letters it.
 func deadByBroker(sc *scene) {
 	if !sc.s.Buried.Buries() {
-		sc.skip("the subject names no destination that makes dead letters itself")
+		sc.skip("Subject.Buried is not set")
 	}
 	sc = sc.elsewhere(sc.s.Buried)
 	sc.prepare()
@@ -103,12 +102,12 @@ func deadByBroker(sc *scene) {
 		sc.must(d.Nack(sc.ctx, true))
 	}
 	sc.await(i, "a dead letter", func(st brokers.State) bool { return *st.Figures[brokers.FigureDead] == 1 && st.Left == 0 })
-	sc.holds(i, "given back too often", 0, 1)
+	sc.wantCounts(i, "given back too often", 0, 1)
 	dead := sc.elsewhere(sc.dest.Dead())
 	d := dead.receive(dead.consumer("r", 1), "m1")
 	if got, want := d.Message(), message("m1"); got.Key != want.Key || string(got.Body) != string(want.Body) {
 		sc.Errorf("the dead letter is %+v, want %+v", got, want)
 	}
 	dead.ack(d)
-	sc.holds(i, "taken", 0, 0)
+	sc.wantCounts(i, "taken", 0, 0)
 }

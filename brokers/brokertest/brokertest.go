@@ -1,11 +1,11 @@
-// Package brokertest holds a driver to the contract of package brokers.
+// Package brokertest checks a driver against the contract of package brokers.
 //
-// Conform plays some thirty short cases against a running broker. Each has a
-// destination of its own and writes what the broker did to a transcript in
-// which nothing depends on time, ports or names on the wire: a stand-in and the real
-// broker are compared line by line with the same golden one.
+// Conform runs short cases against a running broker. Each case has its own destination
+// and records the broker's behavior in a transcript that is independent of time, ports
+// and wire names. The simulated and the real broker must match the same golden
+// transcript.
 //
-// A driver's test calls Conform from a test and Main from TestMain.
+// A driver's tests call Conform from a test function and Main from TestMain.
 package brokertest
 
 import (
@@ -25,109 +25,98 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// Subject is a driver with a running broker, and what is known of the two. A case
-// that lacks a field is skipped and says so.
+// Subject describes the driver and broker under test. Cases that need an unset field are skipped.
 type Subject struct {
 	Driver brokers.Driver
-	// Address is that of a stand-in. Without one the broker is that of RealBroker.
+	// Address locates a simulated broker. If Address is zero, Conform uses RealBroker.
 	Address brokers.Address
-	// Destination is a plain destination that keeps messages in order. Its
-	// Suffix is replaced, so that cases and runs never meet.
+	// Destination is a plain destination that preserves message order. Each case replaces
+	// Suffix for isolation.
 	Destination brokers.Destination
-	// Marks are what the driver can know of a message that comes again.
+	// Marks are the expected delivery marks.
 	Marks Marks
 
-	// Consumer are the settings of every consumer; its names and its prefetch are
-	// replaced.
+	// Consumer configures every consumer. Each case replaces the names and the prefetch.
 	Consumer brokers.ConsumerOptions
-	// Habits are what this product does in its own way.
+	// Habits describe product-specific behavior.
 	Habits Habits
-	// Other is Destination with settings that contradict it.
+	// Other has the name of Destination but conflicting settings.
 	Other brokers.Destination
-	// Failing is Destination with a place for dead letters and, where the driver has
-	// one, for what waits for another attempt.
+	// Failing is Destination with a DLQ and, if the driver supports it, with Retry.
 	Failing brokers.Destination
-	// Buried is a destination that makes dead letters itself.
+	// Buried is a destination with built-in dead-lettering.
 	Buried brokers.Destination
-	// Numbered is a destination that drops what was sent before by its sender's number.
+	// Numbered is a destination that deduplicates by sequence number.
 	Numbered brokers.Destination
-	// Passing is a destination whose readers send on what they handle.
+	// Passing is a destination with an output topic.
 	Passing brokers.Destination
-	// Cut puts something between a driver and the broker: the address that leads
-	// through it, and what breaks every connection there and admits no more. Nil
-	// means a TCP proxy in front of the address's host, which will do for a
-	// broker that does not send its clients elsewhere.
+	// Cut inserts a proxy between driver and broker. Cut returns the proxy's address and a
+	// function that breaks all connections and refuses further connections. The default is a
+	// plain TCP proxy, which suffices unless the broker redirects clients.
 	Cut func(t *testing.T, at brokers.Address) (through brokers.Address, cut func())
 	// Elsewhere is a vhost or namespace that does not exist, as an address's path.
 	Elsewhere string
-	// Skip are cases that cannot be played here, with the reason.
+	// Skip maps the names of cases to skip to the reason.
 	Skip map[string]string
-	// Reword is what this subject says everywhere in its own way: what the golden
-	// transcript says, and what is expected instead, in turn.
+	// Reword lists old, new pairs to replace throughout the golden transcript.
 	Reword []string
-	// Leaks are goroutines that a client library leaves behind, each with a
-	// reason where it is listed.
+	// Leaks are goroutines that the client library leaves behind. Give a reason for each.
 	Leaks []goleak.Option
 }
 
-// Marks are the marks of a message that comes again. The field Consumer is not
-// looked at.
+// Marks are the expected marks for each kind of delivery. The Consumer field is ignored.
 type Marks struct {
-	First  brokers.Marks // it was never handed over before
-	Again  brokers.Marks // its consumer ended without settling it
-	Nacked brokers.Marks // its consumer gave it back with Nack and requeue
+	First  brokers.Marks // first delivery
+	Again  brokers.Marks // redelivery after the consumer exited without an ack
+	Nacked brokers.Marks // redelivery after Nack with requeue
 }
 
-// Habits are what products do each in their own way. The zero value is what
-// RabbitMQ does.
+// Habits describe behavior that differs between products. The zero value describes RabbitMQ.
 type Habits struct {
-	// SecondAckTaken: a second ack of the same delivery is answered like the
-	// first one.
+	// SecondAckTaken means that a second ack of the same delivery succeeds.
 	SecondAckTaken bool
-	// OneAtATime: of several consumers one gets all messages of the destination.
+	// OneAtATime means that a single consumer gets all messages, even if several subscribe.
 	OneAtATime bool
-	// OneConsumer: while a destination has a consumer, another one is refused.
+	// OneConsumer means that the broker refuses a second concurrent consumer.
 	OneConsumer bool
-	// Ahead is how many deliveries a client takes beyond its prefetch, at a
-	// moment of its own.
+	// Ahead is the number of deliveries that the client fetches asynchronously beyond its prefetch.
 	Ahead int64
 }
 
-// testCase is one named expectation.
 type testCase struct {
 	name    string
 	run     func(*scene)
 	timeout time.Duration // 0 means caseTimeout
 }
 
-// cases lists the suite. The names stand in golden files.
+// cases returns the suite. The golden files refer to the cases by name.
 func cases() []testCase {
-	return slices.Concat(deliveryCases(), sendingCases(), attemptCases(), deathCases(), stateCases(),
+	return slices.Concat(deliveryCases(), sendingCases(), attemptCases(), faultCases(), stateCases(),
 		contentCases(), endCases(), addressCases())
 }
 
 const (
-	// envReal and a product's name in capitals is the variable with a real broker's URL.
+	// envReal plus the upper-case product name is the variable that holds a real broker's URL.
 	envReal = "MQLAB_TEST_BROKER_"
 	// envChild makes a test binary a child of the suite.
 	envChild = "MQLAB_BROKERTEST_CHILD"
-	// update is the flag with which the stand-in's transcript is written.
+	// update is the flag that rewrites the golden transcript from the simulated broker.
 	update = "update"
 )
 
-// Main is a driver's TestMain; leaks are goroutines that the client library leaves
-// behind. The same binary plays the consumers that die in the middle of their work.
+// Main implements a driver's TestMain; leaks lists goroutines that the client library
+// leaves behind. The test binary also runs as the consumer process that the cases crash.
 func Main(m *testing.M, d brokers.Driver, leaks ...goleak.Option) {
 	if name := os.Getenv(envChild); name != "" {
 		err := child(context.Background(), d, name)
 		fmt.Fprintf(os.Stderr, "brokertest child %s: %v\n", name, err)
 		os.Exit(1)
 	}
-	flag.Bool(update, false, "write the stand-in's transcript to testdata")
+	flag.Bool(update, false, "write the simulated broker's transcript to testdata")
 	goleak.VerifyTestMain(m, leaks...)
 }
 
-// Address reads a broker's URL.
+// Address parses a broker URL or fails the test.
 func Address(t testing.TB, text string) brokers.Address {
 	t.Helper()
 	at, err := brokers.ParseAddress(text)
@@ -137,8 +126,8 @@ func Address(t testing.TB, text string) brokers.Address {
 	return at
 }
 
-// RealBroker is the product's real broker that MQLAB_TEST_BROKER_RABBITMQ and so on
-// name; without one the test is skipped.
+// RealBroker returns the address in MQLAB_TEST_BROKER_<PRODUCT>, or skips the test if
+// that variable is unset.
 func RealBroker(t testing.TB, d brokers.Driver) brokers.Address {
 	t.Helper()
 	name := envReal + strings.ToUpper(d.Name())
@@ -149,8 +138,8 @@ func RealBroker(t testing.TB, d brokers.Driver) brokers.Address {
 	return Address(t, text)
 }
 
-// Conform plays every case in a subtest of its own, one after the other, and compares
-// what the broker did with the golden transcript in testdata.
+// Conform runs the cases as sequential subtests and compares the transcript with the
+// golden file in testdata.
 func Conform(t *testing.T, s Subject, golden string) {
 	t.Helper()
 	real := s.Address.IsZero()
@@ -160,8 +149,8 @@ func Conform(t *testing.T, s Subject, golden string) {
 	var transcript strings.Builder
 	for _, c := range cases() {
 		t.Run(c.name, func(t *testing.T) {
-			// Registered first and so run last: when everything that the case
-			// opened is closed, nothing of it may go on.
+			// This cleanup is registered first, so the leak check runs after the case has closed all
+			// its clients.
 			before := goleak.IgnoreCurrent()
 			t.Cleanup(func() {
 				if err := goleak.Find(append(slices.Clone(s.Leaks), before)...); err != nil {
@@ -176,7 +165,8 @@ func Conform(t *testing.T, s Subject, golden string) {
 			c.run(sc)
 		})
 	}
-	if !real && !t.Failed() && flag.Lookup(update).Value.String() == "true" {
+	updating := !real && !t.Failed() && flag.Lookup(update).Value.String() == "true"
+	if updating {
 		if err := os.WriteFile(filepath.Join("testdata", golden), []byte(transcript.String()), 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -14,15 +14,14 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// The names of the children, by how they end.
+// Child processes are named after how they exit.
 const (
 	exitBeforeAck = "exit-before-ack"
 	exitAfterAck  = "exit-after-ack"
 	waitForSignal = "wait-for-signal"
 )
 
-// What a child is told. The address holds a password, which is why it does
-// not stand on the command line.
+// A child's parameters. The address contains a password and must stay off the command line.
 const (
 	envAddress     = "MQLAB_BROKERTEST_ADDRESS"
 	envDestination = "MQLAB_BROKERTEST_DESTINATION"
@@ -30,12 +29,11 @@ const (
 	envConsumer    = "MQLAB_BROKERTEST_CONSUMER"
 )
 
-// exitHalt is what a process killed by SIGKILL would show in a shell; a role
-// that is halted ends with it too.
+// exitHalt is the shell's exit status for SIGKILL. A halted role uses the same status.
 const exitHalt = 137
 
-// child consumes one message, says so on stdout and ends the process as the case
-// wants. It returns only when it has not come to the end that it is named after.
+// child receives a message, prints the delivery and exits as name specifies. The function
+// returns only on failure.
 func child(ctx context.Context, d brokers.Driver, name string) error {
 	at, err := brokers.ParseAddress(os.Getenv(envAddress))
 	if err != nil {
@@ -70,23 +68,23 @@ func child(ctx context.Context, d brokers.Driver, name string) error {
 		}
 		os.Exit(exitHalt)
 	case waitForSignal:
-		// stdin is the lifeline: should the parent go first, it ends.
+		// stdin closes if the parent exits first.
 		if _, err := io.Copy(io.Discard, os.Stdin); err != nil {
 			return err
 		}
-		return fmt.Errorf("no signal came")
+		return fmt.Errorf("no signal received")
 	}
-	return fmt.Errorf("no child has this name")
+	return fmt.Errorf("unknown child name")
 }
 
-// process is a child as its parent sees it.
+// process is the parent's handle on a child.
 type process struct {
 	sc       *scene
 	cmd      *exec.Cmd
-	received string // what it said about its delivery
+	received string // the delivery that the child printed
 }
 
-// child starts one and waits until it has said what it received.
+// child starts a child process and waits for its first delivery.
 func (sc *scene) child(name string) *process {
 	sc.Helper()
 	dest, err := json.Marshal(sc.dest)
@@ -103,33 +101,32 @@ func (sc *scene) child(name string) *process {
 	sc.must(err)
 	sc.must(cmd.Start())
 	sc.Cleanup(func() {
-		if cmd.ProcessState == nil { // the case failed before it came to the end
+		if cmd.ProcessState == nil { // the case failed early
 			_ = cmd.Process.Kill()
 			_ = cmd.Wait()
 		}
 	})
 	line, err := bufio.NewReader(out).ReadString('\n')
 	if err != nil {
-		sc.Fatalf("the child %s said nothing: %v", name, err)
+		sc.Fatalf("the child %s printed nothing: %v", name, err)
 	}
 	return &process{sc, cmd, strings.TrimSpace(line)}
 }
 
-// end waits for the child's end, after a signal if there is one, and says what
-// it was.
+// end sends sig, if not nil, waits for the child to exit and returns the exit status.
 func (p *process) end(sig os.Signal) string {
 	p.sc.Helper()
 	want := fmt.Sprint("exit status ", exitHalt)
 	if sig != nil {
 		if runtime.GOOS == "windows" && sig != os.Kill {
-			p.sc.skip("Windows knows no signal but kill")
+			p.sc.skip("Windows supports only the kill signal")
 		}
 		want = "signal: " + sig.String()
 		p.sc.must(p.cmd.Process.Signal(sig))
 	}
-	_ = p.cmd.Wait() // a violent end is an error to Wait
+	_ = p.cmd.Wait() // the exit status is checked below
 	got := p.cmd.ProcessState.String()
-	if got != want && runtime.GOOS != "windows" { // where a kill is an exit status
+	if got != want && runtime.GOOS != "windows" { // Windows reports a kill as an exit status
 		p.sc.Fatalf("the child ended with %s, want %s", got, want)
 	}
 	return want

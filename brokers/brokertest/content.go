@@ -19,8 +19,8 @@ func contentCases() []testCase {
 	}
 }
 
-// bodies go out and come back byte for byte. The sizes around 128 KiB are
-// where AMQP begins another frame.
+// bodies checks that bodies arrive unchanged. The sizes near 128 KiB straddle an AMQP
+// frame boundary.
 func bodies(sc *scene) {
 	every := make([]byte, 256)
 	for n := range every {
@@ -29,7 +29,7 @@ func bodies(sc *scene) {
 	noise := rand.NewChaCha8([32]byte{})
 	random := func(size int) []byte {
 		b := make([]byte, size)
-		noise.Read(b) //nolint:errcheck // it never fails
+		noise.Read(b) //nolint:errcheck // never fails
 		return b
 	}
 	rows := []struct {
@@ -48,7 +48,7 @@ func bodies(sc *scene) {
 		sc.must(err)
 		d := sc.receive(c, row.id)
 		if got := d.Message().Body; !bytes.Equal(got, row.body) {
-			sc.Errorf("%s: %d bytes went out, %d came back, or others", row.id, len(row.body), len(got))
+			sc.Errorf("%s: body differs: sent %d bytes, received %d", row.id, len(row.body), len(got))
 		}
 		sc.ack(d)
 		sc.say("%s: the same", row.id)
@@ -71,7 +71,7 @@ func properties(sc *scene) {
 				sc.Errorf("%s: the header %s came back as %q", m.ID, name, got.Headers[name])
 			}
 		}
-		got.Headers = m.Headers // the broker has added its own
+		got.Headers = m.Headers // ignore headers added by the broker
 		if diff := cmp.Diff(m, got); diff != "" {
 			sc.Errorf("sent (-) and received (+):\n%s", diff)
 		}
@@ -80,7 +80,7 @@ func properties(sc *scene) {
 	}
 }
 
-// tenThousand is long enough for whatever counts, buffers or leaks.
+// tenThousand sends enough messages to expose bugs in counters and buffers, and leaks.
 func tenThousand(sc *scene) {
 	const n = 10_000
 	sc.prepare()

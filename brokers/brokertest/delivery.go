@@ -19,7 +19,7 @@ func deliveryCases() []testCase {
 	}
 }
 
-// confirmMeansStored asks once after every Send: the confirm is the promise.
+// confirmMeansStored checks that a message counts as soon as Send returns.
 func confirmMeansStored(sc *scene) {
 	sc.prepare()
 	i, p := sc.inspector(), sc.producer()
@@ -44,8 +44,7 @@ func order(sc *scene) {
 	sc.say("%d messages came in the order of their confirms", n)
 }
 
-// ackRemoves asks once after every Ack: it must not come back before the
-// broker has taken it.
+// ackRemoves checks that Ack does not return before the broker has applied the ack.
 func ackRemoves(sc *scene) {
 	sc.prepare()
 	i := sc.inspector()
@@ -74,8 +73,7 @@ func ackedNeverAgain(sc *scene) {
 	sc.left(i, 0)
 }
 
-// marks looks at one message, so that the order of what comes back, which is
-// not the same on every broker, does not matter.
+// marks keeps a single message in flight because brokers differ in redelivery order.
 func marks(sc *scene) {
 	sc.prepare()
 	i := sc.inspector()
@@ -120,8 +118,7 @@ func nackDrops(sc *scene) {
 	sc.left(i, 0)
 }
 
-// doubleAck: whatever a broker makes of the second one, it must not be taken
-// for an ack of something else.
+// doubleAck checks that a second ack, accepted or not, never acknowledges another message.
 func doubleAck(sc *scene) {
 	sc.prepare()
 	i := sc.inspector()
@@ -138,8 +135,8 @@ func doubleAck(sc *scene) {
 	sc.ack(sc.receive(sc.consumer("c", 1), "m2"))
 }
 
-// prefetch reads from the broker's numbers how much was handed out: waiting
-// for nothing to come would prove nothing.
+// prefetch reads the number of deliveries from the broker's metrics, because waiting
+// cannot prove that no further message will arrive.
 func prefetch(sc *scene) {
 	sc.need("ready", "unacknowledged")
 	sc.prepare()

@@ -20,19 +20,18 @@ func endCases() []testCase {
 	}
 }
 
-// answer is what a Receive returned in another goroutine.
+// answer is the result of a background Receive.
 type answer struct {
 	d   brokers.Delivery
 	err error
 }
 
-// receiving starts a Receive. The question for the state that follows makes it
-// all but certain that it waits by the time the caller goes on; it is right
-// either way.
+// receiving starts Receive in the background. The State round trip makes Receive very
+// likely to be blocked on return; the cases are correct either way.
 func (sc *scene) receiving(ctx context.Context, c brokers.Consumer, i brokers.Inspector) <-chan answer {
 	sc.Helper()
 	ch := make(chan answer, 1)
-	go func() { // ends with Receive, which the case ends
+	go func() { // the case must unblock Receive
 		d, err := c.Receive(ctx)
 		ch <- answer{d, err}
 	}()
@@ -63,8 +62,7 @@ func closing(sc *scene) {
 	sc.say("a second close: no error")
 }
 
-// cancelling has two more messages in the client's buffer, which the caller
-// has never seen and must not see now.
+// cancelling checks that Cancel hides the two messages still in the client's buffer.
 func cancelling(sc *scene) {
 	sc.prepare()
 	i := sc.inspector()
@@ -122,10 +120,9 @@ func receiveAndContext(sc *scene) {
 	sc.say("the consumer goes on")
 }
 
-// tenConsumers shares a hundred messages. Who gets how many is the broker's
-// affair.
+// tenConsumers shares 100 messages among ten consumers. Any distribution is valid.
 func tenConsumers(sc *scene) {
-	const n, hands = 100, 10
+	const n, consumers = 100, 10
 	sc.prepare()
 	if sc.s.Habits.OneConsumer {
 		sc.secondConsumer()
@@ -136,13 +133,13 @@ func tenConsumers(sc *scene) {
 	defer cancel()
 	got := make(chan string)
 	var wg sync.WaitGroup
-	for k := range hands {
+	for k := range consumers {
 		c := sc.consumer(fmt.Sprint("c-", k), 1)
 		wg.Go(func() { sc.consume(ctx, c, got) })
 	}
 	wg.Go(func() {
 		for k := range n {
-			// Not ctx: the last message may be consumed before its confirm is here.
+			// Do not use ctx: the last message may be consumed before its confirm arrives.
 			if _, err := p.Send(sc.ctx, message(fmt.Sprint("m", k))); err != nil {
 				sc.Error(err)
 				cancel()
@@ -161,23 +158,23 @@ func tenConsumers(sc *scene) {
 	cancel()
 	wg.Wait()
 	sc.left(i, 0)
-	sc.say("%d consumers took %d messages, %d different ones", hands, n, len(times))
+	sc.say("%d consumers took %d messages, %d distinct", consumers, n, len(times))
 	if len(times) != n {
-		sc.Errorf("times by message: %v", times)
+		sc.Errorf("deliveries per message: %v", times)
 	}
 }
 
-// secondConsumer is refused, and does the first one no harm.
+// secondConsumer checks that the broker refuses a second consumer without disturbing the first.
 func (sc *scene) secondConsumer() {
 	p, c := sc.producer(), sc.consumer("c-0", 1)
 	_, err := sc.s.Driver.OpenConsumer(sc.ctx, sc.s.Address, sc.dest, sc.consumerOptions("c-1", 1))
 	sc.want("a second consumer", err, brokers.ErrRefused)
 	sc.send(p, "m1")
 	sc.ack(sc.receive(c, "m1"))
-	sc.say("a second consumer: %s; the first one goes on", class(err))
+	sc.say("a second consumer: %s; the first keeps working", class(err))
 }
 
-// consume acknowledges what comes until the context ends.
+// consume acknowledges deliveries until ctx is done.
 func (sc *scene) consume(ctx context.Context, c brokers.Consumer, got chan<- string) {
 	for {
 		d, err := c.Receive(ctx)
@@ -194,14 +191,14 @@ func (sc *scene) consume(ctx context.Context, c brokers.Consumer, got chan<- str
 		select {
 		case got <- d.Message().ID:
 		case <-ctx.Done():
-			sc.Errorf("%s is one too many", d.Message().ID)
+			sc.Errorf("unexpected extra message %s", d.Message().ID)
 			return
 		}
 	}
 }
 
-// goroutines opens everything, leaves messages in buffers and one connection
-// cut, and closes. Conform looks for what goes on after every case.
+// goroutines closes every kind of client, with buffered messages and a broken connection.
+// Conform checks for leaks after each case.
 func goroutines(sc *scene) {
 	sc.prepare()
 	through, cut := sc.cut(sc.s.Address)
@@ -213,9 +210,9 @@ func goroutines(sc *scene) {
 		sc.idle(i)
 	}
 	c := sc.consumer("c", 2)
-	_, err := c.Receive(sc.ctx) // which one depends on how many the other one has
+	_, err := c.Receive(sc.ctx) // the message depends on how many the other consumer holds
 	sc.must(err)
 	cut()
 	sc.must(errors.Join(lost.Close(sc.ctx), c.Close(sc.ctx), p.Close(sc.ctx), i.Close()))
-	sc.say("nothing goes on after everything is closed")
+	sc.say("no goroutine runs after everything is closed")
 }

@@ -12,12 +12,12 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// Cut puts a proxy in front of the address's host, which speaks TLS with the client
-// if the address says so, and never with the broker. It is for a Subject whose
-// broker tells its clients where to connect to: rewrite gets the broker's
-// address and the proxy's, both host:port, and returns pairs of byte strings
-// of equal length; in what the broker sends, the first is replaced by the
-// second. Ports have the same number of digits.
+// Cut starts a proxy in front of the address's host. The proxy uses TLS towards the
+// client if the address asks for TLS, but never towards the broker.
+//
+// For a broker that advertises its address to clients, pass rewrite. Given the host:port
+// of broker and proxy, rewrite returns old, new pairs of equal length to replace in the
+// broker's responses. Both ports have the same number of digits.
 func Cut(t *testing.T, at brokers.Address, rewrite func(broker, proxy string) [][2][]byte) (through brokers.Address, cut func()) {
 	t.Helper()
 	p, err := newProxy(at.URL().Host)
@@ -56,7 +56,7 @@ func newProxy(target string) (*proxy, error) {
 	return nil, fmt.Errorf("no free port has as many digits as that of %s", target)
 }
 
-// cut is the subject's way to cut a connection, or a proxy.
+// cut uses Subject.Cut, or a plain proxy by default.
 func (sc *scene) cut(at brokers.Address) (through brokers.Address, cut func()) {
 	sc.Helper()
 	if sc.s.Cut != nil {
@@ -65,7 +65,7 @@ func (sc *scene) cut(at brokers.Address) (through brokers.Address, cut func()) {
 	return Cut(sc.T, at, nil)
 }
 
-// moved is the same address at another host and port.
+// moved returns at with another host and port.
 func moved(t *testing.T, at brokers.Address, hostPort string) brokers.Address {
 	t.Helper()
 	u := at.URL()
@@ -73,11 +73,11 @@ func moved(t *testing.T, at brokers.Address, hostPort string) brokers.Address {
 	return Address(t, u.String())
 }
 
-// proxy passes bytes on until it is closed.
+// proxy forwards TCP connections to target.
 type proxy struct {
 	ln     net.Listener
 	target string
-	// rewrite is what to replace in what the broker sends.
+	// rewrite lists replacements for the broker's responses.
 	rewrite [][2][]byte
 	wg      sync.WaitGroup
 
@@ -94,7 +94,7 @@ func (p *proxy) accept() {
 		}
 		far, err := net.Dial("tcp", p.target)
 		if err != nil {
-			near.Close() //nolint:errcheck // the client sees the end
+			near.Close() //nolint:errcheck // the client sees EOF
 			continue
 		}
 		if !p.keep(near, far) {
@@ -105,7 +105,7 @@ func (p *proxy) accept() {
 	}
 }
 
-// keep remembers both ends, unless the cut was faster.
+// keep tracks the connections, or closes them and returns false if the proxy is closed.
 func (p *proxy) keep(conns ...net.Conn) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -116,20 +116,19 @@ func (p *proxy) keep(conns ...net.Conn) bool {
 	return !p.closed
 }
 
-// pass copies one direction until either side ends.
 func pass(to io.Writer, from io.Reader) {
-	io.Copy(to, from) //nolint:errcheck // it ends with an error or with EOF
+	io.Copy(to, from) //nolint:errcheck // an error and EOF both end the connection
 }
 
-// end closes both sides: the end of one direction is the end of both.
+// end closes both sides as soon as either direction finishes.
 func end(conns ...net.Conn) {
 	for _, c := range conns {
-		c.Close() //nolint:errcheck // it may be closed already
+		c.Close() //nolint:errcheck // may already be closed
 	}
 }
 
-// rewriter replaces addresses in what the broker says. Each of the answers
-// that hold one fits into a single read.
+// rewriter replaces addresses in the broker's responses. Every response with an address
+// fits in a single read.
 type rewriter struct {
 	to    io.Writer
 	pairs [][2][]byte
@@ -143,8 +142,7 @@ func (r rewriter) Write(b []byte) (int, error) {
 	return r.to.Write(out)
 }
 
-// close cuts everything with a reset, as a network does that is gone: nobody
-// gets to say goodbye. It is idempotent.
+// close resets all connections, so neither side can shut down gracefully. close is idempotent.
 func (p *proxy) close() {
 	p.ln.Close() //nolint:errcheck // a second close is an error
 	p.mu.Lock()
@@ -157,7 +155,7 @@ func (p *proxy) close() {
 func (p *proxy) end() {
 	for _, c := range p.conns {
 		if tcp, ok := c.(*net.TCPConn); ok {
-			tcp.SetLinger(0) //nolint:errcheck // it may be closed already
+			tcp.SetLinger(0) //nolint:errcheck // may already be closed
 		}
 		c.Close() //nolint:errcheck // as above
 	}

@@ -17,14 +17,13 @@ import (
 const (
 	// caseTimeout ends a case that hangs.
 	caseTimeout = 30 * time.Second
-	// closeTimeout bounds the tidying up after a case.
+	// closeTimeout bounds the cleanup after a case, and each await.
 	closeTimeout = 10 * time.Second
-	// pollEvery is the pause between two looks at something that is awaited.
-	pollEvery = 5 * time.Millisecond
+	pollEvery    = 5 * time.Millisecond
 )
 
-// scene is one case at work: a destination of its own, and what a case does
-// with it. What is opened here is closed when the case ends.
+// scene is a running case with its own destination. Clients opened through the scene are
+// closed when the case ends.
 type scene struct {
 	*testing.T
 	s    Subject
@@ -49,14 +48,14 @@ func (sc *scene) say(format string, args ...any) {
 	}
 }
 
-// skip ends the case, and says why in the transcript too.
+// skip skips the case and records the reason in the transcript.
 func (sc *scene) skip(reason string) {
 	sc.Helper()
 	sc.say("skipped: %s", reason)
 	sc.Skip(reason)
 }
 
-// need skips the case when the driver does not know one of the figures.
+// need skips the case unless the driver reports all the given metrics.
 func (sc *scene) need(figures ...string) {
 	sc.Helper()
 	for _, f := range figures {
@@ -66,7 +65,6 @@ func (sc *scene) need(figures ...string) {
 	}
 }
 
-// must ends the case at an error.
 func (sc *scene) must(err error) {
 	sc.Helper()
 	if err != nil {
@@ -74,15 +72,15 @@ func (sc *scene) must(err error) {
 	}
 }
 
-// want ends the case when err is not of the wanted kind.
+// want fails the case unless err wraps kind.
 func (sc *scene) want(what string, err, kind error) {
 	sc.Helper()
 	if !errors.Is(err, kind) {
-		sc.Fatalf("%s: got error %v, want one that is %q", what, err, kind)
+		sc.Fatalf("%s: got error %v, want %q", what, err, kind)
 	}
 }
 
-// wantUnless is want, for what a product by its habit answers with success.
+// wantUnless is like want, but expects success if habit is set.
 func (sc *scene) wantUnless(habit bool, what string, err, kind error) {
 	sc.Helper()
 	if habit {
@@ -92,8 +90,7 @@ func (sc *scene) wantUnless(habit bool, what string, err, kind error) {
 	sc.want(what, err, kind)
 }
 
-// afterwards runs f when the case is over; the case's own context has ended
-// by then.
+// afterwards runs f during cleanup with a new context, because the case's context is done by then.
 func (sc *scene) afterwards(what string, f func(context.Context) error) {
 	sc.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(sc.ctx), closeTimeout)
@@ -104,7 +101,7 @@ func (sc *scene) afterwards(what string, f func(context.Context) error) {
 	})
 }
 
-// prepare makes the destination and removes it afterwards.
+// prepare creates the destination and schedules its removal.
 func (sc *scene) prepare() {
 	sc.Helper()
 	sc.must(sc.s.Driver.Check(sc.dest))
@@ -154,7 +151,7 @@ func (sc *scene) inspector() brokers.Inspector {
 	return i
 }
 
-// message is a message whose every field says whose it is.
+// message returns a test message derived from id.
 func message(id string) brokers.Message {
 	return brokers.Message{ID: id, Key: "order-" + id, Type: "OrderCreated",
 		CorrelationID: "correlation-" + id, TraceID: "trace-" + id, Body: []byte(`{"messageId":"` + id + `"}`)}
@@ -168,7 +165,7 @@ func (sc *scene) send(p brokers.Producer, ids ...string) {
 	}
 }
 
-// receive takes the next delivery and ends the case if it is not this message.
+// receive returns the next delivery, which must have the given id.
 func (sc *scene) receive(c brokers.Consumer, id string) brokers.Delivery {
 	sc.Helper()
 	d, err := c.Receive(sc.ctx)
@@ -187,21 +184,21 @@ func (sc *scene) ack(d brokers.Delivery) {
 	sc.must(d.Ack(sc.ctx))
 }
 
-// show is a delivery as the transcript names it.
+// show formats a delivery for the transcript.
 func show(d brokers.Delivery) string {
 	m := d.Marks()
 	return fmt.Sprintf("%s redelivered=%s attempt=%d", d.Message().ID, m.Redelivered, m.Attempt)
 }
 
-// marked compares a delivery's marks with those that are declared.
+// marked checks a delivery's marks.
 func (sc *scene) marked(d brokers.Delivery, want brokers.Marks) {
 	sc.Helper()
 	if got := d.Marks(); got.Redelivered != want.Redelivered || got.Attempt != want.Attempt {
-		sc.Errorf("got %s, declared is redelivered=%s attempt=%d", show(d), want.Redelivered, want.Attempt)
+		sc.Errorf("got %s, want redelivered=%s attempt=%d", show(d), want.Redelivered, want.Attempt)
 	}
 }
 
-// state is the answer to one question, without a second try: State is fresh.
+// state queries the inspector without retrying, because State must be current.
 func (sc *scene) state(i brokers.Inspector) brokers.State {
 	sc.Helper()
 	st, err := i.State(sc.ctx, sc.dest)
@@ -209,7 +206,7 @@ func (sc *scene) state(i brokers.Inspector) brokers.State {
 	return st
 }
 
-// left ends the case when the broker still owes another number of messages.
+// left fails the case unless State.Left equals want.
 func (sc *scene) left(i brokers.Inspector, want int64) {
 	sc.Helper()
 	if st := sc.state(i); st.Left != want {
@@ -217,8 +214,8 @@ func (sc *scene) left(i brokers.Inspector, want int64) {
 	}
 }
 
-// await asks for the state until it is as wanted. It is for what a broker does
-// on its own account: pushing a message, noticing that a client is gone.
+// await polls until the state satisfies the predicate. Use await for asynchronous broker
+// actions, such as pushing a message or detecting a disconnect.
 func (sc *scene) await(i brokers.Inspector, what string, is func(brokers.State) bool) brokers.State {
 	sc.Helper()
 	ctx, cancel := context.WithTimeout(sc.ctx, closeTimeout)
@@ -231,19 +228,19 @@ func (sc *scene) await(i brokers.Inspector, what string, is func(brokers.State) 
 		}
 		select {
 		case <-ctx.Done():
-			sc.Fatalf("waited for %s, the state is %s", what, sc.figures(st))
+			sc.Fatalf("timed out waiting for %s; the state is %s", what, sc.figures(st))
 		case <-time.After(pollEvery):
 		}
 	}
 }
 
-// idle waits until the broker has noticed that no consumer is there any more.
+// idle waits until the broker sees no consumer.
 func (sc *scene) idle(i brokers.Inspector) {
 	sc.Helper()
 	sc.await(i, "an idle destination", func(st brokers.State) bool { return st.Idle })
 }
 
-// figures is a state as the transcript shows it, in the driver's order.
+// figures formats a state for the transcript, in the driver's order.
 func (sc *scene) figures(st brokers.State) string {
 	var b strings.Builder
 	for _, name := range sc.s.Driver.Figures() {
@@ -257,7 +254,7 @@ func (sc *scene) figures(st brokers.State) string {
 	return b.String()
 }
 
-// class is an error as the transcript names it: by its kind in the contract.
+// class returns the transcript's name for the contract error that err wraps.
 func class(err error) string {
 	kinds := []struct {
 		kind error
@@ -275,5 +272,5 @@ func class(err error) string {
 	if err == nil {
 		return "no error"
 	}
-	return "an error of no kind"
+	return "unclassified error"
 }

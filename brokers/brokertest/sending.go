@@ -17,12 +17,12 @@ func sendingCases() []testCase {
 	}
 }
 
-// lostAnswer loses the confirm of a message that is stored. Some clients send it again by
-// themselves; where the producer has to, it comes back with a connection that works.
+// lostAnswer drops the confirm of a stored message. Some client libraries resend
+// automatically. Otherwise the producer resends on a new, working connection.
 func lostAnswer(sc *scene) {
 	key := brokers.LoseAnswer("").Name
 	if !slices.ContainsFunc(sc.s.Driver.Keys(), func(k brokers.Key) bool { return k.Name == key }) {
-		sc.skip("the driver can lose no answer")
+		sc.skip("the driver does not support lose-answer")
 	}
 	sc.prepare()
 	i := sc.inspector()
@@ -36,11 +36,11 @@ func lostAnswer(sc *scene) {
 	}
 }
 
-// sentAgain sends numbered messages, and one of them again when its sender has come back,
-// as a relay does that has died before it noted the first.
+// sentAgain resends a numbered message from a new producer, like a relay that crashed
+// before recording the first send.
 func sentAgain(sc *scene) {
 	if sc.s.Numbered.Name() == "" {
-		sc.skip("the subject names no destination that knows its senders' numbers")
+		sc.skip("Subject.Numbered is not set")
 	}
 	sc = sc.elsewhere(sc.s.Numbered)
 	sc.prepare()
@@ -67,12 +67,12 @@ func sentAgain(sc *scene) {
 	sc.left(i, 0)
 }
 
-// halfMessages are seen when their sender has decided so, and not before. About one
-// whose sender is gone the broker asks the next one.
+// halfMessages checks that messages stay invisible until committed, and that the broker
+// asks the next producer about an abandoned message.
 func halfMessages(sc *scene) {
 	d, ok := sc.s.Driver.(brokers.Transactor)
 	if !ok {
-		sc.skip("the product keeps no message back for its sender's decision")
+		sc.skip("the product does not support half messages")
 	}
 	sc.prepare()
 	i := sc.inspector()
@@ -100,11 +100,11 @@ func halfMessages(sc *scene) {
 	begin(first, "m3", 1)
 	sc.must(first.Close(sc.ctx))
 	_, err := first.Asked(sc.ctx)
-	sc.want("a question after Close", err, brokers.ErrClosed)
+	sc.want("Asked after Close", err, brokers.ErrClosed)
 
 	h, err := open().Asked(sc.ctx)
 	sc.must(err)
-	sc.say("another one is asked about %s", h.Message().ID)
+	sc.say("another producer is asked about %s", h.Message().ID)
 	end(h, true, 2)
 	c := sc.consumer("c", 1)
 	sc.ack(sc.receive(c, "m1"))
@@ -112,12 +112,12 @@ func halfMessages(sc *scene) {
 	sc.left(i, 0)
 }
 
-// sentOn handles messages that are sent on in one transaction with their acknowledgement:
-// what was given back, or in the hands of somebody who has gone, is not there.
+// sentOn forwards messages in the same transaction as their ack. Nacked and abandoned
+// deliveries must leave no copy in the output topic.
 func sentOn(sc *scene) {
 	out, ok := sc.s.Passing.Output()
 	if !ok {
-		sc.skip("the subject names no destination whose readers send on")
+		sc.skip("Subject.Passing has no output topic")
 	}
 	sc = sc.elsewhere(sc.s.Passing)
 	sc.prepare()
@@ -130,7 +130,7 @@ func sentOn(sc *scene) {
 	sc.must(sc.receive(c, "m1").Nack(sc.ctx, true))
 	sc.ack(sc.receive(c, "m1"))
 	sc.ack(sc.receive(c, "m2"))
-	sc.await(i, "nothing left", func(st brokers.State) bool { return st.Left == 0 }) // the end of a transaction is noted after its answer
+	sc.await(i, "nothing left", func(st brokers.State) bool { return st.Left == 0 }) // the broker records a commit after responding
 	sc.must(c.Close(sc.ctx))
 	out.Suffix = sc.dest.Suffix
 	there := sc.elsewhere(out)

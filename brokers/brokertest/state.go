@@ -8,19 +8,19 @@ import (
 
 func stateCases() []testCase {
 	return []testCase{
-		{name: "state", run: life},
+		{name: "state", run: lifecycle},
 		{name: "missing-destination", run: missing},
 		{name: "prepare", run: prepare},
 	}
 }
 
-// life looks at the broker's numbers through the life of three messages.
-func life(sc *scene) {
+// lifecycle follows the broker's metrics while three messages are sent and consumed.
+func lifecycle(sc *scene) {
 	sc.prepare()
 	i := sc.inspector()
 	look := func(what string, left int64, idle bool) {
 		sc.Helper()
-		// A push and the end of a client are the broker's own acts.
+		// The broker pushes messages and detects disconnects asynchronously.
 		st := sc.await(i, what, func(st brokers.State) bool {
 			return st.Left == left && st.Idle == idle && sc.handedOut(st, idle)
 		})
@@ -52,8 +52,8 @@ func life(sc *scene) {
 	look("consumer closed", 0, true)
 }
 
-// handedOut reports whether as much is handed out as a consumer with prefetch 1
-// takes in the end, if the driver has that number.
+// handedOut reports whether the unacknowledged count, if the driver has that metric, has
+// reached its steady value for prefetch 1.
 func (sc *scene) handedOut(st brokers.State, idle bool) bool {
 	n, h := st.Figures["unacknowledged"], sc.s.Habits
 	if n == nil {
@@ -70,7 +70,7 @@ func missing(sc *scene) {
 		sc.Helper()
 		sc.want(what, err, brokers.ErrNotFound)
 		if !errors.Is(err, brokers.ErrRefused) {
-			sc.Errorf("%s: %v is not ErrRefused too", what, err)
+			sc.Errorf("%s: %v does not wrap ErrRefused", what, err)
 		}
 		sc.say("%s: %s", what, class(err))
 	}
@@ -84,7 +84,7 @@ func missing(sc *scene) {
 	sc.must(sc.s.Driver.Remove(sc.ctx, sc.s.Address, sc.dest))
 	sc.say("remove: no error")
 	sc.prepare()
-	sc.left(i, 0) // the refusal has not hurt the inspector
+	sc.left(i, 0) // the inspector still works after the refusal
 	sc.must(sc.s.Driver.Remove(sc.ctx, sc.s.Address, sc.dest))
 	_, err = i.State(sc.ctx, sc.dest)
 	check("state after remove", err)
@@ -98,7 +98,7 @@ func prepare(sc *scene) {
 	sc.left(i, 1)
 	sc.say("the same again: no error, left 1")
 	if sc.s.Other.Name() == "" {
-		sc.skip("the subject names no other settings")
+		sc.skip("Subject.Other is not set")
 	}
 	other := sc.s.Other
 	other.Suffix = sc.dest.Suffix

@@ -11,10 +11,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// Compare holds a broker's transcript against the golden one in testdata, case by
-// case. A case that was not run or was skipped says nothing about the broker; a case
-// that the golden transcript does not know is a difference. reword are pairs: what
-// stands there, and what this broker says instead.
+// Compare checks a transcript against the golden file in testdata, case by case. Cases
+// that were skipped or not run are ignored; a case missing from the golden file is a
+// difference. reword lists old, new pairs to replace in the golden file.
 func Compare(t *testing.T, golden, transcript string, reword ...string) {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join("testdata", golden))
@@ -23,7 +22,7 @@ func Compare(t *testing.T, golden, transcript string, reword ...string) {
 	}
 	for i := 0; i < len(reword); i += 2 {
 		if !strings.Contains(string(b), reword[i]) {
-			t.Errorf("no broker says %q", reword[i])
+			t.Errorf("the golden transcript does not contain %q", reword[i])
 		}
 	}
 	want, got := sections(strings.NewReplacer(reword...).Replace(string(b))), sections(transcript)
@@ -37,7 +36,7 @@ func Compare(t *testing.T, golden, transcript string, reword ...string) {
 	}
 }
 
-// sections are the lines of a transcript by case.
+// sections splits a transcript by case.
 func sections(transcript string) map[string]string {
 	m := map[string]string{}
 	for _, s := range strings.Split("\n"+transcript, "\n# ")[1:] {

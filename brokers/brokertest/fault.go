@@ -8,7 +8,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-func deathCases() []testCase {
+func faultCases() []testCase {
 	return []testCase{
 		{name: "acked-then-exit-137", run: ackedThenExit},
 		{name: "redelivery-after-exit-137", run: redelivery(exitBeforeAck, nil)},
@@ -21,8 +21,7 @@ func deathCases() []testCase {
 	}
 }
 
-// ackedThenExit: the process is gone in the instant in which Ack returned, and
-// no library has had time to send anything.
+// ackedThenExit exits as soon as Ack returns, before a library could flush a buffered ack.
 func ackedThenExit(sc *scene) {
 	sc.prepare()
 	i := sc.inspector()
@@ -33,13 +32,13 @@ func ackedThenExit(sc *scene) {
 	sc.idle(i)
 	sc.left(i, 1)
 	d := sc.receive(sc.consumer("c", 1), "m2")
-	// A broker may have pushed it to the dying process already.
+	// The broker may already have pushed m2 to the exiting process.
 	sc.say("run 2 received %s", show(d))
 	sc.ack(d)
 	sc.left(i, 0)
 }
 
-// redelivery is a consumer process that dies with a delivery in its hands.
+// redelivery kills a consumer process that holds an unacknowledged delivery.
 func redelivery(name string, sig os.Signal) func(*scene) {
 	return func(sc *scene) {
 		sc.prepare()
@@ -51,7 +50,7 @@ func redelivery(name string, sig os.Signal) func(*scene) {
 	}
 }
 
-// again takes m1 once more and m2 for the first time.
+// again expects a redelivery of m1 and the first delivery of m2.
 func (sc *scene) again() {
 	sc.Helper()
 	i := sc.inspector()
@@ -87,7 +86,7 @@ func redeliveryAfterCut(sc *scene) {
 	sc.say("run 1 received %s", show(sc.receive(c, "m1")))
 	cut()
 	_, err := c.Receive(sc.ctx)
-	for n := int64(0); err == nil && n < sc.s.Habits.Ahead; n++ { // what the client had taken already
+	for n := int64(0); err == nil && n < sc.s.Habits.Ahead; n++ { // drain the client's buffer
 		_, err = c.Receive(sc.ctx)
 	}
 	sc.want("receive after the cut", err, brokers.ErrConnectionLost)
@@ -95,8 +94,8 @@ func redeliveryAfterCut(sc *scene) {
 	sc.again()
 }
 
-// ackAfterCut: the message is somebody else's by now, so the ack must not look as
-// if it had worked; nor as if the broker had refused it, which nobody has heard.
+// ackAfterCut checks that an ack on a broken connection reports neither success (another
+// consumer may own the message) nor refusal (the broker never responded).
 func ackAfterCut(sc *scene) {
 	sc.prepare()
 	i := sc.inspector()
@@ -118,7 +117,7 @@ func ackAfterCut(sc *scene) {
 	sc.left(i, 0)
 }
 
-// unanswered wants the error of an ack whose connection is lost.
+// unanswered expects the error of an ack on a lost connection.
 func (sc *scene) unanswered(what string, err error) {
 	sc.Helper()
 	sc.want(what, err, brokers.ErrAckUnanswered)
