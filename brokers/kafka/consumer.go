@@ -13,43 +13,40 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// consumer is one member of a group that hands out the polled records one by
-// one.
+// consumer is a group member that returns polled records individually.
 type consumer struct {
 	s        *session
 	d        brokers.Destination
 	name     string
 	prefetch int
 	dynamic  bool
-	txn      *transaction    // nil: nothing is sent on
-	ended    context.Context // ends with Cancel and Close
+	txn      *transaction    // nil without an output topic
+	ended    context.Context // cancelled by Cancel and Close
 	end      context.CancelFunc
 
 	mu        sync.Mutex
-	polled    []*kgo.Record   // not handed out yet
-	inHand    int             // handed out and not settled
-	refused   bool            // the group has gone on without this member
-	committed map[spot]int64  // how far, since nothing was in hand
-	passed    map[spot]passed // control records behind the last one in hand
+	polled    []*kgo.Record             // not yet returned by Receive
+	unacked   int                       // received but not yet acked or nacked
+	refused   bool                      // the group has rebalanced without this member
+	committed map[topicPartition]int64  // offsets committed since the last poll with unacked == 0
+	passed    map[topicPartition]passed // control records that follow the last unacked record
 
-	awaySince, awayLast time.Time // when the group's coordinator was first and last heard to be away
+	awaySince, awayLast time.Time // first and latest report that the coordinator is unavailable
 }
 
-// spot is a partition of one of the topics that are read.
-type spot struct {
+type topicPartition struct {
 	topic     string
 	partition int32
 }
 
-func spotOf(r *kgo.Record) spot { return spot{r.Topic, r.Partition} }
+func partitionOf(r *kgo.Record) topicPartition { return topicPartition{r.Topic, r.Partition} }
 
-// passed is a row of control records from one offset on, to be committed past
-// with the record before it.
+// passed is a range of control records, committed together with the preceding record.
 type passed struct{ from, to int64 }
 
-// OpenConsumer joins the group: as a static member when it has an instance,
-// which takes the place of the one before it at once, otherwise as a dynamic
-// one, which a crashed one keeps waiting until its session has ended.
+// OpenConsumer joins the group. A consumer with an instance ID is a static member and
+// replaces its predecessor immediately. A dynamic member must wait for a crashed
+// predecessor's session to expire.
 func (Driver) OpenConsumer(ctx context.Context, at brokers.Address, d brokers.Destination, o brokers.ConsumerOptions) (brokers.Consumer, error) {
 	instance, err := Driver{}.Instance(o)
 	if err != nil {
@@ -65,10 +62,10 @@ func (Driver) OpenConsumer(ctx context.Context, at brokers.Address, d brokers.De
 	}
 	opts := []kgo.Opt{kgo.ConsumerGroup(d.OnWire(d.Readers())), kgo.ConsumeTopics(topics...),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.DisableAutoCommit(), kgo.FetchMaxWait(500 * time.Millisecond),
-		// A commit must meet the generation that the record was polled in: without
-		// the block a late one is taken and moves the group back.
+		// A commit must use the generation in which the record was polled. Otherwise the broker
+		// would accept a late commit and move the group's offset back.
 		kgo.BlockRebalanceOnPoll(),
-		// They are never handed out, but only who sees them can commit past them.
+		// Receive hides control records, but must see them to commit past them.
 		kgo.KeepControlRecords()}
 	if instance != "" {
 		opts = append(opts, kgo.InstanceID(d.OnWire(instance)))
@@ -82,7 +79,7 @@ func (Driver) OpenConsumer(ctx context.Context, at brokers.Address, d brokers.De
 	if o.Settings["protocol"] == nextProtocol {
 		opts = append(opts, kgo.ServerSideBalancer())
 	}
-	c := &consumer{d: d, name: o.Consumer, prefetch: max(1, o.Prefetch), dynamic: instance == "", committed: map[spot]int64{}, passed: map[spot]passed{}}
+	c := &consumer{d: d, name: o.Consumer, prefetch: max(1, o.Prefetch), dynamic: instance == "", committed: map[topicPartition]int64{}, passed: map[topicPartition]passed{}}
 	dial, opts := c.transact(opts, o, instance)
 	s, err := openWith(dial, at, o.ClientName, opts...)
 	if err != nil {
@@ -99,8 +96,8 @@ func (Driver) OpenConsumer(ctx context.Context, at brokers.Address, d brokers.De
 	return c, nil
 }
 
-// Receive polls when nothing is left of the poll before. A consumer whose commit was
-// refused has nothing to give any more: a new one has to join the group.
+// Receive returns a buffered record or polls for more. After a refused commit Receive
+// always fails, and the caller must open a new consumer.
 func (c *consumer) Receive(ctx context.Context) (brokers.Delivery, error) {
 	for {
 		if c.ended.Err() != nil {
@@ -122,9 +119,9 @@ func (c *consumer) Receive(ctx context.Context) (brokers.Delivery, error) {
 	}
 }
 
-// next takes the next record that is a message, or nil when a poll is due.
-// Control records, which end transactions, are committed past: at once, or
-// with the message before them when that is still in hand.
+// next returns the next data record, or nil when a poll is due. Control records, which
+// end transactions, are committed immediately, or together with the preceding message if
+// that is still unacked.
 func (c *consumer) next(ctx context.Context) (*kgo.Record, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -135,29 +132,29 @@ func (c *consumer) next(ctx context.Context) (*kgo.Record, error) {
 		r := c.polled[0]
 		c.polled = c.polled[1:]
 		if !r.Attrs.IsControl() {
-			c.inHand++
+			c.unacked++
 			return r, nil
 		}
-		if c.inHand == 0 {
+		if c.unacked == 0 {
 			if err := c.commit(ctx, r, r.Offset+1); err != nil {
 				return nil, err
 			}
 			continue
 		}
-		p, ok := c.passed[spotOf(r)]
+		p, ok := c.passed[partitionOf(r)]
 		if !ok || p.to != r.Offset {
 			p.from = r.Offset
 		}
 		p.to = r.Offset + 1
-		c.passed[spotOf(r)] = p
+		c.passed[partitionOf(r)] = p
 	}
 	return nil, nil
 }
 
-// poll waits for records. A rebalance may go on only while nothing is in hand.
+// poll waits for records. Rebalances are allowed only while no record is unacked.
 func (c *consumer) poll(ctx context.Context) error {
 	c.mu.Lock()
-	if c.inHand == 0 {
+	if c.unacked == 0 {
 		c.s.client.AllowRebalance()
 		clear(c.committed)
 	}
@@ -170,8 +167,8 @@ func (c *consumer) poll(ctx context.Context) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.polled = append(c.polled, fetches.Records()...)
-	if len(c.polled) == 0 && c.inHand == 0 {
-		c.s.client.AllowRebalance() // a poll that was cut short blocks it, too
+	if len(c.polled) == 0 && c.unacked == 0 {
+		c.s.client.AllowRebalance() // an interrupted poll also blocks rebalances
 	}
 	switch {
 	case len(c.polled) > 0:
@@ -182,53 +179,61 @@ func (c *consumer) poll(ctx context.Context) error {
 		return c.s.reason(ctx, polling.Err())
 	}
 	for _, e := range fetches.Errors() {
-		var lost *kgo.ErrDataLoss
-		var session *kgo.ErrGroupSession
-		switch {
-		case errors.As(e.Err, &lost): // the client goes on from where the log begins
-			continue
-		case errors.As(e.Err, &session) && errors.Is(e.Err, kerr.UnknownMemberID) && c.inHand == 0: // and joins again
-			continue
-		case errors.As(e.Err, &session) && kerr.IsRetriable(e.Err) && c.inHand == 0 && c.bears(time.Now()): // as above
-			continue
+		if !c.recoversFrom(e.Err) {
+			return c.s.reason(ctx, e.Err)
 		}
-		return c.s.reason(ctx, e.Err)
 	}
 	return nil
 }
 
-// bears reports whether a coordinator that is away may still come back. One that was
-// not heard to be away for as long was there in between.
-func (c *consumer) bears(now time.Time) bool {
-	if now.Sub(c.awayLast) > returns {
+// recoversFrom reports whether the client library recovers from a fetch error, by
+// resetting its offset or by rejoining the group. The caller holds the lock.
+func (c *consumer) recoversFrom(err error) bool {
+	var lost *kgo.ErrDataLoss
+	var session *kgo.ErrGroupSession
+	switch {
+	case errors.As(err, &lost):
+		return true
+	case !errors.As(err, &session) || c.unacked != 0:
+		return false
+	case errors.Is(err, kerr.UnknownMemberID):
+		return true
+	}
+	return kerr.IsRetriable(err) && c.coordinatorMayReturn(time.Now())
+}
+
+// coordinatorMayReturn records that the coordinator is unavailable and reports whether to
+// keep waiting. A gap of recoveryTimeout between two reports starts a new outage.
+func (c *consumer) coordinatorMayReturn(now time.Time) bool {
+	if now.Sub(c.awayLast) > recoveryTimeout {
 		c.awaySince = now
 	}
 	c.awayLast = now
-	return now.Sub(c.awaySince) < returns
+	return now.Sub(c.awaySince) < recoveryTimeout
 }
 
-// Cancel ends the polling. The member stays in the group, or the commits of
-// what is in hand would be refused.
+// Cancel stops polling. The member stays in the group so that pending deliveries can
+// still be committed.
 func (c *consumer) Cancel(context.Context) error {
 	c.end()
 	return nil
 }
 
-// Close leaves the group: a dynamic member says goodbye, the place of a static
-// one stays taken until its session ends or it comes back.
+// Close closes the client. A dynamic member leaves the group. A static member keeps its
+// partitions until it rejoins or its session expires.
 func (c *consumer) Close(ctx context.Context) error {
 	c.end()
 	c.s.once.Do(func() {
-		if c.txn != nil && c.inHand > 0 {
+		if c.txn != nil && c.unacked > 0 {
 			ending, cancel := context.WithTimeout(ctx, closeTimeout)
-			c.endTransaction(ending, kgo.TryAbort) //nolint:errcheck // what stays open ends with who comes next
+			c.endTransaction(ending, kgo.TryAbort) //nolint:errcheck // the next consumer aborts a transaction left open
 			cancel()
 		}
 		if c.dynamic {
 			leaving, cancel := context.WithTimeout(ctx, closeTimeout)
 			leaving, stop := c.s.during(leaving)
 			c.s.client.AllowRebalance()
-			// Whoever cannot say goodbye is missed after its session.
+			// A member that cannot leave the group is removed when its session times out.
 			c.s.client.LeaveGroupContext(leaving) //nolint:errcheck // as above
 			stop()
 			cancel()

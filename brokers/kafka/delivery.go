@@ -11,14 +11,13 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// delivery is one handing-over of a record.
 type delivery struct {
 	c       *consumer
 	r       *kgo.Record
 	settled bool
 }
 
-// Message is the message as it was sent.
+// Message returns the message as sent.
 func (d *delivery) Message() brokers.Message {
 	m := brokers.Message{Key: string(d.r.Key), Body: d.r.Value, Headers: map[string]string{}}
 	for _, h := range d.r.Headers {
@@ -37,31 +36,31 @@ func (d *delivery) Message() brokers.Message {
 	return m
 }
 
-// Marks hold the record's place. Kafka knows positions only: it neither marks
-// nor counts what it hands over again. Who sends a message on may have counted.
+// Marks returns the record's position. Kafka neither flags nor counts redeliveries, so
+// the attempt comes from the header that a republishing consumer sets.
 func (d *delivery) Marks() brokers.Marks {
 	return brokers.Marks{Redelivered: brokers.Unknown, Attempt: d.Message().Attempt(), Consumer: d.c.name,
-		Fields: append(place(d.r), brokers.Field{Key: "consumerGroup", Value: d.c.d.Readers()})}
+		Fields: append(positionFields(d.r), brokers.Field{Key: "consumerGroup", Value: d.c.d.Readers()})}
 }
 
-// Ack commits the position behind the record: everything before it in the
-// partition counts as done, too. It returns with the broker's answer.
+// Ack commits the offset after the record and waits for the response. The commit also
+// covers all earlier records of the partition.
 func (d *delivery) Ack(ctx context.Context) error {
 	return d.settle("ack", func() error {
 		if d.c.txn != nil {
 			return d.c.endTransaction(ctx, kgo.TryCommit)
 		}
 		to := d.r.Offset + 1
-		if p, ok := d.c.passed[spotOf(d.r)]; ok && p.from == to {
+		if p, ok := d.c.passed[partitionOf(d.r)]; ok && p.from == to {
 			to = p.to
 		}
 		return d.c.commit(ctx, d.r, to)
 	})
 }
 
-// Nack goes back to the record, so that it and what lies behind it in the
-// partition are polled again; Kafka itself has no word for it. Without requeue
-// the record is passed by: Kafka has no dead letters.
+// Nack with requeue seeks back to the record, because Kafka has no nack; later records of
+// the partition are polled again too. Without requeue Nack skips the record, because
+// Kafka has no dead-lettering.
 func (d *delivery) Nack(ctx context.Context, requeue bool) error {
 	if !requeue {
 		return d.Ack(ctx)
@@ -72,51 +71,50 @@ func (d *delivery) Nack(ctx context.Context, requeue bool) error {
 				return err
 			}
 		}
-		d.c.polled = slices.DeleteFunc(d.c.polled, func(r *kgo.Record) bool { return spotOf(r) == spotOf(d.r) })
-		delete(d.c.passed, spotOf(d.r))
+		d.c.polled = slices.DeleteFunc(d.c.polled, func(r *kgo.Record) bool { return partitionOf(r) == partitionOf(d.r) })
+		delete(d.c.passed, partitionOf(d.r))
 		d.c.s.client.SetOffsets(map[string]map[int32]kgo.EpochOffset{
 			d.r.Topic: {d.r.Partition: {Epoch: d.r.LeaderEpoch, Offset: d.r.Offset}}})
 		return nil
 	})
 }
 
-// settle does it once: a second commit could move the group back over what was
-// committed since.
+// settle refuses a second ack or nack, which could undo later commits.
 func (d *delivery) settle(what string, f func() error) error {
 	d.c.mu.Lock()
 	defer d.c.mu.Unlock()
 	if d.settled {
-		return fmt.Errorf("%s offset %d: %w: it is settled already", what, d.r.Offset, brokers.ErrAckRefused)
+		return fmt.Errorf("%s offset %d: %w: already acked or nacked", what, d.r.Offset, brokers.ErrAckRefused)
 	}
 	if err := f(); err != nil {
 		return fmt.Errorf("%s offset %d: %w", what, d.r.Offset, brokers.AckError(err))
 	}
 	d.settled = true
-	d.c.inHand--
+	d.c.unacked--
 	return nil
 }
 
-// commit moves the group's position behind a record, on the word of the member that polled. A
-// refusal means that the group has gone on without it: what was polled belongs
-// to somebody else by now. The caller holds the lock.
+// commit sets the group's offset as the member that polled the record. A refusal means
+// that the group has rebalanced and another member owns the polled records. The caller
+// holds the lock.
 func (c *consumer) commit(ctx context.Context, behind *kgo.Record, to int64) error {
 	if c.refused {
 		return errGone
 	}
-	if to <= c.committed[spotOf(behind)] {
-		return nil // a later one was acknowledged before; a commit would take that back
+	if to <= c.committed[partitionOf(behind)] {
+		return nil // a later record is already committed
 	}
 	committing, cancel := c.s.during(ctx)
 	defer cancel()
 	r := &kgo.Record{Topic: behind.Topic, Partition: behind.Partition, LeaderEpoch: behind.LeaderEpoch, Offset: to - 1}
-	err := again(ctx, func() error { return c.s.reason(ctx, c.s.client.CommitRecords(committing, r)) })
+	err := retry(ctx, func() error { return c.s.reason(ctx, c.s.client.CommitRecords(committing, r)) })
 	switch {
 	case err == nil:
-		c.committed[spotOf(r)] = to
+		c.committed[partitionOf(r)] = to
 	case errors.Is(err, brokers.ErrRefused):
 		c.refused = true
 	}
 	return err
 }
 
-var errGone = fmt.Errorf("%w: the group went on without this member", brokers.ErrRefused)
+var errGone = fmt.Errorf("%w: the group rebalanced without this member", brokers.ErrRefused)

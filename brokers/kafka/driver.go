@@ -1,5 +1,5 @@
-// Package kafka is the driver for Apache Kafka: franz-go for the messages and
-// the group, kadm for the numbers.
+// Package kafka is the driver for Apache Kafka. The driver uses franz-go for messages and
+// groups, and kadm for metrics.
 package kafka
 
 import (
@@ -22,10 +22,10 @@ import (
 // Driver implements brokers.Driver; the zero value is ready.
 type Driver struct{}
 
-// Name is the product's name.
+// Name returns the product name.
 func (Driver) Name() string { return "kafka" }
 
-// Scheme is that of Kafka's URLs here; Kafka itself knows only host:port.
+// Scheme returns mqlab's URL scheme for Kafka, which itself uses plain host:port.
 func (Driver) Scheme() string { return "kafka" }
 
 // maxName leaves room for a run's suffix in the 249 characters of a topic's
@@ -34,11 +34,12 @@ const maxName = 200
 
 var topicName = regexp.MustCompile(`^[a-zA-Z0-9._-]+$`)
 
-// Check says what is missing in a destination. A position says nothing of attempts,
-// and cannot pass by a message that is to come again: it goes to a topic of its own.
+// Check validates a destination. Retries need their own topic, because an offset can
+// neither count attempts nor skip a message that must be redelivered.
 func (Driver) Check(d brokers.Destination) error {
-	if d.DLQ != nil && d.Retry == nil && d.Attempts() > 1 {
-		return errors.New("Kafka counts no attempts: name a retry topic") //nolint:staticcheck // a name
+	retries := d.DLQ != nil && d.Attempts() > 1
+	if retries && d.Retry == nil {
+		return errors.New("Kafka does not count attempts: add a retry topic") //nolint:staticcheck // proper noun
 	}
 	for _, p := range d.Parts() {
 		if err := checkTopic(p); err != nil {
@@ -53,21 +54,20 @@ func checkTopic(d brokers.Destination) error {
 	case d.Topic == "":
 		return errors.New("destination.topic is missing")
 	case len(d.Topic) > maxName:
-		return fmt.Errorf("destination.topic is longer than the %d characters that leave room for a run's suffix", maxName)
+		return fmt.Errorf("destination.topic must be at most %d characters, to leave room for a run's suffix", maxName)
 	case !topicName.MatchString(d.Topic) || strings.Trim(d.Topic, ".") == "":
-		return errors.New("destination.topic has other characters than letters, digits, dots, underscores and hyphens")
+		return errors.New("destination.topic may contain only letters, digits, dots, underscores and hyphens")
 	}
 	return nil
 }
 
-// askAgain is the pause between two looks at something that the broker makes
-// known a moment after it has answered.
-const askAgain = 2 * time.Millisecond
+// pollInterval is the delay between checks for a change that the broker applies after responding.
+const pollInterval = 2 * time.Millisecond
 
-// brokersChoice is the replication factor that the broker is set to.
-const brokersChoice = -1
+// defaultReplication selects the broker's configured replication factor.
+const defaultReplication = -1
 
-// Prepare creates the topics and waits until the broker can be asked for them.
+// Prepare creates the topics and waits until the broker serves them.
 func (Driver) Prepare(ctx context.Context, at brokers.Address, d brokers.Destination) error {
 	return administer(ctx, at, "mqlab setup", func(s *session) error {
 		for _, p := range d.Parts() {
@@ -79,27 +79,27 @@ func (Driver) Prepare(ctx context.Context, at brokers.Address, d brokers.Destina
 	})
 }
 
-// createTopic makes a topic. One that is there can have any number of partitions, if
-// none is asked for.
+// createTopic creates a topic. An existing topic may have any number of partitions unless
+// d specifies a number.
 func (s *session) createTopic(ctx context.Context, d brokers.Destination) error {
 	want, configs := d.Int("partitions"), map[string]*string{}
 	if ms := d.Retention(); ms > 0 {
 		text := strconv.FormatInt(ms, 10)
 		configs["retention.ms"] = &text
 	}
-	res, err := s.admin.CreateTopic(ctx, int32(max(1, want)), brokersChoice, configs, d.OnWire(d.Topic))
+	res, err := s.admin.CreateTopic(ctx, int32(max(1, want)), defaultReplication, configs, d.OnWire(d.Topic))
 	if err = cmp.Or(err, res.Err); err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
 		return fmt.Errorf("create topic %s: %w", d.Topic, s.reason(ctx, err))
 	}
 	have, err := s.awaitTopic(ctx, d)
-	if err == nil && want > 0 && have != want {
-		err = fmt.Errorf("create topic %s: %w: it exists with %d partition(s), not %d", d.Topic, brokers.ErrRefused, have, want)
+	mismatch := want > 0 && have != want
+	if err == nil && mismatch {
+		err = fmt.Errorf("create topic %s: %w: already exists with %d partition(s), not %d", d.Topic, brokers.ErrRefused, have, want)
 	}
 	return err
 }
 
-// awaitTopic is topic for a new one: the broker learns of it a moment after the
-// controller has made it.
+// awaitTopic waits for a new topic, which the broker learns of shortly after the controller.
 func (s *session) awaitTopic(ctx context.Context, d brokers.Destination) (int, error) {
 	for {
 		n, err := s.topic(ctx, d)
@@ -109,17 +109,17 @@ func (s *session) awaitTopic(ctx context.Context, d brokers.Destination) (int, e
 		select {
 		case <-ctx.Done():
 			return 0, fmt.Errorf("wait for topic %s: %w", d.Topic, ctx.Err())
-		case <-time.After(askAgain):
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
-// Remove deletes the topics, and the groups with what they have committed.
+// Remove deletes the topics, the groups and their offsets.
 func (Driver) Remove(ctx context.Context, at brokers.Address, d brokers.Destination) error {
 	return administer(ctx, at, "mqlab cleanup", func(s *session) error {
 		var errs []error
 		for _, p := range d.Parts() {
-			errs = append(errs, s.removeTopic(ctx, p), again(ctx, func() error { return s.removeGroup(ctx, p) }))
+			errs = append(errs, s.removeTopic(ctx, p), retry(ctx, func() error { return s.removeGroup(ctx, p) }))
 		}
 		return errors.Join(errs...)
 	})
@@ -136,7 +136,7 @@ func (s *session) removeTopic(ctx context.Context, d brokers.Destination) error 
 	if err != nil {
 		return fmt.Errorf("delete topic %s: %w", d.Topic, s.reason(ctx, err))
 	}
-	for { // the broker forgets it a moment after the controller
+	for { // the broker learns of the deletion shortly after the controller
 		_, err := s.topic(ctx, d)
 		if errors.Is(err, brokers.ErrNotFound) {
 			return nil
@@ -146,19 +146,19 @@ func (s *session) removeTopic(ctx context.Context, d brokers.Destination) error 
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("wait for the end of topic %s: %w", d.Topic, ctx.Err())
-		case <-time.After(askAgain):
+			return fmt.Errorf("wait for the deletion of topic %s: %w", d.Topic, ctx.Err())
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
-// topic asks for the number of a topic's partitions, when each has a leader. It
-// asks the broker: the admin client's answers may be some milliseconds old.
+// topic returns the number of partitions once each has a leader. The request bypasses the
+// admin client, whose cache may be a few milliseconds old.
 func (s *session) topic(ctx context.Context, d brokers.Destination) (partitions int, err error) {
 	req := kmsg.NewPtrMetadataRequest()
 	name := d.OnWire(d.Topic)
 	req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &name})
-	err = again(ctx, func() error {
+	err = retry(ctx, func() error {
 		res, err := req.RequestWith(ctx, s.client)
 		if err == nil && len(res.Topics) != 1 {
 			err = kerr.UnknownTopicOrPartition
@@ -180,8 +180,8 @@ func (s *session) topic(ctx context.Context, d brokers.Destination) (partitions 
 	return partitions, err
 }
 
-// Probe asks the broker which requests it serves: Kafka does not say its
-// version, but each release added some.
+// Probe infers the version from the supported API requests, because Kafka does not report
+// its version.
 func (Driver) Probe(ctx context.Context, at brokers.Address) (version string, err error) {
 	err = administer(ctx, at, "mqlab probe", func(s *session) error {
 		bs, err := s.admin.ApiVersions(ctx)

@@ -15,8 +15,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// A broker that its controller misses for a moment leads nothing; the topic is
-// there all the same.
+// A topic still exists while its broker is fenced and leads no partition.
 func TestLeaderComesBack(t *testing.T) {
 	c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"))
 	if err != nil {
@@ -55,8 +54,8 @@ func TestLeaderComesBack(t *testing.T) {
 	}
 }
 
-// A topic that is there is taken as it is, unless the scenario says otherwise.
-func TestPrepareWhatIsThere(t *testing.T) {
+// Prepare accepts an existing topic unless the scenario asks for another partition count.
+func TestPrepareExistingTopic(t *testing.T) {
 	c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(3, "orders"))
 	if err != nil {
 		t.Fatal(err)
@@ -77,7 +76,7 @@ func TestPrepareWhatIsThere(t *testing.T) {
 	}
 }
 
-// A broker that is missed for a moment can hold no new topic.
+// Prepare waits for a fenced broker, which cannot host a new topic.
 func TestBrokerComesBack(t *testing.T) {
 	c, err := kfake.NewCluster(kfake.NumBrokers(1))
 	if err != nil {
@@ -105,9 +104,8 @@ func TestBrokerComesBack(t *testing.T) {
 	}
 }
 
-// A broker that is missed for a moment coordinates no group and leads no partition; its
-// numbers come a little later, and not an error.
-func TestNumbersComeBack(t *testing.T) {
+// State waits for a fenced broker, which coordinates no group and leads no partition.
+func TestStateWaitsForFencedBroker(t *testing.T) {
 	refusals := []struct {
 		key    kmsg.Key
 		refuse func(kmsg.Request, kmsg.Response)
@@ -121,7 +119,7 @@ func TestNumbersComeBack(t *testing.T) {
 				res.Coordinators = append(res.Coordinators, one)
 			}
 		}},
-		{kmsg.FindCoordinator, func(q kmsg.Request, r kmsg.Response) { // one that is in no list of brokers
+		{kmsg.FindCoordinator, func(q kmsg.Request, r kmsg.Response) { // a coordinator missing from the broker list
 			res := r.(*kmsg.FindCoordinatorResponse)
 			res.NodeID = 7
 			for _, key := range q.(*kmsg.FindCoordinatorRequest).CoordinatorKeys {
@@ -162,35 +160,35 @@ func TestNumbersComeBack(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer i.Close() //nolint:errcheck // it never fails
+		defer i.Close() //nolint:errcheck // never fails
 		if s, err := i.State(t.Context(), brokers.Destination{Topic: "orders"}); err != nil || s.Left != 0 {
-			t.Errorf("after %d questions: %+v, %v", asked.Load(), s, err)
+			t.Errorf("after %d requests: %+v, %v", asked.Load(), s, err)
 		}
 	}
 }
 
-// A coordinator that stays away is told of; one that was there in between is waited for.
+// A lasting coordinator outage is an error; separate short outages are not.
 func TestCoordinatorStaysAway(t *testing.T) {
 	for _, c := range []struct {
-		pause time.Duration
-		bears bool
-	}{{returns / 5, false}, {2 * returns, true}} {
+		pause                time.Duration
+		coordinatorMayReturn bool
+	}{{recoveryTimeout / 5, false}, {2 * recoveryTimeout, true}} {
 		var waits consumer
-		now, bears := time.Now(), true
+		now, coordinatorMayReturn := time.Now(), true
 		for range 10 {
 			now = now.Add(c.pause)
-			bears = bears && waits.bears(now)
+			coordinatorMayReturn = coordinatorMayReturn && waits.coordinatorMayReturn(now)
 		}
-		if bears != c.bears {
-			t.Errorf("away every %v: bears it is %v", c.pause, bears)
+		if coordinatorMayReturn != c.coordinatorMayReturn {
+			t.Errorf("unavailable every %v: coordinatorMayReturn = %v", c.pause, coordinatorMayReturn)
 		}
 	}
 }
 
-// The last word of a broker is told with the end of the context.
-func TestLastWord(t *testing.T) {
+// The context's error includes the broker's last error.
+func TestRetryKeepsLastError(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
-	err := again(ctx, func() error {
+	err := retry(ctx, func() error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
@@ -202,8 +200,7 @@ func TestLastWord(t *testing.T) {
 	}
 }
 
-// A busy broker can forget a member that has just joined; the client joins again, and
-// who waits for a message learns nothing of it.
+// A busy broker can forget a new member. The client rejoins without failing Receive.
 func TestMemberIsForgotten(t *testing.T) {
 	c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"))
 	if err != nil {
@@ -228,7 +225,7 @@ func TestMemberIsForgotten(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer p.Close(t.Context()) //nolint:errcheck // it never fails
+	defer p.Close(t.Context()) //nolint:errcheck // never fails
 	if _, err := p.Send(t.Context(), brokers.Message{ID: "m1", Body: []byte("x")}); err != nil {
 		t.Fatal(err)
 	}
@@ -236,13 +233,13 @@ func TestMemberIsForgotten(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer reader.Close(t.Context()) //nolint:errcheck // it never fails
+	defer reader.Close(t.Context()) //nolint:errcheck // never fails
 	if got, err := reader.Receive(t.Context()); err != nil || got.Message().ID != "m1" || !refused.Load() {
 		t.Errorf("received %v, %v; refused %v", got, err, refused.Load())
 	}
 }
 
-// Kafka counts nothing, so that a second attempt needs a topic of its own.
+// Kafka does not count attempts, so retries need their own topic.
 func TestAttemptsNeedATopic(t *testing.T) {
 	for attempts, fits := range map[string]bool{"1": true, "2": false} {
 		d := brokers.Destination{Topic: "orders", DLQ: &brokers.Place{}, Settings: brokers.Settings{"max-attempts": attempts}}

@@ -12,14 +12,12 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// member is one consumer of a group.
 type member struct {
 	id, instance string
-	next         bool // it is a member by the protocol of KIP-848
+	next         bool // the member uses the KIP-848 protocol
 }
 
-// members lists who is in the group, whatever its protocol. A group that does
-// not exist has none.
+// members lists the group's members under either protocol. A missing group has none.
 func (s *session) members(ctx context.Context, d brokers.Destination) ([]member, error) {
 	group := d.OnWire(d.Readers())
 	gs, err := s.admin.DescribeGroups(ctx, group)
@@ -34,7 +32,7 @@ func (s *session) members(ctx context.Context, d brokers.Destination) ([]member,
 	for _, m := range g.Members {
 		ms = append(ms, member{id: m.MemberID, instance: text(m.InstanceID)})
 	}
-	if len(ms) > 0 { // none is also the answer for a group of the other protocol
+	if len(ms) > 0 { // a KIP-848 group appears empty here
 		return ms, nil
 	}
 	cs, err := s.admin.DescribeConsumerGroups(ctx, group)
@@ -51,8 +49,7 @@ func (s *session) members(ctx context.Context, d brokers.Destination) ([]member,
 	return ms, nil
 }
 
-// noGroup reports whether an answer says that there is no such group, or that
-// it is one of the other protocol.
+// noGroup reports whether err means that the group is missing or uses the other protocol.
 func noGroup(err error) bool {
 	return errors.Is(err, kerr.GroupIDNotFound) || errors.Is(err, kerr.UnsupportedVersion)
 }
@@ -64,8 +61,8 @@ func text(s *string) string {
 	return *s
 }
 
-// removeGroup deletes the group. Members that never said goodbye, static ones
-// and crashed ones, are shown out first: a group with members is not deleted.
+// removeGroup deletes the group. Kafka deletes only empty groups, so static and crashed
+// members are removed first.
 func (s *session) removeGroup(ctx context.Context, d brokers.Destination) error {
 	ms, err := s.members(ctx, d)
 	if err != nil {
@@ -73,7 +70,7 @@ func (s *session) removeGroup(ctx context.Context, d brokers.Destination) error 
 	}
 	group := d.OnWire(d.Readers())
 	for _, m := range ms {
-		if err := s.showOut(ctx, group, m); err != nil {
+		if err := s.removeMember(ctx, group, m); err != nil {
 			return fmt.Errorf("remove a member of group %s: %w", d.Readers(), s.reason(ctx, err))
 		}
 	}
@@ -88,16 +85,16 @@ func (s *session) removeGroup(ctx context.Context, d brokers.Destination) error 
 		case !errors.Is(err, kerr.NonEmptyGroup) || ctx.Err() != nil:
 			return fmt.Errorf("delete group %s: %w", d.Readers(), s.reason(ctx, err))
 		}
-		select { // a leaving member is gone a moment after the answer
+		select { // the broker removes a member shortly after responding
 		case <-ctx.Done():
-		case <-time.After(askAgain):
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
-// showOut says goodbye for a member: by LeaveGroup, or in the newer protocol by
-// a heartbeat with the epoch that means it (KIP-848).
-func (s *session) showOut(ctx context.Context, group string, m member) error {
+// removeMember leaves the group on behalf of m, with LeaveGroup or, under KIP-848, a
+// heartbeat with epoch -1.
+func (s *session) removeMember(ctx context.Context, group string, m member) error {
 	if m.next {
 		req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
 		req.Group, req.MemberID, req.MemberEpoch = group, m.id, -1
@@ -105,7 +102,7 @@ func (s *session) showOut(ctx context.Context, group string, m member) error {
 		if err == nil {
 			err = kerr.ErrorForCode(res.ErrorCode)
 		}
-		return unless(err, kerr.UnknownMemberID, kerr.GroupIDNotFound)
+		return ignore(err, kerr.UnknownMemberID, kerr.GroupIDNotFound)
 	}
 	req := kmsg.NewPtrLeaveGroupRequest()
 	req.Group = group
@@ -123,11 +120,11 @@ func (s *session) showOut(ctx context.Context, group string, m member) error {
 	if err == nil && len(res.Members) > 0 {
 		err = kerr.ErrorForCode(res.Members[0].ErrorCode)
 	}
-	return unless(err, kerr.UnknownMemberID, kerr.GroupIDNotFound)
+	return ignore(err, kerr.UnknownMemberID, kerr.GroupIDNotFound)
 }
 
-// unless is err, if it is none of those.
-func unless(err error, those ...error) error {
+// ignore returns nil if err matches any of the given errors, and err otherwise.
+func ignore(err error, those ...error) error {
 	for _, e := range those {
 		if errors.Is(err, e) {
 			return nil

@@ -20,13 +20,13 @@ import (
 	"github.com/mqlab/mqlab/brokers/standin"
 )
 
-// everywhere runs a test on the stand-in and, if there is one, on the real broker.
+// everywhere runs a test on the simulated broker and, if configured, on the real broker.
 func everywhere(t *testing.T, f func(t *testing.T, at brokers.Address)) {
-	t.Run("embedded", func(t *testing.T) { f(t, brokertest.Address(t, standIn(t, standin.Options{}).URL())) })
+	t.Run("embedded", func(t *testing.T) { f(t, brokertest.Address(t, startFake(t, standin.Options{}).URL())) })
 	t.Run("real", func(t *testing.T) { f(t, brokertest.RealBroker(t, kafka.Driver{})) })
 }
 
-// topic makes one with messages in it, for as long as the test runs.
+// topic creates a topic with messages for the duration of the test.
 func topic(t *testing.T, at brokers.Address, ids ...string) brokers.Destination {
 	t.Helper()
 	d := brokers.Destination{Topic: "group", Suffix: strings.ToLower(rand.Text()[:10])}
@@ -78,15 +78,14 @@ func state(t *testing.T, at brokers.Address, d brokers.Destination) brokers.Stat
 	return st
 }
 
-// TestStaticMember: the one who comes back under its old name need not wait for
-// the session of the one before, and the broker is idle all the time.
+// A restarted static member does not wait for its predecessor's session, and the state stays idle.
 func TestStaticMember(t *testing.T) {
 	everywhere(t, func(t *testing.T, at brokers.Address) {
 		d := topic(t, at, "m1", "m2")
 		o := brokers.ConsumerOptions{Settings: brokers.Settings{"instance": "pod", "session": "30s"}}
 		first := consumer(t, at, d, o)
 		take(t, first, "m1")
-		must(t, first.Close(t.Context())) // says no goodbye
+		must(t, first.Close(t.Context())) // does not leave the group
 		if st := state(t, at, d); !st.Idle || *st.Figures["members"] != 1 || st.Figures["committed"] != nil || st.Left != 2 {
 			t.Errorf("after the first: idle %t, members %d, committed %v, left %d", st.Idle, *st.Figures["members"], st.Figures["committed"], st.Left)
 		}
@@ -94,7 +93,7 @@ func TestStaticMember(t *testing.T) {
 		second := consumer(t, at, d, o)
 		must(t, take(t, second, "m1").Ack(t.Context()))
 		if took := time.Since(start); took > 10*time.Second {
-			t.Errorf("it came again after %v", took)
+			t.Errorf("redelivery took %v", took)
 		}
 		if st := state(t, at, d); *st.Figures["committed"] != 1 || st.Left != 1 {
 			t.Errorf("committed %d, left %d", *st.Figures["committed"], st.Left)
@@ -102,14 +101,14 @@ func TestStaticMember(t *testing.T) {
 	})
 }
 
-// TestRefusedAck: a member that the group has shown out learns it from its ack, and
-// gets nothing more: what it polled belongs to somebody else.
+// A removed member's ack is refused. The member then receives nothing, because another
+// member owns the polled records.
 func TestRefusedAck(t *testing.T) {
 	everywhere(t, func(t *testing.T, at brokers.Address) {
 		d := topic(t, at, "m1", "m2")
 		c := consumer(t, at, d, brokers.ConsumerOptions{Settings: brokers.Settings{"session": "5s"}})
 		m := take(t, c, "m1")
-		showOut(t, at, d.OnWire(d.Readers()))
+		removeMember(t, at, d.OnWire(d.Readers()))
 		if err := m.Ack(t.Context()); !errors.Is(err, brokers.ErrAckRefused) {
 			t.Fatalf("ack: %v", err)
 		}
@@ -124,8 +123,8 @@ func TestRefusedAck(t *testing.T) {
 	})
 }
 
-// showOut removes a group's only member, as an administrator would.
-func showOut(t *testing.T, at brokers.Address, group string) {
+// removeMember removes a group's only member, as an administrator would.
+func removeMember(t *testing.T, at brokers.Address, group string) {
 	t.Helper()
 	cl, err := kgo.NewClient(kgo.SeedBrokers(at.URL().Host))
 	must(t, err)
@@ -139,8 +138,7 @@ func showOut(t *testing.T, at brokers.Address, group string) {
 	must(t, err)
 }
 
-// TestAckOutOfOrder: the ack of a later message counts for the ones before it, and
-// theirs do not take it back.
+// An ack also covers earlier messages, whose later acks must not move the offset back.
 func TestAckOutOfOrder(t *testing.T) {
 	everywhere(t, func(t *testing.T, at brokers.Address) {
 		d := topic(t, at, "m1", "m2")
@@ -154,8 +152,7 @@ func TestAckOutOfOrder(t *testing.T) {
 	})
 }
 
-// TestNextProtocol: with the group protocol of KIP-848 the broker keeps the
-// group; what it says about it is found elsewhere.
+// A KIP-848 group is managed by the broker and described by a different request.
 func TestNextProtocol(t *testing.T) {
 	everywhere(t, func(t *testing.T, at brokers.Address) {
 		d := topic(t, at, "m1", "m2")
@@ -173,8 +170,7 @@ func TestNextProtocol(t *testing.T) {
 	})
 }
 
-// TestRemoveWithMembers: a group is removed though a member is in it that
-// never said goodbye.
+// Remove deletes a group even if a member never left.
 func TestRemoveWithMembers(t *testing.T) {
 	everywhere(t, func(t *testing.T, at brokers.Address) {
 		for _, o := range []brokers.ConsumerOptions{{Settings: brokers.Settings{"instance": "pod"}}, {Settings: brokers.Settings{"session": "30s"}}, {Settings: brokers.Settings{"protocol": "consumer"}}} {
@@ -192,15 +188,15 @@ func TestRemoveWithMembers(t *testing.T) {
 	})
 }
 
-// TestTransactions: control records and aborted messages lie in the log but
-// are nobody's. A consumer that leaves nothing undone leaves no lag.
+// Control records and aborted messages occupy offsets, but must leave no lag once all
+// messages are acked.
 func TestTransactions(t *testing.T) {
 	everywhere(t, func(t *testing.T, at brokers.Address) {
 		for _, isolation := range []string{"read-committed", ""} {
 			d := topic(t, at)
 			transact(t, at, d, true, "m1", "m2", "m3")
 			transact(t, at, d, false, "m4", "m5")
-			holds(t, at, d, 7) // five messages, and two control records, which the broker writes in its own time
+			awaitLeft(t, at, d, 7) // five messages and two control records, which the broker writes asynchronously
 			c := consumer(t, at, d, brokers.ConsumerOptions{Settings: brokers.Settings{"isolation": isolation, "session": "5s"}})
 			want := []string{"m1", "m2", "m3"}
 			if isolation == "" {
@@ -215,7 +211,7 @@ func TestTransactions(t *testing.T) {
 				_, err := c.Receive(ctx)
 				received <- err
 			}()
-			holds(t, at, d, 0)
+			awaitLeft(t, at, d, 0)
 			cancel()
 			if err := <-received; !errors.Is(err, context.Canceled) {
 				t.Errorf("%q: a receive after the last message: %v", isolation, err)
@@ -224,8 +220,8 @@ func TestTransactions(t *testing.T) {
 	})
 }
 
-// holds waits until the broker holds so many for the group.
-func holds(t *testing.T, at brokers.Address, d brokers.Destination, left int64) {
+// awaitLeft waits until the group's lag equals left.
+func awaitLeft(t *testing.T, at brokers.Address, d brokers.Destination, left int64) {
 	t.Helper()
 	for end := time.Now().Add(10 * time.Second); ; time.Sleep(5 * time.Millisecond) {
 		st := state(t, at, d)
@@ -252,8 +248,7 @@ func transact(t *testing.T, at brokers.Address, d brokers.Destination, commit bo
 	must(t, cl.EndTransaction(t.Context(), kgo.TransactionEndTry(commit)))
 }
 
-// TestNackKeepsTheOthers: going back in one partition leaves what was polled
-// of the others alone.
+// Seeking back in a partition keeps the polled records of other partitions.
 func TestNackKeepsTheOthers(t *testing.T) {
 	everywhere(t, func(t *testing.T, at brokers.Address) {
 		d := brokers.Destination{Topic: "group", Settings: brokers.Settings{"partitions": "4"}, Suffix: strings.ToLower(rand.Text()[:10])}
@@ -280,26 +275,25 @@ func TestNackKeepsTheOthers(t *testing.T) {
 			seen[m.Message().ID] = true
 			must(t, m.Ack(ctx))
 		}
-		holds(t, at, d, 0)
+		awaitLeft(t, at, d, 0)
 	})
 }
 
-// TestAdvertisedElsewhere: a broker that sends its clients to an address where
-// nobody listens is not reached, and the error names that address.
+// If the broker advertises an unreachable address, the error names that address.
 func TestAdvertisedElsewhere(t *testing.T) {
-	at := brokertest.Address(t, standIn(t, standin.Options{}).URL())
-	var nobody string
+	at := brokertest.Address(t, startFake(t, standin.Options{}).URL())
+	var closedPort string
 	through, _ := brokertest.Cut(t, at, func(broker, _ string) [][2][]byte {
 		ln, err := net.Listen("tcp", "127.0.0.1:0")
 		must(t, err)
-		nobody = ln.Addr().String()
+		closedPort = ln.Addr().String()
 		must(t, ln.Close())
-		return metadata(broker, nobody)
+		return metadata(broker, closedPort)
 	})
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
 	_, err := kafka.Driver{}.Probe(ctx, through)
-	if !errors.Is(err, brokers.ErrConnectionLost) || !strings.Contains(err.Error(), nobody) {
-		t.Errorf("want a lost connection to %s: %v", nobody, err)
+	if !errors.Is(err, brokers.ErrConnectionLost) || !strings.Contains(err.Error(), closedPort) {
+		t.Errorf("want a lost connection to %s: %v", closedPort, err)
 	}
 }

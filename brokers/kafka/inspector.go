@@ -12,8 +12,8 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// inspector asks for the log's ends and the group's positions and subtracts:
-// the client's own lag says 0 for a group that never committed.
+// inspector computes lag from end offsets and committed offsets, because the library
+// reports a lag of 0 for a group that never committed.
 type inspector struct{ s *session }
 
 // OpenInspector connects.
@@ -29,10 +29,10 @@ func (Driver) OpenInspector(ctx context.Context, at brokers.Address) (brokers.In
 	return &inspector{s}, nil
 }
 
-// State is exact for a broker at rest. The ends are asked for after the
-// positions, so that what is committed is never more than what is there.
+// State is exact for an idle broker. End offsets are read after committed offsets, so the
+// lag is never negative.
 func (i *inspector) State(ctx context.Context, d brokers.Destination) (st brokers.State, err error) {
-	err = again(ctx, func() (err error) {
+	err = retry(ctx, func() (err error) {
 		st, err = i.ask(ctx, d)
 		return err
 	})
@@ -77,14 +77,13 @@ func (i *inspector) ask(ctx context.Context, d brokers.Destination) (brokers.Sta
 	count := int64(len(ms))
 	idle := true
 	for _, m := range ms {
-		idle = idle && m.instance != "" // a static one may be away: nobody can tell
+		idle = idle && m.instance != "" // a static member stays listed after it exits
 	}
 	return brokers.State{Left: lag, Idle: idle, Took: time.Since(start), Figures: map[string]*int64{
 		"committed": committed, "end": &end, "lag": &lag, "members": &count}}, nil
 }
 
-// positions are what the group has committed, by partition; nothing for a
-// partition without a commit.
+// positions returns the group's committed offsets. Partitions without a commit are omitted.
 func (i *inspector) positions(ctx context.Context, d brokers.Destination) (map[int32]int64, error) {
 	res, err := i.s.admin.FetchOffsetsForTopics(ctx, d.OnWire(d.Readers()), d.OnWire(d.Topic))
 	if err == nil {
@@ -115,7 +114,7 @@ func (i *inspector) offsets(ctx context.Context, d brokers.Destination, list fun
 	return at, nil
 }
 
-// Close ends the connection.
+// Close closes the connection.
 func (i *inspector) Close() error {
 	i.s.close()
 	return nil

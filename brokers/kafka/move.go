@@ -12,8 +12,8 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// Move commits other offsets for the group. Members that never said goodbye are shown
-// out first: positions are taken from members or for an empty group only.
+// Move commits new offsets for the group. Kafka accepts a commit from a non-member only
+// if the group is empty, so Move first removes leftover members.
 func (Driver) Move(ctx context.Context, at brokers.Address, d brokers.Destination, since time.Time) error {
 	return administer(ctx, at, "mqlab move", func(s *session) error {
 		ms, err := s.members(ctx, d)
@@ -22,7 +22,7 @@ func (Driver) Move(ctx context.Context, at brokers.Address, d brokers.Destinatio
 		}
 		group, topic := d.OnWire(d.Readers()), d.OnWire(d.Topic)
 		for _, m := range ms {
-			if err := s.showOut(ctx, group, m); err != nil {
+			if err := s.removeMember(ctx, group, m); err != nil {
 				return fmt.Errorf("remove a member of group %s: %w", d.Readers(), s.reason(ctx, err))
 			}
 		}
@@ -40,9 +40,9 @@ func (Driver) Move(ctx context.Context, at brokers.Address, d brokers.Destinatio
 			if !errors.Is(err, kerr.UnknownMemberID) || ctx.Err() != nil {
 				break
 			}
-			select { // a leaving member is gone a moment after the answer
+			select { // the broker removes a member shortly after responding
 			case <-ctx.Done():
-			case <-time.After(askAgain):
+			case <-time.After(pollInterval):
 				err = nil
 			}
 		}

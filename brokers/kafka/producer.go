@@ -12,27 +12,26 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// producer sends one record after the other.
+// producer sends records sequentially.
 type producer struct {
 	s      *session
 	d      brokers.Destination
-	deaf   *deafness // nil: no answer is to be lost
+	lossy  *responseLoss // nil without lose-answer
 	closed atomic.Bool
 }
 
-// OpenProducer connects a producer with acks=all, which is idempotent unless it is told
-// otherwise.
+// OpenProducer connects a producer with acks=all. The producer is idempotent by default.
 func (Driver) OpenProducer(ctx context.Context, at brokers.Address, d brokers.Destination, o brokers.ProducerOptions) (brokers.Producer, error) {
 	opts := []kgo.Opt{kgo.ProducerLinger(0), kgo.RequiredAcks(kgo.AllISRAcks()),
-		kgo.ProducerBatchCompression(kgo.NoCompression())} // not every client reads what others compress
+		kgo.ProducerBatchCompression(kgo.NoCompression())} // not every client supports every codec
 	if o.Settings["idempotent"] == "false" {
 		opts = append(opts, kgo.DisableIdempotentWrite())
 	}
 	p := &producer{d: d}
 	if o.LosesAnswer() {
-		p.deaf = &deafness{secure: at.URL().Query().Has("tls")}
-		p.deaf.due.Store(true)
-		opts = append(opts, p.deaf.dial())
+		p.lossy = &responseLoss{secure: at.URL().Query().Has("tls")}
+		p.lossy.due.Store(true)
+		opts = append(opts, p.lossy.dial())
 	}
 	s, err := open(at, o.ClientName, opts...)
 	if err != nil {
@@ -46,7 +45,7 @@ func (Driver) OpenProducer(ctx context.Context, at brokers.Address, d brokers.De
 	return p, nil
 }
 
-// The headers of a record, as the origin of the labs named them.
+// Record headers, named as in the original labs.
 const (
 	headerMessage     = "messageId"
 	headerType        = "eventType"
@@ -54,17 +53,17 @@ const (
 	headerTrace       = "traceId"
 )
 
-// Send returns when every replica in sync has the record.
+// Send returns when every in-sync replica has the record.
 func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt, error) {
 	if p.closed.Load() {
 		return brokers.Receipt{}, fmt.Errorf("send %s: %w", m.ID, brokers.ErrClosed)
 	}
 	r := &kgo.Record{Topic: p.d.OnWire(p.d.Topic), Value: m.Body}
 	if m.Key != "" {
-		r.Key = []byte(m.Key) // an empty one would send every such record to one partition
+		r.Key = []byte(m.Key) // empty keys would all hash to the same partition
 	}
 	for _, h := range [][2]string{{headerMessage, m.ID}, {headerType, m.Type}, {headerCorrelation, m.CorrelationID}, {headerTrace, m.TraceID}} {
-		if h[1] != "" && m.Headers[h[0]] == "" { // one that is sent on has it there
+		if h[1] != "" && m.Headers[h[0]] == "" { // a republished message already has the header
 			r.Headers = append(r.Headers, kgo.RecordHeader{Key: h[0], Value: []byte(h[1])})
 		}
 	}
@@ -74,8 +73,8 @@ func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt
 	start := time.Now()
 	sending, cancel := p.s.during(ctx)
 	defer cancel()
-	// The answer comes through a channel because a record whose fate is open
-	// keeps its promise for as long as the client goes on trying.
+	// Wait on a channel, because the client delays the callback for as long as it retries a
+	// record with an unknown outcome.
 	answer := make(chan error, 1)
 	p.s.client.Produce(sending, r, func(_ *kgo.Record, err error) { answer <- err })
 	select {
@@ -86,18 +85,17 @@ func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt
 	case <-sending.Done():
 		return brokers.Receipt{}, fmt.Errorf("send %s: %w", m.ID, p.s.reason(ctx, sending.Err()))
 	}
-	if p.deaf != nil && !p.deaf.lost.Load() {
-		return brokers.Receipt{}, fmt.Errorf("send %s: its answer was to be lost, and was not", m.ID)
+	if p.lossy != nil && !p.lossy.lost.Load() {
+		return brokers.Receipt{}, fmt.Errorf("send %s: lose-answer failed to drop the response", m.ID)
 	}
-	return brokers.Receipt{Took: time.Since(start), Fields: place(r)}, nil
+	return brokers.Receipt{Took: time.Since(start), Fields: positionFields(r)}, nil
 }
 
-// place is where a record lies.
-func place(r *kgo.Record) []brokers.Field {
+func positionFields(r *kgo.Record) []brokers.Field {
 	return []brokers.Field{{Key: "partitionOrQueue", Value: strconv.Itoa(int(r.Partition))}, {Key: "offset", Value: strconv.FormatInt(r.Offset, 10)}}
 }
 
-// Close ends the connection.
+// Close closes the connection.
 func (p *producer) Close(context.Context) error {
 	p.closed.Store(true)
 	p.s.close()

@@ -19,34 +19,31 @@ import (
 )
 
 const (
-	// dialTimeout bounds one attempt to connect.
 	dialTimeout = 2 * time.Second
-	// pingTimeout is how long a broker may be silent, after a connection to it
-	// was lost, before it counts as gone.
+	// pingTimeout is how long to wait for a ping after a failed dial before the broker counts as lost.
 	pingTimeout = time.Second
-	// closeTimeout bounds a goodbye.
+	// closeTimeout bounds a graceful shutdown.
 	closeTimeout = 2 * time.Second
 )
 
-// session is one client with what is known of its connections. The client
-// connects again by itself and for ever; a session ends at the first time that
-// no broker can be reached.
+// session is a client and its connection state. The client library reconnects forever,
+// but a session ends as soon as no broker is reachable.
 type session struct {
 	client *kgo.Client
 	admin  *kadm.Client
 
-	trouble chan error    // a connection could not be made
-	lost    chan struct{} // closed when the broker cannot be reached
-	why     error         // set before lost is closed
-	stop    context.CancelFunc
-	watched chan struct{} // closed when watch has ended
-	once    sync.Once
+	dialErrors chan error
+	lost       chan struct{} // closed when the broker cannot be reached
+	why        error         // set before lost is closed
+	stop       context.CancelFunc
+	watched    chan struct{} // closed when watch has ended
+	once       sync.Once
 }
 
-// connect makes the library's client.
+// connect creates the library's client.
 type connect func(...kgo.Opt) (*kgo.Client, error)
 
-// open makes a client, which connects when it is first used.
+// open creates a client that connects on first use.
 func open(at brokers.Address, name string, more ...kgo.Opt) (*session, error) {
 	return openWith(kgo.NewClient, at, name, more...)
 }
@@ -57,14 +54,14 @@ func openWith(dial connect, at brokers.Address, name string, more ...kgo.Opt) (*
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	s := &session{trouble: make(chan error, 1), lost: make(chan struct{}), stop: cancel, watched: make(chan struct{})}
+	s := &session{dialErrors: make(chan error, 1), lost: make(chan struct{}), stop: cancel, watched: make(chan struct{})}
 	opts = append(opts, kgo.WithHooks(s), kgo.ClientID(name), kgo.DialTimeout(dialTimeout),
-		// A new topic is looked up at once; the defaults suit a crowd of clients.
+		// Discover new topics quickly; the defaults are tuned for many clients.
 		kgo.MetadataMinAge(10*time.Millisecond), kgo.RetryBackoffFn(func(int) time.Duration { return 20 * time.Millisecond }),
 		kgo.DisableClientMetrics())
 	if s.client, err = dial(append(opts, more...)...); err != nil {
 		cancel()
-		return nil, fmt.Errorf("make a client: %w", err)
+		return nil, fmt.Errorf("create a client: %w", err)
 	}
 	s.admin = kadm.NewClient(s.client)
 	go s.watch(ctx) // ends with close
@@ -80,7 +77,7 @@ func addressOpts(at brokers.Address) ([]kgo.Opt, error) {
 	}
 	opts := []kgo.Opt{kgo.SeedBrokers(net.JoinHostPort(u.Hostname(), port))}
 	if u.Path != "" && u.Path != "/" {
-		return nil, errors.New("read the broker URL: a Kafka address has no path")
+		return nil, errors.New("read the broker URL: a Kafka address must not have a path")
 	}
 	set, err := at.Settings("sasl")
 	if err != nil {
@@ -88,7 +85,7 @@ func addressOpts(at brokers.Address) ([]kgo.Opt, error) {
 	}
 	if set.Has("tls") {
 		opts = append(opts, kgo.Dialer(func(ctx context.Context, _, hostPort string) (net.Conn, error) {
-			return brokers.Dial(ctx, hostPort, true) // each broker has a certificate of its own
+			return brokers.Dial(ctx, hostPort, true) // verify each broker against its own host name
 		}))
 	}
 	password, _ := u.User.Password()
@@ -104,37 +101,38 @@ func addressOpts(at brokers.Address) ([]kgo.Opt, error) {
 	case mechanism == "scram-sha-512":
 		opts = append(opts, kgo.SASL(scram.Auth{User: user, Pass: password}.AsSha512Mechanism()))
 	default:
-		return nil, errors.New("read the broker URL: sasl is plain, scram-sha-256 or scram-sha-512")
+		return nil, errors.New("read the broker URL: sasl must be plain, scram-sha-256 or scram-sha-512")
 	}
 	return opts, nil
 }
 
-// administer runs one piece of work, which can be done twice, with a client of its own.
+// administer runs work with a temporary client. work must be safe to retry.
 func administer(ctx context.Context, at brokers.Address, name string, work func(*session) error) error {
 	s, err := open(at, name)
 	if err != nil {
 		return err
 	}
 	defer s.close()
-	return again(ctx, func() error { return work(s) })
+	return retry(ctx, func() error { return work(s) })
 }
 
-// returns bounds the wait for a broker that was too busy for its heartbeats: until the
-// next one, after 2 s (broker.heartbeat.interval.ms), it leads and coordinates nothing,
-// and can hold no topic.
-const returns = 10 * time.Second
+// recoveryTimeout bounds the wait for a broker that was fenced for missing heartbeats.
+// Until its next heartbeat, 2 s later (broker.heartbeat.interval.ms), that broker cannot
+// lead partitions, coordinate groups or host new topics.
+const recoveryTimeout = 10 * time.Second
 
-// unlisted begins the library's words, which have no type, for a controller or a
-// coordinator that no list of brokers names.
+// unlisted starts the library's untyped error for a controller or coordinator that is
+// missing from the broker list.
 const unlisted = "broker replied that "
 
-// again asks until such a broker is back. Where the context ends first, its error comes
-// with the broker's last word.
-func again(ctx context.Context, ask func() error) error {
+// retry repeats ask until a fenced broker recovers. If ctx expires first, the error
+// includes the broker's last response.
+func retry(ctx context.Context, ask func() error) error {
 	var last error
-	for end := time.Now().Add(returns); ; {
+	for end := time.Now().Add(recoveryTimeout); ; {
 		err := ask()
-		if last != nil && err != nil && ctx.Err() != nil {
+		interrupted := err != nil && ctx.Err() != nil
+		if last != nil && interrupted {
 			return fmt.Errorf("%w: %s", err, last.Error())
 		}
 		missed := kerr.IsRetriable(err) && !errors.Is(err, brokers.ErrNotFound) || errors.Is(err, kerr.InvalidReplicationFactor) ||
@@ -144,31 +142,31 @@ func again(ctx context.Context, ask func() error) error {
 		}
 		last = err
 		select {
-		case <-ctx.Done(): // ask says so
-		case <-time.After(askAgain):
+		case <-ctx.Done(): // the next call of ask reports the error
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
-// OnBrokerConnect is the client's word about an attempt to connect.
+// OnBrokerConnect is the client's hook for connection attempts.
 func (s *session) OnBrokerConnect(_ kgo.BrokerMetadata, _ time.Duration, _ net.Conn, err error) {
 	if err == nil {
 		return
 	}
 	select {
-	case s.trouble <- err:
-	default: // one is being looked into
+	case s.dialErrors <- err:
+	default: // an earlier failure is still pending
 	}
 }
 
-// watch looks, when a connection could not be made, whether any broker answers.
+// watch pings the cluster after each failed dial and closes s.lost if no broker responds.
 func (s *session) watch(ctx context.Context) {
 	defer close(s.watched)
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case why := <-s.trouble:
+		case why := <-s.dialErrors:
 			ping, cancel := context.WithTimeout(ctx, pingTimeout)
 			err := s.client.Ping(ping)
 			cancel()
@@ -184,7 +182,7 @@ func (s *session) watch(ctx context.Context) {
 	}
 }
 
-// during is a context that ends when the broker is lost too.
+// during derives a context that is also cancelled when the broker is lost.
 func (s *session) during(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	go func() { // ends with cancel
@@ -197,7 +195,7 @@ func (s *session) during(ctx context.Context) (context.Context, context.CancelFu
 	return ctx, cancel
 }
 
-// reason tells an error's kind in the contract.
+// reason wraps err in the matching error of package brokers.
 func (s *session) reason(ctx context.Context, err error) error {
 	var refusal *kerr.Error
 	var failed *kgo.ErrGroupSession
@@ -222,10 +220,9 @@ func (s *session) reason(ctx context.Context, err error) error {
 	}
 }
 
-// errNotFound is both of the contract's errors about a missing destination.
 var errNotFound = fmt.Errorf("%w: %w", brokers.ErrRefused, brokers.ErrNotFound)
 
-// close ends the client. It is idempotent.
+// close is idempotent.
 func (s *session) close() {
 	s.once.Do(func() {
 		s.stop()

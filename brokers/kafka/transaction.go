@@ -10,15 +10,15 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// transaction is one that a consumer opens for each message: a copy in the output topic
-// and the position behind the message are there together, or neither is.
+// transaction atomically copies a message to the output topic and commits the message's offset.
 type transaction struct {
 	session *kgo.GroupTransactSession
 	to      string // the output topic on the wire
 }
 
-// transact are the options of a consumer whose acknowledgements end transactions. Its id
-// is that of its place in the group: who comes back ends what it has left open.
+// transact returns the constructor and options of the client, which is transactional if
+// the destination has an output topic. The transactional ID follows the instance ID, so a
+// restarted consumer aborts its predecessor's open transaction.
 func (c *consumer) transact(opts []kgo.Opt, o brokers.ConsumerOptions, instance string) (connect, []kgo.Opt) {
 	out, ok := c.d.Output()
 	if !ok {
@@ -33,7 +33,7 @@ func (c *consumer) transact(opts []kgo.Opt, o brokers.ConsumerOptions, instance 
 	}, append(opts, kgo.TransactionalID(c.d.OnWire(cmp.Or(instance, o.ClientName))))
 }
 
-// begin opens a transaction with a copy of the record in it.
+// begin opens a transaction and copies the record to the output topic.
 func (c *consumer) begin(ctx context.Context, r *kgo.Record) error {
 	if err := c.txn.session.Begin(); err != nil {
 		return fmt.Errorf("begin a transaction: %w", c.s.reason(ctx, err))
@@ -42,13 +42,13 @@ func (c *consumer) begin(ctx context.Context, r *kgo.Record) error {
 	defer cancel()
 	out := &kgo.Record{Topic: c.txn.to, Key: r.Key, Value: r.Value, Headers: r.Headers}
 	if err := c.txn.session.ProduceSync(sending, out).FirstErr(); err != nil {
-		return fmt.Errorf("send on offset %d: %w", r.Offset, c.s.reason(ctx, err))
+		return fmt.Errorf("forward offset %d: %w", r.Offset, c.s.reason(ctx, err))
 	}
 	return nil
 }
 
-// endTransaction does so. One that was to be committed and is not was refused: the group
-// has gone on without this member.
+// endTransaction commits or aborts. A commit that turns into an abort is a refusal: the
+// group has rebalanced without this member.
 func (c *consumer) endTransaction(ctx context.Context, how kgo.TransactionEndTry) error {
 	if c.refused {
 		return errGone
@@ -56,7 +56,8 @@ func (c *consumer) endTransaction(ctx context.Context, how kgo.TransactionEndTry
 	ending, cancel := c.s.during(ctx)
 	defer cancel()
 	committed, err := c.txn.session.End(ending, how)
-	if err == nil && how == kgo.TryCommit && !committed {
+	forcedAbort := how == kgo.TryCommit && !committed
+	if err == nil && forcedAbort {
 		c.refused = true
 		return errGone
 	}
