@@ -14,18 +14,18 @@ import (
 
 func TestMain(m *testing.M) { brokertest.Main(m, rabbitmq.Driver{}) }
 
-// TestConformance runs the suite on the stand-in.
+// TestConformance runs the suite on the simulated broker.
 func TestConformance(t *testing.T) {
 	s, err := embedded.Open(t.Context(), standin.Options{User: "mqlab", Password: "op3n/s@same"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer s.Close() //nolint:errcheck // it never fails
+	defer s.Close() //nolint:errcheck // never fails
 	conform(t, brokertest.Address(t, s.URL()), "classic", 1)
 }
 
-// TestConformanceOfRealBroker runs it on RabbitMQ, against the same golden file. Quorum
-// queues count every delivery as an attempt.
+// TestConformanceOfRealBroker runs the suite on RabbitMQ, against the same golden file.
+// Quorum queues count every delivery as an attempt.
 func TestConformanceOfRealBroker(t *testing.T) {
 	for queueType, again := range map[string]int{"classic": 1, "quorum": 2} {
 		t.Run(queueType, func(t *testing.T) { conform(t, brokers.Address{}, queueType, again) })
@@ -48,7 +48,7 @@ func conform(t *testing.T, at brokers.Address, queueType string, attempt int) {
 	}, "conformance.txt")
 }
 
-// TestQuorumNeedsTick: a number that may be five seconds old is none.
+// Without quorum-tick, State fails rather than return metrics that may be five seconds old.
 func TestQuorumNeedsTick(t *testing.T) {
 	u := brokertest.RealBroker(t, rabbitmq.Driver{}).URL()
 	q := u.Query()

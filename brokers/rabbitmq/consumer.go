@@ -13,7 +13,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// consumer turns the pushed deliveries into one at a time.
+// consumer returns pushed deliveries individually.
 type consumer struct {
 	s          *session
 	queue      string
@@ -25,11 +25,10 @@ type consumer struct {
 }
 
 const (
-	// electionTimeout is how long a quorum queue may be without a leader after the
-	// broker's start. Who subscribes meanwhile loses its connection with 541.
-	electionTimeout = 10 * time.Second
-	// subscribeAgain is the pause before the next try.
-	subscribeAgain = 100 * time.Millisecond
+	// electionTimeout is how long a quorum queue may lack a leader after the broker starts.
+	// Subscribing during that time closes the connection with code 541.
+	electionTimeout  = 10 * time.Second
+	resubscribeDelay = 100 * time.Millisecond
 )
 
 // OpenConsumer subscribes with manual acknowledgement.
@@ -37,7 +36,7 @@ func (Driver) OpenConsumer(ctx context.Context, at brokers.Address, d brokers.De
 	return elected(ctx, func() (brokers.Consumer, error) { return subscribe(ctx, at, d, o) })
 }
 
-// elected tries again while the queue has no leader.
+// elected retries subscribe while the queue has no leader.
 func elected(ctx context.Context, subscribe func() (brokers.Consumer, error)) (brokers.Consumer, error) {
 	ctx, cancel := context.WithTimeout(ctx, electionTimeout)
 	defer cancel()
@@ -49,7 +48,7 @@ func elected(ctx context.Context, subscribe func() (brokers.Consumer, error)) (b
 		select {
 		case <-ctx.Done():
 			return nil, err
-		case <-time.After(subscribeAgain):
+		case <-time.After(resubscribeDelay):
 		}
 	}
 }
@@ -59,7 +58,7 @@ func subscribe(ctx context.Context, at brokers.Address, d brokers.Destination, o
 	if err != nil {
 		return nil, err
 	}
-	// Without a name the client would invent one, and Cancel would not know it.
+	// Always set a consumer tag: Cancel cannot know a tag that the library generates.
 	c := &consumer{s: s, queue: d.OnWire(d.Queue), name: cmp.Or(o.Consumer, "mqlab")}
 	err = s.call(ctx, func() error {
 		if err := s.ch.Qos(max(1, o.Prefetch), 0, false); err != nil {
@@ -75,9 +74,8 @@ func subscribe(ctx context.Context, at brokers.Address, d brokers.Destination, o
 	return c, nil
 }
 
-// Receive waits for the next delivery. What the client had buffered before a
-// Cancel stays there: nobody has seen it, and the end of the channel gives it
-// back.
+// Receive waits for the next delivery. After Cancel, buffered messages stay in the
+// library until the channel closes and the broker requeues them.
 func (c *consumer) Receive(ctx context.Context) (brokers.Delivery, error) {
 	c.mu.Lock()
 	cancelled := c.cancelled
@@ -96,7 +94,7 @@ func (c *consumer) Receive(ctx context.Context) (brokers.Delivery, error) {
 	}
 }
 
-// ended says why no more deliveries come.
+// ended returns the reason why deliveries have stopped.
 func (c *consumer) ended() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -109,8 +107,8 @@ func (c *consumer) ended() error {
 	return c.s.reason()
 }
 
-// Cancel ends the subscription; what was pushed already stays with this
-// channel until it is settled or the channel ends.
+// Cancel ends the subscription. Messages already pushed stay with the channel until they
+// are acked or nacked, or the channel closes.
 func (c *consumer) Cancel(ctx context.Context) error {
 	c.mu.Lock()
 	c.cancelled = true
@@ -121,7 +119,7 @@ func (c *consumer) Cancel(ctx context.Context) error {
 	return nil
 }
 
-// Close ends the connection; what was not settled goes back to the queue.
+// Close disconnects. The broker requeues unacknowledged messages.
 func (c *consumer) Close(ctx context.Context) error {
 	c.mu.Lock()
 	c.cancelled = true
@@ -129,13 +127,12 @@ func (c *consumer) Close(ctx context.Context) error {
 	return c.s.close(ctx)
 }
 
-// delivery is one handing-over.
 type delivery struct {
 	c *consumer
 	d amqp.Delivery
 }
 
-// Message is the message as it was published.
+// Message returns the message as published.
 func (d *delivery) Message() brokers.Message {
 	headers := map[string]string{}
 	for name, value := range d.d.Headers {
@@ -147,7 +144,7 @@ func (d *delivery) Message() brokers.Message {
 		TraceID: headers["traceId"], Headers: headers, Body: d.d.Body}
 }
 
-// Marks are the redelivered flag and the attempts that the sender, dead lettering
+// Marks returns the redelivered flag and the attempts that the sender, dead lettering
 // (x-death, reason rejected) and quorum queues (x-delivery-count) have counted.
 func (d *delivery) Marks() brokers.Marks {
 	m := brokers.Marks{Redelivered: brokers.No, Attempt: d.Message().Attempt(), Consumer: d.c.name}
@@ -167,14 +164,14 @@ func (d *delivery) Marks() brokers.Marks {
 	return m
 }
 
-// Ack acknowledges and returns when the broker has taken it. basic.ack has no
-// answer, so a synchronous request on the same channel follows it.
+// Ack waits until the broker has processed the ack. basic.ack has no response, so Ack
+// follows up with a synchronous request on the same channel.
 func (d *delivery) Ack(ctx context.Context) error {
 	return d.settle(ctx, "ack", func() error { return d.d.Ack(false) })
 }
 
-// Nack gives the message back. From RabbitMQ 4.3 on a quorum queue counts a
-// basic.reject only, not a basic.nack.
+// Nack sends basic.reject, because quorum queues do not count basic.nack as an attempt
+// since RabbitMQ 4.3.
 func (d *delivery) Nack(ctx context.Context, requeue bool) error {
 	return d.settle(ctx, "reject", func() error { return d.d.Reject(requeue) })
 }
@@ -184,8 +181,9 @@ func (d *delivery) settle(ctx context.Context, what string, f func() error) erro
 	if err == nil {
 		err = d.c.s.barrier(ctx, d.c.queue)
 	}
-	if ctx.Err() == nil && errors.Is(err, brokers.ErrConnectionLost) && d.c.s.ch.IsClosed() {
-		err = d.c.s.reason() // the broker may have closed the channel alone
+	channelClosed := errors.Is(err, brokers.ErrConnectionLost) && d.c.s.ch.IsClosed()
+	if ctx.Err() == nil && channelClosed {
+		err = d.c.s.reason() // the broker may have closed only the channel
 	}
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", what, d.d.MessageId, brokers.AckError(err))

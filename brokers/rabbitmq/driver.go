@@ -1,5 +1,5 @@
-// Package rabbitmq is the driver for RabbitMQ: AMQP 0-9-1 for the messages, the
-// management API for the numbers that AMQP does not tell.
+// Package rabbitmq is the driver for RabbitMQ. The driver uses AMQP 0-9-1 for messages
+// and the management API for metrics that AMQP lacks.
 package rabbitmq
 
 import (
@@ -19,22 +19,23 @@ import (
 // Driver implements brokers.Driver; the zero value is ready.
 type Driver struct{}
 
-// Name is the product's name.
+// Name returns the product name.
 func (Driver) Name() string { return "rabbitmq" }
 
-// Scheme is that of RabbitMQ's URLs.
+// Scheme returns the scheme of RabbitMQ URLs.
 func (Driver) Scheme() string { return "amqp" }
 
-// Check says what is missing in a destination. Only quorum queues count how often a
-// message was given back, and make a dead letter of it when that was too often.
+// Check validates a destination. Only quorum queues count requeues and dead-letter a
+// message at a delivery limit.
 func (Driver) Check(d brokers.Destination) error {
+	retriesByRequeue := d.DLQ != nil && d.Retry == nil && d.Attempts() > 1
 	switch {
 	case d.Buries() && !quorum(d):
-		return errors.New("only a quorum queue makes dead letters by itself: add queue-type: quorum")
+		return errors.New("only a quorum queue can dead-letter automatically: add queue-type: quorum")
 	case d.Buries() && d.Retry != nil:
-		return errors.New("a queue that makes dead letters by itself takes messages back itself, too: leave retry out")
-	case d.DLQ != nil && d.Retry == nil && d.Attempts() > 1 && !quorum(d):
-		return errors.New("a classic queue does not count the attempts of what is given back: name a retry queue")
+		return errors.New("retry cannot be combined with dlq.by: broker, because the queue requeues failed messages itself")
+	case retriesByRequeue && !quorum(d):
+		return errors.New("a classic queue does not count attempts: add a retry queue")
 	}
 	for _, p := range d.Parts() {
 		if err := checkQueue(p); err != nil {
@@ -49,11 +50,11 @@ func checkQueue(d brokers.Destination) error {
 	case d.Queue == "":
 		return errors.New("destination.queue is missing")
 	case strings.HasPrefix(d.Queue, "amq."):
-		return errors.New("destination.queue begins with amq., which RabbitMQ keeps for itself")
+		return errors.New("destination.queue must not begin with amq., which RabbitMQ reserves")
 	case strings.ContainsFunc(d.Queue, unicode.IsControl):
 		return errors.New("destination.queue has a control character")
 	case len(d.Queue) > 180:
-		return errors.New("destination.queue is longer than the 180 bytes that leave room for a run's suffix") // AMQP short strings have 255
+		return errors.New("destination.queue must be at most 180 bytes, to leave room for a run's suffix") // AMQP short strings hold 255 bytes
 	case quorum(d) && d.Is("transient"):
 		return errors.New("a quorum queue is always durable")
 	}
@@ -62,8 +63,8 @@ func checkQueue(d brokers.Destination) error {
 
 func quorum(d brokers.Destination) bool { return d.Settings["queue-type"] == "quorum" }
 
-// Prepare declares the queues. From a retry queue messages go back by themselves when
-// their time has come.
+// Prepare declares the queues. The retry queue dead-letters expired messages back to the
+// main queue.
 func (Driver) Prepare(ctx context.Context, at brokers.Address, d brokers.Destination) error {
 	s, err := open(ctx, at, options{name: "mqlab setup"})
 	if err != nil {
@@ -72,7 +73,7 @@ func (Driver) Prepare(ctx context.Context, at brokers.Address, d brokers.Destina
 	err = declare(ctx, s, d, arguments(d))
 	if d.Retry != nil && err == nil {
 		delay := cmp.Or(d.Retry.Duration("delay"), retryDelay)
-		err = declare(ctx, s, d.Waiting(), lettersTo(d, amqp.Table{"x-message-ttl": delay.Milliseconds()}))
+		err = declare(ctx, s, d.Waiting(), deadLetterTo(d, amqp.Table{"x-message-ttl": delay.Milliseconds()}))
 	}
 	if d.DLQ != nil && err == nil {
 		err = declare(ctx, s, d.Dead(), nil)
@@ -92,14 +93,14 @@ func arguments(d brokers.Destination) amqp.Table {
 		args["x-message-ttl"] = ttl
 	}
 	if d.Buries() {
-		args["x-delivery-limit"] = int64(d.Attempts() - 1) // it counts those beyond the first
-		return lettersTo(d.Dead(), args)
+		args["x-delivery-limit"] = int64(d.Attempts() - 1) // the limit excludes the first delivery
+		return deadLetterTo(d.Dead(), args)
 	}
 	return args
 }
 
-// lettersTo has a queue send its dead letters to another one.
-func lettersTo(d brokers.Destination, args amqp.Table) amqp.Table {
+// deadLetterTo adds the arguments that route a queue's dead letters to d.
+func deadLetterTo(d brokers.Destination, args amqp.Table) amqp.Table {
 	args["x-dead-letter-exchange"], args["x-dead-letter-routing-key"] = "", d.OnWire(d.Queue)
 	return args
 }
@@ -115,7 +116,7 @@ func declare(ctx context.Context, s *session, d brokers.Destination, args amqp.T
 	return nil
 }
 
-// Remove deletes the queues, whatever is in them.
+// Remove deletes the queues, even if they hold messages.
 func (Driver) Remove(ctx context.Context, at brokers.Address, d brokers.Destination) error {
 	s, err := open(ctx, at, options{name: "mqlab cleanup"})
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// A queue without a leader is tried again, one that does not exist is not.
+// A leaderless queue is retried, but a missing queue is not.
 func TestElected(t *testing.T) {
 	tests := []struct {
 		answers []*amqp.Error // nil is a success

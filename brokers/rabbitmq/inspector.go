@@ -14,23 +14,23 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// maxAnswer bounds a management answer, in bytes.
+// maxAnswer limits the size of a management API response, in bytes.
 const maxAnswer = 16 << 20
 
-// askAgain is the pause before answers that did not agree are asked for again;
-// a classic queue's totals are at most 8 ms behind the queue here.
-const askAgain = 2 * time.Millisecond
+// pollInterval is the delay before inconsistent counts are read again. A classic queue's
+// totals were measured to lag by at most 8 ms.
+const pollInterval = 2 * time.Millisecond
 
-// A broker tells of a tick late when it is busy, by more than 400 ms if it has to share
-// two processors with fifty processes. Then it answers late too: this many times as long
-// as an answer takes is waited for a tick, and lateTick at least where ticks are long.
+// A busy broker reports a quorum tick late: by over 400 ms when sharing two processors
+// with fifty processes. Responses are then slow too, so State waits lateAnswers response
+// times beyond the tick, and at least lateTick if ticks are long.
 const (
 	lateTick    = 500 * time.Millisecond
 	lateAnswers = 10
 )
 
-// inspector asks the queue itself (AMQP, passive declare) for ready messages
-// and consumers, and the management API for the unacknowledged ones.
+// inspector reads ready messages and consumers with an AMQP passive declare, and
+// unacknowledged messages from the management API.
 type inspector struct {
 	s *session
 	settings
@@ -38,10 +38,9 @@ type inspector struct {
 	http  *http.Client
 }
 
-// OpenInspector connects to the broker and to its management API, whose
-// address stands in the URL's query as management=http://host:port, default
-// port 15672 of the broker's host. The numbers of quorum queues need one setting
-// more, see errTick.
+// OpenInspector connects to the broker and its management API. The URL parameter
+// management=http://host:port locates the API; the default is port 15672 of the broker's
+// host. Quorum queues also need quorum-tick; see errTick.
 func (Driver) OpenInspector(ctx context.Context, at brokers.Address) (brokers.Inspector, error) {
 	set, err := read(at)
 	if err != nil {
@@ -57,16 +56,15 @@ func (Driver) OpenInspector(ctx context.Context, at brokers.Address) (brokers.In
 		i.vhost = "/"
 	}
 	if _, err := i.queues(ctx); err != nil {
-		return nil, errors.Join(fmt.Errorf("ask the management API at %s (the broker's URL names it as ?management=http://HOST:PORT): %w", i.admin.Host, err), i.Close())
+		return nil, errors.Join(fmt.Errorf("ask the management API at %s (set in the broker URL with ?management=http://HOST:PORT): %w", i.admin.Host, err), i.Close())
 	}
 	return i, nil
 }
 
-// errTick is why a quorum queue cannot be looked at.
-var errTick = errors.New("the numbers of a quorum queue are as old as its last tick, and nobody has said how long one is: " +
-	"add quorum-tick=5s to the query of the broker's URL, or what its quorum_tick_interval is set to; each look takes that long")
+var errTick = errors.New("a quorum queue updates its metrics once per tick, and the tick interval is unknown: " +
+	"add quorum-tick=5s (or the broker's quorum_tick_interval) to the query of the broker URL; each inspection takes that long")
 
-// queue is what the management API says of one queue.
+// queue is the management API's description of a queue.
 type queue struct {
 	Name           string `json:"name"`
 	Type           string `json:"type"`
@@ -96,7 +94,7 @@ func (i *inspector) queues(ctx context.Context) ([]queue, error) {
 	if err != nil {
 		return nil, fmt.Errorf("ask for the queues: %w", err)
 	}
-	defer res.Body.Close() //nolint:errcheck // it was read to its end or is of no use
+	defer res.Body.Close() //nolint:errcheck // read-only
 	body, err := io.ReadAll(io.LimitReader(res.Body, maxAnswer))
 	if err != nil {
 		return nil, fmt.Errorf("ask for the queues: %w", err)
@@ -143,9 +141,9 @@ func (q queue) setting(name string) any {
 	return policy[name]
 }
 
-// State is taken between two looks at the queue itself: it is an answer only
-// when both, and the management API between them, agree on what is ready. For a
-// quorum queue the API has to be asked a tick later than State was.
+// State queries the management API between two passive declares and retries until all
+// three agree on the ready count. For a quorum queue, the API query must start at least a
+// full tick after the call to State.
 func (i *inspector) State(ctx context.Context, d brokers.Destination) (brokers.State, error) {
 	start, old := time.Now(), i.tick+min(3*i.tick, lateTick)
 	for {
@@ -163,30 +161,31 @@ func (i *inspector) State(ctx context.Context, d brokers.Destination) (brokers.S
 		if err != nil {
 			return brokers.State{}, err
 		}
-		wait := askAgain
+		wait := pollInterval
 		for _, q := range qs {
+			consistent := before == q.Ready && after == q.Ready && consumers == consumersAfter
 			switch {
 			case q.Name != d.OnWire(d.Queue):
 			case q.Type == "quorum" && i.tick == 0:
-				return brokers.State{}, fmt.Errorf("look at queue %s: %w", d.Queue, errTick)
+				return brokers.State{}, fmt.Errorf("inspect queue %s: %w", d.Queue, errTick)
 			case q.Type == "quorum" && asked.Sub(start) < old:
 				wait = old - asked.Sub(start)
-			case before == q.Ready && after == q.Ready && consumers == consumersAfter:
+			case consistent:
 				return state(q, consumers, time.Since(start)), nil
 			}
 		}
 		select {
 		case <-ctx.Done():
-			return brokers.State{}, fmt.Errorf("queue %s and the management API did not agree about it: %w", d.Queue, ctx.Err())
+			return brokers.State{}, fmt.Errorf("AMQP and the management API disagree about queue %s: %w", d.Queue, ctx.Err())
 		case <-time.After(wait):
 		}
 	}
 }
 
-// look asks the queue's own process.
+// look reads the counts from the queue process with a passive declare.
 func (i *inspector) look(ctx context.Context, d brokers.Destination) (ready, consumers int64, err error) {
 	err = i.s.call(ctx, func() error {
-		if i.s.ch.IsClosed() { // a missing queue has closed it
+		if i.s.ch.IsClosed() { // declaring a missing queue closes the channel
 			ch, err := i.s.conn.Channel()
 			if err != nil {
 				return err
@@ -198,7 +197,7 @@ func (i *inspector) look(ctx context.Context, d brokers.Destination) (ready, con
 		return err
 	})
 	if err != nil {
-		return 0, 0, fmt.Errorf("look at queue %s: %w", d.Queue, err)
+		return 0, 0, fmt.Errorf("inspect queue %s: %w", d.Queue, err)
 	}
 	return ready, consumers, nil
 }
@@ -210,7 +209,7 @@ func state(q queue, consumers int64, took time.Duration) brokers.State {
 	}}
 }
 
-// Close ends the connections.
+// Close closes the connections.
 func (i *inspector) Close() error {
 	i.http.CloseIdleConnections()
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)

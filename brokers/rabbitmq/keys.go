@@ -7,7 +7,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// Keys are those of queues and of AMQP's channels.
+// Keys returns the scenario keys for queues and AMQP channels.
 func (Driver) Keys() []brokers.Key {
 	return []brokers.Key{
 		{Name: "destination.queue", Kind: brokers.Name, Doc: "the queue's name"},
@@ -15,34 +15,34 @@ func (Driver) Keys() []brokers.Key {
 			Needs: map[string]brokers.Capability{"quorum": brokers.Quorum}},
 		{Name: "destination.transient", Kind: brokers.Truth, Default: "false", Doc: "a queue that does not survive a restart of the broker"},
 		brokers.Retention(),
-		{Name: "destination.retry.queue", Kind: brokers.Name, Default: "the queue's name and -retry", Doc: "the queue from which a message goes back by itself"},
-		{Name: "destination.retry.delay", Kind: brokers.Length, Min: int64(time.Millisecond), Max: int64(time.Hour), Step: int64(time.Millisecond), Default: "1s", Doc: "how long a message waits there"},
-		{Name: "destination.dlq.queue", Kind: brokers.Name, Default: "the queue's name and -dlq", Doc: "the queue of dead letters"},
+		{Name: "destination.retry.queue", Kind: brokers.Name, Default: "the queue's name plus -retry", Doc: "the retry queue, from which messages return automatically"},
+		{Name: "destination.retry.delay", Kind: brokers.Length, Min: int64(time.Millisecond), Max: int64(time.Hour), Step: int64(time.Millisecond), Default: "1s", Doc: "how long a message waits in the retry queue"},
+		{Name: "destination.dlq.queue", Kind: brokers.Name, Default: "the queue's name plus -dlq", Doc: "the dead-letter queue"},
 		brokers.DeadBy("a quorum queue"), brokers.MaxAttempts(),
 		{Name: "producer.transient", Kind: brokers.Truth, Default: "false", Doc: "messages that need not survive a restart of the broker"},
-		{Name: "producer.routing-key", Kind: brokers.Name, Default: "the queue's name", Doc: "the queue that the default exchange looks for"},
-		{Name: "producer.mandatory", Kind: brokers.Truth, Default: "true", Doc: "a message for which there is no queue comes back"},
-		brokers.LoseAnswer("nobody sends it again but the producer itself"),
-		{Name: "consumer.prefetch", Kind: brokers.Number, Min: 1, Max: math.MaxUint16, Default: "1", Doc: "deliveries handed out before an ack"},
+		{Name: "producer.routing-key", Kind: brokers.Name, Default: "the queue's name", Doc: "the queue to which the default exchange routes"},
+		{Name: "producer.mandatory", Kind: brokers.Truth, Default: "true", Doc: "the broker returns unroutable messages"},
+		brokers.LoseAnswer("only the producer itself can resend the message"),
+		{Name: "consumer.prefetch", Kind: brokers.Number, Min: 1, Max: math.MaxUint16, Default: "1", Doc: "maximum number of unacknowledged deliveries"},
 		// AMQP 0-9-1 negotiates seconds, in 16 bits.
 		{Name: "consumer.heartbeat", Kind: brokers.Length, Min: int64(time.Second), Max: int64(math.MaxUint16 * time.Second), Step: int64(time.Second),
-			Default: "the server's", Doc: "the broker's patience with a silent client, in whole seconds"},
+			Default: "the server's", Doc: "the heartbeat timeout, in whole seconds"},
 	}
 }
 
-// Instance is nobody: RabbitMQ does not know a consumer again.
+// Instance returns "": RabbitMQ consumers have no stable identity.
 func (Driver) Instance(brokers.ConsumerOptions) (string, error) { return "", nil }
 
-// Redelivered is a flag that every delivery has.
+// Redelivered lists Yes and No: every delivery carries the flag.
 func (Driver) Redelivered() []brokers.Redelivered {
 	return []brokers.Redelivered{brokers.Yes, brokers.No}
 }
 
-// Figures lists the numbers of State: ready and unacknowledged messages, depth
+// Figures lists the metrics of State: ready and unacknowledged messages, depth
 // (their sum) and consumers.
 func (Driver) Figures() []string {
 	return []string{"ready", "unacknowledged", "depth", "consumers"}
 }
 
-// SentWord is the status word of a confirmed send.
+// SentWord returns the status word for a confirmed send.
 func (Driver) SentWord() string { return "confirmed" }

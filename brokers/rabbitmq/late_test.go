@@ -16,8 +16,7 @@ import (
 	embedded "github.com/mqlab/mqlab/brokers/standin/amqp"
 )
 
-// A busy broker tells the numbers of a quorum queue later than once a tick: a message
-// that is acknowledged must not be counted by them.
+// State must not count an acked message, even if a busy broker reports a quorum tick late.
 func TestLateTick(t *testing.T) {
 	t.Run("by two ticks", func(t *testing.T) { lateTick(t, 250*time.Millisecond, 0) })
 	t.Run("by seven, with late answers", func(t *testing.T) { lateTick(t, 700*time.Millisecond, 80*time.Millisecond) })
@@ -29,7 +28,7 @@ func lateTick(t *testing.T, by, answer time.Duration) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer s.Close() //nolint:errcheck // it never fails
+	defer s.Close() //nolint:errcheck // never fails
 	own := brokertest.Address(t, s.URL()).URL()
 	admin, err := url.Parse(own.Query().Get("management"))
 	if err != nil {
@@ -37,7 +36,7 @@ func lateTick(t *testing.T, by, answer time.Duration) {
 	}
 	const tick = 100 * time.Millisecond
 	api := httputil.NewSingleHostReverseProxy(admin)
-	var old *httptest.ResponseRecorder // what the API says until then
+	var old *httptest.ResponseRecorder // the stale API response
 	var until atomic.Int64
 	late := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if time.Now().UnixNano() > until.Load() {
@@ -45,7 +44,7 @@ func lateTick(t *testing.T, by, answer time.Duration) {
 			api.ServeHTTP(old, r)
 		}
 		time.Sleep(answer)
-		w.Write(old.Body.Bytes()) //nolint:errcheck // the driver tells
+		w.Write(old.Body.Bytes()) //nolint:errcheck // the driver reports a failed write
 	}))
 	defer late.Close()
 	own.RawQuery = url.Values{"management": {late.URL}, "quorum-tick": {tick.String()}}.Encode()

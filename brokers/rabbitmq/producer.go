@@ -15,26 +15,26 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// producer publishes through the default exchange, persistent and mandatory unless it
-// is told otherwise, and waits for each confirm.
+// producer publishes through the default exchange and waits for each confirm. Messages
+// are persistent and mandatory by default.
 type producer struct {
-	s         *session
-	d         brokers.Destination
-	to        string // the plain routing key
-	mode      uint8
-	mandatory bool
-	loses     bool // the next confirm
-	returns   chan amqp.Return
+	s           *session
+	d           brokers.Destination
+	to          string // the plain routing key
+	mode        uint8
+	mandatory   bool
+	dropConfirm bool // lose-answer is set
+	returns     chan amqp.Return
 }
 
-// OpenProducer connects, looks for the queue and switches confirms on.
+// OpenProducer connects, checks that the queue exists and enables confirms.
 func (Driver) OpenProducer(ctx context.Context, at brokers.Address, d brokers.Destination, o brokers.ProducerOptions) (brokers.Producer, error) {
 	s, err := open(ctx, at, options{name: o.ClientName})
 	if err != nil {
 		return nil, err
 	}
 	p := &producer{s: s, d: d, to: cmp.Or(o.Settings["routing-key"], d.Queue), mode: amqp.Persistent,
-		mandatory: o.Settings["mandatory"] != "false", loses: o.LosesAnswer()}
+		mandatory: o.Settings["mandatory"] != "false", dropConfirm: o.LosesAnswer()}
 	if o.Is("transient") {
 		p.mode = amqp.Transient
 	}
@@ -48,14 +48,13 @@ func (Driver) OpenProducer(ctx context.Context, at brokers.Address, d brokers.De
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("open a producer for queue %s: %w", d.Queue, err), s.close(ctx))
 	}
-	// One message is under way at a time; the other place is for one whose Send was
-	// given up.
+	// Only one message is in flight. The second slot is for the return of an abandoned Send.
 	p.returns = s.ch.NotifyReturn(make(chan amqp.Return, 2))
 	return p, nil
 }
 
-// Send publishes and waits for the confirm. A message that no queue took comes
-// back before its confirm, which is positive all the same.
+// Send publishes and waits for the confirm. The broker returns an unroutable message
+// first and then still confirms it.
 func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt, error) {
 	start := time.Now()
 	out := publishing(m, p.mode)
@@ -76,9 +75,9 @@ func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt
 	case !acked:
 		return brokers.Receipt{}, fmt.Errorf("publish %s: %w: negative confirm", m.ID, brokers.ErrRefused)
 	}
-	if p.loses { // it has come, so that the message is there, and nobody hears of it
-		p.s.raw.Close() //nolint:errcheck // cutting it is the point
-		return brokers.Receipt{}, fmt.Errorf("wait for the confirm of %s: %w: it was lost, as the scenario says", m.ID, brokers.ErrConnectionLost)
+	if p.dropConfirm { // the confirm proves that the message is stored; hide it from the caller
+		p.s.raw.Close() //nolint:errcheck // the injected fault
+		return brokers.Receipt{}, fmt.Errorf("wait for the confirm of %s: %w: confirm dropped by lose-answer", m.ID, brokers.ErrConnectionLost)
 	}
 	receipt := brokers.Receipt{Fields: []brokers.Field{{Key: "routingKey", Value: p.to}}, Took: time.Since(start)}
 	for len(p.returns) > 0 {
@@ -90,7 +89,7 @@ func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt
 	return receipt, nil
 }
 
-// publishing returns the message as AMQP has it. A header with the name of an AMQP property
+// publishing converts a message to AMQP. A header with the name of an AMQP property
 // sets that property. Other spellings, such as message_id and messageId, set the property and
 // remain headers too.
 func publishing(m brokers.Message, mode uint8) amqp.Publishing {
@@ -117,9 +116,10 @@ func bare(name string) string {
 	return strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(name))
 }
 
-// setNumber sets a numeric property, unless the text is no valid value for it.
+// setNumber sets a numeric property and ignores invalid values.
 func setNumber(out *amqp.Publishing, property, text string) {
 	n, err := strconv.ParseUint(text, 10, 32)
+	validMode := n == 1 || n == 2
 	switch {
 	case err != nil:
 	case property == "expiration":
@@ -128,10 +128,10 @@ func setNumber(out *amqp.Publishing, property, text string) {
 		out.Timestamp = time.Unix(int64(n), 0)
 	case property == "priority" && n <= math.MaxUint8:
 		out.Priority = uint8(n)
-	case property == "deliverymode" && (n == 1 || n == 2):
+	case property == "deliverymode" && validMode:
 		out.DeliveryMode = uint8(n)
 	}
 }
 
-// Close ends the connection.
+// Close closes the connection.
 func (p *producer) Close(ctx context.Context) error { return p.s.close(ctx) }

@@ -16,14 +16,14 @@ import (
 	embedded "github.com/mqlab/mqlab/brokers/standin/amqp"
 )
 
-// queueOn is a stand-in with a queue, and an address that leads to it.
+// queueOn starts a simulated broker with a queue and returns the address.
 func queueOn(t *testing.T, through func(hostPort string) string) (brokers.Address, brokers.Destination) {
 	t.Helper()
 	s, err := embedded.Open(t.Context(), standin.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { s.Close() }) //nolint:errcheck // it never fails
+	t.Cleanup(func() { s.Close() }) //nolint:errcheck // never fails
 	at, err := brokers.ParseAddress(s.URL())
 	if err != nil {
 		t.Fatal(err)
@@ -40,7 +40,7 @@ func queueOn(t *testing.T, through func(hostPort string) string) (brokers.Addres
 	return at, d
 }
 
-// A return that comes when its Send was given up says nothing about the next one.
+// The return of an abandoned Send does not affect the next Send.
 func TestLateReturn(t *testing.T) {
 	at, d := queueOn(t, func(direct string) string { return direct })
 	p, err := Driver{}.OpenProducer(t.Context(), at, d, brokers.ProducerOptions{})
@@ -56,7 +56,7 @@ func TestLateReturn(t *testing.T) {
 	}
 }
 
-// A broker that reads no more does not hold a Send for longer than its context.
+// Send honors its context even if the broker stops reading.
 func TestSendEndsWithItsContext(t *testing.T) {
 	var reads sync.Mutex
 	at, d := queueOn(t, func(direct string) string { return relay(t, direct, &reads) })
@@ -76,7 +76,7 @@ func TestSendEndsWithItsContext(t *testing.T) {
 	}
 }
 
-// relay passes a client's bytes on while nobody else holds the lock.
+// relay forwards a client's bytes, pausing while the test holds the lock.
 func relay(t *testing.T, target string, reads *sync.Mutex) string {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -90,17 +90,17 @@ func relay(t *testing.T, target string, reads *sync.Mutex) string {
 			}
 			far, err := net.Dial("tcp", target)
 			if err != nil {
-				near.Close() //nolint:errcheck // the client sees the end
+				near.Close() //nolint:errcheck // the client sees EOF
 				return
 			}
-			go func() { io.Copy(near, far); near.Close() }() //nolint:errcheck // the end of one side is the end of both
+			go func() { io.Copy(near, far); near.Close() }() //nolint:errcheck // closing either side closes both
 			go func() {
 				defer far.Close() //nolint:errcheck // as above
 				b := make([]byte, 32<<10)
 				for {
 					n, err := near.Read(b)
 					reads.Lock()
-					reads.Unlock() //nolint:staticcheck // it only waits
+					reads.Unlock() //nolint:staticcheck // the lock is only a barrier
 					if err != nil {
 						return
 					}
@@ -111,6 +111,6 @@ func relay(t *testing.T, target string, reads *sync.Mutex) string {
 			}()
 		}
 	}()
-	t.Cleanup(func() { ln.Close() }) //nolint:errcheck // it was open
+	t.Cleanup(func() { ln.Close() }) //nolint:errcheck // test cleanup
 	return ln.Addr().String()
 }

@@ -11,8 +11,8 @@ import (
 	embedded "github.com/mqlab/mqlab/brokers/standin/amqp"
 )
 
-// A channel that the broker closes alone is no lost connection: the consumer
-// hears the broker's own words.
+// If the broker closes only the channel, the consumer gets the broker's error, not
+// ErrConnectionLost.
 func TestClosedChannelSaysWhy(t *testing.T) {
 	s, err := embedded.Open(t.Context(), standin.Options{})
 	if err != nil {

@@ -15,24 +15,23 @@ import (
 )
 
 const (
-	// handshakeTimeout bounds the connection's opening; a broker answers a wrong
-	// password after three seconds.
+	// handshakeTimeout must exceed the three seconds that the broker takes to reject a wrong password.
 	handshakeTimeout = 10 * time.Second
-	// closeTimeout bounds the polite end of a connection.
+	// closeTimeout bounds a graceful close.
 	closeTimeout = 2 * time.Second
 )
 
-// session is one connection with one channel on it.
+// session is a connection with a single channel.
 type session struct {
 	conn *amqp.Connection
 	ch   *amqp.Channel
 	raw  net.Conn
 
-	// reason says why the channel is closed, once it is: with the broker's own words
-	// if it closed the channel alone, else by the loss of the connection.
+	// reason waits for the channel to close and returns the broker's error, or
+	// ErrConnectionLost if the broker sent none.
 	reason func() error
 
-	calls sync.Mutex // the client hands a channel's answers to whoever waits first
+	calls sync.Mutex // serializes requests: the library gives a response to any waiting caller
 }
 
 type options struct {
@@ -67,13 +66,13 @@ func open(ctx context.Context, at brokers.Address, o options) (*session, error) 
 				return nil, err
 			}
 			s.raw = c
-			stop = context.AfterFunc(ctx, func() { c.Close() })       //nolint:errcheck // cutting it ends the handshake
-			return c, c.SetDeadline(time.Now().Add(handshakeTimeout)) // the client lifts it
+			stop = context.AfterFunc(ctx, func() { c.Close() })       //nolint:errcheck // aborts the handshake
+			return c, c.SetDeadline(time.Now().Add(handshakeTimeout)) // the library clears the deadline
 		},
 	})
 	if !stop() {
 		if err == nil {
-			conn.CloseDeadline(time.Now()) //nolint:errcheck // its socket is cut already
+			conn.CloseDeadline(time.Now()) //nolint:errcheck // the socket is already closed
 		}
 		err = errors.Join(ctx.Err(), err)
 	}
@@ -87,7 +86,7 @@ func open(ctx context.Context, at brokers.Address, o options) (*session, error) 
 	return s, nil
 }
 
-// reopen opens a new channel, the first or one after a channel error.
+// reopen opens a channel, initially or after a channel error.
 func (s *session) reopen(ctx context.Context) error {
 	return s.call(ctx, func() (err error) {
 		if s.ch, err = s.conn.Channel(); err != nil {
@@ -95,7 +94,7 @@ func (s *session) reopen(ctx context.Context) error {
 		}
 		closed := s.ch.NotifyClose(make(chan *amqp.Error, 1))
 		s.reason = sync.OnceValue(func() error {
-			if e := <-closed; e != nil { // the client closes it after its word
+			if e := <-closed; e != nil { // the library sends at most one error
 				return translate(e)
 			}
 			return brokers.ErrConnectionLost
@@ -104,15 +103,15 @@ func (s *session) reopen(ctx context.Context) error {
 	})
 }
 
-// call runs a synchronous request of a client that knows no context: when ctx
-// ends first, the socket is cut, which ends the request.
+// call runs a synchronous library request, which takes no context. If ctx ends first,
+// call closes the socket to abort the request.
 func (s *session) call(ctx context.Context, f func() error) error {
 	s.calls.Lock()
 	defer s.calls.Unlock()
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	stop := context.AfterFunc(ctx, func() { s.raw.Close() }) //nolint:errcheck // cutting it is the point
+	stop := context.AfterFunc(ctx, func() { s.raw.Close() }) //nolint:errcheck // aborts the request
 	err := f()
 	if !stop() {
 		return errors.Join(ctx.Err(), translate(err))
@@ -120,8 +119,8 @@ func (s *session) call(ctx context.Context, f func() error) error {
 	return translate(err)
 }
 
-// barrier is a synchronous request that goes through the queue's own process:
-// when it is answered the broker has taken what this channel sent before it.
+// barrier makes a round trip through the queue process. The response proves that the
+// broker has processed all earlier commands on the channel.
 func (s *session) barrier(ctx context.Context, queue string) error {
 	return s.call(ctx, func() error {
 		_, err := s.ch.QueueDeclarePassive(queue, false, false, false, false, nil)
@@ -129,16 +128,15 @@ func (s *session) barrier(ctx context.Context, queue string) error {
 	})
 }
 
-// close ends the connection politely if the broker takes part, else at once. A
-// connection that is lost already is closed, whether or not the client has
-// noticed yet.
+// close closes the connection, gracefully if the broker responds. A connection that is
+// already lost is not an error, even if the library has not noticed yet.
 func (s *session) close(ctx context.Context) error {
 	deadline := time.Now().Add(closeTimeout)
 	if d, ok := ctx.Deadline(); ok && d.Before(deadline) {
 		deadline = d
 	}
 	err := translate(s.conn.CloseDeadline(deadline))
-	s.raw.Close() //nolint:errcheck // it is closed already after a polite end
+	s.raw.Close() //nolint:errcheck // already closed after a graceful close
 	if err == nil || errors.Is(err, brokers.ErrConnectionLost) {
 		return nil
 	}
@@ -150,8 +148,8 @@ var (
 	errLocked   = errors.New("405")
 )
 
-// translate wraps what the client says in the contract's errors. The codes are
-// those of the AMQP 0-9-1 reference, section 1.2.
+// translate maps a library error to the errors of package brokers. The codes are from the
+// AMQP 0-9-1 reference, section 1.2.
 func translate(err error) error {
 	var e *amqp.Error
 	var network net.Error

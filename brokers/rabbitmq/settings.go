@@ -9,14 +9,14 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// settings are what the query of a broker's URL says.
+// settings are the query parameters of a broker URL.
 type settings struct {
 	tls   bool
 	admin *url.URL      // the management API
-	tick  time.Duration // how often a quorum queue tells the API its numbers; 0: nobody has said
+	tick  time.Duration // how often quorum queues report their metrics; 0 if unknown
 }
 
-// read refuses what it does not know.
+// read parses the settings and rejects unknown parameters.
 func read(at brokers.Address) (settings, error) {
 	query, err := at.Settings("management", "quorum-tick")
 	if err != nil {
@@ -25,7 +25,7 @@ func read(at brokers.Address) (settings, error) {
 	s := settings{tls: query.Has("tls")}
 	if text := query.Get("quorum-tick"); text != "" {
 		if s.tick, err = time.ParseDuration(text); err != nil || s.tick <= 0 {
-			return settings{}, errors.New("read the broker URL: quorum-tick is not a duration such as 200ms")
+			return settings{}, errors.New("read the broker URL: quorum-tick must be a duration such as 200ms")
 		}
 	}
 	u, text := at.URL(), query.Get("management")
@@ -38,7 +38,7 @@ func read(at brokers.Address) (settings, error) {
 	}
 	s.admin, err = url.Parse(text)
 	if err != nil || s.admin.Host == "" {
-		return settings{}, errors.New("read the broker URL: management is not a URL such as http://127.0.0.1:15672")
+		return settings{}, errors.New("read the broker URL: management must be a URL such as http://127.0.0.1:15672")
 	}
 	if s.admin.User == nil {
 		s.admin.User = u.User
