@@ -15,23 +15,23 @@ import (
 	"github.com/mqlab/mqlab/brokers/standin/remoting"
 )
 
-// withTLS lets this test binary play the case that needs a process of its own.
+// withTLS makes the test binary run the TLS case, which needs its own process.
 const withTLS = "MQLAB_TEST_TLS"
 
 func TestMain(m *testing.M) { brokertest.Main(m, rocketmq.Driver{}, leaks()...) }
 
-// TestConformance runs the suite on the stand-in.
+// TestConformance runs the suite on the simulated broker.
 func TestConformance(t *testing.T) {
 	s, err := remoting.Open(t.Context(), standin.Options{User: "mqlab", Password: "op3n/s@same"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer s.Close() //nolint:errcheck // it never fails
+	defer s.Close() //nolint:errcheck // never fails
 	conform(t, brokertest.Address(t, s.URL()))
 }
 
-// TestTLS plays one case of the suite where the client has not sent before: it cannot
-// speak TLS with one server and none with another.
+// TestTLS runs the suite's TLS case in a new process, because the library's TLS setting
+// is process-wide.
 func TestTLS(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestConformance$/^tls$", "-test.v")
 	cmd.Env = append(os.Environ(), withTLS+"=1")
@@ -41,15 +41,15 @@ func TestTLS(t *testing.T) {
 	}
 }
 
-// TestConformanceOfRealBroker runs it on RocketMQ, against the same golden file.
+// TestConformanceOfRealBroker runs the suite on RocketMQ, against the same golden file.
 func TestConformanceOfRealBroker(t *testing.T) { conform(t, brokers.Address{}) }
 
 func conform(t *testing.T, at brokers.Address) {
-	skip := map[string]string{"tls": "TestTLS plays it"}
+	skip := map[string]string{"tls": "covered by TestTLS"}
 	if os.Getenv(withTLS) != "" {
 		skip = nil
 	}
-	// RocketMQ counts what was given back; of a crash it says nothing.
+	// RocketMQ counts nacks but does not flag redeliveries after a crash.
 	first := brokers.Marks{Redelivered: brokers.Unknown, Attempt: 1}
 	brokertest.Conform(t, brokertest.Subject{
 		Driver: rocketmq.Driver{}, Address: at,
@@ -60,14 +60,14 @@ func conform(t *testing.T, at brokers.Address) {
 		Habits:      brokertest.Habits{OneAtATime: true},
 		Cut:         cut,
 		Skip:        skip,
-		// The stand-in's side of the connections that the client leaves open.
+		// The simulated broker's side of the connections that the client leaves open.
 		Leaks: append(leaks(), goleak.IgnoreAnyFunction("github.com/mqlab/mqlab/brokers/standin.(*Outbox).Serve"),
 			goleak.IgnoreAnyFunction("github.com/mqlab/mqlab/brokers/standin.(*Outbox).drain")),
 	}, "conformance.txt")
 }
 
-// cut goes between a client and both servers: the name server's answer leads to
-// a second proxy, in front of the broker.
+// cut proxies both servers. The name server's responses are rewritten to point to the
+// broker's proxy.
 func cut(t *testing.T, at brokers.Address) (through brokers.Address, both func()) {
 	t.Helper()
 	addr, err := rocketmq.BrokerOf(t.Context(), at)
@@ -83,18 +83,18 @@ func cut(t *testing.T, at brokers.Address) (through brokers.Address, both func()
 	return through, func() { cutNames(); cutBroker() }
 }
 
-// leaks are goroutines that the client (v2.1.3-0.20251226070945) leaves behind
-// after Shutdown. In a role's process they end with it.
+// leaks lists goroutines that the client (v2.1.3-0.20251226070945) leaves behind after
+// Shutdown. In a role they end with the process.
 func leaks() []goleak.Option {
 	const client = "github.com/apache/rocketmq-client-go/v2/"
 	var options []goleak.Option
 	for _, function := range []string{
-		client + "internal.(*rmqClient).Start.func1.1", // sleeps 10 s before it first asks whether it is over
+		client + "internal.(*rmqClient).Start.func1.1", // sleeps 10 s before checking for shutdown
 		client + "internal.(*rmqClient).Start.func1.2", // sleeps 10 ms likewise
 		client + "internal.(*rmqClient).Start.func1.3", // sleeps 1 s likewise
 		client + "internal.(*rmqClient).Start.func1.4", // sleeps 10 s likewise
 
-		client + "internal/remote.(*remotingClient).receiveResponse", // nobody closes the connection to the name server; it idles out after 120 s
+		client + "internal/remote.(*remotingClient).receiveResponse", // the name server connection stays open until its 120 s idle timeout
 
 		"github.com/patrickmn/go-cache.(*janitor).Run", // started when the package is loaded
 	} {

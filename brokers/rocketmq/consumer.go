@@ -15,36 +15,34 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
-// beatEvery is the pause between two heartbeats; after 120 s without one the broker
-// takes a member for dead.
-const beatEvery = 30 * time.Second
+// heartbeatInterval is well below the 120 s after which the broker drops a silent member.
+const heartbeatInterval = 30 * time.Second
 
-// consumer is a member of the group, on the driver's own connection. The official
-// push consumer sends an ack when it likes and gets no answer, and its pulls undo
-// acks: each carries the offset from before it.
+// consumer is a group member on the driver's own connection. The official push consumer
+// is unsuitable: its acks are deferred and unconfirmed, and its pulls carry stale offsets
+// that undo acks.
 type consumer struct {
 	s    *session
 	d    brokers.Destination
 	n    names
 	name string
-	id   string    // the member's
-	beat []byte    // its heartbeat
-	sent time.Time // when the last one was
+	id   string    // client ID
+	beat []byte    // heartbeat body
+	sent time.Time // time of the last heartbeat
 
-	offers  chan *delivery
-	handing context.Context // ends when Receive has nothing to give any more; its cause says why
-	end     context.CancelCauseFunc
+	offers    chan *delivery
+	receiving context.Context // cancelled with the error that Receive must return
+	end       context.CancelCauseFunc
 
-	mu      sync.Mutex      // held over the question whose the queues are: answers must not overtake each other
+	mu      sync.Mutex      // serializes rebalance so that responses apply in order
 	term    context.Context // ends when the queues go to another member
 	lose    context.CancelCauseFunc
 	readers sync.WaitGroup
 }
 
-// OpenConsumer joins the group and returns when the broker has the member; the
-// queues may still be another member's. There is no prefetch: the broker hands out
-// nothing that it would have to take back, and what was pulled ahead is nobody's
-// until it is received.
+// OpenConsumer joins the group and returns once the broker lists the member; another
+// member may still own the queues. Prefetch does not apply, because the broker does not
+// reserve pulled messages for a consumer.
 func (Driver) OpenConsumer(ctx context.Context, at brokers.Address, d brokers.Destination, o brokers.ConsumerOptions) (brokers.Consumer, error) {
 	pod, err := Driver{}.Instance(o)
 	if err != nil {
@@ -57,27 +55,27 @@ func (Driver) OpenConsumer(ctx context.Context, at brokers.Address, d brokers.De
 	host, _, _ := net.SplitHostPort(s.broker.nc.LocalAddr().String())
 	c := &consumer{s: s, d: d, n: onWire(d), name: o.Consumer, id: host + "@" + cmp.Or(pod, instance(o.ClientName)), offers: make(chan *delivery)}
 	c.n.tag = o.Settings["tag"]
-	c.handing, c.end = context.WithCancelCause(s.broker.alive)
+	c.receiving, c.end = context.WithCancelCause(s.broker.alive)
 	c.term, c.lose = context.WithCancelCause(s.broker.alive)
 	c.lose(errMoved)
 	if _, err = s.route(ctx, c.n.retry); err != nil {
 		err = fmt.Errorf("look for the group's retry topic: %w", err)
 	} else if c.beat, err = heartbeat(c.id, c.n); err == nil {
-		err = c.stay(ctx)
+		err = c.keepAlive(ctx)
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("subscribe group %s to topic %s: %w", d.Readers(), d.Topic, err), c.Close(ctx))
 	}
-	s.watch(c.stay)
+	s.watch(c.keepAlive)
 	return c, nil
 }
 
-// heartbeat says who is here and what it reads
+// heartbeat encodes the client ID and subscriptions
 // (org.apache.rocketmq.remoting.protocol.heartbeat.HeartbeatData).
 func heartbeat(id string, n names) ([]byte, error) {
 	var reads []any
 	for _, topic := range n.read() {
-		reads = append(reads, fields{"topic": topic, "subString": n.wants(topic), "expressionType": "TAG"})
+		reads = append(reads, fields{"topic": topic, "subString": n.tagFor(topic), "expressionType": "TAG"})
 	}
 	return json.Marshal(map[string]any{"clientID": id, "consumerDataSet": []any{map[string]any{
 		"groupName": n.group, "consumeType": "CONSUME_PASSIVELY", "messageModel": "CLUSTERING",
@@ -85,22 +83,21 @@ func heartbeat(id string, n names) ([]byte, error) {
 	}}})
 }
 
-// stay keeps the membership, and up with what it is worth. A heartbeat makes a group
-// that was deleted again, so there are no more than it takes.
-func (c *consumer) stay(ctx context.Context) error {
-	if time.Since(c.sent) > beatEvery {
+// keepAlive renews the membership and rebalances. A heartbeat recreates a deleted group,
+// so heartbeats are sent only when due.
+func (c *consumer) keepAlive(ctx context.Context) error {
+	if time.Since(c.sent) > heartbeatInterval {
 		if _, err := c.s.broker.ask(ctx, wire.Heartbeat, nil, c.beat); err != nil {
 			return err
 		}
 		c.sent = time.Now()
 	}
-	return c.share(ctx)
+	return c.rebalance(ctx)
 }
 
-// share finds out whose the queues are, as the official clients do
-// (AllocateMessageQueueAveragely): with one queue a topic they are those of the
-// member whose id comes first.
-func (c *consumer) share(ctx context.Context) error {
+// rebalance assigns queues like the official clients (AllocateMessageQueueAveragely).
+// Each topic has a single queue, so the member with the lowest ID owns all queues.
+func (c *consumer) rebalance(ctx context.Context) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	ids, err := c.s.consumers(ctx, c.n.group)
@@ -122,8 +119,8 @@ func (c *consumer) share(ctx context.Context) error {
 	return nil
 }
 
-// read hands out what lies in a topic, the next message when the one before it is
-// settled, until its queue is lost or the broker refuses.
+// read delivers a topic's messages, each after the previous message was acked or nacked.
+// read stops when the queue is reassigned or a request fails.
 func (c *consumer) read(term context.Context, topic string) {
 	var at int64
 	from, err := c.s.committed(term, c.n.group, topic)
@@ -145,7 +142,7 @@ func (c *consumer) read(term context.Context, topic string) {
 				return
 			}
 		}
-		if err == nil && c.n.tag != "" { // past what nobody here wants, as the official clients do
+		if err == nil && c.n.tag != "" { // commit past filtered messages, like the official clients
 			err = c.s.commit(term, c.n.group, topic, at)
 		}
 	}
@@ -154,9 +151,9 @@ func (c *consumer) read(term context.Context, topic string) {
 	}
 }
 
-// pull waits until there is something at an offset.
+// pull long-polls for messages at an offset.
 func (c *consumer) pull(term context.Context, topic string, at int64) (found []*delivery, next int64, err error) {
-	want := c.n.wants(topic)
+	want := c.n.tagFor(topic)
 	next, messages, err := c.s.pull(term, c.n.group, topic, want, at, true)
 	for _, m := range messages {
 		if want != "*" && m.Properties[propType] != want { // the broker compares hashes only
@@ -169,38 +166,36 @@ func (c *consumer) pull(term context.Context, topic string, at int64) (found []*
 
 // Receive waits for the next delivery.
 func (c *consumer) Receive(ctx context.Context) (brokers.Delivery, error) {
-	if c.handing.Err() == nil {
+	if c.receiving.Err() == nil {
 		select {
 		case d := <-c.offers:
 			d.trace(ctx, taken, "")
 			return d, nil
-		case <-c.handing.Done():
+		case <-c.receiving.Done():
 		case <-ctx.Done():
 			return nil, fmt.Errorf("receive: %w", ctx.Err())
 		}
 	}
-	return nil, fmt.Errorf("receive: %w", context.Cause(c.handing))
+	return nil, fmt.Errorf("receive: %w", context.Cause(c.receiving))
 }
 
-// Cancel ends the handing-out. RocketMQ gives a queue to others only when its
-// consumer leaves the group, and the acks of one that has left do not count: so the
-// member stays until Close.
+// Cancel stops deliveries but keeps the membership until Close. RocketMQ reassigns a
+// queue only when its consumer leaves the group, and acks after leaving do not count.
 func (c *consumer) Cancel(context.Context) error {
 	c.end(brokers.ErrClosed)
 	return nil
 }
 
-// Close leaves the group, for which closeTimeout is its time. What was not settled
-// comes again.
+// Close leaves the group within closeTimeout. Unacknowledged messages are redelivered.
 func (c *consumer) Close(ctx context.Context) error {
 	c.end(brokers.ErrClosed)
 	ctx, cancel := context.WithTimeout(ctx, closeTimeout)
 	defer cancel()
-	stop := context.AfterFunc(ctx, c.s.broker.cut) // whatever holds the lock ends with it
+	stop := context.AfterFunc(ctx, c.s.broker.cut) // unblocks any request that holds the lock
 	defer stop()
 	c.mu.Lock()
 	c.lose(brokers.ErrClosed)
-	// A broker that does not answer misses the member when the connection ends.
+	// If this request fails, the broker drops the member when the connection closes.
 	c.s.broker.ask(ctx, wire.Unregister, fields{"clientID": c.id, "consumerGroup": c.n.group}, nil) //nolint:errcheck // as above
 	c.s.broker.cut()
 	c.mu.Unlock()

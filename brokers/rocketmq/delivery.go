@@ -9,32 +9,30 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
-// The delay levels of a message that is given back.
+// Delay levels for a nacked message.
 const (
-	retrySoon  = "1"  // a second on every broker
-	deadLetter = "-1" // none: it goes to the dead-letter topic
+	retrySoon  = "1"  // 1 s on every broker
+	deadLetter = "-1" // no retry: send to the dead-letter topic
 )
 
-// errSettled and errMoved say why the driver knows that an ack does not count.
+// Reasons for which the driver itself refuses an ack.
 var (
-	errSettled = fmt.Errorf("%w: it is settled already", brokers.ErrRefused)
-	errMoved   = fmt.Errorf("%w: the queue is another consumer's now", brokers.ErrRefused)
+	errSettled = fmt.Errorf("%w: already acked or nacked", brokers.ErrRefused)
+	errMoved   = fmt.Errorf("%w: another consumer now owns the queue", brokers.ErrRefused)
 )
 
-// delivery is one handing-over.
 type delivery struct {
 	c       *consumer
 	m       *wire.Message
-	topic   string          // where it lay: the topic or the group's retry topic
-	term    context.Context // the consumer's term with that topic's queue
-	settled chan struct{}   // closed when the next one may come
+	topic   string          // the source: the main topic or the group's retry topic
+	term    context.Context // cancelled when the consumer loses the queue
+	settled chan struct{}   // closed after Ack or Nack
 }
 
-// Message is the message as it was published.
+// Message returns the message as published.
 func (d *delivery) Message() brokers.Message { return fromWire(d.m) }
 
-// Marks: RocketMQ counts how often a message was given back. It has no word for
-// a consumer that died.
+// Marks reports the nack count. RocketMQ does not flag redeliveries after a crash.
 func (d *delivery) Marks() brokers.Marks {
 	m := brokers.Marks{Redelivered: brokers.Unknown, Attempt: 1 + int(d.m.Reconsumed), Consumer: d.c.name, Fields: []brokers.Field{
 		{Key: "partitionOrQueue", Value: strconv.Itoa(int(d.m.Queue))},
@@ -47,14 +45,15 @@ func (d *delivery) Marks() brokers.Marks {
 	return m
 }
 
-// Ack commits the offset behind the message.
+// Ack commits the offset after the message.
 func (d *delivery) Ack(ctx context.Context) error {
 	return d.settle(ctx, "ack", func() error { return nil })
 }
 
-// Nack has the broker copy the message, to come again after a second, behind those
-// that wait already, or to the dead-letter topic, and then commits the offset: a
-// crash between the two gives the message twice, but loses nothing.
+// Nack asks the broker to copy the message, then commits the offset. With requeue the
+// copy is delivered after a second, following earlier retries; otherwise the copy goes to
+// the dead-letter topic. A crash between the two steps duplicates the message but loses
+// nothing.
 func (d *delivery) Nack(ctx context.Context, requeue bool) error {
 	level, retries := deadLetter, max(maxRetries, d.c.d.Attempts())
 	if requeue {
@@ -75,20 +74,20 @@ func (d *delivery) Nack(ctx context.Context, requeue bool) error {
 	})
 }
 
-// settle commits the offset, after what has to come first. The broker takes one
-// from anybody, so whose the queue is has to be asked just before.
+// settle runs first and then commits the offset. The broker accepts commits from any
+// client, so settle must check queue ownership beforehand.
 func (d *delivery) settle(ctx context.Context, what string, first func() error) error {
 	var err error
 	select {
 	case <-d.settled:
 		err = errSettled
 	default:
-		err = d.c.share(ctx)
+		err = d.c.rebalance(ctx)
 	}
 	if err == nil {
 		err = context.Cause(d.term)
 	}
-	if err == nil { // one that stood still for a while has not seen who came and went
+	if err == nil { // a paused consumer may have missed a temporary takeover
 		var at *int64
 		if at, err = d.c.s.committed(ctx, d.c.n.group, d.topic); at != nil && *at > d.m.Offset {
 			err = errMoved

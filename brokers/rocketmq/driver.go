@@ -1,6 +1,6 @@
-// Package rocketmq is the driver for Apache RocketMQ: the official Go client for
-// the messages, a few requests of the remoting protocol for what the client
-// cannot say.
+// Package rocketmq is the driver for Apache RocketMQ. Ordinary sends use the official Go
+// client. Consuming, half messages, one-way sends and administration use the remoting
+// protocol directly.
 package rocketmq
 
 import (
@@ -21,24 +21,23 @@ import (
 
 // Driver implements brokers.Driver; the zero value is ready.
 //
-// Its first producer sets the client's log level to fatal, and its first one with TLS
-// sets the client to that. Both are settings for the whole process: the client has no
-// others, so that a process that has sent with TLS cannot send without.
+// The first producer sets the client library's log level to fatal, and the first TLS
+// producer enables TLS in the library. Both settings are process-wide, so a process that
+// has sent with TLS can no longer send without TLS.
 type Driver struct{}
 
 // quiet silences the client, once and before any of its goroutines can log.
 var quiet = sync.OnceFunc(func() { rlog.SetLogLevel("fatal") })
 
 const (
-	// queues is how many queues a topic gets: one, so that there is one order.
+	// queues is the number of queues per topic. A single queue gives a total order.
 	queues = 1
 	// readWrite is the permission of a topic that is written and read.
 	readWrite = 6
-	// maxRetries is how often RocketMQ gives a message back to a group before it
-	// goes to the dead-letter topic; the product's own default.
+	// maxRetries is RocketMQ's default number of retries before a message is dead-lettered.
 	maxRetries = 16
-	// maxName is what RocketMQ allows a topic or group, in bytes, without the
-	// longest prefix that it puts before it and a run's suffix.
+	// maxName is RocketMQ's limit for topic and group names, in bytes, minus the longest
+	// broker prefix and a run's suffix.
 	maxName = 127 - len(retryPrefix) - len("-mqlab-0123456789abcdef")
 )
 
@@ -50,11 +49,11 @@ const (
 // names are a destination's names on the wire.
 type names struct{ topic, group, retry, dead, trace, tag string }
 
-// read are the topics that a member of the group reads.
+// read returns the topics that a group member reads.
 func (n names) read() []string { return []string{n.topic, n.retry} }
 
-// wants is the tag that a member reads there; * is any.
-func (n names) wants(topic string) string {
+// tagFor returns the tag filter for a topic; * matches any tag.
+func (n names) tagFor(topic string) string {
 	if topic != n.topic {
 		return "*"
 	}
@@ -68,25 +67,25 @@ func onWire(d brokers.Destination) names {
 		n.trace = d.OnWire(d.Topic + "-trace")
 	}
 	if d.Buried() {
-		n.topic = deadPrefix + d.OnWire(d.Of) // the broker's own name for it
+		n.topic = deadPrefix + d.OnWire(d.Of) // the broker chooses this name
 	}
 	return n
 }
 
-// Name is the product's name.
+// Name returns the product name.
 func (Driver) Name() string { return "rocketmq" }
 
-// Scheme is that of the addresses; host and port are a name server's.
+// Scheme returns the URL scheme. The URL's host and port identify a name server.
 func (Driver) Scheme() string { return "rocketmq" }
 
-// name is what RocketMQ allows in the name of a topic or group. It also allows
-// %, which it uses for its own prefixes, and |.
+// name matches valid topic and group names. RocketMQ also allows %, but uses that
+// character for its own prefixes.
 var name = regexp.MustCompile(`^[|a-zA-Z0-9_-]+$`)
 
-// Check says what is missing or wrong in a destination.
+// Check validates a destination.
 func (Driver) Check(d brokers.Destination) error {
 	if d.Buries() && d.DLQ.Topic != "" {
-		return fmt.Errorf("the broker sends dead letters to %s%s: leave their topic out", deadPrefix, d.Readers())
+		return fmt.Errorf("the broker sends dead letters to %s%s: remove dlq.topic", deadPrefix, d.Readers())
 	}
 	for _, p := range d.Parts() {
 		if err := checkTopic(p); err != nil {
@@ -101,20 +100,20 @@ func checkTopic(d brokers.Destination) error {
 	case d.Topic == "":
 		return errors.New("destination.topic is missing")
 	case !name.MatchString(d.Topic):
-		return errors.New("destination.topic has a character that RocketMQ does not allow; it allows letters, digits, _, - and |")
+		return errors.New("destination.topic may contain only letters, digits, _, - and |")
 	case len(d.Topic) > maxName:
-		return fmt.Errorf("destination.topic is longer than the %d bytes that leave room for a run's suffix", maxName)
+		return fmt.Errorf("destination.topic must be at most %d bytes, to leave room for a run's suffix", maxName)
 	case !name.MatchString(d.Readers()):
-		return errors.New("consumer.group has a character that RocketMQ does not allow; it allows letters, digits, _, - and |")
+		return errors.New("consumer.group may contain only letters, digits, _, - and |")
 	case len(d.Readers()) > maxName:
-		return fmt.Errorf("consumer.group (by default the topic's name and -group) is longer than %d bytes", maxName)
+		return fmt.Errorf("consumer.group (by default the topic's name plus -group) is longer than %d bytes", maxName)
 	}
 	return nil
 }
 
-// Prepare makes the topics, their groups and the groups' retry topics, and returns
-// when the name server knows the topics: a consumer that starts before its retry
-// topic exists learns of it half a minute later.
+// Prepare creates the topics, groups and retry topics, and waits until the name server
+// lists the topics. A consumer that starts before its retry topic exists would need half
+// a minute to discover the topic.
 func (Driver) Prepare(ctx context.Context, at brokers.Address, d brokers.Destination) error {
 	s, err := open(ctx, at, "")
 	if err != nil {
@@ -132,7 +131,7 @@ func (Driver) Prepare(ctx context.Context, at brokers.Address, d brokers.Destina
 func (s *session) prepare(ctx context.Context, d brokers.Destination) error {
 	n := onWire(d)
 	if err := s.createTopic(ctx, n.topic); err != nil {
-		return fmt.Errorf("make topic %s: %w", d.Topic, err)
+		return fmt.Errorf("create topic %s: %w", d.Topic, err)
 	}
 	group, err := json.Marshal(map[string]any{
 		"groupName": n.group, "consumeEnable": true, "consumeFromMinEnable": true, "consumeBroadcastEnable": true,
@@ -140,23 +139,23 @@ func (s *session) prepare(ctx context.Context, d brokers.Destination) error {
 		"notifyConsumerIdsChangedEnable": true,
 	})
 	if err != nil {
-		return fmt.Errorf("make group %s: %w", d.Readers(), err)
+		return fmt.Errorf("create group %s: %w", d.Readers(), err)
 	}
 	if _, err := s.broker.ask(ctx, wire.CreateGroup, nil, group); err != nil {
-		return fmt.Errorf("make group %s: %w", d.Readers(), err)
+		return fmt.Errorf("create group %s: %w", d.Readers(), err)
 	}
 	if err := s.createTopic(ctx, n.retry); err != nil {
-		return fmt.Errorf("make the retry topic of group %s: %w", d.Readers(), err)
+		return fmt.Errorf("create the retry topic of group %s: %w", d.Readers(), err)
 	}
 	if n.trace != "" {
 		if err := s.createTopic(ctx, n.trace); err != nil {
-			return fmt.Errorf("make the trace topic of %s: %w", d.Topic, err)
+			return fmt.Errorf("create the trace topic of %s: %w", d.Topic, err)
 		}
 	}
 	return nil
 }
 
-// createTopic makes a topic, or finds that an equal one is there.
+// createTopic creates a topic or verifies the settings of an existing topic.
 func (s *session) createTopic(ctx context.Context, topic string) error {
 	r, err := s.route(ctx, topic)
 	if errors.Is(err, brokers.ErrNotFound) {
@@ -173,15 +172,16 @@ func (s *session) createTopic(ctx context.Context, topic string) error {
 		return err
 	}
 	for _, q := range r.Queues {
-		if q.Read != queues || q.Write != queues || q.Perm != readWrite {
-			return fmt.Errorf("%w: it is there with %d read and %d write queues and permission %d, wanted is one queue to read and write",
+		mismatch := q.Read != queues || q.Write != queues || q.Perm != readWrite
+		if mismatch {
+			return fmt.Errorf("%w: the topic exists with %d read queues, %d write queues and permission %d; want a single read-write queue",
 				brokers.ErrRefused, q.Read, q.Write, q.Perm)
 		}
 	}
 	return nil
 }
 
-// awaitRoute waits until the name server has heard of a new topic.
+// awaitRoute waits until the name server lists a new topic.
 func (s *session) awaitRoute(ctx context.Context, topic string) (route, error) {
 	for {
 		r, err := s.route(ctx, topic)
@@ -189,13 +189,13 @@ func (s *session) awaitRoute(ctx context.Context, topic string) (route, error) {
 			return r, err
 		}
 		if err := pause(ctx); err != nil {
-			return r, fmt.Errorf("the name server does not know it: %w", err)
+			return r, fmt.Errorf("the name server does not list the topic: %w", err)
 		}
 	}
 }
 
-// Remove deletes the topics, the groups with their offsets, and the groups' retry
-// and dead-letter topics. The servers answer a missing one with success.
+// Remove deletes the topics, the groups with their offsets, and the groups' retry and
+// dead-letter topics. Deleting a missing resource succeeds.
 func (Driver) Remove(ctx context.Context, at brokers.Address, d brokers.Destination) error {
 	s, err := open(ctx, at, "")
 	if err != nil {
@@ -219,7 +219,7 @@ func (s *session) remove(ctx context.Context, d brokers.Destination) error {
 		if topic == "" {
 			continue
 		}
-		// First in the broker, or it would register the topic again.
+		// Delete from the broker first, or the broker would register the topic again.
 		if _, err := s.broker.ask(ctx, wire.DeleteInBroker, fields{"topic": topic}, nil); err != nil {
 			return fmt.Errorf("delete %s: %w", topic, err)
 		}
@@ -230,9 +230,9 @@ func (s *session) remove(ctx context.Context, d brokers.Destination) error {
 	return nil
 }
 
-// Probe asks the broker for its version, which stands in each answer. RuntimeInfo would
-// name it as well, but looks at every slot of the timer first: a young broker on a slow
-// machine is not done with one such question when the next comes, and is never ready.
+// Probe reads the version from the header of a heartbeat response. RuntimeInfo also has
+// the version but scans every timer slot: on a slow machine those requests pile up, and a
+// starting broker never becomes ready.
 func (Driver) Probe(ctx context.Context, at brokers.Address) (string, error) {
 	s, err := open(ctx, at, "")
 	if err != nil {
@@ -246,8 +246,9 @@ func (Driver) Probe(ctx context.Context, at brokers.Address) (string, error) {
 	return version(a.Version), nil
 }
 
-// version reads a number of org.apache.rocketmq.common.MQVersion: from 4.0.0 on each
-// version has two, the first of them for its snapshots, and each minor one has ten patches.
+// version decodes an ordinal of org.apache.rocketmq.common.MQVersion. Since 4.0.0 each
+// version has two ordinals (snapshot, then release), and each minor version has ten patch
+// versions.
 func version(n int) string {
 	n = (n - 212) / 2
 	return fmt.Sprintf("%d.%d.%d", 4+n/100, n/10%10, n%10)

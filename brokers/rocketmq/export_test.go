@@ -6,8 +6,8 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// BrokerOf is the broker's address as the name server advertises it. It asks without
-// the settings of the address, that is without TLS.
+// BrokerOf returns the broker address that the name server advertises. BrokerOf ignores
+// the URL's settings and so never uses TLS.
 func BrokerOf(ctx context.Context, at brokers.Address) (string, error) {
 	u := at.URL()
 	u.RawQuery = ""

@@ -15,20 +15,20 @@ import (
 )
 
 // transactional sends half messages on the driver's own connection. The official client
-// tells the broker who it is with its first send at the earliest, so that one that only
-// came back is never asked, and it sends its decisions without waiting for an answer.
+// does not register before its first send, so a restarted producer would get no
+// transaction checks. That client also sends decisions without waiting for a response.
 type transactional struct {
 	s     *session
 	topic string
 	group string
 	beat  []byte
-	sent  time.Time // when the last heartbeat was
+	sent  time.Time // time of the last heartbeat
 
 	mu   sync.Mutex
-	open map[string]fields // where the broker has a half message now, by its UNIQ_KEY
+	open map[string]fields // current location of each half message, by UNIQ_KEY
 }
 
-// OpenTransactional connects, and returns when the broker knows whom to ask.
+// OpenTransactional connects and registers the producer for transaction checks.
 func (Driver) OpenTransactional(ctx context.Context, at brokers.Address, d brokers.Destination, o brokers.ProducerOptions) (brokers.Transactional, error) {
 	topic := onWire(d).topic
 	s, err := open(ctx, at, topic)
@@ -38,19 +38,19 @@ func (Driver) OpenTransactional(ctx context.Context, at brokers.Address, d broke
 	p := &transactional{s: s, topic: topic, group: topic + "-producer", open: map[string]fields{}}
 	p.beat, err = json.Marshal(map[string]any{"clientID": instance(o.ClientName), "producerDataSet": []any{fields{"groupName": p.group}}})
 	if err == nil {
-		err = p.stay(ctx)
+		err = p.keepAlive(ctx)
 	}
 	if err != nil {
 		s.close()
 		return nil, fmt.Errorf("open a transactional producer for topic %s: %w", d.Topic, err)
 	}
-	s.watch(p.stay)
+	s.watch(p.keepAlive)
 	return p, nil
 }
 
-// stay keeps the broker knowing who is here.
-func (p *transactional) stay(ctx context.Context) error {
-	if time.Since(p.sent) < beatEvery {
+// keepAlive sends a heartbeat when due, and otherwise checks that the broker responds.
+func (p *transactional) keepAlive(ctx context.Context) error {
+	if time.Since(p.sent) < heartbeatInterval {
 		_, err := p.s.maxOffset(ctx, p.topic)
 		return err
 	}
@@ -61,7 +61,7 @@ func (p *transactional) stay(ctx context.Context) error {
 	return err
 }
 
-// half is a message about which the broker waits for a decision.
+// half is a message that awaits commit or rollback.
 type half struct {
 	p   *transactional
 	m   brokers.Message
@@ -76,7 +76,7 @@ func (p *transactional) Begin(ctx context.Context, m brokers.Message) (brokers.H
 		primitive.PropertyTransactionPrepared: "true", primitive.PropertyProducerGroup: p.group} {
 		w.WithProperty(name, value)
 	}
-	a, err := p.s.broker.ask(ctx, wire.SendMessage, sending(p.group, w, wire.Half), w.Body)
+	a, err := p.s.broker.ask(ctx, wire.SendMessage, sendFields(p.group, w, wire.Half), w.Body)
 	if err != nil {
 		return nil, fmt.Errorf("send the half message %s: %w", m.ID, err)
 	}
@@ -84,40 +84,40 @@ func (p *transactional) Begin(ctx context.Context, m brokers.Message) (brokers.H
 	if err != nil {
 		return nil, fmt.Errorf("send the half message %s: read the answer: %w", m.ID, err)
 	}
-	p.lies(key, strconv.FormatInt(id.Offset, 10), a.Fields["queueOffset"])
+	p.setLocation(key, strconv.FormatInt(id.Offset, 10), a.Fields["queueOffset"])
 	return &half{p, m, key}, nil
 }
 
-// lies notes where a half message is. Each question is about a new copy of it, and a
-// decision that names an older one leaves that open: it would be asked about, and
-// committed, once more.
-func (p *transactional) lies(key, place, offset string) {
+// setLocation records where a half message is stored. Each check refers to a new copy.
+// Deciding an older copy would leave the new copy open, to be checked and committed
+// again.
+func (p *transactional) setLocation(key, place, offset string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.open[key] = fields{"commitLogOffset": place, "tranStateTableOffset": offset}
 }
 
-// Asked waits for the broker's next question.
+// Asked waits for the broker's next transaction check.
 func (p *transactional) Asked(ctx context.Context) (brokers.Half, error) {
 	select {
-	case q := <-p.s.broker.questions:
+	case q := <-p.s.broker.checks:
 		ms, err := wire.Messages(q.Body)
 		if err != nil || len(ms) != 1 {
-			return nil, fmt.Errorf("read the broker's question: %d messages: %w", len(ms), err)
+			return nil, fmt.Errorf("read a transaction check: %d messages: %w", len(ms), err)
 		}
 		key := ms[0].Properties[primitive.PropertyUniqueClientMessageIdKeyIndex]
-		p.lies(key, q.Fields["commitLogOffset"], q.Fields["tranStateTableOffset"])
+		p.setLocation(key, q.Fields["commitLogOffset"], q.Fields["tranStateTableOffset"])
 		return &half{p, fromWire(&ms[0]), key}, nil
 	case <-p.s.broker.alive.Done():
-		return nil, fmt.Errorf("wait for a question: %w", context.Cause(p.s.broker.alive))
+		return nil, fmt.Errorf("wait for a transaction check: %w", context.Cause(p.s.broker.alive))
 	case <-ctx.Done():
-		return nil, fmt.Errorf("wait for a question: %w", ctx.Err())
+		return nil, fmt.Errorf("wait for a transaction check: %w", ctx.Err())
 	}
 }
 
 func (h *half) Message() brokers.Message { return h.m }
 
-// End tells the broker, and waits until an inspector would count the message.
+// End sends the decision. After a commit, End waits until an inspector would count the message.
 func (h *half) End(ctx context.Context, commit bool) (brokers.Receipt, error) {
 	start, decision := time.Now(), wire.Rollback
 	if commit {
@@ -139,7 +139,7 @@ func (h *half) End(ctx context.Context, commit bool) (brokers.Receipt, error) {
 	return brokers.Receipt{Took: took}, nil
 }
 
-// Close ends the connection. The broker asks others then.
+// Close disconnects. The broker then sends its checks to other producers.
 func (p *transactional) Close(context.Context) error {
 	p.s.broker.end(brokers.ErrClosed)
 	p.s.close()

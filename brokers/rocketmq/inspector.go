@@ -11,22 +11,21 @@ import (
 )
 
 const (
-	// scheduleTopic holds what the broker gives back later, of all groups; its
-	// queue 0 is that of delay level 1.
+	// scheduleTopic holds the delayed messages of all groups. Queue 0 is delay level 1.
 	scheduleTopic = "SCHEDULE_TOPIC_XXXX"
 	// toolsGroup is the group that every broker has for its tools.
 	toolsGroup = "TOOLS_CONSUMER"
 )
 
-// inspector asks the broker with requests of its own.
+// inspector reads metrics over the remoting protocol.
 type inspector struct {
 	at brokers.Address
 	s  *session
-	// returned counts by retry topic what consumers have given back so far.
+	// returned counts the nacked messages per retry topic.
 	returned map[string]*tally
 }
 
-// tally is how far a count has come in the schedule topic.
+// tally is a running count and the next offset to scan in the schedule topic.
 type tally struct{ next, count int64 }
 
 // OpenInspector connects to the name server and a broker.
@@ -38,9 +37,9 @@ func (Driver) OpenInspector(ctx context.Context, at brokers.Address) (brokers.In
 	return &inspector{at: at, s: s, returned: map[string]*tally{}}, nil
 }
 
-// State counts in an order in which a message that is moving may be counted
-// twice, but never missed: where it comes from before where it goes to. The
-// broker counts what it has indexed; Send and Nack return no earlier.
+// State reads each source topic before its target, so a moving message may be counted
+// twice but is never missed. The broker counts only indexed messages; Send and Nack wait
+// for indexing.
 func (i *inspector) State(ctx context.Context, d brokers.Destination) (brokers.State, error) {
 	start := time.Now()
 	if err := i.reopen(ctx); err != nil {
@@ -48,13 +47,13 @@ func (i *inspector) State(ctx context.Context, d brokers.Destination) (brokers.S
 	}
 	st, err := i.state(ctx, onWire(d))
 	if err != nil {
-		return brokers.State{}, fmt.Errorf("look at topic %s: %w", d.Topic, err)
+		return brokers.State{}, fmt.Errorf("inspect topic %s: %w", d.Topic, err)
 	}
 	st.Took = time.Since(start)
 	return st, nil
 }
 
-// reopen connects again after an end: servers close what is idle for two minutes.
+// reopen reconnects if necessary: the servers close connections that are idle for two minutes.
 func (i *inspector) reopen(ctx context.Context) error {
 	if i.s.names.alive.Err() == nil && i.s.broker.alive.Err() == nil {
 		return nil
@@ -69,7 +68,7 @@ func (i *inspector) reopen(ctx context.Context) error {
 }
 
 func (i *inspector) state(ctx context.Context, n names) (brokers.State, error) {
-	// A broker has a number for any name.
+	// Check the route, because the broker reports offsets even for unknown topics.
 	if _, err := i.s.route(ctx, n.topic); err != nil {
 		return brokers.State{}, err
 	}
@@ -102,10 +101,10 @@ func (i *inspector) state(ctx context.Context, n names) (brokers.State, error) {
 	}}, nil
 }
 
-// pending is what the group has given back and not taken again: all that it gave
-// back minus again, its offset in the retry topic, through which everything comes. When
-// the broker refuses to take a message back, the client sends it as a new one
-// with a longer delay; that one is counted from when it comes.
+// pending counts nacked messages that are not yet consumed: all nacks minus again, the
+// group's offset in the retry topic. If the broker refuses a nack, the official client
+// resends the message with a longer delay; that message counts only after reaching the
+// retry topic.
 func (i *inspector) pending(ctx context.Context, n names, again *int64) (int64, error) {
 	returned, err := i.count(ctx, n)
 	if err != nil {
@@ -122,9 +121,9 @@ func (i *inspector) pending(ctx context.Context, n names, again *int64) (int64, 
 	return returned, nil
 }
 
-// count counts the group's messages in the schedule topic, which keeps those
-// that it has passed on. It goes on where it ended last time, and begins where
-// the topic's first message would lie: nothing can have been given back earlier.
+// count counts the group's messages in the schedule topic, which also retains messages
+// already released. The first scan starts at the time of the topic's first message, since
+// no nack can be older. Later scans resume from there.
 func (i *inspector) count(ctx context.Context, n names) (int64, error) {
 	end, err := i.s.maxOffset(ctx, scheduleTopic)
 	if err != nil {
@@ -149,7 +148,7 @@ func (i *inspector) count(ctx context.Context, n names) (int64, error) {
 				t.count++
 			}
 		}
-		if next == t.next { // it is stored, but not yet indexed
+		if next == t.next { // stored but not yet indexed
 			if err := pause(ctx); err != nil {
 				return 0, err
 			}
@@ -159,7 +158,7 @@ func (i *inspector) count(ctx context.Context, n names) (int64, error) {
 	return t.count, nil
 }
 
-// scheduleStart is the offset in the schedule topic at the time of a topic's
+// scheduleStart returns the offset in the schedule topic at the time of a topic's
 // first message.
 func (s *session) scheduleStart(ctx context.Context, topic string) (int64, error) {
 	a, err := s.broker.ask(ctx, wire.EarliestTime, fields{"topic": topic, "queueId": "0"}, nil)
@@ -167,7 +166,7 @@ func (s *session) scheduleStart(ctx context.Context, topic string) (int64, error
 		return 0, err
 	}
 	since, err := strconv.ParseInt(a.Fields["timestamp"], 10, 64)
-	if err != nil || since < 0 { // no message yet: some may come before the next look
+	if err != nil || since < 0 { // no message yet; some may arrive before the next call
 		return s.maxOffset(ctx, scheduleTopic)
 	}
 	a, err = s.broker.ask(ctx, wire.SearchOffset, fields{"topic": scheduleTopic, "queueId": "0", "timestamp": strconv.FormatInt(since, 10)}, nil)
@@ -177,10 +176,11 @@ func (s *session) scheduleStart(ctx context.Context, topic string) (int64, error
 	return offset(a)
 }
 
-// pull reads a few messages with a tag, from an offset of a topic's first queue, and
-// where to go on. With wait the broker answers when there is one, or after some 15 s.
+// pull reads a batch of messages with a tag from a topic's first queue and returns the
+// next offset. With wait, the broker holds the request until a message arrives, for up to
+// about 15 s.
 func (s *session) pull(ctx context.Context, group, topic, tag string, at int64, wait bool) (next int64, messages []wire.Message, err error) {
-	ask, flags := s.broker.call, "4" // the request has the subscription in it, and no offset to commit
+	ask, flags := s.broker.call, "4" // the request carries a subscription but no offset to commit
 	if wait {
 		ask, flags = s.broker.wait, "6"
 	}
@@ -207,7 +207,7 @@ func (s *session) pull(ctx context.Context, group, topic, tag string, at int64, 
 	return next, messages, nil
 }
 
-// Close ends the connections.
+// Close closes the connections.
 func (i *inspector) Close() error {
 	i.s.close()
 	return nil

@@ -10,7 +10,7 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
-// The properties that carry what RocketMQ has no field for.
+// Properties for message fields that RocketMQ lacks.
 const (
 	propID          = "messageId"
 	propType        = primitive.PropertyTags
@@ -19,10 +19,10 @@ const (
 	propNoBody      = "emptyBody"
 )
 
-// toWire makes the client's message. RocketMQ separates properties by \x01 and
-// \x02 and keys by spaces, so their text is percent-encoded; a property without
-// text is left out, and comes back as "". A broker refuses a message without a
-// body, so an empty one goes out as one zero byte and a mark.
+// toWire converts m for the client library. Values are percent-encoded because RocketMQ
+// separates properties with \x01 and \x02, and keys with spaces. Empty properties are
+// omitted and read back as "". The broker refuses empty bodies, so an empty body is sent
+// as a zero byte with propNoBody.
 func toWire(topic string, m brokers.Message) *primitive.Message {
 	w := primitive.NewMessage(topic, m.Body)
 	if len(m.Body) == 0 {
@@ -38,8 +38,8 @@ func toWire(topic string, m brokers.Message) *primitive.Message {
 	return w
 }
 
-// fromWire undoes toWire. What is not encoded was not written by this driver
-// and is taken as it is.
+// fromWire reverses toWire. Values that fail to decode come from other producers and are
+// kept unchanged.
 func fromWire(w *wire.Message) brokers.Message {
 	text := func(name string) string {
 		if plain, err := url.PathUnescape(w.Properties[name]); err == nil {
@@ -47,8 +47,8 @@ func fromWire(w *wire.Message) brokers.Message {
 		}
 		return w.Properties[name]
 	}
-	// How the broker was to store it is told again by whoever sends it on: with these it
-	// would be delayed once more, and confirmed before it is safe.
+	// Drop the storage options. Otherwise a republished message would be delayed again and
+	// confirmed before being stored safely.
 	headers := maps.Clone(w.Properties)
 	delete(headers, primitive.PropertyDelayTimeLevel)
 	delete(headers, primitive.PropertyWaitStoreMsgOk)

@@ -10,7 +10,7 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
-// Move sets the group's offset of every queue, and forgets what it has given back.
+// Move sets the group's offset and skips the messages in the group's retry topic.
 func (Driver) Move(ctx context.Context, at brokers.Address, d brokers.Destination, since time.Time) error {
 	n := onWire(d)
 	s, err := open(ctx, at, n.topic)
@@ -20,7 +20,8 @@ func (Driver) Move(ctx context.Context, at brokers.Address, d brokers.Destinatio
 	defer s.close()
 	for _, topic := range n.read() {
 		to, err := s.maxOffset(ctx, topic)
-		if err == nil && topic == n.topic && !since.IsZero() && to > 0 {
+		seekByTime := topic == n.topic && !since.IsZero() && to > 0
+		if err == nil && seekByTime {
 			var a *wire.Frame
 			a, err = s.broker.ask(ctx, wire.SearchOffset, fields{"topic": topic, "queueId": "0", "timestamp": strconv.FormatInt(since.UnixMilli(), 10)}, nil)
 			if err == nil {

@@ -22,13 +22,13 @@ type official struct {
 }
 
 func (o *official) end() {
-	o.Process.Kill() //nolint:errcheck // it may have ended
-	o.Wait()         //nolint:errcheck // it was killed
+	o.Process.Kill() //nolint:errcheck // the process may have exited
+	o.Wait()         //nolint:errcheck // the process was killed
 }
 
-// TestOfficialClient has two members of a group subscribe to different tags: the official
-// client loses what one of them wants, as ours does. When the other has gone, it gets the
-// next message, and writes a trace that the tools read.
+// TestOfficialClient subscribes two members of a group to different tags. Like the
+// driver, the official client then loses a member's messages. After the other member
+// leaves, the client receives the next message and writes a trace that Ask can read.
 func TestOfficialClient(t *testing.T) {
 	at := brokertest.RealBroker(t, Driver{})
 	cache, err := os.UserCacheDir()
@@ -43,7 +43,7 @@ func TestOfficialClient(t *testing.T) {
 	if err := (Driver{}).Prepare(t.Context(), at, d); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { (Driver{}).Remove(context.Background(), at, d) }) //nolint:errcheck // the broker goes with the tests
+	t.Cleanup(func() { (Driver{}).Remove(context.Background(), at, d) }) //nolint:errcheck // test cleanup
 	classes := t.TempDir()
 	if said, err := exec.CommandContext(t.Context(), "javac", "-cp", jars[0]+"/*", "-d", classes, "testdata/Reader.java").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, said)
@@ -51,13 +51,13 @@ func TestOfficialClient(t *testing.T) {
 	read := func(instance, tag string) *official {
 		t.Helper()
 		n, dir := onWire(d), t.TempDir()
-		o := &official{exec.Command("java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Duser.home="+dir, "-cp", classes+":"+jars[0]+"/*", "Reader", //nolint:noctx // end does it
+		o := &official{exec.Command("java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Duser.home="+dir, "-cp", classes+":"+jars[0]+"/*", "Reader", //nolint:noctx // end kills the process
 			at.URL().Host, n.group, instance, n.topic, tag, n.trace), filepath.Join(dir, "out")}
 		out, err := os.Create(o.out)
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer out.Close() //nolint:errcheck // it has a copy
+		defer out.Close() //nolint:errcheck // the child has its own descriptor
 		o.Stdout, o.Stderr = out, out
 		if err := o.Start(); err != nil {
 			t.Fatal(err)
@@ -65,7 +65,7 @@ func TestOfficialClient(t *testing.T) {
 		t.Cleanup(o.end)
 		return o
 	}
-	// until waits for so many findings with a value.
+	// until waits for a number of findings with a value.
 	until := func(want int, word, value string) {
 		t.Helper()
 		eventually(t, word+" "+value, func() bool {
@@ -88,7 +88,7 @@ func TestOfficialClient(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer i.Close()                                                 //nolint:errcheck // it never fails
+	defer i.Close()                                                 //nolint:errcheck // never fails
 	eventually(t, "the group has passed the message", func() bool { // the client notices after a pull that waits for 20 s
 		s, err := i.State(t.Context(), d)
 		return err == nil && s.Left == 0
@@ -105,12 +105,12 @@ func TestOfficialClient(t *testing.T) {
 	}
 }
 
-// eventually waits for something that a client does in its own time.
+// eventually polls for an asynchronous client action.
 func eventually(t *testing.T, what string, holds func() bool) {
 	t.Helper()
 	for end := time.Now().Add(3 * time.Minute); !holds(); time.Sleep(50 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("%s: it does not come", what)
+			t.Fatalf("timed out waiting: %s", what)
 		}
 	}
 }

@@ -10,13 +10,13 @@ import (
 	"github.com/mqlab/mqlab/brokers/standin/remoting"
 )
 
-// A message that nobody waits for comes all the same, and nobody is told that it did.
+// A one-way message is delivered but not confirmed.
 func TestOneWay(t *testing.T) {
 	s, err := remoting.Open(t.Context(), standin.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer s.Close() //nolint:errcheck // it never fails
+	defer s.Close() //nolint:errcheck // never fails
 	d, at, dest := rocketmq.Driver{}, brokertest.Address(t, s.URL()), brokers.Destination{Topic: "one-way"}
 	if err := d.Prepare(t.Context(), at, dest); err != nil {
 		t.Fatal(err)
@@ -25,7 +25,7 @@ func TestOneWay(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer p.Close(t.Context()) //nolint:errcheck // it never fails
+	defer p.Close(t.Context()) //nolint:errcheck // never fails
 	if r, err := p.Send(t.Context(), brokers.Message{ID: "m1", Body: []byte("x")}); err != nil || !r.Unconfirmed {
 		t.Errorf("the send returned %+v, %v", r, err)
 	}
@@ -33,7 +33,7 @@ func TestOneWay(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer c.Close(t.Context()) //nolint:errcheck // it never fails
+	defer c.Close(t.Context()) //nolint:errcheck // never fails
 	if m, err := c.Receive(t.Context()); err != nil || m.Message().ID != "m1" {
 		t.Errorf("received %v, %v", m, err)
 	}

@@ -19,16 +19,16 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
-// sender publishes with the official client, one synchronous send after another.
+// sender publishes synchronously with the official client.
 type sender struct {
 	s      *session
 	n      names
 	client rmq.Producer
-	idle   chan struct{} // closed when the last SendSync is back
+	idle   chan struct{} // closed when the last SendSync has returned
 }
 
-// OpenProducer connects. It looks for the topic first: the client would let the
-// broker make a missing one.
+// OpenProducer checks that the topic exists and connects. The client library would let
+// the broker create a missing topic.
 func (Driver) OpenProducer(ctx context.Context, at brokers.Address, d brokers.Destination, o brokers.ProducerOptions) (brokers.Producer, error) {
 	s, err := open(ctx, at, onWire(d).topic)
 	if err != nil {
@@ -47,9 +47,9 @@ func (Driver) OpenProducer(ctx context.Context, at brokers.Address, d brokers.De
 		producer.WithCredentials(s.access.cred),
 		producer.WithRetry(0), // a second try could store the message twice
 		producer.WithSendMsgTimeout(answerTimeout),
-		producer.WithCompressMsgBodyOverHowmuch(math.MaxInt), // the body goes out as it is
+		producer.WithCompressMsgBodyOverHowmuch(math.MaxInt), // never compress
 	}
-	if s.access.tls { // the client does not look at the certificate; the session has, just before
+	if s.access.tls { // the library skips certificate verification, but open has just verified the server
 		options = append(options, producer.WithTls(true))
 	}
 	p.client, err = rmq.NewProducer(options...)
@@ -64,30 +64,30 @@ func (Driver) OpenProducer(ctx context.Context, at brokers.Address, d brokers.De
 	return p, nil
 }
 
-// result is what the client's SendSync returned.
+// result is the result of SendSync.
 type result struct {
 	r   *primitive.SendResult
 	err error
 }
 
-// Send publishes and waits for the broker's answer, and then until an inspector
-// would count the message. One that the broker has stored but did not flush or replicate
-// in time, as it is set up to, has a status that says so, and no error.
+// Send publishes, waits for the response and then waits until an inspector would count
+// the message. If the broker stored the message but missed its flush or replication
+// deadline, Send succeeds and the receipt has a sendStatus.
 func (p *sender) Send(ctx context.Context, m brokers.Message) (brokers.Receipt, error) {
 	start := time.Now()
 	if p.s.broker.alive.Err() != nil {
 		return brokers.Receipt{}, fmt.Errorf("send %s: %w", m.ID, brokers.ErrConnectionLost)
 	}
-	// The client waits for its answer even when the connection is gone, and looks
-	// for a route without regard to a context.
+	// The library keeps waiting after the connection is lost, and its route lookup ignores the context.
 	waiting, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(p.s.broker.alive, cancel)()
 	sent, idle := make(chan result, 1), make(chan struct{})
 	p.idle = idle
-	go func() { // ends with SendSync, which waiting or the client's 6 s bound
+	go func() { // bounded by waiting or by the library's 6 s timeout
 		r, err := p.client.SendSync(waiting, toWire(p.n.topic, m))
-		for busy(err) && time.Since(start) < answerTimeout && pause(waiting) == nil {
+		retryable := func() bool { return busy(err) && time.Since(start) < answerTimeout }
+		for retryable() && pause(waiting) == nil {
 			r, err = p.client.SendSync(waiting, toWire(p.n.topic, m))
 		}
 		sent <- result{r, err}
@@ -122,23 +122,23 @@ func (p *sender) Send(ctx context.Context, m brokers.Message) (brokers.Receipt, 
 	return receipt, nil
 }
 
-// status is what was not SEND_OK, in the words of RocketMQ's SendStatus.
+// status returns RocketMQ's name for a SendStatus other than SEND_OK.
 func status(s primitive.SendStatus) string {
 	names := map[primitive.SendStatus]string{primitive.SendFlushDiskTimeout: "FLUSH_DISK_TIMEOUT",
 		primitive.SendFlushSlaveTimeout: "FLUSH_SLAVE_TIMEOUT", primitive.SendSlaveNotAvailable: "SLAVE_NOT_AVAILABLE"}
 	return cmp.Or(names[s], strconv.Itoa(int(s)))
 }
 
-// Close ends the client, behind the caller's back where a send that was given up
-// still looks for its route.
+// Close shuts down the client. The shutdown continues in the background if an abandoned
+// send is still looking up its route.
 func (p *sender) Close(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, closeTimeout)
 	defer cancel()
 	ended := make(chan struct{})
-	go func() { // ends with the send, see there
+	go func() { // bounded like the goroutine in Send
 		defer close(ended)
 		<-p.idle
-		p.client.Shutdown() //nolint:errcheck // it never fails
+		p.client.Shutdown() //nolint:errcheck // never fails
 	}()
 	select {
 	case <-ended:
@@ -148,14 +148,14 @@ func (p *sender) Close(ctx context.Context) error {
 	return nil
 }
 
-// busy reports whether the broker has dropped a message before it looked at it; the
-// client has the code only as text.
+// busy reports whether the broker dropped the message unprocessed. The library exposes
+// the code only as text.
 func busy(err error) bool {
 	return err != nil && strings.HasPrefix(err.Error(), fmt.Sprintf("CODE: %d, ", wire.SystemBusy))
 }
 
-// failure is what went wrong with a send, in the contract's words. The client
-// has the broker's own words only as text.
+// failure maps a send error to the errors of package brokers. The library exposes broker
+// errors only as text.
 func (p *sender) failure(err error) error {
 	text := err.Error()
 	switch {

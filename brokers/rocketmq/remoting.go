@@ -16,12 +16,11 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
-// answerTimeout is the patience with a server that says nothing or is busy, where the
-// caller's context has more. On a machine with too much to do a broker has been
-// silent for over 2 s.
+// answerTimeout bounds the wait for a silent or busy server. On an overloaded machine a
+// broker has been silent for over 2 s.
 const answerTimeout = 10 * time.Second
 
-// refused is an answer as an error of the contract, nil for success.
+// refused converts a response to an error of package brokers, or nil on success.
 func refused(a *wire.Frame) error {
 	switch a.Code {
 	case wire.Success:
@@ -32,17 +31,15 @@ func refused(a *wire.Frame) error {
 	return fmt.Errorf("%w: %d %s", brokers.ErrRefused, a.Code, a.Remark)
 }
 
-// link is one connection that speaks the remoting protocol. Its reader ends
-// with the connection.
+// link is a remoting connection. The reader goroutine exits when the connection closes.
 type link struct {
-	nc    net.Conn
-	cred  primitive.Credentials
-	alive context.Context // ends with the connection, for whatever reason
-	end   context.CancelCauseFunc
-	news  chan struct{} // the broker has said that a group has changed
-	// questions are the broker's about half messages; one for which there is no room is
-	// asked again.
-	questions chan *wire.Frame
+	nc           net.Conn
+	cred         primitive.Credentials
+	alive        context.Context // cancelled when the connection closes
+	end          context.CancelCauseFunc
+	groupChanged chan struct{} // signals a change of group membership
+	// checks buffers transaction checks. The broker repeats checks that overflow the buffer.
+	checks chan *wire.Frame
 
 	mu      sync.Mutex
 	opaque  int32
@@ -59,13 +56,13 @@ func dial(ctx context.Context, addr string, a access) (*link, error) {
 		}
 		return nil, fmt.Errorf("connect to %s: %w: %w", addr, brokers.ErrConnectionLost, err)
 	}
-	l := &link{nc: nc, cred: a.cred, news: make(chan struct{}, 1), questions: make(chan *wire.Frame, 64), waiting: map[int32]chan *wire.Frame{}}
+	l := &link{nc: nc, cred: a.cred, groupChanged: make(chan struct{}, 1), checks: make(chan *wire.Frame, 64), waiting: map[int32]chan *wire.Frame{}}
 	l.alive, l.end = context.WithCancelCause(context.Background())
 	l.running.Go(l.read)
 	return l, nil
 }
 
-// read hands out the answers until the connection ends.
+// read dispatches responses until the connection closes.
 func (l *link) read() {
 	defer l.end(brokers.ErrConnectionLost)
 	defer l.cut()
@@ -76,29 +73,29 @@ func (l *link) read() {
 			return
 		}
 		if a.Flag&wire.Answer == 0 {
-			l.hear(a)
+			l.handleRequest(a)
 			continue
 		}
 		l.mu.Lock()
 		if ch := l.waiting[a.Opaque]; ch != nil {
 			delete(l.waiting, a.Opaque)
-			ch <- a // it has room
+			ch <- a // buffered
 		}
 		l.mu.Unlock()
 	}
 }
 
-// hear takes what the broker says on its own account; no other request is served.
-func (l *link) hear(q *wire.Frame) {
+// handleRequest handles two broker-initiated requests and ignores the rest.
+func (l *link) handleRequest(q *wire.Frame) {
 	switch q.Code {
 	case wire.ConsumersChanged:
 		select {
-		case l.news <- struct{}{}:
-		default: // nobody has looked since the last time
+		case l.groupChanged <- struct{}{}:
+		default: // a signal is already pending
 		}
 	case wire.CheckTransaction:
 		select {
-		case l.questions <- q:
+		case l.checks <- q:
 		default:
 		}
 	}
@@ -107,20 +104,20 @@ func (l *link) hear(q *wire.Frame) {
 // fields are a request's parameters.
 type fields = map[string]string
 
-// call asks and waits for the answer, whatever it is, at most answerTimeout. A
-// server that stays silent for that long counts as lost.
+// call sends a request and returns the response, successful or not. A server that is
+// silent for answerTimeout counts as lost.
 func (l *link) call(ctx context.Context, code int, ext fields, body []byte) (*wire.Frame, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, answerTimeout, fmt.Errorf("%w: no answer within %v", brokers.ErrConnectionLost, answerTimeout))
 	defer cancel()
 	return l.wait(ctx, code, ext, body)
 }
 
-// wait is call for an answer that may take as long as ctx does. A server that is busy
-// is asked again.
+// wait is like call but bounded only by ctx. Requests to a busy server are retried.
 func (l *link) wait(ctx context.Context, code int, ext fields, body []byte) (*wire.Frame, error) {
 	for {
 		a, err := l.exchange(ctx, code, ext, body)
-		if err != nil || a.Code != wire.SystemBusy || pause(ctx) != nil {
+		serverBusy := err == nil && a.Code == wire.SystemBusy
+		if !serverBusy || pause(ctx) != nil {
 			return a, err
 		}
 	}
@@ -128,7 +125,7 @@ func (l *link) wait(ctx context.Context, code int, ext fields, body []byte) (*wi
 
 func (l *link) exchange(ctx context.Context, code int, ext fields, body []byte) (*wire.Frame, error) {
 	if err := context.Cause(ctx); err != nil {
-		return nil, err // a quick server would answer all the same
+		return nil, err // otherwise a fast response could win the select below
 	}
 	ch, err := l.send(code, 0, ext, body)
 	if err == nil {
@@ -141,18 +138,18 @@ func (l *link) exchange(ctx context.Context, code int, ext fields, body []byte) 
 			err = context.Cause(ctx)
 		}
 		select {
-		case a := <-ch: // it was this process that was late
+		case a := <-ch: // the response has arrived; this process was slow
 			return a, nil
 		default:
 		}
 	}
 	if errors.Is(err, brokers.ErrConnectionLost) {
-		l.cut() // half a request may be on its way, or an answer that comes too late
+		l.cut() // a partial request or a late response may be in flight
 	}
 	return nil, fmt.Errorf("ask %s (request %d): %w", l.nc.RemoteAddr(), code, err)
 }
 
-// ask is call for a request whose only good answer is success.
+// ask is like call but turns an unsuccessful response into an error.
 func (l *link) ask(ctx context.Context, code int, ext fields, body []byte) (*wire.Frame, error) {
 	a, err := l.call(ctx, code, ext, body)
 	if err == nil {
@@ -189,8 +186,8 @@ func (l *link) send(code, flag int, ext fields, body []byte) (<-chan *wire.Frame
 	return ch, nil
 }
 
-// cut ends the connection.
-func (l *link) cut() { l.nc.Close() } //nolint:errcheck // it may be closed already
+// cut closes the socket without waiting for the reader.
+func (l *link) cut() { l.nc.Close() } //nolint:errcheck // may already be closed
 
 // close ends the connection and its reader.
 func (l *link) close() {

@@ -22,38 +22,35 @@ import (
 )
 
 const (
-	// watchEvery is the pause between two questions of a role's watch: a broker that
-	// is frozen is lost after it and answerTimeout.
+	// watchEvery is the interval of liveness checks. A frozen broker counts as lost after
+	// watchEvery plus answerTimeout.
 	watchEvery = 500 * time.Millisecond
-	// closeTimeout bounds the end of a consumer's client, and then its wait for the
-	// broker to notice.
+	// closeTimeout bounds the shutdown of a consumer or producer.
 	closeTimeout = 2 * time.Second
-	// askAgain is the pause before a question is asked again whose answer is
-	// about to change.
-	askAgain = time.Millisecond
+	// pollInterval is the delay between checks for an imminent change.
+	pollInterval = time.Millisecond
 )
 
-// session is the driver's own connections: to the name server of the address
-// and to the broker that it names.
+// session holds the driver's own connections to a name server and a broker.
 type session struct {
 	at      brokers.Address
 	access  access
 	names   *link
 	broker  *link
 	cluster string
-	addr    string // the broker's
+	addr    string // broker address
 
 	watching sync.WaitGroup
 }
 
-// access is how to get in, to the name server as to the broker.
+// access holds the security settings for both the name server and the broker.
 type access struct {
 	cred primitive.Credentials
 	tls  bool
 }
 
-// settings are the address's parts: rocketmq://access:secret@host:port[?tls=true], of
-// which the port is that of a name server, 9876 by default.
+// settings parses rocketmq://access:secret@host:port[?tls=true]. The port is the name
+// server's, 9876 by default.
 func settings(at brokers.Address) (hostPort string, a access, err error) {
 	u := at.URL()
 	set, err := at.Settings()
@@ -78,8 +75,8 @@ func settings(at brokers.Address) (hostPort string, a access, err error) {
 	return net.JoinHostPort(u.Hostname(), port), a, nil
 }
 
-// open connects to the name server and to a broker: the one that has the topic,
-// or, without a topic, the first one by name. A missing topic is ErrNotFound.
+// open connects to the name server and to the topic's broker, or to the first broker by
+// name if topic is empty. A missing topic is ErrNotFound.
 func open(ctx context.Context, at brokers.Address, topic string) (*session, error) {
 	hostPort, a, err := settings(at)
 	if err != nil {
@@ -116,7 +113,7 @@ type brokerData struct {
 	Addrs   map[string]string `json:"brokerAddrs"`
 }
 
-// route is where a topic is.
+// route lists a topic's queues and brokers.
 type route struct {
 	Queues []struct {
 		Broker string `json:"brokerName"`
@@ -136,7 +133,7 @@ func (r route) broker() (brokerData, error) {
 	return brokerData{}, fmt.Errorf("%w: the name server lists no master broker", brokers.ErrConnectionLost)
 }
 
-// route asks the name server where a topic is; a missing one is ErrNotFound.
+// route looks up a topic on the name server. A missing topic is ErrNotFound.
 func (s *session) route(ctx context.Context, topic string) (route, error) {
 	a, err := s.names.ask(ctx, wire.Route, fields{"topic": topic, "acceptStandardJsonOnly": "true"}, nil)
 	var r route
@@ -146,8 +143,7 @@ func (s *session) route(ctx context.Context, topic string) (route, error) {
 	return r, err
 }
 
-// anyBroker is the first master by name. A broker that has just started is not
-// listed until it has registered, which can take 10 s.
+// anyBroker returns the first master by name. A newly started broker can take 10 s to register.
 func (s *session) anyBroker(ctx context.Context) (brokerData, error) {
 	a, err := s.names.ask(ctx, wire.ClusterInfo, nil, nil)
 	if err != nil {
@@ -166,10 +162,10 @@ func (s *session) anyBroker(ctx context.Context) (brokerData, error) {
 	return r.broker()
 }
 
-// bareKey is a number as an object's key, which fastjson leaves without quotes.
+// bareKey matches a numeric object key, which fastjson leaves unquoted.
 var bareKey = regexp.MustCompile(`([{,])(\d+):`)
 
-// decode reads what a server calls JSON.
+// decode parses the servers' non-standard JSON.
 func decode(body []byte, v any) error {
 	if err := json.Unmarshal(bareKey.ReplaceAll(body, []byte(`$1"$2":`)), v); err != nil {
 		return fmt.Errorf("read the answer: %w", err)
@@ -177,10 +173,9 @@ func decode(body []byte, v any) error {
 	return nil
 }
 
-// watch asks the broker something, now and then and when it says that a group has
-// changed, until the connection ends; a broker that is silent ends it. The official
-// client tries for ever and tells nobody, so that only a connection of the driver's
-// own can say that the broker is gone.
+// watch calls ask periodically and on every group change, until the connection closes. A
+// request that times out closes the connection. The official client retries silently
+// forever, so only this connection can detect a lost broker.
 func (s *session) watch(ask func(context.Context) error) {
 	s.watching.Go(func() {
 		tick := time.NewTicker(watchEvery)
@@ -189,19 +184,18 @@ func (s *session) watch(ask func(context.Context) error) {
 			select {
 			case <-s.broker.alive.Done():
 				return
-			case <-s.broker.news:
+			case <-s.broker.groupChanged:
 			case <-tick.C:
 			}
-			ask(s.broker.alive) //nolint:errcheck // the one error that counts has ended the connection
+			ask(s.broker.alive) //nolint:errcheck // the only relevant error closes the connection
 		}
 	})
 }
 
-// nameServer is the name server's address with the host as a number, as the
-// client wants it.
+// nameServer returns the name server's IP address and port; the library does not accept host names.
 func (s *session) nameServer() string { return s.names.nc.RemoteAddr().String() }
 
-// runtimeInfo is what the broker says about itself, by name.
+// runtimeInfo returns the broker's runtime statistics by name.
 func (s *session) runtimeInfo(ctx context.Context) (map[string]string, error) {
 	a, err := s.broker.ask(ctx, wire.RuntimeInfo, nil, nil)
 	if err != nil {
@@ -213,23 +207,24 @@ func (s *session) runtimeInfo(ctx context.Context) (map[string]string, error) {
 	return info.Table, decode(a.Body, &info)
 }
 
-// awaitCounted waits until the message at an offset counts in maxOffset: the
-// broker confirms it before, by about a millisecond (ReputMessageService of its
-// store). It is confirmed in any case, so that a wait in vain is no error.
+// awaitCounted waits until maxOffset includes the message at offset. The broker indexes a
+// message about a millisecond after confirming (ReputMessageService). The message is
+// already confirmed, so a failed wait is not an error.
 func (s *session) awaitCounted(ctx context.Context, topic string, offset int64) {
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
 	for {
-		if end, err := s.maxOffset(ctx, topic); err != nil || end > offset || pause(ctx) != nil {
+		end, err := s.maxOffset(ctx, topic)
+		indexing := err == nil && end <= offset
+		if !indexing || pause(ctx) != nil {
 			return
 		}
 	}
 }
 
-// awaitIndexed waits until all that the broker has stored so far counts. It is for
-// a message whose offset is not known: the question makes the broker look at all
-// slots of its timer, which takes a small one 80 ms. A wait in vain is no error here
-// either.
+// awaitIndexed waits until the broker has indexed all messages stored so far. Prefer
+// awaitCounted if the offset is known: this request scans every timer slot, which takes a
+// small broker 80 ms. A failed wait is not an error.
 func (s *session) awaitIndexed(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
@@ -240,14 +235,14 @@ func (s *session) awaitIndexed(ctx context.Context) {
 		if stored < 0 {
 			stored = end
 		}
-		if errors.Join(err, err2, err3) != nil || end-behind >= stored || pause(ctx) != nil {
+		indexing := errors.Join(err, err2, err3) == nil && end-behind < stored
+		if !indexing || pause(ctx) != nil {
 			return
 		}
 	}
 }
 
-// maxOffset is where the next message of a topic's only queue will lie, as far
-// as the broker has indexed.
+// maxOffset returns the offset after the last indexed message of a topic's only queue.
 func (s *session) maxOffset(ctx context.Context, topic string) (int64, error) {
 	a, err := s.broker.ask(ctx, wire.MaxOffset, fields{"topic": topic, "queueId": "0"}, nil)
 	if err != nil {
@@ -256,7 +251,7 @@ func (s *session) maxOffset(ctx context.Context, topic string) (int64, error) {
 	return offset(a)
 }
 
-// committed is the group's offset in a topic's only queue, nil for none yet.
+// committed returns the group's offset in a topic's only queue, or nil before the first commit.
 func (s *session) committed(ctx context.Context, group, topic string) (*int64, error) {
 	a, err := s.broker.call(ctx, wire.QueryOffset, fields{"consumerGroup": group, "topic": topic, "queueId": "0", "setZeroIfNotFound": "false"}, nil)
 	switch {
@@ -285,8 +280,8 @@ func offset(a *wire.Frame) (int64, error) {
 	return n, nil
 }
 
-// consumers are the client ids of a group's members. The broker answers with a
-// system error when it has none.
+// consumers returns the client IDs of a group's members. The broker reports an empty
+// group as a system error.
 func (s *session) consumers(ctx context.Context, group string) ([]string, error) {
 	a, err := s.broker.call(ctx, wire.ConsumerList, fields{"consumerGroup": group}, nil)
 	if err != nil || a.Code == wire.SystemError {
@@ -301,25 +296,24 @@ func (s *session) consumers(ctx context.Context, group string) ([]string, error)
 	return list.IDs, decode(a.Body, &list)
 }
 
-// instance is a client's name on the broker when nobody has given it one: no two
-// are equal, or they would share one client. Names sort by age, and the client
-// shares out queues in the order of the names: who comes later takes nothing
-// away from who is there.
+// instance generates an instance name. Names must be unique, because the library shares a
+// client between equal names. Names sort by age and queues are assigned in name order, so
+// a new member never takes a queue from an older member.
 func instance(clientName string) string {
 	return fmt.Sprintf("%019d-%s-%s", time.Now().UnixNano(), rand.Text()[:6], strings.ReplaceAll(clientName, " ", "-"))
 }
 
-// pause waits for askAgain, or reports that ctx has ended.
+// pause sleeps for pollInterval or returns the context's error.
 func pause(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
-	case <-time.After(askAgain):
+	case <-time.After(pollInterval):
 		return nil
 	}
 }
 
-// close ends both connections, and the watch with them. It may be called again.
+// close closes both connections and stops the watch. close is idempotent.
 func (s *session) close() {
 	s.names.close()
 	s.broker.close()

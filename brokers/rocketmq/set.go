@@ -9,7 +9,7 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
-// Set changes the broker's settings, and the file that it reads them from.
+// Set updates the broker's settings and its configuration file.
 func (Driver) Set(ctx context.Context, at brokers.Address, settings []string) error {
 	s, err := open(ctx, at, "")
 	if err != nil {

@@ -33,12 +33,12 @@ func (Driver) Ask(ctx context.Context, at brokers.Address, d brokers.Destination
 	}
 	readers, err := s.readers(ctx, d)
 	if err != nil {
-		return nil, fmt.Errorf("ask who reads as group %s: %w", d.Readers(), err)
+		return nil, fmt.Errorf("list the members of group %s: %w", d.Readers(), err)
 	}
 	return append(found, readers...), nil
 }
 
-// about finds the messages with a key, in the destination and beside it, and their ways.
+// about finds the messages with a key in all Parts of d, and their traces.
 func (s *session) about(ctx context.Context, d brokers.Destination, key string) ([]brokers.Finding, error) {
 	var found []brokers.Finding
 	for _, p := range d.Parts() {
@@ -66,7 +66,7 @@ func (s *session) about(ctx context.Context, d brokers.Destination, key string) 
 	return found, err
 }
 
-// byKey are a topic's messages with a key, the oldest first.
+// byKey returns a topic's messages with a key, oldest first.
 func (s *session) byKey(ctx context.Context, topic, key string) ([]wire.Message, error) {
 	a, err := s.broker.call(ctx, wire.QueryMessage, fields{"topic": topic, "key": key, "maxNum": "64", "beginTimestamp": "0", "endTimestamp": strconv.FormatInt(math.MaxInt64, 10)}, nil)
 	if err != nil || a.Code == wire.QueryNotFound {
@@ -86,8 +86,8 @@ func (s *session) byKey(ctx context.Context, topic, key string) ([]wire.Message,
 	return messages, nil
 }
 
-// readers are the group's members, and what the broker takes them to read: it keeps one
-// subscription for all of them, that of the latest.
+// readers returns the group's members and subscription. The broker keeps only the latest
+// member's subscription for the whole group.
 func (s *session) readers(ctx context.Context, d brokers.Destination) ([]brokers.Finding, error) {
 	n := onWire(d)
 	a, err := s.broker.call(ctx, wire.Connections, fields{"consumerGroup": n.group}, nil)

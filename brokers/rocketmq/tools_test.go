@@ -10,9 +10,9 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// The tools find both copies of a message and their ways, under plain names, and one
-// subscription for two members that differ. The member with the queue passes over what it
-// does not want.
+// Ask finds both copies of a message and their traces, with plain names, and a single
+// subscription for two members with different tags. The queue's owner skips messages with
+// other tags.
 func TestTools(t *testing.T) {
 	at, d := fixture(t)
 	d.Suffix, d.Settings = "run1", brokers.Settings{"trace": "true"}
@@ -25,7 +25,7 @@ func TestTools(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer c.Close(t.Context()) //nolint:errcheck // it never fails
+		defer c.Close(t.Context()) //nolint:errcheck // never fails
 		if instance == "1" {
 			if err := receive(t, c).Ack(t.Context()); err != nil {
 				t.Fatal(err)

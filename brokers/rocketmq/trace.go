@@ -11,7 +11,7 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
-// The steps of a message's way, as org.apache.rocketmq.client.trace.TraceType has them.
+// Trace steps, from org.apache.rocketmq.client.trace.TraceType.
 const (
 	stored  = "Pub"
 	taken   = "SubBefore"
@@ -20,20 +20,20 @@ const (
 
 const region = "DefaultRegion"
 
-// trace writes down a step of a message's way, in the form of the official clients
-// (org.apache.rocketmq.client.trace.TraceDataEncoder). They send it later and forget what
-// they have not sent when they die; this one waits until the broker has it. Like them it
-// goes on when that fails.
+// trace records a step in the official format
+// (org.apache.rocketmq.client.trace.TraceDataEncoder). The official clients buffer traces
+// and lose them in a crash, whereas trace waits for the broker. Like those clients, trace
+// ignores failures.
 func (s *session) trace(ctx context.Context, n names, id, key string, step ...string) {
 	if n.trace == "" {
 		return
 	}
 	w := primitive.NewMessage(n.trace, []byte(strings.Join(step, "\x01")+"\x02"))
 	w.WithKeys([]string{id, key})
-	s.broker.ask(ctx, wire.SendMessage, sending(n.group, w, 0), w.Body) //nolint:errcheck // see above
+	s.broker.ask(ctx, wire.SendMessage, sendFields(n.group, w, 0), w.Body) //nolint:errcheck // see above
 }
 
-// trace writes down that the consumer has taken the message, or how that went.
+// trace records the receipt of the message or the outcome of its handling.
 func (d *delivery) trace(ctx context.Context, step, success string) {
 	id, key, now := d.m.Properties[primitive.PropertyUniqueClientMessageIdKeyIndex], d.m.Properties[primitive.PropertyKeys], strconv.FormatInt(time.Now().UnixMilli(), 10)
 	request := d.topic + strconv.FormatInt(d.m.Offset, 10)
@@ -44,10 +44,10 @@ func (d *delivery) trace(ctx context.Context, step, success string) {
 	d.c.s.trace(ctx, d.c.n, id, key, handled, request, id, "0", success, key, "0", now, d.c.n.group)
 }
 
-// step is what a trace says: which step it was, of which group, and whether it went well.
+// step is a parsed trace record.
 type step struct{ kind, group, success string }
 
-// steps reads the body of a trace message; what has another form is left out.
+// steps parses the body of a trace message and skips unknown records.
 func steps(body []byte) []step {
 	var found []step
 	for text := range strings.SplitSeq(string(body), "\x02") {

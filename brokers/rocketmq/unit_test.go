@@ -24,7 +24,7 @@ func TestCheck(t *testing.T) {
 		{Topic: "t", DLQ: &brokers.Place{Topic: "a b"}}, {Topic: "t", DLQ: &brokers.Place{Topic: "mine", Settings: brokers.Settings{"by": "broker"}}},
 	} {
 		if err := (Driver{}).Check(d); err == nil {
-			t.Errorf("%+v passes", d)
+			t.Errorf("%+v was accepted", d)
 		}
 	}
 	if err := (Driver{}).Check(brokers.Destination{Topic: "orders-1_a|b", Group: "readers"}); err != nil {
@@ -40,11 +40,11 @@ func TestVersion(t *testing.T) {
 	}
 }
 
-// Both parts of the credentials or none, no other setting, and never the secret.
+// Partial credentials and unknown settings are errors, which never reveal the secret.
 func TestSettings(t *testing.T) {
 	for _, text := range []string{"rocketmq://h:1?admin=x", "rocketmq://key@h:1", "rocketmq://h:1/namespace"} {
 		if _, _, err := settings(brokertest.Address(t, text)); err == nil {
-			t.Errorf("%s passes", text)
+			t.Errorf("%s was accepted", text)
 		}
 	}
 	hostPort, a, err := settings(brokertest.Address(t, "rocketmq://key:s3cr%2Ft@h?tls=true"))
@@ -53,7 +53,7 @@ func TestSettings(t *testing.T) {
 	}
 }
 
-// A busy server has not looked at a request, which is worth another one.
+// A request that a busy server dropped is retried.
 func TestBusyServer(t *testing.T) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -80,7 +80,7 @@ func TestBusyServer(t *testing.T) {
 	}
 }
 
-// What RocketMQ separates properties with must not separate a text.
+// Values that contain RocketMQ's separators survive a round trip.
 func TestMessageComesBack(t *testing.T) {
 	for _, m := range []brokers.Message{
 		{ID: "a\x01b\x02c", Key: "two keys \x00", Type: "100%25", CorrelationID: "\xff\xfe", TraceID: "", Body: []byte{}},
@@ -89,21 +89,21 @@ func TestMessageComesBack(t *testing.T) {
 		w := toWire("t", m)
 		received := &wire.Message{Body: w.Body, Properties: wire.ParseProperties(w.MarshallProperties())}
 		got := fromWire(received)
-		got.Headers = nil // they are the properties as they were sent
+		got.Headers = nil // Headers holds the encoded properties
 		if diff := cmp.Diff(m, got); diff != "" {
 			t.Errorf("sent (-) and received (+):\n%s", diff)
 		}
 	}
 }
 
-// fixture is a stand-in with a prepared destination.
+// fixture starts a simulated broker with a prepared destination.
 func fixture(t *testing.T) (brokers.Address, brokers.Destination) {
 	t.Helper()
 	s, err := remoting.Open(context.WithoutCancel(t.Context()), standin.Options{}) // the consumers end after the test
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { s.Close() }) //nolint:errcheck // it never fails
+	t.Cleanup(func() { s.Close() }) //nolint:errcheck // never fails
 	at := brokertest.Address(t, s.URL())
 	d := brokers.Destination{Topic: "orders", Group: "readers"}
 	if err := (Driver{}).Prepare(t.Context(), at, d); err != nil {
@@ -134,7 +134,7 @@ func publish(t *testing.T, at brokers.Address, d brokers.Destination, messages .
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer p.Close(t.Context()) //nolint:errcheck // it never fails
+	defer p.Close(t.Context()) //nolint:errcheck // never fails
 	for _, m := range messages {
 		if _, err := p.Send(t.Context(), m); err != nil {
 			t.Fatal(err)
@@ -142,7 +142,7 @@ func publish(t *testing.T, at brokers.Address, d brokers.Destination, messages .
 	}
 }
 
-// The stand-in is ready in the only sense that counts.
+// The simulated broker passes the readiness check.
 func TestTry(t *testing.T) {
 	at, _ := fixture(t)
 	if version, err := brokers.Try(t.Context(), Driver{}, at); err != nil || version != "5.4.0" {
@@ -150,7 +150,7 @@ func TestTry(t *testing.T) {
 	}
 }
 
-// A topic that is there with other queues is not taken for the wanted one.
+// Prepare refuses an existing topic with a different queue count.
 func TestPrepareOtherQueues(t *testing.T) {
 	at, d := fixture(t)
 	s, err := open(t.Context(), at, "")
@@ -166,8 +166,8 @@ func TestPrepareOtherQueues(t *testing.T) {
 	}
 }
 
-// A queue goes to another consumer while its message is in hand: the late ack is
-// refused, and the message is the other's.
+// After a queue is reassigned, the previous owner's ack is refused and the new owner gets
+// the message.
 func TestAckAfterTheQueueMoved(t *testing.T) {
 	at, d := fixture(t)
 	send(t, at, d)
@@ -181,7 +181,7 @@ func TestAckAfterTheQueueMoved(t *testing.T) {
 	}
 }
 
-// A consumer whose group is deleted says so, and does not make it again.
+// A consumer reports a deleted group and does not recreate it.
 func TestDeletedGroup(t *testing.T) {
 	at, d := fixture(t)
 	c := consume(t, at, d, "")
@@ -192,19 +192,18 @@ func TestDeletedGroup(t *testing.T) {
 		t.Errorf("receive: %v", err)
 	}
 	if _, err := (Driver{}).OpenConsumer(t.Context(), at, d, brokers.ConsumerOptions{}); !errors.Is(err, brokers.ErrNotFound) {
-		t.Errorf("the topic was made again: %v", err)
+		t.Errorf("the topic was recreated: %v", err)
 	}
 }
 
-// Each pull that follows a message carries the offset from before it: sent after
-// the ack, it would take the ack back.
+// A pull must not commit an offset: a stale offset sent after an ack would undo the ack.
 func TestAckIsNotUndone(t *testing.T) {
 	at, d := fixture(t)
 	i, err := (Driver{}).OpenInspector(t.Context(), at)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer i.Close() //nolint:errcheck // it never fails
+	defer i.Close() //nolint:errcheck // never fails
 	c := consume(t, at, d, "")
 	for n := range 150 {
 		send(t, at, d)
@@ -221,7 +220,7 @@ func TestAckIsNotUndone(t *testing.T) {
 	}
 }
 
-// An ack with an ended context does nothing, and can be made up for.
+// An ack with a cancelled context has no effect and can be retried.
 func TestAckRespectsContext(t *testing.T) {
 	at, d := fixture(t)
 	send(t, at, d)
@@ -229,15 +228,14 @@ func TestAckRespectsContext(t *testing.T) {
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
 	if err := m.Ack(ended); !errors.Is(err, context.Canceled) {
-		t.Errorf("with an ended context: %v", err)
+		t.Errorf("with a cancelled context: %v", err)
 	}
 	if err := m.Ack(t.Context()); err != nil {
 		t.Error(err)
 	}
 }
 
-// The marks and the receipt say where a message lies, and the group by its plain
-// name.
+// Marks and receipts include the message's position and the group's plain name.
 func TestFields(t *testing.T) {
 	at, d := fixture(t)
 	d.Suffix = "run1"
@@ -248,7 +246,7 @@ func TestFields(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer p.Close(t.Context()) //nolint:errcheck // it never fails
+	defer p.Close(t.Context()) //nolint:errcheck // never fails
 	r, err := p.Send(t.Context(), brokers.Message{ID: "m1", Body: []byte("x")})
 	if err != nil {
 		t.Fatal(err)
