@@ -12,37 +12,39 @@ import (
 	"strings"
 )
 
-// Address is a broker's URL with everything needed to use it, a password
-// included. It prints itself without the password. The second pointer is part
-// of that: fmt does not ask a struct's private fields to print themselves, and
-// follows one pointer by itself where a verb does not fit.
+// Address is a broker URL, including any password. An Address prints without the
+// password. The double pointer protects the password too: fmt does not call String on
+// unexported fields, and dereferences a single pointer when a verb does not match.
 type Address struct{ u **url.URL }
 
-// ParseAddress reads a broker URL such as
-// amqp://user:password@host:5672/vhost?management=http://host:15672.
-// Its errors never contain the text, which may hold a password.
+// ParseAddress parses a broker URL such as
+// amqp://user:password@host:5672/vhost?management=http://host:15672. Errors never quote
+// the input, which may contain a password.
 func ParseAddress(s string) (Address, error) {
 	s = strings.TrimSpace(s)
 	u, err := url.Parse(s)
+	badPort := err != nil && strings.Contains(err.Error(), "invalid port") && !unescapedPassword.MatchString(s)
+	malformed := err != nil || u.Scheme == "" || u.Host == ""
 	switch {
-	case err != nil && strings.Contains(err.Error(), "invalid port") && !early.MatchString(s):
+	case badPort:
 		return Address{}, errors.New("parse broker URL: the port is not a number")
-	case err != nil && strings.Contains(s, "@"), early.MatchString(s), err == nil && u.Fragment != "":
-		return Address{}, errors.New("parse broker URL: a password has to be percent-encoded: %25 for %, %2F for /, %3F for ?, %23 for #, %40 for @")
-	case err != nil || u.Scheme == "" || u.Host == "":
+	case err != nil && strings.Contains(s, "@"), unescapedPassword.MatchString(s), err == nil && u.Fragment != "":
+		return Address{}, errors.New("parse broker URL: a password must be percent-encoded: %25 for %, %2F for /, %3F for ?, %23 for #, %40 for @")
+	case malformed:
 		return Address{}, errors.New("parse broker URL: want scheme://host:port, as in amqp://guest:guest@127.0.0.1:5672")
 	}
 	return Address{&u}, nil
 }
 
-// early finds an unescaped /, ? or # in a password: it ends the host too early, and
-// the rest of the password would be printed as a port, a path or a fragment.
-var early = regexp.MustCompile(`^[^:]*://[^/?#]*([/#][^?]*|[^?]*\?[^=]*)@`)
+// unescapedPassword matches an unescaped /, ? or # in a password. These characters end
+// the host early, so the rest of the password would be printed as a port, path or
+// fragment.
+var unescapedPassword = regexp.MustCompile(`^[^:]*://[^/?#]*([/#][^?]*|[^?]*\?[^=]*)@`)
 
 // IsZero reports whether there is no address.
 func (a Address) IsZero() bool { return a.u == nil }
 
-// Scheme is the URL's scheme, such as amqp.
+// Scheme returns the URL scheme, such as amqp.
 func (a Address) Scheme() string {
 	if a.u == nil {
 		return ""
@@ -50,8 +52,7 @@ func (a Address) Scheme() string {
 	return (*a.u).Scheme
 }
 
-// URL returns a copy of the whole URL, the password included; that of no
-// address is empty.
+// URL returns a copy of the URL, including the password. The zero Address yields an empty URL.
 func (a Address) URL() *url.URL {
 	if a.u == nil {
 		return &url.URL{}
@@ -60,23 +61,23 @@ func (a Address) URL() *url.URL {
 	return &c
 }
 
-// Settings are the values of the URL's query by name. A name that is not known is an
-// error; every product knows tls, which is true or left out.
+// Settings returns the URL's query parameters. Names not listed in known are an error,
+// except tls, which every product accepts and which must be true or absent.
 func (a Address) Settings(known ...string) (url.Values, error) {
 	known = append(known, "tls")
 	settings := a.URL().Query()
 	for name := range settings {
 		if !slices.Contains(known, name) {
-			return nil, fmt.Errorf("read the broker URL: there is no setting %q, only %s", name, strings.Join(known, ", "))
+			return nil, fmt.Errorf("read the broker URL: unknown setting %q; valid settings: %s", name, strings.Join(known, ", "))
 		}
 	}
 	if settings.Has("tls") && settings.Get("tls") != "true" {
-		return nil, errors.New("read the broker URL: tls is true or left out")
+		return nil, errors.New("read the broker URL: tls must be true or omitted")
 	}
 	return settings, nil
 }
 
-// Dial connects to a server of a broker, with TLS if it is to be secure.
+// Dial connects to a broker server, over TLS if secure is set.
 func Dial(ctx context.Context, hostPort string, secure bool) (net.Conn, error) {
 	if secure {
 		return new(tls.Dialer).DialContext(ctx, "tcp", hostPort)
@@ -84,8 +85,8 @@ func Dial(ctx context.Context, hostPort string, secure bool) (net.Conn, error) {
 	return new(net.Dialer).DialContext(ctx, "tcp", hostPort)
 }
 
-// Secret is the address as text, the password included. It is for a child's
-// environment only: never print it, never store it.
+// Secret returns the URL with the password. Use the result only in a child's environment;
+// never print or store it.
 func (a Address) Secret() string {
 	if a.u == nil {
 		return ""
@@ -93,8 +94,8 @@ func (a Address) Secret() string {
 	return (*a.u).String()
 }
 
-// String is the address without its password and without its query, whose
-// values may hold another one.
+// String returns the URL without the password and without the query, which may contain a
+// second password.
 func (a Address) String() string {
 	if a.u == nil {
 		return "(no address)"

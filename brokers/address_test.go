@@ -14,10 +14,10 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// password has to be encoded in a URL, and so could leak in two forms.
+// password needs URL encoding, so it could leak in two forms.
 const password = "s3cr3t/p@ss?#"
 
-// forms are the ways in which the password could be written.
+// forms lists the encodings of the password.
 func forms() []string {
 	return []string{password, url.QueryEscape(password), url.PathEscape(password),
 		strings.TrimPrefix(url.UserPassword("", password).String(), ":"), fmt.Sprintf("%x", password), "s3cr3t"}
@@ -39,7 +39,7 @@ func secretAddress(t testing.TB) brokers.Address {
 	return address(t, u.String())
 }
 
-// TestAddressHidesItsPassword, whatever is done to print it.
+// No way of printing an Address reveals the password.
 func TestAddressHidesItsPassword(t *testing.T) {
 	a := secretAddress(t)
 	type holder struct {
@@ -109,7 +109,7 @@ func TestParseAddress(t *testing.T) {
 	}
 }
 
-// TestParseAddressErrors do not repeat what was given, and say what is wrong with it.
+// Parse errors explain the problem without quoting the input.
 func TestParseAddressErrors(t *testing.T) {
 	tests := map[string][]string{
 		"scheme://host:port": {"", "s3cr3t", "s3cr3t:5672", "//guest:s3cr3t@host", "amqp:", "amqp:guest:s3cr3t@host", "amqp:///s3cr3t", ":s3cr3t"},
@@ -125,7 +125,7 @@ func TestParseAddressErrors(t *testing.T) {
 		for _, s := range texts {
 			a, err := brokers.ParseAddress(s)
 			if err == nil {
-				t.Errorf("%q is an address: %s", s, a)
+				t.Errorf("%q parsed as %s, want an error", s, a)
 				continue
 			}
 			hides(t, "the error of "+s[:min(len(s), 6)], err.Error())
@@ -133,7 +133,7 @@ func TestParseAddressErrors(t *testing.T) {
 				t.Errorf("%q: %v, want %s", s, err, want)
 			}
 			if !a.IsZero() {
-				t.Errorf("an error and the address %s", a)
+				t.Errorf("got address %s along with an error", a)
 			}
 		}
 	}
@@ -166,12 +166,12 @@ func TestAddressInEvidence(t *testing.T) {
 			t.Errorf("%s became %s", a, back)
 		}
 		if !back.IsZero() && back.Secret() != a.String() {
-			t.Errorf("what came back knows more than %s", a)
+			t.Errorf("the decoded address contains more than %s", a)
 		}
 	}
 	var a brokers.Address
 	if err := json.Unmarshal([]byte(`"s3cr3t"`), &a); err == nil {
-		t.Error("it is an address")
+		t.Error("an invalid address was accepted")
 	} else {
 		hides(t, "the error", err.Error())
 	}
@@ -196,8 +196,8 @@ func TestZeroAddress(t *testing.T) {
 	}
 }
 
-// FuzzParseAddress: PW stands for a password. What an address shows does not
-// depend on its password or its query, and an error does not show them at all.
+// PW is a placeholder for a password. The printed address must not depend on the password
+// or the query, and errors must reveal neither.
 func FuzzParseAddress(f *testing.F) {
 	for _, s := range []string{
 		"amqp://guest:PW@127.0.0.1:5672/%2f?management=http://a:PW@h:1", "amqp://guest:PW@[::1]", "kafka://h:9092",
@@ -224,7 +224,7 @@ func FuzzParseAddress(f *testing.F) {
 		}
 		b, err := brokers.ParseAddress(u.String())
 		if err != nil {
-			return // net/url does not read everything that it writes
+			return // net/url cannot parse all of its own output
 		}
 		if fmt.Sprintf("%v %+v %#v", a, a, a) != fmt.Sprintf("%v %+v %#v", b, b, b) {
 			t.Errorf("%q shows more than %q", a, b)

@@ -1,8 +1,8 @@
-// Package brokers is the contract between mqlab and a message broker: what a
-// driver must do so that the roles, the runner and the inspector exist once.
+// Package brokers defines the contract between mqlab and a message broker, so that the
+// roles, the runner and the inspector need no product-specific code.
 //
-// A driver lives in a folder below this one and is named in one line of the
-// registry in cmd/mqlab. Package brokertest holds every driver to this contract.
+// Each driver is a subpackage and is registered in cmd/mqlab. Package brokertest checks
+// every driver against the contract.
 package brokers
 
 import (
@@ -17,29 +17,27 @@ import (
 
 // Errors that a driver wraps so that a role can choose its exit code.
 var (
-	// ErrConnectionLost says that the connection to the broker is gone.
+	// ErrConnectionLost means that the connection to the broker was lost.
 	ErrConnectionLost = errors.New("broker connection lost")
-	// ErrRefused says that the broker answered and said no.
+	// ErrRefused means that the broker rejected the request.
 	ErrRefused = errors.New("the broker refused")
-	// ErrNotFound says that a destination does not exist; it is also ErrRefused.
+	// ErrNotFound means that a destination does not exist. Drivers wrap ErrRefused too.
 	ErrNotFound = errors.New("no such destination")
-	// ErrAckRefused says that an acknowledgement certainly does not count: it
-	// came too late, or for a delivery that is not this consumer's any more. It is
-	// never the error of one that was not answered.
+	// ErrAckRefused means that an ack definitely had no effect: the ack came too late, or the
+	// consumer no longer owns the delivery. An unanswered ack never yields this error.
 	ErrAckRefused = errors.New("acknowledgement refused")
-	// ErrAckUnanswered says that nobody knows whether the broker has taken an
-	// acknowledgement: the message may come again or not. Ack and Nack return it
-	// when no answer came; it is ErrConnectionLost too when the connection ended,
-	// and the context's error when the caller did not wait any longer.
+	// ErrAckUnanswered means that Ack or Nack got no response, so the message may or may not
+	// be redelivered. Drivers also wrap ErrConnectionLost if the connection closed, or the
+	// context's error if the caller stopped waiting.
 	ErrAckUnanswered = errors.New("acknowledgement unanswered")
-	// ErrUnroutable says that the broker had no place for a published message.
+	// ErrUnroutable means that the broker could not route a published message.
 	ErrUnroutable = errors.New("message was returned as unroutable")
-	// ErrClosed says that the consumer was closed or cancelled by this process.
+	// ErrClosed means that this process closed or cancelled the consumer.
 	ErrClosed = errors.New("closed")
 )
 
-// AckError is what Ack and Nack return for a driver's error: it is ErrAckRefused
-// too if the broker refused, else ErrAckUnanswered; nil stays nil.
+// AckError wraps an error of Ack or Nack in ErrAckRefused if the broker refused, and in
+// ErrAckUnanswered otherwise. AckError(nil) is nil.
 func AckError(err error) error {
 	switch {
 	case err == nil:
@@ -50,112 +48,110 @@ func AckError(err error) error {
 	return fmt.Errorf("%w: %w", ErrAckUnanswered, err)
 }
 
-// Capability is something that a broker can do and a stand-in may not.
+// Capability is a broker feature that some providers, such as the simulated broker, lack.
 type Capability string
 
 // The capabilities that a scenario can ask for in `requires:`.
 const (
 	Durable Capability = "durable" // confirmed messages survive a kill of the broker process
 	Quorum  Capability = "quorum"  // replicated queue types
-	Network Capability = "network" // the broker has a network of its own, off which it can be taken
+	Network Capability = "network" // the broker can be disconnected from its network
 	Setup   Capability = "setup"   // the broker's own settings can be changed
 )
 
 // Capabilities lists every capability word, for checking a scenario.
 func Capabilities() []Capability { return []Capability{Durable, Quorum, Network, Setup} }
 
-// Driver is one broker product. Its methods may be called from several
-// goroutines; what they open belongs to one.
+// Driver adapts a broker product. Its methods are safe for concurrent use, but each
+// client they open belongs to a single goroutine.
 type Driver interface {
-	// Name is the product: rabbitmq, kafka, rocketmq or pulsar.
+	// Name returns the product name: rabbitmq, kafka, rocketmq or pulsar.
 	Name() string
-	// Scheme is the URL scheme of the product's addresses, such as amqp.
+	// Scheme returns the product's URL scheme, such as amqp.
 	Scheme() string
-	// Keys is the table of the scenario keys that this product has beside the
-	// common ones, destination.queue or destination.topic and consumer.prefetch
-	// included.
+	// Keys returns the product-specific scenario keys, including destination.queue or
+	// destination.topic, and consumer.prefetch.
 	Keys() []Key
-	// Redelivered lists what this product can ever say of an earlier
-	// handing-over: a claim about another word can never fail.
+	// Redelivered lists the redelivery marks that the product can report. An assertion about
+	// any other mark can never fail.
 	Redelivered() []Redelivered
-	// Figures lists the numbers that the inspector's State can hold.
+	// Figures lists the keys of State.Figures.
 	Figures() []string
-	// SentWord is the status word of a send that the broker has confirmed.
+	// SentWord returns the status word for a confirmed send.
 	SentWord() string
-	// Check says what is missing or contradictory in a destination.
+	// Check reports missing or contradictory settings in a destination.
 	Check(Destination) error
-	// Instance is who a consumer is to the broker, so that one that comes back
-	// after a crash takes its own place; empty for one that is somebody new each
-	// time. An error names settings that contradict each other.
+	// Instance returns the stable identity by which the broker recognizes a consumer after a
+	// crash, or "" if every start has a new identity. Contradictory settings are an error.
 	Instance(ConsumerOptions) (string, error)
-	// Prepare makes the destination with all its Parts and, where that is possible, the
-	// groups or subscriptions that read them; what is there already and equal is fine.
+	// Prepare creates all Parts of the destination and, where possible, their groups or
+	// subscriptions. Parts that already exist with the same settings are not an error.
 	Prepare(ctx context.Context, at Address, d Destination) error
-	// Remove deletes all Parts of the destination and what hangs on them; missing
-	// ones are fine.
+	// Remove deletes all Parts of the destination and their dependent resources. Missing
+	// parts are not an error.
 	Remove(ctx context.Context, at Address, d Destination) error
 	// OpenProducer connects; a missing destination is ErrNotFound.
 	OpenProducer(ctx context.Context, at Address, d Destination, o ProducerOptions) (Producer, error)
-	// OpenConsumer connects and subscribes, to Waiting too unless the broker brings
-	// back by itself what waits there; a missing destination is ErrNotFound.
+	// OpenConsumer connects and subscribes. The consumer also reads d.Waiting(), unless the
+	// broker moves retries back automatically. A missing destination is ErrNotFound.
 	OpenConsumer(ctx context.Context, at Address, d Destination, o ConsumerOptions) (Consumer, error)
-	// OpenInspector connects to what answers State.
+	// OpenInspector connects to the APIs that report the broker's State.
 	OpenInspector(ctx context.Context, at Address) (Inspector, error)
 	// Probe connects, asks for the broker's version and disconnects.
 	Probe(ctx context.Context, at Address) (version string, err error)
 }
 
-// Mover is a driver whose readers go on from a position that can be set.
+// Mover is a driver that can set the read position of a group or subscription.
 type Mover interface {
-	// Move makes the group or subscription, of which nobody may be connected, go on
-	// from the first message that was stored at that time or later; with the zero
-	// time behind the last one.
+	// Move seeks to the first message stored at or after since, or past the last message if
+	// since is zero. No consumer may be connected.
 	Move(ctx context.Context, at Address, d Destination, since time.Time) error
 }
 
-// Setter is a driver whose broker takes settings of its own while it runs.
+// Setter is a driver that can reconfigure a running broker.
 type Setter interface {
-	// Set changes them, each NAME=VALUE. Some count from the next start only.
+	// Set applies NAME=VALUE settings. Some take effect only after a restart.
 	Set(ctx context.Context, at Address, settings []string) error
 }
 
-// Toolbox is a driver whose broker has tools that say more than its numbers.
+// Toolbox is a driver that can query the broker's diagnostic tools.
 type Toolbox interface {
-	// Ask tells what they say about the messages with these business keys, in the
-	// destination and beside it, and about who reads it.
+	// Ask looks up the messages with the given business keys in all Parts of the destination,
+	// and lists the destination's consumers.
 	Ask(ctx context.Context, at Address, d Destination, keys []string) ([]Finding, error)
 }
 
-// Finding is one thing that a broker's tool says.
+// Finding is a result from a broker's diagnostic tool.
 type Finding struct {
-	Word    string   // one of the words below
-	Message *Message // the one that it is about, if the tool shows it
+	Word    string   // Found, Traced, Member or Subscribes
+	Message *Message // the message concerned, if the tool shows it
 	Fields  []Field
 }
 
-// The words of findings.
+// Values of Finding.Word.
 const (
-	Found      = "found"      // a message, and where it lies
-	Traced     = "traced"     // a step of a message's way
-	Member     = "member"     // a client that reads
-	Subscribes = "subscribes" // what its group reads, as the broker has it
+	Found      = "found"      // a message and its location
+	Traced     = "traced"     // a step in a message's trace
+	Member     = "member"     // a connected consumer
+	Subscribes = "subscribes" // the group's subscription as the broker recorded it
 )
 
-// Transactor is a driver whose broker keeps a message back until its sender has
-// decided about it, and asks the senders to a destination about one that is left open.
+// Transactor is a driver that supports half messages. The broker hides a half message
+// until the producer commits, and asks the destination's producers about undecided
+// messages.
 type Transactor interface {
 	// OpenTransactional connects; a missing destination is ErrNotFound.
 	OpenTransactional(ctx context.Context, at Address, d Destination, o ProducerOptions) (Transactional, error)
 }
 
-// Transactional publishes messages that nobody sees before they are committed.
+// Transactional publishes messages that stay invisible until they are committed.
 type Transactional interface {
 	// Begin returns when the broker has stored the message.
 	Begin(ctx context.Context, m Message) (Half, error)
-	// Asked waits for the broker's next question about a message, of this sender or of
-	// an earlier one. Without an answer it asks again, and also about a copy that it made
-	// while the decision came; that one committed too is a second message. After Close it
-	// is ErrClosed.
+	// Asked waits for the broker's next transaction check, which may concern a message of an
+	// earlier producer. The broker repeats unanswered checks. The broker also checks a copy
+	// created while the decision was in flight; committing that copy duplicates the message.
+	// After Close, Asked returns ErrClosed.
 	Asked(ctx context.Context) (Half, error)
 	// Close is idempotent.
 	Close(ctx context.Context) error
@@ -164,44 +160,41 @@ type Transactional interface {
 // Half is a message that waits for a decision.
 type Half interface {
 	Message() Message
-	// End returns when the broker has taken the decision: consumers get the message, or
-	// nobody ever does.
+	// End commits or rolls back the message and waits for the broker to accept the decision.
 	End(ctx context.Context, commit bool) (Receipt, error)
 }
 
-// Destination is where a scenario's messages go, in the broker's own words.
-// Which of the keys a product has is said by Driver.Keys.
+// Destination is the queue or topic that receives a scenario's messages. Driver.Keys
+// lists the keys that a product supports.
 type Destination struct {
 	// Queue is the RabbitMQ queue, published to through the default exchange.
 	Queue string `json:"queue,omitempty" jsonschema:"the queue's name"`
-	// Topic is what Kafka, RocketMQ and Pulsar publish to.
+	// Topic is the Kafka, RocketMQ or Pulsar topic.
 	Topic string `json:"topic,omitempty" jsonschema:"the topic's name"`
-	// Retry is where a message waits whose handling has failed, until it is tried
-	// again. Without it the broker takes it back and counts.
-	Retry *Place `json:"retry,omitempty" jsonschema:"where a message waits whose handling has failed; without it the broker takes it back and counts"`
-	// DLQ is where it ends after max-attempts.
-	DLQ *Place `json:"dlq,omitempty" jsonschema:"where a message ends whose handling has failed max-attempts times"`
+	// Retry holds failed messages until their next attempt. If Retry is nil, the broker
+	// requeues the messages and counts the attempts.
+	Retry *Place `json:"retry,omitempty" jsonschema:"where failed messages wait for a retry; by default the broker requeues them and counts the attempts"`
+	// DLQ receives messages that have failed max-attempts times.
+	DLQ *Place `json:"dlq,omitempty" jsonschema:"where a message goes after failing max-attempts times"`
 	// Settings are the product's own keys.
 	Settings `json:"-"`
 
-	// Group is who reads a topic: the plain name of the consumer group (Kafka,
-	// RocketMQ) or subscription (Pulsar). Empty means Readers' default.
+	// Group is the plain name of the consumer group (Kafka, RocketMQ) or subscription
+	// (Pulsar). See Readers for the default.
 	Group string `json:"-"`
-	// Of is whose dead letters lie here: the plain name of the group or subscription
-	// that could not handle them.
+	// Of is the plain name of the group or subscription whose dead letters this destination holds.
 	Of string `json:"-"`
-	// Suffix is appended to every name on the wire, so that runs never meet.
+	// Suffix is appended to every name on the wire to isolate runs from each other.
 	Suffix string `json:"-"`
 }
 
-// Name is the destination's plain name, as log lines and reports show it.
+// Name returns the plain name (without Suffix) used in logs and reports.
 func (d Destination) Name() string { return cmp.Or(d.Queue, d.Topic) }
 
-// Readers is the plain name of the group or subscription that reads a topic.
+// Readers returns the plain name of the topic's group or subscription.
 func (d Destination) Readers() string { return cmp.Or(d.Group, d.Topic+"-group") }
 
-// Kind is the broker's own noun for the destination, as a role's last line
-// names it.
+// Kind returns "topic" or "queue", for a role's last log line.
 func (d Destination) Kind() string {
 	if d.Topic != "" {
 		return "topic"
@@ -209,7 +202,7 @@ func (d Destination) Kind() string {
 	return "queue"
 }
 
-// OnWire is a name as the broker sees it.
+// OnWire returns name with the run's suffix, as the broker sees it.
 func (d Destination) OnWire(name string) string {
 	if d.Suffix == "" {
 		return name
@@ -220,7 +213,7 @@ func (d Destination) OnWire(name string) string {
 // ProducerOptions are the settings of a producer.
 type ProducerOptions struct {
 	ClientName string // shown by the broker's own tools
-	Again      bool   // it comes back after it has lost its connection
+	Again      bool   // the producer is reconnecting after a lost connection
 	Settings          // the product's own keys
 }
 
@@ -228,40 +221,39 @@ type ProducerOptions struct {
 type ConsumerOptions struct {
 	ClientName string // shown by the broker's own tools
 	Consumer   string // the consumer's name on the broker
-	Prefetch   int    // deliveries the broker hands out before an ack; 0 means 1
-	Pod        string // where the consumer runs, and comes back to after a crash
-	Attempts   int    // of a message, before it is a dead letter; 0: it never is
+	Prefetch   int    // limit of unacknowledged deliveries; 0 means 1
+	Pod        string // where the consumer runs; stable across crashes
+	Attempts   int    // attempts before a message is dead-lettered; 0 means no limit
 	Alone      bool   // no other consumer of the destination runs at the same time
 	Settings          // the product's own keys
 }
 
-// Message is what is published. Body goes out byte for byte.
+// Message is a published message. Body is sent unchanged.
 type Message struct {
 	ID            string // messageId of the envelope
 	Key           string // the business key (aggregateId)
 	Type          string // eventType
 	CorrelationID string
 	TraceID       string
-	// Headers are what else it carries: headers (RabbitMQ, Kafka) or properties
-	// (RocketMQ, Pulsar). A delivery's hold those that the broker and the driver
-	// have added, too.
+	// Headers are the message's headers (RabbitMQ, Kafka) or properties (RocketMQ, Pulsar).
+	// In a delivery they include entries added by the broker and the driver.
 	Headers map[string]string
 	Body    []byte
-	// Sequence is the sender's own number of the message, from 1; 0 for none. A broker
-	// that was told to takes only what is numbered higher than what it has.
+	// Sequence is the producer's sequence number, starting at 1; 0 means none. A
+	// deduplicating broker stores a message only if Sequence exceeds all earlier numbers.
 	Sequence int64
 }
 
-// headerAttempt is where whoever sends a message on says which attempt follows.
+// headerAttempt carries the number of the next attempt in a republished message.
 const headerAttempt = "attempt"
 
-// Attempt is which one the message says that this is; 1 if it says nothing.
+// Attempt returns the number in the attempt header, or 1 without that header.
 func (m Message) Attempt() int {
-	n, _ := strconv.Atoi(m.Headers[headerAttempt]) // what is no number says nothing
+	n, _ := strconv.Atoi(m.Headers[headerAttempt]) // an invalid number counts as absent
 	return max(1, n)
 }
 
-// ForAttempt is the message that says so; the first one says nothing.
+// ForAttempt returns a copy of m marked as attempt n. The first attempt has no header.
 func (m Message) ForAttempt(n int) Message {
 	m.Headers = maps.Clone(m.Headers)
 	delete(m.Headers, headerAttempt)
@@ -274,109 +266,102 @@ func (m Message) ForAttempt(n int) Message {
 	return m
 }
 
-// Receipt says what the broker answered to a send.
+// Receipt is the broker's response to a send.
 type Receipt struct {
-	Fields []Field       // where the message is now, in the broker's words
+	Fields []Field       // where the broker stored the message
 	Took   time.Duration // from the publish to the broker's confirm
-	// Unconfirmed says that nobody waited for an answer: the message is on its way.
+	// Unconfirmed means that the producer did not wait for a response.
 	Unconfirmed bool
 }
 
-// Field is one of the broker's own words about a message, under the key that a
-// log line shows it with: routingKey, partitionOrQueue, offset, brokerMessageId.
-// Names in it are plain ones, without a run's suffix.
+// Field is broker metadata about a message. Key is the log key, such as routingKey,
+// partitionOrQueue, offset or brokerMessageId. Names in Value omit the run's suffix.
 type Field struct{ Key, Value string }
 
-// Producer publishes one message after another.
+// Producer publishes messages sequentially.
 type Producer interface {
-	// Send returns when the broker has confirmed the message as stored. With
-	// ErrUnroutable the receipt holds what it has said of it besides.
+	// Send waits for the broker to confirm that the message is stored. The receipt is also
+	// filled in when the error is ErrUnroutable.
 	Send(ctx context.Context, m Message) (Receipt, error)
 	// Close is idempotent.
 	Close(ctx context.Context) error
 }
 
-// Redelivered is what the broker said about an earlier handing-over.
+// Redelivered is the broker's indication of whether a message was delivered before.
 type Redelivered string
 
-// What a broker can say: RabbitMQ has a flag; the others know retries only,
-// so that the absence of a mark says nothing about a crash.
+// Redelivery marks. RabbitMQ flags every redelivery. The other brokers track only
+// retries, so a redelivery after a crash is Unknown.
 const (
 	Yes     Redelivered = "true"
 	No      Redelivered = "false"
 	Unknown Redelivered = "unknown"
 )
 
-// Marks are the broker's own words about one delivery.
+// Marks are the broker's metadata about a delivery.
 type Marks struct {
 	Redelivered Redelivered
-	Attempt     int // 1 + the retries that the broker, or who sent it on, has counted
+	Attempt     int // 1 + the retries counted by the broker or by a republishing consumer
 	Consumer    string
-	Fields      []Field // where the message lay, in the broker's words
+	Fields      []Field // where the broker stored the message
 }
 
-// Delivery is one handing-over of a message. It belongs to the goroutine that
-// received it until it is settled.
+// Delivery is a received message. The receiving goroutine owns the delivery until Ack or Nack.
 type Delivery interface {
 	Message() Message
 	Marks() Marks
-	// Ack returns when the broker has taken the acknowledgement; else its error is
-	// ErrAckRefused or ErrAckUnanswered. Taken does not mean on disk: after a kill of
-	// the broker the message can come again when it was acknowledged less than 0.1 s
-	// (Pulsar, RabbitMQ's classic queues) or 10 s (RocketMQ) before. Kafka and quorum
-	// queues remember every ack that they have answered.
+	// Ack waits for the broker to accept the acknowledgement, or fails with ErrAckRefused or
+	// ErrAckUnanswered. An accepted ack may not be on disk yet: a killed broker can forget
+	// the acks of the last 0.1 s (Pulsar, RabbitMQ classic queues) or 10 s (RocketMQ). Kafka
+	// and quorum queues keep every ack they have answered.
 	Ack(ctx context.Context) error
-	// Nack gives the message back; with requeue it comes again, without it the
-	// broker drops it or moves it to its dead-letter destination.
+	// Nack rejects the message. With requeue the broker redelivers the message; otherwise the
+	// message is dropped or dead-lettered.
 	Nack(ctx context.Context, requeue bool) error
 }
 
-// Consumer turns a push or poll client into one delivery at a time.
+// Consumer is a blocking interface to a push or poll client.
 type Consumer interface {
-	// Receive waits for the next delivery. After Cancel or Close it returns
-	// ErrClosed, after a broken connection ErrConnectionLost, and ErrAckRefused
-	// when a refused acknowledgement has put this consumer out of its group.
+	// Receive waits for the next delivery. The error is ErrClosed after Cancel or Close,
+	// ErrConnectionLost after a broken connection, and ErrAckRefused once a refused ack has
+	// put the consumer out of its group.
 	Receive(ctx context.Context) (Delivery, error)
-	// Cancel ends the subscription: no new deliveries, those in hand can still
-	// be settled.
+	// Cancel stops new deliveries. Deliveries already received can still be acked or nacked.
 	Cancel(ctx context.Context) error
-	// Close is idempotent and ends a waiting Receive; what was not settled goes
-	// back to the broker.
+	// Close is idempotent and unblocks Receive. Unacknowledged messages return to the broker.
 	Close(ctx context.Context) error
 }
 
-// State is the broker's own numbers at one instant.
+// State is a snapshot of the broker's metrics for a destination.
 type State struct {
-	// Figures by name, as listed by Driver.Figures; nil means that the broker
-	// has no such number yet ("none").
+	// Figures holds the metrics listed by Driver.Figures. A nil value means that the broker
+	// has no value yet ("none").
 	Figures map[string]*int64 `json:"figures"`
-	// Left is what the broker still owes the consumers of the destination; 0
-	// means drained.
+	// Left counts the messages still to be consumed; 0 means drained.
 	Left int64 `json:"left"`
-	// Idle reports that no consumer is subscribed and nothing waits for an
-	// acknowledgement, as far as the broker knows: a consumer that starts now
-	// does not race with the end of an earlier one.
+	// Idle reports that the broker sees no consumer and no unacknowledged delivery, so a new
+	// consumer cannot race with the shutdown of its predecessor.
 	Idle bool `json:"idle"`
-	// Took is how long the broker needed to answer: the numbers' greatest age.
+	// Took is the broker's response time, which bounds the age of the metrics.
 	Took time.Duration `json:"took"`
 }
 
-// Inspector asks the broker for its numbers.
+// Inspector reads a broker's metrics.
 type Inspector interface {
-	// State is fresh: it shows every confirm, ack and close that was answered
-	// before the call. A missing destination is ErrNotFound.
+	// State reflects every confirm, ack and close that the broker answered before the call. A
+	// missing destination is ErrNotFound.
 	State(ctx context.Context, d Destination) (State, error)
 	// Close is idempotent.
 	Close() error
 }
 
-// Surveyor is an inspector that knows all queues of its broker.
+// Surveyor is an inspector that can list all queues of a broker.
 type Surveyor interface {
 	// Survey returns all queues by name. Consumers are counted for d only.
 	Survey(ctx context.Context, d Destination) (map[string]Queue, error)
 }
 
-// Queue is the state of one queue in a survey.
+// Queue is the state of a queue in a survey.
 type Queue struct {
 	Messages, Consumers int64
 	Forwards            bool          // expired messages go to another queue

@@ -12,7 +12,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// fake is a driver that does as it is told; what it was not told panics.
+// fake is a scripted driver. Unimplemented methods panic.
 type fake struct {
 	brokers.Driver
 	name, scheme string
@@ -67,8 +67,7 @@ func (i fakeInspector) State(context.Context, brokers.Destination) (brokers.Stat
 }
 func (i fakeInspector) Close() error { return i.f.did("close inspector", nil) }
 
-// TestTry: ready means that a message went through and was counted; whatever
-// happens, what was made is removed and what was opened is closed.
+// Try succeeds only if a message is sent and counted, and always cleans up.
 func TestTry(t *testing.T) {
 	boom := errors.New("boom")
 	tests := []struct {
@@ -114,7 +113,7 @@ func TestRegistry(t *testing.T) {
 	}
 	for _, name := range []string{"", "nats", "RabbitMQ"} {
 		if _, err := r.Driver(name); err == nil || !strings.Contains(err.Error(), "rabbitmq, kafka") {
-			t.Errorf("%q: %v does not say what there is", name, err)
+			t.Errorf("%q: %v does not list the drivers", name, err)
 		}
 	}
 	if len(brokers.NewRegistry().Names()) != 0 {
@@ -127,7 +126,7 @@ func TestRegistryRefusesTwins(t *testing.T) {
 		func() {
 			defer func() {
 				if recover() == nil {
-					t.Errorf("%s with scheme %s was taken", twin.name, twin.scheme)
+					t.Errorf("%s with scheme %s was accepted", twin.name, twin.scheme)
 				}
 			}()
 			brokers.NewRegistry(&fake{name: "rabbitmq", scheme: "amqp"}, twin)
@@ -145,7 +144,7 @@ func TestOrigin(t *testing.T) {
 		{brokers.Origin{Provider: "container", Version: "4.1.4", Image: "rabbitmq:4.1.4-management"}, "container 4.1.4 rabbitmq:4.1.4-management"},
 		{brokers.Origin{Provider: "url", Version: "3.10.8", Adopted: true}, "url 3.10.8"},
 		{brokers.Origin{Provider: "url"}, "url"},
-		// The version that a stand-in claims is not a broker's.
+		// A simulated broker's version is not shown.
 		{brokers.Origin{Provider: "embedded", Version: "3.10.8"}, "embedded (simulated)"},
 	}
 	for _, tt := range tests {
@@ -181,7 +180,7 @@ func TestDestination(t *testing.T) {
 	}
 	j, err := json.Marshal(d)
 	if err != nil || string(j) != `{"queue":"orders"}` {
-		t.Errorf("%s, %v: a run's suffix is no part of a scenario", j, err)
+		t.Errorf("%s, %v: a run's suffix must not appear in a scenario", j, err)
 	}
 }
 
@@ -191,7 +190,7 @@ func TestCapabilities(t *testing.T) {
 	}
 }
 
-// TestAckError: only an answer of the broker is a refusal.
+// Only a response from the broker counts as a refusal.
 func TestAckError(t *testing.T) {
 	tests := []struct{ err, is, not error }{
 		{fmt.Errorf("%w: unknown tag", brokers.ErrRefused), brokers.ErrAckRefused, brokers.ErrAckUnanswered},

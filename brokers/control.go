@@ -7,13 +7,13 @@ import (
 	"strings"
 )
 
-// Act is something done to a broker's process.
+// Act is an operation on a broker process.
 type Act string
 
-// The acts on a broker. A kill is SIGKILL, a stop SIGTERM; both are ended by a
-// start on the same data. A pause is SIGSTOP, ended by a resume. A disconnect
-// takes the broker off the network, so that its side of the connections learns
-// nothing of their end; it is ended by a connect.
+// Operations on a broker. Kill sends SIGKILL and Stop sends SIGTERM; Start brings the
+// broker back on the same data. Pause sends SIGSTOP and is undone by Resume. Disconnect
+// takes the broker off the network without closing the broker's side of any connection,
+// and is undone by Connect.
 const (
 	Kill    Act = "kill"
 	Stop    Act = "stop"
@@ -26,29 +26,27 @@ const (
 	Connect    Act = "connect"
 )
 
-// Acts lists them all, for checking a scenario.
+// Acts lists every Act, for validating a scenario.
 func Acts() []Act { return []Act{Kill, Stop, Start, Restart, Pause, Resume, Disconnect, Connect} }
 
-// ErrNotOurs says that a broker was not started by this run, which therefore
-// does nothing to its process.
-var ErrNotOurs = errors.New("the broker is not this run's own")
+// ErrNotOurs means that this run did not start the broker and must not touch its process.
+var ErrNotOurs = errors.New("the broker was not started by this run")
 
-// Origin says where a broker came from; it stands in every report.
+// Origin describes where a broker came from. Every report includes the origin.
 type Origin struct {
 	Product  string       `json:"product"`
 	Provider string       `json:"provider"` // container, native, embedded or url
-	Version  string       `json:"version"`  // the broker's own word
+	Version  string       `json:"version"`  // as reported by the broker
 	Image    string       `json:"image,omitempty"`
 	Address  Address      `json:"address"`
-	Adopted  bool         `json:"adopted,omitempty"` // it ran before this run and goes on after it
-	Lacks    []Capability `json:"lacks,omitempty"`   // what this provider cannot do though the product can
+	Adopted  bool         `json:"adopted,omitempty"` // the broker was already running and outlives this run
+	Lacks    []Capability `json:"lacks,omitempty"`   // product features that this provider lacks
 }
 
-// Simulated reports whether the broker is mqlab's own stand-in.
+// Simulated reports whether the broker is mqlab's simulated broker.
 func (o Origin) Simulated() bool { return o.Provider == "embedded" }
 
-// String is the origin as a report shows it: "native 3.10.8" or
-// "embedded (simulated)".
+// String formats the origin for a report: "native 3.10.8" or "embedded (simulated)".
 func (o Origin) String() string {
 	s := o.Provider
 	if o.Simulated() {
@@ -66,32 +64,29 @@ func (o Origin) String() string {
 	return s
 }
 
-// Control is a broker that runs now, as its provider holds it.
+// Control is a provider's handle on a running broker.
 type Control interface {
 	Origin() Origin
-	// Died is closed when a broker process that the provider started has
-	// ended; it is nil where the provider cannot know.
+	// Died returns a channel that is closed when a broker process started by the provider
+	// exits, or nil if the provider cannot detect the exit.
 	Died() <-chan struct{}
-	// Log is what the broker has written so far, its last megabyte at most; may
-	// be empty.
+	// Log returns up to the last megabyte of the broker's output, which may be empty.
 	Log() []byte
-	// Act does something to the broker's own process and returns when it is
-	// done, after Start and Restart when a message goes through again. An
-	// adopted broker is ErrNotOurs.
+	// Act applies a to the broker process and waits for completion. Start and Restart are
+	// complete when the broker accepts a message again. An adopted broker yields ErrNotOurs.
 	Act(ctx context.Context, a Act) error
-	// Release ends a broker that was started for this run and leaves an
-	// adopted one alone. It is idempotent.
+	// Release stops a broker started for this run and leaves an adopted broker running.
+	// Release is idempotent.
 	Release() error
 }
 
-// The bounds of LastWords, and of what it looks at.
-const lastLines, lastBytes, lookedAt = 12, 4096, 16 << 10
+// Limits on the output and input of LastWords.
+const lastLines, lastBytes, scannedBytes = 12, 4096, 16 << 10
 
-// LastWords is the end of a broker's log as one line, for a report; of a Java
-// stack the reasons without the frames.
+// LastWords returns the tail of a broker log as a single line, without Java stack frames.
 func LastWords(log []byte) string {
 	var lines []string
-	for _, l := range strings.Split(string(bytes.TrimSpace(log[max(0, len(log)-lookedAt):])), "\n") {
+	for _, l := range strings.Split(string(bytes.TrimSpace(log[max(0, len(log)-scannedBytes):])), "\n") {
 		if !strings.HasPrefix(l, "\tat ") && !strings.HasPrefix(l, "\t... ") {
 			lines = append(lines, l)
 		}

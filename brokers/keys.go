@@ -5,45 +5,45 @@ import (
 	"time"
 )
 
-// Key is a scenario key that a product has beside the common ones. What checks
-// it, completes it in an editor and explains it comes from here.
+// Key describes a product-specific scenario key. Validation, editor completion and help
+// are generated from these descriptions.
 type Key struct {
 	Name    string // dotted: destination.partitions, consumer.session
 	Kind    KeyKind
-	Words   []string // the only values of a Word
-	Min     int64    // of a Number; of a Length in nanoseconds
-	Max     int64    // as Min
-	Step    int64    // a Length is a multiple of it; 0: any
+	Words   []string // allowed values of a Word
+	Min     int64    // lower bound of a Number, or of a Length in nanoseconds
+	Max     int64    // upper bound, in the unit of Min
+	Step    int64    // a Length must be a multiple of Step; 0 allows any
 	Default string
 	Doc     string
-	// Needs is what a value asks of the broker.
+	// Needs maps a value to the capability required of the broker.
 	Needs map[string]Capability
 }
 
-// Retention is the key of a destination that the broker cleans up.
+// Retention returns the key destination.retention.
 func Retention() Key {
 	return Key{Name: "destination." + retention, Kind: Length, Min: int64(time.Millisecond), Max: int64(24 * time.Hour), Step: int64(time.Millisecond), Default: "the broker's",
-		Doc: "how long a message lies there before the broker deletes it, whether anybody has read it or not"}
+		Doc: "how long the broker keeps a message, whether or not it was consumed"}
 }
 
 const retention = "retention"
 
-// Retention is that time in milliseconds, as the brokers count it; 0 for their own.
+// Retention returns the retention time in milliseconds, or 0 for the broker's default.
 func (d Destination) Retention() int64 { return d.Duration(retention).Milliseconds() }
 
-// LoseAnswer is the key of a producer whose connection can lose an answer of the broker.
+// LoseAnswer returns the key producer.lose-answer. The text then describes the consequence.
 func LoseAnswer(then string) Key {
 	return Key{Name: "producer." + loseAnswer, Kind: Truth, Default: "false",
-		Doc: "the broker's answer to the first message is lost on its way, and the connection with it: " + then}
+		Doc: "drop the broker's response to the first message and close the connection: " + then}
 }
 
 const loseAnswer = "lose-answer"
 
-// LosesAnswer reports whether the answer to the first message is to be lost: once, and
-// not again when the producer has come back.
+// LosesAnswer reports whether to drop the response to the first message. A reconnected
+// producer drops nothing.
 func (o ProducerOptions) LosesAnswer() bool { return o.Is(loseAnswer) && !o.Again }
 
-// KeyKind is what the value of a key is.
+// KeyKind is the type of a key's value.
 type KeyKind string
 
 // The kinds of values.
@@ -55,21 +55,20 @@ const (
 	Length KeyKind = "a duration"
 )
 
-// Settings are the values of a product's own keys, as text under the last part
-// of the key's name. They were checked against the table of keys: what cannot be
-// read is as good as absent.
+// Settings holds the values of product-specific keys, indexed by the last part of the key
+// name. The values are already validated, so the getters treat unparsable text as absent.
 type Settings map[string]string
 
-// Int is a number; 0 when there is none.
+// Int returns an integer setting, or 0 if absent.
 func (s Settings) Int(key string) int {
 	n, _ := strconv.Atoi(s[key])
 	return n
 }
 
-// Is reports whether a truth was set.
+// Is reports whether a boolean setting is true.
 func (s Settings) Is(key string) bool { return s[key] == "true" }
 
-// Duration is a length of time; 0 when there is none.
+// Duration returns a duration setting, or 0 if absent.
 func (s Settings) Duration(key string) time.Duration {
 	d, _ := time.ParseDuration(s[key])
 	return d

@@ -7,27 +7,25 @@ import (
 	"slices"
 )
 
-// Place is a queue or topic beside a destination, for messages whose handling has
-// failed.
+// Place is the retry or dead-letter queue or topic of a destination.
 type Place struct {
-	Queue string `json:"queue,omitempty" jsonschema:"the queue's name; default: the destination's, and -retry or -dlq"`
-	Topic string `json:"topic,omitempty" jsonschema:"the topic's name; default: the destination's, and -retry or -dlq"`
+	Queue string `json:"queue,omitempty" jsonschema:"the queue's name; default: the destination's name plus -retry or -dlq"`
+	Topic string `json:"topic,omitempty" jsonschema:"the topic's name; default: the destination's name plus -retry or -dlq"`
 
 	Settings `json:"-"` // the product's own keys
 }
 
-// Waiting is where messages wait for another attempt, as a destination that d's own
-// readers read.
-func (d Destination) Waiting() Destination { return d.beside(d.Retry, "-retry", d.Readers()) }
+// Waiting returns the retry destination, which d's own group reads.
+func (d Destination) Waiting() Destination { return d.sibling(d.Retry, "-retry", d.Readers()) }
 
-// Dead is where messages end, as a destination that has readers of its own.
+// Dead returns the dead-letter destination, which a separate group reads.
 func (d Destination) Dead() Destination {
-	dead := d.beside(d.DLQ, "-dlq", d.Readers()+"-redrive")
+	dead := d.sibling(d.DLQ, "-dlq", d.Readers()+"-redrive")
 	dead.Of = d.Readers()
 	return dead
 }
 
-func (d Destination) beside(p *Place, ending, readers string) Destination {
+func (d Destination) sibling(p *Place, ending, readers string) Destination {
 	at := Destination{Queue: p.Queue, Topic: p.Topic, Settings: p.Settings, Group: readers, Suffix: d.Suffix}
 	switch {
 	case at.Name() != "":
@@ -39,14 +37,14 @@ func (d Destination) beside(p *Place, ending, readers string) Destination {
 	return at
 }
 
-// Output is where the readers send on what they have handled, in one transaction with
-// their position; false if they do not.
+// Output returns the topic, if any, to which consumers forward each message in the same
+// transaction as the offset commit.
 func (d Destination) Output() (Destination, bool) {
 	to := d.Settings[output]
 	return Destination{Topic: to, Suffix: d.Suffix}, to != ""
 }
 
-// Parts are the destination itself and the places beside it.
+// Parts returns d and its retry, dead-letter and output destinations.
 func (d Destination) Parts() []Destination {
 	parts := []Destination{d}
 	if d.Retry != nil {
@@ -61,15 +59,14 @@ func (d Destination) Parts() []Destination {
 	return parts
 }
 
-// Attempts is how often a message is tried before it is a dead letter; 0 where none
-// ever is.
+// Attempts returns the number of attempts before a message is dead-lettered, or 0 for no limit.
 func (d Destination) Attempts() int { return d.Int(maxAttempts) }
 
-// Buries reports whether the broker or its client counts the attempts and makes the
-// dead letters, rather than who handles the messages.
+// Buries reports whether the broker or its client library, rather than the handler,
+// counts attempts and dead-letters messages.
 func (d Destination) Buries() bool { return d.DLQ != nil && d.DLQ.Settings[by] == byBroker }
 
-// Buried reports whether the dead letters that lie here were made so.
+// Buried reports whether d is a dead-letter destination filled by the broker or its client library.
 func (d Destination) Buried() bool { return d.Settings[by] == byBroker }
 
 const (
@@ -79,29 +76,31 @@ const (
 	byBroker    = "broker"
 )
 
-// MaxAttempts is the key of a destination that has dead letters.
+// MaxAttempts returns the key destination.max-attempts.
 func MaxAttempts() Key {
-	return Key{Name: "destination." + maxAttempts, Kind: Number, Min: 1, Max: math.MaxInt16, Doc: "how often a message is tried before it goes to the dlq"}
+	return Key{Name: "destination." + maxAttempts, Kind: Number, Min: 1, Max: math.MaxInt16, Doc: "number of attempts before a message goes to the dlq"}
 }
 
-// OutputTopic is the key of products that have transactions over topics and positions.
+// OutputTopic returns the key destination.output, for products whose transactions span
+// topics and offsets.
 func OutputTopic() Key {
-	return Key{Name: "destination." + output, Kind: Name, Doc: "the topic to which consumers send on each message, in one transaction with their position; the role read-output reads it"}
+	return Key{Name: "destination." + output, Kind: Name, Doc: "topic to which consumers forward each message, in the same transaction as the offset commit; read by the read-output role"}
 }
 
-// DeadBy is the key of products that can make dead letters themselves; how says how.
+// DeadBy returns the key destination.dlq.by, for products with built-in dead-lettering.
+// The text how names the mechanism.
 func DeadBy(how string) Key {
 	return Key{Name: "destination.dlq." + by, Kind: Word, Words: []string{"role", byBroker}, Default: "role",
-		Doc: "who sends a message there: the consumer, which stops at checkpoints on the way, or " + how}
+		Doc: "who dead-letters a message: the consumer, which passes checkpoints while doing so, or " + how}
 }
 
-// The figures of a destination that has places beside it.
+// Additional metrics of a destination with Retry or DLQ.
 const (
-	FigureRetry = "retry" // messages that wait for another attempt
-	FigureDead  = "dead"  // dead letters that nobody has taken
+	FigureRetry = "retry" // messages awaiting a retry
+	FigureDead  = "dead"  // unconsumed dead letters
 )
 
-// FiguresOf lists the numbers that Look finds.
+// FiguresOf lists the metrics that Look returns for d.
 func FiguresOf(dr Driver, d Destination) []string {
 	names := slices.Clone(dr.Figures())
 	if d.Retry != nil {
@@ -113,15 +112,15 @@ func FiguresOf(dr Driver, d Destination) []string {
 	return names
 }
 
-// Look is the state of a destination with that of the places beside it. What waits
-// for another attempt is still owed; a dead letter is not. Where a message comes
-// from on its way back is asked before where it goes to, so that it is not missed.
+// Look returns the combined state of d and its retry and dead-letter destinations. Left
+// includes pending retries but not dead letters. Look reads the retry destination before
+// d, so a message moving back to d is never missed.
 func Look(ctx context.Context, i Inspector, d Destination) (State, error) {
 	var waiting, dead State
 	var err error
 	if d.Retry != nil {
 		if waiting, err = i.State(ctx, d.Waiting()); err != nil {
-			return State{}, fmt.Errorf("look at what waits for another attempt: %w", err)
+			return State{}, fmt.Errorf("inspect pending retries: %w", err)
 		}
 	}
 	s, err := i.State(ctx, d)
@@ -131,9 +130,9 @@ func Look(ctx context.Context, i Inspector, d Destination) (State, error) {
 	if waiting.Left > 0 {
 		again, err := i.State(ctx, d.Waiting())
 		if err != nil {
-			return State{}, fmt.Errorf("look again at what waits for another attempt: %w", err)
+			return State{}, fmt.Errorf("inspect pending retries again: %w", err)
 		}
-		if again.Left < waiting.Left { // what has come back meanwhile may be in both numbers
+		if again.Left < waiting.Left { // a message that moved back meanwhile may be counted twice
 			return Look(ctx, i, d)
 		}
 		s.Took += again.Took
@@ -144,7 +143,7 @@ func Look(ctx context.Context, i Inspector, d Destination) (State, error) {
 	}
 	if d.DLQ != nil {
 		if dead, err = i.State(ctx, d.Dead()); err != nil {
-			return State{}, fmt.Errorf("look at the dead letters: %w", err)
+			return State{}, fmt.Errorf("inspect dead letters: %w", err)
 		}
 		s.Idle = s.Idle && dead.Idle
 		s.Figures[FigureDead] = &dead.Left

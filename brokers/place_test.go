@@ -8,7 +8,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// shelf is an inspector that knows how much lies where.
+// shelf is an inspector with a fixed message count per destination.
 type shelf map[string]int64
 
 func (s shelf) State(_ context.Context, d brokers.Destination) (brokers.State, error) {
@@ -21,7 +21,7 @@ func (s shelf) State(_ context.Context, d brokers.Destination) (brokers.State, e
 
 func (shelf) Close() error { return nil }
 
-// What waits for another attempt keeps a destination undrained, a dead letter does not.
+// Left includes pending retries but not dead letters.
 func TestLook(t *testing.T) {
 	d := brokers.Destination{Topic: "orders", Retry: &brokers.Place{}, DLQ: &brokers.Place{Topic: "graves"}}
 	s := shelf{"orders of orders-group": 1, "orders-retry of orders-group": 2, "graves of orders-group-redrive": 4}
@@ -32,7 +32,7 @@ func TestLook(t *testing.T) {
 	if st.Left != 3 || *st.Figures["depth"] != 1 || *st.Figures["retry"] != 2 || *st.Figures["dead"] != 4 || st.Took != 4 {
 		t.Errorf("got %+v, retry %d, dead %d", st, *st.Figures["retry"], *st.Figures["dead"])
 	}
-	for name := range s { // none of them is taken for empty when it is missing
+	for name := range s { // a missing part must not count as empty
 		less := shelf{}
 		for other, n := range s {
 			if other != name {
@@ -45,7 +45,7 @@ func TestLook(t *testing.T) {
 	}
 }
 
-// returning is a shelf on which a message comes back as soon as somebody has looked.
+// returning is a shelf that moves a message out of the retry topic right after each inspection.
 type returning struct{ shelf }
 
 func (r returning) State(ctx context.Context, d brokers.Destination) (brokers.State, error) {
@@ -57,7 +57,7 @@ func (r returning) State(ctx context.Context, d brokers.Destination) (brokers.St
 	return st, err
 }
 
-// A message that comes back while somebody looks is counted once.
+// A message that leaves the retry topic during Look is counted once.
 func TestLookMeanwhile(t *testing.T) {
 	d := brokers.Destination{Topic: "orders", Retry: &brokers.Place{}}
 	st, err := brokers.Look(t.Context(), returning{shelf{"orders of orders-group": 0, "orders-retry of orders-group": 2}}, d)
@@ -66,7 +66,7 @@ func TestLookMeanwhile(t *testing.T) {
 	}
 }
 
-// Who sends a message on says which attempt follows, and changes nothing for others.
+// ForAttempt sets the attempt on a copy and leaves the original unchanged.
 func TestForAttempt(t *testing.T) {
 	m := brokers.Message{ID: "m", Headers: map[string]string{"event-id": "e"}}
 	third := m.ForAttempt(3)
@@ -74,9 +74,9 @@ func TestForAttempt(t *testing.T) {
 		t.Errorf("%+v became %+v", m, third)
 	}
 	if again := third.ForAttempt(1); again.Attempt() != 1 || len(again.Headers) != 1 {
-		t.Errorf("begun anew it is %+v", again)
+		t.Errorf("after a reset to attempt 1: %+v", again)
 	}
 	if bare := (brokers.Message{}).ForAttempt(2); bare.Attempt() != 2 {
-		t.Errorf("without headers it is %+v", bare)
+		t.Errorf("without headers: %+v", bare)
 	}
 }

@@ -9,8 +9,8 @@ import (
 // Registry holds the drivers by name. It is built once in main and passed down.
 type Registry struct{ drivers []Driver }
 
-// NewRegistry panics when two drivers share a name or a scheme, which is a
-// mistake in the program.
+// NewRegistry returns a registry of the drivers. A duplicate name or scheme is a
+// programming error and panics.
 func NewRegistry(drivers ...Driver) *Registry {
 	r := &Registry{}
 	for _, d := range drivers {
@@ -38,5 +38,5 @@ func (r *Registry) Driver(name string) (Driver, error) {
 	if i := slices.IndexFunc(r.drivers, func(d Driver) bool { return d.Name() == name }); i >= 0 {
 		return r.drivers[i], nil
 	}
-	return nil, fmt.Errorf("no driver for broker %q; there is %s", name, strings.Join(r.Names(), ", "))
+	return nil, fmt.Errorf("no driver for broker %q; available: %s", name, strings.Join(r.Names(), ", "))
 }

@@ -11,16 +11,14 @@ import (
 )
 
 const (
-	// tryTimeout bounds one try.
 	tryTimeout = 5 * time.Second
-	// probeTimeout bounds its first question: a broker that is still starting may
-	// accept a connection and say nothing.
+	// probeTimeout bounds the first request: a broker that is still starting may accept a
+	// connection but not respond.
 	probeTimeout = time.Second
 )
 
-// Try asks whether a broker is ready in the only sense that counts: a message
-// goes through, and the numbers about it can be had. It returns the broker's
-// version.
+// Try checks that a broker is ready by sending a message and finding it in the broker's
+// metrics. Try returns the broker's version.
 func Try(ctx context.Context, d Driver, at Address) (version string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, tryTimeout)
 	defer cancel()
@@ -38,11 +36,10 @@ func Try(ctx context.Context, d Driver, at Address) (version string, err error) 
 		return "", err
 	}
 	defer func() { err = errors.Join(err, d.Remove(ctx, at, dest)) }()
-	return version, through(ctx, d, at, dest)
+	return version, sendAndCount(ctx, d, at, dest)
 }
 
-// through sends a message and finds it in the broker's numbers.
-func through(ctx context.Context, d Driver, at Address, dest Destination) error {
+func sendAndCount(ctx context.Context, d Driver, at Address, dest Destination) error {
 	p, err := d.OpenProducer(ctx, at, dest, ProducerOptions{ClientName: "mqlab try"})
 	if err != nil {
 		return err
@@ -57,7 +54,7 @@ func through(ctx context.Context, d Driver, at Address, dest Destination) error 
 	}
 	st, err := i.State(ctx, dest)
 	if err == nil && st.Left != 1 {
-		err = fmt.Errorf("one message was sent, the broker counts %d", st.Left)
+		err = fmt.Errorf("sent 1 message, but the broker counts %d", st.Left)
 	}
 	return errors.Join(err, i.Close())
 }

@@ -7,13 +7,13 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// site is what an address says: where the broker is, how to get in, and the
-// namespace that the topics lie in.
+// site is a parsed address: the broker's endpoints, the credentials and the namespace.
 type site struct {
 	host      string // host:port of the binary protocol
 	tls       bool
@@ -22,10 +22,9 @@ type site struct {
 	namespace string // tenant/namespace
 }
 
-// locate reads an address: pulsar://:TOKEN@host:port/tenant/namespace, with the
-// admin API in the query as admin=http://host:port. Defaults are port 6650, no
-// token, public/default, and port 8080 of the broker's host; with tls=true 6651 and
-// https on 8443.
+// locate parses pulsar://:TOKEN@host:port/tenant/namespace?admin=http://host:port. The
+// defaults are port 6650, no token, public/default and an admin API on port 8080 of the
+// broker's host. With tls=true the default ports are 6651 and 8443 (https).
 func locate(at brokers.Address) (site, error) {
 	u := at.URL()
 	set, err := at.Settings("admin")
@@ -43,33 +42,34 @@ func locate(at brokers.Address) (site, error) {
 	if s.namespace == "" {
 		s.namespace = "public/default"
 	}
-	if parts := strings.Split(s.namespace, "/"); len(parts) != 2 || parts[0] == "" || parts[1] == "" {
-		return site{}, errors.New("read the broker URL: its path is not /tenant/namespace")
+	if parts := strings.Split(s.namespace, "/"); len(parts) != 2 || slices.Contains(parts, "") {
+		return site{}, errors.New("read the broker URL: the path must be /tenant/namespace")
 	}
 	if password, ok := u.User.Password(); ok {
 		s.token = password
 	} else if u.User.Username() != "" {
-		return site{}, errors.New("read the broker URL: a token stands behind a colon, as in pulsar://:TOKEN@127.0.0.1:6650")
+		return site{}, errors.New("read the broker URL: the token must follow a colon, as in pulsar://:TOKEN@127.0.0.1:6650")
 	}
 	if set.Get("admin") != "" {
 		text = set.Get("admin")
 	}
 	admin, err := url.Parse(text)
-	if err != nil || admin.Host == "" || admin.Scheme != "http" && admin.Scheme != "https" {
-		return site{}, errors.New("read the broker URL: admin is not a URL such as http://127.0.0.1:8080")
+	isHTTP := err == nil && (admin.Scheme == "http" || admin.Scheme == "https")
+	if !isHTTP || admin.Host == "" {
+		return site{}, errors.New("read the broker URL: admin must be a URL such as http://127.0.0.1:8080")
 	}
 	s.admin = url.URL{Scheme: admin.Scheme, Host: admin.Host, Path: strings.TrimSuffix(admin.Path, "/")}
 	return s, nil
 }
 
-// topic is a topic's full name.
+// topic returns the fully qualified topic name.
 func (s site) topic(d brokers.Destination) string {
 	return "persistent://" + s.namespace + "/" + d.OnWire(d.Topic)
 }
 
-// enter is the first thing on every way into the driver: it finds out that the
-// broker speaks, lets us in and has the namespace. The client library would
-// hide all three behind "connection error" and its own patience.
+// enter checks that the broker responds, accepts the credentials and has the namespace.
+// Every connecting method calls enter first, because the client library reports all three
+// failures as "connection error", and only after its own timeout.
 func enter(ctx context.Context, at brokers.Address) (*admin, error) {
 	s, err := locate(at)
 	if err != nil {

@@ -15,24 +15,24 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// maxAnswer bounds an answer of the admin API, in bytes.
+// maxAnswer limits the size of an admin API response, in bytes.
 const maxAnswer = 16 << 20
 
 // earliest is the position before the first message, as the admin API writes it
 // (https://pulsar.apache.org/docs/4.0.x/admin-api-topics/).
 const earliest = `{"ledgerId":-1,"entryId":-1,"partitionIndex":-1}`
 
-// admin asks the REST API of one broker.
+// admin is a client for the broker's REST API.
 type admin struct {
 	site    site
-	version string // the broker's
+	version string // broker version
 	http    *http.Client
 }
 
-// errExists is what a PUT of something that is there already gets.
-var errExists = fmt.Errorf("%w: it exists already", brokers.ErrRefused)
+// errExists is the result of a PUT for an existing resource.
+var errExists = fmt.Errorf("%w: already exists", brokers.ErrRefused)
 
-// call asks and reads the answer, which is JSON, into out, unless that is nil.
+// call sends a request and decodes the JSON response into out, unless out is nil.
 func (a *admin) call(ctx context.Context, method, path, query, body string, out any) error {
 	u := a.site.admin
 	u.Path, u.RawQuery = u.Path+"/admin/v2/"+path, query
@@ -50,7 +50,7 @@ func (a *admin) call(ctx context.Context, method, path, query, body string, out 
 	if err != nil {
 		return lost(ctx, unwrapURL(err))
 	}
-	defer res.Body.Close() //nolint:errcheck // it was read to its end or is of no use
+	defer res.Body.Close() //nolint:errcheck // read-only
 	answer, err := io.ReadAll(io.LimitReader(res.Body, maxAnswer))
 	switch {
 	case err != nil:
@@ -79,7 +79,7 @@ func unwrapURL(err error) error {
 	return err
 }
 
-// reason is the text of an error's answer, in one short line.
+// reason extracts a short, single-line message from an error response.
 func reason(answer []byte) string {
 	var e struct {
 		Reason string `json:"reason"`
@@ -90,30 +90,30 @@ func reason(answer []byte) string {
 	}
 	text, _, _ = strings.Cut(strings.TrimSpace(text), "\n")
 	if strings.HasPrefix(text, "<") {
-		return "" // a page of the web server, which says no more than its status
+		return "" // an HTML error page adds nothing to the status
 	}
 	return text[:min(len(text), 200)]
 }
 
-// namespace finds out that the namespace exists. That it does not is a
-// refusal, not a missing destination: nothing in a scenario can name one.
+// namespace checks that the namespace exists. A missing namespace is ErrRefused but not
+// ErrNotFound, because scenarios cannot name a namespace.
 func (a *admin) namespace(ctx context.Context) error {
 	err := a.call(ctx, http.MethodGet, "namespaces/"+a.site.namespace, "", "", nil)
 	if errors.Is(err, brokers.ErrNotFound) {
-		err = fmt.Errorf("%w: there is none", brokers.ErrRefused)
+		err = fmt.Errorf("%w: no such namespace", brokers.ErrRefused)
 	}
 	if err != nil {
-		return fmt.Errorf("ask the admin API at %s (the broker's URL names it as ?admin=http://HOST:PORT) for namespace %s: %w", a.site.admin.Host, a.site.namespace, err)
+		return fmt.Errorf("ask the admin API at %s (set in the broker URL with ?admin=http://HOST:PORT) for namespace %s: %w", a.site.admin.Host, a.site.namespace, err)
 	}
 	return nil
 }
 
-// path is a topic's path in the API.
+// path returns the topic's API path.
 func (a *admin) path(d brokers.Destination) string {
 	return "persistent/" + a.site.namespace + "/" + d.OnWire(d.Topic)
 }
 
-// create makes the topic and the subscription that reads it.
+// create creates the topic and its subscription.
 func (a *admin) create(ctx context.Context, d brokers.Destination) error {
 	err := a.call(ctx, http.MethodPut, a.path(d), "", "", nil)
 	if errors.Is(err, errExists) {
@@ -123,7 +123,7 @@ func (a *admin) create(ctx context.Context, d brokers.Destination) error {
 		return fmt.Errorf("create topic %s: %w", d.Topic, err)
 	}
 	if err := a.deduplicate(ctx, d); err != nil {
-		return fmt.Errorf("switch the deduplication of topic %s on: %w", d.Topic, err)
+		return fmt.Errorf("enable deduplication for topic %s: %w", d.Topic, err)
 	}
 	err = a.call(ctx, http.MethodPut, a.path(d)+"/subscription/"+d.OnWire(d.Readers()), "", earliest, nil)
 	if err != nil && !errors.Is(err, errExists) {
@@ -132,8 +132,8 @@ func (a *admin) create(ctx context.Context, d brokers.Destination) error {
 	return nil
 }
 
-// deduplicate returns when the topic does it: the broker learns of the policy from a
-// topic of its own.
+// deduplicate enables deduplication if d asks for it, and waits until the broker has read
+// the policy from its system topic.
 func (a *admin) deduplicate(ctx context.Context, d brokers.Destination) error {
 	if !d.Is(deduplication) {
 		return nil
@@ -147,26 +147,25 @@ func (a *admin) deduplicate(ctx context.Context, d brokers.Destination) error {
 			return err
 		}
 		if err := pause(ctx); err != nil {
-			return fmt.Errorf("it is still %s: %w", s.Deduplication, err)
+			return fmt.Errorf("status is still %s: %w", s.Deduplication, err)
 		}
 	}
 }
 
-// askAgain is the pause before a question is asked again whose answer is about to
-// change.
-const askAgain = 5 * time.Millisecond
+// pollInterval is the delay between checks for an imminent change.
+const pollInterval = 5 * time.Millisecond
 
-// pause waits for askAgain, or reports that ctx has ended.
+// pause sleeps for pollInterval or returns the context's error.
 func pause(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
-	case <-time.After(askAgain):
+	case <-time.After(pollInterval):
 		return nil
 	}
 }
 
-// plain finds out that a topic that exists already is not a partitioned one.
+// plain checks that an existing topic is not partitioned.
 func (a *admin) plain(ctx context.Context, d brokers.Destination) error {
 	var meta struct {
 		Partitions int `json:"partitions"`
@@ -180,13 +179,12 @@ func (a *admin) plain(ctx context.Context, d brokers.Destination) error {
 	return nil
 }
 
-// find says whether the topic exists, without making it: a producer or a
-// consumer that comes first would.
+// find checks that the topic exists. Opening a producer or consumer would create a missing topic.
 func (a *admin) find(ctx context.Context, d brokers.Destination) error {
 	return a.call(ctx, http.MethodGet, a.path(d)+"/subscriptions", "", "", nil)
 }
 
-// remove deletes the topic with everybody on it; a missing one is fine.
+// remove deletes the topic even if clients are connected. A missing topic is not an error.
 func (a *admin) remove(ctx context.Context, d brokers.Destination) error {
 	err := a.call(ctx, http.MethodDelete, a.path(d), "force=true", "", nil)
 	if err != nil && !errors.Is(err, brokers.ErrNotFound) {
@@ -195,7 +193,7 @@ func (a *admin) remove(ctx context.Context, d brokers.Destination) error {
 	return nil
 }
 
-// stats is what the API says of one topic.
+// stats are the admin API's statistics for a topic.
 type stats struct {
 	Deduplication string `json:"deduplicationStatus"`
 	Subscriptions map[string]struct {
@@ -207,15 +205,14 @@ type stats struct {
 	} `json:"subscriptions"`
 }
 
-// stats are counted at the moment of the question. The ordinary backlog is a
-// difference of counters that individual acks can bring out of step; the
-// precise one counts the entries.
+// stats fetches current statistics with the precise backlog, which counts entries. The
+// default backlog is a difference of counters that individual acks can skew.
 func (a *admin) stats(ctx context.Context, d brokers.Destination) (stats, error) {
 	var s stats
 	err := a.call(ctx, http.MethodGet, a.path(d)+"/stats",
 		"getPreciseBacklog=true&subscriptionBacklogSize=false&getEarliestTimeInBacklog=false&excludePublishers=true", "", &s)
 	if err != nil {
-		return s, fmt.Errorf("ask for the numbers of topic %s: %w", d.Topic, err)
+		return s, fmt.Errorf("read the statistics of topic %s: %w", d.Topic, err)
 	}
 	return s, nil
 }

@@ -12,18 +12,17 @@ import (
 	embedded "github.com/mqlab/mqlab/brokers/standin/pulsar"
 )
 
-func TestMain(m *testing.M) { brokertest.Main(m, pulsar.Driver{}, told()) }
+func TestMain(m *testing.M) { brokertest.Main(m, pulsar.Driver{}, connectedLeak()) }
 
-// told is a goroutine of the library that waits for ever to tell a consumer that
-// it is connected, when that was closed a moment before (consumer_partition.go,
-// grabConn).
-func told() goleak.Option {
+// connectedLeak ignores a library goroutine that blocks forever when signalling a
+// connection to a consumer that has just closed (consumer_partition.go, grabConn).
+func connectedLeak() goleak.Option {
 	return goleak.IgnoreTopFunction("github.com/apache/pulsar-client-go/pulsar.(*partitionConsumer).grabConn.func1")
 }
 
-// variant is a subscription type, and what follows from it: an exclusive
-// subscription has one consumer and counts nothing, a shared one has many and
-// counts what was handed out and given back.
+// variant is a subscription type and its expected behavior. An exclusive subscription has
+// a single consumer and no counters. A shared subscription has many consumers and counts
+// deliveries and nacks.
 type variant struct {
 	subscription string
 	nacked       brokers.Marks
@@ -39,7 +38,7 @@ func variants() []variant {
 	}
 }
 
-// TestConformance runs the suite on the stand-in.
+// TestConformance runs the suite on the simulated broker.
 func TestConformance(t *testing.T) {
 	for _, v := range variants() {
 		t.Run(v.subscription, func(t *testing.T) {
@@ -47,13 +46,13 @@ func TestConformance(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			defer s.Close() //nolint:errcheck // it never fails
+			defer s.Close() //nolint:errcheck // never fails
 			conform(t, v, brokertest.Address(t, s.URL()))
 		})
 	}
 }
 
-// TestConformanceOfRealBroker runs it on Pulsar, against the same golden files.
+// TestConformanceOfRealBroker runs the suite on Pulsar, against the same golden files.
 func TestConformanceOfRealBroker(t *testing.T) {
 	for _, v := range variants() {
 		t.Run(v.subscription, func(t *testing.T) { conform(t, v, brokers.Address{}) })
@@ -63,7 +62,7 @@ func TestConformanceOfRealBroker(t *testing.T) {
 func conform(t *testing.T, v variant, at brokers.Address) {
 	first := brokers.Marks{Redelivered: brokers.Unknown, Attempt: 1}
 	failing, buried := brokers.Destination{}, brokers.Destination{}
-	if v.nacked.Attempt > 1 { // else nobody counts the attempts
+	if v.nacked.Attempt > 1 { // otherwise attempts are not counted
 		failing = brokers.Destination{Topic: "failing", DLQ: &brokers.Place{}, Settings: brokers.Settings{"max-attempts": "2"}}
 		buried = brokers.Destination{Topic: "buried", DLQ: &brokers.Place{Settings: brokers.Settings{"by": "broker"}}, Settings: brokers.Settings{"max-attempts": "3"}}
 	}
@@ -73,9 +72,9 @@ func conform(t *testing.T, v variant, at brokers.Address) {
 		Driver:   pulsar.Driver{}, Address: at,
 		Destination: brokers.Destination{Topic: "conformance"},
 		Consumer:    brokers.ConsumerOptions{Settings: brokers.Settings{"subscription-type": v.subscription}},
-		Marks:       brokertest.Marks{First: first, Again: first, Nacked: v.nacked}, // a death is not marked
+		Marks:       brokertest.Marks{First: first, Again: first, Nacked: v.nacked}, // a redelivery after a crash is not flagged
 		Habits:      v.habits,
-		Leaks:       []goleak.Option{told()},
+		Leaks:       []goleak.Option{connectedLeak()},
 		Cut: func(t *testing.T, at brokers.Address) (brokers.Address, func()) {
 			// The answer to a lookup holds the broker's own address.
 			return brokertest.Cut(t, at, func(broker, proxy string) [][2][]byte {

@@ -13,63 +13,60 @@ import (
 )
 
 const (
-	// patience is how long a consumer tries to come back after its connection
-	// broke; a broker that is gone for longer has lost it. One that is there and
-	// says nothing may only be busy: each try waits for silence.
-	patience = time.Second
-	silence  = 5 * time.Second
-	// aMoment is the pause before the first try: a broker that deletes a topic
-	// closes its consumers first, and would make it again for one that is quick.
-	aMoment = 250 * time.Millisecond
-	// tryAgain is the pause between two tries.
-	tryAgain = 50 * time.Millisecond
-	// nackDelay is how long the library collects messages that were given back.
+	// patience is how long a consumer keeps trying to reconnect. An unresponsive broker may
+	// only be busy, so each attempt may take attemptTimeout.
+	patience       = time.Second
+	attemptTimeout = 5 * time.Second
+	// firstRetryDelay precedes the first attempt. A broker closes consumers before deleting
+	// their topic, and an immediate reconnect would recreate the topic.
+	firstRetryDelay = 250 * time.Millisecond
+	// retryDelay separates later attempts.
+	retryDelay = 50 * time.Millisecond
+	// nackDelay is how long the library batches nacks.
 	nackDelay = 200 * time.Millisecond
 )
 
-// consumer turns the pushed messages into one delivery at a time. As the
-// library does by itself, it comes back after a lost connection; unlike the
-// library it gives up after patience, and it never makes a topic.
+// consumer returns pushed messages individually and reconnects after a lost connection.
+// Unlike the library, the consumer gives up after patience and never creates a topic.
 type consumer struct {
 	at   brokers.Address
 	d    brokers.Destination
 	o    brokers.ConsumerOptions
 	kind pulsar.SubscriptionType
 
-	stop    context.CancelFunc // ends what follows
-	keeping sync.WaitGroup     // the goroutine that comes back
-	handing context.Context    // ends when Receive has nothing to give any more
-	cancel  context.CancelFunc
-	rewind  rewind
+	stop      context.CancelFunc // stops keep and cancels receiving
+	keeping   sync.WaitGroup     // the keep goroutine
+	receiving context.Context    // cancelled by Cancel and Close
+	cancel    context.CancelFunc
+	rewind    rewind
 
 	mu      sync.Mutex
-	sub     *subscription // the present one
-	ended   error         // why there is none any more
-	changed chan struct{} // closed when one of the two changes
+	sub     *subscription // the current subscription
+	ended   error         // why the consumer has stopped
+	changed chan struct{} // closed when sub or ended changes
 }
 
-// subscription is a consumer of the library on its one connection.
+// subscription is a library consumer bound to a single connection.
 type subscription struct {
 	*link
 	c        pulsar.Consumer
 	messages chan pulsar.ConsumerMessage
 }
 
-// OpenConsumer finds the topic and subscribes, at the first message where the
-// subscription is new. The broker hands out Prefetch messages and, once one of
-// them is received, one more.
+// OpenConsumer subscribes to an existing topic. A new subscription starts at the first
+// message. The broker pushes Prefetch messages, and another for each message received.
 func (Driver) OpenConsumer(ctx context.Context, at brokers.Address, d brokers.Destination, o brokers.ConsumerOptions) (brokers.Consumer, error) {
 	kind, err := subscriptionType(o)
 	if err != nil {
 		return nil, err
 	}
-	c := &consumer{at: at, d: d, o: o, kind: kind, changed: make(chan struct{}), rewind: rewind{hands: map[place]bool{}}}
+	c := &consumer{at: at, d: d, o: o, kind: kind, changed: make(chan struct{}), rewind: rewind{unacked: map[position]bool{}}}
 	if c.sub, err = c.subscribe(ctx); err != nil {
 		return nil, err
 	}
 	kept, stop := context.WithCancel(context.WithoutCancel(ctx))
 	c.stop = stop
-	c.handing, c.cancel = context.WithCancel(kept)
+	c.receiving, c.cancel = context.WithCancel(kept)
 	c.keeping.Go(func() { c.keep(kept) })
 	return c, nil
 }
@@ -92,7 +89,12 @@ func subscriptionType(o brokers.ConsumerOptions) (pulsar.SubscriptionType, error
 	case "key-shared":
 		return pulsar.KeyShared, nil
 	}
-	return 0, fmt.Errorf("consumer.subscription-type is exclusive, shared, failover or key-shared, not %q", word)
+	return 0, fmt.Errorf("consumer.subscription-type must be exclusive, shared, failover or key-shared, not %q", word)
+}
+
+// isShared reports whether several consumers of a subscription receive messages at once.
+func isShared(kind pulsar.SubscriptionType) bool {
+	return kind == pulsar.Shared || kind == pulsar.KeyShared
 }
 
 func (c *consumer) subscribe(ctx context.Context) (*subscription, error) {
@@ -108,14 +110,14 @@ func (c *consumer) subscribe(ctx context.Context) (*subscription, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Without a buffer: what nobody has asked for stays in the library's queue.
+	// The channel is unbuffered, so messages stay in the library's queue until Receive.
 	s := &subscription{link: l, messages: make(chan pulsar.ConsumerMessage)}
 	err = l.call(ctx, func() (err error) {
 		s.c, err = l.client.Subscribe(pulsar.ConsumerOptions{
 			Topic: a.site.topic(c.d), SubscriptionName: c.d.OnWire(c.d.Readers()), Name: c.o.Consumer, Type: c.kind,
 			SubscriptionInitialPosition: pulsar.SubscriptionPositionEarliest,
 			MessageChannel:              s.messages, ReceiverQueueSize: max(1, c.o.Prefetch),
-			AckWithResponse: true, // without it an ack waits 100 ms in the library and dies with the process
+			AckWithResponse: true, // otherwise the library buffers an ack for 100 ms, and a crash loses it
 			// The default rounds a nack's time to 256 ms.
 			NackRedeliveryDelay: nackDelay, NackPrecisionBit: new(int64),
 			MaxReconnectToBroker: noReconnect(), BackOffPolicyFunc: l.reconnecting,
@@ -130,17 +132,17 @@ func (c *consumer) subscribe(ctx context.Context) (*subscription, error) {
 	return s, nil
 }
 
-// deadLetters has the library send a message on that comes again after its last
-// attempt, which nobody receives any more; nil where that is not asked for.
+// deadLetters returns the policy under which the library diverts a message that arrives
+// after its last attempt, or nil unless d.Buries().
 func deadLetters(s site, d brokers.Destination) *pulsar.DLQPolicy {
 	if !d.Buries() {
 		return nil
 	}
 	return &pulsar.DLQPolicy{MaxDeliveries: uint32(d.Attempts()), DeadLetterTopic: s.topic(d.Dead()),
-		ProducerOptions: pulsar.ProducerOptions{DisableBatching: true, SendTimeout: -1}} // a timeout is a goroutine that outlives its producer
+		ProducerOptions: pulsar.ProducerOptions{DisableBatching: true, SendTimeout: -1}} // a timeout leaks a goroutine
 }
 
-// close gives back what was not settled.
+// close returns unacknowledged messages to the broker.
 func (s *subscription) close(ctx context.Context) {
 	s.link.close(ctx, func() {
 		if s.c != nil {
@@ -149,8 +151,7 @@ func (s *subscription) close(ctx context.Context) {
 	})
 }
 
-// keep comes back after each lost connection, and ends when that fails or with
-// its context.
+// keep reconnects after each lost connection, until reconnecting fails or ctx is done.
 func (c *consumer) keep(ctx context.Context) {
 	s, _, err := c.now()
 	for err == nil {
@@ -161,25 +162,25 @@ func (c *consumer) keep(ctx context.Context) {
 		}
 		s.close(ctx)
 		var next *subscription
-		if next, err = c.comeBack(ctx); err == nil {
+		if next, err = c.reconnect(ctx); err == nil {
 			s = next
 		}
 		c.set(s, err)
 	}
 }
 
-// comeBack subscribes again. The broker may not have noticed yet that the old
-// connection is gone, so that even a refusal is worth another try; in the end
-// it is a lost connection all the same, and the last answer is only told.
-func (c *consumer) comeBack(ctx context.Context) (*subscription, error) {
+// reconnect subscribes again. Refusals are retried too, because the broker may not have
+// noticed the disconnect yet. After patience the error is ErrConnectionLost and quotes
+// the last failure without wrapping it.
+func (c *consumer) reconnect(ctx context.Context) (*subscription, error) {
 	lost := time.Now()
-	for pause := aMoment; ; pause = tryAgain {
+	for pause := firstRetryDelay; ; pause = retryDelay {
 		select {
 		case <-ctx.Done():
 			return nil, fmt.Errorf("%w: %w", brokers.ErrConnectionLost, ctx.Err())
 		case <-time.After(pause):
 		}
-		asking, cancel := context.WithTimeout(ctx, silence)
+		asking, cancel := context.WithTimeout(ctx, attemptTimeout)
 		s, err := c.subscribe(asking)
 		cancel()
 		if err == nil || errors.Is(err, brokers.ErrNotFound) {
@@ -191,7 +192,7 @@ func (c *consumer) comeBack(ctx context.Context) (*subscription, error) {
 	}
 }
 
-// now is the present subscription, and what closes when there is another one.
+// now returns the current subscription and a channel that is closed on the next change.
 func (c *consumer) now() (s *subscription, changed <-chan struct{}, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -206,12 +207,12 @@ func (c *consumer) set(s *subscription, ended error) {
 	c.changed = make(chan struct{})
 }
 
-// Receive waits for the next delivery. What the library had buffered before a
-// Cancel stays there: nobody has seen it, and Close gives it back.
+// Receive waits for the next delivery. After Cancel, buffered messages stay in the
+// library until Close returns them to the broker.
 func (c *consumer) Receive(ctx context.Context) (brokers.Delivery, error) {
 	for {
 		s, changed, err := c.now()
-		if c.handing.Err() != nil {
+		if c.receiving.Err() != nil {
 			err = brokers.ErrClosed
 		}
 		if err != nil {
@@ -220,30 +221,30 @@ func (c *consumer) Receive(ctx context.Context) (brokers.Delivery, error) {
 		select {
 		case m := <-s.messages:
 			if !s.alive() {
-				continue // the broker hands it out once more
+				continue // the broker will redeliver the message
 			}
 			c.rewind.received(m.ID())
 			return &delivery{c: c, m: m.Message}, nil
 		case <-c.rewind.due():
-			if c.kind != pulsar.Shared && c.kind != pulsar.KeyShared && c.skipped(ctx) {
-				s.lose() // a new subscription begins with it, and nobody gets anything twice
+			if !isShared(c.kind) && c.skipped(ctx) {
+				s.lose() // resubscribing resumes at the skipped message, without duplicates
 			}
 		case <-changed:
-		case <-c.handing.Done():
+		case <-c.receiving.Done():
 		case <-ctx.Done():
 			return nil, fmt.Errorf("receive: %w", ctx.Err())
 		}
 	}
 }
 
-// Cancel ends the receiving; Pulsar has no word for that, so the broker goes on
-// to hand out what the library has asked for, and Close gives it back.
+// Cancel stops Receive. Pulsar has no cancel command, so the broker still pushes the
+// messages that the library has requested; Close returns them.
 func (c *consumer) Cancel(context.Context) error {
 	c.cancel()
 	return nil
 }
 
-// Close ends the subscription's connection; what was not settled goes back.
+// Close disconnects. Unacknowledged messages return to the broker.
 func (c *consumer) Close(ctx context.Context) error {
 	c.stop()
 	c.keeping.Wait()

@@ -1,5 +1,5 @@
-// Package pulsar is the driver for Apache Pulsar: the binary protocol for the
-// messages, the admin REST API for topics, subscriptions and numbers.
+// Package pulsar is the driver for Apache Pulsar. The driver uses the binary protocol for
+// messages and the admin REST API for topics, subscriptions and metrics.
 package pulsar
 
 import (
@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"unicode"
 
 	"github.com/mqlab/mqlab/brokers"
 )
@@ -14,17 +15,17 @@ import (
 // Driver implements brokers.Driver; the zero value is ready.
 type Driver struct{}
 
-// Name is the product's name.
+// Name returns the product name.
 func (Driver) Name() string { return "pulsar" }
 
-// Scheme is that of Pulsar's service URLs.
+// Scheme returns the scheme of Pulsar service URLs.
 func (Driver) Scheme() string { return "pulsar" }
 
-// maxName leaves room for a run's suffix, in bytes: the broker keeps a topic's
-// name in a file name of its metadata store, percent-encoded.
+// maxName, in bytes, leaves room for a run's suffix. The broker uses the percent-encoded
+// topic name as a file name in its metadata store.
 const maxName = 180
 
-// Check says what is missing in a destination.
+// Check validates a destination.
 func (Driver) Check(d brokers.Destination) error {
 	for _, p := range d.Parts() {
 		if err := checkTopic(p); err != nil {
@@ -39,7 +40,7 @@ func checkTopic(d brokers.Destination) error {
 	case d.Topic == "":
 		return errors.New("destination.topic is missing")
 	case strings.Contains(d.Topic, "-partition-"):
-		return errors.New("destination.topic has -partition- in it, which Pulsar keeps for itself")
+		return errors.New("destination.topic must not contain -partition-, which Pulsar reserves")
 	}
 	if err := checkName("destination.topic", d.Topic); err != nil {
 		return err
@@ -47,15 +48,15 @@ func checkTopic(d brokers.Destination) error {
 	return checkName("consumer.subscription", d.Readers())
 }
 
-// checkName lets through what needs no escape in a URL, a file name or a
-// topic's full name.
+// checkName accepts only names that need no escaping in a URL, file name or qualified topic name.
 func checkName(key, name string) error {
 	if len(name) > maxName {
-		return fmt.Errorf("%s is longer than the %d bytes that leave room for a run's suffix", key, maxName)
+		return fmt.Errorf("%s must be at most %d bytes, to leave room for a run's suffix", key, maxName)
 	}
 	for _, r := range name {
-		if !strings.ContainsRune("-_.=", r) && (r > 'z' || r < '0' || r > '9' && r < 'A' || r > 'Z' && r < 'a') {
-			return fmt.Errorf("%s has %q in it; letters, digits and - _ . = are allowed", key, r)
+		alphanumeric := r <= unicode.MaxASCII && (unicode.IsLetter(r) || unicode.IsDigit(r))
+		if !alphanumeric && !strings.ContainsRune("-_.=", r) {
+			return fmt.Errorf("%s contains %q; only letters, digits and - _ . = are allowed", key, r)
 		}
 	}
 	if strings.Trim(name, ".") == "" {
@@ -64,14 +65,14 @@ func checkName(key, name string) error {
 	return nil
 }
 
-// Prepare creates the topics, without partitions, and the subscriptions that
-// read them, at the first message: what lies in a topic that nobody subscribes to is
-// gone. A partitioned topic of that name is refused.
+// Prepare creates non-partitioned topics with subscriptions at the first message, because
+// Pulsar discards messages of a topic without subscriptions. An existing partitioned
+// topic is refused.
 func (Driver) Prepare(ctx context.Context, at brokers.Address, d brokers.Destination) error {
 	return each(ctx, at, d, (*admin).create)
 }
 
-// Remove deletes the topics with their subscriptions, whoever is on them.
+// Remove deletes the topics and their subscriptions, even if clients are connected.
 func (Driver) Remove(ctx context.Context, at brokers.Address, d brokers.Destination) error {
 	return each(ctx, at, d, (*admin).remove)
 }

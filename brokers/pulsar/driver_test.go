@@ -21,7 +21,7 @@ func TestCheck(t *testing.T) {
 		{brokers.Destination{Topic: "über"}, "'ü'"},
 		{brokers.Destination{Topic: ".."}, "dots"},
 		{brokers.Destination{Topic: "orders-partition-0"}, "-partition-"},
-		{brokers.Destination{Topic: strings.Repeat("a", 181)}, "longer"},
+		{brokers.Destination{Topic: strings.Repeat("a", 181)}, "at most"},
 		{brokers.Destination{Topic: "orders", Group: "a/b"}, "consumer.subscription"},
 	}
 	for _, row := range rows {
@@ -34,12 +34,12 @@ func TestCheck(t *testing.T) {
 
 func TestAddress(t *testing.T) {
 	for url, want := range map[string]string{
-		"pulsar://127.0.0.1:1?adm1n=x":              `no setting "adm1n"`,
-		"pulsar://127.0.0.1:1?admin=127.0.0.1:8080": "admin is not a URL",
-		"pulsar://127.0.0.1:1?admin=ftp://h":        "admin is not a URL",
+		"pulsar://127.0.0.1:1?adm1n=x":              `unknown setting "adm1n"`,
+		"pulsar://127.0.0.1:1?admin=127.0.0.1:8080": "admin must be a URL",
+		"pulsar://127.0.0.1:1?admin=ftp://h":        "admin must be a URL",
 		"pulsar://127.0.0.1:1/public":               "/tenant/namespace",
 		"pulsar://127.0.0.1:1/a/b/c":                "/tenant/namespace",
-		"pulsar://token@127.0.0.1:1":                "behind a colon",
+		"pulsar://token@127.0.0.1:1":                "follow a colon",
 	} {
 		at, err := brokers.ParseAddress(url)
 		if err != nil {
@@ -62,9 +62,9 @@ func TestUnknownSubscriptionType(t *testing.T) {
 	}
 }
 
-// Attempts are counted on shared subscriptions alone: with dead letters those are the
-// default, and the others a mistake.
-func TestAttemptsNeedAShare(t *testing.T) {
+// Only shared subscriptions count attempts. With several attempts, shared is the default
+// and single-reader types are an error.
+func TestAttemptsNeedSharedSubscription(t *testing.T) {
 	for kind, fits := range map[string]bool{"": true, "shared": true, "key-shared": true, "exclusive": false, "failover": false} {
 		for attempts, fits := range map[int]bool{0: true, 1: true, 2: fits} {
 			o := brokers.ConsumerOptions{Attempts: attempts, Settings: brokers.Settings{"subscription-type": kind}}

@@ -13,20 +13,19 @@ import (
 // greetTimeout bounds the handshake where the caller's context does not.
 const greetTimeout = 10 * time.Second
 
-// protocolVersion is that of PulsarApi.proto's ProtocolVersion.
+// protocolVersion is a ProtocolVersion from PulsarApi.proto.
 const protocolVersion = 20
 
-// greet opens a connection, says who we are, reads the broker's answer, which has its
-// version, and hangs up. The client library answers a refusal with "connection error" and
-// waits for a silent broker as long as it likes; this way the broker's own
-// words and the caller's patience count.
+// greet performs a handshake on a temporary connection and returns the broker's version.
+// Unlike the client library, which reports only "connection error", greet passes on the
+// broker's reason for a refusal and honors ctx.
 func greet(ctx context.Context, s site) (version string, err error) {
 	conn, err := brokers.Dial(ctx, s.host, s.tls)
 	if err != nil {
 		return "", lost(ctx, err)
 	}
-	defer conn.Close()                                      //nolint:errcheck // it was of use only until here
-	stop := context.AfterFunc(ctx, func() { conn.Close() }) //nolint:errcheck // cutting it ends the handshake
+	defer conn.Close()                                      //nolint:errcheck // temporary connection
+	stop := context.AfterFunc(ctx, func() { conn.Close() }) //nolint:errcheck // aborts the handshake
 	defer stop()
 	if err := conn.SetDeadline(time.Now().Add(greetTimeout)); err != nil {
 		return "", lost(ctx, err)
@@ -47,7 +46,7 @@ func greet(ctx context.Context, s site) (version string, err error) {
 	return "", fmt.Errorf("%w: the broker answered the handshake with command %d", brokers.ErrRefused, answer.Kind)
 }
 
-// lost is a broken connection, or the end of the context that broke it.
+// lost returns the context's error, if any, or wraps err in ErrConnectionLost.
 func lost(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -55,7 +54,7 @@ func lost(ctx context.Context, err error) error {
 	return fmt.Errorf("%w: %w", brokers.ErrConnectionLost, err)
 }
 
-// greeting is the frame of CommandConnect.
+// greeting encodes a CommandConnect frame.
 func greeting(token string) []byte {
 	c := wire.Body(nil).Text(1, "mqlab").Number(4, protocolVersion)
 	if token != "" {

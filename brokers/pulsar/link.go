@@ -18,24 +18,22 @@ import (
 )
 
 const (
-	// answerTimeout is how long the library waits for an answer of the broker.
+	// answerTimeout is how long the library waits for a response.
 	answerTimeout = 5 * time.Second
-	// keepAlive is the pause between two pings; after twice as long without a
-	// word of the broker the library takes it for dead. A busy machine can keep a
-	// broker silent for seconds.
+	// keepAlive is the ping interval. The library drops the connection after two silent
+	// intervals. On a busy machine a broker can be silent for seconds.
 	keepAlive = 3 * time.Second
 	// dialTimeout bounds the library's own dial; the broker has just answered.
 	dialTimeout = 2 * time.Second
-	// closeTimeout bounds the polite end of a connection.
+	// closeTimeout bounds a graceful close.
 	closeTimeout = 2 * time.Second
 	// never is longer than any run.
 	never = 24 * time.Hour
 )
 
-// link is one client of the library with one producer or consumer on it. The
-// library would reconnect by itself for ever, hold every call up meanwhile and
-// make a deleted topic again; a link is kept from that and ends with its first
-// connection.
+// link is a library client with a single producer or consumer. A link never reconnects:
+// the library would retry forever, block all calls meanwhile and recreate a deleted
+// topic.
 type link struct {
 	client pulsar.Client
 	lost   chan struct{} // closed when the connection is gone
@@ -43,14 +41,14 @@ type link struct {
 
 	mu      sync.Mutex
 	closed  bool
-	running sync.WaitGroup // calls of the library under way
+	running sync.WaitGroup // library calls in progress
 }
 
-// newLink connects nothing yet.
+// newLink creates a client that connects on first use.
 func newLink(s site, clientName string) (*link, error) {
 	o := pulsar.ClientOptions{
 		URL: "pulsar://" + s.host, ConnectionTimeout: dialTimeout, OperationTimeout: answerTimeout, KeepAliveInterval: keepAlive,
-		ConnectionMaxIdleTime: -1, // the idle check is a goroutine that has no end
+		ConnectionMaxIdleTime: -1, // the idle check leaks a goroutine
 		Logger:                log.DefaultNopLogger(), MetricsRegisterer: prometheus.NewRegistry(), Description: clientName,
 	}
 	if s.tls {
@@ -61,15 +59,15 @@ func newLink(s site, clientName string) (*link, error) {
 	}
 	client, err := pulsar.NewClient(o)
 	if err != nil {
-		return nil, fmt.Errorf("make a client: %w", err)
+		return nil, fmt.Errorf("create a client: %w", err)
 	}
 	return &link{client: client, lost: make(chan struct{})}, nil
 }
 
-// reconnecting is the library's BackOffPolicyFunc. It is asked for at the
-// moment when the library begins to reconnect, which is the only word that it
-// says about a lost connection; see also noReconnect. For its producer of dead
-// letters it asks the same function, before anything went wrong.
+// reconnecting is the library's BackOffPolicyFunc. The library calls this function when
+// starting to reconnect and gives no other sign of a lost connection; see also
+// noReconnect. The library's dead-letter producer also calls the function, without any
+// failure.
 func (l *link) reconnecting() backoff.Policy {
 	callers := make([]uintptr, 1)
 	runtime.Callers(2, callers)
@@ -79,13 +77,13 @@ func (l *link) reconnecting() backoff.Policy {
 	return backoff.NewDefaultBackoff()
 }
 
-// lose gives the connection up.
+// lose marks the connection as lost.
 func (l *link) lose() { l.once.Do(func() { close(l.lost) }) }
 
 // noReconnect is the library's MaxReconnectToBroker.
 func noReconnect() *uint { return new(uint) }
 
-// alive reports whether the library has not noticed the end of the connection.
+// alive reports whether the connection is up, as far as the library knows.
 func (l *link) alive() bool {
 	select {
 	case <-l.lost:
@@ -95,9 +93,9 @@ func (l *link) alive() bool {
 	}
 }
 
-// call runs a call of the library, which knows no context. When ctx ends first
-// the call goes on until the library's own timeout; close waits for it, since
-// the library never answers a call that meets its end.
+// call runs a library call that takes no context. If ctx ends first, f continues until
+// the library's timeout. close waits for f, because a call that races with the library's
+// shutdown never returns.
 func (l *link) call(ctx context.Context, f func() error) error {
 	l.mu.Lock()
 	if l.closed {
@@ -118,9 +116,9 @@ func (l *link) call(ctx context.Context, f func() error) error {
 	}
 }
 
-// close ends the connection; the broker has taken note when it returns. A
-// broker that does not answer ends it with ctx or after closeTimeout at the
-// latest, and the library goes on in the background for answerTimeout at most.
+// close disconnects and waits for the broker's confirmation, at most until ctx ends or
+// closeTimeout passes. The library may then continue in the background for up to
+// answerTimeout.
 func (l *link) close(ctx context.Context, end func()) {
 	l.mu.Lock()
 	first := !l.closed
@@ -145,12 +143,13 @@ func (l *link) close(ctx context.Context, end func()) {
 	}
 }
 
-// translate wraps what the library says in the contract's errors. The broker's
-// own words come through it as text only: "server error: CODE: MESSAGE", or
-// the bare code of a lookup. The library's own timeouts are ends of a context
-// that the caller has never seen, so nothing is wrapped.
+// translate maps a library error to the errors of package brokers. Broker errors are
+// available only as text: "server error: CODE: MESSAGE", or a bare code for lookups. err
+// itself is not wrapped, because the library's timeouts would look like an expiry of the
+// caller's context.
 func translate(err error) error {
-	if err == nil || errors.Is(err, brokers.ErrConnectionLost) || errors.Is(err, brokers.ErrRefused) {
+	translated := errors.Is(err, brokers.ErrConnectionLost) || errors.Is(err, brokers.ErrRefused)
+	if err == nil || translated {
 		return err
 	}
 	text := strings.ReplaceAll(err.Error(), "\n", ": ")

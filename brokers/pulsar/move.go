@@ -10,7 +10,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// Move resets the subscription's cursor, or skips all that it has not acknowledged.
+// Move resets the subscription's cursor, or skips the whole backlog if since is zero.
 func (Driver) Move(ctx context.Context, at brokers.Address, d brokers.Destination, since time.Time) error {
 	a, err := enter(ctx, at)
 	if err != nil {

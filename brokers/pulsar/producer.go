@@ -13,9 +13,8 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// producer sends one message after another, each in an entry of its own. It
-// ends with its first connection: the library would send again what was not
-// confirmed, and a role could not tell a second message from a first one.
+// producer sends messages sequentially, without batching. The producer never reconnects:
+// the library would resend unconfirmed messages without the role's knowledge.
 type producer struct {
 	l *link
 	p pulsar.Producer
@@ -37,14 +36,14 @@ func (Driver) OpenProducer(ctx context.Context, at brokers.Address, d brokers.De
 	p := &producer{l: l}
 	options := pulsar.ProducerOptions{
 		Topic:           a.site.topic(d),
-		DisableBatching: true, // one message, one entry: the backlog counts entries
+		DisableBatching: true, // the backlog counts entries, not the messages in a batch
 		SendTimeout:     -1,   // Send has a context
-		// The library ends when its one connection does; see link.
+		// Disable reconnects; see link.
 		MaxReconnectToBroker: noReconnect(), BackOffPolicyFunc: l.reconnecting,
 		PartitionsAutoDiscoveryInterval: never,
 	}
 	if d.Is(deduplication) {
-		options.Name = d.OnWire(d.Topic) + "-producer" // by which the broker knows who comes back
+		options.Name = d.OnWire(d.Topic) + "-producer" // the broker deduplicates by producer name
 	}
 	if err := p.create(ctx, options); err != nil {
 		p.closeLink(ctx)
@@ -53,8 +52,8 @@ func (Driver) OpenProducer(ctx context.Context, at brokers.Address, d brokers.De
 	return p, nil
 }
 
-// create opens the library's producer. A name is taken until the broker has noticed the
-// end of who had it before.
+// create opens the library's producer. A producer name stays taken until the broker
+// notices that the previous holder has disconnected.
 func (p *producer) create(ctx context.Context, o pulsar.ProducerOptions) error {
 	patience, cancel := context.WithTimeout(ctx, closeTimeout)
 	defer cancel()
@@ -63,26 +62,26 @@ func (p *producer) create(ctx context.Context, o pulsar.ProducerOptions) error {
 			p.p, err = p.l.client.CreateProducer(o)
 			return err
 		})
-		if err == nil || !strings.Contains(err.Error(), "ProducerBusy") || pause(patience) != nil {
+		nameTaken := err != nil && strings.Contains(err.Error(), "ProducerBusy")
+		if !nameTaken || pause(patience) != nil {
 			return err
 		}
 	}
 }
 
-// sent is what the library says about one message.
+// sent is the result of SendAsync.
 type sent struct {
 	id  pulsar.MessageID
 	err error
 }
 
-// Send publishes and waits for the broker's receipt. The id of a message that the
-// broker has dropped as one that it has already is -1:-1. When the connection
-// breaks first, nobody knows whether the message is stored.
+// Send publishes and waits for the receipt. A message dropped as a duplicate has the ID
+// -1:-1. If the connection breaks first, the message may or may not be stored.
 func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt, error) {
 	start := time.Now()
 	payload := m.Body
 	if payload == nil {
-		payload = []byte{} // nil would be a deletion mark
+		payload = []byte{} // nil would be a tombstone
 	}
 	properties := map[string]string{"messageId": m.ID, "eventType": m.Type, "correlationId": m.CorrelationID, "traceId": m.TraceID}
 	maps.Copy(properties, m.Headers)
@@ -108,7 +107,7 @@ func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt
 	}
 }
 
-// refusal is translate for what the library itself refuses to send.
+// refusal extends translate to sends that the library itself rejects.
 func refusal(err error) error {
 	switch {
 	case errors.Is(err, pulsar.ErrProducerClosed):
@@ -119,12 +118,12 @@ func refusal(err error) error {
 	return translate(err)
 }
 
-// idField is a message's place in the broker's words: ledger:entry:partition.
+// idField formats a message ID as ledger:entry:partition.
 func idField(id pulsar.MessageID) brokers.Field {
 	return brokers.Field{Key: "brokerMessageId", Value: fmt.Sprintf("%d:%d:%d", id.LedgerID(), id.EntryID(), id.PartitionIdx())}
 }
 
-// Close ends the connection.
+// Close closes the connection.
 func (p *producer) Close(ctx context.Context) error {
 	p.closeLink(ctx)
 	return nil

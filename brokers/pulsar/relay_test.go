@@ -11,8 +11,8 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
-// relay passes frames on to a broker, whose own address it hides. Unlike the
-// suite's proxy it can be cut and go on, fall silent and lose frames.
+// relay forwards frames to a broker and hides the broker's address. Unlike the suite's
+// proxy, a relay accepts connections after a cut, can go silent and can drop frames.
 type relay struct {
 	ln     net.Listener
 	target string
@@ -21,15 +21,15 @@ type relay struct {
 	mu     sync.Mutex
 	conns  []net.Conn
 	silent chan struct{} // closed at the end of a silence; nil if there is none
-	losing string        // what stands in the frames that are lost
-	times  int           // how many more of them
+	losing string        // drop frames that contain this text
+	times  int           // frames still to drop
 }
 
 func newRelay(t *testing.T, at brokers.Address) (*relay, brokers.Address) {
 	t.Helper()
 	u := at.URL()
 	r := &relay{target: u.Host}
-	for { // the address is replaced in answers, so it has to be as long
+	for { // the address must have the same length as the address it replaces
 		ln, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			t.Fatal(err)
@@ -37,11 +37,11 @@ func newRelay(t *testing.T, at brokers.Address) (*relay, brokers.Address) {
 		if r.ln = ln; len(ln.Addr().String()) == len(r.target) {
 			break
 		}
-		ln.Close() //nolint:errcheck // it was never used
+		ln.Close() //nolint:errcheck // never used
 	}
 	r.wg.Go(r.accept)
 	t.Cleanup(func() {
-		r.ln.Close() //nolint:errcheck // nothing depends on it
+		r.ln.Close() //nolint:errcheck // test cleanup
 		r.speak()
 		r.cut()
 		r.wg.Wait()
@@ -62,7 +62,7 @@ func (r *relay) accept() {
 		}
 		far, err := net.Dial("tcp", r.target)
 		if err != nil {
-			near.Close() //nolint:errcheck // the client sees the end
+			near.Close() //nolint:errcheck // the client sees EOF
 			continue
 		}
 		r.mu.Lock()
@@ -74,7 +74,7 @@ func (r *relay) accept() {
 }
 
 func (r *relay) pass(to io.WriteCloser, from io.ReadCloser) {
-	defer to.Close()   //nolint:errcheck // the end of one side is the end of both
+	defer to.Close()   //nolint:errcheck // closing either side closes both
 	defer from.Close() //nolint:errcheck // as above
 	for {
 		f, err := wire.Read(from)
@@ -99,12 +99,12 @@ func (r *relay) pass(to io.WriteCloser, from io.ReadCloser) {
 	}
 }
 
-// cut breaks every connection and admits new ones.
+// cut breaks all connections but keeps listening.
 func (r *relay) cut() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, c := range r.conns {
-		c.Close() //nolint:errcheck // it may be closed already
+		c.Close() //nolint:errcheck // may already be closed
 	}
 	r.conns = nil
 }
@@ -116,7 +116,7 @@ func (r *relay) lose(times int, text string) {
 	r.times, r.losing = times, text
 }
 
-// hush lets nothing through any more, new connections included.
+// hush blocks all traffic, including new connections.
 func (r *relay) hush() {
 	r.mu.Lock()
 	defer r.mu.Unlock()

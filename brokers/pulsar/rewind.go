@@ -8,78 +8,77 @@ import (
 	"github.com/apache/pulsar-client-go/pulsar"
 )
 
-// quiet is how long nothing may come before a skipped message is looked for.
+// quiet is the idle time after which the consumer checks for a skipped message.
 const quiet = time.Second
 
-// rewind watches over nacks on a subscription with one reader. The broker answers
-// one by going back to the first message that is not acknowledged. When a read is
-// under way at that moment, as on a busy machine, it can skip the message after
-// that first one (seen with 4.2.4): that lies there, in nobody's hands, until the
-// broker goes back once more.
+// rewind works around a broker bug on single-reader subscriptions (seen with 4.2.4).
+// After a nack the broker rewinds to the first unacknowledged message. If a read is in
+// progress, as happens on a busy machine, the broker can skip the following message,
+// which then stays undelivered until the next rewind.
 type rewind struct {
-	mu    sync.Mutex
-	hands map[place]bool // what was received and is not settled
-	given place          // the last nack's message, until it has come again
-	came  bool           // it has: what lay behind it may be skipped
+	mu          sync.Mutex
+	unacked     map[position]bool // received but not yet acked or nacked
+	nacked      position          // the last nacked message, until its redelivery
+	redelivered bool              // the nacked message is back, so its successor may have been skipped
 }
 
-// place is where a message lies: ledger, entry, batch index and partition.
-type place [4]int64
+// position is a message's ledger, entry, batch index and partition.
+type position [4]int64
 
-func placeOf(id pulsar.MessageID) place {
-	return place{id.LedgerID(), id.EntryID(), int64(id.BatchIdx()), int64(id.PartitionIdx())}
+func positionOf(id pulsar.MessageID) position {
+	return position{id.LedgerID(), id.EntryID(), int64(id.BatchIdx()), int64(id.PartitionIdx())}
 }
 
 func (r *rewind) received(id pulsar.MessageID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	at := placeOf(id)
-	r.hands[at] = true
-	if at == r.given {
-		r.given, r.came = place{}, true
+	at := positionOf(id)
+	r.unacked[at] = true
+	if at == r.nacked {
+		r.nacked, r.redelivered = position{}, true
 	}
 }
 
 func (r *rewind) settled(id pulsar.MessageID, back bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	delete(r.hands, placeOf(id))
+	delete(r.unacked, positionOf(id))
 	if back {
-		r.given, r.came = placeOf(id), false
+		r.nacked, r.redelivered = positionOf(id), false
 	}
 }
 
-// due fires after a quiet time when a message may be skipped, and else never.
+// due returns a timer channel if a message may have been skipped, and nil otherwise.
 func (r *rewind) due() <-chan time.Time {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !r.came {
+	if !r.redelivered {
 		return nil
 	}
 	return time.After(quiet)
 }
 
-// idle reports whether nothing is in hand.
+// idle reports whether every received message was acked or nacked.
 func (r *rewind) idle() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return len(r.hands) == 0
+	return len(r.unacked) == 0
 }
 
-// over ends the suspicion.
+// over stops checking for a skipped message.
 func (r *rewind) over() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.came = false
+	r.redelivered = false
 }
 
-// skipped reports whether the broker has something left while nothing is in hand.
-// Where it does not say, the next quiet time asks again.
+// skipped reports whether the broker has a backlog although the consumer is idle. A
+// failed check is repeated after the next quiet period.
 func (c *consumer) skipped(ctx context.Context) bool {
 	if !c.rewind.idle() {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, silence)
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
 	i, err := Driver{}.OpenInspector(ctx, c.at)
 	if err != nil {

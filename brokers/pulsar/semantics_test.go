@@ -26,7 +26,7 @@ type stage struct {
 	d   brokers.Destination
 }
 
-// onEach runs a test on the stand-in and, if one is named, on the real broker.
+// onEach runs a test on the simulated broker and, if configured, on the real broker.
 func onEach(t *testing.T, f func(*stage)) {
 	t.Helper()
 	s, err := embedded.Open(t.Context(), standin.Options{})
@@ -39,7 +39,7 @@ func onEach(t *testing.T, f func(*stage)) {
 		"real":     func(t *testing.T) brokers.Address { return brokertest.RealBroker(t, pulsar.Driver{}) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel() // most of the time is waiting
+			t.Parallel() // these tests mostly wait
 			at := address(t)
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
@@ -81,7 +81,7 @@ func (st *stage) send(ids ...string) {
 	st.must(p.Close(st.ctx))
 }
 
-// receive is the next delivery, shown as ID/attempt.
+// receive returns the next delivery, shown as ID/attempt.
 func (st *stage) receive(c brokers.Consumer) (brokers.Delivery, string) {
 	st.Helper()
 	d, err := c.Receive(st.ctx)
@@ -107,12 +107,12 @@ func (st *stage) want(what string, got any, want ...string) {
 	}
 }
 
-// await asks for the state until it is as wanted.
+// await polls until the state satisfies the predicate.
 func (st *stage) await(what string, is func(brokers.State) bool) {
 	st.Helper()
 	i, err := pulsar.Driver{}.OpenInspector(st.ctx, st.at)
 	st.must(err)
-	defer i.Close() //nolint:errcheck // it never fails
+	defer i.Close() //nolint:errcheck // never fails
 	for {
 		s, err := i.State(st.ctx, st.d)
 		st.must(err)
@@ -120,7 +120,7 @@ func (st *stage) await(what string, is func(brokers.State) bool) {
 			return
 		}
 		if st.ctx.Err() != nil {
-			st.Fatalf("waited for %s, it is %+v", what, s)
+			st.Fatalf("timed out waiting for %s; the state is %+v", what, s)
 		}
 	}
 }
@@ -135,8 +135,7 @@ func (st *stage) idle() {
 	st.await("an idle topic", func(s brokers.State) bool { return s.Idle })
 }
 
-// On a shared subscription a nack counts, message by message; the count ends
-// with the last consumer.
+// A shared subscription counts nacks per message until the last consumer leaves.
 func TestNackCounts(t *testing.T) {
 	for _, kind := range []string{"shared", "key-shared"} {
 		t.Run(kind, func(t *testing.T) {
@@ -163,8 +162,8 @@ func TestNackCounts(t *testing.T) {
 	}
 }
 
-// On exclusive and failover subscriptions a nack brings everything back that is
-// not acknowledged, uncounted. What the library had buffered comes first.
+// On exclusive and failover subscriptions a nack redelivers all unacknowledged messages
+// without counting. Buffered messages arrive first.
 func TestNackRewinds(t *testing.T) {
 	for _, kind := range []string{"exclusive", "failover"} {
 		t.Run(kind, func(t *testing.T) {
@@ -185,8 +184,8 @@ func TestNackRewinds(t *testing.T) {
 	}
 }
 
-// A broker that goes back for a nack can skip the message after the first. Here the
-// message gets lost on its way, which leaves the same behind.
+// A broker that rewinds after a nack can skip the second message. The test simulates the
+// skip by dropping the frame.
 func TestSkippedMessage(t *testing.T) {
 	onEach(t, func(st *stage) {
 		r, through := newRelay(st.T, st.at)
@@ -194,7 +193,7 @@ func TestSkippedMessage(t *testing.T) {
 		r.lose(2, "a-2")
 		c, err := pulsar.Driver{}.OpenConsumer(st.ctx, through, st.d, brokers.ConsumerOptions{Prefetch: 10})
 		st.must(err)
-		defer c.Close(st.ctx) //nolint:errcheck // it never fails
+		defer c.Close(st.ctx) //nolint:errcheck // never fails
 		first, _ := st.receive(c)
 		st.must(first.Nack(st.ctx, true))
 		st.want("after the nack", st.settled(c, 2), "a-1/1", "a-2/1")
@@ -202,7 +201,7 @@ func TestSkippedMessage(t *testing.T) {
 	})
 }
 
-// Whoever looks for a skipped message leaves alone what has come meanwhile.
+// The check for a skipped message must not duplicate messages that arrived meanwhile.
 func TestOnceAfterNack(t *testing.T) {
 	onEach(t, func(st *stage) {
 		st.send("a-1")
@@ -216,15 +215,14 @@ func TestOnceAfterNack(t *testing.T) {
 		ctx, cancel := context.WithTimeout(st.ctx, time.Second)
 		defer cancel()
 		if d, err := c.Receive(ctx); err == nil {
-			t.Errorf("%s came again", d.Message().ID)
+			t.Errorf("%s was redelivered", d.Message().ID)
 		}
 		st.must(second.Ack(st.ctx))
 	})
 }
 
-// On a failover subscription one consumer gets everything, and when it goes the
-// other one begins with what is not acknowledged. Which one is the first is the
-// broker's affair.
+// On a failover subscription the standby consumer takes over at the first unacknowledged
+// message. The broker chooses which consumer starts as active.
 func TestFailover(t *testing.T) {
 	onEach(t, func(st *stage) {
 		cs := []brokers.Consumer{st.consumer(st.at, "failover", "c-1"), st.consumer(st.at, "failover", "c-2")}
@@ -236,7 +234,7 @@ func TestFailover(t *testing.T) {
 		}
 		got := make(chan answer, len(cs))
 		for n, c := range cs {
-			go func() { // the second one ends with the topic's messages
+			go func() { // the standby's goroutine exits after the takeover
 				d, err := c.Receive(st.ctx)
 				got <- answer{n, d, err}
 			}()
@@ -245,7 +243,7 @@ func TestFailover(t *testing.T) {
 		st.must(first.err)
 		st.must(first.d.Ack(st.ctx))
 		if _, name := st.receive(cs[first.n]); name != "a-2/1" {
-			st.Errorf("the first one got %s", name)
+			st.Errorf("the first consumer got %s", name)
 		}
 		st.must(cs[first.n].Close(st.ctx))
 		second := <-got
@@ -254,14 +252,13 @@ func TestFailover(t *testing.T) {
 			st.Errorf("consumer %d got %s", second.n, id)
 		}
 		st.must(second.d.Ack(st.ctx))
-		st.want("the other one", st.settled(cs[second.n], 1), "a-3/1")
+		st.want("the standby consumer", st.settled(cs[second.n], 1), "a-3/1")
 		st.left(0)
 	})
 }
 
-// The consumers' names decide who gets what, together with the topic's or the key's,
-// and so they do on every broker.
-func TestWhoGetsWhat(t *testing.T) {
+// Both brokers select the same consumer for given consumer names and topic or key.
+func TestConsumerSelection(t *testing.T) {
 	onEach(t, func(st *stage) {
 		var byTopic, byKey string
 		own := st.d
@@ -279,7 +276,7 @@ func TestWhoGetsWhat(t *testing.T) {
 	})
 }
 
-// winner is which of two consumers gets a message.
+// winner returns which of two consumers receives a message.
 func (st *stage) winner(kind, key string) string {
 	st.Helper()
 	ctx, cancel := context.WithCancel(st.ctx)
@@ -360,9 +357,9 @@ func TestKeyShared(t *testing.T) {
 	})
 }
 
-// A consumer whose connection breaks comes back; an ack from before counts, as
-// Pulsar takes it from anybody.
-func TestComesBack(t *testing.T) {
+// A consumer reconnects and can still ack an earlier delivery, because Pulsar accepts
+// acks from any consumer.
+func TestReconnect(t *testing.T) {
 	onEach(t, func(st *stage) {
 		r, through := newRelay(st.T, st.at)
 		st.send("a-1", "a-2")
@@ -372,7 +369,7 @@ func TestComesBack(t *testing.T) {
 		st.must(d.Ack(st.ctx))
 		st.left(1)
 		seen := map[string]bool{}
-		for !seen["a-2/1"] { // a-1 comes again if the broker noticed before the ack
+		for !seen["a-2/1"] { // a-1 is redelivered if the broker noticed the disconnect before the ack
 			d, name := st.receive(c)
 			st.must(d.Ack(st.ctx))
 			seen[name] = true
@@ -381,8 +378,7 @@ func TestComesBack(t *testing.T) {
 	})
 }
 
-// A broker that falls silent is lost in a bounded time, and so is a call that
-// waits for it.
+// Calls to a silent broker fail within a bounded time.
 func TestSilentBroker(t *testing.T) {
 	onEach(t, func(st *stage) {
 		r, through := newRelay(st.T, st.at)
@@ -401,8 +397,8 @@ func TestSilentBroker(t *testing.T) {
 		}
 		took := time.Since(start)
 		st.Logf("lost after %v", took)
-		if took > 25*time.Second { // a busy machine doubles it
-			st.Errorf("it took %v", took)
+		if took > 25*time.Second { // a busy machine takes twice as long
+			st.Errorf("detecting the silent broker took %v", took)
 		}
 		if err := d.Ack(st.ctx); !errors.Is(err, brokers.ErrAckUnanswered) || !errors.Is(err, brokers.ErrConnectionLost) {
 			st.Errorf("ack: %v", err)
@@ -410,13 +406,13 @@ func TestSilentBroker(t *testing.T) {
 	})
 }
 
-// A broker that a busy machine keeps silent for two seconds has lost nobody.
+// Clients survive two seconds of silence from a busy broker.
 func TestBusyBroker(t *testing.T) {
 	onEach(t, func(st *stage) {
 		r, through := newRelay(st.T, st.at)
 		p, err := pulsar.Driver{}.OpenProducer(st.ctx, through, st.d, brokers.ProducerOptions{})
 		st.must(err)
-		defer p.Close(st.ctx) //nolint:errcheck // it never fails
+		defer p.Close(st.ctx) //nolint:errcheck // never fails
 		r.hush()
 		time.AfterFunc(2*time.Second, r.speak)
 		_, err = p.Send(st.ctx, brokers.Message{ID: "a-1", Body: []byte("{}")})
@@ -425,19 +421,19 @@ func TestBusyBroker(t *testing.T) {
 	})
 }
 
-// A topic that is deleted under a consumer or a producer is not made again.
+// Consumers and producers do not recreate a deleted topic.
 func TestDeletedTopicStaysDeleted(t *testing.T) {
 	onEach(t, func(st *stage) {
 		c := st.consumer(st.at, "exclusive", "c-1")
 		p, err := pulsar.Driver{}.OpenProducer(st.ctx, st.at, st.d, brokers.ProducerOptions{})
 		st.must(err)
-		defer p.Close(st.ctx) //nolint:errcheck // it never fails
+		defer p.Close(st.ctx) //nolint:errcheck // never fails
 		st.must(pulsar.Driver{}.Remove(st.ctx, st.at, st.d))
 		if _, err := c.Receive(st.ctx); !errors.Is(err, brokers.ErrNotFound) {
 			st.Errorf("receive: %v", err)
 		}
 		if _, err := p.Send(st.ctx, brokers.Message{ID: "a-1"}); err == nil {
-			st.Error("a message went to a topic that is gone")
+			st.Error("Send to a deleted topic succeeded")
 		}
 		i, err := pulsar.Driver{}.OpenInspector(st.ctx, st.at)
 		st.must(err)
@@ -448,7 +444,7 @@ func TestDeletedTopicStaysDeleted(t *testing.T) {
 	})
 }
 
-// A group that nobody has prepared begins with the first message.
+// A subscription that Prepare did not create starts at the first message.
 func TestLateGroup(t *testing.T) {
 	onEach(t, func(st *stage) {
 		st.send("a-1")
@@ -457,12 +453,12 @@ func TestLateGroup(t *testing.T) {
 	})
 }
 
-// A message that is too large is refused, and the producer goes on.
+// An oversized message is refused, and the producer stays usable.
 func TestTooLarge(t *testing.T) {
 	onEach(t, func(st *stage) {
 		p, err := pulsar.Driver{}.OpenProducer(st.ctx, st.at, st.d, brokers.ProducerOptions{})
 		st.must(err)
-		defer p.Close(st.ctx) //nolint:errcheck // it never fails
+		defer p.Close(st.ctx) //nolint:errcheck // never fails
 		if _, err := p.Send(st.ctx, brokers.Message{ID: "large", Body: make([]byte, 6<<20)}); !errors.Is(err, brokers.ErrRefused) {
 			st.Errorf("6 MiB: %v", err)
 		}
@@ -472,14 +468,14 @@ func TestTooLarge(t *testing.T) {
 	})
 }
 
-// A call whose context has ended returns with that, and the next one works.
+// A call with a cancelled context returns the context's error, and the next call works.
 func TestEndedContext(t *testing.T) {
 	onEach(t, func(st *stage) {
 		ended, cancel := context.WithCancel(st.ctx)
 		cancel()
 		p, err := pulsar.Driver{}.OpenProducer(st.ctx, st.at, st.d, brokers.ProducerOptions{})
 		st.must(err)
-		defer p.Close(st.ctx) //nolint:errcheck // it never fails
+		defer p.Close(st.ctx) //nolint:errcheck // never fails
 		if _, err := p.Send(ended, brokers.Message{ID: "a-1"}); !errors.Is(err, context.Canceled) {
 			st.Errorf("send: %v", err)
 		}
