@@ -1,9 +1,9 @@
 failedAttempts:    {sequence: attempt, where: {status: received, aggregateId: order-1003}, in: [consumer-broken], want: [1, 2, 3]}
 committedBefore:   {count: {status: business_committed}, in: [consumer-broken], want: 2}
-dlqUnattended:     {state: dead, at: {step: unattended}, want: 1, why: "nobody reads the dead letters by himself"}
+dlqUnattended:     {state: dead, at: {step: unattended}, want: 1, why: "dead letters stay until an operator redrives them"}
 redriven:          {count: {status: redriven, aggregateId: order-1003}, in: [redrive], want: 1}
 dlqAfter:          {state: dead, at: end, want: 0}
-attemptAfter:      {sequence: attempt, where: {status: received}, in: [consumer-mended], want: [1], why: "who is put back begins anew"}
+attemptAfter:      {sequence: attempt, where: {status: received}, in: [consumer-mended], want: [1], why: "a redriven message starts again at its first attempt"}
 duplicatesSkipped: {count: {status: duplicate_skipped}, in: [consumer-mended], want: 0}
 business_rows:     {last: business_rows, in: [inspect-db], want: 3}
 account:           {account: keys, want: even}

@@ -6,7 +6,7 @@ repeats:                {repeats: messageId, in: [consumer-run1, consumer-run2],
 redeliveredIds:         {sequence: aggregateId, where: {status: received, redelivered: true}, in: [consumer-run2], want: [order-1001]}
 duplicatesObserved:     {count: {status: duplicate_skipped}, in: [consumer-run2], want: 0}
 effects:                {effects: {status: effect_done}, want: 4}
-effectsOfOrder1001:     {effects: {status: effect_done, aggregateId: order-1001}, want: 2, why: "the database cannot take back what happened outside it"}
+effectsOfOrder1001:     {effects: {status: effect_done, aggregateId: order-1001}, want: 2, why: "the database cannot roll back an external effect"}
 orders:                 {sequence: aggregateId, where: {status: row, table: orders}, in: [inspect-db], want: [order-1001, order-1002, order-1003]}
 business_rows:          {last: business_rows, in: [inspect-db], want: 3}
 account:                {account: keys, want: {doubled: [order-1001]}}

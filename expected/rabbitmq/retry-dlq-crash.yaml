@@ -2,7 +2,7 @@ crashExitCode:     {exit: consumer-run1, want: 137}
 poisonAttempts:    {sequence: attempt, where: {status: received, aggregateId: order-poison}, in: [consumer-run1, consumer-run2], want: [1, 2, 3, 3],
                     why: "the count travels with the message, so it outlives the consumer"}
 redelivered:       {sequence: redelivered, where: {status: received, aggregateId: order-poison}, in: [consumer-run1, consumer-run2], want: ["false", "false", "false", "true"],
-                    why: "a message that was sent on is a new one; the one that was never acknowledged is marked"}
+                    why: "a republished message counts as new; only the unacknowledged original is marked"}
 poisonMovedToDlq:  {count: {status: poison_to_dlq}, in: [consumer-run1, consumer-run2], want: 2}
 dlqAfterCrash:     {state: dead, at: {step: consumer-run1, checkpoint: after-dlq}, want: 1}
 dlqMessages:       {state: dead, at: end, want: 2, why: "a dead letter that was confirmed and an original that was not acknowledged are two messages"}
