@@ -22,24 +22,24 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// version is mqlab's own; the linker may set another.
+// version is mqlab's version. The linker may override the value.
 var version = "0.1.0"
 
-// app is what the commands share. Rules for what is printed: the report and
-// what a command was asked for go to standard output; progress, notes and
-// errors go to standard error, an error as `mqlab: what was attempted: why`.
+// app holds the state shared by all commands. Reports and requested data go to standard
+// output. Progress, notes and errors go to standard error. Errors have the form `mqlab:
+// operation: cause`.
 type app struct {
 	out     *output
 	err     io.Writer
-	mu      sync.Mutex // of both, since labs can run in parallel
+	mu      sync.Mutex // guards out and err, because labs can run in parallel
 	labsDir string
-	judges  bool // what it prints is a verdict, which must not be lost
+	judges  bool // the command prints a verdict, so a broken pipe is an error
 }
 
 func newApp(out, err io.Writer) *app { return &app{out: &output{w: out}, err: err} }
 
-// output is standard output; it remembers that something could not be written,
-// so that no command has to ask at each line.
+// output wraps standard output and records the first write error, so that commands need not
+// check every write.
 type output struct {
 	w   io.Writer
 	err error
@@ -56,15 +56,15 @@ func (o *output) Write(b []byte) (int, error) {
 func (a *app) root() *cobra.Command {
 	c := &cobra.Command{
 		Use:           "mqlab",
-		Short:         "crash message consumers at exactly the chosen point and judge what was left behind",
-		Long:          "mqlab crashes message consumers at exactly the chosen point, on real brokers, and judges what was left behind.\n\n" + exitHelp(),
+		Short:         "crash message consumers at an exact point and check the result",
+		Long:          "mqlab crashes message consumers at an exact point, on real brokers, and checks for lost and\nduplicated messages.\n\n" + exitHelp(),
 		Example:       "  mqlab list\n  mqlab run rabbitmq/consumer-crash\n  mqlab help scenario",
 		SilenceErrors: true, SilenceUsage: true, Version: version,
 	}
 	c.SetOut(a.out)
 	c.SetErr(a.err)
 	c.SetFlagErrorFunc(wrongFlag)
-	c.PersistentFlags().StringVar(&a.labsDir, "labs", "", "read labs from `DIR`/labs and DIR/expected, more fixtures from DIR/messages")
+	c.PersistentFlags().StringVar(&a.labsDir, "labs", "", "read labs from `DIR`/labs and DIR/expected, and extra fixtures from DIR/messages")
 	c.AddCommand(a.testCommand(), a.runCommand(), a.listCommand(), a.showCommand(), a.newCommand(), a.checkCommand(), a.assertCommand(), a.brokerCommand(),
 		a.doctorCommand(), a.schemaCommand(), a.versionCommand(), a.roleCommand(), a.embeddedCommand(), a.guardCommand())
 	c.AddCommand(a.topics()...)
@@ -84,11 +84,10 @@ func exitHelp() string {
 // exitCode prints an error and returns its code.
 func (a *app) exitCode(err error) int {
 	if errors.Is(a.out.err, syscall.EPIPE) && !a.judges {
-		return exitHeld // the reader has what it wants: `mqlab list | head -1`
+		return exitHeld // the reader closed the pipe on purpose, as in `mqlab list | head -1`
 	}
 	if a.out.err != nil {
-		// A report that nobody could read is no report; only an interruption and
-		// a violation say more.
+		// A lost report is a failure. Only an interruption or a violation takes precedence.
 		a.say("mqlab: %v", a.out.err)
 		if c := code(err); c == exitInterrupted || c == exitViolated {
 			return c
@@ -104,24 +103,23 @@ func (a *app) exitCode(err error) int {
 	return code(err)
 }
 
-// say writes one note to standard error.
+// say writes a line to standard error.
 func (a *app) say(format string, args ...any) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	fmt.Fprintf(a.err, format+"\n", args...) //nolint:errcheck // nowhere left to say it
+	fmt.Fprintf(a.err, format+"\n", args...) //nolint:errcheck // standard error is the last resort
 }
 
-// mention tells of an error that changes no result; nil is none.
+// mention prints an error that does not affect the result. A nil error is ignored.
 func (a *app) mention(err error) {
 	if err != nil {
 		a.say("mqlab: %v", err)
 	}
 }
 
-// waiting is a command that can take its time. The first Ctrl-C ends its context
-// and with it the command in order, a second one ends mqlab; other commands end
-// with the first.
-func waiting(run func(ctx context.Context, args []string) error) func(*cobra.Command, []string) error {
+// interruptible wraps a long-running command. The first Ctrl-C cancels the command's context
+// for a clean shutdown, and the second kills mqlab. Other commands exit on the first Ctrl-C.
+func interruptible(run func(ctx context.Context, args []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 		defer stop()
@@ -144,7 +142,7 @@ func (a *app) labNames(*cobra.Command, []string, string) ([]string, cobra.ShellC
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveError
 	}
-	return names, cobra.ShellCompDirectiveDefault // a lab can lie in any file
+	return names, cobra.ShellCompDirectiveDefault // also complete file names: any file can hold a lab
 }
 
 func (a *app) catalogue() (*labs.Catalogue, error) {
@@ -157,7 +155,7 @@ func (a *app) catalogue() (*labs.Catalogue, error) {
 		return nil, err
 	}
 	for _, f := range passed {
-		a.say("%s is passed over: the name of a lab's file ends in .yaml", filepath.Join(a.labsDir, f))
+		a.say("%s is ignored: lab file names must end in .yaml", filepath.Join(a.labsDir, f))
 	}
 	return c.In(a.labsDir)
 }
@@ -176,7 +174,7 @@ func (a *app) opener() (*compose.Opener, error) {
 	return o, nil
 }
 
-// stateDir is where mqlab remembers brokers and runs between its processes.
+// stateDir returns the folder where mqlab records brokers and runs across invocations.
 func stateDir() (string, error) {
 	if dir := os.Getenv("MQLAB_STATE"); dir != "" {
 		return filepath.Abs(dir)
@@ -191,7 +189,7 @@ func stateDir() (string, error) {
 	return filepath.Join(home, ".local", "state", "mqlab"), nil
 }
 
-// program is the command line that runs mqlab again.
+// program returns the command line that starts another mqlab process.
 func program() ([]string, error) {
 	self, err := os.Executable()
 	if err != nil {
@@ -200,7 +198,7 @@ func program() ([]string, error) {
 	return []string{self}, nil
 }
 
-// clientVersion is the version of a linked module.
+// clientVersion returns the path and version of a linked module.
 func clientVersion(module string) string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {

@@ -22,15 +22,15 @@ func (a *app) assertCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "assert RUN...",
 		Short: "judge saved runs again",
-		Long: "assert judges run folders, also such as another program has written: logs named STEP.out.txt without a run.json.\n" +
-			"With a run.json the lab's files as they were run are taken; without one those of the catalogue.\n\n" + exitHelp(),
+		Long: "assert judges run folders. If a folder has a run.json, assert uses the lab files recorded there.\n" +
+			"Otherwise assert uses the catalogue, so another program can supply the logs as STEP.out.txt files.\n\n" + exitHelp(),
 		Example:           "  mqlab assert runs/rabbitmq/consumer-crash/latest\n  mqlab assert runs/*/*/latest --junit junit.xml",
 		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: runFolders,
 		RunE:              func(_ *cobra.Command, dirs []string) error { return a.assert(dirs, partial, f) },
 	}
 	f.flags(c)
-	c.Flags().BoolVar(&partial, "partial", false, "judge a run that was never completed, too")
+	c.Flags().BoolVar(&partial, "partial", false, "also judge incomplete runs")
 	return c
 }
 
@@ -52,7 +52,7 @@ func (a *app) assert(dirs []string, partial bool, f reports) error {
 			r.Outcome, r.Error, r.Exit = report.Failed, err.Error(), code(err)
 		} else {
 			if len(dirs) > 1 {
-				fmt.Fprintf(w, "%s  run: %s\n", r.Lab, r.Report.Dir) //nolint:errcheck // a.out remembers it
+				fmt.Fprintf(w, "%s  run: %s\n", r.Lab, r.Report.Dir) //nolint:errcheck // a.out records the error
 			}
 			r.Report.Text(w) //nolint:errcheck // as above
 		}
@@ -66,7 +66,7 @@ func (a *app) assert(dirs []string, partial bool, f reports) error {
 	return nil
 }
 
-// judgeSaved judges a run folder; of one that cannot be judged it tells what is known.
+// judgeSaved judges a run folder. On error, out holds the fields that could be read.
 func (a *app) judgeSaved(dir string, partial bool) (out report.Run, err error) {
 	out.Dir = filepath.ToSlash(dir)
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
@@ -74,7 +74,7 @@ func (a *app) judgeSaved(dir string, partial bool) (out report.Run, err error) {
 	}
 	run, err := evidence.LoadRun(dir, partial)
 	if errors.Is(err, evidence.ErrPartial) {
-		return out, codeError{exitInconclusive, fmt.Errorf("%w (--partial judges it all the same)", err)}
+		return out, codeError{exitInconclusive, fmt.Errorf("%w (use --partial to judge the run anyway)", err)}
 	}
 	if err != nil {
 		return out, environment(err)
@@ -102,8 +102,7 @@ func (a *app) judgeSaved(dir string, partial bool) (out report.Run, err error) {
 	return out, nil
 }
 
-// labOf is the lab as it was run, or that of the catalogue for a folder without
-// a record.
+// labOf returns the lab recorded in the run, or the catalogue's lab if the run has no record.
 func (a *app) labOf(run *evidence.Run) (*labs.Lab, error) {
 	if run.Record != nil {
 		return evidence.Recorded(run.Record)

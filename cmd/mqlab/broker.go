@@ -29,11 +29,11 @@ func (a *app) brokerCommand() *cobra.Command {
 
 func (a *app) upCommand() *cobra.Command {
 	var want string
-	c := &cobra.Command{Use: "up PRODUCT", Short: "start a broker and leave it running; runs adopt it", Args: cobra.ExactArgs(1),
-		Example: "  mqlab broker up kafka\n  mqlab broker up kafka --broker embedded"}
-	c.Flags().StringVar(&want, "broker", compose.Auto, "container, native or embedded; auto is native")
+	c := &cobra.Command{Use: "up PRODUCT", Short: "start a broker and leave it running for later runs", Args: cobra.ExactArgs(1),
+		Example: "  mqlab broker up kafka\n  mqlab broker up kafka --broker simulated"}
+	c.Flags().StringVar(&want, "broker", compose.Auto, "broker `PROVIDER`: container, native or simulated; auto means native")
 	completeProviders(c)
-	c.RunE = waiting(func(ctx context.Context, args []string) error {
+	c.RunE = interruptible(func(ctx context.Context, args []string) error {
 		o, err := a.openerFor(args[0])
 		if err != nil {
 			return err
@@ -46,24 +46,24 @@ func (a *app) upCommand() *cobra.Command {
 		}
 		since := fmt.Sprintf("%s is up after %.1f s", k.Version, time.Since(start).Seconds())
 		if !started {
-			since = "runs already"
+			since = "is already running"
 		}
-		fmt.Fprintf(a.out, "%s %s %s: %s\n%s\n", k.Product, k.Provider, since, k.Shown(), where(o, k)) //nolint:errcheck // a reader that is gone needs no more
+		fmt.Fprintf(a.out, "%s %s %s: %s\n%s\n", k.Product, k.Provider, since, k.Shown(), endpoints(o, k)) //nolint:errcheck // a.out records the error
 		return nil
 	})
 	return c
 }
 
-// where names the ports of a kept broker, and its web page if it has one.
-func where(o *compose.Opener, k *compose.Kept) string {
-	s := "  ports: " + named(k.Ports())
+// endpoints describes the ports and the web page, if any, of a kept broker.
+func endpoints(o *compose.Opener, k *compose.Kept) string {
+	s := "  ports: " + portList(k.Ports())
 	if page := o.Page(k); page != "" {
 		s += "\n  web page: " + page
 	}
 	return s
 }
 
-func named(ports []compose.Port) string {
+func portList(ports []compose.Port) string {
 	var names []string
 	for _, p := range ports {
 		names = append(names, p.String())
@@ -72,9 +72,9 @@ func named(ports []compose.Port) string {
 }
 
 func (a *app) downCommand() *cobra.Command {
-	return &cobra.Command{Use: "down [PRODUCT...]", Short: "end brokers that were left running; without a name all of them",
+	return &cobra.Command{Use: "down [PRODUCT...]", Short: "stop brokers that were left running (default: all)",
 		Example: "  mqlab broker down\n  mqlab broker down kafka",
-		RunE: waiting(func(ctx context.Context, products []string) error {
+		RunE: interruptible(func(ctx context.Context, products []string) error {
 			o, err := a.openerFor(products...)
 			if err != nil {
 				return err
@@ -95,7 +95,7 @@ func (a *app) downCommand() *cobra.Command {
 		})}
 }
 
-// down ends one kept broker; quiet says nothing where there is none.
+// down stops the product's kept broker. With quiet, down prints nothing if no broker is running.
 func (a *app) down(ctx context.Context, o *compose.Opener, product string, quiet bool) error {
 	k, err := o.Down(ctx, product)
 	if err != nil {
@@ -118,12 +118,12 @@ func (a *app) down(ctx context.Context, o *compose.Opener, product string, quiet
 
 func (a *app) installCommand() *cobra.Command {
 	var from string
-	c := &cobra.Command{Use: "install PRODUCT...", Short: "fetch a broker into the user's cache folder, or its image", Args: cobra.MinimumNArgs(1),
+	c := &cobra.Command{Use: "install PRODUCT...", Short: "download a broker into the user's cache folder, or pull its image", Args: cobra.MinimumNArgs(1),
 		Example: "  mqlab broker install kafka pulsar\n  mqlab broker install rabbitmq --broker container"}
-	c.Flags().StringVar(&from, "broker", compose.Native, "native, or container for its image")
-	c.RunE = waiting(func(ctx context.Context, products []string) error {
+	c.Flags().StringVar(&from, "broker", compose.Native, "`PROVIDER` to install for: native, or container to pull the image")
+	c.RunE = interruptible(func(ctx context.Context, products []string) error {
 		if from != compose.Native && from != compose.Container {
-			return usage("--broker: native or container can be installed, not %q", from)
+			return usage("--broker must be native or container, not %q", from)
 		}
 		o, err := a.openerFor(products...)
 		if err != nil {
@@ -149,17 +149,16 @@ func (a *app) openerFor(products ...string) (*compose.Opener, error) {
 	return a.opener()
 }
 
-// close lets go of what an opener has used; what is wrong with that changes no
-// result.
+// close releases the opener's resources. An error does not affect the result.
 func (a *app) close(o *compose.Opener) {
 	a.mention(o.Close())
 }
 
 func (a *app) logsCommand() *cobra.Command {
 	var follow bool
-	c := &cobra.Command{Use: "logs PRODUCT", Short: "print what a kept broker has written", Args: cobra.ExactArgs(1), Example: "  mqlab broker logs rabbitmq -f"}
-	c.Flags().BoolVarP(&follow, "follow", "f", false, "go on with what it will write, until Ctrl-C or its end")
-	c.RunE = waiting(func(ctx context.Context, args []string) error {
+	c := &cobra.Command{Use: "logs PRODUCT", Short: "print the log of a kept broker", Args: cobra.ExactArgs(1), Example: "  mqlab broker logs rabbitmq -f"}
+	c.Flags().BoolVarP(&follow, "follow", "f", false, "keep printing new lines until Ctrl-C or until the broker stops")
+	c.RunE = interruptible(func(ctx context.Context, args []string) error {
 		product := args[0]
 		o, err := a.openerFor(product)
 		if err != nil {
@@ -177,9 +176,9 @@ func (a *app) logsCommand() *cobra.Command {
 		if err != nil {
 			return environment(err)
 		}
-		defer log.Close() //nolint:errcheck // it is only read
+		defer log.Close() //nolint:errcheck // read-only
 		if _, err = io.Copy(a.out, log); follow && ctx.Err() != nil {
-			return nil // that is how one stops to follow
+			return nil // Ctrl-C is the normal way to stop following
 		}
 		return err
 	})

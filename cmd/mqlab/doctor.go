@@ -12,7 +12,7 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// diagnosed is one provider of one product.
+// diagnosed is the state of a provider for a product.
 type diagnosed struct {
 	Broker string `json:"broker"`
 	compose.Diagnosis
@@ -20,11 +20,12 @@ type diagnosed struct {
 
 func (a *app) doctorCommand() *cobra.Command {
 	var asJSON bool
-	c := &cobra.Command{Use: "doctor [PRODUCT]", Short: "show which brokers can run here, and what is missing; of one also what its stand-in does not serve",
+	c := &cobra.Command{Use: "doctor [PRODUCT]", Short: "show which brokers can run here and which requirements are missing",
+		Long: "doctor shows which brokers can run here and which requirements are missing.\nWith PRODUCT, doctor also lists the features that the simulated broker does not support.",
 		Args: cobra.MaximumNArgs(1), Example: "  mqlab doctor\n  mqlab doctor kafka\n  mqlab doctor --json",
 		ValidArgsFunction: cobra.FixedCompletions(registry().Names(), cobra.ShellCompDirectiveNoFileComp)}
 	c.Flags().BoolVar(&asJSON, "json", false, "print JSON")
-	c.RunE = waiting(func(ctx context.Context, names []string) error { return a.doctor(ctx, names, asJSON) })
+	c.RunE = interruptible(func(ctx context.Context, names []string) error { return a.doctor(ctx, names, asJSON) })
 	return c
 }
 
@@ -49,12 +50,12 @@ func (a *app) doctor(ctx context.Context, names []string, asJSON bool) error {
 		return report.Print(a.out, rows)
 	}
 	w := tabwriter.NewWriter(a.out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "BROKER\tPROVIDER\tSTATE") //nolint:errcheck // Flush says it
+	fmt.Fprintln(w, "BROKER\tPROVIDER\tSTATE") //nolint:errcheck // Flush returns the error
 	for _, r := range rows {
 		fmt.Fprintf(w, "%s\t%s\t%s\n", r.Broker, r.Provider, r.State) //nolint:errcheck // as above
 	}
 	if p, ok := productNamed(names[0]); ok && len(names) == 1 {
-		fmt.Fprintf(w, "\nThe embedded one does not serve:\n  %s\n", strings.Join(p.compose.NotServed(), "\n  ")) //nolint:errcheck // as above
+		fmt.Fprintf(w, "\nThe simulated broker does not support:\n  %s\n", strings.Join(p.compose.NotServed(), "\n  ")) //nolint:errcheck // as above
 	}
 	return w.Flush()
 }

@@ -43,7 +43,7 @@ func (a *app) runTest(ctx context.Context, f testFlags, p *pool) error {
 		return usage("%w", err)
 	}
 	if err := os.MkdirAll(filepath.Join(f.runs, l.ID), 0o777); err != nil {
-		return environment(fmt.Errorf("make the folder for the test: %w", err))
+		return environment(fmt.Errorf("create the folder for the test: %w", err))
 	}
 	r, done, err := p.take(ctx, l, nil)
 	if err != nil {
@@ -61,7 +61,7 @@ func (a *app) runTest(ctx context.Context, f testFlags, p *pool) error {
 	}
 	d := report.New(version, codeOf(result.Outcome), result.Runs)
 	d.Test = &result.Test
-	d.Table(a.page(f.reports)) //nolint:errcheck // a.out remembers the error
+	d.Table(a.page(f.reports)) //nolint:errcheck // a.out records the error
 	a.write(d, f.reports)
 	a.mention(a.writeReport("JSON", filepath.Join(result.Dir, "test.json"), d.JSON))
 	a.mention(a.writeReport("Markdown", f.report, d.Markdown))

@@ -8,7 +8,7 @@ import (
 	"github.com/mqlab/mqlab/assert"
 )
 
-// The exit codes. Over several labs the first of precedence wins.
+// The exit codes. With several labs, precedence decides between them.
 const (
 	exitHeld         = 0
 	exitViolated     = 1
@@ -18,7 +18,7 @@ const (
 	exitInterrupted  = 130
 )
 
-// exitMeaning is the one table of exit codes, for the help text and the README.
+// exitMeaning returns the table of exit codes for the help and the docs.
 func exitMeaning() []struct {
 	Code int
 	Text string
@@ -29,19 +29,19 @@ func exitMeaning() []struct {
 	}{
 		{exitHeld, "every assertion held"},
 		{exitViolated, "an assertion was violated"},
-		{exitUsage, "wrong usage, or a lab file with a mistake"},
-		{exitEnvironment, "the environment: no broker, no place to write"},
-		{exitInconclusive, "inconclusive: nothing was proved; or every selected lab was skipped"},
+		{exitUsage, "invalid usage or an invalid lab file"},
+		{exitEnvironment, "environment error, such as no broker or an unwritable folder"},
+		{exitInconclusive, "inconclusive: nothing was proved, or every selected lab was skipped"},
 		{exitInterrupted, "interrupted"},
 	}
 }
 
-// precedence orders the codes over several labs.
+// precedence lists the exit codes from highest to lowest priority.
 func precedence() []int {
 	return []int{exitInterrupted, exitUsage, exitViolated, exitEnvironment, exitInconclusive, exitHeld}
 }
 
-// worst is the code that stands for all of them.
+// worst returns the code with the highest priority.
 func worst(codes ...int) int {
 	for _, c := range precedence() {
 		if slices.Contains(codes, c) {
@@ -51,7 +51,7 @@ func worst(codes ...int) int {
 	return exitHeld
 }
 
-// codeError is an error with its exit code; without text nothing is printed.
+// codeError is an error with an exit code. If err is nil, mqlab exits without a message.
 type codeError struct {
 	code int
 	err  error
@@ -70,9 +70,8 @@ func environment(err error) error { return codeError{exitEnvironment, err} }
 
 func usage(format string, a ...any) error { return codeError{exitUsage, fmt.Errorf(format, a...)} }
 
-// code is the exit code of an error; what nobody classified is wrong usage,
-// since cobra's own errors are about flags and arguments, and those of labs
-// about files.
+// code returns the exit code for err. Unclassified errors count as usage errors, because they
+// come from cobra (flags and arguments) or from package labs (lab files).
 func code(err error) int {
 	var c codeError
 	switch {
@@ -84,7 +83,7 @@ func code(err error) int {
 	return exitUsage
 }
 
-// codeOf is the exit code of a judged run.
+// codeOf returns the exit code of a judged run.
 func codeOf(o assert.Outcome) int {
 	switch o {
 	case assert.Violated:

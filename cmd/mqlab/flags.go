@@ -13,8 +13,7 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// wrongFlag names the nearest flags to one that nobody knows, and the page that
-// has them all.
+// wrongFlag adds a pointer to --help to a flag error, and suggests similar names for an unknown flag.
 func wrongFlag(c *cobra.Command, err error) error {
 	hint := ""
 	var unknown *pflag.NotExistError
@@ -26,7 +25,7 @@ func wrongFlag(c *cobra.Command, err error) error {
 	return fmt.Errorf("%w%s (see `%s --help`)", err, hint, c.CommandPath())
 }
 
-// wrongArgs names the page to whoever gives a command too few arguments or too many.
+// wrongArgs adds a pointer to --help to the argument errors of c and its subcommands.
 func wrongArgs(c *cobra.Command) {
 	for _, sub := range c.Commands() {
 		wrongArgs(sub)
@@ -41,9 +40,9 @@ func wrongArgs(c *cobra.Command) {
 	}
 }
 
-// runFolders completes the folders of runs below ./runs, else any folder.
+// runFolders completes run folders below ./runs, and falls back to any folder.
 func runFolders(_ *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
-	found, _ := filepath.Glob(filepath.Join("runs", "*", "*", "*")) // the pattern is a constant and good
+	found, _ := filepath.Glob(filepath.Join("runs", "*", "*", "*")) // the constant pattern is valid
 	found = slices.DeleteFunc(found, func(dir string) bool { return !strings.HasPrefix(dir, typed) })
 	if len(found) == 0 {
 		return nil, cobra.ShellCompDirectiveFilterDirs

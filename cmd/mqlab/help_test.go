@@ -21,8 +21,7 @@ func asExit(err error, c *interface{ ExitCode() int }) bool {
 	return true
 }
 
-// mqlab is a command line of the test binary as mqlab, with a state folder and
-// a working folder of its own.
+// mqlab runs the test binary as mqlab, in temporary state and working folders.
 type mqlab struct {
 	t   *testing.T
 	dir string
@@ -41,7 +40,7 @@ func (m *mqlab) command(ctx context.Context, args ...string) *exec.Cmd {
 	return c
 }
 
-// run runs to the end and returns what was printed, and the exit code.
+// run runs a command and returns its output and exit code.
 func (m *mqlab) run(args ...string) (stdout, stderr string, code int) {
 	m.t.Helper()
 	ctx, cancel := context.WithTimeout(m.t.Context(), 5*time.Minute)
@@ -57,7 +56,7 @@ func (m *mqlab) run(args ...string) (stdout, stderr string, code int) {
 	return out.String(), errs.String(), c.ProcessState.ExitCode()
 }
 
-// must runs and demands an exit code.
+// must runs a command and fails the test unless the exit code is want.
 func (m *mqlab) must(want int, args ...string) (stdout, stderr string) {
 	m.t.Helper()
 	stdout, stderr, code := m.run(args...)

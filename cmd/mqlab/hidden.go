@@ -15,13 +15,13 @@ import (
 	"github.com/mqlab/mqlab/compose/native"
 )
 
-// embeddedCommand serves a stand-in until it is killed by its guard.
+// embeddedCommand runs a simulated broker until the guard process kills the broker.
 func (a *app) embeddedCommand() *cobra.Command {
 	var announce, dir string
-	c := &cobra.Command{Use: "embedded PRODUCT", Hidden: true, Args: cobra.ExactArgs(1), RunE: waiting(func(ctx context.Context, args []string) error {
+	c := &cobra.Command{Use: "embedded PRODUCT", Hidden: true, Args: cobra.ExactArgs(1), RunE: interruptible(func(ctx context.Context, args []string) error {
 		p, ok := productNamed(args[0])
 		if !ok {
-			return usage("no embedded server for %q", args[0])
+			return usage("no simulated broker for %q", args[0])
 		}
 		var err error
 		o := standin.Options{Dir: dir}
@@ -33,20 +33,20 @@ func (a *app) embeddedCommand() *cobra.Command {
 			return environment(err)
 		}
 		if announce == "" {
-			fmt.Fprintln(a.out, s.URL()) //nolint:errcheck // for a reader at a terminal
+			fmt.Fprintln(a.out, s.URL()) //nolint:errcheck // a.out records the error
 		} else if err := writeWhole(announce, s.URL()); err != nil {
 			return environment(errors.Join(err, s.Close()))
 		}
 		<-ctx.Done()
 		return s.Close()
 	})}
-	c.Flags().StringVar(&announce, "announce", "", "the `FILE` to write the address into")
-	c.Flags().StringVar(&dir, "dir", "", "the `FOLDER` for what is kept over a kill")
+	c.Flags().StringVar(&announce, "announce", "", "write the broker's address to `FILE`")
+	c.Flags().StringVar(&dir, "dir", "", "`FOLDER` for data that must survive a kill")
 	return c
 }
 
-// announced is the port that a stand-in listened on before it was killed; its
-// clients know no other.
+// announced returns the port that a simulated broker used before being killed, or 0. A
+// restarted broker must reuse the port so that its clients can reconnect.
 func announced(file string) (int, error) {
 	b, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) || file == "" {
@@ -62,7 +62,7 @@ func announced(file string) (int, error) {
 	return strconv.Atoi(u.Port())
 }
 
-// writeWhole writes a file so that a reader never finds half of it.
+// writeWhole writes a file atomically.
 func writeWhole(path, text string) error {
 	if err := os.WriteFile(path+".new", []byte(text), 0o600); err != nil {
 		return fmt.Errorf("announce the address: %w", err)

@@ -17,14 +17,14 @@ import (
 	"github.com/mqlab/mqlab/labs/runner"
 )
 
-// job is one run of one lab.
+// job is a single run of a lab.
 type job struct {
 	lab      *labs.Lab
 	expected *assert.Expected
 	round    int
 }
 
-// result is what became of a job.
+// result is the outcome of a job.
 type result struct {
 	job
 	report *assert.Report
@@ -64,8 +64,7 @@ func (a *app) jobs(names []string, f runFlags) ([]job, error) {
 	return jobs, nil
 }
 
-// find reads the labs that names and globs mean, and those that lie in files.
-// What is wrong with several is joined.
+// find loads labs by name, glob or file path, and joins their errors.
 func find(c *labs.Catalogue, names []string) ([]*labs.Lab, error) {
 	var found []*labs.Lab
 	var errs []error
@@ -90,19 +89,19 @@ func find(c *labs.Catalogue, names []string) ([]*labs.Lab, error) {
 	return found, errors.Join(errs...)
 }
 
-// read checks a lab and reads what is expected of it.
+// read validates a lab and parses its expected file.
 func read(l *labs.Lab) (*assert.Expected, error) {
 	d, err := registry().Driver(l.Product)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w (a file outside a broker's folder names it at its top: `product: NAME`)", l.File.Path, err)
+		return nil, fmt.Errorf("%s: %w (a lab file outside a broker's folder must set `product: NAME`)", l.File.Path, err)
 	}
 	checked := l.Check(d)
 	e, err := assert.Read(l, l.Vocabulary(d))
 	return e, errors.Join(checked, err)
 }
 
-// runAll runs the jobs, as many at once as asked for, and reports each as it
-// ends. After an interruption no more are started.
+// runAll runs up to f.parallel jobs at a time and prints each result as the job ends. No job
+// starts after an interruption.
 func (a *app) runAll(ctx context.Context, jobs []job, f runFlags, p *pool) []*result {
 	results := make([]*result, len(jobs))
 	next := make(chan int)
@@ -111,7 +110,7 @@ func (a *app) runAll(ctx context.Context, jobs []job, f runFlags, p *pool) []*re
 		workers.Go(func() {
 			for i := range next {
 				if ctx.Err() != nil {
-					continue // both were ready, the interruption wins
+					continue // the select below may still send a job after an interruption
 				}
 				if p.several {
 					a.say("[%d/%d] %s #%d", i+1, len(jobs), jobs[i].lab.ID, jobs[i].round)
@@ -134,8 +133,7 @@ send:
 	return results
 }
 
-// runOne runs a lab, on another broker if the first was gone before the lab
-// could begin.
+// runOne runs a lab. If the broker died before the lab started, runOne retries once on a new broker.
 func (a *app) runOne(ctx context.Context, j job, p *pool) *result {
 	own, err := j.lab.Renumbered(p.opener.State)
 	if err == nil && own != j.lab {
@@ -152,12 +150,12 @@ func (a *app) runOne(ctx context.Context, j job, p *pool) *result {
 	return res
 }
 
-// attempt runs, judges and seals. What goes wrong after the judgement is
-// mentioned and changes nothing. but is a runner that is not to be taken again;
-// lost is this one, if its broker was gone.
-func (a *app) attempt(ctx context.Context, j job, p *pool, but *runner.Runner) (res *result, lost *runner.Runner) {
+// attempt runs a job, judges the run and seals the run folder. Errors after the verdict are
+// printed but do not change the result. exclude is a runner to avoid. lost is the runner used,
+// if its broker died.
+func (a *app) attempt(ctx context.Context, j job, p *pool, exclude *runner.Runner) (res *result, lost *runner.Runner) {
 	res = &result{job: j, origin: brokers.Origin{Product: j.lab.Product}}
-	r, done, err := p.take(ctx, j.lab, but)
+	r, done, err := p.take(ctx, j.lab, exclude)
 	if err != nil {
 		return res.failed(ctx, err), nil
 	}
@@ -173,7 +171,7 @@ func (a *app) attempt(ctx context.Context, j job, p *pool, but *runner.Runner) (
 		if errors.Is(err, brokers.ErrConnectionLost) && gone(r.Control) {
 			lost = r
 			if words := brokers.LastWords(r.Control.Log()); words != "" {
-				err = fmt.Errorf("%w; the broker is gone, its last lines: %s", err, words)
+				err = fmt.Errorf("%w; the broker is gone, its last log lines: %s", err, words)
 			}
 		}
 		return res.failed(ctx, err), lost
@@ -200,7 +198,7 @@ func (a *app) attempt(ctx context.Context, j job, p *pool, but *runner.Runner) (
 	return res, nil
 }
 
-// failed is the result of a lab without a verdict.
+// failed records that the lab ended without a verdict, and returns r.
 func (r *result) failed(ctx context.Context, err error) *result {
 	r.err, r.code = err, exitEnvironment
 	switch {

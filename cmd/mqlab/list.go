@@ -13,11 +13,11 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// listed is a lab in the list.
+// listed is a row of `mqlab list`.
 type listed struct {
 	Lab     string `json:"lab"`
 	Summary string `json:"summary,omitempty"`
-	Error   string `json:"error,omitempty"` // why it cannot be run
+	Error   string `json:"error,omitempty"` // why the lab cannot run
 }
 
 func (a *app) listCommand() *cobra.Command {
@@ -38,15 +38,14 @@ func (a *app) listCommand() *cobra.Command {
 			if l.Error != "" {
 				l.Summary = "(broken, see below)"
 			}
-			fmt.Fprintf(w, "%s\t%s\n", l.Lab, strings.Map(printable, l.Summary)) //nolint:errcheck // Flush says it
+			fmt.Fprintf(w, "%s\t%s\n", l.Lab, strings.Map(printable, l.Summary)) //nolint:errcheck // Flush returns the error
 		}
 		return errors.Join(broken, w.Flush())
 	}
 	return c
 }
 
-// listed reads the labs that the globs name, or all; broken joins what is wrong
-// with some.
+// listed loads the labs that match the globs, or all labs. broken joins the errors of invalid labs.
 func (a *app) listed(globs []string) (list []listed, broken, err error) {
 	c, err := a.catalogue()
 	if err != nil {
@@ -74,7 +73,7 @@ func (a *app) listed(globs []string) (list []listed, broken, err error) {
 	return list, broken, nil
 }
 
-// known reports whether mqlab knows the lab's broker.
+// known returns an error if no driver exists for the lab's broker.
 func known(l *labs.Lab) error {
 	if _, err := registry().Driver(l.Product); err != nil {
 		return fmt.Errorf("%s: %w", l.File.Path, err)
@@ -82,7 +81,7 @@ func known(l *labs.Lab) error {
 	return nil
 }
 
-// printable makes a control character, which a terminal would obey, a space.
+// printable replaces a control character with a space, to protect the terminal.
 func printable(r rune) rune {
 	if unicode.IsControl(r) {
 		return ' '

@@ -18,7 +18,7 @@ import (
 
 func (a *app) versionCommand() *cobra.Command {
 	return &cobra.Command{Use: "version", Short: "print the versions of mqlab and its clients", Args: cobra.NoArgs, Example: "  mqlab version", RunE: func(*cobra.Command, []string) error {
-		fmt.Fprintf(a.out, "mqlab %s (%s, %s/%s)\n", version, built(), runtime.GOOS, runtime.GOARCH) //nolint:errcheck // a reader that is gone needs no more
+		fmt.Fprintf(a.out, "mqlab %s (%s, %s/%s)\n", version, built(), runtime.GOOS, runtime.GOARCH) //nolint:errcheck // a.out records the error
 		for _, p := range products() {
 			fmt.Fprintln(a.out, p.driver.Name(), clientVersion(p.client)) //nolint:errcheck // as above
 		}
@@ -26,7 +26,7 @@ func (a *app) versionCommand() *cobra.Command {
 	}}
 }
 
-// built says out of what: the commit, where Go has noted it, and the Go.
+// built returns the commit, if the build recorded any, and the Go version.
 func built() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
@@ -41,26 +41,27 @@ func built() string {
 	case commit == "":
 		return info.GoVersion
 	case about["vcs.modified"] == "true":
-		return fmt.Sprintf("%.12s and changes, %s", commit, info.GoVersion)
+		return fmt.Sprintf("%.12s with local changes, %s", commit, info.GoVersion)
 	}
 	return fmt.Sprintf("%.12s, %s", commit, info.GoVersion)
 }
 
 func (a *app) schemaCommand() *cobra.Command {
 	of := []string{"scenario", "expected", "run", "replay", "report"}
-	return &cobra.Command{Use: "schema scenario|expected|run|replay|report [PRODUCT]", Short: "print the JSON Schema of a file; of a scenario with the keys of one broker or of all",
+	return &cobra.Command{Use: "schema scenario|expected|run|replay|report [PRODUCT]", Short: "print the JSON Schema of a file format",
+		Long:      "schema prints the JSON Schema of a file format.\nThe scenario schema includes the keys of all brokers, or only those of PRODUCT.",
 		Example:   "  mqlab schema scenario kafka > scenario.schema.json\n  mqlab schema report",
 		ValidArgs: of, Args: cobra.RangeArgs(1, 2), RunE: func(_ *cobra.Command, args []string) error {
 			if !slices.Contains(of, args[0]) {
-				return usage("no schema of %q%s", args[0], source.Nearest(args[0], of))
+				return usage("unknown schema %q%s", args[0], source.Nearest(args[0], of))
 			}
 			if len(args) == 2 && args[0] != "scenario" {
-				return usage("only a scenario has keys of one broker")
+				return usage("only the scenario schema takes a PRODUCT")
 			}
 			var drivers []brokers.Driver
 			for _, name := range registry().Names() {
 				if len(args) == 1 || args[1] == name {
-					d, _ := registry().Driver(name) // it has just named it
+					d, _ := registry().Driver(name) // the name comes from the registry
 					drivers = append(drivers, d)
 				}
 			}

@@ -1,5 +1,5 @@
-// Command mqlab crashes message consumers at exactly the chosen point, on real
-// brokers, and judges what was left behind.
+// Command mqlab crashes message consumers at an exact point, on real brokers, and checks for
+// lost and duplicated messages.
 package main
 
 import (
@@ -18,7 +18,7 @@ func main() {
 	os.Exit(Main(os.Args[1:]))
 }
 
-// Main runs one command and returns its exit code.
+// Main runs a command and returns its exit code.
 func Main(args []string) int {
 	start.Done()
 	if len(args) > 0 && args[0] == "role" && !slices.Contains(args[1:min(2, len(args))], "--help") {
@@ -30,8 +30,8 @@ func Main(args []string) int {
 		}
 		return code
 	}
-	// A reader that is gone must not kill a run in the middle: the write fails
-	// instead. Caught, not ignored, since children would inherit that.
+	// A closed pipe must fail the write instead of killing a run. Catch SIGPIPE, because child
+	// processes would inherit an ignored signal.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 	a := newApp(os.Stdout, os.Stderr)
 	cmd := a.root()

@@ -15,30 +15,30 @@ import (
 	"github.com/mqlab/mqlab/labs/runner"
 )
 
-// pool has the brokers of one `mqlab run`. Labs of a product share one, which is
-// opened for the first of them and again when it has died; a lab that does
-// something to its broker's process gets one of its own.
+// pool holds the brokers of a `mqlab run`. Labs of the same product share a broker, which is
+// opened on first use and reopened if it dies. A lab that acts on the broker's process gets a
+// dedicated broker.
 type pool struct {
 	app     *app
 	opener  *compose.Opener
 	choices []compose.Choice
 	flags   runFlags
-	several bool // runs, which then do not show their steps
+	several bool // there are several runs, so their steps are not shown
 
 	mu     sync.Mutex
 	shared map[string]*shared // by product
 }
 
-// shared is the broker that the labs of one product share.
+// shared is the broker shared by the labs of a product.
 type shared struct {
-	mu     sync.Mutex // held while it is opened
+	mu     sync.Mutex // held while the broker is being opened
 	runner *runner.Runner
-	err    error // why there is none; nobody tries again
+	err    error // the start-up error; the start is not retried
 }
 
-// take returns a runner for a lab, another one than but, whose broker is gone.
-// The caller calls done after the run.
-func (p *pool) take(ctx context.Context, l *labs.Lab, but *runner.Runner) (r *runner.Runner, done func(), err error) {
+// take returns a runner for the lab, but never exclude, whose broker has died. The caller must
+// call done after the run.
+func (p *pool) take(ctx context.Context, l *labs.Lab, exclude *runner.Runner) (r *runner.Runner, done func(), err error) {
 	if l.Scenario.OwnBroker() {
 		control, err := p.opener.OpenOwn(ctx, l.Product, p.choices)
 		if err != nil {
@@ -46,7 +46,7 @@ func (p *pool) take(ctx context.Context, l *labs.Lab, but *runner.Runner) (r *ru
 		}
 		return p.runner(l.Product, control), func() {
 			if p.flags.keep {
-				p.app.say("the broker of %s is not kept: it was this lab's own", l.ID)
+				p.app.say("the broker of %s is not kept: the lab used a dedicated broker", l.ID)
 			}
 			p.app.mention(control.Release())
 		}, nil
@@ -60,7 +60,7 @@ func (p *pool) take(ctx context.Context, l *labs.Lab, but *runner.Runner) (r *ru
 	p.mu.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.runner != nil && (s.runner == but || died(s.runner.Control)) {
+	if s.runner != nil && (s.runner == exclude || died(s.runner.Control)) {
 		p.app.mention(s.runner.Control.Release())
 		s.runner = nil
 	}
@@ -70,12 +70,12 @@ func (p *pool) take(ctx context.Context, l *labs.Lab, but *runner.Runner) (r *ru
 	return s.runner, func() {}, s.err
 }
 
-// goneTimeout bounds the news that a broker's process has ended, which may come
-// after the end of its connections.
+// goneTimeout limits the wait for a broker's exit, which may be reported after its connections
+// have closed.
 const goneTimeout = 2 * time.Second
 
-// gone reports whether a broker that lost a connection is gone. One that mqlab
-// did not start is asked again when it is opened.
+// gone reports whether a broker has died, after a connection was lost. An adopted broker
+// always counts as gone, because reopening checks the broker again.
 func gone(c brokers.Control) bool {
 	if c.Origin().Adopted {
 		return true
@@ -97,7 +97,7 @@ func died(c brokers.Control) bool {
 	}
 }
 
-// open opens a shared broker and removes what killed runs have left on it.
+// open opens a shared broker and removes the leftovers of killed runs.
 func (p *pool) open(ctx context.Context, product string) (*runner.Runner, error) {
 	control, err := p.opener.Open(ctx, product, p.choices)
 	if err != nil {
@@ -107,7 +107,7 @@ func (p *pool) open(ctx context.Context, product string) (*runner.Runner, error)
 	n, err := r.Sweep(ctx)
 	p.app.mention(err)
 	if n > 0 {
-		p.app.say("removed what %d killed run(s) had left on the broker", n)
+		p.app.say("removed the leftovers of %d killed run(s) from the broker", n)
 	}
 	return r, nil
 }
@@ -117,7 +117,7 @@ func (p *pool) runner(product string, control brokers.Control) *runner.Runner {
 	r := &runner.Runner{Driver: known.driver, Control: control, Program: p.opener.Program, Env: roleEnv(), Root: p.flags.runs, State: p.opener.State, Kept: p.flags.keep,
 		Database: openDatabase, NoDatabase: noDatabase, Timeout: p.flags.timeout, Version: version, Client: clientVersion(known.client)}
 	if !p.several {
-		h := interactive.Hand{Program: p.opener.Program, Note: p.app.say}
+		h := interactive.Prompt{Program: p.opener.Program, Note: p.app.say}
 		if at := control.Origin(); known.compose.Page != nil && !at.Simulated() {
 			h.Page = known.compose.Page(at.Address)
 		}
@@ -126,7 +126,7 @@ func (p *pool) runner(product string, control brokers.Control) *runner.Runner {
 	return r
 }
 
-// close ends the shared brokers, or lets them go on if that was asked for.
+// close stops the shared brokers, or leaves them running with --keep.
 func (p *pool) close(ctx context.Context) {
 	for product, s := range p.shared {
 		if s.runner == nil {
@@ -136,7 +136,7 @@ func (p *pool) close(ctx context.Context) {
 			k, _, err := p.opener.Keep(ctx, s.runner.Control)
 			p.app.mention(err)
 			if k != nil {
-				p.app.say("%s goes on: %s (mqlab broker down %s ends it)\n%s", product, k.Shown(), product, where(p.opener, k))
+				p.app.say("%s is still running: %s (stop it with mqlab broker down %s)\n%s", product, k.Shown(), product, endpoints(p.opener, k))
 				continue
 			}
 		}
@@ -144,7 +144,7 @@ func (p *pool) close(ctx context.Context) {
 	}
 }
 
-// openDatabase takes the one that the environment names, else one of the run's own.
+// openDatabase connects to the database named in the environment, or starts a database for the run.
 func openDatabase(ctx context.Context, name, prefix string) (runner.Database, error) {
 	d, err := database.Open(ctx, name, os.Getenv(labs.EnvDatabase(name)), prefix)
 	return runner.Database(d), err
@@ -155,12 +155,12 @@ func noDatabase(name string) string {
 		return ""
 	}
 	if why := database.Missing(name); why != "" {
-		return why + ", and " + labs.EnvDatabase(name) + " names none"
+		return why + ", and " + labs.EnvDatabase(name) + " is not set"
 	}
 	return ""
 }
 
-// roleEnv is the environment of a role: ours, without what chooses brokers.
+// roleEnv returns mqlab's environment without the variables that select a broker.
 func roleEnv() []string {
 	var env []string
 	for _, kv := range os.Environ() {

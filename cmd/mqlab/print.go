@@ -12,8 +12,7 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// print writes one result: a single run whole, of several those that held as
-// one line.
+// print writes a result. With several jobs, a run that held gets a single line.
 func (a *app) print(r *result, jobs int, f reports) {
 	name := r.lab.ID
 	if jobs > 1 {
@@ -33,12 +32,12 @@ func (a *app) print(r *result, jobs int, f reports) {
 		fmt.Fprintf(&b, "HELD %s  broker: %s  %s  %s\n", name, r.origin, r.took.Round(time.Millisecond), filepath.ToSlash(r.dir))
 	default:
 		fmt.Fprintf(&b, "%s%s  broker: %s  run: %s\n", name, r.lab.Changed, r.origin, filepath.ToSlash(r.dir))
-		r.report.Text(&b) //nolint:errcheck // a buffer takes everything
+		r.report.Text(&b) //nolint:errcheck // writes to a buffer cannot fail
 	}
-	a.page(f).Write(b.Bytes()) //nolint:errcheck // a reader that is gone does not change the verdict
+	a.page(f).Write(b.Bytes()) //nolint:errcheck // a write error does not change the verdict
 }
 
-// conclude sums up and returns the exit code as an error.
+// conclude writes the reports and the summary, and returns the exit code as an error.
 func (a *app) conclude(results []*result, f runFlags) error {
 	var codes []int
 	counts := map[int]int{}
@@ -70,7 +69,7 @@ func (a *app) conclude(results []*result, f runFlags) error {
 		w := a.page(f.reports)
 		for _, r := range results {
 			if r != nil && r.skip == "" && r.code != exitHeld {
-				fmt.Fprintln(w, r.fault()) //nolint:errcheck // as in print
+				fmt.Fprintln(w, r.failure()) //nolint:errcheck // as in print
 			}
 		}
 		for _, u := range d.Unstable {
@@ -86,8 +85,8 @@ func (a *app) conclude(results []*result, f runFlags) error {
 	return codeError{total, nil}
 }
 
-// fault says in one line what kept a lab from holding: its report may lie pages above.
-func (r *result) fault() string {
+// failure summarises why a lab did not hold, because the full report may have scrolled away.
+func (r *result) failure() string {
 	what := ""
 	if r.err != nil {
 		what = source.Printable(r.err.Error(), ' ')
@@ -97,7 +96,7 @@ func (r *result) fault() string {
 	return strings.TrimSpace(fmt.Sprintf("NOT HELD %s #%d: %s  %s", r.lab.ID, r.round, what, filepath.ToSlash(r.dir)))
 }
 
-// run is the result as reports have it.
+// run converts the result for the reports.
 func (r *result) run() report.Run {
 	known, _ := productNamed(r.lab.Product)
 	out := report.Run{Lab: r.lab.ID, Round: r.round, Changed: strings.TrimSpace(r.lab.Changed.String()), Broker: r.origin, Client: clientVersion(known.client), Dir: filepath.ToSlash(r.dir),

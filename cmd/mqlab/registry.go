@@ -20,12 +20,12 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 )
 
-// product is everything that main knows of a broker: one line each.
+// product bundles the packages that support a broker.
 type product struct {
 	driver  brokers.Driver
 	client  string // the client library's module
 	compose compose.Product
-	wire    func() wire.Protocol // nil: no program of somebody else's can be tested on it yet
+	wire    func() wire.Protocol // nil if no proxy exists, so external programs cannot be tested
 }
 
 func products() []product {
@@ -56,7 +56,7 @@ func productNamed(name string) (product, bool) {
 	return product{}, false
 }
 
-// protocolOf is what a proxy before a product must know; nil for one without.
+// protocolOf returns the protocol for the product's proxy, or nil if the product has no proxy.
 func protocolOf(name string) *wire.Protocol {
 	known, ok := productNamed(name)
 	if !ok || known.wire == nil {
@@ -66,13 +66,13 @@ func protocolOf(name string) *wire.Protocol {
 	return &p
 }
 
-// brought is how a product is brought up.
+// brought returns the description that package compose needs to start the product.
 func brought(name string) compose.Product {
 	p, _ := productNamed(name)
 	return p.compose
 }
 
-// providers are where brokers come from.
+// providers returns the ways to obtain a broker, by name.
 func providers() map[string]compose.Provider {
 	return map[string]compose.Provider{compose.Container: &container.Provider{}, compose.Native: native.Provider{}, compose.Embedded: native.StandIns{}}
 }

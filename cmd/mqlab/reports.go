@@ -12,15 +12,15 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 )
 
-// reports are the files that a verdict is written to beside the text.
+// reports names the files that receive the verdicts in addition to the text output.
 type reports struct{ json, junit string }
 
-// toOutput names standard output in the place of a file.
+// toOutput is the file name that means standard output.
 const toOutput = "-"
 
 func (f *reports) flags(c *cobra.Command) {
-	c.Flags().StringVar(&f.json, "json", "", "write the verdicts to `FILE` as JSON, too; - is standard output, and then the text goes to standard error")
-	c.Flags().StringVar(&f.junit, "junit", "", "write them to `FILE` as JUnit's XML, too; - as above")
+	c.Flags().StringVar(&f.json, "json", "", "also write the verdicts to `FILE` as JSON; with -, write JSON to standard output and text to standard error")
+	c.Flags().StringVar(&f.junit, "junit", "", "also write the verdicts to `FILE` as JUnit XML; - works as for --json")
 	c.Flags().Func("format", "text or json: the former name of --json -", func(format string) error {
 		switch format {
 		case "json":
@@ -36,12 +36,12 @@ func (f *reports) flags(c *cobra.Command) {
 
 func (f reports) check() error {
 	if f.json != "" && f.json == f.junit {
-		return usage("--json and --junit: only one of them can be written to %s", f.json)
+		return usage("--json and --junit cannot both write to %s", f.json)
 	}
 	return nil
 }
 
-// page is where the text goes.
+// page returns the writer for the text output.
 func (a *app) page(f reports) io.Writer {
 	if f.json == toOutput || f.junit == toOutput {
 		return a.err
@@ -49,8 +49,8 @@ func (a *app) page(f reports) io.Writer {
 	return a.out
 }
 
-// write writes all that was asked for, and what GitHub shows where mqlab runs
-// there. What cannot be written is told, and the verdict stands.
+// write writes the requested reports and, under GitHub Actions, annotations and a step
+// summary. Write errors are printed but do not change the verdict.
 func (a *app) write(d *report.Document, f reports) {
 	a.mention(a.writeReport("JSON", f.json, d.JSON))
 	a.mention(a.writeReport("JUnit", f.junit, d.JUnit))
@@ -75,7 +75,7 @@ func (a *app) writeReport(kind, file string, write func(io.Writer) error) error 
 	return writeTo(file, os.O_TRUNC, "the "+kind+" report", write)
 }
 
-// writeTo writes a file anew or at its end; how is os.O_TRUNC or os.O_APPEND.
+// writeTo overwrites or appends to a file. how is os.O_TRUNC or os.O_APPEND.
 func writeTo(file string, how int, what string, write func(io.Writer) error) error {
 	err := os.MkdirAll(filepath.Dir(file), 0o777)
 	var f *os.File

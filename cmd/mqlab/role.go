@@ -18,11 +18,11 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// roleMain is the hidden command that a step's process runs. It parses its own
-// flags: five of them start in every run, and cobra's tree is not needed.
+// roleMain runs `mqlab role`, the process of a step. Every run starts about five roles, so
+// roleMain parses its own flags instead of building cobra's command tree.
 func roleMain(ctx context.Context, args []string, protocol func(product string) *wire.Protocol) (int, error) {
 	if len(args) == 0 || strings.HasPrefix(args[0], "-") {
-		return 0, fmt.Errorf("usage: %s=URL mqlab role ROLE --lab BROKER/NAME [--step STEP] [--store DIR] [--received N]; there is %s",
+		return 0, fmt.Errorf("usage: %s=URL mqlab role ROLE --lab BROKER/NAME [--step STEP] [--store DIR] [--received N]; roles: %s",
 			role.EnvBroker, strings.Join(labs.Roles(), ", "))
 	}
 	o := role.Options{Role: args[0], Registry: registry(), Protocol: protocol, Catalogue: labs.NewCatalogue(expected.Files()),
@@ -31,16 +31,16 @@ func roleMain(ctx context.Context, args []string, protocol func(product string) 
 		return 0, fmt.Errorf("no role is named %q%s", o.Role, source.Nearest(o.Role, labs.Roles()))
 	}
 	fs := flag.NewFlagSet("mqlab role "+o.Role, flag.ContinueOnError)
-	fs.StringVar(&o.Lab, "lab", "", "BROKER/NAME")
-	fs.StringVar(&o.Step, "step", "", "the lab's step; default: its first with this role")
-	fs.StringVar(&o.Run, "run", "", "the run's id, a suffix of every name on the broker")
-	fs.StringVar(&o.Store, "store", ".", "the folder of the databases")
-	fs.IntVar(&o.Received, "received", 0, "end after so many deliveries")
-	fs.StringVar(&o.Folder, "folder", "", "the folder of a run that goes on: its scenario, its id, its databases")
-	fs.BoolVar(&o.Peek, "peek", false, "inspect-db looks while consumers run")
-	dir := fs.String("labs", "", "a folder with labs of one's own")
+	fs.StringVar(&o.Lab, "lab", "", "the lab, as `BROKER/NAME`")
+	fs.StringVar(&o.Step, "step", "", "`STEP` to run (default: the lab's first step with this role)")
+	fs.StringVar(&o.Run, "run", "", "run `ID`, appended to every name on the broker")
+	fs.StringVar(&o.Store, "store", ".", "`DIR` for the database files")
+	fs.IntVar(&o.Received, "received", 0, "exit after `N` deliveries")
+	fs.StringVar(&o.Folder, "folder", "", "take the scenario, run ID and databases from the active run in `DIR`")
+	fs.BoolVar(&o.Peek, "peek", false, "let inspect-db read while consumers are running")
+	dir := fs.String("labs", "", "read labs from `DIR`")
 	if err := fs.Parse(args[1:]); err != nil {
-		return role.ExitUsage, nil // flag has printed it
+		return role.ExitUsage, nil // package flag has printed the error
 	}
 	if *dir != "" {
 		c, err := o.Catalogue.In(*dir)
@@ -63,10 +63,10 @@ func roleMain(ctx context.Context, args []string, protocol func(product string) 
 	return role.Run(ctx, o), nil
 }
 
-// roleCommand is the page of a command that never gets here: see Main.
+// roleCommand only provides the help page. Main runs roles without cobra.
 func (a *app) roleCommand() *cobra.Command {
-	return &cobra.Command{Use: "role ROLE --lab BROKER/NAME", Short: "be one process of a lab by hand: no gate, plain names on the broker",
-		Long: fmt.Sprintf("role does what a child of `mqlab run` does, on the broker whose address is in %s.\nThere is %s. `mqlab role ROLE --help` lists the flags.",
+	return &cobra.Command{Use: "role ROLE --lab BROKER/NAME", Short: "run a single process of a lab manually",
+		Long: fmt.Sprintf("role runs a single process of a lab against the broker in %s. Unlike in `mqlab run`,\nthe process stops at no checkpoint, and names on the broker get no run ID by default.\n\nRoles: %s.\n`mqlab role ROLE --help` lists the flags.",
 			labs.EnvBroker, strings.Join(labs.Roles(), ", ")),
 		Example: "  mqlab broker up rabbitmq\n  mqlab role setup --lab rabbitmq/basic\n  mqlab role consumer --lab rabbitmq/basic",
 		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() }}

@@ -30,25 +30,25 @@ func (a *app) runCommand() *cobra.Command {
 	var f runFlags
 	c := &cobra.Command{
 		Use:   "run LAB...",
-		Short: "run labs and judge what they leave behind",
-		Long: "run runs labs, named as BROKER/NAME or by globs such as 'rabbitmq/*', and judges each against its expected file.\n" +
-			"The report goes to standard output, progress to standard error; each run leaves a folder that can be judged again.\n\n" + exitHelp(),
+		Short: "run labs and judge the results",
+		Long: "run runs labs and judges each against its expected file. LAB is BROKER/NAME, a glob such as\n'rabbitmq/*', or a file.\n\n" +
+			"The report goes to standard output and progress to standard error. Each run leaves a folder that\n`mqlab assert` can judge again.\n\n" + exitHelp(),
 		Example: "  mqlab run rabbitmq/consumer-crash\n  mqlab run 'rabbitmq/*' --broker native --repeat 5\n  mqlab run 'kafka/*' --broker real --junit junit.xml",
 		Args:    cobra.MinimumNArgs(1), ValidArgsFunction: a.labNames,
-		RunE: waiting(func(ctx context.Context, args []string) error { return a.run(ctx, args, f) }),
+		RunE: interruptible(func(ctx context.Context, args []string) error { return a.run(ctx, args, f) }),
 	}
-	c.Flags().StringArrayVar(&f.broker, "broker", nil, "auto, real (no stand-in), container, native, embedded or a `URL`; for one product: rabbitmq=native (default auto; environment MQLAB_BROKER)")
+	c.Flags().StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated), container, native, simulated or a URL; per product: rabbitmq=native (default: $MQLAB_BROKER, or auto)")
 	completeProviders(c)
-	c.Flags().StringVar(&f.runs, "runs", "runs", "the `DIR` of the run folders")
-	c.Flags().BoolVar(&f.keep, "keep", false, "let a broker that was started go on (mqlab broker down ends it)")
-	c.Flags().IntVar(&f.repeat, "repeat", 1, "run each lab so many times")
-	c.Flags().IntVar(&f.parallel, "parallel", 1, "run so many labs at once")
-	c.Flags().DurationVar(&f.timeout, "timeout", 0, "bound each run; default: what the lab says, else 60s")
+	c.Flags().StringVar(&f.runs, "runs", "runs", "write run folders to `DIR`")
+	c.Flags().BoolVar(&f.keep, "keep", false, "leave the broker running after the run (stop it with mqlab broker down)")
+	c.Flags().IntVar(&f.repeat, "repeat", 1, "run each lab `N` times")
+	c.Flags().IntVar(&f.parallel, "parallel", 1, "run `N` labs in parallel")
+	c.Flags().DurationVar(&f.timeout, "timeout", 0, "time limit for each run (default: the lab's timeout, or 60s)")
 	f.reports.flags(c)
-	c.Flags().StringVar(&f.change.Design, "design", "", "let the consumers follow another `DESIGN`")
-	c.Flags().StringVar(&f.at, "at", "", "let them die, or whatever the lab does to them, at another `CHECKPOINT`")
-	c.Flags().StringVar(&f.change.Hold, "hold", "", "stop the consumers at `CHECKPOINT[:MESSAGE]`, or at any, and ask what is to happen to them")
-	c.RegisterFlagCompletionFunc("design", cobra.FixedCompletions(labs.DesignNames(), cobra.ShellCompDirectiveNoFileComp)) //nolint:errcheck // the flag is there
+	c.Flags().StringVar(&f.change.Design, "design", "", "use consumer design `DESIGN` instead of the lab's (see mqlab help designs)")
+	c.Flags().StringVar(&f.at, "at", "", "inject the lab's fault at `CHECKPOINT` instead (see mqlab help checkpoints)")
+	c.Flags().StringVar(&f.change.Hold, "hold", "", "pause consumers at `CHECKPOINT[:MESSAGE]` (or any) and ask how to continue")
+	c.RegisterFlagCompletionFunc("design", cobra.FixedCompletions(labs.DesignNames(), cobra.ShellCompDirectiveNoFileComp)) //nolint:errcheck // the flag exists
 	checkpoints := []string{labs.HoldAny}
 	for _, cp := range gate.Checkpoints() {
 		checkpoints = append(checkpoints, string(cp))
@@ -59,17 +59,17 @@ func (a *app) runCommand() *cobra.Command {
 }
 
 func completeProviders(c *cobra.Command) {
-	words := []string{compose.Auto, compose.Real, compose.Container, compose.Native, compose.Embedded}
-	c.RegisterFlagCompletionFunc("broker", cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)) //nolint:errcheck // the flag is there
+	words := []string{compose.Auto, compose.Real, compose.Container, compose.Native, "simulated"}
+	c.RegisterFlagCompletionFunc("broker", cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)) //nolint:errcheck // the flag exists
 }
 
 func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 	a.judges = true
 	switch {
 	case f.repeat < 1 || f.parallel < 1:
-		return usage("--repeat and --parallel are at least 1")
+		return usage("--repeat and --parallel must be at least 1")
 	case f.timeout < 0:
-		return usage("--timeout is not negative")
+		return usage("--timeout must not be negative")
 	}
 	if err := f.reports.check(); err != nil {
 		return err
@@ -77,9 +77,9 @@ func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 	if f.change.Hold != "" {
 		tty, err := interactive.Terminal()
 		if err != nil {
-			return usage("--hold asks whoever sits at a terminal, and there is none: %w", err)
+			return usage("--hold requires a terminal: %w", err)
 		}
-		defer tty.Close() //nolint:errcheck // it was only looked for
+		defer tty.Close() //nolint:errcheck // opened only as a check
 	}
 	if f.at != "" {
 		cp, err := gate.ParseCheckpoint(f.at)
@@ -97,14 +97,14 @@ func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 		return err
 	}
 	if f.change.Hold != "" && len(jobs) > 1 {
-		return usage("--hold is for one run at a time, these are %d", len(jobs))
+		return usage("--hold requires a single run, but %d are selected", len(jobs))
 	}
 	var used []string
 	for _, j := range jobs {
 		used = append(used, j.lab.Product)
 	}
-	if name := compose.Unused(choices, used); name != "" && len(f.broker) > 0 { // the environment may name brokers for every day
-		return usage("--broker: it is the address of a %s, and no lab of %s was named", name, name)
+	if name := compose.Unused(choices, used); name != "" && len(f.broker) > 0 { // MQLAB_BROKER may list brokers that this run does not use
+		return usage("--broker: the address is for %s, but no %s lab is selected", name, name)
 	}
 	opener, err := a.opener()
 	if err != nil {

@@ -15,12 +15,11 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// TestScripts runs the transcripts in testdata/script. UPDATE=1 rewrites what
-// they compare with.
+// TestScripts runs the scripts in testdata/script. UPDATE=1 rewrites their golden files.
 func TestScripts(t *testing.T) { runScripts(t, "testdata/script") }
 
-// TestTraps runs every fault that mqlab once fell into: labs that led it to a
-// wrong verdict, or to none. A new one is a new file in testdata/traps.
+// TestTraps runs the regression labs in testdata/traps. Each lab once produced a wrong verdict
+// or no verdict. Add a file for each new case.
 func TestTraps(t *testing.T) { runScripts(t, "testdata/traps") }
 
 func runScripts(t *testing.T, dir string) {
@@ -51,8 +50,7 @@ func runScripts(t *testing.T, dir string) {
 	})
 }
 
-// lastRun tells of a script that failed what the steps of its last run have said: its
-// folder goes with it.
+// lastRun logs the step output of a failed script's last run, before the folder is deleted.
 func lastRun(e *testscript.Env) {
 	t, ok := e.T().(interface{ Failed() bool })
 	if !ok || !t.Failed() {
@@ -63,15 +61,14 @@ func lastRun(e *testscript.Env) {
 		return
 	}
 	last := slices.MaxFunc(dirs, func(a, b string) int { return strings.Compare(filepath.Base(a), filepath.Base(b)) })
-	files, _ := filepath.Glob(last + "/*.txt") // the pattern is right, as above
+	files, _ := filepath.Glob(last + "/*.txt") // the pattern is valid
 	for _, f := range files {
-		b, _ := os.ReadFile(f) // what cannot be read says nothing
+		b, _ := os.ReadFile(f) // an unreadable file is logged as empty
 		e.T().Log(filepath.Base(f) + "\n" + string(b[max(0, len(b)-3000):]))
 	}
 }
 
-// stable FILE writes to stable.txt what of a file does not depend on time, port
-// or path.
+// stable FILE copies FILE to stable.txt, with placeholders for times, ports and paths.
 func stable(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: stable FILE")
@@ -92,7 +89,7 @@ func stable(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(os.WriteFile(ts.MkAbs("stable.txt"), []byte(s), 0o644))
 }
 
-// exits CODE COMMAND... runs mqlab and demands the exit code.
+// exits CODE COMMAND... runs a command and checks the exit code.
 func exits(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: exits CODE COMMAND [ARG...]")

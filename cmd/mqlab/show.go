@@ -12,16 +12,16 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// nearestTwin is --twin without a name.
-const nearestTwin = "the nearest"
+// nearestTwin is the value of --twin when no lab is given.
+const nearestTwin = "nearest"
 
 func (a *app) showCommand() *cobra.Command {
 	var twin string
-	c := &cobra.Command{Use: "show LAB|RUN", Short: "draw the plan of a lab, or tell again what happened in a run",
-		Long:    "show draws what a lab will do and prints its two files. Of a run folder it tells the story and the verdict again.",
+	c := &cobra.Command{Use: "show LAB|RUN", Short: "show the plan of a lab or the timeline of a run",
+		Long:    "For a lab, show prints the planned steps, the lab file and the expected file.\nFor a run folder, show prints the timeline and the verdict.",
 		Example: "  mqlab show rabbitmq/consumer-crash\n  mqlab show rabbitmq/consumer-crash --twin\n  mqlab show runs/rabbitmq/consumer-crash/latest",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: a.labsAndRuns}
-	c.Flags().StringVar(&twin, "twin", "", "draw the lab with the wrong design below the right one; or another `LAB`, as --twin=LAB")
+	c.Flags().StringVar(&twin, "twin", "", "compare with `LAB`, or with the most similar lab that has the opposite outcome")
 	c.Flags().Lookup("twin").NoOptDefVal = nearestTwin
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		screen, _ := timeline.ScreenOf(a.out.w)
@@ -57,7 +57,7 @@ func (a *app) showLab(screen timeline.Screen, c *labs.Catalogue, l *labs.Lab, tw
 	if err := timeline.Plan(a.out, screen, l); err != nil {
 		return err
 	}
-	fmt.Fprintf(a.out, "\n# %s\n%s\n# %s\n%s", l.File.Path, l.File.Text, l.Expected.Path, l.Expected.Text) //nolint:errcheck // a reader that is gone needs no more
+	fmt.Fprintf(a.out, "\n# %s\n%s\n# %s\n%s", l.File.Path, l.File.Text, l.Expected.Path, l.Expected.Text) //nolint:errcheck // a.out records the error
 	_, err := read(l)
 	return err
 }
@@ -72,7 +72,7 @@ func twinOf(c *labs.Catalogue, l *labs.Lab, name string) (*labs.Lab, error) {
 	}
 	var others []*labs.Lab
 	for _, id := range ids {
-		if o, err := c.Load(id); err == nil { // a broken one is nobody's twin
+		if o, err := c.Load(id); err == nil { // skip invalid labs
 			others = append(others, o)
 		}
 	}
@@ -82,7 +82,7 @@ func twinOf(c *labs.Catalogue, l *labs.Lab, name string) (*labs.Lab, error) {
 	return nil, usage("%s has no twin among the labs of %s", l.ID, l.Product)
 }
 
-// showRun tells a saved run again, with the verdict.
+// showRun prints the timeline and the verdict of a saved run.
 func (a *app) showRun(screen timeline.Screen, dir string) error {
 	run, err := evidence.LoadRun(dir, true)
 	if err != nil {
@@ -98,13 +98,13 @@ func (a *app) showRun(screen timeline.Screen, dir string) error {
 	}
 	t := timeline.New(a.out, screen, l, d)
 	for _, m := range run.Moments {
-		t.Tell(m)
+		t.Print(m)
 	}
 	t.End()
 	e, err := assert.Read(l, l.Vocabulary(d))
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(a.out) //nolint:errcheck // a.out remembers it
+	fmt.Fprintln(a.out) //nolint:errcheck // a.out records the error
 	return assert.Judge(run, e).Text(a.out)
 }

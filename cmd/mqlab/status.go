@@ -14,7 +14,7 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// kept is a broker as `broker status` tells of it.
+// kept is a row of `mqlab broker status`.
 type kept struct {
 	Product  string         `json:"product"`
 	Running  bool           `json:"running"`
@@ -35,7 +35,7 @@ func (a *app) statusCommand() *cobra.Command {
 	c := &cobra.Command{Use: "status [PRODUCT]", Short: "show the brokers that are kept running", Args: cobra.MaximumNArgs(1),
 		Example: "  mqlab broker status\n  mqlab broker status --json"}
 	c.Flags().BoolVar(&asJSON, "json", false, "print JSON")
-	c.RunE = waiting(func(ctx context.Context, names []string) error {
+	c.RunE = interruptible(func(ctx context.Context, names []string) error {
 		o, err := a.openerFor(names...)
 		if err != nil {
 			return err
@@ -47,7 +47,7 @@ func (a *app) statusCommand() *cobra.Command {
 		var list []kept
 		var errs []error
 		for _, name := range names {
-			k, err := look(ctx, o, name)
+			k, err := brokerStatus(ctx, o, name)
 			list, errs = append(list, k), append(errs, err)
 		}
 		if asJSON {
@@ -63,8 +63,8 @@ func (a *app) statusCommand() *cobra.Command {
 	return c
 }
 
-// look asks after the broker that is kept for a product.
-func look(ctx context.Context, o *compose.Opener, product string) (kept, error) {
+// brokerStatus returns the status of the product's kept broker.
+func brokerStatus(ctx context.Context, o *compose.Opener, product string) (kept, error) {
 	out := kept{Product: product}
 	k, err := o.Kept(ctx, product)
 	var u compose.Usage
@@ -84,7 +84,7 @@ func (a *app) table(list []kept) error {
 	for _, k := range list {
 		switch {
 		case k.Error != "":
-			fmt.Fprintf(w, "%s\t(unknown, see below)\n", k.Product) //nolint:errcheck // Flush says it
+			fmt.Fprintf(w, "%s\t(unknown, see below)\n", k.Product) //nolint:errcheck // Flush returns the error
 		case !k.Running:
 			fmt.Fprintf(w, "%s\tnot kept running\n", k.Product) //nolint:errcheck // as above
 		default:
@@ -95,12 +95,12 @@ func (a *app) table(list []kept) error {
 	return w.Flush()
 }
 
-// used is what it takes of this machine.
+// used describes the broker's process, memory and ports.
 func (k kept) used() string {
 	if k.PID == 0 {
 		return "on another machine, or in another container"
 	}
-	s := fmt.Sprintf("pid %d\t%d MB\tports: %s", k.PID, k.Memory>>20, named(k.Ports))
+	s := fmt.Sprintf("pid %d\t%d MB\tports: %s", k.PID, k.Memory>>20, portList(k.Ports))
 	if k.Page != "" {
 		s += "; web page: " + k.Page
 	}

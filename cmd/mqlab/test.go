@@ -37,47 +37,47 @@ const (
 func (a *app) testCommand() *cobra.Command {
 	f := testFlags{runFlags: runFlags{repeat: 1, parallel: 1}}
 	c := &cobra.Command{
-		Use: "test --queue QUEUE --message BODY --probe PROBE -- COMMAND...", Short: "kill a consumer of your own at every point that matters, and say whether it is safe",
-		Long: "test runs an unmodified program behind a proxy: first a baseline run, then one fault after another, each with new messages.\n" +
-			"It restarts the program after each fault and checks that every message was handled exactly once. Nothing is reset.\n\n" +
-			"On Linux, the program's connections lead to the proxy whatever address it uses. Elsewhere the proxy takes the\n" +
-			"broker's usual port if that port is free, and replaces every broker address in the program's environment.\n\n" + exitHelp(),
+		Use: "test --queue QUEUE --message BODY --probe PROBE -- COMMAND...", Short: "crash your consumer at every critical point and report whether it is safe",
+		Long: "test runs an unmodified program behind a proxy: first a baseline run, then a series of faults, each\nwith new messages. " +
+			"After each fault, test restarts the program and checks that every message was\nhandled exactly once. The queue and the database are not reset.\n\n" +
+			"On Linux, the program's broker connections are redirected to the proxy regardless of their address.\nElsewhere the proxy takes the " +
+			"broker's usual port if that port is free, and mqlab replaces every\nbroker address in the program's environment.\n\n" + exitHelp(),
 		Example: `  mqlab test --queue payments --message '{"order_id": "order-{n}", "amount": 100}' \
     --probe 'ledger.db: SELECT order_id FROM payments' -- python3 consumer.py`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return usage("put the program to be tested behind --, as in -- python3 consumer.py")
+				return usage("put the program to test after --, as in -- python3 consumer.py")
 			}
 			return nil
 		},
-		RunE: waiting(func(ctx context.Context, args []string) error { return a.test(ctx, args, f) }),
+		RunE: interruptible(func(ctx context.Context, args []string) error { return a.test(ctx, args, f) }),
 	}
-	c.Flags().SetInterspersed(false) // what follows the program is the program's
-	c.Flags().StringVar(&f.queue, "queue", "", "the `QUEUE` that the program reads")
-	c.Flags().StringVar(&f.topic, "topic", "", "or the `TOPIC`")
-	c.Flags().StringVar(&f.group, "group", "", "the consumer `GROUP` in which it reads the topic")
-	c.Flags().StringVar(&f.message, "message", "", "the `BODY` of a message, with {n} where a number makes it one of its own; or @FILE")
-	c.Flags().StringVar(&f.key, "key", "", "the `KEY` of a message, with {n} in it; by itself the word around the message's {n}")
-	c.Flags().StringArrayVar(&f.headers, "header", nil, "what else a message carries, `NAME=TEXT`: a header or property, with {n} in it")
-	c.Flags().StringVar(&f.probe, "probe", "", "how to read what was done: 'FILE: SELECT key FROM table' of SQLite, 'postgres://USER@HOST/DATABASE: SELECT ...', an http:// address, 'exec: COMMAND', or sent: what the program itself has published")
-	c.Flags().StringVar(&f.seed, "seed", "", "what a message needs to find, written before it is sent: 'FILE: INSERT ... {n} ...', or 'exec: COMMAND'")
-	c.Flags().StringVar(&f.send, "send", "", "instead of --message: the `COMMAND` of a producer of your own, run once for each message, with {n} in it")
-	c.Flags().StringVar(&f.report, "report", "", "write what was found into a `FILE` of Markdown too, for a review")
-	c.Flags().StringArrayVar(&f.env, "env", nil, "a variable for the program, `NAME=VALUE`; ${broker.url}, ${broker.host} and ${broker.port} are the proxy's")
+	c.Flags().SetInterspersed(false) // flags after the command belong to the program
+	c.Flags().StringVar(&f.queue, "queue", "", "`QUEUE` that the program reads")
+	c.Flags().StringVar(&f.topic, "topic", "", "`TOPIC` that the program reads, instead of --queue")
+	c.Flags().StringVar(&f.group, "group", "", "consumer `GROUP` or subscription that the program uses for --topic")
+	c.Flags().StringVar(&f.message, "message", "", "message `BODY`, or @FILE; {n} is replaced by a unique number")
+	c.Flags().StringVar(&f.key, "key", "", "message `KEY`, containing {n} (default: the word in --message that contains {n})")
+	c.Flags().StringArrayVar(&f.headers, "header", nil, "add the header or property `NAME=TEXT` to each message; TEXT may contain {n}")
+	c.Flags().StringVar(&f.probe, "probe", "", "`PROBE` that lists the processed messages: 'FILE: SELECT key FROM table' (SQLite), 'postgres://USER@HOST/DATABASE: SELECT ...', an http:// URL, 'exec: COMMAND', or sent (the messages that the program published)")
+	c.Flags().StringVar(&f.seed, "seed", "", "SQL or command to run before each message is sent: 'FILE: INSERT ... {n} ...' or 'exec: COMMAND'")
+	c.Flags().StringVar(&f.send, "send", "", "send each message by running `COMMAND`, instead of --message; {n} is replaced by a unique number")
+	c.Flags().StringVar(&f.report, "report", "", "also write the findings to `FILE` as Markdown")
+	c.Flags().StringArrayVar(&f.env, "env", nil, "set `NAME=VALUE` in the program's environment; ${broker.url}, ${broker.host} and ${broker.port} refer to the proxy")
 	c.Flags().DurationVar(&f.settle, "settle", 0, "how long to wait for late writes before a message counts as lost (default: measured in the baseline run, at least 1s)")
-	c.Flags().BoolVar(&f.all, "all", false, "more faults: every crash point, at the first, middle and last message, frozen and taken for dead, a restart of the broker, a topic read again, two instances at once")
+	c.Flags().BoolVar(&f.all, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a broker restart; a topic replay; two instances at once")
 	c.Flags().StringVar(&f.stop, "stop", stopMain, "the `PROCESSES` that get SIGTERM in production: main (Docker, Kubernetes) or group (systemd, Ctrl-C)")
 	c.Flags().BoolVar(&f.dry, "dry", false, "only the baseline run, without faults")
-	c.Flags().StringArrayVar(&f.broker, "broker", nil, "auto, real, container, native, embedded or a `URL`")
-	c.Flags().StringVar(&f.runs, "runs", "runs", "the `DIR` of the run folders")
-	c.Flags().DurationVar(&f.timeout, "timeout", 0, "how long to wait for a start or for the next finished message (default 70s)")
+	c.Flags().StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated), container, native, simulated or a URL; to select the product: pulsar=native (default: $MQLAB_BROKER, or auto)")
+	c.Flags().StringVar(&f.runs, "runs", "runs", "write run folders to `DIR`")
+	c.Flags().DurationVar(&f.timeout, "timeout", 0, "how long to wait for the program to start or to finish the next message (default 70s)")
 	completeProviders(c)
 	f.reports.flags(c)
 	return c
 }
 
-// choose finds the broker: the first that has queues, or topics, and a proxy; or
-// the one that --broker names, as in kafka=native.
+// choose sets f.driver to the product named by --broker, as in kafka=native. The default is
+// the first product that has a proxy and the requested kind of destination.
 func (f *testFlags) choose() error {
 	key := "destination.queue"
 	if f.topic != "" {
@@ -103,7 +103,7 @@ func (f *testFlags) choose() error {
 		}
 	}
 	if len(fit) == 0 {
-		return usage("no broker with a %s can stand behind a proxy yet", strings.TrimPrefix(key, "destination."))
+		return usage("no broker with a %s has a proxy yet", strings.TrimPrefix(key, "destination."))
 	}
 	f.driver = cmp.Or(f.driver, fit[0])
 	return nil
@@ -119,7 +119,7 @@ func (a *app) test(ctx context.Context, command []string, f testFlags) error {
 		return err
 	}
 	if (f.queue == "") == (f.topic == "") || (f.message == "") == (f.send == "") || f.probe == "" {
-		return usage("--queue or --topic, --message or --send, and --probe say what to test; see `mqlab test --help`")
+		return usage("test requires --queue or --topic, --message or --send, and --probe; see `mqlab test --help`")
 	}
 	if min(f.settle, f.timeout) < 0 || max(f.settle, f.timeout) > source.MaxDuration {
 		return usage("--settle and --timeout must be between 0 and 24h")

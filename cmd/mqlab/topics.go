@@ -12,16 +12,15 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// topics are the pages of `mqlab help` that belong to no command. They are written
-// when somebody asks for them.
+// topics returns the help pages that belong to no command. Each page is rendered on demand.
 func (a *app) topics() []*cobra.Command {
 	order := strings.Trim(strings.ReplaceAll(fmt.Sprint(precedence()), " ", ", "), "[]")
-	from := helptext.Source{Drivers: drivers(), Example: a.example, Exits: exitHelp() + "\nOver several labs the first of " + order + " wins.\n"}
+	from := helptext.Source{Drivers: drivers(), Example: a.example, Exits: exitHelp() + "\nWith several labs, the order of precedence is " + order + ".\n"}
 	var cs []*cobra.Command
 	for _, t := range from.Topics() {
 		c := &cobra.Command{Use: t.Name, Short: t.Short}
 		c.SetHelpFunc(func(*cobra.Command, []string) {
-			if err := t.Write(a.out); !errors.Is(err, syscall.EPIPE) { // a reader may have seen enough
+			if err := t.Write(a.out); !errors.Is(err, syscall.EPIPE) { // the reader may close the pipe early
 				a.mention(err)
 			}
 		})
@@ -30,7 +29,7 @@ func (a *app) topics() []*cobra.Command {
 	return cs
 }
 
-// example is the lab that the pages about its two files show.
+// example returns the lab shown on the scenario and expected pages.
 func (a *app) example() (*labs.Lab, error) {
 	c, err := a.catalogue()
 	if err != nil {

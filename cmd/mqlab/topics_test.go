@@ -16,7 +16,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/helptext"
 )
 
-// TestExamples has some on every page, whose commands and flags exist.
+// TestExamples checks that every command has examples, and that the examples parse.
 func TestExamples(t *testing.T) {
 	t.Parallel()
 	root := newApp(nil, nil).root()
@@ -36,7 +36,7 @@ func TestExamples(t *testing.T) {
 	page(root)
 }
 
-// parses demands that the commands of a text exist with their flags.
+// parses checks the commands and flags of every mqlab command line in text.
 func parses(t *testing.T, where, text string) {
 	t.Helper()
 	command := regexp.MustCompile(`(?m)^(?: *- (?:run: )?| *)(?:\./)?(mqlab .*)$`)
@@ -45,7 +45,7 @@ func parses(t *testing.T, where, text string) {
 	}
 }
 
-// parse leaves out what stands behind a command for the shell or the reader.
+// parse checks a command line, ignoring pipes, redirections and comments.
 func parse(t *testing.T, where, line string) {
 	t.Helper()
 	command := regexp.MustCompile(`'[^']*'|"[^"]*"`).ReplaceAllString(line, "quoted")
@@ -54,11 +54,11 @@ func parse(t *testing.T, where, line string) {
 	}
 	args := strings.Fields(command)
 	if len(args) > 2 && args[1] == "help" {
-		args = args[1:] // the page of what follows
+		args = args[1:] // look up the command or topic after "help"
 	}
 	c, rest, err := newApp(nil, nil).root().Find(args[1:])
 	if err == nil && c.Name() == "role" {
-		return // it reads its own flags
+		return // role parses its own flags
 	}
 	if err == nil {
 		err = c.ParseFlags(rest)
@@ -71,14 +71,14 @@ func parse(t *testing.T, where, line string) {
 	}
 }
 
-// TestVariables reads the whole program: a variable that it knows is in the table.
+// TestVariables checks that helptext.Variables lists every environment variable in the source.
 func TestVariables(t *testing.T) {
 	t.Parallel()
 	var known []string
 	for _, v := range helptext.Variables(drivers()) {
 		known = append(known, v.Names...)
 	}
-	// Between mqlab's own processes, and in its compose files.
+	// Internal variables of mqlab's processes and compose files.
 	inner := regexp.MustCompile(`^MQLAB_(RUN|GATE(_KEY)?|(BROKER)?TEST_\w*|HOST|PORT|ADMIN_PORT|BROKER_PORT|IMAGE_)$`)
 	variable := regexp.MustCompile(`^"((MQLAB|TESTCONTAINERS|GITHUB|DOCKER)_\w+|\w+_HOME|NO_COLOR)"$`)
 	seen := 0
@@ -95,7 +95,7 @@ func TestVariables(t *testing.T) {
 			if l, ok := n.(*ast.BasicLit); ok && variable.MatchString(l.Value) {
 				seen++
 				if name := strings.Trim(l.Value, `"`); !slices.Contains(known, name) && !inner.MatchString(name) {
-					t.Errorf("%s: %s is in no table", files.Position(l.Pos()), name)
+					t.Errorf("%s: helptext.Variables lacks %s", files.Position(l.Pos()), name)
 				}
 			}
 			return true

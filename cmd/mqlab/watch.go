@@ -9,13 +9,13 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// watch is who is told what happens in a run: on a terminal its story, elsewhere
-// a line for each step that has ended.
+// watch returns the observer of a run. The observer prints the timeline on a terminal, and
+// otherwise a line for each finished step.
 func (a *app) watch(l *labs.Lab) func(evidence.Moment) {
 	screen, terminal := timeline.ScreenOf(a.err)
 	d, err := registry().Driver(l.Product)
 	if terminal && err == nil {
-		return timeline.New(notes{a}, screen, l, d).Tell
+		return timeline.New(notes{a}, screen, l, d).Print
 	}
 	started := map[string]time.Time{}
 	return func(m evidence.Moment) {
@@ -28,8 +28,8 @@ func (a *app) watch(l *labs.Lab) func(evidence.Moment) {
 	}
 }
 
-// notes is a terminal, for whole lines; while a key is waited for it does not go
-// back to the line's beginning by itself.
+// notes writes lines to the terminal with CRLF endings, because the terminal is in raw mode
+// while interactive mode waits for a key.
 type notes struct{ a *app }
 
 func (n notes) Write(b []byte) (int, error) {

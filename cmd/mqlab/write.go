@@ -16,11 +16,11 @@ import (
 
 func (a *app) newCommand() *cobra.Command {
 	var from string
-	c := &cobra.Command{Use: "new BROKER/NAME", Short: "write the two files of a new lab, which runs as it is",
-		Long:    "new copies a lab into DIR/labs and DIR/expected, where DIR is that of --labs or the current folder. Change it, then run it.",
+	c := &cobra.Command{Use: "new BROKER/NAME", Short: "create a new lab from a working example",
+		Long:    "new copies a lab into DIR/labs and DIR/expected, ready to edit and run.\nDIR is the value of --labs, or the current folder.",
 		Example: "  mqlab new kafka/my-crash --labs mine\n  mqlab run kafka/my-crash --labs mine", Args: cobra.ExactArgs(1)}
 	c.Flags().StringVar(&from, "from", "", "copy this `LAB` of the same broker (default BROKER/consumer-crash)")
-	c.RegisterFlagCompletionFunc("from", a.labNames) //nolint:errcheck // the flag is there
+	c.RegisterFlagCompletionFunc("from", a.labNames) //nolint:errcheck // the flag exists
 	c.RunE = func(_ *cobra.Command, args []string) error { return a.writeLab(args[0], from) }
 	return c
 }
@@ -32,19 +32,19 @@ func (a *app) writeLab(id, from string) error {
 	}
 	product, name, _ := strings.Cut(id, "/")
 	if _, err := registry().Driver(product); err != nil {
-		return usage("a lab is called BROKER/NAME, such as kafka/my-crash: %w", err)
+		return usage("a lab name must be BROKER/NAME, such as kafka/my-crash: %w", err)
 	}
 	if name != consumertest.Kebab(name) {
-		return usage("a lab is called BROKER/NAME, the name in kebab-case such as my-crash, not %q", name)
+		return usage("the NAME in BROKER/NAME must be kebab-case, such as my-crash, not %q", name)
 	}
 	if from == "" {
 		from = product + "/consumer-crash"
 	}
 	if !strings.HasPrefix(from, product+"/") {
-		return usage("--from: %s is no lab of %s, and its words are others", from, product)
+		return usage("--from: %s is not a %s lab; lab keys differ between brokers", from, product)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "labs")); errors.Is(err, fs.ErrNotExist) {
-		a.labsDir = "" // the folder is yet to be made
+		a.labsDir = "" // the folder does not exist yet
 	}
 	c, err := a.catalogue()
 	if err != nil {
@@ -59,13 +59,13 @@ func (a *app) writeLab(id, from string) error {
 		if err := writeNew(path, f.text); err != nil {
 			return environment(err)
 		}
-		fmt.Fprintln(a.out, filepath.ToSlash(path)) //nolint:errcheck // a.out remembers it
+		fmt.Fprintln(a.out, filepath.ToSlash(path)) //nolint:errcheck // a.out records the error
 	}
 	a.say("mqlab run %s --labs %s", id, dir)
 	return nil
 }
 
-// writeNew writes a file that is not there yet.
+// writeNew creates a file, and fails if the file exists.
 func writeNew(path, text string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
 		return fmt.Errorf("write a lab: %w", err)
@@ -79,7 +79,7 @@ func writeNew(path, text string) error {
 }
 
 func (a *app) checkCommand() *cobra.Command {
-	return &cobra.Command{Use: "check DIR|FILE|LAB...", Short: "say what is wrong in the files of labs, without running them",
+	return &cobra.Command{Use: "check DIR|FILE|LAB...", Short: "validate lab files without running them",
 		Example: "  mqlab check mine\n  mqlab check mine/labs/kafka/my-crash.yaml", Args: cobra.MinimumNArgs(1), ValidArgsFunction: a.labNames,
 		RunE: func(_ *cobra.Command, names []string) error {
 			var errs []error
@@ -98,7 +98,7 @@ func (a *app) checkCommand() *cobra.Command {
 			if err := errors.Join(errs...); err != nil {
 				return codeError{exitUsage, err}
 			}
-			fmt.Fprintf(a.out, "%d lab(s) without a mistake\n", n) //nolint:errcheck // a.out remembers it
+			fmt.Fprintf(a.out, "%d lab(s) checked, no errors\n", n) //nolint:errcheck // a.out records the error
 			return nil
 		}}
 }

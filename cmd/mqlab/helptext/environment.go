@@ -8,14 +8,14 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// Variable is what one or several variables of the environment do.
+// Variable describes an environment variable, or a group of related variables.
 type Variable struct {
 	Names []string
 	Text  string
 }
 
-// Variables is the one table of what mqlab reads from its environment, for the help and
-// the README; some are named after the products.
+// Variables returns the environment variables that mqlab reads, for the help and the docs.
+// Some names are derived from the drivers.
 func Variables(drivers []brokers.Driver) []Variable {
 	var homes, images []string
 	for _, d := range drivers {
@@ -24,24 +24,24 @@ func Variables(drivers []brokers.Driver) []Variable {
 		images = append(images, "MQLAB_IMAGE_"+name)
 	}
 	return []Variable{
-		{[]string{compose.EnvChoice}, "what `--broker` says, several with commas between; the place for an address with a password"},
-		{[]string{"MQLAB_STATE"}, "the folder that remembers kept brokers and killed runs (default `~/.local/state/mqlab`)"},
-		{[]string{"MQLAB_JAVA_OPTS"}, "more flags for the Java of every native broker, such as `-Xmx256m`"},
-		{[]string{labs.EnvBroker}, "the broker's address for a role that is run by hand"},
-		{[]string{labs.EnvSink}, "likewise the address that its effects go to, for the designs that have any"},
-		{[]string{labs.EnvDatabase(labs.Postgres)}, "a PostgreSQL that is there, for labs with `database: postgres`; else a run starts the installed one"},
-		{[]string{labs.EnvDatabase(labs.Redis)}, "a Redis that is there, for the designs that keep their markers in one; else a run starts `redis-server`, or a stand-in"},
-		{homes, "the folder of a native broker that you have already"},
-		{[]string{"JAVA_HOME"}, "the Java of the native brokers, else the one on the PATH"},
-		{append(images, "MQLAB_IMAGE_RYUK"), "names another image"},
-		{[]string{"DOCKER_HOST"}, "the container engine, else the usual sockets"},
-		{[]string{"TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX"}, "goes before the names of images of the public hub: a mirror"},
-		{[]string{"TESTCONTAINERS_HOST_OVERRIDE"}, "the IPv4 address at which published ports are found, when mqlab runs in a container and the engine does not"},
-		{[]string{"TESTCONTAINERS_DOCKER_SOCKET_OVERRIDE"}, "the engine's socket as the reaper sees it"},
-		{[]string{"TESTCONTAINERS_RYUK_DISABLED"}, "with `true` no reaper: what a killed mqlab leaves goes with the next run in a container"},
-		{[]string{"XDG_STATE_HOME", "XDG_CACHE_HOME"}, "where `mqlab/` lies with its state, and with the brokers that it has installed"},
-		{[]string{"SSL_CERT_FILE"}, "names more certificates that are trusted with `tls=true`"},
-		{[]string{"NO_COLOR"}, "anything in it: no colours"},
-		{[]string{"GITHUB_ACTIONS", "GITHUB_STEP_SUMMARY", "GITHUB_WORKSPACE"}, "set by GitHub: failed labs are shown beside the change, and all in a table"},
+		{[]string{compose.EnvChoice}, "default for `--broker`, as a comma-separated list; put addresses with passwords here"},
+		{[]string{"MQLAB_STATE"}, "folder that records kept brokers and killed runs (default `~/.local/state/mqlab`)"},
+		{[]string{"MQLAB_JAVA_OPTS"}, "extra JVM flags for native brokers, such as `-Xmx256m`"},
+		{[]string{labs.EnvBroker}, "broker address for `mqlab role`"},
+		{[]string{labs.EnvSink}, "address of the external service for `mqlab role`, in designs with side effects"},
+		{[]string{labs.EnvDatabase(labs.Postgres)}, "address of an existing PostgreSQL server, for labs with `database: postgres`; by default each run starts the installed server"},
+		{[]string{labs.EnvDatabase(labs.Redis)}, "address of an existing Redis server, for designs that keep markers in Redis; by default each run starts `redis-server` or a simulated Redis"},
+		{homes, "folder of an existing native broker installation"},
+		{[]string{"JAVA_HOME"}, "Java installation for native brokers (default: `java` on the PATH)"},
+		{append(images, "MQLAB_IMAGE_RYUK"), "container image to use instead of the default"},
+		{[]string{"DOCKER_HOST"}, "address of the container engine (default: the usual sockets)"},
+		{[]string{"TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX"}, "prefix for the names of public hub images, to use a mirror"},
+		{[]string{"TESTCONTAINERS_HOST_OVERRIDE"}, "IPv4 address of published ports, when mqlab runs in a container and the engine does not"},
+		{[]string{"TESTCONTAINERS_DOCKER_SOCKET_OVERRIDE"}, "path of the engine's socket as seen by the reaper"},
+		{[]string{"TESTCONTAINERS_RYUK_DISABLED"}, "`true` disables the reaper; the next container run then removes the leftovers of a killed mqlab"},
+		{[]string{"XDG_STATE_HOME", "XDG_CACHE_HOME"}, "parent folders of `mqlab/`, for state and for installed brokers respectively"},
+		{[]string{"SSL_CERT_FILE"}, "file with extra certificates to trust with `tls=true`"},
+		{[]string{"NO_COLOR"}, "any non-empty value disables colours"},
+		{[]string{"GITHUB_ACTIONS", "GITHUB_STEP_SUMMARY", "GITHUB_WORKSPACE"}, "set by GitHub Actions; mqlab then annotates failed labs and writes a summary table of all labs"},
 	}
 }

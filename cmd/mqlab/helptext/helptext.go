@@ -1,5 +1,5 @@
-// Package helptext writes the pages of help that belong to no command, off the tables that
-// the checks use.
+// Package helptext renders the help pages that belong to no command. The pages are built from
+// the same tables that validate lab files.
 package helptext
 
 import (
@@ -15,28 +15,28 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// Source is what the pages are written from.
+// Source holds the data for the pages.
 type Source struct {
 	Drivers []brokers.Driver
-	Example func() (*labs.Lab, error) // whose two files are shown
+	Example func() (*labs.Lab, error) // loads the lab whose files serve as examples
 	Exits   string                    // mqlab's own exit codes
 }
 
-// Topic is one page.
+// Topic is a help page.
 type Topic struct {
 	Name, Short string
 	Write       func(io.Writer) error
 }
 
-// Topics are all of them.
+// Topics returns all pages.
 func (s *Source) Topics() []Topic {
 	return []Topic{
-		{"environment", "the variables that mqlab reads", s.environment},
-		{"checkpoints", "where a consumer or producer can be stopped", checkpoints},
-		{"designs", "the orders in which a consumer, or a producer, does its work", designs},
-		{"scenario", "the keys of a lab's file", s.scenario},
-		{"expected", "the keys of an expected file, and the words of the log lines", s.expected},
-		{"exit-codes", "what mqlab's exit codes say", s.exits},
+		{"environment", "environment variables that mqlab reads", s.environment},
+		{"checkpoints", "points where a consumer or producer can be stopped", checkpoints},
+		{"designs", "built-in consumer and producer designs", designs},
+		{"scenario", "keys of a lab file", s.scenario},
+		{"expected", "keys of an expected file, and status words of log lines", s.expected},
+		{"exit-codes", "exit codes of mqlab and its roles", s.exits},
 	}
 }
 
@@ -49,22 +49,22 @@ func (s *Source) environment(w io.Writer) error {
 	return p.err
 }
 
-// meanings say what is done and what is next at each checkpoint.
+// meanings describes the state of a role at each checkpoint.
 func meanings() map[gate.Checkpoint]string {
 	return map[gate.Checkpoint]string{
 		gate.BeforePublish:  "the next operation is the send",
-		gate.BeforeConfirm:  "sent; the broker's confirm is not handled yet",
-		gate.AfterConfirm:   "the broker has confirmed",
-		gate.BeforeMarkSent: "the broker has it, and the outbox does not know yet",
-		gate.AfterDelivery:  "the delivery is in hand, nothing was done",
-		gate.AfterCheck:     "the work was looked for, and is not there yet",
+		gate.BeforeConfirm:  "the message is sent, but the broker's confirm is not handled yet",
+		gate.AfterConfirm:   "the broker has confirmed the message",
+		gate.BeforeMarkSent: "the broker has the message, but the outbox row is not marked as sent yet",
+		gate.AfterDelivery:  "the consumer has received the message and done nothing else",
+		gate.AfterCheck:     "the duplicate check has found no earlier result",
 		gate.AfterClaim:     "a dedupe marker is written",
-		gate.BeforeEffect:   "the next operation is the call to the service outside the database",
-		gate.AfterEffect:    "the service has done what nobody can take back",
-		gate.BeforeCommit:   "inside the business transaction, its commit is next",
+		gate.BeforeEffect:   "the next operation is the call to the external service",
+		gate.AfterEffect:    "the external service has performed an irreversible side effect",
+		gate.BeforeCommit:   "the next operation commits the business transaction",
 		gate.AfterCommit:    "the business row is durable",
-		gate.BeforeRetry:    "the handler has failed; the next operation gives the message another attempt",
-		gate.BeforeDLQ:      "it has failed for the last time; the next operation sends the dead letter",
+		gate.BeforeRetry:    "the handler has failed; the next operation schedules a retry",
+		gate.BeforeDLQ:      "the last attempt has failed; the next operation sends the dead letter",
 		gate.AfterDLQ:       "the broker has the dead letter, and the original is not acknowledged yet",
 		gate.BeforeAck:      "the next operation is the acknowledgement",
 		gate.AfterAck:       "the broker has the acknowledgement",
@@ -76,7 +76,7 @@ func checkpoints(w io.Writer) error {
 	for _, cp := range gate.Checkpoints() {
 		p.entry(0, 16, string(cp), meanings()[cp])
 	}
-	p.say("\nIn which order a consumer of each design comes to them with work that was never done:")
+	p.say("\nCheckpoints that each design passes for a new message:")
 	designs := labs.Designs()
 	for _, name := range labs.DesignNames() {
 		var order []string
@@ -85,7 +85,7 @@ func checkpoints(w io.Writer) error {
 		}
 		p.entry(0, 22, name, strings.Join(order, ", "))
 	}
-	p.say("\n  mqlab run rabbitmq/consumer-crash --at after-claim\n  mqlab run rabbitmq/basic --hold any")
+	p.say("\nExamples:\n  mqlab run rabbitmq/consumer-crash --at after-claim\n  mqlab run rabbitmq/basic --hold any")
 	return p.err
 }
 
@@ -99,12 +99,12 @@ func (s *Source) scenario(w io.Writer) error {
 		return err
 	}
 	p := page{w: w}
-	p.say("A lab is a file such as %s:\n\n%s\nIts keys:", l.File.Path, indented(l.File.Text))
+	p.say("A lab is a file such as %s:\n\n%s\nKeys:", l.File.Path, indented(l.File.Text))
 	if err := p.schema(keys); err != nil {
 		return err
 	}
 	for _, d := range s.Drivers {
-		p.say("\nThose of %s:", d.Name())
+		p.say("\nKeys for %s:", d.Name())
 		for _, k := range d.Keys() {
 			text := k.Doc
 			if len(k.Words) > 0 {
@@ -129,7 +129,7 @@ func designs(w io.Writer) error {
 	for _, name := range labs.ProducerNames() {
 		p.entry(0, 22, name, labs.Producers()[name].Promise)
 	}
-	p.say("\n  mqlab run rabbitmq/consumer-crash --design no-dedupe")
+	p.say("\nExample:\n  mqlab run rabbitmq/consumer-crash --design no-dedupe")
 	return p.err
 }
 
@@ -139,34 +139,34 @@ func (s *Source) expected(w io.Writer) error {
 		return err
 	}
 	p := page{w: w}
-	p.say("An expected file says what a lab must show, such as %s:\n\n%s\nWhat can be measured, and with which keys:", l.Expected.Path, indented(l.Expected.Text))
+	p.say("An expected file lists the assertions of a lab. This is %s:\n\n%s\nMeasures:", l.Expected.Path, indented(l.Expected.Text))
 	for _, m := range assert.Measures() {
-		p.entry(0, 11, m.Name, fmt.Sprintf("%s. Wanted: %s. Takes: %s", m.Doc, m.Wants, strings.Join(m.Takes, ", ")))
+		p.entry(0, 11, m.Name, fmt.Sprintf("%s. Expected value: %s. Keys: %s", m.Doc, m.Wants, strings.Join(m.Takes, ", ")))
 	}
-	p.say("\nThe other keys:")
+	p.say("\nOther keys:")
 	for _, k := range assert.OtherKeys() {
 		p.entry(0, 11, k[0], k[1])
 	}
-	p.say("\nThe words that stand in the log lines as status=WORD:")
+	p.say("\nStatus words of log lines (status=WORD):")
 	words := labs.Words()
 	for _, name := range labs.WordNames() {
 		p.entry(0, 22, name, words[name].Meaning)
 	}
-	p.say("\nThe broker's own numbers, for state:")
+	p.say("\nBroker metrics for the state measure:")
 	for _, d := range s.Drivers {
 		p.entry(0, 11, d.Name(), strings.Join(slices.Sorted(slices.Values(d.Figures())), ", "))
 	}
-	p.say("With a retry and a dlq also %s, what waits for another attempt, and %s, the dead letters that nobody has taken.", brokers.FigureRetry, brokers.FigureDead)
+	p.say("Labs with retry and dlq also have %s (messages awaiting a retry) and %s (unread dead letters).", brokers.FigureRetry, brokers.FigureDead)
 	return p.err
 }
 
 func (s *Source) exits(w io.Writer) error {
 	p := page{w: w}
-	p.say("%s\nThe exit codes of the roles, as a lab's assertions see them:", s.Exits)
+	p.say("%s\nExit codes of roles, for use in assertions:", s.Exits)
 	roles := map[int]string{
-		labs.ExitDone: "the role ended in order", labs.ExitFailed: "it failed", labs.ExitUsage: "it refused its command line",
-		gate.ExitGateLost: "its gate broke", labs.ExitConnectionLost: "its broker went away or did not answer",
-		labs.ExitRefused: "the broker said no", gate.ExitHalt: "it was halted at a checkpoint, or killed",
+		labs.ExitDone: "the role finished normally", labs.ExitFailed: "the role failed", labs.ExitUsage: "invalid command line",
+		gate.ExitGateLost: "the connection to the gate was lost", labs.ExitConnectionLost: "the broker disconnected or did not respond",
+		labs.ExitRefused: "the broker refused a request", gate.ExitHalt: "the role was halted at a checkpoint, or killed",
 	}
 	for _, code := range slices.Sorted(maps.Keys(roles)) {
 		p.entry(0, 5, fmt.Sprintf("%3d", code), roles[code])

@@ -6,7 +6,7 @@ import (
 	"github.com/mqlab/mqlab/gate"
 )
 
-// TestMeanings has one for each checkpoint.
+// Every checkpoint has a description.
 func TestMeanings(t *testing.T) {
 	t.Parallel()
 	for _, cp := range gate.Checkpoints() {

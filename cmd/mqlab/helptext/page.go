@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// page writes a page of help; err is the first thing that went wrong.
+// page writes a help page and records the first write error.
 type page struct {
 	w    io.Writer
-	seen map[string]string // the keys of a mapping, and where it was described
+	seen map[string]string // maps a list of child keys to the first key that had them
 	err  error
 }
 
@@ -21,7 +21,7 @@ func (p *page) say(format string, args ...any) {
 	}
 }
 
-// pageWidth is that of a help page, in columns.
+// pageWidth is the width of a help page, in columns.
 const pageWidth = 100
 
 // entry writes a name and its text, which is folded behind the name's column.
@@ -38,7 +38,7 @@ func (p *page) entry(indent, column int, name, text string) {
 	p.say("%s", strings.TrimRight(line, " "))
 }
 
-// described is what a page shows of a JSON Schema.
+// described is the part of a JSON Schema that a page shows.
 type described struct {
 	Description string         `json:"description"`
 	Enum        []any          `json:"enum"`
@@ -87,8 +87,7 @@ func (p *page) schema(b []byte) error {
 	return p.err
 }
 
-// fewWords bounds a list of words that stands behind a key; longer ones have a
-// table of their own.
+// fewWords is the largest number of values listed after a key. Longer lists have their own table.
 const fewWords = 8
 
 func (p *page) keys(depth int, names describedNames) {
@@ -108,7 +107,7 @@ func (p *page) keys(depth int, names describedNames) {
 		same := strings.Join(all, " ")
 		first := p.seen[same]
 		if first != "" && len(below) > 0 {
-			text += " (with the keys of " + first + ")"
+			text += " (same keys as " + first + ")"
 		}
 		p.entry(2*depth, 16, n.name, text)
 		if first == "" {

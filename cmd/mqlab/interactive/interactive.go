@@ -1,5 +1,4 @@
-// Package interactive asks whoever sits at the terminal what is to happen to a role that stands at
-// a checkpoint.
+// Package interactive asks the user how to continue a role that is paused at a checkpoint.
 package interactive
 
 import (
@@ -18,43 +17,42 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// rowsTimeout bounds the look at a database that a stopped process may have locked.
+// rowsTimeout limits the database query, because a paused process may hold a lock.
 const rowsTimeout = 2 * time.Second
 
-// Terminal opens the one that mqlab runs in, wherever its output goes.
+// Terminal opens the controlling terminal, even if output is redirected.
 func Terminal() (*os.File, error) { return os.OpenFile("/dev/tty", os.O_RDWR, 0) }
 
-// keys are what one presses for an order; Ctrl-C, which a terminal that is read
-// key by key does not turn into a signal, is Quit.
+// keys maps each order to its keys. Ctrl-C means Quit, because a terminal in raw mode sends no SIGINT.
 func keys() map[runner.Order]string {
 	return map[runner.Order]string{runner.GoOn: "g", runner.RunOn: "r", runner.Die: "d", runner.Kill: "k", runner.Freeze: "f",
 		runner.Thaw: "t", runner.Cut: "c", runner.Quit: "q\x03"}
 }
 
-// Hand is whoever sits at the terminal.
-type Hand struct {
-	Page    string                           // of the broker, on the web; empty: it has none
-	Program []string                         // the command line that runs mqlab again
-	Note    func(format string, args ...any) // takes what went wrong
+// Prompt asks the user at the terminal for orders.
+type Prompt struct {
+	Page    string                           // URL of the broker's web page, if any
+	Program []string                         // the command line that starts another mqlab process
+	Note    func(format string, args ...any) // reports errors
 }
 
-// Ask returns what is to happen.
-func (h *Hand) Ask(ctx context.Context, at runner.Stop) runner.Order {
+// Ask shows the paused role and the database rows, and returns the user's choice.
+func (h *Prompt) Ask(ctx context.Context, at runner.Stop) runner.Order {
 	tty, err := Terminal()
 	if err != nil {
-		h.Note("mqlab: ask what is to happen: %v", err)
+		h.Note("mqlab: open the terminal: %v", err)
 		return runner.Quit
 	}
-	defer tty.Close() //nolint:errcheck // it was only asked
+	defer tty.Close() //nolint:errcheck // nothing is buffered
 	say := func(format string, args ...any) {
-		fmt.Fprintf(tty, format+"\r\n", args...) //nolint:errcheck // as above
+		fmt.Fprintf(tty, format+"\r\n", args...) //nolint:errcheck // a broken terminal also fails the read
 	}
-	say("\r\n%s stands at %s with %s.", at.Step, at.Arrival.Checkpoint, source.Printable(at.Arrival.Key, '?'))
+	say("\r\n%s is paused at %s with %s.", at.Step, at.Arrival.Checkpoint, source.Printable(at.Arrival.Key, '?'))
 	for _, row := range h.rows(ctx, at) {
 		say("  %s", row)
 	}
 	if h.Page != "" {
-		say("  look at the broker: %s", h.Page)
+		say("  broker web page: %s", h.Page)
 	}
 	var offers []string
 	for _, o := range at.Orders {
@@ -66,15 +64,15 @@ func (h *Hand) Ask(ctx context.Context, at runner.Stop) runner.Order {
 	return order
 }
 
-// press waits for one of the keys. When ctx ends first, the read goes on until the
-// next key or the end of mqlab.
+// press waits for the key of an offered order. If ctx ends first, the read continues until the
+// next key or until mqlab exits.
 func press(ctx context.Context, tty *os.File, orders []runner.Order) runner.Order {
 	fd := int(tty.Fd())
 	before, err := term.MakeRaw(fd)
 	if err != nil {
 		return runner.Quit
 	}
-	defer term.Restore(fd, before) //nolint:errcheck // there is nothing else to do about it
+	defer term.Restore(fd, before) //nolint:errcheck // no recovery is possible
 	pressed := make(chan runner.Order, 1)
 	go func() {
 		key := make([]byte, 1)
@@ -99,8 +97,8 @@ func press(ctx context.Context, tty *os.File, orders []runner.Order) runner.Orde
 	}
 }
 
-// rows is what the database holds now, as inspect-db reads it.
-func (h *Hand) rows(ctx context.Context, at runner.Stop) []string {
+// rows runs inspect-db and returns the current database rows.
+func (h *Prompt) rows(ctx context.Context, at runner.Stop) []string {
 	ctx, cancel := context.WithTimeout(ctx, rowsTimeout)
 	defer cancel()
 	look := exec.CommandContext(ctx, h.Program[0], "role", labs.RoleInspectDB, "--peek", "--folder", at.Dir)

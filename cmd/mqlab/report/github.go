@@ -13,8 +13,8 @@ import (
 	"github.com/mqlab/mqlab/assert"
 )
 
-// Annotations are GitHub's workflow commands, one a lab that did not hold: it shows
-// them in the file that the assertion stands in, if that lies in the folder root.
+// Annotations returns a GitHub workflow command for each lab that did not hold. The annotation
+// points to the failed assertion if its file is below root.
 func (d *Document) Annotations(root string) []string {
 	var out []string
 	for _, l := range d.labs() {
@@ -26,13 +26,13 @@ func (d *Document) Annotations(root string) []string {
 		if u := d.unstable(l.name); u != "" {
 			title = fmt.Sprintf("%s is unstable: %s", l.name, u)
 		}
-		place, text := r.wrong(root)
+		place, text := r.annotation(root)
 		out = append(out, fmt.Sprintf("::error %stitle=%s::%s", place, inProperty(title), inData(text)))
 	}
 	return out
 }
 
-// worst is the run that stands for all of a lab.
+// worst returns the lab's run with the worst outcome.
 func (l *lab) worst() *Run {
 	for _, o := range []assert.Outcome{assert.Violated, Failed, assert.Inconclusive, assert.Held} {
 		if i := slices.IndexFunc(l.runs, func(r *Run) bool { return r.Outcome == o }); i >= 0 {
@@ -42,8 +42,8 @@ func (l *lab) worst() *Run {
 	return l.runs[0]
 }
 
-// wrong says where and what.
-func (r *Run) wrong(root string) (place, text string) {
+// annotation returns the location and the message for a run that did not hold.
+func (r *Run) annotation(root string) (place, text string) {
 	if r.Report == nil {
 		return "", r.Error
 	}
@@ -61,11 +61,11 @@ func (r *Run) wrong(root string) (place, text string) {
 	return place, strings.Join(append(slices.Clone(lines[:min(len(lines), shownLines)]), "evidence: "+r.Dir), "\n")
 }
 
-// shownLines bounds what an annotation says.
+// shownLines is the maximum number of report lines in an annotation or a summary cell.
 const shownLines = 10
 
-// within is a file's path from the folder root, or nothing if it does not lie there:
-// the files of built-in labs lie nowhere.
+// within returns the file's path relative to root, or "" if the file does not exist below
+// root. Built-in labs have no files on disk.
 func within(root, file string) string {
 	abs, err := filepath.Abs(file)
 	if err == nil {
@@ -88,10 +88,10 @@ func inProperty(s string) string {
 	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(inData(s))
 }
 
-// Summary writes one table in GitHub's Markdown, a row a lab.
+// Summary writes a Markdown table with a row per lab.
 func (d *Document) Summary(w io.Writer) error {
 	var b strings.Builder
-	b.WriteString("\n| lab | outcome | broker | what |\n|---|---|---|---|\n")
+	b.WriteString("\n| lab | outcome | broker | details |\n|---|---|---|---|\n")
 	for _, l := range d.labs() {
 		r := l.worst()
 		outcome := string(r.Outcome)
@@ -110,10 +110,10 @@ func (d *Document) Summary(w io.Writer) error {
 	return err
 }
 
-// markup is what Markdown or HTML acts on in a cell.
+// markup matches the characters that are special in Markdown or HTML.
 var markup = regexp.MustCompile("[\\\\`*_~\\[\\]|<>&]")
 
-// maxCell bounds a cell, in characters; GitHub refuses a summary of more than a MiB.
+// maxCell is the maximum number of characters in a cell. GitHub rejects summaries over 1 MiB.
 const maxCell = 500
 
 func cell(s string) string {
@@ -123,7 +123,7 @@ func cell(s string) string {
 	return escaped(s)
 }
 
-// escaped returns a text that Markdown shows as it is.
+// escaped escapes s for Markdown.
 func escaped(s string) string {
 	s = markup.ReplaceAllStringFunc(visible(s), func(c string) string { return fmt.Sprintf("&#%d;", c[0]) })
 	return strings.ReplaceAll(strings.TrimSpace(s), "\n", "<br>")

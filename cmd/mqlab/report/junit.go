@@ -9,7 +9,7 @@ import (
 	"github.com/mqlab/mqlab/assert"
 )
 
-// The elements of JUnit's XML, as its readers agree on them.
+// The commonly supported elements of JUnit XML.
 type (
 	suites struct {
 		XMLName xml.Name `xml:"testsuites"`
@@ -51,8 +51,8 @@ type (
 	}
 )
 
-// JUnit writes a suite for each run, a case for each assertion: a failure is a
-// violated one, an error proves nothing.
+// JUnit writes a suite per run and a test case per assertion. A violated assertion becomes a
+// failure, and an inconclusive assertion becomes an error.
 func (d *Document) JUnit(w io.Writer) error {
 	all := suites{Name: "mqlab"}
 	seconds := 0.0
@@ -82,8 +82,8 @@ func (d *Document) JUnit(w io.Writer) error {
 
 func inSeconds(s float64) string { return fmt.Sprintf("%.3f", s) }
 
-// suite is one run. Its name tells the round only if there are several, so that it
-// is the same whatever else is run.
+// suite converts a run. The name includes the round only if the lab ran several times, so that
+// the name does not depend on which other labs ran.
 func (d *Document) suite(r *Run, several bool) suite {
 	s := suite{Name: visible(r.name()), counts: counts{Time: inSeconds(r.Seconds)}}
 	if several && r.Round > 0 {
@@ -134,7 +134,7 @@ func caseOf(res assert.Result) testCase {
 	return c
 }
 
-// add counts a case; its class is the suite, so that rounds differ.
+// add appends and counts a test case. The suite's name serves as class name to keep rounds apart.
 func (s *suite) add(c testCase) {
 	c.Class, c.Time = s.Name, inSeconds(0)
 	s.Tests++

@@ -1,5 +1,5 @@
-// Package report tells programs what became of labs: one JSON document, JUnit's
-// XML, and what GitHub shows beside a change.
+// Package report writes results as JSON, JUnit XML, Markdown and GitHub annotations, and
+// prints the table of `mqlab test`.
 package report
 
 import (
@@ -16,24 +16,24 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// Document is everything that one command has judged.
+// Document holds all results of a command.
 type Document struct {
-	Schema   int        `json:"schema" jsonschema:"the version of this document"`
-	Version  string     `json:"mqlab" jsonschema:"mqlab's own version"`
+	Schema   int        `json:"schema" jsonschema:"version of the report format"`
+	Version  string     `json:"mqlab" jsonschema:"version of mqlab"`
 	Exit     int        `json:"exit" jsonschema:"mqlab's exit code"`
 	Unstable []Unstable `json:"unstable,omitempty" jsonschema:"labs whose verdicts differ from round to round"`
 	Test     *Test      `json:"test,omitempty" jsonschema:"set by mqlab test"`
 	Runs     []Run      `json:"runs"`
 }
 
-// Run is one run of one lab, or why there was none.
+// Run is the result of running a lab once, or the reason why the lab did not run.
 type Run struct {
 	Lab     string         `json:"lab,omitempty" jsonschema:"BROKER/NAME"`
-	Round   int            `json:"round,omitempty" jsonschema:"from 1"`
-	Changed string         `json:"changed,omitempty" jsonschema:"the flags that made it another lab, such as --design ack-first"`
+	Round   int            `json:"round,omitempty" jsonschema:"number of the repetition, starting at 1"`
+	Changed string         `json:"changed,omitempty" jsonschema:"flags that modified the lab, such as --design ack-first"`
 	Outcome assert.Outcome `json:"outcome" jsonschema:"held, violated, inconclusive, skipped, or error: no verdict"`
 	Exit    int            `json:"exit" jsonschema:"the exit code of this run alone"`
-	Skip    string         `json:"skip,omitempty" jsonschema:"why it was skipped"`
+	Skip    string         `json:"skip,omitempty" jsonschema:"why the run was skipped"`
 	Error   string         `json:"error,omitempty" jsonschema:"why there is no verdict"`
 	Seconds float64        `json:"seconds,omitempty"`
 	Dir     string         `json:"dir,omitempty" jsonschema:"the folder with the evidence"`
@@ -57,7 +57,7 @@ func (u Unstable) String() string {
 	return fmt.Sprintf("%d held, %d violated, %d inconclusive", u.Held, u.Violated, u.Inconclusive)
 }
 
-// New makes the document of these runs.
+// New returns a document for the runs and detects unstable labs.
 func New(version string, exit int, runs []Run) *Document {
 	d := &Document{Schema: 1, Version: version, Exit: exit, Runs: runs}
 	for _, l := range d.labs() {
@@ -74,13 +74,13 @@ func New(version string, exit int, runs []Run) *Document {
 	return d
 }
 
-// lab is the runs of one lab.
+// lab groups the runs of a lab.
 type lab struct {
 	name string
 	runs []*Run
 }
 
-// labs are the runs by lab, in the order of their first ones.
+// labs groups the runs by lab, in order of first appearance.
 func (d *Document) labs() []*lab {
 	var list []*lab
 	known := map[string]*lab{}
@@ -96,7 +96,7 @@ func (d *Document) labs() []*lab {
 	return list
 }
 
-// name is the lab's, or of a folder that could not be read its own.
+// name returns the lab's name, or the folder's path if the folder was unreadable.
 func (r *Run) name() string {
 	if r.Lab == "" {
 		return r.Dir
@@ -116,7 +116,7 @@ func (d *Document) unstable(lab string) string {
 // JSON writes the document.
 func (d *Document) JSON(w io.Writer) error { return Print(w, d) }
 
-// Print writes anything as JSON. What a terminal would act on is escaped.
+// Print writes v as JSON, with control characters escaped.
 func Print(w io.Writer, v any) error {
 	b, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
@@ -126,16 +126,16 @@ func Print(w io.Writer, v any) error {
 	return err
 }
 
-// visible writes what a terminal or a parser acts on, and what no XML may have, as
-// JSON does: \u001b.
+// visible escapes characters that are unsafe for terminals or parsers, or invalid in XML. The
+// escapes use JSON syntax: \u001b.
 func visible(s string) string {
 	s = strings.ToValidUTF8(s, "\ufffd")
-	if !strings.ContainsFunc(s, acts) {
+	if !strings.ContainsFunc(s, needsEscape) {
 		return s
 	}
 	var b strings.Builder
 	for _, r := range s {
-		if acts(r) {
+		if needsEscape(r) {
 			fmt.Fprintf(&b, `\u%04x`, r)
 		} else {
 			b.WriteRune(r)
@@ -144,23 +144,22 @@ func visible(s string) string {
 	return b.String()
 }
 
-func acts(r rune) bool {
+func needsEscape(r rune) bool {
 	return r < ' ' && r != '\t' && r != '\n' || r >= 0x7f && r < 0xa0 || r >= 0x2028 && r <= 0x202e || r == 0xfffe || r == 0xffff
 }
 
-// Schema is the JSON Schema of the document.
+// Schema returns the JSON Schema of Document.
 func Schema() ([]byte, error) {
 	s, err := jsonschema.For[Document](&jsonschema.ForOptions{TypeSchemas: map[reflect.Type]*jsonschema.Schema{reflect.TypeFor[brokers.Address](): {Type: "string"}}})
 	if err != nil {
 		return nil, fmt.Errorf("derive the schema of a report: %w", err)
 	}
-	oneType(s)
+	dropNull(s)
 	return json.MarshalIndent(s, "", "  ")
 }
 
-// oneType takes null away from lists and numbers that are left out when there are
-// none.
-func oneType(s *jsonschema.Schema) {
+// dropNull removes null from the allowed types, because empty lists and numbers are omitted.
+func dropNull(s *jsonschema.Schema) {
 	if s == nil {
 		return
 	}
@@ -168,7 +167,7 @@ func oneType(s *jsonschema.Schema) {
 		s.Type, s.Types = s.Types[1-i], nil
 	}
 	for _, p := range s.Properties {
-		oneType(p)
+		dropNull(p)
 	}
-	oneType(s.Items)
+	dropNull(s.Items)
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// odd is what a name or a message may hold: CJK, an emoji, and what terminals,
-// XML, Markdown and GitHub's commands act on.
+// odd holds CJK, an emoji, and characters that are special to terminals, XML, Markdown and
+// GitHub's workflow commands.
 const odd = "订单 🧨 \x1b[2J\x00\u009b\x7f \"a\" 'b' ::error::x, 100% <i>|`]]>\r\nnext \xff"
 
 func judged(outcome assert.Outcome, results ...assert.Result) Run {
@@ -42,8 +42,7 @@ func written(t *testing.T, write func(io.Writer) error) string {
 	return b.String()
 }
 
-// TestStrangeCharacters writes them in every format: nothing acts on them, and what
-// can be read stays as it is.
+// Every format escapes special characters and preserves readable text.
 func TestStrangeCharacters(t *testing.T) {
 	d := strange()
 	formats := map[string]string{"JSON": written(t, d.JSON), "JUnit": written(t, d.JUnit), "summary": written(t, d.Summary),
@@ -55,7 +54,7 @@ func TestStrangeCharacters(t *testing.T) {
 			}
 		}
 		if !strings.Contains(text, "订单 🧨") || !strings.Contains(text, "u001b[2J") && !strings.Contains(text, "u001b&#91;2J") {
-			t.Errorf("%s lacks something: %s", name, text)
+			t.Errorf("%s lacks the readable text: %s", name, text)
 		}
 	}
 	var back Document
@@ -74,8 +73,8 @@ func TestStrangeCharacters(t *testing.T) {
 	}
 }
 
-// TestAnnotations has one a lab that did not hold, on one line each, at the line of
-// its assertion where that file is.
+// Each lab that did not hold gets a single-line annotation, located at the assertion if the
+// file is in the checkout.
 func TestAnnotations(t *testing.T) {
 	root := t.TempDir()
 	t.Chdir(root)
@@ -98,8 +97,8 @@ func TestAnnotations(t *testing.T) {
 	}
 }
 
-// TestUnstable names a lab whose verdicts differ in every format; one that had no
-// verdict once is not unstable.
+// Every format names a lab whose verdicts differ. A run without a verdict does not make a lab
+// unstable.
 func TestUnstable(t *testing.T) {
 	first, second := judged(assert.Held), judged(assert.Violated, assert.Result{Name: "n", Outcome: assert.Violated})
 	second.Round = 2
@@ -117,7 +116,7 @@ func TestUnstable(t *testing.T) {
 	}
 }
 
-// TestManyAssertions writes 10,000 that failed.
+// TestManyAssertions reports 10,000 failed assertions.
 func TestManyAssertions(t *testing.T) {
 	var results []assert.Result
 	for i := range 10_000 {
@@ -128,13 +127,13 @@ func TestManyAssertions(t *testing.T) {
 		t.Errorf("%d failures", n)
 	}
 	written(t, d.JSON)
-	// GitHub takes a MiB of summary and 64 KiB of annotation.
+	// GitHub limits a summary to 1 MiB and an annotation to 64 KiB.
 	if s, a := written(t, d.Summary), d.Annotations("/"); len(s) > 1<<20 || len(a) != 1 || len(a[0]) > 64<<10 {
 		t.Errorf("%d bytes of summary, %d annotations", len(s), len(a))
 	}
 }
 
-// TestSchema holds the document to its schema, and each field to one type.
+// The document matches its schema, and each field has a single type.
 func TestSchema(t *testing.T) {
 	b, err := Schema()
 	if err != nil {
@@ -157,7 +156,7 @@ func TestSchema(t *testing.T) {
 		err = json.Unmarshal(b, full.Report)
 	}
 	if err != nil || len(full.Report.Account) == 0 {
-		t.Fatalf("a report with everything in it: %v", err)
+		t.Fatalf("validate a full report: %v", err)
 	}
 	for _, d := range []*Document{strange(), New("0", 1, []Run{full})} {
 		var v any

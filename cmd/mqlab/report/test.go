@@ -26,7 +26,7 @@ type Test struct {
 	Starts      int            `json:"starts" jsonschema:"how often the program was started"`
 }
 
-// result returns the text for a finding in the table of a test.
+// result returns the table cell for the finding of run i.
 func (d *Document) result(i int) string {
 	f := d.Runs[i].Report.Finding
 	if i == 0 && f.Outcome == evidence.Once {
@@ -35,7 +35,7 @@ func (d *Document) result(i int) string {
 	return f.String()
 }
 
-// advice returns each different piece of advice once.
+// advice returns the advice of all findings, without duplicates.
 func (d *Document) advice() (all []string) {
 	for _, r := range d.Runs {
 		f := r.Report.Finding

@@ -5,8 +5,9 @@ import (
 	"errors"
 )
 
-// archive is the job that keeps the table of markers small. What it takes away protects
-// nobody any more: it must keep them for longer than the oldest message can come again.
+// archive deletes the dedupe markers, like a job that keeps the marker table small. A deleted
+// marker no longer prevents a duplicate, so markers must outlive the latest possible
+// redelivery.
 func (r *role) archive(ctx context.Context) (err error) {
 	s, err := r.openStore(ctx, r.lab.Scenario.StoreOf(r.step), true)
 	if err != nil {

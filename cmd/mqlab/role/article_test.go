@@ -17,7 +17,7 @@ func article(t *testing.T) map[string]labs.Line {
 	lines := map[string]labs.Line{}
 	files, err := filepath.Glob("../../../assert/testdata/article/*.out.txt")
 	if err != nil || len(files) == 0 {
-		t.Fatalf("the article's lines are not there: %v", err)
+		t.Fatalf("read the article's lines: %v", err)
 	}
 	for _, f := range files {
 		b, err := os.ReadFile(f)
@@ -41,8 +41,8 @@ func keys(l labs.Line) []string {
 	return ks
 }
 
-// Our evidence reads like the article's: the same keys in the same order, the
-// same values where they are not of the moment.
+// The log lines match the article's: the same keys in the same order, and the same values
+// except those that vary between runs.
 func TestLinesAreTheArticles(t *testing.T) {
 	want := article(t)
 	st := newStage(t, strings.Replace(scenario(""), ", poison-message", "", 1))

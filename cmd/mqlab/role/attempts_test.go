@@ -10,7 +10,7 @@ import (
 	"github.com/mqlab/mqlab/gate"
 )
 
-// withDeadLetters is scenario on another destination.
+// withDeadLetters is like scenario, but with a different destination.
 func withDeadLetters(destination string) string {
 	text := strings.Replace(scenario(""), "{queue: orders.crash}", "{queue: orders.crash, "+destination+"}", 1)
 	return strings.Replace(text, "  - {name: inspect-db}", "  - {name: redrive}\n  - {name: inspect-db}", 1)
@@ -41,7 +41,7 @@ func TestAttempts(t *testing.T) {
 			asked: []string{opened, "nack order-poison requeue=true", "send order-poison to orders.crash-dlq attempt=1", "ack order-poison", "close"}},
 		"dead letters that the broker makes": {destination: "queue-type: quorum, dlq: {by: broker}, max-attempts: 2",
 			set: func(st *stage) {
-				st.broker.nackErr = fmt.Errorf("nack: %w", brokers.ErrConnectionLost) // else it would go on for ever
+				st.broker.nackErr = fmt.Errorf("nack: %w", brokers.ErrConnectionLost) // ends an otherwise endless loop
 			},
 			code: ExitConnectionLost, passes: []gate.Checkpoint{gate.AfterDelivery},
 			words: []string{"received", "business_failed", "failed"},
@@ -62,14 +62,14 @@ func TestAttempts(t *testing.T) {
 				tt.set(st)
 			}
 			if code := st.run("consumer"); code != tt.code {
-				t.Errorf("ended with %d, want %d: %s", code, tt.code, st.errs)
+				t.Errorf("exited with %d, want %d: %s", code, tt.code, st.errs)
 			}
 			st.wantWords(tt.words...)
 			if asked := slices.Compact(st.broker.asked()); !slices.Equal(asked, tt.asked) {
-				t.Errorf("asked the broker %q, want %q", asked, tt.asked)
+				t.Errorf("broker requests: %q, want %q", asked, tt.asked)
 			}
 			if got := st.arrivals(); !slices.Equal(got, tt.passes) {
-				t.Errorf("it passed %v, want %v", got, tt.passes)
+				t.Errorf("passed checkpoints %v, want %v", got, tt.passes)
 			}
 			if len(st.broker.dead) != tt.dead {
 				t.Errorf("%d dead letters, want %d", len(st.broker.dead), tt.dead)
@@ -78,8 +78,8 @@ func TestAttempts(t *testing.T) {
 	}
 }
 
-// Each dead letter is put back once, to begin with its first attempt, and acknowledged
-// when the broker has the copy.
+// Each dead letter is redriven once with its attempt count reset, and is acknowledged after
+// the broker has the copy.
 func TestRedrive(t *testing.T) {
 	st := newStage(t, withDeadLetters("dlq: {}, max-attempts: 1"))
 	st.deliver("order-1001", "order-1002")
@@ -88,15 +88,15 @@ func TestRedrive(t *testing.T) {
 		st.broker.dead[i].m = st.broker.dead[i].m.ForAttempt(3)
 	}
 	if code := st.run("redrive"); code != 0 {
-		t.Fatalf("ended with %d: %s", code, st.errs)
+		t.Fatalf("exited with %d: %s", code, st.errs)
 	}
 	st.wantWords("redriven", "redriven", "done")
 	once := []gate.Checkpoint{gate.BeforePublish, gate.BeforeConfirm, gate.AfterConfirm, gate.BeforeAck, gate.AfterAck}
 	if got, want := st.arrivals(), slices.Repeat(once, 2); !slices.Equal(got, want) {
-		t.Errorf("it passed %v, want %v", got, want)
+		t.Errorf("passed checkpoints %v, want %v", got, want)
 	}
 	if len(st.broker.dead) != 0 || len(st.broker.queue) != 2 || st.broker.queue[0].m.Attempt() != 1 {
-		t.Errorf("left are the dead letters %v and the queue %v", st.broker.dead, st.broker.queue)
+		t.Errorf("remaining dead letters: %v, queue: %v", st.broker.dead, st.broker.queue)
 	}
 	if l := st.lines("done")[0]; l.Prefix != "redrive" || l.Get("redriven") != "2" {
 		t.Errorf("the last line is %s", l)

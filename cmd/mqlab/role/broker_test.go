@@ -11,32 +11,31 @@ import (
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
 )
 
-// fakeBroker is a driver whose one queue lies in memory. Fields that are set
-// make it misbehave.
+// fakeBroker is a driver with a single in-memory queue. Its fields inject failures.
 type fakeBroker struct {
-	rabbitmq.Driver // its words
+	rabbitmq.Driver // provides the vocabulary
 
-	onEmpty  func() // the queue has nothing for a waiting consumer; called once
+	onEmpty  func() // called once, when a consumer finds the queue empty
 	ackErr   error
 	nackErr  error
 	sendErr  error
 	openErr  error
 	closeErr error
-	counts   bool // how often a message was given back
+	counts   bool // the broker counts requeues
 	broken   bool // an empty queue is a lost connection
 
 	mu       sync.Mutex
 	queue    []handed
 	dead     []handed          // dead letters
-	open     []brokers.Message // whose senders have not decided
-	log      []string          // what the role asked for, in order
+	open     []brokers.Message // undecided half messages
+	log      []string          // the role's requests, in order
 	prepared int
 }
 
 type handed struct {
 	m       brokers.Message
 	again   bool
-	returns int // as the broker counts them
+	returns int // the broker's requeue count
 }
 
 func (b *fakeBroker) note(format string, a ...any) {
@@ -45,7 +44,7 @@ func (b *fakeBroker) note(format string, a ...any) {
 	b.log = append(b.log, fmt.Sprintf(format, a...))
 }
 
-// asked is what the role asked for, in order.
+// asked returns the role's requests, in order.
 func (b *fakeBroker) asked() []string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -65,7 +64,7 @@ func (b *fakeBroker) OpenInspector(context.Context, brokers.Address) (brokers.In
 	return fakeInspector{b}, nil
 }
 
-// fakeInspector knows the dead letters only.
+// fakeInspector reports only the dead letters.
 type fakeInspector struct{ b *fakeBroker }
 
 func (i fakeInspector) State(_ context.Context, d brokers.Destination) (brokers.State, error) {
@@ -109,7 +108,7 @@ func (p *fakeProducer) Send(_ context.Context, m brokers.Message) (brokers.Recei
 	}
 	p.b.mu.Lock()
 	defer p.b.mu.Unlock()
-	to := &p.b.queue // a retry queue gives back at once
+	to := &p.b.queue // the retry queue has no delay
 	if strings.HasSuffix(p.d.Queue, "-dlq") {
 		to = &p.b.dead
 	}
@@ -119,7 +118,7 @@ func (p *fakeProducer) Send(_ context.Context, m brokers.Message) (brokers.Recei
 
 func (p *fakeProducer) Close(context.Context) error { return nil }
 
-// OpenTransactional asks about what is open from before.
+// OpenTransactional returns a producer that receives checks for earlier undecided messages.
 func (b *fakeBroker) OpenTransactional(_ context.Context, _ brokers.Address, d brokers.Destination, _ brokers.ProducerOptions) (brokers.Transactional, error) {
 	return &fakeTransactional{fakeProducer{b, d}}, b.openErr
 }
@@ -136,7 +135,7 @@ func (p *fakeTransactional) Begin(_ context.Context, m brokers.Message) (brokers
 }
 
 func (p *fakeTransactional) Asked(ctx context.Context) (brokers.Half, error) {
-	<-ctx.Done() // the last moment at which a question can come
+	<-ctx.Done() // send the check as late as possible
 	if len(p.b.open) == 0 {
 		return nil, ctx.Err()
 	}
@@ -182,7 +181,7 @@ func (c *fakeConsumer) Receive(ctx context.Context) (brokers.Delivery, error) {
 	if c.b.onEmpty != nil {
 		c.empty.Do(c.b.onEmpty)
 	}
-	if c.b.broken { // since then
+	if c.b.broken { // may have changed meanwhile
 		return nil, fmt.Errorf("receive: %w", brokers.ErrConnectionLost)
 	}
 	select {

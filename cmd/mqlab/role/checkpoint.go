@@ -9,12 +9,11 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// errInjected is what a handler returns where the scenario makes it fail.
+// errInjected is the handler error that a scenario's fail fault causes.
 var errInjected = errors.New("injected failure")
 
-// reach is a checkpoint: the role logs that it waits, tells the runner, and
-// stands still until the decision comes. crash writes the last line of a role
-// that is halted here.
+// reach reports a checkpoint to the runner and blocks until the runner decides. If the
+// decision is to halt, crash writes the role's last log line.
 func (r *role) reach(ctx context.Context, cp gate.Checkpoint, message, key string, crash func()) error {
 	decision, err := r.decide(ctx, cp, message, key)
 	switch {
@@ -29,7 +28,7 @@ func (r *role) reach(ctx context.Context, cp gate.Checkpoint, message, key strin
 	return nil
 }
 
-// decide waits at a checkpoint for the runner's word.
+// decide waits at a checkpoint for the runner's decision.
 func (r *role) decide(ctx context.Context, cp gate.Checkpoint, message, key string) (gate.Decision, error) {
 	if !r.gate.Stops(cp) {
 		return gate.Pass, nil

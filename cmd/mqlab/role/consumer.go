@@ -13,27 +13,26 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// consumer takes deliveries one after the other and lets its design handle
-// them.
+// consumer receives deliveries sequentially and passes them to its design.
 type consumer struct {
 	*role
-	settings labs.Consumer
-	design   designs.Design
-	store    *store.Store
-	markers  *store.Markers // nil unless the design has them in Redis
-	source   brokers.Consumer
-	ways     ways
+	settings   labs.Consumer
+	design     designs.Design
+	store      *store.Store
+	markers    *store.Markers // nil unless the design keeps markers in Redis
+	source     brokers.Consumer
+	forwarders forwarders
 }
 
-// consume runs until the runner asks for the end, a signal comes, or so many
-// deliveries were handled as the command line says.
+// consume runs until the runner asks the role to finish, a signal arrives, or the --received
+// limit is reached.
 func (r *role) consume(ctx context.Context) (err error) {
 	c := &consumer{role: r, settings: r.lab.Scenario.ConsumerOf(r.step)}
 	if c.design, err = designs.New(c.settings.Design); err != nil {
 		return err
 	}
 	if labs.Designs()[c.settings.Design].Affects() && r.o.Sink == "" {
-		return fmt.Errorf("the design %s does something outside its database: say in %s where", c.settings.Design, labs.EnvSink)
+		return fmt.Errorf("the design %s calls an external service: set %s to its address", c.settings.Design, labs.EnvSink)
 	}
 	if c.store, err = r.openStore(ctx, c.settings.Store, false); err != nil {
 		return err
@@ -44,8 +43,8 @@ func (r *role) consume(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	defer func() { err = errors.Join(err, c.ways.close(ctx)) }()
-	if err := c.openWays(ctx); err != nil {
+	defer func() { err = errors.Join(err, c.forwarders.close(ctx)) }()
+	if err := c.openForwarders(ctx); err != nil {
 		return err
 	}
 	o := r.lab.Scenario.ReaderOf(r.step)
@@ -57,7 +56,7 @@ func (r *role) consume(ctx context.Context) (err error) {
 	close(r.connected)
 	defer func() { err = errors.Join(err, c.source.Close(ctx)) }()
 	received, err := c.loop(ctx)
-	// The last line is written when the end went well too: nothing follows it.
+	// Shut down first: the done line must be the last line, and must mean success.
 	if err := errors.Join(err, c.design.Drain(ctx), c.source.Close(ctx)); err != nil {
 		return err
 	}
@@ -65,7 +64,7 @@ func (r *role) consume(ctx context.Context) (err error) {
 	return nil
 }
 
-// loop ends without an error when it was asked to.
+// loop handles deliveries. A requested stop is not an error.
 func (c *consumer) loop(ctx context.Context) (received int64, err error) {
 	receiving, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -74,7 +73,7 @@ func (c *consumer) loop(ctx context.Context) (received int64, err error) {
 	for c.o.Received == 0 || received < int64(c.o.Received) {
 		d, err := c.source.Receive(receiving)
 		if err != nil {
-			if errors.Is(context.Cause(receiving), errStopped) || errors.Is(err, brokers.ErrClosed) { // a Cancel is heard before its reason
+			if errors.Is(context.Cause(receiving), errStopped) || errors.Is(err, brokers.ErrClosed) { // Cancel can end Receive before the cause is set
 				return received, nil
 			}
 			return received, err
@@ -90,16 +89,16 @@ func (c *consumer) loop(ctx context.Context) (received int64, err error) {
 	return received, nil
 }
 
-// errStopped ends the receiving in order.
+// errStopped is the cause of a clean stop.
 var errStopped = errors.New("asked to stop")
 
-// watch stops the receiving on the runner's word or on a signal. On a signal
-// the subscription is cancelled at once, before a delivery in hand is
-// acknowledged, so that the ack does not bring the next one.
+// watch stops the receive loop on the runner's request or on a signal. A signal cancels the
+// subscription before the current delivery is acknowledged, so that the ack does not trigger
+// another delivery.
 func (c *consumer) watch(ctx, receiving context.Context, stop func(error)) <-chan error {
 	ended := make(chan error, 1)
 	signals, unwatch := stopSignals()
-	go func() { // ends with the receiving
+	go func() { // exits with the receive loop
 		defer unwatch()
 		select {
 		case <-c.gate.Finishing():
@@ -117,7 +116,7 @@ func (c *consumer) watch(ctx, receiving context.Context, stop func(error)) <-cha
 	return ended
 }
 
-// handle is one delivery from its line to its acknowledgement.
+// handle logs, processes and settles a delivery.
 func (c *consumer) handle(ctx context.Context, d brokers.Delivery) error {
 	h := &handling{consumer: c, d: d, marks: d.Marks()}
 	envelope, err := envelopeOf(d.Message())
@@ -134,8 +133,8 @@ func (c *consumer) handle(ctx context.Context, d brokers.Delivery) error {
 	return nil
 }
 
-// envelopeOf is a message's envelope or, with an error, what the broker says of one
-// that has none.
+// envelopeOf parses a message's envelope. On error, the result holds the ID and key reported
+// by the broker.
 func envelopeOf(m brokers.Message) (labs.Envelope, error) {
 	e, err := labs.ReadEnvelope(m.Body)
 	if err != nil {
@@ -144,7 +143,7 @@ func envelopeOf(m brokers.Message) (labs.Envelope, error) {
 	return e, nil
 }
 
-// handling is what belongs to one delivery.
+// handling is the state of a delivery being handled.
 type handling struct {
 	*consumer
 	d        brokers.Delivery
@@ -155,7 +154,7 @@ type handling struct {
 	readable bool // the body is an envelope
 }
 
-// pairs are a fresh copy of what every line about the delivery begins with.
+// pairs returns a copy of the fields that start every log line about the delivery.
 func (h *handling) pairs() []labs.Pair { return append([]labs.Pair(nil), h.about...) }
 
 func (h *handling) work(ctx context.Context) error {
@@ -196,15 +195,15 @@ func (h *handling) logAttempt(status string, pairs ...labs.Pair) {
 	h.log.line(status, append(append(h.pairs(), number("attempt", int64(h.marks.Attempt))), pairs...)...)
 }
 
-// failed gives the delivery back, to be tried again when a second try can help, for
-// good when it cannot; where there are dead letters, each has its attempts before it is
-// one. What the broker did end is the role's end.
+// failed logs a handler error and nacks the delivery, with requeue if a retry can help. With a
+// dead letter queue, every message uses up its attempts first. Broker errors are returned and
+// end the role.
 func (h *handling) failed(ctx context.Context, err error) error {
 	again := h.readable && !errors.Is(err, labs.ErrInvalidOrder) || h.dest.Buries()
 	requeued := strconv.FormatBool(again)
 	sendsOn := h.dest.DLQ != nil && !h.dest.Buries()
 	if h.settled || sendsOn {
-		requeued = "" // too late to give it back, or it goes another way
+		requeued = "" // already acknowledged, or about to be forwarded
 	}
 	if end := h.blame(ctx, err, requeued); end != nil || h.settled {
 		return end
@@ -215,8 +214,8 @@ func (h *handling) failed(ctx context.Context, err error) error {
 	return h.giveBack(ctx, again)
 }
 
-// blame logs why the work was not done. An error of the broker is not the
-// handler's: it ends the role, and comes back.
+// blame logs a handler error and returns nil. Broker errors, a lost database and cancellation
+// are returned instead, and end the role.
 func (h *handling) blame(ctx context.Context, err error, requeued string) (end error) {
 	kind := "error"
 	switch {

@@ -17,7 +17,7 @@ import (
 
 const opened = "open consumer-1 prefetch 1 heartbeat 0s"
 
-// failOnce makes the handler fail at the first arrival there.
+// failOnce makes the handler fail at the first arrival at the checkpoint.
 func failOnce(cp gate.Checkpoint) func(gate.Arrival) gate.Decision {
 	failed := false
 	return func(a gate.Arrival) gate.Decision {
@@ -133,7 +133,7 @@ func TestConsumer(t *testing.T) {
 		"there is no queue": {
 			set:  func(st *stage) { st.broker.openErr = fmt.Errorf("%w: %w", brokers.ErrRefused, brokers.ErrNotFound) },
 			code: ExitRefused, words: []string{"failed"}, asked: []string{opened}},
-		"the end fails": { // so there is no line that says that it went well
+		"the end fails": { // no done line follows
 			set:  func(st *stage) { st.broker.closeErr = errors.New("close: broken pipe") },
 			code: ExitFailed, words: []string{"failed"}, asked: []string{opened, "close"}},
 		"a pool logs what failed in it, too late to give it back": {
@@ -151,16 +151,16 @@ func TestConsumer(t *testing.T) {
 				tt.set(st)
 			}
 			if code := st.run("consumer"); code != tt.code {
-				t.Errorf("ended with %d, want %d", code, tt.code)
+				t.Errorf("exited with %d, want %d", code, tt.code)
 			}
 			st.wantWords(tt.words...)
 			asked := st.broker.asked()
-			asked = slices.CompactFunc(asked, func(a, b string) bool { return a == "close" && b == "close" }) // it is idempotent
+			asked = slices.CompactFunc(asked, func(a, b string) bool { return a == "close" && b == "close" }) // Close is idempotent
 			if !slices.Equal(asked, tt.asked) {
-				t.Errorf("asked the broker %q, want %q", asked, tt.asked)
+				t.Errorf("broker requests: %q, want %q", asked, tt.asked)
 			}
 			if (st.errs.String() != "") != (tt.code != 0) {
-				t.Errorf("its error output is %q", st.errs)
+				t.Errorf("standard error: %q", st.errs)
 			}
 			if slices.Contains(tt.words, "done") {
 				l := st.lines("done")[0]
@@ -173,8 +173,8 @@ func TestConsumer(t *testing.T) {
 	}
 }
 
-// On SIGTERM the subscription is cancelled before the delivery in hand is
-// acknowledged, so that its ack does not bring the next one.
+// On SIGTERM the subscription is cancelled before the current delivery is acknowledged, so
+// that the ack does not trigger another delivery.
 func TestConsumerOnSIGTERM(t *testing.T) {
 	st := newStage(t, scenario(""))
 	st.deliver("order-1001", "order-1002")
@@ -197,20 +197,20 @@ func TestConsumerOnSIGTERM(t *testing.T) {
 		return gate.Pass
 	}
 	if code := st.run("consumer"); code != 0 {
-		t.Fatalf("ended with %d: %s", code, st.errs)
+		t.Fatalf("exited with %d: %s", code, st.errs)
 	}
 	<-cancelled
 	asked := slices.Compact(st.broker.asked())
 	if want := []string{opened, "cancel", "ack order-1001", "close"}; !slices.Equal(asked, want) {
-		t.Errorf("asked the broker %q, want %q", asked, want)
+		t.Errorf("broker requests: %q, want %q", asked, want)
 	}
 	st.wantWords("received", "business_committed", "stopping", "done")
 	if len(st.broker.queue) != 1 {
-		t.Errorf("%d deliveries are left, want the one that was never taken", len(st.broker.queue))
+		t.Errorf("%d deliveries remain, want 1", len(st.broker.queue))
 	}
 }
 
-// A role whose gate breaks ends at once with 70, also between two checkpoints.
+// A role that loses its gate exits at once with code 70, even between checkpoints.
 func TestRoleWhoseGateBreaks(t *testing.T) {
 	st := newStage(t, scenario(""))
 	gone := make(chan struct{})
@@ -219,7 +219,7 @@ func TestRoleWhoseGateBreaks(t *testing.T) {
 			close(gone)
 		}
 	}
-	st.broker.onEmpty = func() { // it waits for a delivery, not for a decision
+	st.broker.onEmpty = func() { // the role is waiting for a delivery, outside any checkpoint
 		if err := st.door.Close(); err != nil {
 			t.Error(err)
 		}
@@ -230,12 +230,12 @@ func TestRoleWhoseGateBreaks(t *testing.T) {
 	select {
 	case <-gone:
 	default:
-		t.Error("it did not end")
+		t.Error("the role did not exit")
 	}
 }
 
-// A halt is os.Exit: the last line is crash_injected, nothing is acknowledged,
-// and the store holds what was committed, nothing else.
+// A halt calls os.Exit: the last line is crash_injected, nothing is acknowledged, and the
+// store holds only committed rows.
 func TestHalt(t *testing.T) {
 	for cp, wantRows := range map[gate.Checkpoint]int{gate.AfterDelivery: 0, gate.AfterClaim: 0, gate.BeforeCommit: 0, gate.AfterCommit: 1, gate.BeforeAck: 1} {
 		t.Run(string(cp), func(t *testing.T) {
@@ -250,23 +250,23 @@ func TestHalt(t *testing.T) {
 			c := command(t, partConsumer, dir, st.opts.Store, "order-1001")
 			c.Env = append(c.Env, st.expect("consumer", gate.Checkpoints()...)...)
 			c.Stdout, c.Stderr = st.out, io.Discard
-			c.Run() //nolint:errcheck // the code is what counts
+			c.Run() //nolint:errcheck // only the exit code matters
 			if code := c.ProcessState.ExitCode(); code != ExitHalt {
-				t.Errorf("ended with %d, want %d", code, ExitHalt)
+				t.Errorf("exited with %d, want %d", code, ExitHalt)
 			}
 			all := st.lines("")
 			if last := all[len(all)-1]; last.Get("status") != "crash_injected" || last.Get("aggregateId") != "order-1001" {
-				t.Errorf("its last line is %s", last)
+				t.Errorf("the last line is %s", last)
 			}
 			rows, markers := st.left()
 			if len(rows) != wantRows || len(markers) != wantRows {
-				t.Errorf("left are the rows %v and the markers %v, want %d of each", rows, markers, wantRows)
+				t.Errorf("remaining rows: %v, markers: %v, want %d of each", rows, markers, wantRows)
 			}
 		})
 	}
 }
 
-// What a role writes has only words and keys of the tables.
+// A role logs only documented status words and keys.
 func TestWordsAndKeys(t *testing.T) {
 	for design := range labs.Designs() {
 		st := stageOf(t, design)
@@ -276,11 +276,11 @@ func TestWordsAndKeys(t *testing.T) {
 		st.run("inspect-db")
 		for _, l := range st.lines("") {
 			if _, ok := labs.Words()[l.Get("status")]; !ok {
-				t.Errorf("%s: no word is %q: %s", design, l.Get("status"), l)
+				t.Errorf("%s: unknown status %q: %s", design, l.Get("status"), l)
 			}
 			for _, p := range l.Pairs {
 				if !slices.Contains(labs.Keys(), p.Key) {
-					t.Errorf("%s: no key is %q: %s", design, p.Key, l)
+					t.Errorf("%s: unknown key %q: %s", design, p.Key, l)
 				}
 			}
 		}

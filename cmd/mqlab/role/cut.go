@@ -9,10 +9,9 @@ import (
 	"syscall"
 )
 
-// cutConnections breaks this process's TCP connections, but not the one to
-// keep, as a network does that is gone: neither side gets to say goodbye by its
-// own protocol. It needs no help of the client library and returns how many
-// there were.
+// cutConnections shuts down all TCP connections of this process except those to keep, and
+// returns their number. As in a network failure, neither side can close at the protocol level.
+// The client library is not involved.
 func cutConnections(keep string) (int, error) {
 	fds, err := os.ReadDir("/dev/fd")
 	if err != nil {
@@ -27,7 +26,7 @@ func cutConnections(keep string) (int, error) {
 		}
 		peer, err := syscall.Getpeername(fd)
 		if err != nil || address(peer) == "" || address(peer) == keep {
-			continue // no socket, or none of TCP, or the gate's
+			continue
 		}
 		if err := syscall.Shutdown(fd, syscall.SHUT_RDWR); err != nil && !errors.Is(err, syscall.ENOTCONN) {
 			errs = append(errs, fmt.Errorf("cut the connection to %s: %w", address(peer), err))
@@ -38,7 +37,7 @@ func cutConnections(keep string) (int, error) {
 	return n, errors.Join(errs...)
 }
 
-// address is host:port, or empty for what is not of the Internet.
+// address returns host:port, or "" if s is not an IP address.
 func address(s syscall.Sockaddr) string {
 	switch a := s.(type) {
 	case *syscall.SockaddrInet4:

@@ -22,58 +22,58 @@ import (
 )
 
 const (
-	// subscribeTimeout bounds the start of a program, until it has subscribed. A Kafka
-	// group waits up to a minute for a member that died while it joined.
+	// subscribeTimeout limits the time from a program's start to its subscription. A Kafka group
+	// waits up to a minute for a member that died while joining.
 	subscribeTimeout = 70 * time.Second
-	// buryTimeout bounds the goodbye for a program that has ended: the group would wait
-	// for it much longer.
-	buryTimeout = 20 * time.Second
-	// graceTimeout is what a program gets after SIGTERM, as from a container engine.
+	// leaveTimeout limits the request that removes a dead program from its group. Without the
+	// request, the group would wait much longer.
+	leaveTimeout = 20 * time.Second
+	// graceTimeout is the grace period after SIGTERM, as in a container engine.
 	graceTimeout = 10 * time.Second
-	// lastWords is longer than a program needs to die of a signal that it does not handle.
-	lastWords = 500 * time.Millisecond
-	// elsewhere is how long a program may take from one subscription to the next.
-	elsewhere = 5 * time.Second
-	// mostEnds bounds how often a program is started again that has lost its broker.
-	mostEnds = 10
-	// restTime is longer than a producer needs from one message to the next, unless
-	// it is slow; then an acknowledgement shows between two of them.
+	// signalDelay is longer than a program needs to die of an unhandled signal.
+	signalDelay = 500 * time.Millisecond
+	// subscriptionGap is the longest expected time between two subscriptions of a program.
+	subscriptionGap = 5 * time.Second
+	// maxRestarts limits the restarts of a program that has lost its broker.
+	maxRestarts = 10
+	// restTime is longer than the usual gap between a producer's messages. With a slower producer,
+	// an acknowledgement is visible within the gap.
 	restTime = 20 * time.Millisecond
-	// takenTimeout bounds the wait for a broker to take an acknowledgement.
+	// takenTimeout limits the wait for the broker to apply an acknowledgement.
 	takenTimeout = 5 * time.Second
 )
 
-// What a program did instead of subscribing.
+// Errors for a program that never subscribed.
 var (
 	errSilent     = errors.New("nothing to test: the command has not subscribed to anything")
 	errEndedEarly = errors.New("nothing to test: the command ended before it had subscribed")
 )
 
-// foreign runs a consumer of somebody else's behind a proxy, which is its gate.
+// foreign runs an external consumer program behind a proxy, which provides the checkpoints.
 type foreign struct {
 	*role
-	proxy     *launch.Launcher
-	door      *gate.Server             // for checkpoints that only the program knows
-	finder    func(moment.Moment) bool // of a halt before a moment
-	finding   sync.Mutex
-	slowed    sync.Map      // files whose first change was delayed
-	finishing atomic.Bool   // the program was told to end
-	failed    chan error    // something without which the run proves nothing
-	ready     chan struct{} // closed when the program has subscribed
-	once      sync.Once
-	striking  sync.Mutex                    // held by who ends the program
-	armed     atomic.Pointer[labs.Envelope] // the message in hand when the program is to end at a write of its own
-	writes    atomic.Int64                  // what it has changed since the first delivery; below 0: nobody can tell
-	acks      atomic.Int64                  // how often it has acknowledged
-	end       atomic.Pointer[string]        // how the program has ended; nil while it runs
-	others    atomic.Int64                  // deliveries of messages that are not the run's
-	again     atomic.Bool                   // a message came again
-	held      atomic.Bool                   // it was kept waiting with a message in hand: another instance may have done it
-	received  atomic.Int64                  // deliveries of the run's messages
+	proxy       *launch.Launcher
+	programGate *gate.Server             // serves the checkpoints that the program reports itself
+	finder      func(moment.Moment) bool // matches the moment named by halt.before
+	finding     sync.Mutex
+	slowed      sync.Map      // files whose first change was delayed
+	finishing   atomic.Bool   // the program was asked to exit
+	failed      chan error    // receives an error that invalidates the run
+	ready       chan struct{} // closed when the program has subscribed
+	once        sync.Once
+	striking    sync.Mutex                    // held by the goroutine that kills the program
+	armed       atomic.Pointer[labs.Envelope] // the current message, once a halt at a write or moment is armed
+	writes      atomic.Int64                  // writes since the first delivery; negative without tracing
+	acks        atomic.Int64                  // acknowledgements forwarded to the broker
+	end         atomic.Pointer[string]        // the program's exit status; nil while running
+	others      atomic.Int64                  // deliveries of messages from outside this run
+	again       atomic.Bool                   // a message may have been redelivered
+	held        atomic.Bool                   // the program was paused on a message, which another instance may have handled
+	received    atomic.Int64                  // deliveries of the run's messages
 }
 
-// command ends the program when the runner asks for the end, and itself when the
-// program has ended.
+// command runs the step's program until the runner asks the role to finish or the program
+// exits for good.
 func (r *role) command(ctx context.Context) error {
 	protocol := r.o.Protocol(r.lab.Product)
 	if protocol == nil {
@@ -94,20 +94,20 @@ func (r *role) command(ctx context.Context) error {
 		}
 		c.writes.Store(-1)
 	}
-	door, err := gate.Listen(ctx)
+	programGate, err := gate.Listen(ctx)
 	if err != nil {
 		return err
 	}
-	defer door.Close() //nolint:errcheck // the program has ended
-	c.door = door
+	defer programGate.Close() //nolint:errcheck // the program has ended
+	c.programGate = programGate
 	over, err := c.start(ctx, strings.Join(c.proxy.Environment.Replaced, ","))
 	if err != nil {
 		return err
 	}
 	err = c.watch(ctx, over)
 	r.killProgram()
-	c.proxy.Close() // nothing follows the last line
-	c.bury()
+	c.proxy.Close() // the proxy must not log after the done line
+	c.leaveGroup()
 	if err == nil {
 		c.log.line("done", labs.Pair{Key: c.dest.Kind(), Value: c.dest.Name()}, number("received", c.received.Load()), number("writes", c.writes.Load()),
 			number("others", c.others.Load()))
@@ -115,9 +115,9 @@ func (r *role) command(ctx context.Context) error {
 	return err
 }
 
-// bury lets the broker forget the program, which has ended.
-func (c *foreign) bury() {
-	ctx, cancel := context.WithTimeout(context.Background(), buryTimeout)
+// leaveGroup removes the dead program from its consumer group.
+func (c *foreign) leaveGroup() {
+	ctx, cancel := context.WithTimeout(context.Background(), leaveTimeout)
 	defer cancel()
 	done, err := c.proxy.Bury(ctx)
 	if err != nil {
@@ -129,7 +129,7 @@ func (c *foreign) bury() {
 
 // start starts the program in a process group of its own.
 func (c *foreign) start(ctx context.Context, replaced string) (ended func() error, err error) {
-	p, err := c.proxy.Start(ctx, c.traced(launch.Options{Command: c.step.Command, Env: append(c.welcome(ctx), c.mark()), Output: c.o.Err}))
+	p, err := c.proxy.Start(ctx, c.traced(launch.Options{Command: c.step.Command, Env: append(c.gateEnv(ctx), c.mark()), Output: c.o.Err}))
 	if err != nil {
 		return nil, err
 	}
@@ -150,9 +150,9 @@ func (c *foreign) start(ctx context.Context, replaced string) (ended func() erro
 	}, nil
 }
 
-// welcome lets the program come to the gate itself if the scenario names a checkpoint
-// that no proxy can see, and returns the environment that leads there.
-func (c *foreign) welcome(ctx context.Context) []string {
+// gateEnv returns the environment that connects the program to the gate. The result is nil
+// unless the scenario uses a checkpoint that the proxy cannot observe.
+func (c *foreign) gateEnv(ctx context.Context) []string {
 	own := slices.DeleteFunc(c.lab.Scenario.Stops(c.step), func(cp gate.Checkpoint) bool {
 		return cp == gate.AfterDelivery || cp == gate.BeforeAck || cp == gate.AfterAck
 	})
@@ -161,20 +161,20 @@ func (c *foreign) welcome(ctx context.Context) []string {
 	}
 	g := &gate.Guest{Stop: own, Gone: func() {}}
 	g.Came = func(a gate.Arrival) {
-		go func() { // ends with the decision; its threads come one by one
-			if e, ours := c.which(&wire.Delivery{ID: a.Message, Body: []byte(a.Message + " " + a.Key)}); ours {
-				c.stop(ctx, a.Checkpoint, e) //nolint:errcheck // the end of the role, which ends the program
+		go func() { // exits after the decision; each thread of the program arrives separately
+			if e, ours := c.identify(&wire.Delivery{ID: a.Message, Body: []byte(a.Message + " " + a.Key)}); ours {
+				c.stop(ctx, a.Checkpoint, e) //nolint:errcheck // an error means that the role is ending, which kills the program
 			}
 			g.Decide(a.N, gate.Pass) //nolint:errcheck // the program may be gone
 		}()
 	}
-	return c.door.Expect(g)
+	return c.programGate.Expect(g)
 }
 
-// mark is an entry in the program's environment, which whoever it starts inherits.
+// mark returns the environment entry that identifies the program and its descendants.
 func (r *role) mark() string { return labs.EnvRun + "=" + r.o.Run + "/" + r.step.Name }
 
-// family lists the program's processes, also those that have left its group.
+// family lists the program's processes, including those that left its process group.
 func (r *role) family() []int {
 	pid := int(r.program.Load())
 	all := process.Marked(r.mark())
@@ -184,7 +184,7 @@ func (r *role) family() []int {
 	return all
 }
 
-// killProgram ends the program with all its children.
+// killProgram kills the program and its descendants.
 func (r *role) killProgram() {
 	if r.program.Load() != 0 {
 		r.signalProgram(syscall.SIGKILL)
@@ -192,13 +192,14 @@ func (r *role) killProgram() {
 	}
 }
 
-// signalProgram reaches the group first, for which it takes no search.
+// signalProgram signals all of the program's processes. The process group comes first, because
+// finding the other processes takes time.
 func (r *role) signalProgram(s syscall.Signal) {
 	pid := int(r.program.Load())
 	if pid == 0 {
 		return
 	}
-	syscall.Kill(-pid, s) //nolint:errcheck // it may have ended
+	syscall.Kill(-pid, s) //nolint:errcheck // the process may have exited
 	for _, p := range r.family() {
 		if group, err := syscall.Getpgid(p); err == nil && group != pid {
 			syscall.Kill(p, s) //nolint:errcheck // as above
@@ -206,7 +207,7 @@ func (r *role) signalProgram(s syscall.Signal) {
 	}
 }
 
-// watch waits for the end of the program, or the word to end it.
+// watch supervises the program until an error occurs or the role is asked to finish.
 func (c *foreign) watch(ctx context.Context, ended func() error) error {
 	over := make(chan error, 1)
 	go func() { over <- ended() }() // ends with the program
@@ -226,7 +227,7 @@ func (c *foreign) watch(ctx context.Context, ended func() error) error {
 			return err
 		case err := <-running:
 			ends++
-			again, why := c.ended(err, ends)
+			again, why := c.shouldRestart(err, ends)
 			if why != nil {
 				return why
 			}
@@ -235,7 +236,7 @@ func (c *foreign) watch(ctx context.Context, ended func() error) error {
 				running = nil
 				continue
 			}
-			c.bury()
+			c.leaveGroup()
 			next, err := c.start(ctx, "")
 			if err != nil {
 				return err
@@ -252,11 +253,11 @@ func (c *foreign) watch(ctx context.Context, ended func() error) error {
 	}
 }
 
-// ended decides after the so many-th end of the program whether it is started again, as
-// any platform does; without a reason why not, another instance goes on.
-func (c *foreign) ended(err error, times int) (again bool, why error) {
-	c.undisputed()
-	if e := c.armed.Load(); e != nil && strings.HasPrefix(how(err), "signal: ") {
+// shouldRestart decides whether to restart the program after its n-th exit, as a supervisor
+// would. The result false, nil means that another instance takes over.
+func (c *foreign) shouldRestart(err error, n int) (again bool, why error) {
+	c.awaitStrike()
+	if e := c.armed.Load(); e != nil && strings.HasPrefix(exitStatus(err), "signal: ") {
 		c.die(*e)
 	}
 	select {
@@ -264,53 +265,53 @@ func (c *foreign) ended(err error, times int) (again bool, why error) {
 		return false, why
 	default:
 	}
-	c.log.line("ended", labs.Pair{Key: "exit", Value: how(err)})
+	c.log.line("ended", labs.Pair{Key: "exit", Value: exitStatus(err)})
 	select {
 	case <-c.ready:
 	default:
 		if c.proxy.Guess() || err != nil && times == 1 { // a busy broker can refuse the first time
 			return true, nil
 		}
-		return false, fmt.Errorf("%w: %s", errEndedEarly, how(err))
+		return false, fmt.Errorf("%w: %s", errEndedEarly, exitStatus(err))
 	}
 	if c.held.Load() && c.step.Freeze != nil {
 		return false, nil
 	}
-	if !c.loses() || times > mostEnds {
-		return false, fmt.Errorf("the command ended by itself: %s", how(err))
+	if !c.disconnects() || n > maxRestarts {
+		return false, fmt.Errorf("the command ended by itself: %s", exitStatus(err))
 	}
 	return true, nil
 }
 
-// loses reports whether the plan takes the program's connections away, of which it
-// may end: then it is started again.
-func (c *foreign) loses() bool {
+// disconnects reports whether the scenario breaks the program's connections. A program that
+// exits in such a scenario is restarted.
+func (c *foreign) disconnects() bool {
 	return c.step.Halt != nil && c.step.Halt.How == labs.HowCut || c.lab.Scenario.OwnBroker()
 }
 
-func how(err error) string {
+func exitStatus(err error) string {
 	if err == nil {
 		return "exit status 0"
 	}
 	return err.Error()
 }
 
-// patience is what the program gets to subscribe; a run that ends before could not say
-// what it waited for.
+// patience returns the time limit for subscribing. The limit is below the run's timeout, so
+// that the error can name the cause.
 func (c *foreign) patience() time.Duration {
 	return min(subscribeTimeout, cmp.Or(c.lab.Scenario.Timeout.Std(), labs.DefaultTimeout)*2/3)
 }
 
-// undisputed returns if nobody is about to end the program: who does says so, and the
-// role with it.
-func (c *foreign) undisputed() {
+// awaitStrike blocks while another goroutine is killing the program. That goroutine logs the
+// crash and exits the role.
+func (c *foreign) awaitStrike() {
 	c.striking.Lock()
 	defer c.striking.Unlock()
 }
 
-// finish ends the program in order when its work is done.
+// finish waits for the program's work to settle, then stops the program gracefully.
 func (c *foreign) finish(ctx context.Context, over <-chan error) error {
-	if c.again.Load() || c.received.Load() == 0 { // after a death it may have work of its own to take up
+	if c.again.Load() || c.received.Load() == 0 { // after a fault, the program may have unfinished work to resume
 		select {
 		case <-c.ready:
 		case <-time.After(c.patience()):
@@ -323,20 +324,20 @@ func (c *foreign) finish(ctx context.Context, over <-chan error) error {
 	} else if c.again.Load() {
 		doubt = 1
 	}
-	if err := c.settled(ctx, doubt); err != nil {
+	if err := c.awaitStable(ctx, doubt); err != nil {
 		return err
 	}
 	c.finishing.Store(true)
-	c.armed.Store(nil) // this is not the signal that was planned
+	c.armed.Store(nil) // the following signal is not the planned fault
 	c.signalProgram(syscall.SIGTERM)
 	c.signalProgram(syscall.SIGCONT)
 	select {
-	case <-over: //nolint:errcheck // it ended as it was told, whatever it says
+	case <-over: //nolint:errcheck // any exit status is fine after SIGTERM
 	case <-time.After(graceTimeout):
 		c.killProgram()
 		<-over //nolint:errcheck // as above
 		c.log.line("ended", labs.Pair{Key: "exit", Value: fmt.Sprintf("killed: SIGTERM did not end it within %s", graceTimeout)})
 	}
-	c.undisputed()
+	c.awaitStrike()
 	return nil
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// inspectDB writes what the consumers left behind: a line per row, then the
-// counts. A store that no step has opened is an error, not an empty one.
+// inspectDB logs a line per database row, then the counts. A store that no step has created is
+// an error and does not count as empty.
 func (r *role) inspectDB(ctx context.Context) (err error) {
 	s, err := r.openStore(ctx, r.lab.Scenario.StoreOf(r.step), true)
 	if err != nil {
@@ -47,7 +47,7 @@ func (r *role) inspectDB(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	if r.lab.Scenario.Database != labs.Postgres && !r.step.WhileRunning && !r.o.Peek { // it would wait for a transaction that is held
+	if r.lab.Scenario.Database != labs.Postgres && !r.step.WhileRunning && !r.o.Peek { // the WAL checkpoint would wait for a paused transaction
 		if err := s.Checkpoint(ctx); err != nil {
 			return err
 		}

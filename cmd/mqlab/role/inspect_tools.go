@@ -8,8 +8,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// inspectTools writes what the broker's own tools say about the lab's orders and about
-// who reads them.
+// inspectTools logs the output of the broker's admin tools for the lab's orders and consumers.
 func (r *role) inspectTools(ctx context.Context) error {
 	var keys []string
 	for _, m := range r.sent() {
@@ -17,7 +16,7 @@ func (r *role) inspectTools(ctx context.Context) error {
 			keys = append(keys, key)
 		}
 	}
-	found, err := r.driver.(brokers.Toolbox).Ask(ctx, r.o.Address, r.dest, keys) // the checker has seen that it can
+	found, err := r.driver.(brokers.Toolbox).Ask(ctx, r.o.Address, r.dest, keys) // Lab.Check has verified the interface
 	if err != nil {
 		return err
 	}

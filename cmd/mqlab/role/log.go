@@ -10,8 +10,8 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// log writes structured lines, one Write each, so that those of several
-// goroutines never mix and nothing is lost when the process dies.
+// log writes structured lines. Each line is a single unbuffered Write, so that concurrent
+// lines never interleave and a crash loses nothing.
 type log struct {
 	mu     sync.Mutex
 	w      io.Writer
@@ -48,12 +48,12 @@ func (l *log) write(prefix string, pairs, more []labs.Pair) {
 	text := labs.Line{Prefix: prefix, Pairs: pairs}.String() + "\n"
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	io.WriteString(l.w, text) //nolint:errcheck // a reader that is gone is noticed at the gate
+	io.WriteString(l.w, text) //nolint:errcheck // the gate detects a dead runner
 }
 
 func timestamp() string { return time.Now().UTC().Format("2006-01-02T15:04:05.000000000Z") }
 
-// words are the broker's own words about a message.
+// words converts broker-specific message fields to log fields.
 func words(fields []brokers.Field) []labs.Pair {
 	var pairs []labs.Pair
 	for _, f := range fields {

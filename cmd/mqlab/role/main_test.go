@@ -8,8 +8,7 @@ import (
 	"go.uber.org/goleak"
 )
 
-// envPart makes the test binary be a process that the tests watch from
-// outside.
+// envPart selects the helper process that the test binary runs.
 const envPart = "MQLAB_ROLE_TEST_PART"
 
 func TestMain(m *testing.M) {

@@ -13,8 +13,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// A handler that fails once is tried again, unless the marker of the first try is still
-// there.
+// A failed handler is retried, unless the marker of the first attempt remains.
 func TestMarkerAfterAnError(t *testing.T) {
 	for way, want := range map[string]int{"keep": 0, "delete": 1} {
 		t.Run(way, func(t *testing.T) {
@@ -29,17 +28,17 @@ func TestMarkerAfterAnError(t *testing.T) {
 			}
 			st.deliver("order-1001")
 			if code := st.run("consumer"); code != ExitDone {
-				t.Fatalf("the consumer ended with %d:\n%s", code, st.errs)
+				t.Fatalf("the consumer exited with %d:\n%s", code, st.errs)
 			}
 			rows, _ := st.left()
 			if paidRows(rows) != want || len(st.redis.Keys()) != 1 {
-				t.Errorf("left are the rows %v and the markers %q", rows, st.redis.Keys())
+				t.Errorf("remaining rows: %v, markers: %q", rows, st.redis.Keys())
 			}
 		})
 	}
 }
 
-// A marker protects as long as it lives.
+// An expired marker no longer prevents a duplicate.
 func TestMarkerThatExpires(t *testing.T) {
 	st := stageOf(t, "setnx, ttl: 1m")
 	st.decide = func(a gate.Arrival) gate.Decision {
@@ -50,19 +49,19 @@ func TestMarkerThatExpires(t *testing.T) {
 	}
 	st.deliver("order-1001", "again order-1001")
 	if code := st.run("consumer"); code != ExitDone {
-		t.Fatalf("the consumer ended with %d:\n%s", code, st.errs)
+		t.Fatalf("the consumer exited with %d:\n%s", code, st.errs)
 	}
 	if rows, _ := st.left(); paidRows(rows) != 2 {
-		t.Errorf("left are the rows %v, want two of one order", rows)
+		t.Errorf("remaining rows: %v, want two of one order", rows)
 	}
 }
 
-// lost checks that a role has ended because a database does not answer.
+// lost checks that a role exited because a database was unreachable.
 func lost(t *testing.T, st *stage, code int) {
 	t.Helper()
 	failed := st.lines("failed")
 	if code != ExitFailed || len(failed) != 1 || failed[0].Get("errorType") != "database_lost" {
-		t.Errorf("the consumer ended with %d:\n%s", code, st.out)
+		t.Errorf("the consumer exited with %d:\n%s", code, st.out)
 	}
 }
 
@@ -72,16 +71,16 @@ func TestRedisThatIsMissing(t *testing.T) {
 	st.deliver("order-1001")
 	lost(t, st, st.run("consumer"))
 	if len(st.lines("received")) > 0 {
-		t.Error("it took a delivery that it cannot handle")
+		t.Error("the consumer received a delivery without Redis")
 	}
 	st.opts.Databases = nil
 	if code := st.run("consumer"); code != ExitFailed || !strings.Contains(st.errs.String(), labs.EnvDatabase(labs.Redis)) {
-		t.Errorf("without an address it ended with %d:\n%s", code, st.errs)
+		t.Errorf("without an address the consumer exited with %d:\n%s", code, st.errs)
 	}
 }
 
-// Redis dies between the marker and the work. What is in hand needs it no more; the next
-// delivery ends the consumer, and goes back to the broker instead of being skipped.
+// Redis dies between the marker and the work. The current delivery completes. The next
+// delivery ends the consumer and returns to the broker instead of being skipped.
 func TestRedisThatIsKilled(t *testing.T) {
 	st := stageOf(t, "setnx")
 	st.decide = func(a gate.Arrival) gate.Decision {
@@ -93,25 +92,25 @@ func TestRedisThatIsKilled(t *testing.T) {
 	st.deliver("order-1001", "order-1002")
 	lost(t, st, st.run("consumer"))
 	if rows, _ := st.left(); paidRows(rows) != 1 {
-		t.Errorf("left are the rows %v, want that of order-1001", rows)
+		t.Errorf("remaining rows: %v, want only order-1001", rows)
 	}
 	if asked := st.broker.asked(); !slices.Contains(asked, "ack order-1001") || slices.Contains(asked, "ack order-1002") {
-		t.Errorf("asked the broker %q", asked)
+		t.Errorf("broker requests: %q", asked)
 	}
 }
 
-// A Redis without memory left takes no marker, and so no delivery may be handled.
+// When Redis is out of memory and rejects markers, no delivery may be handled.
 func TestRedisThatIsFull(t *testing.T) {
 	server := databasetest.Open(t, labs.Redis)
 	if server.Origin != "native" {
-		t.Skip("only a real Redis has a memory to fill")
+		t.Skip("requires a real Redis with a memory limit")
 	}
 	o, err := redis.ParseURL(server.Address)
 	if err != nil {
 		t.Fatal(err)
 	}
 	c := redis.NewClient(o)
-	defer c.Close() //nolint:errcheck // it was only told
+	defer c.Close() //nolint:errcheck // test clean-up
 	if err := c.ConfigSet(t.Context(), "maxmemory", "1").Err(); err != nil {
 		t.Fatal(err)
 	}
@@ -120,6 +119,6 @@ func TestRedisThatIsFull(t *testing.T) {
 	st.deliver("order-1001")
 	lost(t, st, st.run("consumer"))
 	if rows, _ := st.left(); paidRows(rows) > 0 || slices.Contains(st.broker.asked(), "ack order-1001") {
-		t.Errorf("left are the rows %v, asked the broker %q", rows, st.broker.asked())
+		t.Errorf("remaining rows: %v, broker requests: %q", rows, st.broker.asked())
 	}
 }

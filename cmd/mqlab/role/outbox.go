@@ -9,8 +9,8 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// relay sends what the outbox holds. The broker's confirm and the mark in the outbox
-// are two steps: a relay that dies between them leaves a letter that is sent again.
+// relay sends the unsent rows of the outbox. A crash between the broker's confirm and the
+// update of the row causes the message to be sent again.
 func (r *role) relay(ctx context.Context) (err error) {
 	settings := r.lab.Scenario.ProducerOf(r.step)
 	s, err := r.openStore(ctx, settings.Store, false)

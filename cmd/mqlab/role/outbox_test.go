@@ -8,7 +8,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// An outbox that nobody has emptied for long.
+// The relay drains a large outbox.
 func TestOutboxThatIsLong(t *testing.T) {
 	const letters = 2000
 	st := newStage(t, "producer: {design: outbox}\n"+scenario("")+"  - {name: relay}\n")
@@ -16,7 +16,7 @@ func TestOutboxThatIsLong(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer s.Close() //nolint:errcheck // it was only read
+	defer s.Close() //nolint:errcheck // read-only
 	if err := s.InTx(t.Context(), func(tx designs.Tx) error {
 		for range letters {
 			if err := store.Enqueue(t.Context(), tx, "order-1001"); err != nil {
@@ -27,12 +27,12 @@ func TestOutboxThatIsLong(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	st.stops = nil // or it would visit the gate 8,000 times
+	st.stops = nil // avoid 8,000 round trips to the gate
 	if code := st.run("relay"); code != ExitDone {
-		t.Fatalf("the relay ended with %d:\n%s", code, st.errs)
+		t.Fatalf("the relay exited with %d:\n%s", code, st.errs)
 	}
 	left, err := s.Letters(t.Context())
 	if err != nil || len(left) > 0 || len(st.broker.queue) != letters {
-		t.Errorf("sent %d letters, left are %d: %v", len(st.broker.queue), len(left), err)
+		t.Errorf("sent %d messages, %d remain: %v", len(st.broker.queue), len(left), err)
 	}
 }

@@ -10,12 +10,12 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// lookAgain is the pause between two questions whether anything is left.
-const lookAgain = 20 * time.Millisecond
+// backlogPoll is the interval between checks for remaining messages.
+const backlogPoll = 20 * time.Millisecond
 
-// readOutput reads all that the consumers have sent on, as one does who comes after them.
+// readOutput acts as a downstream consumer and reads all messages that the lab's consumers published.
 func (r *role) readOutput(ctx context.Context) (err error) {
-	out, _ := r.dest.Output() // the checker has seen that there is one
+	out, _ := r.dest.Output() // Lab.Check has verified that an output exists
 	from, err := r.driver.OpenConsumer(ctx, r.o.Address, out, brokers.ConsumerOptions{ClientName: r.client, Consumer: r.step.Name, Pod: r.step.Name, Alone: true,
 		Settings: brokers.Settings{"isolation": r.lab.Scenario.Consumer.Settings["isolation"]}})
 	if err != nil {
@@ -25,9 +25,9 @@ func (r *role) readOutput(ctx context.Context) (err error) {
 	close(r.connected)
 	receiving, stop := context.WithCancel(ctx)
 	empty := make(chan error, 1)
-	go func() { // ends when nothing is left, or with the reading
+	go func() { // exits when the backlog is empty or reading stops
 		defer stop()
-		empty <- r.emptied(receiving, out)
+		empty <- r.awaitEmpty(receiving, out)
 	}()
 	n, err := r.readAll(ctx, receiving, from)
 	stop()
@@ -38,9 +38,9 @@ func (r *role) readOutput(ctx context.Context) (err error) {
 	return nil
 }
 
-// emptied returns when the broker has nothing left for who reads there: what ends a
-// transaction is no message, so that the last one does not say that it is the last.
-func (r *role) emptied(ctx context.Context, d brokers.Destination) (err error) {
+// awaitEmpty waits until d has no backlog. The last message cannot be recognised on delivery,
+// because a transaction marker may follow.
+func (r *role) awaitEmpty(ctx context.Context, d brokers.Destination) (err error) {
 	i, err := r.driver.OpenInspector(ctx, r.o.Address)
 	if err != nil {
 		return err
@@ -52,13 +52,13 @@ func (r *role) emptied(ctx context.Context, d brokers.Destination) (err error) {
 		case ctx.Err() != nil:
 			return nil
 		case err != nil:
-			return fmt.Errorf("ask whether anything is left in %s: %w", d.Name(), err)
+			return fmt.Errorf("read the backlog of %s: %w", d.Name(), err)
 		case s.Left == 0:
 			return nil
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(lookAgain):
+		case <-time.After(backlogPoll):
 		}
 	}
 }

@@ -11,11 +11,11 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// partConsumer is the part that the test binary can play.
+// partConsumer makes the test binary run a consumer.
 const partConsumer = "consumer"
 
-// playConsumer is a real consumer process on a broker in memory: arguments are
-// the user's folder, the store's folder and the fixture.
+// playConsumer runs a consumer process on an in-memory broker. The arguments are the labs
+// folder, the store's folder and the fixture.
 func playConsumer(ctx context.Context, args []string) int {
 	c, err := labs.NewCatalogue(os.DirFS(args[0])).In(args[0])
 	if err != nil {
@@ -40,7 +40,7 @@ func fail(err error) int {
 	return ExitFailed
 }
 
-// command is the test binary in one of its parts.
+// command returns a command that runs the test binary as a helper process.
 func command(t *testing.T, part string, args ...string) *exec.Cmd {
 	t.Helper()
 	c := exec.CommandContext(t.Context(), os.Args[0], args...)

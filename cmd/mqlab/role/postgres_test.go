@@ -11,7 +11,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// on is a stage whose consumers write to a PostgreSQL.
+// on returns a stage whose consumers write to PostgreSQL.
 func on(t *testing.T, address, run, design string) *stage {
 	t.Helper()
 	st := newStage(t, "database: postgres\n"+scenario("design: "+design))
@@ -19,7 +19,7 @@ func on(t *testing.T, address, run, design string) *stage {
 	return seeded(t, st)
 }
 
-// Every design does on PostgreSQL what it does on SQLite.
+// Every design behaves the same on PostgreSQL and SQLite.
 func TestDesignsOnPostgres(t *testing.T) {
 	server := databasetest.Open(t, labs.Postgres)
 	for name := range labs.Designs() {
@@ -28,7 +28,7 @@ func TestDesignsOnPostgres(t *testing.T) {
 			for i, st := range []*stage{stageOf(t, name), on(t, server.Address, name, name)} {
 				st.deliver("order-1001", "again order-1001", "order-1002")
 				if code := st.run("consumer"); code != ExitDone {
-					t.Fatalf("the consumer ended with %d:\n%s", code, st.errs)
+					t.Fatalf("the consumer exited with %d:\n%s", code, st.errs)
 				}
 				left[i], _ = st.left()
 			}
@@ -39,8 +39,8 @@ func TestDesignsOnPostgres(t *testing.T) {
 	}
 }
 
-// A server that dies inside the transaction ends the consumer, and the delivery stays the
-// broker's: nobody knows what became of the commit.
+// If the server dies during the transaction, the outcome of the commit is unknown. The
+// consumer exits and leaves the delivery with the broker.
 func TestPostgresThatIsKilled(t *testing.T) {
 	server := databasetest.Open(t, labs.Postgres)
 	st := on(t, server.Address, "r1", "transactional-dedupe")
@@ -55,18 +55,18 @@ func TestPostgresThatIsKilled(t *testing.T) {
 	st.deliver("order-1001")
 	lost(t, st, st.run("consumer"))
 	if len(st.lines("business_committed")) > 0 || slices.Contains(st.broker.asked(), "ack order-1001") {
-		t.Errorf("logged %q, asked the broker %q", st.words(), st.broker.asked())
+		t.Errorf("logged %q, broker requests: %q", st.words(), st.broker.asked())
 	}
 }
 
-// A store that no consumer has opened is no empty one.
+// A missing store is an error and does not count as empty.
 func TestPostgresWithoutAStore(t *testing.T) {
 	st := on(t, databasetest.Open(t, labs.Postgres).Address, "r1", "no-dedupe")
 	if code := st.run("inspect-db"); code != ExitFailed {
-		t.Errorf("inspect-db ended with %d:\n%s", code, st.out)
+		t.Errorf("inspect-db exited with %d:\n%s", code, st.out)
 	}
 	st.opts.Databases = nil
 	if code := st.run("consumer"); code != ExitFailed {
-		t.Errorf("without an address the consumer ended with %d", code)
+		t.Errorf("without an address the consumer exited with %d", code)
 	}
 }

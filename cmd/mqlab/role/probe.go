@@ -13,14 +13,14 @@ import (
 )
 
 const (
-	// probeEvery is the pause between two looks.
+	// probeEvery is the interval between probes.
 	probeEvery = 50 * time.Millisecond
-	// probeSettled is how long nothing must have changed before what is missing
-	// counts as missing: a program that acknowledges first still works then.
+	// probeSettled is how long the probe's result must be stable before a message counts as lost.
+	// A program that acknowledges first may still be working.
 	probeSettled = time.Second
 )
 
-// count is how often each message of the lab stands in what a probe has found.
+// count returns how often each of the lab's messages occurs in the probe's rows.
 func (r *role) count(rows []string) map[string]int {
 	times := map[string]int{}
 	for _, name := range r.lab.Scenario.Messages {
@@ -33,7 +33,7 @@ func (r *role) count(rows []string) map[string]int {
 	return times
 }
 
-// inspectProbe writes what the probe has found of this run's messages.
+// inspectProbe logs the probe's rows for this run's messages.
 func (r *role) inspectProbe(ctx context.Context) error {
 	rows, err := probe.Read(ctx, r.step.Inspect, r.o.Folder)
 	if errors.Is(err, probe.ErrNothingYet) {
@@ -53,16 +53,16 @@ func (r *role) inspectProbe(ctx context.Context) error {
 		}
 	}
 	if n == 0 && len(rows) > 0 {
-		fmt.Fprintf(r.o.Err, "the probe has found %d rows, such as %q, and none has the number of one of this run's messages: is it the right column?\n", len(rows), rows[0]) //nolint:errcheck // nowhere left to say it
+		fmt.Fprintf(r.o.Err, "the probe found %d rows, such as %q, but none contains a message number of this run: is it the right column?\n", len(rows), rows[0]) //nolint:errcheck // standard error is the last resort
 	}
 	r.log.line("snapshot", number("business_rows", int64(n)))
 	return nil
 }
 
-// settled waits until the probe has found every message once, or nothing new for the
-// lab's settle time. What came twice to the program could be written a second time:
-// doubt is how many tenths of that time nothing more must have come then.
-func (r *role) settled(ctx context.Context, doubt int) error {
+// awaitStable waits until the probe has found every message, or nothing new for the lab's
+// settle time. A redelivered message may still be written twice, so even a complete result
+// must stay unchanged for doubt tenths of the settle time.
+func (r *role) awaitStable(ctx context.Context, doubt int) error {
 	how := r.lab.Scenario.Probe()
 	if how == "" {
 		return nil
@@ -83,7 +83,7 @@ func (r *role) settled(ctx context.Context, doubt int) error {
 			before, since = n, time.Now()
 		}
 		enough := settle
-		if len(times) == len(r.lab.Scenario.Messages) { // only more could come
+		if len(times) == len(r.lab.Scenario.Messages) { // only duplicates can follow
 			enough = settle * time.Duration(doubt) / 10
 		}
 		left := enough - time.Since(since)

@@ -10,7 +10,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// produce handles the messages one by one, in the order of the producer's design.
+// produce handles the messages sequentially, following the producer's design.
 func (r *role) produce(ctx context.Context) (err error) {
 	settings := r.lab.Scenario.ProducerOf(r.step)
 	if r.lab.Scenario.Send != "" {
@@ -38,7 +38,7 @@ func (r *role) produce(ctx context.Context) (err error) {
 	})
 }
 
-// sending connects for what f sends, and writes the last line with its number.
+// sending opens a producer, calls f and logs the done line with the count that f returns.
 func (r *role) sending(ctx context.Context, f func(brokers.Producer) (int64, error)) (err error) {
 	p, err := r.open(ctx, false)
 	if err != nil {
@@ -53,17 +53,17 @@ func (r *role) sending(ctx context.Context, f func(brokers.Producer) (int64, err
 	return err
 }
 
-// open connects the step's producer, for the first time or again.
+// open connects the step's producer. again marks a reconnect.
 func (r *role) open(ctx context.Context, again bool) (brokers.Producer, error) {
 	return r.driver.OpenProducer(ctx, r.o.Address, r.dest, brokers.ProducerOptions{ClientName: r.client, Again: again, Settings: r.lab.Scenario.ProducerOf(r.step).Settings})
 }
 
-// done is the last line of whoever sends.
+// done logs the last line of a sending role.
 func (r *role) done(sent int64) {
 	r.log.line("done", labs.Pair{Key: "destination", Value: r.dest.Name()}, number(r.driver.SentWord(), sent))
 }
 
-// send publishes one of the lab's messages, when what it needs to find is there.
+// send runs a fixture's seed and publishes the fixture.
 func (r *role) send(ctx context.Context, p brokers.Producer, f labs.Fixture) error {
 	if err := probe.Write(ctx, f.Seed); err != nil {
 		return err
@@ -71,7 +71,7 @@ func (r *role) send(ctx context.Context, p brokers.Producer, f labs.Fixture) err
 	return r.publish(ctx, p, f.Message(), f.Envelope, r.driver.SentWord())
 }
 
-// publish sends one message; its line is written when the confirm is handled.
+// publish sends a message, and logs the message after handling the confirm.
 func (r *role) publish(ctx context.Context, p brokers.Producer, m brokers.Message, e labs.Envelope, word string) error {
 	if err := r.passing(ctx, gate.BeforePublish, e); err != nil {
 		return err
@@ -95,7 +95,7 @@ func (r *role) confirmed(ctx context.Context, e labs.Envelope, receipt brokers.R
 	return r.passing(ctx, gate.AfterConfirm, e)
 }
 
-// stored is the line about a message that the broker has, as far as its sender knows.
+// stored logs a message that the sender believes the broker has stored.
 func (r *role) stored(e labs.Envelope, receipt brokers.Receipt, word string) {
 	if receipt.Unconfirmed {
 		word = "unconfirmed"
@@ -104,7 +104,7 @@ func (r *role) stored(e labs.Envelope, receipt brokers.Receipt, word string) {
 	r.log.line(word, append(pairs, number("durationMs", receipt.Took.Milliseconds()))...)
 }
 
-// passing is a checkpoint of whoever sends.
+// passing reports a checkpoint of a sending role.
 func (r *role) passing(ctx context.Context, cp gate.Checkpoint, e labs.Envelope) error {
 	return r.reach(ctx, cp, e.MessageID, e.AggregateID, func() {
 		r.log.line("crash_injected", append(e.Pairs(), labs.Pair{Key: "destination", Value: r.dest.Name()})...)

@@ -10,16 +10,16 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// redrive puts the dead letters that are there now back to where the consumer reads,
-// to be tried from the first attempt on. Each is acknowledged when the broker has its
-// copy: a crash in between leaves two of them and loses none.
+// redrive moves the current dead letters back to the consumer's destination and resets their
+// attempt counts. Each dead letter is acknowledged only after the broker has the copy, so a
+// crash in between causes a duplicate but no loss.
 func (r *role) redrive(ctx context.Context) (err error) {
 	left, err := r.deadLetters(ctx)
 	if err != nil {
 		return err
 	}
-	// The same reader each time, so that one who comes after a crash does not wait for
-	// the place of the one before.
+	// Use a fixed identity, so that a redrive after a crash need not wait for its predecessor's
+	// session to expire.
 	from, err := r.driver.OpenConsumer(ctx, r.o.Address, r.dest.Dead(), brokers.ConsumerOptions{ClientName: r.client, Consumer: labs.RoleRedrive, Pod: labs.RoleRedrive, Alone: true})
 	if err != nil {
 		return err
@@ -44,7 +44,7 @@ func (r *role) redrive(ctx context.Context) (err error) {
 	return nil
 }
 
-// deadLetters counts those that nobody has taken.
+// deadLetters counts the unread dead letters.
 func (r *role) deadLetters(ctx context.Context) (n int64, err error) {
 	i, err := r.driver.OpenInspector(ctx, r.o.Address)
 	if err != nil {

@@ -1,6 +1,6 @@
-// Package role is what mqlab's child processes do: setup, producer, consumer,
-// redrive and inspect-db. Each writes structured log lines to its standard output and
-// waits at the gate where the runner wants it to.
+// Package role implements mqlab's child processes, such as setup, producer, consumer, redrive
+// and inspect-db. Each role writes structured log lines to standard output and waits at the
+// checkpoints that the runner selects.
 package role
 
 import (
@@ -32,23 +32,23 @@ const (
 	ExitHalt           = gate.ExitHalt
 )
 
-// EnvBroker is the variable that holds the broker's address, which may contain
-// a password and so never stands on a command line.
+// EnvBroker is the variable that holds the broker's address. The address may contain a
+// password and must not appear on a command line.
 const EnvBroker = labs.EnvBroker
 
 // Options are a role's command line.
 type Options struct {
-	Role      string // setup, producer, consumer, redrive or inspect-db
+	Role      string // a name from labs.Roles
 	Lab       string // BROKER/NAME
 	Step      string // default: the lab's first step with that role
-	Run       string // the run's id; empty: plain names on the wire
+	Run       string // the run ID; if empty, names on the broker get no suffix
 	Store     string // the folder of the databases
-	Received  int    // a consumer ends after so many deliveries; 0: never
-	Folder    string // of a run that goes on; it takes the place of Lab, Run and Store
+	Received  int    // a consumer exits after this many deliveries; 0 means no limit
+	Folder    string // the folder of an active run; overrides Lab, Run and Store
 	Address   brokers.Address
-	Sink      string            // the address that effects go to
+	Sink      string            // the address of the external service
 	Databases map[string]string // addresses, by name
-	Peek      bool              // inspect-db looks while consumers run
+	Peek      bool              // inspect-db reads while consumers are running
 
 	Protocol  func(product string) *wire.Protocol // nil for a product without a proxy
 	Catalogue *labs.Catalogue
@@ -61,13 +61,13 @@ type Options struct {
 func Run(ctx context.Context, o Options) int {
 	r, err := newRole(o)
 	if err != nil {
-		fmt.Fprintf(o.Err, "mqlab role: %v\n", err) //nolint:errcheck // nowhere left to say it
+		fmt.Fprintf(o.Err, "mqlab role: %v\n", err) //nolint:errcheck // standard error is the last resort
 		return ExitUsage
 	}
 	return r.run(ctx)
 }
 
-// role is one process run.
+// role is the state of a role process.
 type role struct {
 	o      Options
 	lab    *labs.Lab
@@ -76,10 +76,10 @@ type role struct {
 	dest   brokers.Destination
 	log    *log
 	gate   *gate.Client
-	client string // how the broker's own tools show this process
+	client string // the client name shown by the broker's tools
 
-	connected chan struct{} // closed when the client is
-	program   atomic.Int64  // the process group of a foreign program; 0: none
+	connected chan struct{} // closed when the client has connected
+	program   atomic.Int64  // the process group of the external program, or 0
 }
 
 func newRole(o Options) (*role, error) {
@@ -91,7 +91,7 @@ func newRole(o Options) (*role, error) {
 	if r.driver, err = o.Registry.Driver(lab.Product); err != nil {
 		return nil, err
 	}
-	if o.Folder == "" { // the runner has checked its own
+	if o.Folder == "" { // the runner has already checked a recorded lab
 		if err := lab.Check(r.driver); err != nil {
 			return nil, err
 		}
@@ -112,7 +112,7 @@ func newRole(o Options) (*role, error) {
 		return nil, fmt.Errorf("no broker address: set %s", EnvBroker)
 	}
 	if !o.Address.IsZero() && o.Address.Scheme() != r.driver.Scheme() {
-		return nil, fmt.Errorf("the address in %s is one of %s, not of %s", EnvBroker, o.Address.Scheme(), r.driver.Scheme())
+		return nil, fmt.Errorf("the address in %s has the scheme %s, expected %s", EnvBroker, o.Address.Scheme(), r.driver.Scheme())
 	}
 	r.dest = lab.Scenario.DestinationOf(o.Run)
 	r.o = o
@@ -121,8 +121,7 @@ func newRole(o Options) (*role, error) {
 	return r, nil
 }
 
-// load reads the lab: that of a run as the runner has recorded it, else that of
-// the catalogue.
+// load reads the lab from the run's record if Folder is set, and otherwise from the catalogue.
 func (o *Options) load() (*labs.Lab, error) {
 	if o.Folder == "" {
 		return o.Catalogue.Load(o.Lab)
@@ -138,7 +137,7 @@ func (o *Options) load() (*labs.Lab, error) {
 func (r *role) run(ctx context.Context) int {
 	g, err := gate.Dial(ctx, r.step.Name, func(err error) {
 		r.killProgram()
-		r.o.Exit(ExitGateLost) // at once: without its gate a role must not go on
+		r.o.Exit(ExitGateLost) // a role must not continue without its gate
 	})
 	if err != nil {
 		r.end(err)
@@ -157,8 +156,8 @@ func (r *role) run(ctx context.Context) int {
 	return r.end(errors.Join(err, g.Close()))
 }
 
-// cut breaks the connections whenever the runner asks for it, from the moment
-// when the client is connected: before that there is nothing to cut.
+// cut waits until the client has connected, then breaks the connections on each request from
+// the runner.
 func (r *role) cut(ctx context.Context) {
 	select {
 	case <-ctx.Done():
@@ -214,7 +213,7 @@ func (r *role) end(err error) int {
 	if err == nil {
 		return ExitDone
 	}
-	fmt.Fprintf(r.o.Err, "mqlab role %s: %v\n", r.o.Role, err) //nolint:errcheck // nowhere left to say it
+	fmt.Fprintf(r.o.Err, "mqlab role %s: %v\n", r.o.Role, err) //nolint:errcheck // standard error is the last resort
 	code, kind := ExitFailed, "error"
 	switch {
 	case errors.Is(err, brokers.ErrConnectionLost), errors.Is(err, brokers.ErrAckUnanswered):
@@ -234,7 +233,7 @@ func (r *role) end(err error) int {
 	return code
 }
 
-// stopSignals delivers SIGTERM and SIGINT; stop ends the watching.
+// stopSignals subscribes to SIGTERM and SIGINT until stop is called.
 func stopSignals() (came <-chan os.Signal, stop func()) {
 	c := make(chan os.Signal, 1)
 	signal.Notify(c, syscall.SIGTERM, syscall.SIGINT)

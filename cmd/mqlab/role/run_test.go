@@ -37,13 +37,13 @@ func TestUsage(t *testing.T) {
 			o := st.opts
 			o.Role = tt.role
 			if code := Run(t.Context(), o); code != ExitUsage {
-				t.Errorf("ended with %d, want %d", code, ExitUsage)
+				t.Errorf("exited with %d, want %d", code, ExitUsage)
 			}
 			if got := st.errs.String(); !strings.Contains(got, tt.want) || strings.Count(got, "\n") != 1 {
-				t.Errorf("it says %q, want one line with %q in it", got, tt.want)
+				t.Errorf("got %q, want a single line containing %q", got, tt.want)
 			}
 			if st.out.String() != "" {
-				t.Errorf("it logged %q", st.out)
+				t.Errorf("unexpected log: %q", st.out)
 			}
 		})
 	}
@@ -54,22 +54,22 @@ func TestLabThatCannotRun(t *testing.T) {
 	o := st.opts
 	o.Role = "consumer"
 	if code := Run(t.Context(), o); code != ExitUsage || !strings.Contains(st.errs.String(), "no-such-design") {
-		t.Errorf("ended with %d: %s", code, st.errs)
+		t.Errorf("exited with %d: %s", code, st.errs)
 	}
 }
 
-// Without a gate in the environment every checkpoint is open.
+// Without a gate in the environment, a role passes every checkpoint.
 func TestRoleByHand(t *testing.T) {
 	st := newStage(t, scenario(""))
 	t.Setenv(gate.EnvAddress, "")
 	st.opts.Role, st.opts.Received = "consumer", 1
 	st.deliver("order-1001")
 	if code := Run(t.Context(), st.opts); code != 0 {
-		t.Fatalf("ended with %d: %s", code, st.errs)
+		t.Fatalf("exited with %d: %s", code, st.errs)
 	}
 	st.wantWords("received", "business_committed", "done")
 	if got := st.lines(""); len(got) != 3 {
-		t.Errorf("it wrote %v", got)
+		t.Errorf("unexpected lines: %v", got)
 	}
 }
 
@@ -81,7 +81,7 @@ func TestRoleWithAWrongSecret(t *testing.T) {
 	o := st.opts
 	o.Role = "consumer"
 	if code := Run(t.Context(), o); code != ExitGateLost {
-		t.Errorf("ended with %d, want %d", code, ExitGateLost)
+		t.Errorf("exited with %d, want %d", code, ExitGateLost)
 	}
 	if _, there := os.LookupEnv(gate.EnvKey); there {
 		t.Error("the secret is still in the environment")
@@ -107,7 +107,7 @@ func TestProducer(t *testing.T) {
 			st := newStage(t, scenario(""))
 			st.broker.sendErr, st.decide = tt.sendErr, tt.decide
 			if code := st.run("producer"); code != tt.code {
-				t.Errorf("ended with %d, want %d: %s", code, tt.code, st.errs)
+				t.Errorf("exited with %d, want %d: %s", code, tt.code, st.errs)
 			}
 			st.wantWords(tt.words...)
 			if tt.kind != "" && st.lines("failed")[0].Get("errorType") != tt.kind {
@@ -116,7 +116,7 @@ func TestProducer(t *testing.T) {
 			if tt.code == 0 {
 				once := []gate.Checkpoint{gate.BeforePublish, gate.BeforeConfirm, gate.AfterConfirm}
 				if got, want := st.arrivals(), slices.Repeat(once, 4); !slices.Equal(got, want) {
-					t.Errorf("it passed %v, want %v", got, want)
+					t.Errorf("passed checkpoints %v, want %v", got, want)
 				}
 				for i, h := range st.broker.queue {
 					f := st.lab.Fixtures[st.lab.Scenario.Messages[i]]
@@ -129,8 +129,7 @@ func TestProducer(t *testing.T) {
 	}
 }
 
-// What a design needs to find is seeded for every message that a producer can
-// send, whichever list names it.
+// Setup seeds every message that a producer can send, from the scenario's list or a step's list.
 func TestSetupSeeds(t *testing.T) {
 	const steps = "  - {name: setup}\n  - {name: producer}\n  - {name: producer-more, role: producer, producer: {messages: [order-1002, order-1003]}}\n  - {name: consumer}\n" +
 		"  - {name: consumer-other, role: consumer, consumer: {store: other}}\n"
@@ -141,7 +140,7 @@ func TestSetupSeeds(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			st := newStage(t, "summary: a stage\ndestination: {queue: q}\n"+head+"consumer: {design: state-machine}\nsteps:\n"+steps)
 			if code := st.run("setup"); code != 0 {
-				t.Fatalf("ended with %d: %s", code, st.errs)
+				t.Fatalf("exited with %d: %s", code, st.errs)
 			}
 			rows, _ := st.left()
 			var got []string
@@ -164,16 +163,16 @@ func TestSetupSeeds(t *testing.T) {
 func TestInspectDB(t *testing.T) {
 	st := newStage(t, scenario(""))
 	if code := st.run("inspect-db"); code != ExitFailed {
-		t.Errorf("a store that no consumer opened: ended with %d, want %d", code, ExitFailed)
+		t.Errorf("a store that no consumer opened: exited with %d, want %d", code, ExitFailed)
 	}
 	if _, err := os.Stat(filepath.Join(st.opts.Store, labs.DefaultStore+".db")); err == nil {
-		t.Error("looking made a store")
+		t.Error("inspect-db created a store")
 	}
 	st.deliver("order-1001", "order-1002")
 	st.run("consumer")
 	st.out.b.Reset()
 	if code := st.run("inspect-db"); code != 0 {
-		t.Fatalf("ended with %d: %s", code, st.errs)
+		t.Fatalf("exited with %d: %s", code, st.errs)
 	}
 	st.wantWords("row", "row", "row", "row", "snapshot")
 	l := st.lines("snapshot")[0]

@@ -11,8 +11,8 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// sendByCommand lets a producer of somebody else's send the messages, one after the
-// other. What its command has ended well for counts as sent.
+// sendByCommand runs an external producer command for each message in turn. A message counts
+// as sent if the command succeeds.
 func (r *role) sendByCommand(ctx context.Context, messages []string) error {
 	protocol := r.o.Protocol(r.lab.Product)
 	if protocol == nil {
@@ -31,7 +31,7 @@ func (r *role) sendByCommand(ctx context.Context, messages []string) error {
 		}
 		err := p.Shell(ctx, string(f.Body), r.o.Err)
 		if err != nil && !p.Contains([]string{string(f.Body)}) {
-			err = fmt.Errorf("%w; port %d goes with the consumer, but ${broker.url} in the command is an address that stays", err, protocol.Port)
+			err = fmt.Errorf("%w; port %d closes with the consumer, so use ${broker.url} in the command", err, protocol.Port)
 		}
 		if err != nil {
 			return fmt.Errorf("send with %q: %w", f.Body, err)

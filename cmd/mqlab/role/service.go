@@ -12,15 +12,15 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// service is a producer with an order in which it writes its own data and sends.
+// service is a producer whose design sets the order of database writes and sends.
 type service struct {
 	*role
 	design string
 	p      brokers.Producer
-	store  *store.Store // nil for a design without data of its own
+	store  *store.Store // nil for a design without a database
 }
 
-// handle does what one message is about.
+// handle writes and sends a message according to the design.
 func (s *service) handle(ctx context.Context, f labs.Fixture) error {
 	switch s.design {
 	case "retry-same-id", "retry-new-id":
@@ -33,7 +33,7 @@ func (s *service) handle(ctx context.Context, f labs.Fixture) error {
 		case !errors.Is(err, errInjected):
 			return err
 		}
-		s.tell("retried", f) // nobody knows whether the broker has the first one
+		s.logFixture("retried", f) // the broker may or may not have the first copy
 		if s.design == "retry-new-id" {
 			f = f.Renamed()
 		}
@@ -43,7 +43,7 @@ func (s *service) handle(ctx context.Context, f labs.Fixture) error {
 			return err
 		}
 		if err := s.send(ctx, s.p, f); err != nil {
-			s.tell("swallowed", f)
+			s.logFixture("swallowed", f)
 		}
 		return nil
 	case "send-then-commit":
@@ -52,7 +52,7 @@ func (s *service) handle(ctx context.Context, f labs.Fixture) error {
 		}
 		err := s.commit(ctx, f, nil)
 		if errors.Is(err, errInjected) {
-			s.tell("rolled_back", f)
+			s.logFixture("rolled_back", f)
 			return nil
 		}
 		return err
@@ -62,7 +62,7 @@ func (s *service) handle(ctx context.Context, f labs.Fixture) error {
 	return s.send(ctx, s.p, f)
 }
 
-// reconnect puts another producer in the place of one that has lost its connection.
+// reconnect replaces a producer that has lost its connection.
 func (s *service) reconnect(ctx context.Context) error {
 	p, err := s.open(ctx, true)
 	if err != nil {
@@ -73,7 +73,7 @@ func (s *service) reconnect(ctx context.Context) error {
 	return err
 }
 
-// commit writes the producer's own order, and what belongs to the same transaction.
+// commit inserts the producer's order row. If also is not nil, also runs in the same transaction.
 func (s *service) commit(ctx context.Context, f labs.Fixture, also func(designs.Tx) error) error {
 	o, err := f.Envelope.Payload.Order()
 	if err != nil {
@@ -93,16 +93,15 @@ func (s *service) commit(ctx context.Context, f labs.Fixture, also func(designs.
 	if err != nil {
 		return err
 	}
-	s.tell("business_committed", f)
+	s.logFixture("business_committed", f)
 	return s.passing(ctx, gate.AfterCommit, f.Envelope)
 }
 
-func (r *role) tell(word string, f labs.Fixture) {
+func (r *role) logFixture(word string, f labs.Fixture) {
 	r.log.line(word, append(f.Envelope.Pairs(), labs.Pair{Key: "destination", Value: r.dest.Name()})...)
 }
 
-// reconcile compares the producers' orders with what the consumers have done, and
-// sends again what is missing there.
+// reconcile resends the orders that are in the producers' store but not in the consumers' store.
 func (r *role) reconcile(ctx context.Context) (err error) {
 	settings := r.lab.Scenario.ProducerOf(r.step)
 	paid, err := r.orders(ctx, settings.Store)
@@ -128,7 +127,7 @@ func (r *role) reconcile(ctx context.Context) (err error) {
 	})
 }
 
-// orders are those that a store has as paid.
+// orders returns the IDs of the paid orders in a store.
 func (r *role) orders(ctx context.Context, name string) (there map[string]bool, err error) {
 	s, err := r.openStore(ctx, name, false)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// setup makes the destination, and the orders that a design needs to find.
+// setup creates the destination and prepares the stores.
 func (r *role) setup(ctx context.Context) error {
 	if err := r.driver.Prepare(ctx, r.o.Address, r.dest); err != nil {
 		return fmt.Errorf("prepare the destination: %w", err)
@@ -24,16 +24,16 @@ func (r *role) setup(ctx context.Context) error {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(seeded)) {
-		if err := r.furnish(ctx, name, seeded[name]); err != nil {
+		if err := r.prepareStore(ctx, name, seeded[name]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// furnish makes in a store what its consumers need to find: a key that forbids a second
-// row, or for each message an order that waits for its payment.
-func (r *role) furnish(ctx context.Context, name string, seeded bool) (err error) {
+// prepareStore adds a unique business key if the scenario sets that option. With seeded,
+// prepareStore also inserts an unpaid order for each message.
+func (r *role) prepareStore(ctx context.Context, name string, seeded bool) (err error) {
 	unique := r.lab.Scenario.BusinessKey == labs.UniqueKey
 	if !seeded && !unique {
 		return nil
@@ -56,7 +56,7 @@ func (r *role) seed(ctx context.Context, s *store.Store) error {
 	for _, m := range r.sent() {
 		o, err := r.lab.Fixtures[m].Envelope.Payload.Order()
 		if err != nil {
-			continue // a poison message has no order to wait for
+			continue // a poison message has no valid order
 		}
 		if err := s.Seed(ctx, o); err != nil {
 			return err

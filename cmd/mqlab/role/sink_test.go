@@ -11,13 +11,13 @@ import (
 	"github.com/mqlab/mqlab/gate"
 )
 
-// fakeSink remembers the keys under which it did something.
+// fakeSink records the keys of its side effects.
 type fakeSink struct {
 	mu     sync.Mutex
 	done   []string
 	asked  int
-	refuse bool // the next effect
-	cut    bool // the answer to the next one
+	refuse bool // refuse the next effect
+	cut    bool // truncate the next response
 }
 
 func (k *fakeSink) serve(t *testing.T) string {
@@ -27,7 +27,7 @@ func (k *fakeSink) serve(t *testing.T) string {
 		switch {
 		case r.Method == http.MethodGet:
 			k.asked++
-			fmt.Fprint(w, slices.Contains(k.done, r.URL.Query().Get("key"))) //nolint:errcheck // the role tells
+			fmt.Fprint(w, slices.Contains(k.done, r.URL.Query().Get("key"))) //nolint:errcheck // the role reports a failure
 		case k.refuse:
 			k.refuse = false
 			http.Error(w, "no", http.StatusServiceUnavailable)
@@ -36,7 +36,7 @@ func (k *fakeSink) serve(t *testing.T) string {
 			if k.cut {
 				k.cut = false
 				w.Header().Set("Content-Length", "9")
-				w.Write([]byte("{")) //nolint:errcheck // it breaks off anyway
+				w.Write([]byte("{")) //nolint:errcheck // the response is truncated on purpose
 				panic(http.ErrAbortHandler)
 			}
 		}
@@ -45,8 +45,8 @@ func (k *fakeSink) serve(t *testing.T) string {
 	return server.URL
 }
 
-// What the design does when the sink's answer goes wrong: nobody knows then whether
-// the effect was done, and only who asks the sink finds out.
+// After a bad response the outcome of the side effect is unknown. Only a design that queries
+// the sink can find out.
 func TestSinkThatAnswersWrong(t *testing.T) {
 	for name, designs := range map[string]map[string]int{
 		"refused": {"effect-then-commit": 1, "two-phase-claim": 1},
@@ -58,7 +58,7 @@ func TestSinkThatAnswersWrong(t *testing.T) {
 				st.sink.refuse, st.sink.cut = name == "refused", name == "cut"
 				st.deliver("order-1001", "again order-1001")
 				if code := st.run("consumer"); code != ExitDone {
-					t.Fatalf("the consumer ended with %d:\n%s", code, st.errs)
+					t.Fatalf("the consumer exited with %d:\n%s", code, st.errs)
 				}
 				if len(st.lines("business_failed")) != 1 {
 					t.Errorf("logged %q, want one failure", st.words())
@@ -67,14 +67,14 @@ func TestSinkThatAnswersWrong(t *testing.T) {
 					t.Errorf("the sink did %q, want %d", st.sink.done, effects)
 				}
 				if rows, _ := st.left(); paidRows(rows) != 1 {
-					t.Errorf("left are the rows %v", rows)
+					t.Errorf("remaining rows: %v", rows)
 				}
 			})
 		}
 	}
 }
 
-// A redelivery asks the sink how far the first delivery got, wherever that ended.
+// A redelivery queries the sink for the progress of the first delivery, wherever that delivery failed.
 func TestTwoPhaseClaimAsks(t *testing.T) {
 	for _, at := range []gate.Checkpoint{gate.AfterClaim, gate.BeforeEffect, gate.AfterEffect, gate.BeforeCommit} {
 		t.Run(string(at), func(t *testing.T) {
@@ -89,13 +89,13 @@ func TestTwoPhaseClaimAsks(t *testing.T) {
 			}
 			st.deliver("order-1001", "again order-1001")
 			if code := st.run("consumer"); code != ExitDone {
-				t.Fatalf("the consumer ended with %d:\n%s", code, st.errs)
+				t.Fatalf("the consumer exited with %d:\n%s", code, st.errs)
 			}
 			if len(st.sink.done) != 1 || st.sink.asked != 1 {
 				t.Errorf("the sink did %q and was asked %d times", st.sink.done, st.sink.asked)
 			}
 			if rows, markers := st.left(); paidRows(rows) != 1 || len(markers) != 1 {
-				t.Errorf("left are the rows %v and the markers %v", rows, markers)
+				t.Errorf("remaining rows: %v, markers: %v", rows, markers)
 			}
 			if skipped := len(st.lines("duplicate_skipped")); skipped != 1 {
 				t.Errorf("%d duplicates were skipped, want the third delivery", skipped)
@@ -104,12 +104,12 @@ func TestTwoPhaseClaimAsks(t *testing.T) {
 	}
 }
 
-// Without an address there is nowhere to have an effect.
+// A design with side effects requires the sink's address.
 func TestNoSink(t *testing.T) {
 	st := newStage(t, scenario("design: effect-then-commit"))
 	st.opts.Sink = ""
 	st.deliver("order-1001")
 	if code := st.run("consumer"); code != ExitFailed || len(st.lines("received")) > 0 {
-		t.Errorf("the consumer ended with %d:\n%s", code, st.out)
+		t.Errorf("the consumer exited with %d:\n%s", code, st.out)
 	}
 }

@@ -9,15 +9,15 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// Somebody else keeps the file locked for longer than a consumer waits: the delivery is
-// given back, and done when it comes again.
+// If another connection holds the lock beyond the busy timeout, the consumer requeues the
+// message and handles the redelivery.
 func TestFileThatIsLocked(t *testing.T) {
 	st := newStage(t, scenario("design: transactional-dedupe"))
 	other, err := (&role{o: st.opts, lab: st.lab}).openStore(t.Context(), labs.DefaultStore, false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer other.Close() //nolint:errcheck // only its lock counts
+	defer other.Close() //nolint:errcheck // opened only to hold the lock
 	locked, free, over := make(chan struct{}), make(chan struct{}), make(chan error, 1)
 	go func() { // ends when the lock is free
 		over <- other.InTx(t.Context(), func(designs.Tx) error {
@@ -41,13 +41,13 @@ func TestFileThatIsLocked(t *testing.T) {
 	}
 	st.deliver("order-1001")
 	if code := st.run("consumer"); code != ExitDone {
-		t.Fatalf("the consumer ended with %d:\n%s", code, st.errs)
+		t.Fatalf("the consumer exited with %d:\n%s", code, st.errs)
 	}
 	failed := st.lines("business_failed")
 	if len(failed) != 1 || failed[0].Get("errorType") != "conflict" || failed[0].Get("requeued") != "true" {
 		t.Errorf("logged %q", st.out)
 	}
 	if rows, _ := st.left(); paidRows(rows) != 1 || !slices.Contains(st.broker.asked(), "ack order-1001") {
-		t.Errorf("left are the rows %v, asked the broker %q", rows, st.broker.asked())
+		t.Errorf("remaining rows: %v, broker requests: %q", rows, st.broker.asked())
 	}
 }

@@ -18,10 +18,10 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// patience bounds what must happen soon; a test that needs it has failed.
+// patience limits every wait. A test that reaches the limit has failed.
 const patience = 30 * time.Second
 
-// stage is where one role plays: a lab, a broker in memory, a gate of its own.
+// stage is the test fixture for a role: a lab, an in-memory broker and a gate.
 type stage struct {
 	t      *testing.T
 	broker *fakeBroker
@@ -34,13 +34,13 @@ type stage struct {
 	sink   *fakeSink
 	redis  *miniredis.Miniredis
 
-	stops []gate.Checkpoint // where the roles come to the gate: everywhere by default
+	stops []gate.Checkpoint // the checkpoints that roles report; all by default
 	// decide answers an arrival; the default lets everything pass.
 	decide func(gate.Arrival) gate.Decision
 
 	mu   sync.Mutex
 	came []gate.Arrival
-	exit []int // what was given to os.Exit
+	exit []int // the codes passed to Options.Exit
 }
 
 // outputs is a buffer that several goroutines may write to.
@@ -61,13 +61,13 @@ func (o *outputs) String() string {
 	return o.b.String()
 }
 
-// scenario is a lab's text with these settings of the consumer.
+// scenario returns a lab file with the given consumer settings.
 func scenario(consumer string) string {
 	return "summary: a stage\ndestination: {queue: orders.crash}\nmessages: [order-1001, order-1002, order-1003, poison-message]\nconsumer: {" + consumer + "}\n" +
 		"steps:\n  - {name: setup}\n  - {name: producer}\n  - {name: consumer}\n  - {name: inspect-db}\n"
 }
 
-// folderOf is a user's own folder with the one lab rabbitmq/consumer-crash.
+// folderOf creates a labs folder that holds only rabbitmq/consumer-crash.
 func folderOf(t testing.TB, text string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -102,7 +102,7 @@ func newStage(t *testing.T, text string) *stage {
 	}
 	st.opts = Options{Lab: "rabbitmq/consumer-crash", Run: "r1", Store: t.TempDir(), Address: at, Catalogue: catalogueOf(t, text),
 		Sink: st.sink.serve(t), Databases: map[string]string{labs.Redis: "redis://" + st.redis.Addr()}, Registry: brokers.NewRegistry(st.broker), Out: st.out, Err: st.errs,
-		Exit: func(code int) { // it must not return to a role that goes on
+		Exit: func(code int) { // like os.Exit, this function must not return to the role
 			st.mu.Lock()
 			st.exit = append(st.exit, code)
 			st.mu.Unlock()
@@ -121,8 +121,7 @@ func newStage(t *testing.T, text string) *stage {
 	return st
 }
 
-// deliver puts fixtures into the queue; "again order-1001" is one that the
-// broker marks as redelivered.
+// deliver puts fixtures into the queue. A name such as "again order-1001" sets the redelivery flag.
 func (st *stage) deliver(fixtures ...string) {
 	st.t.Helper()
 	for _, name := range fixtures {
@@ -135,7 +134,7 @@ func (st *stage) deliver(fixtures ...string) {
 	}
 }
 
-// expect makes the gate let the step in, and the environment that leads to it.
+// expect registers the step with the gate and prepares the environment for connecting.
 func (st *stage) expect(step string, stops ...gate.Checkpoint) []string {
 	st.guest = &gate.Guest{Step: step, Stop: stops, Gone: func() {}, Came: func(a gate.Arrival) {
 		st.mu.Lock()
@@ -146,14 +145,14 @@ func (st *stage) expect(step string, stops ...gate.Checkpoint) []string {
 			do = st.decide(a)
 		}
 		if do != "" {
-			st.guest.Decide(a.N, do) //nolint:errcheck // a role that is gone needs no answer
+			st.guest.Decide(a.N, do) //nolint:errcheck // the role may have exited
 		}
 	}}
 	return st.door.Expect(st.guest)
 }
 
-// run plays a role to its end in this process and returns its exit code. A
-// consumer is told to finish when its queue is empty.
+// run runs a role in this process and returns the exit code. A consumer is asked to finish
+// when its queue is empty.
 func (st *stage) run(role string) int {
 	st.t.Helper()
 	step := role
@@ -184,8 +183,7 @@ func (st *stage) run(role string) int {
 	}
 }
 
-// arrivals are the checkpoints that were reached for a message, in order, and
-// empties the record.
+// arrivals returns the checkpoints reached for a message, in order, and clears the record.
 func (st *stage) arrivals() []gate.Checkpoint {
 	st.mu.Lock()
 	defer st.mu.Unlock()
@@ -197,7 +195,7 @@ func (st *stage) arrivals() []gate.Checkpoint {
 	return cps
 }
 
-// lines are the role's own lines with that status; without one, all of them.
+// lines returns the role's log lines with the given status, or all lines if the status is empty.
 func (st *stage) lines(status string) []labs.Line {
 	st.t.Helper()
 	var ls []labs.Line
@@ -216,7 +214,7 @@ func (st *stage) lines(status string) []labs.Line {
 	return ls
 }
 
-// words are the status words of the role's own lines, without the gate's.
+// words returns the status words of the role's log lines, excluding gate lines.
 func (st *stage) words() []string {
 	st.t.Helper()
 	var ws []string
@@ -228,14 +226,14 @@ func (st *stage) words() []string {
 	return ws
 }
 
-// left opens the default store and says what is in it.
+// left returns the contents of the default store.
 func (st *stage) left() (rows []store.Row, markers []string) {
 	st.t.Helper()
 	s, err := (&role{o: st.opts, lab: st.lab}).openStore(st.t.Context(), labs.DefaultStore, true)
 	if err != nil {
 		st.t.Fatal(err)
 	}
-	defer s.Close() //nolint:errcheck // it was only read
+	defer s.Close() //nolint:errcheck // read-only
 	all, err := s.Rows(st.t.Context())
 	if err != nil {
 		st.t.Fatal(err)

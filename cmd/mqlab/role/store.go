@@ -11,19 +11,19 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// openStore opens a store of the scenario by its name. One that must be there is not made.
-func (r *role) openStore(ctx context.Context, name string, there bool) (*store.Store, error) {
+// openStore opens the named store. A missing store is created unless mustExist is set.
+func (r *role) openStore(ctx context.Context, name string, mustExist bool) (*store.Store, error) {
 	if r.lab.Scenario.Database == labs.Postgres {
-		return store.OpenPostgres(ctx, r.o.Databases[labs.Postgres], labs.OnDatabase(r.o.Run)+name, r.lab.Name, there)
+		return store.OpenPostgres(ctx, r.o.Databases[labs.Postgres], labs.OnDatabase(r.o.Run)+name, r.lab.Name, mustExist)
 	}
 	path := filepath.Join(r.o.Store, name+".db")
-	if _, err := os.Stat(path); there && err != nil {
+	if _, err := os.Stat(path); mustExist && err != nil {
 		return nil, fmt.Errorf("read the store: %w", err)
 	}
 	return store.OpenFile(ctx, path, r.lab.Name)
 }
 
-// openMarkers opens those of the run.
+// openMarkers opens the run's markers in Redis.
 func (r *role) openMarkers(ctx context.Context, ttl time.Duration) (*store.Markers, error) {
 	return store.OpenMarkers(ctx, r.o.Databases[labs.Redis], labs.OnDatabase(r.o.Run), ttl)
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// strike ends the program as its step says, or breaks its connections. Of a
-// death the role does not come back: it ends with the program.
+// strike injects the step's fault by stopping the program or cutting its connections. When the
+// fault kills the program, the role exits too.
 func (c *foreign) strike(ctx context.Context, cp gate.Checkpoint, e labs.Envelope) error {
 	h := c.step.Halt
 	switch {
@@ -23,7 +23,7 @@ func (c *foreign) strike(ctx context.Context, cp gate.Checkpoint, e labs.Envelop
 	case h.Delay > 0 && cp == gate.AfterDelivery:
 		time.AfterFunc(h.Delay.Std(), func() {
 			if c.acks.Load() > 0 {
-				return // it was quicker this time
+				return // the program acknowledged before the delay was over
 			}
 			c.striking.Lock()
 			if h.How == labs.HowTerm {
@@ -42,11 +42,11 @@ func (c *foreign) strike(ctx context.Context, cp gate.Checkpoint, e labs.Envelop
 		acked := c.acks.Load()
 		c.signalProgram(syscall.SIGTERM)
 		c.signalProgram(syscall.SIGCONT)
-		if !diedOf(syscall.SIGTERM, c.awaitEnd(lastWords)) { // it finishes what it has in hand, so its acknowledgement goes on
+		if !diedOf(syscall.SIGTERM, c.awaitEnd(signalDelay)) { // the program is shutting down gracefully, so forward its ack
 			go func() { // ends the role
 				c.awaitEnd(graceTimeout)
 				for end := time.Now().Add(takenTimeout); cp == gate.BeforeAck && c.acks.Load() == acked && time.Now().Before(end); {
-					time.Sleep(time.Millisecond) // it was quicker than its acknowledgement
+					time.Sleep(time.Millisecond) // the program exited before the proxy forwarded the ack
 				}
 				c.die(e)
 			}()
@@ -57,22 +57,21 @@ func (c *foreign) strike(ctx context.Context, cp gate.Checkpoint, e labs.Envelop
 	return nil
 }
 
-// diedOf reports whether a program has ended of a signal, or its runtime has ended it
-// and says so as a shell would.
+// diedOf reports whether the exit status how means termination by the signal s. Some runtimes
+// exit with 128+s instead, as a shell does.
 func diedOf(s syscall.Signal, how string) bool {
 	return how == "signal: "+s.String() || how == fmt.Sprintf("exit status %d", 128+int(s))
 }
 
-// die is the end of the program, whatever is left of it, and of the role.
+// die kills the program's remaining processes, logs the crash and exits the role.
 func (c *foreign) die(e labs.Envelope) {
 	c.killProgram()
-	c.bury()
+	c.leaveGroup()
 	c.log.line("crash_injected", c.about(e)...)
 	c.o.Exit(ExitHalt)
 }
 
-// awaitEnd waits for the end of the program and returns how it ended, or nothing after so
-// long.
+// awaitEnd waits for the program to exit and returns the exit status, or "" on timeout.
 func (c *foreign) awaitEnd(patience time.Duration) (how string) {
 	for end := time.Now().Add(patience); ; time.Sleep(time.Millisecond) {
 		if how := c.end.Load(); how != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// atWrite reports whether a halt strikes after a write of the program.
+// atWrite reports whether a write of the program triggers the halt.
 func atWrite(h *labs.Halt) bool {
 	return h.Write > 0 || h.How == labs.HowTerm && h.At == gate.AfterDelivery && h.Delay == 0
 }
@@ -55,8 +55,8 @@ func (c *foreign) before(m moment.Moment) {
 	c.haltIf(func() bool { return c.finder != nil && c.finder(m) })
 }
 
-// haltIf halts an armed program that has reached its place. The calling thread of the program
-// is held meanwhile.
+// haltIf halts the program if a halt is armed and reached returns true. The program's calling
+// thread stays blocked meanwhile.
 func (c *foreign) haltIf(reached func() bool) {
 	c.finding.Lock()
 	defer c.finding.Unlock()
@@ -69,8 +69,8 @@ func (c *foreign) haltIf(reached func() bool) {
 		c.die(*e)
 	}
 	c.signalProgram(syscall.SIGTERM)
-	c.awaitEnd(lastWords) // another thread may handle the signal
-	go func() {           // ends the role
+	c.awaitEnd(signalDelay) // another thread may handle the signal
+	go func() {             // ends the role
 		c.awaitEnd(graceTimeout)
 		c.die(*e)
 	}()

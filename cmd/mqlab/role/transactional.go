@@ -12,20 +12,20 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// transactor sends messages that nobody sees before the order that they are about is
-// committed. Whether it is, the database says: to the broker that asks about the message
-// of a process that has died, too.
+// transactor sends half messages, which stay invisible until their order is committed. The
+// database decides the outcome, so the transactor can also answer the broker's checks for
+// messages of a crashed process.
 type transactor struct {
 	*service
 	p brokers.Transactional
-	// seen reads beside the transaction in which a question can come.
+	// seen is a second connection, because a check can arrive during a transaction.
 	seen *store.Store
 
 	mu    sync.Mutex
-	known map[string]string // by a message's id, what this process can say of it: unknown or decided
+	known map[string]string // "unknown" or "decided", by ID, for the messages that this process handled
 }
 
-// transact handles the messages one by one, and answers the broker meanwhile.
+// transact sends the messages sequentially while answering the broker's checks.
 func (s *service) transact(ctx context.Context, settings labs.Producer) (err error) {
 	t := &transactor{service: s, known: map[string]string{}}
 	if t.seen, err = s.openStore(ctx, settings.Store, false); err != nil {
@@ -34,7 +34,7 @@ func (s *service) transact(ctx context.Context, settings labs.Producer) (err err
 	defer func() { err = errors.Join(err, t.seen.Close()) }()
 	d, ok := s.driver.(brokers.Transactor)
 	if !ok {
-		return fmt.Errorf("%s keeps no message back for its sender's decision", s.driver.Name())
+		return fmt.Errorf("%s does not support transactional messages", s.driver.Name())
 	}
 	if t.p, err = d.OpenTransactional(ctx, s.o.Address, s.dest, brokers.ProducerOptions{ClientName: s.client, Settings: settings.Settings}); err != nil {
 		return err
@@ -49,7 +49,7 @@ func (s *service) transact(ctx context.Context, settings labs.Producer) (err err
 		}
 	}
 	stop()
-	// The question in hand still gets its answer, and its line stands before the last one.
+	// Wait for a pending check, so that its log line precedes the done line.
 	if err = errors.Join(err, <-answered, t.p.Close(ctx)); err == nil {
 		s.done(int64(len(settings.Messages)))
 	}
@@ -57,7 +57,7 @@ func (s *service) transact(ctx context.Context, settings labs.Producer) (err err
 }
 
 func (t *transactor) handle(ctx context.Context, f labs.Fixture) error {
-	t.knows(f.Envelope.MessageID, "unknown")
+	t.setState(f.Envelope.MessageID, "unknown")
 	if err := t.passing(ctx, gate.BeforePublish, f.Envelope); err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func (t *transactor) handle(ctx context.Context, f labs.Fixture) error {
 	if err != nil {
 		return err
 	}
-	t.tell("half_stored", f)
+	t.logFixture("half_stored", f)
 	if err := t.commit(ctx, f, nil); err != nil && !errors.Is(err, errInjected) {
 		return err
 	}
@@ -74,31 +74,31 @@ func (t *transactor) handle(ctx context.Context, f labs.Fixture) error {
 		return err
 	}
 	if !committed {
-		t.tell("rolled_back", f)
+		t.logFixture("rolled_back", f)
 		return nil
 	}
 	return t.confirmed(ctx, f.Envelope, receipt, t.driver.SentWord())
 }
 
-func (t *transactor) knows(id, what string) {
+func (t *transactor) setState(id, what string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.known[id] = what
 }
 
-// decide tells the broker what became of the order.
+// decide commits the half message if its order exists, and otherwise rolls the message back.
 func (t *transactor) decide(ctx context.Context, h brokers.Half) (committed bool, r brokers.Receipt, err error) {
 	if committed, err = t.seen.Written(ctx, h.Message().Key); err == nil {
 		r, err = h.End(ctx, committed)
 	}
 	if err == nil {
-		t.knows(h.Message().ID, "decided")
+		t.setState(h.Message().ID, "decided")
 	}
 	return committed, r, err
 }
 
-// answer answers the broker's questions for as long as asking lasts. One about a
-// transaction that goes on has no answer yet, and comes again.
+// answer replies to the broker's checks until asking ends. A check for an open transaction
+// gets no reply, and the broker repeats the check later.
 func (t *transactor) answer(ctx, asking context.Context) error {
 	for {
 		h, err := t.p.Asked(asking)
@@ -120,7 +120,7 @@ func (t *transactor) answer(ctx, asking context.Context) error {
 	}
 }
 
-// reply answers one question, and returns what it said.
+// reply answers a check and returns the answer for the log.
 func (t *transactor) reply(ctx context.Context, h brokers.Half, e labs.Envelope) (string, error) {
 	t.mu.Lock()
 	known := t.known[e.MessageID]
@@ -128,7 +128,7 @@ func (t *transactor) reply(ctx context.Context, h brokers.Half, e labs.Envelope)
 	switch known {
 	case "unknown":
 		return known, nil
-	case "decided": // The broker copied it meanwhile. Committed as well, the copy would come as a second message.
+	case "decided": // The broker has copied the half message meanwhile. Committing the copy would create a duplicate.
 		_, err := h.End(ctx, false)
 		return known, err
 	}

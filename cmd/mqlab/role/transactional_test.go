@@ -10,8 +10,8 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// A transaction that fails takes its message back, and about messages of a process that
-// is gone the database decides.
+// A failed transaction rolls back its message. The database decides the outcome for messages
+// of a dead process.
 func TestTransactionalProducer(t *testing.T) {
 	st := newStage(t, strings.Replace(scenario(""), "  - {name: producer}", `  - {name: first, role: producer, producer: {design: transactional, messages: [order-1001, order-1002]}}
   - {name: second, role: producer, producer: {design: transactional, messages: [order-1003]}}`, 1))
@@ -25,7 +25,7 @@ func TestTransactionalProducer(t *testing.T) {
 		t.Helper()
 		st.opts.Step, st.broker.log = step, nil
 		if code := st.run(labs.RoleProducer); code != 0 {
-			t.Fatalf("%s ended with %d:\n%s", step, code, st.errs)
+			t.Fatalf("%s exited with %d:\n%s", step, code, st.errs)
 		}
 		return slices.Sorted(slices.Values(st.broker.asked()))
 	}
@@ -47,7 +47,7 @@ func TestTransactionalProducer(t *testing.T) {
 	}
 	st.broker.open = []brokers.Message{st.lab.Fixtures["order-1003"].Message()}
 	if got, want := play("second"), []string{"end order-1003 commit=false", "end order-1003 commit=true"}; !slices.Equal(got, want) {
-		t.Errorf("told %q about a copy of what was decided, want %q", got, want)
+		t.Errorf("answered %q for a copy of a decided message, want %q", got, want)
 	}
 	if ls := st.lines(""); ls[len(ls)-1].Get("status") != "done" {
 		t.Error("an answer is logged after the last line")

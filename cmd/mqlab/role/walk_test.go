@@ -20,17 +20,17 @@ import (
 
 const asyncPool = "async-pool"
 
-// stageOf is a stage for a design, with what setup seeds for it.
+// stageOf returns a seeded stage for a design.
 func stageOf(t *testing.T, design string) *stage {
 	t.Helper()
 	return seeded(t, newStage(t, scenario("design: "+design)))
 }
 
-// seeded is the stage after setup.
+// seeded runs setup on the stage.
 func seeded(t *testing.T, st *stage) *stage {
 	t.Helper()
 	if code := st.run("setup"); code != 0 {
-		t.Fatalf("setup ended with %d:\n%s", code, st.errs)
+		t.Fatalf("setup exited with %d:\n%s", code, st.errs)
 	}
 	st.arrivals()
 	st.out.b.Reset()
@@ -42,9 +42,9 @@ func worker(cp gate.Checkpoint) bool {
 	return cp == gate.AfterClaim || cp == gate.BeforeCommit || cp == gate.AfterCommit
 }
 
-// split cuts what was reached into a first and a second delivery. The pool of
-// async-pool is free to interleave with its loop, so the two are cut apart, and
-// what the pool does belongs to the first delivery.
+// split divides the reached checkpoints between the first and the second delivery. The workers
+// of async-pool interleave with the receive loop, so their checkpoints are separated and
+// assigned to the first delivery.
 func split(design string, all []gate.Checkpoint) (first, again []gate.Checkpoint) {
 	var loop, pool []gate.Checkpoint
 	for _, cp := range all {
@@ -61,16 +61,15 @@ func split(design string, all []gate.Checkpoint) (first, again []gate.Checkpoint
 	return append(loop[:n:n], pool...), loop[n:]
 }
 
-// Every design reaches exactly the checkpoints of the table, in its order: for
-// a delivery whose work was never done, and for a second one of the same
-// message.
+// Every design reaches exactly the checkpoints in labs.Designs, in order, for both a new
+// message and a redelivery.
 func TestDesignsPassTheirCheckpoints(t *testing.T) {
 	for name, d := range labs.Designs() {
 		t.Run(name, func(t *testing.T) {
 			st := stageOf(t, name)
 			st.deliver("order-1001", "again order-1001")
 			if code := st.run("consumer"); code != 0 {
-				t.Fatalf("the consumer ended with %d:\n%s", code, st.errs)
+				t.Fatalf("the consumer exited with %d:\n%s", code, st.errs)
 			}
 			first, again := split(name, st.arrivals())
 			want, _ := split(name, d.First)
@@ -88,7 +87,7 @@ func TestDesignsPassTheirCheckpoints(t *testing.T) {
 	}
 }
 
-// busy reports whether somebody is inside a transaction of the store.
+// busy reports whether the store has an open transaction.
 func busy(ctx context.Context, path string) (bool, error) {
 	db, err := sql.Open("sqlite", "file:"+path+"?_txlock=immediate")
 	if err != nil {
@@ -106,8 +105,8 @@ func busy(ctx context.Context, path string) (bool, error) {
 	return false, err
 }
 
-// The checkpoints of InTx, and no others, stand inside the transaction: while a
-// role waits there, nobody else can write.
+// Exactly the checkpoints in InTx are inside the transaction: a role waiting there blocks
+// other writers.
 func TestCheckpointsInsideTheTransaction(t *testing.T) {
 	for name, d := range labs.Designs() {
 		t.Run(name, func(t *testing.T) {
@@ -127,11 +126,11 @@ func TestCheckpointsInsideTheTransaction(t *testing.T) {
 			}
 			st.deliver("order-1001")
 			if code := st.run("consumer"); code != 0 {
-				t.Fatalf("the consumer ended with %d:\n%s", code, st.errs)
+				t.Fatalf("the consumer exited with %d:\n%s", code, st.errs)
 			}
 			for cp, inside := range seen {
 				if name == asyncPool && !worker(cp) {
-					continue // whatever its worker does at that time
+					continue // the worker's state is unpredictable here
 				}
 				if inside != slices.Contains(d.InTx, cp) {
 					t.Errorf("%s: inside a transaction %v, the table says %v", cp, inside, !inside)
@@ -141,7 +140,7 @@ func TestCheckpointsInsideTheTransaction(t *testing.T) {
 	}
 }
 
-// A failure inside the transaction leaves nothing of it.
+// A failure inside the transaction rolls back all writes.
 func TestFailureInsideTheTransaction(t *testing.T) {
 	for name, d := range labs.Designs() {
 		for _, cp := range d.InTx {
@@ -157,29 +156,29 @@ func TestFailureInsideTheTransaction(t *testing.T) {
 				st.opts.Received = 1
 				st.deliver("order-1001")
 				if code := st.run("consumer"); code != ExitDone {
-					t.Errorf("the consumer ended with %d:\n%s", code, st.errs)
+					t.Errorf("the consumer exited with %d:\n%s", code, st.errs)
 				}
 				rows, markers := st.left()
-				// Two have committed their marker before: one says that the work has begun, the other's flaw is that it does not.
+				// Two designs have already committed a marker. Only two-phase-claim marks the work as unfinished.
 				kept := map[string]int{"split-transaction": 1, "two-phase-claim": 1}[name]
 				if paidRows(rows) != 0 || len(markers) != kept {
-					t.Errorf("left are the rows %v and the markers %v", rows, markers)
+					t.Errorf("remaining rows: %v, markers: %v", rows, markers)
 				}
 				ackedBefore := name == "ack-first" || name == asyncPool
 				asked := st.broker.asked()
 				if nacked := slices.Contains(asked, "nack order-1001 requeue=true"); nacked == ackedBefore {
-					t.Errorf("asked the broker %q", asked)
+					t.Errorf("broker requests: %q", asked)
 				}
 				if acked := slices.Contains(asked, "ack order-1001"); acked != ackedBefore {
-					t.Errorf("asked the broker %q", asked)
+					t.Errorf("broker requests: %q", asked)
 				}
 			})
 		}
 	}
 }
 
-// Every producer's design reaches exactly the checkpoints of the table, in its order,
-// and its own order is there where it has one.
+// Every producer design reaches exactly the checkpoints in labs.Producers, in order, and
+// creates a store only if the table says so.
 func TestProducersPassTheirCheckpoints(t *testing.T) {
 	for name, d := range labs.Producers() {
 		t.Run(name, func(t *testing.T) {
@@ -189,13 +188,13 @@ func TestProducersPassTheirCheckpoints(t *testing.T) {
 			}
 			st := newStage(t, text)
 			if code := st.run("producer"); code != 0 {
-				t.Fatalf("the producer ended with %d:\n%s", code, st.errs)
+				t.Fatalf("the producer exited with %d:\n%s", code, st.errs)
 			}
 			if came := st.arrivals(); !slices.Equal(came, d.First) {
-				t.Errorf("it passes %v, the table says %v", came, d.First)
+				t.Errorf("passed checkpoints %v, want %v", came, d.First)
 			}
 			if _, err := os.Stat(filepath.Join(st.opts.Store, labs.DefaultService+".db")); (err == nil) != d.Stores {
-				t.Errorf("a store of its own: %v, the table says %v", err == nil, d.Stores)
+				t.Errorf("store exists: %v, want %v", err == nil, d.Stores)
 			}
 		})
 	}

@@ -15,7 +15,7 @@ import (
 // Plan draws a lab before it runs.
 func Plan(w io.Writer, s Screen, l *labs.Lab) error { return draw(w, s, l, nil) }
 
-// Twins draws two labs, one below the other, with a mark before what differs.
+// Twins draws the plans of two labs and marks the lines that differ.
 func Twins(w io.Writer, s Screen, a, b *labs.Lab) error {
 	if err := draw(w, s, a, lines(b)); err != nil {
 		return err
@@ -26,19 +26,19 @@ func Twins(w io.Writer, s Screen, a, b *labs.Lab) error {
 	return draw(w, s, b, lines(a))
 }
 
-// maxTwin is more lines than twins differ in.
+// maxTwin exceeds the number of lines in which twins can differ.
 const maxTwin = 100
 
-// Nearest is the lab whose plan differs in the fewest lines, of the other kind: one that
-// goes wrong for one that goes well, and the other way round. Of two the shorter name
-// stands for the simpler one.
+// Nearest returns the lab with the most similar plan and the opposite outcome: a flawed lab
+// for a safe lab, and vice versa. On a tie the shorter name wins, as a sign of the simpler
+// lab.
 func Nearest(l *labs.Lab, others []*labs.Lab) *labs.Lab {
 	var nearest *labs.Lab
 	least := 0
 	for _, o := range others {
 		n := different(lines(l), lines(o)) + different(lines(o), lines(l))
 		if len(o.Scenario.Steps) != len(l.Scenario.Steps) {
-			n += maxTwin // another story rather than the same with another word
+			n += maxTwin // prefer a variant of the same scenario
 		}
 		if wrong(o) != wrong(l) && (nearest == nil || n < least || n == least && len(o.Name) < len(nearest.Name)) {
 			nearest, least = o, n
@@ -47,9 +47,10 @@ func Nearest(l *labs.Lab, others []*labs.Lab) *labs.Lab {
 	return nearest
 }
 
-// wrong reports whether a lab goes wrong: what it expects says so, else its designs.
+// wrong reports whether a lab demonstrates a flaw. The expected file decides. Without an
+// expected file, the designs decide.
 func wrong(l *labs.Lab) bool {
-	if l.Expected.Text != "" { // an account of something lost, done twice, or from nowhere
+	if l.Expected.Text != "" {
 		return regexp.MustCompile(`account:.*\b(lost|doubled|phantom):`).MatchString(l.Expected.Text)
 	}
 	return slices.ContainsFunc(l.Scenario.Steps, func(s labs.Step) bool {
@@ -66,7 +67,7 @@ func different(a, b []string) (n int) {
 	return n
 }
 
-// draw marks the lines that the twin does not have.
+// draw writes a plan and marks the lines that twin lacks.
 func draw(w io.Writer, s Screen, l *labs.Lab, twin []string) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %s\n\n", l.ID, source.Printable(l.Scenario.Summary, ' '))
@@ -83,7 +84,7 @@ func draw(w io.Writer, s Screen, l *labs.Lab, twin []string) error {
 	return nil
 }
 
-// lines are the steps with what each will do.
+// lines describes the steps of a lab.
 func lines(l *labs.Lab) []string {
 	width := 0
 	for _, s := range l.Scenario.Steps {
@@ -95,7 +96,7 @@ func lines(l *labs.Lab) []string {
 		for _, f := range t.Faults {
 			out = append(out, fmt.Sprintf("sends %d message(s): %s", max(1, f.Messages), f.Halt))
 		}
-		return append(out, "looks at "+t.Probe)
+		return append(out, "probes "+t.Probe)
 	}
 	known := ""
 	for _, s := range l.Scenario.Steps {
@@ -115,7 +116,7 @@ func lines(l *labs.Lab) []string {
 	return out
 }
 
-// begins says when a step starts, if not when the one before it has ended.
+// begins describes a step's start condition, if any.
 func begins(s labs.Step) []string {
 	if s.After == nil {
 		return nil
@@ -131,13 +132,13 @@ func work(l *labs.Lab, s labs.Step) []string {
 	}
 	switch {
 	case s.Inspect == labs.InspectBroker:
-		return []string{"reads the broker's numbers"}
+		return []string{"reads the broker's metrics"}
 	case s.Inspect != "":
-		return []string{"looks at " + s.Inspect}
+		return []string{"probes " + s.Inspect}
 	case s.Client != "":
 		return []string{"breaks the connections of " + s.Client}
 	case s.Broker != "":
-		return []string{"does to the broker: " + s.Broker}
+		return []string{"acts on the broker: " + s.Broker}
 	}
 	switch s.RoleName() {
 	case labs.RoleProgram:
@@ -147,7 +148,7 @@ func work(l *labs.Lab, s labs.Step) []string {
 		for _, p := range sc.Destination.Parts() {
 			names = append(names, p.Name())
 		}
-		return append([]string{"makes " + strings.Join(names, ", ")}, around(sc)...)
+		return append([]string{"creates " + strings.Join(names, ", ")}, around(sc)...)
 	case labs.RoleArchive:
 		return []string{"takes the dedupe markers away"}
 	case labs.RoleRedrive:
@@ -168,7 +169,7 @@ func work(l *labs.Lab, s labs.Step) []string {
 	return []string{"reads the rows"}
 }
 
-// around says what of the surroundings is not as usual.
+// around describes the non-default database and sink settings.
 func around(sc *labs.Scenario) []string {
 	var parts []string
 	if sc.Database == labs.Postgres {
@@ -178,15 +179,15 @@ func around(sc *labs.Scenario) []string {
 		parts = append(parts, "an order can have one row only")
 	}
 	if sc.Sink.Idempotent {
-		parts = append(parts, "the service outside knows an idempotency key again")
+		parts = append(parts, "the external service honours idempotency keys")
 	}
 	if sc.Sink.Answer != "" {
-		parts = append(parts, "the service outside answers wrong: "+sc.Sink.Answer)
+		parts = append(parts, "the external service misbehaves: "+sc.Sink.Answer)
 	}
 	return parts
 }
 
-// settings are those of a consumer that are not as usual.
+// settings describes the non-default settings of a consumer.
 func settings(c labs.Consumer) string {
 	text := ""
 	if labs.Designs()[c.Design].Keyed && c.Key != "messageId" {
@@ -198,7 +199,7 @@ func settings(c labs.Consumer) string {
 	return text
 }
 
-// some names the first of many.
+// some joins the first few names and counts the rest.
 func some(names []string) string {
 	const most = 5
 	if len(names) > most {
@@ -207,8 +208,7 @@ func some(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// order is the way of one delivery through a design, with what belongs to one
-// transaction in brackets.
+// order lists the checkpoints of a design, with brackets around each transaction.
 func order(d labs.Design) string {
 	var parts []string
 	for i, c := range d.First {

@@ -1,5 +1,4 @@
-// Package timeline tells what happens in a run, one line for each thing that one
-// would point at on a blackboard, and draws the plan of a lab before it runs.
+// Package timeline prints a line for each notable event of a run, and draws the plan of a lab.
 package timeline
 
 import (
@@ -13,18 +12,17 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// Screen is where a story is told.
+// Screen describes the output device.
 type Screen struct {
-	Width  int // in columns; 0: as wide as it likes
+	Width  int // in columns; must be positive
 	Colour bool
 }
 
-// widest is the screen that a story needs.
+// widest is the maximum width of a timeline, in columns.
 const widest = 99
 
-// ScreenOf is the screen behind a writer. One that is no terminal has neither a
-// width nor colours; NO_COLOR (no-color.org) and a dumb terminal take the colours
-// away.
+// ScreenOf returns the screen of w. A writer other than a terminal gets the maximum width and
+// no colours. NO_COLOR (no-color.org) and TERM=dumb also disable colours.
 func ScreenOf(w io.Writer) (s Screen, terminal bool) {
 	f, ok := w.(*os.File)
 	if !ok || !term.IsTerminal(int(f.Fd())) {
@@ -37,7 +35,7 @@ func ScreenOf(w io.Writer) (s Screen, terminal bool) {
 	return s, true
 }
 
-// tone is a colour, as ANSI numbers it.
+// tone is an ANSI colour code.
 type tone int
 
 const (
@@ -48,7 +46,7 @@ const (
 	odd   tone = 33
 )
 
-// toneOf is a step's own colour: blue, magenta, cyan and their bright ones.
+// toneOf returns a step's colour: blue, magenta, cyan or a bright variant.
 func toneOf(step int) tone {
 	tones := []tone{34, 35, 36, 94, 95, 96}
 	return tones[step%len(tones)]
@@ -61,10 +59,10 @@ func (s Screen) paint(t tone, text string) string {
 	return fmt.Sprintf("\x1b[%dm%s\x1b[0m", t, text)
 }
 
-// fit is the text as one printable line of at most so many columns.
+// fit replaces control characters and truncates text to the given width.
 func fit(text string, columns int) string {
 	return runewidth.Truncate(source.Printable(text, '?'), max(1, columns), "…")
 }
 
-// column fills the text up to a column.
+// column pads or truncates text to width.
 func column(text string, width int) string { return runewidth.FillRight(fit(text, width), width) }

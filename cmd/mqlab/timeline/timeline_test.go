@@ -15,7 +15,7 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// figures is a driver that is only asked for its numbers.
+// figures is a stub driver that only names its metrics.
 type figures struct{ brokers.Driver }
 
 func (figures) Figures() []string { return []string{"ready", "unacknowledged", "depth", "consumers"} }
@@ -29,7 +29,7 @@ func lab(t *testing.T, id string) *labs.Lab {
 	return l
 }
 
-// line is a moment in which a consumer has logged something.
+// line returns the moment of a consumer's log line.
 func line(n int, message, more string) evidence.Moment {
 	return evidence.Moment{Kind: "line", Step: "consumer-run1", Time: time.UnixMilli(int64(n)), Content: labs.Line{Prefix: "consumer",
 		Pairs: []labs.Pair{{Key: "messageId", Value: message}, {Key: "aggregateId", Value: message}}}.String() + " " + more}
@@ -38,16 +38,15 @@ func line(n int, message, more string) evidence.Moment {
 func tell(t *testing.T, s timeline.Screen, ms ...evidence.Moment) string {
 	t.Helper()
 	var b bytes.Buffer
-	teller := timeline.New(&b, s, lab(t, "rabbitmq/consumer-crash"), figures{})
+	printer := timeline.New(&b, s, lab(t, "rabbitmq/consumer-crash"), figures{})
 	for _, m := range ms {
-		teller.Tell(m)
+		printer.Print(m)
 	}
-	teller.End()
+	printer.End()
 	return b.String()
 }
 
-// Whatever a message is called, no line is wider than the screen and none moves the
-// cursor.
+// No message name makes a line wider than the screen or moves the cursor.
 func TestNarrowAndStrange(t *testing.T) {
 	state := brokers.State{Figures: map[string]*int64{"ready": new(int64)}}
 	for _, width := range []int{20, 40, 60, 99} {
@@ -55,7 +54,7 @@ func TestNarrowAndStrange(t *testing.T) {
 			text := tell(t, timeline.Screen{Width: width}, line(1, name, "redelivered=false status=received"), line(2, name, "status=crash_injected"),
 				evidence.Moment{Kind: "state", Step: "consumer-run1", Checkpoint: "before-ack", State: &state})
 			if strings.Contains(text, "\x1b") {
-				t.Errorf("a terminal would obey %q", text)
+				t.Errorf("control character in %q", text)
 			}
 			for _, l := range strings.Split(text, "\n") {
 				if w := runewidth.StringWidth(l); w > width {
@@ -66,7 +65,7 @@ func TestNarrowAndStrange(t *testing.T) {
 	}
 }
 
-// What says the same many times is told a few times and then counted.
+// Repeated lines are printed a few times and then counted.
 func TestFolded(t *testing.T) {
 	var ms []evidence.Moment
 	for i := range 1000 {
@@ -78,8 +77,7 @@ func TestFolded(t *testing.T) {
 	}
 }
 
-// A message that comes again is told so, also where the broker does not mark it; colours
-// come only where they are wanted.
+// A redelivery is shown even if the broker sets no flag. Colours appear only when enabled.
 func TestAgain(t *testing.T) {
 	ms := []evidence.Moment{line(1, "a", "redelivered=unknown status=received"), line(2, "a", "redelivered=unknown status=received"), line(3, "b", "redelivered=true status=received")}
 	if text := tell(t, timeline.Screen{Width: 99}, ms...); strings.Count(text, "delivered AGAIN") != 2 || !strings.Contains(text, "(redelivered=true)") {
@@ -90,7 +88,7 @@ func TestAgain(t *testing.T) {
 	}
 }
 
-// The nearest lab of the other kind is one word away.
+// The twin of a lab differs in a single setting and has the opposite outcome.
 func TestTwins(t *testing.T) {
 	right, wrong, far := lab(t, "rabbitmq/consumer-crash"), lab(t, "rabbitmq/no-dedupe-crash"), lab(t, "rabbitmq/ack-first-crash")
 	if twin := timeline.Nearest(right, []*labs.Lab{far, right, wrong}); twin != wrong {

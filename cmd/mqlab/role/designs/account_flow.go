@@ -2,9 +2,9 @@ package designs
 
 import "context"
 
-// AccountFlow writes the movement of money under a number that is unique, and adds it
-// to the balance in the same transaction. The movement is what the business needs
-// anyway, and the marker with it: a second try finds the number taken.
+// AccountFlow records each payment under a unique flow number and updates the balance in the
+// same transaction. The business needs the flow row anyway, and the row also serves as the
+// dedupe marker: a redelivery finds the number taken.
 type AccountFlow struct{ sequential }
 
 // Handle writes flow and balance in one transaction, then acknowledges.

@@ -2,8 +2,8 @@ package designs
 
 import "context"
 
-// AckFirst acknowledges before it works, so that nothing can come twice. A
-// crash between the two loses the message: the broker has no copy any more.
+// AckFirst acknowledges before doing the work, to avoid redeliveries. A crash between the two
+// loses the message, because the broker no longer has a copy.
 type AckFirst struct{ sequential }
 
 // Handle acknowledges, then claims and writes in one transaction.

@@ -7,12 +7,11 @@ import (
 	"sync"
 )
 
-// poolSize is the number of workers; one would hide that their order is free.
+// poolSize is the number of workers. A single worker would hide that work can be reordered.
 const poolSize = 2
 
-// AsyncPool hands the delivery over to a pool and acknowledges at once. What is
-// still in the pool when the process dies is lost: the broker has no copy any
-// more.
+// AsyncPool passes the delivery to a worker pool and acknowledges at once. A crash loses the
+// messages in the pool, because the broker no longer has copies.
 type AsyncPool struct {
 	work sync.WaitGroup
 	room chan struct{}
@@ -21,16 +20,15 @@ type AsyncPool struct {
 	errs []error
 }
 
-// NewAsyncPool begins with an empty pool.
+// NewAsyncPool returns an idle pool.
 func NewAsyncPool() *AsyncPool { return &AsyncPool{room: make(chan struct{}, poolSize)} }
 
-// Handle hands over, then acknowledges; the worker claims and writes in one
-// transaction.
+// Handle starts a worker, then acknowledges. The worker claims and writes atomically.
 func (p *AsyncPool) Handle(ctx context.Context, w *Work) error {
 	select {
 	case p.room <- struct{}{}:
 	case <-ctx.Done():
-		return fmt.Errorf("hand over: %w", ctx.Err())
+		return fmt.Errorf("wait for a worker: %w", ctx.Err())
 	}
 	p.work.Go(func() {
 		defer func() { <-p.room }()
@@ -47,7 +45,7 @@ func (p *AsyncPool) Handle(ctx context.Context, w *Work) error {
 	return w.Ack(ctx)
 }
 
-// Drain waits for the workers and reports what ended one of them.
+// Drain waits for the workers and returns their fatal errors.
 func (p *AsyncPool) Drain(context.Context) error {
 	p.work.Wait()
 	p.mu.Lock()

@@ -2,8 +2,8 @@ package designs
 
 import "context"
 
-// BalanceOnly adds to the balance, and nothing remembers for what. A crash between
-// commit and ack adds twice, and afterwards no query can find out.
+// BalanceOnly updates the balance without recording the payment. A crash between commit and
+// ack adds the amount twice, and no query can detect the duplicate afterwards.
 type BalanceOnly struct{ sequential }
 
 // Handle changes the balance, then acknowledges.

@@ -11,7 +11,7 @@ import (
 // redelivery finds no marker.
 type BusinessFirst struct{ sequential }
 
-// Handle writes in one transaction, claims in a second, then acknowledges.
+// Handle writes and claims in separate transactions, then acknowledges.
 func (BusinessFirst) Handle(ctx context.Context, w *Work) error {
 	claimed, err := w.Store.Claimed(ctx, w.Key)
 	if err != nil {

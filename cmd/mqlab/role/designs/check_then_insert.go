@@ -6,12 +6,11 @@ import (
 	"github.com/mqlab/mqlab/gate"
 )
 
-// CheckThenInsert looks whether the business row is there, and writes it if not. That
-// holds for one consumer. Of two with a copy each, both look before either writes.
+// CheckThenInsert writes the business row unless the row exists. The design is safe with a
+// single consumer. Two consumers with copies of a message can both check before either writes.
 type CheckThenInsert struct{ sequential }
 
-// Handle looks, then writes in a transaction that knows nothing of it, then
-// acknowledges.
+// Handle checks outside the transaction, writes, then acknowledges.
 func (CheckThenInsert) Handle(ctx context.Context, w *Work) error {
 	written, err := w.Store.Written(ctx, w.Order.ID)
 	if err != nil {

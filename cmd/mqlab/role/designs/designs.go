@@ -1,7 +1,7 @@
-// Package designs holds the consumer designs, one file each: the order in
-// which a consumer claims a message, writes its business row and acknowledges.
-// Each comment says what the design promises and where it breaks. The wrong
-// ones exist to be caught.
+// Package designs implements the consumer designs. A design is the order in which a consumer
+// claims a message, writes the business row and acknowledges. Each design has its own file,
+// which states the guarantee and the failure mode. The flawed designs exist so that labs can
+// catch them.
 package designs
 
 import (
@@ -13,53 +13,52 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// ErrDuplicate says that a marker with the same key was there before.
-var ErrDuplicate = errors.New("the key was claimed before")
+// ErrDuplicate means that a marker with the same key already exists.
+var ErrDuplicate = errors.New("the key is already claimed")
 
-// ErrConflict says that another transaction was in the way: a second try can succeed.
-var ErrConflict = errors.New("another transaction was in the way")
+// ErrConflict means that a concurrent transaction interfered. A retry can succeed.
+var ErrConflict = errors.New("conflict with another transaction")
 
-// ErrDatabaseLost says that a database does not answer, or takes nothing. Nobody knows then
-// what became of the last command, and the next delivery will fare no better.
+// ErrDatabaseLost means that the database is unreachable or rejects all writes. The outcome of
+// the last command is unknown, and the next delivery would fail too.
 var ErrDatabaseLost = errors.New("the database cannot be used")
 
-// Design handles deliveries one after the other.
+// Design handles deliveries sequentially.
 type Design interface {
 	// Handle does a delivery's work and acknowledges it. An error means that
 	// the work was not done, or that the acknowledgement failed.
 	Handle(ctx context.Context, w *Work) error
-	// Drain waits until nothing that was handed over is still under way.
+	// Drain waits for all background work to finish.
 	Drain(ctx context.Context) error
 }
 
-// Work is one delivery as a design sees it.
+// Work is a delivery together with the resources that a design needs.
 type Work struct {
-	Key         string // what the dedupe marker is about
+	Key         string // the dedupe key
 	MessageID   string
 	Order       labs.Order
-	Redelivered bool // the broker's mark
+	Redelivered bool // the broker's redelivery flag
 	Store       Store
 	Sink        Sink
 	Markers     Markers
 	Forgets     bool // a marker in Markers is deleted when the work fails
 
-	// Reach is a checkpoint: it may never return (halt), return late (hold) or
-	// return an error (fail).
+	// Reach reports a checkpoint. The call may never return (halt), return late (hold) or return
+	// an error (fail).
 	Reach func(context.Context, gate.Checkpoint) error
-	// Confirm sends the acknowledgement and returns when the broker has it.
+	// Confirm acknowledges the delivery and waits until the broker has the acknowledgement.
 	Confirm func(context.Context) error
 	// Log writes a line about this delivery.
 	Log func(status string, pairs ...labs.Pair)
-	// Blame logs a failure of work that was acknowledged before it was done; it
-	// returns an error that ends the role.
+	// Blame logs the failure of work that was already acknowledged. A non-nil result ends the role.
 	Blame func(error) error
 }
 
-// Sink is where a delivery's work has its effect outside the database.
+// Sink is the external service that performs a delivery's side effect.
 type Sink interface {
-	// Affect does what nobody can take back. After an error it may be done or not.
+	// Affect performs the irreversible side effect. After an error, the outcome is unknown.
 	Affect(ctx context.Context) error
-	// Affected asks whether it was done.
+	// Affected reports whether the side effect was performed.
 	Affected(ctx context.Context) (bool, error)
 }
 
@@ -72,32 +71,31 @@ type Markers interface {
 
 // Store is the business database.
 type Store interface {
-	// InTx runs f in one transaction that is durable when InTx returns nil.
+	// InTx runs f in a transaction, which is durable when InTx returns nil.
 	InTx(ctx context.Context, f func(Tx) error) error
-	// Written reports whether a business row is there.
+	// Written reports whether the business row exists.
 	Written(ctx context.Context, orderID string) (bool, error)
-	// Claimed reports whether a marker is there.
+	// Claimed reports whether the marker exists.
 	Claimed(ctx context.Context, key string) (bool, error)
-	// Begun reports whether a marker is there whose work is not finished.
+	// Begun reports whether the marker exists and is unfinished.
 	Begun(ctx context.Context, key string) (bool, error)
 }
 
 // Tx is a transaction of the business database.
 type Tx interface {
-	// Claim writes a dedupe marker; one that is there already is ErrDuplicate.
+	// Claim writes a dedupe marker, or returns ErrDuplicate if the marker exists.
 	Claim(ctx context.Context, key string) error
-	// Begin writes a marker of work that is not finished; see Claim.
+	// Begin is like Claim, but marks the work as unfinished.
 	Begin(ctx context.Context, key string) error
-	// Finish says of a marker that its work is.
+	// Finish marks the work as finished.
 	Finish(ctx context.Context, key string) error
-	// Insert writes a business row; nothing but the design prevents a second one.
+	// Insert writes a business row. By default, only the design prevents a duplicate row.
 	Insert(ctx context.Context, o labs.Order, messageID string) error
-	// Flow writes the movement of money under its number; one that is there already is
-	// ErrDuplicate.
+	// Flow records a payment under its number, or returns ErrDuplicate if the number exists.
 	Flow(ctx context.Context, number string, o labs.Order) error
 	// Credit adds the order's amount to its customer's balance.
 	Credit(ctx context.Context, o labs.Order) error
-	// Pay moves an order from WAIT_PAY to PAID and says how many rows changed.
+	// Pay moves an order from WAIT_PAY to PAID and returns the number of changed rows.
 	Pay(ctx context.Context, o labs.Order, messageID string) (affected int64, err error)
 }
 
@@ -139,7 +137,7 @@ func New(name string) (Design, error) {
 	return nil, fmt.Errorf("no design is named %q", name)
 }
 
-// Ack is the acknowledgement between its two checkpoints.
+// Ack acknowledges the delivery between the before-ack and after-ack checkpoints.
 func (w *Work) Ack(ctx context.Context) error {
 	if err := w.Reach(ctx, gate.BeforeAck); err != nil {
 		return err
@@ -179,8 +177,8 @@ func (w *Work) claimAndInsert(ctx context.Context) error {
 	})
 }
 
-// commit does the work in one transaction. What was there before makes it a duplicate:
-// nothing of the transaction stays, and nothing more is done.
+// commit runs work in a transaction. On ErrDuplicate, commit rolls back, logs the duplicate
+// and returns nil.
 func (w *Work) commit(ctx context.Context, work func(Tx) error) error {
 	err := w.Store.InTx(ctx, func(tx Tx) error {
 		if err := work(tx); err != nil {
@@ -199,14 +197,14 @@ func (w *Work) commit(ctx context.Context, work func(Tx) error) error {
 	return w.Reach(ctx, gate.AfterCommit)
 }
 
-// skipped acknowledges what was done before.
+// skipped logs and acknowledges a duplicate.
 func (w *Work) skipped(ctx context.Context) error {
 	w.Log("duplicate_skipped")
 	return w.Ack(ctx)
 }
 
-// sequential is the Drain of every design that does its work in Handle.
+// sequential provides Drain for designs that finish their work in Handle.
 type sequential struct{}
 
-// Drain returns at once: nothing is handed over.
+// Drain returns at once, because there is no background work.
 func (sequential) Drain(context.Context) error { return nil }

@@ -10,7 +10,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// Every design of the table can be made, and no other.
+// New accepts exactly the designs in labs.Designs.
 func TestNew(t *testing.T) {
 	t.Parallel()
 	for _, name := range labs.DesignNames() {
@@ -23,7 +23,7 @@ func TestNew(t *testing.T) {
 	}
 }
 
-// memory is a store that keeps everything at once and fails on demand.
+// memory is a store that applies writes immediately and fails on demand.
 type memory struct {
 	fail    error
 	markers []string
@@ -58,7 +58,7 @@ func (m *memory) Begun(context.Context, string) (bool, error) { return false, ni
 func (m *memory) Begin(ctx context.Context, key string) error { return m.Claim(ctx, key) }
 func (m *memory) Finish(context.Context, string) error        { return nil }
 
-// calm is a sink, and a place for markers, that does what it is asked for.
+// calm is a Sink and a Markers that never fails.
 type calm struct{}
 
 func (calm) Set(context.Context, string) (bool, error) { return true, nil }
@@ -111,7 +111,7 @@ func TestCommitThatFails(t *testing.T) {
 				t.Errorf("acknowledged: %v", acked)
 			}
 			if err := d.Drain(t.Context()); err != nil {
-				t.Errorf("a second Drain tells the error again: %v", err)
+				t.Errorf("a second Drain repeats the error: %v", err)
 			}
 		})
 	}

@@ -2,13 +2,13 @@ package designs
 
 import "context"
 
-// EffectThenCommit does something outside the database, such as sending a text
-// message, before it claims and writes. No transaction holds the two together: a
-// crash between them repeats the effect, unless the sink knows its key again.
+// EffectThenCommit performs a side effect, such as sending a text message, before claiming and
+// writing. No transaction covers both: a crash between them repeats the effect, unless the
+// sink recognises the idempotency key.
 type EffectThenCommit struct{ sequential }
 
-// Handle skips what is claimed, else has its effect, then claims and writes in one
-// transaction, then acknowledges.
+// Handle skips a claimed message. Otherwise Handle performs the side effect, claims and writes
+// atomically, then acknowledges.
 func (EffectThenCommit) Handle(ctx context.Context, w *Work) error {
 	claimed, err := w.Store.Claimed(ctx, w.Key)
 	if err != nil {

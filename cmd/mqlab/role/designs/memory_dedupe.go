@@ -2,18 +2,17 @@ package designs
 
 import "context"
 
-// MemoryDedupe remembers keys in a map. It skips a second copy as long as the
-// process lives; a crash forgets the map, and the redelivery writes a second
-// row.
+// MemoryDedupe keeps processed keys in a map and skips duplicates while the process lives. A
+// crash loses the map, so the redelivery writes a second row.
 type MemoryDedupe struct {
 	sequential
 	seen map[string]bool
 }
 
-// NewMemoryDedupe begins with an empty map.
+// NewMemoryDedupe returns a MemoryDedupe that has seen no keys.
 func NewMemoryDedupe() *MemoryDedupe { return &MemoryDedupe{seen: map[string]bool{}} }
 
-// Handle looks into the map, writes, remembers, then acknowledges.
+// Handle checks the map, writes, records the key, then acknowledges.
 func (m *MemoryDedupe) Handle(ctx context.Context, w *Work) error {
 	if m.seen[w.Key] {
 		return w.skipped(ctx)

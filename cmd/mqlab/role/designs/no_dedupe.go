@@ -2,8 +2,8 @@ package designs
 
 import "context"
 
-// NoDedupe writes and acknowledges, and trusts that a message comes once. A
-// crash between the two writes a second row.
+// NoDedupe assumes that each message arrives once. A crash between the write and the
+// acknowledgement leads to a second row.
 type NoDedupe struct{ sequential }
 
 // Handle writes, then acknowledges.

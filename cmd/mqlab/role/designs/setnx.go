@@ -7,10 +7,10 @@ import (
 	"github.com/mqlab/mqlab/gate"
 )
 
-// SetNX puts its marker into Redis (SET NX) before the work. Redis and the business
-// database never commit together: after a crash between the two the redelivery finds
-// the marker and skips what was never done, until the marker expires. An error leaves
-// the same trap, unless the marker is deleted then.
+// SetNX sets a marker in Redis (SET NX) before the work. Redis and the business database
+// cannot commit together. After a crash between the two, redeliveries find the marker and skip
+// the unfinished work until the marker expires. A handler error has the same result unless the
+// handler deletes the marker.
 type SetNX struct{ sequential }
 
 // Handle claims in Redis, writes in a transaction, then acknowledges.

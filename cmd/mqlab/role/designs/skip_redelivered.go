@@ -2,12 +2,12 @@ package designs
 
 import "context"
 
-// SkipRedelivered takes the broker's mark for proof that the work was done. A
-// crash before the commit loses the message: its second delivery is marked,
-// though the first did nothing.
+// SkipRedelivered treats the broker's redelivery flag as proof that the work was done. A crash
+// before the commit loses the message: the second delivery is flagged, although the first did
+// nothing.
 type SkipRedelivered struct{ sequential }
 
-// Handle skips what is marked, else writes, then acknowledges.
+// Handle writes unless the message is a redelivery, then acknowledges.
 func (SkipRedelivered) Handle(ctx context.Context, w *Work) error {
 	if w.Redelivered {
 		w.Log("redelivered_skipped")

@@ -7,12 +7,11 @@ import (
 	"github.com/mqlab/mqlab/gate"
 )
 
-// SplitTransaction commits the marker alone, then the business row. A crash
-// between the two loses the work: the redelivery finds the marker and skips
-// what was never done.
+// SplitTransaction commits the marker first and the business row separately. A crash between
+// the two loses the message: the redelivery finds the marker and skips the unfinished work.
 type SplitTransaction struct{ sequential }
 
-// Handle claims in one transaction, writes in a second, then acknowledges.
+// Handle claims and writes in separate transactions, then acknowledges.
 func (SplitTransaction) Handle(ctx context.Context, w *Work) error {
 	err := w.Store.InTx(ctx, func(tx Tx) error { return tx.Claim(ctx, w.Key) })
 	switch {

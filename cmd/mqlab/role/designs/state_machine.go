@@ -13,7 +13,7 @@ import (
 // nothing, so no marker is needed.
 type StateMachine struct{ sequential }
 
-// Handle pays in one transaction, then acknowledges.
+// Handle marks the order as paid, then acknowledges.
 func (StateMachine) Handle(ctx context.Context, w *Work) error {
 	var affected int64
 	err := w.Store.InTx(ctx, func(tx Tx) (err error) {

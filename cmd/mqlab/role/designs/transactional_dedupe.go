@@ -2,10 +2,9 @@ package designs
 
 import "context"
 
-// TransactionalDedupe is the reference: marker and business row commit
-// together, the acknowledgement comes last. A crash before the commit leaves
-// nothing, a crash after it leaves both, so every redelivery is either done
-// whole or skipped.
+// TransactionalDedupe is the reference design: the marker and the business row commit
+// together, and the acknowledgement comes last. A crash leaves either both rows or neither, so
+// a redelivery is either skipped or processed in full.
 type TransactionalDedupe struct{ sequential }
 
 // Handle claims and writes in one transaction, then acknowledges.

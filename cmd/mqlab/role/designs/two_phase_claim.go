@@ -7,14 +7,14 @@ import (
 	"github.com/mqlab/mqlab/gate"
 )
 
-// TwoPhaseClaim commits a marker that says "begun" before the effect, and says
-// "done" together with the business row. A redelivery that finds "begun" cannot
-// know how far the first one got: it asks the sink, and has the effect only if
-// that has not. It needs a sink that can be asked, and one consumer a key.
+// TwoPhaseClaim commits a "begun" marker before the side effect, and sets the marker to "done"
+// together with the business row. A redelivery that finds "begun" cannot know how far the
+// first attempt got, so the consumer queries the sink and performs the effect only if needed.
+// The design requires a sink that answers queries, and a single consumer per key.
 type TwoPhaseClaim struct{ sequential }
 
-// Handle begins a marker, has the effect, finishes marker and business row in one
-// transaction, then acknowledges.
+// Handle writes a "begun" marker, performs the side effect, finishes the marker and writes the
+// business row atomically, then acknowledges.
 func (TwoPhaseClaim) Handle(ctx context.Context, w *Work) error {
 	affected := false
 	err := w.Store.InTx(ctx, func(tx Tx) error { return tx.Begin(ctx, w.Key) })

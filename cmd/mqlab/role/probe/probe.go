@@ -1,4 +1,4 @@
-// Package probe reads what a foreign program has written, and writes what it needs to find.
+// Package probe reads the results of an external program and seeds the program's data.
 package probe
 
 import (
@@ -28,17 +28,17 @@ import (
 )
 
 const (
-	// timeout bounds one look at the data of a foreign program.
+	// timeout limits each probe or seed operation.
 	timeout = 10 * time.Second
-	// maxAnswer bounds what is read of an answer that is no table, in bytes.
+	// maxAnswer is the maximum number of bytes read from an HTTP response.
 	maxAnswer = 64 << 20
 )
 
-// ErrNothingYet says that the program has not made what a probe reads.
+// ErrNothingYet means that the program has not created the probed file or table yet.
 var ErrNothingYet = errors.New("the probe finds nothing to read")
 
-// Read reads what a foreign program has written: one text for each piece of work that
-// was done. The logs of its run are in folder.
+// Read runs the probe how and returns an entry for each time the program processed a message.
+// folder holds the logs of the run.
 func Read(ctx context.Context, how, folder string) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -58,7 +58,7 @@ func Read(ctx context.Context, how, folder string) ([]string, error) {
 	case isQuery:
 		rows, err = selectRows(ctx, at, query)
 	default:
-		err = errors.New("it is " + labs.ProbeForms)
+		err = errors.New("expected " + labs.ProbeForms)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("probe %q: %w", how, err)
@@ -66,8 +66,7 @@ func Read(ctx context.Context, how, folder string) ([]string, error) {
 	return rows, nil
 }
 
-// published are the keys of what the run's programs have sent on, as their roles
-// have logged it.
+// published returns the keys of the messages that the run's programs published, according to the logs.
 func published(folder string) ([]string, error) {
 	logs, err := fs.Glob(os.DirFS(folder), "*"+labs.OutSuffix)
 	if err != nil {
@@ -88,11 +87,11 @@ func published(folder string) ([]string, error) {
 	return keys, nil
 }
 
-// shell runs a command line and returns what it prints; an error has its last words.
+// shell runs a command line and returns its output. An error includes the last line of standard error.
 func shell(ctx context.Context, command string) (string, error) {
 	var out, errs bytes.Buffer
 	c := exec.CommandContext(ctx, "sh", "-c", command)
-	c.Stdout, c.Stderr, c.WaitDelay = &out, &errs, time.Second // a child of the shell's can keep them open
+	c.Stdout, c.Stderr, c.WaitDelay = &out, &errs, time.Second // a child of the shell can keep the pipes open
 	err := c.Run()
 	if said := strings.TrimSpace(errs.String()); err != nil && said != "" {
 		err = fmt.Errorf("%w: %s", err, said[strings.LastIndexByte(said, '\n')+1:])
@@ -100,7 +99,7 @@ func shell(ctx context.Context, command string) (string, error) {
 	return out.String(), err
 }
 
-// Write is the other direction: FILE: SQL, exec: COMMAND, or nothing.
+// Write runs a seed of the form "FILE: SQL" or "exec: COMMAND". An empty seed does nothing.
 func Write(ctx context.Context, what string) error {
 	if what == "" {
 		return nil
@@ -118,7 +117,7 @@ func Write(ctx context.Context, what string) error {
 			err = errors.Join(err, db.Close())
 		}
 	} else {
-		err = errors.New("it is FILE: SQL, postgres://USER@HOST/DATABASE: SQL, or exec: COMMAND")
+		err = errors.New("expected FILE: SQL, postgres://USER@HOST/DATABASE: SQL, or exec: COMMAND")
 	}
 	if err != nil {
 		return fmt.Errorf("seed %q: %w", what, err)
@@ -126,27 +125,27 @@ func Write(ctx context.Context, what string) error {
 	return nil
 }
 
-// open opens a database: a file of SQLite, as the program does that owns it, or
-// the address of a PostgreSQL. With look no query can change its data.
-func open(at string, look bool) (*sql.DB, error) {
+// open opens a SQLite file or a PostgreSQL URL. With readOnly, queries cannot change data, but
+// a SQLite file is still opened for writing (see selectRows).
+func open(at string, readOnly bool) (*sql.DB, error) {
 	if strings.HasPrefix(at, "postgres://") || strings.HasPrefix(at, "postgresql://") {
 		c, err := pgx.ParseConfig(at)
 		if err != nil {
 			return nil, err
 		}
-		if look {
+		if readOnly {
 			c.RuntimeParams["default_transaction_read_only"] = "on"
 		}
 		return stdlib.OpenDB(*c), nil
 	}
 	pragmas := "?_pragma=busy_timeout(5000)"
-	if look {
+	if readOnly {
 		pragmas += "&_pragma=query_only(1)"
 	}
 	return sql.Open("sqlite", "file:"+at+pragmas)
 }
 
-// missing reports whether a program has not made a table yet.
+// missing reports whether err means that a table does not exist.
 func missing(err error) bool {
 	var pg *pgconn.PgError
 	const undefinedTable = "42P01" // PostgreSQL's documentation, appendix A
@@ -162,7 +161,7 @@ func fetch(ctx context.Context, url string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer res.Body.Close() //nolint:errcheck // it was read
+	defer res.Body.Close() //nolint:errcheck // read-only
 	b, err := io.ReadAll(io.LimitReader(res.Body, maxAnswer))
 	if err == nil && res.StatusCode != http.StatusOK {
 		err = errors.New(res.Status)
@@ -170,13 +169,13 @@ func fetch(ctx context.Context, url string) ([]string, error) {
 	return texts(string(b)), err
 }
 
-// texts are the texts and numbers of an answer, JSON or not.
+// texts splits a response, JSON or not, into words and numbers.
 func texts(s string) []string {
 	return regexp.MustCompile(`[\p{L}\p{N}_.:-]+`).FindAllString(s, -1)
 }
 
-// selectRows asks a database. A killed program may leave a journal: SQLite's file
-// is opened as the program does it, so that the journal is played back.
+// selectRows queries a database. A killed program may leave a SQLite journal, so the file is
+// opened for writing to let SQLite recover.
 func selectRows(ctx context.Context, at, query string) (rows []string, err error) {
 	if _, err := os.Stat(at); errors.Is(err, fs.ErrNotExist) && !strings.Contains(at, "://") {
 		return nil, fmt.Errorf("%w: there is no file %s", ErrNothingYet, at)
@@ -193,7 +192,7 @@ func selectRows(ctx context.Context, at, query string) (rows []string, err error
 		}
 		return nil, err
 	}
-	defer found.Close() //nolint:errcheck // Err says it
+	defer found.Close() //nolint:errcheck // Err returns the error
 	names, err := found.Columns()
 	if err != nil {
 		return nil, err
@@ -218,19 +217,18 @@ func selectRows(ctx context.Context, at, query string) (rows []string, err error
 	return rows, found.Err()
 }
 
-// howOften reads how often a piece of work was done, where a program keeps totals and
-// no rows.
+// howOften parses the times column, which serves programs that keep totals instead of rows.
 func howOften(text string) (int, error) {
 	const most = 1000
 	n, err := strconv.ParseFloat(text, 64)
 	if err != nil || n != float64(int(n)) || n < 0 || n > most {
-		return 0, fmt.Errorf("%q does not say how often the work was done: divide a total by what one message adds", text)
+		return 0, fmt.Errorf("%q is not a valid value for times: divide the total by the amount that each message adds", text)
 	}
 	return int(n), nil
 }
 
-// Has reports whether a text has a message's number, as no part of a longer one: the
-// program may keep it under another name.
+// Has reports whether text contains number, other than as part of a longer number. Only the
+// number is matched, because the program may store the message under another name.
 func Has[T string | []byte](text T, number string) bool {
 	digit := func(i int) bool { return i >= 0 && i < len(text) && text[i] >= '0' && text[i] <= '9' }
 	for from := 0; number != ""; {

@@ -14,7 +14,7 @@ func TestProbePostgres(t *testing.T) {
 	at := databasetest.Open(t, labs.Postgres).Address
 	ask := at + ": SELECT order_id, paid FROM orders ORDER BY order_id"
 	if _, err := Read(t.Context(), ask, ""); !errors.Is(err, ErrNothingYet) {
-		t.Errorf("a table that is not there yet: %v", err)
+		t.Errorf("missing table: %v", err)
 	}
 	for _, what := range []string{"CREATE TABLE orders (order_id text, paid boolean)", "INSERT INTO orders VALUES ('order-7', true), ('order-8', false)"} {
 		if err := Write(t.Context(), at+": "+what); err != nil {
@@ -27,15 +27,15 @@ func TestProbePostgres(t *testing.T) {
 	}
 	rows, err = Read(t.Context(), at+": SELECT 'ann', sum(100) / 100.0 AS times FROM orders", "")
 	if want := []string{"ann", "ann"}; err != nil || !slices.Equal(rows, want) {
-		t.Errorf("of a total found %q, %v; want %q", rows, err, want)
+		t.Errorf("probe with a times column: got %q, %v; want %q", rows, err, want)
 	}
 	if _, err := Read(t.Context(), at+": SELECT 'ann', 'often' AS times", ""); err == nil || !strings.Contains(err.Error(), "how often") {
-		t.Errorf("times that are no number: %v", err)
+		t.Errorf("non-numeric times column: %v", err)
 	}
 	if _, err := Read(t.Context(), at+": DELETE FROM orders RETURNING order_id", ""); err == nil || !strings.Contains(err.Error(), "read-only") {
 		t.Errorf("a probe that deletes: %v", err)
 	}
 	if _, err := Read(t.Context(), at+": SELECT nonsense FROM orders", ""); err == nil || errors.Is(err, ErrNothingYet) {
-		t.Errorf("a mistake in the query: %v", err)
+		t.Errorf("invalid query: %v", err)
 	}
 }

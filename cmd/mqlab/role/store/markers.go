@@ -13,32 +13,33 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// Markers are keys in Redis that expire.
+// Markers are dedupe markers stored as expiring Redis keys.
 type Markers struct {
 	c      *redis.Client
-	prefix string // of all keys
+	prefix string // starts every key
 	ttl    time.Duration
 }
 
-// OpenMarkers connects to the Redis at an address, where all keys begin with prefix. A command is never repeated by the client: SET NX whose answer
-// was lost would find its own marker, and the work would be taken for done.
+// OpenMarkers connects to Redis and uses prefix for all keys. Client retries are disabled: a
+// SET NX repeated after a lost reply would find its own marker, and the consumer would skip
+// the work.
 func OpenMarkers(ctx context.Context, at, prefix string, ttl time.Duration) (*Markers, error) {
 	if at == "" {
-		return nil, fmt.Errorf("the markers are in Redis: say in %s where", labs.EnvDatabase(labs.Redis))
+		return nil, fmt.Errorf("the markers are in Redis: set %s to its address", labs.EnvDatabase(labs.Redis))
 	}
 	o, err := redis.ParseURL(at)
 	if err != nil {
-		return nil, fmt.Errorf("%s is redis://[USER:PASSWORD@]HOST:PORT", labs.EnvDatabase(labs.Redis)) // err would repeat the password
+		return nil, fmt.Errorf("%s must be redis://[USER:PASSWORD@]HOST:PORT", labs.EnvDatabase(labs.Redis)) // err would reveal the password
 	}
 	o.MaxRetries, o.DialerRetries = -1, 1
 	m := &Markers{redis.NewClient(o), prefix, ttl}
 	if err := m.c.Ping(ctx).Err(); err != nil {
-		return nil, errors.Join(fmt.Errorf("%w: ask Redis: %w", designs.ErrDatabaseLost, err), m.Close())
+		return nil, errors.Join(fmt.Errorf("%w: ping Redis: %w", designs.ErrDatabaseLost, err), m.Close())
 	}
 	return m, nil
 }
 
-// Close ends the connection; nil has none.
+// Close closes the connection. A nil receiver is allowed.
 func (m *Markers) Close() error {
 	if m == nil {
 		return nil
@@ -66,15 +67,15 @@ func (m *Markers) Delete(ctx context.Context, key string) error {
 	return nil
 }
 
-// Each tells of every marker that is left, and how long it has to live.
-func (m *Markers) Each(ctx context.Context, tell func(key string, ttl time.Duration)) error {
+// Each calls visit with the key and the time to live of every marker.
+func (m *Markers) Each(ctx context.Context, visit func(key string, ttl time.Duration)) error {
 	keys := m.c.Scan(ctx, 0, m.prefix+"*", 0).Iterator()
 	for key := range keys.Vals(ctx) {
 		ttl, err := m.c.TTL(ctx, key).Result()
 		if err != nil {
 			return fmt.Errorf("read a marker's time to live: %w", err)
 		}
-		tell(strings.TrimPrefix(key, m.prefix), ttl)
+		visit(strings.TrimPrefix(key, m.prefix), ttl)
 	}
 	if err := keys.Err(); err != nil {
 		return fmt.Errorf("read the markers in Redis: %w", err)

@@ -7,25 +7,24 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
 )
 
-// Enqueue writes a message, by its fixture's name, beside the business row of the same
-// transaction.
+// Enqueue adds a message, identified by its fixture's name, to the outbox within the transaction t.
 func Enqueue(ctx context.Context, t designs.Tx, message string) error {
 	return t.(tx).write(ctx, "put "+message+" into the outbox", `INSERT INTO outbox (message) VALUES ($1)`, message)
 }
 
-// Letter is one row of the outbox.
+// Letter is a row of the outbox.
 type Letter struct {
 	N       int64
 	Message string // the fixture's name
 }
 
-// Letters are those that are not marked as sent.
+// Letters returns the unsent rows of the outbox.
 func (s *Store) Letters(ctx context.Context) ([]Letter, error) {
 	rows, err := s.db.QueryContext(ctx, `SELECT n, message FROM outbox WHERE sent_at IS NULL ORDER BY n`)
 	if err != nil {
 		return nil, fmt.Errorf("read the outbox: %w", err)
 	}
-	defer rows.Close() //nolint:errcheck // Err says it
+	defer rows.Close() //nolint:errcheck // Err returns the error
 	var all []Letter
 	for rows.Next() {
 		var l Letter

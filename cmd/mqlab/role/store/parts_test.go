@@ -16,14 +16,14 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// envPart makes the test binary be a process that the tests watch from outside.
+// envPart selects the helper process that the test binary runs.
 const envPart = "MQLAB_STORE_TEST_PART"
 
-// The parts that it can play.
+// The helper processes.
 const (
 	partDier    = "dier"
 	partClaimer = "claimer"
-	partNobody  = "nobody" // claims as a user who may not write; root may, whatever the mode bits say
+	partNobody  = "nobody" // claims as an unprivileged user, because root ignores file modes
 )
 
 func TestMain(m *testing.M) {
@@ -55,7 +55,7 @@ func dieInTransaction(ctx context.Context, args []string) int {
 	return fail(err)
 }
 
-// claimAsNobody is claimOnce of another user.
+// claimAsNobody runs claimOnce as an unprivileged user.
 func claimAsNobody(ctx context.Context, args []string) int {
 	if os.Getuid() == 0 {
 		if err := errors.Join(syscall.Setgid(65534), syscall.Setuid(65534)); err != nil {
@@ -65,14 +65,13 @@ func claimAsNobody(ctx context.Context, args []string) int {
 	return claimOnce(ctx, args)
 }
 
-// claimOnce opens the store and claims a key; it ends with 0 when it won and
-// with 10 when another process had it before.
+// claimOnce opens the store and claims a key. The exit code is 0 on success and 10 for a duplicate.
 func claimOnce(ctx context.Context, args []string) int {
 	s, err := OpenFile(ctx, args[0], "race")
 	if err != nil {
 		return fail(err)
 	}
-	defer s.Close() //nolint:errcheck // the exit code says what counts
+	defer s.Close() //nolint:errcheck // only the exit code matters
 	err = s.InTx(ctx, func(tx designs.Tx) error { return tx.Claim(ctx, "k") })
 	switch {
 	case errors.Is(err, designs.ErrDuplicate):
@@ -83,7 +82,7 @@ func claimOnce(ctx context.Context, args []string) int {
 	return 0
 }
 
-// command is the test binary in one of its parts.
+// command returns a command that runs the test binary as a helper process.
 func command(t *testing.T, part string, args ...string) *exec.Cmd {
 	t.Helper()
 	c := exec.CommandContext(t.Context(), os.Args[0], args...)

@@ -16,29 +16,29 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// OpenPostgres opens or makes a store as a schema of its own on a server that others may
-// use too. One that must be there is not made.
-func OpenPostgres(ctx context.Context, at, name, lab string, there bool) (*Store, error) {
+// OpenPostgres opens a store in a separate schema, so that the server can be shared. A missing
+// schema is created unless mustExist is set.
+func OpenPostgres(ctx context.Context, at, name, lab string, mustExist bool) (*Store, error) {
 	u, err := url.Parse(at)
 	if err != nil || at == "" {
-		return nil, fmt.Errorf("the rows are in PostgreSQL: say in %s where, as postgres://USER@HOST/DATABASE", labs.EnvDatabase(labs.Postgres)) // err would repeat a password
+		return nil, fmt.Errorf("the rows are in PostgreSQL: set %s to postgres://USER@HOST/DATABASE", labs.EnvDatabase(labs.Postgres)) // err would reveal the password
 	}
 	own := pgx.Identifier{name}.Sanitize()
 	q := u.Query()
 	q.Set("search_path", own)
-	u.RawQuery = strings.ReplaceAll(q.Encode(), "+", "%20") // PostgreSQL knows no other space
+	u.RawQuery = strings.ReplaceAll(q.Encode(), "+", "%20") // PostgreSQL does not decode + as a space
 	db, err := sql.Open("pgx", u.String())
 	if err != nil {
 		return nil, fmt.Errorf("open the store %s: %w", name, err)
 	}
 	s := &Store{db: db, lab: lab, kind: kindOfPostgres}
-	if there {
+	if mustExist {
 		var found bool
 		if found, err = s.found(ctx, "the schema "+name, `SELECT count(*) FROM pg_namespace WHERE nspname = $1`, name); err == nil && !found {
-			err = errors.New("nobody has made it")
+			err = errors.New("the schema does not exist")
 		}
 	} else {
-		// IF NOT EXISTS fails for the second of two who make a thing at once, so they take turns.
+		// Concurrent CREATE ... IF NOT EXISTS statements can fail, so a lock serialises them.
 		_, err = db.ExecContext(ctx, `SELECT pg_advisory_xact_lock(5672); CREATE SCHEMA IF NOT EXISTS `+own+`;`+
 			strings.ReplaceAll(schema, "n NUMBER", "n BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY"))
 	}
@@ -48,14 +48,14 @@ func OpenPostgres(ctx context.Context, at, name, lab string, there bool) (*Store
 	return s, nil
 }
 
-// kindOfPostgres reads PostgreSQL's documentation, appendix A. What is no answer of the
-// server's is the end of a connection.
+// kindOfPostgres classifies an error by the codes in PostgreSQL's documentation, appendix A.
+// An error that did not come from the server counts as a lost connection.
 func kindOfPostgres(err error) error {
 	var e *pgconn.PgError
 	switch {
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded), errors.Is(err, sql.ErrTxDone):
 		return nil
-	case !errors.As(err, &e), strings.HasPrefix(e.Code, "57P"), strings.HasPrefix(e.Code, "08"): // it ends, or the connection does
+	case !errors.As(err, &e), strings.HasPrefix(e.Code, "57P"), strings.HasPrefix(e.Code, "08"): // server shutdown or connection failure
 		return designs.ErrDatabaseLost
 	case e.Code == "23505": // unique_violation
 		return designs.ErrDuplicate

@@ -9,8 +9,8 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// meet runs two transactions of which the second gets to what the first has locked, and
-// returns what became of the second. The first commits when the second waits for it.
+// meet runs two transactions and returns the result of the second. The first commits once the
+// second is waiting for its lock.
 func meet(t *testing.T, s, look *Store, first, second func(designs.Tx) error) error {
 	t.Helper()
 	ctx := t.Context()
@@ -33,8 +33,8 @@ func meet(t *testing.T, s, look *Store, first, second func(designs.Tx) error) er
 	return <-answer
 }
 
-// Where SQLite has one writer, transactions of PostgreSQL meet at a row. What the second
-// one is told depends on its isolation.
+// SQLite has a single writer, but PostgreSQL transactions contend for a row. The second
+// transaction's result depends on the isolation level.
 func TestTransactionsThatMeet(t *testing.T) {
 	server := databasetest.Open(t, labs.Postgres)
 	ctx := t.Context()
@@ -51,7 +51,7 @@ func TestTransactionsThatMeet(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			defer s.Close() //nolint:errcheck // it was only asked
+			defer s.Close() //nolint:errcheck // test clean-up
 			if err := s.Seed(ctx, order("o")); err != nil {
 				t.Fatal(err)
 			}
@@ -66,15 +66,15 @@ func TestTransactionsThatMeet(t *testing.T) {
 	}
 }
 
-// After a duplicate a transaction of SQLite goes on, and one of PostgreSQL does not: a
-// design has to leave it then.
+// A duplicate aborts the transaction in PostgreSQL but not in SQLite, so a design must leave
+// the transaction after a duplicate.
 func TestTransactionAfterADuplicate(t *testing.T) {
 	ctx := t.Context()
 	there, err := OpenPostgres(ctx, databasetest.Open(t, labs.Postgres).Address, "s", "lab", false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer there.Close() //nolint:errcheck // it was only asked
+	defer there.Close() //nolint:errcheck // test clean-up
 	for s, goesOn := range map[*Store]bool{open(t, t.TempDir()+"/s.db"): true, there: false} {
 		err := s.InTx(ctx, func(tx designs.Tx) error {
 			if err := errors.Join(tx.Claim(ctx, "k"), tx.Claim(ctx, "k")); !errors.Is(err, designs.ErrDuplicate) {
@@ -83,7 +83,7 @@ func TestTransactionAfterADuplicate(t *testing.T) {
 			return tx.Insert(ctx, order("o"), "m")
 		})
 		if (err == nil) != goesOn {
-			t.Errorf("it goes on: %v, want %v", err, goesOn)
+			t.Errorf("transaction continues: %v, want %v", err, goesOn)
 		}
 	}
 }

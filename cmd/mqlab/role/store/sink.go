@@ -13,42 +13,42 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// sinkPatience is how long a consumer waits for the sink's answer. After it nobody
-// knows whether the effect was done.
-const sinkPatience = 3 * time.Second
+// sinkTimeout limits the wait for the sink's response. After a timeout, the outcome of the
+// side effect is unknown.
+const sinkTimeout = 3 * time.Second
 
-// Sink is where the effect of one delivery goes.
+// Sink is an HTTP client for the side effect of a delivery.
 type Sink struct {
 	Address string
 	Key     string // the idempotency key
 	Effect  labs.Effect
 }
 
-// Affect asks for the effect.
+// Affect performs the side effect.
 func (s Sink) Affect(ctx context.Context) error {
 	b, err := json.Marshal(s.Effect)
 	if err == nil {
 		_, err = s.call(ctx, http.MethodPost, s.Address, b)
 	}
 	if err != nil {
-		return fmt.Errorf("have the effect of %s: %w", s.Key, err)
+		return fmt.Errorf("perform the side effect of %s: %w", s.Key, err)
 	}
 	return nil
 }
 
-// Affected asks whether it was done.
+// Affected reports whether the side effect was performed.
 func (s Sink) Affected(ctx context.Context) (bool, error) {
 	q := url.Values{"key": {s.Key}, "messageId": {s.Effect.MessageID}, "aggregateId": {s.Effect.AggregateID}}
 	answer, err := s.call(ctx, http.MethodGet, s.Address+"?"+q.Encode(), nil)
 	if err != nil {
-		return false, fmt.Errorf("ask for the effect of %s: %w", s.Key, err)
+		return false, fmt.Errorf("query the side effect of %s: %w", s.Key, err)
 	}
 	return string(answer) == "true", nil
 }
 
-// call is one request on a connection of its own, which no later one can find broken.
+// call sends a request on a new connection, so that no request inherits a broken connection.
 func (s Sink) call(ctx context.Context, method, to string, body []byte) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, sinkPatience)
+	ctx, cancel := context.WithTimeout(ctx, sinkTimeout)
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, method, to, bytes.NewReader(body))
 	if err != nil {
@@ -60,10 +60,10 @@ func (s Sink) call(ctx context.Context, method, to string, body []byte) ([]byte,
 	if err != nil {
 		return nil, err
 	}
-	defer answer.Body.Close() //nolint:errcheck // it was read
+	defer answer.Body.Close() //nolint:errcheck // read-only
 	b, err := io.ReadAll(answer.Body)
 	if err == nil && answer.StatusCode != http.StatusOK {
-		err = fmt.Errorf("it answered %s", answer.Status)
+		err = fmt.Errorf("the sink answered %s", answer.Status)
 	}
 	return b, err
 }

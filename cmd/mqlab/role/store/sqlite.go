@@ -16,13 +16,12 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
 )
 
-// busyTimeout is how long a transaction waits for another process's, in ms.
+// busyTimeout is how long a transaction waits for another process's lock, in milliseconds.
 const busyTimeout = 5000
 
-// OpenFile opens or makes a file of SQLite. WAL lets inspect-db read while consumers
-// write; synchronous=FULL makes a commit durable before the ack that follows
-// it; immediate transactions wait for a lock at their beginning, where waiting
-// helps.
+// OpenFile opens or creates a SQLite store. WAL lets inspect-db read while consumers write.
+// synchronous=FULL makes a commit durable before the ack. Immediate transactions take their
+// lock at the start, where the busy timeout applies.
 func OpenFile(ctx context.Context, path, lab string) (*Store, error) {
 	q := url.Values{"_pragma": {"journal_mode(WAL)", "synchronous(FULL)", fmt.Sprintf("busy_timeout(%d)", busyTimeout)}, "_txlock": {"immediate"}}
 	// A path with % or ? would end the file name in a URI.
@@ -38,7 +37,7 @@ func OpenFile(ctx context.Context, path, lab string) (*Store, error) {
 	return &Store{db: db, lab: lab, kind: kindOfSQLite}, nil
 }
 
-// kindOfSQLite reads https://sqlite.org/rescode.html.
+// kindOfSQLite classifies an error by the codes in https://sqlite.org/rescode.html.
 func kindOfSQLite(err error) error {
 	var e *sqlite.Error
 	switch {
@@ -54,9 +53,9 @@ func kindOfSQLite(err error) error {
 	return nil
 }
 
-// prepare makes the tables. The change to WAL needs the file for itself and is
-// refused at once, without the busy timeout, when two processes make the same
-// store (https://sqlite.org/wal.html, section 10): it is tried again as long.
+// prepare creates the tables. Switching to WAL needs an exclusive lock. When two processes
+// create the same store, the switch fails without waiting (https://sqlite.org/wal.html,
+// section 10), so prepare retries for up to busyTimeout.
 func prepare(ctx context.Context, db *sql.DB) error {
 	tables := strings.ReplaceAll(schema, "n NUMBER", "n INTEGER PRIMARY KEY")
 	for end := time.Now().Add(busyTimeout * time.Millisecond); ; {
@@ -72,9 +71,9 @@ func prepare(ctx context.Context, db *sql.DB) error {
 	}
 }
 
-// Checkpoint folds the write-ahead log into the file, so that the file alone is
-// the evidence. While a consumer has the store open the log may stay beside it,
-// in the run folder too.
+// Checkpoint merges the write-ahead log into the database file, so that the file alone is
+// complete evidence. While a consumer has the store open, the log may remain in the run
+// folder.
 func (s *Store) Checkpoint(ctx context.Context) error {
 	var busy, pages, moved int // https://sqlite.org/pragma.html#pragma_wal_checkpoint
 	if err := s.db.QueryRowContext(ctx, `PRAGMA wal_checkpoint(TRUNCATE)`).Scan(&busy, &pages, &moved); err != nil {

@@ -21,18 +21,18 @@ func TestFileThatIsReadOnly(t *testing.T) {
 	if err := open(t, path).Close(); err != nil {
 		t.Fatal(err)
 	}
-	// Another user gets to the file, and may write beside it.
+	// Let another user reach the file and write to its folder.
 	if err := errors.Join(os.Chmod(path, 0o444), os.Chmod(dir, 0o777), os.Chmod(filepath.Dir(dir), 0o755)); err != nil {
 		t.Fatal(err)
 	}
 	out, err := command(t, partNobody, path).CombinedOutput()
 	var exit *exec.ExitError
 	if !errors.As(err, &exit) || exit.ExitCode() != labs.ExitFailed || !strings.Contains(string(out), "readonly") || !strings.Contains(string(out), designs.ErrDatabaseLost.Error()) {
-		t.Errorf("the process ended with %v, want an error that ends a consumer:\n%s", err, out)
+		t.Errorf("the process exited with %v, want an error that ends a consumer:\n%s", err, out)
 	}
 }
 
-// What a disk has no place for any more is not committed, and the consumer learns it.
+// On a full disk, the commit fails and returns an error.
 func TestFileOnAFullDisk(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -41,7 +41,7 @@ func TestFileOnAFullDisk(t *testing.T) {
 	}
 	defer exec.CommandContext(context.Background(), "umount", dir).Run() //nolint:errcheck // the folder is temporary
 	s := open(t, filepath.Join(dir, "s.db"))
-	defer s.Close() //nolint:errcheck // before the file system goes
+	defer s.Close() //nolint:errcheck // close before unmounting
 	ctx, committed := t.Context(), 0
 	var err error
 	for err == nil && committed < 1<<20 {
@@ -51,11 +51,11 @@ func TestFileOnAFullDisk(t *testing.T) {
 	}
 	rows, left := s.Rows(ctx)
 	if !errors.Is(err, designs.ErrDatabaseLost) || left != nil || len(rows) != committed {
-		t.Errorf("after %d commits: %v; left are %d rows, %v", committed, err, len(rows), left)
+		t.Errorf("after %d commits: %v; %d rows remain, %v", committed, err, len(rows), left)
 	}
 }
 
-// A file from before a column was added says which one it lacks.
+// For a file with an older schema, the error names the missing column.
 func TestFileThatIsOlder(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "s.db")

@@ -1,5 +1,5 @@
-// Package store is where the work of a lab's consumers ends up: their rows in SQLite or
-// PostgreSQL, what some of them remember in Redis, and the sink of their effects.
+// Package store holds the results of a lab's consumers: rows in SQLite or PostgreSQL, markers
+// in Redis, and side effects sent to the sink.
 package store
 
 import (
@@ -25,8 +25,8 @@ const (
 	done  = "DONE"
 )
 
-// schema has no uniqueness in the business table: what prevents a second row
-// must be the design. n counts the rows of a table in the order of writing.
+// schema has no unique key on the business table, because the design must prevent duplicates.
+// The column n numbers rows in insertion order.
 const schema = `
 CREATE TABLE IF NOT EXISTS processed_messages (
 	n NUMBER, message_id TEXT NOT NULL UNIQUE, processed_at TEXT NOT NULL, lab TEXT NOT NULL, state TEXT NOT NULL);
@@ -44,11 +44,11 @@ CREATE TABLE IF NOT EXISTS outbox (
 type Store struct {
 	db  *sql.DB
 	lab string
-	// kind says which of the designs' errors a driver's error is; nil for any other.
+	// kind maps a driver error to an error of package designs, or to nil.
 	kind func(error) error
 }
 
-// explain says what was attempted, and what the error means to a design.
+// explain wraps err with the operation and the matching error of package designs.
 func (s *Store) explain(what string, err error) error {
 	if err == nil {
 		return nil
@@ -59,35 +59,35 @@ func (s *Store) explain(what string, err error) error {
 	return fmt.Errorf("%s: %w", what, err)
 }
 
-// Close ends the connection.
+// Close closes the database.
 func (s *Store) Close() error { return s.db.Close() }
 
-// InTx runs f in one transaction.
+// InTx runs f in a transaction.
 func (s *Store) InTx(ctx context.Context, f func(designs.Tx) error) error {
 	t, err := s.db.BeginTx(ctx, nil)
 	if err != nil {
 		return s.explain("begin", err)
 	}
 	if err := f(tx{t, s}); err != nil {
-		t.Rollback() //nolint:errcheck // what was not committed is gone, whatever it says
+		t.Rollback() //nolint:errcheck // uncommitted changes are discarded even if the rollback fails
 		return err
 	}
 	return s.explain("commit", t.Commit())
 }
 
-// Written reports whether a business row is there.
+// Written reports whether the business row exists.
 func (s *Store) Written(ctx context.Context, orderID string) (bool, error) {
 	return s.found(ctx, "the order "+orderID, `SELECT count(*) FROM orders WHERE order_id = $1`, orderID)
 }
 
-// Claimed reports whether a marker is there.
+// Claimed reports whether the marker exists.
 func (s *Store) Claimed(ctx context.Context, key string) (bool, error) {
 	return s.found(ctx, "the marker "+key, `SELECT count(*) FROM processed_messages WHERE message_id = $1`, key)
 }
 
-// Begun reports whether a marker is there whose work is not finished.
+// Begun reports whether the marker exists and is unfinished.
 func (s *Store) Begun(ctx context.Context, key string) (bool, error) {
-	return s.found(ctx, "what was begun of "+key, `SELECT count(*) FROM processed_messages WHERE message_id = $1 AND state = $2`, key, begun)
+	return s.found(ctx, "the unfinished marker "+key, `SELECT count(*) FROM processed_messages WHERE message_id = $1 AND state = $2`, key, begun)
 }
 
 func (s *Store) found(ctx context.Context, what, query string, args ...any) (bool, error) {
@@ -104,7 +104,7 @@ func (s *Store) Unique(ctx context.Context) error {
 	return s.explain("make the business key unique", err)
 }
 
-// Archive takes all markers away and says how many there were.
+// Archive deletes all markers and returns their number.
 func (s *Store) Archive(ctx context.Context) (int64, error) {
 	r, err := s.db.ExecContext(ctx, `DELETE FROM processed_messages`)
 	if err != nil {
@@ -113,7 +113,7 @@ func (s *Store) Archive(ctx context.Context) (int64, error) {
 	return r.RowsAffected()
 }
 
-// Seed writes an order that waits for its payment, once.
+// Seed inserts an unpaid order unless the order exists.
 func (s *Store) Seed(ctx context.Context, o labs.Order) error {
 	_, err := s.db.ExecContext(ctx, `INSERT INTO orders (order_id, customer_id, amount_cents, currency, message_id, created_at, status)
 		SELECT $1, $2, CAST($3 AS BIGINT), $4, '', $5, $6 WHERE NOT EXISTS (SELECT 1 FROM orders WHERE order_id = $1)`,
@@ -121,15 +121,15 @@ func (s *Store) Seed(ctx context.Context, o labs.Order) error {
 	return s.explain("seed order "+o.ID, err)
 }
 
-// Row is one of a table's, with what stands in the table.
+// Row is a row of any table. Fields without a column in that table are zero.
 type Row struct {
 	Table     string
-	MessageID string // of a marker or a flow: its key
+	MessageID string // the key, for a marker or a flow
 	Order     labs.Order
 	State     string
 }
 
-// Rows reads every table in the order of writing.
+// Rows returns the orders, accounts, flows and markers, each in insertion order.
 func (s *Store) Rows(ctx context.Context) ([]Row, error) {
 	var all []Row
 	for _, t := range []struct{ name, columns string }{
@@ -161,13 +161,13 @@ type tx struct {
 	s *Store
 }
 
-// Claim writes a marker of work that is done with this transaction.
+// Claim writes a marker for work that this transaction completes.
 func (x tx) Claim(ctx context.Context, key string) error { return x.mark(ctx, key, done) }
 
-// Begin writes a marker of work that is not finished.
+// Begin writes a marker for unfinished work.
 func (x tx) Begin(ctx context.Context, key string) error { return x.mark(ctx, key, begun) }
 
-// Finish says of a marker that its work is done.
+// Finish marks the work as finished.
 func (x tx) Finish(ctx context.Context, key string) error {
 	return x.write(ctx, "finish "+key, `UPDATE processed_messages SET state = $1 WHERE message_id = $2`, done, key)
 }
@@ -176,12 +176,12 @@ func (x tx) mark(ctx context.Context, key, state string) error {
 	return x.write(ctx, "claim "+key, `INSERT INTO processed_messages (message_id, processed_at, lab, state) VALUES ($1, $2, $3, $4)`, key, now(), x.s.lab, state)
 }
 
-// Flow writes a movement of money.
+// Flow records a payment.
 func (x tx) Flow(ctx context.Context, number string, o labs.Order) error {
 	return x.write(ctx, "write flow "+number, `INSERT INTO flows (flow_no, customer_id, amount_cents, created_at) VALUES ($1, $2, $3, $4)`, number, o.CustomerID, o.Cents, now())
 }
 
-// Credit adds to a balance; an account begins with its first money.
+// Credit adds to a balance, and creates the account if needed.
 func (x tx) Credit(ctx context.Context, o labs.Order) error {
 	return x.write(ctx, "credit "+o.CustomerID, `INSERT INTO accounts (customer_id, balance_cents) VALUES ($1, $2)
 		ON CONFLICT (customer_id) DO UPDATE SET balance_cents = accounts.balance_cents + excluded.balance_cents`, o.CustomerID, o.Cents)
@@ -199,7 +199,7 @@ func (x tx) Insert(ctx context.Context, o labs.Order, messageID string) error {
 		o.ID, o.CustomerID, o.Cents, o.Currency, messageID, now(), Paid)
 }
 
-// Pay changes an order that waits for its payment.
+// Pay marks an unpaid order as paid.
 func (x tx) Pay(ctx context.Context, o labs.Order, messageID string) (int64, error) {
 	r, err := x.t.ExecContext(ctx, `UPDATE orders SET status = $1, message_id = $2 WHERE order_id = $3 AND status = $4`, Paid, messageID, o.ID, WaitPay)
 	if err != nil {

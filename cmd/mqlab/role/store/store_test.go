@@ -22,7 +22,7 @@ func open(t testing.TB, path string) *Store {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { s.Close() }) //nolint:errcheck // most tests close it themselves
+	t.Cleanup(func() { s.Close() }) //nolint:errcheck // most tests have already closed the store
 	return s
 }
 
@@ -42,7 +42,7 @@ func TestStoreClaim(t *testing.T) {
 		t.Errorf("a second claim: %v, want ErrDuplicate", err)
 	}
 	if err := claim("b"); err != nil {
-		t.Errorf("a claim after a refused one: %v", err)
+		t.Errorf("claim after a duplicate: %v", err)
 	}
 	for key, want := range map[string]bool{"a": true, "b": true, "c": false} {
 		if got, err := s.Claimed(ctx, key); err != nil || got != want {
@@ -71,7 +71,7 @@ func TestStorePay(t *testing.T) {
 	t.Parallel()
 	s := open(t, filepath.Join(t.TempDir(), "s.db"))
 	ctx := t.Context()
-	for range 2 { // once, however often
+	for range 2 { // Seed is idempotent
 		if err := s.Seed(ctx, order("o1")); err != nil {
 			t.Fatal(err)
 		}
@@ -106,28 +106,28 @@ func empty(t *testing.T, s *Store) {
 	t.Helper()
 	rows, err := s.Rows(t.Context())
 	if err != nil || len(rows) != 0 {
-		t.Errorf("left are the rows %v, %v", rows, err)
+		t.Errorf("remaining rows: %v, %v", rows, err)
 	}
 }
 
-// A process that dies inside the transaction leaves nothing, and no lock.
+// A process that dies inside the transaction leaves neither rows nor a lock.
 func TestStoreAfterADeathInside(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "s.db")
 	out, err := command(t, partDier, path).CombinedOutput()
 	var exit *exec.ExitError
 	if !errors.As(err, &exit) || exit.ExitCode() != gate.ExitHalt {
-		t.Fatalf("the process ended with %v, want %d:\n%s", err, gate.ExitHalt, out)
+		t.Fatalf("the process exited with %v, want %d:\n%s", err, gate.ExitHalt, out)
 	}
 	s := open(t, path)
 	empty(t, s)
 	if err := s.InTx(t.Context(), func(tx designs.Tx) error { return tx.Claim(t.Context(), "k") }); err != nil {
-		t.Errorf("a claim after it: %v", err)
+		t.Errorf("claim after the crash: %v", err)
 	}
 }
 
-// Processes that open a new store and claim one key at the same time: one wins,
-// the others see a duplicate, and none an error.
+// When processes open a new store and claim the same key concurrently, exactly one wins and
+// the others get ErrDuplicate.
 func TestStoreRace(t *testing.T) {
 	t.Parallel()
 	for round := range 3 {
@@ -144,14 +144,14 @@ func TestStoreRace(t *testing.T) {
 		}
 		codes := map[int]int{}
 		for i, c := range cs {
-			c.Wait() //nolint:errcheck // the code is what counts
+			c.Wait() //nolint:errcheck // only the exit code matters
 			codes[c.ProcessState.ExitCode()]++
 			if outs[i].Len() > 0 {
 				t.Errorf("round %d: %s", round, outs[i])
 			}
 		}
 		if codes[0] != 1 || codes[10] != 3 {
-			t.Errorf("round %d: ends %v, want one 0 and three 10", round, codes)
+			t.Errorf("round %d: exit codes %v, want one 0 and three 10", round, codes)
 		}
 	}
 }
@@ -171,11 +171,11 @@ func TestStorePath(t *testing.T) {
 				t.Fatal(err)
 			}
 			if _, err := os.Stat(path); err != nil {
-				t.Errorf("the store is not where it was wanted: %v", err)
+				t.Errorf("no store at the requested path: %v", err)
 			}
 			files, err := os.ReadDir(dir)
 			if err != nil || len(files) != 1 {
-				t.Errorf("the folder holds %v, %v; want the one file", files, err)
+				t.Errorf("the folder holds %v, %v; want a single file", files, err)
 			}
 		})
 	}
@@ -189,8 +189,7 @@ func TestStorePathThatIsNotThere(t *testing.T) {
 	}
 }
 
-// A commit is durable before the ack that follows it: WAL with
-// synchronous=FULL, on every connection.
+// Every connection uses WAL with synchronous=FULL, so that a commit is durable before the ack.
 func TestStorePragmas(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "s.db")
@@ -220,15 +219,15 @@ func TestStorePragmas(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer db.Close() //nolint:errcheck // it was only read
+	defer db.Close() //nolint:errcheck // read-only
 	var n int
 	if err := db.QueryRowContext(t.Context(), "SELECT count(*) FROM processed_messages").Scan(&n); err != nil || n != 1 {
 		t.Errorf("the file alone holds %d markers, %v; want 1", n, err)
 	}
 }
 
-// BenchmarkClaimAndRow is what the reference design pays per message: marker
-// and business row in one durable transaction.
+// BenchmarkClaimAndRow measures the reference design's cost per message: a durable transaction
+// with a marker and a business row.
 func BenchmarkClaimAndRow(b *testing.B) {
 	s := open(b, filepath.Join(b.TempDir(), "s.db"))
 	ctx := b.Context()
@@ -248,8 +247,8 @@ func BenchmarkClaimAndRow(b *testing.B) {
 	}
 }
 
-// A unique business key makes a second row a duplicate, and takes its marker back, also
-// when the first marker is gone.
+// With a unique business key, a second row is a duplicate and its marker is rolled back, even
+// after the first marker was archived.
 func TestStoreArchive(t *testing.T) {
 	t.Parallel()
 	s := open(t, filepath.Join(t.TempDir(), "s.db"))
@@ -273,6 +272,6 @@ func TestStoreArchive(t *testing.T) {
 		t.Errorf("a second row: %v, want ErrDuplicate", err)
 	}
 	if rows, err := s.Rows(ctx); err != nil || len(rows) != 1 {
-		t.Errorf("left are the rows %v, %v; want the one order", rows, err)
+		t.Errorf("remaining rows: %v, %v; want a single order", rows, err)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// A producer of somebody else's writes what it likes around the number of a message.
+// A message is identified by its number, regardless of the external producer's format.
 func TestWhichMessage(t *testing.T) {
 	t.Parallel()
 	lab := &labs.Lab{Scenario: labs.Scenario{Messages: []string{"1", "2"}}, Fixtures: map[string]labs.Fixture{}}
@@ -19,20 +19,20 @@ func TestWhichMessage(t *testing.T) {
 	c := &foreign{role: &role{lab: lab}}
 	var zipped bytes.Buffer
 	w := gzip.NewWriter(&zipped)
-	w.Write([]byte(`{"order": 4713}`)) //nolint:errcheck // a buffer takes everything
+	w.Write([]byte(`{"order": 4713}`)) //nolint:errcheck // writes to a buffer cannot fail
 	w.Close()                          //nolint:errcheck // as above
 	for _, about := range []struct {
 		d    wire.Delivery
 		want string
 	}{
 		{wire.Delivery{Body: []byte("task-4712")}, "task-4712"},
-		{wire.Delivery{Body: []byte("\x00\x00\x00\x00\x01\x084713\x02")}, "task-4713"}, // Avro has texts as they are
+		{wire.Delivery{Body: []byte("\x00\x00\x00\x00\x01\x084713\x02")}, "task-4713"}, // Avro stores strings verbatim
 		{wire.Delivery{Body: zipped.Bytes()}, "task-4713"},
 		{wire.Delivery{Body: zipped.Bytes()[:12]}, ""},
 		{wire.Delivery{ID: "task-4712"}, "task-4712"},
 		{wire.Delivery{Body: []byte("task-47130")}, ""},
 	} {
-		if e, ours := c.which(&about.d); e.MessageID != about.want || ours != (about.want != "") {
+		if e, ours := c.identify(&about.d); e.MessageID != about.want || ours != (about.want != "") {
 			t.Errorf("%q is %q, want %q", about.d.Body, e.MessageID, about.want)
 		}
 	}

@@ -19,9 +19,9 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// What the proxy tells of a foreign program, and what that leads to.
+// This file handles the events that the proxy reports about an external program.
 
-// Refused ends a test in which not everything can be seen; the first reason counts.
+// Refused aborts a run that the proxy cannot fully observe. Only the first reason is kept.
 func (c *foreign) Refused(why error) {
 	select {
 	case c.failed <- why:
@@ -29,15 +29,15 @@ func (c *foreign) Refused(why error) {
 	}
 }
 
-// Missing ends a test at once whose program waits for a queue that nobody makes.
+// Missing aborts the run if the program waits for the lab's destination, which does not exist.
 func (c *foreign) Missing(name string) {
 	if name == c.dest.Name() {
 		c.Refused(fmt.Errorf("nothing to test: there is no %s %s", c.dest.Kind(), name))
 	}
 }
 
-// which finds the run's message that a delivery brings.
-func (c *foreign) which(d *wire.Delivery) (e labs.Envelope, ours bool) {
+// identify finds the run's message that a delivery carries.
+func (c *foreign) identify(d *wire.Delivery) (e labs.Envelope, ours bool) {
 	body := wire.Unzipped(d.Body)
 	for _, name := range c.lab.Scenario.Messages {
 		f := c.lab.Fixtures[name]
@@ -51,15 +51,15 @@ func (c *foreign) which(d *wire.Delivery) (e labs.Envelope, ours bool) {
 	return e, ours
 }
 
-// about is what a line about a message begins with.
+// about returns the fields that start a log line about a message.
 func (c *foreign) about(e labs.Envelope) []labs.Pair {
 	return append(e.Pairs(), labs.Pair{Key: "destination", Value: c.dest.Name()})
 }
 
-// Subscribed tells what the program reads and how it acknowledges.
+// Subscribed validates and logs the program's subscription.
 func (c *foreign) Subscribed(s wire.Subscription) {
 	if s.To != "" && s.To != c.dest.Name() {
-		time.AfterFunc(elsewhere, func() { // Celery, for one, has queues of its own beside the right one
+		time.AfterFunc(subscriptionGap, func() { // some programs, such as Celery, also subscribe to private queues
 			select {
 			case <-c.ready:
 			default:
@@ -81,9 +81,9 @@ func (c *foreign) Subscribed(s wire.Subscription) {
 	c.once.Do(func() { close(c.ready); close(c.connected) })
 }
 
-// Delivered is the checkpoint before the program gets a message.
+// Delivered reports the after-delivery checkpoint before the program receives the message.
 func (c *foreign) Delivered(ctx context.Context, d *wire.Delivery) error {
-	e, ours := c.which(d)
+	e, ours := c.identify(d)
 	if !ours {
 		c.others.Add(1)
 		return nil
@@ -96,8 +96,8 @@ func (c *foreign) Delivered(ctx context.Context, d *wire.Delivery) error {
 	return c.stop(ctx, gate.AfterDelivery, e)
 }
 
-// Acknowledged is the checkpoints around the acknowledgement. One of several
-// messages at once stands at them for each.
+// Acknowledged forwards an acknowledgement between the before-ack and after-ack checkpoints. A
+// batch acknowledgement reaches the checkpoints once per message.
 func (c *foreign) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []wire.Publication, forward func() error) error {
 	pass := func() error {
 		err := forward()
@@ -108,7 +108,7 @@ func (c *foreign) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []
 	}
 	var about []labs.Envelope
 	for _, d := range ds {
-		if e, ours := c.which(d); ours {
+		if e, ours := c.identify(d); ours {
 			about = append(about, e)
 		}
 	}
@@ -138,7 +138,7 @@ func (c *foreign) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []
 		}
 		return nil
 	}
-	// The program must not get any further while the broker takes it.
+	// The program must not advance while the broker applies the acknowledgement.
 	c.signalProgram(syscall.SIGSTOP)
 	defer c.signalProgram(syscall.SIGCONT)
 	if err := c.taken(ctx, int64(len(ds)), pass); err != nil {
@@ -154,7 +154,7 @@ func (c *foreign) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []
 	return nil
 }
 
-// taken passes an acknowledgement on and returns when the broker owes less.
+// taken forwards an acknowledgement and waits until the broker's backlog has shrunk by n.
 func (c *foreign) taken(ctx context.Context, n int64, pass func() error) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, takenTimeout)
 	defer cancel()
@@ -172,14 +172,14 @@ func (c *foreign) taken(ctx context.Context, n int64, pass func() error) (err er
 		if now, err = i.State(ctx, c.dest); err == nil && now.Left <= before.Left-n {
 			return nil
 		}
-		before.Left = max(before.Left, now.Left) // somebody still sends
+		before.Left = max(before.Left, now.Left) // a producer may still be sending
 		time.Sleep(time.Millisecond)
 	}
-	return fmt.Errorf("the broker has not taken the acknowledgement, which may be a part of a transaction: %w", err)
+	return fmt.Errorf("the broker has not applied the acknowledgement, which may be part of a transaction: %w", err)
 }
 
-// atRest is the broker's state when nobody is in the middle of sending: with the
-// program stopped, only producers change it.
+// atRest returns the broker's state once the backlog is stable. While the program is stopped,
+// only producers change the backlog.
 func (c *foreign) atRest(ctx context.Context, i brokers.Inspector) (brokers.State, error) {
 	before, err := i.State(ctx, c.dest)
 	for err == nil {
@@ -193,18 +193,18 @@ func (c *foreign) atRest(ctx context.Context, i brokers.Inspector) (brokers.Stat
 	return before, err
 }
 
-// GivenBack tells which messages the program has refused.
+// GivenBack logs the messages that the program rejected.
 func (c *foreign) GivenBack(ds []*wire.Delivery, again bool) error {
 	c.before(moment.Refusal(again))
 	for _, d := range ds {
-		if e, ours := c.which(d); ours {
+		if e, ours := c.identify(d); ours {
 			c.log.line("given_back", append(c.about(e), labs.Pair{Key: "requeued", Value: strconv.FormatBool(again)})...)
 		}
 	}
 	return nil
 }
 
-// Published tells what the program itself has sent about a message.
+// Published logs the program's publications that refer to a message of the run.
 func (c *foreign) Published(_ context.Context, sent []wire.Publication) error {
 	c.before(moment.Moment{Verb: moment.Publish, Target: sent[0].To})
 	c.logPublished(sent)
@@ -213,15 +213,15 @@ func (c *foreign) Published(_ context.Context, sent []wire.Publication) error {
 
 func (c *foreign) logPublished(sent []wire.Publication) {
 	for _, p := range sent {
-		if e, ours := c.which(&wire.Delivery{Body: p.Body}); ours && !p.Returned {
+		if e, ours := c.identify(&wire.Delivery{Body: p.Body}); ours && !p.Returned {
 			c.log.line("published", c.about(e)...)
 		}
 	}
 }
 
-// stop asks the runner what is to happen here, and does it.
+// stop reports a checkpoint to the runner and carries out the decision.
 func (c *foreign) stop(ctx context.Context, cp gate.Checkpoint, e labs.Envelope) error {
-	ctx = context.WithoutCancel(ctx) // a message stays in hand when its connection ends
+	ctx = context.WithoutCancel(ctx) // the program keeps the message even if the connection closes
 	for _, f := range c.step.Faults() {
 		if f.Kind == labs.KindHalt || f.At != cp || f.Message != "" && c.lab.Fixtures[f.Message].Envelope.MessageID != e.MessageID || c.held.Swap(true) {
 			continue
@@ -232,7 +232,7 @@ func (c *foreign) stop(ctx context.Context, cp gate.Checkpoint, e labs.Envelope)
 		if f.Kind == labs.KindFreeze {
 			c.signalProgram(syscall.SIGSTOP)
 			c.log.line("cut", number("connections", int64(c.proxy.Forsake())))
-			c.bury()
+			c.leaveGroup()
 			defer c.signalProgram(syscall.SIGCONT)
 		}
 	}

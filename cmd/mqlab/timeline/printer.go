@@ -16,37 +16,37 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// alike is how many lines that say the same are shown before the rest is counted.
-const alike = 6
+// maxSimilar is the number of similar lines to print. Further lines are only counted.
+const maxSimilar = 6
 
-// Teller tells one run, moment by moment. It belongs to one goroutine.
-type Teller struct {
+// Printer prints the timeline of a run. A Printer is not safe for concurrent use.
+type Printer struct {
 	Screen
 	out     io.Writer
 	lab     *labs.Lab
-	figures []string // the broker's numbers that are shown
+	figures []string // the broker metrics to show
 	began   time.Time
-	width   [2]int // of the columns for steps and messages
+	width   [2]int // widths of the step and message columns
 
-	names     map[string]string // of messages, by id and key
+	names     map[string]string // display names of messages, by ID and key
 	delivered map[string]bool   // by message
 	at        map[string]string // the message that a step handles
-	over      map[string]bool   // steps whose end was told already
+	over      map[string]bool   // steps whose end was already printed
 	frozen    map[string]bool
-	numbers   string // as last shown
+	numbers   string // the metrics last printed
 	times     map[string]int
 	folded    int
 }
 
-// shownFigures is how many of a broker's numbers fit.
+// shownFigures is the number of broker metrics that fit on a line.
 const shownFigures = 3
 
-// New makes a teller for a run of a lab.
-func New(out io.Writer, s Screen, l *labs.Lab, d brokers.Driver) *Teller {
-	t := &Teller{Screen: s, out: out, lab: l, figures: d.Figures(), names: map[string]string{}, delivered: map[string]bool{}, at: map[string]string{},
+// New returns a Printer for a run of the lab.
+func New(out io.Writer, s Screen, l *labs.Lab, d brokers.Driver) *Printer {
+	t := &Printer{Screen: s, out: out, lab: l, figures: d.Figures(), names: map[string]string{}, delivered: map[string]bool{}, at: map[string]string{},
 		over: map[string]bool{}, frozen: map[string]bool{}, times: map[string]int{}}
 	t.figures = t.figures[:min(len(t.figures), shownFigures)]
-	if l.Scenario.Destination.DLQ != nil { // in the place of the last one
+	if l.Scenario.Destination.DLQ != nil { // the dead letter count replaces the last metric
 		t.figures = append(slices.Clone(t.figures[:len(t.figures)-1]), brokers.FigureDead)
 	}
 	t.width = [2]int{len("broker"), len("order-1001")}
@@ -62,9 +62,8 @@ func New(out io.Writer, s Screen, l *labs.Lab, d brokers.Driver) *Teller {
 	return t
 }
 
-// name is what a message is called: its order or, with several events about one,
-// its fixture.
-func (t *Teller) name(id, key string) string {
+// name returns a message's display name: the order, or the fixture if several events share the order.
+func (t *Printer) name(id, key string) string {
 	name, ok := t.names[id+" "+key]
 	if !ok {
 		if name = id; key != "" {
@@ -75,8 +74,8 @@ func (t *Teller) name(id, key string) string {
 	return name
 }
 
-// Tell tells what there is to tell of a moment.
-func (t *Teller) Tell(m evidence.Moment) {
+// Print prints a moment, unless the moment is of no interest to a reader.
+func (t *Printer) Print(m evidence.Moment) {
 	if t.began.IsZero() {
 		t.began = m.Time
 	}
@@ -91,16 +90,16 @@ func (t *Teller) Tell(m evidence.Moment) {
 	case "signal":
 		t.signal(m)
 	case "act":
-		t.say(m, "", "does to the broker: "+m.Do, bad)
+		t.say(m, "", "acts on the broker: "+m.Do, bad)
 	case "exit":
 		t.unfold()
 		if m.Exit != nil && *m.Exit != 0 && !t.over[m.Step] {
-			t.say(m, t.at[m.Step], fmt.Sprintf("ends with exit %d", *m.Exit), bad)
+			t.say(m, t.at[m.Step], fmt.Sprintf("exits with code %d", *m.Exit), bad)
 		}
 	}
 }
 
-func (t *Teller) line(m evidence.Moment, l labs.Line) {
+func (t *Printer) line(m evidence.Moment, l labs.Line) {
 	id, message := l.Get("messageId"), t.name(l.Get("messageId"), l.Get("aggregateId"))
 	text, colour := says(l)
 	if l.Get("status") == "received" {
@@ -211,8 +210,8 @@ func says(l labs.Line) (string, tone) {
 	return "", plain
 }
 
-// signal tells what the runner does to a process from outside.
-func (t *Teller) signal(m evidence.Moment) {
+// signal prints a signal that the runner sent to a process.
+func (t *Printer) signal(m evidence.Moment) {
 	switch m.Do {
 	case "killed":
 		t.say(m, t.at[m.Step], fmt.Sprintf("is KILLED from outside (exit %d)", gate.ExitHalt), bad)
@@ -224,15 +223,14 @@ func (t *Teller) signal(m evidence.Moment) {
 		t.frozen[m.Step] = true
 	case "continued":
 		if t.frozen[m.Step] {
-			t.say(m, t.at[m.Step], "goes on", odd)
+			t.say(m, t.at[m.Step], "resumes", odd)
 		}
 		t.frozen[m.Step] = false
 	}
 }
 
-// state tells the broker's numbers when they are others than before, and always
-// where a fault strikes.
-func (t *Teller) state(m evidence.Moment) {
+// state prints the broker's metrics when they change, and at every fault.
+func (t *Printer) state(m evidence.Moment) {
 	if m.State == nil {
 		return
 	}
@@ -253,8 +251,8 @@ func (t *Teller) state(m evidence.Moment) {
 	t.put(time.Time{}, "broker", dim, "", column(numbers, 42)+" "+where, dim, "broker "+m.Step+where)
 }
 
-// strikes reports whether a fault of the plan belongs to this arrival.
-func (t *Teller) strikes(m evidence.Moment) bool {
+// strikes reports whether the scenario injects a fault at this arrival.
+func (t *Printer) strikes(m evidence.Moment) bool {
 	s, _ := t.lab.Scenario.Step(m.Step)
 	for _, f := range s.Faults() {
 		if string(f.At) == m.Checkpoint && (f.Message == "" || t.lab.Fixtures[f.Message].Envelope.MessageID == m.Message) {
@@ -264,14 +262,14 @@ func (t *Teller) strikes(m evidence.Moment) bool {
 	return false
 }
 
-func (t *Teller) say(m evidence.Moment, message, text string, colour tone) {
+func (t *Printer) say(m evidence.Moment, message, text string, colour tone) {
 	t.put(m.Time, m.Step, toneOf(t.lab.Scenario.Index(m.Step)+1), message, text, colour, m.Step+" "+text)
 }
 
-// put writes one line, unless enough like it stand there; a narrow screen gets
-// the text below.
-func (t *Teller) put(at time.Time, who string, whose tone, message, text string, colour tone, like string) {
-	if t.times[like]++; t.times[like] > alike {
+// put prints a line unless maxSimilar similar lines were printed. On a narrow screen, the text
+// goes on a second line.
+func (t *Printer) put(at time.Time, who string, whose tone, message, text string, colour tone, like string) {
+	if t.times[like]++; t.times[like] > maxSimilar {
 		t.folded++
 		return
 	}
@@ -283,19 +281,19 @@ func (t *Teller) put(at time.Time, who string, whose tone, message, text string,
 	head := fmt.Sprintf("%9s  ", when)
 	names := t.paint(whose, column(who, t.width[0])) + "  " + column(message, t.width[1]) + "  "
 	used := len(head) + t.width[0] + t.width[1] + 4
-	if t.Width-used < 24 { // the longest of what matters
+	if t.Width-used < 24 { // the width of the longest essential text
 		rest := t.Width - len(head) - 1
 		who = fit(who, max(rest/2, rest-runewidth.StringWidth(message)))
 		names = t.paint(whose, who) + " " + fit(message, rest-runewidth.StringWidth(who)) + "\n" + strings.Repeat(" ", len(head))
 		used = len(head)
 	}
-	fmt.Fprintln(t.out, head+names+t.paint(colour, strings.TrimRight(fit(text, t.Width-used), " "))) //nolint:errcheck // a story that nobody reads changes nothing
+	fmt.Fprintln(t.out, head+names+t.paint(colour, strings.TrimRight(fit(text, t.Width-used), " "))) //nolint:errcheck // the timeline does not affect the verdict
 }
 
-// End tells how much was left out last.
-func (t *Teller) End() { t.unfold() }
+// End prints the count of any lines omitted at the end.
+func (t *Printer) End() { t.unfold() }
 
-func (t *Teller) unfold() {
+func (t *Printer) unfold() {
 	if t.folded > 0 {
 		fmt.Fprintln(t.out, t.paint(dim, fmt.Sprintf("%11s... %d more like these", "", t.folded))) //nolint:errcheck // as above
 		t.folded = 0
