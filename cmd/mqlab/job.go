@@ -71,7 +71,7 @@ func find(c *labs.Catalogue, names []string) ([]*labs.Lab, error) {
 	var globs []string
 	add := func(l *labs.Lab, err error) { found, errs = append(found, l), append(errs, err) }
 	for _, name := range names {
-		if st, err := os.Stat(name); err == nil && !st.IsDir() || err != nil && (strings.HasPrefix(name, ".") || filepath.IsAbs(name)) {
+		if isFilePath(name) {
 			add(c.LoadFile(name))
 		} else {
 			globs = append(globs, name)
@@ -87,6 +87,14 @@ func find(c *labs.Catalogue, names []string) ([]*labs.Lab, error) {
 		}
 	}
 	return found, errors.Join(errs...)
+}
+
+// isFilePath reports whether name is an existing file, or looks like the path of a missing file.
+func isFilePath(name string) bool {
+	if st, err := os.Stat(name); err == nil {
+		return !st.IsDir()
+	}
+	return strings.HasPrefix(name, ".") || filepath.IsAbs(name)
 }
 
 // read validates a lab and parses its expected file.

@@ -21,7 +21,8 @@ func main() {
 // Main runs a command and returns its exit code.
 func Main(args []string) int {
 	start.Done()
-	if len(args) > 0 && args[0] == "role" && !slices.Contains(args[1:min(2, len(args))], "--help") {
+	runsRole := len(args) > 0 && args[0] == "role" && !slices.Contains(args[1:min(2, len(args))], "--help")
+	if runsRole {
 		// A role has its own signals and its own exit codes.
 		code, err := roleMain(context.Background(), args[1:], protocolOf)
 		if err != nil {

@@ -60,7 +60,8 @@ func (p *pool) take(ctx context.Context, l *labs.Lab, exclude *runner.Runner) (r
 	p.mu.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.runner != nil && (s.runner == exclude || died(s.runner.Control)) {
+	brokerDied := s.runner != nil && (s.runner == exclude || died(s.runner.Control))
+	if brokerDied {
 		p.app.mention(s.runner.Control.Release())
 		s.runner = nil
 	}

@@ -68,7 +68,8 @@ func (a *app) conclude(results []*result, f runFlags) error {
 	if len(results) > 1 {
 		w := a.page(f.reports)
 		for _, r := range results {
-			if r != nil && r.skip == "" && r.code != exitHeld {
+			notHeld := r != nil && r.skip == "" && r.code != exitHeld
+			if notHeld {
 				fmt.Fprintln(w, r.failure()) //nolint:errcheck // as in print
 			}
 		}

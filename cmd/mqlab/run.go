@@ -63,8 +63,8 @@ func completeProviders(c *cobra.Command) {
 	c.RegisterFlagCompletionFunc("broker", cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)) //nolint:errcheck // the flag exists
 }
 
-func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
-	a.judges = true
+// resolve validates the flags that do not depend on the labs, and parses --at.
+func (f *runFlags) resolve() error {
 	switch {
 	case f.repeat < 1 || f.parallel < 1:
 		return usage("--repeat and --parallel must be at least 1")
@@ -87,6 +87,14 @@ func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 			return usage("--at: %w%s", err, source.Nearest(f.at, labs.CheckpointNames()))
 		}
 		f.change.At = cp
+	}
+	return nil
+}
+
+func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
+	a.judges = true
+	if err := f.resolve(); err != nil {
+		return err
 	}
 	choices, err := compose.ParseChoices(registry(), f.broker)
 	if err != nil {

@@ -113,12 +113,12 @@ func hasKey(d brokers.Driver, name string) bool {
 	return slices.ContainsFunc(d.Keys(), func(k brokers.Key) bool { return k.Name == name })
 }
 
-func (a *app) test(ctx context.Context, command []string, f testFlags) error {
-	a.judges = true
+func (f *testFlags) validate() error {
 	if err := f.reports.check(); err != nil {
 		return err
 	}
-	if (f.queue == "") == (f.topic == "") || (f.message == "") == (f.send == "") || f.probe == "" {
+	incomplete := (f.queue == "") == (f.topic == "") || (f.message == "") == (f.send == "") || f.probe == ""
+	if incomplete {
 		return usage("test requires --queue or --topic, --message or --send, and --probe; see `mqlab test --help`")
 	}
 	if min(f.settle, f.timeout) < 0 || max(f.settle, f.timeout) > source.MaxDuration {
@@ -126,6 +126,14 @@ func (a *app) test(ctx context.Context, command []string, f testFlags) error {
 	}
 	if f.stop != stopMain && f.stop != stopGroup {
 		return usage("--stop must be main or group, not %q", f.stop)
+	}
+	return nil
+}
+
+func (a *app) test(ctx context.Context, command []string, f testFlags) error {
+	a.judges = true
+	if err := f.validate(); err != nil {
+		return err
 	}
 	if err := f.choose(); err != nil {
 		return err

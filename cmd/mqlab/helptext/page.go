@@ -93,7 +93,8 @@ const fewWords = 8
 func (p *page) keys(depth int, names describedNames) {
 	for _, n := range names {
 		text := n.Description
-		if len(n.Enum) > 0 && len(n.Enum) <= fewWords && !strings.Contains(text, fmt.Sprint(n.Enum[0])) {
+		listValues := len(n.Enum) > 0 && len(n.Enum) <= fewWords && !strings.Contains(text, fmt.Sprint(n.Enum[0]))
+		if listValues {
 			text += ": " + strings.Trim(strings.ReplaceAll(fmt.Sprint(n.Enum), " ", ", "), "[]")
 		}
 		below := n.Properties

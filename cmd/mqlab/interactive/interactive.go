@@ -3,6 +3,7 @@ package interactive
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -110,14 +111,12 @@ func (h *Prompt) rows(ctx context.Context, at runner.Stop) []string {
 	var rows []string
 	for line := range bytes.Lines(out) {
 		l, ours, err := labs.ParseLine(strings.TrimSpace(string(line)))
-		if err != nil || !ours || l.Get("status") != "row" {
+		isRow := err == nil && ours && l.Get("status") == "row"
+		if !isRow {
 			continue
 		}
-		what := l.Get("aggregateId")
-		if what == "" {
-			what = l.Get("messageId")
-		}
-		rows = append(rows, strings.TrimSpace(fmt.Sprintf("%s: %s %s", l.Get("table"), what, l.Get("state"))))
+		key := cmp.Or(l.Get("aggregateId"), l.Get("messageId"))
+		rows = append(rows, strings.TrimSpace(fmt.Sprintf("%s: %s %s", l.Get("table"), key, l.Get("state"))))
 	}
 	if len(rows) == 0 {
 		return []string{"the database holds no rows"}

@@ -25,7 +25,8 @@ func cutConnections(keep string) (int, error) {
 			continue
 		}
 		peer, err := syscall.Getpeername(fd)
-		if err != nil || address(peer) == "" || address(peer) == keep {
+		isTCP := err == nil && address(peer) != ""
+		if !isTCP || address(peer) == keep {
 			continue
 		}
 		if err := syscall.Shutdown(fd, syscall.SHUT_RDWR); err != nil && !errors.Is(err, syscall.ENOTCONN) {

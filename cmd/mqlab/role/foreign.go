@@ -269,7 +269,8 @@ func (c *foreign) shouldRestart(err error, n int) (again bool, why error) {
 	select {
 	case <-c.ready:
 	default:
-		if c.proxy.Guess() || err != nil && times == 1 { // a busy broker can refuse the first time
+		firstFailure := err != nil && n == 1 // a busy broker can refuse the first connection
+		if c.proxy.Guess() || firstFailure {
 			return true, nil
 		}
 		return false, fmt.Errorf("%w: %s", errEndedEarly, exitStatus(err))

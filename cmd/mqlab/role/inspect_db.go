@@ -47,7 +47,8 @@ func (r *role) inspectDB(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	if r.lab.Scenario.Database != labs.Postgres && !r.step.WhileRunning && !r.o.Peek { // the WAL checkpoint would wait for a paused transaction
+	consumersRunning := r.step.WhileRunning || r.o.Peek
+	if r.lab.Scenario.Database != labs.Postgres && !consumersRunning { // the WAL checkpoint would wait for a paused transaction
 		if err := s.Checkpoint(ctx); err != nil {
 			return err
 		}

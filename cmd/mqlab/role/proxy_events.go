@@ -41,7 +41,8 @@ func (c *foreign) identify(d *wire.Delivery) (e labs.Envelope, ours bool) {
 	body := wire.Unzipped(d.Body)
 	for _, name := range c.lab.Scenario.Messages {
 		f := c.lab.Fixtures[name]
-		if f.Number == "" && bytes.Equal(f.Body, body) || f.Envelope.MessageID == d.ID || probe.Has(body, f.Number) {
+		matchesBodyOrID := f.Number == "" && bytes.Equal(f.Body, body) || f.Envelope.MessageID == d.ID || probe.Has(body, f.Number)
+		if matchesBodyOrID {
 			return f.Envelope, true
 		}
 		if probe.Has([]byte(d.Labels), f.Number) {
@@ -112,27 +113,18 @@ func (c *foreign) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []
 			about = append(about, e)
 		}
 	}
-	if len(about) > 0 {
-		c.before(moment.Moment{Verb: moment.Ack})
+	if len(about) == 0 {
+		return pass()
 	}
-	if len(about) > 0 && c.gate.Stops(gate.BeforeAck) {
-		// One that acknowledges first must not get any further while this is decided.
-		c.signalProgram(syscall.SIGSTOP)
-		for _, e := range about {
-			if err := c.stop(ctx, gate.BeforeAck, e); err != nil {
-				c.signalProgram(syscall.SIGCONT)
-				return err
-			}
-		}
-		c.signalProgram(syscall.SIGCONT)
+	c.before(moment.Moment{Verb: moment.Ack})
+	if err := c.stopBeforeAck(ctx, about); err != nil {
+		return err
 	}
-	if len(about) == 0 || !c.gate.Stops(gate.AfterAck) {
+	if !c.gate.Stops(gate.AfterAck) {
 		if err := pass(); err != nil {
 			return err
 		}
-		if len(about) > 0 {
-			c.acks.Add(1)
-		}
+		c.acks.Add(1)
 		for _, e := range about {
 			c.log.line("acknowledged", c.about(e)...)
 		}
@@ -148,6 +140,22 @@ func (c *foreign) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []
 	for _, e := range about {
 		c.log.line("acknowledged", c.about(e)...)
 		if err := c.stop(ctx, gate.AfterAck, e); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// stopBeforeAck reports the before-ack checkpoint for each message. The program is stopped
+// meanwhile, because a program that acknowledges first would otherwise continue its work.
+func (c *foreign) stopBeforeAck(ctx context.Context, messages []labs.Envelope) error {
+	if !c.gate.Stops(gate.BeforeAck) {
+		return nil
+	}
+	c.signalProgram(syscall.SIGSTOP)
+	defer c.signalProgram(syscall.SIGCONT)
+	for _, e := range messages {
+		if err := c.stop(ctx, gate.BeforeAck, e); err != nil {
 			return err
 		}
 	}
@@ -223,7 +231,9 @@ func (c *foreign) logPublished(sent []wire.Publication) {
 func (c *foreign) stop(ctx context.Context, cp gate.Checkpoint, e labs.Envelope) error {
 	ctx = context.WithoutCancel(ctx) // the program keeps the message even if the connection closes
 	for _, f := range c.step.Faults() {
-		if f.Kind == labs.KindHalt || f.At != cp || f.Message != "" && c.lab.Fixtures[f.Message].Envelope.MessageID != e.MessageID || c.held.Swap(true) {
+		messageMatches := f.Message == "" || c.lab.Fixtures[f.Message].Envelope.MessageID == e.MessageID
+		pausesHere := f.Kind != labs.KindHalt && f.At == cp && messageMatches
+		if !pausesHere || c.held.Swap(true) {
 			continue
 		}
 		if !c.lab.Scenario.ReaderOf(c.step).Alone {

@@ -97,7 +97,8 @@ func newRole(o Options) (*role, error) {
 		}
 	}
 	for _, s := range lab.Scenario.Steps {
-		if s.LoggedRole() == o.Role && (o.Step == "" || o.Step == s.Name) {
+		nameMatches := o.Step == "" || o.Step == s.Name
+		if s.LoggedRole() == o.Role && nameMatches {
 			r.step = s
 			break
 		}
@@ -180,27 +181,20 @@ func (r *role) cut(ctx context.Context) {
 }
 
 func (r *role) work(ctx context.Context) error {
-	switch r.step.RoleName() {
-	case labs.RoleSetup:
-		return r.setup(ctx)
-	case labs.RoleProducer:
-		return r.produce(ctx)
-	case labs.RoleRelay:
-		return r.relay(ctx)
-	case labs.RoleReconcile:
-		return r.reconcile(ctx)
-	case labs.RoleArchive:
-		return r.archive(ctx)
-	case labs.RoleRedrive:
-		return r.redrive(ctx)
-	case labs.RoleOutput:
-		return r.readOutput(ctx)
-	case labs.RoleTools:
-		return r.inspectTools(ctx)
-	case labs.RoleProgram:
-		return r.command(ctx)
-	case labs.RoleConsumer:
-		return r.consume(ctx)
+	roles := map[string]func(context.Context) error{
+		labs.RoleSetup:     r.setup,
+		labs.RoleProducer:  r.produce,
+		labs.RoleRelay:     r.relay,
+		labs.RoleReconcile: r.reconcile,
+		labs.RoleArchive:   r.archive,
+		labs.RoleRedrive:   r.redrive,
+		labs.RoleOutput:    r.readOutput,
+		labs.RoleTools:     r.inspectTools,
+		labs.RoleProgram:   r.command,
+		labs.RoleConsumer:  r.consume,
+	}
+	if run, ok := roles[r.step.RoleName()]; ok {
+		return run(ctx)
 	}
 	if r.step.Inspect != "" {
 		return r.inspectProbe(ctx)

@@ -45,8 +45,8 @@ func (c *foreign) strike(ctx context.Context, cp gate.Checkpoint, e labs.Envelop
 		if !diedOf(syscall.SIGTERM, c.awaitEnd(signalDelay)) { // the program is shutting down gracefully, so forward its ack
 			go func() { // ends the role
 				c.awaitEnd(graceTimeout)
-				for end := time.Now().Add(takenTimeout); cp == gate.BeforeAck && c.acks.Load() == acked && time.Now().Before(end); {
-					time.Sleep(time.Millisecond) // the program exited before the proxy forwarded the ack
+				if cp == gate.BeforeAck {
+					c.awaitAck(acked)
 				}
 				c.die(e)
 			}()
@@ -80,5 +80,13 @@ func (c *foreign) awaitEnd(patience time.Duration) (how string) {
 		if time.Now().After(end) {
 			return ""
 		}
+	}
+}
+
+// awaitAck waits until the number of forwarded acknowledgements exceeds before. A program can
+// exit before the proxy has forwarded its last acknowledgement.
+func (c *foreign) awaitAck(before int64) {
+	for end := time.Now().Add(takenTimeout); c.acks.Load() == before && time.Now().Before(end); {
+		time.Sleep(time.Millisecond)
 	}
 }

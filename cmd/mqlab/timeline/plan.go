@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"regexp"
@@ -40,7 +41,8 @@ func Nearest(l *labs.Lab, others []*labs.Lab) *labs.Lab {
 		if len(o.Scenario.Steps) != len(l.Scenario.Steps) {
 			n += maxTwin // prefer a variant of the same scenario
 		}
-		if wrong(o) != wrong(l) && (nearest == nil || n < least || n == least && len(o.Name) < len(nearest.Name)) {
+		closer := nearest == nil || n < least || n == least && len(o.Name) < len(nearest.Name)
+		if wrong(o) != wrong(l) && closer {
 			nearest, least = o, n
 		}
 	}
@@ -51,7 +53,7 @@ func Nearest(l *labs.Lab, others []*labs.Lab) *labs.Lab {
 // expected file, the designs decide.
 func wrong(l *labs.Lab) bool {
 	if l.Expected.Text != "" {
-		return regexp.MustCompile(`account:.*\b(lost|doubled|phantom):`).MatchString(l.Expected.Text)
+		return regexp.MustCompile(`account:.*\b(lost|duplicated|doubled|phantom):`).MatchString(l.Expected.Text)
 	}
 	return slices.ContainsFunc(l.Scenario.Steps, func(s labs.Step) bool {
 		return s.Consumes() && labs.Designs()[l.Scenario.ConsumerOf(s).Design].Wrong
@@ -149,24 +151,20 @@ func work(l *labs.Lab, s labs.Step) []string {
 			names = append(names, p.Name())
 		}
 		return append([]string{"creates " + strings.Join(names, ", ")}, around(sc)...)
-	case labs.RoleArchive:
-		return []string{"takes the dedupe markers away"}
-	case labs.RoleRedrive:
-		return []string{"puts the dead letters back" + beside}
-	case labs.RoleOutput:
-		return []string{"reads what was sent on" + beside}
-	case labs.RoleTools:
-		return []string{"asks the broker's own tools"}
-	case labs.RoleRelay:
-		return []string{"sends what the outbox holds" + beside}
-	case labs.RoleReconcile:
-		return []string{"sends what the consumers lack" + beside}
 	case labs.RoleProducer:
 		return []string{"sends " + some(sc.ProducerOf(s).Messages) + beside}
 	case labs.RoleConsumer:
 		return []string{"consumes as " + sc.ConsumerOf(s).Design + settings(sc.ConsumerOf(s)) + beside}
 	}
-	return []string{"reads the rows"}
+	texts := map[string]string{
+		labs.RoleArchive:   "deletes the dedupe markers",
+		labs.RoleRedrive:   "redrives the dead letters" + beside,
+		labs.RoleOutput:    "reads the consumers' output" + beside,
+		labs.RoleTools:     "queries the broker's admin tools",
+		labs.RoleRelay:     "sends the messages in the outbox" + beside,
+		labs.RoleReconcile: "resends the orders that the consumers lack" + beside,
+	}
+	return []string{cmp.Or(texts[s.RoleName()], "reads the rows")}
 }
 
 // around describes the non-default database and sink settings.

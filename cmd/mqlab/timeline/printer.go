@@ -93,7 +93,8 @@ func (t *Printer) Print(m evidence.Moment) {
 		t.say(m, "", "acts on the broker: "+m.Do, bad)
 	case "exit":
 		t.unfold()
-		if m.Exit != nil && *m.Exit != 0 && !t.over[m.Step] {
+		failed := m.Exit != nil && *m.Exit != 0
+		if failed && !t.over[m.Step] {
 			t.say(m, t.at[m.Step], fmt.Sprintf("exits with code %d", *m.Exit), bad)
 		}
 	}
@@ -101,7 +102,7 @@ func (t *Printer) Print(m evidence.Moment) {
 
 func (t *Printer) line(m evidence.Moment, l labs.Line) {
 	id, message := l.Get("messageId"), t.name(l.Get("messageId"), l.Get("aggregateId"))
-	text, colour := says(l)
+	text, colour := describe(l)
 	if l.Get("status") == "received" {
 		t.at[m.Step] = message
 		switch {
@@ -116,98 +117,6 @@ func (t *Printer) line(m evidence.Moment, l labs.Line) {
 	if text != "" {
 		t.say(m, message, text, colour)
 	}
-}
-
-// says is what a line of the log tells a reader; nothing for what only programs
-// want to know.
-func says(l labs.Line) (string, tone) {
-	why := func(text string) string { return text + ": " + cmp.Or(l.Get("error"), l.Get("errorType")) }
-	if fault := l.Get("fault"); fault != "" {
-		return "FAULT: " + fault, bad
-	}
-	switch l.Get("status") {
-	case "changed", "published":
-		return l.Get("moment"), plain
-	case "confirmed", "produced":
-		return "sent, and the broker has it", plain
-	case "unconfirmed":
-		return "sent, and nobody waits for an answer", odd
-	case "half_stored":
-		return "sent, and nobody sees it yet", plain
-	case "asked":
-		return "the broker asks what became of it: " + l.Get("answer"), odd
-	case "rolled_back":
-		return "order rolled back", odd
-	case "returned":
-		return "came back: the broker had no place for it", bad
-	case "received":
-		return "delivered", plain
-	case "business_committed":
-		return "row committed", good
-	case "duplicate_skipped":
-		return "seen before: skipped", good
-	case "redelivered_skipped":
-		return "marked as redelivered: skipped", odd
-	case "effect_done":
-		return "has its EFFECT outside the database", good
-	case "effect_repeated":
-		return "the sink knows it: no second effect", good
-	case "effect_refused":
-		return "the sink refuses it", odd
-	case "effect_asked":
-		return map[bool]string{true: "asked, and it was done", false: "asked, and it was not done"}[l.Get("known") == "true"], plain
-	case "business_failed":
-		switch l.Get("requeued") {
-		case "true":
-			return why("fails and is given back"), odd
-		case "":
-			return why("fails"), odd
-		}
-		return why("fails for good"), odd
-	case "retry":
-		return "will be tried again", odd
-	case "poison_to_dlq":
-		return "is given up: a DEAD LETTER", odd
-	case "archived":
-		return "takes " + l.Get("processed_rows") + " markers away", odd
-	case "redriven":
-		return "is put back, and the broker has it", plain
-	case "read":
-		return "was sent on", plain
-	case "subscribed":
-		if l.Get("settled") == "true" {
-			return "subscribed to " + l.Get("destination") + ", and acknowledges nothing", odd
-		}
-		return "subscribed to " + l.Get("destination"), plain
-	case "acknowledged":
-		return "acknowledged", good
-	case "given_back":
-		return "refused", odd
-	case "ended":
-		return "ends by itself: " + l.Get("exit"), odd
-	case "buried":
-		return cmp.Or(l.Get("done"), why("the broker does not forget it")), plain
-	case "ack_refused":
-		return why("its ack is REFUSED"), odd
-	case "ack_unanswered":
-		return why("its ack has no answer"), odd
-	case "crash_injected":
-		return fmt.Sprintf("DIES (exit %d)", gate.ExitHalt), bad
-	case "cut":
-		return "loses its connections", odd
-	case "failed":
-		return why("fails"), bad
-	case "row":
-		switch l.Get("table") {
-		case "accounts":
-			return l.Get("customerId") + " has " + l.Get("amountCents") + " cents", plain
-		case "orders", "":
-			return strings.TrimSpace("has a row " + strings.Replace(l.Get("state"), "PAID", "", 1)), plain
-		}
-	case "snapshot":
-		return l.Get("business_rows") + " rows of finished work", plain
-	}
-	return "", plain
 }
 
 // signal prints a signal that the runner sent to a process.
@@ -255,7 +164,8 @@ func (t *Printer) state(m evidence.Moment) {
 func (t *Printer) strikes(m evidence.Moment) bool {
 	s, _ := t.lab.Scenario.Step(m.Step)
 	for _, f := range s.Faults() {
-		if string(f.At) == m.Checkpoint && (f.Message == "" || t.lab.Fixtures[f.Message].Envelope.MessageID == m.Message) {
+		messageMatches := f.Message == "" || t.lab.Fixtures[f.Message].Envelope.MessageID == m.Message
+		if string(f.At) == m.Checkpoint && messageMatches {
 			return true
 		}
 	}

@@ -53,7 +53,8 @@ func toneOf(step int) tone {
 }
 
 func (s Screen) paint(t tone, text string) string {
-	if !s.Colour || t == plain || text == "" {
+	uncoloured := !s.Colour || t == plain || text == ""
+	if uncoloured {
 		return text
 	}
 	return fmt.Sprintf("\x1b[%dm%s\x1b[0m", t, text)

@@ -99,40 +99,27 @@ type Tx interface {
 	Pay(ctx context.Context, o labs.Order, messageID string) (affected int64, err error)
 }
 
-// New returns a design by its name. It fails for a name that is not in
-// labs.Designs.
+// New returns a new instance of the named design. The name must be in labs.Designs.
 func New(name string) (Design, error) {
-	switch name {
-	case "transactional-dedupe":
-		return TransactionalDedupe{}, nil
-	case "no-dedupe":
-		return NoDedupe{}, nil
-	case "ack-first":
-		return AckFirst{}, nil
-	case "split-transaction":
-		return SplitTransaction{}, nil
-	case "business-first":
-		return BusinessFirst{}, nil
-	case "memory-dedupe":
-		return NewMemoryDedupe(), nil
-	case "skip-redelivered":
-		return SkipRedelivered{}, nil
-	case "state-machine":
-		return StateMachine{}, nil
-	case "effect-then-commit":
-		return EffectThenCommit{}, nil
-	case "two-phase-claim":
-		return TwoPhaseClaim{}, nil
-	case "account-flow":
-		return AccountFlow{}, nil
-	case "balance-only":
-		return BalanceOnly{}, nil
-	case "check-then-insert":
-		return CheckThenInsert{}, nil
-	case "setnx":
-		return SetNX{}, nil
-	case "async-pool":
-		return NewAsyncPool(), nil
+	designs := map[string]Design{
+		"transactional-dedupe": TransactionalDedupe{},
+		"no-dedupe":            NoDedupe{},
+		"ack-first":            AckFirst{},
+		"split-transaction":    SplitTransaction{},
+		"business-first":       BusinessFirst{},
+		"memory-dedupe":        NewMemoryDedupe(),
+		"skip-redelivered":     SkipRedelivered{},
+		"state-machine":        StateMachine{},
+		"effect-then-commit":   EffectThenCommit{},
+		"two-phase-claim":      TwoPhaseClaim{},
+		"account-flow":         AccountFlow{},
+		"balance-only":         BalanceOnly{},
+		"check-then-insert":    CheckThenInsert{},
+		"setnx":                SetNX{},
+		"async-pool":           NewAsyncPool(),
+	}
+	if d, ok := designs[name]; ok {
+		return d, nil
 	}
 	return nil, fmt.Errorf("no design is named %q", name)
 }

@@ -79,7 +79,9 @@ func published(folder string) ([]string, error) {
 			return nil, err
 		}
 		for text := range strings.Lines(string(b)) {
-			if l, ours, err := labs.ParseLine(strings.TrimSuffix(text, "\n")); err == nil && ours && l.Get("status") == "published" {
+			l, ours, err := labs.ParseLine(strings.TrimSuffix(text, "\n"))
+			structured := err == nil && ours
+			if structured && l.Get("status") == "published" {
 				keys = append(keys, l.Get("aggregateId"))
 			}
 		}
@@ -221,7 +223,8 @@ func selectRows(ctx context.Context, at, query string) (rows []string, err error
 func howOften(text string) (int, error) {
 	const most = 1000
 	n, err := strconv.ParseFloat(text, 64)
-	if err != nil || n != float64(int(n)) || n < 0 || n > most {
+	isCount := n == float64(int(n)) && n >= 0 && n <= most
+	if err != nil || !isCount {
 		return 0, fmt.Errorf("%q is not a valid value for times: divide the total by the amount that each message adds", text)
 	}
 	return int(n), nil
