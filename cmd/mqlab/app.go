@@ -63,6 +63,7 @@ func (a *app) root() *cobra.Command {
 	}
 	c.SetOut(a.out)
 	c.SetErr(a.err)
+	c.SetUsageTemplate(strings.ReplaceAll(c.UsageTemplate(), ".FlagUsages ", ".FlagUsagesWrapped 100 "))
 	c.SetFlagErrorFunc(wrongFlag)
 	c.PersistentFlags().StringVar(&a.labsDir, "labs", "", "read labs from `DIR`/labs and DIR/expected, and extra fixtures from DIR/messages")
 	c.AddCommand(a.testCommand(), a.runCommand(), a.listCommand(), a.showCommand(), a.newCommand(), a.checkCommand(), a.assertCommand(), a.brokerCommand(),

@@ -74,7 +74,7 @@ func meanings() map[gate.Checkpoint]string {
 func checkpoints(w io.Writer) error {
 	p := page{w: w}
 	for _, cp := range gate.Checkpoints() {
-		p.entry(0, 16, string(cp), meanings()[cp])
+		p.entry(0, 18, string(cp), meanings()[cp])
 	}
 	p.say("\nCheckpoints that each design passes for a new message:")
 	designs := labs.Designs()

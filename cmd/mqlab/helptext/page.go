@@ -24,10 +24,19 @@ func (p *page) say(format string, args ...any) {
 // pageWidth is the width of a help page, in columns.
 const pageWidth = 100
 
-// entry writes a name and its text, which is folded behind the name's column.
+// gap is the minimum number of spaces between a name and its text.
+const gap = 2
+
+// entry writes a name and wraps its text to the right of the name's column. A name that is too
+// long for the column gets its own line.
 func (p *page) entry(indent, column int, name, text string) {
+	margin := indent + 2 + column
 	line := fmt.Sprintf("%*s%-*s", indent+2, "", column, name)
-	margin := len(line)
+	tooLong := name != "" && len(name)+gap > column
+	if tooLong && text != "" {
+		p.say("%s", strings.TrimRight(line, " "))
+		line = strings.Repeat(" ", margin)
+	}
 	for _, word := range strings.Fields(text) {
 		if len(line)+len(word) >= pageWidth {
 			p.say("%s", strings.TrimRight(line, " "))
