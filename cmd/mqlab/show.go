@@ -21,7 +21,7 @@ func (a *app) showCommand() *cobra.Command {
 		Long:    "For a lab, show prints the planned steps, the lab file and the expected file.\nFor a run folder, show prints the timeline and the verdict.",
 		Example: "  mqlab show rabbitmq/consumer-crash\n  mqlab show rabbitmq/consumer-crash --twin\n  mqlab show runs/rabbitmq/consumer-crash/latest",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: a.labsAndRuns}
-	c.Flags().StringVar(&twin, "twin", "", "compare with `LAB`, or with the most similar lab that has the opposite outcome")
+	c.Flags().StringVar(&twin, "twin", "", "compare with the most similar lab that has the opposite outcome; --twin=`LAB` selects another lab")
 	c.Flags().Lookup("twin").NoOptDefVal = nearestTwin
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		screen, _ := timeline.ScreenOf(a.out.w)

@@ -40,7 +40,7 @@ func (a *app) testCommand() *cobra.Command {
 		Use: "test --queue QUEUE --message BODY --probe PROBE -- COMMAND...", Short: "crash your consumer at every critical point and report whether it is safe",
 		Long: "test runs an unmodified program behind a proxy: first a baseline run, then a series of faults, each\nwith new messages. " +
 			"After each fault, test restarts the program and checks that every message was\nhandled exactly once. The queue and the database are not reset.\n\n" +
-			"On Linux, the program's broker connections are redirected to the proxy regardless of their address.\nElsewhere the proxy takes the " +
+			"On Linux with permission to trace, mqlab redirects the program's broker connections to the proxy.\nOtherwise the proxy takes the " +
 			"broker's usual port if that port is free, and mqlab replaces every\nbroker address in the program's environment.\n\n" + exitHelp(),
 		Example: `  mqlab test --queue payments --message '{"order_id": "order-{n}", "amount": 100}' \
     --probe 'ledger.db: SELECT order_id FROM payments' -- python3 consumer.py`,

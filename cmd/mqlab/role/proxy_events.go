@@ -250,5 +250,5 @@ func (c *foreign) stop(ctx context.Context, cp gate.Checkpoint, e labs.Envelope)
 	if err != nil || decision != gate.Halt {
 		return err
 	}
-	return c.strike(ctx, cp, e)
+	return c.strike(cp, e)
 }

@@ -1,7 +1,6 @@
 package role
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"syscall"
@@ -13,7 +12,7 @@ import (
 
 // strike injects the step's fault by stopping the program or cutting its connections. When the
 // fault kills the program, the role exits too.
-func (c *foreign) strike(ctx context.Context, cp gate.Checkpoint, e labs.Envelope) error {
+func (c *foreign) strike(cp gate.Checkpoint, e labs.Envelope) error {
 	h := c.step.Halt
 	switch {
 	case h.How == labs.HowCut:

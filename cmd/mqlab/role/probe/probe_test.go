@@ -29,7 +29,7 @@ func TestProbePostgres(t *testing.T) {
 	if want := []string{"ann", "ann"}; err != nil || !slices.Equal(rows, want) {
 		t.Errorf("probe with a times column: got %q, %v; want %q", rows, err, want)
 	}
-	if _, err := Read(t.Context(), at+": SELECT 'ann', 'often' AS times", ""); err == nil || !strings.Contains(err.Error(), "how often") {
+	if _, err := Read(t.Context(), at+": SELECT 'ann', 'often' AS times", ""); err == nil || !strings.Contains(err.Error(), "not a valid value for times") {
 		t.Errorf("non-numeric times column: %v", err)
 	}
 	if _, err := Read(t.Context(), at+": DELETE FROM orders RETURNING order_id", ""); err == nil || !strings.Contains(err.Error(), "read-only") {
