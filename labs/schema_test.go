@@ -55,6 +55,7 @@ func TestSchemaOfScenario(t *testing.T) {
 		good bool
 	}{
 		"the least":                            {"summary: s\ndestination: {queue: q}\nsteps: [{name: setup}]\n", true},
+		"a probe":                              {"summary: s\ndestination: {queue: q}\nmessage: '{n}'\nsteps: [{name: consumer, command: [a]}, {name: look, inspect: 'exec: ls'}]\n", true},
 		"a halt":                               {step("{name: consumer, halt: {at: before-ack, message: order-1001, how: term-kill}}"), true},
 		"a halt as the article says":           {step("{name: consumer, halt: {at: before-offset-commit}}"), true},
 		"a condition with one step":            {step("{name: consumer, after: {step: producer, exit: any}}"), true},
