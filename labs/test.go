@@ -21,12 +21,13 @@ type Test struct {
 
 // Injection is a fault of a test, with its messages.
 type Injection struct {
-	Name      string `json:"name,omitempty" jsonschema:"the fault's name in reports"`
-	Messages  int    `json:"messages,omitempty" jsonschema:"how many messages the program gets at once; default 1"`
-	Meanwhile int    `json:"meanwhile,omitempty" jsonschema:"how many more messages are sent after the fault, before the restart"`
-	Fresh     bool   `json:"fresh,omitempty" jsonschema:"the fault strikes an instance that has had no message; a queue gets the messages before that instance starts"`
-	NewGroup  bool   `json:"new-group,omitempty" jsonschema:"the fault strikes a new instance whose consumer group seems never to have committed"`
-	Halt      Strike `json:"halt" jsonschema:"where and how the fault strikes"`
+	Name      string          `json:"name,omitempty" jsonschema:"the fault's name in reports"`
+	Messages  int             `json:"messages,omitempty" jsonschema:"how many messages the program gets at once; default 1"`
+	Every     source.Duration `json:"every,omitempty" jsonschema:"send the messages at this interval instead of at once, until the fault strikes"`
+	Meanwhile int             `json:"meanwhile,omitempty" jsonschema:"how many more messages are sent after the fault, before the restart"`
+	Fresh     bool            `json:"fresh,omitempty" jsonschema:"the fault strikes an instance that has had no message; a queue gets the messages before that instance starts"`
+	NewGroup  bool            `json:"new-group,omitempty" jsonschema:"the fault strikes a new instance whose consumer group seems never to have committed"`
+	Halt      Strike          `json:"halt" jsonschema:"where and how the fault strikes"`
 }
 
 // Moment names a moment of a traced program.
@@ -38,13 +39,14 @@ type Moment struct {
 
 // Strike says where and how a test's fault strikes.
 type Strike struct {
-	Moment   `json:",inline"`
-	After    string          `json:"after,omitempty" jsonschema:"instead of before: ack, or any moment together with delay"`
-	Delay    source.Duration `json:"delay,omitempty" jsonschema:"strike this long after the moment, or before the next moment if that comes first"`
-	Acked    bool            `json:"acked,omitempty" jsonschema:"count only writes about a message that the program has acknowledged"`
-	Starting bool            `json:"starting,omitempty" jsonschema:"count the moments from the start of a fresh instance"`
-	Slow     bool            `json:"slow,omitempty" jsonschema:"hold the writes for the first message while the other threads run, so that an ack can overtake a write"`
-	How      string          `json:"how,omitempty" jsonschema:"kill (default); term: SIGTERM to the main process; term-group: SIGTERM to all processes; cut: the connections break; freeze: a second instance takes over, then the first continues; twin: a second instance joins; restart-broker; rewind: the group reads the messages again"`
+	Moment      `json:",inline"`
+	After       string          `json:"after,omitempty" jsonschema:"instead of before: ack, or any moment together with delay"`
+	Delay       source.Duration `json:"delay,omitempty" jsonschema:"strike this long after the moment, or before the next moment if that comes first"`
+	Acked       bool            `json:"acked,omitempty" jsonschema:"count only writes about a message that the program has acknowledged"`
+	Starting    bool            `json:"starting,omitempty" jsonschema:"count the moments from the start of a fresh instance"`
+	Slow        bool            `json:"slow,omitempty" jsonschema:"hold the writes for the first message while the other threads run, so that an ack can overtake a write"`
+	SlowPublish bool            `json:"slow-publish,omitempty" jsonschema:"hold the publishes for the first message, so that an ack can overtake a publish"`
+	How         string          `json:"how,omitempty" jsonschema:"kill (default); term: SIGTERM to the main process; term-group: SIGTERM to all processes; cut: the connections break; freeze: a second instance takes over, then the first continues; twin: a second instance joins; restart-broker; rewind: the group reads the messages again"`
 }
 
 // The fault actions that only a test supports.

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 )
 
 // Partition is a part of a topic with an order of its own.
@@ -19,6 +20,11 @@ type Position struct {
 // Offsets follows a program that acknowledges by committing offsets. Such a program may fetch
 // on one connection and commit on another. The zero value is ready for use.
 type Offsets struct {
+	// AskedFirst and AskedLast are set when the program looks up the beginning or the end of a topic.
+	AskedFirst, AskedLast atomic.Bool
+	// Overshot is set when the program commits an offset beyond all messages that it has received.
+	Overshot atomic.Bool
+
 	mu      sync.Mutex
 	cursors map[Partition]*cursor
 }
@@ -26,6 +32,7 @@ type Offsets struct {
 type cursor struct {
 	asked   int64               // the offset in the latest request
 	reached int64               // the offset after the latest response
+	highest int64               // the highest value of reached
 	held    map[int64]*Delivery // delivered and not committed
 }
 
@@ -69,6 +76,7 @@ func (o *Offsets) Deliver(ctx context.Context, w Watcher, ds []*Delivery, next P
 		c.held[d.At.Offset] = d
 	}
 	c.reached = max(c.reached, next.Offset)
+	c.highest = max(c.highest, c.reached)
 	return nil
 }
 
@@ -77,10 +85,13 @@ func (o *Offsets) Below(commits ...Position) (ds []*Delivery) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, to := range commits {
-		held := o.cursor(to.Partition).held
-		for _, offset := range slices.Sorted(maps.Keys(held)) {
+		c := o.cursor(to.Partition)
+		if len(c.held) > 0 && to.Offset > max(c.highest, c.asked) {
+			o.Overshot.Store(true)
+		}
+		for _, offset := range slices.Sorted(maps.Keys(c.held)) {
 			if offset < to.Offset {
-				ds = append(ds, held[offset])
+				ds = append(ds, c.held[offset])
 			}
 		}
 	}

@@ -37,8 +37,9 @@ type Proxy struct {
 
 // side is one half of a connection through the proxy.
 type side struct {
-	broker bool
-	tap    Tap // nil until the broker has been reached
+	broker  bool
+	tap     Tap          // nil until the broker has been reached
+	stalled *atomic.Bool // see Stall; may be nil
 }
 
 // Listen opens the proxy on 127.0.0.1. The proxy takes the protocol's usual port if that port
@@ -130,10 +131,11 @@ func (x *Proxy) serve(ctx context.Context, program net.Conn, server string) {
 	defer x.end(broker)
 	proxy := ctx // other ways outlive this connection
 	t := x.proto.Tap(x.watch, x.broker, func(server string) (int, error) { return x.through(proxy, server) })
+	stalled := new(atomic.Bool)
 	x.mu.Lock()
-	x.conns[program], x.conns[broker] = side{tap: t}, side{broker: true}
+	x.conns[program], x.conns[broker] = side{tap: t, stalled: stalled}, side{broker: true}
 	x.mu.Unlock()
-	ctx, over := context.WithCancel(ctx)
+	ctx, over := context.WithCancel(context.WithValue(ctx, stallKey{}, stalled))
 	defer over()
 	forsaken := x.forsaken.Load()
 	var back sync.WaitGroup
@@ -222,10 +224,23 @@ func (x *Proxy) Drained(ctx context.Context) error {
 	return nil
 }
 
+type stallKey struct{}
+
+// Stall lets a watcher hold a command as a slow network would: Drained ignores the connection
+// until resume is called. ctx must be the context that the proxy has passed to the watcher.
+func Stall(ctx context.Context) (resume func()) {
+	stalled := ctx.Value(stallKey{}).(*atomic.Bool)
+	stalled.Store(true)
+	return func() { stalled.Store(false) }
+}
+
 func (x *Proxy) drained() bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	for c := range x.conns {
+	for c, s := range x.conns {
+		if s.stalled != nil && s.stalled.Load() {
+			continue
+		}
 		if p, ok := c.(*inbound); ok && !p.drained() {
 			return false
 		}

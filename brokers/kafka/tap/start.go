@@ -47,6 +47,20 @@ func (p *program) groupOffsets(r *kmsg.OffsetFetchRequest, a *kmsg.OffsetFetchRe
 	}
 }
 
+// lookUp notes which end of a topic the program asks for.
+func (p *program) lookUp(r *kmsg.ListOffsetsRequest) {
+	const latest = -1
+	for _, t := range r.Topics {
+		for _, x := range t.Partitions {
+			if x.Timestamp == latest {
+				p.offsets.AskedLast.Store(true)
+			} else {
+				p.offsets.AskedFirst.Store(true)
+			}
+		}
+	}
+}
+
 // topicOffsets lets the hidden topic begin at the group's true offsets.
 func (p *program) topicOffsets(a *kmsg.ListOffsetsResponse) {
 	p.mu.Lock()

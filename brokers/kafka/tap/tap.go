@@ -77,6 +77,8 @@ func (t *tap) note(r kmsg.Request) {
 		t.join(r, r.MemberID)
 	case *kmsg.OffsetCommitRequest, *kmsg.EndTxnRequest:
 		t.consumes.Store(true)
+	case *kmsg.ListOffsetsRequest:
+		t.lookUp(r)
 	case *kmsg.InitProducerIDRequest:
 		wire.MayPublish(t.watch, "")
 	}

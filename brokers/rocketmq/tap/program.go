@@ -3,6 +3,7 @@ package tap
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net"
 	"net/url"
 	"sync"
@@ -43,16 +44,17 @@ func (p *program) undecided() int {
 // unlock releases the queues of a dead orderly consumer. The broker would keep them locked for a minute.
 func (p *program) unlock(ctx context.Context, _ *url.URL) (done string, err error) {
 	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, f := range p.locks {
+	locks, brokers := maps.Clone(p.locks), maps.Clone(p.brokers)
+	clear(p.locks)
+	p.mu.Unlock()
+	for _, f := range locks {
 		f.Code, done = remoting.UnlockQueues, "queues unlocked"
-		for broker := range p.brokers {
+		for broker := range brokers {
 			if err := call(ctx, broker, f); err != nil {
 				return "", fmt.Errorf("unlock the queues of the dead program: %w", err)
 			}
 		}
 	}
-	clear(p.locks)
 	return done, nil
 }
 

@@ -24,6 +24,9 @@ func (s *session) baseline(ctx context.Context) error {
 		return err
 	}
 	subscribed := time.Now()
+	if o := s.Protocol.Offsets; o != nil {
+		h.fromLatest = o.AskedLast.Load() && !o.AskedFirst.Load()
+	}
 	learned, long := s.launcher.Learned(), cmp.Or(h.settle, min(longSettle, s.patience))
 	if err := s.observe(ctx, window{complete: cmp.Or(h.settle, leastSettle), missing: long}); err != nil {
 		return err
@@ -42,7 +45,7 @@ func (s *session) baseline(ctx context.Context) error {
 		return obstacle{errors.New(t.stall.cause.explain(t.stall.detail))}
 	}
 	if h.topic {
-		h.learn(h.many, h.one)
+		h.learn(h.many, h.one, len(s.state().uncommitted))
 	}
 	h.graceful, h.forks = s.program.Handles(syscall.SIGTERM), s.program.Forked(subscribed)
 	if err := s.completeBaseline(ctx); err != nil {
@@ -97,8 +100,8 @@ func (s *session) sample(ctx context.Context, count int, w window) (line, error)
 		s.blocked = notRecovered
 	} else if err == nil {
 		last := slices.MaxFunc(t.messages, func(a, b *message) int { return a.settled.Compare(b.settled) })
-		if s.habits.offsets && len(t.messages) == several {
-			s.habits.learnLag(t.messages)
+		if s.habits.offsets && len(t.messages) <= several+1 { // the first two samples wait for every commit
+			s.habits.lags = s.habits.lags || slices.ContainsFunc(t.messages, func(m *message) bool { return m.owed > 0 })
 		}
 		if last.deliveries > 0 && t.messages[len(t.messages)-1].owed == 0 {
 			s.habits.lag = max(s.habits.lag, s.moved.Sub(last.settled))

@@ -29,6 +29,10 @@ var (
 		"start at the earliest offset (auto.offset.reset=earliest), or commit when a partition is assigned"}
 	startsLater = &cause{"passed-over", evidence.Lost, "the next instance went on from a later offset",
 		"store an offset together with the work below that offset, and do not seek past it"}
+	offsetTooHigh = &cause{"offset-too-high", evidence.Lost, "skipped, because the program commits an offset beyond the messages that it has received",
+		"commit the message's offset plus 1"}
+	unsubscribed = &cause{"unsubscribed", evidence.Lost, "left the subscription without an ack",
+		"close the consumer instead of unsubscribing, and do not seek at start-up"}
 	ackedAtStop = &cause{"acked-at-stop", evidence.Lost, "acknowledged after SIGTERM although its work was not done",
 		"on SIGTERM, finish the messages in hand or leave them unacknowledged"}
 	childStopped = &cause{"child-stopped", evidence.Lost, "SIGTERM reached the child processes too, and unfinished work was acknowledged",

@@ -25,24 +25,23 @@ type rhythm struct {
 	timed  bool          // acks come by a slow timer
 	lags   bool          // finished messages stay uncommitted
 	tooLow bool          // only the latest message stays uncommitted
+	silent bool          // the baseline run has seen no commit
+	waits  bool          // a single message waits both for its work and for its ack
 }
 
-// learnLag looks at the messages of the first sample. The caller holds the lock.
-func (r *rhythm) learnLag(messages []*message) {
-	first := slices.IndexFunc(messages, func(m *message) bool { return m.owed > 0 })
-	r.lags, r.tooLow = first >= 0, first == len(messages)-1
-}
-
-// learn takes two lines, of which the second has followed the first at once.
-func (r *rhythm) learn(many, one line) {
+// learn takes two lines, of which the second has followed the first at once, and the number of
+// messages that have stayed uncommitted.
+func (r *rhythm) learn(many, one line, uncommitted int) {
 	r.work = many.duration()
 	i, j := many.lastIndex(moment.Ack), one.lastIndex(moment.Ack)
+	r.tooLow, r.silent = uncommitted == 1 && j > 0, max(i, j) < 0
 	if i < 1 || j < 1 {
 		return
 	}
 	r.work = many[i-1].Time.Sub(many[0].Time)
 	r.timed = one[j].Time.Sub(one[j-1].Time) > slowTimer
 	delay := max(many[:i+1].duration()-many[:i].duration(), one[:j+1].duration()-one[:j].duration())
+	r.waits = min(one[j-1].Time.Sub(one[0].Time), delay) > 2*leastQuiet
 	// The time between two acks is a multiple of a timer's period. Two short delays rule out a long period.
 	const unlikely = 20
 	r.period = max(delay, min(one[j].Time.Sub(many[i].Time), max(promptly, unlikely*delay)))

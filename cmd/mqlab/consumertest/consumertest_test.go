@@ -34,10 +34,11 @@ import (
 type fakeBroker struct {
 	brokers.Control
 	address brokers.Address
+	adopted bool
 }
 
 func (b fakeBroker) Origin() brokers.Origin {
-	return brokers.Origin{Product: "rabbitmq", Provider: "embedded", Address: b.address, Lacks: []brokers.Capability{brokers.Durable}}
+	return brokers.Origin{Product: "rabbitmq", Provider: "embedded", Address: b.address, Adopted: b.adopted, Lacks: []brokers.Capability{brokers.Durable}}
 }
 
 func (fakeBroker) Died() <-chan struct{} { return nil }

@@ -26,7 +26,7 @@ var (
 
 // faults returns the faults that come before the search. The faults that find the most come first.
 func (h *habits) faults() []labs.Injection {
-	acks := h.one.index(moment.Ack) >= 0
+	acks := h.acks()
 	works := slices.ContainsFunc(h.one.steps(), moment.Moment.Works)
 	first, pause, amid := before(moment.Place{Pattern: moment.Any}), h.inLongestPause(), h.amid()
 	return applicable([]row{
@@ -38,8 +38,8 @@ func (h *habits) faults() []labs.Injection {
 		{h.forks, "SIGTERM to all processes", 0, 0, pause, labs.HowTermGroup},
 		{true, "SIGTERM amid six messages", several, 0, amid, labs.HowTerm},
 		{true, "amid six messages", several, 0, amid, ""},
-		{acks, "connection cut", 0, 1, beforeAck, labs.HowCut},
-		{acks, "connection cut after the ack", 0, 1, afterAck, labs.HowCut},
+		{acks, "connection cut", h.forAnAck(), 1, beforeAck, labs.HowCut},
+		{acks, "connection cut after the ack", h.forAnAck(), 1, afterAck, labs.HowCut},
 		{!acks, "connection cut", 0, 1, onDelivery, labs.HowCut},
 	})
 }
@@ -47,10 +47,10 @@ func (h *habits) faults() []labs.Injection {
 // lastFaults returns the faults that come after the search.
 func (s *session) lastFaults() (faults []labs.Injection) {
 	h := &s.habits
-	if h.one.index(moment.Ack) >= 0 {
-		faults = append(faults, labs.Injection{Name: "after the ack", Halt: labs.Strike{After: moment.Ack, Slow: h.traced}})
-		if h.topic { // the first message of an instance is often slow, and a commit may pass that message
-			faults = append(faults, labs.Injection{Name: "a new instance, six messages, after the first ack", Fresh: true, Messages: several, Halt: afterAck})
+	if h.acks() {
+		faults = append(faults, labs.Injection{Name: "after the ack", Messages: h.forAnAck(), Halt: labs.Strike{After: moment.Ack, Slow: h.traced}})
+		if h.topic {
+			faults = append(faults, h.overtakingFaults()...)
 		}
 	}
 	faults = append(faults, labs.Injection{Name: "on delivery", Fresh: !h.Vanishes && !h.topic, Meanwhile: 1, Halt: onDelivery})
@@ -63,18 +63,39 @@ func (s *session) lastFaults() (faults []labs.Injection) {
 	return faults
 }
 
+// overtakingFaults returns the further ways in which an ack on a topic can pass unfinished work.
+func (h *habits) overtakingFaults() []labs.Injection {
+	// The first message of an instance is often slow.
+	faults := []labs.Injection{{Name: "a new instance, six messages, after the first ack", Fresh: true, Messages: several, Halt: afterAck}}
+	if h.many.index(moment.Publish) >= 0 {
+		faults = append(faults, labs.Injection{Name: "a slow publish, after the ack", Messages: h.forAnAck(), Halt: labs.Strike{After: moment.Ack, SlowPublish: true}})
+	}
+	if !h.offsets || !h.waits {
+		return faults
+	}
+	// A timer in the polling thread cannot fire while a write is held. The timer must find a
+	// message in the program's buffer. The buffer may just have been flushed, so mqlab tries twice.
+	const mostPerPeriod = 250
+	perMessage := (h.work - h.handling().duration()) / (several - 1)
+	every := max(tick, h.period/mostPerPeriod, perMessage).Round(time.Millisecond)
+	for _, name := range []string{"steady traffic, after the ack", "steady traffic, after the ack (no. 2)"} {
+		faults = append(faults, labs.Injection{Name: name, Messages: several + int(2*h.period/every), Every: source.Duration(every), Halt: afterAck})
+	}
+	return faults
+}
+
 // rareFaults returns the faults that take long or seldom find more.
 func (h *habits) rareFaults() []labs.Injection {
-	acks := h.one.index(moment.Ack) >= 0
+	acks := h.acks()
 	single := acks && (moment.Place{Pattern: moment.Ack}).Count(h.many, len(h.many)-1).Nth >= several
 	nthAck := func(n int) labs.Strike { return before(moment.Place{Pattern: moment.Ack, Nth: n}) }
 	return applicable([]row{
-		{acks, "SIGTERM before the ack", 0, 0, beforeAck, labs.HowTerm},
+		{acks, "SIGTERM before the ack", h.forAnAck(), 0, beforeAck, labs.HowTerm},
 		{acks, "at the first of 5", 5, 0, beforeAck, ""},
 		{single, "at the middle of 5", 5, 0, nthAck(3), ""},
 		{single, "at the last of 5", 5, 0, nthAck(5), ""},
 		{acks, "frozen, taken for dead", 0, 0, onDelivery, labs.HowFreeze},
-		{acks, "broker restarted", 0, 1, beforeAck, labs.HowRestartBroker},
+		{acks, "broker restarted", h.forAnAck(), 1, beforeAck, labs.HowRestartBroker},
 		{!h.Alone, "two at once", 0, 2 * several, onDelivery, labs.HowTwin},
 		{h.topic, "all of it once more", 5, 0, onDelivery, labs.Rewind},
 	})

@@ -51,7 +51,7 @@ func (s *session) firstStart(ctx context.Context) error {
 // awaitSubscription waits for the first subscription. After a failure, again says that the
 // program's connections now lead elsewhere.
 func (s *session) awaitSubscription(ctx context.Context, learned int) (again bool, failure error) {
-	failure = fmt.Errorf("the program has not subscribed to %s within %s; raise --timeout if it starts slowly", s.dest.Name(), s.patience)
+	failure = fmt.Errorf("the program has not subscribed to %s within %s; check the name, or raise --timeout if it starts slowly", s.dest.Name(), s.patience)
 	var misled time.Time
 	until(ctx, s.patience, func() bool {
 		ended := s.program.ended()

@@ -35,17 +35,19 @@ type habits struct {
 	queues   map[string]brokers.Queue // before the test
 	sinks    map[string]bool          // queues that fill up without a fault
 
-	topic     bool // the program reads a topic
-	offsets   bool // the program acknowledges by committing offsets
-	traced    bool
-	graceful  bool // the main process handles SIGTERM
-	forks     bool
-	stubborn  bool // SIGTERM does not end the program
-	exclusive bool // the probe works only while the program is down
-	polls     bool // the program queries its database without a message
-	abandons  bool // a crash has left work half done
-	sweeps    bool // the program has finished a message long after its fault
-	deferred  bool // the work appeared only after a restart
+	topic      bool // the program reads a topic
+	offsets    bool // the program acknowledges by committing offsets
+	fromLatest bool // the first instance began at the end of the topic
+	ownOffsets bool // an instance has gone on after uncommitted, finished messages
+	traced     bool
+	graceful   bool // the main process handles SIGTERM
+	forks      bool
+	stubborn   bool // SIGTERM does not end the program
+	exclusive  bool // the probe works only while the program is down
+	polls      bool // the program queries its database without a message
+	abandons   bool // a crash has left work half done
+	sweeps     bool // the program has finished a message long after its fault
+	deferred   bool // the work appeared only after a restart
 }
 
 func (h *habits) recoveryWindow() window {
@@ -65,6 +67,17 @@ func (h *habits) lastWindow() window {
 		w = window{complete: max(w.complete, longSettle), missing: max(w.missing, longSettle)}
 	}
 	return window{complete: cmp.Or(h.settle, w.complete), missing: cmp.Or(h.settle, w.missing)}
+}
+
+// acks reports whether the program acknowledges at all.
+func (h *habits) acks() bool { return h.one.index(moment.Ack) >= 0 || h.many.index(moment.Ack) >= 0 }
+
+// forAnAck returns how many messages a fault needs to meet an ack. 0 means a single message.
+func (h *habits) forAnAck() int {
+	if h.lags && !h.tooLow {
+		return several + 1
+	}
+	return 0
 }
 
 // hasInbox reports whether the program writes both before and after its ack.
@@ -102,8 +115,10 @@ func (h *habits) String() string {
 		mode = "never acked (auto-ack)"
 	case h.tooLow:
 		mode = "committed up to the last message but one"
-	case h.lags:
+	case h.silent:
 		mode = "not committed to the broker"
+	case h.lags:
+		mode = "committed after several messages"
 	case h.timed:
 		mode = fmt.Sprintf("acked within %.0f s, as if by a timer", h.period.Seconds())
 	case h.Prefetch == 1:

@@ -8,13 +8,11 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// hints prints what the user should know about the set-up. The program must have ended.
+// hints prints notes about the set-up. The program must have ended.
 func (s *session) hints() {
 	failed := s.trials[0].finding.Outcome != evidence.Once && len(s.trials) == 1
-	rows := slices.DeleteFunc(s.seen.rows, func(row string) bool { return row == "" })
-	onlyOtherRows := len(s.seen.times) == 0 && len(rows) > 0
-	if failed && onlyOtherRows {
-		s.Say("  the probe has found %d rows, such as %.100q, and none has the number of one of this run's messages: is it the right column?", len(rows), rows[0])
+	if failed {
+		s.doubtProbe()
 	}
 	if s.launcher != nil && len(s.launcher.Denied()) > 0 {
 		s.Say("  mqlab refused the program's connections to port %d, which belongs to another broker", s.launcher.Denied()[0])
@@ -38,5 +36,17 @@ func (s *session) hints() {
 		for line := range strings.Lines(s.lastWords(5)) {
 			s.Say("  %s", strings.TrimSuffix(line, "\n"))
 		}
+	}
+}
+
+// doubtProbe prints a note if the probe has rows, but none about this test.
+func (s *session) doubtProbe() {
+	rows := slices.DeleteFunc(s.seen.rows, func(row string) bool { return row == "" })
+	if len(s.seen.times) > 0 || len(rows) == 0 {
+		return
+	}
+	s.Say("  the probe has found %d rows, such as %.100q, and none has the number of one of this run's messages: is it the right column?", len(rows), rows[0])
+	if s.habits.offsets {
+		s.Say("  if the program stores offsets, clear them: the offsets of a new broker begin at 0 again")
 	}
 }

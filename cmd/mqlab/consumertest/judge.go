@@ -68,6 +68,8 @@ func (s *session) fate(t *trial, m *message) (c *cause, detail string) {
 		return nil, ""
 	case t.stall != nil && slices.Contains(t.stall.messages, m):
 		return t.stall.cause, t.stall.detail
+	case m.overshot:
+		return offsetTooHigh, ""
 	case times-m.repeats > 1:
 		return s.whyRedone(redone), strconv.Itoa(times)
 	case m.owed > 0 && needsAck:
@@ -117,6 +119,8 @@ func (s *session) whyLost(m *message) (c *cause, detail string) {
 		return queueDeleted, ""
 	case s.habits.Settled:
 		return autoAck, ""
+	case m.ending == dropped && s.habits.topic:
+		return unsubscribed, ""
 	case m.ending == dropped:
 		return expired, ""
 	case m.ending == passedOver && m.trial.NewGroup:

@@ -15,10 +15,11 @@ import (
 // message is one message of the test and what the proxy has seen of it.
 type message struct {
 	labs.Fixture
-	trial   *trial
-	suspect bool // not done when its trial ended
-	erased  bool // a later fault has removed the message from the probe
-	repeats int  // rows that later faults have added
+	trial    *trial
+	suspect  bool // not done when its trial ended
+	erased   bool // a later fault has removed the message from the probe
+	overshot bool // a commit beyond the delivered messages has skipped the message
+	repeats  int  // rows that later faults have added
 
 	copies      map[wire.Position]*instance // in topics: delivered and not acknowledged, with the instance that got each
 	deliveredIn *trial                      // during which the latest delivery came

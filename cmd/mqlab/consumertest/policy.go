@@ -28,9 +28,7 @@ func (s *session) applyPolicy() {
 	if to := s.unchecked(); to != "" {
 		s.omit(labs.Injection{Name: "lost events to " + to}, "the program does not publish equally often for every message")
 	}
-	if s.habits.lags && !s.habits.tooLow {
-		s.omit(labs.Injection{Name: "crashes at commits"}, fmt.Sprintf("finished messages were still uncommitted after %s", s.firstCommitWait()))
-	}
+	s.doubtOffsets()
 	if s.skipped > 0 {
 		s.omit(labs.Injection{Name: fmt.Sprintf("%d more crash points", s.skipped)}, "--all tries every point")
 	}

@@ -3,9 +3,13 @@ package consumertest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strconv"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
@@ -28,6 +32,7 @@ type session struct {
 	inspector brokers.Inspector
 	post      *post
 	began     time.Time
+	turn      *os.File // see takeTurn; may be nil
 
 	trials     []*trial // the baseline run comes first
 	habits     habits
@@ -79,6 +84,9 @@ func (s *session) open(ctx context.Context) (err error) {
 	if err := launch.CheckCommand(s.scenario.Test.Command); err != nil {
 		return obstacle{err}
 	}
+	if err := s.takeTurn(ctx); err != nil {
+		return fmt.Errorf("wait for other tests of %s: %w", s.dest.Name(), err)
+	}
 	if s.habits.topic {
 		if err := s.prepareTopic(ctx); err != nil {
 			return err
@@ -98,6 +106,29 @@ func (s *session) open(ctx context.Context) (err error) {
 	}
 	s.post.ownsPort = s.launcher.Port() == s.Protocol.Port
 	return nil
+}
+
+// takeTurn waits until no other test with this state folder uses the queue or topic of a shared
+// broker. Two programs would take each other's messages.
+func (s *session) takeTurn(ctx context.Context) (err error) {
+	if !s.Broker.Origin().Adopted {
+		return nil
+	}
+	dir := filepath.Join(s.State, "turns", s.Lab.Product)
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	if s.turn, err = os.Create(filepath.Join(dir, Kebab(s.dest.Name()))); err != nil {
+		return err
+	}
+	for tell := sync.OnceFunc(func() { s.Say("waiting for another test of %s to end", s.dest.Name()) }); ; tell() {
+		if err := syscall.Flock(int(s.turn.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); !errors.Is(err, syscall.EWOULDBLOCK) {
+			return err
+		}
+		if err := pause(ctx); err != nil {
+			return err
+		}
+	}
 }
 
 // brokerTimeout bounds one request to the broker.
@@ -142,6 +173,7 @@ func (s *session) close(ctx context.Context) {
 		}
 	}
 	s.disconnect(ctx)
+	s.turn.Close() //nolint:errcheck // only the lock matters
 }
 
 // locked calls f with the lock held.

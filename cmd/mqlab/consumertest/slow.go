@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/wire"
 )
 
 const (
@@ -26,7 +27,7 @@ func (s *session) slow(ctx context.Context, m moment.Moment) (overtaken bool) {
 		s.mu.Unlock()
 		return false
 	}
-	least := t.slowFor
+	least, work := t.slowFor, t.rhythm.work
 	if time.Duration(len(t.slowed))*least > slowBudget {
 		least = leastQuiet
 	}
@@ -35,10 +36,14 @@ func (s *session) slow(ctx context.Context, m moment.Moment) (overtaken bool) {
 	}
 	t.holding, t.slowed[name] = true, true
 	s.mu.Unlock()
+	if m.Verb == moment.Publish { // the program's writes go on meanwhile
+		defer wire.Stall(ctx)()
+		least += work
+	}
 	began := time.Now()
 	until(ctx, least+idleTimeout, func() bool {
 		idle, alone := program.Idle()
-		gone := m.Verb != moment.Publish && s.launcher.Drained(ctx) != nil // a held publish keeps its connection busy
+		gone := s.launcher.Drained(ctx) != nil
 		s.locked(func() { overtaken = held.owed == 0 })
 		return overtaken || gone || alone || idle && time.Since(began) > least
 	})
@@ -49,7 +54,11 @@ func (s *session) slow(ctx context.Context, m moment.Moment) (overtaken bool) {
 // slows returns the message for which the trial's fault holds a moment, or nil. That is the first
 // message, and in a topic also a message that has fallen behind. Each name is held once.
 func (t *trial) slows(m moment.Moment, inTopic bool) (held *message, name string) {
-	waiting := t.Halt.Slow && t.reached != nil && len(t.line) > 0
+	wanted := t.Halt.Slow
+	if m.Verb == moment.Publish {
+		wanted = t.Halt.SlowPublish
+	}
+	waiting := wanted && t.reached != nil && len(t.line) > 0
 	full := t.holding || len(t.slowed) >= mostSlowed
 	if !waiting || full {
 		return nil, ""

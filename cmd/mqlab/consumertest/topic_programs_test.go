@@ -49,7 +49,7 @@ var topicPrograms = map[string]struct {
 		})
 	}},
 	"kafka/timer-after-work": {nil, func() {
-		k := member(kgo.AutoCommitInterval(2 * time.Second))
+		k := member(kgo.AutoCommitInterval(must(time.ParseDuration(cmp.Or(os.Getenv("TIMER"), "2s")))))
 		k.each(func(r *kgo.Record) {
 			store(string(r.Key))
 			k.MarkCommitRecords(r)
@@ -71,6 +71,39 @@ var topicPrograms = map[string]struct {
 			k.commit(r)
 		})
 	}},
+	"kafka/one-too-high": {offsetTooHigh, func() {
+		k := member()
+		k.each(func(r *kgo.Record) {
+			store(string(r.Key))
+			r.Offset++
+			k.commit(r)
+		})
+	}},
+	"kafka/timer-in-the-polling-thread": {timerCommit, func() {
+		k, due := member(), time.Now().Add(2*time.Second)
+		for buffer := []*kgo.Record(nil); ; {
+			ctx, cancel := context.WithTimeout(context.Background(), 300*time.Millisecond)
+			records := k.PollFetches(ctx).Records()
+			cancel()
+			for buffer = append(buffer, records...); records == nil && len(buffer) > 0; buffer = buffer[1:] {
+				store(string(buffer[0].Key))
+			}
+			if time.Now().After(due) {
+				check(k.CommitUncommittedOffsets(context.Background()))
+				due = time.Now().Add(2 * time.Second)
+			}
+		}
+	}},
+	"kafka/every-third-without-flush": {eventLost, func() {
+		k := member(kgo.ProducerLinger(0))
+		k.each(func(r *kgo.Record) {
+			store(string(r.Key))
+			k.Produce(context.Background(), &kgo.Record{Topic: "events", Key: r.Key}, nil)
+			if time.Sleep(100 * time.Millisecond); r.Offset%3 == 2 {
+				k.commit(r)
+			}
+		})
+	}},
 	"kafka/skips-without-commit": {skipped, func() {
 		k := member()
 		k.each(func(r *kgo.Record) {
@@ -90,8 +123,9 @@ var topicPrograms = map[string]struct {
 	"kafka/event-not-awaited": {eventLost, func() {
 		k := member(kgo.AutoCommitInterval(200*time.Millisecond), kgo.ProducerLinger(0))
 		k.each(func(r *kgo.Record) {
-			store(string(r.Key))
 			k.Produce(context.Background(), &kgo.Record{Topic: "events", Key: r.Key}, nil)
+			time.Sleep(30 * time.Millisecond)
+			store(string(r.Key))
 			k.MarkCommitRecords(r)
 		})
 	}},
@@ -153,6 +187,10 @@ func member(more ...kgo.Opt) reader {
 // resume reads without a group. The number of lines in a file is the offset.
 func resume(file string) reader {
 	next := kgo.NewOffset().At(int64(strings.Count(read(file), "\n")))
+	if os.Getenv("LATEST") != "" && !exists("done/started") {
+		store("started")
+		next = next.AtEnd()
+	}
 	return reader{must(kgo.NewClient(kafkaOptions(kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{queue: {0: next}}))...))}
 }
 

@@ -4,8 +4,11 @@ package consumertest
 
 import (
 	"path"
+	"strings"
 	"testing"
+	"time"
 
+	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/kafka"
 	kafkatap "github.com/mqlab/mqlab/brokers/kafka/tap"
@@ -19,6 +22,7 @@ import (
 	fakerocket "github.com/mqlab/mqlab/brokers/standin/remoting"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // newTopicTest is newTest for topicPrograms. The messages are binary, with the number only in the key.
@@ -41,6 +45,9 @@ func newTopicTest(t *testing.T, name string, env ...string) *Test {
 	test.Broker = fakeBroker{address: must(brokers.ParseAddress(server.URL()))}
 	sc := &test.Lab.Scenario
 	sc.Product, sc.Destination, sc.Key = path.Dir(name), brokers.Destination{Topic: queue}, "order-{n}"
+	if test.Protocol.HideCommits != nil {
+		sc.Timeout = source.Duration(30 * time.Second) // shortens the wait for a commit that never comes
+	}
 	sc.SetMessage("\x00\x00\x00\x00\x00\x00\x00\xff")
 	return test
 }
@@ -90,5 +97,30 @@ func TestSecondBrokerWithTopics(t *testing.T) {
 		test := newTopicTest(t, name, "ADDRESS="+second)
 		test.Dry = true
 		expect(t, test, safe)
+	}
+}
+
+func TestUntriedOffsetFaultsDenySafe(t *testing.T) {
+	t.Parallel()
+	for program, env := range map[string]string{"kafka/timer-after-work": "TIMER=1h", "kafka/own-offsets": "LATEST=1"} {
+		t.Run(program, func(t *testing.T) {
+			t.Parallel()
+			if r := expect(t, newTopicTest(t, program, env), assert.Inconclusive); !strings.Contains(r.Summary, "were not tried") {
+				t.Error(r.Summary)
+			}
+		})
+	}
+}
+
+func TestTwoTestsTakeTurns(t *testing.T) {
+	t.Parallel()
+	state, broker := t.TempDir(), fakeBroker{address: newTopicTest(t, "kafka/idempotent").Broker.Origin().Address, adopted: true}
+	for _, name := range []string{"a", "b"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test := newTopicTest(t, "kafka/idempotent")
+			test.State, test.Broker = state, broker
+			expect(t, test, safe)
+		})
 	}
 }

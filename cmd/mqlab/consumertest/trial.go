@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -108,6 +107,8 @@ func (s *session) impossible(f labs.Injection) string {
 	switch origin := s.Broker.Origin(); {
 	case f.NewGroup && s.Protocol.HideCommits == nil:
 		return "mqlab cannot make a group look new on this broker"
+	case f.NewGroup && s.habits.ownOffsets:
+		return "the program keeps its own offsets"
 	case f.Halt.How != labs.HowRestartBroker, s.blocked != "":
 		return s.blocked
 	case slices.Contains(origin.Lacks, brokers.Durable):
@@ -121,9 +122,19 @@ func (s *session) impossible(f labs.Injection) string {
 // feed hands the program new messages all at once. It returns when the trial's fault has
 // struck or the program is at rest.
 func (s *session) feed(ctx context.Context, t *trial, count int, w window) error {
-	release := s.arm(t, count)
-	err := s.send(ctx, t, count)
+	atOnce := count
+	if t.Every > 0 {
+		atOnce = 1
+	}
+	release := s.arm(t, atOnce)
+	err := s.send(ctx, t, atOnce)
 	release()
+	for sent := atOnce; sent < count && err == nil; sent++ {
+		if until(ctx, t.Every.Std(), func() bool { return s.state().struck }) {
+			break
+		}
+		err = s.send(ctx, t, 1)
+	}
 	if err == nil {
 		t.stall, err = s.await(ctx, w, t)
 	}
@@ -175,6 +186,7 @@ func (s *session) review(t *trial, before map[string]int) {
 		m.suspect = !done && !s.habits.exclusive && s.seen.err == nil
 	}
 	s.blameRepeats(t, before)
+	s.reviewPassedOver(t)
 	blind := s.habits.exclusive || s.seen.err != nil
 	if s.confirming || blind {
 		return
@@ -184,22 +196,6 @@ func (s *session) review(t *trial, before map[string]int) {
 		s.Say("  %s: %s is not done yet", t.Name, f.With(f.Outcome)[0])
 	case f.Outcome.Failed() && !f.Warning:
 		s.Say("  %s: %s", t.Name, f.Outcome)
-	}
-}
-
-// blameRepeats charges a fault with the duplicates of earlier messages that came again after it.
-func (s *session) blameRepeats(t *trial, before map[string]int) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, n := range slices.Sorted(maps.Keys(before)) {
-		m := s.messages[n]
-		cameAgain := s.habits.offsets && m.trial != t && m.deliveredIn == t
-		if added := s.seen.times[n] - before[n]; cameAgain && added > 0 {
-			m.repeats, t.repeated = m.repeats+added, append(t.repeated, m)
-		}
-	}
-	if i := len(s.trials) - 2; t.repeated != nil && i > 0 {
-		t.needs = injections(s.trials[i:])
 	}
 }
 

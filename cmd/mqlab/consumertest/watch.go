@@ -124,9 +124,7 @@ func (s *session) Published(ctx context.Context, sent []wire.Publication) error 
 	for _, p := range publishes {
 		m.Numbers = append(m.Numbers, p.Numbers...)
 	}
-	if s.habits.topic { // an ack can overtake the publish on another connection
-		m.Late = s.slow(ctx, m)
-	}
+	m.Late = s.slow(ctx, m)
 	return s.pass(ctx, m, func() error {
 		s.publish(sent, publishes)
 		return nil
