@@ -20,8 +20,9 @@ jobs:
             ~/.m2/repository
             ~/.cache/go-build
             /go/pkg/mod
-          key: mqlab-${{ hashFiles('go.sum', 'scripts/test.sh', 'compose/*/pom.xml') }}
+          key: mqlab-${{ hashFiles('go.sum', 'scripts/*.sh', 'compose/*/pom.xml') }}
           restore-keys: mqlab-
       - run: bash .ci/run
         env:
           CI: "true"
+          MQLAB_TEST: ${{ github.event_name == 'schedule' && 'full' || '' }}

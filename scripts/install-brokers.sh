@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# Installs the four brokers and the other programs that scripts/test.sh uses. Requires Go.
+# As root on Debian, the script installs missing packages without starting their services.
+# Elsewhere it only lists them. Kafka, Pulsar and RocketMQ go into the user's cache folder.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+has() { command -v "$1" >/dev/null; }
+missing=()
+has rabbitmq-server || has /usr/lib/rabbitmq/bin/rabbitmq-server || [ -n "${RABBITMQ_HOME:-}" ] || missing+=(rabbitmq-server)
+has javac || has "${JAVA_HOME:-}/bin/javac" || missing+=(openjdk-17-jdk-headless)
+has mvn || missing+=(maven)
+has initdb || compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || missing+=(postgresql)
+has redis-server || missing+=(redis-server)
+has python3 || missing+=(python3)   # for the gate's Python client
+has node || missing+=(nodejs)       # for the tracer's tests
+has gcc || missing+=(gcc libc6-dev) # for the race detector
+{ has dockerd && has iptables; } || docker version >/dev/null 2>&1 || missing+=(docker.io iptables)
+
+if [ ${#missing[@]} = 0 ]; then
+  echo "all packages are installed"
+elif [ "$(id -u)" = 0 ] && has apt-get; then
+  policy=/usr/sbin/policy-rc.d # exit code 101 forbids packages to start their services
+  if [ ! -e $policy ]; then
+    trap 'rm -f $policy' EXIT
+    printf '#!/bin/sh\nexit 101\n' >$policy && chmod +x $policy
+  fi
+  apt-get update -qq
+  DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends "${missing[@]}" >/dev/null
+else
+  echo "install these Debian packages or their equivalents: ${missing[*]}" >&2
+fi
+
+export CGO_ENABLED=0 GOGC=400 # as in scripts/test.sh, which reuses the compiled packages
+go run ./cmd/mqlab broker install $(dirname compose/*/compose.yml | xargs -n1 basename)

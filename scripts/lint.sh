@@ -1,0 +1,29 @@
+#!/usr/bin/env bash
+# Runs gofmt and golangci-lint, which includes go vet.
+# MQLAB_TEST=full adds go vet for macOS and govulncheck.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+# tool PACKAGE@VERSION ARG... runs a Go tool, which is built into the cache on first use.
+tool() {
+  local dir=${XDG_CACHE_HOME:-$HOME/.cache}/mqlab/bin name=${1##*/}
+  local path=$dir/${name/@/-}
+  [ -x "$path" ] || { GOBIN=$dir go install "$1" && mv "$dir/${name%@*}" "$path"; } || return
+  "$path" "${@:2}"
+}
+govulncheck() { tool golang.org/x/vuln/cmd/govulncheck@v1.1.4 "$@"; }
+
+unformatted=$(gofmt -l .)
+if [ -n "$unformatted" ]; then echo "gofmt would change: $unformatted" && exit 1; fi
+tool github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run --allow-parallel-runners ./...
+[ "${MQLAB_TEST:-}" = full ] || exit 0
+
+GOOS=darwin go vet ./...
+# The module scan is fast. The slow call-graph scan is needed only if a module is vulnerable.
+if report=$(govulncheck -C cmd/mqlab -scan module 2>&1); then
+  echo "no vulnerabilities"
+elif [[ $report == *'Vulnerability #'* ]]; then
+  govulncheck ./...
+else
+  echo "SKIPPED govulncheck: ${report##*$'\n'}" # for example, the database is unreachable
+fi
