@@ -1,13 +1,16 @@
 version: "2"
 linters:
   default: none
-  enable: [depguard, errcheck, errorlint, govet, ineffassign, misspell, nolintlint, revive, staticcheck, unconvert, unparam, unused, usetesting, whitespace]
+  enable: [depguard, errcheck, errorlint, gocyclo, govet, ineffassign, misspell, nolintlint, revive, staticcheck, unconvert, unparam, unused, usetesting, whitespace]
   exclusions:
     rules:
       - {path: gate/tracer/, linters: [errcheck], text: '\.Close`'} # sockets and files that were only read
+      - {path: _test\.go, linters: [gocyclo]}
   settings:
+    gocyclo:
+      min-complexity: 16 # allows 15 branches; a function without branches has complexity 1
     misspell:
-      ignore-rules: [recieved, wnat] # what a test types wrong on purpose
+      ignore-rules: [recieved, wnat] # deliberate typos in tests
     nolintlint:
       require-explanation: true
       require-specific: true
@@ -152,16 +155,16 @@ linters:
           files: ["**/cmd/mqlab/*.go"]
           list-mode: lax
           deny:
-            - {pkg: github.com/rabbitmq/amqp091-go, desc: "a broker's client belongs into its driver"}
-            - {pkg: github.com/twmb/franz-go, desc: "a broker's client belongs into its driver"}
-            - {pkg: github.com/apache/pulsar-client-go, desc: "a broker's client belongs into its driver"}
-            - {pkg: github.com/apache/rocketmq-client-go, desc: "a broker's client belongs into its driver"}
-            - {pkg: github.com/testcontainers, desc: "containers belong into compose/container"}
-            - {pkg: github.com/moby/moby, desc: "containers belong into compose/container"}
-            - {pkg: github.com/jackc/pgx, desc: "databases belong into the roles"}
-            - {pkg: github.com/redis/go-redis, desc: "databases belong into the roles"}
-            - {pkg: modernc.org/sqlite, desc: "SQLite belongs into the roles"}
-            - {pkg: github.com/goccy/go-yaml, desc: "YAML belongs into labs/source"}
+            - {pkg: github.com/rabbitmq/amqp091-go, desc: "a broker's client belongs in its driver"}
+            - {pkg: github.com/twmb/franz-go, desc: "a broker's client belongs in its driver"}
+            - {pkg: github.com/apache/pulsar-client-go, desc: "a broker's client belongs in its driver"}
+            - {pkg: github.com/apache/rocketmq-client-go, desc: "a broker's client belongs in its driver"}
+            - {pkg: github.com/testcontainers, desc: "containers belong in compose/container"}
+            - {pkg: github.com/moby/moby, desc: "containers belong in compose/container"}
+            - {pkg: github.com/jackc/pgx, desc: "databases belong in the roles"}
+            - {pkg: github.com/redis/go-redis, desc: "databases belong in the roles"}
+            - {pkg: modernc.org/sqlite, desc: "SQLite belongs in the roles"}
+            - {pkg: github.com/goccy/go-yaml, desc: "YAML belongs in labs/source"}
 formatters:
   enable: [gofmt, goimports]
   settings:
