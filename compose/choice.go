@@ -9,35 +9,47 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// The providers, in the order in which auto tries them; a URL from the
-// environment and a kept broker come before.
+// The provider names. Auto tries Container, Native and Embedded in that order, unless a URL or
+// a kept broker is available.
 const (
 	Auto      = "auto"
-	Real      = "real" // auto without a stand-in
+	Real      = "real" // like auto, but never a simulated broker
 	Container = "container"
 	Native    = "native"
-	Embedded  = "embedded"
+	Embedded  = "embedded"  // the simulated broker, as stored state and JSON name it
+	Simulated = "simulated" // accepted as input for Embedded
 	URL       = "url"
 )
 
 func providers() []string { return []string{Container, Native, Embedded} }
 
+// canonical returns the stored name of a provider that the user has named.
+func canonical(provider string) string {
+	if provider == Simulated {
+		return Embedded
+	}
+	return provider
+}
+
+// automatic reports whether the user has left the choice of provider to mqlab.
+func automatic(want string) bool { return want == Auto || want == Real }
+
 func unknown(provider string) error {
-	return fmt.Errorf("no provider is named %q: want auto, real, %s or a URL", provider, strings.Join(providers(), ", "))
+	return fmt.Errorf("no provider is named %q: want auto, real, container, native, simulated or a URL", provider)
 }
 
 // EnvChoice is the variable that chooses a provider or names a broker's URL.
 const EnvChoice = "MQLAB_BROKER"
 
-// Choice is what the user asked for: a provider's name or a URL, for all
-// products or for one.
+// Choice is a --broker value: a provider's name or a URL, for all products or for a single
+// product.
 type Choice struct {
 	product, want string
 }
 
-// ParseChoices reads --broker values: auto, real, container, native, embedded, a URL, or any of
-// them behind PRODUCT=. Without any, the environment's is taken. A text that
-// may hold a password is never part of an error.
+// ParseChoices parses --broker values: auto, real, container, native, simulated (or embedded)
+// or a URL, each with an optional PRODUCT= prefix. Without flags, the values come from
+// MQLAB_BROKER. Errors never quote a URL, which may contain a password.
 func ParseChoices(r *brokers.Registry, flags []string) ([]Choice, error) {
 	if env := os.Getenv(EnvChoice); len(flags) == 0 && env != "" {
 		flags = strings.Split(env, ",")
@@ -48,17 +60,19 @@ func ParseChoices(r *brokers.Registry, flags []string) ([]Choice, error) {
 		if product, want, ok := strings.Cut(f, "="); ok && slices.Contains(r.Names(), product) {
 			c = Choice{product, want}
 		}
+		c.want = canonical(c.want)
 		if strings.Contains(c.want, "://") {
 			a, err := brokers.ParseAddress(c.want)
 			if err != nil {
 				return nil, err
 			}
 			product := productOf(r, a)
-			if product == "" || c.product != "" && c.product != product {
+			mismatch := c.product != "" && c.product != product
+			if product == "" || mismatch {
 				return nil, fmt.Errorf("broker URL with scheme %s: no driver takes it here", a.Scheme())
 			}
 			c.product = product
-		} else if c.want != Auto && c.want != Real && !slices.Contains(providers(), c.want) {
+		} else if !automatic(c.want) && !slices.Contains(providers(), c.want) {
 			return nil, unknown(c.want)
 		}
 		cs = append(cs, c)
@@ -66,8 +80,7 @@ func ParseChoices(r *brokers.Registry, flags []string) ([]Choice, error) {
 	return cs, nil
 }
 
-// Unused returns the product of an address that was given although no lab of
-// that product is run, or nothing.
+// Unused returns a product that has a URL in cs but is not among products, or "".
 func Unused(cs []Choice, products []string) string {
 	for _, c := range cs {
 		if strings.Contains(c.want, "://") && !slices.Contains(products, c.product) {
@@ -86,11 +99,12 @@ func productOf(r *brokers.Registry, a brokers.Address) string {
 	return ""
 }
 
-// choose finds what the user asked for about a product.
+// choose returns the provider or URL that the user chose for a product.
 func choose(product string, choices []Choice) string {
 	want := Auto
 	for _, c := range choices {
-		if c.product == product || c.product == "" && want == Auto {
+		isDefault := c.product == "" && want == Auto
+		if c.product == product || isDefault {
 			want = c.want
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// named is a driver that is only asked for its names.
+// named is a driver stub with only a name and a scheme.
 type named struct {
 	brokers.Driver
 	name, scheme string
@@ -21,7 +21,6 @@ func two() *brokers.Registry {
 	return brokers.NewRegistry(named{name: "one", scheme: "first"}, named{name: "two", scheme: "second"})
 }
 
-// TestParseChoices asks what was chosen for two products.
 func TestParseChoices(t *testing.T) {
 	const url = "first://user:secret@127.0.0.1:1"
 	for name, c := range map[string]struct {
@@ -39,6 +38,9 @@ func TestParseChoices(t *testing.T) {
 		"a URL is of its product":   {"", []string{url}, url, Auto, "one"},
 		"a URL and its product":     {"", []string{"one=" + url}, url, Auto, "one"},
 		"the environment":           {"one=native,embedded", nil, Native, Embedded, ""},
+		"simulated":                 {"", []string{"simulated"}, Embedded, Embedded, ""},
+		"simulated for a product":   {"", []string{"one=simulated"}, Embedded, Auto, ""},
+		"simulated in the variable": {"one=native,simulated", nil, Native, Embedded, ""},
 		"a flag hides the variable": {Native, []string{"one=embedded"}, Embedded, Auto, ""},
 	} {
 		t.Run(name, func(t *testing.T) {

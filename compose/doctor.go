@@ -6,16 +6,16 @@ import (
 	"time"
 )
 
-// Diagnosis is what a provider can do for a product on this machine.
+// Diagnosis reports whether a provider can start a product on this machine.
 type Diagnosis struct {
 	Provider string `json:"provider"`
-	State    string `json:"state"` // ready, or what is missing and the command that helps
+	State    string `json:"state"` // ready, or the problem and a command that fixes it
 }
 
-// diagnoseTimeout bounds the look at one product.
+// diagnoseTimeout limits the checks per product.
 const diagnoseTimeout = 5 * time.Second
 
-// Diagnose looks at every provider of a product.
+// Diagnose checks every provider of a product.
 func (o *Opener) Diagnose(ctx context.Context, product string) []Diagnosis {
 	ctx, cancel := context.WithTimeout(ctx, diagnoseTimeout)
 	defer cancel()

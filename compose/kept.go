@@ -23,18 +23,18 @@ type Kept struct {
 	Product  string    `json:"product"`
 	Provider string    `json:"provider"`
 	Version  string    `json:"version"`
-	Address  string    `json:"address"`       // whole; the file is readable by its owner alone
-	Dir      string    `json:"dir,omitempty"` // the name of its folder
+	Address  string    `json:"address"`       // includes the password; only the owner can read the file
+	Dir      string    `json:"dir,omitempty"` // the name of the broker's folder
 	Started  time.Time `json:"started"`
-	PID      int       `json:"pid,omitempty"` // the guard's, where it was started
+	PID      int       `json:"pid,omitempty"` // the guard's pid, in the guard's pid namespace
 
-	// Of a container: its ID, its engine's address, its image.
+	// For containers only: the ID, the engine's address and the image.
 	Container string `json:"container,omitempty"`
 	Engine    string `json:"engine,omitempty"`
 	Image     string `json:"image,omitempty"`
 }
 
-// Shown is the address without a password.
+// Shown returns the address without its password.
 func (k *Kept) Shown() string {
 	a, err := brokers.ParseAddress(k.Address)
 	if err != nil {
@@ -43,7 +43,7 @@ func (k *Kept) Shown() string {
 	return a.String()
 }
 
-// Ports are those that the address names.
+// Ports returns the ports in the broker's address.
 func (k *Kept) Ports() []Port {
 	a, err := brokers.ParseAddress(k.Address)
 	if err != nil {
@@ -65,17 +65,19 @@ func (k *Kept) Ports() []Port {
 	return ports
 }
 
-// Page is the broker's own web page, or nothing.
+// Page returns the URL of the broker's web UI, or "".
 func (o *Opener) Page(k *Kept) string {
 	a, err := brokers.ParseAddress(k.Address)
-	if page := o.Product(k.Product).Page; page != nil && err == nil && k.Provider != Embedded {
+	page := o.Product(k.Product).Page
+	hasPage := page != nil && k.Provider != Embedded
+	if hasPage && err == nil {
 		return page(a)
 	}
 	return ""
 }
 
-// Log is what a kept broker has written so far: the end of it for a container,
-// all for a process. To follow is to go on until ctx or the broker ends.
+// Log returns a kept broker's output: the tail for a container, everything for a process. With
+// follow, the reader streams until ctx is cancelled or the broker exits.
 func (o *Opener) Log(ctx context.Context, k *Kept, follow bool) (io.ReadCloser, error) {
 	p, err := o.provider(k.Provider)
 	if err != nil {
@@ -84,9 +86,8 @@ func (o *Opener) Log(ctx context.Context, k *Kept, follow bool) (io.ReadCloser, 
 	return p.Log(ctx, o, k, follow)
 }
 
-// Usage is what a kept broker takes of the machine. Of one on another machine,
-// or in another container with the same state folder, nothing is known: the
-// zero value.
+// Usage returns a kept broker's resource usage. The result is zero if the broker runs on
+// another machine or in another container that shares the state folder.
 func (o *Opener) Usage(ctx context.Context, k *Kept) (Usage, error) {
 	p, err := o.provider(k.Provider)
 	if err != nil {
@@ -109,14 +110,14 @@ func (o *Opener) Usage(ctx context.Context, k *Kept) (Usage, error) {
 	return u, nil
 }
 
-// KeptFile is the record of the broker that is kept for a product. Without it
-// the broker ends.
+// KeptFile returns the path of a kept broker's record. Deleting the record stops a native or
+// simulated broker at once, and a container at the next sweep.
 func (o *Opener) KeptFile(product string) string {
 	return filepath.Join(o.State, "kept", product+".json")
 }
 
-// Kept returns the broker that is kept for a product, or nil. The record of one
-// that has ended is removed.
+// Kept returns the product's kept broker, or nil. If the broker has exited, Kept deletes its
+// record.
 func (o *Opener) Kept(ctx context.Context, product string) (*Kept, error) {
 	k, err := o.readKept(product)
 	if k == nil || err != nil {
@@ -136,10 +137,10 @@ func (o *Opener) Kept(ctx context.Context, product string) (*Kept, error) {
 	return k, nil
 }
 
-// Keeps reports whether a container is the one that is kept for a product.
+// Keeps reports whether a container is the product's kept broker.
 func (o *Opener) Keeps(id, product string) bool {
 	k, err := o.readKept(product)
-	return err != nil || k != nil && k.Container == id // in doubt it stays
+	return err != nil || k != nil && k.Container == id // if in doubt, keep the container
 }
 
 // readKept reads the record of a kept broker, which may have ended.
@@ -158,8 +159,8 @@ func (o *Opener) readKept(product string) (*Kept, error) {
 	return &k, nil
 }
 
-// Forget removes the record of a broker that has ended; another mqlab may have
-// done it before.
+// Forget deletes a kept broker's record. A missing record is not an error, because another
+// mqlab may have deleted it.
 func (o *Opener) Forget(product string) error {
 	if err := os.Remove(o.KeptFile(product)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("forget the kept %s: %w", product, err)
@@ -167,7 +168,7 @@ func (o *Opener) Forget(product string) error {
 	return nil
 }
 
-// adoptKept takes a kept broker for a run, if it answers.
+// adoptKept checks that a kept broker answers and returns it for a run.
 func (o *Opener) adoptKept(ctx context.Context, k *Kept, d brokers.Driver) (brokers.Control, error) {
 	at, err := brokers.ParseAddress(k.Address)
 	if err == nil {
@@ -185,15 +186,17 @@ func (o *Opener) adoptKept(ctx context.Context, k *Kept, d brokers.Driver) (brok
 	return adopted{origin}, nil
 }
 
-// Up starts a broker that goes on after mqlab; one that is kept already is
-// returned as it is, with started false.
+// Up starts a broker that outlives mqlab. If the product already has a kept broker, Up returns
+// that broker and started is false.
 func (o *Opener) Up(ctx context.Context, product, want string) (k *Kept, started bool, err error) {
+	want = canonical(want)
 	d, err := o.Registry.Driver(product)
 	if err != nil {
 		return nil, false, err
 	}
 	if k, err := o.Kept(ctx, product); k != nil || err != nil {
-		if k != nil && want != Auto && want != k.Provider {
+		otherProvider := k != nil && want != Auto && want != k.Provider
+		if otherProvider {
 			return nil, false, fmt.Errorf("a %s %s is kept running already; mqlab broker down %s ends it", k.Provider, product, product)
 		}
 		return k, false, err
@@ -215,8 +218,8 @@ func (o *Opener) Up(ctx context.Context, product, want string) (k *Kept, started
 	return o.keep(ctx, run)
 }
 
-// Keep lets a broker go on that Open has started for a run; nil for one that it
-// has adopted. Of two of one product the first stays, with started false.
+// Keep leaves running a broker that Open started, and returns nil for an adopted broker. If
+// the product already has a kept broker, that broker stays and started is false.
 func (o *Opener) Keep(ctx context.Context, c brokers.Control) (k *Kept, started bool, err error) {
 	run, ok := c.(Running)
 	if !ok {
@@ -237,16 +240,17 @@ func (o *Opener) keep(ctx context.Context, run Running) (k *Kept, started bool, 
 	if err := o.saveKept(k); err != nil {
 		err = errors.Join(err, run.Release())
 		if other, _ := o.Kept(ctx, k.Product); other != nil && errors.Is(err, fs.ErrExist) {
-			return other, false, nil // another one was up first
+			return other, false, nil // another mqlab won the race
 		}
 		return nil, false, err
 	}
-	// Killed before this line, the guard or the reaper ends its broker and the record is stale.
+	// If mqlab is killed before this line, the guard or reaper stops the broker and the record is
+	// stale.
 	return k, true, run.Keep()
 }
 
-// saveKept writes the record whole and under its name only if there is none:
-// of two that start at once one gives way.
+// saveKept writes the record atomically and fails if a record exists, so only the first of two
+// concurrent starts succeeds.
 func (o *Opener) saveKept(k *Kept) error {
 	path := o.KeptFile(k.Product)
 	b, err := json.Marshal(k)
@@ -266,8 +270,8 @@ func (o *Opener) saveKept(k *Kept) error {
 	return nil
 }
 
-// Down ends a kept broker and returns when nothing of it is left; nil when there
-// was none.
+// Down stops a kept broker and waits for the clean-up. The result is nil if no broker was
+// kept.
 func (o *Opener) Down(ctx context.Context, product string) (*Kept, error) {
 	k, err := o.Kept(ctx, product)
 	if k == nil || err != nil {

@@ -1,7 +1,6 @@
-// Package compose is where brokers come from: the real one in a container or as
-// a plain process (native), mqlab's stand-in in a process of its own (embedded),
-// or an address that the user gives (url). It knows neither products nor how a
-// provider works: both are handed in.
+// Package compose provides brokers for runs: a real broker in a container or as a native
+// process, a simulated broker, or an existing broker at a URL. The package chooses a provider
+// and tracks kept brokers. The caller supplies the products and providers.
 package compose
 
 import (
@@ -15,22 +14,22 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// Opener opens brokers for runs. Close ends what they had in common.
+// Opener opens brokers for runs. Close releases the providers' shared resources.
 type Opener struct {
 	Registry *brokers.Registry
-	Program  []string // argv of mqlab's own executable, for guard and embedded
-	State    string   // the folder that remembers brokers over runs
-	Version  string   // mqlab's own, as the version of its stand-ins
-	// Providers are those of this package's names.
+	Program  []string // mqlab's argv prefix, for the hidden commands guard and embedded
+	State    string   // the folder for state that outlives a run
+	Version  string   // mqlab's version, which simulated brokers report
+	// Providers maps Container, Native and Embedded to their implementations.
 	Providers map[string]Provider
-	// Product is what the providers must know of a product of the registry.
+	// Product returns the start-up description of a product in the registry.
 	Product func(name string) Product
-	// Note is called with one line about what was taken and why.
+	// Note receives progress lines, such as the chosen provider.
 	Note func(string)
 }
 
-// Open brings up or adopts a broker of a product. A provider that was named
-// never falls back to another.
+// Open starts or adopts a broker. An explicitly named provider never falls back to another
+// provider.
 func (o *Opener) Open(ctx context.Context, product string, choices []Choice) (brokers.Control, error) {
 	d, want, kept, err := o.asked(ctx, product, choices)
 	if err != nil {
@@ -39,18 +38,27 @@ func (o *Opener) Open(ctx context.Context, product string, choices []Choice) (br
 	if strings.Contains(want, "://") {
 		return o.adopt(ctx, d, want)
 	}
-	if kept != nil && (want == Auto || want == kept.Provider || want == Real && kept.Provider != Embedded) {
+	if kept != nil && kept.satisfies(want) {
 		c, err := o.adoptKept(ctx, kept, d)
-		if err == nil || want != Auto && want != Real || ctx.Err() != nil {
+		fallBack := err != nil && automatic(want) && ctx.Err() == nil
+		if !fallBack {
 			return c, err
 		}
-		o.Say(err.Error()) // it may be another container's, with the same state folder
+		o.Say(err.Error()) // the broker may run in another container that shares the state folder
 	}
 	return o.startFresh(ctx, d, want)
 }
 
-// OpenOwn brings up a broker for one run that does something to its process:
-// never one that runs already. For an address it is brokers.ErrNotOurs.
+// satisfies reports whether the kept broker matches the user's choice of provider.
+func (k *Kept) satisfies(want string) bool {
+	if want == Real {
+		return k.Provider != Embedded
+	}
+	return want == Auto || want == k.Provider
+}
+
+// OpenOwn starts a private broker for a run that acts on the broker's process. If the user
+// chose a URL, OpenOwn returns brokers.ErrNotOurs.
 func (o *Opener) OpenOwn(ctx context.Context, product string, choices []Choice) (brokers.Control, error) {
 	d, want, kept, err := o.asked(ctx, product, choices)
 	if err != nil {
@@ -59,14 +67,14 @@ func (o *Opener) OpenOwn(ctx context.Context, product string, choices []Choice) 
 	if strings.Contains(want, "://") {
 		return nil, fmt.Errorf("it does something to the broker's process, and %w: it was given as a URL", brokers.ErrNotOurs)
 	}
-	if kept != nil && (want == Auto || want == Real && kept.Provider != Embedded) {
+	if kept != nil && kept.satisfies(want) {
 		want = kept.Provider
 	}
 	return o.startFresh(ctx, d, want)
 }
 
-// asked is what the user wants of a product: a provider, for which kept may be there
-// already, or a URL.
+// asked returns the provider or URL that the user chose. Unless the choice is a URL, asked
+// also returns the kept broker, if any.
 func (o *Opener) asked(ctx context.Context, product string, choices []Choice) (d brokers.Driver, want string, kept *Kept, err error) {
 	want = choose(product, choices)
 	if d, err = o.Registry.Driver(product); err == nil && !strings.Contains(want, "://") {
@@ -83,7 +91,7 @@ func (o *Opener) provider(name string) (Provider, error) {
 }
 
 func (o *Opener) startFresh(ctx context.Context, d brokers.Driver, want string) (brokers.Control, error) {
-	if want == Auto || want == Real {
+	if automatic(want) {
 		return o.auto(ctx, d, want)
 	}
 	p, err := o.provider(want)
@@ -97,11 +105,11 @@ func (o *Opener) startFresh(ctx context.Context, d brokers.Driver, want string) 
 	return o.start(ctx, p, d)
 }
 
-// startTries is how often a start is tried when another process took a port
-// between its choosing and its binding.
+// startTries limits the attempts when another process takes a chosen port before the broker
+// binds it.
 const startTries = 3
 
-// start brings a broker up, if need be with other ports.
+// start starts a broker, retrying with new ports if necessary.
 func (o *Opener) start(ctx context.Context, p Provider, d brokers.Driver) (run Running, err error) {
 	for range startTries {
 		if run, err = p.Start(ctx, o, d); err == nil || !portTaken(err.Error()) {
@@ -111,15 +119,14 @@ func (o *Opener) start(ctx context.Context, p Provider, d brokers.Driver) (run R
 	return run, err
 }
 
-// portTaken looks for what the brokers say when they cannot bind a port: Erlang,
-// Java's NIO, Netty.
+// portTaken recognizes the bind errors of Erlang, Java and the container engine.
 func portTaken(said string) bool {
 	return slices.ContainsFunc([]string{"eaddrinuse", "already in use", "already allocated"}, func(s string) bool {
 		return strings.Contains(said, s)
 	})
 }
 
-// taken says which provider was taken.
+// taken returns the line that announces the chosen provider.
 func taken(provider, product string) string {
 	if provider == Embedded {
 		product += " (simulated)"
@@ -127,7 +134,8 @@ func taken(provider, product string) string {
 	return fmt.Sprintf("broker: %s for %s", provider, product)
 }
 
-// auto takes the first provider that is ready; of a stand-in it says why no other.
+// auto uses the first available provider. When falling back to a simulated broker, auto
+// reports why the others are unavailable.
 func (o *Opener) auto(ctx context.Context, d brokers.Driver, want string) (brokers.Control, error) {
 	var why []string
 	for _, name := range providers() {
@@ -146,7 +154,7 @@ func (o *Opener) auto(ctx context.Context, d brokers.Driver, want string) (broke
 			continue
 		}
 		if name != Embedded {
-			why = nil // a real one is what was wanted
+			why = nil // a real broker needs no explanation
 		}
 		o.Say(strings.Join(append([]string{taken(name, d.Name())}, why...), "; "))
 		return o.start(ctx, p, d)
@@ -154,22 +162,21 @@ func (o *Opener) auto(ctx context.Context, d brokers.Driver, want string) (broke
 	return nil, fmt.Errorf("no %s broker for %s: %s", want, d.Name(), strings.Join(why, "; "))
 }
 
-// Say notes one line about what is done.
+// Say passes a progress line to Note, if set.
 func (o *Opener) Say(s string) {
 	if o.Note != nil {
 		o.Note(s)
 	}
 }
 
-// AutoTimeout bounds the question whether a provider is ready when nobody has
-// named it.
+// AutoTimeout limits each provider's availability check during automatic selection.
 const AutoTimeout = 500 * time.Millisecond
 
-// adoptTimeout bounds the first question to a broker that the user runs; one of
-// another kind may never answer it.
+// adoptTimeout limits the first request to an existing broker. A broker of another product may
+// never answer.
 const adoptTimeout = 5 * time.Second
 
-// adopt takes a broker that the user runs.
+// adopt connects to a broker that the user runs.
 func (o *Opener) adopt(ctx context.Context, d brokers.Driver, url string) (brokers.Control, error) {
 	a, err := brokers.ParseAddress(url)
 	if err != nil {
@@ -184,7 +191,7 @@ func (o *Opener) adopt(ctx context.Context, d brokers.Driver, url string) (broke
 	return adopted{brokers.Origin{Product: d.Name(), Provider: URL, Version: version, Address: a, Adopted: true}}, nil
 }
 
-// adopted is a broker that runs without mqlab.
+// adopted is a broker that this process did not start.
 type adopted struct{ origin brokers.Origin }
 
 func (a adopted) Origin() brokers.Origin { return a.origin }
@@ -192,12 +199,12 @@ func (a adopted) Died() <-chan struct{}  { return nil }
 func (a adopted) Log() []byte            { return nil }
 func (a adopted) Release() error         { return nil }
 
-// Act does nothing to a broker that somebody else runs.
+// Act always fails, because mqlab does not control an adopted broker.
 func (a adopted) Act(_ context.Context, act brokers.Act) error {
 	return fmt.Errorf("%s the broker: %w", act, brokers.ErrNotOurs)
 }
 
-// Close lets go of what the providers hold. Brokers are released before.
+// Close closes the providers. Release all brokers first.
 func (o *Opener) Close() error {
 	var errs []error
 	for _, p := range o.Providers {

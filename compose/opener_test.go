@@ -21,7 +21,7 @@ func (o offered) Start(context.Context, *Opener, brokers.Driver) (Running, error
 	return nil, errors.New("started")
 }
 
-// TestWhyNoOther tells why there is no engine only to those who get a stand-in.
+// Unavailable providers are reported only when auto falls back to a simulated broker.
 func TestWhyNoOther(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -43,7 +43,6 @@ func TestWhyNoOther(t *testing.T) {
 	}
 }
 
-// TestPorts names those that an address tells.
 func TestPorts(t *testing.T) {
 	t.Parallel()
 	k := Kept{Address: "amqp://u:p@127.0.0.1:1/?management=http%3A%2F%2F127.0.0.1%3A2&quorum-tick=200ms"}

@@ -8,47 +8,45 @@ import (
 	"github.com/mqlab/mqlab/brokers/standin"
 )
 
-// Product is what differs by product where a broker is brought up.
+// Product describes how to start a broker product.
 type Product struct {
 	Name  string
-	Files fs.FS // compose.yml, pom.xml, the templates of the configuration
-	// Address is the URL of a broker whose ports are these: the one for its
-	// clients first, then that for its administration or, in RocketMQ, the broker.
+	Files fs.FS // compose.yml, pom.xml and the configuration templates
+	// Address returns a broker's URL. The first port is for clients. The second is the admin port
+	// or, for RocketMQ, the broker's port.
 	Address func(host string, ports []int) string
-	// Page is the broker's own web page at such an address, or nothing; nil: none has one.
+	// Page returns the URL of the broker's web UI, or "". Page may be nil.
 	Page func(brokers.Address) string
-	// Nudge asks a broker that listens to get on with its start; nil: none does.
+	// Nudge speeds up the start of a broker that already listens. Nudge may be nil.
 	Nudge  func(ctx context.Context, ports []int) error
 	Recipe Recipe
-	// StandIn serves the product's protocol until ctx ends.
+	// StandIn runs the simulated broker until ctx is cancelled.
 	StandIn func(context.Context, standin.Options) (standin.Server, error)
-	// Lacks is what the stand-in cannot do though the product can.
+	// Lacks lists the capabilities that the simulated broker lacks.
 	Lacks []brokers.Capability
-	// NotServed is what the stand-in refuses of the protocol.
+	// NotServed lists the protocol features that the simulated broker rejects.
 	NotServed func() []string
 }
 
-// Served is the Open of a stand-in as one of any.
+// Served adapts a simulated broker's Open function to the type of Product.StandIn.
 func Served[S standin.Server](open func(context.Context, standin.Options) (S, error)) func(context.Context, standin.Options) (standin.Server, error) {
 	return func(ctx context.Context, o standin.Options) (standin.Server, error) { return open(ctx, o) }
 }
 
-// Recipe is how a product is started as a plain process.
+// Recipe describes how to start a product as a native process.
 type Recipe interface {
-	// Missing says why the product cannot be started here, or nil.
+	// Missing returns the reason why the product cannot start here, or nil.
 	Missing() error
-	// Release is the version that would be started, or nothing: then only the broker
-	// knows it.
+	// Release returns the installed version, or "" if only the running broker can report it.
 	Release() string
-	// Node lays out a broker in a folder of its own: its configuration is
-	// written, its ports are chosen.
+	// Node chooses ports and writes a broker's configuration into dir.
 	Node(ctx context.Context, dir string) (*Node, error)
 }
 
-// Node is one broker that can be started as a plain process on 127.0.0.1.
+// Node is a configured broker, ready to start as a native process on 127.0.0.1.
 type Node struct {
-	Commands [][]string // started in order in one process group; the last one is the broker
+	Commands [][]string // started in order in a shared process group; the last command is the broker
 	Env      []string
-	Ports    []int  // as Product.Address takes them; it listens on each
-	Version  string // if it is known before the broker says it
+	Ports    []int  // the listening ports, in the order that Product.Address expects
+	Version  string // empty if unknown before the start
 }

@@ -8,43 +8,43 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// ErrMissing says that a provider cannot start on this machine; its text says
-// what helps.
+// ErrMissing means that a provider cannot run on this machine. The wrapping error gives a
+// hint.
 var ErrMissing = errors.New("not available")
 
-// ErrNotPulled says that only the broker's image is missing, which a start gets.
+// ErrNotPulled means that only the broker's image is missing. Start pulls the image.
 var ErrNotPulled = errors.New("the image is not there")
 
-// Provider starts brokers of one kind and looks after those that are kept.
+// Provider starts brokers in a particular way and manages its kept brokers.
 type Provider interface {
-	// Missing says why the provider cannot start this product here, or nil.
+	// Missing returns the reason why the provider cannot start the product here, or nil.
 	Missing(ctx context.Context, o *Opener, product string) error
-	// Ready says what would be started, when nothing is missing.
+	// Ready describes the broker that Start would run. Missing must have returned nil.
 	Ready(ctx context.Context, o *Opener, product string) string
-	// Install gets what a start needs and can be got.
+	// Install downloads the product's jars or image.
 	Install(ctx context.Context, o *Opener, product string) error
-	// Start brings a broker up that ends with mqlab.
+	// Start starts a broker that stops when mqlab exits.
 	Start(ctx context.Context, o *Opener, d brokers.Driver) (Running, error)
 
-	// Runs reports whether a kept broker still does.
+	// Runs reports whether a kept broker is still running.
 	Runs(ctx context.Context, o *Opener, k *Kept) (bool, error)
-	// End ends and forgets a kept broker and returns when nothing of it is left.
+	// End stops a kept broker, deletes its record and waits for the clean-up.
 	End(ctx context.Context, o *Opener, k *Kept) error
-	// Log is what a kept broker has written; to follow, also what it will write
-	// until it or ctx ends.
+	// Log returns a kept broker's output. With follow, the reader streams until ctx is cancelled
+	// or the broker exits.
 	Log(ctx context.Context, o *Opener, k *Kept, follow bool) (io.ReadCloser, error)
-	// Usage is what a kept broker takes of the machine, as far as it is known.
+	// Usage returns a kept broker's resource usage, as far as known.
 	Usage(ctx context.Context, o *Opener, k *Kept) (Usage, error)
 
-	// Close lets go of what the brokers had in common. They are released before.
+	// Close releases shared resources. Release all brokers first.
 	Close() error
 }
 
 // Running is a broker that a provider has started.
 type Running interface {
 	brokers.Control
-	// Record is what a later mqlab needs to find it again, if it is kept.
+	// Record returns the data with which a later mqlab finds the kept broker.
 	Record() Kept
-	// Keep lets it go on when this process ends.
+	// Keep leaves the broker running after this process exits.
 	Keep() error
 }

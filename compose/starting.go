@@ -11,20 +11,19 @@ import (
 )
 
 const (
-	// StartTimeout bounds one start; an idle machine needs about three seconds, a busy
-	// one was seen to need a hundred.
+	// StartTimeout limits a broker's start, which takes about 3 s on an idle machine and has taken
+	// 100 s under load.
 	StartTimeout = 3 * time.Minute
-	// StopTimeout is what a broker gets for its own orderly end; the slowest one
-	// needs ten to fourteen seconds.
+	// StopTimeout limits a graceful shutdown. The slowest broker needs 10 to 14 s.
 	StopTimeout = 30 * time.Second
-	// MaxLog bounds what is kept of a broker's log, in bytes.
+	// MaxLog is the number of bytes retained from a broker's log.
 	MaxLog = 1 << 20
 )
 
-// Readiness asks whether a message goes through, and for the version.
+// Readiness checks that a broker is usable and returns its version.
 type Readiness func(context.Context) (version string, err error)
 
-// Await asks, bounded, until a message goes through or the broker has ended.
+// Await repeats the check until the check succeeds, the broker exits or bound elapses.
 func (r Readiness) Await(ctx context.Context, bound time.Duration, died <-chan struct{}, log func() []byte) (version string, err error) {
 	bounded, cancel := context.WithTimeout(ctx, bound)
 	defer cancel()
@@ -35,7 +34,7 @@ func (r Readiness) Await(ctx context.Context, bound time.Duration, died <-chan s
 		select {
 		case <-died:
 			said, why := log(), ""
-			if portTaken(string(said)) { // what RabbitMQ says after that is longer than the last lines
+			if portTaken(string(said)) { // RabbitMQ's later output pushes the bind error out of the last lines
 				why = ": a port was already in use"
 			}
 			return "", fmt.Errorf("the broker ended while it was starting%s; its last lines: %s", why, brokers.LastWords(said))
@@ -45,16 +44,16 @@ func (r Readiness) Await(ctx context.Context, bound time.Duration, died <-chan s
 				late = context.Cause(ctx).Error()
 			}
 			return "", fmt.Errorf("%s: %w; its last lines: %s", late, err, brokers.LastWords(log()))
-		case <-time.After(5*time.Millisecond + time.Since(start)/50): // each question takes time from the broker
+		case <-time.After(5*time.Millisecond + time.Since(start)/50): // back off, because checks slow down the start
 		}
 	}
 }
 
-// FreePorts finds ports of 127.0.0.1 that nobody listens on now.
+// FreePorts returns n currently unused ports on 127.0.0.1.
 func FreePorts(n int) ([]int, error) {
 	var ports []int
 	for range n {
-		ln, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // it does not wait
+		ln, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // Listen does not block
 		if err != nil {
 			return nil, fmt.Errorf("find a free port: %w", err)
 		}
@@ -64,7 +63,7 @@ func FreePorts(n int) ([]int, error) {
 	return ports, nil
 }
 
-// Exists reports whether a path leads to something.
+// Exists reports whether a file or folder exists.
 func Exists(path string) bool {
 	_, err := os.Stat(path)
 	return err == nil

@@ -5,21 +5,21 @@ import (
 	"fmt"
 )
 
-// Usage is what a kept broker takes of the machine.
+// Usage is a kept broker's resource usage.
 type Usage struct {
-	PID    int    // of the broker itself, as this machine counts; 0: not known
-	Memory uint64 // resident, of all its processes, in bytes
-	Ports  []Port // on which it listens, those with a name first
+	PID    int    // the broker's pid on this machine; 0 if unknown
+	Memory uint64 // resident bytes of all the broker's processes
+	Ports  []Port // listening ports, named ports first
 }
 
-// Port is one listening socket.
+// Port is a listening socket.
 type Port struct {
 	Number uint32 `json:"number"`
-	For    string `json:"for,omitempty"`  // clients, or a part of the address such as management; the broker's own have no name
-	Wide   bool   `json:"wide,omitempty"` // not on the loopback interface alone
+	For    string `json:"for,omitempty"`  // "clients" or a URL parameter such as "management"; empty for internal ports
+	Wide   bool   `json:"wide,omitempty"` // reachable beyond the loopback interface
 }
 
-// String names a port and marks one that others can reach.
+// String formats the port and marks a port that other machines can reach.
 func (p Port) String() string {
 	s := fmt.Sprintf("%s %d", cmp.Or(p.For, "internal"), p.Number)
 	if p.Wide {

@@ -1,5 +1,5 @@
-// Package container starts brokers in containers, under a reaper that removes
-// them when mqlab is gone.
+// Package container starts brokers in containers. A reaper container removes them if mqlab is
+// killed.
 package container
 
 import (
@@ -19,16 +19,15 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// engineNamed bounds the question whether there is an engine when somebody has
-// asked for one.
-const engineNamed = 5 * time.Second
+// quickTimeout limits engine calls that should return at once, such as the first ping.
+const quickTimeout = 5 * time.Second
 
-// imageVariable is the variable that names another image for a product.
+// imageVariable returns the environment variable that overrides a product's image.
 func imageVariable(product string) string { return "MQLAB_IMAGE_" + strings.ToUpper(product) }
 
-// published is where a broker's ports are found. They are chosen here and not by
-// the engine: a broker has to know the one under which it is found, and it must
-// stay the same over a restart.
+// published holds the host and ports of a broker. mqlab chooses the ports instead of the
+// engine, because the broker must know its advertised port, and the port must survive a
+// restart.
 type published struct {
 	host  string
 	ports []int
@@ -42,36 +41,37 @@ func publish() (at published, err error) {
 		if at.ports, err = compose.FreePorts(2); err != nil {
 			return at, err
 		}
-		if d := at.ports[0] - at.ports[1]; d < -2 || d > 2 { // inside, a broker may take the neighbours too
+		if d := at.ports[0] - at.ports[1]; d < -2 || d > 2 { // inside the container, a broker may also bind the neighbouring ports
 			return at, nil
 		}
 	}
 }
 
-// variables are what a compose.yml leaves open.
+// variables returns the values for the placeholders in compose.yml.
 func (at published) variables() variables {
 	second := strconv.Itoa(at.ports[1])
 	return variables{"MQLAB_HOST": at.host, "MQLAB_PORT": strconv.Itoa(at.ports[0]), "MQLAB_ADMIN_PORT": second, "MQLAB_BROKER_PORT": second}
 }
 
-// envHost is testcontainers' variable for where published ports are found.
+// envHost is testcontainers' variable for the host of published ports.
 const envHost = "TESTCONTAINERS_HOST_OVERRIDE"
 
-// publishedAt is the address on which ports are published and found.
+// publishedAt returns the IP address on which ports are published.
 func publishedAt() (string, error) {
 	host := os.Getenv(envHost)
 	if host == "" || host == "localhost" {
 		return "127.0.0.1", nil
 	}
 	a, err := netip.ParseAddr(host)
-	if err != nil || !a.Is4() || a.IsUnspecified() || a.IsMulticast() {
+	usable := err == nil && a.Is4() && !a.IsUnspecified() && !a.IsMulticast()
+	if !usable {
 		return "", fmt.Errorf("%s is %q: want the IPv4 address under which the engine's ports are found from here", envHost, host)
 	}
 	return host, nil
 }
 
-// insideHelp is what helps where mqlab runs in a container itself and the
-// engine does not.
+// insideHelp returns a hint if mqlab itself runs in a container, where the engine's ports may
+// be unreachable.
 func insideHelp() string {
 	if os.Getenv(envHost) == "" && compose.Exists("/.dockerenv") {
 		return fmt.Sprintf(" (mqlab runs in a container: if the engine does not, set %s to the address under which the engine's ports are found, often the gateway)", envHost)
@@ -79,7 +79,7 @@ func insideHelp() string {
 	return ""
 }
 
-// Missing looks for the engine and for the image.
+// Missing returns an error if the engine or the image is unavailable.
 func (p *Provider) Missing(ctx context.Context, o *compose.Opener, product string) error {
 	e, err := p.engine(ctx)
 	if err != nil {
@@ -90,7 +90,7 @@ func (p *Provider) Missing(ctx context.Context, o *compose.Opener, product strin
 		return err
 	}
 	ref := e.prefixed(c.Image)
-	if _, err := e.look(ctx, ref); errdefs.IsNotFound(err) {
+	if _, err := e.inspectImage(ctx, ref); errdefs.IsNotFound(err) {
 		return fmt.Errorf("%w: %w: %s (mqlab broker install %s --broker container pulls it; without a registry: scripts/images.sh)", compose.ErrMissing, compose.ErrNotPulled, ref, product)
 	} else if err != nil {
 		return fmt.Errorf("%w: look for the image %s: %w", compose.ErrMissing, ref, err)
@@ -98,7 +98,7 @@ func (p *Provider) Missing(ctx context.Context, o *compose.Opener, product strin
 	return nil
 }
 
-// Start brings a broker up.
+// Start starts a broker in a new container.
 func (p *Provider) Start(ctx context.Context, o *compose.Opener, d brokers.Driver) (compose.Running, error) {
 	e, err := p.engine(ctx)
 	if err != nil {
@@ -109,13 +109,13 @@ func (p *Provider) Start(ctx context.Context, o *compose.Opener, d brokers.Drive
 		return b, nil
 	}
 	help := ""
-	if full(err) && !strings.Contains(err.Error(), spaceHelp) { // of a pull it is said already
+	if full(err) && !strings.Contains(err.Error(), spaceHelp) { // a pull error already includes the hint
 		help = spaceHelp
 	}
 	return nil, fmt.Errorf("start %s in a container: %w%s", d.Name(), err, help)
 }
 
-// Install gets the image of a broker's container, if the engine has not got it.
+// Install pulls the product's image unless the engine already has it.
 func (p *Provider) Install(ctx context.Context, o *compose.Opener, product string) error {
 	e, err := p.engine(ctx)
 	if err != nil {
@@ -133,8 +133,8 @@ func (p *Provider) Install(ctx context.Context, o *compose.Opener, product strin
 	return nil
 }
 
-// run starts one container and waits until a message goes through.
-func (e *engine) run(ctx context.Context, o *compose.Opener, d brokers.Driver) (*boxed, error) {
+// run starts a container and waits until its broker delivers a test message.
+func (e *engine) run(ctx context.Context, o *compose.Opener, d brokers.Driver) (*broker, error) {
 	p := o.Product(d.Name())
 	where, err := publish()
 	if err != nil {
@@ -155,7 +155,7 @@ func (e *engine) run(ctx context.Context, o *compose.Opener, d brokers.Driver) (
 	if err := e.reaper.connect(ctx, o, e); err != nil {
 		return nil, err
 	}
-	b := &boxed{engine: e, died: make(chan struct{})}
+	b := &broker{engine: e, died: make(chan struct{})}
 	b.origin = brokers.Origin{Product: d.Name(), Provider: compose.Container, Image: image, Address: at}
 	b.ready = func(ctx context.Context) (string, error) {
 		if p.Nudge != nil && where.host == "127.0.0.1" {
@@ -177,8 +177,8 @@ func (e *engine) run(ctx context.Context, o *compose.Opener, d brokers.Driver) (
 	return b, nil
 }
 
-// create makes a container with the files that its compose.yml mounts. The
-// files are copied, so that it does not matter where the engine sees them.
+// create creates a container. The files that compose.yml mounts are copied in, so the engine
+// needs no access to mqlab's file system.
 func (e *engine) create(ctx context.Context, c *service, p compose.Product, labels map[string]string) (string, error) {
 	opts, err := c.options(labels)
 	if err != nil {
@@ -188,11 +188,11 @@ func (e *engine) create(ctx context.Context, c *service, p compose.Product, labe
 	if err := ctx.Err(); err != nil {
 		return "", err
 	}
-	// An engine goes on when its caller is gone, so that it would be lost.
+	// The engine completes a cancelled request, which would leak the container.
 	ctx = context.WithoutCancel(ctx)
-	var made client.ContainerCreateResult
-	err = e.order(ctx, func(ctx context.Context) (err error) {
-		made, err = e.cli.ContainerCreate(ctx, opts)
+	var created client.ContainerCreateResult
+	err = e.call(ctx, func(ctx context.Context) (err error) {
+		created, err = e.cli.ContainerCreate(ctx, opts)
 		return err
 	})
 	if err != nil {
@@ -200,23 +200,23 @@ func (e *engine) create(ctx context.Context, c *service, p compose.Product, labe
 	}
 	files, err := c.files(p.Files)
 	if err == nil {
-		err = e.order(ctx, func(ctx context.Context) error {
-			_, err := e.cli.CopyToContainer(ctx, made.ID, client.CopyToContainerOptions{DestinationPath: "/", Content: files})
+		err = e.call(ctx, func(ctx context.Context) error {
+			_, err := e.cli.CopyToContainer(ctx, created.ID, client.CopyToContainerOptions{DestinationPath: "/", Content: files})
 			return err
 		})
 	}
 	if err != nil {
-		return "", errors.Join(fmt.Errorf("copy the configuration of %s into its container: %w", p.Name, err), e.remove(made.ID))
+		return "", errors.Join(fmt.Errorf("copy the configuration of %s into its container: %w", p.Name, err), e.remove(created.ID))
 	}
-	return made.ID, nil
+	return created.ID, nil
 }
 
-// remove ends a container and removes it with its anonymous volumes; one that
-// is gone already is none.
+// remove kills a container and deletes it with its anonymous volumes. A missing container is
+// not an error.
 func (e *engine) remove(id string) error {
-	err := e.order(context.Background(), func(ctx context.Context) error {
+	err := e.call(context.Background(), func(ctx context.Context) error {
 		_, err := e.cli.ContainerRemove(ctx, id, client.ContainerRemoveOptions{Force: true, RemoveVolumes: true})
-		if errdefs.IsConflict(err) { // somebody else removes it now
+		if errdefs.IsConflict(err) { // a removal is already in progress
 			r := e.cli.ContainerWait(ctx, id, client.ContainerWaitOptions{Condition: "removed"})
 			select {
 			case <-r.Result:
@@ -232,9 +232,9 @@ func (e *engine) remove(id string) error {
 	return nil
 }
 
-// log is what logs gives, or why it gives nothing.
+// log returns the container's log, or the error text if the log is unreadable.
 func (e *engine) log(id string) []byte {
-	ctx, cancel := context.WithTimeout(context.Background(), engineNamed)
+	ctx, cancel := context.WithTimeout(context.Background(), quickTimeout)
 	defer cancel()
 	b, err := e.logs(ctx, id)
 	if err != nil {
@@ -243,13 +243,13 @@ func (e *engine) log(id string) []byte {
 	return b
 }
 
-// logs is the end of what a container has written, both streams as they came.
+// logs returns the tail of a container's stdout and stderr, interleaved.
 func (e *engine) logs(ctx context.Context, id string) ([]byte, error) {
 	r, err := e.cli.ContainerLogs(ctx, id, client.ContainerLogsOptions{ShowStdout: true, ShowStderr: true, Tail: "10000"})
 	if err != nil {
 		return nil, fmt.Errorf("read the log of the container %.12s: %w", id, err)
 	}
-	defer r.Close() //nolint:errcheck // it is only read
+	defer r.Close() //nolint:errcheck // read-only
 	b, err := joinStreams(r)
 	return b[max(0, len(b)-compose.MaxLog):], err
 }

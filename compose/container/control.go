@@ -18,55 +18,55 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// boxed is a broker in a container.
-type boxed struct {
+// broker controls a broker that runs in a container.
+type broker struct {
 	engine *engine
 	id     string
 	origin brokers.Origin
 	ready  compose.Readiness
 
-	acting sync.Mutex
-	died   chan struct{}
-	once   sync.Once // closes died
-	unwait func()    // ends the watching; nil while the broker is down on order
-	apart  []string  // the networks that it was taken off
-	last   []byte    // the log of a container that is gone
-	gone   bool
+	acting   sync.Mutex
+	died     chan struct{}
+	once     sync.Once // closes died
+	unwait   func()    // stops the watcher; nil while a lab has stopped the broker
+	detached []string  // the networks from which the container is disconnected
+	last     []byte    // the log, saved before the container was removed
+	gone     bool
 }
 
-// Origin says where the broker came from.
-func (b *boxed) Origin() brokers.Origin { return b.origin }
+// Origin describes the broker and its provider.
+func (b *broker) Origin() brokers.Origin { return b.origin }
 
-// Died is closed when the container has ended without an order.
-func (b *boxed) Died() <-chan struct{} { return b.died }
+// Died returns a channel that is closed when the container exits unexpectedly or is released.
+func (b *broker) Died() <-chan struct{} { return b.died }
 
-// Log is what the broker has written.
-func (b *boxed) Log() []byte {
+// Log returns the tail of the broker's output.
+func (b *broker) Log() []byte {
 	b.acting.Lock()
 	defer b.acting.Unlock()
 	return b.log()
 }
 
-func (b *boxed) log() []byte {
+func (b *broker) log() []byte {
 	if b.gone {
 		return b.last
 	}
 	return b.engine.log(b.id)
 }
 
-// joinStreams takes the two streams of a log apart and joins them again.
+// joinStreams decodes the engine's multiplexed log into plain text.
 func joinStreams(r io.Reader) ([]byte, error) {
 	var b bytes.Buffer
 	_, err := stdcopy.StdCopy(&b, &b, r)
 	return b.Bytes(), err
 }
 
-// begin starts the container and watches it from then on.
-func (b *boxed) begin(ctx context.Context) error {
+// begin starts the container and its watcher.
+func (b *broker) begin(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	err := b.engine.order(context.WithoutCancel(ctx), func(ctx context.Context) error {
+	err := b.engine.call(context.WithoutCancel(ctx), func(ctx context.Context) error {
 		_, err := b.engine.cli.ContainerStart(ctx, b.id, client.ContainerStartOptions{})
 		return err
 	})
@@ -77,17 +77,17 @@ func (b *boxed) begin(ctx context.Context) error {
 	return nil
 }
 
-// watch closes died when the container ends before unwait is called.
-func (b *boxed) watch() {
+// watch closes died if the container exits before unwait is called.
+func (b *broker) watch() {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() { // ends with unwait or with the container
 		defer close(done)
-		// Asked for here: an engine that is stuck does not even begin to answer.
+		// ContainerWait itself blocks on a hung engine, so the call belongs in the goroutine.
 		r := b.engine.cli.ContainerWait(ctx, b.id, client.ContainerWaitOptions{Condition: "not-running"})
 		select {
 		case <-r.Result:
-		case <-r.Error: //nolint:errcheck // an engine that is gone has taken the broker with it
+		case <-r.Error: //nolint:errcheck // if the engine has died, so has the broker
 		}
 		if ctx.Err() == nil {
 			b.once.Do(func() { close(b.died) })
@@ -99,20 +99,20 @@ func (b *boxed) watch() {
 	}
 }
 
-func (b *boxed) unwatch() {
+func (b *broker) unwatch() {
 	if b.unwait != nil {
 		b.unwait()
 	}
 	b.unwait = nil
 }
 
-func (b *boxed) awaitReady(ctx context.Context) (version string, err error) {
+func (b *broker) awaitReady(ctx context.Context) (version string, err error) {
 	return b.ready.Await(ctx, compose.StartTimeout, b.died, b.log)
 }
 
-// Act does something to the container and returns when it is done: for a start
-// when a message goes through.
-func (b *boxed) Act(ctx context.Context, a brokers.Act) error {
+// Act performs an action on the container and waits for completion. A start is complete when
+// the broker delivers a test message.
+func (b *broker) Act(ctx context.Context, a brokers.Act) error {
 	b.acting.Lock()
 	defer b.acting.Unlock()
 	if err := b.act(ctx, a); err != nil {
@@ -121,20 +121,21 @@ func (b *boxed) Act(ctx context.Context, a brokers.Act) error {
 	return nil
 }
 
-func (b *boxed) act(ctx context.Context, a brokers.Act) (err error) {
+func (b *broker) act(ctx context.Context, a brokers.Act) (err error) {
 	if down := b.unwait == nil; down != (a == brokers.Start) {
 		return fmt.Errorf("it %s", map[bool]string{true: "is down", false: "runs"}[down])
 	}
-	if apart := len(b.apart) > 0; apart != (a == brokers.Connect) {
-		return fmt.Errorf("it is %s the network", map[bool]string{true: "off", false: "on"}[apart])
+	if detached := len(b.detached) > 0; detached != (a == brokers.Connect) {
+		return fmt.Errorf("it is %s the network", map[bool]string{true: "off", false: "on"}[detached])
 	}
 	cli := b.engine.cli
 	switch a {
 	case brokers.Pause:
 		for {
 			_, err = cli.ContainerPause(ctx, b.id, client.ContainerPauseOptions{})
-			// With cgroup v1 runc gives up on a busy container after a while, and lets it go on.
-			if err == nil || ctx.Err() != nil || !strings.Contains(err.Error(), "unable to freeze") {
+			// With cgroup v1, runc may give up freezing a busy container and leave it running.
+			retry := err != nil && ctx.Err() == nil && strings.Contains(err.Error(), "unable to freeze")
+			if !retry {
 				return err
 			}
 		}
@@ -161,9 +162,9 @@ func (b *boxed) act(ctx context.Context, a brokers.Act) (err error) {
 	return err
 }
 
-// disconnect takes the container off its networks. With that the engine closes
-// its published ports, and the connections that went through them.
-func (b *boxed) disconnect(ctx context.Context) error {
+// disconnect detaches the container from its networks. The engine then closes the published
+// ports and their connections.
+func (b *broker) disconnect(ctx context.Context) error {
 	c, err := b.engine.cli.ContainerInspect(ctx, b.id, client.ContainerInspectOptions{})
 	if err != nil {
 		return err
@@ -172,19 +173,19 @@ func (b *boxed) disconnect(ctx context.Context) error {
 		if _, err := b.engine.cli.NetworkDisconnect(ctx, name, client.NetworkDisconnectOptions{Container: b.id, Force: true}); err != nil {
 			return err
 		}
-		b.apart = append(b.apart, name)
+		b.detached = append(b.detached, name)
 	}
 	return nil
 }
 
-// connect brings it back and makes sure that its ports are where they were: the
-// broker tells its clients an address that cannot change.
-func (b *boxed) connect(ctx context.Context) error {
-	for len(b.apart) > 0 {
-		if _, err := b.engine.cli.NetworkConnect(ctx, b.apart[0], client.NetworkConnectOptions{Container: b.id}); err != nil {
+// connect reattaches the container and checks that its ports are unchanged, because the
+// broker's advertised address is fixed.
+func (b *broker) connect(ctx context.Context) error {
+	for len(b.detached) > 0 {
+		if _, err := b.engine.cli.NetworkConnect(ctx, b.detached[0], client.NetworkConnectOptions{Container: b.id}); err != nil {
 			return err
 		}
-		b.apart = b.apart[1:]
+		b.detached = b.detached[1:]
 	}
 	c, err := b.engine.cli.ContainerInspect(ctx, b.id, client.ContainerInspectOptions{})
 	if err != nil {
@@ -199,7 +200,7 @@ func (b *boxed) connect(ctx context.Context) error {
 	return err
 }
 
-func (b *boxed) again(ctx context.Context) error {
+func (b *broker) again(ctx context.Context) error {
 	if err := b.begin(ctx); err != nil {
 		return err
 	}
@@ -207,9 +208,9 @@ func (b *boxed) again(ctx context.Context) error {
 	return err
 }
 
-// end kills the container, or asks it to end and kills it after patience. What
-// ends it on order is not its death.
-func (b *boxed) end(ctx context.Context, patience time.Duration) error {
+// end stops the container after a grace period; zero kills it at once. A
+// requested exit does not close died.
+func (b *broker) end(ctx context.Context, grace time.Duration) error {
 	select {
 	case <-b.died:
 		return fmt.Errorf("it has ended; its last lines: %s", brokers.LastWords(b.log()))
@@ -218,10 +219,10 @@ func (b *boxed) end(ctx context.Context, patience time.Duration) error {
 	b.unwatch()
 	ended := b.engine.cli.ContainerWait(ctx, b.id, client.ContainerWaitOptions{Condition: "not-running"})
 	var err error
-	if patience == 0 {
+	if grace == 0 {
 		_, err = b.engine.cli.ContainerKill(ctx, b.id, client.ContainerKillOptions{Signal: "SIGKILL"})
 	} else {
-		seconds := int(patience.Seconds())
+		seconds := int(grace.Seconds())
 		_, err = b.engine.cli.ContainerStop(ctx, b.id, client.ContainerStopOptions{Timeout: &seconds})
 	}
 	if err != nil {
@@ -235,8 +236,8 @@ func (b *boxed) end(ctx context.Context, patience time.Duration) error {
 	}
 }
 
-// Release removes the container and returns when nothing of it is left.
-func (b *boxed) Release() error {
+// Release removes the container and waits for the removal.
+func (b *broker) Release() error {
 	b.acting.Lock()
 	defer b.acting.Unlock()
 	if b.gone {
@@ -249,14 +250,14 @@ func (b *boxed) Release() error {
 	return b.engine.remove(b.id)
 }
 
-// Record is what is remembered of a kept container.
-func (b *boxed) Record() compose.Kept {
+// Record returns the data that identifies a kept container.
+func (b *broker) Record() compose.Kept {
 	return compose.Kept{Container: b.id, Engine: b.engine.cli.DaemonHost(), Image: b.origin.Image}
 }
 
-// Keep lets the container go on: the reaper ends before it can remove it. The
-// lock's file stays, so that the container goes when nobody remembers it.
-func (b *boxed) Keep() error {
+// Keep leaves the container running by removing the reaper. The lock file stays, so that a
+// later sweep removes the container if its record is deleted.
+func (b *broker) Keep() error {
 	b.unwatch()
 	err := errors.Join(b.engine.reaper.close(b.engine), b.engine.lock.Close())
 	b.engine.lock = nil

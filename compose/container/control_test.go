@@ -11,8 +11,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// An engine that could not freeze a busy container is asked again, and after any other
-// refusal it is not.
+// Pause is retried if the engine cannot freeze a busy container, but not after other errors.
 func TestPauseOfBusyContainer(t *testing.T) {
 	for refusal, want := range map[string]int{"OCI runtime pause failed: unable to freeze: unknown": 3, "no such container": 1} {
 		asked := 0
@@ -28,7 +27,7 @@ func TestPauseOfBusyContainer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		b := &boxed{engine: &engine{cli: cli}, id: "b", unwait: func() {}}
+		b := &broker{engine: &engine{cli: cli}, id: "b", unwait: func() {}}
 		if err := b.Act(t.Context(), brokers.Pause); (err == nil) != (want == 3) || asked != want {
 			t.Errorf("%s: asked %d times, %v", refusal, asked, err)
 		}

@@ -23,31 +23,30 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// engine is a container engine that has answered.
+// engine is a connection to a container engine.
 type engine struct {
 	cli     *client.Client
-	session string // marks what this process has made
-	prefix  string // before the names of images of the public hub
+	session string // labels the containers of this process
+	prefix  string // prepended to the names of images from the default registry
 	reaper  *reaper
-	lock    *process.Lock // by which a later mqlab sees whether this one lives
-	stuck   atomic.Bool   // it has left an order without an answer
+	lock    *process.Lock // tells other mqlab processes that this process is alive
+	stuck   atomic.Bool   // a call has timed out
 }
 
-// Provider starts the real broker in a container of an engine on this machine,
-// as its compose.yml describes it. It remembers the engine once it has answered.
+// Provider starts a real broker on the local container engine, as described by the product's
+// compose.yml. The engine connection is reused.
 type Provider struct {
 	mu     sync.Mutex
 	found  *engine
-	silent error // of one that was given time enough and did not answer
+	silent error // the cached error of an engine that timed out
 }
 
 const envEngine = "DOCKER_HOST"
 
-// silence keeps testcontainers, which has one logger for all, from writing to
-// standard error.
+// silence stops testcontainers' global logger from writing to standard error.
 var silence = sync.OnceFunc(func() { tclog.SetDefault(tclog.NewNoopLogger()) })
 
-// engine finds the engine of this machine, within ctx.
+// engine returns the local engine, connecting on first use.
 func (p *Provider) engine(ctx context.Context) (*engine, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -58,7 +57,7 @@ func (p *Provider) engine(ctx context.Context) (*engine, error) {
 		return nil, p.silent
 	}
 	start := time.Now()
-	ctx, cancel := context.WithTimeout(ctx, engineNamed)
+	ctx, cancel := context.WithTimeout(ctx, quickTimeout)
 	defer cancel()
 	silence()
 	cli, err := connectEngine(ctx, os.Getenv(envEngine))
@@ -75,8 +74,8 @@ func (p *Provider) engine(ctx context.Context) (*engine, error) {
 	return e, nil
 }
 
-// connectEngine connects to the engine at host, or to the one that
-// testcontainers finds: of a context, the usual socket, a rootless one.
+// connectEngine connects to the engine at host. If host is empty, testcontainers tries the
+// Docker context, the default socket and the rootless sockets.
 func connectEngine(ctx context.Context, host string) (*client.Client, error) {
 	if err := local(host); err != nil {
 		return nil, err
@@ -97,7 +96,9 @@ func connectEngine(ctx context.Context, host string) (*client.Client, error) {
 		}
 		host = cli.DaemonHost()
 		var p client.PingResult
-		if p, err = cli.Ping(ctx, client.PingOptions{}); err == nil && p.APIVersion != "" && versions.LessThan(p.APIVersion, client.MinAPIVersion) {
+		p, err = cli.Ping(ctx, client.PingOptions{})
+		tooOld := p.APIVersion != "" && versions.LessThan(p.APIVersion, client.MinAPIVersion)
+		if err == nil && tooOld {
 			return nil, fmt.Errorf("the container engine at %s is too old: its API is %s, mqlab needs %s at least (Docker 19.03)", host, p.APIVersion, client.MinAPIVersion)
 		}
 	}
@@ -119,8 +120,7 @@ func where(host string) string {
 	return host
 }
 
-// local refuses an engine on another machine: brokers are published on the
-// loopback interface of theirs.
+// local rejects a remote engine, which would publish brokers on the remote loopback interface.
 func local(host string) error {
 	u, err := url.Parse(host)
 	if err != nil {
@@ -133,10 +133,10 @@ func local(host string) error {
 	return fmt.Errorf("the container engine at %s is on another machine, where brokers could not be reached; use one of this machine, or start a broker there (compose/*/compose.yml) and name its URL", host)
 }
 
-// The labels of everything that mqlab makes on an engine.
+// The labels on mqlab's containers.
 const (
 	labelState   = "mqlab.state"   // the state folder, for listings
-	labelSession = "mqlab.session" // what the reaper removes when mqlab is gone
+	labelSession = "mqlab.session" // selects the containers that the reaper removes
 	labelOwner   = "mqlab.owner"   // the name of the lock, for the sweep
 	labelProduct = "mqlab.product"
 )
@@ -145,11 +145,11 @@ func (e *engine) labels(o *compose.Opener, product string) map[string]string {
 	return map[string]string{labelState: o.State, labelSession: e.session, labelOwner: e.session, labelProduct: product}
 }
 
-// locks is the folder of the locks of those who have containers; each says on
-// which engine.
+// locks returns the folder with a lock file per process that owns containers. Each file
+// contains the engine's address.
 func locks(o *compose.Opener) string { return filepath.Join(o.State, "containers") }
 
-// own makes this process the owner of what it will make on the engine.
+// own takes the lock that marks this process as the owner of its containers.
 func (e *engine) own(o *compose.Opener) (err error) {
 	if e.lock != nil {
 		return nil
@@ -163,14 +163,14 @@ func (e *engine) own(o *compose.Opener) (err error) {
 	return nil
 }
 
-// sweep removes the containers of killed mqlabs where no reaper did it.
+// sweep removes the containers of killed mqlab processes that no reaper cleaned up.
 func (e *engine) sweep(ctx context.Context, o *compose.Opener) error {
 	err := process.Orphans(locks(o), func(lock string) (bool, error) {
 		if at, err := os.ReadFile(lock); err != nil || string(at) != e.cli.DaemonHost() {
 			return false, err
 		}
 		var found client.ContainerListResult
-		err := e.order(ctx, func(ctx context.Context) (err error) {
+		err := e.call(ctx, func(ctx context.Context) (err error) {
 			found, err = e.cli.ContainerList(ctx, client.ContainerListOptions{All: true, Filters: client.Filters{}.Add("label", labelOwner+"="+filepath.Base(lock))})
 			return err
 		})
@@ -191,7 +191,7 @@ func (e *engine) sweep(ctx context.Context, o *compose.Opener) error {
 	return nil
 }
 
-// Close lets go of the engine, if one was used.
+// Close removes the reaper and closes the engine connection, if any.
 func (p *Provider) Close() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -19,12 +19,10 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// composeFile is the one source of how a broker's container looks, for
-// docker-compose by hand and for the provider.
+// composeFile defines a broker's container, both for docker-compose and for the provider.
 const composeFile = "compose.yml"
 
-// service is the part of a compose.yml that the files here use; anything else
-// in one is an error.
+// service is the supported subset of a compose.yml service. Other keys are errors.
 type service struct {
 	Image       string            `yaml:"image"`
 	Entrypoint  []string          `yaml:"entrypoint"`
@@ -32,7 +30,7 @@ type service struct {
 	Environment map[string]string `yaml:"environment"`
 	Volumes     []string          `yaml:"volumes"`     // ./FILE:PATH:ro
 	Ports       []string          `yaml:"ports"`       // ADDRESS:PORT:PORT
-	Healthcheck any               `yaml:"healthcheck"` // for docker-compose: mqlab asks the broker itself, and a check costs a process every time
+	Healthcheck any               `yaml:"healthcheck"` // for docker-compose only: each check starts a process, and mqlab probes the broker directly
 }
 
 // variables are the values of ${NAME:-default}; others come from the
@@ -85,7 +83,7 @@ func composeOf(p compose.Product, v variables) (*service, error) {
 	return &s, nil
 }
 
-// options are what the engine is asked for.
+// options converts the service to the engine's create request.
 func (s *service) options(labels map[string]string) (client.ContainerCreateOptions, error) {
 	c := &box.Config{Entrypoint: s.Entrypoint, Cmd: s.Command, Labels: labels, ExposedPorts: network.PortSet{}}
 	for name, value := range s.Environment {
@@ -118,7 +116,7 @@ func publishedPort(text string) (host netip.Addr, inside network.Port, outside s
 	return host, inside, parts[1], nil
 }
 
-// files packs what the service mounts, readable by whatever user the image has.
+// files returns a tar archive of the mounted files, readable by every user.
 func (s *service) files(from fs.FS) (io.Reader, error) {
 	var b bytes.Buffer
 	w := tar.NewWriter(&b)

@@ -14,7 +14,7 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// TestComposeFiles reads what the products have, as a start does.
+// TestComposeFiles parses each product's compose.yml as Start does.
 func TestComposeFiles(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob("../*/" + composeFile)
@@ -76,7 +76,6 @@ func TestComposeExpands(t *testing.T) {
 	}
 }
 
-// TestComposeRefuses gives what the reader does not carry out.
 func TestComposeRefuses(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ file, want string }{

@@ -12,33 +12,34 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// hostOf is the registry that an image names, or nothing for the public hub.
+// hostOf returns the registry in an image reference, or "" for the default registry.
 func hostOf(ref string) string {
 	host, _, ok := strings.Cut(ref, "/")
-	if ok && (strings.ContainsAny(host, ".:") || host == "localhost") {
+	isHost := strings.ContainsAny(host, ".:") || host == "localhost"
+	if ok && isHost {
 		return host
 	}
 	return ""
 }
 
-// prefixed puts the user's prefix before the name of an image of the public
-// hub.
+// prefixed prepends the user's mirror prefix to an image from the default registry.
 func (e *engine) prefixed(ref string) string {
-	if e.prefix == "" || strings.HasPrefix(ref, "mqlab-local/") || hostOf(ref) != "" {
+	elsewhere := strings.HasPrefix(ref, "mqlab-local/") || hostOf(ref) != ""
+	if e.prefix == "" || elsewhere {
 		return ref
 	}
 	return strings.TrimSuffix(e.prefix, "/") + "/" + ref
 }
 
-// image makes sure that the engine has an image, pulls it if need be, and
-// returns its repository digest, or the ID of one that was made here.
+// image pulls an image if necessary and returns its repository digest, or its ID if the image
+// was built locally.
 func (e *engine) image(ctx context.Context, o *compose.Opener, override, ref string) (string, error) {
-	found, err := e.look(ctx, ref)
+	found, err := e.inspectImage(ctx, ref)
 	if errdefs.IsNotFound(err) {
 		if err := e.pull(ctx, o, ref); err != nil {
 			return "", fmt.Errorf("pull the image %s: %w%s", ref, err, pullHelp(err, ref, override))
 		}
-		found, err = e.look(ctx, ref)
+		found, err = e.inspectImage(ctx, ref)
 	}
 	if err != nil {
 		return "", fmt.Errorf("look at the image %s: %w", ref, err)
@@ -49,17 +50,16 @@ func (e *engine) image(ctx context.Context, o *compose.Opener, override, ref str
 	return found.ID, nil
 }
 
-// look asks the engine for an image.
-func (e *engine) look(ctx context.Context, ref string) (found client.ImageInspectResult, err error) {
-	err = e.order(ctx, func(ctx context.Context) error {
+func (e *engine) inspectImage(ctx context.Context, ref string) (found client.ImageInspectResult, err error) {
+	err = e.call(ctx, func(ctx context.Context) error {
 		found, err = e.cli.ImageInspect(ctx, ref)
 		return err
 	})
 	return found, err
 }
 
-// pullHelp is what helps where an image cannot be pulled; override is the
-// variable that names another.
+// pullHelp returns a hint for a failed pull. override is the variable that selects another
+// image.
 func pullHelp(err error, ref, override string) string {
 	login := ""
 	switch {

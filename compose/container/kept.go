@@ -18,10 +18,10 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// engineOf connects to the engine that a kept container runs on, whatever the
-// environment says now. The caller closes it.
+// engineOf connects to a kept container's engine, regardless of the current DOCKER_HOST. The
+// caller must close the client.
 func engineOf(ctx context.Context, k *compose.Kept) (*engine, error) {
-	ctx, cancel := context.WithTimeout(ctx, engineNamed)
+	ctx, cancel := context.WithTimeout(ctx, quickTimeout)
 	defer cancel()
 	cli, err := connectEngine(ctx, k.Engine)
 	if err != nil {
@@ -30,16 +30,16 @@ func engineOf(ctx context.Context, k *compose.Kept) (*engine, error) {
 	return &engine{cli: cli}, nil
 }
 
-// Runs asks the engine whether a kept container does. One that has ended
-// is removed: nobody else would.
+// Runs reports whether a kept container is running. Runs also removes an exited container,
+// because kept containers have no reaper.
 func (*Provider) Runs(ctx context.Context, _ *compose.Opener, k *compose.Kept) (bool, error) {
 	e, err := engineOf(ctx, k)
 	if err != nil {
 		return false, err
 	}
-	defer e.cli.Close() //nolint:errcheck // nothing is left to say to it
+	defer e.cli.Close() //nolint:errcheck // all requests have completed
 	var c client.ContainerInspectResult
-	err = e.order(ctx, func(ctx context.Context) (err error) {
+	err = e.call(ctx, func(ctx context.Context) (err error) {
 		c, err = e.cli.ContainerInspect(ctx, k.Container, client.ContainerInspectOptions{})
 		return err
 	})
@@ -60,14 +60,14 @@ func (*Provider) End(ctx context.Context, o *compose.Opener, k *compose.Kept) er
 	if err != nil {
 		return err
 	}
-	defer e.cli.Close() //nolint:errcheck // nothing is left to say to it
+	defer e.cli.Close() //nolint:errcheck // all requests have completed
 	if err := e.remove(k.Container); err != nil {
 		return err
 	}
 	return o.Forget(k.Product)
 }
 
-// Log is the end of what a kept container has written.
+// Log returns the tail of a kept container's output.
 func (*Provider) Log(ctx context.Context, _ *compose.Opener, k *compose.Kept, follow bool) (io.ReadCloser, error) {
 	e, err := engineOf(ctx, k)
 	if err != nil {
@@ -80,35 +80,35 @@ func (*Provider) Log(ctx context.Context, _ *compose.Opener, k *compose.Kept, fo
 		}()
 		return r, nil
 	}
-	defer e.cli.Close() //nolint:errcheck // nothing is left to say to it
+	defer e.cli.Close() //nolint:errcheck // all requests have completed
 	var b []byte
-	err = e.order(ctx, func(ctx context.Context) (err error) {
+	err = e.call(ctx, func(ctx context.Context) (err error) {
 		b, err = e.logs(ctx, k.Container)
 		return err
 	})
 	return io.NopCloser(bytes.NewReader(b)), err
 }
 
-// follow writes the end of what a container has written, and then what it writes.
+// follow copies the tail of a container's log to w, then streams new output.
 func (e *engine) follow(ctx context.Context, id string, w io.Writer) error {
 	r, err := e.cli.ContainerLogs(ctx, id, client.ContainerLogsOptions{ShowStdout: true, ShowStderr: true, Tail: "10000", Follow: true})
 	if err != nil {
 		return fmt.Errorf("follow the log of the container %.12s: %w", id, err)
 	}
-	defer r.Close() //nolint:errcheck // it is only read
+	defer r.Close() //nolint:errcheck // read-only
 	_, err = stdcopy.StdCopy(w, w, r)
 	return err
 }
 
-// Usage asks the engine for one sample.
+// Usage returns a sample of the container's memory use and ports.
 func (*Provider) Usage(ctx context.Context, _ *compose.Opener, k *compose.Kept) (compose.Usage, error) {
-	ctx, cancel := context.WithTimeout(ctx, engineNamed)
+	ctx, cancel := context.WithTimeout(ctx, quickTimeout)
 	defer cancel()
 	e, err := engineOf(ctx, k)
 	if err != nil {
 		return compose.Usage{}, err
 	}
-	defer e.cli.Close() //nolint:errcheck // nothing is left to say to it
+	defer e.cli.Close() //nolint:errcheck // all requests have completed
 	return e.usage(ctx, k.Container)
 }
 
@@ -131,17 +131,17 @@ func (e *engine) usage(ctx context.Context, id string) (compose.Usage, error) {
 	if err != nil {
 		return compose.Usage{}, err
 	}
-	defer s.Body.Close() //nolint:errcheck // it is only read
+	defer s.Body.Close() //nolint:errcheck // read-only
 	var stats box.StatsResponse
 	if err := json.NewDecoder(s.Body).Decode(&stats); err != nil {
 		return compose.Usage{}, fmt.Errorf("read the container's numbers: %w", err)
 	}
-	// As `docker stats` counts: without what could be dropped at once.
+	// Like `docker stats`, exclude the inactive page cache.
 	u.Memory = stats.MemoryStats.Usage - max(stats.MemoryStats.Stats["total_inactive_file"], stats.MemoryStats.Stats["inactive_file"])
 	return u, nil
 }
 
-// Ready says which image a container would be of.
+// Ready describes the image and the engine that Start would use.
 func (p *Provider) Ready(ctx context.Context, o *compose.Opener, product string) string {
 	c, err := composeOf(o.Product(product), variables{})
 	if err != nil {

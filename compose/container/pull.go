@@ -16,11 +16,11 @@ import (
 )
 
 const (
-	// pullTimeout bounds the pull of an image; the largest one has half a gigabyte.
+	// pullTimeout limits a pull. The largest image is about 500 MB.
 	pullTimeout = 20 * time.Minute
-	// pullSilence bounds the time in which the engine reports nothing of it.
+	// pullSilence limits the time between two progress messages from the engine.
 	pullSilence = 2 * time.Minute
-	// pullEvery is how often it is said how far a pull is.
+	// pullEvery is the interval between progress lines for the user.
 	pullEvery = 5 * time.Second
 )
 
@@ -30,7 +30,7 @@ var (
 	errPullSilent  = fmt.Errorf("nothing has come for %v", pullSilence)
 )
 
-// pull says what it gets, from time to time how far it is, and that it has it.
+// pull downloads an image and reports its progress.
 func (e *engine) pull(ctx context.Context, o *compose.Opener, ref string) error {
 	start := time.Now()
 	o.Say("pulling the image " + ref)
@@ -67,14 +67,14 @@ func (e *engine) pull(ctx context.Context, o *compose.Opener, ref string) error 
 	return nil
 }
 
-// pulling adds up what the engine reports of the layers of one pull.
+// pulling tracks the progress of a pull by layer.
 type pulling struct{ layers map[string]*layer }
 
 // layer counts bytes.
 type layer struct{ got, total int64 }
 
-// follow takes the engine's messages until it is done. Each one is a sign of
-// life; not more often than each pullEvery it is said how far the pull is.
+// follow reads the engine's messages until the pull ends. It calls alive for each message, and
+// say at most once per pullEvery.
 func (p pulling) follow(messages iter.Seq2[jsonstream.Message, error], alive func(), say func(string)) error {
 	last := time.Now()
 	for m, err := range messages {
@@ -94,8 +94,8 @@ func (p pulling) follow(messages iter.Seq2[jsonstream.Message, error], alive fun
 	return nil
 }
 
-// see takes one message. A layer's total may come late, or only when the layer
-// is unpacked; an engine that keeps images in containerd counts seconds then.
+// see records a progress message. A layer's size may arrive as late as extraction, during
+// which an engine with containerd's image store reports seconds instead of bytes.
 func (p pulling) see(m jsonstream.Message) {
 	l := p.layers[m.ID]
 	if l == nil {

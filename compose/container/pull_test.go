@@ -14,7 +14,7 @@ import (
 	"github.com/moby/moby/api/types/jsonstream"
 )
 
-// message is one of the engine's, as it comes.
+// message decodes a progress message.
 func message(t *testing.T, text string) jsonstream.Message {
 	t.Helper()
 	var m jsonstream.Message
@@ -66,8 +66,7 @@ func TestPulling(t *testing.T) {
 	}
 }
 
-// TestPullingSays follows a pull for a while: each message is a sign of life,
-// and a line comes every five seconds.
+// Each message resets the silence timer, and a progress line appears every five seconds.
 func TestPullingSays(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -107,7 +106,7 @@ func eachSecond(m jsonstream.Message, took time.Duration) iter.Seq2[jsonstream.M
 	}
 }
 
-// TestPullingFails ends with the engine's words, in the stream or about it.
+// A pull returns both errors inside the stream and errors from reading the stream.
 func TestPullingFails(t *testing.T) {
 	t.Parallel()
 	broken := errors.New("the stream broke")

@@ -21,10 +21,10 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// reaper is a container that removes what this process has made when the
-// connection to it ends, in whatever way: testcontainers' Ryuk, or ours that
-// speaks the same. It is not started through testcontainers, whose own cannot
-// have another image and serves every process of one shell.
+// reaper is a container that removes this process's containers when its connection to this
+// process closes. The image is testcontainers' Ryuk or the compatible compose/reaper. mqlab
+// starts the reaper directly, because testcontainers allows no other image and shares its
+// reaper among all processes of a shell.
 type reaper struct {
 	disabled, privileged bool
 
@@ -33,14 +33,14 @@ type reaper struct {
 	conn net.Conn
 }
 
-// envReaper names another image of the reaper.
+// envReaper overrides the reaper's image.
 const envReaper = "MQLAB_IMAGE_RYUK"
 
 const (
 	reaperPort = "8080/tcp"
-	// reaperTimeout bounds its start, which takes half a second.
+	// reaperTimeout limits the reaper's start, which normally takes half a second.
 	reaperTimeout = 30 * time.Second
-	// Ryuk's own values, a minute and ten seconds, would leave more for longer.
+	// Ryuk's defaults, 60 s and 10 s, would delay the clean-up.
 	reaperFirst, reaperAgain = "10s", "5s"
 )
 
@@ -72,7 +72,7 @@ func (r *reaper) start(ctx context.Context, o *compose.Opener, e *engine) error 
 	}
 	ref := os.Getenv(envReaper)
 	if ref == "" {
-		ref = testcontainers.ReaperDefaultImage //nolint:staticcheck // the name outside of its internal packages
+		ref = testcontainers.ReaperDefaultImage //nolint:staticcheck // the only public name of this constant
 	}
 	ref = e.prefixed(ref)
 	if _, err := e.image(ctx, o, envReaper, ref); err != nil {
@@ -81,23 +81,23 @@ func (r *reaper) start(ctx context.Context, o *compose.Opener, e *engine) error 
 	ctx, cancel := context.WithTimeout(ctx, reaperTimeout)
 	defer cancel()
 	labels := e.labels(o, "reaper")
-	delete(labels, labelSession) // it would remove itself
+	delete(labels, labelSession) // otherwise the reaper would remove itself
 	port := network.MustParsePort(reaperPort)
-	lasting := context.WithoutCancel(ctx) // as for a broker
+	lasting := context.WithoutCancel(ctx) // a cancelled request would leak the container
 	opts := client.ContainerCreateOptions{
 		Config: &box.Config{Image: ref, Labels: labels, ExposedPorts: network.PortSet{port: {}},
 			Env: []string{"RYUK_CONNECTION_TIMEOUT=" + reaperFirst, "RYUK_RECONNECTION_TIMEOUT=" + reaperAgain}},
 		HostConfig: &box.HostConfig{AutoRemove: true, Privileged: r.privileged, Binds: []string{e.socket() + ":/var/run/docker.sock"},
 			PortBindings: network.PortMap{port: {{HostIP: netip.MustParseAddr(host)}}}},
 	}
-	if err := e.order(lasting, func(ctx context.Context) error {
-		made, err := e.cli.ContainerCreate(ctx, opts)
-		r.id = made.ID
+	if err := e.call(lasting, func(ctx context.Context) error {
+		created, err := e.cli.ContainerCreate(ctx, opts)
+		r.id = created.ID
 		return err
 	}); err != nil {
 		return err
 	}
-	if err := e.order(lasting, func(ctx context.Context) error {
+	if err := e.call(lasting, func(ctx context.Context) error {
 		_, err := e.cli.ContainerStart(ctx, r.id, client.ContainerStartOptions{})
 		return err
 	}); err != nil {
@@ -106,7 +106,7 @@ func (r *reaper) start(ctx context.Context, o *compose.Opener, e *engine) error 
 	return r.register(ctx, e, host, port)
 }
 
-// socket is where the engine's socket lies on its own machine.
+// socket returns the path of the engine's socket on the engine's host.
 func (e *engine) socket() string {
 	if s := os.Getenv("TESTCONTAINERS_DOCKER_SOCKET_OVERRIDE"); s != "" {
 		return s
@@ -117,7 +117,7 @@ func (e *engine) socket() string {
 	return "/var/run/docker.sock"
 }
 
-// register tells the reaper what to remove, as soon as it listens.
+// register sends the label filter to the reaper, retrying until the reaper listens.
 func (r *reaper) register(ctx context.Context, e *engine, host string, port network.Port) error {
 	found, err := e.cli.ContainerInspect(ctx, r.id, client.ContainerInspectOptions{})
 	if err != nil {
@@ -162,7 +162,7 @@ func (r *reaper) handshake(ctx context.Context, at, session string) error {
 	return nil
 }
 
-// close ends the reaper, which has nothing left to do.
+// close removes the reaper without triggering a clean-up.
 func (r *reaper) close(e *engine) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -175,7 +175,7 @@ func (r *reaper) end(e *engine) error {
 	if id == "" || id == "none" {
 		return nil
 	}
-	err := e.remove(id) // first, so that it removes nothing
+	err := e.remove(id) // closing the connection first would trigger a clean-up
 	if conn != nil {
 		err = errors.Join(err, conn.Close())
 	}

@@ -1,6 +1,5 @@
-// Package database brings up what consumers write to beside their SQLite file, for one
-// run: on a server that somebody else runs, as a process that ends with the run, or
-// inside mqlab.
+// Package database provides Redis and PostgreSQL for a run. The server is an existing server,
+// a child process that exits with the run, or a simulated Redis inside mqlab.
 package database
 
 import (
@@ -20,19 +19,19 @@ import (
 // startTimeout bounds the start of a server.
 const startTimeout = 30 * time.Second
 
-// pollEvery is the pause between two questions whether a server is ready.
+// pollEvery is the interval between readiness checks.
 const pollEvery = 5 * time.Millisecond
 
-// Database is one that a run uses.
+// Database is a database opened for a run.
 type Database struct {
 	Address string // may hold a password
-	Origin  string // where it comes from
-	// Close ends the server, or removes what the run has left on somebody else's.
+	Origin  string // the kind of server, for display
+	// Close stops the server, or deletes the run's data from an existing server.
 	Close func(context.Context) error
 }
 
-// Open brings up a database by its name: the one at an address, else one of the run's
-// own. Whatever the run makes on it has a name that begins with prefix.
+// Open connects to the named database at the given address, or starts a server if the address
+// is empty. The run's keys and schemas must begin with prefix.
 func Open(ctx context.Context, name, at, prefix string) (Database, error) {
 	open := map[string]func(context.Context, string, string) (Database, error){"redis": openRedis, "postgres": openPostgres}[name]
 	if open == nil {
@@ -45,28 +44,27 @@ func Open(ctx context.Context, name, at, prefix string) (Database, error) {
 	return d, nil
 }
 
-// Missing says why there is no database of that name to be had without an address, or
-// nothing.
+// Missing returns the reason why the named database cannot be started here, or "".
 func Missing(name string) string {
-	if name == "postgres" && programsOf() == "" {
+	if name == "postgres" && postgresBin() == "" {
 		return "PostgreSQL is not installed (apt-get install postgresql)"
 	}
 	return ""
 }
 
-// server is a process of ours.
+// server is a database running as a child process.
 type server struct {
 	command *exec.Cmd
 	ended   func() error
 	gone    chan struct{}
-	said    bytes.Buffer // complete when gone is closed
+	output  bytes.Buffer // complete when gone is closed
 	err     error        // likewise
 }
 
 // serve starts a server and returns when it answers.
 func serve(ctx context.Context, c *exec.Cmd, ready func(context.Context) error) (*server, error) {
 	s := &server{command: c, gone: make(chan struct{})}
-	c.Stdout, c.Stderr = &s.said, &s.said
+	c.Stdout, c.Stderr = &s.output, &s.output
 	var err error
 	if s.ended, err = process.Start(c); err != nil {
 		return nil, err
@@ -83,7 +81,7 @@ func serve(ctx context.Context, c *exec.Cmd, ready func(context.Context) error) 
 		}
 		select {
 		case <-s.gone:
-			return nil, fmt.Errorf("it ended while it started: %w; its last lines: %s", s.err, brokers.LastWords(s.said.Bytes()))
+			return nil, fmt.Errorf("it ended while it started: %w; its last lines: %s", s.err, brokers.LastWords(s.output.Bytes()))
 		case <-ctx.Done():
 			return nil, errors.Join(ctx.Err(), err, s.end(syscall.SIGKILL))
 		case <-time.After(pollEvery):
@@ -91,7 +89,8 @@ func serve(ctx context.Context, c *exec.Cmd, ready func(context.Context) error) 
 	}
 }
 
-// end ends the process. One that is told to by a signal may say so with its exit.
+// end signals the server and waits for its exit. The exit status is ignored, because the
+// signal may cause a non-zero status.
 func (s *server) end(sig syscall.Signal) error {
 	err := s.command.Process.Signal(sig)
 	<-s.gone
@@ -101,7 +100,7 @@ func (s *server) end(sig syscall.Signal) error {
 	return nil
 }
 
-// freePort is one of this machine's own that nobody listens on.
+// freePort returns an unused port on 127.0.0.1.
 func freePort(ctx context.Context) (string, error) {
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {

@@ -15,15 +15,15 @@ import (
 	"syscall"
 
 	"github.com/jackc/pgx/v5"
-	_ "github.com/jackc/pgx/v5/stdlib" // under the name pgx
+	_ "github.com/jackc/pgx/v5/stdlib" // registers the driver "pgx"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/process"
 )
 
-// programsOf finds PostgreSQL's programs: the newest of Debian's versions, else those on
-// the PATH.
-func programsOf() string {
+// postgresBin returns the folder of PostgreSQL's programs, preferring Debian's newest version
+// to the PATH.
+func postgresBin() string {
 	if found, err := filepath.Glob("/usr/lib/postgresql/*/bin"); err == nil && len(found) > 0 {
 		return found[len(found)-1]
 	}
@@ -33,12 +33,12 @@ func programsOf() string {
 	return ""
 }
 
-// openPostgres takes the one at the address, else starts a server for the run.
+// openPostgres uses the server at the address, or starts a server for the run.
 func openPostgres(ctx context.Context, at, prefix string) (Database, error) {
 	if at != "" {
 		return Database{at, "a URL", func(ctx context.Context) error { return dropSchemas(ctx, at, prefix) }}, query(ctx, at, "SELECT 1")
 	}
-	programs := programsOf()
+	programs := postgresBin()
 	if programs == "" {
 		return Database{}, errors.New("it is not installed")
 	}
@@ -52,12 +52,12 @@ func openPostgres(ctx context.Context, at, prefix string) (Database, error) {
 		return Database{}, errors.Join(err, remove())
 	}
 	return Database{at, "native", func(context.Context) error {
-		return errors.Join(s.end(syscall.SIGQUIT), remove()) // at once: nobody wants the data
+		return errors.Join(s.end(syscall.SIGQUIT), remove()) // immediate shutdown: the data is disposable
 	}}, nil
 }
 
-// dataFolder makes a new folder for a server, and removes those that killed runs have
-// left. It lies where the user that the server runs as can get to.
+// dataFolder creates a server's data folder and removes the folders of killed runs. The
+// folders are in the temporary directory, which the postgres user can access.
 func dataFolder() (dir string, owned *process.Lock, err error) {
 	all := filepath.Join(os.TempDir(), fmt.Sprintf("mqlab-postgres-%d", os.Getuid()))
 	if err := os.MkdirAll(all, 0o755); err != nil {
@@ -75,8 +75,8 @@ func dataFolder() (dir string, owned *process.Lock, err error) {
 	return dir, owned, os.Mkdir(dir, 0o700)
 }
 
-// startPostgres runs the server as this process's user; as root, whom PostgreSQL refuses,
-// as the one of its package.
+// startPostgres runs the server as the current user, or as postgres if mqlab runs as root,
+// because PostgreSQL refuses to run as root.
 func startPostgres(ctx context.Context, programs, dir string) (*server, string, error) {
 	as := &syscall.SysProcAttr{}
 	if os.Getuid() == 0 {
@@ -84,7 +84,7 @@ func startPostgres(ctx context.Context, programs, dir string) (*server, string, 
 		if err != nil {
 			return nil, "", fmt.Errorf("it refuses to run as root: %w", err)
 		}
-		uid, _ := strconv.Atoi(owner.Uid) // the system's own file has numbers
+		uid, _ := strconv.Atoi(owner.Uid) // IDs are numeric on Unix
 		gid, _ := strconv.Atoi(owner.Gid)
 		as.Credential = &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}
 		if err := os.Chown(dir, uid, gid); err != nil {
@@ -104,12 +104,11 @@ func startPostgres(ctx context.Context, programs, dir string) (*server, string, 
 		return nil, "", err
 	}
 	at := "postgres://mqlab@127.0.0.1:" + port + "/postgres?sslmode=disable"
-	// A run is killed, its machine is not: -F leaves out the waiting for the disk.
+	// -F disables fsync. Labs crash processes, never the machine.
 	s, err := serve(ctx, program("postgres", "-D", dir, "-h", "127.0.0.1", "-p", port, "-k", dir, "-F"), func(ctx context.Context) error { return query(ctx, at, "SELECT 1") })
 	return s, at, err
 }
 
-// query runs a statement.
 func query(ctx context.Context, at, statement string) error {
 	db, err := sql.Open("pgx", at)
 	if err != nil {
@@ -119,13 +118,13 @@ func query(ctx context.Context, at, statement string) error {
 	return errors.Join(err, db.Close())
 }
 
-// dropSchemas removes what a run has left.
+// dropSchemas drops the run's schemas.
 func dropSchemas(ctx context.Context, at, prefix string) error {
 	db, err := sql.Open("pgx", at)
 	if err != nil {
 		return err
 	}
-	defer db.Close() //nolint:errcheck // nothing waits for it
+	defer db.Close() //nolint:errcheck // all statements have completed
 	var names string
 	err = db.QueryRowContext(ctx, `SELECT coalesce(string_agg(nspname, ','), '') FROM pg_namespace WHERE starts_with(nspname, $1)`, prefix).Scan(&names)
 	for name := range strings.SplitSeq(names, ",") {

@@ -7,14 +7,14 @@ import (
 	"testing"
 )
 
-// A server of the run's own is there when Open returns, and nothing of it after Close. Of
-// one that is somebody else's only the run's own schemas are removed.
+// Close removes a private server completely, but drops only the run's schemas from a shared
+// server.
 func TestPostgres(t *testing.T) {
 	if why := Missing("postgres"); why != "" {
 		t.Skip(why)
 	}
 	t.Setenv("TMPDIR", t.TempDir())
-	if err := os.Chmod(filepath.Dir(os.TempDir()), 0o755); err != nil { // its server is another user's
+	if err := os.Chmod(filepath.Dir(os.TempDir()), 0o755); err != nil { // the server runs as another user
 		t.Fatal(err)
 	}
 	ctx := t.Context()

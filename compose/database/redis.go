@@ -13,28 +13,28 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// openRedis takes the one at the address, else Debian's server if it is installed, else
-// a stand-in.
+// openRedis uses the server at the address. Without an address, openRedis starts redis-server
+// if installed, or else a simulated Redis.
 func openRedis(ctx context.Context, at, prefix string) (Database, error) {
 	if at != "" {
-		return Database{at, "a URL", func(ctx context.Context) error { return forget(ctx, at, prefix) }}, ask(ctx, at)
+		return Database{at, "a URL", func(ctx context.Context) error { return deleteKeys(ctx, at, prefix) }}, ping(ctx, at)
 	}
 	program, err := exec.LookPath("redis-server")
 	if err != nil {
-		return standIn()
+		return fakeRedis()
 	}
 	port, err := freePort(ctx)
 	if err != nil {
 		return Database{}, err
 	}
 	at = "redis://127.0.0.1:" + port
-	c := exec.Command(program, "--bind", "127.0.0.1", "--port", port, "--save", "", "--appendonly", "no", "--dir", os.TempDir()) //nolint:noctx // it ends with the run
+	c := exec.Command(program, "--bind", "127.0.0.1", "--port", port, "--save", "", "--appendonly", "no", "--dir", os.TempDir()) //nolint:noctx // the server exits with the run
 	s, err := serve(ctx, c, func(ctx context.Context) error {
 		conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", "127.0.0.1:"+port)
 		if err != nil {
-			return err // asked now, the client would try five times, and say so on our stderr
+			return err // the Redis client would try five times and log to stderr
 		}
-		return errors.Join(conn.Close(), ask(ctx, at))
+		return errors.Join(conn.Close(), ping(ctx, at))
 	})
 	if err != nil {
 		return Database{}, err
@@ -42,8 +42,8 @@ func openRedis(ctx context.Context, at, prefix string) (Database, error) {
 	return Database{at, "native", func(context.Context) error { return s.end(syscall.SIGTERM) }}, nil
 }
 
-// standIn is a Redis inside mqlab, whose clock stands still: keys keep their time to live.
-func standIn() (Database, error) {
+// fakeRedis starts an in-process Redis. Its clock does not advance, so keys never expire.
+func fakeRedis() (Database, error) {
 	m := miniredis.NewMiniRedis()
 	if err := m.StartAddr("127.0.0.1:0"); err != nil {
 		return Database{}, err
@@ -54,13 +54,12 @@ func standIn() (Database, error) {
 	}}, nil
 }
 
-// ask reports whether a Redis answers.
-func ask(ctx context.Context, at string) error {
+func ping(ctx context.Context, at string) error {
 	return with(at, func(c *redis.Client) error { return c.Ping(ctx).Err() })
 }
 
-// forget removes what a run has left.
-func forget(ctx context.Context, at, prefix string) error {
+// deleteKeys deletes the run's keys.
+func deleteKeys(ctx context.Context, at, prefix string) error {
 	return with(at, func(c *redis.Client) error {
 		keys := c.Scan(ctx, 0, prefix+"*", 0).Iterator()
 		var errs []error

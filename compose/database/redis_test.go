@@ -21,7 +21,7 @@ func keep(ctx context.Context, t *testing.T, at, key string) {
 	}
 }
 
-// Each Redis of the run's own is there when Open returns, and gone after Close.
+// A private Redis answers after Open and no longer after Close.
 func TestOwnRedis(t *testing.T) {
 	for _, from := range []string{"native", "embedded (simulated)"} {
 		t.Run(from, func(t *testing.T) {
@@ -38,14 +38,14 @@ func TestOwnRedis(t *testing.T) {
 			if err := d.Close(t.Context()); err != nil {
 				t.Error(err)
 			}
-			if err := ask(t.Context(), d.Address); err == nil {
+			if err := ping(t.Context(), d.Address); err == nil {
 				t.Error("it still answers")
 			}
 		})
 	}
 }
 
-// Of a Redis that is somebody else's only the run's own keys are removed.
+// Close deletes only the run's keys from a shared Redis.
 func TestRedisAtAnAddress(t *testing.T) {
 	m := miniredis.RunT(t)
 	m.RequireAuth("hush")

@@ -1,9 +1,8 @@
 # One Kafka node for labs: docker-compose -f compose/kafka/compose.yml up, then
 # mqlab run 'kafka/*' --broker kafka://127.0.0.1:9092
-# The provider `container` reads this file too. It uses only what the official
-# image and a local one of scripts/images.sh both have: java and the jars. The
-# local one also has an archive of classes, with which Java starts faster, and a
-# formatted store.
+# The container provider also reads this file. Rely only on Java and the jars, which are in
+# both the official image and the image from scripts/images.sh. The latter also has a
+# class-data archive and a formatted store for a faster start.
 version: "3.8"
 services:
   kafka:
@@ -28,7 +27,7 @@ services:
     volumes:
       - ./server.properties:/mqlab/server.properties:ro
     ports:
-      # The same number inside and outside, so that the advertised address is right.
+      # Use the same port inside and outside, so that the advertised address works.
       - "${MQLAB_HOST:-127.0.0.1}:${MQLAB_PORT:-9092}:${MQLAB_PORT:-9092}"
     healthcheck:
       test: ["CMD", "bash", "-c", "</dev/tcp/127.0.0.1/$$PORT"]

@@ -1,4 +1,4 @@
-// Package kafka says how Kafka is brought up.
+// Package kafka defines how to start Kafka.
 package kafka
 
 import (
@@ -19,7 +19,7 @@ import (
 //go:embed compose.yml pom.xml server.properties
 var files embed.FS
 
-// Product is one node that is broker and controller.
+// Product describes a single node that is both broker and controller.
 func Product() compose.Product {
 	return compose.Product{
 		Name: "kafka", Files: files,
@@ -31,8 +31,8 @@ func Product() compose.Product {
 	}
 }
 
-// formatted, in the installed distribution's folder, is a formatted store:
-// formatting takes longer than the whole start.
+// formatted is a preformatted store in the installation folder. Formatting takes longer than
+// starting the broker.
 const formatted = "formatted"
 
 func arrange(ctx context.Context, j *native.JVM, dir string) (main []string, listening []int, err error) {
@@ -60,7 +60,7 @@ func configure(dir, data string, port, controller int) error {
 	return native.Configure(files, dir, map[string]string{"PORT": strconv.Itoa(port), "CONTROLLER_PORT": strconv.Itoa(controller), "DATA": data}, "server.properties")
 }
 
-// formatStore makes an empty store as server.properties in dir says.
+// formatStore creates the empty store that server.properties in dir specifies.
 func formatStore(ctx context.Context, j *native.JVM, dir string) error {
 	argv, err := j.Plain().Command(dir, "kafka.tools.StorageTool", "format", "-t", "MkU3OEVBNTcwNTJENDM2Qg", "-c", filepath.Join(dir, "server.properties"))
 	if err != nil {
@@ -74,9 +74,9 @@ func formatStore(ctx context.Context, j *native.JVM, dir string) error {
 	return nil
 }
 
-// format makes the template.
+// format creates the preformatted store.
 func format(ctx context.Context, j *native.JVM, dir string) error {
-	if err := configure(dir, filepath.Join(dir, formatted), 9092, 9093); err != nil { // the ports are of no account
+	if err := configure(dir, filepath.Join(dir, formatted), 9092, 9093); err != nil { // the ports are unused
 		return err
 	}
 	return formatStore(ctx, j, dir)

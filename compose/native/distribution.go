@@ -13,30 +13,29 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// Distribution is a broker that runs on Java: where its jars are and how it is
-// started with them.
+// Distribution describes how to find and start the jars of a Java broker.
 type Distribution struct {
 	Product string
-	Version string   // that is installed by `broker install`; the pom says the same
-	Files   fs.FS    // with the pom
-	HomeVar string   // the variable with a folder of the product's own distribution
-	HomeLib string   // where the jars lie in it
-	Foreign []string // parts of the names of jars for other systems
+	Version string   // the version that `broker install` installs; must match pom.xml
+	Files   fs.FS    // contains pom.xml
+	HomeVar string   // the environment variable that points to the user's own installation
+	HomeLib string   // the jar folder within that installation
+	Foreign []string // substrings that identify jars for other platforms
 	Flags   []string
 	// Arrange writes the configuration and chooses the ports; main is the class
 	// with its arguments.
 	Arrange func(ctx context.Context, j *JVM, dir string) (main []string, ports []int, err error)
-	// After runs when the jars are installed, in the folder they lie in.
+	// After runs in the installation folder once the jars are downloaded.
 	After func(ctx context.Context, j *JVM, dir string) error
 }
 
-// JVM is a Java with a class path.
+// JVM is a Java runtime with a class path.
 type JVM struct {
 	java    string
 	Jars    []string
-	Cache   string // the installed distribution's folder; empty for one of the user's own
+	Cache   string // the installation folder; empty for the user's own installation
 	Flags   []string
-	archive string // a class-data archive to use, or to make
+	archive string // the class-data archive to use or create
 	making  bool
 }
 
@@ -45,7 +44,7 @@ const (
 	archiveFile = "classes.jsa"
 )
 
-// installed is where `broker install` puts a distribution.
+// installed returns the folder that `broker install` fills.
 func (d Distribution) installed() (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
@@ -54,13 +53,13 @@ func (d Distribution) installed() (string, error) {
 	return filepath.Join(cache, "mqlab", d.Product+"-"+d.Version), nil
 }
 
-// Missing says what helps.
+// Missing returns an error with a hint if Java or the jars are unavailable.
 func (d Distribution) Missing() error {
 	_, err := d.jvm()
 	return err
 }
 
-// Release is the installed version; nobody knows that of the user's own folder.
+// Release returns the installed version, or "" for the user's own installation.
 func (d Distribution) Release() string {
 	if os.Getenv(d.HomeVar) != "" {
 		return ""
@@ -68,7 +67,7 @@ func (d Distribution) Release() string {
 	return d.Version
 }
 
-// jvm finds Java and the jars: of the user's own distribution, or installed.
+// jvm finds Java and the jars, preferring the user's own installation.
 func (d Distribution) jvm() (*JVM, error) {
 	java, err := findJava()
 	if err != nil {
@@ -86,7 +85,7 @@ func (d Distribution) jvm() (*JVM, error) {
 	return d.jvmInstalled(java)
 }
 
-// jvmInstalled is the jvm of what `broker install` has put into the cache.
+// jvmInstalled returns a JVM with the jars from `broker install`.
 func (d Distribution) jvmInstalled(java string) (*JVM, error) {
 	j := &JVM{java: java, Flags: d.Flags}
 	dir, err := d.installed()
@@ -111,7 +110,7 @@ func (d Distribution) jvmInstalled(java string) (*JVM, error) {
 	return j, nil
 }
 
-// Node lays out a broker.
+// Node configures a broker in dir.
 func (d Distribution) Node(ctx context.Context, dir string) (*compose.Node, error) {
 	j, err := d.jvm()
 	if err != nil {
@@ -136,31 +135,30 @@ func (d Distribution) nodeOf(ctx context.Context, j *JVM, dir string) (*compose.
 	return n, nil
 }
 
-// Tool is the path of a program of the same Java.
+// Tool returns the path of a JDK program, such as javac.
 func (j *JVM) Tool(name string) string { return filepath.Join(filepath.Dir(j.java), name) }
 
-// Plain is the same Java without an archive of classes.
+// Plain returns a copy of the JVM without the class-data archive.
 func (j *JVM) Plain() *JVM { return &JVM{java: j.java, Jars: j.Jars, Flags: j.Flags} }
 
-// Command writes the long arguments into a file of the broker's folder, as
-// java(1) takes them, and returns the short command.
+// Command writes a java(1) argument file into dir and returns the command that uses the file.
 func (j *JVM) Command(dir string, main ...string) ([]string, error) {
-	// Libraries are unpacked into the folder for temporary files and left there.
+	// Libraries unpack files into the temporary folder and never delete them.
 	args := slices.Concat([]string{"-Djava.io.tmpdir=" + dir}, j.Flags, smallJava())
 	switch {
 	case j.making:
 		args = append(args, "-XX:ArchiveClassesAtExit="+j.archive)
 	case j.archive != "":
-		args = append(args, "-Xshare:auto", "-XX:SharedArchiveFile="+j.archive) // one of another Java is passed over
+		args = append(args, "-Xshare:auto", "-XX:SharedArchiveFile="+j.archive) // Java ignores an archive from another version
 	}
 	file, err := ArgsFile(dir, append(append(args, "-cp", ClassPath(j.Jars)), main...)...)
 	return []string{j.java, file}, err
 }
 
-// ClassPath is how Java takes several jars.
+// ClassPath joins jars into a class path.
 func ClassPath(jars []string) string { return strings.Join(jars, string(os.PathListSeparator)) }
 
-// ArgsFile writes arguments into a file and returns the one that names it.
+// ArgsFile writes a Java argument file and returns the @FILE argument.
 func ArgsFile(dir string, args ...string) (string, error) {
 	file := filepath.Join(dir, "java.args")
 	var b strings.Builder
@@ -170,7 +168,7 @@ func ArgsFile(dir string, args ...string) (string, error) {
 	return "@" + file, os.WriteFile(file, []byte(b.String()), 0o600)
 }
 
-// quoteJava quotes an argument for such a file.
+// quoteJava quotes an argument for an argument file.
 func quoteJava(a string) string {
 	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(a) + `"`
 }

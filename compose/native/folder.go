@@ -14,11 +14,10 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// brokersFolder, in the state folder, has a folder for each broker process and
-// beside it the lock that its guard holds.
+// brokersFolder, in the state folder, contains each broker's folder and its guard's lock file.
 const brokersFolder, lockSuffix = "brokers", ".lock"
 
-// folder is where one broker lives.
+// folder is a broker's working directory.
 type folder struct {
 	dir  string
 	lock *process.Lock
@@ -39,14 +38,13 @@ func newFolder(o *compose.Opener, product string) (*folder, error) {
 	return f, nil
 }
 
-// simple is a path that Java's properties, URIs, shells and Erlang all take as
-// it stands; for a space, an accent or a quote each has a rule of its own.
-var simple = regexp.MustCompile(`^[A-Za-z0-9/._+-]*$`)
+// safeChars matches paths that need no escaping. Java properties, URIs, shells and Erlang each
+// treat spaces, accents and quotes differently.
+var safeChars = regexp.MustCompile(`^[A-Za-z0-9/._+-]*$`)
 
-// simply is a new folder's path, or a simple one that leads there until the
-// folder is removed.
-func simply(dir string) (string, error) {
-	if simple.MatchString(dir) {
+// safePath returns dir, or a symlink to dir if the path would need escaping.
+func safePath(dir string) (string, error) {
+	if safeChars.MatchString(dir) {
 		return dir, nil
 	}
 	if err := os.Symlink(dir, linkTo(dir)); err != nil {
@@ -57,7 +55,7 @@ func simply(dir string) (string, error) {
 
 func linkTo(dir string) string { return "/tmp/mqlab-" + filepath.Base(dir) }
 
-// remove removes a folder and the link that leads there.
+// remove deletes a folder and its symlink.
 func remove(dir string) error {
 	err := os.Remove(linkTo(dir))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -68,7 +66,7 @@ func remove(dir string) error {
 
 func (f *folder) remove() error { return errors.Join(remove(f.dir), f.lock.Remove()) }
 
-// Sweep removes what brokers have left in a state folder whose guard was killed.
+// Sweep deletes the folders of brokers whose guard was killed.
 func Sweep(state string) error { return sweep(filepath.Join(state, brokersFolder)) }
 
 func sweep(parent string) error {

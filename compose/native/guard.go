@@ -25,34 +25,33 @@ import (
 // guardSpec is the guard's first line of standard input.
 type guardSpec struct {
 	Dir      string     `json:"dir"`      // the broker's folder, removed at the end
-	Kept     string     `json:"kept"`     // its record if it is kept, which ends with the record
-	Commands [][]string `json:"commands"` // started in order in one process group; the last one is the broker
+	Kept     string     `json:"kept"`     // the path of the kept record; deleting the record stops the broker
+	Commands [][]string `json:"commands"` // started in order in a shared process group; the last command is the broker
 	Env      []string   `json:"env"`
 }
 
-// keepWord, as a line of its own after the first, makes the guard keep its
-// broker when standard input ends. The other orders are brokers.Act; the guard
-// answers each with a line that begins with answerMark.
+// Each line after the spec is an order. keepWord tells the guard to leave the broker running
+// when standard input closes. Every other order is a brokers.Act, which the guard answers with
+// a line that begins with answerMark.
 const (
 	keepWord   = "keep"
 	answerMark = "\x01"
 )
 
-// logFile, in the broker's folder, is its output.
+// logFile, in the broker's folder, receives the broker's output.
 const logFile = "broker.log"
 
-// guardLock is the descriptor of the lock that the guard inherits, and holds as
-// long as it lives; its broker must not.
+// guardLock is the descriptor of the lock that the guard inherits and holds until exit. The
+// broker must not inherit the lock.
 const guardLock = 3
 
-// keptEvery is how often a guard looks for the record of its kept broker.
+// keptEvery is how often the guard checks that the kept record still exists.
 const keptEvery = 100 * time.Millisecond
 
-// Guard is the hidden command between mqlab and a broker process: it starts the
-// broker and ends it, with everything in its process group, when mqlab's end of
-// the pipe closes before it was told to keep the broker, when the record of a
-// kept one is gone, when SIGTERM comes, or when the broker itself ends. It works
-// whatever way mqlab ends in, SIGKILL included.
+// Guard implements the hidden command that supervises a broker process, so that even a SIGKILL
+// of mqlab leaves no broker behind. The guard starts the broker. It kills the broker's process
+// group when mqlab's pipe closes without a keep order, when the kept record is deleted, on
+// SIGTERM, or when the broker exits.
 func Guard(in io.Reader, out io.Writer) error {
 	syscall.CloseOnExec(guardLock)
 	r := bufio.NewReader(in)
@@ -89,21 +88,21 @@ func Guard(in io.Reader, out io.Writer) error {
 	return err
 }
 
-// guarding is a guard at work.
+// guarding is the state of a running guard.
 type guarding struct {
 	spec  guardSpec
 	out   io.Writer
-	group *processGroup // nil while the broker is down on order
+	group *processGroup // nil while a lab has stopped the broker
 	died  <-chan struct{}
 	keep  bool
-	over  bool // the end came while an order was carried out
+	over  bool // shutdown was requested during an order
 
 	orders <-chan string
 	end    <-chan os.Signal
-	later  []string // orders that came while another one was carried out
+	later  []string // orders queued during the current order
 }
 
-// obey waits for one thing to happen and reports whether to go on.
+// obey handles the next event and reports whether the guard should continue.
 func (g *guarding) obey() bool {
 	if len(g.later) > 0 {
 		order := g.later[0]
@@ -114,8 +113,8 @@ func (g *guarding) obey() bool {
 	case <-g.end:
 		return false
 	case <-g.died:
-		// The folder goes, so the reader of this pipe gets the end of the log.
-		g.out.Write(tail(filepath.Join(g.spec.Dir, logFile))) //nolint:errcheck // a reader that is gone needs no reason
+		// Send mqlab the tail of the log before the folder is deleted.
+		g.out.Write(tail(filepath.Join(g.spec.Dir, logFile))) //nolint:errcheck // mqlab may have exited
 		return false
 	case order, open := <-g.orders:
 		switch {
@@ -129,14 +128,14 @@ func (g *guarding) obey() bool {
 	}
 }
 
-// awaitForgotten returns when the record of the kept broker is gone, or another
-// broker's, or when there is no broker to keep any more.
+// awaitForgotten waits until the kept record is deleted or replaced, the broker exits, or
+// SIGTERM arrives.
 func (g *guarding) awaitForgotten() {
 	record, err := os.Open(g.spec.Kept)
 	if err != nil {
 		return
 	}
-	defer record.Close() //nolint:errcheck // it is open so that no other file gets its number
+	defer record.Close() //nolint:errcheck // held open only to prevent reuse of the inode
 	own, err := record.Stat()
 	if err != nil {
 		return
@@ -150,14 +149,15 @@ func (g *guarding) awaitForgotten() {
 		case <-time.After(keptEvery):
 		}
 		now, err := os.Stat(g.spec.Kept)
-		if errors.Is(err, fs.ErrNotExist) || err == nil && !os.SameFile(own, now) {
+		replaced := err == nil && !os.SameFile(own, now)
+		if errors.Is(err, fs.ErrNotExist) || replaced {
 			return
 		}
 	}
 }
 
-// take carries out one order, "ACT NUMBER", and answers it by its number: who
-// gave it may have stopped waiting and given another one.
+// take executes an order, "ACT NUMBER". The answer repeats the number, because mqlab may have
+// timed out and sent another order.
 func (g *guarding) take(order string) bool {
 	if order == keepWord {
 		g.keep = true
@@ -168,12 +168,11 @@ func (g *guarding) take(order string) bool {
 	if err := g.act(brokers.Act(act)); err != nil {
 		answer = err.Error()
 	}
-	fmt.Fprintf(g.out, "%s%s %s\n", answerMark, number, strings.ReplaceAll(answer, "\n", "; ")) //nolint:errcheck // a reader that is gone needs no answer
+	fmt.Fprintf(g.out, "%s%s %s\n", answerMark, number, strings.ReplaceAll(answer, "\n", "; ")) //nolint:errcheck // mqlab may have exited
 	return !g.over
 }
 
-// stopped waits for an orderly end. The end of the guard's own time is not put
-// off by it.
+// stopped waits for the broker's graceful shutdown, but returns early if the guard must exit.
 func (g *guarding) stopped() error {
 	late := time.After(compose.StopTimeout)
 	for {
@@ -195,7 +194,7 @@ func (g *guarding) stopped() error {
 	}
 }
 
-// act does one thing to the broker. What ends it on order is not its death.
+// act performs an action on the broker. A requested exit does not count as a crash.
 func (g *guarding) act(a brokers.Act) (err error) {
 	if down := g.group == nil; down != (a == brokers.Start) {
 		return fmt.Errorf("%s the broker: it %s", a, map[bool]string{true: "is down", false: "runs"}[down])
@@ -209,7 +208,7 @@ func (g *guarding) act(a brokers.Act) (err error) {
 	case brokers.Resume:
 		return g.group.freeze(syscall.SIGCONT, false)
 	case brokers.Stop:
-		// A paused broker takes SIGTERM only when it goes on.
+		// A paused broker handles SIGTERM only after SIGCONT.
 		err = errors.Join(g.group.signal(syscall.SIGTERM), g.group.signal(syscall.SIGCONT), g.stopped())
 	case brokers.Kill:
 	default:
@@ -220,10 +219,10 @@ func (g *guarding) act(a brokers.Act) (err error) {
 	return err
 }
 
-// processGroup is what the guard has started.
+// processGroup holds the processes that the guard started.
 type processGroup struct {
 	id     int
-	broker int // its pid
+	broker int // the broker's pid
 	waits  sync.WaitGroup
 }
 
@@ -233,9 +232,9 @@ func (s guardSpec) start() (*processGroup, <-chan struct{}, error) {
 	if err != nil {
 		return g, died, fmt.Errorf("guard: open the broker's log: %w", err)
 	}
-	defer log.Close() //nolint:errcheck // the children have their own
+	defer log.Close() //nolint:errcheck // the children have their own descriptors
 	for i, argv := range s.Commands {
-		c := exec.Command(argv[0], argv[1:]...) //nolint:noctx // it is ended with its group
+		c := exec.Command(argv[0], argv[1:]...) //nolint:noctx // killed with its process group
 		c.Env, c.Dir, c.Stdout, c.Stderr = s.Env, s.Dir, log, log
 		c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pgid: g.id}
 		wait, err := process.Start(c)
@@ -248,7 +247,7 @@ func (s guardSpec) start() (*processGroup, <-chan struct{}, error) {
 		g.broker = c.Process.Pid
 		last := i == len(s.Commands)-1
 		g.waits.Go(func() {
-			wait() //nolint:errcheck // how the broker ended stands in its log
+			wait() //nolint:errcheck // the broker's log has the reason
 			if last {
 				close(died)
 			}
@@ -257,10 +256,10 @@ func (s guardSpec) start() (*processGroup, <-chan struct{}, error) {
 	return g, died, nil
 }
 
-// freezeTimeout bounds what takes as long as the broker's longest write to disk.
+// freezeTimeout limits a pause, which must wait for the broker's pending disk writes.
 const freezeTimeout = 10 * time.Second
 
-// freeze stops or resumes the group and returns when that is true of the broker.
+// freeze stops or resumes the group and waits until the broker's state has changed.
 func (g *processGroup) freeze(s syscall.Signal, stopped bool) error {
 	if err := g.signal(s); err != nil {
 		return err
@@ -270,7 +269,7 @@ func (g *processGroup) freeze(s syscall.Signal, stopped bool) error {
 	return process.AwaitStopped(ctx, g.broker, stopped)
 }
 
-// end kills the whole group and waits for what the guard itself has started.
+// end kills the whole group and waits for the guard's direct children.
 func (g *processGroup) end() error {
 	if g == nil || g.id == 0 {
 		return nil

@@ -19,7 +19,7 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// TestMain is the guard's own program too.
+// TestMain lets the test binary act as the guard.
 func TestMain(m *testing.M) {
 	if os.Args[len(os.Args)-1] == "guard" {
 		if err := Guard(os.Stdin, os.Stdout); err != nil {
@@ -31,7 +31,8 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// guardSleep starts a guard over a broker that sleeps. Its version is its pid.
+// guardSleep starts a guard with sleep as its broker. The readiness check returns the pid as
+// the version.
 func guardSleep(t *testing.T) (o *compose.Opener, p *guarded, pid int) {
 	t.Helper()
 	o = &compose.Opener{State: t.TempDir(), Program: os.Args[:1]}
@@ -94,7 +95,7 @@ func gone(t *testing.T, p *guarded, pid int) {
 	}
 }
 
-// TestGuardActs gives the guard each order, and some that make no sense.
+// TestGuardActs sends every order, including orders that are invalid in the current state.
 func TestGuardActs(t *testing.T) {
 	t.Parallel()
 	_, p, first := guardSleep(t)
@@ -131,8 +132,7 @@ func TestGuardActs(t *testing.T) {
 	act(brokers.Pause, "pause the broker")
 }
 
-// TestGuardTellsDeath lets the broker end by itself: its last words outlive its
-// folder.
+// The log of a crashed broker is available after its folder is deleted.
 func TestGuardTellsDeath(t *testing.T) {
 	t.Parallel()
 	p := guardShell(t, &compose.Opener{State: t.TempDir(), Program: os.Args[:1]}, "echo last words; exit 3")
@@ -142,7 +142,7 @@ func TestGuardTellsDeath(t *testing.T) {
 	}
 }
 
-// TestGuardKeeps lets a broker go on without its starter, until its record goes.
+// A kept broker runs until its record is deleted.
 func TestGuardKeeps(t *testing.T) {
 	t.Parallel()
 	o, p, pid := guardSleep(t)

@@ -28,18 +28,18 @@ type guarded struct {
 	guard  *exec.Cmd
 	pipe   io.WriteCloser
 	died   chan struct{}
-	last   bytes.Buffer // what the guard said at the end; complete when died is closed
+	last   bytes.Buffer // the guard's final output; complete when died is closed
 	once   sync.Once
 	err    error
 
 	ready   compose.Readiness
 	acting  sync.Mutex
-	orders  int         // given so far
-	answers chan string // of the guard, each with the number of its order
+	orders  int         // the number of orders sent
+	answers chan string // the guard's answers, each prefixed with its order's number
 }
 
-// startGuarded starts a guard over commands, which gets the folder. The caller
-// waits for readiness; on an error the folder is gone.
+// startGuarded starts a guard, which takes ownership of the folder. The caller must wait for
+// readiness. On error, the folder is deleted.
 func startGuarded(o *compose.Opener, product string, f *folder, spec guardSpec) (*guarded, error) {
 	spec.Dir, spec.Kept = f.dir, o.KeptFile(product)
 	p, err := startGuard(o, f, spec)
@@ -50,7 +50,7 @@ func startGuarded(o *compose.Opener, product string, f *folder, spec guardSpec) 
 }
 
 func startGuard(o *compose.Opener, f *folder, spec guardSpec) (*guarded, error) {
-	g := exec.Command(o.Program[0], append(append([]string(nil), o.Program[1:]...), "guard")...) //nolint:noctx // it ends with its pipe
+	g := exec.Command(o.Program[0], append(append([]string(nil), o.Program[1:]...), "guard")...) //nolint:noctx // the guard exits when its pipe closes
 	g.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	g.ExtraFiles = []*os.File{f.lock.File()} // guardLock
 	pipe, err := g.StdinPipe()
@@ -71,7 +71,7 @@ func startGuard(o *compose.Opener, f *folder, spec guardSpec) (*guarded, error) 
 		g.Wait() //nolint:errcheck // the broker's log says why
 		close(p.died)
 	}()
-	f.lock.Close() //nolint:errcheck // nothing was written; the guard has it
+	f.lock.Close() //nolint:errcheck // the guard now holds the lock
 	b, err := json.Marshal(spec)
 	if err == nil {
 		_, err = pipe.Write(append(b, '\n'))
@@ -82,10 +82,10 @@ func startGuard(o *compose.Opener, f *folder, spec guardSpec) (*guarded, error) 
 	return p, nil
 }
 
-// maxAnswers bounds the answers that nobody has read.
+// maxAnswers limits the number of unread answers.
 const maxAnswers = 16
 
-// listen takes the guard's answers and keeps what else it says.
+// listen forwards the guard's answers and saves its other output.
 func (p *guarded) listen(out io.Reader) {
 	r := bufio.NewReader(out)
 	for {
@@ -93,7 +93,7 @@ func (p *guarded) listen(out io.Reader) {
 		if answer, ok := strings.CutPrefix(line, answerMark); ok {
 			select {
 			case p.answers <- strings.TrimSpace(answer):
-			default: // nobody has waited for so many
+			default: // the buffer is full of answers to abandoned orders
 			}
 		} else {
 			p.last.WriteString(line)
@@ -108,8 +108,8 @@ func (p *guarded) awaitReady(ctx context.Context, bound time.Duration) (version 
 	return p.ready.Await(ctx, bound, p.died, p.Log)
 }
 
-// Act does something to the broker's process and returns when it is done: for
-// a start when a message goes through.
+// Act performs an action on the broker's process and waits for completion. A start is complete
+// when the broker passes its readiness check.
 func (p *guarded) Act(ctx context.Context, a brokers.Act) error {
 	p.acting.Lock()
 	defer p.acting.Unlock()
@@ -135,7 +135,7 @@ func (p *guarded) begin(ctx context.Context) error {
 	return nil
 }
 
-// order tells the guard and waits for its answer.
+// order sends an order to the guard and waits for the answer.
 func (p *guarded) order(ctx context.Context, a brokers.Act) error {
 	p.orders++
 	if _, err := fmt.Fprintf(p.pipe, "%s %d\n", a, p.orders); err != nil {
@@ -146,7 +146,7 @@ func (p *guarded) order(ctx context.Context, a brokers.Act) error {
 		case answer := <-p.answers:
 			number, text, _ := strings.Cut(answer, " ")
 			switch {
-			case number != fmt.Sprint(p.orders): // of an order that was given up
+			case number != fmt.Sprint(p.orders): // the answer to an abandoned order
 			case text != "done":
 				return errors.New(text)
 			default:
@@ -160,13 +160,13 @@ func (p *guarded) order(ctx context.Context, a brokers.Act) error {
 	}
 }
 
-// Origin says where the broker came from.
+// Origin describes the broker and its provider.
 func (p *guarded) Origin() brokers.Origin { return p.origin }
 
-// Died is closed when the broker or its guard has ended.
+// Died returns a channel that is closed when the broker or its guard exits.
 func (p *guarded) Died() <-chan struct{} { return p.died }
 
-// Log is the broker's output. The guard has said it when the folder is gone.
+// Log returns the tail of the broker's log, or the guard's copy once the folder is deleted.
 func (p *guarded) Log() []byte {
 	select {
 	case <-p.died:
@@ -176,12 +176,12 @@ func (p *guarded) Log() []byte {
 	return tail(p.log)
 }
 
-// Record is what is remembered of a kept broker.
+// Record returns the data that identifies a kept broker.
 func (p *guarded) Record() compose.Kept {
 	return compose.Kept{Dir: filepath.Base(p.dir), PID: p.guard.Process.Pid}
 }
 
-// Keep lets the broker go on when this process ends.
+// Keep leaves the broker running after this process exits.
 func (p *guarded) Keep() error {
 	_, err := io.WriteString(p.pipe, keepWord+"\n")
 	if err = errors.Join(err, p.pipe.Close()); err != nil {
@@ -190,7 +190,7 @@ func (p *guarded) Keep() error {
 	return nil
 }
 
-// Release ends the broker and returns when nothing of it is left.
+// Release stops the broker and waits for the clean-up.
 func (p *guarded) Release() error {
 	p.once.Do(func() {
 		err := p.pipe.Close()
@@ -198,19 +198,19 @@ func (p *guarded) Release() error {
 		if err != nil && !errors.Is(err, os.ErrClosed) {
 			p.err = fmt.Errorf("end the broker: %w", err)
 		}
-		// A guard that was killed has left its folder.
+		// A killed guard leaves its folder behind.
 		p.err = errors.Join(p.err, sweep(filepath.Dir(p.dir)))
 	})
 	return p.err
 }
 
-// tail is the end of a log.
+// tail returns the last compose.MaxLog bytes of a file.
 func tail(path string) []byte {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil
 	}
-	defer f.Close() //nolint:errcheck // it is only read
+	defer f.Close() //nolint:errcheck // read-only
 	if st, err := f.Stat(); err == nil && st.Size() > compose.MaxLog {
 		if _, err := f.Seek(-compose.MaxLog, io.SeekEnd); err != nil {
 			return nil

@@ -16,22 +16,21 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// copyJars is the goal that copies an artifact's jars, with the plugin's
-// version pinned as the artifacts are.
+// copyJars is the Maven goal that copies an artifact's jars. The plugin's version is pinned,
+// like the artifacts.
 const copyJars = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies"
 
 const (
-	// installTimeout bounds the resolving; 240 MB take half a minute here.
+	// installTimeout limits the download. 240 MB were measured to take half a minute.
 	installTimeout = 15 * time.Minute
-	// archiveTimeout bounds the start and the end of the broker that writes its
-	// class-data archive, without which everything is slower.
+	// archiveTimeout limits the broker run that writes the class-data archive. That run is slow,
+	// because no archive exists yet.
 	archiveTimeout = 3 * time.Minute
 )
 
-// Install resolves a broker's jars with Maven into the user's cache folder,
-// checks them and makes the class-data archive that lets the broker start in a
-// third of the time (JEP 350). It can be interrupted and repeated: what is
-// whole stays, what is not is made again.
+// Install downloads a broker's jars with Maven into the user's cache folder and verifies them.
+// Install also creates a class-data archive (JEP 350), which cuts the start time to a third.
+// Repeating an interrupted installation redoes only the incomplete steps.
 func (Provider) Install(ctx context.Context, o *compose.Opener, product string) error {
 	driver, err := o.Registry.Driver(product)
 	if err != nil {
@@ -79,7 +78,7 @@ func (Provider) Install(ctx context.Context, o *compose.Opener, product string) 
 	return nil
 }
 
-// resolve fills a folder beside the final one and renames it when it is whole.
+// resolve downloads the jars into a temporary folder and renames the complete folder to dir.
 func resolve(ctx context.Context, o *compose.Opener, d Distribution, java, dir string) error {
 	mvn, err := exec.LookPath("mvn")
 	if err != nil {
@@ -96,8 +95,8 @@ func resolve(ctx context.Context, o *compose.Opener, d Distribution, java, dir s
 	if err != nil {
 		return err
 	}
-	defer remove(fresh) //nolint:errcheck // after the rename there is nothing
-	at, err := simply(fresh)
+	defer remove(fresh) //nolint:errcheck // already renamed on success
+	at, err := safePath(fresh)
 	if err != nil {
 		return err
 	}
@@ -109,7 +108,7 @@ func resolve(ctx context.Context, o *compose.Opener, d Distribution, java, dir s
 	ctx, cancel := context.WithTimeout(ctx, installTimeout)
 	defer cancel()
 	c := exec.CommandContext(ctx, mvn, "-B", "-q", "-f", filepath.Join(at, "pom.xml"), copyJars, "-DoutputDirectory="+lib, "-DincludeScope=runtime")
-	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // mvn is a script: its Java must end with it
+	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // mvn is a script, so its Java child must be killed too
 	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
 	c.WaitDelay = time.Second
 	if out, err := c.CombinedOutput(); err != nil {
@@ -131,7 +130,7 @@ func resolve(ctx context.Context, o *compose.Opener, d Distribution, java, dir s
 			return err
 		}
 	}
-	// Whoever uses the damaged one goes on with the files that it has open.
+	// A broker that runs from the damaged installation keeps its open files.
 	if err := errors.Join(os.RemoveAll(dir), os.Rename(fresh, dir)); err != nil {
 		return err
 	}
@@ -139,8 +138,8 @@ func resolve(ctx context.Context, o *compose.Opener, d Distribution, java, dir s
 	return nil
 }
 
-// sweepInstalls removes what killed installations of the same version have
-// left; one that goes on is younger than its own bound.
+// sweepInstalls deletes the temporary folders of killed installations. A folder younger than
+// installTimeout may still be in use.
 func sweepInstalls(dir string) error {
 	left, err := filepath.Glob(dir + ".new-*")
 	if err != nil {
@@ -158,7 +157,7 @@ func sweepInstalls(dir string) error {
 	return nil
 }
 
-// dropForeign removes what is for other systems.
+// dropForeign deletes the jars for other platforms.
 func (d Distribution) dropForeign(lib string) error {
 	files, err := os.ReadDir(lib)
 	if err != nil {
@@ -176,8 +175,8 @@ func (d Distribution) dropForeign(lib string) error {
 	return nil
 }
 
-// makeArchive starts the broker once, sends a message through it, and ends it
-// in order: Java writes the archive when it ends.
+// makeArchive starts the broker, sends a test message and stops the broker gracefully. Java
+// writes the archive on exit.
 func makeArchive(ctx context.Context, o *compose.Opener, d Distribution, driver brokers.Driver, java, dir string) error {
 	ctx, cancel := context.WithTimeout(ctx, archiveTimeout)
 	defer cancel()
@@ -187,7 +186,7 @@ func makeArchive(ctx context.Context, o *compose.Opener, d Distribution, driver 
 	}
 	archive := filepath.Join(dir, archiveFile)
 	fresh := fmt.Sprintf("%s.new-%d", archive, os.Getpid())
-	defer os.Remove(fresh) //nolint:errcheck // after the rename there is nothing
+	defer os.Remove(fresh) //nolint:errcheck // already renamed on success
 	j.archive, j.making = fresh, true
 	p, err := startNode(ctx, o, driver, archiveTimeout, func(ctx context.Context, dir string) (*compose.Node, error) { return d.nodeOf(ctx, j, dir) })
 	if err != nil {

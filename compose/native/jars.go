@@ -17,15 +17,15 @@ import (
 // SHA-256, size in bytes, name.
 const jarList = "jars.txt"
 
-// jar is one line of the list.
+// jar is an entry of jarList.
 type jar struct {
 	sum  string
 	size int64
 	name string
 }
 
-// listJars writes the list of a folder's jars after it has opened each: a
-// truncated zip file has no directory at its end.
+// listJars writes jarList. Opening each jar detects truncation, because a zip file's directory
+// is at the end.
 func listJars(dir, lib string) (count int, bytes int64, err error) {
 	files, err := filepath.Glob(filepath.Join(lib, "*.jar"))
 	if err != nil || len(files) == 0 {
@@ -56,7 +56,7 @@ func sumOf(path string) (sum string, size int64, err error) {
 	if err != nil {
 		return "", 0, err
 	}
-	defer f.Close() //nolint:errcheck // it is only read
+	defer f.Close() //nolint:errcheck // read-only
 	h := sha256.New()
 	if size, err = io.Copy(h, f); err != nil {
 		return "", 0, fmt.Errorf("read %s: %w", path, err)
@@ -70,7 +70,7 @@ func readJars(dir string) ([]jar, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer f.Close() //nolint:errcheck // it is only read
+	defer f.Close() //nolint:errcheck // read-only
 	var jars []jar
 	s := bufio.NewScanner(f)
 	for s.Scan() {
@@ -83,8 +83,8 @@ func readJars(dir string) ([]jar, error) {
 	return jars, s.Err()
 }
 
-// checkJars compares the files with the list: their sizes, which is enough for
-// a start and takes a millisecond, or their sums too.
+// checkJars compares the jars' sizes with jarList, which takes a millisecond and suffices
+// before a start. If whole is set, checkJars also compares checksums.
 func checkJars(dir, lib string, whole bool) ([]string, error) {
 	jars, err := readJars(dir)
 	if err != nil {

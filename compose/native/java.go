@@ -15,14 +15,13 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// leastJava is what the brokers of today need: Kafka 4 and Pulsar 4 are built
-// for Java 17.
+// leastJava is the minimum Java version of Kafka 4 and Pulsar 4.
 const leastJava = 17
 
-// JavaHelp is what helps where there is none.
+// JavaHelp is the hint for a missing JDK.
 const JavaHelp = "apt-get install --no-install-recommends openjdk-17-jdk-headless, or set JAVA_HOME"
 
-// findJava finds a Java that is new enough: of JAVA_HOME, else on the PATH.
+// findJava finds Java in JAVA_HOME or else on the PATH, and checks the version.
 func findJava() (string, error) {
 	path := ""
 	if home := os.Getenv("JAVA_HOME"); home != "" {
@@ -46,8 +45,7 @@ func findJava() (string, error) {
 	return path, nil
 }
 
-// javaVersion reads the file that every Java keeps beside itself, which is much
-// faster than asking it.
+// javaVersion reads the JDK's release file, and falls back to the much slower java -version.
 func javaVersion(java string) (int, error) {
 	whole, err := filepath.EvalSymlinks(java)
 	if err != nil {
@@ -55,7 +53,7 @@ func javaVersion(java string) (int, error) {
 	}
 	f, err := os.Open(filepath.Join(filepath.Dir(filepath.Dir(whole)), "release"))
 	if err == nil {
-		defer f.Close() //nolint:errcheck // it is only read
+		defer f.Close() //nolint:errcheck // read-only
 		for s := bufio.NewScanner(f); s.Scan(); {
 			if v, ok := strings.CutPrefix(s.Text(), "JAVA_VERSION="); ok {
 				return majorJava(v)
@@ -73,7 +71,7 @@ func javaVersion(java string) (int, error) {
 
 var javaNumber = regexp.MustCompile(`(\d+)(?:\.(\d+))?`)
 
-// majorJava is the 17 of "17.0.15" and the 8 of "1.8.0_402".
+// majorJava returns 17 for "17.0.15" and 8 for "1.8.0_402".
 func majorJava(text string) (int, error) {
 	m := javaNumber.FindStringSubmatch(text)
 	if m == nil {
@@ -85,11 +83,11 @@ func majorJava(text string) (int, error) {
 	return strconv.Atoi(m[1])
 }
 
-// envJava holds more flags for the Java of every broker, such as -Xmx256m.
+// envJava holds extra JVM flags for every broker, such as -Xmx256m.
 const envJava = "MQLAB_JAVA_OPTS"
 
-// smallJava are the flags that make a broker start fast and stay small: the
-// quick compiler alone and the collector without threads.
+// smallJava returns flags for a fast start and a small footprint: only the C1 compiler, and
+// the serial collector.
 func smallJava() []string {
 	return append([]string{"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-XX:+ExitOnOutOfMemoryError"}, strings.Fields(os.Getenv(envJava))...)
 }

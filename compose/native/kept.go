@@ -17,13 +17,13 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// guards looks after the kept brokers that run under a guard.
+// guards manages the kept brokers that run under a guard.
 type guards struct{}
 
-// Close has nothing to let go of: each broker has a guard of its own.
+// Close does nothing, because guards share no resources.
 func (guards) Close() error { return nil }
 
-// Log is all that a kept broker has written.
+// Log returns a kept broker's complete output.
 func (guards) Log(ctx context.Context, o *compose.Opener, k *compose.Kept, follow bool) (io.ReadCloser, error) {
 	f, err := os.Open(filepath.Join(o.State, brokersFolder, k.Dir, logFile))
 	if err != nil {
@@ -35,7 +35,7 @@ func (guards) Log(ctx context.Context, o *compose.Opener, k *compose.Kept, follo
 	return f, nil
 }
 
-// growing is a file that somebody writes to; it ends when nobody does any more.
+// growing reads a file like tail -f, until the writer exits.
 type growing struct {
 	file  *os.File
 	grows func() bool
@@ -44,22 +44,23 @@ type growing struct {
 // Close closes the file.
 func (g *growing) Close() error { return g.file.Close() }
 
-// logPause is how often a growing file is looked at.
+// logPause is the polling interval for a growing file.
 const logPause = 100 * time.Millisecond
 
-// Read waits at the end for more.
+// Read blocks at the end of the file while the writer is running.
 func (g *growing) Read(b []byte) (int, error) {
 	for {
-		grows := g.grows() // asked first: what was written before the end is read
+		grows := g.grows() // check before reading, or the writer's last output could be missed
 		n, err := g.file.Read(b)
-		if n > 0 || !errors.Is(err, io.EOF) || !grows {
+		caughtUp := n == 0 && errors.Is(err, io.EOF)
+		if !caughtUp || !grows {
 			return n, err
 		}
 		time.Sleep(logPause)
 	}
 }
 
-// Runs reports whether the guard lives.
+// Runs reports whether the broker's guard is alive.
 func (guards) Runs(_ context.Context, o *compose.Opener, k *compose.Kept) (bool, error) {
 	return guardLives(o, k), nil
 }
@@ -68,10 +69,10 @@ func guardLives(o *compose.Opener, k *compose.Kept) bool {
 	return process.Owned(filepath.Join(o.State, brokersFolder, k.Dir+lockSuffix))
 }
 
-// endTimeout bounds the end of a kept broker, which takes milliseconds.
+// endTimeout limits stopping a kept broker, which normally takes milliseconds.
 const endTimeout = 20 * time.Second
 
-// End removes the record, which the guard looks for, and waits for the guard.
+// End deletes the record, which the guard polls, and waits for the guard to exit.
 func (guards) End(ctx context.Context, o *compose.Opener, k *compose.Kept) error {
 	if err := o.Forget(k.Product); err != nil {
 		return err
@@ -88,13 +89,15 @@ func (guards) End(ctx context.Context, o *compose.Opener, k *compose.Kept) error
 	return nil
 }
 
-// Usage asks the system about the broker and every process below its guard.
+// Usage sums the resource usage of the guard's descendants.
 func (guards) Usage(ctx context.Context, _ *compose.Opener, k *compose.Kept) (compose.Usage, error) {
 	guard, err := gops.NewProcessWithContext(ctx, int32(k.PID))
 	if err != nil {
 		return compose.Usage{}, nil
 	}
-	if argv, err := guard.CmdlineSliceWithContext(ctx); err != nil || len(argv) == 0 || argv[len(argv)-1] != "guard" {
+	argv, err := guard.CmdlineSliceWithContext(ctx)
+	isGuard := len(argv) > 0 && argv[len(argv)-1] == "guard"
+	if err != nil || !isGuard {
 		return compose.Usage{}, err
 	}
 	var u compose.Usage
@@ -104,7 +107,7 @@ func (guards) Usage(ctx context.Context, _ *compose.Opener, k *compose.Kept) (co
 		if err != nil {
 			return err
 		}
-		if u.PID == 0 || m.RSS > u.Memory { // the largest one is the broker, the others are its helpers
+		if u.PID == 0 || m.RSS > u.Memory { // the broker is larger than its helper processes
 			u.PID = int(p.Pid)
 		}
 		u.Memory += m.RSS
@@ -129,8 +132,7 @@ func (guards) Usage(ctx context.Context, _ *compose.Opener, k *compose.Kept) (co
 	return u, nil
 }
 
-// below visits every process that descends from one; those that have just
-// ended are passed over.
+// below visits every descendant of p, skipping processes that have just exited.
 func below(ctx context.Context, p *gops.Process, visit func(*gops.Process) error) error {
 	children, err := p.ChildrenWithContext(ctx)
 	if errors.Is(err, gops.ErrorNoChildren) {

@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// TestGrowing reads what is written after the end was reached, and what was written
-// last before the writer ended.
+// The reader sees data appended after EOF, including the writer's final output.
 func TestGrowing(t *testing.T) {
 	t.Parallel()
 	w, err := os.Create(filepath.Join(t.TempDir(), "log"))

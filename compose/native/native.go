@@ -1,5 +1,5 @@
-// Package native starts brokers as plain processes, the real ones and mqlab's
-// stand-ins, each under a guard that ends it when mqlab is gone.
+// Package native starts real and simulated brokers as local processes. Each broker has a guard
+// process, which stops the broker when mqlab exits.
 package native
 
 import (
@@ -22,12 +22,12 @@ import (
 // data.
 type Provider struct{ guards }
 
-// Missing looks for what the product needs.
+// Missing returns an error if the product is not installed.
 func (Provider) Missing(_ context.Context, o *compose.Opener, product string) error {
 	return o.Product(product).Recipe.Missing()
 }
 
-// Ready says which version is, where that is known.
+// Ready returns "ready" with the installed version, if known.
 func (Provider) Ready(_ context.Context, o *compose.Opener, product string) string {
 	if v := o.Product(product).Recipe.Release(); v != "" {
 		return "ready (" + v + ")"
@@ -35,7 +35,7 @@ func (Provider) Ready(_ context.Context, o *compose.Opener, product string) stri
 	return "ready"
 }
 
-// Start brings a broker up.
+// Start starts a broker under a guard.
 func (Provider) Start(ctx context.Context, o *compose.Opener, d brokers.Driver) (compose.Running, error) {
 	p, err := startNode(ctx, o, d, compose.StartTimeout, o.Product(d.Name()).Recipe.Node)
 	if err != nil {
@@ -44,15 +44,15 @@ func (Provider) Start(ctx context.Context, o *compose.Opener, d brokers.Driver) 
 	return p, nil
 }
 
-// startNode starts the node that layOut lays out, under a guard. It is ready when it
-// listens, was nudged, and a message goes through.
+// startNode configures a node with layOut and starts the node under a guard. The node is ready
+// once its ports are open, Nudge has succeeded and a test message is delivered.
 func startNode(ctx context.Context, o *compose.Opener, d brokers.Driver, bound time.Duration, layOut func(context.Context, string) (*compose.Node, error)) (*guarded, error) {
 	f, err := newFolder(o, d.Name())
 	if err != nil {
 		return nil, err
 	}
 	product := o.Product(d.Name())
-	dir, err := simply(f.dir)
+	dir, err := safePath(f.dir)
 	var n *compose.Node
 	if err == nil {
 		n, err = layOut(ctx, dir)
@@ -87,7 +87,7 @@ func startNode(ctx context.Context, o *compose.Opener, d brokers.Driver, bound t
 	return p, nil
 }
 
-// listens reports whether something accepts connections on every port.
+// listens returns an error unless every port accepts connections.
 func listens(ctx context.Context, ports ...int) error {
 	for _, port := range ports {
 		var n net.Dialer

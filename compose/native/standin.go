@@ -15,22 +15,22 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// StandIns starts mqlab's own stand-in, in a process of its own.
+// StandIns is the provider that starts simulated brokers, each in a separate process.
 type StandIns struct{ guards }
 
-// Missing is nothing: it is a part of mqlab.
+// Missing always returns nil, because simulated brokers are built in.
 func (StandIns) Missing(context.Context, *compose.Opener, string) error { return nil }
 
-// Install has nothing to get.
+// Install does nothing.
 func (StandIns) Install(context.Context, *compose.Opener, string) error { return nil }
 
-// Ready says that it is not the real one.
+// Ready marks the broker as simulated.
 func (StandIns) Ready(context.Context, *compose.Opener, string) string { return "ready (simulated)" }
 
-// embeddedTimeout bounds the start of a stand-in, which takes milliseconds.
-const embeddedTimeout = 10 * time.Second
+// simulatedTimeout limits the start of a simulated broker, which takes milliseconds.
+const simulatedTimeout = 10 * time.Second
 
-// Start brings a stand-in up.
+// Start starts a simulated broker under a guard.
 func (StandIns) Start(ctx context.Context, o *compose.Opener, d brokers.Driver) (compose.Running, error) {
 	f, err := newFolder(o, d.Name())
 	if err != nil {
@@ -51,9 +51,9 @@ func (StandIns) Start(ctx context.Context, o *compose.Opener, d brokers.Driver) 
 		if at, err = brokers.ParseAddress(strings.TrimSpace(string(b))); err != nil {
 			return "", err
 		}
-		return "", listens(ctx, port(at)) // after a kill the file is older than the broker
+		return "", listens(ctx, port(at)) // after a restart, the file exists before the broker listens
 	}
-	if _, err := p.awaitReady(ctx, embeddedTimeout); err != nil {
+	if _, err := p.awaitReady(ctx, simulatedTimeout); err != nil {
 		return nil, errors.Join(fmt.Errorf("start the embedded %s: %w", d.Name(), err), p.Release())
 	}
 	p.origin = brokers.Origin{Product: d.Name(), Provider: compose.Embedded, Version: o.Version, Address: at,
@@ -61,7 +61,7 @@ func (StandIns) Start(ctx context.Context, o *compose.Opener, d brokers.Driver) 
 	return p, nil
 }
 
-// port is that of an address of our own, which always has one.
+// port returns the port of a simulated broker's address.
 func port(at brokers.Address) int {
 	n, err := strconv.Atoi(at.URL().Port())
 	if err != nil {

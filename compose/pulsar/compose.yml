@@ -1,8 +1,8 @@
 # Pulsar standalone for labs: docker-compose -f compose/pulsar/compose.yml up, then
 # mqlab run 'pulsar/*' --broker 'pulsar://127.0.0.1:6650?admin=http%3A%2F%2F127.0.0.1%3A8080'
-# The provider `container` reads this file too. It uses only what the official
-# image and a local one of scripts/images.sh both have: java and the jars. The
-# local one also has an archive of classes, with which Java starts faster.
+# The container provider also reads this file. Rely only on Java and the jars, which are in
+# both the official image and the image from scripts/images.sh. The latter also has a
+# class-data archive for a faster start.
 version: "3.8"
 services:
   pulsar:

@@ -1,4 +1,4 @@
-// Package pulsar says how Pulsar is brought up.
+// Package pulsar defines how to start Pulsar.
 package pulsar
 
 import (
@@ -19,10 +19,10 @@ import (
 //go:embed compose.yml pom.xml standalone.conf log4j2.properties
 var files embed.FS
 
-// Product is Pulsar standalone: broker, bookie and metadata store in one process.
+// Product describes Pulsar standalone: broker, bookie and metadata store in a single process.
 func Product() compose.Product {
 	flags := []string{"-Xms64m", "-Xmx384m", "-XX:MaxDirectMemorySize=384m"}
-	// As in the product's own start script.
+	// Pulsar's start script opens the same packages.
 	for _, p := range strings.Fields("java.base/java.nio java.base/jdk.internal.misc java.base/sun.net java.base/java.lang java.base/java.io java.base/java.util.zip java.management/sun.management jdk.management/com.sun.management.internal") {
 		flags = append(flags, "--add-opens", p+"=ALL-UNNAMED")
 	}

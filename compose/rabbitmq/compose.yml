@@ -1,7 +1,7 @@
 # One RabbitMQ for labs: docker-compose -f compose/rabbitmq/compose.yml up, then
 # mqlab run 'rabbitmq/*' --broker 'amqp://guest:guest@127.0.0.1:5672/?management=http%3A%2F%2F127.0.0.1%3A15672'
-# The provider `container` reads this file too. It uses only what the official
-# image and a local one of scripts/images.sh both have.
+# The container provider also reads this file. The file must work with both the official image
+# and the image from scripts/images.sh.
 version: "3.8"
 services:
   rabbitmq:
@@ -27,8 +27,8 @@ services:
       RABBITMQ_SCHEDULER_BUSY_WAIT_THRESHOLD: short
       RABBITMQ_ALLOW_INPUT: "1"
       RABBITMQ_LOG: -color
-      # Each module that a start loads waits for every thread: of 10 for files, one is enough.
-      # quorum_tick_interval bounds the age of a quorum queue's numbers, in ms.
+      # Loading a module waits for every thread, so use 1 file I/O thread instead of 10.
+      # quorum_tick_interval is the refresh interval of a quorum queue's counters, in ms.
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: "+S 2:2 +SDcpu 1:1 +SDio 1 -rabbit quorum_tick_interval 100"
     volumes:
       - ./rabbitmq.conf:/mqlab/rabbitmq.conf:ro

@@ -8,15 +8,13 @@ import (
 	"strings"
 )
 
-// A start loads 1,100 modules, one after the other: for each it looks through the folders
-// of all plugins, of which Debian's package has 70, and stops every thread. Given their
-// names it loads them at once, which takes half of the processors' time, and less still
-// when the folders are only those that are needed.
+// RabbitMQ loads 1,100 modules sequentially at start. For each module, Erlang searches every
+// plugin folder (70 in Debian's package) and pauses all threads. Loading the modules as a
+// batch halves the CPU time, and omitting unused plugins saves more.
 
-// smallHome links the server of a start script into dir, with those plugins alone that it
-// and management need. It returns the script there, and its RABBITMQ_BOOT_MODULE, by which
-// Erlang loads their modules first. A server whose plugins lie in another way is taken as
-// it is.
+// smallHome links the server into dir with only the plugins that the server and the management
+// API need. It returns the new start script and a RABBITMQ_BOOT_MODULE value that preloads the
+// modules. A server with another plugin layout is used unchanged.
 func smallHome(script, dir string) (start, boot string, err error) {
 	real, err := filepath.EvalSymlinks(script)
 	if err != nil {
@@ -51,23 +49,23 @@ func smallHome(script, dir string) (start, boot string, err error) {
 	return filepath.Join(small, "sbin", filepath.Base(real)), "code ensure_modules_loaded " + strings.Join(modules, " ") + " -s rabbit", nil
 }
 
-// erlang is the folder of its libraries.
+// erlang returns Erlang's library folder.
 func erlang() string {
 	erl, err := exec.LookPath("erl")
 	if err == nil {
 		erl, err = filepath.EvalSymlinks(erl)
 	}
 	if err != nil {
-		return "" // the start script will say so
+		return "" // the start script reports the error
 	}
 	return filepath.Join(filepath.Dir(filepath.Dir(erl)), "lib")
 }
 
-// applications are what the description of an application says that it needs.
+// applications matches the dependency list in an Erlang .app file.
 var applications = regexp.MustCompile(`\{applications,\s*\[([^]]*)\]`)
 
-// needed lists the folders of applications and of all that they need, or nothing if one
-// of them is not found or does not say what it needs.
+// needed returns the folders of the named applications and their transitive dependencies, or
+// nil if an application or its dependency list is missing.
 func needed(roots []string, names ...string) (folders []string) {
 	seen := map[string]bool{}
 	for i := 0; i < len(names); i++ {

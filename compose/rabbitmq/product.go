@@ -1,4 +1,4 @@
-// Package rabbitmq says how RabbitMQ is brought up.
+// Package rabbitmq defines how to start RabbitMQ.
 package rabbitmq
 
 import (
@@ -20,7 +20,7 @@ import (
 //go:embed compose.yml rabbitmq.conf enabled_plugins
 var files embed.FS
 
-// Product is one node of the installed server.
+// Product describes a single RabbitMQ node.
 func Product() compose.Product {
 	return compose.Product{
 		Name: "rabbitmq", Files: files,
@@ -33,10 +33,10 @@ func Product() compose.Product {
 	}
 }
 
-// server is the installed one.
+// server is the recipe for the locally installed RabbitMQ.
 type server struct{}
 
-// Missing looks for its start script and for Erlang's name server.
+// Missing checks for the start script and for epmd, Erlang's name server.
 func (server) Missing() error {
 	_, err := startScript()
 	if err == nil {
@@ -45,8 +45,8 @@ func (server) Missing() error {
 	return err
 }
 
-// startScript finds the real start script: of RABBITMQ_HOME, else of the
-// Debian package, whose command on the PATH is a wrapper that changes the user.
+// startScript searches RABBITMQ_HOME, Debian's package folder, then the PATH. The PATH comes
+// last, because Debian's command there is a wrapper that switches user.
 func startScript() (string, error) {
 	if home := os.Getenv("RABBITMQ_HOME"); home != "" {
 		path := filepath.Join(home, "sbin", "rabbitmq-server")
@@ -65,8 +65,7 @@ func startScript() (string, error) {
 	return "", fmt.Errorf("%w: no rabbitmq-server is installed (apt-get install --no-install-recommends rabbitmq-server, or set RABBITMQ_HOME)", compose.ErrMissing)
 }
 
-// Release is in the name of a folder beside the script's: of Debian's package or of
-// the server's own.
+// Release reads the version from a folder name in Debian's layout or the upstream layout.
 func (server) Release() string {
 	script, err := startScript()
 	if err != nil {
@@ -90,7 +89,7 @@ func epmd() (string, error) {
 	return path, nil
 }
 
-// Node lays out a broker with a name server of its own.
+// Node configures a broker with a private epmd.
 func (server) Node(_ context.Context, dir string) (*compose.Node, error) {
 	script, err := startScript()
 	if err != nil {
@@ -114,18 +113,18 @@ func (server) Node(_ context.Context, dir string) (*compose.Node, error) {
 		return nil, fmt.Errorf("lay out the server: %w", err)
 	}
 	env := []string{"PATH=" + os.Getenv("PATH") + ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME=" + dir, "LANG=C.UTF-8",
-		fmt.Sprintf("RABBITMQ_NODENAME=mqlab%d@localhost", amqp), // unique on this machine while it runs
+		fmt.Sprintf("RABBITMQ_NODENAME=mqlab%d@localhost", amqp), // the port makes the name unique
 		"RABBITMQ_DIST_PORT=" + strconv.Itoa(dist),
 		"ERL_EPMD_PORT=" + strconv.Itoa(epmdPort), "ERL_EPMD_ADDRESS=127.0.0.1",
 		"RABBITMQ_CONF_ENV_FILE=/dev/null", "RABBITMQ_CONFIG_FILE=" + filepath.Join(dir, "rabbitmq"),
 		"RABBITMQ_MNESIA_BASE=" + filepath.Join(dir, "data"), "RABBITMQ_LOG_BASE=" + filepath.Join(dir, "log"),
 		"RABBITMQ_ENABLED_PLUGINS_FILE=" + filepath.Join(dir, "enabled_plugins"), "RABBITMQ_PID_FILE=" + filepath.Join(dir, "pid"),
 		"RABBITMQ_ALLOW_INPUT=1", "RABBITMQ_BOOT_MODULE=" + boot, "RABBITMQ_LOG=-color",
-		// Each module that a start loads waits for every thread: of 10 for files, one is enough.
-		// quorum_tick_interval bounds the age of a quorum queue's numbers, in ms.
+		// Loading a module waits for every thread, so use 1 file I/O thread instead of 10.
+		// quorum_tick_interval is the refresh interval of a quorum queue's counters, in ms.
 		"RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=+S 2:2 +SDcpu 1:1 +SDio 1 -kernel inet_dist_use_interface {127,0,0,1} -rabbit quorum_tick_interval 100"}
-	// epmd in the foreground and in the broker's group: started by the broker it
-	// would be a daemon that outlives it.
+	// Run epmd in the broker's process group. Otherwise the broker would start epmd as a daemon
+	// that outlives the broker.
 	commands := [][]string{{names, "-port", strconv.Itoa(epmdPort), "-address", "127.0.0.1"}, {script, "-noinput"}}
 	return &compose.Node{Env: env, Commands: commands, Ports: []int{amqp, admin}}, nil
 }

@@ -1,8 +1,7 @@
-// Command reaper removes what a program that was killed has left on a container
-// engine. It speaks the protocol of testcontainers' Ryuk, for machines that can
-// get no image of that: on port 8080 a client sends "label=K=V&label=K=V" as a
-// line and gets "ACK". When the last client has been gone for
-// RYUK_RECONNECTION_TIMEOUT (10s), everything that carries the labels is removed.
+// Command reaper removes the containers, networks and volumes of a killed program. It replaces
+// testcontainers' Ryuk on machines that cannot pull Ryuk's image. A client sends the line
+// "label=K=V&label=K=V" to port 8080 and receives "ACK". Once no client has been connected for
+// RYUK_RECONNECTION_TIMEOUT (default 10s), the reaper removes everything with those labels.
 package main
 
 import (
@@ -28,7 +27,7 @@ func main() {
 	}
 }
 
-// event is a client that came, said what to remove, or went.
+// event reports that a client connected, sent labels or disconnected.
 type event struct {
 	clients int
 	labels  []string
@@ -71,14 +70,14 @@ func reap() error {
 	}
 }
 
-// serve takes what one client says until it goes.
+// serve reads a client's label filters until the client disconnects.
 func serve(c net.Conn, events chan<- event) {
 	defer c.Close() //nolint:errcheck // the client is gone
 	events <- event{clients: 1}
 	for s := bufio.NewScanner(c); s.Scan(); {
 		v, err := url.ParseQuery(s.Text())
 		if err != nil || len(v["label"]) == 0 {
-			continue // without a label it would be everything
+			continue // an empty filter would match everything
 		}
 		events <- event{labels: v["label"]}
 		if _, err := fmt.Fprint(c, "ACK\n"); err != nil {
@@ -134,7 +133,7 @@ func remove(h *http.Client, labels []string) error {
 	return errors.Join(errs...)
 }
 
-// call asks the engine; an answer is read into out where there is one.
+// call sends a request to the engine and decodes the response into out, unless out is nil.
 func call(h *http.Client, method, path string, out any) error {
 	rq, err := http.NewRequestWithContext(context.Background(), method, "http://engine"+path, nil)
 	if err != nil {
@@ -144,7 +143,7 @@ func call(h *http.Client, method, path string, out any) error {
 	if err != nil {
 		return err
 	}
-	defer rs.Body.Close() //nolint:errcheck // it is only read
+	defer rs.Body.Close() //nolint:errcheck // read-only
 	if rs.StatusCode >= 300 && rs.StatusCode != http.StatusNotFound {
 		return fmt.Errorf("%s %s: %s", method, path, rs.Status)
 	}

@@ -1,9 +1,9 @@
 # RocketMQ's name server and broker for labs, in one container:
 # docker-compose -f compose/rocketmq/compose.yml up, then
 # mqlab run 'rocketmq/*' --broker rocketmq://127.0.0.1:9876
-# The provider `container` reads this file too. It uses only what the official
-# image and a local one of scripts/images.sh both have: java and the jars. The
-# local one also has an archive of classes, with which Java starts faster.
+# The container provider also reads this file. Rely only on Java and the jars, which are in
+# both the official image and the image from scripts/images.sh. The latter also has a
+# class-data archive for a faster start.
 version: "3.8"
 services:
   rocketmq:
@@ -15,7 +15,7 @@ services:
         [ ! -e /opt/mqlab/rocketmq.jsa ] || flags="$$flags -XX:SharedArchiveFile=/opt/mqlab/rocketmq.jsa"
         lib="$$(echo /home/rocketmq/rocketmq-*/lib)/*"
         for conf in namesrv broker; do
-          # A broker writes down there what is changed while it runs.
+          # Keep an existing file, in which the broker saves runtime changes.
           [ -e /tmp/$$conf.conf ] || sed -e "s/[$$]{PORT}/$$PORT/" -e "s/[$$]{BROKER_PORT}/$$BROKER_PORT/" -e "s/[$$]{HA_PORT}/$$((BROKER_PORT + 1))/" -e 's,[$$]{DATA},/tmp/data,' \
             -e "s/^brokerIP1=.*/brokerIP1=$$HOST/" -e "s/^bindAddress=.*/bindAddress=0.0.0.0/" /mqlab/$$conf.conf >/tmp/$$conf.conf
         done
@@ -30,7 +30,7 @@ services:
       - ./namesrv.conf:/mqlab/namesrv.conf:ro
       - ./broker.conf:/mqlab/broker.conf:ro
     ports:
-      # The same numbers inside and outside, so that the advertised address is right.
+      # Use the same ports inside and outside, so that the advertised address works.
       - "${MQLAB_HOST:-127.0.0.1}:${MQLAB_PORT:-9876}:${MQLAB_PORT:-9876}"
       - "${MQLAB_HOST:-127.0.0.1}:${MQLAB_BROKER_PORT:-10911}:${MQLAB_BROKER_PORT:-10911}"
     healthcheck:

@@ -1,4 +1,4 @@
-// Package rocketmq says how RocketMQ is brought up.
+// Package rocketmq defines how to start RocketMQ.
 package rocketmq
 
 import (
@@ -25,7 +25,7 @@ import (
 //go:embed compose.yml pom.xml Node.java broker.conf namesrv.conf
 var files embed.FS
 
-// Product is its name server and its broker, as a plain process in one.
+// Product describes a name server and a broker. The native provider runs both in a single JVM.
 func Product() compose.Product {
 	return compose.Product{
 		Name: "rocketmq", Files: files,
@@ -33,7 +33,7 @@ func Product() compose.Product {
 		Nudge:   func(ctx context.Context, ports []int) error { return register(ctx, ports[1]) },
 		Recipe: native.Distribution{Product: "rocketmq", Version: "5.4.0", Files: files, HomeVar: "ROCKETMQ_HOME", HomeLib: "lib",
 			Flags: []string{"-Xms64m", "-Xmx256m", "-XX:MaxDirectMemorySize=256m", "-Dtls.server.mode=disabled",
-				// An orderly consumer's queue lock outlives its owner for so long, in ms.
+				// How long an orderly consumer's queue lock outlives its owner, in ms.
 				"-Drocketmq.broker.rebalance.lockMaxLiveTime=5000"},
 			Arrange: arrange, After: compileNode},
 		StandIn: compose.Served(remoting.Open), Lacks: []brokers.Capability{brokers.Durable, brokers.Quorum, brokers.Setup}, NotServed: remoting.NotServed,
@@ -68,12 +68,11 @@ func arrange(ctx context.Context, j *native.JVM, dir string) (start []string, li
 		[]int{ports[0], broker}, nil
 }
 
-// registerTimeout is longer than a busy machine needs for one registration: asking again
-// would begin another.
+// registerTimeout allows for a busy machine, because a retry would start another registration.
 const registerTimeout = 20 * time.Second
 
-// register makes the broker tell the name server of itself, which it otherwise
-// does only every ten seconds: each change of its configuration does.
+// register triggers the broker's registration with the name server by sending a configuration
+// change. Otherwise the broker registers only every ten seconds.
 func register(ctx context.Context, port int) error {
 	ctx, cancel := context.WithTimeout(ctx, registerTimeout)
 	defer cancel()
@@ -82,8 +81,8 @@ func register(ctx context.Context, port int) error {
 	if err != nil {
 		return err
 	}
-	defer c.Close()                                      //nolint:errcheck // one answer is all that is wanted
-	stop := context.AfterFunc(ctx, func() { c.Close() }) //nolint:errcheck // cutting it ends the waiting
+	defer c.Close()                                      //nolint:errcheck // the response has been read
+	stop := context.AfterFunc(ctx, func() { c.Close() }) //nolint:errcheck // closing interrupts the read
 	defer stop()
 	frame, err := (&wire.Frame{Code: wire.ChangeConfig, Language: "OTHER", Body: []byte("brokerPermission=6")}).Append(nil)
 	if err == nil {
@@ -98,8 +97,7 @@ func register(ctx context.Context, port int) error {
 	return nil
 }
 
-// portPair finds a free port whose second neighbour below is free too: RocketMQ
-// takes both.
+// portPair returns a free port p for which p-2 is also free. RocketMQ binds both.
 func portPair() (int, error) {
 	ports, err := compose.FreePorts(64)
 	if err != nil {
@@ -113,19 +111,19 @@ func portPair() (int, error) {
 	return 0, errors.New("find a free port: none has a free second neighbour")
 }
 
-// free reports whether nobody listens on a port of any interface now.
+// free reports whether a port is unused on all interfaces.
 func free(port int) bool {
-	ln, err := net.Listen("tcp", ":"+strconv.Itoa(port)) //nolint:noctx // it does not wait
+	ln, err := net.Listen("tcp", ":"+strconv.Itoa(port)) //nolint:noctx // Listen does not block
 	return err == nil && ln.Close() == nil
 }
 
 // compileTimeout bounds the compilation, which takes about a second.
 const compileTimeout = time.Minute
 
-// nodeJar has the main class.
+// nodeJar contains the main class.
 const nodeJar = "node.jar"
 
-// compileNode compiles the main class that starts both.
+// compileNode compiles the main class that starts the name server and the broker.
 func compileNode(ctx context.Context, j *native.JVM, dir string) error {
 	javac := j.Tool("javac")
 	if !compose.Exists(javac) {
@@ -151,7 +149,8 @@ func compileNode(ctx context.Context, j *native.JVM, dir string) error {
 	return errors.Join(writeNodeJar(filepath.Join(dir, nodeJar), b), os.Remove(source), os.Remove(class))
 }
 
-// writeNodeJar packs the class: an archive of classes takes none from a folder.
+// writeNodeJar packs the class into a jar, because class-data archives do not support class
+// folders.
 func writeNodeJar(path string, class []byte) error {
 	f, err := os.Create(path)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/mqlab/mqlab/compose/database"
 )
 
-// Open starts a server for one test, which is skipped where none is installed.
+// Open starts a server for the test, or skips the test if the database is not installed.
 func Open(t testing.TB, name string) database.Database {
 	t.Helper()
 	if why := database.Missing(name); why != "" {
@@ -18,6 +18,6 @@ func Open(t testing.TB, name string) database.Database {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { d.Close(context.Background()) }) //nolint:errcheck // a test may have ended it
+	t.Cleanup(func() { d.Close(context.Background()) }) //nolint:errcheck // the test may have stopped the server
 	return d
 }
