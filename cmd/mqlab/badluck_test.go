@@ -9,6 +9,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 )
 
 // TestFrozenConsumer is a takeover: the frozen consumer loses its delivery by
@@ -25,7 +26,7 @@ func TestFrozenConsumer(t *testing.T) {
 func TestUnreachable(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
-	at := m.up("rabbitmq").URL()
+	at := m.cli().Up("rabbitmq").URL()
 	_, adminPort, _ := strings.Cut(at.Query().Get("management"), "http://127.0.0.1:")
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -57,29 +58,6 @@ func TestUnreachable(t *testing.T) {
 			}
 		})
 	}
-}
-
-// TestNativeCannotStart are a missing server and one that dies at once.
-func TestNativeCannotStart(t *testing.T) {
-	t.Parallel()
-	if _, err := exec.LookPath("epmd"); err != nil {
-		t.Skip("no epmd on the PATH: install rabbitmq-server, as scripts/test.sh does")
-	}
-	m := newMqlab(t)
-	m.env = append(m.env, "RABBITMQ_HOME="+m.dir)
-	if _, stderr := m.must(exitEnvironment, "run", "rabbitmq/basic", "--broker", "native"); !strings.Contains(stderr, "RABBITMQ_HOME is set, but there is no") {
-		t.Error(stderr)
-	}
-	if err := os.MkdirAll(m.dir+"/sbin", 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(m.dir+"/sbin/rabbitmq-server", []byte("#!/bin/sh\necho no memory for you\nexit 1\n"), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if _, stderr := m.must(exitEnvironment, "run", "rabbitmq/basic", "--broker", "native"); !strings.Contains(stderr, "ended while it was starting; its last lines: ") || !strings.Contains(stderr, "no memory for you") {
-		t.Error(stderr)
-	}
-	m.ended()
 }
 
 // TestNoPlaceToWrite are a folder that nobody may write to (looked at under
@@ -139,11 +117,11 @@ func TestNoPlaceToWrite(t *testing.T) {
 func TestTwoAtOnce(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
-	at := m.up("rabbitmq")
+	at := m.cli().Up("rabbitmq")
 	var cs []*exec.Cmd
 	var outs []*bytes.Buffer
 	for range 2 {
-		c, out := m.start("run", "rabbitmq/c*", "--parallel", "4")
+		c, out := m.cli().Start("run", "rabbitmq/c*", "--parallel", "4")
 		cs, outs = append(cs, c), append(outs, out)
 	}
 	for i, c := range cs {
@@ -153,5 +131,47 @@ func TestTwoAtOnce(t *testing.T) {
 	}
 	if left := queues(t, at); len(left) != 0 {
 		t.Errorf("the broker has %v", left)
+	}
+}
+
+// TestAnotherKind gives each driver the address of a broker of another kind.
+func TestAnotherKind(t *testing.T) {
+	t.Parallel()
+	m := newMqlab(t)
+	hosts := map[string]string{}
+	for _, p := range products() {
+		name := p.driver.Name()
+		m.must(0, "broker", "up", name, "--broker", "embedded")
+		out, _ := m.must(0, "broker", "status", name)
+		for _, word := range strings.Fields(out) {
+			if _, rest, ok := strings.Cut(word, "://"); ok {
+				_, rest, _ = strings.Cut("@"+rest, "@")
+				host, _, _ := strings.Cut(rest[strings.LastIndex(rest, "@")+1:], "/")
+				hosts[name], _, _ = strings.Cut(host, "?")
+			}
+		}
+		if _, _, err := net.SplitHostPort(hosts[name]); err != nil {
+			t.Fatalf("no address is in %q: %v", out, err)
+		}
+	}
+	for _, p := range products() {
+		for other, host := range hosts {
+			if other == p.driver.Name() {
+				continue
+			}
+			t.Run(p.driver.Name()+" at "+other, func(t *testing.T) {
+				start := time.Now()
+				stdout, stderr, code := m.run("run", p.driver.Name()+"/basic", "--broker", p.driver.Scheme()+"://someone:hush-hush@"+host)
+				if code != exitEnvironment || strings.Contains(stdout+stderr, "hush-hush") {
+					t.Errorf("exit %d, want %d\n%s%s", code, exitEnvironment, stdout, stderr)
+				}
+				if took := time.Since(start); took > 10*time.Second {
+					t.Errorf("it took %v", took)
+				}
+			})
+		}
+	}
+	for name := range hosts {
+		m.must(0, "broker", "down", name)
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -26,12 +27,12 @@ func TestBrokerDiesInBatch(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := newMqlab(t)
-			c, out := m.start("run", name+"/basic", "--broker", "embedded", "--repeat", "6")
-			eventually(t, "the first run ends", func() bool {
+			c, out := m.cli().Start("run", name+"/basic", "--broker", "embedded", "--repeat", "6")
+			clitest.Eventually(t, "the first run ends", func() bool {
 				_, err := os.Lstat(m.dir + "/runs/" + name + "/basic/latest")
 				return err == nil
 			})
-			for pid, cmd := range m.ours() {
+			for pid, cmd := range m.cli().Processes() {
 				if strings.Contains(cmd, " embedded "+name) {
 					if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
 						t.Fatal(err)
@@ -42,7 +43,7 @@ func TestBrokerDiesInBatch(t *testing.T) {
 			if held := strings.Count(out.String(), "HELD "+name+"/basic"); held < 5 {
 				t.Errorf("%d of 6 runs held\n%s", held, out)
 			}
-			m.ended()
+			m.cli().AwaitExit()
 		})
 	}
 }
@@ -101,14 +102,14 @@ func TestInterruptAnywhere(t *testing.T) {
 		t.Parallel()
 		m := newMqlab(t)
 		home := filepath.Join(m.dir, "slow")
-		write(t, home+"/sbin/rabbitmq-server", "#!/bin/sh\nexec sleep 1000\n")
+		clitest.WriteFile(t, home+"/sbin/rabbitmq-server", "#!/bin/sh\nexec sleep 1000\n")
 		if err := os.Chmod(home+"/sbin/rabbitmq-server", 0o755); err != nil {
 			t.Fatal(err)
 		}
 		m.env = append(m.env, "RABBITMQ_HOME="+home)
 		needs(t, products()[0].driver, "native") // for its name server
-		c, out := m.start("run", "rabbitmq/basic", "--broker", "native")
-		eventually(t, "the broker starts", func() bool { return len(m.ours()) > 2 })
+		c, out := m.cli().Start("run", "rabbitmq/basic", "--broker", "native")
+		clitest.Eventually(t, "the broker starts", func() bool { return len(m.cli().Processes()) > 2 })
 		if err := c.Process.Signal(syscall.SIGINT); err != nil {
 			t.Fatal(err)
 		}
@@ -136,7 +137,7 @@ func TestInterruptAnywhere(t *testing.T) {
 		if err := errors.Join(c.Start(), w.Close()); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "mqlab runs", func() bool { return len(m.ours()) == 1 })
+		clitest.Eventually(t, "mqlab runs", func() bool { return len(m.cli().Processes()) == 1 })
 		if err := c.Process.Signal(syscall.SIGTERM); err != nil {
 			t.Fatal(err)
 		}

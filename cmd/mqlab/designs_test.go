@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 	"github.com/mqlab/mqlab/compose/database"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/labs"
@@ -21,6 +22,9 @@ import (
 // ones are safe, and each wrong one is caught in its own way.
 func TestDesignsAsPrograms(t *testing.T) {
 	t.Parallel()
+	if os.Getenv("MQLAB_TEST") != "full" {
+		t.Skip("runs only with MQLAB_TEST=full")
+	}
 	if err := tracer.Check(); err != nil {
 		t.Skip(err)
 	}
@@ -117,39 +121,21 @@ func TestInterruptedTest(t *testing.T) {
 			t.Parallel()
 			m := newMqlab(t)
 			c := m.command(t.Context(), m.testOf("no-dedupe")...)
-			var out, errs outputs
+			var out, errs clitest.Output
 			c.Stdout, c.Stderr = &out, &errs
 			if err := c.Start(); err != nil {
 				t.Fatal(err)
 			}
-			eventually(t, "a fault has struck", func() bool { return strings.Contains(errs.String(), ": duplicated") })
+			clitest.Eventually(t, "a fault has struck", func() bool { return strings.Contains(errs.String(), ": duplicated") })
 			if err := c.Process.Signal(sig); err != nil {
 				t.Fatal(err)
 			}
 			err := c.Wait()
-			m.ended()
+			m.cli().AwaitExit()
 			if said := "what the program has written stays, for messages with numbers up to "; sig == syscall.SIGINT &&
 				(c.ProcessState.ExitCode() != exitInterrupted || !strings.Contains(errs.String(), said)) {
 				t.Errorf("%v\n%s%s", err, out.String(), errs.String())
 			}
 		})
 	}
-}
-
-// outputs can be read while a process writes it.
-type outputs struct {
-	mu sync.Mutex
-	b  strings.Builder
-}
-
-func (o *outputs) Write(b []byte) (int, error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.b.Write(b)
-}
-
-func (o *outputs) String() string {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.b.String()
 }

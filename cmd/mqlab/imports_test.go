@@ -47,6 +47,7 @@ func allowed() map[string][]string {
 		"mqlab/compose/native":           {"mqlab/compose", "mqlab/brokers", "mqlab/brokers/process"},
 		"mqlab/compose/NAME":             {"mqlab/compose", "mqlab/compose/native", "mqlab/brokers", "mqlab/brokers/standin", "mqlab/brokers/standin/PROTOCOL", "mqlab/brokers/wire/PROTOCOL"},
 		"mqlab/compose/reaper":           {},
+		"mqlab/cmd/mqlab/clitest":        {"mqlab/brokers"},
 		"mqlab/cmd/mqlab/start":          {},
 		"mqlab/cmd/mqlab/timeline":       {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/gate", "mqlab/brokers"},
 		"mqlab/cmd/mqlab/report":         {"mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/source"},

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 	"github.com/mqlab/mqlab/compose"
 )
 
@@ -21,12 +22,12 @@ import (
 func TestKillAtEveryStep(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
-	at := m.up("rabbitmq")
-	kept := len(m.ours())
+	at := m.cli().Up("rabbitmq")
+	kept := len(m.cli().Processes())
 	m.slow()
 	for _, step := range []string{"setup", "producer", "consumer-1", "frozen", "consumer-2", "inspect-db"} {
-		c, out := m.start("run", "rabbitmq/slow", "--labs", "mine")
-		eventually(t, step+" begins", func() bool {
+		c, out := m.cli().Start("run", "rabbitmq/slow", "--labs", "mine")
+		clitest.Eventually(t, step+" begins", func() bool {
 			if step == "frozen" {
 				return m.stopped()
 			}
@@ -37,7 +38,7 @@ func TestKillAtEveryStep(t *testing.T) {
 			t.Fatal(err)
 		}
 		c.Wait() //nolint:errcheck // it was killed
-		eventually(t, "the roles end after a kill in "+step, func() bool { return len(m.ours()) <= kept })
+		clitest.Eventually(t, "the roles end after a kill in "+step, func() bool { return len(m.cli().Processes()) <= kept })
 		if step == "setup" || len(queues(t, at)) == 0 {
 			t.Logf("killed in %s: %s", step, out)
 		}
@@ -57,8 +58,8 @@ func TestInterrupt(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
 	m.slow()
-	c, out := m.start("run", "rabbitmq/slow", "--labs", "mine", "--broker", "embedded")
-	eventually(t, "a consumer is frozen", m.stopped)
+	c, out := m.cli().Start("run", "rabbitmq/slow", "--labs", "mine", "--broker", "embedded")
+	clitest.Eventually(t, "a consumer is frozen", m.stopped)
 	if err := c.Process.Signal(syscall.SIGINT); err != nil {
 		t.Fatal(err)
 	}
@@ -66,7 +67,7 @@ func TestInterrupt(t *testing.T) {
 	if c.ProcessState.ExitCode() != exitInterrupted {
 		t.Fatalf("exit %d\n%s", c.ProcessState.ExitCode(), out)
 	}
-	m.ended()
+	m.cli().AwaitExit()
 	found, err := filepath.Glob(m.dir + "/runs/rabbitmq/slow/*.partial")
 	if err != nil || len(found) != 1 {
 		t.Fatalf("partial folders: %v %v", found, err)
@@ -83,14 +84,14 @@ func TestKilledWithItsBroker(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
 	m.slow()
-	c, _ := m.start("run", "rabbitmq/slow", "--labs", "mine", "--broker", "embedded")
-	eventually(t, "a consumer is frozen", m.stopped)
+	c, _ := m.cli().Start("run", "rabbitmq/slow", "--labs", "mine", "--broker", "embedded")
+	clitest.Eventually(t, "a consumer is frozen", m.stopped)
 	if err := c.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
 	c.Wait() //nolint:errcheck // it was killed
-	eventually(t, "everything ends", func() bool { return len(m.ours()) == 0 })
-	eventually(t, "the broker's folder is gone", func() bool {
+	clitest.Eventually(t, "everything ends", func() bool { return len(m.cli().Processes()) == 0 })
+	clitest.Eventually(t, "the broker's folder is gone", func() bool {
 		dirs, err := os.ReadDir(m.dir + "/state/brokers")
 		return err == nil && len(dirs) == 0
 	})
@@ -131,11 +132,11 @@ func brokerDies(t *testing.T, d brokers.Driver, provider string) {
 	if d.Name() == "rabbitmq" {
 		noun = "queue"
 	}
-	write(t, filepath.Join(m.dir, "mine", "labs", d.Name(), "held.yaml"), fmt.Sprintf(held, noun))
-	write(t, filepath.Join(m.dir, "mine", "expected", d.Name(), "held.yaml"), "exit: {exit: consumer, want: 0}\n")
+	clitest.WriteFile(t, filepath.Join(m.dir, "mine", "labs", d.Name(), "held.yaml"), fmt.Sprintf(held, noun))
+	clitest.WriteFile(t, filepath.Join(m.dir, "mine", "expected", d.Name(), "held.yaml"), "exit: {exit: consumer, want: 0}\n")
 	dir := os.DirFS(m.dir) // whose patterns do not mind its name
-	c, out := m.start("run", d.Name()+"/held", "--labs", "mine", "--broker", provider)
-	within(t, 2*time.Minute, "the consumer stands before its ack", func() bool { // a real broker starts slowly while other tests run
+	c, out := m.cli().Start("run", d.Name()+"/held", "--labs", "mine", "--broker", provider)
+	clitest.Within(t, 2*time.Minute, "the consumer stands before its ack", func() bool { // a real broker starts slowly while other tests run
 		logs, err := fs.Glob(dir, "runs/"+d.Name()+"/held/*.partial/consumer.out.txt")
 		if err != nil || len(logs) == 0 {
 			return false
@@ -144,7 +145,7 @@ func brokerDies(t *testing.T, d brokers.Driver, provider string) {
 		return err == nil && strings.Contains(string(b), "checkpoint=before-ack")
 	})
 	killed := 0
-	for pid, cmd := range m.ours() {
+	for pid, cmd := range m.cli().Processes() {
 		if strings.Contains(cmd, " embedded "+d.Name()) || strings.Contains(cmd, "beam.smp") || strings.Contains(cmd, "java.args") {
 			if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
 				t.Fatal(err)
@@ -156,7 +157,7 @@ func brokerDies(t *testing.T, d brokers.Driver, provider string) {
 	if killed != 1 || c.ProcessState.ExitCode() != exitInconclusive || !strings.Contains(out.String(), "in mid-run") {
 		t.Fatalf("%d killed, exit %d\n%s", killed, c.ProcessState.ExitCode(), out)
 	}
-	m.ended()
+	m.cli().AwaitExit()
 	if kept, err := fs.Glob(dir, "runs/"+d.Name()+"/held/*Z-*/run.json"); err != nil || len(kept) != 1 {
 		t.Errorf("the evidence: %v %v", kept, err)
 	}
@@ -203,7 +204,7 @@ func needs(t *testing.T, d brokers.Driver, provider string) {
 func TestReaderGone(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
-	at := m.up("rabbitmq")
+	at := m.cli().Up("rabbitmq")
 	read, write, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
@@ -230,10 +231,10 @@ func TestReaderGone(t *testing.T) {
 func TestHangUp(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
-	at := m.up("rabbitmq")
+	at := m.cli().Up("rabbitmq")
 	m.slow()
-	c, out := m.start("run", "rabbitmq/slow", "--labs", "mine")
-	eventually(t, "a consumer is frozen", m.stopped)
+	c, out := m.cli().Start("run", "rabbitmq/slow", "--labs", "mine")
+	clitest.Eventually(t, "a consumer is frozen", m.stopped)
 	if err := c.Process.Signal(syscall.SIGHUP); err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/brokertest"
+	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 )
 
 // moments is how many moments of a run TestKillAtMoments tries; the variable
@@ -33,7 +34,7 @@ func TestKillAtMoments(t *testing.T) {
 		t.Run(p.driver.Name()+"/embedded", func(t *testing.T) {
 			t.Parallel()
 			m := newMqlab(t)
-			at := m.up(p.driver.Name())
+			at := m.cli().Up(p.driver.Name())
 			killAtMoments(m, p.driver, at, time.Duration(many))
 		})
 		t.Run(p.driver.Name()+"/real", func(t *testing.T) {
@@ -47,16 +48,16 @@ func TestKillAtMoments(t *testing.T) {
 }
 
 func killAtMoments(m *mqlab, d brokers.Driver, at brokers.Address, many time.Duration) {
-	t, lab, kept := m.t, d.Name()+"/consumer-crash", len(m.ours())
+	t, lab, kept := m.t, d.Name()+"/consumer-crash", len(m.cli().Processes())
 	start := time.Now()
 	m.must(0, "run", lab)
 	whole := time.Since(start)
 	for n := range many {
-		c, _ := m.start("run", lab)
+		c, _ := m.cli().Start("run", lab)
 		time.Sleep(whole * (n + 1) / (many + 1)) // the moment itself; whatever runs then
 		c.Process.Kill()                         //nolint:errcheck // it may have ended
 		c.Wait()                                 //nolint:errcheck // it was killed
-		eventually(t, "the roles end", func() bool { return len(m.ours()) <= kept })
+		clitest.Eventually(t, "the roles end", func() bool { return len(m.cli().Processes()) <= kept })
 		left := m.left()
 		m.must(0, "run", d.Name()+"/basic")
 		for _, dest := range left {

@@ -1,109 +1,17 @@
 package main
 
 import (
-	"bytes"
-	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 )
-
-// ours lists the living processes whose environment or command line names this test's
-// state folder, or that live there: everything that mqlab has started and that is not gone.
-func (m *mqlab) ours() map[int]string {
-	m.t.Helper()
-	mark := []byte(m.dir + "/state")
-	found := map[int]string{}
-	dirs, err := filepath.Glob("/proc/[0-9]*")
-	if err != nil {
-		m.t.Fatal(err)
-	}
-	for _, d := range dirs {
-		pid, _ := strconv.Atoi(filepath.Base(d))
-		cmd, err := os.ReadFile(d + "/cmdline")
-		if pid == os.Getpid() || err != nil || len(cmd) == 0 { // the kernel's have none
-			continue
-		}
-		home, _ := os.Readlink(d + "/cwd") // one that ends has none
-		if env, err := os.ReadFile(d + "/environ"); err == nil && (bytes.Contains(env, mark) || bytes.Contains(cmd, mark) || strings.HasPrefix(home, string(mark))) {
-			found[pid] = strings.ReplaceAll(string(cmd), "\x00", " ")
-		}
-	}
-	return found
-}
-
-// ended demands that no process of ours goes on. One that has let go of its lock
-// may still be on its way out.
-func (m *mqlab) ended() {
-	m.t.Helper()
-	within(m.t, 5*time.Second, "every process ends", func() bool { return len(m.ours()) == 0 })
-}
-
-// eventually waits for a condition.
-func eventually(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	within(t, time.Minute, what, ok)
-}
-
-// within looks until it is so, for half of the time at most: some looks start a process.
-func within(t *testing.T, bound time.Duration, what string, ok func() bool) {
-	t.Helper()
-	for start := time.Now(); ; {
-		looked := time.Now()
-		if ok() {
-			return
-		}
-		if time.Since(start) > bound {
-			t.Fatalf("it never happened that %s", what)
-		}
-		time.Sleep(max(10*time.Millisecond, time.Since(looked)))
-	}
-}
-
-// start starts mqlab and leaves it running.
-func (m *mqlab) start(args ...string) (*exec.Cmd, *bytes.Buffer) {
-	m.t.Helper()
-	c := m.command(m.t.Context(), args...)
-	out := &bytes.Buffer{}
-	c.Stdout, c.Stderr = out, out
-	if err := c.Start(); err != nil {
-		m.t.Fatal(err)
-	}
-	return c, out
-}
-
-// up keeps a product's stand-in until the test ends.
-func (m *mqlab) up(product string) brokers.Address {
-	m.t.Helper()
-	m.must(0, "broker", "up", product, "--broker", "embedded")
-	m.t.Cleanup(func() {
-		m.t.Helper()
-		c := m.command(context.Background(), "broker", "down", product)
-		if out, err := c.CombinedOutput(); err != nil {
-			m.t.Errorf("broker down: %v\n%s", err, out)
-		}
-		m.ended()
-	})
-	b, err := os.ReadFile(m.dir + "/state/kept/" + product + ".json")
-	var k struct{ Address string }
-	if err != nil || json.Unmarshal(b, &k) != nil {
-		m.t.Fatalf("the kept broker's record: %v %s", err, b)
-	}
-	at, err := brokers.ParseAddress(k.Address)
-	if err != nil {
-		m.t.Fatal(err)
-	}
-	return at
-}
 
 // queues lists the names of the queues on a broker.
 func queues(t *testing.T, at brokers.Address) []string {
@@ -166,11 +74,16 @@ orders:    {last: business_rows, in: [inspect-db], want: 3}
 
 // stopped reports whether one of our processes is stopped by a signal.
 func (m *mqlab) stopped() bool {
-	for pid := range m.ours() {
+	for pid := range m.cli().Processes() {
 		b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 		if err == nil && strings.Contains(string(b), ") T ") {
 			return true
 		}
 	}
 	return false
+}
+
+// cli gives access to the helpers that the tests of compose share with this package.
+func (m *mqlab) cli() *clitest.CLI {
+	return &clitest.CLI{T: m.t, Path: os.Args[0], Dir: m.dir, Env: m.env}
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 	"github.com/mqlab/mqlab/compose"
 )
 
@@ -28,7 +29,10 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
-	goleak.VerifyTestMain(m)
+	goleak.VerifyTestMain(m, goleak.Cleanup(func(code int) {
+		clitest.Cleanup()
+		os.Exit(code)
+	}))
 }
 
 // guardSleep starts a guard with sleep as its broker. The readiness check returns the pid as

@@ -1,17 +1,17 @@
-package main
+package container_test
 
 import (
-	"bytes"
 	"context"
 	"encoding/base64"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 )
 
 // helpsPull is what helps where no image can be pulled.
@@ -27,22 +27,22 @@ func docker(t *testing.T, args ...string) string {
 	return string(out)
 }
 
-// TestBoxedPull pulls an image from a registry, once, and says its digest.
-func TestBoxedPull(t *testing.T) {
+// TestRealEnginePull pulls an image from a registry, once, and says its digest.
+func TestRealEnginePull(t *testing.T) {
 	t.Parallel()
 	m := withEngine(t)
 	r := newRegistry(t)
 	digest := r.image("@" + digestOf(r.manifest))
 	for i, image := range []string{r.image(":1"), digest, r.image(":1@" + digestOf(r.manifest))} {
-		m := m.with(t, "MQLAB_IMAGE_KAFKA="+image)
+		m := m.With(t, "MQLAB_IMAGE_KAFKA="+image)
 		before := r.pulls.Load()
-		_, stderr := m.must(0, "broker", "install", "kafka", "--broker", "container")
+		_, stderr := m.Must(0, "broker", "install", "kafka", "--broker", "container")
 		if !strings.Contains(stderr, "pulling the image "+image+"\npulled 0 MB after ") || !strings.Contains(stderr, "the engine has "+image+": "+digest+"\n") ||
 			i == 0 && r.pulls.Load() == before { // an engine remembers for a while what a digest stands for
 			t.Errorf("%s: %s", image, stderr)
 		}
 		before = r.pulls.Load()
-		if _, stderr := m.must(0, "broker", "install", "kafka", "--broker", "container"); strings.Contains(stderr, "pull") || !strings.Contains(stderr, digest) || r.pulls.Load() != before {
+		if _, stderr := m.Must(0, "broker", "install", "kafka", "--broker", "container"); strings.Contains(stderr, "pull") || !strings.Contains(stderr, digest) || r.pulls.Load() != before {
 			t.Errorf("again: %s", stderr)
 		}
 		id := docker(t, "image", "inspect", "--format", "{{.Id}}", image)
@@ -50,26 +50,26 @@ func TestBoxedPull(t *testing.T) {
 	}
 }
 
-// TestBoxedPullWrongDigest has a registry that gives other bytes than were asked for.
-func TestBoxedPullWrongDigest(t *testing.T) {
+// TestRealEnginePullWrongDigest has a registry that gives other bytes than were asked for.
+func TestRealEnginePullWrongDigest(t *testing.T) {
 	t.Parallel()
 	m := withEngine(t)
 	r := newRegistry(t)
 	wrong := "sha256:" + strings.Repeat("0", 64)
 	for _, image := range []string{r.image("@" + wrong), r.image(":4@" + wrong)} {
-		m := m.with(t, "MQLAB_IMAGE_KAFKA="+image)
+		m := m.With(t, "MQLAB_IMAGE_KAFKA="+image)
 		for _, args := range [][]string{{"run", "kafka/basic", "--broker", "container"}, {"broker", "install", "kafka", "--broker", "container"}} {
-			if _, stderr := m.must(exitEnvironment, args...); !strings.Contains(stderr, "verification failed for digest "+wrong) || !strings.Contains(stderr, helpsPull) {
+			if _, stderr := m.Must(clitest.ExitEnvironment, args...); !strings.Contains(stderr, "verification failed for digest "+wrong) || !strings.Contains(stderr, helpsPull) {
 				t.Errorf("%v: %s", args, stderr)
 			}
 		}
 	}
-	m.nothingLeft()
+	checkEngineEmpty(m)
 }
 
-// TestBoxedPullCredentials is refused without a password, and with one that is wrong;
+// TestRealEnginePullCredentials is refused without a password, and with one that is wrong;
 // with the right one, of the client's own file, it pulls.
-func TestBoxedPullCredentials(t *testing.T) {
+func TestRealEnginePullCredentials(t *testing.T) {
 	t.Parallel()
 	m := withEngine(t)
 	r := newRegistry(t, func(_ *testing.T, r *fakeRegistry) { r.password = "right" })
@@ -82,40 +82,22 @@ func TestBoxedPullCredentials(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		m := m.with(t, "MQLAB_IMAGE_KAFKA="+image, "DOCKER_CONFIG="+dir)
-		want := exitEnvironment
+		m := m.With(t, "MQLAB_IMAGE_KAFKA="+image, "DOCKER_CONFIG="+dir)
+		want := clitest.ExitEnvironment
 		if password == "right" {
 			want = 0
 			t.Cleanup(func() { docker(t, "rmi", image) })
 		}
-		_, stderr := m.must(want, "broker", "install", "kafka", "--broker", "container")
+		_, stderr := m.Must(want, "broker", "install", "kafka", "--broker", "container")
 		if want != 0 && !strings.Contains(stderr, " (docker login "+r.host+"; without a registry: ") {
 			t.Errorf("password %q: %s", password, stderr)
 		}
 	}
 }
 
-// seen is what a program has written so far.
-type seen struct {
-	mu  sync.Mutex
-	all bytes.Buffer
-}
-
-func (s *seen) Write(b []byte) (int, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.all.Write(b)
-}
-
-func (s *seen) String() string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.all.String()
-}
-
-// TestBoxedPullInterrupted waits for a line of progress and interrupts the pull: it
+// TestRealEnginePullInterrupted waits for a line of progress and interrupts the pull: it
 // ends at once, on the engine too.
-func TestBoxedPullInterrupted(t *testing.T) {
+func TestRealEnginePullInterrupted(t *testing.T) {
 	t.Parallel()
 	withEngine(t)
 	for _, args := range [][]string{{"broker", "install", "kafka", "--broker", "container"}, {"run", "kafka/basic", "--broker", "container"}} {
@@ -123,20 +105,20 @@ func TestBoxedPullInterrupted(t *testing.T) {
 			t.Parallel()
 			r := newRegistry(t, slowLayer)
 			image := r.image(":1")
-			m := newMqlab(t).with(t, "MQLAB_IMAGE_KAFKA="+image)
-			var out seen
-			c := m.command(t.Context(), args...)
+			m := clitest.New(t).With(t, "MQLAB_IMAGE_KAFKA="+image)
+			var out clitest.Output
+			c := m.Command(t.Context(), args...)
 			c.Stdout, c.Stderr = &out, &out
 			if err := c.Start(); err != nil {
 				t.Fatal(err)
 			}
-			within(t, 20*time.Second, "a line of progress comes", func() bool { return strings.Contains(out.String(), " of 512 MB\n") })
+			clitest.Within(t, 20*time.Second, "a line of progress comes", func() bool { return strings.Contains(out.String(), " of 512 MB\n") })
 			start := time.Now()
 			if err := c.Process.Signal(syscall.SIGINT); err != nil {
 				t.Fatal(err)
 			}
 			c.Wait() //nolint:errcheck // its code is looked at
-			if took := time.Since(start); took > 5*time.Second || c.ProcessState.ExitCode() != exitInterrupted {
+			if took := time.Since(start); took > 5*time.Second || c.ProcessState.ExitCode() != clitest.ExitInterrupted {
 				t.Errorf("it took %v, exit %d", took, c.ProcessState.ExitCode())
 			}
 			if !strings.Contains(out.String(), "pull the image "+image+": it was interrupted\n") || strings.Count(out.String(), "pulling the image "+image+": ") > 3 {
@@ -147,7 +129,7 @@ func TestBoxedPullInterrupted(t *testing.T) {
 			case <-time.After(10 * time.Second):
 				t.Error("the engine goes on with the pull")
 			}
-			m.nothingLeft()
+			checkEngineEmpty(m)
 		})
 	}
 }

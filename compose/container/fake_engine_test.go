@@ -1,4 +1,4 @@
-package main
+package container_test
 
 import (
 	"encoding/json"
@@ -7,6 +7,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 )
 
 // fakeEngine plays an engine with every image and without any container.
@@ -101,10 +103,10 @@ func TestContainerPortTaken(t *testing.T) {
 	t.Parallel()
 	for api, path := range map[string]string{"1.44": "/v1.44/", "9.99": "/v1."} {
 		t.Run(api, func(t *testing.T) {
-			m := newMqlab(t)
+			m := clitest.New(t)
 			e := &fakeEngine{api: api, fails: map[string]string{"start": portIsTaken}}
-			m.env = append(m.env, "DOCKER_HOST="+e.serve(t), "TESTCONTAINERS_RYUK_DISABLED=true")
-			if _, stderr := m.must(exitEnvironment, "run", "kafka/basic", "--broker", "container"); !strings.Contains(stderr, portIsTaken) {
+			m.Env = append(m.Env, "DOCKER_HOST="+e.serve(t), "TESTCONTAINERS_RYUK_DISABLED=true")
+			if _, stderr := m.Must(clitest.ExitEnvironment, "run", "kafka/basic", "--broker", "container"); !strings.Contains(stderr, portIsTaken) {
 				t.Error(stderr)
 			}
 			if e.did("start") != 3 || e.did("remove") != 3 || !strings.HasPrefix(e.path, path) {
@@ -131,10 +133,10 @@ func TestEngineFull(t *testing.T) {
 		"pull, in mid-layer": {map[string]string{"image": "No such image", "pull": `{"errorDetail":{"message":"` + full + `"},"error":"` + full + `"}`}, "pull the image ", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := newMqlab(t)
+			m := clitest.New(t)
 			e := &fakeEngine{fails: c.fails}
-			m.env = append(m.env, "DOCKER_HOST="+e.serve(t), "TESTCONTAINERS_RYUK_DISABLED=true", "MQLAB_IMAGE_KAFKA=mqlab-local/kafka:full")
-			_, stderr := m.must(exitEnvironment, "run", "kafka/basic", "--broker", "container")
+			m.Env = append(m.Env, "DOCKER_HOST="+e.serve(t), "TESTCONTAINERS_RYUK_DISABLED=true", "MQLAB_IMAGE_KAFKA=mqlab-local/kafka:full")
+			_, stderr := m.Must(clitest.ExitEnvironment, "run", "kafka/basic", "--broker", "container")
 			if !strings.Contains(stderr, c.want) || !strings.Contains(stderr, full) || strings.Count(stderr, "(docker system df shows what takes the engine's space)") != 1 {
 				t.Error(stderr)
 			}

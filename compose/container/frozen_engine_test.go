@@ -1,4 +1,4 @@
-package main
+package container_test
 
 import (
 	"context"
@@ -11,6 +11,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 )
 
 // frozenEngine stands between mqlab and the real engine and can stop to pass
@@ -94,16 +96,16 @@ func (c *cold) Write(b []byte) (int, error) {
 	}
 }
 
-// TestBoxedEngineFreezes: what has begun goes on, and the end is bounded though the
+// TestRealEngineEngineFreezes: what has begun goes on, and the end is bounded though the
 // engine answers no order; that it did not is said. The reaper removes the rest.
-func TestBoxedEngineFreezes(t *testing.T) {
+func TestRealEngineEngineFreezes(t *testing.T) {
 	t.Parallel()
 	withEngine(t)
 	e, host := newFrozen(t)
-	m := newMqlab(t)
-	p, out := m.with(t, "DOCKER_HOST="+host, "TESTCONTAINERS_DOCKER_SOCKET_OVERRIDE="+e.engine).start("run", "kafka/basic", "--broker", "container")
-	within(t, 3*time.Minute, "a lab runs", func() bool {
-		runs, err := filepath.Glob(m.dir + "/runs/kafka/*/*")
+	m := clitest.New(t)
+	p, out := m.With(t, "DOCKER_HOST="+host, "TESTCONTAINERS_DOCKER_SOCKET_OVERRIDE="+e.engine).Start("run", "kafka/basic", "--broker", "container")
+	clitest.Within(t, 3*time.Minute, "a lab runs", func() bool {
+		runs, err := filepath.Glob(m.Dir + "/runs/kafka/*/*")
 		return err == nil && len(runs) > 0
 	})
 	e.freeze()
@@ -118,5 +120,5 @@ func TestBoxedEngineFreezes(t *testing.T) {
 	if code := p.ProcessState.ExitCode(); code != 0 || !strings.Contains(out.String(), "kafka/basic  broker: container ") || !strings.Contains(out.String(), "mqlab: remove the container ") {
 		t.Errorf("exit %d\n%s", code, out)
 	}
-	within(t, reaped, "everything is gone", func() bool { return m.engineLists() == "" })
+	clitest.Within(t, reaped, "everything is gone", func() bool { return engineObjects(m) == "" })
 }

@@ -1,4 +1,4 @@
-package main
+package container_test
 
 import (
 	"archive/tar"

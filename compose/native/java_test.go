@@ -1,17 +1,17 @@
-package main
+package native_test
 
 import (
 	"archive/zip"
 	"context"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
-	"time"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 )
 
 // fakeJava is a folder with a Java that says its version in the way that every
@@ -19,19 +19,9 @@ import (
 func fakeJava(t *testing.T, version, script string) (home string) {
 	t.Helper()
 	home = t.TempDir()
-	write(t, filepath.Join(home, "release"), "IMPLEMENTOR=\"Nobody\"\nJAVA_VERSION=\""+version+"\"\n")
-	write(t, filepath.Join(home, "bin", "java"), "#!/bin/sh\n"+script+"\n")
+	clitest.WriteFile(t, filepath.Join(home, "release"), "IMPLEMENTOR=\"Nobody\"\nJAVA_VERSION=\""+version+"\"\n")
+	clitest.WriteFile(t, filepath.Join(home, "bin", "java"), "#!/bin/sh\n"+script+"\n")
 	return home
-}
-
-func write(t *testing.T, path, text string) {
-	t.Helper()
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(path, []byte(text), 0o755); err != nil {
-		t.Fatal(err)
-	}
 }
 
 // fakeKafka is an installed Kafka with one jar, which nobody will ever load.
@@ -39,9 +29,9 @@ func fakeKafka(t *testing.T) (cache string) {
 	t.Helper()
 	cache = t.TempDir()
 	dir := filepath.Join(cache, "mqlab", "kafka-4.4.0")
-	write(t, filepath.Join(dir, "formatted", "meta.properties"), "version=1\n")
-	write(t, filepath.Join(dir, "lib", "a.jar"), "not really")
-	write(t, filepath.Join(dir, "jars.txt"), "0000 10 a.jar\n")
+	clitest.WriteFile(t, filepath.Join(dir, "formatted", "meta.properties"), "version=1\n")
+	clitest.WriteFile(t, filepath.Join(dir, "lib", "a.jar"), "not really")
+	clitest.WriteFile(t, filepath.Join(dir, "jars.txt"), "0000 10 a.jar\n")
 	return cache
 }
 
@@ -49,8 +39,8 @@ func fakeKafka(t *testing.T) (cache string) {
 // the error says what helps, and auto takes the stand-in.
 func TestNoJava(t *testing.T) {
 	t.Parallel()
-	m := newMqlab(t)
-	m.env = append(m.env, "DOCKER_HOST=unix://"+m.dir+"/none") // auto would take a container
+	m := clitest.New(t)
+	m.Env = append(m.Env, "DOCKER_HOST=unix://"+m.Dir+"/none") // auto would take a container
 	empty := t.TempDir()
 	for _, c := range []struct {
 		name, want string
@@ -65,14 +55,14 @@ func TestNoJava(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := *m
-			m.t, m.env = t, append(m.env[:len(m.env):len(m.env)], c.env...)
-			if _, stderr := m.must(exitEnvironment, "run", "kafka/basic", "--broker", "native"); !strings.Contains(stderr, c.want) {
+			m.T, m.Env = t, append(m.Env[:len(m.Env):len(m.Env)], c.Env...)
+			if _, stderr := m.Must(clitest.ExitEnvironment, "run", "kafka/basic", "--broker", "native"); !strings.Contains(stderr, c.want) {
 				t.Errorf("want %q:\n%s", c.want, stderr)
 			}
-			if out, stderr := m.must(0, "run", "kafka/basic"); !strings.Contains(out, "embedded (simulated)") || !strings.Contains(stderr, c.want) {
+			if out, stderr := m.Must(0, "run", "kafka/basic"); !strings.Contains(out, "embedded (simulated)") || !strings.Contains(stderr, c.want) {
 				t.Errorf("auto: %s%s", out, stderr)
 			}
-			if out, _ := m.must(0, "doctor"); !strings.Contains(out, c.want) {
+			if out, _ := m.Must(0, "doctor"); !strings.Contains(out, c.want) {
 				t.Errorf("doctor: %s", out)
 			}
 		})
@@ -83,12 +73,12 @@ func TestNoJava(t *testing.T) {
 // half-done is left, and what was damaged is noticed before it is used.
 func TestInstallCannot(t *testing.T) {
 	t.Parallel()
-	m := newMqlab(t)
+	m := clitest.New(t)
 	cache, java := t.TempDir(), fakeJava(t, "17.0.1", "exit 1")
-	m.env = append(m.env, "XDG_CACHE_HOME="+cache, "JAVA_HOME="+java)
+	m.Env = append(m.Env, "XDG_CACHE_HOME="+cache, "JAVA_HOME="+java)
 	none := *m
-	none.env = append(m.env[:len(m.env):len(m.env)], "PATH="+java)
-	if _, stderr := none.must(exitEnvironment, "broker", "install", "kafka"); !strings.Contains(stderr, "no mvn is on the PATH (apt-get install") {
+	none.Env = append(m.Env[:len(m.Env):len(m.Env)], "PATH="+java)
+	if _, stderr := none.Must(clitest.ExitEnvironment, "broker", "install", "kafka"); !strings.Contains(stderr, "no mvn is on the PATH (apt-get install") {
 		t.Error(stderr)
 	}
 	for script, want := range map[string]string{
@@ -96,27 +86,27 @@ func TestInstallCannot(t *testing.T) {
 		`for a; do case $a in -DoutputDirectory=*) d=${a#*=}; mkdir -p $d; echo half >$d/half.jar;; esac; done`: "check half.jar: zip: not a valid zip file",
 	} {
 		bin := t.TempDir()
-		write(t, filepath.Join(bin, "mvn"), "#!/bin/sh\n"+script+"\n")
+		clitest.WriteFile(t, filepath.Join(bin, "mvn"), "#!/bin/sh\n"+script+"\n")
 		m := *m
-		m.env = append(m.env[:len(m.env):len(m.env)], "PATH="+bin+":/usr/bin:/bin")
-		if _, stderr := m.must(exitEnvironment, "broker", "install", "kafka"); !strings.Contains(stderr, want) {
+		m.Env = append(m.Env[:len(m.Env):len(m.Env)], "PATH="+bin+":/usr/bin:/bin")
+		if _, stderr := m.Must(clitest.ExitEnvironment, "broker", "install", "kafka"); !strings.Contains(stderr, want) {
 			t.Errorf("want %q:\n%s", want, stderr)
 		}
 		if left, err := filepath.Glob(cache + "/mqlab/*"); err != nil || len(left) > 0 {
 			t.Errorf("%q is left, %v", left, err)
 		}
 	}
-	m.env = append(m.env, "XDG_CACHE_HOME="+fakeKafka(t))
-	jar := strings.TrimPrefix(m.env[len(m.env)-1], "XDG_CACHE_HOME=") + "/mqlab/kafka-4.4.0/lib/a.jar"
-	write(t, jar, "not rea")
+	m.Env = append(m.Env, "XDG_CACHE_HOME="+fakeKafka(t))
+	jar := strings.TrimPrefix(m.Env[len(m.Env)-1], "XDG_CACHE_HOME=") + "/mqlab/kafka-4.4.0/lib/a.jar"
+	clitest.WriteFile(t, jar, "not rea")
 	want := "the installed kafka is damaged: a.jar has 7 bytes instead of 10 (mqlab broker install kafka, or set KAFKA_HOME)"
-	if _, stderr := m.must(exitEnvironment, "run", "kafka/basic", "--broker", "native"); !strings.Contains(stderr, want) {
+	if _, stderr := m.Must(clitest.ExitEnvironment, "run", "kafka/basic", "--broker", "native"); !strings.Contains(stderr, want) {
 		t.Errorf("want %q:\n%s", want, stderr)
 	}
 	if err := os.Remove(jar); err != nil {
 		t.Fatal(err)
 	}
-	if _, stderr := m.must(exitEnvironment, "run", "kafka/basic", "--broker", "native"); !strings.Contains(stderr, "a.jar is gone") {
+	if _, stderr := m.Must(clitest.ExitEnvironment, "run", "kafka/basic", "--broker", "native"); !strings.Contains(stderr, "a.jar is gone") {
 		t.Error(stderr)
 	}
 }
@@ -125,30 +115,30 @@ func TestInstallCannot(t *testing.T) {
 // with other ports, however much it says after that, and then that is the reason.
 func TestPortTaken(t *testing.T) {
 	t.Parallel()
-	m := newMqlab(t)
-	tries := filepath.Join(m.dir, "tries")
-	m.env = append(m.env, "XDG_CACHE_HOME="+fakeKafka(t), "JAVA_HOME="+fakeJava(t, "17.0.1",
+	m := clitest.New(t)
+	tries := filepath.Join(m.Dir, "tries")
+	m.Env = append(m.Env, "XDG_CACHE_HOME="+fakeKafka(t), "JAVA_HOME="+fakeJava(t, "17.0.1",
 		"echo once >>"+tries+"; echo 'java.net.BindException: Address already in use' >&2; head -c 100000 /dev/zero | tr '\\0' x >&2; exit 1"))
-	if _, stderr := m.must(exitEnvironment, "run", "kafka/basic", "--broker", "native"); !strings.Contains(stderr, "a port was already in use; its last lines: xxx") {
+	if _, stderr := m.Must(clitest.ExitEnvironment, "run", "kafka/basic", "--broker", "native"); !strings.Contains(stderr, "a port was already in use; its last lines: xxx") {
 		t.Error(stderr)
 	}
 	if b, err := os.ReadFile(tries); err != nil || string(b) != "once\nonce\nonce\n" {
 		t.Errorf("%q, %v", b, err)
 	}
-	m.ended()
+	m.AwaitExit()
 }
 
 // TestKilledWhileJavaStarts kills mqlab while its broker starts, which here takes
 // for ever: the broker ends, and its folder is gone.
 func TestKilledWhileJavaStarts(t *testing.T) {
 	t.Parallel()
-	m := newMqlab(t)
-	up := filepath.Join(m.dir, "up")
-	m.env = append(m.env, "XDG_CACHE_HOME="+fakeKafka(t), "JAVA_HOME="+fakeJava(t, "17.0.1", "echo $$ >"+up+"; exec sleep 600"))
+	m := clitest.New(t)
+	up := filepath.Join(m.Dir, "up")
+	m.Env = append(m.Env, "XDG_CACHE_HOME="+fakeKafka(t), "JAVA_HOME="+fakeJava(t, "17.0.1", "echo $$ >"+up+"; exec sleep 600"))
 	for _, args := range [][]string{{"run", "kafka/basic", "--broker", "native"}, {"broker", "up", "kafka"}} {
-		c, _ := m.start(args...)
+		c, _ := m.Start(args...)
 		var pid int
-		eventually(t, "the broker starts", func() bool {
+		clitest.Eventually(t, "the broker starts", func() bool {
 			b, err := os.ReadFile(up)
 			if err != nil {
 				return false
@@ -160,9 +150,9 @@ func TestKilledWhileJavaStarts(t *testing.T) {
 			t.Fatal(err)
 		}
 		c.Wait() //nolint:errcheck // it was killed
-		eventually(t, "the broker ends", func() bool { return syscall.Kill(pid, 0) != nil && len(m.ours()) == 0 })
-		eventually(t, "its folder is gone", func() bool {
-			dirs, err := os.ReadDir(m.dir + "/state/brokers")
+		clitest.Eventually(t, "the broker ends", func() bool { return syscall.Kill(pid, 0) != nil && len(m.Processes()) == 0 })
+		clitest.Eventually(t, "its folder is gone", func() bool {
+			dirs, err := os.ReadDir(m.Dir + "/state/brokers")
 			return err == nil && len(dirs) == 0
 		})
 		if err := os.Remove(up); err != nil {
@@ -175,11 +165,11 @@ func TestKilledWhileJavaStarts(t *testing.T) {
 // through: it is not ready, and Ctrl-C ends the waiting.
 func TestBrokerThatNeverWorks(t *testing.T) {
 	t.Parallel()
-	m := newMqlab(t)
-	m.env = append(m.env, "XDG_CACHE_HOME="+fakeKafka(t), "JAVA_HOME="+fakeJava(t, "17.0.1", "echo boot success; exec sleep 600"))
-	c, out := m.start("run", "kafka/basic", "--broker", "native")
-	eventually(t, "it says that it is up", func() bool {
-		logs, err := filepath.Glob(m.dir + "/state/brokers/*/broker.log")
+	m := clitest.New(t)
+	m.Env = append(m.Env, "XDG_CACHE_HOME="+fakeKafka(t), "JAVA_HOME="+fakeJava(t, "17.0.1", "echo boot success; exec sleep 600"))
+	c, out := m.Start("run", "kafka/basic", "--broker", "native")
+	clitest.Eventually(t, "it says that it is up", func() bool {
+		logs, err := filepath.Glob(m.Dir + "/state/brokers/*/broker.log")
 		if err != nil || len(logs) == 0 {
 			return false
 		}
@@ -190,10 +180,10 @@ func TestBrokerThatNeverWorks(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Wait() //nolint:errcheck // its code is looked at
-	if c.ProcessState.ExitCode() != exitInterrupted || !strings.Contains(out.String(), "interrupt signal received") || !strings.Contains(out.String(), "boot success") {
+	if c.ProcessState.ExitCode() != clitest.ExitInterrupted || !strings.Contains(out.String(), "interrupt signal received") || !strings.Contains(out.String(), "boot success") {
 		t.Errorf("exit %d\n%s", c.ProcessState.ExitCode(), out)
 	}
-	m.ended()
+	m.AwaitExit()
 }
 
 // installed skips a test where Kafka is not installed.
@@ -211,21 +201,21 @@ func installed(t *testing.T) {
 // TestOutOfHeap gives the real broker a heap that is too small.
 func TestOutOfHeap(t *testing.T) {
 	t.Parallel()
-	m := newMqlab(t)
+	m := clitest.New(t)
 	installed(t)
-	m.env = append(m.env, "MQLAB_JAVA_OPTS=-Xms4m -Xmx20m")
-	m.saysWhyItDied("OutOfMemoryError")
+	m.Env = append(m.Env, "MQLAB_JAVA_OPTS=-Xms4m -Xmx20m")
+	checkCrashReason(m, "OutOfMemoryError")
 }
 
 // TestNoSpace gives the real broker a store on a disk that is full.
 func TestNoSpace(t *testing.T) {
 	t.Parallel()
-	m := newMqlab(t)
+	m := clitest.New(t)
 	installed(t)
 	if os.Getuid() != 0 {
 		t.Skip("a small file system needs root")
 	}
-	dir := m.dir + "/state/brokers"
+	dir := m.Dir + "/state/brokers"
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -233,25 +223,25 @@ func TestNoSpace(t *testing.T) {
 		t.Skipf("no small file system can be mounted here: %s", out)
 	}
 	t.Cleanup(func() { exec.CommandContext(context.Background(), "umount", dir).Run() }) //nolint:errcheck // it goes with the machine
-	m.saysWhyItDied("o space left on device")
+	checkCrashReason(m, "o space left on device")
 }
 
 // saysWhyItDied runs a lab on a broker that cannot live: it ends while it starts,
 // or just after it has answered for the first time.
-func (m *mqlab) saysWhyItDied(why string) {
-	m.t.Helper()
-	stdout, stderr, code := m.run("run", "kafka/basic", "--broker", "native")
-	if code != exitEnvironment && code != exitInconclusive || !strings.Contains(stdout+stderr, why) {
-		m.t.Errorf("exit %d, want %q in\n%s%s", code, why, stdout, stderr)
+func checkCrashReason(m *clitest.CLI, why string) {
+	m.T.Helper()
+	stdout, stderr, code := m.Run("run", "kafka/basic", "--broker", "native")
+	if code != clitest.ExitEnvironment && code != clitest.ExitInconclusive || !strings.Contains(stdout+stderr, why) {
+		m.T.Errorf("exit %d, want %q in\n%s%s", code, why, stdout, stderr)
 	}
-	m.ended()
+	m.AwaitExit()
 }
 
 // TestInstallAgain finds an installed distribution whole, by the sums of its
 // jars.
 func TestInstallAgain(t *testing.T) {
 	t.Parallel()
-	m := newMqlab(t)
+	m := clitest.New(t)
 	cache := fakeKafka(t)
 	dir := filepath.Join(cache, "mqlab", "kafka-4.4.0")
 	f, err := os.Create(filepath.Join(dir, "lib", "a.jar"))
@@ -265,52 +255,10 @@ func TestInstallAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	// SHA-256 of an empty zip file, which is its end record alone.
-	write(t, filepath.Join(dir, "jars.txt"), "8739c76e681f900923b900c9df0ef75cf421d39cabb54650c4b9ad19b6a76d85 22 a.jar\n")
-	write(t, filepath.Join(dir, "classes.jsa"), "")
-	m.env = append(m.env, "XDG_CACHE_HOME="+cache, "JAVA_HOME="+fakeJava(t, "17.0.1", "exit 1"))
-	if _, stderr := m.must(0, "broker", "install", "kafka"); !strings.Contains(stderr, "kafka 4.4.0 is whole in ") {
+	clitest.WriteFile(t, filepath.Join(dir, "jars.txt"), "8739c76e681f900923b900c9df0ef75cf421d39cabb54650c4b9ad19b6a76d85 22 a.jar\n")
+	clitest.WriteFile(t, filepath.Join(dir, "classes.jsa"), "")
+	m.Env = append(m.Env, "XDG_CACHE_HOME="+cache, "JAVA_HOME="+fakeJava(t, "17.0.1", "exit 1"))
+	if _, stderr := m.Must(0, "broker", "install", "kafka"); !strings.Contains(stderr, "kafka 4.4.0 is whole in ") {
 		t.Error(stderr)
-	}
-}
-
-// TestAnotherKind gives each driver the address of a broker of another kind.
-func TestAnotherKind(t *testing.T) {
-	t.Parallel()
-	m := newMqlab(t)
-	hosts := map[string]string{}
-	for _, p := range products() {
-		name := p.driver.Name()
-		m.must(0, "broker", "up", name, "--broker", "embedded")
-		out, _ := m.must(0, "broker", "status", name)
-		for _, word := range strings.Fields(out) {
-			if _, rest, ok := strings.Cut(word, "://"); ok {
-				_, rest, _ = strings.Cut("@"+rest, "@")
-				host, _, _ := strings.Cut(rest[strings.LastIndex(rest, "@")+1:], "/")
-				hosts[name], _, _ = strings.Cut(host, "?")
-			}
-		}
-		if _, _, err := net.SplitHostPort(hosts[name]); err != nil {
-			t.Fatalf("no address is in %q: %v", out, err)
-		}
-	}
-	for _, p := range products() {
-		for other, host := range hosts {
-			if other == p.driver.Name() {
-				continue
-			}
-			t.Run(p.driver.Name()+" at "+other, func(t *testing.T) {
-				start := time.Now()
-				stdout, stderr, code := m.run("run", p.driver.Name()+"/basic", "--broker", p.driver.Scheme()+"://someone:hush-hush@"+host)
-				if code != exitEnvironment || strings.Contains(stdout+stderr, "hush-hush") {
-					t.Errorf("exit %d, want %d\n%s%s", code, exitEnvironment, stdout, stderr)
-				}
-				if took := time.Since(start); took > 10*time.Second {
-					t.Errorf("it took %v", took)
-				}
-			})
-		}
-	}
-	for name := range hosts {
-		m.must(0, "broker", "down", name)
 	}
 }
