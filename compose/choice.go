@@ -31,6 +31,14 @@ func canonical(provider string) string {
 	return provider
 }
 
+// displayName returns the name of a provider in messages for people.
+func displayName(provider string) string {
+	if provider == Embedded {
+		return Simulated
+	}
+	return provider
+}
+
 // automatic reports whether the user has left the choice of provider to mqlab.
 func automatic(want string) bool { return want == Auto || want == Real }
 
@@ -69,7 +77,7 @@ func ParseChoices(r *brokers.Registry, flags []string) ([]Choice, error) {
 			product := productOf(r, a)
 			mismatch := c.product != "" && c.product != product
 			if product == "" || mismatch {
-				return nil, fmt.Errorf("broker URL with scheme %s: no driver takes it here", a.Scheme())
+				return nil, fmt.Errorf("broker URL with scheme %s: no driver accepts this scheme for the chosen product", a.Scheme())
 			}
 			c.product = product
 		} else if !automatic(c.want) && !slices.Contains(providers(), c.want) {

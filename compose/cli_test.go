@@ -9,7 +9,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 )
 
-// TestKeptBroker is the life of a broker between runs.
+// TestKeptBroker covers up, status, logs, adoption by a run, and down.
 func TestKeptBroker(t *testing.T) {
 	t.Parallel()
 	m := clitest.New(t)
@@ -29,7 +29,7 @@ func TestKeptBroker(t *testing.T) {
 	}
 	m.Must(0, "broker", "logs", "rabbitmq")
 	if out, _ := m.Must(0, "run", "rabbitmq/basic"); !strings.Contains(out, "broker: embedded (simulated)") {
-		t.Errorf("a run did not adopt it: %s", out)
+		t.Errorf("a run did not adopt the kept broker: %s", out)
 	}
 	m.Must(0, "broker", "down", "rabbitmq")
 	if out, _ := m.Must(0, "broker", "down", "rabbitmq"); !strings.Contains(out, "no rabbitmq is kept running") {
@@ -38,7 +38,7 @@ func TestKeptBroker(t *testing.T) {
 	m.AwaitExit()
 }
 
-// TestUnreadableRecord is about one product alone.
+// A corrupt record affects only its own product.
 func TestUnreadableRecord(t *testing.T) {
 	t.Parallel()
 	m := clitest.New(t)
@@ -52,25 +52,24 @@ func TestUnreadableRecord(t *testing.T) {
 	}
 }
 
-// TestTwoUpAtOnce starts two kept brokers at the same time: one stays, and
-// nothing is left of the other.
+// Of two concurrent `broker up` commands, the loser removes its broker.
 func TestTwoUpAtOnce(t *testing.T) {
 	t.Parallel()
 	m := clitest.New(t)
 	var cs []*exec.Cmd
 	for range 2 {
-		c, _ := m.Start("broker", "up", "rabbitmq", "--broker", "embedded")
+		c, _ := m.Start("broker", "up", "rabbitmq", "--broker", "simulated")
 		cs = append(cs, c)
 	}
 	for _, c := range cs {
-		c.Wait() //nolint:errcheck // either may have given way
+		c.Wait() //nolint:errcheck // either command may lose
 	}
 	clitest.Eventually(t, "one guard and one broker run", func() bool { return len(m.Processes()) == 2 })
 	m.Must(0, "broker", "down", "rabbitmq")
 	clitest.Eventually(t, "everything ends", func() bool { return len(m.Processes()) == 0 })
 }
 
-// TestChoices are the values of --broker.
+// TestChoices covers the values of --broker.
 func TestChoices(t *testing.T) {
 	t.Parallel()
 	m := clitest.New(t)

@@ -95,7 +95,7 @@ func (o *Opener) Usage(ctx context.Context, k *Kept) (Usage, error) {
 	}
 	u, err := p.Usage(ctx, o, k)
 	if err != nil {
-		return Usage{}, fmt.Errorf("look at the kept %s: %w", k.Product, err)
+		return Usage{}, fmt.Errorf("inspect the kept %s: %w", k.Product, err)
 	}
 	for i := range u.Ports {
 		for _, known := range k.Ports() {
@@ -163,7 +163,7 @@ func (o *Opener) readKept(product string) (*Kept, error) {
 // mqlab may have deleted it.
 func (o *Opener) Forget(product string) error {
 	if err := os.Remove(o.KeptFile(product)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("forget the kept %s: %w", product, err)
+		return fmt.Errorf("delete the record of the kept %s: %w", product, err)
 	}
 	return nil
 }
@@ -177,7 +177,7 @@ func (o *Opener) adoptKept(ctx context.Context, k *Kept, d brokers.Driver) (brok
 		_, err = d.Probe(ctx, at)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("adopt the kept %s: %w (mqlab broker down %s ends it)", d.Name(), err, d.Name())
+		return nil, fmt.Errorf("adopt the kept %s: %w (mqlab broker down %s stops the broker)", d.Name(), err, d.Name())
 	}
 	origin := brokers.Origin{Product: d.Name(), Provider: k.Provider, Version: k.Version, Image: k.Image, Address: at, Adopted: true}
 	if k.Provider == Embedded {
@@ -197,7 +197,7 @@ func (o *Opener) Up(ctx context.Context, product, want string) (k *Kept, started
 	if k, err := o.Kept(ctx, product); k != nil || err != nil {
 		otherProvider := k != nil && want != Auto && want != k.Provider
 		if otherProvider {
-			return nil, false, fmt.Errorf("a %s %s is kept running already; mqlab broker down %s ends it", k.Provider, product, product)
+			return nil, false, fmt.Errorf("a %s %s is already running; mqlab broker down %s stops the broker", displayName(k.Provider), product, product)
 		}
 		return k, false, err
 	}
@@ -227,7 +227,7 @@ func (o *Opener) Keep(ctx context.Context, c brokers.Control) (k *Kept, started 
 	}
 	select {
 	case <-run.Died():
-		return nil, false, errors.Join(fmt.Errorf("keep the %s: it has ended", run.Origin().Product), run.Release())
+		return nil, false, errors.Join(fmt.Errorf("keep the %s: the process has exited", run.Origin().Product), run.Release())
 	default:
 		return o.keep(ctx, run)
 	}
@@ -265,7 +265,7 @@ func (o *Opener) saveKept(k *Kept) error {
 		err = errors.Join(os.Link(fresh, path), os.Remove(fresh))
 	}
 	if err != nil {
-		return fmt.Errorf("remember the kept %s: %w", k.Product, err)
+		return fmt.Errorf("save the record of the kept %s: %w", k.Product, err)
 	}
 	return nil
 }
@@ -282,7 +282,7 @@ func (o *Opener) Down(ctx context.Context, product string) (*Kept, error) {
 		err = p.End(ctx, o, k)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("end the kept %s: %w", product, err)
+		return nil, fmt.Errorf("stop the kept %s: %w", product, err)
 	}
 	return k, nil
 }

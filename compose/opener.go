@@ -65,7 +65,7 @@ func (o *Opener) OpenOwn(ctx context.Context, product string, choices []Choice) 
 		return nil, err
 	}
 	if strings.Contains(want, "://") {
-		return nil, fmt.Errorf("it does something to the broker's process, and %w: it was given as a URL", brokers.ErrNotOurs)
+		return nil, fmt.Errorf("the lab controls the broker's process, and %w: the broker was given as a URL", brokers.ErrNotOurs)
 	}
 	if kept != nil && kept.satisfies(want) {
 		want = kept.Provider
@@ -128,10 +128,7 @@ func portTaken(said string) bool {
 
 // taken returns the line that announces the chosen provider.
 func taken(provider, product string) string {
-	if provider == Embedded {
-		product += " (simulated)"
-	}
-	return fmt.Sprintf("broker: %s for %s", provider, product)
+	return fmt.Sprintf("broker: %s for %s", displayName(provider), product)
 }
 
 // auto uses the first available provider. When falling back to a simulated broker, auto

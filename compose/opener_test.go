@@ -29,7 +29,7 @@ func TestWhyNoOther(t *testing.T) {
 		want   string
 	}{
 		{nil, "broker: native for x"},
-		{ErrMissing, "broker: embedded for x (simulated); container is not available; native is not available"},
+		{ErrMissing, "broker: simulated for x; container is not available; native is not available"},
 	} {
 		var notes []string
 		o := &Opener{Providers: map[string]Provider{Container: offered{missing: ErrMissing}, Native: offered{missing: c.native}, Embedded: offered{}},

@@ -13,7 +13,7 @@ import (
 var ErrMissing = errors.New("not available")
 
 // ErrNotPulled means that only the broker's image is missing. Start pulls the image.
-var ErrNotPulled = errors.New("the image is not there")
+var ErrNotPulled = errors.New("the image has not been pulled")
 
 // Provider starts brokers in a particular way and manages its kept brokers.
 type Provider interface {

@@ -37,9 +37,9 @@ func (r Readiness) Await(ctx context.Context, bound time.Duration, died <-chan s
 			if portTaken(string(said)) { // RabbitMQ's later output pushes the bind error out of the last lines
 				why = ": a port was already in use"
 			}
-			return "", fmt.Errorf("the broker ended while it was starting%s; its last lines: %s", why, brokers.LastWords(said))
+			return "", fmt.Errorf("the broker exited during start-up%s; its last lines: %s", why, brokers.LastWords(said))
 		case <-bounded.Done():
-			late := fmt.Sprintf("it was not ready after %s", bound)
+			late := fmt.Sprintf("the broker was not ready after %s", bound)
 			if ctx.Err() != nil {
 				late = context.Cause(ctx).Error()
 			}

@@ -1,14 +1,13 @@
 #!/usr/bin/env bash
-# Builds local images of the brokers, of the reaper and of mqlab on a machine
-# that has a container engine but reaches no registry: the files of installed
-# Debian packages and the jars of `mqlab broker install`, as one layer each.
-# Prints the lines that make mqlab use them. A broker's image that is there and made
-# of the same is not made again. For some only: images.sh kafka ryuk
+# Builds local images of the brokers, the reaper and mqlab on a machine that has a container
+# engine but no registry access. The images consist of installed Debian packages and the jars
+# from `mqlab broker install`. Prints the export lines that make mqlab use the images. An
+# up-to-date broker image is reused. To build a subset: images.sh kafka ryuk
 set -euo pipefail
 cd "$(dirname "$0")/.."
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/mqlab
 work=$(mktemp -d)
-id= # of a container that is made and removed below
+id= # the temporary container of archive
 finish() {
   local left
   left=$(docker ps -aq --filter "label=mqlab.state=$work/state" 2>/dev/null) || true
@@ -18,29 +17,29 @@ finish() {
 trap finish EXIT
 [ $# -gt 0 ] || set -- rabbitmq kafka rocketmq pulsar ryuk mqlab
 
-# files PACKAGE...: what the packages and all that they need have installed,
-# without documentation.
+# files PACKAGE... lists the files of the packages and their dependencies, except
+# documentation.
 files() {
   apt-cache depends --recurse --installed --no-recommends --no-suggests --no-conflicts --no-breaks --no-replaces --no-enhances \
     "$@" base-files base-passwd bash coreutils dash grep hostname libc-bin mawk netbase sed |
     grep -E '^[a-z0-9]' | sed 's/:any$//' | sort -u >"$work/packages"
-  dpkg-query -W -f '${db:Status-Status} ${binary:Package}\n' $(cat "$work/packages") 2>/dev/null >"$work/status" || true # names that others provide
+  dpkg-query -W -f '${db:Status-Status} ${binary:Package}\n' $(cat "$work/packages") 2>/dev/null >"$work/status" || true # fails for virtual packages
   sed -n 's/^installed //p' "$work/status" >"$work/installed"
-  # /lib and its like are links into /usr, which must stay links.
+  # /bin, /sbin and /lib* are symlinks into /usr and must remain symlinks.
   dpkg-query -L $(cat "$work/installed") | sed -nE '/^\/usr\/share\/(doc|man|locale|info|lintian|i18n|perl|zoneinfo)\//d; /^\/usr\/lib\/[^/]*\/perl/d; s,^/(bin|sbin|lib|lib32|lib64)/,/usr/\1/,; /^\/[^.]/p' >"$work/all"
   printf '%s\n' /bin /sbin /lib /lib64 /etc/passwd /etc/group /etc/nsswitch.conf >>"$work/all"
   sort -u "$work/all" | while read -r f; do if [ -e "$f" ] || [ -L "$f" ]; then echo "${f#/}"; fi; done
 }
 
-# pack TAG LIST [TAR OPTION...]: imports the listed files; the changes to the
-# image's configuration are in the array config.
+# pack TAG LIST [TAR OPTION...] imports the listed files as an image, with the options in the
+# array config.
 pack() {
   local tag=$1 list=$2
   shift 2
   tar -C / -c --no-recursion "$@" -T "$list" | docker import "${config[@]}" - "$tag" >/dev/null
 }
 
-# jars PRODUCT FOLDER: an image of Java with the product's jars in that folder.
+# jars PRODUCT FOLDER builds a Java image with the product's jars in FOLDER.
 jars() {
   local dir
   dir=$(ls -d "$cache/$1"-*/lib 2>/dev/null | sort -V | tail -1)
@@ -53,9 +52,8 @@ jars() {
   archive "$1" "mqlab-local/$1:$version"
 }
 
-# archive PRODUCT TAG: adds an archive of the classes that the broker loads until
-# a message has gone through (JEP 350), which Java writes when it ends, and of
-# Kafka the store as it is before a first start.
+# archive PRODUCT TAG runs the broker once and adds the resulting class-data archive (JEP 350)
+# to the image. Kafka's image also gets a freshly formatted store.
 archive() {
   [ -x "$work/bin/mqlab" ] || go build -o "$work/bin/mqlab" ./cmd/mqlab
   env "MQLAB_IMAGE_${1^^}=$2" "MQLAB_JAVA_OPTS=-XX:ArchiveClassesAtExit=/tmp/$1.jsa" MQLAB_STATE="$work/state" TESTCONTAINERS_RYUK_DISABLED=true \
@@ -74,7 +72,7 @@ archive() {
   rm -r "$work/opt"
 }
 
-# program NAME PACKAGE COMMAND: an image of one static program of ours.
+# program NAME PACKAGE TAG builds an image with a static Go executable.
 program() {
   mkdir -p "$work/$1/tmp" && chmod 1777 "$work/$1/tmp"
   CGO_ENABLED=0 go build -ldflags='-s -w' -o "$work/$1/$1" "$2"
@@ -82,13 +80,13 @@ program() {
 }
 
 for image; do
-  # What is installed, how it is started, and this script are all that goes into an image.
+  # An image depends only on the installed packages, the product's files and this script.
   made=$({ dpkg-query -W && cat scripts/images.sh "compose/$image"/* 2>/dev/null || true; } | sha256sum | cut -c1-16)
   found=$(docker images --filter "label=mqlab.made=$made" --format '{{.Repository}}:{{.Tag}}' | head -1)
   if [ -n "$found" ]; then echo "export MQLAB_IMAGE_${image^^}=$found" && continue; fi
   case $image in
   rabbitmq)
-    # Fewer plugins, and all modules at once: a start takes half as long.
+    # Omitting unused plugins and preloading the modules halves the start time.
     files rabbitmq-server |
       grep -vE '/plugins/(accept|amqp10_client|base64|eetcd|getopt|gun|jose|prometheus|quantile|rabbitmq_(a|c|e|f|j|mqtt|peer|prom|r|s|t|web_[ms]))' >"$work/list"
     modules=$(sed -n 's,.*/ebin/\(.*\)[.]beam$,\1,p' "$work/list" | sort -u | tr '\n' ' ')

@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
-# Builds mqlab for others to download: scripts/release.sh [VERSION [FOLDER]]. Into
-# FOLDER (default dist) go static, stripped programs for Linux and macOS on amd64 and
-# arm64 with their SHA-256 sums. The same commit and Go make the same bytes anywhere.
-# Their version is VERSION+COMMIT.
+# Usage: scripts/release.sh [VERSION [FOLDER]]. Writes static, stripped executables for Linux
+# and macOS on amd64 and arm64, with their SHA-256 sums, to FOLDER (default dist). The build
+# is reproducible for a given commit and Go version. The executables report VERSION+COMMIT.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

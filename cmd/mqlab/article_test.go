@@ -6,9 +6,8 @@ import (
 	"testing"
 )
 
-// TestArticle judges the article's own logs: without a record the exit codes
-// and the broker's numbers cannot be known, with one transcribed from the
-// article everything holds.
+// TestArticle judges the article's logs. Without a run record, exit codes and broker counters
+// are inconclusive. With a record transcribed from the article, all assertions pass.
 func TestArticle(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)

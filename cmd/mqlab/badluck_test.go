@@ -12,17 +12,16 @@ import (
 	"time"
 )
 
-// TestFrozenConsumer is a takeover: the frozen consumer loses its delivery by
-// the broker's patience, finishes late, and its ack is refused.
+// The broker times out a frozen consumer and redelivers to another consumer. The frozen
+// consumer finishes late, and its ack is refused.
 func TestFrozenConsumer(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
 	m.slow()
-	m.must(0, "run", "rabbitmq/slow", "--labs", "mine", "--broker", "embedded")
+	m.must(0, "run", "rabbitmq/slow", "--labs", "mine", "--broker", "simulated")
 }
 
-// TestUnreachable are the addresses that cannot work: environment errors that
-// never show a password.
+// Errors about unusable addresses never show the password.
 func TestUnreachable(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
@@ -32,7 +31,7 @@ func TestUnreachable(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	nobody := ln.Addr().String()
+	closedPort := ln.Addr().String()
 	if err := ln.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -40,11 +39,11 @@ func TestUnreachable(t *testing.T) {
 		name, url, want string
 		code            int
 	}{
-		{"nobody listens", "amqp://guest:hush-hush@" + nobody + "/", "connection refused", exitEnvironment},
+		{"closed port", "amqp://guest:hush-hush@" + closedPort + "/", "connection refused", exitEnvironment},
 		{"wrong password", strings.Replace(at.String(), "guest:guest", "guest:hush-hush", 1), "403", exitEnvironment},
 		{"no such vhost", strings.Replace(at.String(), "/?", "/hidden?", 1), "vhost", exitEnvironment},
 		{"no management", strings.Replace(at.String(), adminPort, "1", 1), "management API", exitEnvironment},
-		{"another kind of broker", "nats://guest:hush-hush@" + nobody, "no driver", exitUsage},
+		{"another kind of broker", "nats://guest:hush-hush@" + closedPort, "no driver", exitUsage},
 		{"not a URL", "amqp://guest:hush-hush@[::", "parse broker URL", exitUsage},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -60,12 +59,12 @@ func TestUnreachable(t *testing.T) {
 	}
 }
 
-// TestNoPlaceToWrite are a folder that nobody may write to (looked at under
-// another uid, since root ignores mode bits) and a full disk.
+// TestNoPlaceToWrite covers a read-only folder and a full disk. Root ignores file modes, so
+// the first case runs as another user.
 func TestNoPlaceToWrite(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
-	if _, stderr := m.must(exitEnvironment, "run", "rabbitmq/basic", "--broker", "embedded", "--runs", "/proc/runs"); !strings.Contains(stderr, "mqlab: rabbitmq/basic: make the run folder: ") {
+	if _, stderr := m.must(exitEnvironment, "run", "rabbitmq/basic", "--broker", "simulated", "--runs", "/proc/runs"); !strings.Contains(stderr, "mqlab: rabbitmq/basic: make the run folder: ") {
 		t.Error(stderr)
 	}
 	if os.Getuid() != 0 {
@@ -92,7 +91,7 @@ func TestNoPlaceToWrite(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	c := exec.CommandContext(t.Context(), m.dir+"/mqlab", "run", "rabbitmq/basic", "--broker", "embedded", "--runs", m.dir+"/locked")
+	c := exec.CommandContext(t.Context(), m.dir+"/mqlab", "run", "rabbitmq/basic", "--broker", "simulated", "--runs", m.dir+"/locked")
 	c.Env, c.Dir = []string{envMain + "=1", "MQLAB_STATE=" + home + "/state"}, home
 	c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 65534, Gid: 65534}}
 	out, err := c.CombinedOutput()
@@ -107,13 +106,13 @@ func TestNoPlaceToWrite(t *testing.T) {
 		t.Skipf("a small file system cannot be mounted here: %v %s", err, out)
 	}
 	defer exec.CommandContext(context.Background(), "umount", full).Run() //nolint:errcheck // the folder is temporary
-	stdout, stderr := m.must(exitEnvironment, "run", "rabbitmq/basic", "--broker", "embedded", "--runs", full)
+	stdout, stderr := m.must(exitEnvironment, "run", "rabbitmq/basic", "--broker", "simulated", "--runs", full)
 	if !strings.Contains(stdout+stderr, "no space left on device") {
 		t.Errorf("full disk:\n%s%s", stdout, stderr)
 	}
 }
 
-// TestTwoAtOnce runs two mqlabs on one kept broker at the same time.
+// Two mqlab processes can use the same kept broker concurrently.
 func TestTwoAtOnce(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
@@ -141,7 +140,7 @@ func TestAnotherKind(t *testing.T) {
 	hosts := map[string]string{}
 	for _, p := range products() {
 		name := p.driver.Name()
-		m.must(0, "broker", "up", name, "--broker", "embedded")
+		m.must(0, "broker", "up", name, "--broker", "simulated")
 		out, _ := m.must(0, "broker", "status", name)
 		for _, word := range strings.Fields(out) {
 			if _, rest, ok := strings.Cut(word, "://"); ok {
@@ -166,7 +165,7 @@ func TestAnotherKind(t *testing.T) {
 					t.Errorf("exit %d, want %d\n%s%s", code, exitEnvironment, stdout, stderr)
 				}
 				if took := time.Since(start); took > 10*time.Second {
-					t.Errorf("it took %v", took)
+					t.Errorf("the command took %v", took)
 				}
 			})
 		}

@@ -18,8 +18,8 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// TestBrokerDiesInBatch kills the broker that several runs share: the one that
-// goes on then may have no verdict, the others get another broker.
+// If a shared broker dies, only the current run may lack a verdict. Later runs get a new
+// broker.
 func TestBrokerDiesInBatch(t *testing.T) {
 	t.Parallel()
 	for _, p := range products() {
@@ -27,7 +27,7 @@ func TestBrokerDiesInBatch(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := newMqlab(t)
-			c, out := m.cli().Start("run", name+"/basic", "--broker", "embedded", "--repeat", "6")
+			c, out := m.cli().Start("run", name+"/basic", "--broker", "simulated", "--repeat", "6")
 			clitest.Eventually(t, "the first run ends", func() bool {
 				_, err := os.Lstat(m.dir + "/runs/" + name + "/basic/latest")
 				return err == nil
@@ -39,7 +39,7 @@ func TestBrokerDiesInBatch(t *testing.T) {
 					}
 				}
 			}
-			c.Wait() //nolint:errcheck // the lines are looked at
+			c.Wait() //nolint:errcheck // the output is checked below
 			if held := strings.Count(out.String(), "HELD "+name+"/basic"); held < 5 {
 				t.Errorf("%d of 6 runs held\n%s", held, out)
 			}
@@ -48,8 +48,7 @@ func TestBrokerDiesInBatch(t *testing.T) {
 	}
 }
 
-// TestProductMissing has one product that cannot be started: that is about its
-// own labs alone, and the document is printed.
+// A product that cannot start affects only its own labs, and the report is still printed.
 func TestProductMissing(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
@@ -65,7 +64,7 @@ func TestProductMissing(t *testing.T) {
 	}
 }
 
-// TestResultFailed is the exit code of a lab without a verdict.
+// TestResultFailed checks the exit code of a lab without a verdict.
 func TestResultFailed(t *testing.T) {
 	t.Parallel()
 	over, cancel := context.WithCancel(t.Context())
@@ -85,7 +84,7 @@ func TestResultFailed(t *testing.T) {
 	}
 }
 
-// TestReportSaysWhatIsLeft shows it above the result.
+// The report lists leftovers above the result line.
 func TestReportSaysWhatIsLeft(t *testing.T) {
 	t.Parallel()
 	var b strings.Builder
@@ -94,8 +93,7 @@ func TestReportSaysWhatIsLeft(t *testing.T) {
 	}
 }
 
-// TestInterruptAnywhere sends Ctrl-C while a broker starts, and to a command
-// that waits for nothing but its reader.
+// A signal stops mqlab during a broker's start and during a blocked write to standard output.
 func TestInterruptAnywhere(t *testing.T) {
 	t.Parallel()
 	t.Run("a broker starts", func(t *testing.T) {
@@ -107,13 +105,13 @@ func TestInterruptAnywhere(t *testing.T) {
 			t.Fatal(err)
 		}
 		m.env = append(m.env, "RABBITMQ_HOME="+home)
-		needs(t, products()[0].driver, "native") // for its name server
+		needs(t, products()[0].driver, "native") // for epmd
 		c, out := m.cli().Start("run", "rabbitmq/basic", "--broker", "native")
 		clitest.Eventually(t, "the broker starts", func() bool { return len(m.cli().Processes()) > 2 })
 		if err := c.Process.Signal(syscall.SIGINT); err != nil {
 			t.Fatal(err)
 		}
-		c.Wait() //nolint:errcheck // its code is looked at
+		c.Wait() //nolint:errcheck // the exit code is checked below
 		if c.ProcessState.ExitCode() != exitInterrupted || !strings.Contains(out.String(), "interrupt signal received") || strings.Contains(out.String(), "not ready") {
 			t.Errorf("exit %d\n%s", c.ProcessState.ExitCode(), out)
 		}
@@ -125,7 +123,7 @@ func TestInterruptAnywhere(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer r.Close() //nolint:errcheck // nobody reads it
+		defer r.Close() //nolint:errcheck // the pipe is never read
 		if err := w.SetWriteDeadline(time.Now().Add(50 * time.Millisecond)); err != nil {
 			t.Fatal(err)
 		}
@@ -141,18 +139,17 @@ func TestInterruptAnywhere(t *testing.T) {
 		if err := c.Process.Signal(syscall.SIGTERM); err != nil {
 			t.Fatal(err)
 		}
-		late := time.AfterFunc(10*time.Second, func() { c.Process.Kill() }) //nolint:errcheck // it may have ended
-		c.Wait()                                                            //nolint:errcheck // it was ended
+		late := time.AfterFunc(10*time.Second, func() { c.Process.Kill() }) //nolint:errcheck // the process may have exited
+		c.Wait()                                                            //nolint:errcheck // terminated by the test
 		if !late.Stop() {
-			t.Error("it goes on after SIGTERM")
+			t.Error("mqlab is still running after SIGTERM")
 		}
 	})
 }
 
-// TestUnstable names the runs that did not hold, and a lab whose verdicts differ, above
-// the last line.
+// The summary lists the failed runs and the labs whose verdicts vary.
 func TestUnstable(t *testing.T) {
-	t.Setenv("GITHUB_ACTIONS", "") // or it would be told of labs that are none
+	t.Setenv("GITHUB_ACTIONS", "") // avoid annotations for fake labs
 	var out strings.Builder
 	a := newApp(&out, io.Discard)
 	var rounds []*result

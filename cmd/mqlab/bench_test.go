@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// benchBinary builds mqlab as a user has it: the test binary is larger.
+// benchBinary builds the real executable, because the test binary is larger.
 func benchBinary(b *testing.B) string {
 	b.Helper()
 	path := b.TempDir() + "/mqlab"
@@ -28,10 +28,9 @@ func benchRun(b *testing.B, path string, args ...string) {
 	}
 }
 
-// BenchmarkConsumerCrash is the main job from process start to exit, on an
-// embedded broker of its own.
+// BenchmarkConsumerCrash measures a whole run, including the start of a simulated broker.
 func BenchmarkConsumerCrash(b *testing.B) {
-	benchRun(b, benchBinary(b), "run", "rabbitmq/consumer-crash", "--broker", "embedded")
+	benchRun(b, benchBinary(b), "run", "rabbitmq/consumer-crash", "--broker", "simulated")
 }
 
 // BenchmarkConsumerCrashReal is the same on the warm broker that
@@ -44,7 +43,7 @@ func BenchmarkConsumerCrashReal(b *testing.B) {
 	benchRun(b, benchBinary(b), "run", "rabbitmq/consumer-crash", "--broker", url)
 }
 
-// BenchmarkProcess is a process of mqlab that does nothing.
+// BenchmarkProcess measures the start-up cost of a process.
 func BenchmarkProcess(b *testing.B) {
 	benchRun(b, benchBinary(b), "version")
 }

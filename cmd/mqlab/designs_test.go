@@ -18,8 +18,8 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// Each of mqlab's own designs, as a program that knows nothing of the test: the right
-// ones are safe, and each wrong one is caught in its own way.
+// TestDesignsAsPrograms runs `mqlab test` on each built-in design as an unmodified program.
+// Correct designs must be safe, and wrong designs must show their expected failure.
 func TestDesignsAsPrograms(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("MQLAB_TEST") != "full" {
@@ -31,7 +31,7 @@ func TestDesignsAsPrograms(t *testing.T) {
 	caught := map[string]string{
 		"ack-first": "LOST", "async-pool": "LOST", "split-transaction": "LOST", "skip-redelivered": "LOST", "setnx": "LOST",
 		"no-dedupe": "DUPLICATED", "business-first": "DUPLICATED", "memory-dedupe": "DUPLICATED", "balance-only": "DUPLICATED", "effect-then-commit": "DUPLICATED",
-		"check-then-insert": "", // safe as long as it is alone
+		"check-then-insert": "", // safe with a single consumer
 	}
 	const balances = "orders.db: SELECT customer_id, balance_cents / 100 AS times FROM accounts"
 	probes := map[string]string{"account-flow": balances, "balance-only": balances}
@@ -66,15 +66,15 @@ func TestDesignsAsPrograms(t *testing.T) {
 			}
 			for _, other := range []string{"LOST", "DUPLICATED"} {
 				if strings.Contains(out, other) != (want == other) {
-					t.Errorf("%s is to be %q:\n%s", name, want, out)
+					t.Errorf("%s: want %q:\n%s", name, want, out)
 				}
 			}
 		})
 	}
 }
 
-// effects is a service that does what it is asked for, says under a key whether it did,
-// and lists the keys otherwise.
+// effects starts a service that records each POST by its idempotency key. A GET reports
+// whether a key was recorded, or lists all keys.
 func effects(t *testing.T) string {
 	t.Helper()
 	var mu sync.Mutex
@@ -86,17 +86,17 @@ func effects(t *testing.T) string {
 		case r.Method == http.MethodPost:
 			done = append(done, r.Header.Get("Idempotency-Key"))
 		case key != "":
-			fmt.Fprint(w, slices.Contains(done, key)) //nolint:errcheck // the program tells
+			fmt.Fprint(w, slices.Contains(done, key)) //nolint:errcheck // the program reports a failed response
 		default:
-			fmt.Fprint(w, strings.Join(done, "\n")) //nolint:errcheck // the probe tells
+			fmt.Fprint(w, strings.Join(done, "\n")) //nolint:errcheck // the probe reports a failed response
 		}
 	}))
 	t.Cleanup(server.Close)
 	return server.URL
 }
 
-// testOf is the command line of a test of one of the designs, as a program that can be
-// found by this test's folder.
+// testOf returns the arguments of `mqlab test` for a design. MARK lets Processes find the
+// program.
 func (m *mqlab) testOf(design string) []string {
 	m.t.Helper()
 	lab := filepath.Join(m.dir, "labs", "rabbitmq", "mine.yaml")
@@ -107,13 +107,13 @@ func (m *mqlab) testOf(design string) []string {
 	if err := os.WriteFile(lab, []byte(text), 0o644); err != nil {
 		m.t.Fatal(err)
 	}
-	return []string{"test", "--broker", "embedded", "--queue", "payments", "--env", envMain + "=1", "--env", "MQLAB_BROKER_URL=${broker.url}", "--env", "MARK=" + m.dir + "/state",
+	return []string{"test", "--broker", "simulated", "--queue", "payments", "--env", envMain + "=1", "--env", "MQLAB_BROKER_URL=${broker.url}", "--env", "MARK=" + m.dir + "/state",
 		"--message", `{"messageId":"m-{n}","aggregateId":"order-{n}","payload":{"orderId":"order-{n}","customerId":"c-{n}","amount":1,"currency":"CNY"}}`,
 		"--probe", "orders.db: SELECT order_id FROM orders WHERE status = 'PAID'", "--", os.Args[0], "role", "consumer", "--labs", ".", "--lab", "rabbitmq/mine"}
 }
 
-// A test that is interrupted, or killed, leaves no program running, and says whose rows
-// stay.
+// An interrupted or killed test leaves no program running. An interrupted test also reports
+// which messages' rows remain.
 func TestInterruptedTest(t *testing.T) {
 	t.Parallel()
 	for _, sig := range []syscall.Signal{syscall.SIGINT, syscall.SIGKILL} {

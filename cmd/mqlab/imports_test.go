@@ -11,15 +11,14 @@ import (
 	"testing"
 )
 
-// goPackage is what `go list` says of a package.
+// goPackage is an entry in the output of `go list -json`.
 type goPackage struct {
 	ImportPath                         string
 	Imports, TestImports, XTestImports []string
 }
 
-// allowed is the import graph: which of our packages each one may import.
-// Test files may also use what they test against. NAME is any product and
-// PROTOCOL any protocol, so that a new one has its place already.
+// allowed returns the permitted imports between mqlab's packages. Test files are exempt. NAME
+// matches any product and PROTOCOL any protocol, so a new broker needs no entry.
 func allowed() map[string][]string {
 	return map[string][]string{
 		"mqlab/gate":                     {},
@@ -66,13 +65,13 @@ func allowed() map[string][]string {
 	}
 }
 
-// place is the package's name in the graph.
+// place returns the package's key in the graph.
 func place(path string) string {
 	path = regexp.MustCompile(`^(mqlab/brokers/(?:wire|standin))/\w+`).ReplaceAllString(path, "$1/PROTOCOL")
 	return regexp.MustCompile(`^(mqlab/(?:brokers|compose))/(?:`+strings.Join(registry().Names(), "|")+`)\b`).ReplaceAllString(path, "$1/NAME")
 }
 
-// fences says in which of our folders a third party may be imported.
+// fences returns the folders that may import each third-party module.
 func fences() map[string][]string {
 	homes := map[string][]string{
 		"github.com/shirou/gopsutil":          {"mqlab/compose/native"},
@@ -115,7 +114,7 @@ func TestImports(t *testing.T) {
 		checkImports(t, p)
 	}
 	if len(seen) != len(allowed()) {
-		t.Errorf("%d places are taken, the graph has %d", len(seen), len(allowed()))
+		t.Errorf("found %d kinds of package, but the graph has %d", len(seen), len(allowed()))
 	}
 }
 
@@ -130,13 +129,13 @@ func checkImports(t *testing.T, p goPackage) {
 			t.Errorf("%s imports %s", p.ImportPath, i)
 		}
 		if p.ImportPath == "mqlab/brokers/standin/pulsar" && strings.HasPrefix(i, "github.com/") {
-			t.Errorf("%s imports %s, a stand-in has its own protocol code", p.ImportPath, i)
+			t.Errorf("%s imports %s but a simulated broker must have its own protocol code", p.ImportPath, i)
 		}
 		std := []string{"mqlab/gate", "mqlab/gate/wire", "mqlab/brokers", "mqlab/brokers/process", "mqlab/expected", "mqlab/brokers/wire/amqp",
 			"mqlab/brokers/standin/amqp", "mqlab/brokers/standin/remoting", "mqlab/compose/reaper"}
 		if slices.Contains(std, p.ImportPath) {
 			if first, _, _ := strings.Cut(i, "/"); strings.Contains(first, ".") {
-				t.Errorf("%s imports %s, it may have the standard library only", p.ImportPath, i)
+				t.Errorf("%s imports %s but may use only the standard library", p.ImportPath, i)
 			}
 		}
 	}
@@ -146,7 +145,7 @@ func checkImports(t *testing.T, p goPackage) {
 				continue
 			}
 			if !slices.ContainsFunc(homes, func(h string) bool { return p.ImportPath == h || strings.HasPrefix(p.ImportPath, h+"/") }) {
-				t.Errorf("%s imports %s, which belongs into %v", p.ImportPath, i, homes)
+				t.Errorf("%s imports %s, which belongs in %v", p.ImportPath, i, homes)
 			}
 		}
 	}

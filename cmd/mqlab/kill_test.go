@@ -37,7 +37,7 @@ func TestKillAtEveryStep(t *testing.T) {
 		if err := c.Process.Kill(); err != nil {
 			t.Fatal(err)
 		}
-		c.Wait() //nolint:errcheck // it was killed
+		c.Wait() //nolint:errcheck // killed by the test
 		clitest.Eventually(t, "the roles end after a kill in "+step, func() bool { return len(m.cli().Processes()) <= kept })
 		if step == "setup" || len(queues(t, at)) == 0 {
 			t.Logf("killed in %s: %s", step, out)
@@ -52,18 +52,18 @@ func TestKillAtEveryStep(t *testing.T) {
 	}
 }
 
-// TestInterrupt sends Ctrl-C in mid-run: exit 130, the evidence so far is kept
-// and not taken for a run, and nothing is left.
+// Ctrl-C during a run exits with 130 and cleans up. The evidence is kept and marked as
+// partial.
 func TestInterrupt(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
 	m.slow()
-	c, out := m.cli().Start("run", "rabbitmq/slow", "--labs", "mine", "--broker", "embedded")
+	c, out := m.cli().Start("run", "rabbitmq/slow", "--labs", "mine", "--broker", "simulated")
 	clitest.Eventually(t, "a consumer is frozen", m.stopped)
 	if err := c.Process.Signal(syscall.SIGINT); err != nil {
 		t.Fatal(err)
 	}
-	c.Wait() //nolint:errcheck // its code is looked at
+	c.Wait() //nolint:errcheck // the exit code is checked below
 	if c.ProcessState.ExitCode() != exitInterrupted {
 		t.Fatalf("exit %d\n%s", c.ProcessState.ExitCode(), out)
 	}
@@ -84,12 +84,12 @@ func TestKilledWithItsBroker(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
 	m.slow()
-	c, _ := m.cli().Start("run", "rabbitmq/slow", "--labs", "mine", "--broker", "embedded")
+	c, _ := m.cli().Start("run", "rabbitmq/slow", "--labs", "mine", "--broker", "simulated")
 	clitest.Eventually(t, "a consumer is frozen", m.stopped)
 	if err := c.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	c.Wait() //nolint:errcheck // it was killed
+	c.Wait() //nolint:errcheck // killed by the test
 	clitest.Eventually(t, "everything ends", func() bool { return len(m.cli().Processes()) == 0 })
 	clitest.Eventually(t, "the broker's folder is gone", func() bool {
 		dirs, err := os.ReadDir(m.dir + "/state/brokers")
@@ -97,9 +97,9 @@ func TestKilledWithItsBroker(t *testing.T) {
 	})
 }
 
-// TestBrokerDies kills the broker's process in mid-run, on each product and
-// provider: inconclusive, whoever notices it first, and the evidence is kept. The real
-// brokers run for a user with an awkward home.
+// Killing the broker makes the run inconclusive, regardless of which process notices first,
+// and the evidence is kept. The real brokers run in a folder with special characters in its
+// name.
 func TestBrokerDies(t *testing.T) {
 	t.Parallel()
 	for _, p := range products() {
@@ -134,7 +134,7 @@ func brokerDies(t *testing.T, d brokers.Driver, provider string) {
 	}
 	clitest.WriteFile(t, filepath.Join(m.dir, "mine", "labs", d.Name(), "held.yaml"), fmt.Sprintf(held, noun))
 	clitest.WriteFile(t, filepath.Join(m.dir, "mine", "expected", d.Name(), "held.yaml"), "exit: {exit: consumer, want: 0}\n")
-	dir := os.DirFS(m.dir) // whose patterns do not mind its name
+	dir := os.DirFS(m.dir) // keeps the special characters out of glob patterns
 	c, out := m.cli().Start("run", d.Name()+"/held", "--labs", "mine", "--broker", provider)
 	clitest.Within(t, 2*time.Minute, "the consumer stands before its ack", func() bool { // a real broker starts slowly while other tests run
 		logs, err := fs.Glob(dir, "runs/"+d.Name()+"/held/*.partial/consumer.out.txt")
@@ -153,7 +153,7 @@ func brokerDies(t *testing.T, d brokers.Driver, provider string) {
 			killed++
 		}
 	}
-	c.Wait() //nolint:errcheck // its code is looked at
+	c.Wait() //nolint:errcheck // the exit code is checked below
 	if killed != 1 || c.ProcessState.ExitCode() != exitInconclusive || !strings.Contains(out.String(), "in mid-run") {
 		t.Fatalf("%d killed, exit %d\n%s", killed, c.ProcessState.ExitCode(), out)
 	}
@@ -162,12 +162,12 @@ func brokerDies(t *testing.T, d brokers.Driver, provider string) {
 		t.Errorf("the evidence: %v %v", kept, err)
 	}
 	if left, err := fs.Glob(dir, "state/brokers/*"); err != nil || len(left) > 0 {
-		t.Errorf("of the broker is left: %v %v", left, err)
+		t.Errorf("leftover broker files: %v %v", left, err)
 	}
 }
 
-// awkward moves to a home that has all in its name that Java's properties, URIs, shells
-// or Erlang read in their own way.
+// awkward switches to a folder whose name has characters that are special in Java properties,
+// URIs, shells or Erlang.
 func (m *mqlab) awkward() {
 	m.t.Helper()
 	cache, err := os.UserCacheDir()
@@ -184,7 +184,7 @@ func (m *mqlab) awkward() {
 	m.env = append(m.env, "MQLAB_STATE="+m.dir+"/state", "XDG_CACHE_HOME="+m.dir+"/cache")
 }
 
-// needs skips a test where a provider cannot start a product.
+// needs skips the test unless the provider can start the product.
 func needs(t *testing.T, d brokers.Driver, provider string) {
 	t.Helper()
 	o, err := newApp(nil, nil).opener()
@@ -198,9 +198,8 @@ func needs(t *testing.T, d brokers.Driver, provider string) {
 	}
 }
 
-// TestReaderGone closes standard output in the middle of several runs: they go
-// on to their end, nothing is left, and the exit code says that the report was
-// lost.
+// If standard output is closed, the runs still complete and clean up, and the exit code
+// signals the lost report.
 func TestReaderGone(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
@@ -218,7 +217,7 @@ func TestReaderGone(t *testing.T) {
 	if err := errors.Join(write.Close(), read.Close()); err != nil {
 		t.Fatal(err)
 	}
-	c.Wait() //nolint:errcheck // its code is looked at
+	c.Wait() //nolint:errcheck // the exit code is checked below
 	if c.ProcessState.ExitCode() != exitEnvironment || !strings.Contains(errs.String(), "write to standard output") {
 		t.Errorf("exit %d\n%s", c.ProcessState.ExitCode(), &errs)
 	}
@@ -238,7 +237,7 @@ func TestHangUp(t *testing.T) {
 	if err := c.Process.Signal(syscall.SIGHUP); err != nil {
 		t.Fatal(err)
 	}
-	c.Wait() //nolint:errcheck // its code is looked at
+	c.Wait() //nolint:errcheck // the exit code is checked below
 	if c.ProcessState.ExitCode() != exitInterrupted {
 		t.Errorf("exit %d\n%s", c.ProcessState.ExitCode(), out)
 	}

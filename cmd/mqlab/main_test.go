@@ -12,21 +12,20 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/start"
 )
 
-// envMain makes the test binary be mqlab, so that the children of a run (role,
-// embedded, guard) are this binary too.
+// envMain makes the test binary act as mqlab, including the hidden commands role, embedded and
+// guard.
 const envMain = "MQLAB_TEST_MAIN"
 
 func TestMain(m *testing.M) {
-	start.Done() // or every mqlab that a test starts would have it for its own
+	start.Done() // otherwise child processes would inherit the fake HOST_PROC
 	if os.Getenv(envMain) != "" {
 		os.Exit(Main(os.Args[1:]))
 	}
-	// With the race detector each of the many processes would sleep for a second
-	// before it ends.
+	// By default, the race detector delays each process's exit by a second.
 	if err := os.Setenv("GORACE", "atexit_sleep_ms=0"); err != nil {
 		panic(err)
 	}
-	// They mostly wait, for processes and for what must not happen.
+	// The tests mostly wait.
 	if err := flag.Set("test.parallel", strconv.Itoa(2*runtime.GOMAXPROCS(0))); err != nil {
 		panic(err)
 	}

@@ -14,13 +14,12 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 )
 
-// moments is how many moments of a run TestKillAtMoments tries; the variable
-// MQLAB_TEST_MOMENTS says another number.
+// moments is the number of kills per broker. MQLAB_TEST_MOMENTS overrides the number.
 const moments = 3
 
-// TestKillAtMoments kills mqlab with SIGKILL at several moments of a run, on each
-// product's stand-in and on the real broker that MQLAB_TEST_BROKER_KAFKA and so on name:
-// every role ends at once, and the next run removes from the broker what was left there.
+// TestKillAtMoments kills mqlab at several moments of a run, on simulated brokers and on the
+// real brokers in MQLAB_TEST_BROKER_*. The roles must exit, and the next run must delete the
+// leftover destinations.
 func TestKillAtMoments(t *testing.T) {
 	t.Parallel()
 	many := moments
@@ -54,9 +53,9 @@ func killAtMoments(m *mqlab, d brokers.Driver, at brokers.Address, many time.Dur
 	whole := time.Since(start)
 	for n := range many {
 		c, _ := m.cli().Start("run", lab)
-		time.Sleep(whole * (n + 1) / (many + 1)) // the moment itself; whatever runs then
-		c.Process.Kill()                         //nolint:errcheck // it may have ended
-		c.Wait()                                 //nolint:errcheck // it was killed
+		time.Sleep(whole * (n + 1) / (many + 1)) // spreads the kills evenly over a run
+		c.Process.Kill()                         //nolint:errcheck // the process may have exited
+		c.Wait()                                 //nolint:errcheck // killed by the test
 		clitest.Eventually(t, "the roles end", func() bool { return len(m.cli().Processes()) <= kept })
 		left := m.left()
 		m.must(0, "run", d.Name()+"/basic")
@@ -79,7 +78,7 @@ func killAtMoments(m *mqlab, d brokers.Driver, at brokers.Address, many time.Dur
 	}
 }
 
-// left is what killed runs have left on the broker.
+// left returns the destinations that killed runs left on the broker.
 func (m *mqlab) left() (found []brokers.Destination) {
 	m.t.Helper()
 	files, err := filepath.Glob(m.dir + "/state/runs/*.json")

@@ -11,9 +11,8 @@ import (
 	"testing"
 )
 
-// TestNames reads the whole program: only a product's own folders and the
-// registry name it. Prose may, in comments and in texts with a blank, such as
-// the examples of the help.
+// Only a product's own folders and the registry may name the product. Comments and strings
+// that contain a space, such as help examples, are exempt.
 func TestNames(t *testing.T) {
 	t.Parallel()
 	names := strings.Join(registry().Names(), "|")

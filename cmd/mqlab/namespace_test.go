@@ -10,8 +10,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 )
 
-// TestRunElsewhere runs a lab on the same broker, from where our mqlab has no
-// pid, while a run of ours goes on: it is not taken for a killed one.
+// An mqlab in another pid namespace must not mistake a live run for a killed run.
 func TestRunElsewhere(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)

@@ -26,7 +26,7 @@ func queues(t *testing.T, at brokers.Address) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer res.Body.Close() //nolint:errcheck // it is decoded below, which says what is wrong
+	defer res.Body.Close() //nolint:errcheck // read-only
 	var qs []struct{ Name string }
 	if err := json.NewDecoder(res.Body).Decode(&qs); err != nil {
 		t.Fatal(err)
@@ -38,8 +38,7 @@ func queues(t *testing.T, at brokers.Address) []string {
 	return names
 }
 
-// slow writes a lab of the test's own into mine/: one that can be caught in
-// the middle.
+// slow writes a lab into mine/ that runs long enough to be interrupted.
 func (m *mqlab) slow() {
 	m.t.Helper()
 	for dir, text := range map[string]string{"labs": frozen, "expected": frozenExpected} {
@@ -72,7 +71,7 @@ lateExit:  {exit: consumer-1, want: 75}
 orders:    {last: business_rows, in: [inspect-db], want: 3}
 `
 
-// stopped reports whether one of our processes is stopped by a signal.
+// stopped reports whether any process of this test is stopped by a signal.
 func (m *mqlab) stopped() bool {
 	for pid := range m.cli().Processes() {
 		b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))

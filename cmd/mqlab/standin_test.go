@@ -12,9 +12,8 @@ import (
 	"github.com/mqlab/mqlab/compose"
 )
 
-// TestStandInStartsAgain starts each stand-in again on its port: it has the
-// address that its clients know.
-func TestStandInStartsAgain(t *testing.T) {
+// A simulated broker that restarts on the same port keeps its URL.
+func TestSimulatedBrokerRestarts(t *testing.T) {
 	t.Parallel()
 	for _, p := range products() {
 		t.Run(p.driver.Name(), func(t *testing.T) {
@@ -46,7 +45,7 @@ func startTwice(t *testing.T, p compose.Product) error {
 		return err
 	}
 	if _, err := p.StandIn(t.Context(), standin.Options{Port: port}); err == nil {
-		return errors.New("two of them have one port")
+		return errors.New("a second server could bind the same port")
 	}
 	if err := s.Close(); err != nil {
 		return err

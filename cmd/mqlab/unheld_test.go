@@ -11,9 +11,8 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 )
 
-// unheld is an mqlab whose proxy keeps nobody waiting: the watcher is told of a message
-// when the broker has its acknowledgement, and not before. None of its deaths can prove
-// anything.
+// unheld runs an mqlab whose proxy holds nothing back. The watcher learns of a message only
+// after the broker has received the ack, so no fault can prove anything.
 func unheld() {
 	if len(os.Args) < 2 || os.Args[1] != "role" {
 		main()
@@ -35,14 +34,14 @@ func unheld() {
 	os.Exit(code)
 }
 
-// hasty lets everything pass at once, and tells of it later.
+// hasty forwards traffic immediately and notifies the watcher later.
 type hasty struct {
 	wire.Watcher
 	told chan func()
 }
 
 func (h *hasty) Delivered(ctx context.Context, d *wire.Delivery) error {
-	h.told <- func() { h.Watcher.Delivered(context.WithoutCancel(ctx), d) } //nolint:errcheck // it is too late for it
+	h.told <- func() { h.Watcher.Delivered(context.WithoutCancel(ctx), d) } //nolint:errcheck // the traffic has already passed
 	return nil
 }
 
@@ -52,7 +51,7 @@ func (h *hasty) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []wi
 	return err
 }
 
-// tell does it in order, each time when the broker owes nothing.
+// tell delivers the notifications in order, each once the queue is drained.
 func (h *hasty) tell(broker string) {
 	for next := range h.told {
 		for !settled(broker) {
@@ -72,7 +71,7 @@ func settled(broker string) bool {
 	if err != nil {
 		panic(err)
 	}
-	defer i.Close() //nolint:errcheck // only asked
+	defer i.Close() //nolint:errcheck // read-only
 	s, err := i.State(ctx, brokers.Destination{Queue: "orders.crash"})
 	return err == nil && s.Left == 0
 }

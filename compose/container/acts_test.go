@@ -8,8 +8,8 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 )
 
-// ownLabs are labs that only containers can run: all four brokers taken off the
-// network while a delivery is in hand, and every act there is on one.
+// ownLabs holds the labs that need containers. Four labs disconnect a broker during a
+// delivery, and the fifth performs every broker action.
 const ownLabs = "testdata"
 
 func copyLabs(m *clitest.CLI) {
@@ -30,12 +30,12 @@ func TestRealEngineActs(t *testing.T) {
 	checkEngineEmpty(m)
 }
 
-// TestActsNeedContainers: elsewhere they are skipped, and the reason is said.
+// Other providers skip the network labs and give the reason.
 func TestActsNeedContainers(t *testing.T) {
 	t.Parallel()
 	m := clitest.New(t)
 	copyLabs(m)
-	out, _ := m.Must(clitest.ExitInconclusive, "run", "rabbitmq/offline", "--labs", "mine", "--broker", "embedded")
+	out, _ := m.Must(clitest.ExitInconclusive, "run", "rabbitmq/offline", "--labs", "mine", "--broker", "simulated")
 	if !strings.Contains(out, "SKIP rabbitmq/offline: it requires network, which embedded (simulated) lacks") {
 		t.Error(out)
 	}

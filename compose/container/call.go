@@ -29,7 +29,7 @@ func (e *engine) call(ctx context.Context, request func(context.Context) error) 
 }
 
 // spaceHelp is the hint for an engine whose disk is full.
-const spaceHelp = " (docker system df shows what takes the engine's space)"
+const spaceHelp = " (docker system df shows the engine's disk usage)"
 
 // full reports whether the engine ran out of disk space. The API returns this error only as
 // text.

@@ -15,24 +15,24 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 )
 
-// envContainers says that there is an engine with the images of all brokers.
+// envContainers is set if an engine with the images from scripts/images.sh is available.
 const envContainers = "MQLAB_TEST_CONTAINERS"
 
-// withEngine skips a test where no engine was prepared. scripts/test.sh finds
-// these tests by the beginning of their names.
+// withEngine skips the test unless an engine is prepared. scripts/test.sh selects these tests
+// by their name prefix.
 func withEngine(t *testing.T) *clitest.CLI {
 	t.Helper()
 	if !strings.HasPrefix(t.Name(), "TestRealEngine") {
-		t.Fatal("a test that needs an engine is called TestRealEngine...")
+		t.Fatal("a test that needs an engine must be named TestRealEngine...")
 	}
 	if os.Getenv(envContainers) == "" {
-		t.Skipf("%s is not set: scripts/test.sh starts an engine and builds its images", envContainers)
+		t.Skipf("%s is not set: MQLAB_TEST=full scripts/test.sh starts an engine and builds its images", envContainers)
 	}
 	return clitest.New(t)
 }
 
-// engineLists asks the engine, with a client that is not ours, for what there is of
-// this test: its containers, else networks, else volumes.
+// engineObjects lists this test's containers, or else its networks or volumes. The docker
+// command serves as a client that is independent of mqlab.
 func engineObjects(m *clitest.CLI) string {
 	m.T.Helper()
 	for _, what := range [][]string{{"ps", "-a", "--format", "{{.ID}} {{.Image}} {{.Status}}"}, {"network", "ls", "-q"}, {"volume", "ls", "-q"}} {
@@ -55,7 +55,7 @@ func checkEngineEmpty(m *clitest.CLI) {
 	}
 }
 
-// listenOn makes a socket in the place of an engine's.
+// listenOn opens a Unix socket for a fake engine.
 func listenOn(t *testing.T) (l net.Listener, host string) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "s")
@@ -64,23 +64,22 @@ func listenOn(t *testing.T) (l net.Listener, host string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { l.Close() }) //nolint:errcheck // it goes with the process
+	t.Cleanup(func() { l.Close() }) //nolint:errcheck // test clean-up
 	return l, "unix://" + path
 }
 
-// TestNoEngine are the ways in which there is no engine to use: each time the
-// error says what helps, in a bounded time, and auto takes another provider.
+// Without a usable engine, mqlab fails promptly with a hint, and auto falls back.
 func TestNoEngine(t *testing.T) {
 	t.Parallel()
 	m := clitest.New(t)
-	_, silent := listenOn(t) // accepts and says nothing
+	_, silent := listenOn(t) // never responds
 	for _, c := range []struct {
 		name, host, want string
 		bound            time.Duration
 	}{
-		{"none", "unix://" + m.Dir + "/none", "no container engine answers at unix://" + m.Dir + "/none (start one, or set DOCKER_HOST)", 5 * time.Second},
+		{"none", "unix://" + m.Dir + "/none", "no container engine answers at unix://" + m.Dir + "/none (start an engine, or set DOCKER_HOST)", 5 * time.Second},
 		{"silent", silent, "no container engine answered in time at unix://", time.Minute},
-		{"on another machine", "tcp://192.0.2.1:2375", "is on another machine, where brokers could not be reached", 5 * time.Second},
+		{"on another machine", "tcp://192.0.2.1:2375", "is on another machine, where brokers would be unreachable", 5 * time.Second},
 		{"over ssh", "ssh://someone@192.0.2.1", "is on another machine", 5 * time.Second},
 		{"too old", (&fakeEngine{api: "1.24"}).serve(t), "is too old: its API is 1.24, mqlab needs 1.40 at least (Docker 19.03)", 5 * time.Second},
 		{"no address", "tcp://%zz", "DOCKER_HOST is not an address", 5 * time.Second},
@@ -94,12 +93,12 @@ func TestNoEngine(t *testing.T) {
 			}
 			m.Must(clitest.ExitEnvironment, "broker", "up", "kafka", "--broker", "container")
 			if took := time.Since(start); took > c.bound {
-				t.Errorf("it took %v", took)
+				t.Errorf("the command took %v", took)
 			}
 			if out, _ := m.Must(0, "doctor"); !strings.Contains(out, c.want) {
 				t.Errorf("doctor: %s", out)
 			}
-			// Without Java there is only the stand-in to fall back to.
+			// Without Java, the only fallback is the simulated broker.
 			m = m.With(t, "PATH="+t.TempDir(), "JAVA_HOME=")
 			if out, stderr := m.Must(0, "run", "kafka/basic"); !strings.Contains(out, "embedded (simulated)") || !strings.Contains(stderr, "container is not available: ") {
 				t.Errorf("auto: %s%s", out, stderr)
@@ -108,19 +107,19 @@ func TestNoEngine(t *testing.T) {
 	}
 }
 
-// TestEngineNotForUs runs as a user who may not use the socket; root ignores
-// its mode.
-func TestEngineNotForUs(t *testing.T) {
+// A user without access to the engine's socket gets a hint. Root ignores file modes, so mqlab
+// runs as another user.
+func TestEnginePermissionDenied(t *testing.T) {
 	t.Parallel()
 	m := clitest.New(t)
 	if os.Getuid() != 0 {
-		t.Skip("to become another user needs root")
+		t.Skip("switching users requires root")
 	}
-	dir, err := os.MkdirTemp("", "mqlab-nobody-") //nolint:usetesting // t.TempDir is below a folder that is the owner's alone
+	dir, err := os.MkdirTemp("", "mqlab-other-user-") //nolint:usetesting // other users cannot enter t.TempDir's parent
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { os.RemoveAll(dir) }) //nolint:errcheck // it is below the temporary folder
+	t.Cleanup(func() { os.RemoveAll(dir) }) //nolint:errcheck // the folder is temporary
 	if err := os.Chmod(dir, 0o777); err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +132,7 @@ func TestEngineNotForUs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer l.Close() //nolint:errcheck // it goes with the process
+	defer l.Close() //nolint:errcheck // test clean-up
 	if err := os.Chmod(socket, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -142,13 +141,12 @@ func TestEngineNotForUs(t *testing.T) {
 	c.Env = append(m.Env, "DOCKER_HOST=unix://"+socket, "HOME="+dir, "MQLAB_STATE="+dir+"/state")
 	c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 65534, Gid: 65534}}
 	out, err := c.CombinedOutput()
-	if err == nil || c.ProcessState.ExitCode() != clitest.ExitEnvironment || !strings.Contains(string(out), "may not be used by this user (add it to the group of the socket") {
+	if err == nil || c.ProcessState.ExitCode() != clitest.ExitEnvironment || !strings.Contains(string(out), "denies access to this user (add the user to the socket's group") {
 		t.Errorf("%v\n%s", err, out)
 	}
 }
 
-// TestRealEngineImageMissing names images that the engine has not got and no registry
-// gives: what helps is said, and auto does not pull.
+// An image that cannot be pulled produces a hint, and auto never pulls.
 func TestRealEngineImageMissing(t *testing.T) {
 	t.Parallel()
 	m := withEngine(t)
@@ -161,7 +159,7 @@ func TestRealEngineImageMissing(t *testing.T) {
 	if _, stderr := k.Must(0, "run", "kafka/basic"); strings.Contains(stderr, "pulling") || !strings.Contains(stderr, "broker: ") || strings.Contains(stderr, "broker: container") {
 		t.Errorf("auto: %s", stderr)
 	}
-	if _, stderr := m.With(t, "MQLAB_IMAGE_RYUK="+nowhere+"none:1").Must(clitest.ExitEnvironment, "run", "kafka/basic", "--broker", "container"); !strings.Contains(stderr, "MQLAB_IMAGE_RYUK names it") {
+	if _, stderr := m.With(t, "MQLAB_IMAGE_RYUK="+nowhere+"none:1").Must(clitest.ExitEnvironment, "run", "kafka/basic", "--broker", "container"); !strings.Contains(stderr, "MQLAB_IMAGE_RYUK selects the image") {
 		t.Error(stderr)
 	}
 	mirror := m.With(t, "TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX=127.0.0.1:1/mirror", "MQLAB_IMAGE_KAFKA=apache/kafka:none")
@@ -171,20 +169,19 @@ func TestRealEngineImageMissing(t *testing.T) {
 	checkEngineEmpty(m)
 }
 
-// TestRealEngineEndsAtOnce starts an image without what the broker needs: its
-// last lines are the reason.
+// If the container exits at once, the error quotes its last log lines.
 func TestRealEngineEndsAtOnce(t *testing.T) {
 	t.Parallel()
 	m := withEngine(t)
 	m.Env = append(m.Env, "MQLAB_IMAGE_KAFKA="+os.Getenv("MQLAB_IMAGE_RABBITMQ"))
 	_, stderr := m.Must(clitest.ExitEnvironment, "run", "kafka/basic", "--broker", "container")
-	if !strings.Contains(stderr, "the broker ended while it was starting; its last lines: ") || !strings.Contains(stderr, "java: not found") {
+	if !strings.Contains(stderr, "the broker exited during start-up; its last lines: ") || !strings.Contains(stderr, "java: not found") {
 		t.Error(stderr)
 	}
 	checkEngineEmpty(m)
 }
 
-// TestRealEngineInside is told where the engine's ports are found.
+// TESTCONTAINERS_HOST_OVERRIDE selects the address of published ports.
 func TestRealEngineInside(t *testing.T) {
 	t.Parallel()
 	m := withEngine(t)
@@ -206,11 +203,11 @@ func kill(t *testing.T, c *exec.Cmd) {
 	if err := c.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	c.Wait() //nolint:errcheck // it was killed
+	c.Wait() //nolint:errcheck // killed by the test
 }
 
-// TestRealEngineNoReaper disables the reaper: that is said, mqlab still removes what it
-// made, and what a killed one has left goes with the next run.
+// With the reaper disabled, mqlab warns and still removes its containers. The next run removes
+// the containers of a killed run.
 func TestRealEngineNoReaper(t *testing.T) {
 	t.Parallel()
 	m := withEngine(t)
@@ -226,12 +223,11 @@ func TestRealEngineNoReaper(t *testing.T) {
 	checkEngineEmpty(m)
 }
 
-// reaped is how long the reaper may take: its patience is 5 s, and 10 s when
-// nobody ever came.
+// reaped limits the reaper's clean-up. The reaper waits 5 s, or 10 s if no client ever
+// connected.
 const reaped = 15 * time.Second
 
-// TestRealEngineKilled kills mqlab at five moments of a run, and while it
-// keeps a broker: everything is gone.
+// Killing mqlab at five points of a run, or during `broker up`, leaves nothing behind.
 func TestRealEngineKilled(t *testing.T) {
 	t.Parallel()
 	withEngine(t)
@@ -264,7 +260,7 @@ func TestRealEngineKilled(t *testing.T) {
 				return left == "" || strings.Count(left, "\n") == 1 && strings.Contains(left, " Created")
 			})
 			clitest.Eventually(t, "the roles end", func() bool { return len(m.Processes()) == 0 })
-			if engineObjects(m) != "" { // a reaper that never ran goes with the next run
+			if engineObjects(m) != "" { // the next run removes a reaper that never started
 				m.Must(0, "run", "kafka/basic", "--broker", "container")
 				checkEngineEmpty(m)
 			}
@@ -278,15 +274,15 @@ func TestRealEngineKilled(t *testing.T) {
 		if err := p.Process.Signal(syscall.SIGINT); err != nil {
 			t.Fatal(err)
 		}
-		p.Wait() //nolint:errcheck // its code is looked at
+		p.Wait() //nolint:errcheck // the exit code is checked below
 		if took := time.Since(start); took > 5*time.Second || p.ProcessState.ExitCode() != clitest.ExitInterrupted {
-			t.Errorf("it took %v, exit %d\n%s", took, p.ProcessState.ExitCode(), out)
+			t.Errorf("the command took %v, exit %d\n%s", took, p.ProcessState.ExitCode(), out)
 		}
 		checkEngineEmpty(m)
 	})
 }
 
-// TestRealEngineKeepAfterRun lets the container of a run go on, without its reaper.
+// --keep leaves the broker's container running and removes the reaper.
 func TestRealEngineKeepAfterRun(t *testing.T) {
 	t.Parallel()
 	m := withEngine(t)
@@ -294,7 +290,7 @@ func TestRealEngineKeepAfterRun(t *testing.T) {
 		t.Error(stderr)
 	}
 	if list := engineObjects(m); strings.Count(list, "\n") != 1 {
-		t.Errorf("one container is kept:\n%s", list)
+		t.Errorf("want exactly 1 kept container:\n%s", list)
 	}
 	if out, _ := m.Must(0, "run", "kafka/basic"); !strings.Contains(out, "(kept running)") {
 		t.Error(out)
@@ -305,15 +301,14 @@ func TestRealEngineKeepAfterRun(t *testing.T) {
 	if err := os.Remove(m.Dir + "/state/kept/kafka.json"); err != nil {
 		t.Fatal(err)
 	}
-	m.Must(0, "run", "kafka/basic", "--broker", "container") // removes the one that nobody remembers
+	m.Must(0, "run", "kafka/basic", "--broker", "container") // removes the container whose record is deleted
 	checkEngineEmpty(m)
 	if left, err := os.ReadDir(m.Dir + "/state/containers"); err != nil || len(left) > 0 {
 		t.Errorf("locks are left: %v %v", left, err)
 	}
 }
 
-// TestRealEngineKept keeps a container over several mqlabs, without a reaper;
-// one that has ended is noticed.
+// A kept container serves several runs without a reaper, and mqlab notices its exit.
 func TestRealEngineKept(t *testing.T) {
 	t.Parallel()
 	m := withEngine(t)
@@ -325,7 +320,7 @@ func TestRealEngineKept(t *testing.T) {
 		checkEngineEmpty(m)
 	})
 	if list := engineObjects(m); strings.Count(list, "\n") != 1 {
-		t.Errorf("one container is kept:\n%s", list)
+		t.Errorf("want exactly 1 kept container:\n%s", list)
 	}
 	for range 2 {
 		if out, _ := m.Must(0, "run", "rabbitmq/consumer-crash"); !strings.Contains(out, "broker: container ") || !strings.Contains(out, "(kept running)") {

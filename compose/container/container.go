@@ -65,7 +65,7 @@ func publishedAt() (string, error) {
 	a, err := netip.ParseAddr(host)
 	usable := err == nil && a.Is4() && !a.IsUnspecified() && !a.IsMulticast()
 	if !usable {
-		return "", fmt.Errorf("%s is %q: want the IPv4 address under which the engine's ports are found from here", envHost, host)
+		return "", fmt.Errorf("%s is %q: want the IPv4 address at which mqlab can reach the engine's ports", envHost, host)
 	}
 	return host, nil
 }
@@ -74,7 +74,7 @@ func publishedAt() (string, error) {
 // be unreachable.
 func insideHelp() string {
 	if os.Getenv(envHost) == "" && compose.Exists("/.dockerenv") {
-		return fmt.Sprintf(" (mqlab runs in a container: if the engine does not, set %s to the address under which the engine's ports are found, often the gateway)", envHost)
+		return fmt.Sprintf(" (mqlab runs in a container: if the engine does not, set %s to the address of the engine's ports, often the gateway)", envHost)
 	}
 	return ""
 }
@@ -91,7 +91,7 @@ func (p *Provider) Missing(ctx context.Context, o *compose.Opener, product strin
 	}
 	ref := e.prefixed(c.Image)
 	if _, err := e.inspectImage(ctx, ref); errdefs.IsNotFound(err) {
-		return fmt.Errorf("%w: %w: %s (mqlab broker install %s --broker container pulls it; without a registry: scripts/images.sh)", compose.ErrMissing, compose.ErrNotPulled, ref, product)
+		return fmt.Errorf("%w: %w: %s (mqlab broker install %s --broker container pulls the image; without a registry: scripts/images.sh)", compose.ErrMissing, compose.ErrNotPulled, ref, product)
 	} else if err != nil {
 		return fmt.Errorf("%w: look for the image %s: %w", compose.ErrMissing, ref, err)
 	}

@@ -123,10 +123,10 @@ func (b *broker) Act(ctx context.Context, a brokers.Act) error {
 
 func (b *broker) act(ctx context.Context, a brokers.Act) (err error) {
 	if down := b.unwait == nil; down != (a == brokers.Start) {
-		return fmt.Errorf("it %s", map[bool]string{true: "is down", false: "runs"}[down])
+		return fmt.Errorf("the container is %s", map[bool]string{true: "not running", false: "already running"}[down])
 	}
 	if detached := len(b.detached) > 0; detached != (a == brokers.Connect) {
-		return fmt.Errorf("it is %s the network", map[bool]string{true: "off", false: "on"}[detached])
+		return fmt.Errorf("the container is %s the network", map[bool]string{true: "off", false: "on"}[detached])
 	}
 	cli := b.engine.cli
 	switch a {
@@ -157,7 +157,7 @@ func (b *broker) act(ctx context.Context, a brokers.Act) (err error) {
 	case brokers.Start:
 		return b.again(ctx)
 	default:
-		return errors.New("no container knows that order")
+		return errors.New("containers do not support this action")
 	}
 	return err
 }
@@ -193,7 +193,7 @@ func (b *broker) connect(ctx context.Context) error {
 	}
 	for inside, want := range c.Container.HostConfig.PortBindings {
 		if got := c.Container.NetworkSettings.Ports[inside]; !slices.Equal(got, want) {
-			return fmt.Errorf("its port %s was published at %v and is at %v now", inside, want, got)
+			return fmt.Errorf("the published port %s moved from %v to %v", inside, want, got)
 		}
 	}
 	_, err = b.awaitReady(ctx)
@@ -213,7 +213,7 @@ func (b *broker) again(ctx context.Context) error {
 func (b *broker) end(ctx context.Context, grace time.Duration) error {
 	select {
 	case <-b.died:
-		return fmt.Errorf("it has ended; its last lines: %s", brokers.LastWords(b.log()))
+		return fmt.Errorf("the container has exited; its last lines: %s", brokers.LastWords(b.log()))
 	default:
 	}
 	b.unwatch()

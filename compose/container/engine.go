@@ -106,16 +106,16 @@ func connectEngine(ctx context.Context, host string) (*client.Client, error) {
 	case err == nil:
 		return cli, nil
 	case errors.Is(err, fs.ErrPermission) || strings.Contains(err.Error(), "permission denied"):
-		return nil, fmt.Errorf("the container engine at %s may not be used by this user (add it to the group of the socket, or set %s to a rootless engine)", where(host), envEngine)
+		return nil, fmt.Errorf("the container engine at %s denies access to this user (add the user to the socket's group, or set %s to a rootless engine)", where(host), envEngine)
 	case ctx.Err() != nil:
-		return nil, fmt.Errorf("no container engine answered in time at %s: %w (%s says where it is)", where(host), context.Cause(ctx), envEngine)
+		return nil, fmt.Errorf("no container engine answered in time at %s: %w (%s sets the engine's address)", where(host), context.Cause(ctx), envEngine)
 	}
-	return nil, fmt.Errorf("no container engine answers at %s (start one, or set %s): %s", where(host), envEngine, strings.ReplaceAll(err.Error(), "\n", "; "))
+	return nil, fmt.Errorf("no container engine answers at %s (start an engine, or set %s): %s", where(host), envEngine, strings.ReplaceAll(err.Error(), "\n", "; "))
 }
 
 func where(host string) string {
 	if host == "" {
-		return "the usual places"
+		return "the default sockets"
 	}
 	return host
 }
@@ -130,7 +130,7 @@ func local(host string) error {
 	case host == "", u.Scheme == "unix", u.Scheme == "npipe", u.Hostname() == "localhost", strings.HasPrefix(u.Hostname(), "127."), u.Hostname() == "::1":
 		return nil
 	}
-	return fmt.Errorf("the container engine at %s is on another machine, where brokers could not be reached; use one of this machine, or start a broker there (compose/*/compose.yml) and name its URL", host)
+	return fmt.Errorf("the container engine at %s is on another machine, where brokers would be unreachable; use a local engine, or start a broker there (compose/*/compose.yml) and pass its URL", host)
 }
 
 // The labels on mqlab's containers.
@@ -158,7 +158,7 @@ func (e *engine) own(o *compose.Opener) (err error) {
 		e.lock, err = process.NewLock(filepath.Join(locks(o), e.session), []byte(e.cli.DaemonHost()))
 	}
 	if err != nil {
-		return fmt.Errorf("remember who has containers: %w", err)
+		return fmt.Errorf("record the owner of the containers: %w", err)
 	}
 	return nil
 }

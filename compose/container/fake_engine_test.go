@@ -11,39 +11,39 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 )
 
-// fakeEngine plays an engine with every image and without any container.
+// fakeEngine imitates an engine that has every image and no containers.
 type fakeEngine struct {
-	api   string            // its version; empty: 1.44
-	fails map[string]string // by the order as seen has it: the words with which it fails
+	api   string            // the API version; default 1.44
+	fails map[string]string // error messages by operation
 
 	mu   sync.Mutex
-	seen map[string]int // orders, such as "create", "start", "remove"
-	path string         // of the last versioned request
+	seen map[string]int // request counts by operation, such as "create"
+	path string         // the path of the last versioned request
 }
 
-// serve listens in the place of an engine and returns where.
+// serve starts the fake engine and returns its DOCKER_HOST value.
 func (e *fakeEngine) serve(t *testing.T) (host string) {
 	t.Helper()
 	l, host := listenOn(t)
 	s := &http.Server{ReadHeaderTimeout: time.Minute, Handler: e}
-	go s.Serve(l)                   //nolint:errcheck // it ends with Close
-	t.Cleanup(func() { s.Close() }) //nolint:errcheck // it goes with the process
+	go s.Serve(l)                   //nolint:errcheck // Serve returns on Close
+	t.Cleanup(func() { s.Close() }) //nolint:errcheck // test clean-up
 	return host
 }
 
-// did is how often an order was given.
-func (e *fakeEngine) did(order string) int {
+// did returns the number of requests for an operation.
+func (e *fakeEngine) did(operation string) int {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.seen[order]
+	return e.seen[operation]
 }
 
-// orderOf names what is asked for.
-func orderOf(r *http.Request) string {
-	for end, order := range map[string]string{"/_ping": "ping", "/version": "version", "/containers/json": "list", "/containers/create": "create",
+// operationOf classifies a request.
+func operationOf(r *http.Request) string {
+	for end, operation := range map[string]string{"/_ping": "ping", "/version": "version", "/containers/json": "list", "/containers/create": "create",
 		"/images/create": "pull", "/start": "start", "/archive": "copy", "/wait": "wait", "/logs": "logs"} {
 		if strings.HasSuffix(r.URL.Path, end) {
-			return order
+			return operation
 		}
 	}
 	switch {
@@ -56,49 +56,48 @@ func orderOf(r *http.Request) string {
 }
 
 func (e *fakeEngine) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	order := orderOf(r)
+	operation := operationOf(r)
 	e.mu.Lock()
 	if e.seen == nil {
 		e.seen = map[string]int{}
 	}
-	e.seen[order]++
-	if order != "ping" {
+	e.seen[operation]++
+	if operation != "ping" {
 		e.path = r.URL.Path
 	}
 	e.mu.Unlock()
 	w.Header().Set("Content-Type", "application/json")
 	code, body := http.StatusOK, any(map[string]any{"Id": "sha256:1"})
-	words, fails := e.fails[order]
+	words, fails := e.fails[operation]
 	switch {
-	case order == "ping":
+	case operation == "ping":
 		api := e.api
 		if api == "" {
 			api = "1.44"
 		}
 		w.Header().Set("API-Version", api)
-	case order == "pull" && strings.HasPrefix(words, "{"): // in the stream
+	case operation == "pull" && strings.HasPrefix(words, "{"): // an error inside the progress stream
 		body = json.RawMessage(words)
-	case order == "image" && fails:
+	case operation == "image" && fails:
 		code, body = http.StatusNotFound, map[string]any{"message": words}
 	case fails:
 		code, body = http.StatusInternalServerError, map[string]any{"message": words}
-	case order == "list":
+	case operation == "list":
 		body = []any{}
-	case order == "create":
+	case operation == "create":
 		code, body = http.StatusCreated, map[string]any{"Id": "c1"}
-	case order == "remove":
+	case operation == "remove":
 		w.WriteHeader(http.StatusNoContent)
 		return
 	}
 	w.WriteHeader(code)
-	json.NewEncoder(w).Encode(body) //nolint:errcheck // a client that is gone needs no answer
+	json.NewEncoder(w).Encode(body) //nolint:errcheck // the client may have disconnected
 }
 
 const portIsTaken = "Bind for 127.0.0.1:1 failed: port is already allocated"
 
-// TestContainerPortTaken: it is tried three times with other ports, each
-// container is removed, and the engine's words are the reason. The engine may
-// be newer than the client.
+// If a port is taken, mqlab tries three times, removes each container and reports the engine's
+// error. The engine may be newer than the client.
 func TestContainerPortTaken(t *testing.T) {
 	t.Parallel()
 	for api, path := range map[string]string{"1.44": "/v1.44/", "9.99": "/v1."} {
@@ -116,8 +115,8 @@ func TestContainerPortTaken(t *testing.T) {
 	}
 }
 
-// TestEngineFull has an engine without space: its words are the reason, what
-// helps is said once, and a container that was made is removed.
+// If the engine's disk is full, mqlab reports the engine's error with a single hint and
+// removes the container.
 func TestEngineFull(t *testing.T) {
 	t.Parallel()
 	const full = "write /var/lib/docker/x: no space left on device"
@@ -137,7 +136,7 @@ func TestEngineFull(t *testing.T) {
 			e := &fakeEngine{fails: c.fails}
 			m.Env = append(m.Env, "DOCKER_HOST="+e.serve(t), "TESTCONTAINERS_RYUK_DISABLED=true", "MQLAB_IMAGE_KAFKA=mqlab-local/kafka:full")
 			_, stderr := m.Must(clitest.ExitEnvironment, "run", "kafka/basic", "--broker", "container")
-			if !strings.Contains(stderr, c.want) || !strings.Contains(stderr, full) || strings.Count(stderr, "(docker system df shows what takes the engine's space)") != 1 {
+			if !strings.Contains(stderr, c.want) || !strings.Contains(stderr, full) || strings.Count(stderr, "(docker system df shows the engine's disk usage)") != 1 {
 				t.Error(stderr)
 			}
 			if e.did("remove") != c.made {

@@ -22,24 +22,22 @@ const (
 	layerType    = "application/vnd.docker.image.rootfs.diff.tar.gzip"
 )
 
-// fakeRegistry serves one image of one small layer under every name and tag.
-// An engine takes plain HTTP from 127.0.0.1.
+// fakeRegistry serves the same small image under every tag. Engines accept plain HTTP from
+// 127.0.0.1.
 type fakeRegistry struct {
 	manifest []byte
 	blobs    map[string][]byte // by digest
-	password string            // empty: everybody may
-	slow     string            // the digest of a layer that never comes to its end
-	ended    chan struct{}     // its reader is gone
-	pulls    atomic.Int32      // manifests that were asked for
+	password string            // empty allows anonymous access
+	slow     string            // the digest of a layer whose download never completes
+	ended    chan struct{}     // closed when that download is aborted
+	pulls    atomic.Int32      // the number of manifest requests
 
 	host string
 }
 
-// digestOf is how a registry names bytes.
 func digestOf(b []byte) string { return fmt.Sprintf("sha256:%x", sha256.Sum256(b)) }
 
-// newRegistry makes an image that no other test has, changes what is asked for,
-// and serves it.
+// newRegistry generates a unique image, applies the changes and starts serving.
 func newRegistry(t *testing.T, changes ...func(*testing.T, *fakeRegistry)) *fakeRegistry {
 	t.Helper()
 	var archive, layer bytes.Buffer
@@ -48,12 +46,12 @@ func newRegistry(t *testing.T, changes ...func(*testing.T, *fakeRegistry)) *fake
 	if err := w.WriteHeader(&tar.Header{Name: "text", Mode: 0o644, Size: int64(len(text))}); err != nil {
 		t.Fatal(err)
 	}
-	fmt.Fprint(w, text) //nolint:errcheck // Close says it
+	fmt.Fprint(w, text) //nolint:errcheck // Close reports the error
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
 	z := gzip.NewWriter(&layer)
-	z.Write(archive.Bytes()) //nolint:errcheck // a buffer takes everything
+	z.Write(archive.Bytes()) //nolint:errcheck // writing to a buffer cannot fail
 	if err := z.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -70,8 +68,7 @@ func newRegistry(t *testing.T, changes ...func(*testing.T, *fakeRegistry)) *fake
 	return r
 }
 
-// slowLayer puts a large layer in the place of the small one; its bytes come a
-// few at a time and never all.
+// slowLayer substitutes a large layer whose download never completes.
 func slowLayer(t *testing.T, r *fakeRegistry) {
 	t.Helper()
 	var config []byte
@@ -102,7 +99,7 @@ func encode(t *testing.T, v any) []byte {
 	return b
 }
 
-// image is a name of the registry's image.
+// image returns a reference to the registry's image.
 func (r *fakeRegistry) image(suffix string) string { return r.host + "/mqlab/kafka" + suffix }
 
 func (r *fakeRegistry) ServeHTTP(w http.ResponseWriter, rq *http.Request) {
@@ -111,7 +108,7 @@ func (r *fakeRegistry) ServeHTTP(w http.ResponseWriter, rq *http.Request) {
 		w.Header().Set("WWW-Authenticate", `Basic realm="mqlab"`)
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(http.StatusUnauthorized)
-		fmt.Fprint(w, `{"errors":[{"code":"UNAUTHORIZED","message":"authentication required"}]}`) //nolint:errcheck // a client that is gone needs no answer
+		fmt.Fprint(w, `{"errors":[{"code":"UNAUTHORIZED","message":"authentication required"}]}`) //nolint:errcheck // the client may have disconnected
 		return
 	}
 	_, what, _ := strings.Cut(rq.URL.Path, "/mqlab/kafka/")
@@ -132,8 +129,8 @@ func (r *fakeRegistry) ServeHTTP(w http.ResponseWriter, rq *http.Request) {
 	}
 }
 
-// trickle sends bytes until nobody takes them. The engine speaks of a download
-// only each half megabyte.
+// trickle sends data until the client disconnects. The chunks are large, because the engine
+// reports progress only every 512 KB.
 func (r *fakeRegistry) trickle(w http.ResponseWriter, rq *http.Request) {
 	defer close(r.ended)
 	w.Header().Set("Content-Length", fmt.Sprint(slowSize))

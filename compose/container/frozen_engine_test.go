@@ -15,15 +15,14 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 )
 
-// frozenEngine stands between mqlab and the real engine and can stop to pass
-// anything on.
+// frozenEngine is a proxy for the real engine that can stop forwarding.
 type frozenEngine struct {
-	engine string // the real one's socket
+	engine string // the real engine's socket
 	ice    chan struct{}
 	once   sync.Once
 }
 
-// newFrozen listens in the place of the real engine.
+// newFrozen starts the proxy and returns its DOCKER_HOST value.
 func newFrozen(t *testing.T) (e *frozenEngine, host string) {
 	t.Helper()
 	engine, ok := strings.CutPrefix(os.Getenv("DOCKER_HOST"), "unix://")
@@ -36,7 +35,7 @@ func newFrozen(t *testing.T) (e *frozenEngine, host string) {
 	ctx, cancel := context.WithCancel(context.Background())
 	t.Cleanup(func() {
 		cancel()
-		l.Close() //nolint:errcheck // it goes with the process
+		l.Close() //nolint:errcheck // test clean-up
 		all.Wait()
 	})
 	all.Go(func() {
@@ -51,10 +50,10 @@ func newFrozen(t *testing.T) (e *frozenEngine, host string) {
 	return e, host
 }
 
-// freeze is for good.
+// freeze stops forwarding permanently.
 func (e *frozenEngine) freeze() { e.once.Do(func() { close(e.ice) }) }
 
-// pass copies both ways until one side ends.
+// pass forwards data in both directions until the connections close.
 func (e *frozenEngine) pass(ctx context.Context, c net.Conn) {
 	var d net.Dialer
 	up, err := d.DialContext(ctx, "unix", e.engine)
@@ -63,23 +62,23 @@ func (e *frozenEngine) pass(ctx context.Context, c net.Conn) {
 		return
 	}
 	stop := context.AfterFunc(ctx, func() {
-		c.Close()  //nolint:errcheck // it ends the copying
+		c.Close()  //nolint:errcheck // closing interrupts the copy
 		up.Close() //nolint:errcheck // as above
 	})
 	defer stop()
 	var both sync.WaitGroup
 	for _, way := range [][2]net.Conn{{up, c}, {c, up}} {
 		both.Go(func() {
-			io.Copy(&cold{ctx, e, way[0]}, way[1])                //nolint:errcheck // its end is enough
+			io.Copy(&cold{ctx, e, way[0]}, way[1])                //nolint:errcheck // an error just ends the forwarding
 			way[0].(interface{ CloseWrite() error }).CloseWrite() //nolint:errcheck,forcetypeassert // as above
 		})
 	}
 	both.Wait()
-	c.Close()  //nolint:errcheck // nothing more comes
+	c.Close()  //nolint:errcheck // forwarding is complete
 	up.Close() //nolint:errcheck // as above
 }
 
-// cold writes until it freezes.
+// cold is a writer that blocks once the engine is frozen.
 type cold struct {
 	ctx context.Context
 	e   *frozenEngine
@@ -96,9 +95,9 @@ func (c *cold) Write(b []byte) (int, error) {
 	}
 }
 
-// TestRealEngineEngineFreezes: what has begun goes on, and the end is bounded though the
-// engine answers no order; that it did not is said. The reaper removes the rest.
-func TestRealEngineEngineFreezes(t *testing.T) {
+// If the engine hangs, the running lab completes, and mqlab reports the failed removal and
+// exits in bounded time. The reaper removes the containers.
+func TestRealEngineFreezes(t *testing.T) {
 	t.Parallel()
 	withEngine(t)
 	e, host := newFrozen(t)
@@ -112,7 +111,7 @@ func TestRealEngineEngineFreezes(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() { ended <- p.Wait() }() // ends with mqlab
 	select {
-	case <-ended: //nolint:errcheck // its code is looked at
+	case <-ended: //nolint:errcheck // the exit code is checked below
 	case <-time.After(2 * time.Minute):
 		kill(t, p)
 		t.Fatal("mqlab waits for the engine for ever")

@@ -42,7 +42,7 @@ func (e *engine) image(ctx context.Context, o *compose.Opener, override, ref str
 		found, err = e.inspectImage(ctx, ref)
 	}
 	if err != nil {
-		return "", fmt.Errorf("look at the image %s: %w", ref, err)
+		return "", fmt.Errorf("inspect the image %s: %w", ref, err)
 	}
 	if len(found.RepoDigests) > 0 {
 		return found.RepoDigests[0], nil
@@ -70,5 +70,5 @@ func pullHelp(err error, ref, override string) string {
 	case strings.Contains(err.Error(), "no basic auth credentials") || strings.Contains(err.Error(), "unauthorized"):
 		login = strings.TrimSpace("docker login "+hostOf(ref)) + "; "
 	}
-	return fmt.Sprintf(" (%swithout a registry: scripts/images.sh builds one, %s names it; or --broker native)", login, override)
+	return fmt.Sprintf(" (%swithout a registry: scripts/images.sh builds an image, %s selects the image; or --broker native)", login, override)
 }

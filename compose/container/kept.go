@@ -47,7 +47,7 @@ func (*Provider) Runs(ctx context.Context, _ *compose.Opener, k *compose.Kept) (
 	case errdefs.IsNotFound(err):
 		return false, nil
 	case err != nil:
-		return false, fmt.Errorf("look at its container %.12s: %w", k.Container, err)
+		return false, fmt.Errorf("inspect the container %.12s: %w", k.Container, err)
 	case !c.Container.State.Running:
 		return false, e.remove(k.Container)
 	}
@@ -134,7 +134,7 @@ func (e *engine) usage(ctx context.Context, id string) (compose.Usage, error) {
 	defer s.Body.Close() //nolint:errcheck // read-only
 	var stats box.StatsResponse
 	if err := json.NewDecoder(s.Body).Decode(&stats); err != nil {
-		return compose.Usage{}, fmt.Errorf("read the container's numbers: %w", err)
+		return compose.Usage{}, fmt.Errorf("read the container's statistics: %w", err)
 	}
 	// Like `docker stats`, exclude the inactive page cache.
 	u.Memory = stats.MemoryStats.Usage - max(stats.MemoryStats.Stats["total_inactive_file"], stats.MemoryStats.Stats["inactive_file"])

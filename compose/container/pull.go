@@ -25,9 +25,9 @@ const (
 )
 
 var (
-	errInterrupted = errors.New("it was interrupted")
-	errPullTimeout = fmt.Errorf("it took longer than %v", pullTimeout)
-	errPullSilent  = fmt.Errorf("nothing has come for %v", pullSilence)
+	errInterrupted = errors.New("interrupted")
+	errPullTimeout = fmt.Errorf("timed out after %v", pullTimeout)
+	errPullSilent  = fmt.Errorf("no progress for %v", pullSilence)
 )
 
 // pull downloads an image and reports its progress.
@@ -129,7 +129,7 @@ func (p pulling) sum() (got, total int64) {
 func (p pulling) String() string {
 	got, total := p.sum()
 	if got == total {
-		return fmt.Sprintf("%d MB are here and are unpacked", total>>20)
+		return fmt.Sprintf("%d MB downloaded, extracting", total>>20)
 	}
 	return fmt.Sprintf("%d of %d MB", got>>20, total>>20)
 }

@@ -14,10 +14,9 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 )
 
-// helpsPull is what helps where no image can be pulled.
-const helpsPull = "(without a registry: scripts/images.sh builds one, MQLAB_IMAGE_KAFKA names it; or --broker native)"
+// helpsPull is the hint after a failed pull.
+const helpsPull = "(without a registry: scripts/images.sh builds an image, MQLAB_IMAGE_KAFKA selects the image; or --broker native)"
 
-// docker runs the engine's own client.
 func docker(t *testing.T, args ...string) string {
 	t.Helper()
 	out, err := exec.CommandContext(context.Background(), "docker", args...).CombinedOutput()
@@ -27,7 +26,7 @@ func docker(t *testing.T, args ...string) string {
 	return string(out)
 }
 
-// TestRealEnginePull pulls an image from a registry, once, and says its digest.
+// Install pulls an image only once and prints its digest.
 func TestRealEnginePull(t *testing.T) {
 	t.Parallel()
 	m := withEngine(t)
@@ -38,7 +37,7 @@ func TestRealEnginePull(t *testing.T) {
 		before := r.pulls.Load()
 		_, stderr := m.Must(0, "broker", "install", "kafka", "--broker", "container")
 		if !strings.Contains(stderr, "pulling the image "+image+"\npulled 0 MB after ") || !strings.Contains(stderr, "the engine has "+image+": "+digest+"\n") ||
-			i == 0 && r.pulls.Load() == before { // an engine remembers for a while what a digest stands for
+			i == 0 && r.pulls.Load() == before { // the engine caches manifests by digest
 			t.Errorf("%s: %s", image, stderr)
 		}
 		before = r.pulls.Load()
@@ -50,7 +49,7 @@ func TestRealEnginePull(t *testing.T) {
 	}
 }
 
-// TestRealEnginePullWrongDigest has a registry that gives other bytes than were asked for.
+// A pull fails if the registry's content does not match the requested digest.
 func TestRealEnginePullWrongDigest(t *testing.T) {
 	t.Parallel()
 	m := withEngine(t)
@@ -67,8 +66,7 @@ func TestRealEnginePullWrongDigest(t *testing.T) {
 	checkEngineEmpty(m)
 }
 
-// TestRealEnginePullCredentials is refused without a password, and with one that is wrong;
-// with the right one, of the client's own file, it pulls.
+// A private registry requires the correct password in Docker's config.json.
 func TestRealEnginePullCredentials(t *testing.T) {
 	t.Parallel()
 	m := withEngine(t)
@@ -77,7 +75,7 @@ func TestRealEnginePullCredentials(t *testing.T) {
 	for _, password := range []string{"", "wrong", "right"} {
 		dir := t.TempDir()
 		if password != "" {
-			auth := base64.StdEncoding.EncodeToString([]byte("somebody:" + password))
+			auth := base64.StdEncoding.EncodeToString([]byte("user:" + password))
 			if err := os.WriteFile(filepath.Join(dir, "config.json"), []byte(`{"auths":{"`+r.host+`":{"auth":"`+auth+`"}}}`), 0o600); err != nil {
 				t.Fatal(err)
 			}
@@ -95,8 +93,7 @@ func TestRealEnginePullCredentials(t *testing.T) {
 	}
 }
 
-// TestRealEnginePullInterrupted waits for a line of progress and interrupts the pull: it
-// ends at once, on the engine too.
+// Ctrl-C aborts a pull promptly, in the engine too.
 func TestRealEnginePullInterrupted(t *testing.T) {
 	t.Parallel()
 	withEngine(t)
@@ -117,17 +114,17 @@ func TestRealEnginePullInterrupted(t *testing.T) {
 			if err := c.Process.Signal(syscall.SIGINT); err != nil {
 				t.Fatal(err)
 			}
-			c.Wait() //nolint:errcheck // its code is looked at
+			c.Wait() //nolint:errcheck // the exit code is checked below
 			if took := time.Since(start); took > 5*time.Second || c.ProcessState.ExitCode() != clitest.ExitInterrupted {
-				t.Errorf("it took %v, exit %d", took, c.ProcessState.ExitCode())
+				t.Errorf("the command took %v, exit %d", took, c.ProcessState.ExitCode())
 			}
-			if !strings.Contains(out.String(), "pull the image "+image+": it was interrupted\n") || strings.Count(out.String(), "pulling the image "+image+": ") > 3 {
+			if !strings.Contains(out.String(), "pull the image "+image+": interrupted\n") || strings.Count(out.String(), "pulling the image "+image+": ") > 3 {
 				t.Error(out.String())
 			}
 			select {
 			case <-r.ended:
 			case <-time.After(10 * time.Second):
-				t.Error("the engine goes on with the pull")
+				t.Error("the engine is still pulling")
 			}
 			checkEngineEmpty(m)
 		})

@@ -37,22 +37,22 @@ func TestPulling(t *testing.T) {
 		messages   string
 		got, total int64 // MB
 	}{
-		"nothing":                      {pullingFrom, 0, 0},
-		"only what is there":           {`{"status":"Already exists","progressDetail":{},"id":"a"}`, 0, 0},
-		"one layer":                    {downloadA, 1, 4},
-		"two layers":                   {downloadA + "\n" + downloadB, 3, 12},
-		"a layer that is there too":    {`{"status":"Already exists","progressDetail":{},"id":"c"}` + "\n" + downloadA, 1, 4},
-		"the same twice":               {downloadA + "\n" + downloadA, 1, 4},
-		"begun again":                  {downloadB + "\n" + `{"status":"Downloading","progressDetail":{"current":1,"total":8388608},"id":"b"}`, 2, 8},
-		"complete":                     {downloadA + "\n" + doneA, 4, 4},
-		"verified":                     {downloadA + "\n" + `{"status":"Verifying Checksum","progressDetail":{},"id":"a"}`, 4, 4},
-		"unpacked":                     {downloadA + "\n" + `{"status":"Extracting","progressDetail":{"current":65536,"total":4194304},"id":"a"}`, 4, 4},
-		"too quick for a download":     {`{"status":"Extracting","progressDetail":{"current":65536,"total":4194304},"id":"a"}`, 4, 4},
-		"seconds of unpacking":         {downloadA + "\n" + `{"status":"Extracting","progressDetail":{"current":99999999,"units":"s"},"id":"a"}`, 4, 4},
-		"without a total":              {`{"status":"Downloading","progressDetail":{"current":2097152,"total":-1},"id":"a"}`, 2, 2},
-		"without numbers":              {`{"status":"Downloading","id":"a"}`, 0, 0},
-		"all done":                     {downloadA + "\n" + downloadB + "\n" + doneA + "\n" + `{"status":"Pull complete","progressDetail":{},"id":"b"}`, 12, 12},
-		"the digest and what is after": {downloadA + "\n" + `{"status":"Digest: sha256:00"}` + "\n" + `{"status":"Status: Downloaded newer image for x"}`, 1, 4},
+		"nothing":                         {pullingFrom, 0, 0},
+		"only cached layers":              {`{"status":"Already exists","progressDetail":{},"id":"a"}`, 0, 0},
+		"one layer":                       {downloadA, 1, 4},
+		"two layers":                      {downloadA + "\n" + downloadB, 3, 12},
+		"a layer that is there too":       {`{"status":"Already exists","progressDetail":{},"id":"c"}` + "\n" + downloadA, 1, 4},
+		"the same twice":                  {downloadA + "\n" + downloadA, 1, 4},
+		"begun again":                     {downloadB + "\n" + `{"status":"Downloading","progressDetail":{"current":1,"total":8388608},"id":"b"}`, 2, 8},
+		"complete":                        {downloadA + "\n" + doneA, 4, 4},
+		"verified":                        {downloadA + "\n" + `{"status":"Verifying Checksum","progressDetail":{},"id":"a"}`, 4, 4},
+		"unpacked":                        {downloadA + "\n" + `{"status":"Extracting","progressDetail":{"current":65536,"total":4194304},"id":"a"}`, 4, 4},
+		"too quick for a download":        {`{"status":"Extracting","progressDetail":{"current":65536,"total":4194304},"id":"a"}`, 4, 4},
+		"seconds of unpacking":            {downloadA + "\n" + `{"status":"Extracting","progressDetail":{"current":99999999,"units":"s"},"id":"a"}`, 4, 4},
+		"without a total":                 {`{"status":"Downloading","progressDetail":{"current":2097152,"total":-1},"id":"a"}`, 2, 2},
+		"without numbers":                 {`{"status":"Downloading","id":"a"}`, 0, 0},
+		"all done":                        {downloadA + "\n" + downloadB + "\n" + doneA + "\n" + `{"status":"Pull complete","progressDetail":{},"id":"b"}`, 12, 12},
+		"the digest and the final status": {downloadA + "\n" + `{"status":"Digest: sha256:00"}` + "\n" + `{"status":"Status: Downloaded newer image for x"}`, 1, 4},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := pulling{layers: map[string]*layer{}}
@@ -77,7 +77,7 @@ func TestPullingSays(t *testing.T) {
 		"quick":    {4 * time.Second, downloadA, nil},
 		"slow":     {11 * time.Second, downloadA, []string{"1 of 4 MB", "1 of 4 MB"}},
 		"no total": {11 * time.Second, pullingFrom, nil},
-		"unpacked": {6 * time.Second, `{"status":"Extracting","progressDetail":{"current":65536,"total":4194304},"id":"a"}`, []string{"4 MB are here and are unpacked"}},
+		"unpacked": {6 * time.Second, `{"status":"Extracting","progressDetail":{"current":65536,"total":4194304},"id":"a"}`, []string{"4 MB downloaded, extracting"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -55,7 +55,7 @@ func (r *reaper) connect(ctx context.Context, o *compose.Opener, e *engine) erro
 		return err
 	}
 	if r.disabled {
-		o.Say("the reaper is disabled (TESTCONTAINERS_RYUK_DISABLED): when mqlab is killed, its containers stay until the next run in one")
+		o.Say("the reaper is disabled (TESTCONTAINERS_RYUK_DISABLED): if mqlab is killed, its containers remain until the next run that uses containers")
 		r.id = "none"
 		return nil
 	}
@@ -125,7 +125,7 @@ func (r *reaper) register(ctx context.Context, e *engine, host string, port netw
 	}
 	bound := found.Container.NetworkSettings.Ports[port]
 	if len(bound) == 0 {
-		return fmt.Errorf("it has no port; its last lines: %s", brokers.LastWords(e.log(r.id)))
+		return fmt.Errorf("the container has no published port; its last lines: %s", brokers.LastWords(e.log(r.id)))
 	}
 	var last error
 	for {
@@ -134,7 +134,7 @@ func (r *reaper) register(ctx context.Context, e *engine, host string, port netw
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("it does not answer on port %s (%s names another image): %w; its last lines: %s", bound[0].HostPort, envReaper, last, brokers.LastWords(e.log(r.id)))
+			return fmt.Errorf("the container does not answer on port %s (%s names another image): %w; its last lines: %s", bound[0].HostPort, envReaper, last, brokers.LastWords(e.log(r.id)))
 		case <-time.After(20 * time.Millisecond):
 		}
 	}
@@ -152,7 +152,7 @@ func (r *reaper) handshake(ctx context.Context, at, session string) error {
 	if err == nil {
 		var answer string
 		if answer, err = bufio.NewReader(c).ReadString('\n'); err == nil && answer != "ACK\n" {
-			err = fmt.Errorf("it answered %q", answer)
+			err = fmt.Errorf("unexpected answer %q", answer)
 		}
 	}
 	if err != nil {

@@ -81,7 +81,7 @@ func serve(ctx context.Context, c *exec.Cmd, ready func(context.Context) error) 
 		}
 		select {
 		case <-s.gone:
-			return nil, fmt.Errorf("it ended while it started: %w; its last lines: %s", s.err, brokers.LastWords(s.output.Bytes()))
+			return nil, fmt.Errorf("the server exited during start-up: %w; its last lines: %s", s.err, brokers.LastWords(s.output.Bytes()))
 		case <-ctx.Done():
 			return nil, errors.Join(ctx.Err(), err, s.end(syscall.SIGKILL))
 		case <-time.After(pollEvery):
@@ -95,7 +95,7 @@ func (s *server) end(sig syscall.Signal) error {
 	err := s.command.Process.Signal(sig)
 	<-s.gone
 	if err != nil {
-		return fmt.Errorf("it had ended before its run: %w", s.err)
+		return fmt.Errorf("the server exited before the end of the run: %w", s.err)
 	}
 	return nil
 }

@@ -40,7 +40,7 @@ func openPostgres(ctx context.Context, at, prefix string) (Database, error) {
 	}
 	programs := postgresBin()
 	if programs == "" {
-		return Database{}, errors.New("it is not installed")
+		return Database{}, errors.New("PostgreSQL is not installed")
 	}
 	dir, owned, err := dataFolder()
 	if err != nil {
@@ -66,7 +66,7 @@ func dataFolder() (dir string, owned *process.Lock, err error) {
 	const lock = ".lock"
 	err = process.Orphans(all, func(path string) (bool, error) { return true, os.RemoveAll(strings.TrimSuffix(path, lock)) })
 	if err != nil {
-		return "", nil, fmt.Errorf("remove what killed runs have left: %w", err)
+		return "", nil, fmt.Errorf("remove the data of killed runs: %w", err)
 	}
 	dir = filepath.Join(all, strings.ToLower(rand.Text()[:10]))
 	if owned, err = process.NewLock(dir+lock, nil); err != nil {
@@ -82,7 +82,7 @@ func startPostgres(ctx context.Context, programs, dir string) (*server, string, 
 	if os.Getuid() == 0 {
 		owner, err := user.Lookup("postgres")
 		if err != nil {
-			return nil, "", fmt.Errorf("it refuses to run as root: %w", err)
+			return nil, "", fmt.Errorf("find the user postgres, because PostgreSQL refuses to run as root: %w", err)
 		}
 		uid, _ := strconv.Atoi(owner.Uid) // IDs are numeric on Unix
 		gid, _ := strconv.Atoi(owner.Gid)
@@ -97,7 +97,7 @@ func startPostgres(ctx context.Context, programs, dir string) (*server, string, 
 		return c
 	}
 	if out, err := program("initdb", "--no-sync", "--auth=trust", "--username=mqlab", "--encoding=UTF8", "--locale=C", dir).CombinedOutput(); err != nil {
-		return nil, "", fmt.Errorf("make its files: %w: %s", err, brokers.LastWords(out))
+		return nil, "", fmt.Errorf("run initdb: %w: %s", err, brokers.LastWords(out))
 	}
 	port, err := freePort(ctx)
 	if err != nil {
@@ -112,7 +112,7 @@ func startPostgres(ctx context.Context, programs, dir string) (*server, string, 
 func query(ctx context.Context, at, statement string) error {
 	db, err := sql.Open("pgx", at)
 	if err != nil {
-		return errors.New("its address is postgres://[USER:PASSWORD@]HOST:PORT/DATABASE") // err would repeat the password
+		return errors.New("the address must have the form postgres://[USER:PASSWORD@]HOST:PORT/DATABASE") // err would repeat the password
 	}
 	_, err = db.ExecContext(ctx, statement)
 	return errors.Join(err, db.Close())

@@ -33,16 +33,16 @@ func TestPostgres(t *testing.T) {
 		t.Error(err)
 	}
 	if err := query(ctx, own.Address, `SELECT * FROM "r_1_a-1".t`); err == nil || !strings.Contains(err.Error(), "does not exist") {
-		t.Errorf("what the run has made: %v", err)
+		t.Errorf("the run's schema: %v", err)
 	}
 	if err := query(ctx, own.Address, `DROP SCHEMA r21_b`); err != nil {
-		t.Errorf("what another one has made: %v", err)
+		t.Errorf("another run's schema: %v", err)
 	}
 	if err := own.Close(ctx); err != nil {
 		t.Error(err)
 	}
 	if left, err := filepath.Glob(os.TempDir() + "/*/*"); err != nil || len(left) > 0 {
-		t.Errorf("left are %q, %v", left, err)
+		t.Errorf("leftovers: %q, %v", left, err)
 	}
 	if _, err := Open(ctx, "postgres", strings.Replace(own.Address, "mqlab@", "mqlab:hush@", 1), ""); err == nil || strings.Contains(err.Error(), "hush") {
 		t.Errorf("a server that is gone: %v", err)

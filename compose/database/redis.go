@@ -76,7 +76,7 @@ func deleteKeys(ctx context.Context, at, prefix string) error {
 func with(at string, f func(*redis.Client) error) error {
 	o, err := redis.ParseURL(at)
 	if err != nil {
-		return errors.New("its address is redis://[USER:PASSWORD@]HOST:PORT") // err would repeat the password
+		return errors.New("the address must have the form redis://[USER:PASSWORD@]HOST:PORT") // err would repeat the password
 	}
 	c := redis.NewClient(o)
 	return errors.Join(f(c), c.Close())

@@ -39,7 +39,7 @@ func TestOwnRedis(t *testing.T) {
 				t.Error(err)
 			}
 			if err := ping(t.Context(), d.Address); err == nil {
-				t.Error("it still answers")
+				t.Error("the server still answers")
 			}
 		})
 	}
@@ -57,7 +57,7 @@ func TestRedisAtAnAddress(t *testing.T) {
 	keep(t.Context(), t, d.Address, "r_1")
 	keep(t.Context(), t, d.Address, "mine")
 	if err := d.Close(t.Context()); err != nil || strings.Join(m.Keys(), " ") != "mine" {
-		t.Errorf("left are %q, %v", m.Keys(), err)
+		t.Errorf("leftovers: %q, %v", m.Keys(), err)
 	}
 	m.Close()
 	for _, at := range []string{at, "http://:hush@there", "redis://:hush@[", "redis://:hush@there?db=hush"} {

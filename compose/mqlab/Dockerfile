@@ -2,7 +2,7 @@
 # docker run --rm --network host mqlab run kafka/consumer-crash --broker kafka://127.0.0.1:9092
 FROM scratch
 COPY mqlab /mqlab
-# SQLite and the run folders need a folder that can be written.
+# SQLite and the run folders need a writable folder.
 WORKDIR /tmp
 ENV HOME=/tmp
 ENTRYPOINT ["/mqlab"]

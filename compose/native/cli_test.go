@@ -13,7 +13,7 @@ import (
 	"github.com/mqlab/mqlab/compose/rabbitmq"
 )
 
-// keptGuard is the pid of the guard of the kept broker.
+// keptGuard returns the pid of the kept broker's guard.
 func keptGuard(m *clitest.CLI) int {
 	m.T.Helper()
 	b, err := os.ReadFile(m.Dir + "/state/kept/rabbitmq.json")
@@ -24,8 +24,8 @@ func keptGuard(m *clitest.CLI) int {
 	return k.PID
 }
 
-// TestGuardKilled kills the guard of a kept broker, of RabbitMQ with its name
-// server dead already: the broker ends too, and the next mqlab cleans up.
+// Killing a guard also kills its broker, even if RabbitMQ's epmd has already died. The next
+// mqlab cleans up.
 func TestGuardKilled(t *testing.T) {
 	t.Parallel()
 	for _, provider := range []string{compose.Embedded, compose.Native} {
@@ -47,7 +47,7 @@ func TestGuardKilled(t *testing.T) {
 				t.Fatal(err)
 			}
 			clitest.Eventually(t, "the broker ends", func() bool { return len(m.Processes()) == 0 })
-			clitest.Eventually(t, "the next mqlab knows", func() bool { // the last thread of the guard lets go of its lock
+			clitest.Eventually(t, "the next mqlab knows", func() bool { // the lock is held until the guard's last thread exits
 				out, _ := m.Must(0, "doctor")
 				return strings.Contains(out, "none (mqlab broker up rabbitmq)")
 			})
@@ -58,13 +58,12 @@ func TestGuardKilled(t *testing.T) {
 	}
 }
 
-// TestForgottenBroker deletes the record of a kept broker, and the whole state
-// folder: a broker that nobody can find any more ends.
+// A kept broker exits when its record or the whole state folder is deleted.
 func TestForgottenBroker(t *testing.T) {
 	t.Parallel()
 	for _, gone := range []string{"/state/kept/rabbitmq.json", "/state"} {
 		m := clitest.New(t)
-		m.Must(0, "broker", "up", "rabbitmq", "--broker", "embedded")
+		m.Must(0, "broker", "up", "rabbitmq", "--broker", "simulated")
 		if err := os.RemoveAll(m.Dir + gone); err != nil {
 			t.Fatal(err)
 		}
@@ -72,8 +71,7 @@ func TestForgottenBroker(t *testing.T) {
 	}
 }
 
-// TestKilledWhileStarting kills `broker up` before the real broker is ready:
-// nothing may be left, although it was to be kept.
+// Killing `broker up` before the broker is ready leaves nothing behind.
 func TestKilledWhileStarting(t *testing.T) {
 	t.Parallel()
 	if err := rabbitmq.Product().Recipe.Missing(); err != nil {
@@ -92,15 +90,15 @@ func TestKilledWhileStarting(t *testing.T) {
 	if err := c.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	c.Wait() //nolint:errcheck // it was killed
+	c.Wait() //nolint:errcheck // killed by the test
 	clitest.Eventually(t, "everything ends", func() bool { return len(m.Processes()) == 0 })
 	if out, _ := m.Must(0, "broker", "status"); !strings.Contains(out, "not kept running") {
 		t.Errorf("status: %s", out)
 	}
 }
 
-// TestKeptElsewhere looks at a kept broker from where its guard has no pid: it
-// stays, runs here go on with it, and it can be ended from there.
+// An mqlab in another pid namespace can inspect a kept broker without disturbing it, and can
+// stop the broker.
 func TestKeptElsewhere(t *testing.T) {
 	t.Parallel()
 	m := clitest.New(t)
@@ -116,17 +114,17 @@ func TestKeptElsewhere(t *testing.T) {
 		t.Errorf("status: %s", out)
 	}
 	if _, stderr := m.Must(0, "run", "rabbitmq/basic"); strings.Contains(stderr, "broker: ") {
-		t.Errorf("a run did not adopt it: %s", stderr)
+		t.Errorf("a run did not adopt the kept broker: %s", stderr)
 	}
 	look("broker", "down", "rabbitmq")
 	m.AwaitExit()
 }
 
-// TestNativeCannotStart are a missing server and one that dies at once.
+// TestNativeCannotStart covers a missing server and a server that exits at once.
 func TestNativeCannotStart(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("epmd"); err != nil {
-		t.Skip("no epmd on the PATH: install rabbitmq-server, as scripts/test.sh does")
+		t.Skip("no epmd on the PATH: install rabbitmq-server, as scripts/install-brokers.sh does")
 	}
 	m := clitest.New(t)
 	m.Env = append(m.Env, "RABBITMQ_HOME="+m.Dir)
@@ -139,7 +137,7 @@ func TestNativeCannotStart(t *testing.T) {
 	if err := os.WriteFile(m.Dir+"/sbin/rabbitmq-server", []byte("#!/bin/sh\necho no memory for you\nexit 1\n"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	if _, stderr := m.Must(clitest.ExitEnvironment, "run", "rabbitmq/basic", "--broker", "native"); !strings.Contains(stderr, "ended while it was starting; its last lines: ") || !strings.Contains(stderr, "no memory for you") {
+	if _, stderr := m.Must(clitest.ExitEnvironment, "run", "rabbitmq/basic", "--broker", "native"); !strings.Contains(stderr, "exited during start-up; its last lines: ") || !strings.Contains(stderr, "no memory for you") {
 		t.Error(stderr)
 	}
 	m.AwaitExit()

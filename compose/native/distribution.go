@@ -93,7 +93,7 @@ func (d Distribution) jvmInstalled(java string) (*JVM, error) {
 		return nil, err
 	}
 	if strings.ContainsRune(dir, os.PathListSeparator) {
-		return nil, fmt.Errorf("%w: Java takes no jars from %s, whose name has a %c in it (XDG_CACHE_HOME names another folder)", compose.ErrMissing, dir, os.PathListSeparator)
+		return nil, fmt.Errorf("%w: Java cannot load jars from %s, because the path contains %q (set XDG_CACHE_HOME to another folder)", compose.ErrMissing, dir, os.PathListSeparator)
 	}
 	help := fmt.Sprintf("mqlab broker install %s, or set %s", d.Product, d.HomeVar)
 	j.Jars, err = checkJars(dir, filepath.Join(dir, libFolder), false)

@@ -33,7 +33,7 @@ func newFolder(o *compose.Opener, product string) (*folder, error) {
 		err = os.Mkdir(f.dir, 0o700)
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("make a folder for the broker: %w", err), f.lock.Remove())
+		return nil, errors.Join(fmt.Errorf("create the broker's folder: %w", err), f.lock.Remove())
 	}
 	return f, nil
 }
@@ -48,7 +48,7 @@ func safePath(dir string) (string, error) {
 		return dir, nil
 	}
 	if err := os.Symlink(dir, linkTo(dir)); err != nil {
-		return "", fmt.Errorf("lead a simple path to %s: %w (MQLAB_STATE and XDG_CACHE_HOME name other folders)", dir, err)
+		return "", fmt.Errorf("create a symlink to %s: %w (set MQLAB_STATE and XDG_CACHE_HOME to paths without special characters)", dir, err)
 	}
 	return linkTo(dir), nil
 }
@@ -75,7 +75,7 @@ func sweep(parent string) error {
 		return err == nil, err
 	})
 	if err != nil {
-		return fmt.Errorf("remove what is left of a broker: %w", err)
+		return fmt.Errorf("remove a stale broker folder: %w", err)
 	}
 	return nil
 }

@@ -57,11 +57,11 @@ func Guard(in io.Reader, out io.Writer) error {
 	r := bufio.NewReader(in)
 	line, err := r.ReadBytes('\n')
 	if err != nil {
-		return fmt.Errorf("guard: read what to guard: %w", err)
+		return fmt.Errorf("guard: read the spec: %w", err)
 	}
 	var spec guardSpec
 	if err := json.Unmarshal(line, &spec); err != nil {
-		return fmt.Errorf("guard: read what to guard: %w", err)
+		return fmt.Errorf("guard: read the spec: %w", err)
 	}
 	// Ctrl-C on a terminal is for mqlab, which then closes the pipe.
 	signal.Ignore(syscall.SIGINT, syscall.SIGHUP, syscall.SIGPIPE)
@@ -180,7 +180,7 @@ func (g *guarding) stopped() error {
 		case <-g.died:
 			return nil
 		case <-late:
-			return fmt.Errorf("stop the broker: it went on for %s after SIGTERM and was killed", compose.StopTimeout)
+			return fmt.Errorf("stop the broker: the process was still running %s after SIGTERM and was killed", compose.StopTimeout)
 		case <-g.end:
 			g.over = true
 			return nil
@@ -197,7 +197,7 @@ func (g *guarding) stopped() error {
 // act performs an action on the broker. A requested exit does not count as a crash.
 func (g *guarding) act(a brokers.Act) (err error) {
 	if down := g.group == nil; down != (a == brokers.Start) {
-		return fmt.Errorf("%s the broker: it %s", a, map[bool]string{true: "is down", false: "runs"}[down])
+		return fmt.Errorf("%s the broker: the process is %s", a, map[bool]string{true: "not running", false: "already running"}[down])
 	}
 	switch a {
 	case brokers.Start:
@@ -212,7 +212,7 @@ func (g *guarding) act(a brokers.Act) (err error) {
 		err = errors.Join(g.group.signal(syscall.SIGTERM), g.group.signal(syscall.SIGCONT), g.stopped())
 	case brokers.Kill:
 	default:
-		return fmt.Errorf("the guard knows no order %q", a)
+		return fmt.Errorf("the guard does not support the action %q", a)
 	}
 	err = errors.Join(err, g.group.end())
 	g.group, g.died = nil, nil

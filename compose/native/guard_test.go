@@ -90,7 +90,7 @@ func awaitPID(t *testing.T, p *guarded) int {
 func gone(t *testing.T, p *guarded, pid int) {
 	t.Helper()
 	if err := syscall.Kill(pid, 0); !errors.Is(err, syscall.ESRCH) {
-		t.Errorf("the broker %d goes on: %v", pid, err)
+		t.Errorf("the broker %d is still running: %v", pid, err)
 	}
 	for _, path := range []string{p.dir, p.dir + lockSuffix} {
 		if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
@@ -119,14 +119,14 @@ func TestGuardActs(t *testing.T) {
 	stopped(true)
 	act(brokers.Resume, "")
 	stopped(false)
-	act(brokers.Start, "it runs")
-	act(brokers.Disconnect, "knows no order")
+	act(brokers.Start, "already running")
+	act(brokers.Disconnect, "does not support")
 	act(brokers.Restart, "")
 	if second := awaitPID(t, p); second == first {
 		t.Errorf("the broker %d was not started again", first)
 	}
 	act(brokers.Kill, "")
-	act(brokers.Kill, "it is down")
+	act(brokers.Kill, "not running")
 	act(brokers.Start, "")
 	last := awaitPID(t, p)
 	if err := p.Release(); err != nil {

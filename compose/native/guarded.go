@@ -153,7 +153,7 @@ func (p *guarded) order(ctx context.Context, a brokers.Act) error {
 				return nil
 			}
 		case <-p.died:
-			return fmt.Errorf("%s the broker: it has ended: %s", a, brokers.LastWords(p.Log()))
+			return fmt.Errorf("%s the broker: the process has exited: %s", a, brokers.LastWords(p.Log()))
 		case <-ctx.Done():
 			return fmt.Errorf("%s the broker: %w", a, ctx.Err())
 		}
@@ -196,7 +196,7 @@ func (p *guarded) Release() error {
 		err := p.pipe.Close()
 		<-p.died
 		if err != nil && !errors.Is(err, os.ErrClosed) {
-			p.err = fmt.Errorf("end the broker: %w", err)
+			p.err = fmt.Errorf("stop the broker: %w", err)
 		}
 		// A killed guard leaves its folder behind.
 		p.err = errors.Join(p.err, sweep(filepath.Dir(p.dir)))

@@ -55,24 +55,24 @@ func (Provider) Install(ctx context.Context, o *compose.Opener, product string) 
 	}
 	if _, err := checkJars(dir, filepath.Join(dir, libFolder), true); err != nil {
 		if !errors.Is(err, fs.ErrNotExist) {
-			o.Say(fmt.Sprintf("%s %s in %s is damaged and is installed again: %v", product, d.Version, dir, err))
+			o.Say(fmt.Sprintf("%s %s in %s is damaged and will be reinstalled: %v", product, d.Version, dir, err))
 		}
 		if err := resolve(ctx, o, d, java, dir); err != nil {
 			return fmt.Errorf("install %s %s: %w", product, d.Version, err)
 		}
 	} else {
-		o.Say(fmt.Sprintf("%s %s is whole in %s", product, d.Version, dir))
+		o.Say(fmt.Sprintf("%s %s is already installed in %s", product, d.Version, dir))
 	}
 	if compose.Exists(filepath.Join(dir, archiveFile)) {
 		return nil
 	}
 	start := time.Now()
 	if err := makeArchive(ctx, o, d, driver, java, dir); err != nil {
-		return fmt.Errorf("make the class-data archive of %s: %w", product, err)
+		return fmt.Errorf("create the class-data archive of %s: %w", product, err)
 	}
 	st, err := os.Stat(filepath.Join(dir, archiveFile))
 	if err != nil {
-		return fmt.Errorf("make the class-data archive of %s: %w", product, err)
+		return fmt.Errorf("create the class-data archive of %s: %w", product, err)
 	}
 	o.Say(fmt.Sprintf("%s %s: class-data archive of %d MB after %.1f s", product, d.Version, st.Size()>>20, time.Since(start).Seconds()))
 	return nil
@@ -100,7 +100,7 @@ func resolve(ctx context.Context, o *compose.Opener, d Distribution, java, dir s
 	if err != nil {
 		return err
 	}
-	o.Say(fmt.Sprintf("%s %s: Maven resolves its jars into %s", d.Product, d.Version, dir))
+	o.Say(fmt.Sprintf("%s %s: downloading the jars with Maven into %s", d.Product, d.Version, dir))
 	if err := Configure(d.Files, at, nil, "pom.xml"); err != nil {
 		return err
 	}

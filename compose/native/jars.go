@@ -29,7 +29,7 @@ type jar struct {
 func listJars(dir, lib string) (count int, bytes int64, err error) {
 	files, err := filepath.Glob(filepath.Join(lib, "*.jar"))
 	if err != nil || len(files) == 0 {
-		return 0, 0, errors.Join(err, fmt.Errorf("no jar is in %s", lib))
+		return 0, 0, errors.Join(err, fmt.Errorf("no jars in %s", lib))
 	}
 	slices.Sort(files)
 	var b strings.Builder
@@ -96,13 +96,13 @@ func checkJars(dir, lib string, whole bool) ([]string, error) {
 		st, err := os.Stat(path)
 		switch {
 		case err != nil:
-			return nil, fmt.Errorf("%s is gone", j.name)
+			return nil, fmt.Errorf("%s is missing", j.name)
 		case st.Size() != j.size:
 			return nil, fmt.Errorf("%s has %d bytes instead of %d", j.name, st.Size(), j.size)
 		}
 		if whole {
 			if sum, _, err := sumOf(path); err != nil || sum != j.sum {
-				return nil, errors.Join(err, fmt.Errorf("%s is not what was installed", j.name))
+				return nil, errors.Join(err, fmt.Errorf("%s has the wrong checksum", j.name))
 			}
 		}
 		paths = append(paths, path)

@@ -49,7 +49,7 @@ func findJava() (string, error) {
 func javaVersion(java string) (int, error) {
 	whole, err := filepath.EvalSymlinks(java)
 	if err != nil {
-		return 0, fmt.Errorf("look at %s: %w", java, err)
+		return 0, fmt.Errorf("resolve %s: %w", java, err)
 	}
 	f, err := os.Open(filepath.Join(filepath.Dir(filepath.Dir(whole)), "release"))
 	if err == nil {
@@ -75,7 +75,7 @@ var javaNumber = regexp.MustCompile(`(\d+)(?:\.(\d+))?`)
 func majorJava(text string) (int, error) {
 	m := javaNumber.FindStringSubmatch(text)
 	if m == nil {
-		return 0, fmt.Errorf("no version is found in %q", strings.TrimSpace(text))
+		return 0, fmt.Errorf("no version number in %q", strings.TrimSpace(text))
 	}
 	if m[1] == "1" && m[2] != "" {
 		return strconv.Atoi(m[2])

@@ -14,17 +14,16 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 )
 
-// fakeJava is a folder with a Java that says its version in the way that every
-// Java does, and runs a shell script in the place of a broker.
+// fakeJava returns a JAVA_HOME with a release file and a shell script as bin/java.
 func fakeJava(t *testing.T, version, script string) (home string) {
 	t.Helper()
 	home = t.TempDir()
-	clitest.WriteFile(t, filepath.Join(home, "release"), "IMPLEMENTOR=\"Nobody\"\nJAVA_VERSION=\""+version+"\"\n")
+	clitest.WriteFile(t, filepath.Join(home, "release"), "IMPLEMENTOR=\"Test\"\nJAVA_VERSION=\""+version+"\"\n")
 	clitest.WriteFile(t, filepath.Join(home, "bin", "java"), "#!/bin/sh\n"+script+"\n")
 	return home
 }
 
-// fakeKafka is an installed Kafka with one jar, which nobody will ever load.
+// fakeKafka returns a cache folder with a Kafka installation that has a dummy jar.
 func fakeKafka(t *testing.T) (cache string) {
 	t.Helper()
 	cache = t.TempDir()
@@ -35,8 +34,7 @@ func fakeKafka(t *testing.T) (cache string) {
 	return cache
 }
 
-// TestNoJava is a machine where the brokers that need it cannot run: each time
-// the error says what helps, and auto takes the stand-in.
+// Without usable Java or jars, the error gives a hint, and auto uses the simulated broker.
 func TestNoJava(t *testing.T) {
 	t.Parallel()
 	m := clitest.New(t)
@@ -48,14 +46,14 @@ func TestNoJava(t *testing.T) {
 	}{
 		{"no java", "no java is on the PATH (apt-get install", []string{"PATH=" + empty, "JAVA_HOME="}},
 		{"a wrong JAVA_HOME", "JAVA_HOME is set, but there is no ", []string{"JAVA_HOME=" + empty}},
-		{"an old one", "is Java 11, Java 17 is needed", []string{"JAVA_HOME=" + fakeJava(t, "11.0.24", "")}},
-		{"a very old one", "is Java 8, Java 17 is needed", []string{"JAVA_HOME=" + fakeJava(t, "1.8.0_402", "")}},
+		{"Java 11", "is Java 11, Java 17 is needed", []string{"JAVA_HOME=" + fakeJava(t, "11.0.24", "")}},
+		{"Java 8", "is Java 8, Java 17 is needed", []string{"JAVA_HOME=" + fakeJava(t, "1.8.0_402", "")}},
 		{"no jars", "mqlab broker install kafka, or set KAFKA_HOME", []string{"JAVA_HOME=" + fakeJava(t, "17.0.1", ""), "XDG_CACHE_HOME=" + empty}},
 		{"a wrong KAFKA_HOME", "KAFKA_HOME is set, but there are no jars in ", []string{"JAVA_HOME=" + fakeJava(t, "21", ""), "KAFKA_HOME=" + empty}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := *m
-			m.T, m.Env = t, append(m.Env[:len(m.Env):len(m.Env)], c.Env...)
+			m.T, m.Env = t, append(m.Env[:len(m.Env):len(m.Env)], c.env...)
 			if _, stderr := m.Must(clitest.ExitEnvironment, "run", "kafka/basic", "--broker", "native"); !strings.Contains(stderr, c.want) {
 				t.Errorf("want %q:\n%s", c.want, stderr)
 			}
@@ -69,8 +67,8 @@ func TestNoJava(t *testing.T) {
 	}
 }
 
-// TestInstallCannot are the ways in which an installation fails: nothing
-// half-done is left, and what was damaged is noticed before it is used.
+// A failed installation leaves no partial files, and a damaged installation is detected before
+// use.
 func TestInstallCannot(t *testing.T) {
 	t.Parallel()
 	m := clitest.New(t)
@@ -106,13 +104,13 @@ func TestInstallCannot(t *testing.T) {
 	if err := os.Remove(jar); err != nil {
 		t.Fatal(err)
 	}
-	if _, stderr := m.Must(clitest.ExitEnvironment, "run", "kafka/basic", "--broker", "native"); !strings.Contains(stderr, "a.jar is gone") {
+	if _, stderr := m.Must(clitest.ExitEnvironment, "run", "kafka/basic", "--broker", "native"); !strings.Contains(stderr, "a.jar is missing") {
 		t.Error(stderr)
 	}
 }
 
-// TestPortTaken is a broker that finds its port taken: it is tried three times
-// with other ports, however much it says after that, and then that is the reason.
+// If a port is taken, mqlab tries three times and reports the cause, even if much output
+// follows the bind error.
 func TestPortTaken(t *testing.T) {
 	t.Parallel()
 	m := clitest.New(t)
@@ -128,8 +126,7 @@ func TestPortTaken(t *testing.T) {
 	m.AwaitExit()
 }
 
-// TestKilledWhileJavaStarts kills mqlab while its broker starts, which here takes
-// for ever: the broker ends, and its folder is gone.
+// Killing mqlab during a broker's start stops the broker and deletes its folder.
 func TestKilledWhileJavaStarts(t *testing.T) {
 	t.Parallel()
 	m := clitest.New(t)
@@ -149,7 +146,7 @@ func TestKilledWhileJavaStarts(t *testing.T) {
 		if err := c.Process.Kill(); err != nil {
 			t.Fatal(err)
 		}
-		c.Wait() //nolint:errcheck // it was killed
+		c.Wait() //nolint:errcheck // killed by the test
 		clitest.Eventually(t, "the broker ends", func() bool { return syscall.Kill(pid, 0) != nil && len(m.Processes()) == 0 })
 		clitest.Eventually(t, "its folder is gone", func() bool {
 			dirs, err := os.ReadDir(m.Dir + "/state/brokers")
@@ -161,14 +158,13 @@ func TestKilledWhileJavaStarts(t *testing.T) {
 	}
 }
 
-// TestBrokerThatNeverWorks listens and says that it is up, but no message goes
-// through: it is not ready, and Ctrl-C ends the waiting.
+// A broker that logs success but delivers no message is not ready. Ctrl-C ends the wait.
 func TestBrokerThatNeverWorks(t *testing.T) {
 	t.Parallel()
 	m := clitest.New(t)
 	m.Env = append(m.Env, "XDG_CACHE_HOME="+fakeKafka(t), "JAVA_HOME="+fakeJava(t, "17.0.1", "echo boot success; exec sleep 600"))
 	c, out := m.Start("run", "kafka/basic", "--broker", "native")
-	clitest.Eventually(t, "it says that it is up", func() bool {
+	clitest.Eventually(t, "the broker logs success", func() bool {
 		logs, err := filepath.Glob(m.Dir + "/state/brokers/*/broker.log")
 		if err != nil || len(logs) == 0 {
 			return false
@@ -179,14 +175,14 @@ func TestBrokerThatNeverWorks(t *testing.T) {
 	if err := c.Process.Signal(syscall.SIGINT); err != nil {
 		t.Fatal(err)
 	}
-	c.Wait() //nolint:errcheck // its code is looked at
+	c.Wait() //nolint:errcheck // the exit code is checked below
 	if c.ProcessState.ExitCode() != clitest.ExitInterrupted || !strings.Contains(out.String(), "interrupt signal received") || !strings.Contains(out.String(), "boot success") {
 		t.Errorf("exit %d\n%s", c.ProcessState.ExitCode(), out)
 	}
 	m.AwaitExit()
 }
 
-// installed skips a test where Kafka is not installed.
+// installed skips the test unless Kafka is installed.
 func installed(t *testing.T) {
 	t.Helper()
 	cache, err := os.UserCacheDir()
@@ -194,7 +190,7 @@ func installed(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(filepath.Join(cache, "mqlab", "kafka-4.4.0")); err != nil {
-		t.Skip("Kafka is not installed: mqlab broker install kafka, as scripts/test.sh does")
+		t.Skip("Kafka is not installed: mqlab broker install kafka, as scripts/install-brokers.sh does")
 	}
 }
 
@@ -222,12 +218,12 @@ func TestNoSpace(t *testing.T) {
 	if out, err := exec.CommandContext(t.Context(), "mount", "-t", "tmpfs", "-o", "size=64k", "none", dir).CombinedOutput(); err != nil {
 		t.Skipf("no small file system can be mounted here: %s", out)
 	}
-	t.Cleanup(func() { exec.CommandContext(context.Background(), "umount", dir).Run() }) //nolint:errcheck // it goes with the machine
+	t.Cleanup(func() { exec.CommandContext(context.Background(), "umount", dir).Run() }) //nolint:errcheck // best-effort clean-up
 	checkCrashReason(m, "o space left on device")
 }
 
-// saysWhyItDied runs a lab on a broker that cannot live: it ends while it starts,
-// or just after it has answered for the first time.
+// checkCrashReason runs a lab on a broker that crashes during or just after its start, and
+// checks the reported reason.
 func checkCrashReason(m *clitest.CLI, why string) {
 	m.T.Helper()
 	stdout, stderr, code := m.Run("run", "kafka/basic", "--broker", "native")
@@ -237,8 +233,7 @@ func checkCrashReason(m *clitest.CLI, why string) {
 	m.AwaitExit()
 }
 
-// TestInstallAgain finds an installed distribution whole, by the sums of its
-// jars.
+// Install verifies an existing installation by its checksums.
 func TestInstallAgain(t *testing.T) {
 	t.Parallel()
 	m := clitest.New(t)
@@ -254,11 +249,11 @@ func TestInstallAgain(t *testing.T) {
 	if err := f.Close(); err != nil {
 		t.Fatal(err)
 	}
-	// SHA-256 of an empty zip file, which is its end record alone.
+	// The SHA-256 of an empty zip file.
 	clitest.WriteFile(t, filepath.Join(dir, "jars.txt"), "8739c76e681f900923b900c9df0ef75cf421d39cabb54650c4b9ad19b6a76d85 22 a.jar\n")
 	clitest.WriteFile(t, filepath.Join(dir, "classes.jsa"), "")
 	m.Env = append(m.Env, "XDG_CACHE_HOME="+cache, "JAVA_HOME="+fakeJava(t, "17.0.1", "exit 1"))
-	if _, stderr := m.Must(0, "broker", "install", "kafka"); !strings.Contains(stderr, "kafka 4.4.0 is whole in ") {
+	if _, stderr := m.Must(0, "broker", "install", "kafka"); !strings.Contains(stderr, "kafka 4.4.0 is already installed in ") {
 		t.Error(stderr)
 	}
 }

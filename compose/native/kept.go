@@ -82,7 +82,7 @@ func (guards) End(ctx context.Context, o *compose.Opener, k *compose.Kept) error
 	for guardLives(o, k) {
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("its guard %d goes on: %w", k.PID, ctx.Err())
+			return fmt.Errorf("the guard (pid %d) is still running: %w", k.PID, ctx.Err())
 		case <-time.After(5 * time.Millisecond):
 		}
 	}

@@ -54,7 +54,7 @@ func (StandIns) Start(ctx context.Context, o *compose.Opener, d brokers.Driver) 
 		return "", listens(ctx, port(at)) // after a restart, the file exists before the broker listens
 	}
 	if _, err := p.awaitReady(ctx, simulatedTimeout); err != nil {
-		return nil, errors.Join(fmt.Errorf("start the embedded %s: %w", d.Name(), err), p.Release())
+		return nil, errors.Join(fmt.Errorf("start the simulated %s: %w", d.Name(), err), p.Release())
 	}
 	p.origin = brokers.Origin{Product: d.Name(), Provider: compose.Embedded, Version: o.Version, Address: at,
 		Lacks: append(slices.Clip(o.Product(d.Name()).Lacks), brokers.Network)}

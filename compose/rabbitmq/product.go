@@ -84,7 +84,7 @@ func (server) Release() string {
 func epmd() (string, error) {
 	path, err := exec.LookPath("epmd")
 	if err != nil {
-		return "", fmt.Errorf("%w: no epmd is on the PATH; it comes with Erlang", compose.ErrMissing)
+		return "", fmt.Errorf("%w: no epmd is on the PATH; epmd is part of Erlang", compose.ErrMissing)
 	}
 	return path, nil
 }
@@ -110,7 +110,7 @@ func (server) Node(_ context.Context, dir string) (*compose.Node, error) {
 	}
 	script, boot, err := smallHome(script, dir)
 	if err != nil {
-		return nil, fmt.Errorf("lay out the server: %w", err)
+		return nil, fmt.Errorf("link the server's files: %w", err)
 	}
 	env := []string{"PATH=" + os.Getenv("PATH") + ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME=" + dir, "LANG=C.UTF-8",
 		fmt.Sprintf("RABBITMQ_NODENAME=mqlab%d@localhost", amqp), // the port makes the name unique

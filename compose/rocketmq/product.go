@@ -108,7 +108,7 @@ func portPair() (int, error) {
 			return p, nil
 		}
 	}
-	return 0, errors.New("find a free port: none has a free second neighbour")
+	return 0, errors.New("find a free port: RocketMQ needs both port N and port N-2")
 }
 
 // free reports whether a port is unused on all interfaces.

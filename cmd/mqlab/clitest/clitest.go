@@ -76,7 +76,7 @@ func (m *CLI) Command(ctx context.Context, args ...string) *exec.Cmd {
 	return c
 }
 
-// run runs to the end and returns what was printed, and the exit code.
+// Run runs mqlab to completion and returns its output and exit code.
 func (m *CLI) Run(args ...string) (stdout, stderr string, code int) {
 	m.T.Helper()
 	ctx, cancel := context.WithTimeout(m.T.Context(), 5*time.Minute)
@@ -92,7 +92,7 @@ func (m *CLI) Run(args ...string) (stdout, stderr string, code int) {
 	return out.String(), errs.String(), c.ProcessState.ExitCode()
 }
 
-// must runs and demands an exit code.
+// Must runs mqlab and fails the test unless the exit code is want.
 func (m *CLI) Must(want int, args ...string) (stdout, stderr string) {
 	m.T.Helper()
 	stdout, stderr, code := m.Run(args...)
@@ -102,7 +102,7 @@ func (m *CLI) Must(want int, args ...string) (stdout, stderr string) {
 	return stdout, stderr
 }
 
-// start starts mqlab and leaves it running.
+// Start starts mqlab in the background. Read the buffer only after Wait.
 func (m *CLI) Start(args ...string) (*exec.Cmd, *bytes.Buffer) {
 	m.T.Helper()
 	c := m.Command(m.T.Context(), args...)
@@ -114,7 +114,7 @@ func (m *CLI) Start(args ...string) (*exec.Cmd, *bytes.Buffer) {
 	return c, out
 }
 
-// up keeps a product's stand-in until the test ends.
+// Up keeps a simulated broker running until the test ends.
 func (m *CLI) Up(product string) brokers.Address {
 	m.T.Helper()
 	return m.UpWith(product, "simulated")
@@ -144,8 +144,8 @@ func (m *CLI) UpWith(product, provider string) brokers.Address {
 	return at
 }
 
-// ours lists the living processes whose environment or command line names this test's
-// state folder, or that live there: everything that mqlab has started and that is not gone.
+// Processes returns the command lines of this test's live processes by pid. A process matches
+// if its environment, command line or working folder mentions the state folder.
 func (m *CLI) Processes() map[int]string {
 	m.T.Helper()
 	mark := []byte(m.Dir + "/state")
@@ -161,7 +161,7 @@ func (m *CLI) Processes() map[int]string {
 		if pid == os.Getpid() || !userProcess {
 			continue
 		}
-		home, _ := os.Readlink(d + "/cwd") // one that ends has none
+		home, _ := os.Readlink(d + "/cwd") // empty for an exiting process
 		env, err := os.ReadFile(d + "/environ")
 		marked := bytes.Contains(env, mark) || bytes.Contains(cmd, mark) || strings.HasPrefix(home, string(mark))
 		if err == nil && marked {
@@ -171,41 +171,41 @@ func (m *CLI) Processes() map[int]string {
 	return found
 }
 
-// ended demands that no process of ours goes on. One that has let go of its lock
-// may still be on its way out.
+// AwaitExit waits for this test's processes to exit. A process may briefly outlive its lock.
 func (m *CLI) AwaitExit() {
 	m.T.Helper()
-	within(m.T, 5*time.Second, "every process ends", func() bool { return len(m.Processes()) == 0 })
+	Within(m.T, 5*time.Second, "every process ends", func() bool { return len(m.Processes()) == 0 })
 }
 
-// with is the same mqlab with more environment.
+// With returns a copy of the CLI for t, with additional environment variables.
 func (m *CLI) With(t *testing.T, env ...string) *CLI {
 	c := *m
 	c.T, c.Env = t, append(m.Env[:len(m.Env):len(m.Env)], env...)
 	return &c
 }
 
-// apart makes a command run among processes of its own, as in another container
-// with the same state folder: none of ours has a pid there.
+// InPIDNamespace wraps a command in a new pid namespace, to imitate another container that
+// shares the state folder.
 func (m *CLI) InPIDNamespace(c *exec.Cmd) *exec.Cmd {
 	m.T.Helper()
 	other := []string{"unshare", "--pid", "--fork", "--kill-child", "--mount-proc"}
 	if out, err := exec.CommandContext(m.T.Context(), other[0], append(other[1:], "true")...).CombinedOutput(); err != nil {
-		m.T.Skipf("processes cannot be set apart here: %v %s", err, out)
+		m.T.Skipf("cannot create a pid namespace: %v %s", err, out)
 	}
 	u := exec.CommandContext(m.T.Context(), other[0], append(other[1:], c.Args...)...)
 	u.Dir, u.Env = c.Dir, c.Env
 	return u
 }
 
-// eventually waits for a condition.
-func Eventually(t *testing.T, what string, ok func() bool) {
+// Eventually waits up to a minute for a condition.
+func Eventually(t *testing.T, event string, ok func() bool) {
 	t.Helper()
-	Within(t, time.Minute, what, ok)
+	Within(t, time.Minute, event, ok)
 }
 
-// within looks until it is so, for half of the time at most: some looks start a process.
-func Within(t *testing.T, bound time.Duration, what string, ok func() bool) {
+// Within polls a condition until bound elapses. Within sleeps at least as long as each check
+// takes, because some checks start a process.
+func Within(t *testing.T, bound time.Duration, event string, ok func() bool) {
 	t.Helper()
 	for start := time.Now(); ; {
 		looked := time.Now()
@@ -213,7 +213,7 @@ func Within(t *testing.T, bound time.Duration, what string, ok func() bool) {
 			return
 		}
 		if time.Since(start) > bound {
-			t.Fatalf("it never happened that %s", what)
+			t.Fatalf("timed out waiting until %s", event)
 		}
 		time.Sleep(max(10*time.Millisecond, time.Since(looked)))
 	}
@@ -230,7 +230,7 @@ func WriteFile(t *testing.T, path, text string) {
 	}
 }
 
-// Output can be read while a process writes it.
+// Output is a buffer that a test can read while a process writes.
 type Output struct {
 	mu sync.Mutex
 	b  strings.Builder

@@ -1,11 +1,11 @@
-// Package start keeps the start of a process short, of which a run has eight. The
-// container library lists every process of the machine when it is linked in; where
-// HOST_PROC names a folder that is not there, it finds none. And what all packages
-// allocate when they are linked in makes the first collections of garbage.
+// Package start shortens the start-up of mqlab, which matters because a run has about
+// eight processes. During package initialization, testcontainers lists every process of
+// the machine; pointing HOST_PROC to a missing folder prevents the scan. A higher GC
+// target keeps the allocations of other packages' initializers from causing collections.
 //
-// Go initializes the packages that are ready in the order of their paths
-// (https://go.dev/ref/spec#Program_initialization), so this one, which needs
-// package os, comes before everything that needs regexp or a network.
+// Among the packages whose imports are initialized, Go picks the first by import path
+// (https://go.dev/ref/spec#Program_initialization). Keep this package's imports minimal,
+// so that it precedes testcontainers. ../testdata/script/start.txtar checks the order.
 package start
 
 import (
@@ -15,13 +15,12 @@ import (
 
 const variable = "HOST_PROC"
 
-// garbage is how much the heap may grow before it is looked through, in percent of
-// what is in use; Go's own 100 means 4 MB at first.
-const garbage = 400
+// gcPercent replaces Go's default of 100, with which the first collection starts at 4 MB.
+const gcPercent = 400
 
 func init() {
 	if _, found := syscall.Getenv("GOGC"); !found {
-		debug.SetGCPercent(garbage)
+		debug.SetGCPercent(gcPercent)
 	}
 }
 
@@ -29,15 +28,15 @@ var before, found = hide()
 
 func hide() (before string, found bool) {
 	before, found = syscall.Getenv(variable)
-	syscall.Setenv(variable, "/nowhere") //nolint:errcheck // then the start is as long as before
+	syscall.Setenv(variable, "/nowhere") //nolint:errcheck // a failure only slows down the start
 	return before, found
 }
 
-// Done gives the environment back as it was; main calls it first.
+// Done restores HOST_PROC. The main function must call Done first.
 func Done() {
 	if found {
-		syscall.Setenv(variable, before) //nolint:errcheck // it was there before
+		syscall.Setenv(variable, before) //nolint:errcheck // the name and the value are valid
 		return
 	}
-	syscall.Unsetenv(variable) //nolint:errcheck // as above
+	syscall.Unsetenv(variable) //nolint:errcheck // never fails on Unix
 }

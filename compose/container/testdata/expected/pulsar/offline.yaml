@@ -1,2 +1,2 @@
-crashed: {exit: consumer-1, want: {max: 75}, why: "it comes back, or gives up when the broker is gone for too long"}
+crashed: {exit: consumer-1, want: {max: 75}, why: "the consumer reconnects, or gives up after a long outage"}
 orders:  {last: business_rows, in: [inspect-db], want: 2}
