@@ -20,7 +20,7 @@ func TestKeptBroker(t *testing.T) {
 	if b, err := os.ReadFile(m.Dir + "/state/kept/rabbitmq.json"); !strings.Contains(string(b), `"provider":"embedded"`) {
 		t.Errorf("the record lacks the released provider name: %s, %v", b, err)
 	}
-	if out, _ := m.Must(0, "broker", "up", "rabbitmq"); !strings.Contains(out, "runs already") {
+	if out, _ := m.Must(0, "broker", "up", "rabbitmq"); !strings.Contains(out, "is already running") {
 		t.Errorf("up twice: %s", out)
 	}
 	m.Must(clitest.ExitEnvironment, "broker", "up", "rabbitmq", "--broker", "native")
@@ -83,7 +83,7 @@ func TestChoices(t *testing.T) {
 		{[]string{"--broker", "rabbitmq=embedded"}, 0, "broker: embedded"},
 		{[]string{"--broker", "native", "--broker", "rabbitmq=embedded"}, 0, "broker: embedded"},
 		{[]string{"--broker", "nats=embedded"}, clitest.ExitUsage, "no provider is named"},
-		{[]string{"--broker", m.Up("kafka").String()}, clitest.ExitUsage, "it is the address of a kafka, and no lab of kafka was named"},
+		{[]string{"--broker", m.Up("kafka").String()}, clitest.ExitUsage, "the address is for kafka, but no kafka lab is selected"},
 		{[]string{"--broker", "rabbitmq=nonsense"}, clitest.ExitUsage, `no provider is named "nonsense"`},
 	} {
 		stdout, stderr, code := m.Run(append([]string{"run", "rabbitmq/basic"}, c.args...)...)

@@ -156,7 +156,7 @@ steps:
 		"attempts that lead nowhere":      {retry + ", " + dlq + ", ", "", "max-attempts requires dlq", "3"},
 		"a retry after the one attempt":   {"max-attempts: 3", "max-attempts: 1", "retry has no effect", "delay"},
 		"a classic queue that counts":     {retry + ", ", "", "a classic queue does not count", "queue"},
-		"a classic queue that buries":     {retry + ", " + dlq, "dlq: {by: broker}", "only a quorum queue makes dead letters", "queue"},
+		"a classic queue that buries":     {retry + ", " + dlq, "dlq: {by: broker}", "only a quorum queue can dead-letter", "queue"},
 		"dead letters that come back":     {dlq, "dlq: {queue: orders}", "orders is used twice", "queue"},
 		"a retry that is the dead letter": {dlq, "dlq: {queue: orders-retry}", "orders-retry is used twice", "queue"},
 		"a key of a place":                {"delay: 1s", "dely: 1s", `no destination.retry key "dely"; did you mean "delay"?`, "1s"},

@@ -64,7 +64,7 @@ func TestUnreachable(t *testing.T) {
 func TestNoPlaceToWrite(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
-	if _, stderr := m.must(exitEnvironment, "run", "rabbitmq/basic", "--broker", "simulated", "--runs", "/proc/runs"); !strings.Contains(stderr, "mqlab: rabbitmq/basic: make the run folder: ") {
+	if _, stderr := m.must(exitEnvironment, "run", "rabbitmq/basic", "--broker", "simulated", "--runs", "/proc/runs"); !strings.Contains(stderr, "mqlab: rabbitmq/basic: create the run folder: ") {
 		t.Error(stderr)
 	}
 	if os.Getuid() != 0 {

@@ -132,7 +132,7 @@ func TestInterruptedTest(t *testing.T) {
 			}
 			err := c.Wait()
 			m.cli().AwaitExit()
-			if said := "what the program has written stays, for messages with numbers up to "; sig == syscall.SIGINT &&
+			if said := "the program's data stays, for messages with numbers up to "; sig == syscall.SIGINT &&
 				(c.ProcessState.ExitCode() != exitInterrupted || !strings.Contains(errs.String(), said)) {
 				t.Errorf("%v\n%s%s", err, out.String(), errs.String())
 			}

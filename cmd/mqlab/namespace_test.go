@@ -26,7 +26,7 @@ func TestRunElsewhere(t *testing.T) {
 	other := m.cli().InPIDNamespace(m.command(t.Context(), "run", "rabbitmq/basic", "--broker", k.Address))
 	var said bytes.Buffer
 	other.Stdout, other.Stderr = &said, &said
-	if err := other.Run(); err != nil || strings.Contains(said.String(), "removed what") {
+	if err := other.Run(); err != nil || strings.Contains(said.String(), "removed the leftovers") {
 		t.Errorf("the other run: %v\n%s", err, &said)
 	}
 	if err := c.Wait(); err != nil {

@@ -286,7 +286,7 @@ func TestRealEngineKilled(t *testing.T) {
 func TestRealEngineKeepAfterRun(t *testing.T) {
 	t.Parallel()
 	m := withEngine(t)
-	if _, stderr := m.Must(0, "run", "kafka/basic", "--broker", "container", "--keep"); !strings.Contains(stderr, "kafka goes on: kafka://127.0.0.1:") {
+	if _, stderr := m.Must(0, "run", "kafka/basic", "--broker", "container", "--keep"); !strings.Contains(stderr, "kafka is still running: kafka://127.0.0.1:") {
 		t.Error(stderr)
 	}
 	if list := engineObjects(m); strings.Count(list, "\n") != 1 {

@@ -74,7 +74,7 @@ func (t *Test) run(ctx context.Context, faults func(*session, context.Context) e
 	var o obstacle
 	switch {
 	case ctx.Err() != nil:
-		return nil, fmt.Errorf("interrupted; what the program has written stays, for messages with numbers up to %d", s.post.last)
+		return nil, fmt.Errorf("interrupted; the program's data stays, for messages with numbers up to %d", s.post.last)
 	case errors.As(err, &o):
 		s.giveUp(o)
 	case err != nil:
