@@ -31,8 +31,8 @@ func canonical(provider string) string {
 	return provider
 }
 
-// displayName returns the name of a provider in messages for people.
-func displayName(provider string) string {
+// DisplayName returns the name of a provider in messages for people.
+func DisplayName(provider string) string {
 	if provider == Embedded {
 		return Simulated
 	}

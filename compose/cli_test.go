@@ -24,7 +24,7 @@ func TestKeptBroker(t *testing.T) {
 		t.Errorf("up twice: %s", out)
 	}
 	m.Must(clitest.ExitEnvironment, "broker", "up", "rabbitmq", "--broker", "native")
-	if out, _ := m.Must(0, "broker", "status"); !strings.Contains(out, "rabbitmq  embedded ") {
+	if out, _ := m.Must(0, "broker", "status"); !strings.Contains(out, "rabbitmq  simulated ") {
 		t.Errorf("status: %s", out)
 	}
 	m.Must(0, "broker", "logs", "rabbitmq")
@@ -47,7 +47,7 @@ func TestUnreadableRecord(t *testing.T) {
 		t.Fatal(err)
 	}
 	out, stderr := m.Must(clitest.ExitEnvironment, "broker", "status")
-	if !strings.Contains(out, "rabbitmq  embedded ") || !strings.Contains(out, "kafka     (unknown, see below)") || !strings.Contains(stderr, "remove the file") {
+	if !strings.Contains(out, "rabbitmq  simulated ") || !strings.Contains(out, "kafka     (unknown, see below)") || !strings.Contains(stderr, "remove the file") {
 		t.Errorf("status: %s%s", out, stderr)
 	}
 }

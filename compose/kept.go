@@ -197,7 +197,7 @@ func (o *Opener) Up(ctx context.Context, product, want string) (k *Kept, started
 	if k, err := o.Kept(ctx, product); k != nil || err != nil {
 		otherProvider := k != nil && want != Auto && want != k.Provider
 		if otherProvider {
-			return nil, false, fmt.Errorf("a %s %s is already running; mqlab broker down %s stops the broker", displayName(k.Provider), product, product)
+			return nil, false, fmt.Errorf("a %s %s is already running; mqlab broker down %s stops the broker", DisplayName(k.Provider), product, product)
 		}
 		return k, false, err
 	}

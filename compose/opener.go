@@ -128,7 +128,7 @@ func portTaken(said string) bool {
 
 // taken returns the line that announces the chosen provider.
 func taken(provider, product string) string {
-	return fmt.Sprintf("broker: %s for %s", displayName(provider), product)
+	return fmt.Sprintf("broker: %s for %s", DisplayName(provider), product)
 }
 
 // auto uses the first available provider. When falling back to a simulated broker, auto

@@ -48,7 +48,7 @@ func (a *app) upCommand() *cobra.Command {
 		if !started {
 			since = "is already running"
 		}
-		fmt.Fprintf(a.out, "%s %s %s: %s\n%s\n", k.Product, k.Provider, since, k.Shown(), endpoints(o, k)) //nolint:errcheck // a.out records the error
+		fmt.Fprintf(a.out, "%s %s %s: %s\n%s\n", k.Product, compose.DisplayName(k.Provider), since, k.Shown(), endpoints(o, k)) //nolint:errcheck // a.out records the error
 		return nil
 	})
 	return c
@@ -112,7 +112,7 @@ func (a *app) down(ctx context.Context, o *compose.Opener, product string, quiet
 		err = runner.Forget(o.State, at)
 	}
 	a.mention(err)
-	fmt.Fprintf(a.out, "%s %s is down\n", k.Product, k.Provider) //nolint:errcheck // as above
+	fmt.Fprintf(a.out, "%s %s is down\n", k.Product, compose.DisplayName(k.Provider)) //nolint:errcheck // as above
 	return nil
 }
 

@@ -52,7 +52,7 @@ func (a *app) doctor(ctx context.Context, names []string, asJSON bool) error {
 	w := tabwriter.NewWriter(a.out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "BROKER\tPROVIDER\tSTATE") //nolint:errcheck // Flush returns the error
 	for _, r := range rows {
-		fmt.Fprintf(w, "%s\t%s\t%s\n", r.Broker, r.Provider, r.State) //nolint:errcheck // as above
+		fmt.Fprintf(w, "%s\t%s\t%s\n", r.Broker, compose.DisplayName(r.Provider), r.State) //nolint:errcheck // as above
 	}
 	if p, ok := productNamed(names[0]); ok && len(names) == 1 {
 		fmt.Fprintf(w, "\nThe simulated broker does not support:\n  %s\n", strings.Join(p.compose.NotServed(), "\n  ")) //nolint:errcheck // as above

@@ -88,7 +88,7 @@ func (a *app) table(list []kept) error {
 		case !k.Running:
 			fmt.Fprintf(w, "%s\tnot kept running\n", k.Product) //nolint:errcheck // as above
 		default:
-			fmt.Fprintf(w, "%s\t%s\t%s\tup %s\t%s\n", k.Product, strings.TrimSpace(k.Provider+" "+k.Version+" "+k.Image), k.Address, //nolint:errcheck // as above
+			fmt.Fprintf(w, "%s\t%s\t%s\tup %s\t%s\n", k.Product, strings.TrimSpace(compose.DisplayName(k.Provider)+" "+k.Version+" "+k.Image), k.Address, //nolint:errcheck // as above
 				time.Since(k.Started).Round(time.Second), k.used())
 		}
 	}

@@ -110,7 +110,7 @@ func TestKeptElsewhere(t *testing.T) {
 		}
 		return string(out)
 	}
-	if out := look("broker", "status", "rabbitmq"); !strings.Contains(out, "rabbitmq  embedded ") || !strings.Contains(out, "in another container") {
+	if out := look("broker", "status", "rabbitmq"); !strings.Contains(out, "rabbitmq  simulated ") || !strings.Contains(out, "in another container") {
 		t.Errorf("status: %s", out)
 	}
 	if _, stderr := m.Must(0, "run", "rabbitmq/basic"); strings.Contains(stderr, "broker: ") {

@@ -53,7 +53,7 @@ func Nearest(l *labs.Lab, others []*labs.Lab) *labs.Lab {
 // expected file, the designs decide.
 func wrong(l *labs.Lab) bool {
 	if l.Expected.Text != "" {
-		return regexp.MustCompile(`account:.*\b(lost|duplicated|doubled|phantom):`).MatchString(l.Expected.Text)
+		return regexp.MustCompile(`(account|delivery-check):.*\b(lost|duplicated|doubled|phantom):`).MatchString(l.Expected.Text)
 	}
 	return slices.ContainsFunc(l.Scenario.Steps, func(s labs.Step) bool {
 		return s.Consumes() && labs.Designs()[l.Scenario.ConsumerOf(s).Design].Wrong
