@@ -23,7 +23,7 @@ const queue = "orders"
 func TestMain(m *testing.M) {
 	name := os.Getenv(envProgram)
 	if name == "" {
-		check(flag.Set("test.parallel", "4")) // the tests mostly wait
+		check(flag.Set("test.parallel", "6")) // the tests mostly wait
 		os.Exit(m.Run())
 	}
 	check(os.Chdir(os.Getenv("DIR")))

@@ -146,6 +146,16 @@ func TestProbeSentMakesARepeatedEventCount(t *testing.T) {
 	expect(t, test, notSafe)
 }
 
+func TestHeartbeatInStepWithASlowSenderIsNoEvent(t *testing.T) {
+	t.Parallel()
+	test := newTest(t, "heartbeat-in-step")
+	test.Lab.Scenario.Seed = fmt.Sprintf("exec: sleep 2; echo >>'%s/seeds'", test.Runs)
+	s := must(test.run(t.Context(), func(*session, context.Context) error { return nil }))
+	if f := s.trials[0].finding; f.Outcome != evidence.Once || len(s.habits.unmarked) > 0 {
+		t.Errorf("baseline run %+v, events %v", f, s.habits.unmarked)
+	}
+}
+
 func TestExpiredMessagesAreLost(t *testing.T) {
 	t.Parallel()
 	test := newTest(t, "idempotent")

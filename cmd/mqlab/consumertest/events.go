@@ -143,7 +143,9 @@ func (s *session) learnUnmarked(ctx context.Context) error {
 		}
 		maps.DeleteFunc(each, outOfStep)
 	})
-	quiet := max(leastSettle, h.settle, h.lag*5/4)
+	// A slow sender can keep step with a heartbeat. The silence must outlast that heartbeat's interval.
+	pace := time.Since(t.began.Add(h.startup)) / time.Duration(len(t.messages))
+	quiet := max(leastSettle, h.settle, h.lag*5/4, 2*pace)
 	for _, count := range []int{several, 1} {
 		if len(each) == 0 {
 			return nil

@@ -38,6 +38,17 @@ const (
 var programs = map[string]program{
 	"idempotent": {safe, nil, func(c consumer) { c.once(store) }},
 	"appends":    {notSafe, redone, func(c consumer) { c.once(func(id string) { appendLine("ledger", id) }) }},
+	"heartbeat-in-step": {safe, nil, func(c consumer) {
+		go func() { // beats for each seeded message, and 3.6 s after the previous beat
+			for beats, last := 0, time.Now(); ; time.Sleep(10 * time.Millisecond) {
+				if seeds := len(read("seeds")); seeds > beats || time.Since(last) > 3600*time.Millisecond {
+					c.publish("heartbeats", "alive")
+					beats, last = seeds, time.Now()
+				}
+			}
+		}()
+		c.once(store)
+	}},
 	"gap-among-300-writes": {notSafe, skipped, func(c consumer) {
 		c.once(func(id string) {
 			chatter(170)

@@ -85,7 +85,7 @@ var topicPrograms = map[string]struct {
 			ctx, cancel := context.WithTimeout(context.Background(), 300*time.Millisecond)
 			records := k.PollFetches(ctx).Records()
 			cancel()
-			for buffer = append(buffer, records...); records == nil && len(buffer) > 0; buffer = buffer[1:] {
+			for buffer = append(buffer, records...); len(records) == 0 && len(buffer) > 0; buffer = buffer[1:] {
 				store(string(buffer[0].Key))
 			}
 			if time.Now().After(due) {
