@@ -26,7 +26,7 @@ type Injection struct {
 	Every     source.Duration `json:"every,omitempty" jsonschema:"send the messages at this interval instead of at once, until the fault strikes"`
 	Meanwhile int             `json:"meanwhile,omitempty" jsonschema:"how many more messages are sent after the fault, before the restart"`
 	Fresh     bool            `json:"fresh,omitempty" jsonschema:"the fault strikes an instance that has had no message; a queue gets the messages before that instance starts"`
-	NewGroup  bool            `json:"new-group,omitempty" jsonschema:"the fault strikes a new instance whose consumer group seems never to have committed"`
+	NewGroup  bool            `json:"new-group,omitempty" jsonschema:"the fault strikes a new instance whose consumer group seems never to have committed; needs a broker on which a new group can miss messages"`
 	Halt      Strike          `json:"halt" jsonschema:"where and how the fault strikes"`
 }
 
@@ -92,7 +92,7 @@ const (
 
 func (c *checker) test(t *Test) {
 	c.refuse(len(c.sc.Steps) > 0, "$.steps", "a lab has steps or a test, not both")
-	c.refuse(c.sc.template() == "", "$.test", "a test requires `message` or `send`")
+	c.refuse(c.sc.Message+c.sc.Send == "", "$.test", "a test requires `message` or `send`")
 	c.refuse(c.sc.Count != 0, "$.count", "count cannot be combined with test: set `messages` in each fault")
 	c.refuse(c.lab.Expected != source.File{},
 		"$.test", "a test expects every message to be handled once: remove %s", c.lab.Expected.Path)

@@ -45,6 +45,8 @@ func (a *app) runTest(ctx context.Context, f testFlags, p *pool) error {
 	if err := os.MkdirAll(filepath.Join(f.runs, l.ID), 0o777); err != nil {
 		return environment(fmt.Errorf("create the folder for the test: %w", err))
 	}
+	verdict := filepath.Join(f.runs, l.ID, "test.json")
+	os.Remove(verdict) //nolint:errcheck // an earlier verdict must not pass for the verdict of an interrupted test
 	r, done, err := p.take(ctx, l, nil)
 	if err != nil {
 		return environment(err)
@@ -63,7 +65,7 @@ func (a *app) runTest(ctx context.Context, f testFlags, p *pool) error {
 	d.Test = &result.Test
 	d.Table(a.page(f.reports)) //nolint:errcheck // a.out records the error
 	a.write(d, f.reports)
-	a.mention(a.writeReport("JSON", filepath.Join(result.Dir, "test.json"), d.JSON))
+	a.mention(a.writeReport("JSON", verdict, d.JSON))
 	a.mention(a.writeReport("Markdown", f.report, d.Markdown))
 	if d.Exit == exitHeld {
 		return nil

@@ -45,7 +45,7 @@ func (Provider) Start(ctx context.Context, o *compose.Opener, d brokers.Driver) 
 }
 
 // startNode configures a node with layOut and starts the node under a guard. The node is ready
-// once its ports are open, Nudge has succeeded and a test message is delivered.
+// once its ports are open, compose.Product.Nudge has run, and a test message is delivered.
 func startNode(ctx context.Context, o *compose.Opener, d brokers.Driver, bound time.Duration, layOut func(context.Context, string) (*compose.Node, error)) (*guarded, error) {
 	f, err := newFolder(o, d.Name())
 	if err != nil {

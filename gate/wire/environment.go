@@ -18,7 +18,7 @@ func (p Protocol) at(port int) string {
 	return p.Schemes[0] + "://" + host
 }
 
-// Whereabouts puts the address of the proxy at a port into a text that asks for it.
+// Whereabouts returns a replacer for ${broker.url}, ${broker.host} and ${broker.port}.
 func (p Protocol) Whereabouts(port int) *strings.Replacer {
 	return strings.NewReplacer("${broker.url}", p.at(port), "${broker.host}", "127.0.0.1", "${broker.port}", strconv.Itoa(port))
 }
@@ -27,8 +27,8 @@ func (p Protocol) Whereabouts(port int) *strings.Replacer {
 type Environment struct {
 	Variables []string // each NAME=VALUE
 	Replaced  []string // the names of the variables that now point to the proxy
-	// Told is set if a variable now holds the proxy's port. A host alone would lead to any
-	// broker on the usual port of this machine.
+	// Told is set if a variable now holds the proxy's port. Replacing only the host is not
+	// enough, because another broker may listen on the usual port of this machine.
 	Told bool
 }
 

@@ -82,7 +82,7 @@ func Forward(ctx context.Context, w Watcher, acked []*Delivery, sent []Publicati
 }
 
 // Pacer is a Watcher that makes a quiet topic look like a busy topic: messages come in batches,
-// and a poll that keeps a commit waiting ends early.
+// and long polls end early while messages are uncommitted.
 type Pacer interface {
 	// Withhold reports whether a fetch must come back empty, so that a later fetch brings more
 	// messages at once. Withhold may wait briefly.
