@@ -96,3 +96,16 @@ func rewritten(head []byte, body interface{ AppendTo([]byte) []byte }) []byte {
 	binary.BigEndian.PutUint32(out, uint32(len(out)-4))
 	return out
 }
+
+// upgrade raises the version of an old commit in r and in its head, and reports whether it has
+// done so. Sarama 1.40 commits with version 1, which Kafka 4 refuses. The response is the same.
+func upgrade(r kmsg.Request, head []byte) bool {
+	const oldest = 2
+	commit, ok := r.(*kmsg.OffsetCommitRequest)
+	if !ok || commit.Version >= oldest {
+		return false
+	}
+	commit.Version = oldest
+	binary.BigEndian.PutUint16(head[6:], oldest)
+	return true
+}

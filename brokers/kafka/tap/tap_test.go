@@ -359,3 +359,14 @@ func TestGreets(t *testing.T) {
 		}
 	}
 }
+
+func TestOldCommitIsUpgraded(t *testing.T) {
+	commit := kmsg.NewPtrOffsetCommitRequest()
+	commit.Version, commit.Group = 1, "ledger"
+	var got bytes.Buffer
+	err := Protocol().Tap(wire.Unwatched{}, &url.URL{}, nil).FromProgram(t.Context(), bytes.NewReader(encode(commit)), &got)
+	commit.Version = 2
+	if !errors.Is(err, io.EOF) || !bytes.Equal(got.Bytes(), encode(commit)) {
+		t.Errorf("the broker got %x: %v", got.Bytes(), err)
+	}
+}
