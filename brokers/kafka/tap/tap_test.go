@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -26,11 +27,14 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // watcher lets everything pass and records its calls.
 type watcher struct {
-	told chan string
-	hold chan struct{} // acknowledgements wait until it is closed; may be nil
+	told       chan string
+	subscribed sync.Once     // a client that reconnects subscribes again
+	hold       chan struct{} // acknowledgements wait until it is closed; may be nil
 }
 
-func (w *watcher) Subscribed(s wire.Subscription)                      { w.told <- "subscribed to " + s.To + " by " + s.By }
+func (w *watcher) Subscribed(s wire.Subscription) {
+	w.subscribed.Do(func() { w.told <- "subscribed to " + s.To + " by " + s.By })
+}
 func (w *watcher) Refused(why error)                                   { w.told <- why.Error() }
 func (w *watcher) Missing(string)                                      {}
 func (w *watcher) GivenBack([]*wire.Delivery, bool) error              { return nil }
