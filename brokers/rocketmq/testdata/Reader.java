@@ -10,6 +10,7 @@ public class Reader {
     DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(args[1], true, args[5]);
     consumer.setNamesrvAddr(args[0]);
     consumer.setInstanceName(args[2]);
+    consumer.setMqClientApiTimeout(60_000); // a cold JVM on a busy machine exceeds the default of 3 s
     consumer.subscribe(args[3], args[4]);
     consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
       for (MessageExt m : messages) System.out.println("read " + m.getKeys());
