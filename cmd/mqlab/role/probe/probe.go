@@ -127,24 +127,22 @@ func Write(ctx context.Context, what string) error {
 	return nil
 }
 
-// open opens a SQLite file or a PostgreSQL URL. With readOnly, queries cannot change data, but
-// a SQLite file is still opened for writing (see selectRows).
+// open opens a SQLite file or a PostgreSQL URL. With readOnly, queries cannot change a SQLite
+// file, but the file is still opened for writing (see selectRows).
 func open(at string, readOnly bool) (*sql.DB, error) {
 	if strings.HasPrefix(at, "postgres://") || strings.HasPrefix(at, "postgresql://") {
 		c, err := pgx.ParseConfig(at)
 		if err != nil {
 			return nil, err
 		}
-		if readOnly {
-			c.RuntimeParams["default_transaction_read_only"] = "on"
-		}
+		c.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec // a pooler such as PgBouncer may not keep prepared statements
 		return stdlib.OpenDB(*c), nil
 	}
 	pragmas := "?_pragma=busy_timeout(5000)"
 	if readOnly {
 		pragmas += "&_pragma=query_only(1)"
 	}
-	return sql.Open("sqlite", "file:"+at+pragmas)
+	return sql.Open("sqlite", "file:"+strings.NewReplacer("%", "%25", "#", "%23", "?", "%3F").Replace(at)+pragmas)
 }
 
 // missing reports whether err means that a table does not exist.
@@ -187,7 +185,12 @@ func selectRows(ctx context.Context, at, query string) (rows []string, err error
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
-	found, err := db.QueryContext(ctx, query)
+	tx, err := db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
+	if err != nil {
+		return nil, err
+	}
+	defer tx.Rollback() //nolint:errcheck // read-only
+	found, err := tx.QueryContext(ctx, query)
 	if err != nil {
 		if missing(err) {
 			return nil, fmt.Errorf("%w: %w", ErrNothingYet, err)
@@ -195,6 +198,11 @@ func selectRows(ctx context.Context, at, query string) (rows []string, err error
 		return nil, err
 	}
 	defer found.Close() //nolint:errcheck // Err returns the error
+	return scan(found)
+}
+
+// scan returns the first column, repeated as often as a column named times says.
+func scan(found *sql.Rows) (rows []string, err error) {
 	names, err := found.Columns()
 	if err != nil {
 		return nil, err
@@ -210,13 +218,24 @@ func selectRows(ctx context.Context, at, query string) (rows []string, err error
 		}
 		times := 1
 		if len(values) > 1 && names[1] == "times" {
-			if times, err = howOften(fmt.Sprint(values[1])); err != nil {
+			if times, err = howOften(textOf(values[1])); err != nil {
 				return nil, err
 			}
 		}
-		rows = append(rows, slices.Repeat([]string{fmt.Sprint(values[0])}, times)...)
+		rows = append(rows, slices.Repeat([]string{textOf(values[0])}, times)...)
 	}
 	return rows, found.Err()
+}
+
+// textOf returns a column's value in a form that shows a message's number.
+func textOf(value any) string {
+	switch v := value.(type) {
+	case []byte: // also JSON and XML
+		return string(v)
+	case float64:
+		return strconv.FormatFloat(v, 'f', -1, 64)
+	}
+	return fmt.Sprint(value)
 }
 
 // howOften parses the times column, which serves programs that keep totals instead of rows.

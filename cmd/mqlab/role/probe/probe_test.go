@@ -35,7 +35,26 @@ func TestProbePostgres(t *testing.T) {
 	if _, err := Read(t.Context(), at+": DELETE FROM orders RETURNING order_id", ""); err == nil || !strings.Contains(err.Error(), "read-only") {
 		t.Errorf("a probe that deletes: %v", err)
 	}
+	for _, column := range []string{`'{"id": 123456789}'::jsonb`, `'123456789'::json`, `'<id>123456789</id>'::xml`, `'order-123456789'::bytea`, `123456789::float8`} {
+		if rows, err := Read(t.Context(), at+": SELECT "+column, ""); err != nil || !Has(rows[0], "123456789") {
+			t.Errorf("%s: %q, %v", column, rows, err)
+		}
+	}
+	// PgBouncer refuses most settings in a start-up message.
+	if rows, err := Read(t.Context(), at+": SELECT name FROM pg_settings WHERE source = 'client'", ""); err != nil || rows != nil {
+		t.Errorf("start-up settings: %q, %v", rows, err)
+	}
 	if _, err := Read(t.Context(), at+": SELECT nonsense FROM orders", ""); err == nil || errors.Is(err, ErrNothingYet) {
 		t.Errorf("invalid query: %v", err)
+	}
+}
+
+func TestBlobInAFileWithURLCharacters(t *testing.T) {
+	file := t.TempDir() + "/c# 100%25?.db"
+	if err := Write(t.Context(), file+": CREATE TABLE orders AS SELECT CAST('order-7' AS BLOB) AS body"); err != nil {
+		t.Fatal(err)
+	}
+	if rows, err := Read(t.Context(), file+": SELECT body FROM orders", ""); err != nil || !slices.Equal(rows, []string{"order-7"}) {
+		t.Errorf("found %q, %v", rows, err)
 	}
 }
