@@ -24,8 +24,8 @@ import (
 // postgresBin returns the folder of PostgreSQL's programs, preferring Debian's newest version
 // to the PATH.
 func postgresBin() string {
-	if found, err := filepath.Glob("/usr/lib/postgresql/*/bin"); err == nil && len(found) > 0 {
-		return found[len(found)-1]
+	if found, err := filepath.Glob("/usr/lib/postgresql/*/bin/initdb"); err == nil && len(found) > 0 {
+		return filepath.Dir(found[len(found)-1]) // a client package has a folder without a server
 	}
 	if initdb, err := exec.LookPath("initdb"); err == nil {
 		return filepath.Dir(initdb)
