@@ -36,7 +36,7 @@ func (s *session) reviewPassedOver(t *trial) {
 		case s.Protocol.Offsets.Overshot.Load():
 			// An offset beyond the end of a quiet topic may later cause a reset that hides the loss.
 			m.overshot = m.suspect
-		case m.deliveries > 0 && !m.suspect:
+		case m.deliveries > 0 && s.seen.times[m.Number] > 0:
 			s.habits.ownOffsets = true
 		}
 	}

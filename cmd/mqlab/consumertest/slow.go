@@ -45,7 +45,8 @@ func (s *session) slow(ctx context.Context, m moment.Moment) (overtaken bool) {
 		idle, alone := program.Idle()
 		gone := s.launcher.Drained(ctx) != nil
 		s.locked(func() { overtaken = held.owed == 0 })
-		return overtaken || gone || alone || idle && time.Since(began) > least
+		blocked := alone && m.Verb != moment.Publish // a held publish stops no thread
+		return overtaken || gone || blocked || idle && time.Since(began) > least
 	})
 	s.locked(func() { t.holding, s.advanced = false, time.Now() })
 	return overtaken
