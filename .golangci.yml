@@ -58,7 +58,7 @@ linters:
         kafka:
           files: ["**/brokers/kafka/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, github.com/mqlab/mqlab/brokers$, github.com/twmb/franz-go]
+          allow: [$gostd, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/wire/kafka, github.com/twmb/franz-go]
         taps:
           files: ["**/brokers/*/tap/*.go", "!**/brokers/kafka/tap/*.go", "!**/*_test.go"]
           list-mode: strict
@@ -66,7 +66,7 @@ linters:
         tap-kafka:
           files: ["**/brokers/kafka/tap/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, github.com/mqlab/mqlab/gate/wire$, github.com/twmb/franz-go]
+          allow: [$gostd, github.com/mqlab/mqlab/gate/wire$, github.com/mqlab/mqlab/brokers/wire/kafka, github.com/twmb/franz-go, github.com/xdg-go/scram]
         standin:
           files: ["**/brokers/standin/*.go", "!**/*_test.go"]
           list-mode: strict
@@ -84,9 +84,13 @@ linters:
           list-mode: strict
           allow: [$gostd, github.com/mqlab/mqlab/brokers/standin$, github.com/mqlab/mqlab/brokers/wire/pulsar]
         wire:
-          files: ["**/brokers/wire/*/*.go", "!**/brokers/wire/pulsar/*.go", "!**/brokers/wire/remoting/*.go", "!**/*_test.go"]
+          files: ["**/brokers/wire/*/*.go", "!**/brokers/wire/kafka/*.go", "!**/brokers/wire/pulsar/*.go", "!**/brokers/wire/remoting/*.go", "!**/*_test.go"]
           list-mode: strict
           allow: [$gostd]
+        wire-kafka:
+          files: ["**/brokers/wire/kafka/*.go", "!**/*_test.go"]
+          list-mode: strict
+          allow: [$gostd, github.com/twmb/franz-go]
         wire-remoting:
           files: ["**/brokers/wire/remoting/*.go", "!**/*_test.go"]
           list-mode: strict
@@ -110,7 +114,7 @@ linters:
         container:
           files: ["**/compose/container/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, github.com/mqlab/mqlab/compose$, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/process, github.com/goccy/go-yaml, github.com/testcontainers/testcontainers-go, github.com/moby/moby, github.com/containerd/errdefs]
+          allow: [$gostd, github.com/mqlab/mqlab/compose$, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/process, github.com/goccy/go-yaml, github.com/testcontainers/testcontainers-go, github.com/moby/moby, github.com/containerd/errdefs, github.com/compose-spec/compose-go/v2/format, github.com/compose-spec/compose-go/v2/template, github.com/compose-spec/compose-go/v2/types, github.com/distribution/reference, github.com/magiconair/properties]
         native:
           files: ["**/compose/native/*.go", "!**/*_test.go"]
           list-mode: strict

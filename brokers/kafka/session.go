@@ -12,10 +12,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/sasl/plain"
-	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"github.com/mqlab/mqlab/brokers"
+	wire "github.com/mqlab/mqlab/brokers/wire/kafka"
 )
 
 const (
@@ -88,22 +87,8 @@ func addressOpts(at brokers.Address) ([]kgo.Opt, error) {
 			return brokers.Dial(ctx, hostPort, true) // verify each broker against its own host name
 		}))
 	}
-	password, _ := u.User.Password()
-	user := u.User.Username()
-	switch mechanism := set.Get("sasl"); {
-	case u.User == nil && mechanism == "":
-	case u.User == nil:
-		return nil, errors.New("read the broker URL: sasl needs a user and a password")
-	case mechanism == "" || mechanism == "plain":
-		opts = append(opts, kgo.SASL(plain.Auth{User: user, Pass: password}.AsMechanism()))
-	case mechanism == "scram-sha-256":
-		opts = append(opts, kgo.SASL(scram.Auth{User: user, Pass: password}.AsSha256Mechanism()))
-	case mechanism == "scram-sha-512":
-		opts = append(opts, kgo.SASL(scram.Auth{User: user, Pass: password}.AsSha512Mechanism()))
-	default:
-		return nil, errors.New("read the broker URL: sasl must be plain, scram-sha-256 or scram-sha-512")
-	}
-	return opts, nil
+	login, err := wire.Login(u)
+	return append(opts, kgo.SASL(login...)), err
 }
 
 // administer runs work with a temporary client. work must be safe to retry.

@@ -166,8 +166,7 @@ func (l *link) send(code, flag int, ext fields, body []byte) (<-chan *wire.Frame
 	q := wire.Frame{Code: code, Language: "GO", Version: 317, Opaque: l.opaque, Flag: flag, Fields: fields{}, Body: body}
 	maps.Copy(q.Fields, ext)
 	if !l.cred.IsEmpty() {
-		q.Fields["AccessKey"] = l.cred.AccessKey
-		q.Fields["Signature"] = q.Signature(l.cred.SecretKey)
+		q.Sign(l.cred.AccessKey, l.cred.SecretKey)
 	}
 	b, err := q.Append(nil)
 	if err != nil {

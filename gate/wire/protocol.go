@@ -14,6 +14,8 @@ type Protocol struct {
 	// the ports of the broker's other services, which a program must not reach.
 	Port, Secure int
 	Beside       []int
+	// OftenSecure lists further ports on which a TLS handshake is taken to be meant for the broker.
+	OftenSecure []int
 	// Greets reports whether the first bytes of a connection belong to the protocol.
 	Greets func(first []byte) bool
 	// Unfollowed reports whether the first bytes to a port look like a second protocol of the
@@ -40,4 +42,8 @@ type Protocol struct {
 	HideCommits func(topic string)
 	// Undecided counts the transactions about which the broker will ask the program. It may be nil.
 	Undecided func() int
+
+	// The proxy's owner may set the following fields.
+	Certifier Certifier
+	Login     *url.Userinfo // the program's login, for mechanisms in which the server must know the password
 }

@@ -1,6 +1,8 @@
 package wire
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -59,7 +61,11 @@ func ListenAt(ctx context.Context, port int, p Protocol, broker *url.URL, w Watc
 		return nil, fmt.Errorf("open a proxy before the broker: %w", err)
 	}
 	if broker.Port() == "" {
-		broker.Host = net.JoinHostPort(broker.Hostname(), strconv.Itoa(p.Port))
+		usual := p.Port
+		if Encrypted(broker) {
+			usual = cmp.Or(p.Secure, p.Port)
+		}
+		broker.Host = net.JoinHostPort(broker.Hostname(), strconv.Itoa(usual))
 	}
 	x := &Proxy{ln: ln, proto: p, broker: broker, watch: w, conns: map[net.Conn]side{}, ways: map[string]net.Listener{}}
 	x.wg.Go(func() { x.accept(ctx, ln, broker.Host) })
@@ -123,11 +129,11 @@ func (x *Proxy) accept(ctx context.Context, ln net.Listener, server string) {
 // notices a crash as it would without the proxy.
 func (x *Proxy) serve(ctx context.Context, program net.Conn, server string) {
 	defer x.end(program)
-	var d net.Dialer
-	broker, err := d.DialContext(ctx, "tcp", server)
+	upstream, err := Dial(ctx, x.broker, server)
 	if err != nil {
 		return // the program sees a closed connection
 	}
+	broker := socket(upstream)
 	defer x.end(broker)
 	proxy := ctx // other ways outlive this connection
 	t := x.proto.Tap(x.watch, x.broker, func(server string) (int, error) { return x.through(proxy, server) })
@@ -138,22 +144,38 @@ func (x *Proxy) serve(ctx context.Context, program net.Conn, server string) {
 	ctx, over := context.WithCancel(context.WithValue(ctx, stallKey{}, stalled))
 	defer over()
 	forsaken := x.forsaken.Load()
+	from, to, err := x.admit(ctx, t, program, upstream)
+	if err != nil {
+		x.refuse(err)
+		return
+	}
 	var back sync.WaitGroup
 	back.Go(func() {
-		x.refuse(t.FromBroker(ctx, broker, lenient{program}))
+		x.refuse(t.FromBroker(ctx, upstream, lenient{to}))
 		if x.forsaken.Load() > forsaken {
 			<-ctx.Done()
 		}
 		x.end(program)
 		over()
 	})
-	x.refuse(t.FromProgram(ctx, program, broker))
+	x.refuse(t.FromProgram(ctx, from, upstream))
 	x.end(program)
 	over()
-	if broker.SetDeadline(time.Now().Add(leaveTimeout)) != nil || !leave(t, broker) {
+	if broker.SetDeadline(time.Now().Add(leaveTimeout)) != nil || !leave(t, upstream) {
 		x.end(broker)
 	}
 	back.Wait()
+}
+
+// admit completes the program's TLS handshake and login, and returns the rest of the connection.
+func (x *Proxy) admit(ctx context.Context, t Tap, program, broker net.Conn) (from io.Reader, to io.Writer, err error) {
+	plain, err := decrypted(program, x.proto.Certifier)
+	door, logsIn := t.(Doorkeeper)
+	if err != nil || !logsIn {
+		return plain, plain, err
+	}
+	unread, err := door.LogIn(ctx, plain, broker, x.proto.Login)
+	return io.MultiReader(bytes.NewReader(unread), plain), plain, err
 }
 
 // leave ends a connection in order, and reports whether the broker will confirm the end.
@@ -161,7 +183,7 @@ func leave(t Tap, broker net.Conn) bool {
 	if leaver, ok := t.(Leaver); ok {
 		return leaver.Leave(broker)
 	}
-	return broker.(*net.TCPConn).CloseWrite() == nil
+	return socket(broker).CloseWrite() == nil
 }
 
 // lenient writes to a program that may have gone. The tap still reads the program's last

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"net/url"
 	"sync"
 	"time"
 )
@@ -140,6 +141,14 @@ func (Unwatched) Published(context.Context, []Publication) error { return nil }
 type Tap interface {
 	FromProgram(ctx context.Context, from io.Reader, to io.Writer) error
 	FromBroker(ctx context.Context, from io.Reader, to io.Writer) error
+}
+
+// Doorkeeper is a tap whose logins take several round trips. The program and the proxy may log
+// in differently, or not at all.
+type Doorkeeper interface {
+	// LogIn runs before the tap's other methods. known is Protocol.Login. unread holds the
+	// program's first request after the login, if LogIn has read that request.
+	LogIn(ctx context.Context, program, broker io.ReadWriter, known *url.Userinfo) (unread []byte, err error)
 }
 
 // Bystander is a tap whose clients keep connections that play no part in consuming.

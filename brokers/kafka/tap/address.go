@@ -6,8 +6,6 @@ import (
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"github.com/mqlab/mqlab/gate/wire"
 )
 
 // redirect replaces the brokers' addresses in a response with the proxy's addresses.
@@ -21,13 +19,18 @@ func (t *tap) redirect(a kmsg.Response) (err error) {
 	}
 	switch a := a.(type) {
 	case *kmsg.MetadataResponse:
-		if len(a.Brokers) > 1 {
-			return &wire.Error{Why: "the Kafka cluster has several brokers, and the proxy supports only a single broker"}
-		}
 		for i := range a.Brokers {
 			replace(&a.Brokers[i].Host, &a.Brokers[i].Port)
 		}
 	case *kmsg.DescribeClusterResponse:
+		for i := range a.Brokers {
+			replace(&a.Brokers[i].Host, &a.Brokers[i].Port)
+		}
+	case *kmsg.FetchResponse: // names the new leader of a partition
+		for i := range a.Brokers {
+			replace(&a.Brokers[i].Host, &a.Brokers[i].Port)
+		}
+	case *kmsg.ProduceResponse:
 		for i := range a.Brokers {
 			replace(&a.Brokers[i].Host, &a.Brokers[i].Port)
 		}

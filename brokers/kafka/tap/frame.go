@@ -17,7 +17,7 @@ const largest = 128 << 20
 
 // followed lists the requests that the tap reads, with their responses. Other requests pass unread.
 func followed() []kmsg.Key {
-	return []kmsg.Key{kmsg.ApiVersions, kmsg.Metadata, kmsg.FindCoordinator, kmsg.DescribeCluster,
+	return []kmsg.Key{kmsg.ApiVersions, kmsg.Metadata, kmsg.FindCoordinator, kmsg.DescribeCluster, kmsg.SASLHandshake, kmsg.SASLAuthenticate,
 		kmsg.JoinGroup, kmsg.ConsumerGroupHeartbeat, kmsg.StreamsGroupHeartbeat,
 		kmsg.OffsetFetch, kmsg.ListOffsets, kmsg.Fetch, kmsg.OffsetCommit,
 		kmsg.InitProducerID, kmsg.Produce, kmsg.TxnOffsetCommit, kmsg.EndTxn}
@@ -42,10 +42,7 @@ func frame(from io.Reader) ([]byte, error) {
 		return nil, err
 	}
 	n := binary.BigEndian.Uint32(head)
-	switch {
-	case head[0] == 0x16 && head[1] == 3: // a TLS handshake record
-		return nil, &wire.Error{Why: "the program speaks TLS: set security.protocol=PLAINTEXT, because mqlab must read the traffic"}
-	case n < 4 || n > largest:
+	if n < 4 || n > largest {
 		return nil, &wire.Error{Why: "the program does not speak Kafka's protocol"}
 	}
 	b := append(head, make([]byte, n)...)
@@ -59,8 +56,6 @@ func request(b []byte) (r kmsg.Request, head []byte, err error) {
 	key, version := kmsg.Key(in.Int16()), in.Int16()
 	in.Int32() // the correlation ID
 	switch {
-	case key == kmsg.SASLHandshake:
-		return nil, nil, &wire.Error{Why: "the program logs in by SASL: set security.protocol=PLAINTEXT; the broker behind the proxy asks for no login"}
 	case key == kmsg.ShareGroupHeartbeat:
 		return nil, nil, &wire.Error{Why: "the program reads in a share group, which mqlab cannot follow yet"}
 	case !slices.Contains(followed(), key):
@@ -95,6 +90,15 @@ func rewritten(head []byte, body interface{ AppendTo([]byte) []byte }) []byte {
 	out := body.AppendTo(slices.Clone(head))
 	binary.BigEndian.PutUint32(out, uint32(len(out)-4))
 	return out
+}
+
+// response returns the frame that answers a raw request.
+func response(request []byte, a kmsg.Response) []byte {
+	head := append(make([]byte, 4), request[8:12]...) // the length and the correlation ID
+	if a.IsFlexible() {
+		head = append(head, 0) // no tags
+	}
+	return rewritten(head, a)
 }
 
 // upgrade raises the version of an old commit in r and in its head, and reports whether it has

@@ -3,11 +3,13 @@ package tap
 import (
 	"context"
 	"fmt"
+	"net"
 	"net/url"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mqlab/mqlab/brokers/wire/kafka"
 	"github.com/mqlab/mqlab/gate/wire"
 )
 
@@ -81,16 +83,31 @@ func (p *program) bury(ctx context.Context, broker *url.URL) (done string, err e
 	if len(members) == 0 {
 		return "", nil
 	}
-	cl, err := kgo.NewClient(kgo.SeedBrokers(broker.Host), kgo.DisableClientMetrics())
+	login, err := kafka.Login(broker)
+	if err != nil {
+		return "", err
+	}
+	cl, err := kgo.NewClient(kgo.SeedBrokers(broker.Host), kgo.DisableClientMetrics(), kgo.SASL(login...),
+		kgo.Dialer(func(ctx context.Context, _, server string) (net.Conn, error) { return wire.Dial(ctx, broker, server) }))
 	if err != nil {
 		return "", fmt.Errorf("take the dead program out of its group: %w", err)
 	}
 	defer cl.Close()
 	for _, m := range members {
-		if _, err := cl.SeedBrokers()[0].RetriableRequest(ctx, m.leave); err != nil { // an error code means that the member has left already
+		if err := m.remove(ctx, cl); err != nil {
 			return "", fmt.Errorf("take the dead program out of group %s: %w", m.group, err)
 		}
 		done = fmt.Sprintf("%d member(s) taken out of group %s", len(members), m.group)
 	}
 	return done, nil
+}
+
+// remove tells the group's coordinator that the member has left. An error code in a response
+// means that the member has left already, or that its session will have to expire.
+func (m member) remove(ctx context.Context, cl *kgo.Client) error {
+	found, err := (&kmsg.FindCoordinatorRequest{CoordinatorKey: m.group}).RequestWith(ctx, cl)
+	if err == nil && found.ErrorCode == 0 {
+		_, err = cl.Broker(int(found.NodeID)).RetriableRequest(ctx, m.leave)
+	}
+	return err
 }

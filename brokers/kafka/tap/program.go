@@ -16,7 +16,7 @@ import (
 func Protocol() wire.Protocol {
 	p := &program{decompressor: kgo.DefaultDecompressor(), names: map[[16]byte]string{}, partitions: map[string]int{}, groups: map[string][]string{},
 		members: map[string]member{}, transactions: map[producer]effect{}, batches: map[batch]bool{}}
-	return wire.Protocol{Port: 9092, Greets: greets, Bare: true, Names: []string{"KAFKA", "BOOTSTRAP", "BROKER"},
+	return wire.Protocol{Port: 9092, OftenSecure: []int{9093, 9094, 9096, 9098}, Greets: greets, Bare: true, Names: []string{"KAFKA", "BOOTSTRAP", "BROKER"},
 		Schemes: []string{"kafka", "kafka+ssl", "plaintext", "ssl", "sasl_plaintext", "sasl_ssl"},
 		Offsets: &p.offsets, Bury: p.bury, HideCommits: p.hideCommits,
 		Tap: func(w wire.Watcher, broker *url.URL, way wire.Through) wire.Tap {

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"errors"
 	"io"
 	"net/url"
 	"slices"
@@ -39,9 +40,6 @@ type tap struct {
 
 // FromProgram follows the requests.
 func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) error {
-	if t.broker.User != nil || t.broker.Query().Has("tls") {
-		return &wire.Error{Why: "the broker requires a login or TLS, which the proxy does not support"}
-	}
 	for {
 		b, err := frame(from)
 		if err != nil {
@@ -184,7 +182,7 @@ func (t *tap) answer(ctx context.Context, r kmsg.Request, b []byte) ([]byte, err
 	}
 	switch a := a.(type) {
 	case *kmsg.FetchResponse:
-		err = t.fetched(ctx, r.(*kmsg.FetchRequest), a)
+		err = errors.Join(t.redirect(a), t.fetched(ctx, r.(*kmsg.FetchRequest), a))
 	case *kmsg.OffsetFetchResponse:
 		t.groupOffsets(r.(*kmsg.OffsetFetchRequest), a)
 	case *kmsg.ListOffsetsResponse:
@@ -203,7 +201,7 @@ func (t *tap) answer(ctx context.Context, r kmsg.Request, b []byte) ([]byte, err
 	case *kmsg.MetadataResponse:
 		t.learnTopics(a)
 		err = t.redirect(a)
-	case *kmsg.DescribeClusterResponse, *kmsg.FindCoordinatorResponse:
+	case *kmsg.DescribeClusterResponse, *kmsg.FindCoordinatorResponse, *kmsg.ProduceResponse:
 		err = t.redirect(a)
 	default:
 		return b, nil

@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
-	"github.com/twmb/franz-go/pkg/sasl/plain"
+	"github.com/twmb/franz-go/pkg/sasl/aws"
 	"go.uber.org/goleak"
 
 	"github.com/mqlab/mqlab/gate/wire"
@@ -278,7 +278,7 @@ func TestRefuses(t *testing.T) {
 		want string
 	}{
 		"TLS":  {kgo.DialTLS(), "the program speaks TLS"},
-		"SASL": {kgo.SASL(plain.Auth{User: "me", Pass: "secret"}.AsMechanism()), "the program logs in by SASL"},
+		"SASL": {kgo.SASL(aws.Auth{AccessKey: "me", SecretKey: "secret"}.AsManagedStreamingIAMMechanism()), `the program logs in with "AWS_MSK_IAM"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := open(t, 1)

@@ -18,8 +18,8 @@ import (
 func Protocol() wire.Protocol {
 	p := &program{held: map[subscription][]held{}, transactions: map[transaction]effect{}}
 	return wire.Protocol{Port: 6650, Secure: 6651, Greets: greets, Schemes: []string{"pulsar", "pulsar+ssl"}, Names: []string{"PULSAR"}, WebLookup: true,
-		Tap: func(w wire.Watcher, _ *url.URL, way wire.Through) wire.Tap {
-			return &tap{program: p, watch: w, way: way, asked: map[uint64]wire.Subscription{}, consumers: map[uint64]subscription{}, producers: map[uint64]string{}}
+		Tap: func(w wire.Watcher, broker *url.URL, way wire.Through) wire.Tap {
+			return &tap{program: p, watch: w, broker: broker, way: way, asked: map[uint64]wire.Subscription{}, consumers: map[uint64]subscription{}, producers: map[uint64]string{}}
 		}}
 }
 

@@ -3,7 +3,6 @@ package tap
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"net/url"
 	"time"
@@ -26,8 +25,9 @@ func ping(to io.Writer) func() error {
 // tap follows one connection. The program's lock guards the maps.
 type tap struct {
 	*program
-	watch wire.Watcher
-	way   wire.Through
+	watch  wire.Watcher
+	broker *url.URL
+	way    wire.Through
 
 	asked     map[uint64]wire.Subscription // without a response, by request ID
 	consumers map[uint64]subscription
@@ -42,7 +42,7 @@ func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) err
 			return err
 		}
 		if err != nil {
-			return &wire.Error{Why: "the program does not speak Pulsar's protocol in plain text: turn TLS off, because mqlab must read the traffic"}
+			return &wire.Error{Why: "the program does not speak Pulsar's protocol"}
 		}
 		if err := wire.Meanwhile(beat, ping(to), func() error { return t.forward(ctx, f, to) }); err != nil {
 			return err
@@ -53,6 +53,8 @@ func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) err
 // forward sends a command to the broker when the watcher allows it.
 func (t *tap) forward(ctx context.Context, f pulsar.Frame, to io.Writer) error {
 	switch f.Kind {
+	case pulsar.Connect:
+		f.Raw = t.logIn(f)
 	case pulsar.Producer:
 		wire.MayPublish(t.watch, "")
 	case pulsar.Redeliver:
@@ -154,23 +156,4 @@ func (t *tap) deliver(ctx context.Context, f pulsar.Frame) error {
 		}
 	}
 	return nil
-}
-
-// redirect replaces the broker's address in the response to a lookup with the proxy's address.
-func (t *tap) redirect(f pulsar.Frame) ([]byte, error) {
-	at, err := url.Parse(f.Text(1))
-	if err != nil || at.Host == "" { // a failed lookup has no address
-		return f.Raw, err
-	}
-	port, err := t.way(at.Host)
-	b := pulsar.Body(nil).Text(1, fmt.Sprintf("pulsar://127.0.0.1:%d", port))
-	for _, n := range []int{3, 4, 5, 6, 8} {
-		if f.Has(n) {
-			b = b.Number(n, f.Number(n, 0))
-		}
-	}
-	if f.Has(7) {
-		b = b.Text(7, f.Text(7))
-	}
-	return pulsar.Append(nil, f.Kind, b, nil), err
 }

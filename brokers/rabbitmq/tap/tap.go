@@ -93,9 +93,6 @@ func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) err
 		return err
 	}
 	if string(hello) != amqp.Greeting {
-		if hello[0] == 0x16 { // a TLS handshake record
-			return &wire.Error{Why: "the program speaks TLS: give the program an address without TLS, because mqlab must read the traffic"}
-		}
 		return &wire.Error{Why: "the program does not speak AMQP 0-9-1"}
 	}
 	if _, err := to.Write(hello); err != nil {

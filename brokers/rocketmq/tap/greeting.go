@@ -25,7 +25,7 @@ func greets(first []byte) bool {
 
 // isGRPC reports whether the bytes open HTTP/2, in plain text or through TLS.
 func isGRPC(first []byte) bool {
-	overTLS := bytes.HasPrefix(first, []byte("\x16\x03")) && bytes.Contains(first, []byte("\x02h2"))
+	overTLS := wire.IsTLS(first) && bytes.Contains(first, []byte("\x02h2"))
 	return overTLS || bytes.HasPrefix(first, []byte("PRI * HTTP/2"))
 }
 
@@ -39,7 +39,7 @@ func next(from *bufio.Reader) (*remoting.Frame, error) {
 	}
 	f, err := remoting.Read(from)
 	if err != nil && !wire.Ended(err) {
-		return nil, &wire.Error{Why: fmt.Sprintf("the program cannot be followed (%v): turn TLS off, and set rocketmq.serialize.type=JSON", err)}
+		return nil, &wire.Error{Why: fmt.Sprintf("the program cannot be followed (%v): set rocketmq.serialize.type=JSON", err)}
 	}
 	return f, err
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net"
 	"net/url"
 	"sync"
 
@@ -19,8 +18,8 @@ func Protocol() wire.Protocol {
 	return wire.Protocol{Port: 9876, Greets: greets, Schemes: []string{"rocketmq"}, Bare: true, Names: []string{"ROCKETMQ", "NAMESRV", "NAMESERVER"},
 		Unfollowed: func(port int, first []byte) bool { return port == grpcPort && isGRPC(first) },
 		Offsets:    &p.offsets, Bury: p.unlock, Undecided: p.undecided,
-		Tap: func(w wire.Watcher, _ *url.URL, way wire.Through) wire.Tap {
-			return &tap{program: p, watch: w, way: way, asked: map[int32]request{}, announced: map[string]bool{}}
+		Tap: func(w wire.Watcher, broker *url.URL, way wire.Through) wire.Tap {
+			return &tap{program: p, watch: w, broker: broker, way: way, asked: map[int32]request{}, announced: map[string]bool{}}
 		}}
 }
 
@@ -42,7 +41,7 @@ func (p *program) undecided() int {
 }
 
 // unlock releases the queues of a dead orderly consumer. The broker would keep them locked for a minute.
-func (p *program) unlock(ctx context.Context, _ *url.URL) (done string, err error) {
+func (p *program) unlock(ctx context.Context, at *url.URL) (done string, err error) {
 	p.mu.Lock()
 	locks, brokers := maps.Clone(p.locks), maps.Clone(p.brokers)
 	clear(p.locks)
@@ -50,7 +49,7 @@ func (p *program) unlock(ctx context.Context, _ *url.URL) (done string, err erro
 	for _, f := range locks {
 		f.Code, done = remoting.UnlockQueues, "queues unlocked"
 		for broker := range brokers {
-			if err := call(ctx, broker, f); err != nil {
+			if err := call(ctx, at, broker, f); err != nil {
 				return "", fmt.Errorf("unlock the queues of the dead program: %w", err)
 			}
 		}
@@ -58,13 +57,21 @@ func (p *program) unlock(ctx context.Context, _ *url.URL) (done string, err erro
 	return done, nil
 }
 
+// signed encodes a request with the credentials of the broker's address instead of the program's.
+func signed(f *remoting.Frame, broker *url.URL) ([]byte, error) {
+	if secret, ok := broker.User.Password(); ok {
+		f.Sign(broker.User.Username(), secret)
+	}
+	return f.Append(nil)
+}
+
 // call sends a request on a new connection and waits for the response.
-func call(ctx context.Context, server string, f *remoting.Frame) error {
-	b, err := f.Append(nil)
+func call(ctx context.Context, broker *url.URL, server string, f *remoting.Frame) error {
+	b, err := signed(f, broker)
 	if err != nil {
 		return err
 	}
-	c, err := new(net.Dialer).DialContext(ctx, "tcp", server)
+	c, err := wire.Dial(ctx, broker, server)
 	if err != nil {
 		return err
 	}

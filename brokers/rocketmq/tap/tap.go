@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -25,6 +26,7 @@ const pop = 200050
 type tap struct {
 	*program
 	watch     wire.Watcher
+	broker    *url.URL
 	way       wire.Through
 	announced map[string]bool // the reported subscriptions
 
@@ -90,6 +92,9 @@ func (t *tap) forward(ctx context.Context, f *remoting.Frame, to io.Writer) (err
 			wire.MayPublish(t.watch, "")
 		}
 	}
+	if err == nil && t.broker.User != nil {
+		f.Raw, err = signed(f, t.broker)
+	}
 	if err != nil {
 		return err
 	}
@@ -143,7 +148,7 @@ func (t *tap) FromBroker(ctx context.Context, from io.Reader, to io.Writer) erro
 }
 
 // address matches a broker in a route. The name server uses numbers as keys, so a route is not valid JSON.
-var address = regexp.MustCompile(`"\d+\.\d+\.\d+\.\d+:\d+"`)
+var address = regexp.MustCompile(`"[\w.-]+:\d+"`)
 
 // redirect replaces the brokers' addresses with the proxy's addresses.
 func (t *tap) redirect(f *remoting.Frame) (err error) {

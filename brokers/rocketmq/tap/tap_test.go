@@ -111,7 +111,7 @@ func TestRefusals(t *testing.T) {
 	for first, want := range map[string]string{
 		"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n":             "gRPC",
 		"\x16\x03\x01\x02\x00\x01\x00\x03\x02h2":       "gRPC",
-		"\x16\x03\x01\x02\x00\x01\x00\x03":             "turn TLS off",
+		"\x16\x03\x01\x02\x00\x01\x00\x03":             "cannot be followed",
 		string(frame(t, remoting.Frame{Code: 200050})): "pop mode",
 	} {
 		err := tap.Protocol().Tap(&wiretest.Diary{}, nil, nil).FromProgram(t.Context(), strings.NewReader(first), io.Discard)

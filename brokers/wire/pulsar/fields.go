@@ -2,6 +2,7 @@ package pulsar
 
 import (
 	"errors"
+	"maps"
 
 	"google.golang.org/protobuf/encoding/protowire"
 )
@@ -66,6 +67,26 @@ func (f Fields) Blob(n int) []byte {
 
 // Text is Blob as a string.
 func (f Fields) Text(n int) string { return string(f.Blob(n)) }
+
+// Without encodes the message again and leaves out some fields.
+func (f Fields) Without(omitted ...int) (b Body) {
+	numbers, blobs := maps.Clone(f.Numbers), maps.Clone(f.Blobs)
+	for _, n := range omitted {
+		delete(numbers, n)
+		delete(blobs, n)
+	}
+	for n, values := range numbers {
+		for _, v := range values {
+			b = b.Number(n, v)
+		}
+	}
+	for n, values := range blobs {
+		for _, v := range values {
+			b = b.Blob(n, v)
+		}
+	}
+	return b
+}
 
 // Body is a message under construction.
 type Body []byte

@@ -64,6 +64,15 @@ func (f *Frame) Signature(secret string) string {
 	return base64.StdEncoding.EncodeToString(mac.Sum(nil))
 }
 
+// Sign adds an access key and the signature to a request.
+func (f *Frame) Sign(key, secret string) {
+	if f.Fields == nil {
+		f.Fields = map[string]string{}
+	}
+	f.Fields["AccessKey"] = key
+	f.Fields["Signature"] = f.Signature(secret)
+}
+
 // Read reads a frame: total length, header length, header and body. The first byte of the
 // header length is the serialization type.
 func Read(r io.Reader) (*Frame, error) {

@@ -24,7 +24,9 @@ func TestMain(m *testing.M) {
 	name := os.Getenv(envProgram)
 	if name == "" {
 		check(flag.Set("test.parallel", "6")) // the tests mostly wait
-		os.Exit(m.Run())
+		defer trustBrokerCA()()
+		m.Run()
+		return
 	}
 	check(os.Chdir(os.Getenv("DIR")))
 	if p, ok := topicPrograms[name]; ok {
@@ -46,7 +48,15 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func dial(address string) *amqp.Channel { return must(must(amqp.Dial("amqp://" + address)).Channel()) }
+func dial(address string) *amqp.Channel {
+	scheme := "amqp://"
+	if encrypts() {
+		scheme = "amqps://"
+	}
+	return must(must(amqp.Dial(scheme + address)).Channel())
+}
+
+func encrypts() bool { return os.Getenv("TLS") != "" }
 
 type consumer struct{ *amqp.Channel }
 

@@ -53,9 +53,14 @@ func (s *session) firstStart(ctx context.Context) error {
 func (s *session) awaitSubscription(ctx context.Context, learned int) (again bool, failure error) {
 	failure = fmt.Errorf("the program has not subscribed to %s within %s; check the name, or raise --timeout if it starts slowly", s.dest.Name(), s.patience)
 	var misled time.Time
+	trusting := time.Now()
 	until(ctx, s.patience, func() bool {
 		ended := s.program.ended()
 		again = s.launcher.Learned() > learned || time.Since(s.program.started) > guessAfter && s.launcher.Guess()
+		if !s.launcher.Distrusted() {
+			trusting = time.Now()
+		}
+		distrusts := ended && s.launcher.Distrusted() || time.Since(trusting) > guessAfter
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if s.elsewhere == "" || misled.IsZero() {
@@ -67,6 +72,8 @@ func (s *session) awaitSubscription(ctx context.Context, learned int) (again boo
 			failure = nil
 		case s.missing:
 			failure = fmt.Errorf("there is no queue %s", s.dest.Name())
+		case distrusts:
+			failure = launch.ErrDistrust
 		case ended:
 			failure = fmt.Errorf("the command ended before it had subscribed: %s", launch.Ending(s.program))
 		case time.Since(misled) > min(guessAfter, s.patience/2):

@@ -16,6 +16,8 @@ import (
 	"github.com/apache/rocketmq-client-go/v2/primitive"
 	"github.com/apache/rocketmq-client-go/v2/rlog"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/sasl/plain"
+	"github.com/twmb/franz-go/pkg/sasl/scram"
 )
 
 const group = queue + "-group"
@@ -176,6 +178,15 @@ func address(usual string) string { return cmp.Or(os.Getenv("ADDRESS"), usual) }
 type reader struct{ *kgo.Client }
 
 func kafkaOptions(more ...kgo.Opt) []kgo.Opt {
+	if encrypts() {
+		more = append(more, kgo.DialTLS())
+	}
+	if password := os.Getenv("PLAIN"); password != "" {
+		more = append(more, kgo.SASL(plain.Auth{User: "app", Pass: password}.AsMechanism()))
+	}
+	if password := os.Getenv("SCRAM"); password != "" {
+		more = append(more, kgo.SASL(scram.Auth{User: "app", Pass: password}.AsSha512Mechanism()))
+	}
 	return append([]kgo.Opt{kgo.SeedBrokers(address("localhost:9092")), kgo.DisableClientMetrics(), kgo.AllowAutoTopicCreation(), kgo.MetadataMinAge(100 * time.Millisecond)}, more...)
 }
 
@@ -210,13 +221,17 @@ func (k reader) once(handle func(id string)) {
 }
 
 func subscribe() <-chan pulsar.ConsumerMessage {
-	client := must(pulsar.NewClient(pulsar.ClientOptions{URL: "pulsar://" + address("localhost:6650"), Logger: pulsarlog.DefaultNopLogger()}))
+	o := pulsar.ClientOptions{URL: "pulsar://" + address("localhost:6650"), Logger: pulsarlog.DefaultNopLogger()}
+	if encrypts() {
+		o.URL, o.TLSValidateHostname, o.Authentication = "pulsar+ssl://pulsar:6651", true, pulsar.NewAuthenticationToken("of production")
+	}
+	client := must(pulsar.NewClient(o))
 	return must(client.Subscribe(pulsar.ConsumerOptions{Topic: queue, SubscriptionName: group})).Chan()
 }
 
 func listen(handle func(id string)) {
 	rlog.SetLogLevel("fatal")
-	c := must(push.NewPushConsumer(push.WithGroupName(group), push.WithNameServer([]string{address("127.0.0.1:9876")})))
+	c := must(push.NewPushConsumer(push.WithGroupName(group), push.WithTls(encrypts()), push.WithNameServer([]string{address("127.0.0.1:9876")})))
 	check(c.Subscribe(queue, push.MessageSelector{}, func(_ context.Context, ms ...*primitive.MessageExt) (push.ConsumeResult, error) {
 		handle(strings.TrimSpace(ms[0].GetKeys()))
 		return push.ConsumeSuccess, nil

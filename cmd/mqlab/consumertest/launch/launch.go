@@ -10,7 +10,6 @@ import (
 	"io"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -49,6 +48,7 @@ type Launcher struct {
 	Environment wire.Environment
 	Untraced    error // why programs are not traced; nil if they are
 
+	trust  trust
 	dir    string
 	output sync.WaitGroup
 }
@@ -65,10 +65,11 @@ func Open(ctx context.Context, p wire.Protocol, broker *url.URL, w wire.Watcher,
 	if l.Untraced == nil {
 		port = 0
 	}
+	l.router = newRouter(p, func() []int { return l.Ports() })
+	l.trust.router, p.Certifier = l.router, &l.trust
 	if l.Proxy, err = wire.ListenAt(ctx, port, p, broker, w); err != nil {
 		return nil, err
 	}
-	l.router = newRouter(p, l.Ports)
 	if l.Environment, err = p.Environment(l.Port(), env); err != nil {
 		l.Close()
 		return nil, err
@@ -97,15 +98,14 @@ func OpenFor(ctx context.Context, command []string, p wire.Protocol, broker *url
 
 // Contains reports whether a program with these arguments and variables will find the proxy.
 func (l *Launcher) Contains(words []string) bool {
-	told := slices.ContainsFunc(words, func(w string) bool {
-		return strings.Contains(w, "${broker.url}") || strings.Contains(w, "${broker.port}")
-	})
+	told := mentions(words, "${broker.url}", "${broker.port}")
 	return l.Untraced == nil || l.Port() == l.protocol.Port || l.Environment.Told || told
 }
 
 // Close ends the proxy and waits for the output of the programs, which must have ended.
 func (l *Launcher) Close() {
 	l.Proxy.Close()
+	l.trust.close()
 	l.Flush()
 }
 
@@ -154,10 +154,11 @@ func (l *Launcher) Start(ctx context.Context, o Options) (Process, error) {
 }
 
 func (l *Launcher) start(ctx context.Context, o Options, output *os.File) (Process, error) {
-	t := tracer.Options{Env: unique(slices.Concat(l.Environment.Variables, o.Env)), Output: output, Route: l.route, Greet: l.greet, Wrote: o.Wrote}
-	for _, arg := range o.Command {
-		t.Command = append(t.Command, l.protocol.Whereabouts(l.Port()).Replace(arg))
+	command, env, err := l.trust.apply(replaced(o.Command, l.protocol.Whereabouts(l.Port())), unique(slices.Concat(l.Environment.Variables, o.Env)))
+	if err != nil {
+		return nil, err
 	}
+	t := tracer.Options{Command: command, Env: env, Output: output, Route: l.route, Greet: l.greet, Wrote: o.Wrote}
 	if l.Untraced != nil {
 		return startUntraced(t)
 	}
@@ -191,9 +192,6 @@ func (l *Launcher) Shell(ctx context.Context, command string, output io.Writer) 
 		}
 	}
 }
-
-// unique keeps the last value of each variable.
-func unique(env []string) []string { return (&exec.Cmd{Env: append([]string{}, env...)}).Environ() }
 
 // Ending describes how the main process has ended, in the words of os/exec.
 func Ending(p Process) string {

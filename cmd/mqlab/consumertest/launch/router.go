@@ -4,6 +4,7 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/mqlab/mqlab/gate/tracer"
@@ -30,10 +31,11 @@ type router struct {
 	ports   map[uint16]use
 	routed  int // connections that were led to the proxy
 	learned int
+	hosts   map[string]bool // the names and addresses under which programs look for the broker
 }
 
 func newRouter(p wire.Protocol, proxy func() []int) *router {
-	return &router{protocol: p, proxy: proxy, ports: map[uint16]use{uint16(p.Port): forBroker, uint16(p.Secure): forBroker}}
+	return &router{protocol: p, proxy: proxy, hosts: map[string]bool{}, ports: map[uint16]use{uint16(p.Port): forBroker, uint16(p.Secure): forBroker}}
 }
 
 func (r *router) route(to tracer.Destination) tracer.Route {
@@ -52,6 +54,9 @@ func (r *router) route(to tracer.Destination) tracer.Route {
 	switch r.ports[port] {
 	case forBroker, guessed:
 		r.routed++
+		r.hosts[to.Addr.Addr().String()], r.hosts[to.Name] = true, true
+		short, _, _ := strings.Cut(to.Name, ".") // without the resolver's search domain
+		r.hosts[short] = true
 		return tracer.Route{To: netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), uint16(way))}
 	case unanswered:
 		r.ports[port] = unanswered
@@ -64,7 +69,7 @@ func (r *router) greet(to tracer.Destination, data []byte) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	port := to.Addr.Port()
-	greets := r.protocol.Greets(data) || r.unfollowed(port, data)
+	greets := r.protocol.Greets(data) || r.unfollowed(port, data) || r.encrypted(port, data)
 	switch {
 	case greets:
 		r.ports[port] = forBroker
@@ -88,8 +93,27 @@ func (r *router) unfollowed(port uint16, data []byte) bool {
 	return searching && r.protocol.Unfollowed != nil && r.protocol.Unfollowed(int(port), data)
 }
 
-// Learned counts the connections that were broken because they led to the wrong server. The
-// next connection to the same port leads to the right server.
+// encrypted reports whether a TLS handshake is probably meant for the broker.
+func (r *router) encrypted(port uint16, data []byte) bool {
+	const https = 443
+	unclaimed := r.ports[port] == guessed && port != https
+	return wire.IsTLS(data) && (unclaimed || slices.Contains(r.protocol.OftenSecure, int(port)))
+}
+
+func (r *router) brokerHosts() []string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Sorted(maps.Keys(r.hosts))
+}
+
+func (r *router) learn() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.learned++
+}
+
+// Learned counts the discoveries that call for a new start of the program: a connection has led
+// to the wrong server, or the program needs mqlab's CA file.
 func (r *router) Learned() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -1,0 +1,127 @@
+package launch
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"software.sslmate.com/src/go-pkcs12"
+
+	"github.com/mqlab/mqlab/gate/wire"
+)
+
+// The placeholders for the files with mqlab's certificate authority.
+const (
+	caFile     = "${broker.ca}"
+	trustStore = "${broker.truststore}"
+)
+
+// ErrDistrust means that the program speaks TLS and has accepted none of the proxy's certificates.
+var ErrDistrust = errors.New("the program speaks TLS and does not accept mqlab's certificate; pass " + caFile + " as its CA file, or " +
+	trustStore + " as its Java trust store (password changeit), as in --env 'CA_FILE=" + caFile + "'")
+
+// trust makes programs trust the proxy. The authority is created when a program names a
+// placeholder or begins a TLS handshake, so other programs keep their environment.
+type trust struct {
+	router   *router
+	asked    atomic.Bool // for a certificate, since the latest start
+	accepted atomic.Bool
+
+	mu        sync.Mutex
+	authority *wire.Authority
+	dir       string
+}
+
+// Certificate implements wire.Certifier. Java sends no server name for a host without a dot, so
+// the certificate also covers every host that the router has seen.
+func (t *trust) Certificate(serverName string) (*tls.Certificate, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.authority == nil {
+		t.router.learn() // the next start gets the variables
+	}
+	t.asked.Store(true)
+	if err := t.create(); err != nil {
+		return nil, &wire.Error{Why: err.Error()}
+	}
+	return t.authority.Issue(append(t.router.brokerHosts(), serverName)...)
+}
+
+// Trusted implements wire.Certifier.
+func (t *trust) Trusted() { t.accepted.Store(true) }
+
+// Distrusted reports whether the latest program has begun TLS handshakes without any success.
+func (l *Launcher) Distrusted() bool { return l.trust.asked.Load() && !l.trust.accepted.Load() }
+
+// create creates the authority and its folder once. The caller holds the lock.
+func (t *trust) create() (err error) {
+	if t.authority != nil {
+		return nil
+	}
+	if t.dir, err = os.MkdirTemp("", "mqlab-ca-"); err != nil {
+		return fmt.Errorf("create a folder for the CA file: %w", err)
+	}
+	t.authority, err = wire.NewAuthority()
+	return errors.Join(err, os.Chmod(t.dir, 0o755)) // the program may change its user
+}
+
+// apply returns the command and the environment for a start.
+func (t *trust) apply(command, env []string) (_, _ []string, err error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.asked.Store(false)
+	if t.authority == nil && !mentions(slices.Concat(command, env), caFile, trustStore) {
+		return command, env, nil
+	}
+	if err := t.create(); err != nil {
+		return nil, nil, err
+	}
+	bundle, store := filepath.Join(t.dir, "ca.pem"), filepath.Join(t.dir, "truststore.p12")
+	if _, err := os.Stat(store); err != nil {
+		if err := writeRoots(bundle, store, append([]*x509.Certificate{t.authority.Root()}, usualRoots(env)...)); err != nil {
+			return nil, nil, fmt.Errorf("write the CA file: %w", err)
+		}
+	}
+	java := "-Djavax.net.ssl.trustStore='" + store + "' -Djavax.net.ssl.trustStorePassword=" + pkcs12.DefaultPassword
+	env = unique(append(env, "SSL_CERT_FILE="+bundle, "NODE_EXTRA_CA_CERTS="+bundle,
+		"JAVA_TOOL_OPTIONS="+java+" "+valueOf(env, "JAVA_TOOL_OPTIONS")))
+	paths := strings.NewReplacer(caFile, bundle, trustStore, store)
+	return replaced(command, paths), replaced(env, paths), nil
+}
+
+func writeRoots(bundle, store string, roots []*x509.Certificate) error {
+	var text []byte
+	for _, root := range roots {
+		text = append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: root.Raw})...)
+	}
+	encoded, err := pkcs12.LegacyDES.EncodeTrustStore(roots, pkcs12.DefaultPassword) // readable by Java 8
+	return errors.Join(err, os.WriteFile(bundle, text, 0o644), os.WriteFile(store, encoded, 0o644))
+}
+
+// usualRoots returns the certificates that the program trusts without mqlab. The program needs
+// these for its other servers.
+func usualRoots(env []string) (roots []*x509.Certificate) {
+	for _, file := range []string{valueOf(env, "SSL_CERT_FILE"), valueOf(env, "NODE_EXTRA_CA_CERTS"),
+		"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"} {
+		text, _ := os.ReadFile(file) // each system has only some of the files
+		for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+			if root, err := x509.ParseCertificate(block.Bytes); err == nil && !slices.ContainsFunc(roots, root.Equal) {
+				roots = append(roots, root)
+			}
+		}
+	}
+	return roots
+}
+
+// close removes the files. The proxy must be closed.
+func (t *trust) close() {
+	os.RemoveAll(t.dir) //nolint:errcheck // the folder is temporary
+}
