@@ -165,50 +165,19 @@ func (e *engine) run(ctx context.Context, o *compose.Opener, d brokers.Driver) (
 		}
 		return brokers.Try(ctx, d, at)
 	}
-	if b.id, err = e.create(ctx, c, p, e.labels(o, p.Name)); err != nil {
+	request, err := c.request(p.Files)
+	if err != nil {
 		return nil, err
 	}
-	if err := b.begin(ctx); err != nil {
-		return nil, errors.Join(err, b.Release())
+	request.Labels = e.labels(o, p.Name)
+	if b.id, err = e.start(ctx, request); err != nil {
+		return nil, err
 	}
+	b.watch()
 	if b.origin.Version, err = b.awaitReady(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("%w%s", err, insideHelp()), b.Release())
 	}
 	return b, nil
-}
-
-// create creates a container. The files that compose.yml mounts are copied in, so the engine
-// needs no access to mqlab's file system.
-func (e *engine) create(ctx context.Context, c *service, p compose.Product, labels map[string]string) (string, error) {
-	opts, err := c.options(labels)
-	if err != nil {
-		return "", err
-	}
-	opts.Config.Image = e.prefixed(c.Image)
-	if err := ctx.Err(); err != nil {
-		return "", err
-	}
-	// The engine completes a cancelled request, which would leak the container.
-	ctx = context.WithoutCancel(ctx)
-	var created client.ContainerCreateResult
-	err = e.call(ctx, func(ctx context.Context) (err error) {
-		created, err = e.cli.ContainerCreate(ctx, opts)
-		return err
-	})
-	if err != nil {
-		return "", fmt.Errorf("create a container of %s: %w", opts.Config.Image, err)
-	}
-	files, err := c.files(p.Files)
-	if err == nil {
-		err = e.call(ctx, func(ctx context.Context) error {
-			_, err := e.cli.CopyToContainer(ctx, created.ID, client.CopyToContainerOptions{DestinationPath: "/", Content: files})
-			return err
-		})
-	}
-	if err != nil {
-		return "", errors.Join(fmt.Errorf("copy the configuration of %s into its container: %w", p.Name, err), e.remove(created.ID))
-	}
-	return created.ID, nil
 }
 
 // remove kills a container and deletes it with its anonymous volumes. A missing container is

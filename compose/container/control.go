@@ -61,22 +61,6 @@ func joinStreams(r io.Reader) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// begin starts the container and its watcher.
-func (b *broker) begin(ctx context.Context) error {
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	err := b.engine.call(context.WithoutCancel(ctx), func(ctx context.Context) error {
-		_, err := b.engine.cli.ContainerStart(ctx, b.id, client.ContainerStartOptions{})
-		return err
-	})
-	if err != nil {
-		return fmt.Errorf("start the container: %w", err)
-	}
-	b.watch()
-	return nil
-}
-
 // watch closes died if the container exits before unwait is called.
 func (b *broker) watch() {
 	ctx, cancel := context.WithCancel(context.Background())
@@ -201,9 +185,10 @@ func (b *broker) connect(ctx context.Context) error {
 }
 
 func (b *broker) again(ctx context.Context) error {
-	if err := b.begin(ctx); err != nil {
+	if _, err := b.engine.cli.ContainerStart(ctx, b.id, client.ContainerStartOptions{}); err != nil {
 		return err
 	}
+	b.watch()
 	_, err := b.awaitReady(ctx)
 	return err
 }

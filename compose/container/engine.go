@@ -17,7 +17,6 @@ import (
 	"github.com/moby/moby/client"
 	"github.com/moby/moby/client/pkg/versions"
 	"github.com/testcontainers/testcontainers-go"
-	tclog "github.com/testcontainers/testcontainers-go/log"
 
 	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/compose"
@@ -43,9 +42,6 @@ type Provider struct {
 
 const envEngine = "DOCKER_HOST"
 
-// silence stops testcontainers' global logger from writing to standard error.
-var silence = sync.OnceFunc(func() { tclog.SetDefault(tclog.NewNoopLogger()) })
-
 // engine returns the local engine, connecting on first use.
 func (p *Provider) engine(ctx context.Context) (*engine, error) {
 	p.mu.Lock()
@@ -59,7 +55,7 @@ func (p *Provider) engine(ctx context.Context) (*engine, error) {
 	start := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, quickTimeout)
 	defer cancel()
-	silence()
+	noReaper := configure()
 	cli, err := connectEngine(ctx, os.Getenv(envEngine))
 	if err != nil {
 		if time.Since(start) > 2*compose.AutoTimeout {
@@ -69,7 +65,7 @@ func (p *Provider) engine(ctx context.Context) (*engine, error) {
 	}
 	cfg := testcontainers.ReadConfig().Config
 	e := &engine{cli: cli, session: strings.ToLower(rand.Text()), prefix: cfg.HubImageNamePrefix}
-	e.reaper = &reaper{disabled: cfg.RyukDisabled, privileged: cfg.RyukPrivileged}
+	e.reaper = &reaper{disabled: noReaper, privileged: cfg.RyukPrivileged}
 	p.found = e
 	return e, nil
 }

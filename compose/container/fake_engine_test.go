@@ -40,7 +40,7 @@ func (e *fakeEngine) did(operation string) int {
 
 // operationOf classifies a request.
 func operationOf(r *http.Request) string {
-	for end, operation := range map[string]string{"/_ping": "ping", "/version": "version", "/containers/json": "list", "/containers/create": "create",
+	for end, operation := range map[string]string{"/_ping": "ping", "/version": "version", "/containers/json": "list", "/networks": "list", "/containers/create": "create",
 		"/images/create": "pull", "/start": "start", "/archive": "copy", "/wait": "wait", "/logs": "logs"} {
 		if strings.HasSuffix(r.URL.Path, end) {
 			return operation
@@ -85,7 +85,7 @@ func (e *fakeEngine) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case operation == "list":
 		body = []any{}
 	case operation == "create":
-		code, body = http.StatusCreated, map[string]any{"Id": "c1"}
+		code, body = http.StatusCreated, map[string]any{"Id": strings.Repeat("c", 64)}
 	case operation == "remove":
 		w.WriteHeader(http.StatusNoContent)
 		return
@@ -125,9 +125,9 @@ func TestEngineFull(t *testing.T) {
 		want  string
 		made  int
 	}{
-		"create":             {map[string]string{"create": full}, "create a container of ", 0},
-		"copy":               {map[string]string{"copy": full}, "copy the configuration of kafka into its container: ", 1},
-		"start":              {map[string]string{"start": full}, "start the container: ", 1},
+		"create":             {map[string]string{"create": full}, "create container: ", 0},
+		"copy":               {map[string]string{"copy": full}, "copy ", 1},
+		"start":              {map[string]string{"start": full}, "start container: ", 1},
 		"pull":               {map[string]string{"image": "No such image", "pull": full}, "pull the image ", 0},
 		"pull, in mid-layer": {map[string]string{"image": "No such image", "pull": `{"errorDetail":{"message":"` + full + `"},"error":"` + full + `"}`}, "pull the image ", 0},
 	} {

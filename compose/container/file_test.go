@@ -1,7 +1,6 @@
 package container
 
 import (
-	"archive/tar"
 	"errors"
 	"io"
 	"os"
@@ -10,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	box "github.com/moby/moby/api/types/container"
 
 	"github.com/mqlab/mqlab/compose"
 )
@@ -28,17 +29,16 @@ func TestComposeFiles(t *testing.T) {
 			t.Error(err)
 			continue
 		}
-		opts, err := s.options(nil)
+		r, err := s.request(p.Files)
 		if err != nil || !strings.Contains(s.Image, "@sha256:") {
 			t.Errorf("%s: image %s: %v", p.Name, s.Image, err)
 		}
-		for inside, outside := range opts.HostConfig.PortBindings {
+		var host box.HostConfig
+		r.HostConfigModifier(&host)
+		for inside, outside := range host.PortBindings {
 			if got := outside[0].HostPort; got != "4001" && got != "4002" || inside.Port() != got {
 				t.Errorf("%s: port %s is published as %s", p.Name, inside, got)
 			}
-		}
-		if _, err := s.files(p.Files); err != nil {
-			t.Errorf("%s: %v", p.Name, err)
 		}
 	}
 }
@@ -62,17 +62,12 @@ func TestComposeExpands(t *testing.T) {
 	if want := []string{"of the environment", "default", "$HOME", ""}; s.Image != "given" || !slices.Equal(s.Command, want) {
 		t.Errorf("image %q, command %q, want %q", s.Image, s.Command, want)
 	}
-	packed, err := s.files(p.Files)
+	r, err := s.request(p.Files)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := tar.NewReader(packed)
-	h, err := r.Next()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if text, err := io.ReadAll(r); err != nil || h.Name != "etc/x.conf" || string(text) != "text" {
-		t.Errorf("%s has %q: %v", h.Name, text, err)
+	if text, err := io.ReadAll(r.Files[0].Reader); err != nil || r.Files[0].ContainerFilePath != "/etc/x.conf" || string(text) != "text" {
+		t.Errorf("%+v has %q: %v", r.Files, text, err)
 	}
 }
 
@@ -88,10 +83,7 @@ func TestComposeRefuses(t *testing.T) {
 		p := productWith(c.file)
 		s, err := composeOf(p, nil)
 		if err == nil {
-			_, err = s.options(nil)
-		}
-		if err == nil {
-			_, err = s.files(p.Files)
+			_, err = s.request(p.Files)
 		}
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want %q", name, err, c.want)

@@ -2,6 +2,7 @@ package container
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,15 +17,15 @@ import (
 	"github.com/moby/moby/api/types/network"
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
+	"github.com/testcontainers/testcontainers-go/wait"
 
-	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/compose"
 )
 
 // reaper is a container that removes this process's containers when its connection to this
 // process closes. The image is testcontainers' Ryuk or the compatible compose/reaper. mqlab
-// starts the reaper directly, because testcontainers allows no other image and shares its
-// reaper among all processes of a shell.
+// starts the reaper as an ordinary container. The library's own start allows no other image,
+// publishes the port on all interfaces, and cannot spare a broker that --keep leaves running.
 type reaper struct {
 	disabled, privileged bool
 
@@ -37,6 +38,7 @@ type reaper struct {
 const envReaper = "MQLAB_IMAGE_RYUK"
 
 const (
+	reaperPoll = 20 * time.Millisecond
 	reaperPort = "8080/tcp"
 	// reaperTimeout limits the reaper's start, which normally takes half a second.
 	reaperTimeout = 30 * time.Second
@@ -74,70 +76,51 @@ func (r *reaper) start(ctx context.Context, o *compose.Opener, e *engine) error 
 	if ref == "" {
 		ref = testcontainers.ReaperDefaultImage //nolint:staticcheck // the only public name of this constant
 	}
-	ref = e.prefixed(ref)
-	if _, err := e.image(ctx, o, envReaper, ref); err != nil {
+	if _, err := e.image(ctx, o, envReaper, e.prefixed(ref)); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, reaperTimeout)
-	defer cancel()
 	labels := e.labels(o, "reaper")
 	delete(labels, labelSession) // otherwise the reaper would remove itself
-	port := network.MustParsePort(reaperPort)
-	lasting := context.WithoutCancel(ctx) // a cancelled request would leak the container
-	opts := client.ContainerCreateOptions{
-		Config: &box.Config{Image: ref, Labels: labels, ExposedPorts: network.PortSet{port: {}},
-			Env: []string{"RYUK_CONNECTION_TIMEOUT=" + reaperFirst, "RYUK_RECONNECTION_TIMEOUT=" + reaperAgain}},
-		HostConfig: &box.HostConfig{AutoRemove: true, Privileged: r.privileged, Binds: []string{e.socket() + ":/var/run/docker.sock"},
-			PortBindings: network.PortMap{port: {{HostIP: netip.MustParseAddr(host)}}}},
-	}
-	if err := e.call(lasting, func(ctx context.Context) error {
-		created, err := e.cli.ContainerCreate(ctx, opts)
-		r.id = created.ID
-		return err
-	}); err != nil {
-		return err
-	}
-	if err := e.call(lasting, func(ctx context.Context) error {
-		_, err := e.cli.ContainerStart(ctx, r.id, client.ContainerStartOptions{})
-		return err
-	}); err != nil {
-		return err
-	}
-	return r.register(ctx, e, host, port)
+	socket := e.socket(ctx)
+	r.id, err = e.start(ctx, testcontainers.ContainerRequest{Image: ref, Labels: labels, ExposedPorts: []string{reaperPort},
+		Env: map[string]string{"RYUK_CONNECTION_TIMEOUT": reaperFirst, "RYUK_RECONNECTION_TIMEOUT": reaperAgain},
+		HostConfigModifier: func(h *box.HostConfig) {
+			h.AutoRemove, h.Privileged, h.Binds = true, r.privileged, []string{socket + ":" + usualSocket}
+			h.PortBindings = network.PortMap{network.MustParsePort(reaperPort): {{HostIP: netip.MustParseAddr(host)}}}
+		},
+		WaitingFor: wait.ForAll(wait.ForMappedPort(reaperPort).WithPollInterval(reaperPoll), r.registered(host, e.session)).WithDeadline(reaperTimeout),
+	})
+	return err
 }
 
-// socket returns the path of the engine's socket on the engine's host.
-func (e *engine) socket() string {
-	if s := os.Getenv("TESTCONTAINERS_DOCKER_SOCKET_OVERRIDE"); s != "" {
-		return s
+const usualSocket = "/var/run/docker.sock"
+
+// socket returns the path of the engine's socket on the engine's host. Docker Desktop's engine
+// runs in a virtual machine, which does not have the client's path.
+func (e *engine) socket(ctx context.Context) string {
+	ctx, cancel := context.WithTimeout(ctx, quickTimeout)
+	defer cancel()
+	path, isPath := strings.CutPrefix(e.cli.DaemonHost(), "unix://")
+	found, _ := e.cli.Info(ctx, client.InfoOptions{}) // the next request reports an engine that has gone
+	if !isPath || found.Info.OperatingSystem == "Docker Desktop" {
+		path = usualSocket
 	}
-	if s, ok := strings.CutPrefix(e.cli.DaemonHost(), "unix://"); ok {
-		return s
-	}
-	return "/var/run/docker.sock"
+	return cmp.Or(os.Getenv("TESTCONTAINERS_DOCKER_SOCKET_OVERRIDE"), path)
 }
 
-// register sends the label filter to the reaper, retrying until the reaper listens.
-func (r *reaper) register(ctx context.Context, e *engine, host string, port network.Port) error {
-	found, err := e.cli.ContainerInspect(ctx, r.id, client.ContainerInspectOptions{})
-	if err != nil {
+// registered waits until the reaper has accepted the label filter.
+func (r *reaper) registered(host, session string) wait.Strategy {
+	return wait.ForNop(func(ctx context.Context, c wait.StrategyTarget) error {
+		port, err := c.MappedPort(ctx, reaperPort)
+		for err == nil && r.handshake(ctx, net.JoinHostPort(host, port.Port()), session) != nil {
+			select {
+			case <-ctx.Done():
+				return fmt.Errorf("the container does not answer on port %s (%s names another image)", port.Port(), envReaper)
+			case <-time.After(reaperPoll):
+			}
+		}
 		return err
-	}
-	bound := found.Container.NetworkSettings.Ports[port]
-	if len(bound) == 0 {
-		return fmt.Errorf("the container has no published port; its last lines: %s", brokers.LastWords(e.log(r.id)))
-	}
-	var last error
-	for {
-		if last = r.handshake(ctx, net.JoinHostPort(host, bound[0].HostPort), e.session); last == nil {
-			return nil
-		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("the container does not answer on port %s (%s names another image): %w; its last lines: %s", bound[0].HostPort, envReaper, last, brokers.LastWords(e.log(r.id)))
-		case <-time.After(20 * time.Millisecond):
-		}
-	}
+	})
 }
 
 func (r *reaper) handshake(ctx context.Context, at, session string) error {
