@@ -10,7 +10,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
@@ -283,17 +282,6 @@ func (f File) excerpt(at Place) string {
 	from := max(0, min(at.Col-60, len(text)))
 	to := min(len(text), from+120)
 	return fmt.Sprintf("%5d | %s\n      | %s^", at.Line, Printable(string(text[from:to]), ' '), strings.Repeat(" ", max(0, at.Col-1-from)))
-}
-
-// Printable replaces the characters that a terminal would interpret.
-func Printable(s string, by rune) string {
-	return strings.Map(func(r rune) rune {
-		changesLayout := r >= '\u2028' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069' // line separators, text direction
-		if unicode.IsControl(r) || changesLayout {
-			return by
-		}
-		return r
-	}, s)
 }
 
 // Mistakes collects the errors in a file.

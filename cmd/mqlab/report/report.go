@@ -1,4 +1,4 @@
-// Package report writes results as JSON, JUnit XML, Markdown and GitHub annotations, and
+// Package report writes results as JSON, JUnit XML and GitHub annotations, and
 // prints the table of `mqlab test`.
 package report
 
@@ -8,12 +8,12 @@ import (
 	"io"
 	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/google/jsonschema-go/jsonschema"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Document holds all results of a command.
@@ -126,27 +126,7 @@ func Print(w io.Writer, v any) error {
 	return err
 }
 
-// visible escapes characters that are unsafe for terminals or parsers, or invalid in XML. The
-// escapes use JSON syntax: \u001b.
-func visible(s string) string {
-	s = strings.ToValidUTF8(s, "\ufffd")
-	if !strings.ContainsFunc(s, needsEscape) {
-		return s
-	}
-	var b strings.Builder
-	for _, r := range s {
-		if needsEscape(r) {
-			fmt.Fprintf(&b, `\u%04x`, r)
-		} else {
-			b.WriteRune(r)
-		}
-	}
-	return b.String()
-}
-
-func needsEscape(r rune) bool {
-	return r < ' ' && r != '\t' && r != '\n' || r >= 0x7f && r < 0xa0 || r >= 0x2028 && r <= 0x202e || r == 0xfffe || r == 0xffff
-}
+func visible(s string) string { return source.Visible(s) }
 
 // Schema returns the JSON Schema of Document.
 func Schema() ([]byte, error) {
