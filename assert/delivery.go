@@ -19,6 +19,7 @@ type Entry struct {
 	Rows     int    `json:"rows"`              // rows of finished work
 	Effects  int    `json:"effects,omitempty"` // side effects at the sink
 	Queued   bool   `json:"queued,omitempty"`  // the broker still holds a message for this work
+	Fate     Fate   `json:"fate,omitempty"`    // empty if the run does not prove a fate
 
 	messages   []string // IDs of the messages that request this work
 	maybeSent  bool     // a crashed producer may have sent a message

@@ -80,7 +80,7 @@ func (j *judge) lines(in []string, where Pairs, from string) ([]evidence.LogLine
 		for _, l := range log.Lines {
 			excluded := !l.Own() || sent != nil && !sent[l.Get("messageId")]
 			switch {
-			case excluded:
+			case excluded, l.Get(labs.Builtin) != where[labs.Builtin]:
 			case l.Has(where):
 				found = append(found, l)
 			case l.Has(untold) && j.again[place(l)]:
@@ -156,8 +156,12 @@ func (v Evidence) String() string {
 // brief shortens a line for a timeline.
 func brief(l labs.Line) string {
 	short := labs.Line{Prefix: "-"}
-	for _, key := range []string{"aggregateId", "checkpoint", "attempt", "redelivered", "affected", "table", "state",
-		"business_rows", "processed_rows", "errorType", "error", "moment", "fault"} {
+	keys := []string{"aggregateId", "checkpoint", "attempt", "redelivered", "affected", "table", "state",
+		"business_rows", "processed_rows", "errorType", "error", "moment", "fault"}
+	if l.Has(Pairs{"status": "row", "table": "orders", "state": "PAID"}) && l.Get("customerId") == "" {
+		keys = keys[:1] // a probe's row: table and state are fixed words, not facts about the user's database
+	}
+	for _, key := range keys {
 		if v := l.Get(key); v != "" {
 			short.Pairs = append(short.Pairs, labs.Pair{Key: key, Value: v})
 		}

@@ -53,11 +53,15 @@ func Found(run *evidence.Run) *Report {
 		res.Reason = f.Reason
 	}
 	for _, m := range f.Messages {
+		if len(r.Spoiled) > 0 {
+			m.Outcome = ""
+		}
 		r.Account = append(r.Account, Entry{
 			Key:      m.ID,
 			Produced: true,
 			Rows:     m.Times,
 			Queued:   m.Outcome == evidence.Stuck,
+			Fate:     Fate(m.Outcome),
 		})
 	}
 	if f.Outcome.Failed() && len(r.Spoiled) == 0 {

@@ -36,6 +36,9 @@ type Result struct {
 	Message  string     `json:"message,omitempty"`
 	Timeline []Evidence `json:"timeline,omitempty"`
 	Evidence []Evidence `json:"evidence,omitempty"` // the lines counted, or the tail of a step's standard error
+	// Proof has the first lines that decided an assertion that held. Counted is the number of all such lines.
+	Proof   []Evidence `json:"proof,omitempty"`
+	Counted int        `json:"counted,omitempty"`
 }
 
 // Report is a judged run.
@@ -94,6 +97,7 @@ func Judge(run *evidence.Run, e *Expected) *Report {
 		predicted = predicted || a.Measure == "account" && res.Outcome == Held
 	}
 	if len(spoiled) == 0 && j.doubtful == "" {
+		j.setFates()
 		r.Plain = j.sentences(predicted)
 	}
 	if res, tell := j.implicitCheck(spoiled); tell && !balanced {
@@ -121,7 +125,8 @@ func (j *judge) result(a Assertion, spoiled []string) Result {
 	case j.doubtful != "" && a.Measure != "exit":
 		res.Outcome, res.Reason = Inconclusive, j.doubtful
 	case a.Want.Holds(f.value):
-		res.Outcome = Held
+		res.Outcome, res.Counted = Held, len(f.lines)
+		res.Proof = evidenceOf(f.lines[:min(len(f.lines), shownLines)])
 	default:
 		res.Outcome, res.Why = Violated, a.Why
 		res.Evidence = evidenceOf(f.lines)

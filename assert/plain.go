@@ -12,9 +12,6 @@ import (
 // sentences explains each unit of work that was not done exactly once, with the cause if the logs
 // show a cause. predicted means that an assertion expected this result.
 func (j *judge) sentences(predicted bool) []string {
-	if j.deliveryErr != nil {
-		return nil
-	}
 	lost, doubled, phantom, dead, prefix := "was LOST", "was done %d TIMES", "is a PHANTOM", "is a DEAD LETTER", ""
 	if predicted {
 		lost, doubled, phantom, dead, prefix = "is lost", "is done %d times", "is a phantom", "is a dead letter", "as predicted: "
@@ -22,22 +19,22 @@ func (j *judge) sentences(predicted bool) []string {
 	var out []string
 	for _, e := range j.entries {
 		text, why := "", ""
-		switch {
-		case slices.Contains(j.balance.Lost, e.Key):
+		switch e.Fate {
+		case Lost:
 			text, why = lost, j.whyLost(e.Key)
-		case slices.Contains(j.balance.Doubled, e.Key):
+		case Duplicated:
 			text, why = fmt.Sprintf(doubled, max(e.Rows, e.Effects)), j.whyDuplicated(e)
-		case slices.Contains(j.balance.Phantom, e.Key):
+		case Phantom:
 			text, why = phantom, "a row exists, but no producer got a confirm"
 			if e.rolledBack {
 				why = "the producer rolled back the order after the send"
 			}
-		case slices.Contains(j.balance.Dead, e.Key):
+		case Dead:
 			text, why = dead, "every consumer that received the message crashed"
 			if n := j.failures(e.Key); n > 0 {
 				why = fmt.Sprintf("its handler failed %d times", n)
 			}
-		case e.Queued:
+		case Queued:
 			text = "is still queued on the broker"
 		default:
 			continue
@@ -53,36 +50,50 @@ func (j *judge) sentences(predicted bool) []string {
 // handled returns the consumers' lines about a unit of work, sorted by time.
 func (j *judge) handled(key string) []evidence.LogLine {
 	return slices.DeleteFunc(slices.Clone(j.own), func(l evidence.LogLine) bool {
-		return l.Prefix != "consumer" || j.about(l) != key
+		return l.Prefix != "consumer" || l.Get(labs.Builtin) != "" || j.about(l) != key
 	})
 }
 
 func (j *judge) whyLost(key string) string {
-	lines, ackFirst := j.handled(key), false
-	has := func(status string) bool {
-		return slices.ContainsFunc(lines, func(l evidence.LogLine) bool { return l.Get("status") == status })
-	}
-	for _, l := range lines {
+	lines := j.handled(key)
+	anyLine := func(is func(evidence.LogLine) bool) bool { return slices.ContainsFunc(lines, is) }
+	has := func(status string) bool { return logged(evidence.StepLog{Lines: lines}, status) }
+	crashed := anyLine(func(l evidence.LogLine) bool { return j.died(l.Step) })
+	ackFirst := anyLine(func(l evidence.LogLine) bool {
 		s, _ := j.scenario.Step(l.Step)
-		ackFirst = ackFirst || labs.Designs()[j.scenario.ConsumerOf(s).Design].AcksFirst()
-	}
+		return labs.Designs()[j.scenario.ConsumerOf(s).Design].AcksFirst()
+	})
+	ackedAgain := has("acknowledged") && j.again[place(lines[max(0, len(lines)-2)])]
 	switch {
 	case len(lines) == 0:
 		return "no consumer received the message"
-	case has("acknowledged") && j.again[place(lines[len(lines)-2])]:
+	case ackedAgain && crashed:
 		return "killed half-way; skipped as a duplicate on redelivery"
+	case ackedAgain:
+		return "acknowledged on redelivery, though its work was never done"
 	case has("acknowledged"):
 		return "acknowledged before its work was done"
 	case ackFirst:
 		return "acknowledged before its row was written"
 	case has("duplicate_skipped"):
-		return "the marker survived the crash but the row did not, so the redelivery was skipped as a duplicate"
+		return whySkipped(has("business_failed"), crashed && anyLine(func(l evidence.LogLine) bool { return j.again[place(l)] }))
 	case has("redelivered_skipped"):
 		return "skipped because of the broker's redelivered flag, though its row was never written"
 	case has("business_failed"):
 		return "the handler failed, and the message was not requeued"
 	}
 	return ""
+}
+
+// whySkipped explains why a message without a row had a marker.
+func whySkipped(failed, crashed bool) string {
+	switch {
+	case failed:
+		return "the handler failed and left its marker behind, so the redelivery was skipped as a duplicate"
+	case crashed:
+		return "the marker survived the crash but the row did not, so the redelivery was skipped as a duplicate"
+	}
+	return "skipped as a duplicate, though its row was never written"
 }
 
 func (j *judge) failures(key string) (n int) {

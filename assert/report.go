@@ -3,6 +3,7 @@ package assert
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -36,6 +37,31 @@ func (r *Report) Text(w io.Writer) error {
 		return fmt.Errorf("write the report: %w", err)
 	}
 	return nil
+}
+
+// Brief writes the report for a terminal that shows the timeline above. A failed run gets a line
+// for each failure, and ends with the fate of its messages.
+func (r *Report) Brief(w io.Writer) error {
+	if r.Outcome() != Violated {
+		return r.Text(w)
+	}
+	var b strings.Builder
+	b.WriteString("RESULT: " + r.Sum() + "; --evidence shows the log lines\n")
+	for _, res := range r.Results {
+		explained := len(r.Plain) > 0
+		if res.Outcome == Held || explained && res.Line == 0 { // the sentences restate the implicit delivery check
+			continue
+		}
+		res.Timeline, res.Evidence = nil, nil
+		if explained {
+			res.Why, res.Measured = "", ""
+		}
+		b.WriteString(res.String())
+	}
+	indent(&b, 0, "left behind: ", r.Left)
+	some(&b, 0, "", r.Plain, shownLines/2)
+	_, err := io.WriteString(w, b.String())
+	return err
 }
 
 // some writes up to most texts, then the number of omitted texts.
@@ -164,7 +190,10 @@ func indent(b *strings.Builder, depth int, label, text string) {
 // Seal adds the report to a run folder and gives the folder its final name.
 func (r *Report) Seal(folder *evidence.Folder) error {
 	var text bytes.Buffer
-	err := errors.Join(r.Text(&text), folder.WriteFile(labs.ReportFile, text.Bytes()), folder.Seal())
+	r.Dir = "." // the folder is about to be renamed
+	data, err := json.MarshalIndent(r, "", " ")
+	err = errors.Join(err, folder.WriteFile(evidence.VerdictFile, append(data, '\n')),
+		r.Text(&text), folder.WriteFile(labs.ReportFile, text.Bytes()), folder.Seal())
 	r.Dir = folder.Dir()
 	return err
 }

@@ -16,6 +16,10 @@ type Word struct {
 	Keys    []string
 }
 
+// Builtin is the key that marks the acknowledged lines of mqlab's own consumer. Released expected
+// files count a consumer's lines without these lines, so an assertion must name the key to see them.
+const Builtin = "builtin"
+
 // Words returns every status word that a role may log. An assertion on any other word or key could
 // never match and is rejected. A log line that does not fit this table makes the run inconclusive.
 func Words() map[string]Word {
@@ -106,9 +110,9 @@ func Words() map[string]Word {
 			Keys:    with("pid", "port", "replaced"),
 		},
 		"acknowledged": {
-			Meaning: "the command has acknowledged the message",
+			Meaning: "the consumer has acknowledged the message; mqlab's own consumer adds builtin=true, and only an assertion that names this pair sees such a line",
 			Roles:   consumer,
-			Keys:    message,
+			Keys:    messageWith(Builtin),
 		},
 		"given_back": {
 			Meaning: "the command has rejected the message; requeued says whether the message will be redelivered",
@@ -321,6 +325,7 @@ func (l *Lab) Vocabulary(d brokers.Driver) *Vocabulary {
 		"table":       {"orders", "processed_messages", "accounts", "flows", Redis},
 		"state":       {"WAIT_PAY", "PAID", "BEGUN", "DONE"},
 		"level":       {"INFO"},
+		Builtin:       {"true"},
 		"known":       {"true", "false"},
 		"answer":      append(SinkAnswers(), "commit", "rollback", "unknown", "decided"),
 		"errorType":   {"injected", "invalid_order", "error", "not_found", "refused", "connection_lost", "database_lost", "conflict", "silent", "ended_early"},

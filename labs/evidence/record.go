@@ -55,6 +55,7 @@ type StepRecord struct {
 	Role    string    `json:"role"`
 	Store   string    `json:"store,omitempty"` // the database that the step writes or reads
 	Command []string  `json:"command,omitempty"`
+	Program []string  `json:"program,omitempty"` // the user's command, which Command wraps
 	PID     int       `json:"pid,omitempty"`
 	Started time.Time `json:"started"`
 	Ended   time.Time `json:"ended"`
@@ -112,7 +113,7 @@ const (
 type Moment struct {
 	Seq  int       `json:"seq"`
 	Time time.Time `json:"time"`
-	Kind string    `json:"kind"` // line, start, arrival, state, decision, signal, finish, exit
+	Kind string    `json:"kind"` // line, start, arrival, state, decision, fault, signal, act, finish, exit
 	Step string    `json:"step,omitempty"`
 
 	// For a line: its position, SHA-256 and text.
@@ -121,13 +122,13 @@ type Moment struct {
 	SHA256  string `json:"sha256,omitempty"`
 	Content string `json:"content,omitempty"`
 
-	// For an arrival or a decision.
+	// For an arrival, a decision or a fault.
 	N          int    `json:"n,omitempty"`
 	Checkpoint string `json:"checkpoint,omitempty"`
 	Message    string `json:"message,omitempty"`
 	Key        string `json:"key,omitempty"`
 
-	Do    string         `json:"do,omitempty"`    // of a decision or a signal
+	Do    string         `json:"do,omitempty"`    // of a decision, a signal or an act; the kind of a fault
 	Exit  *int           `json:"exit,omitempty"`  // of an exit
 	State *brokers.State `json:"state,omitempty"` // of a state
 	Err   string         `json:"err,omitempty"`
@@ -144,6 +145,8 @@ type Replay struct {
 const (
 	RecordFile = "run.json"
 	ReplayFile = "replay.json"
+	// VerdictFile holds the report as JSON. mqlab never reads this file; a run is always judged anew.
+	VerdictFile = "assert.json"
 	// BrokerLogFile holds the broker's output. Only spoiled runs have this file.
 	BrokerLogFile = "broker.log"
 	ErrSuffix     = ".err.txt"

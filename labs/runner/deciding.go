@@ -48,7 +48,7 @@ func (x *execution) decide(ctx context.Context, s *stepRun, a *arrival) bool {
 	for _, f := range a.faults {
 		if f.Kind == labs.KindFail {
 			do = gate.Fail
-			f.rec.Struck++
+			x.struck(s, f)
 		}
 	}
 	x.answer(s, a, do)
@@ -73,6 +73,7 @@ func (x *execution) answer(s *stepRun, a *arrival, do gate.Decision) {
 
 // strike applies a fault and reports whether the fault is over.
 func (x *execution) strike(ctx context.Context, s *stepRun, a *arrival, f *faultRun) bool {
+	f.latest = a.Arrival
 	switch f.Kind {
 	case labs.KindHalt:
 		return x.halt(ctx, s, a, f)
@@ -84,6 +85,13 @@ func (x *execution) strike(ctx context.Context, s *stepRun, a *arrival, f *fault
 	return x.hold(ctx, s, a, f)
 }
 
+// struck counts a strike and notes its moment. A crash counts when the process has ended.
+func (x *execution) struck(s *stepRun, f *faultRun) {
+	f.rec.Struck++
+	a := f.latest
+	x.ev.Note(evidence.Moment{Kind: "fault", Step: s.Name, N: a.N, Checkpoint: string(a.Checkpoint), Message: a.Message, Key: a.Key, Do: f.Kind})
+}
+
 // hold starts or ends a hold or a freeze, and reports whether the fault is over.
 func (x *execution) hold(ctx context.Context, s *stepRun, a *arrival, f *faultRun) bool {
 	frozen := f.Kind == labs.KindFreeze && s.RoleName() != labs.RoleProgram // a command's role freezes the program and keeps the proxy running
@@ -92,7 +100,7 @@ func (x *execution) hold(ctx context.Context, s *stepRun, a *arrival, f *faultRu
 	waitedForItself := late && f.Kind == labs.KindHold && slices.Contains(f.Until.Step, s.Name)
 	switch {
 	case waitedForItself:
-		f.rec.Struck++ // the hold only had to last until the step got this far
+		x.struck(s, f) // the hold only had to last until the step got this far
 	case late:
 		f.rec.Late++
 	case over && frozen:
@@ -103,7 +111,7 @@ func (x *execution) hold(ctx context.Context, s *stepRun, a *arrival, f *faultRu
 			return true
 		}
 		a.begun, a.since = true, time.Now()
-		f.rec.Struck++
+		x.struck(s, f)
 	}
 	return over
 }
@@ -127,7 +135,7 @@ func (x *execution) halt(ctx context.Context, s *stepRun, a *arrival, f *faultRu
 	if s.RoleName() == labs.RoleProgram { // only the role knows the program's processes, so the role ends them
 		how = labs.HowExit
 		if f.How == labs.HowCut {
-			f.rec.Struck++
+			x.struck(s, f)
 			x.answer(s, a, gate.Halt)
 			return true
 		}
@@ -151,7 +159,7 @@ func (x *execution) halt(ctx context.Context, s *stepRun, a *arrival, f *faultRu
 	if f.How == labs.HowTermKill {
 		x.kill(s, a, f)
 	} else {
-		f.rec.Struck++
+		x.struck(s, f)
 	}
 	return true
 }

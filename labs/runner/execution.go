@@ -100,7 +100,8 @@ type arrival struct {
 // faultRun is a declared fault with its result.
 type faultRun struct {
 	labs.Fault
-	rec evidence.FaultRecord // copied into the run's record when the run is over
+	latest gate.Arrival         // where the fault was last applied
+	rec    evidence.FaultRecord // copied into the run's record when the run is over
 }
 
 // layOut prepares steps and faults before anything starts.

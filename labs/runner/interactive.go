@@ -84,7 +84,7 @@ func (x *execution) ordered(ctx context.Context, s *stepRun, a *arrival, order O
 		s.rec.Planned = gate.ExitHalt
 	case Freeze:
 		if x.freeze(ctx, s, a, syscall.SIGSTOP) {
-			x.chosen(s, a, labs.Fault{Kind: labs.KindFreeze}).rec.Struck++
+			x.struck(s, x.chosen(s, a, labs.Fault{Kind: labs.KindFreeze}))
 			x.askUser(ctx, s, a, true)
 			return
 		}
@@ -111,7 +111,7 @@ func (x *execution) chosen(s *stepRun, a *arrival, f labs.Fault) *faultRun {
 			f.Message = name
 		}
 	}
-	r := &faultRun{Fault: f, rec: evidence.FaultRecord{
+	r := &faultRun{Fault: f, latest: a.Arrival, rec: evidence.FaultRecord{
 		Step:    s.Name,
 		Kind:    f.Kind,
 		How:     f.How,

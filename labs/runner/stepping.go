@@ -99,7 +99,7 @@ func (x *execution) start(ctx context.Context, s *stepRun) {
 		Gone: func() {},
 		Came: func(a gate.Arrival) { x.events.post(func() { x.arrived(ctx, s, a) }) },
 	}
-	s.rec.Command = x.argv(s.Step)
+	s.rec.Command, s.rec.Program = x.argv(s.Step), s.Command
 	env := append(append([]string{}, x.Env...), x.gateServer.Expect(s.guest)...)
 	env = append(env, labs.EnvBroker+"="+x.Control.Origin().Address.Secret())
 	env = append(env, x.serviceEnv()...)
@@ -138,7 +138,7 @@ func (x *execution) stepEnded(ctx context.Context, s *stepRun, e exit) {
 		s.rec.Planned = e.code
 	}
 	if s.halting != nil && e.code == gate.ExitHalt {
-		s.halting.rec.Struck++
+		x.struck(s, s.halting)
 	}
 	lostUnexpectedly := e.code == labs.ExitConnectionLost && !x.ending && !x.down
 	if lostUnexpectedly {

@@ -183,6 +183,9 @@ func (h *handling) reach(ctx context.Context, cp gate.Checkpoint) error {
 func (h *handling) confirm(ctx context.Context) error {
 	h.settled = true
 	err := h.d.Ack(ctx)
+	if err == nil {
+		h.log.line("acknowledged", append(h.pairs(), labs.Pair{Key: labs.Builtin, Value: "true"})...)
+	}
 	for kind, word := range map[error]string{brokers.ErrAckRefused: "ack_refused", brokers.ErrAckUnanswered: "ack_unanswered"} {
 		if errors.Is(err, kind) {
 			h.log.line(word, append(h.pairs(), labs.Pair{Key: "error", Value: err.Error()})...)

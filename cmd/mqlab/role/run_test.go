@@ -68,7 +68,7 @@ func TestRoleByHand(t *testing.T) {
 		t.Fatalf("exited with %d: %s", code, st.errs)
 	}
 	st.wantWords("received", "business_committed", "done")
-	if got := st.lines(""); len(got) != 3 {
+	if got := st.lines(""); len(got) != 4 || got[2].Get("status") != "acknowledged" {
 		t.Errorf("unexpected lines: %v", got)
 	}
 }
