@@ -68,6 +68,28 @@ func (l *Lab) Apply(c Change) error {
 	return nil
 }
 
+// HoldPool makes a crash after the ack find a pool's worker before its commit. Otherwise the worker
+// would finish while the receive loop waits at the gate, and the crash would show nothing.
+// HoldPool affects only a changed lab. Apply does not call HoldPool, because saved runs may lack the hold.
+func (l *Lab) HoldPool() {
+	if l.Changed == (Change{}) {
+		return
+	}
+	sc := &l.Scenario
+	s := &sc.Steps[slices.IndexFunc(sc.Steps, Step.Consumes)] // Apply has found a consumer
+	pooled := slices.Contains(Designs()[sc.ConsumerOf(*s).Design].Pool, gate.BeforeCommit)
+	onlyHalts := s.Halt != nil && s.Halt.When == nil && len(s.Faults()) == 1
+	if !pooled || !onlyHalts {
+		return
+	}
+	h := s.Halt
+	crashesAfterAck := h.At == gate.AfterAck && h.How != HowTerm && h.Arrival <= 1
+	if crashesAfterAck {
+		s.Hold = &Hold{Where: Where{At: gate.BeforeCommit, Message: h.Message}}
+		h.When = &Condition{Step: source.Names{s.Name}, Checkpoint: gate.BeforeCommit, Message: h.Message}
+	}
+}
+
 // apply changes a consumer step. stop is the parsed form of c.Hold.
 func (s *Step) apply(c Change, stop *Where) {
 	s.Consumer.Design = cmp.Or(c.Design, s.Consumer.Design)

@@ -52,6 +52,7 @@ func (a *app) jobs(names []string, f runFlags) ([]job, error) {
 		if err := l.Apply(f.change); err != nil {
 			return nil, usage("%w", err)
 		}
+		l.HoldPool()
 		e, err := read(l)
 		errs = append(errs, err)
 		for n := range f.repeat {
