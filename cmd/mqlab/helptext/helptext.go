@@ -49,32 +49,10 @@ func (s *Source) environment(w io.Writer) error {
 	return p.err
 }
 
-// meanings describes the state of a role at each checkpoint.
-func meanings() map[gate.Checkpoint]string {
-	return map[gate.Checkpoint]string{
-		gate.BeforePublish:  "the next operation is the send",
-		gate.BeforeConfirm:  "the message is sent, but the broker's confirm is not handled yet",
-		gate.AfterConfirm:   "the broker has confirmed the message",
-		gate.BeforeMarkSent: "the broker has the message, but the outbox row is not marked as sent yet",
-		gate.AfterDelivery:  "the consumer has received the message and done nothing else",
-		gate.AfterCheck:     "the duplicate check has found no earlier result",
-		gate.AfterClaim:     "a dedupe marker is written",
-		gate.BeforeEffect:   "the next operation is the call to the external service",
-		gate.AfterEffect:    "the external service has performed an irreversible side effect",
-		gate.BeforeCommit:   "the next operation commits the business transaction",
-		gate.AfterCommit:    "the business row is durable",
-		gate.BeforeRetry:    "the handler has failed; the next operation schedules a retry",
-		gate.BeforeDLQ:      "the last attempt has failed; the next operation sends the dead letter",
-		gate.AfterDLQ:       "the broker has the dead letter, and the original is not acknowledged yet",
-		gate.BeforeAck:      "the next operation is the acknowledgement",
-		gate.AfterAck:       "the broker has the acknowledgement",
-	}
-}
-
 func checkpoints(w io.Writer) error {
 	p := page{w: w}
 	for _, cp := range gate.Checkpoints() {
-		p.entry(0, 18, string(cp), meanings()[cp])
+		p.entry(0, 18, string(cp), labs.CheckpointMeanings()[cp])
 	}
 	p.say("\nCheckpoints that each design passes for a new message:")
 	designs := labs.Designs()

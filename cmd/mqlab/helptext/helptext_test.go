@@ -5,13 +5,14 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // Every checkpoint has a description.
 func TestMeanings(t *testing.T) {
 	t.Parallel()
 	for _, cp := range gate.Checkpoints() {
-		if meanings()[cp] == "" {
+		if labs.CheckpointMeanings()[cp] == "" {
 			t.Errorf("%s has no meaning", cp)
 		}
 	}

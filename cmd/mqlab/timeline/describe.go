@@ -12,42 +12,44 @@ import (
 // phrases maps status words to timeline texts. $NAME stands for a field of the log line.
 var phrases = map[string]struct {
 	text   string
-	colour tone
+	colour Tone
 }{
-	"changed":             {"$moment", plain},
-	"published":           {"$moment", plain},
-	"confirmed":           {"sent and confirmed", plain},
-	"produced":            {"sent and confirmed", plain},
-	"unconfirmed":         {"sent without waiting for a confirm", odd},
-	"half_stored":         {"sent, not yet visible to consumers", plain},
-	"asked":               {"the broker checks the transaction: $answer", odd},
-	"rolled_back":         {"order rolled back", odd},
-	"returned":            {"returned by the broker as unroutable", bad},
-	"received":            {"delivered", plain},
-	"business_committed":  {"row committed", good},
-	"duplicate_skipped":   {"seen before: skipped", good},
-	"redelivered_skipped": {"marked as redelivered: skipped", odd},
-	"effect_done":         {"SIDE EFFECT performed", good},
-	"effect_repeated":     {"the sink knows the key: no second effect", good},
-	"effect_refused":      {"refused by the sink", odd},
-	"retry":               {"will be retried", odd},
-	"poison_to_dlq":       {"becomes a DEAD LETTER", odd},
-	"archived":            {"deletes $processed_rows markers", odd},
-	"redriven":            {"redriven and confirmed", plain},
-	"read":                {"found in the output", plain},
-	"acknowledged":        {"acknowledged", good},
-	"given_back":          {"rejected", odd},
-	"ended":               {"exits: $exit", odd},
-	"ack_refused":         {"ack REFUSED: $error", odd},
-	"ack_unanswered":      {"ack unanswered: $error", odd},
-	"crash_injected":      {fmt.Sprintf("DIES (exit %d)", gate.ExitHalt), bad},
-	"cut":                 {"loses its connections", odd},
-	"failed":              {"fails: $error", bad},
-	"snapshot":            {"$business_rows rows of finished work", plain},
+	"changed":             {"$moment", Plain},
+	"published":           {"$moment", Plain},
+	"confirmed":           {"sent and confirmed", Plain},
+	"produced":            {"sent and confirmed", Plain},
+	"unconfirmed":         {"sent without waiting for a confirm", Odd},
+	"retried":             {"no answer: sends again", Odd},
+	"swallowed":           {"the send fails, and the error is ignored", Odd},
+	"half_stored":         {"sent, not yet visible to consumers", Plain},
+	"asked":               {"the broker checks the transaction: $answer", Odd},
+	"rolled_back":         {"order rolled back", Odd},
+	"returned":            {"returned by the broker as unroutable", Bad},
+	"received":            {"delivered", Plain},
+	"business_committed":  {"row committed", Good},
+	"duplicate_skipped":   {"seen before: skipped", Good},
+	"redelivered_skipped": {"marked as redelivered: skipped", Odd},
+	"effect_done":         {"SIDE EFFECT performed", Good},
+	"effect_repeated":     {"the sink knows the key: no second effect", Good},
+	"effect_refused":      {"refused by the sink", Odd},
+	"retry":               {"will be retried", Odd},
+	"poison_to_dlq":       {"becomes a DEAD LETTER", Odd},
+	"archived":            {"deletes $processed_rows markers", Odd},
+	"redriven":            {"redriven and confirmed", Plain},
+	"read":                {"found in the output", Plain},
+	"acknowledged":        {"acknowledged", Good},
+	"given_back":          {"rejected", Odd},
+	"ended":               {"exits: $exit", Odd},
+	"ack_refused":         {"ack REFUSED: $error", Odd},
+	"ack_unanswered":      {"ack unanswered: $error", Odd},
+	"crash_injected":      {fmt.Sprintf("DIES (exit %d)", gate.ExitHalt), Bad},
+	"cut":                 {"loses its connections", Odd},
+	"failed":              {"fails: $error", Bad},
+	"snapshot":            {"$business_rows rows of finished work", Plain},
 }
 
 // describe returns the timeline text for a log line, or "" if the timeline omits the line.
-func describe(l labs.Line) (string, tone) {
+func describe(l labs.Line) (string, Tone) {
 	text, colour := phrase(l)
 	return os.Expand(text, func(key string) string {
 		if key == "error" {
@@ -58,36 +60,36 @@ func describe(l labs.Line) (string, tone) {
 }
 
 // phrase selects the unexpanded text for a log line.
-func phrase(l labs.Line) (string, tone) {
+func phrase(l labs.Line) (string, Tone) {
 	if l.Get("fault") != "" {
-		return "FAULT: $fault", bad
+		return "FAULT: $fault", Bad
 	}
 	switch l.Get("status") {
 	case "effect_asked":
 		if l.Get("known") == "true" {
-			return "sink queried: effect already performed", plain
+			return "sink queried: effect already performed", Plain
 		}
-		return "sink queried: effect not performed", plain
+		return "sink queried: effect not performed", Plain
 	case "business_failed":
 		switch l.Get("requeued") {
 		case "true":
-			return "fails and is requeued: $error", odd
+			return "fails and is requeued: $error", Odd
 		case "":
-			return "fails: $error", odd
+			return "fails: $error", Odd
 		}
-		return "fails permanently: $error", odd
+		return "fails permanently: $error", Odd
 	case "subscribed":
 		if l.Get("settled") == "true" {
-			return "subscribed to $destination with auto-ack", odd
+			return "subscribed to $destination with auto-ack", Odd
 		}
-		return "subscribed to $destination", plain
+		return "subscribed to $destination", Plain
 	case "buried":
 		if l.Get("done") != "" {
-			return "$done", plain
+			return "$done", Plain
 		}
-		return "could not be removed from its group: $error", plain
+		return "could not be removed from its group: $error", Plain
 	case "row":
-		return rowPhrase(l), plain
+		return rowPhrase(l), Plain
 	}
 	p := phrases[l.Get("status")]
 	return p.text, p.colour
@@ -104,4 +106,41 @@ func rowPhrase(l labs.Line) string {
 		return "has a row $state"
 	}
 	return ""
+}
+
+// The parties that steps talk to.
+const (
+	Broker   = "broker"
+	Database = "data store"
+	Service  = labs.Sink
+)
+
+// route returns the parties between which a log line's message or data moves. If nothing moves,
+// both parties are the same.
+func route(step, status string) (from, to string) {
+	switch status {
+	case "confirmed", "produced", "unconfirmed", "half_stored", "published", "redriven", "acknowledged", "given_back", "retry", "poison_to_dlq":
+		return step, Broker
+	case "received", "returned", "asked", "read", "ack_refused":
+		return Broker, step
+	case "business_committed", "changed", "archived", "rolled_back":
+		return step, Database
+	case "row", "snapshot":
+		return Database, Database
+	}
+	return step, step
+}
+
+// Action explains the action of a test's fault.
+func Action(how string) string {
+	return map[string]string{
+		labs.HowKill:          "mqlab kills the program with SIGKILL",
+		labs.HowTerm:          "mqlab sends SIGTERM to the program's main process",
+		labs.HowTermGroup:     "mqlab sends SIGTERM to all processes of the program",
+		labs.HowCut:           "mqlab breaks the program's connections to the broker",
+		labs.HowFreeze:        "mqlab freezes the program until a second instance has taken over",
+		labs.HowTwin:          "mqlab starts a second instance of the program",
+		labs.HowRestartBroker: "mqlab restarts the broker",
+		labs.Rewind:           "mqlab makes the consumer group read the messages again",
+	}[how]
 }

@@ -74,9 +74,9 @@ func draw(w io.Writer, s Screen, l *labs.Lab, twin []string) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %s\n\n", l.ID, source.Printable(l.Scenario.Summary, ' '))
 	for _, line := range lines(l) {
-		mark, colour := "  ", plain
+		mark, colour := "  ", Plain
 		if twin != nil && !slices.Contains(twin, line) {
-			mark, colour = "> ", odd
+			mark, colour = "> ", Odd
 		}
 		b.WriteString(s.paint(colour, strings.TrimRight(fit(mark+line, s.Width), " ")) + "\n")
 	}

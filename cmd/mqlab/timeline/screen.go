@@ -1,4 +1,5 @@
-// Package timeline prints a line for each notable event of a run, and draws the plan of a lab.
+// Package timeline puts the events of a run into words, for the terminal and for pages, and draws
+// the plan of a lab.
 package timeline
 
 import (
@@ -35,25 +36,26 @@ func ScreenOf(w io.Writer) (s Screen, terminal bool) {
 	return s, true
 }
 
-// tone is an ANSI colour code.
-type tone int
+// Tone says whether an event is good or bad news. The value is an ANSI colour code.
+type Tone int
 
+// The tones.
 const (
-	plain tone = 0
-	dim   tone = 90
-	bad   tone = 31
-	good  tone = 32
-	odd   tone = 33
+	Plain Tone = 0
+	dim   Tone = 90
+	Bad   Tone = 31
+	Good  Tone = 32
+	Odd   Tone = 33
 )
 
 // toneOf returns a step's colour: blue, magenta, cyan or a bright variant.
-func toneOf(step int) tone {
-	tones := []tone{34, 35, 36, 94, 95, 96}
+func toneOf(step int) Tone {
+	tones := []Tone{34, 35, 36, 94, 95, 96}
 	return tones[step%len(tones)]
 }
 
-func (s Screen) paint(t tone, text string) string {
-	uncoloured := !s.Colour || t == plain || text == ""
+func (s Screen) paint(t Tone, text string) string {
+	uncoloured := !s.Colour || t == Plain || text == ""
 	if uncoloured {
 		return text
 	}

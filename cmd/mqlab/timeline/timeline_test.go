@@ -2,6 +2,7 @@ package timeline_test
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -69,7 +70,7 @@ func TestNarrowAndStrange(t *testing.T) {
 func TestFolded(t *testing.T) {
 	var ms []evidence.Moment
 	for i := range 1000 {
-		ms = append(ms, line(i, "order", "redelivered=false status=business_committed"))
+		ms = append(ms, line(i, fmt.Sprint("order", i), "redelivered=false status=business_committed"))
 	}
 	text := tell(t, timeline.Screen{Width: 99}, append(ms, line(1000, "order", "status=crash_injected"))...)
 	if n := strings.Count(text, "\n"); n > 10 || !strings.Contains(text, "... 994 more like these\n") || !strings.Contains(text, "DIES (exit 137)") {
@@ -77,10 +78,11 @@ func TestFolded(t *testing.T) {
 	}
 }
 
-// A redelivery is shown even if the broker sets no flag. Colours appear only when enabled.
+// A redelivery is shown even if the broker sets no flag, and the flag alone proves no redelivery.
+// Colours appear only when enabled.
 func TestAgain(t *testing.T) {
 	ms := []evidence.Moment{line(1, "a", "redelivered=unknown status=received"), line(2, "a", "redelivered=unknown status=received"), line(3, "b", "redelivered=true status=received")}
-	if text := tell(t, timeline.Screen{Width: 99}, ms...); strings.Count(text, "delivered AGAIN") != 2 || !strings.Contains(text, "(redelivered=true)") {
+	if text := tell(t, timeline.Screen{Width: 99}, ms...); strings.Count(text, "delivered AGAIN") != 1 || !strings.Contains(text, "first seen now, yet redelivered=true") {
 		t.Error(text)
 	}
 	if text := tell(t, timeline.Screen{Width: 99, Colour: true}, ms...); !strings.Contains(text, "\x1b[33mdelivered AGAIN") {
@@ -100,5 +102,24 @@ func TestTwins(t *testing.T) {
 	}
 	if text := b.String(); !strings.Contains(text, "\n> consumer-run1  consumes as transactional-dedupe\n") || !strings.Contains(text, "\n  inspect-db     reads the rows\n") {
 		t.Error(text)
+	}
+}
+
+// A confirm that a delivery has overtaken stands before the delivery, unless the producer has retried.
+func TestSendsFirst(t *testing.T) {
+	sent := func(message, status string) evidence.Moment {
+		m := line(9, message, "status="+status)
+		m.Step = "producer"
+		return m
+	}
+	var got []string
+	for _, e := range timeline.Events([]evidence.Moment{
+		line(1, "a", "status=received"), line(2, "b", "status=received"), sent("a", "confirmed"), sent("b", "confirmed"),
+		line(3, "c", "status=received"), sent("c", "retried"), sent("c", "confirmed"),
+	}, lab(t, "rabbitmq/consumer-crash"), figures{}) {
+		got = append(got, e.Message+" "+e.Kind)
+	}
+	if want := "a confirmed, a received, b confirmed, b received, c received, c retried, c confirmed"; strings.Join(got, ", ") != want {
+		t.Errorf("got %q, want %s", got, want)
 	}
 }
