@@ -139,6 +139,14 @@ linters:
           files: ["**/cmd/mqlab/timeline/*.go", "!**/*_test.go"]
           list-mode: strict
           allow: [$gostd, github.com/mqlab/mqlab/labs$, github.com/mqlab/mqlab/labs/evidence, github.com/mqlab/mqlab/labs/source, github.com/mqlab/mqlab/gate, github.com/mqlab/mqlab/brokers$, github.com/mattn/go-runewidth, golang.org/x/term]
+        page:
+          files: ["**/cmd/mqlab/page/*.go", "!**/*_test.go"]
+          list-mode: strict
+          allow: [$gostd, github.com/mqlab/mqlab/assert, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/labs$, github.com/mqlab/mqlab/labs/evidence, github.com/mqlab/mqlab/labs/source, github.com/mqlab/mqlab/cmd/mqlab/report, github.com/mqlab/mqlab/cmd/mqlab/secret, github.com/mqlab/mqlab/cmd/mqlab/timeline]
+        secret:
+          files: ["**/cmd/mqlab/secret/*.go", "!**/*_test.go"]
+          list-mode: strict
+          allow: [$gostd, github.com/mqlab/mqlab/labs$, github.com/mqlab/mqlab/gate/moment]
         report:
           files: ["**/cmd/mqlab/report/*.go", "!**/*_test.go"]
           list-mode: strict

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/page"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -84,22 +85,30 @@ func (a *app) judgeSaved(dir string, partial bool) (out report.Run, err error) {
 		out.Broker, out.Client, out.Seconds = r.Broker, r.Client, r.Ended.Sub(r.Started).Seconds()
 		out.Changed = strings.TrimSpace(r.Changed.String())
 	}
-	l, err := a.labOf(run)
+	judged, err := a.judge(run)
 	if err != nil {
 		return out, err
 	}
-	d, err := registry().Driver(run.Product)
-	if err != nil {
-		return out, usage("%w", err)
-	}
-	e, err := assert.Read(l, l.Vocabulary(d))
-	if err != nil {
-		return out, err
-	}
-	out.Report = assert.Judge(run, e)
+	out.Report = judged.Report
 	out.Outcome = out.Report.Outcome()
 	out.Exit = codeOf(out.Outcome)
 	return out, nil
+}
+
+// judge judges a run against its own lab.
+func (a *app) judge(run *evidence.Run) (r page.Run, err error) {
+	r.Evidence = run
+	if r.Lab, err = a.labOf(run); err != nil {
+		return r, err
+	}
+	if r.Driver, err = registry().Driver(run.Product); err != nil {
+		return r, usage("%w", err)
+	}
+	e, err := assert.Read(r.Lab, r.Lab.Vocabulary(r.Driver))
+	if err == nil {
+		r.Report = assert.Judge(run, e)
+	}
+	return r, err
 }
 
 // labOf returns the lab recorded in the run, or the catalogue's lab if the run has no record.

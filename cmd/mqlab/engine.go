@@ -45,7 +45,7 @@ func (a *app) runTest(ctx context.Context, f testFlags, p *pool) error {
 	if err := os.MkdirAll(filepath.Join(f.runs, l.ID), 0o777); err != nil {
 		return environment(fmt.Errorf("create the folder for the test: %w", err))
 	}
-	verdict := filepath.Join(f.runs, l.ID, "test.json")
+	verdict := filepath.Join(f.runs, l.ID, report.TestFile)
 	os.Remove(verdict) //nolint:errcheck // an earlier verdict must not pass for the verdict of an interrupted test
 	r, done, err := p.take(ctx, l, nil)
 	if err != nil {
@@ -62,11 +62,12 @@ func (a *app) runTest(ctx context.Context, f testFlags, p *pool) error {
 		result.Runs[i].Exit = codeOf(run.Outcome)
 	}
 	d := report.New(version, codeOf(result.Outcome), result.Runs)
-	d.Test = &result.Test
+	d.Test, result.Invocation = &result.Test, "mqlab "+source.Shell(os.Args[1:]...)
 	d.Table(a.page(f.reports)) //nolint:errcheck // a.out records the error
+	hideSecrets(d, l)
 	a.write(d, f.reports)
 	a.mention(a.writeReport("JSON", verdict, d.JSON))
-	a.mention(a.writeReport("Markdown", f.report, d.Markdown))
+	a.mention(a.writeTest(d, l, result.Dir, f.report, isHTML(f.report)))
 	if d.Exit == exitHeld {
 		return nil
 	}

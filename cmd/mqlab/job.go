@@ -125,7 +125,7 @@ func (a *app) runAll(ctx context.Context, jobs []job, f runFlags, p *pool) []*re
 					a.say("[%d/%d] %s #%d", i+1, len(jobs), jobs[i].lab.ID, jobs[i].round)
 				}
 				results[i] = a.runOne(ctx, jobs[i], p)
-				a.print(results[i], len(jobs), f.reports)
+				a.print(results[i], len(jobs), f)
 			}
 		})
 	}

@@ -3,17 +3,19 @@ package main
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
 // print writes a result. With several jobs, a run that held gets a single line.
-func (a *app) print(r *result, jobs int, f reports) {
+func (a *app) print(r *result, jobs int, f runFlags) {
 	name := r.lab.ID
 	if jobs > 1 {
 		name += fmt.Sprintf(" #%d", r.round)
@@ -32,9 +34,19 @@ func (a *app) print(r *result, jobs int, f reports) {
 		fmt.Fprintf(&b, "HELD %s  broker: %s  %s  %s\n", name, r.origin, r.took.Round(time.Millisecond), filepath.ToSlash(r.dir))
 	default:
 		fmt.Fprintf(&b, "%s%s  broker: %s  run: %s\n", name, r.lab.Changed, r.origin, filepath.ToSlash(r.dir))
-		r.report.Text(&b) //nolint:errcheck // writes to a buffer cannot fail
+		a.verdict(&b, r.report, f.evidence) //nolint:errcheck // writes to a buffer cannot fail
 	}
-	a.page(f).Write(b.Bytes()) //nolint:errcheck // a write error does not change the verdict
+	a.page(f.reports).Write(b.Bytes()) //nolint:errcheck // a write error does not change the verdict
+}
+
+const evidenceHelp = "print the log lines behind each failed assertion on a terminal too (default: only to a pipe or a file)"
+
+// verdict writes a report to w. On a terminal, the log lines would push the timeline off the screen.
+func (a *app) verdict(w io.Writer, r *assert.Report, evidence bool) error {
+	if _, terminal := timeline.ScreenOf(a.out.w); terminal && !evidence {
+		return r.Brief(w)
+	}
+	return r.Text(w)
 }
 
 // conclude writes the reports and the summary, and returns the exit code as an error.

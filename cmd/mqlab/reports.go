@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -13,7 +14,7 @@ import (
 )
 
 // reports names the files that receive the verdicts in addition to the text output.
-type reports struct{ json, junit string }
+type reports struct{ json, junit, html string }
 
 // toOutput is the file name that means standard output.
 const toOutput = "-"
@@ -38,12 +39,15 @@ func (f reports) check() error {
 	if f.json != "" && f.json == f.junit {
 		return usage("--json and --junit cannot both write to %s", f.json)
 	}
+	if f.html != "" && slices.Contains([]string{f.json, f.junit}, f.html) {
+		return usage("--html and another report cannot both write to %s", f.html)
+	}
 	return nil
 }
 
 // page returns the writer for the text output.
 func (a *app) page(f reports) io.Writer {
-	if f.json == toOutput || f.junit == toOutput {
+	if slices.Contains([]string{f.json, f.junit, f.html}, toOutput) {
 		return a.err
 	}
 	return a.out

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/interactive"
+	"github.com/mqlab/mqlab/cmd/mqlab/page"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/gate"
 	"github.com/mqlab/mqlab/labs"
@@ -22,6 +23,7 @@ type runFlags struct {
 	timeout  time.Duration
 	reports  reports
 	keep     bool
+	evidence bool
 	change   labs.Change
 	at       string
 }
@@ -45,6 +47,8 @@ func (a *app) runCommand() *cobra.Command {
 	c.Flags().IntVar(&f.parallel, "parallel", 1, "run `N` labs in parallel")
 	c.Flags().DurationVar(&f.timeout, "timeout", 0, "time limit for each run (default: the lab's timeout, or 60s)")
 	f.reports.flags(c)
+	c.Flags().StringVar(&f.reports.html, "html", "", "also write the run to `FILE` as a web page; two or three runs stand side by side")
+	c.Flags().BoolVar(&f.evidence, "evidence", false, evidenceHelp)
 	c.Flags().StringVar(&f.change.Design, "design", "", "use consumer design `DESIGN` instead of the lab's (see mqlab help designs)")
 	c.Flags().StringVar(&f.at, "at", "", "inject the lab's fault at `CHECKPOINT` instead (see mqlab help checkpoints)")
 	c.Flags().StringVar(&f.change.Hold, "hold", "", "pause consumers at `CHECKPOINT[:MESSAGE]` (or any) and ask how to continue")
@@ -107,6 +111,9 @@ func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 	if f.change.Hold != "" && len(jobs) > 1 {
 		return usage("--hold requires a single run, but %d are selected", len(jobs))
 	}
+	if f.reports.html != "" && len(jobs) > page.MostRuns {
+		return usage("--html shows at most %d runs, but %d are selected", page.MostRuns, len(jobs))
+	}
 	var used []string
 	for _, j := range jobs {
 		used = append(used, j.lab.Product)
@@ -122,5 +129,6 @@ func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 	p := &pool{app: a, opener: opener, choices: choices, flags: f, several: len(jobs) > 1, shared: map[string]*shared{}}
 	results := a.runAll(ctx, jobs, f, p)
 	p.close(ctx)
+	a.mention(a.writeResults(results, f.reports.html))
 	return a.conclude(results, f)
 }

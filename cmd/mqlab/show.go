@@ -3,30 +3,45 @@ package main
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
-	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/page"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // nearestTwin is the value of --twin when no lab is given.
 const nearestTwin = "nearest"
 
 func (a *app) showCommand() *cobra.Command {
-	var twin string
-	c := &cobra.Command{Use: "show LAB|RUN", Short: "show the plan of a lab or the timeline of a run",
-		Long:    "For a lab, show prints the planned steps, the lab file and the expected file.\nFor a run folder, show prints the timeline and the verdict.",
-		Example: "  mqlab show rabbitmq/consumer-crash\n  mqlab show rabbitmq/consumer-crash --twin\n  mqlab show runs/rabbitmq/consumer-crash/latest",
-		Args:    cobra.ExactArgs(1), ValidArgsFunction: a.labsAndRuns}
+	var twin, html string
+	var evidence bool
+	c := &cobra.Command{Use: "show LAB|RUN...", Short: "show the plan of a lab or the timeline of a run",
+		Long: "For a lab, show prints the planned steps, the lab file and the expected file.\nFor a run folder, show prints the timeline and the verdict.\n" +
+			"For the folder of a test, show prints the findings.\n\nWith --html, show writes a self-contained web page instead. Two or three runs stand side by side.",
+		Example: "  mqlab show rabbitmq/consumer-crash\n  mqlab show rabbitmq/consumer-crash --twin\n  mqlab show runs/rabbitmq/consumer-crash/latest\n" +
+			"  mqlab show runs/rabbitmq/consumer-crash/latest --html crash.html",
+		Args: cobra.RangeArgs(1, page.MostRuns), ValidArgsFunction: a.labsAndRuns}
+	c.Flags().StringVar(&html, "html", "", "write the runs or the test to `FILE` as a web page; - is standard output")
+	c.Flags().BoolVar(&evidence, "evidence", false, evidenceHelp)
 	c.Flags().StringVar(&twin, "twin", "", "compare with the most similar lab that has the opposite outcome; --twin=`LAB` selects another lab")
 	c.Flags().Lookup("twin").NoOptDefVal = nearestTwin
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		screen, _ := timeline.ScreenOf(a.out.w)
-		if st, err := os.Stat(args[0]); err == nil && st.IsDir() {
-			return a.showRun(screen, args[0])
+		switch {
+		case html != "" && twin != "":
+			return usage("--twin compares plans and cannot be combined with --html; use mqlab run LAB LAB --html FILE")
+		case len(args) == 1 && isTest(args[0]):
+			return a.showTest(args[0], html)
+		case html != "":
+			return a.writeRuns(args, html)
+		case len(args) > 1:
+			return usage("several runs require --html FILE")
+		case isFolder(args[0]):
+			return a.showRun(screen, args[0], evidence)
 		}
 		c, err := a.catalogue()
 		if err != nil {
@@ -83,28 +98,42 @@ func twinOf(c *labs.Catalogue, l *labs.Lab, name string) (*labs.Lab, error) {
 }
 
 // showRun prints the timeline and the verdict of a saved run.
-func (a *app) showRun(screen timeline.Screen, dir string) error {
-	run, err := evidence.LoadRun(dir, true)
-	if err != nil {
-		return environment(err)
-	}
-	l, err := a.labOf(run)
+func (a *app) showRun(screen timeline.Screen, dir string, evidence bool) error {
+	r, err := a.load(dir)
 	if err != nil {
 		return err
 	}
-	d, err := registry().Driver(run.Product)
-	if err != nil {
-		return usage("%w", err)
-	}
-	t := timeline.New(a.out, screen, l, d)
-	for _, m := range run.Moments {
+	t := timeline.New(a.out, screen, r.Lab, r.Driver)
+	for _, m := range r.Evidence.Moments {
 		t.Print(m)
 	}
 	t.End()
-	e, err := assert.Read(l, l.Vocabulary(d))
+	fmt.Fprintln(a.out) //nolint:errcheck // a.out records the error
+	return a.verdict(a.out, r.Report, evidence)
+}
+
+// showTest prints the findings of a saved test, or writes its page.
+func (a *app) showTest(dir, html string) error {
+	d, err := report.LoadTest(dir)
+	switch {
+	case err != nil:
+		return environment(err)
+	case html == "":
+		return d.Table(a.out)
+	}
+	baseline, err := a.load(filepath.Join(dir, filepath.Base(d.Runs[0].Dir)))
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(a.out) //nolint:errcheck // a.out records the error
-	return assert.Judge(run, e).Text(a.out)
+	return a.writeTest(d, baseline.Lab, dir, html, true)
+}
+
+func isFolder(path string) bool {
+	st, err := os.Stat(path)
+	return err == nil && st.IsDir()
+}
+
+func isTest(dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, report.TestFile))
+	return err == nil
 }

@@ -62,7 +62,7 @@ func (a *app) testCommand() *cobra.Command {
 	c.Flags().StringVar(&f.probe, "probe", "", "`PROBE` that lists the processed messages: 'FILE: SELECT key FROM table' (SQLite), 'postgres://USER@HOST/DATABASE: SELECT ...', an http:// URL, 'exec: COMMAND', or sent (the messages that the program published)")
 	c.Flags().StringVar(&f.seed, "seed", "", "SQL or command to run before each message is sent: 'FILE: INSERT ... {n} ...' or 'exec: COMMAND'")
 	c.Flags().StringVar(&f.send, "send", "", "send each message by running `COMMAND`, instead of --message; {n} is replaced by a unique number")
-	c.Flags().StringVar(&f.report, "report", "", "also write the findings to `FILE` as Markdown")
+	c.Flags().StringVar(&f.report, "report", "", "also write a report for reviewers to `FILE`: a web page if the name ends in .html, otherwise Markdown")
 	c.Flags().StringArrayVar(&f.env, "env", nil, "set `NAME=VALUE` in the program's environment; ${broker.url}, ${broker.host} and ${broker.port} refer to the proxy")
 	c.Flags().DurationVar(&f.settle, "settle", 0, "how long to wait for late writes before a message counts as lost (default: measured in the baseline run, at least 1s)")
 	c.Flags().BoolVar(&f.all, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a broker restart; a topic replay; two instances at once")

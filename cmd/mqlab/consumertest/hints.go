@@ -30,6 +30,7 @@ func (s *session) hints() {
 	} {
 		if h.applies {
 			s.Say("  %s", h.text)
+			s.notes = append(s.notes, h.text)
 		}
 	}
 	if failed {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/source"
@@ -50,8 +51,35 @@ func (s *session) result() (*Result, error) {
 			r.Outcome = o
 		}
 	}
-	r.Summary = s.summary(r)
+	verdict, headline, rest := s.summary(r)
+	r.Summary, r.Headline = verdict+headline+rest, headline
+	r.Waited, r.Notes, r.Path = s.waited.Seconds(), s.notes, s.path()
+	r.Lab = s.labOf(&trial{Injection: labs.Injection{Name: "all faults"}, needs: s.struckFaults()}, "").File.Text
 	return r, nil
+}
+
+func (s *session) struckFaults() []labs.Injection {
+	return injections(slices.DeleteFunc(slices.Clone(s.trials), func(t *trial) bool { return !t.struck() }))
+}
+
+// path lists the crash points of a single message in the program's order.
+func (s *session) path() (points []report.Point) {
+	add := func(name string, is func(*trial) bool) {
+		points = append(points, report.Point{Name: name, Run: max(0, slices.IndexFunc(s.trials, is))})
+	}
+	named := func(name string) { add(name, func(t *trial) bool { return t.Name == name }) }
+	named("on delivery")
+	steps := s.habits.one.steps()
+	for i := range steps {
+		add("before "+label(steps, i), func(t *trial) bool { return t.point == i+1 })
+		if i == steps.index(moment.Ack) {
+			named("after the ack")
+		}
+	}
+	if s.habits.acks() && steps.index(moment.Ack) < 0 { // the ack comes with a later message
+		named("after the ack")
+	}
+	return points
 }
 
 func (s *session) save(t *trial, dir, name string) (report.Run, error) {
@@ -83,7 +111,7 @@ func (s *session) labOf(t *trial, path string) *labs.Lab {
 	case t.Halt != (labs.Strike{}):
 		test.Faults = []labs.Injection{t.Injection}
 	case t.fails(): // the faults have harmed the messages of the baseline run
-		test.Faults = injections(slices.DeleteFunc(slices.Clone(s.trials), func(o *trial) bool { return !o.struck() }))
+		test.Faults = s.struckFaults()
 	}
 	return &labs.Lab{Product: s.Lab.Product, Name: s.Lab.Name, First: s.Lab.First, File: source.File{Path: filepath.ToSlash(path), Text: source.Encode(sc)}}
 }

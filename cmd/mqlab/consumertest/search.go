@@ -39,6 +39,7 @@ func (s *session) search(ctx context.Context) error {
 		if err != nil {
 			return "", err
 		}
+		t.point = i + 1
 		return s.class(t), nil
 	})
 	s.skipped += open

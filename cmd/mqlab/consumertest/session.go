@@ -38,9 +38,10 @@ type session struct {
 	habits     habits
 	seen       sighting
 	patience   time.Duration
-	blocked    string // why no further fault can be tried
-	planned    int    // the expected number of faults
-	skipped    int    // crash points beyond the limit of the search
+	blocked    string   // why no further fault can be tried
+	planned    int      // the expected number of faults
+	skipped    int      // crash points beyond the limit of the search
+	notes      []string // the hints that were printed
 	confirming bool
 	waited     time.Duration // for late work, in the last look
 	instances  []*instance

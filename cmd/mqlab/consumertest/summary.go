@@ -2,16 +2,16 @@ package consumertest
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
-// summary returns the last line of a test. The line is true by itself: it names everything
+// summary returns the last line of a test in three parts. The line is true by itself: it names everything
 // that limits the verdict.
-func (s *session) summary(r *Result) string {
+func (s *session) summary(r *Result) (verdict, headline, rest string) {
 	baseline, faults := &s.trials[0].finding, s.trials[1:]
 	count, tried := map[evidence.Outcome]int{}, 0
 	for _, t := range faults {
@@ -26,15 +26,16 @@ func (s *session) summary(r *Result) string {
 	}
 	switch {
 	case r.Outcome == assert.Violated:
-		return "NOT SAFE: " + s.damage(count, tried) + s.limits() + ". " + s.reproduce()
+		return "NOT SAFE: ", s.damage(count, tried), s.limits() + ". " + s.reproduce()
 	case len(faults) == 0 && r.Outcome == assert.Held:
-		return "The baseline run worked; no fault was tried."
+		return "", "The baseline run worked; no fault was tried", "."
 	case len(faults) == 0:
-		return fmt.Sprintf("INCONCLUSIVE: no fault was tried, because the baseline run failed: %s. Details: mqlab show %s", strings.TrimSuffix(baseline.Reason, "."), quoted(r.Runs[0].Dir))
+		return "INCONCLUSIVE: ", "no fault was tried, because the baseline run failed",
+			fmt.Sprintf(": %s. Details: mqlab show %s", strings.TrimSuffix(baseline.Reason, "."), source.Shell(r.Runs[0].Dir))
 	case r.Outcome == assert.Held:
-		return fmt.Sprintf("SAFE: %d of %d faults left every message handled once%s", count[evidence.Once], tried, s.limits())
+		return "SAFE: ", fmt.Sprintf("%d of %d faults left every message handled once", count[evidence.Once], tried), s.limits()
 	}
-	return fmt.Sprintf("INCONCLUSIVE: %d faults left every message handled once%s", count[evidence.Once], s.limits())
+	return "INCONCLUSIVE: ", fmt.Sprintf("%d faults left every message handled once", count[evidence.Once]), s.limits()
 }
 
 func (s *session) damage(count map[evidence.Outcome]int, tried int) string {
@@ -98,17 +99,7 @@ func (s *session) limits() string {
 func (s *session) reproduce() string {
 	t := s.trials[firstFailure(s.trials[1:])+1]
 	if t.sporadic {
-		return "The failure did not return when its fault was repeated. Run all faults again: mqlab run " + quoted(t.finding.Lab)
+		return "The failure did not return when its fault was repeated. Run all faults again: mqlab run " + source.Shell(t.finding.Lab)
 	}
-	return "Reproduce: mqlab run " + quoted(t.finding.Lab)
-}
-
-var shellWord = regexp.MustCompile(`^[\w./-]+$`)
-
-// quoted returns a path as a shell needs it.
-func quoted(path string) string {
-	if shellWord.MatchString(path) {
-		return path
-	}
-	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
+	return "Reproduce: mqlab run " + source.Shell(t.finding.Lab)
 }

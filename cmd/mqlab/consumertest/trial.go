@@ -21,6 +21,7 @@ type trial struct {
 	erased       []*message // messages of earlier trials that this fault removed from the probe
 	repeated     []*message // uncommitted messages of earlier trials that this fault has duplicated
 	left         int        // how often the probe showed the first message right after the crash
+	point        int        // of a crash of the search: the number of the following step, from 1
 	finding      evidence.Finding
 	needs        []labs.Injection // the faults that repeat the failure
 	sporadic     bool             // the failure did not return when the fault was repeated

@@ -1,10 +1,13 @@
 package report
 
 import (
+	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -24,10 +27,23 @@ type Test struct {
 	Started     time.Time      `json:"started"`
 	Seconds     float64        `json:"seconds"`
 	Starts      int            `json:"starts" jsonschema:"how often the program was started"`
+
+	Headline   string   `json:"headline,omitempty" jsonschema:"the summary without the verdict and its limits"`
+	Invocation string   `json:"invocation,omitempty" jsonschema:"mqlab's command line"`
+	Lab        string   `json:"lab,omitempty" jsonschema:"the text of a lab with the test's settings and all faults that struck"`
+	Waited     float64  `json:"waited,omitempty" jsonschema:"seconds that mqlab waited for late work"`
+	Notes      []string `json:"notes,omitempty" jsonschema:"observations about the program and the set-up"`
+	Path       []Point  `json:"path,omitempty" jsonschema:"the crash points of a single message, from its delivery to its ack"`
 }
 
-// result returns the table cell for the finding of run i.
-func (d *Document) result(i int) string {
+// Point is a place where the program can crash while it handles a message.
+type Point struct {
+	Name string `json:"name"`
+	Run  int    `json:"run,omitempty" jsonschema:"the index in runs of the crash at this point; absent if no crash was tried"`
+}
+
+// Result returns the table cell for the finding of run i.
+func (d *Document) Result(i int) string {
 	f := d.Runs[i].Report.Finding
 	if i == 0 && f.Outcome == evidence.Once {
 		return fmt.Sprintf("%d of %[1]d once, %s", len(f.Messages), d.Test.Baseline)
@@ -35,8 +51,8 @@ func (d *Document) result(i int) string {
 	return f.String()
 }
 
-// advice returns the advice of all findings, without duplicates.
-func (d *Document) advice() (all []string) {
+// Advice returns the advice of all findings, without duplicates.
+func (d *Document) Advice() (all []string) {
 	for _, r := range d.Runs {
 		f := r.Report.Finding
 		if text := "To fix: " + f.Advice + "."; f.Advice != "" && !slices.Contains(all, text) {
@@ -54,9 +70,9 @@ func (d *Document) Table(w io.Writer) error {
 	}
 	var lines []string
 	for i, r := range d.Runs {
-		lines = append(lines, fmt.Sprintf("%-*s  %s", width, r.Report.Finding.Fault, d.result(i)))
+		lines = append(lines, fmt.Sprintf("%-*s  %s", width, r.Report.Finding.Fault, d.Result(i)))
 	}
-	for _, line := range slices.Concat(lines, d.advice(), []string{d.Test.Summary}) {
+	for _, line := range slices.Concat(lines, d.Advice(), []string{d.Test.Summary}) {
 		if _, err := fmt.Fprintln(w, source.Printable(line, ' ')); err != nil {
 			return err
 		}
@@ -64,23 +80,35 @@ func (d *Document) Table(w io.Writer) error {
 	return nil
 }
 
-// Markdown writes the findings of a test for a review, with the evidence of each failure.
-func (d *Document) Markdown(w io.Writer) error {
-	var b strings.Builder
-	t := d.Test
-	fmt.Fprintf(&b, "# %s\n\n%s\n\n", cell(strings.Join(t.Command, " ")), escaped(t.Summary))
-	fmt.Fprintf(&b, "Reads %s on the broker %s. Probe: %s\n\n| fault | result |\n|---|---|\n", cell(t.Destination), cell(d.Runs[0].Broker.String()), cell(t.Probe))
-	for i, r := range d.Runs {
-		fmt.Fprintf(&b, "| %s | %s |\n", cell(r.Report.Finding.Fault), cell(d.result(i)))
+// TestFile is the document of a test, in the folder that holds the test's run folders.
+const TestFile = "test.json"
+
+// LoadTest reads the document of a test.
+func LoadTest(dir string) (*Document, error) {
+	path, d := filepath.Join(dir, TestFile), &Document{}
+	b, err := os.ReadFile(path)
+	if err == nil {
+		err = json.Unmarshal(b, d)
 	}
-	for _, r := range d.Runs {
-		if f := r.Report.Finding; f.Outcome.Failed() {
-			var text strings.Builder
-			r.Report.Text(&text) //nolint:errcheck // a builder never fails
-			block := visible("$ mqlab run " + f.Lab + "\n" + strings.TrimSpace(text.String()))
-			fmt.Fprintf(&b, "\n## %s\n\n    %s\n", cell(f.Fault), strings.ReplaceAll(block, "\n", "\n    "))
-		}
+	if err == nil {
+		err = d.checkTest()
 	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", path, err)
+	}
+	return d, nil
+}
+
+func (d *Document) checkTest() error {
+	switch {
+	case d.Schema != 1:
+		return fmt.Errorf("schema %d, this mqlab reads 1", d.Schema)
+	case d.Test == nil, len(d.Runs) == 0:
+		return errors.New(`"test" or "runs" is missing`)
+	case slices.ContainsFunc(d.Runs, func(r Run) bool { return r.Report == nil || r.Report.Finding == nil }):
+		return errors.New(`an entry of "runs" has no finding`)
+	case slices.ContainsFunc(d.Test.Path, func(p Point) bool { return p.Run < 0 || p.Run >= len(d.Runs) }):
+		return errors.New(`"path" refers to a run that does not exist`)
+	}
+	return nil
 }

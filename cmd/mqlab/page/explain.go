@@ -1,0 +1,85 @@
+package page
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+)
+
+// explain adds the texts for a reader who does not know mqlab. HTML and Markdown share these texts.
+func (t *test) explain(d *report.Document) {
+	t.Lead = "mqlab tests whether a message consumer does the work of each message exactly once, even after a fault: " +
+		"a crash, a shutdown or a broken connection at a chosen moment."
+	t.StripNote = "The steps of the program for a single message, from the delivery to the ack (the acknowledgement that lets the broker forget the message). " +
+		"The result says what became of the message after a kill at that point and a restart."
+	t.TimelineNote = "A fault is a kill unless its name says otherwise. \"(no. 2)\" is the second step of that name, and # stands for a number. " +
+		"In the timelines, the producer is mqlab, consumer-run1 is the program before its restart, and consumer-run2 is the program afterwards."
+	t.Method = []string{
+		"mqlab starts the unchanged program behind a proxy, and watches its deliveries, its acks, and its writes to files and servers.",
+		"A baseline run without a fault shows the steps of the program.",
+		"For each fault, mqlab sends new messages and interrupts the program at a step. mqlab restarts a program that has ended, and the broker delivers unacknowledged messages again.",
+		"At the end, the probe counts the finished work of each message. A count of 1 is \"once\", 0 is LOST, and more is DUPLICATED. A program that does not recover is STUCK.",
+		fmt.Sprintf("This test took %.0f s and started the program %s.", d.Test.Seconds, plural(d.Test.Starts, "time")),
+	}
+	if strings.Contains(strings.Join(t.Advice, " "), "duplicate marker") {
+		t.Term = "A duplicate marker, or claim, is the record by which the program recognises a message that it has seen before."
+	}
+	t.Problems, t.Limits = problems(d), limits(d)
+}
+
+// problems returns a sentence for each kind of failure, and the test's notes.
+func problems(d *report.Document) (all []string) {
+	for _, r := range d.Runs {
+		f := r.Report.Finding
+		start := map[evidence.Outcome]string{evidence.Lost: "A message was lost", evidence.Duplicated: "A message was duplicated",
+			evidence.Stuck: "The program was stuck", evidence.Inconclusive: "No verdict"}[f.Outcome]
+		if f.Required {
+			start = capital(f.Fault) + " were not tried"
+		}
+		text := start + ": " + f.Reason + "."
+		if f.Outcome.Failed() && r.Exit == 0 {
+			text += " This does not count for the verdict."
+		}
+		if start != "" && !slices.Contains(all, text) {
+			all = append(all, text)
+		}
+	}
+	for _, note := range d.Test.Notes {
+		all = append(all, "Note: "+note+".")
+	}
+	return all
+}
+
+// limits lists everything that the verdict does not cover.
+func limits(d *report.Document) (all []string) {
+	planned := map[string]bool{}
+	for _, r := range d.Runs {
+		f := r.Report.Finding
+		planned[f.How] = true
+		if f.Outcome == evidence.NotTried || f.Outcome == evidence.NotReached {
+			all = append(all, fmt.Sprintf("The fault \"%s\" was %s: %s.", f.Fault, f.Outcome, f.Reason))
+		}
+	}
+	sampled := len(d.Runs) > 1 && slices.ContainsFunc(d.Test.Path, func(p report.Point) bool { return p.Run == 0 })
+	for _, l := range []struct {
+		applies bool
+		text    string
+	}{
+		{len(d.Runs) == 1, "Any fault. Only the baseline run took place."},
+		{sampled, "The crash points marked \"not tried\" above. Among repeated similar steps, mqlab searches only where the result changes."},
+		{d.Runs[0].Broker.Simulated(), "A real broker. This test used mqlab's simulated broker."},
+		{!planned[labs.HowFreeze] && !planned[labs.HowTwin], "Two instances at once, a frozen instance, and a restart of the broker. The option --all adds these faults."},
+		{d.Test.Waited > 0, fmt.Sprintf("Work that the program finishes more than %.1f s late. The option --settle sets this wait.", d.Test.Waited)},
+		{true, "Other kinds of messages, and work that the probe does not list, such as an e-mail."},
+		{true, "A power failure, or a failure of the database."},
+	} {
+		if l.applies {
+			all = append(all, l.text)
+		}
+	}
+	return all
+}

@@ -1,0 +1,71 @@
+package page
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// fact is an entry in the description of a run. Code is the user's text, and Text is mqlab's.
+type fact struct{ Name, Code, Text string }
+
+// designs returns the designs and programs of a lab's consumers.
+func designs(sc *labs.Scenario) (all []fact) {
+	for _, s := range sc.Steps {
+		name := sc.ConsumerOf(s).Design
+		f := fact{"Design", name, labs.Designs()[name].Promise}
+		if s.Command != nil {
+			f = fact{Name: "Program", Code: source.Shell(s.Command...)}
+		}
+		if s.Consumes() && !slices.Contains(all, f) {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// settings returns the facts that the user of `mqlab test` has chosen.
+func settings(sc *labs.Scenario) []fact {
+	if sc.Test == nil {
+		return nil
+	}
+	message := "{n} is a new number in each message"
+	if sc.Base64 {
+		message = "binary, shown in Base64"
+	}
+	return slices.DeleteFunc([]fact{
+		{"Program", source.Shell(sc.Test.Command...), ""},
+		{"Environment", source.Shell(sc.Test.Env...), ""},
+		{capital(sc.Destination.Kind()), sc.Destination.Name(), ""},
+		{"Group", cmp.Or(sc.Consumer.Settings["group"], sc.Consumer.Settings["subscription"]), ""},
+		{"Message", sc.Message, message},
+		{"Sender", sc.Send, message},
+		{"Key", sc.Key, ""},
+		{"Headers", source.Shell(sc.Headers...), ""},
+		{"Seed", sc.Seed, "runs before each message is sent"},
+		{"Probe", sc.Test.Probe, "lists the finished work; each message must appear exactly once"},
+	}, func(f fact) bool { return f.Code == "" })
+}
+
+// circumstances returns the broker, the date and the versions.
+func circumstances(r Run) []fact {
+	rec := r.Evidence.Record
+	if rec == nil {
+		return []fact{{Name: "Broker", Text: r.Lab.Product + "; another program wrote the logs"}}
+	}
+	broker := strings.Join(strings.Fields(rec.Product+" "+rec.Broker.Version+" "+rec.Broker.Image), " ") + ", a real broker"
+	if rec.Broker.Simulated() {
+		broker = rec.Product + ", simulated by mqlab"
+	}
+	for _, database := range r.Report.StandIns {
+		broker += "; " + database + " is simulated"
+	}
+	return []fact{
+		{Name: "Broker", Text: broker},
+		{Name: "Date", Text: rec.Started.UTC().Format("2 January 2006, 15:04 UTC")},
+		{Name: "Versions", Text: "mqlab " + rec.Version + "; mqlab's own client: " + rec.Client},
+	}
+}

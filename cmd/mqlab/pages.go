@@ -1,0 +1,125 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/page"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/cmd/mqlab/secret"
+	"github.com/mqlab/mqlab/expected"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+)
+
+// load reads and judges a run folder, which may be incomplete.
+func (a *app) load(dir string) (page.Run, error) {
+	run, err := evidence.LoadRun(dir, true)
+	if err != nil {
+		return page.Run{}, environment(err)
+	}
+	r, err := a.judge(run)
+	if err != nil {
+		return r, fmt.Errorf("read the run in %s: %w", dir, err)
+	}
+	own, err := labs.NewCatalogue(expected.Files()).Load(r.Lab.ID)
+	r.BuiltIn = err == nil && own.File == r.Lab.File
+	return r, nil
+}
+
+// writeResults writes the page of `mqlab run`, if file is set.
+func (a *app) writeResults(results []*result, file string) error {
+	var dirs []string
+	for _, r := range results {
+		if r != nil && r.report != nil {
+			dirs = append(dirs, r.dir)
+		}
+	}
+	switch {
+	case file == "":
+		return nil
+	case dirs == nil:
+		return fmt.Errorf("%s was not written, because no lab has run", file)
+	}
+	return a.writeRuns(dirs, file)
+}
+
+// writeRuns writes the page of a run, or of several runs side by side.
+func (a *app) writeRuns(dirs []string, file string) error {
+	var runs []page.Run
+	for _, dir := range dirs {
+		if !isFolder(dir) {
+			return usage("there is no run folder %s; for a lab, use mqlab run LAB --html FILE", dir)
+		}
+		r, err := a.load(dir)
+		if err != nil {
+			return err
+		}
+		runs = append(runs, r)
+	}
+	return a.writePage("HTML", file, page.OfRuns(runs, surroundings()).HTML)
+}
+
+// faultRun reads the folder of a test's fault. The test's folder dir may have moved since the test.
+func faultRun(dir string, saved report.Run) (*evidence.Run, error) {
+	run, err := evidence.LoadRun(filepath.Join(dir, filepath.Base(saved.Dir)), true)
+	switch {
+	case err != nil:
+		return nil, environment(err)
+	case run.Record == nil || run.Record.Finding == nil:
+		return nil, environment(fmt.Errorf("read the run in %s: %s is missing or has no finding", run.Dir, evidence.RecordFile))
+	case len(run.Altered) > 0:
+		return nil, environment(fmt.Errorf("read the run in %s: %s", run.Dir, run.Altered[0]))
+	}
+	return run, nil
+}
+
+// writeTest writes the report of the test in dir, if file is set. l has the test's settings.
+func (a *app) writeTest(d *report.Document, l *labs.Lab, dir, file string, html bool) error {
+	driver, err := registry().Driver(l.Product)
+	if file == "" || err != nil {
+		return err
+	}
+	var runs []page.Run
+	for _, saved := range d.Runs {
+		run, err := faultRun(dir, saved)
+		if err != nil {
+			return err
+		}
+		runs = append(runs, page.Run{Evidence: run, Lab: l, Driver: driver, Report: assert.Found(run)})
+	}
+	p := page.OfTest(d, runs, surroundings())
+	if html {
+		return a.writePage("HTML", file, p.HTML)
+	}
+	return a.writePage("Markdown", file, p.Markdown)
+}
+
+func (a *app) writePage(kind, file string, write func(io.Writer) error) error {
+	if err := a.writeReport(kind, file, write); err != nil {
+		return environment(err)
+	}
+	return nil
+}
+
+func isHTML(file string) bool {
+	return slices.Contains([]string{".html", ".htm"}, strings.ToLower(filepath.Ext(file)))
+}
+
+// surroundings returns the texts outside a lab from which a program may get a secret.
+func surroundings() []string { return slices.Concat(os.Args, os.Environ()) }
+
+// hideSecrets prepares the document of a test for files that get passed around.
+func hideSecrets(d *report.Document, l *labs.Lab) {
+	filter := secret.New(surroundings(), l)
+	d.Test.Command = filter.HideArguments(d.Test.Command)
+	secret.Rewrite(d.Test, filter.Hide)
+	for _, r := range d.Runs {
+		secret.Rewrite(r.Report, filter.Hide)
+	}
+}
