@@ -14,6 +14,8 @@ has initdb || compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || miss
 has redis-server || missing+=(redis-server)
 has python3 || missing+=(python3)   # for the gate's Python client
 has node || missing+=(nodejs)       # for the tracer's tests
+has npm || missing+=(npm)           # for scripts/pages.sh, like chromium
+has "${CHROMIUM:-chromium}" || missing+=(chromium fonts-dejavu-core)
 has gcc || missing+=(gcc libc6-dev) # for the race detector
 { has dockerd && has iptables; } || docker version >/dev/null 2>&1 || missing+=(docker.io iptables)
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Runs the linters, the Go tests, all labs on native brokers and two labs per broker in
-# containers. Run scripts/install-brokers.sh first. MQLAB_TEST=full adds the race detector
+# Runs the linters, the Go tests, all labs on native brokers, their pages in a browser, and
+# two labs per broker in containers.
+# Run scripts/install-brokers.sh first. MQLAB_TEST=full adds the race detector
 # and the steps marked "full". MQLAB_TEST_ROUNDS=N repeats each lab. Without a container
 # engine, the container steps are skipped, or fail if MQLAB_REQUIRE_DOCKER=1.
 set -euo pipefail
@@ -50,6 +51,7 @@ many='Conformance/ten-thousand|Conformance/(quorum|exclusive)/ten-thousand|Confo
 GOMAXPROCS=1 full step "go test: 10,000 messages" go_test -p 2 -run "$many" $(printf './brokers/%s\n' $products)
 step "labs: native" labs '*/*' --broker native
 step "stop the brokers" "$mqlab" broker down
+step "pages in a browser" scripts/pages.sh check "$work"/runs/rabbitmq/*/latest
 
 if start_engine "$work"; then
   step "images" export_images
