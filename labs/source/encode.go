@@ -12,6 +12,9 @@ import (
 // Encode writes a struct as YAML that Decode reads back. Fields with zero values are left out.
 func Encode(v any) string { return block(reflect.ValueOf(v), "") }
 
+// Flow writes a value as a single line of YAML.
+func Flow(v any) string { return flow(reflect.ValueOf(v)) }
+
 // member is a key with its value.
 type member struct {
 	key   string

@@ -206,7 +206,7 @@ func newNode(n ast.Node) Node {
 	case *ast.SequenceNode:
 		out.Kind = List
 		for _, item := range v.Values {
-			out.Items = append(out.Items, newNode(item))
+			out.Items = append(out.Items, listItem(item))
 		}
 	case ast.MapNode:
 		out.Kind = Map
@@ -218,6 +218,20 @@ func newNode(n ast.Node) Node {
 		}
 	}
 	return out
+}
+
+// listItem repairs a word with a colon in a list within braces, such as {command: [java, -XX:Name=1]}.
+// The YAML library takes that word for a mapping, although no space follows the colon.
+func listItem(item ast.Node) Node {
+	n, colon := newNode(item), item.GetToken()
+	if len(n.Entries) != 1 || colon.Type != token.MappingValueType {
+		return n
+	}
+	e := n.Entries[0]
+	if e.Value.Scalar() && strings.HasPrefix(colon.Next.Origin, cmp.Or(e.Value.Text, ":")) {
+		return Node{Place: e.Place, Kind: Text, Text: e.Key + ":" + e.Value.Text}
+	}
+	return n
 }
 
 func keyText(k ast.MapKeyNode) string {
