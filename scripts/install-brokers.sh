@@ -18,6 +18,8 @@ has npm || missing+=(npm)           # for scripts/pages.sh, like chromium
 has "${CHROMIUM:-chromium}" || missing+=(chromium fonts-dejavu-core)
 has gcc || missing+=(gcc libc6-dev) # for the race detector
 { has dockerd && has iptables; } || docker version >/dev/null 2>&1 || missing+=(docker.io iptables)
+has musl-gcc || missing+=(musl-tools) # for the tracer's tests
+docker compose version >/dev/null 2>&1 || has docker-compose || missing+=(docker-compose)
 
 if [ ${#missing[@]} = 0 ]; then
   echo "all packages are installed"

@@ -83,7 +83,16 @@ func TestRuntimes(t *testing.T) {
 	must(0, os.WriteFile(java, []byte(`class Main { public static void main(String[] a) throws Exception {
 		new java.net.Socket("broker.invalid", 5672).getOutputStream().write("hello".getBytes());
 		java.nio.file.Files.writeString(java.nio.file.Path.of("out"), "order-1"); } }`), 0o666))
+	musl := filepath.Join(t.TempDir(), "musl")
+	compile := exec.CommandContext(t.Context(), "musl-gcc", "-static", "-o", musl, "-x", "c", "-include", "netdb.h", "-include", "unistd.h", "-include", "fcntl.h", "-")
+	compile.Stdin = strings.NewReader(`int main() { struct addrinfo *a; getaddrinfo("broker.invalid", "5672", 0, &a);
+		int s = socket(a->ai_family, SOCK_STREAM, 0); connect(s, a->ai_addr, a->ai_addrlen); write(s, "hello", 5);
+		write(creat("out", 0666), "order-1", 7); }`)
+	if out, err := compile.CombinedOutput(); err != nil {
+		t.Fatalf("compile with musl-tools: %v\n%s", err, out)
+	}
 	for name, command := range map[string][]string{
+		"musl":   {musl},
 		"go":     {must(os.Executable())},
 		"jvm":    {"java", java},
 		"node":   {"node", "-e", `net.connect(5672, "broker.invalid").end("hello", () => fs.writeFile("out", "order-1", () => process.exit()))`},
