@@ -124,3 +124,9 @@ func (a *Address) UnmarshalText(b []byte) error {
 	*a = p
 	return err
 }
+
+// Locator is a driver that lists its broker's servers. A driver with a proxy must be a Locator.
+type Locator interface {
+	// Servers returns every HOST:PORT to which the driver or a program connects.
+	Servers(ctx context.Context, at Address) ([]string, error)
+}

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"regexp"
 	"slices"
 	"strconv"
@@ -197,4 +198,17 @@ func (Driver) Probe(ctx context.Context, at brokers.Address) (version string, er
 		return nil
 	})
 	return version, err
+}
+
+// Servers implements brokers.Locator.
+func (Driver) Servers(ctx context.Context, at brokers.Address) (servers []string, err error) {
+	servers = []string{seed(at)}
+	err = administer(ctx, at, "mqlab probe", func(s *session) error {
+		cluster, err := s.admin.ListBrokers(ctx)
+		for _, b := range cluster {
+			servers = append(servers, net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port))))
+		}
+		return err
+	})
+	return servers, err
 }

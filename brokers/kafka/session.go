@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -67,14 +68,14 @@ func openWith(dial connect, at brokers.Address, name string, more ...kgo.Opt) (*
 	return s, nil
 }
 
+func seed(at brokers.Address) string {
+	return net.JoinHostPort(at.URL().Hostname(), cmp.Or(at.URL().Port(), "9092"))
+}
+
 // addressOpts reads kafka://[USER:PASSWORD@]HOST:PORT[?sasl=MECHANISM][&tls=true].
 func addressOpts(at brokers.Address) ([]kgo.Opt, error) {
 	u := at.URL()
-	port := u.Port()
-	if port == "" {
-		port = "9092"
-	}
-	opts := []kgo.Opt{kgo.SeedBrokers(net.JoinHostPort(u.Hostname(), port))}
+	opts := []kgo.Opt{kgo.SeedBrokers(seed(at))}
 	if u.Path != "" && u.Path != "/" {
 		return nil, errors.New("read the broker URL: a Kafka address must not have a path")
 	}

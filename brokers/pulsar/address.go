@@ -82,3 +82,9 @@ func enter(ctx context.Context, at brokers.Address) (*admin, error) {
 	a := &admin{site: s, version: version, http: &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}}
 	return a, a.namespace(ctx)
 }
+
+// Servers implements brokers.Locator.
+func (Driver) Servers(_ context.Context, at brokers.Address) ([]string, error) {
+	s, err := locate(at)
+	return []string{s.host, s.admin.Host}, err
+}

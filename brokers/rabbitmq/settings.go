@@ -1,6 +1,8 @@
 package rabbitmq
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"net"
 	"net/url"
@@ -47,4 +49,17 @@ func read(at brokers.Address) (settings, error) {
 		s.admin.User = url.UserPassword("guest", "guest") // AMQP's own default
 	}
 	return s, nil
+}
+
+// Servers implements brokers.Locator.
+func (Driver) Servers(_ context.Context, at brokers.Address) ([]string, error) {
+	s, err := read(at)
+	if err != nil {
+		return nil, err
+	}
+	usual := "5672"
+	if s.tls {
+		usual = "5671"
+	}
+	return []string{net.JoinHostPort(at.URL().Hostname(), cmp.Or(at.URL().Port(), usual)), s.admin.Host}, nil
 }

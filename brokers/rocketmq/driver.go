@@ -253,3 +253,13 @@ func version(n int) string {
 	n = (n - 212) / 2
 	return fmt.Sprintf("%d.%d.%d", 4+n/100, n/10%10, n%10)
 }
+
+// Servers implements brokers.Locator.
+func (Driver) Servers(ctx context.Context, at brokers.Address) ([]string, error) {
+	s, err := open(ctx, at, "")
+	if err != nil {
+		return nil, err
+	}
+	defer s.close()
+	return []string{s.names.nc.RemoteAddr().String(), s.addr}, nil
+}

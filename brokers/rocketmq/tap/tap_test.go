@@ -99,7 +99,7 @@ func TestHalfMessageCountsAtItsCommit(t *testing.T) {
 	for id, decision := range map[string]int{"a": remoting.Rollback, "b": remoting.Commit, "c": 0} {
 		in = append(in, frame(t, remoting.Frame{Code: remoting.EndTransaction, Fields: map[string]string{"msgId": id, "commitOrRollback": strconv.Itoa(decision)}})...)
 	}
-	if err := p.Tap(d, nil, nil).FromProgram(t.Context(), bytes.NewReader(in), io.Discard); !errors.Is(err, io.EOF) {
+	if err := p.Tap(d, &url.URL{}, nil).FromProgram(t.Context(), bytes.NewReader(in), io.Discard); !errors.Is(err, io.EOF) {
 		t.Fatal(err)
 	}
 	if !slices.Equal(d.Lines(), []string{"published b"}) || p.Undecided() != 1 {
@@ -114,7 +114,7 @@ func TestRefusals(t *testing.T) {
 		"\x16\x03\x01\x02\x00\x01\x00\x03":             "cannot be followed",
 		string(frame(t, remoting.Frame{Code: 200050})): "pop mode",
 	} {
-		err := tap.Protocol().Tap(&wiretest.Diary{}, nil, nil).FromProgram(t.Context(), strings.NewReader(first), io.Discard)
+		err := tap.Protocol().Tap(&wiretest.Diary{}, &url.URL{}, nil).FromProgram(t.Context(), strings.NewReader(first), io.Discard)
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", first, err)
 		}
