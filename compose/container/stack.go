@@ -1,0 +1,166 @@
+package container
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/goccy/go-yaml"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/compose"
+)
+
+// Service names a user's service and says how to wrap it.
+type Service struct {
+	Name, File string   // in a compose file; without File, Compose finds the file
+	Image      string   // instead of Name
+	Command    []string // replaces the service's command; may be empty
+	Product    string   // the broker that mqlab provides
+
+	Wrapper []string          // the new entrypoint, which gets the service's command line
+	Mounts  map[string]string // paths on this machine, by path in the container
+}
+
+// Stack is a private copy of a user's service and its dependencies.
+type Stack struct {
+	engine  *engine
+	tool    []string // the command line of Compose
+	name    string
+	project project
+	tested  *broker // watches the service's container
+}
+
+// Up builds and starts a service with the user's own Docker Compose. The caller must call Down.
+func (p *Provider) Up(ctx context.Context, o *compose.Opener, service Service) (*Stack, error) {
+	e, err := p.engine(ctx)
+	if err != nil {
+		return nil, err
+	}
+	s := &Stack{engine: e, name: "mqlab-" + strings.ToLower(rand.Text()[:10])}
+	if s.tool, err = findCompose(ctx); err != nil {
+		return nil, err
+	}
+	if err := s.read(ctx, service); err != nil {
+		return nil, err
+	}
+	if err := s.prepare(ctx, o, service); err != nil {
+		return nil, err
+	}
+	if err := e.reaper.connect(ctx, o, e); err != nil {
+		return nil, err
+	}
+	o.Say("starting " + s.project.tested + " and its dependencies")
+	if err = s.apply(ctx, "up", "--detach", "--build", s.project.tested); err != nil {
+		return nil, errors.Join(err, s.Down())
+	}
+	s.tested = &broker{engine: e, id: s.name, died: make(chan struct{})}
+	s.tested.watch()
+	return s, nil
+}
+
+func findCompose(ctx context.Context) ([]string, error) {
+	if exec.CommandContext(ctx, "docker", "compose", "version").Run() == nil {
+		return []string{"docker", "compose"}, nil
+	}
+	if _, err := exec.LookPath("docker-compose"); err != nil {
+		return nil, errors.New("neither `docker compose` nor docker-compose is installed")
+	}
+	return []string{"docker-compose"}, nil
+}
+
+// read lets Compose resolve the user's files.
+func (s *Stack) read(ctx context.Context, service Service) error {
+	s.project = project{object{}, cmp.Or(service.Name, "service")}
+	if service.Image != "" {
+		s.project.service()["image"] = literal(service.Image)
+		return nil
+	}
+	args := []string{"--profile", "*"}
+	if service.File != "" {
+		args = append(args, "--file", service.File)
+	}
+	resolved, err := s.run(ctx, nil, append(args, "config")...)
+	if err == nil {
+		err = yaml.Unmarshal(resolved, &s.project.file)
+	}
+	if err != nil {
+		return fmt.Errorf("read the compose file: %w", err)
+	}
+	return s.project.check()
+}
+
+// prepare builds or pulls the service's image, and rewrites the project for the test.
+func (s *Stack) prepare(ctx context.Context, o *compose.Opener, service Service) error {
+	p := s.project
+	folder, _ := os.Getwd() // only tells the images of different projects apart
+	p.dropBroker(service.Product)
+	p.isolate(s.engine.labels(o, "service"), fmt.Sprintf("mqlab-%.4x", sha256.Sum256([]byte(folder+service.File))))
+	ref, _ := p.service()["image"].(string)
+	_, err := s.engine.inspectImage(ctx, ref)
+	if p.service()["build"] != nil {
+		o.Say("building " + p.tested)
+		err = s.apply(ctx, "build", p.tested)
+	} else if err != nil {
+		o.Say("pulling the image " + ref)
+		err = s.apply(ctx, "pull", p.tested)
+	}
+	if err != nil {
+		return err
+	}
+	image, err := s.engine.inspectImage(ctx, ref)
+	if err != nil {
+		return fmt.Errorf("inspect the image %s: %w", ref, err)
+	}
+	p.wrap(service, image.Config.Entrypoint, image.Config.Cmd)
+	p.service()["container_name"] = s.name
+	return nil
+}
+
+// apply runs Compose on the rewritten project. The project may hold passwords, so it is never saved.
+func (s *Stack) apply(ctx context.Context, args ...string) error {
+	file, err := json.Marshal(s.project.file)
+	if err != nil {
+		return fmt.Errorf("write the compose file: %w", err)
+	}
+	_, err = s.run(ctx, file, append([]string{"--project-name", s.name, "--file", "-"}, args...)...)
+	return err
+}
+
+func (s *Stack) run(ctx context.Context, input []byte, args ...string) ([]byte, error) {
+	var said bytes.Buffer
+	c := exec.CommandContext(ctx, s.tool[0], slices.Concat(s.tool[1:], args)...)
+	c.Env = append(os.Environ(), envEngine+"="+s.engine.cli.DaemonHost())
+	c.Stdin, c.Stderr, c.WaitDelay = bytes.NewReader(input), &said, time.Second
+	out, err := c.Output()
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w: %s", strings.Join(s.tool, " "), err, brokers.LastWords(append(out, said.Bytes()...)))
+	}
+	return out, nil
+}
+
+// Died is closed when the service's container has ended.
+func (s *Stack) Died() <-chan struct{} { return s.tested.Died() }
+
+// Log returns the tail of the container's output.
+func (s *Stack) Log() []byte { return s.tested.Log() }
+
+// Down removes the stack's containers, networks and volumes.
+func (s *Stack) Down() error {
+	if s.tested != nil {
+		s.tested.unwatch()
+	}
+	return s.engine.call(context.Background(), func(ctx context.Context) error {
+		return s.apply(ctx, "down", "--volumes", "--timeout", "2")
+	})
+}
