@@ -13,10 +13,28 @@ import (
 // Test replaces a scenario's steps. The engine of `mqlab test` performs a baseline run, the
 // faults, and a final probe.
 type Test struct {
-	Command []string    `json:"command" jsonschema:"the program and its arguments"`
-	Env     []string    `json:"env,omitempty" jsonschema:"variables for the program, each NAME=VALUE"`
-	Probe   string      `json:"probe" jsonschema:"where to look up which messages were handled, as in --probe"`
-	Faults  []Injection `json:"faults,omitempty" jsonschema:"the faults, in order; the instance that recovers from a fault gets the next fault"`
+	Command     []string    `json:"command,omitempty" jsonschema:"the program and its arguments; with compose or image, replaces the service's command"`
+	Compose     string      `json:"compose,omitempty" jsonschema:"the service to test, from a compose file"`
+	ComposeFile string      `json:"compose-file,omitempty" jsonschema:"the compose file; default: the file that docker compose finds"`
+	Image       string      `json:"image,omitempty" jsonschema:"instead of compose: the container image to test"`
+	Create      []string    `json:"create,omitempty" jsonschema:"further queues or topics that must exist before the program starts"`
+	Env         []string    `json:"env,omitempty" jsonschema:"variables for the program, each NAME=VALUE"`
+	Probe       string      `json:"probe" jsonschema:"where to look up which messages were handled, as in --probe"`
+	Faults      []Injection `json:"faults,omitempty" jsonschema:"the faults, in order; the instance that recovers from a fault gets the next fault"`
+}
+
+// InContainer reports whether the program runs in a container.
+func (t *Test) InContainer() bool { return t.Compose+t.Image != "" }
+
+// Subject names the tested program for people.
+func (t *Test) Subject() []string {
+	switch {
+	case t.Compose != "":
+		return append([]string{"service", t.Compose}, t.Command...)
+	case t.Image != "":
+		return append([]string{"image", t.Image}, t.Command...)
+	}
+	return t.Command
 }
 
 // Injection is a fault of a test, with its messages.
@@ -96,7 +114,7 @@ func (c *checker) test(t *Test) {
 	c.refuse(c.sc.Count != 0, "$.count", "count cannot be combined with test: set `messages` in each fault")
 	c.refuse(c.lab.Expected != source.File{},
 		"$.test", "a test expects every message to be handled once: remove %s", c.lab.Expected.Path)
-	c.refuse(len(t.Command) == 0 || t.Command[0] == "", "$.test.command", "the command is empty")
+	c.subject(t)
 	c.refuse(hasPassword(t.Probe), "$.test.probe", noPassword)
 	c.refuse(!isProbe(t.Probe), "$.test.probe", "a probe is %s", ProbeForms)
 	for i, variable := range t.Env {
@@ -119,6 +137,12 @@ func (c *checker) test(t *Test) {
 		c.oneOf(at+".how", "way to strike", h.How, strikeNames())
 		c.moment(at, h.Place())
 	}
+}
+
+func (c *checker) subject(t *Test) {
+	c.refuse(len(t.Subject()) == 0 || t.Subject()[0] == "", "$.test.command", "the command is empty")
+	c.refuse(t.Compose != "" && t.Image != "", "$.test.image", "compose and image cannot be combined")
+	c.refuse(t.ComposeFile != "" && t.Compose == "", "$.test.compose-file", "compose-file requires compose, the name of the service")
 }
 
 func (c *checker) moment(at string, p moment.Place) {

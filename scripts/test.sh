@@ -57,7 +57,8 @@ if start_engine "$work"; then
   step "images" export_images
   if [ -n "$full" ]; then patterns=('*/*'); else patterns=('*/basic' '*/consumer-crash'); fi
   step "labs: containers" labs "${patterns[@]}" --broker container
-  MQLAB_TEST_CONTAINERS=1 full step "go test: containers" cli_test -run '^TestRealEngine' ./compose/container
+  if [ -n "$full" ]; then tests=^TestRealEngine; else tests=^TestRealEngineService; fi
+  MQLAB_TEST_CONTAINERS=1 step "go test: containers" cli_test -run $tests ./compose/container
 else
   step "containers: skipped, no engine" test "${MQLAB_REQUIRE_DOCKER:-}" != 1
 fi

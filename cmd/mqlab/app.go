@@ -66,7 +66,7 @@ func (a *app) root() *cobra.Command {
 	c.SetUsageTemplate(strings.ReplaceAll(c.UsageTemplate(), ".FlagUsages ", ".FlagUsagesWrapped 100 "))
 	c.SetFlagErrorFunc(wrongFlag)
 	c.PersistentFlags().StringVar(&a.labsDir, "labs", "", "read labs from `DIR`/labs and DIR/expected, and extra fixtures from DIR/messages")
-	c.AddCommand(a.testCommand(), a.runCommand(), a.listCommand(), a.showCommand(), a.newCommand(), a.checkCommand(), a.assertCommand(), a.brokerCommand(),
+	c.AddCommand(a.testCommand(), a.initCommand(), a.mergeCommand(), insideCommand(), a.runCommand(), a.listCommand(), a.showCommand(), a.newCommand(), a.checkCommand(), a.assertCommand(), a.brokerCommand(),
 		a.doctorCommand(), a.schemaCommand(), a.versionCommand(), a.roleCommand(), a.embeddedCommand(), a.guardCommand())
 	c.AddCommand(a.topics()...)
 	wrongArgs(c)

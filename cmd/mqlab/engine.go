@@ -4,14 +4,17 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/consumertest"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
+	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/runner"
@@ -20,9 +23,9 @@ import (
 
 // lab returns the test that the flags describe, without faults.
 func (f *testFlags) lab() *labs.Lab {
-	product, name := f.driver.Name(), "test-"+consumertest.Kebab(f.queue+f.topic)
+	product, name := f.driver.Name(), "test-"+f.name
 	sc := labs.Scenario{Product: product, Summary: "test of " + strings.Join(f.command, " "), Send: f.send, Key: f.key, Headers: f.headers, Seed: f.seed,
-		Settle: source.Duration(f.settle), Test: &labs.Test{Command: f.command, Env: f.env, Probe: f.probe}}
+		Settle: source.Duration(f.settle), Test: &labs.Test{Command: f.command, Compose: f.compose, ComposeFile: f.composeFile, Image: f.image, Create: f.create, Env: f.env, Probe: f.probe}}
 	sc.SetMessage(f.message)
 	sc.Destination.Queue, sc.Destination.Topic = f.queue, f.topic
 	if key := "group"; f.group != "" {
@@ -36,50 +39,66 @@ func (f *testFlags) lab() *labs.Lab {
 	return l
 }
 
-// runTest runs `mqlab test` and writes its reports.
-func (a *app) runTest(ctx context.Context, f testFlags, p *pool) error {
-	l := f.lab()
-	if err := l.Check(f.driver); err != nil {
-		return usage("%w", err)
+// runTest runs a checked test, prints its table, and saves its document and its report.
+func (a *app) runTest(ctx context.Context, f *testFlags, out io.Writer) (*report.Document, error) {
+	o, err := a.opener()
+	if err != nil {
+		return nil, err
 	}
+	defer a.close(o)
+	p := &pool{app: a, opener: o, choices: f.choices, flags: f.runFlags, several: true, shared: map[string]*shared{}}
+	defer p.close(ctx)
+	l := f.lab()
 	if err := os.MkdirAll(filepath.Join(f.runs, l.ID), 0o777); err != nil {
-		return environment(fmt.Errorf("create the folder for the test: %w", err))
+		return nil, environment(fmt.Errorf("create the folder for the test: %w", err))
 	}
 	verdict := filepath.Join(f.runs, l.ID, report.TestFile)
 	os.Remove(verdict) //nolint:errcheck // an earlier verdict must not pass for the verdict of an interrupted test
 	r, done, err := p.take(ctx, l, nil)
 	if err != nil {
-		return environment(err)
+		return nil, environment(err)
 	}
 	defer done()
-	t := a.engine(r, l)
-	t.Dry, t.All, t.StopGroup = f.dry, f.all, f.stop == stopGroup
+	t := a.engine(o, r, l)
+	t.Choice, t.Protocol.Login = f.Choice, f.login
 	result, err := t.Run(ctx)
 	if err != nil {
-		return environment(err)
+		return nil, environment(err)
 	}
 	for i, run := range result.Runs {
 		result.Runs[i].Exit = codeOf(run.Outcome)
 	}
 	d := report.New(version, codeOf(result.Outcome), result.Runs)
 	d.Test, result.Invocation = &result.Test, "mqlab "+source.Shell(os.Args[1:]...)
-	d.Table(a.page(f.reports)) //nolint:errcheck // a.out records the error
+	f.label(d)
+	a.compareAccepted(f, d.Runs)
+	d.Table(out) //nolint:errcheck // a.out records the error
 	hideSecrets(d, l)
-	a.write(d, f.reports)
 	a.mention(a.writeReport("JSON", verdict, d.JSON))
 	a.mention(a.writeTest(d, l, result.Dir, f.report, isHTML(f.report)))
-	if d.Exit == exitHeld {
-		return nil
+	return d, nil
+}
+
+// label adds the test's name and its place in the repository to a document.
+func (f *testFlags) label(d *report.Document) {
+	files := append([]string{f.file, f.composeFile}, f.command[min(1, len(f.command)):]...)
+	for _, file := range slices.Backward(files) {
+		if st, err := os.Stat(file); err == nil && st.Mode().IsRegular() {
+			d.Test.File = file
+		}
 	}
-	return codeError{d.Exit, nil}
+	d.Test.Name, d.Test.Line = f.name, f.line
+	for i := range d.Runs {
+		d.Runs[i].Test = f.name
+	}
 }
 
 // execute runs a lab's steps or its test.
-func (a *app) execute(ctx context.Context, r *runner.Runner, l *labs.Lab) (*evidence.Folder, error) {
+func (a *app) execute(ctx context.Context, o *compose.Opener, r *runner.Runner, l *labs.Lab) (*evidence.Folder, error) {
 	if l.Scenario.Test == nil {
 		return r.Run(ctx, l)
 	}
-	t := a.engine(r, l)
+	t := a.engine(o, r, l)
 	if r.Watch == nil { // several labs share the terminal
 		t.Status = func(string) {}
 		return t.Repeat(ctx, nil)
@@ -88,14 +107,16 @@ func (a *app) execute(ctx context.Context, r *runner.Runner, l *labs.Lab) (*evid
 }
 
 // engine prepares a lab's test on the runner's broker.
-func (a *app) engine(r *runner.Runner, l *labs.Lab) *consumertest.Test {
+func (a *app) engine(o *compose.Opener, r *runner.Runner, l *labs.Lab) *consumertest.Test {
 	l.Scenario.Timeout = cmp.Or(source.Duration(r.Timeout), l.Scenario.Timeout)
-	return &consumertest.Test{Lab: l, Driver: r.Driver, Broker: r.Control, Protocol: *protocolOf(l.Product), State: r.State, Runs: r.Root, Version: r.Version, Client: r.Client,
+	t := &consumertest.Test{Lab: l, Driver: r.Driver, Broker: r.Control, Protocol: *protocolOf(l.Product), State: r.State, Runs: r.Root, Version: r.Version, Client: r.Client,
 		Status: a.progress,
 		Say: func(format string, args ...any) {
 			a.progress("")
 			a.say("%s", source.Printable(fmt.Sprintf(format, args...), ' '))
 		}}
+	t.Enter = func(ctx context.Context) (io.ReadWriteCloser, func(), error) { return a.enter(ctx, o, t) }
+	return t
 }
 
 // progress replaces the last line of a terminal.

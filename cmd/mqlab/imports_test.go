@@ -24,6 +24,7 @@ func allowed() map[string][]string {
 		"mqlab/gate":                     {},
 		"mqlab/gate/wire":                {},
 		"mqlab/gate/moment":              {},
+		"mqlab/gate/tunnel":              {},
 		"mqlab/gate/tracer":              {},
 		"mqlab/gate/wire/wiretest":       {"mqlab/gate/wire"},
 		"mqlab/brokers":                  {},
@@ -59,7 +60,7 @@ func allowed() map[string][]string {
 		"mqlab/cmd/mqlab/role/designs":   {"mqlab/labs", "mqlab/gate"},
 		"mqlab/cmd/mqlab/role/probe":     {"mqlab/labs"},
 		"mqlab/cmd/mqlab/role/store":     {"mqlab/labs", "mqlab/cmd/mqlab/role/designs"},
-		"mqlab/cmd/mqlab": {"mqlab/gate", "mqlab/gate/wire", "mqlab/brokers", "mqlab/brokers/brokertest", "mqlab/brokers/standin", "mqlab/brokers/NAME", "mqlab/brokers/NAME/tap",
+		"mqlab/cmd/mqlab": {"mqlab/gate", "mqlab/gate/tunnel", "mqlab/gate/wire", "mqlab/brokers", "mqlab/brokers/brokertest", "mqlab/brokers/standin", "mqlab/brokers/NAME", "mqlab/brokers/NAME/tap",
 			"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/runner", "mqlab/labs/source", "mqlab/assert", "mqlab/expected", "mqlab/cmd/mqlab/page", "mqlab/cmd/mqlab/secret",
 			"mqlab/compose", "mqlab/compose/container", "mqlab/compose/database", "mqlab/compose/native", "mqlab/compose/NAME", "mqlab/cmd/mqlab/role", "mqlab/cmd/mqlab/start", "mqlab/cmd/mqlab/timeline", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/helptext", "mqlab/cmd/mqlab/interactive", "mqlab/cmd/mqlab/consumertest"},
 		"mqlab/cmd/mqlab/consumertest/launch": {"mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
@@ -91,7 +92,7 @@ func fences() map[string][]string {
 		"google.golang.org/protobuf":          {"mqlab/brokers/wire/pulsar"},
 	}
 	for _, p := range products() {
-		homes[p.client] = append(homes[p.client], "mqlab/brokers/"+p.driver.Name(), "mqlab/brokers/standin", "mqlab/cmd/mqlab/consumertest") // the engine's tests contain programs
+		homes[p.client] = append(homes[p.client], "mqlab/brokers/"+p.driver.Name(), "mqlab/brokers/wire/"+p.driver.Name(), "mqlab/brokers/standin", "mqlab/cmd/mqlab/consumertest") // the engine's tests contain programs
 	}
 	return homes
 }

@@ -175,7 +175,7 @@ func (a *app) attempt(ctx context.Context, j job, p *pool, exclude *runner.Runne
 		return res, nil
 	}
 	start := time.Now()
-	ev, err := a.execute(ctx, r, j.lab)
+	ev, err := a.execute(ctx, p.opener, r, j.lab)
 	if ev == nil {
 		if errors.Is(err, brokers.ErrConnectionLost) && gone(r.Control) {
 			lost = r

@@ -66,7 +66,7 @@ func (a *app) conclude(results []*result, f runFlags) error {
 		}
 	}
 	total := worst(codes...)
-	if skipped == len(results) {
+	if skipped == max(1, len(results)) { // a shard may be empty
 		total = exitInconclusive
 	}
 	runs := []report.Run{}
@@ -76,8 +76,9 @@ func (a *app) conclude(results []*result, f runFlags) error {
 		}
 	}
 	d := report.New(version, total, runs)
+	d.Shard = f.shard
 	a.write(d, f.reports)
-	if len(results) > 1 {
+	if len(results) != 1 {
 		w := a.page(f.reports)
 		for _, r := range results {
 			notHeld := r != nil && r.skip == "" && r.code != exitHeld

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"net/url"
 	"os"
-	"strings"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/kafka"
@@ -67,21 +65,12 @@ func protocolOf(name string) *wire.Protocol {
 		return nil
 	}
 	p := known.wire()
-	p.Login = loginOf(os.Getenv(envLogin))
+	p.Login = os.Getenv(envLogin)
 	return &p
 }
 
 // envLogin is the default for --login. Saved labs never hold the password.
 const envLogin = "MQLAB_LOGIN"
-
-// loginOf reads USER:PASSWORD. The result is nil for any other text.
-func loginOf(text string) *url.Userinfo {
-	user, password, ok := strings.Cut(text, ":")
-	if !ok || user == "" {
-		return nil
-	}
-	return url.UserPassword(user, password)
-}
 
 // brought returns the description that package compose needs to start the product.
 func brought(name string) compose.Product {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -61,12 +62,22 @@ func (a *app) write(d *report.Document, f reports) {
 	if os.Getenv("GITHUB_ACTIONS") != "true" {
 		return
 	}
-	for _, line := range d.Annotations(os.Getenv("GITHUB_WORKSPACE")) {
+	workflow := regexp.MustCompile(`\.github/workflows/[^@]+`).FindString(os.Getenv("GITHUB_WORKFLOW_REF"))
+	for _, line := range d.Annotations(os.Getenv("GITHUB_WORKSPACE"), workflow) {
 		a.say("%s", line)
 	}
 	if file := os.Getenv("GITHUB_STEP_SUMMARY"); file != "" {
 		a.mention(writeTo(file, os.O_APPEND, "GitHub's step summary", d.Summary))
 	}
+}
+
+// finish writes the reports and returns the document's exit code as an error.
+func (a *app) finish(d *report.Document, f reports) error {
+	a.write(d, f)
+	if d.Exit == exitHeld {
+		return nil
+	}
+	return codeError{d.Exit, nil}
 }
 
 func (a *app) writeReport(kind, file string, write func(io.Writer) error) error {
@@ -79,7 +90,7 @@ func (a *app) writeReport(kind, file string, write func(io.Writer) error) error 
 	return writeTo(file, os.O_TRUNC, "the "+kind+" report", write)
 }
 
-// writeTo overwrites or appends to a file. how is os.O_TRUNC or os.O_APPEND.
+// writeTo writes a file. how is os.O_TRUNC, os.O_APPEND or os.O_EXCL.
 func writeTo(file string, how int, what string, write func(io.Writer) error) error {
 	err := os.MkdirAll(filepath.Dir(file), 0o777)
 	var f *os.File

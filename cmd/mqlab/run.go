@@ -8,6 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/interactive"
 	"github.com/mqlab/mqlab/cmd/mqlab/page"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/gate"
 	"github.com/mqlab/mqlab/labs"
@@ -22,6 +23,7 @@ type runFlags struct {
 	parallel int
 	timeout  time.Duration
 	reports  reports
+	shard    report.Shard
 	keep     bool
 	evidence bool
 	change   labs.Change
@@ -46,6 +48,7 @@ func (a *app) runCommand() *cobra.Command {
 	c.Flags().IntVar(&f.repeat, "repeat", 1, "run each lab `N` times")
 	c.Flags().IntVar(&f.parallel, "parallel", 1, "run `N` labs in parallel")
 	c.Flags().DurationVar(&f.timeout, "timeout", 0, "time limit for each run (default: the lab's timeout, or 60s)")
+	c.Flags().Var(&f.shard, "shard", shardHelp)
 	f.reports.flags(c)
 	c.Flags().StringVar(&f.reports.html, "html", "", "also write the run to `FILE` as a web page; two or three runs stand side by side")
 	c.Flags().BoolVar(&f.evidence, "evidence", false, evidenceHelp)
@@ -121,6 +124,7 @@ func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 	if name := compose.Unused(choices, used); name != "" && len(f.broker) > 0 { // MQLAB_BROKER may list brokers that this run does not use
 		return usage("--broker: the address is for %s, but no %s lab is selected", name, name)
 	}
+	jobs = report.Take(&f.shard, jobs, func(j job) string { return j.lab.ID })
 	opener, err := a.opener()
 	if err != nil {
 		return err

@@ -48,7 +48,7 @@ func parses(t *testing.T, where, text string) {
 // parse checks a command line, ignoring pipes, redirections and comments.
 func parse(t *testing.T, where, line string) {
 	t.Helper()
-	command := regexp.MustCompile(`'[^']*'|"[^"]*"`).ReplaceAllString(line, "quoted")
+	command := regexp.MustCompile(`'[^']*'|"[^"]*"`).ReplaceAllString(line, "1/1") // valid as a text and as a shard
 	for _, end := range []string{" | ", " > ", " #", " && "} {
 		command, _, _ = strings.Cut(command, end)
 	}

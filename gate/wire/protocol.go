@@ -45,5 +45,5 @@ type Protocol struct {
 
 	// The proxy's owner may set the following fields.
 	Certifier Certifier
-	Login     *url.Userinfo // the program's login, for mechanisms in which the server must know the password
+	Login     string // the program's USER:PASSWORD, for mechanisms in which the server must know the password
 }

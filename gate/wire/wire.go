@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"net/url"
 	"sync"
 	"time"
 )
@@ -148,7 +147,7 @@ type Tap interface {
 type Doorkeeper interface {
 	// LogIn runs before the tap's other methods. known is Protocol.Login. unread holds the
 	// program's first request after the login, if LogIn has read that request.
-	LogIn(ctx context.Context, program, broker io.ReadWriter, known *url.Userinfo) (unread []byte, err error)
+	LogIn(ctx context.Context, program, broker io.ReadWriter, known string) (unread []byte, err error)
 }
 
 // Bystander is a tap whose clients keep connections that play no part in consuming.

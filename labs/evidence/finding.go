@@ -22,17 +22,18 @@ const (
 
 // Finding is the result of a fault of `mqlab test`. Every report is written from findings.
 type Finding struct {
-	Fault    string    `json:"fault" jsonschema:"the fault's name"`
-	How      string    `json:"how,omitempty" jsonschema:"the action, as in a lab's halt"`
-	Where    string    `json:"where,omitempty" jsonschema:"the moment at which the fault struck"`
-	Outcome  Outcome   `json:"outcome" jsonschema:"once, lost, duplicated, stuck, inconclusive, not reached or not tried"`
-	Warning  bool      `json:"warning,omitempty" jsonschema:"the outcome does not count for the verdict"`
-	Required bool      `json:"required,omitempty" jsonschema:"the test cannot be SAFE without this fault"`
-	Cause    string    `json:"cause,omitempty" jsonschema:"a fixed word for the reason"`
-	Reason   string    `json:"reason,omitempty"`
-	Advice   string    `json:"advice,omitempty" jsonschema:"how to change the program"`
-	Messages []Handled `json:"messages,omitempty"`
-	Lab      string    `json:"lab,omitempty" jsonschema:"the file that repeats the fault"`
+	Fault     string    `json:"fault" jsonschema:"the fault's name"`
+	How       string    `json:"how,omitempty" jsonschema:"the action, as in a lab's halt"`
+	Where     string    `json:"where,omitempty" jsonschema:"the moment at which the fault struck"`
+	Outcome   Outcome   `json:"outcome" jsonschema:"once, lost, duplicated, stuck, inconclusive, not reached or not tried"`
+	Warning   bool      `json:"warning,omitempty" jsonschema:"the outcome does not count for the verdict"`
+	Tolerated string    `json:"tolerated,omitempty" jsonschema:"the flag that has made a failure a warning: --allow or --accept"`
+	Required  bool      `json:"required,omitempty" jsonschema:"the test cannot be SAFE without this fault"`
+	Cause     string    `json:"cause,omitempty" jsonschema:"a fixed word for the reason"`
+	Reason    string    `json:"reason,omitempty"`
+	Advice    string    `json:"advice,omitempty" jsonschema:"how to change the program"`
+	Messages  []Handled `json:"messages,omitempty"`
+	Lab       string    `json:"lab,omitempty" jsonschema:"the file that repeats the fault"`
 }
 
 // Handled is the result for a single message.
@@ -63,6 +64,8 @@ func (f *Finding) String() string {
 	switch {
 	case f.Outcome == Once:
 		return text
+	case f.Tolerated != "":
+		text = "tolerated: " + text
 	case f.Warning:
 		text = "warning: " + text
 	case f.Outcome.Failed(), f.Outcome == Inconclusive:

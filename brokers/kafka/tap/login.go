@@ -7,8 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/xdg-go/scram"
@@ -23,7 +23,7 @@ type step func(token []byte) (answer []byte, err error)
 const scramRounds = 2
 
 // LogIn follows a connection until the program and the proxy have logged in; see wire.Doorkeeper.
-func (t *tap) LogIn(ctx context.Context, program, broker io.ReadWriter, known *url.Userinfo) (unread []byte, err error) {
+func (t *tap) LogIn(ctx context.Context, program, broker io.ReadWriter, known string) (unread []byte, err error) {
 	up := upstream{broker, t.broker}
 	for {
 		b, err := frame(program)
@@ -58,14 +58,14 @@ func (t *tap) LogIn(ctx context.Context, program, broker io.ReadWriter, known *u
 
 // stepsFor begins the login at the broker and returns the answers for the program's login.
 // A SCRAM client verifies that its server knows the password, so the proxy cannot simply agree.
-func stepsFor(ctx context.Context, mechanism string, up upstream, known *url.Userinfo) ([]step, error) {
+func stepsFor(ctx context.Context, mechanism string, up upstream, known string) ([]step, error) {
 	hash := map[string]scram.HashGeneratorFcn{"SCRAM-SHA-256": scram.SHA256, "SCRAM-SHA-512": scram.SHA512}[mechanism]
 	switch {
 	case mechanism == "PLAIN", mechanism == "OAUTHBEARER":
 		return []step{func([]byte) ([]byte, error) { return nil, nil }}, up.logIn(ctx)
 	case hash == nil:
 		return nil, &wire.Error{Why: fmt.Sprintf("the program logs in with %.40q; mqlab serves PLAIN, SCRAM and OAUTHBEARER", mechanism)}
-	case known != nil:
+	case known != "":
 		verify, err := scramServer(hash, known)
 		return slices.Repeat([]step{verify}, scramRounds), errors.Join(err, up.logIn(ctx))
 	case up.address.User != nil:
@@ -75,15 +75,15 @@ func stepsFor(ctx context.Context, mechanism string, up upstream, known *url.Use
 }
 
 // scramServer verifies the program's password.
-func scramServer(hash scram.HashGeneratorFcn, known *url.Userinfo) (step, error) {
+func scramServer(hash scram.HashGeneratorFcn, known string) (step, error) {
 	const iterations = 4096 // the least that Kafka's clients accept
-	password, _ := known.Password()
-	user, err := hash.NewClientUnprepped(known.Username(), password, "")
+	username, password, _ := strings.Cut(known, ":")
+	user, err := hash.NewClientUnprepped(username, password, "")
 	if err != nil {
 		return nil, err
 	}
 	server, err := hash.NewServer(func(name string) (scram.StoredCredentials, error) {
-		if name != known.Username() {
+		if name != username {
 			return scram.StoredCredentials{}, fmt.Errorf("the program's user is %.40q", name)
 		}
 		return user.GetStoredCredentialsWithError(scram.KeyFactors{Salt: rand.Text(), Iters: iterations})

@@ -11,6 +11,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 
 	"github.com/mqlab/mqlab/brokers"
@@ -29,9 +30,10 @@ type Test struct {
 	State, Runs     string // the state folder, and the root of the run folders
 	Version, Client string // for the records
 
-	Dry       bool // only the baseline run
-	All       bool // the rare faults too, and no limit on crash points
-	StopGroup bool // SIGTERM to all processes counts for the verdict
+	Choice
+	// Enter starts the container of a service, and returns the connection to Serve in that container.
+	Enter   func(context.Context) (conn io.ReadWriteCloser, leave func(), err error)
+	command []string // the program's command line on this machine
 
 	Say    func(format string, args ...any) // prints a note
 	Status func(text string)                // replaces the progress line of a terminal
@@ -39,23 +41,49 @@ type Test struct {
 
 // Run chooses the faults that suit the program, injects them, and saves the evidence.
 func (t *Test) Run(ctx context.Context) (*Result, error) {
-	s, err := t.run(ctx, (*session).explore)
+	done, err := t.inTurn(ctx, false)
 	if err != nil {
 		return nil, err
 	}
-	return s.result()
+	return t.result(done)
 }
 
 // Repeat injects the faults of the lab and returns the evidence of the worst finding. watch
-// gets the story of that fault; it may be nil.
+// gets the timeline of that fault; it may be nil.
 func (t *Test) Repeat(ctx context.Context, watch func(evidence.Moment)) (*evidence.Folder, error) {
-	s, err := t.run(ctx, func(s *session, ctx context.Context) error { return s.replay(ctx, t.Lab.Scenario.Test.Faults) })
+	done, err := t.inTurn(ctx, true)
 	if err != nil {
 		return nil, err
 	}
-	slices.Reverse(s.trials) // the last fault wins a tie
-	worst := slices.MaxFunc(s.trials, func(a, b *trial) int { return cmp.Compare(gravity(&a.finding), gravity(&b.finding)) })
-	return s.record(worst, t.Lab, watch)
+	slices.Reverse(done.Trials) // the last fault wins a tie
+	worst := slices.MaxFunc(done.Trials, func(a, b draft) int { return cmp.Compare(gravity(&a.Finding), gravity(&b.Finding)) })
+	return t.record(worst, t.Lab, watch)
+}
+
+// inTurn performs the test here or in a container, when no other test uses the destination.
+func (t *Test) inTurn(ctx context.Context, repeat bool) (*transcript, error) {
+	turn, err := t.takeTurn(ctx)
+	defer turn.Close() //nolint:errcheck // only the lock matters
+	if err != nil {
+		return nil, fmt.Errorf("wait for other tests of %s: %w", t.Lab.Scenario.Destination.Name(), err)
+	}
+	if t.Lab.Scenario.Test.InContainer() {
+		return t.delegate(ctx, repeat)
+	}
+	return t.perform(ctx, repeat)
+}
+
+// perform searches for faults, or repeats the faults of the lab.
+func (t *Test) perform(ctx context.Context, repeat bool) (*transcript, error) {
+	faults := (*session).explore
+	if repeat {
+		faults = func(s *session, ctx context.Context) error { return s.replay(ctx, t.Lab.Scenario.Test.Faults) }
+	}
+	s, err := t.run(ctx, faults)
+	if err != nil {
+		return nil, err
+	}
+	return s.transcript(), nil
 }
 
 // run does the baseline run and then calls faults, unless the baseline run has failed.

@@ -52,7 +52,7 @@ func (s *session) start(ctx context.Context) error {
 	s.mu.Lock() // the program's first moment waits for s.program
 	defer s.mu.Unlock()
 	connected := s.launcher.Accepted()
-	p, err := s.launcher.Start(ctx, launch.Options{Command: s.scenario.Test.Command, Output: s,
+	p, err := s.launcher.Start(ctx, launch.Options{Command: s.command, Output: s,
 		Change: func(m moment.Moment, data []byte) { s.changed(ctx, m, data) }})
 	if err != nil {
 		return obstacle{err}

@@ -24,30 +24,39 @@ func (s *session) judge(t *trial) evidence.Finding {
 	if missed && !optional {
 		f.Outcome, f.Reason = evidence.NotReached, "the program did not come to this moment"
 	}
-	blame := func(c *cause, detail string) {
-		worse := f
-		worse.Outcome, worse.Cause, worse.Reason, worse.Advice = c.outcome, c.word, c.explain(detail), c.advice
-		worse.Warning = c == eventRepeated && s.scenario.Test.Probe != probeSent
-		if gravity(&worse) > gravity(&f) {
-			f = worse
-		}
-	}
 	if t.stall != nil {
-		blame(t.stall.cause, t.stall.detail)
+		s.blame(&f, t.stall.cause, t.stall.detail)
 	}
 	for _, m := range slices.Concat(t.erased, t.messages, t.repeated) {
 		handled := evidence.Handled{ID: m.Envelope.MessageID, Times: s.seen.times[m.Number], Outcome: evidence.Once}
 		if c, detail := s.fate(t, m); c != nil {
 			handled.Outcome = c.outcome
-			blame(c, detail)
+			s.blame(&f, c, detail)
 		}
 		f.Messages = append(f.Messages, handled)
 	}
 	return f
 }
 
+// blame replaces a finding's cause with a worse cause.
+func (s *session) blame(f *evidence.Finding, c *cause, detail string) {
+	worse := *f
+	worse.Outcome, worse.Cause, worse.Reason, worse.Advice = c.outcome, c.word, c.explain(detail), c.advice
+	worse.Warning, worse.Tolerated = c == eventRepeated && s.scenario.Test.Probe != probeSent, ""
+	if !worse.Warning && s.planned > 0 { // no failure is tolerated before the first fault
+		worse.Tolerated = s.tolerates(&worse)
+		worse.Warning = worse.Tolerated != ""
+	}
+	if gravity(&worse) > gravity(f) {
+		*f = worse
+	}
+}
+
 // gravity orders findings from harmless to worst.
 func gravity(f *evidence.Finding) int {
+	if f.Tolerated != "" {
+		return 5 // between "not reached" and "inconclusive"
+	}
 	if f.Warning {
 		return 1
 	}
@@ -71,14 +80,24 @@ func (s *session) fate(t *trial, m *message) (c *cause, detail string) {
 	case m.overshot:
 		return offsetTooHigh, ""
 	case times-m.repeats > 1:
-		return s.whyRedone(redone), strconv.Itoa(times)
+		return s.duplicateFate(m, times)
 	case m.owed > 0 && needsAck:
 		return waiting, s.dest.Name()
 	}
 	return s.settledFate(m, times)
 }
 
-// settledFate is fate for a message that has left the tested queue and has no duplicate row.
+// duplicateFate is fate for a message with several rows. A tolerated duplicate must not hide a lost event.
+func (s *session) duplicateFate(m *message, times int) (c *cause, detail string) {
+	if s.tolerates(&evidence.Finding{Fault: m.trial.Name, Outcome: evidence.Duplicated}) != "" {
+		if c, detail = s.settledFate(m, times); c != nil && c != eventRepeated {
+			return c, detail
+		}
+	}
+	return s.whyRedone(redone), strconv.Itoa(times)
+}
+
+// settledFate is fate for a message that has left the tested queue.
 func (s *session) settledFate(m *message, times int) (c *cause, detail string) {
 	t := m.trial
 	queue, returns := s.whereabouts(m)

@@ -29,6 +29,7 @@ func (s *session) applyPolicy() {
 		s.omit(labs.Injection{Name: "lost events to " + to}, "the program does not publish equally often for every message")
 	}
 	s.doubtOffsets()
+	s.checkSelection()
 	if s.skipped > 0 {
 		s.omit(labs.Injection{Name: fmt.Sprintf("%d more crash points", s.skipped)}, "--all tries every point")
 	}

@@ -24,7 +24,7 @@ type post struct {
 
 // send sends new messages for a trial.
 func (s *session) send(ctx context.Context, t *trial, count int) error {
-	first, err := labs.Reserve(s.State, labs.FreshNumber(), int64(count))
+	first, err := s.reserve(int64(count))
 	for n := first; n < first+int64(count) && err == nil; n++ {
 		m := &message{Fixture: s.scenario.Generate("", n), trial: t, owed: 1, work: map[string]bool{}, copies: map[wire.Position]*instance{}}
 		s.locked(func() {

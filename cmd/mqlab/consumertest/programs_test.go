@@ -37,7 +37,17 @@ const (
 
 var programs = map[string]program{
 	"idempotent": {safe, nil, func(c consumer) { c.once(store) }},
-	"appends":    {notSafe, redone, func(c consumer) { c.once(func(id string) { appendLine("ledger", id) }) }},
+	"duplicate-without-event": {notSafe, redone, func(c consumer) {
+		c.declare("receipts", nil)
+		c.each(1, func(o order) {
+			book(o.id)
+			if !o.Redelivered {
+				c.publish("receipts", "receipt for "+o.id)
+			}
+			o.ack()
+		})
+	}},
+	"appends": {notSafe, redone, func(c consumer) { c.once(func(id string) { appendLine("ledger", id) }) }},
 	"heartbeat-in-step": {safe, nil, func(c consumer) {
 		go func() { // beats for each seeded message, and 3.6 s after the previous beat
 			for beats, last := 0, time.Now(); ; time.Sleep(10 * time.Millisecond) {

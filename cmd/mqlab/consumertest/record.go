@@ -22,20 +22,20 @@ const (
 
 // entry is a log line that has not been written yet.
 type entry struct {
-	step  string
-	time  time.Time
-	pairs []labs.Pair
+	Step  string
+	Time  time.Time
+	Pairs []labs.Pair
 }
 
 // newEntry takes keys and values in turn. about may be nil.
 func newEntry(step string, about *message, status string, pairs ...string) entry {
-	e := entry{step: step, time: time.Now()}
+	e := entry{Step: step, Time: time.Now()}
 	if about != nil {
 		pairs = append([]string{"messageId", about.Envelope.MessageID, "aggregateId", about.Envelope.AggregateID}, pairs...)
 	}
 	for pair := range slices.Chunk(append(pairs, "status", status), 2) {
 		if pair[1] != "" {
-			e.pairs = append(e.pairs, labs.Pair{Key: pair[0], Value: pair[1]})
+			e.Pairs = append(e.Pairs, labs.Pair{Key: pair[0], Value: pair[1]})
 		}
 	}
 	return e
@@ -101,28 +101,28 @@ func (s *session) lastWords(n int) string {
 }
 
 // record writes a trial's run folder. The caller seals the folder.
-func (s *session) record(t *trial, lab *labs.Lab, watch func(evidence.Moment)) (*evidence.Folder, error) {
-	folder, err := evidence.New(s.Runs, lab, strings.ToLower(rand.Text()[:10]), t.began, watch)
+func (t *Test) record(d draft, lab *labs.Lab, watch func(evidence.Moment)) (*evidence.Folder, error) {
+	folder, err := evidence.New(t.Runs, lab, strings.ToLower(rand.Text()[:10]), d.Began, watch)
 	if err != nil {
 		return nil, err
 	}
 	r := &folder.Record
-	t.finding.Lab = lab.File.Path
-	r.Broker, r.Version, r.Client, r.Finding = s.Broker.Origin(), s.Version, s.Client, &t.finding
-	r.Ended, r.Complete = cmp.Or(t.ended, t.began).UTC(), true
+	d.Finding.Lab = lab.File.Path
+	r.Broker, r.Version, r.Client, r.Finding = t.Broker.Origin(), t.Version, t.Client, &d.Finding
+	r.Ended, r.Complete = d.Ended.UTC(), true
 	logs := map[string][]string{}
-	for _, e := range append(t.log, rows(t)...) {
-		role := cmp.Or(map[string]string{"producer": "producer", "look": "inspect"}[e.step], labs.RoleConsumer)
-		common := []labs.Pair{{Key: "timestamp", Value: e.time.UTC().Format("2006-01-02T15:04:05.000000000Z")},
+	for _, e := range d.Log {
+		role := cmp.Or(map[string]string{"producer": "producer", "look": "inspect"}[e.Step], labs.RoleConsumer)
+		common := []labs.Pair{{Key: "timestamp", Value: e.Time.UTC().Format("2006-01-02T15:04:05.000000000Z")},
 			{Key: "level", Value: "INFO"}, {Key: "service", Value: "order-service"}, {Key: "product", Value: lab.Product}, {Key: "lab", Value: lab.Name}}
-		text := labs.Line{Prefix: role, Pairs: append(common, e.pairs...)}.String()
-		logs[e.step] = append(logs[e.step], text)
-		folder.LineAt(evidence.ReadLine(e.step, e.step+labs.OutSuffix, len(logs[e.step]), text), e.time)
+		text := labs.Line{Prefix: role, Pairs: append(common, e.Pairs...)}.String()
+		logs[e.Step] = append(logs[e.Step], text)
+		folder.LineAt(evidence.ReadLine(e.Step, e.Step+labs.OutSuffix, len(logs[e.Step]), text), e.Time)
 	}
 	for step, lines := range logs {
 		err = errors.Join(err, folder.WriteFile(step+labs.OutSuffix, []byte(strings.Join(lines, "\n")+"\n")))
 	}
-	for step, output := range t.output {
+	for step, output := range d.Output {
 		err = errors.Join(err, folder.WriteFile(step+evidence.ErrSuffix, *output))
 	}
 	return folder, errors.Join(err, folder.Write())

@@ -29,7 +29,13 @@ func (s *session) search(ctx context.Context) error {
 		return err
 	}
 	steps := s.habits.one.steps()
-	points := slices.Sorted(slices.Values(s.limit(turningPoints(steps), mostPoints)))
+	points := s.limit(turningPoints(steps), mostPoints)
+	for i := range steps { // --only may name a point between two turning points
+		if len(s.Only) > 0 && s.selects("before "+label(steps, i)) {
+			points = append(points, i)
+		}
+	}
+	points = slices.Compact(slices.Sorted(slices.Values(points)))
 	halvings := mostHalvings
 	if s.All {
 		halvings = len(steps)
@@ -93,7 +99,7 @@ func (s *session) crashBefore(ctx context.Context, steps line, i, messages int) 
 		f.Name = "six messages, " + f.Name
 	}
 	// A new instance first connects and prepares statements, which would shift the count.
-	if f.Halt.Nth > 1 && s.blocked == "" {
+	if f.Halt.Nth > 1 && s.impossible(f) == "" {
 		if err := s.warmUp(ctx, s.habits.armedWindow()); err != nil {
 			return nil, err
 		}

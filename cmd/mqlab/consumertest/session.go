@@ -32,7 +32,6 @@ type session struct {
 	inspector brokers.Inspector
 	post      *post
 	began     time.Time
-	turn      *os.File // see takeTurn; may be nil
 
 	trials     []*trial // the baseline run comes first
 	habits     habits
@@ -69,6 +68,9 @@ type session struct {
 
 func newSession(t *Test) *session {
 	sc := &t.Lab.Scenario
+	if !sc.Test.InContainer() {
+		t.command = sc.Test.Command
+	}
 	s := &session{Test: t, scenario: sc, dest: sc.DestinationOf(""), began: time.Now(), patience: cmp.Or(sc.Timeout.Std(), defaultPatience),
 		post: &post{Test: t}, messages: map[string]*message{}, inHand: map[*wire.Delivery]context.Context{}}
 	s.habits.events, s.greetings = events{}, map[string]bool{}
@@ -82,11 +84,11 @@ func newSession(t *Test) *session {
 
 // open connects to the broker and opens the proxy.
 func (s *session) open(ctx context.Context) (err error) {
-	if err := launch.CheckCommand(s.scenario.Test.Command); err != nil {
+	if err := launch.CheckCommand(s.command); err != nil {
 		return obstacle{err}
 	}
-	if err := s.takeTurn(ctx); err != nil {
-		return fmt.Errorf("wait for other tests of %s: %w", s.dest.Name(), err)
+	if err := s.createOutputs(ctx); err != nil {
+		return err
 	}
 	if s.habits.topic {
 		if err := s.prepareTopic(ctx); err != nil {
@@ -102,7 +104,7 @@ func (s *session) open(ctx context.Context) (err error) {
 	s.mu.Lock() // a connection can arrive at once
 	defer s.mu.Unlock()
 	test := s.scenario.Test
-	if s.launcher, err = launch.OpenFor(ctx, test.Command, s.Protocol, s.Broker.Origin().Address.URL(), s, test.Env); err != nil {
+	if s.launcher, err = launch.OpenFor(ctx, s.command, s.Protocol, s.Broker.Origin().Address.URL(), s, test.Env); err != nil {
 		return obstacle{err}
 	}
 	s.post.ownsPort = s.launcher.Port() == s.Protocol.Port
@@ -111,25 +113,45 @@ func (s *session) open(ctx context.Context) (err error) {
 
 // takeTurn waits until no other test with this state folder uses the queue or topic of a shared
 // broker. Two programs would take each other's messages.
-func (s *session) takeTurn(ctx context.Context) (err error) {
-	if !s.Broker.Origin().Adopted {
-		return nil
+func (t *Test) takeTurn(ctx context.Context) (turn *os.File, err error) {
+	if !t.Broker.Origin().Adopted {
+		return nil, nil
 	}
-	dir := filepath.Join(s.State, "turns", s.Lab.Product)
+	dir, name := filepath.Join(t.State, "turns", t.Lab.Product), t.Lab.Scenario.Destination.Name()
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return err
+		return nil, err
 	}
-	if s.turn, err = os.Create(filepath.Join(dir, Kebab(s.dest.Name()))); err != nil {
-		return err
+	if turn, err = os.Create(filepath.Join(dir, Kebab(name))); err != nil {
+		return nil, err
 	}
-	for tell := sync.OnceFunc(func() { s.Say("waiting for another test of %s to end", s.dest.Name()) }); ; tell() {
-		if err := syscall.Flock(int(s.turn.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); !errors.Is(err, syscall.EWOULDBLOCK) {
-			return err
+	for tell := sync.OnceFunc(func() { t.Say("waiting for another test of %s to end", name) }); ; tell() {
+		if err := syscall.Flock(int(turn.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); !errors.Is(err, syscall.EWOULDBLOCK) {
+			return turn, err
 		}
 		if err := pause(ctx); err != nil {
-			return err
+			return turn, err
 		}
 	}
+}
+
+// createOutputs creates the further queues or topics that the program expects.
+func (s *session) createOutputs(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, brokerTimeout)
+	defer cancel()
+	for _, name := range s.scenario.Test.Create {
+		d := brokers.Destination{Queue: name}
+		if s.habits.topic {
+			d = brokers.Destination{Topic: name}
+		}
+		err := s.Driver.Check(d)
+		if err == nil {
+			err = s.Driver.Prepare(ctx, s.Broker.Origin().Address, d)
+		}
+		if err != nil {
+			return obstacle{fmt.Errorf("create %q: %w", name, err)}
+		}
+	}
+	return nil
 }
 
 // brokerTimeout bounds one request to the broker.
@@ -174,7 +196,6 @@ func (s *session) close(ctx context.Context) {
 		}
 	}
 	s.disconnect(ctx)
-	s.turn.Close() //nolint:errcheck // only the lock matters
 }
 
 // locked calls f with the lock held.

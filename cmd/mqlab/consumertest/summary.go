@@ -5,35 +5,34 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/source"
 )
 
 // summary returns the last line of a test in three parts. The line is true by itself: it names everything
 // that limits the verdict.
-func (s *session) summary(r *Result) (verdict, headline, rest string) {
+func (s *session) summary() (verdict, headline, rest string) {
 	baseline, faults := &s.trials[0].finding, s.trials[1:]
 	count, tried := map[evidence.Outcome]int{}, 0
 	for _, t := range faults {
-		if o := t.finding.Outcome; o != evidence.NotTried && o != evidence.NotReached {
+		if t.tried() {
 			tried++
 		}
-		if t.finding.Cause == eventRepeated.word && t.finding.Warning {
+		if t.finding.Cause == eventRepeated.word && s.scenario.Test.Probe != probeSent {
 			count[evidence.Once]++
 		} else if !t.finding.Warning {
 			count[t.finding.Outcome]++
 		}
 	}
-	switch {
-	case r.Outcome == assert.Violated:
-		return "NOT SAFE: ", s.damage(count, tried), s.limits() + ". " + s.reproduce()
-	case len(faults) == 0 && r.Outcome == assert.Held:
+	switch outcome := s.outcome(); {
+	case outcome == assert.Violated:
+		return "NOT SAFE: ", s.damage(count, tried), s.limits()
+	case len(faults) == 0 && outcome == assert.Held:
 		return "", "The baseline run worked; no fault was tried", "."
 	case len(faults) == 0:
-		return "INCONCLUSIVE: ", "no fault was tried, because the baseline run failed",
-			fmt.Sprintf(": %s. Details: mqlab show %s", strings.TrimSuffix(baseline.Reason, "."), source.Shell(r.Runs[0].Dir))
-	case r.Outcome == assert.Held:
-		return "SAFE: ", fmt.Sprintf("%d of %d faults left every message handled once", count[evidence.Once], tried), s.limits()
+		return "INCONCLUSIVE: ", "no fault was tried, because the baseline run failed", ": " + strings.TrimSuffix(baseline.Reason, ".")
+	case outcome == assert.Held:
+		return report.Passing(s.partial()) + ": ", fmt.Sprintf("%d of %d faults left every message handled once", count[evidence.Once], tried), s.limits()
 	}
 	return "INCONCLUSIVE: ", fmt.Sprintf("%d faults left every message handled once", count[evidence.Once]), s.limits()
 }
@@ -69,6 +68,8 @@ func (s *session) limits() string {
 		switch f := t.finding; {
 		case f.Required:
 			parts = append(parts, f.Fault+" were not tried: "+f.Reason)
+		case f.Tolerated != "":
+			kind = fmt.Sprintf("a message was %s (tolerated by %s)", f.Outcome, f.Tolerated)
 		case f.Warning && f.Cause == eventRepeated.word:
 			kind = "warning, an event was repeated"
 		case f.Warning:
@@ -93,13 +94,4 @@ func (s *session) limits() string {
 		parts = append(parts, fmt.Sprintf("waited %.1f s for late work (--settle)", s.waited.Seconds()))
 	}
 	return strings.Join(parts, "; ")
-}
-
-// reproduce names the lab of the first failed fault, or else the lab of the baseline run.
-func (s *session) reproduce() string {
-	t := s.trials[firstFailure(s.trials[1:])+1]
-	if t.sporadic {
-		return "The failure did not return when its fault was repeated. Run all faults again: mqlab run " + source.Shell(t.finding.Lab)
-	}
-	return "Reproduce: mqlab run " + source.Shell(t.finding.Lab)
 }

@@ -26,7 +26,8 @@ func (s *session) awaitSweeper(ctx context.Context, trials []*trial) (waited tim
 		return 0, nil
 	}
 	duplicated := func(m *message) bool { return s.seen.times[m.Number] > 1 }
-	decided := func() bool { return s.done(trials) && slices.ContainsFunc(messagesOf(trials), duplicated) }
+	strict := len(s.Allow)+len(s.Accept) == 0
+	decided := func() bool { return strict && s.done(trials) && slices.ContainsFunc(messagesOf(trials), duplicated) }
 	open := func() bool { return waited < s.patience && !decided() }
 	for began := time.Now(); err == nil && open(); waited = time.Since(began) {
 		s.Status(fmt.Sprintf("last look, about %s left: a background worker may take up unfinished work", (s.patience - waited).Round(time.Second)))

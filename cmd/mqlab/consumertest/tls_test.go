@@ -127,11 +127,11 @@ func secureCluster(t *testing.T) fakeBroker {
 
 func TestKafkaLogins(t *testing.T) {
 	t.Parallel()
-	known := url.UserPassword("app", "right")
+	const known = "app:right"
 	for name, c := range map[string]struct {
 		env     string
 		cluster bool
-		login   *url.Userinfo
+		login   string
 		refusal string
 	}{
 		"none, on a secure cluster": {cluster: true},

@@ -39,6 +39,10 @@ type trial struct {
 
 func (t *trial) struck() bool { return t.where != "" }
 
+func (t *trial) tried() bool {
+	return t.finding.Outcome != evidence.NotTried && t.finding.Outcome != evidence.NotReached
+}
+
 func (t *trial) fails() bool { return t.finding.Outcome.Failed() && !t.finding.Warning }
 
 // begin makes a new trial the current trial.
@@ -106,6 +110,8 @@ func (s *session) needsRestart(f labs.Injection) bool {
 // impossible returns why a fault cannot be tried, or "".
 func (s *session) impossible(f labs.Injection) string {
 	switch origin := s.Broker.Origin(); {
+	case !s.selects(f.Name):
+		return leftOut
 	case f.NewGroup && s.Protocol.HideCommits == nil:
 		return "mqlab cannot make a group look new on this broker"
 	case f.NewGroup && s.habits.ownOffsets:

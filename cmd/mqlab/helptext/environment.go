@@ -43,6 +43,6 @@ func Variables(drivers []brokers.Driver) []Variable {
 		{[]string{"XDG_STATE_HOME", "XDG_CACHE_HOME"}, "parent folders of `mqlab/`, for state and for installed brokers respectively"},
 		{[]string{"SSL_CERT_FILE"}, "file with extra certificates to trust with `tls=true`"},
 		{[]string{"NO_COLOR"}, "any non-empty value disables colours"},
-		{[]string{"GITHUB_ACTIONS", "GITHUB_STEP_SUMMARY", "GITHUB_WORKSPACE"}, "set by GitHub Actions; mqlab then annotates failed labs and writes a summary table of all labs"},
+		{[]string{"GITHUB_ACTIONS", "GITHUB_STEP_SUMMARY", "GITHUB_WORKSPACE", "GITHUB_WORKFLOW_REF"}, "set by GitHub Actions; mqlab then annotates failed labs and writes a summary table of all labs"},
 	}
 }

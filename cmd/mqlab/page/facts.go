@@ -37,7 +37,7 @@ func settings(sc *labs.Scenario) []fact {
 		message = "binary, shown in Base64"
 	}
 	return slices.DeleteFunc([]fact{
-		{"Program", source.Shell(sc.Test.Command...), ""},
+		{"Program", source.Shell(sc.Test.Subject()...), ""},
 		{"Environment", source.Shell(sc.Test.Env...), ""},
 		{capital(sc.Destination.Kind()), sc.Destination.Name(), ""},
 		{"Group", cmp.Or(sc.Consumer.Settings["group"], sc.Consumer.Settings["subscription"]), ""},

@@ -54,7 +54,7 @@ type fault struct {
 // surroundings are arguments and variables whose secrets must not appear.
 func OfTest(d *report.Document, runs []Run, surroundings []string) *Page {
 	sc := &runs[0].Lab.Scenario
-	t := &test{Badge: badge(d.Test.Outcome, "SAFE", "NOT SAFE"), Command: source.Shell(d.Test.Command...), Summary: d.Test.Summary,
+	t := &test{Badge: badge(d.Test.Outcome, report.Passing(d.Test.Partial), "NOT SAFE"), Command: source.Shell(d.Test.Command...), Summary: d.Test.Summary,
 		Headline: capital(cmp.Or(d.Test.Headline, d.Test.Summary)), Advice: d.Advice(), Facts: append(settings(sc), circumstances(runs[0])...),
 		Broker: "on " + circumstances(runs[0])[0].Text, Invocation: d.Test.Invocation, Lab: d.Test.Lab}
 	t.explain(d)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,23 +14,57 @@ import (
 	"github.com/mqlab/mqlab/assert"
 )
 
-// Annotations returns a GitHub workflow command for each lab that did not hold. The annotation
-// points to the failed assertion if its file is below root.
-func (d *Document) Annotations(root string) []string {
+// mostAnnotations is the number of errors that GitHub shows for a step.
+const mostAnnotations = 10
+
+// Annotations returns a GitHub workflow command for each test and each lab that did not hold.
+// An annotation points to the test or the failed assertion if that file is below root, and
+// otherwise to the workflow.
+func (d *Document) Annotations(root, workflow string) []string {
 	var out []string
+	add := func(file string, line int, title, text string) {
+		place := ""
+		if file = within(root, file); file == "" {
+			file, line = workflow, 1
+		}
+		if file != "" {
+			place = fmt.Sprintf("file=%s,line=%d,", inProperty(file), max(line, 1))
+		}
+		out = append(out, fmt.Sprintf("::error %stitle=%s::%s", place, inProperty(title), inData(text)))
+	}
+	for _, t := range d.tests() {
+		if t.Outcome != assert.Held {
+			add(t.File, t.Line, fmt.Sprintf("%s: %s", t.Name, t.Outcome), d.failures(t))
+		}
+	}
 	for _, l := range d.labs() {
 		r := l.worst()
-		if r.Outcome == assert.Held || r.Outcome == assert.Skipped {
+		if harmless := r.Outcome == assert.Held || r.Outcome == assert.Skipped; harmless || r.Test != "" {
 			continue
 		}
 		title := fmt.Sprintf("%s: %s", l.name, r.Outcome)
 		if u := d.unstable(l.name); u != "" {
 			title = fmt.Sprintf("%s is unstable: %s", l.name, u)
 		}
-		place, text := r.annotation(root)
-		out = append(out, fmt.Sprintf("::error %stitle=%s::%s", place, inProperty(title), inData(text)))
+		file, line, text := r.annotation()
+		add(file, line, title, text)
+	}
+	if rest := len(out) - (mostAnnotations - 1); rest > 1 {
+		out = out[:mostAnnotations-1]
+		add("", 0, fmt.Sprintf("%d more failures", rest), "The job summary lists every failure.")
 	}
 	return out
+}
+
+// failures returns the summary of a test and its first failed faults.
+func (d *Document) failures(t Test) string {
+	lines := []string{t.Summary}
+	for _, r := range d.Runs {
+		if failed := r.Outcome == assert.Violated && r.Report != nil; failed && r.Test == t.Name {
+			lines = append(lines, path.Base(r.Lab)+": "+strings.Join(r.Report.Plain, ". "))
+		}
+	}
+	return strings.Join(lines[:min(len(lines), shownLines)], "\n")
 }
 
 // worst returns the lab's run with the worst outcome.
@@ -43,9 +78,9 @@ func (l *lab) worst() *Run {
 }
 
 // annotation returns the location and the message for a run that did not hold.
-func (r *Run) annotation(root string) (place, text string) {
+func (r *Run) annotation() (file string, line int, text string) {
 	if r.Report == nil {
-		return "", r.Error
+		return "", 0, r.Error
 	}
 	line, lines := 0, r.Report.Plain
 	for _, res := range r.Report.Results {
@@ -55,10 +90,7 @@ func (r *Run) annotation(root string) (place, text string) {
 			break
 		}
 	}
-	if file := within(root, r.Report.File); file != "" {
-		place = fmt.Sprintf("file=%s,line=%d,", inProperty(file), max(line, 1))
-	}
-	return place, strings.Join(append(slices.Clone(lines[:min(len(lines), shownLines)]), "evidence: "+r.Dir), "\n")
+	return r.Report.File, line, strings.Join(append(slices.Clone(lines[:min(len(lines), shownLines)]), "evidence: "+r.Dir), "\n")
 }
 
 // shownLines is the maximum number of report lines in an annotation or a summary cell.
@@ -67,6 +99,9 @@ const shownLines = 10
 // within returns the file's path relative to root, or "" if the file does not exist below
 // root. Built-in labs have no files on disk.
 func within(root, file string) string {
+	if file == "" {
+		return ""
+	}
 	abs, err := filepath.Abs(file)
 	if err == nil {
 		_, err = os.Stat(abs)
@@ -91,6 +126,9 @@ func inProperty(s string) string {
 // Summary writes a Markdown table with a row per lab.
 func (d *Document) Summary(w io.Writer) error {
 	var b strings.Builder
+	for _, t := range d.tests() {
+		fmt.Fprintf(&b, "\n**%s**: %s\n", cell(t.Name), cell(t.Summary))
+	}
 	b.WriteString("\n| lab | outcome | broker | details |\n|---|---|---|---|\n")
 	for _, l := range d.labs() {
 		r := l.worst()

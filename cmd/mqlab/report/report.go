@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"path"
 	"reflect"
 	"slices"
 
@@ -23,12 +24,15 @@ type Document struct {
 	Exit     int        `json:"exit" jsonschema:"mqlab's exit code"`
 	Unstable []Unstable `json:"unstable,omitempty" jsonschema:"labs whose verdicts differ from round to round"`
 	Test     *Test      `json:"test,omitempty" jsonschema:"set by mqlab test"`
+	Tests    []Test     `json:"tests,omitempty" jsonschema:"instead of test: the tests of a mqlab.yaml"`
+	Shard    Shard      `json:"shard,omitzero" jsonschema:"set by --shard"`
 	Runs     []Run      `json:"runs"`
 }
 
 // Run is the result of running a lab once, or the reason why the lab did not run.
 type Run struct {
 	Lab     string         `json:"lab,omitempty" jsonschema:"BROKER/NAME"`
+	Test    string         `json:"test,omitempty" jsonschema:"the name of the test that the fault belongs to"`
 	Round   int            `json:"round,omitempty" jsonschema:"number of the repetition, starting at 1"`
 	Changed string         `json:"changed,omitempty" jsonschema:"flags that modified the lab, such as --design ack-first"`
 	Outcome assert.Outcome `json:"outcome" jsonschema:"held, violated, inconclusive, skipped, or error: no verdict"`
@@ -96,12 +100,13 @@ func (d *Document) labs() []*lab {
 	return list
 }
 
-// name returns the lab's name, or the folder's path if the folder was unreadable.
+// name returns the lab's name with the name of its test, or the folder's path if the folder was unreadable.
 func (r *Run) name() string {
 	if r.Lab == "" {
 		return r.Dir
 	}
-	return r.Lab
+	product, name := path.Split(r.Lab)
+	return path.Join(product, r.Test, name)
 }
 
 func (d *Document) unstable(lab string) string {

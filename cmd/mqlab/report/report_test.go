@@ -46,7 +46,7 @@ func written(t *testing.T, write func(io.Writer) error) string {
 func TestStrangeCharacters(t *testing.T) {
 	d := strange()
 	formats := map[string]string{"JSON": written(t, d.JSON), "JUnit": written(t, d.JUnit), "summary": written(t, d.Summary),
-		"annotations": strings.Join(d.Annotations("/"), "\n")}
+		"annotations": strings.Join(d.Annotations("/", ""), "\n")}
 	for name, text := range formats {
 		for _, c := range "\x00\x1b\x7f\u009b\r" {
 			if strings.ContainsRune(text, c) {
@@ -81,7 +81,7 @@ func TestAnnotations(t *testing.T) {
 	if err := os.WriteFile("expected.yaml", nil, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	lines := strange().Annotations(root)
+	lines := strange().Annotations(root, "")
 	if len(lines) != 2 {
 		t.Fatalf("%d annotations: %q", len(lines), lines)
 	}
@@ -92,7 +92,7 @@ func TestAnnotations(t *testing.T) {
 	if !strings.HasPrefix(lines[1], "::error title=kafka/gone%3A error::") {
 		t.Errorf("%q", lines[1])
 	}
-	if lines := strange().Annotations(filepath.Join(root, "elsewhere")); strings.Contains(lines[0], "file=") {
+	if lines := strange().Annotations(filepath.Join(root, "elsewhere"), ""); strings.Contains(lines[0], "file=") {
 		t.Errorf("a file outside the checkout: %q", lines[0])
 	}
 }
@@ -104,7 +104,7 @@ func TestUnstable(t *testing.T) {
 	second.Round = 2
 	d := New("0", 1, []Run{first, second, {Lab: "kafka/x", Round: 3, Outcome: Failed, Error: "no broker"}})
 	for name, text := range map[string]string{"JSON": written(t, d.JSON), "JUnit": written(t, d.JUnit), "summary": written(t, d.Summary),
-		"annotations": strings.Join(d.Annotations("/"), "\n")} {
+		"annotations": strings.Join(d.Annotations("/", ""), "\n")} {
 		if !strings.Contains(text, "unstable") {
 			t.Errorf("%s: %s", name, text)
 		}
@@ -128,7 +128,7 @@ func TestManyAssertions(t *testing.T) {
 	}
 	written(t, d.JSON)
 	// GitHub limits a summary to 1 MiB and an annotation to 64 KiB.
-	if s, a := written(t, d.Summary), d.Annotations("/"); len(s) > 1<<20 || len(a) != 1 || len(a[0]) > 64<<10 {
+	if s, a := written(t, d.Summary), d.Annotations("/", ""); len(s) > 1<<20 || len(a) != 1 || len(a[0]) > 64<<10 {
 		t.Errorf("%d bytes of summary, %d annotations", len(s), len(a))
 	}
 }
@@ -166,5 +166,16 @@ func TestSchema(t *testing.T) {
 		if err := r.Validate(v); err != nil {
 			t.Error(err)
 		}
+	}
+}
+
+func TestAnnotationsBeyondGitHubsLimitAreCounted(t *testing.T) {
+	d := &Document{}
+	for i := range 25 {
+		d.Runs = append(d.Runs, Run{Lab: fmt.Sprint("kafka/lab-", i), Outcome: Failed})
+	}
+	lines := d.Annotations("/", "ci.yml")
+	if len(lines) != 10 || !strings.HasPrefix(lines[9], "::error file=ci.yml,line=1,title=16 more failures::") {
+		t.Errorf("%q", lines)
 	}
 }

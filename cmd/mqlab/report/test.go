@@ -28,12 +28,24 @@ type Test struct {
 	Seconds     float64        `json:"seconds"`
 	Starts      int            `json:"starts" jsonschema:"how often the program was started"`
 
+	Name       string   `json:"name,omitempty" jsonschema:"from mqlab.yaml, or else the destination"`
+	File       string   `json:"file,omitempty" jsonschema:"the file that defines the test or the program"`
+	Line       int      `json:"line,omitempty"`
+	Partial    bool     `json:"partial,omitempty" jsonschema:"faults were left out or failures were tolerated, so held means PASSED, not SAFE"`
 	Headline   string   `json:"headline,omitempty" jsonschema:"the summary without the verdict and its limits"`
 	Invocation string   `json:"invocation,omitempty" jsonschema:"mqlab's command line"`
 	Lab        string   `json:"lab,omitempty" jsonschema:"the text of a lab with the test's settings and all faults that struck"`
 	Waited     float64  `json:"waited,omitempty" jsonschema:"seconds that mqlab waited for late work"`
 	Notes      []string `json:"notes,omitempty" jsonschema:"observations about the program and the set-up"`
 	Path       []Point  `json:"path,omitempty" jsonschema:"the crash points of a single message, from its delivery to its ack"`
+}
+
+// Passing returns the verdict of a test in which no failure counts.
+func Passing(partial bool) string {
+	if partial {
+		return "PASSED"
+	}
+	return "SAFE"
 }
 
 // Point is a place where the program can crash while it handles a message.
@@ -55,7 +67,8 @@ func (d *Document) Result(i int) string {
 func (d *Document) Advice() (all []string) {
 	for _, r := range d.Runs {
 		f := r.Report.Finding
-		if text := "To fix: " + f.Advice + "."; f.Advice != "" && !slices.Contains(all, text) {
+		needed := f.Advice != "" && f.Tolerated == ""
+		if text := "To fix: " + f.Advice + "."; needed && !slices.Contains(all, text) {
 			all = append(all, text)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-const ownCommand = "killing the command would not kill the consumer. Test the service's own command, such as `-- python3 consumer.py`; for an image, run mqlab inside the container"
+const ownCommand = "killing the command would not kill the consumer. Test the service's own command, such as `-- python3 consumer.py`, or use --compose SERVICE or --image IMAGE"
 
 // ErrOutsider means that the consumer is not a descendant of the command.
 var ErrOutsider = errors.New("a process that the command did not start has connected to the broker, so " + ownCommand)

@@ -1,0 +1,76 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/consumertest"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+const configHead = "# mqlab test runs every test in this file. The keys are the flags of mqlab test --help.\ntests:\n"
+
+const exampleTest = `  payments:
+    # The queue that the program reads. For Kafka, write topic and group instead.
+    queue: payments
+    # {n} becomes a unique number.
+    message: '{"order_id": "order-{n}", "amount": 100}'
+    # The probe returns a row for each time a message was handled.
+    probe: 'ledger.db: SELECT order_id FROM payments'
+    # For a service in a compose file, write compose: SERVICE instead.
+    command: [python3, consumer.py]
+`
+
+func (a *app) initCommand() *cobra.Command {
+	var f testFlags
+	flags := f.flags()
+	c := &cobra.Command{Use: "init [FLAGS OF A TEST] [-- COMMAND...]", Short: "write a first " + configFile,
+		Long: "init saves the flags and the command of a `mqlab test` in " + configFile + ". Without arguments, init writes\nan example to edit. An existing file is never changed.",
+		RunE: func(c *cobra.Command, command []string) error {
+			text := exampleTest
+			if f.command = command; c.Flags().NFlag()+len(command) > 0 {
+				text = f.entry(flags)
+				if err := f.complete(); err != nil {
+					return err
+				}
+			}
+			err := writeTo(configFile, os.O_EXCL, configFile, func(w io.Writer) error {
+				_, err := io.WriteString(w, configHead+text)
+				return err
+			})
+			if err == nil {
+				a.say("wrote %s; check the file, then try: mqlab test --dry", configFile)
+			}
+			return err
+		}}
+	flags.VisitAll(func(flag *pflag.Flag) { flag.Hidden = true }) // mqlab test --help describes the flags
+	c.Flags().AddFlagSet(flags)
+	c.Flags().SetInterspersed(false)
+	return c
+}
+
+// entry returns a test as a part of the configuration file.
+func (f *testFlags) entry(flags *pflag.FlagSet) string {
+	text := fmt.Sprintf("  %s:\n", consumertest.Kebab(cmp.Or(f.queue, f.topic)))
+	add := func(key string, value any) { text += fmt.Sprintf("    %s: %s\n", key, source.Flow(value)) }
+	flags.VisitAll(func(flag *pflag.Flag) {
+		switch list, repeats := flag.Value.(pflag.SliceValue); {
+		case !flag.Changed:
+		case flag.Name == "login":
+			text += "    # Set " + envLogin + " to the program's USER:PASSWORD.\n"
+		case repeats:
+			add(flag.Name, list.GetSlice())
+		default:
+			add(flag.Name, flag.Value.String())
+		}
+	})
+	if len(f.command) > 0 {
+		add("command", f.command)
+	}
+	return text
+}

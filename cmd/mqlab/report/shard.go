@@ -1,0 +1,100 @@
+package report
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+)
+
+// Shard is a part of a selection of tests or labs. The zero value is the whole selection.
+// A Shard is also the value of --shard.
+type Shard struct {
+	Index     int    `json:"index" jsonschema:"from 1"`
+	Count     int    `json:"count"`
+	Selection string `json:"selection" jsonschema:"a hash of the names of the tests or labs in all shards"`
+}
+
+const mostShards = 1000
+
+func (s *Shard) valid() bool { return 1 <= s.Index && s.Index <= s.Count && s.Count <= mostShards }
+
+// Set reads INDEX/COUNT.
+func (s *Shard) Set(text string) error {
+	index, count, _ := strings.Cut(text, "/")
+	s.Index, _ = strconv.Atoi(strings.TrimSpace(index)) // 0 is invalid
+	s.Count, _ = strconv.Atoi(strings.TrimSpace(count))
+	if !s.valid() {
+		return fmt.Errorf("expected I/N, such as 1/4, with I from 1 to N and N at most %d", mostShards)
+	}
+	return nil
+}
+
+// Type names the value in the help.
+func (*Shard) Type() string { return "shard" }
+
+func (s *Shard) String() string {
+	if !s.valid() {
+		return ""
+	}
+	return fmt.Sprintf("%d/%d", s.Index, s.Count)
+}
+
+// Take deals the items out to the shards in turn, and returns the share of s. Take sets s.Selection.
+func Take[T any](s *Shard, items []T, name func(T) string) (share []T) {
+	if !s.valid() {
+		return items
+	}
+	var names []string
+	for i, item := range items {
+		names = append(names, name(item))
+		if i%s.Count == s.Index-1 {
+			share = append(share, item)
+		}
+	}
+	s.Selection = fmt.Sprintf("%.8x", sha256.Sum256([]byte(strings.Join(names, "\n"))))
+	return share
+}
+
+// LoadShards reads the reports of a sharded run, in the order of the shards. A missing shard is nil.
+func LoadShards(files []string) (shards []*Document, err error) {
+	var first Shard
+	for _, file := range files {
+		d, err := loadShard(file)
+		if err != nil {
+			return nil, fmt.Errorf("read %s: %w", file, err)
+		}
+		if shards == nil {
+			first, shards = d.Shard, make([]*Document, d.Shard.Count)
+		}
+		if d.Shard.Count != first.Count || d.Shard.Selection != first.Selection {
+			return nil, fmt.Errorf("%s and %s belong to different runs: the number of shards or the selection differs", files[0], file)
+		}
+		if shards[d.Shard.Index-1] != nil {
+			return nil, fmt.Errorf("%s is a second report of shard %s", file, &d.Shard)
+		}
+		shards[d.Shard.Index-1] = d
+	}
+	return shards, nil
+}
+
+func loadShard(file string) (*Document, error) {
+	f, err := os.Open(file)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close() //nolint:errcheck // read-only
+	d := &Document{}
+	switch err := json.NewDecoder(f).Decode(d); {
+	case err != nil:
+		return nil, fmt.Errorf("the file is not a complete JSON report: %w", err)
+	case !d.Shard.valid():
+		return nil, errors.New("the file was not written with --shard and --json")
+	case d.Schema != 1:
+		return nil, fmt.Errorf("schema %d, this mqlab reads 1", d.Schema)
+	}
+	return d, nil
+}

@@ -1,0 +1,67 @@
+package container_test
+
+import (
+	"crypto/rand"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
+)
+
+// serviceFile has a broker that cannot start, and a dependency without which the worker cannot write.
+const serviceFile = `services:
+  worker:
+    image: mqlab-local/mqlab:latest
+    command: role consumer --lab rabbitmq/${LAB}
+    user: "1234"
+    working_dir: /data
+    volumes: ["data:/data"]
+    depends_on:
+      queue: {condition: service_healthy}
+      migrate: {condition: service_completed_successfully}
+  migrate:
+    image: ${MQLAB_IMAGE_RABBITMQ}
+    command: [sh, -c, 'owner=1234; touch /data/ready && chown $$owner /data']
+    volumes: ["data:/data"]
+  queue:
+    image: 127.0.0.1:1/rabbitmq:4
+volumes:
+  data: {name: "${VOLUME}"}
+`
+
+func serviceTest(more ...string) []string {
+	return append([]string{"test", "--env", "MQLAB_BROKER_URL=${broker.url}", "--probe", "orders.db: SELECT order_id FROM orders", "--broker", "simulated",
+		"--queue", "orders.crash", "--message", `{"messageId":"m-{n}","aggregateId":"order-{n}","payload":{"orderId":"order-{n}","customerId":"c","amount":1,"currency":"CNY"}}`}, more...)
+}
+
+func TestRealEngineServiceInCompose(t *testing.T) {
+	t.Parallel()
+	m := withEngine(t)
+	volume := "mqlab-test-" + rand.Text()
+	docker(t, "volume", "create", volume)
+	defer docker(t, "volume", "rm", volume) // fails if mqlab has removed the user's volume
+	for name, text := range map[string]string{"docker-compose.yml": serviceFile, ".env": "LAB=ack-first-crash\nVOLUME=" + volume} {
+		if err := os.WriteFile(filepath.Join(m.Dir, name), []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	out, _ := m.Must(1, serviceTest("--compose", "worker", "--only", "after the ack")...)
+	_, lab, _ := strings.Cut(strings.TrimSpace(out), "Reproduce: mqlab run ")
+	m.Must(1, "run", lab, "--broker", "simulated")
+	if _, stderr := m.Must(clitest.ExitEnvironment, serviceTest("--compose", "wroker")...); !strings.Contains(stderr, "its services: migrate, queue, worker") {
+		t.Error(stderr)
+	}
+	checkEngineEmpty(m)
+}
+
+func TestRealEngineServiceInImage(t *testing.T) {
+	t.Parallel()
+	m := withEngine(t)
+	out, _ := m.Must(0, serviceTest("--image", "mqlab-local/mqlab:latest", "--", "role", "consumer", "--lab", "rabbitmq/consumer-crash")...)
+	if !strings.Contains(out, "\nSAFE: ") {
+		t.Error(out)
+	}
+	checkEngineEmpty(m)
+}
