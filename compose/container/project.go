@@ -48,9 +48,11 @@ func (p project) check() error {
 func (p project) dropBroker(product string) {
 	needs := child(p.service(), "depends_on")
 	maps.DeleteFunc(needs, func(name string, _ any) bool {
-		image, _ := child(p.services(), name)["image"].(string)
+		o := child(p.services(), name)
+		image, _ := o["image"].(string)
 		repository, _, _ := strings.Cut(path.Base(image), ":")
-		return name == product || strings.HasSuffix(repository, product)
+		unchanged := o["command"] == nil && o["entrypoint"] == nil // a set-up job may borrow the image
+		return name == product || unchanged && strings.HasSuffix(repository, product)
 	})
 }
 

@@ -23,7 +23,7 @@ const serviceFile = `services:
       migrate: {condition: service_completed_successfully}
   migrate:
     image: ${MQLAB_IMAGE_RABBITMQ}
-    command: [sh, -c, 'owner=1234; touch /data/ready && chown $$owner /data']
+    command: [sh, -c, 'mode=777; touch /data/ready && chmod $$mode /data']
     volumes: ["data:/data"]
   queue:
     image: 127.0.0.1:1/rabbitmq:4

@@ -77,7 +77,7 @@ func (t *Test) answer(ctx context.Context, r request) (a reply) {
 		t.Say("%s", *r.Say)
 	case r.Status != nil:
 		t.Status(*r.Status)
-	case r.Numbers > 0:
+	case r.Act == "":
 		a.First, err = t.reserve(r.Numbers)
 	default:
 		err = t.Broker.Act(ctx, r.Act)
