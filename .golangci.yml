@@ -154,7 +154,7 @@ linters:
         consumertest:
           files: ["**/cmd/mqlab/consumertest/*.go", "**/cmd/mqlab/consumertest/launch/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, github.com/mqlab/mqlab/labs$, github.com/mqlab/mqlab/labs/evidence, github.com/mqlab/mqlab/labs/source, github.com/mqlab/mqlab/assert, github.com/mqlab/mqlab/gate, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/process, github.com/mqlab/mqlab/cmd/mqlab/report, github.com/mqlab/mqlab/cmd/mqlab/role/probe, github.com/mqlab/mqlab/cmd/mqlab/consumertest]
+          allow: [$gostd, github.com/mqlab/mqlab/labs$, github.com/mqlab/mqlab/labs/evidence, github.com/mqlab/mqlab/labs/source, github.com/mqlab/mqlab/assert, github.com/mqlab/mqlab/gate, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/process, github.com/mqlab/mqlab/cmd/mqlab/report, github.com/mqlab/mqlab/cmd/mqlab/role/probe, github.com/mqlab/mqlab/cmd/mqlab/consumertest, software.sslmate.com/src/go-pkcs12]
         helptext:
           files: ["**/cmd/mqlab/helptext/*.go", "!**/*_test.go"]
           list-mode: strict

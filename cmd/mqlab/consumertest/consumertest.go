@@ -63,10 +63,10 @@ func (t *Test) Repeat(ctx context.Context, watch func(evidence.Moment)) (*eviden
 // inTurn performs the test here or in a container, when no other test uses the destination.
 func (t *Test) inTurn(ctx context.Context, repeat bool) (*transcript, error) {
 	turn, err := t.takeTurn(ctx)
-	defer turn.Close() //nolint:errcheck // only the lock matters
 	if err != nil {
 		return nil, fmt.Errorf("wait for other tests of %s: %w", t.Lab.Scenario.Destination.Name(), err)
 	}
+	defer turn.Close() //nolint:errcheck // only the lock matters
 	if t.Lab.Scenario.Test.InContainer() {
 		return t.delegate(ctx, repeat)
 	}

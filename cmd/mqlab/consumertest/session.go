@@ -129,7 +129,7 @@ func (t *Test) takeTurn(ctx context.Context) (turn *os.File, err error) {
 			return turn, err
 		}
 		if err := pause(ctx); err != nil {
-			return turn, err
+			return nil, errors.Join(err, turn.Close())
 		}
 	}
 }
