@@ -374,3 +374,17 @@ func (sc *Scenario) Stops(s Step) []gate.Checkpoint {
 	slices.Sort(stops)
 	return slices.Compact(stops)
 }
+
+// Index returns the zero-based position of the named step, or -1.
+func (sc *Scenario) Index(name string) int {
+	return slices.IndexFunc(sc.Steps, func(s Step) bool { return s.Name == name })
+}
+
+// StepNames returns the step names in file order.
+func (sc *Scenario) StepNames() []string {
+	var names []string
+	for _, s := range sc.Steps {
+		names = append(names, s.Name)
+	}
+	return names
+}
