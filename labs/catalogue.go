@@ -126,8 +126,8 @@ func nearestLab(g string, names []string) string {
 	if len(names) == 0 {
 		return "; there are none"
 	}
-	if hint := source.Nearest(g, names); strings.Contains(hint, "did you mean") {
-		return hint
+	if similar := source.Similar(g, names); similar != nil {
+		return source.Nearest(g, similar)
 	}
 	for _, n := range names {
 		if path.Base(n) == path.Base(g) {

@@ -8,6 +8,17 @@ import (
 // Nearest returns a hint with the known words closest to word, like `; did you mean
 // "before-ack"?`. If no word is close and the list is short, the hint lists all known words.
 func Nearest(word string, known []string) string {
+	if found := Similar(word, known); len(found) > 0 {
+		return `; did you mean "` + strings.Join(found[:min(3, len(found))], `" or "`) + `"?`
+	}
+	if len(known) > 0 && len(known) <= 24 {
+		return "; choose from " + strings.Join(known, ", ")
+	}
+	return ""
+}
+
+// Similar returns the known words closest to word, or nil if no word is close.
+func Similar(word string, known []string) []string {
 	best, found := 1+max(2, len(word)/3), []string(nil)
 	for _, k := range known {
 		d := distance(strings.ToLower(word), strings.ToLower(k))
@@ -19,13 +30,7 @@ func Nearest(word string, known []string) string {
 			found = append(found, k)
 		}
 	}
-	if len(found) > 0 {
-		return `; did you mean "` + strings.Join(found[:min(3, len(found))], `" or "`) + `"?`
-	}
-	if len(known) > 0 && len(known) <= 24 {
-		return "; choose from " + strings.Join(known, ", ")
-	}
-	return ""
+	return found
 }
 
 // distance returns the Levenshtein distance in bytes. Known words are ASCII.
