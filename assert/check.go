@@ -42,17 +42,19 @@ func (d *decoder) pairs(n source.Node) Pairs {
 	p := Pairs{}
 	for _, e := range n.Entries {
 		d.OneOf(e.Place, "key of a log line", e.Key, labs.Keys())
-		p[e.Key] = d.scalar(e.Value)
-		d.valueOf(e.Key, e.Value)
+		p[e.Key] = d.valueOf(e.Key, e.Value)
 	}
 	return p
 }
 
-// valueOf rejects a value that the key cannot have in this lab.
-func (d *decoder) valueOf(key string, n source.Node) {
+// valueOf reads the value of a log key, and rejects a value that the key cannot have in this lab.
+func (d *decoder) valueOf(key string, n source.Node) string {
 	known, what := d.says.Values[key], "value of "+key
 	switch key {
 	case "status":
+		if n.Text == labs.Sent {
+			return d.says.Sent
+		}
 		what = "status word of this lab"
 	case "checkpoint":
 		what = "checkpoint at which a step of this lab stops"
@@ -66,6 +68,7 @@ func (d *decoder) valueOf(key string, n source.Node) {
 	if checkable {
 		d.OneOf(n.Place, what, n.Text, known)
 	}
+	return d.scalar(n)
 }
 
 // columns reads the pairs of `rows`, which adds status=row itself.
@@ -145,7 +148,7 @@ func (d *decoder) mark(n source.Node) Mark {
 	var m Mark
 	d.mapping(n,
 		field{"step", true, into(&m.Step, d.process)},
-		field{"status", true, func(v source.Node) { m.Status = d.scalar(v); d.valueOf("status", v) }},
+		field{"status", true, func(v source.Node) { m.Status = d.valueOf("status", v) }},
 		field{"message", false, into(&m.Message, d.message)})
 	var keys []string
 	if m.Message != "" {

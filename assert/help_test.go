@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
 	"github.com/mqlab/mqlab/expected"
 	"github.com/mqlab/mqlab/labs"
@@ -27,7 +28,9 @@ func read(l *labs.Lab, text string) (*Expected, error) {
 	return Read(&c, c.Vocabulary(rabbitmq.Driver{}))
 }
 
-func catalogue() *labs.Catalogue { return labs.NewCatalogue(expected.Files()) }
+func catalogue() *labs.Catalogue {
+	return labs.NewCatalogue(expected.Files(), brokers.NewRegistry(rabbitmq.Driver{}))
+}
 
 func loadLab(t testing.TB, id string) *labs.Lab {
 	t.Helper()
@@ -52,7 +55,7 @@ func expectedOf(t testing.TB, run *evidence.Run) *Expected {
 	t.Helper()
 	l := loadLab(t, run.Product+"/"+run.Lab)
 	if run.Record != nil {
-		recorded, err := evidence.Recorded(run.Record)
+		recorded, err := evidence.Recorded(run.Record, brokers.NewRegistry(rabbitmq.Driver{}))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -177,7 +177,7 @@ func state(j *judge, a Assertion) (found, error) {
 	if err != nil {
 		return found{}, err
 	}
-	figure, ok := s.State.Figures[a.Subject]
+	figure, ok := s.State.Figure(a.Subject)
 	switch {
 	case !ok:
 		return found{}, fmt.Errorf("the broker's state %s has no %s", a.At, a.Subject)

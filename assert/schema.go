@@ -56,7 +56,7 @@ func (m measure) schema() *jsonschema.Schema {
 func pairsSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{Type: "object", MinProperties: jsonschema.Ptr(1),
 		PropertyNames: &jsonschema.Schema{Enum: labs.Enum(labs.Keys())}, AdditionalProperties: scalarSchema(),
-		Properties: map[string]*jsonschema.Schema{"status": {Enum: labs.Enum(labs.WordNames())},
+		Properties: map[string]*jsonschema.Schema{"status": {Enum: labs.Enum(labs.StatusNames())},
 			// YAML writes true and false without quotes.
 			"redelivered": {Enum: []any{"true", "false", "unknown", true, false}}}}
 }
@@ -70,7 +70,7 @@ func columnsSchema() *jsonschema.Schema {
 
 func spanSchema() *jsonschema.Schema {
 	mark := object([]string{"step", "status"}, map[string]*jsonschema.Schema{
-		"step": textSchema(), "status": {Enum: labs.Enum(labs.WordNames())}, "message": textSchema()})
+		"step": textSchema(), "status": {Enum: labs.Enum(labs.StatusNames())}, "message": textSchema()})
 	return object([]string{"from", "to"}, map[string]*jsonschema.Schema{"from": mark, "to": mark})
 }
 

@@ -79,6 +79,8 @@ type Driver interface {
 	Figures() []string
 	// SentWord returns the status word for a confirmed send.
 	SentWord() string
+	// LeftWord returns the product's term for State.Left, as used in the names of assertions.
+	LeftWord() string
 	// Check reports missing or contradictory settings in a destination.
 	Check(Destination) error
 	// Instance returns the stable identity by which the broker recognizes a consumer after a
@@ -344,6 +346,15 @@ type State struct {
 	Idle bool `json:"idle"`
 	// Took is the broker's response time, which bounds the age of the metrics.
 	Took time.Duration `json:"took"`
+}
+
+// Figure returns a metric that FiguresOf lists. ok is false if the state lacks the metric.
+func (s State) Figure(name string) (value *int64, ok bool) {
+	if name == FigureLeft {
+		return &s.Left, true
+	}
+	value, ok = s.Figures[name]
+	return value, ok
 }
 
 // Inspector reads a broker's metrics.

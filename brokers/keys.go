@@ -14,10 +14,27 @@ type Key struct {
 	Min     int64    // lower bound of a Number, or of a Length in nanoseconds
 	Max     int64    // upper bound, in the unit of Min
 	Step    int64    // a Length must be a multiple of Step; 0 allows any
+	Dashes  bool     // of the NameKey: the dots in destination.name become dashes
 	Default string
 	Doc     string
 	// Needs maps a value to the capability required of the broker.
 	Needs map[string]Capability
+}
+
+// The keys that name a destination. A driver has exactly one of these keys.
+const (
+	QueueKey = "destination.queue"
+	TopicKey = "destination.topic"
+)
+
+// NameKey returns the driver's key for the name of a destination.
+func NameKey(d Driver) Key {
+	for _, k := range d.Keys() {
+		if k.Name == QueueKey || k.Name == TopicKey {
+			return k
+		}
+	}
+	return Key{}
 }
 
 // Retention returns the key destination.retention.

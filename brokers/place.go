@@ -94,6 +94,9 @@ func DeadBy(how string) Key {
 		Doc: "who dead-letters a message: the consumer, which passes checkpoints while doing so, or " + how}
 }
 
+// FigureLeft names State.Left, the metric that every broker has.
+const FigureLeft = "left"
+
 // Additional metrics of a destination with Retry or DLQ.
 const (
 	FigureRetry = "retry" // messages awaiting a retry
@@ -102,7 +105,7 @@ const (
 
 // FiguresOf lists the metrics that Look returns for d.
 func FiguresOf(dr Driver, d Destination) []string {
-	names := slices.Clone(dr.Figures())
+	names := append(slices.Clone(dr.Figures()), FigureLeft)
 	if d.Retry != nil {
 		names = append(names, FigureRetry)
 	}

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 )
@@ -29,7 +28,7 @@ func Try(ctx context.Context, d Driver, at Address) (version string, err error) 
 		return "", err
 	}
 	dest := Destination{Topic: "try", Suffix: strings.ToLower(rand.Text()[:10])}
-	if slices.ContainsFunc(d.Keys(), func(k Key) bool { return k.Name == "destination.queue" }) {
+	if NameKey(d).Name == QueueKey {
 		dest.Queue, dest.Topic = dest.Topic, ""
 	}
 	if err := d.Prepare(ctx, at, dest); err != nil {

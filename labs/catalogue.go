@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -20,6 +21,7 @@ var builtin embed.FS
 
 // Catalogue finds labs by BROKER/NAME. A lab is a scenario and its expected file.
 type Catalogue struct {
+	registry             *brokers.Registry
 	labs, expected       fs.FS
 	messages             []fs.FS    // searched in order
 	labsDir, expectedDir string     // the folder names shown to the user
@@ -27,12 +29,13 @@ type Catalogue struct {
 }
 
 // NewCatalogue returns the built-in labs. expected holds their expected files.
-func NewCatalogue(expected fs.FS) *Catalogue {
+func NewCatalogue(expected fs.FS, registry *brokers.Registry) *Catalogue {
 	m, err := fs.Sub(builtin, "messages")
 	if err != nil {
 		panic(err) // the folder is compiled in
 	}
 	return &Catalogue{
+		registry:    registry,
 		labs:        builtin,
 		expected:    expected,
 		messages:    []fs.FS{m},
@@ -49,6 +52,7 @@ func (c *Catalogue) In(dir string) (*Catalogue, error) {
 		return nil, fmt.Errorf("read labs from %s: there is no folder labs", dir)
 	}
 	n := &Catalogue{
+		registry:    c.registry,
 		others:      c,
 		labs:        os.DirFS(filepath.Join(dir, "labs")),
 		expected:    os.DirFS(filepath.Join(dir, "expected")),

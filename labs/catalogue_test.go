@@ -167,7 +167,7 @@ func TestCatalogueOfNoFiles(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		c, err := NewCatalogue(os.DirFS("../expected")).In(dir)
+		c, err := NewCatalogue(os.DirFS("../expected"), testRegistry()).In(dir)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -196,7 +196,7 @@ func TestCatalogueFixtureOrder(t *testing.T) {
 
 func TestCatalogueInAFolderThatIsNone(t *testing.T) {
 	t.Parallel()
-	c := NewCatalogue(os.DirFS("../expected"))
+	c := NewCatalogue(os.DirFS("../expected"), testRegistry())
 	dir := t.TempDir()
 	if _, err := c.In(dir); err == nil || !strings.Contains(err.Error(), "there is no folder labs") {
 		t.Errorf("In an empty folder: %v", err)

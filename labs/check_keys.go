@@ -47,14 +47,16 @@ func (c *checker) place(of string, p brokers.Place) {
 	})
 	c.refuse(!supported, "$."+of,
 		"%s has no %s: remove the key; the broker redelivers failed messages", c.driver.Name(), of)
-	named := brokers.Settings{}
+	named, written := brokers.Settings{}, c.lab.root.Find("$."+of)
 	for key, name := range map[string]string{"queue": p.Queue, "topic": p.Topic} {
-		if name != "" {
+		c.refuse(written.Get(key) != nil && written.Get(nameKey) != nil,
+			"$."+of+"."+key, "name cannot be combined with %s", key)
+		if name != "" && written.Get(nameKey) == nil {
 			named[key] = name
 		}
 	}
-	c.driverSettings("$", of, named, nil)
-	c.driverSettings("$", of, p.Settings, nil)
+	c.driverSettings("$", of, named, []string{nameKey})
+	c.driverSettings("$", of, p.Settings, []string{nameKey})
 }
 
 // driverSettings checks settings against the driver's table of keys.

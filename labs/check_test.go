@@ -308,7 +308,7 @@ func TestCheckTellsAll(t *testing.T) {
 
 func TestShippedLabs(t *testing.T) {
 	t.Parallel()
-	c := NewCatalogue(os.DirFS("../expected"))
+	c := NewCatalogue(os.DirFS("../expected"), testRegistry())
 	names, err := c.Names()
 	if err != nil || len(names) < 12 {
 		t.Fatalf("the labs are %q, %v", names, err)

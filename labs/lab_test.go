@@ -6,7 +6,13 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/kafka"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
 )
+
+func testRegistry() *brokers.Registry { return brokers.NewRegistry(rabbitmq.Driver{}, kafka.Driver{}) }
 
 // labOf loads a scenario text as a user's lab.
 func labOf(t *testing.T, text string) *Lab {
@@ -37,7 +43,7 @@ func catalogueOf(t *testing.T, files map[string]string) *Catalogue {
 			t.Fatal(err)
 		}
 	}
-	c, err := NewCatalogue(os.DirFS("../expected")).In(dir)
+	c, err := NewCatalogue(os.DirFS("../expected"), testRegistry()).In(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

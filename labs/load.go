@@ -44,6 +44,7 @@ func (c *Catalogue) complete(l *Lab, err error) (*Lab, error) {
 	if err := l.Decode(); err != nil {
 		return nil, err
 	}
+	l.Translate(c.registry)
 	l.Make(FreshNumber())
 	return l, c.fixtures(l)
 }

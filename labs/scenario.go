@@ -18,7 +18,7 @@ type Scenario struct {
 	Lesson      string               `json:"lesson,omitempty" jsonschema:"the lesson that the lab teaches"`
 	Requires    []brokers.Capability `json:"requires,omitempty" jsonschema:"capabilities that the broker must have; otherwise the lab is skipped"`
 	Timeout     source.Duration      `json:"timeout,omitempty" jsonschema:"time limit for the run, not counting broker actions; default 60s. With test: the limit for a start or for the next finished message; default 70s"`
-	Destination brokers.Destination  `json:"destination" jsonschema:"where the messages go, in the broker's own terms"`
+	Destination brokers.Destination  `json:"destination" jsonschema:"where the messages go"`
 	Messages    []string             `json:"messages,omitempty" jsonschema:"fixtures by name"`
 	Message     string               `json:"message,omitempty" jsonschema:"the body of generated messages; {n} is replaced by a unique number"`
 	Base64      bool                 `json:"base64,omitempty" jsonschema:"message is a binary body in Base64"`
@@ -128,7 +128,7 @@ type Condition struct {
 	Exit       string          `json:"exit,omitempty" jsonschema:"the step has ended with this code, or any"`
 	Message    string          `json:"message,omitempty" jsonschema:"a fixture's name"`
 	Count      int             `json:"count,omitempty" jsonschema:"how often; default 1"`
-	Broker     string          `json:"broker,omitempty" jsonschema:"a figure of the broker's state, like depth"`
+	Broker     string          `json:"broker,omitempty" jsonschema:"a figure of the broker's state, like left or depth"`
 	Is         *int64          `json:"is,omitempty" jsonschema:"the value that the figure must have"`
 }
 
@@ -360,12 +360,8 @@ func (sc *Scenario) Stops(s Step) []gate.Checkpoint {
 		stops = append(stops, f.At)
 	}
 	for _, o := range sc.Steps {
-		waits := []*Condition{o.After}
-		for _, f := range o.Faults() {
-			waits = append(waits, f.Until)
-		}
-		for _, c := range waits {
-			awaitsStep := c != nil && c.Checkpoint != "" && slices.Contains(c.Step, s.Name)
+		for _, c := range o.conditions() {
+			awaitsStep := c.Checkpoint != "" && slices.Contains(c.Step, s.Name)
 			if awaitsStep {
 				stops = append(stops, c.Checkpoint)
 			}
@@ -373,6 +369,15 @@ func (sc *Scenario) Stops(s Step) []gate.Checkpoint {
 	}
 	slices.Sort(stops)
 	return slices.Compact(stops)
+}
+
+// conditions returns the conditions that the step and its faults wait for.
+func (s Step) conditions() []*Condition {
+	waits := []*Condition{s.After}
+	for _, f := range s.Faults() {
+		waits = append(waits, f.Until)
+	}
+	return slices.DeleteFunc(waits, func(c *Condition) bool { return c == nil })
 }
 
 // Index returns the zero-based position of the named step, or -1.

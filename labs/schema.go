@@ -25,10 +25,20 @@ func Schema(drivers ...brokers.Driver) ([]byte, error) {
 		return nil, fmt.Errorf("derive the schema of a scenario: %w", err)
 	}
 	enumerate(s)
+	addNameKeys(s.Properties["destination"])
 	for _, d := range drivers {
 		addDriverKeys(s, d)
 	}
 	return json.MarshalIndent(s, "", "  ")
+}
+
+// addNameKeys adds the key name to the destination and to its parts.
+func addNameKeys(destination *jsonschema.Schema) {
+	for _, s := range []*jsonschema.Schema{destination, destination.Properties["retry"], destination.Properties["dlq"]} {
+		s.Properties[nameKey] = &jsonschema.Schema{Type: "string",
+			Description: "instead of queue or topic, on any broker; dots become dashes on RocketMQ and Pulsar, unless the lab runs a command"}
+		s.PropertyOrder = slices.Insert(s.PropertyOrder, 0, nameKey)
+	}
 }
 
 // addDriverKeys adds a broker's keys to the scenario and to its steps.
@@ -124,7 +134,7 @@ func either(s *jsonschema.Schema, a, b string) {
 
 func condition(c *jsonschema.Schema, checkpoints []any) {
 	c.Properties["checkpoint"].Enum = checkpoints
-	c.Properties["status"].Enum = Enum(WordNames())
+	c.Properties["status"].Enum = Enum(StatusNames())
 	c.Properties["count"].Minimum = jsonschema.Ptr(0.0)
 	exit := c.Properties["exit"]
 	exit.Type, exit.Types = "", []string{"integer", "string"} // a code needs no quotes

@@ -35,7 +35,7 @@ func (c *checker) condition(at string, w *Condition) {
 			c.passed(at+".checkpoint", w.Checkpoint, c.sc.Steps[j])
 		}
 	}
-	c.oneOf(at+".status", "status word", w.Status, WordNames())
+	c.oneOf(at+".status", "status word", w.Status, StatusNames())
 	c.message(at+".message", w.Message)
 	c.refuse(w.Exit != "" && filtered, at, "exit cannot be combined with message or count")
 	c.refuse(w.Count < 0, at+".count", "count must be at least 1")

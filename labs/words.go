@@ -312,14 +312,15 @@ func Keys() []string {
 
 // Vocabulary lists the values that can occur in a lab's log lines and broker state.
 type Vocabulary struct {
+	Sent    string              // the broker's status word for a confirmed send
 	Figures []string            // of the broker's state
 	Values  map[string][]string // allowed values by log key; an absent key allows any value
 }
 
 // Vocabulary gathers the words of mqlab, of the broker and of the lab's messages.
 func (l *Lab) Vocabulary(d brokers.Driver) *Vocabulary {
-	v := &Vocabulary{Figures: brokers.FiguresOf(d, l.Scenario.Destination), Values: map[string][]string{
-		"status": slices.DeleteFunc(WordNames(), func(w string) bool {
+	v := &Vocabulary{Sent: d.SentWord(), Figures: brokers.FiguresOf(d, l.Scenario.Destination), Values: map[string][]string{
+		"status": slices.DeleteFunc(StatusNames(), func(w string) bool {
 			return (w == "confirmed" || w == "produced") && w != d.SentWord()
 		}),
 		"table":       {"orders", "processed_messages", "accounts", "flows", Redis},

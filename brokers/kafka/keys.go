@@ -62,5 +62,8 @@ func (Driver) Redelivered() []brokers.Redelivered { return []brokers.Redelivered
 // and members (including disconnected static members).
 func (Driver) Figures() []string { return []string{"committed", "end", "lag", "members"} }
 
+// LeftWord returns the term for the messages still to be consumed.
+func (Driver) LeftWord() string { return "lag" }
+
 // SentWord returns the status word for a send that all in-sync replicas confirmed.
 func (Driver) SentWord() string { return "produced" }

@@ -9,7 +9,7 @@ import (
 // Keys returns the scenario keys for topics and subscriptions.
 func (Driver) Keys() []brokers.Key {
 	return []brokers.Key{
-		{Name: "destination.topic", Kind: brokers.Name, Doc: "the topic's name"},
+		{Name: "destination.topic", Kind: brokers.Name, Dashes: true, Doc: "the topic's name"},
 		{Name: "destination." + deduplication, Kind: brokers.Truth, Default: "false", Doc: "the broker drops a message unless its sequence number exceeds the producer's earlier numbers; a relay uses the numbers of its outbox"},
 		{Name: "destination.dlq.topic", Kind: brokers.Name, Default: "the topic's name plus -dlq", Doc: "the dead-letter topic"},
 		brokers.DeadBy("its client"), brokers.MaxAttempts(),
@@ -44,6 +44,9 @@ func (Driver) Redelivered() []brokers.Redelivered {
 func (Driver) Figures() []string {
 	return []string{"backlog", "unacknowledged", "pending", "consumers"}
 }
+
+// LeftWord returns the term for the messages still to be consumed.
+func (Driver) LeftWord() string { return "backlog" }
 
 // SentWord returns the status word for a confirmed send.
 func (Driver) SentWord() string { return "produced" }

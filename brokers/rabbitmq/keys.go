@@ -44,5 +44,8 @@ func (Driver) Figures() []string {
 	return []string{"ready", "unacknowledged", "depth", "consumers"}
 }
 
+// LeftWord returns the term for the messages still to be consumed.
+func (Driver) LeftWord() string { return "queueDepth" }
+
 // SentWord returns the status word for a confirmed send.
 func (Driver) SentWord() string { return "confirmed" }

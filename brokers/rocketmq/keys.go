@@ -5,7 +5,7 @@ import "github.com/mqlab/mqlab/brokers"
 // Keys returns the scenario keys for topics, producers and group members.
 func (Driver) Keys() []brokers.Key {
 	return []brokers.Key{
-		{Name: "destination.topic", Kind: brokers.Name, Doc: "the topic's name"},
+		{Name: "destination.topic", Kind: brokers.Name, Dashes: true, Doc: "the topic's name"},
 		{Name: "destination.dlq.topic", Kind: brokers.Name, Default: "the topic's name plus -dlq", Doc: "the dead-letter topic"},
 		brokers.DeadBy("the broker, in the group's %DLQ% topic"), brokers.MaxAttempts(),
 		{Name: "destination.trace", Kind: brokers.Truth, Default: "false",
@@ -39,6 +39,9 @@ func (Driver) Redelivered() []brokers.Redelivered {
 func (Driver) Figures() []string {
 	return []string{"end", "committed", "lag", "pending", "consumers"}
 }
+
+// LeftWord returns the term for the messages still to be consumed.
+func (Driver) LeftWord() string { return "lag" }
 
 // SentWord returns the status word for a confirmed send.
 func (Driver) SentWord() string { return "produced" }

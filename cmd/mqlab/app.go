@@ -147,7 +147,7 @@ func (a *app) labNames(*cobra.Command, []string, string) ([]string, cobra.ShellC
 }
 
 func (a *app) catalogue() (*labs.Catalogue, error) {
-	c := labs.NewCatalogue(expected.Files())
+	c := labs.NewCatalogue(expected.Files(), registry())
 	if a.labsDir == "" {
 		return c, nil
 	}

@@ -114,7 +114,7 @@ func (a *app) judge(run *evidence.Run) (r page.Run, err error) {
 // labOf returns the lab recorded in the run, or the catalogue's lab if the run has no record.
 func (a *app) labOf(run *evidence.Run) (*labs.Lab, error) {
 	if run.Record != nil {
-		return evidence.Recorded(run.Record)
+		return evidence.Recorded(run.Record, registry())
 	}
 	c, err := a.catalogue()
 	if err != nil {

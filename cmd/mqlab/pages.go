@@ -27,7 +27,7 @@ func (a *app) load(dir string) (page.Run, error) {
 	if err != nil {
 		return r, fmt.Errorf("read the run in %s: %w", dir, err)
 	}
-	own, err := labs.NewCatalogue(expected.Files()).Load(r.Lab.ID)
+	own, err := labs.NewCatalogue(expected.Files(), registry()).Load(r.Lab.ID)
 	r.BuiltIn = err == nil && own.File == r.Lab.File
 	return r, nil
 }

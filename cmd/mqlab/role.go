@@ -25,7 +25,7 @@ func roleMain(ctx context.Context, args []string, protocol func(product string) 
 		return 0, fmt.Errorf("usage: %s=URL mqlab role ROLE --lab BROKER/NAME [--step STEP] [--store DIR] [--received N]; roles: %s",
 			role.EnvBroker, strings.Join(labs.Roles(), ", "))
 	}
-	o := role.Options{Role: args[0], Registry: registry(), Protocol: protocol, Catalogue: labs.NewCatalogue(expected.Files()),
+	o := role.Options{Role: args[0], Registry: registry(), Protocol: protocol, Catalogue: labs.NewCatalogue(expected.Files(), registry()),
 		Out: os.Stdout, Err: os.Stderr, Exit: os.Exit}
 	if !slices.Contains(labs.Roles(), o.Role) {
 		return 0, fmt.Errorf("no role is named %q%s", o.Role, source.Nearest(o.Role, labs.Roles()))

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -61,7 +63,7 @@ func TestAltered(t *testing.T) {
 // A run is judged by its recorded files, not by the current catalogue.
 func TestRecordedLab(t *testing.T) {
 	t.Parallel()
-	c := labs.NewCatalogue(fstest.MapFS{"rabbitmq/consumer-crash.yaml": {Data: []byte("x: {exit: consumer-run1, want: 137}")}})
+	c := labs.NewCatalogue(fstest.MapFS{"rabbitmq/consumer-crash.yaml": {Data: []byte("x: {exit: consumer-run1, want: 137}")}}, brokers.NewRegistry(rabbitmq.Driver{}))
 	l, err := c.Load("rabbitmq/consumer-crash")
 	if err != nil {
 		t.Fatal(err)
@@ -71,16 +73,16 @@ func TestRecordedLab(t *testing.T) {
 		bodies[name] = string(f.Body)
 	}
 	rec := Record{Product: l.Product, Lab: l.Name, Scenario: l.File, Expected: l.Expected, Fixtures: bodies}
-	back, err := Recorded(&rec)
+	back, err := Recorded(&rec, brokers.NewRegistry(rabbitmq.Driver{}))
 	if err != nil || back.ID != l.ID || len(back.Fixtures) != len(l.Fixtures) || back.File != l.File {
 		t.Errorf("Recorded = %+v, %v", back, err)
 	}
 	rec.Fixtures = map[string]string{"order-1001": "{"}
-	if _, err := Recorded(&rec); err == nil || !strings.Contains(err.Error(), "the fixture order-1001 in run.json") {
+	if _, err := Recorded(&rec, brokers.NewRegistry(rabbitmq.Driver{})); err == nil || !strings.Contains(err.Error(), "the fixture order-1001 in run.json") {
 		t.Errorf("a broken fixture: %v", err)
 	}
 	rec.Scenario.Text = ""
-	if _, err := Recorded(&rec); err == nil || !strings.Contains(err.Error(), "run.json holds no scenario") {
+	if _, err := Recorded(&rec, brokers.NewRegistry(rabbitmq.Driver{})); err == nil || !strings.Contains(err.Error(), "run.json holds no scenario") {
 		t.Errorf("no scenario: %v", err)
 	}
 }

@@ -3,12 +3,13 @@ package evidence
 import (
 	"fmt"
 
+	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/labs"
 )
 
 // Recorded rebuilds the lab from a run's record, so that later edits to the lab's files cannot
 // change the verdict.
-func Recorded(r *Record) (*labs.Lab, error) {
+func Recorded(r *Record, registry *brokers.Registry) (*labs.Lab, error) {
 	l := &labs.Lab{
 		ID:       r.Product + "/" + r.Lab,
 		Product:  r.Product,
@@ -23,6 +24,7 @@ func Recorded(r *Record) (*labs.Lab, error) {
 	if err := l.Decode(); err != nil {
 		return nil, err
 	}
+	l.Translate(registry)
 	l.Make(r.First)
 	for name, body := range r.Fixtures {
 		if _, generated := l.Fixtures[name]; generated {

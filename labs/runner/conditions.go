@@ -14,7 +14,7 @@ import (
 func (x *execution) holds(ctx context.Context, c *labs.Condition) bool {
 	if c.Broker != "" {
 		st, err := x.look(ctx)
-		v := st.Figures[c.Broker]
+		v, _ := st.Figure(c.Broker)
 		return err == nil && v != nil && *v == *c.Is
 	}
 	for _, name := range c.Step {

@@ -260,7 +260,7 @@ func sceneLab(t *testing.T, text string) *labs.Lab {
 			t.Fatal(err)
 		}
 	}
-	c, err := labs.NewCatalogue(fstest.MapFS{}).In(dir)
+	c, err := labs.NewCatalogue(fstest.MapFS{}, brokers.NewRegistry()).In(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

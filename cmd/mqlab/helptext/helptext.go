@@ -130,7 +130,9 @@ func (s *Source) expected(w io.Writer) error {
 	for _, name := range labs.WordNames() {
 		p.entry(0, 22, name, words[name].Meaning)
 	}
+	p.entry(0, 22, labs.Sent, "in lab files only: stands for confirmed or produced, whichever the broker logs")
 	p.say("\nBroker metrics for the state measure:")
+	p.entry(0, 11, "all", brokers.FigureLeft+" (messages still to be consumed, including pending retries)")
 	for _, d := range s.Drivers {
 		p.entry(0, 11, d.Name(), strings.Join(slices.Sorted(slices.Values(d.Figures())), ", "))
 	}

@@ -17,7 +17,7 @@ const partConsumer = "consumer"
 // playConsumer runs a consumer process on an in-memory broker. The arguments are the labs
 // folder, the store's folder and the fixture.
 func playConsumer(ctx context.Context, args []string) int {
-	c, err := labs.NewCatalogue(os.DirFS(args[0])).In(args[0])
+	c, err := labs.NewCatalogue(os.DirFS(args[0]), brokers.NewRegistry()).In(args[0])
 	if err != nil {
 		return fail(err)
 	}

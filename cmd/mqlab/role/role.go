@@ -132,7 +132,7 @@ func (o *Options) load() (*labs.Lab, error) {
 		return nil, err
 	}
 	o.Run, o.Store = rec.Run, o.Folder
-	return evidence.Recorded(rec)
+	return evidence.Recorded(rec, o.Registry)
 }
 
 func (r *role) run(ctx context.Context) int {

@@ -86,7 +86,7 @@ func folderOf(t testing.TB, text string) string {
 func catalogueOf(t testing.TB, text string) *labs.Catalogue {
 	t.Helper()
 	dir := folderOf(t, text)
-	c, err := labs.NewCatalogue(os.DirFS(dir)).In(dir)
+	c, err := labs.NewCatalogue(os.DirFS(dir), brokers.NewRegistry()).In(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

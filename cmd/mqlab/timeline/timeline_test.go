@@ -11,6 +11,7 @@ import (
 	"github.com/mattn/go-runewidth"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
 	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -23,7 +24,7 @@ func (figures) Figures() []string { return []string{"ready", "unacknowledged", "
 
 func lab(t *testing.T, id string) *labs.Lab {
 	t.Helper()
-	l, err := labs.NewCatalogue(os.DirFS("../../../expected")).Load(id)
+	l, err := labs.NewCatalogue(os.DirFS("../../../expected"), brokers.NewRegistry(rabbitmq.Driver{})).Load(id)
 	if err != nil {
 		t.Fatal(err)
 	}
