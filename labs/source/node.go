@@ -25,13 +25,12 @@ const maxFile = 1 << 20
 // maxDepth limits nesting. Built-in files need about six levels.
 const maxDepth = 64
 
-// maxMistakes limits the errors reported per file.
-const maxMistakes = 50
-
 // File is the content of a lab or expected file.
 type File struct {
 	Path string `json:"path"` // as shown to the user
 	Text string `json:"text"`
+
+	origin *origin // set if Text is a broker's part of a shared file
 }
 
 // Kind is the type of a node.
@@ -108,9 +107,13 @@ func (n Node) What() string {
 }
 
 // Parse parses the file. Multiple documents, anchors, aliases, tags and duplicate keys cause a
-// *FileError.
+// *FileError. All positions refer to the file at Path, even if Text is only a part of that file.
 func (f File) Parse() (n Node, err error) {
-	defer func() { // the YAML library has panicked on files that fuzzing found
+	if f.origin != nil {
+		return f.origin.root, nil
+	}
+	f.Text = strings.ReplaceAll(f.Text, "\r\n", "\n") // the YAML library counts a comment's CRLF as two lines
+	defer func() {                                    // the YAML library has panicked on files that fuzzing found
 		if r := recover(); r != nil {
 			err = &FileError{File: f.Path, Message: fmt.Sprintf("invalid YAML: %v", r)}
 		}
@@ -258,80 +261,4 @@ func whole(v any, text string) (int64, bool) {
 		return int64(n), n == math.Trunc(n) && math.Abs(n) < 1<<53
 	}
 	return 0, false
-}
-
-// FileError is an error in a file, with its position and an excerpt.
-type FileError struct {
-	File string
-	Place
-	Message string
-	Excerpt string
-}
-
-// Error returns "file:line:column: message", followed by the excerpt.
-func (e *FileError) Error() string {
-	s := e.File
-	if e.Line > 0 {
-		s += fmt.Sprintf(":%d:%d", e.Line, e.Col)
-	}
-	s += ": " + e.Message
-	if e.Excerpt != "" {
-		s += "\n" + e.Excerpt
-	}
-	return s
-}
-
-// ErrorAt returns an error at a position in the file.
-func (f File) ErrorAt(at Place, message string) *FileError {
-	return &FileError{File: f.Path, Place: at, Message: message, Excerpt: f.excerpt(at)}
-}
-
-// excerpt shows the line, cut to a readable length, with a caret under the column.
-func (f File) excerpt(at Place) string {
-	lines := strings.Split(f.Text, "\n")
-	if at.Line < 1 || at.Line > len(lines) {
-		return ""
-	}
-	text := []rune(strings.TrimRight(lines[at.Line-1], "\r"))
-	from := max(0, min(at.Col-60, len(text)))
-	to := min(len(text), from+120)
-	return fmt.Sprintf("%5d | %s\n      | %s^", at.Line, Printable(string(text[from:to]), ' '), strings.Repeat(" ", max(0, at.Col-1-from)))
-}
-
-// Mistakes collects the errors in a file.
-type Mistakes struct {
-	File File
-	list []*FileError
-}
-
-// At records an error at a position.
-func (m *Mistakes) At(at Place, format string, a ...any) {
-	m.list = append(m.list, &FileError{File: m.File.Path, Place: at, Message: fmt.Sprintf(format, a...)})
-}
-
-// OneOf rejects a word that is not in known.
-func (m *Mistakes) OneOf(at Place, what, word string, known []string) {
-	if !slices.Contains(known, word) {
-		m.At(at, "no %s is named %q%s", what, Printable(word, '?'), Nearest(word, known))
-	}
-}
-
-// Unknown reports whether the key is unknown, and records an error if so.
-func (m *Mistakes) Unknown(e Entry, known []string) bool {
-	if slices.Contains(known, e.Key) {
-		return false
-	}
-	m.At(e.Place, "unknown key %q%s", Printable(e.Key, '?'), Nearest(e.Key, known))
-	return true
-}
-
-// Err joins the errors in file order, or returns nil.
-func (m *Mistakes) Err() error {
-	slices.SortStableFunc(m.list, func(a, b *FileError) int { return cmp.Or(a.Line-b.Line, a.Col-b.Col) })
-	var errs []error
-	for _, e := range m.list[:min(len(m.list), maxMistakes)] {
-		e.Excerpt = m.File.excerpt(e.Place)
-		errs = append(errs, e)
-	}
-	return errors.Join(errs...)
 }
