@@ -12,7 +12,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/kafka"
+	"github.com/mqlab/mqlab/brokers/pulsar"
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/brokers/rocketmq"
 	"github.com/mqlab/mqlab/expected"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -29,7 +32,7 @@ func read(l *labs.Lab, text string) (*Expected, error) {
 }
 
 func catalogue() *labs.Catalogue {
-	return labs.NewCatalogue(expected.Files(), brokers.NewRegistry(rabbitmq.Driver{}))
+	return labs.NewCatalogue(expected.Files(), registry())
 }
 
 func loadLab(t testing.TB, id string) *labs.Lab {
@@ -55,7 +58,7 @@ func expectedOf(t testing.TB, run *evidence.Run) *Expected {
 	t.Helper()
 	l := loadLab(t, run.Product+"/"+run.Lab)
 	if run.Record != nil {
-		recorded, err := evidence.Recorded(run.Record, brokers.NewRegistry(rabbitmq.Driver{}))
+		recorded, err := evidence.Recorded(run.Record, registry())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -175,3 +178,7 @@ func without(text string) func(string) string {
 }
 
 func reasons(r *Report) string { return strings.Join(r.Spoiled, "\n") }
+
+func registry() *brokers.Registry {
+	return brokers.NewRegistry(rabbitmq.Driver{}, kafka.Driver{}, rocketmq.Driver{}, pulsar.Driver{})
+}

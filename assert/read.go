@@ -1,6 +1,7 @@
 package assert
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -41,7 +42,7 @@ func (d *decoder) assertions(root source.Node) []Assertion {
 // assertion decodes an assertion. The measure is identified first, because the allowed keys depend
 // on the measure.
 func (d *decoder) assertion(e source.Entry) Assertion {
-	a := Assertion{Name: e.Key, Line: e.Line}
+	a := Assertion{Name: e.Key, Line: cmp.Or(d.lab.ExpectedLines[e.Key], e.Line)}
 	if e.Value.Kind != source.Map {
 		d.At(e.Value.Place, "an assertion must be a mapping such as {count: {status: received}, in: [consumer], want: 3}, not %s", e.Value.Kind)
 		return a

@@ -145,7 +145,7 @@ func refusals() []struct{ text, says, only string } {
 		{"a: {rows: {status: row}, in: [inspect-db], want: 0}", "leave status out", ""},
 		{"a: {duration: {from: {step: producer, status: confirmed}}, want: 0}", "`to` is missing", ""},
 		{"a: {duration: {from: {step: producer}, to: {step: producer, status: done}}, want: 0}", "`status` is missing", ""},
-		{"a: {duration: {from: {step: producer, status: sent}, to: {step: producer, status: done}}, want: 0}", `no status word of this lab is named "sent"`, ""},
+		{"a: {duration: {from: {step: producer, status: posted}, to: {step: producer, status: done}}, want: 0}", `no status word of this lab is named "posted"`, ""},
 		{"a: {last: business_rows, in: [inspect-db], want: {min: 0}}", "x.yaml:1:56: a bound of 0 says nothing about business_rows, a non-negative number", "decoder"},
 		{"a: {want: {min: -1}, first: attempt, in: [consumer-run1]}", "a bound of -1 says nothing about attempt", "decoder"},
 		{"a: {last: received, in: [consumer-run1], want: {not: x}}", "want must be received, a non-negative number here, not x", "decoder"},

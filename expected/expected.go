@@ -10,5 +10,5 @@ import (
 //go:embed */*.yaml
 var files embed.FS
 
-// Files returns the expected files, named BROKER/NAME.yaml.
+// Files returns the expected files, named any/NAME.yaml or BROKER/NAME.yaml.
 func Files() fs.FS { return files }

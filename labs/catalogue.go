@@ -14,7 +14,8 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// builtin holds the built-in labs and fixtures: BROKER/NAME.yaml and messages/*.json.
+// builtin holds the built-in labs and fixtures: any/NAME.yaml, BROKER/NAME.yaml and
+// messages/*.json. Files in deeper folders are not embedded.
 //
 //go:embed */*.yaml messages/*.json
 var builtin embed.FS
@@ -51,6 +52,10 @@ func (c *Catalogue) In(dir string) (*Catalogue, error) {
 	if st, err := os.Stat(filepath.Join(dir, "labs")); err != nil || !st.IsDir() {
 		return nil, fmt.Errorf("read labs from %s: there is no folder labs", dir)
 	}
+	return c.in(dir), nil
+}
+
+func (c *Catalogue) in(dir string) *Catalogue {
 	n := &Catalogue{
 		registry:    c.registry,
 		others:      c,
@@ -60,7 +65,7 @@ func (c *Catalogue) In(dir string) (*Catalogue, error) {
 		expectedDir: filepath.Join(dir, "expected"),
 	}
 	n.messages = append([]fs.FS{os.DirFS(filepath.Join(dir, "messages"))}, c.messages...)
-	return n, nil
+	return n
 }
 
 // Names lists every lab, sorted.
@@ -69,7 +74,42 @@ func (c *Catalogue) Names() ([]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list the labs in %s: %w", c.labsDir, err)
 	}
-	return stems(files), nil
+	var names []string
+	for _, id := range stems(files) {
+		name, shared := strings.CutPrefix(id, Any+"/")
+		if !shared {
+			names = append(names, id)
+			continue
+		}
+		for _, product := range c.served(name) {
+			names = append(names, product+"/"+name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names), nil
+}
+
+// served returns the brokers of a shared scenario. An invalid file serves all brokers, so that
+// Load reports the error.
+func (c *Catalogue) served(name string) []string {
+	all := c.registry.Names()
+	f, err := read(c.labs, c.labsDir, Any+"/"+name)
+	if err != nil || !strings.Contains(f.Text, brokersKey) { // most files need no parsing
+		return all
+	}
+	s, err := parseSharedScenario(f, all)
+	if err != nil {
+		return all
+	}
+	return s.served
+}
+
+// owners returns the brokers that have a scenario of that name in their own folders.
+func (c *Catalogue) owners(name string) []string {
+	return slices.DeleteFunc(c.registry.Names(), func(product string) bool {
+		_, err := fs.Lstat(c.labs, product+"/"+name+".yaml")
+		return err != nil
+	})
 }
 
 // stems returns the sorted, distinct file names without extensions.

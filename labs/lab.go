@@ -19,6 +19,9 @@ type Lab struct {
 	First    int64              // the number of the first generated message
 	Fixtures map[string]Fixture // the fixtures that the scenario names
 
+	// ExpectedLines is set for a saved run of a shared expected file: the line of each assertion.
+	ExpectedLines map[string]int
+
 	root source.Node // the scenario's file
 }
 

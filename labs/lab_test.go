@@ -9,10 +9,16 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/kafka"
+	"github.com/mqlab/mqlab/brokers/pulsar"
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/brokers/rocketmq"
 )
 
-func testRegistry() *brokers.Registry { return brokers.NewRegistry(rabbitmq.Driver{}, kafka.Driver{}) }
+func testDrivers() []brokers.Driver {
+	return []brokers.Driver{rabbitmq.Driver{}, kafka.Driver{}, rocketmq.Driver{}, pulsar.Driver{}}
+}
+
+func testRegistry() *brokers.Registry { return brokers.NewRegistry(testDrivers()...) }
 
 // labOf loads a scenario text as a user's lab.
 func labOf(t *testing.T, text string) *Lab {
@@ -58,4 +64,5 @@ func glob(dir, pattern string) []string {
 	return files
 }
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+// RocketMQ's client library starts a goroutine when its package is initialised.
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m, goleak.IgnoreCurrent()) }

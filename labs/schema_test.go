@@ -19,6 +19,11 @@ func schemaOf(t *testing.T) *jsonschema.Resolved {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return resolved(t, b)
+}
+
+func resolved(t *testing.T, b []byte) *jsonschema.Resolved {
+	t.Helper()
 	var s jsonschema.Schema
 	if err := json.Unmarshal(b, &s); err != nil {
 		t.Fatal(err)
@@ -162,5 +167,31 @@ func TestSchemaDescribesItsKeys(t *testing.T) {
 	slices.Sort(bare)
 	if len(bare) > 0 {
 		t.Errorf("no description of %q", bare)
+	}
+}
+
+func TestSharedSchema(t *testing.T) {
+	t.Parallel()
+	b, err := Schema(testDrivers()...)
+	if err == nil {
+		b, err = SharedSchema(b, testRegistry().Names())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := resolved(t, b)
+	for _, f := range glob(Any, "*.yaml") {
+		b, err := os.ReadFile(f)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := validate(t, r, string(b)); err != nil {
+			t.Errorf("%s: %v", f, err)
+		}
+	}
+	for _, text := range []string{"brokers: [kafak]", "kafak: {summary: s}", "kafka, pulsar: {summry: s}", "kafka: {brokers: [kafka]}"} {
+		if validate(t, r, text) == nil {
+			t.Errorf("the schema accepts %s", text)
+		}
 	}
 }

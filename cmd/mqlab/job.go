@@ -15,6 +15,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/runner"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // job is a single run of a lab.
@@ -59,7 +60,7 @@ func (a *app) jobs(names []string, f runFlags) ([]job, error) {
 			jobs = append(jobs, job{l, e, n + 1})
 		}
 	}
-	if err := errors.Join(errs...); err != nil {
+	if err := source.Join(errs...); err != nil {
 		return nil, codeError{exitUsage, err}
 	}
 	return jobs, nil
@@ -70,7 +71,7 @@ func find(c *labs.Catalogue, names []string) ([]*labs.Lab, error) {
 	var found []*labs.Lab
 	var errs []error
 	var globs []string
-	add := func(l *labs.Lab, err error) { found, errs = append(found, l), append(errs, err) }
+	add := func(l []*labs.Lab, err error) { found, errs = append(found, l...), append(errs, err) }
 	for _, name := range names {
 		if isFilePath(name) {
 			add(c.LoadFile(name))
@@ -83,11 +84,9 @@ func find(c *labs.Catalogue, names []string) ([]*labs.Lab, error) {
 		if err != nil {
 			return nil, err
 		}
-		for _, id := range ids {
-			add(c.Load(id))
-		}
+		add(c.LoadAll(ids))
 	}
-	return found, errors.Join(errs...)
+	return found, source.Join(errs...)
 }
 
 // isFilePath reports whether name is an existing file, or looks like the path of a missing file.

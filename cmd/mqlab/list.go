@@ -3,6 +3,9 @@ package main
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"path"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"unicode"
@@ -11,18 +14,22 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
-// listed is a row of `mqlab list`.
+// listed is an item of `mqlab list --json`.
 type listed struct {
 	Lab     string `json:"lab"`
 	Summary string `json:"summary,omitempty"`
 	Error   string `json:"error,omitempty"` // why the lab cannot run
+
+	file string // the path of the scenario
 }
 
 func (a *app) listCommand() *cobra.Command {
 	var asJSON bool
 	c := &cobra.Command{Use: "list [GLOB...]", Short: "list the labs", ValidArgsFunction: a.labNames,
+		Long:    "list prints each lab once, with its brokers. The JSON has an item for each BROKER/NAME.",
 		Example: "  mqlab list\n  mqlab list 'kafka/*'\n  mqlab list --json | jq -r '.[].lab'"}
 	c.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	c.RunE = func(_ *cobra.Command, globs []string) error {
@@ -33,16 +40,41 @@ func (a *app) listCommand() *cobra.Command {
 		if asJSON {
 			return errors.Join(broken, report.Print(a.out, list))
 		}
-		w := tabwriter.NewWriter(a.out, 0, 0, 2, ' ', 0)
-		for _, l := range list {
-			if l.Error != "" {
-				l.Summary = "(broken, see below)"
-			}
-			fmt.Fprintf(w, "%s\t%s\n", l.Lab, strings.Map(printable, l.Summary)) //nolint:errcheck // Flush returns the error
-		}
-		return errors.Join(broken, w.Flush())
+		return errors.Join(broken, a.printList(list))
 	}
 	return c
+}
+
+// printList prints a row for each scenario file. The first column is an argument for `mqlab run`.
+func (a *app) printList(list []listed) error {
+	rows := map[string][]listed{}
+	for _, l := range list {
+		key := path.Base(l.Lab) + " " + l.file
+		rows[key] = append(rows[key], l)
+	}
+	w := tabwriter.NewWriter(a.out, 0, 0, 2, ' ', 0)
+	for _, key := range slices.Sorted(maps.Keys(rows)) {
+		l := rows[key][0]
+		if len(rows[key]) > 1 {
+			l.Lab = "*/" + path.Base(l.Lab)
+		}
+		if l.Error != "" {
+			l.Summary = "(broken, see below)"
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\n", l.Lab, brokersColumn(rows[key]), strings.Map(printable, l.Summary)) //nolint:errcheck // Flush returns the error
+	}
+	return w.Flush()
+}
+
+func brokersColumn(row []listed) string {
+	var names []string
+	for _, l := range row {
+		names = append(names, path.Dir(l.Lab))
+	}
+	if slices.Equal(names, slices.Sorted(slices.Values(registry().Names()))) {
+		return "all"
+	}
+	return strings.Join(names, ",")
 }
 
 // listed loads the labs that match the globs, or all labs. broken joins the errors of invalid labs.
@@ -64,11 +96,11 @@ func (a *app) listed(globs []string) (list []listed, broken, err error) {
 			err = known(l)
 		}
 		if err != nil {
-			broken = errors.Join(broken, err)
+			broken = source.Join(broken, err)
 			list = append(list, listed{Lab: id, Error: err.Error()})
 			continue
 		}
-		list = append(list, listed{Lab: id, Summary: l.Scenario.Summary})
+		list = append(list, listed{Lab: id, Summary: l.Scenario.Summary, file: l.File.Path})
 	}
 	return list, broken, nil
 }

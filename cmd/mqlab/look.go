@@ -5,11 +5,11 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/assert"
-	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -49,41 +49,46 @@ func built() string {
 func (a *app) schemaCommand() *cobra.Command {
 	of := []string{"scenario", "expected", "run", "replay", "report"}
 	return &cobra.Command{Use: "schema scenario|expected|run|replay|report [PRODUCT]", Short: "print the JSON Schema of a file format",
-		Long:      "schema prints the JSON Schema of a file format.\nThe scenario schema includes the keys of all brokers, or only those of PRODUCT.",
+		Long:      "schema prints the JSON Schema of a file format.\nThe scenario schema includes the keys of all brokers, or only those of PRODUCT.\n`scenario any` and `expected any` describe the shared files in labs/any and expected/any.",
 		Example:   "  mqlab schema scenario kafka > scenario.schema.json\n  mqlab schema report",
 		ValidArgs: of, Args: cobra.RangeArgs(1, 2), RunE: func(_ *cobra.Command, args []string) error {
 			if !slices.Contains(of, args[0]) {
 				return usage("unknown schema %q%s", args[0], source.Nearest(args[0], of))
 			}
-			if len(args) == 2 && args[0] != "scenario" {
-				return usage("only the scenario schema takes a PRODUCT")
-			}
-			var drivers []brokers.Driver
-			for _, name := range registry().Names() {
-				if len(args) == 1 || args[1] == name {
-					d, _ := registry().Driver(name) // the name comes from the registry
-					drivers = append(drivers, d)
-				}
-			}
-			if len(drivers) == 0 {
-				return usage("no broker is named %q%s", args[1], source.Nearest(args[1], registry().Names()))
-			}
-			var b []byte
-			var err error
-			switch args[0] {
-			case "scenario":
-				b, err = labs.Schema(drivers...)
-			case "expected":
-				b, err = assert.Schema()
-			case "report":
-				b, err = report.Schema()
-			default:
-				b, err = evidence.Schema(args[0])
-			}
+			b, err := schemaOf(args[0], strings.Join(args[1:], ""))
 			if err != nil {
-				return environment(err)
+				return err
 			}
 			_, err = fmt.Fprintln(a.out, string(b))
 			return err
 		}}
+}
+
+// schemaOf returns the schema of a file format. product is a broker, labs.Any or empty.
+func schemaOf(format, product string) (b []byte, err error) {
+	p, known := productNamed(product)
+	general := product == "" || product == labs.Any
+	switch {
+	case format == "scenario" && general:
+		b, err = labs.Schema(drivers()...)
+	case format == "scenario" && known:
+		b, err = labs.Schema(p.driver)
+	case format == "scenario":
+		return nil, usage("no broker is named %q%s", product, source.Nearest(product, registry().Names()))
+	case format == "expected" && general:
+		b, err = assert.Schema()
+	case product != "":
+		return nil, usage("only the scenario schema takes a PRODUCT")
+	case format == "report":
+		b, err = report.Schema()
+	default:
+		b, err = evidence.Schema(format)
+	}
+	if err == nil && product == labs.Any {
+		b, err = labs.SharedSchema(b, registry().Names())
+	}
+	if err != nil {
+		return nil, environment(err)
+	}
+	return b, nil
 }

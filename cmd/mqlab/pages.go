@@ -15,6 +15,7 @@ import (
 	"github.com/mqlab/mqlab/expected"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // load reads and judges a run folder, which may be incomplete.
@@ -28,8 +29,15 @@ func (a *app) load(dir string) (page.Run, error) {
 		return r, fmt.Errorf("read the run in %s: %w", dir, err)
 	}
 	own, err := labs.NewCatalogue(expected.Files(), registry()).Load(r.Lab.ID)
-	r.BuiltIn = err == nil && own.File == r.Lab.File
+	r.BuiltIn = err == nil && isBuiltIn(r.Lab, own)
 	return r, nil
+}
+
+// isBuiltIn reports whether a saved run had the scenario of the built-in lab. Older runs name a
+// file in the broker's folder, even if the built-in file is shared today.
+func isBuiltIn(saved, builtIn *labs.Lab) bool {
+	samePath := saved.File.Path == builtIn.File.Path || saved.File.Path == "labs/"+builtIn.ID+".yaml"
+	return samePath && source.Encode(saved.Scenario) == source.Encode(builtIn.Scenario)
 }
 
 // writeResults writes the page of `mqlab run`, if file is set.

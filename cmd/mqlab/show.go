@@ -72,7 +72,7 @@ func (a *app) showLab(screen timeline.Screen, c *labs.Catalogue, l *labs.Lab, tw
 	if err := timeline.Plan(a.out, screen, l); err != nil {
 		return err
 	}
-	fmt.Fprintf(a.out, "\n# %s\n%s\n# %s\n%s", l.File.Path, l.File.Text, l.Expected.Path, l.Expected.Text) //nolint:errcheck // a.out records the error
+	fmt.Fprintf(a.out, "\n# %s\n%s\n# %s\n%s", l.File.Title(), l.File.Text, l.Expected.Title(), l.Expected.Text) //nolint:errcheck // a.out records the error
 	_, err := read(l)
 	return err
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/consumertest"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 func (a *app) newCommand() *cobra.Command {
@@ -55,6 +56,9 @@ func (a *app) writeLab(id, from string) error {
 		return usage("%w", err)
 	}
 	for _, f := range []struct{ folder, text string }{{"labs", l.File.Text}, {"expected", l.Expected.Text}} {
+		if f.text == "" {
+			continue // the expected file is optional
+		}
 		path := filepath.Join(dir, f.folder, filepath.FromSlash(id)+".yaml")
 		if err := writeNew(path, f.text); err != nil {
 			return environment(err)
@@ -88,14 +92,12 @@ func (a *app) checkCommand() *cobra.Command {
 				found, err := a.toCheck(name)
 				errs = append(errs, err)
 				for _, l := range found {
-					if l != nil {
-						n++
-						_, err := read(l)
-						errs = append(errs, err)
-					}
+					n++
+					_, err := read(l)
+					errs = append(errs, err)
 				}
 			}
-			if err := errors.Join(errs...); err != nil {
+			if err := source.Join(errs...); err != nil {
 				return codeError{exitUsage, err}
 			}
 			fmt.Fprintf(a.out, "%d lab(s) checked, no errors\n", n) //nolint:errcheck // a.out records the error

@@ -11,7 +11,10 @@ import (
 	"testing/fstest"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/kafka"
+	"github.com/mqlab/mqlab/brokers/pulsar"
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/brokers/rocketmq"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -63,7 +66,7 @@ func TestAltered(t *testing.T) {
 // A run is judged by its recorded files, not by the current catalogue.
 func TestRecordedLab(t *testing.T) {
 	t.Parallel()
-	c := labs.NewCatalogue(fstest.MapFS{"rabbitmq/consumer-crash.yaml": {Data: []byte("x: {exit: consumer-run1, want: 137}")}}, brokers.NewRegistry(rabbitmq.Driver{}))
+	c := labs.NewCatalogue(fstest.MapFS{"rabbitmq/consumer-crash.yaml": {Data: []byte("x: {exit: consumer-run1, want: 137}")}}, registry())
 	l, err := c.Load("rabbitmq/consumer-crash")
 	if err != nil {
 		t.Fatal(err)
@@ -73,16 +76,16 @@ func TestRecordedLab(t *testing.T) {
 		bodies[name] = string(f.Body)
 	}
 	rec := Record{Product: l.Product, Lab: l.Name, Scenario: l.File, Expected: l.Expected, Fixtures: bodies}
-	back, err := Recorded(&rec, brokers.NewRegistry(rabbitmq.Driver{}))
+	back, err := Recorded(&rec, registry())
 	if err != nil || back.ID != l.ID || len(back.Fixtures) != len(l.Fixtures) || back.File != l.File {
 		t.Errorf("Recorded = %+v, %v", back, err)
 	}
 	rec.Fixtures = map[string]string{"order-1001": "{"}
-	if _, err := Recorded(&rec, brokers.NewRegistry(rabbitmq.Driver{})); err == nil || !strings.Contains(err.Error(), "the fixture order-1001 in run.json") {
+	if _, err := Recorded(&rec, registry()); err == nil || !strings.Contains(err.Error(), "the fixture order-1001 in run.json") {
 		t.Errorf("a broken fixture: %v", err)
 	}
 	rec.Scenario.Text = ""
-	if _, err := Recorded(&rec, brokers.NewRegistry(rabbitmq.Driver{})); err == nil || !strings.Contains(err.Error(), "run.json holds no scenario") {
+	if _, err := Recorded(&rec, registry()); err == nil || !strings.Contains(err.Error(), "run.json holds no scenario") {
 		t.Errorf("no scenario: %v", err)
 	}
 }
@@ -93,4 +96,8 @@ func TestReadLineThatIsTooLong(t *testing.T) {
 	if l := ReadLine("s", "s.out.txt", 1, text); l.Own() || l.Text != text || l.Broken != nil {
 		t.Error("an overlong line must be foreign and kept whole")
 	}
+}
+
+func registry() *brokers.Registry {
+	return brokers.NewRegistry(rabbitmq.Driver{}, kafka.Driver{}, rocketmq.Driver{}, pulsar.Driver{})
 }

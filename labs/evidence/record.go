@@ -31,6 +31,8 @@ type Record struct {
 	Expected  source.File       `json:"expected"`
 	Changed   labs.Change       `json:"changed,omitzero"` // overrides from the command line
 	First     int64             `json:"first,omitempty"`  // the number of the first generated message
+	// ExpectedLines holds each assertion's line in a shared file, of which Expected has only a part.
+	ExpectedLines map[string]int `json:"expectedLines,omitempty"`
 	// Fixtures are the bodies of the messages that the scenario names.
 	Fixtures map[string]string `json:"fixtures,omitempty"`
 	Steps    []StepRecord      `json:"steps"`

@@ -11,12 +11,13 @@ import (
 // change the verdict.
 func Recorded(r *Record, registry *brokers.Registry) (*labs.Lab, error) {
 	l := &labs.Lab{
-		ID:       r.Product + "/" + r.Lab,
-		Product:  r.Product,
-		Name:     r.Lab,
-		File:     r.Scenario,
-		Expected: r.Expected,
-		Fixtures: map[string]labs.Fixture{},
+		ID:            r.Product + "/" + r.Lab,
+		Product:       r.Product,
+		Name:          r.Lab,
+		File:          r.Scenario,
+		Expected:      r.Expected,
+		ExpectedLines: r.ExpectedLines,
+		Fixtures:      map[string]labs.Fixture{},
 	}
 	if l.File.Text == "" {
 		return nil, fmt.Errorf("%s holds no scenario", RecordFile)

@@ -77,7 +77,7 @@ func (s *Source) scenario(w io.Writer) error {
 		return err
 	}
 	p := page{w: w}
-	p.say("A lab is a file such as %s:\n\n%s\nKeys:", l.File.Path, indented(l.File.Text))
+	p.say("A lab is a file such as %s:\n\n%s\nKeys:", l.File.Title(), indented(l.File.Text))
 	if err := p.schema(keys); err != nil {
 		return err
 	}
@@ -94,8 +94,16 @@ func (s *Source) scenario(w io.Writer) error {
 			p.entry(0, 28, k.Name, text)
 		}
 	}
+	p.say("\nKeys of a shared scenario, in labs/any:")
+	p.entry(0, 28, "brokers", "the brokers on which the lab runs (default all)")
+	p.entry(0, 28, sectionKey, sectionHelp)
 	return p.err
 }
+
+const (
+	sectionKey  = "BROKER[, BROKER...]"
+	sectionHelp = "a section: on these brokers, each entry replaces the whole common entry of the same name, or is added"
+)
 
 func designs(w io.Writer) error {
 	p := page{w: w}
@@ -117,7 +125,7 @@ func (s *Source) expected(w io.Writer) error {
 		return err
 	}
 	p := page{w: w}
-	p.say("An expected file lists the assertions of a lab. This is %s:\n\n%s\nMeasures:", l.Expected.Path, indented(l.Expected.Text))
+	p.say("An expected file lists the assertions of a lab. This is %s:\n\n%s\nMeasures:", l.Expected.Title(), indented(l.Expected.Text))
 	for _, m := range assert.Measures() {
 		p.entry(0, 11, m.Name, fmt.Sprintf("%s. Expected value: %s. Keys: %s", m.Doc, m.Wants, strings.Join(m.Takes, ", ")))
 	}
@@ -125,6 +133,9 @@ func (s *Source) expected(w io.Writer) error {
 	for _, k := range assert.OtherKeys() {
 		p.entry(0, 11, k[0], k[1])
 	}
+	p.say("\nIn a shared file, in expected/any:")
+	p.entry(0, 22, sectionKey, sectionHelp)
+	p.entry(0, 22, "<left>, <sent>", "in an assertion's name: the broker's own term, so <left>After is lagAfter on Kafka")
 	p.say("\nStatus words of log lines (status=WORD):")
 	words := labs.Words()
 	for _, name := range labs.WordNames() {

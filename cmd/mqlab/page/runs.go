@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -129,12 +130,8 @@ func summarize(r Run, name string, rows map[string]string) summary {
 	}
 	s.Notes, _ = some(notes)
 	s.Fates, s.MoreFates = some(fates(rep))
-	again := l.File.Path
-	if r.BuiltIn {
-		again = l.ID
-	}
 	s.Facts = slices.Concat(designs(&l.Scenario), settings(&l.Scenario), circumstances(r),
-		[]fact{{Name: "Run again", Code: "mqlab run " + source.Shell(again) + l.Changed.String()}})
+		[]fact{{Name: "Run again", Code: "mqlab run " + source.Shell(r.labArguments()...) + l.Changed.String()}})
 	s.Files = []source.File{{Path: "The lab file " + path.Base(l.File.Path), Text: l.File.Text}}
 	if l.Expected.Text != "" {
 		s.Files = append(s.Files, source.File{Path: "The expected file", Text: l.Expected.Text})
@@ -189,4 +186,17 @@ func assertionOf(res assert.Result, rows map[string]string) assertion {
 		a.Lines = append(a.Lines, logLine{place, cmp.Or(v.Brief, v.Text), rows[place]})
 	}
 	return a
+}
+
+// labArguments returns the arguments of `mqlab run` that select the lab on the run's broker only.
+func (r Run) labArguments() []string {
+	l := r.Lab
+	dir, shared := strings.CutSuffix(l.File.Path, path.Join("labs", labs.Any, l.Name+".yaml"))
+	switch {
+	case r.BuiltIn:
+		return []string{l.ID}
+	case shared:
+		return []string{l.ID, "--labs", path.Clean(dir)}
+	}
+	return []string{l.File.Path}
 }

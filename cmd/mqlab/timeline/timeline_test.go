@@ -11,7 +11,10 @@ import (
 	"github.com/mattn/go-runewidth"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/kafka"
+	"github.com/mqlab/mqlab/brokers/pulsar"
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/brokers/rocketmq"
 	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -24,7 +27,7 @@ func (figures) Figures() []string { return []string{"ready", "unacknowledged", "
 
 func lab(t *testing.T, id string) *labs.Lab {
 	t.Helper()
-	l, err := labs.NewCatalogue(os.DirFS("../../../expected"), brokers.NewRegistry(rabbitmq.Driver{})).Load(id)
+	l, err := labs.NewCatalogue(os.DirFS("../../../expected"), registry()).Load(id)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -123,4 +126,8 @@ func TestSendsFirst(t *testing.T) {
 	if want := "a confirmed, a received, b confirmed, b received, c received, c retried, c confirmed"; strings.Join(got, ", ") != want {
 		t.Errorf("got %q, want %s", got, want)
 	}
+}
+
+func registry() *brokers.Registry {
+	return brokers.NewRegistry(rabbitmq.Driver{}, kafka.Driver{}, rocketmq.Driver{}, pulsar.Driver{})
 }
