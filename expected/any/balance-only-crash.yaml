@@ -1,0 +1,14 @@
+crashExitCode:          {exit: consumer-run1, want: 137}
+crashInjected:          {count: {status: crash_injected, aggregateId: order-1001}, in: [consumer-run1], want: 1}
+committedBeforeCrash:   {count: {status: business_committed}, in: [consumer-run1], want: 1}
+receivedAfterCrash:     {count: {status: received}, in: [consumer-run2], want: 3}
+repeats:                {repeats: messageId, in: [consumer-run1, consumer-run2], want: 1}
+duplicatesObserved:     {count: {status: duplicate_skipped}, in: [consumer-run2], want: 0}
+balances:               {sequence: amountCents, where: {status: row, table: accounts}, in: [inspect-db], want: [39800, 8950, 129900], why: "199.00 were credited twice"}
+flows:                  {rows: {table: flows}, in: [inspect-db], want: 0}
+account:                {account: keys, want: {doubled: [order-1001]}}
+<left>After:            {state: left, at: end, want: 0}
+consumer-run2.exitCode: {exit: consumer-run2, want: 0}
+
+rabbitmq:
+  redeliveredIds:         {sequence: aggregateId, where: {status: received, redelivered: true}, in: [consumer-run2], want: [order-1001]}

@@ -1,0 +1,5 @@
+retried:         {count: {status: retried}, in: [producer], want: 1}
+receivedTotal:   {count: {status: received}, in: [consumer], want: 4, why: "the broker had stored the first copy too"}
+business_rows:   {last: business_rows, in: [inspect-db], want: 4}
+account:         {account: keys, want: {doubled: [order-1001]}}
+<left>After:     {state: left, at: end, want: 0}

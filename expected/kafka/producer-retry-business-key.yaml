@@ -1,5 +1,0 @@
-retried:                  {count: {status: retried}, in: [producer], want: 1}
-receivedTotal:            {count: {status: received}, in: [consumer], want: 4, why: "the broker had stored the first copy too"}
-business_rows:            {last: business_rows, in: [inspect-db], want: 3}
-duplicatesObserved:       {count: {status: duplicate_skipped}, in: [consumer], want: 1}
-lagAfter:                 {state: lag, at: end, want: 0}

@@ -1,9 +1,0 @@
-crashExitCode:     {exit: consumer-run1, want: 137}
-poisonAttempts:    {sequence: attempt, where: {status: received, aggregateId: order-poison}, in: [consumer-run1, consumer-run2], want: [1, 2, 3, 3],
-                    why: "the count travels with the message, so it outlives the consumer"}
-poisonMovedToDlq:  {count: {status: poison_to_dlq}, in: [consumer-run1, consumer-run2], want: 2}
-dlqAfterCrash:     {state: dead, at: {step: consumer-run1, checkpoint: after-dlq}, want: 1}
-dlqMessages:       {state: dead, at: end, want: 2, why: "a dead letter that was confirmed and an original that was not acknowledged are two messages"}
-business_rows:     {last: business_rows, in: [inspect-db], want: 1}
-account:           {account: keys, want: {dead: [order-poison]}}
-consumer-run2.exitCode: {exit: consumer-run2, want: 0}

@@ -1,6 +1,0 @@
-receivedByTheSecond:      {count: {status: received}, in: [consumer-2], want: 3, why: "an unacknowledged message goes to the remaining consumer"}
-repeats:                  {repeats: messageId, in: [consumer-1, consumer-2], want: 1}
-skippedLate:              {count: {status: duplicate_skipped}, in: [consumer-1], want: 1, why: "the marker was written by the other consumer"}
-business_rows:            {last: business_rows, in: [inspect-db], want: 3}
-queueDepthAfter:          {state: depth, at: end, want: 0}
-refusedLate:              {exit: consumer-1, want: 75, why: "the connection is gone with the message"}

@@ -1,6 +1,0 @@
-crashExitCode:            {exit: relay-run1, want: 137}
-sentAgain:                {count: {status: produced}, in: [relay-run1, relay-run2], want: 4, why: "the outbox did not know that the first copy was sent"}
-receivedTotal:            {count: {status: received}, in: [consumer], want: 4}
-business_rows:            {last: business_rows, in: [inspect-db], want: 3}
-duplicatesObserved:       {count: {status: duplicate_skipped}, in: [consumer], want: 1}
-lagAfter:                 {state: lag, at: end, want: 0}

@@ -1,7 +1,0 @@
-poisonAttempts:      {sequence: attempt, where: {status: received, aggregateId: order-poison}, in: [consumer], want: [1, 2, 3]}
-givenBack:           {count: {status: business_failed, requeued: true}, in: [consumer], want: 3, why: "the consumer gives it back each time; the broker knows when it was enough"}
-business_rows:       {last: business_rows, in: [inspect-db], want: 2}
-dlqMessages:         {state: dead, at: end, want: 1}
-lagAfter:            {state: lag, at: end, want: 0}
-account:             {account: keys, want: {dead: [order-poison]}}
-consumer.exitCode:   {exit: consumer, want: 0}

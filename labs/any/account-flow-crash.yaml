@@ -1,0 +1,13 @@
+summary: a consumer credits money with a numbered ledger entry and dies before the ack
+lesson: |
+  The movement has a number that is unique, and it commits together with the balance. The redelivery of order-1001
+  finds the number taken: nothing is added twice. Compare balance-only-crash: one word is different.
+destination: {name: orders.crash}
+messages: [order-1001, order-1002, order-1003]
+consumer: {design: account-flow, key: messageId}
+steps:
+  - {name: setup}
+  - {name: producer}
+  - {name: consumer-run1, role: consumer, halt: {at: before-ack, message: order-1001}}
+  - {name: consumer-run2, role: consumer}
+  - {name: inspect-db}

@@ -1,0 +1,13 @@
+summary: a consumer credits money without a ledger entry and dies before the ack
+lesson: |
+  The redelivery of order-1001 adds its amount again: customer-42 has 398.00 instead of 199.00. Worse, no query can find
+  that out afterwards, because nothing says what the balance is made of. Compare account-flow-crash: one word is different.
+destination: {name: orders.crash}
+messages: [order-1001, order-1002, order-1003]
+consumer: {design: balance-only, key: messageId}
+steps:
+  - {name: setup}
+  - {name: producer}
+  - {name: consumer-run1, role: consumer, halt: {at: before-ack, message: order-1001}}
+  - {name: consumer-run2, role: consumer}
+  - {name: inspect-db}

@@ -1,0 +1,13 @@
+summary: a consumer commits its business row and dies before writing the marker
+lesson: |
+  The row is durable, the marker is not there yet. The redelivery looks for the marker, finds none, and
+  writes a second row.
+destination: {name: orders.crash}
+messages: [order-1001, order-1002, order-1003]
+consumer: {design: business-first, key: messageId}
+steps:
+  - {name: setup}
+  - {name: producer}
+  - {name: consumer-run1, role: consumer, halt: {at: after-commit, message: order-1001}}
+  - {name: consumer-run2, role: consumer}
+  - {name: inspect-db}

@@ -1,0 +1,13 @@
+summary: a message is sent, and then its producer's own transaction is rolled back
+lesson: |
+  The message cannot be taken back. Its consumer does its work for an order that nobody has placed.
+destination: {name: orders.phantom}
+messages: [order-1001, order-1002, order-1003]
+producer: {design: send-then-commit}
+consumer: {design: transactional-dedupe, key: messageId}
+steps:
+  - {name: setup}
+  - {name: producer, fail: {at: before-commit, message: order-1001}}
+  - {name: consumer}
+  - {name: inspect-db}
+  - {name: placed, role: inspect-db, store: service}

@@ -1,0 +1,12 @@
+summary: the work fails after the marker was set in Redis, and the marker is deleted
+lesson: |
+  Who deletes the marker when the work fails can try again. That mends the error, and nothing else: a process that
+  dies deletes nothing (setnx-crash).
+destination: {name: orders.marker}
+messages: [order-1001, order-1002, order-1003]
+consumer: {design: setnx, key: messageId, on-error: delete}
+steps:
+  - {name: setup}
+  - {name: producer}
+  - {name: consumer, fail: {at: before-commit, message: order-1001}}
+  - {name: inspect-db}

@@ -1,0 +1,13 @@
+summary: a consumer marks an order as paid with a conditional update and dies before the ack
+lesson: |
+  UPDATE ... WHERE status='WAIT_PAY' changes a row once. The redelivery of order-1001 changes nothing,
+  without any marker: the state of the row is the marker.
+destination: {name: orders.crash}
+messages: [order-1001, order-1002, order-1003]
+consumer: {design: state-machine, key: messageId}
+steps:
+  - {name: setup}
+  - {name: producer}
+  - {name: consumer-run1, role: consumer, halt: {at: before-ack, message: order-1001}}
+  - {name: consumer-run2, role: consumer}
+  - {name: inspect-db}
