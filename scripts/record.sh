@@ -103,7 +103,7 @@ write_table() {
     /^## / { inside = ($0 == heading) }
     inside && /^\| \[/ { next }
     { print }
-    inside && /^\|---/ { print ENVIRON["ROWS"] }' "$page")
+    inside && /^\|---/ && ENVIRON["ROWS"] { print ENVIRON["ROWS"] }' "$page")
   echo "$text" >"$page"
 }
 
