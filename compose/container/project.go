@@ -56,8 +56,8 @@ func (p project) dropBroker(product string) {
 	})
 }
 
-// isolate keeps the project apart from a running copy: containers, networks and volumes get new
-// names, and no port is published. Removing the project then deletes none of the user's data.
+// isolate keeps the project apart from a running copy: containers, networks and volumes are new, even
+// external ones, and no port is published. Removing the project then deletes none of the user's data.
 // images is the prefix for built images, which stay as a build cache.
 func (p project) isolate(labels map[string]string, images string) {
 	delete(p.file, "name")
@@ -65,21 +65,29 @@ func (p project) isolate(labels map[string]string, images string) {
 	for _, section := range []string{"services", "networks", "volumes"} {
 		for name := range child(p.file, section) {
 			o := child(child(p.file, section), name)
-			if external := o["external"]; external != nil && external != false {
-				continue
-			}
 			keepAsAlias(o)
-			for _, key := range []string{"name", "container_name", "ports", "profiles"} {
+			for _, key := range []string{"name", "container_name", "ports", "profiles", "external", "driver", "driver_opts"} {
 				delete(o, key)
 			}
 			for key, value := range labels {
 				child(o, "labels")[key] = literal(value)
 			}
-			if o["build"] != nil && o["image"] == nil {
-				o["image"] = images + "-" + strings.ToLower(name)
+			if o["build"] != nil {
+				p.retag(o, images+"-"+strings.ToLower(name))
 			}
 		}
 	}
+}
+
+// retag renames a built image in every service that uses it, so a build never moves the user's tag.
+func (p project) retag(builder object, tag string) {
+	old := builder["image"]
+	for name := range p.services() {
+		if o := child(p.services(), name); old != nil && o["image"] == old {
+			o["image"] = tag
+		}
+	}
+	builder["image"] = tag
 }
 
 // keepAsAlias lets other services still reach a service by its container_name.
@@ -121,7 +129,7 @@ func (p project) wrap(s Service, entrypoint, command []string) {
 	if added := items(o["cap_add"]); !slices.Contains(added, "SYS_PTRACE") { // for an entrypoint that changes its user
 		o["cap_add"] = append(added, "SYS_PTRACE")
 	}
-	if password, ok := os.LookupEnv("PGPASSWORD"); ok { // for the probe
+	if password, ok := os.LookupEnv("PGPASSWORD"); ok && child(o, "environment")["PGPASSWORD"] == nil { // for the probe
 		child(o, "environment")["PGPASSWORD"] = literal(password)
 	}
 	o["restart"], o["healthcheck"] = "no", object{"disable": true}
