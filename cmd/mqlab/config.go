@@ -81,6 +81,8 @@ func (f *testFlags) set(flags *pflag.FlagSet, e source.Entry) error {
 	switch {
 	case err != nil:
 		return err
+	case e.Key == "login":
+		return errors.New("keep the password out of this file: set " + envLogin)
 	case e.Key == "command" && isList:
 		f.command = words
 	case e.Key == "command":

@@ -30,7 +30,8 @@ func (a *app) initCommand() *cobra.Command {
 	var f testFlags
 	flags := f.flags()
 	c := &cobra.Command{Use: "init [FLAGS OF A TEST] [-- COMMAND...]", Short: "write a first " + configFile,
-		Long: "init saves the flags and the command of a `mqlab test` in " + configFile + ". Without arguments, init writes\nan example to edit. An existing file is never changed.",
+		Long:    "init saves the flags and the command of a `mqlab test` in " + configFile + ". Without arguments, init writes\nan example to edit. An existing file is never changed.",
+		Example: "  mqlab init\n  mqlab init --queue tasks --message 'task-{n}' --probe 'exec: cat done.txt' -- python3 consumer.py",
 		RunE: func(c *cobra.Command, command []string) error {
 			text := exampleTest
 			if f.command = command; c.Flags().NFlag()+len(command) > 0 {
@@ -60,7 +61,7 @@ func (f *testFlags) entry(flags *pflag.FlagSet) string {
 	add := func(key string, value any) { text += fmt.Sprintf("    %s: %s\n", key, source.Flow(value)) }
 	flags.VisitAll(func(flag *pflag.Flag) {
 		switch list, repeats := flag.Value.(pflag.SliceValue); {
-		case !flag.Changed:
+		case !flag.Changed, flag.Name == "dry": // a saved dry run would pass without any fault
 		case flag.Name == "login":
 			text += "    # Set " + envLogin + " to the program's USER:PASSWORD.\n"
 		case repeats:

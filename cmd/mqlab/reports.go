@@ -46,6 +46,13 @@ func (f reports) check() error {
 	return nil
 }
 
+// clear empties a shard's earlier JSON report, which must not pass for the report of a killed run.
+func (f reports) clear(shard report.Shard) {
+	if shard.Count > 0 && f.json != toOutput {
+		os.Truncate(f.json, 0) //nolint:errcheck // there may be no such file
+	}
+}
+
 // page returns the writer for the text output.
 func (a *app) page(f reports) io.Writer {
 	if slices.Contains([]string{f.json, f.junit, f.html}, toOutput) {

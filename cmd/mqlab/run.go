@@ -100,6 +100,7 @@ func (f *runFlags) resolve() error {
 
 func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 	a.judges = true
+	f.reports.clear(f.shard)
 	if err := f.resolve(); err != nil {
 		return err
 	}

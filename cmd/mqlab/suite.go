@@ -26,6 +26,9 @@ func (s *suiteFlags) selected(given *pflag.FlagSet) ([]*testFlags, error) {
 	if err != nil {
 		return nil, err
 	}
+	if given.Changed("name") && len(s.names) == 0 {
+		return nil, usage("--name is empty")
+	}
 	var known []string
 	for _, f := range tests {
 		known = append(known, f.name)
@@ -36,11 +39,12 @@ func (s *suiteFlags) selected(given *pflag.FlagSet) ([]*testFlags, error) {
 		}
 	}
 	tests = slices.DeleteFunc(tests, func(f *testFlags) bool { return s.names != nil && !slices.Contains(s.names, f.name) })
-	return report.Take(&s.shard, tests, func(f *testFlags) string { return f.name }), nil
+	return report.Take(&s.shard, tests, func(f *testFlags) string { return fmt.Sprint(f.name, f.Dry, f.All, f.Only) }), nil
 }
 
 // suite runs the tests of a configuration file in order. A test that cannot run does not stop the others.
 func (a *app) suite(ctx context.Context, s suiteFlags, given *pflag.FlagSet) error {
+	s.reports.clear(s.shard)
 	tests, err := s.selected(given)
 	if err != nil {
 		return err

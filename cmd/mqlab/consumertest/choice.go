@@ -70,7 +70,7 @@ func (c *Choice) tolerates(f *evidence.Finding) string {
 // checkSelection keeps a test from passing if a part of --only has led to no fault.
 func (s *session) checkSelection() {
 	for _, part := range s.Only {
-		if !slices.ContainsFunc(s.trials[1:], func(t *trial) bool { return t.tried() && names(part, t.Name) }) {
+		if !slices.ContainsFunc(s.trials[1:], func(t *trial) bool { return t.struck() && names(part, t.Name) }) {
 			s.omit(labs.Injection{Name: fmt.Sprintf("faults named %q", part)}, "no such fault has struck; compare --only with the names above").finding.Required = true
 		}
 	}

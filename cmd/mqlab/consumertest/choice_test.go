@@ -26,6 +26,7 @@ func TestChoice(t *testing.T) {
 	}{
 		"a part is never SAFE":    {"idempotent", Choice{Only: only}, safe, "PASSED: 1 of 1 faults"},
 		"no such fault":           {"idempotent", Choice{Only: []string{"before the ack", "nonesuch"}}, assert.Inconclusive, `faults named "nonesuch" were not tried`},
+		"nothing has struck":      {"idempotent", Choice{Only: []string{"at a write after its ack"}}, assert.Inconclusive, "no such fault has struck"},
 		"allowed":                 {"appends", Choice{Allow: duplicated}, safe, "PASSED: "},
 		"accepted":                {"appends", Choice{Only: only, Accept: []string{"duplicated: before the ack"}}, safe, "duplicated (tolerated by --accept)"},
 		"another outcome":         {"appends", Choice{Only: only, Accept: []string{"lost: before the ack"}}, notSafe, "1 of 1 faults duplicated"},

@@ -22,7 +22,7 @@ const Mask = "REDACTED"
 // Parts of the patterns.
 const (
 	// name matches the end of the name of a variable, flag or key that holds a secret.
-	name = `(?:pass(?:word|wd|phrase)|(?:\b|_)pass|[_;]pwd?|secret(?:_\w+)?|token|credentials?|cookie|auth|authorization|(?:api|access|private|secret)[_-]?key)`
+	name = `(?:pass(?:word|wd|phrase)(?:_r[ow])?|(?:\b|_|db)pass|[_;]pwd?|secret(?:_\w+)?|token|credentials?|cookie|auth|authorization|(?:api|access|private|secret)[_-]?key)`
 	// gap matches the text between a flag and its value, in a command line or a YAML list.
 	gap = `(?:=|['"]?,? +['"]?)`
 	// word matches a value without quotes.
