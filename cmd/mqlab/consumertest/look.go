@@ -86,7 +86,8 @@ func (s *session) whereabouts(m *message) (queue string, returns bool) {
 		return s.copiedTo(m)
 	}
 	detours := s.habits.events.detours(m)
-	whole, expires := m.ending == rejected || m.ending == dropped, false
+	thrownOut := m.ending == rejected || m.ending == dropped
+	whole, expires := thrownOut && s.deadLetters(), false
 	if !whole && len(detours) == 0 {
 		return "", false
 	}
@@ -97,6 +98,17 @@ func (s *session) whereabouts(m *message) (queue string, returns bool) {
 		whole, expires = whole || bytes.Contains(p.Body, m.body), expires || p.Expires
 	}
 	return s.filledQueue(whole, expires)
+}
+
+// deadLetters reports whether a queue that the program reads has a dead-letter exchange.
+func (s *session) deadLetters() bool {
+	for name, q := range s.seen.queues {
+		read := s.reads[name] || s.tested(name)
+		if read && q.Forwards {
+			return true
+		}
+	}
+	return false
 }
 
 // filledQueue returns a queue that has gained messages. whole says that the sought message was
