@@ -64,19 +64,21 @@ type Strike struct {
 	Starting    bool            `json:"starting,omitempty" jsonschema:"count the moments from the start of a fresh instance"`
 	Slow        bool            `json:"slow,omitempty" jsonschema:"hold the writes for the first message while the other threads run, so that an ack can overtake a write"`
 	SlowPublish bool            `json:"slow-publish,omitempty" jsonschema:"hold the publishes for the first message, so that an ack can overtake a publish"`
-	How         string          `json:"how,omitempty" jsonschema:"kill (default); term: SIGTERM to the main process; term-group: SIGTERM to all processes; cut: the connections break; freeze: a second instance takes over, then the first continues; twin: a second instance joins; restart-broker; rewind: the group reads the messages again"`
+	How         string          `json:"how,omitempty" jsonschema:"kill (default); term: SIGTERM to the main process; term-group: SIGTERM to all processes; kill-worker: kill only the consumer's child process that writes, counting only such writes; fail-write: the write returns an error; cut: the connections break; freeze: a second instance takes over, then the first continues; twin: a second instance joins; restart-broker; rewind: the group reads the messages again"`
 }
 
 // The fault actions that only a test supports.
 const (
 	HowTermGroup     = "term-group"
+	HowKillWorker    = "kill-worker"
+	HowFailWrite     = "fail-write"
 	HowFreeze        = "freeze"
 	HowTwin          = "twin"
 	HowRestartBroker = "restart-broker"
 )
 
 func strikeNames() []string {
-	return []string{HowKill, HowTerm, HowTermGroup, HowCut, HowFreeze, HowTwin, HowRestartBroker, Rewind}
+	return []string{HowKill, HowTerm, HowTermGroup, HowKillWorker, HowFailWrite, HowCut, HowFreeze, HowTwin, HowRestartBroker, Rewind}
 }
 
 // Place returns the strike's position in the program's sequence of moments.
@@ -134,6 +136,9 @@ func (c *checker) test(t *Test) {
 		c.refuse(lacksDelay, at+".after", "`after` requires `delay`, except for `after: ack`")
 		c.refuse(h.After == "" && h.Delay != 0, at+".delay", "`delay` requires `after`")
 		c.refuse(h.Starting && !f.Fresh, at+".starting", "`starting` requires `fresh: true`")
+		atWrite := h.How == HowKillWorker || h.How == HowFailWrite
+		namesWrite := h.After == "" && moment.Moment{Verb: h.Before}.Works()
+		c.refuse(atWrite && !namesWrite, at+".how", "%s requires `before` with a write, such as `before: COMMIT`", h.How)
 		c.oneOf(at+".how", "way to strike", h.How, strikeNames())
 		c.moment(at, h.Place())
 	}

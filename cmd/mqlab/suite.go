@@ -39,7 +39,7 @@ func (s *suiteFlags) selected(given *pflag.FlagSet) ([]*testFlags, error) {
 		}
 	}
 	tests = slices.DeleteFunc(tests, func(f *testFlags) bool { return s.names != nil && !slices.Contains(s.names, f.name) })
-	return report.Take(&s.shard, tests, func(f *testFlags) string { return fmt.Sprint(f.name, f.Dry, f.All, f.Only) }), nil
+	return report.Take(&s.shard, tests, func(f *testFlags) string { return fmt.Sprint(f.name, f.Dry, f.All, f.FailWrites, f.Only) }), nil
 }
 
 // suite runs the tests of a configuration file in order. A test that cannot run does not stop the others.

@@ -28,6 +28,8 @@ type Moment struct {
 	Provisional bool
 	Late        bool // the program has acknowledged the message that this moment works on
 	Time        time.Time
+	Thread      int // makes the lasting change; 0 for the moments that the proxy sees
+	Worker      int // the thread's process, if that process descends from the consumer
 }
 
 // Refusal returns the moment at which a program refuses messages.

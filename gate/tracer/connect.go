@@ -90,6 +90,7 @@ func (l *loop) route(c *call, s *socket, b []byte) {
 		c.fail(unix.ECONNREFUSED)
 	case r.To.IsValid():
 		s.peer, s.destination.Routed = "", true
+		l.clients[l.threads[c.thread]] = true
 		l.redirect(c, c.arg(1), b, r.To)
 	}
 }

@@ -23,6 +23,7 @@ type loop struct {
 	names     *names
 	sockets   map[string]*socket // by the name in /proc/PID/fd, such as socket:[4711]
 	after     map[int]after      // by thread
+	clients   map[int]bool       // processes that have connected to the broker
 
 	telling int            // running calls to Options.Change
 	told    chan int       // the thread whose call has returned
@@ -39,6 +40,7 @@ func newLoop(o Options) *loop {
 		loaded:  make(chan struct{}),
 		sockets: map[string]*socket{},
 		after:   map[int]after{},
+		clients: map[int]bool{},
 		names:   newNames(),
 		told:    make(chan int),
 		stopped: make(chan os.Signal, 1),
@@ -159,6 +161,7 @@ func processOf(thread int) int {
 
 func (l *loop) ended(thread int, status unix.WaitStatus) {
 	delete(l.after, thread)
+	delete(l.clients, thread)
 	l.mu.Lock()
 	if thread != l.pid && l.threads[thread] == thread {
 		l.childEnded = time.Now()
@@ -222,6 +225,7 @@ func (l *loop) call(thread int) {
 		l.after[thread] = func(*unix.PtraceRegsAmd64) { l.hold(thread, l.options.Wrote) }
 	case l.options.Change != nil:
 		if change, ok := l.change(c); ok {
+			change.Thread, change.Worker = thread, l.worker(thread)
 			l.hold(thread, func() { l.options.Change(change) })
 			return
 		}
@@ -263,12 +267,23 @@ func (l *loop) hold(thread int, tell func()) {
 func (l *loop) release(thread int) {
 	l.telling--
 	l.mu.Lock()
-	alive := l.held[thread]
+	alive, fails := l.held[thread], l.failing == thread
 	delete(l.held, thread)
-	l.mu.Unlock()
-	if alive && !l.killed.Load() {
-		l.resume(thread, 0)
+	if fails {
+		l.failing = 0
 	}
+	l.mu.Unlock()
+	if !alive || l.killed.Load() {
+		return
+	}
+	switch c := (&call{thread: thread}); {
+	case !fails, !c.alive():
+	case l.sockets[c.opened(0)] != nil:
+		l.shutdown(c)
+	default:
+		c.fail(unix.EIO)
+	}
+	l.resume(thread, 0)
 }
 
 // checkSetuid refuses an executable that would run without its privileges.

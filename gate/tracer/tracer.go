@@ -55,6 +55,8 @@ type Change struct {
 	Data   []byte // the written bytes, at most 64 KB
 	// Provisional marks a part of a SQLite transaction that a crash would roll back.
 	Provisional bool
+	Thread      int // for Process.Fail
+	Worker      int // the process, if an ancestor of that process has connected to the broker
 }
 
 // Process is a traced program: its main process and all descendants.
@@ -68,6 +70,7 @@ type Process struct {
 	mu         sync.Mutex
 	threads    map[int]int  // the process of each thread
 	held       map[int]bool // threads that wait for Options.Change
+	failing    int          // the held thread whose call is to fail
 	mapped     map[string]bool
 	refused    error
 	code       int
@@ -93,6 +96,13 @@ func (p *Process) Forked(since time.Time) bool {
 func (p *Process) Kill() {
 	p.killed.Store(true) // the loop kills processes that are being created
 	p.Signal(syscall.SIGKILL, true)
+}
+
+// Fail makes the call of a held thread fail: with EIO for a file, and with a reset for a connection.
+func (p *Process) Fail(thread int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.failing = thread
 }
 
 // Signal sends a signal to the main process or to all processes.

@@ -37,6 +37,10 @@ var (
 		"on SIGTERM, finish the messages in hand or leave them unacknowledged"}
 	childStopped = &cause{"child-stopped", evidence.Lost, "SIGTERM reached the child processes too, and unfinished work was acknowledged",
 		"under systemd, set KillMode=mixed so that only the main process gets SIGTERM"}
+	workerLost = &cause{"worker-lost", evidence.Lost, "acknowledged although its worker process had died",
+		"requeue a message whose worker has died"}
+	errorSwallowed = &cause{"error-swallowed", evidence.Lost, "acknowledged although a write had failed",
+		"after an error, undo any duplicate marker, and retry the message or exit without an ack"}
 	autoAck = &cause{"auto-ack", evidence.Lost, "with auto-ack the broker forgets a message on delivery",
 		"turn auto-ack off and acknowledge after the work is committed"}
 	discarded = &cause{"rejected", evidence.Lost, "rejected without requeue although its work was not done",

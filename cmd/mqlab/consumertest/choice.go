@@ -12,12 +12,13 @@ import (
 
 // Choice says which faults a test tries and which failures count.
 type Choice struct {
-	Dry       bool     // only the baseline run
-	All       bool     // the rare faults too, and no limit on crash points
-	StopGroup bool     // SIGTERM to all processes counts for the verdict
-	Only      []string // parts of the names of the faults to try; empty means every fault
-	Allow     []string // outcomes that count for no fault
-	Accept    []string // known failures; see Known
+	Dry        bool     // only the baseline run
+	All        bool     // the rare faults too, and no limit on crash points
+	FailWrites bool     // writes that return an error, too
+	StopGroup  bool     // SIGTERM to all processes counts for the verdict
+	Only       []string // parts of the names of the faults to try; empty means every fault
+	Allow      []string // outcomes that count for no fault
+	Accept     []string // known failures; see Known
 }
 
 // Tolerable lists the outcomes that a user may allow or accept. A stuck program is not among

@@ -127,6 +127,14 @@ func (s *session) explore(ctx context.Context) error {
 	if err := s.search(ctx); err != nil {
 		return err
 	}
+	if err := s.searchPartial(ctx, labs.HowKillWorker, "worker killed before "); err != nil {
+		return err
+	}
+	if s.FailWrites {
+		if err := s.searchPartial(ctx, labs.HowFailWrite, "error at "); err != nil {
+			return err
+		}
+	}
 	if err := s.replay(ctx, append(last, s.startFaults()...)); err != nil {
 		return err
 	}

@@ -134,7 +134,7 @@ func TestSeveralProcesses(t *testing.T) {
 
 func TestStopGroupMakesTheWarningCount(t *testing.T) {
 	t.Parallel()
-	test := newTest(t, "ignores-failed-child")
+	test := newTest(t, "ignores-stopped-child")
 	test.StopGroup = true
 	expect(t, test, notSafe)
 }

@@ -161,6 +161,10 @@ func (s *session) whyAcked(m *message) *cause {
 		return ackedAtStop
 	case m.redelivered:
 		return skipped
+	case m.trial.Halt.How == labs.HowKillWorker:
+		return workerLost
+	case m.trial.Halt.How == labs.HowFailWrite:
+		return errorSwallowed
 	case s.habits.offsets && s.habits.timed:
 		return timerCommit
 	case s.habits.offsets:

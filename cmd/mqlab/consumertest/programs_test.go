@@ -296,12 +296,23 @@ var programs = map[string]program{
 			}
 		})
 	}},
-	"ignores-failed-child": {safe, childStopped, func(c consumer) {
+	"ignores-stopped-child": {safe, childStopped, func(c consumer) {
 		stopping, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 		defer stop()
 		go exitAfter(stopping)
-		c.once(func(id string) { _ = exec.Command("sh", "-c", "sleep 0.2; : >done/"+id).Run() })
+		c.once(func(id string) {
+			if err := exec.Command("sh", "-c", "sleep 0.2; : >done/"+id).Run(); err != nil && strings.Contains(err.Error(), "killed") {
+				store(id)
+			}
+		})
 	}},
+	"ignores-killed-child": {notSafe, workerLost, func(c consumer) {
+		c.once(func(id string) {
+			check(exec.Command("sh", "-c", ": >seen/"+id).Run())
+			_ = exec.Command("sh", "-c", ": >done/"+id).Run()
+		})
+	}},
+	"swallows-errors": {safe, nil, func(c consumer) { c.once(func(id string) { _ = os.WriteFile("done/"+id, nil, 0o666) }) }},
 	"drops-every-third": {notSafe, ackedEarly, func(c consumer) {
 		c.each(1, func(o order) {
 			if o.DeliveryTag%3 != 0 {

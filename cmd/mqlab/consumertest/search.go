@@ -90,22 +90,29 @@ func (s *session) limit(points []int, most int) []int {
 	return points[:most]
 }
 
-// crashBefore kills the program before a step. If the step's name does not come again, for
-// example because it holds a random word, the step is found by its file or by its verb.
+// crashBefore kills the program before a step.
 func (s *session) crashBefore(ctx context.Context, steps line, i, messages int) (*trial, error) {
-	m := steps[i]
-	f := labs.Injection{Name: "before " + label(steps, i), Messages: messages, Halt: before(moment.PlaceOf(steps, i))}
+	f := labs.Injection{Name: "before " + label(steps, i), Messages: messages}
 	if messages > 0 {
 		f.Name = "six messages, " + f.Name
 	}
+	return s.injectBefore(ctx, f, steps, i)
+}
+
+// injectBefore injects a fault before a step. If the step's name does not come again, for
+// example because it holds a random word, the step is found by its file or by its verb.
+func (s *session) injectBefore(ctx context.Context, f labs.Injection, steps line, i int) (*trial, error) {
+	f.Halt.Moment = before(moment.PlaceOf(steps, i)).Moment
 	// A new instance first connects and prepares statements, which would shift the count.
 	if f.Halt.Nth > 1 && s.impossible(f) == "" {
 		if err := s.warmUp(ctx, s.habits.armedWindow()); err != nil {
 			return nil, err
 		}
 	}
-	by := func(pattern string) labs.Strike { return before(moment.Place{Pattern: pattern}.Count(steps, i)) }
-	return s.inject(ctx, f, f.Halt, by(m.Object()), by(m.Verb))
+	by := func(pattern string) labs.Strike {
+		return labs.Strike{Moment: before(moment.Place{Pattern: pattern}.Count(steps, i)).Moment, How: f.Halt.How}
+	}
+	return s.inject(ctx, f, f.Halt, by(steps[i].Object()), by(steps[i].Verb))
 }
 
 // leadingFolders matches an absolute path; the last two parts of the path name a file well enough.

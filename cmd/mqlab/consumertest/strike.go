@@ -111,7 +111,7 @@ func (s *session) place(t *trial, m moment.Moment) bool {
 	}
 	t.line = append(t.line[:min(len(t.line), longestLine)], m)
 	switch {
-	case t.reached == nil:
+	case t.reached == nil, !canStrike(t.Halt.How, m):
 	case t.passed != "":
 		return m.Verb != moment.Delivery && !m.Provisional && s.fire(t, "before "+m.String())
 	case !t.reached(m):
@@ -141,6 +141,10 @@ func (s *session) fire(t *trial, where string) bool {
 		status, s.subscribed = "cut", false
 	case labs.HowFreeze:
 		s.program.Signal(syscall.SIGSTOP, true)
+	case labs.HowKillWorker:
+		_ = syscall.Kill(t.line[len(t.line)-1].Worker, syscall.SIGKILL) // fails if the worker has just ended
+	case labs.HowFailWrite:
+		s.program.Fail(t.line[len(t.line)-1].Thread)
 	case labs.HowTwin, labs.Rewind:
 	default:
 		s.program.Kill()

@@ -152,7 +152,7 @@ func (s *session) feed(ctx context.Context, t *trial, count int, w window) error
 // recover does what the program's platform would do after the fault, and waits for rest.
 func (s *session) recover(ctx context.Context, t *trial) (err error) {
 	switch t.Halt.How {
-	case labs.HowCut: // the program reconnects, or it ends and is restarted
+	case labs.HowCut, labs.HowKillWorker, labs.HowFailWrite: // the program carries on, or it ends and is restarted
 	case labs.HowFreeze, labs.HowTwin:
 		return s.rival(ctx, t)
 	case labs.Rewind:

@@ -29,6 +29,7 @@ const portTimeout = 5 * time.Second
 type Process interface {
 	PID() int
 	Kill()
+	Fail(thread int)
 	Signal(s syscall.Signal, all bool)
 	Done() <-chan struct{}
 	MainDone() <-chan struct{}
@@ -166,7 +167,7 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File) (Proce
 		t.Change = func(c tracer.Change) {
 			if l.Drained(ctx) == nil {
 				target := strings.TrimPrefix(c.Target, l.dir+string(filepath.Separator))
-				o.Change(moment.Moment{Verb: c.Verb, Target: target, Text: c.Text, Provisional: c.Provisional}, c.Data)
+				o.Change(moment.Moment{Verb: c.Verb, Target: target, Text: c.Text, Provisional: c.Provisional, Thread: c.Thread, Worker: c.Worker}, c.Data)
 			}
 		}
 	}

@@ -56,6 +56,7 @@ func (u *untraced) Exit() (int, syscall.Signal) {
 
 func (u *untraced) PID() int                    { return u.cmd.Process.Pid }
 func (u *untraced) Kill()                       { u.Signal(syscall.SIGKILL, true) }
+func (u *untraced) Fail(int)                    {}
 func (u *untraced) Done() <-chan struct{}       { return u.done }
 func (u *untraced) MainDone() <-chan struct{}   { return u.mainDone }
 func (u *untraced) Refused() error              { return nil }
