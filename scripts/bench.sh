@@ -1,0 +1,67 @@
+#!/usr/bin/env bash
+# Usage: scripts/bench.sh OLD NEW [JOB...]
+# Times two mqlab binaries in alternating order, and prints a Markdown table. The jobs are start,
+# real, simulated and test. PAIRS sets the number of pairs (default 9). Needs Bash 5, pip and RabbitMQ.
+set -euo pipefail
+export LC_ALL=C
+declare -A titles=([start]='`mqlab version`' [real]='the lab, real broker' [simulated]='the lab, simulated broker' [test]='`mqlab test`')
+
+fail() { echo "bench.sh: $*" >&2 && exit 2; }
+
+[ $# -ge 2 ] || fail 'usage: scripts/bench.sh OLD NEW [JOB...]'
+for file in "$1" "$2"; do
+  [[ -f $file && -x $file ]] || fail "$file is not an executable file"
+done
+declare -A binaries=([old]=$(realpath "$1") [new]=$(realpath "$2"))
+shift 2
+[ $# -gt 0 ] || set -- start real simulated test
+for job; do
+  [ -n "${titles[$job]:-}" ] || fail "no job is named $job; the jobs are: ${!titles[*]}"
+done
+pairs=${PAIRS:-9}
+[[ $pairs =~ ^[1-9][0-9]*$ ]] || fail 'PAIRS must be a positive number'
+
+manual=$(realpath "$(dirname "$0")/../docs/test-your-consumer.md")
+work=$(mktemp -d -t mqlab.XXXXXX)
+cd "$work"
+unset MQLAB_BROKER
+export MQLAB_STATE=$work/state
+trap '"${binaries[new]}" broker down >&2; rm -rf "$work"' EXIT
+"${binaries[old]}" broker up rabbitmq --broker native >&2 # a newer binary reads an older binary's state
+sed -n '/^```python/,/^```$/{/^```/!p}' "$manual" >consumer.py
+python=$(python3 -c 'import sys; print(sys.executable)') # skips the wrapper of a version manager
+[[ $* != *test* ]] || "$python" -m pip install --quiet --target . pika >&2
+
+# Each job takes a binary, and fails unless the binary gives the expected result.
+job_start() { "$1" version; }
+job_real() { "$1" run rabbitmq/consumer-crash --broker native; }
+job_simulated() { "$1" run rabbitmq/consumer-crash --broker embedded; } # every release knows this name
+job_test() {
+  "$1" test --broker native --queue payments --message '{"order_id": "order-{n}", "amount": 100}' \
+    --probe 'ledger.db: SELECT order_id FROM payments' -- "$python" consumer.py
+  [ $? = 1 ] # NOT SAFE
+}
+
+# measure JOB SIDE prints the time of a run in microseconds.
+measure() {
+  rm -f ledger.db*
+  local began=${EPOCHREALTIME/./}
+  "job_$1" "${binaries[$2]}" >output.txt 2>&1 || fail "the $2 binary gave a wrong result for the job $1:"$'\n'"$(cat output.txt)"
+  echo $((${EPOCHREALTIME/./} - began))
+}
+
+# percentile FILE P prints a percentile in seconds, by nearest rank.
+percentile() { sort -n "$1" | awk -v rank=$(((pairs * $2 + 99) / 100)) 'NR == rank { printf "%.3f s", $1 / 1e6 }'; }
+
+echo '| job | old: median | old: p90 | new: median | new: p90 |'
+echo '|---|---|---|---|---|'
+for job; do
+  order=(old new)
+  for side in "${order[@]}"; do measure "$job" "$side" >/dev/null; done # warms the caches
+  rm -f old new
+  for _ in $(seq "$pairs"); do
+    for side in "${order[@]}"; do measure "$job" "$side" >>"$side"; done
+    order=("${order[1]}" "${order[0]}")
+  done
+  echo "| ${titles[$job]} | $(percentile old 50) | $(percentile old 90) | $(percentile new 50) | $(percentile new 90) |"
+done
