@@ -43,6 +43,7 @@ func Listen(ctx context.Context) (*Server, error) {
 type Guest struct {
 	Step string        // empty: accept any step name
 	Stop []Checkpoint  // where the process has to wait
+	Turn chan struct{} // if not nil, the welcome waits until the channel is closed
 	Came func(Arrival) // the process reached a checkpoint
 	Gone func()        // its connection ended; called once, only after a hello
 
@@ -98,7 +99,7 @@ func (s *Server) serve(open context.Context, c net.Conn) {
 	defer context.AfterFunc(open, func() { c.Close() })() //nolint:errcheck // closing only unblocks the reader
 	lines := bufio.NewScanner(c)
 	lines.Buffer(nil, maxLine)
-	g := s.greet(c, lines)
+	g := s.greet(open, c, lines)
 	if g == nil {
 		return
 	}
@@ -121,7 +122,7 @@ func (s *Server) serve(open context.Context, c net.Conn) {
 }
 
 // greet performs the handshake and returns the guest, or nil.
-func (s *Server) greet(c net.Conn, lines *bufio.Scanner) *Guest {
+func (s *Server) greet(open context.Context, c net.Conn, lines *bufio.Scanner) *Guest {
 	if c.SetReadDeadline(time.Now().Add(helloTimeout)) != nil {
 		return nil
 	}
@@ -133,6 +134,13 @@ func (s *Server) greet(c net.Conn, lines *bufio.Scanner) *Guest {
 	expected := g != nil && (g.Step == "" || g.Step == w.Hello.Step)
 	if !expected || c.SetReadDeadline(time.Time{}) != nil {
 		return nil
+	}
+	if g.Turn != nil {
+		select {
+		case <-g.Turn:
+		case <-open.Done():
+			return nil
+		}
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -59,7 +59,7 @@ func act(args []string) int {
 		return 64
 	}
 	a := &actor{step: flags["--step"], role: args[1], world: s.World, ids: s.IDs, gate: &gate.Client{}}
-	a.tell("pid-"+a.step, os.Getpid())
+	a.tell("spawned-"+a.step, os.Getpid())
 	acts := s.Acts[a.step]
 	if len(acts) == 0 || acts[0] != "stranger" {
 		if a.gate, err = gate.Dial(context.Background(), a.step, func(error) { os.Exit(gate.ExitGateLost) }); err != nil {
@@ -67,6 +67,7 @@ func act(args []string) int {
 			return 1
 		}
 	}
+	a.tell("pid-"+a.step, os.Getpid())
 	for _, line := range acts {
 		if code := a.do(strings.Fields(line)); code >= 0 {
 			return code
@@ -100,6 +101,10 @@ func (a *actor) do(w []string) int {
 	case "await": // await FILE: wait until another role or the test writes FILE
 		for !exists(filepath.Join(a.world, w[1])) {
 			time.Sleep(time.Millisecond)
+		}
+	case "require": // require FILE: fail unless FILE exists
+		if !exists(filepath.Join(a.world, w[1])) {
+			return 1
 		}
 	case "tell":
 		a.tell(w[1], 1)

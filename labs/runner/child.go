@@ -28,7 +28,8 @@ const maxStderr = 16 << 20
 // child is the process of a role.
 type child struct {
 	cmd     *exec.Cmd
-	program int // the process group of the user's program that the role started, or 0
+	done    chan struct{} // closed when the output is saved
+	program int           // the process group of the user's program that the role started, or 0
 }
 
 // exit is how a process ended.
@@ -43,7 +44,7 @@ type exit struct {
 // STEP.err.txt. line receives each line of standard output. lost is called if output cannot be
 // saved. ended is called last.
 func startChild(dir, step string, argv, env []string, line func(evidence.LogLine), lost func(error), ended func(exit)) (*child, error) {
-	c := &child{cmd: exec.Command(argv[0], argv[1:]...)} //nolint:noctx // the runner ends the process with signals, in the scenario's order
+	c := &child{cmd: exec.Command(argv[0], argv[1:]...), done: make(chan struct{})} //nolint:noctx // the runner ends the process with signals, in the scenario's order
 	c.cmd.Env = env
 	c.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	c.cmd.WaitDelay = orphanTimeout
@@ -77,6 +78,7 @@ func startChild(dir, step string, argv, env []string, line func(evidence.LogLine
 			c.kill(syscall.SIGKILL) //nolint:errcheck // best effort: the grandchild may have left the group
 		}
 		x.code, x.signal = exitCode(c.cmd.ProcessState, err)
+		close(c.done)
 		ended(x)
 	}()
 	return c, nil

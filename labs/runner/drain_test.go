@@ -8,6 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
@@ -150,6 +151,27 @@ func TestDrainedTwice(t *testing.T) {
 	}
 	if n < 2 || readings[n-1].Sub(readings[0]) < settle {
 		t.Errorf("told to finish after %d readings (%v), want two of its own at least %v apart", n, readings, settle)
+	}
+}
+
+func TestOneReadingIsEnoughOnlyForBalancedLogs(t *testing.T) {
+	t.Parallel()
+	for name, spoil := range map[string]func(x *execution, producer, consumer *stepRun){
+		"":                   func(*execution, *stepRun, *stepRun) {},
+		"a missing ack":      func(x *execution, p, _ *stepRun) { p.statuses[x.Driver.SentWord()]++ },
+		"a delivery in hand": func(_ *execution, _, c *stepRun) { c.statuses["received"]++ },
+		"a retry queue":      func(x *execution, _, _ *stepRun) { x.dest.Retry = &brokers.Place{} },
+		"a user's program":   func(_ *execution, _, c *stepRun) { c.Command = []string{"consumer"} },
+		"a crashed producer": func(_ *execution, p, _ *stepRun) { p.faults = []*faultRun{{Fault: labs.Fault{Kind: labs.KindHalt}}} },
+	} {
+		broker := newFakeBroker(t.TempDir())
+		producer := &stepRun{started: true, ended: true, statuses: map[string]int{broker.SentWord(): 3}}
+		consumer := &stepRun{started: true, statuses: map[string]int{"received": 3, "acknowledged": 3}}
+		x := &execution{Runner: &Runner{Driver: broker}, steps: []*stepRun{producer, consumer}, stateCache: stateCache{asked: time.Now()}}
+		spoil(x, producer, consumer)
+		if got := x.isDrained(t.Context()); got != (name == "") {
+			t.Errorf("%q: drained after a single reading: %v", name, got)
+		}
 	}
 }
 

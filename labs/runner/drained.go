@@ -5,6 +5,7 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
@@ -98,4 +99,29 @@ func (x *execution) tell(s *stepRun) bool {
 		x.ev.Note(evidence.Moment{Kind: "finish", Step: s.Name})
 	}
 	return s.told
+}
+
+// balanced reports whether the logs show an ack for every sent message and for every delivery to a
+// running step, in a lab in which no message can be on its way back.
+func (x *execution) balanced() bool {
+	sent, acked := 0, 0
+	for _, s := range x.steps {
+		unfinished := s.active() && max(1, s.statuses["received"]) != s.statuses["acknowledged"]
+		if unfinished || s.mayCauseLateDelivery() {
+			return false
+		}
+		sent += s.statuses[x.Driver.SentWord()]
+		acked += s.statuses["acknowledged"]
+	}
+	singlePart := len(x.dest.Parts()) == 1
+	return singlePart && sent > 0 && sent == acked
+}
+
+// mayCauseLateDelivery reports whether a step does more than run a built-in role or crash a consumer.
+func (s *stepRun) mayCauseLateDelivery() bool {
+	external := s.Broker != "" || len(s.Command) > 0 || s.cutByUser
+	return external || slices.ContainsFunc(s.faults, func(f *faultRun) bool {
+		crashesConsumer := f.Kind == labs.KindHalt && f.How != labs.HowCut && s.Consumes()
+		return !crashesConsumer
+	})
 }

@@ -62,6 +62,7 @@ type stepRun struct {
 	faults    []*faultRun
 	halting   *faultRun          // the fault that is ending the process
 	received  map[string]int     // deliveries by message
+	statuses  map[string]int     // structured lines by status word
 	log       []evidence.LogLine // structured lines only
 	tokens    map[string]bool    // waiting lines that were read
 	early     []gate.Arrival     // arrivals whose line was not read yet
@@ -117,7 +118,7 @@ func (x *execution) layOut() {
 		case labs.RoleInspectDB:
 			rec.Store = x.sc.StoreOf(s)
 		}
-		st := &stepRun{Step: s, index: i, rec: rec, tokens: map[string]bool{}, received: map[string]int{}}
+		st := &stepRun{Step: s, index: i, rec: rec, tokens: map[string]bool{}, received: map[string]int{}, statuses: map[string]int{}}
 		for _, f := range s.Faults() {
 			st.faults = append(st.faults, &faultRun{Fault: f, rec: evidence.FaultRecord{
 				Step:    s.Name,
@@ -142,7 +143,7 @@ func (x *execution) layOut() {
 func (x *execution) run(ctx context.Context) {
 	x.limit = cmp.Or(x.Timeout, x.sc.Timeout.Std(), labs.DefaultTimeout)
 	x.deadline = time.Now().Add(x.limit)
-	polled := time.Now()
+	x.polled = time.Now()
 	died, cancelled := x.Control.Died(), ctx.Done()
 	x.startServices(ctx)
 	defer x.stopServices(ctx)
@@ -156,12 +157,12 @@ func (x *execution) run(ctx context.Context) {
 		select {
 		case happened := <-x.events.queue:
 			happened()
-		case <-time.After(time.Until(polled.Add(x.pause()))):
+		case <-time.After(time.Until(x.polled.Add(x.pause()))):
 			x.asked = time.Time{}
 			if !x.ending {
 				x.conclude(ctx)
 			}
-			polled = time.Now()
+			x.polled = time.Now()
 		case <-died:
 			died = nil
 			x.brokerGone("the broker died in mid-run")

@@ -129,7 +129,7 @@ func (r *Runner) Run(ctx context.Context, l *labs.Lab) (*evidence.Folder, error)
 	if log := r.Control.Log(); len(log) > 0 && len(e.Record.Spoiled) > 0 {
 		x.failed = errors.Join(x.failed, e.WriteFile(evidence.BrokerLogFile, log))
 	}
-	left := errors.Join(r.clean(ctx, dest, record), x.inspector.Close(), gateServer.Close())
+	left := errors.Join(x.dismiss(), r.clean(ctx, dest, record), x.inspector.Close(), gateServer.Close())
 	if left != nil {
 		e.Record.Left = left.Error()
 	}

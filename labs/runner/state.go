@@ -16,6 +16,7 @@ type stateCache struct {
 	err     error
 	asked   time.Time     // when the last query started; zero forces a new query
 	took    time.Duration // latency of the last query
+	polled  time.Time     // when the run loop last checked for the end
 	changed time.Time     // time of the last event that can change the state
 	empty   time.Time     // start of the current series of empty results
 	drained time.Time     // when the destination was last found drained; reset when a sender starts
@@ -27,11 +28,14 @@ func (o *stateCache) moved() { o.changed = time.Now() }
 // pause returns the interval between queries: twice the last latency, capped, and longer when the
 // run is quiet. After an empty result the interval is settle, because isDrained ignores earlier
 // answers.
-func (o *stateCache) pause() time.Duration {
-	if o.empty.After(o.changed) {
+func (x *execution) pause() time.Duration {
+	switch {
+	case x.empty.After(x.changed):
 		return settle
+	case x.polled.Before(x.changed) && x.balanced():
+		return 0
 	}
-	return max(pollEvery, min(2*o.took, quietTime), min(time.Since(o.changed)/8, settle))
+	return max(pollEvery, min(2*x.took, quietTime), min(time.Since(x.changed)/8, settle))
 }
 
 // look returns the broker's state, querying again if the cache is stale.
@@ -62,17 +66,17 @@ func (x *execution) ask(ctx context.Context) (brokers.State, error) {
 }
 
 // isDrained reports whether two queries found the destination empty, at least settle apart and
-// with no change in between.
+// with no change in between. A single query is enough if the logs are balanced.
 func (x *execution) isDrained(ctx context.Context) bool {
 	st, err := x.look(ctx)
 	switch {
 	case err != nil || st.Left != 0:
 		x.empty = time.Time{}
-	case x.empty.IsZero() || x.empty.Before(x.changed):
-		x.empty = x.asked
-	case x.asked.Sub(x.empty) >= settle:
+	case x.balanced(), x.empty.After(x.changed) && x.asked.Sub(x.empty) >= settle:
 		x.drained = x.asked
 		return true
+	case !x.empty.After(x.changed):
+		x.empty = x.asked
 	}
 	return false
 }

@@ -93,29 +93,14 @@ func (x *execution) start(ctx context.Context, s *stepRun) {
 		x.act(ctx, s)
 		return
 	}
-	s.guest = &gate.Guest{
-		Step: s.Name,
-		Stop: x.sc.Stops(s.Step),
-		Gone: func() {},
-		Came: func(a gate.Arrival) { x.events.post(func() { x.arrived(ctx, s, a) }) },
-	}
 	s.rec.Command, s.rec.Program = x.argv(s.Step), s.Command
-	env := append(append([]string{}, x.Env...), x.gateServer.Expect(s.guest)...)
-	env = append(env, labs.EnvBroker+"="+x.Control.Origin().Address.Secret())
-	env = append(env, x.serviceEnv()...)
-	c, err := startChild(x.ev.Dir(), s.Name, s.rec.Command, env,
-		func(l evidence.LogLine) { x.events.post(func() { x.logged(ctx, s, l) }) },
-		func(err error) { x.events.post(func() { x.lose(err) }) },
-		func(e exit) { x.events.post(func() { x.stepEnded(ctx, s, e) }) })
-	if err != nil {
-		x.failed = err
+	if x.spawn(ctx, s); s.child == nil {
 		s.ended = true
-		x.gateServer.Forget(s.guest)
-		x.end(syscall.SIGKILL)
 		return
 	}
-	s.child = c
-	s.rec.PID = c.cmd.Process.Pid
+	s.rec.PID = s.child.cmd.Process.Pid
+	close(s.guest.Turn)
+	x.spawnAhead(ctx)
 }
 
 // stepEnded handles the end of a step, after all its output was read.
@@ -192,6 +177,7 @@ func (x *execution) logged(ctx context.Context, s *stepRun, l evidence.LogLine) 
 		x.ev.Spoil("%s:%d: a line after status=done", l.File, l.Number)
 	}
 	s.log = append(s.log, l)
+	s.statuses[l.Get("status")]++
 	x.heard = time.Now()
 	x.handleStatus(ctx, s, l)
 	if l.Prefix == "replay-gate" && l.Get("status") == "waiting" {
