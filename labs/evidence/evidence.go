@@ -135,7 +135,7 @@ func (e *Folder) writeJSON(name string, v any) ([]byte, error) {
 	return b, e.WriteFile(name, b)
 }
 
-// WriteFile writes a file to the folder atomically and durably.
+// WriteFile writes a file to the folder atomically. Like the logs, the file is not synced to the disk.
 func (e *Folder) WriteFile(name string, b []byte) (err error) {
 	f, err := os.CreateTemp(e.dir, "."+name+"-*")
 	if err != nil {
@@ -144,9 +144,6 @@ func (e *Folder) WriteFile(name string, b []byte) (err error) {
 	_, err = f.Write(b)
 	if err == nil {
 		err = f.Chmod(0o644)
-	}
-	if err == nil {
-		err = f.Sync()
 	}
 	err = errors.Join(err, f.Close())
 	if err == nil {

@@ -58,6 +58,7 @@ func kindOfSQLite(err error) error {
 // section 10), so prepare retries for up to busyTimeout.
 func prepare(ctx context.Context, db *sql.DB) error {
 	tables := strings.ReplaceAll(schema, "n NUMBER", "n INTEGER PRIMARY KEY")
+	tables = "PRAGMA synchronous = OFF;" + tables + "; PRAGMA synchronous = FULL" // the first commit syncs the tables too
 	for end := time.Now().Add(busyTimeout * time.Millisecond); ; {
 		_, err := db.ExecContext(ctx, tables)
 		if !errors.Is(kindOfSQLite(err), designs.ErrConflict) || time.Now().After(end) {
