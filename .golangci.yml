@@ -118,7 +118,7 @@ linters:
         native:
           files: ["**/compose/native/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, github.com/mqlab/mqlab/compose$, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/process, github.com/shirou/gopsutil]
+          allow: [$gostd, github.com/mqlab/mqlab/compose$, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/process, github.com/mqlab/mqlab/brokers/standin$, github.com/shirou/gopsutil]
         databases:
           files: ["**/compose/database/*.go", "!**/*_test.go"]
           list-mode: strict

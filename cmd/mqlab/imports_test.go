@@ -44,7 +44,7 @@ func allowed() map[string][]string {
 		"mqlab/compose":                  {"mqlab/brokers", "mqlab/brokers/standin"},
 		"mqlab/compose/database":         {"mqlab/brokers", "mqlab/brokers/process"},
 		"mqlab/compose/container":        {"mqlab/compose", "mqlab/brokers", "mqlab/brokers/process"},
-		"mqlab/compose/native":           {"mqlab/compose", "mqlab/brokers", "mqlab/brokers/process"},
+		"mqlab/compose/native":           {"mqlab/compose", "mqlab/brokers", "mqlab/brokers/process", "mqlab/brokers/standin"},
 		"mqlab/compose/NAME":             {"mqlab/compose", "mqlab/compose/native", "mqlab/brokers", "mqlab/brokers/standin", "mqlab/brokers/standin/PROTOCOL", "mqlab/brokers/wire/PROTOCOL"},
 		"mqlab/compose/reaper":           {},
 		"mqlab/cmd/mqlab/clitest":        {"mqlab/brokers"},

@@ -84,7 +84,7 @@ func TestKilledWithItsBroker(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
 	m.slow()
-	c, _ := m.cli().Start("run", "rabbitmq/slow", "--labs", "mine", "--broker", "simulated")
+	c, _ := m.cli().Start("run", "rabbitmq/slow", "--labs", "mine", "--broker", "simulated", "--repeat", "2") // a single run needs no guard
 	clitest.Eventually(t, "a consumer is frozen", m.stopped)
 	if err := c.Process.Kill(); err != nil {
 		t.Fatal(err)
@@ -119,6 +119,8 @@ steps:
   - {name: setup}
   - {name: producer}
   - {name: consumer, hold: {at: before-ack, message: order-1001, until: {step: consumer, status: cut}}}
+  - {name: pause, broker: pause} # never starts, but gives a simulated broker its own process
+  - {name: resume, broker: resume}
 `
 
 func brokerDies(t *testing.T, d brokers.Driver, provider string) {

@@ -11,6 +11,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/interactive"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/compose/database"
+	"github.com/mqlab/mqlab/compose/native"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/runner"
 )
@@ -27,6 +28,14 @@ type pool struct {
 
 	mu     sync.Mutex
 	shared map[string]*shared // by product
+}
+
+func (a *app) newPool(opener *compose.Opener, choices []compose.Choice, f runFlags, jobs []job) *pool {
+	needsProcess := f.keep || len(jobs) != 1 || jobs[0].lab.Scenario.OwnBroker()
+	if !needsProcess {
+		opener.Providers[compose.Embedded] = native.InProcess{}
+	}
+	return &pool{app: a, opener: opener, choices: choices, flags: f, several: len(jobs) > 1, shared: map[string]*shared{}}
 }
 
 // shared is the broker shared by the labs of a product.

@@ -131,7 +131,7 @@ func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 		return err
 	}
 	defer a.close(opener)
-	p := &pool{app: a, opener: opener, choices: choices, flags: f, several: len(jobs) > 1, shared: map[string]*shared{}}
+	p := a.newPool(opener, choices, f, jobs)
 	results := a.runAll(ctx, jobs, f, p)
 	p.close(ctx)
 	a.mention(a.writeResults(results, f.reports.html))

@@ -56,9 +56,13 @@ func (StandIns) Start(ctx context.Context, o *compose.Opener, d brokers.Driver) 
 	if _, err := p.awaitReady(ctx, simulatedTimeout); err != nil {
 		return nil, errors.Join(fmt.Errorf("start the simulated %s: %w", d.Name(), err), p.Release())
 	}
-	p.origin = brokers.Origin{Product: d.Name(), Provider: compose.Embedded, Version: o.Version, Address: at,
-		Lacks: append(slices.Clip(o.Product(d.Name()).Lacks), brokers.Network)}
+	p.origin = simulatedOrigin(o, d, at)
 	return p, nil
+}
+
+func simulatedOrigin(o *compose.Opener, d brokers.Driver, at brokers.Address) brokers.Origin {
+	return brokers.Origin{Product: d.Name(), Provider: compose.Embedded, Version: o.Version, Address: at,
+		Lacks: append(slices.Clip(o.Product(d.Name()).Lacks), brokers.Network)}
 }
 
 // port returns the port of a simulated broker's address.
