@@ -167,6 +167,17 @@ func (h *habits) amid() labs.Strike {
 	if len(steps) == 0 {
 		return before(moment.Place{Pattern: moment.Delivery, Nth: several / 2})
 	}
+	usual := map[string]bool{}
+	for _, m := range h.one {
+		usual[m.Object()] = true
+	}
+	// The first message may also cause work that never comes again, such as unpacking a library.
+	regular := slices.DeleteFunc(slices.Clone(steps), func(m moment.Moment) bool {
+		return m.Works() && m.Numbers == nil && !usual[m.Object()]
+	})
+	if len(regular) > 0 {
+		steps = regular
+	}
 	i := (len(steps) - 1) / 2
 	for j, m := range slices.Backward(steps[:i+1]) { // the number of acks may depend on a timer
 		if m.Works() {
