@@ -1,8 +1,20 @@
+import threading
+from typing import Any
+
 import pika
 from work import QUEUE, work
 
-channel = pika.BlockingConnection().channel()
-channel.queue_declare(QUEUE, durable=True)
-for method, _, body in channel.consume(QUEUE):
+
+def handle(channel: Any, method: Any, _properties: object, body: bytes) -> None:
     work(body.decode())
     channel.basic_ack(method.delivery_tag)
+
+
+connection = pika.Connection(pika.ConnectionParameters())
+channel = connection.channel()
+channel.queue_declare(QUEUE, durable=True)
+channel.basic_consume(QUEUE, handle)
+try:
+    threading.Event().wait()
+finally:
+    connection.close()

@@ -3,5 +3,13 @@ const { queue, work } = require('./work');
 
 const connection = new Connection('amqp://guest:guest@localhost');
 connection.on('error', console.error);
-const consumer = connection.createConsumer({ queue, queueOptions: { durable: true } }, ({ body }) => work(body));
+const options = {
+  queue,
+  queueOptions: { durable: true },
+  qos: { prefetchCount: 2 },
+  exchanges: [{ exchange: queue, type: 'topic' }],
+  queueBindings: [{ exchange: queue, routingKey: 'tasks.*' }],
+};
+const consumer = connection.createConsumer(options, async ({ body }) => work(body));
 consumer.on('error', console.error);
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => consumer.close().then(() => connection.close()));
