@@ -33,7 +33,7 @@ build_go() { cp consumer.go.txt consumer.go && go build -mod=mod -o consumer con
 
 # load NAME VARIANT sets the variables of an entry.
 load() {
-  name=$1 variant=$2 report='' message='task-{n}' flags=() build=(true)
+  name=$1 variant=$2 report='' guide='' surprise='' message='task-{n}' flags=() faults=() build=(true)
   source "$record/$name/entry.sh"
 }
 
@@ -56,10 +56,10 @@ run_test() (
   local queue=$name-$variant-$EPOCHSECONDS verdict failure
   local target=(--topic "$queue" --group "$queue")
   if [ "$broker" = rabbitmq ]; then target=(--queue "$queue"); fi
-  timeout 600 "$mqlab" test --broker "$broker=real" "${target[@]}" --message "$message" "${flags[@]}" \
+  timeout 1800 "$mqlab" test --broker "$broker=real" "${target[@]}" --message "$message" "${flags[@]}" "${faults[@]}" \
     --probe 'exec: cat done.txt' --env "QUEUE=$queue" --env "VARIANT=$variant" \
     --env "PYTHONPATH=$app" --env "CLASSPATH=$app:$app/lib/*" -- "${command[@]/#.\//$app/}" >out.txt 2>err.txt || true
-  verdict=$(grep -oE '^(SAFE|NOT SAFE|INCONCLUSIVE)' out.txt || echo 'no verdict')
+  verdict=$(grep -oE '^(SAFE|PASSED|NOT SAFE|INCONCLUSIVE)' out.txt || echo 'no verdict')
   failure=$(sed -nE '/  (LOST|DUPLICATED|STUCK)/{s/^(.*[^ ])  +([A-Z]+).*/\2: \1/p;q}' out.txt)
   printf '%s\t%s\t%s\n' "$(date -u +%F)" "$verdict" "$failure"
 )
@@ -71,7 +71,7 @@ run_variant() {
   app=$cache/apps/$name-$(cksum <<<"${packages[*]}" | cut -d' ' -f1)
   mkdir -p "$logs"
   if prepare >"$logs/install.txt" 2>&1; then
-    results=$(for round in 1 2 3; do run_test "$logs/$round"; done)
+    results=$(for round in $(seq "${ROUNDS:-3}"); do run_test "$logs/$round"; done)
   else
     results=$(date -u +%F)$'\tnot installed\t'
   fi
@@ -91,7 +91,11 @@ rows() {
     [ -e "$file" ] || continue
     load "$(basename "${file%/*}")" "$1"
     local cells="$(verdicts "$1") | $(failures "$1")"
-    if [ -n "$report" ]; then cells="[$summary]($report) | $cells | $remedy | $(verdicts fixed)"; fi
+    if [ -n "$report" ]; then
+      cells="[$summary]($report)${faults:+ Tested with \`${faults[*]}\`.} | $cells | $remedy | $(verdicts fixed)"
+    else
+      framework="[$framework]($guide)" cells+=" | $surprise"
+    fi
     echo "| [$name](../labs/record/$name) | $framework | $cells | $(last_run) |"
   done
 }

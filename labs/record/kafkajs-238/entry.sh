@@ -5,4 +5,4 @@ remedy='configuration: `fromBeginning: true`'
 broker=kafka
 packages=(npm kafkajs@2.2.4)
 command=(node ./consumer.js)
-flags=(--only 'a write fails')
+faults=(--fail-writes)

@@ -6,4 +6,4 @@ broker=kafka
 if [ "$variant" = fixed ]; then version=1.14.0; else version=1.13.0; fi
 packages=(npm kafkajs@"$version")
 command=(node ./consumer.js)
-flags=(--only SIGTERM)
+faults=(--only SIGTERM)

@@ -6,4 +6,4 @@ broker=kafka
 if [ "$variant" = fixed ]; then version=9.2.1; else version=8.4.7; fi
 packages=(npm @nestjs/{common,core,microservices}@"$version" kafkajs@2.2.4 reflect-metadata@0.1.13 rxjs@7.8.2)
 command=(node ./consumer.js)
-flags=(--only 'a write fails')
+faults=(--fail-writes)

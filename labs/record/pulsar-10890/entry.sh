@@ -7,4 +7,4 @@ packages=(maven org.apache.pulsar:pulsar-client:4.2.4)
 command=(java -XX:TieredStopAtLevel=1 Consumer)
 build=(javac -proc:none -cp 'lib/*' Consumer.java work.java)
 # This kill comes before a write, when acknowledge has returned for every finished message.
-flags=(--only 'amid six messages')
+faults=(--only 'amid six messages')

@@ -7,4 +7,4 @@ if [ "$variant" = fixed ]; then version=3.2.6; else version=3.2.5; fi
 packages=(maven org.springframework.amqp:spring-rabbit:"$version")
 command=(java -XX:TieredStopAtLevel=1 Consumer)
 build=(javac -cp 'lib/*' Consumer.java work.java)
-flags=(--only SIGTERM)
+faults=(--only SIGTERM)

@@ -1,0 +1,9 @@
+framework='Celery 5.7.0 (Python)'
+report=https://github.com/celery/celery/issues/1628
+summary='Even with `acks_late`, a task whose child process dies is acknowledged, by design.'
+remedy='configuration: `reject_on_worker_lost`'
+broker=rabbitmq
+packages=(pip celery==5.7.0)
+command=(python3 ./consumer.py)
+message='[["task-{n}"], {}, {}]'
+flags=(--header task=work --header 'id=task-{n}' --header content-type=application/json --header content-encoding=utf-8)
