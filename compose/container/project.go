@@ -40,6 +40,28 @@ func (p project) check() error {
 	if p.services()[p.tested] == nil {
 		return fmt.Errorf("the compose file has no service %q; its services: %s", p.tested, strings.Join(slices.Sorted(maps.Keys(p.services())), ", "))
 	}
+	return p.checkApart(p.tested, map[string]bool{})
+}
+
+// checkApart refuses a service that would share the network or the volumes of a container outside
+// the project. The check includes the service's dependencies; seen holds the checked services.
+func (p project) checkApart(name string, seen map[string]bool) error {
+	o, _ := p.services()[name].(object)
+	if seen[name] {
+		return nil
+	}
+	seen[name] = true
+	for _, shared := range append([]any{o["network_mode"]}, items(o["volumes_from"])...) {
+		if text, _ := shared.(string); strings.HasPrefix(text, "container:") {
+			return fmt.Errorf("the service %q uses %q, so the test could change that container's data; use a service of the compose file instead", name, text)
+		}
+	}
+	needs, _ := o["depends_on"].(object)
+	for _, need := range slices.Sorted(maps.Keys(needs)) {
+		if err := p.checkApart(need, seen); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 

@@ -22,3 +22,17 @@ func TestCopyLeadsToNothingOfTheUser(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestServiceMustNotUseAnOutsideContainer(t *testing.T) {
+	services := object{
+		"apart":     object{"network_mode": "service:db"},
+		"network":   object{"network_mode": "container:theirs"},
+		"volumes":   object{"volumes_from": []any{"container:theirs:rw"}},
+		"dependent": object{"depends_on": object{"volumes": nil}},
+	}
+	for name := range services {
+		if err := (project{object{"services": services}, name}).check(); (err == nil) != (name == "apart") {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
