@@ -89,7 +89,7 @@ func (f *testFlags) set(flags *pflag.FlagSet, e source.Entry) error {
 		f.command, err = shlex.Split(words[0])
 	default:
 		value := flags.Lookup(e.Key).Value
-		if list, repeats := value.(pflag.SliceValue); repeats {
+		if list, repeats := value.(pflag.SliceValue); repeats && isList {
 			return list.Replace(words)
 		}
 		if isList {
