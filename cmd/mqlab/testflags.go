@@ -60,7 +60,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.DurationVar(&f.settle, "settle", 0, "how long to wait for late writes before a message counts as lost (default: measured in the baseline run, at least 1s)")
 	s.BoolVar(&f.All, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a broker restart; a topic replay; two instances at once")
 	s.BoolVar(&f.FailWrites, "fail-writes", false, "also make each of the handler's writes return an error once, as a broken disk or database connection does")
-	s.StringVar(&f.stop, "stop", stopMain, "the `PROCESSES` that get SIGTERM in production: main (Docker, Kubernetes) or group (systemd, Ctrl-C)")
+	s.StringVar(&f.stop, "stop", stopMain, "the `PROCESSES` that get SIGTERM in production: main (Docker, Kubernetes) or group (systemd, Ctrl-C); with group, a failure after the death of a worker process counts too")
 	s.BoolVar(&f.Dry, "dry", false, "only the baseline run, without faults")
 	s.StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated), container, native, simulated or a URL; to select the product: pulsar=native (default: $MQLAB_BROKER, or auto)")
 	s.StringVar(&f.runs, "runs", "runs", "write run folders to `DIR`")

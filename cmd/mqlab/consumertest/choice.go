@@ -15,7 +15,7 @@ type Choice struct {
 	Dry        bool     // only the baseline run
 	All        bool     // the rare faults too, and no limit on crash points
 	FailWrites bool     // writes that return an error, too
-	StopGroup  bool     // SIGTERM to all processes counts for the verdict
+	StopGroup  bool     // SIGTERM to all processes and a killed worker count for the verdict
 	Only       []string // parts of the names of the faults to try; empty means every fault
 	Allow      []string // outcomes that count for no fault
 	Accept     []string // known failures; see Known

@@ -134,9 +134,11 @@ func TestSeveralProcesses(t *testing.T) {
 
 func TestStopGroupMakesTheWarningCount(t *testing.T) {
 	t.Parallel()
-	test := newTest(t, "ignores-stopped-child")
-	test.StopGroup = true
-	expect(t, test, notSafe)
+	for program, fault := range map[string]string{"ignores-failed-child": "SIGTERM to all", "ignores-killed-child": "worker killed"} {
+		test := newTest(t, program)
+		test.StopGroup, test.Only = true, []string{fault}
+		expect(t, test, notSafe)
+	}
 }
 
 func TestProbeSentMakesARepeatedEventCount(t *testing.T) {

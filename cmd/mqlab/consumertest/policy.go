@@ -12,16 +12,7 @@ import (
 // applyPolicy decides which findings count for the verdict, and adds a finding for the crash
 // points that the test has not tried.
 func (s *session) applyPolicy() {
-	for _, t := range s.trials {
-		if t.Halt.How != labs.HowTermGroup || !t.fails() {
-			continue
-		}
-		alone := !slices.ContainsFunc(s.trials, func(o *trial) bool { return o != t && o.fails() && o.finding.Outcome == t.finding.Outcome })
-		if alone {
-			t.finding.Advice = childStopped.advice
-		}
-		t.finding.Warning = alone && !s.StopGroup && t.finding.Outcome != evidence.Stuck
-	}
+	s.excuseChildFaults()
 	if reason := s.blind(); reason != "" {
 		s.omit(labs.Injection{Name: "crashes between writes"}, reason).finding.Required = true
 	}
@@ -32,6 +23,28 @@ func (s *session) applyPolicy() {
 	s.checkSelection()
 	if s.skipped > 0 {
 		s.omit(labs.Injection{Name: fmt.Sprintf("%d more crash points", s.skipped)}, "--all tries every point")
+	}
+}
+
+// hitsChild reports whether the fault ends a child process before its parent. Not every platform does that.
+func (t *trial) hitsChild() bool {
+	return t.Halt.How == labs.HowTermGroup || t.Halt.How == labs.HowKillWorker
+}
+
+// excuseChildFaults turns a failure into a warning if only the end of a child process causes it,
+// unless the user has said that the platform ends child processes.
+func (s *session) excuseChildFaults() {
+	for _, t := range s.trials {
+		if !t.hitsChild() || !t.fails() {
+			continue
+		}
+		alone := !slices.ContainsFunc(s.trials, func(o *trial) bool {
+			return !o.hitsChild() && o.fails() && o.finding.Outcome == t.finding.Outcome
+		})
+		if alone && t.Halt.How == labs.HowTermGroup {
+			t.finding.Advice = childStopped.advice
+		}
+		t.finding.Warning = alone && !s.StopGroup && t.finding.Outcome != evidence.Stuck
 	}
 }
 

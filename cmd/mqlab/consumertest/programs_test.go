@@ -296,17 +296,13 @@ var programs = map[string]program{
 			}
 		})
 	}},
-	"ignores-stopped-child": {safe, childStopped, func(c consumer) {
+	"ignores-failed-child": {safe, childStopped, func(c consumer) {
 		stopping, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 		defer stop()
 		go exitAfter(stopping)
-		c.once(func(id string) {
-			if err := exec.Command("sh", "-c", "sleep 0.2; : >done/"+id).Run(); err != nil && strings.Contains(err.Error(), "killed") {
-				store(id)
-			}
-		})
+		c.once(func(id string) { _ = exec.Command("sh", "-c", "sleep 0.2; : >done/"+id).Run() })
 	}},
-	"ignores-killed-child": {notSafe, workerLost, func(c consumer) {
+	"ignores-killed-child": {safe, workerLost, func(c consumer) {
 		c.once(func(id string) {
 			check(exec.Command("sh", "-c", ": >seen/"+id).Run())
 			_ = exec.Command("sh", "-c", ": >done/"+id).Run()

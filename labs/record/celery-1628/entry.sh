@@ -7,3 +7,4 @@ packages=(pip celery==5.7.0)
 command=(python3 ./consumer.py)
 message='[["task-{n}"], {}, {}]'
 flags=(--header task=work --header 'id=task-{n}' --header content-type=application/json --header content-encoding=utf-8)
+faults=(--stop group)
