@@ -137,7 +137,7 @@ func (c *checker) test(t *Test) {
 		c.refuse(h.After == "" && h.Delay != 0, at+".delay", "`delay` requires `after`")
 		c.refuse(h.Starting && !f.Fresh, at+".starting", "`starting` requires `fresh: true`")
 		atWrite := h.How == HowKillWorker || h.How == HowFailWrite
-		namesWrite := h.After == "" && moment.Moment{Verb: h.Before}.Works()
+		namesWrite := h.After == "" && moment.Moment{Verb: h.Before}.Works() && !strings.HasPrefix(h.Before, moment.Publish)
 		c.refuse(atWrite && !namesWrite, at+".how", "%s requires `before` with a write, such as `before: COMMIT`", h.How)
 		c.oneOf(at+".how", "way to strike", h.How, strikeNames())
 		c.moment(at, h.Place())

@@ -16,7 +16,7 @@ declare -A binaries=([old]=$(realpath "$1") [new]=$(realpath "$2"))
 shift 2
 [ $# -gt 0 ] || set -- start real simulated test
 for job; do
-  [ -n "${titles[$job]:-}" ] || fail "no job is named $job; the jobs are: ${!titles[*]}"
+  [[ $job && ${titles[$job]:-} ]] || fail "no job is named $job; the jobs are: ${!titles[*]}"
 done
 pairs=${PAIRS:-9}
 [[ $pairs =~ ^[1-9][0-9]*$ ]] || fail 'PAIRS must be a positive number'

@@ -112,6 +112,7 @@ write_table() {
 }
 
 run_entries() {
+  [[ ${ROUNDS:-3} =~ ^[1-9][0-9]*$ ]] || { echo 'ROUNDS must be a positive number' >&2 && exit 2; }
   if [ $# = 0 ]; then set -- $(basename -a "$record"/*/); fi
   for entry; do
     [ -f "$record/$entry/entry.sh" ] || { echo "labs/record has no entry $entry" >&2 && exit 2; }

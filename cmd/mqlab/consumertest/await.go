@@ -233,6 +233,8 @@ func (w *waiter) stall(ctx context.Context, st state, waited time.Duration) (*st
 		found.cause = deaf
 	case st.owed == nil:
 		found.cause, found.detail = waiting, cmp.Or(w.delayedIn, w.dest.Name())
+	case w.current.onlyWorkFails() && w.current.struck():
+		found.cause = unanswered
 	}
 	return found, nil
 }

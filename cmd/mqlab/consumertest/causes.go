@@ -70,6 +70,8 @@ var (
 		"reconnect or exit when the connection breaks, and let locks expire"}
 	hangs = &cause{"hangs", evidence.Stuck, "the program runs but has finished no message for %s",
 		"let locks expire, and acknowledge duplicates too; raise --timeout if the program is only slow"}
+	unanswered = &cause{"unanswered", evidence.Stuck, "its work failed, and the program has neither acknowledged nor requeued it for %s",
+		"requeue the message or exit when a write fails or a worker dies"}
 	circles = &cause{"circles", evidence.Stuck, "delivered again and again for %s",
 		"acknowledge a message whose work is done, and let unfinished claims expire"}
 

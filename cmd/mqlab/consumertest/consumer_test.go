@@ -91,6 +91,25 @@ func (c consumer) once(handle func(id string)) {
 	})
 }
 
+// batches handles the deliveries together that arrive without a pause.
+func (c consumer) batches(handle func([]amqp.Delivery)) {
+	deliveries := must(c.Consume(queue, "", false, false, false, false, nil))
+	var batch []amqp.Delivery
+	var pause <-chan time.Time
+	for {
+		select {
+		case d, open := <-deliveries:
+			if !open {
+				return
+			}
+			batch, pause = append(batch, d), time.After(200*time.Millisecond)
+		case <-pause:
+			handle(batch)
+			batch = nil
+		}
+	}
+}
+
 // store is idempotent work.
 func store(id string) { check(os.WriteFile("done/"+id, nil, 0o666)) }
 

@@ -55,7 +55,7 @@ func (s *session) lastFaults() (faults []labs.Injection) {
 	}
 	faults = append(faults, labs.Injection{Name: "on delivery", Fresh: !h.Vanishes && !h.topic, Meanwhile: 1, Halt: onDelivery})
 	if s.Protocol.HideCommits != nil {
-		if s.FailWrites && len(h.pointsFor(labs.HowFailWrite)) > 0 {
+		if writes, _ := h.targets(labs.HowFailWrite); s.FailWrites && writes != nil {
 			fails := labs.Strike{Moment: labs.Moment{Before: moment.Any}, How: labs.HowFailWrite}
 			faults = append(faults, labs.Injection{Name: "a new group, error at its first write", NewGroup: true, Halt: fails})
 		}

@@ -20,11 +20,28 @@ func hasStruck(r *Result, how string) bool {
 
 func TestFailedWrite(t *testing.T) {
 	t.Parallel()
-	wrong, right := newTest(t, "swallows-errors"), newTest(t, "idempotent")
-	wrong.FailWrites, right.FailWrites = true, true
-	expectCause(t, expect(t, wrong, notSafe), errorSwallowed)
+	right := newTest(t, "idempotent")
+	right.FailWrites = true
 	if !hasStruck(expect(t, right, safe), labs.HowFailWrite) {
 		t.Error("no write has failed")
+	}
+}
+
+func TestSwallowedErrors(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"gives-up-after-an-error", "takes-an-error-for-a-duplicate", "requeues-only-the-last-of-a-batch"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test := newTest(t, name)
+			test.FailWrites, test.Only = true, []string{"error at", "after the ack"}
+			r := expect(t, test, notSafe)
+			expectCause(t, r, errorSwallowed)
+			for _, run := range r.Runs {
+				if f := run.Report.Finding; f.Outcome.Failed() && f.How != labs.HowFailWrite {
+					t.Errorf("%q got the blame", f.Fault)
+				}
+			}
+		})
 	}
 }
 

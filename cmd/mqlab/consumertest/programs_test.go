@@ -308,7 +308,37 @@ var programs = map[string]program{
 			_ = exec.Command("sh", "-c", ": >done/"+id).Run()
 		})
 	}},
-	"swallows-errors": {safe, nil, func(c consumer) { c.once(func(id string) { _ = os.WriteFile("done/"+id, nil, 0o666) }) }},
+	// The next three programs are safe as long as no write fails.
+	"gives-up-after-an-error": {safe, nil, func(c consumer) {
+		broken := false
+		c.once(func(id string) { broken = broken || os.WriteFile("done/"+id, nil, 0o666) != nil })
+	}},
+	"takes-an-error-for-a-duplicate": {safe, nil, func(c consumer) {
+		db := must(sql.Open("sqlite", "file:seen.db"))
+		must(db.Exec("CREATE TABLE IF NOT EXISTS seen (id PRIMARY KEY)"))
+		c.once(func(id string) {
+			tx := must(db.Begin())
+			if _, err := tx.Exec("INSERT INTO seen VALUES (?)", id); err != nil {
+				_ = tx.Rollback() // SQLite may have rolled back already
+				return
+			}
+			store(id)
+			check(tx.Commit())
+		})
+	}},
+	"requeues-only-the-last-of-a-batch": {safe, nil, func(c consumer) {
+		c.batches(func(batch []amqp.Delivery) {
+			var err error
+			for _, d := range batch {
+				err = cmp.Or(err, os.WriteFile("done/"+string(d.Body), nil, 0o666))
+			}
+			if last := batch[len(batch)-1]; err != nil {
+				check(last.Nack(false, true))
+			} else {
+				check(last.Ack(true))
+			}
+		})
+	}},
 	"drops-every-third": {notSafe, ackedEarly, func(c consumer) {
 		c.each(1, func(o order) {
 			if o.DeliveryTag%3 != 0 {

@@ -41,7 +41,7 @@ func (s *session) search(ctx context.Context) error {
 		halvings = len(steps)
 	}
 	open, err := bisect(points, halvings, func(i int) (string, error) {
-		t, err := s.crashBefore(ctx, steps, i, 0)
+		t, err := s.injectBefore(ctx, labs.Injection{}, steps, i)
 		if err != nil {
 			return "", err
 		}
@@ -52,7 +52,7 @@ func (s *session) search(ctx context.Context) error {
 	many := s.habits.many.steps()
 	for _, i := range s.limit(occasional(many), mostPoints/2) {
 		if err == nil {
-			_, err = s.crashBefore(ctx, many, i, several)
+			_, err = s.injectBefore(ctx, labs.Injection{Messages: several}, many, i)
 		}
 	}
 	return err
@@ -90,18 +90,13 @@ func (s *session) limit(points []int, most int) []int {
 	return points[:most]
 }
 
-// crashBefore kills the program before a step.
-func (s *session) crashBefore(ctx context.Context, steps line, i, messages int) (*trial, error) {
-	f := labs.Injection{Name: "before " + label(steps, i), Messages: messages}
-	if messages > 0 {
+// injectBefore injects a fault before a step, and completes the fault's name. If the step's name does
+// not come again, for example because it holds a random word, the step is found by its file or by its verb.
+func (s *session) injectBefore(ctx context.Context, f labs.Injection, steps line, i int) (*trial, error) {
+	f.Name = cmp.Or(f.Name, "before ") + label(steps, i)
+	if f.Messages > 0 {
 		f.Name = "six messages, " + f.Name
 	}
-	return s.injectBefore(ctx, f, steps, i)
-}
-
-// injectBefore injects a fault before a step. If the step's name does not come again, for
-// example because it holds a random word, the step is found by its file or by its verb.
-func (s *session) injectBefore(ctx context.Context, f labs.Injection, steps line, i int) (*trial, error) {
 	f.Halt.Moment = before(moment.PlaceOf(steps, i)).Moment
 	// A new instance first connects and prepares statements, which would shift the count.
 	if f.Halt.Nth > 1 && s.impossible(f) == "" {

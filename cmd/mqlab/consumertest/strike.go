@@ -110,8 +110,8 @@ func (s *session) place(t *trial, m moment.Moment) bool {
 		return false
 	}
 	t.line = append(t.line[:min(len(t.line), longestLine)], m)
-	switch {
-	case t.reached == nil, !canStrike(t.Halt.How, m):
+	switch m, possible := asTarget(t.Halt.How, m); {
+	case t.reached == nil, !possible:
 	case t.passed != "":
 		return m.Verb != moment.Delivery && !m.Provisional && s.fire(t, "before "+m.String())
 	case !t.reached(m):

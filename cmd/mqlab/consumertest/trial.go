@@ -174,8 +174,10 @@ func (s *session) recover(ctx context.Context, t *trial) (err error) {
 	if err = s.send(ctx, t, t.Meanwhile); err != nil {
 		return err
 	}
-	t.stall, err = s.awaitRecovery(ctx, t)
-	return err
+	if t.stall, err = s.awaitRecovery(ctx, t); err != nil {
+		return err
+	}
+	return s.replaceDamaged(ctx, t)
 }
 
 // review notes what a fault has left behind. before is the probe's result before the fault.

@@ -75,7 +75,7 @@ func limits(d *report.Document) (all []string) {
 		{!planned[labs.HowFreeze] && !planned[labs.HowTwin], "Two instances at once, a frozen instance, and a restart of the broker. The option --all adds these faults."},
 		{d.Test.Waited > 0, fmt.Sprintf("Work that the program finishes more than %.1f s late. The option --settle sets this wait.", d.Test.Waited)},
 		{true, "Other kinds of messages, and work that the probe does not list, such as an e-mail."},
-		{!planned[labs.HowFailWrite], "A write that returns an error. The option --fail-writes adds this fault."},
+		{!planned[labs.HowFailWrite], "A write that returns an error. This fault needs the option --fail-writes, and a handler that writes."},
 		{true, "A power failure, or a failure of the database."},
 	} {
 		if l.applies {
