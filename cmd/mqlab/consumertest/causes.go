@@ -67,7 +67,7 @@ var (
 	crashLoop = &cause{"crash-loop", evidence.Stuck, "every start ends: %s",
 		"handle what a crash leaves behind, such as an existing row or a stale lock"}
 	deaf = &cause{"not-consuming", evidence.Stuck, "the program runs but has not subscribed again within %s",
-		"reconnect or exit when the connection breaks, and let locks expire"}
+		"reconnect or exit when the connection breaks, and let locks expire; raise --timeout if the program only starts slowly"}
 	hangs = &cause{"hangs", evidence.Stuck, "the program runs but has finished no message for %s",
 		"let locks expire, and acknowledge duplicates too; raise --timeout if the program is only slow"}
 	unanswered = &cause{"unanswered", evidence.Stuck, "its work failed, and the program has neither acknowledged nor requeued it for %s",
