@@ -17,7 +17,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	_ "github.com/jackc/pgx/v5/stdlib" // registers the driver "pgx"
 
-	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/process"
 )
 
@@ -96,8 +95,9 @@ func startPostgres(ctx context.Context, programs, dir string) (*server, string, 
 		c.Dir, c.SysProcAttr = dir, as
 		return c
 	}
-	if out, err := program("initdb", "--no-sync", "--auth=trust", "--username=mqlab", "--encoding=UTF8", "--locale=C", dir).CombinedOutput(); err != nil {
-		return nil, "", fmt.Errorf("run initdb: %w: %s", err, brokers.LastWords(out))
+	initdb := program("initdb", "--no-sync", "--wal-segsize=1", "--auth=trust", "--username=mqlab", "--encoding=UTF8", "--locale=C", dir)
+	if err := createCluster(initdb); err != nil {
+		return nil, "", err
 	}
 	port, err := freePort(ctx)
 	if err != nil {
