@@ -157,7 +157,7 @@ func (x *execution) run(ctx context.Context) {
 		select {
 		case happened := <-x.events.queue:
 			happened()
-		case <-time.After(time.Until(x.polled.Add(x.pause()))):
+		case <-time.After(time.Until(x.nextPoll())):
 			x.asked = time.Time{}
 			if !x.ending {
 				x.conclude(ctx)

@@ -28,6 +28,8 @@ const (
 	cleanTimeout = 5 * time.Second
 	// pollEvery is the minimum interval between queries to the broker.
 	pollEvery = 10 * time.Millisecond
+	// slowestPoll is the interval between queries in a long wait.
+	slowestPoll = 250 * time.Millisecond
 	// settle is the minimum interval between the two readings that show a drained destination.
 	settle = 50 * time.Millisecond
 	// quietTime is how long all steps must be idle before the run counts as stuck. A busy database

@@ -25,17 +25,21 @@ type stateCache struct {
 // moved invalidates the cached state.
 func (o *stateCache) moved() { o.changed = time.Now() }
 
-// pause returns the interval between queries: twice the last latency, capped, and longer when the
-// run is quiet. After an empty result the interval is settle, because isDrained ignores earlier
-// answers.
-func (x *execution) pause() time.Duration {
+// nextPoll returns when the run loop must check for the end again. Each change postpones the check,
+// because a run that moves has not ended. The interval is at least twice the last latency, and grows
+// while nothing changes. After an empty result the interval is settle, because isDrained ignores
+// earlier answers.
+func (x *execution) nextPoll() time.Time {
+	shortest := max(pollEvery, min(2*x.took, quietTime))
 	switch {
 	case x.empty.After(x.changed):
-		return settle
-	case x.polled.Before(x.changed) && x.balanced():
-		return 0
+		return x.polled.Add(settle)
+	case x.polled.After(x.changed):
+		return x.polled.Add(max(shortest, min(x.polled.Sub(x.changed)/2, slowestPoll)))
+	case x.balanced():
+		return x.changed
 	}
-	return max(pollEvery, min(2*x.took, quietTime), min(time.Since(x.changed)/8, settle))
+	return x.changed.Add(shortest)
 }
 
 // look returns the broker's state, querying again if the cache is stale.
