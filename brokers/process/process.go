@@ -11,7 +11,23 @@ import (
 
 // Start starts c and returns a function that waits for its exit. On Linux the child, in
 // any state, is killed when this process exits.
-func Start(c *exec.Cmd) (wait func() error, err error) {
+func Start(c *exec.Cmd) (wait func() error, err error) { return start(c, c.Start) }
+
+// timerSlack is how late a timer of a process from StartCoarse may fire.
+const timerSlack = time.Millisecond
+
+// StartCoarse is like Start, but on Linux the timers of the child and its descendants may fire up
+// to timerSlack late. The Go runtime's monitor thread otherwise wakes every 20 µs, which costs a
+// short-lived process a tenth of its CPU time.
+func StartCoarse(c *exec.Cmd) (wait func() error, err error) {
+	return start(c, func() error {
+		defer setTimerSlack(timerSlack)() // the child inherits the slack of this thread
+		return c.Start()
+	})
+}
+
+// start calls launch, which must start c, on a thread that outlives the child.
+func start(c *exec.Cmd, launch func() error) (wait func() error, err error) {
 	started, ended := make(chan error), make(chan error, 1)
 	go func() { // ends with the process
 		// The kernel signals the child when the starting thread exits, so that thread must
@@ -19,7 +35,7 @@ func Start(c *exec.Cmd) (wait func() error, err error) {
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
 		dieWithParent(c)
-		err := c.Start()
+		err := launch()
 		started <- err
 		if err == nil {
 			ended <- c.Wait()

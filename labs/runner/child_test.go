@@ -5,6 +5,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
@@ -13,7 +14,7 @@ import (
 func TestSignalAfterTheEnd(t *testing.T) {
 	t.Parallel()
 	ended := make(chan exit, 1)
-	c, err := startChild(t.TempDir(), "step", []string{"true"}, nil, func(evidence.LogLine) {}, func(error) {}, func(x exit) { ended <- x })
+	c, err := startChild(process.Start, t.TempDir(), "step", []string{"true"}, nil, func(evidence.LogLine) {}, func(error) {}, func(x exit) { ended <- x })
 	if err != nil {
 		t.Fatal(err)
 	}
