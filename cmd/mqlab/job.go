@@ -112,31 +112,23 @@ func read(l *labs.Lab) (*assert.Expected, error) {
 // starts after an interruption.
 func (a *app) runAll(ctx context.Context, jobs []job, f runFlags, p *pool) []*result {
 	results := make([]*result, len(jobs))
-	next := make(chan int)
+	pending := newBacklog(jobs, f.parallel)
 	var workers sync.WaitGroup
-	for range min(f.parallel, len(jobs)) {
+	for worker := range min(f.parallel, len(jobs)) {
 		workers.Go(func() {
-			for i := range next {
-				if ctx.Err() != nil {
-					continue // the select below may still send a job after an interruption
+			for ctx.Err() == nil {
+				i, started, ok := pending.take(worker)
+				if !ok {
+					return
 				}
 				if p.several {
-					a.say("[%d/%d] %s #%d", i+1, len(jobs), jobs[i].lab.ID, jobs[i].round)
+					a.say("[%d/%d] %s #%d", started, len(jobs), jobs[i].lab.ID, jobs[i].round)
 				}
 				results[i] = a.runOne(ctx, jobs[i], p)
 				a.print(results[i], len(jobs), f)
 			}
 		})
 	}
-send:
-	for i := range jobs {
-		select {
-		case next <- i:
-		case <-ctx.Done():
-			break send
-		}
-	}
-	close(next)
 	workers.Wait()
 	return results
 }

@@ -1,0 +1,45 @@
+package main
+
+import (
+	"io"
+	"slices"
+	"testing"
+)
+
+func TestBacklog(t *testing.T) {
+	const (
+		basic     = "rocketmq/basic"
+		dedicated = "rocketmq/broker-kill"
+		crash     = "rocketmq/consumer-crash"
+		retry     = "rocketmq/retry-dlq"
+		frozen    = "rocketmq/slow-consumer"
+	)
+	all := []string{basic, dedicated, crash, retry, frozen}
+	jobs, err := newApp(io.Discard, io.Discard).jobs(all, runFlags{repeat: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, tt := range map[string]struct {
+		workers int
+		takers  []int // the workers that ask for a job, in order
+		want    []string
+	}{
+		"a single worker keeps the order":        {1, []int{0, 0, 0, 0, 0}, all},
+		"busy and waiting labs run side by side": {2, []int{0, 1, 0, 1, 0}, []string{dedicated, retry, basic, frozen, crash}},
+		"a worker without busy labs helps out":   {2, []int{0, 0, 0, 0, 0}, []string{dedicated, basic, crash, retry, frozen}},
+		"a worker without waiting labs too":      {2, []int{1, 1, 1, 1, 1}, []string{retry, frozen, dedicated, basic, crash}},
+	} {
+		b := newBacklog(jobs, tt.workers)
+		var got []string
+		for n, worker := range tt.takers {
+			i, started, ok := b.take(worker)
+			if !ok || started != n+1 {
+				t.Fatalf("%s: take number %d returned %d, %v", name, n+1, started, ok)
+			}
+			got = append(got, jobs[i].lab.ID)
+		}
+		if _, _, more := b.take(0); more || !slices.Equal(got, tt.want) {
+			t.Errorf("%s: got %q (more jobs: %v), want %q", name, got, more, tt.want)
+		}
+	}
+}
