@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"sync"
 
 	"github.com/mqlab/mqlab/brokers"
 )
@@ -301,14 +302,17 @@ func Words() map[string]Word {
 func WordNames() []string { return slices.Sorted(maps.Keys(Words())) }
 
 // Keys lists every key that a line may have, in alphabetical order.
-func Keys() []string {
+func Keys() []string { return slices.Clone(logKeys()) }
+
+// logKeys is cached, because each assertion of each lab needs the keys.
+var logKeys = sync.OnceValue(func() []string {
 	var keys []string
 	for _, w := range Words() {
 		keys = append(keys, w.Keys...)
 	}
 	slices.Sort(keys)
 	return slices.Compact(keys)
-}
+})
 
 // Vocabulary lists the values that can occur in a lab's log lines and broker state.
 type Vocabulary struct {

@@ -3,6 +3,7 @@ package pulsar
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
@@ -18,6 +19,8 @@ func (Driver) OpenInspector(ctx context.Context, at brokers.Address) (brokers.In
 	if err != nil {
 		return nil, err
 	}
+	// A new connection for each of the many readings would cost the broker more than the reading.
+	a.http = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 1, DisableCompression: true}}
 	return &inspector{a}, nil
 }
 
@@ -44,5 +47,8 @@ func (i *inspector) State(ctx context.Context, d brokers.Destination) (brokers.S
 	}}, nil
 }
 
-// Close does nothing: each request uses its own connection.
-func (i *inspector) Close() error { return nil }
+// Close closes the connection.
+func (i *inspector) Close() error {
+	i.a.http.CloseIdleConnections()
+	return nil
+}
