@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
 # Usage: scripts/bench.sh OLD NEW [JOB...]
-# Times two mqlab binaries in alternating order, and prints a Markdown table. The jobs are start,
-# real, simulated and test. PAIRS sets the number of pairs (default 9). Needs Bash 5, pip and RabbitMQ.
+# Times two mqlab binaries in alternating order, and prints a Markdown table. The default jobs are start,
+# real, simulated and test. The job catalogue takes minutes for each pair, and needs all four brokers.
+# PAIRS sets the number of pairs (default 9). Needs Bash 5, pip and RabbitMQ.
 set -euo pipefail
 export LC_ALL=C
-declare -A titles=([start]='`mqlab version`' [real]='the lab, real broker' [simulated]='the lab, simulated broker' [test]='`mqlab test`')
+declare -A titles=([start]='`mqlab version`' [real]='the lab, real broker' [simulated]='the lab, simulated broker' [test]='`mqlab test`'
+  [catalogue]='all labs, real brokers')
 
 fail() { echo "bench.sh: $*" >&2 && exit 2; }
 
@@ -36,6 +38,7 @@ python=$(python3 -c 'import sys; print(sys.executable)') # skips the wrapper of 
 job_start() { "$1" version; }
 job_real() { "$1" run rabbitmq/consumer-crash --broker native; }
 job_simulated() { "$1" run rabbitmq/consumer-crash --broker embedded; } # every release knows this name
+job_catalogue() { MQLAB_STATE=$work/none-kept "$1" run '*/*' --broker native --parallel 4; }
 job_test() {
   "$1" test --broker native --queue payments --message '{"order_id": "order-{n}", "amount": 100}' \
     --probe 'ledger.db: SELECT order_id FROM payments' -- "$python" consumer.py
