@@ -1,6 +1,7 @@
 package database
 
 import (
+	"context"
 	"fmt"
 	"io/fs"
 	"os"
@@ -11,8 +12,8 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 )
 
-// emptyCluster holds the output of this process's first initdb. Writing a copy takes a tenth of
-// the time of initdb, and still gives each run a new server.
+// emptyCluster holds the output of this process's first successful initdb. Writing a copy is much
+// faster than running initdb again.
 var emptyCluster struct {
 	sync.Mutex
 	files []clusterFile // each folder precedes its content
@@ -25,11 +26,14 @@ type clusterFile struct {
 	content []byte
 }
 
-// createCluster fills initdb's working folder with an empty database cluster. Only the first call
-// runs initdb.
-func createCluster(initdb *exec.Cmd) error {
+// createCluster fills initdb's working folder with an empty database cluster. createCluster runs
+// initdb only if there is no cluster to copy.
+func createCluster(ctx context.Context, initdb *exec.Cmd) error {
 	emptyCluster.Lock()
 	defer emptyCluster.Unlock()
+	if err := ctx.Err(); err != nil { // Ctrl-C may have ended another run's initdb meanwhile
+		return fmt.Errorf("create the database: %w", err)
+	}
 	if emptyCluster.files != nil {
 		return writeCluster(initdb.Dir, emptyCluster.files, initdb.SysProcAttr.Credential)
 	}
@@ -61,7 +65,7 @@ func readCluster(dir fs.FS) (files []clusterFile, err error) {
 
 // writeCluster writes the files into dir. A nil owner means the current user.
 func writeCluster(dir string, files []clusterFile, owner *syscall.Credential) (err error) {
-	root, err := os.OpenRoot(dir) // dir may belong to another user, whose links must not lead root elsewhere
+	root, err := os.OpenRoot(dir) // keeps the owner's symlinks from redirecting a write
 	if err != nil {
 		return fmt.Errorf("copy the empty database: %w", err)
 	}

@@ -1,6 +1,13 @@
 package database
 
-import "testing"
+import (
+	"context"
+	"errors"
+	"os"
+	"os/exec"
+	"syscall"
+	"testing"
+)
 
 // Every server after the first starts from a copy, which must hold nothing of an earlier run.
 func TestEachPostgresIsEmpty(t *testing.T) {
@@ -18,5 +25,18 @@ func TestEachPostgresIsEmpty(t *testing.T) {
 		if err := d.Close(t.Context()); err != nil {
 			t.Errorf("run %d: %v", run, err)
 		}
+	}
+}
+
+func TestInterruptedRunCreatesNoCluster(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	initdb := exec.CommandContext(t.Context(), "touch", "PG_VERSION")
+	initdb.Dir, initdb.SysProcAttr = t.TempDir(), &syscall.SysProcAttr{}
+	if err := createCluster(ctx, initdb); !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v, want a cancellation", err)
+	}
+	if files, err := os.ReadDir(initdb.Dir); err != nil || len(files) > 0 {
+		t.Errorf("the data folder has %d files: %v", len(files), err)
 	}
 }

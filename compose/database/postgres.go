@@ -95,8 +95,9 @@ func startPostgres(ctx context.Context, programs, dir string) (*server, string, 
 		c.Dir, c.SysProcAttr = dir, as
 		return c
 	}
+	// A WAL segment of 1 MB instead of 16 MB keeps the copies of the cluster small.
 	initdb := program("initdb", "--no-sync", "--wal-segsize=1", "--auth=trust", "--username=mqlab", "--encoding=UTF8", "--locale=C", dir)
-	if err := createCluster(initdb); err != nil {
+	if err := createCluster(ctx, initdb); err != nil {
 		return nil, "", err
 	}
 	port, err := freePort(ctx)
