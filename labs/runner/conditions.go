@@ -105,9 +105,11 @@ func (x *execution) deadWait() string {
 func (x *execution) mayProgress() bool {
 	quietFor := min(time.Since(x.changed), time.Since(x.heard))
 	busy := x.prompt != nil || len(x.finish) > 0
-	if busy || quietFor < quietTime {
-		return true
-	}
+	return busy || quietFor < quietTime || x.awaitsFigure()
+}
+
+// awaitsFigure reports whether a step waits for a figure of the broker's state.
+func (x *execution) awaitsFigure() bool {
 	return slices.ContainsFunc(x.waits(), func(w wait) bool {
 		return w.until != nil && w.until.Broker != ""
 	})

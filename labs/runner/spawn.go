@@ -53,7 +53,7 @@ func (x *execution) spawn(ctx context.Context, s *stepRun) {
 	broker := labs.EnvBroker + "=" + x.Control.Origin().Address.Secret()
 	env := slices.Concat(x.Env, x.gateServer.Expect(s.guest), []string{broker}, x.serviceEnv())
 	start := process.StartCoarse
-	if x.sc.Foreign() { // a user's program keeps its exact timers
+	if x.sc.Foreign() { // a user's program would inherit the timer slack
 		start = process.Start
 	}
 	var err error

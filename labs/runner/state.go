@@ -25,17 +25,18 @@ type stateCache struct {
 // moved invalidates the cached state.
 func (o *stateCache) moved() { o.changed = time.Now() }
 
-// nextPoll returns when the run loop must check for the end again. Each change postpones the check,
-// because a run that moves has not ended. The interval is at least twice the last latency, and grows
-// while nothing changes. After an empty result the interval is settle, because isDrained ignores
-// earlier answers.
+// nextPoll returns when the run loop must next check for the end of the run. Each change postpones
+// the check, unless the logs are balanced. The interval grows while nothing changes.
 func (x *execution) nextPoll() time.Time {
-	shortest := max(pollEvery, min(2*x.took, quietTime))
+	shortest, longest := max(pollEvery, min(2*x.took, quietTime)), slowestPoll
+	if x.awaitsFigure() { // the figure may have the awaited value only briefly
+		longest = settle
+	}
 	switch {
-	case x.empty.After(x.changed):
+	case x.empty.After(x.changed): // isDrained would ignore an earlier reading
 		return x.polled.Add(settle)
 	case x.polled.After(x.changed):
-		return x.polled.Add(max(shortest, min(x.polled.Sub(x.changed)/2, slowestPoll)))
+		return x.polled.Add(max(shortest, min(x.polled.Sub(x.changed)/2, longest)))
 	case x.balanced():
 		return x.changed
 	}

@@ -3,6 +3,8 @@ package runner
 import (
 	"testing"
 	"time"
+
+	"github.com/mqlab/mqlab/labs"
 )
 
 func TestNextPoll(t *testing.T) {
@@ -25,5 +27,15 @@ func TestNextPoll(t *testing.T) {
 		if got := x.nextPoll(); !got.Equal(tt.want) {
 			t.Errorf("%s: next poll at %v, want %v", name, got.Sub(start), tt.want.Sub(start))
 		}
+	}
+}
+
+func TestAwaitedFigureIsPolledOften(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	waiting := &stepRun{Step: labs.Step{After: &labs.Condition{Broker: "left"}}}
+	x := &execution{steps: []*stepRun{waiting}, stateCache: stateCache{changed: now.Add(-time.Minute), polled: now}}
+	if got := x.nextPoll().Sub(now); got != settle {
+		t.Errorf("next poll after %v, want %v", got, settle)
 	}
 }
