@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: scripts/bench.sh OLD NEW [JOB...]
 # Times two mqlab binaries in alternating order, and prints a Markdown table. The default jobs are start,
-# real, simulated and test. The job catalogue takes minutes for each pair, and needs all four brokers.
+# real, simulated and test. The job `catalogue` takes minutes for each pair, and needs all four brokers.
 # PAIRS sets the number of pairs (default 9). Needs Bash 5, pip and RabbitMQ.
 set -euo pipefail
 export LC_ALL=C

@@ -17,8 +17,8 @@ func Start(c *exec.Cmd) (wait func() error, err error) { return start(c, c.Start
 const timerSlack = time.Millisecond
 
 // StartCoarse is like Start, but on Linux the timers of the child and its descendants may fire up
-// to timerSlack late. The Go runtime's monitor thread otherwise wakes every 20 µs, which costs a
-// short-lived process a tenth of its CPU time.
+// to timerSlack late. The slack saves CPU time in a short-lived Go process, whose monitor thread
+// otherwise wakes every 20 µs.
 func StartCoarse(c *exec.Cmd) (wait func() error, err error) {
 	return start(c, func() error {
 		defer setTimerSlack(timerSlack)() // the child inherits the slack of this thread

@@ -19,8 +19,8 @@ func (Driver) OpenInspector(ctx context.Context, at brokers.Address) (brokers.In
 	if err != nil {
 		return nil, err
 	}
-	// A new connection for each of the many readings would cost the broker more than the reading.
-	a.http = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 1, DisableCompression: true}}
+	// The runner polls often, so spare the broker a new connection and gzip for each small response.
+	a.http = &http.Client{Transport: &http.Transport{DisableCompression: true}}
 	return &inspector{a}, nil
 }
 

@@ -112,7 +112,7 @@ func read(l *labs.Lab) (*assert.Expected, error) {
 // starts after an interruption.
 func (a *app) runAll(ctx context.Context, jobs []job, f runFlags, p *pool) []*result {
 	results := make([]*result, len(jobs))
-	pending := newBacklog(jobs, f.parallel)
+	pending := newJobQueue(jobs, f.parallel)
 	var workers sync.WaitGroup
 	for worker := range min(f.parallel, len(jobs)) {
 		workers.Go(func() {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestBacklog(t *testing.T) {
+func TestJobQueue(t *testing.T) {
 	const (
 		basic     = "rocketmq/basic"
 		dedicated = "rocketmq/broker-kill"
@@ -26,19 +26,19 @@ func TestBacklog(t *testing.T) {
 	}{
 		"a single worker keeps the order":        {1, []int{0, 0, 0, 0, 0}, all},
 		"busy and waiting labs run side by side": {2, []int{0, 1, 0, 1, 0}, []string{dedicated, retry, basic, frozen, crash}},
-		"a worker without busy labs helps out":   {2, []int{0, 0, 0, 0, 0}, []string{dedicated, basic, crash, retry, frozen}},
-		"a worker without waiting labs too":      {2, []int{1, 1, 1, 1, 1}, []string{retry, frozen, dedicated, basic, crash}},
+		"worker 0 takes waiting labs last":       {2, []int{0, 0, 0, 0, 0}, []string{dedicated, basic, crash, retry, frozen}},
+		"worker 1 takes busy labs last":          {2, []int{1, 1, 1, 1, 1}, []string{retry, frozen, dedicated, basic, crash}},
 	} {
-		b := newBacklog(jobs, tt.workers)
+		q := newJobQueue(jobs, tt.workers)
 		var got []string
 		for n, worker := range tt.takers {
-			i, started, ok := b.take(worker)
+			i, started, ok := q.take(worker)
 			if !ok || started != n+1 {
 				t.Fatalf("%s: take number %d returned %d, %v", name, n+1, started, ok)
 			}
 			got = append(got, jobs[i].lab.ID)
 		}
-		if _, _, more := b.take(0); more || !slices.Equal(got, tt.want) {
+		if _, _, more := q.take(0); more || !slices.Equal(got, tt.want) {
 			t.Errorf("%s: got %q (more jobs: %v), want %q", name, got, more, tt.want)
 		}
 	}
