@@ -40,36 +40,59 @@ func (p project) check() error {
 	if p.services()[p.tested] == nil {
 		return fmt.Errorf("the compose file has no service %q; its services: %s", p.tested, strings.Join(slices.Sorted(maps.Keys(p.services())), ", "))
 	}
-	return p.checkApart(p.tested, map[string]bool{})
-}
-
-// checkApart refuses a service that would share the network or the volumes of a container outside
-// the project. The check includes the service's dependencies; seen holds the checked services.
-func (p project) checkApart(name string, seen map[string]bool) error {
-	o, _ := p.services()[name].(object)
-	if seen[name] {
-		return nil
-	}
-	seen[name] = true
-	for _, shared := range append([]any{o["network_mode"]}, items(o["volumes_from"])...) {
-		if text, _ := shared.(string); strings.HasPrefix(text, "container:") {
-			return fmt.Errorf("the service %q uses %q, so the test could change that container's data; use a service of the compose file instead", name, text)
-		}
-	}
-	needs, _ := o["depends_on"].(object)
-	for _, need := range slices.Sorted(maps.Keys(needs)) {
-		if err := p.checkApart(need, seen); err != nil {
+	for _, name := range append(p.dependencies(), p.tested) {
+		if err := p.checkApart(name); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// checkApart refuses a service that would share the network or the volumes of a container outside
+// the project.
+func (p project) checkApart(name string) error {
+	o := child(p.services(), name)
+	for _, shared := range append([]any{o["network_mode"]}, items(o["volumes_from"])...) {
+		if text, _ := shared.(string); strings.HasPrefix(text, "container:") {
+			return fmt.Errorf("the service %q uses %q, so the test could change that container's data; use a service of the compose file instead", name, text)
+		}
+	}
+	return nil
+}
+
+// dependencies returns the other services that Compose starts for the tested service.
+func (p project) dependencies() []string {
+	found := []string{p.tested}
+	for i := 0; i < len(found); i++ {
+		for _, name := range needs(child(p.services(), found[i])) {
+			if p.services()[name] != nil && !slices.Contains(found, name) {
+				found = append(found, name)
+			}
+		}
+	}
+	return found[1:]
+}
+
+// needs returns the names that a service refers to. docker-compose 1 lists only some in depends_on.
+func needs(service object) []string {
+	declared, _ := service["depends_on"].(object)
+	names := slices.Sorted(maps.Keys(declared))
+	for _, entry := range slices.Concat(items(service["links"]), items(service["volumes_from"])) {
+		name, _, _ := strings.Cut(strings.TrimPrefix(fmt.Sprint(entry), "service:"), ":")
+		names = append(names, name)
+	}
+	for _, key := range []string{"network_mode", "ipc", "pid"} {
+		if name, ok := strings.CutPrefix(fmt.Sprint(service[key]), "service:"); ok {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // dropBroker removes the tested service's dependency on its own broker, which mqlab's broker
 // replaces. That broker still starts if another dependency needs it.
 func (p project) dropBroker(product string) {
-	needs := child(p.service(), "depends_on")
-	maps.DeleteFunc(needs, func(name string, _ any) bool {
+	maps.DeleteFunc(child(p.service(), "depends_on"), func(name string, _ any) bool {
 		o := child(p.services(), name)
 		image, _ := o["image"].(string)
 		repository, _, _ := strings.Cut(path.Base(image), ":")
@@ -91,13 +114,17 @@ func (p project) isolate(labels map[string]string, images string) {
 			for _, key := range []string{"name", "container_name", "ports", "profiles", "external", "driver", "driver_opts"} {
 				delete(o, key)
 			}
-			for key, value := range labels {
-				child(o, "labels")[key] = literal(value)
-			}
+			label(o, labels)
 			if o["build"] != nil {
 				p.retag(o, images+"-"+strings.ToLower(name))
 			}
 		}
+	}
+}
+
+func label(o object, labels map[string]string) {
+	for key, value := range labels {
+		child(o, "labels")[key] = literal(value)
 	}
 }
 
@@ -110,6 +137,16 @@ func (p project) retag(builder object, tag string) {
 		}
 	}
 	builder["image"] = tag
+}
+
+// builder returns a service that builds an image, or "".
+func (p project) builder(image string) string {
+	for _, name := range append([]string{p.tested}, slices.Sorted(maps.Keys(p.services()))...) {
+		if o := child(p.services(), name); o["build"] != nil && o["image"] == image {
+			return name
+		}
+	}
+	return ""
 }
 
 // keepAsAlias lets other services still reach a service by its container_name.
@@ -162,6 +199,9 @@ func (p project) wrap(s Service, entrypoint, command []string) {
 
 // literal protects a text from Compose's variable substitution.
 func literal(text string) string { return strings.ReplaceAll(text, "$", "$$") }
+
+// unescape reverses literal.
+func unescape(text string) string { return strings.ReplaceAll(text, "$$", "$") }
 
 func literals(words []string) []any {
 	list := []any{}

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"slices"
@@ -16,6 +17,7 @@ import (
 	"time"
 
 	"github.com/goccy/go-yaml"
+	"github.com/moby/moby/client"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/compose"
@@ -100,31 +102,54 @@ func (s *Stack) read(ctx context.Context, service Service) error {
 	return s.project.check()
 }
 
-// prepare builds or pulls the service's image, and rewrites the project for the test.
+// prepare rewrites the project for the test.
 func (s *Stack) prepare(ctx context.Context, o *compose.Opener, service Service) error {
-	p := s.project
+	p, labels := s.project, s.engine.labels(o, "service")
 	folder, _ := os.Getwd() // only tells the images of different projects apart
 	p.dropBroker(service.Product)
-	p.isolate(s.engine.labels(o, "service"), fmt.Sprintf("mqlab-%.4x", sha256.Sum256([]byte(folder+service.File))))
-	ref, _ := p.service()["image"].(string)
-	_, err := s.engine.inspectImage(ctx, ref)
-	if p.service()["build"] != nil {
-		o.Say("building " + p.tested)
-		err = s.apply(ctx, "build", p.tested)
-	} else if err != nil {
-		o.Say("pulling the image " + ref)
-		err = s.apply(ctx, "pull", p.tested)
-	}
-	if err != nil {
+	if err := p.revealBinds(); err != nil {
 		return err
 	}
-	image, err := s.engine.inspectImage(ctx, ref)
+	p.isolate(labels, fmt.Sprintf("mqlab-%.4x", sha256.Sum256([]byte(folder+service.File))))
+	declared := func(name string) ([]string, error) {
+		image, err := s.image(ctx, o, name)
+		if err != nil {
+			return nil, err
+		}
+		return slices.Collect(maps.Keys(image.Config.Volumes)), nil
+	}
+	if err := p.protect(labels, declared, o.Say); err != nil {
+		return err
+	}
+	if err := s.checkUnshared(ctx); err != nil {
+		return err
+	}
+	image, err := s.image(ctx, o, p.tested)
 	if err != nil {
-		return fmt.Errorf("inspect the image %s: %w", ref, err)
+		return err
 	}
 	p.wrap(service, image.Config.Entrypoint, image.Config.Cmd)
 	p.service()["container_name"] = s.name
 	return nil
+}
+
+// image builds or pulls the image of a service, and inspects the image.
+func (s *Stack) image(ctx context.Context, o *compose.Opener, name string) (image client.ImageInspectResult, err error) {
+	ref, _ := child(s.project.services(), name)["image"].(string)
+	if builder := s.project.builder(ref); builder != "" {
+		o.Say("building " + builder)
+		err = s.apply(ctx, "build", builder)
+	} else if _, missing := s.engine.inspectImage(ctx, ref); missing != nil {
+		o.Say("pulling the image " + ref)
+		err = s.apply(ctx, "pull", name)
+	}
+	if err != nil {
+		return image, err
+	}
+	if image, err = s.engine.inspectImage(ctx, ref); err != nil {
+		return image, fmt.Errorf("inspect the image %s: %w", ref, err)
+	}
+	return image, nil
 }
 
 // apply runs Compose on the rewritten project. The project may hold passwords, so it is never saved.

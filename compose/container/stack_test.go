@@ -2,6 +2,7 @@ package container_test
 
 import (
 	"crypto/rand"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -62,6 +63,66 @@ func TestRealEngineServiceInImage(t *testing.T) {
 	out, _ := m.Must(0, serviceTest("--image", "mqlab-local/mqlab:latest", "--", "role", "consumer", "--lab", "rabbitmq/consumer-crash")...)
 	if !strings.Contains(out, "\nSAFE: ") {
 		t.Error(out)
+	}
+	checkEngineEmpty(m)
+}
+
+// bindFile has a dependency that reads an init script through each kind of mount, and writes to every
+// folder that it can.
+const bindFile = `services:
+  worker:
+    image: mqlab-local/mqlab:latest
+    command: role consumer --lab rabbitmq/consumer-crash
+    working_dir: /work
+    volumes: ["./out:/work"]
+    depends_on:
+      db: {condition: service_completed_successfully}
+  db:
+    image: ${MQLAB_IMAGE_RABBITMQ}
+    command:
+      - sh
+      - -c
+      - >-
+        touch /init/x /long/x /bound/x /from/x; cat /init/1.sql /long/1.sql /bound/1.sql /from/1.sql &&
+        test ! -e /var/lib/db/rows && test ! -e /data/rows && touch /var/lib/db/x /data/x /new/x
+    volumes_from: [holder]
+    volumes:
+      - ./store:/var/lib/db
+      - ./init:/init
+      - ./new:/new
+      - {type: bind, source: ./init, target: /long}
+      - bound-init:/bound
+      - bound-store:/data
+  holder:
+    image: ${MQLAB_IMAGE_RABBITMQ}
+    command: ["true"]
+    volumes: ["./init:/from"]
+volumes:
+  bound-init: {driver: local, driver_opts: {type: none, o: bind, device: ./init}}
+  bound-store: {driver: local, driver_opts: {type: none, o: bind, device: ./store}}
+`
+
+func TestRealEngineServiceLeavesTheUsersFoldersAlone(t *testing.T) {
+	t.Parallel()
+	m := withEngine(t)
+	for name, text := range map[string]string{"docker-compose.yml": bindFile, "store/rows": "", "init/1.sql": ""} {
+		path := filepath.Join(m.Dir, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o777), os.WriteFile(path, []byte(text), 0o666)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	m.Must(0, serviceTest("--compose", "worker", "--dry")...)
+	for name, want := range map[string]bool{"out/orders.db": true, "store/x": false, "init/x": false, "new": false} {
+		if _, err := os.Stat(filepath.Join(m.Dir, name)); (err == nil) != want {
+			t.Errorf("%s must exist: %v; got %v", name, want, err)
+		}
+	}
+	theirs := "mqlab-test-" + rand.Text()
+	docker(t, "run", "--detach", "--name", theirs, "--volume", m.Dir+"/out:/x", os.Getenv("MQLAB_IMAGE_RABBITMQ"), "sleep", "600")
+	defer docker(t, "rm", "--force", theirs)
+	_, stderr := m.Must(clitest.ExitEnvironment, serviceTest("--compose", "worker", "--dry")...)
+	if !strings.Contains(stderr, "docker stop "+theirs) {
+		t.Errorf("the refusal does not name the container: %s", stderr)
 	}
 	checkEngineEmpty(m)
 }
