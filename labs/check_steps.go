@@ -1,9 +1,7 @@
 package labs
 
 import (
-	"net/url"
 	"slices"
-	"strings"
 
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -54,7 +52,7 @@ func (c *checker) stepKind(at string, i int, s Step) {
 	case s.Inspect != "" && s.Inspect != InspectBroker:
 		c.refuse(!c.sc.Foreign(), at+".inspect",
 			"inspect must be broker, not %q: a probe requires a step with a command", s.Inspect)
-		c.refuse(!isProbe(s.Inspect), at+".inspect", "a probe is %s", ProbeForms)
+		c.probe(at+".inspect", s.Inspect)
 	case s.Role != "":
 		c.oneOf(at+".role", "role", s.Role, Roles())
 	case s.RoleName() != "" && !slices.Contains(Roles(), s.Name):
@@ -75,30 +73,4 @@ func (c *checker) startCondition(at string, i int, s Step) {
 			c.satisfiable(at+".after", j, s.After)
 		}
 	}
-}
-
-// noPassword is the error for a password in a lab, because every run folder keeps a copy of the
-// lab.
-const noPassword = "an address with a password would be kept with every run: set PGPASSWORD for PostgreSQL, or use exec: COMMAND"
-
-// ProbeForms lists the forms of a probe, for error messages.
-const ProbeForms = "FILE: SELECT key FROM table, postgres://USER@HOST/DATABASE: SELECT ..., an http:// address, exec: COMMAND, or sent"
-
-func isProbe(s string) bool {
-	for _, prefix := range []string{"exec:", "http://", "https://"} {
-		if strings.HasPrefix(s, prefix) {
-			return true
-		}
-	}
-	return s == "sent" || strings.Contains(s, ": ")
-}
-
-func hasPassword(probe string) bool {
-	at, _, _ := strings.Cut(probe, ": ")
-	u, err := url.Parse(at)
-	if err != nil || u.User == nil {
-		return false
-	}
-	_, has := u.User.Password()
-	return has
 }

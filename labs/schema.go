@@ -105,7 +105,7 @@ func enumerate(s *jsonschema.Schema) {
 	}
 	named(step.Properties["name"])
 	step.Properties["role"].Enum = Enum(Roles())
-	step.Properties["inspect"].Pattern = `^(broker|sent)$|^(exec:|https?://)|: ` // see isProbe
+	step.Properties["inspect"].Pattern = `^(broker|sent)$|^(exec:|https?://)|: ` // see probeForms
 	step.Properties["broker"].Enum = Enum(actNames())
 	step.Properties["until"].Properties["received"].Minimum = jsonschema.Ptr(1.0)
 	condition(step.Properties["after"], checkpoints)

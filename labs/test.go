@@ -117,8 +117,7 @@ func (c *checker) test(t *Test) {
 	c.refuse(c.lab.Expected != source.File{},
 		"$.test", "a test expects every message to be handled once: remove %s", c.lab.Expected.Path)
 	c.subject(t)
-	c.refuse(hasPassword(t.Probe), "$.test.probe", noPassword)
-	c.refuse(!isProbe(t.Probe), "$.test.probe", "a probe is %s", ProbeForms)
+	c.probe("$.test.probe", t.Probe)
 	for i, variable := range t.Env {
 		c.refuse(strings.Index(variable, "=") < 1,
 			fmt.Sprintf("$.test.env[%d]", i), "env: %q is not NAME=VALUE", variable)

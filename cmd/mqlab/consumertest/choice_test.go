@@ -10,7 +10,7 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
+	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/source"
 )

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
+	"github.com/mqlab/mqlab/gate/launch"
 )
 
 // guessAfter is how long a program may try in vain to reach its broker, or read only other queues.

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
+	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
 )
 

@@ -10,7 +10,8 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/cmd/mqlab/role/probe"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/probe"
 )
 
 // probeSent is the probe that counts the program's own messages.
@@ -36,7 +37,8 @@ func (s *session) look(ctx context.Context) {
 		return
 	}
 	if how != probeSent {
-		rows, err := probe.Read(ctx, how, "")
+		p, _ := labs.ParseProbe(how)
+		rows, err := probe.Read(ctx, p)
 		if v.took, v.err = time.Since(v.at), err; err != nil {
 			return
 		}

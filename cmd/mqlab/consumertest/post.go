@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
-	"github.com/mqlab/mqlab/cmd/mqlab/role/probe"
+	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/probe"
 )
 
 // post sends the test's messages, with mqlab's producer or with the user's command.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
+	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 )

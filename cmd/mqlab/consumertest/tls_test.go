@@ -21,7 +21,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/standin"
 	fakepulsar "github.com/mqlab/mqlab/brokers/standin/pulsar"
 	fakerocket "github.com/mqlab/mqlab/brokers/standin/remoting"
-	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
+	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"

@@ -14,8 +14,8 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/process"
-	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
 	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"

@@ -5,11 +5,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
 	"time"
 
-	"github.com/mqlab/mqlab/cmd/mqlab/role/probe"
 	"github.com/mqlab/mqlab/cmd/mqlab/role/store"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/probe"
 )
 
 const (
@@ -20,22 +24,64 @@ const (
 	probeSettled = time.Second
 )
 
+// matcher finds the lab's messages by their numbers.
+func (r *role) matcher() *probe.Matcher {
+	m := probe.NewMatcher(&r.lab.Scenario)
+	for _, name := range r.lab.Scenario.Messages {
+		m.Add(r.lab.Fixtures[name].Number)
+	}
+	return m
+}
+
 // count returns how often each of the lab's messages occurs in the probe's rows.
 func (r *role) count(rows []string) map[string]int {
-	times := map[string]int{}
+	byNumber, times := r.matcher().Count(rows), map[string]int{}
 	for _, name := range r.lab.Scenario.Messages {
-		for _, row := range rows {
-			if probe.Has(row, r.lab.Fixtures[name].Number) {
-				times[name]++
-			}
+		if n := byNumber[r.lab.Fixtures[name].Number]; n > 0 {
+			times[name] = n
 		}
 	}
 	return times
 }
 
+// readProbe returns the rows of a probe.
+func (r *role) readProbe(ctx context.Context, text string) ([]string, error) {
+	p, err := labs.ParseProbe(text)
+	switch {
+	case err != nil:
+		return nil, err
+	case p.Kind == labs.ProbeSent:
+		return published(r.o.Folder)
+	}
+	return probe.Read(ctx, p)
+}
+
+// published returns the keys of the messages that the run's programs published, according to the logs.
+func published(folder string) ([]string, error) {
+	logs, err := fs.Glob(os.DirFS(folder), "*"+labs.OutSuffix)
+	if err != nil {
+		return nil, err
+	}
+	var keys []string
+	for _, name := range logs {
+		b, err := os.ReadFile(filepath.Join(folder, name))
+		if err != nil {
+			return nil, err
+		}
+		for text := range strings.Lines(string(b)) {
+			l, ours, err := labs.ParseLine(strings.TrimSuffix(text, "\n"))
+			structured := err == nil && ours
+			if structured && l.Get("status") == "published" {
+				keys = append(keys, l.Get("aggregateId"))
+			}
+		}
+	}
+	return keys, nil
+}
+
 // inspectProbe logs the probe's rows for this run's messages.
 func (r *role) inspectProbe(ctx context.Context) error {
-	rows, err := probe.Read(ctx, r.step.Inspect, r.o.Folder)
+	rows, err := r.readProbe(ctx, r.step.Inspect)
 	if errors.Is(err, probe.ErrNothingYet) {
 		return fmt.Errorf("%w: is it spelt right?", err)
 	}
@@ -70,7 +116,7 @@ func (r *role) awaitStable(ctx context.Context, doubt int) error {
 	settle := cmp.Or(r.lab.Scenario.Settle.Std(), probeSettled)
 	before, since := -1, time.Now()
 	for {
-		rows, err := probe.Read(ctx, how, r.o.Folder)
+		rows, err := r.readProbe(ctx, how)
 		if err != nil && !errors.Is(err, probe.ErrNothingYet) {
 			return err
 		}

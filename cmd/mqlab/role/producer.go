@@ -5,9 +5,9 @@ import (
 	"errors"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/cmd/mqlab/role/probe"
 	"github.com/mqlab/mqlab/gate"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/probe"
 )
 
 // produce handles the messages sequentially, following the producer's design.

@@ -6,14 +6,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"syscall"
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
-	"github.com/mqlab/mqlab/cmd/mqlab/role/probe"
 	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
@@ -38,14 +38,15 @@ func (c *foreign) Missing(name string) {
 
 // identify finds the run's message that a delivery carries.
 func (c *foreign) identify(d *wire.Delivery) (e labs.Envelope, ours bool) {
-	body := wire.Unzipped(d.Body)
+	body, matcher := wire.Unzipped(d.Body), c.matcher()
+	inBody, inLabels := matcher.Find(body), matcher.Find([]byte(d.Labels))
 	for _, name := range c.lab.Scenario.Messages {
 		f := c.lab.Fixtures[name]
-		matchesBodyOrID := f.Number == "" && bytes.Equal(f.Body, body) || f.Envelope.MessageID == d.ID || probe.Has(body, f.Number)
+		matchesBodyOrID := f.Number == "" && bytes.Equal(f.Body, body) || f.Envelope.MessageID == d.ID || slices.Contains(inBody, f.Number)
 		if matchesBodyOrID {
 			return f.Envelope, true
 		}
-		if probe.Has([]byte(d.Labels), f.Number) {
+		if slices.Contains(inLabels, f.Number) {
 			e, ours = f.Envelope, true
 		}
 	}

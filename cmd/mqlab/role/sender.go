@@ -5,10 +5,10 @@ import (
 	"fmt"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
-	"github.com/mqlab/mqlab/cmd/mqlab/role/probe"
+	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/probe"
 )
 
 // sendByCommand runs an external producer command for each message in turn. A message counts

@@ -4,8 +4,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/mqlab/mqlab/cmd/mqlab/consumertest/launch"
 	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
 )

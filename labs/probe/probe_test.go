@@ -13,7 +13,7 @@ import (
 func TestProbePostgres(t *testing.T) {
 	at := databasetest.Open(t, labs.Postgres).Address
 	ask := at + ": SELECT order_id, paid FROM orders ORDER BY order_id"
-	if _, err := Read(t.Context(), ask, ""); !errors.Is(err, ErrNothingYet) {
+	if _, err := read(t, ask); !errors.Is(err, ErrNothingYet) {
 		t.Errorf("missing table: %v", err)
 	}
 	for _, what := range []string{"CREATE TABLE orders (order_id text, paid boolean)", "INSERT INTO orders VALUES ('order-7', true), ('order-8', false)"} {
@@ -21,30 +21,30 @@ func TestProbePostgres(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	rows, err := Read(t.Context(), strings.Replace(ask, ", paid", "", 1), "")
+	rows, err := read(t, strings.Replace(ask, ", paid", "", 1))
 	if want := []string{"order-7", "order-8"}; err != nil || !slices.Equal(rows, want) {
 		t.Errorf("found %q, %v; want %q", rows, err, want)
 	}
-	rows, err = Read(t.Context(), at+": SELECT 'ann', sum(100) / 100.0 AS times FROM orders", "")
+	rows, err = read(t, at+": SELECT 'ann', sum(100) / 100.0 AS times FROM orders")
 	if want := []string{"ann", "ann"}; err != nil || !slices.Equal(rows, want) {
 		t.Errorf("probe with a times column: got %q, %v; want %q", rows, err, want)
 	}
-	if _, err := Read(t.Context(), at+": SELECT 'ann', 'often' AS times", ""); err == nil || !strings.Contains(err.Error(), "not a valid value for times") {
+	if _, err := read(t, at+": SELECT 'ann', 'often' AS times"); err == nil || !strings.Contains(err.Error(), "not a valid value for times") {
 		t.Errorf("non-numeric times column: %v", err)
 	}
-	if _, err := Read(t.Context(), at+": DELETE FROM orders RETURNING order_id", ""); err == nil || !strings.Contains(err.Error(), "read-only") {
+	if _, err := read(t, at+": DELETE FROM orders RETURNING order_id"); err == nil || !strings.Contains(err.Error(), "read-only") {
 		t.Errorf("a probe that deletes: %v", err)
 	}
 	for _, column := range []string{`'{"id": 123456789}'::jsonb`, `'123456789'::json`, `'<id>123456789</id>'::xml`, `'order-123456789'::bytea`, `123456789::float8`} {
-		if rows, err := Read(t.Context(), at+": SELECT "+column, ""); err != nil || !Has(rows[0], "123456789") {
+		if rows, err := read(t, at+": SELECT "+column); err != nil || !strings.Contains(rows[0], "123456789") {
 			t.Errorf("%s: %q, %v", column, rows, err)
 		}
 	}
 	// PgBouncer refuses most settings in a start-up message.
-	if rows, err := Read(t.Context(), at+": SELECT name FROM pg_settings WHERE source = 'client'", ""); err != nil || rows != nil {
+	if rows, err := read(t, at+": SELECT name FROM pg_settings WHERE source = 'client'"); err != nil || rows != nil {
 		t.Errorf("start-up settings: %q, %v", rows, err)
 	}
-	if _, err := Read(t.Context(), at+": SELECT nonsense FROM orders", ""); err == nil || errors.Is(err, ErrNothingYet) {
+	if _, err := read(t, at+": SELECT nonsense FROM orders"); err == nil || errors.Is(err, ErrNothingYet) {
 		t.Errorf("invalid query: %v", err)
 	}
 }
@@ -54,7 +54,24 @@ func TestBlobInAFileWithURLCharacters(t *testing.T) {
 	if err := Write(t.Context(), file+": CREATE TABLE orders AS SELECT CAST('order-7' AS BLOB) AS body"); err != nil {
 		t.Fatal(err)
 	}
-	if rows, err := Read(t.Context(), file+": SELECT body FROM orders", ""); err != nil || !slices.Equal(rows, []string{"order-7"}) {
+	if rows, err := read(t, file+": SELECT body FROM orders"); err != nil || !slices.Equal(rows, []string{"order-7"}) {
 		t.Errorf("found %q, %v", rows, err)
+	}
+}
+
+func read(t *testing.T, text string) ([]string, error) {
+	t.Helper()
+	p, err := labs.ParseProbe(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return Read(t.Context(), p)
+}
+
+func TestEveryKindHasAReader(t *testing.T) {
+	for _, kind := range labs.ProbeKinds() {
+		if kind != labs.ProbeSent && accessTo(kind).read == nil {
+			t.Errorf("the kind %s has no reader", kind)
+		}
 	}
 }

@@ -1,0 +1,72 @@
+package probe
+
+import (
+	"bytes"
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"github.com/mqlab/mqlab/labs"
+)
+
+// Matcher finds the numbers of a lab's messages in any text. Only the number is matched, because
+// the program may store a message under another name.
+type Matcher struct {
+	numbers map[string]bool
+	width   int // of a number that may touch other digits; else 0
+}
+
+// touchesDigit matches a template such as 0000-000{n}, whose number is a part of a longer number.
+var touchesDigit = regexp.MustCompile(`\d\{n\}|\{n\}\d`)
+
+// NewMatcher returns a matcher for the messages of a scenario. The matcher knows no number yet.
+func NewMatcher(sc *labs.Scenario) *Matcher {
+	m := &Matcher{numbers: map[string]bool{}}
+	if touchesDigit.MatchString(sc.Templates()) {
+		m.width = len(strconv.FormatInt(labs.FreshNumber(), 10))
+	}
+	return m
+}
+
+// Add makes a message's number known.
+func (m *Matcher) Add(number string) { m.numbers[number] = true }
+
+// Forget drops all numbers.
+func (m *Matcher) Forget() { clear(m.numbers) }
+
+// Find returns the known numbers in a text, in ascending order and without repetition.
+func (m *Matcher) Find(text []byte) []string { return distinct(m.occurrences(text)) }
+
+// Count returns how often the rows of a probe show each message. A record may name its message
+// twice and counts once. In a row that lists several messages, each mention counts.
+func (m *Matcher) Count(rows []string) map[string]int {
+	times := map[string]int{}
+	for _, row := range rows {
+		numbers := m.occurrences([]byte(row))
+		if len(distinct(numbers)) == 1 {
+			numbers = numbers[:1]
+		}
+		for _, n := range numbers {
+			times[n]++
+		}
+	}
+	return times
+}
+
+func (m *Matcher) occurrences(text []byte) (found []string) {
+	for digits := range bytes.FieldsFuncSeq(text, func(r rune) bool { return r < '0' || r > '9' }) {
+		width := cmp.Or(m.width, len(digits))
+		for ; len(digits) >= width; digits = digits[1:] {
+			if m.numbers[string(digits[:width])] {
+				found = append(found, string(digits[:width]))
+				break
+			}
+		}
+	}
+	return found
+}
+
+func distinct(numbers []string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(numbers)))
+}

@@ -1,0 +1,34 @@
+package probe
+
+import (
+	"maps"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/mqlab/mqlab/labs"
+)
+
+func TestCount(t *testing.T) {
+	a, b := strconv.FormatInt(labs.FreshNumber(), 10), strconv.FormatInt(labs.FreshNumber()+1000, 10)
+	for name, c := range map[string]struct {
+		template, rows string
+		want           map[string]int
+	}{
+		"a row for each time":        {"o-{n}", "o-A\no-B\nA", map[string]int{a: 2, b: 1}},
+		"a record names it twice":    {"o-{n}", `{"id": A, "key": "o-A"}`, map[string]int{a: 1}},
+		"a list on a single line":    {"o-{n}", "o-A o-B o-A", map[string]int{a: 2, b: 1}},
+		"a part of a longer number":  {"o-{n}", "7A A0", map[string]int{}},
+		"a template that has digits": {"000{n}", "000A", map[string]int{a: 1}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := NewMatcher(&labs.Scenario{Message: c.template})
+			m.Add(a)
+			m.Add(b)
+			rows := strings.Split(strings.NewReplacer("A", a, "B", b).Replace(c.rows), "\n")
+			if got := m.Count(rows); !maps.Equal(got, c.want) {
+				t.Errorf("the counts are %v, want %v", got, c.want)
+			}
+		})
+	}
+}

@@ -1,0 +1,68 @@
+// Package probe reads the work of a user's program, finds the messages in that work, and seeds
+// the program's data.
+package probe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/mqlab/mqlab/labs"
+)
+
+// timeout limits each probe or seed operation.
+const timeout = 10 * time.Second
+
+// ErrNothingYet means that the program has not created the probed file or table yet.
+var ErrNothingYet = errors.New("the probe finds nothing to read")
+
+// access is the code behind a kind of probe. seed is nil if the kind cannot write.
+type access struct {
+	read func(context.Context, labs.Probe) ([]string, error)
+	seed func(context.Context, labs.Probe) error
+}
+
+// accessTo returns the code for a kind. labs.ProbeSent has none, because only the caller sees
+// the program's publishes.
+func accessTo(kind labs.ProbeKind) access {
+	return map[labs.ProbeKind]access{
+		labs.ProbeHTTP:     {read: fetch},
+		labs.ProbeCommand:  {read: readCommand, seed: seedCommand},
+		labs.ProbePostgres: {read: database(openPostgres).read, seed: database(openPostgres).seed},
+		labs.ProbeSQLite:   {read: database(openSQLite).read, seed: database(openSQLite).seed},
+	}[kind]
+}
+
+// Read runs a probe and returns a row for each time that the program has processed a message.
+func Read(ctx context.Context, p labs.Probe) ([]string, error) {
+	read := accessTo(p.Kind).read
+	if read == nil {
+		return nil, fmt.Errorf("probe %q: only the proxy sees the rows of this probe", p.Text)
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	rows, err := read(ctx, p)
+	if err != nil {
+		return nil, fmt.Errorf("probe %q: %w", p.Text, err)
+	}
+	return rows, nil
+}
+
+// Write runs a seed of the form "FILE: SQL" or "exec: COMMAND". An empty seed does nothing.
+func Write(ctx context.Context, text string) error {
+	if text == "" {
+		return nil
+	}
+	p, err := labs.ParseProbe(text)
+	seed := accessTo(p.Kind).seed
+	if err != nil || seed == nil {
+		return fmt.Errorf("seed %q: expected FILE: SQL, postgres://USER@HOST/DATABASE: SQL, or exec: COMMAND", text)
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	if err := seed(ctx, p); err != nil {
+		return fmt.Errorf("seed %q: %w", text, err)
+	}
+	return nil
+}

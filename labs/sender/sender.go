@@ -1,0 +1,49 @@
+// Package sender sends a lab's messages by running the user's command.
+package sender
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/url"
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/probe"
+)
+
+// Command runs the user's command behind a proxy of its own.
+type Command struct {
+	launcher *launch.Launcher
+	env      []string
+}
+
+// Open opens the proxy. env holds additional variables for the command.
+func Open(ctx context.Context, p wire.Protocol, broker *url.URL, env []string) (*Command, error) {
+	l, err := launch.Open(ctx, p, broker, wire.Unwatched{}, env)
+	if err != nil {
+		return nil, err
+	}
+	return &Command{launcher: l, env: env}, nil
+}
+
+// Contained reports whether the command for a message will find this proxy, and no other broker.
+func (c *Command) Contained(f labs.Fixture) bool {
+	return c.launcher.Contains(append(slices.Clip(c.env), string(f.Body)))
+}
+
+// Send runs the message's seed and then its command. The message counts as sent if both succeed.
+func (c *Command) Send(ctx context.Context, f labs.Fixture, output io.Writer) error {
+	if err := probe.Write(ctx, f.Seed); err != nil {
+		return err
+	}
+	if err := c.launcher.Shell(ctx, string(f.Body), output); err != nil {
+		return fmt.Errorf("send with %q: %w", f.Body, err)
+	}
+	return nil
+}
+
+// Close ends the proxy.
+func (c *Command) Close() { c.launcher.Close() }
