@@ -34,7 +34,7 @@ linters:
         labs:
           files: ["**/labs/*.go", "!**/*_test.go"]
           list-mode: strict
-          allow: [$gostd, github.com/mqlab/mqlab/gate, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/labs/source, github.com/google/jsonschema-go]
+          allow: [$gostd, github.com/mqlab/mqlab/gate, github.com/mqlab/mqlab/brokers$, github.com/mqlab/mqlab/brokers/process, github.com/mqlab/mqlab/labs/source, github.com/google/jsonschema-go]
         source:
           files: ["**/labs/source/*.go", "!**/*_test.go"]
           list-mode: strict

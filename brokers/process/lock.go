@@ -4,6 +4,7 @@
 package process
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -11,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 )
 
 // Lock is a file that stays locked (flock(2)) until its owner exits, even by a crash.
@@ -70,6 +72,38 @@ func TakeLock(path string) (*Lock, error) {
 	return l, nil
 }
 
+// lockPoll is the pause between two attempts of AwaitLock. A blocking flock(2) could not be cancelled.
+const lockPoll = 5 * time.Millisecond
+
+// AwaitLock waits until it has locked the file at path, and creates the file and its folder if
+// necessary. If the lock is taken, AwaitLock calls waiting once; waiting may be nil. The file keeps
+// its content, and must never be removed. Close releases the lock.
+func AwaitLock(ctx context.Context, path string, waiting func()) (*Lock, error) {
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return nil, fmt.Errorf("create the folder of a lock: %w", err)
+	}
+	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return nil, fmt.Errorf("open a lock: %w", err)
+	}
+	l := &Lock{path: path, f: f}
+	if err = l.take(); errors.Is(err, ErrOwned) && waiting != nil {
+		waiting()
+	}
+	for errors.Is(err, ErrOwned) {
+		select {
+		case <-ctx.Done():
+			err = fmt.Errorf("wait for the lock %s: %w", path, context.Cause(ctx))
+		case <-time.After(lockPoll):
+			err = l.take()
+		}
+	}
+	if err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+	return l, nil
+}
+
 func (l *Lock) take() error {
 	err := syscall.Flock(int(l.f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 	switch {
@@ -120,6 +154,13 @@ func Owned(path string) bool {
 		l.Close() //nolint:errcheck // nothing was written
 	}
 	return errors.Is(err, ErrOwned)
+}
+
+// Overwrite writes b at the start of the locked file. The file is never empty in between, so a
+// killed owner leaves the old or the new content.
+func (l *Lock) Overwrite(b []byte) error {
+	_, err := l.f.WriteAt(b, 0)
+	return err
 }
 
 // File returns the locked file, to pass to a child that must share the lock. Other

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"context"
 	"errors"
 	"io/fs"
 	"os"
@@ -8,6 +9,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 // TestLock must not run in parallel: between fork and exec, another test's child would
@@ -113,4 +116,34 @@ func TestOrphans(t *testing.T) {
 	if left, err := os.ReadDir(dir); err != nil || len(left) != 3 {
 		t.Errorf("left: %v %v", left, err)
 	}
+}
+
+func TestAwaitLock(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "new", "lock")
+	synctest.Test(t, func(t *testing.T) {
+		first, err := AwaitLock(t.Context(), path, func() { t.Error("waiting was called for a free lock") })
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, []byte("text"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		short, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		if _, err := AwaitLock(short, path, nil); !errors.Is(err, context.DeadlineExceeded) {
+			t.Fatalf("a taken lock: %v, want the context's error", err)
+		}
+		calls, start := 0, time.Now()
+		time.AfterFunc(time.Second, func() { first.Close() }) //nolint:errcheck // the next lock shows the release
+		second, err := AwaitLock(t.Context(), path, func() { calls++ })
+		if waited := time.Since(start); err != nil || calls != 1 || waited < time.Second || !Owned(path) {
+			t.Fatalf("after %v and %d calls of waiting: %v; want the lock after 1s and 1 call", waited, calls, err)
+		}
+		if err := second.Close(); err != nil || Owned(path) {
+			t.Errorf("Close did not release the lock: %v", err)
+		}
+		if b, err := os.ReadFile(path); string(b) != "text" {
+			t.Errorf("the file contains %q, want its old content: %v", b, err)
+		}
+	})
 }

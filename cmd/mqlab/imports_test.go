@@ -37,7 +37,7 @@ func allowed() map[string][]string {
 		"mqlab/brokers/standin/PROTOCOL": {"mqlab/brokers/standin", "mqlab/brokers/wire/PROTOCOL"},
 		"mqlab/labs/sender":              {"mqlab/labs", "mqlab/labs/probe", "mqlab/gate/launch", "mqlab/gate/wire"},
 		"mqlab/expected":                 {},
-		"mqlab/labs":                     {"mqlab/gate", "mqlab/gate/moment", "mqlab/brokers", "mqlab/labs/source"},
+		"mqlab/labs":                     {"mqlab/gate", "mqlab/gate/moment", "mqlab/brokers", "mqlab/brokers/process", "mqlab/labs/source"},
 		"mqlab/labs/source":              {"mqlab/gate"},
 		"mqlab/labs/evidence":            {"mqlab/labs", "mqlab/labs/source", "mqlab/brokers"},
 		"mqlab/labs/runner":              {"mqlab/labs", "mqlab/labs/evidence", "mqlab/gate", "mqlab/brokers", "mqlab/brokers/process"},
