@@ -9,25 +9,14 @@ import (
 	"time"
 )
 
+// StartCoarse is the same as Start.
+//
+// Deprecated: Use Start.
+func StartCoarse(c *exec.Cmd) (wait func() error, err error) { return Start(c) }
+
 // Start starts c and returns a function that waits for its exit. On Linux the child, in
 // any state, is killed when this process exits.
-func Start(c *exec.Cmd) (wait func() error, err error) { return start(c, c.Start) }
-
-// timerSlack is how late a timer of a process from StartCoarse may fire.
-const timerSlack = time.Millisecond
-
-// StartCoarse is like Start, but on Linux the timers of the child and its descendants may fire up
-// to timerSlack late. The slack saves CPU time in a short-lived Go process, whose monitor thread
-// otherwise wakes every 20 µs.
-func StartCoarse(c *exec.Cmd) (wait func() error, err error) {
-	return start(c, func() error {
-		defer setTimerSlack(timerSlack)() // the child inherits the slack of this thread
-		return c.Start()
-	})
-}
-
-// start calls launch, which must start c, on a thread that outlives the child.
-func start(c *exec.Cmd, launch func() error) (wait func() error, err error) {
+func Start(c *exec.Cmd) (wait func() error, err error) {
 	started, ended := make(chan error), make(chan error, 1)
 	go func() { // ends with the process
 		// The kernel signals the child when the starting thread exits, so that thread must
@@ -35,7 +24,7 @@ func start(c *exec.Cmd, launch func() error) (wait func() error, err error) {
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
 		dieWithParent(c)
-		err := launch()
+		err := c.Start()
 		started <- err
 		if err == nil {
 			ended <- c.Wait()

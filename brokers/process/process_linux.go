@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
-	"time"
 )
 
 func dieWithParent(c *exec.Cmd) {
@@ -17,16 +16,6 @@ func dieWithParent(c *exec.Cmd) {
 		c.SysProcAttr = &syscall.SysProcAttr{}
 	}
 	c.SysProcAttr.Pdeathsig = syscall.SIGKILL
-}
-
-// setTimerSlack sets the timer slack of the calling thread until reset is called:
-// PR_SET_TIMERSLACK(2const). A failure only costs CPU time.
-func setTimerSlack(d time.Duration) (reset func()) {
-	set := func(d time.Duration) {
-		syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_TIMERSLACK, uintptr(d), 0) //nolint:errcheck // see above
-	}
-	set(d)
-	return func() { set(0) } // 0 restores the thread's default
 }
 
 // Marked lists the processes with an environment entry that starts with entry.

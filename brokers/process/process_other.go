@@ -13,9 +13,6 @@ import (
 // dieWithParent is supported only on Linux.
 func dieWithParent(*exec.Cmd) {}
 
-// setTimerSlack is supported only on Linux.
-func setTimerSlack(time.Duration) (reset func()) { return func() {} }
-
 // Stopped reports whether a process is stopped by a signal. An exited process is an error.
 func Stopped(pid int) (bool, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)

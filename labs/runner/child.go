@@ -40,13 +40,10 @@ type exit struct {
 	failed error  // the output could not be saved
 }
 
-// starter is process.Start or process.StartCoarse.
-type starter func(*exec.Cmd) (wait func() error, err error)
-
 // startChild starts a process in a new process group and copies its output to STEP.out.txt and
 // STEP.err.txt. line receives each line of standard output. lost is called if output cannot be
 // saved. ended is called last.
-func startChild(start starter, dir, step string, argv, env []string, line func(evidence.LogLine), lost func(error), ended func(exit)) (*child, error) {
+func startChild(dir, step string, argv, env []string, line func(evidence.LogLine), lost func(error), ended func(exit)) (*child, error) {
 	c := &child{cmd: exec.Command(argv[0], argv[1:]...), done: make(chan struct{})} //nolint:noctx // the runner ends the process with signals, in the scenario's order
 	c.cmd.Env = env
 	c.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
@@ -62,7 +59,7 @@ func startChild(start starter, dir, step string, argv, env []string, line func(e
 	}
 	var over func() error
 	if err == nil {
-		over, err = start(c.cmd)
+		over, err = process.Start(c.cmd)
 	}
 	if err != nil {
 		for _, o := range outputs {

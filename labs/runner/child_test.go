@@ -5,7 +5,6 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
@@ -14,7 +13,7 @@ import (
 func TestSignalAfterTheEnd(t *testing.T) {
 	t.Parallel()
 	ended := make(chan exit, 1)
-	c, err := startChild(process.Start, t.TempDir(), "step", []string{"true"}, nil, func(evidence.LogLine) {}, func(error) {}, func(x exit) { ended <- x })
+	c, err := startChild(t.TempDir(), "step", []string{"true"}, nil, func(evidence.LogLine) {}, func(error) {}, func(x exit) { ended <- x })
 	if err != nil {
 		t.Fatal(err)
 	}

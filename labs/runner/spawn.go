@@ -8,7 +8,6 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/gate"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -52,12 +51,8 @@ func (x *execution) spawn(ctx context.Context, s *stepRun) {
 	}
 	broker := labs.EnvBroker + "=" + x.Control.Origin().Address.Secret()
 	env := slices.Concat(x.Env, x.gateServer.Expect(s.guest), []string{broker}, x.serviceEnv())
-	start := process.StartCoarse
-	if x.sc.Foreign() { // a user's program would inherit the timer slack
-		start = process.Start
-	}
 	var err error
-	s.child, err = startChild(start, x.ev.Dir(), s.Name, x.argv(s.Step), env,
+	s.child, err = startChild(x.ev.Dir(), s.Name, x.argv(s.Step), env,
 		func(l evidence.LogLine) { post(func() { x.logged(ctx, s, l) }) },
 		func(err error) { post(func() { x.lose(err) }) },
 		func(e exit) { post(func() { x.stepEnded(ctx, s, e) }) })
