@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Usage: scripts/record.sh [NAME...]
-# Tests the consumers in labs/record on real brokers, three times each, and rewrites the tables in docs/track-record.md.
+# Tests the consumers in scripts/record on real brokers, three times each, and rewrites the tables in docs/track-record.md.
 # With --tables, only rewrites the tables from the saved results. The page describes the entries and the variables.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-record=$PWD/labs/record
+record=$PWD/scripts/record
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/mqlab/record
 mqlab=${MQLAB:-$cache/mqlab}
 page=docs/track-record.md
@@ -96,7 +96,7 @@ rows() {
     else
       framework="[$framework]($guide)" cells+=" | $surprise"
     fi
-    echo "| [$name](../labs/record/$name) | $framework | $cells | $(last_run) |"
+    echo "| [$name](../scripts/record/$name) | $framework | $cells | $(last_run) |"
   done
 }
 
@@ -115,7 +115,7 @@ run_entries() {
   [[ ${ROUNDS:-3} =~ ^[1-9][0-9]*$ ]] || { echo 'ROUNDS must be a positive number' >&2 && exit 2; }
   if [ $# = 0 ]; then set -- $(basename -a "$record"/*/); fi
   for entry; do
-    [ -f "$record/$entry/entry.sh" ] || { echo "labs/record has no entry $entry" >&2 && exit 2; }
+    [ -f "$record/$entry/entry.sh" ] || { echo "scripts/record has no entry $entry" >&2 && exit 2; }
   done
   [ -n "${MQLAB:-}" ] || go build -o "$mqlab" ./cmd/mqlab
   for entry; do
