@@ -3,7 +3,6 @@
 package tracer
 
 import (
-	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -12,9 +11,12 @@ import (
 	"net/netip"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"golang.org/x/net/dns/dnsmessage"
 )
 
 // patience is how long a DNS server may take before a name counts as unknown. Resolvers
@@ -156,22 +158,22 @@ func (n *names) closing(c io.Closer) func() {
 }
 
 // answer returns the answer to a question, or nil for a message that is none.
-func (n *names) answer(u upstream, question []byte) []byte {
-	name, kind, end := parseQuestion(question)
-	if end == 0 {
+func (n *names) answer(u upstream, message []byte) []byte {
+	q, ok := parseQuery(message)
+	if !ok {
 		return nil
 	}
-	answer, err := n.forward(u, question)
-	if resolved := err == nil && (known(answer) || n.searchFinds(name)); resolved {
+	answer, err := n.forward(u, message, q.id)
+	if resolved := err == nil && (known(answer) || n.searchFinds(q.host())); resolved {
 		return answer
 	}
 	if n.ctx.Err() != nil {
 		return nil
 	}
-	if kind != typeA {
-		return compose(question[:end], netip.Addr{})
+	if q.question.Type != dnsmessage.TypeA {
+		return q.answer(netip.Addr{})
 	}
-	return compose(question[:end], n.invent(name))
+	return q.answer(n.invent(q.host()))
 }
 
 // searchFinds reports whether the program will find a name under another search domain. A
@@ -197,7 +199,7 @@ func (n *names) searchFinds(name string) bool {
 var searchLine = regexp.MustCompile(`(?m)^(?:search|domain)[ \t]+(.*)`)
 
 // forward sends a question to the program's server.
-func (n *names) forward(u upstream, question []byte) ([]byte, error) {
+func (n *names) forward(u upstream, question []byte, id uint16) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(n.ctx, patience)
 	defer cancel()
 	conn, err := new(net.Dialer).DialContext(ctx, u.protocol, u.addr.String())
@@ -221,7 +223,7 @@ func (n *names) forward(u upstream, question []byte) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		if size >= headerSize && bytes.Equal(answer[:2], question[:2]) {
+		if header, err := new(dnsmessage.Parser).Start(answer[:size]); err == nil && header.ID == id {
 			return answer[:size], nil
 		}
 	}
@@ -240,50 +242,48 @@ func (n *names) invent(name string) netip.Addr {
 	return addr
 }
 
-const (
-	headerSize = 12
-	typeA      = 1
-)
-
 // known reports whether a server has an answer, even if the answer is empty.
 func known(answer []byte) bool {
-	const serverFailure, noSuchName, refused = 2, 3, 5
-	if len(answer) < headerSize {
-		return false
-	}
-	code := answer[3] & 15
-	return code != serverFailure && code != noSuchName && code != refused
+	unknown := []dnsmessage.RCode{dnsmessage.RCodeServerFailure, dnsmessage.RCodeNameError, dnsmessage.RCodeRefused}
+	header, err := new(dnsmessage.Parser).Start(answer)
+	return err == nil && !slices.Contains(unknown, header.RCode)
 }
 
-// parseQuestion returns the name and the type that a message asks for, and where the
-// question ends. end is 0 if the message is no question.
-func parseQuestion(m []byte) (name string, kind uint16, end int) {
-	at := headerSize
-	var labels []string
-	for at < len(m) && m[at] != 0 {
-		next := at + 1 + int(m[at])
-		if m[at] > 63 || next > len(m) {
-			return "", 0, 0
-		}
-		labels = append(labels, string(m[at+1:next]))
-		at = next
-	}
-	if at+5 > len(m) || len(labels) == 0 {
-		return "", 0, 0
-	}
-	return strings.ToLower(strings.Join(labels, ".")), binary.BigEndian.Uint16(m[at+1:]), at + 5
+// query is the ID and the first question of a DNS message.
+type query struct {
+	id       uint16
+	question dnsmessage.Question
 }
 
-// compose returns an answer to the question with one address, or with none.
-func compose(question []byte, addr netip.Addr) []byte {
-	const response, recursion = 0x81, 0x80
-	answer := append([]byte{question[0], question[1], response, recursion, 0, 1, 0, 0, 0, 0, 0, 0}, question[headerSize:]...)
+// parseQuery reports false for a message that asks for no host.
+func parseQuery(message []byte) (q query, ok bool) {
+	var parser dnsmessage.Parser
+	header, err := parser.Start(message)
+	if err == nil {
+		q.id = header.ID
+		q.question, err = parser.Question()
+	}
+	return q, err == nil && q.host() != ""
+}
+
+func (q query) host() string {
+	return strings.ToLower(strings.TrimSuffix(q.question.Name.String(), "."))
+}
+
+// answer returns a response with an IPv4 address, or without an address if addr is the zero value.
+func (q query) answer(addr netip.Addr) []byte {
+	m := dnsmessage.Message{
+		Header:    dnsmessage.Header{ID: q.id, Response: true, RecursionDesired: true, RecursionAvailable: true},
+		Questions: []dnsmessage.Question{q.question},
+	}
 	if addr.IsValid() {
-		answer[7] = 1
-		answer = append(answer, 0xc0, headerSize, 0, typeA, 0, 1, 0, 0, 0, 60, 0, 4) // the name above, type, class, 60 s, 4 bytes
-		answer = append(answer, addr.AsSlice()...)
+		m.Answers = []dnsmessage.Resource{{
+			Header: dnsmessage.ResourceHeader{Name: q.question.Name, Class: dnsmessage.ClassINET, TTL: 60},
+			Body:   &dnsmessage.AResource{A: addr.As4()},
+		}}
 	}
-	return answer
+	packed, _ := m.Pack() // a name that was parsed can be packed
+	return packed
 }
 
 func readFrame(r io.Reader) ([]byte, error) {

@@ -197,9 +197,9 @@ func FuzzSentBytes(f *testing.F) {
 		if text := readable(data); !utf8.ValidString(text) {
 			t.Errorf("%q reads %q", data, text)
 		}
-		if name, _, end := parseQuestion(data); end > 0 {
-			if again, _, _ := parseQuestion(compose(data[:end], netip.Addr{})); again != name {
-				t.Errorf("the answer is about %q, not %q", again, name)
+		if q, ok := parseQuery(data); ok {
+			if again, _ := parseQuery(q.answer(netip.MustParseAddr("127.84.0.1"))); again != q {
+				t.Errorf("the answer is about %q, not %q", again.host(), q.host())
 			}
 		}
 	})
