@@ -75,7 +75,67 @@ func place(path string) string {
 	return regexp.MustCompile(`^(mqlab/(?:brokers|compose))/(?:`+strings.Join(registry().Names(), "|")+`)\b`).ReplaceAllString(path, "$1/NAME")
 }
 
-// fences returns the folders that may import each third-party module.
+// libraries returns the third-party modules and the codecs that each package may import. A package
+// without an entry may import none. Test files are exempt.
+func libraries() map[string][]string {
+	const (
+		amqp     = "mqlab/brokers/wire/amqp"
+		kafka    = "mqlab/brokers/wire/kafka"
+		pulsar   = "mqlab/brokers/wire/pulsar"
+		remoting = "mqlab/brokers/wire/remoting"
+		compress = "github.com/klauspost/compress"
+		franz    = "github.com/twmb/franz-go"
+		lz4      = "github.com/pierrec/lz4"
+		pgx      = "github.com/jackc/pgx"
+		redis    = "github.com/redis/go-redis"
+		schema   = "github.com/google/jsonschema-go"
+		sqlite   = "modernc.org/sqlite"
+		term     = "golang.org/x/term"
+		yaml     = "github.com/goccy/go-yaml"
+	)
+	return map[string][]string{
+		"mqlab/assert":                   {schema},
+		"mqlab/brokers/brokertest":       {"github.com/google/go-cmp", "go.uber.org/goleak"},
+		"mqlab/brokers/kafka":            {kafka, franz},
+		"mqlab/brokers/kafka/tap":        {kafka, franz, "github.com/xdg-go/scram"},
+		"mqlab/brokers/pulsar":           {pulsar, "github.com/apache/pulsar-client-go", "github.com/prometheus/client_golang"},
+		"mqlab/brokers/pulsar/tap":       {pulsar},
+		"mqlab/brokers/rabbitmq":         {"github.com/rabbitmq/amqp091-go"},
+		"mqlab/brokers/rabbitmq/tap":     {amqp},
+		"mqlab/brokers/rocketmq":         {remoting, "github.com/apache/rocketmq-client-go"},
+		"mqlab/brokers/rocketmq/tap":     {remoting},
+		"mqlab/brokers/standin/amqp":     {amqp},
+		"mqlab/brokers/standin/kafka":    {franz},
+		"mqlab/brokers/standin/pulsar":   {pulsar},
+		"mqlab/brokers/standin/remoting": {remoting},
+		"mqlab/brokers/wire/kafka":       {franz},
+		"mqlab/brokers/wire/pulsar":      {compress, lz4, "google.golang.org/protobuf/encoding/protowire"},
+		"mqlab/brokers/wire/remoting":    {compress + "/zstd", lz4},
+		"mqlab/cmd/mqlab":                {"github.com/spf13/cobra", "github.com/spf13/pflag", "github.com/google/shlex"},
+		"mqlab/cmd/mqlab/interactive":    {term},
+		"mqlab/cmd/mqlab/report":         {schema},
+		"mqlab/cmd/mqlab/role/store":     {pgx, redis, sqlite},
+		"mqlab/cmd/mqlab/timeline":       {term, "github.com/mattn/go-runewidth"},
+		"mqlab/compose/database":         {pgx, redis, "github.com/alicebob/miniredis"},
+		"mqlab/compose/native":           {"github.com/shirou/gopsutil"},
+		"mqlab/compose/rocketmq":         {remoting},
+		"mqlab/gate/launch":              {"software.sslmate.com/src/go-pkcs12"},
+		"mqlab/gate/tracer":              {"golang.org/x/sys", "golang.org/x/net/dns/dnsmessage"},
+		"mqlab/labs":                     {schema},
+		"mqlab/labs/evidence":            {schema},
+		"mqlab/labs/probe":               {pgx, sqlite},
+		"mqlab/labs/source":              {yaml},
+		"mqlab/compose/container": {
+			yaml, "github.com/testcontainers/testcontainers-go", "github.com/moby/moby", "github.com/containerd/errdefs",
+			"github.com/distribution/reference", "github.com/magiconair/properties",
+			// Not the loader of compose-go, which slows the start of every mqlab process.
+			"github.com/compose-spec/compose-go/v2/format", "github.com/compose-spec/compose-go/v2/template",
+			"github.com/compose-spec/compose-go/v2/types",
+		},
+	}
+}
+
+// fences returns the folders that may import a third-party module, even in a test.
 func fences() map[string][]string {
 	homes := map[string][]string{
 		"github.com/shirou/gopsutil":          {"mqlab/compose/native"},
@@ -132,25 +192,22 @@ func checkImports(t *testing.T, p goPackage) {
 		if strings.HasPrefix(i, "mqlab/") && !slices.Contains(may, place(i)) {
 			t.Errorf("%s imports %s", p.ImportPath, i)
 		}
-		if p.ImportPath == "mqlab/brokers/standin/pulsar" && strings.HasPrefix(i, "github.com/") {
-			t.Errorf("%s imports %s but a simulated broker must have its own protocol code", p.ImportPath, i)
-		}
-		std := []string{"mqlab/gate", "mqlab/gate/wire", "mqlab/brokers", "mqlab/brokers/process", "mqlab/expected", "mqlab/brokers/wire/amqp",
-			"mqlab/brokers/standin/amqp", "mqlab/brokers/standin/remoting", "mqlab/compose/reaper"}
-		if slices.Contains(std, p.ImportPath) {
-			if first, _, _ := strings.Cut(i, "/"); strings.Contains(first, ".") {
-				t.Errorf("%s imports %s but may use only the standard library", p.ImportPath, i)
-			}
+		first, _, _ := strings.Cut(i, "/")
+		isLibrary := strings.Contains(first, ".") || strings.HasPrefix(i, "mqlab/brokers/wire/")
+		if isLibrary && !below(i, libraries()[p.ImportPath]...) {
+			t.Errorf("%s imports %s, which is not among the package's libraries", p.ImportPath, i)
 		}
 	}
 	for _, i := range slices.Concat(p.Imports, p.TestImports, p.XTestImports) {
 		for module, homes := range fences() {
-			if i != module && !strings.HasPrefix(i, module+"/") {
-				continue
-			}
-			if !slices.ContainsFunc(homes, func(h string) bool { return p.ImportPath == h || strings.HasPrefix(p.ImportPath, h+"/") }) {
+			if below(i, module) && !below(p.ImportPath, homes...) {
 				t.Errorf("%s imports %s, which belongs in %v", p.ImportPath, i, homes)
 			}
 		}
 	}
+}
+
+// below reports whether an import path is among the roots or lies below a root.
+func below(path string, roots ...string) bool {
+	return slices.ContainsFunc(roots, func(root string) bool { return path == root || strings.HasPrefix(path, root+"/") })
 }
