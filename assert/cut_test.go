@@ -72,7 +72,7 @@ func TestAltered(t *testing.T) {
 // The report shows the output before a Go dump, and only the dump's first line.
 func TestLastWordsOfDump(t *testing.T) {
 	dir := copyRun(t, "consumer-crash")
-	edit(t, dir, func(r *evidence.Record) { *step(r, "producer").Exit = 2 })
+	edit(t, dir, func(r *evidence.Record) { *step(t, r, "producer").Exit = 2 })
 	rewrite(t, dir, "producer.err.txt", func(string) string {
 		return "dial the broker\nno answer yet\nSIGQUIT: quit\nPC=0x47a3e1 m=0 sigcode=0\n\ngoroutine 1 [select]:\nmain.main()\n\n" +
 			strings.Repeat("rax    0xca\n", 9) + "gs     0x0\n"

@@ -20,8 +20,8 @@ type spoiling struct {
 	all    bool   // every assertion is inconclusive, not only some
 }
 
-func record(change func(*evidence.Record)) func(*testing.T, string) {
-	return func(t *testing.T, dir string) { edit(t, dir, change) }
+func record(change func(*testing.T, *evidence.Record)) func(*testing.T, string) {
+	return func(t *testing.T, dir string) { edit(t, dir, func(r *evidence.Record) { change(t, r) }) }
 }
 
 func file(name string, change func(string) string) func(*testing.T, string) {
@@ -31,32 +31,32 @@ func file(name string, change func(string) string) func(*testing.T, string) {
 func spoilings() []spoiling {
 	add := func(text string) func(string) string { return func(s string) string { return s + text + "\n" } }
 	return []spoiling{
-		{"spoiled", record(func(r *evidence.Record) { r.Spoiled = []string{"the broker died"} }), "the broker died", true},
-		{"interrupted", record(func(r *evidence.Record) { r.Interrupted = true }), "the run was interrupted", true},
-		{"not complete", record(func(r *evidence.Record) { r.Complete = false }), "the run was never completed", true},
-		{"fault not struck", record(func(r *evidence.Record) { r.Faults[0].Struck, r.Faults[0].Seen = 0, 2 }),
+		{"spoiled", record(func(t *testing.T, r *evidence.Record) { r.Spoiled = []string{"the broker died"} }), "the broker died", true},
+		{"interrupted", record(func(t *testing.T, r *evidence.Record) { r.Interrupted = true }), "the run was interrupted", true},
+		{"not complete", record(func(t *testing.T, r *evidence.Record) { r.Complete = false }), "the run was never completed", true},
+		{"fault not struck", record(func(t *testing.T, r *evidence.Record) { r.Faults[0].Struck, r.Faults[0].Seen = 0, 2 }),
 			"the halt of consumer-run1 at before-ack for order-1001 did not strike: 0 of 1, 2 matching arrivals were seen", true},
-		{"fault not recorded", record(func(r *evidence.Record) { r.Faults = nil }), "the halt of consumer-run1 at before-ack for order-1001 is not in the record", true},
-		{"another fault recorded", record(func(r *evidence.Record) { r.Faults[0].Message = "order-1002" }),
+		{"fault not recorded", record(func(t *testing.T, r *evidence.Record) { r.Faults = nil }), "the halt of consumer-run1 at before-ack for order-1001 is not in the record", true},
+		{"another fault recorded", record(func(t *testing.T, r *evidence.Record) { r.Faults[0].Message = "order-1002" }),
 			"the halt of consumer-run1 at before-ack for order-1001 is not in the record", true},
-		{"step still running", record(func(r *evidence.Record) { step(r, "consumer-run2").Exit = nil }), "consumer-run2 was still running", true},
-		{"step never started", record(func(r *evidence.Record) {
-			*step(r, "consumer-run2") = evidence.StepRecord{Name: "consumer-run2", Role: "consumer"}
+		{"step still running", record(func(t *testing.T, r *evidence.Record) { step(t, r, "consumer-run2").Exit = nil }), "consumer-run2 was still running", true},
+		{"step never started", record(func(t *testing.T, r *evidence.Record) {
+			*step(t, r, "consumer-run2") = evidence.StepRecord{Name: "consumer-run2", Role: "consumer"}
 		}),
 			"consumer-run2 was never started", true},
-		{"step not in the record", record(func(r *evidence.Record) { r.Steps = r.Steps[:4] }), "inspect-db was never started", true},
-		{"unplanned end", record(func(r *evidence.Record) { *step(r, "producer").Exit = 76 }), "producer ended with exit 76 instead of the planned 0", true},
+		{"step not in the record", record(func(t *testing.T, r *evidence.Record) { r.Steps = r.Steps[:4] }), "inspect-db was never started", true},
+		{"unplanned end", record(func(t *testing.T, r *evidence.Record) { *step(t, r, "producer").Exit = 76 }), "producer ended with exit 76 instead of the planned 0", true},
 		{"broken line", file("consumer-run2.out.txt", add("[consumer] timestamp=2026 status")), "consumer-run2.out.txt:20 cannot be read: column 27", true},
 		{"unknown word", file("consumer-run2.out.txt", add("[consumer] status=recieved")), `consumer-run2.out.txt:20 has an unknown status word: "recieved"`, true},
 		{"no word", file("consumer-run2.out.txt", add("[consumer] attempt=1")), `has an unknown status word: ""`, true},
 		{"unknown key", file("consumer-run2.out.txt", add("[consumer] colour=red status=done")), `has a key that lines with status=done never have: "colour"`, true},
 		{"doubled key", file("consumer-run2.out.txt", add("[consumer] received=1 received=2 status=done")), `has the key "received" twice`, true},
-		{"state not recorded", record(func(r *evidence.Record) { r.States = r.States[:1] }), "the broker's state was never recorded at the end", false},
-		{"missing queue", record(func(r *evidence.Record) {
+		{"state not recorded", record(func(t *testing.T, r *evidence.Record) { r.States = r.States[:1] }), "the broker's state was never recorded at the end", false},
+		{"missing queue", record(func(t *testing.T, r *evidence.Record) {
 			r.States[1].State, r.States[1].Err = nil, "no such destination: orders.crash"
 		}),
 			"the broker did not report its state at the end: no such destination: orders.crash", false},
-		{"figure missing", record(func(r *evidence.Record) { delete(r.States[1].State.Figures, "depth") }), "the broker's state at the end has no depth", false},
+		{"figure missing", record(func(t *testing.T, r *evidence.Record) { delete(r.States[1].State.Figures, "depth") }), "the broker's state at the end has no depth", false},
 		{"log missing", func(t *testing.T, dir string) { remove(t, dir, "consumer-run1.out.txt") }, "consumer-run1 ran, but its log is missing", true},
 		{"log empty", file("consumer-run1.out.txt", func(string) string { return "" }), "the halt of consumer-run1 struck, but its log does not end with crash_injected: the log is truncated", true},
 		{"log foreign", file("consumer-run1.out.txt", func(string) string { return "hello\n" }), "the halt of consumer-run1 struck, but its log does not end with crash_injected: the log is truncated", true},
@@ -111,7 +111,7 @@ func TestViolatedInSpoiledRun(t *testing.T) {
 // A violated exit assertion makes the other assertions inconclusive.
 func TestExitThatIsAsked(t *testing.T) {
 	dir := copyRun(t, "consumer-crash")
-	edit(t, dir, func(r *evidence.Record) { *step(r, "consumer-run2").Exit = 1 })
+	edit(t, dir, func(r *evidence.Record) { *step(t, r, "consumer-run2").Exit = 1 })
 	rewrite(t, dir, "consumer-run2.err.txt", func(string) string { return "open the store: disk full\n" })
 	run := loadRun(t, dir)
 	r := Judge(run, expectedOf(t, run))
@@ -130,8 +130,8 @@ func TestExitThatIsAsked(t *testing.T) {
 func TestLastWords(t *testing.T) {
 	dir := copyRun(t, "consumer-crash")
 	edit(t, dir, func(r *evidence.Record) {
-		*step(r, "producer").Exit = 137
-		step(r, "producer").Signal = "killed"
+		*step(t, r, "producer").Exit = 137
+		step(t, r, "producer").Signal = "killed"
 		r.Interrupted = true
 	})
 	rewrite(t, dir, "producer.err.txt", func(string) string { return strings.Repeat("noise\n", 9) + "\x1b[31mno route\tto broker\n" })
@@ -143,7 +143,7 @@ func TestLastWords(t *testing.T) {
 func TestAccountGuards(t *testing.T) {
 	lost, dead := "{account: keys, want: {lost: [order-1001]}}", "{account: keys, want: {dead: [order-poison]}}"
 	atEnd := func(figure string, n int64) func(*testing.T, string) {
-		return record(func(r *evidence.Record) { r.States[len(r.States)-1].State.Figures[figure] = &n })
+		return record(func(t *testing.T, r *evidence.Record) { r.States[len(r.States)-1].State.Figures[figure] = &n })
 	}
 	for name, c := range map[string]struct {
 		run    string
@@ -154,28 +154,28 @@ func TestAccountGuards(t *testing.T) {
 	}{
 		"still queued": {"ack-first", func(t *testing.T, dir string) {
 			unreceived(t, dir, "order-1001")
-			record(func(r *evidence.Record) { r.States[1].State.Left = 1 })(t, dir)
+			record(func(t *testing.T, r *evidence.Record) { r.States[1].State.Left = 1 })(t, dir)
 		}, "{account: keys, want: even}", Held, "even"},
-		"acknowledged, and something left": {"ack-first", record(func(r *evidence.Record) { r.States[1].State.Left = 5 }), lost, Held, "lost order-1001"},
+		"acknowledged, and something left": {"ack-first", record(func(t *testing.T, r *evidence.Record) { r.States[1].State.Left = 5 }), lost, Held, "lost order-1001"},
 		"in hand at the crash, and something left": {"ack-first", func(t *testing.T, dir string) {
 			file("consumer-run1.out.txt", without("checkpoint=after-ack"))(t, dir)
-			record(func(r *evidence.Record) { r.States[1].State.Left = 1 })(t, dir)
+			record(func(t *testing.T, r *evidence.Record) { r.States[1].State.Left = 1 })(t, dir)
 		}, "{account: keys, want: even}", Held, "even"},
 		"unreceived, nothing left": {"ack-first", func(t *testing.T, dir string) { unreceived(t, dir, "order-1001") }, lost, Held, "lost order-1001"},
 		"end unknown": {"ack-first", func(t *testing.T, dir string) {
 			unreceived(t, dir, "order-1001")
-			record(func(r *evidence.Record) { r.States = r.States[:1] })(t, dir)
+			record(func(t *testing.T, r *evidence.Record) { r.States = r.States[:1] })(t, dir)
 		}, lost, Inconclusive, "may or may not be queued"},
 		"no answer": {"ack-first", func(t *testing.T, dir string) {
 			unreceived(t, dir, "order-1001")
-			record(func(r *evidence.Record) { r.States[1].State, r.States[1].Err = nil, "timeout" })(t, dir)
+			record(func(t *testing.T, r *evidence.Record) { r.States[1].State, r.States[1].Err = nil, "timeout" })(t, dir)
 		}, lost, Inconclusive, "the broker did not report its state at the end: timeout"},
-		"read too early": {"ack-first", record(func(r *evidence.Record) {
-			step(r, "consumer-run2").Ended = step(r, "inspect-db").Started.Add(time.Millisecond)
+		"read too early": {"ack-first", record(func(t *testing.T, r *evidence.Record) {
+			step(t, r, "consumer-run2").Ended = step(t, r, "inspect-db").Started.Add(time.Millisecond)
 		}), lost, Inconclusive, "inspect-db read the store before consumer-run2 had ended"},
 		"nothing confirmed, yet received": {"ack-first", file("producer.out.txt", without("status=confirmed")), lost, Held, "lost order-1001"},
 		"no snapshot":                     {"ack-first", file("inspect-db.out.txt", without("snapshot")), lost, Inconclusive, "inspect-db ended with exit 0, but its log does not end with snapshot: the log is truncated"},
-		"store never read": {"ack-first", record(func(r *evidence.Record) {
+		"store never read": {"ack-first", record(func(t *testing.T, r *evidence.Record) {
 			r.Scenario.Text = strings.Replace(r.Scenario.Text, "{name: consumer-run2, role: consumer}",
 				"{name: consumer-run2, role: consumer, consumer: {store: other}}", 1)
 		}), lost, Inconclusive, "no inspect-db step has read the store of consumer-run2"},
@@ -221,7 +221,7 @@ func TestAccountUndecided(t *testing.T) {
 // The implicit delivery check is silent when there is no evidence.
 func TestAccountUnasked(t *testing.T) {
 	dir := copyRun(t, "ack-first")
-	edit(t, dir, func(r *evidence.Record) { step(r, "inspect-db").Started = step(r, "consumer-run1").Started })
+	edit(t, dir, func(r *evidence.Record) { step(t, r, "inspect-db").Started = step(t, r, "consumer-run1").Started })
 	run := loadRun(t, dir)
 	r := Judge(run, claim(t, run, "received: {count: {status: received}, in: [consumer-run1], want: 1}"))
 	if got, want := textOf(t, r), "PASS received: 1\nRESULT: all assertions passed\n"; got != want {

@@ -135,13 +135,15 @@ func edit(t testing.TB, dir string, change func(*evidence.Record)) {
 }
 
 // step finds a step in the record.
-func step(r *evidence.Record, name string) *evidence.StepRecord {
+func step(t testing.TB, r *evidence.Record, name string) *evidence.StepRecord {
+	t.Helper()
 	for i := range r.Steps {
 		if r.Steps[i].Name == name {
 			return &r.Steps[i]
 		}
 	}
-	panic("no step " + name)
+	t.Fatalf("the record has no step %s", name)
+	return nil
 }
 
 // rewrite changes a file of a copied run.

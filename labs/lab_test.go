@@ -56,10 +56,11 @@ func catalogueOf(t *testing.T, files map[string]string) *Catalogue {
 	return c
 }
 
-func glob(dir, pattern string) []string {
+func glob(t testing.TB, dir, pattern string) []string {
+	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, pattern))
 	if err != nil {
-		panic(err) // a constant
+		t.Fatal(err)
 	}
 	return files
 }

@@ -114,7 +114,7 @@ func TestLineHas(t *testing.T) {
 // The article's log lines survive a round trip through ParseLine and String.
 func TestArticleLines(t *testing.T) {
 	t.Parallel()
-	files := append(glob("../assert/testdata/article", "*.out.txt"), "testdata/article.txt")
+	files := append(glob(t, "../assert/testdata/article", "*.out.txt"), "testdata/article.txt")
 	n := 0
 	for _, f := range files {
 		b, err := os.ReadFile(f)

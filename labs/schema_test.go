@@ -127,7 +127,7 @@ func TestSchemaOfScenario(t *testing.T) {
 func TestSchemaOfShippedLabs(t *testing.T) {
 	t.Parallel()
 	r := schemaOf(t)
-	for _, f := range glob("rabbitmq", "*.yaml") {
+	for _, f := range glob(t, "rabbitmq", "*.yaml") {
 		b, err := os.ReadFile(f)
 		if err != nil {
 			t.Fatal(err)
@@ -180,7 +180,7 @@ func TestSharedSchema(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := resolved(t, b)
-	for _, f := range glob(Any, "*.yaml") {
+	for _, f := range glob(t, Any, "*.yaml") {
 		b, err := os.ReadFile(f)
 		if err != nil {
 			t.Fatal(err)

@@ -47,7 +47,7 @@ func conform(t *testing.T, at brokers.Address) {
 		Marks:    brokertest.Marks{First: same, Again: same, Nacked: same},
 		Habits:   brokertest.Habits{OneAtATime: true, Ahead: 1}, // a partition has a single reader, which fetches all records
 		Cut: func(t *testing.T, at brokers.Address) (brokers.Address, func()) {
-			return brokertest.Cut(t, at, metadata)
+			return brokertest.Cut(t, at, func(broker, proxy string) [][2][]byte { return metadata(t, broker, proxy) })
 		},
 	}, "conformance.txt")
 }
@@ -55,16 +55,12 @@ func conform(t *testing.T, at brokers.Address) {
 // metadata encodes a broker address as in Metadata and FindCoordinator responses: the
 // host with a length prefix (1 byte holding length+1 if compact, otherwise 2 bytes), then
 // a 4-byte port (https://kafka.apache.org/protocol).
-func metadata(broker, proxy string) (pairs [][2][]byte) {
+func metadata(t testing.TB, broker, proxy string) (pairs [][2][]byte) {
 	named := func(hostPort string, compact bool) []byte {
 		host, p, err := net.SplitHostPort(hostPort)
-		if err != nil {
-			panic(err)
-		}
+		must(t, err)
 		port, err := strconv.ParseUint(p, 10, 16)
-		if err != nil {
-			panic(err)
-		}
+		must(t, err)
 		b := binary.BigEndian.AppendUint16(nil, uint16(len(host)))
 		if compact {
 			b = []byte{byte(len(host) + 1)}

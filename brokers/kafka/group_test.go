@@ -42,7 +42,7 @@ func topic(t *testing.T, at brokers.Address, ids ...string) brokers.Destination 
 	return d
 }
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -288,7 +288,7 @@ func TestAdvertisedElsewhere(t *testing.T) {
 		must(t, err)
 		closedPort = ln.Addr().String()
 		must(t, ln.Close())
-		return metadata(broker, closedPort)
+		return metadata(t, broker, closedPort)
 	})
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()

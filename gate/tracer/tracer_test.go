@@ -38,11 +38,26 @@ func TestMain(m *testing.M) {
 	}
 }
 
+// must ends a played program, which has no test to fail.
 func must[T any](v T, err error) T {
 	if err != nil {
 		panic(err)
 	}
 	return v
+}
+
+func check(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func self(t testing.TB) string {
+	t.Helper()
+	path, err := os.Executable()
+	check(t, err)
+	return path
 }
 
 // run runs a command to its end in a new folder, and returns its changes there.
@@ -51,7 +66,8 @@ func run(t *testing.T, o Options) (p *Process, changes []string) {
 	if _, err := exec.LookPath(o.Command[0]); err != nil {
 		t.Skipf("%s is not installed", o.Command[0])
 	}
-	dir := must(filepath.EvalSymlinks(t.TempDir()))
+	dir, err := filepath.EvalSymlinks(t.TempDir())
+	check(t, err)
 	t.Chdir(dir)
 	var mu sync.Mutex
 	if o.Change == nil && o.Wrote == nil {
@@ -64,7 +80,8 @@ func run(t *testing.T, o Options) (p *Process, changes []string) {
 		}
 	}
 	o.Env, o.Greet = append(os.Environ(), o.Env...), func(Destination, []byte) bool { return true }
-	p = must(Start(o))
+	p, err = Start(o)
+	check(t, err)
 	defer time.AfterFunc(2*time.Minute, p.Kill).Stop()
 	<-p.Done()
 	return p, changes
@@ -80,7 +97,7 @@ func TestChanges(t *testing.T) {
 // Each runtime connects to a name that no DNS server knows, and then writes a file.
 func TestRuntimes(t *testing.T) {
 	java := filepath.Join(t.TempDir(), "Main.java")
-	must(0, os.WriteFile(java, []byte(`class Main { public static void main(String[] a) throws Exception {
+	check(t, os.WriteFile(java, []byte(`class Main { public static void main(String[] a) throws Exception {
 		new java.net.Socket("broker.invalid", 5672).getOutputStream().write("hello".getBytes());
 		java.nio.file.Files.writeString(java.nio.file.Path.of("out"), "order-1"); } }`), 0o666))
 	musl := filepath.Join(t.TempDir(), "musl")
@@ -93,22 +110,26 @@ func TestRuntimes(t *testing.T) {
 	}
 	for name, command := range map[string][]string{
 		"musl":   {musl},
-		"go":     {must(os.Executable())},
+		"go":     {self(t)},
 		"jvm":    {"java", java},
 		"node":   {"node", "-e", `net.connect(5672, "broker.invalid").end("hello", () => fs.writeFile("out", "order-1", () => process.exit()))`},
 		"python": {"python3", "-c", `import socket; socket.create_connection(("broker.invalid", 5672)).send(b"hello"); open("out", "w").write("order-1")`},
 		"bash":   {"bash", "-c", "printf hello >/dev/tcp/broker.invalid/5672 && (printf order-1 >out)"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			proxy := must(net.Listen("tcp", "127.0.0.1:0"))
+			proxy, err := net.Listen("tcp", "127.0.0.1:0")
+			check(t, err)
 			defer proxy.Close()
 			_, got := run(t, Options{Command: command, Env: []string{envPart + "=go", "UV_USE_IO_URING=1"},
 				Route: func(Destination) Route { return Route{To: netip.MustParseAddrPort(proxy.Addr().String())} }})
 			if want := []string{"create out", "write out order-1"}; !slices.Equal(got, want) {
 				t.Fatalf("changes %q, want %q", got, want)
 			}
-			if sent := string(must(io.ReadAll(must(proxy.Accept())))); sent != "hello" {
-				t.Errorf("the proxy got %q", sent)
+			conn, err := proxy.Accept()
+			check(t, err)
+			defer conn.Close()
+			if sent, err := io.ReadAll(conn); err != nil || string(sent) != "hello" {
+				t.Errorf("the proxy got %q, %v", sent, err)
 			}
 		})
 	}
@@ -142,14 +163,21 @@ func TestOnlyTheWritingThreadIsHeld(t *testing.T) {
 
 func TestWroteComesAfterTheCallAndCountsFsync(t *testing.T) {
 	var sizes []int64
-	run(t, Options{Command: []string{"sh", "-c", "echo abc >a; sync a; : >>a"}, Wrote: func() { sizes = append(sizes, must(os.Stat("a")).Size()) }})
+	run(t, Options{Command: []string{"sh", "-c", "echo abc >a; sync a; : >>a"}, Wrote: func() {
+		info, err := os.Stat("a")
+		if err != nil { // not check: the tracer's goroutine must go on
+			t.Error(err)
+			return
+		}
+		sizes = append(sizes, info.Size())
+	}})
 	if want := []int64{0, 4, 4, 4}; !slices.Equal(sizes, want) {
 		t.Errorf("sizes %v, want %v", sizes, want)
 	}
 }
 
 func TestIOUringIsMissing(t *testing.T) {
-	p, _ := run(t, Options{Command: []string{must(os.Executable())}, Env: []string{envPart + "=io_uring"}})
+	p, _ := run(t, Options{Command: []string{self(t)}, Env: []string{envPart + "=io_uring"}})
 	if code, _ := p.Exit(); code != int(unix.ENOSYS) {
 		t.Errorf("io_uring_setup returned %v", unix.Errno(code))
 	}

@@ -42,7 +42,7 @@ func TestEvidence(t *testing.T) {
 		t.Errorf("latest points to %q (%v), want %s", to, err, name)
 	}
 	var files []string
-	for _, f := range globFiles(run.Dir, "*") {
+	for _, f := range globFiles(t, run.Dir, "*") {
 		files = append(files, filepath.Base(f))
 	}
 	want := []string{"consumer-run1.err.txt", "consumer-run1.out.txt", "consumer-run2.err.txt", "consumer-run2.out.txt",
@@ -50,7 +50,7 @@ func TestEvidence(t *testing.T) {
 	if !equal(files, want) {
 		t.Errorf("the folder holds %q, want %q", files, want)
 	}
-	if hidden := globFiles(run.Dir, ".*"); len(hidden) != 0 {
+	if hidden := globFiles(t, run.Dir, ".*"); len(hidden) != 0 {
 		t.Errorf("left behind: %q", hidden)
 	}
 	var steps []string
@@ -182,7 +182,7 @@ func TestRunsAtOnce(t *testing.T) {
 	if len(slices.Compact(dirs)) != 4 {
 		t.Errorf("four runs share the folders %q", dirs)
 	}
-	if left := globFiles(filepath.Dir(latest), "latest-*"); len(left) != 0 {
+	if left := globFiles(t, filepath.Dir(latest), "latest-*"); len(left) != 0 {
 		t.Errorf("left behind: %q", left)
 	}
 }

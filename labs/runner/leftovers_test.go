@@ -121,7 +121,7 @@ func TestRunIsRememberedWhileItGoesOn(t *testing.T) {
 	t.Parallel()
 	var seen []byte
 	st := scene{steps: "  - {name: producer}\n", hook: func(st *stage, _ int, _ *brokers.State) error {
-		for _, f := range globFiles(st.runner.State, "runs/*.json") {
+		for _, f := range globFiles(t, st.runner.State, "runs/*.json") {
 			seen, _ = os.ReadFile(f) // an empty record fails below
 			if n, err := st.runner.Sweep(t.Context()); n != 0 || err != nil {
 				t.Errorf("Sweep = %d, %v; a live run was swept", n, err)
@@ -139,7 +139,7 @@ func TestRunIsRememberedWhileItGoesOn(t *testing.T) {
 	if rec.Address != "amqp://guest@127.0.0.1:5672" {
 		t.Errorf("the address is %q, want no password", rec.Address)
 	}
-	if left := globFiles(st.runner.State, "runs/*"); len(left) != 0 {
+	if left := globFiles(t, st.runner.State, "runs/*"); len(left) != 0 {
 		t.Errorf("still remembered: %q", left)
 	}
 	if want := []string{"orders-mqlab-" + rec.Run}; !equal(st.broker.removed, want) {
@@ -156,7 +156,7 @@ func TestRunThatCannotBeRemembered(t *testing.T) {
 	if st.err == nil {
 		t.Fatal("the run started without a clean-up record")
 	}
-	if left := globFiles(st.runner.Root, "rabbitmq/decoy/*"); len(left) != 0 {
+	if left := globFiles(t, st.runner.Root, "rabbitmq/decoy/*"); len(left) != 0 {
 		t.Errorf("left behind: %q", left)
 	}
 }
@@ -184,7 +184,7 @@ func TestRunTellsWhatIsLeft(t *testing.T) {
 			if st.ev.Record.Left != want {
 				t.Errorf("left %q, want %q", st.ev.Record.Left, want)
 			}
-			if records := globFiles(st.runner.State, "runs/*.json"); (len(records) == 1) != tt.told {
+			if records := globFiles(t, st.runner.State, "runs/*.json"); (len(records) == 1) != tt.told {
 				t.Errorf("remembered: %v", records)
 			}
 		})

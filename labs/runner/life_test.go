@@ -212,7 +212,7 @@ func TestCommandLine(t *testing.T) {
 	if len(c) < len(want) || !equal(c[:len(want)], want) {
 		t.Errorf("command line %q, want prefix %q", c, want)
 	}
-	for _, f := range globFiles(st.ev.Dir(), "*") {
+	for _, f := range globFiles(t, st.ev.Dir(), "*") {
 		if b, err := os.ReadFile(f); err != nil || bytes.Contains(b, []byte("hush")) || bytes.Contains(b, []byte(gate.EnvKey)) {
 			t.Errorf("%s holds a secret, or: %v", f, err)
 		}

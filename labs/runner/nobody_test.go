@@ -60,7 +60,7 @@ func TestRunsFolderThatIsReadOnly(t *testing.T) {
 	if !strings.Contains(string(out), "create the run folder: ") || !strings.Contains(string(out), root) {
 		t.Errorf("the message is %q, want the operation and the folder", out)
 	}
-	if left := globFiles(root, "*"); len(left) != 0 {
+	if left := globFiles(t, root, "*"); len(left) != 0 {
 		t.Errorf("left behind: %q", left)
 	}
 }
@@ -93,7 +93,7 @@ func TestDiskThatIsFull(t *testing.T) {
 		if !errors.Is(st.err, syscall.ENOSPC) {
 			t.Errorf("Run: %v, want ENOSPC", st.err)
 		}
-		if left := globFiles(st.runner.Root, "rabbitmq/*/*"); len(left) != 0 {
+		if left := globFiles(t, st.runner.Root, "rabbitmq/*/*"); len(left) != 0 {
 			t.Errorf("left behind: %q", left)
 		}
 	})

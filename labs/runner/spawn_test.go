@@ -24,7 +24,7 @@ func TestProcessWithoutATurnLeavesNothing(t *testing.T) {
 	if lives(told(st.world, "spawned-producer")) || exists(st.world+"/pid-producer") {
 		t.Error("the producer still runs, or has passed the gate")
 	}
-	if logs := globFiles(st.ev.Dir(), "producer.*"); len(logs) > 0 || st.ev.Record.Left != "" {
+	if logs := globFiles(t, st.ev.Dir(), "producer.*"); len(logs) > 0 || st.ev.Record.Left != "" {
 		t.Errorf("logs %q, left behind %q", logs, st.ev.Record.Left)
 	}
 }

@@ -120,7 +120,7 @@ func (st *stage) dump(t *testing.T) {
 			t.Logf("%3d %-8s %-14s %s%s %s %s", m.Seq, m.Kind, m.Step, m.Content, m.Checkpoint, m.Do, m.Err)
 		}
 	}
-	for _, f := range globFiles(st.ev.Dir(), "*"+evidence.ErrSuffix) {
+	for _, f := range globFiles(t, st.ev.Dir(), "*"+evidence.ErrSuffix) {
 		if b, _ := os.ReadFile(f); len(b) > 0 {
 			t.Logf("%s:\n%s", filepath.Base(f), b[:min(len(b), 300)])
 		}
@@ -271,10 +271,11 @@ func sceneLab(t *testing.T, text string) *labs.Lab {
 	return l
 }
 
-func globFiles(dir, pattern string) []string {
+func globFiles(t testing.TB, dir, pattern string) []string {
+	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, pattern))
 	if err != nil {
-		panic(err) // a constant
+		t.Fatal(err)
 	}
 	return files
 }
