@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -18,8 +17,6 @@ import (
 
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/compose/native"
-	"github.com/mqlab/mqlab/expected"
-	"github.com/mqlab/mqlab/labs"
 )
 
 // version is mqlab's version. The linker may override the value.
@@ -131,34 +128,6 @@ func interruptible(run func(ctx context.Context, args []string) error) func(*cob
 		}
 		return err
 	}
-}
-
-// labNames completes the names of labs.
-func (a *app) labNames(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-	c, err := a.catalogue()
-	if err != nil {
-		return nil, cobra.ShellCompDirectiveError
-	}
-	names, err := c.Names()
-	if err != nil {
-		return nil, cobra.ShellCompDirectiveError
-	}
-	return names, cobra.ShellCompDirectiveDefault // also complete file names: any file can hold a lab
-}
-
-func (a *app) catalogue() (*labs.Catalogue, error) {
-	c := labs.NewCatalogue(expected.Files(), registry())
-	if a.labsDir == "" {
-		return c, nil
-	}
-	passed, err := fs.Glob(os.DirFS(a.labsDir), "labs/*/*.yml")
-	if err != nil {
-		return nil, err
-	}
-	for _, f := range passed {
-		a.say("%s is ignored: lab file names must end in .yaml", filepath.Join(a.labsDir, f))
-	}
-	return c.In(a.labsDir)
 }
 
 func (a *app) opener() (*compose.Opener, error) {

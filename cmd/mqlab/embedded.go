@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/brokers/standin"
-	"github.com/mqlab/mqlab/compose/native"
 )
 
 // embeddedCommand runs a simulated broker until the guard process kills the broker.
@@ -68,13 +67,4 @@ func writeWhole(path, text string) error {
 		return fmt.Errorf("announce the address: %w", err)
 	}
 	return os.Rename(path+".new", path)
-}
-
-func (a *app) guardCommand() *cobra.Command {
-	return &cobra.Command{Use: "guard", Hidden: true, Args: cobra.NoArgs, RunE: func(*cobra.Command, []string) error {
-		if err := native.Guard(os.Stdin, os.Stdout); err != nil {
-			return environment(err)
-		}
-		return nil
-	}}
 }

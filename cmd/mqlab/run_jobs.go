@@ -4,9 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
-	"strings"
 	"sync"
 	"time"
 
@@ -64,48 +61,6 @@ func (a *app) jobs(names []string, f runFlags) ([]job, error) {
 		return nil, codeError{exitUsage, err}
 	}
 	return jobs, nil
-}
-
-// find loads labs by name, glob or file path, and joins their errors.
-func find(c *labs.Catalogue, names []string) ([]*labs.Lab, error) {
-	var found []*labs.Lab
-	var errs []error
-	var globs []string
-	add := func(l []*labs.Lab, err error) { found, errs = append(found, l...), append(errs, err) }
-	for _, name := range names {
-		if isFilePath(name) {
-			add(c.LoadFile(name))
-		} else {
-			globs = append(globs, name)
-		}
-	}
-	if len(globs) > 0 {
-		ids, err := c.Match(globs...)
-		if err != nil {
-			return nil, err
-		}
-		add(c.LoadAll(ids))
-	}
-	return found, source.Join(errs...)
-}
-
-// isFilePath reports whether name is an existing file, or looks like the path of a missing file.
-func isFilePath(name string) bool {
-	if st, err := os.Stat(name); err == nil {
-		return !st.IsDir()
-	}
-	return strings.HasPrefix(name, ".") || filepath.IsAbs(name)
-}
-
-// read validates a lab and parses its expected file.
-func read(l *labs.Lab) (*assert.Expected, error) {
-	d, err := registry().Driver(l.Product)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w (a lab file outside a broker's folder must set `product: NAME`)", l.File.Path, err)
-	}
-	checked := l.Check(d)
-	e, err := assert.Read(l, l.Vocabulary(d))
-	return e, errors.Join(checked, err)
 }
 
 // runAll runs up to f.parallel jobs at a time and prints each result as the job ends. No job

@@ -1,0 +1,87 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/expected"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// find loads labs by name, glob or file path, and joins their errors.
+func find(c *labs.Catalogue, names []string) ([]*labs.Lab, error) {
+	var found []*labs.Lab
+	var errs []error
+	var globs []string
+	add := func(l []*labs.Lab, err error) { found, errs = append(found, l...), append(errs, err) }
+	for _, name := range names {
+		if isFilePath(name) {
+			add(c.LoadFile(name))
+		} else {
+			globs = append(globs, name)
+		}
+	}
+	if len(globs) > 0 {
+		ids, err := c.Match(globs...)
+		if err != nil {
+			return nil, err
+		}
+		add(c.LoadAll(ids))
+	}
+	return found, source.Join(errs...)
+}
+
+// isFilePath reports whether name is an existing file, or looks like the path of a missing file.
+func isFilePath(name string) bool {
+	if st, err := os.Stat(name); err == nil {
+		return !st.IsDir()
+	}
+	return strings.HasPrefix(name, ".") || filepath.IsAbs(name)
+}
+
+// read validates a lab and parses its expected file.
+func read(l *labs.Lab) (*assert.Expected, error) {
+	d, err := registry().Driver(l.Product)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w (a lab file outside a broker's folder must set `product: NAME`)", l.File.Path, err)
+	}
+	checked := l.Check(d)
+	e, err := assert.Read(l, l.Vocabulary(d))
+	return e, errors.Join(checked, err)
+}
+
+// labNames completes the names of labs.
+func (a *app) labNames(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	c, err := a.catalogue()
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveError
+	}
+	names, err := c.Names()
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveError
+	}
+	return names, cobra.ShellCompDirectiveDefault // also complete file names: any file can hold a lab
+}
+
+func (a *app) catalogue() (*labs.Catalogue, error) {
+	c := labs.NewCatalogue(expected.Files(), registry())
+	if a.labsDir == "" {
+		return c, nil
+	}
+	passed, err := fs.Glob(os.DirFS(a.labsDir), "labs/*/*.yml")
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range passed {
+		a.say("%s is ignored: lab file names must end in .yaml", filepath.Join(a.labsDir, f))
+	}
+	return c.In(a.labsDir)
+}

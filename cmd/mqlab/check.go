@@ -1,0 +1,48 @@
+package main
+
+import (
+	"fmt"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+func (a *app) checkCommand() *cobra.Command {
+	return &cobra.Command{Use: "check DIR|FILE|LAB...", Short: "validate lab files without running them",
+		Example: "  mqlab check mine\n  mqlab check mine/labs/kafka/my-crash.yaml", Args: cobra.MinimumNArgs(1), ValidArgsFunction: a.labNames,
+		RunE: func(_ *cobra.Command, names []string) error {
+			var errs []error
+			n := 0
+			for _, name := range names {
+				found, err := a.toCheck(name)
+				errs = append(errs, err)
+				for _, l := range found {
+					n++
+					_, err := read(l)
+					errs = append(errs, err)
+				}
+			}
+			if err := source.Join(errs...); err != nil {
+				return codeError{exitUsage, err}
+			}
+			fmt.Fprintf(a.out, "%d lab(s) checked, no errors\n", n) //nolint:errcheck // a.out records the error
+			return nil
+		}}
+}
+
+// toCheck reads the labs of a folder, of a file or of the catalogue.
+func (a *app) toCheck(name string) ([]*labs.Lab, error) {
+	if st, err := os.Stat(name); err == nil && st.IsDir() {
+		before := a.labsDir
+		defer func() { a.labsDir = before }()
+		a.labsDir, name = name, "*/*"
+	}
+	c, err := a.catalogue()
+	if err != nil {
+		return nil, err
+	}
+	return find(c, []string{name})
+}

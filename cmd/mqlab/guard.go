@@ -1,0 +1,18 @@
+package main
+
+import (
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mqlab/mqlab/compose/native"
+)
+
+func (a *app) guardCommand() *cobra.Command {
+	return &cobra.Command{Use: "guard", Hidden: true, Args: cobra.NoArgs, RunE: func(*cobra.Command, []string) error {
+		if err := native.Guard(os.Stdin, os.Stdout); err != nil {
+			return environment(err)
+		}
+		return nil
+	}}
+}
