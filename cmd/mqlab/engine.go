@@ -46,15 +46,15 @@ func (a *app) runTest(ctx context.Context, f *testFlags, out io.Writer) (*report
 		return nil, err
 	}
 	defer a.close(o)
-	p := &pool{app: a, opener: o, choices: f.choices, flags: f.runFlags, several: true, shared: map[string]*shared{}}
-	defer p.close(ctx)
+	p := a.newPool(o, f.choices, f.runFlags, false)
+	defer p.Close(ctx)
 	l := f.lab()
 	if err := os.MkdirAll(filepath.Join(f.runs, l.ID), 0o777); err != nil {
 		return nil, environment(fmt.Errorf("create the folder for the test: %w", err))
 	}
 	verdict := filepath.Join(f.runs, l.ID, report.TestFile)
 	os.Remove(verdict) //nolint:errcheck // an earlier verdict must not pass for the verdict of an interrupted test
-	r, done, err := p.take(ctx, l, nil)
+	r, done, err := p.Take(ctx, l)
 	if err != nil {
 		return nil, environment(err)
 	}

@@ -49,6 +49,7 @@ func allowed() map[string][]string {
 		"mqlab/compose/NAME":             {"mqlab/compose", "mqlab/compose/native", "mqlab/brokers", "mqlab/brokers/standin", "mqlab/brokers/standin/PROTOCOL", "mqlab/brokers/wire/PROTOCOL"},
 		"mqlab/compose/reaper":           {},
 		"mqlab/cmd/mqlab/clitest":        {"mqlab/brokers"},
+		"mqlab/cmd/mqlab/scheduler":      {"mqlab/brokers", "mqlab/compose", "mqlab/labs", "mqlab/labs/runner"},
 		"mqlab/cmd/mqlab/start":          {},
 		"mqlab/cmd/mqlab/timeline":       {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/gate", "mqlab/brokers"},
 		"mqlab/cmd/mqlab/report":         {"mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/source"},
@@ -63,7 +64,7 @@ func allowed() map[string][]string {
 		"mqlab/cmd/mqlab/role/store":     {"mqlab/labs", "mqlab/cmd/mqlab/role/designs"},
 		"mqlab/cmd/mqlab": {"mqlab/gate", "mqlab/gate/tunnel", "mqlab/gate/wire", "mqlab/brokers", "mqlab/brokers/brokertest", "mqlab/brokers/standin", "mqlab/brokers/NAME", "mqlab/brokers/NAME/tap",
 			"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/runner", "mqlab/labs/source", "mqlab/assert", "mqlab/expected", "mqlab/cmd/mqlab/page", "mqlab/cmd/mqlab/secret",
-			"mqlab/compose", "mqlab/compose/container", "mqlab/compose/database", "mqlab/compose/native", "mqlab/compose/NAME", "mqlab/cmd/mqlab/role", "mqlab/cmd/mqlab/start", "mqlab/cmd/mqlab/timeline", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/helptext", "mqlab/cmd/mqlab/interactive", "mqlab/cmd/mqlab/consumertest"},
+			"mqlab/compose", "mqlab/compose/container", "mqlab/compose/database", "mqlab/compose/native", "mqlab/compose/NAME", "mqlab/cmd/mqlab/role", "mqlab/cmd/mqlab/scheduler", "mqlab/cmd/mqlab/start", "mqlab/cmd/mqlab/timeline", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/helptext", "mqlab/cmd/mqlab/interactive", "mqlab/cmd/mqlab/consumertest"},
 		"mqlab/gate/launch":                   {"mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
 		"mqlab/compose/database/databasetest": {"mqlab/compose/database"},
 	}

@@ -131,9 +131,9 @@ func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 		return err
 	}
 	defer a.close(opener)
-	p := a.newPool(opener, choices, f, jobs)
+	p := a.poolFor(jobs, opener, choices, f)
 	results := a.runAll(ctx, jobs, f, p)
-	p.close(ctx)
+	p.Close(ctx)
 	a.mention(a.writeResults(results, f.reports.html))
 	return a.conclude(results, f)
 }

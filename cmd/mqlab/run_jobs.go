@@ -3,12 +3,13 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
-	"sync"
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/scheduler"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/compose/native"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/runner"
@@ -63,73 +64,62 @@ func (a *app) jobs(names []string, f runFlags) ([]job, error) {
 	return jobs, nil
 }
 
-// runAll runs up to f.parallel jobs at a time and prints each result as the job ends. No job
-// starts after an interruption.
-func (a *app) runAll(ctx context.Context, jobs []job, f runFlags, p *pool) []*result {
-	results := make([]*result, len(jobs))
-	pending := newJobQueue(jobs, f.parallel)
-	var workers sync.WaitGroup
-	for worker := range min(f.parallel, len(jobs)) {
-		workers.Go(func() {
-			for ctx.Err() == nil {
-				i, started, ok := pending.take(worker)
-				if !ok {
-					return
-				}
-				if p.several {
-					a.say("[%d/%d] %s #%d", started, len(jobs), jobs[i].lab.ID, jobs[i].round)
-				}
-				results[i] = a.runOne(ctx, jobs[i], p)
-				a.print(results[i], len(jobs), f)
-			}
-		})
+// poolFor returns the brokers for the jobs. A single job shows its steps, and its simulated broker
+// runs in this process unless the broker must die or stay.
+func (a *app) poolFor(jobs []job, o *compose.Opener, choices []compose.Choice, f runFlags) *scheduler.Pool {
+	single := len(jobs) == 1
+	if single && !f.keep && !jobs[0].lab.Scenario.OwnBroker() {
+		o.Providers[compose.Embedded] = native.InProcess{}
 	}
-	workers.Wait()
+	return a.newPool(o, choices, f, single)
+}
+
+// runAll runs up to f.parallel jobs at a time and prints each result as the job ends. The result of
+// a job is nil if an interruption came before its start.
+func (a *app) runAll(ctx context.Context, jobs []job, f runFlags, p *scheduler.Pool) []*result {
+	results, all := make([]*result, len(jobs)), make([]*labs.Lab, len(jobs))
+	for i, j := range jobs {
+		all[i] = j.lab
+	}
+	scheduler.Each(ctx, all, f.parallel, func(i, started int) {
+		if len(jobs) > 1 {
+			a.say("[%d/%d] %s #%d", started, len(jobs), jobs[i].lab.ID, jobs[i].round)
+		}
+		results[i] = a.runOne(ctx, jobs[i], p)
+		a.print(results[i], len(jobs), f)
+	})
 	return results
 }
 
-// runOne runs a lab. If the broker died before the lab started, runOne retries once on a new broker.
-func (a *app) runOne(ctx context.Context, j job, p *pool) *result {
-	own, err := j.lab.Renumbered(p.opener.State)
+// runOne runs a job with new message numbers.
+func (a *app) runOne(ctx context.Context, j job, p *scheduler.Pool) *result {
+	own, err := j.lab.Renumbered(p.Opener.State)
 	if err == nil && own != j.lab {
 		j.lab = own
 		j.expected, err = read(own)
 	}
-	if err != nil {
-		return (&result{job: j}).failed(ctx, err)
+	res := &result{job: j, origin: brokers.Origin{Product: j.lab.Product}}
+	if err == nil {
+		err = p.Use(ctx, j.lab, func(r *runner.Runner) error { return a.runOn(ctx, p.Opener, r, res) })
 	}
-	res, lost := a.attempt(ctx, j, p, nil)
-	if lost != nil {
-		res, _ = a.attempt(ctx, j, p, lost)
+	if err != nil {
+		return res.failed(ctx, err)
 	}
 	return res
 }
 
-// attempt runs a job, judges the run and seals the run folder. Errors after the verdict are
-// printed but do not change the result. exclude is a runner to avoid. lost is the runner used,
-// if its broker died.
-func (a *app) attempt(ctx context.Context, j job, p *pool, exclude *runner.Runner) (res *result, lost *runner.Runner) {
-	res = &result{job: j, origin: brokers.Origin{Product: j.lab.Product}}
-	r, done, err := p.take(ctx, j.lab, exclude)
-	if err != nil {
-		return res.failed(ctx, err), nil
-	}
-	defer done()
+// runOn runs a job, judges the run, seals the run folder and fills in res. runOn returns an error only
+// if the lab could not start. Errors after the verdict are printed but do not change the result.
+func (a *app) runOn(ctx context.Context, o *compose.Opener, r *runner.Runner, res *result) error {
 	res.origin = r.Control.Origin()
-	if res.skip = r.Skips(j.lab); res.skip != "" {
+	if res.skip = r.Skips(res.lab); res.skip != "" {
 		res.code = exitInconclusive
-		return res, nil
+		return nil
 	}
 	start := time.Now()
-	ev, err := a.execute(ctx, p.opener, r, j.lab)
+	ev, err := a.execute(ctx, o, r, res.lab)
 	if ev == nil {
-		if errors.Is(err, brokers.ErrConnectionLost) && gone(r.Control) {
-			lost = r
-			if words := brokers.LastWords(r.Control.Log()); words != "" {
-				err = fmt.Errorf("%w; the broker is gone, its last log lines: %s", err, words)
-			}
-		}
-		return res.failed(ctx, err), lost
+		return err
 	}
 	res.dir = ev.Dir()
 	var run *evidence.Run
@@ -137,20 +127,21 @@ func (a *app) attempt(ctx context.Context, j job, p *pool, exclude *runner.Runne
 		run, err = evidence.LoadRun(ev.Dir(), true)
 	}
 	if err != nil {
-		return res.failed(ctx, err), nil
+		res.failed(ctx, err)
+		return nil
 	}
-	res.report = assert.Judge(run, j.expected)
+	res.report = assert.Judge(run, res.expected)
 	res.code = codeOf(res.report.Outcome())
 	if ev.Record.Interrupted {
 		res.code = exitInterrupted
 	}
 	a.mention(res.report.Seal(ev))
 	if left := ev.Record.Left; left != "" {
-		a.say("mqlab: %s: left behind: %s", j.lab.ID, left)
+		a.say("mqlab: %s: left behind: %s", res.lab.ID, left)
 	}
 	res.dir = ev.Dir()
 	res.took = time.Since(start)
-	return res, nil
+	return nil
 }
 
 // failed records that the lab ended without a verdict, and returns r.

@@ -1,27 +1,49 @@
-package main
+// Package scheduler decides when and on which broker a lab runs. Each orders the labs for several
+// workers, and a Pool gives each lab a broker. The caller runs and judges the labs.
+package scheduler
 
 import (
+	"context"
 	"slices"
 	"sync"
 
 	"github.com/mqlab/mqlab/labs"
 )
 
-// jobQueue hands out the jobs of a `mqlab run`. Some labs spend seconds waiting for a timer of the
+// Each calls run for every lab, on at most the given number of workers, and waits for all calls.
+// started counts the calls so far, including this call. No lab starts after ctx has ended.
+func Each(ctx context.Context, all []*labs.Lab, workers int, run func(index, started int)) {
+	pending := newQueue(all, workers)
+	var running sync.WaitGroup
+	for worker := range min(workers, len(all)) {
+		running.Go(func() {
+			for ctx.Err() == nil {
+				index, started, ok := pending.take(worker)
+				if !ok {
+					return
+				}
+				run(index, started)
+			}
+		})
+	}
+	running.Wait()
+}
+
+// queue hands out labs to workers. Some labs spend seconds waiting for a timer of the
 // broker. The processors are idle while every worker runs such a lab, so half of the workers prefer
 // the waiting labs, and the other half prefer the busy labs.
-type jobQueue struct {
+type queue struct {
 	mu            sync.Mutex
-	busy, waiting []int // indexes of jobs, in starting order
+	busy, waiting []int // indexes of labs, in starting order
 	started       int
 }
 
-// newJobQueue sorts the jobs for several workers. A single worker keeps the order of the jobs.
-func newJobQueue(jobs []job, workers int) *jobQueue {
-	var q jobQueue
+// newQueue sorts the labs for several workers. A single worker keeps the order of the labs.
+func newQueue(all []*labs.Lab, workers int) *queue {
+	var q queue
 	var dedicated []int // these labs take longest, so they precede the other busy labs
-	for i, j := range jobs {
-		switch sc := &j.lab.Scenario; {
+	for i, l := range all {
+		switch sc := &l.Scenario; {
 		case workers > 1 && sc.OwnBroker():
 			dedicated = append(dedicated, i)
 		case workers > 1 && waitsForBroker(sc):
@@ -34,8 +56,8 @@ func newJobQueue(jobs []job, workers int) *jobQueue {
 	return &q
 }
 
-// take returns the index of a worker's next job, and the number of started jobs including that job.
-func (q *jobQueue) take(worker int) (index, started int, ok bool) {
+// take returns the index of a worker's next lab, and the number of started labs including that lab.
+func (q *queue) take(worker int) (index, started int, ok bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	from := &q.busy

@@ -1,0 +1,70 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"os"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/interactive"
+	"github.com/mqlab/mqlab/cmd/mqlab/scheduler"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/compose/database"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/runner"
+)
+
+// newPool returns the brokers for the runs of a command. With showSteps, a run prints its steps and
+// can ask the user.
+func (a *app) newPool(o *compose.Opener, choices []compose.Choice, f runFlags, showSteps bool) *scheduler.Pool {
+	p := &scheduler.Pool{Opener: o, Choices: choices, Warn: a.mention}
+	p.NewRunner = func(product string, broker brokers.Control) *runner.Runner {
+		known, _ := productNamed(product)
+		r := &runner.Runner{
+			Driver: known.driver, Control: broker, Program: o.Program, Env: roleEnv(), Root: f.runs, State: o.State,
+			Kept: f.keep, Database: openDatabase, NoDatabase: noDatabase, Timeout: f.timeout,
+			Version: version, Client: clientVersion(known.client),
+		}
+		if showSteps {
+			prompt := interactive.Prompt{Program: o.Program, Note: a.say}
+			if at := broker.Origin(); known.compose.Page != nil && !at.Simulated() {
+				prompt.Page = known.compose.Page(at.Address)
+			}
+			r.Watch, r.Hand = a.watch, prompt.Ask
+		}
+		return r
+	}
+	if f.keep {
+		p.Kept = func(product string, k *compose.Kept) {
+			a.say("%s is still running: %s (stop it with mqlab broker down %[1]s)\n%[3]s", product, k.Shown(), endpoints(o, k))
+		}
+	}
+	return p
+}
+
+// openDatabase connects to the database named in the environment, or starts a database for the run.
+func openDatabase(ctx context.Context, name, prefix string) (runner.Database, error) {
+	d, err := database.Open(ctx, name, os.Getenv(labs.EnvDatabase(name)), prefix)
+	return runner.Database(d), err
+}
+
+func noDatabase(name string) string {
+	if os.Getenv(labs.EnvDatabase(name)) != "" {
+		return ""
+	}
+	if why := database.Missing(name); why != "" {
+		return why + ", and " + labs.EnvDatabase(name) + " is not set"
+	}
+	return ""
+}
+
+// roleEnv returns mqlab's environment without the variables that select a broker.
+func roleEnv() []string {
+	var env []string
+	for _, kv := range os.Environ() {
+		if name, _, _ := bytes.Cut([]byte(kv), []byte("=")); string(name) != compose.EnvChoice && string(name) != labs.EnvBroker {
+			env = append(env, kv)
+		}
+	}
+	return env
+}
