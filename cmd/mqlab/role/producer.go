@@ -14,7 +14,7 @@ import (
 func (r *role) produce(ctx context.Context) (err error) {
 	settings := r.lab.Scenario.ProducerOf(r.step)
 	if r.lab.Scenario.Send != "" {
-		return r.sendByCommand(ctx, settings.Messages)
+		return r.program.Send(ctx, settings.Messages)
 	}
 	s := &service{role: r, design: settings.Design}
 	if labs.Producers()[s.design].Stores {

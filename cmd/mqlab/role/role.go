@@ -10,11 +10,11 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"sync/atomic"
 	"syscall"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
+	"github.com/mqlab/mqlab/cmd/mqlab/role/program"
 	"github.com/mqlab/mqlab/gate"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
@@ -79,7 +79,7 @@ type role struct {
 	client string // the client name shown by the broker's tools
 
 	connected chan struct{} // closed when the client has connected
-	program   atomic.Int64  // the process group of the external program, or 0
+	program   *program.Role // runs a step with a user's program
 }
 
 func newRole(o Options) (*role, error) {
@@ -119,6 +119,11 @@ func newRole(o Options) (*role, error) {
 	r.o = o
 	r.client = "mqlab " + r.step.Name + " " + o.Run
 	r.log = newLog(o.Out, o.Role, lab.Product, lab.Name)
+	r.program = &program.Role{
+		Lab: lab, Step: r.step, Run: o.Run, Folder: o.Folder,
+		Driver: r.driver, Address: o.Address, Destination: r.dest, Protocol: o.Protocol,
+		Decide: r.decide, Connected: r.connected, Log: r.log.line, Err: o.Err, Exit: o.Exit,
+	}
 	return r, nil
 }
 
@@ -137,14 +142,14 @@ func (o *Options) load() (*labs.Lab, error) {
 
 func (r *role) run(ctx context.Context) int {
 	g, err := gate.Dial(ctx, r.step.Name, func(err error) {
-		r.killProgram()
+		r.program.Kill()
 		r.o.Exit(ExitGateLost) // a role must not continue without its gate
 	})
 	if err != nil {
 		r.end(err)
 		return ExitGateLost
 	}
-	r.gate = g
+	r.gate, r.program.Gate = g, g
 	working, stop := context.WithCancel(ctx)
 	cutting := make(chan struct{})
 	go func() { // ends with the work
@@ -190,14 +195,14 @@ func (r *role) work(ctx context.Context) error {
 		labs.RoleRedrive:   r.redrive,
 		labs.RoleOutput:    r.readOutput,
 		labs.RoleTools:     r.inspectTools,
-		labs.RoleProgram:   r.command,
+		labs.RoleProgram:   r.program.Consume,
 		labs.RoleConsumer:  r.consume,
 	}
 	if run, ok := roles[r.step.RoleName()]; ok {
 		return run(ctx)
 	}
 	if r.step.Inspect != "" {
-		return r.inspectProbe(ctx)
+		return r.program.Inspect(ctx)
 	}
 	return r.inspectDB(ctx)
 }
@@ -214,9 +219,9 @@ func (r *role) end(err error) int {
 		code, kind = ExitConnectionLost, "connection_lost"
 	case errors.Is(err, designs.ErrDatabaseLost):
 		kind = "database_lost"
-	case errors.Is(err, errSilent):
+	case errors.Is(err, program.ErrSilent):
 		kind = "silent"
-	case errors.Is(err, errEndedEarly):
+	case errors.Is(err, program.ErrEndedEarly):
 		kind = "ended_early"
 	case errors.Is(err, brokers.ErrNotFound):
 		code, kind = ExitRefused, "not_found"

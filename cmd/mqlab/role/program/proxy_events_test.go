@@ -1,4 +1,4 @@
-package role
+package program
 
 import (
 	"bytes"
@@ -16,7 +16,7 @@ func TestWhichMessage(t *testing.T) {
 	for name, n := range map[string]string{"1": "4712", "2": "4713"} {
 		lab.Fixtures[name] = labs.Fixture{Name: name, Number: n, Body: []byte("task-" + n), Envelope: labs.Envelope{MessageID: "task-" + n}}
 	}
-	c := &foreign{role: &role{lab: lab}}
+	c := &consumer{Role: &Role{Lab: lab}}
 	var zipped bytes.Buffer
 	w := gzip.NewWriter(&zipped)
 	w.Write([]byte(`{"order": 4713}`)) //nolint:errcheck // writes to a buffer cannot fail

@@ -1,4 +1,4 @@
-package role
+package program
 
 import (
 	"syscall"
@@ -20,9 +20,9 @@ func needsTracing(h *labs.Halt) bool {
 }
 
 // traced adds the tracer's callback that the step needs.
-func (c *foreign) traced(o launch.Options) launch.Options {
-	switch h := c.step.Halt; {
-	case !c.lab.Scenario.Disturbed():
+func (c *consumer) traced(o launch.Options) launch.Options {
+	switch h := c.Step.Halt; {
+	case !c.Lab.Scenario.Disturbed():
 		o.Wrote = func() {
 			if c.received.Load() > 0 && !c.finishing.Load() {
 				c.writes.Add(1)
@@ -41,7 +41,7 @@ func (c *foreign) traced(o launch.Options) launch.Options {
 }
 
 // delayFirst delays the first change to each file after the first delivery.
-func (c *foreign) delayFirst(m moment.Moment, delay time.Duration) {
+func (c *consumer) delayFirst(m moment.Moment, delay time.Duration) {
 	if c.received.Load() == 0 {
 		return
 	}
@@ -51,13 +51,13 @@ func (c *foreign) delayFirst(m moment.Moment, delay time.Duration) {
 }
 
 // before halts the program if the step's halt names this moment.
-func (c *foreign) before(m moment.Moment) {
+func (c *consumer) before(m moment.Moment) {
 	c.haltIf(func() bool { return c.finder != nil && c.finder(m) })
 }
 
 // haltIf halts the program if a halt is armed and reached returns true. The program's calling
 // thread stays blocked meanwhile.
-func (c *foreign) haltIf(reached func() bool) {
+func (c *consumer) haltIf(reached func() bool) {
 	c.finding.Lock()
 	defer c.finding.Unlock()
 	e := c.armed.Load()
@@ -65,7 +65,7 @@ func (c *foreign) haltIf(reached func() bool) {
 		return
 	}
 	c.striking.Lock()
-	if c.step.Halt.How != labs.HowTerm {
+	if c.Step.Halt.How != labs.HowTerm {
 		c.die(*e)
 	}
 	c.signalProgram(syscall.SIGTERM)

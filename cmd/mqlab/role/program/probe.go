@@ -1,4 +1,4 @@
-package role
+package program
 
 import (
 	"cmp"
@@ -25,19 +25,19 @@ const (
 )
 
 // matcher finds the lab's messages by their numbers.
-func (r *role) matcher() *probe.Matcher {
-	m := probe.NewMatcher(&r.lab.Scenario)
-	for _, name := range r.lab.Scenario.Messages {
-		m.Add(r.lab.Fixtures[name].Number)
+func (r *Role) matcher() *probe.Matcher {
+	m := probe.NewMatcher(&r.Lab.Scenario)
+	for _, name := range r.Lab.Scenario.Messages {
+		m.Add(r.Lab.Fixtures[name].Number)
 	}
 	return m
 }
 
 // count returns how often each of the lab's messages occurs in the probe's rows.
-func (r *role) count(rows []string) map[string]int {
+func (r *Role) count(rows []string) map[string]int {
 	byNumber, times := r.matcher().Count(rows), map[string]int{}
-	for _, name := range r.lab.Scenario.Messages {
-		if n := byNumber[r.lab.Fixtures[name].Number]; n > 0 {
+	for _, name := range r.Lab.Scenario.Messages {
+		if n := byNumber[r.Lab.Fixtures[name].Number]; n > 0 {
 			times[name] = n
 		}
 	}
@@ -45,13 +45,13 @@ func (r *role) count(rows []string) map[string]int {
 }
 
 // readProbe returns the rows of a probe.
-func (r *role) readProbe(ctx context.Context, text string) ([]string, error) {
+func (r *Role) readProbe(ctx context.Context, text string) ([]string, error) {
 	p, err := labs.ParseProbe(text)
 	switch {
 	case err != nil:
 		return nil, err
 	case p.Kind == labs.ProbeSent:
-		return published(r.o.Folder)
+		return published(r.Folder)
 	}
 	return probe.Read(ctx, p)
 }
@@ -79,9 +79,9 @@ func published(folder string) ([]string, error) {
 	return keys, nil
 }
 
-// inspectProbe logs the probe's rows for this run's messages.
-func (r *role) inspectProbe(ctx context.Context) error {
-	rows, err := r.readProbe(ctx, r.step.Inspect)
+// Inspect logs the probe's rows for this run's messages.
+func (r *Role) Inspect(ctx context.Context) error {
+	rows, err := r.readProbe(ctx, r.Step.Inspect)
 	if errors.Is(err, probe.ErrNothingYet) {
 		return fmt.Errorf("%w: is it spelt right?", err)
 	}
@@ -90,30 +90,30 @@ func (r *role) inspectProbe(ctx context.Context) error {
 	}
 	n := 0
 	times := r.count(rows)
-	for _, name := range r.lab.Scenario.Messages {
-		e := r.lab.Fixtures[name].Envelope
+	for _, name := range r.Lab.Scenario.Messages {
+		e := r.Lab.Fixtures[name].Envelope
 		for range times[name] {
-			r.log.line("row", labs.Pair{Key: "messageId", Value: e.MessageID}, labs.Pair{Key: "aggregateId", Value: e.AggregateID},
+			r.Log("row", labs.Pair{Key: "messageId", Value: e.MessageID}, labs.Pair{Key: "aggregateId", Value: e.AggregateID},
 				labs.Pair{Key: "table", Value: "orders"}, labs.Pair{Key: "state", Value: store.Paid})
 			n++
 		}
 	}
 	if n == 0 && len(rows) > 0 {
-		fmt.Fprintf(r.o.Err, "the probe found %d rows, such as %q, but none contains a message number of this run: is it the right column?\n", len(rows), rows[0]) //nolint:errcheck // standard error is the last resort
+		fmt.Fprintf(r.Err, "the probe found %d rows, such as %q, but none contains a message number of this run: is it the right column?\n", len(rows), rows[0]) //nolint:errcheck // standard error is the last resort
 	}
-	r.log.line("snapshot", number("business_rows", int64(n)))
+	r.Log("snapshot", number("business_rows", int64(n)))
 	return nil
 }
 
 // awaitStable waits until the probe has found every message, or nothing new for the lab's
 // settle time. A redelivered message may still be written twice, so even a complete result
 // must stay unchanged for doubt tenths of the settle time.
-func (r *role) awaitStable(ctx context.Context, doubt int) error {
-	how := r.lab.Scenario.Probe()
+func (r *Role) awaitStable(ctx context.Context, doubt int) error {
+	how := r.Lab.Scenario.Probe()
 	if how == "" {
 		return nil
 	}
-	settle := cmp.Or(r.lab.Scenario.Settle.Std(), probeSettled)
+	settle := cmp.Or(r.Lab.Scenario.Settle.Std(), probeSettled)
 	before, since := -1, time.Now()
 	for {
 		rows, err := r.readProbe(ctx, how)
@@ -122,14 +122,14 @@ func (r *role) awaitStable(ctx context.Context, doubt int) error {
 		}
 		n := 0
 		times := r.count(rows)
-		for _, name := range r.lab.Scenario.Messages {
+		for _, name := range r.Lab.Scenario.Messages {
 			n += times[name]
 		}
 		if n != before {
 			before, since = n, time.Now()
 		}
 		enough := settle
-		if len(times) == len(r.lab.Scenario.Messages) { // only duplicates can follow
+		if len(times) == len(r.Lab.Scenario.Messages) { // only duplicates can follow
 			enough = settle * time.Duration(doubt) / 10
 		}
 		left := enough - time.Since(since)

@@ -1,4 +1,4 @@
-package role
+package program
 
 import (
 	"bytes"
@@ -22,7 +22,7 @@ import (
 // This file handles the events that the proxy reports about an external program.
 
 // Refused aborts a run that the proxy cannot fully observe. Only the first reason is kept.
-func (c *foreign) Refused(why error) {
+func (c *consumer) Refused(why error) {
 	select {
 	case c.failed <- why:
 	default:
@@ -30,18 +30,18 @@ func (c *foreign) Refused(why error) {
 }
 
 // Missing aborts the run if the program waits for the lab's destination, which does not exist.
-func (c *foreign) Missing(name string) {
-	if name == c.dest.Name() {
-		c.Refused(fmt.Errorf("nothing to test: there is no %s %s", c.dest.Kind(), name))
+func (c *consumer) Missing(name string) {
+	if name == c.Destination.Name() {
+		c.Refused(fmt.Errorf("nothing to test: there is no %s %s", c.Destination.Kind(), name))
 	}
 }
 
 // identify finds the run's message that a delivery carries.
-func (c *foreign) identify(d *wire.Delivery) (e labs.Envelope, ours bool) {
+func (c *consumer) identify(d *wire.Delivery) (e labs.Envelope, ours bool) {
 	body, matcher := wire.Unzipped(d.Body), c.matcher()
 	inBody, inLabels := matcher.Find(body), matcher.Find([]byte(d.Labels))
-	for _, name := range c.lab.Scenario.Messages {
-		f := c.lab.Fixtures[name]
+	for _, name := range c.Lab.Scenario.Messages {
+		f := c.Lab.Fixtures[name]
 		matchesBodyOrID := f.Number == "" && bytes.Equal(f.Body, body) || f.Envelope.MessageID == d.ID || slices.Contains(inBody, f.Number)
 		if matchesBodyOrID {
 			return f.Envelope, true
@@ -54,53 +54,53 @@ func (c *foreign) identify(d *wire.Delivery) (e labs.Envelope, ours bool) {
 }
 
 // about returns the fields that start a log line about a message.
-func (c *foreign) about(e labs.Envelope) []labs.Pair {
-	return append(e.Pairs(), labs.Pair{Key: "destination", Value: c.dest.Name()})
+func (c *consumer) about(e labs.Envelope) []labs.Pair {
+	return append(e.Pairs(), labs.Pair{Key: "destination", Value: c.Destination.Name()})
 }
 
 // Subscribed validates and logs the program's subscription.
-func (c *foreign) Subscribed(s wire.Subscription) {
-	if s.To != "" && s.To != c.dest.Name() {
+func (c *consumer) Subscribed(s wire.Subscription) {
+	if s.To != "" && s.To != c.Destination.Name() {
 		time.AfterFunc(subscriptionGap, func() { // some programs, such as Celery, also subscribe to private queues
 			select {
 			case <-c.ready:
 			default:
-				c.Refused(fmt.Errorf("nothing to test: the command reads %s, not %s", s.To, c.dest.Name()))
+				c.Refused(fmt.Errorf("nothing to test: the command reads %s, not %s", s.To, c.Destination.Name()))
 			}
 		})
 		return
 	}
-	if s.By != "" && s.By != c.dest.Readers() {
-		c.Refused(fmt.Errorf("%w: the command reads %s in the group %s, not in %s", brokers.ErrRefused, s.To, s.By, c.dest.Readers()))
+	if s.By != "" && s.By != c.Destination.Readers() {
+		c.Refused(fmt.Errorf("%w: the command reads %s in the group %s, not in %s", brokers.ErrRefused, s.To, s.By, c.Destination.Readers()))
 		return
 	}
 	if c.proxy.Outsider() {
 		c.Refused(launch.ErrOutsider)
 		return
 	}
-	c.log.line("subscribed", labs.Pair{Key: "destination", Value: s.To}, number("prefetch", int64(s.Prefetch)), labs.Pair{Key: "settled", Value: strconv.FormatBool(s.Settled)},
+	c.Log("subscribed", labs.Pair{Key: "destination", Value: s.To}, number("prefetch", int64(s.Prefetch)), labs.Pair{Key: "settled", Value: strconv.FormatBool(s.Settled)},
 		labs.Pair{Key: "alone", Value: strconv.FormatBool(s.Alone)}, labs.Pair{Key: "transient", Value: strconv.FormatBool(s.Transient)})
-	c.once.Do(func() { close(c.ready); close(c.connected) })
+	c.once.Do(func() { close(c.ready); close(c.Connected) })
 }
 
 // Delivered reports the after-delivery checkpoint before the program receives the message.
-func (c *foreign) Delivered(ctx context.Context, d *wire.Delivery) error {
+func (c *consumer) Delivered(ctx context.Context, d *wire.Delivery) error {
 	e, ours := c.identify(d)
 	if !ours {
 		c.others.Add(1)
 		return nil
 	}
-	if d.Redelivered != "false" && c.step.Halt == nil {
+	if d.Redelivered != "false" && c.Step.Halt == nil {
 		c.again.Store(true)
 	}
 	c.received.Add(1)
-	c.log.line("received", append(c.about(e), number("attempt", 1), labs.Pair{Key: "redelivered", Value: cmp.Or(d.Redelivered, string(brokers.Unknown))})...)
+	c.Log("received", append(c.about(e), number("attempt", 1), labs.Pair{Key: "redelivered", Value: cmp.Or(d.Redelivered, string(brokers.Unknown))})...)
 	return c.stop(ctx, gate.AfterDelivery, e)
 }
 
 // Acknowledged forwards an acknowledgement between the before-ack and after-ack checkpoints. A
 // batch acknowledgement reaches the checkpoints once per message.
-func (c *foreign) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []wire.Publication, forward func() error) error {
+func (c *consumer) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []wire.Publication, forward func() error) error {
 	pass := func() error {
 		err := forward()
 		if err == nil {
@@ -121,13 +121,13 @@ func (c *foreign) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []
 	if err := c.stopBeforeAck(ctx, about); err != nil {
 		return err
 	}
-	if !c.gate.Stops(gate.AfterAck) {
+	if !c.Gate.Stops(gate.AfterAck) {
 		if err := pass(); err != nil {
 			return err
 		}
 		c.acks.Add(1)
 		for _, e := range about {
-			c.log.line("acknowledged", c.about(e)...)
+			c.Log("acknowledged", c.about(e)...)
 		}
 		return nil
 	}
@@ -139,7 +139,7 @@ func (c *foreign) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []
 		return err
 	}
 	for _, e := range about {
-		c.log.line("acknowledged", c.about(e)...)
+		c.Log("acknowledged", c.about(e)...)
 		if err := c.stop(ctx, gate.AfterAck, e); err != nil {
 			return err
 		}
@@ -149,8 +149,8 @@ func (c *foreign) Acknowledged(ctx context.Context, ds []*wire.Delivery, sent []
 
 // stopBeforeAck reports the before-ack checkpoint for each message. The program is stopped
 // meanwhile, because a program that acknowledges first would otherwise continue its work.
-func (c *foreign) stopBeforeAck(ctx context.Context, messages []labs.Envelope) error {
-	if !c.gate.Stops(gate.BeforeAck) {
+func (c *consumer) stopBeforeAck(ctx context.Context, messages []labs.Envelope) error {
+	if !c.Gate.Stops(gate.BeforeAck) {
 		return nil
 	}
 	c.signalProgram(syscall.SIGSTOP)
@@ -164,10 +164,10 @@ func (c *foreign) stopBeforeAck(ctx context.Context, messages []labs.Envelope) e
 }
 
 // taken forwards an acknowledgement and waits until the broker's backlog has shrunk by n.
-func (c *foreign) taken(ctx context.Context, n int64, pass func() error) (err error) {
+func (c *consumer) taken(ctx context.Context, n int64, pass func() error) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, takenTimeout)
 	defer cancel()
-	i, err := c.driver.OpenInspector(ctx, c.o.Address)
+	i, err := c.Driver.OpenInspector(ctx, c.Address)
 	if err != nil {
 		return err
 	}
@@ -178,7 +178,7 @@ func (c *foreign) taken(ctx context.Context, n int64, pass func() error) (err er
 	}
 	for err == nil {
 		var now brokers.State
-		if now, err = i.State(ctx, c.dest); err == nil && now.Left <= before.Left-n {
+		if now, err = i.State(ctx, c.Destination); err == nil && now.Left <= before.Left-n {
 			return nil
 		}
 		before.Left = max(before.Left, now.Left) // a producer may still be sending
@@ -189,12 +189,12 @@ func (c *foreign) taken(ctx context.Context, n int64, pass func() error) (err er
 
 // atRest returns the broker's state once the backlog is stable. While the program is stopped,
 // only producers change the backlog.
-func (c *foreign) atRest(ctx context.Context, i brokers.Inspector) (brokers.State, error) {
-	before, err := i.State(ctx, c.dest)
+func (c *consumer) atRest(ctx context.Context, i brokers.Inspector) (brokers.State, error) {
+	before, err := i.State(ctx, c.Destination)
 	for err == nil {
 		time.Sleep(restTime)
 		var now brokers.State
-		if now, err = i.State(ctx, c.dest); err == nil && now.Left == before.Left {
+		if now, err = i.State(ctx, c.Destination); err == nil && now.Left == before.Left {
 			break
 		}
 		before = now
@@ -203,51 +203,51 @@ func (c *foreign) atRest(ctx context.Context, i brokers.Inspector) (brokers.Stat
 }
 
 // GivenBack logs the messages that the program rejected.
-func (c *foreign) GivenBack(ds []*wire.Delivery, again bool) error {
+func (c *consumer) GivenBack(ds []*wire.Delivery, again bool) error {
 	c.before(moment.Refusal(again))
 	for _, d := range ds {
 		if e, ours := c.identify(d); ours {
-			c.log.line("given_back", append(c.about(e), labs.Pair{Key: "requeued", Value: strconv.FormatBool(again)})...)
+			c.Log("given_back", append(c.about(e), labs.Pair{Key: "requeued", Value: strconv.FormatBool(again)})...)
 		}
 	}
 	return nil
 }
 
 // Published logs the program's publications that refer to a message of the run.
-func (c *foreign) Published(_ context.Context, sent []wire.Publication) error {
+func (c *consumer) Published(_ context.Context, sent []wire.Publication) error {
 	c.before(moment.Moment{Verb: moment.Publish, Target: sent[0].To})
 	c.logPublished(sent)
 	return nil
 }
 
-func (c *foreign) logPublished(sent []wire.Publication) {
+func (c *consumer) logPublished(sent []wire.Publication) {
 	for _, p := range sent {
 		if e, ours := c.identify(&wire.Delivery{Body: p.Body}); ours && !p.Returned {
-			c.log.line("published", c.about(e)...)
+			c.Log("published", c.about(e)...)
 		}
 	}
 }
 
 // stop reports a checkpoint to the runner and carries out the decision.
-func (c *foreign) stop(ctx context.Context, cp gate.Checkpoint, e labs.Envelope) error {
+func (c *consumer) stop(ctx context.Context, cp gate.Checkpoint, e labs.Envelope) error {
 	ctx = context.WithoutCancel(ctx) // the program keeps the message even if the connection closes
-	for _, f := range c.step.Faults() {
-		messageMatches := f.Message == "" || c.lab.Fixtures[f.Message].Envelope.MessageID == e.MessageID
+	for _, f := range c.Step.Faults() {
+		messageMatches := f.Message == "" || c.Lab.Fixtures[f.Message].Envelope.MessageID == e.MessageID
 		pausesHere := f.Kind != labs.KindHalt && f.At == cp && messageMatches
 		if !pausesHere || c.held.Swap(true) {
 			continue
 		}
-		if !c.lab.Scenario.ReaderOf(c.step).Alone {
+		if !c.Lab.Scenario.ReaderOf(c.Step).Alone {
 			c.proxy.Yield()
 		}
 		if f.Kind == labs.KindFreeze {
 			c.signalProgram(syscall.SIGSTOP)
-			c.log.line("cut", number("connections", int64(c.proxy.Forsake())))
+			c.Log("cut", number("connections", int64(c.proxy.Forsake())))
 			c.leaveGroup()
 			defer c.signalProgram(syscall.SIGCONT)
 		}
 	}
-	decision, err := c.decide(ctx, cp, e.MessageID, e.AggregateID)
+	decision, err := c.Decide(ctx, cp, e.MessageID, e.AggregateID)
 	if err != nil || decision != gate.Halt {
 		return err
 	}

@@ -1,10 +1,12 @@
-package role
+package program
 
 import (
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"os/signal"
 	"slices"
 	"strings"
 	"sync"
@@ -13,7 +15,6 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/gate"
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
@@ -45,13 +46,13 @@ const (
 
 // Errors for a program that never subscribed.
 var (
-	errSilent     = errors.New("nothing to test: the command has not subscribed to anything")
-	errEndedEarly = errors.New("nothing to test: the command ended before it had subscribed")
+	ErrSilent     = errors.New("nothing to test: the command has not subscribed to anything")
+	ErrEndedEarly = errors.New("nothing to test: the command ended before it had subscribed")
 )
 
-// foreign runs an external consumer program behind a proxy, which provides the checkpoints.
-type foreign struct {
-	*role
+// consumer runs an external consumer program behind a proxy, which provides the checkpoints.
+type consumer struct {
+	*Role
 	proxy       *launch.Launcher
 	programGate *gate.Server             // serves the checkpoints that the program reports itself
 	finder      func(moment.Moment) bool // matches the moment named by halt.before
@@ -72,24 +73,24 @@ type foreign struct {
 	received    atomic.Int64                  // deliveries of the run's messages
 }
 
-// command runs the step's program until the runner asks the role to finish or the program
+// Consume runs the step's program until the runner asks the role to finish or the program
 // exits for good.
-func (r *role) command(ctx context.Context) error {
-	protocol := r.o.Protocol(r.lab.Product)
+func (r *Role) Consume(ctx context.Context) error {
+	protocol := r.Protocol(r.Lab.Product)
 	if protocol == nil {
-		return fmt.Errorf("%w: no proxy speaks the protocol of %s, so a command cannot consume from it", brokers.ErrRefused, r.lab.Product)
+		return fmt.Errorf("%w: no proxy speaks the protocol of %s, so a command cannot consume from it", brokers.ErrRefused, r.Lab.Product)
 	}
-	c := &foreign{role: r, failed: make(chan error, 1), ready: make(chan struct{})}
-	err := launch.CheckCommand(c.step.Command)
+	c := &consumer{Role: r, failed: make(chan error, 1), ready: make(chan struct{})}
+	err := launch.CheckCommand(c.Step.Command)
 	if err == nil {
-		c.proxy, err = launch.OpenFor(ctx, c.step.Command, *protocol, c.o.Address.URL(), c, c.step.Env)
+		c.proxy, err = launch.OpenFor(ctx, c.Step.Command, *protocol, c.Address.URL(), c, c.Step.Env)
 	}
 	if err != nil {
 		return err
 	}
 	defer c.proxy.Close()
 	if err := c.proxy.Untraced; err != nil {
-		if needsTracing(c.step.Halt) {
+		if needsTracing(c.Step.Halt) {
 			return fmt.Errorf("halt at a write of the command: %w", err)
 		}
 		c.writes.Store(-1)
@@ -105,37 +106,37 @@ func (r *role) command(ctx context.Context) error {
 		return err
 	}
 	err = c.watch(ctx, over)
-	r.killProgram()
+	r.Kill()
 	c.proxy.Close() // the proxy must not log after the done line
 	c.leaveGroup()
 	if err == nil {
-		c.log.line("done", labs.Pair{Key: c.dest.Kind(), Value: c.dest.Name()}, number("received", c.received.Load()), number("writes", c.writes.Load()),
+		c.Log("done", labs.Pair{Key: c.Destination.Kind(), Value: c.Destination.Name()}, number("received", c.received.Load()), number("writes", c.writes.Load()),
 			number("others", c.others.Load()))
 	}
 	return err
 }
 
 // leaveGroup removes the dead program from its consumer group.
-func (c *foreign) leaveGroup() {
+func (c *consumer) leaveGroup() {
 	ctx, cancel := context.WithTimeout(context.Background(), leaveTimeout)
 	defer cancel()
 	done, err := c.proxy.Bury(ctx)
 	if err != nil {
-		c.log.line("buried", labs.Pair{Key: "error", Value: err.Error()})
+		c.Log("buried", labs.Pair{Key: "error", Value: err.Error()})
 	} else if done != "" {
-		c.log.line("buried", labs.Pair{Key: "done", Value: done})
+		c.Log("buried", labs.Pair{Key: "done", Value: done})
 	}
 }
 
 // start starts the program in a process group of its own.
-func (c *foreign) start(ctx context.Context, replaced string) (ended func() error, err error) {
-	p, err := c.proxy.Start(ctx, c.traced(launch.Options{Command: c.step.Command, Env: append(c.gateEnv(ctx), c.mark()), Output: c.o.Err}))
+func (c *consumer) start(ctx context.Context, replaced string) (ended func() error, err error) {
+	p, err := c.proxy.Start(ctx, c.traced(launch.Options{Command: c.Step.Command, Env: append(c.gateEnv(ctx), c.mark()), Output: c.Err}))
 	if err != nil {
 		return nil, err
 	}
 	c.end.Store(nil)
-	c.program.Store(int64(p.PID()))
-	c.log.line("started", number("pid", int64(p.PID())), number("port", int64(c.proxy.Port())), labs.Pair{Key: "replaced", Value: replaced})
+	c.group.Store(int64(p.PID()))
+	c.Log("started", number("pid", int64(p.PID())), number("port", int64(c.proxy.Port())), labs.Pair{Key: "replaced", Value: replaced})
 	return func() error {
 		<-p.MainDone()
 		how := launch.Ending(p)
@@ -152,8 +153,8 @@ func (c *foreign) start(ctx context.Context, replaced string) (ended func() erro
 
 // gateEnv returns the environment that connects the program to the gate. The result is nil
 // unless the scenario uses a checkpoint that the proxy cannot observe.
-func (c *foreign) gateEnv(ctx context.Context) []string {
-	own := slices.DeleteFunc(c.lab.Scenario.Stops(c.step), func(cp gate.Checkpoint) bool {
+func (c *consumer) gateEnv(ctx context.Context) []string {
+	own := slices.DeleteFunc(c.Lab.Scenario.Stops(c.Step), func(cp gate.Checkpoint) bool {
 		return cp == gate.AfterDelivery || cp == gate.BeforeAck || cp == gate.AfterAck
 	})
 	if len(own) == 0 {
@@ -171,50 +172,15 @@ func (c *foreign) gateEnv(ctx context.Context) []string {
 	return c.programGate.Expect(g)
 }
 
-// mark returns the environment entry that identifies the program and its descendants.
-func (r *role) mark() string { return labs.EnvRun + "=" + r.o.Run + "/" + r.step.Name }
-
-// family lists the program's processes, including those that left its process group.
-func (r *role) family() []int {
-	pid := int(r.program.Load())
-	all := process.Marked(r.mark())
-	if pid != 0 && !slices.Contains(all, pid) {
-		all = append(all, pid)
-	}
-	return all
-}
-
-// killProgram kills the program and its descendants.
-func (r *role) killProgram() {
-	if r.program.Load() != 0 {
-		r.signalProgram(syscall.SIGKILL)
-		process.EndMarked(r.mark())
-	}
-}
-
-// signalProgram signals all of the program's processes. The process group comes first, because
-// finding the other processes takes time.
-func (r *role) signalProgram(s syscall.Signal) {
-	pid := int(r.program.Load())
-	if pid == 0 {
-		return
-	}
-	syscall.Kill(-pid, s) //nolint:errcheck // the process may have exited
-	for _, p := range r.family() {
-		if group, err := syscall.Getpgid(p); err == nil && group != pid {
-			syscall.Kill(p, s) //nolint:errcheck // as above
-		}
-	}
-}
-
 // watch supervises the program until an error occurs or the role is asked to finish.
-func (c *foreign) watch(ctx context.Context, ended func() error) error {
+func (c *consumer) watch(ctx context.Context, ended func() error) error {
 	over := make(chan error, 1)
 	go func() { over <- ended() }() // ends with the program
 	slow := time.NewTimer(c.patience())
 	defer slow.Stop()
-	signals, unwatch := stopSignals()
-	defer unwatch()
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
+	defer signal.Stop(signals)
 	ready, running, ends := c.ready, over, 0
 	for {
 		select {
@@ -222,7 +188,7 @@ func (c *foreign) watch(ctx context.Context, ended func() error) error {
 			ready = nil
 			slow.Stop()
 		case <-slow.C:
-			return fmt.Errorf("%w within %s", errSilent, c.patience())
+			return fmt.Errorf("%w within %s", ErrSilent, c.patience())
 		case err := <-c.failed:
 			return err
 		case err := <-running:
@@ -242,10 +208,10 @@ func (c *foreign) watch(ctx context.Context, ended func() error) error {
 				return err
 			}
 			go func() { over <- next() }() // as above
-		case <-c.gate.Finishing():
+		case <-c.Gate.Finishing():
 			return c.finish(ctx, over)
 		case <-signals:
-			c.log.line("stopping", labs.Pair{Key: c.dest.Kind(), Value: c.dest.Name()})
+			c.Log("stopping", labs.Pair{Key: c.Destination.Kind(), Value: c.Destination.Name()})
 			return c.finish(ctx, over)
 		case <-ctx.Done():
 			return ctx.Err()
@@ -255,7 +221,7 @@ func (c *foreign) watch(ctx context.Context, ended func() error) error {
 
 // shouldRestart decides whether to restart the program after its n-th exit, as a supervisor
 // would. The result false, nil means that another instance takes over.
-func (c *foreign) shouldRestart(err error, n int) (again bool, why error) {
+func (c *consumer) shouldRestart(err error, n int) (again bool, why error) {
 	c.awaitStrike()
 	if e := c.armed.Load(); e != nil && strings.HasPrefix(exitStatus(err), "signal: ") {
 		c.die(*e)
@@ -265,7 +231,7 @@ func (c *foreign) shouldRestart(err error, n int) (again bool, why error) {
 		return false, why
 	default:
 	}
-	c.log.line("ended", labs.Pair{Key: "exit", Value: exitStatus(err)})
+	c.Log("ended", labs.Pair{Key: "exit", Value: exitStatus(err)})
 	select {
 	case <-c.ready:
 	default:
@@ -273,9 +239,9 @@ func (c *foreign) shouldRestart(err error, n int) (again bool, why error) {
 		if c.proxy.Guess() || firstFailure {
 			return true, nil
 		}
-		return false, fmt.Errorf("%w: %s", errEndedEarly, exitStatus(err))
+		return false, fmt.Errorf("%w: %s", ErrEndedEarly, exitStatus(err))
 	}
-	if c.held.Load() && c.step.Freeze != nil {
+	if c.held.Load() && c.Step.Freeze != nil {
 		return false, nil
 	}
 	if !c.disconnects() || n > maxRestarts {
@@ -286,8 +252,8 @@ func (c *foreign) shouldRestart(err error, n int) (again bool, why error) {
 
 // disconnects reports whether the scenario breaks the program's connections. A program that
 // exits in such a scenario is restarted.
-func (c *foreign) disconnects() bool {
-	return c.step.Halt != nil && c.step.Halt.How == labs.HowCut || c.lab.Scenario.OwnBroker()
+func (c *consumer) disconnects() bool {
+	return c.Step.Halt != nil && c.Step.Halt.How == labs.HowCut || c.Lab.Scenario.OwnBroker()
 }
 
 func exitStatus(err error) string {
@@ -299,19 +265,19 @@ func exitStatus(err error) string {
 
 // patience returns the time limit for subscribing. The limit is below the run's timeout, so
 // that the error can name the cause.
-func (c *foreign) patience() time.Duration {
-	return min(subscribeTimeout, cmp.Or(c.lab.Scenario.Timeout.Std(), labs.DefaultTimeout)*2/3)
+func (c *consumer) patience() time.Duration {
+	return min(subscribeTimeout, cmp.Or(c.Lab.Scenario.Timeout.Std(), labs.DefaultTimeout)*2/3)
 }
 
 // awaitStrike blocks while another goroutine is killing the program. That goroutine logs the
 // crash and exits the role.
-func (c *foreign) awaitStrike() {
+func (c *consumer) awaitStrike() {
 	c.striking.Lock()
 	defer c.striking.Unlock()
 }
 
 // finish waits for the program's work to settle, then stops the program gracefully.
-func (c *foreign) finish(ctx context.Context, over <-chan error) error {
+func (c *consumer) finish(ctx context.Context, over <-chan error) error {
 	if c.again.Load() || c.received.Load() == 0 { // after a fault, the program may have unfinished work to resume
 		select {
 		case <-c.ready:
@@ -335,9 +301,9 @@ func (c *foreign) finish(ctx context.Context, over <-chan error) error {
 	select {
 	case <-over: //nolint:errcheck // any exit status is fine after SIGTERM
 	case <-time.After(graceTimeout):
-		c.killProgram()
+		c.Kill()
 		<-over //nolint:errcheck // as above
-		c.log.line("ended", labs.Pair{Key: "exit", Value: fmt.Sprintf("killed: SIGTERM did not end it within %s", graceTimeout)})
+		c.Log("ended", labs.Pair{Key: "exit", Value: fmt.Sprintf("killed: SIGTERM did not end it within %s", graceTimeout)})
 	}
 	c.awaitStrike()
 	return nil

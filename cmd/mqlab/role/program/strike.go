@@ -1,4 +1,4 @@
-package role
+package program
 
 import (
 	"errors"
@@ -12,11 +12,11 @@ import (
 
 // strike injects the step's fault by stopping the program or cutting its connections. When the
 // fault kills the program, the role exits too.
-func (c *foreign) strike(cp gate.Checkpoint, e labs.Envelope) error {
-	h := c.step.Halt
+func (c *consumer) strike(cp gate.Checkpoint, e labs.Envelope) error {
+	h := c.Step.Halt
 	switch {
 	case h.How == labs.HowCut:
-		c.log.line("cut", number("connections", int64(c.proxy.Cut())))
+		c.Log("cut", number("connections", int64(c.proxy.Cut())))
 		c.signalProgram(syscall.SIGCONT)
 		return errors.New("cut")
 	case h.Delay > 0 && cp == gate.AfterDelivery:
@@ -63,15 +63,15 @@ func diedOf(s syscall.Signal, how string) bool {
 }
 
 // die kills the program's remaining processes, logs the crash and exits the role.
-func (c *foreign) die(e labs.Envelope) {
-	c.killProgram()
+func (c *consumer) die(e labs.Envelope) {
+	c.Kill()
 	c.leaveGroup()
-	c.log.line("crash_injected", c.about(e)...)
-	c.o.Exit(ExitHalt)
+	c.Log("crash_injected", c.about(e)...)
+	c.Exit(gate.ExitHalt)
 }
 
 // awaitEnd waits for the program to exit and returns the exit status, or "" on timeout.
-func (c *foreign) awaitEnd(patience time.Duration) (how string) {
+func (c *consumer) awaitEnd(patience time.Duration) (how string) {
 	for end := time.Now().Add(patience); ; time.Sleep(time.Millisecond) {
 		if how := c.end.Load(); how != nil {
 			return *how
@@ -84,7 +84,7 @@ func (c *foreign) awaitEnd(patience time.Duration) (how string) {
 
 // awaitAck waits until the number of forwarded acknowledgements exceeds before. A program can
 // exit before the proxy has forwarded its last acknowledgement.
-func (c *foreign) awaitAck(before int64) {
+func (c *consumer) awaitAck(before int64) {
 	for end := time.Now().Add(takenTimeout); c.acks.Load() == before && time.Now().Before(end); {
 		time.Sleep(time.Millisecond)
 	}
