@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/netip"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -122,6 +123,9 @@ type Options struct {
 	// the program sent before. Without tracing Change and Wrote are never called.
 	Change func(m moment.Moment, data []byte)
 	Wrote  func() // see tracer.Options
+	// Watcher replaces the launcher's watcher for the connections of this program. Without
+	// tracing mqlab cannot tell whose connection arrives, and Watcher is never called.
+	Watcher wire.Watcher
 }
 
 // Start starts a program. When the main process ends, all other processes are killed, as in
@@ -131,10 +135,12 @@ func (l *Launcher) Start(ctx context.Context, o Options) (Process, error) {
 	if err != nil {
 		return nil, fmt.Errorf("start the command: %w", err)
 	}
-	p, err := l.start(ctx, o, w)
+	entrance := l.Entrance(o.Watcher)
+	p, err := l.start(ctx, o, w, entrance)
 	w.Close() //nolint:errcheck // the program has its own copy
 	if err != nil {
 		r.Close() //nolint:errcheck // nothing was read
+		entrance.Close()
 		return nil, fmt.Errorf("start the command: %w", err)
 	}
 	l.output.Go(func() {
@@ -148,13 +154,14 @@ func (l *Launcher) Start(ctx context.Context, o Options) (Process, error) {
 		}
 		p.Kill()
 		<-p.Done()
+		entrance.Close()
 		// A daemon may have been given the pipe.
 		r.SetReadDeadline(time.Now().Add(time.Second)) //nolint:errcheck // fails if the pipe is closed already
 	})
 	return p, nil
 }
 
-func (l *Launcher) start(ctx context.Context, o Options, output *os.File) (Process, error) {
+func (l *Launcher) start(ctx context.Context, o Options, output *os.File, entrance *wire.Entrance) (Process, error) {
 	command, env, err := l.trust.apply(replaced(o.Command, l.protocol.Whereabouts(l.Port())), unique(slices.Concat(l.Environment.Variables, o.Env)))
 	if err != nil {
 		return nil, err
@@ -162,6 +169,9 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File) (Proce
 	t := tracer.Options{Command: command, Env: env, Output: output, Route: l.route, Greet: l.greet, Wrote: o.Wrote}
 	if l.Untraced != nil {
 		return startUntraced(t)
+	}
+	if o.Watcher != nil {
+		t.Route = func(to tracer.Destination) tracer.Route { return through(ctx, entrance, l.route(to)) }
 	}
 	if o.Change != nil {
 		t.Change = func(c tracer.Change) {
@@ -173,6 +183,21 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File) (Proce
 	}
 	return tracer.Start(t)
 }
+
+// through leads a connection for the proxy to a program's own entrance.
+func through(ctx context.Context, entrance *wire.Entrance, r tracer.Route) tracer.Route {
+	if !r.To.IsValid() {
+		return r
+	}
+	port, err := entrance.Port(ctx, int(r.To.Port()))
+	if err != nil { // the proxy's shared port still contains the program
+		return r
+	}
+	return tracer.Route{To: netip.AddrPortFrom(r.To.Addr(), uint16(port))}
+}
+
+// Tracing returns why programs are not traced, or nil.
+func (l *Launcher) Tracing() error { return l.Untraced }
 
 // Shell runs a command line to its end. A command that fails because it looks for the broker
 // on an unusual port is run again.

@@ -19,17 +19,19 @@ const (
 
 // Moment is one action of a program, or one delivery to it.
 type Moment struct {
-	Verb    string
-	Target  string   // a file, a server, or the destination of a published message
-	Text    string   // the readable beginning of the written data
-	Numbers []string // the messages that the moment mentions
+	Verb    string   `json:"verb"`
+	Target  string   `json:"target,omitempty"`  // a file, a server, or the destination of a published message
+	Text    string   `json:"text,omitempty"`    // the readable beginning of the written data
+	Numbers []string `json:"numbers,omitempty"` // the messages that the moment mentions
 	// Provisional marks a part of a transaction. A crash before this moment has the same
 	// result as a crash before the commit.
-	Provisional bool
-	Late        bool // the program has acknowledged the message that this moment works on
-	Time        time.Time
-	Thread      int // makes the lasting change; 0 for the moments that the proxy sees
-	Worker      int // the thread's process, if that process descends from the consumer
+	Provisional bool `json:"provisional,omitempty"`
+	// Late is set if the program has acknowledged the message that this moment works on.
+	Late     bool      `json:"late,omitempty"`
+	Time     time.Time `json:"time,omitzero"`
+	Instance int       `json:"instance,omitempty"` // of the program, from 1
+	Thread   int       `json:"thread,omitempty"`   // makes the lasting change; 0 for the moments that the proxy sees
+	Worker   int       `json:"worker,omitempty"`   // the thread's process, if that process descends from the consumer
 }
 
 // Refusal returns the moment at which a program refuses messages.

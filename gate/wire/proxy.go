@@ -7,8 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/url"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -35,6 +37,8 @@ type Proxy struct {
 	mu    sync.Mutex
 	conns map[net.Conn]side       // both sides of every connection
 	ways  map[string]net.Listener // forward to the broker's other servers, by address
+	// entrances holds the server behind each port of an Entrance.
+	entrances map[int]string
 }
 
 // side is one half of a connection through the proxy.
@@ -67,13 +71,14 @@ func ListenAt(ctx context.Context, port int, p Protocol, broker *url.URL, w Watc
 		}
 		broker.Host = net.JoinHostPort(broker.Hostname(), strconv.Itoa(usual))
 	}
-	x := &Proxy{ln: ln, proto: p, broker: broker, watch: w, conns: map[net.Conn]side{}, ways: map[string]net.Listener{}}
-	x.wg.Go(func() { x.accept(ctx, ln, broker.Host) })
+	x := &Proxy{ln: ln, proto: p, broker: broker, watch: w,
+		conns: map[net.Conn]side{}, ways: map[string]net.Listener{}, entrances: map[int]string{}}
+	x.wg.Go(func() { x.accept(ctx, ln, broker.Host, w) })
 	return x, nil
 }
 
 // Port returns the port that forwards to the broker's address.
-func (x *Proxy) Port() int { return x.ln.Addr().(*net.TCPAddr).Port }
+func (x *Proxy) Port() int { return portOf(x.ln) }
 
 // Ports returns all ports of the proxy, beginning with Port.
 func (x *Proxy) Ports() []int {
@@ -81,9 +86,10 @@ func (x *Proxy) Ports() []int {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for _, ln := range x.ways {
-		ports = append(ports, ln.Addr().(*net.TCPAddr).Port)
+		ports = append(ports, portOf(ln))
 	}
-	return ports
+	// A client may connect again to the peer address of a connection.
+	return slices.AppendSeq(ports, maps.Keys(x.entrances))
 }
 
 // through returns the local port that forwards to server.
@@ -101,12 +107,12 @@ func (x *Proxy) through(ctx context.Context, server string) (int, error) {
 			return 0, fmt.Errorf("open a proxy before %s: %w", server, err)
 		}
 		x.ways[server] = ln
-		x.wg.Go(func() { x.accept(ctx, ln, server) })
+		x.wg.Go(func() { x.accept(ctx, ln, server, x.watch) })
 	}
-	return ln.Addr().(*net.TCPAddr).Port, nil
+	return portOf(ln), nil
 }
 
-func (x *Proxy) accept(ctx context.Context, ln net.Listener, server string) {
+func (x *Proxy) accept(ctx context.Context, ln net.Listener, server string, w Watcher) {
 	for {
 		c, err := ln.Accept()
 		if err != nil {
@@ -121,13 +127,13 @@ func (x *Proxy) accept(ctx context.Context, ln net.Listener, server string) {
 		x.mu.Lock()
 		x.conns[followed] = side{}
 		x.mu.Unlock()
-		x.wg.Go(func() { x.serve(ctx, followed, server) })
+		x.wg.Go(func() { x.serve(ctx, followed, server, w) })
 	}
 }
 
 // serve follows a connection. When either side ends, serve ends the other side, so the broker
 // notices a crash as it would without the proxy.
-func (x *Proxy) serve(ctx context.Context, program net.Conn, server string) {
+func (x *Proxy) serve(ctx context.Context, program net.Conn, server string, w Watcher) {
 	defer x.end(program)
 	upstream, err := Dial(ctx, x.broker, server)
 	if err != nil {
@@ -136,7 +142,7 @@ func (x *Proxy) serve(ctx context.Context, program net.Conn, server string) {
 	broker := socket(upstream)
 	defer x.end(broker)
 	proxy := ctx // other ways outlive this connection
-	t := x.proto.Tap(x.watch, x.broker, func(server string) (int, error) { return x.through(proxy, server) })
+	t := x.proto.Tap(w, x.broker, func(server string) (int, error) { return x.through(proxy, server) })
 	stalled := new(atomic.Bool)
 	x.mu.Lock()
 	x.conns[program], x.conns[broker] = side{tap: t, stalled: stalled}, side{broker: true}

@@ -1,0 +1,55 @@
+package moment
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Line is a program's moments in their true order.
+type Line []Moment
+
+// Steps returns the moments before which a crash makes a difference.
+func (l Line) Steps() Line {
+	return slices.DeleteFunc(slices.Clone(l), func(m Moment) bool { return m.Provisional || m.Verb == Delivery })
+}
+
+// Works reports whether the line has a lasting change or a publish.
+func (l Line) Works() bool { return slices.ContainsFunc(l, Moment.Works) }
+
+// Index returns the position of the first moment with a verb, or -1.
+func (l Line) Index(verb string) int {
+	return slices.IndexFunc(l, func(m Moment) bool { return m.Verb == verb })
+}
+
+// LastIndex returns the position of the last moment with a verb, or -1.
+func (l Line) LastIndex(verb string) int {
+	for i, m := range slices.Backward(l) {
+		if m.Verb == verb {
+			return i
+		}
+	}
+	return -1
+}
+
+// Duration returns the time until the last moment that mentions a message.
+func (l Line) Duration() time.Duration {
+	for _, m := range slices.Backward(l) {
+		if m.Numbers != nil {
+			return m.Time.Sub(l[0].Time)
+		}
+	}
+	return 0
+}
+
+// LongestPause returns the moment that starts the longest pause before the last ack, or in the
+// whole line if there is no ack.
+func (l Line) LongestPause() (after int, pause time.Duration) {
+	end := cmp.Or(l.LastIndex(Ack)+1, len(l))
+	for i := 1; i < end; i++ {
+		if gap := l[i].Time.Sub(l[i-1].Time); gap > pause {
+			after, pause = i-1, gap
+		}
+	}
+	return after, pause
+}

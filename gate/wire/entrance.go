@@ -1,0 +1,55 @@
+package wire
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net"
+)
+
+// Entrance is a set of ports that only a single instance of the program uses. The connections
+// through these ports report to a watcher of their own.
+type Entrance struct {
+	proxy *Proxy
+	watch Watcher
+	ways  map[string]net.Listener // by server; guarded by the proxy's lock
+}
+
+// Entrance returns a new entrance. Close the entrance before the proxy.
+func (x *Proxy) Entrance(w Watcher) *Entrance {
+	return &Entrance{proxy: x, watch: w, ways: map[string]net.Listener{}}
+}
+
+// Port returns the entrance's port that leads to the same server as another port of the proxy.
+func (e *Entrance) Port(ctx context.Context, other int) (int, error) {
+	x := e.proxy
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	server := cmp.Or(x.entrances[other], x.broker.Host)
+	for address, ln := range x.ways {
+		if portOf(ln) == other {
+			server = address
+		}
+	}
+	if e.ways[server] == nil {
+		ln, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
+		if err != nil {
+			return 0, fmt.Errorf("open a proxy before %s: %w", server, err)
+		}
+		e.ways[server], x.entrances[portOf(ln)] = ln, server
+		x.wg.Go(func() { x.accept(ctx, ln, server, e.watch) })
+	}
+	return portOf(e.ways[server]), nil
+}
+
+// Close stops accepting connections. The instance must have ended.
+func (e *Entrance) Close() {
+	e.proxy.mu.Lock()
+	defer e.proxy.mu.Unlock()
+	for _, ln := range e.ways {
+		delete(e.proxy.entrances, portOf(ln))
+		ln.Close() //nolint:errcheck // nothing is written to a listener
+	}
+}
+
+func portOf(ln net.Listener) int { return ln.Addr().(*net.TCPAddr).Port }
