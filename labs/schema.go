@@ -122,7 +122,8 @@ func enumerate(s *jsonschema.Schema) {
 	step.Properties[KindHalt].Properties["how"].Enum = Enum([]string{HowExit, HowKill, HowTerm, HowTermKill, HowCut})
 	either(step.Properties[KindHalt], "at", "before")
 	either(s, "steps", "test")
-	s.Properties["test"].Properties["faults"].Items.Properties["halt"].Properties["how"].Enum = Enum(strikeNames())
+	how := s.Properties["test"].Properties["faults"].Items.Properties["halt"].Properties["how"]
+	how.Enum, how.Description = Enum(strikeNames()), strikeHelp()
 	step.Properties[KindFail].Properties["times"].Minimum = jsonschema.Ptr(0.0)
 }
 

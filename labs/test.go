@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -20,8 +21,12 @@ type Test struct {
 	Create      []string    `json:"create,omitempty" jsonschema:"further queues or topics that must exist before the program starts"`
 	Env         []string    `json:"env,omitempty" jsonschema:"variables for the program, each NAME=VALUE"`
 	Probe       string      `json:"probe" jsonschema:"where to look up which messages were handled, as in --probe"`
+	MoreProbes  []string    `json:"more-probes,omitempty" jsonschema:"further probes; each message must be once in each probe"`
 	Faults      []Injection `json:"faults,omitempty" jsonschema:"the faults, in order; the instance that recovers from a fault gets the next fault"`
 }
+
+// Probes returns all probes of the test.
+func (t *Test) Probes() []string { return append([]string{t.Probe}, t.MoreProbes...) }
 
 // InContainer reports whether the program runs in a container.
 func (t *Test) InContainer() bool { return t.Compose+t.Image != "" }
@@ -64,10 +69,10 @@ type Strike struct {
 	Starting    bool            `json:"starting,omitempty" jsonschema:"count the moments from the start of a fresh instance"`
 	Slow        bool            `json:"slow,omitempty" jsonschema:"hold the writes for the first message while the other threads run, so that an ack can overtake a write"`
 	SlowPublish bool            `json:"slow-publish,omitempty" jsonschema:"hold the publishes for the first message, so that an ack can overtake a publish"`
-	How         string          `json:"how,omitempty" jsonschema:"kill (default); term: SIGTERM to the main process; term-group: SIGTERM to all processes; kill-worker: kill only the consumer's child process that writes, counting only such writes; fail-write: the write returns an error; cut: the connections break; freeze: a second instance takes over, then the first continues; twin: a second instance joins; restart-broker; rewind: the group reads the messages again"`
+	How         string          `json:"how,omitempty" jsonschema:"the kind of fault"`
 }
 
-// The fault actions that only a test supports.
+// The IDs of some kinds of faults that only a test supports. Package fault has all kinds.
 const (
 	HowTermGroup     = "term-group"
 	HowKillWorker    = "kill-worker"
@@ -77,8 +82,25 @@ const (
 	HowRestartBroker = "restart-broker"
 )
 
-func strikeNames() []string {
-	return []string{HowKill, HowTerm, HowTermGroup, HowKillWorker, HowFailWrite, HowCut, HowFreeze, HowTwin, HowRestartBroker, Rewind}
+// Kind returns the row of the strike's kind. The row of an unknown kind is empty.
+func (s Strike) Kind() *fault.Kind {
+	kind, _ := fault.Lookup(cmp.Or(fault.ID(s.How), fault.Kill.ID))
+	return kind
+}
+
+func strikeNames() (names []string) {
+	for _, kind := range fault.Kinds() {
+		names = append(names, string(kind.ID))
+	}
+	return names
+}
+
+func strikeHelp() string {
+	var help []string
+	for _, kind := range fault.Kinds() {
+		help = append(help, fmt.Sprintf("%s: %s", kind.ID, kind.Help))
+	}
+	return strings.Join(help, "; ")
 }
 
 // Place returns the strike's position in the program's sequence of moments.
@@ -100,7 +122,7 @@ func (s Strike) String() string {
 
 func (t *Test) restartsBroker() bool {
 	return t != nil && slices.ContainsFunc(t.Faults, func(f Injection) bool {
-		return f.Halt.How == HowRestartBroker
+		return f.Halt.Kind().Hazard == fault.Broker
 	})
 }
 
@@ -118,6 +140,9 @@ func (c *checker) test(t *Test) {
 		"$.test", "a test expects every message to be handled once: remove %s", c.lab.Expected.Path)
 	c.subject(t)
 	c.probe("$.test.probe", t.Probe)
+	for i, text := range t.MoreProbes {
+		c.probe(fmt.Sprintf("$.test.more-probes[%d]", i), text)
+	}
 	for i, variable := range t.Env {
 		c.refuse(strings.Index(variable, "=") < 1,
 			fmt.Sprintf("$.test.env[%d]", i), "env: %q is not NAME=VALUE", variable)
@@ -126,7 +151,7 @@ func (c *checker) test(t *Test) {
 		at, h := fmt.Sprintf("$.test.faults[%d]", i), f.Halt
 		c.refuse(min(f.Messages, f.Meanwhile) < 0 || max(f.Messages, f.Meanwhile) > maxInjected,
 			at, "messages and meanwhile must be between 0 and %d", maxInjected)
-		lacksTopic := c.sc.Destination.Topic == "" && (f.NewGroup || h.How == Rewind)
+		lacksTopic := c.sc.Destination.Topic == "" && (f.NewGroup || h.Kind().NeedsTopic)
 		c.refuse(lacksTopic, at, "new-group and rewind require a topic")
 		at += ".halt"
 		c.refuse((h.Before == "") == (h.After == ""),
@@ -135,7 +160,7 @@ func (c *checker) test(t *Test) {
 		c.refuse(lacksDelay, at+".after", "`after` requires `delay`, except for `after: ack`")
 		c.refuse(h.After == "" && h.Delay != 0, at+".delay", "`delay` requires `after`")
 		c.refuse(h.Starting && !f.Fresh, at+".starting", "`starting` requires `fresh: true`")
-		atWrite := h.How == HowKillWorker || h.How == HowFailWrite
+		atWrite := h.Kind().AtWrites != nil
 		namesWrite := h.After == "" && moment.Moment{Verb: h.Before}.Works() && !strings.HasPrefix(h.Before, moment.Publish)
 		c.refuse(atWrite && !namesWrite, at+".how", "%s requires `before` with a write, such as `before: COMMIT`", h.How)
 		c.oneOf(at+".how", "way to strike", h.How, strikeNames())

@@ -132,17 +132,4 @@ func route(step, status string) (from, to string) {
 }
 
 // Action explains the action of a test's fault.
-func Action(how string) string {
-	return map[string]string{
-		labs.HowKill:          "mqlab kills the program with SIGKILL",
-		labs.HowTerm:          "mqlab sends SIGTERM to the program's main process",
-		labs.HowTermGroup:     "mqlab sends SIGTERM to all processes of the program",
-		labs.HowKillWorker:    "mqlab kills only the worker process",
-		labs.HowFailWrite:     "mqlab makes a write return an error",
-		labs.HowCut:           "mqlab breaks the program's connections to the broker",
-		labs.HowFreeze:        "mqlab freezes the program until a second instance has taken over",
-		labs.HowTwin:          "mqlab starts a second instance of the program",
-		labs.HowRestartBroker: "mqlab restarts the broker",
-		labs.Rewind:           "mqlab makes the consumer group read the messages again",
-	}[how]
-}
+func Action(how string) string { return labs.Strike{How: how}.Kind().Story }

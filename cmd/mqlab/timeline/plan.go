@@ -98,7 +98,7 @@ func lines(l *labs.Lab) []string {
 		for _, f := range t.Faults {
 			out = append(out, fmt.Sprintf("sends %d message(s): %s", max(1, f.Messages), f.Halt))
 		}
-		return append(out, "probes "+t.Probe)
+		return append(out, "probes "+strings.Join(t.Probes(), " and "))
 	}
 	known := ""
 	for _, s := range l.Scenario.Steps {

@@ -1,0 +1,27 @@
+package fault
+
+import (
+	"slices"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate/moment"
+)
+
+// RestartBroker stops the broker and starts it again.
+var RestartBroker = define(Kind{
+	ID:     "restart-broker",
+	Hazard: Broker,
+	Help:   "the broker restarts",
+	Story:  "mqlab restarts the broker",
+	Impossible: func(origin brokers.Origin) string {
+		switch {
+		case slices.Contains(origin.Lacks, brokers.Durable):
+			return "the simulated broker keeps no messages over a restart"
+		case origin.Adopted:
+			return "mqlab restarts only a broker that it has started for this test"
+		}
+		return ""
+	},
+	Strike:   func(t Target, _ moment.Moment) { t.Sever() },
+	Recovery: []Step{Platform.RestartBroker, Platform.Resume},
+})
