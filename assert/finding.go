@@ -19,9 +19,35 @@ func OutcomeOf(f *evidence.Finding) Outcome {
 	return Skipped
 }
 
-// Found returns the report of a run that has a finding. A finding depends on the final probe of
-// the whole test and cannot be derived from a single fault's logs, so the record stores the
-// finding.
+// Verdict returns the outcome of a whole test.
+func Verdict(findings []evidence.Finding) Outcome {
+	for _, o := range []Outcome{Violated, Inconclusive} {
+		if slices.ContainsFunc(findings, func(f evidence.Finding) bool { return OutcomeOf(&f) == o }) {
+			return o
+		}
+	}
+	return Held
+}
+
+// Gravity orders findings from harmless to worst.
+func Gravity(f *evidence.Finding) int {
+	rank := func(o evidence.Outcome) int {
+		return 2 * slices.Index([]evidence.Outcome{
+			evidence.Once, evidence.NotTried, evidence.NotReached,
+			evidence.Inconclusive, evidence.Duplicated, evidence.Lost, evidence.Stuck,
+		}, o)
+	}
+	switch {
+	case f.Tolerated != "":
+		return rank(evidence.NotReached) + 1
+	case f.Warning:
+		return rank(evidence.Once) + 1
+	}
+	return rank(f.Outcome)
+}
+
+// Found returns the report of a run that has a finding. A finding depends on the history of the
+// whole test, so the record of a single fault stores the finding.
 func Found(run *evidence.Run) *Report {
 	f, a := run.Record.Finding, exactlyOnce()
 	r := &Report{
@@ -47,7 +73,7 @@ func Found(run *evidence.Run) *Report {
 			res.Value = Value{Text: string(f.Outcome)}
 		}
 		if ids := f.With(f.Outcome); len(ids) > 0 {
-			res.Message, res.Timeline = ids[0], history(run, ids[0])
+			res.Message, res.Timeline = ids[0], linesAbout(run, ids[0])
 		}
 	default:
 		res.Reason = f.Reason
@@ -71,8 +97,8 @@ func Found(run *evidence.Run) *Report {
 	return r
 }
 
-// history returns the lines about a message and about the fault.
-func history(run *evidence.Run, id string) []Evidence {
+// linesAbout returns the lines about a message and about the fault.
+func linesAbout(run *evidence.Run, id string) []Evidence {
 	var lines []evidence.LogLine
 	for _, s := range run.Steps {
 		lines = append(lines, s.Lines...)

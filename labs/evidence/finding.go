@@ -32,6 +32,7 @@ type Finding struct {
 	Cause     string    `json:"cause,omitempty" jsonschema:"a fixed word for the reason"`
 	Reason    string    `json:"reason,omitempty"`
 	Advice    string    `json:"advice,omitempty" jsonschema:"how to change the program"`
+	Probe     string    `json:"probe,omitempty" jsonschema:"the probe that shows the failure, if the test has several"`
 	Messages  []Handled `json:"messages,omitempty"`
 	Lab       string    `json:"lab,omitempty" jsonschema:"the file that repeats the fault"`
 }
@@ -47,6 +48,9 @@ type Handled struct {
 func (o Outcome) Failed() bool {
 	return slices.Contains([]Outcome{Lost, Duplicated, Stuck}, o)
 }
+
+// Fails reports whether the finding is a failure that counts for the verdict.
+func (f *Finding) Fails() bool { return f.Outcome.Failed() && !f.Warning }
 
 // With returns the IDs of the messages that have an outcome.
 func (f *Finding) With(o Outcome) (ids []string) {
@@ -76,6 +80,9 @@ func (f *Finding) String() string {
 		text += " " + ids[0]
 	case len(ids) > 1:
 		text += fmt.Sprintf(" %s and %d more", ids[0], len(ids)-1)
+	}
+	if f.Probe != "" {
+		return fmt.Sprintf("%s: %s (probe: %s)", text, f.Reason, f.Probe)
 	}
 	return text + ": " + f.Reason
 }

@@ -71,6 +71,21 @@ func ReadLine(step, file string, number int, text string) LogLine {
 	return l
 }
 
+// RunOf returns a run that has no folder. lines are the lines of all steps.
+func RunOf(record *Record, lines []LogLine) *Run {
+	r := &Run{Record: record, Product: record.Product, Lab: record.Lab}
+	for _, l := range lines {
+		i := slices.IndexFunc(r.Steps, func(s StepLog) bool { return s.Name == l.Step })
+		if i < 0 {
+			i, r.Steps = len(r.Steps), append(r.Steps, StepLog{Name: l.Step, File: l.File})
+		}
+		r.Steps[i].Lines = append(r.Steps[i].Lines, l)
+	}
+	slices.SortFunc(r.Steps, func(a, b StepLog) int { return strings.Compare(a.File, b.File) })
+	r.Moments = r.momentsFromLogs()
+	return r
+}
+
 // ErrPartial means that a run folder was never completed.
 var ErrPartial = errors.New("the run is not complete")
 

@@ -47,3 +47,10 @@ func (d Duration) Std() time.Duration { return time.Duration(d) }
 
 // MarshalJSON writes the duration with its unit.
 func (d Duration) MarshalJSON() ([]byte, error) { return json.Marshal(time.Duration(d).String()) }
+
+// UnmarshalText reads a duration back from JSON.
+func (d *Duration) UnmarshalText(b []byte) error {
+	v, err := time.ParseDuration(string(b))
+	*d = Duration(v)
+	return err
+}

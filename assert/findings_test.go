@@ -1,0 +1,118 @@
+package assert
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+const histories = "testdata/histories/"
+
+func loadHistory(t testing.TB, name string) *history.History {
+	t.Helper()
+	h, err := history.Load(histories + name + ".json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return h
+}
+
+// To turn a wrong verdict into a test, copy the history into the folder, run this test with
+// -update, and check the new lines of findings.txt.
+func TestHistories(t *testing.T) {
+	files, err := filepath.Glob(histories + "*.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var text strings.Builder
+	for _, file := range files {
+		name := strings.TrimSuffix(filepath.Base(file), ".json")
+		findings := Findings(loadHistory(t, name))
+		fmt.Fprintf(&text, "%s: %s\n", name, Verdict(findings))
+		for _, f := range findings {
+			if f.Outcome != evidence.Once {
+				fmt.Fprintf(&text, "  %s: %s\n", f.Fault, &f)
+			}
+		}
+	}
+	golden(t, histories+"findings.txt", text.String())
+}
+
+// The history of a cause is named after the cause's word, and shows no other cause.
+func TestEveryCauseHasAHistory(t *testing.T) {
+	causes := []*cause{
+		skipped, ackedEarly, committedEarly, timerCommit, startsAtLatest, startsLater, offsetTooHigh, unsubscribed,
+		ackedAtStop, childStopped, workerLost, errorSwallowed, autoAck, discarded, misrouted, queueDeleted, expired,
+		erased, eventLost, redone, uncommitted, offsetTooLow, eventRepeated, crashLoop, deaf, hangs, unanswered,
+		circles, waiting,
+	}
+	if defined := countCauses(t); defined != len(causes) {
+		t.Errorf("causes.go has %d causes, and this test has %d", defined, len(causes))
+	}
+	for _, c := range causes {
+		t.Run(c.word, func(t *testing.T) {
+			findings := Findings(loadHistory(t, c.word))
+			if len(findings) != 2 || findings[0].Outcome != evidence.Once {
+				t.Fatalf("the findings are %+v, want a clean baseline run and a single fault", findings)
+			}
+			if f := findings[1]; f.Cause != c.word || f.Outcome != c.outcome || f.Advice != c.advice {
+				t.Errorf("the finding is %+v, want %+v", f, c)
+			}
+		})
+	}
+}
+
+func countCauses(t *testing.T) (n int) {
+	t.Helper()
+	file, err := parser.ParseFile(token.NewFileSet(), "causes.go", nil, parser.SkipObjectResolution)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for node := range ast.Preorder(file) {
+		if _, ok := node.(*ast.CompositeLit); ok {
+			n++
+		}
+	}
+	return n
+}
+
+func TestUncommittedDuplicateNeedsThePreviousFault(t *testing.T) {
+	h := loadHistory(t, "uncommitted")
+	earlier := history.Trial{Kind: "kill", Where: "after ack"}
+	earlier.Fault.Name = "after the ack"
+	h.Trials, h.Messages[1].Trial = slices.Insert(h.Trials, 1, earlier), 2
+	if faults := Repeating(h, Findings(h))[2]; len(faults) != 2 || faults[0].Name != earlier.Fault.Name {
+		t.Errorf("the faults are %+v, want both", faults)
+	}
+}
+
+// A history comes from another person, so no content may crash the judge.
+func FuzzFindings(f *testing.F) {
+	seeds := []string{"second-probe", "uncommitted", "circles", "obstacle-after-loss", "baseline-empty-probe"}
+	for _, name := range seeds {
+		b, err := os.ReadFile(histories + name + ".json")
+		if err != nil {
+			f.Fatal(err)
+		}
+		f.Add(b)
+	}
+	f.Fuzz(func(t *testing.T, b []byte) {
+		h, err := history.Parse(b)
+		if err != nil {
+			return
+		}
+		findings := Findings(h)
+		if len(findings) < len(h.Trials) || len(Repeating(h, findings)) != len(findings) {
+			t.Errorf("%d findings for %d trials", len(findings), len(h.Trials))
+		}
+	})
+}

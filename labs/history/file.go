@@ -1,0 +1,154 @@
+package history
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+
+	"github.com/mqlab/mqlab/labs/fault"
+)
+
+const (
+	// File is the name of the history in a test's folder.
+	File = "history.json"
+	// Schema is the version of the file.
+	Schema = 1
+	// mostBytes bounds a file that is read.
+	mostBytes = 256 << 20
+	// mostTimes bounds a count. Reports have a line for each time that a message was handled.
+	mostTimes = 100_000
+)
+
+// JSON writes the history.
+func (h *History) JSON(w io.Writer) error {
+	out := json.NewEncoder(w)
+	out.SetIndent("", " ")
+	return out.Encode(h)
+}
+
+// Load reads a history, and checks that its parts fit together.
+func Load(path string) (*History, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, fmt.Errorf("read the history: %w", err)
+	}
+	defer f.Close() //nolint:errcheck // read-only
+	b, err := io.ReadAll(io.LimitReader(f, mostBytes+1))
+	if err != nil {
+		return nil, fmt.Errorf("read the history: %w", err)
+	}
+	h, err := Parse(b)
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", path, err)
+	}
+	return h, nil
+}
+
+// Parse is Load for the content of a file.
+func Parse(b []byte) (*History, error) {
+	b = bytes.TrimPrefix(b, []byte("\ufeff"))
+	switch {
+	case len(b) > mostBytes:
+		return nil, fmt.Errorf("a history must not be larger than %d MB", mostBytes>>20)
+	case bytes.HasPrefix(b, []byte("\xff\xfe")), bytes.HasPrefix(b, []byte("\xfe\xff")):
+		return nil, errors.New("the file is in UTF-16; save it as UTF-8")
+	}
+	var version struct{ Schema int }
+	if err := json.Unmarshal(b, &version); err != nil {
+		return nil, located(b, err)
+	}
+	if version.Schema != Schema {
+		return nil, fmt.Errorf("schema %d, this mqlab reads %d", version.Schema, Schema)
+	}
+	// A key that this version does not know may hold evidence, so the judge must not ignore it.
+	h, in := &History{}, json.NewDecoder(bytes.NewReader(b))
+	in.DisallowUnknownFields()
+	if err := in.Decode(h); err != nil {
+		return nil, located(b, err)
+	}
+	if err := errors.Join(h.checkCourse(), h.checkTrials(), h.checkMessages(), h.checkLooks()); err != nil {
+		return nil, err
+	}
+	return h, nil
+}
+
+// located adds the line to an error of the JSON decoder.
+func located(b []byte, err error) error {
+	var offset int64
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+		offset = syntax.Offset
+	} else if wrongType, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		offset = wrongType.Offset
+	} else {
+		return err
+	}
+	return fmt.Errorf("line %d: %w", 1+bytes.Count(b[:min(int(offset), len(b))], []byte("\n")), err)
+}
+
+func within(index, length int) bool { return index >= 0 && index < length }
+
+func (h *History) checkCourse() error {
+	switch c := h.Course; {
+	case len(h.Trials) == 0, len(h.Setup.Probes) == 0:
+		return errors.New(`"trials" or "probes" is missing`)
+	case !slices.Contains([]Stage{Baseline, Faults, Complete}, c.Stage):
+		return fmt.Errorf("the stage %q is unknown", c.Stage)
+	case c.Stage == Faults && c.Obstacle == "":
+		return errors.New("the test has neither a last look nor an obstacle")
+	case h.Reproduction != nil && !within(h.Reproduction.Trial, len(h.Trials)):
+		return errors.New(`"reproduction" refers to a trial that does not exist`)
+	case slices.ContainsFunc(h.Path, func(p Point) bool { return !within(p.Trial, len(h.Trials)) }):
+		return errors.New(`"path" refers to a trial that does not exist`)
+	}
+	return nil
+}
+
+func (h *History) checkTrials() error {
+	sent := map[int]bool{}
+	for _, m := range h.Messages {
+		sent[m.Trial] = true
+	}
+	for i, t := range h.Trials {
+		_, known := fault.Lookup(t.Kind)
+		switch ran := t.NotTried == ""; {
+		case i > 0 && ran && !known:
+			return fmt.Errorf("trials[%d]: the kind %q is unknown", i, t.Kind)
+		case !within(t.Span.LooksBefore, len(h.Looks)+1), !within(t.Span.LooksAfter, len(h.Looks)+1):
+			return fmt.Errorf("trials[%d] refers to a look that does not exist", i)
+		case ran && !sent[i] && h.Course.Obstacle == "":
+			return fmt.Errorf("trials[%d] has no messages", i)
+		}
+	}
+	return nil
+}
+
+func (h *History) checkMessages() error {
+	endings := []Ending{Unsettled, Acked, AckedStopping, AutoAcked, Rejected, Dropped, Unsubscribed, PassedOver}
+	for i, m := range h.Messages {
+		switch {
+		case !within(m.Trial, len(h.Trials)):
+			return fmt.Errorf("messages[%d] refers to a trial that does not exist", i)
+		case !slices.Contains(endings, m.Ending):
+			return fmt.Errorf("messages[%d]: the ending %q is unknown", i, m.Ending)
+		}
+	}
+	return nil
+}
+
+func (h *History) checkLooks() error {
+	for i, look := range h.Looks {
+		if !within(look.Probe, len(h.Setup.Probes)) {
+			return fmt.Errorf("looks[%d] refers to a probe that does not exist", i)
+		}
+		for _, times := range look.Changed {
+			if !within(times, mostTimes+1) {
+				return fmt.Errorf("looks[%d]: a count must be between 0 and %d", i, mostTimes)
+			}
+		}
+	}
+	return nil
+}

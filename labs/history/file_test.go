@@ -1,0 +1,45 @@
+package history
+
+import (
+	"strings"
+	"testing"
+)
+
+const valid = `{"schema": 1, "setup": {"probes": [{"kind": "sent", "text": "sent"}]},
+"course": {"stage": "complete"},
+"trials": [{}, {"fault": {"halt": {"after": "ack", "delay": "5ms"}}, "kind": "kill", "span": {"looksAfter": 1}}],
+"messages": [{"number": "1", "trial": 0}, {"number": "2", "trial": 1, "ending": "acked"}],
+"looks": [{"changed": {"1": 1}}]}`
+
+func TestParseAcceptsAFileFromWindows(t *testing.T) {
+	if _, err := Parse([]byte("\ufeff" + strings.ReplaceAll(valid, "\n", "\r\n"))); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestParseNamesTheDamage(t *testing.T) {
+	for want, change := range map[string][2]string{
+		"schema 2, this mqlab reads 1":            {`"schema": 1`, `"schema": 2, "new": true`},
+		"line 2: invalid character":               {`"complete"`, `complete`},
+		"line 5: json: cannot unmarshal":          {`{"1": 1}`, `{"1": "once"}`},
+		`unknown field "stalled"`:                 {`"kind": "kill"`, `"kind": "kill", "stalled": {}`},
+		"UTF-16":                                  {`{"schema"`, "\xff\xfe{"},
+		`"trials" or "probes" is missing`:         {`{"kind": "sent", "text": "sent"}`, ``},
+		"neither a last look nor an obstacle":     {`"complete"`, `"faults"`},
+		`the stage "done" is unknown`:             {`"complete"`, `"done"`},
+		`trials[1]: the kind "melt" is unknown`:   {`"kill"`, `"melt"`},
+		"trials[1] refers to a look":              {`"looksAfter": 1`, `"looksAfter": 2`},
+		"trials[1] has no messages":               {`"trial": 1`, `"trial": 0`},
+		"messages[1] refers to a trial":           {`"trial": 1`, `"trial": -1`},
+		`messages[1]: the ending "ok" is unknown`: {`"acked"`, `"ok"`},
+		"looks[0] refers to a probe":              {`{"changed"`, `{"probe": 1, "changed"`},
+		"looks[0]: a count must be between":       {`{"1": 1}`, `{"1": -1}`},
+	} {
+		t.Run(want, func(t *testing.T) {
+			_, err := Parse([]byte(strings.Replace(valid, change[0], change[1], 1)))
+			if err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("the error is %v, want %q", err, want)
+			}
+		})
+	}
+}

@@ -1,0 +1,138 @@
+// Package history describes everything that a `mqlab test` has observed, as values. The engine
+// writes a history, and the judge and the reports read nothing else.
+package history
+
+import (
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+)
+
+// History is the evidence of a test.
+type History struct {
+	Schema   int       `json:"schema"`
+	Setup    Setup     `json:"setup"`
+	Profile  Profile   `json:"profile"`
+	Course   Course    `json:"course"`
+	Trials   []Trial   `json:"trials"` // the baseline run comes first
+	Messages []Message `json:"messages,omitempty"`
+	Looks    []Look    `json:"looks,omitempty"`
+	// Path lists the crash points of a single message in the program's order.
+	Path []Point `json:"path,omitempty"`
+	// Folders names the run folder of each finding, as of the test.
+	Folders []Word `json:"folders,omitempty"`
+	// Reproduction is set if the engine has repeated the first failure.
+	Reproduction *Reproduction `json:"reproduction,omitempty"`
+}
+
+// Setup is the test as the user has described it.
+type Setup struct {
+	Name       string         `json:"name,omitempty"`
+	File       string         `json:"file,omitempty"` // defines the test or the program
+	Line       int            `json:"line,omitempty"`
+	Invocation string         `json:"invocation,omitempty"`
+	Lab        LabText        `json:"lab,omitempty"`
+	Version    string         `json:"mqlab,omitempty"`
+	Client     string         `json:"client,omitempty"`
+	Broker     brokers.Origin `json:"broker,omitzero"`
+	Probes     []Probe        `json:"probes"`
+	Choice     Choice         `json:"choice,omitzero"`
+	// ByCommand is set if the user's command sends the messages.
+	ByCommand bool `json:"byCommand,omitempty"`
+	// Replay is set if the faults come from a lab. Such a test does not claim to be complete.
+	Replay bool `json:"replay,omitempty"`
+}
+
+// LabText is a lab with the test's settings and without faults. The secret filter passes over
+// this type, so hide the secrets of a scenario before you encode it.
+type LabText string
+
+// Probe names a probe of the test.
+type Probe struct {
+	Kind labs.ProbeKind `json:"kind"`
+	Text string         `json:"text"`
+}
+
+// CountsEvents reports whether the program's published messages are its work.
+func (s *Setup) CountsEvents() bool {
+	return slices.ContainsFunc(s.Probes, func(p Probe) bool { return p.Kind == labs.ProbeSent })
+}
+
+// Stage says how far a test has come.
+type Stage string
+
+// The stages of a test.
+const (
+	Baseline Stage = "baseline" // no fault has begun
+	Faults   Stage = "faults"   // the last look is still to come
+	Complete Stage = "complete"
+)
+
+// Course holds the facts about the test as a whole.
+type Course struct {
+	Stage   Stage     `json:"stage"`
+	Started time.Time `json:"started,omitzero"`
+	Ended   time.Time `json:"ended,omitzero"`
+	// Obstacle is the text of the Obstacle that has ended the test.
+	Obstacle string        `json:"obstacle,omitempty"`
+	Starts   int           `json:"starts,omitempty"`  // of the program
+	Waited   time.Duration `json:"waited,omitempty"`  // for late work, in the last look
+	Stuck    bool          `json:"stuck,omitempty"`   // the program has not recovered by the end
+	Skipped  int           `json:"skipped,omitempty"` // crash points beyond the limit of the search
+	Others   int           `json:"others,omitempty"`  // deliveries of messages that the test has not sent
+	// CommitWait is how long the baseline run waits for the program's first commit.
+	CommitWait time.Duration `json:"commitWait,omitempty"`
+	// Unconnected is set if the program has run and never connected to the proxy.
+	Unconnected bool `json:"unconnected,omitempty"`
+}
+
+// Obstacle is an error of the set-up or of the program that leaves the test without a verdict.
+type Obstacle struct{ Err error }
+
+func (o Obstacle) Error() string { return o.Err.Error() }
+
+// Point is a place where the program can crash while it handles a message.
+type Point struct {
+	Name  string `json:"name"`
+	Trial int    `json:"trial,omitempty"` // the crash at this point; 0 if no crash was tried
+}
+
+// Reproduction says which faults bring a trial's failure back.
+type Reproduction struct {
+	Trial  int              `json:"trial"`
+	Faults []labs.Injection `json:"faults"`
+	// Sporadic is set if the failure did not return. Faults then has all faults that have struck.
+	Sporadic bool `json:"sporadic,omitempty"`
+}
+
+// Struck returns the indexes of the trials whose faults have struck.
+func (h *History) Struck() (trials []int) {
+	for i := range h.Trials {
+		if h.Trials[i].Struck() {
+			trials = append(trials, i)
+		}
+	}
+	return trials
+}
+
+// FaultsOf returns the faults of some trials.
+func (h *History) FaultsOf(trials []int) (faults []labs.Injection) {
+	for _, i := range trials {
+		faults = append(faults, h.Trials[i].Fault)
+	}
+	return faults
+}
+
+// FirstFailure returns the position in trials of the first failure that counts, or -1. A fault
+// that strikes by the clock comes last, because it may miss when it is repeated.
+func (h *History) FirstFailure(findings []evidence.Finding, trials []int) int {
+	fails := func(i int) bool { return findings[i].Fails() }
+	exact := func(i int) bool { return fails(i) && h.Trials[i].Fault.Halt.Delay == 0 }
+	if first := slices.IndexFunc(trials, exact); first >= 0 {
+		return first
+	}
+	return slices.IndexFunc(trials, fails)
+}

@@ -1,0 +1,120 @@
+package history
+
+import (
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/moment"
+)
+
+// Profile describes how the program works.
+type Profile struct {
+	Source       Traits       `json:"source"`
+	Subscription Subscription `json:"subscription,omitzero"`
+	Rhythm       Rhythm       `json:"rhythm,omitzero"`
+	Process      Process      `json:"process,omitzero"`
+	Guesses      Guesses      `json:"guesses,omitzero"`
+
+	One  moment.Line `json:"one,omitempty"`  // for a single message, without a fault
+	Many moment.Line `json:"many,omitempty"` // for several messages at once
+
+	Startup time.Duration `json:"startup,omitempty"` // until the subscription
+	Lag     time.Duration `json:"lag,omitempty"`     // from the last ack until the work is done
+	Settle  time.Duration `json:"settle,omitempty"`  // the user's --settle
+
+	Events   Events `json:"events,omitempty"`   // the publishes about each message
+	Unmarked Events `json:"unmarked,omitempty"` // the same for publishes that mention no message
+}
+
+// Traits are the rules of a source of messages. Outside package sources, code reads a trait
+// instead of asking for the kind of broker.
+type Traits struct {
+	Name string `json:"name"`           // of the tested queue or topic
+	Noun Word   `json:"noun,omitempty"` // queue or topic
+	// Gone is the ending of a message that the source no longer has, although no ack has come.
+	Gone Ending `json:"gone,omitempty"`
+	// Retains is set if the source keeps acknowledged messages, which can then come again.
+	Retains bool `json:"retains,omitempty"`
+	// DetachedAcks is set if clients send acks by a timer, or for several messages at once.
+	DetachedAcks bool `json:"detachedAcks,omitempty"`
+	// Commits is set if an ack is the commit of an offset. A finished message may stay uncommitted.
+	Commits bool `json:"commits,omitempty"`
+	// NewGroups is set if a new group can miss messages, and the source can make a group look new.
+	NewGroups bool `json:"newGroups,omitempty"`
+	// Declared is set if the program declares the source when it starts, and may purge the source then.
+	Declared bool `json:"declared,omitempty"`
+	// Multiplexed is set if a single connection is enough for a consumer.
+	Multiplexed bool `json:"multiplexed,omitempty"`
+}
+
+// Is reports whether a name means the tested queue or topic. AMQP allows an empty name for the
+// queue that was declared last.
+func (t Traits) Is(name string) bool { return name == "" || name == t.Name }
+
+// Subscription describes how the program reads its source.
+type Subscription struct {
+	Prefetch  int  `json:"prefetch,omitempty"` // how many messages may be unacknowledged; 0: any number
+	AutoAck   bool `json:"autoAck,omitempty"`
+	Alone     bool `json:"alone,omitempty"`     // no other consumer can read at the same time
+	Transient bool `json:"transient,omitempty"` // the queue is not durable
+	Vanishes  bool `json:"vanishes,omitempty"`  // the broker deletes the queue when its last consumer leaves
+}
+
+// Rhythm describes when a program sends detached acks.
+type Rhythm struct {
+	Work   time.Duration `json:"work,omitempty"`   // for several messages
+	Period time.Duration `json:"period,omitempty"` // a guess: within this time a timer that acknowledges has fired
+	Timed  bool          `json:"timed,omitempty"`  // acks come by a slow timer
+	Lags   bool          `json:"lags,omitempty"`   // finished messages stay uncommitted
+	TooLow bool          `json:"tooLow,omitempty"` // only the latest message stays uncommitted
+	Silent bool          `json:"silent,omitempty"` // the baseline run has seen no commit
+	Waits  bool          `json:"waits,omitempty"`  // a single message waits both for its work and for its ack
+	// FromLatest is set if the first instance began at the end of the topic.
+	FromLatest bool `json:"fromLatest,omitempty"`
+}
+
+// Process holds the observations of the program's processes.
+type Process struct {
+	Untraced  string `json:"untraced,omitempty"`  // why mqlab cannot see the program's writes
+	Mapped    string `json:"mapped,omitempty"`    // a file that the program writes through memory
+	Graceful  bool   `json:"graceful,omitempty"`  // the main process handles SIGTERM
+	Stubborn  bool   `json:"stubborn,omitempty"`  // SIGTERM does not end the program
+	Forks     bool   `json:"forks,omitempty"`     // the program has had a second process
+	Transacts bool   `json:"transacts,omitempty"` // the program publishes and acknowledges in one transaction
+}
+
+// Guesses are the engine's conclusions about the program that may be wrong. Reports show them.
+type Guesses struct {
+	Publisher  string `json:"publisher,omitempty"`  // why the program seems to publish events
+	Inbox      bool   `json:"inbox,omitempty"`      // the program stores a message, and works on it after the ack
+	Polls      bool   `json:"polls,omitempty"`      // the program queries its database without a message
+	Abandons   bool   `json:"abandons,omitempty"`   // a crash has left work half done
+	Sweeps     bool   `json:"sweeps,omitempty"`     // the program has finished a message long after its fault
+	Deferred   bool   `json:"deferred,omitempty"`   // the work appeared only after a restart
+	Exclusive  bool   `json:"exclusive,omitempty"`  // a probe works only while the program is down
+	OwnOffsets bool   `json:"ownOffsets,omitempty"` // an instance has gone on after uncommitted, finished messages
+}
+
+// Acks reports whether the program acknowledges at all.
+func (p *Profile) Acks() bool { return p.One.Index(moment.Ack) >= 0 || p.Many.Index(moment.Ack) >= 0 }
+
+// Traced reports whether mqlab sees the program's writes.
+func (p *Profile) Traced() bool { return p.Process.Untraced == "" }
+
+// Handling returns the line of a single message without provisional writes. The line ends before
+// a detached ack, because the wait for a timer is no part of the handler.
+func (p *Profile) Handling() moment.Line {
+	l := slices.DeleteFunc(slices.Clone(p.One), func(m moment.Moment) bool { return m.Provisional })
+	if ack := l.Index(moment.Ack); p.Source.DetachedAcks && ack > 1 {
+		return l[:ack]
+	}
+	return l
+}
+
+// Published reports whether a message has all its events. t is the message's trial, which has
+// a number of messages.
+func (p *Profile) Published(m *Message, t *Trial, messages int) bool {
+	missing, _ := p.Events.Check(m)
+	unmarked, _ := p.Unmarked.Compare(t.Unmarked, messages)
+	return missing == "" && unmarked == ""
+}

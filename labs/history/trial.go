@@ -1,0 +1,92 @@
+package history
+
+import (
+	"time"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/fault"
+)
+
+// Trial is a fault with its evidence. The baseline run is a trial without a kind.
+type Trial struct {
+	Fault labs.Injection `json:"fault"`
+	Kind  fault.ID       `json:"kind,omitempty"`
+	// Point is set for a crash of the search: the number of the following step, from 1.
+	Point    int    `json:"point,omitempty"`
+	NotTried string `json:"notTried,omitempty"` // the reason
+	Where    string `json:"where,omitempty"`    // the moment at which the fault has struck
+	Span     Span   `json:"span,omitzero"`
+	Stall    *Stall `json:"stall,omitempty"`
+	// Unmarked counts the publishes that mention no message, by destination.
+	Unmarked Events `json:"unmarked,omitempty"`
+	// Redelivered lists the messages of earlier trials whose latest delivery came during this trial.
+	Redelivered []string `json:"redelivered,omitempty"`
+	Timeline    Timeline `json:"timeline,omitzero"`
+}
+
+// Struck reports whether the program has come to the fault's moment.
+func (t *Trial) Struck() bool { return t.Where != "" }
+
+// FaultKind returns the row of the fault's kind. The row of the baseline run is empty.
+func (t *Trial) FaultKind() *fault.Kind {
+	kind, _ := fault.Lookup(t.Kind)
+	return kind
+}
+
+// Span places a trial in time, and among the looks.
+type Span struct {
+	Began time.Time `json:"began,omitzero"`
+	Ended time.Time `json:"ended,omitzero"`
+	// LooksBefore and LooksAfter count the looks until the trial's beginning and until its end.
+	LooksBefore int `json:"looksBefore,omitempty"`
+	LooksAfter  int `json:"looksAfter,omitempty"`
+}
+
+// Stall describes a program that has not come to rest in time.
+type Stall struct {
+	Waited       time.Duration `json:"waited"`
+	Owed         []string      `json:"owed,omitempty"`         // the unfinished messages
+	Circling     []string      `json:"circling,omitempty"`     // the messages that are delivered again and again
+	CrashLoop    string        `json:"crashLoop,omitempty"`    // how the program ends, if it ends at every start
+	Unsubscribed bool          `json:"unsubscribed,omitempty"` // the program has not subscribed again
+	WaitsIn      string        `json:"waitsIn,omitempty"`      // the queue from which a message is expected
+	LastLook     bool          `json:"lastLook,omitempty"`     // the stall came in a last look
+}
+
+// Timeline tells the story of a trial. The judge does not read the timeline.
+type Timeline struct {
+	Moments []Moment `json:"moments,omitempty"`
+	// Restart is the first instance that started after the strike, or 0.
+	Restart int `json:"restart,omitempty"`
+	// LastWords is the end of the program's output, if the program was stuck or there is no result.
+	LastWords string `json:"lastWords,omitempty"`
+}
+
+// Step returns the name of an instance in the logs of the trial.
+func (t *Timeline) Step(instance int) string {
+	switch {
+	case instance == 0:
+		return "producer"
+	case t.Restart > 0 && instance >= t.Restart:
+		return "consumer-run2"
+	}
+	return "consumer-run1"
+}
+
+// Moment is an action of an instance, or of mqlab's sender.
+type Moment struct {
+	Time     time.Time `json:"time"`
+	Instance int       `json:"instance,omitempty"` // from 1, in the order of the starts; 0 is the sender
+	Status   Word      `json:"status"`
+	Message  string    `json:"message,omitempty"` // the ID
+	Details  []Detail  `json:"details,omitempty"`
+}
+
+// Word is a text of mqlab's own, such as a status of the log format. The secret filter passes over this type.
+type Word string
+
+// Detail is a field of a moment.
+type Detail struct {
+	Key   Word   `json:"key"`
+	Value string `json:"value"`
+}
