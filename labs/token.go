@@ -1,8 +1,10 @@
 package labs
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
+	"strings"
 
 	"github.com/mqlab/mqlab/gate"
 )
@@ -17,4 +19,11 @@ func Token(step string, pid int, a gate.Arrival) string {
 		message = "none"
 	}
 	return fmt.Sprintf("%s-%d-%s-%s-%d", step, pid, a.Checkpoint, message, a.N)
+}
+
+var plainWord = regexp.MustCompile(`[a-z0-9]+`)
+
+// Kebab turns a text into the name of a lab.
+func Kebab(text string) string {
+	return cmp.Or(strings.Join(plainWord.FindAllString(strings.ToLower(text), -1), "-"), "queue")
 }

@@ -31,8 +31,8 @@ full env CGO_ENABLED=1 go build -race -o "$mqlab-race" ./cmd/mqlab
 timeout 2h nice -n 19 scripts/lint.sh >"$work/lint.log" 2>&1 & # uses the CPU while the tests wait
 lint=$!
 
-# consumertest is sensitive to timing, so no other test or broker may run at the same time.
-MQLAB_TEST_LOAD=$full step "go test: consumertest" race_test ./cmd/mqlab/consumertest
+# The real programs of labs/explore are sensitive to timing, so no other test or broker may run beside them.
+MQLAB_TEST_LOAD=$full step "go test: the engine" race_test ./labs/explore
 designs='^Test(Score|DesignsAsPrograms)$' # would starve the other tests of their package
 full step "go test: all designs" cli_test -run "$designs" ./cmd/mqlab
 # The race detector adds 0.1 s per process, and the runner is the same for every broker.
@@ -45,7 +45,7 @@ for p in $products; do
 done
 step "status" "$mqlab" broker status
 step "go test: cmd/mqlab" cli_test -skip "$designs" ./cmd/mqlab
-step "go test: other packages" race_test -skip '/ten-thousand|//ten-thousand' $(go list ./... | grep -vE '/cmd/mqlab(/consumertest)?$')
+step "go test: other packages" race_test -skip '/ten-thousand|//ten-thousand' $(go list ./... | grep -vE '/(cmd/mqlab|labs/explore)$')
 # On a real broker, a single queue type or subscription type covers the driver.
 many='Conformance/ten-thousand|Conformance/(quorum|exclusive)/ten-thousand|Conformance$/shared/ten-thousand'
 GOMAXPROCS=1 full step "go test: 10,000 messages" go_test -p 2 -run "$many" $(printf './brokers/%s\n' $products)

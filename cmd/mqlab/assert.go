@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -13,19 +14,25 @@ import (
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/page"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 func (a *app) assertCommand() *cobra.Command {
 	var f reports
 	var partial bool
 	c := &cobra.Command{
-		Use:   "assert RUN...",
-		Short: "judge saved runs again",
+		Use:   "assert RUN|TEST...",
+		Short: "judge saved runs and tests again",
 		Long: "assert judges run folders. If a folder has a run.json, assert uses the lab files recorded there.\n" +
-			"Otherwise assert uses the catalogue, so another program can supply the logs as STEP.out.txt files.\n\n" + exitHelp(),
-		Example:           "  mqlab assert runs/rabbitmq/consumer-crash/latest\n  mqlab assert runs/*/*/latest --junit junit.xml",
+			"Otherwise assert uses the catalogue, so another program can supply the logs as STEP.out.txt files.\n\n" +
+			"For the folder of a test, or for its " + history.File + " alone, assert judges the whole test again.\n\n" +
+			exitHelp(),
+		Example: "  mqlab assert runs/rabbitmq/consumer-crash/latest\n  mqlab assert runs/*/*/latest --junit junit.xml\n" +
+			"  mqlab assert runs/rabbitmq/test-payments",
 		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: runFolders,
 		RunE:              func(_ *cobra.Command, dirs []string) error { return a.assert(dirs, partial, f) },
@@ -40,14 +47,18 @@ func (a *app) assert(dirs []string, partial bool, f reports) error {
 	if err := f.check(); err != nil {
 		return err
 	}
-	var codes []int
-	runs := []report.Run{}
-	w := a.page(f)
+	all, w := report.New(version, exitHeld, []report.Run{}), a.page(f)
 	rounds := map[string]int{}
 	for _, dir := range dirs {
-		r, err := a.judgeSaved(dir, partial)
+		var r report.Run
+		var err error
+		if file := historyIn(dir); file == "" {
+			r, err = a.judgeSaved(dir, partial)
+		} else if err = assertTest(file, all, len(dirs) > 1, w); err == nil {
+			continue
+		}
 		rounds[r.Lab]++
-		r.Round = rounds[r.Lab]
+		r.Dir, r.Round = filepath.ToSlash(dir), rounds[r.Lab]
 		if err != nil {
 			a.say("mqlab: %v", err)
 			r.Outcome, r.Error, r.Exit = report.Failed, err.Error(), code(err)
@@ -57,19 +68,32 @@ func (a *app) assert(dirs []string, partial bool, f reports) error {
 			}
 			r.Report.Text(w) //nolint:errcheck // as above
 		}
-		codes, runs = append(codes, r.Exit), append(runs, r)
+		all.Exit, all.Runs = worst(all.Exit, r.Exit), append(all.Runs, r)
 	}
-	total := worst(codes...)
-	a.write(report.New(version, total, runs), f)
-	if total != exitHeld {
-		return codeError{total, nil}
+	d := report.New(version, all.Exit, all.Runs)
+	d.Test, d.Tests = all.Test, all.Tests
+	return a.finish(d, f)
+}
+
+// assertTest judges a history, prints its table, and adds the test to a document.
+func assertTest(file string, all *report.Document, several bool, w io.Writer) error {
+	t, err := testreport.Load(file)
+	if err != nil {
+		return environment(err)
 	}
+	d := t.Document(t.Runs(), codeOf)
+	if all.Exit = worst(all.Exit, d.Exit); several {
+		fmt.Fprintf(w, "== %s\n", source.Printable(file, ' ')) //nolint:errcheck // a.out records the error
+		all.Add(d)
+	} else {
+		all.Test, all.Runs = d.Test, d.Runs
+	}
+	d.Table(w) //nolint:errcheck // as above
 	return nil
 }
 
 // judgeSaved judges a run folder. On error, out holds the fields that could be read.
 func (a *app) judgeSaved(dir string, partial bool) (out report.Run, err error) {
-	out.Dir = filepath.ToSlash(dir)
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 		return out, usage("there is no run folder %s", dir)
 	}

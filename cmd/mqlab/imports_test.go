@@ -37,11 +37,11 @@ func allowed() map[string][]string {
 		"mqlab/brokers/standin/PROTOCOL": {"mqlab/brokers/standin", "mqlab/brokers/wire/PROTOCOL"},
 		"mqlab/labs/sender":              {"mqlab/labs", "mqlab/labs/probe", "mqlab/gate/launch", "mqlab/gate/wire"},
 		"mqlab/expected":                 {},
-		"mqlab/labs":                     {"mqlab/gate", "mqlab/gate/moment", "mqlab/brokers", "mqlab/brokers/process", "mqlab/labs/source"},
+		"mqlab/labs":                     {"mqlab/gate", "mqlab/gate/moment", "mqlab/brokers", "mqlab/brokers/process", "mqlab/labs/fault", "mqlab/labs/source"},
 		"mqlab/labs/source":              {"mqlab/gate"},
 		"mqlab/labs/evidence":            {"mqlab/labs", "mqlab/labs/source", "mqlab/brokers"},
 		"mqlab/labs/runner":              {"mqlab/labs", "mqlab/labs/evidence", "mqlab/gate", "mqlab/brokers", "mqlab/brokers/process"},
-		"mqlab/assert":                   {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/expected"},
+		"mqlab/assert":                   {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/expected", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/gate/moment"},
 		"mqlab/compose":                  {"mqlab/brokers", "mqlab/brokers/standin"},
 		"mqlab/compose/database":         {"mqlab/brokers", "mqlab/brokers/process"},
 		"mqlab/compose/container":        {"mqlab/compose", "mqlab/brokers", "mqlab/brokers/process"},
@@ -53,7 +53,6 @@ func allowed() map[string][]string {
 		"mqlab/cmd/mqlab/start":          {},
 		"mqlab/cmd/mqlab/timeline":       {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/gate", "mqlab/brokers"},
 		"mqlab/cmd/mqlab/report":         {"mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/source"},
-		"mqlab/cmd/mqlab/consumertest":   {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/assert", "mqlab/brokers", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/cmd/mqlab/report", "mqlab/labs/probe", "mqlab/gate/launch"},
 		"mqlab/cmd/mqlab/page":           {"mqlab/assert", "mqlab/brokers", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/secret", "mqlab/cmd/mqlab/timeline"},
 		"mqlab/cmd/mqlab/secret":         {"mqlab/labs", "mqlab/gate/moment"},
 		"mqlab/cmd/mqlab/helptext":       {"mqlab/labs", "mqlab/gate", "mqlab/assert", "mqlab/brokers", "mqlab/compose"},
@@ -65,9 +64,41 @@ func allowed() map[string][]string {
 		"mqlab/cmd/mqlab/role/store":     {"mqlab/labs", "mqlab/cmd/mqlab/role/designs"},
 		"mqlab/cmd/mqlab": {"mqlab/gate", "mqlab/gate/tunnel", "mqlab/gate/wire", "mqlab/brokers", "mqlab/brokers/brokertest", "mqlab/brokers/standin", "mqlab/brokers/NAME", "mqlab/brokers/NAME/tap",
 			"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/runner", "mqlab/labs/source", "mqlab/assert", "mqlab/expected", "mqlab/cmd/mqlab/page", "mqlab/cmd/mqlab/secret",
-			"mqlab/compose", "mqlab/compose/container", "mqlab/compose/database", "mqlab/compose/native", "mqlab/compose/NAME", "mqlab/cmd/mqlab/role", "mqlab/cmd/mqlab/scheduler", "mqlab/cmd/mqlab/start", "mqlab/cmd/mqlab/timeline", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/helptext", "mqlab/cmd/mqlab/interactive", "mqlab/cmd/mqlab/consumertest"},
+			"mqlab/compose", "mqlab/compose/container", "mqlab/compose/database", "mqlab/compose/native", "mqlab/compose/NAME", "mqlab/cmd/mqlab/role", "mqlab/cmd/mqlab/scheduler", "mqlab/cmd/mqlab/start", "mqlab/cmd/mqlab/timeline", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/helptext", "mqlab/cmd/mqlab/interactive",
+			"mqlab/cmd/mqlab/testreport", "mqlab/labs/explore", "mqlab/labs/history"},
 		"mqlab/gate/launch":                   {"mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
 		"mqlab/compose/database/databasetest": {"mqlab/compose/database"},
+
+		// The engine of mqlab test. The judge, package assert, may import none of labs/explore.
+		"mqlab/labs/fault":          {"mqlab/brokers", "mqlab/gate/moment"},
+		"mqlab/labs/explore/timing": {"mqlab/labs/history"},
+		"mqlab/labs/history": {
+			"mqlab/brokers", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/evidence",
+			"mqlab/labs/fault", "mqlab/labs/source",
+		},
+		"mqlab/labs/explore/plan": {
+			"mqlab/brokers", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/fault",
+			"mqlab/labs/history", "mqlab/labs/source", "mqlab/labs/explore/timing",
+		},
+		"mqlab/labs/explore/sources": {
+			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/wire", "mqlab/labs",
+			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/sender", "mqlab/labs/explore/timing",
+		},
+		"mqlab/labs/explore/ledger": {
+			"mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/labs",
+			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/explore/timing",
+		},
+		"mqlab/labs/explore": {
+			"mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/moment",
+			"mqlab/gate/wire", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/fault",
+			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/source", "mqlab/labs/explore/ledger",
+			"mqlab/labs/explore/plan", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",
+		},
+		"mqlab/cmd/mqlab/testreport": {
+			"mqlab/assert", "mqlab/gate/launch", "mqlab/labs", "mqlab/labs/evidence",
+			"mqlab/labs/history", "mqlab/labs/source", "mqlab/labs/explore/timing", "mqlab/cmd/mqlab/report",
+			"mqlab/cmd/mqlab/secret",
+		},
 	}
 }
 
@@ -155,7 +186,7 @@ func fences() map[string][]string {
 		"google.golang.org/protobuf":          {"mqlab/brokers/wire/pulsar"},
 	}
 	for _, p := range products() {
-		homes[p.client] = append(homes[p.client], "mqlab/brokers/"+p.driver.Name(), "mqlab/brokers/wire/"+p.driver.Name(), "mqlab/brokers/standin", "mqlab/cmd/mqlab/consumertest") // the engine's tests contain programs
+		homes[p.client] = append(homes[p.client], "mqlab/brokers/"+p.driver.Name(), "mqlab/brokers/wire/"+p.driver.Name(), "mqlab/brokers/standin", "mqlab/labs/explore") // the engine's tests contain programs
 	}
 	return homes
 }

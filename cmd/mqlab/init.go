@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/mqlab/mqlab/cmd/mqlab/consumertest"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -57,13 +57,15 @@ func (a *app) initCommand() *cobra.Command {
 
 // entry returns a test as a part of the configuration file.
 func (f *testFlags) entry(flags *pflag.FlagSet) string {
-	text := fmt.Sprintf("  %s:\n", consumertest.Kebab(cmp.Or(f.queue, f.topic)))
+	text := fmt.Sprintf("  %s:\n", labs.Kebab(cmp.Or(f.queue, f.topic)))
 	add := func(key string, value any) { text += fmt.Sprintf("    %s: %s\n", key, source.Flow(value)) }
 	flags.VisitAll(func(flag *pflag.Flag) {
 		switch list, repeats := flag.Value.(pflag.SliceValue); {
 		case !flag.Changed, flag.Name == "dry": // a saved dry run would pass without any fault
 		case flag.Name == "login":
 			text += "    # Set " + envLogin + " to the program's USER:PASSWORD.\n"
+		case flag.Name == "probe" && len(f.probes) == 1:
+			add(flag.Name, f.probes[0])
 		case repeats:
 			add(flag.Name, list.GetSlice())
 		default:

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/mqlab/mqlab/cmd/mqlab/consumertest"
+	"github.com/mqlab/mqlab/labs"
 )
 
 func (a *app) newCommand() *cobra.Command {
@@ -33,7 +33,7 @@ func (a *app) writeLab(id, from string) error {
 	if _, err := registry().Driver(product); err != nil {
 		return usage("a lab name must be BROKER/NAME, such as kafka/my-crash: %w", err)
 	}
-	if name != consumertest.Kebab(name) {
+	if name != labs.Kebab(name) {
 		return usage("the NAME in BROKER/NAME must be kebab-case, such as my-crash, not %q", name)
 	}
 	if from == "" {

@@ -12,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/page"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/secret"
+	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/expected"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -87,19 +88,25 @@ func faultRun(dir string, saved report.Run) (*evidence.Run, error) {
 	return run, nil
 }
 
-// writeTest writes the report of the test in dir, if file is set. l has the test's settings.
-func (a *app) writeTest(d *report.Document, l *labs.Lab, dir, file string, html bool) error {
-	driver, err := registry().Driver(l.Product)
-	if file == "" || err != nil {
-		return err
-	}
+// writeHistory writes the report of a test from its history alone.
+func (a *app) writeHistory(t *testreport.Test, file string, html bool) error {
 	var runs []page.Run
-	for _, saved := range d.Runs {
-		run, err := faultRun(dir, saved)
-		if err != nil {
-			return err
-		}
-		runs = append(runs, page.Run{Evidence: run, Lab: l, Driver: driver, Report: assert.Found(run)})
+	all := t.Runs()
+	for i, run := range all {
+		runs = append(runs, page.Run{Evidence: run, LastWords: t.Trial(i).Timeline.LastWords})
+	}
+	return a.writeTest(t.Document(all, codeOf), t.Lab, runs, file, html)
+}
+
+// writeTest writes the report of a test. l has the test's settings, and runs the evidence of each finding.
+func (a *app) writeTest(d *report.Document, l *labs.Lab, runs []page.Run, file string, html bool) error {
+	driver, err := registry().Driver(l.Product)
+	if err != nil {
+		return environment(err)
+	}
+	for i := range runs {
+		r := &runs[i]
+		r.Lab, r.Driver, r.Report = l, driver, assert.Found(r.Evidence)
 	}
 	p := page.OfTest(d, runs, surroundings())
 	if html {
@@ -123,8 +130,7 @@ func isHTML(file string) bool {
 func surroundings() []string { return slices.Concat(os.Args, os.Environ()) }
 
 // hideSecrets prepares the document of a test for files that get passed around.
-func hideSecrets(d *report.Document, l *labs.Lab) {
-	filter := secret.New(surroundings(), l)
+func hideSecrets(d *report.Document, filter *secret.Filter) {
 	d.Test.Command = filter.HideArguments(d.Test.Command)
 	secret.Rewrite(d.Test, filter.Hide)
 	for _, r := range d.Runs {

@@ -9,8 +9,10 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/page"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
 // nearestTwin is the value of --twin when no lab is given.
@@ -21,7 +23,7 @@ func (a *app) showCommand() *cobra.Command {
 	var evidence bool
 	c := &cobra.Command{Use: "show LAB|RUN...", Short: "show the plan of a lab or the timeline of a run",
 		Long: "For a lab, show prints the planned steps, the lab file and the expected file.\nFor a run folder, show prints the timeline and the verdict.\n" +
-			"For the folder of a test, show prints the findings.\n\nWith --html, show writes a self-contained web page instead. Two or three runs stand side by side.",
+			"For the folder of a test or its history.json, show prints the findings.\n\nWith --html, show writes a self-contained web page instead. Two or three runs stand side by side.",
 		Example: "  mqlab show rabbitmq/consumer-crash\n  mqlab show rabbitmq/consumer-crash --twin\n  mqlab show runs/rabbitmq/consumer-crash/latest\n" +
 			"  mqlab show runs/rabbitmq/consumer-crash/latest --html crash.html",
 		Args: cobra.RangeArgs(1, page.MostRuns), ValidArgsFunction: a.labsAndRuns}
@@ -34,6 +36,8 @@ func (a *app) showCommand() *cobra.Command {
 		switch {
 		case html != "" && twin != "":
 			return usage("--twin compares plans and cannot be combined with --html; use mqlab run LAB LAB --html FILE")
+		case len(args) == 1 && historyIn(args[0]) != "":
+			return a.showHistory(historyIn(args[0]), html)
 		case len(args) == 1 && isTest(args[0]):
 			return a.showTest(args[0], html)
 		case html != "":
@@ -112,7 +116,19 @@ func (a *app) showRun(screen timeline.Screen, dir string, evidence bool) error {
 	return a.verdict(a.out, r.Report, evidence)
 }
 
-// showTest prints the findings of a saved test, or writes its page.
+// showHistory prints the findings of a saved test, or writes its page.
+func (a *app) showHistory(file, html string) error {
+	t, err := testreport.Load(file)
+	switch {
+	case err != nil:
+		return environment(err)
+	case html == "":
+		return t.Document(t.Runs(), codeOf).Table(a.out)
+	}
+	return a.writeHistory(t, html, true)
+}
+
+// showTest is showHistory for the folder of an older mqlab, which has no history.
 func (a *app) showTest(dir, html string) error {
 	d, err := report.LoadTest(dir)
 	switch {
@@ -125,7 +141,15 @@ func (a *app) showTest(dir, html string) error {
 	if err != nil {
 		return err
 	}
-	return a.writeTest(d, baseline.Lab, dir, html, true)
+	var runs []page.Run
+	for _, saved := range d.Runs {
+		run, err := faultRun(dir, saved)
+		if err != nil {
+			return err
+		}
+		runs = append(runs, page.Run{Evidence: run, LastWords: testreport.LastWords(run)})
+	}
+	return a.writeTest(d, baseline.Lab, runs, html, true)
 }
 
 func isFolder(path string) bool {
@@ -136,4 +160,29 @@ func isFolder(path string) bool {
 func isTest(dir string) bool {
 	_, err := os.Stat(filepath.Join(dir, report.TestFile))
 	return err == nil
+}
+
+// historyIn returns the history that a path names, as a file or as the folder of a test, or "".
+func historyIn(path string) string {
+	if !isFolder(path) {
+		if _, err := os.Stat(path); err == nil && filepath.Ext(path) == ".json" {
+			return path
+		}
+		return ""
+	}
+	file := filepath.Join(path, history.File)
+	if _, err := os.Stat(file); err != nil || outdated(file) {
+		return ""
+	}
+	return file
+}
+
+// outdated reports whether an older mqlab, which writes no history, has run the test again.
+func outdated(file string) bool {
+	d, err := report.LoadTest(filepath.Dir(file))
+	if err != nil {
+		return false
+	}
+	h, err := history.Load(file)
+	return err == nil && d.Test.Started.After(h.Course.Started)
 }

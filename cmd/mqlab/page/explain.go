@@ -28,7 +28,7 @@ func (t *test) explain(d *report.Document) {
 	if strings.Contains(strings.Join(t.Advice, " "), "duplicate marker") {
 		t.Term = "A duplicate marker, or claim, is the record by which the program recognises a message that it has seen before."
 	}
-	t.Problems, t.Limits = problems(d), limits(d)
+	t.Problems, t.Limits, t.Guesses = problems(d), limits(d), d.Test.Guesses
 }
 
 // problems returns a sentence for each kind of failure, and the test's notes.

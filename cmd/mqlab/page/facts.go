@@ -36,7 +36,7 @@ func settings(sc *labs.Scenario) []fact {
 	if sc.Base64 {
 		message = "binary, shown in Base64"
 	}
-	return slices.DeleteFunc([]fact{
+	all := []fact{
 		{"Program", source.Shell(sc.Test.Subject()...), ""},
 		{"Environment", source.Shell(sc.Test.Env...), ""},
 		{capital(sc.Destination.Kind()), sc.Destination.Name(), ""},
@@ -46,8 +46,11 @@ func settings(sc *labs.Scenario) []fact {
 		{"Key", sc.Key, ""},
 		{"Headers", source.Shell(sc.Headers...), ""},
 		{"Seed", sc.Seed, "runs before each message is sent"},
-		{"Probe", sc.Test.Probe, "lists the finished work; each message must appear exactly once"},
-	}, func(f fact) bool { return f.Code == "" })
+	}
+	for _, probe := range sc.Test.Probes() {
+		all = append(all, fact{Name: "Probe", Code: probe, Text: "lists the finished work; each message must appear exactly once"})
+	}
+	return slices.DeleteFunc(all, func(f fact) bool { return f.Code == "" })
 }
 
 // circumstances returns the broker, the date and the versions.

@@ -41,7 +41,9 @@ type Run struct {
 	Lab      *labs.Lab
 	Driver   brokers.Driver
 	Report   *assert.Report
-	BuiltIn  bool // the lab is in mqlab's catalogue
+	// LastWords is the end of the program's output, if a fault of a test needs that explanation.
+	LastWords string
+	BuiltIn   bool // the lab is in mqlab's catalogue
 }
 
 // Page is the content of a file. Either Runs or Test is set.

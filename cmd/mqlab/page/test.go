@@ -28,7 +28,7 @@ type test struct {
 	StripNote, TimelineNote    string
 	Strip                      []point
 	Faults                     []fault // failures first
-	Method, Limits             []string
+	Method, Limits, Guesses    []string
 	Invocation, Lab            string
 }
 
@@ -114,14 +114,7 @@ func faultOf(d *report.Document, i int, r Run) fault {
 	case found.Outcome.Failed():
 		f.Reason += " (does not count for the verdict)"
 	}
-	if found.Outcome == evidence.Lost || found.Outcome == evidence.Duplicated {
-		return f // the timeline explains these failures
-	}
-	for _, s := range r.Evidence.Steps {
-		for _, l := range r.Evidence.LastWords(s.Name) {
-			f.Output += s.Name + ": " + l.Text + "\n"
-		}
-	}
+	f.Output = r.LastWords
 	return f
 }
 

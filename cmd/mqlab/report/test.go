@@ -23,6 +23,7 @@ type Test struct {
 	Command     []string       `json:"command"`
 	Destination string         `json:"destination"`
 	Probe       string         `json:"probe"`
+	MoreProbes  []string       `json:"moreProbes,omitempty" jsonschema:"the further probes of a test with several"`
 	Baseline    string         `json:"baseline" jsonschema:"how the program works without a fault"`
 	Started     time.Time      `json:"started"`
 	Seconds     float64        `json:"seconds"`
@@ -37,6 +38,7 @@ type Test struct {
 	Lab        string   `json:"lab,omitempty" jsonschema:"the text of a lab with the test's settings and all faults that struck"`
 	Waited     float64  `json:"waited,omitempty" jsonschema:"seconds that mqlab waited for late work"`
 	Notes      []string `json:"notes,omitempty" jsonschema:"observations about the program and the set-up"`
+	Guesses    []string `json:"guesses,omitempty" jsonschema:"conclusions about the program that have shaped the faults and the waits, and may be wrong"`
 	Path       []Point  `json:"path,omitempty" jsonschema:"the crash points of a single message, from its delivery to its ack"`
 }
 

@@ -1,0 +1,134 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+
+	"github.com/google/shlex"
+	"github.com/spf13/pflag"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// configFile keeps the flags of several tests.
+const configFile = "mqlab.yaml"
+
+// readConfig returns the checked tests of a file. given holds the flags of the command line,
+// which take precedence.
+func readConfig(path string, given *pflag.FlagSet) (tests []*testFlags, err error) {
+	file, err := readFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, usage("there is no %s: run mqlab init, or put the program to test after --, as in -- python3 consumer.py (see `mqlab test --help`)", path)
+	}
+	if err != nil {
+		return nil, usage("read %s: %w", path, err)
+	}
+	root, err := file.Parse()
+	if err != nil {
+		return nil, err
+	}
+	wrong := &source.Mistakes{File: file}
+	for _, e := range root.Entries {
+		wrong.Unknown(e, []string{"tests"})
+	}
+	list := root.Get("tests")
+	if list == nil || len(list.Entries) == 0 {
+		wrong.At(root.Place, "expected `tests:` with a mapping from each test's name to its flags")
+		return nil, wrong.Err()
+	}
+	for _, e := range list.Entries {
+		tests = append(tests, readTest(e, given, wrong))
+	}
+	return tests, wrong.Err()
+}
+
+func readTest(test source.Entry, given *pflag.FlagSet, wrong *source.Mistakes) *testFlags {
+	f := &testFlags{name: test.Key, file: wrong.File.Path, line: test.Line}
+	flags, keys := f.flags(), []string{"command"}
+	flags.VisitAll(func(flag *pflag.Flag) { keys = append(keys, flag.Name) })
+	if kebab := labs.Kebab(test.Key); kebab != test.Key {
+		wrong.At(test.Place, "a test's name must be in kebab-case, such as %s", kebab)
+	}
+	for _, e := range test.Value.Entries {
+		if wrong.Unknown(e, keys) {
+			continue
+		}
+		if err := f.set(flags, e); err != nil {
+			wrong.At(e.Value.Place, "%s: %s", e.Key, source.Printable(err.Error(), '?'))
+		}
+	}
+	if wrong.Err() != nil {
+		return f
+	}
+	err := f.choose() // the file decides on the product
+	given.Visit(func(flag *pflag.Flag) { err = errors.Join(err, override(flags.Lookup(flag.Name), flag)) })
+	if err == nil {
+		err = f.complete()
+	}
+	if err != nil {
+		wrong.At(test.Place, "%v", err)
+	}
+	return f
+}
+
+// set takes a key of a test. A command in a single string is split into words, without a shell.
+func (f *testFlags) set(flags *pflag.FlagSet, e source.Entry) error {
+	words, err := wordsOf(e.Value)
+	isList := e.Value.Kind == source.List
+	switch {
+	case err != nil:
+		return err
+	case e.Key == "login":
+		return errors.New("keep the password out of this file: set " + envLogin)
+	case e.Key == "command" && isList:
+		f.command = words
+	case e.Key == "command":
+		f.command, err = shlex.Split(words[0])
+	default:
+		value := flags.Lookup(e.Key).Value
+		if list, repeats := value.(pflag.SliceValue); repeats && isList {
+			return list.Replace(words)
+		}
+		if isList {
+			return errors.New("expected a single value, not a list")
+		}
+		err = value.Set(words[0])
+	}
+	return err
+}
+
+// wordsOf returns a single value or the values of a list.
+func wordsOf(n source.Node) (words []string, err error) {
+	values := n.Items
+	if n.Kind != source.List {
+		values = []source.Node{n}
+	}
+	for _, v := range values {
+		if !v.Scalar() {
+			return nil, fmt.Errorf("expected the flag's text, not %s; put quotes around JSON, and write variables as [NAME=VALUE]", v.What())
+		}
+		words = append(words, v.Text)
+	}
+	return words, nil
+}
+
+// override gives a test's flag the value from the command line. own is nil for a flag of the whole run.
+func override(own, given *pflag.Flag) error {
+	list, repeats := given.Value.(pflag.SliceValue)
+	switch {
+	case own == nil:
+		return nil
+	case slices.Contains([]string{"report", "accept"}, own.Name):
+		return fmt.Errorf("--%s belongs to a single test: put it into the file", own.Name)
+	case !repeats:
+		return own.Value.Set(given.Value.String())
+	}
+	ours := own.Value.(pflag.SliceValue)
+	if slices.Contains([]string{"env", "header"}, own.Name) {
+		return ours.Replace(append(ours.GetSlice(), list.GetSlice()...))
+	}
+	return ours.Replace(list.GetSlice())
+}

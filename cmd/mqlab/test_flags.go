@@ -1,0 +1,206 @@
+package main
+
+import (
+	"cmp"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// testFlags are the flags of a single test.
+type testFlags struct {
+	runFlags
+	history.Choice
+	command, env, headers       []string
+	driver                      brokers.Driver
+	queue, topic, group         string
+	message, send, key          string
+	seed                        string
+	probes                      []string
+	settle                      time.Duration
+	report, stop                string
+	compose, composeFile, image string
+	create                      []string
+	login, accept               string
+	choices                     []compose.Choice
+
+	name string
+	file string // the configuration file, if any
+	line int
+}
+
+// The values of --stop.
+const (
+	stopMain  = "main"
+	stopGroup = "group"
+)
+
+// flags binds the fields to flags. The flags' names are also the keys of a test in the configuration file.
+func (f *testFlags) flags() *pflag.FlagSet {
+	s := pflag.NewFlagSet("test", pflag.ContinueOnError)
+	s.SortFlags = false
+	s.StringVar(&f.queue, "queue", "", "`QUEUE` that the program reads")
+	s.StringVar(&f.topic, "topic", "", "`TOPIC` that the program reads, instead of --queue")
+	s.StringVar(&f.group, "group", "", "consumer `GROUP` or subscription that the program uses for --topic")
+	s.StringVar(&f.message, "message", "", "message `BODY`, or @FILE; {n} is replaced by a unique number")
+	s.StringVar(&f.key, "key", "", "message `KEY`, containing {n} (default: the word in --message that contains {n})")
+	s.StringArrayVar(&f.headers, "header", nil, "add the header or property `NAME=TEXT` to each message; TEXT may contain {n}")
+	s.StringArrayVar(&f.probes, "probe", nil, "`PROBE` that lists the processed messages: 'FILE: SELECT key FROM table' (SQLite), 'postgres://USER@HOST/DATABASE: SELECT ...', an http:// URL, 'exec: COMMAND', or sent (the messages that the program published); with several probes, each message must be once in each")
+	s.StringVar(&f.seed, "seed", "", "SQL or command to run before each message is sent: 'FILE: INSERT ... {n} ...' or 'exec: COMMAND'")
+	s.StringVar(&f.send, "send", "", "send each message by running `COMMAND`, instead of --message; {n} is replaced by a unique number")
+	s.StringVar(&f.report, "report", "", "also write a report for reviewers to `FILE`: a web page if the name ends in .html, otherwise Markdown")
+	s.StringArrayVar(&f.env, "env", nil, "set `NAME=VALUE` in the program's environment; ${broker.url}, ${broker.host} and ${broker.port} refer to the proxy, ${broker.ca} and ${broker.truststore} to its certificate authority")
+	s.DurationVar(&f.settle, "settle", 0, "how long to wait for late writes before a message counts as lost (default: measured in the baseline run, at least 1s)")
+	s.BoolVar(&f.All, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a broker restart; a topic replay; two instances at once")
+	s.BoolVar(&f.FailWrites, "fail-writes", false, "also make each of the handler's writes return an error once, as a broken disk or database connection does")
+	s.StringVar(&f.stop, "stop", stopMain, "the `PROCESSES` that get SIGTERM in production: main (Docker, Kubernetes) or group (systemd, Ctrl-C); with group, a failure after the death of a worker process counts too")
+	s.BoolVar(&f.Dry, "dry", false, "only the baseline run, without faults")
+	s.StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated), container, native, simulated or a URL; to select the product: pulsar=native (default: $MQLAB_BROKER, or auto)")
+	s.StringVar(&f.runs, "runs", "runs", "write run folders to `DIR`")
+	s.DurationVar(&f.timeout, "timeout", 0, "how long to wait for the program to start or to finish the next message (default 70s)")
+	s.StringVar(&f.compose, "compose", "", "test `SERVICE` of the compose file; --probe, --seed and --send run in its container")
+	s.StringVar(&f.composeFile, "compose-file", "", "the compose `FILE` (default: the file that docker compose finds)")
+	s.StringVar(&f.image, "image", "", "test a container of `IMAGE`, as with --compose")
+	s.StringArrayVar(&f.create, "create", nil, "also create the queue or topic `NAME`, such as a topic that the program publishes to")
+	s.StringVar(&f.login, "login", "", "`USER:PASSWORD` of a program that logs in with SCRAM (default: $"+envLogin+")")
+	s.StringArrayVar(&f.Only, "only", nil, "try only the faults whose names contain `TEXT`, such as 'before the ack'")
+	s.StringSliceVar(&f.Allow, "allow", nil, "do not count `OUTCOME` as a failure: duplicated or lost")
+	s.StringVar(&f.accept, "accept", "", "do not count the known failures in `FILE`, which has a line 'OUTCOME: FAULT' for each")
+	return s
+}
+
+// choose sets f.driver to the product named by --broker, as in kafka=native. The default is
+// the first product that has a proxy and the requested kind of destination.
+func (f *testFlags) choose() error {
+	key := "destination.queue"
+	if f.topic != "" {
+		key = "destination.topic"
+	}
+	var fit []brokers.Driver
+	for _, p := range products() {
+		name := p.driver.Name()
+		has := hasKey(p.driver, key)
+		named := slices.ContainsFunc(f.broker, func(b string) bool {
+			return strings.HasPrefix(b, name+"=") || strings.HasPrefix(b, p.driver.Scheme()+"://")
+		})
+		if has && p.wire != nil {
+			fit = append(fit, p.driver)
+			if named {
+				f.driver = p.driver
+			}
+		}
+	}
+	for _, p := range products() {
+		if n := p.driver.Name(); !slices.Contains(fit, p.driver) && slices.ContainsFunc(f.broker, func(b string) bool { return strings.HasPrefix(b, n+"=") }) {
+			return usage("--broker: %s has no %s", n, strings.TrimPrefix(key, "destination."))
+		}
+	}
+	if len(fit) == 0 {
+		return usage("no broker with a %s has a proxy yet", strings.TrimPrefix(key, "destination."))
+	}
+	f.driver = cmp.Or(f.driver, fit[0])
+	return nil
+}
+
+func hasKey(d brokers.Driver, name string) bool {
+	return slices.ContainsFunc(d.Keys(), func(k brokers.Key) bool { return k.Name == name })
+}
+
+func (f *testFlags) validate() error {
+	incomplete := (f.queue == "") == (f.topic == "") || (f.message == "") == (f.send == "") || len(f.probes) == 0 || slices.Contains(f.probes, "")
+	if incomplete {
+		return usage("test requires --queue or --topic, --message or --send, and --probe; see `mqlab test --help`")
+	}
+	if min(f.settle, f.timeout) < 0 || max(f.settle, f.timeout) > source.MaxDuration {
+		return usage("--settle and --timeout must be between 0 and 24h")
+	}
+	if f.stop != stopMain && f.stop != stopGroup {
+		return usage("--stop must be main or group, not %q", f.stop)
+	}
+	if f.login != "" && strings.Index(f.login, ":") < 1 {
+		return usage("--login and %s must be USER:PASSWORD", envLogin)
+	}
+	for i, outcome := range f.Allow {
+		f.Allow[i] = strings.Replace(strings.ToLower(strings.TrimSpace(outcome)), "doubled", "duplicated", 1)
+		if !slices.Contains(history.Tolerable(), evidence.Outcome(f.Allow[i])) {
+			return usage("--allow must be duplicated or lost, not %q", outcome)
+		}
+	}
+	return nil
+}
+
+// mostMessage leaves room for the other keys in the lab that a container gets.
+const mostMessage = 1_040_000
+
+// complete checks the flags, reads the files that they name, and fills in the defaults.
+func (f *testFlags) complete() (err error) {
+	f.name = cmp.Or(f.name, labs.Kebab(f.queue+f.topic))
+	f.login, f.StopGroup = cmp.Or(f.login, os.Getenv(envLogin)), f.stop == stopGroup
+	if err = f.validate(); err == nil && f.driver == nil {
+		err = f.choose()
+	}
+	if err = cmp.Or(err, f.readAccepted()); err != nil {
+		return err
+	}
+	if file, ok := strings.CutPrefix(f.message, "@"); ok {
+		b, err := os.ReadFile(file)
+		if err != nil {
+			return usage("--message: %w", err)
+		}
+		f.message = string(b)
+	}
+	if f.choices, err = compose.ParseChoices(registry(), f.broker); err != nil {
+		return usage("--broker: %w", err)
+	}
+	l := f.lab()
+	if l.Scenario.Test.InContainer() && len(source.Flow(l.Scenario.Message)) > mostMessage {
+		return usage("--message has %d bytes; the limit for a container is about 1 MB of text or 750 kB of binary data", len(f.message))
+	}
+	return l.Check(f.driver)
+}
+
+// lab returns the test that the flags describe, without faults.
+func (f *testFlags) lab() *labs.Lab {
+	product, name := f.driver.Name(), "test-"+f.name
+	sc := labs.Scenario{
+		Product: product,
+		Summary: "test of " + strings.Join(f.command, " "),
+		Send:    f.send,
+		Key:     f.key,
+		Headers: f.headers,
+		Seed:    f.seed,
+		Settle:  source.Duration(f.settle),
+		Test: &labs.Test{
+			Command:     f.command,
+			Compose:     f.compose,
+			ComposeFile: f.composeFile,
+			Image:       f.image,
+			Create:      f.create,
+			Env:         f.env,
+			Probe:       f.probes[0],
+			MoreProbes:  f.probes[1:],
+		},
+	}
+	sc.SetMessage(f.message)
+	sc.Destination.Queue, sc.Destination.Topic = f.queue, f.topic
+	if key := "group"; f.group != "" {
+		if hasKey(f.driver, "consumer.subscription") {
+			key = "subscription"
+		}
+		sc.Consumer.Settings = brokers.Settings{key: f.group}
+	}
+	l := &labs.Lab{ID: product + "/" + name, Product: product, Name: name,
+		File: source.File{Path: "test"}, Scenario: sc, Fixtures: map[string]labs.Fixture{}}
+	l.Make(labs.FreshNumber())
+	return l
+}

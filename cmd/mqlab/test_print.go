@@ -1,0 +1,93 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
+	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// showProgress shows what a test is doing on the last line of a terminal, and prints its notes.
+func (a *app) showProgress(p explore.Progress) {
+	a.status(statusOf(p))
+	a.noteProgress(p)
+}
+
+func statusOf(p explore.Progress) string {
+	left := max(time.Second, p.Left.Round(time.Second))
+	switch p.Phase {
+	case explore.AwaitingGroup:
+		return "waiting for other consumers to leave the group"
+	case explore.Baseline:
+		return "baseline run"
+	case explore.Injecting:
+		if p.Left == 0 {
+			return fmt.Sprintf("fault %d: %s", p.Number, p.Name)
+		}
+		return fmt.Sprintf("fault %d, about %s left: %s", p.Number, left, p.Name)
+	case explore.LastLook:
+		return "last look"
+	case explore.Sweeping:
+		return fmt.Sprintf("last look, about %s left: a background worker may take up unfinished work", left)
+	case explore.Repeating:
+		return "repeating: " + p.Name
+	}
+	return ""
+}
+
+// noteProgress prints the progress that is worth a line of its own.
+func (a *app) noteProgress(p explore.Progress) {
+	switch f := p.Finding; {
+	case p.Phase == explore.AwaitingTurn:
+		a.note("waiting for another test of %s to end", p.Name)
+	case f.Outcome == evidence.Lost:
+		a.note("  %s: %s is not done yet", f.Fault, f.With(f.Outcome)[0])
+	case f.Fails():
+		a.note("  %s: %s", f.Fault, f.Outcome)
+	}
+}
+
+// explain prints the notes of a finished test, and the clues to a failed set-up.
+func (a *app) explain(t *testreport.Test, clues explore.Clues) {
+	failed := t.BaselineFailed()
+	if failed && clues.Rows > 0 {
+		a.note("  the probe has found %d rows, such as %.100q, and none has the number of one of this run's messages: "+
+			"is it the right column?", clues.Rows, clues.Row)
+		if t.History.Profile.Source.Commits {
+			a.note("  if the program stores offsets, clear them: the offsets of a new broker begin at 0 again")
+		}
+	}
+	if len(clues.Denied) > 0 {
+		a.note("  mqlab refused the program's connections to port %d, which belongs to another broker", clues.Denied[0])
+	}
+	for _, note := range t.Notes() {
+		a.note("  %s", note)
+	}
+	if failed {
+		for line := range strings.Lines(clues.LastWords) {
+			a.note("  %s", strings.TrimSuffix(line, "\n"))
+		}
+	}
+}
+
+// note prints a line that may hold the program's text.
+func (a *app) note(format string, args ...any) {
+	a.say("%s", source.Printable(fmt.Sprintf(format, args...), ' '))
+}
+
+// status replaces the last line of a terminal.
+func (a *app) status(text string) {
+	screen, terminal := timeline.ScreenOf(a.err)
+	if !terminal {
+		return
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	width := screen.Width - 1
+	fmt.Fprintf(a.err, "\r%-*.*s\r", width, width, source.Printable(text, ' ')) //nolint:errcheck // optional output
+}

@@ -1,0 +1,146 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/cmd/mqlab/secret"
+	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/runner"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// runTest runs a checked test, prints its table, and saves its history, its document and its report.
+func (a *app) runTest(ctx context.Context, f *testFlags, out io.Writer) (*report.Document, error) {
+	o, err := a.opener()
+	if err != nil {
+		return nil, err
+	}
+	defer a.close(o)
+	p := a.newPool(o, f.choices, f.runFlags, false)
+	defer p.Close(ctx)
+	l := f.lab()
+	dir := filepath.Join(f.runs, l.ID)
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return nil, environment(fmt.Errorf("create the folder for the test: %w", err))
+	}
+	// An earlier verdict must not pass for the verdict of an interrupted test.
+	for _, file := range []string{history.File, report.TestFile} {
+		os.Remove(filepath.Join(dir, file)) //nolint:errcheck // there may be no such file
+	}
+	r, done, err := p.Take(ctx, l)
+	if err != nil {
+		return nil, environment(err)
+	}
+	defer done()
+	t := a.newTest(o, r, l)
+	t.Protocol.Login = f.login
+	t.Setup.Choice, t.Setup.Invocation = f.Choice, "mqlab "+source.Shell(os.Args[1:]...)
+	t.Setup.Name, t.Setup.File, t.Setup.Line = f.name, f.definition(), f.line
+	judged, result, err := a.perform(ctx, t, dir)
+	if err != nil {
+		return nil, environment(err)
+	}
+	runs, err := judged.Save(r.Root, result.Output)
+	if err != nil {
+		return nil, environment(err)
+	}
+	d := judged.Document(runs, codeOf)
+	a.compareAccepted(f, d.Runs)
+	d.Table(out) //nolint:errcheck // a.out records the error
+	a.mention(a.saveTest(judged, d, f.report))
+	return d, nil
+}
+
+// saveTest writes the files of a test that get passed around, and hides the secrets of d.
+func (a *app) saveTest(t *testreport.Test, d *report.Document, reportFile string) error {
+	filter := secret.New(surroundings(), t.Lab)
+	hideSecrets(d, filter)
+	h := t.Hidden(filter)
+	err := errors.Join(
+		a.writeReport("JSON", filepath.Join(t.Dir, report.TestFile), d.JSON),
+		writeTo(filepath.Join(t.Dir, history.File), os.O_TRUNC, "the history", h.JSON))
+	if reportFile == "" {
+		return err
+	}
+	hidden, failed := testreport.Open(h, t.Dir)
+	if failed == nil {
+		failed = a.writeHistory(hidden, reportFile, isHTML(reportFile))
+	}
+	return errors.Join(err, failed)
+}
+
+// definition returns the file that defines the test or the program, or "".
+func (f *testFlags) definition() string {
+	files := append([]string{f.file, f.composeFile}, f.command[min(1, len(f.command)):]...)
+	i := slices.IndexFunc(files, func(file string) bool {
+		st, err := os.Stat(file)
+		return err == nil && st.Mode().IsRegular()
+	})
+	if i < 0 {
+		return ""
+	}
+	return files[i]
+}
+
+// execute runs a lab's steps or its test.
+func (a *app) execute(ctx context.Context, o *compose.Opener, r *runner.Runner, l *labs.Lab) (*evidence.Folder, error) {
+	if l.Scenario.Test == nil {
+		return r.Run(ctx, l)
+	}
+	t := a.newTest(o, r, l)
+	t.Setup.Replay = true
+	var watch func(evidence.Moment)
+	if r.Watch == nil { // several labs share the terminal
+		t.Progress = a.noteProgress
+	} else {
+		watch = r.Watch(l)
+	}
+	judged, result, err := a.perform(ctx, t, "")
+	if err != nil {
+		return nil, err
+	}
+	return judged.SaveWorst(r.Root, result.Output, watch)
+}
+
+// newTest prepares a lab's test on the runner's broker.
+func (a *app) newTest(o *compose.Opener, r *runner.Runner, l *labs.Lab) *explore.Test {
+	l.Scenario.Timeout = cmp.Or(source.Duration(r.Timeout), l.Scenario.Timeout)
+	t := &explore.Test{
+		Lab:      l,
+		Setup:    history.Setup{Version: r.Version, Client: r.Client},
+		Driver:   r.Driver,
+		Broker:   r.Control,
+		Protocol: *protocolOf(l.Product),
+		State:    r.State,
+		Judge:    assert.Findings,
+		Progress: a.showProgress,
+	}
+	t.Enter = func(ctx context.Context) (io.ReadWriteCloser, func(), error) { return a.enter(ctx, o, t) }
+	return t
+}
+
+// perform runs a test, judges its history, and prints the notes. dir is the test's folder.
+func (a *app) perform(ctx context.Context, t *explore.Test, dir string) (*testreport.Test, *explore.Result, error) {
+	result, err := t.Run(ctx)
+	t.Progress(explore.Progress{}) // clears the line
+	if err != nil {
+		return nil, nil, err
+	}
+	judged := testreport.Judge(result.History, t.Lab, dir)
+	a.explain(judged, result.Clues)
+	return judged, result, nil
+}

@@ -1,0 +1,74 @@
+package testreport
+
+import (
+	"strconv"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// timelineLines returns the moments of a trial as the log lines of a lab.
+func (t *Test) timelineLines(timeline *history.Timeline) (lines []evidence.LogLine) {
+	numbers := map[string]int{}
+	for _, m := range timeline.Moments {
+		step, role := timeline.Step(m.Instance), labs.RoleConsumer
+		if m.Instance == 0 {
+			role = step
+		}
+		numbers[step]++
+		lines = append(lines, t.line(step, role, numbers[step], m))
+	}
+	return lines
+}
+
+// probeLines returns the result of the last look as the log lines of a lab.
+func (t *Test) probeLines(f *evidence.Finding) (lines []evidence.LogLine) {
+	add := func(m history.Moment) {
+		m.Time = t.History.Course.Ended
+		lines = append(lines, t.line("look", "inspect", len(lines)+1, m))
+	}
+	for _, m := range f.Messages {
+		for range m.Times {
+			add(history.Moment{Status: "row", Message: m.ID})
+		}
+	}
+	if f.Messages != nil {
+		rows := history.Detail{Key: "business_rows", Value: strconv.Itoa(len(lines))}
+		add(history.Moment{Status: "snapshot", Details: []history.Detail{rows}})
+	}
+	return lines
+}
+
+func (t *Test) line(step, role string, number int, m history.Moment) evidence.LogLine {
+	pairs := []labs.Pair{
+		{Key: "timestamp", Value: m.Time.UTC().Format("2006-01-02T15:04:05.000000000Z")},
+		{Key: "level", Value: "INFO"},
+		{Key: "service", Value: "order-service"},
+		{Key: "product", Value: t.Lab.Product},
+		{Key: "lab", Value: t.Lab.Name},
+	}
+	if m.Message != "" {
+		pairs = append(pairs,
+			labs.Pair{Key: "messageId", Value: m.Message}, labs.Pair{Key: "aggregateId", Value: m.Message})
+	}
+	for _, d := range m.Details {
+		pairs = append(pairs, labs.Pair{Key: string(d.Key), Value: d.Value})
+	}
+	pairs = append(pairs, labs.Pair{Key: "status", Value: string(m.Status)})
+	return evidence.ReadLine(step, step+labs.OutSuffix, number, labs.Line{Prefix: role, Pairs: pairs}.String())
+}
+
+// LastWords returns the end of the program's output in a run folder, unless the timeline
+// explains the finding.
+func LastWords(run *evidence.Run) (text string) {
+	switch run.Record.Finding.Outcome {
+	case evidence.Stuck, evidence.Inconclusive, evidence.NotReached:
+		for _, s := range run.Steps {
+			for _, l := range run.LastWords(s.Name) {
+				text += s.Name + ": " + l.Text + "\n"
+			}
+		}
+	}
+	return text
+}

@@ -1,0 +1,86 @@
+package testreport
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// sentences collects the texts whose conditions hold.
+type sentences []string
+
+func (s *sentences) add(applies bool, format string, args ...any) {
+	if applies {
+		*s = append(*s, fmt.Sprintf(format, args...))
+	}
+}
+
+// BaselineFailed reports whether the test has ended with a failed baseline run.
+func (t *Test) BaselineFailed() bool {
+	return len(t.Findings) == 1 && t.Findings[0].Outcome != evidence.Once
+}
+
+// Notes returns observations about the program and the set-up.
+func (t *Test) Notes() []string {
+	p, c, failed := &t.History.Profile, &t.History.Course, t.BaselineFailed()
+	var s sentences
+	s.add(failed && !p.Traced() && c.Unconnected,
+		"the program has not connected to the proxy; --env NAME='${broker.url}' gives it the address")
+	s.add(c.Others > 0, "%d delivered messages had none of this test's numbers; "+
+		"keep {n} readable, and give the test an empty %s of its own", c.Others, p.Source.Noun)
+	s.add(failed && t.Findings[0].Cause == assert.CauseRejected,
+		"the program rejects messages without any fault; check that --message is what the program expects")
+	s.add(p.Rhythm.TooLow,
+		"the program commits an offset that is one too low: each start gets the latest message again")
+	s.add(p.Subscription.Transient,
+		"the program declares its queue as not durable: a restart of the broker deletes the queue and its messages")
+	s.add(p.Process.Stubborn, "SIGTERM does not end the program: mqlab kills it after %s", timing.Grace)
+	return s
+}
+
+// guesses returns the engine's conclusions about the program that may be wrong, each with its effect.
+func guesses(p *history.Profile) []string {
+	g := p.Guesses
+	var s sentences
+	s.add(g.Publisher != "", "The program may publish events, because %s. "+
+		"mqlab waits up to %s for the first event, unless --settle is set.", g.Publisher, timing.OutboxWait)
+	s.add(g.Inbox, "The program has an inbox, because it writes both before and after its ack. "+
+		"The last look waits longer.")
+	s.add(p.Rhythm.Period > 0, "If a timer sends the acks, its period is at most %s. "+
+		"Some faults hold a write for that long.", max(time.Millisecond, p.Rhythm.Period.Round(time.Millisecond)))
+	s.add(g.Polls && g.Abandons, "A background worker may take up unfinished work, because the program "+
+		"queries its database without a message. The last look waits for that worker, unless --settle is set.")
+	s.add(g.Sweeps, "The program finishes some work late, because a message appeared after its fault was over. "+
+		"The last look waits longer.")
+	s.add(g.Deferred, "Some work needs a restart, because the baseline run ended with missing messages.")
+	s.add(g.Exclusive, "The program locks its data, because a probe worked only while the program was down.")
+	s.add(g.OwnOffsets, "The program keeps its own offsets, because it went on after uncommitted messages.")
+	return s
+}
+
+// describe returns a text such as `acked one by one, 0.2 s to subscribe`.
+func describe(p *history.Profile) string {
+	r, prefetch := p.Rhythm, p.Subscription.Prefetch
+	mode := fmt.Sprintf("acked, with up to %d in hand", prefetch)
+	switch {
+	case p.Subscription.AutoAck:
+		mode = "never acked (auto-ack)"
+	case r.TooLow:
+		mode = "committed up to the last message but one"
+	case r.Silent:
+		mode = "not committed to the broker"
+	case r.Lags:
+		mode = "committed after several messages"
+	case r.Timed:
+		mode = fmt.Sprintf("acked within %.0f s, as if by a timer", r.Period.Seconds())
+	case prefetch == 1:
+		mode = "acked one by one"
+	case prefetch == 0:
+		mode = "acked, with any number in hand"
+	}
+	return fmt.Sprintf("%s, %.1f s to subscribe", mode, p.Startup.Seconds())
+}

@@ -1,0 +1,184 @@
+// Package testreport turns the history of a `mqlab test` into its document, its labs and its run folders.
+package testreport
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// Test is a judged history.
+type Test struct {
+	History  *history.History
+	Lab      *labs.Lab // has the test's settings
+	Dir      string    // holds the labs and the run folders
+	Findings []evidence.Finding
+}
+
+// Judge judges the history of a test whose folder is dir.
+func Judge(h *history.History, l *labs.Lab, dir string) *Test {
+	return &Test{History: h, Lab: l, Dir: dir, Findings: assert.Findings(h)}
+}
+
+// Trial returns the trial of a finding. The trial is empty if the finding is about a group of untried faults.
+func (t *Test) Trial(finding int) history.Trial {
+	if finding < len(t.History.Trials) {
+		return t.History.Trials[finding]
+	}
+	return history.Trial{Span: history.Span{Began: t.History.Course.Ended}}
+}
+
+// Runs returns the evidence of each finding, without reading a run folder.
+func (t *Test) Runs() (runs []*evidence.Run) {
+	for i, file := range t.labFiles() {
+		run := t.run(i, file)
+		if run.Dir = t.Dir; len(t.History.Folders) == len(t.Findings) {
+			folder := filepath.Base(string(t.History.Folders[i]))
+			run.Dir = filepath.Join(t.Dir, folder)
+			_, run.Record.Run, _ = strings.Cut(folder, "-")
+		}
+		runs = append(runs, run)
+	}
+	return runs
+}
+
+// labFiles returns the lab that repeats each finding.
+func (t *Test) labFiles() (files []source.File) {
+	taken := map[string]bool{}
+	for i, faults := range assert.Repeating(t.History, t.Findings) {
+		fault := t.Findings[i].Fault
+		name := labs.Kebab(fault)
+		for n := 2; taken[name]; n++ {
+			name = fmt.Sprintf("%s-%d", labs.Kebab(fault), n)
+		}
+		taken[name] = true
+		path := filepath.ToSlash(filepath.Join(t.Dir, name+".yaml"))
+		files = append(files, source.File{Path: path, Text: t.labWith(fault, faults)})
+	}
+	return files
+}
+
+// labWith returns the text of the test's lab with other faults.
+func (t *Test) labWith(name string, faults []labs.Injection) string {
+	sc, test := t.Lab.Scenario, *t.Lab.Scenario.Test
+	test.Faults = faults
+	sc.Summary, sc.Messages, sc.Test = strings.Join(test.Subject(), " ")+": "+name, nil, &test
+	return source.Encode(sc)
+}
+
+// Document returns the findings and the verdict. runs is the result of Runs or Save, and exit
+// returns the exit code for an outcome.
+func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *report.Document {
+	h, test := t.History, t.Lab.Scenario.Test
+	var all []report.Run
+	for _, run := range runs {
+		found, record := assert.Found(run), run.Record
+		all = append(all, report.Run{
+			Lab:     t.Lab.Product + "/" + strings.TrimSuffix(filepath.Base(record.Scenario.Path), ".yaml"),
+			Test:    h.Setup.Name,
+			Round:   1,
+			Outcome: found.Outcome(),
+			Exit:    exit(found.Outcome()),
+			Seconds: record.Ended.Sub(record.Started).Seconds(),
+			Dir:     filepath.ToSlash(run.Dir),
+			Client:  h.Setup.Client,
+			Broker:  h.Setup.Broker,
+			Report:  found,
+		})
+	}
+	outcome := assert.Verdict(t.Findings)
+	verdict, headline, rest := t.summary()
+	d := report.New(h.Setup.Version, exit(outcome), all)
+	d.Test = &report.Test{
+		Outcome:     outcome,
+		Summary:     verdict + headline + rest + t.nextStep(runs),
+		Command:     test.Subject(),
+		Destination: h.Profile.Source.Name,
+		Probe:       test.Probe,
+		MoreProbes:  test.MoreProbes,
+		Baseline:    describe(&h.Profile),
+		Started:     h.Course.Started.UTC(),
+		Seconds:     h.Course.Ended.Sub(h.Course.Started).Seconds(),
+		Starts:      h.Course.Starts,
+		Name:        h.Setup.Name,
+		File:        h.Setup.File,
+		Line:        h.Setup.Line,
+		Partial:     t.partial(),
+		Headline:    headline,
+		Invocation:  h.Setup.Invocation,
+		Lab:         t.labWith("all faults", h.FaultsOf(h.Struck())),
+		Waited:      h.Course.Waited.Seconds(),
+		Notes:       t.Notes(),
+		Guesses:     guesses(&h.Profile),
+	}
+	for _, p := range h.Path {
+		d.Test.Path = append(d.Test.Path, report.Point{Name: p.Name, Run: p.Trial})
+	}
+	return d
+}
+
+// nextStep returns the end of the summary: the command that shows a failure. A history may have
+// come without the files that the command needs.
+func (t *Test) nextStep(runs []*evidence.Run) string {
+	h := t.History
+	var faults []int
+	for i := 1; i < len(h.Trials); i++ {
+		faults = append(faults, i)
+	}
+	failure := h.FirstFailure(t.Findings, faults) + 1
+	lab := runs[failure].Record.Scenario.Path
+	sporadic := h.Reproduction != nil && h.Reproduction.Trial == failure && h.Reproduction.Sporadic
+	switch outcome := assert.Verdict(t.Findings); {
+	case outcome == assert.Held, !exists(lab):
+	case sporadic:
+		return ". The failure did not return when its fault was repeated. " +
+			"Run all faults again: mqlab run " + source.Shell(lab)
+	case outcome == assert.Violated:
+		return ". Reproduce: mqlab run " + source.Shell(lab)
+	case len(runs) == 1:
+		return ". Details: mqlab show " + source.Shell(filepath.ToSlash(runs[0].Dir))
+	}
+	return ""
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+// worst returns the index of the worst finding. The last fault wins a tie.
+func (t *Test) worst() (worst int) {
+	for i := range t.Findings {
+		if assert.Gravity(&t.Findings[i]) >= assert.Gravity(&t.Findings[worst]) {
+			worst = i
+		}
+	}
+	return worst
+}
+
+// run returns the evidence of a finding. file is the lab that repeats the finding.
+func (t *Test) run(i int, file source.File) *evidence.Run {
+	setup, trial, finding := &t.History.Setup, t.Trial(i), t.Findings[i]
+	finding.Lab = file.Path
+	return evidence.RunOf(&evidence.Record{
+		Product:  t.Lab.Product,
+		Lab:      t.Lab.Name,
+		Started:  trial.Span.Began.UTC(),
+		Ended:    cmp.Or(trial.Span.Ended, trial.Span.Began).UTC(),
+		Broker:   setup.Broker,
+		Version:  setup.Version,
+		Client:   setup.Client,
+		Scenario: file,
+		Finding:  &finding,
+	}, slices.Concat(t.timelineLines(&trial.Timeline), t.probeLines(&finding)))
+}

@@ -1,0 +1,117 @@
+package testreport
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/cmd/mqlab/secret"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+func load(t *testing.T, name string) *Test {
+	t.Helper()
+	test, err := Load("../../../assert/testdata/histories/" + name + ".json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return test
+}
+
+func document(test *Test, runs []*evidence.Run) *report.Document {
+	return test.Document(runs, func(assert.Outcome) int { return 0 })
+}
+
+func TestSummary(t *testing.T) {
+	const once = "faults left every message handled once"
+	for name, want := range map[string]string{
+		"safe":     "SAFE: 1 of 1 " + once,
+		"only":     "PASSED: 1 of 1 " + once,
+		"skipped":  "NOT SAFE: 1 of 1 faults lost a message",
+		"hangs":    "NOT SAFE: 1 of 1 faults left the program stuck",
+		"accepted": "PASSED: 0 of 1 " + once + `; a message was duplicated (tolerated by --accept): "before the ack"`,
+		"event-repeated": "SAFE: 1 of 1 " + once +
+			`; warning, an event was repeated: "before the ack"`,
+		"worker-lost": "SAFE: 0 of 1 " + once +
+			`; warning, a message was lost (--stop group makes this count): "worker killed before write ledger"`,
+		"untraced": "INCONCLUSIVE: 1 " + once +
+			"; crashes between writes were not tried: tracing needs Linux",
+		"baseline-empty-probe": "INCONCLUSIVE: no fault was tried, because the baseline run failed: " +
+			"the probe shows none of the messages",
+	} {
+		t.Run(name, func(t *testing.T) {
+			test := load(t, name)
+			if got := document(test, test.Runs()).Test.Summary; got != want {
+				t.Errorf("the summary is\n%s, want\n%s", got, want)
+			}
+		})
+	}
+}
+
+func TestSavedFoldersAgreeWithTheHistory(t *testing.T) {
+	test, root := load(t, "untraced"), t.TempDir()
+	test.Dir = filepath.Join(root, test.Lab.ID)
+	saved, err := test.Save(root, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := document(test, test.Runs()), document(test, saved); !reflect.DeepEqual(got, want) {
+		t.Errorf("the history gives\n%+v, and the folders give\n%+v", got, want)
+	}
+	for i, run := range saved {
+		read, err := evidence.LoadRun(run.Dir, false)
+		if err != nil || read.Altered != nil || read.Record.Finding.Outcome != test.Findings[i].Outcome {
+			t.Errorf("%s: %+v, %v", run.Dir, read, err)
+		}
+		if _, err := os.Stat(run.Record.Finding.Lab); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+// The password is a part of a destination, a fault's name, an accepted failure and a message's ID.
+func TestHiddenHistoryKeepsItsVerdict(t *testing.T) {
+	for name, password := range map[string]string{
+		"event-lost": "paid", "accepted": "the ack", "allowed": "duplicated", "skipped": "kill", "redone": "order-2",
+	} {
+		t.Run(name, func(t *testing.T) {
+			test := load(t, name)
+			var before, hidden, after bytes.Buffer
+			err := test.History.JSON(&before)
+			h := test.Hidden(secret.New([]string{"DB_PASSWORD=" + password}, test.Lab))
+			if err != nil || h.JSON(&hidden) != nil || test.History.JSON(&after) != nil ||
+				before.String() != after.String() {
+				t.Fatalf("the filter has changed the original, or a history cannot be written (%v)", err)
+			}
+			ownWord := name == "allowed" || name == "skipped"
+			if !ownWord && strings.Contains(hidden.String(), password) {
+				t.Errorf("the history has the password:\n%s", &hidden)
+			}
+			if h, err = history.Parse(hidden.Bytes()); err != nil {
+				t.Fatal(err)
+			}
+			for i, got := range assert.Findings(h) {
+				if want := test.Findings[i]; got.Cause != want.Cause || got.Tolerated != want.Tolerated {
+					t.Errorf("the finding is %+v, want %+v", got, want)
+				}
+			}
+		})
+	}
+}
+
+func TestReportShowsTheGuesses(t *testing.T) {
+	test := load(t, "timer-commit")
+	test.History.Profile.Guesses = history.Guesses{Publisher: "a write mentions an outbox", Inbox: true}
+	got := strings.Join(document(test, test.Runs()).Test.Guesses, "\n")
+	for _, want := range []string{"because a write mentions an outbox", "has an inbox", "period is at most 5s"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("the guesses lack %q:\n%s", want, got)
+		}
+	}
+}

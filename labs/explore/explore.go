@@ -1,0 +1,195 @@
+// Package explore is the engine of `mqlab test`. It injects faults into an unmodified program
+// and records a history, from which a judge can tell whether every message was handled once.
+//
+// Deliveries, lasting changes, publishes and acks form one ordered line of moments, and a
+// fault strikes before a moment of that line. The instance that recovers from a fault gets
+// the next fault. All messages are judged together, after a last look.
+//
+// Each part of the engine uses only the parts before it: supervisor, prober, waiter, injector,
+// profiler, explorer. The engine prints nothing and writes no report.
+package explore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/sources"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/probe"
+)
+
+// Engine holds everything through which a test reaches the world.
+type Engine struct {
+	Scenario *labs.Scenario // has a test
+	Setup    history.Setup  // without Probes and ByCommand, which the scenario has
+	Source   sources.Source
+	SentWord history.Word // logs a sent message
+	// Open opens the proxy, whose connections report to a watcher.
+	Open    func(context.Context, wire.Watcher) (Launcher, error)
+	Command []string
+	Clock   timing.Clock
+	// Read returns the rows of a probe.
+	Read func(context.Context, labs.Probe) ([]string, error)
+	// Reserve returns the first of some unused message numbers.
+	Reserve  func(count int64) (int64, error)
+	Judge    Judge
+	Progress func(Progress)
+}
+
+// Judge returns a finding for each trial of a history, and may add further findings.
+type Judge func(*history.History) []evidence.Finding
+
+// Launcher starts the instances of the program behind a proxy; see launch.Launcher.
+type Launcher interface {
+	ledger.Proxy
+	sources.Proxy
+	Start(ctx context.Context, o launch.Options) (launch.Process, error)
+	Tracing() error
+	Port() int
+	Accepted() int
+	Learned() int
+	Guess() bool
+	Distrusted() bool
+	Denied() []uint16
+	Forsake() int
+	Flush()
+	Close()
+}
+
+// Phase is an activity of the engine.
+type Phase string
+
+// The phases of a test.
+const (
+	AwaitingTurn  Phase = "turn"  // another test uses the source
+	AwaitingGroup Phase = "group" // other consumers are in the group
+	Baseline      Phase = "baseline"
+	Injecting     Phase = "fault"
+	Injected      Phase = "finding" // a fault is over, and its finding is provisional
+	LastLook      Phase = "last-look"
+	Sweeping      Phase = "sweeping" // a background worker may take up unfinished work
+	Repeating     Phase = "repeating"
+)
+
+// Progress tells the user of the engine how far a test has come.
+type Progress struct {
+	Phase   Phase
+	Name    string        // of the fault, or of the awaited source
+	Number  int           // of the fault, from 1
+	Left    time.Duration // an estimate; 0 if there is none
+	Finding evidence.Finding
+}
+
+// Result is a finished test. A result names no file, so it can travel from a container to the host.
+type Result struct {
+	History *history.History
+	Output  []map[string]*launch.Tail // of each trial, by step
+	Clues   Clues
+}
+
+// Clues help the user with a failed set-up. They may show the user's data, so no history has them.
+type Clues struct {
+	LastWords string   // of the latest instance
+	Denied    []uint16 // the ports of another broker that the program has tried
+	// Rows counts the rows of a probe that shows no message of the test, and Row is the first.
+	Rows int
+	Row  string
+}
+
+// shared is the state that all parts of the engine use. Only the driving goroutine changes the profile.
+type shared struct {
+	clock    timing.Clock
+	ledger   *ledger.Ledger
+	source   sources.Source
+	profile  *history.Profile
+	course   *history.Course
+	progress func(Progress)
+}
+
+func (s *shared) since(t time.Time) time.Duration { return timing.Since(s.clock, t) }
+
+func obstacle(format string, args ...any) error {
+	return history.Obstacle{Err: fmt.Errorf(format, args...)}
+}
+
+// Run does the baseline run. Then it injects the faults that suit the program, or with
+// Setup.Replay the faults of the scenario.
+func (e *Engine) Run(ctx context.Context) (*Result, error) {
+	x, err := e.assemble()
+	if err != nil {
+		return nil, err
+	}
+	h, err := x.run(ctx)
+	o, blocked := errors.AsType[history.Obstacle](err)
+	if blocked {
+		x.course.Obstacle = o.Error()
+		h = x.injector.recorder.history()
+	}
+	x.supervisor.close(ctx)
+	switch {
+	case ctx.Err() != nil:
+		return nil, fmt.Errorf("interrupted; the program's data stays, for messages with numbers up to %d",
+			x.injector.feeder.last)
+	case err != nil && !blocked:
+		return nil, err
+	}
+	return x.injector.recorder.result(h), nil
+}
+
+// assemble connects the parts of the engine.
+func (e *Engine) assemble() (*explorer, error) {
+	sc, setup, traits := e.Scenario, e.Setup, e.Source.Traits()
+	setup.ByCommand = sc.Send != ""
+	var probes []*probeResult
+	for _, text := range sc.Test.Probes() {
+		p, err := labs.ParseProbe(text)
+		if err != nil {
+			return nil, err
+		}
+		probes = append(probes, &probeResult{probe: p})
+		setup.Probes = append(setup.Probes, history.Probe{Kind: p.Kind, Text: p.Text})
+	}
+	patience := patienceOf(sc)
+	s := &shared{
+		clock:    e.Clock,
+		ledger:   ledger.New(e.Clock, traits, e.Source.Ready, probe.NewMatcher(sc)),
+		source:   e.Source,
+		profile:  &history.Profile{Source: traits, Settle: sc.Settle.Std()},
+		course:   &history.Course{Stage: history.Baseline, Started: e.Clock.Now()},
+		progress: e.Progress,
+	}
+	s.course.CommitWait = timing.FirstCommit(patience)
+	s.ledger.With(func(r *ledger.Records) { r.Current = r.Add(labs.Injection{Name: "baseline run"}) })
+	supervisor := &supervisor{shared: s, command: e.Command, open: e.Open}
+	prober := &prober{shared: s, supervisor: supervisor, read: e.Read, results: probes}
+	waiter := &waiter{shared: s, supervisor: supervisor, prober: prober, patience: patience}
+	injector := &injector{
+		shared:     s,
+		supervisor: supervisor,
+		prober:     prober,
+		waiter:     waiter,
+		feeder:     &feeder{shared: s, waiter: waiter, scenario: sc, reserve: e.Reserve, sentWord: e.SentWord},
+		recorder:   &recorder{shared: s, supervisor: supervisor, prober: prober, setup: setup, judge: e.Judge},
+	}
+	return &explorer{
+		shared:     s,
+		supervisor: supervisor,
+		injector:   injector,
+		profiler:   &profiler{shared: s, supervisor: supervisor, prober: prober, waiter: waiter, injector: injector},
+		setup:      setup,
+		faults:     sc.Test.Faults,
+	}, nil
+}
+
+func patienceOf(sc *labs.Scenario) time.Duration {
+	return cmp.Or(sc.Timeout.Std(), timing.DefaultPatience)
+}

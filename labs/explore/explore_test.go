@@ -1,0 +1,305 @@
+package explore
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// These tests run the engine against a fake program in fake time, on any platform.
+
+// inWorld calls a test with an engine whose probe reads the table "done".
+func inWorld(t *testing.T, w *world, test func(*testing.T, *Engine)) {
+	t.Helper()
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w.tables = map[string][]string{}
+		test(t, &Engine{
+			Scenario: &labs.Scenario{Message: "order-{n}", Test: &labs.Test{Probe: "exec:done"}},
+			Source:   fakeSource{w},
+			SentWord: "produced",
+			Open:     func(context.Context, wire.Watcher) (Launcher, error) { return fakeLauncher{world: w}, nil },
+			Clock:    timing.System{},
+			Read:     w.read,
+			Reserve:  w.reserve,
+			Judge:    assert.Findings,
+			Progress: func(Progress) {},
+		})
+	})
+}
+
+func run(t *testing.T, e *Engine) *judged {
+	t.Helper()
+	return judge(t, need(e.Run(t.Context()))(t))
+}
+
+func (r *judged) failed() (faults []string) {
+	for _, f := range r.findings {
+		if f.Fails() {
+			faults = append(faults, f.Fault)
+		}
+	}
+	return faults
+}
+
+func storeThenAck(p *fakeProcess, id string) {
+	p.store("done", id)
+	p.ack()
+}
+
+func markThenWork(p *fakeProcess, id string) {
+	if !p.has("seen", id) {
+		p.insert("seen", id)
+		p.insert("done", id)
+	}
+	p.ack()
+}
+
+func TestEachFaultCostsOneStart(t *testing.T) {
+	inWorld(t, &world{handle: storeThenAck}, func(t *testing.T, e *Engine) {
+		r := run(t, e).expect(t, safe)
+		r.expectCauses(t, none)
+		var faults []string
+		for _, f := range r.findings {
+			faults = append(faults, f.Fault)
+		}
+		// Users' files hold these names.
+		want := []string{
+			"baseline run", "six messages, before the first ack", "six messages, after the first ack",
+			"six messages, at a write after its ack", "SIGTERM in the longest pause", "SIGTERM amid six messages",
+			"amid six messages", "connection cut", "connection cut after the ack", "before write done: order-#",
+			"before the ack", "after the ack", "on delivery",
+		}
+		if !slices.Equal(faults, want) {
+			t.Errorf("the faults are %q, want %q", faults, want)
+		}
+		const planned = 3 // the first start, a fresh instance for "on delivery", and the last look
+		if starts, struck := r.History.Course.Starts, len(r.History.Struck()); starts != struck+planned {
+			t.Errorf("%d starts for %d strikes", starts, struck)
+		}
+	})
+}
+
+func TestGapIsFoundAndRepeatedAlone(t *testing.T) {
+	inWorld(t, &world{handle: markThenWork}, func(t *testing.T, e *Engine) {
+		e.Setup.Choice.Only = []string{"before write", "before the ack"}
+		r := run(t, e).expect(t, notSafe)
+		r.expectCauses(t, skipped)
+		if got := r.failed(); !slices.Equal(got, []string{"before write done: order-#"}) {
+			t.Errorf("the failed faults are %q, want only the kill in the gap", got)
+		}
+		if again := r.History.Reproduction; again == nil || again.Sporadic || len(again.Faults) != 1 {
+			t.Errorf("the reproduction is %+v, want a single fault", again)
+		}
+	})
+}
+
+func TestFailureThatDoesNotReturnIsSporadic(t *testing.T) {
+	dropped := false
+	dropsOnce := func(p *fakeProcess, id string) {
+		if !dropped && p.inHand.Redelivered != "" && !p.has("done", id) {
+			dropped = true
+			p.ack()
+			return
+		}
+		storeThenAck(p, id)
+	}
+	inWorld(t, &world{handle: dropsOnce}, func(t *testing.T, e *Engine) {
+		h := run(t, e).expect(t, notSafe).History
+		if again := h.Reproduction; again == nil || !again.Sporadic || len(again.Faults) != len(h.Struck()) {
+			t.Errorf("the reproduction is %+v, want all faults", again)
+		}
+	})
+}
+
+func TestLateWorkIsAwaited(t *testing.T) {
+	const lag = 5 * time.Second
+	w := &world{}
+	w.handle = func(p *fakeProcess, id string) {
+		p.store("inbox", id)
+		p.ack()
+	}
+	w.start = func(p *fakeProcess) {
+		go func() { // ends with the process
+			for p.sleep(lag) {
+				for _, id := range w.rows("inbox") {
+					p.store("done", id)
+				}
+			}
+		}()
+	}
+	inWorld(t, w, func(t *testing.T, e *Engine) {
+		r := run(t, e).expect(t, safe)
+		r.expectCauses(t, none)
+		if h := r.History; !h.Profile.Guesses.Inbox || h.Course.Waited < 2*lag {
+			t.Errorf("the guesses are %+v, and the last look took %s", h.Profile.Guesses, h.Course.Waited)
+		}
+	})
+}
+
+func TestAckBeforeTheWorkIsLost(t *testing.T) {
+	ackThenStore := func(p *fakeProcess, id string) {
+		p.ack()
+		p.insert("done", id)
+	}
+	inWorld(t, &world{handle: ackThenStore}, func(t *testing.T, e *Engine) {
+		e.Setup.Choice.Only = []string{"after the ack"}
+		run(t, e).expect(t, notSafe).expectCauses(t, ackedEarly)
+	})
+}
+
+// lockFor returns a handler whose lock outlives a crash.
+func lockFor(lease time.Duration) func(*fakeProcess, string) {
+	var expires time.Time
+	return func(p *fakeProcess, id string) {
+		if !p.sleep(time.Until(expires)) {
+			return
+		}
+		expires = time.Now().Add(lease)
+		if p.store("done", id); p.ctx.Err() == nil {
+			expires = time.Time{}
+		}
+		p.ack()
+	}
+}
+
+func TestLockOfAMinuteIsOutlasted(t *testing.T) {
+	inWorld(t, &world{handle: lockFor(time.Minute)}, func(t *testing.T, e *Engine) {
+		e.Setup.Choice.Only = []string{"before write"}
+		if c := run(t, e).expect(t, safe).History.Course; c.Ended.Sub(c.Started) < time.Minute {
+			t.Errorf("the test took %s, so no crash has left the lock behind", c.Ended.Sub(c.Started))
+		}
+	})
+}
+
+func TestStuckProgramGetsNoFurtherFault(t *testing.T) {
+	inWorld(t, &world{handle: lockFor(time.Hour)}, func(t *testing.T, e *Engine) {
+		e.Setup.Choice.Only = []string{"before write", "on delivery"}
+		r := run(t, e).expect(t, notSafe)
+		r.expectCauses(t, hangs)
+		last := r.findings[len(r.History.Trials)-1]
+		if !strings.Contains(last.Reason, "had not recovered") {
+			t.Errorf("the last fault is %+v, want not tried", last)
+		}
+		if c := r.History.Course; c.Ended.Sub(c.Started) > timing.DefaultPatience+15*time.Second {
+			t.Errorf("the test took %s; the last look must not wait the whole time again", c.Ended.Sub(c.Started))
+		}
+	})
+}
+
+func TestCrashLoopBacksOff(t *testing.T) {
+	diesOfADuplicate := func(p *fakeProcess, id string) {
+		if p.has("done", id) {
+			p.kill()
+		}
+		storeThenAck(p, id)
+	}
+	inWorld(t, &world{handle: diesOfADuplicate}, func(t *testing.T, e *Engine) {
+		r := run(t, e).expect(t, notSafe)
+		r.expectCauses(t, crashLoop)
+		if c := r.History.Course; float64(c.Starts) > c.Ended.Sub(c.Started).Seconds()+40 {
+			t.Errorf("%d starts in %s, want about one a second", c.Starts, c.Ended.Sub(c.Started))
+		}
+	})
+}
+
+func TestIgnoredSIGTERMCostsTheGracePeriodOnce(t *testing.T) {
+	w := &world{handle: storeThenAck}
+	w.start = func(p *fakeProcess) { w.locked(func() { p.ignoresSignals = true }) }
+	inWorld(t, w, func(t *testing.T, e *Engine) {
+		e.Setup.Choice.Only = []string{"on delivery"}
+		h := run(t, e).expect(t, safe).History
+		took := h.Course.Ended.Sub(h.Course.Started)
+		if !h.Profile.Process.Stubborn || took < timing.Grace || took > 2*timing.Grace {
+			t.Errorf("the test took %s, with the profile %+v", took, h.Profile.Process)
+		}
+	})
+}
+
+func TestWorstProbeWins(t *testing.T) {
+	alsoMails := func(p *fakeProcess, id string) {
+		p.insert("mails", id)
+		storeThenAck(p, id)
+	}
+	inWorld(t, &world{handle: alsoMails}, func(t *testing.T, e *Engine) {
+		e.Scenario.Test.MoreProbes = []string{"exec:mails"}
+		r := run(t, e).expect(t, notSafe)
+		r.expectCauses(t, redone)
+		for _, f := range r.findings {
+			if f.Fails() != (f.Probe == "exec:mails") {
+				t.Errorf("%s: %s names the probe %q", f.Fault, f.Outcome, f.Probe)
+			}
+		}
+	})
+}
+
+func TestEmptySecondProbeIsNamed(t *testing.T) {
+	inWorld(t, &world{handle: storeThenAck}, func(t *testing.T, e *Engine) {
+		e.Scenario.Test.MoreProbes = []string{"exec:nonesuch"}
+		const want = `the probe "exec:nonesuch" shows none of the messages`
+		if r := run(t, e).expect(t, assert.Inconclusive); len(r.findings) != 1 || r.findings[0].Reason != want {
+			t.Errorf("the findings are %+v, want only %q", r.findings, want)
+		}
+	})
+}
+
+func TestBrokenProbeLeavesNoVerdict(t *testing.T) {
+	inWorld(t, &world{handle: markThenWork}, func(t *testing.T, e *Engine) {
+		e.Progress = func(p Progress) {
+			if p.Phase == LastLook {
+				e.Read = nil
+			}
+		}
+		read := e.Read
+		e.Read = func(ctx context.Context, p labs.Probe) ([]string, error) {
+			if e.Read == nil {
+				return nil, errors.New("the database is gone")
+			}
+			return read(ctx, p)
+		}
+		r := run(t, e).expect(t, assert.Inconclusive)
+		if c := r.History.Course; c.Stage != history.Faults || r.findings[0].Outcome != evidence.Once {
+			t.Errorf("the stage is %s, and the baseline run is %s", c.Stage, r.findings[0].Outcome)
+		}
+	})
+}
+
+func TestDeadSourceIsAnErrorAndNoFinding(t *testing.T) {
+	w := &world{handle: storeThenAck}
+	inWorld(t, w, func(t *testing.T, e *Engine) {
+		e.Progress = func(p Progress) {
+			if p.Number == 3 {
+				w.locked(func() { w.err = errSourceDied })
+			}
+		}
+		if _, err := e.Run(t.Context()); !errors.Is(err, errSourceDied) {
+			t.Errorf("the error is %v, want %v", err, errSourceDied)
+		}
+	})
+}
+
+// synctest fails the test if a goroutine is left.
+func TestInterruptionEndsEverything(t *testing.T) {
+	for delay := time.Duration(0); delay < 2*time.Second; delay += 97 * time.Millisecond {
+		t.Run(delay.String(), func(t *testing.T) {
+			inWorld(t, &world{handle: markThenWork}, func(t *testing.T, e *Engine) {
+				ctx, cancel := context.WithTimeout(t.Context(), delay)
+				defer cancel()
+				if _, err := e.Run(ctx); err == nil || !strings.HasPrefix(err.Error(), "interrupted") {
+					t.Errorf("the error is %v, want an interruption", err)
+				}
+			})
+		})
+	}
+}

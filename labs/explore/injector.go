@@ -1,0 +1,171 @@
+package explore
+
+import (
+	"context"
+	"slices"
+
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/explore/sources"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// injector takes the program through a fault.
+type injector struct {
+	*shared
+	supervisor *supervisor
+	prober     *prober
+	waiter     *waiter
+	feeder     *feeder
+	recorder   *recorder
+}
+
+// impossible returns why a fault cannot be tried, or "".
+func (in *injector) impossible(f plan.Fault) string {
+	setup := &in.recorder.setup
+	now := plan.Situation{Profile: in.profile, Choice: setup.Choice, Broker: setup.Broker, Stuck: in.course.Stuck}
+	return now.Impossible(f.Injection)
+}
+
+// omit records a fault that cannot be tried.
+func (in *injector) omit(f plan.Fault, reason string) *attempt {
+	a := &attempt{injector: in}
+	in.ledger.With(func(r *ledger.Records) {
+		a.trial = r.Add(f.Injection)
+		a.trial.Point, a.trial.NotTried = f.Point, reason
+	})
+	return a
+}
+
+// inject strikes the program while it handles new messages, and waits until it has recovered.
+// inject completes p with the fault's name, and reports p when the fault begins.
+func (in *injector) inject(ctx context.Context, f plan.Fault, p Progress) (*attempt, error) {
+	if reason := in.impossible(f); reason != "" {
+		return in.omit(f, reason), nil
+	}
+	if in.needsRestart(f) {
+		if err := in.waiter.retire(ctx); err != nil {
+			return nil, err
+		}
+	}
+	a := in.begin(f)
+	p.Name = a.trial.Fault.Name
+	in.progress(p)
+	if f.NewGroup {
+		if joined, err := in.joinAsNew(ctx, a.trial); !joined {
+			return a, err
+		}
+	}
+	if err := in.strike(ctx, a.trial, f); err != nil {
+		return nil, err
+	}
+	if in.struck(a.trial) {
+		for _, step := range a.trial.FaultKind().Recovery {
+			if err := step(a, ctx); err != nil {
+				return nil, err
+			}
+		}
+	}
+	in.end(a.trial)
+	in.review(a.trial)
+	return a, nil
+}
+
+// needsRestart reports whether the running instance is too old for a fault.
+func (in *injector) needsRestart(f plan.Fault) bool {
+	used := ledger.Read(in.ledger, func(r *ledger.Records) bool { return r.Latest().Used })
+	asGoodAsNew := !in.profile.Source.Declared && !used && !f.Halt.Starting
+	return f.NewGroup || f.Fresh && !asGoodAsNew
+}
+
+func (in *injector) begin(f plan.Fault) *attempt {
+	if in.course.Stage == history.Baseline {
+		in.course.Stage = history.Faults
+	}
+	a, looks := &attempt{injector: in}, len(in.prober.looks)
+	in.ledger.With(func(r *ledger.Records) {
+		a.trial = r.Add(f.Injection)
+		a.trial.Point, a.trial.Span.LooksBefore, a.trial.Span.LooksAfter = f.Point, looks, looks
+		r.Current = a.trial
+	})
+	return a
+}
+
+func (in *injector) end(t *ledger.Trial) {
+	t.Span.Ended, t.Span.LooksAfter = in.clock.Now(), len(in.prober.looks)
+}
+
+// joinAsNew starts an instance whose group seems never to have committed. If the program cannot
+// start that way, the trial ends as not tried.
+func (in *injector) joinAsNew(ctx context.Context, t *ledger.Trial) (joined bool, err error) {
+	cursor, err := able[sources.Cursor](in.source, "make a group look new")
+	if err != nil {
+		return false, err
+	}
+	cursor.LookNew(true)
+	stall, err := in.waiter.await(ctx, timing.Window{Hasty: true})
+	if err != nil || stall == nil {
+		return err == nil, err
+	}
+	cursor.LookNew(false)
+	t.NotTried = "the program does not start without committed offsets"
+	return false, in.supervisor.stop(ctx)
+}
+
+// able returns an optional interface of a source.
+func able[T any](source sources.Source, to string) (T, error) {
+	optional, ok := source.(T)
+	if !ok {
+		return optional, obstacle("mqlab cannot %s on this broker", to)
+	}
+	return optional, nil
+}
+
+// strike sends messages until the fault or one of its fallbacks strikes.
+func (in *injector) strike(ctx context.Context, t *ledger.Trial, f plan.Fault) error {
+	w, count := timing.Armed(in.profile), max(1, f.Messages)
+	w.Hasty = f.Halt.Acked && f.Halt.Slow // the timer fires while a write is held
+	err := in.feeder.feed(ctx, t, count, w)
+	for _, fallback := range f.Fallbacks {
+		if err != nil || t.Stall != nil || in.struck(t) {
+			break
+		}
+		in.ledger.With(func(*ledger.Records) { t.Fault.Halt = fallback })
+		err = in.feeder.feed(ctx, t, count, w)
+	}
+	return err
+}
+
+// review notes what a fault has left behind, and what that says about the program.
+func (in *injector) review(t *ledger.Trial) {
+	in.course.Stuck = in.course.Stuck || t.Stall != nil
+	guesses, shown, current := &in.profile.Guesses, in.prober.shown, in.prober.current()
+	in.ledger.With(func(r *ledger.Records) {
+		for _, m := range ledger.MessagesOf(r.Trials) {
+			done := shown[m.Number] > 0
+			guesses.Sweeps = guesses.Sweeps || m.Suspect && done
+			m.Suspect = !done && current
+			if m.Trial != t.Index && m.DeliveredIn == t {
+				t.Redelivered = append(t.Redelivered, m.Number)
+			}
+		}
+		if cursor, ok := in.source.(sources.Cursor); ok {
+			in.reviewPassedOver(t, cursor.Overshot())
+		}
+	})
+}
+
+// reviewPassedOver looks at the messages of a trial that the next instance has not fetched.
+func (in *injector) reviewPassedOver(t *ledger.Trial, overshot bool) {
+	for _, m := range t.Messages {
+		switch {
+		case m.Ending != history.PassedOver:
+		case overshot:
+			// An offset beyond the end of a quiet topic may later cause a reset that hides the loss.
+			m.Overshot = m.Suspect
+		case m.Deliveries > 0 && slices.Max(in.prober.times(m)) > 0:
+			in.profile.Guesses.OwnOffsets = true
+		}
+	}
+}

@@ -1,0 +1,94 @@
+package explore
+
+import (
+	"bytes"
+	"reflect"
+	"slices"
+	"testing"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+const (
+	safe    = assert.Held
+	notSafe = assert.Violated
+)
+
+// cause is a word of the judge with its outcome.
+type cause struct {
+	word    string
+	outcome evidence.Outcome
+}
+
+var (
+	none       cause
+	skipped    = cause{word: "skipped", outcome: evidence.Lost}
+	ackedEarly = cause{word: "acked-early", outcome: evidence.Lost}
+	redone     = cause{word: "redone", outcome: evidence.Duplicated}
+	crashLoop  = cause{word: "crash-loop", outcome: evidence.Stuck}
+	hangs      = cause{word: "hangs", outcome: evidence.Stuck}
+)
+
+func succeed(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// need fails the test unless a call has succeeded: need(f())(t).
+func need[T any](v T, err error) func(testing.TB) T {
+	return func(t testing.TB) T {
+		t.Helper()
+		succeed(t, err)
+		return v
+	}
+}
+
+// judged is a finished test with its findings.
+type judged struct {
+	*Result
+	findings []evidence.Finding
+}
+
+// judge judges a result, and checks that the saved history gives the same findings.
+func judge(t testing.TB, r *Result) *judged {
+	t.Helper()
+	findings := assert.Findings(r.History)
+	for _, f := range findings {
+		t.Logf("%s: %s", f.Fault, &f)
+	}
+	var file bytes.Buffer
+	succeed(t, r.History.JSON(&file))
+	if again := assert.Findings(need(history.Parse(file.Bytes()))(t)); !reflect.DeepEqual(again, findings) {
+		t.Errorf("the saved history gives other findings: %+v", again)
+	}
+	return &judged{Result: r, findings: findings}
+}
+
+func (r *judged) expect(t testing.TB, verdict assert.Outcome) *judged {
+	t.Helper()
+	if got := assert.Verdict(r.findings); got != verdict {
+		t.Fatalf("the test is %s, want %s", got, verdict)
+	}
+	return r
+}
+
+// expectCauses checks that a cause is among the findings, and that no finding has another cause
+// than the listed causes.
+func (r *judged) expectCauses(t testing.TB, want cause, allowed ...cause) {
+	t.Helper()
+	found := want == none
+	for _, f := range r.findings {
+		got := cause{word: f.Cause, outcome: f.Outcome}
+		found = found || got == want
+		if f.Cause != "" && got != want && !slices.Contains(allowed, got) {
+			t.Errorf("%s: the cause is %v, want %v", f.Fault, got, want)
+		}
+	}
+	if !found {
+		t.Errorf("no finding has the cause %v", want)
+	}
+}

@@ -1,0 +1,80 @@
+package explore
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
+)
+
+// lastLook starts the program once more, waits until nothing moves, and reads the probes. It
+// returns how long it has waited for late work.
+func (in *injector) lastLook(ctx context.Context, trials []*ledger.Trial) (waited time.Duration, err error) {
+	in.progress(Progress{Phase: LastLook})
+	if err := in.waiter.retire(ctx); err != nil {
+		return 0, err
+	}
+	if in.course.Stuck { // the program has had its time
+		in.waiter.patience = min(in.waiter.patience, timing.ShortPatience(in.profile))
+	}
+	w := timing.Last(in.profile)
+	stall, err := in.waiter.await(ctx, w, trials...)
+	if err != nil {
+		return 0, err
+	}
+	if stall != nil && !in.course.Stuck {
+		stall.LastLook = true
+		in.ledger.With(func(r *ledger.Records) { r.Current.Stall = stall })
+	}
+	in.course.Stuck = stall != nil
+	swept, err := in.awaitSweeper(ctx, trials)
+	if err != nil {
+		return 0, err
+	}
+	if waited = swept + w.Missing; in.prober.done(trials...) {
+		waited = swept + w.Complete
+	}
+	if _, err := in.source.Pending(ctx); err != nil {
+		return 0, err
+	}
+	if in.prober.look(ctx); !in.prober.current() {
+		err = in.prober.lookStopped(ctx)
+	}
+	return waited, err
+}
+
+// awaitSweeper gives a polling program the time to take up work that a fault has left half
+// done. A sweeper waits for a lease to expire, and then finishes the work or does it twice.
+func (in *injector) awaitSweeper(ctx context.Context, trials []*ledger.Trial) (waited time.Duration, err error) {
+	guesses, patience := &in.profile.Guesses, in.waiter.patience
+	// A repeated fault gets the same time.
+	guesses.Abandons = guesses.Abandons || slices.ContainsFunc(trials, in.halfDone)
+	if maySweep := guesses.Polls && guesses.Abandons && !in.course.Stuck; !maySweep || in.profile.Settle > 0 {
+		return 0, nil
+	}
+	for began := in.clock.Now(); err == nil && waited < patience && !in.decided(trials); waited = in.since(began) {
+		in.progress(Progress{Phase: Sweeping, Left: patience - waited})
+		_, err = in.waiter.await(ctx, timing.Settled(), trials...)
+	}
+	return waited, err
+}
+
+// decided reports whether no further wait can change the verdict.
+func (in *injector) decided(trials []*ledger.Trial) bool {
+	choice := &in.recorder.setup.Choice
+	strict := len(choice.Allow)+len(choice.Accept) == 0
+	duplicated := func(m *ledger.Message) bool { return slices.Max(in.prober.times(m)) > 1 }
+	return strict && in.prober.done(trials...) && slices.ContainsFunc(ledger.MessagesOf(trials), duplicated)
+}
+
+// halfDone reports whether a kill before a moment has left work unfinished. Such kills cover the other faults.
+func (in *injector) halfDone(t *ledger.Trial) bool {
+	return ledger.Read(in.ledger, func(*ledger.Records) bool {
+		killedBefore := t.Struck() && t.FaultKind().Hazard == fault.Crash && t.Fault.Halt.After == ""
+		return killedBefore && plan.HalfDone(in.profile.One, t.Line, t.Recovery)
+	})
+}

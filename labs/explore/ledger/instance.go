@@ -1,0 +1,57 @@
+package ledger
+
+import (
+	"time"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/moment"
+)
+
+// Instance is one start of the program.
+type Instance struct {
+	ID      int // from 1
+	Process launch.Process
+	Started time.Time
+
+	// The remaining fields change under the ledger's lock.
+	Reaped        bool // the instance has ended, and the broker has its last commands
+	Killed        bool // by a fault
+	Stopping      bool // by a fault
+	Used          bool // the instance has got a message
+	Subscriptions int
+	Rewrites      moment.Line // changes about earlier messages before the subscription
+	Output        launch.Tail
+}
+
+// Ended reports whether all processes of the instance have ended.
+func (i *Instance) Ended() bool {
+	select {
+	case <-i.Process.Done():
+		return true
+	default:
+		return false
+	}
+}
+
+// Idle reports whether all threads of the instance sleep.
+func (i *Instance) Idle() bool {
+	idle, _ := i.Process.Idle()
+	return idle
+}
+
+// Latest returns the instance that started last, or nil.
+func (r *Records) Latest() *Instance {
+	if len(r.Instances) == 0 {
+		return nil
+	}
+	return r.Instances[len(r.Instances)-1]
+}
+
+// Started adds an instance.
+func (r *Records) Started(i *Instance) {
+	i.ID, i.Started = len(r.Instances)+1, r.clock.Now()
+	r.Instances = append(r.Instances, i)
+	if t := r.Current; t.Struck() && t.Timeline.Restart == 0 {
+		t.Timeline.Restart = i.ID
+	}
+}

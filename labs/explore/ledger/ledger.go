@@ -1,0 +1,96 @@
+// Package ledger records what the proxy and the tracer see of a program, and lets a fault strike
+// at its moment. The ledger has the engine's only lock.
+package ledger
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/probe"
+)
+
+// Proxy is the proxy before the broker; see launch.Launcher.
+type Proxy interface {
+	Outsider() bool
+	Drained(ctx context.Context) error
+	Sever() int
+}
+
+// Ledger guards the records. One goroutine drives the test, and the proxy and the tracer call in
+// from other goroutines.
+type Ledger struct {
+	clock  timing.Clock
+	source history.Traits
+	ready  func(wire.Subscription) (bool, error)
+
+	mu      sync.Mutex
+	records Records
+}
+
+// New returns an empty ledger. ready is the method of that name of the source.
+func New(
+	clock timing.Clock, source history.Traits, ready func(wire.Subscription) (bool, error), matcher *probe.Matcher,
+) *Ledger {
+	return &Ledger{clock: clock, source: source, ready: ready, records: Records{
+		Contact:  Contact{Reads: map[string]bool{}, greetings: map[string]bool{}},
+		Matcher:  matcher,
+		clock:    clock,
+		messages: map[string]*Message{},
+		inHand:   map[*wire.Delivery]context.Context{},
+	}}
+}
+
+// With calls f with the lock held. f must not wait for the program.
+func (l *Ledger) With(f func(*Records)) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	f(&l.records)
+}
+
+// Read is With for a function that has a result.
+func Read[T any](l *Ledger, f func(*Records) T) (result T) {
+	l.With(func(r *Records) { result = f(r) })
+	return result
+}
+
+// Records is the content of the ledger. Only With and Read lead to the records, so all methods of
+// Records run under the lock.
+type Records struct {
+	Trials    []*Trial    // the baseline run comes first
+	Current   *Trial      // gets the program's moments
+	Instances []*Instance // in the order of their starts
+	Contact   Contact
+	Proxy     Proxy
+	Matcher   *probe.Matcher
+	Moved     time.Time // when something last happened to a message
+	Advanced  time.Time // when a message was last sent, or settled for the first time
+
+	clock    timing.Clock
+	messages map[string]*Message                // by number
+	inHand   map[*wire.Delivery]context.Context // from a queue, with the context of the connection
+}
+
+// Contact holds the proxy's findings about the program's connections.
+type Contact struct {
+	Subscription wire.Subscription
+	Subscribed   bool            // since the last fault or planned start
+	Refused      error           // why the proxy cannot follow the program
+	Missing      bool            // the program expects its queue to exist
+	Elsewhere    string          // another queue that the program reads
+	Reads        map[string]bool // all queues and topics that the program has subscribed to
+	Transacts    bool            // the program publishes and acknowledges in one transaction
+	Publisher    bool            // the program has prepared to publish
+	Others       int             // deliveries of messages that the test has not sent
+
+	greetings map[string]bool // the messages that the program publishes when it starts
+}
+
+// Touch restarts the waits for rest and for progress.
+func (r *Records) Touch() {
+	r.Moved = r.clock.Now()
+	r.Advanced = r.Moved
+}

@@ -1,0 +1,81 @@
+package ledger
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// Work is the probes' part of the picture.
+type Work struct {
+	Profile *history.Profile
+	Shown   history.Counts // for each message, the lowest count of all probes
+	Blind   bool           // the probes cannot be read while the program runs
+}
+
+// Finished reports whether a message has its rows and its events. It needs the lock.
+func (w Work) Finished(m *Message) bool {
+	return w.Shown[m.Number] > 0 && w.Profile.Published(&m.Message, &m.trial.Trial, len(m.trial.Messages))
+}
+
+// Done reports whether all messages of some trials are finished. It needs the lock.
+func (w Work) Done(trials []*Trial) bool {
+	return !slices.ContainsFunc(MessagesOf(trials), func(m *Message) bool { return !w.Finished(m) })
+}
+
+// State is a snapshot of the program's progress.
+type State struct {
+	Struck      bool // the armed fault has struck
+	Subscribed  bool
+	Holding     bool       // a fault delays the program, or is about to strike by the clock
+	InHand      bool       // the program has unfinished messages
+	Away        bool       // a message may be on its way that the proxy has not seen
+	Owed        []*Message // in the source or in the program's hands
+	Uncommitted int        // finished messages whose commit is still to come; they are not in Owed
+	AwaitsAck   bool       // one of these belongs to the armed fault
+	Moved       time.Time
+	Advanced    time.Time
+	Refused     error
+}
+
+// State returns the progress of the program.
+func (r *Records) State(w Work) State {
+	maps.DeleteFunc(r.inHand, func(_ *wire.Delivery, conn context.Context) bool { return conn.Err() != nil })
+	s, source := &r.Current.strike, w.Profile.Source
+	st := State{
+		Struck:     r.Current.Struck() && s.armed,
+		Subscribed: r.Contact.Subscribed,
+		Holding:    s.holds.active || s.stopTimer != nil && s.reached != nil,
+		InHand:     len(r.inHand) > 0,
+		Away:       source.Retains,
+		Moved:      r.Moved,
+		Advanced:   r.Advanced,
+		Refused:    cmp.Or(r.Contact.Refused, r.Latest().Process.Refused()),
+	}
+	for _, m := range r.messages {
+		st.Away = st.Away || m.Ending == history.Rejected || len(w.Profile.Events.Detours(&m.Message)) > 0
+		if m.Owed > 0 {
+			r.addOwed(&st, w, m)
+		}
+	}
+	return st
+}
+
+// addOwed adds an unacknowledged message to a state. Where acks are commits, a finished message
+// may stay uncommitted: until a timer fires, until the next message comes, or for ever. The
+// probe then decides whether the program is still at work.
+func (r *Records) addOwed(st *State, w Work, m *Message) {
+	running := func(i *Instance) bool { return i == r.Latest() || !i.Ended() }
+	held := w.Profile.Source.Commits && m.heldBy(running)
+	if held && (w.Finished(m) || w.Blind && len(m.work) > 0) {
+		st.Uncommitted++
+		st.AwaitsAck = st.AwaitsAck || m.trial == r.Current && r.Current.strike.armed
+		return
+	}
+	st.Owed, st.InHand = append(st.Owed, m), st.InHand || held
+}

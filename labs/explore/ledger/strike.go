@@ -1,0 +1,197 @@
+package ledger
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"syscall"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// errStruck keeps a command of a struck program from reaching the broker.
+var errStruck = errors.New("a fault has struck")
+
+// strike is the state of a fault that waits for its place.
+type strike struct {
+	armed     bool                     // the driving goroutine waits for the strike
+	reached   func(moment.Moment) bool // nil: the fault cannot strike any more
+	passed    string                   // the moment after which the fault is to strike
+	stopTimer func() bool              // nil unless the fault strikes by the clock
+	sent      chan struct{}            // closed when all messages are in the source; deliveries wait for it
+	batching  bool                     // fetches come back empty until all messages are in the source
+	awaited   int                      // deliveries that the program's first action waits for
+	lags      bool                     // a commit covers only earlier messages
+	holds     holds
+}
+
+// Arm makes a trial the current trial, and starts a new line for count messages. Deliveries wait
+// until release is called.
+func (r *Records) Arm(t *Trial, count int, p *history.Profile) (release func()) {
+	sent := make(chan struct{})
+	r.Current, t.Line, t.Fed = t, nil, len(t.Messages)
+	t.strike = strike{
+		armed:    true,
+		sent:     sent,
+		batching: count > 1,
+		awaited:  min(count, cmp.Or(r.Contact.Subscription.Prefetch, count)),
+		lags:     p.Rhythm.Lags,
+		holds:    holds{length: timing.HoldOf(p), behind: p.Source.DetachedAcks, done: map[string]bool{}},
+	}
+	if t.Kind != "" {
+		t.strike.reached = t.Fault.Halt.Place().Finder()
+	}
+	return func() { close(sent) }
+}
+
+// Disarm keeps the current fault from striking.
+func (r *Records) Disarm() {
+	s := &r.Current.strike
+	s.armed, s.reached = false, nil
+	if s.stopTimer != nil {
+		s.stopTimer()
+	}
+}
+
+// pass puts a moment into the line. If the moment may happen, pass calls happen with the lock
+// held. Otherwise pass returns errStruck.
+func (w Watcher) pass(ctx context.Context, m moment.Moment, happen func(*Records, *Instance) error) error {
+	w.gather(ctx, m)
+	err := errStruck
+	var signalled *Instance
+	w.ledger.With(func(r *Records) {
+		t, by := r.Current, w.by(r)
+		if by == nil || by.Killed {
+			return
+		}
+		m.Time, m.Instance, m.Late = r.clock.Now(), by.ID, m.Late || t.late(m)
+		hit := r.join(t, m) && w.ledger.aim(r, t, m)
+		if !hit || t.FaultKind().Survivable {
+			err = happen(r, by)
+		}
+		if afterAck := t.strike.passed == moment.Ack && t.Fault.Halt.Delay == 0; afterAck && err == nil {
+			r.fire(t, "after ack")
+		}
+		if hit && by.Stopping {
+			signalled = by
+		}
+	})
+	if signalled != nil { // another thread may handle the signal
+		timing.Until(ctx, w.ledger.clock, timing.SignalWait, signalled.Idle)
+	}
+	return err
+}
+
+// gather holds deliveries until all messages of the trial are in the source, and the program's
+// first action until the program has as many messages as its prefetch allows.
+func (w Watcher) gather(ctx context.Context, m moment.Moment) {
+	var t *Trial
+	var sent chan struct{}
+	var waits bool
+	w.ledger.With(func(r *Records) {
+		t = r.Current
+		sent, waits = t.strike.sent, t.strike.awaited > 0 && len(t.Line) > 0
+	})
+	switch {
+	case m.Verb == moment.Delivery && sent != nil:
+		<-sent
+	case waits:
+		timing.Until(ctx, w.ledger.clock, timing.GatherTimeout, func() bool {
+			return Read(w.ledger, func(*Records) bool { return t.strike.awaited <= 0 || t.Struck() })
+		})
+		w.ledger.With(func(*Records) { t.strike.awaited = 0 })
+	}
+}
+
+// late reports whether a moment is work that no redelivery would make up for: the first work
+// that mentions an acknowledged message, or any work when all messages are acknowledged.
+func (t *Trial) late(m moment.Moment) bool {
+	ours := t.Messages[min(t.Fed, len(t.Messages)):]
+	open := slices.ContainsFunc(ours, func(o *Message) bool { return o.Owed > 0 })
+	return m.Works() && (!open || slices.ContainsFunc(ours, func(o *Message) bool {
+		return o.Owed == 0 && len(o.work) == 0 && slices.Contains(m.Numbers, o.Number)
+	}))
+}
+
+// join adds a moment to a trial, and reports whether the moment has become a part of the line.
+func (r *Records) join(t *Trial, m moment.Moment) bool {
+	own := slices.ContainsFunc(m.Numbers, func(n string) bool { return r.messages[n].trial == t })
+	own = own || t.strike.lags && m.Verb == moment.Ack
+	beforeTheLine := len(t.Line) == 0 && m.Verb != moment.Delivery && !t.Fault.Halt.Starting
+	switch {
+	case t.Struck():
+		t.Recovery = append(t.Recovery[:min(len(t.Recovery), timing.LongestLine)], m)
+		return false
+	case !own && !m.Works(), beforeTheLine:
+		return false
+	}
+	t.Line = append(t.Line[:min(len(t.Line), timing.LongestLine)], m)
+	return true
+}
+
+// aim follows the line to the fault's place, and reports whether the fault has struck before a moment.
+func (l *Ledger) aim(r *Records, t *Trial, m moment.Moment) bool {
+	s, halt := &t.strike, t.Fault.Halt
+	switch m, possible := t.FaultKind().Counts(m); {
+	case s.reached == nil, !possible:
+	case s.passed != "":
+		return m.Verb != moment.Delivery && !m.Provisional && r.fire(t, "before "+m.String())
+	case !s.reached(m):
+	case halt.After == "":
+		return r.fire(t, "before "+m.String())
+	default:
+		s.passed = m.String()
+		if delay := halt.Delay.Std(); delay > 0 {
+			where := delay.String() + " after " + s.passed
+			s.stopTimer = l.clock.AfterFunc(delay, func() { l.With(func(r *Records) { r.fire(t, where) }) })
+		}
+	}
+	return false
+}
+
+// fire carries out a fault if the fault is still armed. The fault strikes the latest instance,
+// although the last command of an ended instance may have led to the place.
+func (r *Records) fire(t *Trial, where string) bool {
+	if t.strike.reached == nil {
+		return false
+	}
+	hit := &target{records: r, instance: r.Latest(), status: "disturbed"}
+	if strike := t.FaultKind().Strike; strike != nil {
+		strike(hit, t.Line[len(t.Line)-1])
+	}
+	r.note(t, history.Moment{Instance: hit.instance.ID, Status: hit.status}, "fault", string(t.Kind)+" "+where)
+	t.strike.reached, t.Where = nil, where
+	return true
+}
+
+// target is the fault.Target of a strike.
+type target struct {
+	records  *Records
+	instance *Instance
+	status   history.Word // for the timeline
+}
+
+func (t *target) Kill() {
+	t.instance.Process.Kill()
+	t.instance.Killed, t.status = true, "crash_injected"
+}
+
+func (t *target) Terminate(allProcesses bool) {
+	t.instance.Process.Signal(syscall.SIGTERM, allProcesses)
+	t.instance.Stopping = true
+}
+
+func (t *target) Sever() {
+	t.records.Proxy.Sever()
+	t.records.Contact.Subscribed, t.status = false, "cut"
+}
+
+func (t *target) Freeze()              { t.instance.Process.Signal(syscall.SIGSTOP, true) }
+func (t *target) FailWrite(thread int) { t.instance.Process.Fail(thread) }
+
+func (t *target) KillProcess(pid int) {
+	_ = syscall.Kill(pid, syscall.SIGKILL) // fails if the process has just ended
+}

@@ -1,0 +1,85 @@
+package ledger
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// Trial is a trial in progress. Only the driving goroutine changes Fault, Stall, Span and
+// Messages, so that goroutine may read them without the lock.
+type Trial struct {
+	history.Trial
+	Index    int
+	Messages []*Message
+	Fed      int         // the index of the first message of the latest attempt
+	Line     moment.Line // from the first delivery to the strike
+	Recovery moment.Line // after the strike
+	// Standby is set if a member without a partition counts as subscribed.
+	Standby bool
+	Output  map[string]*launch.Tail // by step
+
+	strike strike
+}
+
+// Add adds a trial without making it the current trial.
+func (r *Records) Add(f labs.Injection) *Trial {
+	f.Name = cmp.Or(f.Name, f.Halt.String())
+	t := &Trial{Index: len(r.Trials), Output: map[string]*launch.Tail{}}
+	t.Fault, t.Unmarked, t.Span.Began = f, history.Events{}, r.clock.Now()
+	if f.Halt != (labs.Strike{}) {
+		t.Kind = f.Halt.Kind().ID
+	}
+	r.Trials = append(r.Trials, t)
+	return t
+}
+
+// MessagesOf returns the messages of some trials.
+func MessagesOf(trials []*Trial) (all []*Message) {
+	for _, t := range trials {
+		all = append(all, t.Messages...)
+	}
+	return all
+}
+
+// The words for a change and a publish in a timeline.
+const (
+	changed   history.Word = "changed"
+	published history.Word = "published"
+)
+
+// Note adds an instance's action to the timeline of the current trial. details are keys and
+// values in turn.
+func (r *Records) Note(by *Instance, status history.Word, details ...string) {
+	r.note(r.Current, history.Moment{Instance: by.ID, Status: status}, details...)
+}
+
+// noteEach adds an action to the timelines of the messages' own trials.
+func (r *Records) noteEach(numbers []string, by *Instance, status history.Word, details ...string) {
+	for _, n := range numbers {
+		m := r.messages[n]
+		r.note(m.trial, history.Moment{Instance: by.ID, Status: status, Message: m.ID}, details...)
+	}
+}
+
+func (r *Records) note(t *Trial, m history.Moment, details ...string) {
+	limit := timing.MostMoments
+	if m.Status == changed {
+		limit /= 2
+	}
+	if len(t.Timeline.Moments) >= limit {
+		return
+	}
+	m.Time = r.clock.Now()
+	for pair := range slices.Chunk(details, 2) {
+		if pair[1] != "" {
+			m.Details = append(m.Details, history.Detail{Key: history.Word(pair[0]), Value: pair[1]})
+		}
+	}
+	t.Timeline.Moments = append(t.Timeline.Moments, m)
+}

@@ -1,0 +1,201 @@
+package ledger
+
+import (
+	"cmp"
+	"context"
+	"strconv"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// Watcher turns the calls of the proxy and the tracer into the moments of an instance. It is a
+// wire.Watcher, and takes the instance's output.
+type Watcher struct {
+	ledger   *Ledger
+	instance *Instance
+}
+
+// Watcher returns the watcher of an instance. With nil, the moments belong to the latest instance.
+func (l *Ledger) Watcher(i *Instance) Watcher { return Watcher{ledger: l, instance: i} }
+
+// by returns the watched instance. The result is nil if no instance has started.
+func (w Watcher) by(r *Records) *Instance { return cmp.Or(w.instance, r.Latest()) }
+
+// Subscribed notes whether the program is ready for the test's messages.
+func (w Watcher) Subscribed(sub wire.Subscription) {
+	ready, err := w.ledger.ready(sub)
+	w.ledger.With(func(r *Records) {
+		c, by := &r.Contact, w.by(r)
+		if by == nil || r.Proxy.Outsider() {
+			c.Refused = launch.ErrOutsider
+			return
+		}
+		by.Subscriptions++
+		c.Reads[sub.To] = true
+		switch {
+		case err != nil:
+			c.Refused = err
+		case !ready:
+			c.Elsewhere = cmp.Or(c.Elsewhere, sub.To)
+		case !sub.Standby || r.Current.Standby:
+			if !c.Subscribed {
+				r.Touch()
+			}
+			c.Subscription, c.Subscribed = sub, true
+			r.Note(by, "subscribed", "destination", w.ledger.source.Name,
+				"prefetch", strconv.Itoa(sub.Prefetch), "settled", strconv.FormatBool(sub.Settled))
+		}
+	})
+}
+
+// Refused keeps the first reason, which may cause the later reasons.
+func (w Watcher) Refused(why error) {
+	w.ledger.With(func(r *Records) { r.Contact.Refused = cmp.Or(r.Contact.Refused, why) })
+}
+
+// MayPublish makes the watcher a wire.Forewarned.
+func (w Watcher) MayPublish(queue string) {
+	w.ledger.With(func(r *Records) { r.Contact.Publisher = r.Contact.Publisher || queue != w.ledger.source.Name })
+}
+
+// Missing notes that the program expects the tested queue to exist.
+func (w Watcher) Missing(name string) {
+	w.ledger.With(func(r *Records) { r.Contact.Missing = r.Contact.Missing || name == w.ledger.source.Name })
+}
+
+// Delivered never fails: a struck program cannot read the message anyway, and the proxy must
+// go on reading until the broker has confirmed the end of the connection.
+func (w Watcher) Delivered(ctx context.Context, d *wire.Delivery) error {
+	numbers, tested := w.about(d), w.ledger.source.Is(d.From)
+	if numbers == nil && tested {
+		w.ledger.With(func(r *Records) { r.Contact.Others++ })
+	}
+	err := w.pass(ctx, moment.Moment{Verb: moment.Delivery, Numbers: numbers}, func(r *Records, by *Instance) error {
+		r.delivered(d, numbers, by, tested)
+		if numbers != nil && !hasPosition(d) {
+			r.inHand[d] = ctx
+		}
+		if d.Settled {
+			r.settle([]*wire.Delivery{d}, numbers, history.AutoAcked)
+		}
+		return nil
+	})
+	if err != nil && d.Settled {
+		w.ledger.With(func(r *Records) { r.settle(nil, numbers, history.AutoAcked) })
+	}
+	return nil
+}
+
+// Acknowledged forwards an ack unless a fault strikes before it.
+func (w Watcher) Acknowledged(
+	ctx context.Context, ds []*wire.Delivery, sent []wire.Publication, forward func() error,
+) error {
+	numbers, publishes := w.about(ds...), w.publishes(sent)
+	return w.pass(ctx, moment.Moment{Verb: moment.Ack, Numbers: numbers}, func(r *Records, by *Instance) error {
+		if err := forward(); err != nil {
+			return err
+		}
+		r.publish(sent, publishes, by)
+		r.Contact.Transacts = r.Contact.Transacts || sent != nil
+		end := history.Acked
+		if by.Stopping {
+			end = history.AckedStopping
+		}
+		r.settle(ds, numbers, end)
+		r.noteEach(numbers, by, "acknowledged")
+		return nil
+	})
+}
+
+// GivenBack notes a reject or a requeue.
+func (w Watcher) GivenBack(ds []*wire.Delivery, again bool) error {
+	m := moment.Refusal(again)
+	m.Numbers = w.about(ds...)
+	return w.pass(context.Background(), m, func(r *Records, by *Instance) error {
+		if again {
+			r.settle(ds, nil, history.Unsettled)
+		} else {
+			r.settle(ds, m.Numbers, history.Rejected)
+		}
+		r.noteEach(m.Numbers, by, "given_back", "requeued", strconv.FormatBool(again))
+		return nil
+	})
+}
+
+// Published makes one moment of a batch, because the broker gets all of its messages or none.
+func (w Watcher) Published(ctx context.Context, sent []wire.Publication) error {
+	publishes := w.publishes(sent)
+	m := moment.Moment{Verb: moment.Publish, Target: sent[0].To}
+	for _, p := range publishes {
+		m.Numbers = append(m.Numbers, p.Numbers...)
+	}
+	m.Late = w.hold(ctx, m)
+	return w.pass(ctx, m, func(r *Records, by *Instance) error {
+		r.publish(sent, publishes, by)
+		return nil
+	})
+}
+
+// Changed is called by the tracer before each lasting change.
+func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
+	m.Numbers = w.mentioned(data, m.Target)
+	m.Late = w.hold(ctx, m)
+	w.pass(ctx, m, func(r *Records, by *Instance) error { //nolint:errcheck // a killed thread does not continue
+		m.Instance = by.ID
+		r.worked(m, by, changed)
+		return nil
+	})
+}
+
+// Withhold lets a program fetch all messages of a trial at once; see wire.Pacer.
+func (w Watcher) Withhold() bool {
+	var t *Trial
+	var s strike
+	w.ledger.With(func(r *Records) { t, s = r.Current, r.Current.strike })
+	if !s.batching {
+		return false
+	}
+	select {
+	case <-s.sent: // this response may be older than the last message
+		w.ledger.With(func(*Records) { t.strike.batching = false })
+	case <-w.ledger.clock.After(timing.WithholdFor):
+	}
+	return true
+}
+
+// Write takes the instance's output.
+func (w Watcher) Write(b []byte) (int, error) {
+	w.ledger.With(func(r *Records) {
+		by, outputs := w.by(r), r.Current.Output
+		step := r.Current.Timeline.Step(by.ID)
+		outputs[step] = cmp.Or(outputs[step], &launch.Tail{})
+		outputs[step].Write(b) //nolint:errcheck // never fails
+		by.Output.Write(b)     //nolint:errcheck // as above
+	})
+	return len(b), nil
+}
+
+func (w Watcher) mentioned(data []byte, labels string) []string {
+	return Read(w.ledger, func(r *Records) []string { return r.mentioned(data, labels) })
+}
+
+// about returns the numbers of the test's messages among the deliveries.
+func (w Watcher) about(ds ...*wire.Delivery) (numbers []string) {
+	for _, d := range ds {
+		numbers = append(numbers, w.mentioned(wire.Unzipped(d.Body), d.ID+" "+d.Labels)...)
+	}
+	return numbers
+}
+
+// publishes returns a moment for each publication.
+func (w Watcher) publishes(sent []wire.Publication) (all moment.Line) {
+	for _, p := range sent {
+		numbers := w.mentioned(wire.Unzipped(p.Body), p.Labels)
+		all = append(all, moment.Moment{Verb: moment.Publish, Target: p.To, Numbers: numbers})
+	}
+	return all
+}

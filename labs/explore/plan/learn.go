@@ -1,0 +1,66 @@
+package plan
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// RhythmOf measures a program's detached acks. The single message of the profile must have
+// followed the batch at once. uncommitted counts the messages that have stayed uncommitted.
+func RhythmOf(p *history.Profile, uncommitted int) history.Rhythm {
+	r, many, one := p.Rhythm, p.Many, p.One
+	i, j := many.LastIndex(moment.Ack), one.LastIndex(moment.Ack)
+	r.Work = many.Duration()
+	r.TooLow = uncommitted == 1 && j > 0
+	r.Silent = max(i, j) < 0
+	if i < 1 || j < 1 {
+		return r
+	}
+	delay := max(many[:i+1].Duration()-many[:i].Duration(), one[:j+1].Duration()-one[:j].Duration())
+	r.Work = many[i-1].Time.Sub(many[0].Time)
+	r.Timed = one[j].Time.Sub(one[j-1].Time) > timing.SlowTimer
+	r.Waits = min(one[j-1].Time.Sub(one[0].Time), delay) > timing.NoticeableWait
+	r.Period = timing.Period(delay, one[j].Time.Sub(many[i].Time))
+	return r
+}
+
+// HasInbox reports whether the program writes both before and after its ack.
+func HasInbox(one moment.Line) bool {
+	ack := one.Index(moment.Ack)
+	aboutMessage := func(m moment.Moment) bool { return m.Works() && m.Numbers != nil }
+	return ack > 0 && one[:ack].Works() && slices.ContainsFunc(one[ack:], aboutMessage)
+}
+
+// MentionsOutbox reports whether a write has the word outbox.
+func MentionsOutbox(one moment.Line) bool {
+	return slices.ContainsFunc(one, func(m moment.Moment) bool {
+		return strings.Contains(strings.ToLower(m.Name()), "outbox")
+	})
+}
+
+// HalfDone reports whether a kill has left a message's work unfinished: the program had begun,
+// and has left out a statement or a commit that every message of the baseline run got. struck is
+// the line up to the moment before which the kill came.
+func HalfDone(one, struck, recovery moment.Line) bool {
+	owed := map[string]int{}
+	for _, m := range one.Steps() {
+		statement := m.Verb == "send" && m.Numbers != nil
+		commit := m.Verb == "write" && m.Text == "COMMIT"
+		if statement || commit {
+			owed[m.Name()]++
+		}
+	}
+	done := struck[:len(struck)-1]
+	if !done.Steps().Works() {
+		return false
+	}
+	for _, m := range slices.Concat(done, recovery) {
+		owed[m.Name()]--
+	}
+	return slices.ContainsFunc(slices.Collect(maps.Values(owed)), func(n int) bool { return n > 0 })
+}

@@ -1,0 +1,140 @@
+package plan
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+var (
+	onDelivery  = before(moment.Place{Pattern: moment.Delivery})
+	atFirstStep = before(moment.Place{Pattern: moment.Any})
+	beforeAck   = before(moment.Place{Pattern: moment.Ack})
+	afterAck    = labs.Strike{After: moment.Ack}
+)
+
+func before(p moment.Place) labs.Strike {
+	if p.Nth == 1 {
+		p.Nth = 0 // the default is left out of a lab
+	}
+	return labs.Strike{Moment: labs.Moment{Before: p.Pattern, Nth: p.Nth, Since: p.Since}}
+}
+
+// inLongestPause returns the place where a real SIGTERM most likely falls.
+func inLongestPause(p *history.Profile) labs.Strike {
+	l, s := p.Handling(), onDelivery
+	i, pause := l.LongestPause()
+	if i > 0 {
+		s = before(moment.PlaceOf(l, i))
+	}
+	s.Before, s.After = "", s.Before
+	s.Delay = source.Duration(timing.Midway(pause))
+	return s
+}
+
+// rougher returns another place for a strike whose moment may not come again.
+func rougher(p *history.Profile, s labs.Strike) []labs.Strike {
+	l := p.Handling()
+	switch i, _ := l.LongestPause(); {
+	case s.Delay > 0 && i > 0:
+		return []labs.Strike{{After: l[i].Verb, Delay: s.Delay, How: s.How}}
+	case s.Nth > 1:
+		s.Nth /= timing.RetryShare
+		return []labs.Strike{s}
+	}
+	return nil
+}
+
+// amid returns a place in the middle of the work for several messages.
+func amid(p *history.Profile) labs.Strike {
+	steps := p.Many.Steps()
+	if len(steps) == 0 {
+		return before(moment.Place{Pattern: moment.Delivery, Nth: timing.Several / 2})
+	}
+	usual := map[string]bool{}
+	for _, m := range p.One {
+		usual[m.Object()] = true
+	}
+	// The first message may also cause work that never comes again, such as unpacking a library.
+	regular := slices.DeleteFunc(slices.Clone(steps), func(m moment.Moment) bool {
+		return m.Works() && m.Numbers == nil && !usual[m.Object()]
+	})
+	if len(regular) > 0 {
+		steps = regular
+	}
+	i := (len(steps) - 1) / 2
+	for j, m := range slices.Backward(steps[:i+1]) { // the number of acks may depend on a timer
+		if m.Works() {
+			i = j
+			break
+		}
+	}
+	return before(moment.Place{Pattern: steps[i].Verb}.Count(steps, i))
+}
+
+// at completes a fault that strikes before a step, and appends the step to the fault's name. If
+// the step's name does not come again, for example because it holds a random word, the step is
+// found by its file or by its verb.
+func at(f labs.Injection, steps moment.Line, i int) Fault {
+	f.Name += label(steps, i)
+	if f.Messages > 0 {
+		f.Name = "six messages, " + f.Name
+	}
+	f.Halt.Moment = before(moment.PlaceOf(steps, i)).Moment
+	by := func(pattern string) labs.Strike {
+		return labs.Strike{Moment: before(moment.Place{Pattern: pattern}.Count(steps, i)).Moment, How: f.Halt.How}
+	}
+	return Fault{
+		Injection: f,
+		Fallbacks: []labs.Strike{f.Halt, by(steps[i].Object()), by(steps[i].Verb)},
+		WarmUp:    f.Halt.Nth > 1,
+	}
+}
+
+// leadingFolders matches an absolute path; the last two parts of the path name a file well enough.
+var leadingFolders = regexp.MustCompile(`^(\w+ )/[^:]+(/[^/:]+/[^/:]+)`)
+
+// label names a step for people.
+func label(steps moment.Line, i int) string {
+	const longest = 44
+	pattern := steps[i].Pattern()
+	text := []rune(leadingFolders.ReplaceAllString(pattern, "$1…$2"))
+	if len(text) > longest {
+		text = append(text[:longest-1], '…')
+	}
+	name := string(text)
+	if !steps[i].Works() {
+		name = "the " + name
+	}
+	if nth := (moment.Place{Pattern: pattern}).Count(steps, i).Nth; nth > 1 {
+		name += fmt.Sprintf(" (no. %d)", nth)
+	}
+	return name
+}
+
+// Path lists the crash points of a single message in the program's order.
+func Path(p *history.Profile, trials []history.Trial) (points []history.Point) {
+	add := func(name string, is func(history.Trial) bool) {
+		points = append(points, history.Point{Name: name, Trial: max(0, slices.IndexFunc(trials, is))})
+	}
+	named := func(name string) { add(name, func(t history.Trial) bool { return t.Fault.Name == name }) }
+	named(nameOnDelivery)
+	steps := p.One.Steps()
+	ack := steps.Index(moment.Ack)
+	for i := range steps {
+		add("before "+label(steps, i), func(t history.Trial) bool { return t.Point == i+1 })
+		if i == ack {
+			named(nameAfterAck)
+		}
+	}
+	if p.Acks() && ack < 0 { // the ack comes with a later message
+		named(nameAfterAck)
+	}
+	return points
+}

@@ -1,0 +1,195 @@
+// Package plan chooses the faults that suit a program. Its functions are pure: a profile goes
+// in, and faults come out.
+package plan
+
+import (
+	"slices"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// Fault is a planned fault. Its name is released: --only and the files of --accept hold it.
+type Fault struct {
+	labs.Injection
+	// Fallbacks are tried in turn, with further messages, if the program does not come to the place.
+	Fallbacks []labs.Strike
+	// WarmUp is set if a message without a fault must come first. A new instance connects and
+	// prepares statements, which would shift the count of moments.
+	WarmUp bool
+	Point  int // see history.Trial
+}
+
+// Of returns the faults of a lab as a plan.
+func Of(faults []labs.Injection) (all []Fault) {
+	for _, f := range faults {
+		all = append(all, Fault{Injection: f})
+	}
+	return all
+}
+
+// The faults that stand at both ends of a message's path.
+const (
+	nameOnDelivery = "on delivery"
+	nameAfterAck   = "after the ack"
+)
+
+// row is a fault and the condition under which the fault makes sense.
+type row struct {
+	when                bool
+	name                string
+	kind                *fault.Kind // nil: a kill
+	at                  labs.Strike
+	messages, meanwhile int
+	every               source.Duration
+	fresh, newGroup     bool
+}
+
+func applicable(rows []row) (faults []Fault) {
+	for _, r := range rows {
+		if !r.when {
+			continue
+		}
+		if r.kind != nil {
+			r.at.How = string(r.kind.ID)
+		}
+		faults = append(faults, Fault{Injection: labs.Injection{
+			Name: r.name, Halt: r.at, Messages: r.messages, Meanwhile: r.meanwhile, Every: r.every,
+			Fresh: r.fresh, NewGroup: r.newGroup,
+		}})
+	}
+	return faults
+}
+
+// First returns the faults that come before the search. The faults that find the most come first.
+func First(p *history.Profile) []Fault {
+	const six = timing.Several
+	acks, forAck, pause, amid := p.Acks(), forAnAck(p), inLongestPause(p), amid(p)
+	afterOwnAck := labs.Strike{Moment: atFirstStep.Moment, Acked: true, Slow: true}
+	handles := p.One.Steps().Works() && p.Process.Graceful
+	faults := applicable([]row{
+		{when: acks, name: "six messages, before the first ack",
+			at: beforeAck, messages: six, meanwhile: timing.Latecomers},
+		{when: acks && !p.Rhythm.Timed, name: "six messages, after the first ack", at: afterAck, messages: six},
+		{when: acks && p.Traced(), name: "six messages, at a write after its ack", at: afterOwnAck, messages: six},
+		{when: true, name: "SIGTERM in the longest pause", kind: fault.Term, at: pause},
+		{when: handles, name: "SIGTERM in the handler", kind: fault.Term, at: atFirstStep},
+		{when: p.Process.Forks, name: "SIGTERM to all processes", kind: fault.TermGroup, at: pause},
+		{when: true, name: "SIGTERM amid six messages", kind: fault.Term, at: amid, messages: six},
+		{when: true, name: "amid six messages", at: amid, messages: six},
+		{when: acks, name: "connection cut", kind: fault.Cut, at: beforeAck, messages: forAck, meanwhile: 1},
+		{when: acks, name: "connection cut after the ack",
+			kind: fault.Cut, at: afterAck, messages: forAck, meanwhile: 1},
+		{when: !acks, name: "connection cut", kind: fault.Cut, at: onDelivery, meanwhile: 1},
+	})
+	for i, f := range faults {
+		faults[i].Fallbacks = rougher(p, f.Halt)
+	}
+	return faults
+}
+
+// Last returns the faults that come after the search.
+func Last(p *history.Profile, c history.Choice) (faults []Fault) {
+	if c.All {
+		faults = rare(p)
+	}
+	acks, forAck := p.Acks(), forAnAck(p)
+	detached := acks && p.Source.DetachedAcks
+	publishes := p.Many.Index(moment.Publish) >= 0
+	// A timer in the polling thread cannot fire while a write is held. The timer must find a
+	// message in the program's buffer. The buffer may just have been flushed, so mqlab tries twice.
+	buffers := detached && p.Source.Commits && p.Rhythm.Waits
+	steady, interval := timing.Steady(p)
+	every := source.Duration(interval)
+	failable, _ := writes(p, fault.FailWrite)
+	slowWrites := labs.Strike{After: moment.Ack, Slow: p.Traced()}
+	slowPublish := labs.Strike{After: moment.Ack, SlowPublish: true}
+	return append(faults, applicable([]row{
+		{when: acks, name: nameAfterAck, at: slowWrites, messages: forAck},
+		// The first message of an instance is often slow.
+		{when: detached, name: "a new instance, six messages, after the first ack",
+			at: afterAck, messages: timing.Several, fresh: true},
+		{when: detached && publishes, name: "a slow publish, after the ack", at: slowPublish, messages: forAck},
+		{when: buffers, name: "steady traffic, after the ack", at: afterAck, messages: steady, every: every},
+		{when: buffers, name: "steady traffic, after the ack (no. 2)", at: afterAck, messages: steady, every: every},
+		{when: true, name: nameOnDelivery,
+			at: onDelivery, meanwhile: 1, fresh: p.Source.Declared && !p.Subscription.Vanishes},
+		{when: p.Source.NewGroups && c.FailWrites && failable != nil, name: "a new group, error at its first write",
+			kind: fault.FailWrite, at: atFirstStep, newGroup: true},
+		{when: p.Source.NewGroups, name: "a new group, before its first commit",
+			at: onDelivery, meanwhile: 1, newGroup: true},
+	})...)
+}
+
+// rare returns the faults that take long or seldom find more.
+func rare(p *history.Profile) []Fault {
+	const five = timing.Few
+	acks, forAck := p.Acks(), forAnAck(p)
+	oneByOne := acks && (moment.Place{Pattern: moment.Ack}).Count(p.Many, len(p.Many)-1).Nth >= timing.Several
+	nthAck := func(n int) labs.Strike { return before(moment.Place{Pattern: moment.Ack, Nth: n}) }
+	return applicable([]row{
+		{when: acks, name: "SIGTERM before the ack", kind: fault.Term, at: beforeAck, messages: forAck},
+		{when: acks, name: "at the first of 5", at: beforeAck, messages: five},
+		{when: oneByOne, name: "at the middle of 5", at: nthAck(five/2 + 1), messages: five},
+		{when: oneByOne, name: "at the last of 5", at: nthAck(five), messages: five},
+		{when: acks, name: "frozen, taken for dead", kind: fault.Freeze, at: onDelivery},
+		{when: acks, name: "broker restarted",
+			kind: fault.RestartBroker, at: beforeAck, messages: forAck, meanwhile: 1},
+		{when: !p.Subscription.Alone, name: "two at once",
+			kind: fault.Twin, at: onDelivery, meanwhile: timing.TwinMessages},
+		{when: p.Source.Retains, name: "all of it once more",
+			kind: fault.Rewind, at: onDelivery, messages: five},
+	})
+}
+
+// AtStartUp returns crashes for a program that writes its stored data again at each start.
+// rewrites holds such writes for each instance so far.
+func AtStartUp(rewrites []moment.Line) (faults []Fault) {
+	recent := rewrites[max(0, len(rewrites)-timing.RecentStarts):]
+	steps := slices.MinFunc(recent, func(a, b moment.Line) int { return len(a) - len(b) })
+	for i, m := range steps {
+		halt := before(moment.Place{Pattern: m.Pattern()}.Count(steps, i))
+		halt.Starting = true
+		name := "at start-up, before " + label(steps, i)
+		faults = append(faults, Fault{Injection: labs.Injection{Name: name, Fresh: true, Halt: halt}})
+	}
+	return faults
+}
+
+// forAnAck returns how many messages a fault needs to meet an ack. 0 means a single message.
+func forAnAck(p *history.Profile) int {
+	if p.Rhythm.Lags && !p.Rhythm.TooLow {
+		return timing.Several + 1
+	}
+	return 0
+}
+
+// Situation is the state of a test in which a fault is due.
+type Situation struct {
+	Profile *history.Profile
+	Choice  history.Choice
+	Broker  brokers.Origin
+	Stuck   bool // the program has not recovered from an earlier fault
+}
+
+// Impossible returns why a fault cannot be tried, or "".
+func (s Situation) Impossible(f labs.Injection) string {
+	switch kind := f.Halt.Kind(); {
+	case !s.Choice.Selects(f.Name):
+		return "left out by --only"
+	case f.NewGroup && !s.Profile.Source.NewGroups:
+		return "mqlab cannot make a group look new on this broker"
+	case f.NewGroup && s.Profile.Guesses.OwnOffsets:
+		return "the program keeps its own offsets"
+	case s.Stuck:
+		return "the program had not recovered from an earlier fault"
+	case kind.Impossible != nil:
+		return kind.Impossible(s.Broker)
+	}
+	return ""
+}

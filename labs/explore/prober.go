@@ -1,0 +1,152 @@
+package explore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/probe"
+)
+
+// probeResult is the latest result of a probe.
+type probeResult struct {
+	probe  labs.Probe
+	counts history.Counts
+	rows   []string
+	err    error // counts and rows are then from an earlier look
+}
+
+// prober reads the probes, and keeps each look.
+type prober struct {
+	*shared
+	supervisor *supervisor
+	read       func(context.Context, labs.Probe) ([]string, error)
+	results    []*probeResult
+	looks      []history.Look
+	shown      history.Counts // for each message, the lowest count of all probes
+	at         time.Time      // when the latest look began
+	took       time.Duration
+}
+
+// look reads all probes.
+func (p *prober) look(ctx context.Context) {
+	p.at = p.clock.Now()
+	if p.profile.Guesses.Exclusive && !p.supervisor.program.Ended() {
+		return
+	}
+	for i, result := range p.results {
+		p.looks = append(p.looks, p.lookAt(ctx, i, result))
+	}
+	p.took, p.shown = p.since(p.at), history.Counts{}
+	for number, times := range p.results[0].counts {
+		for _, other := range p.results[1:] {
+			times = min(times, other.counts[number])
+		}
+		p.shown[number] = times
+	}
+}
+
+func (p *prober) lookAt(ctx context.Context, index int, result *probeResult) history.Look {
+	look := history.Look{Time: p.at, Probe: index}
+	count := published
+	if result.probe.Kind != labs.ProbeSent {
+		rows, err := p.read(ctx, result.probe)
+		if result.err, look.Failed = err, err != nil; look.Failed {
+			return look
+		}
+		result.rows = rows
+		count = func(r *ledger.Records) history.Counts { return r.Matcher.Count(rows) }
+	}
+	p.ledger.With(func(r *ledger.Records) {
+		counts := count(r)
+		look.Changed, result.counts = counts.ChangedSince(result.counts), counts
+		if look.Changed != nil && r.Moved.Before(p.at) {
+			r.Moved = p.at
+		}
+	})
+	return look
+}
+
+// published counts each message once about which the program has published. The judge counts the
+// events by destination.
+func published(r *ledger.Records) history.Counts {
+	counts := history.Counts{}
+	for _, m := range ledger.MessagesOf(r.Trials) {
+		if slices.ContainsFunc(m.Published, func(p history.Publication) bool { return !p.Returned }) {
+			counts[m.Number] = 1
+		}
+	}
+	return counts
+}
+
+// err returns the error of the latest look. A broken probe comes before a probe that finds nothing yet.
+func (p *prober) err() (err error) {
+	for _, result := range p.results {
+		if result.err != nil && !errors.Is(result.err, probe.ErrNothingYet) {
+			return result.err
+		}
+		err = cmp.Or(err, result.err)
+	}
+	return err
+}
+
+// broken reports whether a probe has failed for another reason than a missing file or table.
+func (p *prober) broken() bool { return p.err() != nil && !errors.Is(p.err(), probe.ErrNothingYet) }
+
+// current reports whether the counts follow the running program.
+func (p *prober) current() bool { return !p.profile.Guesses.Exclusive && p.err() == nil }
+
+// times returns how often each probe shows a message.
+func (p *prober) times(m *ledger.Message) (all []int) {
+	for _, result := range p.results {
+		all = append(all, result.counts[m.Number])
+	}
+	return all
+}
+
+func (p *prober) work() ledger.Work {
+	return ledger.Work{Profile: p.profile, Shown: p.shown, Blind: p.profile.Guesses.Exclusive || p.broken()}
+}
+
+// done reports whether all messages of the trials have their rows and their events.
+func (p *prober) done(trials ...*ledger.Trial) bool {
+	return ledger.Read(p.ledger, func(*ledger.Records) bool { return p.work().Done(trials) })
+}
+
+func (p *prober) state() ledger.State {
+	return ledger.Read(p.ledger, func(r *ledger.Records) ledger.State { return r.State(p.work()) })
+}
+
+// lookStopped reads the probes while the program is down, because the program may lock its database.
+func (p *prober) lookStopped(ctx context.Context) error {
+	if err := p.supervisor.stop(ctx); err != nil {
+		return err
+	}
+	p.look(ctx)
+	switch err := p.err(); {
+	case err == nil:
+		p.profile.Guesses.Exclusive = true
+	case p.course.Stuck: // the stuck program is the finding
+	case p.broken():
+		return history.Obstacle{Err: err}
+	default:
+		return obstacle("%w: is it spelt right?", err)
+	}
+	return nil
+}
+
+// foreignRows returns the rows of a probe that shows no message of the test.
+func (p *prober) foreignRows() []string {
+	for _, result := range p.results {
+		rows := slices.DeleteFunc(slices.Clone(result.rows), func(row string) bool { return row == "" })
+		if len(result.counts) == 0 && len(rows) > 0 {
+			return rows
+		}
+	}
+	return nil
+}

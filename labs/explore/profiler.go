@@ -1,0 +1,150 @@
+package explore
+
+import (
+	"context"
+	"slices"
+	"syscall"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/explore/sources"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// profiler lets the program work without a fault, and measures its profile.
+type profiler struct {
+	*shared
+	supervisor *supervisor
+	prober     *prober
+	waiter     *waiter
+	injector   *injector
+	trial      *ledger.Trial // the baseline run
+}
+
+// baseline does the baseline run.
+func (p *profiler) baseline(ctx context.Context) error {
+	p.progress(Progress{Phase: Baseline})
+	p.ledger.With(func(r *ledger.Records) { p.trial = r.Trials[0] })
+	if err := p.supervisor.firstStart(ctx, p.waiter.patience); err != nil {
+		return err
+	}
+	subscribed, learned := p.clock.Now(), p.supervisor.launcher.Learned()
+	if cursor, ok := p.source.(sources.Cursor); ok {
+		p.profile.Rhythm.FromLatest = cursor.FromLatest()
+	}
+	if err := p.observe(ctx, timing.Baseline(p.profile, p.waiter.patience)); err != nil {
+		return err
+	}
+	if p.supervisor.launcher.Learned() > learned { // mqlab has broken a connection to a second broker
+		return p.startOver(ctx)
+	}
+	if p.trial.Stall != nil {
+		return nil
+	}
+	if p.profile.Source.DetachedAcks {
+		p.profile.Rhythm = plan.RhythmOf(p.profile, p.prober.state().Uncommitted)
+	}
+	program := p.supervisor.program.Process
+	p.profile.Process.Graceful = program.Handles(syscall.SIGTERM)
+	p.profile.Process.Forks = program.Forked(subscribed)
+	err := p.lookAgain(ctx)
+	p.injector.end(p.trial)
+	return err
+}
+
+func (p *profiler) startOver(ctx context.Context) error {
+	p.supervisor.program.Process.Kill()
+	err := p.supervisor.reap(ctx)
+	p.ledger.With((*ledger.Records).Forget)
+	p.course.Stuck = false
+	if err != nil {
+		return err
+	}
+	return p.baseline(ctx)
+}
+
+// lookAgain looks for messages of the baseline run that the probes have not shown.
+func (p *profiler) lookAgain(ctx context.Context) (err error) {
+	if p.prober.err() != nil {
+		if err := p.prober.lookStopped(ctx); err != nil {
+			return err
+		}
+	}
+	if !p.prober.done(p.trial) {
+		p.profile.Guesses.Deferred = true
+		p.course.Waited, err = p.injector.lastLook(ctx, []*ledger.Trial{p.trial})
+	}
+	return err
+}
+
+// observe records the lines for several messages and for a single message. The single message
+// follows at once, so that it has to wait for a whole period of a polling worker.
+func (p *profiler) observe(ctx context.Context, w timing.Window) (err error) {
+	p.profile.Many, err = p.sample(ctx, timing.Several, timing.Batch(p.profile, w))
+	if err != nil || p.trial.Stall != nil {
+		return err
+	}
+	if !p.prober.done(p.trial) {
+		w.Missing = w.Complete // waiting once is enough
+	}
+	p.profile.One, err = p.sample(ctx, 1, w)
+	p.profile.Guesses.Inbox = plan.HasInbox(p.profile.One)
+	return err
+}
+
+// observeAgain records the lines of an instance that has recovered, like the instances that the
+// search will crash. By now the program has created its files, and a slow outbox has shown itself.
+func (p *profiler) observeAgain(ctx context.Context) error {
+	if p.course.Stuck {
+		return nil
+	}
+	w := timing.Armed(p.profile)
+	if p.addEvents() {
+		w.Missing = p.waiter.patience
+	}
+	if err := p.warmUp(ctx, w); err != nil || p.course.Stuck {
+		return err
+	}
+	return p.observe(ctx, w)
+}
+
+// warmUp sends a message without a fault, because the first message of an instance is not typical.
+func (p *profiler) warmUp(ctx context.Context, w timing.Window) error {
+	w.Hasty = true
+	_, err := p.sample(ctx, 1, w)
+	return err
+}
+
+// sample adds messages to the baseline run and returns their line.
+func (p *profiler) sample(ctx context.Context, count int, w timing.Window) (line moment.Line, err error) {
+	err = p.injector.feeder.feed(ctx, p.trial, count, w)
+	p.course.Stuck = p.course.Stuck || p.trial.Stall != nil
+	p.ledger.With(func(r *ledger.Records) {
+		sub := r.Contact.Subscription
+		p.profile.Subscription = history.Subscription{
+			Prefetch: sub.Prefetch, AutoAck: sub.Settled, Alone: sub.Alone,
+			Transient: sub.Transient, Vanishes: sub.Vanishes,
+		}
+		if err == nil && p.trial.Stall == nil {
+			p.measureLags(r)
+		}
+		line = slices.Clone(p.trial.Line)
+	})
+	return line, err
+}
+
+// measureLags notes how far the commits lag behind the work, and the work behind the acks.
+func (p *profiler) measureLags(r *ledger.Records) {
+	messages := p.trial.Messages
+	firstSamples := len(messages) <= timing.Several+1 // these wait for every commit
+	unacknowledged := slices.ContainsFunc(messages, func(m *ledger.Message) bool { return m.Owed > 0 })
+	if p.profile.Source.Commits && firstSamples && unacknowledged {
+		p.profile.Rhythm.Lags = true
+	}
+	last := slices.MaxFunc(messages, func(a, b *ledger.Message) int { return a.Settled.Compare(b.Settled) })
+	if last.Deliveries > 0 && messages[len(messages)-1].Owed == 0 {
+		p.profile.Lag = max(p.profile.Lag, r.Moved.Sub(last.Settled))
+	}
+}

@@ -1,0 +1,152 @@
+package explore
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// The order of moments is exact only if the proxy and the tracer run beside the program. For a
+// service in a container, a second mqlab therefore runs the whole engine there. The host keeps
+// the terminal, the broker, the state folder and the run folders.
+
+// job is the host's first message.
+type job struct {
+	Setup               history.Setup
+	Lab, Address, Login string
+	Origin              brokers.Origin
+}
+
+// request is a message from the container. The host answers each request with a reply.
+type request struct {
+	Progress *Progress
+	Numbers  int64
+	Act      brokers.Act
+	Result   *Result
+	Failure  string
+}
+
+type reply struct {
+	First   int64
+	Failure string
+}
+
+// delegate lets the mqlab in the container run the engine.
+func (t *Test) delegate(ctx context.Context) (*Result, error) {
+	conn, leave, err := t.Enter(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer leave()
+	ctx, hangUp := context.WithCancel(ctx)
+	defer hangUp()
+	context.AfterFunc(ctx, func() { _ = conn.Close() })
+	in, out := json.NewDecoder(conn), json.NewEncoder(conn)
+	sc, origin := t.Lab.Scenario, t.Broker.Origin()
+	sc.Product = t.Lab.Product
+	err = out.Encode(job{
+		Setup: t.Setup, Lab: source.Encode(sc), Address: origin.Address.Secret(), Login: t.Protocol.Login, Origin: origin,
+	})
+	for err == nil {
+		var r request
+		switch err = in.Decode(&r); {
+		case r.Failure != "":
+			return nil, fmt.Errorf("in the container: %s", r.Failure)
+		case r.Result != nil:
+			return r.Result, err
+		case err == nil:
+			err = out.Encode(t.answer(ctx, r))
+		}
+	}
+	if ctx.Err() != nil {
+		return nil, errors.New("interrupted")
+	}
+	return nil, fmt.Errorf("the service's container ended during the test: %w", err)
+}
+
+func (t *Test) answer(ctx context.Context, r request) (a reply) {
+	var err error
+	switch {
+	case r.Progress != nil:
+		t.Progress(*r.Progress)
+	case r.Act == "":
+		a.First, err = t.reserve(r.Numbers)
+	default:
+		err = t.Broker.Act(ctx, r.Act)
+	}
+	if err != nil {
+		a.Failure = err.Error()
+	}
+	return a
+}
+
+// host is the container's view of the host and its broker. Only the engine's driving goroutine
+// uses the connection.
+type host struct {
+	in     *json.Decoder
+	out    *json.Encoder
+	origin brokers.Origin
+}
+
+func (h *host) ask(r request) (first int64, err error) {
+	var a reply
+	if err := errors.Join(h.out.Encode(r), h.in.Decode(&a)); err != nil {
+		return 0, fmt.Errorf("ask the host: %w", err)
+	}
+	if a.Failure != "" {
+		return 0, errors.New(a.Failure)
+	}
+	return a.First, nil
+}
+
+func (h *host) Act(_ context.Context, a brokers.Act) error {
+	_, err := h.ask(request{Act: a})
+	return err
+}
+
+func (h *host) Origin() brokers.Origin { return h.origin }
+func (*host) Died() <-chan struct{}    { return nil }
+func (*host) Log() []byte              { return nil }
+func (*host) Release() error           { return nil }
+
+// Product returns the driver and the protocol of a broker.
+type Product func(name string) (brokers.Driver, wire.Protocol)
+
+// Serve runs the test of the host at the other end of conn. command is the service's command line.
+func Serve(ctx context.Context, conn io.ReadWriter, command []string, product Product, judge Judge) error {
+	h := &host{in: json.NewDecoder(conn), out: json.NewEncoder(conn)}
+	var j job
+	err := h.in.Decode(&j)
+	if err != nil {
+		return fmt.Errorf("read the host's test: %w", err)
+	}
+	t := &Test{
+		Lab:    &labs.Lab{File: source.File{Text: j.Lab}},
+		Setup:  j.Setup,
+		Broker: h,
+		Judge:  judge,
+		// The next request for numbers notices a host that has gone.
+		Progress: func(p Progress) { _, _ = h.ask(request{Progress: &p}) },
+	}
+	h.origin = j.Origin
+	h.origin.Address, err = brokers.ParseAddress(j.Address)
+	var last request
+	if err = errors.Join(err, t.Lab.Decode()); err == nil {
+		t.Driver, t.Protocol = product(t.Lab.Scenario.Product)
+		t.Protocol.Login = j.Login
+		reserve := func(count int64) (int64, error) { return h.ask(request{Numbers: count}) }
+		last.Result, err = t.engine(command, reserve).Run(ctx)
+	}
+	if err != nil {
+		last.Failure = err.Error()
+	}
+	return h.out.Encode(last)
+}

@@ -1,0 +1,86 @@
+//go:build linux && amd64
+
+package explore
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/brokers/rabbitmq/tap"
+	"github.com/mqlab/mqlab/brokers/standin"
+	fake "github.com/mqlab/mqlab/brokers/standin/amqp"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+var onDelivery = labs.Strike{Moment: labs.Moment{Before: "delivery"}}
+
+// fakeBroker is a simulated broker in this process.
+type fakeBroker struct {
+	brokers.Control
+	address brokers.Address
+	adopted bool
+}
+
+func (b fakeBroker) Origin() brokers.Origin {
+	return brokers.Origin{
+		Product: "rabbitmq", Provider: "embedded", Address: b.address, Adopted: b.adopted,
+		Lacks: []brokers.Capability{brokers.Durable},
+	}
+}
+
+func (fakeBroker) Died() <-chan struct{} { return nil }
+
+// newTest prepares the test of a real program, with a broker and a folder of its own.
+func newTest(t *testing.T, name string, env ...string) *Test {
+	t.Helper()
+	server, dir := need(fake.Open(t.Context(), standin.Options{}))(t), t.TempDir()
+	t.Cleanup(func() { succeed(t, server.Close()) })
+	succeed(t, errors.Join(
+		os.Mkdir(dir+"/done", 0o777), os.Mkdir(dir+"/seen", 0o777), os.WriteFile(dir+"/ledger", nil, 0o666)))
+	sc := labs.Scenario{Product: "rabbitmq", Message: "order-{n}", Destination: brokers.Destination{Queue: queue}}
+	sc.Test = &labs.Test{
+		Command: []string{os.Args[0]},
+		Env:     append(env, envProgram+"="+name, "DIR="+dir, "GORACE=atexit_sleep_ms=0"),
+		Probe:   fmt.Sprintf("exec: cd '%s' && ls done && cat ledger", dir),
+	}
+	if programs[name].cause.outcome == evidence.Stuck {
+		sc.Timeout = source.Duration(15 * time.Second)
+	}
+	return &Test{
+		Lab:      &labs.Lab{Product: "rabbitmq", Name: "test", Scenario: sc},
+		Driver:   rabbitmq.Driver{},
+		Protocol: tap.Protocol(),
+		Broker:   brokerAt(t, server.URL()),
+		State:    dir,
+		Judge:    assert.Findings,
+		Progress: func(Progress) {},
+	}
+}
+
+// expect runs a test and checks its verdict.
+func expect(t *testing.T, test *Test, verdict assert.Outcome) *judged {
+	t.Helper()
+	return judge(t, need(test.Run(t.Context()))(t)).expect(t, verdict)
+}
+
+// replay runs a test with the given faults.
+func replay(t *testing.T, test *Test, halts ...labs.Strike) *judged {
+	t.Helper()
+	test.Setup.Replay = true
+	for _, halt := range halts {
+		test.Lab.Scenario.Test.Faults = append(test.Lab.Scenario.Test.Faults, labs.Injection{Halt: halt})
+	}
+	r := judge(t, need(test.Run(t.Context()))(t))
+	if len(r.findings) != 1+len(halts) {
+		t.Fatalf("the test has %d findings for %d faults", len(r.findings), len(halts))
+	}
+	return r
+}

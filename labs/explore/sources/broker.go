@@ -1,0 +1,147 @@
+package sources
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// Config describes a source on a broker.
+type Config struct {
+	Scenario *labs.Scenario
+	Driver   brokers.Driver
+	Broker   brokers.Control
+	Protocol wire.Protocol
+	Clock    timing.Clock
+	Patience time.Duration
+	// OwnsPort reports whether the program's proxy listens on the broker's usual port.
+	OwnsPort func() bool
+	// Waiting is called while other consumers are in the group.
+	Waiting func()
+}
+
+// OnBroker returns the form of source that suits a broker: a queue, a subscription, or offsets.
+func OnBroker(c Config) Source {
+	b := &broker{Config: c, dest: c.Scenario.DestinationOf("")}
+	b.sender = &sender{Config: &b.Config}
+	switch {
+	case b.dest.Topic == "":
+		return &queue{broker: b}
+	case c.Protocol.Offsets == nil:
+		return &subscription{topic{broker: b}}
+	}
+	return &offsets{topic{broker: b}}
+}
+
+// broker is the part that all forms share.
+type broker struct {
+	Config
+	dest      brokers.Destination
+	sender    *sender
+	inspector brokers.Inspector // nil until the next question
+}
+
+func (b *broker) address() brokers.Address { return b.Broker.Origin().Address }
+
+func (b *broker) Send(ctx context.Context, message labs.Fixture) error {
+	ctx, cancel := context.WithTimeout(ctx, max(b.Patience, timing.BrokerTimeout))
+	defer cancel()
+	err := b.sender.send(ctx, message)
+	if errors.Is(err, brokers.ErrUnroutable) || errors.Is(err, brokers.ErrNotFound) {
+		return ErrGone
+	}
+	return err
+}
+
+func (b *broker) Ready(sub wire.Subscription) (bool, error) {
+	switch {
+	case !b.traits().Is(sub.To):
+		return false, nil
+	case sub.By != "" && sub.By != b.dest.Readers():
+		return false, fmt.Errorf("the command reads %s in the group %s, not in %s; name its group with --group",
+			sub.To, sub.By, b.dest.Readers())
+	}
+	return true, nil
+}
+
+func (b *broker) traits() history.Traits {
+	return history.Traits{Name: b.dest.Name(), Noun: history.Word(b.dest.Kind())}
+}
+
+func (b *broker) Create(ctx context.Context) error {
+	if err := b.Driver.Prepare(ctx, b.address(), b.dest); !errors.Is(err, brokers.ErrRefused) {
+		return err
+	}
+	return nil
+}
+
+// createOutputs creates the further queues or topics that the program expects.
+func (b *broker) createOutputs(ctx context.Context, named func(string) brokers.Destination) error {
+	ctx, cancel := context.WithTimeout(ctx, timing.BrokerTimeout)
+	defer cancel()
+	for _, name := range b.Scenario.Test.Create {
+		err := b.Driver.Check(named(name))
+		if err == nil {
+			err = b.Driver.Prepare(ctx, b.address(), named(name))
+		}
+		if err != nil {
+			return history.Obstacle{Err: fmt.Errorf("create %q: %w", name, err)}
+		}
+	}
+	return nil
+}
+
+// ask puts a question to the broker.
+func (b *broker) ask(ctx context.Context, question func(context.Context, brokers.Inspector) error) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, timing.BrokerTimeout)
+	defer cancel()
+	if b.inspector == nil {
+		b.inspector, err = b.Driver.OpenInspector(ctx, b.address())
+	}
+	if err == nil {
+		err = question(ctx, b.inspector)
+	}
+	if err != nil {
+		return fmt.Errorf("ask the broker about %s: %w", b.dest.Name(), err)
+	}
+	return nil
+}
+
+func (b *broker) errShared() error {
+	return history.Obstacle{Err: fmt.Errorf(
+		"another consumer reads %s and would take the test's messages; stop that consumer or use another broker",
+		b.dest.Name())}
+}
+
+func (b *broker) Restart(ctx context.Context) error {
+	b.Close(ctx)
+	if err := b.Broker.Act(ctx, brokers.Restart); err != nil {
+		return fmt.Errorf("restart the broker: %w", err)
+	}
+	return nil
+}
+
+func (b *broker) Err() error {
+	select {
+	case <-b.Broker.Died():
+		return errors.New("the broker died during the test")
+	default:
+		return nil
+	}
+}
+
+// Close closes mqlab's own connections. They are reopened on demand.
+func (b *broker) Close(ctx context.Context) {
+	if b.inspector != nil {
+		b.inspector.Close() //nolint:errcheck // the broker may be gone
+		b.inspector = nil
+	}
+	b.sender.close(ctx)
+}

@@ -1,0 +1,108 @@
+package sources
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// queue is a source that forgets a message with its ack, and can pass messages on to other queues.
+type queue struct {
+	*broker
+	before, latest map[string]brokers.Queue // all queues, before the test and at the latest survey
+	sinks          map[string]bool          // the queues that fill up without a fault
+}
+
+func (q *queue) Traits() history.Traits {
+	t := q.traits()
+	t.Gone, t.Declared, t.Multiplexed = history.Dropped, true, true
+	return t
+}
+
+func (q *queue) Prepare(ctx context.Context) error {
+	named := func(name string) brokers.Destination { return brokers.Destination{Queue: name} }
+	if err := q.createOutputs(ctx, named); err != nil {
+		return err
+	}
+	if _, err := q.Pending(ctx); err != nil {
+		return err
+	}
+	if q.before = q.latest; q.before[q.dest.Name()].Consumers > 0 {
+		return q.errShared()
+	}
+	return nil
+}
+
+func (q *queue) Pending(ctx context.Context) (Pending, error) {
+	err := q.ask(ctx, func(ctx context.Context, inspector brokers.Inspector) (err error) {
+		surveyor, ok := inspector.(brokers.Surveyor)
+		if !ok {
+			return errors.New("the driver cannot list the queues")
+		}
+		q.latest, err = surveyor.Survey(ctx, q.dest)
+		return err
+	})
+	return Pending{Messages: q.latest[q.dest.Name()].Messages > 0, Relayed: true}, err
+}
+
+func (q *queue) Calibrate(ctx context.Context) error {
+	_, err := q.Pending(ctx)
+	q.sinks = map[string]bool{}
+	for name, now := range q.latest {
+		q.sinks[name] = now.Messages > q.before[name].Messages
+	}
+	return err
+}
+
+// AfterDeath has nothing to do, because the broker requeues the messages when the connection ends.
+func (*queue) AfterDeath(context.Context, Proxy) error { return nil }
+
+func (q *queue) Locate(trace Trace) (history.Place, time.Duration) {
+	whole, expires := trace.Ending.Discarded() && q.deadLetters(trace.Reads), false
+	if !whole && len(trace.Detours) == 0 {
+		return history.Place{}, 0
+	}
+	for _, p := range trace.Detours {
+		if p.Delayed {
+			return history.Place{Name: p.To, Returns: true}, q.latest[p.To].TTL
+		}
+		whole, expires = whole || p.Contains, expires || p.Expires
+	}
+	place := q.filled(whole, expires)
+	return place, q.latest[place.Name].TTL
+}
+
+// deadLetters reports whether a queue that the program reads has a dead-letter exchange.
+func (q *queue) deadLetters(reads map[string]bool) bool {
+	for name, now := range q.latest {
+		if read := reads[name] || q.traits().Is(name); read && now.Forwards {
+			return true
+		}
+	}
+	return false
+}
+
+// filled returns a queue that has gained messages. whole says that the sought message was passed
+// on in full, and expires that the message has its own time to live.
+func (q *queue) filled(whole, expires bool) (place history.Place) {
+	for _, name := range slices.Sorted(maps.Keys(q.latest)) {
+		now := q.latest[name]
+		delays := now.Forwards && (now.TTL > 0 || expires)
+		switch {
+		case now.Messages == 0:
+		case name == q.dest.Name():
+			return history.Place{Name: name, Returns: true}
+		case q.sinks[name], now.Messages == q.before[name].Messages:
+		case delays:
+			return history.Place{Name: name, Returns: true}
+		case whole:
+			place.Name = name
+		}
+	}
+	return place
+}

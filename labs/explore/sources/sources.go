@@ -1,0 +1,90 @@
+// Package sources brings a test's messages to the program, and knows where they wait. It is the
+// only part of the engine that knows the kinds of brokers.
+package sources
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// Source is where a program gets its messages. A single goroutine calls the methods, except Ready.
+type Source interface {
+	Traits() history.Traits
+	// Prepare makes the source ready for the program's first start.
+	Prepare(ctx context.Context) error
+	// Send runs a message's seed and sends the message.
+	Send(ctx context.Context, message labs.Fixture) error
+	// Ready reports whether a subscription gets the messages of this source. An error means that
+	// the test is set up for another subscription.
+	Ready(sub wire.Subscription) (bool, error)
+	// Pending asks for the work that the program has yet to get.
+	Pending(ctx context.Context) (Pending, error)
+	// Locate looks for a message outside the source, as of the latest call to Pending. ttl is how
+	// long the message stays in that place.
+	Locate(trace Trace) (_ history.Place, ttl time.Duration)
+	// AfterDeath lets the next instance get the messages of an instance that has ended.
+	AfterDeath(ctx context.Context, proxy Proxy) error
+	// Err returns an error if the source has died.
+	Err() error
+	Close(ctx context.Context)
+}
+
+// ErrGone is the error of Send if the source has gone with the program.
+var ErrGone = errors.New("the queue or topic is gone")
+
+// Pending is the work that a source has for the program.
+type Pending struct {
+	Messages bool   // the source itself has messages
+	Backlog  string // names work that will surely come, or is empty
+	// Relayed is set if a message on its way back can be in no queue for a moment.
+	Relayed bool
+}
+
+// Trace is the last that the proxy has seen of a message.
+type Trace struct {
+	Ending  history.Ending
+	Detours []history.Publication
+	Reads   map[string]bool // all queues and topics that the program has subscribed to
+}
+
+// Proxy is the proxy between the program and the source; see wire.Proxy.
+type Proxy interface {
+	Closed(ctx context.Context) error
+	Bury(ctx context.Context) (done string, err error)
+}
+
+// Creator is a source that the program may expect to exist.
+type Creator interface {
+	Create(ctx context.Context) error
+}
+
+// Calibrator is a source that learns from the baseline run which of its parts fill up without a fault.
+type Calibrator interface {
+	Calibrate(ctx context.Context) error
+}
+
+// Cursor is a source with the trait Commits.
+type Cursor interface {
+	// FromLatest reports whether the program has begun at the end of the topic.
+	FromLatest() bool
+	// Overshot reports whether the program has committed an offset beyond its messages.
+	Overshot() bool
+	// LookNew makes the group look as if it had never committed. It requires the trait NewGroups.
+	LookNew(on bool)
+}
+
+// Rewinder is a source with the trait Retains.
+type Rewinder interface {
+	// Rewind makes the messages come again that were sent since a time.
+	Rewind(ctx context.Context, to time.Time) error
+}
+
+// Restarter is a source whose server mqlab can restart.
+type Restarter interface {
+	Restart(ctx context.Context) error
+}

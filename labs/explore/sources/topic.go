@@ -1,0 +1,106 @@
+package sources
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// topic is the part that subscriptions and offsets share: the broker keeps the messages, and the
+// program reads them as a member of a group.
+type topic struct{ *broker }
+
+func (t *topic) traits() history.Traits {
+	traits := t.broker.traits()
+	traits.Retains, traits.DetachedAcks = true, true
+	return traits
+}
+
+// Prepare creates the tested topic, which programs expect to exist.
+func (t *topic) Prepare(ctx context.Context) error {
+	named := func(name string) brokers.Destination { return brokers.Destination{Topic: name} }
+	if err := t.createOutputs(ctx, named); err != nil {
+		return err
+	}
+	creating, cancel := context.WithTimeout(ctx, timing.BrokerTimeout)
+	defer cancel()
+	if err := t.Driver.Prepare(creating, t.address(), t.dest); err != nil {
+		return history.Obstacle{Err: err}
+	}
+	// A group keeps a dead member of an earlier run until that member's session expires.
+	timing.Until(ctx, t.Clock, t.Patience, func() bool {
+		state, err := t.state(ctx)
+		if err == nil && !state.Idle {
+			t.Waiting()
+		}
+		return err != nil || state.Idle
+	})
+	state, err := t.state(ctx)
+	if err == nil && !state.Idle {
+		return t.errShared()
+	}
+	return err
+}
+
+func (t *topic) state(ctx context.Context) (state brokers.State, err error) {
+	err = t.ask(ctx, func(ctx context.Context, inspector brokers.Inspector) (err error) {
+		state, err = inspector.State(ctx, t.dest)
+		return err
+	})
+	return state, err
+}
+
+// pending describes a topic in which the program has yet to get some messages.
+func (t *topic) pending(left int64) Pending {
+	switch {
+	case left > 0:
+		return Pending{Messages: true, Backlog: t.dest.Name()}
+	case t.Protocol.Undecided != nil && t.Protocol.Undecided() > 0:
+		return Pending{Backlog: "an undecided transaction"}
+	}
+	return Pending{}
+}
+
+// Locate returns the topic to which the program has copied a message.
+func (*topic) Locate(trace Trace) (place history.Place, _ time.Duration) {
+	for _, p := range trace.Detours {
+		switch {
+		case p.Read:
+		case trace.Reads[p.To] && p.Copy:
+			return history.Place{Name: p.To, Returns: true}, 0
+		case p.Contains:
+			place.Name = p.To
+		}
+	}
+	return place, 0
+}
+
+// AfterDeath removes the program's members from their groups, so that the next instance need not
+// wait for their sessions to expire.
+func (*topic) AfterDeath(ctx context.Context, proxy Proxy) error {
+	closing, cancel := context.WithTimeout(ctx, timing.LastCommands)
+	defer cancel()
+	proxy.Closed(closing) //nolint:errcheck // a second instance may be connected
+	leaving, cancel := context.WithTimeout(ctx, timing.LeaveTimeout)
+	defer cancel()
+	_, err := proxy.Bury(leaving)
+	return err
+}
+
+func (t *topic) Rewind(ctx context.Context, to time.Time) error {
+	ctx, cancel := context.WithTimeout(ctx, timing.BrokerTimeout)
+	defer cancel()
+	err := errors.ErrUnsupported
+	if mover, ok := t.Driver.(brokers.Mover); ok {
+		err = mover.Move(ctx, t.address(), t.dest, to)
+	}
+	if err != nil {
+		return fmt.Errorf("rewind the topic: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,165 @@
+package explore
+
+import (
+	"context"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// supervisor starts and stops the instances of the program, as its platform would.
+type supervisor struct {
+	*shared
+	command  []string
+	open     func(context.Context, wire.Watcher) (Launcher, error)
+	launcher Launcher
+	program  *ledger.Instance // the latest instance
+	accepted int              // connections to the proxy before the latest start
+	lastEnd  string           // the last line and exit status of the latest instance that ended by itself
+}
+
+// connect prepares the source and opens the proxy.
+func (s *supervisor) connect(ctx context.Context) error {
+	if err := launch.CheckCommand(s.command); err != nil {
+		return history.Obstacle{Err: err}
+	}
+	if err := s.source.Prepare(ctx); err != nil {
+		return err
+	}
+	return ledger.Read(s.ledger, func(r *ledger.Records) error { // a connection can arrive at once
+		launcher, err := s.open(ctx, s.ledger.Watcher(nil))
+		if err != nil {
+			return history.Obstacle{Err: err}
+		}
+		s.launcher, r.Proxy = launcher, launcher
+		if err := launcher.Tracing(); err != nil {
+			s.profile.Process.Untraced = err.Error()
+		}
+		return nil
+	})
+}
+
+// start starts an instance and does not wait for its subscription.
+func (s *supervisor) start(ctx context.Context) error {
+	i := &ledger.Instance{}
+	w := s.ledger.Watcher(i)
+	options := launch.Options{
+		Command: s.command,
+		Output:  w,
+		Watcher: w,
+		Change:  func(m moment.Moment, data []byte) { w.Changed(ctx, m, data) },
+	}
+	return ledger.Read(s.ledger, func(r *ledger.Records) (err error) { // the instance's first moment waits for the lock
+		s.accepted = s.launcher.Accepted()
+		if i.Process, err = s.launcher.Start(ctx, options); err != nil {
+			return history.Obstacle{Err: err}
+		}
+		s.program = i
+		r.Started(i)
+		r.Note(i, "started", "pid", strconv.Itoa(i.Process.PID()), "port", strconv.Itoa(s.launcher.Port()))
+		return nil
+	})
+}
+
+// stop ends the program in order. The next wait starts the program again.
+func (s *supervisor) stop(ctx context.Context) error {
+	s.terminate(ctx, s.program)
+	return s.reap(ctx)
+}
+
+func (s *supervisor) terminate(ctx context.Context, i *ledger.Instance) {
+	if i.Ended() {
+		return
+	}
+	i.Process.Signal(syscall.SIGTERM, true)
+	grace := timing.Grace
+	if s.profile.Process.Stubborn {
+		grace = timing.StubbornGrace
+	}
+	s.finish(ctx, i, grace)
+}
+
+// finish waits for the end of an instance, and kills the instance after the grace period.
+func (s *supervisor) finish(ctx context.Context, i *ledger.Instance, grace time.Duration) {
+	if !timing.Until(ctx, s.clock, grace, i.Ended) {
+		s.profile.Process.Stubborn = true
+		i.Process.Kill()
+	}
+	<-i.Process.Done()
+}
+
+// reap waits until the signalled program has ended and the broker has taken its last commands.
+func (s *supervisor) reap(ctx context.Context) error {
+	s.finish(ctx, s.program, timing.Grace)
+	closing, cancel := context.WithTimeout(ctx, timing.CloseTimeout)
+	defer cancel()
+	if s.launcher.Closed(closing) != nil {
+		return history.Obstacle{Err: launch.ErrOutsider}
+	}
+	s.launcher.Flush()
+	s.ledger.With(func(r *ledger.Records) { s.program.Reaped, r.Contact.Subscribed = true, false })
+	return s.source.AfterDeath(ctx, s.launcher)
+}
+
+// keepRunning restarts a program that has ended. The longer the program makes no progress, the
+// longer is the pause between two starts. keepRunning reports whether the program had ended by itself.
+func (s *supervisor) keepRunning(ctx context.Context, stalled time.Duration) (ended bool, err error) {
+	p := s.program
+	switch {
+	case !p.Ended():
+		return false, nil
+	case p.Reaped:
+		return false, s.start(ctx)
+	case s.since(p.Started) < timing.RestartPause(stalled):
+		return false, nil
+	}
+	s.ledger.With(func(r *ledger.Records) {
+		if ended = !p.Killed && !p.Stopping; ended {
+			r.Note(p, "ended", "exit", launch.Ending(p.Process))
+			s.lastEnd = strings.TrimSpace(p.Output.Lines(1) + " (" + launch.Ending(p.Process) + ")")
+		}
+	})
+	if !ended { // the fault has struck since the waiter last looked
+		return false, nil
+	}
+	if err := s.source.AfterDeath(ctx, s.launcher); err != nil {
+		return true, err
+	}
+	return true, s.start(ctx)
+}
+
+// evict drops the program's connections and its membership, as a broker does after a timeout.
+func (s *supervisor) evict(ctx context.Context) error {
+	s.launcher.Forsake()
+	ctx, cancel := context.WithTimeout(ctx, timing.LeaveTimeout)
+	defer cancel()
+	_, err := s.launcher.Bury(ctx)
+	return err
+}
+
+// close ends all instances and all connections.
+func (s *supervisor) close(ctx context.Context) {
+	var instances []*ledger.Instance
+	s.ledger.With(func(r *ledger.Records) {
+		r.Disarm()
+		instances = r.Instances
+	})
+	for _, i := range instances {
+		s.terminate(ctx, i)
+	}
+	if s.launcher != nil {
+		s.launcher.Close()
+		if s.source.Err() == nil {
+			s.source.AfterDeath(context.WithoutCancel(ctx), s.launcher) //nolint:errcheck // a membership also expires
+		}
+	}
+	s.source.Close(ctx)
+}

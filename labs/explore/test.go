@@ -1,0 +1,92 @@
+package explore
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"path/filepath"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/sources"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/probe"
+)
+
+// Test is the test of a real program on a broker.
+type Test struct {
+	Lab      *labs.Lab     // its scenario has a test
+	Setup    history.Setup // without Broker, Probes and ByCommand
+	Driver   brokers.Driver
+	Broker   brokers.Control
+	Protocol wire.Protocol
+	State    string // the state folder
+	// Enter starts the container of a service, and returns the connection to Serve in that container.
+	Enter    func(context.Context) (conn io.ReadWriteCloser, leave func(), err error)
+	Judge    Judge
+	Progress func(Progress)
+}
+
+// Run performs the test here or in a container, when no other test uses the source.
+func (t *Test) Run(ctx context.Context) (*Result, error) {
+	turn, err := t.takeTurn(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("wait for other tests of %s: %w", t.Lab.Scenario.Destination.Name(), err)
+	}
+	defer turn.Close() //nolint:errcheck // only the lock matters
+	if t.Lab.Scenario.Test.InContainer() {
+		return t.delegate(ctx)
+	}
+	return t.engine(t.Lab.Scenario.Test.Command, t.reserve).Run(ctx)
+}
+
+// takeTurn waits until no other test with this state folder uses the queue or topic of a shared
+// broker. Two programs would take each other's messages.
+func (t *Test) takeTurn(ctx context.Context) (*process.Lock, error) {
+	if !t.Broker.Origin().Adopted {
+		return nil, nil
+	}
+	name := t.Lab.Scenario.Destination.Name()
+	path := filepath.Join(t.State, "turns", t.Lab.Product, labs.Kebab(name))
+	return process.AwaitLock(ctx, path, func() { t.Progress(Progress{Phase: AwaitingTurn, Name: name}) })
+}
+
+func (t *Test) reserve(count int64) (int64, error) {
+	return labs.Reserve(t.State, labs.FreshNumber(), count)
+}
+
+// engine connects the engine to this machine. command is the program's command line.
+func (t *Test) engine(command []string, reserve func(int64) (int64, error)) *Engine {
+	sc, setup, clock := &t.Lab.Scenario, t.Setup, timing.System{}
+	setup.Broker = t.Broker.Origin()
+	var launcher *launch.Launcher
+	return &Engine{
+		Scenario: sc,
+		Setup:    setup,
+		Source: sources.OnBroker(sources.Config{
+			Scenario: sc,
+			Driver:   t.Driver,
+			Broker:   t.Broker,
+			Protocol: t.Protocol,
+			Clock:    clock,
+			Patience: patienceOf(sc),
+			OwnsPort: func() bool { return launcher.Port() == t.Protocol.Port },
+			Waiting:  func() { t.Progress(Progress{Phase: AwaitingGroup}) },
+		}),
+		SentWord: history.Word(t.Driver.SentWord()),
+		Open: func(ctx context.Context, w wire.Watcher) (_ Launcher, err error) {
+			launcher, err = launch.OpenFor(ctx, command, t.Protocol, t.Broker.Origin().Address.URL(), w, sc.Test.Env)
+			return launcher, err
+		},
+		Command:  command,
+		Clock:    clock,
+		Read:     probe.Read,
+		Reserve:  reserve,
+		Judge:    t.Judge,
+		Progress: t.Progress,
+	}
+}

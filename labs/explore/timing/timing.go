@@ -1,0 +1,204 @@
+// Package timing holds every wait and every threshold of the engine. Each number has a single
+// job, so that a change has a single effect.
+package timing
+
+import "time"
+
+// How often the engine checks.
+const (
+	// Tick is the pause between two checks of a condition. It adds little to a fault of 500 ms.
+	Tick = 4 * time.Millisecond
+	// SurveyEvery is the least pause between two questions to the broker, which shares the CPU.
+	SurveyEvery = 50 * time.Millisecond
+	// SurveyAfter is the silence before the first question. A busy program needs no question.
+	SurveyAfter = 20 * time.Millisecond
+	// lookEvery is the least pause between two looks, because a look may start a process.
+	lookEvery = 50 * time.Millisecond
+	// peekEvery is the same for a program with messages in hand, whose database a look may lock.
+	peekEvery = 250 * time.Millisecond
+	// PeekAfter is the silence after which the probe says whether the messages in hand are done.
+	PeekAfter = 250 * time.Millisecond
+	// lookPause is the pause between two looks, in durations of a look. A slow probe then
+	// leaves half of the time to the program.
+	lookPause = 2
+)
+
+// How long the engine waits for the program.
+const (
+	// DefaultPatience bounds the wait for a start or for the next finished message. It outlasts a
+	// lock that expires after a minute.
+	DefaultPatience = 70 * time.Second
+	// batchPatience lengthens the patience, in durations of the baseline's batch. A program may
+	// finish nothing until its whole batch is done.
+	batchPatience = 2
+	// healthyWork and healthyStarts make the time in which a healthy program starts and finishes
+	// its messages. A busy machine slows a start by a factor of up to three.
+	healthyWork   = 5 * time.Second
+	healthyStarts = 3
+	// GuessAfter is how long a program may try in vain to reach its broker. Clients retry sooner.
+	GuessAfter = 10 * time.Second
+	// DistrustAfter is how long a program may refuse the proxy's certificate before the test ends.
+	DistrustAfter = 10 * time.Second
+	// misledAfter is how long a program may read only other queues. Its subscriptions come in a burst.
+	misledAfter = 10 * time.Second
+	// misledShare is the part of the patience that bounds misledAfter, so that the better reason wins.
+	misledShare = 2
+	// firstCommitShare is the part of the patience for the first commit. By default the wait
+	// outlasts the 30 s after which Kafka Streams commits.
+	firstCommitShare = 2
+	// Grace is the time to end after SIGTERM, as in Docker.
+	Grace = 10 * time.Second
+	// StubbornGrace replaces Grace for a planned stop once the program has ignored SIGTERM.
+	StubbornGrace = time.Second
+	// SignalWait bounds the wait for another thread to handle a signal.
+	SignalWait = time.Second
+	// longestRestartPause and restartShare let the pause between two starts grow with the time
+	// without progress, so that a crash loop leaves CPU to the other processes.
+	longestRestartPause = time.Second
+	restartShare        = 2
+)
+
+// How long the engine waits for the broker.
+const (
+	// BrokerTimeout bounds a request to the broker. A broker that has just started is slow.
+	BrokerTimeout = 30 * time.Second
+	// CloseTimeout bounds the wait for the connections of an ended program. A connection that
+	// stays longer belongs to a process that the command did not start.
+	CloseTimeout = 10 * time.Second
+	// LastCommands bounds the same wait when a second instance may keep its connections open.
+	LastCommands = time.Second
+	// LeaveTimeout bounds the removal of a program from its groups.
+	LeaveTimeout = 10 * time.Second
+	// droppedAfter is how long the queue must be empty before an owed message counts as dropped.
+	// A requeued message is in no counter for a moment.
+	droppedAfter = 500 * time.Millisecond
+	// retryShare is the part of the patience that replaces droppedAfter for a message from a retry
+	// topic, which the survey does not cover.
+	retryShare = 2
+	// GatherTimeout bounds the wait for a whole batch. A broker may hand out less than the prefetch.
+	GatherTimeout = 500 * time.Millisecond
+	// WithholdFor bounds the delay of an empty fetch, which must not run into the client's timeout.
+	WithholdFor = 250 * time.Millisecond
+)
+
+// How long nothing must move before the program is at rest.
+const (
+	// LeastQuiet is the shortest silence that counts as rest. It outlasts a thread switch.
+	LeastQuiet = 20 * time.Millisecond
+	// leastSettle is the shortest silence after which a missing message counts as lost.
+	leastSettle = time.Second
+	// lateDuplicate is the shortest silence in the last look if every message is done.
+	lateDuplicate = 500 * time.Millisecond
+	// longSettle replaces leastSettle where no measurement helps: in the baseline run, and for a
+	// background worker whose lease may have to expire first.
+	longSettle = 12 * time.Second
+	// OutboxWait is how long a publisher may take for its first event. Relays poll every 10 s or sooner.
+	OutboxWait = 12 * time.Second
+	// recoveryLags and recoveryLooks bound the wait for a missing message between two faults. The
+	// wait may be short, because only the last look decides.
+	recoveryLags  = 2
+	recoveryLooks = 100 * time.Millisecond
+	// duplicateLags and missingLags are the waits for a duplicate and for a missing message, in
+	// measured lags. A polling worker may just have missed the message.
+	duplicateLags = 2
+	missingLags   = 3
+	// marginPercent lengthens a measured time, which varies from message to message.
+	marginPercent = 25
+	// busyRest is how much longer a silent program is watched if its threads never sleep.
+	busyRest = time.Second
+	// commitFollows is the time for a commit that should follow the work at once.
+	commitFollows = 250 * time.Millisecond
+	// overlapQuiet is the time in which a woken instance finishes the work that it had in hand.
+	overlapQuiet = time.Second
+	// heartbeatPaces is the silence that exposes a heartbeat, in intervals between two messages. A
+	// slow sender can keep step with a heartbeat.
+	heartbeatPaces = 2
+	// PollsAfter separates a query of a background worker from the end of a message's work.
+	PollsAfter = 300 * time.Millisecond
+)
+
+// How the engine recognizes a timer that acknowledges.
+const (
+	// SlowTimer is the delay from which the engine does not wait for a commit between two faults.
+	SlowTimer = time.Second
+	// NoticeableWait is the shortest delay that shows a timer, and not a busy machine.
+	NoticeableWait = 40 * time.Millisecond
+	// unlikelyDelays bounds a period, in delays of an ack. Two short delays rule out a long period.
+	unlikelyDelays = 20
+	// plausiblePeriod is a period that no short delay rules out.
+	plausiblePeriod = 250 * time.Millisecond
+)
+
+// How a fault holds a write, so that an ack can overtake the write.
+const (
+	// leastHold lets the program's other threads run.
+	leastHold = 20 * time.Millisecond
+	// holdPauses lengthens a hold, in longest pauses of the handler, so that another worker finishes.
+	holdPauses = 2
+	// periodPercent lengthens the hold for a timer, which fires a little late.
+	periodPercent = 10
+	// holdBudget is the total time for which writes are held longer than a measured timer needs.
+	holdBudget = 6 * time.Second
+	// BusyHold is how much longer a write is held if the program's threads never sleep.
+	BusyHold = time.Second
+	// MostHolds bounds the writes that a fault holds, for a handler with hundreds of log lines.
+	MostHolds = 24
+)
+
+// How many messages a fault gets, and when.
+const (
+	// Several is the size of a batch. The names of the faults say "six".
+	Several = 6
+	// Few is the size of the batch of the rare faults. Their names say "5".
+	Few = 5
+	// Latecomers arrive before a restart, so that the redelivered batch differs from the first batch.
+	Latecomers = 2
+	// TwinMessages gives a batch to each of two instances.
+	TwinMessages = 2 * Several
+	// fastestSend is the least interval of steady traffic. A confirmed send takes about as long.
+	fastestSend = 4 * time.Millisecond
+	// mostPerPeriod bounds steady traffic for a slow timer.
+	mostPerPeriod = 250
+	// steadyPeriods is how long steady traffic lasts. The timer may have fired just before.
+	steadyPeriods = 2
+	// pauseShare puts a SIGTERM into the middle of a pause, and leastDelay after its beginning.
+	pauseShare = 2
+	leastDelay = time.Millisecond
+	// RetryShare divides the count of a moment that has not come, because acks may have merged.
+	RetryShare = 2
+)
+
+// How far the search goes.
+const (
+	// MostPoints bounds the turning points that are tried without --all.
+	MostPoints = 32
+	// MostOccasional bounds the points around work that only some messages cause.
+	MostOccasional = 16
+	// MostHalvings bounds the crashes between turning points. Timers can make any two crashes differ.
+	MostHalvings = 12
+	// FewAlike is how often a moment may occur and still be tried each time.
+	FewAlike = 4
+	// KindWords is how many words tell two kinds of work apart. Five reach the table of a statement.
+	KindWords = 5
+	// MostRewrites bounds the crashes at start-up, where a program may rewrite every stored message.
+	MostRewrites = 4
+	// RecentStarts is how many of the latest instances must all have made such a write.
+	RecentStarts = 3
+)
+
+// When the engine calls something a loop, and how much it keeps.
+const (
+	// CrashLoop is how many ends without progress are more than bad luck.
+	CrashLoop = 3
+	// Circling is how many deliveries of a message are still no loop.
+	Circling = 6
+	// MostWork bounds the different moments that count as movement for a message. A program that
+	// writes random names for ever must come to rest too.
+	MostWork = 100
+	// LongestLine bounds the memory for the line of a trial.
+	LongestLine = 100_000
+	// MostMoments bounds the timeline of a trial. Changes may fill only half, so that the acks fit.
+	MostMoments = 20_000
+	// lastLookFaults estimates the duration of the last look, in faults.
+	lastLookFaults = 2
+)

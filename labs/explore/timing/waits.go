@@ -1,0 +1,87 @@
+package timing
+
+import (
+	"time"
+
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// Patience returns how long a program may make no progress.
+func Patience(p *history.Profile, base time.Duration) time.Duration {
+	return base + batchPatience*p.Many.Duration()
+}
+
+// ShortPatience is enough for a healthy program to start and to finish its messages.
+func ShortPatience(p *history.Profile) time.Duration { return healthyWork + healthyStarts*p.Startup }
+
+// FirstCommit returns the wait for a commit whose timer has not been measured.
+func FirstCommit(patience time.Duration) time.Duration { return patience / firstCommitShare }
+
+// Misled returns how long a program may read only other queues.
+func Misled(patience time.Duration) time.Duration { return min(misledAfter, patience/misledShare) }
+
+// Dropped returns how long the source must be empty before an owed message counts as gone.
+func Dropped(patience time.Duration, fromRetryTopic bool) time.Duration {
+	if fromRetryTopic {
+		return patience / retryShare
+	}
+	return droppedAfter
+}
+
+// RestartPause returns the least time between two starts of a program that has stalled for a while.
+func RestartPause(stalled time.Duration) time.Duration {
+	return min(stalled/restartShare, longestRestartPause)
+}
+
+// LookPause returns the time between two looks at a resting program.
+func LookPause(took time.Duration) time.Duration { return max(lookEvery, lookPause*took) }
+
+// PeekPause returns the time between two looks at a program with messages in hand.
+func PeekPause(took time.Duration) time.Duration { return max(peekEvery, lookPause*took) }
+
+// Period returns an upper bound for the period of a timer. delay is the longest wait for an ack.
+// The time between two acks is a multiple of the period.
+func Period(delay, betweenAcks time.Duration) time.Duration {
+	return max(delay, min(betweenAcks, max(plausiblePeriod, unlikelyDelays*delay)))
+}
+
+// Midway returns the delay that leads into the middle of a pause.
+func Midway(pause time.Duration) time.Duration {
+	return max(leastDelay, (pause / pauseShare).Round(time.Millisecond))
+}
+
+// Steady returns traffic that keeps a message in the program's buffer whenever its timer fires.
+func Steady(p *history.Profile) (messages int, every time.Duration) {
+	perMessage := (p.Rhythm.Work - p.Handling().Duration()) / (Several - 1)
+	every = max(fastestSend, p.Rhythm.Period/mostPerPeriod, perMessage).Round(time.Millisecond)
+	return Several + int(steadyPeriods*p.Rhythm.Period/every), every
+}
+
+// Left estimates the rest of a test from the faults that are done.
+func Left(spent time.Duration, done, planned int) time.Duration {
+	return spent * time.Duration(max(1, planned-done)+lastLookFaults) / time.Duration(done)
+}
+
+// Hold says how long a fault holds writes and publishes.
+type Hold struct{ pause, period, work time.Duration }
+
+// HoldOf returns the holds for a program.
+func HoldOf(p *history.Profile) Hold {
+	_, pause := p.Handling().LongestPause()
+	return Hold{pause: leastHold + holdPauses*pause, period: p.Rhythm.Period, work: p.Rhythm.Work}
+}
+
+// Write returns the hold of a write that follows some earlier holds.
+func (h Hold) Write(earlier int, provisional bool) time.Duration {
+	hold := h.pause
+	if time.Duration(earlier)*hold > holdBudget {
+		hold = leastHold
+	}
+	if provisional {
+		return hold
+	}
+	return hold + h.period + h.period*periodPercent/100
+}
+
+// Publish returns the hold of a publish. The program's writes go on meanwhile.
+func (h Hold) Publish(earlier int) time.Duration { return h.Write(earlier, false) + h.work }

@@ -1,0 +1,101 @@
+package timing
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// Window says how long nothing must have moved before the program is at rest.
+type Window struct {
+	Complete time.Duration // if every message is done
+	Missing  time.Duration // otherwise
+	Patience time.Duration // 0: the test's patience
+	Hasty    bool          // do not wait for a commit by a slow timer
+}
+
+func withMargin(d time.Duration) time.Duration { return d + d*marginPercent/100 }
+
+// Baseline returns the window for a program that has not been measured.
+func Baseline(p *history.Profile, patience time.Duration) Window {
+	return Window{Complete: cmp.Or(p.Settle, leastSettle), Missing: cmp.Or(p.Settle, min(longSettle, patience))}
+}
+
+// Batch returns the window for a batch without a fault. A single message follows at once.
+func Batch(p *history.Profile, single Window) Window {
+	return Window{Complete: withMargin(p.Lag), Missing: single.Missing, Hasty: true}
+}
+
+// Armed returns the window in which a fault can still strike.
+func Armed(p *history.Profile) Window {
+	return Window{Complete: withMargin(p.Lag), Missing: max(leastSettle, missingLags*p.Lag, p.Settle)}
+}
+
+// Recovery returns the window between two faults.
+func Recovery(p *history.Profile) Window {
+	if len(p.Unmarked) > 0 { // a late event would count for the next fault
+		return Armed(p)
+	}
+	return Window{Complete: withMargin(p.Lag), Missing: recoveryLags*p.Lag + recoveryLooks, Hasty: true}
+}
+
+// SecondInstance returns the windows for two instances: until the second instance is at rest, and
+// after the first instance has continued.
+func SecondInstance(p *history.Profile) (start, overlap Window) {
+	start = Recovery(p)
+	// A lock or a port of the first instance may keep the second instance out.
+	start.Hasty, start.Patience = false, ShortPatience(p)
+	overlap = start
+	overlap.Complete = max(start.Complete, overlapQuiet+p.One.Duration())
+	overlap.Missing = max(start.Missing, overlap.Complete)
+	return start, overlap
+}
+
+// Last returns the window of the last look.
+func Last(p *history.Profile) Window {
+	complete, missing := max(lateDuplicate, duplicateLags*p.Lag), max(leastSettle, missingLags*p.Lag)
+	if p.Guesses.Inbox || p.Guesses.Sweeps {
+		complete, missing = max(complete, longSettle), max(missing, longSettle)
+	}
+	return Window{Complete: cmp.Or(p.Settle, complete), Missing: cmp.Or(p.Settle, missing)}
+}
+
+// Settled returns the window for a program that has just been active.
+func Settled() Window { return Window{Complete: leastSettle, Missing: leastSettle} }
+
+// Heartbeat returns a window that outlasts the interval of a heartbeat. pace is the time between
+// two messages so far.
+func Heartbeat(p *history.Profile, pace time.Duration) Window {
+	quiet := max(leastSettle, p.Settle, withMargin(p.Lag), heartbeatPaces*pace)
+	return Window{Complete: quiet, Missing: quiet}
+}
+
+// Unreadable returns the silence that is enough if a probe fails.
+func (w Window) Unreadable() time.Duration { return min(w.Missing, max(leastSettle, w.Complete)) }
+
+// Rested reports whether a silence is long enough. idle says whether all threads of the program sleep.
+func (w Window) Rested(silence time.Duration, done bool, idle func() bool) bool {
+	need := w.Missing
+	if done {
+		need = w.Complete
+	}
+	return silence >= need && (idle() || silence > need+busyRest)
+}
+
+// CommitWait returns how long nothing must move before a program with uncommitted messages is at
+// rest. The probe cannot show whether the program is still at work on a redelivery. If awaited is
+// not 0, an armed fault may need the commit, and waits that long.
+func (w Window) CommitWait(p *history.Profile, uncommitted int, awaited time.Duration) time.Duration {
+	r := p.Rhythm
+	work := commitFollows + withMargin(r.Work*time.Duration(1+uncommitted/Several))
+	switch {
+	case uncommitted == 0:
+		return 0
+	case r.Timed && w.Hasty:
+		return work
+	case r.Lags:
+		return work + withMargin(r.Period)
+	}
+	return cmp.Or(awaited, work+r.Period+ShortPatience(p))
+}

@@ -1,0 +1,129 @@
+//go:build linux && amd64
+
+package explore
+
+import (
+	"path"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/kafka"
+	kafkatap "github.com/mqlab/mqlab/brokers/kafka/tap"
+	"github.com/mqlab/mqlab/brokers/pulsar"
+	pulsartap "github.com/mqlab/mqlab/brokers/pulsar/tap"
+	"github.com/mqlab/mqlab/brokers/rocketmq"
+	rockettap "github.com/mqlab/mqlab/brokers/rocketmq/tap"
+	"github.com/mqlab/mqlab/brokers/standin"
+	fakekafka "github.com/mqlab/mqlab/brokers/standin/kafka"
+	fakepulsar "github.com/mqlab/mqlab/brokers/standin/pulsar"
+	fakerocket "github.com/mqlab/mqlab/brokers/standin/remoting"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// newTopicTest is newTest for topicPrograms. The messages are binary, with the number only in the key.
+func newTopicTest(t *testing.T, name string, env ...string) *Test {
+	t.Helper()
+	test := newTest(t, name, env...)
+	var server interface {
+		URL() string
+		Close() error
+	}
+	switch path.Dir(name) {
+	case "kafka":
+		test.Driver, test.Protocol, server = kafka.Driver{}, kafkatap.Protocol(), need(fakekafka.Open(t.Context(), standin.Options{}))(t)
+	case "pulsar":
+		test.Driver, test.Protocol, server = pulsar.Driver{}, pulsartap.Protocol(), need(fakepulsar.Open(t.Context(), standin.Options{}))(t)
+	default:
+		test.Driver, test.Protocol, server = rocketmq.Driver{}, rockettap.Protocol(), need(fakerocket.Open(t.Context(), standin.Options{}))(t)
+	}
+	t.Cleanup(func() { succeed(t, server.Close()) })
+	test.Broker = fakeBroker{address: need(brokers.ParseAddress(server.URL()))(t)}
+	sc := &test.Lab.Scenario
+	sc.Product, sc.Destination, sc.Key = path.Dir(name), brokers.Destination{Topic: queue}, "order-{n}"
+	if test.Protocol.HideCommits != nil {
+		sc.Timeout = source.Duration(30 * time.Second) // shortens the wait for a commit that never comes
+	}
+	sc.SetMessage("\x00\x00\x00\x00\x00\x00\x00\xff")
+	return test
+}
+
+func TestTopicPrograms(t *testing.T) {
+	t.Parallel()
+	for name, p := range topicPrograms {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			verdict := notSafe
+			if p.cause == none {
+				verdict = safe
+			}
+			r := expect(t, newTopicTest(t, name), verdict)
+			r.expectCauses(t, p.cause, companions(name, p.cause)...)
+			if faults := len(r.findings) - 1; p.cause == none && r.History.Course.Starts > faults+3 {
+				t.Errorf("%d starts for %d faults", r.History.Course.Starts, faults)
+			}
+		})
+	}
+}
+
+func TestRareFaultsOnTopics(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		program, how string
+		want         evidence.Outcome
+	}{
+		{"kafka/appends", labs.Rewind, evidence.Duplicated},
+		{"pulsar/appends", labs.Rewind, evidence.Duplicated},
+		{"kafka/idempotent", labs.HowFreeze, evidence.Once},
+		{"kafka/idempotent", labs.HowTwin, evidence.Once},
+	} {
+		t.Run(c.program+"/"+c.how, func(t *testing.T) {
+			halt := labs.Strike{Moment: onDelivery.Moment, How: c.how}
+			if got := replay(t, newTopicTest(t, c.program), halt).findings[1]; got.Outcome != c.want {
+				t.Errorf("the finding is %+v, want %s", got, c.want)
+			}
+		})
+	}
+}
+
+// The program is configured for a second broker on an unusual port, which lacks the messages.
+func TestSecondBrokerWithTopics(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"kafka/idempotent", "pulsar/idempotent", "rocketmq/idempotent"} {
+		second := newTopicTest(t, name).Broker.Origin().Address.URL().Host
+		test := newTopicTest(t, name, "ADDRESS="+second)
+		test.Setup.Choice.Dry = true
+		expect(t, test, safe)
+	}
+}
+
+func TestUntriedOffsetFaultsDenySafe(t *testing.T) {
+	t.Parallel()
+	for program, env := range map[string]string{"kafka/timer-after-work": "TIMER=1h", "kafka/own-offsets": "LATEST=1"} {
+		t.Run(program, func(t *testing.T) {
+			t.Parallel()
+			r := expect(t, newTopicTest(t, program, env), assert.Inconclusive)
+			r.expectCauses(t, none)
+			if !slices.ContainsFunc(r.findings, func(f evidence.Finding) bool { return f.Required }) {
+				t.Error("no group of faults is missing")
+			}
+		})
+	}
+}
+
+func TestTwoTestsTakeTurns(t *testing.T) {
+	t.Parallel()
+	state, broker := t.TempDir(), fakeBroker{address: newTopicTest(t, "kafka/idempotent").Broker.Origin().Address, adopted: true}
+	for _, name := range []string{"a", "b"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test := newTopicTest(t, "kafka/idempotent")
+			test.State, test.Broker = state, broker
+			expect(t, test, safe)
+		})
+	}
+}

@@ -1,0 +1,197 @@
+package explore
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/sources"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// waiter keeps the program running until it is at rest.
+type waiter struct {
+	*shared
+	supervisor *supervisor
+	prober     *prober
+	patience   time.Duration
+}
+
+// wait is one call to await.
+type wait struct {
+	*waiter
+	window    timing.Window
+	trials    []*ledger.Trial
+	surveyed  time.Time // when the source was last asked
+	empty     time.Time // since when the source has had no message
+	delayedIn string    // the queue from which a message is expected back
+	ends      int       // how often the program has ended by itself
+}
+
+// await returns when an armed fault strikes, or when the program has subscribed, has finished
+// every message and is at rest. The result is nil unless the program runs out of time.
+func (wr *waiter) await(ctx context.Context, window timing.Window, trials ...*ledger.Trial) (*history.Stall, error) {
+	w := &wait{waiter: wr, window: window, trials: trials}
+	w.ledger.With((*ledger.Records).Touch)
+	patience := timing.Patience(w.profile, cmp.Or(window.Patience, w.patience))
+	for {
+		st := w.prober.state()
+		switch {
+		case st.Refused != nil:
+			return nil, history.Obstacle{Err: st.Refused}
+		case st.Struck:
+			return nil, nil
+		}
+		busy, err := w.busy(ctx, st)
+		switch {
+		case err != nil:
+			return nil, err
+		case busy && w.since(st.Advanced) > patience:
+			return w.stall(ctx, st, patience)
+		case !busy && w.resting(ctx, st):
+			return nil, nil
+		}
+		if err := timing.Pause(ctx, w.clock); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// retire stops the program after its pending commit, so that the stop is no fault.
+func (wr *waiter) retire(ctx context.Context) error {
+	healthy := !wr.course.Stuck && !wr.supervisor.program.Ended()
+	if wr.profile.Rhythm.Timed && healthy {
+		if _, err := wr.await(ctx, timing.Window{}); err != nil {
+			return err
+		}
+	}
+	return wr.supervisor.stop(ctx)
+}
+
+// busy keeps the program running, and reports whether the source still has work for it.
+func (w *wait) busy(ctx context.Context, st ledger.State) (bool, error) {
+	if err := w.source.Err(); err != nil {
+		return false, err
+	}
+	ended, err := w.supervisor.keepRunning(ctx, w.since(st.Advanced))
+	if ended {
+		w.ends++
+	}
+	w.peek(ctx, st)
+	occupied := !st.Subscribed || st.Holding || st.InHand && st.Owed != nil
+	if err != nil || occupied {
+		return true, err
+	}
+	if st.Owed == nil && !st.Away {
+		return false, nil
+	}
+	if w.since(st.Moved) > timing.SurveyAfter && w.since(w.surveyed) > timing.SurveyEvery {
+		err = w.survey(ctx, st)
+	}
+	return st.Owed != nil || w.delayedIn != "" || w.surveyed.Before(st.Moved), err
+}
+
+// peek reads the probes when a program has messages in hand that it may never commit.
+func (w *wait) peek(ctx context.Context, st ledger.State) {
+	still := st.InHand && !st.Holding && w.since(st.Moved) > timing.PeekAfter
+	due := w.since(w.prober.at) > timing.PeekPause(w.prober.took)
+	if w.profile.Source.Commits && still && due {
+		w.prober.look(ctx)
+	}
+}
+
+// survey asks the source for the messages that the program does not have.
+func (w *wait) survey(ctx context.Context, st ledger.State) error {
+	asked := w.clock.Now()
+	pending, err := w.source.Pending(ctx)
+	if err != nil {
+		return err
+	}
+	w.ledger.With(func(r *ledger.Records) {
+		if w.delayedIn != "" && pending.Relayed {
+			r.Moved = asked
+		}
+		w.surveyed, w.delayedIn = asked, pending.Backlog
+		for _, m := range ledger.MessagesOf(w.trials) {
+			if place, ttl := w.locate(r, m); place.Returns && ttl < w.patience {
+				w.delayedIn = place.Name
+			}
+		}
+		if pending.Messages || w.empty.Before(r.Moved) {
+			w.empty = asked
+			return
+		}
+		for _, m := range st.Owed {
+			w.giveUpOn(m, asked.Sub(w.empty))
+		}
+	})
+	return nil
+}
+
+// locate looks for a message that the program has rejected or published again.
+func (s *shared) locate(r *ledger.Records, m *ledger.Message) (_ history.Place, ttl time.Duration) {
+	detours := s.profile.Events.Detours(&m.Message)
+	return s.source.Locate(sources.Trace{Ending: m.Ending, Detours: detours, Reads: r.Contact.Reads})
+}
+
+// giveUpOn stops waiting for a message if the source has been empty for long enough.
+func (w *wait) giveUpOn(m *ledger.Message, empty time.Duration) {
+	retried := false
+	for at := range m.Copies {
+		retried = retried || !w.profile.Source.Is(at.Topic)
+	}
+	if empty > timing.Dropped(w.patience, retried) {
+		m.Owed, m.Ending = 0, cmp.Or(m.Ending, w.profile.Source.Gone)
+		clear(m.Copies)
+	}
+}
+
+// resting reports whether nothing has moved for as long as the window demands.
+func (w *wait) resting(ctx context.Context, st ledger.State) bool {
+	var awaited time.Duration
+	if st.AwaitsAck {
+		awaited = timing.FirstCommit(w.patience)
+	}
+	if w.since(st.Moved) < max(timing.LeastQuiet, w.window.CommitWait(w.profile, st.Uncommitted, awaited)) {
+		return false
+	}
+	prober, program := w.prober, w.supervisor.program
+	if prober.at.Before(st.Moved) || w.since(prober.at) > timing.LookPause(prober.took) {
+		prober.look(ctx)
+	}
+	if prober.broken() {
+		return w.since(st.Moved) > w.window.Unreadable()
+	}
+	done := w.profile.Guesses.Exclusive || prober.done(w.trials...)
+	moved := ledger.Read(w.ledger, func(r *ledger.Records) time.Time { return r.Moved })
+	if program.Started.Before(moved) && program.Process.Queried().Sub(moved) > timing.PollsAfter {
+		w.profile.Guesses.Polls = true
+	}
+	return w.window.Rested(prober.at.Sub(moved), done, program.Idle)
+}
+
+// stall describes a program that has run out of time.
+func (w *wait) stall(ctx context.Context, st ledger.State, waited time.Duration) (*history.Stall, error) {
+	if _, err := w.source.Pending(ctx); err != nil { // the program is not to blame for a lost broker
+		return nil, err
+	}
+	stall := &history.Stall{Waited: waited, Unsubscribed: !st.Subscribed, WaitsIn: w.delayedIn}
+	if w.ends >= timing.CrashLoop {
+		stall.CrashLoop = w.supervisor.lastEnd
+	}
+	for _, m := range st.Owed {
+		stall.Owed = append(stall.Owed, m.Number)
+	}
+	slices.Sort(stall.Owed)
+	w.ledger.With(func(*ledger.Records) {
+		for _, m := range ledger.MessagesOf(w.trials) {
+			if m.Deliveries > timing.Circling {
+				stall.Circling = append(stall.Circling, m.Number)
+			}
+		}
+	})
+	return stall, nil
+}

@@ -1,0 +1,54 @@
+//go:build linux && amd64
+
+package explore
+
+import (
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+)
+
+func hasStruck(r *judged, how string) bool {
+	return slices.ContainsFunc(r.findings, func(f evidence.Finding) bool { return f.How == how && f.Where != "" })
+}
+
+func TestFailedWrite(t *testing.T) {
+	t.Parallel()
+	right := newTest(t, "idempotent")
+	right.Setup.Choice.FailWrites = true
+	if !hasStruck(expect(t, right, safe), labs.HowFailWrite) {
+		t.Error("no write has failed")
+	}
+}
+
+func TestSwallowedErrors(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{
+		"gives-up-after-an-error", "takes-an-error-for-a-duplicate", "requeues-only-the-last-of-a-batch",
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test := newTest(t, name)
+			test.Setup.Choice.FailWrites, test.Setup.Choice.Only = true, []string{"error at", "after the ack"}
+			r := expect(t, test, notSafe)
+			r.expectCauses(t, errorSwallowed)
+			for _, f := range r.findings {
+				if f.Outcome.Failed() && f.How != labs.HowFailWrite {
+					t.Errorf("%q got the blame", f.Fault)
+				}
+			}
+		})
+	}
+}
+
+func TestConsumerBehindAScriptIsNoWorker(t *testing.T) {
+	t.Parallel()
+	test := newTest(t, "idempotent")
+	test.Lab.Scenario.Test.Command = []string{"sh", "-c", `"$0"; exit`, os.Args[0]}
+	if hasStruck(expect(t, test, safe), labs.HowKillWorker) {
+		t.Error("the consumer was killed as a worker")
+	}
+}
