@@ -123,6 +123,9 @@ func giveUp(v *view, findings []evidence.Finding) {
 			findings[i] = undecided(f, v.Course.Obstacle)
 		}
 	}
+	if last := len(findings) - 1; Verdict(findings) == Held { // no fault has run, so no finding names the obstacle
+		findings[last] = undecided(findings[last], v.Course.Obstacle)
+	}
 }
 
 func undecided(f evidence.Finding, reason string) evidence.Finding {

@@ -95,6 +95,12 @@ func TestUncommittedDuplicateNeedsThePreviousFault(t *testing.T) {
 	}
 }
 
+func TestObstacleNeverPasses(t *testing.T) {
+	if got := Verdict(Findings(loadHistory(t, "obstacle-after-untried-fault"))); got != Inconclusive {
+		t.Errorf("the test is %s, want %s", got, Inconclusive)
+	}
+}
+
 // A history comes from another person, so no content may crash the judge.
 func FuzzFindings(f *testing.F) {
 	seeds := []string{"second-probe", "uncommitted", "circles", "obstacle-after-loss", "baseline-empty-probe"}

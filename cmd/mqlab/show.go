@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 
 	"github.com/spf13/cobra"
 
@@ -36,7 +37,7 @@ func (a *app) showCommand() *cobra.Command {
 		switch {
 		case html != "" && twin != "":
 			return usage("--twin compares plans and cannot be combined with --html; use mqlab run LAB LAB --html FILE")
-		case len(args) == 1 && historyIn(args[0]) != "":
+		case len(args) == 1 && historyIn(args[0]) != "" && !isLabFile(args[0]):
 			return a.showHistory(historyIn(args[0]), html)
 		case len(args) == 1 && isTest(args[0]):
 			return a.showTest(args[0], html)
@@ -164,17 +165,25 @@ func isTest(dir string) bool {
 
 // historyIn returns the history that a path names, as a file or as the folder of a test, or "".
 func historyIn(path string) string {
-	if !isFolder(path) {
-		if _, err := os.Stat(path); err == nil && filepath.Ext(path) == ".json" {
-			return path
-		}
-		return ""
+	if filepath.Base(path) == report.TestFile && isTest(filepath.Dir(path)) {
+		path = filepath.Dir(path)
+	}
+	if st, err := os.Stat(path); err == nil && st.Mode().IsRegular() {
+		return path
 	}
 	file := filepath.Join(path, history.File)
 	if _, err := os.Stat(file); err != nil || outdated(file) {
 		return ""
 	}
 	return file
+}
+
+var historyKey = regexp.MustCompile(`(?s)^\W*\{.*"schema"\s*:`)
+
+// isLabFile tells a lab from a history, which is a JSON object with a schema.
+func isLabFile(path string) bool {
+	b, err := os.ReadFile(path) // fails for a folder
+	return err == nil && filepath.Base(path) != report.TestFile && !historyKey.Match(b)
 }
 
 // outdated reports whether an older mqlab, which writes no history, has run the test again.

@@ -188,8 +188,10 @@ func (f *testFlags) lab() *labs.Lab {
 			Create:      f.create,
 			Env:         f.env,
 			Probe:       f.probes[0],
-			MoreProbes:  f.probes[1:],
 		},
+	}
+	if len(f.probes) > 1 { // an older mqlab refuses the key, even with an empty list
+		sc.Test.MoreProbes = f.probes[1:]
 	}
 	sc.SetMessage(f.message)
 	sc.Destination.Queue, sc.Destination.Topic = f.queue, f.topic

@@ -19,8 +19,6 @@ const (
 	Schema = 1
 	// mostBytes bounds a file that is read.
 	mostBytes = 256 << 20
-	// mostTimes bounds a count. Reports have a line for each time that a message was handled.
-	mostTimes = 100_000
 )
 
 // JSON writes the history.
@@ -145,8 +143,8 @@ func (h *History) checkLooks() error {
 			return fmt.Errorf("looks[%d] refers to a probe that does not exist", i)
 		}
 		for _, times := range look.Changed {
-			if !within(times, mostTimes+1) {
-				return fmt.Errorf("looks[%d]: a count must be between 0 and %d", i, mostTimes)
+			if times < 0 {
+				return fmt.Errorf("looks[%d]: a count must not be negative", i)
 			}
 		}
 	}

@@ -33,7 +33,7 @@ func TestParseNamesTheDamage(t *testing.T) {
 		"messages[1] refers to a trial":           {`"trial": 1`, `"trial": -1`},
 		`messages[1]: the ending "ok" is unknown`: {`"acked"`, `"ok"`},
 		"looks[0] refers to a probe":              {`{"changed"`, `{"probe": 1, "changed"`},
-		"looks[0]: a count must be between":       {`{"1": 1}`, `{"1": -1}`},
+		"looks[0]: a count must not be":           {`{"1": 1}`, `{"1": -1}`},
 	} {
 		t.Run(want, func(t *testing.T) {
 			_, err := Parse([]byte(strings.Replace(valid, change[0], change[1], 1)))

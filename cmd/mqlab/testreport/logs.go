@@ -22,19 +22,24 @@ func (t *Test) timelineLines(timeline *history.Timeline) (lines []evidence.LogLi
 	return lines
 }
 
+// mostRows bounds the lines for a message that a program has handled again and again.
+const mostRows = 100
+
 // probeLines returns the result of the last look as the log lines of a lab.
 func (t *Test) probeLines(f *evidence.Finding) (lines []evidence.LogLine) {
 	add := func(m history.Moment) {
 		m.Time = t.History.Course.Ended
 		lines = append(lines, t.line("look", "inspect", len(lines)+1, m))
 	}
+	total := 0
 	for _, m := range f.Messages {
-		for range m.Times {
+		total += m.Times
+		for range min(m.Times, mostRows) {
 			add(history.Moment{Status: "row", Message: m.ID})
 		}
 	}
 	if f.Messages != nil {
-		rows := history.Detail{Key: "business_rows", Value: strconv.Itoa(len(lines))}
+		rows := history.Detail{Key: "business_rows", Value: strconv.Itoa(total)}
 		add(history.Moment{Status: "snapshot", Details: []history.Detail{rows}})
 	}
 	return lines

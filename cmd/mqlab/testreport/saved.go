@@ -26,6 +26,9 @@ func (t *Test) Hidden(filter *secret.Filter) *history.History {
 	secret.Rewrite(&sc, hide)
 	secret.Rewrite(&h, hide)
 	h.Setup.Lab, h.Setup.Broker = history.LabText(source.Encode(sc)), t.History.Setup.Broker
+	for i, m := range t.History.Profile.One { // the judge compares the verbs, which are mqlab's own words
+		h.Profile.One[i].Verb = m.Verb
+	}
 	return &h
 }
 

@@ -5,12 +5,14 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/secret"
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -102,6 +104,23 @@ func TestHiddenHistoryKeepsItsVerdict(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestHiddenVerbIsNoWrite(t *testing.T) {
+	test := load(t, "safe")
+	p := &test.History.Profile
+	p.One = slices.DeleteFunc(p.One, moment.Moment.Works)
+	h := test.Hidden(secret.New([]string{"DB_PASSWORD=livery"}, test.Lab))
+	if got := assert.Verdict(assert.Findings(h)); got != assert.Inconclusive {
+		t.Errorf("a test without a visible write is %s", got)
+	}
+}
+
+func TestHugeCountGivesFewLines(t *testing.T) {
+	lines := load(t, "redone").probeLines(&evidence.Finding{Messages: []evidence.Handled{{ID: "a", Times: 50_000}}})
+	if last := lines[len(lines)-1]; len(lines) > mostRows+1 || last.Get("business_rows") != "50000" {
+		t.Errorf("%d lines, of which the last is %s", len(lines), last.Text)
 	}
 }
 

@@ -46,7 +46,8 @@ func (r *Records) Sent(t *Trial, f labs.Fixture, word history.Word, destination 
 func (r *Records) Forget() {
 	clear(r.messages)
 	r.Matcher.Forget()
-	r.Trials[0].Messages, r.Trials[0].Unmarked = nil, history.Events{}
+	t := r.Trials[0]
+	t.Messages, t.Fed, t.Unmarked = nil, 0, history.Events{}
 }
 
 // mentioned returns the numbers in data, or else the numbers in its labels.

@@ -109,7 +109,7 @@ func (w Watcher) gather(ctx context.Context, m moment.Moment) {
 // late reports whether a moment is work that no redelivery would make up for: the first work
 // that mentions an acknowledged message, or any work when all messages are acknowledged.
 func (t *Trial) late(m moment.Moment) bool {
-	ours := t.Messages[min(t.Fed, len(t.Messages)):]
+	ours := t.Messages[t.Fed:]
 	open := slices.ContainsFunc(ours, func(o *Message) bool { return o.Owed > 0 })
 	return m.Works() && (!open || slices.ContainsFunc(ours, func(o *Message) bool {
 		return o.Owed == 0 && len(o.work) == 0 && slices.Contains(m.Numbers, o.Number)

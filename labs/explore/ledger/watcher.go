@@ -145,7 +145,6 @@ func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
 	m.Numbers = w.mentioned(data, m.Target)
 	m.Late = w.hold(ctx, m)
 	w.pass(ctx, m, func(r *Records, by *Instance) error { //nolint:errcheck // a killed thread does not continue
-		m.Instance = by.ID
 		r.worked(m, by, changed)
 		return nil
 	})
