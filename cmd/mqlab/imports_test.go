@@ -35,7 +35,7 @@ func allowed() map[string][]string {
 		"mqlab/brokers/wire/PROTOCOL":    {},
 		"mqlab/brokers/standin":          {},
 		"mqlab/brokers/standin/PROTOCOL": {"mqlab/brokers/standin", "mqlab/brokers/wire/PROTOCOL"},
-		"mqlab/labs/sender":              {"mqlab/labs", "mqlab/labs/probe", "mqlab/gate/launch", "mqlab/gate/wire"},
+		"mqlab/labs/sender":              {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/wire"},
 		"mqlab/expected":                 {},
 		"mqlab/labs":                     {"mqlab/gate", "mqlab/gate/moment", "mqlab/brokers", "mqlab/brokers/process", "mqlab/labs/fault", "mqlab/labs/source"},
 		"mqlab/labs/source":              {"mqlab/gate"},

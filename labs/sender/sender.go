@@ -11,7 +11,6 @@ import (
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/probe"
 )
 
 // Command runs the user's command behind a proxy of its own.
@@ -34,11 +33,8 @@ func (c *Command) Contained(f labs.Fixture) bool {
 	return c.launcher.Contains(append(slices.Clip(c.env), string(f.Body)))
 }
 
-// Send runs the message's seed and then its command. The message counts as sent if both succeed.
+// Send runs the command for a message. The message counts as sent if the command succeeds.
 func (c *Command) Send(ctx context.Context, f labs.Fixture, output io.Writer) error {
-	if err := probe.Write(ctx, f.Seed); err != nil {
-		return err
-	}
 	if err := c.launcher.Shell(ctx, string(f.Body), output); err != nil {
 		return fmt.Errorf("send with %q: %w", f.Body, err)
 	}

@@ -20,11 +20,11 @@ type sender struct {
 }
 
 func (s *sender) send(ctx context.Context, message labs.Fixture) (err error) {
-	if s.Scenario.Send != "" {
-		return s.run(ctx, message)
-	}
 	if err := probe.Write(ctx, message.Seed); err != nil {
 		return history.Obstacle{Err: err}
+	}
+	if s.Scenario.Send != "" {
+		return s.run(ctx, message)
 	}
 	if s.producer == nil {
 		options := brokers.ProducerOptions{ClientName: "mqlab test"}

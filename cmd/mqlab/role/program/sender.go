@@ -28,7 +28,6 @@ func (r *Role) Send(ctx context.Context, messages []string) error {
 		if err := probe.Write(ctx, f.Seed); err != nil {
 			return err
 		}
-		f.Seed = "" // the hint below does not fit a failed seed
 		err := command.Send(ctx, f, r.Err)
 		if err != nil && !command.Contained(f) {
 			err = fmt.Errorf("%w; port %d closes with the consumer, so use ${broker.url} in the command", err, protocol.Port)
