@@ -34,11 +34,11 @@ func (a *app) showCommand() *cobra.Command {
 	c.Flags().Lookup("twin").NoOptDefVal = nearestTwin
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		screen, _ := timeline.ScreenOf(a.out.w)
-		switch {
+		switch file := historyIn(args[0]); {
 		case html != "" && twin != "":
 			return usage("--twin compares plans and cannot be combined with --html; use mqlab run LAB LAB --html FILE")
-		case len(args) == 1 && historyIn(args[0]) != "" && !isLabFile(args[0]):
-			return a.showHistory(historyIn(args[0]), html)
+		case len(args) == 1 && file != "" && !isLabFile(args[0]):
+			return a.showHistory(file, html)
 		case len(args) == 1 && isTest(args[0]):
 			return a.showTest(args[0], html)
 		case html != "":
