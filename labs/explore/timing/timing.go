@@ -6,7 +6,7 @@ import "time"
 
 // How often the engine checks.
 const (
-	// Tick is the pause between two checks of a condition. It adds little to a fault of 500 ms.
+	// Tick is the pause between two checks of a condition. Every fault waits for several conditions.
 	Tick = 4 * time.Millisecond
 	// SurveyEvery is the least pause between two questions to the broker, which shares the CPU.
 	SurveyEvery = 50 * time.Millisecond
@@ -32,10 +32,10 @@ const (
 	// finish nothing until its whole batch is done.
 	batchPatience = 2
 	// healthyWork and healthyStarts make the time in which a healthy program starts and finishes
-	// its messages. A busy machine slows a start by a factor of up to three.
+	// its messages. A start on a busy machine takes longer than the measured start.
 	healthyWork   = 5 * time.Second
 	healthyStarts = 3
-	// GuessAfter is how long a program may try in vain to reach its broker. Clients retry sooner.
+	// GuessAfter is how long a program may try in vain to reach its broker. A slow start needs time too.
 	GuessAfter = 10 * time.Second
 	// DistrustAfter is how long a program may refuse the proxy's certificate before the test ends.
 	DistrustAfter = 10 * time.Second
@@ -92,7 +92,7 @@ const (
 	// longSettle replaces leastSettle where no measurement helps: in the baseline run, and for a
 	// background worker whose lease may have to expire first.
 	longSettle = 12 * time.Second
-	// OutboxWait is how long a publisher may take for its first event. Relays poll every 10 s or sooner.
+	// OutboxWait is how long a publisher may take for its first event. A slower relay needs --settle.
 	OutboxWait = 12 * time.Second
 	// recoveryLags and recoveryLooks bound the wait for a missing message between two faults. The
 	// wait may be short, because only the last look decides.
@@ -155,7 +155,7 @@ const (
 	Latecomers = 2
 	// TwinMessages gives a batch to each of two instances.
 	TwinMessages = 2 * Several
-	// fastestSend is the least interval of steady traffic. A confirmed send takes about as long.
+	// fastestSend is the least interval of steady traffic. A shorter pause would not outlast a Tick.
 	fastestSend = 4 * time.Millisecond
 	// mostPerPeriod bounds steady traffic for a slow timer.
 	mostPerPeriod = 250
