@@ -14,15 +14,21 @@ import (
 // Test replaces a scenario's steps. The engine of `mqlab test` performs a baseline run, the
 // faults, and a final probe.
 type Test struct {
-	Command     []string    `json:"command,omitempty" jsonschema:"the program and its arguments; with compose or image, replaces the service's command"`
-	Compose     string      `json:"compose,omitempty" jsonschema:"the service to test, from a compose file"`
-	ComposeFile string      `json:"compose-file,omitempty" jsonschema:"the compose file; default: the file that docker compose finds"`
-	Image       string      `json:"image,omitempty" jsonschema:"instead of compose: the container image to test"`
-	Create      []string    `json:"create,omitempty" jsonschema:"further queues or topics that must exist before the program starts"`
-	Env         []string    `json:"env,omitempty" jsonschema:"variables for the program, each NAME=VALUE"`
-	Probe       string      `json:"probe" jsonschema:"where to look up which messages were handled, as in --probe"`
-	MoreProbes  []string    `json:"more-probes,omitempty" jsonschema:"further probes; each message must be once in each probe"`
-	Faults      []Injection `json:"faults,omitempty" jsonschema:"the faults, in order; the instance that recovers from a fault gets the next fault"`
+	Command      []string        `json:"command,omitempty" jsonschema:"the program and its arguments; with compose or image, replaces the service's command"`
+	Compose      string          `json:"compose,omitempty" jsonschema:"the service to test, from a compose file"`
+	ComposeFile  string          `json:"compose-file,omitempty" jsonschema:"the compose file; default: the file that docker compose finds"`
+	Image        string          `json:"image,omitempty" jsonschema:"instead of compose: the container image to test"`
+	Create       []string        `json:"create,omitempty" jsonschema:"further queues or topics that must exist before the program starts"`
+	Env          []string        `json:"env,omitempty" jsonschema:"variables for the program, each NAME=VALUE"`
+	Probe        string          `json:"probe" jsonschema:"where to look up which messages were handled, as in --probe"`
+	MoreProbes   []string        `json:"more-probes,omitempty" jsonschema:"further probes; each message must be once in each probe"`
+	Partitions   int             `json:"partitions,omitempty" jsonschema:"how many partitions or queues a new topic of Kafka or RocketMQ gets; default 1"`
+	Ordered      bool            `json:"ordered,omitempty" jsonschema:"the probe lists its rows in the order of handling, and the messages must keep their order"`
+	IgnoreEvents []string        `json:"ignore-events,omitempty" jsonschema:"patterns for exchanges, queues, topics, files and servers whose data may go missing; * matches any text"`
+	StopSignal   string          `json:"stop-signal,omitempty" jsonschema:"the signal that stops the program in production; default SIGTERM, or the container's signal"`
+	StopGrace    source.Duration `json:"stop-grace,omitempty" jsonschema:"the time between the stop signal and SIGKILL; default 10s, or the service's stop_grace_period"`
+	Strict       []string        `json:"strict,omitempty" jsonschema:"the hazards effects and broker, if their observations are to be judged too"`
+	Faults       []Injection     `json:"faults,omitempty" jsonschema:"the faults, in order; the instance that recovers from a fault gets the next fault"`
 }
 
 // Probes returns all probes of the test.

@@ -43,6 +43,15 @@ type Process interface {
 	Mapped() []string
 }
 
+// Spoiler is a Process that can spoil the request which a held thread is about to send. The methods
+// do not block, and return false if the connection is not relayed; see Options.Relay.
+type Spoiler interface {
+	// LoseAnswer lets the request arrive, drops the answer when that has come, and breaks the connection.
+	LoseAnswer(thread int) bool
+	// Unavailable answers a plain HTTP request with a 503. The server does not get the request.
+	Unavailable(thread int) bool
+}
+
 // Launcher starts programs behind one proxy.
 type Launcher struct {
 	*wire.Proxy
@@ -126,6 +135,8 @@ type Options struct {
 	// Watcher replaces the launcher's watcher for the connections of this program. Without
 	// tracing mqlab cannot tell whose connection arrives, and Watcher is never called.
 	Watcher wire.Watcher
+	// Relay lists the servers whose connections lead through mqlab, as moments name them.
+	Relay []string
 }
 
 // Start starts a program. When the main process ends, all other processes are killed, as in

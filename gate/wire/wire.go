@@ -32,12 +32,17 @@ type Publication struct {
 	Expires, Delayed bool
 	// Returned is set for a copy that the broker makes of a message whose handling has failed.
 	Returned bool
+	// Transient is set if a restart of the broker removes the message.
+	Transient bool
+	// Unconfirmed is set if the program has asked for no answer, and so cannot notice a failure.
+	Unconfirmed bool
 }
 
 // Subscription describes how the program reads a queue or topic.
 type Subscription struct {
 	To        string // the queue or topic
 	By        string // the consumer group, if known
+	Filter    string // selects the messages for this member, such as RocketMQ's tags; empty: all messages
 	Settled   bool   // messages are not acknowledged
 	Alone     bool   // no other consumer can read at the same time
 	Standby   bool   // the member has joined its group and may get no partition
@@ -107,6 +112,26 @@ func MayPublish(w Watcher, queue string) {
 	if f, ok := w.(Forewarned); ok {
 		f.MayPublish(queue)
 	}
+}
+
+// The errors with which Watcher.Published asks the tap for a fault. They do not end the connection
+// by themselves.
+var (
+	// ErrRefuse keeps the messages from the broker. The program gets the answer of a broker that
+	// refuses the messages for good.
+	ErrRefuse = errors.New("refuse the messages")
+	// ErrLoseConfirm passes the messages on, drops the broker's confirm when that has arrived, and
+	// breaks the connection. The tap ignores this error for unconfirmed messages.
+	ErrLoseConfirm = errors.New("lose the confirm")
+)
+
+// Witness is a Watcher that wants to know the broker's objections.
+type Witness interface {
+	// NotTaken is called when the broker has not kept messages that the watcher has let pass. The
+	// call comes before the program gets the broker's answer.
+	NotTaken(sent []Publication, why string)
+	// Complained is called when the broker closes a channel or refuses a commit. why is the broker's text.
+	Complained(why string)
 }
 
 // Unwatched is a Watcher that lets everything pass.

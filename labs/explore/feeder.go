@@ -57,7 +57,7 @@ func (f *feeder) send(ctx context.Context, t *ledger.Trial, count int) error {
 			return r.Sent(t, fixture, f.sentWord, f.profile.Source.Name)
 		})
 		f.last = n
-		if err = f.source.Send(ctx, fixture); errors.Is(err, sources.ErrGone) {
+		if err = f.source.Send(ctx, sources.Parcel{Fixture: fixture}); errors.Is(err, sources.ErrGone) {
 			err = nil
 			f.ledger.With(func(*ledger.Records) { m.Owed, m.Ending = 0, history.Dropped })
 		}

@@ -54,7 +54,7 @@ func (fakeSource) Traits() history.Traits {
 	return history.Traits{Name: "orders", Gone: history.Dropped, Declared: true}
 }
 
-func (s fakeSource) Send(_ context.Context, message labs.Fixture) error {
+func (s fakeSource) Send(_ context.Context, message sources.Parcel) error {
 	s.locked(func() { s.queue = append(s.queue, &wire.Delivery{Body: message.Body}) })
 	return nil
 }

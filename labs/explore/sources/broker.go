@@ -50,10 +50,10 @@ type broker struct {
 
 func (b *broker) address() brokers.Address { return b.Broker.Origin().Address }
 
-func (b *broker) Send(ctx context.Context, message labs.Fixture) error {
+func (b *broker) Send(ctx context.Context, p Parcel) error {
 	ctx, cancel := context.WithTimeout(ctx, max(b.Patience, timing.BrokerTimeout))
 	defer cancel()
-	err := b.sender.send(ctx, message)
+	err := b.sender.send(ctx, p.Fixture)
 	if errors.Is(err, brokers.ErrUnroutable) || errors.Is(err, brokers.ErrNotFound) {
 		return ErrGone
 	}

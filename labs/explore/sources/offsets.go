@@ -37,6 +37,8 @@ func (o *offsets) FromLatest() bool {
 
 func (o *offsets) Overshot() bool { return o.Protocol.Offsets.Overshot.Load() }
 
+func (*offsets) Partitions() (used, all int) { return 1, 1 }
+
 func (o *offsets) LookNew(on bool) {
 	name := ""
 	if on {

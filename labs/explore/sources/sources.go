@@ -18,7 +18,7 @@ type Source interface {
 	// Prepare makes the source ready for the program's first start.
 	Prepare(ctx context.Context) error
 	// Send runs a message's seed and sends the message.
-	Send(ctx context.Context, message labs.Fixture) error
+	Send(ctx context.Context, p Parcel) error
 	// Ready reports whether a subscription gets the messages of this source. An error means that
 	// the test is set up for another subscription.
 	Ready(sub wire.Subscription) (bool, error)
@@ -34,8 +34,27 @@ type Source interface {
 	Close(ctx context.Context)
 }
 
-// ErrGone is the error of Send if the source has gone with the program.
-var ErrGone = errors.New("the queue or topic is gone")
+// Parcel is a message and the way to send it.
+type Parcel struct {
+	labs.Fixture
+	// Lane selects the partition, modulo their number. The lane has no effect on a message of the
+	// user's command, or if all messages have the same key.
+	Lane  int
+	Again bool // the message has been sent before, so its seed has run
+	Raw   bool // mqlab's own producer sends Body, even if the test has a command for sending
+	// LoseConfirm hides the broker's first confirm from the user's command.
+	LoseConfirm bool
+}
+
+// The errors of Send.
+var (
+	// ErrGone means that the source has gone with the program.
+	ErrGone = errors.New("the queue or topic is gone")
+	// ErrNoConfirm means that the message was sent, and that there was no confirm to lose.
+	ErrNoConfirm = errors.New("the command does not wait for a confirm")
+	// ErrGaveUp means that the command has failed after its confirm was lost.
+	ErrGaveUp = errors.New("the command has failed after its confirm was lost")
+)
 
 // Pending is the work that a source has for the program.
 type Pending struct {
@@ -74,6 +93,9 @@ type Cursor interface {
 	FromLatest() bool
 	// Overshot reports whether the program has committed an offset beyond its messages.
 	Overshot() bool
+	// Partitions returns how many partitions get the test's messages, and how many the topic has.
+	// Call Partitions after the program has subscribed.
+	Partitions() (used, all int)
 	// LookNew makes the group look as if it had never committed. It requires the trait NewGroups.
 	LookNew(on bool)
 }
@@ -82,6 +104,12 @@ type Cursor interface {
 type Rewinder interface {
 	// Rewind makes the messages come again that were sent since a time.
 	Rewind(ctx context.Context, to time.Time) error
+}
+
+// Discarder is a source from which mqlab can remove messages that the program cannot finish.
+type Discarder interface {
+	// Discard removes the messages that still wait for the program. The program must have ended.
+	Discard(ctx context.Context) error
 }
 
 // Restarter is a source whose server mqlab can restart.
