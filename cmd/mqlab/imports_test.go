@@ -25,6 +25,7 @@ func allowed() map[string][]string {
 		"mqlab/gate/wire":                {},
 		"mqlab/gate/moment":              {},
 		"mqlab/gate/tunnel":              {},
+		"mqlab/gate/relay":               {},
 		"mqlab/gate/tracer":              {},
 		"mqlab/gate/wire/wiretest":       {"mqlab/gate/wire"},
 		"mqlab/brokers":                  {},
@@ -66,7 +67,7 @@ func allowed() map[string][]string {
 			"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/runner", "mqlab/labs/source", "mqlab/assert", "mqlab/expected", "mqlab/cmd/mqlab/page", "mqlab/cmd/mqlab/secret",
 			"mqlab/compose", "mqlab/compose/container", "mqlab/compose/database", "mqlab/compose/native", "mqlab/compose/NAME", "mqlab/cmd/mqlab/role", "mqlab/cmd/mqlab/scheduler", "mqlab/cmd/mqlab/start", "mqlab/cmd/mqlab/timeline", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/helptext", "mqlab/cmd/mqlab/interactive",
 			"mqlab/cmd/mqlab/testreport", "mqlab/labs/explore", "mqlab/labs/history"},
-		"mqlab/gate/launch":                   {"mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
+		"mqlab/gate/launch":                   {"mqlab/gate/moment", "mqlab/gate/relay", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
 		"mqlab/compose/database/databasetest": {"mqlab/compose/database"},
 
 		// The engine of mqlab test. The judge, package assert, may import none of labs/explore.

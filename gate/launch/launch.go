@@ -60,6 +60,7 @@ type Launcher struct {
 	Untraced    error // why programs are not traced; nil if they are
 
 	trust  trust
+	bound  ports
 	dir    string
 	output sync.WaitGroup
 }
@@ -146,12 +147,12 @@ func (l *Launcher) Start(ctx context.Context, o Options) (Process, error) {
 	if err != nil {
 		return nil, fmt.Errorf("start the command: %w", err)
 	}
-	entrance := l.Entrance(o.Watcher)
-	p, err := l.start(ctx, o, w, entrance)
+	i := l.newInstance(ctx, o)
+	p, err := l.start(ctx, o, w, i)
 	w.Close() //nolint:errcheck // the program has its own copy
 	if err != nil {
 		r.Close() //nolint:errcheck // nothing was read
-		entrance.Close()
+		i.close()
 		return nil, fmt.Errorf("start the command: %w", err)
 	}
 	l.output.Go(func() {
@@ -165,14 +166,14 @@ func (l *Launcher) Start(ctx context.Context, o Options) (Process, error) {
 		}
 		p.Kill()
 		<-p.Done()
-		entrance.Close()
+		i.close()
 		// A daemon may have been given the pipe.
 		r.SetReadDeadline(time.Now().Add(time.Second)) //nolint:errcheck // fails if the pipe is closed already
 	})
 	return p, nil
 }
 
-func (l *Launcher) start(ctx context.Context, o Options, output *os.File, entrance *wire.Entrance) (Process, error) {
+func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *instance) (Process, error) {
 	command, env, err := l.trust.apply(replaced(o.Command, l.protocol.Whereabouts(l.Port())), unique(slices.Concat(l.Environment.Variables, o.Env)))
 	if err != nil {
 		return nil, err
@@ -181,18 +182,29 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, entran
 	if l.Untraced != nil {
 		return startUntraced(t)
 	}
+	t.Bind = func(port uint16) uint16 { return l.bound.claim(ctx, i, port) }
 	if o.Watcher != nil {
-		t.Route = func(to tracer.Destination) tracer.Route { return through(ctx, entrance, l.route(to)) }
+		t.Route = func(to tracer.Destination) tracer.Route { return through(ctx, i.entrance, l.route(to)) }
+	}
+	if len(o.Relay) > 0 {
+		t.Relay = i.relay.Open
 	}
 	if o.Change != nil {
 		t.Change = func(c tracer.Change) {
+			i.sending.Store(c.Thread, c)
+			defer i.sending.Delete(c.Thread)
 			if l.Drained(ctx) == nil {
 				target := strings.TrimPrefix(c.Target, l.dir+string(filepath.Separator))
 				o.Change(moment.Moment{Verb: c.Verb, Target: target, Text: c.Text, Provisional: c.Provisional, Thread: c.Thread, Worker: c.Worker}, c.Data)
 			}
 		}
 	}
-	return tracer.Start(t)
+	p, err := tracer.Start(t)
+	if err != nil {
+		return nil, err
+	}
+	i.process.Store(p)
+	return traced{p, i}, nil
 }
 
 // through leads a connection for the proxy to a program's own entrance.

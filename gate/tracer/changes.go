@@ -177,6 +177,9 @@ func (l *loop) write(c *call, argument int) (Change, bool) {
 		if change.Target == "" {
 			return change, false
 		}
+		if s := l.sockets[name]; s != nil {
+			change.Relay = s.relay
+		}
 		l.noteQuery()
 	} else if passing(name) || !lasting(c.descriptor(argument)) {
 		return change, false

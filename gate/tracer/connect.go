@@ -21,7 +21,8 @@ type socket struct {
 	destination Destination
 	fresh       bool // this TCP connection has not carried a whole greeting yet
 	greeting    []byte
-	resolver    bool // leads to the DNS server of this package
+	resolver    bool   // leads to the DNS server of this package
+	relay       string // see Options.Relay
 }
 
 // network handles the calls that concern a connection. The result is true if the call
@@ -30,6 +31,9 @@ func (l *loop) network(c *call) bool {
 	switch c.number() {
 	case unix.SYS_CONNECT:
 		l.connect(c)
+		return true
+	case unix.SYS_BIND:
+		l.bind(c)
 		return true
 	case unix.SYS_RECVFROM:
 		l.receive(c, c.arg(4))
@@ -50,16 +54,16 @@ func (l *loop) connect(c *call) {
 		c.fail(unix.ECONNREFUSED)
 		return
 	}
-	if path := unixPath(b); path != "" {
-		l.connectUnix(c, name, path)
+	if unixPath(b) != "" {
+		l.connectUnix(c, name, b)
 		return
 	}
 	addr, ok := parse(b)
 	if !ok {
 		return
 	}
-	s := &socket{peer: addr.String(), destination: Destination{Addr: addr}}
-	l.sockets[name] = s
+	s := l.open(name, addr.String())
+	s.destination.Addr = addr
 	protocol := c.protocol()
 	if addr.Port() == 53 {
 		l.resolve(c, s, c.arg(1), b, protocol)
@@ -68,16 +72,30 @@ func (l *loop) connect(c *call) {
 	}
 }
 
+// open registers a connection. A program may repeat connect() to learn the result of its first call.
+func (l *loop) open(name, peer string) *socket {
+	s := &socket{peer: peer}
+	if earlier := l.sockets[name]; earlier != nil && earlier.peer == peer {
+		s.relay = earlier.relay
+	}
+	l.sockets[name] = s
+	return s
+}
+
 // nameServices answer questions about names over a Unix socket. Unless they are refused,
 // names that they do not know never reach the DNS server of this package.
 var nameServices = []string{"/run/systemd/resolve/io.systemd.Resolve", "/var/run/nscd/socket", "/run/nscd/socket"}
 
-func (l *loop) connectUnix(c *call, name, path string) {
+func (l *loop) connectUnix(c *call, name string, b []byte) {
+	path := unixPath(b)
 	if slices.Contains(nameServices, path) {
 		c.fail(unix.ECONNREFUSED)
 		return
 	}
-	l.sockets[name] = &socket{peer: path}
+	s := l.open(name, path)
+	if relative := path[0] != '/' && path[0] != '@'; !relative && len(b) >= sizeofAutobound {
+		l.relay(c, s, b)
+	}
 }
 
 // route asks Options.Route where a TCP connection leads.
@@ -92,6 +110,8 @@ func (l *loop) route(c *call, s *socket, b []byte) {
 		s.peer, s.destination.Routed = "", true
 		l.clients[l.threads[c.thread]] = true
 		l.redirect(c, c.arg(1), b, r.To)
+	case !l.followBind(c, s.destination.Addr, b):
+		l.relay(c, s, b)
 	}
 }
 
@@ -99,6 +119,11 @@ func (l *loop) route(c *call, s *socket, b []byte) {
 func (l *loop) redirect(c *call, at uint64, b []byte, to netip.AddrPort) {
 	changed := slices.Clone(b)
 	put(changed, to)
+	l.replace(c, at, b, changed)
+}
+
+// replace changes the bytes b in the program's memory until the call returns.
+func (l *loop) replace(c *call, at uint64, b, changed []byte) {
 	c.write(at, changed)
 	earlier := l.after[c.thread]
 	l.after[c.thread] = func(r *unix.PtraceRegsAmd64) {

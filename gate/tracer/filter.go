@@ -21,7 +21,7 @@ var stopping = []uint32{
 	unix.SYS_MKDIR, unix.SYS_MKDIRAT,
 	unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_MSYNC,
 	unix.SYS_CHMOD, unix.SYS_FCHMODAT, unix.SYS_SETXATTR, unix.SYS_FSETXATTR,
-	unix.SYS_CONNECT, unix.SYS_RECVMSG,
+	unix.SYS_CONNECT, unix.SYS_BIND, unix.SYS_RECVMSG,
 }
 
 // Offsets in the kernel's struct seccomp_data.

@@ -24,6 +24,8 @@ type loop struct {
 	sockets   map[string]*socket // by the name in /proc/PID/fd, such as socket:[4711]
 	after     map[int]after      // by thread
 	clients   map[int]bool       // processes that have connected to the broker
+	before    map[int]func()     // runs when a held thread is released
+	moved     map[uint16]uint16  // the ports that Options.Bind has replaced
 
 	telling int            // running calls to Options.Change
 	told    chan int       // the thread whose call has returned
@@ -41,6 +43,8 @@ func newLoop(o Options) *loop {
 		sockets: map[string]*socket{},
 		after:   map[int]after{},
 		clients: map[int]bool{},
+		before:  map[int]func(){},
+		moved:   map[uint16]uint16{},
 		names:   newNames(),
 		told:    make(chan int),
 		stopped: make(chan os.Signal, 1),
@@ -221,6 +225,9 @@ func (l *loop) call(thread int) {
 	case c.number() == unix.SYS_FCNTL:
 		l.noteQuery()
 	case l.network(c):
+		if l.held[thread] { // only this loop writes to the map
+			return
+		}
 	case l.options.Wrote != nil && l.writes(c):
 		l.after[thread] = func(*unix.PtraceRegsAmd64) { l.hold(thread, l.options.Wrote) }
 	case l.options.Change != nil:
@@ -266,6 +273,8 @@ func (l *loop) hold(thread int, tell func()) {
 // release resumes a held thread, unless the thread was killed in the meantime.
 func (l *loop) release(thread int) {
 	l.telling--
+	before := l.before[thread]
+	delete(l.before, thread)
 	l.mu.Lock()
 	alive, fails := l.held[thread], l.failing == thread
 	delete(l.held, thread)
@@ -277,6 +286,8 @@ func (l *loop) release(thread int) {
 		return
 	}
 	switch c := (&call{thread: thread}); {
+	case before != nil:
+		before()
 	case !fails, !c.alive():
 	case l.sockets[c.opened(0)] != nil:
 		l.shutdown(c)

@@ -32,6 +32,13 @@ type Options struct {
 	// Wrote takes the place of Change. It is called after each system call that is meant to
 	// write, including fsync and calls that change nothing.
 	Wrote func()
+	// Relay returns the address of a relay before a server, or "" for a direct connection. server
+	// is named as in Change.Target. A relay before a Unix socket has an abstract address that
+	// the kernel has chosen. The connecting thread waits for Relay, which may be nil.
+	Relay func(server string) string
+	// Bind returns the TCP port that the program gets for the port that it asks for. Bind must
+	// not block, and may be nil.
+	Bind func(port uint16) uint16
 }
 
 // Destination is where the program wants to connect.
@@ -57,6 +64,8 @@ type Change struct {
 	Provisional bool
 	Thread      int // for Process.Fail
 	Worker      int // the process, if an ancestor of that process has connected to the broker
+	// Relay is the result of Options.Relay for the connection of a send.
+	Relay string
 }
 
 // Process is a traced program: its main process and all descendants.

@@ -1,0 +1,65 @@
+package launch
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+
+	"github.com/mqlab/mqlab/gate/relay"
+	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/gate/wire"
+)
+
+// instance holds the parts of mqlab that serve one start of a program.
+type instance struct {
+	entrance *wire.Entrance
+	relay    *relay.Relay
+	process  atomic.Pointer[tracer.Process] // nil until the program is loaded
+	sending  sync.Map                       // the tracer.Change of each held thread
+}
+
+func (l *Launcher) newInstance(ctx context.Context, o Options) *instance {
+	return &instance{entrance: l.Entrance(o.Watcher), relay: relay.New(ctx, o.Relay)}
+}
+
+// close requires that the program has ended.
+func (i *instance) close() {
+	i.entrance.Close()
+	i.relay.Close()
+}
+
+// ended reports whether all processes of a traced program have ended.
+func (i *instance) ended() bool {
+	p := i.process.Load()
+	if p == nil {
+		return false
+	}
+	select {
+	case <-p.Done():
+		return true
+	default:
+		return false
+	}
+}
+
+// change returns the change before which a thread is held.
+func (i *instance) change(thread int) tracer.Change {
+	held, _ := i.sending.Load(thread)
+	c, _ := held.(tracer.Change)
+	return c
+}
+
+// traced is a Process and a Spoiler.
+type traced struct {
+	*tracer.Process
+	instance *instance
+}
+
+func (t traced) LoseAnswer(thread int) bool {
+	return t.instance.relay.LoseAnswer(t.instance.change(thread).Relay)
+}
+
+func (t traced) Unavailable(thread int) bool {
+	c := t.instance.change(thread)
+	return t.instance.relay.Unavailable(c.Relay, c.Data)
+}

@@ -1,0 +1,37 @@
+//go:build linux && amd64
+
+package tracer
+
+import (
+	"net/netip"
+
+	"golang.org/x/sys/unix"
+)
+
+// bind gives the program the TCP port that Options.Bind has chosen.
+func (l *loop) bind(c *call) {
+	b := c.read(c.arg(1), min(c.arg(2), unix.SizeofSockaddrAny))
+	addr, ok := parse(b)
+	if !ok || addr.Port() == 0 || l.options.Bind == nil || c.protocol() != "tcp" {
+		return
+	}
+	port, known := l.moved[addr.Port()] // workers and address families share a port
+	if !known {
+		port = l.options.Bind(addr.Port())
+	}
+	if port != addr.Port() {
+		l.moved[addr.Port()] = port
+		l.replace(c, c.arg(1), b[:4], []byte{b[0], b[1], byte(port >> 8), byte(port)})
+	}
+}
+
+// followBind leads the program's connection to its own listener, and reports whether that
+// listener has got another port.
+func (l *loop) followBind(c *call, to netip.AddrPort, b []byte) bool {
+	port, moved := l.moved[to.Port()]
+	if local := to.Addr().IsLoopback() || to.Addr().IsUnspecified(); !moved || !local {
+		return false
+	}
+	l.replace(c, c.arg(1), b[:4], []byte{b[0], b[1], byte(port >> 8), byte(port)})
+	return true
+}
