@@ -255,9 +255,12 @@ func (x *Proxy) Drained(ctx context.Context) error {
 type stallKey struct{}
 
 // Stall lets a watcher hold a command as a slow network would: Drained ignores the connection
-// until resume is called. ctx must be the context that the proxy has passed to the watcher.
+// until resume is called. Stall has no effect unless the proxy has passed ctx to the watcher.
 func Stall(ctx context.Context) (resume func()) {
-	stalled := ctx.Value(stallKey{}).(*atomic.Bool)
+	stalled, ok := ctx.Value(stallKey{}).(*atomic.Bool)
+	if !ok {
+		return func() {}
+	}
 	stalled.Store(true)
 	return func() { stalled.Store(false) }
 }

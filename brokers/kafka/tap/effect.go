@@ -26,9 +26,23 @@ type batch struct {
 // effect is the lasting result of a request or of a transaction.
 type effect struct {
 	commits []wire.Position
-	sent    []wire.Publication
-	batches []batch
+	parts   []part
+	staged  []batch   // that the request adds to their transaction
 	ends    *producer // whose transaction is over
+}
+
+// part holds the records for one partition.
+type part struct {
+	batch
+	idempotent bool
+	sent       []wire.Publication
+}
+
+func (e *effect) sent() (all []wire.Publication) {
+	for _, x := range e.parts {
+		all = append(all, x.sent...)
+	}
+	return all
 }
 
 // effectOf returns the effect that a request has at once. The parts of a transaction are kept
@@ -40,7 +54,7 @@ func (p *program) effectOf(r kmsg.Request) (e effect) {
 	case *kmsg.ProduceRequest:
 		for _, t := range r.Topics {
 			for _, x := range t.Partitions {
-				p.produce(&e, p.partition(t.Topic, t.TopicID, x.Partition), x.Records)
+				p.produce(&e, p.partition(t.Topic, t.TopicID, x.Partition), x.Records, r.Acks == 0)
 			}
 		}
 	case *kmsg.OffsetCommitRequest:
@@ -75,39 +89,54 @@ func (e *effect) commit(at wire.Partition, offset int64) {
 }
 
 // produce adds a batch to e or to its transaction. The caller holds the lock.
-func (p *program) produce(e *effect, to wire.Partition, raw []byte) {
+func (p *program) produce(e *effect, to wire.Partition, raw []byte, unconfirmed bool) {
 	got, _ := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{}, &kmsg.FetchResponseTopicPartition{RecordBatches: raw}, p.decompressor, nil)
 	var sent []wire.Publication
 	for _, r := range got.Records {
-		sent = append(sent, wire.Publication{To: to.Topic, Body: r.Value, Labels: labels(r)})
+		sent = append(sent, wire.Publication{To: to.Topic, Body: r.Value, Labels: labels(r), Unconfirmed: unconfirmed})
 	}
 	var head kmsg.RecordBatch
 	idempotent := sent != nil && head.ReadFrom(raw) == nil && head.Magic == 2 && head.ProducerID >= 0
 	id := batch{producer{head.ProducerID, head.ProducerEpoch}, to, head.FirstSequence}
 	switch {
 	case !idempotent:
-		e.sent = append(e.sent, sent...)
+		e.parts = append(e.parts, part{batch: batch{to: to}, sent: sent})
 	case p.batches[id]:
 	case got.Records[0].Attrs.IsTransactional():
 		open := p.transactions[id.producer]
-		open.sent = append(open.sent, sent...)
+		open.parts, e.staged = append(open.parts, part{batch: id, sent: sent}), append(e.staged, id)
 		p.transactions[id.producer], p.batches[id] = open, true
 	default:
-		e.sent, e.batches = append(e.sent, sent...), append(e.batches, id)
+		e.parts = append(e.parts, part{batch: id, idempotent: true, sent: sent})
 	}
 }
 
-// apply notes that a request has gone to the broker. Until then the program may repeat the request.
+// apply notes that a request goes to the broker. Until then the program may repeat the request.
 func (p *program) apply(e effect) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, id := range e.batches {
-		p.batches[id] = true
+	for _, x := range e.parts {
+		if x.idempotent {
+			p.batches[x.batch] = true
+		}
 	}
 	if e.ends != nil {
 		delete(p.transactions, *e.ends)
 	}
 	if slices.ContainsFunc(e.commits, func(c wire.Position) bool { return c.Topic == p.hidden }) {
 		p.hidden = ""
+	}
+}
+
+// revert undoes apply for a request that has not reached the broker.
+func (p *program) revert(e effect) {
+	if e.ends != nil {
+		p.reopen(e)
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, x := range e.parts {
+		delete(p.batches, x.batch)
 	}
 }

@@ -45,7 +45,7 @@ func (t *tap) LogIn(ctx context.Context, program, broker io.ReadWriter, known st
 			return b, up.logIn(ctx)
 		}
 		if b, err = up.exchange(b); err == nil && r != nil {
-			b, err = t.answer(ctx, r, b)
+			b, err = t.answer(ctx, question{Request: r}, b)
 		}
 		if err == nil {
 			_, err = program.Write(b)

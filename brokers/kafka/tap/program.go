@@ -20,7 +20,7 @@ func Protocol() wire.Protocol {
 		Schemes: []string{"kafka", "kafka+ssl", "plaintext", "ssl", "sasl_plaintext", "sasl_ssl"},
 		Offsets: &p.offsets, Bury: p.bury, HideCommits: p.hideCommits,
 		Tap: func(w wire.Watcher, broker *url.URL, way wire.Through) wire.Tap {
-			return &tap{program: p, watch: w, broker: broker, way: way, asked: map[int32]kmsg.Request{}, announced: map[string]bool{}}
+			return &tap{program: p, watch: w, broker: broker, way: way, asked: map[int32]question{}, announced: map[string]bool{}}
 		}}
 }
 

@@ -35,7 +35,15 @@ type tap struct {
 	consumes  atomic.Bool
 
 	asking sync.Mutex
-	asked  map[int32]kmsg.Request // followed requests without a response, by correlation ID
+	asked  map[int32]question // by correlation ID
+}
+
+// question is a followed request without a response.
+type question struct {
+	kmsg.Request
+	effect  effect
+	refusal []byte // replaces the broker's response; see wire.ErrRefuse
+	lost    bool   // see wire.ErrLoseConfirm
 }
 
 // FromProgram follows the requests.
@@ -89,14 +97,15 @@ func (t *tap) Uninvolved() bool { return !t.consumes.Load() }
 // forward sends a request to the broker when the watcher allows it.
 func (t *tap) forward(ctx context.Context, r kmsg.Request, raw []byte, to io.Writer) error {
 	e := t.effectOf(r)
-	acked := t.offsets.Below(e.commits...)
+	acked, q := t.offsets.Below(e.commits...), question{Request: r, effect: e}
 	pass := func() error {
-		t.await(r, raw)
+		t.await(q, raw)
+		t.apply(e) // before the response, which may retract the effect
 		if _, err := to.Write(raw); err != nil {
+			t.revert(e)
 			return err
 		}
 		t.offsets.Commit(acked)
-		t.apply(e)
 		return nil
 	}
 	alive := func() (err error) {
@@ -105,22 +114,41 @@ func (t *tap) forward(ctx context.Context, r kmsg.Request, raw []byte, to io.Wri
 		}
 		return err
 	}
-	return wire.Meanwhile(beat, alive, func() error { return wire.Forward(ctx, t.watch, acked, e.sent, pass) })
+	err := wire.Meanwhile(beat, alive, func() error { return wire.Forward(ctx, t.watch, acked, e.sent(), pass) })
+	switch {
+	case errors.Is(err, wire.ErrLoseConfirm):
+		q.lost = true
+		return pass()
+	case errors.Is(err, wire.ErrRefuse):
+		return t.refuse(r, raw, to)
+	}
+	return err
 }
 
-// await remembers a followed request that gets a response.
-func (t *tap) await(r kmsg.Request, raw []byte) {
-	produce, ok := r.(*kmsg.ProduceRequest)
+// refuse sends the broker a harmless request in place of r, so that the responses keep their order.
+func (t *tap) refuse(r kmsg.Request, raw []byte, to io.Writer) (err error) {
+	if t.await(question{Request: r, refusal: response(raw, refusal(r))}, raw) {
+		_, err = to.Write(kmsg.NewRequestFormatter().AppendRequest(nil, &kmsg.ApiVersionsRequest{}, correlation(raw)))
+	}
+	return err
+}
+
+func correlation(request []byte) int32 { return int32(binary.BigEndian.Uint32(request[8:])) }
+
+// await remembers a followed request, and reports whether the request gets a response.
+func (t *tap) await(q question, raw []byte) bool {
+	produce, ok := q.Request.(*kmsg.ProduceRequest)
 	oneWay := ok && produce.Acks == 0
-	if r == nil || oneWay {
-		return
+	if q.Request == nil || oneWay {
+		return false
 	}
 	t.asking.Lock()
 	defer t.asking.Unlock()
-	t.asked[int32(binary.BigEndian.Uint32(raw[8:]))] = r
+	t.asked[correlation(raw)] = q
+	return true
 }
 
-func (t *tap) answered(id int32) kmsg.Request {
+func (t *tap) answered(id int32) question {
 	t.asking.Lock()
 	defer t.asking.Unlock()
 	r := t.asked[id]
@@ -136,8 +164,8 @@ func (t *tap) Leave(io.Writer) bool { return t.unanswered() }
 func (t *tap) unanswered() bool {
 	t.asking.Lock()
 	defer t.asking.Unlock()
-	for _, r := range t.asked {
-		switch r := r.(type) {
+	for _, q := range t.asked {
+		switch r := q.Request.(type) {
 		case *kmsg.FetchRequest:
 		case *kmsg.JoinGroupRequest:
 			if r.MemberID == "" { // only the response names the member
@@ -161,10 +189,17 @@ func (t *tap) FromBroker(ctx context.Context, from io.Reader, to io.Writer) erro
 		if id == ours {
 			continue
 		}
-		if r := t.answered(id); r != nil {
-			if b, err = t.answer(ctx, r, b); err != nil {
-				return err
-			}
+		q := t.answered(id)
+		if q.refusal != nil {
+			b = q.refusal
+		} else if q.Request != nil {
+			b, err = t.answer(ctx, q, b)
+		}
+		if q.lost {
+			return wire.ErrLoseConfirm
+		}
+		if err != nil {
+			return err
 		}
 		if _, err := to.Write(b); err != nil {
 			return err
@@ -173,13 +208,14 @@ func (t *tap) FromBroker(ctx context.Context, from io.Reader, to io.Writer) erro
 	return nil
 }
 
-// answer reads the response to r and returns the bytes for the program.
-func (t *tap) answer(ctx context.Context, r kmsg.Request, b []byte) ([]byte, error) {
-	a := r.ResponseKind()
+// answer reads the response to q and returns the bytes for the program.
+func (t *tap) answer(ctx context.Context, q question, b []byte) ([]byte, error) {
+	r, a := q.Request, q.ResponseKind()
 	head, err := read(a, b)
 	if err != nil {
 		return b, nil // a refusal can have the form of an older version
 	}
+	t.objections(q.effect, a)
 	switch a := a.(type) {
 	case *kmsg.FetchResponse:
 		err = errors.Join(t.redirect(a), t.fetched(ctx, r.(*kmsg.FetchRequest), a))

@@ -3,8 +3,11 @@ package tap
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net/url"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/mqlab/mqlab/brokers/wire/pulsar"
@@ -32,6 +35,10 @@ type tap struct {
 	asked     map[uint64]wire.Subscription // without a response, by request ID
 	consumers map[uint64]subscription
 	producers map[uint64]string // their topics
+
+	flying  sync.Mutex // the watcher is never called under this lock
+	flights []flight
+	client  string // the library's name and version; only FromProgram uses the field
 }
 
 // FromProgram follows the program's commands.
@@ -54,7 +61,7 @@ func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) err
 func (t *tap) forward(ctx context.Context, f pulsar.Frame, to io.Writer) error {
 	switch f.Kind {
 	case pulsar.Connect:
-		f.Raw = t.logIn(f)
+		f.Raw, t.client = t.logIn(f), f.Text(1)
 	case pulsar.Producer:
 		wire.MayPublish(t.watch, "")
 	case pulsar.Redeliver:
@@ -63,13 +70,22 @@ func (t *tap) forward(ctx context.Context, f pulsar.Frame, to io.Writer) error {
 		}
 	}
 	e := t.effectOf(f)
-	return wire.Forward(ctx, t.watch, e.acked, e.sent, func() error {
+	pass := func(fault error) error {
+		t.depart(f, e.sent, fault)
+		if errors.Is(fault, wire.ErrRefuse) {
+			return ping(to)() // the refusal follows the pong
+		}
 		_, err := to.Write(f.Raw)
 		if err == nil {
 			t.apply(e)
 		}
 		return err
-	})
+	}
+	err := wire.Forward(ctx, t.watch, e.acked, e.sent, func() error { return pass(nil) })
+	if errors.Is(err, wire.ErrRefuse) || errors.Is(err, wire.ErrLoseConfirm) {
+		return pass(err)
+	}
+	return err
 }
 
 // refused returns the deliveries that the program wants again. A command without IDs means all deliveries.
@@ -95,13 +111,15 @@ func (t *tap) effectOf(f pulsar.Frame) (e effect) {
 		t.consumers[f.Number(4, 0)] = subscription{f.Text(1), f.Text(2)}
 		t.asked[f.Number(5, 0)] = wire.Subscription{To: plain(f.Text(1)), By: f.Text(2), Alone: f.Number(3, 0) == 0}
 	case pulsar.Producer:
-		t.producers[f.Number(2, 0)] = plain(f.Text(1))
+		t.producers[f.Number(2, 0)] = f.Text(1)
 	case pulsar.Ack:
 		e.acked = t.covered(t.consumers[f.Number(1, 0)], f.Blobs[3], f.Flag(2))
 		return t.unlessInTransaction(e, f, 6)
 	case pulsar.Send:
+		topic := t.producers[f.Number(1, 0)]
 		for _, m := range pulsar.Unpack(f.Payload) {
-			e.sent = append(e.sent, wire.Publication{To: t.producers[f.Number(1, 0)], Body: m.Body, Labels: m.Labels})
+			e.sent = append(e.sent, wire.Publication{To: plain(topic), Body: m.Body, Labels: m.Labels,
+				Transient: strings.HasPrefix(topic, "non-persistent://")})
 		}
 		return t.unlessInTransaction(e, f, 4)
 	case pulsar.EndTransaction:
@@ -119,7 +137,12 @@ func (t *tap) FromBroker(ctx context.Context, from io.Reader, to io.Writer) erro
 	for {
 		f, err := pulsar.Read(from)
 		switch {
-		case err != nil, ctx.Err() != nil:
+		case err != nil:
+		case f.Kind == pulsar.SendReceipt, f.Kind == pulsar.SendError, f.Kind == pulsar.EndTransactionResponse:
+			err = t.land(f)
+		case ctx.Err() != nil:
+		case f.Kind == pulsar.Error:
+			wire.Unserved(t.watch, f.Text(3))
 		case f.Kind == pulsar.LookupResponse:
 			f.Raw, err = t.redirect(f)
 		case f.Kind == pulsar.Success:
@@ -128,7 +151,7 @@ func (t *tap) FromBroker(ctx context.Context, from io.Reader, to io.Writer) erro
 			err = wire.Meanwhile(beat, ping(to), func() error { return t.deliver(ctx, f) })
 		}
 		if err == nil {
-			_, err = to.Write(f.Raw)
+			_, err = to.Write(append(f.Raw, t.dueRefusals()...))
 		}
 		if err != nil {
 			return err

@@ -52,9 +52,10 @@ func (t *tap) answered(ctx context.Context, f amqp.Frame, to io.Writer) ([]byte,
 	if d != nil && !d.Settled {
 		c.unsettled = append(c.unsettled, entry{cmd.DeliveryTag, d})
 	}
+	out, err = t.objection(c, cmd, out)
 	t.mu.Unlock()
 	if d == nil || ctx.Err() != nil { // the program has gone
-		return out, nil
+		return out, err
 	}
 	return out, wait(to, func() error { return t.watch.Delivered(ctx, d) })
 }

@@ -18,11 +18,13 @@ import (
 
 // Protocol returns RabbitMQ's protocol.
 func Protocol() wire.Protocol {
+	queues := &sync.Map{}
 	return wire.Protocol{Port: 5672, Secure: 5671, Beside: []int{5551, 5552, 15671, 15672}, KeepsPath: true,
 		Greets:  func(first []byte) bool { return bytes.HasPrefix(first, []byte("AMQP")) },
 		Schemes: []string{"amqp", "amqps", "pyamqp", "librabbitmq"}, Names: []string{"RABBIT", "AMQP", "RMQ"},
 		Tap: func(w wire.Watcher, broker *url.URL, _ wire.Through) wire.Tap {
-			return &tap{watch: w, broker: broker, channels: map[uint16]*channel{}, declared: map[string]amqp.Method{}}
+			return &tap{watch: w, broker: broker, queues: queues,
+				channels: map[uint16]*channel{}, declared: map[string]amqp.Method{}}
 		}}
 }
 
@@ -37,7 +39,8 @@ const largest = 128 << 20
 type tap struct {
 	watch  wire.Watcher
 	broker *url.URL
-	closed bool // the broker has confirmed the end; only FromBroker uses the field
+	queues *sync.Map // the queue.declare of all connections, by queue
+	closed bool      // the broker has confirmed the end; only FromBroker uses the field
 
 	mu       sync.Mutex
 	open     bool // the program has opened a channel and has not closed the connection
@@ -47,6 +50,7 @@ type tap struct {
 
 // channel holds the state of an AMQP channel.
 type channel struct {
+	number    uint16
 	prefetch  int
 	asked     []amqp.Method          // the basic.consume without an answer yet
 	consumers map[string]amqp.Method // basic.consume by tag
@@ -54,12 +58,21 @@ type channel struct {
 	polls     []amqp.Method          // the basic.get without an answer
 	unsettled []entry                // in the order of their tags
 
-	sent  amqp.Assembly // assembles the program's commands
-	inTx  bool
-	later []wire.Publication // the publishes of the open transaction
-	acked []entry            // the acks of the open transaction
-	whole amqp.Assembly      // assembles the broker's commands
-	part  []byte             // the frames of the broker's unfinished command
+	sent   amqp.Assembly // assembles the program's commands
+	unsent []byte        // the frames of the program's unfinished command
+	inTx   bool
+	later  []wire.Publication // the publishes of the open transaction
+	acked  []entry            // the acks of the open transaction
+	whole  amqp.Assembly      // assembles the broker's commands
+	part   []byte             // the frames of the broker's unfinished command
+
+	confirms      bool
+	published     uint64 // the number of the latest flight
+	flights       []flight
+	watched       map[string]bool // the queues for which the tap sets the mandatory flag
+	afterWrongTag uint64          // the number of the first flight after an ack for an unknown delivery, or 0
+	closed        bool            // the broker ignores further commands
+	complaint     string          // the broker's reason for the close
 }
 
 type entry struct {
@@ -70,7 +83,7 @@ type entry struct {
 func (t *tap) channel(n uint16) *channel {
 	c := t.channels[n]
 	if c == nil {
-		c = &channel{consumers: map[string]amqp.Method{}, polled: map[string]bool{}}
+		c = &channel{number: n, consumers: map[string]amqp.Method{}, polled: map[string]bool{}, watched: map[string]bool{}}
 		t.channels[n] = c
 	}
 	return c
@@ -109,50 +122,58 @@ func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) err
 				return err
 			}
 		}
+		if len(out) == 0 {
+			continue
+		}
 		if _, err := to.Write(out); err != nil {
 			return err
 		}
 	}
 }
 
-// said takes a frame of the program and returns the bytes for the broker. An unknown frame
-// passes unchanged.
+// said takes a frame of the program and returns the bytes for the broker. The frames of a message
+// pass together. An unknown frame passes unchanged.
 func (t *tap) said(ctx context.Context, f amqp.Frame, to io.Writer) ([]byte, error) {
 	t.mu.Lock()
 	c := t.channel(f.Channel)
+	c.unsent = append(c.unsent, f.Raw...)
 	m, err := c.sent.Add(f)
+	if err == nil && m == nil {
+		t.mu.Unlock()
+		return nil, nil // the rest of the message is to come
+	}
+	raw := c.unsent
+	c.unsent = raw[:0] // raw is written before the next frame is read
 	if err != nil {
 		c.sent = amqp.Assembly{}
 	}
-	if err != nil || m == nil {
+	switch {
+	case err != nil, c.closed && m.ID != amqp.ChannelOpen && f.Channel != 0: // the broker ignores the command
 		t.mu.Unlock()
-		return f.Raw, nil
-	}
-	if t.enters(m) {
+		return raw, nil
+	case t.enters(m):
 		t.mu.Unlock()
 		return m.Method.Append(nil, f.Channel), nil
+	case m.ID == amqp.BasicPublish:
+		t.mu.Unlock()
+		return nil, t.publish(ctx, c, m, raw, to)
 	}
 	t.note(c, m, f.Channel)
-	act := t.actionFor(c, m)
+	act := t.actionFor(c, m, to)
 	if prepares(m.ID, f.Channel) {
 		wire.MayPublish(t.watch, m.Queue)
 	}
 	t.mu.Unlock()
 	if act == nil {
-		return f.Raw, nil
+		return raw, nil
 	}
-	raw := slices.Clone(f.Raw) // the broker ignores a message without this last frame
-	passed := false
 	err = wait(to, func() error {
 		return act(ctx, func() error {
-			passed = true
 			_, err := to.Write(raw)
+			raw = nil
 			return err
 		})
 	})
-	if passed {
-		raw = nil
-	}
 	return raw, err
 }
 
@@ -193,11 +214,16 @@ func (t *tap) note(c *channel, m *amqp.Command, n uint16) {
 		t.open = false
 	case amqp.TxSelect:
 		c.inTx = true
+	case amqp.ConfirmSelect:
+		if !c.confirms {
+			c.confirms, c.published, c.flights = true, 0, nil
+		}
 	case amqp.TxRollback:
 		c.rollBack()
 	case amqp.QueueDeclare:
 		if !m.Passive {
 			t.declared[m.Queue] = m.Method
+			t.queues.Store(m.Queue, m.Method)
 		}
 	case amqp.BasicQos:
 		c.prefetch = int(m.PrefetchCount)
@@ -212,20 +238,12 @@ func (t *tap) note(c *channel, m *amqp.Command, n uint16) {
 	}
 }
 
-// actionFor follows publishes, acks and refusals. The result is nil unless the watcher must see the
+// actionFor follows commits, acks and refusals. The result is nil unless the watcher must see the
 // command before the broker does. The caller holds the lock.
-func (t *tap) actionFor(c *channel, m *amqp.Command) action {
+func (t *tap) actionFor(c *channel, m *amqp.Command, to io.Writer) action {
 	switch m.ID {
 	case amqp.TxCommit:
-		act := t.forward(c.acked, c.later...)
-		c.later, c.acked = nil, nil
-		return act
-	case amqp.BasicPublish:
-		p := publication(m)
-		if !c.inTx {
-			return t.forward(nil, p)
-		}
-		c.later = append(c.later, p)
+		return t.commit(c, to)
 	case amqp.BasicNack, amqp.BasicReject:
 		ds := ofEntries(c.take(m.DeliveryTag, m.Multiple))
 		return func(context.Context, func() error) error { return t.watch.GivenBack(ds, m.Requeue) }
@@ -235,15 +253,11 @@ func (t *tap) actionFor(c *channel, m *amqp.Command) action {
 			c.acked = append(c.acked, es...)
 			return nil
 		}
-		return t.forward(es)
+		return func(ctx context.Context, pass func() error) error {
+			return wire.Forward(ctx, t.watch, ofEntries(es), nil, pass)
+		}
 	}
 	return nil
-}
-
-func (t *tap) forward(acked []entry, sent ...wire.Publication) action {
-	return func(ctx context.Context, pass func() error) error {
-		return wire.Forward(ctx, t.watch, ofEntries(acked), sent, pass)
-	}
 }
 
 // rollBack forgets a transaction: its acknowledgements never came.
@@ -251,15 +265,6 @@ func (c *channel) rollBack() {
 	c.unsettled = append(c.unsettled, c.acked...)
 	slices.SortFunc(c.unsettled, func(a, b entry) int { return cmp.Compare(a.tag, b.tag) })
 	c.later, c.acked = nil, nil
-}
-
-func publication(m *amqp.Command) wire.Publication {
-	to := m.RoutingKey
-	if m.Exchange != "" {
-		to = m.Exchange + "/" + m.RoutingKey
-	}
-	_, delayed := m.Message.Headers.Get("x-delay")
-	return wire.Publication{To: to, Labels: labels(m), Body: m.Body, Expires: m.Message.Expiration != "", Delayed: delayed}
 }
 
 // labels joins the texts that a message carries beside its body.
@@ -281,7 +286,7 @@ func (t *tap) Leave(to io.Writer) bool {
 	if !open {
 		return false
 	}
-	m := amqp.Method{ID: amqp.ConnectionClose, ReplyCode: 200, ReplyText: "the program has gone"}
+	m := amqp.Method{ID: amqp.ConnectionClose, ReplyCode: replySuccess, ReplyText: "the program has gone"}
 	_, err := to.Write(m.Append(nil, 0))
 	return err == nil
 }
@@ -305,13 +310,21 @@ func (t *tap) subscription(m amqp.Method) wire.Subscription {
 func (c *channel) take(tag uint64, multiple bool) []entry {
 	var es []entry
 	c.unsettled = slices.DeleteFunc(c.unsettled, func(e entry) bool {
-		about := e.tag == tag || multiple && (e.tag < tag || tag == 0)
+		about := covers(tag, multiple, e.tag)
 		if about {
 			es = append(es, e)
 		}
 		return about
 	})
+	if unknown := tag != 0 && (es == nil || es[len(es)-1].tag != tag); unknown && c.afterWrongTag == 0 {
+		c.afterWrongTag = c.published + 1
+	}
 	return es
+}
+
+// covers reports whether an ack or a confirm includes the message with a number.
+func covers(tag uint64, multiple bool, number uint64) bool {
+	return number == tag || multiple && (number < tag || tag == 0)
 }
 
 func ofEntries(es []entry) (ds []*wire.Delivery) {

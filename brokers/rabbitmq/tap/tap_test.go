@@ -175,3 +175,97 @@ func TestTransaction(t *testing.T) {
 		t.Errorf("told %q, want %q", got, want)
 	}
 }
+
+// confirmed publishes to a queue and reports whether the broker has confirmed the message.
+func confirmed(t *testing.T, ch *client.Channel, queue, body string) bool {
+	t.Helper()
+	m := client.Publishing{Body: []byte(body), DeliveryMode: client.Persistent}
+	return must[*client.DeferredConfirmation](t)(ch.PublishWithDeferredConfirm("", queue, false, false, m)).Wait()
+}
+
+func check(t *testing.T, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// another opens a channel on a new connection.
+func another(t *testing.T, p *wire.Proxy) *client.Channel {
+	t.Helper()
+	c := must[*client.Connection](t)(client.Dial(fmt.Sprintf("amqp://127.0.0.1:%d/", p.Port())))
+	t.Cleanup(func() { c.Close() }) //nolint:errcheck // the test is over
+	return must[*client.Channel](t)(c.Channel())
+}
+
+func TestFaultsWithConfirms(t *testing.T) {
+	d := &wiretest.Diary{Faults: map[string]error{"b": wire.ErrRefuse, "d": wire.ErrLoseConfirm}}
+	ch, p := stage(t, d)
+	must[client.Queue](t)(ch.QueueDeclare("q", true, false, false, false, nil))
+	check(t, ch.Confirm(false))
+	for i, body := range []string{"a", "b", "c", "d"} {
+		if got := confirmed(t, ch, "q", body); got != (i%2 == 0) {
+			t.Errorf("%s confirmed: %v", body, got)
+		}
+	}
+	if q := must[client.Queue](t)(another(t, p).QueueDeclarePassive("q", true, false, false, false, nil)); q.Messages != 3 {
+		t.Errorf("the queue has %d messages, want 3", q.Messages)
+	}
+	if first := d.Sent()[0]; first.Transient || first.Unconfirmed || len(d.Lines()) != 4 {
+		t.Errorf("%+v, %q", first, d.Lines())
+	}
+}
+
+func TestRefusalWithoutConfirmsClosesTheChannel(t *testing.T) {
+	d := &wiretest.Diary{Faults: map[string]error{"event": wire.ErrRefuse}}
+	ch, p := stage(t, d)
+	closed := ch.NotifyClose(make(chan *client.Error, 1))
+	must[client.Queue](t)(ch.QueueDeclare("q", false, false, false, false, nil))
+	check(t, ch.Publish("", "q", false, false, client.Publishing{Body: []byte("a"), DeliveryMode: client.Persistent}))
+	m := <-must[<-chan client.Delivery](t)(ch.Consume("q", "", false, false, false, false, nil))
+	check(t, ch.Publish("", "q", false, false, client.Publishing{Body: []byte("event")}))
+	_, _ = m.Ack(false), ch.Publish("", "q", false, false, client.Publishing{Body: []byte("late")})
+	<-closed
+	again := <-must[<-chan client.Delivery](t)(another(t, p).Consume("q", "", false, false, false, false, nil))
+	if first := d.Sent()[0]; !again.Redelivered || !first.Transient || !first.Unconfirmed {
+		t.Errorf("redelivered: %v, first publish: %+v", again.Redelivered, first)
+	}
+	if told := strings.Join(d.Lines(), "\n"); strings.Contains(told, "acknowledged") || strings.Contains(told, "late") {
+		t.Errorf("the watcher heard of a closed channel:\n%s", told)
+	}
+}
+
+func TestObjections(t *testing.T) {
+	d := &wiretest.Diary{}
+	ch, p := stage(t, d)
+	returns := ch.NotifyReturn(make(chan client.Return, 9))
+	send := func(exchange, key string, mandatory bool, body string) {
+		check(t, ch.Publish(exchange, key, mandatory, false, client.Publishing{Body: []byte(body)}))
+	}
+	send("", "receipts", false, "a")
+	send("amq.topic", "unbound", false, "b")
+	send("amq.topic", "unbound", true, "c")
+	if r := <-returns; string(r.Body) != "c" {
+		t.Errorf("the program got the return of %s", r.Body)
+	}
+	send("events", "x", false, "d")
+	d.Told(t, "not taken a to receipts: there is no queue receipts")
+	d.Told(t, "not taken c to amq.topic/unbound")
+	d.Told(t, "not taken d to events/x: NOT_FOUND - no exchange 'events'")
+	check(t, another(t, p).Ack(1, false))
+	d.Told(t, "complained: PRECONDITION_FAILED - unknown delivery tag 1")
+	if told := strings.Join(d.Lines(), "\n"); strings.Count(told, "not taken") != 3 {
+		t.Error(told)
+	}
+}
+
+func TestUnservedFeatureEndsTheTest(t *testing.T) {
+	d := &wiretest.Diary{}
+	ch, _ := stage(t, d)
+	if ch.ExchangeDeclare("x", "headers", true, false, false, false, nil) == nil {
+		t.Fatal("the simulated broker serves headers exchanges")
+	}
+	if told := strings.Join(d.Lines(), "\n"); !strings.Contains(told, "simulated broker; pass --broker real") {
+		t.Error(told)
+	}
+}

@@ -2,6 +2,9 @@ package tap
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
+	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -30,7 +33,7 @@ func publication(m remoting.Message) wire.Publication {
 }
 
 // sentBy returns the messages that a request makes visible to consumers.
-func (p *program) sentBy(f *remoting.Frame) (sent []wire.Publication) {
+func (p *program) sentBy(f *remoting.Frame) (r request) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch f.Code {
@@ -38,21 +41,56 @@ func (p *program) sentBy(f *remoting.Frame) (sent []wire.Publication) {
 		ms, _ := remoting.Sent(f) // the broker refuses a malformed request, too
 		for _, m := range ms {
 			if m.Properties["TRAN_MSG"] == "true" {
-				p.halves[m.Properties[uniqueKey]] = publication(m)
+				r.half = m.Properties[uniqueKey]
+				p.halves[r.half] = publication(m)
 			} else if m.Topic != "RMQ_SYS_TRACE_TOPIC" { // the client's own diagnostics
-				sent = append(sent, publication(m))
+				sent := publication(m)
+				sent.Unconfirmed = f.Flag&remoting.OneWay != 0
+				r.sent = append(r.sent, sent)
 			}
 		}
 	case remoting.EndTransaction:
 		if half, open := p.halves[f.Fields["msgId"]]; open && f.Number("commitOrRollback") == remoting.Commit {
-			sent = append(sent, half)
+			r.sent = append(r.sent, half)
 		}
 	case remoting.SendBack:
 		if m, known := p.pulled[f.Number("offset")]; known {
-			sent = append(sent, returned(m, f))
+			r.sent = append(r.sent, returned(m, f))
 		}
 	}
-	return sent
+	return r
+}
+
+// standIn sends the broker a harmless request in place of a refused request. stored replaces the response.
+func (t *tap) standIn(f *remoting.Frame, to io.Writer) error {
+	harmless := *f
+	harmless.Code, harmless.Body = remoting.MinOffset, nil
+	harmless.Fields = map[string]string{"topic": "TBW102", "queueId": "0"}
+	b, err := signed(&harmless, t.broker)
+	if err == nil {
+		_, err = to.Write(b)
+	}
+	return err
+}
+
+// storedCodes are the responses after which the broker has the message. The codes after Success
+// report a missed deadline for the disk or for a replica.
+var storedCodes = []int{remoting.Success, 10, 11, 12}
+
+// stored follows the response to a request with messages. The error wire.ErrLoseConfirm breaks the connection.
+func (t *tap) stored(r request, f *remoting.Frame) (err error) {
+	if errors.Is(r.fault, wire.ErrRefuse) {
+		f.Code, f.Remark, f.Fields = remoting.IllegalMessage, "mqlab refuses this message", nil
+		f.Raw, err = f.Append(nil)
+		return err
+	}
+	if !slices.Contains(storedCodes, f.Code) {
+		t.mu.Lock()
+		delete(t.halves, r.half)
+		t.mu.Unlock()
+		wire.NotTaken(t.watch, r.sent, cmp.Or(f.Remark, fmt.Sprint("error ", f.Code)))
+	}
+	return r.fault
 }
 
 // returned describes the broker's copy of a message that the program sends back.

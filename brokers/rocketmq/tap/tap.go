@@ -34,8 +34,12 @@ type tap struct {
 	asked  map[int32]request // by number
 }
 
-// request is a pull or a question for a route that has no response yet.
+// request is a followed request that has no response yet.
 type request struct {
+	code      int
+	sent      []wire.Publication
+	half      string // the ID of a transactional message
+	fault     error  // wire.ErrRefuse or wire.ErrLoseConfirm
 	pull      *wire.Position
 	shortened bool // the broker responds at once, and the tap waits instead
 }
@@ -43,6 +47,7 @@ type request struct {
 func (t *tap) await(f *remoting.Frame, r request) {
 	t.asking.Lock()
 	defer t.asking.Unlock()
+	r.code = f.Code
 	t.asked[f.Opaque] = r
 }
 
@@ -98,14 +103,32 @@ func (t *tap) forward(ctx context.Context, f *remoting.Frame, to io.Writer) (err
 	if err != nil {
 		return err
 	}
-	return wire.Forward(ctx, t.watch, acked, t.sentBy(f), func() error {
+	return t.pass(ctx, f, acked, to)
+}
+
+// pass reports the acks and the messages of a request, and then sends the request.
+func (t *tap) pass(ctx context.Context, f *remoting.Frame, acked []*wire.Delivery, to io.Writer) error {
+	r := t.sentBy(f)
+	pass := func() error {
+		if sends := r.sent != nil || r.half != ""; sends && f.Flag&remoting.OneWay == 0 {
+			t.await(f, r)
+		}
+		if errors.Is(r.fault, wire.ErrRefuse) {
+			return t.standIn(f, to)
+		}
 		if _, err := to.Write(f.Raw); err != nil {
 			return err
 		}
 		t.offsets.Commit(acked)
 		t.apply(f)
 		return nil
-	})
+	}
+	err := wire.Forward(ctx, t.watch, acked, r.sent, pass)
+	if errors.Is(err, wire.ErrRefuse) || errors.Is(err, wire.ErrLoseConfirm) {
+		r.fault = err
+		return pass()
+	}
+	return err
 }
 
 // hasProducer reports whether a heartbeat names a producer besides the client's built-in producer.
@@ -125,7 +148,10 @@ func (t *tap) FromBroker(ctx context.Context, from io.Reader, to io.Writer) erro
 		if err != nil {
 			return err
 		}
+		wire.Unserved(t.watch, f.Remark)
 		switch r, followed := t.answered(f); {
+		case r.sent != nil, r.half != "":
+			err = t.stored(r, f)
 		case r.shortened && f.Code == remoting.PullNotFound:
 			delayed.Go(func() {
 				time.Sleep(shortPoll)

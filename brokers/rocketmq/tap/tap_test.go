@@ -15,6 +15,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers/rocketmq/tap"
 	"github.com/mqlab/mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/gate/wire/wiretest"
 )
 
@@ -118,5 +119,37 @@ func TestRefusals(t *testing.T) {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", first, err)
 		}
+	}
+}
+
+func TestAnswersToSends(t *testing.T) {
+	d := &wiretest.Diary{Faults: map[string]error{"a": wire.ErrRefuse, "d": wire.ErrLoseConfirm}}
+	x := tap.Protocol().Tap(d, &url.URL{}, nil)
+	var in, answers []byte
+	for i, body := range []string{"a", "b", "c", "d"} {
+		send := remoting.Frame{Code: remoting.SendMessage, Opaque: int32(i), Body: []byte(body)}
+		answer := remoting.Frame{Flag: remoting.Answer, Opaque: int32(i)}
+		if body == "b" {
+			answer.Code, answer.Remark = remoting.TopicMissing, "no topic"
+		} else if body == "c" {
+			send.Flag = remoting.OneWay
+		}
+		in, answers = append(in, frame(t, send)...), append(answers, frame(t, answer)...)
+	}
+	var broker, program bytes.Buffer
+	if err := x.FromProgram(t.Context(), bytes.NewReader(in), &broker); !errors.Is(err, io.EOF) {
+		t.Fatal(err)
+	}
+	if err := x.FromBroker(t.Context(), bytes.NewReader(answers), &program); !errors.Is(err, wire.ErrLoseConfirm) {
+		t.Errorf("the connection goes on: %v", err)
+	}
+	if f, err := remoting.Read(&broker); err != nil || f.Code == remoting.SendMessage {
+		t.Errorf("the broker got the refused message: %v", err)
+	}
+	if f, err := remoting.Read(&program); err != nil || f.Code != remoting.IllegalMessage {
+		t.Errorf("the program got %+v: %v", f, err)
+	}
+	if sent := d.Sent(); sent[1].Unconfirmed || !sent[2].Unconfirmed || !slices.Equal(d.Lines()[4:], []string{"not taken b to : no topic"}) {
+		t.Errorf("%+v, %q", sent, d.Lines())
 	}
 }

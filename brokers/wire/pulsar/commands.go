@@ -29,4 +29,6 @@ const (
 	ActiveConsumer     = 31
 	AckResponse        = 38
 	EndTransaction     = 56
+
+	EndTransactionResponse = 57
 )

@@ -2,6 +2,7 @@
 package wiretest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -16,9 +17,12 @@ import (
 // Diary is a watcher that records its calls.
 type Diary struct {
 	Hold chan struct{} // acks wait until the channel is closed; may be nil
+	// Faults holds the result of Published for the first publish of a body.
+	Faults map[string]error
 
 	mu    sync.Mutex
 	lines []string
+	sent  []wire.Publication
 }
 
 func (d *Diary) note(format string, a ...any) {
@@ -91,12 +95,33 @@ func (d *Diary) GivenBack(ds []*wire.Delivery, again bool) error {
 }
 
 // Published notes the bodies.
-func (d *Diary) Published(_ context.Context, sent []wire.Publication) error {
+func (d *Diary) Published(_ context.Context, sent []wire.Publication) (err error) {
 	for _, p := range sent {
 		d.note("published %s", p.Body)
+		d.mu.Lock()
+		d.sent, err = append(d.sent, p), cmp.Or(err, d.Faults[string(p.Body)])
+		delete(d.Faults, string(p.Body))
+		d.mu.Unlock()
 	}
-	return nil
+	return err
 }
+
+// Sent returns the publications of all calls to Published.
+func (d *Diary) Sent() []wire.Publication {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return slices.Clone(d.sent)
+}
+
+// NotTaken notes the bodies and the reason.
+func (d *Diary) NotTaken(sent []wire.Publication, why string) {
+	for _, p := range sent {
+		d.note("not taken %s to %s: %s", p.Body, p.To, why)
+	}
+}
+
+// Complained notes the broker's text.
+func (d *Diary) Complained(why string) { d.note("complained: %s", why) }
 
 // Refused notes the reason.
 func (d *Diary) Refused(why error) { d.note("refused: %v", why) }

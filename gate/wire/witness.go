@@ -1,0 +1,25 @@
+package wire
+
+import "strings"
+
+// NotTaken calls the method of that name if w is a Witness and there are messages.
+func NotTaken(w Watcher, sent []Publication, why string) {
+	if witness, ok := w.(Witness); ok && len(sent) > 0 {
+		witness.NotTaken(sent, why)
+	}
+}
+
+// Complained calls the method of that name if w is a Witness.
+func Complained(w Watcher, why string) {
+	if witness, ok := w.(Witness); ok {
+		witness.Complained(why)
+	}
+}
+
+// Unserved calls Refused on a Witness if answer is the text with which a simulated broker turns
+// down a feature of the real broker. A verdict about such a program would mean nothing.
+func Unserved(w Watcher, answer string) {
+	if _, ok := w.(Witness); ok && strings.Contains(answer, "not supported by mqlab's simulated broker") {
+		w.Refused(&Error{Why: strings.TrimPrefix(answer, "NOT_IMPLEMENTED - ") + "; pass --broker real"})
+	}
+}
