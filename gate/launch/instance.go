@@ -19,7 +19,9 @@ type instance struct {
 }
 
 func (l *Launcher) newInstance(ctx context.Context, o Options) *instance {
-	return &instance{entrance: l.Entrance(o.Watcher), relay: relay.New(ctx, o.Relay)}
+	i := &instance{entrance: l.Entrance(o.Watcher), relay: relay.New(ctx, o.Relay)}
+	i.entrance.Follow(i.ended)
+	return i
 }
 
 // close requires that the program has ended.

@@ -12,6 +12,7 @@ import (
 type Entrance struct {
 	proxy *Proxy
 	watch Watcher
+	ended func() bool             // may be nil
 	ways  map[string]net.Listener // by server; guarded by the proxy's lock
 }
 
@@ -19,6 +20,10 @@ type Entrance struct {
 func (x *Proxy) Entrance(w Watcher) *Entrance {
 	return &Entrance{proxy: x, watch: w, ways: map[string]net.Listener{}}
 }
+
+// Follow tells the proxy how to learn that the instance has ended. Until then, Bury and Closed
+// leave the instance alone. Call Follow before Port. ended must not block.
+func (e *Entrance) Follow(ended func() bool) { e.ended = ended }
 
 // Port returns the entrance's port that leads to the same server as another port of the proxy.
 func (e *Entrance) Port(ctx context.Context, other int) (int, error) {
@@ -37,7 +42,7 @@ func (e *Entrance) Port(ctx context.Context, other int) (int, error) {
 			return 0, fmt.Errorf("open a proxy before %s: %w", server, err)
 		}
 		e.ways[server], x.entrances[portOf(ln)] = ln, server
-		x.wg.Go(func() { x.accept(ctx, ln, server, e.watch) })
+		x.wg.Go(func() { x.accept(ctx, ln, server, e.watch, e) })
 	}
 	return portOf(e.ways[server]), nil
 }

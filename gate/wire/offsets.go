@@ -3,12 +3,15 @@ package wire
 import (
 	"context"
 	"maps"
-	"slices"
+	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
-// Partition is a part of a topic with an order of its own.
+// Partition is a part of a topic with an order of its own. In Offsets, Name is the partition's
+// number, which may follow a group's name and a slash.
 type Partition struct{ Topic, Name string }
 
 // Position is a message's place in a topic. A commit names the position after its last message.
@@ -25,111 +28,112 @@ type Offsets struct {
 	// Overshot is set when the program commits an offset beyond all messages that it has received.
 	Overshot atomic.Bool
 
-	mu      sync.Mutex
-	cursors map[Partition]*cursor
+	mu         sync.Mutex
+	partitions map[Partition]*partition // that the program has ever read
+	begun      map[Partition]bool       // by topic and group: an instance has had all its positions
 }
 
+// partition passes from instance to instance.
+type partition struct {
+	first   int64   // the offset in the first request of the first instance
+	reader  *cursor // of the instance that reads the partition now; may be nil
+	cursors map[*Entrance]*cursor
+}
+
+// cursor is the state of an instance in a partition.
 type cursor struct {
-	asked   int64               // the offset in the latest request
-	reached int64               // the offset after the latest response
-	highest int64               // the highest value of reached
-	held    map[int64]*Delivery // delivered and not committed
+	by      Caller
+	since   time.Time      // when the instance became the reader
+	asked   int64          // the offset in the latest request
+	reached int64          // the offset after the latest response
+	highest int64          // the highest value of reached
+	held    map[int64]held // delivered to the instance and not committed by the instance
 }
 
-// cursor returns a blank cursor for a partition that the program does not read. The caller holds the lock.
-func (o *Offsets) cursor(p Partition) *cursor {
-	if c := o.cursors[p]; c != nil {
-		return c
-	}
-	return &cursor{held: map[int64]*Delivery{}}
+type held struct {
+	*Delivery
+	covered bool // another instance has committed the offset
 }
 
-// Ask notes that the program fetches from a position.
-func (o *Offsets) Ask(at Position) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if o.cursors == nil {
-		o.cursors = map[Partition]*cursor{}
-	}
-	c := o.cursor(at.Partition)
-	c.asked, c.reached, o.cursors[at.Partition] = at.Offset, at.Offset, c
-}
+// Ask is Reader.Ask for a program without an Entrance.
+func (o *Offsets) Ask(at Position) { Reader{o: o}.Ask(at) }
 
-// Asked returns the offset from which the program has last fetched.
-func (o *Offsets) Asked(p Partition) int64 {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.cursor(p).asked
-}
+// Asked is Reader.Asked for a program without an Entrance.
+func (o *Offsets) Asked(p Partition) int64 { return Reader{o: o}.Asked(p) }
 
-// Deliver tells the watcher about the messages of a response that ends before next.
+// Deliver is Reader.Deliver for the caller in ctx.
 func (o *Offsets) Deliver(ctx context.Context, w Watcher, ds []*Delivery, next Position) error {
-	for _, d := range ds {
-		if err := w.Delivered(ctx, d); err != nil {
-			return err
-		}
-	}
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	c := o.cursor(next.Partition)
-	for _, d := range ds {
-		c.held[d.At.Offset] = d
-	}
-	c.reached = max(c.reached, next.Offset)
-	c.highest = max(c.highest, c.reached)
-	return nil
+	return o.Of(ctx).Deliver(ctx, w, ds, next)
 }
 
-// Below returns the uncommitted deliveries that commits would cover, in order.
-func (o *Offsets) Below(commits ...Position) (ds []*Delivery) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	for _, to := range commits {
-		c := o.cursor(to.Partition)
-		if len(c.held) > 0 && to.Offset > max(c.highest, c.asked) {
-			o.Overshot.Store(true)
-		}
-		for _, offset := range slices.Sorted(maps.Keys(c.held)) {
-			if offset < to.Offset {
-				ds = append(ds, c.held[offset])
-			}
-		}
-	}
-	return ds
-}
+// Below is Reader.Below for a program without an Entrance.
+func (o *Offsets) Below(commits ...Position) []*Delivery { return Reader{o: o}.Below(commits...) }
+
+// Commit is Reader.Commit for a program without an Entrance.
+func (o *Offsets) Commit(ds []*Delivery) { Reader{o: o}.Commit(ds) }
 
 // Uncommitted reports whether any delivery has not been committed.
 func (o *Offsets) Uncommitted() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return slices.ContainsFunc(slices.Collect(maps.Values(o.cursors)), func(c *cursor) bool { return len(c.held) > 0 })
-}
-
-// Commit forgets deliveries whose commit has gone to the broker.
-func (o *Offsets) Commit(ds []*Delivery) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	for _, d := range ds {
-		delete(o.cursor(d.At.Partition).held, d.At.Offset)
+	for _, p := range o.partitions {
+		for _, c := range p.cursors {
+			for _, h := range c.held {
+				if !h.covered {
+					return true
+				}
+			}
+		}
 	}
+	return false
 }
 
 // Read returns how many partitions of a topic the program reads, and the sum of the offsets
-// that the program has reached in them.
+// that their present readers have reached.
 func (o *Offsets) Read(topic string) (partitions int, reached int64) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	for p, c := range o.cursors {
-		if p.Topic == topic {
-			partitions, reached = partitions+1, reached+c.reached
+	for at, p := range o.partitions {
+		if at.Topic == topic && p.reader != nil {
+			partitions, reached = partitions+1, reached+p.reader.reached
 		}
 	}
 	return partitions, reached
 }
 
-// reset forgets a program that has ended.
-func (o *Offsets) reset() {
+// Progress is the state of a partition that the program has read.
+type Progress struct {
+	First   int64 // the offset in the first request of the first instance
+	Reached int64 // the position of the present reader, or 0 without a reader
+}
+
+// Progress returns the partitions of a topic that the program has ever read, by number. Partitions
+// that are named after another group are left out.
+func (o *Offsets) Progress(topic, group string) map[int]Progress {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.cursors = nil
+	all := map[int]Progress{}
+	for at, p := range o.partitions {
+		if number, err := strconv.Atoi(strings.TrimPrefix(at.Name, group+"/")); err == nil && at.Topic == topic {
+			progress := Progress{First: p.first}
+			if p.reader != nil {
+				progress.Reached = p.reader.reached
+			}
+			all[number] = progress
+		}
+	}
+	return all
+}
+
+// bury forgets the instances that have ended. A forsaken instance loses its partitions and keeps
+// its deliveries, because that instance may wake up and commit them.
+func (o *Offsets) bury() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, p := range o.partitions {
+		if p.reader != nil && p.reader.by.Gone() {
+			p.reader = nil
+		}
+		maps.DeleteFunc(p.cursors, func(_ *Entrance, c *cursor) bool { return c.by.Ended() })
+	}
 }

@@ -31,8 +31,8 @@ type Protocol struct {
 	// Tap returns the tap for a new connection. The tap replaces the addresses that the broker
 	// names with the proxy's addresses.
 	Tap func(w Watcher, broker *url.URL, through Through) Tap
-	// Bury removes an ended program from its groups and describes the result. Bury is nil if
-	// the end of the connections is enough.
+	// Bury removes the callers that are gone from their groups and describes the result. Bury is nil
+	// if the end of the connections is enough.
 	Bury func(ctx context.Context, broker *url.URL) (done string, err error)
 	// Offsets is nil unless programs acknowledge by committing offsets.
 	Offsets *Offsets

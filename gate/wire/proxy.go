@@ -43,6 +43,7 @@ type Proxy struct {
 
 // side is one half of a connection through the proxy.
 type side struct {
+	by      Caller
 	broker  bool
 	tap     Tap          // nil until the broker has been reached
 	stalled *atomic.Bool // see Stall; may be nil
@@ -73,7 +74,7 @@ func ListenAt(ctx context.Context, port int, p Protocol, broker *url.URL, w Watc
 	}
 	x := &Proxy{ln: ln, proto: p, broker: broker, watch: w,
 		conns: map[net.Conn]side{}, ways: map[string]net.Listener{}, entrances: map[int]string{}}
-	x.wg.Go(func() { x.accept(ctx, ln, broker.Host, w) })
+	x.wg.Go(func() { x.accept(ctx, ln, broker.Host, w, nil) })
 	return x, nil
 }
 
@@ -107,12 +108,13 @@ func (x *Proxy) through(ctx context.Context, server string) (int, error) {
 			return 0, fmt.Errorf("open a proxy before %s: %w", server, err)
 		}
 		x.ways[server] = ln
-		x.wg.Go(func() { x.accept(ctx, ln, server, x.watch) })
+		x.wg.Go(func() { x.accept(ctx, ln, server, x.watch, nil) })
 	}
 	return portOf(ln), nil
 }
 
-func (x *Proxy) accept(ctx context.Context, ln net.Listener, server string, w Watcher) {
+// accept serves the connections of a listener. e is nil for a port that all instances share.
+func (x *Proxy) accept(ctx context.Context, ln net.Listener, server string, w Watcher, e *Entrance) {
 	for {
 		c, err := ln.Accept()
 		if err != nil {
@@ -124,16 +126,17 @@ func (x *Proxy) accept(ctx context.Context, ln net.Listener, server string, w Wa
 			c.Close() //nolint:errcheck // nothing was read
 			continue
 		}
+		by := Caller{entrance: e, forsaken: x.forsaken.Load()}
 		x.mu.Lock()
-		x.conns[followed] = side{}
+		x.conns[followed] = side{by: by}
 		x.mu.Unlock()
-		x.wg.Go(func() { x.serve(ctx, followed, server, w) })
+		x.wg.Go(func() { x.serve(ctx, followed, server, w, by) })
 	}
 }
 
 // serve follows a connection. When either side ends, serve ends the other side, so the broker
 // notices a crash as it would without the proxy.
-func (x *Proxy) serve(ctx context.Context, program net.Conn, server string, w Watcher) {
+func (x *Proxy) serve(ctx context.Context, program net.Conn, server string, w Watcher, by Caller) {
 	defer x.end(program)
 	upstream, err := Dial(ctx, x.broker, server)
 	if err != nil {
@@ -145,8 +148,9 @@ func (x *Proxy) serve(ctx context.Context, program net.Conn, server string, w Wa
 	t := x.proto.Tap(w, x.broker, func(server string) (int, error) { return x.through(proxy, server) })
 	stalled := new(atomic.Bool)
 	x.mu.Lock()
-	x.conns[program], x.conns[broker] = side{tap: t, stalled: stalled}, side{broker: true}
+	x.conns[program], x.conns[broker] = side{by: by, tap: t, stalled: stalled}, side{by: by, broker: true}
 	x.mu.Unlock()
+	ctx = context.WithValue(ctx, callerKey{}, by)
 	ctx, over := context.WithCancel(context.WithValue(ctx, stallKey{}, stalled))
 	defer over()
 	forsaken := x.forsaken.Load()
@@ -227,11 +231,11 @@ func (x *Proxy) end(c net.Conn) {
 	c.Close() //nolint:errcheck // the connection may be closed already
 }
 
-// Bury removes the ended program from its groups and describes the result. The description
-// is empty if the program was in no group.
+// Bury removes the instances that are gone from their groups, and describes the result; see
+// Caller.Gone. The description is empty if these instances were in no group.
 func (x *Proxy) Bury(ctx context.Context) (done string, err error) {
 	if x.proto.Offsets != nil {
-		x.proto.Offsets.reset()
+		x.proto.Offsets.bury()
 	}
 	if x.proto.Bury == nil {
 		return "", nil
@@ -279,7 +283,7 @@ func (x *Proxy) drained() bool {
 	return true
 }
 
-// Closed returns when no program is connected.
+// Closed returns when no program is connected, apart from the running instances with an Entrance.
 func (x *Proxy) Closed(ctx context.Context) error {
 	for x.connected() {
 		select {
@@ -294,7 +298,12 @@ func (x *Proxy) Closed(ctx context.Context) error {
 func (x *Proxy) connected() bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return len(x.conns) > 0
+	for _, s := range x.conns {
+		if s.by.Ended() {
+			return true
+		}
+	}
+	return false
 }
 
 // Forsake breaks the broker's side of the program's connections, as a broker does after a

@@ -13,19 +13,25 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 )
 
-// fetching notes where the program reads. A topic counts as subscribed when the program reads
-// all of its partitions, because from then on the program sees every new message.
-func (t *tap) fetching(r *kmsg.FetchRequest) (subscribed []wire.Subscription) {
+// fetching notes where the program reads. A topic counts as subscribed when the instance has
+// all of its positions.
+func (t *tap) fetching(ctx context.Context, r *kmsg.FetchRequest) (subscribed []wire.Subscription) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, topic := range r.Topics {
 		name := cmp.Or(topic.Topic, t.names[topic.TopicID])
 		for _, x := range topic.Partitions {
-			t.offsets.Ask(wire.Position{Partition: t.partition(name, topic.TopicID, x.Partition), Offset: x.FetchOffset})
+			t.offsets.Of(ctx).Ask(wire.Position{Partition: t.partition(name, topic.TopicID, x.Partition), Offset: x.FetchOffset})
 		}
-		if n, _ := t.offsets.Read(name); t.announced[name] || n < t.partitions[name] {
+		if !t.announced[name] {
+			t.unannounced[name] = true
+		}
+	}
+	for name := range t.unannounced { // a fetch session does not repeat its topics
+		if !t.positioned(ctx, name) {
 			continue
 		}
+		delete(t.unannounced, name)
 		t.announced[name] = true
 		for _, group := range t.groups[name] {
 			subscribed = append(subscribed, wire.Subscription{To: name, By: group})
@@ -41,11 +47,12 @@ func (t *tap) fetching(r *kmsg.FetchRequest) (subscribed []wire.Subscription) {
 const shortPollMillis = 50
 
 // shorten ends a long poll early for a wire.Pacer, and reports whether the request has changed.
-// In clients with a single connection, such as Sarama, a commit waits behind the fetch.
+// In clients with a single connection, such as Sarama, a commit waits behind the fetch. A
+// subscription that is not yet reported waits for the next fetch, too.
 func (t *tap) shorten(r kmsg.Request) bool {
 	_, paced := t.watch.(wire.Pacer)
 	fetch, fetches := r.(*kmsg.FetchRequest)
-	if commitDue := paced && fetches && t.offsets.Uncommitted(); !commitDue {
+	if due := paced && fetches && (len(t.unannounced) > 0 || t.offsets.Uncommitted()); !due {
 		return false
 	}
 	fetch.MaxWaitMillis = min(fetch.MaxWaitMillis, shortPollMillis)
@@ -65,7 +72,7 @@ func (t *tap) fetched(ctx context.Context, r *kmsg.FetchRequest, a *kmsg.FetchRe
 			t.mu.Lock()
 			at := t.partition(topic.Topic, topic.TopicID, x.Partition)
 			t.mu.Unlock()
-			o.Offset = t.offsets.Asked(at)
+			o.Offset = t.offsets.Of(ctx).Asked(at)
 			got, next := kgo.ProcessFetchPartition(o, x, t.decompressor, nil)
 			if len(got.Records) > 0 && withhold() {
 				x.RecordBatches, x.HighWatermark, x.LastStableOffset = []byte{}, o.Offset, o.Offset

@@ -18,7 +18,7 @@ const largest = 128 << 20
 // followed lists the requests that the tap reads, with their responses. Other requests pass unread.
 func followed() []kmsg.Key {
 	return []kmsg.Key{kmsg.ApiVersions, kmsg.Metadata, kmsg.FindCoordinator, kmsg.DescribeCluster, kmsg.SASLHandshake, kmsg.SASLAuthenticate,
-		kmsg.JoinGroup, kmsg.ConsumerGroupHeartbeat, kmsg.StreamsGroupHeartbeat,
+		kmsg.JoinGroup, kmsg.SyncGroup, kmsg.LeaveGroup, kmsg.ConsumerGroupHeartbeat, kmsg.StreamsGroupHeartbeat,
 		kmsg.OffsetFetch, kmsg.ListOffsets, kmsg.Fetch, kmsg.OffsetCommit,
 		kmsg.InitProducerID, kmsg.Produce, kmsg.TxnOffsetCommit, kmsg.EndTxn}
 }

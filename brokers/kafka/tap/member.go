@@ -1,6 +1,7 @@
 package tap
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -23,45 +24,63 @@ const (
 
 // member is a consumer of the program.
 type member struct {
-	group string
-	leave kmsg.Request
+	by       wire.Caller
+	group    string
+	topics   []string
+	leave    kmsg.Request
+	assigned []wire.Partition
+	syncing  bool // the member has joined and waits for its assignment
 }
 
 // join notes a member under the ID that the member names or is given. A group also waits for
 // a member that has only begun to join.
-func (p *program) join(r kmsg.Request, id string) {
-	var m member
+func (p *program) join(ctx context.Context, r kmsg.Request, id string) {
+	if id == "" {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	m := cmp.Or(p.members[id], &member{})
+	p.members[id], m.by = m, wire.CallerOf(ctx)
 	switch r := r.(type) {
 	case *kmsg.JoinGroupRequest:
 		leave := kmsg.NewPtrLeaveGroupRequest()
 		leave.Group, leave.MemberID, leave.Members = r.Group, id, []kmsg.LeaveGroupRequestMember{{MemberID: id, InstanceID: r.InstanceID}}
-		m = member{r.Group, leave}
+		m.group, m.leave, m.topics = r.Group, leave, topicsOf(r)
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		leave := kmsg.NewPtrConsumerGroupHeartbeatRequest()
 		leave.Group, leave.MemberID, leave.MemberEpoch = r.Group, id, leaving
-		m = member{r.Group, leave}
+		if m.group, m.leave = r.Group, leave; r.SubscribedTopicNames != nil {
+			m.topics = r.SubscribedTopicNames
+		}
 	case *kmsg.StreamsGroupHeartbeatRequest:
 		leave := kmsg.NewPtrStreamsGroupHeartbeatRequest()
 		leave.Group, leave.MemberID, leave.MemberEpoch = r.Group, id, leaving
-		m = member{r.Group, leave}
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if id != "" {
-		p.members[id] = m
+		m.group, m.leave = r.Group, leave
 	}
 }
 
-// joined reports a member that shares its topics with others, because that member may never fetch.
-func (t *tap) joined(r *kmsg.JoinGroupRequest, a *kmsg.JoinGroupResponse) {
-	t.join(r, a.MemberID)
+// topicsOf returns the topics of a consumer, or nil for a member of another kind.
+func topicsOf(r *kmsg.JoinGroupRequest) []string {
 	m := kmsg.NewConsumerMemberMetadata()
-	follows := a.ErrorCode == 0 && a.LeaderID != a.MemberID
-	unreadable := len(r.Protocols) == 0 || m.ReadFrom(r.Protocols[0].Metadata) != nil
-	if !follows || unreadable {
+	if len(r.Protocols) == 0 || m.ReadFrom(r.Protocols[0].Metadata) != nil {
+		return nil
+	}
+	return m.Topics
+}
+
+// joined reports a member that shares its topics with others, because that member may never fetch.
+func (t *tap) joined(ctx context.Context, r *kmsg.JoinGroupRequest, a *kmsg.JoinGroupResponse) {
+	t.join(ctx, r, a.MemberID)
+	t.mu.Lock()
+	if m := t.members[a.MemberID]; m != nil {
+		m.syncing = a.ErrorCode == 0
+	}
+	t.mu.Unlock()
+	if follows := a.ErrorCode == 0 && a.LeaderID != a.MemberID; !follows {
 		return
 	}
-	for _, topic := range m.Topics {
+	for _, topic := range topicsOf(r) {
 		t.watch.Subscribed(wire.Subscription{To: topic, By: r.Group, Standby: true})
 	}
 }
@@ -73,12 +92,17 @@ func heartbeat(r *kmsg.OffsetCommitRequest) kmsg.Request {
 	return h
 }
 
-// bury removes the program's members from their groups. Otherwise a group waits for their
+// bury removes the members that are gone from their groups. Otherwise a group waits for their
 // sessions to expire, which takes 45 s by default.
 func (p *program) bury(ctx context.Context, broker *url.URL) (done string, err error) {
 	p.mu.Lock()
-	members := p.members
-	p.members = map[string]member{}
+	var members []member
+	for id, m := range p.members {
+		if m.by.Gone() {
+			members = append(members, *m)
+			delete(p.members, id)
+		}
+	}
 	p.mu.Unlock()
 	if len(members) == 0 {
 		return "", nil

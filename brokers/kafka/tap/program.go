@@ -15,12 +15,13 @@ import (
 // Protocol returns Kafka's protocol for one program.
 func Protocol() wire.Protocol {
 	p := &program{decompressor: kgo.DefaultDecompressor(), names: map[[16]byte]string{}, partitions: map[string]int{}, groups: map[string][]string{},
-		members: map[string]member{}, transactions: map[producer]effect{}, batches: map[batch]bool{}}
+		members: map[string]*member{}, transactions: map[producer]effect{}, batches: map[batch]bool{}}
 	return wire.Protocol{Port: 9092, OftenSecure: []int{9093, 9094, 9096, 9098}, Greets: greets, Bare: true, Names: []string{"KAFKA", "BOOTSTRAP", "BROKER"},
 		Schemes: []string{"kafka", "kafka+ssl", "plaintext", "ssl", "sasl_plaintext", "sasl_ssl"},
 		Offsets: &p.offsets, Bury: p.bury, HideCommits: p.hideCommits,
 		Tap: func(w wire.Watcher, broker *url.URL, way wire.Through) wire.Tap {
-			return &tap{program: p, watch: w, broker: broker, way: way, asked: map[int32]question{}, announced: map[string]bool{}}
+			return &tap{program: p, watch: w, broker: broker, way: way, asked: map[int32]question{},
+				announced: map[string]bool{}, unannounced: map[string]bool{}}
 		}}
 }
 
@@ -33,7 +34,7 @@ type program struct {
 	names        map[[16]byte]string      // of the topics, by ID
 	partitions   map[string]int           // by topic
 	groups       map[string][]string      // that read a topic
-	members      map[string]member        // by member ID
+	members      map[string]*member       // by member ID
 	transactions map[producer]effect      // that are open
 	batches      map[batch]bool           // that the broker has got
 	hidden       string                   // the topic that looks new

@@ -2,7 +2,6 @@
 package tap
 
 import (
-	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -28,11 +27,12 @@ const (
 // tap follows one connection.
 type tap struct {
 	*program
-	watch     wire.Watcher
-	broker    *url.URL
-	way       wire.Through
-	announced map[string]bool // topics that were reported as subscribed
-	consumes  atomic.Bool
+	watch       wire.Watcher
+	broker      *url.URL
+	way         wire.Through
+	announced   map[string]bool // topics that were reported as subscribed
+	unannounced map[string]bool // the other topics that the connection fetches
+	consumes    atomic.Bool
 
 	asking sync.Mutex
 	asked  map[int32]question // by correlation ID
@@ -57,7 +57,7 @@ func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) err
 		if err != nil {
 			return err
 		}
-		t.note(r)
+		t.note(ctx, r)
 		if t.shorten(r) || upgrade(r, head) {
 			b = rewritten(head, r)
 		}
@@ -68,19 +68,21 @@ func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) err
 }
 
 // note follows the requests that are no moments.
-func (t *tap) note(r kmsg.Request) {
+func (t *tap) note(ctx context.Context, r kmsg.Request) {
 	switch r := r.(type) {
 	case *kmsg.FetchRequest:
 		t.consumes.Store(true)
-		for _, s := range t.fetching(r) {
+		for _, s := range t.fetching(ctx, r) {
 			t.watch.Subscribed(s)
 		}
 	case *kmsg.JoinGroupRequest:
-		t.join(r, r.MemberID)
+		t.join(ctx, r, r.MemberID)
 	case *kmsg.ConsumerGroupHeartbeatRequest:
-		t.join(r, r.MemberID)
+		t.join(ctx, r, r.MemberID)
 	case *kmsg.StreamsGroupHeartbeatRequest:
-		t.join(r, r.MemberID)
+		t.join(ctx, r, r.MemberID)
+	case *kmsg.LeaveGroupRequest:
+		t.left(ctx, r)
 	case *kmsg.OffsetCommitRequest, *kmsg.EndTxnRequest:
 		t.consumes.Store(true)
 	case *kmsg.ListOffsetsRequest:
@@ -97,7 +99,7 @@ func (t *tap) Uninvolved() bool { return !t.consumes.Load() }
 // forward sends a request to the broker when the watcher allows it.
 func (t *tap) forward(ctx context.Context, r kmsg.Request, raw []byte, to io.Writer) error {
 	e := t.effectOf(r)
-	acked, q := t.offsets.Below(e.commits...), question{Request: r, effect: e}
+	acked, q := t.offsets.Of(ctx).Below(e.commits...), question{Request: r, effect: e}
 	pass := func() error {
 		t.await(q, raw)
 		t.apply(e) // before the response, which may retract the effect
@@ -105,7 +107,7 @@ func (t *tap) forward(ctx context.Context, r kmsg.Request, raw []byte, to io.Wri
 			t.revert(e)
 			return err
 		}
-		t.offsets.Commit(acked)
+		t.offsets.Of(ctx).Commit(acked)
 		return nil
 	}
 	alive := func() (err error) {
@@ -166,7 +168,7 @@ func (t *tap) unanswered() bool {
 	defer t.asking.Unlock()
 	for _, q := range t.asked {
 		switch r := q.Request.(type) {
-		case *kmsg.FetchRequest:
+		case *kmsg.FetchRequest, *kmsg.SyncGroupRequest, *kmsg.LeaveGroupRequest:
 		case *kmsg.JoinGroupRequest:
 			if r.MemberID == "" { // only the response names the member
 				return true
@@ -224,10 +226,13 @@ func (t *tap) answer(ctx context.Context, q question, b []byte) ([]byte, error) 
 	case *kmsg.ListOffsetsResponse:
 		t.topicOffsets(a)
 	case *kmsg.JoinGroupResponse:
-		t.joined(r.(*kmsg.JoinGroupRequest), a)
+		t.joined(ctx, r.(*kmsg.JoinGroupRequest), a)
+		return b, nil
+	case *kmsg.SyncGroupResponse:
+		t.synced(ctx, r.(*kmsg.SyncGroupRequest), a)
 		return b, nil
 	case *kmsg.ConsumerGroupHeartbeatResponse:
-		t.join(r, *cmp.Or(a.MemberID, new(string)))
+		t.reconciled(ctx, r.(*kmsg.ConsumerGroupHeartbeatRequest), a)
 		return b, nil
 	case *kmsg.ApiVersionsResponse:
 		if a.ErrorCode != 0 {

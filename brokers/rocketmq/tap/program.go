@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"slices"
 	"sync"
 
 	"github.com/mqlab/mqlab/brokers/wire/remoting"
@@ -14,12 +15,14 @@ import (
 // Protocol returns RocketMQ's protocol for one program. The proxy stands before the name
 // server, and before each broker that the name server names.
 func Protocol() wire.Protocol {
-	p := &program{pulled: map[int64]remoting.Message{}, halves: map[string]wire.Publication{}, brokers: map[string]bool{}, locks: map[string]*remoting.Frame{}}
+	p := &program{pulled: map[int64]remoting.Message{}, halves: map[string]wire.Publication{}, brokers: map[string]bool{},
+		locks: map[string]lock{}, queues: map[string]int{}, members: map[reading][]member{}, aliases: map[client]alias{}}
 	return wire.Protocol{Port: 9876, Greets: greets, Schemes: []string{"rocketmq"}, Bare: true, Names: []string{"ROCKETMQ", "NAMESRV", "NAMESERVER"},
 		Unfollowed: func(port int, first []byte) bool { return port == grpcPort && isGRPC(first) },
-		Offsets:    &p.offsets, Bury: p.unlock, Undecided: p.undecided,
+		Offsets:    &p.offsets, Bury: p.bury, Undecided: p.undecided,
 		Tap: func(w wire.Watcher, broker *url.URL, way wire.Through) wire.Tap {
-			return &tap{program: p, watch: w, broker: broker, way: way, asked: map[int32]request{}, announced: map[string]bool{}}
+			return &tap{program: p, watch: w, broker: broker, way: way, asked: map[int32]request{},
+				announced: map[reading]bool{}, tags: map[reading]string{}}
 		}}
 }
 
@@ -31,7 +34,16 @@ type program struct {
 	pulled  map[int64]remoting.Message  // by place in the commit log
 	halves  map[string]wire.Publication // transactional messages without a decision, by ID
 	brokers map[string]bool             // the addresses in routes
-	locks   map[string]*remoting.Frame  // the requests of an orderly consumer, by body
+	locks   map[string]lock             // by body
+	queues  map[string]int              // the sizes of topics
+	members map[reading][]member
+	aliases map[client]alias
+}
+
+// lock is a request of an orderly consumer.
+type lock struct {
+	by wire.Caller
+	*remoting.Frame
 }
 
 func (p *program) undecided() int {
@@ -40,11 +52,21 @@ func (p *program) undecided() int {
 	return len(p.halves)
 }
 
-// unlock releases the queues of a dead orderly consumer. The broker would keep them locked for a minute.
-func (p *program) unlock(ctx context.Context, at *url.URL) (done string, err error) {
+// bury releases the queues of the orderly consumers that are gone. The broker would keep the queues
+// locked for a minute.
+func (p *program) bury(ctx context.Context, at *url.URL) (done string, err error) {
 	p.mu.Lock()
-	locks, brokers := maps.Clone(p.locks), maps.Clone(p.brokers)
-	clear(p.locks)
+	var locks []*remoting.Frame
+	for body, l := range p.locks {
+		if l.by.Gone() {
+			locks = append(locks, l.Frame)
+			delete(p.locks, body)
+		}
+	}
+	for r, members := range p.members {
+		p.members[r] = slices.DeleteFunc(members, func(m member) bool { return m.by.Gone() })
+	}
+	brokers := maps.Clone(p.brokers)
 	p.mu.Unlock()
 	for _, f := range locks {
 		f.Code, done = remoting.UnlockQueues, "queues unlocked"

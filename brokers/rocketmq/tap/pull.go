@@ -28,19 +28,18 @@ func position(f *remoting.Frame, field string) wire.Position {
 //
 // A push consumer commits with its next pull, or by a timer that first fires after 10 s. On a
 // busy topic the next pull follows at once, so the tap shortens the long poll for a wire.Pacer.
-func (t *tap) pulling(f *remoting.Frame) (acked []*wire.Delivery, err error) {
+func (t *tap) pulling(ctx context.Context, f *remoting.Frame) (acked []*wire.Delivery, err error) {
 	from, flags := position(f, "queueOffset"), f.Number("sysFlag")
-	t.offsets.Ask(from)
-	if name := from.Topic + " " + f.Fields["consumerGroup"]; !t.announced[name] {
-		t.announced[name] = true
-		t.watch.Subscribed(wire.Subscription{To: from.Topic, By: f.Fields["consumerGroup"]})
-	}
+	reader := t.offsets.Of(ctx)
+	reader.Ask(from)
+	announced := t.announce(ctx, f)
 	if flags&commits != 0 {
-		acked = t.offsets.Below(position(f, "commitOffset"))
+		acked = reader.Below(position(f, "commitOffset"))
 	}
 	_, paced := t.watch.(wire.Pacer)
 	mayShorten := paced && f.Code == remoting.PullMessage && f.Fields["Signature"] == ""
-	r := request{pull: &from, shortened: mayShorten && len(t.offsets.Below(from)) > len(acked)}
+	due := !announced || mayShorten && len(reader.Below(from)) > len(acked)
+	r := request{pull: &from, withheld: t.withheld.Load(), shortened: mayShorten && due}
 	if r.shortened {
 		f.Fields["sysFlag"] = strconv.FormatInt(flags&^suspends, 10)
 		f.Raw, err = f.Append(nil)
@@ -50,12 +49,13 @@ func (t *tap) pulling(f *remoting.Frame) (acked []*wire.Delivery, err error) {
 }
 
 // deliver tells the watcher about the messages of a response, or removes the messages.
-func (t *tap) deliver(ctx context.Context, from wire.Position, f *remoting.Frame) error {
+func (t *tap) deliver(ctx context.Context, r request, f *remoting.Frame) error {
+	from := *r.pull
 	ms, err := remoting.Messages(f.Body)
 	if err != nil {
 		return &wire.Error{Why: fmt.Sprintf("a pull's answer cannot be read: %v", err)}
 	}
-	if f.Fields != nil && wire.Withhold(t.watch) {
+	if f.Fields != nil && t.withholds(r) {
 		f.Code, f.Body, f.Fields["nextBeginOffset"] = remoting.PullNotFound, nil, strconv.FormatInt(from.Offset, 10)
 		f.Raw, err = f.Append(nil)
 		return err
@@ -71,4 +71,14 @@ func (t *tap) deliver(ctx context.Context, from wire.Position, f *remoting.Frame
 	}
 	t.mu.Unlock()
 	return t.offsets.Deliver(ctx, t.watch, ds, wire.Position{Partition: from.Partition, Offset: f.Number("nextBeginOffset")})
+}
+
+// withholds reports whether a pull must come back empty. Each queue has its own pull. A pull that
+// was on its way while the watcher withheld another pull may lack the last messages, too.
+func (t *tap) withholds(r request) bool {
+	if wire.Withhold(t.watch) {
+		t.withheld.Add(1)
+		return true
+	}
+	return r.withheld < t.withheld.Load()
 }

@@ -2,6 +2,7 @@ package tap
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -16,9 +17,12 @@ import (
 // uniqueKey is the property that holds a message's ID.
 const uniqueKey = "UNIQ_KEY"
 
+// retryPrefix begins the name of the topic that holds the retries of a group.
+const retryPrefix = "%RETRY%"
+
 // topicOf returns a message's topic as the program sees it: a retry has its original topic.
 func topicOf(m remoting.Message) string {
-	if strings.HasPrefix(m.Topic, "%RETRY%") {
+	if strings.HasPrefix(m.Topic, retryPrefix) {
 		return cmp.Or(m.Properties["RETRY_TOPIC"], m.Topic)
 	}
 	return m.Topic
@@ -105,13 +109,13 @@ func returned(m remoting.Message, f *remoting.Frame) wire.Publication {
 }
 
 // apply notes that a request has gone to the broker.
-func (p *program) apply(f *remoting.Frame) {
+func (p *program) apply(ctx context.Context, f *remoting.Frame) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {
 	case f.Code == remoting.EndTransaction && f.Number("commitOrRollback") != 0:
 		delete(p.halves, f.Fields["msgId"])
 	case f.Code == remoting.LockQueues:
-		p.locks[string(f.Body)] = f
+		p.locks[string(f.Body)] = lock{wire.CallerOf(ctx), f}
 	}
 }

@@ -4,15 +4,14 @@ package tap
 import (
 	"bufio"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/url"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/mqlab/mqlab/brokers/wire/remoting"
@@ -28,7 +27,9 @@ type tap struct {
 	watch     wire.Watcher
 	broker    *url.URL
 	way       wire.Through
-	announced map[string]bool // the reported subscriptions
+	announced map[reading]bool   // the reported subscriptions
+	tags      map[reading]string // of the latest heartbeat
+	withheld  atomic.Int64       // how often the watcher has withheld messages
 
 	asking sync.Mutex
 	asked  map[int32]request // by number
@@ -40,8 +41,10 @@ type request struct {
 	sent      []wire.Publication
 	half      string // the ID of a transactional message
 	fault     error  // wire.ErrRefuse or wire.ErrLoseConfirm
+	topic     string // of a route
 	pull      *wire.Position
-	shortened bool // the broker responds at once, and the tap waits instead
+	withheld  int64 // the count of the tap when the pull went out
+	shortened bool  // the broker responds at once, and the tap waits instead
 }
 
 func (t *tap) await(f *remoting.Frame, r request) {
@@ -86,16 +89,17 @@ func (t *tap) forward(ctx context.Context, f *remoting.Frame, to io.Writer) (err
 	switch f.Code {
 	case pop:
 		err = errPop
-	case remoting.Route, remoting.ClusterInfo:
-		t.await(f, request{})
+	case remoting.Route, remoting.ClusterInfo, remoting.ConsumerList:
+		t.await(f, request{topic: f.Fields["topic"]})
+	case remoting.Unregister, remoting.LockQueues, remoting.UnlockQueues:
+		err = t.rename(ctx, f)
 	case remoting.PullMessage, remoting.LitePull:
-		acked, err = t.pulling(f)
+		acked, err = t.pulling(ctx, f)
 	case remoting.UpdateOffset:
-		acked = t.offsets.Below(position(f, "commitOffset"))
+		acked = t.offsets.Of(ctx).Below(position(f, "commitOffset"))
 	case remoting.Heartbeat:
-		if hasProducer(f) {
-			wire.MayPublish(t.watch, "")
-		}
+		err = t.rename(ctx, f)
+		t.beats(ctx, f)
 	}
 	if err == nil && t.broker.User != nil {
 		f.Raw, err = signed(f, t.broker)
@@ -119,8 +123,8 @@ func (t *tap) pass(ctx context.Context, f *remoting.Frame, acked []*wire.Deliver
 		if _, err := to.Write(f.Raw); err != nil {
 			return err
 		}
-		t.offsets.Commit(acked)
-		t.apply(f)
+		t.offsets.Of(ctx).Commit(acked)
+		t.apply(ctx, f)
 		return nil
 	}
 	err := wire.Forward(ctx, t.watch, acked, r.sent, pass)
@@ -129,14 +133,6 @@ func (t *tap) pass(ctx context.Context, f *remoting.Frame, acked []*wire.Deliver
 		return pass()
 	}
 	return err
-}
-
-// hasProducer reports whether a heartbeat names a producer besides the client's built-in producer.
-func hasProducer(heartbeat *remoting.Frame) bool {
-	type producer struct{ GroupName string }
-	var body struct{ ProducerDataSet []producer }
-	return json.Unmarshal(heartbeat.Body, &body) == nil &&
-		slices.ContainsFunc(body.ProducerDataSet, func(p producer) bool { return p.GroupName != "CLIENT_INNER_PRODUCER" })
 }
 
 // FromBroker follows the responses.
@@ -160,8 +156,11 @@ func (t *tap) FromBroker(ctx context.Context, from io.Reader, to io.Writer) erro
 			continue
 		case !followed, f.Code != remoting.Success, ctx.Err() != nil:
 		case r.pull != nil:
-			err = t.deliver(ctx, *r.pull, f)
+			err = t.deliver(ctx, r, f)
+		case r.code == remoting.ConsumerList:
+			err = t.restore(ctx, f)
 		default:
+			t.countQueues(r.topic, f.Body)
 			err = t.redirect(f)
 		}
 		if err == nil {
