@@ -269,3 +269,18 @@ func TestUnservedFeatureEndsTheTest(t *testing.T) {
 		t.Error(told)
 	}
 }
+
+func TestDirectReplyTo(t *testing.T) {
+	const pseudoQueue = "amq.rabbitmq.reply-to"
+	d := &wiretest.Diary{}
+	asker, p := stage(t, d)
+	must[client.Queue](t)(asker.QueueDeclare("q", false, false, false, false, nil))
+	replies := must[<-chan client.Delivery](t)(asker.Consume(pseudoQueue, "", true, false, false, false, nil))
+	check(t, asker.Publish("", "q", false, false, client.Publishing{ReplyTo: pseudoQueue}))
+	server := another(t, p)
+	question := <-must[<-chan client.Delivery](t)(server.Consume("q", "", true, false, false, false, nil))
+	check(t, server.Publish("", question.ReplyTo, false, false, client.Publishing{Body: []byte("answer")}))
+	if reply := <-replies; string(reply.Body) != "answer" {
+		t.Errorf("the reply is %q", reply.Body)
+	}
+}

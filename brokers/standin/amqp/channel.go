@@ -26,6 +26,7 @@ type channel struct {
 	unacked   ledger
 	tx        *transaction // nil before tx.select
 	consumers map[string]*consumer
+	replies   *queue // behind the pseudo-queue of direct reply-to; may be nil
 }
 
 func newChannel(c *conn, id uint16) *channel {

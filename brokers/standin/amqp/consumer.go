@@ -23,7 +23,9 @@ func (ch *channel) consume(m *wire.Command) error {
 		return wire.Errorf(wire.NotAllowed, "attempt to reuse consumer tag '%s'", m.ConsumerTag)
 	}
 	if m.Queue == replyQueue {
-		return notServed(directReply)
+		if err := ch.openReplies(m); err != nil {
+			return err
+		}
 	}
 	q, err := ch.queue(m)
 	if err != nil {

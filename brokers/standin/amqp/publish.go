@@ -8,9 +8,6 @@ import (
 	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
-// replyQueue is the pseudo-queue of RabbitMQ's direct reply-to.
-const replyQueue = "amq.rabbitmq.reply-to"
-
 // publish routes a message. As in rabbit_channel, the checks run in this order and a
 // return precedes the confirm.
 func (ch *channel) publish(m *wire.Command) error {
@@ -61,9 +58,10 @@ func (ch *channel) check(p *wire.Properties) (ttl int64, err error) {
 			return 0, notServed(carbonCopies)
 		}
 	}
+	if err := ch.addressReply(p); err != nil {
+		return 0, err
+	}
 	switch {
-	case p.ReplyTo == replyQueue:
-		return 0, preconditionFailed("fast reply consumer does not exist")
 	case p.UserID != "" && p.UserID != ch.conn.user:
 		return 0, preconditionFailed("user_id property set to '%s' but authenticated user was '%s'", p.UserID, ch.conn.user)
 	case p.DeliveryMode > 2:

@@ -280,7 +280,6 @@ func TestNotServed(t *testing.T) {
 		carbonCopies:      copied.Append(nil, 1, wire.MaxFrame),
 		consumerCredit:    consume("there", "x-credit", wire.Table{}),
 		consumerPriority:  consume("there", "x-priority", int32(1)),
-		directReply:       consume(replyQueue),
 		headersExchange:   wire.Method{ID: wire.ExchangeDeclare, Exchange: "x", Type: "headers"}.Append(nil, 1),
 	}
 	for id, m := range methods() {

@@ -54,7 +54,6 @@ const (
 	carbonCopies      = "CC and BCC headers"
 	consumerPriority  = "consumer argument x-priority"
 	consumerCredit    = "consumer argument x-credit"
-	directReply       = "direct reply-to"
 	headersExchange   = "headers exchange"
 	management        = "management API except for the queues' totals" // 501 in HTTP
 )
@@ -62,7 +61,7 @@ const (
 // NotServed lists the RabbitMQ methods, queue arguments and features that the server
 // refuses with 540 NOT_IMPLEMENTED.
 func NotServed() []string {
-	names := []string{alternateExchange, carbonCopies, consumerPriority, consumerCredit, directReply, headersExchange, management}
+	names := []string{alternateExchange, carbonCopies, consumerPriority, consumerCredit, headersExchange, management}
 	for m := range maps.Values(methods()) {
 		if m.serve == nil {
 			names = append(names, m.name)

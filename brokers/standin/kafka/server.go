@@ -59,6 +59,7 @@ func Open(ctx context.Context, o standin.Options) (*Server, error) {
 	if o.User != "" {
 		s.cluster.ControlKey(int16(kmsg.SASLAuthenticate), s.login(o))
 	}
+	s.cluster.ControlKey(int16(kmsg.OffsetFetch), s.newGroupOffsets)
 	if host, _, err := net.SplitHostPort(s.cluster.ListenAddrs()[0]); err != nil || !net.ParseIP(host).IsLoopback() {
 		s.cluster.Close()
 		return nil, fmt.Errorf("start the simulated Kafka broker: %s is not a loopback address", s.cluster.ListenAddrs()[0])

@@ -7,6 +7,6 @@
 // Unsupported requests, listed in table.go, yield REQUEST_CODE_NOT_SUPPORTED.
 //
 // Also unsupported: binary header serialization, TLS, timer messages, filters other than
-// "*" and tags (which clients apply themselves), replicas, and creating a topic by
+// "*" and tags, replicas, and creating a topic by
 // sending to it.
 package remoting

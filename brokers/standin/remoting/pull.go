@@ -44,7 +44,7 @@ func (b *broker) pullMessage(c *conn, q *wire.Frame) *wire.Frame {
 	case q.Number("queueId") < 0 || q.Number("queueId") >= int64(t.read):
 		return failure(wire.BadParameter, "queueId[%d] is illegal, topic:[%s] topicConfig.readQueueNums:[%d]", q.Number("queueId"), name, t.read)
 	case q.Fields["expressionType"] != "" && q.Fields["expressionType"] != "TAG":
-		return failure(wire.SystemError, "The broker does not support consumer to filter message by %s", q.Fields["expressionType"])
+		return failure(wire.SystemError, "a filter in %s is not supported by mqlab's simulated broker", q.Fields["expressionType"])
 	case flags&pullSubscribes == 0 && len(g.members) == 0:
 		return failure(wire.NotSubscribed, "the consumer's group info not exist")
 	}
@@ -84,16 +84,37 @@ func (b *broker) found(p *pull) *wire.Frame {
 		a.Code, a.Remark, next = wire.PullMoved, "OFFSET_OVERFLOW_BADLY", end
 	default:
 		a.Remark = "FOUND"
-		for _, m := range messages[p.from:min(end, p.from+max(1, p.q.Number("maxMsgNums")))] {
-			if len(a.Body) > 0 && len(a.Body)+len(m.Body) > maxTransfer {
-				break
-			}
-			a.Body = m.Append(a.Body)
-			next++
+		if a.Body, next = b.batch(p, messages); a.Body == nil {
+			a.Code, a.Remark = wire.PullRetry, "NO_MATCHED_MESSAGE"
 		}
 	}
 	a.Fields["nextBeginOffset"] = success("", next).Fields[""]
 	return a
+}
+
+// batch returns the next messages with a subscribed tag, and the offset after them. A pull
+// without a subscription of its own gets the group's subscription.
+func (b *broker) batch(p *pull, messages []*wire.Message) (body []byte, next int64) {
+	expression := p.q.Fields["subscription"]
+	if g := b.groups[p.q.Fields["consumerGroup"]]; g != nil && p.q.Number("sysFlag")&pullSubscribes == 0 {
+		expression = g.reads[p.topic]
+	}
+	next, room := p.from, max(1, p.q.Number("maxMsgNums"))
+	for _, m := range messages[p.from:] {
+		if room == 0 || len(body) > 0 && len(body)+len(m.Body) > maxTransfer {
+			break
+		}
+		if next++; matches(expression, m.Properties[propTags]) {
+			body, room = m.Append(body), room-1
+		}
+	}
+	return body, next
+}
+
+// matches reports whether a tag is in an expression such as `created || cancelled`.
+func matches(expression, tag string) bool {
+	return expression == "" || expression == "*" ||
+		slices.ContainsFunc(strings.Split(expression, "||"), func(t string) bool { return strings.TrimSpace(t) == tag })
 }
 
 // release answers the suspended pulls that match the predicate.

@@ -1,6 +1,8 @@
 package remoting
 
 import (
+	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -81,7 +83,8 @@ func NotServed() []string {
 func (b *broker) run(c *conn, q *wire.Frame) *wire.Frame {
 	r, known := b.requests[q.Code]
 	if !known || r.serve == nil {
-		return failure(wire.NotSupported, " request type %d not supported", q.Code)
+		return failure(wire.NotSupported, "%s is not supported by mqlab's simulated broker",
+			cmp.Or(r.name, fmt.Sprint("request ", q.Code)))
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()

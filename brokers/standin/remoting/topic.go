@@ -25,6 +25,7 @@ const (
 // The properties that the broker itself reads or writes (MessageConst).
 const (
 	propKeys       = "KEYS"
+	propTags       = "TAGS"
 	propDelay      = "DELAY"
 	propRealTopic  = "REAL_TOPIC"
 	propRealQueue  = "REAL_QID"
