@@ -216,6 +216,7 @@ func (d Destination) OnWire(name string) string {
 type ProducerOptions struct {
 	ClientName string // shown by the broker's own tools
 	Again      bool   // the producer is reconnecting after a lost connection
+	Manual     bool   // Message.Partition selects the partition; see Partitioner
 	Settings          // the product's own keys
 }
 
@@ -244,6 +245,8 @@ type Message struct {
 	// Sequence is the producer's sequence number, starting at 1; 0 means none. A
 	// deduplicating broker stores a message only if Sequence exceeds all earlier numbers.
 	Sequence int64
+	// Partition has an effect only with ProducerOptions.Manual.
+	Partition int
 }
 
 // headerAttempt carries the number of the next attempt in a republished message.

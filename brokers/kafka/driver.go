@@ -72,7 +72,7 @@ const defaultReplication = -1
 func (Driver) Prepare(ctx context.Context, at brokers.Address, d brokers.Destination) error {
 	return administer(ctx, at, "mqlab setup", func(s *session) error {
 		for _, p := range d.Parts() {
-			if err := s.createTopic(ctx, p); err != nil {
+			if err := s.createTopic(ctx, p, 1); err != nil {
 				return err
 			}
 		}
@@ -80,15 +80,15 @@ func (Driver) Prepare(ctx context.Context, at brokers.Address, d brokers.Destina
 	})
 }
 
-// createTopic creates a topic. An existing topic may have any number of partitions unless
-// d specifies a number.
-func (s *session) createTopic(ctx context.Context, d brokers.Destination) error {
+// createTopic creates a topic. Unless d specifies a number of partitions, a new topic gets the
+// usual number, and an existing topic may have any number.
+func (s *session) createTopic(ctx context.Context, d brokers.Destination, usual int) error {
 	want, configs := d.Int("partitions"), map[string]*string{}
 	if ms := d.Retention(); ms > 0 {
 		text := strconv.FormatInt(ms, 10)
 		configs["retention.ms"] = &text
 	}
-	res, err := s.admin.CreateTopic(ctx, int32(max(1, want)), defaultReplication, configs, d.OnWire(d.Topic))
+	res, err := s.admin.CreateTopic(ctx, int32(max(1, cmp.Or(want, usual))), defaultReplication, configs, d.OnWire(d.Topic))
 	if err = cmp.Or(err, res.Err); err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
 		return fmt.Errorf("create topic %s: %w", d.Topic, s.reason(ctx, err))
 	}

@@ -27,6 +27,9 @@ func (Driver) OpenProducer(ctx context.Context, at brokers.Address, d brokers.De
 	if o.Settings["idempotent"] == "false" {
 		opts = append(opts, kgo.DisableIdempotentWrite())
 	}
+	if o.Manual {
+		opts = append(opts, kgo.RecordPartitioner(kgo.ManualPartitioner()))
+	}
 	p := &producer{d: d}
 	if o.LosesAnswer() {
 		p.lossy = &responseLoss{secure: at.URL().Query().Has("tls")}
@@ -58,7 +61,7 @@ func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt
 	if p.closed.Load() {
 		return brokers.Receipt{}, fmt.Errorf("send %s: %w", m.ID, brokers.ErrClosed)
 	}
-	r := &kgo.Record{Topic: p.d.OnWire(p.d.Topic), Value: m.Body}
+	r := &kgo.Record{Topic: p.d.OnWire(p.d.Topic), Value: m.Body, Partition: int32(m.Partition)}
 	if m.Key != "" {
 		r.Key = []byte(m.Key) // empty keys would all hash to the same partition
 	}

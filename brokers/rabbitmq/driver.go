@@ -134,6 +134,22 @@ func (Driver) Remove(ctx context.Context, at brokers.Address, d brokers.Destinat
 	return s.close(ctx)
 }
 
+// Purge implements brokers.Purger.
+func (Driver) Purge(ctx context.Context, at brokers.Address, d brokers.Destination) error {
+	s, err := open(ctx, at, options{name: "mqlab cleanup"})
+	if err != nil {
+		return err
+	}
+	err = s.call(ctx, func() error {
+		_, err := s.ch.QueuePurge(d.OnWire(d.Queue), false)
+		return err
+	})
+	if err != nil && !errors.Is(err, brokers.ErrNotFound) {
+		return errors.Join(fmt.Errorf("purge queue %s: %w", d.Queue, err), s.close(ctx))
+	}
+	return s.close(ctx)
+}
+
 // Probe asks the broker for its version.
 func (Driver) Probe(ctx context.Context, at brokers.Address) (string, error) {
 	s, err := open(ctx, at, options{name: "mqlab probe"})

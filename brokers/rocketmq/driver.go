@@ -129,10 +129,14 @@ func (Driver) Prepare(ctx context.Context, at brokers.Address, d brokers.Destina
 }
 
 func (s *session) prepare(ctx context.Context, d brokers.Destination) error {
-	n := onWire(d)
-	if err := s.createTopic(ctx, n.topic); err != nil {
+	if err := s.createTopic(ctx, onWire(d).topic); err != nil {
 		return fmt.Errorf("create topic %s: %w", d.Topic, err)
 	}
+	return s.prepareGroup(ctx, d)
+}
+
+func (s *session) prepareGroup(ctx context.Context, d brokers.Destination) error {
+	n := onWire(d)
 	group, err := json.Marshal(map[string]any{
 		"groupName": n.group, "consumeEnable": true, "consumeFromMinEnable": true, "consumeBroadcastEnable": true,
 		"retryQueueNums": queues, "retryMaxTimes": maxRetries, "brokerId": 0, "whichBrokerWhenConsumeSlowly": 1,
@@ -155,19 +159,25 @@ func (s *session) prepare(ctx context.Context, d brokers.Destination) error {
 	return nil
 }
 
+// ensureTopic returns the route of a topic. A missing topic is created with a number of queues.
+func (s *session) ensureTopic(ctx context.Context, topic string, queues int) (route, error) {
+	r, err := s.route(ctx, topic)
+	if !errors.Is(err, brokers.ErrNotFound) {
+		return r, err
+	}
+	count := strconv.Itoa(max(1, queues))
+	if _, err := s.broker.ask(ctx, wire.CreateTopic, fields{
+		"topic": topic, "defaultTopic": "TBW102", "readQueueNums": count, "writeQueueNums": count,
+		"perm": strconv.Itoa(readWrite), "topicFilterType": "SINGLE_TAG", "topicSysFlag": "0", "order": "false",
+	}, nil); err != nil {
+		return r, err
+	}
+	return s.awaitRoute(ctx, topic)
+}
+
 // createTopic creates a topic or verifies the settings of an existing topic.
 func (s *session) createTopic(ctx context.Context, topic string) error {
-	r, err := s.route(ctx, topic)
-	if errors.Is(err, brokers.ErrNotFound) {
-		count := strconv.Itoa(queues)
-		if _, err := s.broker.ask(ctx, wire.CreateTopic, fields{
-			"topic": topic, "defaultTopic": "TBW102", "readQueueNums": count, "writeQueueNums": count,
-			"perm": strconv.Itoa(readWrite), "topicFilterType": "SINGLE_TAG", "topicSysFlag": "0", "order": "false",
-		}, nil); err != nil {
-			return err
-		}
-		r, err = s.awaitRoute(ctx, topic)
-	}
+	r, err := s.ensureTopic(ctx, topic, queues)
 	if err != nil {
 		return err
 	}

@@ -25,6 +25,7 @@ const (
 // as a zero byte with propNoBody.
 func toWire(topic string, m brokers.Message) *primitive.Message {
 	w := primitive.NewMessage(topic, m.Body)
+	w.Queue = &primitive.MessageQueue{QueueId: m.Partition} // for byNumber
 	if len(m.Body) == 0 {
 		w.Body = []byte{0}
 		w.WithProperty(propNoBody, "true")

@@ -49,6 +49,9 @@ func (Driver) OpenProducer(ctx context.Context, at brokers.Address, d brokers.De
 		producer.WithSendMsgTimeout(answerTimeout),
 		producer.WithCompressMsgBodyOverHowmuch(math.MaxInt), // never compress
 	}
+	if o.Manual {
+		options = append(options, producer.WithQueueSelector(byNumber{}))
+	}
 	if s.access.tls { // the library skips certificate verification, but open has just verified the server
 		options = append(options, producer.WithTls(true))
 	}
@@ -108,7 +111,7 @@ func (p *sender) Send(ctx context.Context, m brokers.Message) (brokers.Receipt, 
 		return brokers.Receipt{}, fmt.Errorf("send %s: %w", m.ID, p.failure(err))
 	}
 	took := time.Since(start)
-	p.s.awaitCounted(ctx, p.n.topic, r.QueueOffset)
+	p.s.awaitCounted(ctx, p.n.topic, r.MessageQueue.QueueId, r.QueueOffset)
 	p.s.trace(ctx, p.n, r.MsgID, m.Key, stored, strconv.FormatInt(start.UnixMilli(), 10), region, p.n.topic+"-producer", p.n.topic, r.MsgID, m.Type, m.Key, p.s.addr,
 		strconv.Itoa(len(m.Body)), strconv.FormatInt(took.Milliseconds(), 10), "0", r.OffsetMsgID, "true", p.s.broker.nc.LocalAddr().String())
 	receipt := brokers.Receipt{Took: took, Fields: []brokers.Field{

@@ -210,11 +210,11 @@ func (s *session) runtimeInfo(ctx context.Context) (map[string]string, error) {
 // awaitCounted waits until maxOffset includes the message at offset. The broker indexes a
 // message about a millisecond after confirming (ReputMessageService). The message is
 // already confirmed, so a failed wait is not an error.
-func (s *session) awaitCounted(ctx context.Context, topic string, offset int64) {
+func (s *session) awaitCounted(ctx context.Context, topic string, queue int, offset int64) {
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
 	for {
-		end, err := s.maxOffset(ctx, topic)
+		end, err := s.endOf(ctx, topic, queue)
 		indexing := err == nil && end <= offset
 		if !indexing || pause(ctx) != nil {
 			return
@@ -244,7 +244,12 @@ func (s *session) awaitIndexed(ctx context.Context) {
 
 // maxOffset returns the offset after the last indexed message of a topic's only queue.
 func (s *session) maxOffset(ctx context.Context, topic string) (int64, error) {
-	a, err := s.broker.ask(ctx, wire.MaxOffset, fields{"topic": topic, "queueId": "0"}, nil)
+	return s.endOf(ctx, topic, 0)
+}
+
+// endOf returns the offset after the last indexed message of a queue.
+func (s *session) endOf(ctx context.Context, topic string, queue int) (int64, error) {
+	a, err := s.broker.ask(ctx, wire.MaxOffset, fields{"topic": topic, "queueId": strconv.Itoa(queue)}, nil)
 	if err != nil {
 		return 0, err
 	}
@@ -268,7 +273,13 @@ func (s *session) committed(ctx context.Context, group, topic string) (*int64, e
 
 // commit sets the group's offset in a topic's only queue.
 func (s *session) commit(ctx context.Context, group, topic string, at int64) error {
-	_, err := s.broker.ask(ctx, wire.UpdateOffset, fields{"consumerGroup": group, "topic": topic, "queueId": "0", "commitOffset": strconv.FormatInt(at, 10)}, nil)
+	return s.commitIn(ctx, group, topic, 0, at)
+}
+
+// commitIn sets the group's offset in a queue.
+func (s *session) commitIn(ctx context.Context, group, topic string, queue int, at int64) error {
+	_, err := s.broker.ask(ctx, wire.UpdateOffset, fields{"consumerGroup": group, "topic": topic,
+		"queueId": strconv.Itoa(queue), "commitOffset": strconv.FormatInt(at, 10)}, nil)
 	return err
 }
 

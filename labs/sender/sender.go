@@ -17,15 +17,17 @@ import (
 type Command struct {
 	launcher *launch.Launcher
 	env      []string
+	loser    *loser
 }
 
 // Open opens the proxy. env holds additional variables for the command.
 func Open(ctx context.Context, p wire.Protocol, broker *url.URL, env []string) (*Command, error) {
-	l, err := launch.Open(ctx, p, broker, wire.Unwatched{}, env)
+	watcher := &loser{}
+	l, err := launch.Open(ctx, p, broker, watcher, env)
 	if err != nil {
 		return nil, err
 	}
-	return &Command{launcher: l, env: env}, nil
+	return &Command{launcher: l, env: env, loser: watcher}, nil
 }
 
 // Contained reports whether the command for a message will find this proxy, and no other broker.

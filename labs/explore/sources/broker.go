@@ -37,7 +37,7 @@ func OnBroker(c Config) Source {
 	case c.Protocol.Offsets == nil:
 		return &subscription{topic{broker: b}}
 	}
-	return &offsets{topic{broker: b}}
+	return &offsets{topic: topic{broker: b}}
 }
 
 // broker is the part that all forms share.
@@ -50,10 +50,12 @@ type broker struct {
 
 func (b *broker) address() brokers.Address { return b.Broker.Origin().Address }
 
-func (b *broker) Send(ctx context.Context, p Parcel) error {
+func (b *broker) Send(ctx context.Context, p Parcel) error { return b.send(ctx, p, 0) }
+
+func (b *broker) send(ctx context.Context, p Parcel, partition int) error {
 	ctx, cancel := context.WithTimeout(ctx, max(b.Patience, timing.BrokerTimeout))
 	defer cancel()
-	err := b.sender.send(ctx, p.Fixture)
+	err := b.sender.send(ctx, p, partition)
 	if errors.Is(err, brokers.ErrUnroutable) || errors.Is(err, brokers.ErrNotFound) {
 		return ErrGone
 	}
@@ -76,10 +78,18 @@ func (b *broker) traits() history.Traits {
 }
 
 func (b *broker) Create(ctx context.Context) error {
-	if err := b.Driver.Prepare(ctx, b.address(), b.dest); !errors.Is(err, brokers.ErrRefused) {
+	if err := b.prepare(ctx, b.dest); !errors.Is(err, brokers.ErrRefused) {
 		return err
 	}
 	return nil
+}
+
+// prepare creates a queue or topic. An existing topic keeps its partitions.
+func (b *broker) prepare(ctx context.Context, d brokers.Destination) error {
+	if driver, ok := b.Driver.(brokers.Partitioner); ok {
+		return driver.PreparePartitions(ctx, b.address(), d, b.Scenario.Test.Partitions)
+	}
+	return b.Driver.Prepare(ctx, b.address(), d)
 }
 
 // createOutputs creates the further queues or topics that the program expects.
@@ -89,7 +99,7 @@ func (b *broker) createOutputs(ctx context.Context, named func(string) brokers.D
 	for _, name := range b.Scenario.Test.Create {
 		err := b.Driver.Check(named(name))
 		if err == nil {
-			err = b.Driver.Prepare(ctx, b.address(), named(name))
+			err = b.prepare(ctx, named(name))
 		}
 		if err != nil {
 			return history.Obstacle{Err: fmt.Errorf("create %q: %w", name, err)}

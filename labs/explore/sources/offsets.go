@@ -2,13 +2,24 @@ package sources
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
 // offsets is a topic whose readers acknowledge by committing an offset.
-type offsets struct{ topic }
+type offsets struct {
+	topic
+	ends []int64 // of the partitions, at the latest question
+	sent bool    // the test has sent a message
+}
 
 func (o *offsets) Traits() history.Traits {
 	t := o.traits()
@@ -16,19 +27,87 @@ func (o *offsets) Traits() history.Traits {
 	return t
 }
 
-// Pending compares the end of the topic with the program's position. A group's lag would not do,
-// because a program may keep its offsets elsewhere.
+func (o *offsets) Prepare(ctx context.Context) error {
+	if err := o.topic.Prepare(ctx); err != nil {
+		return err
+	}
+	return o.measure(ctx)
+}
+
+// measure asks for the ends of the partitions. Before the first message, a program that fetches
+// beyond an end has its offsets from an earlier broker.
+func (o *offsets) measure(ctx context.Context) error {
+	progress := o.progress()
+	err := o.ask(ctx, func(ctx context.Context, inspector brokers.Inspector) error {
+		measurer, ok := inspector.(brokers.Measurer)
+		if !ok {
+			return errors.New("the driver cannot list the partitions")
+		}
+		ends, err := measurer.Ends(ctx, o.dest)
+		if err == nil {
+			o.ends = ends
+		}
+		return err
+	})
+	if err != nil || o.sent {
+		return err
+	}
+	for partition, end := range o.ends {
+		if first := progress[partition].First; first > end {
+			return history.Obstacle{Err: fmt.Errorf("the program reads partition %d of %s from offset %d, but the "+
+				"partition ends at %d; clear the stored offsets, or keep the broker with `mqlab broker up`",
+				partition, o.dest.Name(), first, end)}
+		}
+	}
+	return nil
+}
+
+func (o *offsets) progress() map[int]wire.Progress {
+	return o.Protocol.Offsets.Progress(o.dest.Name(), o.dest.Readers())
+}
+
+// used returns the partitions that get the test's messages: those that the program has ever read.
+func (o *offsets) used() []int {
+	read := slices.Sorted(maps.Keys(o.progress()))
+	if read = slices.DeleteFunc(read, func(partition int) bool { return partition >= len(o.ends) }); len(read) > 0 {
+		return read
+	}
+	for partition := range max(1, len(o.ends)) {
+		read = append(read, partition)
+	}
+	return read
+}
+
+func (o *offsets) Partitions() (used, all int) { return len(o.used()), max(1, len(o.ends)) }
+
+func (o *offsets) Send(ctx context.Context, p Parcel) error {
+	if !o.sent {
+		if err := o.measure(ctx); err != nil {
+			return err
+		}
+		o.sent = true
+	}
+	used, key := o.used(), o.Scenario.Key
+	if driver, ok := o.Driver.(brokers.Partitioner); ok && key != "" && !strings.Contains(key, labs.Placeholder) {
+		p.Lane = driver.PartitionOf(key, len(used))
+	}
+	return o.send(ctx, p, used[p.Lane%len(used)])
+}
+
+// Pending compares the end of each partition with the position of its reader. A group's lag would
+// not do, because a program may keep its offsets elsewhere.
 func (o *offsets) Pending(ctx context.Context) (Pending, error) {
-	state, err := o.state(ctx)
-	if err != nil {
+	if err := o.measure(ctx); err != nil {
 		return Pending{}, err
 	}
-	end := state.Figures["end"]
-	if end == nil {
-		return Pending{}, fmt.Errorf("ask the broker about %s: the answer lacks the end of the topic", o.dest.Name())
+	var left int64
+	progress, used := o.progress(), o.used()
+	for partition, end := range o.ends {
+		if slices.Contains(used, partition) {
+			left += max(0, end-progress[partition].Reached)
+		}
 	}
-	_, reached := o.Protocol.Offsets.Read(o.dest.Name())
-	return o.pending(*end - reached), nil
+	return o.pending(left), nil
 }
 
 func (o *offsets) FromLatest() bool {
@@ -36,8 +115,6 @@ func (o *offsets) FromLatest() bool {
 }
 
 func (o *offsets) Overshot() bool { return o.Protocol.Offsets.Overshot.Load() }
-
-func (*offsets) Partitions() (used, all int) { return 1, 1 }
 
 func (o *offsets) LookNew(on bool) {
 	name := ""

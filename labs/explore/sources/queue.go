@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -57,6 +58,16 @@ func (q *queue) Calibrate(ctx context.Context) error {
 		q.sinks[name] = now.Messages > q.before[name].Messages
 	}
 	return err
+}
+
+// Discard purges the tested queue. A message in a delay queue stays.
+func (q *queue) Discard(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, timing.BrokerTimeout)
+	defer cancel()
+	if purger, ok := q.Driver.(brokers.Purger); ok {
+		return purger.Purge(ctx, q.address(), q.dest)
+	}
+	return errors.New("remove the waiting messages: the driver cannot purge a queue")
 }
 
 // AfterDeath has nothing to do, because the broker requeues the messages when the connection ends.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate/launch"
-	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/probe"
 	command "github.com/mqlab/mqlab/labs/sender"
@@ -19,25 +18,31 @@ type sender struct {
 	command  *command.Command
 }
 
-func (s *sender) send(ctx context.Context, message labs.Fixture) (err error) {
-	if err := probe.Write(ctx, message.Seed); err != nil {
-		return history.Obstacle{Err: err}
+func (s *sender) send(ctx context.Context, p Parcel, partition int) (err error) {
+	if !p.Again {
+		if err := probe.Write(ctx, p.Seed); err != nil {
+			return history.Obstacle{Err: err}
+		}
 	}
-	if s.Scenario.Send != "" {
-		return s.run(ctx, message)
+	if s.Scenario.Send != "" && !p.Raw {
+		return s.run(ctx, p)
 	}
 	if s.producer == nil {
-		options := brokers.ProducerOptions{ClientName: "mqlab test"}
+		options := brokers.ProducerOptions{ClientName: "mqlab test", Manual: true}
 		s.producer, err = s.Driver.OpenProducer(ctx, s.Broker.Origin().Address, s.Scenario.DestinationOf(""), options)
 		if err != nil {
 			return err
 		}
 	}
-	_, err = s.producer.Send(ctx, message.Message())
+	message := p.Message()
+	message.Partition = partition
+	if _, err = s.producer.Send(ctx, message); err == nil && p.LoseConfirm {
+		return ErrNoConfirm // only the user's command has a confirm to lose
+	}
 	return err
 }
 
-func (s *sender) run(ctx context.Context, message labs.Fixture) (err error) {
+func (s *sender) run(ctx context.Context, p Parcel) (err error) {
 	if s.command == nil {
 		broker := s.Broker.Origin().Address.URL()
 		s.command, err = command.Open(context.WithoutCancel(ctx), s.Protocol, broker, s.Scenario.Test.Env)
@@ -45,17 +50,28 @@ func (s *sender) run(ctx context.Context, message labs.Fixture) (err error) {
 			return err
 		}
 	}
-	if !s.OwnsPort() && !s.command.Contained(message) {
+	if !s.OwnsPort() && !s.command.Contained(p.Fixture) {
 		return history.Obstacle{Err: fmt.Errorf(
 			"port %d is in use, so --send could reach another broker; pass ${broker.url} to the command",
 			s.Protocol.Port)}
 	}
 	var output launch.Tail
-	if err := s.command.Send(ctx, message, &output); err != nil {
-		if last := output.Lines(1); last != "" {
-			err = fmt.Errorf("%w: %s", err, last)
-		}
+	var lost bool
+	if p.LoseConfirm {
+		lost, err = s.command.SendLosingConfirm(ctx, p.Fixture, &output)
+	} else {
+		err = s.command.Send(ctx, p.Fixture, &output)
+	}
+	if last := output.Lines(1); err != nil && last != "" {
+		err = fmt.Errorf("%w: %s", err, last)
+	}
+	switch {
+	case err != nil && lost:
+		return fmt.Errorf("%w: %w", ErrGaveUp, err)
+	case err != nil:
 		return history.Obstacle{Err: err}
+	case p.LoseConfirm && !lost:
+		return ErrNoConfirm
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ func (t *topic) Prepare(ctx context.Context) error {
 	}
 	creating, cancel := context.WithTimeout(ctx, timing.BrokerTimeout)
 	defer cancel()
-	if err := t.Driver.Prepare(creating, t.address(), t.dest); err != nil {
+	if err := t.prepare(creating, t.dest); err != nil {
 		return history.Obstacle{Err: err}
 	}
 	// A group keeps a dead member of an earlier run until that member's session expires.
@@ -85,7 +85,7 @@ func (*topic) Locate(trace Trace) (place history.Place, _ time.Duration) {
 func (*topic) AfterDeath(ctx context.Context, proxy Proxy) error {
 	closing, cancel := context.WithTimeout(ctx, timing.LastCommands)
 	defer cancel()
-	proxy.Closed(closing) //nolint:errcheck // a second instance may be connected
+	proxy.Closed(closing) //nolint:errcheck // without tracing, a second instance may be connected
 	leaving, cancel := context.WithTimeout(ctx, timing.LeaveTimeout)
 	defer cancel()
 	_, err := proxy.Bury(leaving)
@@ -93,14 +93,25 @@ func (*topic) AfterDeath(ctx context.Context, proxy Proxy) error {
 }
 
 func (t *topic) Rewind(ctx context.Context, to time.Time) error {
-	ctx, cancel := context.WithTimeout(ctx, timing.BrokerTimeout)
-	defer cancel()
-	err := errors.ErrUnsupported
-	if mover, ok := t.Driver.(brokers.Mover); ok {
-		err = mover.Move(ctx, t.address(), t.dest, to)
-	}
-	if err != nil {
+	if err := t.move(ctx, to); err != nil {
 		return fmt.Errorf("rewind the topic: %w", err)
 	}
 	return nil
+}
+
+// Discard moves the group to the end of the topic. Offsets that the program stores itself stay.
+func (t *topic) Discard(ctx context.Context) error {
+	if err := t.move(ctx, time.Time{}); err != nil {
+		return fmt.Errorf("skip the waiting messages: %w", err)
+	}
+	return nil
+}
+
+func (t *topic) move(ctx context.Context, to time.Time) error {
+	ctx, cancel := context.WithTimeout(ctx, timing.BrokerTimeout)
+	defer cancel()
+	if mover, ok := t.Driver.(brokers.Mover); ok {
+		return mover.Move(ctx, t.address(), t.dest, to)
+	}
+	return errors.ErrUnsupported
 }

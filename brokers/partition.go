@@ -1,0 +1,24 @@
+package brokers
+
+import "context"
+
+// Partitioner is a driver whose topics consist of partitions, which RocketMQ calls queues.
+type Partitioner interface {
+	// PreparePartitions is Prepare for a single topic. A new topic gets a number of partitions, and an
+	// existing topic keeps its own.
+	PreparePartitions(ctx context.Context, at Address, d Destination, partitions int) error
+	// PartitionOf returns the partition that the product's Java client chooses for a key.
+	PartitionOf(key string, partitions int) int
+}
+
+// Measurer is the inspector of a Partitioner.
+type Measurer interface {
+	// Ends returns the offset after the last message of each partition.
+	Ends(ctx context.Context, d Destination) ([]int64, error)
+}
+
+// Purger is a driver that can empty a queue.
+type Purger interface {
+	// Purge removes the messages that no consumer holds. A missing queue is not an error.
+	Purge(ctx context.Context, at Address, d Destination) error
+}
