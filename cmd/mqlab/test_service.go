@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"debug/elf"
 	"errors"
@@ -20,6 +21,7 @@ import (
 	"github.com/mqlab/mqlab/gate/tunnel"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs/explore"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Where a service's container has mqlab and the sockets that lead to the host.
@@ -64,6 +66,8 @@ func (a *app) enter(ctx context.Context, o *compose.Opener, t *explore.Test) (co
 	if err != nil {
 		return nil, nil, fmt.Errorf("start the service: %w", err)
 	}
+	test.StopSignal = cmp.Or(test.StopSignal, stack.Stop().Signal)
+	test.StopGrace = cmp.Or(test.StopGrace, source.Duration(min(stack.Stop().Grace, source.MaxDuration)))
 	conn, err = acceptFrom(ctx, control, stack)
 	return conn, leave, err
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestCopyLeadsToNothingOfTheUser(t *testing.T) {
@@ -33,6 +34,23 @@ func TestServiceMustNotUseAnOutsideContainer(t *testing.T) {
 	for name := range services {
 		if err := (project{object{"services": services}, name}).check(); (err == nil) != (name == "apart") {
 			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestStopSettings(t *testing.T) {
+	for _, c := range []struct {
+		service object
+		image   string
+		want    Stop
+	}{
+		{object{}, "", Stop{}},
+		{object{}, "quit", Stop{Signal: "SIGQUIT"}},
+		{object{"stop_signal": "SIGINT", "stop_grace_period": "1m30s"}, "SIGQUIT", Stop{"SIGINT", 90 * time.Second}},
+	} {
+		got, err := project{object{"services": object{"worker": c.service}}, "worker"}.takeStop(c.image)
+		if err != nil || got != c.want || c.service["stop_signal"] != "SIGTERM" {
+			t.Errorf("got %+v, %v, want %+v; the wrapper gets %v", got, err, c.want, c.service["stop_signal"])
 		}
 	}
 }

@@ -40,6 +40,7 @@ type Stack struct {
 	tool    []string // the command line of Compose
 	name    string
 	project project
+	stop    Stop
 	tested  *broker // watches the service's container
 }
 
@@ -126,6 +127,9 @@ func (s *Stack) prepare(ctx context.Context, o *compose.Opener, service Service)
 	}
 	image, err := s.image(ctx, o, p.tested)
 	if err != nil {
+		return err
+	}
+	if s.stop, err = p.takeStop(image.Config.StopSignal); err != nil {
 		return err
 	}
 	p.wrap(service, image.Config.Entrypoint, image.Config.Cmd)
