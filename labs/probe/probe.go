@@ -30,7 +30,7 @@ func accessTo(kind labs.ProbeKind) access {
 		labs.ProbeHTTP:     {read: fetch},
 		labs.ProbeCommand:  {read: readCommand, seed: seedCommand},
 		labs.ProbePostgres: {read: database(openPostgres).read, seed: database(openPostgres).seed},
-		labs.ProbeSQLite:   {read: database(openSQLite).read, seed: database(openSQLite).seed},
+		labs.ProbeSQLite:   {read: readSQLite, seed: database(openSQLite).seed},
 	}[kind]
 }
 
