@@ -26,6 +26,10 @@ import (
 // portTimeout bounds the wait for the usual port, which another test may be about to release.
 const portTimeout = 5 * time.Second
 
+// turnTimeout bounds the wait of a command for the commands on other connections. A broker that has
+// stopped reading one connection must not silence the others.
+const turnTimeout = time.Second
+
 // Process is a running program with all its descendants. See tracer.Process for the methods.
 type Process interface {
 	PID() int
@@ -190,6 +194,7 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *ins
 		t.Relay = i.relay.Open
 	}
 	if o.Change != nil {
+		t.Turn = func() { l.awaitTurn(ctx) }
 		t.Change = func(c tracer.Change) {
 			i.sending.Store(c.Thread, c)
 			defer i.sending.Delete(c.Thread)
@@ -205,6 +210,13 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *ins
 	}
 	i.process.Store(p)
 	return traced{p, i}, nil
+}
+
+// awaitTurn keeps the order of commands across connections, such as a publish and the ack after it.
+func (l *Launcher) awaitTurn(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, turnTimeout)
+	defer cancel()
+	l.Drained(ctx) //nolint:errcheck // the command goes on anyway
 }
 
 // through leads a connection for the proxy to a program's own entrance.

@@ -14,7 +14,13 @@ import (
 // change describes the change that a call is about to make. The result is false for a call without a
 // lasting effect.
 func (l *loop) change(c *call) (Change, bool) {
-	change, lasts := l.decode(c)
+	change, lasts, known := l.decodeUnusual(c)
+	if !known {
+		change, lasts = l.decode(c)
+	}
+	if lasts && change.Verb == "remove" {
+		l.forgetMapped(change.Target)
+	}
 	if lasts && change.Verb != "send" {
 		change = inSQLite(change)
 	}
@@ -87,12 +93,13 @@ func (l *loop) decodeInPlace(c *call) (Change, bool) {
 		return truncate(here(0), here(0), c.arg(1))
 	case unix.SYS_FTRUNCATE:
 		return truncate(c.opened(0), c.descriptor(0), c.arg(1))
-	case unix.SYS_CHMOD, unix.SYS_SETXATTR:
+	case unix.SYS_CHMOD, unix.SYS_SETXATTR, unix.SYS_LSETXATTR, unix.SYS_REMOVEXATTR, unix.SYS_LREMOVEXATTR:
 		return mark(here(0))
-	case unix.SYS_FCHMODAT:
+	case unix.SYS_FCHMODAT, unix.SYS_FCHMODAT2:
 		return mark(c.path(int32(c.arg(0)), 1))
-	case unix.SYS_FSETXATTR:
-		return mark(c.opened(0))
+	case unix.SYS_FCHMOD, unix.SYS_FSETXATTR, unix.SYS_FREMOVEXATTR:
+		change, lasts := mark(c.opened(0))
+		return change, lasts && lasting(c.descriptor(0))
 	case unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_MSYNC:
 		return Change{}, false // written data survives the death of a process anyway
 	case unix.SYS_COPY_FILE_RANGE, unix.SYS_SPLICE:

@@ -21,6 +21,9 @@ var stopping = []uint32{
 	unix.SYS_MKDIR, unix.SYS_MKDIRAT,
 	unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_MSYNC,
 	unix.SYS_CHMOD, unix.SYS_FCHMODAT, unix.SYS_SETXATTR, unix.SYS_FSETXATTR,
+	unix.SYS_FCHMOD, unix.SYS_FCHMODAT2, unix.SYS_LSETXATTR,
+	unix.SYS_REMOVEXATTR, unix.SYS_LREMOVEXATTR, unix.SYS_FREMOVEXATTR,
+	unix.SYS_MKNOD, unix.SYS_MKNODAT, unix.SYS_FALLOCATE, unix.SYS_IO_SUBMIT,
 	unix.SYS_CONNECT, unix.SYS_BIND, unix.SYS_RECVMSG,
 }
 
@@ -67,7 +70,9 @@ func filter() []unix.SockFilter {
 	f = append(f, traceIf(unix.SYS_OPENAT, 2, unix.O_CREAT|unix.O_TRUNC)...)
 	f = append(f, traceIf(unix.SYS_RECVFROM, 4, ^uint32(0))...)
 	f = append(f, traceIf(unix.SYS_MMAP, 3, unix.MAP_SHARED)...)
-	f = append(f, unless(unix.BPF_JEQ, unix.SYS_FCNTL, 4), load(offsetArgs+8), unless(unix.BPF_JEQ, unix.F_SETLK, 1), give(trace), give(allow))
+	f = append(f, traceIf(unix.SYS_MPROTECT, 2, unix.PROT_WRITE)...)
+	f = append(f, traceCommands(unix.SYS_FCNTL, unix.F_SETLK)...)
+	f = append(f, traceCommands(unix.SYS_IOCTL, unix.FICLONE, unix.FICLONERANGE)...)
 	// The tracer could not read the memory of a process that forbids core dumps, so that call
 	// succeeds without an effect.
 	f = append(f, unless(unix.BPF_JEQ, unix.SYS_PRCTL, 5), load(offsetArgs), unless(unix.BPF_JEQ, unix.PR_SET_DUMPABLE, 3),
@@ -81,6 +86,15 @@ func traceIf(call uint32, argument uint32, bits uint32) []unix.SockFilter {
 		unless(unix.BPF_JEQ, call, 4),
 		load(offsetArgs + 8*argument), unless(unix.BPF_JSET, bits, 1), give(trace), give(allow),
 	}
+}
+
+// traceCommands stops a call whose second argument is one of the commands.
+func traceCommands(call uint32, commands ...uint32) []unix.SockFilter {
+	f := []unix.SockFilter{unless(unix.BPF_JEQ, call, uint8(2*len(commands)+2)), load(offsetArgs + 8)}
+	for _, command := range commands {
+		f = append(f, unless(unix.BPF_JEQ, command, 1), give(trace))
+	}
+	return append(f, give(allow))
 }
 
 // install puts the filter on the calling thread. Root installs it without no_new_privs, so

@@ -17,15 +17,17 @@ import (
 // thread that traces the program: the kernel accepts ptrace calls from no other.
 type loop struct {
 	*Process
-	child     *os.File // the connection to enter
-	loaded    chan struct{}
-	loadError error
-	names     *names
-	sockets   map[string]*socket // by the name in /proc/PID/fd, such as socket:[4711]
-	after     map[int]after      // by thread
-	clients   map[int]bool       // processes that have connected to the broker
-	before    map[int]func()     // runs when a held thread is released
-	moved     map[uint16]uint16  // the ports that Options.Bind has replaced
+	child         *os.File // the connection to enter
+	loaded        chan struct{}
+	loadError     error
+	names         *names
+	sockets       map[string]*socket // by the name in /proc/PID/fd, such as socket:[4711]
+	after         map[int]after      // by thread
+	clients       map[int]bool       // processes that have connected to the broker
+	before        map[int]func()     // runs when a held thread is released
+	moved         map[uint16]uint16  // the ports that Options.Bind has replaced
+	turns         turns
+	unprotectable bool // the program has a shared mapping that mprotect can make writable
 
 	telling int            // running calls to Options.Change
 	told    chan int       // the thread whose call has returned
@@ -222,12 +224,16 @@ func (l *loop) call(thread int) {
 	switch {
 	case c.number() == unix.SYS_MMAP:
 		l.noteMapping(c)
+	case c.number() == unix.SYS_MPROTECT:
+		l.noteProtection(c)
 	case c.number() == unix.SYS_FCNTL:
 		l.noteQuery()
 	case l.network(c):
 		if l.held[thread] { // only this loop writes to the map
 			return
 		}
+	case l.awaitsTurn(c):
+		return
 	case l.options.Wrote != nil && l.writes(c):
 		l.after[thread] = func(*unix.PtraceRegsAmd64) { l.hold(thread, l.options.Wrote) }
 	case l.options.Change != nil:
@@ -244,15 +250,6 @@ func (l *loop) noteQuery() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.queried = time.Now()
-}
-
-// noteMapping remembers a file that is shared with the program's memory.
-func (l *loop) noteMapping(c *call) {
-	if name := c.opened(4); c.arg(2)&unix.PROT_WRITE != 0 && !passing(name) {
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		l.mapped[name] = true
-	}
 }
 
 // hold keeps a thread stopped until tell returns.

@@ -36,6 +36,9 @@ type Options struct {
 	// is named as in Change.Target. A relay before a Unix socket has an abstract address that
 	// the kernel has chosen. The connecting thread waits for Relay, which may be nil.
 	Relay func(server string) string
+	// Turn is called before the program writes to another routed connection than it did last. The
+	// thread waits for Turn, which may be nil.
+	Turn func()
 	// Bind returns the TCP port that the program gets for the port that it asks for. Bind must
 	// not block, and may be nil.
 	Bind func(port uint16) uint16

@@ -232,3 +232,30 @@ func FuzzSentBytes(f *testing.F) {
 		}
 	})
 }
+
+func TestUnusualChanges(t *testing.T) {
+	_, got := run(t, Options{Command: []string{"python3", "-c", `import contextlib, ctypes, fcntl, os, struct
+libc = ctypes.CDLL(None); a = os.open("a", os.O_RDWR | os.O_CREAT)
+os.posix_fallocate(a, 0, 9); os.posix_fallocate(a, 0, 5); os.fchmod(a, 0o600); os.mkfifo("b")
+with contextlib.suppress(OSError): os.removexattr("b", "user.done")
+with contextlib.suppress(OSError): fcntl.ioctl(a, 0x40049409, a)
+context, data = ctypes.c_ulong(), ctypes.create_string_buffer(b"order-1"); libc.syscall(206, 1, ctypes.byref(context))
+iocb = ctypes.create_string_buffer(struct.pack("16xH2xIQQ24x", 1, a, ctypes.addressof(data), 7))
+libc.syscall(209, context, 1, (ctypes.c_void_p * 1)(ctypes.addressof(iocb)))`}})
+	want := []string{"create a", "truncate a", "mark a", "create b", "mark b", "write a", "write a order-1"}
+	if !slices.Equal(got, want) {
+		t.Errorf("changes %q, want %q", got, want)
+	}
+}
+
+func TestMapped(t *testing.T) {
+	p, _ := run(t, Options{Command: []string{"python3", "-c", `import ctypes, os
+libc = ctypes.CDLL(None); libc.mmap.restype = ctypes.c_void_p
+def mapped(name, protection):
+    f = os.open(name, os.O_RDWR | os.O_CREAT); os.ftruncate(f, 9)
+    return ctypes.c_void_p(libc.mmap(None, 9, protection, 1, f, 0))
+mapped("read", 1); mapped("removed", 3); os.unlink("removed"); libc.mprotect(mapped("unprotected", 1), 9, 3)`}})
+	if got := p.Mapped(); len(got) != 1 || filepath.Base(got[0]) != "unprotected" {
+		t.Errorf("mapped files: %q", got)
+	}
+}
