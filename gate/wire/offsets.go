@@ -42,12 +42,13 @@ type partition struct {
 
 // cursor is the state of an instance in a partition.
 type cursor struct {
-	by      Caller
-	since   time.Time      // when the instance became the reader
-	asked   int64          // the offset in the latest request
-	reached int64          // the offset after the latest response
-	highest int64          // the highest value of reached
-	held    map[int64]held // delivered to the instance and not committed by the instance
+	by        Caller
+	since     time.Time      // when the instance became the reader
+	asked     int64          // the offset in the latest request
+	reached   int64          // the offset after the latest response
+	highest   int64          // the highest value of reached
+	committed int64          // the offset after the last delivery that the instance has committed
+	held      map[int64]held // delivered to the instance and not committed by the instance
 }
 
 type held struct {

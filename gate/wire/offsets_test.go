@@ -67,6 +67,9 @@ func TestPartitionMoves(t *testing.T) {
 	if !slices.Equal(b.commit(4), late) || !slices.Equal(ofC.commit(4), taken) {
 		t.Error("a woken instance must not acknowledge the deliveries of its successor")
 	}
+	if b.fetch(3, 4); ofC.commit(4) != nil {
+		t.Error("a message that an instance has committed is not acknowledged again for a stale fetch of another")
+	}
 }
 
 func TestStallWithoutAProxy(t *testing.T) { Stall(t.Context())() }

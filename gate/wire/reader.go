@@ -135,7 +135,7 @@ func (r Reader) Below(commits ...Position) (ds []*Delivery) {
 		for _, c := range p.cursors {
 			maps.Copy(all, c.held)
 		}
-		maps.DeleteFunc(all, func(_ int64, h held) bool { return h.covered })
+		maps.DeleteFunc(all, func(offset int64, h held) bool { return h.covered || offset < own.committed })
 		maps.Copy(all, own.held)
 		for _, offset := range slices.Sorted(maps.Keys(all)) {
 			if offset < to.Offset {
@@ -155,7 +155,9 @@ func (r Reader) Commit(ds []*Delivery) {
 		if p == nil {
 			continue
 		}
-		delete(r.cursor(d.At.Partition).held, d.At.Offset)
+		own := r.cursor(d.At.Partition)
+		own.committed = d.At.Offset + 1
+		delete(own.held, d.At.Offset)
 		for _, c := range p.cursors {
 			if h, ok := c.held[d.At.Offset]; ok {
 				c.held[d.At.Offset] = held{Delivery: h.Delivery, covered: true}
