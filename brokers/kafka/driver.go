@@ -88,7 +88,8 @@ func (s *session) createTopic(ctx context.Context, d brokers.Destination, usual 
 		text := strconv.FormatInt(ms, 10)
 		configs["retention.ms"] = &text
 	}
-	res, err := s.admin.CreateTopic(ctx, int32(max(1, cmp.Or(want, usual))), defaultReplication, configs, d.OnWire(d.Topic))
+	partitions := int32(max(1, cmp.Or(want, usual)))
+	res, err := s.admin.CreateTopic(ctx, partitions, defaultReplication, configs, d.OnWire(d.Topic))
 	if err = cmp.Or(err, res.Err); err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
 		return fmt.Errorf("create topic %s: %w", d.Topic, s.reason(ctx, err))
 	}

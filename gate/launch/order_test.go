@@ -54,8 +54,9 @@ for n in range(50): two[n % 2].send(b"%d\n" % n)`
 			}
 		}()
 	}
-	p := wire.Protocol{Port: 5672, Schemes: []string{"amqp"}, Names: []string{"AMQP"}, Greets: func([]byte) bool { return true },
-		Tap: func(wire.Watcher, *url.URL, wire.Through) wire.Tap { return told }}
+	p := wire.Protocol{Port: 5672, Schemes: []string{"amqp"}, Names: []string{"AMQP"},
+		Greets: func([]byte) bool { return true },
+		Tap:    func(wire.Watcher, *url.URL, wire.Through) wire.Tap { return told }}
 	l := must(Open(t.Context(), p, &url.URL{Host: broker.Addr().String()}, wire.Unwatched{}, nil))
 	defer l.Close()
 	must(l.Start(t.Context(), Options{Command: []string{"python3", "-c", program}, Output: t.Output(),

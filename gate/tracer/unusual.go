@@ -63,7 +63,8 @@ func (l *loop) submit(c *call) (Change, bool) {
 			continue
 		}
 		as.regs.Rdi = uint64(binary.NativeEndian.Uint32(b[iocbFile:]))
-		as.regs.Rsi, as.regs.Rdx = binary.NativeEndian.Uint64(b[iocbBuffer:]), binary.NativeEndian.Uint64(b[iocbLength:])
+		as.regs.Rsi = binary.NativeEndian.Uint64(b[iocbBuffer:])
+		as.regs.Rdx = binary.NativeEndian.Uint64(b[iocbLength:])
 		if change, lasts := l.write(as, 0); lasts {
 			return change, true
 		}

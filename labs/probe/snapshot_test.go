@@ -19,7 +19,8 @@ func TestProbeNeitherLocksNorTears(t *testing.T) {
 	for _, mode := range []string{"DELETE", "PERSIST", "MEMORY", "WAL"} {
 		t.Run(mode, func(t *testing.T) {
 			file := t.TempDir() + "/a.db"
-			if err := Write(t.Context(), file+": CREATE TABLE a AS SELECT 0 AS n; CREATE TABLE b AS SELECT 0 AS n"); err != nil {
+			const tables = ": CREATE TABLE a AS SELECT 0 AS n; CREATE TABLE b AS SELECT 0 AS n"
+			if err := Write(t.Context(), file+tables); err != nil {
 				t.Fatal(err)
 			}
 			var said bytes.Buffer

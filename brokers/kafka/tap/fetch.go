@@ -21,7 +21,8 @@ func (t *tap) fetching(ctx context.Context, r *kmsg.FetchRequest) (subscribed []
 	for _, topic := range r.Topics {
 		name := cmp.Or(topic.Topic, t.names[topic.TopicID])
 		for _, x := range topic.Partitions {
-			t.offsets.Of(ctx).Ask(wire.Position{Partition: t.partition(name, topic.TopicID, x.Partition), Offset: x.FetchOffset})
+			at := t.partition(name, topic.TopicID, x.Partition)
+			t.offsets.Of(ctx).Ask(wire.Position{Partition: at, Offset: x.FetchOffset})
 		}
 		if !t.announced[name] {
 			t.unannounced[name] = true

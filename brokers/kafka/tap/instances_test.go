@@ -41,7 +41,9 @@ func (s *stage) instance(t *testing.T, opts ...kgo.Opt) (d *wiretest.Diary, end 
 }
 
 func TestBuryLeavesRunningInstancesAlone(t *testing.T) {
-	for name, balancer := range map[string]kgo.Opt{"classic": kgo.Balancers(kgo.RangeBalancer()), "cooperative": kgo.ClientID("c")} {
+	for name, balancer := range map[string]kgo.Opt{
+		"eager": kgo.Balancers(kgo.RangeBalancer()), "cooperative": kgo.Balancers(kgo.CooperativeStickyBalancer()),
+	} {
 		t.Run(name, func(t *testing.T) {
 			s, opts := open(t, 3), []kgo.Opt{balancer, kgo.ConsumerGroup("ledger"), kgo.ConsumeTopics("orders")}
 			first, end := s.instance(t, opts...)

@@ -22,7 +22,8 @@ func refusal(r kmsg.Request) kmsg.Response {
 			topic := kmsg.ProduceResponseTopic{Topic: t.Topic, TopicID: t.TopicID}
 			for _, x := range t.Partitions {
 				refused := kmsg.NewProduceResponseTopicPartition()
-				refused.Partition, refused.ErrorCode, refused.BaseOffset = x.Partition, kerr.InvalidRecord.Code, noOffset
+				refused.Partition, refused.BaseOffset = x.Partition, noOffset
+				refused.ErrorCode = kerr.InvalidRecord.Code
 				topic.Partitions = append(topic.Partitions, refused)
 			}
 			a.Topics = append(a.Topics, topic)

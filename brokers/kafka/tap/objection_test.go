@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -55,14 +56,12 @@ func TestRetriedBatchCountsAgain(t *testing.T) {
 		a.Topics[0].Partitions[0].ErrorCode = kerr.NotEnoughReplicas.Code
 		return a, nil, true
 	})
-	err := produce(t, s.client(t, kgo.MetadataMinAge(minMetadataAge)), "a")
+	err := produce(t, s.client(t, kgo.MetadataMinAge(10*time.Millisecond)), "a")
 	want := []string{"published a", "not taken a to orders: NOT_ENOUGH_REPLICAS", "published a"}
 	if err != nil || !slices.Equal(d.Lines(), want) {
 		t.Errorf("%v, %q", err, d.Lines())
 	}
 }
-
-const minMetadataAge = 10e6 // nanoseconds
 
 func TestFencedTransactionIsNotTaken(t *testing.T) {
 	d := &wiretest.Diary{}
@@ -84,7 +83,8 @@ func TestRefusedCommit(t *testing.T) {
 	d := &wiretest.Diary{}
 	commit := kmsg.NewPtrOffsetCommitRequest()
 	commit.Group, commit.MemberID, commit.Generation = "ledger", "zombie", 7
-	commit.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "orders", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{}}}}
+	commit.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "orders",
+		Partitions: []kmsg.OffsetCommitRequestTopicPartition{{}}}}
 	if _, err := commit.RequestWith(t.Context(), witnessed(t, d).client(t)); err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/brokers/wire/pulsar"
+	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/gate/wire/wiretest"
 )
 
@@ -52,5 +53,41 @@ func TestAcks(t *testing.T) {
 func TestSilentConnectionIsNoRefusal(t *testing.T) {
 	if err := Protocol().Tap(nil, nil, nil).FromProgram(t.Context(), bytes.NewReader(nil), io.Discard); !errors.Is(err, io.EOF) {
 		t.Error(err)
+	}
+}
+
+// The second of four messages is refused, the third gets an error, and the fourth loses its receipt.
+func TestAnswersToSends(t *testing.T) {
+	d := &wiretest.Diary{Faults: map[string]error{"b": wire.ErrRefuse, "d": wire.ErrLoseConfirm}}
+	x := Protocol().Tap(d, nil, nil)
+	sends := pulsar.Append(nil, pulsar.Producer, pulsar.Body(nil).Text(1, "non-persistent://a/b/events"), nil)
+	for i, body := range []string{"a", "b", "c", "d"} {
+		sends = pulsar.Append(sends, pulsar.Send, field(2, uint64(i)), payload(body))
+	}
+	var broker, program bytes.Buffer
+	if err := x.FromProgram(t.Context(), bytes.NewReader(sends), &broker); !errors.Is(err, io.EOF) {
+		t.Fatal(err)
+	}
+	answers := pulsar.Append(nil, pulsar.Pong, nil, nil)
+	answers = pulsar.Append(answers, pulsar.SendReceipt, field(2, 0), nil)
+	answers = pulsar.Append(answers, pulsar.SendError, field(2, 2).Text(4, "quota"), nil)
+	answers = pulsar.Append(answers, pulsar.SendReceipt, field(2, 3), nil)
+	if err := x.FromBroker(t.Context(), bytes.NewReader(answers), &program); !errors.Is(err, wire.ErrLoseConfirm) {
+		t.Errorf("the connection goes on: %v", err)
+	}
+	for got, want := range map[*bytes.Buffer][]int{
+		&broker:  {pulsar.Producer, pulsar.Send, pulsar.Ping, pulsar.Send, pulsar.Send},
+		&program: {pulsar.Pong, pulsar.SendReceipt, pulsar.SendError, pulsar.SendError},
+	} {
+		var kinds []int
+		for f, err := pulsar.Read(got); err == nil; f, err = pulsar.Read(got) {
+			kinds = append(kinds, f.Kind)
+		}
+		if !slices.Equal(kinds, want) {
+			t.Errorf("commands %v, want %v", kinds, want)
+		}
+	}
+	if !d.Sent()[0].Transient || !slices.Equal(d.Lines()[4:], []string{"not taken c to events: quota"}) {
+		t.Errorf("%+v, %q", d.Sent(), d.Lines())
 	}
 }

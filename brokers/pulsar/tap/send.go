@@ -81,7 +81,6 @@ func (t *tap) land(f pulsar.Frame) error {
 	t.flying.Unlock()
 	switch id, _ := pulsar.Decode(f.Blob(3)); {
 	case f.Kind == pulsar.SendError:
-		wire.Unserved(t.watch, f.Text(4))
 		wire.NotTaken(t.watch, x.sent, f.Text(4))
 	case f.Kind == pulsar.EndTransactionResponse && f.Has(4):
 		wire.NotTaken(t.watch, x.sent, f.Text(5))

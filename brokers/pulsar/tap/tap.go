@@ -132,17 +132,23 @@ func (t *tap) effectOf(f pulsar.Frame) (e effect) {
 	return e
 }
 
+// errorTexts holds the field with the text of an error, by response.
+var errorTexts = map[int]int{
+	pulsar.Error: 3, pulsar.SendError: 4, pulsar.PartitionsResponse: 5, pulsar.LookupResponse: 7, pulsar.AckResponse: 5,
+}
+
 // FromBroker follows the broker's commands.
 func (t *tap) FromBroker(ctx context.Context, from io.Reader, to io.Writer) error {
 	for {
 		f, err := pulsar.Read(from)
+		if field, refuses := errorTexts[f.Kind]; refuses {
+			wire.Unserved(t.watch, f.Text(field))
+		}
 		switch {
 		case err != nil:
 		case f.Kind == pulsar.SendReceipt, f.Kind == pulsar.SendError, f.Kind == pulsar.EndTransactionResponse:
 			err = t.land(f)
 		case ctx.Err() != nil:
-		case f.Kind == pulsar.Error:
-			wire.Unserved(t.watch, f.Text(3))
 		case f.Kind == pulsar.LookupResponse:
 			f.Raw, err = t.redirect(f)
 		case f.Kind == pulsar.Success:

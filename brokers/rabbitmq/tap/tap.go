@@ -83,7 +83,8 @@ type entry struct {
 func (t *tap) channel(n uint16) *channel {
 	c := t.channels[n]
 	if c == nil {
-		c = &channel{number: n, consumers: map[string]amqp.Method{}, polled: map[string]bool{}, watched: map[string]bool{}}
+		c = &channel{number: n, consumers: map[string]amqp.Method{}, polled: map[string]bool{},
+			watched: map[string]bool{}}
 		t.channels[n] = c
 	}
 	return c

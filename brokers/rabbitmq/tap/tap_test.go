@@ -208,7 +208,8 @@ func TestFaultsWithConfirms(t *testing.T) {
 			t.Errorf("%s confirmed: %v", body, got)
 		}
 	}
-	if q := must[client.Queue](t)(another(t, p).QueueDeclarePassive("q", true, false, false, false, nil)); q.Messages != 3 {
+	q := must[client.Queue](t)(another(t, p).QueueDeclarePassive("q", true, false, false, false, nil))
+	if q.Messages != 3 {
 		t.Errorf("the queue has %d messages, want 3", q.Messages)
 	}
 	if first := d.Sent()[0]; first.Transient || first.Unconfirmed || len(d.Lines()) != 4 {
@@ -224,7 +225,8 @@ func TestRefusalWithoutConfirmsClosesTheChannel(t *testing.T) {
 	check(t, ch.Publish("", "q", false, false, client.Publishing{Body: []byte("a"), DeliveryMode: client.Persistent}))
 	m := <-must[<-chan client.Delivery](t)(ch.Consume("q", "", false, false, false, false, nil))
 	check(t, ch.Publish("", "q", false, false, client.Publishing{Body: []byte("event")}))
-	_, _ = m.Ack(false), ch.Publish("", "q", false, false, client.Publishing{Body: []byte("late")})
+	m.Ack(false) //nolint:errcheck // the channel may be closed already
+	_ = ch.Publish("", "q", false, false, client.Publishing{Body: []byte("late")})
 	<-closed
 	again := <-must[<-chan client.Delivery](t)(another(t, p).Consume("q", "", false, false, false, false, nil))
 	if first := d.Sent()[0]; !again.Redelivered || !first.Transient || !first.Unconfirmed {

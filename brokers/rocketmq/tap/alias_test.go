@@ -62,7 +62,8 @@ func TestNamesakesShareTheQueues(t *testing.T) {
 		var list struct{ ConsumerIDList []string }
 		a := ask(c, remoting.Frame{Code: remoting.ConsumerList, Fields: map[string]string{"consumerGroup": "shop"}})
 		err := json.Unmarshal(a.Body, &list)
-		if slices.Sort(list.ConsumerIDList); len(list.ConsumerIDList) != 2 || slices.Index(list.ConsumerIDList, id) != want {
+		slices.Sort(list.ConsumerIDList)
+		if len(list.ConsumerIDList) != 2 || slices.Index(list.ConsumerIDList, id) != want {
 			t.Errorf("instance %d got %q, %v", want, list.ConsumerIDList, err)
 		}
 	}

@@ -42,7 +42,8 @@ func (t *tap) beats(ctx context.Context, f *remoting.Frame) {
 		for _, s := range c.SubscriptionDataSet {
 			r := reading{s.Topic, c.GroupName}
 			if t.joins(ctx, r, h.ClientID, s.SubString) && paced && !strings.HasPrefix(r.topic, retryPrefix) {
-				t.watch.Subscribed(wire.Subscription{To: r.topic, By: r.group, Filter: filter(s.SubString), Standby: true})
+				t.watch.Subscribed(wire.Subscription{To: r.topic, By: r.group,
+					Filter: filter(s.SubString), Standby: true})
 			}
 		}
 	}

@@ -15,8 +15,9 @@ import (
 // Protocol returns RocketMQ's protocol for one program. The proxy stands before the name
 // server, and before each broker that the name server names.
 func Protocol() wire.Protocol {
-	p := &program{pulled: map[int64]remoting.Message{}, halves: map[string]wire.Publication{}, brokers: map[string]bool{},
-		locks: map[string]lock{}, queues: map[string]int{}, members: map[reading][]member{}, aliases: map[client]alias{}}
+	p := &program{pulled: map[int64]remoting.Message{}, halves: map[string]wire.Publication{},
+		brokers: map[string]bool{}, locks: map[string]lock{}, queues: map[string]int{},
+		members: map[reading][]member{}, aliases: map[client]alias{}}
 	return wire.Protocol{Port: 9876, Greets: greets, Schemes: []string{"rocketmq"}, Bare: true, Names: []string{"ROCKETMQ", "NAMESRV", "NAMESERVER"},
 		Unfollowed: func(port int, first []byte) bool { return port == grpcPort && isGRPC(first) },
 		Offsets:    &p.offsets, Bury: p.bury, Undecided: p.undecided,

@@ -129,9 +129,10 @@ func TestAnswersToSends(t *testing.T) {
 	for i, body := range []string{"a", "b", "c", "d"} {
 		send := remoting.Frame{Code: remoting.SendMessage, Opaque: int32(i), Body: []byte(body)}
 		answer := remoting.Frame{Flag: remoting.Answer, Opaque: int32(i)}
-		if body == "b" {
+		switch body {
+		case "b":
 			answer.Code, answer.Remark = remoting.TopicMissing, "no topic"
-		} else if body == "c" {
+		case "c":
 			send.Flag = remoting.OneWay
 		}
 		in, answers = append(in, frame(t, send)...), append(answers, frame(t, answer)...)
@@ -149,7 +150,8 @@ func TestAnswersToSends(t *testing.T) {
 	if f, err := remoting.Read(&program); err != nil || f.Code != remoting.IllegalMessage {
 		t.Errorf("the program got %+v: %v", f, err)
 	}
-	if sent := d.Sent(); sent[1].Unconfirmed || !sent[2].Unconfirmed || !slices.Equal(d.Lines()[4:], []string{"not taken b to : no topic"}) {
+	sent, want := d.Sent(), []string{"not taken b to : no topic"}
+	if sent[1].Unconfirmed || !sent[2].Unconfirmed || !slices.Equal(d.Lines()[4:], want) {
 		t.Errorf("%+v, %q", sent, d.Lines())
 	}
 }

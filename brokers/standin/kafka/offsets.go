@@ -33,8 +33,8 @@ func noOffsets(req *kmsg.OffsetFetchRequest) kmsg.Response {
 	for _, t := range req.Topics {
 		topic := kmsg.OffsetFetchResponseTopic{Topic: t.Topic}
 		for _, p := range t.Partitions {
-			topic.Partitions = append(topic.Partitions,
-				kmsg.OffsetFetchResponseTopicPartition{Partition: p, Offset: none, LeaderEpoch: none, Metadata: new("")})
+			topic.Partitions = append(topic.Partitions, kmsg.OffsetFetchResponseTopicPartition{
+				Partition: p, Offset: none, LeaderEpoch: none, Metadata: new("")})
 		}
 		res.Topics = append(res.Topics, topic)
 	}
@@ -43,8 +43,8 @@ func noOffsets(req *kmsg.OffsetFetchRequest) kmsg.Response {
 		for _, t := range g.Topics {
 			topic := kmsg.OffsetFetchResponseGroupTopic{Topic: t.Topic, TopicID: t.TopicID}
 			for _, p := range t.Partitions {
-				topic.Partitions = append(topic.Partitions,
-					kmsg.OffsetFetchResponseGroupTopicPartition{Partition: p, Offset: none, LeaderEpoch: none, Metadata: new("")})
+				topic.Partitions = append(topic.Partitions, kmsg.OffsetFetchResponseGroupTopicPartition{
+					Partition: p, Offset: none, LeaderEpoch: none, Metadata: new("")})
 			}
 			group.Topics = append(group.Topics, topic)
 		}

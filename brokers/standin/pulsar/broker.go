@@ -29,7 +29,8 @@ func newBroker(addr string) *broker {
 func (b *broker) topic(full string) (*topic, *refusal) {
 	name, ok := strings.CutPrefix(strings.TrimPrefix(full, "persistent://"), namespace+"/")
 	if !ok && strings.Contains(full, "/") {
-		return nil, refuse(codeInvalidName, "topics must be in persistent://%s", namespace)
+		return nil, refuse(codeInvalidName,
+			"a topic outside persistent://%s is not supported by mqlab's simulated broker", namespace)
 	}
 	t := b.topics[name]
 	if t == nil {

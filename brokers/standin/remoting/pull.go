@@ -44,7 +44,8 @@ func (b *broker) pullMessage(c *conn, q *wire.Frame) *wire.Frame {
 	case q.Number("queueId") < 0 || q.Number("queueId") >= int64(t.read):
 		return failure(wire.BadParameter, "queueId[%d] is illegal, topic:[%s] topicConfig.readQueueNums:[%d]", q.Number("queueId"), name, t.read)
 	case q.Fields["expressionType"] != "" && q.Fields["expressionType"] != "TAG":
-		return failure(wire.SystemError, "a filter in %s is not supported by mqlab's simulated broker", q.Fields["expressionType"])
+		return failure(wire.SystemError, "a filter in %s is not supported by mqlab's simulated broker",
+			q.Fields["expressionType"])
 	case flags&pullSubscribes == 0 && len(g.members) == 0:
 		return failure(wire.NotSubscribed, "the consumer's group info not exist")
 	}

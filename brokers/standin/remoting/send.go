@@ -63,7 +63,8 @@ func illegal(m *wire.Message) *wire.Frame {
 	}
 	for _, name := range []string{"TIMER_DELIVER_MS", "TIMER_DELAY_SEC", "TIMER_DELAY_MS"} {
 		if m.Properties[name] != "" {
-			return failure(wire.IllegalMessage, "the message is illegal, timer messages are not supported by mqlab's simulated broker")
+			return failure(wire.IllegalMessage,
+				"the message is illegal, timer messages are not supported by mqlab's simulated broker")
 		}
 	}
 	return nil

@@ -55,13 +55,14 @@ func simulated(t *testing.T, product string) Config {
 		Scenario: &labs.Scenario{Message: "order-{n}", Test: &labs.Test{Partitions: 3}}}
 	c.Scenario.Destination.Topic = "orders"
 	var s standin.Server
+	var o standin.Options
 	switch product {
 	case "kafka":
-		s, c.Driver, c.Protocol = must(kafkastandin.Open(t.Context(), standin.Options{})), kafka.Driver{}, kafkatap.Protocol()
+		s, c.Driver, c.Protocol = must(kafkastandin.Open(t.Context(), o)), kafka.Driver{}, kafkatap.Protocol()
 	case "rocketmq":
-		s, c.Driver, c.Protocol = must(remoting.Open(t.Context(), standin.Options{})), rocketmq.Driver{}, rockettap.Protocol()
+		s, c.Driver, c.Protocol = must(remoting.Open(t.Context(), o)), rocketmq.Driver{}, rockettap.Protocol()
 	default:
-		s, c.Driver, c.Protocol = must(amqp.Open(t.Context(), standin.Options{})), rabbitmq.Driver{}, rabbittap.Protocol()
+		s, c.Driver, c.Protocol = must(amqp.Open(t.Context(), o)), rabbitmq.Driver{}, rabbittap.Protocol()
 		c.Scenario.Destination = brokers.Destination{Queue: "orders"}
 	}
 	t.Cleanup(func() { check(t, s.Close()) })
@@ -90,7 +91,8 @@ func ends(t *testing.T, s Source, lanes ...int) []int64 {
 
 // fetch plays a program that fetches from an offset.
 func fetch(c Config, partition int, offset int64) {
-	c.Protocol.Offsets.Ask(wire.Position{Partition: wire.Partition{Topic: "orders", Name: fmt.Sprint(partition)}, Offset: offset})
+	at := wire.Partition{Topic: "orders", Name: fmt.Sprint(partition)}
+	c.Protocol.Offsets.Ask(wire.Position{Partition: at, Offset: offset})
 }
 
 func TestLanes(t *testing.T) {
@@ -131,7 +133,8 @@ func TestStoredOffsetBeyondTheEnd(t *testing.T) {
 	s := prepared(t, c)
 	fetch(c, 0, 7)
 	err := s.Send(t.Context(), Parcel{})
-	if _, ok := errors.AsType[history.Obstacle](err); !ok || !strings.Contains(err.Error(), "clear the stored offsets") {
+	_, ok := errors.AsType[history.Obstacle](err)
+	if !ok || !strings.Contains(err.Error(), "clear the stored offsets") {
 		t.Errorf("Send returned %v", err)
 	}
 }
@@ -161,7 +164,8 @@ func TestParcels(t *testing.T) {
 	if !must(s.Pending(t.Context())).Messages {
 		t.Error("the raw message is not in the queue")
 	}
-	if err := s.Send(t.Context(), Parcel{Fixture: labs.Fixture{Body: []byte("true")}, LoseConfirm: true}); !errors.Is(err, ErrNoConfirm) {
+	err := s.Send(t.Context(), Parcel{Fixture: labs.Fixture{Body: []byte("true")}, LoseConfirm: true})
+	if !errors.Is(err, ErrNoConfirm) {
 		t.Errorf("a command without a confirm: %v", err)
 	}
 }
