@@ -227,7 +227,9 @@ func TestRefusalWithoutConfirmsClosesTheChannel(t *testing.T) {
 	check(t, ch.Publish("", "q", false, false, client.Publishing{Body: []byte("event")}))
 	m.Ack(false) //nolint:errcheck // the channel may be closed already
 	_ = ch.Publish("", "q", false, false, client.Publishing{Body: []byte("late")})
-	<-closed
+	if <-closed == nil {
+		t.Fatal("the channel has closed without an error")
+	}
 	again := <-must[<-chan client.Delivery](t)(another(t, p).Consume("q", "", false, false, false, false, nil))
 	if first := d.Sent()[0]; !again.Redelivered || !first.Transient || !first.Unconfirmed {
 		t.Errorf("redelivered: %v, first publish: %+v", again.Redelivered, first)
