@@ -16,19 +16,67 @@ type cause struct {
 
 func (c *cause) explain(detail string) string { return strings.ReplaceAll(c.reason, "%s", detail) }
 
+// with returns the cause with another reason and advice.
+func (c *cause) with(reason, advice string) *cause {
+	variant := *c
+	variant.reason, variant.advice = reason, advice
+	return &variant
+}
+
 // The words of the causes that reports treat specially.
 const (
 	CauseRejected      = "rejected"
 	CauseEventRepeated = "event-repeated"
 )
 
+const orSettle = "; if a background job finishes such work later, raise --settle"
+
 // The causes of a loss.
 var (
 	skipped = &cause{
 		word:    "skipped",
 		outcome: evidence.Lost,
-		reason:  "interrupted half-way, then skipped on redelivery",
-		advice:  "write the duplicate marker and the work in one transaction, or let an unfinished claim expire",
+		reason:  "its redelivery was acknowledged without the work",
+	}
+	skippedAfterCommit = skipped.with("%s was its last write before the fault, and the redelivery was skipped",
+		"write the duplicate marker and the work in one transaction"+orSettle)
+	skippedAfterStatement = skipped.with(skippedAfterCommit.reason,
+		"keep the duplicate marker and the work in one transaction; autocommit and a DDL statement commit early"+orSettle)
+	skippedAfterWrite = skipped.with(skippedAfterCommit.reason,
+		"write the duplicate marker together with the work, or after it"+orSettle)
+	abandoned = &cause{
+		word:    "abandoned",
+		outcome: evidence.Lost,
+		reason:  "stored and acknowledged, but never finished after a fault %s",
+		advice:  "keep a stored message until its work is committed, and take up all unfinished work after a restart",
+	}
+	overwritten = &cause{
+		word:    "overwritten",
+		outcome: evidence.Lost,
+		reason:  "its write was done, and is missing after two instances have written at once",
+		advice:  "lock the data that you read and write back, or change the data in a single statement",
+	}
+	notShown = &cause{
+		word:    "not-shown",
+		outcome: evidence.Lost,
+		reason:  "acknowledged after a write for it, but missing from the probe",
+	}
+	ackedUndone = &cause{
+		word:    "acked-undone",
+		outcome: evidence.Lost,
+		reason:  "acknowledged, but missing from the probe",
+	}
+	lostWithMalformed = &cause{
+		word:    "lost-with-malformed",
+		outcome: evidence.Lost,
+		reason:  "acknowledged without its work, in a batch with a truncated message",
+		advice:  "catch an error for each message, and not for the whole batch",
+	}
+	mixedFilters = &cause{
+		word:    "mixed-filters",
+		outcome: evidence.Lost,
+		reason:  "passed over, and the members of the group subscribe with different filters: %s",
+		advice:  "let all members of a group subscribe with the same tags, or give each filter its own group",
 	}
 	ackedEarly = &cause{
 		word:    "acked-early",
@@ -75,14 +123,14 @@ var (
 	ackedAtStop = &cause{
 		word:    "acked-at-stop",
 		outcome: evidence.Lost,
-		reason:  "acknowledged after SIGTERM although its work was not done",
-		advice:  "on SIGTERM, finish the messages in hand or leave them unacknowledged",
+		reason:  "acknowledged after %s although its work was not done",
+		advice:  "at a shutdown, finish the messages in hand or leave them unacknowledged",
 	}
 	childStopped = &cause{
 		word:    "child-stopped",
 		outcome: evidence.Lost,
-		reason:  "SIGTERM reached the child processes too, and unfinished work was acknowledged",
-		advice:  "under systemd, set KillMode=mixed so that only the main process gets SIGTERM",
+		reason:  "%s reached the child processes too, and unfinished work was acknowledged",
+		advice:  "under systemd, set KillMode=mixed so that only the main process gets the signal",
 	}
 	workerLost = &cause{
 		word:    "worker-lost",
@@ -93,7 +141,7 @@ var (
 	errorSwallowed = &cause{
 		word:    "error-swallowed",
 		outcome: evidence.Lost,
-		reason:  "acknowledged although a write had failed",
+		reason:  "acknowledged although %s",
 		advice:  "after an error, undo any duplicate marker, and retry the message or exit without an ack",
 	}
 	autoAck = &cause{
@@ -136,7 +184,33 @@ var (
 		word:    "event-lost",
 		outcome: evidence.Lost,
 		reason:  "its event was never published to %s",
-		advice:  "publish the event on redelivery too, or keep it in an outbox until the broker has confirmed it",
+		advice:  "publish the event on redelivery too, or keep it in an outbox; use --ignore-events if it may go missing",
+	}
+	eventUnconfirmed = eventLost.with("its event was lost without notice, because the program asks for no confirms: %s",
+		"turn publisher confirms on, and wait for the confirm before you mark or acknowledge the message")
+	eventRefused = eventLost.with("acknowledged although its event had failed: %s",
+		"check the result of each publish, and retry the message or set it aside after a failure")
+	eventOvertaken = eventLost.with("acknowledged before the broker had its event for %s",
+		"wait for the broker's confirm before the ack")
+	eventOvertakenByTimer = eventLost.with("a timer committed its offset before the broker had its event for %s",
+		"turn auto-commit off, and commit after the broker has confirmed the event")
+	effectMissed = &cause{
+		word:    "effect-missed",
+		outcome: evidence.Lost,
+		reason:  "%s",
+		advice:  "repeat that write on redelivery too, or keep it in an outbox; use --ignore-events if it may go missing",
+	}
+	transientEvent = &cause{
+		word:    "transient-event",
+		outcome: evidence.Lost,
+		reason:  "the events to %s are transient, so a restart of the broker removes them",
+		advice:  "publish persistent messages (delivery mode 2) to durable queues, or name the destination in --ignore-events",
+	}
+	transientQueue = &cause{
+		word:    "transient-queue",
+		outcome: evidence.Lost,
+		reason:  "the queue %s is not durable, so a restart of the broker deletes its messages",
+		advice:  "declare the queue as durable",
 	}
 )
 
@@ -160,6 +234,35 @@ var (
 		reason:  "handled %s times; the program commits an offset that is one too low",
 		advice:  "commit the message's offset plus 1, and " + redone.advice,
 	}
+	renamed = &cause{
+		word:    "new-id",
+		outcome: evidence.Duplicated,
+		reason:  "arrived under two message IDs, and was handled %s times",
+		advice:  "recognize a duplicate by a key in the body, or let the producer keep the ID for all attempts",
+	}
+	raced = &cause{
+		word:    "raced",
+		outcome: evidence.Duplicated,
+		reason:  "two running instances have both worked on it, and it was handled %s times",
+		advice:  "let the database refuse the second copy, with a unique key or a lock around the check and the write",
+	}
+	retried = &cause{
+		word:    "retried",
+		outcome: evidence.Duplicated,
+		reason:  "delivered once, and %s",
+		advice:  "repeat the duplicate check inside the retried transaction, because a failed request may have taken effect",
+	}
+	multiplied = &cause{
+		word:    "multiplied",
+		outcome: evidence.Duplicated,
+		reason:  "delivered once, but %s",
+	}
+	postRepeated = &cause{
+		word:    "post-repeated",
+		outcome: evidence.Duplicated,
+		reason:  "%s",
+		advice:  "derive the request's idempotency key from the message",
+	}
 	eventRepeated = &cause{
 		word:    CauseEventRepeated,
 		outcome: evidence.Duplicated,
@@ -180,14 +283,26 @@ var (
 		word:    "not-consuming",
 		outcome: evidence.Stuck,
 		reason:  "the program runs but has not subscribed again within %s",
-		advice: "reconnect or exit when the connection breaks, and let locks expire; " +
-			"raise --timeout if the program only starts slowly",
+		advice:  "reconnect or exit when the connection to the broker breaks",
 	}
-	hangs = &cause{
+	neverReady = deaf.with("the restarted program has not subscribed within %s", "")
+	hangs      = &cause{
 		word:    "hangs",
 		outcome: evidence.Stuck,
-		reason:  "the program runs but has finished no message for %s",
-		advice:  "let locks expire, and acknowledge duplicates too; raise --timeout if the program is only slow",
+		reason:  "the program runs but has finished no message for %s (--timeout)",
+	}
+	objected = &cause{
+		word:    "broker-objects",
+		outcome: evidence.Stuck,
+		reason:  "the program has finished no message since the broker objected: %s",
+	}
+	staleTag = objected.with(objected.reason,
+		"acknowledge a message only once, on the channel that delivered it, and reopen a closed channel")
+	disconnected = &cause{
+		word:    "never-reconnects",
+		outcome: evidence.Stuck,
+		reason:  "the connection to %s broke, and the program has sent nothing there since",
+		advice:  "reconnect or exit when the connection to a server breaks",
 	}
 	unanswered = &cause{
 		word:    "unanswered",
@@ -199,15 +314,30 @@ var (
 		word:    "circles",
 		outcome: evidence.Stuck,
 		reason:  "delivered again and again for %s",
-		advice:  "acknowledge a message whose work is done, and let unfinished claims expire",
 	}
+	poisonEnds    = crashLoop.with("a truncated message ends the program at every start: %s", setAside)
+	poisonCircles = circles.with("a truncated message circles: it was delivered %s times", setAside)
+	poisonBlocks  = hangs.with("after a truncated message, the program has finished no message for %s", setAside)
+	poisonKept    = unanswered.with("a truncated message was neither acknowledged nor rejected for %s", setAside)
 )
 
-// The cause of a message without a result.
+const setAside = "reject or dead-letter a message that cannot be read"
+
+var reordered = &cause{
+	word:    "reordered",
+	outcome: evidence.Reordered,
+	reason:  "handled after the later message %s",
+}
+
+var reorderedByRetry = reordered.with("delivered again, and handled after the later message %s",
+	"retry a failed message in place, before the next message of its key")
+
+// The causes of a message without a result.
 var (
 	waiting = &cause{
 		word:    "waiting",
 		outcome: evidence.Inconclusive,
 		reason:  "still waits in %s",
 	}
+	poisonRetried = waiting.with("a truncated message was still being retried after %s", "")
 )

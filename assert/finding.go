@@ -31,19 +31,20 @@ func Verdict(findings []evidence.Finding) Outcome {
 
 // Gravity orders findings from harmless to worst.
 func Gravity(f *evidence.Finding) int {
-	rank := func(o evidence.Outcome) int {
-		return 2 * slices.Index([]evidence.Outcome{
-			evidence.Once, evidence.NotTried, evidence.NotReached,
-			evidence.Inconclusive, evidence.Duplicated, evidence.Lost, evidence.Stuck,
-		}, o)
+	outcomes := []evidence.Outcome{
+		evidence.Once, evidence.NotTried, evidence.NotReached,
+		evidence.Inconclusive, evidence.Reordered, evidence.Duplicated, evidence.Lost, evidence.Stuck,
 	}
+	rank, class := slices.Index(outcomes, f.Outcome), 3
 	switch {
+	case f.Outcome == evidence.Once, f.Cause == CauseEventRepeated && f.Warning && f.Tolerated+f.Condition == "":
+		rank, class = min(rank, 1), 0
 	case f.Tolerated != "":
-		return rank(evidence.NotReached) + 1
-	case f.Warning:
-		return rank(evidence.Once) + 1
+		class = 2
+	case f.Warning, f.Outcome == evidence.NotTried, f.Outcome == evidence.NotReached:
+		class = 1
 	}
-	return rank(f.Outcome)
+	return class*len(outcomes) + rank
 }
 
 // Found returns the report of a run that has a finding. A finding depends on the history of the
@@ -69,7 +70,7 @@ func Found(run *evidence.Run) *Report {
 	case res.Outcome == Violated:
 		res.Value = valueOf(Balance{Lost: f.With(evidence.Lost), Doubled: f.With(evidence.Duplicated)})
 		res.Why, res.Reason = a.Why, f.Reason
-		if f.Outcome == evidence.Stuck {
+		if f.Outcome == evidence.Stuck || f.Outcome == evidence.Reordered || f.Messages == nil {
 			res.Value = Value{Text: string(f.Outcome)}
 		}
 		if ids := f.With(f.Outcome); len(ids) > 0 {
@@ -91,7 +92,9 @@ func Found(run *evidence.Run) *Report {
 		})
 	}
 	if f.Outcome.Failed() && len(r.Spoiled) == 0 {
-		r.Plain = []string{f.String(), "To fix: " + f.Advice}
+		if r.Plain = []string{f.String()}; f.Advice != "" {
+			r.Plain = append(r.Plain, "To fix: "+f.Advice)
+		}
 	}
 	r.Results = []Result{res}
 	return r

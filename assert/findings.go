@@ -1,6 +1,8 @@
 package assert
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -9,8 +11,8 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// Findings judges the history of a test. The result has a finding for each trial, and then a
-// finding for each group of faults that the test could not try. While a test is running, the
+// Findings judges the history of a test. The result has a finding for each trial, then the
+// observations, and then a finding for each group of faults that the test could not try. While a test is running, the
 // findings are provisional.
 func Findings(h *history.History) []evidence.Finding {
 	views := viewsOf(h)
@@ -28,9 +30,17 @@ func Findings(h *history.History) []evidence.Finding {
 		giveUp(views[0], findings)
 	case c.Stage == history.Baseline:
 		doubtBaseline(views, &findings[0])
+		if h.Setup.Choice.DryByFile && findings[0].Outcome == evidence.Once {
+			findings = append(findings, evidence.Finding{
+				Fault: "faults", Outcome: evidence.NotTried, Required: true, Reason: "the test's file says dry: true",
+			})
+		}
 	case c.Stage == history.Complete && !h.Setup.Replay:
-		excuseWorkers(h, findings)
-		findings = append(findings, gaps(views[0])...)
+		adviseOnWorkers(h, findings)
+		requireUntried(h, findings)
+		findings = slices.Concat(findings, observations(views[0], findings), gaps(views[0]))
+	case c.Stage == history.Complete:
+		findings = append(findings, observations(views[0], findings)...)
 	}
 	return findings
 }
@@ -40,7 +50,8 @@ func Repeating(h *history.History, findings []evidence.Finding) [][]labs.Injecti
 	faults, views := make([][]labs.Injection, len(findings)), viewsOf(h)
 	for i, t := range h.Trials {
 		// The previous fault has left the messages uncommitted that this fault has duplicated.
-		needsPrevious := i > 1 && slices.ContainsFunc(views, func(v *view) bool { return v.repeated[i] != nil })
+		needsPrevious := i > 1 && h.Profile.Source.Commits && h.Trials[i-1].Struck() &&
+			slices.ContainsFunc(views, func(v *view) bool { return v.repeated[i] != nil })
 		switch r := h.Reproduction; {
 		case r != nil && r.Trial == i:
 			faults[i] = r.Faults
@@ -52,52 +63,90 @@ func Repeating(h *history.History, findings []evidence.Finding) [][]labs.Injecti
 			faults[i] = h.FaultsOf(h.Struck())
 		}
 	}
+	for i := len(h.Trials); i < len(findings); i++ {
+		if trial := h.Exposing(findings, i); trial > 0 {
+			faults[i] = h.FaultsOf([]int{trial})
+		}
+	}
 	return faults
 }
 
 // finding judges a trial by a single probe.
 func (v *view) finding(i int) evidence.Finding {
 	t := &v.Trials[i]
+	f := evidence.Finding{Fault: t.Fault.Name, Hazard: string(t.FaultKind().Hazard), Outcome: evidence.Once}
 	if t.NotTried != "" {
-		return evidence.Finding{Fault: t.Fault.Name, Outcome: evidence.NotTried, Reason: t.NotTried}
+		f.Outcome, f.Reason = evidence.NotTried, t.NotTried
+		return f
 	}
-	f := evidence.Finding{Fault: t.Fault.Name, How: string(t.Kind), Where: t.Where, Outcome: evidence.Once}
-	optional := t.Fault.Halt.Acked && t.Fault.Halt.Before == moment.Any // a right program needs no write after its ack
-	if missed := t.Kind != "" && !t.Struck(); missed && !optional {
-		f.Outcome, f.Reason = evidence.NotReached, "the program did not come to this moment"
-	}
+	f.How, f.Where = string(t.Kind), t.Where
 	if t.Stall != nil {
-		c, detail, _ := v.whyStalled(t)
-		v.blame(&f, c, detail)
+		c, detail, _ := v.whyStalled(i)
+		v.blame(&f, c, detail, v.conditionOf(t, c))
 	}
 	for _, m := range slices.Concat(v.erased[i], v.own[i], v.repeated[i]) {
 		handled := evidence.Handled{ID: m.ID, Times: v.times[m.Number], Outcome: evidence.Once}
 		if c, detail := v.fate(i, m); c != nil {
 			handled.Outcome = c.outcome
-			v.blame(&f, c, detail)
+			v.blame(&f, c, detail, v.conditionOf(t, c))
+		} else if v.setAside(m) || handled.Times == 0 && m.Optional {
+			handled.Outcome = evidence.SetAside
 		}
 		f.Messages = append(f.Messages, handled)
+	}
+	if f.Outcome == evidence.Once && f.Cause == "" {
+		f.Outcome, f.Reason = v.harmless(i)
 	}
 	return f
 }
 
-// blame replaces a finding's cause with a worse cause.
-func (v *view) blame(f *evidence.Finding, c *cause, detail string) {
+// harmless returns the outcome of a trial without a failure.
+func (v *view) harmless(i int) (_ evidence.Outcome, remark string) {
+	t := &v.Trials[i]
+	optional := t.Fault.Halt.Acked && t.Fault.Halt.Before == moment.Any // a right program needs no write after its ack
+	aside := slices.IndexFunc(v.own[i], func(m *history.Message) bool { return !m.Malformed && v.setAside(m) })
+	switch halt := t.Fault.Halt; {
+	case t.Missed != "":
+		return evidence.NotTried, t.Missed
+	case t.Kind != "" && !t.Struck() && !optional:
+		return evidence.NotReached, "the program finished its messages without " + momentOf(cmp.Or(halt.Before, halt.After), halt.Nth)
+	case t.Fault.Then.Before != "" && t.Again == "":
+		return evidence.NotReached, "the next instance recovered without " + momentOf(t.Fault.Then.Before, t.Fault.Then.Nth)
+	case aside >= 0:
+		return evidence.Once, fmt.Sprintf("%s was set aside in %s", v.own[i][aside].ID, v.own[i][aside].Place.Name)
+	}
+	return evidence.Once, t.KeptOut
+}
+
+func momentOf(pattern string, nth int) string {
+	if nth > 1 {
+		return fmt.Sprintf("reaching %q %d times", pattern, nth)
+	}
+	return fmt.Sprintf("reaching %q", pattern)
+}
+
+// blame replaces a finding's cause with a worse cause. condition is empty if the cause counts.
+func (v *view) blame(f *evidence.Finding, c *cause, detail, condition string) {
 	worse := *f
 	worse.Outcome, worse.Cause = c.outcome, c.word
 	worse.Reason, worse.Advice = c.explain(detail), c.advice
-	worse.Tolerated, worse.Probe = "", ""
-	if worse.Warning = c == eventRepeated && !v.Setup.CountsEvents(); !worse.Warning {
+	worse.Tolerated, worse.Probe, worse.Condition, worse.Warning = "", "", "", true
+	switch {
+	case c == eventRepeated && !v.Setup.CountsEvents():
+	case condition == "":
 		worse.Tolerated = v.tolerates(f.Fault, c.outcome)
 		worse.Warning = worse.Tolerated != ""
+	case c.outcome.Failed():
+		worse.Condition = condition
 	}
-	if miscounted := c.outcome == evidence.Lost || c.outcome == evidence.Duplicated; miscounted {
-		if c != eventLost && c != eventRepeated {
-			worse.Probe = v.name
-		}
+	if inProbe := c.word != eventLost.word && c != eventRepeated; inProbe && slices.Contains(history.Tolerable(), c.outcome) {
+		worse.Probe = v.name
 	}
-	if Gravity(&worse) > Gravity(f) {
+	switch {
+	case Gravity(&worse) > Gravity(f):
 		*f = worse
+	case f.Outcome == evidence.Stuck && c.outcome == evidence.Lost:
+		f.Also = cmp.Or(f.Also, worse.Reason)
 	}
 }
 
@@ -129,7 +178,9 @@ func giveUp(v *view, findings []evidence.Finding) {
 }
 
 func undecided(f evidence.Finding, reason string) evidence.Finding {
-	return evidence.Finding{Fault: f.Fault, How: f.How, Where: f.Where, Outcome: evidence.Inconclusive, Reason: reason}
+	return evidence.Finding{
+		Fault: f.Fault, Hazard: f.Hazard, How: f.How, Where: f.Where, Outcome: evidence.Inconclusive, Reason: reason,
+	}
 }
 
 // passedBaseline returns the finding of the baseline run as it stood before the first fault.

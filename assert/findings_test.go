@@ -53,7 +53,9 @@ func TestEveryCauseHasAHistory(t *testing.T) {
 		skipped, ackedEarly, committedEarly, timerCommit, startsAtLatest, startsLater, offsetTooHigh, unsubscribed,
 		ackedAtStop, childStopped, workerLost, errorSwallowed, autoAck, discarded, misrouted, queueDeleted, expired,
 		erased, eventLost, redone, uncommitted, offsetTooLow, eventRepeated, crashLoop, deaf, hangs, unanswered,
-		circles, waiting,
+		circles, waiting, abandoned, overwritten, notShown, ackedUndone, lostWithMalformed, mixedFilters, effectMissed,
+		transientEvent, transientQueue, renamed, raced, retried, multiplied, postRepeated, objected, disconnected,
+		reordered,
 	}
 	if defined := countCauses(t); defined != len(causes) {
 		t.Errorf("causes.go has %d causes, and this test has %d", defined, len(causes))
@@ -61,10 +63,11 @@ func TestEveryCauseHasAHistory(t *testing.T) {
 	for _, c := range causes {
 		t.Run(c.word, func(t *testing.T) {
 			findings := Findings(loadHistory(t, c.word))
-			if len(findings) != 2 || findings[0].Outcome != evidence.Once {
-				t.Fatalf("the findings are %+v, want a clean baseline run and a single fault", findings)
+			failed := slices.DeleteFunc(findings[1:], func(f evidence.Finding) bool { return f.Outcome == evidence.Once })
+			if len(failed) != 1 || findings[0].Outcome != evidence.Once {
+				t.Fatalf("the findings are %+v, want a clean baseline run and a single failure", findings)
 			}
-			if f := findings[1]; f.Cause != c.word || f.Outcome != c.outcome || f.Advice != c.advice {
+			if f := failed[0]; f.Cause != c.word || f.Outcome != c.outcome || f.Advice != c.advice {
 				t.Errorf("the finding is %+v, want %+v", f, c)
 			}
 		})
@@ -103,7 +106,8 @@ func TestObstacleNeverPasses(t *testing.T) {
 
 // A history comes from another person, so no content may crash the judge.
 func FuzzFindings(f *testing.F) {
-	seeds := []string{"second-probe", "uncommitted", "circles", "obstacle-after-loss", "baseline-empty-probe"}
+	seeds := []string{"second-probe", "uncommitted", "circles", "obstacle-after-loss", "baseline-empty-probe",
+		"reordered", "effect-missed", "malformed-circles"}
 	for _, name := range seeds {
 		b, err := os.ReadFile(histories + name + ".json")
 		if err != nil {

@@ -22,10 +22,25 @@ func doubtBaseline(views []*view, f *evidence.Finding) {
 
 func (v *view) doubt() string {
 	t, source := &v.Trials[0], v.Profile.Source
-	if t.Stall != nil && !t.Stall.LastLook {
-		c, detail, _ := v.whyStalled(t)
+	handled := func(number string) bool { return v.times[number] > 0 }
+	if s := t.Stall; s != nil && !s.LastLook {
+		if slices.ContainsFunc(s.Circling, handled) { // the set-up works, and the program repeats itself
+			return ""
+		}
+		c, detail, _ := v.whyStalled(0)
 		return c.explain(detail)
 	}
+	if len(v.Profile.Subscription.Filters) > 1 && v.finding(0).Cause == mixedFilters.word {
+		return ""
+	}
+	if untaken := v.untaken(); untaken != "" && v.Setup.CountsEvents() {
+		return untaken
+	}
+	return v.doubtCounts(source)
+}
+
+// doubtCounts is doubt for a baseline run that has come to rest.
+func (v *view) doubtCounts(source history.Traits) string {
 	every := func(is func(*history.Message) bool) bool {
 		return !slices.ContainsFunc(v.own[0], func(m *history.Message) bool { return !is(m) })
 	}
@@ -43,31 +58,67 @@ func (v *view) doubt() string {
 			"; if it filters them, set its tag with --header"
 	case unexplained && v.finding(0).Outcome == evidence.Lost:
 		return probe + " shows none of the messages"
-	case every(func(m *history.Message) bool { return v.times[m.Number] > 1 }):
+	case every(func(m *history.Message) bool { return v.times[m.Number] > m.Deliveries }):
 		return probe + " shows every message several times; it must return one row for each time a message was handled"
 	}
 	return ""
 }
 
-// excuseWorkers turns a failure into a warning if only the end of a child process causes it,
-// unless the user has said that the platform ends child processes.
-func excuseWorkers(h *history.History, findings []evidence.Finding) {
-	otherwise := map[evidence.Outcome]bool{}
+// conditionOf returns the condition under which a trial's failure does not occur, or "" if the
+// failure counts for the verdict.
+func (v *view) conditionOf(t *history.Trial, c *cause) string {
+	kind, choice := t.FaultKind(), &v.Setup.Choice
+	// A stall before the strike, or in the last look, is not the work of the fault.
+	unprovoked := !t.Struck() || t.Stall != nil && t.Stall.LastLook && !t.FaultKind().Truncates
+	switch {
+	case v.Setup.Replay, unprovoked:
+		return ""
+	case !choice.Counts(kind, &v.Profile):
+		return kind.Hazard.Condition()
+	case c == discarded && kind.Error != "" && kind.Hazard.Condition() == "" && !choice.Insists(kind.Hazard):
+		return "a policy gives the queue a dead-letter exchange"
+	}
+	return ""
+}
+
+// adviseOnWorkers names the platform's setting if only a signal to the child processes causes an outcome.
+func adviseOnWorkers(h *history.History, findings []evidence.Finding) {
 	for i, f := range findings {
-		if f.Fails() && h.Trials[i].FaultKind().Hazard != fault.Workers {
-			otherwise[f.Outcome] = true
+		otherwise := func(o evidence.Finding) bool { return o.Hazard == string(fault.Shutdown) && o.Outcome == f.Outcome }
+		if h.Trials[i].FaultKind() == fault.TermGroup && f.Outcome.Failed() && !slices.ContainsFunc(findings, otherwise) {
+			findings[i].Advice = childStopped.advice
 		}
 	}
-	for i := range findings {
-		f, kind := &findings[i], h.Trials[i].FaultKind()
-		if kind.Hazard != fault.Workers || !f.Fails() || otherwise[f.Outcome] {
+}
+
+// requireUntried denies SAFE if a program that was stuck under a condition has missed a fault that counts.
+func requireUntried(h *history.History, findings []evidence.Finding) {
+	if Verdict(findings) != Held {
+		return
+	}
+	for i := range h.Trials {
+		t := &h.Trials[i]
+		findings[i].Required = t.NotTried == history.Unrecovered && h.Setup.Choice.Counts(t.FaultKind(), &h.Profile)
+	}
+}
+
+// untaken describes the events that the broker has refused for most messages of the baseline run,
+// or returns "".
+func (v *view) untaken() string {
+	count := map[string]int{}
+	for _, m := range v.own[0] {
+		if len(m.Unsent) == 0 {
 			continue
 		}
-		if kind.AtWrites == nil { // a signal has reached the child
-			f.Advice = childStopped.advice
+		p := m.Unsent[0]
+		if !slices.ContainsFunc(m.Published, func(o history.Publication) bool { return o.To == p.To }) {
+			if count[p.Names[0]]++; 2*count[p.Names[0]] > len(v.own[0]) {
+				return fmt.Sprintf("the broker has not taken the events to %s: %s; "+
+					"see --create and --ignore-events", p.To, p.Why)
+			}
 		}
-		f.Warning = !h.Setup.Choice.StopGroup && f.Outcome != evidence.Stuck
 	}
+	return ""
 }
 
 // gaps returns a finding for each group of faults that a complete test has not tried. A required
@@ -82,6 +133,7 @@ func gaps(v *view) (findings []evidence.Finding) {
 	const required, optional = true, false
 	p, blind, to := &v.Profile, whyBlind(&v.Profile), v.unchecked()
 	add(blind != "", required, "crashes between writes", blind)
+	add(v.untaken() != "", required, "lost events", v.untaken())
 	add(to != "", optional, "lost events to "+to, "the program does not publish equally often for every message")
 	add(p.Rhythm.Silent && !p.Guesses.OwnOffsets, required, "crashes at commits",
 		fmt.Sprintf("the program committed nothing within %s; "+

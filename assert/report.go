@@ -24,6 +24,10 @@ func (r *Report) Text(w io.Writer) error {
 	var b strings.Builder
 	told := map[string]string{}
 	for i, res := range r.Results {
+		if f := r.Finding; f != nil && res.Outcome == Held { // the reader of a test has written no assertion
+			fmt.Fprintf(&b, "PASS  %s\n", source.Printable(f.Fault+": "+f.Sentence(), ' '))
+			continue
+		}
 		res.text(&b, told)
 		if i == 0 {
 			some(&b, 1, "also: ", r.Spoiled[min(1, len(r.Spoiled)):], shownLines-1) // the result already shows the first reason

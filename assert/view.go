@@ -1,6 +1,7 @@
 package assert
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/mqlab/mqlab/labs/history"
@@ -16,8 +17,9 @@ type view struct {
 	// Each trial's own messages, the earlier messages that its fault has removed from the probe,
 	// and the earlier uncommitted messages that its fault has duplicated.
 	own, erased, repeated [][]*history.Message
-	gone                  map[*history.Message]bool // a later fault has removed the message
-	repeats               map[*history.Message]int  // rows that later faults have added
+	gone                  map[*history.Message]bool   // a later fault has removed the message
+	repeats               map[*history.Message]int    // rows that later faults have added
+	overtaken             map[string]*history.Message // by number: a later message that was handled first
 }
 
 func viewsOf(h *history.History) (views []*view) {
@@ -43,6 +45,9 @@ func viewsOf(h *history.History) (views []*view) {
 		for i := 1; i < len(h.Trials); i++ {
 			v.charge(i)
 		}
+		if probe < len(h.Order) {
+			v.overtaken = overtaken(h, h.Order[probe])
+		}
 		views = append(views, v)
 	}
 	return views
@@ -58,9 +63,36 @@ func (v *view) charge(i int) {
 		case was == 0:
 		case is == 0 && !v.gone[m]:
 			v.gone[m], v.erased[i] = true, append(v.erased[i], m)
-		case is > was && v.Profile.Source.Commits && slices.Contains(t.Redelivered, m.Number):
+		case is > was && v.repeatedBy(t, m):
 			v.repeats[m] += is - was
 			v.repeated[i] = append(v.repeated[i], m)
 		}
 	}
+}
+
+// repeatedBy reports whether a trial is to blame for a further row of an earlier message. Without
+// a redelivery that is a guess, which must not move a failure into a condition or out of one.
+func (v *view) repeatedBy(t *history.Trial, m *history.Message) bool {
+	redelivered := v.Profile.Source.Commits && slices.Contains(t.Redelivered, m.Number)
+	conditions := t.FaultKind().Hazard.Condition() + v.Trials[m.Trial].FaultKind().Hazard.Condition()
+	return redelivered || m.Deliveries == 1 && t.Struck() && conditions == ""
+}
+
+// overtaken finds the messages that were handled after a later message. Later messages have higher numbers.
+func overtaken(h *history.History, order []string) map[string]*history.Message {
+	messages, found := map[string]*history.Message{}, map[string]*history.Message{}
+	for i := range h.Messages {
+		messages[h.Messages[i].Number] = &h.Messages[i]
+	}
+	var latest *history.Message
+	for _, number := range order {
+		switch m := messages[number]; {
+		case m == nil, m.Malformed:
+		case latest == nil || cmp.Or(len(number)-len(latest.Number), cmp.Compare(number, latest.Number)) > 0:
+			latest = m
+		default:
+			found[number] = latest
+		}
+	}
+	return found
 }

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
-	"time"
+	"strings"
 
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -18,16 +18,36 @@ func (v *view) fate(i int, m *history.Message) (c *cause, detail string) {
 	case m.Trial != i && times == 0:
 		return erased, ""
 	case slices.Contains(v.repeated[i], m):
-		return v.whyRedone(uncommitted), strconv.Itoa(times)
+		return v.whyRedone(t, m, uncommitted)
 	case m.Trial != i, v.gone[m] && times == 0: // only one of the two trials is to blame
 		return nil, ""
 	}
 	if t.Stall != nil {
-		if c, detail, unfinished := v.whyStalled(t); slices.Contains(unfinished, m.Number) {
+		if c, detail, unfinished := v.whyStalled(i); slices.Contains(unfinished, m.Number) {
 			return c, detail
 		}
 	}
-	return v.ownFate(m, times)
+	if v.setAside(m) || m.Optional && times == 0 {
+		return nil, ""
+	}
+	if c, detail = v.ownFate(m, times); c == nil || c == eventRepeated {
+		if later := v.overtaken[m.Number]; later != nil && m.Deliveries > 1 && t.FaultKind().Error != "" {
+			return reorderedByRetry, later.ID
+		} else if later != nil {
+			return reordered, later.ID
+		}
+	}
+	return c, detail
+}
+
+// setAside reports whether a message is rightly missing: it is malformed, or the program has
+// dead-lettered it after an error or a conflict with another instance.
+func (v *view) setAside(m *history.Message) bool {
+	t := &v.Trials[m.Trial]
+	missing, _ := v.Profile.Events.Check(m)
+	troubled := t.Struck() && (t.FaultKind().Error != "" || t.Overlapped)
+	unfinished := v.times[m.Number] == 0 || v.times[m.Number] == 1 && missing != ""
+	return m.Malformed || troubled && unfinished && m.Place.Name != "" && !m.Place.Returns
 }
 
 // ownFate is fate for a message that no other fault and no stall has touched.
@@ -44,7 +64,7 @@ func (v *view) ownFate(m *history.Message, times int) (c *cause, detail string) 
 				return c, detail
 			}
 		}
-		return v.whyRedone(redone), strconv.Itoa(times)
+		return v.whyRedone(t, m, redone)
 	case m.Owed > 0 && needsAck:
 		return waiting, v.Profile.Source.Name
 	}
@@ -62,84 +82,52 @@ func (v *view) settledFate(m *history.Message, times int) (c *cause, detail stri
 	case times == 0:
 		return v.whyLost(m)
 	case missing != "":
-		return eventLost, missing
+		return v.whyUnpublished(m, missing)
 	case unmarked != "" && m == own[0]: // the first message stands for the trial
-		return eventLost, unmarked
+		return v.whyUnpublished(m, unmarked)
 	case repeated != "":
 		return eventRepeated, repeated
 	}
 	return nil, ""
 }
 
-func (v *view) whyRedone(usual *cause) *cause {
-	if v.Profile.Rhythm.TooLow {
-		return offsetTooLow
+// whyRedone returns why the fault of a trial has duplicated a message.
+func (v *view) whyRedone(t *history.Trial, m *history.Message, usual *cause) (c *cause, detail string) {
+	times := strconv.Itoa(v.times[m.Number])
+	post, repeat := v.repeatedPost(m, true)
+	switch {
+	case v.Profile.Rhythm.TooLow:
+		return offsetTooLow, times
+	case m.Renamed:
+		return renamed, times
+	case post != "":
+		return postRepeated, post + " " + repeat
+	case m.Work.Raced:
+		return raced, times
+	case m.Deliveries == 1 && m.Work.Erred:
+		return retried, "handled " + times + " times after " + t.FaultKind().Error
+	case m.Deliveries == 1:
+		return multiplied, "in the probe " + times + " times" + occasion(t)
 	}
-	return usual
+	return usual, times
 }
 
-func (v *view) whyLost(m *history.Message) (c *cause, detail string) {
-	for _, p := range v.Profile.Events.Detours(m) {
-		if p.Copy && !p.Read {
-			return misrouted, p.To
-		}
+// occasion describes the fault of a trial at the end of a sentence, or returns "".
+func occasion(t *history.Trial) string {
+	switch gap := gapOf(t); {
+	case t.Overlapped:
+		return " after two instances have run at once"
+	case gap != "":
+		return " after a fault " + gap
 	}
-	t, sub := &v.Trials[m.Trial], v.Profile.Subscription
-	switch vanished := sub.Vanishes || sub.Transient && t.FaultKind().Hazard == fault.Broker; {
-	case m.Ending == history.Dropped && vanished:
-		return queueDeleted, ""
-	case sub.AutoAck:
-		return autoAck, ""
-	case m.Ending == history.Unsubscribed:
-		return unsubscribed, ""
-	case m.Ending == history.Dropped:
-		return expired, ""
-	case m.Ending == history.PassedOver && t.Fault.NewGroup:
-		return startsAtLatest, ""
-	case m.Ending == history.PassedOver:
-		return startsLater, ""
-	case m.Ending == history.Rejected:
-		return discarded, ""
-	}
-	return v.whyAcked(m), ""
+	return ""
 }
 
-// whyAcked returns why the program has acknowledged a lost message.
-func (v *view) whyAcked(m *history.Message) *cause {
-	switch kind := v.Trials[m.Trial].FaultKind(); {
-	case m.Ending == history.AckedStopping && kind.Hazard == fault.Workers:
-		return childStopped
-	case m.Ending == history.AckedStopping:
-		return ackedAtStop
-	case m.Redelivered:
-		return skipped
-	case kind.AtWrites != nil && kind.Hazard == fault.Workers:
-		return workerLost
-	case kind.Hazard == fault.Errors:
-		return errorSwallowed
-	case v.Profile.Source.Commits && v.Profile.Rhythm.Timed:
-		return timerCommit
-	case v.Profile.Source.Commits:
-		return committedEarly
+// gapOf returns the two moments between which the last strike of a trial came, or "".
+func gapOf(t *history.Trial) string {
+	next, exact := strings.CutPrefix(cmp.Or(t.Again, t.Where), "before ")
+	if !exact || t.After == "" || next == moment.Delivery {
+		return ""
 	}
-	return ackedEarly
-}
-
-// whyStalled returns why the program has not come to rest, and the numbers of the affected messages.
-func (v *view) whyStalled(t *history.Trial) (c *cause, detail string, unfinished []string) {
-	s := t.Stall
-	switch waited := s.Waited.Round(time.Second).String(); {
-	case s.CrashLoop != "":
-		return crashLoop, s.CrashLoop, s.Owed
-	case len(s.Circling) > 0:
-		return circles, waited, s.Circling
-	case s.Unsubscribed:
-		return deaf, waited, s.Owed
-	case len(s.Owed) == 0:
-		return waiting, cmp.Or(s.WaitsIn, v.Profile.Source.Name), nil
-	case t.FaultKind().AtWrites != nil && t.Struck():
-		return unanswered, waited, s.Owed
-	default:
-		return hangs, waited, s.Owed
-	}
+	return "between " + t.After + " and " + next
 }

@@ -106,6 +106,36 @@ func (f Fixture) Message() brokers.Message {
 	}
 }
 
+var (
+	idHeader = regexp.MustCompile(`(?i)^(x[-_]?)?((message|msg|ce)[-_]?)?id$`)
+	uuid     = regexp.MustCompile(`(?i)^[0-9a-f]{8}-[0-9a-f]{4}-`)
+)
+
+// AsNewAttempt returns the message as a producer sends it that makes a new ID for each attempt.
+func (f Fixture) AsNewAttempt() Fixture {
+	f.Envelope.MessageID, f.Headers = otherID(f.Envelope.MessageID), maps.Clone(f.Headers)
+	for name, text := range f.Headers {
+		if idHeader.MatchString(name) {
+			f.Headers[name] = otherID(text)
+		}
+	}
+	return f
+}
+
+// otherID keeps the form of a UUID or a number, because a database may insist on that form.
+func otherID(id string) string {
+	_, err := strconv.ParseUint(id, 10, 64)
+	switch {
+	case err == nil:
+		return "1" + id
+	case !uuid.MatchString(id):
+		return id + "-again"
+	case id[0] == '0':
+		return "f" + id[1:]
+	}
+	return "0" + id[1:]
+}
+
 // Make generates the messages of a scenario that has a template. The messages are named 1, 2 and
 // so on, and numbered from first.
 func (l *Lab) Make(first int64) {

@@ -1,8 +1,12 @@
 package labs
 
 import (
+	"cmp"
 	"errors"
 	"net/url"
+	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -29,6 +33,26 @@ type Probe struct {
 	Target string // the address, file or command
 	Query  string // for a database
 }
+
+// Reads reports whether the probe reads a file or a server, as moments name them. A server is
+// recognized by its port.
+func (p Probe) Reads(target string) bool {
+	if p.Kind == ProbeSQLite {
+		probed, _ := filepath.Abs(p.Target) // without a working directory nothing runs
+		written, _ := filepath.Abs(target)
+		return probed == written
+	}
+	port := serverPort.FindString(target)
+	if u, err := url.Parse(p.Target); err == nil && p.Kind != ProbeCommand {
+		usual := map[string]string{"http": "80", "https": "443", "postgres": "5432", "postgresql": "5432"}
+		return port != "" && port[1:] == cmp.Or(u.Port(), u.Query().Get("port"), usual[u.Scheme])
+	}
+	numbers := strings.FieldsFunc(p.Target, func(r rune) bool { return r < '0' || r > '9' })
+	return port != "" && slices.Contains(numbers, port[1:])
+}
+
+// serverPort matches the end of an address, and of the path of PostgreSQL's socket.
+var serverPort = regexp.MustCompile(`[:.]\d+$`)
 
 // probeForm recognizes a kind of probe by its beginning, and splits the text into its parts.
 type probeForm struct {

@@ -3,6 +3,7 @@ package labs
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -34,6 +35,15 @@ type Test struct {
 // Probes returns all probes of the test.
 func (t *Test) Probes() []string { return append([]string{t.Probe}, t.MoreProbes...) }
 
+// Ignores reports whether the data for an exchange, a queue, a topic, a file or a server may go missing.
+func (t *Test) Ignores(destination string) bool {
+	flat := strings.NewReplacer("/", "\x00", "[", `\[`, "?", `\?`, `\`, `\\`) // only * is special, and it matches a slash too
+	return slices.ContainsFunc(t.IgnoreEvents, func(pattern string) bool {
+		matches, _ := path.Match(flat.Replace(pattern), strings.ReplaceAll(destination, "/", "\x00")) // the pattern is valid
+		return matches
+	})
+}
+
 // InContainer reports whether the program runs in a container.
 func (t *Test) InContainer() bool { return t.Compose+t.Image != "" }
 
@@ -57,6 +67,7 @@ type Injection struct {
 	Fresh     bool            `json:"fresh,omitempty" jsonschema:"the fault strikes an instance that has had no message; a queue gets the messages before that instance starts"`
 	NewGroup  bool            `json:"new-group,omitempty" jsonschema:"the fault strikes a new instance whose consumer group seems never to have committed; needs a broker on which a new group can miss messages"`
 	Halt      Strike          `json:"halt" jsonschema:"where and how the fault strikes"`
+	Then      Moment          `json:"then,omitzero" jsonschema:"kill the next instance too, before this moment, counted from its start"`
 }
 
 // Moment names a moment of a traced program.
@@ -73,6 +84,7 @@ type Strike struct {
 	Delay       source.Duration `json:"delay,omitempty" jsonschema:"strike this long after the moment, or before the next moment if that comes first"`
 	Acked       bool            `json:"acked,omitempty" jsonschema:"count only writes about a message that the program has acknowledged"`
 	Starting    bool            `json:"starting,omitempty" jsonschema:"count the moments from the start of a fresh instance"`
+	Anew        bool            `json:"anew,omitempty" jsonschema:"start the count of nth again with each message"`
 	Slow        bool            `json:"slow,omitempty" jsonschema:"hold the writes for the first message while the other threads run, so that an ack can overtake a write"`
 	SlowPublish bool            `json:"slow-publish,omitempty" jsonschema:"hold the publishes for the first message, so that an ack can overtake a publish"`
 	How         string          `json:"how,omitempty" jsonschema:"the kind of fault"`
@@ -111,7 +123,7 @@ func strikeHelp() string {
 
 // Place returns the strike's position in the program's sequence of moments.
 func (s Strike) Place() moment.Place {
-	return moment.Place{Pattern: cmp.Or(s.Before, s.After), Nth: s.Nth, Since: s.Since, Late: s.Acked}
+	return moment.Place{Pattern: cmp.Or(s.Before, s.After), Nth: s.Nth, Since: s.Since, Late: s.Acked, Anew: s.Anew}
 }
 
 // String returns a description such as `kill before COMMIT (no. 2)`.
@@ -134,8 +146,10 @@ func (t *Test) restartsBroker() bool {
 
 // The limits of a test.
 const (
-	maxInjected = 1000 // messages per fault
-	maxPattern  = 5000 // bytes in the name of a moment
+	// MaxPartitions bounds the partitions of a new topic.
+	MaxPartitions = 100
+	maxInjected   = 1000 // messages per fault
+	maxPattern    = 5000 // bytes in the name of a moment
 )
 
 func (c *checker) test(t *Test) {
@@ -153,25 +167,50 @@ func (c *checker) test(t *Test) {
 		c.refuse(strings.Index(variable, "=") < 1,
 			fmt.Sprintf("$.test.env[%d]", i), "env: %q is not NAME=VALUE", variable)
 	}
-	for i, f := range t.Faults {
-		at, h := fmt.Sprintf("$.test.faults[%d]", i), f.Halt
-		c.refuse(min(f.Messages, f.Meanwhile) < 0 || max(f.Messages, f.Meanwhile) > maxInjected,
-			at, "messages and meanwhile must be between 0 and %d", maxInjected)
-		lacksTopic := c.sc.Destination.Topic == "" && (f.NewGroup || h.Kind().NeedsTopic)
-		c.refuse(lacksTopic, at, "new-group and rewind require a topic")
-		at += ".halt"
-		c.refuse((h.Before == "") == (h.After == ""),
-			at, "halt requires either `before` or `after`, such as `before: COMMIT`")
-		lacksDelay := h.After != "" && h.After != moment.Ack && h.Delay == 0
-		c.refuse(lacksDelay, at+".after", "`after` requires `delay`, except for `after: ack`")
-		c.refuse(h.After == "" && h.Delay != 0, at+".delay", "`delay` requires `after`")
-		c.refuse(h.Starting && !f.Fresh, at+".starting", "`starting` requires `fresh: true`")
-		atWrite := h.Kind().AtWrites != nil
-		namesWrite := h.After == "" && moment.Moment{Verb: h.Before}.Works() && !strings.HasPrefix(h.Before, moment.Publish)
-		c.refuse(atWrite && !namesWrite, at+".how", "%s requires `before` with a write, such as `before: COMMIT`", h.How)
-		c.oneOf(at+".how", "way to strike", h.How, strikeNames())
-		c.moment(at, h.Place())
+	c.refuse(!between(t.Partitions, 0, MaxPartitions), "$.test.partitions", "partitions must be between 1 and %d", MaxPartitions)
+	_, err := ParseSignal(t.StopSignal)
+	c.refuse(err != nil, "$.test.stop-signal", "%v", err)
+	c.refuse(t.Ordered && c.sc.Send == "" && (c.sc.Key == "" || strings.Contains(c.sc.Key, Placeholder)),
+		"$.test.ordered", "ordered requires the same key for all messages, without %s", Placeholder)
+	for i, name := range t.Strict {
+		c.oneOf(fmt.Sprintf("$.test.strict[%d]", i), "hazard", name, []string{string(fault.Effects), string(fault.Broker)})
 	}
+	for i, f := range t.Faults {
+		at := fmt.Sprintf("$.test.faults[%d]", i)
+		c.injection(at, f)
+		c.strike(at+".halt", f.Halt)
+	}
+}
+
+func (c *checker) injection(at string, f Injection) {
+	kind := f.Halt.Kind()
+	c.refuse(min(f.Messages, f.Meanwhile) < 0 || max(f.Messages, f.Meanwhile) > maxInjected,
+		at, "messages and meanwhile must be between 0 and %d", maxInjected)
+	lacksTopic := c.sc.Destination.Topic == "" && (f.NewGroup || kind.NeedsTopic)
+	c.refuse(lacksTopic, at, "new-group and rewind require a topic")
+	c.refuse(kind == fault.LoseConfirm && c.sc.Send == "", at, "%s requires `send`", kind.ID)
+	c.refuse(kind == fault.SendAsNew && c.sc.Send != "", at, "%s requires `message`", kind.ID)
+	c.refuse(f.Halt.Starting && !f.Fresh, at+".halt.starting", "`starting` requires `fresh: true`")
+	if f.Then != (Moment{}) {
+		c.refuse(kind != fault.Kill || f.Then.Before == "", at+".then", "`then` requires a kill, and `before`")
+		c.moment(at+".then", Strike{Moment: f.Then}.Place())
+	}
+}
+
+func (c *checker) strike(at string, h Strike) {
+	kind := h.Kind()
+	c.refuse((h.Before == "") == (h.After == ""),
+		at, "halt requires either `before` or `after`, such as `before: COMMIT`")
+	lacksDelay := h.After != "" && h.After != moment.Ack && h.Delay == 0
+	c.refuse(lacksDelay, at+".after", "`after` requires `delay`, except for `after: ack`")
+	c.refuse(h.After == "" && h.Delay != 0, at+".delay", "`delay` requires `after`")
+	namesPublish := strings.HasPrefix(h.Before, moment.Publish)
+	namesWrite := h.After == "" && moment.Moment{Verb: h.Before}.Works() && !namesPublish
+	c.refuse((kind.AtWrites != nil || kind.Holds) && !namesWrite,
+		at+".how", "%s requires `before` with a write, such as `before: COMMIT`", h.How)
+	c.refuse(kind == fault.Refuse && !namesPublish, at+".how", "%s requires `before: publish`", h.How)
+	c.oneOf(at+".how", "way to strike", h.How, strikeNames())
+	c.moment(at, h.Place())
 }
 
 func (c *checker) subject(t *Test) {

@@ -88,7 +88,7 @@ func assertTest(file string, all *report.Document, several bool, w io.Writer) er
 	} else {
 		all.Test, all.Runs = d.Test, d.Runs
 	}
-	d.Table(w) //nolint:errcheck // as above
+	printTest(d, w, false)
 	return nil
 }
 

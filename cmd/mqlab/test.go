@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -11,9 +12,12 @@ func (a *app) testCommand() *cobra.Command {
 	var f testFlags
 	var s suiteFlags
 	c := &cobra.Command{
-		Use: "test --queue QUEUE --message BODY --probe PROBE -- COMMAND...", Short: "crash your consumer at every critical point and report whether it is safe",
+		Use: "test --queue QUEUE --message BODY --probe PROBE -- COMMAND...", Short: "take your consumer through the hazards of production and report whether it is safe",
 		Long: "test runs an unmodified program behind a proxy: first a baseline run, then a series of faults, each\nwith new messages. " +
 			"After each fault, test restarts the program and checks that every message was\nhandled exactly once. The queue and the database are not reset.\n\n" +
+			"Each fault belongs to a hazard: crash, shutdown, connection, errors, instances, workers, resend,\n" +
+			"malformed, effects or broker. A failure that only some deployments can meet is a condition of SAFE.\n" +
+			"A condition leaves the exit code at 0, unless --strict names its hazard.\n\n" +
 			"On Linux with permission to trace, mqlab redirects the program's broker connections to the proxy.\nOtherwise the proxy takes the " +
 			"broker's usual port if that port is free, and mqlab replaces every\nbroker address in the program's environment.\n\n" +
 			"Without a queue, a topic or a command, test runs the tests in " + configFile + "; see mqlab init.\n\n" + exitHelp(),
@@ -50,7 +54,7 @@ func (a *app) test(ctx context.Context, f *testFlags, r reports) error {
 	if len(f.command) == 0 && f.compose+f.image == "" {
 		return usage("put the program to test after --, as in -- python3 consumer.py (see `mqlab test --help`)")
 	}
-	if err := f.complete(); err != nil {
+	if err := cmp.Or(f.misplacedHazard(), f.complete()); err != nil {
 		return err
 	}
 	d, err := a.runTest(ctx, f, a.page(r))

@@ -63,6 +63,7 @@ func readTest(test source.Entry, given *pflag.FlagSet, wrong *source.Mistakes) *
 	if wrong.Err() != nil {
 		return f
 	}
+	f.DryByFile = f.Dry && !given.Changed("dry")
 	err := f.choose() // the file decides on the product
 	given.Visit(func(flag *pflag.Flag) { err = errors.Join(err, override(flags.Lookup(flag.Name), flag)) })
 	if err == nil {

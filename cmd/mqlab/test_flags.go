@@ -33,6 +33,8 @@ type testFlags struct {
 	create                      []string
 	login, accept               string
 	choices                     []compose.Choice
+	hazardFlags
+	verbose bool
 
 	name string
 	file string // the configuration file, if any
@@ -53,7 +55,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringVar(&f.topic, "topic", "", "`TOPIC` that the program reads, instead of --queue")
 	s.StringVar(&f.group, "group", "", "consumer `GROUP` or subscription that the program uses for --topic")
 	s.StringVar(&f.message, "message", "", "message `BODY`, or @FILE; {n} is replaced by a unique number")
-	s.StringVar(&f.key, "key", "", "message `KEY`, containing {n} (default: the word in --message that contains {n})")
+	s.StringVar(&f.key, "key", "", "message `KEY`, which may contain {n} (default: the word in --message that contains {n})")
 	s.StringArrayVar(&f.headers, "header", nil, "add the header or property `NAME=TEXT` to each message; TEXT may contain {n}")
 	s.StringArrayVar(&f.probes, "probe", nil, "`PROBE` that lists the processed messages: 'FILE: SELECT key FROM table' (SQLite), 'postgres://USER@HOST/DATABASE: SELECT ...', an http:// URL, 'exec: COMMAND', or sent (the messages that the program published); with several probes, each message must be once in each")
 	s.StringVar(&f.seed, "seed", "", "SQL or command to run before each message is sent: 'FILE: INSERT ... {n} ...' or 'exec: COMMAND'")
@@ -61,9 +63,11 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringVar(&f.report, "report", "", "also write a report for reviewers to `FILE`: a web page if the name ends in .html, otherwise Markdown")
 	s.StringArrayVar(&f.env, "env", nil, "set `NAME=VALUE` in the program's environment; ${broker.url}, ${broker.host} and ${broker.port} refer to the proxy, ${broker.ca} and ${broker.truststore} to its certificate authority")
 	s.DurationVar(&f.settle, "settle", 0, "how long to wait for late writes before a message counts as lost (default: measured in the baseline run, at least 1s)")
-	s.BoolVar(&f.All, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a broker restart; a topic replay; two instances at once")
-	s.BoolVar(&f.FailWrites, "fail-writes", false, "also make each of the handler's writes return an error once, as a broken disk or database connection does")
-	s.StringVar(&f.stop, "stop", stopMain, "the `PROCESSES` that get SIGTERM in production: main (Docker, Kubernetes) or group (systemd, Ctrl-C); with group, a failure after the death of a worker process counts too")
+	f.hazardFlags.bind(s, &f.Choice)
+	s.BoolVar(&f.All, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a broker restart; a topic replay")
+	s.BoolVar(&f.FailWrites, "fail-writes", false, "make each of the handler's writes return an error once, and not only the first write and the last commit")
+	s.BoolVar(&f.verbose, "verbose", false, "print every fault, and not only the hazards and their failures")
+	s.StringVar(&f.stop, "stop", stopMain, "the `PROCESSES` that get the stop signal in production: main (Docker, Kubernetes) or group (systemd); group means --strict=workers")
 	s.BoolVar(&f.Dry, "dry", false, "only the baseline run, without faults")
 	s.StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated), container, native, simulated or a URL; to select the product: pulsar=native (default: $MQLAB_BROKER, or auto)")
 	s.StringVar(&f.runs, "runs", "runs", "write run folders to `DIR`")
@@ -74,7 +78,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringArrayVar(&f.create, "create", nil, "also create the queue or topic `NAME`, such as a topic that the program publishes to")
 	s.StringVar(&f.login, "login", "", "`USER:PASSWORD` of a program that logs in with SCRAM (default: $"+envLogin+")")
 	s.StringArrayVar(&f.Only, "only", nil, "try only the faults whose names contain `TEXT`, such as 'before the ack'")
-	s.StringSliceVar(&f.Allow, "allow", nil, "do not count `OUTCOME` as a failure: duplicated or lost")
+	s.StringSliceVar(&f.Allow, "allow", nil, "do not count `OUTCOME` as a failure: duplicated, lost or reordered")
 	s.StringVar(&f.accept, "accept", "", "do not count the known failures in `FILE`, which has a line 'OUTCOME: FAULT' for each")
 	return s
 }
@@ -133,7 +137,7 @@ func (f *testFlags) validate() error {
 	for i, outcome := range f.Allow {
 		f.Allow[i] = strings.Replace(strings.ToLower(strings.TrimSpace(outcome)), "doubled", "duplicated", 1)
 		if !slices.Contains(history.Tolerable(), evidence.Outcome(f.Allow[i])) {
-			return usage("--allow must be duplicated or lost, not %q", outcome)
+			return usage("--allow must be duplicated, lost or reordered, not %q", outcome)
 		}
 	}
 	return nil
@@ -149,7 +153,10 @@ func (f *testFlags) complete() (err error) {
 	if err = f.validate(); err == nil && f.driver == nil {
 		err = f.choose()
 	}
-	if err = cmp.Or(err, f.readAccepted()); err != nil {
+	if err == nil {
+		err = cmp.Or(f.readAccepted(), f.completeHazards())
+	}
+	if err != nil {
 		return err
 	}
 	if file, ok := strings.CutPrefix(f.message, "@"); ok {
@@ -181,13 +188,18 @@ func (f *testFlags) lab() *labs.Lab {
 		Seed:    f.seed,
 		Settle:  source.Duration(f.settle),
 		Test: &labs.Test{
-			Command:     f.command,
-			Compose:     f.compose,
-			ComposeFile: f.composeFile,
-			Image:       f.image,
-			Create:      f.create,
-			Env:         f.env,
-			Probe:       f.probes[0],
+			Command:      f.command,
+			Compose:      f.compose,
+			ComposeFile:  f.composeFile,
+			Image:        f.image,
+			Create:       f.create,
+			Env:          f.env,
+			Probe:        f.probes[0],
+			Partitions:   f.partitions,
+			Ordered:      f.ordered,
+			IgnoreEvents: f.ignored,
+			StopSignal:   f.signal,
+			StopGrace:    source.Duration(f.grace),
 		},
 	}
 	if len(f.probes) > 1 { // an older mqlab refuses the key, even with an empty list

@@ -2,15 +2,26 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"strings"
 	"time"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore"
 	"github.com/mqlab/mqlab/labs/source"
 )
+
+// printTest prints the hazards of a test, or all its faults.
+func printTest(d *report.Document, w io.Writer, verbose bool) {
+	write := d.Glance
+	if verbose {
+		write = d.Table
+	}
+	write(w) //nolint:errcheck // the app's writer records the error
+}
 
 // showProgress shows what a test is doing on the last line of a terminal, and prints its notes.
 func (a *app) showProgress(p explore.Progress) {
@@ -45,7 +56,7 @@ func (a *app) noteProgress(p explore.Progress) {
 	switch f := p.Finding; {
 	case p.Phase == explore.AwaitingTurn:
 		a.note("waiting for another test of %s to end", p.Name)
-	case f.Outcome == evidence.Lost:
+	case f.Fails() && f.Outcome == evidence.Lost:
 		a.note("  %s: %s is not done yet", f.Fault, f.With(f.Outcome)[0])
 	case f.Fails():
 		a.note("  %s: %s", f.Fault, f.Outcome)

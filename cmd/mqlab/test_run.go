@@ -18,6 +18,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/runner"
 	"github.com/mqlab/mqlab/labs/source"
@@ -60,7 +61,7 @@ func (a *app) runTest(ctx context.Context, f *testFlags, out io.Writer) (*report
 	}
 	d := judged.Document(runs, codeOf)
 	a.compareAccepted(f, d.Runs)
-	d.Table(out) //nolint:errcheck // a.out records the error
+	printTest(d, out, f.verbose)
 	a.mention(a.saveTest(judged, d, f.report))
 	return d, nil
 }
@@ -103,6 +104,9 @@ func (a *app) execute(ctx context.Context, o *compose.Opener, r *runner.Runner, 
 	}
 	t := a.newTest(o, r, l)
 	t.Setup.Replay = true
+	for _, hazard := range l.Scenario.Test.Strict {
+		t.Setup.Choice.Strict = append(t.Setup.Choice.Strict, fault.Hazard(hazard))
+	}
 	var watch func(evidence.Moment)
 	if r.Watch == nil { // several labs share the terminal
 		t.Progress = a.noteProgress

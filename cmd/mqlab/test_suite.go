@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -39,7 +40,9 @@ func (s *suiteFlags) selected(given *pflag.FlagSet) ([]*testFlags, error) {
 		}
 	}
 	tests = slices.DeleteFunc(tests, func(f *testFlags) bool { return s.names != nil && !slices.Contains(s.names, f.name) })
-	return report.Take(&s.shard, tests, func(f *testFlags) string { return fmt.Sprint(f.name, f.Dry, f.All, f.FailWrites, f.Only) }), nil
+	return report.Take(&s.shard, tests, func(f *testFlags) string {
+		return fmt.Sprint(f.name, f.Dry, f.All, f.FailWrites, f.Only) + strings.Join(slices.Concat(f.strict, f.skip), " ")
+	}), nil
 }
 
 // suite runs the tests of a configuration file in order. A test that cannot run does not stop the others.

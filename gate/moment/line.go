@@ -53,3 +53,31 @@ func (l Line) LongestPause() (after int, pause time.Duration) {
 	}
 	return after, pause
 }
+
+// Turns splits the line wherever the program turns to another message.
+func (l Line) Turns() (parts []Line) {
+	turns := turner()
+	for _, m := range l {
+		if turns(m) || parts == nil {
+			parts = append(parts, nil)
+		}
+		parts[len(parts)-1] = append(parts[len(parts)-1], m)
+	}
+	return parts
+}
+
+// turner returns a function that takes the moments of a line in their order. The function returns
+// true for an ack, and for the first work that mentions a message.
+func turner() func(Moment) bool {
+	seen := map[string]bool{}
+	return func(m Moment) bool {
+		if !m.Works() || m.Numbers == nil {
+			return m.Verb == Ack
+		}
+		known := len(seen)
+		for _, number := range m.Numbers { // a page of a database also holds earlier messages
+			seen[number] = true
+		}
+		return len(seen) > known
+	}
+}

@@ -26,6 +26,9 @@ type Moment struct {
 	// Provisional marks a part of a transaction. A crash before this moment has the same
 	// result as a crash before the commit.
 	Provisional bool `json:"provisional,omitempty"`
+	Reads       bool `json:"reads,omitempty"`     // the request is known to change nothing
+	Rest        bool `json:"rest,omitempty"`      // the data continues an HTTP request
+	Encrypted   int  `json:"encrypted,omitempty"` // the size of a request under TLS
 	// Late is set if the program has acknowledged the message that this moment works on.
 	Late     bool      `json:"late,omitempty"`
 	Time     time.Time `json:"time,omitzero"`
@@ -45,6 +48,46 @@ func Refusal(requeue bool) Moment {
 // Works reports whether the moment is a lasting change or a publish.
 func (m Moment) Works() bool {
 	return m.Verb != Delivery && m.Verb != Ack && m.Verb != Reject && m.Verb != Requeue
+}
+
+// Changes reports whether the moment may be a part of the work: a write or a request that is no
+// query and no log line.
+func (m Moment) Changes() bool {
+	return m.Works() && m.Verb != Publish && !m.Reads && !logs.MatchString(m.Target)
+}
+
+var (
+	logs    = regexp.MustCompile(`(?i)\.log(\.[\d.-]+)?$|(^|/)logs?/|^/dev/log$|^/run/systemd/journal/`)
+	commits = regexp.MustCompile(`(?i)^COMMIT\b`)
+	begins  = regexp.MustCompile(`(?i)^(BEGIN|START TRANSACTION)\b`)
+)
+
+// Commits reports whether the moment ends a transaction of a database.
+func (m Moment) Commits() bool {
+	return m.Text == "COMMIT" || m.Verb == Send && commits.MatchString(m.Text)
+}
+
+// Begins reports whether the moment starts a transaction on a server.
+func (m Moment) Begins() bool { return m.Verb == Send && m.Reads && begins.MatchString(m.Text) }
+
+// Database returns the SQLite database to which a provisional write belongs.
+func (m Moment) Database() string {
+	return strings.TrimSuffix(strings.TrimSuffix(m.Target, "-journal"), "-wal")
+}
+
+// Label names the moment in a sentence.
+func (m Moment) Label() string {
+	switch text := []rune(m.Text); {
+	case m.Encrypted > 0:
+		return "an encrypted request to " + m.Target
+	case m.Verb == Send && (m.Text == "" || m.Rest):
+		return "a request to " + m.Target
+	case m.Verb != Send && !m.Commits():
+		return strings.TrimSpace(m.Verb + " " + m.Target)
+	case len(text) > patternLength:
+		return string(text[:patternLength-1]) + "…"
+	}
+	return m.Text
 }
 
 // String returns a description such as `send 127.0.0.1:5432: COMMIT`.

@@ -17,13 +17,17 @@ type Place struct {
 	Nth     int    // which match counts; 0 means the first
 	Since   string // matches count only after the first moment with this pattern
 	Late    bool   // only late moments count
+	Anew    bool   // the count starts again with each message; see Line.Turns
 }
 
 // Finder returns a function that takes the moments of a line in their order, and returns
 // true for the moment at the place.
 func (p Place) Finder() func(Moment) bool {
-	counts, left := p.counter(), max(1, p.Nth)
+	counts, left, turns := p.counter(), max(1, p.Nth), turner()
 	return func(m Moment) bool {
+		if p.Anew && turns(m) {
+			left = max(1, p.Nth)
+		}
 		if !counts(m) {
 			return false
 		}
@@ -69,7 +73,7 @@ func (m Moment) Pattern() string {
 	text := []rune(General(m.Text))
 	short := string(text[:min(len(text), patternLength)])
 	patterns := []string{short, m.Object() + ": " + short}
-	if m.Verb != "send" && m.Text != "COMMIT" { // a statement is clear without its server
+	if m.Verb != Send && m.Text != "COMMIT" { // a statement is clear without its server
 		patterns = patterns[1:]
 	}
 	for _, pattern := range patterns {

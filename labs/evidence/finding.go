@@ -14,7 +14,9 @@ const (
 	Once         Outcome = "once"
 	Lost         Outcome = "lost"
 	Duplicated   Outcome = "duplicated"
+	Reordered    Outcome = "reordered"
 	Stuck        Outcome = "stuck"
+	SetAside     Outcome = "set aside" // only for a single message, which is a dead letter or malformed
 	Inconclusive Outcome = "inconclusive"
 	NotReached   Outcome = "not reached"
 	NotTried     Outcome = "not tried"
@@ -23,14 +25,18 @@ const (
 // Finding is the result of a fault of `mqlab test`. Every report is written from findings.
 type Finding struct {
 	Fault     string    `json:"fault" jsonschema:"the fault's name"`
+	Hazard    string    `json:"hazard,omitempty" jsonschema:"the event of production for which the fault stands"`
 	How       string    `json:"how,omitempty" jsonschema:"the action, as in a lab's halt"`
 	Where     string    `json:"where,omitempty" jsonschema:"the moment at which the fault struck"`
-	Outcome   Outcome   `json:"outcome" jsonschema:"once, lost, duplicated, stuck, inconclusive, not reached or not tried"`
+	ExposedBy string    `json:"exposedBy,omitempty" jsonschema:"for an observation: the fault after which it was made"`
+	Outcome   Outcome   `json:"outcome" jsonschema:"once, lost, duplicated, reordered, stuck, inconclusive, not reached or not tried"`
 	Warning   bool      `json:"warning,omitempty" jsonschema:"the outcome does not count for the verdict"`
 	Tolerated string    `json:"tolerated,omitempty" jsonschema:"the flag that has made a failure a warning: --allow or --accept"`
+	Condition string    `json:"condition,omitempty" jsonschema:"set if the failure does not count by default: the program is safe only if this holds"`
 	Required  bool      `json:"required,omitempty" jsonschema:"the test cannot be SAFE without this fault"`
 	Cause     string    `json:"cause,omitempty" jsonschema:"a fixed word for the reason"`
 	Reason    string    `json:"reason,omitempty"`
+	Also      string    `json:"also,omitempty" jsonschema:"the reason for a loss beside a stuck program"`
 	Advice    string    `json:"advice,omitempty" jsonschema:"how to change the program"`
 	Probe     string    `json:"probe,omitempty" jsonschema:"the probe that shows the failure, if the test has several"`
 	Messages  []Handled `json:"messages,omitempty"`
@@ -46,7 +52,7 @@ type Handled struct {
 
 // Failed reports whether the fault has shown a defect.
 func (o Outcome) Failed() bool {
-	return slices.Contains([]Outcome{Lost, Duplicated, Stuck}, o)
+	return slices.Contains([]Outcome{Lost, Duplicated, Reordered, Stuck}, o)
 }
 
 // Fails reports whether the finding is a failure that counts for the verdict.
@@ -66,23 +72,55 @@ func (f *Finding) With(o Outcome) (ids []string) {
 func (f *Finding) String() string {
 	text := string(f.Outcome)
 	switch {
-	case f.Outcome == Once:
+	case f.Outcome == Once && f.Reason == "":
 		return text
+	case f.Outcome == Once:
+		return text + "; " + f.Reason
 	case f.Tolerated != "":
 		text = "tolerated: " + text
+	case f.Condition != "":
+		text = "condition: " + text
 	case f.Warning:
 		text = "warning: " + text
 	case f.Outcome.Failed(), f.Outcome == Inconclusive:
 		text = strings.ToUpper(text)
 	}
-	switch ids := f.With(f.Outcome); {
-	case len(ids) == 1:
-		text += " " + ids[0]
-	case len(ids) > 1:
-		text += fmt.Sprintf(" %s and %d more", ids[0], len(ids)-1)
-	}
+	text += f.list(f.Outcome) + ": " + f.Reason
 	if f.Probe != "" {
-		return fmt.Sprintf("%s: %s (probe: %s)", text, f.Reason, f.Probe)
+		text += " (probe: " + f.Probe + ")"
 	}
-	return text + ": " + f.Reason
+	if f.Also != "" {
+		text += "; also LOST" + f.list(Lost) + ": " + f.Also
+	}
+	return text
+}
+
+// Brief is String without the IDs of the messages.
+func (f *Finding) Brief() string {
+	if f.Outcome == Once && f.Reason != "" {
+		return f.Reason
+	}
+	anonymous := *f
+	anonymous.Messages = nil
+	return anonymous.String()
+}
+
+// Sentence is String for a finding that stands alone.
+func (f *Finding) Sentence() string {
+	if f.Outcome == Once && f.Reason == "" {
+		return "every message was handled once"
+	}
+	return f.String()
+}
+
+// list names the messages with an outcome, after a space.
+func (f *Finding) list(o Outcome) string {
+	switch ids := f.With(o); len(ids) {
+	case 0:
+		return ""
+	case 1:
+		return " " + ids[0]
+	default:
+		return fmt.Sprintf(" %s and %d more", ids[0], len(ids)-1)
+	}
 }

@@ -2,8 +2,8 @@ package explore
 
 import (
 	"context"
+	"errors"
 	"slices"
-	"syscall"
 
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/sources"
@@ -27,24 +27,46 @@ func (a *attempt) Reap(ctx context.Context) error {
 	return nil
 }
 
-func (a *attempt) Resume(ctx context.Context) (err error) {
-	t, w := a.trial, timing.Recovery(a.profile)
-	if err := a.feeder.send(ctx, t, t.Fault.Meanwhile); err != nil {
+func (a *attempt) Resume(ctx context.Context) error {
+	if err := a.feeder.send(ctx, a.trial, make([]int, a.trial.Fault.Meanwhile)...); err != nil {
 		return err
 	}
+	return a.recover(ctx)
+}
+
+// recover restarts an ended program and waits for rest.
+func (a *attempt) recover(ctx context.Context) (err error) {
+	t, w := a.trial, timing.Recovery(a.profile)
 	// A program that skips a message commits that message only with a later message, so mqlab
-	// sends one more if necessary.
+	// sends more if necessary.
 	if a.profile.Source.Commits {
 		if recovered, err := a.recoversAlone(ctx, w); recovered || err != nil {
 			return err
 		}
-		if err := a.feeder.send(ctx, t, 1); err != nil {
+		if err := a.feeder.send(ctx, t, a.unfinishedLanes()...); err != nil {
 			return err
 		}
 		w.Hasty = false
 	}
 	t.Stall, err = a.waiter.await(ctx, w, t)
 	return err
+}
+
+// unfinishedLanes returns the partitions that need a further message. The user's command chooses
+// its partitions itself, so it sends a batch.
+func (a *attempt) unfinishedLanes() []int {
+	if a.recorder.setup.ByCommand && a.profile.Subscription.Partitions > 1 {
+		return make([]int, timing.TwinMessages)
+	}
+	lanes := []int{0}
+	a.ledger.With(func(*ledger.Records) {
+		for _, m := range a.trial.Messages {
+			if !a.prober.work().Finished(m) && !slices.Contains(lanes, m.Parcel.Lane) {
+				lanes = append(lanes, m.Parcel.Lane)
+			}
+		}
+	})
+	return lanes
 }
 
 // recoversAlone reports whether the program comes to rest soon, without having skipped a message.
@@ -59,54 +81,66 @@ func (a *attempt) recoversAlone(ctx context.Context, w timing.Window) (bool, err
 	return stall == nil && !skipped, err
 }
 
+// Renew restarts at once only if the fault has left work undone. A start is the largest cost of a fault.
 func (a *attempt) Renew(ctx context.Context) (err error) {
-	if a.trial.Stall != nil {
+	t := a.trial
+	replaced := ledger.Read(a.ledger, func(r *ledger.Records) bool {
+		if t.Timeline.Restart == 0 {
+			r.Latest().Worn = t.FaultKind().Hazard
+		}
+		return t.Timeline.Restart > 0
+	})
+	a.noteSurvivors(t)
+	if replaced || t.Stall != nil || a.prober.done(t) {
 		return nil
 	}
 	if err = a.waiter.retire(ctx); err == nil {
-		a.trial.Stall, err = a.waiter.await(ctx, timing.Recovery(a.profile), a.trial)
+		t.Stall, err = a.waiter.await(ctx, timing.Recovery(a.profile), t)
 	}
 	return err
 }
 
-func (a *attempt) TakeOver(ctx context.Context) error {
-	if err := a.supervisor.evict(ctx); err != nil {
-		return err
-	}
-	return a.secondInstance(ctx)
-}
+func (a *attempt) Resend(ctx context.Context) error      { return a.resend(ctx, false) }
+func (a *attempt) ResendAsNew(ctx context.Context) error { return a.resend(ctx, true) }
 
-func (a *attempt) Join(ctx context.Context) error {
-	a.ledger.With(func(*ledger.Records) { a.trial.Standby = true })
-	return a.secondInstance(ctx)
-}
-
-// secondInstance starts an instance beside the struck instance. A frozen instance continues when
-// the second instance has done its work.
-func (a *attempt) secondInstance(ctx context.Context) (err error) {
-	t, first := a.trial, a.supervisor.program
-	start, overlap := timing.SecondInstance(a.profile)
-	a.ledger.With(func(r *ledger.Records) { r.Contact.Subscribed = false })
-	if err := a.supervisor.start(ctx); err != nil {
+func (a *attempt) resend(ctx context.Context, asNew bool) error {
+	if _, err := a.waiter.await(ctx, timing.Recovery(a.profile), a.trial); err != nil {
 		return err
 	}
-	if _, err := a.waiter.await(ctx, start, t); err != nil {
-		return err
-	}
-	if err := a.feeder.send(ctx, t, t.Fault.Meanwhile); err != nil {
-		return err
-	}
-	first.Process.Signal(syscall.SIGCONT, true)
-	if _, err := a.waiter.await(ctx, overlap, t); err != nil {
-		return err
-	}
-	a.supervisor.terminate(ctx, first)
-	if a.profile.Source.Commits { // the tap keeps a single list of members and offsets for both instances
-		if err := a.supervisor.stop(ctx); err != nil {
+	for _, m := range a.trial.Messages {
+		err := a.feeder.sendAgain(ctx, m, asNew)
+		if errors.As(err, &history.Obstacle{}) { // a producer may refuse a second order with the same number
+			a.miss("the command does not send a message twice: " + err.Error())
+			a.ledger.With(func(*ledger.Records) { m.Abandon(history.Acked) })
+		} else if err != nil {
 			return err
 		}
 	}
-	t.Stall, err = a.waiter.await(ctx, timing.Recovery(a.profile), t)
+	return nil
+}
+
+func (a *attempt) miss(why string) { a.ledger.With(func(*ledger.Records) { a.trial.Missed = why }) }
+
+func (a *attempt) LoseConfirm(ctx context.Context) error {
+	m, err := a.feeder.add(a.trial, 0)
+	if err != nil {
+		return err
+	}
+	p := parcelOf(m)
+	p.LoseConfirm = true
+	switch err = a.feeder.dispatch(ctx, m, p); {
+	case errors.Is(err, sources.ErrNoConfirm):
+		a.miss(err.Error())
+	case errors.Is(err, sources.ErrGaveUp):
+		a.ledger.With(func(*ledger.Records) { m.Optional = true })
+	default:
+		return err
+	}
+	return nil
+}
+
+func (a *attempt) Endure(ctx context.Context) (err error) {
+	a.trial.Stall, err = a.waiter.await(ctx, timing.Malformed(a.profile, a.counts(a.trial)), a.trial)
 	return err
 }
 

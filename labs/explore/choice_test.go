@@ -40,6 +40,7 @@ func TestChoice(t *testing.T) {
 			t.Parallel()
 			test := newTest(t, c.program)
 			test.Setup.Choice = c.choice
+			test.Setup.Choice.Skip = beyondCrashes()
 			expect(t, test, c.verdict).expectCauses(t, c.cause)
 		})
 	}

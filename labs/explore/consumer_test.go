@@ -38,6 +38,10 @@ func TestMain(m *testing.M) {
 		return
 	}
 	c := consumer{dial(cmp.Or(os.Getenv("ADDRESS"), "localhost"))}
+	if p, ok := hazardPrograms[name]; ok {
+		p.run(c)
+		return
+	}
 	programs[name].run(c)
 }
 

@@ -3,6 +3,7 @@ package explore
 import (
 	"context"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/mqlab/mqlab/labs/explore/ledger"
@@ -14,12 +15,16 @@ import (
 
 // learnEvents finds the program's events in the baseline run, and the queues in which they stay.
 func (p *profiler) learnEvents(ctx context.Context) error {
+	lag := p.profile.Lag
 	if err := p.awaitOutbox(ctx); err != nil {
 		return err
 	}
 	p.addEvents()
 	if err := p.learnUnmarked(ctx); err != nil {
 		return err
+	}
+	if len(p.profile.Events)+len(p.profile.Unmarked) == 0 { // the awaited publishes were heartbeats
+		p.profile.Lag = lag
 	}
 	if calibrator, ok := p.source.(sources.Calibrator); ok {
 		return calibrator.Calibrate(ctx)
@@ -46,7 +51,9 @@ func (p *profiler) awaitOutbox(ctx context.Context) error {
 	t, program := p.trial, p.supervisor.program
 	published := func() bool {
 		return ledger.Read(p.ledger, func(*ledger.Records) bool {
-			return len(t.Messages[len(t.Messages)-1].Published) > 0 || len(t.Unmarked) > 0
+			// A heartbeat mentions no message either, but does not come once for each message.
+			forEach := func(n int) bool { return n >= len(t.Messages) }
+			return len(t.Messages[len(t.Messages)-1].Published) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(t.Unmarked)), forEach)
 		})
 	}
 	p.profile.Guesses.Publisher = ledger.Read(p.ledger, p.whyPublisher)

@@ -159,14 +159,23 @@ func (e *Engine) assemble() (*explorer, error) {
 		setup.Probes = append(setup.Probes, history.Probe{Kind: p.Kind, Text: p.Text})
 	}
 	patience := patienceOf(sc)
+	signal, err := labs.ParseSignal(sc.Test.StopSignal)
+	if err != nil {
+		return nil, err
+	}
+	config := ledger.Config{
+		Clock: e.Clock, Source: traits, Ready: e.Source.Ready, Ignores: sc.Test.Ignores, StopSignal: signal,
+	}
 	s := &shared{
 		clock:    e.Clock,
-		ledger:   ledger.New(e.Clock, traits, e.Source.Ready, probe.NewMatcher(sc)),
+		ledger:   ledger.New(config, probe.NewMatcher(sc)),
 		source:   e.Source,
 		profile:  &history.Profile{Source: traits, Settle: sc.Settle.Std()},
 		course:   &history.Course{Stage: history.Baseline, Started: e.Clock.Now()},
 		progress: e.Progress,
 	}
+	s.profile.Process.Signal = history.Word(labs.SignalName(signal))
+	s.profile.Process.Grace = cmp.Or(sc.Test.StopGrace.Std(), timing.Grace)
 	s.course.CommitWait = timing.FirstCommit(patience)
 	s.ledger.With(func(r *ledger.Records) { r.Current = r.Add(labs.Injection{Name: "baseline run"}) })
 	supervisor := &supervisor{shared: s, command: e.Command, open: e.Open}
@@ -178,7 +187,7 @@ func (e *Engine) assemble() (*explorer, error) {
 		prober:     prober,
 		waiter:     waiter,
 		feeder:     &feeder{shared: s, waiter: waiter, scenario: sc, reserve: e.Reserve, sentWord: e.SentWord},
-		recorder:   &recorder{shared: s, supervisor: supervisor, prober: prober, setup: setup, judge: e.Judge},
+		recorder:   &recorder{shared: s, supervisor: supervisor, prober: prober, setup: setup, judge: e.Judge, ordered: sc.Test.Ordered},
 	}
 	return &explorer{
 		shared:     s,

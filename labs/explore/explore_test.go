@@ -27,6 +27,7 @@ func inWorld(t *testing.T, w *world, test func(*testing.T, *Engine)) {
 		w.tables = map[string][]string{}
 		test(t, &Engine{
 			Scenario: &labs.Scenario{Message: "order-{n}", Test: &labs.Test{Probe: "exec:done"}},
+			Setup:    history.Setup{Choice: history.Choice{Skip: beyondCrashes()}},
 			Source:   fakeSource{w},
 			SentWord: "produced",
 			Open:     func(context.Context, wire.Watcher) (Launcher, error) { return fakeLauncher{world: w}, nil },
@@ -72,14 +73,16 @@ func TestEachFaultCostsOneStart(t *testing.T) {
 		r.expectCauses(t, none)
 		var faults []string
 		for _, f := range r.findings {
-			faults = append(faults, f.Fault)
+			if f.Outcome != evidence.NotTried {
+				faults = append(faults, f.Fault)
+			}
 		}
 		// Users' files hold these names.
 		want := []string{
 			"baseline run", "six messages, before the first ack", "six messages, after the first ack",
 			"six messages, at a write after its ack", "SIGTERM in the longest pause", "SIGTERM amid six messages",
 			"amid six messages", "connection cut", "connection cut after the ack", "before write done: order-#",
-			"before the ack", "after the ack", "on delivery",
+			"before the ack", "after the ack", "on delivery", "connection cut during the work",
 		}
 		if !slices.Equal(faults, want) {
 			t.Errorf("the faults are %q, want %q", faults, want)

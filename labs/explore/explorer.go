@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
@@ -13,6 +14,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -25,6 +27,7 @@ type explorer struct {
 	setup      history.Setup
 	faults     []labs.Injection // of the scenario
 	planned    int              // the expected number of faults, for the estimate of the time
+	poisoned   bool             // a malformed message has left the program stuck
 }
 
 // run performs the test and returns the history on which the verdict rests.
@@ -53,6 +56,9 @@ func (x *explorer) run(ctx context.Context) (*history.History, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := x.malformed(ctx); err != nil {
+		return nil, err
+	}
 	x.course.Stage, x.course.Waited = history.Complete, waited
 	h := recorder.history()
 	if !x.setup.Replay && !x.course.Stuck { // a stuck program has shown its failure at every start
@@ -65,26 +71,97 @@ func (x *explorer) trials() []*ledger.Trial {
 	return ledger.Read(x.ledger, func(r *ledger.Records) []*ledger.Trial { return r.Trials })
 }
 
-// explore injects the faults that suit the program.
+// explore injects the faults that suit the program. The hazards that count by default come first,
+// because a stuck program gets no further fault.
 func (x *explorer) explore(ctx context.Context) error {
-	first, last := plan.First(x.profile), plan.Last(x.profile, x.setup.Choice)
-	x.planned = len(first) + plan.Points(x.profile) + len(last)
+	p, c := x.profile, x.setup.Choice
+	first, last := plan.First(p), plan.Last(p, &x.setup)
+	x.planned = len(first) + plan.Points(p, c) + len(last) + len(x.beyondCrashes(nil).faults)
 	if err := x.injectAll(ctx, first); err != nil {
 		return err
 	}
 	if err := x.search(ctx); err != nil {
 		return err
 	}
-	if err := x.atWrites(ctx); err != nil {
+	unusual, mended, err := x.unusual(ctx)
+	if err != nil {
 		return err
 	}
+	x.planned += len(unusual)
 	var rewrites []moment.Line
 	x.ledger.With(func(r *ledger.Records) {
 		for _, i := range r.Instances {
 			rewrites = append(rewrites, i.Rewrites)
 		}
 	})
-	return x.injectAll(ctx, append(last, plan.AtStartUp(rewrites)...))
+	rest := x.beyondCrashes(mended)
+	x.course.Skipped += rest.skipped
+	return x.injectAll(ctx, slices.Concat(unusual, last, plan.AtStartUp(rewrites), rest.faults))
+}
+
+// planned is a list of faults, and the number of faults beyond the limits.
+type planned struct {
+	faults  []plan.Fault
+	skipped int
+}
+
+func (p *planned) add(faults []plan.Fault, skipped int) {
+	p.faults, p.skipped = append(p.faults, faults...), p.skipped+skipped
+}
+
+func (x *explorer) beyondCrashes(mended []plan.Fault) (all planned) {
+	p, c := x.profile, x.setup.Choice
+	all.add(plan.Connection(p, &x.setup), 0)
+	all.add(plan.Errors(p, c))
+	all.add(plan.Instances(p, c, mended))
+	all.add(plan.AtWrites(p, c, fault.KillWorker))
+	all.add(plan.Resends(&x.setup, strings.Contains(x.injector.feeder.scenario.Message, labs.Placeholder)), 0)
+	return all
+}
+
+// unusual plans the crashes inside a recovery and inside rare work.
+func (x *explorer) unusual(ctx context.Context) (faults, mended []plan.Fault, err error) {
+	var all planned
+	starts, recoveries := x.recoveries()
+	again, mended := plan.SecondKills(x.profile, starts, recoveries)
+	size := timing.Sample(x.profile, x.injector.feeder.took)
+	if size > 0 && x.profile.Traced() && !x.course.Stuck && !x.setup.Choice.Skips(fault.Crash) {
+		w := timing.Armed(x.profile)
+		w.Hasty = true
+		sample, err := x.profiler.sample(ctx, size, w)
+		if err != nil {
+			return nil, nil, err
+		}
+		all.add(plan.Rare(x.profile, x.setup.Choice, sample, size))
+	}
+	all.add(plan.Limit(x.setup.Choice, again))
+	x.course.Skipped += all.skipped
+	return all.faults, mended, nil
+}
+
+// recoveries returns the changes of each complete start, and the recoveries from the harmless
+// crashes of the search.
+func (x *explorer) recoveries() (starts []moment.Line, all []plan.Recovery) {
+	x.ledger.With(func(r *ledger.Records) {
+		for _, i := range r.Instances {
+			if i.Subscriptions > 0 {
+				starts = append(starts, i.Startup)
+			}
+		}
+		for _, t := range r.Trials {
+			next := t.Timeline.Restart
+			if t.Point == 0 || next == 0 || !x.injector.prober.work().Done([]*ledger.Trial{t}) {
+				continue
+			}
+			all = append(all, plan.Recovery{
+				Fault:    plan.Fault{Injection: t.Fault, WarmUp: t.Fault.Halt.Nth > 1},
+				Line:     slices.DeleteFunc(slices.Clone(t.Recovery), func(m moment.Moment) bool { return m.Instance != next }),
+				First:    t.Point == 1,
+				Starting: len(r.Instances[next-1].Startup),
+			})
+		}
+	})
+	return starts, all
 }
 
 func (x *explorer) search(ctx context.Context) error {
@@ -122,24 +199,11 @@ func (x *explorer) class(a *attempt) string {
 	})
 }
 
-// atWrites tries the kinds of faults in which only the work fails.
-func (x *explorer) atWrites(ctx context.Context) error {
-	for _, kind := range plan.KindsAtWrites(x.setup.Choice) {
-		faults, skipped := plan.AtWrites(x.profile, x.setup.Choice, kind)
-		x.planned += len(faults)
-		x.course.Skipped += skipped
-		if faults == nil && kind.AtWrites.Plural != "" {
-			x.injector.omit(plan.Fault{Injection: labs.Injection{Name: kind.AtWrites.Plural}}, kind.AtWrites.Lacking)
-		}
-		if err := x.injectAll(ctx, faults); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 func (x *explorer) injectAll(ctx context.Context, faults []plan.Fault) error {
 	for _, f := range faults {
+		if x.injector.single && f.Halt.Kind().Doubles && !x.setup.Replay {
+			continue
+		}
 		if _, err := x.inject(ctx, f); err != nil {
 			return err
 		}
@@ -150,6 +214,9 @@ func (x *explorer) injectAll(ctx context.Context, faults []plan.Fault) error {
 // inject injects a fault, and reports the progress and a provisional failure.
 func (x *explorer) inject(ctx context.Context, f plan.Fault) (*attempt, error) {
 	if f.WarmUp && x.injector.impossible(f) == "" {
+		if err := x.injector.prepare(ctx, f); err != nil {
+			return nil, err
+		}
 		if err := x.profiler.warmUp(ctx, timing.Armed(x.profile)); err != nil {
 			return nil, err
 		}
@@ -172,9 +239,12 @@ func (x *explorer) inject(ctx context.Context, f plan.Fault) (*attempt, error) {
 // the following fault, which may have done the damage, and then the preceding fault.
 func (x *explorer) reproduce(ctx context.Context, h *history.History) (*history.Reproduction, error) {
 	findings, struck := x.injector.recorder.judge(h), h.Struck()
-	i := h.FirstFailure(findings, struck)
+	i := slices.Index(struck, h.SimplestFailure(findings))
 	if i < 0 {
 		return nil, nil
+	}
+	if healthy, err := x.healthy(ctx); !healthy {
+		return nil, err
 	}
 	for _, group := range [][]int{struck[i : i+1], struck[i:min(i+2, len(struck))], struck[max(0, i-1) : i+1]} {
 		again, err := x.repeat(ctx, h.FaultsOf(group), findings[struck[i]].Outcome)
@@ -182,10 +252,28 @@ func (x *explorer) reproduce(ctx context.Context, h *history.History) (*history.
 			break
 		}
 		if err != nil || again {
-			return &history.Reproduction{Trial: struck[i], Faults: h.FaultsOf(group)}, err
+			r := &history.Reproduction{Trial: struck[i], Faults: h.FaultsOf(group)}
+			if err == nil {
+				r.NeedsPartitions, err = x.needsPartitions(ctx, r, findings[struck[i]].Outcome)
+			}
+			return r, err
 		}
 	}
 	return &history.Reproduction{Trial: struck[i], Faults: h.FaultsOf(struck), Sporadic: true}, nil
+}
+
+// needsPartitions reports whether a failure stays away when all messages go to a single partition.
+func (x *explorer) needsPartitions(ctx context.Context, r *history.Reproduction, o evidence.Outcome) (bool, error) {
+	spread := slices.ContainsFunc(x.trials()[r.Trial].Messages, func(m *ledger.Message) bool { return m.Parcel.Lane > 0 })
+	if !spread || x.profile.Subscription.Partitions < 2 || x.setup.ByCommand || x.course.Stuck {
+		return false, nil
+	}
+	x.injector.feeder.oneLane = true
+	again, err := x.repeat(ctx, r.Faults, o)
+	if errors.As(err, &history.Obstacle{}) {
+		return false, nil
+	}
+	return !again, err
 }
 
 // repeat injects faults again, and reports whether any of them has an outcome that counts.

@@ -1,11 +1,14 @@
 package explore
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"time"
 
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
@@ -18,7 +21,9 @@ type feeder struct {
 	scenario *labs.Scenario
 	reserve  func(count int64) (int64, error)
 	sentWord history.Word
-	last     int64 // the highest number so far
+	last     int64         // the highest number so far
+	took     time.Duration // to send the latest message
+	oneLane  bool          // all messages go to the first partition
 }
 
 // feed arms a trial's fault and hands the program new messages all at once. It returns when the
@@ -30,13 +35,13 @@ func (f *feeder) feed(ctx context.Context, t *ledger.Trial, count int, w timing.
 	}
 	release := ledger.Read(f.ledger, func(r *ledger.Records) func() { return r.Arm(t, atOnce, f.profile) })
 	defer f.ledger.With((*ledger.Records).Disarm)
-	err := f.send(ctx, t, atOnce)
+	err := f.sendBatch(ctx, t, atOnce)
 	release()
 	for sent := atOnce; sent < count && err == nil; sent++ {
 		if timing.Until(ctx, f.clock, every, func() bool { return f.struck(t) }) {
 			break
 		}
-		err = f.send(ctx, t, 1)
+		err = f.send(ctx, t, 0)
 	}
 	if err == nil {
 		t.Stall, err = f.waiter.await(ctx, w, t)
@@ -48,19 +53,87 @@ func (s *shared) struck(t *ledger.Trial) bool {
 	return ledger.Read(s.ledger, func(*ledger.Records) bool { return t.Struck() })
 }
 
-// send sends new messages for a trial.
-func (f *feeder) send(ctx context.Context, t *ledger.Trial, count int) error {
-	first, err := f.reserve(int64(count))
-	for n := first; n < first+int64(count) && err == nil; n++ {
-		fixture := f.scenario.Generate("", n)
-		m := ledger.Read(f.ledger, func(r *ledger.Records) *ledger.Message {
-			return r.Sent(t, fixture, f.sentWord, f.profile.Source.Name)
-		})
-		f.last = n
-		if err = f.source.Send(ctx, sources.Parcel{Fixture: fixture}); errors.Is(err, sources.ErrGone) {
-			err = nil
-			f.ledger.With(func(*ledger.Records) { m.Owed, m.Ending = 0, history.Dropped })
+// sendBatch sends the messages that a fault begins with.
+func (f *feeder) sendBatch(ctx context.Context, t *ledger.Trial, count int) (err error) {
+	for i := 0; i < count && err == nil; i++ {
+		switch truncates := t.FaultKind().Truncates; {
+		case truncates && i == count/2:
+			err = f.sendTruncated(ctx, t)
+		case truncates: // the malformed message must stand in the way of the others
+			err = f.send(ctx, t, 0)
+		default:
+			err = f.send(ctx, t, plan.Lane(f.profile, i))
 		}
 	}
 	return err
+}
+
+// send sends a new message to each of some partitions.
+func (f *feeder) send(ctx context.Context, t *ledger.Trial, lanes ...int) error {
+	for _, lane := range lanes {
+		m, err := f.add(t, lane)
+		if err == nil {
+			err = f.dispatch(ctx, m, parcelOf(m))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// add makes a new message, which is about to be sent.
+func (f *feeder) add(t *ledger.Trial, lane int) (m *ledger.Message, err error) {
+	if f.last, err = f.reserve(1); err != nil {
+		return nil, err
+	}
+	if f.oneLane {
+		lane = 0
+	}
+	parcel := ledger.Parcel{Fixture: f.scenario.Generate("", f.last), Lane: lane}
+	f.ledger.With(func(r *ledger.Records) { m = r.Sent(t, parcel, f.sentWord, f.profile.Source.Name) })
+	return m, nil
+}
+
+func parcelOf(m *ledger.Message) sources.Parcel {
+	return sources.Parcel{Fixture: m.Parcel.Fixture, Lane: m.Parcel.Lane}
+}
+
+func (f *feeder) dispatch(ctx context.Context, m *ledger.Message, p sources.Parcel) error {
+	began := f.clock.Now()
+	err := f.source.Send(ctx, p)
+	if f.took = f.since(began); errors.Is(err, sources.ErrGone) {
+		f.ledger.With(func(*ledger.Records) { m.Abandon(history.Dropped) })
+		return nil
+	}
+	return err
+}
+
+// sendTruncated sends the first half of a body. The body of the user's command is known from a delivery.
+func (f *feeder) sendTruncated(ctx context.Context, t *ledger.Trial) error {
+	m, err := f.add(t, 0)
+	if err != nil {
+		return err
+	}
+	byCommand := f.scenario.Send != ""
+	f.ledger.With(func(r *ledger.Records) {
+		body := m.Parcel.Body
+		if model := r.Trials[0].Messages[0]; byCommand {
+			body = bytes.ReplaceAll(model.Body(), []byte(model.Number), []byte(m.Number))
+		}
+		m.Truncate(body)
+	})
+	p := parcelOf(m)
+	p.Raw = byCommand
+	return f.dispatch(ctx, m, p)
+}
+
+// sendAgain sends a second copy of a message.
+func (f *feeder) sendAgain(ctx context.Context, m *ledger.Message, asNew bool) error {
+	p := parcelOf(m)
+	if p.Again = true; asNew {
+		p.Fixture = p.AsNewAttempt()
+	}
+	f.ledger.With(func(r *ledger.Records) { r.SentAgain(m, p.Envelope.MessageID, f.sentWord) })
+	return f.dispatch(ctx, m, p)
 }

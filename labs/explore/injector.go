@@ -8,6 +8,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -19,13 +20,23 @@ type injector struct {
 	waiter     *waiter
 	feeder     *feeder
 	recorder   *recorder
+	stalled    []fault.Hazard // see plan.Situation
+	single     bool           // a second instance does not start beside the first
 }
 
 // impossible returns why a fault cannot be tried, or "".
 func (in *injector) impossible(f plan.Fault) string {
 	setup := &in.recorder.setup
-	now := plan.Situation{Profile: in.profile, Choice: setup.Choice, Broker: setup.Broker, Stuck: in.course.Stuck}
+	now := plan.Situation{
+		Profile: in.profile, Choice: setup.Choice, Broker: setup.Broker, Stuck: in.course.Stuck, Stalled: in.stalled,
+	}
 	return now.Impossible(f.Injection)
+}
+
+// counts reports whether a trial's failure counts for the verdict.
+func (in *injector) counts(t *ledger.Trial) bool {
+	setup := &in.recorder.setup
+	return setup.Replay || setup.Choice.Counts(t.FaultKind(), in.profile)
 }
 
 // omit records a fault that cannot be tried.
@@ -44,10 +55,8 @@ func (in *injector) inject(ctx context.Context, f plan.Fault, p Progress) (*atte
 	if reason := in.impossible(f); reason != "" {
 		return in.omit(f, reason), nil
 	}
-	if in.needsRestart(f) {
-		if err := in.waiter.retire(ctx); err != nil {
-			return nil, err
-		}
+	if err := in.prepare(ctx, f); err != nil {
+		return nil, err
 	}
 	a := in.begin(f)
 	p.Name = a.trial.Fault.Name
@@ -69,14 +78,49 @@ func (in *injector) inject(ctx context.Context, f plan.Fault, p Progress) (*atte
 	}
 	in.end(a.trial)
 	in.review(a.trial)
-	return a, nil
+	return a, in.revive(ctx, a.trial)
 }
 
-// needsRestart reports whether the running instance is too old for a fault.
-func (in *injector) needsRestart(f plan.Fault) bool {
-	used := ledger.Read(in.ledger, func(r *ledger.Records) bool { return r.Latest().Used })
-	asGoodAsNew := !in.profile.Source.Declared && !used && !f.Halt.Starting
-	return f.NewGroup || f.Fresh && !asGoodAsNew
+// prepare stops the running instance if that instance does not suit a fault.
+func (in *injector) prepare(ctx context.Context, f plan.Fault) error {
+	kind := f.Halt.Kind()
+	// The relay is in the program's way only for the hazard that needs it.
+	if in.supervisor.relay = nil; kind.Hazard == fault.Errors {
+		in.supervisor.relay = plan.Servers(in.profile)
+	}
+	unsuited := ledger.Read(in.ledger, func(r *ledger.Records) bool {
+		i := r.Latest()
+		asGoodAsNew := !in.profile.Source.Declared && !i.Used && !f.Halt.Starting
+		// The next fault must not get the blame for a connection that has stayed broken.
+		worn := i.Worn != "" && (i.Worn != kind.Hazard || kind.Hazard != fault.Errors)
+		return f.NewGroup || f.Fresh && !asGoodAsNew || worn || kind.Relays && !i.Relayed
+	})
+	if !unsuited {
+		return nil
+	}
+	return in.waiter.retire(ctx)
+}
+
+// revive restarts a program that is stuck under a condition, so that the other hazards can be tried.
+func (in *injector) revive(ctx context.Context, t *ledger.Trial) error {
+	if t.Stall == nil || !t.Struck() || in.counts(t) || t.FaultKind().Truncates {
+		return nil
+	}
+	if err := in.supervisor.stop(ctx); err != nil {
+		return err
+	}
+	stall, err := in.waiter.await(ctx, timing.SecondInstance(in.profile), t)
+	in.course.Stuck, in.stalled = stall != nil, append(in.stalled, t.FaultKind().Hazard)
+	return err
+}
+
+// noteSurvivors notes the messages whose acks have come from an instance that still runs.
+func (in *injector) noteSurvivors(t *ledger.Trial) {
+	in.ledger.With(func(*ledger.Records) {
+		for _, m := range t.Messages {
+			m.Work.Survived = m.Work.Survived || m.Survived()
+		}
+	})
 }
 
 func (in *injector) begin(f plan.Fault) *attempt {
@@ -128,7 +172,7 @@ func (in *injector) strike(ctx context.Context, t *ledger.Trial, f plan.Fault) e
 	w.Hasty = f.Halt.Acked && f.Halt.Slow // the timer fires while a write is held
 	err := in.feeder.feed(ctx, t, count, w)
 	for _, fallback := range f.Fallbacks {
-		if err != nil || t.Stall != nil || in.struck(t) {
+		if err != nil || t.Stall != nil || in.struck(t) || in.missed(t) {
 			break
 		}
 		in.ledger.With(func(*ledger.Records) { t.Fault.Halt = fallback })
@@ -137,13 +181,18 @@ func (in *injector) strike(ctx context.Context, t *ledger.Trial, f plan.Fault) e
 	return err
 }
 
+func (in *injector) missed(t *ledger.Trial) bool {
+	return ledger.Read(in.ledger, func(*ledger.Records) bool { return t.Missed != "" })
+}
+
 // review notes what a fault has left behind, and what that says about the program.
 func (in *injector) review(t *ledger.Trial) {
 	in.course.Stuck = in.course.Stuck || t.Stall != nil
+	in.noteSurvivors(t)
 	guesses, shown, current := &in.profile.Guesses, in.prober.shown, in.prober.current()
 	in.ledger.With(func(r *ledger.Records) {
 		for _, m := range ledger.MessagesOf(r.Trials) {
-			done := shown[m.Number] > 0
+			done := shown[m.Number] > 0 || m.Malformed
 			guesses.Sweeps = guesses.Sweeps || m.Suspect && done
 			m.Suspect = !done && current
 			if m.Trial != t.Index && m.DeliveredIn == t {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -30,6 +31,11 @@ var (
 	crashLoop  = cause{word: "crash-loop", outcome: evidence.Stuck}
 	hangs      = cause{word: "hangs", outcome: evidence.Stuck}
 )
+
+// beyondCrashes lists the hazards that TestHazards covers.
+func beyondCrashes() []fault.Hazard {
+	return []fault.Hazard{fault.Errors, fault.Instances, fault.Resend, fault.Malformed, fault.Effects, fault.Broker}
+}
 
 func succeed(t testing.TB, err error) {
 	t.Helper()

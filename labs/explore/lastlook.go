@@ -41,10 +41,7 @@ func (in *injector) lastLook(ctx context.Context, trials []*ledger.Trial) (waite
 	if _, err := in.source.Pending(ctx); err != nil {
 		return 0, err
 	}
-	if in.prober.look(ctx); !in.prober.current() {
-		err = in.prober.lookStopped(ctx)
-	}
-	return waited, err
+	return waited, in.prober.lookAtLast(ctx)
 }
 
 // awaitSweeper gives a polling program the time to take up work that a fault has left half

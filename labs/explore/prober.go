@@ -122,6 +122,31 @@ func (p *prober) state() ledger.State {
 	return ledger.Read(p.ledger, func(r *ledger.Records) ledger.State { return r.State(p.work()) })
 }
 
+// lookAtLast reads the probes for the verdict.
+func (p *prober) lookAtLast(ctx context.Context) error {
+	if p.look(ctx); p.current() {
+		return nil
+	}
+	return p.lookStopped(ctx)
+}
+
+// order returns for each probe the messages in the order of their first rows. It needs the lock.
+func (p *prober) order(r *ledger.Records) (all [][]string) {
+	for _, result := range p.results {
+		numbers := r.Contact.Announced
+		if result.probe.Kind != labs.ProbeSent {
+			numbers = r.Matcher.InOrder(result.rows)
+		}
+		all = append(all, slices.Clone(numbers))
+	}
+	return all
+}
+
+// reads reports whether a probe reads a file or a server.
+func (p *prober) reads(target string) bool {
+	return slices.ContainsFunc(p.results, func(result *probeResult) bool { return result.probe.Reads(target) })
+}
+
 // lookStopped reads the probes while the program is down, because the program may lock its database.
 func (p *prober) lookStopped(ctx context.Context) error {
 	if err := p.supervisor.stop(ctx); err != nil {

@@ -3,14 +3,12 @@ package explore
 import (
 	"context"
 	"slices"
-	"syscall"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
-	"github.com/mqlab/mqlab/labs/history"
 )
 
 // profiler lets the program work without a fault, and measures its profile.
@@ -33,6 +31,8 @@ func (p *profiler) baseline(ctx context.Context) error {
 	subscribed, learned := p.clock.Now(), p.supervisor.launcher.Learned()
 	if cursor, ok := p.source.(sources.Cursor); ok {
 		p.profile.Rhythm.FromLatest = cursor.FromLatest()
+		used, all := cursor.Partitions()
+		p.profile.Subscription.Partitions, p.profile.Subscription.Unread = used, all-used
 	}
 	if err := p.observe(ctx, timing.Baseline(p.profile, p.waiter.patience)); err != nil {
 		return err
@@ -47,7 +47,7 @@ func (p *profiler) baseline(ctx context.Context) error {
 		p.profile.Rhythm = plan.RhythmOf(p.profile, p.prober.state().Uncommitted)
 	}
 	program := p.supervisor.program.Process
-	p.profile.Process.Graceful = program.Handles(syscall.SIGTERM)
+	p.profile.Process.Graceful = program.Handles(p.ledger.StopSignal)
 	p.profile.Process.Forks = program.Forked(subscribed)
 	err := p.lookAgain(ctx)
 	p.injector.end(p.trial)
@@ -122,11 +122,9 @@ func (p *profiler) sample(ctx context.Context, count int, w timing.Window) (line
 	err = p.injector.feeder.feed(ctx, p.trial, count, w)
 	p.course.Stuck = p.course.Stuck || p.trial.Stall != nil
 	p.ledger.With(func(r *ledger.Records) {
-		sub := r.Contact.Subscription
-		p.profile.Subscription = history.Subscription{
-			Prefetch: sub.Prefetch, AutoAck: sub.Settled, Alone: sub.Alone,
-			Transient: sub.Transient, Vanishes: sub.Vanishes,
-		}
+		sub, known := r.Contact.Subscription, &p.profile.Subscription
+		known.Prefetch, known.AutoAck, known.Alone = sub.Prefetch, sub.Settled, sub.Alone
+		known.Transient, known.Vanishes = sub.Transient, sub.Vanishes
 		if err == nil && p.trial.Stall == nil {
 			p.measureLags(r)
 		}

@@ -340,7 +340,7 @@ var programs = map[string]program{
 			}
 		})
 	}},
-	"drops-every-third": {notSafe, ackedEarly, func(c consumer) {
+	"drops-every-third": {notSafe, lost("acked-undone"), func(c consumer) {
 		c.each(1, func(o order) {
 			if o.DeliveryTag%3 != 0 {
 				store(o.id)

@@ -19,6 +19,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -35,6 +36,22 @@ func TestPrograms(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			testProgram(t, name)
+		})
+	}
+}
+
+func TestRightProgramsSurviveEveryHazard(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"idempotent", "fifty-threads", "kafka/idempotent", "pulsar/idempotent", "rocketmq/idempotent"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test := newTest(t, name)
+			if strings.Contains(name, "/") {
+				test = newTopicTest(t, name)
+				test.Lab.Scenario.Test.Partitions = 3
+			}
+			test.Setup.Choice = history.Choice{Strict: fault.Hazards()}
+			expect(t, test, safe).expectCauses(t, none)
 		})
 	}
 }
@@ -194,7 +211,7 @@ func TestStartUpWritesStayOutOfTheLog(t *testing.T) {
 func TestRareFaults(t *testing.T) {
 	t.Parallel()
 	test := newTest(t, "appends")
-	test.Setup.Choice.All = true
+	test.Setup.Choice = history.Choice{All: true}
 	got := map[string]evidence.Outcome{}
 	for _, f := range expect(t, test, notSafe).findings {
 		got[f.Fault] = f.Outcome

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -17,6 +18,7 @@ type recorder struct {
 	prober     *prober
 	setup      history.Setup
 	judge      Judge
+	ordered    bool // the order of the messages matters
 }
 
 // history returns the evidence so far. The timelines are left to result.
@@ -40,14 +42,46 @@ func (rec *recorder) history() *history.History {
 			trial.Unmarked, trial.Timeline = maps.Clone(t.Unmarked), history.Timeline{}
 			h.Trials = append(h.Trials, trial)
 		}
+		if rec.ordered {
+			h.Order = rec.prober.order(r)
+		}
+		h.Profile.Subscription.Filters = slices.Clone(r.Contact.Filters)
+		h.Profile.Probed = slices.DeleteFunc(plan.Servers(rec.profile), func(s string) bool { return !rec.prober.reads(s) })
+		effects := rec.usualEffects(r.Trials[0].Messages)
 		for _, m := range ledger.MessagesOf(r.Trials) {
 			message := m.Message
-			message.Published = slices.Clone(m.Published)
+			message.Published, message.Unsent = slices.Clone(m.Published), slices.Clone(m.Unsent)
+			message.Work.Posts = slices.DeleteFunc(slices.Clone(m.Work.Posts), func(p history.Post) bool {
+				return rec.ledger.Ignores(p.Server)
+			})
+			for _, e := range effects {
+				if !m.Effects()[e] {
+					message.Work.Missed = append(message.Work.Missed, e.Name)
+				}
+			}
 			message.Place, _ = rec.locate(r, m)
 			h.Messages = append(h.Messages, message)
 		}
 	})
 	return h
+}
+
+// usualEffects returns the writes that every message of the baseline run has got, and that no probe reads.
+func (rec *recorder) usualEffects(baseline []*ledger.Message) (effects []ledger.Effect) {
+	inBatch := map[ledger.Effect]int{}
+	for _, m := range rec.profile.Many {
+		inBatch[ledger.EffectOf(m)]++
+	}
+	for _, m := range rec.profile.One {
+		e := ledger.EffectOf(m)
+		lacks := func(o *ledger.Message) bool { return !o.Effects()[e] }
+		byChance := m.Encrypted > 0 && inBatch[e] < timing.Several // a timer's request mentions no message either
+		exempt := rec.prober.reads(e.Target) || rec.ledger.Ignores(e.Target)
+		if !byChance && !exempt && !slices.Contains(effects, e) && !slices.ContainsFunc(baseline, lacks) {
+			effects = append(effects, e)
+		}
+	}
+	return effects
 }
 
 // result completes a history with the parts that the judge does not read. The program must have ended.

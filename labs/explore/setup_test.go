@@ -17,6 +17,7 @@ import (
 	fake "github.com/mqlab/mqlab/brokers/standin/amqp"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -38,7 +39,8 @@ func (b fakeBroker) Origin() brokers.Origin {
 
 func (fakeBroker) Died() <-chan struct{} { return nil }
 
-// newTest prepares the test of a real program, with a broker and a folder of its own.
+// newTest prepares the test of a real program, with a broker and a folder of its own. The test
+// skips the hazards for which most programs have no known behaviour.
 func newTest(t *testing.T, name string, env ...string) *Test {
 	t.Helper()
 	server, dir := need(fake.Open(t.Context(), standin.Options{}))(t), t.TempDir()
@@ -56,6 +58,7 @@ func newTest(t *testing.T, name string, env ...string) *Test {
 	}
 	return &Test{
 		Lab:      &labs.Lab{Product: "rabbitmq", Name: "test", Scenario: sc},
+		Setup:    history.Setup{Choice: history.Choice{Skip: beyondCrashes()}},
 		Driver:   rabbitmq.Driver{},
 		Protocol: tap.Protocol(),
 		Broker:   brokerAt(t, server.URL()),

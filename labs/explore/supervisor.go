@@ -2,9 +2,9 @@ package explore
 
 import (
 	"context"
+	"regexp"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
@@ -22,6 +22,8 @@ type supervisor struct {
 	open     func(context.Context, wire.Watcher) (Launcher, error)
 	launcher Launcher
 	program  *ledger.Instance // the latest instance
+	other    *ledger.Instance // an earlier instance that a fault keeps running; mostly nil
+	relay    []string         // the servers whose connections lead through mqlab, for the next start
 	accepted int              // connections to the proxy before the latest start
 	lastEnd  string           // the last line and exit status of the latest instance that ended by itself
 }
@@ -49,12 +51,13 @@ func (s *supervisor) connect(ctx context.Context) error {
 
 // start starts an instance and does not wait for its subscription.
 func (s *supervisor) start(ctx context.Context) error {
-	i := &ledger.Instance{}
+	i := &ledger.Instance{Relayed: s.relay != nil}
 	w := s.ledger.Watcher(i)
 	options := launch.Options{
 		Command: s.command,
 		Output:  w,
 		Watcher: w,
+		Relay:   s.relay,
 		Change:  func(m moment.Moment, data []byte) { w.Changed(ctx, m, data) },
 	}
 	return ledger.Read(s.ledger, func(r *ledger.Records) (err error) { // the instance's first moment waits for the lock
@@ -76,15 +79,18 @@ func (s *supervisor) stop(ctx context.Context) error {
 }
 
 func (s *supervisor) terminate(ctx context.Context, i *ledger.Instance) {
-	if i.Ended() {
-		return
+	if !i.Ended() {
+		i.Process.Signal(s.ledger.StopSignal, true)
+		s.finish(ctx, i, s.plannedGrace())
 	}
-	i.Process.Signal(syscall.SIGTERM, true)
-	grace := timing.Grace
+}
+
+// plannedGrace returns the grace period of a stop that is no fault.
+func (s *supervisor) plannedGrace() time.Duration {
 	if s.profile.Process.Stubborn {
-		grace = timing.StubbornGrace
+		return timing.StubbornGrace
 	}
-	s.finish(ctx, i, grace)
+	return s.profile.Process.Grace
 }
 
 // finish waits for the end of an instance, and kills the instance after the grace period.
@@ -98,7 +104,7 @@ func (s *supervisor) finish(ctx context.Context, i *ledger.Instance, grace time.
 
 // reap waits until the signalled program has ended and the broker has taken its last commands.
 func (s *supervisor) reap(ctx context.Context) error {
-	s.finish(ctx, s.program, timing.Grace)
+	s.finish(ctx, s.program, s.profile.Process.Grace)
 	closing, cancel := context.WithTimeout(ctx, timing.CloseTimeout)
 	defer cancel()
 	if s.launcher.Closed(closing) != nil {
@@ -112,6 +118,9 @@ func (s *supervisor) reap(ctx context.Context) error {
 // keepRunning restarts a program that has ended. The longer the program makes no progress, the
 // longer is the pause between two starts. keepRunning reports whether the program had ended by itself.
 func (s *supervisor) keepRunning(ctx context.Context, stalled time.Duration) (ended bool, err error) {
+	if err := s.buryOther(ctx); err != nil {
+		return false, err
+	}
 	p := s.program
 	switch {
 	case !p.Ended():
@@ -121,12 +130,17 @@ func (s *supervisor) keepRunning(ctx context.Context, stalled time.Duration) (en
 	case s.since(p.Started) < timing.RestartPause(stalled):
 		return false, nil
 	}
+	killedAgain := false
 	s.ledger.With(func(r *ledger.Records) {
+		killedAgain = p.Killed && r.Current.Again != ""
 		if ended = !p.Killed && !p.Stopping; ended {
 			r.Note(p, "ended", "exit", launch.Ending(p.Process))
-			s.lastEnd = strings.TrimSpace(p.Output.Lines(1) + " (" + launch.Ending(p.Process) + ")")
+			s.lastEnd = lastLine(p)
 		}
 	})
+	if killedAgain {
+		return false, s.reap(ctx)
+	}
 	if !ended { // the fault has struck since the waiter last looked
 		return false, nil
 	}
@@ -136,9 +150,44 @@ func (s *supervisor) keepRunning(ctx context.Context, stalled time.Duration) (en
 	return true, s.start(ctx)
 }
 
+// stackFrame matches the lines that Java, .NET and Node.js print below an exception.
+var stackFrame = regexp.MustCompile(`^(\s+(at |\.\.\. \d+ )|\s*$|Node\.js v)`)
+
+// lastLine returns the last telling output and the exit status of an ended instance. It needs the lock.
+func lastLine(i *ledger.Instance) string {
+	const longestTrace = 200 // lines
+	last := ""
+	for line := range strings.Lines(i.Output.Lines(longestTrace)) {
+		if !stackFrame.MatchString(line) {
+			last = strings.TrimSpace(line)
+		}
+	}
+	return strings.TrimSpace(last + " (" + launch.Ending(i.Process) + ")")
+}
+
+// startSecond starts an instance beside the running instance.
+func (s *supervisor) startSecond(ctx context.Context) error {
+	s.other = s.program
+	return s.start(ctx)
+}
+
+// buryOther gives the messages of the earlier instance to the latest, if the earlier has ended.
+func (s *supervisor) buryOther(ctx context.Context) error {
+	if s.other == nil || !s.other.Ended() {
+		return nil
+	}
+	s.other = nil
+	s.ledger.With(func(r *ledger.Records) { r.Contact.Subscribed = s.program.Assigned })
+	return s.source.AfterDeath(ctx, s.launcher)
+}
+
+// idle reports whether all threads of all instances sleep.
+func (s *supervisor) idle() bool { return s.program.Idle() && (s.other == nil || s.other.Idle()) }
+
 // evict drops the program's connections and its membership, as a broker does after a timeout.
 func (s *supervisor) evict(ctx context.Context) error {
 	s.launcher.Forsake()
+	s.ledger.With(func(r *ledger.Records) { r.Contact.Subscribed = false })
 	ctx, cancel := context.WithTimeout(ctx, timing.LeaveTimeout)
 	defer cancel()
 	_, err := s.launcher.Bury(ctx)
@@ -150,6 +199,7 @@ func (s *supervisor) close(ctx context.Context) {
 	var instances []*ledger.Instance
 	s.ledger.With(func(r *ledger.Records) {
 		r.Disarm()
+		r.Release()
 		instances = r.Instances
 	})
 	for _, i := range instances {

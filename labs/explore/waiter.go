@@ -36,6 +36,7 @@ type wait struct {
 func (wr *waiter) await(ctx context.Context, window timing.Window, trials ...*ledger.Trial) (*history.Stall, error) {
 	w := &wait{waiter: wr, window: window, trials: trials}
 	w.ledger.With((*ledger.Records).Touch)
+	began := w.clock.Now()
 	patience := timing.Patience(w.profile, cmp.Or(window.Patience, w.patience))
 	for {
 		st := w.prober.state()
@@ -51,6 +52,8 @@ func (wr *waiter) await(ctx context.Context, window timing.Window, trials ...*le
 			return nil, err
 		case busy && w.since(st.Advanced) > patience:
 			return w.stall(ctx, st, patience)
+		case busy && w.hopeless():
+			return w.stall(ctx, st, w.since(began))
 		case !busy && w.resting(ctx, st):
 			return nil, nil
 		}
@@ -58,6 +61,14 @@ func (wr *waiter) await(ctx context.Context, window timing.Window, trials ...*le
 			return nil, err
 		}
 	}
+}
+
+// hopeless reports whether the program has tried a malformed message as often as the window allows.
+func (w *wait) hopeless() bool {
+	circles := func(m *ledger.Message) bool { return m.Malformed && m.Deliveries >= w.window.Deliveries }
+	return w.window.Ends > 0 && (w.ends >= w.window.Ends || ledger.Read(w.ledger, func(*ledger.Records) bool {
+		return slices.ContainsFunc(ledger.MessagesOf(w.trials), circles)
+	}))
 }
 
 // retire stops the program after its pending commit, so that the stop is no fault.
@@ -144,8 +155,7 @@ func (w *wait) giveUpOn(m *ledger.Message, empty time.Duration) {
 		retried = retried || !w.profile.Source.Is(at.Topic)
 	}
 	if empty > timing.Dropped(w.patience, retried) {
-		m.Owed, m.Ending = 0, cmp.Or(m.Ending, w.profile.Source.Gone)
-		clear(m.Copies)
+		m.Abandon(w.profile.Source.Gone)
 	}
 }
 
@@ -170,7 +180,7 @@ func (w *wait) resting(ctx context.Context, st ledger.State) bool {
 	if program.Started.Before(moved) && program.Process.Queried().Sub(moved) > timing.PollsAfter {
 		w.profile.Guesses.Polls = true
 	}
-	return w.window.Rested(prober.at.Sub(moved), done, program.Idle)
+	return w.window.Rested(prober.at.Sub(moved), done, w.supervisor.idle)
 }
 
 // stall describes a program that has run out of time.
@@ -186,7 +196,9 @@ func (w *wait) stall(ctx context.Context, st ledger.State, waited time.Duration)
 		stall.Owed = append(stall.Owed, m.Number)
 	}
 	slices.Sort(stall.Owed)
-	w.ledger.With(func(*ledger.Records) {
+	w.ledger.With(func(r *ledger.Records) {
+		stall.Restarted = !r.Latest().Ready
+		stall.Complaint, stall.Silent = r.Current.Complaint, r.Current.SilentServer()
 		for _, m := range ledger.MessagesOf(w.trials) {
 			if m.Deliveries > timing.Circling {
 				stall.Circling = append(stall.Circling, m.Number)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
 func hasStruck(r *judged, how string) bool {
@@ -18,7 +19,7 @@ func hasStruck(r *judged, how string) bool {
 func TestFailedWrite(t *testing.T) {
 	t.Parallel()
 	right := newTest(t, "idempotent")
-	right.Setup.Choice.FailWrites = true
+	right.Setup.Choice = history.Choice{FailWrites: true, Only: []string{"error at"}}
 	if !hasStruck(expect(t, right, safe), labs.HowFailWrite) {
 		t.Error("no write has failed")
 	}
@@ -32,7 +33,7 @@ func TestSwallowedErrors(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test := newTest(t, name)
-			test.Setup.Choice.FailWrites, test.Setup.Choice.Only = true, []string{"error at", "after the ack"}
+			test.Setup.Choice = history.Choice{FailWrites: true, Only: []string{"error at", "after the ack"}}
 			r := expect(t, test, notSafe)
 			r.expectCauses(t, errorSwallowed)
 			for _, f := range r.findings {

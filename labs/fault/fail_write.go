@@ -8,14 +8,10 @@ var FailWrite = define(Kind{
 	Hazard: Errors,
 	Help:   "the write returns an error",
 	Story:  "mqlab makes a write return an error",
+	Error:  "a write had failed",
 	AtWrites: &AtWrites{
-		Counts: func(m moment.Moment) (moment.Moment, bool) {
-			m.Provisional = false // an error at a statement takes another path than an error at the commit
-			return m, m.Thread != 0
-		},
-		Prefix:  "error at ",
-		Plural:  "errors at writes",
-		Lacking: "the handler writes to no file and to no server but the broker",
+		Counts: anyWrite,
+		Prefix: "error at ",
 	},
 	Strike: func(t Target, at moment.Moment) { t.FailWrite(at.Thread) },
 	// Without Renew, the next fault would get the blame for a connection that stays broken.

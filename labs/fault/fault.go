@@ -14,26 +14,6 @@ import (
 // ID names a kind in labs, reports and histories. A released ID never changes.
 type ID string
 
-// Hazard is the event of production for which a kind stands.
-type Hazard string
-
-// The hazards.
-const (
-	Crash      Hazard = "crash"
-	Shutdown   Hazard = "shutdown"
-	Connection Hazard = "connection"
-	Instances  Hazard = "instances"
-	Workers    Hazard = "workers" // a child process ends before its parent
-	Errors     Hazard = "errors"
-	Resend     Hazard = "resend"
-	Broker     Hazard = "broker"
-)
-
-// Hazards lists the hazards in the order of the table.
-func Hazards() []Hazard {
-	return []Hazard{Crash, Shutdown, Connection, Instances, Workers, Errors, Resend, Broker}
-}
-
 // Kind is a way to disturb a program.
 type Kind struct {
 	ID     ID
@@ -42,38 +22,53 @@ type Kind struct {
 	Story  string // for reports
 
 	NeedsTopic bool
+	// CountsWithAll is set if --all makes a failure count, whatever the hazard says.
+	CountsWithAll bool
+	// Error says what goes wrong for a program that lives on, such as "a write had failed".
+	Error string
+	// Relays is set if the program's connections to its servers must lead through mqlab.
+	Relays bool
+	// Doubles is set if a second instance runs beside a living first instance.
+	Doubles bool
+	// Holds is set if the strike holds a write. A part of a transaction then counts as a write too.
+	Holds bool
+	// Truncates is set if a message amid the fault's messages loses the second half of its body.
+	Truncates bool
 	// Impossible returns why the kind cannot be tried on a broker, or "". Impossible may be nil.
 	Impossible func(brokers.Origin) string
 	// AtWrites is set if only the work fails. The connection to the broker stays open, so the
 	// broker redelivers nothing by itself.
 	AtWrites *AtWrites
 
-	// Strike acts before a moment, and must not block. Strike is nil if Recovery does everything.
+	// Strike acts before a moment, and must not block. Strike is nil if other fields do everything.
 	Strike func(Target, moment.Moment)
+	// Refusal is the error by which the proxy injects the fault. It may be nil.
+	Refusal error
 	// Survivable is set if the moment still happens after the strike.
 	Survivable bool
 	// Recovery lists the steps that follow the strike.
 	Recovery []Step
 }
 
-// AtWrites describes a kind that a test tries at each of the handler's writes.
+// AtWrites describes a kind that strikes at one of the handler's writes.
 type AtWrites struct {
 	// Counts returns a moment as the kind counts it, and whether the kind can strike there.
 	Counts func(moment.Moment) (moment.Moment, bool)
 	Prefix string // begins the names of the faults
-	// Plural and Lacking are the name and the reason for a report if there is no such write.
-	// Without Plural the report says nothing.
-	Plural, Lacking string
 }
 
 // Target is the running instance of the program.
 type Target interface {
 	Kill()
 	Terminate(allProcesses bool)
+	// Freeze stops all threads, and Hold only the thread of the moment, until a step releases them.
 	Freeze()
+	Hold()
 	Sever() // breaks the connections on which the program consumes
 	KillProcess(pid int)
 	FailWrite(thread int)
+	LoseAnswer(thread int)
+	Unavailable(thread int)
 }
 
 // Platform does for a struck program what its surroundings would do in production.
@@ -82,13 +77,29 @@ type Platform interface {
 	Reap(ctx context.Context) error
 	// Resume sends the fault's further messages, restarts an ended program, and waits for rest.
 	Resume(ctx context.Context) error
-	// Renew replaces the running instance with a new instance.
+	// Renew replaces the running instance before a fault of another hazard.
 	Renew(ctx context.Context) error
-	// TakeOver drops the program's connections and gives its messages to a second instance.
-	// Then the first instance continues. In the end a single instance runs.
+	// Overtake releases a held thread when the redelivery has been handled.
+	Overtake(ctx context.Context) error
+	// TakeOver drops the program's connections and gives its messages to a second instance. The first
+	// instance continues when the second is at rest. In the end a single instance runs.
 	TakeOver(ctx context.Context) error
+	// Race is TakeOver, but the first instance continues as soon as the second has had time to look.
+	Race(ctx context.Context) error
 	// Join lets a second instance share the messages. In the end a single instance runs.
 	Join(ctx context.Context) error
+	// Scale is Join while messages keep coming.
+	Scale(ctx context.Context) error
+	// StartTwo starts two instances at once. In the end a single instance runs.
+	StartTwo(ctx context.Context) error
+	// Resend lets the program finish the fault's messages, and sends them again.
+	Resend(ctx context.Context) error
+	// ResendAsNew is Resend with new message IDs.
+	ResendAsNew(ctx context.Context) error
+	// LoseConfirm sends a message whose producer does not get the broker's first confirm.
+	LoseConfirm(ctx context.Context) error
+	// Endure is Resume for a program that may never finish a malformed message.
+	Endure(ctx context.Context) error
 	// Rewind lets the program finish the fault's messages, and then moves its group back before them.
 	Rewind(ctx context.Context) error
 	RestartBroker(ctx context.Context) error
@@ -99,10 +110,19 @@ type Step func(Platform, context.Context) error
 
 // Counts returns a moment as the kind counts it, and whether the kind can strike there.
 func (k *Kind) Counts(m moment.Moment) (_ moment.Moment, possible bool) {
-	if k.AtWrites == nil {
-		return m, true
+	switch {
+	case k.Holds:
+		return anyWrite(m)
+	case k.AtWrites != nil:
+		return k.AtWrites.Counts(m)
 	}
-	return k.AtWrites.Counts(m)
+	return m, true
+}
+
+// anyWrite counts all writes. A fault at a statement takes another path than a fault at the commit.
+func anyWrite(m moment.Moment) (moment.Moment, bool) {
+	m.Provisional = false
+	return m, m.Thread != 0
 }
 
 // table changes only while the package is initialized.

@@ -8,6 +8,7 @@ var KillWorker = define(Kind{
 	Hazard: Workers,
 	Help:   "kill only the consumer's child process that writes, counting only such writes",
 	Story:  "mqlab kills only the worker process",
+	Error:  "its worker process had died",
 	AtWrites: &AtWrites{
 		Counts: func(m moment.Moment) (moment.Moment, bool) { return m, m.Worker != 0 && !m.Provisional },
 		Prefix: "worker killed before ",

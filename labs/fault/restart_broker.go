@@ -9,10 +9,11 @@ import (
 
 // RestartBroker stops the broker and starts it again.
 var RestartBroker = define(Kind{
-	ID:     "restart-broker",
-	Hazard: Broker,
-	Help:   "the broker restarts",
-	Story:  "mqlab restarts the broker",
+	ID:            "restart-broker",
+	Hazard:        Broker,
+	Help:          "the broker restarts",
+	Story:         "mqlab restarts the broker",
+	CountsWithAll: true,
 	Impossible: func(origin brokers.Origin) string {
 		switch {
 		case slices.Contains(origin.Lacks, brokers.Durable):

@@ -1,40 +1,66 @@
 package history
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Choice says which faults a test tries and which failures count.
 type Choice struct {
-	Dry        bool     `json:"dry,omitempty"`        // only the baseline run
-	All        bool     `json:"all,omitempty"`        // the rare faults too, and no limit on crash points
-	FailWrites bool     `json:"failWrites,omitempty"` // writes that return an error, too
-	StopGroup  bool     `json:"stopGroup,omitempty"`  // the hazard workers counts for the verdict
-	Only       []string `json:"only,omitempty"`       // parts of the names of the faults to try; empty means all
-	Allow      []string `json:"allow,omitempty"`      // outcomes that count for no fault
-	Accept     []string `json:"accept,omitempty"`     // known failures; see Known
+	Dry        bool           `json:"dry,omitempty"`        // only the baseline run
+	DryByFile  bool           `json:"dryByFile,omitempty"`  // Dry is saved, so a pipeline would pass without any fault
+	All        bool           `json:"all,omitempty"`        // the rare faults too, and no limit on crash points
+	FailWrites bool           `json:"failWrites,omitempty"` // an error at every write
+	StopGroup  bool           `json:"stopGroup,omitempty"`  // the hazard workers counts for the verdict
+	Strict     []fault.Hazard `json:"strict,omitempty"`     // hazards whose conditions count as failures
+	Skip       []fault.Hazard `json:"skip,omitempty"`       // hazards to leave out
+	Instances  int            `json:"instances,omitempty"`  // that run in production; 0 if unknown
+	Only       []string       `json:"only,omitempty"`       // parts of the names of the faults to try; empty means all
+	Allow      []string       `json:"allow,omitempty"`      // outcomes that count for no fault
+	Accept     []string       `json:"accept,omitempty"`     // known failures; see Known
 }
 
+var signalName = regexp.MustCompile(`^SIG\S+`)
+
+// withSIGTERM returns the name that a fault has under the default stop signal. Users' files hold that name.
+func withSIGTERM(name string) string { return signalName.ReplaceAllString(name, "SIGTERM") }
+
 // Names reports whether an argument of --only is a part of a fault's name.
-func Names(part, fault string) bool {
-	return strings.Contains(strings.ToLower(fault), strings.ToLower(strings.TrimSpace(part)))
+func Names(part, name string) bool {
+	part = strings.ToLower(strings.TrimSpace(part))
+	return strings.Contains(strings.ToLower(name), part) || strings.Contains(strings.ToLower(withSIGTERM(name)), part)
+}
+
+// Insists reports whether the user wants the conditions of a hazard to count.
+func (c *Choice) Insists(h fault.Hazard) bool {
+	return slices.Contains(c.Strict, h) || h == fault.Workers && c.StopGroup
+}
+
+// Skips reports whether the user has left a hazard out.
+func (c *Choice) Skips(h fault.Hazard) bool { return slices.Contains(c.Skip, h) }
+
+// Counts reports whether the failures of a kind count for the verdict. Other failures are conditions.
+func (c *Choice) Counts(kind *fault.Kind, p *Profile) bool {
+	shared := kind.Hazard == fault.Instances && c.Instances != 1 && p.UsesServer()
+	return shared || kind.Hazard.Condition() == "" || c.Insists(kind.Hazard) || c.All && kind.CountsWithAll
 }
 
 // Selects reports whether the user wants a fault.
-func (c *Choice) Selects(fault string) bool {
-	return len(c.Only) == 0 || slices.ContainsFunc(c.Only, func(part string) bool { return Names(part, fault) })
+func (c *Choice) Selects(name string) bool {
+	return len(c.Only) == 0 || slices.ContainsFunc(c.Only, func(part string) bool { return Names(part, name) })
 }
 
 // Tolerates returns the flag by which a fault's outcome does not count, or "".
-func (c *Choice) Tolerates(fault string, o evidence.Outcome) string {
+func (c *Choice) Tolerates(name string, o evidence.Outcome) string {
 	switch {
 	case slices.Contains(c.Allow, string(o)):
 		return "--allow"
-	case slices.Contains(c.Accept, Known(fault, o)):
+	case slices.Contains(c.Accept, Known(name, o)), slices.Contains(c.Accept, Known(withSIGTERM(name), o)):
 		return "--accept"
 	}
 	return ""
@@ -42,11 +68,13 @@ func (c *Choice) Tolerates(fault string, o evidence.Outcome) string {
 
 // Tolerable lists the outcomes that a user may allow or accept. A stuck program is not among
 // them, because it keeps all later faults from being tried.
-func Tolerable() []evidence.Outcome { return []evidence.Outcome{evidence.Duplicated, evidence.Lost} }
+func Tolerable() []evidence.Outcome {
+	return []evidence.Outcome{evidence.Duplicated, evidence.Lost, evidence.Reordered}
+}
 
 // Known returns the line that accepts a failure.
-func Known(fault string, o evidence.Outcome) string {
-	return string(o) + ": " + strings.Join(strings.Fields(source.Printable(fault, ' ')), " ")
+func Known(name string, o evidence.Outcome) string {
+	return string(o) + ": " + strings.Join(strings.Fields(source.Printable(name, ' ')), " ")
 }
 
 // ReadKnown reads a file with a line "OUTCOME: FAULT" for each known failure.
@@ -56,12 +84,12 @@ func ReadKnown(f source.File) (known []string, err error) {
 		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
 			continue
 		}
-		word, fault, _ := strings.Cut(line, ":")
+		word, name, _ := strings.Cut(line, ":")
 		outcome := evidence.Outcome(strings.ToLower(strings.TrimSpace(word)))
-		if fault == "" || !slices.Contains(Tolerable(), outcome) {
+		if name == "" || !slices.Contains(Tolerable(), outcome) {
 			wrong.At(source.Place{Line: i + 1, Col: 1}, `expected "duplicated: FAULT" or "lost: FAULT", in UTF-8`)
 		}
-		known = append(known, Known(fault, outcome))
+		known = append(known, Known(name, outcome))
 	}
 	return known, wrong.Err()
 }

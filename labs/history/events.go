@@ -14,13 +14,16 @@ type Publication struct {
 	To string `json:"to"`
 	// Names describes the destination three times: exactly, by its exchange, and in general. The
 	// rougher names serve for a routing key that differs from message to message.
-	Names    [3]string `json:"names"`
-	Copy     bool      `json:"copy,omitempty"`     // the body equals the message's body
-	Contains bool      `json:"contains,omitempty"` // the body contains the message's body
-	Expires  bool      `json:"expires,omitempty"`  // the publication has its own time to live
-	Delayed  bool      `json:"delayed,omitempty"`  // an exchange holds the publication back
-	Returned bool      `json:"returned,omitempty"` // the broker has made this copy of a failed message
-	Read     bool      `json:"read,omitempty"`     // the program has got the publication from another queue or topic
+	Names       [3]string `json:"names"`
+	Copy        bool      `json:"copy,omitempty"`        // the body equals the message's body
+	Contains    bool      `json:"contains,omitempty"`    // the body contains the message's body
+	Expires     bool      `json:"expires,omitempty"`     // the publication has its own time to live
+	Delayed     bool      `json:"delayed,omitempty"`     // an exchange holds the publication back
+	Returned    bool      `json:"returned,omitempty"`    // the broker has made this copy of a failed message
+	Transient   bool      `json:"transient,omitempty"`   // a restart of the broker removes the publication
+	Unconfirmed bool      `json:"unconfirmed,omitempty"` // the program has asked for no confirm
+	Why         string    `json:"why,omitempty"`         // for a publication that the broker has not kept
+	Read        bool      `json:"read,omitempty"`        // the program has got the publication from another queue or topic
 }
 
 // NamesOf returns the names of a publication's destination.

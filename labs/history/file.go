@@ -99,6 +99,8 @@ func (h *History) checkCourse() error {
 		return errors.New("the test has neither a last look nor an obstacle")
 	case h.Reproduction != nil && !within(h.Reproduction.Trial, len(h.Trials)):
 		return errors.New(`"reproduction" refers to a trial that does not exist`)
+	case len(h.Order) > len(h.Setup.Probes):
+		return errors.New(`"order" refers to a probe that does not exist`)
 	case slices.ContainsFunc(h.Path, func(p Point) bool { return !within(p.Trial, len(h.Trials)) }):
 		return errors.New(`"path" refers to a trial that does not exist`)
 	}

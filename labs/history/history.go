@@ -20,6 +20,8 @@ type History struct {
 	Trials   []Trial   `json:"trials"` // the baseline run comes first
 	Messages []Message `json:"messages,omitempty"`
 	Looks    []Look    `json:"looks,omitempty"`
+	// Order lists for each probe the messages in the order of their first rows, if the order matters.
+	Order [][]string `json:"order,omitempty"`
 	// Path lists the crash points of a single message in the program's order.
 	Path []Point `json:"path,omitempty"`
 	// Folders names the run folder of each finding, as of the test.
@@ -60,6 +62,9 @@ type Probe struct {
 func (s *Setup) CountsEvents() bool {
 	return slices.ContainsFunc(s.Probes, func(p Probe) bool { return p.Kind == labs.ProbeSent })
 }
+
+// OnlyEvents reports whether the program's published messages are all that the probes read.
+func (s *Setup) OnlyEvents() bool { return len(s.Probes) == 1 && s.CountsEvents() }
 
 // Stage says how far a test has come.
 type Stage string
@@ -106,6 +111,8 @@ type Reproduction struct {
 	Faults []labs.Injection `json:"faults"`
 	// Sporadic is set if the failure did not return. Faults then has all faults that have struck.
 	Sporadic bool `json:"sporadic,omitempty"`
+	// NeedsPartitions is set if the failure did not return with all messages in a single partition.
+	NeedsPartitions bool `json:"needsPartitions,omitempty"`
 }
 
 // Struck returns the indexes of the trials whose faults have struck.
@@ -126,13 +133,27 @@ func (h *History) FaultsOf(trials []int) (faults []labs.Injection) {
 	return faults
 }
 
-// FirstFailure returns the position in trials of the first failure that counts, or -1. A fault
-// that strikes by the clock comes last, because it may miss when it is repeated.
-func (h *History) FirstFailure(findings []evidence.Finding, trials []int) int {
-	fails := func(i int) bool { return findings[i].Fails() }
-	exact := func(i int) bool { return fails(i) && h.Trials[i].Fault.Halt.Delay == 0 }
-	if first := slices.IndexFunc(trials, exact); first >= 0 {
-		return first
+// BySimplicity returns the indexes of the trials whose faults have struck, the easiest to follow first.
+func (h *History) BySimplicity() []int {
+	trials := h.Struck()
+	slices.SortStableFunc(trials, func(a, b int) int { return h.Trials[a].intricacy() - h.Trials[b].intricacy() })
+	return trials
+}
+
+// SimplestFailure returns the index of the simplest fault whose failure counts, or -1.
+func (h *History) SimplestFailure(findings []evidence.Finding) int {
+	for _, i := range h.BySimplicity() {
+		if findings[i].Fails() {
+			return i
+		}
 	}
-	return slices.IndexFunc(trials, fails)
+	return -1
+}
+
+// Exposing returns the index of the trial behind a finding, or -1 if the finding has no trial.
+func (h *History) Exposing(findings []evidence.Finding, i int) int {
+	if i < len(h.Trials) {
+		return i
+	}
+	return slices.IndexFunc(h.Trials, func(t Trial) bool { return t.Struck() && t.Fault.Name == findings[i].ExposedBy })
 }

@@ -13,7 +13,38 @@ type Message struct {
 	// Overshot is set if a commit beyond the delivered messages has skipped the message.
 	Overshot  bool          `json:"overshot,omitempty"`
 	Published []Publication `json:"published,omitempty"` // without the copies that have come back
+	Unsent    []Publication `json:"unsent,omitempty"`    // the publications that the broker has not kept
 	Place     Place         `json:"place,omitzero"`
+
+	Malformed bool `json:"malformed,omitempty"` // mqlab has truncated the body
+	Optional  bool `json:"optional,omitempty"`  // the producer has reported a failure
+	Requeued  bool `json:"requeued,omitempty"`  // the program has asked for a redelivery
+	Renamed   bool `json:"renamed,omitempty"`   // the message has arrived under more than one ID
+	Work      Work `json:"work,omitzero"`
+}
+
+// Work is what the tracer has seen of the handling of a message.
+type Work struct {
+	// Began is the last change for the message before the strike, and Server is where that change went.
+	Began       string `json:"began,omitempty"`
+	Server      string `json:"server,omitempty"`
+	StoredFirst bool   `json:"storedFirst,omitempty"` // a change had taken effect before the first ack
+	// Erred is set if the fault's error came while the message was in hand, and the message had no
+	// finished write yet or was the subject of the failed write.
+	Erred    bool `json:"erred,omitempty"`
+	Late     bool `json:"late,omitempty"`     // as Erred, but the message had been acknowledged by then
+	Raced    bool `json:"raced,omitempty"`    // two running instances have changed data for the message
+	Survived bool `json:"survived,omitempty"` // the instance that acknowledged has outlived the trial
+	// Missed lists the writes that every message of the baseline run got, and this message never got.
+	Missed []string `json:"missed,omitempty"`
+	Posts  []Post   `json:"posts,omitempty"`
+}
+
+// Post is an HTTP POST about a message.
+type Post struct {
+	Server string `json:"server"`
+	Line   string `json:"line"`          // the method and the path, without the parts that vary
+	Key    int    `json:"key,omitempty"` // numbers the message's idempotency keys from 1; 0 means no key
 }
 
 // Ending says how a message has left its source.

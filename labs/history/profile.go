@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -21,6 +22,9 @@ type Profile struct {
 	Startup time.Duration `json:"startup,omitempty"` // until the subscription
 	Lag     time.Duration `json:"lag,omitempty"`     // from the last ack until the work is done
 	Settle  time.Duration `json:"settle,omitempty"`  // the user's --settle
+
+	// Probed lists the files and servers of the program's work that a probe reads.
+	Probed []string `json:"probed,omitempty"`
 
 	Events   Events `json:"events,omitempty"`   // the publishes about each message
 	Unmarked Events `json:"unmarked,omitempty"` // the same for publishes that mention no message
@@ -58,6 +62,10 @@ type Subscription struct {
 	Alone     bool `json:"alone,omitempty"`     // no other consumer can read at the same time
 	Transient bool `json:"transient,omitempty"` // the queue is not durable
 	Vanishes  bool `json:"vanishes,omitempty"`  // the broker deletes the queue when its last consumer leaves
+	// Partitions counts the partitions that get messages, and Unread the others. Both are 0 in a queue.
+	Partitions int      `json:"partitions,omitempty"`
+	Unread     int      `json:"unread,omitempty"`
+	Filters    []string `json:"filters,omitempty"` // with which the members of the group subscribe
 }
 
 // Rhythm describes when a program sends detached acks.
@@ -75,12 +83,14 @@ type Rhythm struct {
 
 // Process holds the observations of the program's processes.
 type Process struct {
-	Untraced  string `json:"untraced,omitempty"`  // why mqlab cannot see the program's writes
-	Mapped    string `json:"mapped,omitempty"`    // a file that the program writes through memory
-	Graceful  bool   `json:"graceful,omitempty"`  // the main process handles SIGTERM
-	Stubborn  bool   `json:"stubborn,omitempty"`  // SIGTERM does not end the program
-	Forks     bool   `json:"forks,omitempty"`     // the program has had a second process
-	Transacts bool   `json:"transacts,omitempty"` // the program publishes and acknowledges in one transaction
+	Untraced  string        `json:"untraced,omitempty"`  // why mqlab cannot see the program's writes
+	Mapped    string        `json:"mapped,omitempty"`    // a file that the program writes through memory
+	Signal    Word          `json:"signal,omitempty"`    // stops the program; see StopSignal
+	Grace     time.Duration `json:"grace,omitempty"`     // between the stop signal and SIGKILL
+	Graceful  bool          `json:"graceful,omitempty"`  // the main process handles the stop signal
+	Stubborn  bool          `json:"stubborn,omitempty"`  // the stop signal does not end the program
+	Forks     bool          `json:"forks,omitempty"`     // the program has had a second process
+	Transacts bool          `json:"transacts,omitempty"` // the program publishes and acknowledges in one transaction
 }
 
 // Guesses are the engine's conclusions about the program that may be wrong. Reports show them.
@@ -97,6 +107,17 @@ type Guesses struct {
 
 // Acks reports whether the program acknowledges at all.
 func (p *Profile) Acks() bool { return p.One.Index(moment.Ack) >= 0 || p.Many.Index(moment.Ack) >= 0 }
+
+// StopSignal returns the name of the signal that stops the program.
+func (p *Profile) StopSignal() string { return string(cmp.Or(p.Process.Signal, "SIGTERM")) }
+
+// UsesServer reports whether work goes to a server other than the broker. A readable request that
+// mentions no message, such as a metric, is no work.
+func (p *Profile) UsesServer() bool {
+	return slices.ContainsFunc(p.One, func(m moment.Moment) bool {
+		return m.Verb == moment.Send && m.Changes() && (m.Numbers != nil || m.Text == "" || m.Commits())
+	})
+}
 
 // Traced reports whether mqlab sees the program's writes.
 func (p *Profile) Traced() bool { return p.Process.Untraced == "" }

@@ -15,8 +15,15 @@ type Trial struct {
 	Point    int    `json:"point,omitempty"`
 	NotTried string `json:"notTried,omitempty"` // the reason
 	Where    string `json:"where,omitempty"`    // the moment at which the fault has struck
-	Span     Span   `json:"span,omitzero"`
-	Stall    *Stall `json:"stall,omitempty"`
+	After    string `json:"after,omitempty"`    // the instance's last change or ack before the strike
+	Again    string `json:"again,omitempty"`    // the moment of the second kill
+	Missed   string `json:"missed,omitempty"`   // why the fault has had no effect
+	// KeptOut is set if the first instance has kept the second out. The text is the evidence.
+	KeptOut string `json:"keptOut,omitempty"`
+	// Overlapped is set if two running instances have both changed data.
+	Overlapped bool   `json:"overlapped,omitempty"`
+	Span       Span   `json:"span,omitzero"`
+	Stall      *Stall `json:"stall,omitempty"`
 	// Unmarked counts the publishes that mention no message, by destination.
 	Unmarked Events `json:"unmarked,omitempty"`
 	// Redelivered lists the messages of earlier trials whose latest delivery came during this trial.
@@ -24,8 +31,32 @@ type Trial struct {
 	Timeline    Timeline `json:"timeline,omitzero"`
 }
 
+// TheAck is the value of Trial.After for an ack.
+const TheAck = "the ack"
+
+// The reasons for an untried fault that the judge and the reports treat specially.
+const (
+	LeftOutByOnly = "left out by --only"
+	LeftOutBySkip = "left out by --skip"
+	Unrecovered   = "the program had not recovered from an earlier fault"
+)
+
 // Struck reports whether the program has come to the fault's moment.
 func (t *Trial) Struck() bool { return t.Where != "" }
+
+// intricacy orders faults from the easiest to the hardest to follow. A fault that strikes by the
+// clock comes last, because it may miss when it is repeated.
+func (t *Trial) intricacy() (score int) {
+	f := t.Fault
+	for _, harder := range []bool{
+		f.Halt.Delay > 0, t.FaultKind().Hazard == fault.Instances, f.Then.Before != "", f.Messages > 1, t.Kind != fault.Kill.ID,
+	} {
+		if score *= 2; harder {
+			score++
+		}
+	}
+	return score
+}
 
 // FaultKind returns the row of the fault's kind. The row of the baseline run is empty.
 func (t *Trial) FaultKind() *fault.Kind {
@@ -49,7 +80,10 @@ type Stall struct {
 	Circling     []string      `json:"circling,omitempty"`     // the messages that are delivered again and again
 	CrashLoop    string        `json:"crashLoop,omitempty"`    // how the program ends, if it ends at every start
 	Unsubscribed bool          `json:"unsubscribed,omitempty"` // the program has not subscribed again
+	Restarted    bool          `json:"restarted,omitempty"`    // the running instance has never subscribed
 	WaitsIn      string        `json:"waitsIn,omitempty"`      // the queue from which a message is expected
+	Complaint    string        `json:"complaint,omitempty"`    // the broker's latest objection in this trial
+	Silent       string        `json:"silent,omitempty"`       // a server that has got nothing since its connection broke
 	LastLook     bool          `json:"lastLook,omitempty"`     // the stall came in a last look
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -13,7 +14,8 @@ import (
 // explain adds the texts for a reader who does not know mqlab. HTML and Markdown share these texts.
 func (t *test) explain(d *report.Document) {
 	t.Lead = "mqlab tests whether a message consumer does the work of each message exactly once, even after a fault: " +
-		"a crash, a shutdown or a broken connection at a chosen moment."
+		"a crash, a shutdown, a broken connection, an error or a second instance at a chosen moment. " +
+		"A hazard is the event of production for which some faults stand. A condition is a failure that only some deployments can meet."
 	t.StripNote = "The steps of the program for a single message, from the delivery to the ack (the acknowledgement that lets the broker forget the message). " +
 		"The result says what became of the message after a kill at that point and a restart."
 	t.TimelineNote = "A fault is a kill unless its name says otherwise. \"(no. 2)\" is the second step of that name, and # stands for a number. " +
@@ -26,7 +28,7 @@ func (t *test) explain(d *report.Document) {
 		fmt.Sprintf("This test took %.0f s and started the program %s.", d.Test.Seconds, plural(d.Test.Starts, "time")),
 	}
 	if strings.Contains(strings.Join(t.Advice, " "), "duplicate marker") {
-		t.Term = "A duplicate marker, or claim, is the record by which the program recognises a message that it has seen before."
+		t.Term = "A duplicate marker is the record by which the program recognises a message that it has seen before."
 	}
 	t.Problems, t.Limits, t.Guesses = problems(d), limits(d), d.Test.Guesses
 }
@@ -35,8 +37,11 @@ func (t *test) explain(d *report.Document) {
 func problems(d *report.Document) (all []string) {
 	for _, r := range d.Runs {
 		f := r.Report.Finding
+		if f.Hazard != "" && d.Test.Hazards != nil && f.Cause != assert.CauseEventRepeated { // stands below its hazard
+			continue
+		}
 		start := map[evidence.Outcome]string{evidence.Lost: "A message was lost", evidence.Duplicated: "A message was duplicated",
-			evidence.Stuck: "The program was stuck", evidence.Inconclusive: "No verdict"}[f.Outcome]
+			evidence.Reordered: "Messages were reordered", evidence.Stuck: "The program was stuck", evidence.Inconclusive: "No verdict"}[f.Outcome]
 		if f.Required {
 			start = capital(f.Fault) + " were not tried"
 		}
@@ -72,11 +77,11 @@ func limits(d *report.Document) (all []string) {
 		{len(d.Runs) == 1, "Any fault. Only the baseline run took place."},
 		{sampled, "The crash points marked \"not tried\" above. Among repeated similar steps, mqlab searches only where the result changes."},
 		{d.Runs[0].Broker.Simulated(), "A real broker. This test used mqlab's simulated broker."},
-		{!planned[labs.HowFreeze] && !planned[labs.HowTwin], "Two instances at once, a frozen instance, and a restart of the broker. The option --all adds these faults."},
+		{!planned[labs.HowFreeze], "A long freeze of an instance, and a restart of the broker. The option --all adds these faults."},
 		{d.Test.Waited > 0, fmt.Sprintf("Work that the program finishes more than %.1f s late. The option --settle sets this wait.", d.Test.Waited)},
-		{true, "Other kinds of messages, and work that the probe does not list, such as an e-mail."},
-		{!planned[labs.HowFailWrite], "A write that returns an error. This fault needs the option --fail-writes, and a handler that writes."},
-		{true, "A power failure, or a failure of the database."},
+		{true, "Other kinds of messages, and a duplicate marker that expires."},
+		{!planned[labs.HowFailWrite], "A write that returns an error."},
+		{true, "A power failure, a torn write, or a database that loses committed data."},
 	} {
 		if l.applies {
 			all = append(all, l.text)

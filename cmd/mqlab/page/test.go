@@ -23,6 +23,7 @@ type test struct {
 	Badge                      label
 	Command, Summary, Headline string
 	Broker, Lead, Term         string
+	Hazards                    []hazard
 	Problems, Advice           []string
 	Facts                      []fact
 	StripNote, TimelineNote    string
@@ -30,6 +31,21 @@ type test struct {
 	Faults                     []fault // failures first
 	Method, Limits, Guesses    []string
 	Invocation, Lab            string
+}
+
+// hazard is the result for an event of production, with the faults that need attention.
+type hazard struct {
+	ID, Text string
+	Class    class
+	Lines    []string
+}
+
+func hazardsOf(d *report.Document) (all []hazard) {
+	classes := map[report.Status]class{report.StatusOK: good, report.StatusNotApplicable: good, report.StatusFailed: bad}
+	for _, h := range d.Test.Hazards {
+		all = append(all, hazard{h.ID, h.Text, cmp.Or(classes[h.Status], odd), append(d.Remarks(h), d.Remedies(h)...)})
+	}
+	return all
 }
 
 // point is a cell of the strip. Link is the ID of the fault at this point, if any.
@@ -57,6 +73,7 @@ func OfTest(d *report.Document, runs []Run, surroundings []string) *Page {
 	t := &test{Badge: badge(d.Test.Outcome, report.Passing(d.Test.Partial), "NOT SAFE"), Command: source.Shell(d.Test.Command...), Summary: d.Test.Summary,
 		Headline: capital(cmp.Or(d.Test.Headline, d.Test.Summary)), Advice: d.Advice(), Facts: append(settings(sc), circumstances(runs[0])...),
 		Broker: "on " + circumstances(runs[0])[0].Text, Invocation: d.Test.Invocation, Lab: d.Test.Lab}
+	t.Hazards = hazardsOf(d)
 	t.explain(d)
 	for i, r := range runs {
 		t.Faults = append(t.Faults, faultOf(d, i, r))
@@ -97,7 +114,7 @@ func (t *test) arrange() {
 func faultOf(d *report.Document, i int, r Run) fault {
 	found := d.Runs[i].Report.Finding
 	f := fault{ID: fmt.Sprint("f", i), Name: found.Fault, Word: label{string(found.Outcome), odd}, Result: d.Result(i), Reason: found.Reason,
-		Open: found.Outcome.Failed(), Lab: source.File{Path: path.Base(found.Lab), Text: r.Evidence.Record.Scenario.Text}}
+		Open: found.Outcome.Failed() && found.Condition == "", Lab: source.File{Path: path.Base(found.Lab), Text: r.Evidence.Record.Scenario.Text}}
 	if found.Outcome == evidence.NotTried {
 		return f
 	}
@@ -111,6 +128,8 @@ func faultOf(d *report.Document, i int, r Run) fault {
 		return f
 	case d.Runs[i].Outcome == assert.Violated:
 		f.Word = label{strings.ToUpper(f.Word.Text), bad}
+	case found.Condition != "":
+		f.Reason += " (a condition: safe only if " + found.Condition + ")"
 	case found.Outcome.Failed():
 		f.Reason += " (does not count for the verdict)"
 	}
@@ -127,6 +146,9 @@ func proof(f *evidence.Finding, r Run) string {
 		}
 	}
 	text := fmt.Sprintf("%s sent, %d delivered again, each found once", plural(len(f.Messages), "message"), len(again))
+	if aside := len(f.With(evidence.SetAside)); aside > 0 {
+		text = fmt.Sprintf("%s sent, %d set aside, each of the others found once", plural(len(f.Messages), "message"), aside)
+	}
 	if f.How == labs.HowKill && f.Where == "" {
 		return "no crash, because the program made no write after its ack; " + text
 	}

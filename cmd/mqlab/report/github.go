@@ -128,6 +128,12 @@ func (d *Document) Summary(w io.Writer) error {
 	var b strings.Builder
 	for _, t := range d.tests() {
 		fmt.Fprintf(&b, "\n**%s**: %s\n", cell(t.Name), cell(t.Summary))
+		if t.Hazards != nil {
+			b.WriteString("\n")
+		}
+		for _, h := range t.Hazards {
+			fmt.Fprintf(&b, "- %s: %s\n", cell(h.ID), cell(h.Text))
+		}
 	}
 	b.WriteString("\n| lab | outcome | broker | details |\n|---|---|---|---|\n")
 	for _, l := range d.labs() {

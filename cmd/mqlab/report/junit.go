@@ -107,6 +107,11 @@ func (d *Document) suite(r *Run, several bool) suite {
 	}
 	if f := r.Report.Finding; f != nil {
 		s.Properties = append(s.Properties, property{"fault", visible(f.Fault)}, property{"finding", visible(f.String())})
+		for _, p := range []property{{"hazard", f.Hazard}, {"condition", f.Condition}} {
+			if p.Value = visible(p.Value); p.Value != "" {
+				s.Properties = append(s.Properties, p)
+			}
+		}
 	}
 	for _, res := range r.Report.Results {
 		c := caseOf(res)

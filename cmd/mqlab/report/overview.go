@@ -32,7 +32,11 @@ func (d *Document) Overview(w io.Writer) error {
 	count := map[assert.Outcome]int{}
 	line := func(name, text string) { b.WriteString(source.Printable(name+": "+text, ' ') + "\n") }
 	for _, t := range d.Tests {
-		count[t.Outcome]++
+		if t.Dry && t.Outcome == assert.Held { // nothing has passed without a fault
+			count[assert.Skipped]++
+		} else {
+			count[t.Outcome]++
+		}
 		line(t.Name, t.Summary)
 	}
 	for _, r := range d.Runs {

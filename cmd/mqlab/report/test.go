@@ -4,16 +4,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"time"
-	"unicode/utf8"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Test describes a whole `mqlab test`. Each run of its document has a finding.
@@ -33,6 +30,9 @@ type Test struct {
 	File       string   `json:"file,omitempty" jsonschema:"the file that defines the test or the program"`
 	Line       int      `json:"line,omitempty"`
 	Partial    bool     `json:"partial,omitempty" jsonschema:"faults were left out or failures were tolerated, so held means PASSED, not SAFE"`
+	Dry        bool     `json:"dry,omitempty" jsonschema:"only the baseline run was asked for"`
+	Hazards    []Hazard `json:"hazards,omitempty" jsonschema:"the result for each event of production"`
+	Conditions []string `json:"conditions,omitempty" jsonschema:"the hazards with failures that do not count by default"`
 	Headline   string   `json:"headline,omitempty" jsonschema:"the summary without the verdict and its limits"`
 	Invocation string   `json:"invocation,omitempty" jsonschema:"mqlab's command line"`
 	Lab        string   `json:"lab,omitempty" jsonschema:"the text of a lab with the test's settings and all faults that struck"`
@@ -41,6 +41,28 @@ type Test struct {
 	Guesses    []string `json:"guesses,omitempty" jsonschema:"conclusions about the program that have shaped the faults and the waits, and may be wrong"`
 	Path       []Point  `json:"path,omitempty" jsonschema:"the crash points of a single message, from its delivery to its ack"`
 }
+
+// Hazard sums up the faults that stand for an event of production.
+type Hazard struct {
+	ID     string `json:"id"`
+	Status Status `json:"status" jsonschema:"ok, failed, condition, inconclusive, partly tried, not tried, or not applicable"`
+	Text   string `json:"text" jsonschema:"the hazard's line of the text"`
+	Tried  int    `json:"tried" jsonschema:"how many of its faults have struck"`
+}
+
+// Status is the result of a hazard.
+type Status string
+
+// The results of a hazard.
+const (
+	StatusOK            Status = "ok"
+	StatusFailed        Status = "failed"
+	StatusCondition     Status = "condition"
+	StatusInconclusive  Status = "inconclusive"
+	StatusPartlyTried   Status = "partly tried"
+	StatusNotTried      Status = "not tried"
+	StatusNotApplicable Status = "not applicable"
+)
 
 // Passing returns the verdict of a test in which no failure counts.
 func Passing(partial bool) string {
@@ -63,36 +85,6 @@ func (d *Document) Result(i int) string {
 		return fmt.Sprintf("%d of %[1]d once, %s", len(f.Messages), d.Test.Baseline)
 	}
 	return f.String()
-}
-
-// Advice returns the advice of all findings, without duplicates.
-func (d *Document) Advice() (all []string) {
-	for _, r := range d.Runs {
-		f := r.Report.Finding
-		needed := f.Advice != "" && f.Tolerated == ""
-		if text := "To fix: " + f.Advice + "."; needed && !slices.Contains(all, text) {
-			all = append(all, text)
-		}
-	}
-	return all
-}
-
-// Table writes the findings of a test for a terminal.
-func (d *Document) Table(w io.Writer) error {
-	width := 0
-	for _, r := range d.Runs {
-		width = max(width, utf8.RuneCountInString(r.Report.Finding.Fault))
-	}
-	var lines []string
-	for i, r := range d.Runs {
-		lines = append(lines, fmt.Sprintf("%-*s  %s", width, r.Report.Finding.Fault, d.Result(i)))
-	}
-	for _, line := range slices.Concat(lines, d.Advice(), []string{d.Test.Summary}) {
-		if _, err := fmt.Fprintln(w, source.Printable(line, ' ')); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // TestFile is the document of a test, in the folder that holds the test's run folders.

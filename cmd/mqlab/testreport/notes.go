@@ -1,7 +1,9 @@
 package testreport
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
@@ -36,9 +38,16 @@ func (t *Test) Notes() []string {
 		"the program rejects messages without any fault; check that --message is what the program expects")
 	s.add(p.Rhythm.TooLow,
 		"the program commits an offset that is one too low: each start gets the latest message again")
-	s.add(p.Subscription.Transient,
-		"the program declares its queue as not durable: a restart of the broker deletes the queue and its messages")
-	s.add(p.Process.Stubborn, "SIGTERM does not end the program: mqlab kills it after %s", timing.Grace)
+	s.add(p.Process.Stubborn, "%s does not end the program: mqlab kills it after %s",
+		p.StopSignal(), cmp.Or(p.Process.Grace, timing.Grace))
+	s.add(p.Subscription.Unread > 0, "the program assigns itself %d of the topic's %d partitions, so mqlab sends only there",
+		p.Subscription.Partitions, p.Subscription.Partitions+p.Subscription.Unread)
+	poisoned := func(t history.Trial) bool { return t.FaultKind().Truncates && t.Stall != nil }
+	s.add(p.Guesses.OwnOffsets && slices.ContainsFunc(t.History.Trials, poisoned),
+		"the program keeps its own offsets, so mqlab cannot move it past the truncated message")
+	r := t.History.Reproduction
+	s.add(r != nil && r.NeedsPartitions,
+		"the first failure needs several partitions; if the topic has a single partition in production, add --partitions 1")
 	return s
 }
 

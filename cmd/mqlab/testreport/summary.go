@@ -4,115 +4,100 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
+// longestSummary bounds the last line before its path, in characters.
+const longestSummary = 200
+
 // partial reports whether the user's choice rules out the word SAFE.
 func (t *Test) partial() bool {
+	c := t.History.Setup.Choice
 	tolerated := func(f evidence.Finding) bool { return f.Tolerated != "" }
-	return len(t.History.Setup.Choice.Only) > 0 || slices.ContainsFunc(t.Findings, tolerated)
+	return len(c.Only)+len(c.Skip) > 0 || slices.ContainsFunc(t.Findings, tolerated)
 }
 
-// summary returns the last line of a test in three parts. The line is true by itself: it names
-// everything that limits the verdict.
-func (t *Test) summary() (verdict, headline, rest string) {
-	baseline, faults := t.Findings[0], t.Findings[1:]
-	count, tried := map[evidence.Outcome]int{}, 0
-	for _, f := range faults {
-		if f.Outcome != evidence.NotTried && f.Outcome != evidence.NotReached {
-			tried++
-		}
-		if f.Cause == assert.CauseEventRepeated && !t.History.Setup.CountsEvents() {
-			count[evidence.Once]++
-		} else if !f.Warning {
-			count[f.Outcome]++
-		}
-	}
-	const harmless = "faults left every message handled once"
+// headline returns the first word of the last line, and the result that follows that word.
+func (t *Test) headline() (verdict, headline string) {
+	baseline, sum := t.Findings[0], t.tally("")
+	const harmless = "left every message handled once"
 	switch outcome := assert.Verdict(t.Findings); {
+	case outcome == assert.Violated && sum.damage() != "":
+		return "NOT SAFE: ", sum.damage()
+	case outcome == assert.Violated && sum.tried > 0:
+		return "NOT SAFE: ", fmt.Sprintf("by the end of %s, a message of the baseline run was %s: %s",
+			faults(sum.tried), baseline.Outcome, baseline.Reason)
 	case outcome == assert.Violated:
-		return "NOT SAFE: ", damage(baseline, count, tried), t.limits()
-	case len(faults) == 0 && outcome == assert.Held:
-		return "", "The baseline run worked; no fault was tried", "."
-	case len(faults) == 0:
-		return "INCONCLUSIVE: ", "no fault was tried, because the baseline run failed",
-			": " + strings.TrimSuffix(baseline.Reason, ".")
+		return "NOT SAFE: ", fmt.Sprintf("the baseline run %s without any fault: %s", effects()[baseline.Outcome], baseline.Reason)
+	case len(t.Findings) == 1 && outcome == assert.Held:
+		return "", "The baseline run worked; no fault was tried"
+	case len(t.Findings) == 1:
+		return "INCONCLUSIVE: ", "no fault was tried, because the baseline run failed"
 	case outcome == assert.Held:
-		return report.Passing(t.partial()) + ": ",
-			fmt.Sprintf("%d of %d %s", count[evidence.Once], tried, harmless), t.limits()
+		return report.Passing(t.partial()) + ": ", fmt.Sprintf("%d of %d faults %s", sum.harmless, sum.tried, harmless)
 	}
-	return "INCONCLUSIVE: ", fmt.Sprintf("%d %s", count[evidence.Once], harmless), t.limits()
+	return "INCONCLUSIVE: ", fmt.Sprintf("%d faults %s", sum.harmless, harmless)
 }
 
-func damage(baseline evidence.Finding, count map[evidence.Outcome]int, tried int) string {
-	effects := map[evidence.Outcome]string{
-		evidence.Lost:       "lost a message",
-		evidence.Duplicated: "duplicated a message",
-		evidence.Stuck:      "left the program stuck",
-	}
-	var parts []string
-	for _, o := range []evidence.Outcome{evidence.Lost, evidence.Duplicated, evidence.Stuck} {
-		if count[o] > 0 {
-			parts = append(parts, fmt.Sprintf("%d of %d faults %s", count[o], tried, effects[o]))
-		}
-	}
-	switch f := baseline; {
-	case parts != nil:
-		return strings.Join(parts, ", ")
-	case tried > 0:
-		return fmt.Sprintf("by the end of %d faults, a message of the baseline run was %s: %s",
-			tried, f.Outcome, f.Reason)
-	default:
-		return fmt.Sprintf("the baseline run %s without any fault: %s", effects[f.Outcome], f.Reason)
-	}
-}
-
-// limits lists the warnings and the faults without a result.
-func (t *Test) limits() string {
-	parts := []string{""}
-	if t.History.Setup.Broker.Simulated() {
-		parts[0] = " (simulated broker)"
-	}
-	var limits []string
-	faults := map[string][]string{}
-	for _, f := range t.Findings {
-		if f.Required {
-			parts = append(parts, f.Fault+" were not tried: "+f.Reason)
-		} else if limit := limitOf(f); limit != "" {
-			if faults[limit] = append(faults[limit], f.Fault); len(faults[limit]) == 1 {
-				limits = append(limits, limit)
-			}
-		}
-	}
-	for _, limit := range limits {
-		part := fmt.Sprintf(`%s: "%s"`, limit, faults[limit][0])
-		if more := len(faults[limit]) - 1; more > 0 {
-			part += fmt.Sprintf(" and %d more", more)
-		}
-		parts = append(parts, part)
-	}
-	if c := t.History.Course; c.Waited > 0 && !c.Stuck {
-		parts = append(parts, fmt.Sprintf("waited %.1f s for late work (--settle)", c.Waited.Seconds()))
-	}
-	return strings.Join(parts, "; ")
-}
-
-// limitOf returns how a finding limits the verdict, or "".
-func limitOf(f evidence.Finding) string {
+// summary returns the last line without its end. The line is true by itself: it names the hazards
+// that limit the verdict. room is the number of characters that the line may have.
+func (t *Test) summary(room int) string {
+	verdict, headline := t.headline()
 	switch {
-	case f.Tolerated != "":
-		return fmt.Sprintf("a message was %s (tolerated by %s)", f.Outcome, f.Tolerated)
-	case f.Warning && f.Cause == assert.CauseEventRepeated:
-		return "warning, an event was repeated"
-	case f.Warning:
-		return fmt.Sprintf("warning, a message was %s (--stop group makes this count)", f.Outcome)
-	case f.Outcome == evidence.NotReached:
-		return string(f.Outcome)
-	case f.Outcome == evidence.NotTried, f.Outcome == evidence.Inconclusive:
-		return fmt.Sprintf("%s (%s)", f.Outcome, f.Reason)
+	case verdict == "":
+		return headline + "."
+	case len(t.Findings) == 1 && verdict == "INCONCLUSIVE: ":
+		return shorten(verdict+headline+": "+strings.TrimSuffix(t.Findings[0].Reason, "."), room)
 	}
-	return ""
+	limits := t.limits()
+	line := shorten(verdict+headline, max(room/4, room-utf8.RuneCountInString(limits))) + limits
+	if doubt := t.doubt(); doubt != "" {
+		return shorten(line+"; "+doubt, room)
+	}
+	if c := t.History.Course; c.Waited > 0 && !c.Stuck && verdict != "NOT SAFE: " {
+		if waited := fmt.Sprintf("; waited %.1f s for late work (--settle)", c.Waited.Seconds()); len(line+waited) <= room {
+			line += waited
+		}
+	}
+	return shorten(line, room)
+}
+
+func shorten(text string, room int) string {
+	if runes := []rune(text); len(runes) > room {
+		return string(runes[:room-1]) + "…"
+	}
+	return text
+}
+
+// limits names the conditions, the hazards that lack a result, and the tolerated failures.
+func (t *Test) limits() string {
+	var s sentences
+	hazards, tolerated := t.hazards(), t.tally("").tolerated
+	s.add(t.History.Setup.Broker.Simulated(), " (simulated broker)")
+	list := func(name string, ids []string) { s.add(ids != nil, "; %s: %s", name, strings.Join(ids, ", ")) }
+	list("conditions", t.conditions())
+	list("not tried", withStatus(hazards, report.StatusNotTried))
+	if assert.Verdict(t.Findings) != assert.Violated {
+		list("partly tried", withStatus(hazards, report.StatusPartlyTried))
+	}
+	s.add(tolerated > 0, "; %d tolerated", tolerated)
+	repeats := func(f evidence.Finding) bool { return f.Cause == assert.CauseEventRepeated && f.Warning }
+	s.add(slices.ContainsFunc(t.Findings, repeats), "; warning, an event was repeated")
+	return strings.Join(s, "")
+}
+
+// doubt returns the first reason why a test is inconclusive, or "".
+func (t *Test) doubt() string {
+	i := slices.IndexFunc(t.Findings, func(f evidence.Finding) bool { return assert.OutcomeOf(&f) == assert.Inconclusive })
+	switch {
+	case assert.Verdict(t.Findings) != assert.Inconclusive:
+		return ""
+	case t.Findings[i].Required && t.Findings[i].Hazard == "":
+		return t.Findings[i].Fault + " were not tried: " + t.Findings[i].Reason
+	}
+	return fmt.Sprintf("%s: %s", t.Findings[i].Fault, t.Findings[i].Reason)
 }

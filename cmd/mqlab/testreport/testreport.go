@@ -32,8 +32,8 @@ func Judge(h *history.History, l *labs.Lab, dir string) *Test {
 
 // Trial returns the trial of a finding. The trial is empty if the finding is about a group of untried faults.
 func (t *Test) Trial(finding int) history.Trial {
-	if finding < len(t.History.Trials) {
-		return t.History.Trials[finding]
+	if i := t.History.Exposing(t.Findings, finding); i >= 0 {
+		return t.History.Trials[i]
 	}
 	return history.Trial{Span: history.Span{Began: t.History.Course.Ended}}
 }
@@ -63,15 +63,23 @@ func (t *Test) labFiles() (files []source.File) {
 		}
 		taken[name] = true
 		path := filepath.ToSlash(filepath.Join(t.Dir, name+".yaml"))
-		files = append(files, source.File{Path: path, Text: t.labWith(fault, faults)})
+		files = append(files, source.File{Path: path, Text: t.labWith(fault, faults, t.observed(i)...)})
 	}
 	return files
 }
 
-// labWith returns the text of the test's lab with other faults.
-func (t *Test) labWith(name string, faults []labs.Injection) string {
+// observed returns the hazard of a finding that is an observation.
+func (t *Test) observed(finding int) []string {
+	if hazard := t.Findings[finding].Hazard; finding >= len(t.History.Trials) && hazard != "" {
+		return []string{hazard}
+	}
+	return nil
+}
+
+// labWith returns the text of the test's lab with other faults. strict names the observations to judge.
+func (t *Test) labWith(name string, faults []labs.Injection, strict ...string) string {
 	sc, test := t.Lab.Scenario, *t.Lab.Scenario.Test
-	test.Faults = faults
+	test.Faults, test.Strict = faults, strict
 	sc.Summary, sc.Messages, sc.Test = strings.Join(test.Subject(), " ")+": "+name, nil, &test
 	return source.Encode(sc)
 }
@@ -97,11 +105,12 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 		})
 	}
 	outcome := assert.Verdict(t.Findings)
-	verdict, headline, rest := t.summary()
+	_, headline := t.headline()
+	next, path := t.nextStep(runs)
 	d := report.New(h.Setup.Version, exit(outcome), all)
 	d.Test = &report.Test{
 		Outcome:     outcome,
-		Summary:     verdict + headline + rest + t.nextStep(runs),
+		Summary:     t.summary(longestSummary-len(next)) + next + path,
 		Command:     test.Subject(),
 		Destination: h.Profile.Source.Name,
 		Probe:       test.Probe,
@@ -114,6 +123,9 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 		File:        h.Setup.File,
 		Line:        h.Setup.Line,
 		Partial:     t.partial(),
+		Dry:         h.Setup.Choice.Dry,
+		Hazards:     t.hazards(),
+		Conditions:  t.conditions(),
 		Headline:    headline,
 		Invocation:  h.Setup.Invocation,
 		Lab:         t.labWith("all faults", h.FaultsOf(h.Struck())),
@@ -129,26 +141,24 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 
 // nextStep returns the end of the summary: the command that shows a failure. A history may have
 // come without the files that the command needs.
-func (t *Test) nextStep(runs []*evidence.Run) string {
+func (t *Test) nextStep(runs []*evidence.Run) (words, path string) {
 	h := t.History
-	var faults []int
-	for i := 1; i < len(h.Trials); i++ {
-		faults = append(faults, i)
+	failure := h.SimplestFailure(t.Findings)
+	if failure < 0 {
+		failure = max(0, slices.IndexFunc(t.Findings, func(f evidence.Finding) bool { return f.Fails() }))
 	}
-	failure := h.FirstFailure(t.Findings, faults) + 1
 	lab := runs[failure].Record.Scenario.Path
 	sporadic := h.Reproduction != nil && h.Reproduction.Trial == failure && h.Reproduction.Sporadic
 	switch outcome := assert.Verdict(t.Findings); {
 	case outcome == assert.Held, !exists(lab):
 	case sporadic:
-		return ". The failure did not return when its fault was repeated. " +
-			"Run all faults again: mqlab run " + source.Shell(lab)
+		return ". The failure did not return alone. Run all faults again: mqlab run ", source.Shell(lab)
 	case outcome == assert.Violated:
-		return ". Reproduce: mqlab run " + source.Shell(lab)
+		return ". Reproduce: mqlab run ", source.Shell(lab)
 	case len(runs) == 1:
-		return ". Details: mqlab show " + source.Shell(filepath.ToSlash(runs[0].Dir))
+		return ". Details: mqlab show ", source.Shell(filepath.ToSlash(runs[0].Dir))
 	}
-	return ""
+	return "", ""
 }
 
 func exists(path string) bool {

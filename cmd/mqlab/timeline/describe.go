@@ -40,6 +40,8 @@ var phrases = map[string]struct {
 	"acknowledged":        {"acknowledged", Good},
 	"given_back":          {"rejected", Odd},
 	"ended":               {"exits: $exit", Odd},
+	"send_failed":         {"the publish to $destination fails: $reason", Odd},
+	"refused":             {"the broker objects: $reason", Odd},
 	"ack_refused":         {"ack REFUSED: $error", Odd},
 	"ack_unanswered":      {"ack unanswered: $error", Odd},
 	"crash_injected":      {fmt.Sprintf("DIES (exit %d)", gate.ExitHalt), Bad},

@@ -38,7 +38,7 @@ func (w Watcher) hold(ctx context.Context, m moment.Moment) (overtaken bool) {
 	if m.Verb == moment.Publish { // the program's writes go on meanwhile
 		defer wire.Stall(ctx)()
 	}
-	clock := w.ledger.clock
+	clock := w.ledger.Clock
 	began := clock.Now()
 	timing.Until(ctx, clock, least+timing.BusyHold, func() bool {
 		idle, alone := by.Process.Idle()

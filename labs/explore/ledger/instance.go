@@ -5,6 +5,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/fault"
 )
 
 // Instance is one start of the program.
@@ -12,15 +13,25 @@ type Instance struct {
 	ID      int // from 1
 	Process launch.Process
 	Started time.Time
+	Relayed bool // the instance's connections to its servers lead through mqlab
 
 	// The remaining fields change under the ledger's lock.
-	Reaped        bool // the instance has ended, and the broker has its last commands
-	Killed        bool // by a fault
-	Stopping      bool // by a fault
-	Used          bool // the instance has got a message
+	Reaped   bool // the instance has ended, and the broker has its last commands
+	Killed   bool // by a fault
+	Stopping bool // by a fault
+	Used     bool // the instance has got a message
+	Ready    bool // the instance has subscribed to the source, or waits in its group for a partition
+	Assigned bool // the instance reads the source
+	// Worn is the hazard of a fault that may have left the instance with a broken connection.
+	Worn          fault.Hazard
 	Subscriptions int
+	Startup       moment.Line // the changes before the first subscription
 	Rewrites      moment.Line // changes about earlier messages before the subscription
 	Output        launch.Tail
+
+	severed time.Time // zero once the instance has subscribed again
+	frozen  bool
+	desk    desk
 }
 
 // Ended reports whether all processes of the instance have ended.
@@ -49,7 +60,7 @@ func (r *Records) Latest() *Instance {
 
 // Started adds an instance.
 func (r *Records) Started(i *Instance) {
-	i.ID, i.Started = len(r.Instances)+1, r.clock.Now()
+	i.ID, i.Started = len(r.Instances)+1, r.config.Clock.Now()
 	r.Instances = append(r.Instances, i)
 	if t := r.Current; t.Struck() && t.Timeline.Restart == 0 {
 		t.Timeline.Restart = i.ID

@@ -5,6 +5,7 @@ package ledger
 import (
 	"context"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/wire"
@@ -23,25 +24,34 @@ type Proxy interface {
 // Ledger guards the records. One goroutine drives the test, and the proxy and the tracer call in
 // from other goroutines.
 type Ledger struct {
-	clock  timing.Clock
-	source history.Traits
-	ready  func(wire.Subscription) (bool, error)
+	Config
 
 	mu      sync.Mutex
 	records Records
 }
 
-// New returns an empty ledger. ready is the method of that name of the source.
-func New(
-	clock timing.Clock, source history.Traits, ready func(wire.Subscription) (bool, error), matcher *probe.Matcher,
-) *Ledger {
-	return &Ledger{clock: clock, source: source, ready: ready, records: Records{
+// Config is the part of a test that the ledger must know.
+type Config struct {
+	Clock  timing.Clock
+	Source history.Traits
+	// Ready is the method of that name of the source.
+	Ready func(wire.Subscription) (bool, error)
+	// Ignores reports whether the data for a destination may go missing.
+	Ignores    func(destination string) bool
+	StopSignal syscall.Signal
+}
+
+// New returns an empty ledger.
+func New(c Config, matcher *probe.Matcher) *Ledger {
+	l := &Ledger{Config: c}
+	l.records = Records{
 		Contact:  Contact{Reads: map[string]bool{}, greetings: map[string]bool{}},
 		Matcher:  matcher,
-		clock:    clock,
+		config:   &l.Config,
 		messages: map[string]*Message{},
 		inHand:   map[*wire.Delivery]context.Context{},
-	}}
+	}
+	return l
 }
 
 // With calls f with the lock held. f must not wait for the program.
@@ -69,7 +79,7 @@ type Records struct {
 	Moved     time.Time // when something last happened to a message
 	Advanced  time.Time // when a message was last sent, or settled for the first time
 
-	clock    timing.Clock
+	config   *Config
 	messages map[string]*Message                // by number
 	inHand   map[*wire.Delivery]context.Context // from a queue, with the context of the connection
 }
@@ -84,6 +94,10 @@ type Contact struct {
 	Reads        map[string]bool // all queues and topics that the program has subscribed to
 	Transacts    bool            // the program publishes and acknowledges in one transaction
 	Publisher    bool            // the program has prepared to publish
+	Filters      []string        // with which the members of the group have subscribed
+	Cuts         int             // how often a fault has broken the connections
+	Reconnect    time.Duration   // the longest time that an instance has taken to subscribe again after a cut
+	Announced    []string        // the messages in the order of the first publish about each
 	Others       int             // deliveries of messages that the test has not sent
 
 	greetings map[string]bool // the messages that the program publishes when it starts
@@ -91,6 +105,6 @@ type Contact struct {
 
 // Touch restarts the waits for rest and for progress.
 func (r *Records) Touch() {
-	r.Moved = r.clock.Now()
+	r.Moved = r.config.Clock.Now()
 	r.Advanced = r.Moved
 }

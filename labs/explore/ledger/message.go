@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"bytes"
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -16,6 +17,7 @@ import (
 // Message is a message of a test in progress.
 type Message struct {
 	history.Message
+	Parcel      Parcel
 	Suspect     bool      // not done when the latest trial ended
 	DeliveredIn *Trial    // during which the latest delivery came
 	Settled     time.Time // when the message last left the source
@@ -26,13 +28,26 @@ type Message struct {
 	body   []byte          // as delivered
 	bodies [][]byte        // of Published
 	work   map[string]bool // the names of the moments that have mentioned the message
+	id     string          // of the first delivery
+	coming int             // the copies that mqlab has sent again and the proxy has not seen
+	trace  trace
 }
 
+// Parcel is a message as it was sent, and the partition that it was sent to.
+type Parcel struct {
+	labs.Fixture
+	Lane int
+}
+
+// Body returns the body of the first delivery.
+func (m *Message) Body() []byte { return m.body }
+
 // Sent adds a message that is about to be sent. word and destination are for the timeline.
-func (r *Records) Sent(t *Trial, f labs.Fixture, word history.Word, destination string) *Message {
+func (r *Records) Sent(t *Trial, f Parcel, word history.Word, destination string) *Message {
 	m := &Message{
 		Message: history.Message{Number: f.Number, ID: f.Envelope.MessageID, Trial: t.Index, Owed: 1},
 		Copies:  map[wire.Position]*Instance{},
+		Parcel:  f,
 		trial:   t,
 		work:    map[string]bool{},
 	}
@@ -40,6 +55,18 @@ func (r *Records) Sent(t *Trial, f labs.Fixture, word history.Word, destination 
 	r.Matcher.Add(m.Number)
 	r.note(t, history.Moment{Status: word, Message: m.ID}, "destination", destination)
 	return m
+}
+
+// SentAgain adds a further copy of a message. id is the ID of that copy.
+func (r *Records) SentAgain(m *Message, id string, word history.Word) {
+	m.Owed, m.coming, m.Renamed = m.Owed+1, m.coming+1, m.Renamed || id != m.ID
+	r.note(m.trial, history.Moment{Status: word, Message: m.ID}, "destination", r.config.Source.Name, "as", id)
+}
+
+// Abandon stops waiting for a message.
+func (m *Message) Abandon(end history.Ending) {
+	m.Owed, m.coming, m.Ending = 0, 0, cmp.Or(m.Ending, end)
+	clear(m.Copies)
 }
 
 // Forget drops the messages of the baseline run, which is about to start again.
@@ -55,7 +82,15 @@ func (r *Records) mentioned(data []byte, labels string) []string {
 	if found := r.Matcher.Find(data); found != nil {
 		return found
 	}
+	if bad := r.Current.truncated; bad != nil && len(data) > 0 && bytes.Equal(data, bad.Parcel.Body) { // a copy may lack the ID
+		return []string{bad.Number}
+	}
 	return r.Matcher.Find([]byte(labels))
+}
+
+// Truncate makes a message malformed: it gets the first half of a body.
+func (m *Message) Truncate(body []byte) {
+	m.Malformed, m.Parcel.Body, m.trial.truncated = true, body[:len(body)/2], m
 }
 
 // delivered notes a delivery to an instance. fromTested is false for the program's other queues.
@@ -63,8 +98,9 @@ func (r *Records) delivered(d *wire.Delivery, numbers []string, to *Instance, fr
 	for _, n := range numbers {
 		m := r.messages[n]
 		m.deliver(d, to, fromTested)
-		m.DeliveredIn, to.Used, r.Moved = r.Current, true, r.clock.Now()
+		m.DeliveredIn, to.Used, r.Moved = r.Current, true, r.config.Clock.Now()
 		m.trial.strike.awaited--
+		to.desk.take(m, r.Moved)
 	}
 	r.noteEach(numbers, to, "received", "redelivered", d.Redelivered)
 }
@@ -73,12 +109,15 @@ func (m *Message) deliver(d *wire.Delivery, to *Instance, fromTested bool) {
 	m.Redelivered = m.Redelivered || m.Deliveries > 0 && m.trial.Struck()
 	switch {
 	case m.Deliveries == 0:
-		m.Owed, m.body = 1, bytes.Clone(d.Body)
-		m.compare(0)
+		m.Owed, m.body, m.id = 1+m.coming, bytes.Clone(d.Body), d.ID
+		m.compare()
 	case m.Copies[d.At] != nil, !hasPosition(d) && d.Redelivered == "true":
 		m.Owed = max(1, m.Owed)
+	case m.coming > 0:
+		m.coming, m.Renamed = m.coming-1, m.Renamed || d.ID != m.id && !hasPosition(d)
 	default:
 		m.Owed++
+		m.Renamed = m.Renamed || d.ID != m.id && len(m.Published) == 0 // the program's own copy may have a new ID
 		m.cameBack(d, fromTested)
 	}
 	if hasPosition(d) {
@@ -102,8 +141,7 @@ func (m *Message) cameBack(d *wire.Delivery, fromTested bool) {
 	switch {
 	case found < 0:
 	case fromTested:
-		m.Published = slices.Delete(m.Published, found, found+1)
-		m.bodies = slices.Delete(m.bodies, found, found+1)
+		m.unpublish(found)
 	case m.Published[found].To == d.From:
 		m.Published[found].Read = true
 	}
@@ -116,7 +154,7 @@ func (r *Records) settle(ds []*wire.Delivery, numbers []string, end history.Endi
 	}
 	for _, n := range numbers {
 		m := r.messages[n]
-		r.Moved = r.clock.Now()
+		r.Moved = r.config.Clock.Now()
 		if m.Ending == history.Unsettled {
 			r.Advanced = r.Moved
 		}
@@ -136,6 +174,9 @@ func (m *Message) heldBy(accepts func(*Instance) bool) bool {
 func (r *Records) publish(sent []wire.Publication, about moment.Line, by *Instance) {
 	for i, p := range sent {
 		for _, n := range about[i].Numbers {
+			if m := r.messages[n]; m.Published == nil && !p.Returned {
+				r.Contact.Announced = append(r.Contact.Announced, n)
+			}
 			r.messages[n].publish(p)
 		}
 		if kind := moment.General(p.To + " " + string(p.Body)); len(r.messages) == 0 {
@@ -149,19 +190,65 @@ func (r *Records) publish(sent []wire.Publication, about moment.Line, by *Instan
 
 func (m *Message) publish(p wire.Publication) {
 	m.bodies = append(m.bodies, bytes.Clone(p.Body))
-	m.Published = append(m.Published, history.Publication{
-		To:       p.To,
-		Names:    history.NamesOf(p.To, bytes.Equal(p.Body, m.body)),
-		Expires:  p.Expires,
-		Delayed:  p.Delayed,
-		Returned: p.Returned,
-	})
-	m.compare(len(m.bodies) - 1)
+	m.Published = append(m.Published, m.publication(p))
 }
 
-// compare compares the message with its publications, from an index on.
-func (m *Message) compare(from int) {
-	for i := from; i < len(m.bodies); i++ {
+func (m *Message) publication(p wire.Publication) history.Publication {
+	isCopy := bytes.Equal(p.Body, m.body)
+	return history.Publication{
+		To:          p.To,
+		Names:       history.NamesOf(p.To, isCopy),
+		Copy:        isCopy,
+		Contains:    bytes.Contains(p.Body, m.body),
+		Expires:     p.Expires,
+		Delayed:     p.Delayed,
+		Returned:    p.Returned,
+		Transient:   p.Transient,
+		Unconfirmed: p.Unconfirmed,
+	}
+}
+
+// retract takes back a publication that the broker has not kept. about is its moment.
+func (r *Records) retract(p wire.Publication, about moment.Moment) {
+	if to := moment.General(p.To); about.Numbers == nil && r.Current.Unmarked[to] > 0 {
+		r.Current.Unmarked[to]--
+	}
+	for _, n := range about.Numbers {
+		m := r.messages[n]
+		for i, earlier := range slices.Backward(m.Published) {
+			if earlier.To == p.To && bytes.Equal(m.bodies[i], p.Body) {
+				m.unpublish(i)
+				break
+			}
+		}
+	}
+}
+
+func (m *Message) unpublish(i int) {
+	m.Published, m.bodies = slices.Delete(m.Published, i, i+1), slices.Delete(m.bodies, i, i+1)
+}
+
+// unsent notes a publication that has not reached its destination. A publication that mentions
+// no message is counted for the first message that has no such note.
+func (r *Records) unsent(p wire.Publication, about moment.Moment, why string, by *Instance) {
+	numbers := about.Numbers
+	first := slices.IndexFunc(r.Current.Messages, func(m *Message) bool { return m.Unsent == nil })
+	if numbers == nil && first >= 0 {
+		numbers = []string{r.Current.Messages[first].Number}
+	}
+	for _, n := range numbers {
+		if m := r.messages[n]; len(m.Unsent) < timing.MostWork {
+			failed := m.publication(p)
+			failed.Why = why
+			m.Unsent = append(m.Unsent, failed)
+		}
+	}
+	r.noteEach(numbers, by, "send_failed", "destination", p.To, "reason", why)
+}
+
+// compare compares the message with the publications that have come before its first delivery.
+func (m *Message) compare() {
+	for i := range m.bodies {
 		p := &m.Published[i]
 		p.Copy, p.Contains = bytes.Equal(m.bodies[i], m.body), bytes.Contains(m.bodies[i], m.body)
 	}
@@ -171,6 +258,9 @@ func (m *Message) compare(from int) {
 // does not keep the program from being at rest.
 func (r *Records) worked(m moment.Moment, by *Instance, status history.Word) {
 	starting := !r.Contact.Subscribed
+	if by.Subscriptions == 0 && m.Changes() && len(by.Startup) < timing.LongestLine {
+		by.Startup = append(by.Startup, m)
+	}
 	if starting && status == changed && m.Numbers == nil {
 		return // a runtime makes hundreds of writes when it starts
 	}
@@ -178,7 +268,7 @@ func (r *Records) worked(m moment.Moment, by *Instance, status history.Word) {
 	for _, n := range m.Numbers {
 		msg := r.messages[n]
 		if !msg.work[name] && len(msg.work) < timing.MostWork {
-			msg.work[name], r.Moved = true, r.clock.Now()
+			msg.work[name], r.Moved = true, r.config.Clock.Now()
 		}
 		if about == "" || msg.trial == r.Current {
 			about = msg.ID

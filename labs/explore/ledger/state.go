@@ -20,6 +20,9 @@ type Work struct {
 
 // Finished reports whether a message has its rows and its events. It needs the lock.
 func (w Work) Finished(m *Message) bool {
+	if m.Malformed || m.Optional && m.Deliveries == 0 {
+		return true
+	}
 	return w.Shown[m.Number] > 0 && w.Profile.Published(&m.Message, &m.trial.Trial, len(m.trial.Messages))
 }
 
@@ -50,7 +53,7 @@ func (r *Records) State(w Work) State {
 	st := State{
 		Struck:     r.Current.Struck() && s.armed,
 		Subscribed: r.Contact.Subscribed,
-		Holding:    s.holds.active || s.stopTimer != nil && s.reached != nil,
+		Holding:    s.holds.active || r.Current.overlap.holding() || s.stopTimer != nil && s.reached != nil,
 		InHand:     len(r.inHand) > 0,
 		Away:       source.Retains,
 		Moved:      r.Moved,
@@ -72,7 +75,7 @@ func (r *Records) State(w Work) State {
 func (r *Records) addOwed(st *State, w Work, m *Message) {
 	running := func(i *Instance) bool { return i == r.Latest() || !i.Ended() }
 	held := w.Profile.Source.Commits && m.heldBy(running)
-	if held && (w.Finished(m) || w.Blind && len(m.work) > 0) {
+	if held && m.coming == 0 && (w.Finished(m) || w.Blind && len(m.work) > 0) {
 		st.Uncommitted++
 		st.AwaitsAck = st.AwaitsAck || m.trial == r.Current && r.Current.strike.armed
 		return

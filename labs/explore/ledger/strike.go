@@ -5,9 +5,9 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"syscall"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -26,6 +26,7 @@ type strike struct {
 	awaited   int                      // deliveries that the program's first action waits for
 	lags      bool                     // a commit covers only earlier messages
 	holds     holds
+	again     func(moment.Moment) bool // finds the moment of a second kill; may be nil
 }
 
 // Arm makes a trial the current trial, and starts a new line for count messages. Deliveries wait
@@ -44,6 +45,9 @@ func (r *Records) Arm(t *Trial, count int, p *history.Profile) (release func()) 
 	if t.Kind != "" {
 		t.strike.reached = t.Fault.Halt.Place().Finder()
 	}
+	if then := t.Fault.Then; then.Before != "" {
+		t.strike.again = labs.Strike{Moment: then}.Place().Finder()
+	}
 	return func() { close(sent) }
 }
 
@@ -57,32 +61,71 @@ func (r *Records) Disarm() {
 }
 
 // pass puts a moment into the line. If the moment may happen, pass calls happen with the lock
-// held. Otherwise pass returns errStruck.
-func (w Watcher) pass(ctx context.Context, m moment.Moment, happen func(*Records, *Instance) error) error {
+// held. Otherwise pass returns errStruck, or the error by which a tap injects the fault.
+func (w Watcher) pass(ctx context.Context, m moment.Moment, happen func(*Records, *Instance) error) (err error) {
 	w.gather(ctx, m)
-	err := errStruck
 	var signalled *Instance
-	w.ledger.With(func(r *Records) {
-		t, by := r.Current, w.by(r)
-		if by == nil || by.Killed {
-			return
-		}
-		m.Time, m.Instance, m.Late = r.clock.Now(), by.ID, m.Late || t.late(m)
-		hit := r.join(t, m) && w.ledger.aim(r, t, m)
-		if !hit || t.FaultKind().Survivable {
-			err = happen(r, by)
-		}
+	var thawed chan struct{}
+	proceed := func(r *Records) {
+		err = happen(r, w.by(r))
+		t := r.Current
 		if afterAck := t.strike.passed == moment.Ack && t.Fault.Halt.Delay == 0; afterAck && err == nil {
 			r.fire(t, "after ack")
 		}
-		if hit && by.Stopping {
+	}
+	w.ledger.With(func(r *Records) {
+		by, hit := w.by(r), false
+		if hit, err = w.ledger.admit(r, m, by); hit && by.Stopping {
 			signalled = by
 		}
+		if err != nil {
+			return
+		}
+		if hit || by.frozen {
+			thawed = r.Current.overlap.thawed
+		}
+		if thawed == nil || m.Verb == moment.Delivery { // a message on its way still reaches the program
+			thawed = nil
+			proceed(r)
+		}
 	})
+	if thawed != nil {
+		standStill(ctx, m, thawed)
+		w.ledger.With(proceed)
+	}
 	if signalled != nil { // another thread may handle the signal
-		timing.Until(ctx, w.ledger.clock, timing.SignalWait, signalled.Idle)
+		timing.Until(ctx, w.ledger.Clock, timing.SignalWait, signalled.Idle)
 	}
 	return err
+}
+
+// admit lets a fault strike before a moment. The error is nil if the moment is to happen.
+func (l *Ledger) admit(r *Records, m moment.Moment, by *Instance) (hit bool, err error) {
+	t := r.Current
+	if by == nil || by.Killed {
+		return false, errStruck
+	}
+	m.Time, m.Instance, m.Late = l.Clock.Now(), by.ID, m.Late || t.late(m)
+	if r.killsAgain(t, m, by) {
+		return true, errStruck
+	}
+	if hit = r.join(t, m) && l.aim(r, t, m); !hit || t.FaultKind().Survivable {
+		return hit, nil
+	}
+	return true, cmp.Or(t.FaultKind().Refusal, errStruck)
+}
+
+// killsAgain carries out the second kill of a fault if a moment of the recovery is its place.
+func (r *Records) killsAgain(t *Trial, m moment.Moment, by *Instance) bool {
+	if t.strike.again == nil || by.ID != t.Timeline.Restart || !t.strike.again(m) {
+		return false
+	}
+	hit := &target{records: r, instance: by}
+	hit.Kill()
+	t.strike.again, t.Again, r.Contact.Subscribed = nil, "before "+m.String(), false
+	t.After = cmp.Or(by.desk.last, t.After)
+	r.note(t, history.Moment{Instance: by.ID, Status: hit.status}, "fault", string(t.Kind)+" "+t.Again)
+	return true
 }
 
 // gather holds deliveries until all messages of the trial are in the source, and the program's
@@ -99,7 +142,7 @@ func (w Watcher) gather(ctx context.Context, m moment.Moment) {
 	case m.Verb == moment.Delivery && sent != nil:
 		<-sent
 	case waits:
-		timing.Until(ctx, w.ledger.clock, timing.GatherTimeout, func() bool {
+		timing.Until(ctx, w.ledger.Clock, timing.GatherTimeout, func() bool {
 			return Read(w.ledger, func(*Records) bool { return t.strike.awaited <= 0 || t.Struck() })
 		})
 		w.ledger.With(func(*Records) { t.strike.awaited = 0 })
@@ -146,7 +189,7 @@ func (l *Ledger) aim(r *Records, t *Trial, m moment.Moment) bool {
 		s.passed = m.String()
 		if delay := halt.Delay.Std(); delay > 0 {
 			where := delay.String() + " after " + s.passed
-			s.stopTimer = l.clock.AfterFunc(delay, func() { l.With(func(r *Records) { r.fire(t, where) }) })
+			s.stopTimer = l.Clock.AfterFunc(delay, func() { l.With(func(r *Records) { r.fire(t, where) }) })
 		}
 	}
 	return false
@@ -158,40 +201,18 @@ func (r *Records) fire(t *Trial, where string) bool {
 	if t.strike.reached == nil {
 		return false
 	}
-	hit := &target{records: r, instance: r.Latest(), status: "disturbed"}
-	if strike := t.FaultKind().Strike; strike != nil {
-		strike(hit, t.Line[len(t.Line)-1])
+	kind, at := t.FaultKind(), t.Line[len(t.Line)-1]
+	hit := &target{records: r, instance: r.Latest(), at: at, status: "disturbed"}
+	if kind.Strike != nil {
+		kind.Strike(hit, at)
+	}
+	if t.strike.reached = nil; t.Missed != "" {
+		return false
+	}
+	if kind.Error != "" {
+		r.erred(at, hit.instance)
 	}
 	r.note(t, history.Moment{Instance: hit.instance.ID, Status: hit.status}, "fault", string(t.Kind)+" "+where)
-	t.strike.reached, t.Where = nil, where
+	t.Where, t.After = where, hit.instance.desk.last
 	return true
-}
-
-// target is the fault.Target of a strike.
-type target struct {
-	records  *Records
-	instance *Instance
-	status   history.Word // for the timeline
-}
-
-func (t *target) Kill() {
-	t.instance.Process.Kill()
-	t.instance.Killed, t.status = true, "crash_injected"
-}
-
-func (t *target) Terminate(allProcesses bool) {
-	t.instance.Process.Signal(syscall.SIGTERM, allProcesses)
-	t.instance.Stopping = true
-}
-
-func (t *target) Sever() {
-	t.records.Proxy.Sever()
-	t.records.Contact.Subscribed, t.status = false, "cut"
-}
-
-func (t *target) Freeze()              { t.instance.Process.Signal(syscall.SIGSTOP, true) }
-func (t *target) FailWrite(thread int) { t.instance.Process.Fail(thread) }
-
-func (t *target) KillProcess(pid int) {
-	_ = syscall.Kill(pid, syscall.SIGKILL) // fails if the process has just ended
 }

@@ -15,28 +15,43 @@ import (
 // Messages, so that goroutine may read them without the lock.
 type Trial struct {
 	history.Trial
-	Index    int
-	Messages []*Message
-	Fed      int         // the index of the first message of the latest attempt
-	Line     moment.Line // from the first delivery to the strike
-	Recovery moment.Line // after the strike
-	// Standby is set if a member without a partition counts as subscribed.
-	Standby bool
-	Output  map[string]*launch.Tail // by step
+	Index     int
+	Messages  []*Message
+	Fed       int                     // the index of the first message of the latest attempt
+	Line      moment.Line             // from the first delivery to the strike
+	Recovery  moment.Line             // after the strike
+	Complaint string                  // the broker's latest objection
+	Output    map[string]*launch.Tail // by step
 
-	strike strike
+	strike    strike
+	overlap   overlap
+	truncated *Message
+	changer   *Instance // has changed data last
 }
 
 // Add adds a trial without making it the current trial.
 func (r *Records) Add(f labs.Injection) *Trial {
 	f.Name = cmp.Or(f.Name, f.Halt.String())
 	t := &Trial{Index: len(r.Trials), Output: map[string]*launch.Tail{}}
-	t.Fault, t.Unmarked, t.Span.Began = f, history.Events{}, r.clock.Now()
+	t.Fault, t.Unmarked, t.Span.Began = f, history.Events{}, r.config.Clock.Now()
 	if f.Halt != (labs.Strike{}) {
 		t.Kind = f.Halt.Kind().ID
 	}
 	r.Trials = append(r.Trials, t)
 	return t
+}
+
+// SilentServer returns the server of a failed request if the program has sent nothing there since.
+func (t *Trial) SilentServer() string {
+	if !t.Struck() || t.FaultKind().Error == "" {
+		return ""
+	}
+	failed := t.Line[len(t.Line)-1]
+	again := slices.ContainsFunc(t.Recovery, func(m moment.Moment) bool { return m.Target == failed.Target })
+	if failed.Verb != moment.Send || again {
+		return ""
+	}
+	return failed.Target
 }
 
 // MessagesOf returns the messages of some trials.
@@ -75,7 +90,7 @@ func (r *Records) note(t *Trial, m history.Moment, details ...string) {
 	if len(t.Timeline.Moments) >= limit {
 		return
 	}
-	m.Time = r.clock.Now()
+	m.Time = r.config.Clock.Now()
 	for pair := range slices.Chunk(details, 2) {
 		if pair[1] != "" {
 			m.Details = append(m.Details, history.Detail{Key: history.Word(pair[0]), Value: pair[1]})

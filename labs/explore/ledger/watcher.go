@@ -3,7 +3,11 @@ package ledger
 import (
 	"cmp"
 	"context"
+	"errors"
+	"slices"
 	"strconv"
+	"strings"
+	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
@@ -27,7 +31,7 @@ func (w Watcher) by(r *Records) *Instance { return cmp.Or(w.instance, r.Latest()
 
 // Subscribed notes whether the program is ready for the test's messages.
 func (w Watcher) Subscribed(sub wire.Subscription) {
-	ready, err := w.ledger.ready(sub)
+	ready, err := w.ledger.Ready(sub)
 	w.ledger.With(func(r *Records) {
 		c, by := &r.Contact, w.by(r)
 		if by == nil || r.Proxy.Outsider() {
@@ -41,15 +45,30 @@ func (w Watcher) Subscribed(sub wire.Subscription) {
 			c.Refused = err
 		case !ready:
 			c.Elsewhere = cmp.Or(c.Elsewhere, sub.To)
-		case !sub.Standby || r.Current.Standby:
-			if !c.Subscribed {
-				r.Touch()
-			}
-			c.Subscription, c.Subscribed = sub, true
-			r.Note(by, "subscribed", "destination", w.ledger.source.Name,
-				"prefetch", strconv.Itoa(sub.Prefetch), "settled", strconv.FormatBool(sub.Settled))
+		default:
+			r.subscribed(sub, by)
 		}
 	})
+}
+
+// subscribed notes a subscription to the source.
+func (r *Records) subscribed(sub wire.Subscription, by *Instance) {
+	c := &r.Contact
+	if sub.Filter != "" && !slices.Contains(c.Filters, sub.Filter) {
+		c.Filters = append(c.Filters, sub.Filter)
+	}
+	if by.Ready = true; sub.Standby {
+		return
+	}
+	if by.Assigned = true; !by.severed.IsZero() {
+		c.Reconnect, by.severed = max(c.Reconnect, timing.Since(r.config.Clock, by.severed)), time.Time{}
+	}
+	if !c.Subscribed {
+		r.Touch()
+	}
+	c.Subscription, c.Subscribed = sub, true
+	r.Note(by, "subscribed", "destination", r.config.Source.Name,
+		"prefetch", strconv.Itoa(sub.Prefetch), "settled", strconv.FormatBool(sub.Settled))
 }
 
 // Refused keeps the first reason, which may cause the later reasons.
@@ -59,18 +78,18 @@ func (w Watcher) Refused(why error) {
 
 // MayPublish makes the watcher a wire.Forewarned.
 func (w Watcher) MayPublish(queue string) {
-	w.ledger.With(func(r *Records) { r.Contact.Publisher = r.Contact.Publisher || queue != w.ledger.source.Name })
+	w.ledger.With(func(r *Records) { r.Contact.Publisher = r.Contact.Publisher || queue != w.ledger.Source.Name })
 }
 
 // Missing notes that the program expects the tested queue to exist.
 func (w Watcher) Missing(name string) {
-	w.ledger.With(func(r *Records) { r.Contact.Missing = r.Contact.Missing || name == w.ledger.source.Name })
+	w.ledger.With(func(r *Records) { r.Contact.Missing = r.Contact.Missing || name == w.ledger.Source.Name })
 }
 
 // Delivered never fails: a struck program cannot read the message anyway, and the proxy must
 // go on reading until the broker has confirmed the end of the connection.
 func (w Watcher) Delivered(ctx context.Context, d *wire.Delivery) error {
-	numbers, tested := w.about(d), w.ledger.source.Is(d.From)
+	numbers, tested := w.about(d), w.ledger.Source.Is(d.From)
 	if numbers == nil && tested {
 		w.ledger.With(func(r *Records) { r.Contact.Others++ })
 	}
@@ -94,12 +113,14 @@ func (w Watcher) Delivered(ctx context.Context, d *wire.Delivery) error {
 func (w Watcher) Acknowledged(
 	ctx context.Context, ds []*wire.Delivery, sent []wire.Publication, forward func() error,
 ) error {
-	numbers, publishes := w.about(ds...), w.publishes(sent)
+	numbers := w.about(ds...)
+	events, publishes := w.publishes(sent)
 	return w.pass(ctx, moment.Moment{Verb: moment.Ack, Numbers: numbers}, func(r *Records, by *Instance) error {
 		if err := forward(); err != nil {
 			return err
 		}
-		r.publish(sent, publishes, by)
+		r.publish(events, publishes, by)
+		r.acknowledged(numbers, by)
 		r.Contact.Transacts = r.Contact.Transacts || sent != nil
 		end := history.Acked
 		if by.Stopping {
@@ -116,8 +137,11 @@ func (w Watcher) GivenBack(ds []*wire.Delivery, again bool) error {
 	m := moment.Refusal(again)
 	m.Numbers = w.about(ds...)
 	return w.pass(context.Background(), m, func(r *Records, by *Instance) error {
-		if again {
+		if by.desk.putAway(m.Numbers); again {
 			r.settle(ds, nil, history.Unsettled)
+			for _, n := range m.Numbers {
+				r.messages[n].Requeued = true
+			}
 		} else {
 			r.settle(ds, m.Numbers, history.Rejected)
 		}
@@ -128,24 +152,68 @@ func (w Watcher) GivenBack(ds []*wire.Delivery, again bool) error {
 
 // Published makes one moment of a batch, because the broker gets all of its messages or none.
 func (w Watcher) Published(ctx context.Context, sent []wire.Publication) error {
-	publishes := w.publishes(sent)
+	sent, publishes := w.publishes(sent)
+	if sent == nil {
+		return nil
+	}
 	m := moment.Moment{Verb: moment.Publish, Target: sent[0].To}
 	for _, p := range publishes {
 		m.Numbers = append(m.Numbers, p.Numbers...)
 	}
 	m.Late = w.hold(ctx, m)
-	return w.pass(ctx, m, func(r *Records, by *Instance) error {
+	err := w.pass(ctx, m, func(r *Records, by *Instance) error {
 		r.publish(sent, publishes, by)
 		return nil
+	})
+	why := "the connection broke"
+	if errors.Is(err, wire.ErrRefuse) {
+		why = "the broker refused it"
+	}
+	w.ledger.With(func(r *Records) {
+		for i, p := range sent {
+			if by := w.by(r); err != nil && by != nil && !by.Killed {
+				r.unsent(p, publishes[i], why, by)
+			}
+		}
+	})
+	return err
+}
+
+// NotTaken takes back publications; see wire.Witness.
+func (w Watcher) NotTaken(sent []wire.Publication, why string) {
+	sent, publishes := w.publishes(sent)
+	w.ledger.With(func(r *Records) {
+		for i, p := range sent {
+			if by := w.by(r); by != nil {
+				r.retract(p, publishes[i])
+				r.unsent(p, publishes[i], why, by)
+			}
+		}
+	})
+}
+
+// Complained keeps the broker's objection; see wire.Witness.
+func (w Watcher) Complained(why string) {
+	w.ledger.With(func(r *Records) {
+		if by := w.by(r); by != nil {
+			r.Current.Complaint = why
+			r.Note(by, "refused", "reason", why)
+		}
 	})
 }
 
 // Changed is called by the tracer before each lasting change.
 func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
-	m.Numbers = w.mentioned(data, m.Target)
+	m = m.Of(data)
+	w.ledger.With(func(r *Records) {
+		m.Numbers = r.mentioned(data, m.Target)
+		m.Rest = !m.HTTP() && w.by(r).desk.requests[m.Target] != nil
+	})
 	m.Late = w.hold(ctx, m)
+	w.keepStep(ctx, m)
 	w.pass(ctx, m, func(r *Records, by *Instance) error { //nolint:errcheck // a killed thread does not continue
 		r.worked(m, by, changed)
+		r.changed(m, data, by)
 		return nil
 	})
 }
@@ -161,7 +229,7 @@ func (w Watcher) Withhold() bool {
 	select {
 	case <-s.sent: // this response may be older than the last message
 		w.ledger.With(func(*Records) { t.strike.batching = false })
-	case <-w.ledger.clock.After(timing.WithholdFor):
+	case <-w.ledger.Clock.After(timing.WithholdFor):
 	}
 	return true
 }
@@ -190,11 +258,14 @@ func (w Watcher) about(ds ...*wire.Delivery) (numbers []string) {
 	return numbers
 }
 
-// publishes returns a moment for each publication.
-func (w Watcher) publishes(sent []wire.Publication) (all moment.Line) {
+// publishes returns the publications that the user does not ignore, and a moment for each.
+func (w Watcher) publishes(sent []wire.Publication) (events []wire.Publication, all moment.Line) {
 	for _, p := range sent {
+		if exchange, _, _ := strings.Cut(p.To, "/"); w.ledger.Ignores(p.To) || w.ledger.Ignores(exchange) {
+			continue
+		}
 		numbers := w.mentioned(wire.Unzipped(p.Body), p.Labels)
-		all = append(all, moment.Moment{Verb: moment.Publish, Target: p.To, Numbers: numbers})
+		events, all = append(events, p), append(all, moment.Moment{Verb: moment.Publish, Target: p.To, Numbers: numbers})
 	}
-	return all
+	return events, all
 }

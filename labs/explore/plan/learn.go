@@ -16,7 +16,7 @@ func RhythmOf(p *history.Profile, uncommitted int) history.Rhythm {
 	r, many, one := p.Rhythm, p.Many, p.One
 	i, j := many.LastIndex(moment.Ack), one.LastIndex(moment.Ack)
 	r.Work = many.Duration()
-	r.TooLow = uncommitted == 1 && j > 0
+	r.TooLow = uncommitted == PartitionsOfABatch(p) && j > 0
 	r.Silent = max(i, j) < 0
 	if i < 1 || j < 1 {
 		return r
@@ -49,7 +49,7 @@ func MentionsOutbox(one moment.Line) bool {
 func HalfDone(one, struck, recovery moment.Line) bool {
 	owed := map[string]int{}
 	for _, m := range one.Steps() {
-		statement := m.Verb == "send" && m.Numbers != nil
+		statement := m.Verb == moment.Send && m.Numbers != nil
 		commit := m.Verb == "write" && m.Text == "COMMIT"
 		if statement || commit {
 			owed[m.Name()]++

@@ -71,16 +71,17 @@ func First(p *history.Profile) []Fault {
 	const six = timing.Several
 	acks, forAck, pause, amid := p.Acks(), forAnAck(p), inLongestPause(p), amid(p)
 	afterOwnAck := labs.Strike{Moment: atFirstStep.Moment, Acked: true, Slow: true}
+	signal := p.StopSignal()
 	handles := p.One.Steps().Works() && p.Process.Graceful
 	faults := applicable([]row{
 		{when: acks, name: "six messages, before the first ack",
 			at: beforeAck, messages: six, meanwhile: timing.Latecomers},
 		{when: acks && !p.Rhythm.Timed, name: "six messages, after the first ack", at: afterAck, messages: six},
 		{when: acks && p.Traced(), name: "six messages, at a write after its ack", at: afterOwnAck, messages: six},
-		{when: true, name: "SIGTERM in the longest pause", kind: fault.Term, at: pause},
-		{when: handles, name: "SIGTERM in the handler", kind: fault.Term, at: atFirstStep},
-		{when: p.Process.Forks, name: "SIGTERM to all processes", kind: fault.TermGroup, at: pause},
-		{when: true, name: "SIGTERM amid six messages", kind: fault.Term, at: amid, messages: six},
+		{when: true, name: signal + " in the longest pause", kind: fault.Term, at: pause},
+		{when: handles, name: signal + " in the handler", kind: fault.Term, at: atFirstStep},
+		{when: p.Process.Forks, name: signal + " to all processes", kind: fault.TermGroup, at: pause},
+		{when: true, name: signal + " amid six messages", kind: fault.Term, at: amid, messages: six},
 		{when: true, name: "amid six messages", at: amid, messages: six},
 		{when: acks, name: "connection cut", kind: fault.Cut, at: beforeAck, messages: forAck, meanwhile: 1},
 		{when: acks, name: "connection cut after the ack",
@@ -94,9 +95,10 @@ func First(p *history.Profile) []Fault {
 }
 
 // Last returns the faults that come after the search.
-func Last(p *history.Profile, c history.Choice) (faults []Fault) {
+func Last(p *history.Profile, s *history.Setup) (faults []Fault) {
+	c := s.Choice
 	if c.All {
-		faults = rare(p)
+		faults = rare(p, s)
 	}
 	acks, forAck := p.Acks(), forAnAck(p)
 	detached := acks && p.Source.DetachedAcks
@@ -127,22 +129,21 @@ func Last(p *history.Profile, c history.Choice) (faults []Fault) {
 }
 
 // rare returns the faults that take long or seldom find more.
-func rare(p *history.Profile) []Fault {
+func rare(p *history.Profile, s *history.Setup) []Fault {
 	const five = timing.Few
 	acks, forAck := p.Acks(), forAnAck(p)
 	oneByOne := acks && (moment.Place{Pattern: moment.Ack}).Count(p.Many, len(p.Many)-1).Nth >= timing.Several
 	nthAck := func(n int) labs.Strike { return before(moment.Place{Pattern: moment.Ack, Nth: n}) }
 	return applicable([]row{
-		{when: acks, name: "SIGTERM before the ack", kind: fault.Term, at: beforeAck, messages: forAck},
+		{when: acks, name: p.StopSignal() + " before the ack", kind: fault.Term, at: beforeAck, messages: forAck},
 		{when: acks, name: "at the first of 5", at: beforeAck, messages: five},
 		{when: oneByOne, name: "at the middle of 5", at: nthAck(five/2 + 1), messages: five},
 		{when: oneByOne, name: "at the last of 5", at: nthAck(five), messages: five},
 		{when: acks, name: "frozen, taken for dead", kind: fault.Freeze, at: onDelivery},
 		{when: acks, name: "broker restarted",
 			kind: fault.RestartBroker, at: beforeAck, messages: forAck, meanwhile: 1},
-		{when: !p.Subscription.Alone, name: "two at once",
-			kind: fault.Twin, at: onDelivery, meanwhile: timing.TwinMessages},
-		{when: p.Source.Retains, name: "all of it once more",
+		// A program whose only work is to publish must publish again after a rewind.
+		{when: p.Source.Retains && !s.OnlyEvents(), name: "all of it once more",
 			kind: fault.Rewind, at: onDelivery, messages: five},
 	})
 }
@@ -175,19 +176,25 @@ type Situation struct {
 	Choice  history.Choice
 	Broker  brokers.Origin
 	Stuck   bool // the program has not recovered from an earlier fault
+	// Stalled lists the hazards under which the program was stuck until a restart.
+	Stalled []fault.Hazard
 }
 
 // Impossible returns why a fault cannot be tried, or "".
 func (s Situation) Impossible(f labs.Injection) string {
 	switch kind := f.Halt.Kind(); {
+	case s.Choice.Skips(kind.Hazard):
+		return history.LeftOutBySkip
 	case !s.Choice.Selects(f.Name):
-		return "left out by --only"
+		return history.LeftOutByOnly
 	case f.NewGroup && !s.Profile.Source.NewGroups:
 		return "mqlab cannot make a group look new on this broker"
 	case f.NewGroup && s.Profile.Guesses.OwnOffsets:
 		return "the program keeps its own offsets"
 	case s.Stuck:
-		return "the program had not recovered from an earlier fault"
+		return history.Unrecovered
+	case slices.Contains(s.Stalled, kind.Hazard):
+		return "an earlier fault of this hazard has left the program stuck"
 	case kind.Impossible != nil:
 		return kind.Impossible(s.Broker)
 	}

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -18,7 +19,7 @@ import (
 // beyond the limits.
 func Search(p *history.Profile, c history.Choice, crash func(Fault) (string, error)) (skipped int, err error) {
 	steps := p.One.Steps()
-	points, skipped := limit(c, turningPoints(steps), timing.MostPoints)
+	points, skipped := limit(c, crashPoints(steps, c), timing.MostPoints)
 	for i := range steps { // --only may name a point between two turning points
 		if len(c.Only) > 0 && c.Selects("before "+label(steps, i)) {
 			points = append(points, i)
@@ -37,8 +38,16 @@ func Search(p *history.Profile, c history.Choice, crash func(Fault) (string, err
 	return skipped + open, err
 }
 
-// Points returns the number of turning points of a single message.
-func Points(p *history.Profile) int { return len(turningPoints(p.One.Steps())) }
+// Points returns the number of crashes with which the search begins.
+func Points(p *history.Profile, c history.Choice) int { return len(crashPoints(p.One.Steps(), c)) }
+
+// crashPoints returns the turning points without the later reads of a run of reads. A crash there
+// leaves the same state as a crash before the first read.
+func crashPoints(steps moment.Line, c history.Choice) []int {
+	return slices.DeleteFunc(turningPoints(steps), func(i int) bool {
+		return !c.All && i > 0 && steps[i].Reads && steps[i-1].Reads
+	})
+}
 
 // Occasional returns crashes around the work that only some of several messages cause.
 func Occasional(p *history.Profile, c history.Choice) (faults []Fault, skipped int) {
@@ -50,35 +59,39 @@ func Occasional(p *history.Profile, c history.Choice) (faults []Fault, skipped i
 	return faults, skipped
 }
 
-// KindsAtWrites returns the kinds that a test tries at each of the handler's writes.
-func KindsAtWrites(c history.Choice) []*fault.Kind {
-	return slices.DeleteFunc(fault.Kinds(), func(k *fault.Kind) bool {
-		return k.AtWrites == nil || k.Hazard == fault.Errors && !c.FailWrites
-	})
-}
-
 // AtWrites returns faults of a kind at the turning points, for a single message and for a batch.
 func AtWrites(p *history.Profile, c history.Choice, kind *fault.Kind) (faults []Fault, skipped int) {
 	steps, points := writes(p, kind)
 	points, skipped = limit(c, points, timing.MostPoints)
 	for _, i := range slices.Sorted(slices.Values(points)) {
 		for _, messages := range []int{0, timing.Several} {
-			// The ack of a further message may cover the failed message.
-			f := labs.Injection{Name: kind.AtWrites.Prefix, Messages: messages, Meanwhile: 1}
-			f.Halt.How = string(kind.ID)
-			faults = append(faults, at(f, steps, i))
+			faults = append(faults, at(failing(kind, messages), steps, i))
 		}
 	}
 	return faults, skipped
 }
 
+// failing begins a fault in which only the work fails. The ack of a further message may cover the
+// failed message, and that message shows whether the program still works.
+func failing(kind *fault.Kind, messages int) labs.Injection {
+	f := of(kind, kind.AtWrites.Prefix)
+	f.Messages, f.Meanwhile = messages, 1
+	return f
+}
+
+// of begins a fault of a kind.
+func of(kind *fault.Kind, name string) labs.Injection {
+	return labs.Injection{Name: name, Halt: labs.Strike{How: string(kind.ID)}}
+}
+
 // writes returns the steps of a single message at which a kind can strike, and their turning
 // points. The first provisional write of a transaction stands for the others.
 func writes(p *history.Profile, kind *fault.Kind) (steps moment.Line, points []int) {
+	steps = counted(p.One, kind)
 	var provisional []bool
 	for _, m := range p.One {
-		if step, possible := kind.Counts(m); possible {
-			steps, provisional = append(steps, step), append(provisional, m.Provisional)
+		if _, possible := kind.Counts(m); possible {
+			provisional = append(provisional, m.Provisional)
 		}
 	}
 	return steps, slices.DeleteFunc(turningPoints(steps), func(i int) bool {
@@ -86,7 +99,22 @@ func writes(p *history.Profile, kind *fault.Kind) (steps moment.Line, points []i
 	})
 }
 
-func limit(c history.Choice, points []int, most int) (kept []int, skipped int) {
+// counted returns the moments of a line at which a kind can strike.
+func counted(l moment.Line, kind *fault.Kind) (steps moment.Line) {
+	for _, m := range l {
+		if step, possible := kind.Counts(m); possible {
+			steps = append(steps, step)
+		}
+	}
+	return steps
+}
+
+// Limit bounds the faults of a further search.
+func Limit(c history.Choice, faults []Fault) (kept []Fault, skipped int) {
+	return limit(c, faults, timing.MostOfAKind)
+}
+
+func limit[T any](c history.Choice, points []T, most int) (kept []T, skipped int) {
 	if c.All || len(points) <= most {
 		return points, 0
 	}
@@ -132,7 +160,8 @@ func turningPoints(steps moment.Line) (points []int) {
 func occasional(many moment.Line) (points []int) {
 	kind := func(m moment.Moment) string {
 		words := strings.Fields(m.Name())
-		return strings.Join(words[:min(len(words), timing.KindWords)], " ")
+		// Under TLS only the size tells two requests apart.
+		return fmt.Sprint(words[:min(len(words), timing.KindWords)], m.Encrypted)
 	}
 	count := map[string]int{}
 	for _, m := range many {

@@ -46,9 +46,9 @@ const (
 	// firstCommitShare is the part of the patience for the first commit. By default the wait
 	// outlasts the 30 s after which Kafka Streams commits.
 	firstCommitShare = 2
-	// Grace is the time to end after SIGTERM, as in Docker.
+	// Grace is the default time to end after the stop signal, as in Docker.
 	Grace = 10 * time.Second
-	// StubbornGrace replaces Grace for a planned stop once the program has ignored SIGTERM.
+	// StubbornGrace replaces Grace for a planned stop once the program has ignored the stop signal.
 	StubbornGrace = time.Second
 	// SignalWait bounds the wait for another thread to handle a signal.
 	SignalWait = time.Second
@@ -108,7 +108,7 @@ const (
 	busyRest = time.Second
 	// commitFollows is the time for a commit that should follow the work at once.
 	commitFollows = 250 * time.Millisecond
-	// overlapQuiet is the time in which a woken instance finishes the work that it had in hand.
+	// overlapQuiet is the time in which an instance gets over a long freeze.
 	overlapQuiet = time.Second
 	// heartbeatPaces is the silence that exposes a heartbeat, in intervals between two messages. A
 	// slow sender can keep step with a heartbeat.
@@ -145,6 +145,43 @@ const (
 	MostHolds = 24
 )
 
+// How a fault makes two handlers overlap.
+const (
+	// leastTurn and turnWorks make the time in which a handler comes to its writes. A new instance is
+	// slower than the measured instance.
+	leastTurn = 100 * time.Millisecond
+	turnWorks = 2
+	// handOver bounds the time in which a broker gives a message to an instance that has subscribed.
+	handOver = time.Second
+	// rebalance lengthens the wait for a new member of a group. The other member learns of it with its
+	// next heartbeat, and then finishes its batch and its fetch.
+	rebalance = 25 * time.Second
+	// secondStarts bounds the start of a second instance that a held instance may block, in measured starts.
+	secondStarts = 2
+	// reconnects bounds the wait for a redelivery after a cut, in measured reconnects.
+	reconnects = 2
+	// MostMeetings bounds the changes that two instances make in lockstep.
+	MostMeetings = 48
+	// MostMisses ends the lockstep. An instance that does not come usually waits for the other's lock.
+	MostMisses = 2
+	// leastInterval is the least time between two messages while an instance joins or leaves.
+	leastInterval = 25 * time.Millisecond
+	// backlogTime is the work that a backlog holds, within leastBacklog and mostBacklog messages.
+	backlogTime  = time.Second
+	leastBacklog = 3
+	mostBacklog  = 3 * Several
+	// MostTraffic bounds the messages that are sent while an instance joins or leaves.
+	MostTraffic = 600
+)
+
+// When the engine stops waiting for a malformed message.
+const (
+	// ManyDeliveries exceeds the usual limits of attempts, such as the 20 of a quorum queue.
+	ManyDeliveries = 25
+	// EndlessDeliveries needs no further wait.
+	EndlessDeliveries = 200
+)
+
 // How many messages a fault gets, and when.
 const (
 	// Several is the size of a batch. The names of the faults say "six".
@@ -155,6 +192,11 @@ const (
 	Latecomers = 2
 	// TwinMessages gives a batch to each of two instances.
 	TwinMessages = 2 * Several
+	// largestSample shows work that is done for every hundredth message. sampleTime bounds the
+	// sample of a slower handler, and a sample below leastSample shows no more than a batch.
+	largestSample = 120
+	sampleTime    = 3 * time.Second
+	leastSample   = 3 * Several
 	// fastestSend is the least interval of steady traffic. A shorter pause would not outlast a Tick.
 	fastestSend = 4 * time.Millisecond
 	// mostPerPeriod bounds steady traffic for a slow timer.
@@ -164,6 +206,8 @@ const (
 	// pauseShare puts a SIGTERM into the middle of a pause, and leastDelay after its beginning.
 	pauseShare = 2
 	leastDelay = time.Millisecond
+	// NextStep bounds the wait for the step that follows a write.
+	NextStep = 100 * time.Millisecond
 	// RetryShare divides the count of a moment that has not come, because acks may have merged.
 	RetryShare = 2
 )
@@ -174,6 +218,8 @@ const (
 	MostPoints = 32
 	// MostOccasional bounds the points around work that only some messages cause.
 	MostOccasional = 16
+	// MostOfAKind bounds the faults of any further search, such as the second kills or the lost answers.
+	MostOfAKind = 8
 	// MostHalvings bounds the crashes between turning points. Timers can make any two crashes differ.
 	MostHalvings = 12
 	// FewAlike is how often a moment may occur and still be tried each time.

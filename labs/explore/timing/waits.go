@@ -85,3 +85,81 @@ func (h Hold) Write(earlier int, provisional bool) time.Duration {
 
 // Publish returns the hold of a publish. The program's writes go on meanwhile.
 func (h Hold) Publish(earlier int) time.Duration { return h.Write(earlier, false) + h.work }
+
+// perMessage returns how long the program works on a message of a batch.
+func perMessage(p *history.Profile) time.Duration {
+	if p.Source.DetachedAcks && p.Rhythm.Work > 0 {
+		return p.Rhythm.Work / Several
+	}
+	return p.Many.Duration() / Several
+}
+
+// Sample returns the size of the sample that shows rare work, or 0. sending is the time that a
+// message takes to send.
+func Sample(p *history.Profile, sending time.Duration) int {
+	size := min(largestSample, int(sampleTime/max(1, perMessage(p)+sending)))
+	if size < leastSample {
+		return 0
+	}
+	return size
+}
+
+// Interval returns the time between two messages that the program can just keep up with.
+func Interval(p *history.Profile) time.Duration { return max(leastInterval, perMessage(p)) }
+
+// Backlog returns the size of a backlog, and the delay of each change that makes the backlog last.
+func Backlog(p *history.Profile) (messages int, slowdown time.Duration) {
+	changes := 0
+	for _, m := range p.One.Steps() {
+		if m.Changes() {
+			changes++
+		}
+	}
+	messages = min(mostBacklog, max(leastBacklog, int(backlogTime/Interval(p))))
+	return messages, (Interval(p) - perMessage(p)) / time.Duration(max(1, changes))
+}
+
+// Turn returns the time in which a handler that has a message makes its checks and its writes.
+func Turn(p *history.Profile) time.Duration { return leastTurn + turnWorks*p.Handling().Duration() }
+
+// LongestTurn bounds the wait for a handler that keeps moving, for example by requeueing its message.
+func LongestTurn(p *history.Profile) time.Duration { return BusyHold + turnWorks*Turn(p) }
+
+// Reconnect returns the wait for a redelivery after a cut. measured is the time of earlier reconnects.
+func Reconnect(measured time.Duration) time.Duration { return leastTurn + reconnects*measured }
+
+// BlockedStart returns the wait for a second instance while the first instance may hold a lock.
+func BlockedStart(p *history.Profile) time.Duration { return handOver + secondStarts*p.Startup }
+
+// Joining returns the wait for the subscription of a second instance.
+func Joining(p *history.Profile) time.Duration {
+	if p.Source.Commits {
+		return ShortPatience(p) + rebalance
+	}
+	return ShortPatience(p)
+}
+
+// HandOver returns the wait for the first message of an instance that has joined. Partitions may
+// move only with the next heartbeat of the other member.
+func HandOver(p *history.Profile) time.Duration {
+	if p.Subscription.Partitions > 1 {
+		return healthyWork
+	}
+	return handOver + Interval(p)
+}
+
+// Lockstep says how long a change waits for a change of the other instance.
+type Lockstep struct {
+	Patience time.Duration // in all
+	Step     time.Duration // once the other instance has a message
+	Starting bool          // the instances are starting, and the end of a start counts like a message
+}
+
+// LockstepOf returns the waits for two instances. sending is the time that a message takes to send.
+func LockstepOf(p *history.Profile, sending time.Duration, starting bool) Lockstep {
+	l := Lockstep{Patience: handOver + Turn(p) + sending, Step: Turn(p), Starting: starting}
+	if starting {
+		l.Patience += p.Startup
+	}
+	return l
+}

@@ -13,6 +13,9 @@ type Window struct {
 	Missing  time.Duration // otherwise
 	Patience time.Duration // 0: the test's patience
 	Hasty    bool          // do not wait for a commit by a slow timer
+	// Deliveries and Ends cut the wait short: a malformed message has come so often, or the program
+	// has ended so often. 0 means no limit.
+	Deliveries, Ends int
 }
 
 func withMargin(d time.Duration) time.Duration { return d + d*marginPercent/100 }
@@ -40,16 +43,23 @@ func Recovery(p *history.Profile) Window {
 	return Window{Complete: withMargin(p.Lag), Missing: recoveryLags*p.Lag + recoveryLooks, Hasty: true}
 }
 
-// SecondInstance returns the windows for two instances: until the second instance is at rest, and
-// after the first instance has continued.
-func SecondInstance(p *history.Profile) (start, overlap Window) {
-	start = Recovery(p)
-	// A lock or a port of the first instance may keep the second instance out.
-	start.Hasty, start.Patience = false, ShortPatience(p)
-	overlap = start
-	overlap.Complete = max(start.Complete, overlapQuiet+p.One.Duration())
-	overlap.Missing = max(start.Missing, overlap.Complete)
-	return start, overlap
+// SecondInstance returns the window in which a second instance comes to rest. A lock of the first
+// instance may keep the second instance from its work.
+func SecondInstance(p *history.Profile) Window {
+	w := Recovery(p)
+	w.Hasty, w.Patience = false, ShortPatience(p)
+	return w
+}
+
+// Woken returns the window in which a held handler finishes the work that it had in hand. That
+// work may be a duplicate, so no probe shows its end.
+func Woken(p *history.Profile, frozenForLong bool) Window {
+	w, quiet := Recovery(p), leastTurn+withMargin(p.Handling().Duration())
+	if frozenForLong {
+		quiet += overlapQuiet
+	}
+	w.Complete, w.Missing, w.Patience = max(w.Complete, quiet), max(w.Missing, quiet), ShortPatience(p)
+	return w
 }
 
 // Last returns the window of the last look.
@@ -98,4 +108,15 @@ func (w Window) CommitWait(p *history.Profile, uncommitted int, awaited time.Dur
 		return work + withMargin(r.Period)
 	}
 	return cmp.Or(awaited, work+r.Period+ShortPatience(p))
+}
+
+// Malformed returns the window for a program with a malformed message. A failure that counts for
+// the verdict gets the whole patience, and as many starts as a limit of attempts may need.
+func Malformed(p *history.Profile, counts bool) Window {
+	w := Armed(p)
+	w.Hasty, w.Deliveries, w.Ends = true, EndlessDeliveries, ManyDeliveries
+	if !counts {
+		w.Patience, w.Ends = ShortPatience(p), CrashLoop
+	}
+	return w
 }

@@ -1,0 +1,144 @@
+package assert
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// whyLost returns why a message has left its source without its work.
+func (v *view) whyLost(m *history.Message) (c *cause, detail string) {
+	for _, p := range slices.Concat(v.Profile.Events.Detours(m), m.Unsent) {
+		if p.Copy && !p.Read {
+			return misrouted, p.To
+		}
+	}
+	t, sub := &v.Trials[m.Trial], v.Profile.Subscription
+	switch vanished := sub.Vanishes || sub.Transient && t.FaultKind().Hazard == fault.Broker; {
+	case m.Ending == history.Dropped && vanished:
+		return queueDeleted, ""
+	case sub.AutoAck:
+		return autoAck, ""
+	case m.Ending == history.Unsubscribed:
+		return unsubscribed, ""
+	case m.Ending == history.Dropped:
+		return expired, ""
+	case m.Ending == history.PassedOver:
+		return v.whyPassedOver(t)
+	case m.Ending == history.Rejected:
+		return discarded, ""
+	}
+	return v.whyAcked(t, m)
+}
+
+func (v *view) whyPassedOver(t *history.Trial) (c *cause, detail string) {
+	switch filters := v.Profile.Subscription.Filters; {
+	case len(filters) > 1:
+		return mixedFilters, strings.Join(filters, "; ")
+	case t.Fault.NewGroup:
+		return startsAtLatest, ""
+	}
+	return startsLater, ""
+}
+
+// whyAcked returns why the program has acknowledged a lost message.
+func (v *view) whyAcked(t *history.Trial, m *history.Message) (c *cause, detail string) {
+	w, kind := m.Work, t.FaultKind()
+	switch filters := v.Profile.Subscription.Filters; {
+	case len(filters) > 1 && !w.StoredFirst:
+		return v.whyPassedOver(t)
+	case w.StoredFirst && t.Overlapped && !w.Raced && v.finishesBeforeAck():
+		return overwritten, ""
+	case m.Ending == history.AckedStopping && kind == fault.TermGroup:
+		return childStopped, v.Profile.StopSignal()
+	case m.Ending == history.AckedStopping:
+		return ackedAtStop, v.Profile.StopSignal()
+	case m.Redelivered:
+		return whyRedeliveryFailed(w), w.Began
+	case w.Erred && kind == fault.KillWorker:
+		return workerLost, ""
+	case w.Erred:
+		return errorSwallowed, kind.Error
+	case w.Survived && !w.Late:
+		return v.whyUndone(m), ""
+	}
+	return v.whyInterrupted(t, m)
+}
+
+// finishesBeforeAck reports whether the baseline run has seen no change after the ack.
+func (v *view) finishesBeforeAck() bool {
+	ack := v.Profile.One.Index(moment.Ack)
+	return ack < 0 || !slices.ContainsFunc(v.Profile.One[ack:], moment.Moment.Changes)
+}
+
+var (
+	commit    = regexp.MustCompile(`(?i)^COMMIT\b`)
+	statement = regexp.MustCompile(`(?i)^.?(INSERT|UPDATE|DELETE|REPLACE|MERGE|WITH|CREATE|ALTER|TRUNCATE|DROP|an encrypted)\s`)
+)
+
+func whyRedeliveryFailed(w history.Work) *cause {
+	switch {
+	case w.Began == "":
+		return skipped
+	case commit.MatchString(w.Began):
+		return skippedAfterCommit
+	case w.Server != "" && statement.MatchString(w.Began):
+		return skippedAfterStatement
+	}
+	return skippedAfterWrite
+}
+
+// whyUndone is whyAcked for an instance that had the time to do the work.
+func (v *view) whyUndone(m *history.Message) *cause {
+	switch {
+	case m.Work.StoredFirst:
+		return notShown
+	case v.malformed(m.Trial) != nil:
+		return lostWithMalformed
+	}
+	return ackedUndone
+}
+
+// whyInterrupted is whyAcked for work that a fault has interrupted after the ack.
+func (v *view) whyInterrupted(t *history.Trial, m *history.Message) (c *cause, detail string) {
+	switch gap := gapOf(t); {
+	case m.Work.StoredFirst && !v.finishesBeforeAck() && gap != "" && t.After != history.TheAck:
+		return abandoned, gap
+	case v.Profile.Source.Commits && v.Profile.Rhythm.Timed:
+		return timerCommit, ""
+	case v.Profile.Source.Commits:
+		return committedEarly, ""
+	}
+	return ackedEarly, ""
+}
+
+// whyUnpublished returns why a handled message lacks its event to a destination.
+func (v *view) whyUnpublished(m *history.Message, to string) (c *cause, detail string) {
+	for _, p := range slices.Backward(m.Unsent) {
+		switch failure := "publish to " + p.To + ", " + p.Why; {
+		case !slices.Contains(p.Names[:], to):
+		case p.Unconfirmed:
+			return eventUnconfirmed, failure
+		case !m.Redelivered && v.publishesBeforeAck():
+			return eventRefused, failure
+		}
+	}
+	switch p := &v.Profile; {
+	case m.Redelivered || !v.publishesBeforeAck() || m.Work.Survived:
+		return eventLost, to
+	case p.Source.Commits && p.Rhythm.Timed:
+		return eventOvertakenByTimer, to
+	}
+	return eventOvertaken, to
+}
+
+// publishesBeforeAck reports whether the handler itself publishes, and not the relay of an outbox.
+func (v *view) publishesBeforeAck() bool {
+	one := v.Profile.One
+	publish, ack := one.Index(moment.Publish), one.Index(moment.Ack)
+	return publish >= 0 && (publish < ack || ack < 0) && !slices.ContainsFunc(one[publish:], moment.Moment.Changes)
+}

@@ -1,0 +1,78 @@
+package assert
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// endless is the number of deliveries that no usual limit of attempts allows.
+const endless = 25
+
+// whyStalled returns why the program has not come to rest in trial i, and the numbers of the
+// affected messages.
+func (v *view) whyStalled(i int) (c *cause, detail string, unfinished []string) {
+	t := &v.Trials[i]
+	s := t.Stall
+	switch waited, bad := s.Waited.Round(time.Second).String(), v.malformed(i); {
+	case bad != nil && bad.Deliveries > 0:
+		c, detail = whyPoisoned(s, bad, waited)
+		return c, detail, append([]string{bad.Number}, s.Owed...)
+	case s.CrashLoop != "":
+		return crashLoop, s.CrashLoop, s.Owed
+	case s.Silent != "" && len(s.Owed) > 0:
+		return disconnected, s.Silent, s.Owed
+	case strings.Contains(s.Complaint, "unknown delivery tag"):
+		return staleTag, s.Complaint, s.Owed
+	case s.Complaint != "" && len(s.Owed) > 0:
+		return objected, s.Complaint, s.Owed
+	case len(s.Circling) > 0:
+		return circles, waited, s.Circling
+	case s.Unsubscribed && s.Restarted:
+		return neverReady, waited, s.Owed
+	case s.Unsubscribed:
+		return deaf, waited, s.Owed
+	case len(s.Owed) == 0:
+		return waiting, cmp.Or(s.WaitsIn, v.Profile.Source.Name), nil
+	default:
+		return v.whyOwed(i), waited, s.Owed
+	}
+}
+
+// whyOwed returns the cause for a running program that has left messages unfinished.
+func (v *view) whyOwed(i int) *cause {
+	kept := func(m *history.Message) bool {
+		return m.Work.Erred && m.Deliveries == 1 && slices.Contains(v.Trials[i].Stall.Owed, m.Number)
+	}
+	if slices.ContainsFunc(v.own[i], kept) {
+		return unanswered
+	}
+	return hangs
+}
+
+// malformed returns the truncated message of a trial, or nil.
+func (v *view) malformed(trial int) *history.Message {
+	if i := slices.IndexFunc(v.own[trial], func(m *history.Message) bool { return m.Malformed }); i >= 0 {
+		return v.own[trial][i]
+	}
+	return nil
+}
+
+func whyPoisoned(s *history.Stall, bad *history.Message, waited string) (c *cause, detail string) {
+	others := slices.ContainsFunc(s.Owed, func(number string) bool { return number != bad.Number })
+	switch {
+	case s.CrashLoop != "":
+		return poisonEnds, s.CrashLoop
+	case bad.Deliveries >= endless:
+		return poisonCircles, strconv.Itoa(bad.Deliveries)
+	case others, s.Unsubscribed:
+		return poisonBlocks, waited
+	case bad.Deliveries == 1 && len(s.Owed) > 0 && !bad.Requeued:
+		return poisonKept, waited
+	}
+	return poisonRetried, waited
+}

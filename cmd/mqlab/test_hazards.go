@@ -1,0 +1,121 @@
+package main
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// hazardFlags describe the deployment of the tested program.
+type hazardFlags struct {
+	strict, skip, ignored []string
+	partitions            int
+	ordered               bool
+	signal                string
+	grace                 time.Duration
+}
+
+const (
+	allHazards        = "all"
+	defaultPartitions = 3
+	orderedKey        = "ordered" // of all messages, unless the user names a key
+)
+
+func hazardNames() (names []string) {
+	for _, h := range fault.Hazards() {
+		names = append(names, string(h))
+	}
+	return names
+}
+
+func (h *hazardFlags) bind(s *pflag.FlagSet, c *history.Choice) {
+	s.StringSliceVar(&h.strict, "strict", nil,
+		"make the conditions of all `HAZARDS` count as failures, or of some, as in --strict=resend,malformed")
+	s.Lookup("strict").NoOptDefVal = allHazards
+	s.StringSliceVar(&h.skip, "skip", nil, "leave `HAZARDS` out: "+strings.Join(hazardNames(), ", "))
+	s.IntVar(&c.Instances, "instances", 0,
+		"how many instances run in production; with `N` = 1, a failure that needs two instances is a condition")
+	s.IntVar(&h.partitions, "partitions", 0, "give a new topic of Kafka or RocketMQ `N` partitions or queues (default 3)")
+	s.BoolVar(&h.ordered, "ordered", false,
+		"the messages share a key and must keep their order; the probe must list its rows in the order of handling")
+	s.StringArrayVar(&h.ignored, "ignore-events", nil,
+		"data for an exchange, queue, topic, file or server that matches `PATTERN` may go missing; * matches any text")
+	s.StringVar(&h.signal, "stop-signal", "",
+		"the `SIGNAL` that stops the program in production (default: SIGTERM, or the container's signal)")
+	s.DurationVar(&h.grace, "stop-grace", 0,
+		"the time between the stop signal and SIGKILL (default: 10s, or the service's stop_grace_period)")
+}
+
+// readHazards reads the value of a flag. mqlab.yaml may say true or false instead of a list.
+func readHazards(flag string, words []string) (hazards []fault.Hazard, err error) {
+	for _, word := range strings.FieldsFunc(strings.ToLower(strings.Join(words, ",")), func(r rune) bool { return r == ',' || r == ' ' }) {
+		switch {
+		case flag == "strict" && (word == allHazards || word == "true"):
+			hazards = fault.Hazards()
+		case flag == "strict" && word == "false":
+		case slices.Contains(hazardNames(), word):
+			hazards = append(hazards, fault.Hazard(word))
+		default:
+			return nil, usage("--%s: there is no hazard %q%s; the hazards are %s",
+				flag, word, source.Nearest(word, hazardNames()), strings.Join(hazardNames(), ", "))
+		}
+	}
+	return hazards, nil
+}
+
+// completeHazards checks the flags of the deployment and fills in their defaults.
+func (f *testFlags) completeHazards() (err error) {
+	if f.Strict, err = readHazards("strict", f.strict); err != nil {
+		return err
+	}
+	if f.Skip, err = readHazards("skip", f.skip); err != nil {
+		return err
+	}
+	partitioned := protocolOf(f.driver.Name()).Offsets != nil
+	_, wrongSignal := labs.ParseSignal(f.signal)
+	switch {
+	case wrongSignal != nil:
+		return usage("--stop-signal: %w", wrongSignal)
+	case f.grace < 0 || f.grace > source.MaxDuration:
+		return usage("--stop-grace must be between 0 and 24h")
+	case f.Instances < 0:
+		return usage("--instances must be at least 1")
+	case f.partitions < 0 || f.partitions > labs.MaxPartitions:
+		return usage("--partitions must be between 1 and %d", labs.MaxPartitions)
+	case f.partitions > 1 && !partitioned:
+		return usage("--partitions: mqlab tests %s with a single partition", f.driver.Name())
+	case f.ordered && strings.Contains(f.key, labs.Placeholder):
+		return usage("--ordered compares the messages of one key, so --key must not contain %s", labs.Placeholder)
+	}
+	f.defaults(partitioned)
+	return nil
+}
+
+func (f *testFlags) defaults(partitioned bool) {
+	if partitioned {
+		f.partitions = cmp.Or(f.partitions, defaultPartitions)
+	}
+	if f.ordered && f.send == "" {
+		f.key = cmp.Or(f.key, orderedKey)
+	}
+}
+
+// misplacedHazard explains a list that stands after --strict without an equals sign. That list
+// ends the flags, and begins the command.
+func (f *testFlags) misplacedHazard() error {
+	if f.strict == nil || len(f.command) == 0 {
+		return nil
+	}
+	if first, _, _ := strings.Cut(f.command[0], ","); slices.Contains(hazardNames(), first) {
+		return usage("write --strict=%s, with an equals sign", f.command[0])
+	}
+	return nil
+}

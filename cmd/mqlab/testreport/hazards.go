@@ -1,0 +1,180 @@
+package testreport
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// tally sorts some findings by their meaning for the verdict.
+type tally struct {
+	tried, harmless, tolerated, undecided int
+	failures                              map[evidence.Outcome]int // of faults
+	observed                              []evidence.Finding       // the observations that count
+	conditions                            []string
+	untried                               []string // the reasons
+}
+
+// tally counts the findings after the baseline run that belong to a hazard, or to any hazard for "".
+func (t *Test) tally(hazard fault.Hazard) tally {
+	all := tally{failures: map[evidence.Outcome]int{}}
+	for i, f := range t.Findings {
+		if i > 0 && f.Hazard != "" && (hazard == "" || f.Hazard == string(hazard)) {
+			all.add(f, i < len(t.History.Trials))
+		}
+	}
+	return all
+}
+
+func (t *tally) add(f evidence.Finding, isFault bool) {
+	if f.Outcome == evidence.NotTried || f.Outcome == evidence.NotReached {
+		t.untried = append(t.untried, f.Reason)
+		return
+	}
+	if isFault {
+		t.tried++
+	}
+	switch {
+	case f.Fails() && !isFault:
+		t.observed = append(t.observed, f)
+	case f.Fails():
+		t.failures[f.Outcome]++
+		if f.Also != "" {
+			t.failures[evidence.Lost]++
+		}
+	case f.Condition != "":
+		if !slices.Contains(t.conditions, f.Condition) {
+			t.conditions = append(t.conditions, f.Condition)
+		}
+	case f.Tolerated != "":
+		t.tolerated++
+	case f.Outcome == evidence.Inconclusive:
+		t.undecided++
+	default:
+		t.harmless++
+	}
+}
+
+// effects describes the outcomes of a failure.
+func effects() map[evidence.Outcome]string {
+	return map[evidence.Outcome]string{
+		evidence.Lost:       "lost a message",
+		evidence.Duplicated: "duplicated a message",
+		evidence.Reordered:  "reordered messages",
+		evidence.Stuck:      "left the program stuck",
+	}
+}
+
+// damage describes the failures that count, or returns "".
+func (t *tally) damage() string {
+	var parts []string
+	for _, o := range []evidence.Outcome{evidence.Lost, evidence.Duplicated, evidence.Reordered, evidence.Stuck} {
+		switch n := t.failures[o]; {
+		case n > 0 && parts == nil:
+			parts = append(parts, fmt.Sprintf("%d of %s %s", n, faults(t.tried), effects()[o]))
+		case n > 0:
+			parts = append(parts, fmt.Sprintf("%d %s", n, effects()[o]))
+		}
+	}
+	if parts == nil && t.observed != nil {
+		return t.observed[0].Hazard + ", " + t.observed[0].Fault
+	}
+	return strings.Join(parts, ", ")
+}
+
+func faults(n int) string {
+	if n == 1 {
+		return "1 fault"
+	}
+	return fmt.Sprintf("%d faults", n)
+}
+
+// hazards returns the result of each hazard, or nil if the test has ended with its baseline run.
+func (t *Test) hazards() (all []report.Hazard) {
+	if t.History.Course.Stage == history.Baseline {
+		return nil
+	}
+	for _, h := range fault.Hazards() {
+		sum := t.tally(h)
+		status, text := t.status(h, &sum)
+		all = append(all, report.Hazard{ID: string(h), Status: status, Text: text, Tried: sum.tried})
+	}
+	return all
+}
+
+func (t *Test) status(h fault.Hazard, sum *tally) (_ report.Status, text string) {
+	undecided := func(f evidence.Finding) bool {
+		return f.Hazard == string(h) && assert.OutcomeOf(&f) == assert.Inconclusive
+	}
+	switch incomplete := len(sum.untried) + sum.undecided; {
+	case t.History.Setup.Choice.Skips(h):
+		return report.StatusNotTried, history.LeftOutBySkip
+	case sum.observed != nil:
+		return report.StatusFailed, "failed"
+	case sum.damage() != "":
+		return report.StatusFailed, sum.damage()
+	case slices.ContainsFunc(t.Findings, undecided):
+		return report.StatusInconclusive, "inconclusive"
+	case sum.conditions != nil:
+		return report.StatusCondition, "only if " + strings.Join(sum.conditions, ", and ")
+	case sum.tolerated > 0:
+		return report.StatusOK, fmt.Sprintf("%d of %s failed, tolerated", sum.tolerated, faults(sum.tried))
+	case sum.tried == 0:
+		return t.withoutFaults(h, sum)
+	case incomplete > 0:
+		return report.StatusPartlyTried, fmt.Sprintf("%s ok, %d without a result", faults(sum.harmless), incomplete)
+	}
+	return report.StatusOK, fmt.Sprintf("ok (%s)", faults(sum.tried))
+}
+
+// withoutFaults is status for a hazard of which no fault has struck.
+func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text string) {
+	p, course := &t.History.Profile, t.History.Course
+	switch {
+	case sum.untried != nil:
+		return report.StatusNotTried, "not tried: " + sum.untried[0]
+	case course.Stage != history.Complete:
+		return report.StatusNotTried, "not tried: " + cmp.Or(course.Obstacle, "the test has not ended")
+	case h == fault.Broker:
+		return report.StatusOK, "ok: nothing is transient; --all also restarts the broker"
+	case h == fault.Instances && p.Subscription.Alone:
+		return report.StatusOK, "ok: the subscription is exclusive"
+	case !p.Traced():
+		return report.StatusNotTried, "not tried: mqlab does not see the program's writes"
+	case h == fault.Effects:
+		return report.StatusOK, "ok"
+	case h == fault.Workers && !p.Process.Forks:
+		return report.StatusNotApplicable, "does not apply: the program has no child process"
+	case h == fault.Errors && !slices.ContainsFunc(p.One, moment.Moment.Changes):
+		return report.StatusNotApplicable, "does not apply: the handler writes to no file and to no server but the broker"
+	}
+	return report.StatusNotTried, "not tried"
+}
+
+// withStatus returns the IDs of the hazards that have a status.
+func withStatus(hazards []report.Hazard, s report.Status) (ids []string) {
+	for _, h := range hazards {
+		if h.Status == s {
+			ids = append(ids, h.ID)
+		}
+	}
+	return ids
+}
+
+// conditions returns the hazards with a failure that is only a condition.
+func (t *Test) conditions() (ids []string) {
+	for _, h := range fault.Hazards() {
+		if t.tally(h).conditions != nil {
+			ids = append(ids, string(h))
+		}
+	}
+	return ids
+}

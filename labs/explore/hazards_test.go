@@ -1,0 +1,301 @@
+//go:build linux && amd64
+
+package explore
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/signal"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+)
+
+// hazardProgram is a consumer that a single hazard decides. Without a cause it survives the hazard.
+type hazardProgram struct {
+	hazard fault.Hazard
+	cause  cause
+	setUp  func(*labs.Scenario) // may be nil
+	run    func(consumer)
+}
+
+func lost(word string) cause       { return cause{word: word, outcome: evidence.Lost} }
+func duplicated(word string) cause { return cause{word: word, outcome: evidence.Duplicated} }
+
+func jsonBody(sc *labs.Scenario) { sc.Message = `"order-{n}"` }
+func inOrder(sc *labs.Scenario)  { sc.Key, sc.Test.Ordered = "tea", true }
+
+var hazardPrograms = map[string]hazardProgram{
+	"recovery-claims-first": {fault.Crash, lost("abandoned"), nil, func(c consumer) {
+		finish := func(from, id string) { check(os.Rename(from, "done/"+id)) }
+		for _, file := range must(os.ReadDir("seen")) {
+			if id := file.Name(); !strings.HasSuffix(id, ".claimed") {
+				check(os.Rename("seen/"+id, "seen/"+id+".claimed"))
+				finish("seen/"+id+".claimed", id)
+			}
+		}
+		c.each(1, func(o order) {
+			check(os.WriteFile("seen/"+o.id, nil, 0o666))
+			o.ack()
+			finish("seen/"+o.id, o.id)
+		})
+	}},
+	"rewrites-every-fortieth": {fault.Crash, erased, nil, func(c consumer) {
+		handled := 0
+		c.once(func(id string) {
+			enter(id, func(text string) { replace("ledger", text) })
+			if handled++; handled%40 == 0 {
+				check(os.WriteFile("ledger", []byte(read("ledger")), 0o666))
+			}
+		})
+	}},
+	"acks-at-sigint": {fault.Shutdown, ackedAtStop, func(sc *labs.Scenario) { sc.Test.StopSignal = "int" }, func(c consumer) {
+		stopping, stop := signal.NotifyContext(context.Background(), syscall.SIGINT)
+		defer stop()
+		go exitAfter(stopping)
+		c.once(func(id string) {
+			select {
+			case <-stopping.Done():
+			case <-time.After(100 * time.Millisecond):
+				store(id)
+			}
+		})
+	}},
+	"ignores-a-nack": {fault.Connection, eventLost, nil, func(c consumer) {
+		c.declare("events", nil)
+		check(c.Confirm(false))
+		c.once(func(id string) {
+			store(id)
+			must(c.PublishWithDeferredConfirm("", "events", false, false, amqp.Publishing{Body: []byte("paid " + id)})).Wait()
+		})
+	}},
+	"ignores-a-503": {fault.Errors, errorSwallowed, nil, func(c consumer) {
+		c.once(func(id string) { must(call("SHOP", http.MethodPost, id, id)) })
+	}},
+	"retries-without-a-key": {fault.Errors, duplicated("post-repeated"), nil, func(c consumer) {
+		c.once(func(id string) { insist("SHOP", id, "") })
+	}},
+	"retries-with-a-key": {fault.Errors, none, nil, func(c consumer) {
+		c.once(func(id string) { insist("SHOP", id, id) })
+	}},
+	"dead-letters-after-an-error": {fault.Errors, none, nil, func(c consumer) {
+		c.declare("dead", nil)
+		c.declare(queue, amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"})
+		c.each(1, func(o order) { settle(o, os.WriteFile("done/"+o.id, nil, 0o666), false) })
+	}},
+	"requeue-reorders": {fault.Errors, cause{"reordered", evidence.Reordered}, inOrder, func(c consumer) {
+		c.each(10, func(o order) {
+			var err error
+			enter(o.id, func(text string) {
+				if err = os.WriteFile("next", []byte(text), 0o666); err == nil {
+					err = os.Rename("next", "ledger")
+				}
+			})
+			settle(o, err, true)
+		})
+	}},
+	"checks-then-appends": {fault.Instances, duplicated("raced"), nil, func(c consumer) {
+		c.once(func(id string) { enter(id, func(string) { appendLine("ledger", id) }) })
+	}},
+	"writes-back": {fault.Instances, lost("overwritten"), nil, func(c consumer) {
+		c.once(func(id string) { enter(id, func(text string) { replace("ledger", text) }) })
+	}},
+	"listens": {fault.Instances, none, nil, func(c consumer) {
+		defer must(net.Listen("tcp", os.Getenv("FREE"))).Close() //nolint:errcheck // the program ends
+		c.once(store)
+	}},
+	"locks-out": {fault.Instances, none, nil, func(c consumer) {
+		lock := must(os.Create("lock"))
+		defer lock.Close() //nolint:errcheck // the program ends
+		if syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) != nil {
+			check(fmt.Errorf("%s is held", lock.Name()))
+		}
+		c.once(func(id string) { enter(id, func(string) { appendLine("ledger", id) }) })
+	}},
+	"remembers-the-id": {fault.Resend, duplicated("new-id"), nil, func(c consumer) {
+		c.each(1, func(o order) {
+			if claim(o.MessageId) {
+				appendLine("ledger", o.id)
+			}
+			o.ack()
+		})
+	}},
+	"requeues-bad-json": {fault.Malformed, cause{"circles", evidence.Stuck}, jsonBody, func(c consumer) { c.decode(true) }},
+	"rejects-bad-json":  {fault.Malformed, none, jsonBody, func(c consumer) { c.decode(false) }},
+	"mails-after-the-marker": {fault.Effects, lost("effect-missed"), nil, func(c consumer) {
+		c.once(func(id string) {
+			if !exists("done/" + id) {
+				store(id)
+				insist("MAIL", id, id)
+			}
+		})
+	}},
+	"mails-without-a-key": {fault.Effects, duplicated("post-repeated"), nil, func(c consumer) {
+		c.once(func(id string) {
+			insist("MAIL", id, "")
+			store(id)
+		})
+	}},
+	"logs-after-the-marker": {fault.Effects, none, nil, func(c consumer) {
+		c.once(func(id string) {
+			if !exists("done/" + id) {
+				store(id)
+				appendLine("app.log", "stored "+id)
+			}
+		})
+	}},
+}
+
+// enter passes the new text of the ledger to write, unless the ledger has the order.
+func enter(id string, write func(text string)) {
+	if text := read("ledger"); !strings.Contains(text, id) {
+		write(text + id + "\n")
+	}
+}
+
+func settle(o order, err error, requeue bool) {
+	if err != nil {
+		check(o.Reject(requeue))
+	} else {
+		o.ack()
+	}
+}
+
+func (c consumer) decode(requeue bool) {
+	c.each(10, func(o order) {
+		var id string
+		err := json.Unmarshal(o.Body, &id)
+		if err == nil {
+			store(id)
+		}
+		settle(o, err, requeue)
+	})
+}
+
+// call sends a request to the server that a variable names. Go repeats no request on a new connection.
+func call(variable, method, body, key string) (status int, err error) {
+	req := must(http.NewRequestWithContext(context.Background(), method, os.Getenv(variable), strings.NewReader(body)))
+	if req.Close = true; key != "" {
+		req.Header.Set("Idempotency-Key", key)
+	}
+	answer, err := http.DefaultClient.Do(req)
+	if err != nil {
+		return 0, err
+	}
+	return answer.StatusCode, answer.Body.Close()
+}
+
+func insist(variable, body, key string) {
+	for status := 0; status != http.StatusOK; {
+		status, _ = call(variable, http.MethodPost, body, key)
+	}
+}
+
+// newShop returns the address of a server that stores each POST once for each key, and lists them.
+func newShop(t *testing.T) string {
+	t.Helper()
+	var mu sync.Mutex
+	var rows, keys []string
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, err := io.ReadAll(r.Body)
+		mu.Lock()
+		defer mu.Unlock()
+		switch key := r.Header.Get("Idempotency-Key"); {
+		case r.Method == http.MethodGet:
+			_, _ = io.WriteString(w, strings.Join(rows, "\n")) // the probe reports a short answer
+		case err == nil && (key == "" || !slices.Contains(keys, key)):
+			rows, keys = append(rows, string(body)), append(keys, key)
+		}
+	}))
+	t.Cleanup(server.Close)
+	return server.URL + "/orders"
+}
+
+// newHazardTest prepares a strict test of a single hazard.
+func newHazardTest(t *testing.T, name string) *Test {
+	t.Helper()
+	free := need(net.Listen("tcp", "127.0.0.1:0"))(t)
+	succeed(t, free.Close())
+	p, shop := hazardPrograms[name], newShop(t)
+	test := newTest(t, name, "SHOP="+shop, "MAIL="+newShop(t), "FREE="+free.Addr().String())
+	if strings.HasPrefix(name, "retries") || name == "ignores-a-503" {
+		test.Lab.Scenario.Test.Probe = shop
+	}
+	if p.setUp != nil {
+		p.setUp(&test.Lab.Scenario)
+	}
+	test.Setup.Choice.Strict = []fault.Hazard{p.hazard}
+	test.Setup.Choice.Skip = slices.DeleteFunc(fault.Hazards(), func(h fault.Hazard) bool {
+		return h == p.hazard || p.hazard == fault.Effects && h == fault.Crash
+	})
+	return test
+}
+
+func TestHazards(t *testing.T) {
+	t.Parallel()
+	for name, p := range hazardPrograms {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			verdict := notSafe
+			if p.cause == none {
+				verdict = safe
+			}
+			r := expect(t, newHazardTest(t, name), verdict)
+			r.expectCauses(t, p.cause, map[string][]cause{
+				"writes-back":    {erased, skipped},
+				"ignores-a-nack": {eventRepeated},
+			}[name]...)
+			for _, f := range r.findings {
+				if untried := f.Outcome == evidence.NotTried; f.Hazard == string(p.hazard) && untried || f.Fails() && f.Hazard != string(p.hazard) {
+					t.Errorf("%s (%s): %s", f.Fault, f.Hazard, &f)
+				}
+			}
+		})
+	}
+}
+
+func TestConditionLeavesTheVerdict(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"checks-then-appends", "remembers-the-id", "requeues-bad-json", "mails-without-a-key"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test := newHazardTest(t, name)
+			test.Setup.Choice.Strict = nil
+			r := expect(t, test, safe)
+			if !slices.ContainsFunc(r.findings, func(f evidence.Finding) bool { return f.Condition != "" }) {
+				t.Error("no finding has a condition")
+			}
+		})
+	}
+}
+
+// The failure is repeated after the malformed message, which must be gone by then.
+func TestMalformedMessageIsRemoved(t *testing.T) {
+	t.Parallel()
+	test := newHazardTest(t, "requeues-bad-json")
+	if again := expect(t, test, notSafe).History.Reproduction; again == nil || again.Sporadic {
+		t.Errorf("the reproduction is %+v, want a single fault", again)
+	}
+}
+
+func TestIgnoredDestinationIsNoEvent(t *testing.T) {
+	t.Parallel()
+	test := newHazardTest(t, "ignores-a-nack")
+	test.Lab.Scenario.Test.IgnoreEvents = []string{"ev*"}
+	expect(t, test, safe).expectCauses(t, none)
+}

@@ -1,0 +1,218 @@
+package ledger
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// desk follows which messages an instance works on. Many writes, such as a COMMIT, name no message.
+type desk struct {
+	hand      []*Message          // delivered to the instance and not settled by it
+	delivered time.Time           // when the latest message came
+	focus     []*Message          // mentioned last
+	pending   []*Message          // in the open transaction
+	begun     bool                // a transaction on a server is open
+	last      string              // the latest change or ack
+	requests  map[string]*request // HTTP requests whose bodies are still to come, by server
+}
+
+type request struct {
+	moment.Request
+	numbers []string
+}
+
+// trace is the state behind a message's history.Work.
+type trace struct {
+	stored  bool // a change has taken effect
+	changer *Instance
+	acker   *Instance
+	keys    []string // the idempotency keys
+	effects map[Effect]bool
+}
+
+// Effect is a kind of write.
+type Effect struct{ Name, Target string }
+
+// Effects returns the writes that a message has got.
+func (m *Message) Effects() map[Effect]bool { return m.trace.effects }
+
+// Survived reports whether the instance that has acknowledged the message still runs.
+func (m *Message) Survived() bool { return m.trace.acker != nil && !m.trace.acker.Ended() }
+
+func (d *desk) take(m *Message, now time.Time) {
+	d.hand, d.delivered = append(d.hand, m), now
+}
+
+// putAway notes an ack or a refusal.
+func (d *desk) putAway(numbers []string) {
+	settled := func(m *Message) bool { return slices.Contains(numbers, m.Number) }
+	d.hand, d.focus = slices.DeleteFunc(d.hand, settled), slices.DeleteFunc(d.focus, settled)
+}
+
+// subjects returns the messages of the current trial that a moment works on.
+func (r *Records) subjects(m moment.Moment, by *Instance) (found []*Message) {
+	foreign := func(o *Message) bool { return o.trial != r.Current }
+	for _, n := range m.Numbers {
+		// A page of a database also holds the messages that were stored earlier.
+		if o := r.messages[n]; !foreign(o) && (!m.Provisional || !o.trace.stored) {
+			found = append(found, o)
+		}
+	}
+	if found == nil {
+		found = slices.DeleteFunc(slices.Clone(by.desk.focus), foreign)
+	}
+	if oldest := slices.IndexFunc(by.desk.hand, func(o *Message) bool { return !foreign(o) }); len(found) == 0 && oldest >= 0 {
+		return []*Message{by.desk.hand[oldest]}
+	}
+	return found
+}
+
+// changed notes what a write means for its messages.
+func (r *Records) changed(m moment.Moment, data []byte, by *Instance) {
+	d, t := &by.desk, r.Current
+	subjects := r.subjects(m, by)
+	if m.Numbers != nil {
+		d.focus = slices.Clone(subjects)
+	}
+	d.begun = d.begun || m.Begins()
+	if !m.Changes() {
+		return
+	}
+	r.noteEffects(m, data, by)
+	t.Overlapped, t.changer = t.Overlapped || overlaps(t.changer, by), by
+	for _, o := range subjects {
+		o.Work.Raced, o.trace.changer = o.Work.Raced || overlaps(o.trace.changer, by), by
+		if !slices.Contains(d.pending, o) {
+			d.pending = append(d.pending, o)
+		}
+	}
+	if m.Provisional {
+		return
+	}
+	d.done(m, !t.Struck())
+	if !d.begun || m.Commits() {
+		for _, o := range d.pending {
+			o.trace.stored = true
+		}
+		d.pending, d.begun = nil, false
+	}
+}
+
+func overlaps(earlier, by *Instance) bool { return earlier != nil && earlier != by && !earlier.Ended() }
+
+// done notes a change as the latest change of the pending messages.
+func (d *desk) done(m moment.Moment, beforeTheStrike bool) {
+	if m.Rest {
+		return
+	}
+	if d.last = m.Label(); beforeTheStrike {
+		began(d.pending, m)
+	}
+}
+
+func began(messages []*Message, m moment.Moment) {
+	for _, o := range messages {
+		if o.Work.Began, o.Work.Server = strings.ReplaceAll(m.Label(), o.Number, "#"), ""; m.Verb == moment.Send {
+			o.Work.Server = m.Target
+		}
+	}
+}
+
+// erred marks the messages that an error at a moment concerns.
+func (r *Records) erred(m moment.Moment, by *Instance) {
+	for _, o := range slices.Concat(r.subjects(m, by), by.desk.pending) {
+		o.Work.Erred, o.Work.Late = o.trace.acker == nil, o.trace.acker != nil
+	}
+	for _, o := range by.desk.hand {
+		o.Work.Erred = o.Work.Erred || o.trial == r.Current && !o.trace.stored
+	}
+	by.desk.pending, by.desk.begun = nil, false
+}
+
+// acknowledged notes an instance's ack.
+func (r *Records) acknowledged(numbers []string, by *Instance) {
+	by.desk.putAway(numbers)
+	by.desk.last = history.TheAck
+	for _, n := range numbers {
+		if m := r.messages[n]; m.trace.acker == nil {
+			m.trace.acker, m.Work.StoredFirst = by, m.trace.stored
+		}
+	}
+}
+
+// EffectOf returns the kind of a write. All writes to a SQLite database are of a single kind, and
+// so are all encrypted requests to a server.
+func EffectOf(m moment.Moment) Effect {
+	if m.Provisional {
+		m.Verb, m.Target = "write", m.Database()
+	}
+	if m.Encrypted > 0 || m.Verb == moment.Send && m.Text == "" {
+		return Effect{m.Label(), m.Target}
+	}
+	return Effect{moment.General(m.Label()), m.Target}
+}
+
+// noteEffects adds a write to the messages that it mentions. An HTTP request counts when it is complete.
+func (r *Records) noteEffects(m moment.Moment, data []byte, by *Instance) {
+	numbers := m.Numbers
+	if m.HTTP() || m.Rest {
+		whole := by.desk.assemble(m, data)
+		if whole == nil {
+			return
+		}
+		m.Text, m.Rest, numbers = whole.Line, false, whole.numbers
+		for _, n := range numbers {
+			r.messages[n].posted(m.Target, whole.Request)
+		}
+	}
+	for _, o := range r.Current.Messages {
+		if m.Encrypted > 0 && o.Deliveries > 0 { // the request may be about any message
+			numbers = append(slices.Clip(numbers), o.Number)
+		}
+	}
+	for _, n := range numbers {
+		t := &r.messages[n].trace
+		if t.effects == nil {
+			t.effects = map[Effect]bool{}
+		}
+		if len(t.effects) < timing.MostWork {
+			t.effects[EffectOf(m)] = true
+		}
+	}
+}
+
+// assemble adds data to an HTTP request, and returns the request if it is complete.
+func (d *desk) assemble(m moment.Moment, data []byte) *request {
+	req := d.requests[m.Target]
+	if head, begins := moment.RequestOf(data); begins || req == nil {
+		req = &request{Request: head}
+	} else {
+		req.Left -= len(data)
+	}
+	req.numbers = slices.Compact(slices.Sorted(slices.Values(slices.Concat(req.numbers, m.Numbers))))
+	if req.Left <= 0 {
+		delete(d.requests, m.Target)
+		return req
+	}
+	if d.requests == nil {
+		d.requests = map[string]*request{}
+	}
+	d.requests[m.Target] = req
+	return nil
+}
+
+func (m *Message) posted(server string, req moment.Request) {
+	if !strings.HasPrefix(req.Line, "POST ") || len(m.Work.Posts) >= timing.MostWork {
+		return
+	}
+	if req.Key != "" && !slices.Contains(m.trace.keys, req.Key) {
+		m.trace.keys = append(m.trace.keys, req.Key)
+	}
+	key := slices.Index(m.trace.keys, req.Key) + 1
+	m.Work.Posts = append(m.Work.Posts, history.Post{Server: server, Line: moment.General(req.Line), Key: key})
+}

@@ -1,0 +1,250 @@
+package explore
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+)
+
+// This file has the steps of a recovery in which two handlers overlap. Every hold has a bound,
+// because a lock or a blocking client may keep the awaited event from coming.
+
+// until waits for a condition on the records.
+func (a *attempt) until(ctx context.Context, limit time.Duration, holds func() bool) bool {
+	return timing.Until(ctx, a.clock, limit, func() bool {
+		a.supervisor.buryOther(ctx) //nolint:errcheck // a membership also expires
+		return ledger.Read(a.ledger, func(*ledger.Records) bool { return holds() })
+	})
+}
+
+func (a *attempt) redelivered() bool {
+	return slices.ContainsFunc(a.trial.Messages, func(m *ledger.Message) bool { return m.Redelivered })
+}
+
+// awaitTurn waits until the handler of a redelivery has acknowledged, or has stood still for a while.
+func (a *attempt) awaitTurn(ctx context.Context) {
+	turn, program := timing.Turn(a.profile), a.supervisor.program
+	timing.Until(ctx, a.clock, timing.LongestTurn(a.profile), func() bool {
+		st := a.prober.state()
+		return st.Owed == nil && st.Uncommitted == 0 || a.since(st.Moved) > turn && program.Idle()
+	})
+}
+
+func (a *attempt) Overtake(ctx context.Context) error {
+	program, contact := a.supervisor.program, a.supervisor.contact()
+	limit := timing.Reconnect(contact.Reconnect)
+	if unmeasured := contact.Cuts == 1; unmeasured {
+		limit = timing.Reconnect(timing.ShortPatience(a.profile))
+	}
+	a.until(ctx, limit, func() bool {
+		_, alone := program.Process.Idle()
+		return a.redelivered() || alone || program.Ended()
+	})
+	if a.until(ctx, 0, a.redelivered) {
+		a.awaitTurn(ctx)
+	}
+	a.ledger.With((*ledger.Records).Release)
+	_, err := a.waiter.await(ctx, timing.Woken(a.profile, false), a.trial)
+	return err
+}
+
+func (a *attempt) TakeOver(ctx context.Context) error {
+	return a.beside(ctx, true, func() error {
+		_, err := a.waiter.await(ctx, timing.SecondInstance(a.profile), a.trial)
+		return err
+	})
+}
+
+func (a *attempt) Race(ctx context.Context) error {
+	return a.beside(ctx, false, func() error {
+		second := a.supervisor.program
+		a.until(ctx, timing.ShortPatience(a.profile), func() bool {
+			blocked := a.since(second.Started) > timing.BlockedStart(a.profile) && second.Idle()
+			return second.Ready || second.Ended() || blocked
+		})
+		if a.until(ctx, 0, func() bool { return second.Ready }) && a.until(ctx, timing.HandOver(a.profile), a.redelivered) {
+			a.awaitTurn(ctx)
+		}
+		return nil
+	})
+}
+
+// beside gives the messages of a frozen instance to a second instance, and wakes the frozen
+// instance when wait returns.
+func (a *attempt) beside(ctx context.Context, long bool, wait func() error) error {
+	first := a.supervisor.program
+	err := a.supervisor.evict(ctx)
+	if err == nil {
+		err = a.supervisor.startSecond(ctx)
+	}
+	if err == nil {
+		err = wait()
+	}
+	if err == nil {
+		err = a.feeder.send(ctx, a.trial, make([]int, a.trial.Fault.Meanwhile)...)
+	}
+	first.Process.Signal(syscall.SIGCONT, true)
+	a.ledger.With((*ledger.Records).Release)
+	if err != nil {
+		return err
+	}
+	return a.part(ctx, timing.Woken(a.profile, long))
+}
+
+func (a *attempt) Join(ctx context.Context) error {
+	first := a.supervisor.program
+	if err := a.supervisor.startSecond(ctx); err != nil {
+		return err
+	}
+	second := a.supervisor.program
+	if a.until(ctx, timing.Joining(a.profile), func() bool { return second.Ready || second.Ended() }); a.refused() {
+		return a.keptOut(ctx)
+	}
+	a.until(ctx, timing.HandOver(a.profile), func() bool { return second.Assigned })
+	a.ledger.With(func(r *ledger.Records) { r.Lockstep(first, second, timing.LockstepOf(a.profile, a.feeder.took, false)) })
+	for lane := range a.trial.Fault.Meanwhile {
+		if err := a.feeder.send(ctx, a.trial, lane); err != nil {
+			return err
+		}
+	}
+	return a.part(ctx, timing.SecondInstance(a.profile))
+}
+
+func (a *attempt) StartTwo(ctx context.Context) error {
+	if err := a.supervisor.start(ctx); err != nil {
+		return err
+	}
+	first := a.supervisor.program
+	if err := a.supervisor.startSecond(ctx); err != nil {
+		return err
+	}
+	second := a.supervisor.program
+	a.ledger.With(func(r *ledger.Records) { r.Lockstep(first, second, timing.LockstepOf(a.profile, 0, true)) })
+	a.until(ctx, timing.Joining(a.profile), func() bool {
+		return (first.Ready || first.Ended()) && (second.Ready || second.Ended())
+	})
+	return a.part(ctx, timing.Woken(a.profile, false))
+}
+
+func (a *attempt) Scale(ctx context.Context) error {
+	if _, slowdown := timing.Backlog(a.profile); a.trial.Fault.Messages > 1 {
+		a.ledger.With(func(r *ledger.Records) { r.Slow(slowdown) })
+	}
+	first := a.supervisor.program
+	if err := a.supervisor.startSecond(ctx); err != nil {
+		return err
+	}
+	second := a.supervisor.program
+	if err := a.traffic(ctx, timing.Joining(a.profile), func() bool { return second.Ready || second.Ended() }); err != nil {
+		return err
+	}
+	if a.refused() {
+		return a.keptOut(ctx)
+	}
+	if err := a.traffic(ctx, timing.HandOver(a.profile), func() bool { return second.Used }); err != nil {
+		return err
+	}
+	// Both instances work for a moment, so that a message that both have fetched is handled twice.
+	if err := a.traffic(ctx, timing.Turn(a.profile), func() bool { return false }); err != nil {
+		return err
+	}
+	a.signalOther()
+	if err := a.traffic(ctx, a.supervisor.plannedGrace(), first.Ended); err != nil {
+		return err
+	}
+	return a.dismiss(ctx, 0)
+}
+
+// traffic sends messages to all partitions until a condition on the records holds.
+func (a *attempt) traffic(ctx context.Context, limit time.Duration, over func() bool) error {
+	t := a.trial
+	for began := a.clock.Now(); a.since(began) < limit && ctx.Err() == nil; {
+		if a.until(ctx, timing.Interval(a.profile)-a.feeder.took, over) {
+			break
+		}
+		if len(t.Messages) >= timing.MostTraffic {
+			continue
+		}
+		if err := a.feeder.send(ctx, t, len(t.Messages)); err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+// refused reports whether the latest instance has failed to subscribe.
+func (a *attempt) refused() bool {
+	return ledger.Read(a.ledger, func(r *ledger.Records) bool { return !r.Latest().Ready })
+}
+
+// exclusion matches the last words of a program that lets a single instance run.
+var exclusion = regexp.MustCompile(`(?i)lock|lease|leader|exclusive|fenc|busy|already running|another instance`)
+
+// keptOut ends a fault whose second instance has not subscribed.
+func (a *attempt) keptOut(ctx context.Context) error {
+	const lastWords = 3 // lines
+	t, second := a.trial, a.supervisor.program
+	a.ledger.With(func(*ledger.Records) {
+		if !second.Ended() {
+			t.KeptOut = fmt.Sprintf("a second instance has waited for %s", a.since(second.Started).Round(time.Second))
+			return
+		}
+		end := "a second instance ends: " + lastLine(second)
+		if exclusion.MatchString(second.Output.Lines(lastWords)) {
+			t.KeptOut = end
+		} else {
+			t.Missed = end
+		}
+	})
+	a.single = true
+	a.ledger.With((*ledger.Records).Release)
+	second.Process.Kill()
+	if other := a.supervisor.other; other != nil {
+		a.supervisor.terminate(ctx, other)
+	}
+	a.supervisor.other = nil
+	if err := a.supervisor.reap(ctx); err != nil {
+		return err
+	}
+	return a.recover(ctx)
+}
+
+// part lets two instances come to rest, and stops the earlier instance.
+func (a *attempt) part(ctx context.Context, w timing.Window) error {
+	if _, err := a.waiter.await(ctx, w, a.trial); err != nil {
+		return err
+	}
+	a.noteSurvivors(a.trial)
+	a.signalOther()
+	return a.dismiss(ctx, a.supervisor.plannedGrace())
+}
+
+// signalOther begins the shutdown of the earlier instance.
+func (a *attempt) signalOther() {
+	if other := a.supervisor.other; other != nil {
+		a.ledger.With(func(*ledger.Records) { other.Stopping = true })
+		other.Process.Signal(a.ledger.StopSignal, false)
+	}
+}
+
+// dismiss waits for the end of the earlier instance, and lets the latest instance take over.
+func (a *attempt) dismiss(ctx context.Context, grace time.Duration) error {
+	s := a.supervisor
+	a.ledger.With((*ledger.Records).Release)
+	if s.other != nil {
+		s.finish(ctx, s.other, grace)
+	}
+	if a.profile.Source.Commits && !a.profile.Traced() { // the tap keeps a single list of members for both instances
+		s.other = nil
+		if err := s.stop(ctx); err != nil {
+			return err
+		}
+	}
+	return a.recover(ctx)
+}

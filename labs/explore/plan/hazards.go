@@ -1,0 +1,173 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// Connection returns the faults of the broker's connection that go beyond a cut at the ack.
+func Connection(p *history.Profile, s *history.Setup) (faults []Fault) {
+	// A client that commits offsets keeps its position, and gets no redelivery.
+	if steps, points := afterChecks(p); points != nil && !p.Source.Commits {
+		f := at(of(fault.CutHeld, ""), steps, points[0])
+		f.Name, f.Meanwhile = "connection cut during the work", 1
+		faults = append(faults, f)
+	}
+	steps, seen := p.One.Steps(), map[string]bool{}
+	for i, m := range steps {
+		if m.Verb != moment.Publish || seen[m.Name()] || len(seen) == timing.MostOfAKind/2 {
+			continue
+		}
+		seen[m.Name()] = true
+		cut, refused := of(fault.Cut, "connection cut before "), of(fault.Refuse, "refusal of ")
+		cut.Meanwhile, refused.Meanwhile = 1, 1
+		faults = append(faults, at(cut, steps, i), at(refused, steps, i))
+	}
+	return append(faults, applicable([]row{
+		{when: s.ByCommand, name: "the producer's confirm is lost", kind: fault.LoseConfirm, at: onDelivery},
+	})...)
+}
+
+// Errors returns the faults in which a write or a request fails.
+func Errors(p *history.Profile, c history.Choice) (faults []Fault, skipped int) {
+	if c.FailWrites {
+		faults, skipped = AtWrites(p, c, fault.FailWrite)
+	}
+	steps := counted(p.One, fault.FailWrite)
+	if last := lastCommit(steps); last >= 0 {
+		first := slices.IndexFunc(steps, func(m moment.Moment) bool { return m.Changes() || m.Reads })
+		for _, i := range slices.Compact([]int{first, last}) {
+			if !c.FailWrites {
+				faults = append(faults, at(failing(fault.FailWrite, 0), steps, i))
+			}
+		}
+		faults = append(faults, errorAmidSix(p, steps[last]))
+	}
+	for _, kind := range []*fault.Kind{fault.LoseAnswer, fault.Unavailable} {
+		steps := counted(p.One, kind)
+		points, more := limit(c, decisive(steps), timing.MostOfAKind)
+		for _, i := range points {
+			faults = append(faults, at(failing(kind, 0), steps, i))
+		}
+		skipped += more
+	}
+	return faults, skipped
+}
+
+// lastCommit returns the last step that makes work last, or -1.
+func lastCommit(steps moment.Line) int {
+	last := -1
+	for i, m := range steps {
+		if m.Commits() || m.Changes() && !m.Rest && (last < 0 || !steps[last].Commits()) {
+			last = i
+		}
+	}
+	return last
+}
+
+// errorAmidSix fails a write in the middle of a batch.
+func errorAmidSix(p *history.Profile, write moment.Moment) Fault {
+	f, many, place := failing(fault.FailWrite, timing.Several), counted(p.Many, fault.FailWrite), moment.Place{Pattern: write.Pattern()}
+	place.Nth = max(1, place.Count(many, len(many)-1).Nth/2)
+	f.Name, f.Halt.Moment = "error amid six messages", before(place).Moment
+	first := f.Halt
+	first.Nth = 0 // a batch may be written at once
+	return Fault{Injection: f, Fallbacks: []labs.Strike{first}}
+}
+
+// decisive returns the requests after which a server has changed its state for good, and the last
+// request to each server. A request outside a transaction is a commit of its own.
+func decisive(requests moment.Line) (points []int) {
+	begun := map[string]bool{}
+	for i, m := range requests {
+		last := !slices.ContainsFunc(requests[i+1:], func(o moment.Moment) bool { return o.Target == m.Target })
+		if m.Commits() || m.Changes() && !begun[m.Target] || last {
+			points = append(points, i)
+		}
+		begun[m.Target] = m.Begins() || begun[m.Target] && !m.Commits()
+	}
+	slices.Reverse(points) // a limit keeps the later requests
+	return points
+}
+
+// afterChecks returns the writes before the ack, and those that may follow a duplicate check: the
+// first change, the first change after a query, and every request under TLS.
+func afterChecks(p *history.Profile) (steps moment.Line, points []int) {
+	if p.Subscription.AutoAck {
+		return nil, nil
+	}
+	line := p.One
+	if ack := line.Index(moment.Ack); ack > 0 {
+		line = line[:ack]
+	}
+	steps = counted(line, fault.Pause)
+	read, checked := false, false
+	for i, m := range steps {
+		if m.Changes() && !m.Rest && !m.Commits() && (points == nil || read && !checked || m.Encrypted > 0) {
+			points, checked = append(points, i), read
+		}
+		read = read || m.Reads || m.HTTP()
+	}
+	return steps, points
+}
+
+// Instances returns the faults with a second instance. mended holds the crashes after which the
+// next instance has made unusual writes.
+func Instances(p *history.Profile, c history.Choice, mended []Fault) (faults []Fault, skipped int) {
+	// Without tracing the proxy cannot tell two instances apart.
+	two := !p.Subscription.Alone && p.Traced()
+	backlog, _ := timing.Backlog(p)
+	faults = applicable([]row{
+		{when: two || c.All && !p.Subscription.Alone, name: "two at once",
+			kind: fault.Twin, at: onDelivery, meanwhile: timing.TwinMessages},
+		{when: two, name: "another instance, during steady traffic", kind: fault.Scale, at: onDelivery},
+		{when: two, name: "another instance, during a backlog", kind: fault.Scale, at: onDelivery, messages: backlog},
+	})
+	steps, points := afterChecks(p)
+	points, skipped = limit(c, points, timing.MostOfAKind)
+	for _, i := range points {
+		faults = append(faults, at(of(fault.Pause, "frozen before "), steps, i))
+	}
+	background := p.Guesses.Inbox || p.Guesses.Polls
+	if steps := p.One.Steps(); mended == nil && background && lastCommit(steps) >= 0 {
+		mended = []Fault{at(labs.Injection{Name: "before "}, steps, lastCommit(steps))}
+	}
+	for _, f := range mended[:min(len(mended), timing.MostOfAKind/2)] {
+		if two {
+			f.Name, f.Halt.How, f.Fallbacks = "two recover from a kill "+f.Name, string(fault.KillTwin.ID), nil
+			faults = append(faults, f)
+		}
+	}
+	return faults, skipped
+}
+
+// Resends returns the faults that send a message twice. numberInBody is false if only the ID or a
+// header tells two messages apart.
+func Resends(s *history.Setup, numberInBody bool) []Fault {
+	return applicable([]row{
+		{when: true, name: "sent twice", kind: fault.SendAgain, at: onDelivery},
+		{when: numberInBody && !s.ByCommand, name: "sent twice, with a new ID", kind: fault.SendAsNew, at: onDelivery},
+	})
+}
+
+// Malformed returns the fault that may leave the program stuck for good.
+func Malformed() []Fault {
+	return applicable([]row{
+		{when: true, name: "a truncated message amid six", kind: fault.Truncate, at: onDelivery, messages: timing.Several + 1},
+	})
+}
+
+// Servers lists the servers to which the program sends its work.
+func Servers(p *history.Profile) (servers []string) {
+	for _, m := range slices.Concat(p.One, p.Many) {
+		if m.Verb == moment.Send && !slices.Contains(servers, m.Target) {
+			servers = append(servers, m.Target)
+		}
+	}
+	return servers
+}

@@ -1,0 +1,151 @@
+package plan
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// changes counts the lasting changes of a line by their patterns.
+func changes(l moment.Line) map[string]int {
+	count := map[string]int{}
+	for _, m := range l {
+		if m.Changes() && !m.Provisional {
+			count[m.Pattern()]++
+		}
+	}
+	return count
+}
+
+// Rare returns crashes around the work that a large sample shows and a batch does not, such as an
+// archive after every twentieth message. Such work may look like the usual work, so the crashes
+// count the writes for each message anew.
+func Rare(p *history.Profile, c history.Choice, sample moment.Line, messages int) (faults []Fault, skipped int) {
+	usual, inBatch, total := changes(p.One), changes(p.Many), changes(sample)
+	most, rounds := map[string]int{}, 0
+	for _, turn := range sample.Turns() {
+		count := changes(turn)
+		for pattern, n := range count {
+			most[pattern] = max(most[pattern], n)
+		}
+		rounds += min(1, len(count))
+	}
+	for _, m := range sample {
+		pattern := m.Pattern()
+		expected := usual[pattern] * messages
+		if batched := inBatch[pattern] < usual[pattern]*timing.Several; batched {
+			expected = usual[pattern] * min(messages, rounds)
+		}
+		extra := total[pattern] - expected
+		known := usual[pattern] == 0 && inBatch[pattern] > 0 // see Occasional
+		if extra > 0 && extra < messages/2 && !known && most[pattern] > usual[pattern] {
+			// Twice the interval is enough wherever the program's count stands.
+			enough := min(messages, 2*messages*(most[pattern]-usual[pattern])/extra+1)
+			faults = append(faults, around(m, usual[pattern]+1, most[pattern], enough)...)
+		}
+		delete(total, pattern)
+	}
+	return Limit(c, faults)
+}
+
+// around returns crashes before some occurrences of a write for a single message, and after the last.
+func around(m moment.Moment, first, last, messages int) (faults []Fault) {
+	line := slices.Repeat(moment.Line{m}, last)
+	for nth := first; nth <= last; nth++ {
+		halt := before(moment.Place{Pattern: m.Pattern(), Nth: nth})
+		halt.Anew = true
+		name := "rare work, before " + label(line, nth-1)
+		faults = append(faults, Fault{Injection: labs.Injection{Name: name, Messages: messages, Halt: halt}})
+	}
+	after := faults[len(faults)-1]
+	after.Name = "rare work, after " + label(line, last-1)
+	after.Halt.After, after.Halt.Before, after.Halt.Delay = after.Halt.Before, "", source.Duration(timing.NextStep)
+	return append(faults, after)
+}
+
+// Recovery is what the next instance has done after a crash.
+type Recovery struct {
+	Fault    Fault
+	Line     moment.Line // from the instance's start
+	First    bool        // the crash came before the first step
+	Starting int         // how many changes came before the subscription
+}
+
+// SecondKills returns crashes that strike again inside a recovery, before the writes that neither
+// a usual start nor a usual message makes. starts holds the changes of each start so far. mended
+// returns the crashes with such a recovery.
+func SecondKills(p *history.Profile, starts []moment.Line, recoveries []Recovery) (faults, mended []Fault) {
+	tried, usual := map[string]bool{}, changes(p.One)
+	// A new instance may connect with its first message. The first crash has left nothing else to do.
+	if len(recoveries) > 0 && recoveries[0].First {
+		first := recoveries[0].Line
+		for pattern, n := range changes(first[first.Index(moment.Delivery)+1:]) {
+			usual[pattern] = max(usual[pattern], n)
+		}
+	}
+	// The later a crash, the less a redelivery makes up for, so a limit keeps the later crashes.
+	for _, r := range slices.Backward(recoveries) {
+		points := r.unusual(leastOf(starts), maps.Clone(usual))
+		course := fmt.Sprint(r.Line.Index(moment.Delivery) >= 0) // tells two kinds of recovery apart
+		for _, i := range points {
+			course += "\n" + r.Line[i].Pattern()
+		}
+		if points == nil || tried[course] {
+			continue
+		}
+		tried[course], mended = true, append(mended, r.Fault)
+		for _, i := range points {
+			f, place := r.Fault, moment.Place{Pattern: r.Line[i].Pattern()}.Count(r.Line, i)
+			f.Name, f.Then = f.Name+", then before "+label(r.Line, i), before(place).Moment
+			faults = append(faults, f)
+		}
+	}
+	return faults, mended
+}
+
+// leastOf counts the changes that every start makes.
+func leastOf(starts []moment.Line) map[string]int {
+	least := changes(starts[0])
+	for _, l := range starts[1:] {
+		count := changes(l)
+		for pattern := range least {
+			least[pattern] = min(least[pattern], count[pattern])
+		}
+	}
+	return least
+}
+
+// temporary matches the folders whose files have random names and hold no work.
+var temporary = regexp.MustCompile(`^/(tmp|var/tmp|run|dev/shm)/|__pycache__/`)
+
+// unusual returns the positions of the writes that exceed the usual counts. It uses up the counts.
+func (r Recovery) unusual(atStart, perMessage map[string]int) (points []int) {
+	seen, journaled := 0, false
+	for i, m := range r.Line {
+		if !m.Changes() {
+			continue
+		}
+		usual := perMessage
+		if seen++; seen <= r.Starting {
+			usual = atStart
+		}
+		// SQLite ends the rollback of a killed transaction like a commit, but has written no journal.
+		rollback := m.Commits() && m.Verb != moment.Send && !journaled
+		journaled = m.Provisional && (journaled || m.Verb == "write" && m.Target != m.Database())
+		scratch := m.Numbers == nil && temporary.MatchString(m.Target) && m.Verb != moment.Send && !m.Commits()
+		if m.Provisional || rollback || scratch {
+			continue
+		}
+		if usual[m.Pattern()]--; usual[m.Pattern()] < 0 {
+			points = append(points, i)
+		}
+	}
+	return points
+}

@@ -1,0 +1,36 @@
+package fault
+
+// Hazard is the event of production for which a kind stands.
+type Hazard string
+
+// The hazards.
+const (
+	Crash      Hazard = "crash"
+	Shutdown   Hazard = "shutdown"
+	Connection Hazard = "connection"
+	Errors     Hazard = "errors"
+	Instances  Hazard = "instances"
+	Workers    Hazard = "workers" // a child process ends before its parent
+	Resend     Hazard = "resend"
+	Malformed  Hazard = "malformed"
+	Effects    Hazard = "effects" // work that no probe reads; the faults of other hazards expose it
+	Broker     Hazard = "broker"
+)
+
+// Hazards lists the hazards in the order of the reports.
+func Hazards() []Hazard {
+	return []Hazard{Crash, Shutdown, Connection, Errors, Instances, Workers, Resend, Malformed, Effects, Broker}
+}
+
+// Condition completes the sentence "safe only if". The result is empty if nearly every deployment
+// meets the hazard.
+func (h Hazard) Condition() string {
+	return map[Hazard]string{
+		Instances: "a single instance runs at a time",
+		Workers:   "no child process ends before its parent",
+		Resend:    "no message is sent twice",
+		Malformed: "every message is well-formed",
+		Effects:   "the work outside the probes may be lost or repeated",
+		Broker:    "the broker never restarts",
+	}[h]
+}
