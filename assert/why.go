@@ -30,14 +30,18 @@ func (v *view) fate(i int, m *history.Message) (c *cause, detail string) {
 	if v.setAside(m) || m.Optional && times == 0 {
 		return nil, ""
 	}
-	if c, detail = v.ownFate(m, times); c == nil || c == eventRepeated {
-		if later := v.overtaken[m.Number]; later != nil && m.Deliveries > 1 && t.FaultKind().Error != "" {
-			return reorderedByRetry, later.ID
-		} else if later != nil {
-			return reordered, later.ID
-		}
+	c, detail = v.ownFate(m, times)
+	if later := v.overtaken[m.Number]; later != nil && (c == nil || c == eventRepeated) {
+		return whyReordered(m), later.ID
 	}
 	return c, detail
+}
+
+func whyReordered(m *history.Message) *cause {
+	if m.Deliveries > 1 && m.Work.Erred {
+		return reorderedByRetry
+	}
+	return reordered
 }
 
 // setAside reports whether a message is rightly missing: it is malformed, or the program has

@@ -36,7 +36,7 @@ func hazardNames() (names []string) {
 	return names
 }
 
-func (h *hazardFlags) bind(s *pflag.FlagSet, c *history.Choice) {
+func (h *hazardFlags) bindHazards(s *pflag.FlagSet, c *history.Choice) {
 	s.StringSliceVar(&h.strict, "strict", nil,
 		"make the conditions of all `HAZARDS` count as failures, or of some, as in --strict=resend,malformed")
 	s.Lookup("strict").NoOptDefVal = allHazards

@@ -11,7 +11,7 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// attempt is a fault in progress. It is the fault.Platform on which the program recovers.
+// attempt is a fault in progress. It has the steps of fault.Platform that need a single handler.
 type attempt struct {
 	*injector
 	trial *ledger.Trial

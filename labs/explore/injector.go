@@ -71,7 +71,7 @@ func (in *injector) inject(ctx context.Context, f plan.Fault, p Progress) (*atte
 	}
 	if in.struck(a.trial) {
 		for _, step := range a.trial.FaultKind().Recovery {
-			if err := step(a, ctx); err != nil {
+			if err := step(overlap{a}, ctx); err != nil {
 				return nil, err
 			}
 		}

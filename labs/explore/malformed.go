@@ -11,17 +11,16 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// malformed injects the fault that may leave the program stuck for good, after the last look of all others.
+// malformed injects the fault that may leave the program stuck for good, after the last look of all
+// others. For a lab that ends with such a fault, malformed only cleans up.
 func (x *explorer) malformed(ctx context.Context) error {
-	if x.setup.Replay {
-		return nil
+	if !x.setup.Replay {
+		if err := x.injectAll(ctx, plan.Malformed()); err != nil {
+			return err
+		}
 	}
-	first := len(x.trials())
-	if err := x.injectAll(ctx, plan.Malformed()); err != nil {
-		return err
-	}
-	t, prober := x.trials()[first], x.injector.prober
-	if t.NotTried != "" {
+	t, prober := x.trials()[len(x.trials())-1], x.injector.prober
+	if !t.FaultKind().Truncates || t.NotTried != "" {
 		return nil
 	}
 	var blocked []string

@@ -12,23 +12,25 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 )
 
-// This file has the steps of a recovery in which two handlers overlap. Every hold has a bound,
-// because a lock or a blocking client may keep the awaited event from coming.
+// overlap adds the steps in which two handlers overlap to an attempt, and so completes the
+// fault.Platform. Every hold has a bound, because a lock or a blocking client may keep the awaited
+// event from coming.
+type overlap struct{ *attempt }
 
 // until waits for a condition on the records.
-func (a *attempt) until(ctx context.Context, limit time.Duration, holds func() bool) bool {
+func (a overlap) until(ctx context.Context, limit time.Duration, holds func() bool) bool {
 	return timing.Until(ctx, a.clock, limit, func() bool {
 		a.supervisor.buryOther(ctx) //nolint:errcheck // a membership also expires
 		return ledger.Read(a.ledger, func(*ledger.Records) bool { return holds() })
 	})
 }
 
-func (a *attempt) redelivered() bool {
+func (a overlap) redelivered() bool {
 	return slices.ContainsFunc(a.trial.Messages, func(m *ledger.Message) bool { return m.Redelivered })
 }
 
 // awaitTurn waits until the handler of a redelivery has acknowledged, or has stood still for a while.
-func (a *attempt) awaitTurn(ctx context.Context) {
+func (a overlap) awaitTurn(ctx context.Context) {
 	turn, program := timing.Turn(a.profile), a.supervisor.program
 	timing.Until(ctx, a.clock, timing.LongestTurn(a.profile), func() bool {
 		st := a.prober.state()
@@ -36,7 +38,7 @@ func (a *attempt) awaitTurn(ctx context.Context) {
 	})
 }
 
-func (a *attempt) Overtake(ctx context.Context) error {
+func (a overlap) Overtake(ctx context.Context) error {
 	program, contact := a.supervisor.program, a.supervisor.contact()
 	limit := timing.Reconnect(contact.Reconnect)
 	if unmeasured := contact.Cuts == 1; unmeasured {
@@ -54,14 +56,14 @@ func (a *attempt) Overtake(ctx context.Context) error {
 	return err
 }
 
-func (a *attempt) TakeOver(ctx context.Context) error {
+func (a overlap) TakeOver(ctx context.Context) error {
 	return a.beside(ctx, true, func() error {
 		_, err := a.waiter.await(ctx, timing.SecondInstance(a.profile), a.trial)
 		return err
 	})
 }
 
-func (a *attempt) Race(ctx context.Context) error {
+func (a overlap) Race(ctx context.Context) error {
 	return a.beside(ctx, false, func() error {
 		second := a.supervisor.program
 		a.until(ctx, timing.ShortPatience(a.profile), func() bool {
@@ -77,7 +79,7 @@ func (a *attempt) Race(ctx context.Context) error {
 
 // beside gives the messages of a frozen instance to a second instance, and wakes the frozen
 // instance when wait returns.
-func (a *attempt) beside(ctx context.Context, long bool, wait func() error) error {
+func (a overlap) beside(ctx context.Context, long bool, wait func() error) error {
 	first := a.supervisor.program
 	err := a.supervisor.evict(ctx)
 	if err == nil {
@@ -97,7 +99,7 @@ func (a *attempt) beside(ctx context.Context, long bool, wait func() error) erro
 	return a.part(ctx, timing.Woken(a.profile, long))
 }
 
-func (a *attempt) Join(ctx context.Context) error {
+func (a overlap) Join(ctx context.Context) error {
 	first := a.supervisor.program
 	if err := a.supervisor.startSecond(ctx); err != nil {
 		return err
@@ -116,7 +118,7 @@ func (a *attempt) Join(ctx context.Context) error {
 	return a.part(ctx, timing.SecondInstance(a.profile))
 }
 
-func (a *attempt) StartTwo(ctx context.Context) error {
+func (a overlap) StartTwo(ctx context.Context) error {
 	if err := a.supervisor.start(ctx); err != nil {
 		return err
 	}
@@ -132,7 +134,7 @@ func (a *attempt) StartTwo(ctx context.Context) error {
 	return a.part(ctx, timing.Woken(a.profile, false))
 }
 
-func (a *attempt) Scale(ctx context.Context) error {
+func (a overlap) Scale(ctx context.Context) error {
 	if _, slowdown := timing.Backlog(a.profile); a.trial.Fault.Messages > 1 {
 		a.ledger.With(func(r *ledger.Records) { r.Slow(slowdown) })
 	}
@@ -162,7 +164,7 @@ func (a *attempt) Scale(ctx context.Context) error {
 }
 
 // traffic sends messages to all partitions until a condition on the records holds.
-func (a *attempt) traffic(ctx context.Context, limit time.Duration, over func() bool) error {
+func (a overlap) traffic(ctx context.Context, limit time.Duration, over func() bool) error {
 	t := a.trial
 	for began := a.clock.Now(); a.since(began) < limit && ctx.Err() == nil; {
 		if a.until(ctx, timing.Interval(a.profile)-a.feeder.took, over) {
@@ -179,7 +181,7 @@ func (a *attempt) traffic(ctx context.Context, limit time.Duration, over func() 
 }
 
 // refused reports whether the latest instance has failed to subscribe.
-func (a *attempt) refused() bool {
+func (a overlap) refused() bool {
 	return ledger.Read(a.ledger, func(r *ledger.Records) bool { return !r.Latest().Ready })
 }
 
@@ -187,7 +189,7 @@ func (a *attempt) refused() bool {
 var exclusion = regexp.MustCompile(`(?i)lock|lease|leader|exclusive|fenc|busy|already running|another instance`)
 
 // keptOut ends a fault whose second instance has not subscribed.
-func (a *attempt) keptOut(ctx context.Context) error {
+func (a overlap) keptOut(ctx context.Context) error {
 	const lastWords = 3 // lines
 	t, second := a.trial, a.supervisor.program
 	a.ledger.With(func(*ledger.Records) {
@@ -216,7 +218,7 @@ func (a *attempt) keptOut(ctx context.Context) error {
 }
 
 // part lets two instances come to rest, and stops the earlier instance.
-func (a *attempt) part(ctx context.Context, w timing.Window) error {
+func (a overlap) part(ctx context.Context, w timing.Window) error {
 	if _, err := a.waiter.await(ctx, w, a.trial); err != nil {
 		return err
 	}
@@ -226,7 +228,7 @@ func (a *attempt) part(ctx context.Context, w timing.Window) error {
 }
 
 // signalOther begins the shutdown of the earlier instance.
-func (a *attempt) signalOther() {
+func (a overlap) signalOther() {
 	if other := a.supervisor.other; other != nil {
 		a.ledger.With(func(*ledger.Records) { other.Stopping = true })
 		other.Process.Signal(a.ledger.StopSignal, false)
@@ -234,7 +236,7 @@ func (a *attempt) signalOther() {
 }
 
 // dismiss waits for the end of the earlier instance, and lets the latest instance take over.
-func (a *attempt) dismiss(ctx context.Context, grace time.Duration) error {
+func (a overlap) dismiss(ctx context.Context, grace time.Duration) error {
 	s := a.supervisor
 	a.ledger.With((*ledger.Records).Release)
 	if s.other != nil {

@@ -258,9 +258,6 @@ func (m *Message) compare() {
 // does not keep the program from being at rest.
 func (r *Records) worked(m moment.Moment, by *Instance, status history.Word) {
 	starting := !r.Contact.Subscribed
-	if by.Subscriptions == 0 && m.Changes() && len(by.Startup) < timing.LongestLine {
-		by.Startup = append(by.Startup, m)
-	}
 	if starting && status == changed && m.Numbers == nil {
 		return // a runtime makes hundreds of writes when it starts
 	}

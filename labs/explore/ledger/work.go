@@ -83,6 +83,9 @@ func (r *Records) changed(m moment.Moment, data []byte, by *Instance) {
 	if !m.Changes() {
 		return
 	}
+	if by.Subscriptions == 0 && len(by.Startup) < timing.LongestLine {
+		by.Startup = append(by.Startup, m)
+	}
 	r.noteEffects(m, data, by)
 	t.Overlapped, t.changer = t.Overlapped || overlaps(t.changer, by), by
 	for _, o := range subjects {

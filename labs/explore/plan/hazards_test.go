@@ -1,0 +1,105 @@
+package plan
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// handler returns the line of a message whose handler sends statements to a server. A statement
+// without text is encrypted.
+func handler(statements ...string) moment.Line {
+	l := moment.Line{{Verb: moment.Delivery}}
+	for _, text := range statements {
+		m := moment.Moment{Verb: moment.Send, Target: "db", Text: text, Thread: 1}
+		if m.Reads = text == "BEGIN" || strings.HasPrefix(text, "SELECT"); text == "" {
+			m.Encrypted = 50
+		}
+		l = append(l, m)
+	}
+	return append(l, moment.Moment{Verb: moment.Ack})
+}
+
+func profileOf(one moment.Line) *history.Profile {
+	return &history.Profile{One: one, Many: slices.Repeat(one, 6)}
+}
+
+func expectNames(t *testing.T, faults []Fault, prefix string, want ...string) {
+	t.Helper()
+	var got []string
+	for _, f := range faults {
+		if name, found := strings.CutPrefix(f.Name, prefix); found {
+			got = append(got, name)
+		}
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("the faults %q are %q, want %q", prefix, got, want)
+	}
+}
+
+func TestSearchSkipsLaterReads(t *testing.T) {
+	var faults []Fault
+	p := profileOf(handler("BEGIN", "SELECT a", "INSERT a", "SELECT b", "SELECT c", "COMMIT"))
+	if _, err := Search(p, history.Choice{}, func(f Fault) (string, error) {
+		faults = append(faults, f)
+		return "the same", nil
+	}); err != nil {
+		t.Fatal(err)
+	}
+	expectNames(t, faults, "before ", "BEGIN", "INSERT a", "SELECT b", "COMMIT", "the ack")
+}
+
+func TestErrorsStrikeWhereTheWorkTakesEffect(t *testing.T) {
+	faults, _ := Errors(profileOf(handler("BEGIN", "INSERT a", "COMMIT", "UPDATE b", "SELECT c")), history.Choice{})
+	expectNames(t, faults, "error at ", "BEGIN", "COMMIT")
+	expectNames(t, faults, "answer lost at ", "SELECT c", "UPDATE b", "COMMIT")
+	expectNames(t, faults, "503 at ")
+}
+
+func TestFreezeFollowsTheCheck(t *testing.T) {
+	faults, _ := Instances(profileOf(handler("SET lock", "SELECT a", "INSERT a", "INSERT b", "COMMIT")), history.Choice{}, nil)
+	expectNames(t, faults, "frozen before ", "SET lock", "INSERT a")
+	faults, _ = Instances(profileOf(handler("", "")), history.Choice{}, nil)
+	expectNames(t, faults, "frozen before ", "send db", "send db (no. 2)")
+}
+
+func TestRareWorkMayLookLikeTheUsualWork(t *testing.T) {
+	const messages = 120
+	p := profileOf(handler(""))
+	faults, _ := Rare(p, history.Choice{}, slices.Repeat(p.One, messages), messages)
+	expectNames(t, faults, "")
+	every20th := slices.Concat(slices.Repeat(p.One, 19), handler("", "", ""))
+	faults, _ = Rare(p, history.Choice{}, slices.Repeat(every20th, messages/20), messages)
+	expectNames(t, faults, "rare work, ", "before send db (no. 2)", "before send db (no. 3)", "after send db (no. 3)")
+}
+
+func TestOverlappingHandlersAreNoRareWork(t *testing.T) {
+	const messages = 120
+	var sample moment.Line
+	for i := range messages / 2 {
+		pair := handler("INSERT", "INSERT", "COMMIT", "COMMIT")
+		pair[1].Numbers, pair[2].Numbers = []string{strconv.Itoa(2 * i)}, []string{strconv.Itoa(2*i + 1)}
+		sample = append(sample, pair...)
+	}
+	faults, _ := Rare(profileOf(handler("INSERT", "COMMIT")), history.Choice{}, sample, messages)
+	expectNames(t, faults, "")
+}
+
+func TestSecondKillSparesTheUsualWrites(t *testing.T) {
+	start := handler("CREATE TABLE")[1:2]
+	recovery := func(name string, l moment.Line, starting int) Recovery {
+		r := Recovery{Line: l, Starting: starting}
+		r.Fault.Name = name
+		return r
+	}
+	faults, mended := SecondKills(profileOf(handler("INSERT")), []moment.Line{start}, []Recovery{
+		recovery("a", slices.Concat(start, handler("INSERT")), 1),
+		recovery("b", handler("CREATE TABLE", "UPDATE inbox")[1:3], 2),
+	})
+	expectNames(t, faults, "", "b, then before UPDATE inbox")
+	expectNames(t, mended, "", "b")
+}
