@@ -1,7 +1,9 @@
 package main
 
 import (
+	"context"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -13,13 +15,16 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/compose/database"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // TestDesignsAsPrograms runs `mqlab test` on each built-in design as an unmodified program.
-// Correct designs must be safe, and wrong designs must show their expected failure.
+// A wrong design must show its own failure, and a correct design must be safe.
+// docs/performance.md must show the result.
 func TestDesignsAsPrograms(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("MQLAB_TEST") != "full" {
@@ -28,49 +33,110 @@ func TestDesignsAsPrograms(t *testing.T) {
 	if err := tracer.Check(); err != nil {
 		t.Skip(err)
 	}
-	caught := map[string]string{
-		"ack-first": "LOST", "async-pool": "LOST", "split-transaction": "LOST", "skip-redelivered": "LOST", "setnx": "LOST",
-		"no-dedupe": "DUPLICATED", "business-first": "DUPLICATED", "memory-dedupe": "DUPLICATED", "balance-only": "DUPLICATED", "effect-then-commit": "DUPLICATED",
-		"check-then-insert": "", // safe with a single consumer
-	}
-	const balances = "orders.db: SELECT customer_id, balance_cents / 100 AS times FROM accounts"
-	probes := map[string]string{"account-flow": balances, "balance-only": balances}
-	for name, d := range labs.Designs() {
+	names := slices.Sorted(maps.Keys(labs.Designs()))
+	rows := make([]string, len(names))
+	t.Cleanup(func() { // runs after the parallel subtests
+		const page = "docs/performance.md"
+		if slices.Contains(rows, "") {
+			return // a design has failed, or -run has left it out
+		}
+		table := "| design | is | verdict | found by |\n|---|---|---|---|\n" + strings.Join(rows, "")
+		if !strings.Contains(string(markdownFiles(t)[page]), table) {
+			t.Errorf("%s lacks this table:\n%s", page, table)
+		}
+	})
+	for i, name := range names {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := newMqlab(t)
-			args := m.testOf(name)
-			if d.Seeded {
-				args = append([]string{args[0], "--seed", "orders.db: INSERT INTO orders (order_id, customer_id, amount_cents, currency, message_id, created_at, status) " +
-					"VALUES ('order-{n}', 'c', 100, 'CNY', '', '', 'WAIT_PAY')"}, args[1:]...)
-			}
-			if d.Affects() {
-				sink := effects(t)
-				args = append([]string{args[0], "--env", labs.EnvSink + "=" + sink}, args[1:]...)
-				args[slices.Index(args, "--probe")+1] = sink
-			} else if probes[name] != "" {
-				args[slices.Index(args, "--probe")+1] = probes[name]
-			}
-			if d.Markers == labs.Redis {
-				redis, err := database.Open(t.Context(), labs.Redis, "", "")
-				if err != nil {
-					t.Fatal(err)
-				}
-				defer redis.Close(t.Context()) //nolint:errcheck // the test is over
-				args = append([]string{args[0], "--env", labs.EnvDatabase(labs.Redis) + "=" + redis.Address}, args[1:]...)
-			}
-			out, errs, code := m.run(args...)
-			want, known := caught[name]
-			if strings.Contains(out, "INCONCLUSIVE") || d.Wrong != known || (want != "") != (code == exitViolated) || want == "" && code != exitHeld {
-				t.Fatalf("exit %d\n%s%s", code, out, errs)
-			}
-			for _, other := range []string{"LOST", "DUPLICATED"} {
-				if strings.Contains(out, other) != (want == other) {
-					t.Errorf("%s: want %q:\n%s", name, want, out)
-				}
-			}
+			rows[i] = scoreDesign(t, name)
 		})
 	}
+}
+
+// flaw is the failure that a wrong design must show.
+type flaw struct {
+	hazard    string
+	outcome   evidence.Outcome
+	condition bool
+}
+
+func flaws() map[string]flaw {
+	lost := flaw{hazard: "crash", outcome: evidence.Lost}
+	duplicated := flaw{hazard: "crash", outcome: evidence.Duplicated}
+	return map[string]flaw{
+		"ack-first": lost, "async-pool": lost, "setnx": lost, "skip-redelivered": lost, "split-transaction": lost,
+		"balance-only": duplicated, "business-first": duplicated, "effect-then-commit": duplicated,
+		"memory-dedupe": duplicated, "no-dedupe": duplicated,
+		// The design writes to a local file, so a second instance is a condition.
+		"check-then-insert": {hazard: "instances", outcome: evidence.Duplicated, condition: true},
+	}
+}
+
+// scoreDesign tests a design and returns its row of the table.
+func scoreDesign(t *testing.T, name string) (row string) {
+	t.Helper()
+	m := newMqlab(t)
+	out, errs, code := m.run(m.completeTestOf(name)...)
+	t.Logf("exit %d\n%s%s", code, out, errs)
+	d, err := report.LoadTest(filepath.Join(m.dir, "runs", "rabbitmq", "test-payments"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	want, wrong := flaws()[name]
+	wantCode, verdict := exitHeld, "SAFE"
+	if wrong && !want.condition {
+		wantCode, verdict = exitViolated, "NOT SAFE"
+	}
+	if wrong != labs.Designs()[name].Wrong || code != wantCode || !strings.HasPrefix(d.Test.Summary, verdict+": ") {
+		t.Fatalf("want %s, and an entry in flaws for each wrong design", verdict)
+	}
+	shown := false
+	for _, r := range d.Runs {
+		f := r.Report.Finding
+		if f.Outcome == evidence.Inconclusive || f.Fails() && f.Outcome != want.outcome {
+			t.Errorf("%s: unexpected %s", f.Fault, f)
+		}
+		shown = shown || flaw{f.Hazard, f.Outcome, f.Condition != ""} == want
+	}
+	switch {
+	case !wrong:
+		return fmt.Sprintf("| `%s` | correct | %s | |\n", name, verdict)
+	case !shown:
+		t.Fatalf("no finding is %+v", want)
+	case want.condition:
+		verdict += ", with a condition"
+	}
+	return fmt.Sprintf("| `%s` | wrong | %s | `%s`: %s |\n", name, verdict, want.hazard, want.outcome)
+}
+
+// completeTestOf is testOf with the seed, the probe and the servers that a design needs.
+func (m *mqlab) completeTestOf(design string) []string {
+	m.t.Helper()
+	args, d := m.testOf(design), labs.Designs()[design]
+	add := func(flag, value string) { args = slices.Insert(args, 1, flag, value) }
+	probe := func(text string) { args[slices.Index(args, "--probe")+1] = text }
+	if d.Seeded {
+		add("--seed", "orders.db: INSERT INTO orders "+
+			"(order_id, customer_id, amount_cents, currency, message_id, created_at, status) "+
+			"VALUES ('order-{n}', 'c', 100, 'CNY', '', '', 'WAIT_PAY')")
+	}
+	switch {
+	case d.Affects():
+		sink := effects(m.t)
+		add("--env", labs.EnvSink+"="+sink)
+		probe(sink)
+	case design == "account-flow", design == "balance-only":
+		probe("orders.db: SELECT customer_id, balance_cents / 100 AS times FROM accounts")
+	}
+	if d.Markers == labs.Redis {
+		redis, err := database.Open(m.t.Context(), labs.Redis, "", "")
+		if err != nil {
+			m.t.Fatal(err)
+		}
+		m.t.Cleanup(func() { redis.Close(context.WithoutCancel(m.t.Context())) }) //nolint:errcheck // the test is over
+		add("--env", labs.EnvDatabase(labs.Redis)+"="+redis.Address)
+	}
+	return args
 }
 
 // effects starts a service that records each POST by its idempotency key. A GET reports

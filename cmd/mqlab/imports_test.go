@@ -53,7 +53,7 @@ func allowed() map[string][]string {
 		"mqlab/cmd/mqlab/scheduler":      {"mqlab/brokers", "mqlab/compose", "mqlab/labs", "mqlab/labs/runner"},
 		"mqlab/cmd/mqlab/start":          {},
 		"mqlab/cmd/mqlab/timeline":       {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/gate", "mqlab/brokers"},
-		"mqlab/cmd/mqlab/report":         {"mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/source"},
+		"mqlab/cmd/mqlab/report":         {"mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source"},
 		"mqlab/cmd/mqlab/page":           {"mqlab/assert", "mqlab/brokers", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/secret", "mqlab/cmd/mqlab/timeline"},
 		"mqlab/cmd/mqlab/secret":         {"mqlab/labs", "mqlab/gate/moment"},
 		"mqlab/cmd/mqlab/helptext":       {"mqlab/labs", "mqlab/gate", "mqlab/assert", "mqlab/brokers", "mqlab/compose"},
@@ -66,12 +66,12 @@ func allowed() map[string][]string {
 		"mqlab/cmd/mqlab": {"mqlab/gate", "mqlab/gate/tunnel", "mqlab/gate/wire", "mqlab/brokers", "mqlab/brokers/brokertest", "mqlab/brokers/standin", "mqlab/brokers/NAME", "mqlab/brokers/NAME/tap",
 			"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/runner", "mqlab/labs/source", "mqlab/assert", "mqlab/expected", "mqlab/cmd/mqlab/page", "mqlab/cmd/mqlab/secret",
 			"mqlab/compose", "mqlab/compose/container", "mqlab/compose/database", "mqlab/compose/native", "mqlab/compose/NAME", "mqlab/cmd/mqlab/role", "mqlab/cmd/mqlab/scheduler", "mqlab/cmd/mqlab/start", "mqlab/cmd/mqlab/timeline", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/helptext", "mqlab/cmd/mqlab/interactive",
-			"mqlab/cmd/mqlab/testreport", "mqlab/labs/explore", "mqlab/labs/history"},
+			"mqlab/cmd/mqlab/testreport", "mqlab/labs/explore", "mqlab/labs/fault", "mqlab/labs/history"},
 		"mqlab/gate/launch":                   {"mqlab/gate/moment", "mqlab/gate/relay", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
 		"mqlab/compose/database/databasetest": {"mqlab/compose/database"},
 
 		// The engine of mqlab test. The judge, package assert, may import none of labs/explore.
-		"mqlab/labs/fault":          {"mqlab/brokers", "mqlab/gate/moment"},
+		"mqlab/labs/fault":          {"mqlab/brokers", "mqlab/gate/moment", "mqlab/gate/wire"},
 		"mqlab/labs/explore/timing": {"mqlab/labs/history"},
 		"mqlab/labs/history": {
 			"mqlab/brokers", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/evidence",
@@ -86,7 +86,7 @@ func allowed() map[string][]string {
 			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/sender", "mqlab/labs/explore/timing",
 		},
 		"mqlab/labs/explore/ledger": {
-			"mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/labs",
+			"mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/labs", "mqlab/labs/fault",
 			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/explore/timing",
 		},
 		"mqlab/labs/explore": {
@@ -98,7 +98,7 @@ func allowed() map[string][]string {
 		"mqlab/cmd/mqlab/testreport": {
 			"mqlab/assert", "mqlab/gate/launch", "mqlab/labs", "mqlab/labs/evidence",
 			"mqlab/labs/history", "mqlab/labs/source", "mqlab/labs/explore/timing", "mqlab/cmd/mqlab/report",
-			"mqlab/cmd/mqlab/secret",
+			"mqlab/cmd/mqlab/secret", "mqlab/gate/moment", "mqlab/labs/fault",
 		},
 	}
 }
@@ -155,7 +155,7 @@ func libraries() map[string][]string {
 		"mqlab/compose/rocketmq":         {remoting},
 		"mqlab/gate/launch":              {"software.sslmate.com/src/go-pkcs12"},
 		"mqlab/gate/tracer":              {"golang.org/x/sys", "golang.org/x/net/dns/dnsmessage"},
-		"mqlab/labs":                     {schema},
+		"mqlab/labs":                     {schema, "golang.org/x/sys"},
 		"mqlab/labs/evidence":            {schema},
 		"mqlab/labs/probe":               {pgx, sqlite},
 		"mqlab/labs/source":              {yaml},

@@ -31,19 +31,24 @@ func document(test *Test, runs []*evidence.Run) *report.Document {
 }
 
 func TestSummary(t *testing.T) {
-	const once = "faults left every message handled once"
+	const (
+		once   = "left every message handled once"
+		others = "; not tried: shutdown, connection, errors, instances, resend, malformed"
+	)
 	for name, want := range map[string]string{
-		"safe":     "SAFE: 1 of 1 " + once,
-		"only":     "PASSED: 1 of 1 " + once,
-		"skipped":  "NOT SAFE: 1 of 1 faults lost a message",
-		"hangs":    "NOT SAFE: 1 of 1 faults left the program stuck",
-		"accepted": "PASSED: 0 of 1 " + once + `; a message was duplicated (tolerated by --accept): "before the ack"`,
-		"event-repeated": "SAFE: 1 of 1 " + once +
-			`; warning, an event was repeated: "before the ack"`,
-		"worker-lost": "SAFE: 0 of 1 " + once +
-			`; warning, a message was lost (--stop group makes this count): "worker killed before write ledger"`,
-		"untraced": "INCONCLUSIVE: 1 " + once +
-			"; crashes between writes were not tried: tracing needs Linux",
+		"safe":           "SAFE: 1 of 1 faults " + once + others,
+		"only":           "PASSED: 1 of 1 faults " + once + others,
+		"skipped":        "NOT SAFE: 1 of 1 fault lost a message" + others,
+		"hangs":          "NOT SAFE: 1 of 1 fault left the program stuck" + others,
+		"reordered":      "NOT SAFE: 1 of 1 fault reordered messages" + others,
+		"stuck-and-lost": "NOT SAFE: 1 of 1 fault lost a message, 1 left the program stuck" + others,
+		"accepted":       "PASSED: 0 of 1 faults " + once + others + "; 1 tolerated",
+		"event-repeated": "SAFE: 1 of 1 faults " + once + others + "; warning, an event was repeated",
+		"effect-missed":  "SAFE: 1 of 1 faults " + once + "; conditions: effects" + others,
+
+		"effect-missed-strict": "NOT SAFE: effects, missing: POST /mails" + others,
+		"worker-lost": "SAFE: 0 of 1 faults " + once +
+			"; conditions: workers; not tried: crash, shutdown, connection, errors, instances, resend, malformed",
 		"baseline-empty-probe": "INCONCLUSIVE: no fault was tried, because the baseline run failed: " +
 			"the probe shows none of the messages",
 	} {

@@ -1,0 +1,167 @@
+package testreport
+
+import (
+	"io"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/labs/fault"
+)
+
+func written(t *testing.T, write func(io.Writer) error) string {
+	t.Helper()
+	var b strings.Builder
+	if err := write(&b); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+// eachHistory checks the document of every saved history. The labs are on disk, so the last line
+// of a failure has its path.
+func eachHistory(t *testing.T, check func(*testing.T, *report.Document)) {
+	t.Helper()
+	files, err := filepath.Glob("../../../assert/testdata/histories/*.json")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("there are no histories (%v)", err)
+	}
+	for _, file := range files {
+		name := strings.TrimSuffix(filepath.Base(file), ".json")
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test, root := load(t, name), t.TempDir()
+			test.Dir = filepath.Join(root, test.Lab.ID)
+			runs, err := test.Save(root, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			check(t, document(test, runs))
+		})
+	}
+}
+
+func TestEveryHistory(t *testing.T) {
+	eachHistory(t, func(t *testing.T, d *report.Document) {
+		t.Helper()
+		checkLastLine(t, d)
+		checkLimits(t, d)
+		for _, text := range []string{written(t, d.Glance), written(t, d.Table)} {
+			if !strings.HasSuffix(text, "\n"+d.Test.Summary+"\n") {
+				t.Errorf("the summary is not the last line:\n%s", text)
+			}
+			if d.Test.Outcome == assert.Held && strings.Contains(text, "To fix:") {
+				t.Errorf("a test that has passed has something to fix:\n%s", text)
+			}
+		}
+	})
+}
+
+func checkLastLine(t *testing.T, d *report.Document) {
+	t.Helper()
+	line := d.Test.Summary
+	word := map[assert.Outcome]string{
+		assert.Held: report.Passing(d.Test.Partial), assert.Violated: "NOT SAFE", assert.Inconclusive: "INCONCLUSIVE",
+	}[d.Test.Outcome]
+	if !strings.HasPrefix(line, word+": ") {
+		t.Errorf("the last line does not start with %s: %s", word, line)
+	}
+	words := regexp.MustCompile(`(: mqlab (?:run|show) ).*`).ReplaceAllString(line, "$1")
+	if n := utf8.RuneCountInString(words); n > 200 {
+		t.Errorf("the last line has %d characters before its path: %s", n, line)
+	}
+	if d.Test.Outcome == assert.Violated && !strings.HasSuffix(words, ": mqlab run ") {
+		t.Errorf("the last line names no lab: %s", line)
+	}
+}
+
+// checkLimits compares the lists of the last line with the findings and the hazards.
+func checkLimits(t *testing.T, d *report.Document) {
+	t.Helper()
+	var conditions []string
+	for _, h := range d.Test.Hazards {
+		if slices.ContainsFunc(d.Runs, func(r report.Run) bool {
+			return r.Report.Finding.Hazard == h.ID && r.Report.Finding.Condition != ""
+		}) {
+			conditions = append(conditions, h.ID)
+		}
+	}
+	if !slices.Equal(d.Test.Conditions, conditions) {
+		t.Errorf("the conditions are %v, want %v", d.Test.Conditions, conditions)
+	}
+	untried := withStatus(d.Test.Hazards, report.StatusNotTried)
+	for name, ids := range map[string][]string{"conditions": conditions, "not tried": untried} {
+		var got string
+		if m := regexp.MustCompile(`; ` + name + `: ([a-z, ]+)`).FindStringSubmatch(d.Test.Summary); m != nil {
+			got = m[1]
+		}
+		if want := strings.Join(ids, ", "); got != want {
+			t.Errorf("the last line must say %q after %q: %s", want, name, d.Test.Summary)
+		}
+	}
+}
+
+func TestFaultsStandBelowTheirHazard(t *testing.T) {
+	for name, want := range map[string]string{
+		"raced": `
+instances   1 of 1 fault duplicated a message
+              frozen before INSERT INTO ledger: DUPLICATED: two running instances have both worked on it`,
+		"worker-lost": `
+workers     only if no child process ends before its parent
+              worker killed before write ledger: lost: acknowledged although its worker process had died
+              remedy: requeue a message whose worker has died
+resend `,
+		"accepted": `
+crash       1 of 1 fault failed, tolerated
+              before the ack: tolerated: duplicated: handled 2 times
+shutdown `,
+		"dead-letter-after-error": `
+errors      ok (1 fault)
+              error at write ledger: order-2 was set aside in orders.dlq
+instances `,
+		"transient-queue": `
+broker      only if the broker never restarts
+              a queue that is not durable: lost: the queue orders is not durable`,
+		"safe":     "\ncrash       ok (1 fault)\nshutdown    not tried\n",
+		"untraced": "\ncrashes between writes: not tried: tracing needs Linux\n",
+	} {
+		t.Run(name, func(t *testing.T) {
+			test := load(t, name)
+			if got := written(t, document(test, test.Runs()).Glance); !strings.Contains(got, want) {
+				t.Errorf("the text lacks%s\n\n%s", want, got)
+			}
+		})
+	}
+}
+
+func TestStrictMakesOnlyItsOwnConditionCount(t *testing.T) {
+	for name, hazard := range map[string]fault.Hazard{
+		"reject-after-error": fault.Errors, "race-on-local-files": fault.Instances, "worker-lost": fault.Workers,
+		"new-id": fault.Resend, "malformed-circles": fault.Malformed, "post-without-key": fault.Effects,
+		"transient-event": fault.Broker,
+	} {
+		t.Run(name, func(t *testing.T) {
+			test := load(t, name)
+			judge := func(strict ...fault.Hazard) *report.Test {
+				test.History.Setup.Choice.Strict = strict
+				again := Judge(test.History, test.Lab, test.Dir)
+				return document(again, again.Runs()).Test
+			}
+			others := slices.DeleteFunc(fault.Hazards(), func(h fault.Hazard) bool { return h == hazard })
+			want := []string{string(hazard)}
+			if got := judge(others...); got.Outcome != assert.Held || !slices.Equal(got.Conditions, want) {
+				t.Errorf("with the other hazards: %s", got.Summary)
+			}
+			got := judge(hazard)
+			if failed := withStatus(got.Hazards, report.StatusFailed); got.Outcome != assert.Violated ||
+				got.Conditions != nil || !slices.Equal(failed, want) {
+				t.Errorf("with its own hazard, %v have failed: %s", failed, got.Summary)
+			}
+		})
+	}
+}
