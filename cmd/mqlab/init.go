@@ -36,7 +36,7 @@ func (a *app) initCommand() *cobra.Command {
 			text := exampleTest
 			if f.command = command; c.Flags().NFlag()+len(command) > 0 {
 				text = f.entry(flags)
-				if err := f.complete(); err != nil {
+				if err := cmp.Or(f.misplacedHazard(), f.complete()); err != nil {
 					return err
 				}
 			}

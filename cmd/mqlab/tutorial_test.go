@@ -44,14 +44,7 @@ func consume(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		done, err := os.OpenFile("done.txt", os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
-		if err != nil {
-			return err
-		}
-		if _, err := done.Write(append(d.Message().Body, '\n')); err != nil {
-			return err
-		}
-		if err := done.Close(); err != nil {
+		if err := appendLine("done.txt", d.Message().Body); err != nil {
 			return err
 		}
 		if err := d.Ack(ctx); err != nil {
