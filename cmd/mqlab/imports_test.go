@@ -53,7 +53,6 @@ func allowed() map[string][]string {
 		"mqlab/cmd/mqlab/scheduler":      {"mqlab/brokers", "mqlab/compose", "mqlab/labs", "mqlab/labs/runner"},
 		"mqlab/cmd/mqlab/start":          {},
 		"mqlab/cmd/mqlab/timeline":       {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/gate", "mqlab/brokers"},
-		"mqlab/cmd/mqlab/report":         {"mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source"},
 		"mqlab/cmd/mqlab/page":           {"mqlab/assert", "mqlab/brokers", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/secret", "mqlab/cmd/mqlab/timeline"},
 		"mqlab/cmd/mqlab/secret":         {"mqlab/labs", "mqlab/gate/moment"},
 		"mqlab/cmd/mqlab/helptext":       {"mqlab/labs", "mqlab/gate", "mqlab/assert", "mqlab/brokers", "mqlab/compose"},
@@ -94,6 +93,9 @@ func allowed() map[string][]string {
 			"mqlab/gate/wire", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/fault",
 			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/source", "mqlab/labs/explore/ledger",
 			"mqlab/labs/explore/plan", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",
+		},
+		"mqlab/cmd/mqlab/report": {
+			"mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source",
 		},
 		"mqlab/cmd/mqlab/testreport": {
 			"mqlab/assert", "mqlab/gate/launch", "mqlab/labs", "mqlab/labs/evidence",

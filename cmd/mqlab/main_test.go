@@ -29,5 +29,7 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", strconv.Itoa(2*runtime.GOMAXPROCS(0))); err != nil {
 		panic(err)
 	}
-	testscript.Main(m, map[string]func(){"mqlab": main, "mqlab-unheld": unheld, "tutorial": tutorial, "receipts": receipts})
+	testscript.Main(m, map[string]func(){
+		"mqlab": main, "mqlab-unheld": unheld, "tutorial": tutorial, "receipts": receipts,
+	})
 }

@@ -63,7 +63,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringVar(&f.report, "report", "", "also write a report for reviewers to `FILE`: a web page if the name ends in .html, otherwise Markdown")
 	s.StringArrayVar(&f.env, "env", nil, "set `NAME=VALUE` in the program's environment; ${broker.url}, ${broker.host} and ${broker.port} refer to the proxy, ${broker.ca} and ${broker.truststore} to its certificate authority")
 	s.DurationVar(&f.settle, "settle", 0, "how long to wait for late writes before a message counts as lost (default: measured in the baseline run, at least 1s)")
-	f.hazardFlags.bind(s, &f.Choice)
+	f.bind(s, &f.Choice)
 	s.BoolVar(&f.All, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a broker restart; a topic replay")
 	s.BoolVar(&f.FailWrites, "fail-writes", false, "make each of the handler's writes return an error once, and not only the first write and the last commit")
 	s.BoolVar(&f.verbose, "verbose", false, "print every fault, and not only the hazards and their failures")
