@@ -105,17 +105,17 @@ func requireUntried(h *history.History, findings []evidence.Finding) {
 // untaken describes the events that the broker has refused for most messages of the baseline run,
 // or returns "".
 func (v *view) untaken() string {
-	count := map[string]int{}
+	count := 0
 	for _, m := range v.own[0] {
 		if len(m.Unsent) == 0 {
 			continue
 		}
 		p := m.Unsent[0]
-		if !slices.ContainsFunc(m.Published, func(o history.Publication) bool { return o.To == p.To }) {
-			if count[p.Names[0]]++; 2*count[p.Names[0]] > len(v.own[0]) {
-				return fmt.Sprintf("the broker has not taken the events to %s: %s; "+
-					"see --create and --ignore-events", p.To, p.Why)
-			}
+		if slices.ContainsFunc(m.Published, func(o history.Publication) bool { return o.To == p.To }) {
+			continue
+		}
+		if count++; 2*count > len(v.own[0]) {
+			return fmt.Sprintf("the broker has not taken the events to %s: %s; see --create and --ignore-events", p.To, p.Why)
 		}
 	}
 	return ""
@@ -133,6 +133,7 @@ func gaps(v *view) (findings []evidence.Finding) {
 	const required, optional = true, false
 	p, blind, to := &v.Profile, whyBlind(&v.Profile), v.unchecked()
 	add(blind != "", required, "crashes between writes", blind)
+	add(v.Struck() == nil && v.Setup.Choice.Only == nil, required, "faults", "no fault has struck")
 	add(v.untaken() != "", required, "lost events", v.untaken())
 	add(to != "", optional, "lost events to "+to, "the program does not publish equally often for every message")
 	add(p.Rhythm.Silent && !p.Guesses.OwnOffsets, required, "crashes at commits",

@@ -48,12 +48,12 @@ func Words() map[string]Word {
 		"confirmed": {
 			Meaning: "the broker has confirmed a send (RabbitMQ)",
 			Roles:   producer,
-			Keys:    sent,
+			Keys:    append(slices.Clone(sent), "as"),
 		},
 		"produced": {
 			Meaning: "the broker has confirmed a send (Kafka, RocketMQ, Pulsar)",
 			Roles:   producer,
-			Keys:    sent,
+			Keys:    append(slices.Clone(sent), "as"),
 		},
 		"unconfirmed": {
 			Meaning: "the producer sent the message without waiting for a confirm",
@@ -139,6 +139,16 @@ func Words() map[string]Word {
 			Meaning: "a test's fault other than a kill or a cut has struck",
 			Roles:   consumer,
 			Keys:    with("fault"),
+		},
+		"refused": {
+			Meaning: "the broker has objected to a request of a tested program",
+			Roles:   consumer,
+			Keys:    with("reason"),
+		},
+		"send_failed": {
+			Meaning: "the broker has not taken a publish of a tested program",
+			Roles:   consumer,
+			Keys:    with("messageId", "aggregateId", "destination", "reason"),
 		},
 		"ended": {
 			Meaning: "the command has exited on its own",

@@ -56,11 +56,11 @@ run_test() (
   local queue=$name-$variant-$EPOCHSECONDS verdict failure
   local target=(--topic "$queue" --group "$queue")
   if [ "$broker" = rabbitmq ]; then target=(--queue "$queue"); fi
-  timeout 1800 "$mqlab" test --broker "$broker=real" "${target[@]}" --message "$message" "${flags[@]}" "${faults[@]}" \
+  timeout 1800 "$mqlab" test --verbose --broker "$broker=real" "${target[@]}" --message "$message" "${flags[@]}" "${faults[@]}" \
     --probe 'exec: cat done.txt' --env "QUEUE=$queue" --env "VARIANT=$variant" \
     --env "PYTHONPATH=$app" --env "CLASSPATH=$app:$app/lib/*" -- "${command[@]/#.\//$app/}" >out.txt 2>err.txt || true
   verdict=$(grep -oE '^(SAFE|PASSED|NOT SAFE|INCONCLUSIVE)' out.txt || echo 'no verdict')
-  failure=$(sed -nE '/  (LOST|DUPLICATED|STUCK)/{s/^(.*[^ ])  +([A-Z]+).*/\2: \1/p;q}' out.txt)
+  failure=$(sed -nE '/  (LOST|DUPLICATED|REORDERED|STUCK)/{s/^(.*[^ ])  +([A-Z]+).*/\2: \1/p;q}' out.txt)
   printf '%s\t%s\t%s\n' "$(date -u +%F)" "$verdict" "$failure"
 )
 

@@ -191,7 +191,7 @@ func TestStuckProgramGetsNoFurtherFault(t *testing.T) {
 		e.Setup.Choice.Only = []string{"before write", "on delivery"}
 		r := run(t, e).expect(t, notSafe)
 		r.expectCauses(t, hangs)
-		last := r.findings[len(r.History.Trials)-1]
+		last := r.findings[slices.IndexFunc(r.findings, func(f evidence.Finding) bool { return f.Fault == "on delivery" })]
 		if !strings.Contains(last.Reason, "had not recovered") {
 			t.Errorf("the last fault is %+v, want not tried", last)
 		}

@@ -124,16 +124,16 @@ func (x *explorer) unusual(ctx context.Context) (faults, mended []plan.Fault, er
 	var all planned
 	starts, recoveries := x.recoveries()
 	again, mended := plan.SecondKills(x.profile, starts, recoveries)
-	size := timing.Sample(x.profile, x.injector.feeder.took)
-	if size > 0 && x.profile.Traced() && !x.course.Stuck && !x.setup.Choice.Skips(fault.Crash) {
+	sample, size := x.profile.Many, timing.Several
+	larger := timing.Sample(x.profile, x.injector.feeder.took)
+	if larger > 0 && x.profile.Traced() && !x.course.Stuck && !x.setup.Choice.Skips(fault.Crash) {
 		w := timing.Armed(x.profile)
-		w.Hasty = true
-		sample, err := x.profiler.sample(ctx, size, w)
-		if err != nil {
+		w.Hasty, size = true, larger
+		if sample, err = x.profiler.sample(ctx, size, w); err != nil {
 			return nil, nil, err
 		}
-		all.add(plan.Rare(x.profile, x.setup.Choice, sample, size))
 	}
+	all.add(plan.Rare(x.profile, x.setup.Choice, sample, size))
 	all.add(plan.Limit(x.setup.Choice, again))
 	x.course.Skipped += all.skipped
 	return all.faults, mended, nil

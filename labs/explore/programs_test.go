@@ -50,6 +50,7 @@ var programs = map[string]program{
 		})
 	}},
 	"heartbeat-in-step": {safe, none, func(c consumer) {
+		c.declare("heartbeats", nil)
 		go func() { // beats for each seeded message, and 3.6 s after the previous beat
 			for beats, last := 0, time.Now(); ; time.Sleep(10 * time.Millisecond) {
 				if seeds := len(read("seeds")); seeds > beats || time.Since(last) > 3600*time.Millisecond {
@@ -190,8 +191,15 @@ var programs = map[string]program{
 		c.once(func(id string) {
 			if !exists("done/" + id) {
 				store(id)
-				c.publish("paid."+string('g'+rand.Int32N(20)), "paid "+id)
+				key := "paid." + string('g'+rand.Int32N(20))
+				check(c.Publish("amq.topic", key, false, false, amqp.Publishing{Body: []byte("paid " + id)}))
 			}
+		})
+	}},
+	"events-to-missing-queues": {assert.Inconclusive, none, func(c consumer) {
+		c.once(func(id string) {
+			store(id)
+			c.publish("paid."+string('g'+rand.Int32N(20)), "paid "+id)
 		})
 	}},
 	"sweeper-pays-again": {notSafe, redone, func(c consumer) {
@@ -224,6 +232,7 @@ var programs = map[string]program{
 		})
 	}},
 	"event-without-number": {notSafe, eventLost, func(c consumer) {
+		c.declare("events", nil)
 		c.publish("events", "the service has started")
 		c.once(func(id string) {
 			if !exists("done/" + id) {
@@ -363,6 +372,7 @@ var programs = map[string]program{
 		})
 	}},
 	"connects-again-to-publish": {safe, eventRepeated, func(c consumer) {
+		c.declare("events", nil)
 		events := sync.OnceValue(func() consumer { return consumer{dial(cmp.Or(os.Getenv("EVENTS"), "localhost"))} })
 		c.once(func(id string) {
 			store(id)

@@ -163,7 +163,7 @@ func TestDeliveriesNameTheirInstance(t *testing.T) {
 	t.Parallel()
 	test := newTest(t, "appends")
 	twin := labs.Injection{Meanwhile: 12, Halt: labs.Strike{Moment: onDelivery.Moment, How: labs.HowTwin}}
-	test.Setup.Replay, test.Lab.Scenario.Test.Faults = true, []labs.Injection{twin}
+	test.Setup, test.Lab.Scenario.Test.Faults = history.Setup{Replay: true}, []labs.Injection{twin}
 	handlers, instances := map[string]int{}, map[int]bool{}
 	for _, m := range expect(t, test, safe).History.Trials[1].Timeline.Moments {
 		if m.Message == "" || m.Instance == 0 {

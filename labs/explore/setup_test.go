@@ -77,7 +77,7 @@ func expect(t *testing.T, test *Test, verdict assert.Outcome) *judged {
 // replay runs a test with the given faults.
 func replay(t *testing.T, test *Test, halts ...labs.Strike) *judged {
 	t.Helper()
-	test.Setup.Replay = true
+	test.Setup = history.Setup{Replay: true}
 	for _, halt := range halts {
 		test.Lab.Scenario.Test.Faults = append(test.Lab.Scenario.Test.Faults, labs.Injection{Halt: halt})
 	}

@@ -151,7 +151,7 @@ func (s *supervisor) keepRunning(ctx context.Context, stalled time.Duration) (en
 }
 
 // stackFrame matches the lines that Java, .NET and Node.js print below an exception.
-var stackFrame = regexp.MustCompile(`^(\s+(at |\.\.\. \d+ )|\s*$|Node\.js v)`)
+var stackFrame = regexp.MustCompile(`^(\s|[}\]]|Node\.js v)`)
 
 // lastLine returns the last telling output and the exit status of an ended instance. It needs the lock.
 func lastLine(i *ledger.Instance) string {

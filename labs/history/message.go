@@ -29,6 +29,7 @@ type Work struct {
 	Began       string `json:"began,omitempty"`
 	Server      string `json:"server,omitempty"`
 	StoredFirst bool   `json:"storedFirst,omitempty"` // a change had taken effect before the first ack
+	Writes      int    `json:"writes,omitempty"`      // the changes for the message before the first ack
 	// Erred is set if the fault's error came while the message was in hand, and the message had no
 	// finished write yet or was the subject of the failed write.
 	Erred    bool `json:"erred,omitempty"`

@@ -1,6 +1,7 @@
 package testreport
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -38,9 +39,9 @@ func (t *Test) headline() (verdict, headline string) {
 	case len(t.Findings) == 1:
 		return "INCONCLUSIVE: ", "no fault was tried, because the baseline run failed"
 	case outcome == assert.Held:
-		return report.Passing(t.partial()) + ": ", fmt.Sprintf("%d of %d faults %s", sum.harmless, sum.tried, harmless)
+		return report.Passing(t.partial()) + ": ", fmt.Sprintf("%d of %s %s", sum.harmless, faults(sum.tried), harmless)
 	}
-	return "INCONCLUSIVE: ", fmt.Sprintf("%d faults %s", sum.harmless, harmless)
+	return "INCONCLUSIVE: ", faults(sum.harmless) + " " + harmless
 }
 
 // summary returns the last line without its end. The line is true by itself: it names the hazards
@@ -54,11 +55,8 @@ func (t *Test) summary(room int) string {
 		return shorten(verdict+headline+": "+strings.TrimSuffix(t.Findings[0].Reason, "."), room)
 	}
 	limits := t.limits()
-	line := shorten(verdict+headline, max(room/4, room-utf8.RuneCountInString(limits))) + limits
-	if doubt := t.doubt(); doubt != "" {
-		return shorten(line+"; "+doubt, room)
-	}
-	if c := t.History.Course; c.Waited > 0 && !c.Stuck && verdict != "NOT SAFE: " {
+	line := shorten(verdict+cmp.Or(t.doubt(), headline), max(room/4, room-utf8.RuneCountInString(limits))) + limits
+	if c := t.History.Course; c.Waited > 0 && !c.Stuck && assert.Verdict(t.Findings) == assert.Held {
 		if waited := fmt.Sprintf("; waited %.1f s for late work (--settle)", c.Waited.Seconds()); len(line+waited) <= room {
 			line += waited
 		}

@@ -212,6 +212,7 @@ func (m *Message) publication(p wire.Publication) history.Publication {
 func (r *Records) retract(p wire.Publication, about moment.Moment) {
 	if to := moment.General(p.To); about.Numbers == nil && r.Current.Unmarked[to] > 0 {
 		r.Current.Unmarked[to]--
+		maps.DeleteFunc(r.Current.Unmarked, func(_ string, n int) bool { return n == 0 })
 	}
 	for _, n := range about.Numbers {
 		m := r.messages[n]

@@ -90,6 +90,9 @@ func (r *Records) changed(m moment.Moment, data []byte, by *Instance) {
 	t.Overlapped, t.changer = t.Overlapped || overlaps(t.changer, by), by
 	for _, o := range subjects {
 		o.Work.Raced, o.trace.changer = o.Work.Raced || overlaps(o.trace.changer, by), by
+		if o.trace.acker == nil && !m.Provisional {
+			o.Work.Writes++
+		}
 		if !slices.Contains(d.pending, o) {
 			d.pending = append(d.pending, o)
 		}

@@ -77,6 +77,13 @@ func TestRareWorkMayLookLikeTheUsualWork(t *testing.T) {
 	expectNames(t, faults, "rare work, ", "before send db (no. 2)", "before send db (no. 3)", "after send db (no. 3)")
 }
 
+func TestSingleMessageMayHaveHadTheRareWork(t *testing.T) {
+	everyThird := slices.Concat(handler(""), handler(""), handler("", ""))
+	p := &history.Profile{One: handler("", ""), Many: slices.Repeat(everyThird, 2)}
+	faults, _ := Rare(p, history.Choice{}, p.Many, 6)
+	expectNames(t, faults, "rare work, ", "before send db (no. 2)", "after send db (no. 2)")
+}
+
 func TestOverlappingHandlersAreNoRareWork(t *testing.T) {
 	const messages = 120
 	var sample moment.Line

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -24,33 +25,62 @@ func changes(l moment.Line) map[string]int {
 	return count
 }
 
-// Rare returns crashes around the work that a large sample shows and a batch does not, such as an
-// archive after every twentieth message. Such work may look like the usual work, so the crashes
-// count the writes for each message anew.
-func Rare(p *history.Profile, c history.Choice, sample moment.Line, messages int) (faults []Fault, skipped int) {
-	usual, inBatch, total := changes(p.One), changes(p.Many), changes(sample)
-	most, rounds := map[string]int{}, 0
+// steady returns a line in which the writes with random names, such as temporary files, are known
+// by their verbs alone. A name is random if a single message has it and a batch does not.
+func steady(p *history.Profile, l moment.Line) moment.Line {
+	inBatch, random := changes(p.Many), map[string]bool{}
+	for _, m := range p.One.Steps() {
+		random[m.Verb] = random[m.Verb] || m.Changes() && inBatch[m.Pattern()] == 0
+	}
+	l = slices.Clone(l)
+	for i, m := range l {
+		if random[m.Verb] && m.Changes() && !m.Provisional && !m.Commits() {
+			l[i].Target, l[i].Text = "", ""
+		}
+	}
+	return l
+}
+
+// spread says how the writes of a pattern fall on the turns of a sample.
+type spread struct{ total, turns, least, most int }
+
+func spreadsOf(sample moment.Line) (all map[string]spread, rounds int) {
+	all = map[string]spread{}
 	for _, turn := range sample.Turns() {
 		count := changes(turn)
 		for pattern, n := range count {
-			most[pattern] = max(most[pattern], n)
+			s := all[pattern]
+			all[pattern] = spread{s.total + n, s.turns + 1, min(n, cmp.Or(s.least, n)), max(n, s.most)}
 		}
 		rounds += min(1, len(count))
 	}
+	return all, rounds
+}
+
+// Rare returns crashes around the work that only some messages of a sample cause, such as an
+// archive after every twentieth message. Such work may look like the usual work, so the crashes
+// count the writes for each message anew.
+func Rare(p *history.Profile, c history.Choice, sample moment.Line, messages int) (faults []Fault, skipped int) {
+	sample = steady(p, sample)
+	inOne, inBatch := changes(steady(p, p.One)), changes(steady(p, p.Many))
+	spreads, rounds := spreadsOf(sample)
 	for _, m := range sample {
 		pattern := m.Pattern()
-		expected := usual[pattern] * messages
-		if batched := inBatch[pattern] < usual[pattern]*timing.Several; batched {
-			expected = usual[pattern] * min(messages, rounds)
+		s, usual, times := spreads[pattern], inOne[pattern], messages
+		switch {
+		case s.turns == messages: // the single message may have had the rare work itself
+			usual = s.least
+		case usual == 0 && inBatch[pattern] > 0: // see Occasional
+			continue
+		case inBatch[pattern] < usual*timing.Several: // the program writes batches
+			times = min(messages, rounds)
 		}
-		extra := total[pattern] - expected
-		known := usual[pattern] == 0 && inBatch[pattern] > 0 // see Occasional
-		if extra > 0 && extra < messages/2 && !known && most[pattern] > usual[pattern] {
+		if extra := s.total - usual*times; extra > 0 && s.most > usual {
 			// Twice the interval is enough wherever the program's count stands.
-			enough := min(messages, 2*messages*(most[pattern]-usual[pattern])/extra+1)
-			faults = append(faults, around(m, usual[pattern]+1, most[pattern], enough)...)
+			enough := min(messages, 2*messages*(s.most-usual)/extra+1)
+			faults = append(faults, around(m, usual+1, s.most, enough)...)
 		}
-		delete(total, pattern)
+		delete(spreads, pattern)
 	}
 	return Limit(c, faults)
 }
@@ -82,16 +112,19 @@ type Recovery struct {
 // a usual start nor a usual message makes. starts holds the changes of each start so far. mended
 // returns the crashes with such a recovery.
 func SecondKills(p *history.Profile, starts []moment.Line, recoveries []Recovery) (faults, mended []Fault) {
-	tried, usual := map[string]bool{}, changes(p.One)
+	tried, usual := map[string]bool{}, changes(steady(p, p.One))
 	// A new instance may connect with its first message. The first crash has left nothing else to do.
 	if len(recoveries) > 0 && recoveries[0].First {
-		first := recoveries[0].Line
+		first := steady(p, recoveries[0].Line)
 		for pattern, n := range changes(first[first.Index(moment.Delivery)+1:]) {
 			usual[pattern] = max(usual[pattern], n)
 		}
 	}
 	// The later a crash, the less a redelivery makes up for, so a limit keeps the later crashes.
 	for _, r := range slices.Backward(recoveries) {
+		if delivery := r.Line.Index(moment.Delivery); delivery >= 0 {
+			r.Line = slices.Concat(r.Line[:delivery], steady(p, r.Line[delivery:]))
+		}
 		points := r.unusual(leastOf(starts), maps.Clone(usual))
 		course := fmt.Sprint(r.Line.Index(moment.Delivery) >= 0) // tells two kinds of recovery apart
 		for _, i := range points {
