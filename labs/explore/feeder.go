@@ -35,6 +35,9 @@ func (f *feeder) feed(ctx context.Context, t *ledger.Trial, count int, w timing.
 	}
 	release := ledger.Read(f.ledger, func(r *ledger.Records) func() { return r.Arm(t, atOnce, f.profile) })
 	defer f.ledger.With((*ledger.Records).Disarm)
+	if t.Kind == "" && count > timing.Several { // the program works while the rest of a sample is sent
+		release()
+	}
 	err := f.sendBatch(ctx, t, atOnce)
 	release()
 	for sent := atOnce; sent < count && err == nil; sent++ {

@@ -189,12 +189,13 @@ func (in *injector) missed(t *ledger.Trial) bool {
 func (in *injector) review(t *ledger.Trial) {
 	in.course.Stuck = in.course.Stuck || t.Stall != nil
 	in.noteSurvivors(t)
-	guesses, shown, current := &in.profile.Guesses, in.prober.shown, in.prober.current()
+	// A stall ends without a look.
+	guesses, shown, current := &in.profile.Guesses, in.prober.shown, in.prober.current() && t.Stall == nil
 	in.ledger.With(func(r *ledger.Records) {
 		for _, m := range ledger.MessagesOf(r.Trials) {
-			done := shown[m.Number] > 0 || m.Malformed
+			done := shown[m.Number] > 0
 			guesses.Sweeps = guesses.Sweeps || m.Suspect && done
-			m.Suspect = !done && current
+			m.Suspect = !done && current && !m.Malformed
 			if m.Trial != t.Index && m.DeliveredIn == t {
 				t.Redelivered = append(t.Redelivered, m.Number)
 			}

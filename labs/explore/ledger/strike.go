@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
@@ -48,7 +49,7 @@ func (r *Records) Arm(t *Trial, count int, p *history.Profile) (release func()) 
 	if then := t.Fault.Then; then.Before != "" {
 		t.strike.again = labs.Strike{Moment: then}.Place().Finder()
 	}
-	return func() { close(sent) }
+	return sync.OnceFunc(func() { close(sent) })
 }
 
 // Disarm keeps the current fault from striking.
