@@ -154,7 +154,7 @@ var (
 		word:    CauseRejected,
 		outcome: evidence.Lost,
 		reason:  "rejected without requeue although its work was not done",
-		advice:  "requeue unfinished messages, or give the queue a dead-letter exchange",
+		advice:  "requeue unfinished messages, or give the queue a dead-letter exchange that leads to a queue",
 	}
 	misrouted = &cause{
 		word:    "misrouted",
@@ -339,5 +339,6 @@ var (
 		outcome: evidence.Inconclusive,
 		reason:  "still waits in %s",
 	}
-	poisonRetried = waiting.with("a truncated message was still being retried after %s", "")
+	deadAfterError = waiting.with("dead-lettered to %s, although the error was over before this message came", "")
+	poisonRetried  = waiting.with("a truncated message was still being retried after %s", "")
 )

@@ -76,7 +76,7 @@ func (v *view) conditionOf(t *history.Trial, c *cause) string {
 	case !choice.Counts(kind, &v.Profile):
 		return kind.Hazard.Condition()
 	case c == discarded && kind.Error != "" && kind.Hazard.Condition() == "" && !choice.Insists(kind.Hazard):
-		return "a policy gives the queue a dead-letter exchange"
+		return "a dead-letter exchange leads rejected messages to a queue"
 	}
 	return ""
 }

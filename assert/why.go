@@ -49,7 +49,7 @@ func whyReordered(m *history.Message) *cause {
 func (v *view) setAside(m *history.Message) bool {
 	t := &v.Trials[m.Trial]
 	missing, _ := v.Profile.Events.Check(m)
-	troubled := t.Struck() && (t.FaultKind().Error != "" || t.Overlapped)
+	troubled := m.Work.Erred || m.Work.Late || t.Overlapped
 	unfinished := v.times[m.Number] == 0 || v.times[m.Number] == 1 && missing != ""
 	return m.Malformed || troubled && unfinished && m.Place.Name != "" && !m.Place.Returns
 }
@@ -81,6 +81,8 @@ func (v *view) settledFate(m *history.Message, times int) (c *cause, detail stri
 	missing, repeated := v.Profile.Events.Check(m)
 	unmarked, _ := v.Profile.Unmarked.Compare(v.Trials[m.Trial].Unmarked, len(own))
 	switch unfinished := times == 0 || missing != ""; {
+	case m.Place.Name != "" && !m.Place.Returns && unfinished && v.Trials[m.Trial].FaultKind().Error != "":
+		return deadAfterError, m.Place.Name
 	case m.Place.Returns, m.Place.Name != "" && unfinished:
 		return waiting, m.Place.Name
 	case times == 0:

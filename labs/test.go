@@ -44,6 +44,15 @@ func (t *Test) Ignores(destination string) bool {
 	})
 }
 
+// Names reports whether a probe mentions a file or its folder.
+func (t *Test) Names(file string) bool {
+	words := strings.FieldsFunc(strings.Join(t.Probes(), " "), func(r rune) bool { return strings.ContainsRune(" /:;'\"<", r) })
+	return slices.ContainsFunc(words, func(word string) bool {
+		matches, _ := path.Match(word, path.Base(file)) // a word that is no pattern does not match
+		return matches && word != "*" || word == path.Base(path.Dir(file)) && strings.HasPrefix(word, "log")
+	})
+}
+
 // InContainer reports whether the program runs in a container.
 func (t *Test) InContainer() bool { return t.Compose+t.Image != "" }
 

@@ -34,7 +34,7 @@ func TestWithoutTracing(t *testing.T) {
 	forbidPtrace(t)
 	m := newMqlab(t)
 	out, _ := m.must(exitInconclusive, m.testOf("transactional-dedupe")...)
-	if !regexp.MustCompile(`\nINCONCLUSIVE: \d+ faults left every message handled once.*; crashes between writes were not tried: .*(ptrace|x86-64).*\n$`).MatchString(out) {
+	if !regexp.MustCompile(`\nINCONCLUSIVE: crashes between writes were not tried: .*(ptrace|x86-64).*\n$`).MatchString(out) {
 		t.Error(out)
 	}
 	m.must(exitViolated, m.testOf("no-dedupe")...)

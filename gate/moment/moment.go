@@ -27,6 +27,7 @@ type Moment struct {
 	// result as a crash before the commit.
 	Provisional bool `json:"provisional,omitempty"`
 	Reads       bool `json:"reads,omitempty"`     // the request is known to change nothing
+	Log         bool `json:"log,omitempty"`       // the target is named like a log, and no probe names it
 	Rest        bool `json:"rest,omitempty"`      // the data continues an HTTP request
 	Encrypted   int  `json:"encrypted,omitempty"` // the size of a request under TLS
 	// Late is set if the program has acknowledged the message that this moment works on.
@@ -53,7 +54,7 @@ func (m Moment) Works() bool {
 // Changes reports whether the moment may be a part of the work: a write or a request that is no
 // query and no log line.
 func (m Moment) Changes() bool {
-	return m.Works() && m.Verb != Publish && !m.Reads && !logs.MatchString(m.Target)
+	return m.Works() && m.Verb != Publish && !m.Reads && !m.Log
 }
 
 var (

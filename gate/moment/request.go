@@ -13,7 +13,7 @@ const Send = "send"
 
 // Of returns the moment with the facts that its data shows.
 func (m Moment) Of(data []byte) Moment {
-	if m.Verb != Send {
+	if m.Log = logs.MatchString(m.Target); m.Verb != Send {
 		return m
 	}
 	const applicationData = "\x17\x03\x03" // begins a TLS record

@@ -164,7 +164,8 @@ func (e *Engine) assemble() (*explorer, error) {
 		return nil, err
 	}
 	config := ledger.Config{
-		Clock: e.Clock, Source: traits, Ready: e.Source.Ready, Ignores: sc.Test.Ignores, StopSignal: signal,
+		Clock: e.Clock, Source: traits, Ready: e.Source.Ready, Ignores: sc.Test.Ignores, Probed: sc.Test.Names,
+		StopSignal: signal,
 	}
 	s := &shared{
 		clock:    e.Clock,

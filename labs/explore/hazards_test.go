@@ -38,6 +38,7 @@ func lost(word string) cause       { return cause{word: word, outcome: evidence.
 func duplicated(word string) cause { return cause{word: word, outcome: evidence.Duplicated} }
 
 func jsonBody(sc *labs.Scenario) { sc.Message = `"order-{n}"` }
+func probeLog(sc *labs.Scenario) { sc.Test.Probe += " paid.log" }
 func inOrder(sc *labs.Scenario)  { sc.Key, sc.Test.Ordered = "tea", true }
 
 var hazardPrograms = map[string]hazardProgram{
@@ -86,6 +87,14 @@ var hazardPrograms = map[string]hazardProgram{
 	}},
 	"ignores-a-503": {fault.Errors, errorSwallowed, nil, func(c consumer) {
 		c.once(func(id string) { must(call("SHOP", http.MethodPost, id, id)) })
+	}},
+	"flushes-again-into-a-log": {fault.Errors, errorSwallowed, probeLog, func(c consumer) {
+		f := must(os.OpenFile("paid.log", os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o666))
+		c.once(func(id string) {
+			if _, err := f.WriteString(id + "\n"); err != nil {
+				_, _ = f.WriteString(id + "\n") // the defect
+			}
+		})
 	}},
 	"retries-without-a-key": {fault.Errors, duplicated("post-repeated"), nil, func(c consumer) {
 		c.once(func(id string) { insist("SHOP", id, "") })
@@ -290,6 +299,14 @@ func TestMalformedMessageIsRemoved(t *testing.T) {
 	test := newHazardTest(t, "requeues-bad-json")
 	if again := expect(t, test, notSafe).History.Reproduction; again == nil || again.Sporadic {
 		t.Errorf("the reproduction is %+v, want a single fault", again)
+	}
+}
+
+func TestOnlyALockKeepsASecondInstanceOut(t *testing.T) {
+	for line, want := range map[string]bool{"database is locked": true, "no GPU; please release the clock": false} {
+		if exclusion.MatchString(line) != want {
+			t.Errorf("%q shows a lock: want %t", line, want)
+		}
 	}
 }
 

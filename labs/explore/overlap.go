@@ -70,7 +70,9 @@ func (a overlap) Race(ctx context.Context) error {
 			blocked := a.since(second.Started) > timing.BlockedStart(a.profile) && second.Idle()
 			return second.Ready || second.Ended() || blocked
 		})
-		if a.until(ctx, 0, func() bool { return second.Ready }) && a.until(ctx, timing.HandOver(a.profile), a.redelivered) {
+		if a.refused() {
+			a.noteRefusal()
+		} else if a.until(ctx, timing.HandOver(a.profile), a.redelivered) {
 			a.awaitTurn(ctx)
 		}
 		return nil
@@ -186,27 +188,31 @@ func (a overlap) refused() bool {
 }
 
 // exclusion matches the last words of a program that lets a single instance run.
-var exclusion = regexp.MustCompile(`(?i)lock|lease|leader|exclusive|fenc|busy|already running|another instance`)
+var exclusion = regexp.MustCompile(
+	`(?i)\b(f?lock(ed|file)?|lease|leader|exclusive|fenced|busy|already running|another instance|BlockingIOError)\b`)
 
-// keptOut ends a fault whose second instance has not subscribed.
-func (a overlap) keptOut(ctx context.Context) error {
+// noteRefusal records why the second instance has not subscribed.
+func (a overlap) noteRefusal() {
 	const lastWords = 3 // lines
 	t, second := a.trial, a.supervisor.program
 	a.ledger.With(func(*ledger.Records) {
-		if !second.Ended() {
+		switch {
+		case !second.Ended():
 			t.KeptOut = fmt.Sprintf("a second instance has waited for %s", a.since(second.Started).Round(time.Second))
-			return
-		}
-		end := "a second instance ends: " + lastLine(second)
-		if exclusion.MatchString(second.Output.Lines(lastWords)) {
-			t.KeptOut = end
-		} else {
-			t.Missed = end
+		case exclusion.MatchString(second.Output.Lines(lastWords)):
+			t.KeptOut = "a second instance ends: " + lastLine(second)
+		default:
+			t.Missed = "a second instance ends: " + lastLine(second)
 		}
 	})
+}
+
+// keptOut ends a fault whose second instance has not subscribed.
+func (a overlap) keptOut(ctx context.Context) error {
+	a.noteRefusal()
 	a.single = true
 	a.ledger.With((*ledger.Records).Release)
-	second.Process.Kill()
+	a.supervisor.program.Process.Kill()
 	if other := a.supervisor.other; other != nil {
 		a.supervisor.terminate(ctx, other)
 	}

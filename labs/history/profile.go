@@ -3,6 +3,7 @@ package history
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -115,7 +116,8 @@ func (p *Profile) StopSignal() string { return string(cmp.Or(p.Process.Signal, "
 // mentions no message, such as a metric, is no work.
 func (p *Profile) UsesServer() bool {
 	return slices.ContainsFunc(p.One, func(m moment.Moment) bool {
-		return m.Verb == moment.Send && m.Changes() && (m.Numbers != nil || m.Text == "" || m.Commits())
+		posts := m.HTTP() && !strings.HasPrefix(m.Text, "GET")
+		return m.Verb == moment.Send && m.Changes() && (m.Numbers != nil || m.Text == "" || m.Commits() || posts)
 	})
 }
 

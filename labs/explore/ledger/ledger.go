@@ -37,7 +37,9 @@ type Config struct {
 	// Ready is the method of that name of the source.
 	Ready func(wire.Subscription) (bool, error)
 	// Ignores reports whether the data for a destination may go missing.
-	Ignores    func(destination string) bool
+	Ignores func(destination string) bool
+	// Probed reports whether a probe names a file.
+	Probed     func(path string) bool
 	StopSignal syscall.Signal
 }
 

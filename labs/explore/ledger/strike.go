@@ -27,6 +27,7 @@ type strike struct {
 	awaited   int                      // deliveries that the program's first action waits for
 	lags      bool                     // a commit covers only earlier messages
 	holds     holds
+	failed    moment.Moment            // the write to a file that has just failed
 	again     func(moment.Moment) bool // finds the moment of a second kill; may be nil
 }
 
@@ -107,13 +108,28 @@ func (l *Ledger) admit(r *Records, m moment.Moment, by *Instance) (hit bool, err
 		return false, errStruck
 	}
 	m.Time, m.Instance, m.Late = l.Clock.Now(), by.ID, m.Late || t.late(m)
-	if r.killsAgain(t, m, by) {
+	if r.killsAgain(t, m, by) || t.failsAgain(m, by) {
 		return true, errStruck
 	}
 	if hit = r.join(t, m) && l.aim(r, t, m); !hit || t.FaultKind().Survivable {
 		return hit, nil
 	}
 	return true, cmp.Or(t.FaultKind().Refusal, errStruck)
+}
+
+// failsAgain fails a write to a file that repeats a failed write at once. A runtime may flush its
+// buffer again when it closes the file, and a broken disk would fail that write too.
+func (t *Trial) failsAgain(m moment.Moment, by *Instance) bool {
+	failed := t.strike.failed
+	if failed.Thread == 0 || m.Thread != failed.Thread {
+		return false
+	}
+	t.strike.failed = moment.Moment{}
+	if m.String() != failed.String() || m.Time.Sub(failed.Time) > timing.NextStep {
+		return false
+	}
+	by.Process.Fail(m.Thread)
+	return true
 }
 
 // killsAgain carries out the second kill of a fault if a moment of the recovery is its place.

@@ -42,7 +42,11 @@ func (t *target) Freeze() {
 
 func (t *target) Hold() { t.records.Current.overlap.thawed = make(chan struct{}) }
 
-func (t *target) FailWrite(thread int) { t.instance.Process.Fail(thread) }
+func (t *target) FailWrite(thread int) {
+	if t.instance.Process.Fail(thread); t.at.Verb == "write" && !t.at.Provisional && !t.at.Commits() {
+		t.records.Current.strike.failed = t.at
+	}
+}
 
 func (t *target) KillProcess(pid int) {
 	_ = syscall.Kill(pid, syscall.SIGKILL) // fails if the process has just ended

@@ -205,6 +205,7 @@ func (w Watcher) Complained(why string) {
 // Changed is called by the tracer before each lasting change.
 func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
 	m = m.Of(data)
+	m.Log = m.Log && !w.ledger.Probed(m.Target)
 	w.ledger.With(func(r *Records) {
 		m.Numbers = r.mentioned(data, m.Target)
 		m.Rest = !m.HTTP() && w.by(r).desk.requests[m.Target] != nil

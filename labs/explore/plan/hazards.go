@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"regexp"
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -95,8 +96,11 @@ func decisive(requests moment.Line) (points []int) {
 	return points
 }
 
+// plainWrite matches a request that is no check.
+var plainWrite = regexp.MustCompile(`(?i)^(INSERT|UPDATE|DELETE|PUT|POST|PATCH)\b`)
+
 // afterChecks returns the writes before the ack, and those that may follow a duplicate check: the
-// first change, the first change after a query, and every request under TLS.
+// first change, and each change after a request that may be a query. Under TLS that is every request.
 func afterChecks(p *history.Profile) (steps moment.Line, points []int) {
 	if p.Subscription.AutoAck {
 		return nil, nil
@@ -106,12 +110,15 @@ func afterChecks(p *history.Profile) (steps moment.Line, points []int) {
 		line = line[:ack]
 	}
 	steps = counted(line, fault.Pause)
-	read, checked := false, false
+	checked := true // by a read of a file, which mqlab does not see
 	for i, m := range steps {
-		if m.Changes() && !m.Rest && !m.Commits() && (points == nil || read && !checked || m.Encrypted > 0) {
-			points, checked = append(points, i), read
+		if m.Rest || m.Commits() || m.Log {
+			continue
 		}
-		read = read || m.Reads || m.HTTP()
+		if m.Changes() && checked {
+			points = append(points, i)
+		}
+		checked = m.Verb == moment.Send && !plainWrite.MatchString(m.Text)
 	}
 	return steps, points
 }

@@ -61,8 +61,8 @@ func TestErrorsStrikeWhereTheWorkTakesEffect(t *testing.T) {
 }
 
 func TestFreezeFollowsTheCheck(t *testing.T) {
-	faults, _ := Instances(profileOf(handler("SET lock", "SELECT a", "INSERT a", "INSERT b", "COMMIT")), history.Choice{}, nil)
-	expectNames(t, faults, "frozen before ", "SET lock", "INSERT a")
+	faults, _ := Instances(profileOf(handler("SELECT a", "UPDATE a", "SELECT b", "INSERT b", "INSERT c")), history.Choice{}, nil)
+	expectNames(t, faults, "frozen before ", "UPDATE a", "INSERT b")
 	faults, _ = Instances(profileOf(handler("", "")), history.Choice{}, nil)
 	expectNames(t, faults, "frozen before ", "send db", "send db (no. 2)")
 }
