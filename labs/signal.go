@@ -25,11 +25,11 @@ func ParseSignal(text string) (syscall.Signal, error) {
 		return syscall.SIGTERM, nil
 	case err != nil:
 		number = int(unix.SignalNum("SIG" + name))
-	case realTime:
+	case realTime && number >= 0:
 		number += firstRealTime
 	}
-	if !between(number, 1, lastSignal) {
-		return 0, fmt.Errorf("%q is no signal; write a name such as SIGINT, or a number", text)
+	if !between(number, 1, lastSignal) || syscall.Signal(number) == syscall.SIGSTOP {
+		return 0, fmt.Errorf("%q is no stop signal; write a name such as SIGINT, or a number", text)
 	}
 	return syscall.Signal(number), nil
 }

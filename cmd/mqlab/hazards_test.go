@@ -158,7 +158,7 @@ func TestBadHazardFlags(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ flags, key, want string }{
 		{"--strict=resent", "strict: [resent]", `there is no hazard "resent".*did you mean "resend"`},
-		{"--skip all", "skip: all", `--skip: there is no hazard "all".*the hazards are crash, shutdown, `},
+		{"--skip all", "skip: all", `--skip: there is no hazard "all".*crash, shutdown, `},
 		{"--skip true", "skip: true", `--skip: there is no hazard "true"`},
 		{"--stop all", "stop: all", "--stop must be main or group"},
 		{"--instances -1", "instances: -1", "--instances must be at least 1"},
@@ -168,8 +168,8 @@ func TestBadHazardFlags(t *testing.T) {
 		{"--partitions 2 --broker pulsar=simulated", "partitions: 2, broker: pulsar=simulated", "a single partition"},
 		{"--ordered=maybe", "ordered: maybe", "ordered.*maybe"},
 		{"--ordered --key k-{n}", "ordered: true, key: 'k-{n}'", "--key must not contain"},
-		{"--stop-signal SIGNONE", "stop-signal: SIGNONE", `"SIGNONE" is no signal`},
-		{"--stop-signal 99", "stop-signal: 99", `"99" is no signal`},
+		{"--stop-signal SIGNONE", "stop-signal: SIGNONE", `"SIGNONE" is no stop signal`},
+		{"--stop-signal 99", "stop-signal: 99", `"99" is no stop signal`},
 		{"--stop-grace -1s", "stop-grace: -1s", "--stop-grace must be between 0 and 24h"},
 	} {
 		t.Run(c.flags, func(t *testing.T) {

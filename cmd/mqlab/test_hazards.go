@@ -64,8 +64,7 @@ func readHazards(flag string, words []string) (hazards []fault.Hazard, err error
 		case slices.Contains(hazardNames(), word):
 			hazards = append(hazards, fault.Hazard(word))
 		default:
-			return nil, usage("--%s: there is no hazard %q%s; the hazards are %s",
-				flag, word, source.Nearest(word, hazardNames()), strings.Join(hazardNames(), ", "))
+			return nil, usage("--%s: there is no hazard %q%s", flag, word, source.Nearest(word, hazardNames()))
 		}
 	}
 	return hazards, nil
@@ -86,6 +85,8 @@ func (f *testFlags) completeHazards() (err error) {
 		return usage("--stop-signal: %w", wrongSignal)
 	case f.grace < 0 || f.grace > source.MaxDuration:
 		return usage("--stop-grace must be between 0 and 24h")
+	case f.strict != nil && strings.TrimSpace(strings.Join(f.strict, "")) == "": // perhaps an unset variable
+		return usage("--strict is empty; name some hazards, or leave out the equals sign")
 	case f.Instances < 0:
 		return usage("--instances must be at least 1")
 	case f.partitions < 0 || f.partitions > labs.MaxPartitions:

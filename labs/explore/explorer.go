@@ -113,9 +113,9 @@ func (x *explorer) beyondCrashes(mended []plan.Fault) (all planned) {
 	p, c := x.profile, x.setup.Choice
 	all.add(plan.Connection(p, &x.setup), 0)
 	all.add(plan.Errors(p, c))
+	all.add(plan.Resends(&x.setup, strings.Contains(x.injector.feeder.scenario.Message, labs.Placeholder)), 0)
 	all.add(plan.Instances(p, c, mended))
 	all.add(plan.AtWrites(p, c, fault.KillWorker))
-	all.add(plan.Resends(&x.setup, strings.Contains(x.injector.feeder.scenario.Message, labs.Placeholder)), 0)
 	return all
 }
 

@@ -91,8 +91,8 @@ func (in *injector) prepare(ctx context.Context, f plan.Fault) error {
 	unsuited := ledger.Read(in.ledger, func(r *ledger.Records) bool {
 		i := r.Latest()
 		asGoodAsNew := !in.profile.Source.Declared && !i.Used && !f.Halt.Starting
-		// The next fault must not get the blame for a connection that has stayed broken.
-		worn := i.Worn != "" && (i.Worn != kind.Hazard || kind.Hazard != fault.Errors)
+		// The next fault must not get the blame for a broken connection or for stale memory.
+		worn := i.Worn != "" && (i.Worn != kind.Hazard || kind.Hazard == fault.Workers)
 		return f.NewGroup || f.Fresh && !asGoodAsNew || worn || kind.Relays && !i.Relayed
 	})
 	if !unsuited {

@@ -244,7 +244,10 @@ func (a overlap) signalOther() {
 // dismiss waits for the end of the earlier instance, and lets the latest instance take over.
 func (a overlap) dismiss(ctx context.Context, grace time.Duration) error {
 	s := a.supervisor
-	a.ledger.With((*ledger.Records).Release)
+	a.ledger.With(func(r *ledger.Records) {
+		r.Release()
+		r.Latest().Worn = a.trial.FaultKind().Hazard
+	})
 	if s.other != nil {
 		s.finish(ctx, s.other, grace)
 	}

@@ -22,7 +22,7 @@ type Instance struct {
 	Used     bool // the instance has got a message
 	Ready    bool // the instance has subscribed to the source, or waits in its group for a partition
 	Assigned bool // the instance reads the source
-	// Worn is the hazard of a fault that may have left the instance with a broken connection.
+	// Worn is the hazard of a fault that may have left the instance with a broken connection or stale memory.
 	Worn          fault.Hazard
 	Subscriptions int
 	Startup       moment.Line // the changes before the first subscription

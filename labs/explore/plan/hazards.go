@@ -41,8 +41,8 @@ func Errors(p *history.Profile, c history.Choice) (faults []Fault, skipped int) 
 	}
 	steps := counted(p.One, fault.FailWrite)
 	if last := lastCommit(steps); last >= 0 {
-		first := slices.IndexFunc(steps, func(m moment.Moment) bool { return m.Changes() || m.Reads })
-		for _, i := range slices.Compact([]int{first, last}) {
+		first := slices.IndexFunc(steps, func(m moment.Moment) bool { return !m.Log }) // may be a query
+		for _, i := range slices.Compact([]int{first, slices.IndexFunc(steps, moment.Moment.Changes), last}) {
 			if !c.FailWrites {
 				faults = append(faults, at(failing(fault.FailWrite, 0), steps, i))
 			}

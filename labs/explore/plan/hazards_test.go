@@ -55,7 +55,7 @@ func TestSearchSkipsLaterReads(t *testing.T) {
 
 func TestErrorsStrikeWhereTheWorkTakesEffect(t *testing.T) {
 	faults, _ := Errors(profileOf(handler("BEGIN", "INSERT a", "COMMIT", "UPDATE b", "SELECT c")), history.Choice{})
-	expectNames(t, faults, "error at ", "BEGIN", "COMMIT")
+	expectNames(t, faults, "error at ", "BEGIN", "INSERT a", "COMMIT")
 	expectNames(t, faults, "answer lost at ", "SELECT c", "UPDATE b", "COMMIT")
 	expectNames(t, faults, "503 at ")
 }
