@@ -109,7 +109,8 @@ func (v *view) harmless(i int) (_ evidence.Outcome, remark string) {
 	case t.Missed != "":
 		return evidence.NotTried, t.Missed
 	case t.Kind != "" && !t.Struck() && !optional:
-		return evidence.NotReached, "the program finished its messages without " + momentOf(cmp.Or(halt.Before, halt.After), halt.Nth)
+		place := momentOf(cmp.Or(halt.Before, halt.After), halt.Nth)
+		return evidence.NotReached, "the program finished its messages without " + place
 	case t.Fault.Then.Before != "" && t.Again == "":
 		return evidence.NotReached, "the next instance recovered without " + momentOf(t.Fault.Then.Before, t.Fault.Then.Nth)
 	case aside >= 0:
@@ -139,7 +140,8 @@ func (v *view) blame(f *evidence.Finding, c *cause, detail, condition string) {
 	case c.outcome.Failed():
 		worse.Condition = condition
 	}
-	if inProbe := c.word != eventLost.word && c != eventRepeated; inProbe && slices.Contains(history.Tolerable(), c.outcome) {
+	inProbe := c.word != eventLost.word && c != eventRepeated
+	if inProbe && slices.Contains(history.Tolerable(), c.outcome) {
 		worse.Probe = v.name
 	}
 	switch {

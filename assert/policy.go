@@ -115,7 +115,8 @@ func (v *view) untaken() string {
 			continue
 		}
 		if count++; 2*count > len(v.own[0]) {
-			return fmt.Sprintf("the broker has not taken the events to %s: %s; see --create and --ignore-events", p.To, p.Why)
+			return fmt.Sprintf("the broker has not taken the events to %s: %s; see --create and --ignore-events",
+				p.To, p.Why)
 		}
 	}
 	return ""

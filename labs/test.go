@@ -37,16 +37,18 @@ func (t *Test) Probes() []string { return append([]string{t.Probe}, t.MoreProbes
 
 // Ignores reports whether the data for an exchange, a queue, a topic, a file or a server may go missing.
 func (t *Test) Ignores(destination string) bool {
-	flat := strings.NewReplacer("/", "\x00", "[", `\[`, "?", `\?`, `\`, `\\`) // only * is special, and it matches a slash too
+	// Only * is special, and it matches a slash too. Every such pattern is valid.
+	flat := strings.NewReplacer("/", "\x00", "[", `\[`, "?", `\?`, `\`, `\\`)
 	return slices.ContainsFunc(t.IgnoreEvents, func(pattern string) bool {
-		matches, _ := path.Match(flat.Replace(pattern), strings.ReplaceAll(destination, "/", "\x00")) // the pattern is valid
+		matches, _ := path.Match(flat.Replace(pattern), strings.ReplaceAll(destination, "/", "\x00"))
 		return matches
 	})
 }
 
 // Names reports whether a probe mentions a file or its folder.
 func (t *Test) Names(file string) bool {
-	words := strings.FieldsFunc(strings.Join(t.Probes(), " "), func(r rune) bool { return strings.ContainsRune(" /:;'\"<", r) })
+	separates := func(r rune) bool { return strings.ContainsRune(" /:;'\"<", r) }
+	words := strings.FieldsFunc(strings.Join(t.Probes(), " "), separates)
 	return slices.ContainsFunc(words, func(word string) bool {
 		matches, _ := path.Match(word, path.Base(file)) // a word that is no pattern does not match
 		return matches && word != "*" || word == path.Base(path.Dir(file)) && strings.HasPrefix(word, "log")
@@ -176,7 +178,8 @@ func (c *checker) test(t *Test) {
 		c.refuse(strings.Index(variable, "=") < 1,
 			fmt.Sprintf("$.test.env[%d]", i), "env: %q is not NAME=VALUE", variable)
 	}
-	c.refuse(!between(t.Partitions, 0, MaxPartitions), "$.test.partitions", "partitions must be between 1 and %d", MaxPartitions)
+	c.refuse(!between(t.Partitions, 0, MaxPartitions),
+		"$.test.partitions", "partitions must be between 1 and %d", MaxPartitions)
 	_, err := ParseSignal(t.StopSignal)
 	c.refuse(err != nil, "$.test.stop-signal", "%v", err)
 	c.refuse(t.Ordered && c.sc.Send == "" && (c.sc.Key == "" || strings.Contains(c.sc.Key, Placeholder)),

@@ -56,7 +56,8 @@ func (h *hazardFlags) bindHazards(s *pflag.FlagSet, c *history.Choice) {
 
 // readHazards reads the value of a flag. mqlab.yaml may say true or false instead of a list.
 func readHazards(flag string, words []string) (hazards []fault.Hazard, err error) {
-	for _, word := range strings.FieldsFunc(strings.ToLower(strings.Join(words, ",")), func(r rune) bool { return r == ',' || r == ' ' }) {
+	list := strings.ReplaceAll(strings.ToLower(strings.Join(words, " ")), ",", " ")
+	for word := range strings.FieldsSeq(list) {
 		switch {
 		case flag == "strict" && (word == allHazards || word == "true"):
 			hazards = fault.Hazards()

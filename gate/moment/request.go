@@ -79,7 +79,8 @@ func redisReads(data []byte) bool {
 
 func mongoReads(data []byte) bool {
 	const opcodeAt, opMsg, commandAt = 12, 2013, 26
-	return len(data) > commandAt && binary.LittleEndian.Uint32(data[opcodeAt:]) == opMsg && mongoRead.Match(data[commandAt:])
+	return len(data) > commandAt && binary.LittleEndian.Uint32(data[opcodeAt:]) == opMsg &&
+		mongoRead.Match(data[commandAt:])
 }
 
 // Request is the head of a plain HTTP request.

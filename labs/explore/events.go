@@ -53,7 +53,8 @@ func (p *profiler) awaitOutbox(ctx context.Context) error {
 		return ledger.Read(p.ledger, func(*ledger.Records) bool {
 			// A heartbeat mentions no message either, but does not come once for each message.
 			forEach := func(n int) bool { return n >= len(t.Messages) }
-			return len(t.Messages[len(t.Messages)-1].Published) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(t.Unmarked)), forEach)
+			unmarked := slices.ContainsFunc(slices.Collect(maps.Values(t.Unmarked)), forEach)
+			return unmarked || len(t.Messages[len(t.Messages)-1].Published) > 0
 		})
 	}
 	p.profile.Guesses.Publisher = ledger.Read(p.ledger, p.whyPublisher)

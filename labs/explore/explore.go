@@ -188,7 +188,9 @@ func (e *Engine) assemble() (*explorer, error) {
 		prober:     prober,
 		waiter:     waiter,
 		feeder:     &feeder{shared: s, waiter: waiter, scenario: sc, reserve: e.Reserve, sentWord: e.SentWord},
-		recorder:   &recorder{shared: s, supervisor: supervisor, prober: prober, setup: setup, judge: e.Judge, ordered: sc.Test.Ordered},
+		recorder: &recorder{
+			shared: s, supervisor: supervisor, prober: prober, setup: setup, judge: e.Judge, ordered: sc.Test.Ordered,
+		},
 	}
 	return &explorer{
 		shared:     s,

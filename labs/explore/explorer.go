@@ -153,9 +153,10 @@ func (x *explorer) recoveries() (starts []moment.Line, all []plan.Recovery) {
 			if t.Point == 0 || next == 0 || !x.injector.prober.work().Done([]*ledger.Trial{t}) {
 				continue
 			}
+			foreign := func(m moment.Moment) bool { return m.Instance != next }
 			all = append(all, plan.Recovery{
 				Fault:    plan.Fault{Injection: t.Fault, WarmUp: t.Fault.Halt.Nth > 1},
-				Line:     slices.DeleteFunc(slices.Clone(t.Recovery), func(m moment.Moment) bool { return m.Instance != next }),
+				Line:     slices.DeleteFunc(slices.Clone(t.Recovery), foreign),
 				First:    t.Point == 1,
 				Starting: len(r.Instances[next-1].Startup),
 			})

@@ -270,7 +270,8 @@ func TestHazards(t *testing.T) {
 				"ignores-a-nack": {eventRepeated},
 			}[name]...)
 			for _, f := range r.findings {
-				if untried := f.Outcome == evidence.NotTried; f.Hazard == string(p.hazard) && untried || f.Fails() && f.Hazard != string(p.hazard) {
+				own := f.Hazard == string(p.hazard)
+				if own && f.Outcome == evidence.NotTried || !own && f.Fails() {
 					t.Errorf("%s (%s): %s", f.Fault, f.Hazard, &f)
 				}
 			}

@@ -71,7 +71,7 @@ func (a overlap) Race(ctx context.Context) error {
 			return second.Ready || second.Ended() || blocked
 		})
 		if a.refused() {
-			a.noteRefusal()
+			a.noteRefusal(ctx)
 		} else if a.until(ctx, timing.HandOver(a.profile), a.redelivered) {
 			a.awaitTurn(ctx)
 		}
@@ -192,14 +192,16 @@ var exclusion = regexp.MustCompile(
 	`(?i)\b(f?lock(ed|file)?|lease|leader|exclusive|fenced|busy|already running|another instance|BlockingIOError)\b`)
 
 // noteRefusal records why the second instance has not subscribed.
-func (a overlap) noteRefusal() {
+func (a overlap) noteRefusal(ctx context.Context) {
 	const lastWords = 3 // lines
 	t, second := a.trial, a.supervisor.program
+	excluded := func() bool { return exclusion.MatchString(second.Output.Lines(lastWords)) }
+	a.until(ctx, timing.LastOutput, func() bool { return !second.Ended() || excluded() })
 	a.ledger.With(func(*ledger.Records) {
 		switch {
 		case !second.Ended():
 			t.KeptOut = fmt.Sprintf("a second instance has waited for %s", a.since(second.Started).Round(time.Second))
-		case exclusion.MatchString(second.Output.Lines(lastWords)):
+		case excluded():
 			t.KeptOut = "a second instance ends: " + lastLine(second)
 		default:
 			t.Missed = "a second instance ends: " + lastLine(second)
@@ -209,7 +211,7 @@ func (a overlap) noteRefusal() {
 
 // keptOut ends a fault whose second instance has not subscribed.
 func (a overlap) keptOut(ctx context.Context) error {
-	a.noteRefusal()
+	a.noteRefusal(ctx)
 	a.single = true
 	a.ledger.With((*ledger.Records).Release)
 	a.supervisor.program.Process.Kill()

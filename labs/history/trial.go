@@ -49,7 +49,8 @@ func (t *Trial) Struck() bool { return t.Where != "" }
 func (t *Trial) intricacy() (score int) {
 	f := t.Fault
 	for _, harder := range []bool{
-		f.Halt.Delay > 0, t.FaultKind().Hazard == fault.Instances, f.Then.Before != "", f.Messages > 1, t.Kind != fault.Kill.ID,
+		f.Halt.Delay > 0, t.FaultKind().Hazard == fault.Instances,
+		f.Then.Before != "", f.Messages > 1, t.Kind != fault.Kill.ID,
 	} {
 		if score *= 2; harder {
 			score++

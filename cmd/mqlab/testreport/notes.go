@@ -40,7 +40,8 @@ func (t *Test) Notes() []string {
 		"the program commits an offset that is one too low: each start gets the latest message again")
 	s.add(p.Process.Stubborn, "%s does not end the program: mqlab kills it after %s",
 		p.StopSignal(), cmp.Or(p.Process.Grace, timing.Grace))
-	s.add(p.Subscription.Unread > 0, "the program assigns itself %d of the topic's %d partitions, so mqlab sends only there",
+	s.add(p.Subscription.Unread > 0,
+		"the program assigns itself %d of the topic's %d partitions, so mqlab sends only there",
 		p.Subscription.Partitions, p.Subscription.Partitions+p.Subscription.Unread)
 	poisoned := func(t history.Trial) bool { return t.FaultKind().Truncates && t.Stall != nil }
 	s.add(p.Guesses.OwnOffsets && slices.ContainsFunc(t.History.Trials, poisoned),

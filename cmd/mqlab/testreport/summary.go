@@ -33,7 +33,8 @@ func (t *Test) headline() (verdict, headline string) {
 		return "NOT SAFE: ", fmt.Sprintf("by the end of %s, a message of the baseline run was %s: %s",
 			faults(sum.tried), baseline.Outcome, baseline.Reason)
 	case outcome == assert.Violated:
-		return "NOT SAFE: ", fmt.Sprintf("the baseline run %s without any fault: %s", effects()[baseline.Outcome], baseline.Reason)
+		return "NOT SAFE: ", fmt.Sprintf("the baseline run %s without any fault: %s",
+			effects()[baseline.Outcome], baseline.Reason)
 	case len(t.Findings) == 1 && outcome == assert.Held:
 		return "", "The baseline run worked; no fault was tried"
 	case len(t.Findings) == 1:

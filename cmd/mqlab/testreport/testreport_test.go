@@ -36,18 +36,18 @@ func TestSummary(t *testing.T) {
 		others = "; not tried: shutdown, connection, errors, instances, resend, malformed"
 	)
 	for name, want := range map[string]string{
-		"safe":           "SAFE: 1 of 1 faults " + once + others,
-		"only":           "PASSED: 1 of 1 faults " + once + others,
+		"safe":           "SAFE: 1 of 1 fault " + once + others,
+		"only":           "PASSED: 1 of 1 fault " + once + others,
 		"skipped":        "NOT SAFE: 1 of 1 fault lost a message" + others,
 		"hangs":          "NOT SAFE: 1 of 1 fault left the program stuck" + others,
 		"reordered":      "NOT SAFE: 1 of 1 fault reordered messages" + others,
 		"stuck-and-lost": "NOT SAFE: 1 of 1 fault lost a message, 1 left the program stuck" + others,
-		"accepted":       "PASSED: 0 of 1 faults " + once + others + "; 1 tolerated",
-		"event-repeated": "SAFE: 1 of 1 faults " + once + others + "; warning, an event was repeated",
-		"effect-missed":  "SAFE: 1 of 1 faults " + once + "; conditions: effects" + others,
+		"accepted":       "PASSED: 0 of 1 fault " + once + others + "; 1 tolerated",
+		"event-repeated": "SAFE: 1 of 1 fault " + once + others + "; warning, an event was repeated",
+		"effect-missed":  "SAFE: 1 of 1 fault " + once + "; conditions: effects" + others,
 
 		"effect-missed-strict": "NOT SAFE: effects, missing: POST /mails" + others,
-		"worker-lost": "SAFE: 0 of 1 faults " + once +
+		"worker-lost": "SAFE: 0 of 1 fault " + once +
 			"; conditions: workers; not tried: crash, shutdown, connection, errors, instances, resend, malformed",
 		"baseline-empty-probe": "INCONCLUSIVE: no fault was tried, because the baseline run failed: " +
 			"the probe shows none of the messages",

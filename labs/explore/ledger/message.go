@@ -82,7 +82,8 @@ func (r *Records) mentioned(data []byte, labels string) []string {
 	if found := r.Matcher.Find(data); found != nil {
 		return found
 	}
-	if bad := r.Current.truncated; bad != nil && len(data) > 0 && bytes.Equal(data, bad.Parcel.Body) { // a copy may lack the ID
+	// A copy of a truncated message may lack the ID.
+	if bad := r.Current.truncated; bad != nil && len(data) > 0 && bytes.Equal(data, bad.Parcel.Body) {
 		return []string{bad.Number}
 	}
 	return r.Matcher.Find([]byte(labels))

@@ -66,7 +66,8 @@ func (r *Records) subjects(m moment.Moment, by *Instance) (found []*Message) {
 	if found == nil {
 		found = slices.DeleteFunc(slices.Clone(by.desk.focus), foreign)
 	}
-	if oldest := slices.IndexFunc(by.desk.hand, func(o *Message) bool { return !foreign(o) }); len(found) == 0 && oldest >= 0 {
+	oldest := slices.IndexFunc(by.desk.hand, func(o *Message) bool { return !foreign(o) })
+	if len(found) == 0 && oldest >= 0 {
 		return []*Message{by.desk.hand[oldest]}
 	}
 	return found

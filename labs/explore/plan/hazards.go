@@ -73,7 +73,8 @@ func lastCommit(steps moment.Line) int {
 
 // errorAmidSix fails a write in the middle of a batch.
 func errorAmidSix(p *history.Profile, write moment.Moment) Fault {
-	f, many, place := failing(fault.FailWrite, timing.Several), counted(p.Many, fault.FailWrite), moment.Place{Pattern: write.Pattern()}
+	f, many := failing(fault.FailWrite, timing.Several), counted(p.Many, fault.FailWrite)
+	place := moment.Place{Pattern: write.Pattern()}
 	place.Nth = max(1, place.Count(many, len(many)-1).Nth/2)
 	f.Name, f.Halt.Moment = "error amid six messages", before(place).Moment
 	first := f.Halt
@@ -165,7 +166,8 @@ func Resends(s *history.Setup, numberInBody bool) []Fault {
 // Malformed returns the fault that may leave the program stuck for good.
 func Malformed() []Fault {
 	return applicable([]row{
-		{when: true, name: "a truncated message amid six", kind: fault.Truncate, at: onDelivery, messages: timing.Several + 1},
+		{when: true, name: "a truncated message amid six",
+			kind: fault.Truncate, at: onDelivery, messages: timing.Several + 1},
 	})
 }
 

@@ -50,6 +50,8 @@ const (
 	Grace = 10 * time.Second
 	// StubbornGrace replaces Grace for a planned stop once the program has ignored the stop signal.
 	StubbornGrace = time.Second
+	// LastOutput bounds the wait for the output of an instance that has ended.
+	LastOutput = time.Second
 	// SignalWait bounds the wait for another thread to handle a signal.
 	SignalWait = time.Second
 	// longestRestartPause and restartShare let the pause between two starts grow with the time
