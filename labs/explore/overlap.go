@@ -169,7 +169,11 @@ func (a overlap) Scale(ctx context.Context) error {
 func (a overlap) traffic(ctx context.Context, limit time.Duration, over func() bool) error {
 	t := a.trial
 	for began := a.clock.Now(); a.since(began) < limit && ctx.Err() == nil; {
-		if a.until(ctx, timing.Interval(a.profile)-a.feeder.took, over) {
+		interval := timing.Interval(a.profile)
+		if a.backlogShrinks() {
+			interval /= timing.RefillRate
+		}
+		if a.until(ctx, interval-a.feeder.took, over) {
 			break
 		}
 		if len(t.Messages) >= timing.MostTraffic {
@@ -180,6 +184,12 @@ func (a overlap) traffic(ctx context.Context, limit time.Duration, over func() b
 		}
 	}
 	return ctx.Err()
+}
+
+// backlogShrinks reports whether fewer messages wait than the fault's backlog should have.
+func (a overlap) backlogShrinks() bool {
+	waiting := ledger.Read(a.ledger, func(*ledger.Records) int { return a.trial.Untouched() })
+	return a.trial.Fault.Messages > 1 && waiting < a.trial.Fault.Messages
 }
 
 // refused reports whether the latest instance has failed to subscribe.

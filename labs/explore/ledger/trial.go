@@ -41,6 +41,16 @@ func (r *Records) Add(f labs.Injection) *Trial {
 	return t
 }
 
+// Untouched counts the messages that are neither acknowledged nor mentioned by any work.
+func (t *Trial) Untouched() (n int) {
+	for _, m := range t.Messages {
+		if m.Owed > 0 && len(m.work) == 0 {
+			n++
+		}
+	}
+	return n
+}
+
 // SilentServer returns the server of a failed request if the program has sent nothing there since.
 func (t *Trial) SilentServer() string {
 	if !t.Struck() || t.FaultKind().Error == "" {

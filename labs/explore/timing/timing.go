@@ -172,6 +172,8 @@ const (
 	backlogTime  = time.Second
 	leastBacklog = 3
 	mostBacklog  = 3 * Several
+	// RefillRate speeds the traffic up while a backlog shrinks. The measured pace of the handler is rough.
+	RefillRate = 3
 	// MostTraffic bounds the messages that are sent while an instance joins or leaves.
 	MostTraffic = 600
 )
