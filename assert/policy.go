@@ -91,14 +91,15 @@ func adviseOnWorkers(h *history.History, findings []evidence.Finding) {
 	}
 }
 
-// requireUntried denies SAFE if a program that was stuck under a condition has missed a fault that counts.
+// requireUntried denies SAFE if the test has ended early, and without a failure that counts.
 func requireUntried(h *history.History, findings []evidence.Finding) {
 	if Verdict(findings) != Held {
 		return
 	}
 	for i := range h.Trials {
 		t := &h.Trials[i]
-		findings[i].Required = t.NotTried == history.Unrecovered && h.Setup.Choice.Counts(t.FaultKind(), &h.Profile)
+		blocked := t.NotTried == history.Unrecovered || t.NotTried == history.Filtered
+		findings[i].Required = blocked && h.Setup.Choice.Counts(t.FaultKind(), &h.Profile)
 	}
 }
 

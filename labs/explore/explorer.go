@@ -126,7 +126,8 @@ func (x *explorer) unusual(ctx context.Context) (faults, mended []plan.Fault, er
 	again, mended := plan.SecondKills(x.profile, starts, recoveries)
 	sample, size := x.profile.Many, timing.Several
 	larger := timing.Sample(x.profile, x.injector.feeder.took)
-	if larger > 0 && x.profile.Traced() && !x.course.Stuck && !x.setup.Choice.Skips(fault.Crash) {
+	healthy := !x.course.Stuck && !x.injector.filtered
+	if larger > 0 && x.profile.Traced() && healthy && !x.setup.Choice.Skips(fault.Crash) {
 		w := timing.Armed(x.profile)
 		w.Hasty, size = true, larger
 		if sample, err = x.profiler.sample(ctx, size, w); err != nil {

@@ -21,6 +21,7 @@ type injector struct {
 	feeder     *feeder
 	recorder   *recorder
 	stalled    []fault.Hazard // see plan.Situation
+	filtered   bool           // as above
 	single     bool           // a second instance does not start beside the first
 }
 
@@ -29,6 +30,7 @@ func (in *injector) impossible(f plan.Fault) string {
 	setup := &in.recorder.setup
 	now := plan.Situation{
 		Profile: in.profile, Choice: setup.Choice, Broker: setup.Broker, Stuck: in.course.Stuck, Stalled: in.stalled,
+		Filtered: in.filtered,
 	}
 	return now.Impossible(f.Injection)
 }
@@ -196,6 +198,7 @@ func (in *injector) review(t *ledger.Trial) {
 			done := shown[m.Number] > 0
 			guesses.Sweeps = guesses.Sweeps || m.Suspect && done
 			m.Suspect = !done && current && !m.Malformed
+			in.filtered = in.filtered || m.Suspect && len(r.Contact.Filters) > 1
 			if m.Trial != t.Index && m.DeliveredIn == t {
 				t.Redelivered = append(t.Redelivered, m.Number)
 			}

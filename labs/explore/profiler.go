@@ -97,7 +97,7 @@ func (p *profiler) observe(ctx context.Context, w timing.Window) (err error) {
 // observeAgain records the lines of an instance that has recovered, like the instances that the
 // search will crash. By now the program has created its files, and a slow outbox has shown itself.
 func (p *profiler) observeAgain(ctx context.Context) error {
-	if p.course.Stuck {
+	if p.course.Stuck || p.injector.filtered {
 		return nil
 	}
 	w := timing.Armed(p.profile)

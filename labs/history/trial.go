@@ -38,6 +38,7 @@ const TheAck = "the ack"
 const (
 	LeftOutByOnly = "left out by --only"
 	LeftOutBySkip = "left out by --skip"
+	Filtered      = "the members of the group subscribe with different filters, and have missed a message"
 	Unrecovered   = "the program had not recovered from an earlier fault"
 )
 

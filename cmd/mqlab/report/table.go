@@ -112,7 +112,8 @@ func (d *Document) Remarks(h Hazard) (lines []string) {
 	var found []*evidence.Finding
 	for _, r := range d.Runs {
 		f := r.Report.Finding
-		explained := f.Outcome == evidence.NotTried && h.Status == StatusNotTried || f.Reason == history.Unrecovered
+		explained := f.Outcome == evidence.NotTried && h.Status == StatusNotTried ||
+			f.Reason == history.Unrecovered || f.Reason == history.Filtered
 		if f.Hazard == h.ID && f.Reason != "" && !leftOut(f) && !explained && !repeatsEvent(f) {
 			found = append(found, f)
 		}

@@ -84,6 +84,13 @@ func TestSingleMessageMayHaveHadTheRareWork(t *testing.T) {
 	expectNames(t, faults, "rare work, ", "before send db (no. 2)", "after send db (no. 2)")
 }
 
+func TestGroupThatMissesMessagesGetsNoFurtherFault(t *testing.T) {
+	now := Situation{Profile: profileOf(nil), Filtered: true}
+	if got := now.Impossible(Malformed()[0].Injection); got != history.Filtered {
+		t.Errorf("the reason is %q, want %q", got, history.Filtered)
+	}
+}
+
 func TestOverlappingHandlersAreNoRareWork(t *testing.T) {
 	const messages = 120
 	var sample moment.Line

@@ -176,6 +176,8 @@ type Situation struct {
 	Choice  history.Choice
 	Broker  brokers.Origin
 	Stuck   bool // the program has not recovered from an earlier fault
+	// Filtered is set if the group misses messages by itself. Every further fault would get the blame.
+	Filtered bool
 	// Stalled lists the hazards under which the program was stuck until a restart.
 	Stalled []fault.Hazard
 }
@@ -191,6 +193,8 @@ func (s Situation) Impossible(f labs.Injection) string {
 		return "mqlab cannot make a group look new on this broker"
 	case f.NewGroup && s.Profile.Guesses.OwnOffsets:
 		return "the program keeps its own offsets"
+	case s.Filtered:
+		return history.Filtered
 	case s.Stuck:
 		return history.Unrecovered
 	case slices.Contains(s.Stalled, kind.Hazard):
