@@ -63,16 +63,19 @@ func (v *view) whyAcked(t *history.Trial, m *history.Message) (c *cause, detail 
 		return workerLost, ""
 	case w.Erred:
 		return errorSwallowed, kind.Error
-	case (w.Survived || m.Trial == 0) && !w.Late, v.complete(w):
+	case v.undisturbed(m):
 		return v.whyUndone(m), ""
 	}
 	return v.whyInterrupted(t, m)
 }
 
-// complete reports whether a message has got as many changes before its ack as a usual message gets at all.
-func (v *view) complete(w history.Work) bool {
+// undisturbed reports whether no fault has cut the work for a message short: its instance has lived
+// on, or the message has got as many changes before its ack as a usual message gets at all.
+func (v *view) undisturbed(m *history.Message) bool {
+	w := m.Work
 	usual := slices.DeleteFunc(v.Profile.One.Steps(), func(m moment.Moment) bool { return !m.Changes() })
-	return w.StoredFirst && v.finishesBeforeAck() && w.Writes >= len(usual)
+	complete := w.StoredFirst && v.finishesBeforeAck() && w.Writes >= len(usual)
+	return complete || (w.Survived || m.Trial == 0) && !w.Late
 }
 
 // finishesBeforeAck reports whether the baseline run has seen no change after the ack.
