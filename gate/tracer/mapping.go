@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -32,12 +32,12 @@ func (l *loop) noteProtection(c *call) {
 	if !l.unprotectable {
 		return
 	}
-	l.after[c.thread] = func(r *unix.PtraceRegsAmd64) {
+	l.after[c.thread] = func(r *unix.PtraceRegs) {
 		all, _ := os.ReadFile(fmt.Sprintf("/proc/%d/maps", c.thread)) // empty if the process has ended
 		for _, m := range sharedMapping.FindAllStringSubmatch(string(all), -1) {
 			from, _ := strconv.ParseUint(m[1], 16, 64)
 			to, _ := strconv.ParseUint(m[2], 16, 64)
-			if overlaps := from < c.arg(0)+c.arg(1) && c.arg(0) < to; overlaps && r.Rax == 0 {
+			if overlaps := from < c.arg(0)+c.arg(1) && c.arg(0) < to; overlaps && *result(r) == 0 {
 				l.addMapped(m[3])
 			}
 		}

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -39,12 +39,11 @@ func (l *loop) leadTo(c *call, way string, b []byte) {
 	if way == "" {
 		return
 	}
-	size := c.regs.Rdx
-	c.regs.Rdx = sizeofAutobound
-	_ = unix.PtraceSetRegsAmd64(c.thread, &c.regs)
-	l.after[c.thread] = func(r *unix.PtraceRegsAmd64) {
-		r.Rdx = size
-		_ = unix.PtraceSetRegsAmd64(c.thread, r)
+	*argument(&c.regs, 2) = sizeofAutobound
+	_ = unix.PtraceSetRegs(c.thread, &c.regs)
+	l.after[c.thread] = func(r *unix.PtraceRegs) {
+		*argument(r, 2) = c.arg(2)
+		_ = unix.PtraceSetRegs(c.thread, r)
 	}
 	l.replace(c, c.arg(1), b, slices.Concat(b[:2], []byte{0}, []byte(way[1:])))
 }

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -12,8 +12,6 @@ import (
 // decodeUnusual describes the changes that few programs make. known is false for all other calls.
 func (l *loop) decodeUnusual(c *call) (change Change, lasts, known bool) {
 	switch c.number() {
-	case unix.SYS_MKNOD:
-		change, lasts = create(c.path(unix.AT_FDCWD, 0))
 	case unix.SYS_MKNODAT:
 		change, lasts = create(c.path(int32(c.arg(0)), 1))
 	case unix.SYS_FALLOCATE:
@@ -56,15 +54,15 @@ func (l *loop) submit(c *call) (Change, bool) {
 		as := &call{thread: c.thread}
 		switch binary.NativeEndian.Uint16(b[iocbCommand:]) {
 		case iocbWrite:
-			as.regs.Orig_rax = unix.SYS_PWRITE64
+			as.which = unix.SYS_PWRITE64
 		case iocbWriteVector:
-			as.regs.Orig_rax = unix.SYS_PWRITEV
+			as.which = unix.SYS_PWRITEV
 		default:
 			continue
 		}
-		as.regs.Rdi = uint64(binary.NativeEndian.Uint32(b[iocbFile:]))
-		as.regs.Rsi = binary.NativeEndian.Uint64(b[iocbBuffer:])
-		as.regs.Rdx = binary.NativeEndian.Uint64(b[iocbLength:])
+		as.args[0] = uint64(binary.NativeEndian.Uint32(b[iocbFile:]))
+		as.args[1] = binary.NativeEndian.Uint64(b[iocbBuffer:])
+		as.args[2] = binary.NativeEndian.Uint64(b[iocbLength:])
 		if change, lasts := l.write(as, 0); lasts {
 			return change, true
 		}
