@@ -135,6 +135,9 @@ func gaps(v *view) (findings []evidence.Finding) {
 	const required, optional = true, false
 	p, blind, to := &v.Profile, whyBlind(&v.Profile), v.unchecked()
 	add(blind != "", required, "crashes between writes", blind)
+	for _, port := range v.Course.Foreign {
+		add(true, required, fmt.Sprintf("crashes at writes to port %d", port), RefusedPort(port))
+	}
 	add(v.Struck() == nil && v.Setup.Choice.Only == nil, required, "faults", "no fault has struck")
 	add(v.untaken() != "", required, "lost events", v.untaken())
 	add(to != "", optional, "lost events to "+to, "the program does not publish equally often for every message")
@@ -152,6 +155,12 @@ func gaps(v *view) (findings []evidence.Finding) {
 	add(v.Course.Skipped > 0, optional, fmt.Sprintf("%d more crash points", v.Course.Skipped),
 		"--all tries every point")
 	return findings
+}
+
+// RefusedPort explains a refused connection to another broker.
+func RefusedPort(port uint16) string {
+	return fmt.Sprintf("mqlab refused the program's connections to another broker on port %d; "+
+		"if that broker is for tests, set MQLAB_ALLOW_PORTS=%[1]d", port)
 }
 
 // whyBlind returns why the line of moments may lack the program's work, or "".

@@ -2,6 +2,8 @@ package main
 
 import (
 	"os"
+	"regexp"
+	"strconv"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/kafka"
@@ -66,8 +68,20 @@ func protocolOf(name string) *wire.Protocol {
 	}
 	p := known.wire()
 	p.Login = os.Getenv(envLogin)
+	for _, other := range products() {
+		if other.wire != nil && other.driver.Name() != name {
+			p.Others = append(p.Others, other.wire())
+		}
+	}
+	for _, number := range regexp.MustCompile(`\d+`).FindAllString(os.Getenv(envAllowPorts), -1) {
+		port, _ := strconv.Atoi(number) // a number that is too large allows no port
+		p.Allowed = append(p.Allowed, port)
+	}
 	return &p
 }
+
+// envAllowPorts lists the ports of other brokers that a program may reach.
+const envAllowPorts = "MQLAB_ALLOW_PORTS"
 
 // envLogin is the default for --login. Saved labs never hold the password.
 const envLogin = "MQLAB_LOGIN"

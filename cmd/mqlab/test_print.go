@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
@@ -75,6 +76,9 @@ func (a *app) explain(t *testreport.Test, clues explore.Clues) {
 	}
 	if len(clues.Denied) > 0 {
 		a.note("  mqlab refused the program's connections to port %d, which belongs to another broker", clues.Denied[0])
+	}
+	for _, port := range t.History.Course.Foreign {
+		a.note("  %s", assert.RefusedPort(port))
 	}
 	for _, note := range t.Notes() {
 		a.note("  %s", note)

@@ -128,7 +128,7 @@ func insideCommand() *cobra.Command {
 		defer conn.Close() //nolint:errcheck // the process ends
 		return explore.Serve(ctx, conn, command, func(name string) (brokers.Driver, wire.Protocol) {
 			p, _ := productNamed(name)
-			return p.driver, p.wire()
+			return p.driver, *protocolOf(name)
 		}, assert.Findings)
 	})}
 }

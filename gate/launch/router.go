@@ -19,12 +19,14 @@ const (
 	guessed               // leads to the proxy until the first bytes show the protocol
 	forBroker
 	forOthers
-	denied // another service of a broker, such as the management API
+	denied  // another service of a broker, such as the management API
+	foreign // a broker that the proxy does not stand before
 )
 
 // router decides where the connections of traced programs lead.
 type router struct {
 	protocol wire.Protocol
+	others   foreigners
 	proxy    func() []int // the proxy's ports; the first port leads to the broker's address
 
 	mu      sync.Mutex
@@ -35,7 +37,8 @@ type router struct {
 }
 
 func newRouter(p wire.Protocol, proxy func() []int) *router {
-	return &router{protocol: p, proxy: proxy, hosts: map[string]bool{}, ports: map[uint16]use{uint16(p.Port): forBroker, uint16(p.Secure): forBroker}}
+	return &router{protocol: p, others: foreignersOf(p), proxy: proxy, hosts: map[string]bool{},
+		ports: map[uint16]use{uint16(p.Port): forBroker, uint16(p.Secure): forBroker}}
 }
 
 func (r *router) route(to tracer.Destination) tracer.Route {
@@ -51,7 +54,12 @@ func (r *router) route(to tracer.Destination) tracer.Route {
 	if slices.Contains(own, int(port)) {
 		r.ports[port], way = forBroker, int(port)
 	}
+	if r.ports[port] != forBroker && r.others.listen(port) {
+		r.ports[port] = foreign
+	}
 	switch r.ports[port] {
+	case foreign:
+		return tracer.Route{Refuse: true}
 	case forBroker, guessed:
 		r.routed++
 		r.hosts[to.Addr.Addr().String()], r.hosts[to.Name] = true, true
@@ -75,6 +83,9 @@ func (r *router) greet(to tracer.Destination, data []byte) bool {
 		r.ports[port] = forBroker
 	case r.ports[port] == forBroker:
 		return true // the proxy explains why it cannot follow
+	case r.others.greeted(port, data):
+		r.ports[port] = foreign
+		return false
 	case to.Routed && len(data) <= tracer.Preamble:
 		return true // too early to tell
 	default:
@@ -134,8 +145,13 @@ func (r *router) Guess() (found bool) {
 }
 
 // Denied returns the ports of the broker's other services that the program has tried.
-func (r *router) Denied() []uint16 {
+func (r *router) Denied() []uint16 { return r.portsFor(denied) }
+
+// Foreign returns the ports on which the program has tried to reach another broker or protocol.
+func (r *router) Foreign() []uint16 { return r.portsFor(foreign) }
+
+func (r *router) portsFor(u use) []uint16 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.ports)), func(port uint16) bool { return r.ports[port] != denied })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.ports)), func(port uint16) bool { return r.ports[port] != u })
 }

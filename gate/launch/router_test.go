@@ -2,6 +2,7 @@ package launch
 
 import (
 	"net/netip"
+	"slices"
 	"testing"
 
 	"github.com/mqlab/mqlab/gate/tracer"
@@ -41,5 +42,33 @@ func TestSecondProtocolCountsOnlyBeforeTheBrokerIsFound(t *testing.T) {
 	}
 	if !r.greet(at(9000), []byte("gRPC")) {
 		t.Error("a connection to another service was refused")
+	}
+}
+
+func TestForeignBrokersAreRefused(t *testing.T) {
+	t.Parallel()
+	kafka := wire.Protocol{Port: 9092, Greets: func(first []byte) bool { return string(first) == "kafka" }}
+	p := testRouter().protocol
+	p.Others, p.Allowed = []wire.Protocol{kafka}, []int{8883, 2000}
+	r := newRouter(p, func() []int { return []int{7000} })
+	for port, want := range map[uint16]bool{1883: true, 61613: true, 61614: true, 15674: true, 9092: true, 8883: false} {
+		if got := r.route(at(port)).Refuse; got != want {
+			t.Errorf("port %d: refused %v", port, got)
+		}
+	}
+	const upgrade = "GET /ws HTTP/1.1\r\nUpgrade: websocket\r\nSec-WebSocket-Protocol: "
+	port := uint16(3000)
+	for first, want := range map[string]bool{
+		"\x10\x0c\x00\x04MQTT\x04": true, "\x10\x8c\x01\x00\x06MQIsdp": true, "CONNECT\naccept-version:1.2": true,
+		"STOMP\r\nhost:/": true, upgrade + "v12.stomp\r\n": true, upgrade + "mqtt\r\n": true, "kafka": true,
+		"CONNECT db:443 HTTP/1.1\r\n": false, upgrade + "graphql-ws\r\nCookie: mqtt\r\n": false,
+	} {
+		port++
+		if got := !r.greet(at(port), []byte(first)); got != want || slices.Contains(r.Foreign(), port) != want {
+			t.Errorf("%q: refused %v, foreign ports %v", first, got, r.Foreign())
+		}
+		if !r.greet(at(2000), []byte(first)) {
+			t.Errorf("%q was refused on an allowed port", first)
+		}
 	}
 }

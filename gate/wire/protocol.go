@@ -46,4 +46,8 @@ type Protocol struct {
 	// The proxy's owner may set the following fields.
 	Certifier Certifier
 	Login     string // the program's USER:PASSWORD, for mechanisms in which the server must know the password
+	// Others are the protocols of other products. A traced program must reach no such broker,
+	// except on the ports in Allowed.
+	Others  []Protocol
+	Allowed []int
 }

@@ -60,6 +60,7 @@ type Launcher interface {
 	Guess() bool
 	Distrusted() bool
 	Denied() []uint16
+	Foreign() []uint16
 	Forsake() int
 	Flush()
 	Close()

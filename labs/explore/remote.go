@@ -23,6 +23,7 @@ type job struct {
 	Setup               history.Setup
 	Lab, Address, Login string
 	Origin              brokers.Origin
+	Allowed             []int // ports of other brokers
 }
 
 // request is a message from the container. The host answers each request with a reply.
@@ -54,6 +55,7 @@ func (t *Test) delegate(ctx context.Context) (*Result, error) {
 	sc.Product = t.Lab.Product
 	err = out.Encode(job{
 		Setup: t.Setup, Lab: source.Encode(sc), Address: origin.Address.Secret(), Login: t.Protocol.Login, Origin: origin,
+		Allowed: t.Protocol.Allowed,
 	})
 	for err == nil {
 		var r request
@@ -141,7 +143,7 @@ func Serve(ctx context.Context, conn io.ReadWriter, command []string, product Pr
 	var last request
 	if err = errors.Join(err, t.Lab.Decode()); err == nil {
 		t.Driver, t.Protocol = product(t.Lab.Scenario.Product)
-		t.Protocol.Login = j.Login
+		t.Protocol.Login, t.Protocol.Allowed = j.Login, j.Allowed
 		reserve := func(count int64) (int64, error) { return h.ask(request{Numbers: count}) }
 		last.Result, err = t.engine(command, reserve).Run(ctx)
 	}

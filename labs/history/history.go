@@ -92,6 +92,8 @@ type Course struct {
 	CommitWait time.Duration `json:"commitWait,omitempty"`
 	// Unconnected is set if the program has run and never connected to the proxy.
 	Unconnected bool `json:"unconnected,omitempty"`
+	// Foreign lists the ports of other brokers, to which mqlab has refused the program's connections.
+	Foreign []uint16 `json:"foreign,omitempty"`
 }
 
 // Obstacle is an error of the set-up or of the program that leaves the test without a verdict.
