@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -11,7 +10,6 @@ import (
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/page"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/cmd/mqlab/secret"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/expected"
 	"github.com/mqlab/mqlab/labs"
@@ -124,16 +122,4 @@ func (a *app) writePage(kind, file string, write func(io.Writer) error) error {
 
 func isHTML(file string) bool {
 	return slices.Contains([]string{".html", ".htm"}, strings.ToLower(filepath.Ext(file)))
-}
-
-// surroundings returns the texts outside a lab from which a program may get a secret.
-func surroundings() []string { return slices.Concat(os.Args, os.Environ()) }
-
-// hideSecrets prepares the document of a test for files that get passed around.
-func hideSecrets(d *report.Document, filter *secret.Filter) {
-	d.Test.Command = filter.HideArguments(d.Test.Command)
-	secret.Rewrite(d.Test, filter.Hide)
-	for _, r := range d.Runs {
-		secret.Rewrite(r.Report, filter.Hide)
-	}
 }

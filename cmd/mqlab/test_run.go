@@ -47,11 +47,11 @@ func (a *app) runTest(ctx context.Context, f *testFlags, out io.Writer) (*report
 		return nil, environment(err)
 	}
 	defer done()
-	t := a.newTest(o, r, l)
+	t := a.newTest(r, l)
 	t.Protocol.Login = f.login
-	t.Setup.Choice, t.Setup.Invocation = f.Choice, "mqlab "+source.Shell(os.Args[1:]...)
+	t.Setup.Choice, t.Setup.Invocation = f.Choice, "mqlab "+source.Shell(filterOf(l).HideArguments(os.Args[1:])...)
 	t.Setup.Name, t.Setup.File, t.Setup.Line = f.name, f.definition(), f.line
-	judged, result, err := a.perform(ctx, t, dir)
+	judged, result, err := a.perform(ctx, o, t, dir)
 	if err != nil {
 		return nil, environment(err)
 	}
@@ -60,28 +60,24 @@ func (a *app) runTest(ctx context.Context, f *testFlags, out io.Writer) (*report
 		return nil, environment(err)
 	}
 	d := judged.Document(runs, codeOf)
+	if d.Exit == exitViolated {
+		a.noteVariables(judged)
+	}
 	a.compareAccepted(f, d.Runs)
 	printTest(d, out, f.verbose)
 	a.mention(a.saveTest(judged, d, f.report))
 	return d, nil
 }
 
-// saveTest writes the files of a test that get passed around, and hides the secrets of d.
+// saveTest writes the files of a test that get passed around.
 func (a *app) saveTest(t *testreport.Test, d *report.Document, reportFile string) error {
-	filter := secret.New(surroundings(), t.Lab)
-	hideSecrets(d, filter)
-	h := t.Hidden(filter)
 	err := errors.Join(
 		a.writeReport("JSON", filepath.Join(t.Dir, report.TestFile), d.JSON),
-		writeTo(filepath.Join(t.Dir, history.File), os.O_TRUNC, "the history", h.JSON))
+		writeTo(filepath.Join(t.Dir, history.File), os.O_TRUNC, "the history", t.History.JSON))
 	if reportFile == "" {
 		return err
 	}
-	hidden, failed := testreport.Open(h, t.Dir)
-	if failed == nil {
-		failed = a.writeHistory(hidden, reportFile, isHTML(reportFile))
-	}
-	return errors.Join(err, failed)
+	return errors.Join(err, a.writeHistory(t, reportFile, isHTML(reportFile)))
 }
 
 // definition returns the file that defines the test or the program, or "".
@@ -102,7 +98,7 @@ func (a *app) execute(ctx context.Context, o *compose.Opener, r *runner.Runner, 
 	if l.Scenario.Test == nil {
 		return r.Run(ctx, l)
 	}
-	t := a.newTest(o, r, l)
+	t := a.newTest(r, l)
 	t.Setup.Replay = true
 	for _, hazard := range l.Scenario.Test.Strict {
 		t.Setup.Choice.Strict = append(t.Setup.Choice.Strict, fault.Hazard(hazard))
@@ -113,7 +109,7 @@ func (a *app) execute(ctx context.Context, o *compose.Opener, r *runner.Runner, 
 	} else {
 		watch = r.Watch(l)
 	}
-	judged, result, err := a.perform(ctx, t, "")
+	judged, result, err := a.perform(ctx, o, t, "")
 	if err != nil {
 		return nil, err
 	}
@@ -121,9 +117,9 @@ func (a *app) execute(ctx context.Context, o *compose.Opener, r *runner.Runner, 
 }
 
 // newTest prepares a lab's test on the runner's broker.
-func (a *app) newTest(o *compose.Opener, r *runner.Runner, l *labs.Lab) *explore.Test {
+func (a *app) newTest(r *runner.Runner, l *labs.Lab) *explore.Test {
 	l.Scenario.Timeout = cmp.Or(source.Duration(r.Timeout), l.Scenario.Timeout)
-	t := &explore.Test{
+	return &explore.Test{
 		Lab:      l,
 		Setup:    history.Setup{Version: r.Version, Client: r.Client},
 		Driver:   r.Driver,
@@ -133,18 +129,31 @@ func (a *app) newTest(o *compose.Opener, r *runner.Runner, l *labs.Lab) *explore
 		Judge:    assert.Findings,
 		Progress: a.showProgress,
 	}
-	t.Enter = func(ctx context.Context) (io.ReadWriteCloser, func(), error) { return a.enter(ctx, o, t) }
-	return t
 }
 
-// perform runs a test, judges its history, and prints the notes. dir is the test's folder.
-func (a *app) perform(ctx context.Context, t *explore.Test, dir string) (*testreport.Test, *explore.Result, error) {
+// perform runs a test, judges its history, hides its secrets, and prints the notes. dir is the test's folder.
+func (a *app) perform(
+	ctx context.Context, o *compose.Opener, t *explore.Test, dir string,
+) (_ *testreport.Test, _ *explore.Result, err error) {
+	written := t.Lab
+	if t.Lab, err = written.Expanded(os.LookupEnv); err != nil {
+		return nil, nil, err
+	}
+	filter := filterOf(t.Lab)
+	t.Hide = filter.Masked
+	secret.Rewrite(&t.Setup.Choice.Accept, filter.Hide) // an older mqlab has named faults with their secrets
+	secret.Rewrite(&t.Setup.Choice.Only, filter.Hide)
+	t.Enter = func(ctx context.Context) (io.ReadWriteCloser, func(), error) {
+		return a.enter(ctx, o, t, func(settings []string) { filter = filterOf(t.Lab, settings...) })
+	}
 	result, err := t.Run(ctx)
 	t.Progress(explore.Progress{}) // clears the line
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, filter.HideError(err)
 	}
-	judged := testreport.Judge(result.History, t.Lab, dir)
+	judged := testreport.Judge(result.History, written, dir)
+	judged.Hide(filter, os.Environ(), result.Output)
+	secret.Rewrite(&result.Clues, filter.Hide)
 	a.explain(judged, result.Clues)
 	return judged, result, nil
 }

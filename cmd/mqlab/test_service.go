@@ -19,7 +19,6 @@ import (
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/compose/container"
 	"github.com/mqlab/mqlab/gate/tunnel"
-	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs/explore"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -32,7 +31,7 @@ const (
 )
 
 // enter starts a test's service with mqlab as its entrypoint, and returns the connection to that mqlab.
-func (a *app) enter(ctx context.Context, o *compose.Opener, t *explore.Test) (conn io.ReadWriteCloser, _ func(), err error) {
+func (a *app) enter(ctx context.Context, o *compose.Opener, t *explore.Test, learn func([]string)) (conn io.ReadWriteCloser, _ func(), err error) {
 	if !portable(o.Program[0]) {
 		return nil, nil, errors.New("mqlab must run inside the service's container, which needs a static Linux executable: CGO_ENABLED=0 go install ./cmd/mqlab")
 	}
@@ -66,6 +65,7 @@ func (a *app) enter(ctx context.Context, o *compose.Opener, t *explore.Test) (co
 	if err != nil {
 		return nil, nil, fmt.Errorf("start the service: %w", err)
 	}
+	learn(stack.Settings())
 	test.StopSignal = cmp.Or(test.StopSignal, stack.Stop().Signal)
 	test.StopGrace = cmp.Or(test.StopGrace, source.Duration(min(stack.Stop().Grace, source.MaxDuration)))
 	conn, err = acceptFrom(ctx, control, stack)
@@ -126,9 +126,10 @@ func insideCommand() *cobra.Command {
 			return environment(fmt.Errorf("reach the host, which must share its kernel and its files with the engine: %w", err))
 		}
 		defer conn.Close() //nolint:errcheck // the process ends
-		return explore.Serve(ctx, conn, command, func(name string) (brokers.Driver, wire.Protocol) {
-			p, _ := productNamed(name)
-			return p.driver, *protocolOf(name)
-		}, assert.Findings)
+		return explore.Serve(ctx, conn, command, func(t *explore.Test) {
+			p, _ := productNamed(t.Lab.Scenario.Product)
+			t.Driver, t.Protocol, t.Judge = p.driver, *protocolOf(p.driver.Name()), assert.Findings
+			t.Hide = filterOf(t.Lab).Masked
+		})
 	})}
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/cmd/mqlab/secret"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -75,7 +74,7 @@ func (a *app) suite(ctx context.Context, s suiteFlags, given *pflag.FlagSet) err
 // failure returns the document of a test that has ended without a verdict.
 func (f *testFlags) failure(err error) *report.Document {
 	l := f.lab()
-	why := secret.New(surroundings(), l).Hide(err.Error())
+	why := filterOf(l).Hide(err.Error())
 	d := report.New(version, code(err), []report.Run{{Lab: l.ID, Outcome: report.Failed, Exit: code(err), Error: why}})
 	d.Test = &report.Test{Outcome: report.Failed, Summary: "NO VERDICT: " + why, Command: []string{},
 		Name: f.name, File: f.definition(), Line: f.line}

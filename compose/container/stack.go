@@ -36,12 +36,13 @@ type Service struct {
 
 // Stack is a private copy of a user's service and its dependencies.
 type Stack struct {
-	engine  *engine
-	tool    []string // the command line of Compose
-	name    string
-	project project
-	stop    Stop
-	tested  *broker // watches the service's container
+	engine   *engine
+	tool     []string // the command line of Compose
+	name     string
+	project  project
+	stop     Stop
+	settings []string
+	tested   *broker // watches the service's container
 }
 
 // Up builds and starts a service with the user's own Docker Compose. The caller must call Down.
@@ -132,6 +133,7 @@ func (s *Stack) prepare(ctx context.Context, o *compose.Opener, service Service)
 	if s.stop, err = p.takeStop(image.Config.StopSignal); err != nil {
 		return err
 	}
+	s.settings = append(p.settings(), image.Config.Env...)
 	p.wrap(service, image.Config.Entrypoint, image.Config.Cmd)
 	p.service()["container_name"] = s.name
 	return nil

@@ -36,6 +36,8 @@ type Moment struct {
 	Instance int       `json:"instance,omitempty"` // of the program, from 1
 	Thread   int       `json:"thread,omitempty"`   // makes the lasting change; 0 for the moments that the proxy sees
 	Worker   int       `json:"worker,omitempty"`   // the thread's process, if that process descends from the consumer
+	// Plain is the moment before Hidden has changed it, or nil.
+	Plain *Moment `json:"-"`
 }
 
 // Refusal returns the moment at which a program refuses messages.

@@ -57,8 +57,9 @@ func matcher(pattern string) func(Moment) bool {
 	}
 	quoted := regexp.QuoteMeta(General(strings.ToValidUTF8(pattern, "*")))
 	re := regexp.MustCompile(`(?is)^` + strings.ReplaceAll(quoted, `\*`, ".*"))
+	matches := func(m Moment) bool { return re.MatchString(m.Name()) || re.MatchString(General(m.Text)) }
 	return func(m Moment) bool {
-		return m.Verb != Delivery && (re.MatchString(m.Name()) || re.MatchString(General(m.Text)))
+		return m.Verb != Delivery && (matches(m) || m.Plain != nil && matches(*m.Plain))
 	}
 }
 

@@ -43,6 +43,8 @@ type Engine struct {
 	Reserve  func(count int64) (int64, error)
 	Judge    Judge
 	Progress func(Progress)
+	// Hide replaces the secrets in a text before the text is cut or becomes a name. Hide may be nil.
+	Hide func(string) string
 }
 
 // Judge returns a finding for each trial of a history, and may add further findings.
@@ -166,7 +168,7 @@ func (e *Engine) assemble() (*explorer, error) {
 	}
 	config := ledger.Config{
 		Clock: e.Clock, Source: traits, Ready: e.Source.Ready, Ignores: sc.Test.Ignores, Probed: sc.Test.Names,
-		StopSignal: signal,
+		StopSignal: signal, Hide: e.Hide,
 	}
 	s := &shared{
 		clock:    e.Clock,

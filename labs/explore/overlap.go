@@ -212,9 +212,9 @@ func (a overlap) noteRefusal(ctx context.Context) {
 		case !second.Ended():
 			t.KeptOut = fmt.Sprintf("a second instance has waited for %s", a.since(second.Started).Round(time.Second))
 		case excluded():
-			t.KeptOut = "a second instance ends: " + lastLine(second)
+			t.KeptOut = "a second instance ends: " + a.supervisor.lastLine(second)
 		default:
-			t.Missed = "a second instance ends: " + lastLine(second)
+			t.Missed = "a second instance ends: " + a.supervisor.lastLine(second)
 		}
 	})
 }

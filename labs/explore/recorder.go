@@ -99,7 +99,7 @@ func (rec *recorder) result(h *history.History) *Result {
 		if program := r.Latest(); program != nil {
 			h.Course.Unconnected = rec.supervisor.launcher.Accepted() == 0
 			h.Course.Foreign = rec.supervisor.launcher.Foreign()
-			result.Clues = Clues{LastWords: program.Output.Lines(lastWords), Denied: rec.supervisor.launcher.Denied()}
+			result.Clues = Clues{LastWords: rec.lastLines(program, lastWords), Denied: rec.supervisor.launcher.Denied()}
 		}
 	})
 	if rows := rec.prober.foreignRows(); rows != nil {

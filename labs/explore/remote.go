@@ -8,7 +8,6 @@ import (
 	"io"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/source"
@@ -119,11 +118,9 @@ func (*host) Died() <-chan struct{}    { return nil }
 func (*host) Log() []byte              { return nil }
 func (*host) Release() error           { return nil }
 
-// Product returns the driver and the protocol of a broker.
-type Product func(name string) (brokers.Driver, wire.Protocol)
-
 // Serve runs the test of the host at the other end of conn. command is the service's command line.
-func Serve(ctx context.Context, conn io.ReadWriter, command []string, product Product, judge Judge) error {
+// equip gets the test with its lab, and sets Driver, Protocol, Judge and Hide.
+func Serve(ctx context.Context, conn io.ReadWriter, command []string, equip func(*Test)) error {
 	h := &host{in: json.NewDecoder(conn), out: json.NewEncoder(conn)}
 	var j job
 	err := h.in.Decode(&j)
@@ -134,7 +131,6 @@ func Serve(ctx context.Context, conn io.ReadWriter, command []string, product Pr
 		Lab:    &labs.Lab{File: source.File{Text: j.Lab}},
 		Setup:  j.Setup,
 		Broker: h,
-		Judge:  judge,
 		// The next request for numbers notices a host that has gone.
 		Progress: func(p Progress) { _, _ = h.ask(request{Progress: &p}) },
 	}
@@ -142,7 +138,7 @@ func Serve(ctx context.Context, conn io.ReadWriter, command []string, product Pr
 	h.origin.Address, err = brokers.ParseAddress(j.Address)
 	var last request
 	if err = errors.Join(err, t.Lab.Decode()); err == nil {
-		t.Driver, t.Protocol = product(t.Lab.Scenario.Product)
+		equip(t)
 		t.Protocol.Login, t.Protocol.Allowed = j.Login, j.Allowed
 		reserve := func(count int64) (int64, error) { return h.ask(request{Numbers: count}) }
 		last.Result, err = t.engine(command, reserve).Run(ctx)

@@ -135,7 +135,7 @@ func (s *supervisor) keepRunning(ctx context.Context, stalled time.Duration) (en
 		killedAgain = p.Killed && r.Current.Again != ""
 		if ended = !p.Killed && !p.Stopping; ended {
 			r.Note(p, "ended", "exit", launch.Ending(p.Process))
-			s.lastEnd = lastLine(p)
+			s.lastEnd = s.lastLine(p)
 		}
 	})
 	if killedAgain {
@@ -154,15 +154,20 @@ func (s *supervisor) keepRunning(ctx context.Context, stalled time.Duration) (en
 var stackFrame = regexp.MustCompile(`^(\s|[}\]]|Node\.js v)`)
 
 // lastLine returns the last telling output and the exit status of an ended instance. It needs the lock.
-func lastLine(i *ledger.Instance) string {
+func (s *supervisor) lastLine(i *ledger.Instance) string {
 	const longestTrace = 200 // lines
 	last := ""
-	for line := range strings.Lines(i.Output.Lines(longestTrace)) {
+	for line := range strings.Lines(s.lastLines(i, longestTrace)) {
 		if !stackFrame.MatchString(line) {
 			last = strings.TrimSpace(line)
 		}
 	}
 	return strings.TrimSpace(last + " (" + launch.Ending(i.Process) + ")")
+}
+
+// lastLines returns the end of an instance's output, without secrets. It needs the lock.
+func (s *shared) lastLines(i *ledger.Instance, n int) string {
+	return new(launch.Tail(s.ledger.Hide(string(i.Output)))).Lines(n)
 }
 
 // startSecond starts an instance beside the running instance.

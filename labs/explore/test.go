@@ -29,6 +29,7 @@ type Test struct {
 	Enter    func(context.Context) (conn io.ReadWriteCloser, leave func(), err error)
 	Judge    Judge
 	Progress func(Progress)
+	Hide     func(string) string // see Engine
 }
 
 // Run performs the test here or in a container, when no other test uses the source.
@@ -88,5 +89,6 @@ func (t *Test) engine(command []string, reserve func(int64) (int64, error)) *Eng
 		Reserve:  reserve,
 		Judge:    t.Judge,
 		Progress: t.Progress,
+		Hide:     t.Hide,
 	}
 }

@@ -48,7 +48,7 @@ type Setup struct {
 	Replay bool `json:"replay,omitempty"`
 }
 
-// LabText is a lab with the test's settings and without faults. The secret filter passes over
+// LabText is a lab with the test's settings. The secret filter passes over
 // this type, so hide the secrets of a scenario before you encode it.
 type LabText string
 

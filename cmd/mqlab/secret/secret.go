@@ -1,13 +1,10 @@
-// Package secret keeps passwords and tokens out of reports.
+// Package secret keeps passwords and tokens out of names, run folders and reports.
 package secret
 
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"net/url"
-	"reflect"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,16 +15,6 @@ import (
 
 // Mask replaces a secret. Unlike asterisks, the word is valid in YAML, URLs and shell commands.
 const Mask = "REDACTED"
-
-// Parts of the patterns.
-const (
-	// name matches the end of the name of a variable, flag or key that holds a secret.
-	name = `(?:pass(?:word|wd|phrase)(?:_r[ow])?|(?:\b|_|db)pass|[_;]pwd?|secret(?:_\w+)?|token|credentials?|cookie|auth|authorization|(?:api|access|private|secret)[_-]?key)`
-	// gap matches the text between a flag and its value, in a command line or a YAML list.
-	gap = `(?:=|['"]?,? +['"]?)`
-	// word matches a value without quotes.
-	word = `([^\s'"\\,;&\]}]+)`
-)
 
 // shortest is the length from which a secret is also hidden where no name precedes the secret.
 const shortest = 4
@@ -43,27 +30,19 @@ func Shorten(s string, most int) string {
 	return s
 }
 
-// Filter hides the secrets of some labs.
+// Filter hides the secrets of some labs. Several goroutines may use a filter.
 type Filter struct {
-	known    *strings.Replacer
-	patterns []*regexp.Regexp // the first group is the secret
+	forms
+	public []string // hiding the beginning of such a word would garble a report or a history
+	known  map[known]bool
 }
+
+// known is a spelling of a collected secret, and the text that must precede the secret.
+type known struct{ before, secret string }
 
 // New collects the secrets in the labs, and in further arguments or NAME=VALUE texts.
 func New(texts []string, all ...*labs.Lab) *Filter {
-	f := &Filter{patterns: compile(
-		`://[^\s:/@]*:([^\s/]+)@`,
-		`\w:([^\s'"]+)@(?:tcp|unix)\(`, // a MySQL address in Go
-		`\b(?:bearer|authorization[=:] ?basic) `+word,
-		`(?:--login`+gap+`|login[=:] ?['"]?)[^\s:'"]*:([^\s'"]+)`,
-		`--[\w-]*`+name+gap+word,
-		name+`(?:=|\\?": ?)\\?"([^"\\]+)`,
-		name+`='([^'\\,\s][^']*)'`,
-		name+`=(?:'\\')?'*`+word,
-		`(?:password|token|api-key): '?`+word,
-	)}
-	// Hiding these words would garble a report or a history.
-	public := Mask + " postgresql redis password secret true false duplicated lost"
+	public := Mask + " postgresql redis guest password secret true false duplicated lost"
 	for _, l := range all {
 		texts = slices.Concat(texts, []string{l.File.Text})
 		Rewrite(new(l.Scenario), func(s string) string {
@@ -72,148 +51,155 @@ func New(texts []string, all ...*labs.Lab) *Filter {
 		})
 		public += " " + l.ID + " " + l.Scenario.Destination.Name()
 	}
-	f.known = replacer(f.collect(texts), strings.Fields(strings.ReplaceAll(public, "/", " ")))
-	return f
-}
-
-func compile(patterns ...string) (all []*regexp.Regexp) {
-	for _, p := range patterns {
-		all = append(all, regexp.MustCompile("(?is)"+p))
-	}
-	return all
-}
-
-// collect returns the replacement of each text that is a secret or ends in a secret.
-func (f *Filter) collect(texts []string) map[string]string {
-	// The end of a whole argument is known, so its secret may contain spaces and quotes. NUL
-	// separates the argument from the preceding argument.
-	whole := compile(
-		`\x00(?:--env=|--header=)?([\w.-]*(?:`+name+`|_key)=)(.+)`,
-		`(?:^--login\x00|\x00[\w-]*login=)([^:]*:)(.+)`,
-		`^--[\w-]*`+name+`\x00()([^-].*)`,
-	)
-	harmless := regexp.MustCompile(`(?i)(routing|binding|partition|message|idempotency|dedupe?|primary)_key=`)
-	found, previous := map[string]string{}, ""
+	f := &Filter{forms: newForms(), public: strings.Fields(strings.ReplaceAll(public, "/", " ")), known: map[known]bool{}}
+	var names []string
+	previous := ""
 	for _, text := range texts {
 		text = Shorten(text, longest)
-		for _, p := range whole {
-			if m := p.FindStringSubmatch(previous + "\x00" + text); m != nil && !harmless.MatchString(m[1]) {
-				found[m[2]], found[m[1]+m[2]] = Mask, m[1]+Mask
-			}
-		}
-		for _, p := range f.patterns {
-			for _, m := range p.FindAllStringSubmatch(text, -1) {
-				found[m[1]] = Mask
+		f.collect(previous, text)
+		for _, m := range f.username.FindAllStringSubmatch(text, -1) {
+			if !strings.HasSuffix(m[0], "@") { // https://KEY@host
+				names = append(names, m[1])
 			}
 		}
 		previous = text
 	}
-	return found
+	for _, name := range names { // to hide a user's name everywhere would show that the password is the same
+		delete(f.known, known{secret: name})
+	}
+	return f
 }
 
-// replacer replaces every spelling of the secrets, the longest first.
-func replacer(found map[string]string, public []string) *strings.Replacer {
-	masks := map[string]string{}
-	for secret, mask := range found {
-		decoded, _ := url.PathUnescape(secret) // empty if the secret is no part of a URL
-		quoted := strconv.Quote(secret)
-		inYAML, inShell := strings.ReplaceAll(secret, "'", "''"), strings.ReplaceAll(secret, "'", `'\''`)
-		for _, s := range []string{secret, decoded, quoted[1 : len(quoted)-1], inYAML, inShell, moment.General(cmp.Or(decoded, secret))} {
-			common := generated(s) || slices.ContainsFunc(public, func(w string) bool { return strings.HasPrefix(w, s) })
-			if len(s) >= shortest && !common {
-				masks[s] = mask
+func (f *Filter) collect(previous, text string) {
+	for _, p := range f.inArgument {
+		if m := p.FindStringSubmatch(previous + "\x00" + text); m != nil && !f.harmless.MatchString(m[1]) {
+			f.add("", m[2])
+			f.add(m[1], m[2])
+			for line := range strings.Lines(m[2]) { // a program may print a part of a private key
+				if line = strings.TrimSpace(line); len(line) >= 4*shortest {
+					f.add("", line)
+				}
 			}
 		}
 	}
-	var pairs []string
-	for _, s := range slices.SortedFunc(maps.Keys(masks), func(a, b string) int { return cmp.Compare(len(b), len(a)) }) {
-		pairs = append(pairs, s, masks[s])
+	for _, s := range f.find(text) {
+		f.add("", text[s.from:s.to])
 	}
-	return strings.NewReplacer(pairs...)
 }
 
-// Hide replaces the collected secrets, and any other text that looks like a secret. Hide cuts a
-// very long text.
-func (f *Filter) Hide(text string) string {
-	text = Shorten(f.known.Replace(text), longest)
-	for _, p := range f.patterns {
-		for _, at := range slices.Backward(p.FindAllStringSubmatchIndex(text, -1)) {
-			if !generated(text[at[2]:at[3]]) {
-				text = text[:at[2]] + Mask + text[at[3]:]
+// add collects every spelling of a secret.
+func (f *Filter) add(before, secret string) {
+	decoded, _ := url.PathUnescape(secret) // empty if the secret is no part of a URL
+	quoted := strconv.Quote(secret)
+	inYAML, inShell := strings.ReplaceAll(secret, "'", "''"), strings.ReplaceAll(secret, "'", `'\''`)
+	for _, s := range []string{
+		secret, decoded, url.QueryEscape(secret), quoted[1 : len(quoted)-1], inYAML, inShell,
+		moment.General(cmp.Or(decoded, secret)),
+	} {
+		if s != "" && len(before+s) >= shortest && !f.standsIn(secret) && !f.common(before+s) {
+			f.known[known{before, s}] = true
+		}
+	}
+}
+
+func (f *Filter) common(secret string) bool {
+	return slices.ContainsFunc(f.public, func(word string) bool { return strings.HasPrefix(word, secret) })
+}
+
+// spans returns the places of the collected secrets, and of any other text that looks like a secret.
+func (f *Filter) spans(text string) []span {
+	spans := f.find(text)
+	for k := range f.known {
+		spans = append(spans, k.in(text)...)
+	}
+	return spans
+}
+
+// in returns the places of the secret. A secret of digits is no part of a longer number.
+func (k known) in(text string) (spans []span) {
+	digit := func(at int) bool { return at >= 0 && at < len(text) && text[at] >= '0' && text[at] <= '9' }
+	numeric := k.before == "" && strings.Trim(k.secret, "0123456789") == ""
+	for at := 0; ; {
+		i := strings.Index(text[at:], k.before+k.secret)
+		if i < 0 {
+			return spans
+		}
+		from := at + i + len(k.before)
+		at = from + len(k.secret)
+		if !numeric || !digit(from-1) && !digit(at) {
+			spans = append(spans, span{from, at})
+		}
+	}
+}
+
+// replace puts the result of with in the place of each span. Overlapping spans count as one span.
+func replace(text string, spans []span, with func(secret string) string) string {
+	if len(spans) == 0 {
+		return text
+	}
+	slices.SortFunc(spans, func(a, b span) int { return a.from - b.from })
+	var b strings.Builder
+	at := 0
+	for i := 0; i < len(spans); {
+		s := spans[i]
+		for ; i < len(spans) && spans[i].from <= s.to; i++ {
+			s.to = max(s.to, spans[i].to)
+		}
+		b.WriteString(text[at:s.from] + with(text[s.from:s.to]))
+		at = s.to
+	}
+	return b.String() + text[at:]
+}
+
+// cutFrom is the length from which a text may be the beginning of a longer text.
+const cutFrom = 100
+
+// Masked replaces the collected secrets, and any other text that looks like a secret. The end of
+// a long text may be the beginning of a secret, which Masked replaces too.
+func (f *Filter) Masked(text string) string {
+	spans := f.spans(text)
+	for k := range f.known {
+		for n := min(len(k.secret), len(text)); n >= shortest && k.before == "" && len(text) >= cutFrom; n-- {
+			if strings.HasSuffix(text, k.secret[:n]) {
+				spans = append(spans, span{len(text) - n, len(text)})
 			}
 		}
 	}
-	return text
+	return replace(text, spans, func(string) string { return Mask })
 }
+
+// Hide is Masked, but cuts a very long text.
+func (f *Filter) Hide(text string) string { return Shorten(f.Masked(text), longest) }
 
 // HideArguments also hides the arguments that only the preceding flag marks as secrets.
-func (f *Filter) HideArguments(args []string) (hidden []string) {
-	flag := ""
-	for _, arg := range args {
-		hidden = append(hidden, strings.TrimPrefix(f.Hide(flag+arg), flag))
+func (f *Filter) HideArguments(args []string) []string {
+	return f.replaceArguments(args, f.spans, func(string) string { return Mask })
+}
+
+func (f *Filter) replaceArguments(args []string, find func(string) []span, with func(string) string) []string {
+	replaced, flag := slices.Clone(args), ""
+	for i, arg := range args {
+		var spans []span
+		for _, s := range find(flag + arg) {
+			if s.to > len(flag) {
+				spans = append(spans, span{max(0, s.from-len(flag)), s.to - len(flag)})
+			}
+		}
+		replaced[i] = replace(arg, spans, with)
 		if flag = ""; strings.HasPrefix(arg, "--") && !strings.ContainsAny(arg, "= ") {
-			flag = f.Hide(arg) + " "
+			flag = arg + " "
 		}
 	}
-	return hidden
+	return replaced
 }
 
-// generated reports whether a value is a template for messages, which the lab needs.
-func generated(value string) bool {
-	return strings.Contains(value+"}", labs.Placeholder) // a word ends before a brace
+// HideError returns an error that wraps err and shows no secret.
+func (f *Filter) HideError(err error) error { return hiddenError{f.Hide(err.Error()), err} }
+
+type hiddenError struct {
+	text  string
+	cause error
 }
 
-// Rewrite changes every exported string that a pointer leads to, so that a new field of a report
-// cannot be forgotten. Named string types stay, and so do all maps but counts. Rewrite copies
-// the slices, maps and pointers on its way, so a shallow copy of a value protects the original.
-func Rewrite(pointer any, change func(string) string) {
-	rewrite(reflect.ValueOf(pointer).Elem(), change)
-}
-
-func rewrite(v reflect.Value, change func(string) string) {
-	if v.Kind() == reflect.Struct { // an embedded struct can be unexported and have exported fields
-		for i := range v.NumField() {
-			rewrite(v.Field(i), change)
-		}
-	}
-	if !v.CanSet() || v.IsZero() {
-		return
-	}
-	switch v.Kind() {
-	case reflect.Pointer:
-		v.Set(rewritten(v.Elem(), change).Addr())
-	case reflect.Slice:
-		v.Set(reflect.AppendSlice(reflect.MakeSlice(v.Type(), 0, v.Len()), v))
-		fallthrough
-	case reflect.Array:
-		for i := range v.Len() {
-			rewrite(v.Index(i), change)
-		}
-	case reflect.Map:
-		rewriteKeys(v, change)
-	case reflect.String:
-		if v.Type() == reflect.TypeFor[string]() {
-			v.SetString(change(v.String()))
-		}
-	}
-}
-
-// rewritten returns a changed copy of a value.
-func rewritten(v reflect.Value, change func(string) string) reflect.Value {
-	c := reflect.New(v.Type()).Elem()
-	c.Set(v)
-	rewrite(c, change)
-	return c
-}
-
-// rewriteKeys changes the keys of a map of counts.
-func rewriteKeys(v reflect.Value, change func(string) string) {
-	if v.Type().Elem().Kind() != reflect.Int {
-		return
-	}
-	c := reflect.MakeMap(v.Type())
-	for key, count := range v.Seq2() {
-		c.SetMapIndex(rewritten(key, change), count)
-	}
-	v.Set(c)
-}
+func (e hiddenError) Error() string { return e.text }
+func (e hiddenError) Unwrap() error { return e.cause }

@@ -1,6 +1,7 @@
 package secret_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,9 +19,15 @@ func TestHidden(t *testing.T) {
 		{"--db-password", "Z"}, {"--token", "ZZ ZZ"}, {"-Dspring.rabbitmq.password=Z"},
 		{"Authorization=Basic Z"}, {"curl -H 'Authorization: Bearer Z' http://host/?api_key=Z&a=b"},
 		{"exec: PGPASSWORD='ZZ ZZ' psql"}, {"host=db password=Z user=app"}, {`{"password": "Z Z"}`},
+		{"https://Z@host/1"}, {"AccountName=a;AccountKey=Z/Z==;Suffix=b"}, {"https://host/a?sv=1&sig=Z%2F"}, {"http://host/?key=Z"},
+		{`password = "Z Z"`}, {"secret = 'ZZ ZZ'"}, {"https://app:Z/Z@host/"}, {"postgres://app:1/Z@db/shop"}, {"KEY=Z"},
 	} {
 		l := &labs.Lab{Scenario: labs.Scenario{Test: &labs.Test{Command: args}}}
 		filter := secret.New(nil, l)
+		saved := filter.Refer(l, nil)
+		if text := source.Encode(saved.Scenario); strings.Contains(text, "Z") || filter.Hide(text) != text {
+			t.Errorf("%q is saved as %s, and shown as %s", args, text, filter.Hide(text))
+		}
 		for _, text := range []string{strings.Join(args, " "), source.Shell(args...), strings.Join(filter.HideArguments(args), "\n"), source.Encode(l.Scenario)} {
 			if got := filter.Hide(text); strings.Contains(got, "Z") || filter.Hide(got) != got {
 				t.Errorf("%s became %s, and then %s", text, got, filter.Hide(got))
@@ -38,11 +45,50 @@ func TestHiddenElsewhere(t *testing.T) {
 
 func TestKept(t *testing.T) {
 	kept := []string{"PWD=/srv/app", "ROUTING_KEY=orders", "passenger=anna", "--key", "order-{n}", "AMQP=${broker.url}",
-		"postgres://app@db:5432/shop: SELECT token FROM done", "product: rabbitmq", `{"token": "t-{n}"}`}
+		"postgres://app@db:5432/shop: SELECT token FROM done", "product: rabbitmq", `{"token": "t-{n}"}`,
+		"http://host:8080/users/a@b.org", "UPDATE t SET token=$1, secret=?", "topic=a key=order-1", "PGPASSWORD=${env.X}"}
 	filter := secret.New(append([]string{"PGPASSWORD=postgres", "amqp://app:rabbitmq@host"}, kept...), &labs.Lab{ID: "rabbitmq/test"})
 	for _, text := range kept {
 		if got := filter.Hide(text); got != text {
 			t.Errorf("%s became %s", text, got)
 		}
+	}
+}
+
+func TestPartsOfTexts(t *testing.T) {
+	filter := secret.New([]string{"API_TOKEN=sesame-opens", "PIN_SECRET=2345", "DB_USER=shop", "DB_PASSWORD=shop"})
+	long := strings.Repeat("x", 190)
+	for text, want := range map[string]string{
+		long + " sesame": long + " REDACTED", "sesame": "sesame", "order-123456789 2345": "order-123456789 REDACTED",
+		"shop.db DB_PASSWORD=shop": "shop.db DB_PASSWORD=REDACTED",
+	} {
+		if got := filter.Masked(text); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestRefer(t *testing.T) {
+	shell := map[string]string{"CACHE": "redis://:first@host", "STRIPE_KEY": "of-production", "MQLAB_SECRET_1": "other"}
+	var environment []string
+	for name, value := range shell {
+		environment = append(environment, name+"="+value)
+	}
+	given := []string{"REDIS=redis://:first@host", "PGPASSWORD=second", "STRIPE_KEY=third", "DB=mysql://app:fourth@db",
+		"AMQP=amqp://guest:guest@host"}
+	want := []string{"REDIS=${env.CACHE}", "PGPASSWORD=${env.PGPASSWORD}", "STRIPE_KEY=${env.MQLAB_SECRET_2}",
+		"DB=mysql://app:${env.MQLAB_SECRET_3}@db", "AMQP=amqp://guest:guest@host"}
+	l := &labs.Lab{Scenario: labs.Scenario{Test: &labs.Test{Env: given}}}
+	saved := secret.New(environment, l).Refer(l, environment)
+	if got := saved.Scenario.Test.Env; !slices.Equal(got, want) {
+		t.Fatalf("saved %q, want %q", got, want)
+	}
+	lookup := func(name string) (string, bool) { return shell[name], shell[name] != "" }
+	if _, err := saved.Expanded(lookup); err == nil || !strings.Contains(err.Error(), "set the variable PGPASSWORD") {
+		t.Errorf("without the variables: %v", err)
+	}
+	shell["PGPASSWORD"], shell["MQLAB_SECRET_2"], shell["MQLAB_SECRET_3"] = "second", "third", "fourth"
+	if again, err := saved.Expanded(lookup); err != nil || !slices.Equal(again.Scenario.Test.Env, given) {
+		t.Errorf("expanded to %q, %v", again.Scenario.Test.Env, err)
 	}
 }

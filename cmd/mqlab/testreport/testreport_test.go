@@ -90,9 +90,11 @@ func TestHiddenHistoryKeepsItsVerdict(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			test := load(t, name)
 			var before, hidden, after bytes.Buffer
-			err := test.History.JSON(&before)
-			h := test.Hidden(secret.New([]string{"DB_PASSWORD=" + password}, test.Lab))
-			if err != nil || h.JSON(&hidden) != nil || test.History.JSON(&after) != nil ||
+			original, findings := test.History, test.Findings
+			err := original.JSON(&before)
+			test.Hide(secret.New([]string{"DB_PASSWORD=" + password}, test.Lab), nil, nil)
+			h := test.History
+			if err != nil || h.JSON(&hidden) != nil || original.JSON(&after) != nil ||
 				before.String() != after.String() {
 				t.Fatalf("the filter has changed the original, or a history cannot be written (%v)", err)
 			}
@@ -104,7 +106,7 @@ func TestHiddenHistoryKeepsItsVerdict(t *testing.T) {
 				t.Fatal(err)
 			}
 			for i, got := range assert.Findings(h) {
-				if want := test.Findings[i]; got.Cause != want.Cause || got.Tolerated != want.Tolerated {
+				if want := findings[i]; got.Cause != want.Cause || got.Tolerated != want.Tolerated {
 					t.Errorf("the finding is %+v, want %+v", got, want)
 				}
 			}
@@ -116,7 +118,8 @@ func TestHiddenVerbIsNoWrite(t *testing.T) {
 	test := load(t, "safe")
 	p := &test.History.Profile
 	p.One = slices.DeleteFunc(p.One, moment.Moment.Works)
-	h := test.Hidden(secret.New([]string{"DB_PASSWORD=livery"}, test.Lab))
+	test.Hide(secret.New([]string{"DB_PASSWORD=livery"}, test.Lab), nil, nil)
+	h := test.History
 	if got := assert.Verdict(assert.Findings(h)); got != assert.Inconclusive {
 		t.Errorf("a test without a visible write is %s", got)
 	}

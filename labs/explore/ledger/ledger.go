@@ -41,10 +41,15 @@ type Config struct {
 	// Probed reports whether a probe names a file.
 	Probed     func(path string) bool
 	StopSignal syscall.Signal
+	// Hide replaces the secrets in a text of the program. Hide may be nil.
+	Hide func(string) string
 }
 
 // New returns an empty ledger.
 func New(c Config, matcher *probe.Matcher) *Ledger {
+	if c.Hide == nil {
+		c.Hide = func(text string) string { return text }
+	}
 	l := &Ledger{Config: c}
 	l.records = Records{
 		Contact:  Contact{Reads: map[string]bool{}, greetings: map[string]bool{}},

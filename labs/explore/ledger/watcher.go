@@ -210,6 +210,7 @@ func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
 		m.Numbers = r.mentioned(data, m.Target)
 		m.Rest = !m.HTTP() && w.by(r).desk.requests[m.Target] != nil
 	})
+	m = m.Hidden(w.ledger.Hide)
 	m.Late = w.hold(ctx, m)
 	w.keepStep(ctx, m)
 	w.pass(ctx, m, func(r *Records, by *Instance) error { //nolint:errcheck // a killed thread does not continue

@@ -1,0 +1,100 @@
+package secret
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/labs"
+)
+
+// Parts of the patterns.
+const (
+	// name matches the end of the name of a variable, flag or key that holds a secret.
+	name = `(?:pass(?:word|wd|phrase)(?:_r[ow])?|(?:\b|_|db)pass|[_;]pwd?|secret(?:_\w+)?|token|credentials?|cookie|` +
+		`auth|authorization|(?:api|access|account|private|secret|signing)[_-]?key)`
+	// gap matches the text between a flag and its value, in a command line or a YAML list.
+	gap = `(?:=|['"]?,? +['"]?)`
+	// word matches a value without quotes.
+	word = `([^\s'"\\,;&\]}]+)`
+	// user matches a URL from the end of its scheme to its password.
+	user = `://[^\s:/@]*:`
+)
+
+// forms are the patterns of secrets. The first group of a pattern is the secret.
+type forms struct {
+	inText []*regexp.Regexp
+	// inArgument applies to an argument after the preceding argument and a NUL. The end of an
+	// argument is known, so its secret may contain spaces and quotes. The second group is the secret.
+	inArgument []*regexp.Regexp
+	harmless   *regexp.Regexp // the name of a key that is no secret
+	username   *regexp.Regexp // the first group is the name of a user or a database
+	standIn    *regexp.Regexp // a reference to a variable, or a statement's parameter
+}
+
+func newForms() forms {
+	return forms{
+		inText: compile(
+			user+`([^\s/]+)@`,
+			user+`((?:[^\s/@'",]*[^\s/@'",\d#][^\s/@'",]*)?/[^\s@'",]*)@`, // a slash, but not after a port
+			`(?:postgres\w*|amqps?|rediss?|mysql|mongodb[+\w]*)`+user+`([^\s@?'",]+)@`,
+			`https?://([^\s:/@'",]+)@`,
+			`\w:([^\s'"]+)@(?:tcp|unix)\(`, // a MySQL address in Go
+			`[?&;](?:key|sig|[\w-]*signature)=`+word,
+			`\b(?:bearer|authorization[=:] ?basic) `+word,
+			`(?:--login`+gap+`|login[=:] ?['"]?)[^\s:'"]*:([^\s'"]+)`,
+			`--[\w-]*`+name+gap+word,
+			name+`(?: ?= ?|\\?": ?|: )\\?"([^"\\]+)`,
+			name+`(?:=| = |': )'([^'\\,\s][^']*)'`,
+			name+`=(?:'\\')?'*`+word,
+			`(?:password|token|api-key): '?`+word,
+		),
+		inArgument: compile(
+			`\x00(?:--env=|--header=)?((?:[\w.-]*(?:`+name+`|_key)|(?-i:KEY))=)(.+)`,
+			`(?:^--login\x00|\x00[\w-]*login=)([^:]*:)(.+)`,
+			`^--[\w-]*`+name+`\x00()([^-].*)`,
+		),
+		harmless: regexp.MustCompile(`(?i)(routing|binding|partition|message|idempotency|dedupe?|primary)_key=`),
+		username: regexp.MustCompile(`(?:(?:USER|USERNAME|_DB|DATABASE|DB_NAME)=|://)([\w-]+)(?:$|[:@])`),
+		standIn:  regexp.MustCompile(`^(\$\{(env|broker)\.|(\$[\d#]+|\$\{?[A-Z_]+\}?|\?|%s)\)*$)`),
+	}
+}
+
+func compile(patterns ...string) (all []*regexp.Regexp) {
+	for _, p := range patterns {
+		all = append(all, regexp.MustCompile("(?is)"+p))
+	}
+	return all
+}
+
+// hints has a part of every text that a pattern matches. The patterns are too slow for a
+// program's whole output.
+var hints = []string{"@", "pass", "pw", "secret", "token", "credential", "cookie", "auth", "key", "sig", "bearer", "login"}
+
+// span is the place of a secret in a text.
+type span struct{ from, to int }
+
+// find returns the places of the texts that look like secrets.
+func (f forms) find(text string) (spans []span) {
+	at := 0
+	for line := range strings.Lines(text) {
+		start := line[:min(len(line), 4*longest)]
+		lower := strings.ToLower(start)
+		if slices.ContainsFunc(hints, func(hint string) bool { return strings.Contains(lower, hint) }) {
+			for _, p := range f.inText {
+				for _, m := range p.FindAllStringSubmatchIndex(start, -1) {
+					if !f.standsIn(line[m[2]:m[3]]) {
+						spans = append(spans, span{at + m[2], at + m[3]})
+					}
+				}
+			}
+		}
+		at += len(line)
+	}
+	return spans
+}
+
+// standsIn reports whether a value only stands for a later value, as a template for messages does.
+func (f forms) standsIn(value string) bool {
+	return strings.Contains(value+"}", labs.Placeholder) || f.standIn.MatchString(value) // a word ends before a brace
+}

@@ -1,0 +1,47 @@
+package labs
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+)
+
+// Variable returns the text by which a test refers to a variable of mqlab's environment.
+func Variable(name string) string { return "${env." + name + "}" }
+
+var variable = regexp.MustCompile(`\$\{env\.(\w+)\}`)
+
+// WithSettings returns a copy of a lab with a test. change replaces the settings that may refer to
+// variables. It gets the words of the command, and then each other list or single text.
+func (l *Lab) WithSettings(change func([]string) []string) *Lab {
+	c, test := *l, *l.Scenario.Test
+	sc := &c.Scenario
+	sc.Test, c.Fixtures = &test, map[string]Fixture{}
+	for _, list := range []*[]string{&test.Command, &test.Env, &test.MoreProbes, &sc.Headers} {
+		*list = change(slices.Clone(*list))
+	}
+	for _, text := range []*string{&test.Probe, &sc.Seed, &sc.Send, &sc.Key, &sc.Message} {
+		*text = change([]string{*text})[0]
+	}
+	c.Make(c.First)
+	return &c
+}
+
+// Expanded returns a copy of a lab with a test, with the values of the variables that the test refers to.
+func (l *Lab) Expanded(lookup func(name string) (string, bool)) (expanded *Lab, err error) {
+	expanded = l.WithSettings(func(texts []string) []string {
+		for i, text := range texts {
+			texts[i] = variable.ReplaceAllStringFunc(text, func(reference string) string {
+				name := variable.FindStringSubmatch(reference)[1]
+				value, set := lookup(name)
+				if !set {
+					err = cmp.Or(err, fmt.Errorf("set the variable %s, which the test needs in %.200q", name, text))
+				}
+				return value
+			})
+		}
+		return texts
+	})
+	return expanded, err
+}
