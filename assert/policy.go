@@ -1,6 +1,7 @@
 package assert
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -133,7 +134,7 @@ func gaps(v *view) (findings []evidence.Finding) {
 		}
 	}
 	const required, optional = true, false
-	p, blind, to := &v.Profile, whyBlind(&v.Profile), v.unchecked()
+	p, blind, to := &v.Profile, cmp.Or(v.Setup.Emulated, whyBlind(&v.Profile)), v.unchecked()
 	add(blind != "", required, "crashes between writes", blind)
 	for _, port := range v.Course.Foreign {
 		add(true, required, fmt.Sprintf("crashes at writes to port %d", port), RefusedPort(port))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/gate/tracer"
 )
 
 // diagnosed is the state of a provider for a product.
@@ -21,7 +22,8 @@ type diagnosed struct {
 func (a *app) doctorCommand() *cobra.Command {
 	var asJSON bool
 	c := &cobra.Command{Use: "doctor [PRODUCT]", Short: "show which brokers can run here and which requirements are missing",
-		Long: "doctor shows which brokers can run here and which requirements are missing.\nWith PRODUCT, doctor also lists the features that the simulated broker does not support.",
+		Long: "doctor shows which brokers can run here, which verdicts mqlab test can give, and which\n" +
+			"requirements are missing.\nWith PRODUCT, doctor also lists the features that the simulated broker does not support.",
 		Args: cobra.MaximumNArgs(1), Example: "  mqlab doctor\n  mqlab doctor kafka\n  mqlab doctor --json",
 		ValidArgsFunction: cobra.FixedCompletions(registry().Names(), cobra.ShellCompDirectiveNoFileComp)}
 	c.Flags().BoolVar(&asJSON, "json", false, "print JSON")
@@ -35,7 +37,8 @@ func (a *app) doctor(ctx context.Context, names []string, asJSON bool) error {
 		return err
 	}
 	defer a.close(o)
-	if len(names) == 0 {
+	whole := len(names) == 0
+	if whole {
 		names = o.Registry.Names()
 	} else if _, err := o.Registry.Driver(names[0]); err != nil {
 		return usage("%w", err)
@@ -56,6 +59,9 @@ func (a *app) doctor(ctx context.Context, names []string, asJSON bool) error {
 	}
 	if p, ok := productNamed(names[0]); ok && len(names) == 1 {
 		fmt.Fprintf(w, "\nThe simulated broker does not support:\n  %s\n", strings.Join(p.compose.NotServed(), "\n  ")) //nolint:errcheck // as above
+	}
+	if whole {
+		fmt.Fprint(w, "\n"+verdictTable(tracer.Check(), checkContainers(ctx, o))) //nolint:errcheck // as above
 	}
 	return w.Flush()
 }

@@ -34,6 +34,9 @@ func (a *app) runTest(ctx context.Context, f *testFlags, out io.Writer) (*report
 	p := a.newPool(o, f.choices, f.runFlags, false)
 	defer p.Close(ctx)
 	l := f.lab()
+	if !l.Scenario.Test.InContainer() {
+		a.warnUntraced(f)
+	}
 	dir := filepath.Join(f.runs, l.ID)
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return nil, environment(fmt.Errorf("create the folder for the test: %w", err))
@@ -144,7 +147,12 @@ func (a *app) perform(
 	secret.Rewrite(&t.Setup.Choice.Accept, filter.Hide) // an older mqlab has named faults with their secrets
 	secret.Rewrite(&t.Setup.Choice.Only, filter.Hide)
 	t.Enter = func(ctx context.Context) (io.ReadWriteCloser, func(), error) {
-		return a.enter(ctx, o, t, func(settings []string) { filter = filterOf(t.Lab, settings...) })
+		e, err := a.enter(ctx, o, t)
+		if err != nil {
+			return nil, nil, err
+		}
+		filter = filterOf(t.Lab, e.stack.Settings()...)
+		return e.Link, func() { a.mention(filter.HideError(e.leave())) }, nil
 	}
 	result, err := t.Run(ctx)
 	t.Progress(explore.Progress{}) // clears the line

@@ -1,21 +1,15 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"context"
-	"debug/elf"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"net"
-	"os"
-	"path/filepath"
-	"sync"
 
-	"github.com/spf13/cobra"
-
-	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/linux"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/compose/container"
 	"github.com/mqlab/mqlab/gate/tunnel"
@@ -23,113 +17,69 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// Where a service's container has mqlab and the sockets that lead to the host.
-const (
-	insideProgram = "/.mqlab"
-	insideSockets = "/.mqlab-sockets"
-	controlSocket = "control"
-)
-
-// enter starts a test's service with mqlab as its entrypoint, and returns the connection to that mqlab.
-func (a *app) enter(ctx context.Context, o *compose.Opener, t *explore.Test, learn func([]string)) (conn io.ReadWriteCloser, _ func(), err error) {
-	if !portable(o.Program[0]) {
-		return nil, nil, errors.New("mqlab must run inside the service's container, which needs a static Linux executable: CGO_ENABLED=0 go install ./cmd/mqlab")
-	}
-	private, err := os.MkdirTemp("", "mqlab-")
-	if err != nil {
-		return nil, nil, fmt.Errorf("create a folder for the container's sockets: %w", err)
-	}
-	var stack *container.Stack
-	sockets, tunnels := filepath.Join(private, "sockets"), tunnel.New()
-	leave := func() {
-		if stack != nil {
-			a.mention(stack.Down())
-		}
-		tunnels.Close()
-		a.mention(os.RemoveAll(private))
-	}
-	defer func() {
-		if err != nil {
-			leave()
-		}
-	}()
-	control, err := openSockets(ctx, sockets, tunnels, t)
-	if err != nil {
-		return nil, nil, fmt.Errorf("make the broker reachable from a container: %w", err)
-	}
-	defer control.Close() //nolint:errcheck // may be closed already
-	test := t.Lab.Scenario.Test
-	stack, err = o.Providers[compose.Container].(*container.Provider).Up(ctx, o, container.Service{
-		Name: test.Compose, File: test.ComposeFile, Image: test.Image, Command: test.Command, Product: t.Lab.Product,
-		Wrapper: []string{insideProgram, "inside"}, Mounts: map[string]string{insideProgram: o.Program[0], insideSockets: sockets}})
-	if err != nil {
-		return nil, nil, fmt.Errorf("start the service: %w", err)
-	}
-	learn(stack.Settings())
-	test.StopSignal = cmp.Or(test.StopSignal, stack.Stop().Signal)
-	test.StopGrace = cmp.Or(test.StopGrace, source.Duration(min(stack.Stop().Grace, source.MaxDuration)))
-	conn, err = acceptFrom(ctx, control, stack)
-	return conn, leave, err
+// entered is a running service with mqlab in its container.
+type entered struct {
+	*tunnel.Link // to that mqlab; Dial reaches the service's own ports
+	stack        *container.Stack
+	complaints   bytes.Buffer // the standard error of that mqlab
 }
 
-// portable reports whether an executable runs in any Linux image.
-func portable(path string) bool {
-	f, err := elf.Open(path)
-	if err != nil {
-		return false
-	}
-	defer f.Close() //nolint:errcheck // read-only
-	return f.Section(".interp") == nil
-}
-
-func openSockets(ctx context.Context, dir string, tunnels *tunnel.End, t *explore.Test) (control net.Listener, err error) {
+// enter starts a test's service, and mqlab in the service's container. The caller must call leave.
+func (a *app) enter(ctx context.Context, o *compose.Opener, t *explore.Test) (*entered, error) {
 	servers, err := t.Driver.(brokers.Locator).Servers(ctx, t.Broker.Origin().Address)
-	if err := errors.Join(err, os.Mkdir(dir, 0o700), os.Chmod(dir, 0o755), tunnels.Export(dir, servers)); err != nil {
-		return nil, err
+	if err != nil {
+		return nil, fmt.Errorf("make the broker reachable from a container: %w", err)
 	}
-	return tunnel.Listen(ctx, filepath.Join(dir, controlSocket))
+	test, e := t.Lab.Scenario.Test, &entered{}
+	e.stack, err = o.Providers[compose.Container].(*container.Provider).Up(ctx, o, container.Service{
+		Name: test.Compose, File: test.ComposeFile, Image: test.Image, Command: test.Command, Product: t.Lab.Product,
+		Wrapper:    []string{container.Program, "inside", insideWait},
+		Executable: func(architecture string) ([]byte, error) { return linux.Executable(o.Program[0], architecture) },
+	})
+	if err != nil {
+		return nil, fmt.Errorf("start the service: %w", err)
+	}
+	test.StopSignal = cmp.Or(test.StopSignal, e.stack.Stop().Signal)
+	test.StopGrace = cmp.Or(test.StopGrace, source.Duration(min(e.stack.Stop().Grace, source.MaxDuration)))
+	if t.Setup.Emulated = e.stack.Emulated(); t.Setup.Emulated != "" {
+		a.say("the best verdict is INCONCLUSIVE: %s", t.Setup.Emulated)
+	}
+	if err := e.connect(ctx, servers); err != nil {
+		return nil, errors.Join(err, e.leave())
+	}
+	return e, nil
 }
 
-// acceptFrom waits until the container connects or ends.
-func acceptFrom(ctx context.Context, control net.Listener, stack *container.Stack) (net.Conn, error) {
-	var watching sync.WaitGroup
-	defer watching.Wait()
+// connect starts mqlab in the container, and exchanges the greetings.
+func (e *entered) connect(ctx context.Context, servers []string) error {
+	stream, err := e.stack.Exec(ctx, &e.complaints, container.Program, "inside", insideServe)
+	if err != nil {
+		return err
+	}
 	ctx, cancel := context.WithTimeout(ctx, compose.StartTimeout)
 	defer cancel()
-	watching.Go(func() {
-		select {
-		case <-ctx.Done():
-		case <-stack.Died():
-		}
-		control.Close() //nolint:errcheck // ends Accept
-	})
-	conn, err := control.Accept()
-	if err != nil {
-		return nil, fmt.Errorf("the service's container has not connected to mqlab; its last lines: %s", brokers.LastWords(stack.Log()))
+	if e.Link, err = tunnel.Host(ctx, stream, servers); err != nil {
+		return errors.Join(err, stream.Close())
 	}
-	return conn, nil
+	defer context.AfterFunc(ctx, func() { _ = stream.Close() })()
+	ours, theirs := greeting{Build: buildID(), Settings: e.stack.Settings()}, greeting{}
+	if err := errors.Join(json.NewEncoder(e).Encode(ours), json.NewDecoder(e).Decode(&theirs)); err != nil {
+		return fmt.Errorf("greet the mqlab in the container: %w", err)
+	}
+	if theirs.Build != ours.Build {
+		return fmt.Errorf("this mqlab is %s, and its Linux executable is %s; build both from the same commit",
+			ours.Build, theirs.Build)
+	}
+	return nil
 }
 
-// insideCommand is the entrypoint of a service's container.
-func insideCommand() *cobra.Command {
-	return &cobra.Command{Use: "inside COMMAND...", Hidden: true, DisableFlagParsing: true, RunE: interruptible(func(ctx context.Context, command []string) error {
-		if len(command) == 0 {
-			return usage("the service has no command; put its command after --")
-		}
-		tunnels := tunnel.New()
-		defer tunnels.Close()
-		if err := tunnels.Import(insideSockets); err != nil {
-			return environment(err)
-		}
-		conn, err := new(net.Dialer).DialContext(ctx, "unix", filepath.Join(insideSockets, controlSocket))
-		if err != nil {
-			return environment(fmt.Errorf("reach the host, which must share its kernel and its files with the engine: %w", err))
-		}
-		defer conn.Close() //nolint:errcheck // the process ends
-		return explore.Serve(ctx, conn, command, func(t *explore.Test) {
-			p, _ := productNamed(t.Lab.Scenario.Product)
-			t.Driver, t.Protocol, t.Judge = p.driver, *protocolOf(p.driver.Name()), assert.Findings
-			t.Hide = filterOf(t.Lab).Masked
-		})
-	})}
+// leave removes the service. The error includes the complaints of the mqlab in the container.
+func (e *entered) leave() (err error) {
+	if e.Link != nil {
+		err = e.Close()
+	}
+	if e.complaints.Len() > 0 {
+		err = fmt.Errorf("in the container: %s", brokers.LastWords(e.complaints.Bytes()))
+	}
+	return errors.Join(err, e.stack.Down())
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"strings"
 
 	"github.com/spf13/cobra"
 )
@@ -20,20 +21,25 @@ func (a *app) versionCommand() *cobra.Command {
 
 // built returns the commit, if the build recorded any, and the Go version.
 func built() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return runtime.Version()
+	if c := commit(); c != "" {
+		return c + ", " + runtime.Version()
 	}
+	return runtime.Version()
+}
+
+// buildID is the same for the executables of all systems that come from the same source.
+func buildID() string { return strings.TrimSpace(version + " " + commit()) }
+
+// commit describes the commit that the build has recorded, or returns "".
+func commit() string {
 	about := map[string]string{}
-	for _, s := range info.Settings {
-		about[s.Key] = s.Value
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, s := range info.Settings {
+			about[s.Key] = s.Value
+		}
 	}
-	commit := about["vcs.revision"]
-	switch {
-	case commit == "":
-		return info.GoVersion
-	case about["vcs.modified"] == "true":
-		return fmt.Sprintf("%.12s with local changes, %s", commit, info.GoVersion)
+	if about["vcs.modified"] == "true" {
+		return fmt.Sprintf("%.12s with local changes", about["vcs.revision"])
 	}
-	return fmt.Sprintf("%.12s, %s", commit, info.GoVersion)
+	return fmt.Sprintf("%.12s", about["vcs.revision"])
 }

@@ -42,8 +42,20 @@ type Provider struct {
 
 const envEngine = "DOCKER_HOST"
 
-// engine returns the local engine, connecting on first use.
+// engine returns the engine for brokers, whose ports must be on this machine.
 func (p *Provider) engine(ctx context.Context) (*engine, error) {
+	if err := local(os.Getenv(envEngine)); err != nil {
+		return nil, err
+	}
+	e, err := p.anyEngine(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return e, local(e.cli.DaemonHost())
+}
+
+// anyEngine returns the engine, connecting on first use.
+func (p *Provider) anyEngine(ctx context.Context) (*engine, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.found != nil {
@@ -73,8 +85,8 @@ func (p *Provider) engine(ctx context.Context) (*engine, error) {
 // connectEngine connects to the engine at host. If host is empty, testcontainers tries the
 // Docker context, the default socket and the rootless sockets.
 func connectEngine(ctx context.Context, host string) (*client.Client, error) {
-	if err := local(host); err != nil {
-		return nil, err
+	if strings.HasPrefix(host, "ssh:") {
+		return nil, fmt.Errorf("mqlab cannot reach the container engine at %s; forward its socket with ssh -L", host)
 	}
 	var cli *client.Client
 	var err error
@@ -87,9 +99,6 @@ func connectEngine(ctx context.Context, host string) (*client.Client, error) {
 		}
 	}
 	if err == nil {
-		if err = local(cli.DaemonHost()); err != nil {
-			return nil, err
-		}
 		host = cli.DaemonHost()
 		var p client.PingResult
 		p, err = cli.Ping(ctx, client.PingOptions{})
@@ -159,7 +168,7 @@ func (e *engine) own(o *compose.Opener) (err error) {
 	return nil
 }
 
-// sweep removes the containers of killed mqlab processes that no reaper cleaned up.
+// sweep removes the containers, networks and volumes of killed mqlab processes that no reaper cleaned up.
 func (e *engine) sweep(ctx context.Context, o *compose.Opener) error {
 	err := process.Orphans(locks(o), func(lock string) (bool, error) {
 		if at, err := os.ReadFile(lock); err != nil || string(at) != e.cli.DaemonHost() {
@@ -178,7 +187,9 @@ func (e *engine) sweep(ctx context.Context, o *compose.Opener) error {
 				errs = append(errs, e.remove(c.ID))
 			}
 		}
-		err = errors.Join(errs...)
+		if err = errors.Join(errs...); err == nil {
+			err = e.removeStorage(ctx, labelOwner+"="+filepath.Base(lock))
+		}
 		return err == nil && !kept, err
 	})
 	if err != nil {

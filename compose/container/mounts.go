@@ -95,11 +95,7 @@ type imageVolumes func(service string) ([]string, error)
 // read-only. protect tells the user about each change through say.
 func (p project) protect(labels map[string]string, declared imageVolumes, say func(string)) error {
 	started := append(p.dependencies(), p.tested)
-	for name := range p.services() {
-		if !slices.Contains(started, name) { // harmless even if Compose starts the service after all
-			delete(child(p.services(), name), "volumes")
-		}
-	}
+	p.prune()
 	mounts, err := p.mounts(started...)
 	if err != nil {
 		return err

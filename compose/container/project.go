@@ -49,9 +49,13 @@ func (p project) check() error {
 }
 
 // checkApart refuses a service that would share the network or the volumes of a container outside
-// the project.
+// the project, or that is no container.
 func (p project) checkApart(name string) error {
 	o := child(p.services(), name)
+	if o["provider"] != nil {
+		return fmt.Errorf("the service %q has a provider, whose plug-in would create and delete resources outside "+
+			"the test; use a compose file in which a container replaces that service", name)
+	}
 	for _, shared := range append([]any{o["network_mode"]}, items(o["volumes_from"])...) {
 		if text, _ := shared.(string); strings.HasPrefix(text, "container:") {
 			return fmt.Errorf("the service %q uses %q, so the test could change that container's data; use a service of the compose file instead", name, text)
@@ -92,13 +96,21 @@ func needs(service object) []string {
 // dropBroker removes the tested service's dependency on its own broker, which mqlab's broker
 // replaces. That broker still starts if another dependency needs it.
 func (p project) dropBroker(product string) {
-	maps.DeleteFunc(child(p.service(), "depends_on"), func(name string, _ any) bool {
-		o := child(p.services(), name)
+	isBroker := func(name string) bool {
+		o, _ := p.services()[name].(object)
 		image, _ := o["image"].(string)
 		repository, _, _ := strings.Cut(path.Base(image), ":")
 		unchanged := o["command"] == nil && o["entrypoint"] == nil // a set-up job may borrow the image
 		return name == product || unchanged && strings.HasSuffix(repository, product)
-	})
+	}
+	tested := p.service()
+	maps.DeleteFunc(child(tested, "depends_on"), func(name string, _ any) bool { return isBroker(name) })
+	if links := items(tested["links"]); links != nil {
+		tested["links"] = slices.DeleteFunc(links, func(link any) bool {
+			name, _, _ := strings.Cut(fmt.Sprint(link), ":")
+			return isBroker(name)
+		})
+	}
 }
 
 // isolate keeps the project apart from a running copy: containers, networks and volumes are new, even
@@ -111,6 +123,9 @@ func (p project) isolate(labels map[string]string, images string) {
 		for name := range child(p.file, section) {
 			o := child(child(p.file, section), name)
 			keepAsAlias(o)
+			if section == "services" {
+				disown(o)
+			}
 			for _, key := range []string{"name", "container_name", "ports", "profiles", "external", "driver", "driver_opts"} {
 				delete(o, key)
 			}

@@ -56,6 +56,11 @@ func (r *reaper) connect(ctx context.Context, o *compose.Opener, e *engine) erro
 	if err := errors.Join(e.sweep(ctx, o), e.own(o)); err != nil {
 		return err
 	}
+	if far := local(e.cli.DaemonHost()) != nil; far && !r.disabled { // the reaper's port would be out of reach
+		o.Say("no reaper runs on another machine's engine: if mqlab is killed, its containers remain until the next run")
+		r.id = "none"
+		return nil
+	}
 	if r.disabled {
 		o.Say("the reaper is disabled (TESTCONTAINERS_RYUK_DISABLED): if mqlab is killed, its containers remain until the next run that uses containers")
 		r.id = "none"
@@ -86,6 +91,7 @@ func (r *reaper) start(ctx context.Context, o *compose.Opener, e *engine) error 
 		Env: map[string]string{"RYUK_CONNECTION_TIMEOUT": reaperFirst, "RYUK_RECONNECTION_TIMEOUT": reaperAgain},
 		HostConfigModifier: func(h *box.HostConfig) {
 			h.AutoRemove, h.Privileged, h.Binds = true, r.privileged, []string{socket + ":" + usualSocket}
+			h.SecurityOpt = []string{"label=disable"} // SELinux keeps containers from the engine's socket
 			h.PortBindings = network.PortMap{network.MustParsePort(reaperPort): {{HostIP: netip.MustParseAddr(host)}}}
 		},
 		WaitingFor: wait.ForAll(wait.ForMappedPort(reaperPort).WithPollInterval(reaperPoll), r.registered(host, e.session)).WithDeadline(reaperTimeout),
@@ -95,14 +101,16 @@ func (r *reaper) start(ctx context.Context, o *compose.Opener, e *engine) error 
 
 const usualSocket = "/var/run/docker.sock"
 
-// socket returns the path of the engine's socket on the engine's host. Docker Desktop's engine
-// runs in a virtual machine, which does not have the client's path.
+// socket returns the path of the engine's socket on the engine's host. An engine in a virtual
+// machine does not have the client's path.
 func (e *engine) socket(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, quickTimeout)
 	defer cancel()
 	path, isPath := strings.CutPrefix(e.cli.DaemonHost(), "unix://")
-	found, _ := e.cli.Info(ctx, client.InfoOptions{}) // the next request reports an engine that has gone
-	if !isPath || found.Info.OperatingSystem == "Docker Desktop" {
+	found, _ := e.cli.Info(ctx, client.InfoOptions{})      // the next request reports an engine that has gone
+	kernel, _ := os.ReadFile("/proc/sys/kernel/osrelease") // only Linux has the file
+	inMachine := found.Info.KernelVersion != strings.TrimSpace(string(kernel))
+	if !isPath || inMachine || found.Info.OperatingSystem == "Docker Desktop" {
 		path = usualSocket
 	}
 	return cmp.Or(os.Getenv("TESTCONTAINERS_DOCKER_SOCKET_OVERRIDE"), path)

@@ -15,6 +15,9 @@ type usedPath struct {
 	container, path string
 }
 
+// desktopMounts precedes the paths of this machine in the virtual machine of Docker Desktop.
+const desktopMounts = "/host_mnt"
+
 // usedPaths returns the mounts of all running containers.
 func (e *engine) usedPaths(ctx context.Context) (used []usedPath, err error) {
 	var containers client.ContainerListResult
@@ -41,7 +44,7 @@ func (e *engine) usedPaths(ctx context.Context) (used []usedPath, err error) {
 			monitor := m.Source == "/" && !m.RW // reads the whole machine, and owns no data
 			for _, path := range []string{m.Source, bound[m.Name]} {
 				if path != "" && !monitor {
-					used = append(used, usedPath{container: name, path: realPath(path)})
+					used = append(used, usedPath{container: name, path: realPath(strings.TrimPrefix(path, desktopMounts))})
 				}
 			}
 		}

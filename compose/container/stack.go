@@ -31,7 +31,9 @@ type Service struct {
 	Product    string   // the broker that mqlab provides
 
 	Wrapper []string          // the new entrypoint, which gets the service's command line
-	Mounts  map[string]string // paths on this machine, by path in the container
+	Mounts  map[string]string // paths on the engine's machine, by path in the container
+	// Executable returns the content of Program for an architecture, such as arm64. Executable may be nil.
+	Executable func(architecture string) ([]byte, error)
 }
 
 // Stack is a private copy of a user's service and its dependencies.
@@ -41,31 +43,45 @@ type Stack struct {
 	name     string
 	project  project
 	stop     Stop
+	say      func(string)
 	settings []string
+	emulated string
+	imageID  string  // of the tested service
+	wrapped  int     // the words of the wrapper
 	tested   *broker // watches the service's container
 }
 
 // Up builds and starts a service with the user's own Docker Compose. The caller must call Down.
 func (p *Provider) Up(ctx context.Context, o *compose.Opener, service Service) (*Stack, error) {
-	e, err := p.engine(ctx)
+	e, err := p.anyEngine(ctx)
 	if err != nil {
 		return nil, err
 	}
-	s := &Stack{engine: e, name: "mqlab-" + strings.ToLower(rand.Text()[:10])}
+	s := &Stack{engine: e, name: "mqlab-" + strings.ToLower(rand.Text()[:10]), say: o.Say, wrapped: len(service.Wrapper)}
 	if s.tool, err = findCompose(ctx); err != nil {
 		return nil, err
 	}
 	if err := s.read(ctx, service); err != nil {
 		return nil, err
 	}
-	if err := s.prepare(ctx, o, service); err != nil {
+	architecture, executable, err := p.program(ctx, service)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.prepare(ctx, o, service, architecture); err != nil {
 		return nil, err
 	}
 	if err := e.reaper.connect(ctx, o, e); err != nil {
 		return nil, err
 	}
 	o.Say("starting " + s.project.tested + " and its dependencies")
-	if err = s.apply(ctx, "up", "--detach", "--build", s.project.tested); err != nil {
+	if executable != nil {
+		err = s.copyProgram(ctx, executable, e.labels(o, "service"))
+	}
+	if err == nil {
+		err = s.apply(ctx, "up", "--detach", "--build", s.project.tested)
+	}
+	if err != nil {
 		return nil, errors.Join(err, s.Down())
 	}
 	s.tested = &broker{engine: e, id: s.name, died: make(chan struct{})}
@@ -90,22 +106,28 @@ func (s *Stack) read(ctx context.Context, service Service) error {
 		s.project.service()["image"] = literal(service.Image)
 		return nil
 	}
-	args := []string{"--profile", "*"}
+	var file []string
 	if service.File != "" {
-		args = append(args, "--file", service.File)
+		file = []string{"--file", service.File}
 	}
-	resolved, err := s.run(ctx, nil, append(args, "config")...)
-	if err == nil {
-		err = yaml.Unmarshal(resolved, &s.project.file)
+	// With all profiles, a missing env_file of an inactive profile is an error. Compose then resolves
+	// the active profiles, or else the service's own profile.
+	var first error
+	for i, args := range [][]string{{"--profile", "*", "config"}, {"config"}, {"config", service.Name}} {
+		resolved, err := s.run(ctx, nil, slices.Concat(file, args)...)
+		if s.project.file = (object{}); err == nil {
+			err = yaml.Unmarshal(resolved, &s.project.file)
+		}
+		if err == nil && (i == 0 || s.project.services()[service.Name] != nil) {
+			return s.project.check()
+		}
+		first = cmp.Or(first, err)
 	}
-	if err != nil {
-		return fmt.Errorf("read the compose file: %w", err)
-	}
-	return s.project.check()
+	return fmt.Errorf("read the compose file: %w", first)
 }
 
 // prepare rewrites the project for the test.
-func (s *Stack) prepare(ctx context.Context, o *compose.Opener, service Service) error {
+func (s *Stack) prepare(ctx context.Context, o *compose.Opener, service Service, architecture string) error {
 	p, labels := s.project, s.engine.labels(o, "service")
 	folder, _ := os.Getwd() // only tells the images of different projects apart
 	p.dropBroker(service.Product)
@@ -136,6 +158,18 @@ func (s *Stack) prepare(ctx context.Context, o *compose.Opener, service Service)
 	s.settings = append(p.settings(), image.Config.Env...)
 	p.wrap(service, image.Config.Entrypoint, image.Config.Cmd)
 	p.service()["container_name"] = s.name
+	if service.Executable == nil {
+		return nil
+	}
+	s.imageID, s.emulated = image.ID, p.emulation(architecture, image.Architecture)
+	p.mountProgram(p.service(), s.name)
+	if owner := p.leaveHost(o.Say); owner != nil {
+		owner["image"], owner["entrypoint"] = image.ID, literals(service.Wrapper)
+		owner["healthcheck"], owner["stop_signal"] = object{"disable": true}, "SIGTERM"
+		disown(owner)
+		label(owner, labels)
+		p.mountProgram(owner, s.name)
+	}
 	return nil
 }
 
@@ -192,6 +226,13 @@ func (s *Stack) Down() error {
 		s.tested.unwatch()
 	}
 	return s.engine.call(context.Background(), func(ctx context.Context) error {
-		return s.apply(ctx, "down", "--volumes", "--timeout", "2")
+		err := s.apply(ctx, "down", "--volumes", "--timeout", "2")
+		return errors.Join(err, s.engine.removeVolume(ctx, s.name))
 	})
+}
+
+// CheckCompose returns an error if Docker Compose is not installed.
+func CheckCompose(ctx context.Context) error {
+	_, err := findCompose(ctx)
+	return err
 }

@@ -1,22 +1,14 @@
-// Package tunnel carries TCP connections from a container's 127.0.0.1 to the same ports of the
-// host's 127.0.0.1. A folder that both sides share has a Unix socket for each port, so no server
-// has to listen on another interface.
+// Package tunnel carries TCP connections between a container's 127.0.0.1 and the same ports of the
+// host's 127.0.0.1, so no server has to listen on another interface. A Link needs only a stream,
+// such as the standard input and output of a process in the container.
 package tunnel
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"io"
 	"net"
-	"os"
-	"path/filepath"
-	"strings"
 	"sync"
-	"syscall"
 )
-
-const suffix = ".port"
 
 // End is the host's or the container's end of a tunnel.
 type End struct {
@@ -37,54 +29,20 @@ func (e *End) Close() {
 	e.tasks.Wait()
 }
 
-// Listen opens a Unix socket for any user, because the container's user is unknown. A parent
-// folder must keep out the other users of the host.
-func Listen(ctx context.Context, path string) (net.Listener, error) {
-	ln, err := new(net.ListenConfig).Listen(ctx, "unix", path)
-	if err != nil {
-		return nil, err
-	}
-	if err := os.Chmod(path, 0o777); err != nil {
-		return nil, errors.Join(err, ln.Close())
-	}
-	return ln, nil
-}
-
-// Export offers the servers on this machine in dir. A container reaches other servers by itself.
-func (e *End) Export(dir string, servers []string) error {
+// onThisMachine returns the local servers by their ports.
+func onThisMachine(servers []string) map[string]string {
 	local := map[string]string{}
 	for _, server := range servers {
 		if host, port, _ := net.SplitHostPort(server); host == "localhost" || net.ParseIP(host).IsLoopback() {
 			local[port] = server
 		}
 	}
-	for port, server := range local {
-		ln, err := Listen(e.ctx, filepath.Join(dir, port+suffix))
-		if err != nil {
-			return fmt.Errorf("open a tunnel to %s: %w", server, err)
-		}
-		e.forward(ln, "tcp", server)
-	}
-	return nil
+	return local
 }
 
-// Import listens on each port that dir offers.
-func (e *End) Import(dir string) error {
-	sockets, err := filepath.Glob(filepath.Join(dir, "*"+suffix))
-	for _, socket := range sockets {
-		ln, err := new(net.ListenConfig).Listen(e.ctx, "tcp", "127.0.0.1:"+strings.TrimSuffix(filepath.Base(socket), suffix))
-		if errors.Is(err, syscall.EADDRINUSE) { // the container shares the host's network
-			continue
-		}
-		if err != nil {
-			return fmt.Errorf("open a tunnel to the host: %w", err)
-		}
-		e.forward(ln, "unix", socket)
-	}
-	return err
-}
+type dial func(context.Context) (io.ReadWriteCloser, error)
 
-func (e *End) forward(ln net.Listener, network, address string) {
+func (e *End) forward(ln net.Listener, to dial) {
 	context.AfterFunc(e.ctx, func() { _ = ln.Close() })
 	e.tasks.Go(func() {
 		for {
@@ -92,27 +50,30 @@ func (e *End) forward(ln net.Listener, network, address string) {
 			if err != nil {
 				return
 			}
-			e.tasks.Go(func() { join(e.ctx, client, network, address) })
+			e.tasks.Go(func() {
+				if server, err := to(e.ctx); err == nil {
+					join(e.ctx, client, server, func() {})
+				} else {
+					_ = client.Close()
+				}
+			})
 		}
 	})
 }
 
 // join copies both directions until the server hangs up. The client's half-close is passed on,
-// because the proxy then waits for the broker's last responses.
-func join(ctx context.Context, client net.Conn, network, address string) {
+// because the proxy then waits for the broker's last responses. sent runs after the half-close.
+func join(ctx context.Context, client, server io.ReadWriteCloser, sent func()) {
 	var sending sync.WaitGroup
 	defer sending.Wait()
 	ctx, hangUp := context.WithCancel(ctx)
 	defer hangUp()
 	context.AfterFunc(ctx, func() { _ = client.Close() })
-	server, err := new(net.Dialer).DialContext(ctx, network, address)
-	if err != nil {
-		return
-	}
 	context.AfterFunc(ctx, func() { _ = server.Close() })
 	sending.Go(func() {
 		_, _ = io.Copy(server, client)
-		_ = server.(interface{ CloseWrite() error }).CloseWrite()
+		_ = closeWrite(server)
+		sent()
 	})
 	_, _ = io.Copy(client, server)
 }

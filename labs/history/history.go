@@ -42,6 +42,8 @@ type Setup struct {
 	Broker     brokers.Origin `json:"broker,omitzero"`
 	Probes     []Probe        `json:"probes"`
 	Choice     Choice         `json:"choice,omitzero"`
+	// Emulated says why the program runs in an emulator, where the tracer may miss writes.
+	Emulated string `json:"emulated,omitempty"`
 	// ByCommand is set if the user's command sends the messages.
 	ByCommand bool `json:"byCommand,omitempty"`
 	// Replay is set if the faults come from a lab. Such a test does not claim to be complete.

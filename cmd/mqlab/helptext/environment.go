@@ -26,6 +26,7 @@ func Variables(drivers []brokers.Driver) []Variable {
 	return []Variable{
 		{[]string{compose.EnvChoice}, "default for `--broker`, as a comma-separated list; put addresses with passwords here"},
 		{[]string{"MQLAB_ALLOW_PORTS"}, "ports of other brokers that your program may reach, such as `9092,1883`"},
+		{[]string{"MQLAB_LINUX_EXECUTABLE"}, "the static Linux mqlab that runs inside a service's container (default: mqlab finds it)"},
 		{[]string{"MQLAB_LOGIN"}, "default for `--login`, also for labs: USER:PASSWORD of a program that logs in with SCRAM"},
 		{[]string{"MQLAB_STATE"}, "folder that records kept brokers and killed runs (default `~/.local/state/mqlab`)"},
 		{[]string{"MQLAB_JAVA_OPTS"}, "extra JVM flags for native brokers, such as `-Xmx256m`"},

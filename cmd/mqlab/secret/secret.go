@@ -193,8 +193,13 @@ func (f *Filter) replaceArguments(args []string, find func(string) []span, with 
 	return replaced
 }
 
-// HideError returns an error that wraps err and shows no secret.
-func (f *Filter) HideError(err error) error { return hiddenError{f.Hide(err.Error()), err} }
+// HideError returns an error that wraps err and shows no secret, or nil for nil.
+func (f *Filter) HideError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return hiddenError{f.Hide(err.Error()), err}
+}
 
 type hiddenError struct {
 	text  string

@@ -1,0 +1,78 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"syscall"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/gate/tunnel"
+	"github.com/mqlab/mqlab/labs/explore"
+)
+
+// The two jobs of mqlab in a service's container.
+const (
+	insideWait  = "wait"  // the entrypoint, which keeps the container running
+	insideServe = "serve" // runs the test; the standard input and output carry the tunnel
+)
+
+// greeting is the first message of the host and of the container.
+type greeting struct {
+	Build    string
+	Settings []string // may hold the service's secrets
+}
+
+func insideCommand() *cobra.Command {
+	c := &cobra.Command{Use: "inside", Hidden: true}
+	c.AddCommand(
+		&cobra.Command{Use: insideWait, DisableFlagParsing: true, RunE: interruptible(waitInside)},
+		&cobra.Command{Use: insideServe, DisableFlagParsing: true, RunE: interruptible(serveInside)})
+	return c
+}
+
+func waitInside(ctx context.Context, _ []string) error {
+	signal.Ignore(syscall.SIGCHLD) // the kernel then reaps the orphans of process 1
+	<-ctx.Done()
+	return nil
+}
+
+// serveInside runs the host's test of a command.
+func serveInside(ctx context.Context, command []string) error {
+	link, err := tunnel.Guest(ctx, struct {
+		io.Reader
+		io.WriteCloser
+	}{os.Stdin, os.Stdout})
+	if err != nil {
+		return environment(err)
+	}
+	// The link ends with the process: Close would wait for the standard input.
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		<-link.Done()
+		cancel()
+	}()
+	var host greeting
+	if err = json.NewDecoder(link).Decode(&host); err == nil {
+		err = json.NewEncoder(link).Encode(greeting{Build: buildID()})
+	}
+	if err != nil {
+		return environment(fmt.Errorf("greet the host: %w", err))
+	}
+	err = explore.Serve(ctx, link, command, func(t *explore.Test) {
+		p, _ := productNamed(t.Lab.Scenario.Product)
+		t.Driver, t.Protocol, t.Judge = p.driver, *protocolOf(p.driver.Name()), assert.Findings
+		t.Hide = filterOf(t.Lab, host.Settings...).Masked
+	})
+	if err != nil && ctx.Err() == nil {
+		return environment(err)
+	}
+	<-ctx.Done() // the host hangs up when it has read the result
+	return nil
+}

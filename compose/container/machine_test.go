@@ -1,0 +1,201 @@
+package container_test
+
+import (
+	"errors"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/compose/container"
+	"github.com/mqlab/mqlab/gate/tunnel"
+)
+
+func must(t *testing.T, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// shell runs a script in mqlab's folder and environment.
+func shell(m *clitest.CLI, script string) (string, error) {
+	c := exec.CommandContext(m.T.Context(), "sh", "-c", script)
+	c.Dir, c.Env = m.Dir, m.Env
+	out, err := c.CombinedOutput()
+	return string(out), err
+}
+
+// apart starts an engine that stands for an engine in a virtual machine. It sees neither the
+// client's folder, nor the client's executable, nor the client's 127.0.0.1.
+func apart(m *clitest.CLI) *clitest.CLI {
+	t := m.T
+	t.Helper()
+	if _, err := exec.LookPath("dockerd"); err != nil || os.Geteuid() != 0 {
+		t.Skip("a second engine needs root and dockerd")
+	}
+	dir, err := os.MkdirTemp("", "mqlab-") // the paths of sockets must be short
+	must(t, err)
+	host := "unix://" + dir + "/sock"
+	engine := exec.Command("unshare", "--mount", "--net", "--propagation", "private", "sh", "-c",
+		`mount -t tmpfs none "$1" && mount -t tmpfs none /run && exec dockerd --bridge=none --iptables=false `+
+			`--data-root "$2/data" --exec-root "$2/run" --pidfile "$2/pid" -H "$3"`, "sh", m.Dir, dir, host)
+	log := &clitest.Output{}
+	engine.Stdout, engine.Stderr = log, log
+	must(t, engine.Start())
+	t.Cleanup(func() {
+		must(t, engine.Process.Signal(syscall.SIGTERM), engine.Wait(), os.RemoveAll(dir))
+		if t.Failed() {
+			t.Log(log)
+		}
+	})
+	clitest.Eventually(t, "the second engine answers", func() bool {
+		_, err := shell(m, "docker -H "+host+" version")
+		return err == nil
+	})
+	out, err := shell(m, "mkdir tmp && cp "+m.Path+" mqlab && "+
+		"docker save mqlab-local/mqlab:latest $MQLAB_IMAGE_RABBITMQ | docker -H "+host+" load")
+	if err != nil {
+		t.Fatal(err, out)
+	}
+	m = m.With(t, "DOCKER_HOST="+host, "TMPDIR="+m.Dir+"/tmp", "TESTCONTAINERS_RYUK_DISABLED=true")
+	m.Path = filepath.Join(m.Dir, "mqlab")
+	if out, _ := shell(m, "docker create --mount type=bind,src=$PWD/mqlab,dst=/x mqlab-local/mqlab"); !strings.Contains(out, "does not exist") {
+		t.Fatalf("the engine sees the client's files: %s", out)
+	}
+	return m
+}
+
+func checkNothingLeft(m *clitest.CLI) {
+	m.T.Helper()
+	const all = "docker ps -aq; docker volume ls -q; docker network ls -q --filter type=custom"
+	if left, err := shell(m, all); err != nil || left != "" {
+		m.T.Errorf("left on the engine: %s %v", left, err)
+	}
+}
+
+func TestRealEngineServiceInVirtualMachine(t *testing.T) {
+	t.Parallel()
+	m := apart(withEngine(t))
+	clitest.WriteFile(t, m.Dir+"/docker-compose.yml", serviceFile)
+	wrong, right := m.With(t, "LAB=ack-first-crash", "VOLUME=v"), m.With(t, "LAB=consumer-crash", "VOLUME=v")
+	for m, want := range map[*clitest.CLI]string{wrong: "\nNOT SAFE: ", right: "\nSAFE: "} {
+		if out, stderr, _ := m.Run(serviceTest("--compose", "worker")...); !strings.Contains(out, want) {
+			t.Errorf("want %q:\n%s%s", want, out, stderr)
+		}
+	}
+	checkNothingLeft(m)
+
+	// No reaper runs, so the next test removes the remains of a killed test.
+	c, _ := right.Start(serviceTest("--compose", "worker")...)
+	clitest.Eventually(t, "the service runs", func() bool {
+		out, _ := shell(m, "docker ps -q --filter ancestor=mqlab-local/mqlab")
+		return out != ""
+	})
+	kill(t, c)
+	right.Must(0, serviceTest("--compose", "worker", "--dry")...)
+	checkNothingLeft(m)
+	if left, err := filepath.Glob(m.Dir + "/tmp/mqlab-*"); len(left) > 0 || err != nil {
+		t.Errorf("left in the temporary folder: %q, %v", left, err)
+	}
+}
+
+// hostFile has two services on the host's network. The worker prints passwords, and fails if it
+// reaches the user's server.
+const hostFile = `services:
+  worker:
+    image: ${MQLAB_IMAGE_RABBITMQ}
+    network_mode: host
+    extra_hosts: ["db:127.0.0.1"]
+    environment: {DB_PASSWORD: Zq1-own}
+    secrets: [key]
+    depends_on: [db]
+    command:
+      - bash
+      - -c
+      - >-
+        echo printed $$DB_PASSWORD Zq2-other Zq3-file >&2; grep -q db /etc/hosts && ! : 2>/dev/null </dev/tcp/127.0.0.1/${PORT} &&
+        exec /.mqlab/mqlab role consumer --lab rabbitmq/consumer-crash
+  db:
+    image: ${MQLAB_IMAGE_RABBITMQ}
+    network_mode: host
+    environment: [POSTGRES_PASSWORD=Zq2-other]
+    command: [bash, -c, "trap exit TERM; sleep 600 & wait"]
+secrets:
+  key: {file: ./key}
+`
+
+func TestRealEngineServiceKeepsToItself(t *testing.T) {
+	t.Parallel()
+	m := withEngine(t)
+	theirs, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	defer theirs.Close()
+	_, port, _ := net.SplitHostPort(theirs.Addr().String())
+	clitest.WriteFile(t, m.Dir+"/docker-compose.yml", hostFile)
+	clitest.WriteFile(t, m.Dir+"/key", "Zq3-file\n")
+	m.With(t, "PORT="+port).Must(0, serviceTest("--compose", "worker", "--dry", "--timeout", "20s")...)
+	if out, _ := shell(m, "grep -rh -e Zq -e ^printed runs | sort -u"); out != "printed REDACTED REDACTED REDACTED\n" {
+		t.Errorf("the run folders have:\n%s", out)
+	}
+	checkEngineEmpty(m)
+}
+
+// The image claims another architecture. Its program runs natively, so only the claim can deny SAFE.
+func TestRealEngineServiceEmulated(t *testing.T) {
+	t.Parallel()
+	m := withEngine(t)
+	const image = "mqlab-local/emulated"
+	out, err := shell(m, `mkdir tmp && tar -cf layer.tar tmp &&
+printf '{"architecture": "riscv64", "os": "linux", "config": {"WorkingDir": "/tmp"},
+  "rootfs": {"type": "layers", "diff_ids": ["sha256:%.64s"]}}' "$(sha256sum layer.tar)" >config.json &&
+echo '[{"Config": "config.json", "RepoTags": ["`+image+`:latest"], "Layers": ["layer.tar"]}]' >manifest.json &&
+tar -c layer.tar config.json manifest.json | docker load`)
+	if err != nil {
+		t.Fatal(err, out)
+	}
+	defer docker(t, "rmi", image)
+	out, _ = m.Must(clitest.ExitInconclusive, serviceTest("--image", image, "--only", "before the ack",
+		"--", container.Program, "role", "consumer", "--lab", "rabbitmq/consumer-crash")...)
+	if !strings.Contains(out, "\nINCONCLUSIVE: ") || !strings.Contains(out, "is for linux/riscv64 and runs emulated") {
+		t.Error(out)
+	}
+}
+
+// The only listener in the container is the tunnel's own, so the connection comes back to the host.
+func TestRealEngineServiceIsDialled(t *testing.T) {
+	t.Parallel()
+	m := withEngine(t)
+	server, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	defer server.Close()
+	provider := &container.Provider{}
+	defer provider.Close()
+	stack, err := provider.Up(t.Context(), &compose.Opener{State: m.Dir + "/state"}, container.Service{
+		Image: "mqlab-local/mqlab:latest", Wrapper: []string{container.Program, "inside", "wait"},
+		Executable: func(string) ([]byte, error) { return os.ReadFile(m.Path) }})
+	must(t, err)
+	defer func() { must(t, stack.Down()) }()
+	stream, err := stack.Exec(t.Context(), os.Stderr, container.Program, "inside", "serve")
+	must(t, err)
+	link, err := tunnel.Host(t.Context(), stream, []string{server.Addr().String()})
+	must(t, err)
+	defer link.Close()
+	conn, err := link.Dial(t.Context(), server.Addr().(*net.TCPAddr).Port)
+	must(t, err)
+	_, err = io.WriteString(conn, "GET /")
+	must(t, err, conn.Close(), server.(*net.TCPListener).SetDeadline(time.Now().Add(time.Minute)))
+	accepted, err := server.Accept()
+	must(t, err)
+	defer accepted.Close()
+	if got, err := io.ReadAll(accepted); err != nil || string(got) != "GET /" {
+		t.Errorf("the server got %q, %v", got, err)
+	}
+}
