@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"net/url"
 	"slices"
 	"testing"
 
@@ -39,10 +40,10 @@ func TestAcks(t *testing.T) {
 		for i, body := range []string{"a", "b", "c"} {
 			messages = pulsar.Append(messages, pulsar.Message, field(1, 0).Blob(2, id(uint64(i))), payload(body))
 		}
-		if err := p.Tap(d, nil, nil).FromBroker(t.Context(), bytes.NewReader(messages), io.Discard); !errors.Is(err, io.EOF) {
+		if err := p.Tap(d, &url.URL{}, nil).FromBroker(t.Context(), bytes.NewReader(messages), io.Discard); !errors.Is(err, io.EOF) {
 			t.Fatal(err)
 		}
-		err := p.Tap(d, nil, nil).FromProgram(t.Context(), bytes.NewReader(c.commands), io.Discard)
+		err := p.Tap(d, &url.URL{}, nil).FromProgram(t.Context(), bytes.NewReader(c.commands), io.Discard)
 		if got := d.Lines()[3:]; !errors.Is(err, io.EOF) || !slices.Equal(got, c.want) {
 			t.Errorf("%s: %q, %v", name, got, err)
 		}
@@ -51,7 +52,7 @@ func TestAcks(t *testing.T) {
 
 // A start script may only check that the port is open.
 func TestSilentConnectionIsNoRefusal(t *testing.T) {
-	if err := Protocol().Tap(nil, nil, nil).FromProgram(t.Context(), bytes.NewReader(nil), io.Discard); !errors.Is(err, io.EOF) {
+	if err := Protocol().Tap(nil, &url.URL{}, nil).FromProgram(t.Context(), bytes.NewReader(nil), io.Discard); !errors.Is(err, io.EOF) {
 		t.Error(err)
 	}
 }
@@ -59,7 +60,7 @@ func TestSilentConnectionIsNoRefusal(t *testing.T) {
 // The second of four messages is refused, the third gets an error, and the fourth loses its receipt.
 func TestAnswersToSends(t *testing.T) {
 	d := &wiretest.Diary{Faults: map[string]error{"b": wire.ErrRefuse, "d": wire.ErrLoseConfirm}}
-	x := Protocol().Tap(d, nil, nil)
+	x := Protocol().Tap(d, &url.URL{}, nil)
 	sends := pulsar.Append(nil, pulsar.Producer, pulsar.Body(nil).Text(1, "non-persistent://a/b/events"), nil)
 	for i, body := range []string{"a", "b", "c", "d"} {
 		sends = pulsar.Append(sends, pulsar.Send, field(2, uint64(i)), payload(body))

@@ -59,6 +59,7 @@ func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) err
 
 // forward sends a command to the broker when the watcher allows it.
 func (t *tap) forward(ctx context.Context, f pulsar.Frame, to io.Writer) error {
+	f.Raw = confine(f, t.broker)
 	switch f.Kind {
 	case pulsar.Connect:
 		f.Raw, t.client = t.logIn(f), f.Text(1)

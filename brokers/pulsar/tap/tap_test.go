@@ -21,7 +21,8 @@ import (
 	"github.com/mqlab/mqlab/gate/wire/wiretest"
 )
 
-// The tap follows a client: each message of a batch, acks and redeliveries.
+// The tap follows a client: each message of a batch, acks and redeliveries. The consumer names
+// a namespace that the broker does not have.
 func TestTap(t *testing.T) {
 	for name, codec := range map[string]client.CompressionType{"none": client.NoCompression, "LZ4": client.LZ4, "zlib": client.ZLib, "ZSTD": client.ZSTD, "Snappy": client.SNAPPY} {
 		t.Run(name, func(t *testing.T) { follow(t, codec) })
@@ -53,7 +54,7 @@ func follow(t *testing.T, codec client.CompressionType) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	consumer, err := c.Subscribe(client.ConsumerOptions{Topic: "orders", SubscriptionName: "ledger", Type: client.Shared, NackRedeliveryDelay: time.Millisecond, NackPrecisionBit: new(int64), AckWithResponse: true})
+	consumer, err := c.Subscribe(client.ConsumerOptions{Topic: "persistent://acme/prod/orders", SubscriptionName: "ledger", Type: client.Shared, NackRedeliveryDelay: time.Millisecond, NackPrecisionBit: new(int64), AckWithResponse: true})
 	if err != nil {
 		t.Fatal(err)
 	}
