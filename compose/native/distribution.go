@@ -27,6 +27,8 @@ type Distribution struct {
 	Arrange func(ctx context.Context, j *JVM, dir string) (main []string, ports []int, err error)
 	// After runs in the installation folder once the jars are downloaded.
 	After func(ctx context.Context, j *JVM, dir string) error
+	// Made is the file that After creates. Install repeats After for an installation without that file.
+	Made string
 }
 
 // JVM is a Java runtime with a class path.

@@ -63,6 +63,9 @@ func (Provider) Install(ctx context.Context, o *compose.Opener, product string) 
 	} else {
 		o.Say(fmt.Sprintf("%s %s is already installed in %s", product, d.Version, dir))
 	}
+	if err := d.update(ctx, java, dir); err != nil {
+		return fmt.Errorf("update %s %s: %w", product, d.Version, err)
+	}
 	if compose.Exists(filepath.Join(dir, archiveFile)) {
 		return nil
 	}
@@ -76,6 +79,21 @@ func (Provider) Install(ctx context.Context, o *compose.Opener, product string) 
 	}
 	o.Say(fmt.Sprintf("%s %s: class-data archive of %d MB after %.1f s", product, d.Version, st.Size()>>20, time.Since(start).Seconds()))
 	return nil
+}
+
+// update completes an older mqlab's installation, and drops its outdated class-data archive.
+func (d Distribution) update(ctx context.Context, java, dir string) error {
+	if d.Made == "" || compose.Exists(filepath.Join(dir, d.Made)) {
+		return nil
+	}
+	j, err := d.jvmInstalled(java)
+	if err != nil {
+		return err
+	}
+	if err := os.RemoveAll(filepath.Join(dir, archiveFile)); err != nil {
+		return err
+	}
+	return d.After(ctx, j, dir)
 }
 
 // resolve downloads the jars into a temporary folder and renames the complete folder to dir.

@@ -35,7 +35,7 @@ func Product() compose.Product {
 			Flags: []string{"-Xms64m", "-Xmx256m", "-XX:MaxDirectMemorySize=256m", "-Dtls.server.mode=disabled",
 				// How long an orderly consumer's queue lock outlives its owner, in ms.
 				"-Drocketmq.broker.rebalance.lockMaxLiveTime=5000"},
-			Arrange: arrange, After: compileNode},
+			Arrange: arrange, After: compileNode, Made: nodeJar},
 		StandIn: compose.Served(remoting.Open), Lacks: []brokers.Capability{brokers.Durable, brokers.Quorum, brokers.Setup}, NotServed: remoting.NotServed,
 	}
 }
@@ -120,8 +120,9 @@ func free(port int) bool {
 // compileTimeout bounds the compilation, which takes about a second.
 const compileTimeout = time.Minute
 
-// nodeJar contains the main class.
-const nodeJar = "node.jar"
+// nodeJar contains the main class. Raise the number with each change of Node.java, so that no
+// installation keeps the older class.
+const nodeJar = "node-2.jar"
 
 // compileNode compiles the main class that starts the name server and the broker.
 func compileNode(ctx context.Context, j *native.JVM, dir string) error {
@@ -157,9 +158,14 @@ func writeNodeJar(path string, class []byte) error {
 		return err
 	}
 	z := zip.NewWriter(f)
-	w, err := z.Create("Node.class")
-	if err == nil {
-		_, err = w.Write(class)
+	add := func(name string, content []byte) error {
+		w, err := z.Create(name)
+		if err == nil {
+			_, err = w.Write(content)
+		}
+		return err
 	}
+	const replication = "META-INF/service/org.apache.rocketmq.store.ha.HAService" // names the class to load
+	err = errors.Join(add("Node.class", class), add(replication, []byte("Node\n")))
 	return errors.Join(err, z.Close(), f.Close())
 }
