@@ -19,6 +19,8 @@ has "${CHROMIUM:-chromium}" || missing+=(chromium fonts-dejavu-core)
 has gcc || missing+=(gcc libc6-dev) # for the race detector
 { has dockerd && has iptables; } || docker version >/dev/null 2>&1 || missing+=(docker.io iptables)
 has musl-gcc || missing+=(musl-tools) # for the tracer's tests
+has qemu-system-aarch64 || missing+=(qemu-system-arm) # for scripts/arm64-vm.sh, like cpio
+has cpio || missing+=(cpio)
 docker compose version >/dev/null 2>&1 || has docker-compose || missing+=(docker-compose)
 
 if [ ${#missing[@]} = 0 ]; then

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the linters, the Go tests, all labs on native brokers, their pages in a browser, and
-# two labs per broker in containers.
+# two labs per broker in containers, and the tracer's tests on an emulated arm64 machine.
 # Run scripts/install-brokers.sh first. MQLAB_TEST=full adds the race detector
 # and the steps marked "full". MQLAB_TEST_ROUNDS=N repeats each lab. Without a container
 # engine, the container steps are skipped, or fail if MQLAB_REQUIRE_DOCKER=1.
@@ -24,6 +24,7 @@ race_test() { CGO_ENABLED=${full:-0} go_test ${full:+-race} "$@"; }
 # These two start thousands of short processes, which are cheapest with a single thread each.
 cli_test() { go_test -exec 'env GOMAXPROCS=1' -parallel 4 "$@"; }
 labs() { GOMAXPROCS=${threads-1} "$mqlab" run "$@" --repeat "${MQLAB_TEST_ROUNDS:-1}" --parallel 4 --runs "$work/runs"; }
+loopback_only() { local status && status=$("$mqlab" broker status) && echo "$status" && [[ $status != *"all interfaces"* ]]; }
 address() { sed -n 's/\\u0026/\&/g; s/.*"address":"\([^"]*\)".*/\1/p' "$MQLAB_STATE/kept/$1.json"; }
 
 go build -o "$mqlab" ./cmd/mqlab
@@ -43,7 +44,7 @@ for p in $products; do
   step "start $p" "$mqlab" broker up "$p" --broker native
   full export "MQLAB_TEST_BROKER_${p^^}=$(address "$p")" # the Go tests then also use the real broker
 done
-step "status" "$mqlab" broker status
+step "status: every port is on 127.0.0.1" loopback_only
 step "go test: cmd/mqlab" cli_test -skip "$designs" ./cmd/mqlab
 step "go test: other packages" race_test -skip '/ten-thousand|//ten-thousand' $(go list ./... | grep -vE '/(cmd/mqlab|labs/explore)$')
 # On a real broker, a single queue type or subscription type covers the driver.
@@ -51,6 +52,8 @@ many='Conformance/ten-thousand|Conformance/(quorum|exclusive)/ten-thousand|Confo
 GOMAXPROCS=1 full step "go test: 10,000 messages" go_test -p 2 -run "$many" $(printf './brokers/%s\n' $products)
 step "labs: native" labs '*/*' --broker native
 step "stop the brokers" "$mqlab" broker down
+step "arm64: the tracer" scripts/arm64.sh tracer
+full step "arm64: a whole test" scripts/arm64.sh example
 step "pages in a browser" scripts/pages.sh check "$work"/runs/rabbitmq/*/latest
 
 if start_engine "$work"; then

@@ -33,7 +33,10 @@ func TestWithoutTracing(t *testing.T) {
 	t.Parallel()
 	forbidPtrace(t)
 	m := newMqlab(t)
-	out, _ := m.must(exitInconclusive, m.testOf("transactional-dedupe")...)
+	out, stderr := m.must(exitInconclusive, m.testOf("transactional-dedupe")...)
+	if !regexp.MustCompile(`^mqlab cannot see the program's writes(?s:.*) --image IMAGE -- `).MatchString(stderr) {
+		t.Error(stderr)
+	}
 	if !regexp.MustCompile(`\nINCONCLUSIVE: crashes between writes were not tried: .*(ptrace|x86-64).*\n$`).MatchString(out) {
 		t.Error(out)
 	}

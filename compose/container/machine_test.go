@@ -137,7 +137,7 @@ func TestRealEngineServiceKeepsToItself(t *testing.T) {
 	m := withEngine(t)
 	theirs, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
-	defer theirs.Close()
+	defer theirs.Close() //nolint:errcheck // test clean-up
 	_, port, _ := net.SplitHostPort(theirs.Addr().String())
 	clitest.WriteFile(t, m.Dir+"/docker-compose.yml", hostFile)
 	clitest.WriteFile(t, m.Dir+"/key", "Zq3-file\n")
@@ -175,9 +175,9 @@ func TestRealEngineServiceIsDialled(t *testing.T) {
 	m := withEngine(t)
 	server, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
-	defer server.Close()
+	defer server.Close() //nolint:errcheck // test clean-up
 	provider := &container.Provider{}
-	defer provider.Close()
+	defer provider.Close() //nolint:errcheck // test clean-up
 	stack, err := provider.Up(t.Context(), &compose.Opener{State: m.Dir + "/state"}, container.Service{
 		Image: "mqlab-local/mqlab:latest", Wrapper: []string{container.Program, "inside", "wait"},
 		Executable: func(string) ([]byte, error) { return os.ReadFile(m.Path) }})
@@ -187,14 +187,14 @@ func TestRealEngineServiceIsDialled(t *testing.T) {
 	must(t, err)
 	link, err := tunnel.Host(t.Context(), stream, []string{server.Addr().String()})
 	must(t, err)
-	defer link.Close()
+	defer link.Close() //nolint:errcheck // test clean-up
 	conn, err := link.Dial(t.Context(), server.Addr().(*net.TCPAddr).Port)
 	must(t, err)
 	_, err = io.WriteString(conn, "GET /")
 	must(t, err, conn.Close(), server.(*net.TCPListener).SetDeadline(time.Now().Add(time.Minute)))
 	accepted, err := server.Accept()
 	must(t, err)
-	defer accepted.Close()
+	defer accepted.Close() //nolint:errcheck // test clean-up
 	if got, err := io.ReadAll(accepted); err != nil || string(got) != "GET /" {
 		t.Errorf("the server got %q, %v", got, err)
 	}

@@ -33,14 +33,14 @@ func listen(t *testing.T, host string) (ln net.Listener, port int) {
 	t.Helper()
 	ln, err := net.Listen("tcp", host+":0")
 	check(t, err)
-	t.Cleanup(func() { ln.Close() })
+	t.Cleanup(func() { _ = ln.Close() })
 	return ln, ln.Addr().(*net.TCPAddr).Port
 }
 
 // echo sends more than a channel's window, half-closes, and expects the server's late answer.
 func echo(t *testing.T, client net.Conn, server net.Listener) {
 	t.Helper()
-	defer client.Close()
+	defer client.Close() //nolint:errcheck // test clean-up
 	request, sent := bytes.Repeat([]byte("ack"), 3<<20), make(chan error, 2)
 	go func() {
 		_, err := client.Write(request)
@@ -82,7 +82,7 @@ func TestHostDialsTheGuest(t *testing.T) {
 	check(t, err)
 	accepted, err := service.Accept()
 	check(t, errors.Join(err, client.Close()))
-	defer accepted.Close()
+	defer accepted.Close() //nolint:errcheck // test clean-up
 	for err == nil { // ends when the client's end has arrived
 		_, err = accepted.Write([]byte("event"))
 	}
