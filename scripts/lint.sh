@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs gofmt and golangci-lint, which includes go vet.
-# MQLAB_TEST=full adds go vet for macOS and govulncheck.
+# Runs gofmt, golangci-lint, which includes go vet, and actionlint.
+# MQLAB_TEST=full adds go vet for macOS and arm64, and govulncheck.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -16,9 +16,15 @@ govulncheck() { tool golang.org/x/vuln/cmd/govulncheck@v1.1.4 "$@"; }
 unformatted=$(gofmt -l .)
 if [ -n "$unformatted" ]; then echo "gofmt would change: $unformatted" && exit 1; fi
 tool github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run --allow-parallel-runners ./...
+actionlint() { tool github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 "$@"; }
+actionlint
+# The manual's workflow uses this clone's action, so that actionlint checks the action too.
+sed -n '/^## GitHub Actions/,/^## GitLab/p' docs/ci.md | sed '1,/^```yaml/d; /^```/,$d; s,OWNER/mqlab@main,./,' |
+  actionlint -stdin-filename .github/workflows/test.yml -
 [ "${MQLAB_TEST:-}" = full ] || exit 0
 
-GOOS=darwin go vet ./...
+GOOS=darwin GOARCH=arm64 go vet ./...
+GOARCH=arm64 go vet ./gate/...
 # The module scan is fast. The slow call-graph scan is needed only if a module is vulnerable.
 if report=$(govulncheck -C cmd/mqlab -scan module 2>&1); then
   echo "no vulnerabilities"

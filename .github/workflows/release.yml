@@ -14,9 +14,7 @@ jobs:
         with:
           go-version-file: go.mod
       - run: scripts/release.sh "${GITHUB_REF_NAME#v}"
-      - run: gh release view "$GITHUB_REF_NAME" || gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes
-        env:
-          GH_TOKEN: ${{ github.token }}
-      - run: gh release upload "$GITHUB_REF_NAME" dist/* --clobber
+      # A published release may be immutable, so the files must come with its creation.
+      - run: gh release create "$GITHUB_REF_NAME" dist/* --verify-tag --generate-notes
         env:
           GH_TOKEN: ${{ github.token }}

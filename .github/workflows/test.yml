@@ -9,20 +9,44 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    container: golang:1.26-bookworm
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
       - uses: actions/cache@v4
         with:
-          path: |
-            ~/.cache/mqlab
-            ~/.m2/repository
-            ~/.cache/go-build
-            /go/pkg/mod
+          path: ~/kept
           key: mqlab-${{ hashFiles('go.sum', 'scripts/*.sh', 'compose/*/pom.xml') }}
           restore-keys: mqlab-
-      - run: bash .ci/run
+      # A job's own container would get the runner's engine. This container starts a private engine.
+      # Its user does not own the checkout, so the tests run in a copy.
+      - run: >-
+          docker run --rm --init --privileged --cgroupns host --env CI --env MQLAB_TEST --volume /tmp
+          --volume "$PWD:/checkout:ro" --volume ~/kept/cache:/root/.cache --volume ~/kept/maven:/root/.m2
+          --volume ~/kept/modules:/go/pkg/mod golang:1.26-bookworm
+          bash -c 'cp -R /checkout /clone && exec /clone/.ci/run'
         env:
-          CI: "true"
           MQLAB_TEST: ${{ github.event_name == 'schedule' && 'full' || '' }}
+      - run: sudo rm -rf ~/kept/cache/mqlab/engine && sudo chown -R "$USER" ~/kept
+  arm64:
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 30
+    env:
+      CGO_ENABLED: "0"
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: go.mod
+      - run: sudo apt-get update -qq && sudo apt-get install -qq musl-tools python3-pika
+      - run: go test ./gate/...
+      - run: go install ./cmd/mqlab && scripts/example.sh docs/test-your-consumer.md
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: go.mod
+      - run: go vet ./... && go install ./cmd/mqlab
+      - run: mqlab doctor && mqlab run rabbitmq/consumer-crash --broker simulated

@@ -1,0 +1,49 @@
+name: mqlab
+description: Runs the tests of mqlab.yaml on real brokers, and uploads the report. Needs a Linux runner.
+inputs:
+  brokers:
+    description: The brokers to install, separated by spaces; any of rabbitmq, kafka, rocketmq and pulsar.
+    default: rabbitmq
+  arguments:
+    description: Further arguments of mqlab test, such as --shard 1/4.
+    default: ""
+  working-directory:
+    description: The folder of mqlab.yaml.
+    default: .
+  artifact:
+    description: The name of the uploaded report. Each job of a matrix needs its own name.
+    default: mqlab-report
+runs:
+  using: composite
+  steps:
+    - id: mqlab
+      shell: bash
+      run: bash "$GITHUB_ACTION_PATH/scripts/action.sh" key
+      env:
+        BROKERS: ${{ inputs.brokers }}
+    # actions/cache alone would save nothing after a verdict of NOT SAFE.
+    - id: cache
+      uses: actions/cache/restore@v4
+      with:
+        path: ${{ steps.mqlab.outputs.folder }}
+        key: ${{ steps.mqlab.outputs.key }}
+    - shell: bash
+      run: bash "$GITHUB_ACTION_PATH/scripts/action.sh" install
+      env:
+        BROKERS: ${{ inputs.brokers }}
+    - if: steps.cache.outputs.cache-hit != 'true'
+      uses: actions/cache/save@v4
+      with:
+        path: ${{ steps.mqlab.outputs.folder }}
+        key: ${{ steps.mqlab.outputs.key }}
+    - shell: bash
+      run: bash "$GITHUB_ACTION_PATH/scripts/action.sh" test
+      working-directory: ${{ inputs.working-directory }}
+      env:
+        BROKERS: ${{ inputs.brokers }}
+        ARGUMENTS: ${{ inputs.arguments }}
+    - if: always()
+      uses: actions/upload-artifact@v4
+      with:
+        name: ${{ inputs.artifact }}
+        path: ${{ inputs.working-directory }}/mqlab-report

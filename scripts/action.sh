@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# The steps of action.yml. Usage: scripts/action.sh key|install|test
+# BROKERS and ARGUMENTS hold the action's inputs.
+set -euo pipefail
+source=$(cd "$(dirname "$0")/.." && pwd)
+bin=${XDG_CACHE_HOME:-$HOME/.cache}/mqlab/bin
+read -ra brokers <<<"${BROKERS//,/ }"
+
+# A downloaded action has no commit, so its files identify the executable.
+fingerprint() {
+  (cd "$source" && find go.mod go.sum assert brokers cmd compose expected gate labs -type f -print0 |
+    LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | cut -c1-16)
+}
+
+install_rabbitmq() {
+  [ ! -e /usr/lib/rabbitmq/bin/rabbitmq-server ] || return 0
+  local sudo=() && [ "$(id -u)" = 0 ] || sudo=(sudo)
+  "${sudo[@]}" apt-get update -qq
+  "${sudo[@]}" apt-get install -qq --no-install-recommends rabbitmq-server
+}
+
+case $1 in
+key)
+  echo "key=mqlab-$(uname -m)-$(fingerprint)-$(IFS=- && echo "${brokers[*]}")" >>"$GITHUB_OUTPUT"
+  echo "folder=${bin%/bin}" >>"$GITHUB_OUTPUT"
+  ;;
+install)
+  # Go fetches the toolchain that mqlab needs, and the job keeps its own version of Go.
+  [ -x "$bin/mqlab" ] || GOTOOLCHAIN=auto GOFLAGS='' GOWORK=off CGO_ENABLED=0 \
+    go build -C "$source" -buildvcs=false -o "$bin/mqlab" ./cmd/mqlab
+  echo "$bin" >>"$GITHUB_PATH"
+  if [[ " ${brokers[*]} " == *" rabbitmq "* ]]; then install_rabbitmq; fi
+  if [ ${#brokers[@]} != 0 ]; then "$bin/mqlab" broker install "${brokers[@]}"; fi
+  ;;
+test)
+  # xargs splits the arguments at spaces and quotes, and expands nothing.
+  words=$(xargs -r printf '%s\n' <<<"$ARGUMENTS") && arguments=()
+  [ -z "$words" ] || mapfile -t arguments <<<"$words"
+  mkdir -p mqlab-report
+  MQLAB_BROKER=${MQLAB_BROKER:-native} exec "$bin/mqlab" test --runs mqlab-report/runs \
+    --junit mqlab-report/junit.xml --json mqlab-report/report.json "${arguments[@]}"
+  ;;
+esac
