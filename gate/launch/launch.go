@@ -115,7 +115,7 @@ func OpenFor(ctx context.Context, command []string, p wire.Protocol, broker *url
 // Contains reports whether a program with these arguments and variables will find the proxy.
 func (l *Launcher) Contains(words []string) bool {
 	told := mentions(words, "${broker.url}", "${broker.port}")
-	return l.Untraced == nil || l.Port() == l.protocol.Port || l.Environment.Told || told
+	return l.Untraced == nil || l.Port() == l.protocol.Port || l.Environment.Told || told || l.protocol.Absent()
 }
 
 // Close ends the proxy and waits for the output of the programs, which must have ended.
@@ -142,6 +142,8 @@ type Options struct {
 	Watcher wire.Watcher
 	// Relay lists the servers whose connections lead through mqlab, as moments name them.
 	Relay []string
+	// Listen is called as in tracer.Options. Without tracing Listen is never called.
+	Listen func(asked, port uint16)
 }
 
 // Start starts a program. When the main process ends, all other processes are killed, as in
@@ -187,7 +189,7 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *ins
 		return startUntraced(t)
 	}
 	t.Bind = func(port uint16) uint16 { return l.bound.claim(ctx, i, port) }
-	if o.Watcher != nil {
+	if t.Listen = o.Listen; o.Watcher != nil {
 		t.Route = func(to tracer.Destination) tracer.Route { return through(ctx, i.entrance, l.route(to)) }
 	}
 	if len(o.Relay) > 0 {
@@ -200,7 +202,10 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *ins
 			defer i.sending.Delete(c.Thread)
 			if l.Drained(ctx) == nil {
 				target := strings.TrimPrefix(c.Target, l.dir+string(filepath.Separator))
-				o.Change(moment.Moment{Verb: c.Verb, Target: target, Text: c.Text, Provisional: c.Provisional, Thread: c.Thread, Worker: c.Worker}, c.Data)
+				o.Change(moment.Moment{
+					Verb: c.Verb, Target: target, Text: c.Text, Provisional: c.Provisional, Thread: c.Thread,
+					Worker: c.Worker, Connection: c.Connection,
+				}, c.Data)
 			}
 		}
 	}

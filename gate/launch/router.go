@@ -137,7 +137,7 @@ func (r *router) Guess() (found bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for port, u := range r.ports {
-		if u == unanswered && r.routed == 0 {
+		if u == unanswered && r.routed == 0 && !r.protocol.Absent() {
 			r.ports[port], found = guessed, true
 		}
 	}

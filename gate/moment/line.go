@@ -11,7 +11,7 @@ type Line []Moment
 
 // Steps returns the moments before which a crash makes a difference.
 func (l Line) Steps() Line {
-	return slices.DeleteFunc(slices.Clone(l), func(m Moment) bool { return m.Provisional || m.Verb == Delivery })
+	return slices.DeleteFunc(slices.Clone(l), func(m Moment) bool { return m.Provisional || m.Arrives() })
 }
 
 // Works reports whether the line has a lasting change or a publish.
@@ -20,6 +20,17 @@ func (l Line) Works() bool { return slices.ContainsFunc(l, Moment.Works) }
 // Index returns the position of the first moment with a verb, or -1.
 func (l Line) Index(verb string) int {
 	return slices.IndexFunc(l, func(m Moment) bool { return m.Verb == verb })
+}
+
+// Arrival returns the position of the first delivery or request, or -1.
+func (l Line) Arrival() int { return slices.IndexFunc(l, Moment.Arrives) }
+
+// Settlement returns the position of the first ack, or else of the first answer, or -1.
+func (l Line) Settlement() int {
+	if ack := l.Index(Ack); ack >= 0 {
+		return ack
+	}
+	return l.Index(Answer)
 }
 
 // LastIndex returns the position of the last moment with a verb, or -1.
@@ -42,10 +53,10 @@ func (l Line) Duration() time.Duration {
 	return 0
 }
 
-// LongestPause returns the moment that starts the longest pause before the last ack, or in the
-// whole line if there is no ack.
+// LongestPause returns the moment that starts the longest pause before the last ack or answer,
+// or in the whole line if there is neither.
 func (l Line) LongestPause() (after int, pause time.Duration) {
-	end := cmp.Or(l.LastIndex(Ack)+1, len(l))
+	end := cmp.Or(l.LastIndex(Ack)+1, l.LastIndex(Answer)+1, len(l))
 	for i := 1; i < end; i++ {
 		if gap := l[i].Time.Sub(l[i-1].Time); gap > pause {
 			after, pause = i-1, gap
@@ -67,12 +78,12 @@ func (l Line) Turns() (parts []Line) {
 }
 
 // turner returns a function that takes the moments of a line in their order. The function returns
-// true for an ack, and for the first work that mentions a message.
+// true for an ack or an answer, and for the first work that mentions a message.
 func turner() func(Moment) bool {
 	seen := map[string]bool{}
 	return func(m Moment) bool {
 		if !m.Works() || m.Numbers == nil {
-			return m.Verb == Ack
+			return m.Settles()
 		}
 		known := len(seen)
 		for _, number := range m.Numbers { // a page of a database also holds earlier messages

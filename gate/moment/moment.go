@@ -17,6 +17,13 @@ const (
 	Requeue  = "requeue"
 )
 
+// The verbs of a program that serves requests.
+const (
+	Call   = "request" // a request of the test arrives
+	Answer = "answer"  // the caller learns that its request has succeeded
+	Push   = "push"    // data for another client, on a connection that the program has accepted
+)
+
 // Moment is one action of a program, or one delivery to it.
 type Moment struct {
 	Verb    string   `json:"verb"`
@@ -30,6 +37,9 @@ type Moment struct {
 	Log         bool `json:"log,omitempty"`       // the target is named like a log, and no probe names it
 	Rest        bool `json:"rest,omitempty"`      // the data continues an HTTP request
 	Encrypted   int  `json:"encrypted,omitempty"` // the size of a request under TLS
+	// Unconfirmed marks a publish for which the program gets no confirm.
+	Unconfirmed bool   `json:"unconfirmed,omitempty"`
+	Connection  string `json:"-"` // of a push
 	// Late is set if the program has acknowledged the message that this moment works on.
 	Late     bool      `json:"late,omitempty"`
 	Time     time.Time `json:"time,omitzero"`
@@ -50,8 +60,14 @@ func Refusal(requeue bool) Moment {
 
 // Works reports whether the moment is a lasting change or a publish.
 func (m Moment) Works() bool {
-	return m.Verb != Delivery && m.Verb != Ack && m.Verb != Reject && m.Verb != Requeue
+	return !m.Arrives() && !m.Settles() && m.Verb != Reject && m.Verb != Requeue
 }
+
+// Arrives reports whether the moment is a delivery or a request.
+func (m Moment) Arrives() bool { return m.Verb == Delivery || m.Verb == Call }
+
+// Settles reports whether the moment is an ack or an answer.
+func (m Moment) Settles() bool { return m.Verb == Ack || m.Verb == Answer }
 
 // Changes reports whether the moment may be a part of the work: a write or a request that is no
 // query and no log line.
@@ -85,6 +101,8 @@ func (m Moment) Label() string {
 		return "an encrypted request to " + m.Target
 	case m.Verb == Send && (m.Text == "" || m.Rest):
 		return "a request to " + m.Target
+	case m.Verb == Push:
+		return "a push to a client"
 	case m.Verb != Send && !m.Commits():
 		return strings.TrimSpace(m.Verb + " " + m.Target)
 	case len(text) > patternLength:

@@ -6,10 +6,10 @@ import (
 	"strings"
 )
 
-// Any is the pattern that matches every moment but a delivery.
+// Any is the pattern that matches every moment but a delivery or a request.
 const Any = "*"
 
-// Place says at which moment a fault strikes. The line starts with the first delivery.
+// Place says at which moment a fault strikes. The line starts with the first delivery or request.
 type Place struct {
 	// Pattern is the beginning of a moment's name or text. A * stands for any text, and every
 	// number matches any other number.
@@ -59,7 +59,7 @@ func matcher(pattern string) func(Moment) bool {
 	re := regexp.MustCompile(`(?is)^` + strings.ReplaceAll(quoted, `\*`, ".*"))
 	matches := func(m Moment) bool { return re.MatchString(m.Name()) || re.MatchString(General(m.Text)) }
 	return func(m Moment) bool {
-		return m.Verb != Delivery && (matches(m) || m.Plain != nil && matches(*m.Plain))
+		return !m.Arrives() && (matches(m) || m.Plain != nil && matches(*m.Plain))
 	}
 }
 

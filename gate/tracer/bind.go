@@ -3,6 +3,7 @@
 package tracer
 
 import (
+	"cmp"
 	"net/netip"
 
 	"golang.org/x/sys/unix"
@@ -19,9 +20,23 @@ func (l *loop) bind(c *call) {
 	if !known {
 		port = l.options.Bind(addr.Port())
 	}
-	if port != addr.Port() {
+	if l.bound[c.opened(0)] = addr.Port(); port != addr.Port() {
 		l.moved[addr.Port()] = port
 		l.replace(c, c.arg(1), b[:4], []byte{b[0], b[1], byte(port >> 8), byte(port)})
+	}
+}
+
+// listen calls Options.Listen when a socket has begun to accept connections.
+func (l *loop) listen(c *call) {
+	asked, known := l.bound[c.opened(0)]
+	if l.options.Listen == nil || !known && c.overTCP() { // no caller can know a port that the kernel has chosen
+		return
+	}
+	port := cmp.Or(l.moved[asked], asked)
+	l.after[c.thread] = func(r *unix.PtraceRegs) {
+		if *result(r) == 0 {
+			l.hold(c.thread, func() { l.options.Listen(asked, port) })
+		}
 	}
 }
 

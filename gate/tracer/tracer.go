@@ -42,6 +42,9 @@ type Options struct {
 	// Bind returns the TCP port that the program gets for the port that it asks for. Bind must
 	// not block, and may be nil.
 	Bind func(port uint16) uint16
+	// Listen is called when the program accepts connections on port, which it has got for asked. Both
+	// are 0 for a Unix socket. The thread waits for Listen, which may be nil and requires Bind.
+	Listen func(asked, port uint16)
 }
 
 // Destination is where the program wants to connect.
@@ -59,7 +62,9 @@ type Route struct {
 
 // Change is a system call with an effect that outlives the program.
 type Change struct {
-	Verb   string // create, write, send, rename, remove, truncate, or mark for a file's attributes
+	// Verb is create, write, send, rename, remove, truncate, mark for a file's attributes, or push for
+	// data on an accepted connection.
+	Verb   string
 	Target string // a file's absolute path, or the peer: 127.0.0.1:5432 or a Unix socket's path
 	Text   string // the readable beginning of Data; empty for binary data
 	Data   []byte // the written bytes, at most 64 KB
@@ -69,6 +74,8 @@ type Change struct {
 	Worker      int // the process, if an ancestor of that process has connected to the broker
 	// Relay is the result of Options.Relay for the connection of a send.
 	Relay string
+	// Connection tells the accepted connections of a push apart.
+	Connection string
 }
 
 // Process is a traced program: its main process and all descendants.

@@ -83,7 +83,7 @@ func TestHostDialsTheGuest(t *testing.T) {
 	accepted, err := service.Accept()
 	check(t, errors.Join(err, client.Close()))
 	defer accepted.Close() //nolint:errcheck // test clean-up
-	for err == nil { // ends when the client's end has arrived
+	for err == nil {       // ends when the client's end has arrived
 		_, err = accepted.Write([]byte("event"))
 	}
 

@@ -74,6 +74,9 @@ var (
 
 // replacer returns a function that puts the proxy's address into the value of a variable.
 func (p Protocol) replacer(port int) func(name, value string) string {
+	if p.Absent() {
+		return func(_, value string) string { return value }
+	}
 	number, names := strconv.Itoa(port), strings.Join(p.Names, "|")
 	address := net.JoinHostPort(loopback, number)
 	urls := regexp.MustCompile(`(?i)\b(?:` + strings.ReplaceAll(strings.Join(p.Schemes, "|"), "+", `\+`) + `)://[^\s,;"']+`)

@@ -50,4 +50,14 @@ type Protocol struct {
 	// except on the ports in Allowed.
 	Others  []Protocol
 	Allowed []int
+
+	absent bool
 }
+
+// NoProtocol stands for the broker of a program that uses none. No connection leads to its proxy.
+func NoProtocol() Protocol {
+	return Protocol{Greets: func([]byte) bool { return false }, Schemes: []string{"none"}, absent: true}
+}
+
+// Absent reports whether p is the result of NoProtocol.
+func (p Protocol) Absent() bool { return p.absent }

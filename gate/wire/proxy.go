@@ -32,6 +32,7 @@ type Proxy struct {
 
 	accepted atomic.Int64 // connections so far
 	forsaken atomic.Int64 // calls to Forsake
+	away     atomic.Bool
 
 	wg    sync.WaitGroup
 	mu    sync.Mutex
@@ -138,6 +139,9 @@ func (x *Proxy) accept(ctx context.Context, ln net.Listener, server string, w Wa
 // notices a crash as it would without the proxy.
 func (x *Proxy) serve(ctx context.Context, program net.Conn, server string, w Watcher, by Caller) {
 	defer x.end(program)
+	if x.away.Load() || x.proto.Absent() {
+		return
+	}
 	upstream, err := Dial(ctx, x.broker, server)
 	if err != nil {
 		return // the program sees a closed connection
@@ -324,6 +328,13 @@ func (x *Proxy) Sever() int {
 		b, ok := s.tap.(Bystander)
 		return !s.broker && (!ok || !b.Uninvolved())
 	})
+}
+
+// Away makes the broker seem to be down, or up again. Meanwhile every connection breaks at once.
+func (x *Proxy) Away(away bool) {
+	if x.away.Store(away); away {
+		x.endAll(func(s side) bool { return !s.broker })
+	}
 }
 
 // Accepted returns the number of connections that were ever made to the proxy.

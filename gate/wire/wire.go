@@ -36,6 +36,8 @@ type Publication struct {
 	Transient bool
 	// Unconfirmed is set if the program has asked for no answer, and so cannot notice a failure.
 	Unconfirmed bool
+	// Half is set for the commit of a half message. If the commit is lost, the broker asks the program.
+	Half bool
 }
 
 // Subscription describes how the program reads a queue or topic.
