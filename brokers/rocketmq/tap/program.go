@@ -15,7 +15,7 @@ import (
 // Protocol returns RocketMQ's protocol for one program. The proxy stands before the name
 // server, and before each broker that the name server names.
 func Protocol() wire.Protocol {
-	p := &program{pulled: map[int64]remoting.Message{}, halves: map[string]wire.Publication{},
+	p := &program{pulled: map[int64]remoting.Message{}, halves: map[string]half{},
 		brokers: map[string]bool{}, locks: map[string]lock{}, queues: map[string]int{},
 		members: map[reading][]member{}, aliases: map[client]alias{}}
 	return wire.Protocol{Port: 9876, Greets: greets, Schemes: []string{"rocketmq"}, Bare: true, Names: []string{"ROCKETMQ", "NAMESRV", "NAMESERVER"},
@@ -31,12 +31,12 @@ func Protocol() wire.Protocol {
 type program struct {
 	offsets wire.Offsets
 
-	mu      sync.Mutex                  // never held while the watcher is called
-	pulled  map[int64]remoting.Message  // by place in the commit log
-	halves  map[string]wire.Publication // transactional messages without a decision, by ID
-	brokers map[string]bool             // the addresses in routes
-	locks   map[string]lock             // by body
-	queues  map[string]int              // the sizes of topics
+	mu      sync.Mutex                 // never held while the watcher is called
+	pulled  map[int64]remoting.Message // by place in the commit log
+	halves  map[string]half            // transactional messages without a decision, by ID
+	brokers map[string]bool            // the addresses in routes
+	locks   map[string]lock            // by body
+	queues  map[string]int             // the sizes of topics
 	members map[reading][]member
 	aliases map[client]alias
 }
@@ -45,12 +45,6 @@ type program struct {
 type lock struct {
 	by wire.Caller
 	*remoting.Frame
-}
-
-func (p *program) undecided() int {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return len(p.halves)
 }
 
 // bury releases the queues of the orderly consumers that are gone. The broker would keep the queues

@@ -46,7 +46,7 @@ func (p *program) sentBy(f *remoting.Frame) (r request) {
 		for _, m := range ms {
 			if m.Properties["TRAN_MSG"] == "true" {
 				r.half = m.Properties[uniqueKey]
-				p.halves[r.half] = publication(m)
+				p.halves[r.half] = half{Publication: publication(m)}
 			} else if m.Topic != "RMQ_SYS_TRACE_TOPIC" { // the client's own diagnostics
 				sent := publication(m)
 				sent.Unconfirmed = f.Flag&remoting.OneWay != 0
@@ -54,8 +54,9 @@ func (p *program) sentBy(f *remoting.Frame) (r request) {
 			}
 		}
 	case remoting.EndTransaction:
-		if half, open := p.halves[f.Fields["msgId"]]; open && f.Number("commitOrRollback") == remoting.Commit {
-			r.sent = append(r.sent, half)
+		if h, open := p.halves[f.Fields["msgId"]]; open && f.Number("commitOrRollback") == remoting.Commit {
+			h.Half, h.Unconfirmed = true, f.Flag&remoting.OneWay != 0
+			r.sent = append(r.sent, h.Publication)
 		}
 	case remoting.SendBack:
 		if m, known := p.pulled[f.Number("offset")]; known {
@@ -112,10 +113,10 @@ func returned(m remoting.Message, f *remoting.Frame) wire.Publication {
 func (p *program) apply(ctx context.Context, f *remoting.Frame) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	switch {
-	case f.Code == remoting.EndTransaction && f.Number("commitOrRollback") != 0:
-		delete(p.halves, f.Fields["msgId"])
-	case f.Code == remoting.LockQueues:
+	switch f.Code {
+	case remoting.EndTransaction:
+		p.answered(f)
+	case remoting.LockQueues:
 		p.locks[string(f.Body)] = lock{wire.CallerOf(ctx), f}
 	}
 }

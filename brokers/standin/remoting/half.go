@@ -35,8 +35,9 @@ func (b *broker) checkTransaction(m *wire.Message) {
 		delete(b.halves, m.Place)
 		return
 	}
-	b.halves[m.Place] = asked + 1
+	// A real broker asks so seldom that a producer has the time to register again, which can take 30 s.
 	if cs := b.senders[m.Properties[propSender]]; len(cs) > 0 {
+		b.halves[m.Place] = asked + 1
 		q := success("tranStateTableOffset", m.Offset, "commitLogOffset", m.Place, "msgId", m.Properties[propUnique],
 			"transactionId", m.Properties[propUnique], "offsetMsgId", m.ID())
 		q.Code, q.Flag = wire.CheckTransaction, wire.OneWay
