@@ -214,6 +214,33 @@ var (
 	}
 )
 
+const outbox = "write the event into an outbox in the transaction of the row, and remove it only after the broker's confirm"
+
+// The causes of a loss that only a request can have.
+var (
+	ghost = &cause{
+		word:    "ghost-event",
+		outcome: evidence.Lost,
+		reason:  "a ghost event: its event was published, but its row is missing%s",
+		advice:  "publish an event only when its row is committed, for example from an outbox",
+	}
+	halfDone = &cause{
+		word:    "half-done",
+		outcome: evidence.Lost,
+		reason:  "the request has failed, and only some probes show its work%s",
+		advice:  "do all the work of a request in one transaction, or finish it after a restart",
+	}
+	eventUnlisted        = eventLost.with("its event is missing from the event probe", eventLost.advice)
+	storedWithoutEvent   = eventLost.with("stored, but %s", outbox)
+	answeredWithoutEvent = eventLost.with("answered, but %s", outbox)
+	repeatedWithoutEvent = eventLost.with("repeated and answered, but %s", outbox)
+	answeredAfterError   = eventLost.with("answered as a success although %s", outbox)
+	requestEventFailed   = eventLost.with("answered as a success although its event had failed: %s", outbox)
+	requestUnconfirmed   = eventLost.with(eventUnconfirmed.reason, "turn publisher confirms on, and "+outbox)
+	halfUncommitted      = eventLost.with("stored, but its half message for %s was never committed",
+		"answer the broker's check from the database, and not from memory")
+)
+
 // The causes of a duplicate.
 var (
 	redone = &cause{
@@ -246,6 +273,12 @@ var (
 		reason:  "two running instances have both worked on it, and it was handled %s times",
 		advice:  "let the database refuse the second copy, with a unique key or a lock around the check and the write",
 	}
+	copied = &cause{
+		word:    "copied",
+		outcome: evidence.Duplicated,
+		reason:  "two copies of the request were at work at once, and it was handled %s times",
+		advice:  raced.advice,
+	}
 	retried = &cause{
 		word:    "retried",
 		outcome: evidence.Duplicated,
@@ -270,6 +303,8 @@ var (
 		advice:  "give each event a stable ID, and let its consumers drop duplicates",
 	}
 )
+
+var eventListedTwice = eventRepeated.with("its event is in the event probe more than once", eventRepeated.advice)
 
 // The causes of a stuck program.
 var (
@@ -310,6 +345,11 @@ var (
 		reason:  "its work failed, and the program has neither acknowledged nor requeued it for %s",
 		advice:  "requeue the message or exit when a write fails or a worker dies",
 	}
+	refusing = &cause{
+		word:    "refuses-requests",
+		outcome: evidence.Stuck,
+		reason:  "the program runs, but requests have failed for %s",
+	}
 	circles = &cause{
 		word:    "circles",
 		outcome: evidence.Stuck,
@@ -340,5 +380,6 @@ var (
 		reason:  "still waits in %s",
 	}
 	deadAfterError = waiting.with("dead-lettered to %s, although the error was over before this message came", "")
+	maybeGhost     = waiting.with("a failed request may have left an event in %s; put {n} into a field that the event carries", "")
 	poisonRetried  = waiting.with("a truncated message was still being retried after %s", "")
 )

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
@@ -82,6 +83,9 @@ func (v *view) finding(i int) evidence.Finding {
 	f.How, f.Where = string(t.Kind), t.Where
 	if t.Stall != nil {
 		c, detail, _ := v.whyStalled(i)
+		if v.Profile.Source.OnlyRequests {
+			c = forRequests(c)
+		}
 		v.blame(&f, c, detail, v.conditionOf(t, c))
 	}
 	for _, m := range slices.Concat(v.erased[i], v.own[i], v.repeated[i]) {
@@ -89,7 +93,7 @@ func (v *view) finding(i int) evidence.Finding {
 		if c, detail := v.fate(i, m); c != nil {
 			handled.Outcome = c.outcome
 			v.blame(&f, c, detail, v.conditionOf(t, c))
-		} else if v.setAside(m) || handled.Times == 0 && m.Optional {
+		} else if v.setAside(m) || v.void(m) {
 			handled.Outcome = evidence.SetAside
 		}
 		f.Messages = append(f.Messages, handled)
@@ -113,6 +117,9 @@ func (v *view) harmless(i int) (_ evidence.Outcome, remark string) {
 		return evidence.NotReached, "the program finished its messages without " + place
 	case t.Fault.Then.Before != "" && t.Again == "":
 		return evidence.NotReached, "the next instance recovered without " + momentOf(t.Fault.Then.Before, t.Fault.Then.Nth)
+	case t.Outlasted:
+		return evidence.NotReached, fmt.Sprintf("the request was still open after %s; "+
+			"set --outage above the time for which the client retries", t.Outage.Round(time.Second))
 	case aside >= 0:
 		return evidence.Once, fmt.Sprintf("%s was set aside in %s", v.own[i][aside].ID, v.own[i][aside].Place.Name)
 	}
@@ -133,14 +140,14 @@ func (v *view) blame(f *evidence.Finding, c *cause, detail, condition string) {
 	worse.Reason, worse.Advice = c.explain(detail), c.advice
 	worse.Tolerated, worse.Probe, worse.Condition, worse.Warning = "", "", "", true
 	switch {
-	case c == eventRepeated && !v.Setup.CountsEvents():
+	case c.word == CauseEventRepeated && (!v.Setup.CountsEvents() || v.listsEvents()):
 	case condition == "":
 		worse.Tolerated = v.tolerates(f.Fault, c.outcome)
 		worse.Warning = worse.Tolerated != ""
 	case c.outcome.Failed():
 		worse.Condition = condition
 	}
-	inProbe := c.word != eventLost.word && c != eventRepeated
+	inProbe := c.word != eventLost.word && c.word != CauseEventRepeated
 	if inProbe && slices.Contains(history.Tolerable(), c.outcome) {
 		worse.Probe = v.name
 	}

@@ -45,7 +45,7 @@ func (v *view) doubtCounts(source history.Traits) string {
 	every := func(is func(*history.Message) bool) bool {
 		return !slices.ContainsFunc(v.own[0], func(m *history.Message) bool { return !is(m) })
 	}
-	undelivered := every(func(m *history.Message) bool { return m.Deliveries == 0 })
+	undelivered := every(func(m *history.Message) bool { return arrivals(m) == 0 })
 	unexplained := every(func(m *history.Message) bool { return v.times[m.Number] == 0 && !m.Ending.Discarded() })
 	probe := "the probe"
 	if v.name != "" {
@@ -59,7 +59,7 @@ func (v *view) doubtCounts(source history.Traits) string {
 			"; if it filters them, set its tag with --header"
 	case unexplained && v.finding(0).Outcome == evidence.Lost:
 		return probe + " shows none of the messages"
-	case every(func(m *history.Message) bool { return v.times[m.Number] > m.Deliveries }):
+	case every(func(m *history.Message) bool { return v.times[m.Number] > arrivals(m) }):
 		return probe + " shows every message several times; it must return one row for each time a message was handled"
 	}
 	return ""
@@ -141,6 +141,8 @@ func gaps(v *view) (findings []evidence.Finding) {
 	}
 	add(v.Struck() == nil && v.Setup.Choice.Only == nil, required, "faults", "no fault has struck")
 	add(v.untaken() != "", required, "lost events", v.untaken())
+	add(p.Source.Outlet && v.silent(), p.Settle == 0, "lost events",
+		"the program has published nothing about the requests; raise --settle above the interval of its relay")
 	add(to != "", optional, "lost events to "+to, "the program does not publish equally often for every message")
 	add(p.Rhythm.Silent && !p.Guesses.OwnOffsets, required, "crashes at commits",
 		fmt.Sprintf("the program committed nothing within %s; "+
@@ -162,6 +164,12 @@ func gaps(v *view) (findings []evidence.Finding) {
 func RefusedPort(port uint16) string {
 	return fmt.Sprintf("mqlab refused the program's connections to another broker on port %d; "+
 		"if that broker is for tests, set MQLAB_ALLOW_PORTS=%[1]d", port)
+}
+
+// silent reports whether the program has not tried to publish about any message of the baseline run.
+func (v *view) silent() bool {
+	publishes := func(m *history.Message) bool { return len(m.Published)+len(m.Unsent) > 0 }
+	return len(v.Profile.Unmarked) == 0 && !slices.ContainsFunc(v.own[0], publishes)
 }
 
 // whyBlind returns why the line of moments may lack the program's work, or "".

@@ -11,8 +11,9 @@ import (
 type view struct {
 	*history.History
 	probe int
-	name  string         // of the probe, if the test has several
-	times history.Counts // at the last look
+	name  string           // of the probe, if the test has several
+	times history.Counts   // at the last look
+	all   []history.Counts // the times of every probe
 
 	// Each trial's own messages, the earlier messages that its fault has removed from the probe,
 	// and the earlier uncommitted messages that its fault has duplicated.
@@ -28,11 +29,16 @@ func viewsOf(h *history.History) (views []*view) {
 		m := &h.Messages[i]
 		own[m.Trial] = append(own[m.Trial], m)
 	}
+	var all []history.Counts
+	for probe := range h.Setup.Probes {
+		all = append(all, h.CountsAfter(len(h.Looks), probe))
+	}
 	for probe, p := range h.Setup.Probes {
 		v := &view{
 			History:  h,
 			probe:    probe,
-			times:    h.CountsAfter(len(h.Looks), probe),
+			times:    all[probe],
+			all:      all,
 			own:      own,
 			erased:   make([][]*history.Message, len(h.Trials)),
 			repeated: make([][]*history.Message, len(h.Trials)),
@@ -45,7 +51,7 @@ func viewsOf(h *history.History) (views []*view) {
 		for i := 1; i < len(h.Trials); i++ {
 			v.charge(i)
 		}
-		if probe < len(h.Order) {
+		if probe < len(h.Order) && !p.Events {
 			v.overtaken = overtaken(h, h.Order[probe])
 		}
 		views = append(views, v)
@@ -75,7 +81,7 @@ func (v *view) charge(i int) {
 func (v *view) repeatedBy(t *history.Trial, m *history.Message) bool {
 	redelivered := v.Profile.Source.Commits && slices.Contains(t.Redelivered, m.Number)
 	conditions := t.FaultKind().Hazard.Condition() + v.Trials[m.Trial].FaultKind().Hazard.Condition()
-	return redelivered || m.Deliveries == 1 && t.Struck() && conditions == ""
+	return redelivered || arrivals(m) == 1 && t.Struck() && conditions == ""
 }
 
 // overtaken finds the messages that were handled after a later message. Later messages have higher numbers.
@@ -96,3 +102,9 @@ func overtaken(h *history.History, order []string) map[string]*history.Message {
 	}
 	return found
 }
+
+// listsEvents reports whether the probe of the view lists events instead of rows.
+func (v *view) listsEvents() bool { return v.Setup.Probes[v.probe].Events }
+
+// arrivals returns how often the program has been given a message.
+func arrivals(m *history.Message) int { return max(m.Deliveries, m.Call.Attempts) }

@@ -8,11 +8,23 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
 // fate returns why a message was not handled exactly once, as far as trial i is to blame, or nil.
 func (v *view) fate(i int, m *history.Message) (c *cause, detail string) {
+	switch c, detail = v.fateInProbe(i, m); {
+	case c == nil:
+	case v.listsEvents() && c.outcome == evidence.Duplicated && c != eventRepeated:
+		return eventListedTwice, ""
+	case v.Profile.Source.OnlyRequests:
+		c = forRequests(c)
+	}
+	return c, detail
+}
+
+func (v *view) fateInProbe(i int, m *history.Message) (c *cause, detail string) {
 	t, times := &v.Trials[i], v.times[m.Number]
 	switch {
 	case m.Trial != i && times == 0:
@@ -27,7 +39,10 @@ func (v *view) fate(i int, m *history.Message) (c *cause, detail string) {
 			return c, detail
 		}
 	}
-	if v.setAside(m) || m.Optional && times == 0 {
+	if to := v.mayBeGhost(m); to != "" && v.void(m) {
+		return maybeGhost, to
+	}
+	if v.setAside(m) || v.void(m) {
 		return nil, ""
 	}
 	c, detail = v.ownFate(m, times)
@@ -57,19 +72,19 @@ func (v *view) setAside(m *history.Message) bool {
 // ownFate is fate for a message that no other fault and no stall has touched.
 func (v *view) ownFate(m *history.Message, times int) (c *cause, detail string) {
 	t := &v.Trials[m.Trial]
-	finished := times > 0 && v.Profile.Published(m, t, len(v.own[m.Trial]))
+	finished := times > 0 && v.Profile.Published(m, t, len(v.due(m.Trial)))
 	switch needsAck := !v.Profile.Source.Commits || !finished; {
 	case m.Overshot:
 		return offsetTooHigh, ""
 	case times-v.repeats[m] > 1:
 		// A tolerated duplicate must not hide a lost event.
-		if v.tolerates(t.Fault.Name, evidence.Duplicated) != "" {
+		if v.listsEvents() || v.tolerates(t.Fault.Name, evidence.Duplicated) != "" {
 			if c, detail = v.settledFate(m, times); c != nil && c != eventRepeated {
 				return c, detail
 			}
 		}
 		return v.whyRedone(t, m, redone)
-	case m.Owed > 0 && needsAck:
+	case m.Owed > 0 && needsAck, m.Call.Attempts > 0 && !m.Call.Answered && !m.Optional:
 		return waiting, v.Profile.Source.Name
 	}
 	return v.settledFate(m, times)
@@ -77,7 +92,7 @@ func (v *view) ownFate(m *history.Message, times int) (c *cause, detail string) 
 
 // settledFate is fate for a message that has left the tested source.
 func (v *view) settledFate(m *history.Message, times int) (c *cause, detail string) {
-	own := v.own[m.Trial]
+	own := v.due(m.Trial)
 	missing, repeated := v.Profile.Events.Check(m)
 	unmarked, _ := v.Profile.Unmarked.Compare(v.Trials[m.Trial].Unmarked, len(own))
 	switch unfinished := times == 0 || missing != ""; {
@@ -86,7 +101,7 @@ func (v *view) settledFate(m *history.Message, times int) (c *cause, detail stri
 	case m.Place.Returns, m.Place.Name != "" && unfinished:
 		return waiting, m.Place.Name
 	case times == 0:
-		return v.whyLost(m)
+		return v.whyMissing(m)
 	case missing != "":
 		return v.whyUnpublished(m, missing)
 	case unmarked != "" && m == own[0]: // the first message stands for the trial
@@ -95,6 +110,21 @@ func (v *view) settledFate(m *history.Message, times int) (c *cause, detail stri
 		return eventRepeated, repeated
 	}
 	return nil, ""
+}
+
+// whyMissing returns why the probe does not show a message.
+func (v *view) whyMissing(m *history.Message) (c *cause, detail string) {
+	switch rows, _ := v.traces(m); {
+	case v.listsEvents() && rows && m.Call.Attempts > 0:
+		return v.whyEventless(m, "")
+	case v.listsEvents() && rows:
+		return eventUnlisted, ""
+	case v.listsEvents(): // the other probes report the loss
+		return nil, ""
+	case m.Call.Attempts > 0:
+		return v.whyRowless(m)
+	}
+	return v.whyLost(m)
 }
 
 // whyRedone returns why the fault of a trial has duplicated a message.
@@ -110,9 +140,11 @@ func (v *view) whyRedone(t *history.Trial, m *history.Message, usual *cause) (c 
 		return postRepeated, post + " " + repeat
 	case m.Work.Raced:
 		return raced, times
-	case m.Deliveries == 1 && m.Work.Erred:
+	case t.FaultKind() == fault.Copy && m.Call.Attempts > 1:
+		return copied, times
+	case arrivals(m) == 1 && m.Work.Erred:
 		return retried, "handled " + times + " times after " + t.FaultKind().Error
-	case m.Deliveries == 1:
+	case arrivals(m) == 1:
 		return multiplied, "in the probe " + times + " times" + occasion(t)
 	}
 	return usual, times
@@ -123,6 +155,8 @@ func occasion(t *history.Trial) string {
 	switch gap := gapOf(t); {
 	case t.Overlapped:
 		return " after two instances have run at once"
+	case t.FaultKind().Error != "":
+		return " after " + t.FaultKind().Error
 	case gap != "":
 		return " after a fault " + gap
 	}
@@ -132,8 +166,14 @@ func occasion(t *history.Trial) string {
 // gapOf returns the two moments between which the last strike of a trial came, or "".
 func gapOf(t *history.Trial) string {
 	next, exact := strings.CutPrefix(cmp.Or(t.Again, t.Where), "before ")
-	if !exact || t.After == "" || next == moment.Delivery {
+	if !exact || t.After == "" || next == moment.Delivery || next == moment.Call {
 		return ""
+	}
+	if next == moment.Ack || next == moment.Answer {
+		next = "the " + next
+	}
+	if _, text, found := strings.Cut(next, ": "); found && (text == "COMMIT" || strings.HasPrefix(next, moment.Send)) {
+		next = text // as in the name of the fault
 	}
 	return "between " + t.After + " and " + next
 }

@@ -80,7 +80,7 @@ func (v *view) undisturbed(m *history.Message) bool {
 
 // finishesBeforeAck reports whether the baseline run has seen no change after the ack.
 func (v *view) finishesBeforeAck() bool {
-	ack := v.Profile.One.Index(moment.Ack)
+	ack := v.Profile.One.Settlement()
 	return ack < 0 || !slices.ContainsFunc(v.Profile.One[ack:], moment.Moment.Changes)
 }
 
@@ -115,7 +115,7 @@ func (v *view) whyUndone(m *history.Message) *cause {
 // whyInterrupted is whyAcked for work that a fault has interrupted after the ack.
 func (v *view) whyInterrupted(t *history.Trial, m *history.Message) (c *cause, detail string) {
 	switch gap := gapOf(t); {
-	case m.Work.StoredFirst && !v.finishesBeforeAck() && gap != "" && t.After != history.TheAck:
+	case m.Work.StoredFirst && !v.finishesBeforeAck() && gap != "" && t.After != history.TheAck && t.After != history.TheAnswer:
 		return abandoned, gap
 	case v.Profile.Source.Commits && v.Profile.Rhythm.Timed:
 		return timerCommit, ""
@@ -127,6 +127,9 @@ func (v *view) whyInterrupted(t *history.Trial, m *history.Message) (c *cause, d
 
 // whyUnpublished returns why a handled message lacks its event to a destination.
 func (v *view) whyUnpublished(m *history.Message, to string) (c *cause, detail string) {
+	if m.Call.Attempts > 0 && m.Deliveries == 0 {
+		return v.whyEventless(m, to)
+	}
 	for _, p := range slices.Backward(m.Unsent) {
 		switch failure := "publish to " + p.To + ", " + p.Why; {
 		case !slices.Contains(p.Names[:], to):

@@ -10,9 +10,6 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// endless is the number of deliveries that no usual limit of attempts allows.
-const endless = 25
-
 // whyStalled returns why the program has not come to rest in trial i, and the numbers of the
 // affected messages.
 func (v *view) whyStalled(i int) (c *cause, detail string, unfinished []string) {
@@ -24,8 +21,10 @@ func (v *view) whyStalled(i int) (c *cause, detail string, unfinished []string) 
 		return c, detail, append([]string{bad.Number}, s.Owed...)
 	case s.CrashLoop != "":
 		return crashLoop, s.CrashLoop, s.Owed
-	case s.Silent != "" && len(s.Owed) > 0:
+	case s.Silent != "" && (len(s.Owed) > 0 || s.Failure != ""):
 		return disconnected, s.Silent, s.Owed
+	case s.Failure != "":
+		return refusing, waited + ", the last with " + s.Failure, s.Owed
 	case strings.Contains(s.Complaint, "unknown delivery tag"):
 		return staleTag, s.Complaint, s.Owed
 	case s.Complaint != "" && len(s.Owed) > 0:
@@ -67,7 +66,7 @@ func whyPoisoned(s *history.Stall, bad *history.Message, waited string) (c *caus
 	switch {
 	case s.CrashLoop != "":
 		return poisonEnds, s.CrashLoop
-	case bad.Deliveries >= endless:
+	case bad.Deliveries >= history.ManyAttempts:
 		return poisonCircles, strconv.Itoa(bad.Deliveries)
 	case others, s.Unsubscribed:
 		return poisonBlocks, waited

@@ -86,7 +86,9 @@ func (c *checker) scenario() {
 	wrongProduct := c.lab.Product != c.driver.Name() || c.sc.Product != "" && c.sc.Product != c.lab.Product
 	c.refuse(wrongProduct,
 		"$.product", "the lab is in the folder of %s, not of %s", c.lab.Product, cmp.Or(c.sc.Product, c.driver.Name()))
-	c.destination(c.sc.Destination)
+	if !c.sc.OnlyRequests() {
+		c.destination(c.sc.Destination)
+	}
 	for i, r := range c.sc.Requires {
 		c.oneOf(fmt.Sprintf("$.requires[%d]", i), "capability", string(r), texts(brokers.Capabilities()))
 	}
@@ -112,15 +114,19 @@ func (c *checker) generatedMessages() {
 	isBase64 := err == nil && sc.Message != ""
 	c.refuse(sc.Base64 && !isBase64, "$.base64", "base64 requires a `message` in Base64")
 	if generates {
+		lacks := "the message has no %s in its body, key or headers"
+		if sc.Request() != "" {
+			lacks = "the request has no %s"
+		}
 		c.refuse(!strings.Contains(sc.Templates(), Placeholder),
-			"$.message", "the message has no %s in its body, key or headers, so mqlab cannot tell the messages apart", Placeholder)
+			"$.message", lacks+", so mqlab cannot tell the messages apart", Placeholder)
 		c.refuse(len(sc.Messages) != sc.count(), "$.messages", "generated messages cannot be combined with fixtures")
 	}
 	validCount := sc.Count == 0 || generates && between(sc.Count, 1, maxGenerated)
 	c.refuse(!validCount, "$.count", "count requires `message` or `send` and must be between 1 and %d", maxGenerated)
 	c.refuse(hasPassword(sc.Seed), "$.seed", noPassword)
 	hasMetadata := sc.Key != "" || sc.Headers != nil
-	c.refuse(hasMetadata && sc.Message == "", "$.message", "key and headers require `message`")
+	c.refuse(hasMetadata && sc.Message+sc.Request() == "", "$.message", "key and headers require `message`")
 	for i, h := range sc.Headers {
 		c.refuse(!isAssignment(h), fmt.Sprintf("$.headers[%d]", i), "a header must be NAME=TEXT on a single line")
 	}

@@ -23,6 +23,7 @@ type Fixture struct {
 	Key     string // the partitioning key; empty: the envelope's aggregateId
 	Headers map[string]string
 	Seed    string // SQL or command to run before the send; may be empty
+	Request string // calls a tested service; may be empty
 }
 
 // fixtures reads the message files that the scenario names.

@@ -29,18 +29,18 @@ func FreshNumber() int64 {
 	return int64(time.Since(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)) / (time.Second / 16))
 }
 
-// template returns the body of generated messages, or the command that sends them.
+// template returns the body of generated messages, or else the command or the request that sends them.
 func (sc *Scenario) template() string {
 	if sc.Base64 {
 		body, _ := base64.StdEncoding.DecodeString(sc.Message) // Check reports the error
 		return string(body)
 	}
-	return cmp.Or(sc.Message, sc.Send)
+	return cmp.Or(sc.Message, sc.Send, sc.Request())
 }
 
-// Templates joins the texts that may carry a message's number: body or command, key and headers.
+// Templates joins the texts that may carry a message's number: body, command, request, key and headers.
 func (sc *Scenario) Templates() string {
-	return strings.Join(append([]string{sc.template(), sc.Key}, sc.Headers...), " ")
+	return strings.Join(append([]string{sc.template(), sc.Request(), sc.Key}, sc.Headers...), " ")
 }
 
 // SetMessage sets the body of the messages. A binary body is encoded, because YAML holds only text.
@@ -80,6 +80,10 @@ func (sc *Scenario) Generate(name string, number int64) Fixture {
 		Key:      own(sc.Key),
 		Seed:     own(sc.Seed),
 		Headers:  map[string]string{},
+		Request:  own(sc.Request()),
+	}
+	if f.Request != "" && sc.Message == "" {
+		f.Body = nil
 	}
 	if e, err := ReadEnvelope(f.Body); err == nil && !sc.Foreign() { // mqlab's consumer logs the IDs in the body
 		f.Envelope = e

@@ -18,7 +18,7 @@ type Scenario struct {
 	Lesson      string               `json:"lesson,omitempty" jsonschema:"the lesson that the lab teaches"`
 	Requires    []brokers.Capability `json:"requires,omitempty" jsonschema:"capabilities that the broker must have; otherwise the lab is skipped"`
 	Timeout     source.Duration      `json:"timeout,omitempty" jsonschema:"time limit for the run, not counting broker actions; default 60s. With test: the limit for a start or for the next finished message; default 70s"`
-	Destination brokers.Destination  `json:"destination" jsonschema:"where the messages go"`
+	Destination brokers.Destination  `json:"destination,omitzero" jsonschema:"where the messages go; a test with request may have none"`
 	Messages    []string             `json:"messages,omitempty" jsonschema:"fixtures by name"`
 	Message     string               `json:"message,omitempty" jsonschema:"the body of generated messages; {n} is replaced by a unique number"`
 	Base64      bool                 `json:"base64,omitempty" jsonschema:"message is a binary body in Base64"`

@@ -25,6 +25,9 @@ func Schema(drivers ...brokers.Driver) ([]byte, error) {
 		return nil, fmt.Errorf("derive the schema of a scenario: %w", err)
 	}
 	enumerate(s)
+	withRequest := map[string]*jsonschema.Schema{"test": {Required: []string{"request"}}}
+	s.If = &jsonschema.Schema{Required: []string{"test"}, Properties: withRequest}
+	s.Else = &jsonschema.Schema{Required: []string{"destination"}}
 	addNameKeys(s.Properties["destination"])
 	for _, d := range drivers {
 		addDriverKeys(s, d)

@@ -23,6 +23,12 @@ type Test struct {
 	Env          []string        `json:"env,omitempty" jsonschema:"variables for the program, each NAME=VALUE"`
 	Probe        string          `json:"probe" jsonschema:"where to look up which messages were handled, as in --probe"`
 	MoreProbes   []string        `json:"more-probes,omitempty" jsonschema:"further probes; each message must be once in each probe"`
+	Events       []string        `json:"events,omitempty" jsonschema:"probes that list the program's events; each message must be in each, and may be there twice"`
+	Request      string          `json:"request,omitempty" jsonschema:"calls the program, once for each message: a command whose exit code 0 means success, or METHOD URL with message as the body; {n} as in message"`
+	Retry        bool            `json:"retry,omitempty" jsonschema:"the caller repeats a request until the request succeeds"`
+	Outage       source.Duration `json:"outage,omitempty" jsonschema:"the longest time for which the fault outage keeps a server away; default 15s"`
+	Servers      []string        `json:"servers,omitempty" jsonschema:"servers that run during the test, each PORT: COMMAND"`
+	Setup        string          `json:"setup,omitempty" jsonschema:"a command that runs once, when the servers are up"`
 	Partitions   int             `json:"partitions,omitempty" jsonschema:"how many partitions or queues a new topic of Kafka or RocketMQ gets; default 1"`
 	Ordered      bool            `json:"ordered,omitempty" jsonschema:"the probe lists its rows in the order of handling, and the messages must keep their order"`
 	IgnoreEvents []string        `json:"ignore-events,omitempty" jsonschema:"patterns for exchanges, queues, topics, files and servers whose data may go missing; * matches any text"`
@@ -32,8 +38,8 @@ type Test struct {
 	Faults       []Injection     `json:"faults,omitempty" jsonschema:"the faults, in order; the instance that recovers from a fault gets the next fault"`
 }
 
-// Probes returns all probes of the test.
-func (t *Test) Probes() []string { return append([]string{t.Probe}, t.MoreProbes...) }
+// Probes returns all probes of the test. The probes for events come last.
+func (t *Test) Probes() []string { return slices.Concat([]string{t.Probe}, t.MoreProbes, t.Events) }
 
 // Ignores reports whether the data for an exchange, a queue, a topic, a file or a server may go missing.
 func (t *Test) Ignores(destination string) bool {
@@ -83,7 +89,7 @@ type Injection struct {
 
 // Moment names a moment of a traced program.
 type Moment struct {
-	Before string `json:"before,omitempty" jsonschema:"a command's moment, counted from the first delivery: ack, reject, requeue, or the beginning of a write as reports name it, such as COMMIT, 'create out/' or 'publish receipts'; * matches any text"`
+	Before string `json:"before,omitempty" jsonschema:"a command's moment, counted from the first delivery or request: ack, answer, reject, requeue, or the beginning of a write as reports name it, such as COMMIT, 'create out/' or 'publish receipts'; * matches any text"`
 	Nth    int    `json:"nth,omitempty" jsonschema:"which of the matching moments; default 1"`
 	Since  string `json:"since,omitempty" jsonschema:"count from the first moment that matches this text"`
 }
@@ -91,7 +97,7 @@ type Moment struct {
 // Strike says where and how a test's fault strikes.
 type Strike struct {
 	Moment      `json:",inline"`
-	After       string          `json:"after,omitempty" jsonschema:"instead of before: ack, or any moment together with delay"`
+	After       string          `json:"after,omitempty" jsonschema:"instead of before: ack or answer, or any moment together with delay"`
 	Delay       source.Duration `json:"delay,omitempty" jsonschema:"strike this long after the moment, or before the next moment if that comes first"`
 	Acked       bool            `json:"acked,omitempty" jsonschema:"count only writes about a message that the program has acknowledged"`
 	Starting    bool            `json:"starting,omitempty" jsonschema:"count the moments from the start of a fresh instance"`
@@ -165,7 +171,9 @@ const (
 
 func (c *checker) test(t *Test) {
 	c.refuse(len(c.sc.Steps) > 0, "$.steps", "a lab has steps or a test, not both")
-	c.refuse(c.sc.Message+c.sc.Send == "", "$.test", "a test requires `message` or `send`")
+	c.refuse(c.sc.Message+c.sc.Send+t.Request == "", "$.test", "a test requires `message`, `send` or `request`")
+	c.request(t)
+	c.servers(t)
 	c.refuse(c.sc.Count != 0, "$.count", "count cannot be combined with test: set `messages` in each fault")
 	c.refuse(c.lab.Expected != source.File{},
 		"$.test", "a test expects every message to be handled once: remove %s", c.lab.Expected.Path)
@@ -173,6 +181,9 @@ func (c *checker) test(t *Test) {
 	c.probe("$.test.probe", t.Probe)
 	for i, text := range t.MoreProbes {
 		c.probe(fmt.Sprintf("$.test.more-probes[%d]", i), text)
+	}
+	for i, text := range t.Events {
+		c.probe(fmt.Sprintf("$.test.events[%d]", i), text)
 	}
 	for i, variable := range t.Env {
 		c.refuse(strings.Index(variable, "=") < 1,
@@ -202,6 +213,9 @@ func (c *checker) injection(at string, f Injection) {
 	c.refuse(lacksTopic, at, "new-group and rewind require a topic")
 	c.refuse(kind == fault.LoseConfirm && c.sc.Send == "", at, "%s requires `send`", kind.ID)
 	c.refuse(kind == fault.SendAsNew && c.sc.Send != "", at, "%s requires `message`", kind.ID)
+	requests := c.sc.Test.Request != ""
+	c.refuse(requests && (kind == fault.SendAsNew || kind.Truncates), at, "%s cannot be combined with `request`", kind.ID)
+	c.refuse(!requests && kind == fault.Copy, at, "%s requires `request`", kind.ID)
 	c.refuse(f.Halt.Starting && !f.Fresh, at+".halt.starting", "`starting` requires `fresh: true`")
 	if f.Then != (Moment{}) {
 		c.refuse(kind != fault.Kill || f.Then.Before == "", at+".then", "`then` requires a kill, and `before`")
@@ -213,14 +227,16 @@ func (c *checker) strike(at string, h Strike) {
 	kind := h.Kind()
 	c.refuse((h.Before == "") == (h.After == ""),
 		at, "halt requires either `before` or `after`, such as `before: COMMIT`")
-	lacksDelay := h.After != "" && h.After != moment.Ack && h.Delay == 0
-	c.refuse(lacksDelay, at+".after", "`after` requires `delay`, except for `after: ack`")
+	lacksDelay := h.After != "" && !moment.Moment{Verb: h.After}.Settles() && h.Delay == 0
+	c.refuse(lacksDelay, at+".after", "`after` requires `delay`, except for `after: ack` and `after: answer`")
 	c.refuse(h.After == "" && h.Delay != 0, at+".delay", "`delay` requires `after`")
 	namesPublish := strings.HasPrefix(h.Before, moment.Publish)
 	namesWrite := h.After == "" && moment.Moment{Verb: h.Before}.Works() && !namesPublish
 	c.refuse((kind.AtWrites != nil || kind.Holds) && !namesWrite,
 		at+".how", "%s requires `before` with a write, such as `before: COMMIT`", h.How)
-	c.refuse(kind == fault.Refuse && !namesPublish, at+".how", "%s requires `before: publish`", h.How)
+	c.refuse(kind.Refusal != nil && !namesPublish, at+".how", "%s requires `before: publish`", h.How)
+	c.refuse(kind == fault.Outage && !namesPublish && !namesWrite,
+		at+".how", "%s requires `before` with a publish or with a request to a server", h.How)
 	c.oneOf(at+".how", "way to strike", h.How, strikeNames())
 	c.moment(at, h.Place())
 }

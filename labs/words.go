@@ -145,6 +145,31 @@ func Words() map[string]Word {
 			Roles:   consumer,
 			Keys:    with("reason"),
 		},
+		"requested": {
+			Meaning: "a test's caller has begun a request",
+			Roles:   producer[:1],
+			Keys:    messageWith("attempt"),
+		},
+		"request_failed": {
+			Meaning: "a test's request has failed, or has got no answer",
+			Roles:   producer[:1],
+			Keys:    messageWith("reason"),
+		},
+		"called": {
+			Meaning: "a request of a test has reached the program",
+			Roles:   consumer,
+			Keys:    message,
+		},
+		"answered": {
+			Meaning: "the program has told a test's caller that a request has succeeded",
+			Roles:   consumer,
+			Keys:    message,
+		},
+		"restored": {
+			Meaning: "an outage is over",
+			Roles:   consumer,
+			Keys:    with("after"),
+		},
 		"send_failed": {
 			Meaning: "the broker has not taken a publish of a tested program",
 			Roles:   consumer,
@@ -166,9 +191,9 @@ func Words() map[string]Word {
 			Keys:    worked,
 		},
 		"listening": {
-			Meaning: "the sink accepts requests",
-			Roles:   sink,
-			Keys:    common,
+			Meaning: "the sink or a tested service accepts requests",
+			Roles:   []string{Sink, RoleConsumer},
+			Keys:    with("port"),
 		},
 		"effect_done": {
 			Meaning: "the sink performed the effect; answer names the fault in the response",

@@ -125,7 +125,7 @@ func (a *app) judge(run *evidence.Run) (r page.Run, err error) {
 	if r.Lab, err = a.labOf(run); err != nil {
 		return r, err
 	}
-	if r.Driver, err = registry().Driver(run.Product); err != nil {
+	if r.Driver, err = driverOf(run.Product); err != nil {
 		return r, usage("%w", err)
 	}
 	e, err := assert.Read(r.Lab, r.Lab.Vocabulary(r.Driver))

@@ -49,7 +49,7 @@ func isFilePath(name string) bool {
 
 // read validates a lab and parses its expected file.
 func read(l *labs.Lab) (*assert.Expected, error) {
-	d, err := registry().Driver(l.Product)
+	d, err := driverOf(l.Product)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w (a lab file outside a broker's folder must set `product: NAME`)", l.File.Path, err)
 	}

@@ -37,6 +37,11 @@ func allowed() map[string][]string {
 		"mqlab/brokers/standin":          {},
 		"mqlab/brokers/standin/PROTOCOL": {"mqlab/brokers/standin", "mqlab/brokers/wire/PROTOCOL"},
 		"mqlab/labs/sender":              {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/wire"},
+		"mqlab/labs/caller":              {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer"},
+		"mqlab/labs/servers":             {"mqlab/labs", "mqlab/gate/launch", "mqlab/brokers/process"},
+		"mqlab/docs/examples":            {},
+		"mqlab/docs/examples/payment":    {},
+		"mqlab/docs/examples/sms":        {},
 		"mqlab/expected":                 {},
 		"mqlab/labs":                     {"mqlab/gate", "mqlab/gate/moment", "mqlab/brokers", "mqlab/brokers/process", "mqlab/labs/fault", "mqlab/labs/source"},
 		"mqlab/labs/source":              {"mqlab/gate"},
@@ -94,6 +99,7 @@ func allowed() map[string][]string {
 			"mqlab/gate/wire", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/fault",
 			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/source", "mqlab/labs/explore/ledger",
 			"mqlab/labs/explore/plan", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",
+			"mqlab/labs/caller", "mqlab/labs/servers",
 		},
 		"mqlab/cmd/mqlab/report": {
 			"mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source",
@@ -156,6 +162,8 @@ func libraries() map[string][]string {
 		"mqlab/compose/database":         {pgx, redis, "github.com/alicebob/miniredis"},
 		"mqlab/compose/native":           {"github.com/shirou/gopsutil"},
 		"mqlab/compose/rocketmq":         {remoting},
+		"mqlab/docs/examples/payment":    {sqlite, "github.com/apache/rocketmq-client-go"},
+		"mqlab/docs/examples/sms":        {sqlite, "github.com/apache/rocketmq-client-go"},
 		"mqlab/gate/launch":              {"software.sslmate.com/src/go-pkcs12"},
 		"mqlab/gate/tunnel":              {"golang.org/x/crypto/ssh"},
 		"mqlab/gate/tracer":              {"golang.org/x/sys", "golang.org/x/net/dns/dnsmessage"},
@@ -180,7 +188,7 @@ func fences() map[string][]string {
 		"github.com/testcontainers":           {"mqlab/compose/container"},
 		"github.com/moby/moby":                {"mqlab/compose/container"},
 		"github.com/containerd/errdefs":       {"mqlab/compose/container"},
-		"modernc.org/sqlite":                  {"mqlab/labs/probe", "mqlab/cmd/mqlab/role"},
+		"modernc.org/sqlite":                  {"mqlab/labs/probe", "mqlab/cmd/mqlab/role", "mqlab/docs/examples"},
 		"github.com/jackc/pgx":                {"mqlab/labs/probe", "mqlab/cmd/mqlab/role", "mqlab/compose/database"},
 		"github.com/redis/go-redis":           {"mqlab/cmd/mqlab/role", "mqlab/compose/database"},
 		"github.com/alicebob/miniredis":       {"mqlab/cmd/mqlab/role", "mqlab/compose/database"},
@@ -193,6 +201,8 @@ func fences() map[string][]string {
 	for _, p := range products() {
 		homes[p.client] = append(homes[p.client], "mqlab/brokers/"+p.driver.Name(), "mqlab/brokers/wire/"+p.driver.Name(), "mqlab/brokers/standin", "mqlab/labs/explore") // the engine's tests contain programs
 	}
+	const rocketmq = "github.com/apache/rocketmq-client-go/v2"
+	homes[rocketmq] = append(homes[rocketmq], "mqlab/docs/examples")
 	return homes
 }
 

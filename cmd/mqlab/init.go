@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -57,7 +56,7 @@ func (a *app) initCommand() *cobra.Command {
 
 // entry returns a test as a part of the configuration file.
 func (f *testFlags) entry(flags *pflag.FlagSet) string {
-	text := fmt.Sprintf("  %s:\n", labs.Kebab(cmp.Or(f.queue, f.topic)))
+	text := fmt.Sprintf("  %s:\n", f.defaultName())
 	add := func(key string, value any) { text += fmt.Sprintf("    %s: %s\n", key, source.Flow(value)) }
 	flags.VisitAll(func(flag *pflag.Flag) {
 		switch list, repeats := flag.Value.(pflag.SliceValue); {

@@ -98,7 +98,7 @@ func (a *app) writeHistory(t *testreport.Test, file string, html bool) error {
 
 // writeTest writes the report of a test. l has the test's settings, and runs the evidence of each finding.
 func (a *app) writeTest(d *report.Document, l *labs.Lab, runs []page.Run, file string, html bool) error {
-	driver, err := registry().Driver(l.Product)
+	driver, err := driverOf(l.Product)
 	if err != nil {
 		return environment(err)
 	}

@@ -51,6 +51,22 @@ func drivers() []brokers.Driver {
 
 func registry() *brokers.Registry { return brokers.NewRegistry(drivers()...) }
 
+// productOf is productNamed for a test, which may have no broker.
+func productOf(name string) (product, bool) {
+	if name == brokers.NoProduct {
+		return product{driver: brokers.None{}, wire: wire.NoProtocol}, true
+	}
+	return productNamed(name)
+}
+
+// driverOf returns the driver of a lab's product.
+func driverOf(name string) (brokers.Driver, error) {
+	if name == brokers.NoProduct {
+		return brokers.None{}, nil
+	}
+	return registry().Driver(name)
+}
+
 func productNamed(name string) (product, bool) {
 	for _, p := range products() {
 		if p.driver.Name() == name {
@@ -62,7 +78,7 @@ func productNamed(name string) (product, bool) {
 
 // protocolOf returns the protocol for the product's proxy, or nil if the product has no proxy.
 func protocolOf(name string) *wire.Protocol {
-	known, ok := productNamed(name)
+	known, ok := productOf(name)
 	if !ok || known.wire == nil {
 		return nil
 	}

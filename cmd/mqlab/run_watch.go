@@ -13,7 +13,7 @@ import (
 // otherwise a line for each finished step.
 func (a *app) watch(l *labs.Lab) func(evidence.Moment) {
 	screen, terminal := timeline.ScreenOf(a.err)
-	d, err := registry().Driver(l.Product)
+	d, err := driverOf(l.Product)
 	if terminal && err == nil {
 		return timeline.New(notes{a}, screen, l, d).Print
 	}

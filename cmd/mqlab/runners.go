@@ -19,7 +19,7 @@ import (
 func (a *app) newPool(o *compose.Opener, choices []compose.Choice, f runFlags, showSteps bool) *scheduler.Pool {
 	p := &scheduler.Pool{Opener: o, Choices: choices, Warn: a.mention}
 	p.NewRunner = func(product string, broker brokers.Control) *runner.Runner {
-		known, _ := productNamed(product)
+		known, _ := productOf(product)
 		r := &runner.Runner{
 			Driver: known.driver, Control: broker, Program: o.Program, Env: roleEnv(), Root: f.runs, State: o.State,
 			Kept: f.keep, Database: openDatabase, NoDatabase: noDatabase, Timeout: f.timeout,

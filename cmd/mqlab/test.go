@@ -12,23 +12,27 @@ func (a *app) testCommand() *cobra.Command {
 	var f testFlags
 	var s suiteFlags
 	c := &cobra.Command{
-		Use: "test --queue QUEUE --message BODY --probe PROBE -- COMMAND...", Short: "take your consumer through the hazards of production and report whether it is safe",
+		Use: "test --queue QUEUE --message BODY --probe PROBE -- COMMAND...", Short: "take your consumer or service through the hazards of production and report whether it is safe",
 		Long: "test runs an unmodified program behind a proxy: first a baseline run, then a series of faults, each\nwith new messages. " +
 			"After each fault, test restarts the program and checks that every message was\nhandled exactly once. The queue and the database are not reset.\n\n" +
+			"With --request, test calls a web service. A request that has succeeded needs its row and its event.\n" +
+			"A failed request needs both or neither.\n\n" +
 			"Each fault belongs to a hazard: crash, shutdown, connection, errors, instances, workers, resend,\n" +
 			"malformed, effects or broker. A failure that only some deployments can meet is a condition of SAFE.\n" +
 			"A condition leaves the exit code at 0, unless --strict names its hazard.\n\n" +
 			"On Linux with permission to trace, mqlab redirects the program's broker connections to the proxy.\nOtherwise the proxy takes the " +
 			"broker's usual port if that port is free, and mqlab replaces every\nbroker address in the program's environment.\n\n" +
-			"Without a queue, a topic or a command, test runs the tests in " + configFile + "; see mqlab init.\n\n" + exitHelp(),
+			"Without a queue, a topic, a request or a command, test runs the tests in " + configFile + "; see mqlab init.\n\n" + exitHelp(),
 		Example: `  mqlab test --queue payments --message '{"order_id": "order-{n}", "amount": 100}' \
     --probe 'ledger.db: SELECT order_id FROM payments' -- python3 consumer.py
   mqlab test --queue payments --message 'order-{n}' --probe 'exec: cat /data/done' --compose worker
+  mqlab test --request 'POST http://localhost:8080/pay' --message '{"order": "order-{n}"}' \
+    --probe 'shop.db: SELECT id FROM paid' --broker rabbitmq=auto --create grants -- python3 app.py
   mqlab test --shard 1/4 --json shard-1.json`,
 	}
 	c.RunE = interruptible(func(ctx context.Context, command []string) error {
 		a.judges, f.command = true, command
-		single := len(command) > 0 || slices.ContainsFunc([]string{"queue", "topic", "message", "probe", "compose", "image"}, c.Flags().Changed)
+		single := len(command) > 0 || slices.ContainsFunc([]string{"queue", "topic", "message", "request", "probe", "compose", "image"}, c.Flags().Changed)
 		switch err := s.reports.check(); {
 		case err != nil:
 			return err

@@ -34,6 +34,7 @@ type testFlags struct {
 	login, accept               string
 	choices                     []compose.Choice
 	hazardFlags
+	requestFlags
 	verbose bool
 
 	name string
@@ -63,6 +64,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringVar(&f.report, "report", "", "also write a report for reviewers to `FILE`: a web page if the name ends in .html, otherwise Markdown")
 	s.StringArrayVar(&f.env, "env", nil, "set `NAME=VALUE` in the program's environment; ${broker.url}, ${broker.host} and ${broker.port} refer to the proxy, ${broker.ca} and ${broker.truststore} to its certificate authority")
 	s.DurationVar(&f.settle, "settle", 0, "how long to wait for late writes before a message counts as lost (default: measured in the baseline run, at least 1s)")
+	f.bindRequests(s)
 	f.bindHazards(s, &f.Choice)
 	s.BoolVar(&f.All, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a broker restart; a topic replay")
 	s.BoolVar(&f.FailWrites, "fail-writes", false, "make each of the handler's writes return an error once, and not only the first write and the last commit")
@@ -72,7 +74,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated), container, native, simulated or a URL; to select the product: pulsar=native (default: $MQLAB_BROKER, or auto)")
 	s.StringVar(&f.runs, "runs", "runs", "write run folders to `DIR`")
 	s.DurationVar(&f.timeout, "timeout", 0, "how long to wait for the program to start or to finish the next message (default 70s)")
-	s.StringVar(&f.compose, "compose", "", "test `SERVICE` of the compose file; --probe, --seed and --send run in its container")
+	s.StringVar(&f.compose, "compose", "", "test `SERVICE` of the compose file; --probe, --seed, --send and --request run in its container")
 	s.StringVar(&f.composeFile, "compose-file", "", "the compose `FILE` (default: the file that docker compose finds)")
 	s.StringVar(&f.image, "image", "", "test a container of `IMAGE`, as with --compose")
 	s.StringArrayVar(&f.create, "create", nil, "also create the queue or topic `NAME`, such as a topic that the program publishes to")
@@ -86,20 +88,19 @@ func (f *testFlags) flags() *pflag.FlagSet {
 // choose sets f.driver to the product named by --broker, as in kafka=native. The default is
 // the first product that has a proxy and the requested kind of destination.
 func (f *testFlags) choose() error {
+	if f.onlyRequests() {
+		f.chooseOutlet()
+		return nil
+	}
 	key := "destination.queue"
 	if f.topic != "" {
 		key = "destination.topic"
 	}
 	var fit []brokers.Driver
 	for _, p := range products() {
-		name := p.driver.Name()
-		has := hasKey(p.driver, key)
-		named := slices.ContainsFunc(f.broker, func(b string) bool {
-			return strings.HasPrefix(b, name+"=") || strings.HasPrefix(b, p.driver.Scheme()+"://")
-		})
-		if has && p.wire != nil {
+		if hasKey(p.driver, key) && p.wire != nil {
 			fit = append(fit, p.driver)
-			if named {
+			if f.names(p.driver) {
 				f.driver = p.driver
 			}
 		}
@@ -116,14 +117,21 @@ func (f *testFlags) choose() error {
 	return nil
 }
 
+// names reports whether --broker names a product.
+func (f *testFlags) names(d brokers.Driver) bool {
+	return slices.ContainsFunc(f.broker, func(b string) bool {
+		return strings.HasPrefix(b, d.Name()+"=") || strings.HasPrefix(b, d.Scheme()+"://")
+	})
+}
+
 func hasKey(d brokers.Driver, name string) bool {
 	return slices.ContainsFunc(d.Keys(), func(k brokers.Key) bool { return k.Name == name })
 }
 
 func (f *testFlags) validate() error {
 	incomplete := (f.queue == "") == (f.topic == "") || (f.message == "") == (f.send == "") || len(f.probes) == 0 || slices.Contains(f.probes, "")
-	if incomplete {
-		return usage("test requires --queue or --topic, --message or --send, and --probe; see `mqlab test --help`")
+	if incomplete && f.request == "" {
+		return usage("test requires --queue or --topic, --message or --send, and --probe; or --request and --probe; see `mqlab test --help`")
 	}
 	if min(f.settle, f.timeout) < 0 || max(f.settle, f.timeout) > source.MaxDuration {
 		return usage("--settle and --timeout must be between 0 and 24h")
@@ -148,9 +156,9 @@ const mostMessage = 1_040_000
 
 // complete checks the flags, reads the files that they name, and fills in the defaults.
 func (f *testFlags) complete() (err error) {
-	f.name = cmp.Or(f.name, labs.Kebab(f.queue+f.topic))
+	f.name = cmp.Or(f.name, f.defaultName())
 	f.login, f.StopGroup = cmp.Or(f.login, os.Getenv(envLogin)), f.stop == stopGroup
-	if err = f.validate(); err == nil && f.driver == nil {
+	if err = cmp.Or(f.validate(), f.validateRequest()); err == nil && f.driver == nil {
 		err = f.choose()
 	}
 	if err == nil {
@@ -195,6 +203,12 @@ func (f *testFlags) lab() *labs.Lab {
 			Create:       f.create,
 			Env:          f.env,
 			Probe:        f.probes[0],
+			Events:       f.events,
+			Request:      f.request,
+			Retry:        f.retry,
+			Outage:       source.Duration(f.outage),
+			Servers:      f.servers,
+			Setup:        f.setup,
 			Partitions:   f.partitions,
 			Ordered:      f.ordered,
 			IgnoreEvents: f.ignored,

@@ -105,7 +105,7 @@ func (f *testFlags) defaults(partitioned bool) {
 	if partitioned {
 		f.partitions = cmp.Or(f.partitions, defaultPartitions)
 	}
-	if f.ordered && f.send == "" {
+	if f.ordered && f.send+f.request == "" {
 		f.key = cmp.Or(f.key, orderedKey)
 	}
 }

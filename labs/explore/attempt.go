@@ -14,8 +14,9 @@ import (
 // attempt is a fault in progress. It has the steps of fault.Platform that need a single handler.
 type attempt struct {
 	*injector
-	trial *ledger.Trial
-	left  []int // how often each probe showed the last message right after the crash
+	trial      *ledger.Trial
+	left       []int // how often each probe showed the last message right after the crash
+	followedUp bool
 }
 
 func (a *attempt) Reap(ctx context.Context) error {
@@ -27,11 +28,19 @@ func (a *attempt) Reap(ctx context.Context) error {
 	return nil
 }
 
-func (a *attempt) Resume(ctx context.Context) error {
-	if err := a.feeder.send(ctx, a.trial, make([]int, a.trial.Fault.Meanwhile)...); err != nil {
+func (a *attempt) Resume(ctx context.Context) (err error) {
+	if a.profile.Source.Requests { // a request cannot wait for a restart
+		err = a.introduce(ctx)
+	} else {
+		err = a.feeder.send(ctx, a.trial, make([]int, a.trial.Fault.Meanwhile)...)
+	}
+	if err == nil && a.trial.Stall == nil {
+		err = a.recover(ctx)
+	}
+	if err != nil {
 		return err
 	}
-	return a.recover(ctx)
+	return a.followUp(ctx)
 }
 
 // recover restarts an ended program and waits for rest.
@@ -52,10 +61,10 @@ func (a *attempt) recover(ctx context.Context) (err error) {
 	return err
 }
 
-// unfinishedLanes returns the partitions that need a further message. The user's command chooses
-// its partitions itself, so it sends a batch.
+// unfinishedLanes returns the partitions that need a further message. The user's command and the
+// program choose their partitions themselves, so they send a batch.
 func (a *attempt) unfinishedLanes() []int {
-	if a.recorder.setup.ByCommand && a.profile.Subscription.Partitions > 1 {
+	if (a.recorder.setup.ByCommand || a.profile.Source.Requests) && a.profile.Subscription.Partitions > 1 {
 		return make([]int, timing.TwinMessages)
 	}
 	lanes := []int{0}

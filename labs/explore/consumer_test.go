@@ -16,7 +16,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 )
 
-// The test binary becomes one of the programs in programs or topicPrograms if this variable names it.
+// The test binary becomes one of the programs in programs, topicPrograms or services if this variable names it.
 const envProgram = "CONSUMER_PROGRAM"
 
 const queue = "orders"
@@ -35,6 +35,14 @@ func TestMain(m *testing.M) {
 	check(os.Chdir(os.Getenv("DIR")))
 	if p, ok := topicPrograms[name]; ok {
 		p.run()
+		return
+	}
+	if s, ok := services[name]; ok {
+		s.run()
+		return
+	}
+	if name == pusher {
+		pushOrders(os.Getenv("MARK") != "")
 		return
 	}
 	c := consumer{dial(cmp.Or(os.Getenv("ADDRESS"), "localhost"))}

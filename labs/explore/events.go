@@ -71,6 +71,10 @@ func (p *profiler) awaitOutbox(ctx context.Context) error {
 func (p *profiler) whyPublisher(r *ledger.Records) string {
 	connections := p.supervisor.launcher.Accepted() - p.supervisor.accepted
 	switch {
+	case p.profile.Source.Outlet:
+		return "the test has a broker for nothing else"
+	case p.profile.Source.OnlyRequests:
+		return ""
 	case plan.MentionsOutbox(p.profile.One):
 		return "a write mentions an outbox"
 	case r.Contact.Publisher:

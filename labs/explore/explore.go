@@ -5,8 +5,8 @@
 // fault strikes before a moment of that line. The instance that recovers from a fault gets
 // the next fault. All messages are judged together, after a last look.
 //
-// Each part of the engine uses only the parts before it: supervisor, prober, waiter, injector,
-// profiler, explorer. The engine prints nothing and writes no report.
+// Each part of the engine uses only the parts before it: supervisor, prober, client, waiter,
+// injector, profiler, explorer. The engine prints nothing and writes no report.
 package explore
 
 import (
@@ -19,6 +19,7 @@ import (
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/caller"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/sources"
@@ -39,6 +40,8 @@ type Engine struct {
 	Clock   timing.Clock
 	// Read returns the rows of a probe.
 	Read func(context.Context, labs.Probe) ([]string, error)
+	// Call makes a request of the scenario. Only a scenario with a request needs Call.
+	Call func(context.Context, labs.Fixture, caller.Guide) error
 	// Reserve returns the first of some unused message numbers.
 	Reserve  func(count int64) (int64, error)
 	Judge    Judge
@@ -57,7 +60,6 @@ type Launcher interface {
 	Start(ctx context.Context, o launch.Options) (launch.Process, error)
 	Tracing() error
 	Port() int
-	Accepted() int
 	Learned() int
 	Guess() bool
 	Distrusted() bool
@@ -137,6 +139,7 @@ func (e *Engine) Run(ctx context.Context) (*Result, error) {
 		x.course.Obstacle = o.Error()
 		h = x.injector.recorder.history()
 	}
+	x.injector.waiter.client.close()
 	x.supervisor.close(ctx)
 	switch {
 	case ctx.Err() != nil:
@@ -153,13 +156,14 @@ func (e *Engine) assemble() (*explorer, error) {
 	sc, setup, traits := e.Scenario, e.Setup, e.Source.Traits()
 	setup.ByCommand = sc.Send != ""
 	var probes []*probeResult
-	for _, text := range sc.Test.Probes() {
+	all := sc.Test.Probes()
+	for i, text := range all {
 		p, err := labs.ParseProbe(text)
 		if err != nil {
 			return nil, err
 		}
 		probes = append(probes, &probeResult{probe: p})
-		setup.Probes = append(setup.Probes, history.Probe{Kind: p.Kind, Text: p.Text})
+		setup.Probes = append(setup.Probes, history.Probe{Kind: p.Kind, Text: p.Text, Events: i >= len(all)-len(sc.Test.Events)})
 	}
 	patience := patienceOf(sc)
 	signal, err := labs.ParseSignal(sc.Test.StopSignal)
@@ -184,12 +188,14 @@ func (e *Engine) assemble() (*explorer, error) {
 	s.ledger.With(func(r *ledger.Records) { r.Current = r.Add(labs.Injection{Name: "baseline run"}) })
 	supervisor := &supervisor{shared: s, command: e.Command, open: e.Open}
 	prober := &prober{shared: s, supervisor: supervisor, read: e.Read, results: probes}
-	waiter := &waiter{shared: s, supervisor: supervisor, prober: prober, patience: patience}
+	client := &client{shared: s, supervisor: supervisor, prober: prober, call: e.Call, patience: patience}
+	waiter := &waiter{shared: s, supervisor: supervisor, prober: prober, client: client, patience: patience}
 	injector := &injector{
 		shared:     s,
 		supervisor: supervisor,
 		prober:     prober,
 		waiter:     waiter,
+		outage:     cmp.Or(sc.Test.Outage.Std(), timing.Outage),
 		feeder:     &feeder{shared: s, waiter: waiter, scenario: sc, reserve: e.Reserve, sentWord: e.SentWord},
 		recorder: &recorder{
 			shared: s, supervisor: supervisor, prober: prober, setup: setup, judge: e.Judge, ordered: sc.Test.Ordered,

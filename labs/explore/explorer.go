@@ -112,8 +112,9 @@ func (p *planned) add(faults []plan.Fault, skipped int) {
 func (x *explorer) beyondCrashes(mended []plan.Fault) (all planned) {
 	p, c := x.profile, x.setup.Choice
 	all.add(plan.Connection(p, &x.setup), 0)
+	all.add(plan.Outages(p, x.injector.prober.eventServer(x.setup.Probes)), 0)
 	all.add(plan.Errors(p, c))
-	all.add(plan.Resends(&x.setup, strings.Contains(x.injector.feeder.scenario.Message, labs.Placeholder)), 0)
+	all.add(plan.Resends(p, &x.setup, strings.Contains(x.injector.feeder.scenario.Message, labs.Placeholder)), 0)
 	all.add(plan.Instances(p, c, mended))
 	all.add(plan.AtWrites(p, c, fault.KillWorker))
 	return all
@@ -194,7 +195,7 @@ func (x *explorer) class(a *attempt) string {
 			return ""
 		}
 		changed := map[string]bool{}
-		for _, m := range t.Recovery[t.Recovery.Index(moment.Delivery)+1:].Steps() {
+		for _, m := range t.Recovery[t.Recovery.Arrival()+1:].Steps() {
 			changed[m.Object()] = true
 		}
 		return fmt.Sprint(a.left, a.prober.times(t.Messages[t.Fed]), slices.Sorted(maps.Keys(changed)))
@@ -267,7 +268,7 @@ func (x *explorer) reproduce(ctx context.Context, h *history.History) (*history.
 // needsPartitions reports whether a failure stays away when all messages go to a single partition.
 func (x *explorer) needsPartitions(ctx context.Context, r *history.Reproduction, o evidence.Outcome) (bool, error) {
 	spread := slices.ContainsFunc(x.trials()[r.Trial].Messages, func(m *ledger.Message) bool { return m.Parcel.Lane > 0 })
-	if !spread || x.profile.Subscription.Partitions < 2 || x.setup.ByCommand || x.course.Stuck {
+	if !spread || x.profile.Subscription.Partitions < 2 || x.setup.ByCommand || x.profile.Source.Requests || x.course.Stuck {
 		return false, nil
 	}
 	x.injector.feeder.oneLane = true

@@ -2,6 +2,7 @@ package explore
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -30,26 +31,59 @@ type feeder struct {
 // fault has struck or the program is at rest.
 func (f *feeder) feed(ctx context.Context, t *ledger.Trial, count int, w timing.Window) error {
 	atOnce, every := count, t.Fault.Every.Std()
-	if every > 0 {
+	// Without a fault, and in a long series, the requests take turns, so that their moments do too.
+	inTurn := f.profile.Source.Requests && (t.Kind == "" || count > timing.Several+1)
+	if every > 0 || inTurn {
 		atOnce = 1
 	}
 	release := ledger.Read(f.ledger, func(r *ledger.Records) func() { return r.Arm(t, atOnce, f.profile) })
 	defer f.ledger.With((*ledger.Records).Disarm)
-	if t.Kind == "" && count > timing.Several { // the program works while the rest of a sample is sent
+	if inTurn || t.Kind == "" && count > timing.Several { // the program works while the rest of a sample is sent
 		release()
 	}
 	err := f.sendBatch(ctx, t, atOnce)
 	release()
 	for sent := atOnce; sent < count && err == nil; sent++ {
-		if timing.Until(ctx, f.clock, every, func() bool { return f.struck(t) }) {
+		if inTurn && every == 0 {
+			t.Stall, err = f.waiter.await(ctx, timing.Window{Prompt: true}, t)
+		}
+		if err != nil || t.Stall != nil || f.refusal(t) != "" || timing.Until(ctx, f.clock, every, func() bool { return f.struck(t) }) {
 			break
 		}
 		err = f.send(ctx, t, 0)
 	}
-	if err == nil {
+	if err == nil && t.Stall == nil {
 		t.Stall, err = f.waiter.await(ctx, w, t)
 	}
 	return err
+}
+
+// refusal returns why a request of the latest sample of the baseline run has failed, or "".
+func (f *feeder) refusal(t *ledger.Trial) (why string) {
+	f.ledger.With(func(*ledger.Records) {
+		for _, m := range t.Messages[t.Fed:] {
+			if t.Kind == "" && m.Optional {
+				why = cmp.Or(why, m.Call.Failure)
+			}
+		}
+	})
+	return why
+}
+
+// request sends a new request when the program is ready, and returns why the request has failed, or "".
+func (f *feeder) request(ctx context.Context, t *ledger.Trial) (failure string, err error) {
+	if err = f.sendBatch(ctx, t, 1); err == nil && t.Stall == nil {
+		t.Stall, err = f.waiter.await(ctx, timing.Window{Prompt: true}, t)
+	}
+	if err != nil || t.Stall != nil {
+		return "", err
+	}
+	return ledger.Read(f.ledger, func(*ledger.Records) string {
+		if m := t.Messages[len(t.Messages)-1]; !m.Call.Answered {
+			return m.Call.Failure
+		}
+		return ""
+	}), nil
 }
 
 func (s *shared) struck(t *ledger.Trial) bool {
@@ -58,6 +92,12 @@ func (s *shared) struck(t *ledger.Trial) bool {
 
 // sendBatch sends the messages that a fault begins with.
 func (f *feeder) sendBatch(ctx context.Context, t *ledger.Trial, count int) (err error) {
+	if f.profile.Source.Requests { // no queue keeps a request for a program that is down
+		if t.Stall, err = f.waiter.await(ctx, timing.Window{Prompt: true}, t); t.Stall != nil {
+			return nil
+		}
+		defer f.awaitEvents(ctx, count)
+	}
 	for i := 0; i < count && err == nil; i++ {
 		switch truncates := t.FaultKind().Truncates; {
 		case truncates && i == count/2:
@@ -69,6 +109,14 @@ func (f *feeder) sendBatch(ctx context.Context, t *ledger.Trial, count int) (err
 		}
 	}
 	return err
+}
+
+// awaitEvents gives a batch of requests the time to publish, so that a program that reads its own
+// events gets them as a batch.
+func (f *feeder) awaitEvents(ctx context.Context, count int) {
+	if count > 1 && !f.profile.Source.OnlyRequests {
+		timing.Until(ctx, f.clock, timing.GatherTimeout, func() bool { return f.waiter.prober.state().Calling == nil })
+	}
 }
 
 // send sends a new message to each of some partitions.
@@ -109,6 +157,9 @@ func (f *feeder) dispatch(ctx context.Context, m *ledger.Message, p sources.Parc
 		f.ledger.With(func(*ledger.Records) { m.Abandon(history.Dropped) })
 		return nil
 	}
+	if err == nil && f.profile.Source.Requests {
+		f.waiter.client.begin(ctx, m, p.Lane)
+	}
 	return err
 }
 
@@ -134,7 +185,10 @@ func (f *feeder) sendTruncated(ctx context.Context, t *ledger.Trial) error {
 // sendAgain sends a second copy of a message.
 func (f *feeder) sendAgain(ctx context.Context, m *ledger.Message, asNew bool) error {
 	p := parcelOf(m)
-	if p.Again = true; asNew {
+	if p.Again = true; f.profile.Source.Requests {
+		return f.dispatch(ctx, m, p)
+	}
+	if asNew {
 		p.Fixture = p.AsNewAttempt()
 	}
 	f.ledger.With(func(r *ledger.Records) { r.SentAgain(m, p.Envelope.MessageID, f.sentWord) })

@@ -16,6 +16,7 @@ import (
 // firstStart starts the program until it subscribes, and removes the obstacles that it can.
 func (s *supervisor) firstStart(ctx context.Context, patience time.Duration) error {
 	creator, canCreate := s.source.(sources.Creator)
+	canCreate = canCreate && !s.profile.Source.OnlyRequests
 	for {
 		learned := s.launcher.Learned()
 		if err := s.start(ctx); err != nil {
@@ -57,13 +58,18 @@ func (s *supervisor) contact() ledger.Contact {
 func (s *supervisor) awaitSubscription(
 	ctx context.Context, learned int, patience time.Duration,
 ) (again bool, failure error) {
-	name := s.profile.Source.Name
+	name, ready := s.profile.Source.Name, "subscribed"
 	failure = fmt.Errorf("the program has not subscribed to %s within %s; "+
 		"check the name, or raise --timeout if it starts slowly", name, patience)
+	guessAfter := timing.GuessAfter
+	if s.profile.Source.OnlyRequests { // such a program may not need its broker before the first request
+		ready, guessAfter = "listened on a port", patience
+		failure = fmt.Errorf("the program has not %s within %s; raise --timeout if it starts slowly", ready, patience)
+	}
 	trusting, misled := s.clock.Now(), s.clock.Now()
 	timing.Until(ctx, s.clock, patience, func() bool {
 		ended := s.program.Ended()
-		again = s.launcher.Learned() > learned || s.since(s.program.Started) > timing.GuessAfter && s.launcher.Guess()
+		again = s.launcher.Learned() > learned || s.since(s.program.Started) > guessAfter && s.launcher.Guess()
 		if !s.launcher.Distrusted() {
 			trusting = s.clock.Now()
 		}
@@ -81,7 +87,7 @@ func (s *supervisor) awaitSubscription(
 		case distrusts:
 			failure = launch.ErrDistrust
 		case ended:
-			failure = fmt.Errorf("the command ended before it had subscribed: %s", launch.Ending(s.program.Process))
+			failure = fmt.Errorf("the command ended before it had %s: %s", ready, launch.Ending(s.program.Process))
 		case s.since(misled) > timing.Misled(patience):
 			failure = fmt.Errorf("the command reads %s, not %s", contact.Elsewhere, name)
 		default:

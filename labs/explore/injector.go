@@ -3,6 +3,7 @@ package explore
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/plan"
@@ -20,6 +21,7 @@ type injector struct {
 	waiter     *waiter
 	feeder     *feeder
 	recorder   *recorder
+	outage     time.Duration  // bounds an outage
 	stalled    []fault.Hazard // see plan.Situation
 	filtered   bool           // as above
 	single     bool           // a second instance does not start beside the first
@@ -77,6 +79,9 @@ func (in *injector) inject(ctx context.Context, f plan.Fault, p Progress) (*atte
 				return nil, err
 			}
 		}
+	}
+	if err := a.followUp(ctx); err != nil {
+		return nil, err
 	}
 	in.end(a.trial)
 	in.review(a.trial)
@@ -197,7 +202,7 @@ func (in *injector) review(t *ledger.Trial) {
 		for _, m := range ledger.MessagesOf(r.Trials) {
 			done := shown[m.Number] > 0
 			guesses.Sweeps = guesses.Sweeps || m.Suspect && done
-			m.Suspect = !done && current && !m.Malformed
+			m.Suspect = !done && current && !m.Malformed && !in.prober.work().Void(m)
 			in.filtered = in.filtered || m.Suspect && len(r.Contact.Filters) > 1
 			if m.Trial != t.Index && m.DeliveredIn == t {
 				t.Redelivered = append(t.Redelivered, m.Number)

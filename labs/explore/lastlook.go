@@ -9,6 +9,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
 // lastLook starts the program once more, waits until nothing moves, and reads the probes. It
@@ -64,14 +65,15 @@ func (in *injector) awaitSweeper(ctx context.Context, trials []*ledger.Trial) (w
 func (in *injector) decided(trials []*ledger.Trial) bool {
 	choice := &in.recorder.setup.Choice
 	strict := len(choice.Allow)+len(choice.Accept) == 0
-	duplicated := func(m *ledger.Message) bool { return slices.Max(in.prober.times(m)) > 1 }
+	rows := slices.DeleteFunc(slices.Clone(in.recorder.setup.Probes), func(p history.Probe) bool { return p.Events })
+	duplicated := func(m *ledger.Message) bool { return slices.Max(in.prober.times(m)[:len(rows)]) > 1 }
 	return strict && in.prober.done(trials...) && slices.ContainsFunc(ledger.MessagesOf(trials), duplicated)
 }
 
 // halfDone reports whether a kill before a moment has left work unfinished. Such kills cover the other faults.
 func (in *injector) halfDone(t *ledger.Trial) bool {
 	return ledger.Read(in.ledger, func(*ledger.Records) bool {
-		killedBefore := t.Struck() && t.FaultKind().Hazard == fault.Crash && t.Fault.Halt.After == ""
-		return killedBefore && plan.HalfDone(in.profile.One, t.Line, t.Recovery)
+		killedBefore := t.Struck() && t.Messages != nil && t.FaultKind().Hazard == fault.Crash && t.Fault.Halt.After == ""
+		return killedBefore && !in.prober.work().Void(t.Messages[min(t.Fed, len(t.Messages)-1)]) && plan.HalfDone(in.profile.One, t.Line, t.Recovery)
 	})
 }

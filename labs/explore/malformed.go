@@ -15,7 +15,7 @@ import (
 // others. For a lab that ends with such a fault, malformed only cleans up.
 func (x *explorer) malformed(ctx context.Context) error {
 	if !x.setup.Replay {
-		if err := x.injectAll(ctx, plan.Malformed()); err != nil {
+		if err := x.injectAll(ctx, plan.Malformed(x.profile)); err != nil {
 			return err
 		}
 	}

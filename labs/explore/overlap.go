@@ -29,14 +29,16 @@ func (a overlap) redelivered() bool {
 	return slices.ContainsFunc(a.trial.Messages, func(m *ledger.Message) bool { return m.Redelivered })
 }
 
-// awaitTurn waits until the handler of a redelivery has acknowledged, or has stood still for a while.
-func (a overlap) awaitTurn(ctx context.Context) {
+// awaitTurn waits until a second handler is done, or has stood still for a while.
+func (a overlap) awaitTurn(ctx context.Context, done func(ledger.State) bool) {
 	turn, program := timing.Turn(a.profile), a.supervisor.program
 	timing.Until(ctx, a.clock, timing.LongestTurn(a.profile), func() bool {
 		st := a.prober.state()
-		return st.Owed == nil && st.Uncommitted == 0 || a.since(st.Moved) > turn && program.Idle()
+		return done(st) || a.since(st.Moved) > turn && program.Idle()
 	})
 }
+
+func acknowledged(st ledger.State) bool { return st.Owed == nil && st.Uncommitted == 0 }
 
 func (a overlap) Overtake(ctx context.Context) error {
 	program, contact := a.supervisor.program, a.supervisor.contact()
@@ -49,7 +51,7 @@ func (a overlap) Overtake(ctx context.Context) error {
 		return a.redelivered() || alone || program.Ended()
 	})
 	if a.until(ctx, 0, a.redelivered) {
-		a.awaitTurn(ctx)
+		a.awaitTurn(ctx, acknowledged)
 	}
 	a.ledger.With((*ledger.Records).Release)
 	_, err := a.waiter.await(ctx, timing.Woken(a.profile, false), a.trial)
@@ -72,8 +74,8 @@ func (a overlap) Race(ctx context.Context) error {
 		})
 		if a.refused() {
 			a.noteRefusal(ctx)
-		} else if a.until(ctx, timing.HandOver(a.profile), a.redelivered) {
-			a.awaitTurn(ctx)
+		} else if !a.sendCopy(ctx) && a.until(ctx, timing.HandOver(a.profile), a.redelivered) {
+			a.awaitTurn(ctx, acknowledged)
 		}
 		return nil
 	})
@@ -83,7 +85,10 @@ func (a overlap) Race(ctx context.Context) error {
 // instance when wait returns.
 func (a overlap) beside(ctx context.Context, long bool, wait func() error) error {
 	first := a.supervisor.program
-	err := a.supervisor.evict(ctx)
+	var err error
+	if !a.profile.Source.OnlyRequests {
+		err = a.supervisor.evict(ctx)
+	}
 	if err == nil {
 		err = a.supervisor.startSecond(ctx)
 	}
@@ -111,13 +116,22 @@ func (a overlap) Join(ctx context.Context) error {
 		return a.keptOut(ctx)
 	}
 	a.until(ctx, timing.HandOver(a.profile), func() bool { return second.Assigned })
-	a.ledger.With(func(r *ledger.Records) { r.Lockstep(first, second, timing.LockstepOf(a.profile, a.feeder.took, false)) })
+	if err := a.share(ctx, first, second); err != nil {
+		return err
+	}
+	return a.part(ctx, timing.SecondInstance(a.profile))
+}
+
+// share gives the fault's further messages to two instances, whose changes wait for each other.
+func (a overlap) share(ctx context.Context, first, second *ledger.Instance) error {
+	waits := timing.LockstepOf(a.profile, a.feeder.took, false)
+	a.ledger.With(func(r *ledger.Records) { r.Lockstep(first, second, waits) })
 	for lane := range a.trial.Fault.Meanwhile {
 		if err := a.feeder.send(ctx, a.trial, lane); err != nil {
 			return err
 		}
 	}
-	return a.part(ctx, timing.SecondInstance(a.profile))
+	return nil
 }
 
 func (a overlap) StartTwo(ctx context.Context) error {
@@ -154,6 +168,11 @@ func (a overlap) Scale(ctx context.Context) error {
 	if err := a.traffic(ctx, timing.HandOver(a.profile), func() bool { return second.Used }); err != nil {
 		return err
 	}
+	if a.trial.Fault.Meanwhile > 0 {
+		if err := a.inLockstep(ctx, first, second); err != nil {
+			return err
+		}
+	}
 	// Both instances work for a moment, so that a message that both have fetched is handled twice.
 	if err := a.traffic(ctx, timing.Turn(a.profile), func() bool { return false }); err != nil {
 		return err
@@ -163,6 +182,18 @@ func (a overlap) Scale(ctx context.Context) error {
 		return err
 	}
 	return a.dismiss(ctx, 0)
+}
+
+// inLockstep is share, and waits until the instances have finished the messages.
+func (a overlap) inLockstep(ctx context.Context, first, second *ledger.Instance) error {
+	defer a.ledger.With((*ledger.Records).Release)
+	if err := a.share(ctx, first, second); err != nil {
+		return err
+	}
+	w := timing.SecondInstance(a.profile)
+	w.Hasty = true
+	_, err := a.waiter.await(ctx, w, a.trial)
+	return err
 }
 
 // traffic sends messages to all partitions until a condition on the records holds.
@@ -263,7 +294,8 @@ func (a overlap) dismiss(ctx context.Context, grace time.Duration) error {
 	if s.other != nil {
 		s.finish(ctx, s.other, grace)
 	}
-	if a.profile.Source.Commits && !a.profile.Traced() { // the tap keeps a single list of members for both instances
+	// Without tracing the tap keeps a single list of members. A probe may need a service on its usual port.
+	if a.profile.Source.Commits && !a.profile.Traced() || a.profile.Source.OnlyRequests {
 		s.other = nil
 		if err := s.stop(ctx); err != nil {
 			return err

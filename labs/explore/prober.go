@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/history"
@@ -29,6 +30,7 @@ type prober struct {
 	results    []*probeResult
 	looks      []history.Look
 	shown      history.Counts // for each message, the lowest count of all probes
+	begun      history.Counts // the highest count
 	at         time.Time      // when the latest look began
 	took       time.Duration
 }
@@ -43,6 +45,12 @@ func (p *prober) look(ctx context.Context) {
 		p.looks = append(p.looks, p.lookAt(ctx, i, result))
 	}
 	p.took, p.shown = p.since(p.at), history.Counts{}
+	p.begun = history.Counts{}
+	for _, result := range p.results {
+		for number, times := range result.counts {
+			p.begun[number] = max(p.begun[number], times)
+		}
+	}
 	for number, times := range p.results[0].counts {
 		for _, other := range p.results[1:] {
 			times = min(times, other.counts[number])
@@ -55,7 +63,10 @@ func (p *prober) lookAt(ctx context.Context, index int, result *probeResult) his
 	look := history.Look{Time: p.at, Probe: index}
 	count := published
 	if result.probe.Kind != labs.ProbeSent {
+		mayCall := result.probe.Kind == labs.ProbeHTTP || result.probe.Kind == labs.ProbeCommand
+		p.ledger.With(func(r *ledger.Records) { r.Looking(mayCall) })
 		rows, err := p.read(ctx, result.probe)
+		p.ledger.With(func(r *ledger.Records) { r.Looking(false) })
 		if result.err, look.Failed = err, err != nil; look.Failed {
 			return look
 		}
@@ -110,7 +121,7 @@ func (p *prober) times(m *ledger.Message) (all []int) {
 }
 
 func (p *prober) work() ledger.Work {
-	return ledger.Work{Profile: p.profile, Shown: p.shown, Blind: p.profile.Guesses.Exclusive || p.broken()}
+	return ledger.Work{Profile: p.profile, Shown: p.shown, Begun: p.begun, Blind: p.profile.Guesses.Exclusive || p.broken()}
 }
 
 // done reports whether all messages of the trials have their rows and their events.
@@ -145,6 +156,23 @@ func (p *prober) order(r *ledger.Records) (all [][]string) {
 // reads reports whether a probe reads a file or a server.
 func (p *prober) reads(target string) bool {
 	return slices.ContainsFunc(p.results, func(result *probeResult) bool { return result.probe.Reads(target) })
+}
+
+// eventServer returns the server to which the program sends the events of an event probe, or "". A
+// probe that names no port stands for the last server that gets a message's number.
+func (p *prober) eventServer(probes []history.Probe) (server string) {
+	for _, m := range p.profile.One {
+		for i, result := range p.results {
+			switch {
+			case m.Verb != moment.Send || !probes[i].Events:
+			case result.probe.Reads(m.Target):
+				return m.Target
+			case m.Numbers != nil && !p.reads(m.Target):
+				server = m.Target
+			}
+		}
+	}
+	return server
 }
 
 // lookStopped reads the probes while the program is down, because the program may lock its database.

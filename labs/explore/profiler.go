@@ -1,7 +1,10 @@
 package explore
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -9,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
 // profiler lets the program work without a fault, and measures its profile.
@@ -34,14 +38,16 @@ func (p *profiler) baseline(ctx context.Context) error {
 		used, all := cursor.Partitions()
 		p.profile.Subscription.Partitions, p.profile.Subscription.Unread = used, all-used
 	}
-	if err := p.observe(ctx, timing.Baseline(p.profile, p.waiter.patience)); err != nil {
-		return err
-	}
-	if p.supervisor.launcher.Learned() > learned { // mqlab has broken a connection to a second broker
+	err := p.observe(ctx, timing.Baseline(p.profile, p.waiter.patience))
+	// mqlab has broken a connection to a second broker, or a service has missed its broker.
+	if l := p.supervisor.launcher; l.Learned() > learned || errors.Is(err, errRequest) && l.Guess() {
 		return p.startOver(ctx)
 	}
-	if p.trial.Stall != nil {
-		return nil
+	if errors.Is(err, errRequest) {
+		return p.withLastError(ctx, err)
+	}
+	if err != nil || p.trial.Stall != nil {
+		return err
 	}
 	if p.profile.Source.DetachedAcks {
 		p.profile.Rhythm = plan.RhythmOf(p.profile, p.prober.state().Uncommitted)
@@ -49,9 +55,25 @@ func (p *profiler) baseline(ctx context.Context) error {
 	program := p.supervisor.program.Process
 	p.profile.Process.Graceful = program.Handles(p.ledger.StopSignal)
 	p.profile.Process.Forks = program.Forked(subscribed)
-	err := p.lookAgain(ctx)
+	err = p.lookAgain(ctx)
 	p.injector.end(p.trial)
 	return err
+}
+
+var errRequest = errors.New("a request has failed without any fault")
+
+// withLastError adds the program's last telling output to the error of a failed request.
+func (p *profiler) withLastError(ctx context.Context, err error) error {
+	if stopped := p.supervisor.stop(ctx); stopped != nil { // the output is complete only now
+		return stopped
+	}
+	last := ledger.Read(p.ledger, func(r *ledger.Records) string {
+		return p.lastError(r.Instances[max(0, len(r.Instances)-timing.RecentStarts):])
+	})
+	if last != "" {
+		return obstacle("%w; the program's last error: %s", err, last)
+	}
+	return history.Obstacle{Err: err}
 }
 
 func (p *profiler) startOver(ctx context.Context) error {
@@ -83,7 +105,7 @@ func (p *profiler) lookAgain(ctx context.Context) (err error) {
 // follows at once, so that it has to wait for a whole period of a polling worker.
 func (p *profiler) observe(ctx context.Context, w timing.Window) (err error) {
 	p.profile.Many, err = p.sample(ctx, timing.Several, timing.Batch(p.profile, w))
-	if err != nil || p.trial.Stall != nil {
+	if err = cmp.Or(err, p.refused()); err != nil || p.trial.Stall != nil {
 		return err
 	}
 	if !p.prober.done(p.trial) {
@@ -91,7 +113,15 @@ func (p *profiler) observe(ctx context.Context, w timing.Window) (err error) {
 	}
 	p.profile.One, err = p.sample(ctx, 1, w)
 	p.profile.Guesses.Inbox = plan.HasInbox(p.profile.One)
-	return err
+	return cmp.Or(err, p.refused())
+}
+
+// refused returns an error if a request of the latest sample has failed.
+func (p *profiler) refused() error {
+	if why := p.injector.feeder.refusal(p.trial); why != "" {
+		return fmt.Errorf("%w: %s", errRequest, why)
+	}
+	return nil
 }
 
 // observeAgain records the lines of an instance that has recovered, like the instances that the
@@ -107,7 +137,11 @@ func (p *profiler) observeAgain(ctx context.Context) error {
 	if err := p.warmUp(ctx, w); err != nil || p.course.Stuck {
 		return err
 	}
-	return p.observe(ctx, w)
+	err := p.observe(ctx, w)
+	if errors.Is(err, errRequest) {
+		return p.withLastError(ctx, err)
+	}
+	return err
 }
 
 // warmUp sends a message without a fault, because the first message of an instance is not typical.
@@ -125,7 +159,8 @@ func (p *profiler) sample(ctx context.Context, count int, w timing.Window) (line
 		sub, known := r.Contact.Subscription, &p.profile.Subscription
 		known.Prefetch, known.AutoAck, known.Alone = sub.Prefetch, sub.Settled, sub.Alone
 		known.Transient, known.Vanishes = sub.Transient, sub.Vanishes
-		if err == nil && p.trial.Stall == nil {
+		backlog := p.profile.Source.Requests && count > timing.Several // a relay's backlog is no lag
+		if err == nil && p.trial.Stall == nil && !backlog {
 			p.measureLags(r)
 		}
 		line = slices.Clone(p.trial.Line)
@@ -142,7 +177,7 @@ func (p *profiler) measureLags(r *ledger.Records) {
 		p.profile.Rhythm.Lags = true
 	}
 	last := slices.MaxFunc(messages, func(a, b *ledger.Message) int { return a.Settled.Compare(b.Settled) })
-	if last.Deliveries > 0 && messages[len(messages)-1].Owed == 0 {
+	if (last.Deliveries > 0 || last.Call.Answered) && messages[len(messages)-1].Owed == 0 {
 		p.profile.Lag = max(p.profile.Lag, r.Moved.Sub(last.Settled))
 	}
 }

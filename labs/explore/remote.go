@@ -135,13 +135,15 @@ func Serve(ctx context.Context, conn io.ReadWriter, command []string, equip func
 		Progress: func(p Progress) { _, _ = h.ask(request{Progress: &p}) },
 	}
 	h.origin = j.Origin
-	h.origin.Address, err = brokers.ParseAddress(j.Address)
+	if j.Origin.Product != brokers.NoProduct {
+		h.origin.Address, err = brokers.ParseAddress(j.Address)
+	}
 	var last request
 	if err = errors.Join(err, t.Lab.Decode()); err == nil {
 		equip(t)
 		t.Protocol.Login, t.Protocol.Allowed = j.Login, j.Allowed
 		reserve := func(count int64) (int64, error) { return h.ask(request{Numbers: count}) }
-		last.Result, err = t.engine(command, reserve).Run(ctx)
+		last.Result, err = t.perform(ctx, command, reserve)
 	}
 	if err != nil {
 		last.Failure = err.Error()

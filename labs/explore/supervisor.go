@@ -58,9 +58,10 @@ func (s *supervisor) start(ctx context.Context) error {
 		Output:  w,
 		Watcher: w,
 		Relay:   s.relay,
+		Listen:  w.Listening,
 		Change:  func(m moment.Moment, data []byte) { w.Changed(ctx, m, data) },
 	}
-	return ledger.Read(s.ledger, func(r *ledger.Records) (err error) { // the instance's first moment waits for the lock
+	err := ledger.Read(s.ledger, func(r *ledger.Records) (err error) { // the instance's first moment waits for the lock
 		s.accepted = s.launcher.Accepted()
 		if i.Process, err = s.launcher.Start(ctx, options); err != nil {
 			return history.Obstacle{Err: err}
@@ -70,6 +71,10 @@ func (s *supervisor) start(ctx context.Context) error {
 		r.Note(i, "started", "pid", strconv.Itoa(i.Process.PID()), "port", strconv.Itoa(s.launcher.Port()))
 		return nil
 	})
+	if err == nil && !s.profile.Traced() { // each request waits for its port instead
+		w.Listening(0, 0)
+	}
+	return err
 }
 
 // stop ends the program in order. The next wait starts the program again.
@@ -150,12 +155,14 @@ func (s *supervisor) keepRunning(ctx context.Context, stalled time.Duration) (en
 	return true, s.start(ctx)
 }
 
+// longestTrace bounds the lines that an exception takes.
+const longestTrace = 200
+
 // stackFrame matches the lines that Java, .NET and Node.js print below an exception.
 var stackFrame = regexp.MustCompile(`^(\s|[}\]]|Node\.js v)`)
 
 // lastLine returns the last telling output and the exit status of an ended instance. It needs the lock.
 func (s *supervisor) lastLine(i *ledger.Instance) string {
-	const longestTrace = 200 // lines
 	last := ""
 	for line := range strings.Lines(s.lastLines(i, longestTrace)) {
 		if !stackFrame.MatchString(line) {
@@ -169,6 +176,24 @@ func (s *supervisor) lastLine(i *ledger.Instance) string {
 func (s *shared) lastLines(i *ledger.Instance, n int) string {
 	return new(launch.Tail(s.ledger.Hide(string(i.Output)))).Lines(n)
 }
+
+// complaint matches a line that reports an error.
+var complaint = regexp.MustCompile(`(?i)error|exception|panic|fatal|fail|refused`)
+
+// lastError returns the last line of some instances that reports an error, or "". It needs the lock.
+func (s *shared) lastError(instances []*ledger.Instance) (last string) {
+	for _, i := range instances {
+		for line := range strings.Lines(s.lastLines(i, longestTrace)) {
+			if complaint.MatchString(line) && !stackFrame.MatchString(line) && !accessLog.MatchString(line) {
+				last = strings.TrimSpace(line)
+			}
+		}
+	}
+	return last
+}
+
+// accessLog matches the line in which a web server logs a request and its status.
+var accessLog = regexp.MustCompile(`HTTP/[\d.]+\S* \d{3}\b`)
 
 // startSecond starts an instance beside the running instance.
 func (s *supervisor) startSecond(ctx context.Context) error {

@@ -11,10 +11,12 @@ import (
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/caller"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/probe"
+	"github.com/mqlab/mqlab/labs/servers"
 )
 
 // Test is the test of a real program on a broker.
@@ -42,13 +44,45 @@ func (t *Test) Run(ctx context.Context) (*Result, error) {
 	if t.Lab.Scenario.Test.InContainer() {
 		return t.delegate(ctx)
 	}
-	return t.engine(t.Lab.Scenario.Test.Command, t.reserve).Run(ctx)
+	return t.perform(ctx, t.Lab.Scenario.Test.Command, t.reserve)
+}
+
+// perform runs the test's servers and the engine on this machine. command is the program's command line.
+func (t *Test) perform(ctx context.Context, command []string, reserve func(int64) (int64, error)) (*Result, error) {
+	var group servers.Group
+	defer group.Stop()
+	if err := t.startServers(ctx, &group); err != nil {
+		return nil, err
+	}
+	return t.engine(command, reserve).Run(ctx)
+}
+
+func (t *Test) startServers(ctx context.Context, group *servers.Group) error {
+	test := t.Lab.Scenario.Test
+	ctx, cancel := context.WithTimeout(ctx, patienceOf(&t.Lab.Scenario))
+	defer cancel()
+	for _, text := range test.Servers {
+		s, err := labs.ParseServer(text)
+		if err == nil {
+			err = group.Start(ctx, s, test.Env)
+		}
+		if err != nil {
+			return fmt.Errorf("--server: %w", err)
+		}
+	}
+	if test.Setup == "" {
+		return nil
+	}
+	if err := group.Run(ctx, test.Setup, test.Env); err != nil {
+		return fmt.Errorf("--setup: %w", err)
+	}
+	return nil
 }
 
 // takeTurn waits until no other test with this state folder uses the queue or topic of a shared
 // broker. Two programs would take each other's messages.
 func (t *Test) takeTurn(ctx context.Context) (*process.Lock, error) {
-	if !t.Broker.Origin().Adopted {
+	if !t.Broker.Origin().Adopted || t.Lab.Scenario.OnlyRequests() {
 		return nil, nil
 	}
 	name := t.Lab.Scenario.Destination.Name()
@@ -60,7 +94,7 @@ func (t *Test) reserve(count int64) (int64, error) {
 	return labs.Reserve(t.State, labs.FreshNumber(), count)
 }
 
-// engine connects the engine to this machine. command is the program's command line.
+// engine connects the engine to this machine.
 func (t *Test) engine(command []string, reserve func(int64) (int64, error)) *Engine {
 	sc, setup, clock := &t.Lab.Scenario, t.Setup, timing.System{}
 	setup.Broker = t.Broker.Origin()
@@ -83,9 +117,12 @@ func (t *Test) engine(command []string, reserve func(int64) (int64, error)) *Eng
 			launcher, err = launch.OpenFor(ctx, command, t.Protocol, t.Broker.Origin().Address.URL(), w, sc.Test.Env)
 			return launcher, err
 		},
-		Command:  command,
-		Clock:    clock,
-		Read:     probe.Read,
+		Command: command,
+		Clock:   clock,
+		Read:    probe.Read,
+		Call: func(ctx context.Context, f labs.Fixture, g caller.Guide) error {
+			return caller.Call(ctx, f, sc.Test.Env, g)
+		},
 		Reserve:  reserve,
 		Judge:    t.Judge,
 		Progress: t.Progress,

@@ -17,6 +17,7 @@ type waiter struct {
 	*shared
 	supervisor *supervisor
 	prober     *prober
+	client     *client
 	patience   time.Duration
 }
 
@@ -54,7 +55,7 @@ func (wr *waiter) await(ctx context.Context, window timing.Window, trials ...*le
 			return w.stall(ctx, st, patience)
 		case busy && w.hopeless():
 			return w.stall(ctx, st, w.since(began))
-		case !busy && w.resting(ctx, st):
+		case !busy && (window.Prompt || w.resting(ctx, st)):
 			return nil, nil
 		}
 		if err := timing.Pause(ctx, w.clock); err != nil {
@@ -91,10 +92,13 @@ func (w *wait) busy(ctx context.Context, st ledger.State) (bool, error) {
 	if ended {
 		w.ends++
 	}
-	w.peek(ctx, st)
-	occupied := !st.Subscribed || st.Holding || st.InHand && st.Owed != nil
-	if err != nil || occupied {
-		return true, err
+	w.client.retry(ctx, st)
+	calling := w.profile.Source.Requests && !st.Serving || st.Calling != nil || st.Failed != nil
+	if err != nil || calling || w.window.Prompt {
+		return calling, err
+	}
+	if w.peek(ctx, st); !st.Subscribed || st.Holding || st.InHand && st.Owed != nil {
+		return true, nil
 	}
 	if st.Owed == nil && !st.Away {
 		return false, nil
@@ -188,22 +192,32 @@ func (w *wait) stall(ctx context.Context, st ledger.State, waited time.Duration)
 	if _, err := w.source.Pending(ctx); err != nil { // the program is not to blame for a lost broker
 		return nil, err
 	}
-	stall := &history.Stall{Waited: waited, Unsubscribed: !st.Subscribed, WaitsIn: w.delayedIn}
-	if w.ends >= timing.CrashLoop {
+	stall := w.describe(st, waited, w.trials...)
+	if stall.WaitsIn = w.delayedIn; w.ends >= timing.CrashLoop {
 		stall.CrashLoop = w.supervisor.lastEnd
 	}
-	for _, m := range st.Owed {
-		stall.Owed = append(stall.Owed, m.Number)
-	}
-	slices.Sort(stall.Owed)
-	w.ledger.With(func(r *ledger.Records) {
+	return stall, nil
+}
+
+// describe returns the part of a stall that the ledger knows.
+func (wr *waiter) describe(st ledger.State, waited time.Duration, trials ...*ledger.Trial) *history.Stall {
+	stall := &history.Stall{Waited: waited, Unsubscribed: !st.Subscribed}
+	wr.ledger.With(func(r *ledger.Records) {
+		for _, m := range slices.Concat(st.Owed, st.Calling, st.Failed) {
+			stall.Owed = append(stall.Owed, m.Number)
+			if !m.Call.Answered && m.Call.Attempts > timing.Circling {
+				stall.Failure = m.Call.Failure
+			}
+		}
 		stall.Restarted = !r.Latest().Ready
+		stall.Unsubscribed = stall.Unsubscribed || stall.Restarted && wr.profile.Source.Requests
 		stall.Complaint, stall.Silent = r.Current.Complaint, r.Current.SilentServer()
-		for _, m := range ledger.MessagesOf(w.trials) {
+		for _, m := range ledger.MessagesOf(trials) {
 			if m.Deliveries > timing.Circling {
 				stall.Circling = append(stall.Circling, m.Number)
 			}
 		}
 	})
-	return stall, nil
+	slices.Sort(stall.Owed)
+	return stall
 }

@@ -64,7 +64,8 @@ type Target interface {
 	// Freeze stops all threads, and Hold only the thread of the moment, until a step releases them.
 	Freeze()
 	Hold()
-	Sever() // breaks the connections on which the program consumes
+	Sever()    // breaks the connections on which the program consumes
+	TakeAway() // the broker or the server of the moment, until Platform.SitOut
 	KillProcess(pid int)
 	FailWrite(thread int)
 	LoseAnswer(thread int)
@@ -98,6 +99,10 @@ type Platform interface {
 	ResendAsNew(ctx context.Context) error
 	// LoseConfirm sends a message whose producer does not get the broker's first confirm.
 	LoseConfirm(ctx context.Context) error
+	// Repeat sends a second copy of a held request, and then releases the first copy.
+	Repeat(ctx context.Context) error
+	// SitOut waits until the program has given up on a server that is away, and brings the server back.
+	SitOut(ctx context.Context) error
 	// Endure is Resume for a program that may never finish a malformed message.
 	Endure(ctx context.Context) error
 	// Rewind lets the program finish the fault's messages, and then moves its group back before them.

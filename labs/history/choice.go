@@ -47,7 +47,8 @@ func (c *Choice) Skips(h fault.Hazard) bool { return slices.Contains(c.Skip, h) 
 // Counts reports whether the failures of a kind count for the verdict. Other failures are conditions.
 func (c *Choice) Counts(kind *fault.Kind, p *Profile) bool {
 	shared := kind.Hazard == fault.Instances && c.Instances != 1 && p.UsesServer()
-	return shared || kind.Hazard.Condition() == "" || c.Insists(kind.Hazard) || c.All && kind.CountsWithAll
+	repeated := kind.Hazard == fault.Resend && p.Source.Retries && !kind.NeedsTopic
+	return shared || repeated || kind.Hazard.Condition() == "" || c.Insists(kind.Hazard) || c.All && kind.CountsWithAll
 }
 
 // Selects reports whether the user wants a fault.

@@ -22,6 +22,7 @@ type Publication struct {
 	Returned    bool      `json:"returned,omitempty"`    // the broker has made this copy of a failed message
 	Transient   bool      `json:"transient,omitempty"`   // a restart of the broker removes the publication
 	Unconfirmed bool      `json:"unconfirmed,omitempty"` // the program has asked for no confirm
+	Half        bool      `json:"half,omitempty"`        // the publication is the commit of a half message
 	Why         string    `json:"why,omitempty"`         // for a publication that the broker has not kept
 	Read        bool      `json:"read,omitempty"`        // the program has got the publication from another queue or topic
 }
@@ -56,6 +57,12 @@ func (e Events) sort(m *Message) (got Events, detours []Publication) {
 func (e Events) Detours(m *Message) []Publication {
 	_, detours := e.sort(m)
 	return detours
+}
+
+// Any reports whether the program has published an event about a message.
+func (e Events) Any(m *Message) bool {
+	got, _ := e.sort(m)
+	return len(got) > 0
 }
 
 // Check returns a destination with too few events about a message, and a destination with too many.

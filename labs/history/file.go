@@ -119,7 +119,7 @@ func (h *History) checkTrials() error {
 			return fmt.Errorf("trials[%d]: the kind %q is unknown", i, t.Kind)
 		case !within(t.Span.LooksBefore, len(h.Looks)+1), !within(t.Span.LooksAfter, len(h.Looks)+1):
 			return fmt.Errorf("trials[%d] refers to a look that does not exist", i)
-		case ran && !sent[i] && h.Course.Obstacle == "":
+		case ran && !sent[i] && h.Course.Obstacle == "" && t.Stall == nil:
 			return fmt.Errorf("trials[%d] has no messages", i)
 		}
 	}

@@ -58,6 +58,8 @@ type LabText string
 type Probe struct {
 	Kind labs.ProbeKind `json:"kind"`
 	Text string         `json:"text"`
+	// Events is set if the probe lists events, which may repeat.
+	Events bool `json:"events,omitempty"`
 }
 
 // CountsEvents reports whether the program's published messages are its work.

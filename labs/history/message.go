@@ -1,5 +1,8 @@
 package history
 
+// ManyAttempts exceeds the usual limits of attempts, such as the 20 of a quorum queue.
+const ManyAttempts = 25
+
 // Message is a message of the test, as the proxy has seen it.
 type Message struct {
 	Number     string `json:"number"`
@@ -17,10 +20,19 @@ type Message struct {
 	Place     Place         `json:"place,omitzero"`
 
 	Malformed bool `json:"malformed,omitempty"` // mqlab has truncated the body
-	Optional  bool `json:"optional,omitempty"`  // the producer has reported a failure
+	Optional  bool `json:"optional,omitempty"`  // the producer or the caller has seen a failure
 	Requeued  bool `json:"requeued,omitempty"`  // the program has asked for a redelivery
 	Renamed   bool `json:"renamed,omitempty"`   // the message has arrived under more than one ID
 	Work      Work `json:"work,omitzero"`
+	Call      Call `json:"call,omitzero"`
+}
+
+// Call is the caller's view of a message that is a request.
+type Call struct {
+	Attempts int  `json:"attempts,omitempty"`
+	Answered bool `json:"answered,omitempty"` // an attempt has succeeded
+	// Failure describes the latest attempt that has failed. A text about HTTP begins with the status.
+	Failure string `json:"failure,omitempty"`
 }
 
 // Work is what the tracer has seen of the handling of a message.

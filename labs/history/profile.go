@@ -34,8 +34,8 @@ type Profile struct {
 // Traits are the rules of a source of messages. Outside package sources, code reads a trait
 // instead of asking for the kind of broker.
 type Traits struct {
-	Name string `json:"name"`           // of the tested queue or topic
-	Noun Word   `json:"noun,omitempty"` // queue or topic
+	Name string `json:"name"`           // of the tested queue or topic, or the request
+	Noun Word   `json:"noun,omitempty"` // queue, topic or request
 	// Gone is the ending of a message that the source no longer has, although no ack has come.
 	Gone Ending `json:"gone,omitempty"`
 	// Retains is set if the source keeps acknowledged messages, which can then come again.
@@ -50,6 +50,13 @@ type Traits struct {
 	Declared bool `json:"declared,omitempty"`
 	// Multiplexed is set if a single connection is enough for a consumer.
 	Multiplexed bool `json:"multiplexed,omitempty"`
+	// Requests is set if each message begins as a request to the program, and Retries if the caller
+	// repeats a request until it succeeds. OnlyRequests is set if the program reads no queue or topic.
+	Requests     bool `json:"requests,omitempty"`
+	Retries      bool `json:"retries,omitempty"`
+	OnlyRequests bool `json:"onlyRequests,omitempty"`
+	// Outlet is set if the program has a broker for nothing but its events.
+	Outlet bool `json:"outlet,omitempty"`
 }
 
 // Is reports whether a name means the tested queue or topic. AMQP allows an empty name for the
@@ -134,8 +141,8 @@ func (p *Profile) Handling() moment.Line {
 	return l
 }
 
-// Published reports whether a message has all its events. t is the message's trial, which has
-// a number of messages.
+// Published reports whether a message has all its events. t is the message's trial, in which a
+// number of messages need events.
 func (p *Profile) Published(m *Message, t *Trial, messages int) bool {
 	missing, _ := p.Events.Check(m)
 	unmarked, _ := p.Unmarked.Compare(t.Unmarked, messages)

@@ -20,6 +20,9 @@ type Trial struct {
 	Missed   string `json:"missed,omitempty"`   // why the fault has had no effect
 	// KeptOut is set if the first instance has kept the second out. The text is the evidence.
 	KeptOut string `json:"keptOut,omitempty"`
+	// Outage is how long a server was away. Outlasted is set if a request was still open by then.
+	Outage    time.Duration `json:"outage,omitempty"`
+	Outlasted bool          `json:"outlasted,omitempty"`
 	// Overlapped is set if two running instances have both changed data.
 	Overlapped bool   `json:"overlapped,omitempty"`
 	Span       Span   `json:"span,omitzero"`
@@ -31,8 +34,11 @@ type Trial struct {
 	Timeline    Timeline `json:"timeline,omitzero"`
 }
 
-// TheAck is the value of Trial.After for an ack.
-const TheAck = "the ack"
+// The values of Trial.After for an ack and for an answer.
+const (
+	TheAck    = "the ack"
+	TheAnswer = "the answer"
+)
 
 // The reasons for an untried fault that the judge and the reports treat specially.
 const (
@@ -86,6 +92,7 @@ type Stall struct {
 	WaitsIn      string        `json:"waitsIn,omitempty"`      // the queue from which a message is expected
 	Complaint    string        `json:"complaint,omitempty"`    // the broker's latest objection in this trial
 	Silent       string        `json:"silent,omitempty"`       // a server that has got nothing since its connection broke
+	Failure      string        `json:"failure,omitempty"`      // of the latest request, if requests keep failing
 	LastLook     bool          `json:"lastLook,omitempty"`     // the stall came in a last look
 }
 
@@ -96,17 +103,22 @@ type Timeline struct {
 	Restart int `json:"restart,omitempty"`
 	// LastWords is the end of the program's output, if the program was stuck or there is no result.
 	LastWords string `json:"lastWords,omitempty"`
+	Requests  bool   `json:"requests,omitempty"` // the sender is a caller
 }
 
 // Step returns the name of an instance in the logs of the trial.
 func (t *Timeline) Step(instance int) string {
+	sender, program := "producer", "consumer"
+	if t.Requests {
+		sender, program = "caller", "service"
+	}
 	switch {
 	case instance == 0:
-		return "producer"
+		return sender
 	case t.Restart > 0 && instance >= t.Restart:
-		return "consumer-run2"
+		return program + "-run2"
 	}
-	return "consumer-run1"
+	return program + "-run1"
 }
 
 // Moment is an action of an instance, or of mqlab's sender.

@@ -27,10 +27,25 @@ func (t *test) explain(d *report.Document) {
 		"At the end, the probe counts the finished work of each message. A count of 1 is \"once\", 0 is LOST, and more is DUPLICATED. A program that does not recover is STUCK.",
 		fmt.Sprintf("This test took %.0f s and started the program %s.", d.Test.Seconds, plural(d.Test.Starts, "time")),
 	}
+	if d.Test.Request != "" {
+		t.explainRequests()
+	}
 	if strings.Contains(strings.Join(t.Advice, " "), "duplicate marker") {
 		t.Term = "A duplicate marker is the record by which the program recognises a message that it has seen before."
 	}
 	t.Problems, t.Limits, t.Guesses = problems(d), limits(d), d.Test.Guesses
+}
+
+// explainRequests adapts the texts to a service that gets requests.
+func (t *test) explainRequests() {
+	t.Lead = strings.Replace(t.Lead, "a message consumer does the work of each message", "a service does the work of each request", 1) +
+		" A message is a request here. A request that has succeeded needs its row and its event. A failed request needs both or neither."
+	t.StripNote = "The steps of the program for a single request. " +
+		"The result says what became of the request after a kill at that point and a restart."
+	t.TimelineNote = strings.NewReplacer("the producer", "the caller", "consumer-", "service-").Replace(t.TimelineNote)
+	t.Method[0] = "mqlab starts the unchanged program, calls it, and watches its answers, its publishes, and its writes to files and servers."
+	t.Method[2] = "For each fault, mqlab sends new requests and interrupts the program at a step. " +
+		"mqlab restarts a program that has ended, and checks that the program answers a further request."
 }
 
 // problems returns a sentence for each kind of failure, and the test's notes.
@@ -77,7 +92,7 @@ func limits(d *report.Document) (all []string) {
 		{len(d.Runs) == 1, "Any fault. Only the baseline run took place."},
 		{sampled, "The crash points marked \"not tried\" above. Among repeated similar steps, mqlab searches only where the result changes."},
 		{d.Runs[0].Broker.Simulated(), "A real broker. This test used mqlab's simulated broker."},
-		{!planned[labs.HowFreeze], "A long freeze of an instance, and a restart of the broker. The option --all adds these faults."},
+		{!planned[labs.HowFreeze] && d.Test.Request == "", "A long freeze of an instance, and a restart of the broker. The option --all adds these faults."},
 		{d.Test.Waited > 0, fmt.Sprintf("Work that the program finishes more than %.1f s late. The option --settle sets this wait.", d.Test.Waited)},
 		{true, "Other kinds of messages, and a duplicate marker that expires."},
 		{!planned[labs.HowFailWrite], "A write that returns an error."},

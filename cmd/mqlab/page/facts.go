@@ -41,16 +41,31 @@ func settings(sc *labs.Scenario) []fact {
 		{"Environment", source.Shell(sc.Test.Env...), ""},
 		{capital(sc.Destination.Kind()), sc.Destination.Name(), ""},
 		{"Group", cmp.Or(sc.Consumer.Settings["group"], sc.Consumer.Settings["subscription"]), ""},
+		{"Request", sc.Request(), retries(sc.Test)},
 		{"Message", sc.Message, message},
 		{"Sender", sc.Send, message},
 		{"Key", sc.Key, ""},
 		{"Headers", source.Shell(sc.Headers...), ""},
 		{"Seed", sc.Seed, "runs before each message is sent"},
 	}
-	for _, probe := range sc.Test.Probes() {
+	for _, probe := range append([]string{sc.Test.Probe}, sc.Test.MoreProbes...) {
 		all = append(all, fact{Name: "Probe", Code: probe, Text: "lists the finished work; each message must appear exactly once"})
 	}
+	for _, probe := range sc.Test.Events {
+		all = append(all, fact{Name: "Events", Code: probe, Text: "lists the events; each message must appear at least once"})
+	}
+	for _, server := range sc.Test.Servers {
+		all = append(all, fact{Name: "Server", Code: server})
+	}
+	all = append(all, fact{Name: "Set-up", Code: sc.Test.Setup})
 	return slices.DeleteFunc(all, func(f fact) bool { return f.Code == "" })
+}
+
+func retries(t *labs.Test) string {
+	if t.Retry {
+		return "the caller repeats a request until it succeeds"
+	}
+	return "the caller does not repeat a failed request"
 }
 
 // circumstances returns the broker, the date and the versions.

@@ -19,6 +19,8 @@ type Test struct {
 	Summary     string         `json:"summary" jsonschema:"the last line of the text"`
 	Command     []string       `json:"command"`
 	Destination string         `json:"destination"`
+	Request     string         `json:"request,omitempty"` // calls the program
+	Events      []string       `json:"events,omitempty"`  // the probes for events
 	Probe       string         `json:"probe"`
 	MoreProbes  []string       `json:"moreProbes,omitempty" jsonschema:"the further probes of a test with several"`
 	Baseline    string         `json:"baseline" jsonschema:"how the program works without a fault"`

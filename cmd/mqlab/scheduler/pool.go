@@ -72,6 +72,9 @@ func (p *Pool) attempt(
 // take returns a runner for the lab, but never exclude, whose broker has died. The caller must
 // call done after the run.
 func (p *Pool) take(ctx context.Context, l *labs.Lab, exclude *runner.Runner) (r *runner.Runner, done func(), err error) {
+	if l.Product == brokers.NoProduct {
+		return p.NewRunner(l.Product, brokers.None{}), func() {}, nil
+	}
 	if l.Scenario.OwnBroker() {
 		control, err := p.Opener.OpenOwn(ctx, l.Product, p.Choices)
 		if err != nil {

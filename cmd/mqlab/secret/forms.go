@@ -43,6 +43,7 @@ func newForms() forms {
 			`[?&;](?:key|sig|[\w-]*signature)=`+word,
 			`\b(?:bearer|authorization[=:] ?basic) `+word,
 			`(?:--login`+gap+`|login[=:] ?['"]?)[^\s:'"]*:([^\s'"]+)`,
+			`(?:^| )(?:-u|--user)[ =]['"]?[^\s:'"]+:([^\s'"]*[^\s'"\d][^\s'"]*)`, // as for curl, but not UID:GID
 			`--[\w-]*`+name+gap+word,
 			name+`(?: ?= ?|\\?": ?|: )\\?"([^"\\]+)`,
 			name+`(?:=| = |': )'([^'\\,\s][^']*)'`,
@@ -69,7 +70,7 @@ func compile(patterns ...string) (all []*regexp.Regexp) {
 
 // hints has a part of every text that a pattern matches. The patterns are too slow for a
 // program's whole output.
-var hints = []string{"@", "pass", "pw", "secret", "token", "credential", "cookie", "auth", "key", "sig", "bearer", "login"}
+var hints = []string{"@", "pass", "pw", "secret", "token", "credential", "cookie", "auth", "key", "sig", "bearer", "login", "-u"}
 
 // span is the place of a secret in a text.
 type span struct{ from, to int }

@@ -143,6 +143,12 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 		return report.StatusNotTried, "not tried: " + sum.untried[0]
 	case course.Stage != history.Complete:
 		return report.StatusNotTried, "not tried: " + cmp.Or(course.Obstacle, "the test has not ended")
+	case h == fault.Malformed && p.Source.Requests:
+		return report.StatusNotApplicable, "does not apply: a malformed request blocks no other request"
+	case (h == fault.Broker || h == fault.Connection) && p.Source.OnlyRequests && !p.Source.Outlet:
+		return report.StatusNotApplicable, "does not apply: the test has no broker"
+	case h == fault.Broker && p.Source.Outlet:
+		return report.StatusOK, "ok: no event is transient"
 	case h == fault.Broker:
 		return report.StatusOK, "ok: nothing is transient; --all also restarts the broker"
 	case h == fault.Instances && p.Subscription.Alone:

@@ -14,7 +14,7 @@ func (t *Test) timelineLines(timeline *history.Timeline) (lines []evidence.LogLi
 	for _, m := range timeline.Moments {
 		step, role := timeline.Step(m.Instance), labs.RoleConsumer
 		if m.Instance == 0 {
-			role = step
+			role = labs.RoleProducer
 		}
 		numbers[step]++
 		lines = append(lines, t.line(step, role, numbers[step], m))

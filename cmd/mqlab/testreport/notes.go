@@ -30,7 +30,7 @@ func (t *Test) BaselineFailed() bool {
 func (t *Test) Notes() []string {
 	p, c, failed := &t.History.Profile, &t.History.Course, t.BaselineFailed()
 	var s sentences
-	s.add(failed && !p.Traced() && c.Unconnected,
+	s.add(failed && !p.Traced() && c.Unconnected && !p.Source.OnlyRequests,
 		"the program has not connected to the proxy; --env NAME='${broker.url}' gives it the address")
 	s.add(c.Others > 0, "%d delivered messages had none of this test's numbers; "+
 		"keep {n} readable, and give the test an empty %s of its own", c.Others, p.Source.Noun)
@@ -58,7 +58,7 @@ func guesses(p *history.Profile) []string {
 	var s sentences
 	s.add(g.Publisher != "", "The program may publish events, because %s. "+
 		"mqlab waits up to %s for the first event, unless --settle is set.", g.Publisher, timing.OutboxWait)
-	s.add(g.Inbox, "The program has an inbox, because it writes both before and after its ack. "+
+	s.add(g.Inbox, "The program has an inbox, because it writes both before and after its ack or its answer. "+
 		"The last look waits longer.")
 	s.add(p.Rhythm.Period > 0, "If a timer sends the acks, its period is at most %s. "+
 		"Some faults hold a write for that long.", max(time.Millisecond, p.Rhythm.Period.Round(time.Millisecond)))
@@ -77,6 +77,8 @@ func describe(p *history.Profile) string {
 	r, prefetch := p.Rhythm, p.Subscription.Prefetch
 	mode := fmt.Sprintf("acked, with up to %d in hand", prefetch)
 	switch {
+	case p.Source.OnlyRequests:
+		return fmt.Sprintf("answered, %.1f s to listen", p.Startup.Seconds())
 	case p.Subscription.AutoAck:
 		mode = "never acked (auto-ack)"
 	case r.TooLow:

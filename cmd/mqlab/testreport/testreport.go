@@ -113,6 +113,8 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 		Summary:     t.summary(longestSummary-len(next)) + next + path,
 		Command:     test.Subject(),
 		Destination: h.Profile.Source.Name,
+		Request:     test.Request,
+		Events:      test.Events,
 		Probe:       test.Probe,
 		MoreProbes:  test.MoreProbes,
 		Baseline:    describe(&h.Profile),

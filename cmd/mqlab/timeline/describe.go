@@ -39,6 +39,11 @@ var phrases = map[string]struct {
 	"read":                {"found in the output", Plain},
 	"acknowledged":        {"acknowledged", Good},
 	"given_back":          {"rejected", Odd},
+	"requested":           {"request, attempt $attempt", Plain},
+	"request_failed":      {"the request fails: $reason", Odd},
+	"called":              {"gets the request", Plain},
+	"answered":            {"answers: success", Good},
+	"restored":            {"the outage is over after $after", Plain},
 	"ended":               {"exits: $exit", Odd},
 	"send_failed":         {"the publish to $destination fails: $reason", Odd},
 	"refused":             {"the broker objects: $reason", Odd},
@@ -85,6 +90,10 @@ func phrase(l labs.Line) (string, Tone) {
 			return "subscribed to $destination with auto-ack", Odd
 		}
 		return "subscribed to $destination", Plain
+	case "listening":
+		if l.Get("port") != "" {
+			return "listens on port $port", Plain
+		}
 	case "buried":
 		if l.Get("done") != "" {
 			return "$done", Plain
@@ -115,6 +124,7 @@ const (
 	Broker   = "broker"
 	Database = "data store"
 	Service  = labs.Sink
+	caller   = "caller" // the step that makes the requests of a test
 )
 
 // route returns the parties between which a log line's message or data moves. If nothing moves,
@@ -127,6 +137,10 @@ func route(step, status string) (from, to string) {
 		return Broker, step
 	case "business_committed", "changed", "archived", "rolled_back":
 		return step, Database
+	case "called":
+		return caller, step
+	case "answered":
+		return step, caller
 	case "row", "snapshot":
 		return Database, Database
 	}

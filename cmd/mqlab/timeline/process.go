@@ -100,6 +100,8 @@ func (p *process) follow(e *Event) {
 		if !p.autoAck && !slices.Contains(p.inHand, e.Message) {
 			p.inHand = append(p.inHand, e.Message)
 		}
+	case "called":
+		p.message = e.Message
 	case "changed", "published":
 		p.writes++
 	case "business_committed", "duplicate_skipped":

@@ -43,7 +43,7 @@ func (w Watcher) hold(ctx context.Context, m moment.Moment) (overtaken bool) {
 	timing.Until(ctx, clock, least+timing.BusyHold, func() bool {
 		idle, alone := by.Process.Idle()
 		gone := proxy.Drained(ctx) != nil
-		overtaken = Read(w.ledger, func(*Records) bool { return held.Owed == 0 })
+		overtaken = Read(w.ledger, func(*Records) bool { return !held.open() })
 		blocked := alone && m.Verb != moment.Publish // a held publish stops no thread
 		return overtaken || gone || blocked || idle && timing.Since(clock, began) > least
 	})
@@ -55,7 +55,7 @@ func (w Watcher) hold(ctx context.Context, m moment.Moment) (overtaken bool) {
 func (t *Trial) beginHold(m moment.Moment) (*Message, time.Duration) {
 	h := &t.strike.holds
 	held, name := t.heldFor(m)
-	if nothingToOvertake := held == nil || held.Owed == 0; nothingToOvertake || h.done[name] {
+	if nothingToOvertake := held == nil || !held.open(); nothingToOvertake || h.done[name] {
 		return nil, 0
 	}
 	earlier := len(h.done)

@@ -32,6 +32,8 @@ type Instance struct {
 	severed time.Time // zero once the instance has subscribed again
 	frozen  bool
 	desk    desk
+	ports   map[uint16]uint16 // on which the instance listens, by the port that it has asked for
+	clients map[string]bool   // for each accepted connection, whether mqlab has made it
 }
 
 // Ended reports whether all processes of the instance have ended.
@@ -42,6 +44,11 @@ func (i *Instance) Ended() bool {
 	default:
 		return false
 	}
+}
+
+// Serves reports whether the instance can be given a request. It needs the lock.
+func (i *Instance) Serves() bool {
+	return i.Ready && !i.Killed && !i.Stopping && !i.frozen && !i.Ended()
 }
 
 // Idle reports whether all threads of the instance sleep.

@@ -19,6 +19,8 @@ type Proxy interface {
 	Outsider() bool
 	Drained(ctx context.Context) error
 	Sever() int
+	Away(away bool)
+	Accepted() int
 }
 
 // Ledger guards the records. One goroutine drives the test, and the proxy and the tracer call in
@@ -87,6 +89,7 @@ type Records struct {
 	Advanced  time.Time // when a message was last sent, or settled for the first time
 
 	config   *Config
+	callers  callers
 	messages map[string]*Message                // by number
 	inHand   map[*wire.Delivery]context.Context // from a queue, with the context of the connection
 }

@@ -24,13 +24,16 @@ type Message struct {
 	// Copies holds the unacknowledged deliveries from a topic, with the instance that got each.
 	Copies map[wire.Position]*Instance
 
-	trial  *Trial
-	body   []byte          // as delivered
-	bodies [][]byte        // of Published
-	work   map[string]bool // the names of the moments that have mentioned the message
-	id     string          // of the first delivery
-	coming int             // the copies that mqlab has sent again and the proxy has not seen
-	trace  trace
+	trial    *Trial
+	body     []byte          // as delivered
+	bodies   [][]byte        // of Published
+	work     map[string]bool // the names of the moments that have mentioned the message
+	id       string          // of the first delivery
+	coming   int             // the copies that mqlab has sent again and the proxy has not seen
+	trace    trace
+	ownEvent bool      // the program has published the message itself
+	calls    []*Call   // the open attempts of a request
+	due      time.Time // when a failed request is repeated
 }
 
 // Parcel is a message as it was sent, and the partition that it was sent to.
@@ -53,6 +56,10 @@ func (r *Records) Sent(t *Trial, f Parcel, word history.Word, destination string
 	}
 	r.messages[m.Number], t.Messages = m, append(t.Messages, m)
 	r.Matcher.Add(m.Number)
+	if r.config.Source.Requests { // the source gets the message only from the program
+		m.Owed = 0
+		return m
+	}
 	r.note(t, history.Moment{Status: word, Message: m.ID}, "destination", destination)
 	return m
 }
@@ -118,7 +125,7 @@ func (m *Message) deliver(d *wire.Delivery, to *Instance, fromTested bool) {
 		m.coming, m.Renamed = m.coming-1, m.Renamed || d.ID != m.id && !hasPosition(d)
 	default:
 		m.Owed++
-		m.Renamed = m.Renamed || d.ID != m.id && len(m.Published) == 0 // the program's own copy may have a new ID
+		m.Renamed = m.Renamed || d.ID != m.id && (len(m.Published) == 0 || m.origin(d.Body)) // a retry may have a new ID
 		m.cameBack(d, fromTested)
 	}
 	if hasPosition(d) {
@@ -195,12 +202,13 @@ func (m *Message) publish(p wire.Publication) {
 }
 
 func (m *Message) publication(p wire.Publication) history.Publication {
-	isCopy := bytes.Equal(p.Body, m.body)
+	isCopy := m.Deliveries > 0 && !m.origin(p.Body) && bytes.Equal(p.Body, m.body)
 	return history.Publication{
 		To:          p.To,
 		Names:       history.NamesOf(p.To, isCopy),
 		Copy:        isCopy,
-		Contains:    bytes.Contains(p.Body, m.body),
+		Contains:    m.Deliveries > 0 && !m.origin(p.Body) && bytes.Contains(p.Body, m.body),
+		Half:        p.Half,
 		Expires:     p.Expires,
 		Delayed:     p.Delayed,
 		Returned:    p.Returned,
@@ -248,11 +256,19 @@ func (r *Records) unsent(p wire.Publication, about moment.Moment, why string, by
 	r.noteEach(numbers, by, "send_failed", "destination", p.To, "reason", why)
 }
 
-// compare compares the message with the publications that have come before its first delivery.
+// origin reports whether a body is the event by which the program has sent the message to itself.
+func (m *Message) origin(body []byte) bool { return m.ownEvent && bytes.Equal(body, m.body) }
+
+// compare compares the message with the publications that have come before its first delivery. A
+// publication with the message's own body is the origin of that delivery, and no retry.
 func (m *Message) compare() {
-	for i := range m.bodies {
+	for i, body := range m.bodies {
 		p := &m.Published[i]
-		p.Copy, p.Contains = bytes.Equal(m.bodies[i], m.body), bytes.Contains(m.bodies[i], m.body)
+		if p.Read = bytes.Equal(body, m.body); p.Read {
+			m.ownEvent = true
+		} else {
+			p.Contains = bytes.Contains(body, m.body)
+		}
 	}
 }
 

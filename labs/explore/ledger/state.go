@@ -15,15 +15,25 @@ import (
 type Work struct {
 	Profile *history.Profile
 	Shown   history.Counts // for each message, the lowest count of all probes
+	Begun   history.Counts // for each message, the highest count of all probes
 	Blind   bool           // the probes cannot be read while the program runs
 }
 
 // Finished reports whether a message has its rows and its events. It needs the lock.
 func (w Work) Finished(m *Message) bool {
-	if m.Malformed || m.Optional && m.Deliveries == 0 {
+	if m.Malformed || w.Void(m) {
 		return true
 	}
-	return w.Shown[m.Number] > 0 && w.Profile.Published(&m.Message, &m.trial.Trial, len(m.trial.Messages))
+	due := len(m.trial.Messages)
+	if w.Profile.Source.Requests && len(w.Profile.Unmarked) > 0 {
+		due = len(slices.DeleteFunc(slices.Clone(m.trial.Messages), w.Void))
+	}
+	return w.Shown[m.Number] > 0 && w.Profile.Published(&m.Message, &m.trial.Trial, due)
+}
+
+// Void reports whether a message has failed for its sender, and has left no trace. It needs the lock.
+func (w Work) Void(m *Message) bool {
+	return m.Optional && m.Deliveries == 0 && w.Begun[m.Number] == 0 && !w.Profile.Events.Any(&m.Message)
 }
 
 // Done reports whether all messages of some trials are finished. It needs the lock.
@@ -35,10 +45,13 @@ func (w Work) Done(trials []*Trial) bool {
 type State struct {
 	Struck      bool // the armed fault has struck
 	Subscribed  bool
+	Serving     bool       // the latest instance can be given a request
 	Holding     bool       // a fault delays the program, or is about to strike by the clock
 	InHand      bool       // the program has unfinished messages
 	Away        bool       // a message may be on its way that the proxy has not seen
 	Owed        []*Message // in the source or in the program's hands
+	Calling     []*Message // the requests that wait for an answer
+	Failed      []*Message // the requests that the caller has yet to repeat
 	Uncommitted int        // finished messages whose commit is still to come; they are not in Owed
 	AwaitsAck   bool       // one of these belongs to the armed fault
 	Moved       time.Time
@@ -53,9 +66,10 @@ func (r *Records) State(w Work) State {
 	st := State{
 		Struck:     r.Current.Struck() && s.armed,
 		Subscribed: r.Contact.Subscribed,
+		Serving:    r.Latest().Serves(),
 		Holding:    s.holds.active || r.Current.overlap.holding() || s.stopTimer != nil && s.reached != nil,
 		InHand:     len(r.inHand) > 0,
-		Away:       source.Retains,
+		Away:       source.Retains || source.Requests,
 		Moved:      r.Moved,
 		Advanced:   r.Advanced,
 		Refused:    cmp.Or(r.Contact.Refused, r.Latest().Process.Refused()),
@@ -64,6 +78,11 @@ func (r *Records) State(w Work) State {
 		st.Away = st.Away || m.Ending == history.Rejected || len(w.Profile.Events.Detours(&m.Message)) > 0
 		if m.Owed > 0 {
 			r.addOwed(&st, w, m)
+		}
+		if len(m.calls) > 0 {
+			st.Calling = append(st.Calling, m)
+		} else if m.wanted() {
+			st.Failed = append(st.Failed, m)
 		}
 	}
 	return st

@@ -25,6 +25,7 @@ type strike struct {
 	sent      chan struct{}            // closed when all messages are in the source; deliveries wait for it
 	batching  bool                     // fetches come back empty until all messages are in the source
 	awaited   int                      // deliveries that the program's first action waits for
+	together  int                      // requests that go out at the same time
 	lags      bool                     // a commit covers only earlier messages
 	holds     holds
 	failed    moment.Moment            // the write to a file that has just failed
@@ -43,6 +44,12 @@ func (r *Records) Arm(t *Trial, count int, p *history.Profile) (release func()) 
 		awaited:  min(count, cmp.Or(r.Contact.Subscription.Prefetch, count)),
 		lags:     p.Rhythm.Lags,
 		holds:    holds{length: timing.HoldOf(p), behind: p.Source.DetachedAcks, done: map[string]bool{}},
+	}
+	if i := r.Latest(); i != nil {
+		i.desk.last = ""
+	}
+	if p.Source.Requests {
+		t.strike.awaited, t.strike.together = 0, count
 	}
 	if t.Kind != "" {
 		t.strike.reached = t.Fault.Halt.Place().Finder()
@@ -63,20 +70,31 @@ func (r *Records) Disarm() {
 }
 
 // pass puts a moment into the line. If the moment may happen, pass calls happen with the lock
-// held. Otherwise pass returns errStruck, or the error by which a tap injects the fault.
-func (w Watcher) pass(ctx context.Context, m moment.Moment, happen func(*Records, *Instance) error) (err error) {
+// held. The error is errStruck, or the error by which a tap injects the fault.
+func (w Watcher) pass(ctx context.Context, m moment.Moment, happen func(*Records, *Instance) error) error {
+	_, err := w.attempt(ctx, m, happen)
+	return err
+}
+
+// attempt is pass, and also reports whether a fault has struck before the moment.
+func (w Watcher) attempt(
+	ctx context.Context, m moment.Moment, happen func(*Records, *Instance) error,
+) (hit bool, err error) {
 	w.gather(ctx, m)
 	var signalled *Instance
 	var thawed chan struct{}
 	proceed := func(r *Records) {
 		err = happen(r, w.by(r))
 		t := r.Current
-		if afterAck := t.strike.passed == moment.Ack && t.Fault.Halt.Delay == 0; afterAck && err == nil {
-			r.fire(t, "after ack")
+		if m.Settles() && t.strike.passed == m.Verb && t.Fault.Halt.Delay == 0 && err == nil {
+			r.fire(t, "after "+m.Verb)
+		}
+		if hit {
+			err = cmp.Or(err, t.FaultKind().Refusal)
 		}
 	}
 	w.ledger.With(func(r *Records) {
-		by, hit := w.by(r), false
+		by := w.by(r)
 		if hit, err = w.ledger.admit(r, m, by); hit && by.Stopping {
 			signalled = by
 		}
@@ -86,7 +104,7 @@ func (w Watcher) pass(ctx context.Context, m moment.Moment, happen func(*Records
 		if hit || by.frozen {
 			thawed = r.Current.overlap.thawed
 		}
-		if thawed == nil || m.Verb == moment.Delivery { // a message on its way still reaches the program
+		if thawed == nil || m.Arrives() { // a message on its way still reaches the program
 			thawed = nil
 			proceed(r)
 		}
@@ -98,7 +116,7 @@ func (w Watcher) pass(ctx context.Context, m moment.Moment, happen func(*Records
 	if signalled != nil { // another thread may handle the signal
 		timing.Until(ctx, w.ledger.Clock, timing.SignalWait, signalled.Idle)
 	}
-	return err
+	return hit, err
 }
 
 // admit lets a fault strike before a moment. The error is nil if the moment is to happen.
@@ -108,7 +126,7 @@ func (l *Ledger) admit(r *Records, m moment.Moment, by *Instance) (hit bool, err
 		return false, errStruck
 	}
 	m.Time, m.Instance, m.Late = l.Clock.Now(), by.ID, m.Late || t.late(m)
-	if r.killsAgain(t, m, by) || t.failsAgain(m, by) {
+	if r.killsAgain(t, m, by) || t.failsAgain(m, by) || t.failsAway(m, by) {
 		return true, errStruck
 	}
 	if hit = r.join(t, m) && l.aim(r, t, m); !hit || t.FaultKind().Survivable {
@@ -170,9 +188,9 @@ func (w Watcher) gather(ctx context.Context, m moment.Moment) {
 // that mentions an acknowledged message, or any work when all messages are acknowledged.
 func (t *Trial) late(m moment.Moment) bool {
 	ours := t.Messages[t.Fed:]
-	open := slices.ContainsFunc(ours, func(o *Message) bool { return o.Owed > 0 })
+	open := slices.ContainsFunc(ours, (*Message).open)
 	return m.Works() && (!open || slices.ContainsFunc(ours, func(o *Message) bool {
-		return o.Owed == 0 && len(o.work) == 0 && slices.Contains(m.Numbers, o.Number)
+		return !o.open() && len(o.work) == 0 && slices.Contains(m.Numbers, o.Number)
 	}))
 }
 
@@ -180,7 +198,7 @@ func (t *Trial) late(m moment.Moment) bool {
 func (r *Records) join(t *Trial, m moment.Moment) bool {
 	own := slices.ContainsFunc(m.Numbers, func(n string) bool { return r.messages[n].trial == t })
 	own = own || t.strike.lags && m.Verb == moment.Ack
-	beforeTheLine := len(t.Line) == 0 && m.Verb != moment.Delivery && !t.Fault.Halt.Starting
+	beforeTheLine := len(t.Line) == 0 && !m.Arrives() && !t.Fault.Halt.Starting
 	switch {
 	case t.Struck():
 		t.Recovery = append(t.Recovery[:min(len(t.Recovery), timing.LongestLine)], m)
@@ -198,7 +216,7 @@ func (l *Ledger) aim(r *Records, t *Trial, m moment.Moment) bool {
 	switch m, possible := t.FaultKind().Counts(m); {
 	case s.reached == nil, !possible:
 	case s.passed != "":
-		return m.Verb != moment.Delivery && !m.Provisional && r.fire(t, "before "+m.String())
+		return !m.Arrives() && !m.Provisional && r.fire(t, "before "+m.String())
 	case !s.reached(m):
 	case halt.After == "":
 		return r.fire(t, "before "+m.String())

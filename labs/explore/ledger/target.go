@@ -29,7 +29,7 @@ func (t *target) Terminate(allProcesses bool) {
 func (t *target) Sever() {
 	r := t.records
 	r.Proxy.Sever()
-	r.Contact.Subscribed, r.Contact.Cuts, t.status = false, r.Contact.Cuts+1, "cut"
+	r.Contact.Subscribed, r.Contact.Cuts, t.status = r.config.Source.OnlyRequests, r.Contact.Cuts+1, "cut"
 	t.instance.severed = r.config.Clock.Now()
 }
 

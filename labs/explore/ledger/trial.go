@@ -25,6 +25,7 @@ type Trial struct {
 
 	strike    strike
 	overlap   overlap
+	outage    outage
 	truncated *Message
 	changer   *Instance // has changed data last
 }
@@ -34,7 +35,7 @@ func (r *Records) Add(f labs.Injection) *Trial {
 	f.Name = cmp.Or(f.Name, f.Halt.String())
 	t := &Trial{Index: len(r.Trials), Output: map[string]*launch.Tail{}}
 	t.Fault, t.Unmarked, t.Span.Began = f, history.Events{}, r.config.Clock.Now()
-	if f.Halt != (labs.Strike{}) {
+	if t.Timeline.Requests = r.config.Source.Requests; f.Halt != (labs.Strike{}) {
 		t.Kind = f.Halt.Kind().ID
 	}
 	r.Trials = append(r.Trials, t)
@@ -44,7 +45,7 @@ func (r *Records) Add(f labs.Injection) *Trial {
 // Untouched counts the messages that are neither acknowledged nor mentioned by any work.
 func (t *Trial) Untouched() (n int) {
 	for _, m := range t.Messages {
-		if m.Owed > 0 && len(m.work) == 0 {
+		if m.open() && len(m.work) == 0 {
 			n++
 		}
 	}

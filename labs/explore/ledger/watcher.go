@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -43,6 +44,7 @@ func (w Watcher) Subscribed(sub wire.Subscription) {
 		switch {
 		case err != nil:
 			c.Refused = err
+		case w.ledger.Source.OnlyRequests:
 		case !ready:
 			c.Elsewhere = cmp.Or(c.Elsewhere, sub.To)
 		default:
@@ -90,6 +92,12 @@ func (w Watcher) Missing(name string) {
 // go on reading until the broker has confirmed the end of the connection.
 func (w Watcher) Delivered(ctx context.Context, d *wire.Delivery) error {
 	numbers, tested := w.about(d), w.ledger.Source.Is(d.From)
+	if w.ledger.Source.OnlyRequests {
+		if numbers != nil {
+			w.Refused(fmt.Errorf("the program reads its own events from %s; name that queue or topic with --queue or --topic", d.From))
+		}
+		return nil
+	}
 	if numbers == nil && tested {
 		w.ledger.With(func(r *Records) { r.Contact.Others++ })
 	}
@@ -156,15 +164,19 @@ func (w Watcher) Published(ctx context.Context, sent []wire.Publication) error {
 	if sent == nil {
 		return nil
 	}
-	m := moment.Moment{Verb: moment.Publish, Target: sent[0].To}
+	m := moment.Moment{Verb: moment.Publish, Target: sent[0].To, Unconfirmed: sent[0].Unconfirmed}
 	for _, p := range publishes {
 		m.Numbers = append(m.Numbers, p.Numbers...)
 	}
+	w.awaitCallers(ctx)
 	m.Late = w.hold(ctx, m)
 	err := w.pass(ctx, m, func(r *Records, by *Instance) error {
 		r.publish(sent, publishes, by)
 		return nil
 	})
+	if errors.Is(err, wire.ErrLoseConfirm) { // the broker has the messages
+		return err
+	}
 	why := "the connection broke"
 	if errors.Is(err, wire.ErrRefuse) {
 		why = "the broker refused it"
@@ -206,10 +218,15 @@ func (w Watcher) Complained(why string) {
 func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
 	m = m.Of(data)
 	m.Log = m.Log && !w.ledger.Probed(m.Target)
-	w.ledger.With(func(r *Records) {
+	reply := Read(w.ledger, func(r *Records) bool {
 		m.Numbers = r.mentioned(data, m.Target)
 		m.Rest = !m.HTTP() && w.by(r).desk.requests[m.Target] != nil
+		return m.Verb == moment.Push && r.replies(m, data, w.by(r))
 	})
+	if reply {
+		return
+	}
+	w.awaitCallers(ctx)
 	m = m.Hidden(w.ledger.Hide)
 	m.Late = w.hold(ctx, m)
 	w.keepStep(ctx, m)

@@ -178,7 +178,7 @@ func (r *Records) noteEffects(m moment.Moment, data []byte, by *Instance) {
 		}
 	}
 	for _, o := range r.Current.Messages {
-		if m.Encrypted > 0 && o.Deliveries > 0 { // the request may be about any message
+		if m.Encrypted > 0 && o.Deliveries+o.Call.Attempts > 0 { // the request may be about any message
 			numbers = append(slices.Clip(numbers), o.Number)
 		}
 	}

@@ -28,6 +28,9 @@ func Connection(p *history.Profile, s *history.Setup) (faults []Fault) {
 		cut, refused := of(fault.Cut, "connection cut before "), of(fault.Refuse, "refusal of ")
 		cut.Meanwhile, refused.Meanwhile = 1, 1
 		faults = append(faults, at(cut, steps, i), at(refused, steps, i))
+		if p.Source.Requests && !m.Unconfirmed {
+			faults = append(faults, at(of(fault.DropConfirm, "confirm lost at "), steps, i))
+		}
 	}
 	return append(faults, applicable([]row{
 		{when: s.ByCommand, name: "the producer's confirm is lost", kind: fault.LoseConfirm, at: onDelivery},
@@ -42,7 +45,11 @@ func Errors(p *history.Profile, c history.Choice) (faults []Fault, skipped int) 
 	steps := counted(p.One, fault.FailWrite)
 	if last := lastCommit(steps); last >= 0 {
 		first := slices.IndexFunc(steps, func(m moment.Moment) bool { return !m.Log }) // may be a query
-		for _, i := range slices.Compact([]int{first, slices.IndexFunc(steps, moment.Moment.Changes), last}) {
+		points := []int{first, slices.IndexFunc(steps, moment.Moment.Changes), last}
+		if p.Source.Requests { // the answer may report a success although the second of two writes has failed
+			points = append(points, lastOfEachTarget(steps)...)
+		}
+		for _, i := range slices.Compact(slices.Sorted(slices.Values(points))) {
 			if !c.FailWrites {
 				faults = append(faults, at(failing(fault.FailWrite, 0), steps, i))
 			}
@@ -100,16 +107,28 @@ func decisive(requests moment.Line) (points []int) {
 // plainWrite matches a request that is no check.
 var plainWrite = regexp.MustCompile(`(?i)^(INSERT|UPDATE|DELETE|PUT|POST|PATCH)\b`)
 
-// afterChecks returns the writes before the ack, and those that may follow a duplicate check: the
-// first change, and each change after a request that may be a query. Under TLS that is every request.
+// afterChecks returns the writes before the ack, and those after the delivery that may follow a
+// duplicate check.
 func afterChecks(p *history.Profile) (steps moment.Line, points []int) {
-	if p.Subscription.AutoAck {
+	line := p.One
+	delivery := line.Index(moment.Delivery)
+	if p.Subscription.AutoAck || delivery < 0 {
 		return nil, nil
 	}
-	line := p.One
-	if ack := line.Index(moment.Ack); ack > 0 {
+	if ack := line.Index(moment.Ack); ack > delivery {
 		line = line[:ack]
 	}
+	earlier := len(counted(line[:delivery], fault.Pause)) // the writes for a request
+	_, own := mayFollowChecks(line[delivery:])
+	for _, i := range own {
+		points = append(points, earlier+i)
+	}
+	return counted(line, fault.Pause), points
+}
+
+// mayFollowChecks returns the writes of a line, and those that may follow a duplicate check: the first
+// change, and each change after a request that may be a query. Under TLS that is every request.
+func mayFollowChecks(line moment.Line) (steps moment.Line, points []int) {
 	steps = counted(line, fault.Pause)
 	checked := true // by a read of a file, which mqlab does not see
 	for i, m := range steps {
@@ -130,12 +149,18 @@ func Instances(p *history.Profile, c history.Choice, mended []Fault) (faults []F
 	// Without tracing the proxy cannot tell two instances apart.
 	two := !p.Subscription.Alone && p.Traced()
 	backlog, _ := timing.Backlog(p)
+	// A group takes seconds for each join, so a single second instance serves two purposes.
+	scales, first := two && !p.Source.OnlyRequests, onArrival(p)
 	faults = applicable([]row{
-		{when: two || c.All && !p.Subscription.Alone, name: "two at once",
-			kind: fault.Twin, at: onDelivery, meanwhile: timing.TwinMessages},
-		{when: two, name: "another instance, during steady traffic", kind: fault.Scale, at: onDelivery},
-		{when: two, name: "another instance, during a backlog", kind: fault.Scale, at: onDelivery, messages: backlog},
+		{when: two && !scales || c.All && !p.Subscription.Alone, name: "two at once",
+			kind: fault.Twin, at: first, meanwhile: timing.TwinMessages},
+		{when: scales, name: "another instance, during steady traffic",
+			kind: fault.Scale, at: first, meanwhile: timing.TwinMessages},
+		{when: scales, name: "another instance, during a backlog", kind: fault.Scale, at: first, messages: backlog},
 	})
+	if two && p.Source.Retries {
+		faults = append(faults, copies(p, c, fault.Pause, "a copy for a second instance, before ")...)
+	}
 	steps, points := afterChecks(p)
 	points, skipped = limit(c, points, timing.MostOfAKind)
 	for _, i := range points {
@@ -156,17 +181,19 @@ func Instances(p *history.Profile, c history.Choice, mended []Fault) (faults []F
 
 // Resends returns the faults that send a message twice. numberInBody is false if only the ID or a
 // header tells two messages apart.
-func Resends(s *history.Setup, numberInBody bool) []Fault {
-	return applicable([]row{
-		{when: true, name: "sent twice", kind: fault.SendAgain, at: onDelivery},
-		{when: numberInBody && !s.ByCommand, name: "sent twice, with a new ID", kind: fault.SendAsNew, at: onDelivery},
-	})
+func Resends(p *history.Profile, s *history.Setup, numberInBody bool) []Fault {
+	ownID := numberInBody && !s.ByCommand && !p.Source.Requests
+	return append(applicable([]row{
+		{when: true, name: "sent twice", kind: fault.SendAgain, at: onArrival(p)},
+		{when: ownID, name: "sent twice, with a new ID", kind: fault.SendAsNew, at: onDelivery},
+	}), copies(p, s.Choice, fault.Copy, "two copies at once, before ")...)
 }
 
-// Malformed returns the fault that may leave the program stuck for good.
-func Malformed() []Fault {
+// Malformed returns the fault that may leave the program stuck for good. A malformed request blocks
+// no other request.
+func Malformed(p *history.Profile) []Fault {
 	return applicable([]row{
-		{when: true, name: "a truncated message amid six",
+		{when: !p.Source.Requests, name: "a truncated message amid six",
 			kind: fault.Truncate, at: onDelivery, messages: timing.Several + 1},
 	})
 }

@@ -86,7 +86,7 @@ func TestSingleMessageMayHaveHadTheRareWork(t *testing.T) {
 
 func TestGroupThatMissesMessagesGetsNoFurtherFault(t *testing.T) {
 	now := Situation{Profile: profileOf(nil), Filtered: true}
-	if got := now.Impossible(Malformed()[0].Injection); got != history.Filtered {
+	if got := now.Impossible(Malformed(now.Profile)[0].Injection); got != history.Filtered {
 		t.Errorf("the reason is %q, want %q", got, history.Filtered)
 	}
 }

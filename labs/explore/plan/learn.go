@@ -29,9 +29,9 @@ func RhythmOf(p *history.Profile, uncommitted int) history.Rhythm {
 	return r
 }
 
-// HasInbox reports whether the program writes both before and after its ack.
+// HasInbox reports whether the program writes both before and after its ack or its answer.
 func HasInbox(one moment.Line) bool {
-	ack := one.Index(moment.Ack)
+	ack := one.Settlement()
 	aboutMessage := func(m moment.Moment) bool { return m.Works() && m.Numbers != nil }
 	return ack > 0 && one[:ack].Works() && slices.ContainsFunc(one[ack:], aboutMessage)
 }

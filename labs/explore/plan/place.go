@@ -28,7 +28,7 @@ func before(p moment.Place) labs.Strike {
 
 // inLongestPause returns the place where a real SIGTERM most likely falls.
 func inLongestPause(p *history.Profile) labs.Strike {
-	l, s := p.Handling(), onDelivery
+	l, s := p.Handling(), onArrival(p)
 	i, pause := l.LongestPause()
 	if i > 0 {
 		s = before(moment.PlaceOf(l, i))
@@ -124,13 +124,17 @@ func Path(p *history.Profile, trials []history.Trial) (points []history.Point) {
 		points = append(points, history.Point{Name: name, Trial: max(0, slices.IndexFunc(trials, is))})
 	}
 	named := func(name string) { add(name, func(t history.Trial) bool { return t.Fault.Name == name }) }
-	named(nameOnDelivery)
+	if !p.Source.Requests {
+		named(nameOnDelivery)
+	}
 	steps := p.One.Steps()
 	ack := steps.Index(moment.Ack)
 	for i := range steps {
 		add("before "+label(steps, i), func(t history.Trial) bool { return t.Point == i+1 })
 		if i == ack {
 			named(nameAfterAck)
+		} else if steps[i].Verb == moment.Answer {
+			named(nameAfterAnswer)
 		}
 	}
 	if p.Acks() && ack < 0 { // the ack comes with a later message

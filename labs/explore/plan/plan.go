@@ -71,7 +71,7 @@ func First(p *history.Profile) []Fault {
 	const six = timing.Several
 	acks, forAck, pause, amid := p.Acks(), forAnAck(p), inLongestPause(p), amid(p)
 	afterOwnAck := labs.Strike{Moment: atFirstStep.Moment, Acked: true, Slow: true}
-	signal := p.StopSignal()
+	signal, reads := p.StopSignal(), !p.Source.OnlyRequests
 	handles := p.One.Steps().Works() && p.Process.Graceful
 	faults := applicable([]row{
 		{when: acks, name: "six messages, before the first ack",
@@ -86,7 +86,7 @@ func First(p *history.Profile) []Fault {
 		{when: acks, name: "connection cut", kind: fault.Cut, at: beforeAck, messages: forAck, meanwhile: 1},
 		{when: acks, name: "connection cut after the ack",
 			kind: fault.Cut, at: afterAck, messages: forAck, meanwhile: 1},
-		{when: !acks, name: "connection cut", kind: fault.Cut, at: onDelivery, meanwhile: 1},
+		{when: !acks && reads, name: "connection cut", kind: fault.Cut, at: onDelivery, meanwhile: 1},
 	})
 	for i, f := range faults {
 		faults[i].Fallbacks = rougher(p, f.Halt)
@@ -100,6 +100,7 @@ func Last(p *history.Profile, s *history.Setup) (faults []Fault) {
 	if c.All {
 		faults = rare(p, s)
 	}
+	faults = append(faults, aroundAnswers(p)...)
 	acks, forAck := p.Acks(), forAnAck(p)
 	detached := acks && p.Source.DetachedAcks
 	publishes := p.Many.Index(moment.Publish) >= 0
@@ -119,7 +120,7 @@ func Last(p *history.Profile, s *history.Setup) (faults []Fault) {
 		{when: detached && publishes, name: "a slow publish, after the ack", at: slowPublish, messages: forAck},
 		{when: buffers, name: "steady traffic, after the ack", at: afterAck, messages: steady, every: every},
 		{when: buffers, name: "steady traffic, after the ack (no. 2)", at: afterAck, messages: steady, every: every},
-		{when: true, name: nameOnDelivery,
+		{when: !p.Source.OnlyRequests, name: nameOnDelivery,
 			at: onDelivery, meanwhile: 1, fresh: p.Source.Declared && !p.Subscription.Vanishes},
 		{when: p.Source.NewGroups && c.FailWrites && failable != nil, name: "a new group, error at its first write",
 			kind: fault.FailWrite, at: atFirstStep, newGroup: true},

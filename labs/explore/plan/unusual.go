@@ -116,17 +116,17 @@ func SecondKills(p *history.Profile, starts []moment.Line, recoveries []Recovery
 	// A new instance may connect with its first message. The first crash has left nothing else to do.
 	if len(recoveries) > 0 && recoveries[0].First {
 		first := steady(p, recoveries[0].Line)
-		for pattern, n := range changes(first[first.Index(moment.Delivery)+1:]) {
+		for pattern, n := range changes(first[first.Arrival()+1:]) {
 			usual[pattern] = max(usual[pattern], n)
 		}
 	}
 	// The later a crash, the less a redelivery makes up for, so a limit keeps the later crashes.
 	for _, r := range slices.Backward(recoveries) {
-		if delivery := r.Line.Index(moment.Delivery); delivery >= 0 {
+		if delivery := r.Line.Arrival(); delivery >= 0 {
 			r.Line = slices.Concat(r.Line[:delivery], steady(p, r.Line[delivery:]))
 		}
 		points := r.unusual(leastOf(starts), maps.Clone(usual))
-		course := fmt.Sprint(r.Line.Index(moment.Delivery) >= 0) // tells two kinds of recovery apart
+		course := fmt.Sprint(r.Line.Arrival() >= 0) // tells two kinds of recovery apart
 		for _, i := range points {
 			course += "\n" + r.Line[i].Pattern()
 		}

@@ -27,11 +27,14 @@ type Config struct {
 	Waiting func()
 }
 
-// OnBroker returns the form of source that suits a broker: a queue, a subscription, or offsets.
+// OnBroker returns the form of source that suits a broker: a queue, a subscription, offsets,
+// or an outlet for events.
 func OnBroker(c Config) Source {
 	b := &broker{Config: c, dest: c.Scenario.DestinationOf("")}
 	b.sender = &sender{Config: &b.Config}
 	switch {
+	case c.Scenario.OnlyRequests():
+		return outlet{b}
 	case b.dest.Topic == "":
 		return &queue{broker: b}
 	case c.Protocol.Offsets == nil:
@@ -74,7 +77,18 @@ func (b *broker) Ready(sub wire.Subscription) (bool, error) {
 }
 
 func (b *broker) traits() history.Traits {
-	return history.Traits{Name: b.dest.Name(), Noun: history.Word(b.dest.Kind())}
+	return history.Traits{
+		Name: b.dest.Name(), Noun: history.Word(b.dest.Kind()),
+		Requests: b.Scenario.Request() != "", Retries: b.Scenario.Test.Retry,
+	}
+}
+
+// undecided describes the half messages about which the broker will ask the program.
+func (b *broker) undecided() Pending {
+	if b.Protocol.Undecided != nil && b.Protocol.Undecided() > 0 {
+		return Pending{Backlog: "an undecided transaction", Undecided: true}
+	}
+	return Pending{}
 }
 
 func (b *broker) Create(ctx context.Context) error {

@@ -48,7 +48,11 @@ func (q *queue) Pending(ctx context.Context) (Pending, error) {
 		q.latest, err = surveyor.Survey(ctx, q.dest)
 		return err
 	})
-	return Pending{Messages: q.latest[q.dest.Name()].Messages > 0, Relayed: true}, err
+	pending := Pending{Messages: q.latest[q.dest.Name()].Messages > 0, Relayed: true}
+	if pending.Messages && q.Scenario.Request() != "" { // the ledger owes no event that the program has sent to itself
+		pending.Backlog = q.dest.Name()
+	}
+	return pending, err
 }
 
 func (q *queue) Calibrate(ctx context.Context) error {
@@ -91,7 +95,7 @@ func (q *queue) Locate(trace Trace) (history.Place, time.Duration) {
 // deadLetters reports whether a queue that the program reads has a dead-letter exchange.
 func (q *queue) deadLetters(reads map[string]bool) bool {
 	for name, now := range q.latest {
-		if read := reads[name] || q.traits().Is(name); read && now.Forwards {
+		if read := reads[name] || name == q.dest.Name(); read && now.Forwards {
 			return true
 		}
 	}

@@ -24,6 +24,9 @@ func (s *sender) send(ctx context.Context, p Parcel, partition int) (err error) 
 			return history.Obstacle{Err: err}
 		}
 	}
+	if p.Request != "" { // the engine's caller does the rest
+		return nil
+	}
 	if s.Scenario.Send != "" && !p.Raw {
 		return s.run(ctx, p)
 	}

@@ -17,7 +17,7 @@ type Source interface {
 	Traits() history.Traits
 	// Prepare makes the source ready for the program's first start.
 	Prepare(ctx context.Context) error
-	// Send runs a message's seed and sends the message.
+	// Send runs a message's seed, and sends the message unless it is a request.
 	Send(ctx context.Context, p Parcel) error
 	// Ready reports whether a subscription gets the messages of this source. An error means that
 	// the test is set up for another subscription.
@@ -60,6 +60,8 @@ var (
 type Pending struct {
 	Messages bool   // the source itself has messages
 	Backlog  string // names work that will surely come, or is empty
+	// Undecided is set if the broker will ask the program about a half message.
+	Undecided bool
 	// Relayed is set if a message on its way back can be in no queue for a moment.
 	Relayed bool
 }

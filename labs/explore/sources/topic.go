@@ -57,13 +57,11 @@ func (t *topic) state(ctx context.Context) (state brokers.State, err error) {
 
 // pending describes a topic in which the program has yet to get some messages.
 func (t *topic) pending(left int64) Pending {
-	switch {
-	case left > 0:
-		return Pending{Messages: true, Backlog: t.dest.Name()}
-	case t.Protocol.Undecided != nil && t.Protocol.Undecided() > 0:
-		return Pending{Backlog: "an undecided transaction"}
+	pending := t.undecided()
+	if left > 0 {
+		pending.Messages, pending.Backlog = true, t.dest.Name()
 	}
-	return Pending{}
+	return pending
 }
 
 // Locate returns the topic to which the program has copied a message.
@@ -82,7 +80,9 @@ func (*topic) Locate(trace Trace) (place history.Place, _ time.Duration) {
 
 // AfterDeath removes the program's members from their groups, so that the next instance need not
 // wait for their sessions to expire.
-func (*topic) AfterDeath(ctx context.Context, proxy Proxy) error {
+func (*topic) AfterDeath(ctx context.Context, proxy Proxy) error { return bury(ctx, proxy) }
+
+func bury(ctx context.Context, proxy Proxy) error {
 	closing, cancel := context.WithTimeout(ctx, timing.LastCommands)
 	defer cancel()
 	proxy.Closed(closing) //nolint:errcheck // without tracing, a second instance may be connected

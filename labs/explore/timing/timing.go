@@ -178,13 +178,26 @@ const (
 	MostTraffic = 600
 )
 
-// When the engine stops waiting for a malformed message.
+// How the engine calls a service.
 const (
-	// ManyDeliveries exceeds the usual limits of attempts, such as the 20 of a quorum queue.
-	ManyDeliveries = 25
-	// EndlessDeliveries needs no further wait.
-	EndlessDeliveries = 200
+	// AnswerWait bounds the time in which a written answer reaches its caller, whose process must end.
+	AnswerWait = 250 * time.Millisecond
+	// firstRetry and longestRetry bound the pause between two attempts of a request.
+	firstRetry   = 25 * time.Millisecond
+	longestRetry = time.Second
+	// Outage is the default bound of an outage. It outlasts three attempts of 3 s each, which is the
+	// default of RocketMQ's client, and four attempts with pauses that double from a second.
+	Outage = 15 * time.Second
+	// outageQuiet and outageGaps end an outage early: the program has made no attempt for so long, and
+	// for so many of its longest pauses between two attempts.
+	outageQuiet = 2500 * time.Millisecond
+	outageGaps  = 3
+	// MostReply bounds the bytes of an answer that are kept to describe a failure.
+	MostReply = 2048
 )
+
+// EndlessDeliveries of a malformed message need no further wait.
+const EndlessDeliveries = 200
 
 // How many messages a fault gets, and when.
 const (

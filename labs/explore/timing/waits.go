@@ -163,3 +163,12 @@ func LockstepOf(p *history.Profile, sending time.Duration, starting bool) Lockst
 	}
 	return l
 }
+
+// RetryPause returns the pause after a number of attempts of a request.
+func RetryPause(attempts int) time.Duration {
+	return min(longestRetry, firstRetry*time.Duration(attempts*attempts))
+}
+
+// GivenUp returns the silence after which a program has given up on a server. gap is its longest
+// pause between two attempts.
+func GivenUp(gap time.Duration) time.Duration { return max(outageQuiet, outageGaps*gap) }

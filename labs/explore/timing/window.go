@@ -13,6 +13,8 @@ type Window struct {
 	Missing  time.Duration // otherwise
 	Patience time.Duration // 0: the test's patience
 	Hasty    bool          // do not wait for a commit by a slow timer
+	// Prompt ends the wait as soon as the program can be given a request and has no open request.
+	Prompt bool
 	// Deliveries and Ends cut the wait short: a malformed message has come so often, or the program
 	// has ended so often. 0 means no limit.
 	Deliveries, Ends int
@@ -40,7 +42,19 @@ func Recovery(p *history.Profile) Window {
 	if len(p.Unmarked) > 0 { // a late event would count for the next fault
 		return Armed(p)
 	}
-	return Window{Complete: withMargin(p.Lag), Missing: recoveryLags*p.Lag + recoveryLooks, Hasty: true}
+	w := Window{Complete: withMargin(p.Lag), Missing: recoveryLags*p.Lag + recoveryLooks, Hasty: true}
+	if p.Source.Requests { // no redelivery shows that the restarted program has taken up its stored work
+		w.Missing = max(w.Missing, leastSettle)
+	}
+	return w
+}
+
+// FollowUp returns the window for the request that shows whether a service has recovered. No fault
+// has touched that request, so the wait ends soon after its work is done.
+func FollowUp(p *history.Profile) Window {
+	w := Recovery(p)
+	w.Complete = min(w.Complete, NextStep)
+	return w
 }
 
 // SecondInstance returns the window in which a second instance comes to rest. A lock of the first
@@ -114,7 +128,7 @@ func (w Window) CommitWait(p *history.Profile, uncommitted int, awaited time.Dur
 // the verdict gets the whole patience, and as many starts as a limit of attempts may need.
 func Malformed(p *history.Profile, counts bool) Window {
 	w := Armed(p)
-	w.Hasty, w.Deliveries, w.Ends = true, EndlessDeliveries, ManyDeliveries
+	w.Hasty, w.Deliveries, w.Ends = true, EndlessDeliveries, history.ManyAttempts
 	if !counts {
 		w.Patience, w.Ends = ShortPatience(p), CrashLoop
 	}

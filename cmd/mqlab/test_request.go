@@ -1,0 +1,98 @@
+package main
+
+import (
+	"cmp"
+	"net/url"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// requestFlags describe a tested service and the servers around it.
+type requestFlags struct {
+	request, setup  string
+	retry           bool
+	events, servers []string
+	outage          time.Duration
+}
+
+func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
+	s.StringVar(&r.request, "request", "",
+		"call the program once for each message: 'POST http://localhost:8080/pay' with --message as the body, "+
+			"or a `COMMAND` whose exit code 0 means success; {n} is replaced by a unique number")
+	s.BoolVar(&r.retry, "retry", false, "the caller repeats a failed or unanswered --request until it succeeds")
+	s.StringArrayVar(&r.events, "event", nil,
+		"`PROBE` that lists the program's events, if they do not go to the broker; an event may repeat")
+	s.DurationVar(&r.outage, "outage", 0, "how long the destination of the events stays away at most (default 15s)")
+	s.StringArrayVar(&r.servers, "server", nil, "run a server during the test, as in `'PORT: COMMAND'`")
+	s.StringVar(&r.setup, "setup", "", "run `COMMAND` once, when the servers are up and before the program starts")
+}
+
+// onlyRequests reports whether the program reads no queue or topic.
+func (f *testFlags) onlyRequests() bool { return f.request != "" && f.queue+f.topic == "" }
+
+// validateRequest checks the flags that go with --request.
+func (f *testFlags) validateRequest() error {
+	switch {
+	case f.outage < 0 || f.outage > source.MaxDuration:
+		return usage("--outage must be between 0 and 24h")
+	case slices.Contains(f.events, ""):
+		return usage("--event is empty")
+	case f.request == "":
+		return nil
+	case len(f.probes) == 0 || slices.Contains(f.probes, ""):
+		return usage("test requires --probe; see `mqlab test --help`")
+	case f.queue != "" && f.topic != "":
+		return usage("--queue cannot be combined with --topic")
+	case f.group != "" && f.topic == "":
+		return usage("--group requires --topic")
+	}
+	for i, header := range f.headers { // as for curl
+		f.headers[i] = httpHeader.ReplaceAllString(header, "$1=")
+	}
+	return nil
+}
+
+var httpHeader = regexp.MustCompile(`^([\w-]+):\s*`)
+
+// chooseOutlet sets f.driver for a program that reads no queue or topic. Without a sign that the
+// program publishes, the test has no broker.
+func (f *testFlags) chooseOutlet() {
+	f.driver = brokers.None{}
+	usesAddress := strings.Contains(strings.Join(slices.Concat(f.env, f.command), " "), "${broker.")
+	if f.create != nil || usesAddress || slices.Contains(f.probes, string(labs.ProbeSent)) {
+		f.driver = products()[0].driver
+	}
+	for _, p := range products() {
+		if f.names(p.driver) {
+			f.driver = p.driver
+		}
+	}
+}
+
+var requestURL = regexp.MustCompile(`https?://[^\s'"]+`)
+
+// defaultName returns the name of a test that no file has named: its queue, its topic, or the last
+// fixed word in the path of its request.
+func (f *testFlags) defaultName() string {
+	if !f.onlyRequests() {
+		return labs.Kebab(f.queue + f.topic)
+	}
+	fixed, _, varies := strings.Cut(requestURL.FindString(f.request), labs.Placeholder)
+	if varies && !strings.Contains(fixed, "?") {
+		fixed = fixed[:strings.LastIndexByte(fixed, '/')]
+	}
+	word := ""
+	if u, err := url.Parse(fixed); err == nil {
+		word = strings.Trim(path.Base(u.Path), "./")
+	}
+	return labs.Kebab(cmp.Or(word, "requests"))
+}

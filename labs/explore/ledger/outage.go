@@ -1,0 +1,49 @@
+package ledger
+
+import (
+	"github.com/mqlab/mqlab/gate/moment"
+)
+
+// outage is the state of a fault that keeps the broker or another server away.
+type outage struct {
+	on       bool
+	server   string // empty for the broker
+	attempts int    // the requests to the server that have failed
+}
+
+func (t *target) TakeAway() {
+	r := t.records
+	if r.Current.outage.on = true; t.at.Verb != moment.Publish {
+		r.Current.outage.server = t.at.Target
+		t.instance.Process.Fail(t.at.Thread)
+		return
+	}
+	r.Proxy.Away(true)
+	t.Sever()
+}
+
+// failsAway fails a request to the server that is away.
+func (t *Trial) failsAway(m moment.Moment, by *Instance) bool {
+	o := &t.outage
+	if !o.on || m.Verb != moment.Send || m.Target != o.server {
+		return false
+	}
+	o.attempts++
+	by.Process.Fail(m.Thread)
+	return true
+}
+
+// Attempts returns a number that grows whenever the program tries to reach the absent server.
+func (r *Records) Attempts() int {
+	if o := r.Current.outage; o.server != "" {
+		return o.attempts
+	}
+	return r.Proxy.Accepted()
+}
+
+// Restore ends an outage.
+func (r *Records) Restore() {
+	r.Current.outage.on = false
+	r.Proxy.Away(false)
+	r.Touch()
+}

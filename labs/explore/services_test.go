@@ -1,0 +1,229 @@
+//go:build linux && (amd64 || arm64)
+
+package explore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/apache/rocketmq-client-go/v2"
+	"github.com/apache/rocketmq-client-go/v2/primitive"
+	"github.com/apache/rocketmq-client-go/v2/producer"
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/mqlab/mqlab/labs/evidence"
+)
+
+// service is a program that gets requests. Without a cause it is safe.
+type service struct {
+	broker string // empty: none
+	retry  bool
+	only   string // selects the faults; empty: all
+	cause  cause
+	run    func()
+}
+
+var (
+	ghost    = lost("ghost-event")
+	refusing = cause{word: "refuses-requests", outcome: evidence.Stuck}
+)
+
+var errConflict = errors.New("the order exists")
+
+var services = map[string]service{
+	"webhook-idempotent": {retry: true, run: func() { serve(tryStore) }},
+	"webhook-appends": {retry: true, cause: redone, only: "before the answer", run: func() {
+		serve(func(id string) error { appendLine("ledger", id); return nil })
+	}},
+	"webhook-answers-first": {retry: true, cause: ackedEarly, only: "after the answer", run: func() {
+		serve(func(id string) error { go store(id); return nil })
+	}},
+	"webhook-marks-first": {retry: true, cause: skipped, only: "/done/", run: func() {
+		serve(func(id string) error {
+			if claim(id) {
+				store(id)
+			}
+			return nil
+		})
+	}},
+	"webhook-checks-then-appends": {retry: true, cause: duplicated("copied"), only: "two copies", run: func() {
+		serve(appendOnce)
+	}},
+	"webhook-checks-under-a-lock": {retry: true, only: "two copies", run: func() { serve(locked(appendOnce)) }},
+	"webhook-locks-in-memory": {retry: true, cause: duplicated("raced"), only: "a copy for a second", run: func() {
+		serve(locked(appendOnce))
+	}},
+	"webhook-answers-a-copy-with-409": {retry: true, run: func() { serve(storeOr(errConflict)) }},
+	"webhook-answers-a-copy-with-500": {retry: true, cause: refusing, only: "before the answer", run: func() {
+		serve(storeOr(os.ErrExist))
+	}},
+	"stores-then-publishes": {broker: "rabbitmq", cause: eventLost, only: "before publish", run: func() {
+		serve(func(id string) error { store(id); return announce(id) })
+	}},
+	"stores-then-publishes-again": {broker: "rabbitmq", retry: true, run: func() {
+		serve(func(id string) error { return errors.Join(tryStore(id), announce(id)) })
+	}},
+	"publishes-then-stores": {broker: "rabbitmq", cause: ghost, only: "confirm lost", run: func() {
+		serve(func(id string) error {
+			if err := announce(id); err != nil {
+				return err
+			}
+			return tryStore(id)
+		})
+	}},
+	"keeps-a-dead-channel": {broker: "rabbitmq", cause: refusing, only: "connection cut", run: func() {
+		c := dial("localhost")
+		check(c.Confirm(false))
+		serve(locked(func(id string) error {
+			if err := confirmed(c, id); err != nil {
+				return err
+			}
+			return tryStore(id)
+		}))
+	}},
+	"outbox":          {broker: "rabbitmq", run: func() { go relay(1 << 30); serve(tryStore) }},
+	"outbox-gives-up": {broker: "rabbitmq", cause: eventLost, only: "stays away", run: func() { go relay(5); serve(tryStore) }},
+	"half-messages-checked-on-disk": {broker: "rocketmq", only: "before", run: func() {
+		halves(func(id string) bool { return exists("done/" + id) })
+	}},
+	"half-messages-never-confirmed": {broker: "rocketmq", cause: eventLost, only: "before publish", run: func() {
+		halves(func(string) bool { return false })
+	}},
+	"half-messages-always-confirmed": {broker: "rocketmq", cause: ghost, only: "before create", run: func() {
+		halves(func(string) bool { return true })
+	}},
+	"reads-its-events": {broker: "rabbitmq", retry: true, run: func() { go consumeEvents(store); serve(announce) }},
+	"reads-its-events-twice": {broker: "rabbitmq", cause: redone, only: "before the ack", run: func() {
+		go consumeEvents(func(id string) { appendLine("ledger", id) })
+		serve(announce)
+	}},
+	"fails": {run: func() {
+		serve(func(string) error {
+			log.Print("error: the table orders is missing")
+			return errors.New("try again later")
+		})
+	}},
+}
+
+func serve(handle func(id string) error) {
+	check(http.ListenAndServe(os.Getenv("FREE"), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		id, err := io.ReadAll(r.Body)
+		if err == nil {
+			err = handle(string(id))
+		}
+		if errors.Is(err, errConflict) {
+			http.Error(w, err.Error(), http.StatusConflict)
+		} else if err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+		}
+	})))
+}
+
+func tryStore(id string) error { return os.WriteFile("done/"+id, nil, 0o666) }
+
+func storeOr(duplicate error) func(string) error {
+	return func(id string) error {
+		if exists("done/" + id) {
+			return duplicate
+		}
+		return tryStore(id)
+	}
+}
+
+func appendOnce(id string) error {
+	if !strings.Contains(read("ledger"), id) {
+		appendLine("ledger", id)
+	}
+	return nil
+}
+
+func locked(handle func(string) error) func(string) error {
+	var mu sync.Mutex
+	return func(id string) error {
+		mu.Lock()
+		defer mu.Unlock()
+		return handle(id)
+	}
+}
+
+// announce publishes an event on a connection of its own.
+func announce(id string) error {
+	conn, err := amqp.Dial("amqp://localhost")
+	if err != nil {
+		return err
+	}
+	defer conn.Close() //nolint:errcheck // the confirm decides
+	c, err := conn.Channel()
+	if err == nil {
+		err = c.Confirm(false)
+	}
+	if err != nil {
+		return err
+	}
+	return confirmed(c, id)
+}
+
+func confirmed(c *amqp.Channel, id string) error {
+	if os.Getenv("ANONYMOUS") != "" {
+		id = "an order"
+	}
+	confirm, err := c.PublishWithDeferredConfirm("", queue, false, false,
+		amqp.Publishing{Body: []byte(id), DeliveryMode: amqp.Persistent})
+	if err == nil && !confirm.Wait() {
+		return fmt.Errorf("the event about %s is not confirmed", id)
+	}
+	return err
+}
+
+// relay publishes an event for each row, and gives up on an event after a number of attempts.
+func relay(attempts int) {
+	failures := map[string]int{}
+	for range time.Tick(50 * time.Millisecond) {
+		for _, row := range must(os.ReadDir("done")) {
+			id := row.Name()
+			if exists("seen/" + id) {
+				continue
+			}
+			if failures[id]++; failures[id] > attempts || announce(id) == nil {
+				claim(id)
+			}
+		}
+	}
+}
+
+func consumeEvents(handle func(id string)) {
+	consumer{dial("localhost")}.once(handle)
+	log.Fatal("the connection has broken")
+}
+
+// checker is the listener of a transactional producer.
+type checker func(id string) (committed bool)
+
+func (checker) ExecuteLocalTransaction(m *primitive.Message) primitive.LocalTransactionState {
+	store(string(m.Body))
+	return primitive.CommitMessageState
+}
+
+func (c checker) CheckLocalTransaction(m *primitive.MessageExt) primitive.LocalTransactionState {
+	if c(string(m.Body)) {
+		return primitive.CommitMessageState
+	}
+	return primitive.RollbackMessageState
+}
+
+func halves(c checker) {
+	p := must(rocketmq.NewTransactionProducer(c, producer.WithNameServer([]string{"127.0.0.1:9876"})))
+	check(p.Start())
+	serve(func(id string) error {
+		_, err := p.SendMessageInTransaction(context.Background(), primitive.NewMessage(queue, []byte(id)))
+		return err
+	})
+}

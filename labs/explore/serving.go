@@ -1,0 +1,91 @@
+package explore
+
+import (
+	"context"
+	"time"
+
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+)
+
+// followUp sends new requests until the program has answered a request. A failed request may leave
+// no trace, so without followUp a service that refuses every request would pass.
+func (a *attempt) followUp(ctx context.Context) (err error) {
+	t := a.trial
+	if !a.profile.Source.Requests || a.followedUp || t.Stall != nil {
+		return nil
+	}
+	a.followedUp = true
+	recovery := ledger.Read(a.ledger, func(*ledger.Records) int { return len(t.Recovery) })
+	recovered := a.prober.done(t)
+	for began, attempts := a.clock.Now(), 1; ; attempts++ {
+		failure, err := a.feeder.request(ctx, t)
+		if err != nil || t.Stall != nil {
+			return err
+		}
+		if failure == "" {
+			break
+		}
+		if waited := a.since(began); waited > a.waiter.patience {
+			t.Stall = a.waiter.describe(a.prober.state(), waited, t)
+			t.Stall.Failure = failure
+			return nil
+		}
+		timing.Until(ctx, a.clock, timing.RetryPause(attempts), func() bool { return false })
+	}
+	t.Stall, err = a.waiter.await(ctx, timing.FollowUp(a.profile), t)
+	if recovered || !a.prober.done(t) { // the further moments belong to the new requests alone
+		a.ledger.With(func(*ledger.Records) { t.Recovery = t.Recovery[:recovery] })
+	}
+	return err
+}
+
+// introduce sends a request if the broker wants to ask about a half message. The broker can ask only
+// a producer that it knows, and a client may connect with its first message.
+func (a *attempt) introduce(ctx context.Context) error {
+	pending, err := a.source.Pending(ctx)
+	if err != nil || !pending.Undecided {
+		return err
+	}
+	_, err = a.feeder.request(ctx, a.trial)
+	return err
+}
+
+func (a overlap) Repeat(ctx context.Context) error {
+	a.sendCopy(ctx)
+	a.ledger.With((*ledger.Records).Release)
+	return ctx.Err()
+}
+
+// sendCopy repeats the trial's open request, and waits until the copy has ended or stands still. The
+// result is false if no request is open.
+func (a overlap) sendCopy(ctx context.Context) bool {
+	m := a.trial.Messages[len(a.trial.Messages)-1]
+	if a.until(ctx, 0, func() bool { open, _ := m.Calls(); return open == 0 }) {
+		return false
+	}
+	a.waiter.client.begin(ctx, m, 0)
+	a.until(ctx, timing.ShortPatience(a.profile), func() bool { open, arrived := m.Calls(); return open == arrived })
+	a.awaitTurn(ctx, func(ledger.State) bool {
+		return a.until(ctx, 0, func() bool { open, _ := m.Calls(); return open < 2 })
+	})
+	return true
+}
+
+func (a overlap) SitOut(ctx context.Context) error {
+	began, attempts, calling := a.clock.Now(), -1, false
+	last, gap := began, time.Duration(0)
+	timing.Until(ctx, a.clock, a.outage, func() bool {
+		if now := ledger.Read(a.ledger, (*ledger.Records).Attempts); now != attempts {
+			attempts, last, gap = now, a.clock.Now(), max(gap, a.since(last))
+		}
+		calling = a.prober.state().Calling != nil
+		return a.supervisor.program.Ended() || !calling && a.since(last) > timing.GivenUp(gap)
+	})
+	a.ledger.With(func(r *ledger.Records) {
+		r.Restore()
+		a.trial.Outage, a.trial.Outlasted = a.since(began), calling && !r.Latest().Ended()
+		r.Note(r.Latest(), "restored", "after", a.trial.Outage.Round(time.Second/10).String())
+	})
+	return ctx.Err()
+}

@@ -1,0 +1,40 @@
+package sources
+
+import (
+	"context"
+	"time"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// outlet is the source of a program that gets nothing but requests. Its broker, if there is one, only
+// takes the program's events.
+type outlet struct{ *broker }
+
+func (o outlet) Traits() history.Traits {
+	t := o.traits()
+	t.Name, t.Noun, t.OnlyRequests, t.Outlet = "the requests", "request", true, !o.Protocol.Absent()
+	if method, address, short := labs.ShortRequest(o.Scenario.Request()); short {
+		t.Name = method + " " + address
+	}
+	return t
+}
+
+func (o outlet) Prepare(ctx context.Context) error {
+	return o.createOutputs(ctx, func(name string) brokers.Destination {
+		if brokers.NameKey(o.Driver).Name == brokers.QueueKey {
+			return brokers.Destination{Queue: name}
+		}
+		return brokers.Destination{Topic: name}
+	})
+}
+
+func (outlet) Ready(wire.Subscription) (bool, error)       { return false, nil }
+func (o outlet) Pending(context.Context) (Pending, error)  { return o.undecided(), nil }
+func (outlet) Locate(Trace) (history.Place, time.Duration) { return history.Place{}, 0 }
+
+// AfterDeath removes the program from the groups in which it reads other messages.
+func (outlet) AfterDeath(ctx context.Context, proxy Proxy) error { return bury(ctx, proxy) }

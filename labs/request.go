@@ -1,0 +1,75 @@
+package labs
+
+import (
+	"fmt"
+	"net/url"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/mqlab/mqlab/brokers"
+)
+
+// shortForm matches the beginning of a request that needs no command.
+var shortForm = regexp.MustCompile(`(?is)^\s*(GET|POST|PUT|PATCH|DELETE)\s+(.*?)\s*$`)
+
+// ShortRequest splits a request of the form METHOD URL. Any other request is a command.
+func ShortRequest(request string) (method, address string, is bool) {
+	m := shortForm.FindStringSubmatch(request)
+	if m == nil {
+		return "", "", false
+	}
+	return strings.ToUpper(m[1]), m[2], true
+}
+
+// Request returns the text that calls a tested service, or "".
+func (sc *Scenario) Request() string {
+	if sc.Test == nil {
+		return ""
+	}
+	return sc.Test.Request
+}
+
+// OnlyRequests reports whether the tested program gets requests and reads no queue or topic.
+func (sc *Scenario) OnlyRequests() bool { return sc.Request() != "" && sc.Destination.Name() == "" }
+
+func (c *checker) request(t *Test) {
+	const at = "$.test.request"
+	c.refuse(t.Retry && t.Request == "", "$.test.retry", "retry requires request")
+	if t.Request == "" {
+		return
+	}
+	_, address, short := ShortRequest(t.Request)
+	u, err := url.Parse(strings.ReplaceAll(address, Placeholder, "1"))
+	valid := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && !strings.ContainsAny(address, " \t\n")
+	c.refuse(short && !valid, at, "expected a method and a URL, such as POST http://localhost:8080/pay")
+	c.refuse(!short && (c.sc.Message != "" || c.sc.Headers != nil), at,
+		"message and header belong to a request such as POST http://localhost:8080/pay, and not to a command")
+	c.refuse(c.sc.Send != "", at, "request cannot be combined with send")
+	c.refuse(c.sc.Key != "", at, "request cannot be combined with key")
+	c.refuse(t.Ordered, at, "request cannot be combined with ordered, because requests overlap")
+	c.refuse(c.lab.Product == brokers.NoProduct && t.Create != nil, "$.test.create", "create requires a broker")
+}
+
+// Server is a server that runs during a test.
+type Server struct {
+	Port    int
+	Command string
+}
+
+// ParseServer reads a text of the form PORT: COMMAND.
+func ParseServer(text string) (Server, error) {
+	number, command, _ := strings.Cut(text, ":")
+	port, err := strconv.ParseUint(strings.TrimSpace(number), 10, 16)
+	if command = strings.TrimSpace(command); err != nil || port == 0 || command == "" {
+		return Server{}, fmt.Errorf("expected PORT: COMMAND, such as '6390: redis-server --port 6390', not %q", text)
+	}
+	return Server{Port: int(port), Command: command}, nil
+}
+
+func (c *checker) servers(t *Test) {
+	for i, text := range t.Servers {
+		_, err := ParseServer(text)
+		c.refuse(err != nil, fmt.Sprintf("$.test.servers[%d]", i), "server: %v", err)
+	}
+}
