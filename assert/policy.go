@@ -28,8 +28,7 @@ func (v *view) doubt() string {
 		if slices.ContainsFunc(s.Circling, handled) { // the set-up works, and the program repeats itself
 			return ""
 		}
-		c, detail, _ := v.whyStalled(0)
-		return c.explain(detail)
+		return v.doubtStall(s)
 	}
 	if len(v.Profile.Subscription.Filters) > 1 && v.finding(0).Cause == mixedFilters.word {
 		return ""
@@ -38,6 +37,22 @@ func (v *view) doubt() string {
 		return untaken
 	}
 	return v.doubtCounts(source)
+}
+
+// doubtStall is doubt for a baseline run that has not come to rest.
+func (v *view) doubtStall(s *history.Stall) string {
+	c, detail, _ := v.whyStalled(0)
+	arrived := func(m *history.Message) bool { return arrivals(m) > 0 }
+	switch {
+	case s.SetAside != "":
+		return "the program has set all messages aside in " + s.SetAside + "; check --message and the program's errors"
+	case c == hangs && !slices.ContainsFunc(v.own[0], arrived):
+		return fmt.Sprintf("the program has subscribed, but has read none of the messages in %s for %s",
+			v.Profile.Source.Name, detail)
+	case v.Profile.Source.OnlyRequests:
+		c = forRequests(c)
+	}
+	return c.explain(detail)
 }
 
 // doubtCounts is doubt for a baseline run that has come to rest.

@@ -37,6 +37,14 @@ func NameKey(d Driver) Key {
 	return Key{}
 }
 
+// Named returns the queue or the topic with a name, whichever the driver has.
+func Named(d Driver, name string) Destination {
+	if NameKey(d).Name == QueueKey {
+		return Destination{Queue: name}
+	}
+	return Destination{Topic: name}
+}
+
 // Retention returns the key destination.retention.
 func Retention() Key {
 	return Key{Name: "destination." + retention, Kind: Length, Min: int64(time.Millisecond), Max: int64(24 * time.Hour), Step: int64(time.Millisecond), Default: "the broker's",

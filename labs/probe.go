@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/mqlab/mqlab/gate/mock"
 )
 
 // ProbeKind says how a probe reaches the program's work. Package probe has a reader for each kind.
@@ -18,13 +20,14 @@ const (
 	ProbeHTTP     ProbeKind = "http"
 	ProbeCommand  ProbeKind = "exec"
 	ProbeSent     ProbeKind = "sent" // the messages that the program has published
+	ProbeMock     ProbeKind = "mock" // the requests that the mocks have carried out
 	ProbePostgres ProbeKind = "postgres"
 	ProbeSQLite   ProbeKind = "sqlite"
 )
 
 // ProbeForms lists the forms of a probe, for error messages.
 const ProbeForms = "FILE: SELECT key FROM table, postgres://USER@HOST/DATABASE: SELECT ..., " +
-	"an http:// address, exec: COMMAND, or sent"
+	"an http:// address, exec: COMMAND, sent, or mock"
 
 // Probe is a parsed probe or seed.
 type Probe struct {
@@ -37,6 +40,9 @@ type Probe struct {
 // Reads reports whether the probe reads a file or a server, as moments name them. A server is
 // recognized by its port.
 func (p Probe) Reads(target string) bool {
+	if p.Kind == ProbeMock {
+		return strings.HasPrefix(target, mock.Prefix)
+	}
 	if p.Kind == ProbeSQLite {
 		probed, _ := filepath.Abs(p.Target) // without a working directory nothing runs
 		written, _ := filepath.Abs(target)
@@ -66,11 +72,16 @@ func probeForms() []probeForm {
 	address := func(text string) (string, string, bool) { return text, "", true }
 	command := func(text string) (string, string, bool) { return strings.TrimPrefix(text, "exec:"), "", true }
 	word := func(text string) (string, string, bool) { return "", "", text == string(ProbeSent) }
+	filter := func(text string) (string, string, bool) {
+		word, rest, _ := strings.Cut(text, ":")
+		return strings.TrimSpace(rest), "", word == string(ProbeMock)
+	}
 	query := func(text string) (string, string, bool) { return strings.Cut(text, ": ") }
 	return []probeForm{
 		{kind: ProbeHTTP, prefixes: []string{"http://", "https://"}, split: address},
 		{kind: ProbeCommand, prefixes: []string{"exec:"}, split: command},
 		{kind: ProbeSent, prefixes: []string{string(ProbeSent)}, split: word},
+		{kind: ProbeMock, prefixes: []string{string(ProbeMock)}, split: filter},
 		{kind: ProbePostgres, prefixes: []string{"postgres://", "postgresql://"}, split: query},
 		{kind: ProbeSQLite, prefixes: []string{""}, split: query},
 	}

@@ -1,10 +1,8 @@
 package labs
 
 import (
-	"fmt"
 	"net/url"
 	"regexp"
-	"strconv"
 	"strings"
 
 	"github.com/mqlab/mqlab/brokers"
@@ -49,27 +47,4 @@ func (c *checker) request(t *Test) {
 	c.refuse(c.sc.Key != "", at, "request cannot be combined with key")
 	c.refuse(t.Ordered, at, "request cannot be combined with ordered, because requests overlap")
 	c.refuse(c.lab.Product == brokers.NoProduct && t.Create != nil, "$.test.create", "create requires a broker")
-}
-
-// Server is a server that runs during a test.
-type Server struct {
-	Port    int
-	Command string
-}
-
-// ParseServer reads a text of the form PORT: COMMAND.
-func ParseServer(text string) (Server, error) {
-	number, command, _ := strings.Cut(text, ":")
-	port, err := strconv.ParseUint(strings.TrimSpace(number), 10, 16)
-	if command = strings.TrimSpace(command); err != nil || port == 0 || command == "" {
-		return Server{}, fmt.Errorf("expected PORT: COMMAND, such as '6390: redis-server --port 6390', not %q", text)
-	}
-	return Server{Port: int(port), Command: command}, nil
-}
-
-func (c *checker) servers(t *Test) {
-	for i, text := range t.Servers {
-		_, err := ParseServer(text)
-		c.refuse(err != nil, fmt.Sprintf("$.test.servers[%d]", i), "server: %v", err)
-	}
 }

@@ -27,6 +27,7 @@ type Test struct {
 	Request      string          `json:"request,omitempty" jsonschema:"calls the program, once for each message: a command whose exit code 0 means success, or METHOD URL with message as the body; {n} as in message"`
 	Retry        bool            `json:"retry,omitempty" jsonschema:"the caller repeats a request until the request succeeds"`
 	Outage       source.Duration `json:"outage,omitempty" jsonschema:"the longest time for which the fault outage keeps a server away; default 15s"`
+	Mocks        []string        `json:"mocks,omitempty" jsonschema:"HTTP services for which mqlab stands in, each HOST[:PORT][=FILE]; FILE has the body of the answers"`
 	Servers      []string        `json:"servers,omitempty" jsonschema:"servers that run during the test, each PORT: COMMAND"`
 	Setup        string          `json:"setup,omitempty" jsonschema:"a command that runs once, when the servers are up"`
 	Partitions   int             `json:"partitions,omitempty" jsonschema:"how many partitions or queues a new topic of Kafka or RocketMQ gets; default 1"`
@@ -174,6 +175,7 @@ func (c *checker) test(t *Test) {
 	c.refuse(c.sc.Message+c.sc.Send+t.Request == "", "$.test", "a test requires `message`, `send` or `request`")
 	c.request(t)
 	c.servers(t)
+	c.mocks(t)
 	c.refuse(c.sc.Count != 0, "$.count", "count cannot be combined with test: set `messages` in each fault")
 	c.refuse(c.lab.Expected != source.File{},
 		"$.test", "a test expects every message to be handled once: remove %s", c.lab.Expected.Path)

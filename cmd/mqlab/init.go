@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"os"
@@ -29,25 +30,32 @@ func (a *app) initCommand() *cobra.Command {
 	var f testFlags
 	flags := f.flags()
 	c := &cobra.Command{Use: "init [FLAGS OF A TEST] [-- COMMAND...]", Short: "write a first " + configFile,
-		Long:    "init saves the flags and the command of a `mqlab test` in " + configFile + ". Without arguments, init writes\nan example to edit. An existing file is never changed.",
+		Long:    "init saves the flags and the command of a `mqlab test` in " + configFile + ". Without arguments, init writes\nan example to edit. init learns missing flags as test does. An existing file is never changed.",
 		Example: "  mqlab init\n  mqlab init --queue tasks --message 'task-{n}' --probe 'exec: cat done.txt' -- python3 consumer.py",
-		RunE: func(c *cobra.Command, command []string) error {
-			text := exampleTest
-			if f.command = command; c.Flags().NFlag()+len(command) > 0 {
-				text = f.entry(flags)
-				if err := cmp.Or(f.misplacedHazard(), f.complete()); err != nil {
-					return err
-				}
-			}
-			err := writeTo(configFile, os.O_EXCL, configFile, func(w io.Writer) error {
-				_, err := io.WriteString(w, configHead+text)
+	}
+	c.RunE = interruptible(func(ctx context.Context, command []string) error {
+		text := exampleTest
+		if _, err := os.Stat(configFile); err == nil { // before the program is started in vain
+			return writeTo(configFile, os.O_EXCL, configFile, func(io.Writer) error { return nil })
+		}
+		if f.command = command; c.Flags().NFlag()+len(command) > 0 {
+			if err := cmp.Or(f.misplacedHazard(), a.learn(ctx, &f, flags)); err != nil {
 				return err
-			})
-			if err == nil {
-				a.say("wrote %s; check the file, then try: mqlab test --dry", configFile)
 			}
+			text = f.entry(flags)
+			if err := f.complete(); err != nil {
+				return err
+			}
+		}
+		err := writeTo(configFile, os.O_EXCL, configFile, func(w io.Writer) error {
+			_, err := io.WriteString(w, configHead+text)
 			return err
-		}}
+		})
+		if err == nil {
+			a.say("wrote %s; check the file, then try: mqlab test --dry", configFile)
+		}
+		return err
+	})
 	flags.VisitAll(func(flag *pflag.Flag) { flag.Hidden = true }) // mqlab test --help describes the flags
 	c.Flags().AddFlagSet(flags)
 	c.Flags().SetInterspersed(false)

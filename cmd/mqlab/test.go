@@ -1,20 +1,22 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 )
 
 func (a *app) testCommand() *cobra.Command {
 	var f testFlags
 	var s suiteFlags
 	c := &cobra.Command{
-		Use: "test --queue QUEUE --message BODY --probe PROBE -- COMMAND...", Short: "take your consumer or service through the hazards of production and report whether it is safe",
+		Use: "test --message BODY [--queue QUEUE] [--probe PROBE] -- COMMAND...", Short: "take your consumer or service through the hazards of production and report whether it is safe",
 		Long: "test runs an unmodified program behind a proxy: first a baseline run, then a series of faults, each\nwith new messages. " +
 			"After each fault, test restarts the program and checks that every message was\nhandled exactly once. The queue and the database are not reset.\n\n" +
+			"Without --queue or --topic, test learns the broker and the subscription from the program. Without --probe,\n" +
+			"test looks where the messages went and proposes probes.\n\n" +
 			"With --request, test calls a web service. A request that has succeeded needs its row and its event.\n" +
 			"A failed request needs both or neither.\n\n" +
 			"Each fault belongs to a hazard: crash, shutdown, connection, errors, instances, workers, resend,\n" +
@@ -41,7 +43,7 @@ func (a *app) testCommand() *cobra.Command {
 		case slices.ContainsFunc([]string{"config", "name", "shard"}, c.Flags().Changed):
 			return usage("--config, --name and --shard select tests of %s, and do not apply to a test on the command line", configFile)
 		}
-		return a.test(ctx, &f, s.reports)
+		return a.test(ctx, &f, c.Flags(), s.reports)
 	})
 	c.Flags().SetInterspersed(false) // flags after the command belong to the program
 	c.Flags().AddFlagSet(f.flags())
@@ -54,11 +56,11 @@ func (a *app) testCommand() *cobra.Command {
 }
 
 // test runs the test on the command line.
-func (a *app) test(ctx context.Context, f *testFlags, r reports) error {
+func (a *app) test(ctx context.Context, f *testFlags, flags *pflag.FlagSet, r reports) error {
 	if len(f.command) == 0 && f.compose+f.image == "" {
 		return usage("put the program to test after --, as in -- python3 consumer.py (see `mqlab test --help`)")
 	}
-	if err := cmp.Or(f.misplacedHazard(), f.complete()); err != nil {
+	if err := a.prepare(ctx, f, flags); err != nil {
 		return err
 	}
 	d, err := a.runTest(ctx, f, a.page(r))
@@ -66,4 +68,15 @@ func (a *app) test(ctx context.Context, f *testFlags, r reports) error {
 		return err
 	}
 	return a.finish(d, r)
+}
+
+// prepare learns the missing flags of a test on the command line, and checks all flags.
+func (a *app) prepare(ctx context.Context, f *testFlags, flags *pflag.FlagSet) error {
+	if err := f.misplacedHazard(); err != nil {
+		return err
+	}
+	if err := a.learn(ctx, f, flags); err != nil {
+		return err
+	}
+	return f.complete()
 }

@@ -156,6 +156,9 @@ const mostMessage = 1_040_000
 
 // complete checks the flags, reads the files that they name, and fills in the defaults.
 func (f *testFlags) complete() (err error) {
+	if len(f.probes) == 0 && len(f.mocks) > 0 {
+		f.probes = []string{string(labs.ProbeMock)}
+	}
 	f.name = cmp.Or(f.name, f.defaultName())
 	f.login, f.StopGroup = cmp.Or(f.login, os.Getenv(envLogin)), f.stop == stopGroup
 	if err = cmp.Or(f.validate(), f.validateRequest()); err == nil && f.driver == nil {
@@ -207,6 +210,7 @@ func (f *testFlags) lab() *labs.Lab {
 			Request:      f.request,
 			Retry:        f.retry,
 			Outage:       source.Duration(f.outage),
+			Mocks:        f.mocks,
 			Servers:      f.servers,
 			Setup:        f.setup,
 			Partitions:   f.partitions,

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
@@ -54,14 +55,35 @@ func statusOf(p explore.Progress) string {
 
 // noteProgress prints the progress that is worth a line of its own.
 func (a *app) noteProgress(p explore.Progress) {
-	switch f := p.Finding; {
+	switch {
 	case p.Phase == explore.AwaitingTurn:
 		a.note("waiting for another test of %s to end", p.Name)
-	case f.Fails() && f.Outcome == evidence.Lost:
-		a.note("  %s: %s is not done yet", f.Fault, f.With(f.Outcome)[0])
-	case f.Fails():
-		a.note("  %s: %s", f.Fault, f.Outcome)
+	case p.Finding.Fails():
+		a.note("  %s: %s", p.Finding.Fault, soFar(&p.Finding))
 	}
+}
+
+// logProgress is showProgress for a pipe, which gets a line for every fault.
+func (a *app) logProgress(p explore.Progress) {
+	switch {
+	case p.Phase == explore.Injected && !p.Finding.Fails():
+		a.note("  %s: %s", p.Finding.Fault, soFar(&p.Finding))
+	case p.Phase == explore.Baseline, p.Phase == explore.LastLook, p.Phase == explore.Repeating:
+		a.note("%s", statusOf(p))
+	default:
+		a.noteProgress(p)
+	}
+}
+
+// soFar describes a provisional finding.
+func soFar(f *evidence.Finding) string {
+	switch lost := f.With(evidence.Lost); {
+	case f.Outcome == "":
+		return "tried"
+	case f.Outcome == evidence.Lost && lost != nil:
+		return lost[0] + " is not done yet"
+	}
+	return string(f.Outcome)
 }
 
 // explain prints the notes of a finished test, and the clues to a failed set-up.
@@ -80,11 +102,30 @@ func (a *app) explain(t *testreport.Test, clues explore.Clues) {
 	for _, port := range t.History.Course.Foreign {
 		a.note("  %s", assert.RefusedPort(port))
 	}
+	if d := productAt(clues.Sought); d != nil && t.Lab.Product == brokers.NoProduct {
+		a.note("  the program looks for a broker, and the test has none: add --broker %s=auto", d.Name())
+	}
+	if clues.Unmocked != "" {
+		a.note("  %s", clues.Unmocked)
+	}
 	for _, note := range t.Notes() {
 		a.note("  %s", note)
 	}
 	if failed {
-		for line := range strings.Lines(clues.LastWords) {
+		a.quote(clues)
+	}
+}
+
+// quote prints the program's exits and errors, or else its last lines.
+func (a *app) quote(clues explore.Clues) {
+	if clues.Exits > 0 {
+		a.note("  the program has exited %d time(s), at last with: %s", clues.Exits, clues.Exit)
+	}
+	for i, line := range clues.Errors {
+		a.note("  the program's %s error: %s", [...]string{"first", "last"}[i], line)
+	}
+	for line := range strings.Lines(clues.LastWords) {
+		if clues.Errors == nil {
 			a.note("  %s", strings.TrimSuffix(line, "\n"))
 		}
 	}

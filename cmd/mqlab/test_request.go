@@ -18,10 +18,10 @@ import (
 
 // requestFlags describe a tested service and the servers around it.
 type requestFlags struct {
-	request, setup  string
-	retry           bool
-	events, servers []string
-	outage          time.Duration
+	request, setup         string
+	retry                  bool
+	events, servers, mocks []string
+	outage                 time.Duration
 }
 
 func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
@@ -32,6 +32,8 @@ func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
 	s.StringArrayVar(&r.events, "event", nil,
 		"`PROBE` that lists the program's events, if they do not go to the broker; an event may repeat")
 	s.DurationVar(&r.outage, "outage", 0, "how long the destination of the events stays away at most (default 15s)")
+	s.StringArrayVar(&r.mocks, "mock", nil, "stand in for the HTTP service `HOST[:PORT][=FILE]`, with or without TLS; "+
+		"the answer is 200 with {} or FILE, and --probe mock lists the requests that were carried out")
 	s.StringArrayVar(&r.servers, "server", nil, "run a server during the test, as in `'PORT: COMMAND'`")
 	s.StringVar(&r.setup, "setup", "", "run `COMMAND` once, when the servers are up and before the program starts")
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/secret"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
+	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -54,7 +55,11 @@ func (a *app) runTest(ctx context.Context, f *testFlags, out io.Writer) (*report
 	t.Protocol.Login = f.login
 	t.Setup.Choice, t.Setup.Invocation = f.Choice, "mqlab "+source.Shell(filterOf(l).HideArguments(os.Args[1:])...)
 	t.Setup.Name, t.Setup.File, t.Setup.Line = f.name, f.definition(), f.line
-	judged, result, err := a.perform(ctx, o, t, dir)
+	if _, terminal := timeline.ScreenOf(a.err); !terminal {
+		t.Progress = a.logProgress
+	}
+	drafts := &testreport.Drafts{Root: r.Root, Lab: l, Setup: t.Setup}
+	judged, result, err := a.perform(ctx, o, t, dir, drafts)
 	if err != nil {
 		return nil, environment(err)
 	}
@@ -62,6 +67,7 @@ func (a *app) runTest(ctx context.Context, f *testFlags, out io.Writer) (*report
 	if err != nil {
 		return nil, environment(err)
 	}
+	a.mention(drafts.Remove())
 	d := judged.Document(runs, codeOf)
 	if d.Exit == exitViolated {
 		a.noteVariables(judged)
@@ -112,7 +118,7 @@ func (a *app) execute(ctx context.Context, o *compose.Opener, r *runner.Runner, 
 	} else {
 		watch = r.Watch(l)
 	}
-	judged, result, err := a.perform(ctx, o, t, "")
+	judged, result, err := a.perform(ctx, o, t, "", nil)
 	if err != nil {
 		return nil, err
 	}
@@ -135,8 +141,9 @@ func (a *app) newTest(r *runner.Runner, l *labs.Lab) *explore.Test {
 }
 
 // perform runs a test, judges its history, hides its secrets, and prints the notes. dir is the test's folder.
+// drafts may be nil.
 func (a *app) perform(
-	ctx context.Context, o *compose.Opener, t *explore.Test, dir string,
+	ctx context.Context, o *compose.Opener, t *explore.Test, dir string, drafts *testreport.Drafts,
 ) (_ *testreport.Test, _ *explore.Result, err error) {
 	written := t.Lab
 	if t.Lab, err = written.Expanded(os.LookupEnv); err != nil {
@@ -153,6 +160,14 @@ func (a *app) perform(
 		}
 		filter = filterOf(t.Lab, e.stack.Settings()...)
 		return e.Link, func() { a.mention(filter.HideError(e.leave())) }, nil
+	}
+	show := t.Progress
+	t.Progress = func(p explore.Progress) {
+		secret.Rewrite(&p.Finding, filter.Hide)
+		if show(p); drafts != nil && p.Trial != nil {
+			drafts.Setup.Broker = t.Broker.Origin()
+			a.mention(drafts.Add(*p.Trial, soFar(&p.Finding), p.Output, filter))
+		}
 	}
 	result, err := t.Run(ctx)
 	t.Progress(explore.Progress{}) // clears the line

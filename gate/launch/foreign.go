@@ -27,18 +27,21 @@ func foreignersOf(p wire.Protocol) foreigners {
 	return foreigners{protocols: append([]wire.Protocol{unproxied}, p.Others...), allowed: p.Allowed}
 }
 
-// listen reports whether a port is a usual port of a foreign broker.
-func (f foreigners) listen(port uint16) bool {
-	return f.any(port, func(p wire.Protocol) bool {
+// listen returns the foreign broker whose usual port a port is.
+func (f foreigners) listen(port uint16) (wire.Protocol, bool) {
+	return f.find(port, func(p wire.Protocol) bool {
 		return slices.Contains(append([]int{p.Port, p.Secure}, p.Beside...), int(port))
 	})
 }
 
-// greeted reports whether the first bytes to a port are meant for a foreign broker.
-func (f foreigners) greeted(port uint16, first []byte) bool {
-	return f.any(port, func(p wire.Protocol) bool { return p.Greets(first) })
+// greeted returns the foreign broker for which the first bytes to a port are meant.
+func (f foreigners) greeted(port uint16, first []byte) (wire.Protocol, bool) {
+	return f.find(port, func(p wire.Protocol) bool { return p.Greets(first) })
 }
 
-func (f foreigners) any(port uint16, is func(wire.Protocol) bool) bool {
-	return port != 0 && !slices.Contains(f.allowed, int(port)) && slices.ContainsFunc(f.protocols, is)
+func (f foreigners) find(port uint16, is func(wire.Protocol) bool) (wire.Protocol, bool) {
+	if i := slices.IndexFunc(f.protocols, is); i >= 0 && port != 0 && !slices.Contains(f.allowed, int(port)) {
+		return f.protocols[i], true
+	}
+	return wire.Protocol{}, false
 }

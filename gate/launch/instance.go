@@ -5,6 +5,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/mqlab/mqlab/gate/mock"
 	"github.com/mqlab/mqlab/gate/relay"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/gate/wire"
@@ -15,7 +16,11 @@ type instance struct {
 	entrance *wire.Entrance
 	relay    *relay.Relay
 	process  atomic.Pointer[tracer.Process] // nil until the program is loaded
-	sending  sync.Map                       // the tracer.Change of each held thread
+	sending  sync.Map                       // the tracer.Change of each held thread, or a mock's fault
+
+	mocks     []*mock.Server
+	exchanges atomic.Int64 // the requests to the mocks
+	killed    atomic.Bool
 }
 
 func (l *Launcher) newInstance(ctx context.Context, o Options) *instance {
@@ -28,6 +33,9 @@ func (l *Launcher) newInstance(ctx context.Context, o Options) *instance {
 func (i *instance) close() {
 	i.entrance.Close()
 	i.relay.Close()
+	for _, s := range i.mocks {
+		s.Close()
+	}
 }
 
 // ended reports whether all processes of a traced program have ended.
@@ -57,11 +65,22 @@ type traced struct {
 	instance *instance
 }
 
+func (t traced) Kill() {
+	t.instance.killed.Store(true)
+	t.Process.Kill()
+}
+
+func (t traced) Fail(thread int) {
+	if !t.instance.spoil(thread, mock.Reset) {
+		t.Process.Fail(thread)
+	}
+}
+
 func (t traced) LoseAnswer(thread int) bool {
-	return t.instance.relay.LoseAnswer(t.instance.change(thread).Relay)
+	return t.instance.spoil(thread, mock.LoseAnswer) || t.instance.relay.LoseAnswer(t.instance.change(thread).Relay)
 }
 
 func (t traced) Unavailable(thread int) bool {
 	c := t.instance.change(thread)
-	return t.instance.relay.Unavailable(c.Relay, c.Data)
+	return t.instance.spoil(thread, mock.Unavailable) || t.instance.relay.Unavailable(c.Relay, c.Data)
 }

@@ -18,6 +18,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/mqlab/mqlab/gate/mock"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/gate/wire"
@@ -65,6 +66,8 @@ type Launcher struct {
 
 	trust  trust
 	bound  ports
+	mocked []*mocked
+	book   mock.Book
 	dir    string
 	output sync.WaitGroup
 }
@@ -208,6 +211,9 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *ins
 				}, c.Data)
 			}
 		}
+	}
+	if err := l.serveMocks(ctx, &t, i, o.Change); err != nil {
+		return nil, err
 	}
 	p, err := tracer.Start(t)
 	if err != nil {

@@ -33,6 +33,7 @@ type router struct {
 	ports   map[uint16]use
 	routed  int // connections that were led to the proxy
 	learned int
+	sought  int
 	hosts   map[string]bool // the names and addresses under which programs look for the broker
 }
 
@@ -54,8 +55,8 @@ func (r *router) route(to tracer.Destination) tracer.Route {
 	if slices.Contains(own, int(port)) {
 		r.ports[port], way = forBroker, int(port)
 	}
-	if r.ports[port] != forBroker && r.others.listen(port) {
-		r.ports[port] = foreign
+	if other, is := r.others.listen(port); is && r.ports[port] != forBroker {
+		r.refuse(port, other)
 	}
 	switch r.ports[port] {
 	case foreign:
@@ -78,13 +79,13 @@ func (r *router) greet(to tracer.Destination, data []byte) bool {
 	defer r.mu.Unlock()
 	port := to.Addr.Port()
 	greets := r.protocol.Greets(data) || r.unfollowed(port, data) || r.encrypted(port, data)
-	switch {
+	switch other, isForeign := r.others.greeted(port, data); {
 	case greets:
 		r.ports[port] = forBroker
-	case r.ports[port] == forBroker:
+	case r.ports[port] == forBroker && !r.protocol.Absent():
 		return true // the proxy explains why it cannot follow
-	case r.others.greeted(port, data):
-		r.ports[port] = foreign
+	case isForeign:
+		r.refuse(port, other)
 		return false
 	case to.Routed && len(data) <= tracer.Preamble:
 		return true // too early to tell
@@ -95,6 +96,19 @@ func (r *router) greet(to tracer.Destination, data []byte) bool {
 		r.learned++
 	}
 	return greets == to.Routed
+}
+
+func (r *router) refuse(port uint16, other wire.Protocol) {
+	if r.ports[port] = foreign; r.sought == 0 && other.Tap != nil {
+		r.sought = other.Port
+	}
+}
+
+// Sought returns the usual port of the first other product that the program has tried to reach, or 0.
+func (r *router) Sought() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.sought
 }
 
 // unfollowed reports whether the program tries the broker's second protocol. A program that has
@@ -137,7 +151,7 @@ func (r *router) Guess() (found bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for port, u := range r.ports {
-		if u == unanswered && r.routed == 0 && !r.protocol.Absent() {
+		if u == unanswered && r.routed == 0 {
 			r.ports[port], found = guessed, true
 		}
 	}

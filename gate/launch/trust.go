@@ -61,6 +61,13 @@ func (t *trust) Trusted() { t.accepted.Store(true) }
 // Distrusted reports whether the latest program has begun TLS handshakes without any success.
 func (l *Launcher) Distrusted() bool { return l.trust.asked.Load() && !l.trust.accepted.Load() }
 
+// establish makes every start trust the authority.
+func (t *trust) establish() error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.create()
+}
+
 // create creates the authority and its folder once. The caller holds the lock.
 func (t *trust) create() (err error) {
 	if t.authority != nil {

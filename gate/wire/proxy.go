@@ -139,6 +139,9 @@ func (x *Proxy) accept(ctx context.Context, ln net.Listener, server string, w Wa
 // notices a crash as it would without the proxy.
 func (x *Proxy) serve(ctx context.Context, program net.Conn, server string, w Watcher, by Caller) {
 	defer x.end(program)
+	if x.proto.Absent() { // the program's first bytes show which broker it looks for
+		io.Copy(io.Discard, program) //nolint:errcheck // ends with the connection
+	}
 	if x.away.Load() || x.proto.Absent() {
 		return
 	}
@@ -183,7 +186,7 @@ func (x *Proxy) serve(ctx context.Context, program net.Conn, server string, w Wa
 
 // admit completes the program's TLS handshake and login, and returns the rest of the connection.
 func (x *Proxy) admit(ctx context.Context, t Tap, program, broker net.Conn) (from io.Reader, to io.Writer, err error) {
-	plain, err := decrypted(program, x.proto.Certifier)
+	plain, err := Decrypted(program, x.proto.Certifier, "h2") // a gRPC client must get far enough to be recognized
 	door, logsIn := t.(Doorkeeper)
 	if err != nil || !logsIn {
 		return plain, plain, err

@@ -50,9 +50,9 @@ func peek(c net.Conn) (_ net.Conn, first []byte, err error) {
 	return p, first, err
 }
 
-// decrypted returns the plain text of a program's connection. Every port of the proxy serves
-// both plain connections and TLS.
-func decrypted(program net.Conn, by Certifier) (io.ReadWriter, error) {
+// Decrypted returns the plain text of a program's connection, with or without TLS. protocol is
+// offered to a client that negotiates its application protocol.
+func Decrypted(program net.Conn, by Certifier, protocol string) (io.ReadWriter, error) {
 	program, first, err := peek(program)
 	if err != nil || !IsTLS(first) {
 		return program, err
@@ -62,7 +62,7 @@ func decrypted(program net.Conn, by Certifier) (io.ReadWriter, error) {
 	}
 	program, _, err = peek(tls.Server(program, &tls.Config{
 		SessionTicketsDisabled: true,
-		NextProtos:             []string{"h2"}, // a gRPC client must get far enough to be recognized
+		NextProtos:             []string{protocol},
 		GetCertificate:         func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) { return by.Certificate(hello.ServerName) },
 	}))
 	if err == nil {

@@ -23,3 +23,16 @@ func Unserved(w Watcher, answer string) {
 		w.Refused(&Error{Why: strings.TrimPrefix(answer, "NOT_IMPLEMENTED - ") + "; pass --broker real"})
 	}
 }
+
+// Surveyor is a Watcher that wants to know which topics a program expects.
+type Surveyor interface {
+	// Lacks is called when the broker has told the program that a topic does not exist.
+	Lacks(topic string)
+}
+
+// Lacks calls the method of that name if w is a Surveyor.
+func Lacks(w Watcher, topic string) {
+	if s, ok := w.(Surveyor); ok {
+		s.Lacks(topic)
+	}
+}

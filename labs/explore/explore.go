@@ -26,6 +26,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/probe"
+	"github.com/mqlab/mqlab/labs/propose"
 )
 
 // Engine holds everything through which a test reaches the world.
@@ -65,6 +66,8 @@ type Launcher interface {
 	Distrusted() bool
 	Denied() []uint16
 	Foreign() []uint16
+	Sought() int
+	Unmocked() error
 	Forsake() int
 	Flush()
 	Close()
@@ -92,6 +95,9 @@ type Progress struct {
 	Number  int           // of the fault, from 1
 	Left    time.Duration // an estimate; 0 if there is none
 	Finding evidence.Finding
+	// Trial and Output are the evidence of the finding so far.
+	Trial  *history.Trial
+	Output map[string]*launch.Tail
 }
 
 // Result is a finished test. A result names no file, so it can travel from a container to the host.
@@ -99,11 +105,19 @@ type Result struct {
 	History *history.History
 	Output  []map[string]*launch.Tail // of each trial, by step
 	Clues   Clues
+	// Proposals is the result of a baseline run with Setup.Scout.
+	Proposals []propose.Proposal
+	evidence  propose.Evidence
 }
 
 // Clues help the user with a failed set-up. They may show the user's data, so no history has them.
 type Clues struct {
-	LastWords string   // of the latest instance
+	LastWords string   // of the latest instance, before mqlab has stopped it
+	Errors    []string // the first and the last line of the program that report an error
+	Exits     int      // how often the program has ended by itself
+	Exit      string   // the latest such end
+	Sought    int      // the usual port of another product that the program has tried to reach
+	Unmocked  string   // why the program cannot use a mock
 	Denied    []uint16 // the ports of another broker that the program has tried
 	// Rows counts the rows of a probe that shows no message of the test, and Row is the first.
 	Rows int
@@ -139,6 +153,7 @@ func (e *Engine) Run(ctx context.Context) (*Result, error) {
 		x.course.Obstacle = o.Error()
 		h = x.injector.recorder.history()
 	}
+	clues := x.injector.recorder.clues()
 	x.injector.waiter.client.close()
 	x.supervisor.close(ctx)
 	switch {
@@ -148,7 +163,7 @@ func (e *Engine) Run(ctx context.Context) (*Result, error) {
 	case err != nil && !blocked:
 		return nil, err
 	}
-	return x.injector.recorder.result(h), nil
+	return x.injector.recorder.result(h, clues), nil
 }
 
 // assemble connects the parts of the engine.
@@ -172,7 +187,7 @@ func (e *Engine) assemble() (*explorer, error) {
 	}
 	config := ledger.Config{
 		Clock: e.Clock, Source: traits, Ready: e.Source.Ready, Ignores: sc.Test.Ignores, Probed: sc.Test.Names,
-		StopSignal: signal, Hide: e.Hide,
+		KeepsLeads: setup.Scout, StopSignal: signal, Hide: e.Hide,
 	}
 	s := &shared{
 		clock:    e.Clock,
@@ -187,7 +202,7 @@ func (e *Engine) assemble() (*explorer, error) {
 	s.course.CommitWait = timing.FirstCommit(patience)
 	s.ledger.With(func(r *ledger.Records) { r.Current = r.Add(labs.Injection{Name: "baseline run"}) })
 	supervisor := &supervisor{shared: s, command: e.Command, open: e.Open}
-	prober := &prober{shared: s, supervisor: supervisor, read: e.Read, results: probes}
+	prober := &prober{shared: s, supervisor: supervisor, read: e.Read, results: probes, scouts: setup.Scout}
 	client := &client{shared: s, supervisor: supervisor, prober: prober, call: e.Call, patience: patience}
 	waiter := &waiter{shared: s, supervisor: supervisor, prober: prober, client: client, patience: patience}
 	injector := &injector{

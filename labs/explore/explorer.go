@@ -214,7 +214,7 @@ func (x *explorer) injectAll(ctx context.Context, faults []plan.Fault) error {
 	return nil
 }
 
-// inject injects a fault, and reports the progress and a provisional failure.
+// inject injects a fault, and reports the progress and the provisional finding.
 func (x *explorer) inject(ctx context.Context, f plan.Fault) (*attempt, error) {
 	if f.WarmUp && x.injector.impossible(f) == "" {
 		if err := x.injector.prepare(ctx, f); err != nil {
@@ -230,12 +230,10 @@ func (x *explorer) inject(ctx context.Context, f plan.Fault) (*attempt, error) {
 		p.Left = timing.Left(x.since(trials[1].Span.Began), done, x.planned)
 	}
 	a, err := x.injector.inject(ctx, f, p)
-	if err != nil || a.trial.NotTried != "" || !a.prober.current() {
-		return a, err
+	if err == nil && a.trial.NotTried == "" {
+		x.progress(x.injector.recorder.soFar(a.trial))
 	}
-	recorder := x.injector.recorder
-	x.progress(Progress{Phase: Injected, Finding: recorder.judge(recorder.history())[a.trial.Index]})
-	return a, nil
+	return a, err
 }
 
 // reproduce repeats the first failed fault alone. If the failure does not return, reproduce adds

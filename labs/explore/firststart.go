@@ -36,7 +36,7 @@ func (s *supervisor) firstStart(ctx context.Context, patience time.Duration) err
 			return err
 		}
 		switch mayNeedQueue := ended || s.contact().Missing; {
-		case again, s.launcher.Guess():
+		case again, s.guess():
 		case canCreate && mayNeedQueue:
 			canCreate = false
 			s.ledger.With(func(r *ledger.Records) { r.Contact.Missing = false })
@@ -69,7 +69,7 @@ func (s *supervisor) awaitSubscription(
 	trusting, misled := s.clock.Now(), s.clock.Now()
 	timing.Until(ctx, s.clock, patience, func() bool {
 		ended := s.program.Ended()
-		again = s.launcher.Learned() > learned || s.since(s.program.Started) > guessAfter && s.launcher.Guess()
+		again = s.launcher.Learned() > learned || s.since(s.program.Started) > guessAfter && s.guess()
 		if !s.launcher.Distrusted() {
 			trusting = s.clock.Now()
 		}

@@ -28,6 +28,7 @@ type prober struct {
 	supervisor *supervisor
 	read       func(context.Context, labs.Probe) ([]string, error)
 	results    []*probeResult
+	scouts     bool // there is no probe yet, so any trace of a message counts
 	looks      []history.Look
 	shown      history.Counts // for each message, the lowest count of all probes
 	begun      history.Counts // the highest count
@@ -62,7 +63,9 @@ func (p *prober) look(ctx context.Context) {
 func (p *prober) lookAt(ctx context.Context, index int, result *probeResult) history.Look {
 	look := history.Look{Time: p.at, Probe: index}
 	count := published
-	if result.probe.Kind != labs.ProbeSent {
+	if p.scouts {
+		count = (*ledger.Records).Touched
+	} else if result.probe.Kind != labs.ProbeSent {
 		mayCall := result.probe.Kind == labs.ProbeHTTP || result.probe.Kind == labs.ProbeCommand
 		p.ledger.With(func(r *ledger.Records) { r.Looking(mayCall) })
 		rows, err := p.read(ctx, result.probe)

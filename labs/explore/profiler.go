@@ -40,7 +40,7 @@ func (p *profiler) baseline(ctx context.Context) error {
 	}
 	err := p.observe(ctx, timing.Baseline(p.profile, p.waiter.patience))
 	// mqlab has broken a connection to a second broker, or a service has missed its broker.
-	if l := p.supervisor.launcher; l.Learned() > learned || errors.Is(err, errRequest) && l.Guess() {
+	if p.supervisor.launcher.Learned() > learned || errors.Is(err, errRequest) && p.supervisor.guess() {
 		return p.startOver(ctx)
 	}
 	if errors.Is(err, errRequest) {
@@ -67,11 +67,11 @@ func (p *profiler) withLastError(ctx context.Context, err error) error {
 	if stopped := p.supervisor.stop(ctx); stopped != nil { // the output is complete only now
 		return stopped
 	}
-	last := ledger.Read(p.ledger, func(r *ledger.Records) string {
-		return p.lastError(r.Instances[max(0, len(r.Instances)-timing.RecentStarts):])
+	all := ledger.Read(p.ledger, func(r *ledger.Records) []string {
+		return p.errorsOf(r.Instances[max(0, len(r.Instances)-timing.RecentStarts):])
 	})
-	if last != "" {
-		return obstacle("%w; the program's last error: %s", err, last)
+	if all != nil {
+		return obstacle("%w; the program's last error: %s", err, all[len(all)-1])
 	}
 	return history.Obstacle{Err: err}
 }

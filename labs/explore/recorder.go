@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -85,25 +87,65 @@ func (rec *recorder) usualEffects(baseline []*ledger.Message) (effects []ledger.
 }
 
 // result completes a history with the parts that the judge does not read. The program must have ended.
-func (rec *recorder) result(h *history.History) *Result {
-	const lastWords = 5 // lines
-	result := &Result{History: h}
+func (rec *recorder) result(h *history.History, clues Clues) *Result {
+	result := &Result{History: h, Clues: clues}
 	h.Course.Ended, h.Path = rec.clock.Now(), plan.Path(&h.Profile, h.Trials)
 	h.Profile.Process.Stubborn = rec.profile.Process.Stubborn
 	rec.ledger.With(func(r *ledger.Records) {
-		h.Course.Starts = len(r.Instances)
+		h.Course.Starts, result.evidence.Leads = len(r.Instances), r.Leads
 		for i, t := range r.Trials[:len(h.Trials)] {
 			h.Trials[i].Timeline = t.Timeline
 			result.Output = append(result.Output, t.Output)
 		}
-		if program := r.Latest(); program != nil {
+		for _, m := range r.Trials[0].Messages {
+			result.evidence.Numbers = append(result.evidence.Numbers, m.Number)
+		}
+		if r.Latest() != nil {
 			h.Course.Unconnected = rec.supervisor.launcher.Accepted() == 0
 			h.Course.Foreign = rec.supervisor.launcher.Foreign()
-			result.Clues = Clues{LastWords: rec.lastLines(program, lastWords), Denied: rec.supervisor.launcher.Denied()}
+		}
+	})
+	return result
+}
+
+// clues returns the clues to a failed set-up. Call clues before the program's last shutdown, whose
+// output would hide the cause.
+func (rec *recorder) clues() (c Clues) {
+	const lastWords = 5 // lines
+	s := rec.supervisor
+	rec.ledger.With(func(r *ledger.Records) {
+		if r.Latest() == nil {
+			return
+		}
+		c = Clues{
+			LastWords: rec.lastLines(r.Latest(), lastWords), Exits: s.exits, Exit: s.lastEnd,
+			Denied: s.launcher.Denied(), Sought: s.launcher.Sought(),
+		}
+		if all := rec.errorsOf(r.Instances[:min(len(r.Instances), timing.FutileStarts)]); all != nil {
+			c.Errors = slices.Compact([]string{all[0], all[len(all)-1]})
+		}
+		if err := s.launcher.Unmocked(); err != nil {
+			c.Unmocked = err.Error()
 		}
 	})
 	if rows := rec.prober.foreignRows(); rows != nil {
-		result.Clues.Rows, result.Clues.Row = len(rows), rows[0]
+		c.Rows, c.Row = len(rows), rows[0]
 	}
-	return result
+	return c
+}
+
+// soFar returns the provisional finding of a trial, with its evidence.
+func (rec *recorder) soFar(t *ledger.Trial) Progress {
+	p := Progress{Phase: Injected, Number: t.Index, Finding: rec.judge(rec.history())[t.Index]}
+	rec.ledger.With(func(*ledger.Records) {
+		p.Trial, p.Output = new(t.Trial), map[string]*launch.Tail{}
+		p.Trial.Unmarked, p.Trial.Timeline.Moments = nil, slices.Clone(t.Timeline.Moments)
+		for step, tail := range t.Output {
+			p.Output[step] = new(slices.Clone(*tail))
+		}
+	})
+	if !rec.prober.current() { // the probes say nothing while the program runs
+		p.Finding = evidence.Finding{Fault: t.Fault.Name}
+	}
+	return p
 }

@@ -25,6 +25,7 @@ type supervisor struct {
 	other    *ledger.Instance // an earlier instance that a fault keeps running; mostly nil
 	relay    []string         // the servers whose connections lead through mqlab, for the next start
 	accepted int              // connections to the proxy before the latest start
+	exits    int              // how often an instance has ended by itself
 	lastEnd  string           // the last line and exit status of the latest instance that ended by itself
 }
 
@@ -140,7 +141,7 @@ func (s *supervisor) keepRunning(ctx context.Context, stalled time.Duration) (en
 		killedAgain = p.Killed && r.Current.Again != ""
 		if ended = !p.Killed && !p.Stopping; ended {
 			r.Note(p, "ended", "exit", launch.Ending(p.Process))
-			s.lastEnd = s.lastLine(p)
+			s.exits, s.lastEnd = s.exits+1, s.lastLine(p)
 		}
 	})
 	if killedAgain {
@@ -180,16 +181,21 @@ func (s *shared) lastLines(i *ledger.Instance, n int) string {
 // complaint matches a line that reports an error.
 var complaint = regexp.MustCompile(`(?i)error|exception|panic|fatal|fail|refused`)
 
-// lastError returns the last line of some instances that reports an error, or "". It needs the lock.
-func (s *shared) lastError(instances []*ledger.Instance) (last string) {
+// errorsOf returns the lines of some instances that report an error. It needs the lock.
+func (s *shared) errorsOf(instances []*ledger.Instance) (all []string) {
 	for _, i := range instances {
-		for line := range strings.Lines(s.lastLines(i, longestTrace)) {
+		for line := range strings.Lines(s.lastLines(i, len(i.Output))) {
 			if complaint.MatchString(line) && !stackFrame.MatchString(line) && !accessLog.MatchString(line) {
-				last = strings.TrimSpace(line)
+				all = append(all, strings.TrimSpace(line))
 			}
 		}
 	}
-	return last
+	return all
+}
+
+// guess leads the ports on which no server answers to the proxy; see launch.Launcher.Guess.
+func (s *supervisor) guess() bool {
+	return (!s.profile.Source.OnlyRequests || s.profile.Source.Outlet) && s.launcher.Guess()
 }
 
 // accessLog matches the line in which a web server logs a request and its status.

@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/process"
@@ -16,6 +18,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/probe"
+	"github.com/mqlab/mqlab/labs/propose"
 	"github.com/mqlab/mqlab/labs/servers"
 )
 
@@ -51,32 +54,16 @@ func (t *Test) Run(ctx context.Context) (*Result, error) {
 func (t *Test) perform(ctx context.Context, command []string, reserve func(int64) (int64, error)) (*Result, error) {
 	var group servers.Group
 	defer group.Stop()
-	if err := t.startServers(ctx, &group); err != nil {
+	sc := &t.Lab.Scenario
+	if err := group.Start(ctx, sc.Test, patienceOf(sc)); err != nil {
 		return nil, err
 	}
-	return t.engine(command, reserve).Run(ctx)
-}
-
-func (t *Test) startServers(ctx context.Context, group *servers.Group) error {
-	test := t.Lab.Scenario.Test
-	ctx, cancel := context.WithTimeout(ctx, patienceOf(&t.Lab.Scenario))
-	defer cancel()
-	for _, text := range test.Servers {
-		s, err := labs.ParseServer(text)
-		if err == nil {
-			err = group.Start(ctx, s, test.Env)
-		}
-		if err != nil {
-			return fmt.Errorf("--server: %w", err)
-		}
+	result, err := t.engine(command, reserve).Run(ctx)
+	if err == nil && t.Setup.Scout {
+		result.evidence.Env = slices.Concat(os.Environ(), sc.Test.Env)
+		result.Proposals = propose.Probes(ctx, result.evidence)
 	}
-	if test.Setup == "" {
-		return nil
-	}
-	if err := group.Run(ctx, test.Setup, test.Env); err != nil {
-		return fmt.Errorf("--setup: %w", err)
-	}
-	return nil
+	return result, err
 }
 
 // takeTurn waits until no other test with this state folder uses the queue or topic of a shared
@@ -115,11 +102,23 @@ func (t *Test) engine(command []string, reserve func(int64) (int64, error)) *Eng
 		SentWord: history.Word(t.Driver.SentWord()),
 		Open: func(ctx context.Context, w wire.Watcher) (_ Launcher, err error) {
 			launcher, err = launch.OpenFor(ctx, command, t.Protocol, t.Broker.Origin().Address.URL(), w, sc.Test.Env)
-			return launcher, err
+			if err != nil {
+				return nil, err
+			}
+			if err := launcher.Mock(sc.Test.Mocks); err != nil {
+				launcher.Close()
+				return nil, err
+			}
+			return launcher, nil
 		},
 		Command: command,
 		Clock:   clock,
-		Read:    probe.Read,
+		Read: func(ctx context.Context, p labs.Probe) ([]string, error) {
+			if p.Kind == labs.ProbeMock {
+				return launcher.Mocked(p.Target), nil
+			}
+			return probe.Read(ctx, p)
+		},
 		Call: func(ctx context.Context, f labs.Fixture, g caller.Guide) error {
 			return caller.Call(ctx, f, sc.Test.Env, g)
 		},

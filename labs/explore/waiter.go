@@ -3,6 +3,7 @@ package explore
 import (
 	"cmp"
 	"context"
+	"regexp"
 	"slices"
 	"time"
 
@@ -30,6 +31,8 @@ type wait struct {
 	empty     time.Time // since when the source has had no message
 	delayedIn string    // the queue from which a message is expected back
 	ends      int       // how often the program has ended by itself
+	futile    int       // the same since the latest progress
+	advanced  time.Time // the latest progress
 }
 
 // await returns when an armed fault strikes, or when the program has subscribed, has finished
@@ -53,7 +56,7 @@ func (wr *waiter) await(ctx context.Context, window timing.Window, trials ...*le
 			return nil, err
 		case busy && w.since(st.Advanced) > patience:
 			return w.stall(ctx, st, patience)
-		case busy && w.hopeless():
+		case busy && w.hopeless(), w.failsForCertain(ctx, st):
 			return w.stall(ctx, st, w.since(began))
 		case !busy && (window.Prompt || w.resting(ctx, st)):
 			return nil, nil
@@ -70,6 +73,38 @@ func (w *wait) hopeless() bool {
 	return w.window.Ends > 0 && (w.ends >= w.window.Ends || ledger.Read(w.ledger, func(*ledger.Records) bool {
 		return slices.ContainsFunc(ledger.MessagesOf(w.trials), circles)
 	}))
+}
+
+// failsForCertain reports whether no wait can save the baseline run: the program ends at every start, or
+// has set all messages aside.
+func (w *wait) failsForCertain(ctx context.Context, st ledger.State) bool {
+	if w.course.Stage != history.Baseline || w.since(st.Moved) < timing.PeekAfter && w.futile < timing.FutileStarts {
+		return false
+	}
+	if w.futile >= timing.FutileStarts {
+		return true
+	}
+	if ledger.Read(w.ledger, w.deadLetters) == "" {
+		return false
+	}
+	if w.prober.at.Before(st.Moved.Add(timing.PeekAfter)) {
+		w.prober.look(ctx)
+	}
+	return len(w.prober.begun) == 0 || w.prober.scouts
+}
+
+// graveyard matches the names of places for failed messages.
+var graveyard = regexp.MustCompile(`(?i)dl[qtx]|dead|error|fail|poison|park`)
+
+// deadLetters returns the place in which all awaited messages lie for good, or "".
+func (w *wait) deadLetters(r *ledger.Records) (name string) {
+	for _, m := range ledger.MessagesOf(w.trials) {
+		place, _ := w.locate(r, m)
+		if name = place.Name; name == "" || place.Returns || m.Ending != history.Rejected && !graveyard.MatchString(name) {
+			return ""
+		}
+	}
+	return name
 }
 
 // retire stops the program after its pending commit, so that the stop is no fault.
@@ -89,8 +124,11 @@ func (w *wait) busy(ctx context.Context, st ledger.State) (bool, error) {
 		return false, err
 	}
 	ended, err := w.supervisor.keepRunning(ctx, w.since(st.Advanced))
+	if st.Advanced.After(w.advanced) {
+		w.futile, w.advanced = 0, st.Advanced
+	}
 	if ended {
-		w.ends++
+		w.ends, w.futile = w.ends+1, w.futile+1
 	}
 	w.client.retry(ctx, st)
 	calling := w.profile.Source.Requests && !st.Serving || st.Calling != nil || st.Failed != nil
@@ -193,6 +231,9 @@ func (w *wait) stall(ctx context.Context, st ledger.State, waited time.Duration)
 		return nil, err
 	}
 	stall := w.describe(st, waited, w.trials...)
+	if w.course.Stage == history.Baseline {
+		stall.SetAside = ledger.Read(w.ledger, w.deadLetters)
+	}
 	if stall.WaitsIn = w.delayedIn; w.ends >= timing.CrashLoop {
 		stall.CrashLoop = w.supervisor.lastEnd
 	}

@@ -107,6 +107,8 @@ func (fakeLauncher) Guess() bool                   { return false }
 func (fakeLauncher) Distrusted() bool              { return false }
 func (fakeLauncher) Outsider() bool                { return false }
 func (fakeLauncher) Away(bool)                     {}
+func (fakeLauncher) Sought() int                   { return 0 }
+func (fakeLauncher) Unmocked() error               { return nil }
 func (fakeLauncher) Foreign() []uint16             { return nil }
 func (fakeLauncher) Denied() []uint16              { return nil }
 func (fakeLauncher) Drained(context.Context) error { return nil }

@@ -92,6 +92,7 @@ type Stall struct {
 	WaitsIn      string        `json:"waitsIn,omitempty"`      // the queue from which a message is expected
 	Complaint    string        `json:"complaint,omitempty"`    // the broker's latest objection in this trial
 	Silent       string        `json:"silent,omitempty"`       // a server that has got nothing since its connection broke
+	SetAside     string        `json:"setAside,omitempty"`     // the place to which all messages of the baseline run went
 	Failure      string        `json:"failure,omitempty"`      // of the latest request, if requests keep failing
 	LastLook     bool          `json:"lastLook,omitempty"`     // the stall came in a last look
 }

@@ -65,8 +65,31 @@ func (c *child) failure() error {
 	return c.err
 }
 
-// Start starts a server and waits until its port accepts connections. env holds additional variables.
-func (g *Group) Start(ctx context.Context, s labs.Server, env []string) error {
+// Start starts the servers of a test, and runs its set-up. patience bounds the whole. The caller must
+// call Stop, also after an error.
+func (g *Group) Start(ctx context.Context, test *labs.Test, patience time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	for _, text := range test.Servers {
+		s, err := labs.ParseServer(text)
+		if err == nil {
+			err = g.serve(ctx, s, test.Env)
+		}
+		if err != nil {
+			return fmt.Errorf("--server: %w", err)
+		}
+	}
+	if test.Setup == "" {
+		return nil
+	}
+	if err := g.run(ctx, test.Setup, test.Env); err != nil {
+		return fmt.Errorf("--setup: %w", err)
+	}
+	return nil
+}
+
+// serve starts a server and waits until its port accepts connections. env holds additional variables.
+func (g *Group) serve(ctx context.Context, s labs.Server, env []string) error {
 	if accepts(ctx, s.Port) {
 		return fmt.Errorf("port %d is in use, so the program would reach another server; "+
 			"stop that server, or choose another port", s.Port)
@@ -102,8 +125,8 @@ func accepts(ctx context.Context, port int) bool {
 	return err == nil
 }
 
-// Run runs a command to its end. Processes that the command leaves behind run until Stop.
-func (g *Group) Run(ctx context.Context, command string, env []string) error {
+// run runs a command to its end. Processes that the command leaves behind run until Stop.
+func (g *Group) run(ctx context.Context, command string, env []string) error {
 	c, err := g.spawn(command, env)
 	if err != nil {
 		return err

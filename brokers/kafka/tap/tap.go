@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mqlab/mqlab/gate/wire"
@@ -241,6 +242,7 @@ func (t *tap) answer(ctx context.Context, q question, b []byte) ([]byte, error) 
 		limitVersions(a)
 	case *kmsg.MetadataResponse:
 		t.learnTopics(a)
+		t.reportUnknown(a)
 		err = t.redirect(a)
 	case *kmsg.DescribeClusterResponse, *kmsg.FindCoordinatorResponse, *kmsg.ProduceResponse:
 		err = t.redirect(a)
@@ -248,6 +250,14 @@ func (t *tap) answer(ctx context.Context, q question, b []byte) ([]byte, error) 
 		return b, nil
 	}
 	return rewritten(head, a), err
+}
+
+func (t *tap) reportUnknown(a *kmsg.MetadataResponse) {
+	for _, topic := range a.Topics {
+		if topic.Topic != nil && topic.ErrorCode == kerr.UnknownTopicOrPartition.Code {
+			wire.Lacks(t.watch, *topic.Topic)
+		}
+	}
 }
 
 // limitVersions keeps the program to the versions that the tap can read.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"net/url"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -143,7 +144,7 @@ func (t *tap) FromBroker(ctx context.Context, from io.Reader, to io.Writer) erro
 	for {
 		f, err := pulsar.Read(from)
 		if field, refuses := errorTexts[f.Kind]; refuses {
-			wire.Unserved(t.watch, f.Text(field))
+			t.objected(f.Text(field))
 		}
 		switch {
 		case err != nil:
@@ -163,6 +164,15 @@ func (t *tap) FromBroker(ctx context.Context, from io.Reader, to io.Writer) erro
 		if err != nil {
 			return err
 		}
+	}
+}
+
+var unknownTopic = regexp.MustCompile(`Topic (\S+) not found`)
+
+func (t *tap) objected(why string) {
+	wire.Unserved(t.watch, why)
+	if m := unknownTopic.FindStringSubmatch(why); m != nil {
+		wire.Lacks(t.watch, plain(m[1]))
 	}
 }
 

@@ -154,6 +154,10 @@ func (t *tap) FromBroker(ctx context.Context, from io.Reader, to io.Writer) erro
 				to.Write(f.Raw) //nolint:errcheck // FromProgram notices the end
 			})
 			continue
+		case r.code == remoting.Route && f.Code != remoting.Success:
+			if r.topic != "TBW102" && !strings.HasPrefix(r.topic, "%") { // the clients ask for these themselves
+				wire.Lacks(t.watch, r.topic)
+			}
 		case !followed, f.Code != remoting.Success, ctx.Err() != nil:
 		case r.pull != nil:
 			err = t.deliver(ctx, r, f)

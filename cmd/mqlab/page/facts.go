@@ -54,6 +54,9 @@ func settings(sc *labs.Scenario) []fact {
 	for _, probe := range sc.Test.Events {
 		all = append(all, fact{Name: "Events", Code: probe, Text: "lists the events; each message must appear at least once"})
 	}
+	for _, mock := range sc.Test.Mocks {
+		all = append(all, fact{Name: "Mock", Code: mock, Text: "mqlab has stood in for this service"})
+	}
 	for _, server := range sc.Test.Servers {
 		all = append(all, fact{Name: "Server", Code: server})
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/probe"
+	"github.com/mqlab/mqlab/labs/propose"
 )
 
 // Proxy is the proxy before the broker; see launch.Launcher.
@@ -43,6 +44,7 @@ type Config struct {
 	// Probed reports whether a probe names a file.
 	Probed     func(path string) bool
 	StopSignal syscall.Signal
+	KeepsLeads bool
 	// Hide replaces the secrets in a text of the program. Hide may be nil.
 	Hide func(string) string
 }
@@ -85,8 +87,9 @@ type Records struct {
 	Contact   Contact
 	Proxy     Proxy
 	Matcher   *probe.Matcher
-	Moved     time.Time // when something last happened to a message
-	Advanced  time.Time // when a message was last sent, or settled for the first time
+	Leads     []propose.Lead // only with Config.KeepsLeads
+	Moved     time.Time      // when something last happened to a message
+	Advanced  time.Time      // when a message was last sent, or settled for the first time
 
 	config   *Config
 	callers  callers

@@ -192,6 +192,7 @@ func (r *Records) publish(sent []wire.Publication, about moment.Line, by *Instan
 		} else if about[i].Numbers == nil && !r.Contact.greetings[kind] {
 			r.Current.Unmarked[moment.General(p.To)]++
 		}
+		r.keepLead(about[i], p.Body)
 		r.worked(about[i], by, published)
 	}
 }

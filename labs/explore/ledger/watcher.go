@@ -221,7 +221,11 @@ func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
 	reply := Read(w.ledger, func(r *Records) bool {
 		m.Numbers = r.mentioned(data, m.Target)
 		m.Rest = !m.HTTP() && w.by(r).desk.requests[m.Target] != nil
-		return m.Verb == moment.Push && r.replies(m, data, w.by(r))
+		if m.Verb == moment.Push {
+			return r.replies(m, data, w.by(r))
+		}
+		r.keepLead(m, data)
+		return false
 	})
 	if reply {
 		return

@@ -107,13 +107,13 @@ func (b *broker) prepare(ctx context.Context, d brokers.Destination) error {
 }
 
 // createOutputs creates the further queues or topics that the program expects.
-func (b *broker) createOutputs(ctx context.Context, named func(string) brokers.Destination) error {
+func (b *broker) createOutputs(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, timing.BrokerTimeout)
 	defer cancel()
 	for _, name := range b.Scenario.Test.Create {
-		err := b.Driver.Check(named(name))
+		err := b.Driver.Check(brokers.Named(b.Driver, name))
 		if err == nil {
-			err = b.prepare(ctx, named(name))
+			err = b.prepare(ctx, brokers.Named(b.Driver, name))
 		}
 		if err != nil {
 			return history.Obstacle{Err: fmt.Errorf("create %q: %w", name, err)}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
@@ -23,14 +22,7 @@ func (o outlet) Traits() history.Traits {
 	return t
 }
 
-func (o outlet) Prepare(ctx context.Context) error {
-	return o.createOutputs(ctx, func(name string) brokers.Destination {
-		if brokers.NameKey(o.Driver).Name == brokers.QueueKey {
-			return brokers.Destination{Queue: name}
-		}
-		return brokers.Destination{Topic: name}
-	})
-}
+func (o outlet) Prepare(ctx context.Context) error { return o.createOutputs(ctx) }
 
 func (outlet) Ready(wire.Subscription) (bool, error)       { return false, nil }
 func (o outlet) Pending(context.Context) (Pending, error)  { return o.undecided(), nil }

@@ -26,8 +26,7 @@ func (q *queue) Traits() history.Traits {
 }
 
 func (q *queue) Prepare(ctx context.Context) error {
-	named := func(name string) brokers.Destination { return brokers.Destination{Queue: name} }
-	if err := q.createOutputs(ctx, named); err != nil {
+	if err := q.createOutputs(ctx); err != nil {
 		return err
 	}
 	if _, err := q.Pending(ctx); err != nil {

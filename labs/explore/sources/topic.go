@@ -23,8 +23,7 @@ func (t *topic) traits() history.Traits {
 
 // Prepare creates the tested topic, which programs expect to exist.
 func (t *topic) Prepare(ctx context.Context) error {
-	named := func(name string) brokers.Destination { return brokers.Destination{Topic: name} }
-	if err := t.createOutputs(ctx, named); err != nil {
+	if err := t.createOutputs(ctx); err != nil {
 		return err
 	}
 	creating, cancel := context.WithTimeout(ctx, timing.BrokerTimeout)

@@ -253,6 +253,9 @@ const (
 const (
 	// CrashLoop is how many ends without progress are more than bad luck.
 	CrashLoop = 3
+	// FutileStarts is how many ends without progress end the baseline run. A message that is handled at
+	// each start has circled by then.
+	FutileStarts = Circling + 2
 	// Circling is how many deliveries of a message are still no loop.
 	Circling = 6
 	// MostWork bounds the different moments that count as movement for a message. A program that
@@ -262,6 +265,9 @@ const (
 	LongestLine = 100_000
 	// MostMoments bounds the timeline of a trial. Changes may fill only half, so that the acks fit.
 	MostMoments = 20_000
+	// MostLeads and MostLeadData bound the writes that are searched for a probe, and the bytes of each.
+	MostLeads    = 5000
+	MostLeadData = 8 << 10
 	// lastLookFaults estimates the duration of the last look, in faults.
 	lastLookFaults = 2
 )

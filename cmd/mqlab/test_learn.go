@@ -1,0 +1,184 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/servers"
+	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs/survey"
+)
+
+// learner finds the flags that a test on the command line lacks.
+type learner struct {
+	*app
+	test  *testFlags
+	flags *pflag.FlagSet // bound to test
+	added []string       // flags and their values in turn
+}
+
+// learn completes the flags of a test: the broker, the queue or the topic, and the probe.
+func (a *app) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet) (err error) {
+	l := &learner{app: a, test: f, flags: flags}
+	hasSource, hasMessage := f.queue+f.topic+f.request != "", (f.message == "") != (f.send == "")
+	if !hasSource && hasMessage && f.compose+f.image == "" && len(f.command) > 0 {
+		hasSource, err = true, l.findSource(ctx)
+	}
+	if err == nil && hasSource && len(f.probes)+len(f.mocks) == 0 {
+		err = l.findProbe(ctx)
+	}
+	if err == nil && l.added != nil {
+		a.say("the whole command: %s", l.command(nil))
+	}
+	return err
+}
+
+// set adds flags with their values.
+func (l *learner) set(words ...string) (err error) {
+	for pair := range slices.Chunk(words, 2) {
+		err = cmp.Or(err, l.flags.Set(strings.TrimPrefix(pair[0], "--"), pair[1]))
+	}
+	l.added = append(l.added, words...)
+	return err
+}
+
+// command returns the user's command line with the added flags, and with some more.
+func (l *learner) command(more []string) string {
+	at := 1 + max(0, slices.IndexFunc(os.Args, func(arg string) bool { return arg == "test" || arg == "init" }))
+	words := slices.Concat([]string{"mqlab"}, os.Args[1:at], l.added, more, os.Args[at:])
+	return source.Printable(source.Shell(filterOf(l.sketch()).HideArguments(words)...), ' ')
+}
+
+// sketch returns a lab with the settings that the program needs to start.
+func (l *learner) sketch() *labs.Lab {
+	f := l.test
+	test := &labs.Test{Command: f.command, Env: f.env, Servers: f.servers, Setup: f.setup, Mocks: f.mocks}
+	return &labs.Lab{Scenario: labs.Scenario{Test: test}}
+}
+
+// findSource starts the program until it has subscribed.
+func (l *learner) findSource(ctx context.Context) error {
+	l.status("looking for the program's queue or topic")
+	d, found, err := l.survey(ctx)
+	l.status("")
+	if err != nil {
+		return environment(filterOf(l.sketch()).HideError(fmt.Errorf("find the program's queue or topic: %w", err)))
+	}
+	if !l.test.names(d) && d != defaultFor(d) {
+		err = l.set("--broker", d.Name()+"="+l.provider(d))
+	}
+	flagsFor := func(s wire.Subscription) []string {
+		flags := flagsOf(d, s)
+		for _, name := range found.Created {
+			if name != s.To && !slices.Contains(l.test.create, name) {
+				flags = append(flags, "--create", name)
+			}
+		}
+		return flags
+	}
+	if subs := found.Subscriptions; err != nil || len(subs) == 1 {
+		return cmp.Or(err, l.set(flagsFor(subs[0])...))
+	}
+	l.say("The program has %d subscriptions. Choose one:", len(found.Subscriptions))
+	for _, s := range found.Subscriptions {
+		l.say("  %s", l.command(flagsFor(s)))
+	}
+	return usage("name the queue or topic to test")
+}
+
+// defaultFor returns the product that a test gets which names only its kind of destination.
+func defaultFor(d brokers.Driver) brokers.Driver {
+	all := drivers()
+	return all[slices.IndexFunc(all, func(o brokers.Driver) bool { return brokers.NameKey(o).Name == brokers.NameKey(d).Name })]
+}
+
+// provider returns the provider that the user has chosen for a product. An address may hold a password,
+// so it stays in its variable.
+func (l *learner) provider(d brokers.Driver) string {
+	choices, provider := l.test.broker, "auto"
+	if choices == nil {
+		choices = strings.Split(os.Getenv(compose.EnvChoice), ",")
+	}
+	for _, choice := range choices {
+		if choice = strings.TrimPrefix(choice, d.Name()+"="); choice != "" && !strings.ContainsAny(choice, "=:") {
+			provider = choice
+		}
+	}
+	return provider
+}
+
+func flagsOf(d brokers.Driver, s wire.Subscription) []string {
+	switch {
+	case brokers.NameKey(d).Name == brokers.QueueKey:
+		return []string{"--queue", s.To}
+	case s.By == "":
+		return []string{"--topic", s.To}
+	}
+	return []string{"--topic", s.To, "--group", s.By}
+}
+
+// survey runs the program on a simulated broker, where it can take nobody's messages.
+func (l *learner) survey(ctx context.Context) (d brokers.Driver, found survey.Found, err error) {
+	lab, err := l.sketch().Expanded(os.LookupEnv)
+	if err != nil {
+		return nil, found, err
+	}
+	p := survey.Program{Test: lab.Scenario.Test, Patience: cmp.Or(l.test.timeout, timing.DefaultPatience)}
+	var group servers.Group
+	defer group.Stop()
+	if err = group.Start(ctx, p.Test, p.Patience); err == nil {
+		d, err = l.product(ctx, p)
+	}
+	if err != nil {
+		return nil, found, err
+	}
+	o, err := l.opener()
+	if err != nil {
+		return nil, found, err
+	}
+	defer l.close(o)
+	o.Note = func(string) {}
+	simulated, _ := compose.ParseChoices(registry(), []string{compose.Embedded}) // a valid choice
+	broker, err := o.OpenOwn(ctx, d.Name(), simulated)
+	if err != nil {
+		return nil, found, err
+	}
+	defer func() { l.mention(broker.Release()) }()
+	protocol := *protocolOf(d.Name())
+	protocol.Login = cmp.Or(l.test.login, protocol.Login)
+	found, err = p.Subscriptions(ctx, d, broker.Origin().Address, protocol)
+	return d, found, err
+}
+
+// product returns the product that --broker names, or else the product that the program looks for.
+func (l *learner) product(ctx context.Context, p survey.Program) (brokers.Driver, error) {
+	if i := slices.IndexFunc(drivers(), l.test.names); i >= 0 {
+		return drivers()[i], nil
+	}
+	if strings.Contains(strings.Join(slices.Concat(p.Env, p.Command), " "), "${broker.url}") {
+		return drivers()[0], nil // the address has the scheme of a product, so the program cannot choose
+	}
+	port, err := p.Product(ctx, *protocolOf(brokers.NoProduct))
+	return productAt(port), err
+}
+
+// productAt returns the product with a usual port, or nil.
+func productAt(port int) brokers.Driver {
+	for _, p := range products() {
+		if p.wire != nil && p.wire().Port == port {
+			return p.driver
+		}
+	}
+	return nil
+}

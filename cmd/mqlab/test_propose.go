@@ -1,0 +1,70 @@
+package main
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/interactive"
+	"github.com/mqlab/mqlab/labs/propose"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// findProbe proposes probes. A guessed probe may accuse a right program, so the user must choose.
+func (l *learner) findProbe(ctx context.Context) error {
+	proposals, err := l.scout(ctx)
+	if err != nil {
+		return err
+	}
+	if len(proposals) == 0 {
+		return usage("the program has handled the messages, but mqlab has not found their numbers in its work; " +
+			"write a --probe, as `mqlab test --help` describes")
+	}
+	l.say("A test needs a probe that lists the finished work, and no markers or logs. The messages went to:")
+	for i, p := range proposals {
+		l.note("%d. %s", i+1, filterOf(l.sketch()).Hide(p.About))
+		l.say("   %s", l.command(p.Flags))
+	}
+	if !interactive.Attended() {
+		return usage("choose a probe, and run its command")
+	}
+	n := interactive.Choose(ctx, len(proposals), func() {
+		l.say("Which probe lists the finished work? Type its number, or press Enter to stop.")
+	})
+	if n == 0 {
+		return usage("no probe was chosen")
+	}
+	return l.set(proposals[n-1].Flags...)
+}
+
+// scout does a baseline run without a probe, and looks where the messages went.
+func (l *learner) scout(ctx context.Context) ([]propose.Proposal, error) {
+	f := *l.test
+	f.probes, f.Dry = []string{"exec: true"}, true // the engine does not read this probe
+	if err := f.complete(); err != nil {
+		return nil, err
+	}
+	o, err := l.opener()
+	if err != nil {
+		return nil, err
+	}
+	defer l.close(o)
+	p := l.newPool(o, f.choices, f.runFlags, false)
+	defer p.Close(ctx)
+	lab := f.lab()
+	r, done, err := p.Take(ctx, lab)
+	if err != nil {
+		return nil, environment(err)
+	}
+	defer done()
+	t := l.newTest(r, lab)
+	t.Protocol.Login, t.Setup.Choice, t.Setup.Scout = f.login, f.Choice, true
+	judged, result, err := l.perform(ctx, o, t, "", nil)
+	if err != nil {
+		return nil, environment(err)
+	}
+	if judged.BaselineFailed() && (result.Proposals == nil || judged.History.Course.Stuck) {
+		why := source.Printable(judged.Findings[0].Reason, ' ')
+		return nil, codeError{exitInconclusive, fmt.Errorf("no probe was found, because the baseline run failed: %s", why)}
+	}
+	return result.Proposals, nil
+}

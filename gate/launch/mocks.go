@@ -1,0 +1,161 @@
+package launch
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/mqlab/mqlab/gate/mock"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/tracer"
+)
+
+// mocked is a service that a mock stands in for. It is the wire.Certifier of that mock.
+type mocked struct {
+	mock.Service
+	answer []byte
+	trust  *trust
+
+	asked, accepted atomic.Bool // a certificate
+	bypassed        atomic.Bool // the program has tried to reach the real service
+}
+
+func (m *mocked) Certificate(serverName string) (*tls.Certificate, error) {
+	m.asked.Store(true)
+	m.trust.mu.Lock()
+	defer m.trust.mu.Unlock()
+	return m.trust.authority.Issue(m.Host, serverName)
+}
+
+func (m *mocked) Trusted() { m.accepted.Store(true) }
+
+// Mock leads the programs' requests for some services to mocks. Call Mock before Start. texts are
+// as for mock.Parse.
+func (l *Launcher) Mock(texts []string) error {
+	for _, text := range texts {
+		if l.Untraced != nil {
+			return fmt.Errorf("--mock needs tracing, or the program would reach the real service: %w", l.Untraced)
+		}
+		s, err := mock.Parse(text)
+		m := &mocked{Service: s, answer: []byte("{}"), trust: &l.trust}
+		if err == nil && s.File != "" {
+			m.answer, err = os.ReadFile(s.File)
+		}
+		if err == nil {
+			err = l.trust.establish()
+		}
+		if err != nil {
+			return fmt.Errorf("--mock: %w", err)
+		}
+		l.mocked = append(l.mocked, m)
+	}
+	return nil
+}
+
+// Mocked returns the requests that the mocks have carried out; see mock.Book.Rows.
+func (l *Launcher) Mocked(filter string) []string { return l.book.Rows(filter) }
+
+// Unmocked returns why a program cannot use a mock, or nil.
+func (l *Launcher) Unmocked() error {
+	for _, m := range l.mocked {
+		switch {
+		case m.bypassed.Load():
+			return fmt.Errorf("the program tries to reach %s past the mock, and was refused; "+
+				"it must use no proxy for that host, and must ask DNS for the name", m.Service)
+		case m.asked.Load() && !m.accepted.Load():
+			return fmt.Errorf("the program does not accept mqlab's certificate for %s; "+
+				"give it the CA file, as in --env 'CA_FILE=%s'", m.Service, caFile)
+		}
+	}
+	return nil
+}
+
+// serveMocks opens the mocks of an instance, and leads its connections there.
+func (l *Launcher) serveMocks(ctx context.Context, t *tracer.Options, i *instance, change func(moment.Moment, []byte)) error {
+	if l.mocked == nil {
+		return nil
+	}
+	for _, m := range l.mocked {
+		s := &mock.Server{Service: m.Service, Answer: m.answer, Book: &l.book, Certifier: m}
+		s.Before = func(at moment.Moment, data []byte) mock.Fault {
+			return i.exchange(func(thread int) {
+				if at.Thread = thread; change != nil && l.Drained(ctx) == nil {
+					change(at, data)
+				}
+			})
+		}
+		if err := s.Listen(ctx); err != nil {
+			return err
+		}
+		i.mocks = append(i.mocks, s)
+	}
+	route, greet := t.Route, t.Greet
+	t.Env = unique(append(t.Env, l.mockVariables(t.Env)...))
+	t.Invent = func(name string) bool {
+		return slices.ContainsFunc(l.mocked, func(m *mocked) bool { return m.Named(name) })
+	}
+	t.Route = func(to tracer.Destination) tracer.Route {
+		if s := i.mockAt(to); s != nil {
+			return tracer.Route{To: s.Address()}
+		}
+		return route(to)
+	}
+	t.Greet = func(to tracer.Destination, data []byte) bool {
+		return i.mockAt(to) != nil || !l.bypasses(data) && greet(to, data)
+	}
+	return nil
+}
+
+// bypasses reports whether the first bytes of a connection are meant for a real service that has a mock.
+func (l *Launcher) bypasses(first []byte) bool {
+	i := slices.IndexFunc(l.mocked, func(m *mocked) bool { return m.Addressed(first) })
+	if i >= 0 {
+		l.mocked[i].bypassed.Store(true)
+	}
+	return i >= 0
+}
+
+// mockVariables keep HTTP clients away from their proxy, and give them the CA file.
+func (l *Launcher) mockVariables(env []string) (variables []string) {
+	direct := valueOf(env, "no_proxy") + "," + valueOf(env, "NO_PROXY")
+	for _, m := range l.mocked {
+		direct += "," + m.Host
+	}
+	direct = strings.Join(strings.FieldsFunc(direct, func(r rune) bool { return r == ',' }), ",")
+	for _, name := range []string{"REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "AWS_CA_BUNDLE"} {
+		variables = append(variables, name+"="+valueOf(env, "SSL_CERT_FILE"))
+	}
+	return append(variables, "no_proxy="+direct, "NO_PROXY="+direct)
+}
+
+func (i *instance) mockAt(to tracer.Destination) *mock.Server {
+	if n := slices.IndexFunc(i.mocks, func(s *mock.Server) bool { return s.At(to.Addr, to.Name) }); n >= 0 {
+		return i.mocks[n]
+	}
+	return nil
+}
+
+// exchange lets a fault strike at a request to a mock. A negative number stands for the thread.
+func (i *instance) exchange(announce func(thread int)) mock.Fault {
+	thread, fault, alive := -int(i.exchanges.Add(1)), mock.None, !i.killed.Load()
+	i.sending.Store(thread, &fault)
+	defer i.sending.Delete(thread)
+	if announce(thread); alive && i.killed.Load() {
+		return mock.Reset
+	}
+	return fault
+}
+
+// spoil sets the fault of a request to a mock, and reports whether the thread stands for such a request.
+func (i *instance) spoil(thread int, fault mock.Fault) bool {
+	held, _ := i.sending.Load(thread)
+	target, isMock := held.(*mock.Fault)
+	if isMock {
+		*target = fault
+	}
+	return isMock
+}

@@ -1,0 +1,112 @@
+// Package mock stands in for an HTTP service, such as a payment provider. The mock carries out each
+// request once for an idempotency key, and lists the requests that it has carried out.
+package mock
+
+import (
+	"bytes"
+	"fmt"
+	"net"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+)
+
+// Service is a host that the mock stands in for.
+type Service struct {
+	Host string
+	Port uint16 // 0: every port
+	File string // has the body of the answers; empty: {}
+}
+
+// Prefix begins the name by which moments know a service.
+const Prefix = "mock "
+
+var hostName = regexp.MustCompile(`^[a-z0-9_]([a-z0-9_.-]*[a-z0-9])?$`)
+
+// Parse reads a text of the form HOST[:PORT][=FILE]. HOST may be written as a URL without a path.
+func Parse(text string) (Service, error) {
+	address, file, hasFile := strings.Cut(text, "=")
+	address = strings.ToLower(strings.TrimSpace(address))
+	address = strings.TrimSuffix(strings.TrimPrefix(strings.TrimPrefix(address, "https://"), "http://"), "/")
+	s := Service{Host: address, File: strings.TrimSpace(file)}
+	if host, number, err := net.SplitHostPort(address); err == nil {
+		port, err := strconv.ParseUint(number, 10, 16)
+		if err != nil || port == 0 {
+			return s, fmt.Errorf("%q is no port", number)
+		}
+		s.Host, s.Port = host, uint16(port)
+	}
+	addr, err := netip.ParseAddr(s.Host)
+	switch {
+	case err != nil && !hostName.MatchString(s.Host), hasFile && s.File == "":
+		return s, fmt.Errorf("expected HOST[:PORT][=FILE], such as api.example.com=answer.json, not %q", text)
+	case s.Port == 0 && (s.Host == "localhost" || addr.IsLoopback()):
+		return s, fmt.Errorf("%s needs a port, because the program's other servers are there too", s.Host)
+	}
+	return s, nil
+}
+
+// String returns the host, and the port if the service has one.
+func (s Service) String() string {
+	if s.Port == 0 {
+		return s.Host
+	}
+	return net.JoinHostPort(s.Host, strconv.Itoa(int(s.Port)))
+}
+
+// Named reports whether a host name means the service. A resolver may have added its search domain.
+func (s Service) Named(name string) bool { return strings.HasPrefix(name+".", s.Host+".") }
+
+// At reports whether a connection is meant for the service. name is the host name behind the address.
+func (s Service) At(to netip.AddrPort, name string) bool {
+	addr, _ := netip.ParseAddr(s.Host) // invalid for a host name
+	local := name == "" && to.Addr().IsLoopback() && (s.Host == "localhost" || addr.IsLoopback())
+	return (s.Port == 0 || s.Port == to.Port()) && (s.Named(name) || addr == to.Addr() || local)
+}
+
+// Addressed reports whether the first bytes of a connection are meant for the service: a TLS handshake
+// with its name, or an HTTP request for its host, perhaps to a proxy.
+func (s Service) Addressed(first []byte) bool {
+	if _, err := netip.ParseAddr(s.Host); err == nil || s.Host == "localhost" {
+		return false
+	}
+	serverName := append([]byte{0, 0, byte(len(s.Host))}, s.Host...)
+	header := regexp.MustCompile(`(?i)^(CONNECT |(?s:[A-Z]+ .*)\r\nHost: *)` + regexp.QuoteMeta(s.Host) + `[:\r ]`)
+	return bytes.HasPrefix(first, []byte{tlsHandshake}) && bytes.Contains(first, serverName) || header.Match(first)
+}
+
+// Book holds the requests that the mocks of a test have carried out. The zero value is ready to use.
+type Book struct {
+	mu      sync.Mutex
+	entries []entry
+}
+
+type entry struct{ host, line, key, body string }
+
+// add notes a request, unless a request with the same idempotency key has been carried out.
+func (b *Book) add(e entry) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	same := func(o entry) bool { return o.host == e.host && o.key == e.key }
+	if e.key == "" || !slices.ContainsFunc(b.entries, same) {
+		b.entries = append(b.entries, e)
+	}
+}
+
+// Rows returns a row for each request that was carried out. A filter is the beginning of a host, of a
+// path, or of a method and a path.
+func (b *Book) Rows(filter string) (rows []string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, e := range b.entries {
+		_, path, _ := strings.Cut(e.line, " ")
+		selects := func(text string) bool { return strings.HasPrefix(text, filter) }
+		if slices.ContainsFunc([]string{e.host, e.line, path}, selects) {
+			rows = append(rows, e.line+" "+e.key+" "+e.body)
+		}
+	}
+	return rows
+}

@@ -1,0 +1,131 @@
+package mock
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/netip"
+	"sync"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/wire"
+)
+
+const (
+	tlsHandshake = 0x16     // the first byte of a connection with TLS
+	mostBody     = 16 << 20 // bytes
+)
+
+// Fault says what goes wrong with a request.
+type Fault int
+
+// The faults of a request.
+const (
+	None        Fault = iota
+	Reset             // the request is not carried out, and the connection breaks
+	LoseAnswer        // the request is carried out, and the connection breaks
+	Unavailable       // the request is not carried out, and gets a 503
+)
+
+// Server serves a Service for one instance of a program, with or without TLS.
+type Server struct {
+	Service
+	Answer    []byte
+	Book      *Book
+	Certifier wire.Certifier
+	// Before is called before a request is carried out. data is the request in plain HTTP.
+	Before func(m moment.Moment, data []byte) Fault
+
+	listener net.Listener
+	stop     context.CancelFunc
+	tasks    sync.WaitGroup
+}
+
+// Listen opens the server on 127.0.0.1. The caller must call Close.
+func (s *Server) Listen(ctx context.Context) (err error) {
+	if s.listener, err = new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0"); err != nil {
+		return fmt.Errorf("open the mock of %s: %w", s.Service, err)
+	}
+	ctx, s.stop = context.WithCancel(ctx)
+	s.tasks.Go(func() {
+		for conn, err := s.listener.Accept(); err == nil; conn, err = s.listener.Accept() {
+			s.tasks.Go(func() { s.serve(ctx, conn) })
+		}
+	})
+	return nil
+}
+
+// Address returns the address on which the server listens.
+func (s *Server) Address() netip.AddrPort { return s.listener.Addr().(*net.TCPAddr).AddrPort() }
+
+// Close ends all connections.
+func (s *Server) Close() {
+	s.listener.Close() //nolint:errcheck // nothing is written to a listener
+	s.stop()
+	s.tasks.Wait()
+}
+
+func (s *Server) serve(ctx context.Context, conn net.Conn) {
+	defer conn.Close() //nolint:errcheck // the program notices a missing answer
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	plain, err := wire.Decrypted(conn, s.Certifier, "http/1.1")
+	if err != nil {
+		return
+	}
+	for in := bufio.NewReader(plain); ; {
+		req, err := http.ReadRequest(in)
+		if err != nil || !s.exchange(req, plain) {
+			return
+		}
+	}
+}
+
+// exchange handles a request, and reports whether the connection stays open.
+func (s *Server) exchange(req *http.Request, out io.Writer) bool {
+	if req.Header.Get("Expect") != "" {
+		_, _ = io.WriteString(out, "HTTP/1.1 100 Continue\r\n\r\n") // a failure ends the body too
+	}
+	body, err := io.ReadAll(io.LimitReader(req.Body, mostBody+1))
+	if err != nil || len(body) > mostBody {
+		return false
+	}
+	body, line := wire.Unzipped(body), req.Method+" "+req.URL.EscapedPath()
+	data := plainText(req, body)
+	reads := req.Method == http.MethodGet || req.Method == http.MethodHead || req.Method == http.MethodOptions
+	fault := s.Before(moment.Moment{Verb: moment.Send, Target: Prefix + s.String(), Text: line}, data)
+	if !reads && (fault == None || fault == LoseAnswer) {
+		head, _ := moment.RequestOf(data)
+		s.Book.add(entry{host: s.String(), line: req.Method + " " + req.URL.RequestURI(), key: head.Key, body: string(body)})
+	}
+	if fault == Reset || fault == LoseAnswer {
+		return false
+	}
+	return s.response(req, fault).Write(out) == nil && !req.Close
+}
+
+func plainText(req *http.Request, body []byte) []byte {
+	var b bytes.Buffer
+	req.Header.Set("Content-Length", fmt.Sprint(len(body)))
+	fmt.Fprintf(&b, "%s %s HTTP/1.1\r\n", req.Method, req.URL.RequestURI())
+	_ = req.Header.Write(&b) // a buffer takes everything
+	b.WriteString("\r\n")
+	return append(b.Bytes(), body...)
+}
+
+func (s *Server) response(req *http.Request, fault Fault) *http.Response {
+	status, body, kind := http.StatusOK, s.Answer, "application/json"
+	if fault == Unavailable {
+		status, body = http.StatusServiceUnavailable, []byte("{}")
+	} else if !json.Valid(body) {
+		kind = http.DetectContentType(body)
+	}
+	return &http.Response{
+		StatusCode: status, ProtoMajor: 1, ProtoMinor: 1, Request: req, Close: req.Close,
+		Header: http.Header{"Content-Type": {kind}}, ContentLength: int64(len(body)), Body: io.NopCloser(bytes.NewReader(body)),
+	}
+}

@@ -1,0 +1,139 @@
+// Package survey starts a program without giving it a message, to learn its broker and its subscriptions.
+package survey
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+)
+
+const (
+	tick = 10 * time.Millisecond
+	// guessAfter is how long a program may try in vain to reach a broker on an unusual port. A wrong
+	// guess costs only a start.
+	guessAfter = 2 * time.Second
+	// privateFirst is how long a framework may read nothing but its private queues.
+	privateFirst = 10 * time.Second
+	// burst is the silence after which a program has made all its subscriptions.
+	burst = time.Second
+	// mostStarts bounds the starts. Each start may find a further missing queue.
+	mostStarts = 8
+)
+
+// Program is a command that may be started.
+type Program struct {
+	*labs.Test // has the command, its variables and its mocks
+	Patience   time.Duration
+}
+
+// Product returns the usual port of the first broker that the program tries to reach. none is the
+// result of wire.NoProtocol, with the products in Others.
+func (p Program) Product(ctx context.Context, none wire.Protocol) (port int, err error) {
+	l, err := p.open(ctx, none, &url.URL{}, wire.Unwatched{})
+	if err != nil {
+		return 0, err
+	}
+	defer l.Close()
+	if l.Untraced != nil {
+		return 0, fmt.Errorf("mqlab cannot see the program's connections: %w", l.Untraced)
+	}
+	found := func() bool { return l.Sought() != 0 }
+	err = p.run(ctx, l, "connected to RabbitMQ, Kafka, RocketMQ or Pulsar", found, func() (bool, error) { return false, nil })
+	return l.Sought(), err
+}
+
+// Found is the result of Subscriptions.
+type Found struct {
+	Subscriptions []wire.Subscription
+	Created       []string // the queues or topics that the program expects to exist
+}
+
+// Subscriptions runs the program on a broker of its own, and creates the queues and topics that it misses.
+func (p Program) Subscriptions(ctx context.Context, d brokers.Driver, at brokers.Address, proto wire.Protocol) (Found, error) {
+	w := &watcher{}
+	l, err := p.open(ctx, proto, at.URL(), w)
+	if err != nil {
+		return Found{}, err
+	}
+	defer l.Close()
+	var created []string
+	create := func() (again bool, err error) {
+		for _, name := range w.missing() {
+			if !slices.Contains(created, name) && d.Check(brokers.Named(d, name)) == nil {
+				again, created = true, append(created, name)
+				err = errors.Join(err, d.Prepare(ctx, at, brokers.Named(d, name)))
+			}
+		}
+		if again {
+			_, _ = l.Bury(ctx) // the next start would otherwise wait for its own session
+		}
+		return again, errors.Join(err, w.refusal())
+	}
+	err = p.run(ctx, l, "subscribed to a queue or topic of "+d.Name(), w.complete, create)
+	return Found{Subscriptions: w.lasting(), Created: created}, err
+}
+
+func (p Program) open(ctx context.Context, proto wire.Protocol, at *url.URL, w wire.Watcher) (*launch.Launcher, error) {
+	if err := launch.CheckCommand(p.Command); err != nil {
+		return nil, err
+	}
+	l, err := launch.OpenFor(ctx, p.Command, proto, at, w, p.Env)
+	if err != nil {
+		return nil, err
+	}
+	if err := l.Mock(p.Mocks); err != nil {
+		l.Close()
+		return nil, err
+	}
+	return l, nil
+}
+
+// run starts the program until done returns true. mend removes an obstacle, and reports whether a new
+// start may get further. goal describes done for an error.
+func (p Program) run(ctx context.Context, l *launch.Launcher, goal string, done func() bool, mend func() (bool, error)) error {
+	for starts := 1; ; starts++ {
+		var output launch.Tail
+		learned := l.Learned()
+		process, err := l.Start(ctx, launch.Options{Command: p.Command, Output: &output})
+		if err != nil {
+			return err
+		}
+		again, ended := false, false
+		for began := time.Now(); err == nil && !again && !ended && !done() && time.Since(began) < p.Patience; {
+			select {
+			case <-process.Done():
+				ended = true
+			case <-time.After(tick):
+			}
+			again, err = mend()
+			again = again || l.Learned() > learned || (ended || time.Since(began) > guessAfter) && l.Guess()
+		}
+		process.Kill()
+		l.Flush()
+		switch err = errors.Join(err, ctx.Err(), process.Refused()); {
+		case err != nil, done() && !again:
+			return err
+		case again && starts < mostStarts:
+		case ended:
+			return fmt.Errorf("the command ended before it had %s: %s%s", goal, launch.Ending(process), lastWords(output))
+		default:
+			return fmt.Errorf("the program has not %s within %s%s", goal, p.Patience, lastWords(output))
+		}
+	}
+}
+
+func lastWords(output launch.Tail) string {
+	const lines = 5
+	if last := output.Lines(lines); last != "" {
+		return "; its last lines:\n" + last
+	}
+	return ""
+}
