@@ -31,12 +31,17 @@ func (l *Lab) WithSettings(change func([]string) []string) *Lab {
 // Expanded returns a copy of a lab with a test, with the values of the variables that the test refers to.
 func (l *Lab) Expanded(lookup func(name string) (string, bool)) (expanded *Lab, err error) {
 	expanded = l.WithSettings(func(texts []string) []string {
-		for i, text := range texts {
+		written := slices.Clone(texts)
+		for i, text := range written {
 			texts[i] = variable.ReplaceAllStringFunc(text, func(reference string) string {
 				name := variable.FindStringSubmatch(reference)[1]
 				value, set := lookup(name)
 				if !set {
-					err = cmp.Or(err, fmt.Errorf("set the variable %s, which the test needs in %.200q", name, text))
+					place := text
+					if text == reference && i > 0 {
+						place = written[i-1] + " " + text
+					}
+					err = cmp.Or(err, fmt.Errorf("set the variable %s, which the test needs in %.200q", name, place))
 				}
 				return value
 			})

@@ -163,6 +163,7 @@ func (a *app) perform(
 	}
 	show := t.Progress
 	t.Progress = func(p explore.Progress) {
+		p.Name = filter.Hide(p.Name)
 		secret.Rewrite(&p.Finding, filter.Hide)
 		if show(p); drafts != nil && p.Trial != nil {
 			drafts.Setup.Broker = t.Broker.Origin()

@@ -114,19 +114,19 @@ const hostFile = `services:
     image: ${MQLAB_IMAGE_RABBITMQ}
     network_mode: host
     extra_hosts: ["db:127.0.0.1"]
-    environment: {DB_PASSWORD: Zq1-own}
+    environment: {DB_PASSWORD: Zqxjkv1-own}
     secrets: [key]
     depends_on: [db]
     command:
       - bash
       - -c
       - >-
-        echo printed $$DB_PASSWORD Zq2-other Zq3-file >&2; grep -q db /etc/hosts && ! : 2>/dev/null </dev/tcp/127.0.0.1/${PORT} &&
+        echo printed $$DB_PASSWORD Zqxjkv2-other Zqxjkv3-file >&2; grep -q db /etc/hosts && ! : 2>/dev/null </dev/tcp/127.0.0.1/${PORT} &&
         exec /.mqlab/mqlab role consumer --lab rabbitmq/consumer-crash
   db:
     image: ${MQLAB_IMAGE_RABBITMQ}
     network_mode: host
-    environment: [POSTGRES_PASSWORD=Zq2-other]
+    environment: [POSTGRES_PASSWORD=Zqxjkv2-other]
     command: [bash, -c, "trap exit TERM; sleep 600 & wait"]
 secrets:
   key: {file: ./key}
@@ -140,9 +140,9 @@ func TestRealEngineServiceKeepsToItself(t *testing.T) {
 	defer theirs.Close() //nolint:errcheck // test clean-up
 	_, port, _ := net.SplitHostPort(theirs.Addr().String())
 	clitest.WriteFile(t, m.Dir+"/docker-compose.yml", hostFile)
-	clitest.WriteFile(t, m.Dir+"/key", "Zq3-file\n")
+	clitest.WriteFile(t, m.Dir+"/key", "Zqxjkv3-file\n")
 	m.With(t, "PORT="+port).Must(0, serviceTest("--compose", "worker", "--dry", "--timeout", "20s")...)
-	if out, _ := shell(m, "grep -rh -e Zq -e ^printed runs | sort -u"); out != "printed REDACTED REDACTED REDACTED\n" {
+	if out, _ := shell(m, "grep -rh -e Zqxjkv -e ^printed runs | sort -u"); out != "printed REDACTED REDACTED REDACTED\n" {
 		t.Errorf("the run folders have:\n%s", out)
 	}
 	checkEngineEmpty(m)

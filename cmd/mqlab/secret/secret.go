@@ -67,7 +67,34 @@ func New(texts []string, all ...*labs.Lab) *Filter {
 	for _, name := range names { // to hide a user's name everywhere would show that the password is the same
 		delete(f.known, known{secret: name})
 	}
+	for _, l := range all {
+		if test := l.Scenario.Test; test != nil {
+			Rewrite(new(test.Faults), f.collectCut)
+		}
+	}
 	return f
+}
+
+// collectCut collects the beginning of a secret at the end of a fault's pattern. An older mqlab
+// has cut a write to that pattern without hiding the secret first.
+func (f *Filter) collectCut(pattern string) string {
+	const cutPattern = 60 // characters
+	if n := f.beginningAtEnd(pattern); n > 0 && len(pattern) >= cutPattern {
+		f.known[known{secret: pattern[len(pattern)-n:]}] = true
+	}
+	return pattern
+}
+
+// beginningAtEnd returns how many bytes at the end of a text are the beginning of a secret.
+func (f *Filter) beginningAtEnd(text string) (most int) {
+	for k := range f.known {
+		for n := min(len(k.secret), len(text)); n >= shortest && k.before == ""; n-- {
+			if strings.HasSuffix(text, k.secret[:n]) {
+				most = max(most, n)
+			}
+		}
+	}
+	return most
 }
 
 func (f *Filter) collect(previous, text string) {
@@ -158,11 +185,9 @@ const cutFrom = 100
 // a long text may be the beginning of a secret, which Masked replaces too.
 func (f *Filter) Masked(text string) string {
 	spans := f.spans(text)
-	for k := range f.known {
-		for n := min(len(k.secret), len(text)); n >= shortest && k.before == "" && len(text) >= cutFrom; n-- {
-			if strings.HasSuffix(text, k.secret[:n]) {
-				spans = append(spans, span{len(text) - n, len(text)})
-			}
+	if len(text) >= cutFrom {
+		if n := f.beginningAtEnd(text); n > 0 {
+			spans = append(spans, span{len(text) - n, len(text)})
 		}
 	}
 	return replace(text, spans, func(string) string { return Mask })
