@@ -121,7 +121,8 @@ const hostFile = `services:
       - bash
       - -c
       - >-
-        echo printed $$DB_PASSWORD Zqxjkv2-other Zqxjkv3-file >&2; grep -q db /etc/hosts && ! : 2>/dev/null </dev/tcp/127.0.0.1/${PORT} &&
+        echo printed $$DB_PASSWORD Zqxjkv2-other Zqxjkv3-file >&2; grep -q db /etc/hosts &&
+        ! : 2>/dev/null </dev/tcp/127.0.0.1/${PORT} &&
         exec /.mqlab/mqlab role consumer --lab rabbitmq/consumer-crash
   db:
     image: ${MQLAB_IMAGE_RABBITMQ}
@@ -142,7 +143,8 @@ func TestRealEngineServiceKeepsToItself(t *testing.T) {
 	clitest.WriteFile(t, m.Dir+"/docker-compose.yml", hostFile)
 	clitest.WriteFile(t, m.Dir+"/key", "Zqxjkv3-file\n")
 	m.With(t, "PORT="+port).Must(0, serviceTest("--compose", "worker", "--dry", "--timeout", "20s")...)
-	if out, _ := shell(m, "grep -rh -e Zqxjkv -e ^printed runs | sort -u"); out != "printed REDACTED REDACTED REDACTED\n" {
+	out, _ := shell(m, "grep -rh -e Zqxjkv -e ^printed runs | sort -u")
+	if out != "printed REDACTED REDACTED REDACTED\n" {
 		t.Errorf("the run folders have:\n%s", out)
 	}
 	checkEngineEmpty(m)

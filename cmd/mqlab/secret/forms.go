@@ -70,7 +70,9 @@ func compile(patterns ...string) (all []*regexp.Regexp) {
 
 // hints has a part of every text that a pattern matches. The patterns are too slow for a
 // program's whole output.
-var hints = []string{"@", "pass", "pw", "secret", "token", "credential", "cookie", "auth", "key", "sig", "bearer", "login", "-u"}
+var hints = []string{
+	"@", "pass", "pw", "secret", "token", "credential", "cookie", "auth", "key", "sig", "bearer", "login", "-u",
+}
 
 // span is the place of a secret in a text.
 type span struct{ from, to int }
