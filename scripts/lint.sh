@@ -17,7 +17,7 @@ unformatted=$(gofmt -l .)
 if [ -n "$unformatted" ]; then echo "gofmt would change: $unformatted" && exit 1; fi
 tool github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run --allow-parallel-runners ./...
 actionlint() { tool github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 "$@"; }
-actionlint
+actionlint .github/workflows/*.yml
 # The manual's workflow uses this clone's action, so that actionlint checks the action too.
 sed -n '/^## GitHub Actions/,/^## GitLab/p' docs/ci.md | sed '1,/^```yaml/d; /^```/,$d; s,OWNER/mqlab@main,./,' |
   actionlint -stdin-filename .github/workflows/test.yml -
