@@ -40,7 +40,8 @@ func (c *checker) request(t *Test) {
 	_, address, short := ShortRequest(t.Request)
 	u, err := url.Parse(strings.ReplaceAll(address, Placeholder, "1"))
 	valid := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && !strings.ContainsAny(address, " \t\n")
-	c.refuse(short && !valid, at, "expected a method and a URL, such as POST http://localhost:8080/pay")
+	c.refuse(short && !valid && !variable.MatchString(address), at,
+		"expected a method and a URL, such as POST http://localhost:8080/pay")
 	c.refuse(!short && (c.sc.Message != "" || c.sc.Headers != nil), at,
 		"message and header belong to a request such as POST http://localhost:8080/pay, and not to a command")
 	c.refuse(c.sc.Send != "", at, "request cannot be combined with send")

@@ -18,7 +18,8 @@ func (l *Lab) WithSettings(change func([]string) []string) *Lab {
 	c, test := *l, *l.Scenario.Test
 	sc := &c.Scenario
 	sc.Test, c.Fixtures = &test, map[string]Fixture{}
-	for _, list := range []*[]string{&test.Command, &test.Env, &test.MoreProbes, &test.Events, &test.Servers, &sc.Headers} {
+	lists := []*[]string{&test.Command, &test.Env, &test.MoreProbes, &test.Events, &test.Servers, &sc.Headers}
+	for _, list := range lists {
 		*list = change(slices.Clone(*list))
 	}
 	for _, text := range []*string{&test.Probe, &test.Request, &test.Setup, &sc.Seed, &sc.Send, &sc.Key, &sc.Message} {

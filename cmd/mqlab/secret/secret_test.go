@@ -1,6 +1,7 @@
 package secret_test
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -90,5 +91,22 @@ func TestRefer(t *testing.T) {
 	shell["PGPASSWORD"], shell["MQLAB_SECRET_2"], shell["MQLAB_SECRET_3"] = "second", "third", "fourth"
 	if again, err := saved.Expanded(lookup); err != nil || !slices.Equal(again.Scenario.Test.Env, given) {
 		t.Errorf("expanded to %q, %v", again.Scenario.Test.Env, err)
+	}
+}
+
+// A new text of a test must join labs.Lab.WithSettings, or this list of texts without secrets.
+func TestEverySettingIsReferred(t *testing.T) {
+	plain := []string{"Compose", "ComposeFile", "Image", "Create", "Mocks", "IgnoreEvents", "StopSignal", "Strict"}
+	for field := range reflect.TypeFor[labs.Test]().Fields() {
+		const text = "curl https://app:Z-Z-Z@host"
+		l := &labs.Lab{Scenario: labs.Scenario{Test: &labs.Test{}}}
+		for _, value := range []reflect.Value{reflect.ValueOf(text), reflect.ValueOf([]string{text})} {
+			if value.Type() == field.Type && !slices.Contains(plain, field.Name) {
+				reflect.ValueOf(l.Scenario.Test).Elem().FieldByIndex(field.Index).Set(value)
+			}
+		}
+		if saved := source.Encode(secret.New(nil, l).Refer(l, nil).Scenario); strings.Contains(saved, "Z-Z") {
+			t.Errorf("%s keeps its secret:\n%s", field.Name, saved)
+		}
 	}
 }
