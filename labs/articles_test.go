@@ -16,7 +16,8 @@ func TestArticles(t *testing.T) {
 		t.Fatal(err)
 	}
 	rows := 0
-	for line := range strings.Lines(string(b)) {
+	_, claims, _ := strings.Cut(string(b), "## The claims")
+	for line := range strings.Lines(claims) {
 		cells := strings.Split(strings.TrimSpace(line), " | ")
 		if !strings.HasPrefix(line, "| ") || len(cells) != 3 || cells[0] == "| claim" {
 			continue

@@ -15,7 +15,7 @@ func SharedSchema(plain []byte, known []string) ([]byte, error) {
 	if err := json.Unmarshal(plain, &section); err != nil {
 		return nil, fmt.Errorf("derive the schema of a shared file: %w", err)
 	}
-	section.Required, section.OneOf, section.PropertyNames = nil, nil, nil
+	section.Required, section.OneOf, section.PropertyNames, section.If, section.Else = nil, nil, nil, nil, nil
 	file := section.CloneSchemas()
 	section.Schema = ""
 	sectionKey := fmt.Sprintf(`^(%s)( *, *(%[1]s))*$`, strings.Join(known, "|"))

@@ -19,7 +19,7 @@ import (
 
 // entered is a running service with mqlab in its container.
 type entered struct {
-	*tunnel.Link // to that mqlab; Dial reaches the service's own ports
+	*tunnel.Link // to that mqlab
 	stack        *container.Stack
 	complaints   bytes.Buffer // the standard error of that mqlab
 }

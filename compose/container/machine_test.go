@@ -2,7 +2,6 @@ package container_test
 
 import (
 	"errors"
-	"io"
 	"net"
 	"os"
 	"os/exec"
@@ -10,10 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
-	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/compose/container"
 	"github.com/mqlab/mqlab/gate/tunnel"
 )
@@ -171,33 +168,25 @@ tar -c layer.tar config.json manifest.json | docker load`)
 	}
 }
 
-// The only listener in the container is the tunnel's own, so the connection comes back to the host.
-func TestRealEngineServiceIsDialled(t *testing.T) {
+// The requests come from inside the container, so the service publishes no port.
+func TestRealEngineServiceGetsRequests(t *testing.T) {
 	t.Parallel()
 	m := withEngine(t)
-	server, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	defer server.Close() //nolint:errcheck // test clean-up
-	provider := &container.Provider{}
-	defer provider.Close() //nolint:errcheck // test clean-up
-	stack, err := provider.Up(t.Context(), &compose.Opener{State: m.Dir + "/state"}, container.Service{
-		Image: "mqlab-local/mqlab:latest", Wrapper: []string{container.Program, "inside", "wait"},
-		Executable: func(string) ([]byte, error) { return os.ReadFile(m.Path) }})
-	must(t, err)
-	defer func() { must(t, stack.Down()) }()
-	stream, err := stack.Exec(t.Context(), os.Stderr, container.Program, "inside", "serve")
-	must(t, err)
-	link, err := tunnel.Host(t.Context(), stream, []string{server.Addr().String()})
-	must(t, err)
-	defer link.Close() //nolint:errcheck // test clean-up
-	conn, err := link.Dial(t.Context(), server.Addr().(*net.TCPAddr).Port)
-	must(t, err)
-	_, err = io.WriteString(conn, "GET /")
-	must(t, err, conn.Close(), server.(*net.TCPListener).SetDeadline(time.Now().Add(time.Minute)))
-	accepted, err := server.Accept()
-	must(t, err)
-	defer accepted.Close() //nolint:errcheck // test clean-up
-	if got, err := io.ReadAll(accepted); err != nil || string(got) != "GET /" {
-		t.Errorf("the server got %q, %v", got, err)
+	build := exec.CommandContext(t.Context(), "go", "build", "-o", m.Dir, "../../docs/examples/payment")
+	build.Env = append(os.Environ(), "CGO_ENABLED=0")
+	must(t, build.Run())
+	clitest.WriteFile(t, m.Dir+"/docker-compose.yml", `
+services:
+  shop:
+    image: mqlab-local/mqlab:latest
+    entrypoint: [/payment]
+    working_dir: /tmp
+    volumes: ["./payment:/payment:ro"]
+`)
+	out, _ := m.Must(1, "test", "--compose", "shop", "--broker", "rocketmq=simulated", "--create", "grants",
+		"--request", "POST http://shop:8080/pay/{n}", "--probe", "shop.db: SELECT id FROM orders", "--only", "before publish")
+	if !strings.Contains(out, "LOST: stored, but its event was never published to grants") {
+		t.Error(out)
 	}
+	checkNothingLeft(m)
 }

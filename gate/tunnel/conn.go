@@ -16,7 +16,6 @@ func (conn) RemoteAddr() net.Addr             { return &net.TCPAddr{} }
 func (conn) SetDeadline(time.Time) error      { return os.ErrNoDeadline }
 func (conn) SetReadDeadline(time.Time) error  { return os.ErrNoDeadline }
 func (conn) SetWriteDeadline(time.Time) error { return os.ErrNoDeadline }
-func (c conn) CloseWrite() error              { return closeWrite(c.ReadWriteCloser) }
 
 func closeWrite(w io.Writer) error {
 	if half, ok := w.(interface{ CloseWrite() error }); ok {

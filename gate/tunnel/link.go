@@ -9,7 +9,6 @@ import (
 	"maps"
 	"net"
 	"slices"
-	"strconv"
 	"strings"
 
 	"golang.org/x/crypto/ssh"
@@ -18,7 +17,7 @@ import (
 // The types of a link's channels.
 const (
 	controlChannel = "control" // its data lists the ports that the host offers
-	portChannel    = "port"    // its data is a port of the other side's 127.0.0.1
+	portChannel    = "port"    // its data is a port that the host offers
 )
 
 // Link is one side of a tunnel over a single stream. Read and Write use the control connection.
@@ -41,7 +40,7 @@ func Host(ctx context.Context, stream io.ReadWriteCloser, servers []string) (*Li
 		return nil, fmt.Errorf("open the tunnel: %w", err)
 	}
 	l, offered := newLink(peer, requests), onThisMachine(servers)
-	l.serve(channels, func(port string) string { return offered[port] })
+	l.serve(channels, offered)
 	if l.ReadWriter, err = l.open(controlChannel, strings.Join(slices.Sorted(maps.Keys(offered)), " ")); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the tunnel: %w", err), l.Close())
 	}
@@ -66,7 +65,6 @@ func Guest(ctx context.Context, stream io.ReadWriteCloser) (*Link, error) {
 	if err := l.welcome(<-channels); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the tunnel: %w", err), l.Close())
 	}
-	l.serve(channels, func(port string) string { return "127.0.0.1:" + port })
 	return l, nil
 }
 
@@ -100,11 +98,11 @@ func (l *Link) open(kind, data string) (ssh.Channel, error) {
 	return channel, err
 }
 
-// serve connects the other side's channels. address returns the server for a port, or "".
-func (l *Link) serve(channels <-chan ssh.NewChannel, address func(port string) string) {
+// serve connects the other side's channels. offered has the server for each port.
+func (l *Link) serve(channels <-chan ssh.NewChannel, offered map[string]string) {
 	l.end.tasks.Go(func() {
 		for wish := range channels {
-			l.end.tasks.Go(func() { l.connect(wish, address(string(wish.ExtraData()))) })
+			l.end.tasks.Go(func() { l.connect(wish, offered[string(wish.ExtraData())]) })
 		}
 	})
 }
@@ -126,35 +124,6 @@ func (l *Link) connect(wish ssh.NewChannel, address string) {
 		ssh.DiscardRequests(requests) // until either side closes the channel
 		hangUp()
 	})
-}
-
-// Dial connects to a port of the other side's 127.0.0.1. The connection has CloseWrite, but no deadlines.
-func (l *Link) Dial(ctx context.Context, port int) (net.Conn, error) {
-	type answer struct {
-		channel ssh.Channel
-		err     error
-	}
-	answered := make(chan answer)
-	l.end.tasks.Go(func() {
-		channel, err := l.open(portChannel, strconv.Itoa(port))
-		select {
-		case answered <- answer{channel, err}:
-		case <-ctx.Done():
-			if err == nil {
-				_ = channel.Close()
-			}
-		}
-	})
-	var a answer
-	select {
-	case a = <-answered:
-	case <-ctx.Done():
-		a.err = ctx.Err()
-	}
-	if a.err != nil {
-		return nil, fmt.Errorf("connect to port %d through the tunnel: %w", port, a.err)
-	}
-	return conn{a.channel}, nil
 }
 
 // Done is closed when the link has ended.

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -66,30 +67,8 @@ func TestGuestReachesOnlyTheOfferedServers(t *testing.T) {
 	check(t, err)
 	echo(t, client, broker)
 	_, other := listen(t, "127.0.0.1")
-	if _, err := guest.Dial(t.Context(), other); err == nil {
+	if _, err := guest.open(portChannel, strconv.Itoa(other)); err == nil {
 		t.Error("the guest has reached a server that the host does not offer")
-	}
-}
-
-func TestHostDialsTheGuest(t *testing.T) {
-	host, _ := linked(t)
-	service, port := listen(t, "127.0.0.1")
-	client, err := host.Dial(t.Context(), port)
-	check(t, err)
-	echo(t, client, service)
-
-	client, err = host.Dial(t.Context(), port)
-	check(t, err)
-	accepted, err := service.Accept()
-	check(t, errors.Join(err, client.Close()))
-	defer accepted.Close() //nolint:errcheck // test clean-up
-	for err == nil {       // ends when the client's end has arrived
-		_, err = accepted.Write([]byte("event"))
-	}
-
-	check(t, service.Close())
-	if _, err := host.Dial(t.Context(), port); err == nil || !strings.Contains(err.Error(), "connection refused") {
-		t.Errorf("without a listener: %v", err)
 	}
 }
 

@@ -43,17 +43,27 @@ func (f *feeder) feed(ctx context.Context, t *ledger.Trial, count int, w timing.
 	}
 	err := f.sendBatch(ctx, t, atOnce)
 	release()
-	for sent := atOnce; sent < count && err == nil; sent++ {
-		if inTurn && every == 0 {
-			t.Stall, err = f.waiter.await(ctx, timing.Window{Prompt: true}, t)
-		}
-		if err != nil || t.Stall != nil || f.refusal(t) != "" || timing.Until(ctx, f.clock, every, func() bool { return f.struck(t) }) {
-			break
-		}
-		err = f.send(ctx, t, 0)
+	if err == nil {
+		err = f.sendRest(ctx, t, count-atOnce, inTurn && every == 0)
 	}
 	if err == nil && t.Stall == nil {
 		t.Stall, err = f.waiter.await(ctx, w, t)
+	}
+	return err
+}
+
+// sendRest sends messages one by one until the fault strikes. inTurn makes each request wait for
+// the end of the previous request.
+func (f *feeder) sendRest(ctx context.Context, t *ledger.Trial, count int, inTurn bool) (err error) {
+	struck := func() bool { return f.struck(t) }
+	for ; count > 0 && err == nil && t.Stall == nil; count-- {
+		if inTurn {
+			t.Stall, err = f.waiter.await(ctx, timing.Window{Prompt: true}, t)
+		}
+		if err != nil || t.Stall != nil || f.refusal(t) != "" || timing.Until(ctx, f.clock, t.Fault.Every.Std(), struck) {
+			break
+		}
+		err = f.send(ctx, t, 0)
 	}
 	return err
 }

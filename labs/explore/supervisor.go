@@ -179,7 +179,7 @@ func (s *shared) lastLines(i *ledger.Instance, n int) string {
 }
 
 // complaint matches a line that reports an error.
-var complaint = regexp.MustCompile(`(?i)error|exception|panic|fatal|fail|refused`)
+var complaint = regexp.MustCompile(`(?i)error|exception|panic|fatal|fail|refused|denied|cannot|unable`)
 
 // errorsOf returns the lines of some instances that report an error. It needs the lock.
 func (s *shared) errorsOf(instances []*ledger.Instance) (all []string) {

@@ -32,7 +32,7 @@ type wait struct {
 	delayedIn string    // the queue from which a message is expected back
 	ends      int       // how often the program has ended by itself
 	futile    int       // the same since the latest progress
-	advanced  time.Time // the latest progress
+	settled   int       // see ledger.State
 }
 
 // await returns when an armed fault strikes, or when the program has subscribed, has finished
@@ -123,18 +123,30 @@ func (w *wait) busy(ctx context.Context, st ledger.State) (bool, error) {
 	if err := w.source.Err(); err != nil {
 		return false, err
 	}
-	ended, err := w.supervisor.keepRunning(ctx, w.since(st.Advanced))
-	if st.Advanced.After(w.advanced) {
-		w.futile, w.advanced = 0, st.Advanced
-	}
-	if ended {
-		w.ends, w.futile = w.ends+1, w.futile+1
-	}
-	w.client.retry(ctx, st)
+	err := w.keepRunning(ctx, st)
 	calling := w.profile.Source.Requests && !st.Serving || st.Calling != nil || st.Failed != nil
 	if err != nil || calling || w.window.Prompt {
 		return calling, err
 	}
+	return w.pending(ctx, st)
+}
+
+// keepRunning restarts the program and repeats failed requests.
+func (w *wait) keepRunning(ctx context.Context, st ledger.State) error {
+	ended, err := w.supervisor.keepRunning(ctx, w.since(st.Advanced))
+	if st.Settled > w.settled {
+		w.futile, w.settled = 0, st.Settled
+	}
+	if ended {
+		w.ends, w.futile = w.ends+1, w.futile+1
+	} else {
+		w.client.retry(ctx, st)
+	}
+	return err
+}
+
+// pending is busy for the messages of a queue or a topic.
+func (w *wait) pending(ctx context.Context, st ledger.State) (_ bool, err error) {
 	if w.peek(ctx, st); !st.Subscribed || st.Holding || st.InHand && st.Owed != nil {
 		return true, nil
 	}

@@ -143,10 +143,8 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 		return report.StatusNotTried, "not tried: " + sum.untried[0]
 	case course.Stage != history.Complete:
 		return report.StatusNotTried, "not tried: " + cmp.Or(course.Obstacle, "the test has not ended")
-	case h == fault.Malformed && p.Source.Requests:
-		return report.StatusNotApplicable, "does not apply: a malformed request blocks no other request"
-	case (h == fault.Broker || h == fault.Connection) && p.Source.OnlyRequests && !p.Source.Outlet:
-		return report.StatusNotApplicable, "does not apply: the test has no broker"
+	case beyondRequests(h, p.Source) != "":
+		return report.StatusNotApplicable, "does not apply: " + beyondRequests(h, p.Source)
 	case h == fault.Broker && p.Source.Outlet:
 		return report.StatusOK, "ok: no event is transient"
 	case h == fault.Broker:
@@ -163,6 +161,17 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 		return report.StatusNotApplicable, "does not apply: the handler writes to no file and to no server but the broker"
 	}
 	return report.StatusNotTried, "not tried"
+}
+
+// beyondRequests returns why a service that gets requests cannot meet a hazard, or "".
+func beyondRequests(h fault.Hazard, source history.Traits) string {
+	switch {
+	case h == fault.Malformed && source.Requests:
+		return "a malformed request blocks no other request"
+	case (h == fault.Broker || h == fault.Connection) && source.OnlyRequests && !source.Outlet:
+		return "the test has no broker"
+	}
+	return ""
 }
 
 // withStatus returns the IDs of the hazards that have a status.

@@ -56,6 +56,7 @@ type State struct {
 	AwaitsAck   bool       // one of these belongs to the armed fault
 	Moved       time.Time
 	Advanced    time.Time
+	Settled     int // the messages that have left the source
 	Refused     error
 }
 
@@ -76,6 +77,9 @@ func (r *Records) State(w Work) State {
 	}
 	for _, m := range r.messages {
 		st.Away = st.Away || m.Ending == history.Rejected || len(w.Profile.Events.Detours(&m.Message)) > 0
+		if !m.Settled.IsZero() {
+			st.Settled++
+		}
 		if m.Owed > 0 {
 			r.addOwed(&st, w, m)
 		}
