@@ -89,7 +89,7 @@ func soFar(f *evidence.Finding) string {
 // explain prints the notes of a finished test, and the clues to a failed set-up.
 func (a *app) explain(t *testreport.Test, clues explore.Clues) {
 	failed := t.BaselineFailed()
-	if failed && clues.Rows > 0 {
+	if failed && clues.Rows > 0 && t.History.Course.Obstacle == "" {
 		a.note("  the probe has found %d rows, such as %.100q, and none has the number of one of this run's messages: "+
 			"is it the right column?", clues.Rows, clues.Row)
 		if t.History.Profile.Source.Commits {

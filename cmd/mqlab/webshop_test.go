@@ -22,8 +22,8 @@ func webshop() {
 	})
 }
 
-// post BODY URL is a caller that prints nothing, like curl -sf.
-func post() {
+// submit BODY URL is a caller that prints nothing, like curl -sf.
+func submit() {
 	request, err := http.NewRequestWithContext(context.Background(), http.MethodPost, os.Args[2], strings.NewReader(os.Args[1]))
 	if err != nil {
 		log.Fatal(err)

@@ -12,7 +12,6 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 	"github.com/mqlab/mqlab/compose/container"
-	"github.com/mqlab/mqlab/gate/tunnel"
 )
 
 func must(t *testing.T, errs ...error) {
