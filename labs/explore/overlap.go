@@ -159,7 +159,9 @@ func (a overlap) Scale(ctx context.Context) error {
 		return err
 	}
 	second := a.supervisor.program
-	if err := a.traffic(ctx, timing.Joining(a.profile), func() bool { return second.Ready || second.Ended() }); err != nil {
+	joined := func() bool { return second.Ready || second.Ended() }
+	a.until(ctx, timing.BeforeJoining(ledger.Read(a.ledger, (*ledger.Records).FastestStart)), joined)
+	if err := a.traffic(ctx, timing.Joining(a.profile), joined); err != nil {
 		return err
 	}
 	if a.refused() {

@@ -45,8 +45,11 @@ func (p Program) Product(ctx context.Context, none wire.Protocol) (port int, err
 	if l.Untraced != nil {
 		return 0, fmt.Errorf("mqlab cannot see the program's connections: %w", l.Untraced)
 	}
-	found := func() bool { return l.Sought() != 0 }
-	err = p.run(ctx, l, "connected to RabbitMQ, Kafka, RocketMQ or Pulsar", found, func() (bool, error) { return false, nil })
+	err = p.run(ctx, l, quest{
+		goal: "connected to RabbitMQ, Kafka, RocketMQ or Pulsar",
+		done: func() bool { return l.Sought() != 0 },
+		mend: func() (bool, error) { return false, nil },
+	})
 	return l.Sought(), err
 }
 
@@ -72,12 +75,9 @@ func (p Program) Subscriptions(ctx context.Context, d brokers.Driver, at brokers
 				err = errors.Join(err, d.Prepare(ctx, at, brokers.Named(d, name)))
 			}
 		}
-		if again {
-			_, _ = l.Bury(ctx) // the next start would otherwise wait for its own session
-		}
 		return again, errors.Join(err, w.refusal())
 	}
-	err = p.run(ctx, l, "subscribed to a queue or topic of "+d.Name(), w.complete, create)
+	err = p.run(ctx, l, quest{goal: "subscribed to a queue or topic of " + d.Name(), done: w.complete, mend: create})
 	return Found{Subscriptions: w.lasting(), Created: created}, err
 }
 
@@ -96,9 +96,16 @@ func (p Program) open(ctx context.Context, proto wire.Protocol, at *url.URL, w w
 	return l, nil
 }
 
-// run starts the program until done returns true. mend removes an obstacle, and reports whether a new
-// start may get further. goal describes done for an error.
-func (p Program) run(ctx context.Context, l *launch.Launcher, goal string, done func() bool, mend func() (bool, error)) error {
+// quest is the purpose of a survey.
+type quest struct {
+	goal string // describes done, for an error
+	done func() bool
+	// mend removes an obstacle, and reports whether a new start may get further.
+	mend func() (again bool, err error)
+}
+
+// run starts the program until the quest is done.
+func (p Program) run(ctx context.Context, l *launch.Launcher, q quest) error {
 	for starts := 1; ; starts++ {
 		var output launch.Tail
 		learned := l.Learned()
@@ -106,28 +113,34 @@ func (p Program) run(ctx context.Context, l *launch.Launcher, goal string, done 
 		if err != nil {
 			return err
 		}
-		again, ended := false, false
-		for began := time.Now(); err == nil && !again && !ended && !done() && time.Since(began) < p.Patience; {
-			select {
-			case <-process.Done():
-				ended = true
-			case <-time.After(tick):
-			}
-			again, err = mend()
-			again = again || l.Learned() > learned || (ended || time.Since(began) > guessAfter) && l.Guess()
-		}
+		again, ended, err := p.watch(l, process, learned, q)
 		process.Kill()
 		l.Flush()
+		_, _ = l.Bury(ctx) // the next start would otherwise wait for its own session, and then time out
 		switch err = errors.Join(err, ctx.Err(), process.Refused()); {
-		case err != nil, done() && !again:
+		case err != nil, q.done() && !again:
 			return err
 		case again && starts < mostStarts:
 		case ended:
-			return fmt.Errorf("the command ended before it had %s: %s%s", goal, launch.Ending(process), lastWords(output))
+			return fmt.Errorf("the command ended before it had %s: %s%s", q.goal, launch.Ending(process), lastWords(output))
 		default:
-			return fmt.Errorf("the program has not %s within %s%s", goal, p.Patience, lastWords(output))
+			return fmt.Errorf("the program has not %s within %s%s", q.goal, p.Patience, lastWords(output))
 		}
 	}
+}
+
+// watch waits until the quest is done, the program has ended, or a new start may get further.
+func (p Program) watch(l *launch.Launcher, process launch.Process, learned int, q quest) (again, ended bool, err error) {
+	for began := time.Now(); err == nil && !again && !ended && !q.done() && time.Since(began) < p.Patience; {
+		select {
+		case <-process.Done():
+			ended = true
+		case <-time.After(tick):
+		}
+		again, err = q.mend()
+		again = again || l.Learned() > learned || (ended || time.Since(began) > guessAfter) && l.Guess()
+	}
+	return again, ended, err
 }
 
 func lastWords(output launch.Tail) string {

@@ -29,7 +29,8 @@ type Instance struct {
 	Rewrites      moment.Line // changes about earlier messages before the subscription
 	Output        launch.Tail
 
-	severed time.Time // zero once the instance has subscribed again
+	startup time.Duration // until Ready
+	severed time.Time     // zero once the instance has subscribed again
 	frozen  bool
 	desk    desk
 	ports   map[uint16]uint16 // on which the instance listens, by the port that it has asked for
@@ -72,4 +73,14 @@ func (r *Records) Started(i *Instance) {
 	if t := r.Current; t.Struck() && t.Timeline.Restart == 0 {
 		t.Timeline.Restart = i.ID
 	}
+}
+
+// FastestStart returns the shortest time in which an instance has subscribed, or 0.
+func (r *Records) FastestStart() (fastest time.Duration) {
+	for _, i := range r.Instances {
+		if i.startup > 0 && (fastest == 0 || i.startup < fastest) {
+			fastest = i.startup
+		}
+	}
+	return fastest
 }

@@ -59,6 +59,7 @@ func (r *Records) subscribed(sub wire.Subscription, by *Instance) {
 	if sub.Filter != "" && !slices.Contains(c.Filters, sub.Filter) {
 		c.Filters = append(c.Filters, sub.Filter)
 	}
+	by.startup = cmp.Or(by.startup, timing.Since(r.config.Clock, by.Started))
 	if by.Ready = true; sub.Standby {
 		return
 	}

@@ -151,7 +151,7 @@ func Instances(p *history.Profile, c history.Choice, mended []Fault) (faults []F
 	backlog, _ := timing.Backlog(p)
 	// A group takes seconds for each join, so a single second instance serves two purposes.
 	scales, first := two && !p.Source.OnlyRequests, onArrival(p)
-	faults = applicable([]row{
+	joins := applicable([]row{
 		{when: two && !scales || c.All && !p.Subscription.Alone, name: "two at once",
 			kind: fault.Twin, at: first, meanwhile: timing.TwinMessages},
 		{when: scales, name: "another instance, during steady traffic",
@@ -176,7 +176,8 @@ func Instances(p *history.Profile, c history.Choice, mended []Fault) (faults []F
 			faults = append(faults, f)
 		}
 	}
-	return faults, skipped
+	// The joins come last, because the next fault would have to wait until the group has settled.
+	return append(faults, joins...), skipped
 }
 
 // Resends returns the faults that send a message twice. numberInBody is false if only the ID or a

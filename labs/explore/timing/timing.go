@@ -174,6 +174,8 @@ const (
 	mostBacklog  = 3 * Several
 	// RefillRate speeds the traffic up while a backlog shrinks. The measured pace of the handler is rough.
 	RefillRate = 3
+	// refillTime is the time in which traffic makes a backlog.
+	refillTime = 300 * time.Millisecond
 	// MostTraffic bounds the messages that are sent while an instance joins or leaves.
 	MostTraffic = 600
 )

@@ -139,6 +139,11 @@ func Joining(p *history.Profile) time.Duration {
 	return ShortPatience(p)
 }
 
+// BeforeJoining returns how long a starting instance needs no traffic, which would only slow its start.
+func BeforeJoining(fastestStart time.Duration) time.Duration {
+	return fastestStart - fastestStart*marginPercent/100 - refillTime
+}
+
 // HandOver returns the wait for the first message of an instance that has joined. Partitions may
 // move only with the next heartbeat of the other member.
 func HandOver(p *history.Profile) time.Duration {
