@@ -236,8 +236,10 @@ var (
 	repeatedWithoutEvent = eventLost.with("repeated and answered, but %s", outbox)
 	answeredAfterError   = eventLost.with("answered as a success although %s", outbox)
 	requestEventFailed   = eventLost.with("answered as a success although its event had failed: %s", outbox)
-	requestUnconfirmed   = eventLost.with(eventUnconfirmed.reason, "turn publisher confirms on, and "+outbox)
-	halfUncommitted      = eventLost.with("stored, but its half message for %s was never committed",
+	eventNotRepeated     = eventLost.with("its event failed after the answer, and was not published again: %s",
+		"keep the event until the broker has confirmed it; if your relay tries again later, raise --settle")
+	requestUnconfirmed = eventLost.with(eventUnconfirmed.reason, "turn publisher confirms on, and "+outbox)
+	halfUncommitted    = eventLost.with("stored, but its half message for %s was never committed",
 		"answer the broker's check from the database, and not from memory")
 )
 

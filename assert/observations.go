@@ -74,7 +74,7 @@ func (o *observer) effects(trial int, judged evidence.Finding) {
 }
 
 // repeatedPost returns a POST that a server has carried out more often for a message than in the
-// baseline run, and how the request was repeated. probed selects the servers that a probe reads.
+// baseline run, and how the request was repeated. probed selects the requests that a probe shows.
 func (v *view) repeatedPost(m *history.Message, probed bool) (line, how string) {
 	for _, p := range m.Work.Posts {
 		usual := 1
@@ -82,7 +82,7 @@ func (v *view) repeatedPost(m *history.Message, probed bool) (line, how string) 
 			usual = max(usual, distinctPosts(v.own[0][0], p))
 		}
 		switch times := distinctPosts(m, p); {
-		case times <= usual, slices.Contains(v.Profile.Probed, p.Server) != probed:
+		case times <= usual, p.Probed != probed:
 		case p.Key == 0:
 			return p.Line, fmt.Sprintf("was sent %d times without an idempotency key", times)
 		default:

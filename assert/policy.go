@@ -152,11 +152,15 @@ func gaps(v *view) (findings []evidence.Finding) {
 	p, blind, to := &v.Profile, cmp.Or(v.Setup.Emulated, whyBlind(&v.Profile)), v.unchecked()
 	add(blind != "", required, "crashes between writes", blind)
 	for _, port := range v.Course.Foreign {
-		add(true, required, fmt.Sprintf("crashes at writes to port %d", port), RefusedPort(port))
+		why := RefusedPort(port)
+		if p.Source.OnlyRequests && !p.Source.Outlet {
+			why = fmt.Sprintf("the program looks for a broker on port %d, and the test has none; add --broker", port)
+		}
+		add(true, required, fmt.Sprintf("crashes at writes to port %d", port), why)
 	}
 	add(v.Struck() == nil && v.Setup.Choice.Only == nil, required, "faults", "no fault has struck")
 	add(v.untaken() != "", required, "lost events", v.untaken())
-	add(p.Source.Outlet && v.silent(), p.Settle == 0, "lost events",
+	add(p.Source.Outlet && v.silent(), required, "lost events",
 		"the program has published nothing about the requests; raise --settle above the interval of its relay")
 	add(to != "", optional, "lost events to "+to, "the program does not publish equally often for every message")
 	add(p.Rhythm.Silent && !p.Guesses.OwnOffsets, required, "crashes at commits",

@@ -38,10 +38,10 @@ func (v *view) due(trial int) []*history.Message {
 // mayBeGhost returns a destination that may have got an event about a void request, or "". Such an
 // event mentions no message, and so looks like the repeated event of another request.
 func (v *view) mayBeGhost(m *history.Message) string {
-	_, surplus := v.Profile.Unmarked.Compare(v.Trials[m.Trial].Unmarked, len(v.due(m.Trial)))
 	if m.Call.Attempts == 0 {
 		return ""
 	}
+	_, surplus := v.Profile.Unmarked.Compare(v.Trials[m.Trial].Unmarked, len(v.due(m.Trial)))
 	return surplus
 }
 
@@ -77,6 +77,8 @@ func (v *view) whyEventless(m *history.Message, to string) (c *cause, detail str
 			return halfUncommitted, p.To
 		case p.Unconfirmed:
 			return requestUnconfirmed, failure
+		case p.Late:
+			return eventNotRepeated, failure
 		case m.Call.Answered && m.Call.Attempts == 1:
 			return requestEventFailed, failure
 		}

@@ -3,6 +3,7 @@ package labs
 import (
 	"net/url"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"github.com/mqlab/mqlab/brokers"
@@ -40,6 +41,10 @@ func (c *checker) request(t *Test) {
 	_, address, short := ShortRequest(t.Request)
 	u, err := url.Parse(strings.ReplaceAll(address, Placeholder, "1"))
 	valid := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && !strings.ContainsAny(address, " \t\n")
+	if valid && u.Port() != "" {
+		_, err = strconv.ParseUint(u.Port(), 10, 16)
+		valid = err == nil
+	}
 	c.refuse(short && !valid && !variable.MatchString(address), at,
 		"expected a method and a URL, such as POST http://localhost:8080/pay")
 	c.refuse(!short && (c.sc.Message != "" || c.sc.Headers != nil), at,

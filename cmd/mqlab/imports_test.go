@@ -99,7 +99,7 @@ func allowed() map[string][]string {
 			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/propose", "mqlab/labs/explore/timing",
 		},
 		"mqlab/labs/explore": {
-			"mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/moment",
+			"mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment",
 			"mqlab/gate/wire", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/fault",
 			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/source", "mqlab/labs/explore/ledger",
 			"mqlab/labs/explore/plan", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -92,6 +93,8 @@ func (f *testFlags) completeHazards() (err error) {
 		return usage("--instances must be at least 1")
 	case f.partitions < 0 || f.partitions > labs.MaxPartitions:
 		return usage("--partitions must be between 1 and %d", labs.MaxPartitions)
+	case f.partitions > 1 && f.driver.Name() == brokers.NoProduct:
+		return usage("--partitions requires a broker")
 	case f.partitions > 1 && !partitioned:
 		return usage("--partitions: mqlab tests %s with a single partition", f.driver.Name())
 	case f.ordered && strings.Contains(f.key, labs.Placeholder):

@@ -86,25 +86,39 @@ type Book struct {
 
 type entry struct{ host, line, key, body string }
 
-// add notes a request, unless a request with the same idempotency key has been carried out.
+// repeats reports whether a server recognizes e as the repetition of an earlier request: by its
+// idempotency key, or because its method is idempotent.
+func (e entry) repeats(o entry) bool {
+	if e.key == "" {
+		return e == o && (strings.HasPrefix(e.line, "PUT ") || strings.HasPrefix(e.line, "DELETE "))
+	}
+	endpoint, _, _ := strings.Cut(e.line, "?")
+	earlier, _, _ := strings.Cut(o.line, "?")
+	return e.host == o.host && e.key == o.key && endpoint == earlier
+}
+
+// add notes a request, unless the request has been carried out.
 func (b *Book) add(e entry) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	same := func(o entry) bool { return o.host == e.host && o.key == e.key }
-	if e.key == "" || !slices.ContainsFunc(b.entries, same) {
+	if !slices.ContainsFunc(b.entries, e.repeats) {
 		b.entries = append(b.entries, e)
 	}
 }
 
-// Rows returns a row for each request that was carried out. A filter is the beginning of a host, of a
-// path, or of a method and a path.
+// Selects reports whether a filter is the beginning of a request's host, of its path, or of its line,
+// which is the method and the path.
+func Selects(filter, host, line string) bool {
+	_, path, _ := strings.Cut(line, " ")
+	return slices.ContainsFunc([]string{host, line, path}, func(text string) bool { return strings.HasPrefix(text, filter) })
+}
+
+// Rows returns a row for each request that was carried out and that a filter selects.
 func (b *Book) Rows(filter string) (rows []string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, e := range b.entries {
-		_, path, _ := strings.Cut(e.line, " ")
-		selects := func(text string) bool { return strings.HasPrefix(text, filter) }
-		if slices.ContainsFunc([]string{e.host, e.line, path}, selects) {
+		if Selects(filter, e.host, e.line) {
 			rows = append(rows, e.line+" "+e.key+" "+e.body)
 		}
 	}

@@ -66,10 +66,12 @@ func TestBookHonoursIdempotencyKeys(t *testing.T) {
 	for _, e := range []entry{
 		{"a.test", "POST /charges", "k", "1"}, {"a.test", "POST /charges", "k", "1"},
 		{"b.test", "POST /texts", "", "2"}, {"b.test", "POST /texts", "", "2"},
+		{"c.test", "POST /authorize", "k", "1"}, {"c.test", "POST /capture", "k", "1"},
+		{"d.test", "PUT /orders/1", "", "1"}, {"d.test", "PUT /orders/1", "", "1"},
 	} {
 		b.add(e)
 	}
-	for filter, want := range map[string]int{"": 3, "a.test": 1, "POST /texts": 2, "/charges": 1, "PUT": 0} {
+	for filter, want := range map[string]int{"": 6, "a.test": 1, "POST /texts": 2, "/charges": 1, "c.test": 2, "PUT": 1, "PATCH": 0} {
 		if rows := b.Rows(filter); len(rows) != want || slices.Contains(rows, "") {
 			t.Errorf("%q: the rows are %q, want %d", filter, rows, want)
 		}

@@ -59,6 +59,9 @@ func TestRequestOf(t *testing.T) {
 	for data, want := range map[string]Request{
 		"POST /pay?a=1 HTTP/1.1\r\nidempotency-key: k1\r\nContent-Length: 5\r\n\r\nab": {Line: "POST /pay", Key: "k1", Left: 3},
 		"PUT /a HTTP/1.1\r\nContent-Length: 18\r\n\r\nIdempotency-Key: k":              {Line: "PUT /a"},
+		"POST /a HTTP/1.1\r\nIdempotency-Key: charge 7 \r\n\r\n":                       {Line: "POST /a", Key: "charge 7"},
+		"POST /a HTTP/1.1\r\n\r\n" + `{"idempotency_key": "k 7"}`:                      {Line: "POST /a", Key: "k 7"},
+		"POST /a HTTP/1.1\r\n\r\n" + `{"idempotencyKey": null}`:                        {Line: "POST /a"},
 		"POSTED": {},
 	} {
 		if got, _ := RequestOf([]byte(data)); got != want {

@@ -115,3 +115,12 @@ func FailureIn(data []byte) string {
 	}
 	return describe(string(data[m[2]:m[3]]), body)
 }
+
+// statusClass matches the first digit of the status of a final HTTP answer.
+var statusClass = regexp.MustCompile(`HTTP/1\.[01] ([2-5])\d\d`)
+
+// EndsInError reports whether the last answer in the data that a service has sent has a status of 5xx.
+func EndsInError(data []byte) bool {
+	all := statusClass.FindAllSubmatch(data, -1)
+	return all != nil && string(all[len(all)-1][1]) == "5"
+}

@@ -3,6 +3,7 @@ package explore
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -27,8 +28,19 @@ type client struct {
 	call       func(context.Context, labs.Fixture, caller.Guide) error
 	patience   time.Duration
 	running    sync.WaitGroup
-	cancels    []context.CancelFunc
+	attempts   []openCall
 }
+
+// openCall is an attempt that may still wait for its answer.
+type openCall struct {
+	began  time.Time
+	cancel context.CancelCauseFunc
+}
+
+var (
+	errUnanswered = errors.New("no answer in half the time of --timeout")
+	errFalseAck   = errors.New("the command of --request exits with 0 although the service has failed; with curl, add -f")
+)
 
 // begin begins an attempt. While two instances run, the odd lanes lead to the earlier instance.
 func (c *client) begin(ctx context.Context, m *ledger.Message, lane int) {
@@ -39,9 +51,9 @@ func (c *client) begin(ctx context.Context, m *ledger.Message, lane int) {
 		}
 		return latest
 	})
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancelCause(ctx)
 	call, request := c.ledger.Calling(m, to), m.Parcel.Fixture
-	c.cancels = append(c.cancels, cancel)
+	c.attempts = append(c.attempts, openCall{c.clock.Now(), cancel})
 	strangers := c.patience // without tracing, every port is a stranger's
 	if c.profile.Traced() {
 		strangers = timing.Misled(c.patience)
@@ -51,9 +63,13 @@ func (c *client) begin(ctx context.Context, m *ledger.Message, lane int) {
 		send:    func() { call.Arrive(ctx) },
 	}
 	c.running.Go(func() {
-		defer cancel()
-		switch err := c.call(ctx, request, g); {
+		defer cancel(nil)
+		switch err := c.perform(ctx, call, request, g); {
+		case errors.Is(context.Cause(ctx), errUnanswered):
+			call.Fail(errUnanswered.Error())
 		case ctx.Err() != nil:
+		case err == nil && caller.EndsInError(call.Replies()):
+			c.ledger.Watcher(to).Refused(errFalseAck)
 		case err == nil:
 			call.Succeed(ctx)
 		default:
@@ -61,6 +77,26 @@ func (c *client) begin(ctx context.Context, m *ledger.Message, lane int) {
 			call.Fail(fmt.Sprintf("%.*s", longestFailure, why))
 		}
 	})
+}
+
+// perform makes a request, and repeats the request while a new instance says that it is not ready.
+func (c *client) perform(ctx context.Context, call *ledger.Call, request labs.Fixture, g guide) error {
+	for began, attempts := c.clock.Now(), 1; ; attempts++ {
+		err := c.call(ctx, request, g)
+		if err == nil || c.since(began) > timing.WarmUp || ctx.Err() != nil ||
+			!strings.HasPrefix(cmp.Or(caller.FailureIn(call.Replies()), err.Error()), "503") || !call.Rewind() {
+			return err
+		}
+		timing.Until(ctx, c.clock, timing.RetryPause(attempts), func() bool { return false })
+	}
+}
+
+// giveUp fails the attempts that have waited for a time, as a caller with a timeout does.
+func (c *client) giveUp(after time.Duration) {
+	for len(c.attempts) > 0 && c.since(c.attempts[0].began) > after {
+		c.attempts[0].cancel(errUnanswered)
+		c.attempts = c.attempts[1:]
+	}
 }
 
 // guide is a caller.Guide.
@@ -123,8 +159,8 @@ func (c *client) complete(ctx context.Context, m *ledger.Message) bool {
 
 // close ends the open requests.
 func (c *client) close() {
-	for _, cancel := range c.cancels {
-		cancel()
+	for _, a := range c.attempts {
+		a.cancel(nil)
 	}
 	c.running.Wait()
 }

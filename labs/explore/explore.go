@@ -58,6 +58,7 @@ type Judge func(*history.History) []evidence.Finding
 type Launcher interface {
 	ledger.Proxy
 	sources.Proxy
+	Accepted() int
 	Start(ctx context.Context, o launch.Options) (launch.Process, error)
 	Tracing() error
 	Port() int

@@ -46,15 +46,19 @@ func (in *injector) lastLook(ctx context.Context, trials []*ledger.Trial) (waite
 }
 
 // awaitSweeper gives a polling program the time to take up work that a fault has left half
-// done. A sweeper waits for a lease to expire, and then finishes the work or does it twice.
+// done. A sweeper waits for a lease to expire, and then finishes the work or does it twice. A relay
+// may pause for long after a failed publish.
 func (in *injector) awaitSweeper(ctx context.Context, trials []*ledger.Trial) (waited time.Duration, err error) {
 	guesses, patience := &in.profile.Guesses, in.waiter.patience
 	// A repeated fault gets the same time.
 	guesses.Abandons = guesses.Abandons || slices.ContainsFunc(trials, in.halfDone)
-	if maySweep := guesses.Polls && guesses.Abandons && !in.course.Stuck; !maySweep || in.profile.Settle > 0 {
+	if !guesses.Polls || in.course.Stuck || in.profile.Settle > 0 {
 		return 0, nil
 	}
-	for began := in.clock.Now(); err == nil && waited < patience && !in.decided(trials); waited = in.since(began) {
+	open := func() bool {
+		return guesses.Abandons && !in.decided(trials) || in.profile.Source.Requests && !in.prober.done(trials...)
+	}
+	for began := in.clock.Now(); err == nil && waited < patience && open(); waited = in.since(began) {
 		in.progress(Progress{Phase: Sweeping, Left: patience - waited})
 		_, err = in.waiter.await(ctx, timing.Settled(), trials...)
 	}

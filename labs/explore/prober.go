@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/mqlab/mqlab/gate/mock"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
@@ -156,9 +158,16 @@ func (p *prober) order(r *ledger.Records) (all [][]string) {
 	return all
 }
 
-// reads reports whether a probe reads a file or a server.
-func (p *prober) reads(target string) bool {
-	return slices.ContainsFunc(p.results, func(result *probeResult) bool { return result.probe.Reads(target) })
+// reads reports whether a probe shows a write to a file or a server. line is the write's general name.
+func (p *prober) reads(target, line string) bool {
+	return slices.ContainsFunc(p.results, func(result *probeResult) bool { return result.shows(target, line) })
+}
+
+// shows is reads for a single probe. The probe of a mock shows only the requests that its filter selects.
+func (r *probeResult) shows(target, line string) bool {
+	host, filter := strings.TrimPrefix(target, mock.Prefix), r.probe.Target
+	return r.probe.Reads(target) && (r.probe.Kind != labs.ProbeMock ||
+		mock.Selects(filter, host, "") || mock.Selects(moment.General(filter), "", line))
 }
 
 // eventServer returns the server to which the program sends the events of an event probe, or "". A
@@ -166,11 +175,11 @@ func (p *prober) reads(target string) bool {
 func (p *prober) eventServer(probes []history.Probe) (server string) {
 	for _, m := range p.profile.One {
 		for i, result := range p.results {
-			switch {
+			switch line := ledger.EffectOf(m).Name; {
 			case m.Verb != moment.Send || !probes[i].Events:
-			case result.probe.Reads(m.Target):
+			case result.shows(m.Target, line):
 				return m.Target
-			case m.Numbers != nil && !p.reads(m.Target):
+			case m.Numbers != nil && !p.reads(m.Target, line):
 				server = m.Target
 			}
 		}

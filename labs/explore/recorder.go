@@ -48,7 +48,6 @@ func (rec *recorder) history() *history.History {
 			h.Order = rec.prober.order(r)
 		}
 		h.Profile.Subscription.Filters = slices.Clone(r.Contact.Filters)
-		h.Profile.Probed = slices.DeleteFunc(plan.Servers(rec.profile), func(s string) bool { return !rec.prober.reads(s) })
 		effects := rec.usualEffects(r.Trials[0].Messages)
 		for _, m := range ledger.MessagesOf(r.Trials) {
 			message := m.Message
@@ -56,6 +55,9 @@ func (rec *recorder) history() *history.History {
 			message.Work.Posts = slices.DeleteFunc(slices.Clone(m.Work.Posts), func(p history.Post) bool {
 				return rec.ledger.Ignores(p.Server)
 			})
+			for i, p := range message.Work.Posts {
+				message.Work.Posts[i].Probed = rec.prober.reads(p.Server, p.Line)
+			}
 			for _, e := range effects {
 				if !m.Effects()[e] {
 					message.Work.Missed = append(message.Work.Missed, e.Name)
@@ -78,7 +80,7 @@ func (rec *recorder) usualEffects(baseline []*ledger.Message) (effects []ledger.
 		e := ledger.EffectOf(m)
 		lacks := func(o *ledger.Message) bool { return !o.Effects()[e] }
 		byChance := m.Encrypted > 0 && inBatch[e] < timing.Several // a timer's request mentions no message either
-		exempt := rec.prober.reads(e.Target) || rec.ledger.Ignores(e.Target)
+		exempt := rec.prober.reads(e.Target, e.Name) || rec.ledger.Ignores(e.Target)
 		if !byChance && !exempt && !slices.Contains(effects, e) && !slices.ContainsFunc(baseline, lacks) {
 			effects = append(effects, e)
 		}

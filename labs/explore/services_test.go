@@ -3,6 +3,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/apache/rocketmq-client-go/v2"
@@ -36,7 +38,10 @@ var (
 	refusing = cause{word: "refuses-requests", outcome: evidence.Stuck}
 )
 
-var errConflict = errors.New("the order exists")
+var (
+	errConflict = errors.New("the order exists")
+	errWarming  = errors.New("the service is starting")
+)
 
 var services = map[string]service{
 	"webhook-idempotent": {retry: true, run: func() { serve(tryStore) }},
@@ -89,8 +94,33 @@ var services = map[string]service{
 			return tryStore(id)
 		}))
 	}},
-	"outbox":          {broker: "rabbitmq", run: func() { go relay(1 << 30); serve(tryStore) }},
-	"outbox-gives-up": {broker: "rabbitmq", cause: eventLost, only: "stays away", run: func() { go relay(5); serve(tryStore) }},
+	"outbox":          {broker: "rabbitmq", run: func() { go relay(1<<30, 0); serve(tryStore) }},
+	"outbox-gives-up": {broker: "rabbitmq", cause: eventLost, only: "stays away", run: func() { go relay(5, 0); serve(tryStore) }},
+	"outbox-gives-up-slowly": {broker: "rabbitmq", cause: eventLost, only: "stays away", run: func() {
+		go relay(2, 2600*time.Millisecond)
+		serve(tryStore)
+	}},
+	"outbox-pauses-for-long": {broker: "rabbitmq", only: "refusal", run: func() {
+		go relay(1<<30, 20*time.Second)
+		serve(tryStore)
+	}},
+	"leaves-a-failed-request-open": {retry: true, only: "error at", run: func() {
+		serve(func(id string) error {
+			if tryStore(id) != nil {
+				select {}
+			}
+			return nil
+		})
+	}},
+	"warms-up": {only: "before the answer", run: func() {
+		var requests atomic.Int32
+		serve(func(id string) error {
+			if requests.Add(1) < 3 {
+				return errWarming
+			}
+			return tryStore(id)
+		})
+	}},
 	"half-messages-checked-on-disk": {broker: "rocketmq", only: "before", run: func() {
 		halves(func(id string) bool { return exists("done/" + id) })
 	}},
@@ -105,6 +135,7 @@ var services = map[string]service{
 		go consumeEvents(func(id string) { appendLine("ledger", id) })
 		serve(announce)
 	}},
+	"publishes-nothing": {broker: "rabbitmq", only: "before the answer", run: func() { serve(tryStore) }},
 	"fails": {run: func() {
 		serve(func(string) error {
 			log.Print("error: the table orders is missing")
@@ -119,10 +150,9 @@ func serve(handle func(id string) error) {
 		if err == nil {
 			err = handle(string(id))
 		}
-		if errors.Is(err, errConflict) {
-			http.Error(w, err.Error(), http.StatusConflict)
-		} else if err != nil {
-			http.Error(w, err.Error(), http.StatusInternalServerError)
+		if err != nil {
+			status := map[error]int{errConflict: http.StatusConflict, errWarming: http.StatusServiceUnavailable}[err]
+			http.Error(w, err.Error(), cmp.Or(status, http.StatusInternalServerError))
 		}
 	})))
 }
@@ -183,18 +213,20 @@ func confirmed(c *amqp.Channel, id string) error {
 	return err
 }
 
-// relay publishes an event for each row, and gives up on an event after a number of attempts.
-func relay(attempts int) {
-	failures := map[string]int{}
+// relay publishes an event for each row, and gives up on an event after a number of attempts. pause is
+// the time after a failed attempt.
+func relay(attempts int, pause time.Duration) {
+	failures, due := map[string]int{}, map[string]time.Time{}
 	for range time.Tick(50 * time.Millisecond) {
 		for _, row := range must(os.ReadDir("done")) {
 			id := row.Name()
-			if exists("seen/" + id) {
+			if exists("seen/"+id) || time.Now().Before(due[id]) {
 				continue
 			}
-			if failures[id]++; failures[id] > attempts || announce(id) == nil {
+			if failures[id]++; announce(id) == nil || failures[id] >= attempts {
 				claim(id)
 			}
+			due[id] = time.Now().Add(pause)
 		}
 	}
 }

@@ -1,7 +1,9 @@
 package explore
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/mqlab/mqlab/labs/explore/ledger"
@@ -72,20 +74,25 @@ func (a overlap) sendCopy(ctx context.Context) bool {
 	return true
 }
 
-func (a overlap) SitOut(ctx context.Context) error {
-	began, attempts, calling := a.clock.Now(), -1, false
-	last, gap := began, time.Duration(0)
+// SitOut ends early only if the requests have failed and left no trace. A silent relay may be pausing.
+func (a overlap) SitOut(ctx context.Context) (err error) {
+	began, calling, looked := a.clock.Now(), false, false
 	timing.Until(ctx, a.clock, a.outage, func() bool {
-		if now := ledger.Read(a.ledger, (*ledger.Records).Attempts); now != attempts {
-			attempts, last, gap = now, a.clock.Now(), max(gap, a.since(last))
+		_, err = a.supervisor.keepRunning(ctx, a.since(began))
+		if calling = a.prober.state().Calling != nil; err != nil || calling || looked {
+			return err != nil
 		}
-		calling = a.prober.state().Calling != nil
-		return a.supervisor.program.Ended() || !calling && a.since(last) > timing.GivenUp(gap)
+		a.prober.look(ctx)
+		looked = true
+		return !a.prober.broken() && ledger.Read(a.ledger, func(*ledger.Records) bool {
+			traced := func(m *ledger.Message) bool { return !a.prober.work().Void(m) }
+			return !slices.ContainsFunc(a.trial.Messages, traced)
+		})
 	})
 	a.ledger.With(func(r *ledger.Records) {
 		r.Restore()
 		a.trial.Outage, a.trial.Outlasted = a.since(began), calling && !r.Latest().Ended()
 		r.Note(r.Latest(), "restored", "after", a.trial.Outage.Round(time.Second/10).String())
 	})
-	return ctx.Err()
+	return cmp.Or(err, ctx.Err())
 }

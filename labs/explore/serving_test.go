@@ -62,14 +62,14 @@ func newServiceTest(t *testing.T, name string) *Test {
 	sc := &test.Lab.Scenario
 	sc.SetMessage("order-{n}")
 	sc.Key, sc.Test.Request, sc.Test.Retry = "", "POST http://"+address+"/pay", s.retry
-	sc.Test.Outage = source.Duration(3 * time.Second)
+	sc.Test.Outage = source.Duration(4 * time.Second)
 	if !strings.HasPrefix(name, "reads") {
 		sc.Destination = brokers.Destination{}
 	}
 	if s.broker != "" {
 		sc.Test.Create = []string{queue}
 	}
-	if s.cause.outcome == evidence.Stuck {
+	if s.cause.outcome == evidence.Stuck || strings.HasSuffix(name, "-open") {
 		sc.Timeout = source.Duration(5 * time.Second)
 	}
 	if test.Setup.Choice = (history.Choice{Strict: fault.Hazards()}); s.only != "" {
@@ -81,7 +81,7 @@ func newServiceTest(t *testing.T, name string) *Test {
 func TestServices(t *testing.T) {
 	t.Parallel()
 	for name, s := range services {
-		if name == "fails" {
+		if name == "fails" || name == "publishes-nothing" {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
@@ -104,6 +104,22 @@ func TestServices(t *testing.T) {
 func TestFailedRequestOfTheBaselineRunIsExplained(t *testing.T) {
 	t.Parallel()
 	expectRefusal(t, newServiceTest(t, "fails"), "500 Internal Server Error: try again later; the program's last error: ")
+}
+
+func TestCommandThatHidesAFailureIsRefused(t *testing.T) {
+	t.Parallel()
+	test := newServiceTest(t, "fails")
+	sc := &test.Lab.Scenario
+	sc.SetMessage("")
+	sc.Test.Request = "curl -s -d order-{n} " + strings.TrimPrefix(sc.Test.Request, "POST ")
+	expectRefusal(t, test, "with curl, add -f")
+}
+
+func TestServiceThatPublishesNothingIsNotSafe(t *testing.T) {
+	t.Parallel()
+	test := newServiceTest(t, "publishes-nothing")
+	test.Lab.Scenario.Settle = source.Duration(time.Second / 4)
+	expect(t, test, assert.Inconclusive)
 }
 
 func TestServiceThatReadsItsEventsMustSaySo(t *testing.T) {

@@ -59,6 +59,9 @@ func (t *Test) perform(ctx context.Context, command []string, reserve func(int64
 		return nil, err
 	}
 	result, err := t.engine(command, reserve).Run(ctx)
+	if gone := group.Check(ctx); gone != nil {
+		return nil, gone
+	}
 	if err == nil && t.Setup.Scout {
 		result.evidence.Env = slices.Concat(os.Environ(), sc.Test.Env)
 		result.Proposals = propose.Probes(ctx, result.evidence)

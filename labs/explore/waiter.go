@@ -131,11 +131,14 @@ func (w *wait) busy(ctx context.Context, st ledger.State) (bool, error) {
 	return w.pending(ctx, st)
 }
 
-// keepRunning restarts the program and repeats failed requests.
+// keepRunning restarts the program, ends unanswered requests and repeats failed requests.
 func (w *wait) keepRunning(ctx context.Context, st ledger.State) error {
 	ended, err := w.supervisor.keepRunning(ctx, w.since(st.Advanced))
 	if st.Settled > w.settled {
 		w.futile, w.settled = 0, st.Settled
+	}
+	if limit := w.patience / 2; w.course.Stage != history.Baseline && !st.Holding && w.since(st.Advanced) > limit {
+		w.client.giveUp(limit)
 	}
 	if ended {
 		w.ends, w.futile = w.ends+1, w.futile+1

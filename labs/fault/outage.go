@@ -6,7 +6,7 @@ import "github.com/mqlab/mqlab/gate/moment"
 var Outage = define(Kind{
 	ID:       "outage",
 	Hazard:   Connection,
-	Help:     "the broker, or the server of the request, stays away for a while",
+	Help:     "the broker, or the server of the events, stays away for a while",
 	Story:    "mqlab keeps the destination of the events away for a while",
 	Error:    "a server was away",
 	Strike:   func(t Target, _ moment.Moment) { t.TakeAway() },

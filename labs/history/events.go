@@ -24,6 +24,7 @@ type Publication struct {
 	Unconfirmed bool      `json:"unconfirmed,omitempty"` // the program has asked for no confirm
 	Half        bool      `json:"half,omitempty"`        // the publication is the commit of a half message
 	Why         string    `json:"why,omitempty"`         // for a publication that the broker has not kept
+	Late        bool      `json:"late,omitempty"`        // the publication has failed after the request's answer
 	Read        bool      `json:"read,omitempty"`        // the program has got the publication from another queue or topic
 }
 

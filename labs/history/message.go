@@ -56,8 +56,9 @@ type Work struct {
 // Post is an HTTP POST about a message.
 type Post struct {
 	Server string `json:"server"`
-	Line   string `json:"line"`          // the method and the path, without the parts that vary
-	Key    int    `json:"key,omitempty"` // numbers the message's idempotency keys from 1; 0 means no key
+	Line   string `json:"line"`             // the method and the path, without the parts that vary
+	Key    int    `json:"key,omitempty"`    // numbers the message's idempotency keys from 1; 0 means no key
+	Probed bool   `json:"probed,omitempty"` // a probe shows the request
 }
 
 // Ending says how a message has left its source.

@@ -24,9 +24,6 @@ type Profile struct {
 	Lag     time.Duration `json:"lag,omitempty"`     // from the last ack until the work is done
 	Settle  time.Duration `json:"settle,omitempty"`  // the user's --settle
 
-	// Probed lists the files and servers of the program's work that a probe reads.
-	Probed []string `json:"probed,omitempty"`
-
 	Events   Events `json:"events,omitempty"`   // the publishes about each message
 	Unmarked Events `json:"unmarked,omitempty"` // the same for publishes that mention no message
 }

@@ -4,6 +4,7 @@ package servers
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -34,17 +35,29 @@ type child struct {
 	done   chan struct{}
 	err    error       // valid after done is closed
 	output launch.Tail // as above
+	port   int         // 0 for the set-up
+	leash  *os.File    // the command ends when this pipe closes
 }
 
-func (g *Group) spawn(command string, env []string) (*child, error) {
-	c := &child{mark: "MQLAB_SERVER=" + rand.Text(), done: make(chan struct{})}
-	c.cmd = exec.Command("sh", "-c", command) //nolint:noctx // Stop ends the command in order
+// leashed runs its argument, and kills its process group when the file 3 ends. A killed mqlab thus
+// leaves no server behind.
+const leashed = `(read -r _ <&3; kill -KILL 0) >/dev/null 2>&1 & exec sh -c "$1" 3<&-`
+
+func (g *Group) spawn(command string, env []string, port int) (*child, error) {
+	collar, leash, err := os.Pipe()
+	if err != nil {
+		return nil, err
+	}
+	defer collar.Close() //nolint:errcheck // the command has its own copy
+	c := &child{mark: "MQLAB_SERVER=" + rand.Text(), done: make(chan struct{}), port: port, leash: leash}
+	c.cmd = exec.Command("sh", "-c", leashed, "sh", command) //nolint:noctx // Stop ends the command in order
+	c.cmd.ExtraFiles = []*os.File{collar}
 	c.cmd.Env = append(append(os.Environ(), env...), c.mark)
 	c.cmd.Stdout, c.cmd.Stderr, c.cmd.WaitDelay = &c.output, &c.output, time.Second
 	c.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	wait, err := process.Start(c.cmd)
 	if err != nil {
-		return nil, err
+		return nil, errors.Join(err, leash.Close())
 	}
 	g.running = append(g.running, c)
 	go func() { // ends with the command; Stop waits for that
@@ -94,9 +107,9 @@ func (g *Group) serve(ctx context.Context, s labs.Server, env []string) error {
 		return fmt.Errorf("port %d is in use, so the program would reach another server; "+
 			"stop that server, or choose another port", s.Port)
 	}
-	c, err := g.spawn(s.Command, env)
+	c, err := g.spawn(s.Command, env, s.Port)
 	if err == nil {
-		err = c.await(ctx, s.Port)
+		err = c.await(ctx)
 	}
 	if err != nil {
 		return fmt.Errorf("start the server for port %d: %w", s.Port, err)
@@ -104,8 +117,8 @@ func (g *Group) serve(ctx context.Context, s labs.Server, env []string) error {
 	return nil
 }
 
-func (c *child) await(ctx context.Context, port int) (err error) {
-	for ended := c.done; err == nil && !accepts(ctx, port); {
+func (c *child) await(ctx context.Context) (err error) {
+	for ended := c.done; err == nil && !accepts(ctx, c.port); {
 		select {
 		case <-ended: // a command that succeeds may have left a daemon
 			ended, err = nil, c.failure()
@@ -127,7 +140,7 @@ func accepts(ctx context.Context, port int) bool {
 
 // run runs a command to its end. Processes that the command leaves behind run until Stop.
 func (g *Group) run(ctx context.Context, command string, env []string) error {
-	c, err := g.spawn(command, env)
+	c, err := g.spawn(command, env, 0)
 	if err != nil {
 		return err
 	}
@@ -139,6 +152,23 @@ func (g *Group) run(ctx context.Context, command string, env []string) error {
 	}
 }
 
+// Check returns an error if a server has gone away. The program is then not to blame for its failures.
+func (g *Group) Check(ctx context.Context) error {
+	for _, c := range g.running {
+		if c.port == 0 || accepts(ctx, c.port) || ctx.Err() != nil {
+			continue
+		}
+		gone := fmt.Errorf("--server: the server for port %d has gone away during the test", c.port)
+		select {
+		case <-c.done:
+			return errors.Join(gone, c.failure())
+		default:
+			return gone
+		}
+	}
+	return nil
+}
+
 // Stop ends all processes, the latest server first.
 func (g *Group) Stop() {
 	for i := len(g.running) - 1; i >= 0; i-- {
@@ -148,6 +178,7 @@ func (g *Group) Stop() {
 		default:
 			c.terminate()
 		}
+		c.leash.Close() //nolint:errcheck // nothing was written
 		process.EndMarked(c.mark)
 		<-c.done
 	}

@@ -89,6 +89,18 @@ func (c *Call) Replies() []byte {
 	return Read(c.watcher.ledger, func(*Records) []byte { return slices.Clone(c.replies) })
 }
 
+// Rewind forgets the replies to a call, so that the request can be made again. The result is false if
+// the instance has ever answered a request, or if a fault may be the cause of the failure.
+func (c *Call) Rewind() bool {
+	return Read(c.watcher.ledger, func(r *Records) bool {
+		if c.watcher.instance.answered || c.message.trial.Struck() {
+			return false
+		}
+		c.replies, r.callers.answering = nil, max(0, r.callers.answering-1)
+		return true
+	})
+}
+
 // Succeed ends a call that has got its answer. A kill before this moment takes the answer with it.
 // An earlier kill does not, because the caller has the answer.
 func (c *Call) Succeed(ctx context.Context) {
@@ -109,7 +121,7 @@ func (r *Records) answered(c *Call, by *Instance) {
 	if r.end(c); !m.Call.Answered {
 		r.Advanced = r.Moved
 	}
-	m.Call.Answered, m.Optional, m.Settled = true, false, r.Moved
+	m.Call.Answered, m.Optional, m.Settled, by.answered = true, false, r.Moved, true
 	if r.config.Source.OnlyRequests { // otherwise the ack of the request's event ends the work
 		r.acknowledged(numbers, by)
 		if m.Ending = history.Acked; by.Stopping {

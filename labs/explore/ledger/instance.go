@@ -29,12 +29,13 @@ type Instance struct {
 	Rewrites      moment.Line // changes about earlier messages before the subscription
 	Output        launch.Tail
 
-	startup time.Duration // until Ready
-	severed time.Time     // zero once the instance has subscribed again
-	frozen  bool
-	desk    desk
-	ports   map[uint16]uint16 // on which the instance listens, by the port that it has asked for
-	clients map[string]bool   // for each accepted connection, whether mqlab has made it
+	startup  time.Duration // until Ready
+	severed  time.Time     // zero once the instance has subscribed again
+	frozen   bool
+	answered bool // a request to the instance has succeeded
+	desk     desk
+	ports    map[uint16]uint16 // on which the instance listens, by the port that it has asked for
+	clients  map[string]bool   // for each accepted connection, whether mqlab has made it
 }
 
 // Ended reports whether all processes of the instance have ended.

@@ -21,7 +21,6 @@ type Proxy interface {
 	Drained(ctx context.Context) error
 	Sever() int
 	Away(away bool)
-	Accepted() int
 }
 
 // Ledger guards the records. One goroutine drives the test, and the proxy and the tracer call in

@@ -250,7 +250,7 @@ func (r *Records) unsent(p wire.Publication, about moment.Moment, why string, by
 	for _, n := range numbers {
 		if m := r.messages[n]; len(m.Unsent) < timing.MostWork {
 			failed := m.publication(p)
-			failed.Why = why
+			failed.Why, failed.Late = why, m.Call.Answered
 			m.Unsent = append(m.Unsent, failed)
 		}
 	}

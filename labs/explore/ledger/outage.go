@@ -6,9 +6,8 @@ import (
 
 // outage is the state of a fault that keeps the broker or another server away.
 type outage struct {
-	on       bool
-	server   string // empty for the broker
-	attempts int    // the requests to the server that have failed
+	on     bool
+	server string // empty for the broker
 }
 
 func (t *target) TakeAway() {
@@ -28,17 +27,8 @@ func (t *Trial) failsAway(m moment.Moment, by *Instance) bool {
 	if !o.on || m.Verb != moment.Send || m.Target != o.server {
 		return false
 	}
-	o.attempts++
 	by.Process.Fail(m.Thread)
 	return true
-}
-
-// Attempts returns a number that grows whenever the program tries to reach the absent server.
-func (r *Records) Attempts() int {
-	if o := r.Current.outage; o.server != "" {
-		return o.attempts
-	}
-	return r.Proxy.Accepted()
 }
 
 // Restore ends an outage.

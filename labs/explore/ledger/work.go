@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -199,7 +200,7 @@ func (d *desk) assemble(m moment.Moment, data []byte) *request {
 	if head, begins := moment.RequestOf(data); begins || req == nil {
 		req = &request{Request: head}
 	} else {
-		req.Left -= len(data)
+		req.Left, req.Key = req.Left-len(data), cmp.Or(req.Key, moment.KeyIn(data))
 	}
 	req.numbers = slices.Compact(slices.Sorted(slices.Values(slices.Concat(req.numbers, m.Numbers))))
 	if req.Left <= 0 {

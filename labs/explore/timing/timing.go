@@ -190,10 +190,8 @@ const (
 	// Outage is the default bound of an outage. It outlasts three attempts of 3 s each, which is the
 	// default of RocketMQ's client, and four attempts with pauses that double from a second.
 	Outage = 15 * time.Second
-	// outageQuiet and outageGaps end an outage early: the program has made no attempt for so long, and
-	// for so many of its longest pauses between two attempts.
-	outageQuiet = 2500 * time.Millisecond
-	outageGaps  = 3
+	// WarmUp is how long a new instance may answer a request with 503.
+	WarmUp = 10 * time.Second
 	// MostReply bounds the bytes of an answer that are kept to describe a failure.
 	MostReply = 2048
 )

@@ -173,7 +173,3 @@ func LockstepOf(p *history.Profile, sending time.Duration, starting bool) Lockst
 func RetryPause(attempts int) time.Duration {
 	return min(longestRetry, firstRetry*time.Duration(attempts*attempts))
 }
-
-// GivenUp returns the silence after which a program has given up on a server. gap is its longest
-// pause between two attempts.
-func GivenUp(gap time.Duration) time.Duration { return max(outageQuiet, outageGaps*gap) }
