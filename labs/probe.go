@@ -1,15 +1,10 @@
 package labs
 
 import (
-	"cmp"
 	"errors"
-	"net/url"
-	"path/filepath"
+	"fmt"
 	"regexp"
-	"slices"
 	"strings"
-
-	"github.com/mqlab/mqlab/gate/mock"
 )
 
 // ProbeKind says how a probe reaches the program's work. Package probe has a reader for each kind.
@@ -23,42 +18,30 @@ const (
 	ProbeMock     ProbeKind = "mock" // the requests that the mocks have carried out
 	ProbePostgres ProbeKind = "postgres"
 	ProbeSQLite   ProbeKind = "sqlite"
+	ProbeMySQL    ProbeKind = "mysql" // also MariaDB
+	ProbeRedis    ProbeKind = "redis"
+	ProbeMongo    ProbeKind = "mongodb"
+	ProbeFile     ProbeKind = "file" // the lines of files
+	ProbeDir      ProbeKind = "dir"  // the names of the files in a folder
 )
 
-// ProbeForms lists the forms of a probe, for error messages.
+// ProbeForms lists the commonest forms of a probe, for error messages.
 const ProbeForms = "FILE: SELECT key FROM table, postgres://USER@HOST/DATABASE: SELECT ..., " +
 	"an http:// address, exec: COMMAND, sent, or mock"
+
+// moreProbeForms continues ProbeForms.
+const moreProbeForms = "mysql://USER@HOST/DATABASE: SELECT ..., redis://HOST: LRANGE KEY 0 -1, " +
+	"mongodb://HOST/DATABASE: COLLECTION.find(), file: PATH, dir: PATH, "
 
 // Probe is a parsed probe or seed.
 type Probe struct {
 	Kind   ProbeKind
 	Text   string // as the user wrote it
 	Target string // the address, file or command
-	Query  string // for a database
+	Query  string // for a database; for files, the clause "AS times" or nothing
+	// Password replaces the password from the environment. A probe's text never has a password.
+	Password string
 }
-
-// Reads reports whether the probe reads a file or a server, as moments name them. A server is
-// recognized by its port.
-func (p Probe) Reads(target string) bool {
-	if p.Kind == ProbeMock {
-		return strings.HasPrefix(target, mock.Prefix)
-	}
-	if p.Kind == ProbeSQLite {
-		probed, _ := filepath.Abs(p.Target) // without a working directory nothing runs
-		written, _ := filepath.Abs(target)
-		return probed == written
-	}
-	port := serverPort.FindString(target)
-	if u, err := url.Parse(p.Target); err == nil && p.Kind != ProbeCommand {
-		usual := map[string]string{"http": "80", "https": "443", "postgres": "5432", "postgresql": "5432"}
-		return port != "" && port[1:] == cmp.Or(u.Port(), u.Query().Get("port"), usual[u.Scheme])
-	}
-	numbers := strings.FieldsFunc(p.Target, func(r rune) bool { return r < '0' || r > '9' })
-	return port != "" && slices.Contains(numbers, port[1:])
-}
-
-// serverPort matches the end of an address, and of the path of PostgreSQL's socket.
-var serverPort = regexp.MustCompile(`[:.]\d+$`)
 
 // probeForm recognizes a kind of probe by its beginning, and splits the text into its parts.
 type probeForm struct {
@@ -82,7 +65,12 @@ func probeForms() []probeForm {
 		{kind: ProbeCommand, prefixes: []string{"exec:"}, split: command},
 		{kind: ProbeSent, prefixes: []string{string(ProbeSent)}, split: word},
 		{kind: ProbeMock, prefixes: []string{string(ProbeMock)}, split: filter},
+		{kind: ProbeFile, prefixes: []string{"file:"}, split: splitPath},
+		{kind: ProbeDir, prefixes: []string{"dir:"}, split: splitPath},
 		{kind: ProbePostgres, prefixes: []string{"postgres://", "postgresql://"}, split: query},
+		{kind: ProbeMySQL, prefixes: []string{"mysql://", "mysql2://", "mariadb://"}, split: query},
+		{kind: ProbeRedis, prefixes: []string{"redis://", "rediss://"}, split: query},
+		{kind: ProbeMongo, prefixes: []string{"mongodb://", "mongodb+srv://"}, split: query},
 		{kind: ProbeSQLite, prefixes: []string{""}, split: query},
 	}
 }
@@ -95,22 +83,74 @@ func ProbeKinds() (kinds []ProbeKind) {
 	return kinds
 }
 
+var (
+	// sqlStart tells a query for a SQLite database named file or dir from a path.
+	sqlStart = regexp.MustCompile(
+		`(?i)^\s*(--|/\*|(SELECT|WITH|VALUES|PRAGMA|INSERT|REPLACE|UPDATE|DELETE|CREATE|DROP|ALTER|BEGIN)[\s(*;'"])`)
+	timesClause = regexp.MustCompile(`(?i)(?:\s+/\s*(\d+(?:\.\d+)?))?\s+AS\s+times\s*$`)
+	urlScheme   = regexp.MustCompile(`^[A-Za-z][\w+.:-]*://`)
+	// driverName matches the additions of JDBC and SQLAlchemy to a scheme.
+	driverName = regexp.MustCompile(`^(?:jdbc:)?(postgres|postgresql|mysql|mariadb)(?:\+\w+)?://`)
+	password   = regexp.MustCompile(`^[A-Za-z][\w+.:-]*://[^/@:\s]*:[^/\s]*@`)
+)
+
+func splitPath(text string) (path, times string, ok bool) {
+	_, rest, _ := strings.Cut(text, ":")
+	_, query, _ := strings.Cut(text, ": ")
+	times = timesClause.FindString(rest)
+	path = strings.TrimSpace(strings.TrimSuffix(rest, times))
+	return path, times, path != "" && !sqlStart.MatchString(query) && !strings.HasPrefix(rest, "//")
+}
+
+// CutTimes removes the clause "[/ AMOUNT] AS times" from the end of a query. amount is "1" if the
+// clause names no amount, and "" without a clause.
+func CutTimes(query string) (rest, amount string) {
+	m := timesClause.FindStringSubmatch(query)
+	switch {
+	case m == nil:
+		return query, ""
+	case m[1] == "":
+		m[1] = "1"
+	}
+	return strings.TrimSuffix(query, m[0]), m[1]
+}
+
 // ParseProbe reads a probe or a seed.
 func ParseProbe(text string) (Probe, error) {
+	plain := driverName.ReplaceAllString(text, "$1://")
+	scheme := urlScheme.FindString(plain)
 	for _, form := range probeForms() {
 		for _, prefix := range form.prefixes {
-			if target, query, ok := form.split(text); ok && strings.HasPrefix(text, prefix) {
+			target, query, ok := form.split(plain)
+			switch {
+			case !strings.HasPrefix(plain, prefix), prefix == "" && scheme != "":
+			case ok:
 				return Probe{Kind: form.kind, Text: text, Target: target, Query: query}, nil
+			case prefix == scheme && scheme != "":
+				return Probe{}, errors.New(`the address needs a colon, a space and a query; a probe is ` + allProbeForms)
 			}
 		}
 	}
-	return Probe{}, errors.New("a probe is " + ProbeForms)
+	if scheme != "" {
+		return Probe{}, fmt.Errorf("mqlab has no client for %s; use the store's own client, as in "+
+			`'exec: cqlsh -e "SELECT id FROM shop.payments"'; a probe is %s`, scheme, allProbeForms)
+	}
+	return Probe{}, errors.New("a probe is " + allProbeForms)
+}
+
+var allProbeForms = strings.Replace(ProbeForms, "an http://", moreProbeForms+"an http://", 1)
+
+// PasswordVariable returns the environment variable from which a kind takes its password, or "".
+func (k ProbeKind) PasswordVariable() string {
+	return map[ProbeKind]string{
+		ProbePostgres: "PGPASSWORD", ProbeMySQL: "MYSQL_PWD", ProbeRedis: "REDISCLI_AUTH", ProbeMongo: "MONGODB_PASSWORD",
+	}[k]
 }
 
 // noPassword is the error for a password in a lab, because every run folder keeps a copy of the
 // lab.
 const noPassword = "an address with a password would be kept with every run: " +
-	"set PGPASSWORD for PostgreSQL, or use exec: COMMAND"
+	"set PGPASSWORD for PostgreSQL, MYSQL_PWD, REDISCLI_AUTH or MONGODB_PASSWORD, or use exec: COMMAND"
 
 func (c *checker) probe(at, text string) {
 	c.refuse(hasPassword(text), at, noPassword)
@@ -119,12 +159,4 @@ func (c *checker) probe(at, text string) {
 	}
 }
 
-func hasPassword(probe string) bool {
-	at, _, _ := strings.Cut(probe, ": ")
-	u, err := url.Parse(at)
-	if err != nil || u.User == nil {
-		return false
-	}
-	_, has := u.User.Password()
-	return has
-}
+func hasPassword(probe string) bool { return password.MatchString(probe) }

@@ -12,6 +12,7 @@ has javac || has "${JAVA_HOME:-}/bin/javac" || missing+=(openjdk-17-jdk-headless
 has mvn || missing+=(maven)
 has initdb || compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || missing+=(postgresql)
 has redis-server || missing+=(redis-server)
+has mariadbd || has /usr/sbin/mariadbd || missing+=(mariadb-server) # for the tests of probes
 has python3 || missing+=(python3)   # for the gate's Python client
 has node || missing+=(nodejs)       # for the tracer's tests
 has npm || missing+=(npm)           # for scripts/pages.sh, like chromium
@@ -35,6 +36,16 @@ elif [ "$(id -u)" = 0 ] && has apt-get; then
   DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends "${missing[@]}" >/dev/null
 else
   echo "install these Debian packages or their equivalents: ${missing[*]}" >&2
+fi
+
+# Debian has no MongoDB. compose/database/databasetest looks into this folder.
+mongodb=${XDG_CACHE_HOME:-$HOME/.cache}/mqlab/mongodb
+if has mongod || has "$mongodb/bin/mongod"; then
+  echo "MongoDB is installed"
+elif has micromamba; then
+  micromamba create --quiet --yes --prefix "$mongodb" --override-channels --channel conda-forge mongodb
+else
+  echo "install mongod, or micromamba and run this script again; else the tests with MongoDB are skipped" >&2
 fi
 
 export CGO_ENABLED=0 GOGC=400 # as in scripts/test.sh, which reuses the compiled packages

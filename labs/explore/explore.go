@@ -41,6 +41,8 @@ type Engine struct {
 	Clock   timing.Clock
 	// Read returns the rows of a probe.
 	Read func(context.Context, labs.Probe) ([]string, error)
+	// Check returns the error of a probe that can never work; see probe.Check. Check may be nil.
+	Check func(context.Context, labs.Probe) error
 	// Call makes a request of the scenario. Only a scenario with a request needs Call.
 	Call func(context.Context, labs.Fixture, caller.Guide) error
 	// Reserve returns the first of some unused message numbers.
@@ -203,7 +205,7 @@ func (e *Engine) assemble() (*explorer, error) {
 	s.course.CommitWait = timing.FirstCommit(patience)
 	s.ledger.With(func(r *ledger.Records) { r.Current = r.Add(labs.Injection{Name: "baseline run"}) })
 	supervisor := &supervisor{shared: s, command: e.Command, open: e.Open}
-	prober := &prober{shared: s, supervisor: supervisor, read: e.Read, results: probes, scouts: setup.Scout}
+	prober := &prober{shared: s, supervisor: supervisor, read: e.Read, check: e.Check, results: probes, scouts: setup.Scout}
 	client := &client{shared: s, supervisor: supervisor, prober: prober, call: e.Call, patience: patience}
 	waiter := &waiter{shared: s, supervisor: supervisor, prober: prober, client: client, patience: patience}
 	injector := &injector{

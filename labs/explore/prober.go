@@ -29,6 +29,7 @@ type prober struct {
 	*shared
 	supervisor *supervisor
 	read       func(context.Context, labs.Probe) ([]string, error)
+	check      func(context.Context, labs.Probe) error
 	results    []*probeResult
 	scouts     bool // there is no probe yet, so any trace of a message counts
 	looks      []history.Look
@@ -36,6 +37,20 @@ type prober struct {
 	begun      history.Counts // the highest count
 	at         time.Time      // when the latest look began
 	took       time.Duration
+}
+
+// lookEarly refuses a probe that can never work. The program must have started, because the program
+// may create its database or start its server.
+func (p *prober) lookEarly(ctx context.Context) error {
+	for _, result := range p.results {
+		if p.check == nil {
+			break
+		}
+		if err := p.check(ctx, result.probe); err != nil {
+			return history.Obstacle{Err: err}
+		}
+	}
+	return nil
 }
 
 // look reads all probes.

@@ -33,6 +33,9 @@ func (p *profiler) baseline(ctx context.Context) error {
 		return err
 	}
 	subscribed, learned := p.clock.Now(), p.supervisor.launcher.Learned()
+	if err := p.prober.lookEarly(ctx); err != nil {
+		return err
+	}
 	if cursor, ok := p.source.(sources.Cursor); ok {
 		p.profile.Rhythm.FromLatest = cursor.FromLatest()
 		used, all := cursor.Partitions()

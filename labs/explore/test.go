@@ -125,6 +125,7 @@ func (t *Test) engine(command []string, reserve func(int64) (int64, error)) *Eng
 		Call: func(ctx context.Context, f labs.Fixture, g caller.Guide) error {
 			return caller.Call(ctx, f, sc.Test.Env, g)
 		},
+		Check:    probe.Check,
 		Reserve:  reserve,
 		Judge:    t.Judge,
 		Progress: t.Progress,

@@ -3,9 +3,11 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"time"
 
 	"github.com/mqlab/mqlab/labs"
@@ -13,6 +15,9 @@ import (
 
 // timeout limits each probe or seed operation.
 const timeout = 10 * time.Second
+
+// connectTimeout is shorter than timeout, so that a silent server differs from a query that waits for a lock.
+const connectTimeout = 5 * time.Second
 
 // ErrNothingYet means that the program has not created the probed file or table yet.
 var ErrNothingYet = errors.New("the probe finds nothing to read")
@@ -23,13 +28,18 @@ type access struct {
 	seed func(context.Context, labs.Probe) error
 }
 
-// accessTo returns the code for a kind. labs.ProbeSent has none, because only the caller sees
-// the program's publishes.
+// accessTo returns the code for a kind. labs.ProbeSent and labs.ProbeMock have none, because only
+// the caller sees the program's publishes and requests.
 func accessTo(kind labs.ProbeKind) access {
 	return map[labs.ProbeKind]access{
 		labs.ProbeHTTP:     {read: fetch},
 		labs.ProbeCommand:  {read: readCommand, seed: seedCommand},
 		labs.ProbePostgres: {read: database(openPostgres).read, seed: database(openPostgres).seed},
+		labs.ProbeMySQL:    {read: readMySQL, seed: database(openMySQL).seed},
+		labs.ProbeRedis:    {read: readRedis, seed: seedRedis},
+		labs.ProbeMongo:    {read: readMongo, seed: seedMongo},
+		labs.ProbeFile:     {read: readLines},
+		labs.ProbeDir:      {read: readNames},
 		labs.ProbeSQLite:   {read: readSQLite, seed: database(openSQLite).seed},
 	}[kind]
 }
@@ -44,12 +54,16 @@ func Read(ctx context.Context, p labs.Probe) ([]string, error) {
 	defer cancel()
 	rows, err := read(ctx, p)
 	if err != nil {
-		return nil, fmt.Errorf("probe %q: %w", p.Text, err)
+		return nil, fmt.Errorf("probe %q: %w", p.Text, withHint(p, err))
 	}
 	return rows, nil
 }
 
-// Write runs a seed of the form "FILE: SQL" or "exec: COMMAND". An empty seed does nothing.
+// passwordOf returns the password for a probe's server, or "".
+func passwordOf(p labs.Probe) string { return cmp.Or(p.Password, os.Getenv(p.Kind.PasswordVariable())) }
+
+// Write runs a seed: a database and a statement as in a probe, or "exec: COMMAND".
+// An empty seed does nothing.
 func Write(ctx context.Context, text string) error {
 	if text == "" {
 		return nil
@@ -57,12 +71,13 @@ func Write(ctx context.Context, text string) error {
 	p, err := labs.ParseProbe(text)
 	seed := accessTo(p.Kind).seed
 	if err != nil || seed == nil {
-		return fmt.Errorf("seed %q: expected FILE: SQL, postgres://USER@HOST/DATABASE: SQL, or exec: COMMAND", text)
+		return fmt.Errorf("seed %q: expected FILE: SQL, postgres://USER@HOST/DATABASE: SQL, or exec: COMMAND; "+
+			"mysql://, redis:// and mongodb:// work too", text)
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	if err := seed(ctx, p); err != nil {
-		return fmt.Errorf("seed %q: %w", text, err)
+		return fmt.Errorf("seed %q: %w", text, withHint(p, err))
 	}
 	return nil
 }

@@ -1,16 +1,17 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
-	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/stdlib"
@@ -20,12 +21,26 @@ import (
 )
 
 // database opens a kind of SQL database. With readOnly, queries must not change the data.
-type database func(at string, readOnly bool) (*sql.DB, error)
+type database func(p labs.Probe, readOnly bool) (*sql.DB, error)
 
-func openPostgres(at string, _ bool) (*sql.DB, error) {
-	c, err := pgx.ParseConfig(at)
+// foreignParameters are options of Prisma and JDBC, which the server would refuse as unknown settings.
+var foreignParameters = []string{
+	"schema", "connection_limit", "pool_timeout", "socket_timeout", "pgbouncer", "statement_cache_size",
+	"sslaccept", "sslidentity", "max_connection_lifetime", "max_idle_connection_lifetime", "currentSchema",
+}
+
+func openPostgres(p labs.Probe, _ bool) (*sql.DB, error) {
+	c, err := pgx.ParseConfig(p.Target)
 	if err != nil {
 		return nil, err
+	}
+	c.Password, c.ConnectTimeout = cmp.Or(p.Password, c.Password), cmp.Or(c.ConnectTimeout, connectTimeout)
+	// PgBouncer refuses search_path at the start, so the default schema is not sent.
+	if schema := cmp.Or(c.RuntimeParams["schema"], c.RuntimeParams["currentSchema"]); schema != "" && schema != "public" {
+		c.RuntimeParams["search_path"] = pgx.Identifier{schema}.Sanitize()
+	}
+	for _, name := range foreignParameters {
+		delete(c.RuntimeParams, name)
 	}
 	// A pooler such as PgBouncer may not keep prepared statements.
 	c.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec
@@ -34,10 +49,10 @@ func openPostgres(at string, _ bool) (*sql.DB, error) {
 
 // openSQLite always opens the file for writing. A killed program may leave a journal, from
 // which SQLite must recover.
-func openSQLite(at string, readOnly bool) (*sql.DB, error) {
-	pragmas := "?_pragma=busy_timeout(5000)"
+func openSQLite(p labs.Probe, readOnly bool) (*sql.DB, error) {
+	at, pragmas := p.Target, "?_pragma=busy_timeout(5000)"
 	if readOnly {
-		if _, err := os.Stat(at); errors.Is(err, fs.ErrNotExist) && !strings.Contains(at, "://") {
+		if _, err := os.Stat(at); errors.Is(err, fs.ErrNotExist) {
 			return nil, fmt.Errorf("%w: there is no file %s", ErrNothingYet, at)
 		}
 		pragmas += "&_pragma=query_only(1)"
@@ -46,7 +61,7 @@ func openSQLite(at string, readOnly bool) (*sql.DB, error) {
 }
 
 func (open database) seed(ctx context.Context, p labs.Probe) error {
-	db, err := open(p.Target, false)
+	db, err := open(p, false)
 	if err != nil {
 		return err
 	}
@@ -55,14 +70,14 @@ func (open database) seed(ctx context.Context, p labs.Probe) error {
 }
 
 func (open database) read(ctx context.Context, p labs.Probe) (rows []string, err error) {
-	db, err := open(p.Target, true)
+	db, err := open(p, true)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 	tx, err := db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
 	if err != nil {
-		return nil, err
+		return nil, connectError{err}
 	}
 	defer tx.Rollback() //nolint:errcheck // read-only
 	found, err := tx.QueryContext(ctx, p.Query)
@@ -80,7 +95,8 @@ func (open database) read(ctx context.Context, p labs.Probe) (rows []string, err
 func missing(err error) bool {
 	var pg *pgconn.PgError
 	const undefinedTable = "42P01" // PostgreSQL's documentation, appendix A
-	return strings.Contains(err.Error(), "no such table") || errors.As(err, &pg) && pg.Code == undefinedTable
+	return strings.Contains(err.Error(), "no such table") || errors.As(err, &pg) && pg.Code == undefinedTable ||
+		errors.Is(err, &mysql.MySQLError{Number: mysqlNoSuchTable})
 }
 
 // scan returns the first column, repeated as often as a column named times says.
@@ -98,13 +114,13 @@ func scan(found *sql.Rows) (rows []string, err error) {
 		if err := found.Scan(into...); err != nil {
 			return nil, err
 		}
-		times := 1
+		row := []string{textOf(values[0])}
 		if len(values) > 1 && names[1] == "times" {
-			if times, err = howOften(textOf(values[1])); err != nil {
+			if row, err = repeated(row[0], textOf(values[1]), "1"); err != nil {
 				return nil, err
 			}
 		}
-		rows = append(rows, slices.Repeat([]string{textOf(values[0])}, times)...)
+		rows = append(rows, row...)
 	}
 	return rows, found.Err()
 }
@@ -118,15 +134,4 @@ func textOf(value any) string {
 		return strconv.FormatFloat(v, 'f', -1, 64)
 	}
 	return fmt.Sprint(value)
-}
-
-// howOften parses the times column, which serves programs that keep totals instead of rows.
-func howOften(text string) (int, error) {
-	const most = 1000
-	n, err := strconv.ParseFloat(text, 64)
-	isCount := n == float64(int(n)) && n >= 0 && n <= most
-	if err != nil || !isCount {
-		return 0, fmt.Errorf("%q is not a valid value for times: divide the total by the amount that each message adds", text)
-	}
-	return int(n), nil
 }

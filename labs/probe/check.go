@@ -1,0 +1,57 @@
+package probe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"time"
+
+	"github.com/mqlab/mqlab/labs"
+)
+
+// connectError marks an error that came before the query.
+type connectError struct{ error }
+
+func (e connectError) Unwrap() error { return e.error }
+
+var (
+	// contention matches the errors that the running program may cause, by its locks or its connections.
+	contention = regexp.MustCompile(`(?i)\block(ed|s)?\b|\bbusy\b|too many (clients|connections)|` +
+		`max_(user_)?connections|connection slots|max number of clients|\bloading the dataset`)
+	badLogin = regexp.MustCompile(`(?i)password|access denied|NOAUTH|WRONGPASS|authenticat|unauthorized`)
+	// mistyped matches the errors of SQLite that no later write of the program can cure.
+	mistyped = regexp.MustCompile(`syntax error|incomplete input|unrecognized token|no such (column|function)|readonly`)
+)
+
+// Check reads a probe before the first message, and returns an error that no later look would lose:
+// a wrong password, an unreachable server or a bad query. A command or an HTTP address is not tried,
+// because its error does not tell whether the work is merely missing.
+func Check(ctx context.Context, p labs.Probe) error {
+	if p.Kind == labs.ProbeSQLite { // a program may hold its lock for good
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, time.Second)
+		defer cancel()
+	} else if p.Kind.PasswordVariable() == "" && p.Kind != labs.ProbeFile && p.Kind != labs.ProbeDir {
+		return nil
+	}
+	start := time.Now()
+	_, err := Read(ctx, p)
+	if err == nil || errors.Is(err, ErrNothingYet) {
+		return nil
+	}
+	cause := errors.Unwrap(err).Error() // without the probe's text
+	waited := time.Since(start) >= timeout && !errors.As(err, new(connectError))
+	if waited || p.Kind == labs.ProbeSQLite && !mistyped.MatchString(cause) || contention.MatchString(cause) {
+		return nil
+	}
+	return err
+}
+
+// withHint names the password's variable in the error of a login.
+func withHint(p labs.Probe, err error) error {
+	if name := p.Kind.PasswordVariable(); name != "" && errors.As(err, new(connectError)) && badLogin.MatchString(err.Error()) {
+		return fmt.Errorf("%w; the password comes from %s", err, name)
+	}
+	return err
+}

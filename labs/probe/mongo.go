@@ -1,0 +1,131 @@
+package probe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/mongo"
+	"go.mongodb.org/mongo-driver/v2/mongo/options"
+
+	"github.com/mqlab/mqlab/labs"
+)
+
+// mongoDatabase matches the name of the database in a URL, which may list several hosts.
+var mongoDatabase = regexp.MustCompile(`^[^/]*//[^/]*/([^?]+)`)
+
+// withMongo parses a probe's call, and passes the call and its database to use.
+func withMongo(ctx context.Context, p labs.Probe, use func(*mongo.Database, mongoCall) error) error {
+	call, err := parseCall(p.Query)
+	if err != nil {
+		return err
+	}
+	name := mongoDatabase.FindStringSubmatch(p.Target)
+	if name == nil {
+		return errors.New("the address needs a database, as in mongodb://localhost/shop")
+	}
+	o := options.Client().SetServerSelectionTimeout(connectTimeout).ApplyURI(p.Target)
+	if password := passwordOf(p); o.Auth != nil && password != "" {
+		o.Auth.Password, o.Auth.PasswordSet = password, true
+	}
+	client, err := mongo.Connect(o)
+	if err != nil {
+		return connectError{err}
+	}
+	defer client.Disconnect(ctx) //nolint:errcheck // the server has answered
+	if err := client.Ping(ctx, nil); err != nil {
+		return connectError{err}
+	}
+	return use(client.Database(name[1]), call)
+}
+
+func seedMongo(ctx context.Context, p labs.Probe) error {
+	return withMongo(ctx, p, func(db *mongo.Database, call mongoCall) (err error) {
+		switch c := db.Collection(call.collection); call.method {
+		case "insertOne":
+			_, err = c.InsertOne(ctx, call.arg(0))
+		case "insertMany":
+			_, err = c.InsertMany(ctx, call.arg(0))
+		case "updateOne":
+			upsert := options.UpdateOne().SetUpsert(field(call.arg(2), "upsert") == true)
+			_, err = c.UpdateOne(ctx, call.arg(0), call.arg(1), upsert)
+		default:
+			err = errors.New("expected COLLECTION.insertOne, insertMany or updateOne")
+		}
+		return err
+	})
+}
+
+func readMongo(ctx context.Context, p labs.Probe) (rows []string, err error) {
+	err = withMongo(ctx, p, func(db *mongo.Database, call mongoCall) error {
+		documents, err := call.query(ctx, db)
+		if err != nil {
+			return err
+		}
+		if len(documents) == 0 {
+			names, err := db.ListCollectionNames(ctx, bson.D{{Key: "name", Value: call.collection}})
+			if err == nil && len(names) == 0 { // a user may lack the right to list collections
+				return fmt.Errorf("%w: there is no collection %s", ErrNothingYet, call.collection)
+			}
+		}
+		for _, document := range documents {
+			more, err := call.rows(document)
+			if err != nil {
+				return err
+			}
+			rows = append(rows, more...)
+		}
+		return nil
+	})
+	return rows, err
+}
+
+func (c mongoCall) query(ctx context.Context, db *mongo.Database) (documents []bson.D, err error) {
+	stages, _ := c.arg(0).(bson.A) // the server refuses another pipeline
+	writes := slices.ContainsFunc(stages, func(s any) bool { return field(s, "$out") != nil || field(s, "$merge") != nil })
+	var cursor *mongo.Cursor
+	switch collection := db.Collection(c.collection); {
+	case c.method == "find":
+		cursor, err = collection.Find(ctx, c.arg(0), options.Find().SetProjection(c.arg(1)))
+	case c.method == "aggregate" && !writes:
+		cursor, err = collection.Aggregate(ctx, c.arg(0))
+	default:
+		err = errors.New("a probe is read-only: expected COLLECTION.find, or aggregate without $out and $merge")
+	}
+	if err != nil {
+		return nil, err
+	}
+	err = cursor.All(ctx, &documents)
+	return documents, err
+}
+
+// rows returns a document as a row. Only the user's projection or pipeline can change that: a field
+// named times gives the count, and a projection of a single array gives a row for each element.
+func (c mongoCall) rows(document bson.D) (rows []string, err error) {
+	if times := field(document, "times"); times != nil && (c.method != "find" || field(c.arg(1), "times") != nil) {
+		return repeated(bsonText(document), bsonText(times), "1")
+	}
+	fields := slices.DeleteFunc(slices.Clone(document), func(f bson.E) bool { return f.Key == "_id" })
+	if c.method != "find" || !c.projectsOneField() {
+		return []string{bsonText(document)}, nil
+	}
+	for _, f := range fields { // a document without the field shows no work
+		elements, isArray := f.Value.(bson.A)
+		if !isArray {
+			elements = bson.A{f.Value}
+		}
+		for _, element := range elements {
+			rows = append(rows, bsonText(bson.A{field(document, "_id"), element}))
+		}
+	}
+	return rows, nil
+}
+
+func (c mongoCall) projectsOneField() bool {
+	projection, _ := c.arg(1).(bson.D) // the server has refused another projection
+	projection = slices.DeleteFunc(slices.Clone(projection), func(f bson.E) bool { return f.Key == "_id" })
+	return len(projection) == 1 && !slices.Contains([]string{"0", "false"}, bsonText(projection[0].Value))
+}
