@@ -3,6 +3,9 @@ package main
 import (
 	"context"
 	"fmt"
+	"os"
+	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/interactive"
 	"github.com/mqlab/mqlab/labs/propose"
@@ -15,13 +18,19 @@ func (l *learner) findProbe(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	proposals = slices.DeleteFunc(proposals, func(p propose.Proposal) bool {
+		if p.Flags == nil {
+			l.say("%s", l.printable(p.About))
+		}
+		return p.Flags == nil
+	})
 	if len(proposals) == 0 {
 		return usage("the program has handled the messages, but mqlab has not found their numbers in its work; " +
 			"write a --probe, as `mqlab test --help` describes")
 	}
 	l.say("A test needs a probe that lists the finished work, and no markers or logs. The messages went to:")
 	for i, p := range proposals {
-		l.note("%d. %s", i+1, filterOf(l.sketch()).Hide(p.About))
+		l.note("%d. %s", i+1, l.printable(p.About))
 		l.say("   %s", l.command(p.Flags))
 	}
 	if !interactive.Attended() {
@@ -33,7 +42,17 @@ func (l *learner) findProbe(ctx context.Context) error {
 	if n == 0 {
 		return usage("no probe was chosen")
 	}
+	if name, password, needed := strings.Cut(proposals[n-1].Login, "="); needed {
+		if err := os.Setenv(name, password); err != nil {
+			return environment(fmt.Errorf("set %s for the probe: %w", name, err))
+		}
+	}
 	return l.set(proposals[n-1].Flags...)
+}
+
+// printable hides the secrets and the control characters of a text that comes from the program's data.
+func (l *learner) printable(text string) string {
+	return source.Printable(filterOf(l.sketch()).Hide(text), ' ')
 }
 
 // scout does a baseline run without a probe, and looks where the messages went.

@@ -63,7 +63,7 @@ func (t *Test) perform(ctx context.Context, command []string, reserve func(int64
 		return nil, gone
 	}
 	if err == nil && t.Setup.Scout {
-		result.evidence.Env = slices.Concat(os.Environ(), sc.Test.Env)
+		result.evidence.Env, result.evidence.Scenario = slices.Concat(os.Environ(), sc.Test.Env), sc
 		result.Proposals = propose.Probes(ctx, result.evidence)
 	}
 	return result, err

@@ -1,0 +1,92 @@
+package propose
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/probe"
+)
+
+// keys searches the keys of Redis that hold a message's number in their names, or that the program has named.
+func (s *search) keys(ctx context.Context, at store, leads []Lead) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	keys, err := at.logIn(ctx, "KEYS *")
+	if err != nil && !errors.Is(err, probe.ErrNothingYet) {
+		s.cannot(at.name, err)
+	}
+	commands := map[string]string{} // the last command for each word
+	for _, l := range leads {
+		for _, words := range moment.RedisCommands(l.Data) {
+			for _, word := range words[1:] {
+				if !strings.Contains(commands[word], "INCR") {
+					commands[word] = strings.ToUpper(words[0])
+				}
+			}
+		}
+	}
+	tried := map[string]bool{}
+	for _, key := range keys {
+		pattern := s.patternOf(key, ":")
+		named := pattern != key || commands[key] != "" || len(keys) <= mostPlaces
+		if !named || tried[pattern] || len(tried) == mostPlaces {
+			continue
+		}
+		tried[pattern] = true
+		if err := s.key(ctx, at, key, pattern, strings.Contains(commands[key], "INCR")); err != nil {
+			s.cannot("the key "+pattern+" of "+at.name, errors.Unwrap(err))
+		}
+	}
+}
+
+// key proposes the command that reads a key, or all keys of its pattern. A counter keeps a total.
+func (s *search) key(ctx context.Context, at store, key, pattern string, counter bool) error {
+	kind, err := read(ctx, at.address+": TYPE "+redisWord(key), at.password)
+	if errors.Is(err, probe.ErrNothingYet) { // the key has expired
+		return nil
+	}
+	query := map[string]string{
+		"string": "GET %s", "list": "LRANGE %s 0 -1", "set": "SMEMBERS %s", "hash": "HGETALL %s",
+		"zset": "ZRANGE %s 0 -1", "stream": "XRANGE %s - +", "ReJSON-RL": "JSON.GET %s",
+	}[lastWord(strings.Join(kind, " "))]
+	if query == "" {
+		return err
+	}
+	if counter {
+		query = strings.Replace(query, "ZRANGE %s 0 -1", "ZRANGE %s 0 -1 WITHSCORES", 1)
+		query += s.timesClause(ctx, at, fmt.Sprintf(query, redisWord(key)))
+	}
+	c := candidate{Proposal: Proposal{About: "the key " + pattern + " of " + at.name}, name: pattern}
+	return s.try(ctx, at, fmt.Sprintf(query, redisWord(pattern)), c)
+}
+
+// timesClause returns the clause for a query whose single row for a message ends with a total, or "".
+func (s *search) timesClause(ctx context.Context, at store, query string) string {
+	rows, _ := read(ctx, at.address+": "+query, at.password) // the caller reads again
+	i := slices.IndexFunc(rows, func(row string) bool { return s.matcher.Find([]byte(row)) != nil })
+	if _, most := bounds(s.matcher.Count(rows)); most != 1 {
+		return ""
+	}
+	switch amount, _ := strconv.ParseFloat(lastWord(rows[i]), 64); { // other text is no total
+	case amount == 1:
+		return " AS times"
+	case amount > 0:
+		return " / " + lastWord(rows[i]) + " AS times"
+	}
+	return ""
+}
+
+func lastWord(row string) string { return row[strings.LastIndexByte(row, ' ')+1:] }
+
+// redisWord quotes a key for a probe's command.
+func redisWord(key string) string {
+	if !strings.ContainsAny(key, " \t\r\n\"'\\") {
+		return key
+	}
+	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(key) + `"`
+}
