@@ -165,6 +165,11 @@ func (v *view) tolerates(fault string, o evidence.Outcome) string {
 	if v.Course.Stage == history.Baseline {
 		return ""
 	}
+	for _, t := range v.Trials {
+		if by := v.Setup.Choice.Tolerates(t.Fault.Formerly, o); by != "" && t.Fault.Name == fault {
+			return by
+		}
+	}
 	return v.Setup.Choice.Tolerates(fault, o)
 }
 

@@ -170,7 +170,9 @@ func gaps(v *view) (findings []evidence.Finding) {
 		"the first instance began at the latest offset, so such a crash may lose messages; "+
 			"set auto.offset.reset=earliest")
 	for _, part := range v.Setup.Choice.Only {
-		named := func(t history.Trial) bool { return t.Struck() && history.Names(part, t.Fault.Name) }
+		named := func(t history.Trial) bool {
+			return t.Struck() && (history.Names(part, t.Fault.Name) || history.Names(part, t.Fault.Formerly))
+		}
 		add(!slices.ContainsFunc(v.Trials, named), required, fmt.Sprintf("faults named %q", part),
 			"no such fault has struck; compare --only with the names above")
 	}

@@ -79,6 +79,7 @@ func (t *Test) Subject() []string {
 // Injection is a fault of a test, with its messages.
 type Injection struct {
 	Name      string          `json:"name,omitempty" jsonschema:"the fault's name in reports"`
+	Formerly  string          `json:"formerly,omitempty" jsonschema:"another name for --only and --accept"`
 	Messages  int             `json:"messages,omitempty" jsonschema:"how many messages the program gets at once; default 1"`
 	Every     source.Duration `json:"every,omitempty" jsonschema:"send the messages at this interval instead of at once, until the fault strikes"`
 	Meanwhile int             `json:"meanwhile,omitempty" jsonschema:"how many more messages are sent after the fault, before the restart"`
@@ -86,6 +87,14 @@ type Injection struct {
 	NewGroup  bool            `json:"new-group,omitempty" jsonschema:"the fault strikes a new instance whose consumer group seems never to have committed; needs a broker on which a new group can miss messages"`
 	Halt      Strike          `json:"halt" jsonschema:"where and how the fault strikes"`
 	Then      Moment          `json:"then,omitzero" jsonschema:"kill the next instance too, before this moment, counted from its start"`
+}
+
+// Names returns the names by which --only and --accept know the fault.
+func (f Injection) Names() []string {
+	if f.Formerly == "" {
+		return []string{f.Name}
+	}
+	return []string{f.Name, f.Formerly}
 }
 
 // Moment names a moment of a traced program.

@@ -26,9 +26,11 @@ const (
 
 // Moment is one action of a program, or one delivery to it.
 type Moment struct {
-	Verb    string   `json:"verb"`
-	Target  string   `json:"target,omitempty"`  // a file, a server, or the destination of a published message
-	Text    string   `json:"text,omitempty"`    // the readable beginning of the written data
+	Verb   string `json:"verb"`
+	Target string `json:"target,omitempty"` // a file, a server, or the destination of a published message
+	Text   string `json:"text,omitempty"`   // the readable beginning of the written data
+	// Title names a request better than Text does; see Namer. Patterns and plans ignore the title.
+	Title   string   `json:"title,omitempty"`
 	Numbers []string `json:"numbers,omitempty"` // the messages that the moment mentions
 	// Provisional marks a part of a transaction. A crash before this moment has the same
 	// result as a crash before the commit.
@@ -39,7 +41,7 @@ type Moment struct {
 	Encrypted   int  `json:"encrypted,omitempty"` // the size of a request under TLS
 	// Unconfirmed marks a publish for which the program gets no confirm.
 	Unconfirmed bool   `json:"unconfirmed,omitempty"`
-	Connection  string `json:"-"` // of a push
+	Connection  string `json:"-"` // of a push or a request
 	// Late is set if the program has acknowledged the message that this moment works on.
 	Late     bool      `json:"late,omitempty"`
 	Time     time.Time `json:"time,omitzero"`
@@ -99,6 +101,8 @@ func (m Moment) Label() string {
 	switch text := []rune(m.Text); {
 	case m.Encrypted > 0:
 		return "an encrypted request to " + m.Target
+	case m.Title != "":
+		return m.Title
 	case m.Verb == Send && (m.Text == "" || m.Rest):
 		return "a request to " + m.Target
 	case m.Verb == Push:
@@ -118,6 +122,14 @@ func (m Moment) String() string {
 		s += ": " + m.Text
 	}
 	return s
+}
+
+// Titled returns the description, followed by the title in brackets.
+func (m Moment) Titled() string {
+	if m.Title == "" {
+		return m.String()
+	}
+	return m.String() + " [" + m.Title + "]"
 }
 
 // Name returns the description without the parts that differ from message to message.

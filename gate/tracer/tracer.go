@@ -77,7 +77,7 @@ type Change struct {
 	Worker      int // the process, if an ancestor of that process has connected to the broker
 	// Relay is the result of Options.Relay for the connection of a send.
 	Relay string
-	// Connection tells the accepted connections of a push apart.
+	// Connection tells the connections of sends and pushes apart.
 	Connection string
 }
 

@@ -65,12 +65,12 @@ func (t *Printer) put(when, who string, whose Tone, message, text string, colour
 	}
 	t.unfold()
 	head := fmt.Sprintf("%9s  ", when)
-	names := t.paint(whose, column(who, t.width[0])) + "  " + column(message, t.width[1]) + "  "
+	names := t.paint(whose, column(who, t.width[0])) + "  " + column(fitEnd(message, t.width[1]), t.width[1]) + "  "
 	used := len(head) + t.width[0] + t.width[1] + 4
 	if t.Width-used < 24 { // the width of the longest essential text
 		rest := t.Width - len(head) - 1
 		who = fit(who, max(rest/2, rest-runewidth.StringWidth(message)))
-		names = t.paint(whose, who) + " " + fit(message, rest-runewidth.StringWidth(who)) + "\n" + strings.Repeat(" ", len(head))
+		names = t.paint(whose, who) + " " + fitEnd(message, rest-runewidth.StringWidth(who)) + "\n" + strings.Repeat(" ", len(head))
 		used = len(head)
 	}
 	fmt.Fprintln(t.out, head+names+t.paint(colour, strings.TrimRight(fit(text, t.Width-used), " "))) //nolint:errcheck // the timeline does not affect the verdict

@@ -69,3 +69,12 @@ func fit(text string, columns int) string {
 
 // column pads or truncates text to width.
 func column(text string, width int) string { return runewidth.FillRight(fit(text, width), width) }
+
+// fitEnd is fit, but cuts the beginning. The IDs of messages mostly differ at their ends.
+func fitEnd(text string, columns int) string {
+	text = source.Printable(text, '?')
+	if excess := runewidth.StringWidth(text) - max(1, columns); excess > 0 {
+		return runewidth.TruncateLeft(text, excess+runewidth.StringWidth("…"), "…")
+	}
+	return text
+}

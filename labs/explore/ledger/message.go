@@ -297,6 +297,6 @@ func (r *Records) worked(m moment.Moment, by *Instance, status history.Word) {
 		by.Rewrites = append(by.Rewrites, m)
 	}
 	if len(r.Current.Line) > 0 {
-		r.note(r.Current, history.Moment{Instance: by.ID, Status: status, Message: about}, "moment", m.String())
+		r.note(r.Current, history.Moment{Instance: by.ID, Status: status, Message: about}, "moment", m.Titled())
 	}
 }

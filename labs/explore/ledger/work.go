@@ -13,6 +13,7 @@ import (
 
 // desk follows which messages an instance works on. Many writes, such as a COMMIT, name no message.
 type desk struct {
+	namer     moment.Namer
 	hand      []*Message          // delivered to the instance and not settled by it
 	delivered time.Time           // when the latest message came
 	focus     []*Message          // mentioned last
@@ -156,7 +157,7 @@ func (r *Records) acknowledged(numbers []string, by *Instance) {
 // EffectOf returns the kind of a write. All writes to a SQLite database are of a single kind, and
 // so are all encrypted requests to a server.
 func EffectOf(m moment.Moment) Effect {
-	if m.Provisional {
+	if m.Title = ""; m.Provisional {
 		m.Verb, m.Target = "write", m.Database()
 	}
 	if m.Encrypted > 0 || m.Verb == moment.Send && m.Text == "" {

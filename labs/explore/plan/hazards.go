@@ -16,7 +16,7 @@ func Connection(p *history.Profile, s *history.Setup) (faults []Fault) {
 	// A client that commits offsets keeps its position, and gets no redelivery.
 	if steps, points := afterChecks(p); points != nil && !p.Source.Commits {
 		f := at(of(fault.CutHeld, ""), steps, points[0])
-		f.Name, f.Meanwhile = "connection cut during the work", 1
+		f.Name, f.Formerly, f.Meanwhile = "connection cut during the work", "", 1
 		faults = append(faults, f)
 	}
 	steps, seen := p.One.Steps(), map[string]bool{}
@@ -172,7 +172,8 @@ func Instances(p *history.Profile, c history.Choice, mended []Fault) (faults []F
 	}
 	for _, f := range mended[:min(len(mended), timing.MostOfAKind/2)] {
 		if two {
-			f.Name, f.Halt.How, f.Fallbacks = "two recover from a kill "+f.Name, string(fault.KillTwin.ID), nil
+			rename(&f.Injection, "two recover from a kill ", "", "")
+			f.Halt.How, f.Fallbacks = string(fault.KillTwin.ID), nil
 			faults = append(faults, f)
 		}
 	}

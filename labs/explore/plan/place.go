@@ -1,8 +1,6 @@
 package plan
 
 import (
-	"fmt"
-	"regexp"
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -82,9 +80,9 @@ func amid(p *history.Profile) labs.Strike {
 // the step's name does not come again, for example because it holds a random word, the step is
 // found by its file or by its verb.
 func at(f labs.Injection, steps moment.Line, i int) Fault {
-	f.Name += label(steps, i)
+	appendStep(&f, "", steps, i)
 	if f.Messages > 0 {
-		f.Name = "six messages, " + f.Name
+		rename(&f, "six messages, ", "", "")
 	}
 	f.Halt.Moment = before(moment.PlaceOf(steps, i)).Moment
 	by := func(pattern string) labs.Strike {
@@ -95,27 +93,6 @@ func at(f labs.Injection, steps moment.Line, i int) Fault {
 		Fallbacks: []labs.Strike{f.Halt, by(steps[i].Object()), by(steps[i].Verb)},
 		WarmUp:    f.Halt.Nth > 1,
 	}
-}
-
-// leadingFolders matches an absolute path; the last two parts of the path name a file well enough.
-var leadingFolders = regexp.MustCompile(`^(\w+ )/[^:]+(/[^/:]+/[^/:]+)`)
-
-// label names a step for people.
-func label(steps moment.Line, i int) string {
-	const longest = 44
-	pattern := steps[i].Pattern()
-	text := []rune(leadingFolders.ReplaceAllString(pattern, "$1…$2"))
-	if len(text) > longest {
-		text = append(text[:longest-1], '…')
-	}
-	name := string(text)
-	if !steps[i].Works() {
-		name = "the " + name
-	}
-	if nth := (moment.Place{Pattern: pattern}).Count(steps, i).Nth; nth > 1 {
-		name += fmt.Sprintf(" (no. %d)", nth)
-	}
-	return name
 }
 
 // Path lists the crash points of a single message in the program's order.

@@ -157,8 +157,9 @@ func AtStartUp(rewrites []moment.Line) (faults []Fault) {
 	for i, m := range steps {
 		halt := before(moment.Place{Pattern: m.Pattern()}.Count(steps, i))
 		halt.Starting = true
-		name := "at start-up, before " + label(steps, i)
-		faults = append(faults, Fault{Injection: labs.Injection{Name: name, Fresh: true, Halt: halt}})
+		f := labs.Injection{Fresh: true, Halt: halt}
+		appendStep(&f, "at start-up, before ", steps, i)
+		faults = append(faults, Fault{Injection: f})
 	}
 	return faults
 }
@@ -188,7 +189,7 @@ func (s Situation) Impossible(f labs.Injection) string {
 	switch kind := f.Halt.Kind(); {
 	case s.Choice.Skips(kind.Hazard):
 		return history.LeftOutBySkip
-	case !s.Choice.Selects(f.Name):
+	case !slices.ContainsFunc(f.Names(), s.Choice.Selects):
 		return history.LeftOutByOnly
 	case f.NewGroup && !s.Profile.Source.NewGroups:
 		return "mqlab cannot make a group look new on this broker"

@@ -46,13 +46,13 @@ func Outages(p *history.Profile, server string) (faults []Fault) {
 	steps := p.One.Steps()
 	if i := steps.Index(moment.Publish); i >= 0 && p.Source.Requests {
 		f := at(of(fault.Outage, ""), steps, i)
-		f.Name = "the broker stays away"
+		f.Name, f.Formerly = "the broker stays away", ""
 		faults = append(faults, f)
 	}
 	sends := func(m moment.Moment) bool { return m.Verb == moment.Send && m.Target == server && m.Changes() }
 	if i := slices.IndexFunc(steps, sends); i >= 0 {
 		f := at(of(fault.Outage, ""), steps, i)
-		f.Name, f.Meanwhile = "the server of the events stays away", 1
+		f.Name, f.Formerly, f.Meanwhile = "the server of the events stays away", "", 1
 		faults = append(faults, f)
 	}
 	return faults

@@ -21,7 +21,7 @@ func Search(p *history.Profile, c history.Choice, crash func(Fault) (string, err
 	steps := p.One.Steps()
 	points, skipped := limit(c, crashPoints(steps, c), timing.MostPoints)
 	for i := range steps { // --only may name a point between two turning points
-		if len(c.Only) > 0 && c.Selects("before "+label(steps, i)) {
+		if len(c.Only) > 0 && (c.Selects("before "+label(steps, i)) || c.Selects("before "+patternLabel(steps, i))) {
 			points = append(points, i)
 		}
 	}

@@ -136,7 +136,8 @@ func SecondKills(p *history.Profile, starts []moment.Line, recoveries []Recovery
 		tried[course], mended = true, append(mended, r.Fault)
 		for _, i := range points {
 			f, place := r.Fault, moment.Place{Pattern: r.Line[i].Pattern()}.Count(r.Line, i)
-			f.Name, f.Then = f.Name+", then before "+label(r.Line, i), before(place).Moment
+			f.Then = before(place).Moment
+			appendStep(&f.Injection, ", then before ", r.Line, i)
 			faults = append(faults, f)
 		}
 	}
