@@ -118,7 +118,7 @@ func (c *checker) generatedMessages() {
 		if sc.Request() != "" {
 			lacks = "the request has no %s"
 		}
-		c.refuse(!strings.Contains(sc.Templates(), Placeholder),
+		c.refuse(!HasPlaceholder(sc.Templates()),
 			"$.message", lacks+", so mqlab cannot tell the messages apart", Placeholder)
 		c.refuse(len(sc.Messages) != sc.count(), "$.messages", "generated messages cannot be combined with fixtures")
 	}

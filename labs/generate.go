@@ -21,7 +21,7 @@ const maxGenerated = 10_000
 
 // numbered matches the word that contains the placeholder. That word identifies the message in
 // reports.
-var numbered = regexp.MustCompile(`[A-Za-z0-9_.:-]*\{n\}[A-Za-z0-9_.:-]*`)
+var numbered = regexp.MustCompile(`[A-Za-z0-9_.:-]*\{(n|uuid)\}[A-Za-z0-9_.:-]*`)
 
 // FreshNumber returns a clock-based message number, higher than those of earlier runs. At 16
 // numbers a second from 2026, the result fits a signed 32-bit integer for four years.
@@ -70,8 +70,8 @@ func (l *Lab) Renumbered(state string) (*Lab, error) {
 // Generate fills in the scenario's template with a number.
 func (sc *Scenario) Generate(name string, number int64) Fixture {
 	n := strconv.FormatInt(number, 10)
-	own := func(text string) string { return strings.ReplaceAll(text, Placeholder, n) }
-	id := own(numbered.FindString(sc.Templates()))
+	own := func(text string) string { return fill(text, n) }
+	id := own(strings.TrimLeft(numbered.FindString(sc.Templates()), ":")) // as in {"id":{n}}
 	f := Fixture{
 		Name:     name,
 		Number:   n,

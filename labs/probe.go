@@ -91,7 +91,7 @@ var (
 	urlScheme   = regexp.MustCompile(`^[A-Za-z][\w+.:-]*://`)
 	// driverName matches the additions of JDBC and SQLAlchemy to a scheme.
 	driverName = regexp.MustCompile(`^(?:jdbc:)?(postgres|postgresql|mysql|mariadb)(?:\+\w+)?://`)
-	password   = regexp.MustCompile(`^[A-Za-z][\w+.:-]*://[^/@:\s]*:[^/\s]*@`)
+	password   = regexp.MustCompile(`^[A-Za-z][\w+.:-]*://[^/@:\s]*:([^/\s]*)@`)
 )
 
 func splitPath(text string) (path, times string, ok bool) {
@@ -159,4 +159,8 @@ func (c *checker) probe(at, text string) {
 	}
 }
 
-func hasPassword(probe string) bool { return password.MatchString(probe) }
+// hasPassword reports whether an address has a password that is more than a variable.
+func hasPassword(probe string) bool {
+	m := password.FindStringSubmatch(probe)
+	return m != nil && (m[1] == "" || variable.FindString(m[1]) != m[1])
+}

@@ -39,7 +39,7 @@ func (c *checker) request(t *Test) {
 		return
 	}
 	_, address, short := ShortRequest(t.Request)
-	u, err := url.Parse(strings.ReplaceAll(address, Placeholder, "1"))
+	u, err := url.Parse(fill(address, "1"))
 	valid := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && !strings.ContainsAny(address, " \t\n")
 	if valid && u.Port() != "" {
 		_, err = strconv.ParseUint(u.Port(), 10, 16)

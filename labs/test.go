@@ -204,7 +204,7 @@ func (c *checker) test(t *Test) {
 		"$.test.partitions", "partitions must be between 1 and %d", MaxPartitions)
 	_, err := ParseSignal(t.StopSignal)
 	c.refuse(err != nil, "$.test.stop-signal", "%v", err)
-	c.refuse(t.Ordered && c.sc.Send == "" && (c.sc.Key == "" || strings.Contains(c.sc.Key, Placeholder)),
+	c.refuse(t.Ordered && c.sc.Send == "" && (c.sc.Key == "" || HasPlaceholder(c.sc.Key)),
 		"$.test.ordered", "ordered requires the same key for all messages, without %s", Placeholder)
 	for i, name := range t.Strict {
 		c.oneOf(fmt.Sprintf("$.test.strict[%d]", i), "hazard", name, []string{string(fault.Effects), string(fault.Broker)})

@@ -25,7 +25,7 @@ type testFlags struct {
 	driver                      brokers.Driver
 	queue, topic, group         string
 	message, send, key          string
-	seed                        string
+	seed, replace               string
 	probes                      []string
 	settle                      time.Duration
 	report, stop                string
@@ -55,7 +55,8 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringVar(&f.queue, "queue", "", "`QUEUE` that the program reads")
 	s.StringVar(&f.topic, "topic", "", "`TOPIC` that the program reads, instead of --queue")
 	s.StringVar(&f.group, "group", "", "consumer `GROUP` or subscription that the program uses for --topic")
-	s.StringVar(&f.message, "message", "", "message `BODY`, or @FILE; {n} is replaced by a unique number")
+	s.StringVar(&f.message, "message", "", "message `BODY`, or @FILE; {n} is replaced by a unique number, {uuid} by a UUID with that number")
+	s.StringVar(&f.replace, "replace", "", "put the number into `TEXT` of a real message, and keep the length; for Avro and Protobuf")
 	s.StringVar(&f.key, "key", "", "message `KEY`, which may contain {n} (default: the word in --message that contains {n})")
 	s.StringArrayVar(&f.headers, "header", nil, "add the header or property `NAME=TEXT` to each message; TEXT may contain {n}")
 	s.StringArrayVar(&f.probes, "probe", nil, "`PROBE` that lists the processed messages: 'FILE: SELECT key FROM table' (SQLite), 'postgres://USER@HOST/DATABASE: SELECT ...', 'mysql://USER@HOST/DATABASE: SELECT ...', 'redis://HOST: LRANGE KEY 0 -1', 'mongodb://HOST/DATABASE: COLLECTION.find()', 'file: PATH', 'dir: PATH', an http:// URL, 'exec: COMMAND', or sent (the messages that the program published); with several probes, each message must be once in each")
@@ -165,17 +166,10 @@ func (f *testFlags) complete() (err error) {
 		err = f.choose()
 	}
 	if err == nil {
-		err = cmp.Or(f.readAccepted(), f.completeHazards())
+		err = cmp.Or(f.readAccepted(), f.readMessage(), f.completeHazards())
 	}
 	if err != nil {
 		return err
-	}
-	if file, ok := strings.CutPrefix(f.message, "@"); ok {
-		b, err := os.ReadFile(file)
-		if err != nil {
-			return usage("--message: %w", err)
-		}
-		f.message = string(b)
 	}
 	if f.choices, err = compose.ParseChoices(registry(), f.broker); err != nil {
 		return usage("--broker: %w", err)

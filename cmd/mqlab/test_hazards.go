@@ -97,7 +97,7 @@ func (f *testFlags) completeHazards() (err error) {
 		return usage("--partitions requires a broker")
 	case f.partitions > 1 && !partitioned:
 		return usage("--partitions: mqlab tests %s with a single partition", f.driver.Name())
-	case f.ordered && strings.Contains(f.key, labs.Placeholder):
+	case f.ordered && labs.HasPlaceholder(f.key):
 		return usage("--ordered compares the messages of one key, so --key must not contain %s", labs.Placeholder)
 	}
 	f.defaults(partitioned)

@@ -88,7 +88,8 @@ func (f *testFlags) defaultName() string {
 	if !f.onlyRequests() {
 		return labs.Kebab(f.queue + f.topic)
 	}
-	fixed, _, varies := strings.Cut(requestURL.FindString(f.request), labs.Placeholder)
+	address := strings.ReplaceAll(requestURL.FindString(f.request), labs.UUIDPlaceholder, labs.Placeholder)
+	fixed, _, varies := strings.Cut(address, labs.Placeholder)
 	if varies && !strings.Contains(fixed, "?") {
 		fixed = fixed[:strings.LastIndexByte(fixed, '/')]
 	}

@@ -114,7 +114,7 @@ func (x *explorer) beyondCrashes(mended []plan.Fault) (all planned) {
 	all.add(plan.Connection(p, &x.setup), 0)
 	all.add(plan.Outages(p, x.injector.prober.eventServer(x.setup.Probes)), 0)
 	all.add(plan.Errors(p, c))
-	all.add(plan.Resends(p, &x.setup, strings.Contains(x.injector.feeder.scenario.Message, labs.Placeholder)), 0)
+	all.add(plan.Resends(p, &x.setup, labs.HasPlaceholder(x.injector.feeder.scenario.Message)), 0)
 	all.add(plan.Instances(p, c, mended))
 	all.add(plan.AtWrites(p, c, fault.KillWorker))
 	return all

@@ -3,9 +3,11 @@ package probe
 import (
 	"bytes"
 	"cmp"
+	"encoding/hex"
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/mqlab/mqlab/labs"
 )
@@ -14,17 +16,21 @@ import (
 // the program may store a message under another name.
 type Matcher struct {
 	numbers map[string]bool
-	width   int // of a number that may touch other digits; else 0
+	binary  []byte // precedes the number in the 16 bytes of a message's UUID; nil without {uuid}
+	width   int    // of a number that may touch other digits; else 0
 }
 
 // touchesDigit matches a template such as 0000-000{n}, whose number is a part of a longer number.
-var touchesDigit = regexp.MustCompile(`\d\{n\}|\{n\}\d`)
+var touchesDigit = regexp.MustCompile(`\d\{n\}|\{(n|uuid)\}\d`)
 
 // NewMatcher returns a matcher for the messages of a scenario. The matcher knows no number yet.
 func NewMatcher(sc *labs.Scenario) *Matcher {
 	m := &Matcher{numbers: map[string]bool{}}
 	if touchesDigit.MatchString(sc.Templates()) {
 		m.width = len(strconv.FormatInt(labs.FreshNumber(), 10))
+	}
+	if strings.Contains(sc.Templates(), labs.UUIDPlaceholder) {
+		m.binary, _ = hex.DecodeString(strings.ReplaceAll(labs.UUIDMiddle, "-", "")) // a constant
 	}
 	return m
 }
@@ -55,6 +61,14 @@ func (m *Matcher) Count(rows []string) map[string]int {
 }
 
 func (m *Matcher) occurrences(text []byte) (found []string) {
+	const lastGroup = 6 // bytes
+	if m.binary != nil {
+		for _, rest := range bytes.Split(text, m.binary)[1:] {
+			if n := strings.TrimLeft(hex.EncodeToString(rest[:min(len(rest), lastGroup)]), "a"); m.numbers[n] {
+				found = append(found, n)
+			}
+		}
+	}
 	for digits := range bytes.FieldsFuncSeq(text, func(r rune) bool { return r < '0' || r > '9' }) {
 		width := cmp.Or(m.width, len(digits))
 		for ; len(digits) >= width; digits = digits[1:] {

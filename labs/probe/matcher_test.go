@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"encoding/hex"
 	"maps"
 	"strconv"
 	"strings"
@@ -30,5 +31,16 @@ func TestCount(t *testing.T) {
 				t.Errorf("the counts are %v, want %v", got, c.want)
 			}
 		})
+	}
+}
+
+func TestUUIDsAsTextAndAsBytes(t *testing.T) {
+	sc := &labs.Scenario{Message: "{uuid}"}
+	m, id := NewMatcher(sc), string(sc.Generate("1", 496160995).Body)
+	m.Add("496160995")
+	compact := strings.ReplaceAll(id, "-", "")
+	raw, err := hex.DecodeString(compact)
+	if got := m.Count([]string{id, strings.ToUpper(compact), string(raw), ""}); err != nil || got["496160995"] != 3 {
+		t.Errorf("counted %v, %v", got, err)
 	}
 }

@@ -28,7 +28,7 @@ func withMongo(ctx context.Context, p labs.Probe, use func(*mongo.Database, mong
 		return errors.New("the address needs a database, as in mongodb://localhost/shop")
 	}
 	o := options.Client().SetServerSelectionTimeout(connectTimeout).ApplyURI(p.Target)
-	if password := passwordOf(p); o.Auth != nil && password != "" {
+	if password := passwordOf(p); o.Auth != nil && !o.Auth.PasswordSet && password != "" {
 		o.Auth.Password, o.Auth.PasswordSet = password, true
 	}
 	client, err := mongo.Connect(o)

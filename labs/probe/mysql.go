@@ -43,7 +43,8 @@ func openMySQL(p labs.Probe, readOnly bool) (*sql.DB, error) {
 	if options.Has("socket") {
 		c.Net, c.Addr = "unix", options.Get("socket")
 	}
-	c.User, c.Passwd = cmp.Or(u.User.Username(), options.Get("user"), "root"), passwordOf(p)
+	inURL, _ := u.User.Password()
+	c.User, c.Passwd = cmp.Or(u.User.Username(), options.Get("user"), "root"), cmp.Or(inURL, passwordOf(p))
 	c.DBName = strings.TrimPrefix(u.Path, "/")
 	modes := map[string]string{
 		"DISABLED": "false", "REQUIRED": "skip-verify", "VERIFY_CA": "true", "VERIFY_IDENTITY": "true",

@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,7 +25,7 @@ func openRedis(ctx context.Context, p labs.Probe) (*redis.Client, error) {
 		return nil, err
 	}
 	logging.Disable()
-	o.Password, o.Protocol, o.DisableIdentity = passwordOf(p), 2, true
+	o.Password, o.Protocol, o.DisableIdentity = cmp.Or(o.Password, passwordOf(p)), 2, true
 	o.MaxRetries, o.DialerRetries, o.DialTimeout = -1, 1, connectTimeout
 	o.ReadTimeout, o.ContextTimeoutEnabled = timeout, true
 	c := redis.NewClient(o)

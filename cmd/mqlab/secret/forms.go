@@ -99,5 +99,5 @@ func (f forms) find(text string) (spans []span) {
 
 // standsIn reports whether a value only stands for a later value, as a template for messages does.
 func (f forms) standsIn(value string) bool {
-	return strings.Contains(value+"}", labs.Placeholder) || f.standIn.MatchString(value) // a word ends before a brace
+	return labs.HasPlaceholder(value+"}") || f.standIn.MatchString(value) // a word ends before a brace
 }

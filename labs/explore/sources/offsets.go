@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate/wire"
@@ -88,7 +87,7 @@ func (o *offsets) Send(ctx context.Context, p Parcel) error {
 		o.sent = true
 	}
 	used, key := o.used(), o.Scenario.Key
-	if driver, ok := o.Driver.(brokers.Partitioner); ok && key != "" && !strings.Contains(key, labs.Placeholder) {
+	if driver, ok := o.Driver.(brokers.Partitioner); ok && key != "" && !labs.HasPlaceholder(key) {
 		p.Lane = driver.PartitionOf(key, len(used))
 	}
 	return o.send(ctx, p, used[p.Lane%len(used)])
