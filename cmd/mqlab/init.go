@@ -42,10 +42,16 @@ func (a *app) initCommand() *cobra.Command {
 			if err := cmp.Or(f.misplacedHazard(), a.learn(ctx, &f, flags)); err != nil {
 				return err
 			}
-			text = f.entry(flags)
-			if err := f.complete(); err != nil {
+			checked := f // complete reads the message's file, and fills in defaults
+			if err := checked.complete(); err != nil {
 				return err
 			}
+			f.driver, f.probes = checked.driver, checked.probes
+			if err := f.referToSecrets(); err != nil {
+				a.say("%s holds no secrets; before you run the test, %v", configFile, err)
+			}
+			f.broker = f.lastingBrokers()
+			text = f.entry(flags)
 		}
 		err := writeTo(configFile, os.O_EXCL, configFile, func(w io.Writer) error {
 			_, err := io.WriteString(w, configHead+text)
@@ -69,6 +75,7 @@ func (f *testFlags) entry(flags *pflag.FlagSet) string {
 	flags.VisitAll(func(flag *pflag.Flag) {
 		switch list, repeats := flag.Value.(pflag.SliceValue); {
 		case !flag.Changed, flag.Name == "dry": // a saved dry run would pass without any fault
+		case flag.Name == "broker" && len(f.broker) == 0:
 		case flag.Name == "login":
 			text += "    # Set " + envLogin + " to the program's USER:PASSWORD.\n"
 		case flag.Name == "probe" && len(f.probes) == 1:

@@ -15,9 +15,9 @@ import (
 )
 
 func (a *app) schemaCommand() *cobra.Command {
-	of := []string{"scenario", "expected", "run", "replay", "report"}
-	return &cobra.Command{Use: "schema scenario|expected|run|replay|report [PRODUCT]", Short: "print the JSON Schema of a file format",
-		Long:      "schema prints the JSON Schema of a file format.\nThe scenario schema includes the keys of all brokers, or only those of PRODUCT.\n`scenario any` and `expected any` describe the shared files in labs/any and expected/any.",
+	of := []string{"scenario", "expected", "run", "replay", "report", "tests"}
+	return &cobra.Command{Use: "schema scenario|expected|run|replay|report|tests [PRODUCT]", Short: "print the JSON Schema of a file format",
+		Long:      "schema prints the JSON Schema of a file format; tests is the format of mqlab.yaml.\nThe scenario schema includes the keys of all brokers, or only those of PRODUCT.\n`scenario any` and `expected any` describe the shared files in labs/any and expected/any.",
 		Example:   "  mqlab schema scenario kafka > scenario.schema.json\n  mqlab schema report",
 		ValidArgs: of, Args: cobra.RangeArgs(1, 2), RunE: func(_ *cobra.Command, args []string) error {
 			if !slices.Contains(of, args[0]) {
@@ -47,6 +47,8 @@ func schemaOf(format, product string) (b []byte, err error) {
 		b, err = assert.Schema()
 	case product != "":
 		return nil, usage("only the scenario schema takes a PRODUCT")
+	case format == "tests":
+		b, err = configSchema()
 	case format == "report":
 		b, err = report.Schema()
 	default:

@@ -1,8 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -24,7 +27,7 @@ func (a *app) testCommand() *cobra.Command {
 			"A condition leaves the exit code at 0, unless --strict names its hazard.\n\n" +
 			"On Linux with permission to trace, mqlab redirects the program's broker connections to the proxy.\nOtherwise the proxy takes the " +
 			"broker's usual port if that port is free, and mqlab replaces every\nbroker address in the program's environment.\n\n" +
-			"Without a queue, a topic, a request or a command, test runs the tests in " + configFile + "; see mqlab init.\n\n" + exitHelp(),
+			"Without a queue, a topic, a request or a command, test runs the tests in " + configFile + "; see mqlab init.\n\n" + testExitHelp(),
 		Example: `  mqlab test --queue payments --message '{"order_id": "order-{n}", "amount": 100}' \
     --probe 'ledger.db: SELECT order_id FROM payments' -- python3 consumer.py
   mqlab test --queue payments --message 'order-{n}' --probe 'exec: cat /data/done' --compose worker
@@ -79,4 +82,20 @@ func (a *app) prepare(ctx context.Context, f *testFlags, flags *pflag.FlagSet) e
 		return err
 	}
 	return f.complete()
+}
+
+// testExitHelp describes the exit codes in the words of a test.
+func testExitHelp() string {
+	words := map[int]string{
+		exitHeld:         "SAFE, perhaps with conditions; or the baseline run of --dry has passed",
+		exitViolated:     "NOT SAFE",
+		exitUsage:        "invalid usage or an invalid " + configFile + ", or a flag is still to be chosen",
+		exitInconclusive: "INCONCLUSIVE: the test has proved nothing, for example because the baseline run failed",
+	}
+	var b strings.Builder
+	b.WriteString("Exit codes:\n")
+	for _, e := range exitMeaning() {
+		fmt.Fprintf(&b, "  %3d  %s\n", e.Code, cmp.Or(words[e.Code], e.Text))
+	}
+	return b.String()
 }

@@ -1,10 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
+	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/google/shlex"
 	"github.com/spf13/pflag"
@@ -16,6 +20,9 @@ import (
 // configFile keeps the flags of several tests.
 const configFile = "mqlab.yaml"
 
+// extension begins the top-level keys that only hold anchors, as in a compose file.
+const extension = "x-"
+
 // readConfig returns the checked tests of a file. given holds the flags of the command line,
 // which take precedence.
 func readConfig(path string, given *pflag.FlagSet) (tests []*testFlags, err error) {
@@ -26,31 +33,59 @@ func readConfig(path string, given *pflag.FlagSet) (tests []*testFlags, err erro
 	if err != nil {
 		return nil, usage("read %s: %w", path, err)
 	}
-	root, err := file.Parse()
+	root, err := file.ParseWithAnchors()
 	if err != nil {
 		return nil, err
 	}
 	wrong := &source.Mistakes{File: file}
 	for _, e := range root.Entries {
-		wrong.Unknown(e, []string{"tests"})
+		if !strings.HasPrefix(e.Key, extension) {
+			wrong.Unknown(e, []string{"tests"})
+		}
 	}
 	list := root.Get("tests")
 	if list == nil || len(list.Entries) == 0 {
 		wrong.At(root.Place, "expected `tests:` with a mapping from each test's name to its flags")
-		return nil, wrong.Err()
+		return nil, cmp.Or(file.OddSpace(), wrong.Err())
 	}
 	for _, e := range list.Entries {
-		tests = append(tests, readTest(e, given, wrong))
+		f, err := readTest(e, given, wrong)
+		if err != nil && isComplete(file, e) { // the command line has the mistake
+			return nil, usage("%w (in the test %s)", err, e.Key)
+		}
+		if tests = append(tests, f); err != nil {
+			wrong.At(e.Place, "%v", err)
+		} else if wrong.Err() != nil && file.OddSpace() != nil {
+			return nil, file.OddSpace()
+		}
 	}
 	return tests, wrong.Err()
 }
 
-func readTest(test source.Entry, given *pflag.FlagSet, wrong *source.Mistakes) *testFlags {
+// isComplete reports whether a test is valid without the flags of the command line.
+func isComplete(file source.File, test source.Entry) bool {
+	_, err := readTest(test, new(pflag.FlagSet), &source.Mistakes{File: file})
+	return err == nil
+}
+
+// isConfig reports whether a path names a file of tests, and no lab.
+func isConfig(path string) bool {
+	file, err := readFile(path)
+	return err == nil && (filepath.Base(path) == configFile || testsKey.MatchString(file.Text))
+}
+
+var testsKey = regexp.MustCompile(`(?m)^\x{FEFF}?tests:`)
+
+// readTest adds the mistakes of single keys to wrong, and returns the error of the whole test.
+func readTest(test source.Entry, given *pflag.FlagSet, wrong *source.Mistakes) (*testFlags, error) {
 	f := &testFlags{name: test.Key, file: wrong.File.Path, line: test.Line}
 	flags, keys := f.flags(), []string{"command"}
 	flags.VisitAll(func(flag *pflag.Flag) { keys = append(keys, flag.Name) })
 	if kebab := labs.Kebab(test.Key); kebab != test.Key {
 		wrong.At(test.Place, "a test's name must be in kebab-case, such as %s", kebab)
+	}
+	if test.Value.Kind != source.Map {
+		wrong.At(test.Place, "expected a mapping with the test's flags, not %s", test.Value.What())
 	}
 	for _, e := range test.Value.Entries {
 		if wrong.Unknown(e, keys) {
@@ -61,7 +96,7 @@ func readTest(test source.Entry, given *pflag.FlagSet, wrong *source.Mistakes) *
 		}
 	}
 	if wrong.Err() != nil {
-		return f
+		return f, nil
 	}
 	f.DryByFile = f.Dry && !given.Changed("dry")
 	err := f.choose() // the file decides on the product
@@ -69,10 +104,7 @@ func readTest(test source.Entry, given *pflag.FlagSet, wrong *source.Mistakes) *
 	if err == nil {
 		err = f.complete()
 	}
-	if err != nil {
-		wrong.At(test.Place, "%v", err)
-	}
-	return f
+	return f, err
 }
 
 // set takes a key of a test. A command in a single string is split into words, without a shell.

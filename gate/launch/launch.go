@@ -89,7 +89,11 @@ func Open(ctx context.Context, p wire.Protocol, broker *url.URL, w wire.Watcher,
 	if l.Proxy, err = wire.ListenAt(ctx, port, p, broker, w); err != nil {
 		return nil, err
 	}
-	if l.Environment, err = p.Environment(l.Port(), env); err != nil {
+	environment := p.Environment
+	if l.Untraced == nil {
+		environment = p.TracedEnvironment
+	}
+	if l.Environment, err = environment(l.Port(), env); err != nil {
 		l.Close()
 		return nil, err
 	}

@@ -35,7 +35,27 @@ type Environment struct {
 // Environment returns mqlab's environment without its own variables, and with the proxy in
 // the place of every broker address. The entries in own are added.
 func (p Protocol) Environment(port int, own []string) (e Environment, err error) {
+	return p.environment(port, own, p.replacer(port))
+}
+
+// TracedEnvironment is Environment for a program whose connections the tracer redirects. It keeps
+// the variables that only resemble a broker's address.
+func (p Protocol) TracedEnvironment(port int, own []string) (Environment, error) {
 	replace := p.replacer(port)
+	return p.environment(port, own, func(name, value string) string {
+		unrelated := unrelatedName.MatchString(name) && !strings.Contains(value, "://")
+		if unrelated || value == strconv.Itoa(p.Port) { // the usual port leads to the proxy anyway
+			return value
+		}
+		return replace(name, value)
+	})
+}
+
+// unrelatedName matches the variables of other protocols, and variables with names in the place of addresses.
+var unrelatedName = regexp.MustCompile(
+	`(?i)MQTT|STOMP|NATS|REDIS|(TOPIC|QUEUE|EXCHANGE|GROUP|IMAGE|VERSION|PARTITION|OFFSET|_ID)S?(_NAMES?)?$`)
+
+func (p Protocol) environment(port int, own []string, replace func(string, string) string) (e Environment, err error) {
 	for _, kv := range os.Environ() {
 		name, value, _ := strings.Cut(kv, "=")
 		if strings.HasPrefix(name, "MQLAB_") {

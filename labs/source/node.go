@@ -108,7 +108,13 @@ func (n Node) What() string {
 
 // Parse parses the file. Multiple documents, anchors, aliases, tags and duplicate keys cause a
 // *FileError. All positions refer to the file at Path, even if Text is only a part of that file.
-func (f File) Parse() (n Node, err error) {
+func (f File) Parse() (n Node, err error) { return f.parse(false) }
+
+// ParseWithAnchors is Parse, but resolves anchors, aliases and merge keys. An alias may multiply the
+// size of the tree, so the caller must not walk the whole tree.
+func (f File) ParseWithAnchors() (Node, error) { return f.parse(true) }
+
+func (f File) parse(withAnchors bool) (n Node, err error) {
 	if f.origin != nil {
 		return f.origin.root, nil
 	}
@@ -121,20 +127,21 @@ func (f File) Parse() (n Node, err error) {
 	if len(f.Text) > maxFile {
 		return n, &FileError{File: f.Path, Message: fmt.Sprintf("the file has %d bytes; the limit is %d", len(f.Text), maxFile)}
 	}
-	if err := f.screen(); err != nil {
+	if err := f.screen(withAnchors); err != nil {
 		return n, err
 	}
 	tree, err := parser.ParseBytes([]byte(f.Text), 0)
 	if err != nil {
 		var at yaml.Error
 		if errors.As(err, &at) && at.GetToken() != nil {
-			return n, f.ErrorAt(placeOf(at.GetToken()), at.GetMessage())
+			return n, cmp.Or(f.OddSpace(), error(f.ErrorAt(placeOf(at.GetToken()), at.GetMessage())))
 		}
 		return n, &FileError{File: f.Path, Message: err.Error()}
 	}
 	for _, d := range tree.Docs {
-		if d.Body != nil {
-			return newNode(d.Body), nil
+		if a := (anchors{file: f, nodes: map[string]Node{}}); d.Body != nil {
+			n = a.node(d.Body)
+			return n, a.err
 		}
 	}
 	return n, f.empty()
@@ -146,7 +153,7 @@ func (f File) empty() error {
 
 // screen checks the tokens before parsing: aliases can make a small file huge, and deep nesting
 // can crash the parser.
-func (f File) screen() error {
+func (f File) screen(withAnchors bool) error {
 	if strings.HasPrefix(f.Text, "\ufeff") {
 		return &FileError{
 			File:    f.Path,
@@ -164,7 +171,9 @@ func (f File) screen() error {
 		case token.CommentType:
 			continue
 		case token.AnchorType, token.AliasType, token.MergeKeyType:
-			return refuse("anchors and aliases are not part of the lab language")
+			if !withAnchors {
+				return refuse("anchors and aliases are not part of the lab language")
+			}
 		case token.TagType:
 			return refuse("tags are not part of the lab language")
 		case token.DocumentHeaderType:
@@ -192,7 +201,7 @@ func (f File) screen() error {
 
 func placeOf(t *token.Token) Place { return Place{t.Position.Line, t.Position.Column} }
 
-func newNode(n ast.Node) Node {
+func scalarNode(n ast.Node) Node {
 	out := Node{Place: placeOf(n.GetToken()), Kind: Other}
 	switch v := n.(type) {
 	case *ast.StringNode:
@@ -206,27 +215,15 @@ func newNode(n ast.Node) Node {
 	case *ast.IntegerNode, *ast.FloatNode:
 		out.Kind, out.Text = Number, n.GetToken().Value
 		out.Number, out.Whole = whole(n.(ast.ScalarNode).GetValue(), out.Text)
-	case *ast.SequenceNode:
-		out.Kind = List
-		for _, item := range v.Values {
-			out.Items = append(out.Items, listItem(item))
-		}
-	case ast.MapNode:
-		out.Kind = Map
-		for it := v.MapRange(); it.Next(); {
-			out.Entries = append(out.Entries, Entry{placeOf(it.Key().GetToken()), keyText(it.Key()), newNode(it.Value())})
-		}
-		if len(out.Entries) > 0 {
-			out.Place = out.Entries[0].Place // errors point to the first key
-		}
 	}
 	return out
 }
 
-// listItem repairs a word with a colon in a list within braces, such as {command: [java, -XX:Name=1]}.
+// repaired returns the item of a list. It repairs a word with a colon in a list within braces,
+// such as {command: [java, -XX:Name=1]}.
 // The YAML library takes that word for a mapping, although no space follows the colon.
-func listItem(item ast.Node) Node {
-	n, colon := newNode(item), item.GetToken()
+func repaired(n Node, item ast.Node) Node {
+	colon := item.GetToken()
 	if len(n.Entries) != 1 || colon.Type != token.MappingValueType {
 		return n
 	}

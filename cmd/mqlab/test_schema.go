@@ -1,0 +1,33 @@
+package main
+
+import (
+	"encoding/json"
+
+	"github.com/spf13/pflag"
+)
+
+// configSchema returns the JSON Schema of the configuration file, from the flags of a test.
+func configSchema() ([]byte, error) {
+	type object = map[string]any
+	scalar := []string{"string", "number", "boolean"}
+	list := func(about string) object {
+		return object{"description": about, "anyOf": []object{{"type": scalar}, {"type": "array", "items": object{"type": scalar}}}}
+	}
+	keys := object{"command": list("the program: a list of words, or a line that is split without a shell")}
+	new(testFlags).flags().VisitAll(func(flag *pflag.Flag) {
+		_, about := pflag.UnquoteUsage(flag)
+		if _, repeats := flag.Value.(pflag.SliceValue); repeats {
+			keys[flag.Name] = list(about)
+		} else if flag.Name != "login" {
+			keys[flag.Name] = object{"description": about, "type": scalar}
+		}
+	})
+	test := object{"type": "object", "properties": keys, "additionalProperties": false}
+	return json.MarshalIndent(object{
+		"$schema": "https://json-schema.org/draft/2020-12/schema", "title": configFile, "type": "object",
+		"properties":           object{"tests": object{"type": "object", "minProperties": 1, "additionalProperties": test}},
+		"patternProperties":    object{"^" + extension: object{"description": "a place for anchors"}},
+		"required":             []string{"tests"},
+		"additionalProperties": false,
+	}, "", "  ")
+}
