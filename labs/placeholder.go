@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
-	"regexp"
 	"strconv"
 	"strings"
 )
@@ -29,7 +28,7 @@ func fill(template, number string) string {
 	return strings.NewReplacer(Placeholder, number, UUIDPlaceholder, id).Replace(template)
 }
 
-var wholeUUID = regexp.MustCompile(`(?i)^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+var wholeUUID = lazy(`(?i)^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
 // TemplateFor returns the template that stands for a text of a real message. The filled template is as
 // long as the text, so the length prefixes of Avro and Protobuf stay right.
@@ -41,7 +40,7 @@ func TemplateFor(message, text string) (string, error) {
 		return "", fmt.Errorf("the message does not contain %q; the text must stand there uncompressed, as UTF-8", text)
 	case HasPlaceholder(message):
 		return "", fmt.Errorf("the message already has %s or %s, which would change its length", Placeholder, UUIDPlaceholder)
-	case wholeUUID.MatchString(text):
+	case wholeUUID().MatchString(text):
 		return UUIDPlaceholder, nil
 	case kept < 0:
 		return "", fmt.Errorf("%q has %d bytes, and a message's number needs %d; "+

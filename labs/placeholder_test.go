@@ -33,7 +33,7 @@ func TestMessageNames(t *testing.T) {
 		t.Errorf("a JSON number is named %q", id)
 	}
 	f := (&Scenario{Message: `{"id": "{uuid}"}`, Seed: "{uuid}"}).Generate("1", 496160995)
-	if id := f.Envelope.MessageID; !wholeUUID.MatchString(id) || !strings.HasSuffix(id, "a496160995") || f.Seed != id {
+	if id := f.Envelope.MessageID; !wholeUUID().MatchString(id) || !strings.HasSuffix(id, "a496160995") || f.Seed != id {
 		t.Errorf("the UUID is %q, and in the seed %q", id, f.Seed)
 	}
 }

@@ -3,7 +3,6 @@ package labs
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 )
 
@@ -85,27 +84,27 @@ func ProbeKinds() (kinds []ProbeKind) {
 
 var (
 	// sqlStart tells a query for a SQLite database named file or dir from a path.
-	sqlStart = regexp.MustCompile(
+	sqlStart = lazy(
 		`(?i)^\s*(--|/\*|(SELECT|WITH|VALUES|PRAGMA|INSERT|REPLACE|UPDATE|DELETE|CREATE|DROP|ALTER|BEGIN)[\s(*;'"])`)
-	timesClause = regexp.MustCompile(`(?i)(?:\s+/\s*(\d+(?:\.\d+)?))?\s+AS\s+times\s*$`)
-	urlScheme   = regexp.MustCompile(`^[A-Za-z][\w+.:-]*://`)
+	timesClause = lazy(`(?i)(?:\s+/\s*(\d+(?:\.\d+)?))?\s+AS\s+times\s*$`)
+	urlScheme   = lazy(`^[A-Za-z][\w+.:-]*://`)
 	// driverName matches the additions of JDBC and SQLAlchemy to a scheme.
-	driverName = regexp.MustCompile(`^(?:jdbc:)?(postgres|postgresql|mysql|mariadb)(?:\+\w+)?://`)
-	password   = regexp.MustCompile(`^[A-Za-z][\w+.:-]*://[^/@:\s]*:([^/\s]*)@`)
+	driverName = lazy(`^(?:jdbc:)?(postgres|postgresql|mysql|mariadb)(?:\+\w+)?://`)
+	password   = lazy(`^[A-Za-z][\w+.:-]*://[^/@:\s]*:([^/\s]*)@`)
 )
 
 func splitPath(text string) (path, times string, ok bool) {
 	_, rest, _ := strings.Cut(text, ":")
 	_, query, _ := strings.Cut(text, ": ")
-	times = timesClause.FindString(rest)
+	times = timesClause().FindString(rest)
 	path = strings.TrimSpace(strings.TrimSuffix(rest, times))
-	return path, times, path != "" && !sqlStart.MatchString(query) && !strings.HasPrefix(rest, "//")
+	return path, times, path != "" && !sqlStart().MatchString(query) && !strings.HasPrefix(rest, "//")
 }
 
 // CutTimes removes the clause "[/ AMOUNT] AS times" from the end of a query. amount is "1" if the
 // clause names no amount, and "" without a clause.
 func CutTimes(query string) (rest, amount string) {
-	m := timesClause.FindStringSubmatch(query)
+	m := timesClause().FindStringSubmatch(query)
 	switch {
 	case m == nil:
 		return query, ""
@@ -117,8 +116,8 @@ func CutTimes(query string) (rest, amount string) {
 
 // ParseProbe reads a probe or a seed.
 func ParseProbe(text string) (Probe, error) {
-	plain := driverName.ReplaceAllString(text, "$1://")
-	scheme := urlScheme.FindString(plain)
+	plain := driverName().ReplaceAllString(text, "$1://")
+	scheme := urlScheme().FindString(plain)
 	for _, form := range probeForms() {
 		for _, prefix := range form.prefixes {
 			target, query, ok := form.split(plain)
@@ -161,6 +160,6 @@ func (c *checker) probe(at, text string) {
 
 // hasPassword reports whether an address has a password that is more than a variable.
 func hasPassword(probe string) bool {
-	m := password.FindStringSubmatch(probe)
+	m := password().FindStringSubmatch(probe)
 	return m != nil && (m[1] == "" || variable.FindString(m[1]) != m[1])
 }

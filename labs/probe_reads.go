@@ -3,7 +3,6 @@ package labs
 import (
 	"net/url"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -26,7 +25,7 @@ func (p Probe) Reads(target string) bool {
 			return absolute(options.Get("socket")) == absolute(target)
 		}
 	}
-	port := serverPort.FindString(target)
+	port := serverPort().FindString(target)
 	return port != "" && slices.Contains(p.ports(), port[1:])
 }
 
@@ -51,28 +50,28 @@ func (p Probe) covers(path string) bool {
 
 var (
 	// serverPort matches the end of an address, and of the path of PostgreSQL's socket.
-	serverPort = regexp.MustCompile(`[:.]\d+$`)
+	serverPort = lazy(`[:.]\d+$`)
 	// urlHosts matches a URL's scheme and its list of hosts.
-	urlHosts   = regexp.MustCompile(`^([\w+]+)://(?:[^/?]*@)?([^/?#]*)`)
-	portOption = regexp.MustCompile(`[?&]port=(\d+)`)
+	urlHosts   = lazy(`^([\w+]+)://(?:[^/?]*@)?([^/?#]*)`)
+	portOption = lazy(`[?&]port=(\d+)`)
 )
 
 // ports returns the ports of the probe's servers. Any number in a command may be a port.
 func (p Probe) ports() (ports []string) {
-	m := urlHosts.FindStringSubmatch(p.Target)
+	m := urlHosts().FindStringSubmatch(p.Target)
 	if m == nil || p.Kind == ProbeCommand {
 		return strings.FieldsFunc(p.Target, func(r rune) bool { return r < '0' || r > '9' })
 	}
 	usual := map[ProbeKind]string{
 		ProbeHTTP: "80", ProbePostgres: "5432", ProbeMySQL: "3306", ProbeRedis: "6379", ProbeMongo: "27017",
 	}[p.Kind]
-	if option := portOption.FindStringSubmatch(p.Target); option != nil {
+	if option := portOption().FindStringSubmatch(p.Target); option != nil {
 		usual = option[1]
 	} else if m[1] == "https" {
 		usual = "443"
 	}
 	for host := range strings.SplitSeq(m[2], ",") {
-		if port := serverPort.FindString(host); strings.HasPrefix(port, ":") {
+		if port := serverPort().FindString(host); strings.HasPrefix(port, ":") {
 			ports = append(ports, port[1:])
 		} else {
 			ports = append(ports, usual)

@@ -3,7 +3,6 @@ package moment
 import (
 	"bytes"
 	"encoding/binary"
-	"regexp"
 	"strconv"
 )
 
@@ -39,7 +38,7 @@ func RedisCommands(data []byte) (commands [][]string) {
 // MongoCommand is the head of a request to MongoDB.
 type MongoCommand struct{ Name, Collection, Database string }
 
-var mongoDatabase = regexp.MustCompile(`(?s)\x02\$db\x00.\x00\x00\x00([^\x00]+)\x00`)
+var mongoDatabase = lazy(`(?s)\x02\$db\x00.\x00\x00\x00([^\x00]+)\x00`)
 
 // MongoCommandOf reads an OP_MSG at the beginning of data.
 func MongoCommandOf(data []byte) (c MongoCommand, found bool) {
@@ -59,7 +58,7 @@ func MongoCommandOf(data []byte) (c MongoCommand, found bool) {
 		collection, _, _ := bytes.Cut(value[size:], []byte{0})
 		c.Collection = string(collection)
 	}
-	if m := mongoDatabase.FindSubmatch(rest); m != nil {
+	if m := mongoDatabase().FindSubmatch(rest); m != nil {
 		c.Database = string(m[1])
 	}
 	return c, c.Name != ""

@@ -64,37 +64,37 @@ func printable(text string) string {
 const tableName = "\\s+([\\w.\"`$]+)"
 
 var (
-	sqlComment = regexp.MustCompile(`(?s)/\*.*?\*/|--[^\n]*`)
-	sqlChange  = regexp.MustCompile(`(?is)^(?:WITH\b.*?[()]\s*)??` +
+	sqlComment = lazy(`(?s)/\*.*?\*/|--[^\n]*`)
+	sqlChange  = lazy(`(?is)^(?:WITH\b.*?[()]\s*)??` +
 		`((?:INSERT|REPLACE|MERGE)(?:\s+IGNORE)?\s+INTO|DELETE\s+FROM|UPDATE)(?:\s+ONLY)?` + tableName)
-	sqlSource = regexp.MustCompile(`(?is)^(?:SELECT|WITH)\b.*?\bFROM` + tableName)
-	sqlWords  = regexp.MustCompile(`^[A-Za-z_]+(\s+[A-Za-z_][\w.]*){0,2}`)
-	isChange  = regexp.MustCompile(`^(INSERT|REPLACE|MERGE|DELETE|UPDATE) `)
-	rollsBack = regexp.MustCompile(`(?i)^ROLLBACK$`)
+	sqlSource = lazy(`(?is)^(?:SELECT|WITH)\b.*?\bFROM` + tableName)
+	sqlWords  = lazy(`^[A-Za-z_]+(\s+[A-Za-z_][\w.]*){0,2}`)
+	isChange  = lazy(`^(INSERT|REPLACE|MERGE|DELETE|UPDATE) `)
+	rollsBack = lazy(`(?i)^ROLLBACK$`)
 )
 
 // brief returns the verb and the table of a statement, without its values.
 func brief(statement []byte) string {
-	text := strings.TrimSpace(sqlComment.ReplaceAllString(string(statement[:min(len(statement), 4<<10)]), " "))
+	text := strings.TrimSpace(sqlComment().ReplaceAllString(string(statement[:min(len(statement), 4<<10)]), " "))
 	unquote := strings.NewReplacer(`"`, "", "`", "").Replace
-	if m := sqlChange.FindStringSubmatch(text); m != nil {
+	if m := sqlChange().FindStringSubmatch(text); m != nil {
 		return printable(strings.ToUpper(m[1])) + " " + unquote(m[2])
 	}
-	if m := sqlSource.FindStringSubmatch(text); m != nil {
+	if m := sqlSource().FindStringSubmatch(text); m != nil {
 		return "SELECT FROM " + unquote(m[1])
 	}
-	return sqlWords.FindString(text)
+	return sqlWords().FindString(text)
 }
 
 // run follows the transaction, and returns the title of a statement in brief.
 func (s *session) run(statement string) string {
 	switch written := s.written; {
-	case isChange.MatchString(statement):
+	case isChange().MatchString(statement):
 		s.written = statement
 	case commits.MatchString(statement) && written != "":
 		s.written = ""
 		return "COMMIT of " + written
-	case begins.MatchString(statement), rollsBack.MatchString(statement):
+	case begins.MatchString(statement), rollsBack().MatchString(statement):
 		s.written = ""
 	}
 	return statement
@@ -123,7 +123,7 @@ func (s *session) postgres(data []byte) (title string) {
 		}
 		data = data[end:]
 	}
-	for _, telling := range []*regexp.Regexp{commits, isChange, nil} {
+	for _, telling := range []*regexp.Regexp{commits, isChange(), nil} {
 		for _, statement := range ran {
 			if telling == nil || telling.MatchString(statement) {
 				return unlessClear(statement, simple && len(ran) == 1)
@@ -221,8 +221,8 @@ func scriptOn(words []string) string {
 }
 
 var (
-	luaComment = regexp.MustCompile(`^\s*--(?:\[\[)?\s*([A-Za-z][^\n\]]*)`)
-	luaCall    = regexp.MustCompile(`(?i)call\(\s*["'](\w+)["']`)
+	luaComment = lazy(`^\s*--(?:\[\[)?\s*([A-Za-z][^\n\]]*)`)
+	luaCall    = lazy(`(?i)call\(\s*["'](\w+)["']`)
 )
 
 // learn returns the title of a script: its first comment, or else its commands.
@@ -233,12 +233,12 @@ func (n *Namer) learn(script string) string {
 		return title
 	}
 	var calls []string
-	for _, m := range luaCall.FindAllStringSubmatch(script, -1) {
+	for _, m := range luaCall().FindAllStringSubmatch(script, -1) {
 		if call := strings.ToUpper(m[1]); !slices.Contains(calls, call) {
 			calls = append(calls, call)
 		}
 	}
-	if m := luaComment.FindStringSubmatch(script); m != nil {
+	if m := luaComment().FindStringSubmatch(script); m != nil {
 		n.scripts[hash] = `script "` + strings.TrimRight(m[1], ". \r") + `"`
 	} else if calls != nil {
 		n.scripts[hash] = "script with " + strings.Join(calls, ", ")

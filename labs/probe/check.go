@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"time"
 
 	"github.com/mqlab/mqlab/labs"
@@ -17,11 +16,11 @@ func (e connectError) Unwrap() error { return e.error }
 
 var (
 	// contention matches the errors that the running program may cause, by its locks or its connections.
-	contention = regexp.MustCompile(`(?i)\block(ed|s)?\b|\bbusy\b|too many (clients|connections)|` +
+	contention = lazy(`(?i)\block(ed|s)?\b|\bbusy\b|too many (clients|connections)|` +
 		`max_(user_)?connections|connection slots|max number of clients|\bloading the dataset`)
-	badLogin = regexp.MustCompile(`(?i)password|access denied|NOAUTH|WRONGPASS|authenticat|unauthorized`)
+	badLogin = lazy(`(?i)password|access denied|NOAUTH|WRONGPASS|authenticat|unauthorized`)
 	// mistyped matches the errors of SQLite that no later write of the program can cure.
-	mistyped = regexp.MustCompile(`syntax error|incomplete input|unrecognized token|no such (column|function)|readonly`)
+	mistyped = lazy(`syntax error|incomplete input|unrecognized token|no such (column|function)|readonly`)
 )
 
 // Check reads a probe before the first message, and returns an error that no later look would lose:
@@ -42,7 +41,7 @@ func Check(ctx context.Context, p labs.Probe) error {
 	}
 	cause := errors.Unwrap(err).Error() // without the probe's text
 	waited := time.Since(start) >= timeout && !errors.As(err, new(connectError))
-	if waited || p.Kind == labs.ProbeSQLite && !mistyped.MatchString(cause) || contention.MatchString(cause) {
+	if waited || p.Kind == labs.ProbeSQLite && !mistyped().MatchString(cause) || contention().MatchString(cause) {
 		return nil
 	}
 	return err
@@ -50,7 +49,7 @@ func Check(ctx context.Context, p labs.Probe) error {
 
 // withHint names the password's variable in the error of a login.
 func withHint(p labs.Probe, err error) error {
-	if name := p.Kind.PasswordVariable(); name != "" && errors.As(err, new(connectError)) && badLogin.MatchString(err.Error()) {
+	if name := p.Kind.PasswordVariable(); name != "" && errors.As(err, new(connectError)) && badLogin().MatchString(err.Error()) {
 		return fmt.Errorf("%w; the password comes from %s", err, name)
 	}
 	return err

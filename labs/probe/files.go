@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"github.com/mqlab/mqlab/labs"
@@ -34,7 +33,7 @@ func expand(pattern string) (paths []string, err error) {
 func hidden(path string) bool { return strings.HasPrefix(filepath.Base(path), ".") }
 
 // lastNumber splits a line such as `order-7: 2` before its total.
-var lastNumber = regexp.MustCompile(`^(.*[\s,;:=])"?(-?\d+(?:\.\d+)?)[\s",;}\]]*$`)
+var lastNumber = lazy(`^(.*[\s,;:=])"?(-?\d+(?:\.\d+)?)[\s",;}\]]*$`)
 
 // readLines returns the lines of the files. With times, the last number of each line is its total.
 func readLines(_ context.Context, p labs.Probe) (rows []string, err error) {
@@ -55,7 +54,7 @@ func readLines(_ context.Context, p labs.Probe) (rows []string, err error) {
 	}
 	var counted []string
 	for _, line := range rows {
-		if m := lastNumber.FindStringSubmatch(line); m != nil { // a heading has no total
+		if m := lastNumber().FindStringSubmatch(line); m != nil { // a heading has no total
 			more, err := repeated(m[1], m[2], amount)
 			if err != nil {
 				return nil, err

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
@@ -15,7 +14,7 @@ import (
 )
 
 // mongoDatabase matches the name of the database in a URL, which may list several hosts.
-var mongoDatabase = regexp.MustCompile(`^[^/]*//[^/]*/([^?]+)`)
+var mongoDatabase = lazy(`^[^/]*//[^/]*/([^?]+)`)
 
 // withMongo parses a probe's call, and passes the call and its database to use.
 func withMongo(ctx context.Context, p labs.Probe, use func(*mongo.Database, mongoCall) error) error {
@@ -23,7 +22,7 @@ func withMongo(ctx context.Context, p labs.Probe, use func(*mongo.Database, mong
 	if err != nil {
 		return err
 	}
-	name := mongoDatabase.FindStringSubmatch(p.Target)
+	name := mongoDatabase().FindStringSubmatch(p.Target)
 	if name == nil {
 		return errors.New("the address needs a database, as in mongodb://localhost/shop")
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -18,20 +17,20 @@ type mongoCall struct {
 }
 
 var (
-	callForm = regexp.MustCompile(
+	callForm = lazy(
 		`(?s)^\s*(?:db\.)?(?:getCollection\(["'](.+?)["']\)\.|([^\s()]+)\.)(\w+)\((.*)\)\s*;?\s*$`)
 	// shellToken matches the strings, and the parts of the shell's syntax that JSON lacks.
-	shellToken = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[$\pL_][$\pL\d_.]*\s*:|,\s*[}\]]`)
+	shellToken = lazy(`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[$\pL_][$\pL\d_.]*\s*:|,\s*[}\]]`)
 )
 
 // parseCall reads a call. The arguments are data, and no JavaScript runs.
 func parseCall(text string) (mongoCall, error) {
-	m := callForm.FindStringSubmatch(text)
+	m := callForm().FindStringSubmatch(text)
 	if m == nil {
 		return mongoCall{}, errors.New("expected a call such as payments.find({paid: true})")
 	}
 	var parsed struct{ Args bson.A }
-	document := shellToken.ReplaceAllStringFunc(`{"args": [`+m[4]+`]}`, asJSON)
+	document := shellToken().ReplaceAllStringFunc(`{"args": [`+m[4]+`]}`, asJSON)
 	if err := bson.UnmarshalExtJSON([]byte(document), false, &parsed); err != nil {
 		return mongoCall{}, fmt.Errorf("expected a single call with arguments in JSON or Extended JSON: %w", err)
 	}

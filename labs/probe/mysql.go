@@ -7,7 +7,6 @@ import (
 	"errors"
 	"net"
 	"net/url"
-	"regexp"
 	"strings"
 
 	"github.com/go-sql-driver/mysql"
@@ -18,14 +17,14 @@ import (
 const mysqlNoSuchTable = 1146 // ER_NO_SUCH_TABLE
 
 var (
-	mysqlQuery = regexp.MustCompile(`(?is)^(\s|\(|/\*[^!M].*?\*/|(--\s|#)[^\n]*\n)*(SELECT|WITH|TABLE|VALUES|SHOW)\b`)
-	mysqlDump  = regexp.MustCompile(`(?i)\bINTO\s+(OUT|DUMP)FILE\b`)
+	mysqlQuery = lazy(`(?is)^(\s|\(|/\*[^!M].*?\*/|(--\s|#)[^\n]*\n)*(SELECT|WITH|TABLE|VALUES|SHOW)\b`)
+	mysqlDump  = lazy(`(?i)\bINTO\s+(OUT|DUMP)FILE\b`)
 )
 
 // readMySQL runs only queries, because a statement such as DROP TABLE ends a read-only transaction
 // and then succeeds.
 func readMySQL(ctx context.Context, p labs.Probe) ([]string, error) {
-	if !mysqlQuery.MatchString(p.Query) || mysqlDump.MatchString(p.Query) {
+	if !mysqlQuery().MatchString(p.Query) || mysqlDump().MatchString(p.Query) {
 		return nil, errors.New("a probe is read-only: expected SELECT")
 	}
 	return database(openMySQL).read(ctx, p)

@@ -2,7 +2,6 @@ package propose
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -31,7 +30,7 @@ func (s *search) publishes() {
 	}
 }
 
-var hostHeader = regexp.MustCompile(`(?im)^host:[ \t]*(\S+)`)
+var hostHeader = lazy(`(?im)^host:[ \t]*(\S+)`)
 
 // calls proposes a mock for an HTTP service, with a probe for each kind of request.
 func (s *search) calls(target string, leads []Lead) {
@@ -40,7 +39,7 @@ func (s *search) calls(target string, leads []Lead) {
 	for _, l := range leads {
 		if r, begins := moment.RequestOf(l.Data); begins {
 			line, _, _ = strings.Cut(moment.General(r.Line), "#")
-			if m := hostHeader.FindSubmatch(l.Data); m != nil {
+			if m := hostHeader().FindSubmatch(l.Data); m != nil {
 				host = string(m[1])
 			}
 			if requests[line] == nil {
@@ -90,7 +89,7 @@ func (s *search) mocks(host string, lines []string, requests map[string][]string
 }
 
 // nameExtension matches TLS's extension for the server's name, and the bytes that follow.
-var nameExtension = regexp.MustCompile(`(?s)\x00\x00\x00.\x00.\x00\x00(.)([\w.-]+)`)
+var nameExtension = lazy(`(?s)\x00\x00\x00.\x00.\x00\x00(.)([\w.-]+)`)
 
 // serverName returns the host in the first message of TLS, with the target's port unless it is 443, or "".
 func serverName(data []byte, target string) string {
@@ -98,7 +97,7 @@ func serverName(data []byte, target string) string {
 	if !strings.HasPrefix(string(data), handshake) {
 		return ""
 	}
-	for _, m := range nameExtension.FindAllSubmatch(data, -1) {
+	for _, m := range nameExtension().FindAllSubmatch(data, -1) {
 		if int(m[1][0]) == len(m[2]) {
 			return strings.TrimSuffix(string(m[2])+target[max(0, strings.LastIndexByte(target, ':')):], ":443")
 		}

@@ -3,7 +3,6 @@ package propose
 import (
 	"context"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -11,10 +10,10 @@ import (
 )
 
 var (
-	plainCollection = regexp.MustCompile(`^\w+$`)
-	changesFields   = regexp.MustCompile(`\$(set|inc|push)\x00`)
+	plainCollection = lazy(`^\w+$`)
+	changesFields   = lazy(`\$(set|inc|push)\x00`)
 	// arrayField matches a field of a document's row, up to the end of its array.
-	arrayField = regexp.MustCompile(`[{ ](\w+): (\[[^\]]*)`)
+	arrayField = lazy(`[{ ](\w+): (\[[^\]]*)`)
 )
 
 // collections searches the collections of MongoDB to which the program has written.
@@ -48,7 +47,7 @@ func (s *search) collections(ctx context.Context, at store, leads []Lead) {
 
 func (s *search) collection(ctx context.Context, at store, name string, leads []Lead) error {
 	call := name
-	if !plainCollection.MatchString(name) {
+	if !plainCollection().MatchString(name) {
 		call = `getCollection("` + name + `")`
 	}
 	rows, err := at.logIn(ctx, call+".find()")
@@ -56,7 +55,7 @@ func (s *search) collection(ctx context.Context, at store, name string, leads []
 		return err
 	}
 	query := call + ".find()"
-	for _, m := range arrayField.FindAllStringSubmatch(strings.Join(rows, "\n"), -1) {
+	for _, m := range arrayField().FindAllStringSubmatch(strings.Join(rows, "\n"), -1) {
 		if len(s.matcher.Find([]byte(m[2]))) > 1 {
 			query = call + ".find({}, {" + m[1] + ": 1})"
 		}
@@ -65,7 +64,7 @@ func (s *search) collection(ctx context.Context, at store, name string, leads []
 	c.doubt = s.rowsComeFirst(name)
 	if c.doubt == "" && !strings.Contains(query, "{") && slices.ContainsFunc(leads, func(l Lead) bool {
 		command, _ := moment.MongoCommandOf(l.Data)
-		return command.Collection == name && changesFields.Match(l.Data)
+		return command.Collection == name && changesFields().Match(l.Data)
 	}) {
 		c.doubt = "the program updates documents there, so add a condition for finished work, or a field named times"
 	}

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -130,7 +129,7 @@ func (s *search) add(c candidate) {
 	if c.counts != nil {
 		c.About += ": " + s.howOften(c.counts)
 	}
-	if c.doubt == "" && bookkeeping.MatchString(c.name) {
+	if c.doubt == "" && bookkeeping().MatchString(c.name) {
 		c.doubt = "the name suggests a marker, an outbox or a log"
 	}
 	if c.doubt != "" {
@@ -172,7 +171,7 @@ func (s *search) howOften(counts map[string]int) string {
 }
 
 // bookkeeping matches the names of places that seldom hold the finished work.
-var bookkeeping = regexp.MustCompile(`(?i)seen|dedup|idempot|processed|handled|inbox|outbox|marker|claim|` +
+var bookkeeping = lazy(`(?i)seen|dedup|idempot|processed|handled|inbox|outbox|marker|claim|` +
 	`audit|attempt|history|journal|(^|[^a-z])(logs?|locks?|leases?|te?mp|cache)([^a-z]|$)`)
 
 // rank is low for a likely probe. A probe that does not show each message once fails the baseline run.

@@ -121,13 +121,13 @@ func redisLogin(data []byte) (l login) {
 }
 
 // mongoUser matches the first message of SCRAM.
-var mongoUser = regexp.MustCompile(`n,,n=([^,]+),r=`)
+var mongoUser = lazy(`n,,n=([^,]+),r=`)
 
 func mongoLogin(data []byte) (l login) {
 	if _, found := moment.MongoCommandOf(data); found {
 		l.kind = labs.ProbeMongo
 	}
-	if m := mongoUser.FindSubmatch(data); m != nil && bytes.Contains(data, []byte("saslStart")) {
+	if m := mongoUser().FindSubmatch(data); m != nil && bytes.Contains(data, []byte("saslStart")) {
 		l.kind, l.user = labs.ProbeMongo, string(m[1])
 	}
 	return l
@@ -166,7 +166,7 @@ func (s *search) storeAt(ctx context.Context, target string, l login) store {
 		database = cmp.Or(database, cmp.Or(setting("NAME|DB|DATABASE")...))
 	}
 	for name := range options {
-		if !neededOption.MatchString(name) {
+		if !neededOption().MatchString(name) {
 			options.Del(name)
 		}
 	}
@@ -178,7 +178,7 @@ func (s *search) storeAt(ctx context.Context, target string, l login) store {
 }
 
 // neededOption matches the options of a URL that a probe needs. Any other option may hold a secret.
-var neededOption = regexp.MustCompile(`(?i)^(host|port|socket|schema|currentSchema|ssl|tls|ssl-?mode|sslrootcert|` +
+var neededOption = lazy(`(?i)^(host|port|socket|schema|currentSchema|ssl|tls|ssl-?mode|sslrootcert|` +
 	`sslcert|sslkey|tlsCAFile|authSource|authMechanism|replicaSet|directConnection)$`)
 
 // configured returns the URL of a server from the program's variables, or nil. kind may be empty.
@@ -231,13 +231,13 @@ func (s *search) values(pattern string) (values []string) {
 	return values
 }
 
-var dotenvLine = regexp.MustCompile(`^\x{FEFF}?\s*(?:export\s+)?(\w+)\s*=\s*(?:"([^"]*)"|'([^']*)'|(\S*))`)
+var dotenvLine = lazy(`^\x{FEFF}?\s*(?:export\s+)?(\w+)\s*=\s*(?:"([^"]*)"|'([^']*)'|(\S*))`)
 
 // dotenv returns the variables of the file .env, which many programs load by themselves.
 func dotenv(ctx context.Context) (variables []string) {
 	lines, _ := read(ctx, "file: .env", "") // most programs have no such file
 	for _, line := range lines {
-		if m := dotenvLine.FindStringSubmatch(line); m != nil {
+		if m := dotenvLine().FindStringSubmatch(line); m != nil {
 			variables = append(variables, m[1]+"="+m[2]+m[3]+m[4])
 		}
 	}

@@ -39,14 +39,14 @@ func (d dialect) quoted(name string) string {
 }
 
 var (
-	plainName = regexp.MustCompile(`^[a-z_][a-z0-9_]*$`)
-	keyword   = regexp.MustCompile(`^(order|group|user|key|keys|table|index|from|to|references|transaction|values|` +
+	plainName = lazy(`^[a-z_][a-z0-9_]*$`)
+	keyword   = lazy(`^(order|group|user|key|keys|table|index|from|to|references|transaction|values|` +
 		`check|default|desc|limit|offset|primary|select|where|when|end|row|rows|read|condition|lines|signal)$`)
 )
 
 // readable quotes a name only if the name needs quotes.
 func (d dialect) readable(name string) string {
-	if plainName.MatchString(name) && !keyword.MatchString(name) {
+	if plainName().MatchString(name) && !keyword().MatchString(name) {
 		return name
 	}
 	return d.quoted(name)

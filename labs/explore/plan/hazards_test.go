@@ -64,7 +64,7 @@ func TestFreezeFollowsTheCheck(t *testing.T) {
 	faults, _ := Instances(profileOf(handler("SELECT a", "UPDATE a", "SELECT b", "INSERT b", "INSERT c")), history.Choice{}, nil)
 	expectNames(t, faults, "frozen before ", "UPDATE a", "INSERT b")
 	faults, _ = Instances(profileOf(handler("", "")), history.Choice{}, nil)
-	expectNames(t, faults, "frozen before ", "send db", "send db (no. 2)")
+	expectNames(t, faults, "frozen before ", "request 1 of 2 to db", "request 2 of 2 to db")
 }
 
 func TestRareWorkMayLookLikeTheUsualWork(t *testing.T) {
@@ -74,14 +74,17 @@ func TestRareWorkMayLookLikeTheUsualWork(t *testing.T) {
 	expectNames(t, faults, "")
 	every20th := slices.Concat(slices.Repeat(p.One, 19), handler("", "", ""))
 	faults, _ = Rare(p, history.Choice{}, slices.Repeat(every20th, messages/20), messages)
-	expectNames(t, faults, "rare work, ", "before send db (no. 2)", "before send db (no. 3)", "after send db (no. 3)")
+	expectNames(t, faults, "rare work, ", "before request 2 of 3 to db", "before request 3 of 3 to db", "after request 3 of 3 to db")
+	if got := faults[2].Formerly; got != "rare work, after send db (no. 3)" {
+		t.Errorf("the former name is %q", got)
+	}
 }
 
 func TestSingleMessageMayHaveHadTheRareWork(t *testing.T) {
 	everyThird := slices.Concat(handler(""), handler(""), handler("", ""))
 	p := &history.Profile{One: handler("", ""), Many: slices.Repeat(everyThird, 2)}
 	faults, _ := Rare(p, history.Choice{}, p.Many, 6)
-	expectNames(t, faults, "rare work, ", "before send db (no. 2)", "after send db (no. 2)")
+	expectNames(t, faults, "rare work, ", "before request 2 of 2 to db", "after request 2 of 2 to db")
 }
 
 func TestGroupThatMissesMessagesGetsNoFurtherFault(t *testing.T) {

@@ -35,7 +35,7 @@ func steady(p *history.Profile, l moment.Line) moment.Line {
 	l = slices.Clone(l)
 	for i, m := range l {
 		if random[m.Verb] && m.Changes() && !m.Provisional && !m.Commits() {
-			l[i].Target, l[i].Text = "", ""
+			l[i].Target, l[i].Text, l[i].Title, l[i].Encrypted = "", "", "", 0
 		}
 	}
 	return l
@@ -91,11 +91,13 @@ func around(m moment.Moment, first, last, messages int) (faults []Fault) {
 	for nth := first; nth <= last; nth++ {
 		halt := before(moment.Place{Pattern: m.Pattern(), Nth: nth})
 		halt.Anew = true
-		name := "rare work, before " + label(line, nth-1)
-		faults = append(faults, Fault{Injection: labs.Injection{Name: name, Messages: messages, Halt: halt}})
+		f := labs.Injection{Messages: messages, Halt: halt}
+		appendStep(&f, "rare work, before ", line, nth-1)
+		faults = append(faults, Fault{Injection: f})
 	}
 	after := faults[len(faults)-1]
-	after.Name = "rare work, after " + label(line, last-1)
+	after.Name, after.Formerly = "", ""
+	appendStep(&after.Injection, "rare work, after ", line, last-1)
 	after.Halt.After, after.Halt.Before, after.Halt.Delay = after.Halt.Before, "", source.Duration(timing.NextStep)
 	return append(faults, after)
 }
