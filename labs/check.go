@@ -124,7 +124,7 @@ func (c *checker) generatedMessages() {
 	}
 	validCount := sc.Count == 0 || generates && between(sc.Count, 1, maxGenerated)
 	c.refuse(!validCount, "$.count", "count requires `message` or `send` and must be between 1 and %d", maxGenerated)
-	c.refuse(hasPassword(sc.Seed), "$.seed", noPassword)
+	c.seed(sc.Seed)
 	hasMetadata := sc.Key != "" || sc.Headers != nil
 	c.refuse(hasMetadata && sc.Message+sc.Request() == "", "$.message", "key and headers require `message`")
 	for i, h := range sc.Headers {

@@ -158,6 +158,13 @@ func (c *checker) probe(at, text string) {
 	}
 }
 
+// seed refuses a password, and an address without a client or without a statement.
+func (c *checker) seed(text string) {
+	if urlScheme().MatchString(text) {
+		c.probe("$.seed", text)
+	}
+}
+
 // hasPassword reports whether an address has a password that is more than a variable.
 func hasPassword(probe string) bool {
 	m := password().FindStringSubmatch(probe)

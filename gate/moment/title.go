@@ -204,7 +204,9 @@ func (n *Namer) redis(data []byte) (title string) {
 			found = cmp.Or(n.learn(words[1]), scriptOn(words))
 		case command == "EVALSHA", command == "EVALSHA_RO":
 			hash := strings.ToLower(words[1])
-			found, n.scripts[hash] = cmp.Or(n.scripts[hash], scriptOn(words)), n.scripts[hash]
+			if found = n.scripts[hash]; found == "" {
+				found, n.scripts[hash] = scriptOn(words), "" // a later text does not change the title
+			}
 		}
 		if i == 0 {
 			title = found

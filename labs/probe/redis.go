@@ -130,9 +130,7 @@ func (q redisQuery) keys(ctx context.Context, c *redis.Client) (keys []string, e
 	if q.wildcard() {
 		const page = 1000
 		scan := c.Scan(ctx, 0, q.pattern, page).Iterator()
-		for scan.Next(ctx) {
-			keys = append(keys, scan.Val())
-		}
+		keys = slices.Collect(scan.Vals(ctx))
 		err = scan.Err()
 	} else if exists := c.Exists(ctx, q.pattern); exists.Val() > 0 {
 		keys = []string{q.pattern}

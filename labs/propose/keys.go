@@ -38,14 +38,15 @@ func (s *search) keys(ctx context.Context, at store, leads []Lead) {
 			continue
 		}
 		tried[pattern] = true
-		if err := s.key(ctx, at, key, pattern, strings.Contains(commands[key], "INCR")); err != nil {
+		if err := s.key(ctx, at, key, pattern, commands[key]); err != nil {
 			s.cannot("the key "+pattern+" of "+at.name, errors.Unwrap(err))
 		}
 	}
 }
 
-// key proposes the command that reads a key, or all keys of its pattern. A counter keeps a total.
-func (s *search) key(ctx context.Context, at store, key, pattern string, counter bool) error {
+// key proposes the command that reads a key, or all keys of its pattern. written is the program's
+// command for the key, or "".
+func (s *search) key(ctx context.Context, at store, key, pattern, written string) error {
 	kind, err := read(ctx, at.address+": TYPE "+redisWord(key), at.password)
 	if errors.Is(err, probe.ErrNothingYet) { // the key has expired
 		return nil
@@ -57,11 +58,16 @@ func (s *search) key(ctx context.Context, at store, key, pattern string, counter
 	if query == "" {
 		return err
 	}
-	if counter {
-		query = strings.Replace(query, "ZRANGE %s 0 -1", "ZRANGE %s 0 -1 WITHSCORES", 1)
-		query += s.timesClause(ctx, at, fmt.Sprintf(query, redisWord(key)))
-	}
 	c := candidate{Proposal: Proposal{About: "the key " + pattern + " of " + at.name}, name: pattern}
+	scored := strings.Replace(query, "ZRANGE %s 0 -1", "ZRANGE %s 0 -1 WITHSCORES", 1)
+	unseen := written == "" || strings.HasPrefix(written, "EVAL") || written == "FCALL"
+	switch clause := s.timesClause(ctx, at, fmt.Sprintf(scored, redisWord(key))); {
+	case clause == "":
+	case strings.Contains(written, "INCR"):
+		query = scored + clause
+	case unseen && !bookkeeping().MatchString(pattern):
+		c.doubt = "if the values are totals, the probe misses duplicates unless it ends with '" + clause[1:] + "'"
+	}
 	return s.try(ctx, at, fmt.Sprintf(query, redisWord(pattern)), c)
 }
 
@@ -69,7 +75,7 @@ func (s *search) key(ctx context.Context, at store, key, pattern string, counter
 func (s *search) timesClause(ctx context.Context, at store, query string) string {
 	rows, _ := read(ctx, at.address+": "+query, at.password) // the caller reads again
 	i := slices.IndexFunc(rows, func(row string) bool { return s.matcher.Find([]byte(row)) != nil })
-	if _, most := bounds(s.matcher.Count(rows)); most != 1 {
+	if _, most := bounds(s.matcher.Count(rows)); most != 1 || s.matcher.Find([]byte(lastWord(rows[i]))) != nil {
 		return ""
 	}
 	switch amount, _ := strconv.ParseFloat(lastWord(rows[i]), 64); { // other text is no total

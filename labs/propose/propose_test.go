@@ -123,11 +123,13 @@ func command(words ...string) string {
 func TestRedis(t *testing.T) {
 	at := databasetest.Redis(t) + "/3"
 	t.Setenv("REDISCLI_AUTH", databasetest.Password)
-	seed(t, at, "SET other 1", "SET seen:order-{n} 1", "RPUSH 'all done' {n}", "HINCRBY totals {n} 100")
+	seed(t, at, "SET other 1", "SET seen:order-{n} 1", "RPUSH 'all done' {n}", "HINCRBY totals {n} 100",
+		"HINCRBY scripted {n} 5")
 	t.Setenv("REDISCLI_AUTH", "")
 	leads := sent(at, command("AUTH", databasetest.Password)+command("SELECT", "3"),
 		command("RPUSH", "all done", numbers[0]), command("HINCRBY", "totals", numbers[0], "100"))
-	proposes(t, Evidence{Leads: leads}, at+": HGETALL totals / 100 AS times", `LRANGE "all done" 0 -1`, "GET seen:order-*")
+	proposes(t, Evidence{Leads: leads}, at+": HGETALL totals / 100 AS times", `LRANGE "all done" 0 -1`,
+		"unless it ends with '/ 5 AS times'", "GET seen:order-*")
 }
 
 func TestMongo(t *testing.T) {

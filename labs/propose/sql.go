@@ -138,13 +138,14 @@ func (s *search) table(ctx context.Context, at store, d dialect, t *table) error
 
 // rowsComeFirst returns a warning if a row of a table or a collection may exist before the work is finished.
 func (s *search) rowsComeFirst(name string) string {
-	const advice = ", so add a condition for finished work"
+	const advice = ", so add a condition for finished work, or a column named times"
 	word := regexp.QuoteMeta(strings.ToValidUTF8(name, "")) + `\b`
 	updates := regexp.MustCompile("(?i)\\bUPDATE\\s+([\\w\"`]+\\.)?[\"`]?" + word)
+	upserts := regexp.MustCompile("(?is)\\bINTO\\s+([\\w\"`]+\\.)?[\"`]?" + word + `.*\b(DO|KEY)\s+UPDATE\b`)
 	switch {
 	case regexp.MustCompile(`(?i)\b` + word).MatchString(s.Scenario.Seed):
 		return "the seed writes there" + advice
-	case slices.ContainsFunc(s.Leads, func(l Lead) bool { return updates.Match(l.Data) }):
+	case slices.ContainsFunc(s.Leads, func(l Lead) bool { return updates.Match(l.Data) || upserts.Match(l.Data) }):
 		return "the program updates rows there" + advice
 	}
 	return ""

@@ -14,7 +14,6 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs/explore/timing"
-	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -220,7 +219,6 @@ func (w Watcher) Complained(why string) {
 func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
 	m = m.Of(data)
 	m.Log = m.Log && !w.ledger.Probed(m.Target)
-	struck := false
 	reply := Read(w.ledger, func(r *Records) bool {
 		m.Numbers = r.mentioned(data, m.Target)
 		m.Rest = !m.HTTP() && w.by(r).desk.requests[m.Target] != nil
@@ -228,7 +226,7 @@ func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
 			return r.replies(m, data, w.by(r))
 		}
 		r.keepLead(m, data)
-		m.Title, struck = w.by(r).desk.namer.Title(m, data), r.Current.Struck()
+		m.Title = w.by(r).desk.namer.Title(m, data)
 		return false
 	})
 	if reply {
@@ -239,9 +237,6 @@ func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
 	m.Late = w.hold(ctx, m)
 	w.keepStep(ctx, m)
 	w.pass(ctx, m, func(r *Records, by *Instance) error { //nolint:errcheck // a killed thread does not continue
-		if t := r.Current; !struck && t.Struck() && t.FaultKind() == fault.Unavailable && m.HTTP() {
-			m.Title = m.Text + " (503)"
-		}
 		r.worked(m, by, changed)
 		r.changed(m, data, by)
 		return nil
