@@ -57,8 +57,11 @@ func (l *learner) set(words ...string) (err error) {
 func (l *learner) command(more []string) string {
 	at := 1 + max(0, slices.IndexFunc(os.Args, func(arg string) bool { return arg == "test" || arg == "init" }))
 	words := slices.Concat([]string{"mqlab"}, os.Args[1:at], l.added, more, os.Args[at:])
-	return source.Printable(source.Shell(filterOf(l.sketch()).HideArguments(words)...), ' ')
+	return source.Printable(lineBreaks.Replace(source.Shell(filterOf(l.sketch()).HideArguments(words)...)), ' ')
 }
+
+// lineBreaks spells the control characters of a quoted word, so that a copy of the line keeps them.
+var lineBreaks = strings.NewReplacer("\n", `'$'\n''`, "\r", `'$'\r''`, "\t", `'$'\t''`)
 
 // sketch returns a lab with the settings that the program needs to start.
 func (l *learner) sketch() *labs.Lab {

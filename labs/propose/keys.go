@@ -30,9 +30,17 @@ func (s *search) keys(ctx context.Context, at store, leads []Lead) {
 			}
 		}
 	}
-	tried := map[string]bool{}
+	tried, alike := map[string]bool{}, map[string]int{}
+	for _, key := range keys {
+		if commands[key] != "" {
+			alike[moment.General(key)]++
+		}
+	}
 	for _, key := range keys {
 		pattern := s.patternOf(key, ":")
+		if general := moment.General(key); pattern == key && alike[general] >= max(2, len(s.Numbers)) {
+			pattern = strings.ReplaceAll(general, "#", "*") // the program makes up a key for each message
+		}
 		named := pattern != key || commands[key] != "" || len(keys) <= mostPlaces
 		if !named || tried[pattern] || len(tried) == mostPlaces {
 			continue

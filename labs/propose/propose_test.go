@@ -132,6 +132,19 @@ func TestRedis(t *testing.T) {
 		"unless it ends with '/ 5 AS times'", "GET seen:order-*")
 }
 
+func TestRedisKeysThatTheProgramMakesUp(t *testing.T) {
+	at, sets := databasetest.Redis(t)+"/3", ""
+	t.Setenv("REDISCLI_AUTH", databasetest.Password)
+	for i, n := range numbers {
+		key := fmt.Sprint("event:1798270813.", i)
+		if err := probe.Write(t.Context(), at+": SET "+key+" "+n); err != nil {
+			t.Fatal(err)
+		}
+		sets += command("SET", key, n)
+	}
+	proposes(t, Evidence{Leads: sent(at, command("AUTH", databasetest.Password)+command("SELECT", "3"), sets)}, "GET event:*")
+}
+
 func TestMongo(t *testing.T) {
 	at := databasetest.Mongo(t)
 	seed(t, at, "accounts.insertOne({_id: 1})", "seen.insertOne({_id: {n}})", "accounts.updateOne({}, {$push: {entries: {n}}})")
