@@ -24,13 +24,12 @@ const (
 	ProbeDir      ProbeKind = "dir"  // the names of the files in a folder
 )
 
-// ProbeForms lists the commonest forms of a probe, for error messages.
-const ProbeForms = "FILE: SELECT key FROM table, postgres://USER@HOST/DATABASE: SELECT ..., " +
-	"an http:// address, exec: COMMAND, sent, or mock"
+// ProbeForms lists the commonest forms of a probe.
+const ProbeForms = "FILE: SELECT key FROM table, postgres://USER@HOST/DATABASE: SELECT ..., an http:// address, exec: COMMAND, or sent"
 
-// moreProbeForms continues ProbeForms.
-const moreProbeForms = "mysql://USER@HOST/DATABASE: SELECT ..., redis://HOST: LRANGE KEY 0 -1, " +
-	"mongodb://HOST/DATABASE: COLLECTION.find(), file: PATH, dir: PATH, "
+const allProbeForms = "FILE: SELECT key FROM table, postgres://USER@HOST/DATABASE: SELECT ..., " +
+	"mysql://USER@HOST/DATABASE: SELECT ..., redis://HOST: LRANGE KEY 0 -1, " +
+	"mongodb://HOST/DATABASE: COLLECTION.find(), file: PATH, dir: PATH, an http:// address, exec: COMMAND, sent, or mock"
 
 // Probe is a parsed probe or seed.
 type Probe struct {
@@ -136,8 +135,6 @@ func ParseProbe(text string) (Probe, error) {
 	}
 	return Probe{}, errors.New("a probe is " + allProbeForms)
 }
-
-var allProbeForms = strings.Replace(ProbeForms, "an http://", moreProbeForms+"an http://", 1)
 
 // PasswordVariable returns the environment variable from which a kind takes its password, or "".
 func (k ProbeKind) PasswordVariable() string {

@@ -11,7 +11,8 @@ func configSchema() ([]byte, error) {
 	type object = map[string]any
 	scalar := []string{"string", "number", "boolean"}
 	list := func(about string) object {
-		return object{"description": about, "anyOf": []object{{"type": scalar}, {"type": "array", "items": object{"type": scalar}}}}
+		single := object{"type": scalar}
+		return object{"description": about, "anyOf": []object{single, {"type": "array", "items": single}}}
 	}
 	keys := object{"command": list("the program: a list of words, or a line that is split without a shell")}
 	new(testFlags).flags().VisitAll(func(flag *pflag.Flag) {

@@ -205,7 +205,9 @@ func (e *Engine) assemble() (*explorer, error) {
 	s.course.CommitWait = timing.FirstCommit(patience)
 	s.ledger.With(func(r *ledger.Records) { r.Current = r.Add(labs.Injection{Name: "baseline run"}) })
 	supervisor := &supervisor{shared: s, command: e.Command, open: e.Open}
-	prober := &prober{shared: s, supervisor: supervisor, read: e.Read, check: e.Check, results: probes, scouts: setup.Scout}
+	prober := &prober{
+		shared: s, supervisor: supervisor, read: e.Read, check: e.Check, results: probes, scouts: setup.Scout,
+	}
 	client := &client{shared: s, supervisor: supervisor, prober: prober, call: e.Call, patience: patience}
 	waiter := &waiter{shared: s, supervisor: supervisor, prober: prober, client: client, patience: patience}
 	injector := &injector{

@@ -49,7 +49,8 @@ func Check(ctx context.Context, p labs.Probe) error {
 
 // withHint names the password's variable in the error of a login.
 func withHint(p labs.Probe, err error) error {
-	if name := p.Kind.PasswordVariable(); name != "" && errors.As(err, new(connectError)) && badLogin().MatchString(err.Error()) {
+	name := p.Kind.PasswordVariable()
+	if name != "" && errors.As(err, new(connectError)) && badLogin().MatchString(err.Error()) {
 		return fmt.Errorf("%w; the password comes from %s", err, name)
 	}
 	return err

@@ -90,7 +90,8 @@ func parseRedis(query string) (redisQuery, error) {
 		return redisQuery{}, fmt.Errorf("split the command: %w", err)
 	}
 	if len(words) < 2 || !slices.Contains(redisReads, strings.ToUpper(words[0])) {
-		return redisQuery{}, fmt.Errorf("a probe is read-only: expected a key after one of %s", strings.Join(redisReads, ", "))
+		known := strings.Join(redisReads, ", ")
+		return redisQuery{}, fmt.Errorf("a probe is read-only: expected a key after one of %s", known)
 	}
 	return redisQuery{command: strings.ToUpper(words[0]), pattern: words[1], args: words[2:], amount: amount}, nil
 }

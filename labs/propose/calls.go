@@ -25,7 +25,8 @@ func (s *search) publishes() {
 		}
 	}
 	if destinations != nil {
-		c.About = "the program's publishes to " + strings.Join(slices.Compact(slices.Sorted(slices.Values(destinations))), ", ")
+		slices.Sort(destinations)
+		c.About = "the program's publishes to " + strings.Join(slices.Compact(destinations), ", ")
 		s.add(c)
 	}
 }
