@@ -22,10 +22,13 @@ func TestExamples(t *testing.T) {
 	root := newApp(nil, nil).root()
 	var page func(c *cobra.Command)
 	page = func(c *cobra.Command) {
+		if c.Hidden {
+			return
+		}
 		for _, sub := range c.Commands() {
 			page(sub)
 		}
-		if !c.Runnable() || c.Hidden {
+		if !c.Runnable() {
 			return
 		}
 		if c.Example == "" {
@@ -79,7 +82,7 @@ func TestVariables(t *testing.T) {
 		known = append(known, v.Names...)
 	}
 	// Internal variables of mqlab's processes and compose files.
-	inner := regexp.MustCompile(`^MQLAB_(RUN|GATE(_KEY)?|(BROKER)?TEST_\w*|HOST|PORT|ADMIN_PORT|BROKER_PORT|IMAGE_)$`)
+	inner := regexp.MustCompile(`^MQLAB_(RUN|GATE(_KEY)?|(BROKER)?TEST_\w*|HOST|PORT|ADMIN_PORT|BROKER_PORT|IMAGE_|SECRET_)$`)
 	variable := regexp.MustCompile(`^"((MQLAB|TESTCONTAINERS|GITHUB|DOCKER)_\w+|\w+_HOME|NO_COLOR)"$`)
 	seen := 0
 	err := filepath.WalkDir("../..", func(path string, _ fs.DirEntry, err error) error {

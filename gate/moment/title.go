@@ -52,7 +52,7 @@ func (n *Namer) Title(m Moment, data []byte) string {
 	if c, found := MongoCommandOf(data); found {
 		return printable(s.mongo(c))
 	}
-	return printable(cmp.Or(s.postgres(data), s.mysql(m.Text, data), n.redis(data)))
+	return printable(cmp.Or(postgresSession(data), s.postgres(data), s.mysql(m.Text, data), n.redis(data)))
 }
 
 func printable(text string) string {
@@ -98,6 +98,19 @@ func (s *session) run(statement string) string {
 		s.written = ""
 	}
 	return statement
+}
+
+// postgresSession names the messages that begin and end a session of PostgreSQL.
+func postgresSession(data []byte) string {
+	const header, version, encryption = 8, "\x00\x03\x00", "\x04\xd2\x16"
+	if string(data) == "X\x00\x00\x00\x04" {
+		return "the logout from PostgreSQL"
+	}
+	if len(data) >= header && int(binary.BigEndian.Uint32(data)) == len(data) &&
+		slices.Contains([]string{version, encryption}, string(data[4:7])) {
+		return "the login to PostgreSQL"
+	}
+	return ""
 }
 
 // postgres names the messages of PostgreSQL's protocol. Of several statements, a commit or else the

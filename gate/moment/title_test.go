@@ -96,3 +96,15 @@ func FuzzTitle(f *testing.F) {
 		}
 	})
 }
+
+func TestTitlesOfAPostgresSession(t *testing.T) {
+	for data, want := range map[string]string{
+		"\x00\x00\x00\x08\x04\xd2\x16\x2f":                  "the login to PostgreSQL",
+		"\x00\x00\x00\x10\x00\x03\x00\x00user\x00a\x00\x00": "the login to PostgreSQL",
+		"X\x00\x00\x00\x04":                                 "the logout from PostgreSQL",
+	} {
+		if got := new(Namer).Title(Moment{Verb: Send}, []byte(data)); got != want {
+			t.Errorf("%q has the title %q, want %q", data, got, want)
+		}
+	}
+}
