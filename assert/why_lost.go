@@ -51,7 +51,7 @@ func (v *view) whyAcked(t *history.Trial, m *history.Message) (c *cause, detail 
 	switch filters := v.Profile.Subscription.Filters; {
 	case len(filters) > 1 && !w.StoredFirst:
 		return v.whyPassedOver(t)
-	case w.StoredFirst && t.Overlapped && !w.Raced && v.finishesBeforeAck():
+	case w.StoredFirst && t.Overlapped && !w.Raced && v.finishesBeforeAck() && (!m.Redelivered || v.complete(w)):
 		return overwritten, ""
 	case m.Ending == history.AckedStopping && kind == fault.TermGroup:
 		return childStopped, v.Profile.StopSignal()
@@ -72,10 +72,12 @@ func (v *view) whyAcked(t *history.Trial, m *history.Message) (c *cause, detail 
 // undisturbed reports whether no fault has cut the work for a message short: its instance has lived
 // on, or the message has got as many changes before its ack as a usual message gets at all.
 func (v *view) undisturbed(m *history.Message) bool {
-	w := m.Work
+	return v.complete(m.Work) || (m.Work.Survived || m.Trial == 0) && !m.Work.Late
+}
+
+func (v *view) complete(w history.Work) bool {
 	usual := slices.DeleteFunc(v.Profile.One.Steps(), func(m moment.Moment) bool { return !m.Changes() })
-	complete := w.StoredFirst && v.finishesBeforeAck() && w.Writes >= len(usual)
-	return complete || (w.Survived || m.Trial == 0) && !w.Late
+	return w.StoredFirst && v.finishesBeforeAck() && w.Writes >= len(usual)
 }
 
 // finishesBeforeAck reports whether the baseline run has seen no change after the ack.
