@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -35,11 +34,15 @@ func (a *app) initCommand() *cobra.Command {
 	}
 	c.RunE = interruptible(func(ctx context.Context, command []string) error {
 		text := exampleTest
+		f.command = command
+		if err := f.misplacedHazard(); err != nil {
+			return err
+		}
 		if _, err := os.Stat(configFile); err == nil { // before the program is started in vain
 			return writeTo(configFile, os.O_EXCL, configFile, func(io.Writer) error { return nil })
 		}
-		if f.command = command; c.Flags().NFlag()+len(command) > 0 {
-			if err := cmp.Or(f.misplacedHazard(), a.learn(ctx, &f, flags)); err != nil {
+		if c.Flags().NFlag()+len(command) > 0 {
+			if err := a.learn(ctx, &f, flags); err != nil {
 				return err
 			}
 			checked := f // complete reads the message's file, and fills in defaults
