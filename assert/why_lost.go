@@ -51,7 +51,7 @@ func (v *view) whyAcked(t *history.Trial, m *history.Message) (c *cause, detail 
 	switch filters := v.Profile.Subscription.Filters; {
 	case len(filters) > 1 && !w.StoredFirst:
 		return v.whyPassedOver(t)
-	case w.StoredFirst && t.Overlapped && !w.Raced && v.finishesBeforeAck() && (!m.Redelivered || v.complete(w)):
+	case t.Overlapped && !w.Raced && v.written(m):
 		return overwritten, ""
 	case m.Ending == history.AckedStopping && kind == fault.TermGroup:
 		return childStopped, v.Profile.StopSignal()
@@ -73,6 +73,12 @@ func (v *view) whyAcked(t *history.Trial, m *history.Message) (c *cause, detail 
 // on, or the message has got as many changes before its ack as a usual message gets at all.
 func (v *view) undisturbed(m *history.Message) bool {
 	return v.complete(m.Work) || (m.Work.Survived || m.Trial == 0) && !m.Work.Late
+}
+
+// written reports whether the work of a message was stored before its ack. A redelivery may have
+// followed a part of the work.
+func (v *view) written(m *history.Message) bool {
+	return v.complete(m.Work) || m.Work.StoredFirst && v.finishesBeforeAck() && !m.Redelivered
 }
 
 func (v *view) complete(w history.Work) bool {

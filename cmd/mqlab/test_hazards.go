@@ -93,10 +93,8 @@ func (f *testFlags) completeHazards() (err error) {
 		return usage("--instances must be at least 1")
 	case f.partitions < 0 || f.partitions > labs.MaxPartitions:
 		return usage("--partitions must be between 1 and %d", labs.MaxPartitions)
-	case f.partitions > 1 && f.driver.Name() == brokers.NoProduct:
-		return usage("--partitions requires a broker")
 	case f.partitions > 1 && !partitioned:
-		return usage("--partitions: mqlab tests %s with a single partition", f.driver.Name())
+		return singlePartition(f.driver.Name())
 	case f.ordered && labs.HasPlaceholder(f.key):
 		return usage("--ordered compares the messages of one key, so --key must not contain %s", labs.Placeholder)
 	}
@@ -111,6 +109,13 @@ func (f *testFlags) defaults(partitioned bool) {
 	if f.ordered && f.send+f.request == "" {
 		f.key = cmp.Or(f.key, orderedKey)
 	}
+}
+
+func singlePartition(product string) error {
+	if product == brokers.NoProduct {
+		return usage("--partitions requires a broker")
+	}
+	return usage("--partitions: mqlab tests %s with a single partition", product)
 }
 
 // misplacedHazard explains a list that stands after --strict without an equals sign. That list

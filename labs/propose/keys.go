@@ -20,16 +20,7 @@ func (s *search) keys(ctx context.Context, at store, leads []Lead) {
 	if err != nil && !errors.Is(err, probe.ErrNothingYet) {
 		s.cannot(at.name, err)
 	}
-	commands := map[string]string{} // the last command for each word
-	for _, l := range leads {
-		for _, words := range moment.RedisCommands(l.Data) {
-			for _, word := range words[1:] {
-				if !strings.Contains(commands[word], "INCR") {
-					commands[word] = strings.ToUpper(words[0])
-				}
-			}
-		}
-	}
+	commands := lastCommands(leads)
 	tried, alike := map[string]bool{}, map[string]int{}
 	for _, key := range keys {
 		if commands[key] != "" {
@@ -50,6 +41,21 @@ func (s *search) keys(ctx context.Context, at store, leads []Lead) {
 			s.cannot("the key "+pattern+" of "+at.name, errors.Unwrap(err))
 		}
 	}
+}
+
+// lastCommands returns the last command for each word. An increment outranks later commands.
+func lastCommands(leads []Lead) map[string]string {
+	commands := map[string]string{}
+	for _, l := range leads {
+		for _, words := range moment.RedisCommands(l.Data) {
+			for _, word := range words[1:] {
+				if !strings.Contains(commands[word], "INCR") {
+					commands[word] = strings.ToUpper(words[0])
+				}
+			}
+		}
+	}
+	return commands
 }
 
 // key proposes the command that reads a key, or all keys of its pattern. written is the program's
