@@ -63,18 +63,24 @@ func standStill(ctx context.Context, m moment.Moment, thawed <-chan struct{}) {
 	}
 }
 
+// slows reports whether a change belongs to the work on a backlog. An instance that starts has no such work.
+func (o overlap) slows(m moment.Moment, by *Instance) bool {
+	return o.slowdown > 0 && by.Subscriptions > 0 && m.Changes() && !m.Provisional
+}
+
 // keepStep delays a change as the current fault demands.
 func (w Watcher) keepStep(ctx context.Context, m moment.Moment) {
 	var o overlap
 	var by *Instance
-	round := -1
+	round, slowed := -1, false
 	w.ledger.With(func(r *Records) {
 		if o, by = r.Current.overlap, w.by(r); o.lockstep != nil && o.lockstep.applies(m, by) {
 			round = o.lockstep.arrive(by)
 		}
+		slowed = o.slows(m, by)
 	})
 	clock, s := w.ledger.Clock, o.lockstep
-	if o.slowdown > 0 && m.Changes() && !m.Provisional {
+	if slowed {
 		timing.Until(ctx, clock, o.slowdown, func() bool { return false })
 	}
 	if round < 0 {
