@@ -14,6 +14,7 @@ has initdb || compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || miss
 has redis-server || missing+=(redis-server)
 has mariadbd || has /usr/sbin/mariadbd || missing+=(mariadb-server) # for the tests of probes
 has python3 || missing+=(python3)   # for the gate's Python client
+has curl || missing+=(curl)         # for the tests of --request
 has node || missing+=(nodejs)       # for the tracer's tests
 has npm || missing+=(npm)           # for scripts/pages.sh, like chromium
 has "${CHROMIUM:-chromium}" || missing+=(chromium fonts-dejavu-core)
