@@ -123,7 +123,9 @@ func (rec *recorder) clues() (c Clues) {
 			LastWords: rec.lastLines(r.Latest(), lastWords), Exits: s.exits, Exit: s.lastEnd,
 			Denied: s.launcher.Denied(), Sought: s.launcher.Sought(),
 		}
-		if all := rec.errorsOf(r.Instances[:min(len(r.Instances), timing.FutileStarts)]); all != nil {
+		// mqlab has removed the obstacles of earlier starts, such as a missing queue.
+		starts := r.Instances[max(0, slices.IndexFunc(r.Instances, func(i *ledger.Instance) bool { return i.Ready })):]
+		if all := rec.errorsOf(starts[:min(len(starts), timing.FutileStarts)]); all != nil {
 			c.Errors = slices.Compact([]string{all[0], all[len(all)-1]})
 		}
 		if err := s.launcher.Unmocked(); err != nil {

@@ -94,8 +94,8 @@ var services = map[string]service{
 			return tryStore(id)
 		}))
 	}},
-	"outbox":          {broker: "rabbitmq", run: func() { go relay(1<<30, 0); serve(tryStore) }},
-	"outbox-gives-up": {broker: "rabbitmq", cause: eventLost, only: "stays away", run: func() { go relay(5, 0); serve(tryStore) }},
+	"outbox-keeps-trying": {broker: "rabbitmq", run: func() { go relay(1<<30, 0); serve(tryStore) }},
+	"outbox-gives-up":     {broker: "rabbitmq", cause: eventLost, only: "stays away", run: func() { go relay(5, 0); serve(tryStore) }},
 	"outbox-gives-up-slowly": {broker: "rabbitmq", cause: eventLost, only: "stays away", run: func() {
 		go relay(2, 2600*time.Millisecond)
 		serve(tryStore)
