@@ -69,17 +69,16 @@ func apart(m *clitest.CLI) *clitest.CLI {
 	return m
 }
 
-func checkNothingLeft(m *clitest.CLI) {
-	m.T.Helper()
-	const all = "docker ps -aq; docker volume ls -q; docker network ls -q --filter type=custom"
-	if left, err := shell(m, all); err != nil || left != "" {
-		m.T.Errorf("left on the engine: %s %v", left, err)
-	}
-}
-
 func TestRealEngineServiceInVirtualMachine(t *testing.T) {
 	t.Parallel()
 	m := apart(withEngine(t))
+	checkNothingLeft := func() { // no other test shares this engine, so objects without a label count too
+		t.Helper()
+		const all = "docker ps -aq; docker volume ls -q; docker network ls -q --filter type=custom"
+		if left, err := shell(m, all); err != nil || left != "" {
+			t.Errorf("left on the engine: %s %v", left, err)
+		}
+	}
 	clitest.WriteFile(t, m.Dir+"/docker-compose.yml", serviceFile)
 	wrong, right := m.With(t, "LAB=ack-first-crash", "VOLUME=v"), m.With(t, "LAB=consumer-crash", "VOLUME=v")
 	for m, want := range map[*clitest.CLI]string{wrong: "\nNOT SAFE: ", right: "\nSAFE: "} {
@@ -87,7 +86,7 @@ func TestRealEngineServiceInVirtualMachine(t *testing.T) {
 			t.Errorf("want %q:\n%s%s", want, out, stderr)
 		}
 	}
-	checkNothingLeft(m)
+	checkNothingLeft()
 
 	// No reaper runs, so the next test removes the remains of a killed test.
 	c, _ := right.Start(serviceTest("--compose", "worker")...)
@@ -97,7 +96,7 @@ func TestRealEngineServiceInVirtualMachine(t *testing.T) {
 	})
 	kill(t, c)
 	right.Must(0, serviceTest("--compose", "worker", "--dry")...)
-	checkNothingLeft(m)
+	checkNothingLeft()
 	if left, err := filepath.Glob(m.Dir + "/tmp/mqlab-*"); len(left) > 0 || err != nil {
 		t.Errorf("left in the temporary folder: %q, %v", left, err)
 	}
@@ -187,5 +186,5 @@ services:
 	if !strings.Contains(out, "LOST: stored, but its event was never published to grants") {
 		t.Error(out)
 	}
-	checkNothingLeft(m)
+	checkEngineEmpty(m)
 }
