@@ -11,7 +11,7 @@ import (
 // The page about the articles names only existing labs, and gives each claim a lab or a reason.
 func TestArticles(t *testing.T) {
 	t.Parallel()
-	b, err := os.ReadFile("../docs/articles.md")
+	b, err := os.ReadFile("../docs/teach.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -83,7 +83,7 @@ const catalogueHead = `# The catalogue
 
 A lab with a correct design shows that no order is lost or duplicated. A lab with a wrong design passes when the defect appears,
 because its expected file demands the loss or the duplicate. The last column is the expected result of the
-[delivery check](lab-rules.md#the-delivery-check). [Run labs](run-labs.md) has the commands.
+[delivery check](write-a-lab.md#the-delivery-check). [Run labs](run-labs.md) has the commands.
 
 | lab | brokers | scenario | orders |
 |---|---|---|---|

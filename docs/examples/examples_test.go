@@ -21,7 +21,7 @@ func TestMain(m *testing.M) {
 
 // TestCasesOfTheArticle runs the commands of the manual, with and without the cure.
 func TestCasesOfTheArticle(t *testing.T) {
-	page, err := os.ReadFile("../articles.md")
+	page, err := os.ReadFile("../teach.md")
 	if err != nil {
 		t.Fatal(err)
 	}
