@@ -63,6 +63,8 @@ type Launcher struct {
 	*router
 	Environment wire.Environment
 	Untraced    error // why programs are not traced; nil if they are
+	// Clock is the clock of all programs, or nil for real time. Set Clock before Start.
+	Clock *tracer.Clock
 
 	trust  trust
 	bound  ports
@@ -144,6 +146,8 @@ type Options struct {
 	// the program sent before. Without tracing Change and Wrote are never called.
 	Change func(m moment.Moment, data []byte)
 	Wrote  func() // see tracer.Options
+	// Received is called like Change, but for the data that a server has sent; see tracer.Options.
+	Received func(m moment.Moment, data []byte)
 	// Watcher replaces the launcher's watcher for the connections of this program. Without
 	// tracing mqlab cannot tell whose connection arrives, and Watcher is never called.
 	Watcher wire.Watcher
@@ -191,8 +195,11 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *ins
 	if err != nil {
 		return nil, err
 	}
-	t := tracer.Options{Command: command, Env: env, Output: output, Route: l.route, Greet: l.greet, Wrote: o.Wrote}
+	t := tracer.Options{Command: command, Env: env, Output: output, Route: l.route, Greet: l.greet, Wrote: o.Wrote, Clock: l.Clock}
 	if l.Untraced != nil {
+		if l.Clock != nil {
+			l.Clock.Spoil(l.Untraced)
+		}
 		return startUntraced(t)
 	}
 	t.Bind = func(port uint16) uint16 { return l.bound.claim(ctx, i, port) }
@@ -207,14 +214,11 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *ins
 		t.Change = func(c tracer.Change) {
 			i.sending.Store(c.Thread, c)
 			defer i.sending.Delete(c.Thread)
-			if l.Drained(ctx) == nil {
-				target := strings.TrimPrefix(c.Target, l.dir+string(filepath.Separator))
-				o.Change(moment.Moment{
-					Verb: c.Verb, Target: target, Text: c.Text, Provisional: c.Provisional, Thread: c.Thread,
-					Worker: c.Worker, Connection: c.Connection,
-				}, c.Data)
-			}
+			l.tell(ctx, o.Change, c)
 		}
+	}
+	if o.Received != nil {
+		t.Received = func(c tracer.Change) { l.tell(ctx, o.Received, c) }
 	}
 	if err := l.serveMocks(ctx, &t, i, o.Change); err != nil {
 		return nil, err
@@ -225,6 +229,17 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *ins
 	}
 	i.process.Store(p)
 	return traced{p, i}, nil
+}
+
+// tell passes a change on when the proxy has handled everything that the program sent before.
+func (l *Launcher) tell(ctx context.Context, to func(moment.Moment, []byte), c tracer.Change) {
+	if l.Drained(ctx) == nil {
+		target := strings.TrimPrefix(c.Target, l.dir+string(filepath.Separator))
+		to(moment.Moment{
+			Verb: c.Verb, Target: target, Text: c.Text, Provisional: c.Provisional, Thread: c.Thread,
+			Worker: c.Worker, Connection: c.Connection,
+		}, c.Data)
+	}
 }
 
 // awaitTurn keeps the order of commands across connections, such as a publish and the ack after it.

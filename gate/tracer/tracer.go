@@ -21,7 +21,8 @@ type Options struct {
 	Command []string
 	Env     []string // complete environment
 	Output  *os.File // a pipe for standard output and standard error
-	// Route decides where a TCP connection leads. Route must not block.
+	// Route decides where a TCP connection leads. Route must not block. Without Route, a program
+	// on a Clock is a server: the tracer only keeps its time, and reports no change.
 	Route func(Destination) Route
 	// Greet is called with the first bytes for each TCP connection. If Greet returns false,
 	// the bytes are not sent and the connection is reset. Greet must not block.
@@ -48,6 +49,12 @@ type Options struct {
 	// Listen is called when the program accepts connections on port, which it has got for asked. Both
 	// are 0 for a Unix socket. The thread waits for Listen, which may be nil and requires Bind.
 	Listen func(asked, port uint16)
+	// Received is called when a thread has read data from a connection that the program has made to a
+	// server, before the program sees the data. The thread waits as for Change. Received may be nil,
+	// which spares the program a stop at every read.
+	Received func(Change)
+	// Clock is the program's clock. It is nil for real time.
+	Clock *Clock
 }
 
 // Destination is where the program wants to connect.
@@ -66,7 +73,7 @@ type Route struct {
 // Change is a system call with an effect that outlives the program.
 type Change struct {
 	// Verb is create, write, send, rename, remove, truncate, mark for a file's attributes, or push for
-	// data on an accepted connection.
+	// data on an accepted connection. For Options.Received, Verb is receive.
 	Verb   string
 	Target string // a file's absolute path, or the peer: 127.0.0.1:5432 or a Unix socket's path
 	Text   string // the readable beginning of Data; empty for binary data
@@ -74,7 +81,10 @@ type Change struct {
 	// Provisional marks a part of a SQLite transaction that a crash would roll back.
 	Provisional bool
 	Thread      int // for Process.Fail
-	Worker      int // the process, if an ancestor of that process has connected to the broker
+	Process     int // the thread's process
+	// Worker is the process, if an ancestor of that process has connected to the broker, or has had
+	// data reported to Options.Received.
+	Worker int
 	// Relay is the result of Options.Relay for the connection of a send.
 	Relay string
 	// Connection tells the connections of sends and pushes apart.
@@ -92,6 +102,7 @@ type Process struct {
 	mu         sync.Mutex
 	threads    map[int]int  // the process of each thread
 	held       map[int]bool // threads that wait for Options.Change
+	frozen     map[int]bool // threads that a signal has stopped
 	failing    int          // the held thread whose call is to fail
 	mapped     map[string]bool
 	refused    error

@@ -1,0 +1,102 @@
+package tracer
+
+import (
+	"slices"
+	"sync"
+	"time"
+)
+
+// A server gets settleTimeout to send the answers that a skip has made due.
+const (
+	settleTimeout = 250 * time.Millisecond
+	settlePoll    = 200 * time.Microsecond
+)
+
+// Clock is the time of a group of traced programs, and can run ahead of the machine's clock.
+// The zero value is ready to use.
+//
+// A skip does not shorten alarm, setitimer and timer_create, or a wait for the answer on a single
+// connection. The kernel keeps stamping files with the machine's time.
+type Clock struct {
+	skipping sync.Mutex // held during Skip
+
+	mu       sync.Mutex
+	ahead    time.Duration
+	err      error
+	programs []passenger // in the order of their starts
+}
+
+// passenger is a running program on a clock.
+type passenger interface {
+	// advance sets the clocks of all processes.
+	advance()
+	// wake makes the sleeping threads look at their timers again.
+	wake()
+	// resting reports whether every thread sleeps, is held or is frozen.
+	resting() bool
+	// serves reports whether the program is a server; see Options.Route.
+	serves() bool
+}
+
+// Ahead returns the time that was skipped so far.
+func (c *Clock) Ahead() time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.ahead
+}
+
+// Err returns why the clock cannot be moved, or nil.
+func (c *Clock) Err() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.err != nil {
+		return c.err
+	}
+	return movable()
+}
+
+// Spoil records that a program which belongs on the clock runs in real time. Err returns the first reason.
+func (c *Clock) Spoil(reason error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.err == nil {
+		c.err = reason
+	}
+}
+
+// Skip moves the wall clock and the monotonic clock of all programs by the whole seconds of d.
+// Skip does nothing if Err returns an error.
+//
+// All clocks move before any thread wakes, and a server comes to rest before later programs wake.
+// A client therefore gets the answer to a blocking request before it looks at its own timeout.
+func (c *Clock) Skip(d time.Duration) {
+	c.skipping.Lock()
+	defer c.skipping.Unlock()
+	if d < time.Second || c.Err() != nil {
+		return
+	}
+	c.mu.Lock()
+	c.ahead += d.Truncate(time.Second)
+	c.mu.Unlock()
+	programs := c.passengers()
+	for _, p := range programs {
+		p.advance()
+	}
+	for _, p := range programs {
+		p.wake()
+		for end := time.Now().Add(settleTimeout); p.serves() && !p.resting() && time.Now().Before(end); {
+			time.Sleep(settlePoll)
+		}
+	}
+}
+
+// Idle reports whether every thread of every program sleeps, is held or is frozen.
+func (c *Clock) Idle() bool {
+	return !slices.ContainsFunc(c.passengers(), func(p passenger) bool { return !p.resting() })
+}
+
+func (c *Clock) passengers() []passenger {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Clone(c.programs)
+}

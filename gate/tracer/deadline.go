@@ -1,0 +1,103 @@
+//go:build linux && (amd64 || arm64)
+
+package tracer
+
+import (
+	"slices"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+const (
+	futexCommand    = 0x7f // masks the flags of a futex operation
+	futexWaitBitset = 9    // takes a deadline; the plain wait takes a duration
+	sizeofTimespec  = 16
+)
+
+// clockRules stop the calls that take a deadline, and the kernel's restart of an interrupted wait.
+func clockRules() []unix.SockFilter {
+	const timeout = offsetArgs + 8*3
+	return slices.Concat([]unix.SockFilter{
+		unless(unix.BPF_JEQ, unix.SYS_FUTEX, 9),
+		load(offsetArgs + 8), {Code: unix.BPF_ALU | unix.BPF_AND, K: futexCommand}, unless(unix.BPF_JEQ, futexWaitBitset, 5),
+		load(timeout), {Code: unix.BPF_JMP | unix.BPF_JSET, K: ^uint32(0), Jt: 2},
+		load(timeout + 4), unless(unix.BPF_JSET, ^uint32(0), 1), give(trace), give(allow),
+		unless(unix.BPF_JEQ, unix.SYS_RESTART_SYSCALL, 1), give(trace),
+	},
+		traceIf(unix.SYS_CLOCK_NANOSLEEP, 1, unix.TIMER_ABSTIME),
+		traceIf(unix.SYS_TIMERFD_SETTIME, 1, unix.TFD_TIMER_ABSTIME))
+}
+
+// timed handles the calls of clockRules, and reports whether c is such a call.
+func (l *loop) timed(c *call) bool {
+	if c.number() == unix.SYS_RESTART_SYSCALL {
+		l.restart(c)
+		return true
+	}
+	delete(l.missed, c.thread) // the thread was awake
+	switch c.number() {
+	case unix.SYS_FUTEX:
+		l.translate(c, 3, 0)
+	case unix.SYS_CLOCK_NANOSLEEP:
+		if moves(c.arg(0)) {
+			l.translate(c, 2, 0)
+		}
+	case unix.SYS_TIMERFD_SETTIME:
+		l.translate(c, 2, sizeofTimespec) // the interval comes first
+	default:
+		return false
+	}
+	return true
+}
+
+// moves reports whether a skip moves the clock with this ID.
+func moves(clock uint64) bool { return uint32(movingClocks)>>uint32(clock)&1 != 0 }
+
+// translate turns a deadline on the program's clock into a deadline on the kernel's clock. The
+// argument n points to a struct with the deadline at field.
+func (l *loop) translate(c *call, n int, field uint64) {
+	ahead := l.aheadOf(c.thread)
+	if ahead == 0 {
+		return
+	}
+	b := c.read(c.arg(n), field+sizeofTimespec)
+	if uint64(len(b)) < field+sizeofTimespec || [sizeofTimespec]byte(b[field:]) == [sizeofTimespec]byte{} { // zero disarms a timer
+		return
+	}
+	shorten(b[field:], ahead)
+	l.substitute(c, n, b)
+}
+
+// shorten subtracts whole seconds from a struct timespec or timeval. The result is never zero or less.
+func shorten(b []byte, by time.Duration) {
+	seconds := int64(native.Uint64(b))
+	if seconds < 0 { // the kernel refuses the call
+		return
+	}
+	if seconds -= int64(by / time.Second); seconds < 0 {
+		seconds = 0
+		native.PutUint64(b[8:], 0)
+	}
+	if native.PutUint64(b, uint64(seconds)); seconds == 0 && native.Uint64(b[8:]) == 0 {
+		native.PutUint64(b[8:], 1)
+	}
+}
+
+// substitute makes the argument n point to b until the call returns. The program's own struct may be
+// shared or constant, so b goes below the used part of the stack.
+func (l *loop) substitute(c *call, n int, b []byte) {
+	const redZone = 128
+	at := (stackPointer(&c.regs) - redZone - uint64(len(b))) &^ 15
+	c.write(at, b)
+	*argument(&c.regs, n) = at
+	_ = unix.PtraceSetRegs(c.thread, &c.regs) // fails only if the thread was killed
+	l.after[c.thread] = func(r *unix.PtraceRegs) {
+		outcome := *result(r)
+		*argument(r, n) = c.arg(n)
+		*result(r) = outcome // arm64 has one register for the result and argument 0
+		_ = unix.PtraceSetRegs(c.thread, r)
+		l.waits[c.thread] = &wait{number: c.number(), skipped: l.missed[c.thread]}
+		delete(l.missed, c.thread)
+	}
+}

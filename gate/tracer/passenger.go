@@ -1,0 +1,158 @@
+//go:build linux && (amd64 || arm64)
+
+package tracer
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"sync"
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+// timekeeper is the part of a loop that keeps the program on Options.Clock.
+type timekeeper struct {
+	ahead   time.Duration
+	unwoken time.Duration         // the part of ahead that the sleeping threads have missed
+	dials   map[int]*dial         // by process; a process without a dial runs in real time
+	missed  map[int]time.Duration // the skips of each thread that was interrupted and has not stopped yet
+	waits   map[int]*wait         // by thread
+	tracer  int                   // the loop's own thread
+	errands chan func()           // run on that thread
+}
+
+func newTimekeeper() timekeeper {
+	return timekeeper{dials: map[int]*dial{}, missed: map[int]time.Duration{}, waits: map[int]*wait{}, errands: make(chan func(), 1)}
+}
+
+// board puts the program on its clock until the returned function is called.
+func (l *loop) board() (leave func()) {
+	c := l.options.Clock
+	if c == nil {
+		return func() {}
+	}
+	l.tracer = unix.Gettid()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.programs, l.ahead = append(c.programs, l), c.ahead
+	return func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.programs = slices.DeleteFunc(c.programs, func(p passenger) bool { return p == l })
+	}
+}
+
+// bell ends the loop's wait for a stop. The Go runtime catches this signal and ignores it.
+const bell = unix.Signal(61)
+
+// hangBell keeps the kernel from restarting a call that the bell has interrupted.
+var hangBell = sync.OnceFunc(func() {
+	const restart, sizeofMask = 0x10000000, 8 // SA_RESTART
+	var action struct{ handler, flags, restorer, mask uint64 }
+	_, _, _ = unix.RawSyscall6(unix.SYS_RT_SIGACTION, uintptr(bell), 0, uintptr(unsafe.Pointer(&action)), sizeofMask, 0, 0)
+	action.flags &^= restart
+	_, _, _ = unix.RawSyscall6(unix.SYS_RT_SIGACTION, uintptr(bell), uintptr(unsafe.Pointer(&action)), 0, sizeofMask, 0, 0)
+})
+
+// errand runs f on the loop's thread and waits for f, unless the program ends.
+func (l *loop) errand(f func()) {
+	hangBell()
+	finished := make(chan struct{})
+	select {
+	case l.errands <- func() { f(); close(finished) }:
+	case <-l.done:
+	}
+	for {
+		if len(l.errands) > 0 && !isClosed(l.done) { // the bell may ring just before the loop begins to wait
+			_ = unix.Tgkill(os.Getpid(), l.tracer, bell)
+		}
+		select {
+		case <-finished:
+			return
+		case <-l.done:
+			return
+		case <-time.After(time.Millisecond):
+		}
+	}
+}
+
+func (l *loop) advance() {
+	l.errand(func() {
+		ahead := l.options.Clock.Ahead()
+		l.unwoken, l.ahead = l.unwoken+ahead-l.ahead, ahead
+		for _, d := range l.dials {
+			_ = d.set(ahead) // has worked before, so it fails only if the process has ended or is in an exec
+		}
+	})
+}
+
+func (l *loop) wake() {
+	l.errand(func() {
+		for thread, pid := range l.threads { // only this loop writes to the maps
+			if l.unwoken > 0 && l.dials[pid] != nil && !l.held[thread] && mayWait(thread) {
+				l.missed[thread] += l.unwoken
+				_ = ptrace(unix.PTRACE_INTERRUPT, thread, 0) // fails if the thread has ended
+			}
+		}
+		l.unwoken = 0
+	})
+}
+
+func (l *loop) resting() bool {
+	var free []int
+	l.mu.Lock()
+	for thread := range l.threads {
+		if !l.held[thread] && !l.frozen[thread] {
+			free = append(free, thread)
+		}
+	}
+	l.mu.Unlock()
+	return !slices.ContainsFunc(free, busy)
+}
+
+func (l *loop) serves() bool { return l.options.Route == nil }
+
+// setClock puts a stopped process on the clock. The process has just loaded an executable, or was forked.
+func (l *loop) setClock(pid int, loaded bool) {
+	if l.options.Clock == nil || !loaded && !isClosed(l.loaded) {
+		return
+	}
+	l.dropClock(pid)
+	d, err := openDial(pid, loaded, l.ahead)
+	if err == nil {
+		l.dials[pid] = d
+	} else if (&call{thread: pid}).alive() {
+		name, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid))
+		l.options.Clock.Spoil(fmt.Errorf("move the clock of process %d %s: %w", pid, name, err))
+	}
+}
+
+// dropClock forgets a thread that has ended or has loaded an executable.
+func (l *loop) dropClock(thread int) {
+	if d := l.dials[thread]; d != nil {
+		_ = d.memory.Close()
+	}
+	delete(l.dials, thread)
+	delete(l.missed, thread)
+	delete(l.waits, thread)
+}
+
+// aheadOf returns how far the clock of a thread is ahead.
+func (l *loop) aheadOf(thread int) time.Duration {
+	if l.dials[l.threads[thread]] == nil {
+		return 0
+	}
+	return l.ahead
+}
+
+// noteFrozen records whether a signal such as SIGSTOP keeps a thread stopped.
+func (l *loop) noteFrozen(thread int, frozen bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if delete(l.frozen, thread); frozen {
+		l.frozen[thread] = true
+	}
+}

@@ -1,0 +1,46 @@
+//go:build linux && (amd64 || arm64)
+
+package tracer
+
+import "golang.org/x/sys/unix"
+
+// reading are the calls that stop the program for Options.Received, besides recvmsg.
+var reading = []uint32{unix.SYS_READ, unix.SYS_READV, unix.SYS_RECVFROM}
+
+// received calls Options.Received when a call has read data from a server. flags are those of recv(2).
+func (l *loop) received(c *call, flags uint64) {
+	if l.options.Received == nil || len(l.sockets) == 0 || flags&(unix.MSG_PEEK|unix.MSG_ERRQUEUE) != 0 {
+		return
+	}
+	name := c.opened(0)
+	s := l.sockets[name]
+	if s == nil || s.peer == "" || s.datagrams {
+		return
+	}
+	l.after[c.thread] = func(r *unix.PtraceRegs) {
+		size := int64(*result(r))
+		if size <= 0 {
+			return
+		}
+		pid := l.threads[c.thread]
+		change := Change{Verb: "receive", Target: s.peer, Data: c.filled(uint64(size)), Connection: name,
+			Thread: c.thread, Process: pid, Worker: l.worker(c.thread)}
+		l.clients[pid] = true
+		l.before[c.thread] = func() {} // the call is over, so Process.Fail cannot apply
+		l.hold(c.thread, func() { l.options.Received(change) })
+	}
+}
+
+// filled returns the bytes that a call has read.
+func (c *call) filled(size uint64) []byte {
+	var data []byte
+	switch c.number() {
+	case unix.SYS_READV:
+		data = c.vector(c.arg(1), c.arg(2))
+	case unix.SYS_RECVMSG:
+		data = c.message(c.arg(1))
+	default:
+		data = c.read(c.arg(1), size)
+	}
+	return data[:min(uint64(len(data)), size)]
+}
