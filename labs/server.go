@@ -10,16 +10,24 @@ import (
 
 // Server is a server that runs during a test.
 type Server struct {
-	Port    int
+	Name    string // the short form, such as redis; empty if the user gives the command
+	Port    int    // the port to which programs connect
 	Command string
 }
 
-// ParseServer reads a text of the form PORT: COMMAND.
+// PortPlaceholder stands for a free port in the command of a server.
+const PortPlaceholder = "{port}"
+
+// ParseServer reads a short form, or a text of the form PORT: COMMAND.
 func ParseServer(text string) (Server, error) {
+	if port := map[string]int{"redis": 6379, "postgres": 5432, "nats": 4222, "sqs": 9324}[text]; port != 0 {
+		return Server{Name: text, Port: port}, nil
+	}
 	number, command, _ := strings.Cut(text, ":")
 	port, err := strconv.ParseUint(strings.TrimSpace(number), 10, 16)
 	if command = strings.TrimSpace(command); err != nil || port == 0 || command == "" {
-		return Server{}, fmt.Errorf("expected PORT: COMMAND, such as '6390: redis-server --port 6390', not %q", text)
+		return Server{}, fmt.Errorf("expected redis, postgres, nats, sqs, or PORT: COMMAND, "+
+			"such as '6390: redis-server --port {port}', not %q", text)
 	}
 	return Server{Port: int(port), Command: command}, nil
 }

@@ -65,6 +65,8 @@ type Launcher struct {
 	Untraced    error // why programs are not traced; nil if they are
 	// Clock is the clock of all programs, or nil for real time. Set Clock before Start.
 	Clock *tracer.Clock
+	// Fence applies to all programs, and may be nil. Set Fence before Start.
+	Fence *Fence
 
 	trust  trust
 	bound  ports
@@ -197,10 +199,7 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *ins
 	}
 	t := tracer.Options{Command: command, Env: env, Output: output, Route: l.route, Greet: l.greet, Wrote: o.Wrote, Clock: l.Clock}
 	if l.Untraced != nil {
-		if l.Clock != nil {
-			l.Clock.Spoil(l.Untraced)
-		}
-		return startUntraced(t)
+		return l.startUntraced(t)
 	}
 	t.Bind = func(port uint16) uint16 { return l.bound.claim(ctx, i, port) }
 	if t.Listen = o.Listen; o.Watcher != nil {
@@ -220,6 +219,7 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *ins
 	if o.Received != nil {
 		t.Received = func(c tracer.Change) { l.tell(ctx, o.Received, c) }
 	}
+	l.enclose(&t, i)
 	if err := l.serveMocks(ctx, &t, i, o.Change); err != nil {
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package launch
 
 import (
 	"maps"
-	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -66,7 +65,7 @@ func (r *router) route(to tracer.Destination) tracer.Route {
 		r.hosts[to.Addr.Addr().String()], r.hosts[to.Name] = true, true
 		short, _, _ := strings.Cut(to.Name, ".") // without the resolver's search domain
 		r.hosts[short] = true
-		return tracer.Route{To: netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), uint16(way))}
+		return tracer.Route{To: loopback(uint16(way))}
 	case unanswered:
 		r.ports[port] = unanswered
 	}
@@ -151,7 +150,7 @@ func (r *router) Guess() (found bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for port, u := range r.ports {
-		if u == unanswered && r.routed == 0 {
+		if u == unanswered && r.routed == 0 && !r.protocol.Absent() {
 			r.ports[port], found = guessed, true
 		}
 	}

@@ -2,6 +2,7 @@ package launch
 
 import (
 	"crypto/rand"
+	"fmt"
 	"os/exec"
 	"syscall"
 	"time"
@@ -18,7 +19,13 @@ type untraced struct {
 	done, mainDone chan struct{}
 }
 
-func startUntraced(o tracer.Options) (Process, error) {
+func (l *Launcher) startUntraced(o tracer.Options) (Process, error) {
+	if l.Fence != nil && l.Fence.Closed {
+		return nil, fmt.Errorf("keep the program away from other servers: %w", l.Untraced)
+	}
+	if l.Clock != nil {
+		l.Clock.Spoil(l.Untraced)
+	}
 	u := &untraced{cmd: exec.Command(o.Command[0], o.Command[1:]...), mark: "MQLAB_INSTANCE=" + rand.Text(), done: make(chan struct{}), mainDone: make(chan struct{})}
 	u.cmd.Env, u.cmd.Stdout, u.cmd.Stderr = append(o.Env, u.mark), o.Output, o.Output
 	u.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}

@@ -17,6 +17,10 @@ const dialTimeout = 2 * time.Second
 
 // Relay serves the connections of one program. Each connection has an address of its own.
 type Relay struct {
+	// Way returns the TCP address to dial in place of a server, or "". A Unix socket that has such a
+	// way is relayed even if it is not listed. Set Way before Open; it may be nil.
+	Way func(server string) string
+
 	servers []string
 	ctx     context.Context // ends after the program
 	stop    context.CancelFunc
@@ -36,14 +40,20 @@ func New(ctx context.Context, servers []string) *Relay {
 // The result is empty for a server that is not listed or cannot be reached. The program then
 // connects directly and gets the true error.
 func (r *Relay) Open(server string) string {
-	if !slices.Contains(r.servers, server) {
-		return ""
-	}
 	network, local := "tcp", "127.0.0.1:0"
 	if strings.HasPrefix(server, "/") || strings.HasPrefix(server, "@") {
 		network, local = "unix", "" // the kernel chooses an abstract address
 	}
-	upstream, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(r.ctx, network, server)
+	wanted, over, to := slices.Contains(r.servers, server), network, server
+	if r.Way != nil {
+		if way := r.Way(server); way != "" {
+			wanted, over, to = wanted || network == "unix", "tcp", way
+		}
+	}
+	if !wanted {
+		return ""
+	}
+	upstream, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(r.ctx, over, to)
 	if err != nil {
 		return ""
 	}

@@ -11,6 +11,7 @@ import (
 
 // bind gives the program the TCP port that Options.Bind has chosen.
 func (l *loop) bind(c *call) {
+	defer l.tellBound(c, c.boundAddress) // runs before the program's own address is restored
 	b := c.read(c.arg(1), min(c.arg(2), unix.SizeofSockaddrAny))
 	addr, ok := parse(b)
 	if !ok || addr.Port() == 0 || l.options.Bind == nil || c.protocol() != "tcp" {
@@ -29,7 +30,11 @@ func (l *loop) bind(c *call) {
 // listen calls Options.Listen when a socket has begun to accept connections.
 func (l *loop) listen(c *call) {
 	asked, known := l.bound[c.opened(0)]
-	if l.options.Listen == nil || !known && c.overTCP() { // no caller can know a port that the kernel has chosen
+	if !known && c.overTCP() { // no caller can know a port that the kernel has chosen
+		l.tellBound(c, c.chosenAddress)
+		return
+	}
+	if l.options.Listen == nil {
 		return
 	}
 	port := cmp.Or(l.moved[asked], asked)

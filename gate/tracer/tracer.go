@@ -21,9 +21,13 @@ type Options struct {
 	Command []string
 	Env     []string // complete environment
 	Output  *os.File // a pipe for standard output and standard error
+	Errors  *os.File // replaces Output for standard error; may be nil
 	// Route decides where a TCP connection leads. Route must not block. Without Route, a program
 	// on a Clock is a server: the tracer only keeps its time, and reports no change.
 	Route func(Destination) Route
+	// RouteSocket is Route for a Unix socket, and may be nil. Such a connection can only be refused, or
+	// led to a server through Relay.
+	RouteSocket func(Destination) Route
 	// Greet is called with the first bytes for each TCP connection. If Greet returns false,
 	// the bytes are not sent and the connection is reset. Greet must not block.
 	Greet func(to Destination, data []byte) bool
@@ -49,6 +53,9 @@ type Options struct {
 	// Listen is called when the program accepts connections on port, which it has got for asked. Both
 	// are 0 for a Unix socket. The thread waits for Listen, which may be nil and requires Bind.
 	Listen func(asked, port uint16)
+	// Bound is called when the program has taken a TCP port or a Unix socket, with IP:PORT or the absolute
+	// path. Bound must not block, and may be nil. For a server, ports that the kernel chooses are left out.
+	Bound func(address string)
 	// Received is called when a thread has read data from a connection that the program has made to a
 	// server, before the program sees the data. The thread waits as for Change. Received may be nil,
 	// which spares the program a stop at every read.
@@ -61,6 +68,8 @@ type Options struct {
 type Destination struct {
 	Addr   netip.AddrPort
 	Name   string // the host name, if no DNS server knows it
+	Host   string // the name for which DNS has given the address, or Name
+	Path   string // for Options.RouteSocket: the absolute path, in place of all other fields
 	Routed bool   // the connection was led elsewhere
 }
 
@@ -68,6 +77,9 @@ type Destination struct {
 type Route struct {
 	To     netip.AddrPort // the proxy, an IPv4 address
 	Refuse bool           // connect() fails with ECONNREFUSED
+	// Server is set if To is a server instead of the proxy. The connection then counts as a direct
+	// connection, and Server is the target of its changes.
+	Server string
 }
 
 // Change is a system call with an effect that outlives the program.

@@ -18,7 +18,7 @@ func fetch(ctx context.Context, p labs.Probe) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	res, err := http.DefaultClient.Do(req)
+	res, err := passageOf(ctx).httpClient().Do(req)
 	if err != nil {
 		return nil, err
 	}

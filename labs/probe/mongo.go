@@ -30,7 +30,7 @@ func withMongo(ctx context.Context, p labs.Probe, use func(*mongo.Database, mong
 	if password := passwordOf(p); o.Auth != nil && !o.Auth.PasswordSet && password != "" {
 		o.Auth.Password, o.Auth.PasswordSet = password, true
 	}
-	client, err := mongo.Connect(o)
+	client, err := mongo.Connect(o.SetDialer(passageOf(ctx)))
 	if err != nil {
 		return connectError{err}
 	}

@@ -30,18 +30,22 @@ func readMySQL(ctx context.Context, p labs.Probe) ([]string, error) {
 	return database(openMySQL).read(ctx, p)
 }
 
+func mysqlAddress(u *url.URL) (network, address string) {
+	if options := u.Query(); options.Has("socket") {
+		return "unix", options.Get("socket")
+	}
+	return "tcp", net.JoinHostPort(cmp.Or(u.Hostname(), "localhost"), cmp.Or(u.Port(), "3306"))
+}
+
 // openMySQL takes the options for a socket and for TLS from the URL. Other options belong to the
 // program's own client.
-func openMySQL(p labs.Probe, readOnly bool) (*sql.DB, error) {
+func openMySQL(ctx context.Context, p labs.Probe, readOnly bool) (*sql.DB, error) {
 	u, err := url.Parse(p.Target)
 	if err != nil {
 		return nil, err
 	}
 	c, options := mysql.NewConfig(), u.Query()
-	c.Net, c.Addr = "tcp", net.JoinHostPort(cmp.Or(u.Hostname(), "localhost"), cmp.Or(u.Port(), "3306"))
-	if options.Has("socket") {
-		c.Net, c.Addr = "unix", options.Get("socket")
-	}
+	c.Net, c.Addr = passageOf(ctx).lead(mysqlAddress(u))
 	inURL, _ := u.User.Password()
 	c.User, c.Passwd = cmp.Or(u.User.Username(), options.Get("user"), "root"), cmp.Or(inURL, passwordOf(p))
 	c.DBName = strings.TrimPrefix(u.Path, "/")

@@ -75,3 +75,17 @@ func TestEveryKindHasAReader(t *testing.T) {
 		}
 	}
 }
+
+func TestAddresses(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{
+		"postgres://a@db/shop: SELECT 1": "db:5432", "postgres:///shop?host=/run/postgresql&port=5433: SELECT 1": "/run/postgresql/.s.PGSQL.5433",
+		"redis://cache: GET a": "cache:6379", "mysql://a@db/shop?socket=/tmp/mysql.sock: SELECT 1": "/tmp/mysql.sock",
+		"mongodb://a,b:27018/shop: c.find()": "a:27017 b:27018", "https://shop/orders": "shop:443", "exec: psql -p 5432": "",
+	} {
+		p, err := labs.ParseProbe(text)
+		if got := strings.Join(Addresses(p), " "); err != nil || got != want {
+			t.Errorf("%s has the addresses %q, want %q; %v", text, got, want, err)
+		}
+	}
+}

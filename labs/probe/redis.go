@@ -25,6 +25,7 @@ func openRedis(ctx context.Context, p labs.Probe) (*redis.Client, error) {
 		return nil, err
 	}
 	logging.Disable()
+	o.Network, o.Addr = passageOf(ctx).lead(o.Network, o.Addr)
 	o.Password, o.Protocol, o.DisableIdentity = cmp.Or(o.Password, passwordOf(p)), 2, true
 	o.MaxRetries, o.DialerRetries, o.DialTimeout = -1, 1, connectTimeout
 	o.ReadTimeout, o.ContextTimeoutEnabled = timeout, true

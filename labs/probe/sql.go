@@ -21,7 +21,7 @@ import (
 )
 
 // database opens a kind of SQL database. With readOnly, queries must not change the data.
-type database func(p labs.Probe, readOnly bool) (*sql.DB, error)
+type database func(ctx context.Context, p labs.Probe, readOnly bool) (*sql.DB, error)
 
 // foreignParameters are options of Prisma and JDBC, which the server would refuse as unknown settings.
 var foreignParameters = []string{
@@ -29,7 +29,7 @@ var foreignParameters = []string{
 	"sslaccept", "sslidentity", "max_connection_lifetime", "max_idle_connection_lifetime", "currentSchema",
 }
 
-func openPostgres(p labs.Probe, _ bool) (*sql.DB, error) {
+func openPostgres(ctx context.Context, p labs.Probe, _ bool) (*sql.DB, error) {
 	c, err := pgx.ParseConfig(p.Target)
 	if err != nil {
 		return nil, err
@@ -44,12 +44,13 @@ func openPostgres(p labs.Probe, _ bool) (*sql.DB, error) {
 	}
 	// A pooler such as PgBouncer may not keep prepared statements.
 	c.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec
+	passageOf(ctx).leadPostgres(c)
 	return stdlib.OpenDB(*c), nil
 }
 
 // openSQLite always opens the file for writing. A killed program may leave a journal, from
 // which SQLite must recover.
-func openSQLite(p labs.Probe, readOnly bool) (*sql.DB, error) {
+func openSQLite(_ context.Context, p labs.Probe, readOnly bool) (*sql.DB, error) {
 	at, pragmas := p.Target, "?_pragma=busy_timeout(5000)"
 	if readOnly {
 		if _, err := os.Stat(at); errors.Is(err, fs.ErrNotExist) {
@@ -61,7 +62,7 @@ func openSQLite(p labs.Probe, readOnly bool) (*sql.DB, error) {
 }
 
 func (open database) seed(ctx context.Context, p labs.Probe) error {
-	db, err := open(p, false)
+	db, err := open(ctx, p, false)
 	if err != nil {
 		return err
 	}
@@ -70,7 +71,7 @@ func (open database) seed(ctx context.Context, p labs.Probe) error {
 }
 
 func (open database) read(ctx context.Context, p labs.Probe) (rows []string, err error) {
-	db, err := open(p, true)
+	db, err := open(ctx, p, true)
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 )
@@ -28,6 +29,11 @@ func Open(ctx context.Context, p wire.Protocol, broker *url.URL, env []string) (
 		return nil, err
 	}
 	return &Command{launcher: l, env: env, loser: watcher}, nil
+}
+
+// Confine puts the command on a clock and behind a fence. Both may be nil. Call Confine before Send.
+func (c *Command) Confine(clock *tracer.Clock, fence *launch.Fence) {
+	c.launcher.Clock, c.launcher.Fence = clock, fence
 }
 
 // Contained reports whether the command for a message will find this proxy, and no other broker.

@@ -3,79 +3,54 @@ package servers
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"net"
 	"os"
 	"os/exec"
+	"slices"
 	"strconv"
-	"syscall"
+	"strings"
+	"sync/atomic"
 	"time"
 
-	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/labs"
 )
 
-const (
-	// pollEvery is the pause between two attempts to connect to a starting server.
-	pollEvery = 20 * time.Millisecond
-	// grace is the time that a server has to end after SIGTERM.
-	grace = 5 * time.Second
-)
+// pollEvery is the pause between two attempts to connect to a starting server.
+const pollEvery = 20 * time.Millisecond
 
 // Group is the running servers of a test. The zero value is ready to use.
-type Group struct{ running []*child }
+type Group struct {
+	// Clock is the clock of the servers and of the set-up, or nil for real time. A server that
+	// cannot run on the clock spoils the clock.
+	Clock *tracer.Clock
+	// Fence gets a lead for each server. The caller must put all programs behind this fence.
+	// Without a fence, or without tracing, each server takes the port that programs expect.
+	Fence *launch.Fence
 
-// child is a command line with all its descendants.
-type child struct {
-	cmd    *exec.Cmd
-	mark   string // a variable that finds the descendants
-	done   chan struct{}
-	err    error       // valid after done is closed
-	output launch.Tail // as above
-	port   int         // 0 for the set-up
-	leash  *os.File    // the command ends when this pipe closes
+	servers  []*server
+	cleanups []func() // run in reverse order
+	env      []string
 }
 
-// leashed runs its argument, and kills its process group when the file 3 ends. A killed mqlab thus
-// leaves no server behind.
-const leashed = `(read -r _ <&3; kill -KILL 0) >/dev/null 2>&1 & exec sh -c "$1" 3<&-`
-
-func (g *Group) spawn(command string, env []string, port int) (*child, error) {
-	collar, leash, err := os.Pipe()
-	if err != nil {
-		return nil, err
-	}
-	defer collar.Close() //nolint:errcheck // the command has its own copy
-	c := &child{mark: "MQLAB_SERVER=" + rand.Text(), done: make(chan struct{}), port: port, leash: leash}
-	c.cmd = exec.Command("sh", "-c", leashed, "sh", command) //nolint:noctx // Stop ends the command in order
-	c.cmd.ExtraFiles = []*os.File{collar}
-	c.cmd.Env = append(append(os.Environ(), env...), c.mark)
-	c.cmd.Stdout, c.cmd.Stderr, c.cmd.WaitDelay = &c.output, &c.output, time.Second
-	c.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	wait, err := process.Start(c.cmd)
-	if err != nil {
-		return nil, errors.Join(err, leash.Close())
-	}
-	g.running = append(g.running, c)
-	go func() { // ends with the command; Stop waits for that
-		c.err = wait()
-		close(c.done)
-	}()
-	return c, nil
+// server is a running server.
+type server struct {
+	*child
+	recipe
+	port   int         // as programs know it
+	listen int         // the true port
+	bound  atomic.Bool // a traced process has bound the true port
 }
 
-// failure requires that the command has ended.
-func (c *child) failure() error {
-	if c.cmd.ProcessState.Success() {
-		return nil
-	}
-	if last := c.output.Lines(1); last != "" {
-		return fmt.Errorf("%w: %s", c.err, last)
-	}
-	return c.err
+// Env returns the variables that the programs need for the short forms. The user has set none of them.
+func (g *Group) Env() []string { return slices.Clone(g.env) }
+
+// environ returns the complete environment of a command.
+func (g *Group) environ(test *labs.Test) []string {
+	return (&exec.Cmd{Env: slices.Concat(os.Environ(), test.Env, g.env)}).Environ()
 }
 
 // Start starts the servers of a test, and runs its set-up. patience bounds the whole. The caller must
@@ -86,7 +61,7 @@ func (g *Group) Start(ctx context.Context, test *labs.Test, patience time.Durati
 	for _, text := range test.Servers {
 		s, err := labs.ParseServer(text)
 		if err == nil {
-			err = g.serve(ctx, s, test.Env)
+			err = g.serve(ctx, s, test)
 		}
 		if err != nil {
 			return fmt.Errorf("--server: %w", err)
@@ -95,39 +70,106 @@ func (g *Group) Start(ctx context.Context, test *labs.Test, patience time.Durati
 	if test.Setup == "" {
 		return nil
 	}
-	if err := g.run(ctx, test.Setup, test.Env); err != nil {
+	if err := g.run(ctx, test.Setup, g.environ(test)); err != nil {
 		return fmt.Errorf("--setup: %w", err)
 	}
 	return nil
 }
 
-// serve starts a server and waits until its port accepts connections. env holds additional variables.
-func (g *Group) serve(ctx context.Context, s labs.Server, env []string) error {
-	if accepts(ctx, s.Port) {
+// serve starts a server and waits until its port accepts connections.
+func (g *Group) serve(ctx context.Context, wanted labs.Server, test *labs.Test) (err error) {
+	s := &server{port: wanted.Port, listen: wanted.Port}
+	if s.recipe, err = g.recipeFor(wanted, test); err != nil {
+		return err
+	}
+	if strings.Contains(s.command, labs.PortPlaceholder) && g.Fence != nil && launch.Traceable() == nil {
+		if s.listen, err = freePort(ctx); err != nil {
+			return fmt.Errorf("find a free port: %w", err)
+		}
+	}
+	if accepts(ctx, s.listen) || slices.ContainsFunc(g.servers, func(other *server) bool { return other.port == s.port }) {
 		return fmt.Errorf("port %d is in use, so the program would reach another server; "+
-			"stop that server, or choose another port", s.Port)
+			"stop that server, or choose another port", s.port)
 	}
-	c, err := g.spawn(s.Command, env, s.Port)
-	if err == nil {
-		err = c.await(ctx)
+	if err := g.launch(ctx, s, g.environ(test)); err != nil {
+		return fmt.Errorf("start the server for port %d: %w", s.port, err)
 	}
-	if err != nil {
-		return fmt.Errorf("start the server for port %d: %w", s.Port, err)
+	g.servers, g.env = append(g.servers, s), append(g.env, unset(s.env, g.environ(test))...)
+	if g.Fence != nil {
+		for _, port := range slices.Concat(s.otherPorts, []int{s.port}) {
+			if port == s.port || !slices.ContainsFunc(g.servers, func(other *server) bool { return other.port == port }) {
+				g.Fence.Lead(uint16(port), uint16(s.listen))
+			}
+		}
 	}
 	return nil
 }
 
-func (c *child) await(ctx context.Context) (err error) {
-	for ended := c.done; err == nil && !accepts(ctx, c.port); {
+// launch runs a server on the clock if that is possible, and otherwise in real time.
+func (g *Group) launch(ctx context.Context, s *server, env []string) (err error) {
+	command := strings.ReplaceAll(s.command, labs.PortPlaceholder, strconv.Itoa(s.listen))
+	if g.Clock != nil {
+		obstacle, err := g.launchTraced(ctx, s, command, env)
+		if obstacle != nil {
+			g.Clock.Spoil(fmt.Errorf("the server for port %d runs in real time: %w", s.port, obstacle))
+		}
+		if s.child != nil {
+			return err
+		}
+	}
+	if s.child, err = spawn(command, env); err != nil {
+		return err
+	}
+	g.cleanups = append(g.cleanups, s.stop)
+	return s.await(ctx)
+}
+
+// launchTraced leaves s.child nil if the tracer keeps the server from starting. obstacle is why the
+// server is not on the clock.
+func (g *Group) launchTraced(ctx context.Context, s *server, command string, env []string) (obstacle, err error) {
+	t := tracer.Options{Env: env, Clock: g.Clock, Bound: func(address string) {
+		if strings.HasSuffix(address, ":"+strconv.Itoa(s.listen)) {
+			s.bound.Store(true)
+		}
+		if g.Fence != nil {
+			g.Fence.Serve(address)
+		}
+	}}
+	if s.child, obstacle = spawnTraced(command, t, func() {}); obstacle != nil {
+		return obstacle, nil
+	}
+	err = s.await(ctx)
+	if obstacle = s.helper.Refused(); obstacle != nil {
+		s.stop()
+		s.child = nil
+		return obstacle, nil
+	}
+	g.cleanups = append(g.cleanups, s.stop)
+	if err == nil && !s.bound.Load() {
+		return errors.New("a process that its command did not start, such as a container, has opened the port"), nil
+	}
+	return nil, err
+}
+
+func (s *server) await(ctx context.Context) (err error) {
+	for ended := s.done; err == nil && (s.ready != nil && !s.ready() || !accepts(ctx, s.listen)); {
 		select {
 		case <-ended: // a command that succeeds may have left a daemon
-			ended, err = nil, c.failure()
+			ended, err = nil, s.failure()
 		case <-ctx.Done():
 			err = fmt.Errorf("the port has not opened; check the port, or raise --timeout: %w", ctx.Err())
 		case <-time.After(pollEvery):
 		}
 	}
 	return err
+}
+
+func freePort(ctx context.Context) (int, error) {
+	free, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
+	if err != nil {
+		return 0, err
+	}
+	return free.Addr().(*net.TCPAddr).Port, free.Close()
 }
 
 func accepts(ctx context.Context, port int) bool {
@@ -139,11 +181,19 @@ func accepts(ctx context.Context, port int) bool {
 }
 
 // run runs a command to its end. Processes that the command leaves behind run until Stop.
-func (g *Group) run(ctx context.Context, command string, env []string) error {
-	c, err := g.spawn(command, env, 0)
+func (g *Group) run(ctx context.Context, command string, env []string) (err error) {
+	var c *child
+	if g.Fence.Leads() || g.Clock != nil && g.Clock.Err() == nil && g.servers != nil {
+		t := tracer.Options{Env: env, Clock: g.Clock}
+		done := g.Fence.Guide(ctx, &t)
+		c, err = spawnTraced(command, t, done)
+	} else {
+		c, err = spawn(command, env)
+	}
 	if err != nil {
 		return err
 	}
+	g.cleanups = append(g.cleanups, c.stop)
 	select {
 	case <-c.done:
 		return c.failure()
@@ -154,14 +204,14 @@ func (g *Group) run(ctx context.Context, command string, env []string) error {
 
 // Check returns an error if a server has gone away. The program is then not to blame for its failures.
 func (g *Group) Check(ctx context.Context) error {
-	for _, c := range g.running {
-		if c.port == 0 || accepts(ctx, c.port) || ctx.Err() != nil {
+	for _, s := range g.servers {
+		if accepts(ctx, s.listen) || ctx.Err() != nil {
 			continue
 		}
-		gone := fmt.Errorf("--server: the server for port %d has gone away during the test", c.port)
+		gone := fmt.Errorf("--server: the server for port %d has gone away during the test", s.port)
 		select {
-		case <-c.done:
-			return errors.Join(gone, c.failure())
+		case <-s.done:
+			return errors.Join(gone, s.failure())
 		default:
 			return gone
 		}
@@ -169,27 +219,10 @@ func (g *Group) Check(ctx context.Context) error {
 	return nil
 }
 
-// Stop ends all processes, the latest server first.
+// Stop ends all processes, the latest server first, and removes the data of the short forms.
 func (g *Group) Stop() {
-	for i := len(g.running) - 1; i >= 0; i-- {
-		c := g.running[i]
-		select {
-		case <-c.done: // the group's ID may belong to another process by now
-		default:
-			c.terminate()
-		}
-		c.leash.Close() //nolint:errcheck // nothing was written
-		process.EndMarked(c.mark)
-		<-c.done
+	for _, cleanup := range slices.Backward(g.cleanups) {
+		cleanup()
 	}
-	g.running = nil
-}
-
-func (c *child) terminate() {
-	_ = syscall.Kill(-c.cmd.Process.Pid, syscall.SIGTERM) // fails if the server has just ended
-	select {
-	case <-c.done:
-	case <-time.After(grace):
-		_ = syscall.Kill(-c.cmd.Process.Pid, syscall.SIGKILL)
-	}
+	g.servers, g.cleanups = nil, nil
 }

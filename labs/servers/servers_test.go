@@ -34,7 +34,7 @@ func TestServerEndsWithItsLeashAndIsMissed(t *testing.T) {
 	if err := g.Check(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	_ = g.running[0].leash.Close()
+	_ = g.servers[0].leash.Close()
 	for end := time.Now().Add(time.Minute); g.Check(t.Context()) == nil && time.Now().Before(end); {
 		time.Sleep(pollEvery)
 	}

@@ -1,0 +1,143 @@
+package launch
+
+import (
+	"context"
+	"maps"
+	"net"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/tracer"
+)
+
+// lookupTimeout bounds the search for the addresses of an allowed host.
+const lookupTimeout = 2 * time.Second
+
+// Fence leads programs to mqlab's servers, and can keep the programs away from all other servers.
+// The zero value leads nowhere and refuses nothing. A nil Fence is the same, but cannot be changed.
+type Fence struct {
+	// Closed refuses every TCP connection and every Unix socket that the fence does not know. The
+	// broker's proxy, mocks, DNS and the programs' own listeners stay open. Set Closed before a program starts.
+	Closed bool
+
+	mu      sync.Mutex
+	leads   map[uint16]uint16
+	served  map[string]bool // the addresses that servers have bound
+	own     map[string]bool // the addresses that programs have bound
+	allowed map[string]bool
+	refused map[string]bool
+}
+
+func (f *Fence) note(set *map[string]bool, address string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if *set == nil {
+		*set = map[string]bool{}
+	}
+	(*set)[address] = true
+}
+
+func (f *Fence) has(set *map[string]bool, address string) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return (*set)[address]
+}
+
+// Lead makes every connection to a port end at 127.0.0.1:to, whatever its host. The usual Unix socket
+// of that port's server is led too. If both ports are equal, connections to this machine stay as they are.
+func (f *Fence) Lead(port, to uint16) {
+	f.Serve(loopback(to).String())
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.leads == nil {
+		f.leads = map[uint16]uint16{}
+	}
+	f.leads[port] = to
+}
+
+// Serve records an address on which one of mqlab's servers listens: IP:PORT or the path of a Unix socket.
+func (f *Fence) Serve(address string) { f.note(&f.served, listener(address)) }
+
+// Leads reports whether a server listens on another port than programs expect.
+func (f *Fence) Leads() bool {
+	if f == nil {
+		return false
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for port, to := range f.leads {
+		if port != to {
+			return true
+		}
+	}
+	return false
+}
+
+// Allow permits connections to HOST:PORT or to the path of a Unix socket. It may wait for DNS.
+func (f *Fence) Allow(address string) {
+	f.note(&f.allowed, canonical(address))
+	host, port, err := net.SplitHostPort(address)
+	if err != nil || isSocket(address) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), lookupTimeout)
+	defer cancel()
+	found, _ := net.DefaultResolver.LookupHost(ctx, host) // the program's own question to DNS counts too
+	for _, ip := range found {
+		f.note(&f.allowed, canonical(net.JoinHostPort(ip, port)))
+	}
+}
+
+// Refused returns the addresses that programs were kept from, in the form for Allow.
+func (f *Fence) Refused() []string {
+	if f == nil {
+		return nil
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.Sorted(maps.Keys(f.refused))
+}
+
+// Serves reports whether the target of a moment is one of mqlab's servers.
+func (f *Fence) Serves(target string) bool {
+	_, led := f.lead(target)
+	return led || f != nil && f.has(&f.served, canonical(target))
+}
+
+// Way returns the TCP address to dial in place of HOST:PORT or of a socket's path, or "" if the address stays.
+func (f *Fence) Way(address string) string {
+	if to, led := f.lead(address); led {
+		return to.String()
+	}
+	return ""
+}
+
+func (f *Fence) lead(address string) (to netip.AddrPort, led bool) {
+	if f == nil {
+		return to, false
+	}
+	port, name := portOf(address), canonical(address)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	way := f.leads[port]
+	return loopback(way), way != 0 && (way != port || !f.served[name])
+}
+
+// permits reports whether the fence knows a destination.
+func (f *Fence) permits(to tracer.Destination) bool {
+	address := addressOf(to)
+	local := to.Path != "" || isLocal(to.Addr.Addr())
+	return f.Serves(address) || f.has(&f.allowed, canonical(address)) || f.has(&f.allowed, nameOf(to)) ||
+		local && f.has(&f.own, listener(address))
+}
+
+// bars reports whether a destination is refused, and records the refusal.
+func (f *Fence) bars(to tracer.Destination) bool {
+	if !f.Closed || f.permits(to) || to.Path != "" && harmless(to.Path) {
+		return false
+	}
+	f.note(&f.refused, nameOf(to))
+	return true
+}

@@ -1,0 +1,67 @@
+//go:build linux && (amd64 || arm64)
+
+package tracer
+
+import (
+	"fmt"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"golang.org/x/sys/unix"
+)
+
+// tellBound calls Options.Bound if a call succeeds. address returns "" if there is nothing to tell.
+func (l *loop) tellBound(c *call, address func() string) {
+	if l.options.Bound == nil {
+		return
+	}
+	earlier := l.after[c.thread]
+	l.after[c.thread] = func(r *unix.PtraceRegs) {
+		if *result(r) == 0 {
+			if a := address(); a != "" {
+				l.options.Bound(a)
+			}
+		}
+		if earlier != nil {
+			earlier(r)
+		}
+	}
+}
+
+// boundAddress returns the address of a bind(), or "" for UDP and for a port that the kernel chooses.
+func (c *call) boundAddress() string {
+	b := c.read(c.arg(1), min(c.arg(2), unix.SizeofSockaddrAny))
+	if addr, ok := parse(b); ok && addr.Port() != 0 && c.protocol() == "tcp" {
+		return addr.String()
+	}
+	return c.absolute(unixPath(b))
+}
+
+// absolute completes the path of a Unix socket.
+func (c *call) absolute(path string) string {
+	if path == "" || path[0] == '/' || path[0] == '@' {
+		return path
+	}
+	dir, _ := os.Readlink(fmt.Sprintf("/proc/%d/cwd", c.thread)) // empty if the process has ended
+	return filepath.Join(dir, path)
+}
+
+// chosenAddress returns the port that the kernel has given to a listening TCP socket, or "".
+func (c *call) chosenAddress() string {
+	const localColumn, inodeColumn = 1, 9
+	name := c.opened(0)
+	for _, table := range []string{"tcp", "tcp6"} {
+		text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/net/%s", c.thread, table)) // a kernel may lack IPv6
+		for line := range strings.Lines(string(text)) {
+			if columns := strings.Fields(line); len(columns) > inodeColumn && "socket:["+columns[inodeColumn]+"]" == name {
+				_, digits, _ := strings.Cut(columns[localColumn], ":")
+				port, _ := strconv.ParseUint(digits, 16, 16)
+				return netip.AddrPortFrom(netip.IPv4Unspecified(), uint16(port)).String()
+			}
+		}
+	}
+	return ""
+}

@@ -1,0 +1,123 @@
+package probe
+
+import (
+	"cmp"
+	"context"
+	"net"
+	"net/http"
+	"net/url"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/redis/go-redis/v9"
+	"go.mongodb.org/mongo-driver/v2/mongo/options"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/labs"
+)
+
+// passage is the way from a probe to the servers of a test. The zero value is the direct way.
+type passage struct {
+	fence *launch.Fence
+	clock *tracer.Clock
+	env   []string
+}
+
+type passageKey struct{}
+
+// Through returns a context in which probes and seeds follow the leads of a fence. A command gets the
+// additional variables env. It runs on the clock if the fence has leads. All three may be nil.
+func Through(ctx context.Context, fence *launch.Fence, clock *tracer.Clock, env []string) context.Context {
+	return context.WithValue(ctx, passageKey{}, passage{fence, clock, env})
+}
+
+func passageOf(ctx context.Context) passage {
+	p, _ := ctx.Value(passageKey{}).(passage)
+	return p
+}
+
+// lead returns the network and the address to dial.
+func (p passage) lead(network, address string) (string, string) {
+	if way := p.fence.Way(address); way != "" {
+		return "tcp", way
+	}
+	return network, address
+}
+
+// DialContext is the dialer for MongoDB's client and for HTTP.
+func (p passage) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
+	network, address = p.lead(network, address)
+	return new(net.Dialer).DialContext(ctx, network, address)
+}
+
+// leadPostgres changes the addresses before the client looks up their names.
+func (p passage) leadPostgres(c *pgx.ConnConfig) {
+	lead := func(host *string, port *uint16) {
+		_, address := pgconn.NetworkAddress(*host, *port)
+		if to, err := net.ResolveTCPAddr("tcp", p.fence.Way(address)); err == nil && to.Port != 0 {
+			*host, *port = to.IP.String(), uint16(to.Port)
+		}
+	}
+	lead(&c.Host, &c.Port)
+	for _, other := range c.Fallbacks {
+		lead(&other.Host, &other.Port)
+	}
+}
+
+func (p passage) httpClient() *http.Client {
+	if p.fence == nil {
+		return http.DefaultClient
+	}
+	proxy := func(r *http.Request) (*url.URL, error) {
+		if p.fence.Way(httpAddress(r.URL)) != "" {
+			return nil, nil
+		}
+		return http.ProxyFromEnvironment(r)
+	}
+	return &http.Client{Transport: &http.Transport{Proxy: proxy, DialContext: p.DialContext, DisableKeepAlives: true}}
+}
+
+func httpAddress(u *url.URL) string {
+	return net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme]))
+}
+
+// Addresses returns the servers of a probe, each as HOST:PORT or as the path of a socket. A command,
+// a file and a wrong address have none.
+func Addresses(p labs.Probe) (all []string) {
+	switch p.Kind {
+	case labs.ProbePostgres:
+		return postgresAddresses(p.Target)
+	case labs.ProbeRedis:
+		if o, err := redis.ParseURL(p.Target); err == nil {
+			all = append(all, o.Addr)
+		}
+	case labs.ProbeMySQL, labs.ProbeHTTP:
+		if u, err := url.Parse(p.Target); err == nil && p.Kind == labs.ProbeHTTP {
+			all = append(all, httpAddress(u))
+		} else if err == nil {
+			_, address := mysqlAddress(u)
+			all = append(all, address)
+		}
+	case labs.ProbeMongo:
+		for _, host := range options.Client().ApplyURI(p.Target).Hosts {
+			if _, _, err := net.SplitHostPort(host); err != nil && host[0] != '/' {
+				host += ":27017"
+			}
+			all = append(all, host)
+		}
+	}
+	return all
+}
+
+func postgresAddresses(target string) (all []string) {
+	c, err := pgconn.ParseConfig(target)
+	if err != nil {
+		return nil
+	}
+	for _, server := range append(c.Fallbacks, &pgconn.FallbackConfig{Host: c.Host, Port: c.Port}) {
+		_, address := pgconn.NetworkAddress(server.Host, server.Port)
+		all = append(all, address)
+	}
+	return distinct(all)
+}

@@ -1,0 +1,108 @@
+package servers
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"os/user"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// postgres runs a new cluster without TLS, which accepts any password. The cluster has a superuser and a
+// database named postgres, and another pair named like the user of this machine. It also has the users
+// and the databases that the test mentions; see accounts. The set-up can create more.
+func postgres(k kitchen) (recipe, error) {
+	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb") // the pattern is valid
+	slices.Reverse(found)
+	initdb := installed(append(found, "initdb")...)
+	if initdb == "" {
+		return recipe{}, missing("PostgreSQL", "apt install postgresql, or brew install postgresql")
+	}
+	as, err := unprivileged(k.dir)
+	if err != nil {
+		return recipe{}, fmt.Errorf("PostgreSQL refuses to run as root: %w", err)
+	}
+	dotenv, _ := os.ReadFile(".env") // most programs have no such file
+	texts := slices.Concat(k.env, k.test.Command, k.test.Probes(), []string{k.test.Setup}, strings.Split(string(dotenv), "\n"))
+	if me, err := user.Current(); err == nil {
+		texts = append(texts, "PGUSER="+me.Username)
+	}
+	// Shared memory in the folder is removed with the folder, even after a kill.
+	server := as + quote(filepath.Join(filepath.Dir(initdb), "postgres"))
+	const options = " -D data -F -c dynamic_shared_memory_type=mmap"
+	return recipe{
+		command: as + quote(initdb) + " --no-sync --wal-segsize=1 --auth=trust --username=postgres --encoding=UTF8 --locale=C data && " +
+			"printf %s " + quote(creation(accounts(texts))) + " | " + server + " --single" + options + " postgres && " +
+			"exec " + server + options + " -h 127.0.0.1 -p {port} -k ''",
+		env: []string{"PGHOST=127.0.0.1"},
+		ready: func() bool { // the port opens earlier
+			state, _ := os.ReadFile(filepath.Join(k.dir, "data", "postmaster.pid"))
+			return bytes.Contains(state, []byte("\nready"))
+		},
+	}, nil
+}
+
+// unprivileged returns the beginning of a command that does not run as root, and gives that user a folder.
+func unprivileged(dir string) (string, error) {
+	if os.Geteuid() != 0 {
+		return "", nil
+	}
+	setpriv := installed("setpriv")
+	if setpriv == "" {
+		return "", errors.New("install setpriv from util-linux, or run mqlab as another user")
+	}
+	owner, err := user.Lookup("postgres")
+	if err != nil {
+		if owner, err = user.Lookup("nobody"); err != nil {
+			return "", err
+		}
+	}
+	uid, _ := strconv.Atoi(owner.Uid) // IDs are numeric on Unix
+	gid, _ := strconv.Atoi(owner.Gid)
+	return fmt.Sprintf("%s --reuid %d --regid %d --clear-groups ", quote(setpriv), uid, gid), os.Chown(dir, uid, gid)
+}
+
+// accounts returns the users and the databases in texts: in an address such as postgres://shop@db/orders,
+// and in variables such as PGUSER, POSTGRES_DB, DB_NAME and SPRING_DATASOURCE_USERNAME.
+func accounts(texts []string) (users, databases []string) {
+	const prefix, value = `^(?:export )?(?:PG|(?:\w+_)?(?:POSTGRES|POSTGRESQL|PG|DB|DATABASE|DATASOURCE)_)`, `=["']?([\w.-]+)["']?\s*$`
+	address := regexp.MustCompile(`postgres(?:ql)?(?:\+\w+)?://(?:([\w.-]*)(?::[^\s@]*)?@)?[^\s/]*(?:/([\w.-]*))?(?:\?(?:\S*&)?user=([\w.-]+))?`)
+	userName, databaseName := regexp.MustCompile(prefix+`USER(?:NAME)?`+value), regexp.MustCompile(prefix+`(?:DB|DATABASE|NAME)`+value)
+	for _, text := range texts {
+		for _, m := range address.FindAllStringSubmatch(text, -1) {
+			if users, databases = append(users, m[1], m[3]), append(databases, m[2]); m[2] == "" {
+				databases = append(databases, m[1], m[3]) // a client's default database is named like its user
+			}
+		}
+		if m := userName.FindStringSubmatch(text); m != nil {
+			users, databases = append(users, m[1]), append(databases, m[1])
+		}
+		if m := databaseName.FindStringSubmatch(text); m != nil {
+			databases = append(databases, m[1])
+		}
+	}
+	return novel(users), novel(databases)
+}
+
+// novel returns each name once, without the names that every cluster has.
+func novel(names []string) []string {
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" || name == "postgres" })
+}
+
+// creation returns a statement on each line.
+func creation(users, databases []string) string {
+	var sql strings.Builder
+	for _, name := range users {
+		fmt.Fprintf(&sql, "CREATE ROLE %q SUPERUSER LOGIN\n", name)
+	}
+	for _, name := range databases {
+		fmt.Fprintf(&sql, "CREATE DATABASE %q\n", name)
+	}
+	return sql.String()
+}

@@ -1,0 +1,136 @@
+package servers
+
+import (
+	"cmp"
+	"crypto/rand"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/labs"
+)
+
+// recipe says how to run a server.
+type recipe struct {
+	command    string
+	env        []string    // for the programs, where the user has not set the variable
+	otherPorts []int       // these ports lead to the server too
+	ready      func() bool // nil if an open port suffices
+}
+
+// kitchen is what a short form may use.
+type kitchen struct {
+	dir  string // an empty folder, in which the command runs
+	port int
+	env  []string
+	test *labs.Test
+}
+
+func (g *Group) recipeFor(s labs.Server, test *labs.Test) (r recipe, err error) {
+	write := map[string]func(kitchen) (recipe, error){"redis": redis, "postgres": postgres, "nats": nats, "sqs": sqs}[s.Name]
+	if write == nil {
+		return recipe{command: s.Command}, nil
+	}
+	k := kitchen{port: s.Port, env: g.environ(test), test: test}
+	if k.dir, err = g.dataFolder(); err != nil {
+		return r, fmt.Errorf("create a folder for %s: %w", s.Name, err)
+	}
+	r, err = write(k)
+	r.command = "cd " + quote(k.dir) + " && " + r.command
+	return r, err
+}
+
+func redis(kitchen) (recipe, error) {
+	path := installed("redis-server", "valkey-server")
+	if path == "" {
+		return recipe{}, missing("redis-server", "apt install redis-server, or brew install redis")
+	}
+	return recipe{command: "exec " + quote(path) + " --bind 127.0.0.1 --port {port} --save ''"}, nil
+}
+
+func nats(kitchen) (recipe, error) {
+	path := installed("nats-server", "/usr/sbin/nats-server")
+	if path == "" {
+		return recipe{}, missing("nats-server", "apt install nats-server, or brew install nats-server")
+	}
+	return recipe{command: "exec " + quote(path) + " --addr 127.0.0.1 --port {port} --jetstream --store_dir ."}, nil
+}
+
+func sqs(k kitchen) (recipe, error) {
+	const localStack = 4566
+	region := cmp.Or(valueOf(k.env, "AWS_REGION"), valueOf(k.env, "AWS_DEFAULT_REGION"), "us-east-1")
+	r := recipe{otherPorts: []int{localStack}, env: []string{
+		fmt.Sprintf("AWS_ENDPOINT_URL=http://127.0.0.1:%d", k.port), "AWS_REGION=" + region, "AWS_DEFAULT_REGION=" + region,
+		"AWS_ACCESS_KEY_ID=dummy", "AWS_SECRET_ACCESS_KEY=dummy", "AWS_EC2_METADATA_DISABLED=true",
+	}}
+	if path := installed("moto_server"); path != "" {
+		r.command = "exec " + quote(path) + " --host 127.0.0.1 --port {port}"
+	} else if path := installed("elasticmq-server", "elasticmq"); path != "" {
+		r.command = fmt.Sprintf("JAVA_TOOL_OPTIONS='-Drest-sqs.bind-hostname=127.0.0.1 -Drest-sqs.bind-port={port} "+
+			"-Dnode-address.host=127.0.0.1 -Dnode-address.port=%d -Drest-stats.enabled=false' exec %s", k.port, quote(path))
+	} else {
+		return r, missing("moto_server", "pipx install 'moto[server]'")
+	}
+	return r, nil
+}
+
+// installed returns the absolute path of the first program that exists, or "".
+func installed(programs ...string) string {
+	for _, name := range programs {
+		if path, err := exec.LookPath(name); err == nil {
+			return path
+		}
+	}
+	return ""
+}
+
+func missing(program, install string) error {
+	return fmt.Errorf("%s is not installed, or not in the PATH; run %s", program, install)
+}
+
+// quote makes a text a single word for the shell.
+func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
+
+// valueOf returns the value of a variable, or "".
+func valueOf(env []string, name string) string {
+	for _, variable := range env {
+		if value, ok := strings.CutPrefix(variable, name+"="); ok {
+			return value
+		}
+	}
+	return ""
+}
+
+// unset returns the variables that env lacks.
+func unset(variables, env []string) []string {
+	return slices.DeleteFunc(slices.Clone(variables), func(variable string) bool {
+		name, _, _ := strings.Cut(variable, "=")
+		return valueOf(env, name) != ""
+	})
+}
+
+// dataFolder creates a folder that Stop removes, and removes the folders of killed tests.
+func (g *Group) dataFolder() (string, error) {
+	const lock = ".lock"
+	all := filepath.Join(os.TempDir(), fmt.Sprintf("mqlab-servers-%d", os.Getuid()))
+	if err := os.MkdirAll(all, 0o755); err != nil {
+		return "", err
+	}
+	err := process.Orphans(all, func(path string) (bool, error) {
+		return os.RemoveAll(strings.TrimSuffix(path, lock)) == nil, nil
+	})
+	if err != nil {
+		return "", err
+	}
+	dir := filepath.Join(all, strings.ToLower(rand.Text()[:10]))
+	owned, err := process.NewLock(dir+lock, nil)
+	if err != nil {
+		return "", err
+	}
+	g.cleanups = append(g.cleanups, func() { _, _ = os.RemoveAll(dir), owned.Remove() }) // the data is disposable
+	return dir, os.Mkdir(dir, 0o700)
+}
