@@ -16,6 +16,9 @@ has mariadbd || has /usr/sbin/mariadbd || missing+=(mariadb-server) # for the te
 has python3 || missing+=(python3)   # for the gate's Python client
 has curl || missing+=(curl)         # for the tests of --request
 has node || missing+=(nodejs)       # for the tracer's tests
+has ruby || missing+=(ruby)         # for the tests of the clock
+has nats-server || has /usr/sbin/nats-server || missing+=(nats-server) # for the tests of --server
+python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)   # for moto
 has npm || missing+=(npm)           # for scripts/pages.sh, like chromium
 has "${CHROMIUM:-chromium}" || missing+=(chromium fonts-dejavu-core)
 has gcc || missing+=(gcc libc6-dev) # for the race detector
@@ -47,6 +50,14 @@ elif has micromamba; then
   micromamba create --quiet --yes --prefix "$mongodb" --override-channels --channel conda-forge mongodb
 else
   echo "install mongod, or micromamba and run this script again; else the tests with MongoDB are skipped" >&2
+fi
+
+# moto emulates SQS. The tests of labs/servers look into this folder.
+moto=${XDG_CACHE_HOME:-$HOME/.cache}/mqlab/moto
+if has moto_server || has "$moto/bin/moto_server"; then
+  echo "moto is installed"
+else
+  python3 -m venv "$moto" && "$moto/bin/pip" install --quiet 'moto[sqs]>=5,<6' flask flask-cors
 fi
 
 export CGO_ENABLED=0 GOGC=400 # as in scripts/test.sh, which reuses the compiled packages

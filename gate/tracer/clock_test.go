@@ -4,11 +4,16 @@ package tracer
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
+	"strconv"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -133,5 +138,133 @@ func TestAnHourPasses(t *testing.T) {
 				t.Errorf("exit code %d, signal %v", code, signal)
 			}
 		})
+	}
+}
+
+func python(program string, arguments ...string) Options {
+	return Options{Command: append([]string{"python3", "-B", "-u", "-c", program}, arguments...)}
+}
+
+// accept returns the address of a server, and a function that waits for its first client.
+func accept(t *testing.T) (port string, client func() net.Conn) {
+	t.Helper()
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	check(t, err)
+	t.Cleanup(func() { _ = ln.Close() })
+	return fmt.Sprint(ln.Addr().(*net.TCPAddr).Port), func() net.Conn {
+		conn, err := ln.Accept()
+		check(t, err)
+		t.Cleanup(func() { _ = conn.Close() })
+		return conn
+	}
+}
+
+func TestWaitForAnAnswerDoesNotTimeOut(t *testing.T) {
+	java := filepath.Join(t.TempDir(), "Main.java")
+	check(t, os.WriteFile(java, []byte(`class Main { public static void main(String[] a) throws Exception {
+		var s = new java.net.Socket("127.0.0.1", Integer.parseInt(a[0])); s.setSoTimeout(600_000);
+		System.out.println("waiting"); System.out.println((char) s.getInputStream().read()); } }`), 0o666))
+	const connect = `import select, socket, struct, sys; s = socket.create_connection(("127.0.0.1", sys.argv[1])); print("waiting"); `
+	for name, command := range map[string][]string{
+		"poll":        python(connect + `s.settimeout(600); print(s.recv(1).decode())`).Command,
+		"select":      python(connect + `print(select.select([s], [], [], 600)[0][0].recv(1).decode())`).Command,
+		"SO_RCVTIMEO": python(connect + `s.setsockopt(1, socket.SO_RCVTIMEO, struct.pack("qq", 600, 0)); print(s.recv(1).decode())`).Command,
+		"jvm":         {"java", java},
+		"ruby":        {"ruby", "-rsocket", "-e", `s = TCPSocket.new("127.0.0.1", ARGV[0]); warn "waiting"; warn s.wait_readable(600).read(1)`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			port, client := accept(t)
+			r := ride(t, Options{Command: append(command, port)})
+			r.expect("waiting")
+			r.skip(3, time.Hour)
+			r.until(r.clock.Idle)
+			_, err := client().Write([]byte("!"))
+			check(t, err)
+			r.expect("!")
+		})
+	}
+}
+
+func TestSignalsArriveDuringSkips(t *testing.T) {
+	r := ride(t, python(`import signal, threading, time
+def interrupt(*_): raise InterruptedError
+signal.signal(signal.SIGTERM, interrupt)
+for wait in [time.sleep, threading.Event().wait] * 20:
+    try: print("waiting"); wait(10**9)
+    except InterruptedError: pass`))
+	for range 40 {
+		r.expect("waiting")
+		r.skip(2, time.Second)
+		r.Signal(syscall.SIGTERM, false)
+		r.clock.Skip(time.Second)
+	}
+	<-r.Done()
+}
+
+func TestSkipWhileFrozen(t *testing.T) {
+	for _, command := range []string{"sleep 3600", "python3 -c 'import threading; threading.Event().wait(3600)'"} {
+		r := ride(t, Options{Command: []string{"sh", "-c", "exec " + command}})
+		r.skip(1, time.Minute)
+		r.until(r.clock.Idle)
+		r.Signal(syscall.SIGSTOP, true)
+		r.until(func() bool { r.mu.Lock(); defer r.mu.Unlock(); return r.frozen[r.pid] })
+		r.skip(2, time.Hour)
+		if r.until(r.clock.Idle); isClosed(r.done) {
+			t.Fatalf("%s has thawed", command)
+		}
+		r.Signal(syscall.SIGCONT, true)
+		r.until(func() bool { return isClosed(r.done) })
+	}
+}
+
+func TestSkipWhileHeld(t *testing.T) {
+	o := python(`import os, sys, time; start = time.time(); os.mkdir(sys.argv[1]); print(int(time.time() - start) // 3600)`, t.TempDir()+"/a")
+	o.Clock = new(Clock)
+	o.Change = func(Change) { o.Clock.Skip(time.Hour) }
+	ride(t, o).expect("1")
+}
+
+// A process that misses a skip, or gets a skip twice, sees the time run backwards.
+func TestSkipsDuringForks(t *testing.T) {
+	clock := new(Clock)
+	clock.Skip(time.Hour)
+	last := time.Now().Add(time.Hour).Unix()
+	r := ride(t, Options{Clock: clock, Command: []string{"sh", "-c", "for i in $(seq 100); do (date +%s); done"}})
+	r.until(func() bool { clock.Skip(time.Minute); return isClosed(r.done) })
+	for range 100 {
+		now, err := strconv.ParseInt(r.line(), 10, 64)
+		if err != nil || now < last || now > time.Now().Add(clock.Ahead()).Unix() {
+			t.Fatalf("the time is %d after %d; %v", now, last, err)
+		}
+		last = now
+	}
+}
+
+func TestSpoiledClockStands(t *testing.T) {
+	var clock Clock
+	clock.Skip(1500 * time.Millisecond)
+	clock.Spoil(os.ErrPermission)
+	if clock.Skip(time.Hour); clock.Ahead() != time.Second || !errors.Is(clock.Err(), os.ErrPermission) {
+		t.Errorf("the clock is %v ahead, with the error %v", clock.Ahead(), clock.Err())
+	}
+}
+
+func TestReceived(t *testing.T) {
+	port, client := accept(t)
+	o := python(`import os, socket, sys
+s = socket.create_connection(("127.0.0.1", sys.argv[1])); s.recv(1, socket.MSG_PEEK); open(sys.executable, "rb").read(1)
+s.recv(1); os.read(s.fileno(), 1); os.readv(s.fileno(), [bytearray(1), bytearray(1)])
+if os.fork() == 0: s.recvmsg(99)
+else: os.wait()`, port)
+	var got []string
+	o.Received = func(c Change) {
+		got = append(got, fmt.Sprint(c.Verb, " ", c.Target == "127.0.0.1:"+port, " ", string(c.Data), " ", c.Worker == c.Process))
+	}
+	r := ride(t, o)
+	_, err := client().Write([]byte("abcdef"))
+	check(t, err)
+	<-r.Done()
+	if want := []string{"receive true a false", "receive true b false", "receive true cd false", "receive true ef true"}; !slices.Equal(got, want) {
+		t.Errorf("received %q, want %q", got, want)
 	}
 }

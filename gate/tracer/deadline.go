@@ -15,7 +15,7 @@ const (
 	sizeofTimespec  = 16
 )
 
-// clockRules stop the calls that take a deadline, and the kernel's restart of an interrupted wait.
+// clockRules stop the calls that take a deadline or tell the time, and the kernel's restart of an interrupted wait.
 func clockRules() []unix.SockFilter {
 	const timeout = offsetArgs + 8*3
 	return slices.Concat([]unix.SockFilter{
@@ -23,8 +23,8 @@ func clockRules() []unix.SockFilter {
 		load(offsetArgs + 8), {Code: unix.BPF_ALU | unix.BPF_AND, K: futexCommand}, unless(unix.BPF_JEQ, futexWaitBitset, 5),
 		load(timeout), {Code: unix.BPF_JMP | unix.BPF_JSET, K: ^uint32(0), Jt: 2},
 		load(timeout + 4), unless(unix.BPF_JSET, ^uint32(0), 1), give(trace), give(allow),
-		unless(unix.BPF_JEQ, unix.SYS_RESTART_SYSCALL, 1), give(trace),
 	},
+		traceAll(unix.SYS_RESTART_SYSCALL, unix.SYS_TIMERFD_CREATE), directRules(),
 		traceIf(unix.SYS_CLOCK_NANOSLEEP, 1, unix.TIMER_ABSTIME),
 		traceIf(unix.SYS_TIMERFD_SETTIME, 1, unix.TFD_TIMER_ABSTIME))
 }
@@ -45,6 +45,14 @@ func (l *loop) timed(c *call) bool {
 		}
 	case unix.SYS_TIMERFD_SETTIME:
 		l.translate(c, 2, sizeofTimespec) // the interval comes first
+	case unix.SYS_TIMERFD_CREATE:
+		if d := l.dials[l.threads[c.thread]]; d != nil {
+			d.timers = true
+		}
+	case unix.SYS_CLOCK_GETTIME:
+		l.addSeconds(c, 1)
+	case unix.SYS_GETTIMEOFDAY, sysTime:
+		l.addSeconds(c, 0)
 	default:
 		return false
 	}

@@ -82,9 +82,16 @@ func (l *loop) errand(f func()) {
 func (l *loop) advance() {
 	l.errand(func() {
 		ahead := l.options.Clock.Ahead()
-		l.unwoken, l.ahead = l.unwoken+ahead-l.ahead, ahead
-		for _, d := range l.dials {
+		step := ahead - l.ahead
+		l.unwoken, l.ahead = l.unwoken+step, ahead
+		for pid, d := range l.dials {
 			_ = d.set(ahead) // has worked before, so it fails only if the process has ended or is in an exec
+			if !d.timers {
+				continue
+			}
+			if err := shortenTimers(pid, step); err != nil {
+				l.options.Clock.Spoil(fmt.Errorf("shorten a timer of process %d: %w", pid, err))
+			}
 		}
 	})
 }

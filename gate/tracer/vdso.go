@@ -107,6 +107,7 @@ type dial struct {
 	memory  *os.File
 	base    int64 // the address of the vDSO
 	seconds int64 // the address of the skipped seconds
+	timers  bool  // the process has created a timerfd
 }
 
 func findDial(pid, mode int) (*dial, error) {

@@ -31,7 +31,7 @@ func onClock(t *testing.T, test labs.Test) (*Group, context.Context) {
 	return g, probe.Through(t.Context(), g.Fence, g.Clock, g.Env())
 }
 
-// expect waits until a probe returns a text.
+// expect waits until a probe returns a text. Only the text "nothing" may come before.
 func expect(ctx context.Context, t *testing.T, text, want string) {
 	t.Helper()
 	p, err := labs.ParseProbe(text)
@@ -39,6 +39,8 @@ func expect(ctx context.Context, t *testing.T, text, want string) {
 	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); time.Sleep(pollEvery) {
 		if rows, err = probe.Read(ctx, p); strings.TrimSpace(strings.Join(rows, " ")) == want {
 			return
+		} else if !slices.Contains(rows, "nothing") {
+			break
 		}
 	}
 	t.Fatalf("%s returns %q, %v; want %q", text, rows, err, want)

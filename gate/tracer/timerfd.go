@@ -1,0 +1,57 @@
+//go:build linux && (amd64 || arm64)
+
+package tracer
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// longTimer matches the description of a timerfd that expires in a second or more.
+var longTimer = regexp.MustCompile(`(?m)^it_value: \([1-9]`)
+
+// shortenTimers brings the timerfds of a process forward. Boost.Asio and Netty wait on such timers.
+func shortenTimers(pid int, by time.Duration) error {
+	return asOwner(pid, func() error {
+		dir := fmt.Sprintf("/proc/%d/fdinfo", pid)
+		files, err := os.ReadDir(dir)
+		for _, file := range files {
+			info, _ := os.ReadFile(filepath.Join(dir, file.Name())) // empty if the file is closed by now
+			if number, _ := strconv.Atoi(file.Name()); err == nil && longTimer.Match(info) {
+				err = shortenTimer(pid, number, by)
+			}
+		}
+		if errors.Is(err, os.ErrNotExist) || errors.Is(err, unix.ESRCH) {
+			return nil // the process has ended
+		}
+		return err
+	})
+}
+
+func shortenTimer(pid, number int, by time.Duration) error {
+	process, err := unix.PidfdOpen(pid, 0)
+	if err != nil {
+		return os.NewSyscallError("pidfd_open", err)
+	}
+	defer unix.Close(process) //nolint:errcheck // nothing was written
+	timer, err := unix.PidfdGetfd(process, number, 0)
+	if errors.Is(err, unix.EBADF) {
+		return nil // closed by now
+	} else if err != nil {
+		return os.NewSyscallError("pidfd_getfd", err)
+	}
+	defer unix.Close(timer) //nolint:errcheck // as above
+	var t unix.ItimerSpec
+	if unix.TimerfdGettime(timer, &t) == nil && t.Value.Nano() != 0 { // else the program has replaced or stopped the timer
+		t.Value = unix.NsecToTimespec(max(1, t.Value.Nano()-by.Nanoseconds()))
+		return os.NewSyscallError("timerfd_settime", unix.TimerfdSettime(timer, 0, &t, nil))
+	}
+	return nil
+}
