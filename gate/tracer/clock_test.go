@@ -202,8 +202,9 @@ for wait in [time.sleep, threading.Event().wait] * 20:
 }
 
 func TestSkipWhileFrozen(t *testing.T) {
-	for _, command := range []string{"sleep 3600", "python3 -c 'import threading; threading.Event().wait(3600)'"} {
-		r := ride(t, Options{Command: []string{"sh", "-c", "exec " + command}})
+	for _, command := range []string{"echo waiting; exec sleep 3600", `exec python3 -uc 'import threading; print("waiting"); threading.Event().wait(3600)'`} {
+		r := ride(t, Options{Command: []string{"sh", "-c", command}})
+		r.expect("waiting")
 		r.skip(1, time.Minute)
 		r.until(r.clock.Idle)
 		r.Signal(syscall.SIGSTOP, true)

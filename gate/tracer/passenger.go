@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 	"unsafe"
 
@@ -17,10 +18,12 @@ import (
 type timekeeper struct {
 	ahead   time.Duration
 	unwoken time.Duration         // the part of ahead that the sleeping threads have missed
+	naps    map[int]int           // how often each thread had gone to sleep before the latest skip
 	dials   map[int]*dial         // by process; a process without a dial runs in real time
 	missed  map[int]time.Duration // the skips of each thread that was interrupted and has not stopped yet
 	waits   map[int]*wait         // by thread
 	tracer  int                   // the loop's own thread
+	stops   atomic.Int64          // counts the stops and the ends of threads
 	errands chan func()           // run on that thread
 }
 
@@ -84,6 +87,10 @@ func (l *loop) advance() {
 		ahead := l.options.Clock.Ahead()
 		step := ahead - l.ahead
 		l.unwoken, l.ahead = l.unwoken+step, ahead
+		l.naps = map[int]int{}
+		for thread := range l.threads {
+			l.naps[thread] = naps(thread)
+		}
 		for pid, d := range l.dials {
 			_ = d.set(ahead) // has worked before, so it fails only if the process has ended or is in an exec
 			if !d.timers {
@@ -100,7 +107,7 @@ func (l *loop) wake() {
 	l.errand(func() {
 		for thread, pid := range l.threads { // only this loop writes to the maps
 			if l.unwoken > 0 && l.dials[pid] != nil && !l.held[thread] && mayWait(thread) {
-				l.missed[thread] += l.unwoken
+				l.missed[thread] += l.missedBy(thread)
 				_ = ptrace(unix.PTRACE_INTERRUPT, thread, 0) // fails if the thread has ended
 			}
 		}
@@ -108,8 +115,25 @@ func (l *loop) wake() {
 	})
 }
 
+// missedBy returns the part of the latest skip that belongs to a thread's wait. A wait that has begun
+// since the clock moved keeps its length, but the thread must still look at the clock.
+func (l *loop) missedBy(thread int) time.Duration {
+	if before, known := l.naps[thread]; !known || before != naps(thread) {
+		return time.Nanosecond
+	}
+	return l.unwoken
+}
+
+// naps returns how often a thread has gone to sleep.
+func naps(thread int) int {
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/status", thread)) // empty if the thread has ended
+	return number(status, "\nvoluntary_ctxt_switches:")
+}
+
+// resting also looks at the loop, which may not have met a new process yet. A thread may wake another
+// thread while their states are read, so all states are read twice.
 func (l *loop) resting() bool {
-	var free []int
+	stops, free := l.stops.Load(), []int{l.tracer}
 	l.mu.Lock()
 	for thread := range l.threads {
 		if !l.held[thread] && !l.frozen[thread] {
@@ -117,7 +141,7 @@ func (l *loop) resting() bool {
 		}
 	}
 	l.mu.Unlock()
-	return !slices.ContainsFunc(free, busy)
+	return !slices.ContainsFunc(append(free, free...), busy) && l.stops.Load() == stops
 }
 
 func (l *loop) serves() bool { return l.options.Route == nil }
