@@ -40,14 +40,14 @@ func shortenTimer(pid, number int, by time.Duration) error {
 	if err != nil {
 		return os.NewSyscallError("pidfd_open", err)
 	}
-	defer unix.Close(process) //nolint:errcheck // nothing was written
+	defer unix.Close(process)
 	timer, err := unix.PidfdGetfd(process, number, 0)
 	if errors.Is(err, unix.EBADF) {
 		return nil // closed by now
 	} else if err != nil {
 		return os.NewSyscallError("pidfd_getfd", err)
 	}
-	defer unix.Close(timer) //nolint:errcheck // as above
+	defer unix.Close(timer)
 	var t unix.ItimerSpec
 	if unix.TimerfdGettime(timer, &t) == nil && t.Value.Nano() != 0 { // else the program has replaced or stopped the timer
 		t.Value = unix.NsecToTimespec(max(1, t.Value.Nano()-by.Nanoseconds()))

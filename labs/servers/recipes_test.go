@@ -111,7 +111,7 @@ func TestTakenPort(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer users.Close()
+	t.Cleanup(func() { _ = users.Close() })
 	port := users.Addr().(*net.TCPAddr).Port
 	test := labs.Test{Servers: []string{fmt.Sprintf("%d: echo ours >%s/name; exec python3 -m http.server -b 127.0.0.1 -d %[2]s {port}", port, t.TempDir())}}
 	_, ctx := onClock(t, test)
