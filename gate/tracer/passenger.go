@@ -23,7 +23,7 @@ type timekeeper struct {
 	missed  map[int]time.Duration // the skips of each thread that was interrupted and has not stopped yet
 	waits   map[int]*wait         // by thread
 	tracer  int                   // the loop's own thread
-	stops   atomic.Int64          // counts the stops and the ends of threads
+	met     atomic.Int64          // counts the threads that have started
 	errands chan func()           // run on that thread
 }
 
@@ -133,7 +133,7 @@ func naps(thread int) int {
 // resting also looks at the loop, which may not have met a new process yet. A thread may wake another
 // thread while their states are read, so all states are read twice.
 func (l *loop) resting() bool {
-	stops, free := l.stops.Load(), []int{l.tracer}
+	met, free := l.met.Load(), []int{l.tracer}
 	l.mu.Lock()
 	for thread := range l.threads {
 		if !l.held[thread] && !l.frozen[thread] {
@@ -141,7 +141,7 @@ func (l *loop) resting() bool {
 		}
 	}
 	l.mu.Unlock()
-	return !slices.ContainsFunc(append(free, free...), busy) && l.stops.Load() == stops
+	return !slices.ContainsFunc(append(free, free...), busy) && l.met.Load() == met
 }
 
 func (l *loop) serves() bool { return l.options.Route == nil }
