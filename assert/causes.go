@@ -275,6 +275,12 @@ var (
 		reason:  "two running instances have both worked on it, and it was handled %s times",
 		advice:  "let the database refuse the second copy, with a unique key or a lock around the check and the write",
 	}
+	overran = &cause{
+		word:    "overran",
+		outcome: evidence.Duplicated,
+		reason:  "delivered again while its handler was held for %s times",
+		advice:  "let the database refuse the second copy with a unique key, or keep the lease longer than the slowest handler",
+	}
 	copied = &cause{
 		word:    "copied",
 		outcome: evidence.Duplicated,
@@ -383,5 +389,32 @@ var (
 	}
 	deadAfterError = waiting.with("dead-lettered to %s, although the error was over before this message came", "")
 	maybeGhost     = waiting.with("a failed request may have left an event in %s; put {n} into a field that the event carries", "")
-	poisonRetried  = waiting.with("a truncated message was still being retried after %s", "")
+	maybeSwept     = waiting.with("half done, and a background job queries the database at long intervals; "+
+		"set --settle above the time after which that job takes up unfinished work", "")
+	poisonRetried = waiting.with("a truncated message was still being retried after %s", "")
+)
+
+// The causes that only the job of a queue without a proxy can have.
+var (
+	neverReturned = &cause{
+		word:    "never-returned",
+		outcome: evidence.Lost,
+		reason:  "%s",
+		advice:  "let the queue keep a job until its work is done, and let a worker take over the jobs of a dead worker",
+	}
+	parked = &cause{
+		word:    "parked",
+		outcome: evidence.Lost,
+		reason:  "moved to %s, and never run again",
+		advice:  "let the queue retry a job whose worker has died or stopped",
+	}
+	givenUp = &cause{
+		word:    "given-up",
+		outcome: evidence.Lost,
+		reason:  "%s, and saw no failed set take it",
+		advice:  "let the queue retry a failed job, or keep the job in a failed set or a dead-letter queue",
+	}
+	leased = waiting.with("lost or still leased: %s", "")
+	// unfetched needs a clock that has outlasted every lease, because a leased job may block the next.
+	unfetched = hangs.with("the worker runs, but has not fetched a waiting job within %s", "")
 )

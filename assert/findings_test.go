@@ -55,7 +55,7 @@ func TestEveryCauseHasAHistory(t *testing.T) {
 		erased, eventLost, redone, uncommitted, offsetTooLow, eventRepeated, crashLoop, deaf, hangs, unanswered,
 		circles, waiting, abandoned, overwritten, notShown, ackedUndone, lostWithMalformed, mixedFilters, effectMissed,
 		transientEvent, transientQueue, renamed, raced, retried, multiplied, postRepeated, objected, disconnected,
-		reordered, ghost, halfDone, copied, refusing,
+		reordered, ghost, halfDone, copied, refusing, overran, neverReturned, parked, givenUp,
 	}
 	if defined := countCauses(t); defined != len(causes) {
 		t.Errorf("causes.go has %d causes, and this test has %d", defined, len(causes))

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -39,6 +40,8 @@ func (v *view) doubt() string {
 	return v.doubtCounts(source)
 }
 
+const unseenJob = "the worker has received no data with the number {n}"
+
 // doubtStall is doubt for a baseline run that has not come to rest.
 func (v *view) doubtStall(s *history.Stall) string {
 	c, detail, _ := v.whyStalled(0)
@@ -46,6 +49,8 @@ func (v *view) doubtStall(s *history.Stall) string {
 	switch {
 	case s.SetAside != "":
 		return "the program has set all messages aside in " + s.SetAside + "; check --message and the program's errors"
+	case v.Profile.Source.Jobs && v.Profile.Jobs.Server == "":
+		return unseenJob + "; check that --send and the worker use the same queue"
 	case c == hangs && !slices.ContainsFunc(v.own[0], arrived):
 		return fmt.Sprintf("the program has subscribed, but has read none of the messages in %s for %s",
 			v.Profile.Source.Name, detail)
@@ -67,6 +72,8 @@ func (v *view) doubtCounts(source history.Traits) string {
 		probe = fmt.Sprintf("the probe %q", v.name)
 	}
 	switch maybeUnrecognized := v.Setup.ByCommand || v.Course.Others > 0 || len(v.times) > 0; {
+	case undelivered && source.Jobs:
+		return unseenJob + "; turn TLS, compression and encryption off for the test"
 	case undelivered && maybeUnrecognized:
 		return "the proxy has seen no message from " + source.Name + " with the number {n} in its body, key or headers"
 	case undelivered && source.Commits:
@@ -89,10 +96,14 @@ func (v *view) conditionOf(t *history.Trial, c *cause) string {
 	switch {
 	case v.Setup.Replay, unprovoked:
 		return ""
+	case !choice.Counts(kind, &v.Profile) && t.Held > 0:
+		return slowCondition(t, &v.Profile)
 	case !choice.Counts(kind, &v.Profile):
 		return kind.Hazard.Condition()
 	case c == discarded && kind.Error != "" && kind.Hazard.Condition() == "" && !choice.Insists(kind.Hazard):
 		return "a dead-letter exchange leads rejected messages to a queue"
+	case c == givenUp && !choice.Insists(kind.Hazard):
+		return "the queue keeps a failed job in a failed set or a dead-letter queue"
 	}
 	return ""
 }
@@ -153,12 +164,13 @@ func gaps(v *view) (findings []evidence.Finding) {
 	add(blind != "", required, "crashes between writes", blind)
 	for _, port := range v.Course.Foreign {
 		why := RefusedPort(port)
-		if p.Source.OnlyRequests && !p.Source.Outlet {
+		if !p.Source.Subscribes() && !p.Source.Outlet {
 			why = fmt.Sprintf("the program looks for a broker on port %d, and the test has none; add --broker", port)
 		}
 		add(true, required, fmt.Sprintf("crashes at writes to port %d", port), why)
 	}
 	add(v.Struck() == nil && v.Setup.Choice.Only == nil, required, "faults", "no fault has struck")
+	add(v.unseenLease() != "", required, "waits for a lease", v.unseenLease())
 	add(v.untaken() != "", required, "lost events", v.untaken())
 	add(p.Source.Outlet && v.silent(), required, "lost events",
 		"the program has published nothing about the requests; raise --settle above the interval of its relay")
@@ -203,7 +215,7 @@ func whyBlind(p *history.Profile) string {
 	case p.Guesses.Deferred:
 		return "the baseline run's work appeared only after a restart; " +
 			"raise --settle above the interval of the program's worker"
-	case !p.Process.Transacts && !p.One.Works():
+	case !p.Process.Transacts && !slices.ContainsFunc(p.One, func(m moment.Moment) bool { return m.Works() && !m.Chore }):
 		return "mqlab has seen none of the writes that the probe reads"
 	}
 	return ""

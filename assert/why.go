@@ -64,7 +64,7 @@ func whyReordered(m *history.Message) *cause {
 func (v *view) setAside(m *history.Message) bool {
 	t := &v.Trials[m.Trial]
 	missing, _ := v.Profile.Events.Check(m)
-	troubled := m.Work.Erred || m.Work.Late || t.Overlapped
+	troubled := m.Work.Erred || m.Work.Late || t.Overlapped || t.Held > 0 || v.crashedTwice(t)
 	unfinished := v.times[m.Number] == 0 || v.times[m.Number] == 1 && missing != ""
 	return m.Malformed || troubled && unfinished && m.Place.Name != "" && !m.Place.Returns
 }
@@ -96,6 +96,8 @@ func (v *view) settledFate(m *history.Message, times int) (c *cause, detail stri
 	missing, repeated := v.Profile.Events.Check(m)
 	unmarked, _ := v.Profile.Unmarked.Compare(v.Trials[m.Trial].Unmarked, len(own))
 	switch unfinished := times == 0 || missing != ""; {
+	case v.Profile.Source.Jobs && times == 0:
+		return v.whyMissing(m)
 	case m.Place.Name != "" && !m.Place.Returns && unfinished && v.Trials[m.Trial].FaultKind().Error != "":
 		return deadAfterError, m.Place.Name
 	case m.Place.Returns, m.Place.Name != "" && unfinished:
@@ -123,6 +125,8 @@ func (v *view) whyMissing(m *history.Message) (c *cause, detail string) {
 		return nil, ""
 	case m.Call.Attempts > 0:
 		return v.whyRowless(m)
+	case v.Profile.Source.Jobs:
+		return v.whyJobLost(m)
 	}
 	return v.whyLost(m)
 }
@@ -138,6 +142,8 @@ func (v *view) whyRedone(t *history.Trial, m *history.Message, usual *cause) (c 
 		return renamed, times
 	case post != "":
 		return postRepeated, post + " " + repeat
+	case t.Held > 0:
+		return overran, terse(t.Held) + ", and it was handled " + times
 	case m.Work.Raced:
 		return raced, times
 	case t.FaultKind() == fault.Copy && m.Call.Attempts > 1:

@@ -31,6 +31,8 @@ func (v *view) whyLost(m *history.Message) (c *cause, detail string) {
 		return v.whyPassedOver(t)
 	case m.Ending == history.Rejected:
 		return discarded, ""
+	case v.Profile.Guesses.SlowPolls && m.Work.Began != "":
+		return maybeSwept, ""
 	}
 	return v.whyAcked(t, m)
 }

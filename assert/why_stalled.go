@@ -21,6 +21,9 @@ func (v *view) whyStalled(i int) (c *cause, detail string, unfinished []string) 
 		return c, detail, append([]string{bad.Number}, s.Owed...)
 	case s.CrashLoop != "":
 		return crashLoop, s.CrashLoop, s.Owed
+	case v.Profile.Source.Jobs && s.Silent == "" && !s.Unsubscribed && !s.Restarted:
+		c, detail = v.whyUnfetched(s)
+		return c, detail, s.Owed
 	case s.Silent != "" && (len(s.Owed) > 0 || s.Failure != ""):
 		return disconnected, s.Silent, s.Owed
 	case s.Failure != "":
@@ -31,7 +34,7 @@ func (v *view) whyStalled(i int) (c *cause, detail string, unfinished []string) 
 		return objected, s.Complaint, s.Owed
 	case len(s.Circling) > 0:
 		return circles, waited, s.Circling
-	case s.Unsubscribed && s.Restarted:
+	case s.Restarted && (s.Unsubscribed || v.Profile.Source.Jobs):
 		return neverReady, waited, s.Owed
 	case s.Unsubscribed:
 		return deaf, waited, s.Owed

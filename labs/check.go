@@ -86,7 +86,7 @@ func (c *checker) scenario() {
 	wrongProduct := c.lab.Product != c.driver.Name() || c.sc.Product != "" && c.sc.Product != c.lab.Product
 	c.refuse(wrongProduct,
 		"$.product", "the lab is in the folder of %s, not of %s", c.lab.Product, cmp.Or(c.sc.Product, c.driver.Name()))
-	if !c.sc.OnlyRequests() {
+	if !c.sc.OnlyRequests() && !c.sc.Jobs() {
 		c.destination(c.sc.Destination)
 	}
 	for i, r := range c.sc.Requires {

@@ -28,7 +28,10 @@ type Test struct {
 	Retry        bool            `json:"retry,omitempty" jsonschema:"the caller repeats a request until the request succeeds"`
 	Outage       source.Duration `json:"outage,omitempty" jsonschema:"the longest time for which the fault outage keeps a server away; default 15s"`
 	Mocks        []string        `json:"mocks,omitempty" jsonschema:"HTTP services for which mqlab stands in, each HOST[:PORT][=FILE]; FILE has the body of the answers"`
-	Servers      []string        `json:"servers,omitempty" jsonschema:"servers that run during the test, each PORT: COMMAND"`
+	Servers      []string        `json:"servers,omitempty" jsonschema:"servers that run during the test, each redis, postgres, nats, sqs or PORT: COMMAND"`
+	Reach        []string        `json:"reach,omitempty" jsonschema:"further servers that the worker of a job queue may use, each HOST:PORT or the path of a Unix socket"`
+	Wait         source.Duration `json:"wait,omitempty" jsonschema:"the longest wait for a lease; default 24h, or 2m in real time"`
+	RealTime     bool            `json:"real-time,omitempty" jsonschema:"never skip time"`
 	Setup        string          `json:"setup,omitempty" jsonschema:"a command that runs once, when the servers are up"`
 	Partitions   int             `json:"partitions,omitempty" jsonschema:"how many partitions or queues a new topic of Kafka or RocketMQ gets; default 1"`
 	Ordered      bool            `json:"ordered,omitempty" jsonschema:"the probe lists its rows in the order of handling, and the messages must keep their order"`
@@ -184,6 +187,7 @@ func (c *checker) test(t *Test) {
 	c.refuse(c.sc.Message+c.sc.Send+t.Request == "", "$.test", "a test requires `message`, `send` or `request`")
 	c.request(t)
 	c.servers(t)
+	c.jobs(t)
 	c.mocks(t)
 	c.refuse(c.sc.Count != 0, "$.count", "count cannot be combined with test: set `messages` in each fault")
 	c.refuse(c.lab.Expected != source.File{},

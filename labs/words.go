@@ -165,6 +165,11 @@ func Words() map[string]Word {
 			Roles:   consumer,
 			Keys:    message,
 		},
+		"skipped": {
+			Meaning: "the clock of a tested program has skipped some time",
+			Roles:   consumer,
+			Keys:    with("after"),
+		},
 		"restored": {
 			Meaning: "an outage is over",
 			Roles:   consumer,

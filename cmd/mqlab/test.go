@@ -22,7 +22,9 @@ func (a *app) testCommand() *cobra.Command {
 			"test looks where the messages went and proposes probes.\n\n" +
 			"With --request, test calls a web service. A request that has succeeded needs its row and its event.\n" +
 			"A failed request needs both or neither.\n\n" +
-			"Each fault belongs to a hazard: crash, shutdown, connection, errors, instances, workers, resend,\n" +
+			"With --send and --server, and without --queue or --topic, test takes the worker of any job queue through\n" +
+			"the hazards. The clocks of the worker and of the servers skip the wait for a lease.\n\n" +
+			"Each fault belongs to a hazard: crash, shutdown, connection, errors, instances, slow, workers, resend,\n" +
 			"malformed, effects or broker. A failure that only some deployments can meet is a condition of SAFE.\n" +
 			"A condition leaves the exit code at 0, unless --strict names its hazard.\n\n" +
 			"On Linux with permission to trace, mqlab redirects the program's broker connections to the proxy.\nOtherwise the proxy takes the " +
@@ -33,6 +35,7 @@ func (a *app) testCommand() *cobra.Command {
   mqlab test --queue payments --message 'order-{n}' --probe 'exec: cat /data/done' --compose worker
   mqlab test --request 'POST http://localhost:8080/pay' --message '{"order": "order-{n}"}' \
     --probe 'shop.db: SELECT id FROM paid' --broker rabbitmq=auto --create grants -- python3 app.py
+  mqlab test --server redis --send 'node add-job.js {n}' --probe 'dir: done' -- node worker.js
   mqlab test --shard 1/4 --json shard-1.json`,
 	}
 	c.RunE = interruptible(func(ctx context.Context, command []string) error {
@@ -87,7 +90,7 @@ func (a *app) prepare(ctx context.Context, f *testFlags, flags *pflag.FlagSet) e
 // testExitHelp describes the exit codes in the words of a test.
 func testExitHelp() string {
 	words := map[int]string{
-		exitHeld:         "SAFE, perhaps with conditions; or the baseline run of --dry has passed",
+		exitHeld:         "SAFE or PASSED, perhaps with conditions; or the baseline run of --dry has passed",
 		exitViolated:     "NOT SAFE",
 		exitUsage:        "invalid usage or an invalid " + configFile + ", or a flag is still to be chosen",
 		exitInconclusive: "INCONCLUSIVE: the test has proved nothing, for example because the baseline run failed",

@@ -89,7 +89,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 // choose sets f.driver to the product named by --broker, as in kafka=native. The default is
 // the first product that has a proxy and the requested kind of destination.
 func (f *testFlags) choose() error {
-	if f.onlyRequests() {
+	if f.onlyRequests() || f.jobs() {
 		f.chooseOutlet()
 		return nil
 	}
@@ -130,9 +130,9 @@ func hasKey(d brokers.Driver, name string) bool {
 }
 
 func (f *testFlags) validate() error {
-	incomplete := (f.queue == "") == (f.topic == "") || (f.message == "") == (f.send == "") || len(f.probes) == 0 || slices.Contains(f.probes, "")
+	incomplete := (f.queue == "") == (f.topic == "") && !f.jobs() || (f.message == "") == (f.send == "") || len(f.probes) == 0 || slices.Contains(f.probes, "")
 	if incomplete && f.request == "" {
-		return usage("test requires --queue or --topic, --message or --send, and --probe; or --request and --probe; see `mqlab test --help`")
+		return usage("test requires --queue or --topic, --message or --send, and --probe; or --request and --probe; or --server, --send and --probe; see `mqlab test --help`")
 	}
 	if min(f.settle, f.timeout) < 0 || max(f.settle, f.timeout) > source.MaxDuration {
 		return usage("--settle and --timeout must be between 0 and 24h")
@@ -207,6 +207,9 @@ func (f *testFlags) lab() *labs.Lab {
 			Mocks:        f.mocks,
 			Servers:      f.servers,
 			Setup:        f.setup,
+			Reach:        f.reach,
+			Wait:         source.Duration(f.wait),
+			RealTime:     f.realTime,
 			Partitions:   f.partitions,
 			Ordered:      f.ordered,
 			IgnoreEvents: f.ignored,

@@ -31,7 +31,7 @@ type learner struct {
 // learn completes the flags of a test: the broker, the queue or the topic, and the probe.
 func (a *app) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet) (err error) {
 	l := &learner{app: a, test: f, flags: flags}
-	hasSource, hasMessage := f.queue+f.topic+f.request != "", (f.message == "") != (f.send == "")
+	hasSource, hasMessage := f.queue+f.topic+f.request != "" || f.jobs(), (f.message == "") != (f.send == "")
 	if !hasSource && hasMessage && f.compose+f.image == "" && len(f.command) > 0 {
 		hasSource, err = true, l.findSource(ctx)
 	}

@@ -21,7 +21,9 @@ type requestFlags struct {
 	request, setup         string
 	retry                  bool
 	events, servers, mocks []string
-	outage                 time.Duration
+	reach                  []string
+	outage, wait           time.Duration
+	realTime               bool
 }
 
 func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
@@ -34,18 +36,30 @@ func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
 	s.DurationVar(&r.outage, "outage", 0, "how long the destination of the events stays away at most (default 15s)")
 	s.StringArrayVar(&r.mocks, "mock", nil, "stand in for the HTTP service `HOST[:PORT][=FILE]`, with or without TLS; "+
 		"the answer is 200 with {} or FILE, and --probe mock lists the requests that were carried out")
-	s.StringArrayVar(&r.servers, "server", nil, "run a server during the test, as in `'PORT: COMMAND'`")
+	s.StringArrayVar(&r.servers, "server", nil, "run a `SERVER` during the test: redis, postgres, nats, sqs, or "+
+		"'PORT: COMMAND'; {port} in COMMAND is replaced by a free port, to which mqlab leads the connections to PORT")
+	s.StringArrayVar(&r.reach, "reach", nil,
+		"let the worker of a job queue connect to `HOST:PORT` or a Unix socket; mqlab refuses all servers that no flag names")
+	s.DurationVar(&r.wait, "wait", 0, "the longest wait for a lease (default: 24h of skipped time, or 2m of real time)")
+	s.BoolVar(&r.realTime, "real-time", false, "never skip time")
 	s.StringVar(&r.setup, "setup", "", "run `COMMAND` once, when the servers are up and before the program starts")
 }
 
 // onlyRequests reports whether the program reads no queue or topic.
 func (f *testFlags) onlyRequests() bool { return f.request != "" && f.queue+f.topic == "" }
 
+// jobs reports whether the program is the worker of a queue that has no proxy.
+func (f *testFlags) jobs() bool {
+	return f.send != "" && f.queue+f.topic+f.request == "" && len(f.servers)+len(f.reach) > 0
+}
+
 // validateRequest checks the flags that go with --request.
 func (f *testFlags) validateRequest() error {
 	switch {
 	case f.outage < 0 || f.outage > source.MaxDuration:
 		return usage("--outage must be between 0 and 24h")
+	case f.wait < 0 || f.wait > source.MaxDuration:
+		return usage("--wait must be between 0 and 24h")
 	case slices.Contains(f.events, ""):
 		return usage("--event is empty")
 	case f.request == "":
@@ -85,6 +99,9 @@ var requestURL = regexp.MustCompile(`https?://[^\s'"]+`)
 // defaultName returns the name of a test that no file has named: its queue, its topic, or the last
 // fixed word in the path of its request.
 func (f *testFlags) defaultName() string {
+	if f.jobs() {
+		return "jobs"
+	}
 	if !f.onlyRequests() {
 		return labs.Kebab(f.queue + f.topic)
 	}

@@ -25,6 +25,7 @@ type instance struct {
 
 func (l *Launcher) newInstance(ctx context.Context, o Options) *instance {
 	i := &instance{entrance: l.Entrance(o.Watcher), relay: relay.New(ctx, o.Relay)}
+	i.relay.Tamper = l.Tamper
 	i.entrance.Follow(i.ended)
 	return i
 }

@@ -62,7 +62,9 @@ type Launcher struct {
 	*wire.Proxy
 	*router
 	Environment wire.Environment
-	Untraced    error // why programs are not traced; nil if they are
+	// Tamper applies to the programs that start from now on; see relay.Relay.
+	Tamper   func(request []byte) (loseAnswer bool)
+	Untraced error // why programs are not traced; nil if they are
 	// Clock is the clock of all programs, or nil for real time. Set Clock before Start.
 	Clock *tracer.Clock
 	// Fence applies to all programs, and may be nil. Set Fence before Start.
@@ -205,7 +207,7 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *ins
 	if t.Listen = o.Listen; o.Watcher != nil {
 		t.Route = func(to tracer.Destination) tracer.Route { return through(ctx, i.entrance, l.route(to)) }
 	}
-	if len(o.Relay) > 0 {
+	if len(o.Relay) > 0 || l.Tamper != nil {
 		t.Relay = i.relay.Open
 	}
 	if o.Change != nil {

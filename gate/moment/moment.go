@@ -35,10 +35,12 @@ type Moment struct {
 	// Provisional marks a part of a transaction. A crash before this moment has the same
 	// result as a crash before the commit.
 	Provisional bool `json:"provisional,omitempty"`
-	Reads       bool `json:"reads,omitempty"`     // the request is known to change nothing
-	Log         bool `json:"log,omitempty"`       // the target is named like a log, and no probe names it
-	Rest        bool `json:"rest,omitempty"`      // the data continues an HTTP request
-	Encrypted   int  `json:"encrypted,omitempty"` // the size of a request under TLS
+	Reads       bool `json:"reads,omitempty"` // the request is known to change nothing
+	Log         bool `json:"log,omitempty"`   // the target is named like a log, and no probe names it
+	Rest        bool `json:"rest,omitempty"`  // the data continues an HTTP request
+	// Chore marks a request to a job queue that mentions no job, such as an ack or a heartbeat.
+	Chore     bool `json:"chore,omitempty"`
+	Encrypted int  `json:"encrypted,omitempty"` // the size of a request under TLS
 	// Unconfirmed marks a publish for which the program gets no confirm.
 	Unconfirmed bool   `json:"unconfirmed,omitempty"`
 	Connection  string `json:"-"` // of a push or a request
@@ -72,9 +74,9 @@ func (m Moment) Arrives() bool { return m.Verb == Delivery || m.Verb == Call }
 func (m Moment) Settles() bool { return m.Verb == Ack || m.Verb == Answer }
 
 // Changes reports whether the moment may be a part of the work: a write or a request that is no
-// query and no log line.
+// query, no chore and no log line.
 func (m Moment) Changes() bool {
-	return m.Works() && m.Verb != Publish && !m.Reads && !m.Log
+	return m.Works() && m.Verb != Publish && !m.Reads && !m.Log && !m.Chore
 }
 
 var (

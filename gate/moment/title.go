@@ -66,19 +66,21 @@ const tableName = "\\s+([\\w.\"`$]+)"
 var (
 	sqlComment = lazy(`(?s)/\*.*?\*/|--[^\n]*`)
 	sqlChange  = lazy(`(?is)^(?:WITH\b.*?[()]\s*)??` +
-		`((?:INSERT|REPLACE|MERGE)(?:\s+IGNORE)?\s+INTO|DELETE\s+FROM|UPDATE)(?:\s+ONLY)?` + tableName)
+		`((?:INSERT|REPLACE|MERGE)(?:\s+IGNORE)?\s+INTO|DELETE\s+FROM|UPDATE)(?:\s+ONLY)?` + tableName +
+		`(?:(?:\s+AS)?(?:\s+\w+)??\s+(SET\s+[\w."]+(?-i:\s*=\s*'[a-z_]{1,16}')?))?`)
 	sqlSource = lazy(`(?is)^(?:SELECT|WITH)\b.*?\bFROM` + tableName)
 	sqlWords  = lazy(`^[A-Za-z_]+(\s+[A-Za-z_][\w.]*){0,2}`)
 	isChange  = lazy(`^(INSERT|REPLACE|MERGE|DELETE|UPDATE) `)
 	rollsBack = lazy(`(?i)^ROLLBACK$`)
 )
 
-// brief returns the verb and the table of a statement, without its values.
+// brief returns the verb and the table of a statement. An update also has its first column, and that
+// column's value if it looks like a state.
 func brief(statement []byte) string {
 	text := strings.TrimSpace(sqlComment().ReplaceAllString(string(statement[:min(len(statement), 4<<10)]), " "))
 	unquote := strings.NewReplacer(`"`, "", "`", "").Replace
 	if m := sqlChange().FindStringSubmatch(text); m != nil {
-		return printable(strings.ToUpper(m[1])) + " " + unquote(m[2])
+		return printable(strings.ToUpper(m[1]) + " " + unquote(m[2]) + " " + unquote(m[3]))
 	}
 	if m := sqlSource().FindStringSubmatch(text); m != nil {
 		return "SELECT FROM " + unquote(m[1])

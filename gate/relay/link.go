@@ -41,6 +41,7 @@ type stream interface {
 type link struct {
 	server stream
 	fault  atomic.Int32
+	tamper func([]byte) bool // see Relay
 }
 
 // run copies both directions until they have ended. The end of ctx means that the program has ended.
@@ -77,6 +78,9 @@ func (l *link) requests(program stream) {
 		}
 		l.fault.CompareAndSwap(loseNext, losing)
 		b, _ := from.Peek(from.Buffered())
+		if l.tamper != nil && l.tamper(b) {
+			l.fault.Store(losing)
+		}
 		if _, err := l.server.Write(b); err != nil {
 			return // answers passes on the server's last bytes and its end
 		}

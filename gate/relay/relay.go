@@ -20,6 +20,9 @@ type Relay struct {
 	// Way returns the TCP address to dial in place of a server, or "". A Unix socket that has such a
 	// way is relayed even if it is not listed. Set Way before Open; it may be nil.
 	Way func(server string) string
+	// Tamper may change each piece of the program's data in place, and returns true if the answer is to be
+	// lost. With Tamper, every server is relayed. Set Tamper before Open; it may be nil.
+	Tamper func(request []byte) (loseAnswer bool)
 
 	servers []string
 	ctx     context.Context // ends after the program
@@ -44,7 +47,7 @@ func (r *Relay) Open(server string) string {
 	if strings.HasPrefix(server, "/") || strings.HasPrefix(server, "@") {
 		network, local = "unix", "" // the kernel chooses an abstract address
 	}
-	wanted, over, to := slices.Contains(r.servers, server), network, server
+	wanted, over, to := slices.Contains(r.servers, server) || r.Tamper != nil, network, server
 	if r.Way != nil {
 		if way := r.Way(server); way != "" {
 			wanted, over, to = wanted || network == "unix", "tcp", way
@@ -64,7 +67,7 @@ func (r *Relay) Open(server string) string {
 		_ = upstream.Close()
 		return ""
 	}
-	l := &link{server: upstream.(stream)}
+	l := &link{server: upstream.(stream), tamper: r.Tamper}
 	if r.ctx.Err() != nil {
 		_, _ = upstream.Close(), ln.Close()
 		return ""

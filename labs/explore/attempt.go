@@ -57,7 +57,30 @@ func (a *attempt) recover(ctx context.Context) (err error) {
 		}
 		w.Hasty = false
 	}
-	t.Stall, err = a.waiter.await(ctx, w, t)
+	if t.Stall, err = a.waiter.await(ctx, w, t); err != nil || t.Stall == nil || !a.profile.Source.Jobs {
+		return err
+	}
+	return a.retest(ctx, w)
+}
+
+// retest tells a stuck worker from a lost job. A queue may have sent a job to a worker that died before
+// reading it.
+func (a *attempt) retest(ctx context.Context, w timing.Window) error {
+	t, stall := a.trial, a.trial.Stall
+	last := t.Messages[len(t.Messages)-1]
+	sentSince := len(t.Messages) > t.Fed+max(1, t.Fault.Messages) && slices.Contains(stall.Owed, last.Number)
+	if stall.CrashLoop != "" || stall.Restarted || sentSince {
+		return nil
+	}
+	a.ledger.With(func(*ledger.Records) {
+		for _, m := range t.Messages {
+			m.Owed = 0
+		}
+	})
+	err := a.feeder.send(ctx, t, 0)
+	if err == nil {
+		t.Stall, err = a.waiter.await(ctx, w, t)
+	}
 	return err
 }
 

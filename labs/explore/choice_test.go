@@ -79,7 +79,7 @@ func TestPublishStaysHeldWhileTheOnlyThreadWrites(t *testing.T) {
 	test := newTopicTest(t, "kafka/event-not-awaited")
 	settings := test.Lab.Scenario.Test
 	test.Setup.Replay, settings.Faults = true, []labs.Injection{{Halt: labs.Strike{After: "ack", SlowPublish: true}}}
-	engine := test.engine(settings.Command, test.reserve)
+	engine := test.engine(&test.Lab.Scenario, surround(&test.Lab.Scenario), settings.Command, test.reserve)
 	open := engine.Open
 	engine.Open = func(ctx context.Context, w wire.Watcher) (Launcher, error) {
 		l, err := open(ctx, w)

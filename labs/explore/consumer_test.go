@@ -41,11 +41,19 @@ func TestMain(m *testing.M) {
 		s.run()
 		return
 	}
+	if w, ok := workers[name]; ok {
+		w.run(openJobQueue())
+		return
+	}
 	if name == pusher {
 		pushOrders(os.Getenv("MARK") != "")
 		return
 	}
 	c := consumer{dial(cmp.Or(os.Getenv("ADDRESS"), "localhost"))}
+	if run, ok := sweepers[name]; ok {
+		run(c)
+		return
+	}
 	if p, ok := hazardPrograms[name]; ok {
 		p.run(c)
 		return

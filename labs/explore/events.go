@@ -73,7 +73,7 @@ func (p *profiler) whyPublisher(r *ledger.Records) string {
 	switch {
 	case p.profile.Source.Outlet:
 		return "the test has a broker for nothing else"
-	case p.profile.Source.OnlyRequests:
+	case !p.profile.Source.Subscribes():
 		return ""
 	case plan.MentionsOutbox(p.profile.One):
 		return "a write mentions an outbox"

@@ -5,8 +5,8 @@
 // fault strikes before a moment of that line. The instance that recovers from a fault gets
 // the next fault. All messages are judged together, after a last look.
 //
-// Each part of the engine uses only the parts before it: supervisor, prober, client, waiter,
-// injector, profiler, explorer. The engine prints nothing and writes no report.
+// Each part of the engine uses only the parts before it: supervisor, prober, client, skipper,
+// waiter, injector, profiler, explorer. The engine prints nothing and writes no report.
 package explore
 
 import (
@@ -39,6 +39,10 @@ type Engine struct {
 	Open    func(context.Context, wire.Watcher) (Launcher, error)
 	Command []string
 	Clock   timing.Clock
+	// Time is the clock of the program. It is nil for real time.
+	Time Time
+	// Fence knows the servers that mqlab runs. Only a source with the trait Jobs needs Fence.
+	Fence Fence
 	// Read returns the rows of a probe.
 	Read func(context.Context, labs.Probe) ([]string, error)
 	// Check returns the error of a probe that can never work; see probe.Check. Check may be nil.
@@ -76,6 +80,12 @@ type Launcher interface {
 	Close()
 }
 
+// Fence keeps the program away from the user's servers; see launch.Fence.
+type Fence interface {
+	Serves(server string) bool
+	Refused() []string
+}
+
 // Phase is an activity of the engine.
 type Phase string
 
@@ -84,6 +94,7 @@ const (
 	AwaitingTurn  Phase = "turn"  // another test uses the source
 	AwaitingGroup Phase = "group" // other consumers are in the group
 	Baseline      Phase = "baseline"
+	UsersQueue    Phase = "users-queue" // the jobs come from a server that mqlab has not started
 	Injecting     Phase = "fault"
 	Injected      Phase = "finding" // a fault is over, and its finding is provisional
 	LastLook      Phase = "last-look"
@@ -180,7 +191,7 @@ func (e *Engine) assemble() (*explorer, error) {
 		if err != nil {
 			return nil, err
 		}
-		probes = append(probes, &probeResult{probe: p})
+		probes = append(probes, &probeResult{probe: p, expired: history.Counts{}})
 		setup.Probes = append(setup.Probes, history.Probe{Kind: p.Kind, Text: p.Text, Events: i >= len(all)-len(sc.Test.Events)})
 	}
 	patience := patienceOf(sc)
@@ -209,7 +220,8 @@ func (e *Engine) assemble() (*explorer, error) {
 		shared: s, supervisor: supervisor, read: e.Read, check: e.Check, results: probes, scouts: setup.Scout,
 	}
 	client := &client{shared: s, supervisor: supervisor, prober: prober, call: e.Call, patience: patience}
-	waiter := &waiter{shared: s, supervisor: supervisor, prober: prober, client: client, patience: patience}
+	skipper := &skipper{shared: s, supervisor: supervisor, time: e.Time, fence: e.Fence, wait: sc.Test.Wait.Std()}
+	waiter := &waiter{shared: s, supervisor: supervisor, prober: prober, client: client, skipper: skipper, patience: patience}
 	injector := &injector{
 		shared:     s,
 		supervisor: supervisor,
@@ -219,6 +231,7 @@ func (e *Engine) assemble() (*explorer, error) {
 		feeder:     &feeder{shared: s, waiter: waiter, scenario: sc, reserve: e.Reserve, sentWord: e.SentWord},
 		recorder: &recorder{
 			shared: s, supervisor: supervisor, prober: prober, setup: setup, judge: e.Judge, ordered: sc.Test.Ordered,
+			fence: e.Fence,
 		},
 	}
 	return &explorer{

@@ -116,6 +116,7 @@ func (x *explorer) beyondCrashes(mended []plan.Fault) (all planned) {
 	all.add(plan.Resends(p, &x.setup, labs.HasPlaceholder(x.injector.feeder.scenario.Message)), 0)
 	all.add(plan.Instances(p, c, mended))
 	all.add(plan.AtWrites(p, c, fault.KillWorker))
+	all.add(plan.Overruns(p), 0) // last, because the program's clock stays ahead
 	return all
 }
 

@@ -36,6 +36,12 @@ func (f *feeder) feed(ctx context.Context, t *ledger.Trial, count int, w timing.
 	if every > 0 || inTurn {
 		atOnce = 1
 	}
+	// A worker finds a batch only if the jobs are there before it starts.
+	if f.profile.Source.Jobs && atOnce > 1 {
+		if err := f.waiter.retire(ctx); err != nil {
+			return err
+		}
+	}
 	release := ledger.Read(f.ledger, func(r *ledger.Records) func() { return r.Arm(t, atOnce, f.profile) })
 	defer f.ledger.With((*ledger.Records).Disarm)
 	if inTurn || t.Kind == "" && count > timing.Several { // the program works while the rest of a sample is sent
@@ -179,6 +185,9 @@ func (f *feeder) sendTruncated(ctx context.Context, t *ledger.Trial) error {
 	if err != nil {
 		return err
 	}
+	if f.profile.Source.Jobs {
+		return f.sendTruncatedJob(ctx, t, m)
+	}
 	byCommand := f.scenario.Send != ""
 	f.ledger.With(func(r *ledger.Records) {
 		body := m.Parcel.Body
@@ -190,6 +199,18 @@ func (f *feeder) sendTruncated(ctx context.Context, t *ledger.Trial) error {
 	p := parcelOf(m)
 	p.Raw = byCommand
 	return f.dispatch(ctx, m, p)
+}
+
+func (f *feeder) sendTruncatedJob(ctx context.Context, t *ledger.Trial, m *ledger.Message) error {
+	p := parcelOf(m)
+	p.Truncate = true
+	f.ledger.With(func(*ledger.Records) { m.Malformed = true })
+	err := f.dispatch(ctx, m, p)
+	if !errors.Is(err, sources.ErrWhole) && !errors.Is(err, sources.ErrRefused) {
+		return err
+	}
+	f.ledger.With(func(*ledger.Records) { t.Missed = err.Error() })
+	return nil
 }
 
 // sendAgain sends a second copy of a message.

@@ -16,7 +16,7 @@ import (
 // firstStart starts the program until it subscribes, and removes the obstacles that it can.
 func (s *supervisor) firstStart(ctx context.Context, patience time.Duration) error {
 	creator, canCreate := s.source.(sources.Creator)
-	canCreate = canCreate && !s.profile.Source.OnlyRequests
+	canCreate = canCreate && s.profile.Source.Subscribes()
 	for {
 		learned := s.launcher.Learned()
 		if err := s.start(ctx); err != nil {
@@ -62,8 +62,10 @@ func (s *supervisor) awaitSubscription(
 	failure = fmt.Errorf("the program has not subscribed to %s within %s; "+
 		"check the name, or raise --timeout if it starts slowly", name, patience)
 	guessAfter := timing.GuessAfter
-	if s.profile.Source.OnlyRequests { // such a program may not need its broker before the first request
-		ready, guessAfter = "listened on a port", patience
+	if !s.profile.Source.Subscribes() { // such a program may not need its broker before the first message
+		if ready, guessAfter = "listened on a port", patience; s.profile.Source.Jobs {
+			ready = "talked to its queue"
+		}
 		failure = fmt.Errorf("the program has not %s within %s; raise --timeout if it starts slowly", ready, patience)
 	}
 	trusting, misled := s.clock.Now(), s.clock.Now()

@@ -100,7 +100,7 @@ func (in *injector) prepare(ctx context.Context, f plan.Fault) error {
 		asGoodAsNew := !in.profile.Source.Declared && !i.Used && !f.Halt.Starting
 		// The next fault must not get the blame for a broken connection or for stale memory.
 		worn := i.Worn != "" && (i.Worn != kind.Hazard || kind.Hazard == fault.Workers)
-		return f.NewGroup || f.Fresh && !asGoodAsNew || worn || kind.Relays && !i.Relayed
+		return f.NewGroup || f.Fresh && !asGoodAsNew || worn || i.Ahead || kind.Relays && !i.Relayed
 	})
 	if !unsuited {
 		return nil

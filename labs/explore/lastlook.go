@@ -52,16 +52,34 @@ func (in *injector) awaitSweeper(ctx context.Context, trials []*ledger.Trial) (w
 	guesses, patience := &in.profile.Guesses, in.waiter.patience
 	// A repeated fault gets the same time.
 	guesses.Abandons = guesses.Abandons || slices.ContainsFunc(trials, in.halfDone)
-	if !guesses.Polls || in.course.Stuck || in.profile.Settle > 0 {
+	if in.course.Stuck || in.profile.Settle > 0 || in.profile.Source.Jobs {
 		return 0, nil
 	}
 	open := func() bool {
-		return guesses.Abandons && !in.decided(trials) || in.profile.Source.Requests && !in.prober.done(trials...)
+		unfinished := !in.prober.done(trials...)
+		return guesses.Abandons && (guesses.Polls && !in.decided(trials) || unfinished) || in.profile.Source.Requests && unfinished
 	}
-	for began := in.clock.Now(); err == nil && waited < patience && open(); waited = in.since(began) {
-		in.progress(Progress{Phase: Sweeping, Left: patience - waited})
-		_, err = in.waiter.await(ctx, timing.Settled(), trials...)
+	s := in.waiter.skipper
+	if s.review(); in.profile.Clock.Skips { // skipped time is cheap, so any missing message gets it
+		before, program := in.course.Ahead, in.supervisor.program
+		_, err = in.waiter.fastForward(ctx, func() bool { return open() || !in.prober.done(trials...) }, trials)
+		if err != nil || in.supervisor.program == program { // otherwise a restart has reset its timers
+			return in.course.Ahead - before, err
+		}
 	}
+	err = s.excursion(func() (err error) {
+		if open() && !guesses.Polls && !guesses.SlowPolls && s.movable() {
+			guesses.SlowPolls, err = in.waiter.fastForward(ctx, open, trials)
+		}
+		// A lease in the program's database runs in real time.
+		for began := in.clock.Now(); err == nil && waited < patience && (guesses.Polls || guesses.SlowPolls) && open(); waited = in.since(began) {
+			if in.progress(Progress{Phase: Sweeping, Left: patience - waited}); guesses.SlowPolls {
+				s.skip(ctx, timing.Stride(in.profile, timing.SweeperWait))
+			}
+			_, err = in.waiter.await(ctx, timing.Settled(), trials...)
+		}
+		return err
+	})
 	return waited, err
 }
 

@@ -38,7 +38,10 @@ func (a overlap) awaitTurn(ctx context.Context, done func(ledger.State) bool) {
 	})
 }
 
-func acknowledged(st ledger.State) bool { return st.Owed == nil && st.Uncommitted == 0 }
+// acknowledged never holds for a job, whose ack is unknown.
+func acknowledged(st ledger.State) bool {
+	return st.Owed == nil && st.Uncommitted == 0 && st.Fetched.IsZero()
+}
 
 func (a overlap) Overtake(ctx context.Context) error {
 	program, contact := a.supervisor.program, a.supervisor.contact()
@@ -67,12 +70,7 @@ func (a overlap) TakeOver(ctx context.Context) error {
 
 func (a overlap) Race(ctx context.Context) error {
 	return a.beside(ctx, false, func() error {
-		second := a.supervisor.program
-		a.until(ctx, timing.ShortPatience(a.profile), func() bool {
-			blocked := a.since(second.Started) > timing.BlockedStart(a.profile) && second.Idle()
-			return second.Ready || second.Ended() || blocked
-		})
-		if a.refused() {
+		if a.awaitSecond(ctx); a.refused() {
 			a.noteRefusal(ctx)
 		} else if !a.sendCopy(ctx) && a.until(ctx, timing.HandOver(a.profile), a.redelivered) {
 			a.awaitTurn(ctx, acknowledged)
@@ -81,12 +79,30 @@ func (a overlap) Race(ctx context.Context) error {
 	})
 }
 
+// awaitSecond waits for the start of an instance that a held instance may block.
+func (a overlap) awaitSecond(ctx context.Context) {
+	second := a.supervisor.program
+	a.until(ctx, timing.ShortPatience(a.profile), func() bool {
+		blocked := a.since(second.Started) > timing.BlockedStart(a.profile) && second.Idle()
+		return second.Ready || second.Ended() || blocked
+	})
+	a.awaitWorker(ctx)
+}
+
+// awaitWorker waits until the latest worker of a job queue has finished its start. The queue may still
+// turn the worker away after its first request.
+func (a overlap) awaitWorker(ctx context.Context) {
+	if a.profile.Source.Jobs {
+		a.waiter.awaitQuiet(ctx, timing.ShortPatience(a.profile), timing.SecondQuiet)
+	}
+}
+
 // beside gives the messages of a frozen instance to a second instance, and wakes the frozen
 // instance when wait returns.
 func (a overlap) beside(ctx context.Context, long bool, wait func() error) error {
 	first := a.supervisor.program
 	var err error
-	if !a.profile.Source.OnlyRequests {
+	if a.profile.Source.Subscribes() {
 		err = a.supervisor.evict(ctx)
 	}
 	if err == nil {
@@ -112,7 +128,8 @@ func (a overlap) Join(ctx context.Context) error {
 		return err
 	}
 	second := a.supervisor.program
-	if a.until(ctx, timing.Joining(a.profile), func() bool { return second.Ready || second.Ended() }); a.refused() {
+	a.until(ctx, timing.Joining(a.profile), func() bool { return second.Ready || second.Ended() })
+	if a.awaitWorker(ctx); a.refused() {
 		return a.keptOut(ctx)
 	}
 	a.until(ctx, timing.HandOver(a.profile), func() bool { return second.Assigned })
@@ -227,12 +244,14 @@ func (a overlap) backlogShrinks() bool {
 
 // refused reports whether the latest instance has failed to subscribe.
 func (a overlap) refused() bool {
-	return ledger.Read(a.ledger, func(r *ledger.Records) bool { return !r.Latest().Ready })
+	return ledger.Read(a.ledger, func(r *ledger.Records) bool {
+		return !r.Latest().Ready || a.profile.Source.Jobs && r.Latest().Ended()
+	})
 }
 
 // exclusion matches the last words of a program that lets a single instance run.
 var exclusion = regexp.MustCompile(
-	`(?i)\b(f?lock(ed|file)?|lease|leader|exclusive|fenced|busy|already running|another instance|BlockingIOError)\b`)
+	`(?i)\b(f?lock(ed|file)?|lease|leader|exclusive|fenced|busy|already (running|bound)|another instance|BlockingIOError)\b`)
 
 // noteRefusal records why the second instance has not subscribed.
 func (a overlap) noteRefusal(ctx context.Context) {
@@ -270,7 +289,9 @@ func (a overlap) keptOut(ctx context.Context) error {
 
 // part lets two instances come to rest, and stops the earlier instance.
 func (a overlap) part(ctx context.Context, w timing.Window) error {
-	if _, err := a.waiter.await(ctx, w, a.trial); err != nil {
+	if a.profile.Source.Jobs && a.refused() { // the second worker would end at every start
+		timing.Until(ctx, a.clock, w.Patience, func() bool { return a.since(a.prober.state().Moved) > w.Missing })
+	} else if _, err := a.waiter.await(ctx, w, a.trial); err != nil {
 		return err
 	}
 	a.noteSurvivors(a.trial)
@@ -294,6 +315,7 @@ func (a overlap) dismiss(ctx context.Context, grace time.Duration) error {
 		r.Latest().Worn = a.trial.FaultKind().Hazard
 	})
 	if s.other != nil {
+		a.waiter.hasten(ctx, s.other)
 		s.finish(ctx, s.other, grace)
 	}
 	// Without tracing the tap keeps a single list of members. A probe may need a service on its usual port.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -18,10 +19,11 @@ import (
 
 // probeResult is the latest result of a probe.
 type probeResult struct {
-	probe  labs.Probe
-	counts history.Counts
-	rows   []string
-	err    error // counts and rows are then from an earlier look
+	probe   labs.Probe
+	counts  history.Counts
+	expired history.Counts // the rows that have vanished while time skipped; counts still has them
+	rows    []string
+	err     error // counts and rows are then from an earlier look
 }
 
 // prober reads the probes, and keeps each look.
@@ -37,6 +39,8 @@ type prober struct {
 	begun      history.Counts // the highest count
 	at         time.Time      // when the latest look began
 	took       time.Duration
+	ahead      time.Duration // the skipped time at the latest look
+	strike     string        // tells the faults and the starts until then apart
 }
 
 // lookEarly refuses a probe that can never work. The program must have started, because the program
@@ -59,8 +63,12 @@ func (p *prober) look(ctx context.Context) {
 	if p.profile.Guesses.Exclusive && !p.supervisor.program.Ended() {
 		return
 	}
+	// A row that vanishes while only time passes has met its time to live.
+	strike := ledger.Read(p.ledger, func(r *ledger.Records) string { return fmt.Sprint(r.Current.Index, r.Current.Where, len(r.Instances)) })
+	aged := p.profile.Source.Jobs && p.course.Ahead > p.ahead && strike == p.strike
+	p.ahead, p.strike = p.course.Ahead, strike
 	for i, result := range p.results {
-		p.looks = append(p.looks, p.lookAt(ctx, i, result))
+		p.looks = append(p.looks, p.lookAt(ctx, i, result, aged))
 	}
 	p.took, p.shown = p.since(p.at), history.Counts{}
 	p.begun = history.Counts{}
@@ -77,7 +85,7 @@ func (p *prober) look(ctx context.Context) {
 	}
 }
 
-func (p *prober) lookAt(ctx context.Context, index int, result *probeResult) history.Look {
+func (p *prober) lookAt(ctx context.Context, index int, result *probeResult, aged bool) history.Look {
 	look := history.Look{Time: p.at, Probe: index}
 	count := published
 	if p.scouts {
@@ -87,6 +95,9 @@ func (p *prober) lookAt(ctx context.Context, index int, result *probeResult) his
 		p.ledger.With(func(r *ledger.Records) { r.Looking(mayCall) })
 		rows, err := p.read(ctx, result.probe)
 		p.ledger.With(func(r *ledger.Records) { r.Looking(false) })
+		if allExpired := len(result.counts) > 0 && (aged || len(result.expired) > 0); allExpired && errors.Is(err, probe.ErrNothingYet) {
+			err = nil
+		}
 		if result.err, look.Failed = err, err != nil; look.Failed {
 			return look
 		}
@@ -94,13 +105,36 @@ func (p *prober) lookAt(ctx context.Context, index int, result *probeResult) his
 		count = func(r *ledger.Records) history.Counts { return r.Matcher.Count(rows) }
 	}
 	p.ledger.With(func(r *ledger.Records) {
-		counts := count(r)
+		counts := result.withExpired(count(r), aged)
 		look.Changed, result.counts = counts.ChangedSince(result.counts), counts
 		if look.Changed != nil && r.Moved.Before(p.at) {
+			if p.course.Stage == history.Baseline {
+				p.profile.Outside = max(p.profile.Outside, p.at.Sub(r.Moved))
+			}
 			r.Moved = p.at
 		}
 	})
 	return look
+}
+
+// withExpired adds the expired rows to new counts. With aged, all missing rows have expired.
+func (r *probeResult) withExpired(counts history.Counts, aged bool) history.Counts {
+	for number, was := range r.counts {
+		if gone := was - counts[number]; aged && gone > r.expired[number] {
+			r.expired[number] = gone
+		}
+		if r.expired[number] > 0 {
+			counts[number] += r.expired[number]
+		}
+	}
+	return counts
+}
+
+// lookAfterSkips reads the probes if time has skipped since the latest look.
+func (p *prober) lookAfterSkips(ctx context.Context) {
+	if p.course.Ahead > p.ahead {
+		p.look(ctx)
+	}
 }
 
 // published counts each message once about which the program has published. The judge counts the

@@ -41,7 +41,15 @@ func (p *profiler) baseline(ctx context.Context) error {
 		used, all := cursor.Partitions()
 		p.profile.Subscription.Partitions, p.profile.Subscription.Unread = used, all-used
 	}
-	err := p.observe(ctx, timing.Baseline(p.profile, p.waiter.patience))
+	w := timing.Baseline(p.profile, p.waiter.patience)
+	var err error
+	if p.profile.Source.Jobs {
+		err = p.meetQueue(ctx, w)
+		w.Missing = w.Complete // the first job has shown how long a job takes
+	}
+	if err == nil && p.trial.Stall == nil {
+		err = p.observe(ctx, w)
+	}
 	// mqlab has broken a connection to a second broker, or a service has missed its broker.
 	if p.supervisor.launcher.Learned() > learned || errors.Is(err, errRequest) && p.supervisor.guess() {
 		return p.startOver(ctx)
@@ -60,6 +68,17 @@ func (p *profiler) baseline(ctx context.Context) error {
 	p.profile.Process.Forks = program.Forked(subscribed)
 	err = p.lookAgain(ctx)
 	p.injector.end(p.trial)
+	return err
+}
+
+// meetQueue sends the first job, which shows the queue's server. Then it watches the resting worker,
+// whose polls are no part of a job.
+func (p *profiler) meetQueue(ctx context.Context, w timing.Window) (err error) {
+	p.waiter.awaitQuiet(ctx, p.waiter.patience, timing.FirstQuiet)
+	if p.profile.One, err = p.sample(ctx, 1, timing.Batch(p.profile, w)); err != nil || p.trial.Stall != nil {
+		return err
+	}
+	_, err = p.waiter.await(ctx, timing.Window{Watch: true}, p.trial)
 	return err
 }
 
@@ -114,8 +133,15 @@ func (p *profiler) observe(ctx context.Context, w timing.Window) (err error) {
 	if !p.prober.done(p.trial) {
 		w.Missing = w.Complete // waiting once is enough
 	}
+	return p.observeOne(ctx, w)
+}
+
+func (p *profiler) observeOne(ctx context.Context, w timing.Window) (err error) {
 	p.profile.One, err = p.sample(ctx, 1, w)
 	p.profile.Guesses.Inbox = plan.HasInbox(p.profile.One)
+	if p.profile.Source.Jobs {
+		p.profile.Lag = plan.AfterTheWork(p.profile)
+	}
 	return cmp.Or(err, p.refused())
 }
 
@@ -140,6 +166,9 @@ func (p *profiler) observeAgain(ctx context.Context) error {
 	if err := p.warmUp(ctx, w); err != nil || p.course.Stuck {
 		return err
 	}
+	if p.profile.Source.Jobs { // a batch of jobs always goes to a new instance
+		return p.observeOne(ctx, w)
+	}
 	err := p.observe(ctx, w)
 	if errors.Is(err, errRequest) {
 		return p.withLastError(ctx, err)
@@ -162,6 +191,7 @@ func (p *profiler) sample(ctx context.Context, count int, w timing.Window) (line
 		sub, known := r.Contact.Subscription, &p.profile.Subscription
 		known.Prefetch, known.AutoAck, known.Alone = sub.Prefetch, sub.Settled, sub.Alone
 		known.Transient, known.Vanishes = sub.Transient, sub.Vanishes
+		known.Lease, known.Silence = sub.Lease, sub.Silence
 		backlog := p.profile.Source.Requests && count > timing.Several // a relay's backlog is no lag
 		if err == nil && p.trial.Stall == nil && !backlog {
 			p.measureLags(r)
@@ -178,6 +208,9 @@ func (p *profiler) measureLags(r *ledger.Records) {
 	unacknowledged := slices.ContainsFunc(messages, func(m *ledger.Message) bool { return m.Owed > 0 })
 	if p.profile.Source.Commits && firstSamples && unacknowledged {
 		p.profile.Rhythm.Lags = true
+	}
+	if p.profile.Source.Jobs {
+		return
 	}
 	last := slices.MaxFunc(messages, func(a, b *ledger.Message) int { return a.Settled.Compare(b.Settled) })
 	if (last.Deliveries > 0 || last.Call.Answered) && messages[len(messages)-1].Owed == 0 {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/plan"
@@ -20,6 +21,7 @@ type recorder struct {
 	prober     *prober
 	setup      history.Setup
 	judge      Judge
+	fence      Fence
 	ordered    bool // the order of the messages matters
 }
 
@@ -31,6 +33,9 @@ func (rec *recorder) history() *history.History {
 		Profile: *rec.profile,
 		Course:  *rec.course,
 		Looks:   slices.Clip(rec.prober.looks),
+	}
+	if rec.profile.Source.Jobs {
+		h.Course.Refused = rec.fence.Refused()
 	}
 	rec.ledger.With(func(r *ledger.Records) {
 		h.Profile.Process.Transacts, h.Course.Others = r.Contact.Transacts, r.Contact.Others
@@ -50,24 +55,39 @@ func (rec *recorder) history() *history.History {
 		h.Profile.Subscription.Filters = slices.Clone(r.Contact.Filters)
 		effects := rec.usualEffects(r.Trials[0].Messages)
 		for _, m := range ledger.MessagesOf(r.Trials) {
-			message := m.Message
-			message.Published, message.Unsent = slices.Clone(m.Published), slices.Clone(m.Unsent)
-			message.Work.Posts = slices.DeleteFunc(slices.Clone(m.Work.Posts), func(p history.Post) bool {
-				return rec.ledger.Ignores(p.Server)
-			})
-			for i, p := range message.Work.Posts {
-				message.Work.Posts[i].Probed = rec.prober.reads(p.Server, p.Line)
-			}
-			for _, e := range effects {
-				if !m.Effects()[e] {
-					message.Work.Missed = append(message.Work.Missed, e.Name)
-				}
-			}
-			message.Place, _ = rec.locate(r, m)
-			h.Messages = append(h.Messages, message)
+			h.Messages = append(h.Messages, rec.message(r, m, effects))
 		}
 	})
 	return h
+}
+
+// message returns the evidence about a message. effects holds the writes that the message should have got.
+func (rec *recorder) message(r *ledger.Records, m *ledger.Message, effects []ledger.Effect) history.Message {
+	message := m.Message
+	message.Published, message.Unsent = slices.Clone(m.Published), slices.Clone(m.Unsent)
+	message.Work.Posts = slices.DeleteFunc(slices.Clone(m.Work.Posts), func(p history.Post) bool {
+		return rec.ignores(p.Server)
+	})
+	for i, p := range message.Work.Posts {
+		message.Work.Posts[i].Probed = rec.prober.reads(p.Server, p.Line)
+	}
+	for _, e := range effects {
+		if !m.Effects()[e] {
+			message.Work.Missed = append(message.Work.Missed, e.Name)
+		}
+	}
+	if rec.profile.Source.Jobs {
+		message.Work.Concluded = m.Concluded(rec.profile.One)
+	} else {
+		message.Place, _ = rec.locate(r, m)
+	}
+	return message
+}
+
+// ignores reports whether the writes to a file or a server are no effects of a message.
+func (rec *recorder) ignores(target string) bool {
+	bookkeeping := rec.profile.Bookkeeping(moment.Moment{Verb: moment.Send, Target: target})
+	return bookkeeping || rec.ledger.Ignores(target)
 }
 
 // usualEffects returns the writes that every message of the baseline run has got, and that no probe reads.
@@ -80,7 +100,7 @@ func (rec *recorder) usualEffects(baseline []*ledger.Message) (effects []ledger.
 		e := ledger.EffectOf(m)
 		lacks := func(o *ledger.Message) bool { return !o.Effects()[e] }
 		byChance := m.Encrypted > 0 && inBatch[e] < timing.Several // a timer's request mentions no message either
-		exempt := rec.prober.reads(e.Target, e.Name) || rec.ledger.Ignores(e.Target)
+		exempt := rec.prober.reads(e.Target, e.Name) || rec.ignores(e.Target)
 		if !byChance && !exempt && !slices.Contains(effects, e) && !slices.ContainsFunc(baseline, lacks) {
 			effects = append(effects, e)
 		}

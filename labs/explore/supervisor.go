@@ -46,6 +46,9 @@ func (s *supervisor) connect(ctx context.Context) error {
 		if err := launcher.Tracing(); err != nil {
 			s.profile.Process.Untraced = err.Error()
 		}
+		if s.profile.Source.Jobs && !s.profile.Traced() {
+			return obstacle("mqlab sees the jobs of a queue only by tracing the worker: %s", s.profile.Process.Untraced)
+		}
 		return nil
 	})
 }
@@ -61,6 +64,9 @@ func (s *supervisor) start(ctx context.Context) error {
 		Relay:   s.relay,
 		Listen:  w.Listening,
 		Change:  func(m moment.Moment, data []byte) { w.Changed(ctx, m, data) },
+	}
+	if s.profile.Source.Jobs {
+		options.Received = func(m moment.Moment, data []byte) { w.Received(ctx, m, data) }
 	}
 	err := ledger.Read(s.ledger, func(r *ledger.Records) (err error) { // the instance's first moment waits for the lock
 		s.accepted = s.launcher.Accepted()
@@ -195,7 +201,7 @@ func (s *shared) errorsOf(instances []*ledger.Instance) (all []string) {
 
 // guess leads the ports on which no server answers to the proxy; see launch.Launcher.Guess.
 func (s *supervisor) guess() bool {
-	return (!s.profile.Source.OnlyRequests || s.profile.Source.Outlet) && s.launcher.Guess()
+	return (s.profile.Source.Subscribes() || s.profile.Source.Outlet) && s.launcher.Guess()
 }
 
 // accessLog matches the line in which a web server logs a request and its status.

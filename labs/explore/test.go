@@ -19,7 +19,6 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/probe"
 	"github.com/mqlab/mqlab/labs/propose"
-	"github.com/mqlab/mqlab/labs/servers"
 )
 
 // Test is the test of a real program on a broker.
@@ -52,14 +51,14 @@ func (t *Test) Run(ctx context.Context) (*Result, error) {
 
 // perform runs the test's servers and the engine on this machine. command is the program's command line.
 func (t *Test) perform(ctx context.Context, command []string, reserve func(int64) (int64, error)) (*Result, error) {
-	var group servers.Group
-	defer group.Stop()
-	sc := &t.Lab.Scenario
-	if err := group.Start(ctx, sc.Test, patienceOf(sc)); err != nil {
+	around := surround(&t.Lab.Scenario)
+	defer around.Stop()
+	ctx, sc, err := around.start(ctx, t.Lab.Scenario)
+	if err != nil {
 		return nil, err
 	}
-	result, err := t.engine(command, reserve).Run(ctx)
-	if gone := group.Check(ctx); gone != nil {
+	result, err := t.engine(sc, around, command, reserve).Run(ctx)
+	if gone := around.Check(ctx); gone != nil {
 		return nil, gone
 	}
 	if err == nil && t.Setup.Scout {
@@ -85,8 +84,8 @@ func (t *Test) reserve(count int64) (int64, error) {
 }
 
 // engine connects the engine to this machine.
-func (t *Test) engine(command []string, reserve func(int64) (int64, error)) *Engine {
-	sc, setup, clock := &t.Lab.Scenario, t.Setup, timing.System{}
+func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string, reserve func(int64) (int64, error)) *Engine {
+	setup, clock := t.Setup, timing.System{}
 	setup.Broker = t.Broker.Origin()
 	var launcher *launch.Launcher
 	return &Engine{
@@ -98,6 +97,8 @@ func (t *Test) engine(command []string, reserve func(int64) (int64, error)) *Eng
 			Broker:   t.Broker,
 			Protocol: t.Protocol,
 			Clock:    clock,
+			Time:     around.Clock,
+			Fence:    around.Fence,
 			Patience: patienceOf(sc),
 			OwnsPort: func() bool { return launcher.Port() == t.Protocol.Port },
 			Waiting:  func() { t.Progress(Progress{Phase: AwaitingGroup}) },
@@ -108,6 +109,7 @@ func (t *Test) engine(command []string, reserve func(int64) (int64, error)) *Eng
 			if err != nil {
 				return nil, err
 			}
+			around.enclose(launcher)
 			if err := launcher.Mock(sc.Test.Mocks); err != nil {
 				launcher.Close()
 				return nil, err
@@ -116,6 +118,8 @@ func (t *Test) engine(command []string, reserve func(int64) (int64, error)) *Eng
 		},
 		Command: command,
 		Clock:   clock,
+		Time:    around.time(),
+		Fence:   around.Fence,
 		Read: func(ctx context.Context, p labs.Probe) ([]string, error) {
 			if p.Kind == labs.ProbeMock {
 				return launcher.Mocked(p.Target), nil

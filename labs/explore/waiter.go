@@ -19,7 +19,9 @@ type waiter struct {
 	supervisor *supervisor
 	prober     *prober
 	client     *client
+	skipper    *skipper
 	patience   time.Duration
+	gaveUp     bool // a job has stayed away for a whole wait
 }
 
 // wait is one call to await.
@@ -33,6 +35,8 @@ type wait struct {
 	ends      int       // how often the program has ended by itself
 	futile    int       // the same since the latest progress
 	settled   int       // see ledger.State
+	outwait   outwait
+	skips     skips
 }
 
 // await returns when an armed fault strikes, or when the program has subscribed, has finished
@@ -58,8 +62,14 @@ func (wr *waiter) await(ctx context.Context, window timing.Window, trials ...*le
 			return w.stall(ctx, st, patience)
 		case busy && w.hopeless(), w.failsForCertain(ctx, st):
 			return w.stall(ctx, st, w.since(began))
-		case !busy && (window.Prompt || w.resting(ctx, st)):
+		case busy || !window.Prompt && !w.resting(ctx, st):
+		case !w.profile.Source.Jobs:
 			return nil, nil
+		default:
+			if over, stall, err := w.outwaited(ctx, st); over {
+				return stall, err
+			}
+			continue
 		}
 		if err := timing.Pause(ctx, w.clock); err != nil {
 			return nil, err
@@ -115,7 +125,14 @@ func (wr *waiter) retire(ctx context.Context) error {
 			return err
 		}
 	}
-	return wr.supervisor.stop(ctx)
+	program := wr.supervisor.program
+	if !healthy || !wr.profile.Source.Jobs {
+		return wr.supervisor.stop(ctx)
+	}
+	program.Process.Signal(wr.ledger.StopSignal, false)
+	wr.hasten(ctx, program)
+	wr.supervisor.finish(ctx, program, wr.supervisor.plannedGrace())
+	return wr.supervisor.reap(ctx)
 }
 
 // busy keeps the program running, and reports whether the source still has work for it.
@@ -128,11 +145,18 @@ func (w *wait) busy(ctx context.Context, st ledger.State) (bool, error) {
 	if err != nil || calling || w.window.Prompt {
 		return calling, err
 	}
+	if w.profile.Source.Jobs { // a job that waits in the queue may need time to pass
+		return !st.Serving || st.Holding, nil
+	}
 	return w.pending(ctx, st)
 }
 
 // keepRunning restarts the program, ends unanswered requests and repeats failed requests.
 func (w *wait) keepRunning(ctx context.Context, st ledger.State) error {
+	var resting, used bool
+	if w.ledger.With(func(r *ledger.Records) { resting, used = r.Latest().Resting(), r.Latest().Used }); !resting && !used {
+		w.outlastLock(ctx)
+	}
 	ended, err := w.supervisor.keepRunning(ctx, w.since(st.Advanced))
 	if st.Settled > w.settled {
 		w.futile, w.settled = 0, st.Settled
@@ -140,7 +164,7 @@ func (w *wait) keepRunning(ctx context.Context, st ledger.State) error {
 	if limit := w.patience / 2; w.course.Stage != history.Baseline && !st.Holding && w.since(st.Advanced) > limit {
 		w.client.giveUp(limit)
 	}
-	if ended {
+	if ended && !resting { // a resting worker may end because a skip has let its time run out
 		w.ends, w.futile = w.ends+1, w.futile+1
 	} else {
 		w.client.retry(ctx, st)
@@ -222,7 +246,12 @@ func (w *wait) resting(ctx context.Context, st ledger.State) bool {
 	if st.AwaitsAck {
 		awaited = timing.FirstCommit(w.patience)
 	}
-	if w.since(st.Moved) < max(timing.LeastQuiet, w.window.CommitWait(w.profile, st.Uncommitted, awaited)) {
+	window := w.window
+	if w.profile.Source.Jobs {
+		window = window.OfWorker(w.profile, st.InHand, st.Moved.Sub(st.Fetched))
+	}
+	if commit := window.CommitWait(w.profile, st.Uncommitted, awaited); w.since(st.Moved)+w.hurried(st.Moved) < max(timing.LeastQuiet, commit) {
+		w.hurry(ctx, st.Moved, commit)
 		return false
 	}
 	prober, program := w.prober, w.supervisor.program
@@ -230,14 +259,18 @@ func (w *wait) resting(ctx context.Context, st ledger.State) bool {
 		prober.look(ctx)
 	}
 	if prober.broken() {
-		return w.since(st.Moved) > w.window.Unreadable()
+		return w.since(st.Moved) > window.Unreadable()
 	}
 	done := w.profile.Guesses.Exclusive || prober.done(w.trials...)
 	moved := ledger.Read(w.ledger, func(r *ledger.Records) time.Time { return r.Moved })
-	if program.Started.Before(moved) && program.Process.Queried().Sub(moved) > timing.PollsAfter {
+	if !w.profile.Source.Jobs && program.Started.Before(moved) && program.Process.Queried().Sub(moved) > timing.PollsAfter {
 		w.profile.Guesses.Polls = true
 	}
-	return w.window.Rested(prober.at.Sub(moved), done, w.supervisor.idle)
+	if !window.Rested(prober.at.Sub(moved)+w.hurried(moved), done, w.supervisor.idle) {
+		w.hurry(ctx, moved, window.Need(done))
+		return false
+	}
+	return !prober.at.Before(w.skips.last)
 }
 
 // stall describes a program that has run out of time.

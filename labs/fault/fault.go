@@ -87,6 +87,9 @@ type Platform interface {
 	TakeOver(ctx context.Context) error
 	// Race is TakeOver, but the first instance continues as soon as the second has had time to look.
 	Race(ctx context.Context) error
+	// Outlast releases a held thread when its lease has expired, and another thread or a second
+	// instance has had time to look. In the end a single instance runs.
+	Outlast(ctx context.Context) error
 	// Join lets a second instance share the messages. In the end a single instance runs.
 	Join(ctx context.Context) error
 	// Scale is Join while messages keep coming.

@@ -10,6 +10,7 @@ const (
 	Connection Hazard = "connection"
 	Errors     Hazard = "errors"
 	Instances  Hazard = "instances"
+	Slow       Hazard = "slow"    // a handler outlasts its lease
 	Workers    Hazard = "workers" // a child process ends before its parent
 	Resend     Hazard = "resend"
 	Malformed  Hazard = "malformed"
@@ -19,7 +20,7 @@ const (
 
 // Hazards lists the hazards in the order of the reports.
 func Hazards() []Hazard {
-	return []Hazard{Crash, Shutdown, Connection, Errors, Instances, Workers, Resend, Malformed, Effects, Broker}
+	return []Hazard{Crash, Shutdown, Connection, Errors, Instances, Slow, Workers, Resend, Malformed, Effects, Broker}
 }
 
 // Condition completes the sentence "safe only if". The result is empty if nearly every deployment
@@ -27,6 +28,7 @@ func Hazards() []Hazard {
 func (h Hazard) Condition() string {
 	return map[Hazard]string{
 		Instances: "a single instance runs at a time",
+		Slow:      "no handler outlasts its lease",
 		Workers:   "no child process ends before its parent",
 		Resend:    "no message is sent twice",
 		Malformed: "every message is well-formed",

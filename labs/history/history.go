@@ -100,6 +100,9 @@ type Course struct {
 	Unconnected bool `json:"unconnected,omitempty"`
 	// Foreign lists the ports of other brokers, to which mqlab has refused the program's connections.
 	Foreign []uint16 `json:"foreign,omitempty"`
+	// Refused lists the servers that the worker of a job queue, or its sender, was not allowed to reach.
+	Refused []string      `json:"refused,omitempty"`
+	Ahead   time.Duration `json:"ahead,omitempty"` // the skipped time
 }
 
 // Obstacle is an error of the set-up or of the program that leaves the test without a verdict.

@@ -48,6 +48,9 @@ type Work struct {
 	Late     bool `json:"late,omitempty"`     // as Erred, but the message had been acknowledged by then
 	Raced    bool `json:"raced,omitempty"`    // two running instances have changed data for the message
 	Survived bool `json:"survived,omitempty"` // the instance that acknowledged has outlived the trial
+	// Concluded is set if the worker has ended the latest delivery of a job as it ends a finished job.
+	Concluded bool `json:"concluded,omitempty"`
+	Orphaned  bool `json:"orphaned,omitempty"` // the worker has ended during that delivery
 	// Missed lists the writes that every message of the baseline run got, and this message never got.
 	Missed []string `json:"missed,omitempty"`
 	Posts  []Post   `json:"posts,omitempty"`

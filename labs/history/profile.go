@@ -16,13 +16,17 @@ type Profile struct {
 	Rhythm       Rhythm       `json:"rhythm,omitzero"`
 	Process      Process      `json:"process,omitzero"`
 	Guesses      Guesses      `json:"guesses,omitzero"`
+	Jobs         Jobs         `json:"jobs,omitzero"`
+	Clock        Clock        `json:"clock,omitzero"`
 
 	One  moment.Line `json:"one,omitempty"`  // for a single message, without a fault
 	Many moment.Line `json:"many,omitempty"` // for several messages at once
 
 	Startup time.Duration `json:"startup,omitempty"` // until the subscription
 	Lag     time.Duration `json:"lag,omitempty"`     // from the last ack until the work is done
-	Settle  time.Duration `json:"settle,omitempty"`  // the user's --settle
+	// Outside is the longest time that a probe has taken to show the program's last change.
+	Outside time.Duration `json:"outside,omitempty"`
+	Settle  time.Duration `json:"settle,omitempty"` // the user's --settle
 
 	Events   Events `json:"events,omitempty"`   // the publishes about each message
 	Unmarked Events `json:"unmarked,omitempty"` // the same for publishes that mention no message
@@ -54,7 +58,33 @@ type Traits struct {
 	OnlyRequests bool `json:"onlyRequests,omitempty"`
 	// Outlet is set if the program has a broker for nothing but its events.
 	Outlet bool `json:"outlet,omitempty"`
+	// Jobs is set if no proxy stands before the source. mqlab then sees deliveries, but no acks.
+	Jobs bool `json:"jobs,omitempty"`
 }
+
+// Jobs describes the queue of a source with the trait Jobs.
+type Jobs struct {
+	Server string `json:"server,omitempty"` // has delivered the first job
+	JSON   bool   `json:"json,omitempty"`   // that job had its number in JSON
+	// Lease is the longest time after which an unfinished job has come back, or 0.
+	Lease time.Duration `json:"lease,omitempty"`
+}
+
+// LongestLease outlasts the 12 hours that SQS allows. A job that stays away for so long is lost.
+const LongestLease = 24 * time.Hour
+
+// RealTime is the value of Clock.Why for the user's choice.
+const RealTime = "--real-time is set"
+
+// Clock describes the time of the program and of mqlab's servers.
+type Clock struct {
+	Skips bool          `json:"skips,omitempty"`
+	Why   string        `json:"why,omitempty"`  // the clock does not skip
+	Wait  time.Duration `json:"wait,omitempty"` // the longest wait for a lease, on that clock
+}
+
+// Subscribes reports whether the program reads a queue or topic behind the proxy.
+func (t Traits) Subscribes() bool { return !t.OnlyRequests && !t.Jobs }
 
 // Is reports whether a name means the tested queue or topic. AMQP allows an empty name for the
 // queue that was declared last.
@@ -71,6 +101,9 @@ type Subscription struct {
 	Partitions int      `json:"partitions,omitempty"`
 	Unread     int      `json:"unread,omitempty"`
 	Filters    []string `json:"filters,omitempty"` // with which the members of the group subscribe
+	// Lease and Silence are those of wire.Subscription.
+	Lease   time.Duration `json:"lease,omitempty"`
+	Silence time.Duration `json:"silence,omitempty"`
 }
 
 // Rhythm describes when a program sends detached acks.
@@ -100,14 +133,16 @@ type Process struct {
 
 // Guesses are the engine's conclusions about the program that may be wrong. Reports show them.
 type Guesses struct {
-	Publisher  string `json:"publisher,omitempty"`  // why the program seems to publish events
-	Inbox      bool   `json:"inbox,omitempty"`      // the program stores a message, and works on it after the ack
-	Polls      bool   `json:"polls,omitempty"`      // the program queries its database without a message
-	Abandons   bool   `json:"abandons,omitempty"`   // a crash has left work half done
-	Sweeps     bool   `json:"sweeps,omitempty"`     // the program has finished a message long after its fault
-	Deferred   bool   `json:"deferred,omitempty"`   // the work appeared only after a restart
-	Exclusive  bool   `json:"exclusive,omitempty"`  // a probe works only while the program is down
-	OwnOffsets bool   `json:"ownOffsets,omitempty"` // an instance has gone on after uncommitted, finished messages
+	Publisher string `json:"publisher,omitempty"` // why the program seems to publish events
+	Inbox     bool   `json:"inbox,omitempty"`     // the program stores a message, and works on it after the ack
+	Polls     bool   `json:"polls,omitempty"`     // the program queries its database without a message
+	// SlowPolls is set if the program has queried a server with a clock of its own only when time skipped.
+	SlowPolls  bool `json:"slowPolls,omitempty"`
+	Abandons   bool `json:"abandons,omitempty"`   // a crash has left work half done
+	Sweeps     bool `json:"sweeps,omitempty"`     // the program has finished a message long after its fault
+	Deferred   bool `json:"deferred,omitempty"`   // the work appeared only after a restart
+	Exclusive  bool `json:"exclusive,omitempty"`  // a probe works only while the program is down
+	OwnOffsets bool `json:"ownOffsets,omitempty"` // an instance has gone on after uncommitted, finished messages
 }
 
 // Acks reports whether the program acknowledges at all.
@@ -121,8 +156,15 @@ func (p *Profile) StopSignal() string { return string(cmp.Or(p.Process.Signal, "
 func (p *Profile) UsesServer() bool {
 	return slices.ContainsFunc(p.One, func(m moment.Moment) bool {
 		posts := m.HTTP() && !strings.HasPrefix(m.Text, "GET")
-		return m.Verb == moment.Send && m.Changes() && (m.Numbers != nil || m.Text == "" || m.Commits() || posts)
+		return m.Verb == moment.Send && m.Changes() && !p.Bookkeeping(m) && (m.Numbers != nil || m.Text == "" || m.Commits() || posts)
 	})
+}
+
+// Bookkeeping reports whether a moment seems to belong to the framework of a job queue. A request to
+// the queue's server may be the handler's work only if the handler changes nothing else.
+func (p *Profile) Bookkeeping(m moment.Moment) bool {
+	elsewhere := func(o moment.Moment) bool { return o.Changes() && o.Target != p.Jobs.Server }
+	return m.Chore || m.Verb == moment.Send && m.Target == p.Jobs.Server && slices.ContainsFunc(p.One, elsewhere)
 }
 
 // Traced reports whether mqlab sees the program's writes.

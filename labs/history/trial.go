@@ -23,6 +23,8 @@ type Trial struct {
 	// Outage is how long a server was away. Outlasted is set if a request was still open by then.
 	Outage    time.Duration `json:"outage,omitempty"`
 	Outlasted bool          `json:"outlasted,omitempty"`
+	// Held is how long a slow handler was held before its message came again; 0 if the message stayed away.
+	Held time.Duration `json:"held,omitempty"`
 	// Overlapped is set if two running instances have both changed data.
 	Overlapped bool   `json:"overlapped,omitempty"`
 	Span       Span   `json:"span,omitzero"`

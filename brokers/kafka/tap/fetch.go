@@ -35,7 +35,7 @@ func (t *tap) fetching(ctx context.Context, r *kmsg.FetchRequest) (subscribed []
 		delete(t.unannounced, name)
 		t.announced[name] = true
 		for _, group := range t.groups[name] {
-			subscribed = append(subscribed, wire.Subscription{To: name, By: group})
+			subscribed = append(subscribed, t.subscription(name, group))
 		}
 		if t.groups[name] == nil {
 			subscribed = append(subscribed, wire.Subscription{To: name})

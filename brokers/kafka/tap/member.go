@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -30,6 +31,21 @@ type member struct {
 	leave    kmsg.Request
 	assigned []wire.Partition
 	syncing  bool // the member has joined and waits for its assignment
+	// poll is the member's max.poll.interval.ms, and session is its session.timeout.ms.
+	poll, session time.Duration
+}
+
+func millis(n int32) time.Duration { return time.Duration(n) * time.Millisecond }
+
+// subscription describes how a group reads a topic. The caller holds the lock.
+func (p *program) subscription(topic, group string) wire.Subscription {
+	s := wire.Subscription{To: topic, By: group}
+	for _, m := range p.members {
+		if m.group == group {
+			s.Lease, s.Silence = m.poll, m.session
+		}
+	}
+	return s
 }
 
 // join notes a member under the ID that the member names or is given. A group also waits for
@@ -47,9 +63,11 @@ func (p *program) join(ctx context.Context, r kmsg.Request, id string) {
 		leave := kmsg.NewPtrLeaveGroupRequest()
 		leave.Group, leave.MemberID, leave.Members = r.Group, id, []kmsg.LeaveGroupRequestMember{{MemberID: id, InstanceID: r.InstanceID}}
 		m.group, m.leave, m.topics = r.Group, leave, topicsOf(r)
+		m.poll, m.session = millis(max(r.RebalanceTimeoutMillis, r.SessionTimeoutMillis)), millis(r.SessionTimeoutMillis)
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		leave := kmsg.NewPtrConsumerGroupHeartbeatRequest()
 		leave.Group, leave.MemberID, leave.MemberEpoch = r.Group, id, leaving
+		m.poll = max(m.poll, millis(r.RebalanceTimeoutMillis)) // only the first heartbeat has the time
 		if m.group, m.leave = r.Group, leave; r.SubscribedTopicNames != nil {
 			m.topics = r.SubscribedTopicNames
 		}

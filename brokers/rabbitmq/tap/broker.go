@@ -12,6 +12,9 @@ import (
 
 // FromBroker follows the broker's commands. The frames of a message pass together.
 func (t *tap) FromBroker(ctx context.Context, from io.Reader, to io.Writer) error {
+	t.mu.Lock()
+	t.program = to
+	t.mu.Unlock()
 	r := amqp.NewReader(from)
 	r.Max = largest
 	for {

@@ -32,6 +32,9 @@ func Protocol() wire.Protocol {
 // expect a heartbeat every 10 to 60 s.
 const beat = 4 * time.Second
 
+// consumerTimeout is the default time after which RabbitMQ closes the channel of an unacknowledged delivery.
+const consumerTimeout = 30 * time.Minute
+
 // largest bounds a frame, in bytes. No peer agrees to larger frames.
 const largest = 128 << 20
 
@@ -42,10 +45,12 @@ type tap struct {
 	queues *sync.Map // the queue.declare of all connections, by queue
 	closed bool      // the broker has confirmed the end; only FromBroker uses the field
 
-	mu       sync.Mutex
-	open     bool // the program has opened a channel and has not closed the connection
-	channels map[uint16]*channel
-	declared map[string]amqp.Method // the program's queue.declare, by queue
+	mu        sync.Mutex
+	open      bool          // the program has opened a channel and has not closed the connection
+	heartbeat time.Duration // the timeout that the program has chosen; 0: none
+	program   io.Writer     // nil until FromBroker has begun
+	channels  map[uint16]*channel
+	declared  map[string]amqp.Method // the program's queue.declare, by queue
 }
 
 // channel holds the state of an AMQP channel.
@@ -118,10 +123,10 @@ func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) err
 			return err
 		}
 		out := f.Raw
-		if f.Kind != amqp.FrameHeartbeat {
-			if out, err = t.said(ctx, f, to); err != nil {
-				return err
-			}
+		if f.Kind == amqp.FrameHeartbeat {
+			t.echo()
+		} else if out, err = t.said(ctx, f, to); err != nil {
+			return err
 		}
 		if len(out) == 0 {
 			continue
@@ -129,6 +134,17 @@ func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) err
 		if _, err := to.Write(out); err != nil {
 			return err
 		}
+	}
+}
+
+// echo answers a heartbeat of the program. A program whose clock skips would otherwise take the
+// broker for dead.
+func (t *tap) echo() {
+	t.mu.Lock()
+	program := t.program
+	t.mu.Unlock()
+	if program != nil {
+		program.Write(amqp.AppendFrame(nil, amqp.FrameHeartbeat, 0, nil)) //nolint:errcheck // the next read notices a broken connection
 	}
 }
 
@@ -211,6 +227,8 @@ func (t *tap) note(c *channel, m *amqp.Command, n uint16) {
 	switch m.ID {
 	case amqp.ChannelOpen:
 		t.channels[n], t.open = nil, true
+	case amqp.ConnectionTuneOk:
+		t.heartbeat = time.Duration(m.Heartbeat) * time.Second
 	case amqp.ConnectionClose, amqp.ConnectionCloseOk:
 		t.open = false
 	case amqp.TxSelect:
@@ -304,7 +322,7 @@ func (t *tap) subscribed(c *channel, m amqp.Method, tag string) {
 func (t *tap) subscription(m amqp.Method) wire.Subscription {
 	q := t.declared[m.Queue]
 	return wire.Subscription{To: m.Queue, Settled: m.NoAck, Transient: q.ID != 0 && !q.Durable,
-		Vanishes: q.AutoDelete || q.Exclusive}
+		Vanishes: q.AutoDelete || q.Exclusive, Lease: consumerTimeout, Silence: t.heartbeat}
 }
 
 // take removes and returns the deliveries that an ack covers.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/mqlab/mqlab/brokers/wire/remoting"
 	"github.com/mqlab/mqlab/gate/wire"
@@ -100,9 +101,12 @@ func (t *tap) announce(ctx context.Context, f *remoting.Frame) bool {
 		return false
 	}
 	t.announced[r] = true
-	t.watch.Subscribed(wire.Subscription{To: r.topic, By: r.group, Filter: filter(tags)})
+	t.watch.Subscribed(wire.Subscription{To: r.topic, By: r.group, Filter: filter(tags), Lease: consumeTimeout})
 	return true
 }
+
+// consumeTimeout is the default time after which a client gives the message of a slow handler back.
+const consumeTimeout = 15 * time.Minute
 
 var readQueues = regexp.MustCompile(`"readQueueNums":(\d+)`)
 

@@ -143,8 +143,8 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 		return report.StatusNotTried, "not tried: " + sum.untried[0]
 	case course.Stage != history.Complete:
 		return report.StatusNotTried, "not tried: " + cmp.Or(course.Obstacle, "the test has not ended")
-	case beyondRequests(h, p.Source) != "":
-		return report.StatusNotApplicable, "does not apply: " + beyondRequests(h, p.Source)
+	case beyondSource(h, p.Source) != "":
+		return report.StatusNotApplicable, "does not apply: " + beyondSource(h, p.Source)
 	case h == fault.Broker && p.Source.Outlet:
 		return report.StatusOK, "ok: no event is transient"
 	case h == fault.Broker:
@@ -153,23 +153,33 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 		return report.StatusOK, "ok: the subscription is exclusive"
 	case !p.Traced():
 		return report.StatusNotTried, "not tried: mqlab does not see the program's writes"
+	case h == fault.Slow && p.Subscription.AutoAck:
+		return report.StatusNotApplicable, "does not apply: with auto-ack no message comes again"
+	case h == fault.Malformed && p.Source.Jobs:
+		return report.StatusNotTried, "not tried: the jobs have no JSON that mqlab could truncate"
 	case h == fault.Effects:
 		return report.StatusOK, "ok"
 	case h == fault.Workers && !p.Process.Forks:
 		return report.StatusNotApplicable, "does not apply: the program has no child process"
-	case h == fault.Errors && !slices.ContainsFunc(p.One, moment.Moment.Changes):
+	case (h == fault.Errors || h == fault.Slow) && !slices.ContainsFunc(p.One, moment.Moment.Changes):
 		return report.StatusNotApplicable, "does not apply: the handler writes to no file and to no server but the broker"
 	}
 	return report.StatusNotTried, "not tried"
 }
 
-// beyondRequests returns why a service that gets requests cannot meet a hazard, or "".
-func beyondRequests(h fault.Hazard, source history.Traits) string {
+// beyondSource returns why a program without a subscription cannot meet a hazard, or "".
+func beyondSource(h fault.Hazard, source history.Traits) string {
 	switch {
 	case h == fault.Malformed && source.Requests:
 		return "a malformed request blocks no other request"
+	case h == fault.Slow && source.OnlyRequests:
+		return "a request has no lease"
 	case (h == fault.Broker || h == fault.Connection) && source.OnlyRequests && !source.Outlet:
 		return "the test has no broker"
+	case h == fault.Broker && source.Jobs && !source.Outlet:
+		return "mqlab does not restart the server of a job queue"
+	case h == fault.Connection && source.Jobs:
+		return "mqlab has seen no request to the queue that belongs to a job"
 	}
 	return ""
 }

@@ -46,6 +46,11 @@ func (t *Test) Notes() []string {
 	poisoned := func(t history.Trial) bool { return t.FaultKind().Truncates && t.Stall != nil }
 	s.add(p.Guesses.OwnOffsets && slices.ContainsFunc(t.History.Trials, poisoned),
 		"the program keeps its own offsets, so mqlab cannot move it past the truncated message")
+	for _, server := range c.Refused {
+		s.add(true, "mqlab refused a connection to %s; if that server is for tests, add --reach %[1]s", server)
+	}
+	s.add(p.Source.Jobs && !p.Clock.Skips && p.Jobs.Server != "",
+		"mqlab has waited in real time, up to %s for each lease (--wait), because %s", p.Clock.Wait, p.Clock.Why)
 	r := t.History.Reproduction
 	s.add(r != nil && r.NeedsPartitions,
 		"the first failure needs several partitions; if the topic has a single partition in production, add --partitions 1")
@@ -64,6 +69,8 @@ func guesses(p *history.Profile) []string {
 		"Some faults hold a write for that long.", max(time.Millisecond, p.Rhythm.Period.Round(time.Millisecond)))
 	s.add(g.Polls && g.Abandons, "A background worker may take up unfinished work, because the program "+
 		"queries its database without a message. The last look waits for that worker, unless --settle is set.")
+	s.add(g.SlowPolls, "A background worker may take up unfinished work, because the program queried its database "+
+		"when its clock skipped. Work that stays half done is inconclusive, unless --settle is set.")
 	s.add(g.Sweeps, "The program finishes some work late, because a message appeared after its fault was over. "+
 		"The last look waits longer.")
 	s.add(g.Deferred, "Some work needs a restart, because the baseline run ended with missing messages.")
@@ -79,6 +86,8 @@ func describe(p *history.Profile) string {
 	switch {
 	case p.Source.OnlyRequests:
 		return fmt.Sprintf("answered, %.1f s to listen", p.Startup.Seconds())
+	case p.Source.Jobs:
+		return fmt.Sprintf("fetched from %s, %.1f s to start", p.Jobs.Server, p.Startup.Seconds())
 	case p.Subscription.AutoAck:
 		mode = "never acked (auto-ack)"
 	case r.TooLow:

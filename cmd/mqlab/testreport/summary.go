@@ -58,7 +58,11 @@ func (t *Test) summary(room int) string {
 	limits := t.limits()
 	line := shorten(verdict+cmp.Or(t.doubt(), headline), max(room/4, room-utf8.RuneCountInString(limits))) + limits
 	if c := t.History.Course; c.Waited > 0 && !c.Stuck && assert.Verdict(t.Findings) == assert.Held {
-		if waited := fmt.Sprintf("; waited %.1f s for late work (--settle)", c.Waited.Seconds()); len(line+waited) <= room {
+		waited := fmt.Sprintf("; waited %.1f s for late work (--settle)", c.Waited.Seconds())
+		if p := &t.History.Profile; p.Source.Jobs {
+			waited = "; waited up to " + assert.Waited(p.Clock)
+		}
+		if len(line+waited) <= room {
 			line += waited
 		}
 	}

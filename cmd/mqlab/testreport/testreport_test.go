@@ -33,7 +33,7 @@ func document(test *Test, runs []*evidence.Run) *report.Document {
 func TestSummary(t *testing.T) {
 	const (
 		once   = "left every message handled once"
-		others = "; not tried: shutdown, connection, errors, instances, resend, malformed"
+		others = "; not tried: shutdown, connection, errors, instances, slow, resend, malformed"
 	)
 	for name, want := range map[string]string{
 		"safe":           "SAFE: 1 of 1 fault " + once + others,
@@ -48,7 +48,7 @@ func TestSummary(t *testing.T) {
 
 		"effect-missed-strict": "NOT SAFE: effects, missing: POST /mails" + others,
 		"worker-lost": "SAFE: 0 of 1 fault " + once +
-			"; conditions: workers; not tried: crash, shutdown, connection, errors, instances, resend, malformed",
+			"; conditions: workers; not tried: crash, shutdown, connection, errors, instances, slow, resend, malformed",
 		"baseline-empty-probe": "INCONCLUSIVE: no fault was tried, because the baseline run failed: " +
 			"the probe shows none of the messages",
 	} {

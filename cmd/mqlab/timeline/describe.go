@@ -44,6 +44,7 @@ var phrases = map[string]struct {
 	"called":              {"gets the request", Plain},
 	"answered":            {"answers: success", Good},
 	"restored":            {"the outage is over after $after", Plain},
+	"skipped":             {"the clock skips $after", Plain},
 	"ended":               {"exits: $exit", Odd},
 	"send_failed":         {"the publish to $destination fails: $reason", Odd},
 	"refused":             {"the broker objects: $reason", Odd},

@@ -181,8 +181,7 @@ func (w Watcher) Listening(asked, port uint16) {
 			by.ports = map[uint16]uint16{}
 		}
 		if by.ports[asked] = port; w.ledger.Source.OnlyRequests && !by.Ready {
-			by.Subscriptions, by.Ready, by.Assigned, r.Contact.Subscribed = 1, true, true, true
-			r.Touch()
+			r.ready(by)
 			r.Note(by, "listening", "port", strconv.Itoa(int(asked)))
 		}
 	})

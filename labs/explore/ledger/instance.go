@@ -19,12 +19,14 @@ type Instance struct {
 	Reaped   bool // the instance has ended, and the broker has its last commands
 	Killed   bool // by a fault
 	Stopping bool // by a fault
+	Ahead    bool // the instance's clock has skipped, and the clocks of its servers have not
 	Used     bool // the instance has got a message
 	Ready    bool // the instance has subscribed to the source, or waits in its group for a partition
 	Assigned bool // the instance reads the source
 	// Worn is the hazard of a fault that may have left the instance with a broken connection or stale memory.
 	Worn          fault.Hazard
 	Subscriptions int
+	Requests      int         // to a job queue
 	Startup       moment.Line // the changes before the first subscription
 	Rewrites      moment.Line // changes about earlier messages before the subscription
 	Output        launch.Tail
@@ -69,11 +71,17 @@ func (r *Records) Latest() *Instance {
 
 // Started adds an instance.
 func (r *Records) Started(i *Instance) {
-	i.ID, i.Started = len(r.Instances)+1, r.config.Clock.Now()
+	i.ID, i.Started, i.desk.seen = len(r.Instances)+1, r.config.Clock.Now(), map[string]bool{}
 	r.Instances = append(r.Instances, i)
 	if t := r.Current; t.Struck() && t.Timeline.Restart == 0 {
 		t.Timeline.Restart = i.ID
 	}
+}
+
+// ready notes that an instance without a subscription can be given messages.
+func (r *Records) ready(i *Instance) {
+	i.Subscriptions, i.Ready, i.Assigned, r.Contact.Subscribed = 1, true, true, true
+	r.Touch()
 }
 
 // FastestStart returns the shortest time in which an instance has subscribed, or 0.

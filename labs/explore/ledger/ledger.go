@@ -56,6 +56,7 @@ func New(c Config, matcher *probe.Matcher) *Ledger {
 	l := &Ledger{Config: c}
 	l.records = Records{
 		Contact:  Contact{Reads: map[string]bool{}, greetings: map[string]bool{}},
+		Queue:    Queue{polls: map[string]bool{}, usual: map[string]bool{}},
 		Matcher:  matcher,
 		config:   &l.Config,
 		messages: map[string]*Message{},
@@ -84,6 +85,8 @@ type Records struct {
 	Current   *Trial      // gets the program's moments
 	Instances []*Instance // in the order of their starts
 	Contact   Contact
+	Clocks    Clocks
+	Queue     Queue // only for a source with the trait Jobs
 	Proxy     Proxy
 	Matcher   *probe.Matcher
 	Leads     []propose.Lead // only with Config.KeepsLeads

@@ -56,7 +56,8 @@ type State struct {
 	AwaitsAck   bool       // one of these belongs to the armed fault
 	Moved       time.Time
 	Advanced    time.Time
-	Settled     int // the messages that have left the source
+	Fetched     time.Time // see Queue
+	Settled     int       // the messages that have left the source
 	Refused     error
 }
 
@@ -73,7 +74,11 @@ func (r *Records) State(w Work) State {
 		Away:       source.Retains || source.Requests,
 		Moved:      r.Moved,
 		Advanced:   r.Advanced,
+		Fetched:    r.Queue.Fetched,
 		Refused:    cmp.Or(r.Contact.Refused, r.Latest().Process.Refused()),
+	}
+	if source.Jobs {
+		st.InHand = slices.ContainsFunc(r.Instances, func(i *Instance) bool { return len(i.desk.hand) > 0 && !i.Ended() })
 	}
 	for _, m := range r.messages {
 		st.Away = st.Away || m.Ending == history.Rejected || len(w.Profile.Events.Detours(&m.Message)) > 0

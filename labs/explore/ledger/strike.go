@@ -6,10 +6,12 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -28,6 +30,8 @@ type strike struct {
 	together  int                      // requests that go out at the same time
 	lags      bool                     // a commit covers only earlier messages
 	holds     holds
+	linger    time.Duration            // see Watcher.linger; 0 if the fault strikes at once
+	lingering bool                     // the current moment is the place
 	failed    moment.Moment            // the write to a file that has just failed
 	again     func(moment.Moment) bool // finds the moment of a second kill; may be nil
 }
@@ -50,6 +54,12 @@ func (r *Records) Arm(t *Trial, count int, p *history.Profile) (release func()) 
 	}
 	if p.Source.Requests {
 		t.strike.awaited, t.strike.together = 0, count
+	}
+	if p.Source.Jobs { // a held job would lose its lease
+		t.strike.awaited, t.strike.sent = 0, nil
+	}
+	if p.Source.Jobs && t.FaultKind() == fault.Kill {
+		t.strike.linger = timing.Linger(p)
 	}
 	if t.Kind != "" {
 		t.strike.reached = t.Fault.Halt.Place().Finder()
@@ -83,6 +93,7 @@ func (w Watcher) attempt(
 	w.gather(ctx, m)
 	var signalled *Instance
 	var thawed chan struct{}
+	var lingers *Trial
 	proceed := func(r *Records) {
 		err = happen(r, w.by(r))
 		t := r.Current
@@ -98,6 +109,9 @@ func (w Watcher) attempt(
 		if hit, err = w.ledger.admit(r, m, by); hit && by.Stopping {
 			signalled = by
 		}
+		if s := &r.Current.strike; s.lingering {
+			lingers, s.lingering, hit, err = r.Current, false, true, errStruck
+		}
 		if err != nil {
 			return
 		}
@@ -109,6 +123,9 @@ func (w Watcher) attempt(
 			proceed(r)
 		}
 	})
+	if lingers != nil {
+		w.linger(ctx, m, lingers)
+	}
 	if thawed != nil {
 		standStill(ctx, m, thawed)
 		w.ledger.With(proceed)
@@ -218,6 +235,8 @@ func (l *Ledger) aim(r *Records, t *Trial, m moment.Moment) bool {
 	case s.passed != "":
 		return !m.Arrives() && !m.Provisional && r.fire(t, "before "+m.String())
 	case !s.reached(m):
+	case halt.After == "" && s.linger > 0 && m.Changes():
+		s.lingering, s.holds.active = true, true
 	case halt.After == "":
 		return r.fire(t, "before "+m.String())
 	default:

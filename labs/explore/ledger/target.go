@@ -28,8 +28,13 @@ func (t *target) Terminate(allProcesses bool) {
 
 func (t *target) Sever() {
 	r := t.records
+	if r.config.Source.Jobs && t.at.Thread != 0 {
+		t.instance.Process.Fail(t.at.Thread)
+		t.status = "cut"
+		return
+	}
 	r.Proxy.Sever()
-	r.Contact.Subscribed, r.Contact.Cuts, t.status = r.config.Source.OnlyRequests, r.Contact.Cuts+1, "cut"
+	r.Contact.Subscribed, r.Contact.Cuts, t.status = !r.config.Source.Subscribes(), r.Contact.Cuts+1, "cut"
 	t.instance.severed = r.config.Clock.Now()
 }
 

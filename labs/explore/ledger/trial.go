@@ -3,6 +3,7 @@ package ledger
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
@@ -83,6 +84,17 @@ const (
 // values in turn.
 func (r *Records) Note(by *Instance, status history.Word, details ...string) {
 	r.note(r.Current, history.Moment{Instance: by.ID, Status: status}, details...)
+}
+
+// Skipped adds a skip of the clock to the timeline. Skips without news between them become one.
+func (r *Records) Skipped(d time.Duration) {
+	const status = "skipped"
+	line := &r.Current.Timeline
+	if last := len(line.Moments) - 1; last >= 0 && line.Moments[last].Status == status {
+		earlier, _ := time.ParseDuration(line.Moments[last].Details[0].Value) // written below
+		d, line.Moments = d+earlier, line.Moments[:last]
+	}
+	r.Note(r.Latest(), status, "after", d.String())
 }
 
 // noteEach adds an action to the timelines of the messages' own trials.

@@ -44,7 +44,7 @@ func (w Watcher) Subscribed(sub wire.Subscription) {
 		switch {
 		case err != nil:
 			c.Refused = err
-		case w.ledger.Source.OnlyRequests:
+		case !w.ledger.Source.Subscribes():
 		case !ready:
 			c.Elsewhere = cmp.Or(c.Elsewhere, sub.To)
 		default:
@@ -93,7 +93,7 @@ func (w Watcher) Missing(name string) {
 // go on reading until the broker has confirmed the end of the connection.
 func (w Watcher) Delivered(ctx context.Context, d *wire.Delivery) error {
 	numbers, tested := w.about(d), w.ledger.Source.Is(d.From)
-	if w.ledger.Source.OnlyRequests {
+	if !w.ledger.Source.Subscribes() {
 		if numbers != nil {
 			w.Refused(fmt.Errorf("the program reads its own events from %s; name that queue or topic with --queue or --topic", d.From))
 		}
@@ -219,17 +219,20 @@ func (w Watcher) Complained(why string) {
 func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
 	m = m.Of(data)
 	m.Log = m.Log && !w.ledger.Probed(m.Target)
-	reply := Read(w.ledger, func(r *Records) bool {
+	routine := Read(w.ledger, func(r *Records) (poll bool) {
 		m.Numbers = r.mentioned(data, m.Target)
 		m.Rest = !m.HTTP() && w.by(r).desk.requests[m.Target] != nil
 		if m.Verb == moment.Push {
 			return r.replies(m, data, w.by(r))
 		}
 		r.keepLead(m, data)
-		m.Title = w.by(r).desk.namer.Title(m, data)
-		return false
+		if m.Title = w.by(r).desk.namer.Title(m, data); w.ledger.Source.Jobs {
+			m, poll = r.ofWorker(m, data, w.by(r))
+		}
+		r.Clocks.note(m, data, w.by(r).Subscriptions == 0)
+		return poll && r.Current.strike.passed == "" // an ack may look like a poll
 	})
-	if reply {
+	if routine {
 		return
 	}
 	w.awaitCallers(ctx)

@@ -21,6 +21,8 @@ type desk struct {
 	begun     bool                // a transaction on a server is open
 	last      string              // the latest change or ack
 	requests  map[string]*request // HTTP requests whose bodies are still to come, by server
+	resting   bool                // a worker has had no job since it came to rest
+	seen      map[string]bool     // a worker's changes since its start or its latest delivery
 }
 
 type request struct {
@@ -35,6 +37,8 @@ type trace struct {
 	acker   *Instance
 	keys    []string // the idempotency keys
 	effects map[Effect]bool
+	// requests holds the requests to a job queue since the latest delivery, and whether each is a chore.
+	requests map[string]bool
 }
 
 // Effect is a kind of write.
@@ -47,7 +51,7 @@ func (m *Message) Effects() map[Effect]bool { return m.trace.effects }
 func (m *Message) Survived() bool { return m.trace.acker != nil && !m.trace.acker.Ended() }
 
 func (d *desk) take(m *Message, now time.Time) {
-	d.hand, d.delivered = append(d.hand, m), now
+	d.hand, d.delivered, d.resting = append(d.hand, m), now, false
 }
 
 // putAway notes an ack or a refusal.

@@ -13,8 +13,10 @@ import (
 
 // Connection returns the faults of the broker's connection that go beyond a cut at the ack.
 func Connection(p *history.Profile, s *history.Setup) (faults []Fault) {
-	// A client that commits offsets keeps its position, and gets no redelivery.
-	if steps, points := afterChecks(p); points != nil && !p.Source.Commits {
+	if p.Source.Jobs {
+		faults = queueCuts(p)
+	} else if steps, points := afterChecks(p); points != nil && !p.Source.Commits {
+		// A client that commits offsets keeps its position, and gets no redelivery.
 		f := at(of(fault.CutHeld, ""), steps, points[0])
 		f.Name, f.Formerly, f.Meanwhile = "connection cut during the work", "", 1
 		faults = append(faults, f)
@@ -42,7 +44,7 @@ func Errors(p *history.Profile, c history.Choice) (faults []Fault, skipped int) 
 	if c.FailWrites {
 		faults, skipped = AtWrites(p, c, fault.FailWrite)
 	}
-	steps := counted(p.One, fault.FailWrite)
+	steps := counted(ownWork(p), fault.FailWrite)
 	if last := lastCommit(steps); last >= 0 {
 		first := slices.IndexFunc(steps, func(m moment.Moment) bool { return !m.Log }) // may be a query
 		points := []int{first, slices.IndexFunc(steps, moment.Moment.Changes), last}
@@ -57,7 +59,7 @@ func Errors(p *history.Profile, c history.Choice) (faults []Fault, skipped int) 
 		faults = append(faults, errorAmidSix(p, steps[last]))
 	}
 	for _, kind := range []*fault.Kind{fault.LoseAnswer, fault.Unavailable} {
-		steps := counted(p.One, kind)
+		steps := counted(ownWork(p), kind)
 		points, more := limit(c, decisive(steps), timing.MostOfAKind)
 		for _, i := range points {
 			faults = append(faults, at(failing(kind, 0), steps, i))
@@ -110,7 +112,7 @@ var plainWrite = regexp.MustCompile(`(?i)^(INSERT|UPDATE|DELETE|PUT|POST|PATCH)\
 // afterChecks returns the writes before the ack, and those after the delivery that may follow a
 // duplicate check.
 func afterChecks(p *history.Profile) (steps moment.Line, points []int) {
-	line := p.One
+	line := ownWork(p)
 	delivery := line.Index(moment.Delivery)
 	if p.Subscription.AutoAck || delivery < 0 {
 		return nil, nil
@@ -150,7 +152,7 @@ func Instances(p *history.Profile, c history.Choice, mended []Fault) (faults []F
 	two := !p.Subscription.Alone && p.Traced()
 	backlog, _ := timing.Backlog(p)
 	// A group takes seconds for each join, so a single second instance serves two purposes.
-	scales, first := two && !p.Source.OnlyRequests, onArrival(p)
+	scales, first := two && p.Source.Subscribes(), onArrival(p)
 	joins := applicable([]row{
 		{when: two && !scales || c.All && !p.Subscription.Alone, name: "two at once",
 			kind: fault.Twin, at: first, meanwhile: timing.TwinMessages},
@@ -163,6 +165,9 @@ func Instances(p *history.Profile, c history.Choice, mended []Fault) (faults []F
 	}
 	steps, points := afterChecks(p)
 	points, skipped = limit(c, points, timing.MostOfAKind)
+	if p.Source.Jobs { // only an expired lease gives a claimed job to a second worker
+		faults, points, skipped = claimRace(p), nil, 0
+	}
 	for _, i := range points {
 		faults = append(faults, at(of(fault.Pause, "frozen before "), steps, i))
 	}
@@ -195,7 +200,7 @@ func Resends(p *history.Profile, s *history.Setup, numberInBody bool) []Fault {
 // no other request.
 func Malformed(p *history.Profile) []Fault {
 	return applicable([]row{
-		{when: !p.Source.Requests, name: "a truncated message amid six",
+		{when: !p.Source.Requests && (!p.Source.Jobs || p.Jobs.JSON), name: "a truncated message amid six",
 			kind: fault.Truncate, at: onDelivery, messages: timing.Several + 1},
 	})
 }

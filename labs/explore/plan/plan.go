@@ -71,7 +71,7 @@ func First(p *history.Profile) []Fault {
 	const six = timing.Several
 	acks, forAck, pause, amid := p.Acks(), forAnAck(p), inLongestPause(p), amid(p)
 	afterOwnAck := labs.Strike{Moment: atFirstStep.Moment, Acked: true, Slow: true}
-	signal, reads := p.StopSignal(), !p.Source.OnlyRequests
+	signal, reads := p.StopSignal(), p.Source.Subscribes()
 	handles := p.One.Steps().Works() && p.Process.Graceful
 	faults := applicable([]row{
 		{when: acks, name: "six messages, before the first ack",
@@ -100,7 +100,7 @@ func Last(p *history.Profile, s *history.Setup) (faults []Fault) {
 	if c.All {
 		faults = rare(p, s)
 	}
-	faults = append(faults, aroundAnswers(p)...)
+	faults = slices.Concat(faults, aroundAnswers(p), afterLastChange(p))
 	acks, forAck := p.Acks(), forAnAck(p)
 	detached := acks && p.Source.DetachedAcks
 	publishes := p.Many.Index(moment.Publish) >= 0

@@ -87,9 +87,9 @@ func of(kind *fault.Kind, name string) labs.Injection {
 // writes returns the steps of a single message at which a kind can strike, and their turning
 // points. The first provisional write of a transaction stands for the others.
 func writes(p *history.Profile, kind *fault.Kind) (steps moment.Line, points []int) {
-	steps = counted(p.One, kind)
+	steps = counted(ownWork(p), kind)
 	var provisional []bool
-	for _, m := range p.One {
+	for _, m := range ownWork(p) {
 		if _, possible := kind.Counts(m); possible {
 			provisional = append(provisional, m.Provisional)
 		}
@@ -168,7 +168,7 @@ func occasional(many moment.Line) (points []int) {
 		count[kind(m)]++
 	}
 	for i, m := range many {
-		if m.Works() && count[kind(m)] < timing.Several {
+		if m.Works() && !m.Chore && count[kind(m)] < timing.Several {
 			count[kind(m)] = timing.Several // once is enough
 			points = append(points, i, min(i+1, len(many)-1))
 		}

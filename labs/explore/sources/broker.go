@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -20,6 +22,9 @@ type Config struct {
 	Broker   brokers.Control
 	Protocol wire.Protocol
 	Clock    timing.Clock
+	// Time and Fence confine the user's command for sending. Both may be nil.
+	Time     *tracer.Clock
+	Fence    *launch.Fence
 	Patience time.Duration
 	// OwnsPort reports whether the program's proxy listens on the broker's usual port.
 	OwnsPort func() bool
@@ -33,7 +38,7 @@ func OnBroker(c Config) Source {
 	b := &broker{Config: c, dest: c.Scenario.DestinationOf("")}
 	b.sender = &sender{Config: &b.Config}
 	switch {
-	case c.Scenario.OnlyRequests():
+	case c.Scenario.OnlyRequests(), c.Scenario.Jobs():
 		return outlet{b}
 	case b.dest.Topic == "":
 		return &queue{broker: b}

@@ -9,13 +9,17 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// outlet is the source of a program that gets nothing but requests. Its broker, if there is one, only
-// takes the program's events.
+// outlet is the source of a program that gets nothing but requests, or the jobs of a queue without a
+// proxy. Its broker, if there is one, only takes the program's events.
 type outlet struct{ *broker }
 
 func (o outlet) Traits() history.Traits {
 	t := o.traits()
-	t.Name, t.Noun, t.OnlyRequests, t.Outlet = "the requests", "request", true, !o.Protocol.Absent()
+	if t.Outlet, t.Jobs = !o.Protocol.Absent(), o.Scenario.Jobs(); t.Jobs {
+		t.Name, t.Noun = "the job queue", "job queue"
+		return t
+	}
+	t.Name, t.Noun, t.OnlyRequests = "the requests", "request", true
 	if method, address, short := labs.ShortRequest(o.Scenario.Request()); short {
 		t.Name = method + " " + address
 	}

@@ -3,6 +3,7 @@ package sources
 import (
 	"context"
 	"fmt"
+	"io"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate/launch"
@@ -52,6 +53,7 @@ func (s *sender) run(ctx context.Context, p Parcel) (err error) {
 		if err != nil {
 			return err
 		}
+		s.command.Confine(s.Time, s.Fence)
 	}
 	if !s.OwnsPort() && !s.command.Contained(p.Fixture) {
 		return history.Obstacle{Err: fmt.Errorf(
@@ -59,21 +61,38 @@ func (s *sender) run(ctx context.Context, p Parcel) (err error) {
 			s.Protocol.Port)}
 	}
 	var output launch.Tail
-	var lost bool
-	if p.LoseConfirm {
-		lost, err = s.command.SendLosingConfirm(ctx, p.Fixture, &output)
-	} else {
-		err = s.command.Send(ctx, p.Fixture, &output)
-	}
+	struck, err := s.execute(ctx, p, &output)
 	if last := output.Lines(1); err != nil && last != "" {
 		err = fmt.Errorf("%w: %s", err, last)
 	}
+	return outcome(p, struck, err)
+}
+
+// execute runs the user's command, and reports whether the parcel's fault has struck.
+func (s *sender) execute(ctx context.Context, p Parcel, output io.Writer) (struck bool, err error) {
 	switch {
-	case err != nil && lost:
-		return fmt.Errorf("%w: %w", ErrGaveUp, err)
-	case err != nil:
+	case p.Truncate:
+		return s.command.SendJobTruncated(ctx, p.Fixture, output)
+	case p.LoseConfirm && s.Scenario.Jobs():
+		return s.command.SendJobLosingAnswer(ctx, p.Fixture, output)
+	case p.LoseConfirm:
+		return s.command.SendLosingConfirm(ctx, p.Fixture, output)
+	}
+	return false, s.command.Send(ctx, p.Fixture, output)
+}
+
+// outcome returns the error of Source.Send for the result of the user's command.
+func outcome(p Parcel, struck bool, err error) error {
+	switch {
+	case err != nil && !struck:
 		return history.Obstacle{Err: err}
-	case p.LoseConfirm && !lost:
+	case err != nil && p.Truncate:
+		return ErrRefused
+	case err != nil:
+		return fmt.Errorf("%w: %w", ErrGaveUp, err)
+	case p.Truncate && !struck:
+		return ErrWhole
+	case p.LoseConfirm && !struck:
 		return ErrNoConfirm
 	}
 	return nil

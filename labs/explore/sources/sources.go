@@ -42,6 +42,8 @@ type Parcel struct {
 	Lane  int
 	Again bool // the message has been sent before, so its seed has run
 	Raw   bool // mqlab's own producer sends Body, even if the test has a command for sending
+	// Truncate makes the job of the user's command malformed on its way to the queue.
+	Truncate bool
 	// LoseConfirm hides the broker's first confirm from the user's command.
 	LoseConfirm bool
 }
@@ -52,6 +54,10 @@ var (
 	ErrGone = errors.New("the queue or topic is gone")
 	// ErrNoConfirm means that the message was sent, and that there was no confirm to lose.
 	ErrNoConfirm = errors.New("the command does not wait for a confirm")
+	// ErrWhole means that the job was sent, and that it had no JSON to truncate.
+	ErrWhole = errors.New("the command sends no JSON that mqlab could truncate")
+	// ErrRefused means that the command has failed after its job was truncated.
+	ErrRefused = errors.New("the queue refuses a truncated job")
 	// ErrGaveUp means that the command has failed after its confirm was lost.
 	ErrGaveUp = errors.New("the command has failed after its confirm was lost")
 )

@@ -13,6 +13,11 @@ type Window struct {
 	Missing  time.Duration // otherwise
 	Patience time.Duration // 0: the test's patience
 	Hasty    bool          // do not wait for a commit by a slow timer
+	// Leases is set if the wait goes on until the leases of a job queue have expired. Last is set
+	// if the verdict rests on the wait.
+	Leases, Last bool
+	// Watch makes the wait last until a resting worker has shown its polls.
+	Watch bool
 	// Prompt ends the wait as soon as the program can be given a request and has no open request.
 	Prompt bool
 	// Deliveries and Ends cut the wait short: a malformed message has come so often, or the program
@@ -40,9 +45,11 @@ func Armed(p *history.Profile) Window {
 // Recovery returns the window between two faults.
 func Recovery(p *history.Profile) Window {
 	if len(p.Unmarked) > 0 { // a late event would count for the next fault
-		return Armed(p)
+		w := Armed(p)
+		w.Leases = true
+		return w
 	}
-	w := Window{Complete: withMargin(p.Lag), Missing: recoveryLags*p.Lag + recoveryLooks, Hasty: true}
+	w := Window{Complete: withMargin(p.Lag), Missing: recoveryLags*p.Lag + recoveryLooks, Hasty: true, Leases: true}
 	if p.Source.Requests { // no redelivery shows that the restarted program has taken up its stored work
 		w.Missing = max(w.Missing, leastSettle)
 	}
@@ -82,7 +89,7 @@ func Last(p *history.Profile) Window {
 	if p.Guesses.Inbox || p.Guesses.Sweeps {
 		complete, missing = max(complete, longSettle), max(missing, longSettle)
 	}
-	return Window{Complete: cmp.Or(p.Settle, complete), Missing: cmp.Or(p.Settle, missing)}
+	return Window{Complete: cmp.Or(p.Settle, complete), Missing: cmp.Or(p.Settle, missing), Leases: true, Last: true}
 }
 
 // Settled returns the window for a program that has just been active.
@@ -95,15 +102,34 @@ func Heartbeat(p *history.Profile, pace time.Duration) Window {
 	return Window{Complete: quiet, Missing: quiet}
 }
 
+// Hurries reports whether the clock may skip a part of a consumer's silence. need is the silence that
+// the wait demands. Work outside the program needs real time.
+func (w Window) Hurries(p *history.Profile, silence, need time.Duration) bool {
+	handling := p.Handling()
+	if ack := handling.Settlement(); ack > 0 {
+		handling = handling[:ack+1]
+	}
+	least := leastTurn + turnWorks*handling.Duration()
+	if least = max(least, withMargin(p.Outside)); w.Last {
+		least = max(least, leastSettle, missingLags*p.Outside)
+	}
+	return p.Settle == 0 && need > leastSettle && silence > least
+}
+
+// Need returns the silence that the window demands.
+func (w Window) Need(done bool) time.Duration {
+	if done {
+		return w.Complete
+	}
+	return w.Missing
+}
+
 // Unreadable returns the silence that is enough if a probe fails.
 func (w Window) Unreadable() time.Duration { return min(w.Missing, max(leastSettle, w.Complete)) }
 
 // Rested reports whether a silence is long enough. idle says whether all threads of the program sleep.
 func (w Window) Rested(silence time.Duration, done bool, idle func() bool) bool {
-	need := w.Missing
-	if done {
-		need = w.Complete
-	}
+	need := w.Need(done)
 	return silence >= need && (idle() || silence > need+busyRest)
 }
 
@@ -128,9 +154,12 @@ func (w Window) CommitWait(p *history.Profile, uncommitted int, awaited time.Dur
 // the verdict gets the whole patience, and as many starts as a limit of attempts may need.
 func Malformed(p *history.Profile, counts bool) Window {
 	w := Armed(p)
-	w.Hasty, w.Deliveries, w.Ends = true, EndlessDeliveries, history.ManyAttempts
+	w.Hasty, w.Leases, w.Deliveries, w.Ends = true, true, EndlessDeliveries, history.ManyAttempts
 	if !counts {
 		w.Patience, w.Ends = ShortPatience(p), CrashLoop
+	}
+	if p.Source.Jobs { // each attempt waits for a lease, and job queues limit the attempts
+		w.Deliveries, w.Ends = history.ManyAttempts, max(w.Ends, usualAttempts+1)
 	}
 	return w
 }

@@ -1,0 +1,43 @@
+package moment
+
+import (
+	"slices"
+	"strings"
+)
+
+// timedCommand matches the words by which a Redis command or script depends on the server's clock.
+var timedCommand = lazy(`(?i)expire|setex|\b(EX|PX|EXAT|PXAT|TIME|P?TTL|X[A-Z]{3,}|FCALL\w*|B[LRZ][A-Z]*(POP|MOVE)\w*)\b`)
+
+// Clocked reports whether a change may depend on a clock that does not skip: that of a server, or the
+// kernel's, which stamps new files.
+func (m Moment) Clocked(data []byte) bool {
+	switch {
+	case m.Verb == Send:
+		return RedisCommands(data) == nil || timedCommand().Match(data)
+	case m.Provisional, m.Log:
+		return false
+	}
+	return slices.Contains([]string{"create", "rename", "mark", Push}, m.Verb)
+}
+
+// Scripts counts the Redis scripts that a request calls by their hashes, and those whose texts it has.
+func Scripts(data []byte) (hashes, texts int) {
+	for _, words := range RedisCommands(data) {
+		switch name := strings.ToUpper(words[0]); {
+		case strings.HasPrefix(name, "EVALSHA"):
+			hashes++
+		case strings.HasPrefix(name, "EVAL"), name == "SCRIPT" && len(words) > 2 && strings.EqualFold(words[1], "LOAD"):
+			texts++
+		}
+	}
+	return hashes, texts
+}
+
+// keepAlive matches the requests by which a pool or a driver checks its connections.
+var keepAlive = lazy(`(?i)^.?(PING|SELECT 1\b|hello|isMaster|BEGIN|ROLLBACK|COMMIT|the log(in|out)|/\* ping)`)
+
+// Polls reports whether a request may look for unfinished work.
+func (m Moment) Polls(data []byte) bool {
+	const tiny = 16 // bytes of a ping or an empty statement
+	return m.Verb == Send && !m.Log && len(data) > tiny && !keepAlive().MatchString(m.Label())
+}

@@ -1,0 +1,96 @@
+package moment
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Receive is the verb of data from a server.
+const Receive = "receive"
+
+var operation = lazy(`(?im)^x-amz-target:[ \t]*\w+\.(\w+)|(?:[?&]|\r\n\r\n)Action=(\w+)`)
+
+// ToQueue returns a request to the server of a job queue. Its title becomes its text, because all
+// scripts look alike, and so do all prepared statements and all operations of an AWS service.
+func (m Moment) ToQueue(data []byte) Moment {
+	if found := operation().FindSubmatch(data); found != nil && m.HTTP() {
+		m.Title = m.Text + " " + string(found[1]) + string(found[2])
+	}
+	m.Text, m.Title = cmp.Or(pipeline(data), m.Title, m.Text), ""
+	m.Chore = m.Numbers == nil && !m.Commits()
+	m.Provisional = m.Rest && m.Chore // the server ignores half a request
+	return m
+}
+
+// pipeline names several Redis commands that are sent at once, or returns "".
+func pipeline(data []byte) string {
+	const mostNamed = 3
+	commands := RedisCommands(data)
+	var names []string
+	for _, words := range commands {
+		name := strings.ToUpper(words[0])
+		if name == "MULTI" || name == "EXEC" || strings.HasPrefix(name, "EVAL") {
+			continue
+		}
+		if len(words) > 1 && names == nil && !slices.Contains([]string{"AUTH", "HELLO"}, name) {
+			name += " " + words[1]
+		}
+		names = append(names, printable(name))
+	}
+	if names = slices.Compact(names); len(commands) < 2 {
+		return ""
+	}
+	return strings.Join(names[:min(len(names), mostNamed)], ", ")
+}
+
+// graveyard matches the name of a place for failed jobs.
+var graveyard = lazy(`(?i)(?:^|[^a-z])(?:dead|dlq|failed|archived|discarded)(?:$|[^a-z]|letter)`)
+
+// Graveyards returns the keys, tables and subjects in a request that are named like a place for
+// failed jobs. A counter is no such place.
+func (m Moment) Graveyards(data []byte) (names []string) {
+	const longestKey = 100 // a longer word is a script or a job
+	words := strings.Fields(m.Text)
+	if commands := RedisCommands(data); commands != nil {
+		words = nil
+		for _, command := range commands {
+			if !strings.Contains(strings.ToUpper(command[0]), "INCR") && !strings.EqualFold(command[0], "EXPIRE") {
+				words = append(words, keysOf(command)...)
+			}
+		}
+	}
+	return slices.DeleteFunc(words, func(word string) bool {
+		return m.Reads || len(word) > longestKey || word != printable(word) || !graveyard().MatchString(word)
+	})
+}
+
+// keysOf returns the words of a Redis command that may be keys.
+func keysOf(command []string) []string {
+	name, end := strings.ToUpper(command[0]), 2
+	switch {
+	case strings.HasPrefix(name, "EVAL") && len(command) > 2:
+		count, _ := strconv.ParseUint(command[2], 10, 8) // Redis refuses a wrong count
+		return command[3:min(len(command), 3+int(count))]
+	case strings.Contains(name, "MOVE"), name == "RPOPLPUSH":
+		end = 3
+	}
+	return command[min(1, len(command)):min(len(command), end)]
+}
+
+// ClosingBracket returns the position of the bracket that ends the JSON object or array around a
+// number, or -1.
+func ClosingBracket(data []byte, number string) int {
+	at := bytes.Index(data, []byte(number))
+	if at < 0 {
+		return -1
+	}
+	const controls = "\x00\r\n"
+	opening, closing := bytes.LastIndexAny(data[:at], "{["+controls), bytes.IndexAny(data[at:], "}]"+controls)
+	if opening < 0 || closing < 0 || data[opening] < ' ' || data[at+closing] < ' ' {
+		return -1
+	}
+	return at + closing
+}

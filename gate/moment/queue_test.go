@@ -1,0 +1,83 @@
+package moment
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// resp encodes Redis commands, whose words are separated by |.
+func resp(commands ...string) (data []byte) {
+	for _, command := range commands {
+		words := strings.Split(command, "|")
+		data = fmt.Appendf(data, "*%d\r\n", len(words))
+		for _, word := range words {
+			data = fmt.Appendf(data, "$%d\r\n%s\r\n", len(word), word)
+		}
+	}
+	return data
+}
+
+func TestNamesOfRequestsToAQueue(t *testing.T) {
+	for want, c := range map[string]struct{ text, data string }{
+		"ZREM unacked, HDEL":   {"MULTI", string(resp("MULTI", "zrem|unacked|a", "HDEL|b|a", "EXEC"))},
+		"AUTH, SELECT":         {"login", string(resp("AUTH|secret", "SELECT|1"))},
+		"XACK orders":          {"XACK orders", string(resp("XACK|orders|billing|1-0"))},
+		"POST / DeleteMessage": {"POST /", "POST / HTTP/1.1\r\nX-Amz-Target: AmazonSQS.DeleteMessage\r\n\r\n"},
+		"POST /q SendMessage":  {"POST /q", "POST /q HTTP/1.1\r\n\r\nAction=SendMessage&Version=1"},
+	} {
+		if m := (Moment{Verb: Send, Text: c.text}).ToQueue([]byte(c.data)); m.Text != want || !m.Chore {
+			t.Errorf("the moment is %+v, want the chore %q", m, want)
+		}
+	}
+}
+
+func TestGraveyards(t *testing.T) {
+	for command, want := range map[string][]string{
+		"ZADD|dead|1|job":                       {"dead"},
+		"LMOVE|jobs|jobs-dlq|LEFT|RIGHT":        {"jobs-dlq"},
+		"EVALSHA|ab|2|q:active|q:failed|failed": {"q:failed"},
+		"EVALSHA|ab|200":                        nil,
+		"INCRBY|stat:failed|1":                  nil,
+		"RPUSH|log|the write has failed":        nil,
+		"SET|deadline|1":                        nil,
+	} {
+		if got := (Moment{Verb: Send}).Graveyards(resp(command)); !slices.Equal(got, want) {
+			t.Errorf("%s names %q, want %q", command, got, want)
+		}
+	}
+}
+
+func TestClosingBracket(t *testing.T) {
+	for data, want := range map[string]int{`{"a": {"id": 42}}`: 15, `["42"]`: 5, "{}\r\n42\r\n}": -1, "42": -1, "{7}": -1} {
+		if got := ClosingBracket([]byte(data), "42"); got != want {
+			t.Errorf("%q closes at %d, want %d", data, got, want)
+		}
+	}
+}
+
+func TestClocked(t *testing.T) {
+	for data, want := range map[string]bool{
+		string(resp("LPOP|pending|10")):    false,
+		string(resp("SET|lock|1|NX|EX|5")): true,
+		string(resp("XAUTOCLAIM|orders")):  true,
+		"Q\x00\x00\x00\x0bCOMMIT\x00":      true,
+	} {
+		if (Moment{Verb: Send}).Clocked([]byte(data)) != want {
+			t.Errorf("%q depends on a server's clock: want %t", data, want)
+		}
+	}
+}
+
+func FuzzRequestsToAQueue(f *testing.F) {
+	f.Add(resp("MULTI", "EVALSHA|ab|9|failed", "LMOVE", "SCRIPT|LOAD", `RPUSH|jobs|{"id": 42}`))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		m := Moment{Verb: Send}.ToQueue(data)
+		m.Graveyards(data)
+		Scripts(data)
+		if i := ClosingBracket(data, "42"); i >= 0 && data[i] != '}' && data[i] != ']' {
+			t.Errorf("%q has no bracket at %d", data, i)
+		}
+	})
+}

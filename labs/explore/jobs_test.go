@@ -1,0 +1,143 @@
+//go:build linux && (amd64 || arm64)
+
+package explore
+
+import (
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// usersServer returns the address of a server that no test may reach, and its count of connections.
+func usersServer(t *testing.T) (string, *atomic.Int32) {
+	t.Helper()
+	ln, connections := need(new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0"))(t), new(atomic.Int32)
+	t.Cleanup(func() { succeed(t, ln.Close()) })
+	go func() { // ends with the listener
+		for c, err := ln.Accept(); err == nil; c, err = ln.Accept() {
+			connections.Add(1)
+			_ = c.Close()
+		}
+	}()
+	return ln.Addr().String(), connections
+}
+
+// newWorkerTest lets the worker look for its Redis where a server of the user's listens.
+func newWorkerTest(t *testing.T, name string, env ...string) *Test {
+	t.Helper()
+	address, connections := usersServer(t)
+	t.Cleanup(func() {
+		if connections.Load() > 0 {
+			t.Errorf("the user's server has got %d connections", connections.Load())
+		}
+	})
+	_, port, _ := net.SplitHostPort(address)
+	test := newTest(t, name, append(env, "REDIS="+address)...)
+	sc := &test.Lab.Scenario
+	sc.Product, sc.Message, sc.Destination = brokers.NoProduct, "", brokers.Destination{}
+	sc.Send = fmt.Sprintf(`redis-cli -p %s RPUSH jobs '{"id": "order-{n}"}'`, port)
+	sc.Test.Servers = []string{port + ": redis-server --bind 127.0.0.1 --port {port} --save ''"}
+	if name == "worker-with-expiring-rows" {
+		sc.Test.Probe = "redis://" + address + ": KEYS done:*"
+	}
+	test.Driver, test.Broker, test.Protocol = brokers.None{}, brokers.None{}, wire.NoProtocol()
+	test.Setup.Choice = history.Choice{Strict: []fault.Hazard{workers[name].strict}}
+	if only := workers[name].only; only != "" {
+		test.Setup.Choice.Only = []string{only}
+	}
+	return test
+}
+
+func TestWorkers(t *testing.T) {
+	t.Parallel()
+	for name, w := range workers {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			verdict := notSafe
+			if w.cause == none {
+				verdict = safe
+			}
+			r := expect(t, newWorkerTest(t, name), verdict)
+			r.expectCauses(t, w.cause)
+			for _, trial := range r.History.Trials {
+				if w.cause.word == "overran" && trial.Struck() && (lease-trial.Held).Abs() > lease/10 {
+					t.Errorf("the handler was held for %s, want about %s", trial.Held, lease)
+				}
+			}
+			for _, h := range []fault.Hazard{fault.Crash, fault.Shutdown, fault.Connection, fault.Errors,
+				fault.Instances, fault.Slow, fault.Resend, fault.Malformed} {
+				passed := func(f evidence.Finding) bool { return f.Hazard == string(h) && f.Outcome == evidence.Once }
+				if w.only == "" && !slices.ContainsFunc(r.findings, passed) {
+					t.Errorf("no fault of the hazard %s has struck", h)
+				}
+			}
+		})
+	}
+}
+
+// A wait that is shorter than a lease proves nothing, whether the job is missing or may come again.
+func TestShortWaitIsInconclusive(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"worker-without-lease", "worker-appends"} {
+		for _, realTime := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, "/", realTime), func(t *testing.T) {
+				t.Parallel()
+				test := newWorkerTest(t, name)
+				test.Lab.Scenario.Test.Wait, test.Lab.Scenario.Test.RealTime = source.Duration(3*time.Second), realTime
+				if h := expect(t, test, assert.Inconclusive).History; realTime == (h.Course.Ahead > 0) {
+					t.Errorf("the clock has skipped %s", h.Course.Ahead)
+				}
+			})
+		}
+	}
+}
+
+func TestOnlyNamedServersAreReached(t *testing.T) {
+	t.Parallel()
+	for _, named := range []bool{false, true} {
+		other, connections := usersServer(t)
+		test := newWorkerTest(t, "worker-calls-out", "OTHER="+other)
+		if named {
+			test.Lab.Scenario.Test.Reach = []string{other}
+		}
+		_, port, _ := net.SplitHostPort(other)
+		refused := strings.Join(expect(t, test, safe).History.Course.Refused, " ")
+		if named != (connections.Load() > 0) || named == strings.HasSuffix(refused, ":"+port) {
+			t.Errorf("named %t: %d connections, refused %q", named, connections.Load(), refused)
+		}
+	}
+}
+
+func TestJobsFromTheUsersServerGetRealTime(t *testing.T) {
+	t.Parallel()
+	address := freeAddress(t)
+	_, port, _ := net.SplitHostPort(address)
+	test := newWorkerTest(t, "worker-idempotent")
+	sc := &test.Lab.Scenario
+	sc.Test.Env, sc.Test.Servers, sc.Test.Reach = append(sc.Test.Env, "REDIS="+address), nil, []string{address}
+	sc.Test.Setup = fmt.Sprintf("redis-server --bind 127.0.0.1 --port %s --save '' >/dev/null & "+
+		"until redis-cli -p %[1]s PING; do sleep 0.05; done", port)
+	sc.Send = fmt.Sprintf(`redis-cli -p %s RPUSH jobs '{"id": "order-{n}"}'`, port)
+	test.Setup.Choice.Dry = true
+	warned := ""
+	test.Progress = func(p Progress) {
+		if p.Phase == UsersQueue {
+			warned = p.Name
+		}
+	}
+	if h := expect(t, test, safe).History; warned != address || h.Course.Ahead > 0 {
+		t.Errorf("the warning names %q, and the clock has skipped %s", warned, h.Course.Ahead)
+	}
+}

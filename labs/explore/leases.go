@@ -1,0 +1,146 @@
+package explore
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// outwait is the state of a wait for jobs. All times are the program's.
+type outwait struct {
+	began   time.Time        // when the worker first rested
+	fetches int              // see ledger.Queue
+	stepped time.Time        // since when the skips grow
+	resets  int              // how often they have begun anew
+	failed  *ledger.Instance // see outlastLock
+	missing bool             // a job was unfinished at the previous rest
+}
+
+// jobs says what has become of the jobs of a wait.
+type jobs struct {
+	unfetched, missing, copies bool
+	disturbed                  bool // a fault may have left a finished job with its lease
+	abrupt                     bool // the worker has had no chance to hand its jobs back
+}
+
+func (w *wait) jobs(*ledger.Records) (j jobs) {
+	for _, t := range w.trials {
+		kind := t.FaultKind()
+		j.disturbed = j.disturbed || t.Struck() && (kind.Strike != nil || kind.Doubles || kind.Truncates) && !w.returned(t)
+		j.abrupt = j.abrupt || t.Struck() && (kind.Hazard == fault.Crash || kind.Hazard == fault.Errors)
+		for _, m := range t.Messages {
+			finished := w.prober.work().Finished(m)
+			j.unfetched = j.unfetched || m.Owed > 0 && m.Deliveries == 0 && !finished
+			j.missing, j.copies = j.missing || !finished, j.copies || m.Owed > 0
+		}
+	}
+	return j
+}
+
+// returned reports whether the only job of a fault has come back, and has ended as a finished job does.
+func (w *wait) returned(t *ledger.Trial) bool {
+	m := t.Messages[t.Fed]
+	return t.Fault.Messages <= 1 && !t.FaultKind().Doubles && m.Redelivered && m.Concluded(w.profile.One)
+}
+
+// horizon returns how long a wait for jobs lasts after the worker has come to rest.
+func horizon(p *history.Profile, j jobs, window timing.Window, gaveUp bool) time.Duration {
+	// In real time the later faults share the wait for a job that is done, or that has stayed away before.
+	shared := !p.Clock.Skips && !window.Last
+	switch {
+	case j.unfetched, j.missing && !(shared && gaveUp):
+		return p.Clock.Wait
+	case (window.Last || window.Ends > 0) && p.Clock.Skips: // a malformed job may use up its attempts
+		return p.Clock.Wait
+	case window.Leases && j.disturbed && !shared:
+		return timing.Return(p)
+	case window.Watch && p.Clock.Skips:
+		return min(p.Clock.Wait, timing.SkippedWatch)
+	case window.Watch:
+		return timing.RealWatch
+	case j.copies:
+		return min(p.Clock.Wait, timing.CopyWait)
+	}
+	return 0
+}
+
+// outwaited lets time pass for a resting worker, and reports whether the wait is over.
+func (w *wait) outwaited(ctx context.Context, st ledger.State) (over bool, _ *history.Stall, _ error) {
+	s, o := w.skipper, &w.outwait
+	s.review()
+	fetches := ledger.Read(w.ledger, func(r *ledger.Records) int {
+		r.Rested()
+		return r.Queue.Fetches
+	})
+	o.began = cmp.Or(o.began, s.now())
+	j, passed := ledger.Read(w.ledger, w.jobs), s.now().Sub(o.began)
+	if st.Fetched.IsZero() && j.unfetched { // nothing shows yet which server has the queue
+		err := timing.Pause(ctx, w.clock)
+		return passed > w.patience || err != nil, w.describe(st, passed, w.trials...), err
+	}
+	if w.hopeless() || w.ends >= max(timing.FutileStarts, w.window.Ends) {
+		stall, err := w.stall(ctx, st, passed)
+		return true, stall, err
+	}
+	// A redelivery starts new timers. A sweeper may look at a job again and again.
+	if o.stepped.IsZero() || fetches != o.fetches && o.resets < max(timing.Circling, w.window.Deliveries) {
+		o.fetches, o.stepped, o.resets = fetches, s.now(), o.resets+1
+	}
+	if o.missing && !j.missing {
+		w.profile.Jobs.Lease = max(w.profile.Jobs.Lease, passed)
+	}
+	o.missing = j.missing && j.abrupt
+	if left := horizon(w.profile, j, w.window, w.gaveUp) - passed; left > 0 {
+		s.skip(ctx, min(timing.Skip(s.now().Sub(o.stepped)), left.Truncate(time.Second)+time.Second))
+		return ctx.Err() != nil, nil, ctx.Err()
+	}
+	w.prober.lookAfterSkips(ctx)
+	w.gaveUp = w.gaveUp || j.missing
+	w.ledger.With(func(*ledger.Records) {
+		for _, m := range ledger.MessagesOf(w.trials) {
+			if m.Deliveries > 0 || w.prober.work().Finished(m) {
+				m.Owed = 0
+			}
+		}
+	})
+	if j.unfetched {
+		return true, w.describe(st, passed, w.trials...), nil
+	}
+	return true, nil, nil
+}
+
+// awaitQuiet waits until the latest instance has ended, or has done nothing new for a while.
+func (wr *waiter) awaitQuiet(ctx context.Context, limit, quiet time.Duration) {
+	program := wr.supervisor.program
+	timing.Until(ctx, wr.clock, limit, func() bool {
+		return program.Ended() || wr.since(wr.prober.state().Moved) > quiet && program.Idle()
+	})
+}
+
+// hasten skips the time in which a signalled worker without a job only waits for its last poll.
+func (wr *waiter) hasten(ctx context.Context, i *ledger.Instance) {
+	s := wr.skipper
+	for began := s.now(); wr.profile.Source.Jobs && wr.profile.Clock.Skips && ctx.Err() == nil; {
+		timing.Until(ctx, wr.clock, wr.supervisor.plannedGrace(), func() bool { return i.Ended() || i.Idle() })
+		if timing.Until(ctx, wr.clock, timing.LeastQuiet, i.Ended) || s.now().Sub(began) > wr.profile.Process.Grace {
+			return
+		}
+		if i.Idle() {
+			s.skip(ctx, time.Second)
+		}
+	}
+}
+
+// outlastLock skips time before the next start of a worker that ends at every start. The lock or the
+// registration of a dead worker may have to expire first.
+func (w *wait) outlastLock(ctx context.Context) {
+	if p := w.supervisor.program; w.profile.Source.Jobs && w.ends > 0 && w.outwait.failed != p && p.Ended() {
+		w.outwait.failed = p
+		w.skipper.skip(ctx, timing.BeforeStart(w.ends))
+	}
+}

@@ -1,0 +1,40 @@
+package ledger
+
+import (
+	"cmp"
+
+	"github.com/mqlab/mqlab/gate/moment"
+)
+
+// Clocks notes whether a consumer depends on time that mqlab cannot skip.
+type Clocks struct {
+	Polls int // counts the requests that may look for unfinished work
+
+	clocked  string // the first server or file with a clock of its own
+	scripted string // a server that runs scripts by their hashes
+	texts    int    // of such scripts
+}
+
+// note takes each change. A runtime creates files of its own when it starts.
+func (c *Clocks) note(m moment.Moment, data []byte, starting bool) {
+	if m.Polls(data) {
+		c.Polls++
+	}
+	if c.clocked != "" || starting && m.Verb != moment.Send {
+		return
+	}
+	if m.Clocked(data) {
+		c.clocked = m.Target
+	}
+	if hashes, texts := moment.Scripts(data); hashes+texts > 0 {
+		c.scripted, c.texts = m.Target, c.texts+texts
+	}
+}
+
+// Foreign returns a server or a file whose clock may matter to the program, or "".
+func (c *Clocks) Foreign() string {
+	if c.texts == 0 { // an unknown script may read the clock
+		return cmp.Or(c.clocked, c.scripted)
+	}
+	return c.clocked
+}

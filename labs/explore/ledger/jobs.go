@@ -1,0 +1,159 @@
+package ledger
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// Queue is what the tracer has seen of a job queue. No request is known to be the ack, so a job
+// stays in the worker's hand until the worker rests.
+type Queue struct {
+	Server   string    // has delivered the first job
+	JSON     bool      // a job had its number in JSON
+	Fetched  time.Time // when the latest delivery came
+	Fetches  int       // counts the deliveries
+	Requests int       // counts the requests to all servers, and their answers
+
+	polls map[string]bool // the chores of a worker without a job
+	usual map[string]bool // the graveyards that a request names although no job has failed
+}
+
+// Received is called by the tracer before the program gets data from a server.
+func (w Watcher) Received(ctx context.Context, m moment.Moment, data []byte) {
+	numbers := Read(w.ledger, func(r *Records) []string {
+		r.Queue.Requests++
+		if m.Target != cmp.Or(r.Queue.Server, m.Target) {
+			return nil
+		}
+		inHand := func(n string) bool { return slices.Contains(w.by(r).desk.hand, r.messages[n]) }
+		return slices.DeleteFunc(r.Matcher.FindEncoded(data), inHand)
+	})
+	if len(numbers) == 0 {
+		return
+	}
+	w.ledger.With(func(r *Records) { // the queue has let go of the jobs, even if a fault strikes
+		r.Queue.JSON = r.Queue.JSON || moment.ClosingBracket(data, numbers[0]) >= 0
+		r.fetched(m.Target, numbers, w.by(r))
+	})
+	w.pass(ctx, moment.Moment{Verb: moment.Delivery, Numbers: numbers}, func(*Records, *Instance) error { return nil }) //nolint:errcheck // a killed thread does not continue
+}
+
+func (r *Records) fetched(server string, numbers []string, by *Instance) {
+	now, q := r.config.Clock.Now(), &r.Queue
+	q.Server, q.Fetched, q.Fetches, r.Moved = server, now, q.Fetches+1, now
+	by.Used, by.desk.seen = true, map[string]bool{}
+	for _, n := range numbers {
+		m, again := r.messages[n], "false"
+		if m.Deliveries == 0 {
+			r.Advanced = now
+		} else {
+			again, m.Redelivered = "true", m.Redelivered || m.trial.Struck()
+		}
+		m.Deliveries, m.Owed, m.DeliveredIn = m.Deliveries+1, max(0, m.Owed-1), r.Current
+		m.Place, m.trace.requests = history.Place{}, map[string]bool{}
+		by.desk.take(m, now)
+		r.noteEach([]string{n}, by, "received", "redelivered", again)
+	}
+}
+
+// ofWorker notes a change by the worker of a job queue, and returns the change as the line has it.
+// poll is set for a request that the worker also makes without a job.
+func (r *Records) ofWorker(m moment.Moment, data []byte, by *Instance) (_ moment.Moment, poll bool) {
+	q, d := &r.Queue, &by.desk
+	if m.Verb == moment.Send && m.Target == cmp.Or(q.Server, m.Target) {
+		if !by.Ready {
+			r.ready(by)
+			r.Note(by, "subscribed", "destination", m.Target)
+		}
+		by.Requests++
+	}
+	if q.Requests++; m.Verb == moment.Send && m.Target == q.Server {
+		m = m.ToQueue(data)
+		if poll = r.toQueue(m, data, by); m.Chore && (m.HTTP() || m.Rest) {
+			d.assemble(m, data)
+		}
+	}
+	name := m.Name() + "\n" + cmp.Or(append(m.Numbers, "")...)
+	if !d.resting && !d.seen[name] && !poll && !m.Log && len(d.seen) < timing.MostJobSteps {
+		d.seen[name], r.Moved = true, r.config.Clock.Now()
+	}
+	return m, poll
+}
+
+// toQueue notes a request to the queue's server, and reports whether the request is a poll.
+func (r *Records) toQueue(m moment.Moment, data []byte, by *Instance) (poll bool) {
+	q, name := &r.Queue, m.Name()
+	if m.Chore && by.desk.resting && r.Current.Kind == "" && len(q.polls) < timing.MostJobSteps {
+		q.polls[name] = true
+	}
+	for _, job := range by.desk.hand {
+		if len(job.trace.requests) < timing.MostJobSteps && (m.Chore || slices.Contains(m.Numbers, job.Number)) {
+			job.trace.requests[name] = m.Chore
+		}
+	}
+	for _, place := range m.Graveyards(data) {
+		key := name + "\n" + moment.General(place)
+		q.usual[key] = q.usual[key] || len(r.Trials) == 1 || by.desk.resting
+		for _, job := range by.desk.hand {
+			if !q.usual[key] && (m.Numbers == nil || slices.Contains(m.Numbers, job.Number)) {
+				job.Place.Name = cmp.Or(job.Place.Name, r.config.Hide(place))
+			}
+		}
+	}
+	return m.Chore && (q.polls[name] || by.desk.resting)
+}
+
+// Rested notes that no running instance works on a job.
+func (r *Records) Rested() {
+	for _, i := range r.Instances {
+		for _, m := range i.desk.hand {
+			m.Work.Orphaned = i.Ended()
+		}
+		i.desk.hand, i.desk.focus, i.desk.resting = nil, nil, true
+	}
+	r.Advanced = r.config.Clock.Now()
+}
+
+// Resting reports whether a worker has come to rest, and has had no job since. It needs the lock.
+func (i *Instance) Resting() bool { return i.desk.resting }
+
+// Concluded reports whether the worker has ended the latest delivery of a job as it ends a finished
+// job: with the same last chores, and without storing the job in the queue again. one is the line of
+// a finished job. Concluded needs the lock.
+func (m *Message) Concluded(one moment.Line) bool {
+	usual, last := map[string]bool{}, 0
+	for i, o := range one {
+		if usual[o.Name()] = true; o.Changes() {
+			last = i + 1
+		}
+	}
+	for name, chore := range m.trace.requests {
+		if !chore && !usual[name] {
+			return false
+		}
+	}
+	return m.Deliveries > 0 && !slices.ContainsFunc(one[last:], func(o moment.Moment) bool {
+		return o.Chore && !m.trace.requests[o.Name()]
+	})
+}
+
+// linger holds a thread at the place of a kill while the other threads run on. A thread that
+// acknowledges the job without waiting for its work thus gets its turn.
+func (w Watcher) linger(ctx context.Context, m moment.Moment, t *Trial) {
+	clock, by := w.ledger.Clock, w.instance
+	began := clock.Now()
+	timing.Until(ctx, clock, t.strike.linger+timing.BusyHold, func() bool {
+		idle, alone := by.Process.Idle()
+		return alone || idle && timing.Since(clock, began) > t.strike.linger
+	})
+	w.ledger.With(func(r *Records) {
+		t.Line, t.strike.holds.active = append(t.Line, m), false
+		r.fire(t, "before "+m.String())
+	})
+}

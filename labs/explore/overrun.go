@@ -1,0 +1,61 @@
+package explore
+
+import (
+	"context"
+	"time"
+
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+)
+
+func (a overlap) Outlast(ctx context.Context) error {
+	if a.profile.Subscription.Lease > 0 {
+		return a.outlastBroker(ctx)
+	}
+	return a.waiter.skipper.excursion(func() error {
+		first := a.supervisor.program
+		began := a.waiter.skipper.now()
+		if !a.profile.Subscription.Alone && !a.single {
+			if err := a.supervisor.startSecond(ctx); err != nil {
+				return err
+			}
+			a.awaitSecond(ctx)
+		}
+		if held, back := a.creep(ctx, first, began); back {
+			a.ledger.With(func(*ledger.Records) { a.trial.Held = max(time.Second, held.Round(time.Second)) })
+			a.awaitTurn(ctx, acknowledged)
+		}
+		a.ledger.With((*ledger.Records).Release)
+		return a.part(ctx, timing.Woken(a.profile, false))
+	})
+}
+
+// outlastBroker is Outlast for a lease that runs on the broker's clock. That clock does not skip, so
+// mqlab takes the message away itself.
+func (a overlap) outlastBroker(ctx context.Context) error {
+	s := a.waiter.skipper
+	s.review()
+	for began, passed := s.now(), time.Duration(0); s.profile.Clock.Skips && ctx.Err() == nil; passed = s.now().Sub(began) {
+		left := timing.Overrun(a.profile, true) - passed
+		if left < time.Second {
+			break
+		}
+		s.skip(ctx, min(timing.Skip(passed), left.Truncate(time.Second)))
+	}
+	a.ledger.With(func(*ledger.Records) { a.trial.Held = a.profile.Subscription.Lease })
+	return a.Race(ctx)
+}
+
+// creep skips time in small steps until the message of a held instance comes again. held is the time
+// before the last step.
+func (a overlap) creep(ctx context.Context, first *ledger.Instance, began time.Time) (held time.Duration, back bool) {
+	s := a.waiter.skipper
+	s.review()
+	requests := func() int { return ledger.Read(a.ledger, func(*ledger.Records) int { return first.Requests }) }
+	for before := requests(); !a.until(ctx, 0, a.redelivered); s.skip(ctx, timing.Creep(held)) {
+		if held = s.now().Sub(began); held > timing.Overrun(a.profile, requests() > before) || ctx.Err() != nil {
+			return held, false
+		}
+	}
+	return max(held, min(s.now().Sub(began), held+time.Second)), true
+}

@@ -1,0 +1,93 @@
+package plan
+
+import (
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// AfterTheWork returns the time from the last change of a job to its last moment.
+func AfterTheWork(p *history.Profile) time.Duration {
+	if i := endOfWork(p, p.One); i >= 0 {
+		return p.One[len(p.One)-1].Time.Sub(p.One[i].Time)
+	}
+	return 0
+}
+
+// endOfWork returns the position of the handler's last change in a line, or -1.
+func endOfWork(p *history.Profile, l moment.Line) int {
+	for i, m := range slices.Backward(l) {
+		if m.Changes() && !p.Bookkeeping(m) {
+			return i
+		}
+	}
+	return -1
+}
+
+// afterLastChange returns a crash right behind the work of a job. The line lacks an ack that looks like a poll.
+func afterLastChange(p *history.Profile) []Fault {
+	steps := p.One.Steps()
+	i := endOfWork(p, steps)
+	if !p.Source.Jobs || i < 0 {
+		return nil
+	}
+	f := at(labs.Injection{Name: "after "}, steps, i)
+	f.Halt.Before, f.Halt.After, f.Halt.Delay, f.Fallbacks = "", f.Halt.Before, source.Duration(timing.NextStep), nil
+	return []Fault{f}
+}
+
+// queueCuts returns the faults that break the connection to a job queue: at the first request after
+// the delivery, and at the first request after the work, which is mostly the ack.
+func queueCuts(p *history.Profile) (faults []Fault) {
+	steps := p.One.Steps()
+	var points []int
+	for _, from := range []int{0, endOfWork(p, steps) + 1} {
+		if i := slices.IndexFunc(steps[from:], p.Bookkeeping); i >= 0 {
+			points = append(points, from+i)
+		}
+	}
+	for _, i := range slices.Compact(points) {
+		cut := of(fault.Cut, "connection cut before ")
+		cut.Meanwhile = 1
+		faults = append(faults, at(cut, steps, i))
+	}
+	return faults
+}
+
+// claimRace returns the fault that gives a second worker the chance to fetch a job which the first
+// worker has read, and may not have claimed yet.
+func claimRace(p *history.Profile) []Fault {
+	steps := p.One.Steps()
+	if i := slices.IndexFunc(steps, func(m moment.Moment) bool { return !m.Reads && !m.Log && m.Thread != 0 }); i >= 0 {
+		return []Fault{at(of(fault.Pause, "frozen before "), steps, i)}
+	}
+	return nil
+}
+
+// Overruns returns the faults in which a handler outlasts its lease: before its first change, and
+// before the last change that may follow a duplicate check.
+func Overruns(p *history.Profile) (faults []Fault) {
+	steps, points := afterChecks(p)
+	if points == nil || p.Source.OnlyRequests {
+		return nil
+	}
+	points = slices.Compact([]int{points[0], points[len(points)-1]})
+	if !p.Source.Jobs { // a second instance costs more there, and the freezes have tried each point
+		points = points[len(points)-1:]
+	}
+	for _, i := range points {
+		faults = append(faults, at(of(fault.Overrun, "slow before "), steps, i))
+	}
+	return faults
+}
+
+// ownWork returns the line of a single message without the bookkeeping of a job queue.
+func ownWork(p *history.Profile) moment.Line {
+	return slices.DeleteFunc(slices.Clone(p.One), p.Bookkeeping)
+}

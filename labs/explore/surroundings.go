@@ -1,0 +1,71 @@
+package explore
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/probe"
+	"github.com/mqlab/mqlab/labs/servers"
+)
+
+// surroundings holds the servers, the fence and the clock of a program on this machine. It is a Time.
+type surroundings struct {
+	servers.Group                  // has a clock only for a job queue
+	clock         *tracer.Clock    // of the program; nil for real time
+	launcher      *launch.Launcher // nil until the engine opens the proxy
+}
+
+// surround prepares the surroundings of a scenario. A service keeps real time, because its callers do.
+func surround(sc *labs.Scenario) *surroundings {
+	s := &surroundings{Group: servers.Group{Fence: &launch.Fence{Closed: sc.Jobs()}}}
+	if !sc.Test.RealTime && sc.Request() == "" {
+		s.clock = new(tracer.Clock)
+	}
+	if !sc.Jobs() {
+		return s
+	}
+	s.Clock = s.clock
+	allowed := slices.Clone(sc.Test.Reach)
+	for _, text := range sc.Test.Probes() {
+		p, _ := labs.ParseProbe(text) // the engine reports a wrong probe
+		allowed = append(allowed, probe.Addresses(p)...)
+	}
+	for _, address := range allowed {
+		s.Fence.Allow(address)
+	}
+	return s
+}
+
+// start starts the servers. It returns the scenario with their variables, and the context for its probes.
+func (s *surroundings) start(ctx context.Context, sc labs.Scenario) (context.Context, *labs.Scenario, error) {
+	test := *sc.Test
+	err := s.Start(ctx, &test, patienceOf(&sc))
+	test.Env, sc.Test = slices.Concat(test.Env, s.Env()), &test
+	return probe.Through(ctx, s.Fence, s.Clock, s.Env()), &sc, err
+}
+
+// enclose puts the programs of a launcher on the clock and behind the fence.
+func (s *surroundings) enclose(l *launch.Launcher) {
+	s.launcher, l.Clock, l.Fence = l, s.clock, s.Fence
+}
+
+// time returns nil for real time.
+func (s *surroundings) time() Time {
+	if s.clock == nil {
+		return nil
+	}
+	return s
+}
+
+func (s *surroundings) Skip(d time.Duration) { s.clock.Skip(d) }
+func (s *surroundings) Idle() bool           { return s.clock.Idle() }
+func (s *surroundings) Err() error           { return s.clock.Err() }
+
+func (s *surroundings) Reset() {
+	s.clock = new(tracer.Clock)
+	s.enclose(s.launcher)
+}

@@ -1,0 +1,165 @@
+//go:build linux && (amd64 || arm64)
+
+package explore
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/mqlab/mqlab/labs/fault"
+)
+
+// worker takes jobs from a queue in Redis. Without a cause it is safe.
+type worker struct {
+	only   string       // selects the faults; empty: all
+	strict fault.Hazard // counts for the verdict
+	cause  cause
+	run    func(jobQueue)
+}
+
+const lease = time.Hour
+
+var workers = map[string]worker{
+	"worker-idempotent": {run: func(q jobQueue) { q.each(q.acking(tryStore)) }},
+	"worker-appends": {only: `before script "Finish`, cause: redone, run: func(q jobQueue) {
+		q.each(q.acking(func(id string) error { appendLine("ledger", id); return nil }))
+	}},
+	"worker-without-lease": {only: "on delivery", cause: lost("never-returned"), run: func(q jobQueue) {
+		for {
+			store(idOf(must(q.BLPop(q.ctx, 0, "jobs").Result())[1]))
+		}
+	}},
+	"worker-marks-first": {only: "before create …/done", cause: skipped, run: func(q jobQueue) {
+		q.each(q.acking(func(id string) error {
+			if claim(id) {
+				store(id)
+			}
+			return nil
+		}))
+	}},
+	"worker-does-not-await": {only: "before create …/done", cause: ackedEarly, run: func(q jobQueue) {
+		q.each(q.acking(func(id string) error { go store(id); return nil }))
+	}},
+	"worker-swallows": {only: "error at", cause: lost("error-swallowed"), run: func(q jobQueue) {
+		q.each(q.acking(func(id string) error { _ = tryStore(id); return nil }))
+	}},
+	"worker-parks": {only: "error at", strict: fault.Errors, run: func(q jobQueue) {
+		q.each(q.onError(func(job string) { q.RPush(q.ctx, "jobs:failed", job) }))
+	}},
+	"worker-gives-up": {only: "error at", strict: fault.Errors, cause: lost("given-up"), run: func(q jobQueue) {
+		q.each(q.onError(func(job string) { q.Publish(q.ctx, "trouble", job) }))
+	}},
+	"worker-checks-then-appends": {only: "slow", strict: fault.Slow, cause: duplicated("overran"), run: func(q jobQueue) {
+		q.each(q.acking(appendOnce))
+	}},
+	"worker-renews": {only: "slow", strict: fault.Slow, run: func(q jobQueue) {
+		q.lease = time.Minute
+		q.each(func(job string) {
+			defer q.renew(job)()
+			q.acking(appendOnce)(job)
+		})
+	}},
+	"worker-circles": {only: "truncated", strict: fault.Malformed, cause: cause{"circles", hangs.outcome}, run: func(q jobQueue) {
+		q.lease = time.Minute
+		q.each(func(job string) {
+			if json.Valid([]byte(job)) {
+				q.acking(tryStore)(job)
+			}
+		})
+	}},
+	"worker-holds-a-lock": {only: "on delivery", run: func(q jobQueue) {
+		if !must(q.SetNX(q.ctx, "leader", 1, lease).Result()) {
+			check(errors.New("another instance has the lock"))
+		}
+		q.each(q.acking(tryStore))
+	}},
+	"worker-with-expiring-rows": {only: "on delivery", run: func(q jobQueue) {
+		q.each(q.acking(func(id string) error { return q.Set(q.ctx, "done:"+id, 1, 2*lease).Err() }))
+	}},
+	"worker-calls-out": {only: "on delivery", run: func(q jobQueue) {
+		if c, err := new(net.Dialer).DialContext(q.ctx, "tcp", os.Getenv("OTHER")); err == nil {
+			check(c.Close())
+		}
+		q.each(q.acking(tryStore))
+	}},
+}
+
+// jobQueue is a list of jobs, and a set of their leases.
+type jobQueue struct {
+	*redis.Client
+	ctx   context.Context
+	lease time.Duration
+}
+
+func openJobQueue() jobQueue {
+	return jobQueue{redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS")}), context.Background(), lease}
+}
+
+const fetchJob = `-- Fetch a job
+local now = redis.call('TIME')[1]
+local job = redis.call('ZRANGEBYSCORE', 'leases', 0, now)[1] or redis.call('LPOP', 'jobs')
+if job then redis.call('ZADD', 'leases', now + ARGV[1], job) end
+return job`
+
+func (q jobQueue) each(handle func(job string)) {
+	for {
+		if job, err := q.Eval(q.ctx, fetchJob, nil, q.lease.Seconds()).Text(); err == nil {
+			handle(job)
+		} else {
+			time.Sleep(time.Second)
+		}
+	}
+}
+
+func idOf(job string) string {
+	var body struct{ ID string }
+	_ = json.Unmarshal([]byte(job), &body) // a malformed job has no ID
+	return body.ID
+}
+
+// ack hides the job's number, as the acks of most frameworks do.
+func (q jobQueue) ack(job string) {
+	const script = "-- Finish a job\nredis.call('ZREM', 'leases', string.reverse(ARGV[1]))"
+	backwards := []byte(job)
+	slices.Reverse(backwards)
+	q.Eval(q.ctx, script, nil, backwards)
+}
+
+// acking acknowledges a job after its work, and parks a malformed job. A failed job keeps its lease.
+func (q jobQueue) acking(work func(id string) error) func(string) {
+	return func(job string) {
+		if idOf(job) == "" {
+			q.RPush(q.ctx, "jobs:failed", job)
+		} else if work(idOf(job)) != nil {
+			return
+		}
+		q.ack(job)
+	}
+}
+
+func (q jobQueue) onError(react func(job string)) func(string) {
+	return func(job string) {
+		if tryStore(idOf(job)) != nil {
+			react(job)
+		}
+		q.ack(job)
+	}
+}
+
+// renew keeps the lease of a job until stop is called.
+func (q jobQueue) renew(job string) (stop func()) {
+	ctx, stop := context.WithCancel(q.ctx)
+	go func() {
+		for ; ctx.Err() == nil; time.Sleep(q.lease / 4) {
+			q.ZAddXX(ctx, "leases", redis.Z{Member: job, Score: float64(time.Now().Add(q.lease).Unix())})
+		}
+	}()
+	return stop
+}
