@@ -31,7 +31,8 @@ func terse(d time.Duration) string {
 func (v *view) whyJobLost(m *history.Message) (c *cause, detail string) {
 	t, w := &v.Trials[m.Trial], m.Work
 	kind := t.FaultKind()
-	switch ended := w.Concluded && (v.outlasted() || v.seesAck()); {
+	acked := w.Concluded && v.seesAck() && !w.Crowded
+	switch ended := acked || w.Concluded && v.outlasted(); {
 	case m.Place.Name != "":
 		return parked, m.Place.Name + occasion(t)
 	case m.Deliveries == 0 && v.outlasted():
@@ -42,9 +43,9 @@ func (v *view) whyJobLost(m *history.Message) (c *cause, detail string) {
 		return workerLost, ""
 	case ended && w.Erred:
 		return errorSwallowed, kind.Error
-	case ended && v.seesAck() && !w.Orphaned:
+	case acked && !w.Orphaned:
 		return v.whyUndone(m), ""
-	case ended && v.seesAck() && kind.Hazard == fault.Crash:
+	case acked && kind.Hazard == fault.Crash:
 		return ackedEarly, ""
 	case !v.outlasted():
 		return leased, "not done within " + Waited(v.Profile.Clock)

@@ -60,6 +60,9 @@ func (r *Records) fetched(server string, numbers []string, by *Instance) {
 		by.desk.take(m, now)
 		r.noteEach([]string{n}, by, "received", "redelivered", again)
 	}
+	for _, m := range by.desk.hand {
+		m.Work.Crowded = len(by.desk.hand) > 1
+	}
 }
 
 // ofWorker notes a change by the worker of a job queue, and returns the change as the line has it.
