@@ -7,7 +7,7 @@ export GOOS=linux GOARCH=arm64 CGO_ENABLED=0
 files=$(mktemp -d) && trap 'rm -rf "$files"' EXIT
 case ${1:-} in
 tracer)
-  mkdir -m 1777 "$files/tmp" && cp -R gate/tracer/testdata "$files/tmp" # the guest's working directory
+  mkdir "$files/tmp" && cp -R gate/tracer/testdata "$files/tmp" # the guest's working directory
   VM_FILES=$files go test -count=1 -exec "$PWD/scripts/arm64-vm.sh" ./gate/tracer "${@:2}"
   ;;
 example)
