@@ -66,7 +66,7 @@ func serveInside(ctx context.Context, command []string) error {
 		return environment(fmt.Errorf("greet the host: %w", err))
 	}
 	err = explore.Serve(ctx, link, command, func(t *explore.Test) {
-		p, _ := productOf(t.Lab.Scenario.Product)
+		p, _ := productOf(t.Lab.Scenario.Product) // the greeting has shown that the host is the same build
 		t.Driver, t.Protocol, t.Judge = p.driver, *protocolOf(p.driver.Name()), assert.Findings
 		t.Hide = filterOf(t.Lab, host.Settings...).Masked
 	})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -138,9 +139,10 @@ func (l *learner) survey(ctx context.Context) (d brokers.Driver, found survey.Fo
 		return nil, found, err
 	}
 	p := survey.Program{Test: lab.Scenario.Test, Patience: cmp.Or(l.test.timeout, timing.DefaultPatience)}
-	var group servers.Group
+	group := servers.Group{Fence: new(launch.Fence)}
 	defer group.Stop()
 	if err = group.Start(ctx, p.Test, p.Patience); err == nil {
+		p.Fence, p.Env = group.Fence, append(p.Env, group.Env()...)
 		d, err = l.product(ctx, p)
 	}
 	if err != nil {

@@ -32,6 +32,7 @@ const (
 type Program struct {
 	*labs.Test // has the command, its variables and its mocks
 	Patience   time.Duration
+	Fence      *launch.Fence // leads to the test's servers; may be nil
 }
 
 // Product returns the usual port of the first broker that the program tries to reach. none is the
@@ -89,6 +90,7 @@ func (p Program) open(ctx context.Context, proto wire.Protocol, at *url.URL, w w
 	if err != nil {
 		return nil, err
 	}
+	l.Fence = p.Fence
 	if err := l.Mock(p.Mocks); err != nil {
 		l.Close()
 		return nil, err
