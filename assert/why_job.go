@@ -30,31 +30,43 @@ func terse(d time.Duration) string {
 // whyJobLost returns why a job lacks its work.
 func (v *view) whyJobLost(m *history.Message) (c *cause, detail string) {
 	t, w := &v.Trials[m.Trial], m.Work
-	kind := t.FaultKind()
-	acked := w.Concluded && v.seesAck() && !w.Crowded
-	switch ended := acked || w.Concluded && v.outlasted(); {
-	case m.Place.Name != "":
+	if m.Place.Name != "" {
 		return parked, m.Place.Name + occasion(t)
-	case m.Deliveries == 0 && v.outlasted():
+	}
+	if c, detail = v.whyConcluded(t, m); c != nil {
+		return c, detail
+	}
+	waited := Waited(v.Profile.Clock)
+	unfinished := "fetched, and never finished" + occasion(t) + "; mqlab waited for " + waited
+	switch {
+	case !v.outlasted():
+		return leased, "not done within " + waited
+	case m.Deliveries == 0:
 		return neverReturned, "gone from the queue before the worker had read it" + occasion(t)
-	case ended && m.Redelivered:
+	case w.Erred && t.FaultKind().Hazard == fault.Errors && !w.Orphaned, v.crashedTwice(t) && m.Deliveries > 1:
+		return givenUp, unfinished
+	}
+	return neverReturned, unfinished
+}
+
+// whyConcluded is whyJobLost for a job that the worker has ended like a finished job. For any other job
+// the result is nil.
+func (v *view) whyConcluded(t *history.Trial, m *history.Message) (c *cause, detail string) {
+	w, kind := m.Work, t.FaultKind()
+	switch acked := v.seesAck() && !w.Crowded; {
+	case !w.Concluded, !acked && !v.outlasted():
+	case m.Redelivered:
 		return whyRedeliveryFailed(w), w.Began
-	case ended && w.Erred && kind == fault.KillWorker:
+	case w.Erred && kind == fault.KillWorker:
 		return workerLost, ""
-	case ended && w.Erred:
+	case w.Erred && (acked || !w.Orphaned):
 		return errorSwallowed, kind.Error
 	case acked && !w.Orphaned:
 		return v.whyUndone(m), ""
 	case acked && kind.Hazard == fault.Crash:
 		return ackedEarly, ""
-	case !v.outlasted():
-		return leased, "not done within " + Waited(v.Profile.Clock)
 	}
-	detail = "fetched, and never finished" + occasion(t) + "; mqlab waited for " + Waited(v.Profile.Clock)
-	if w.Erred && kind.Hazard == fault.Errors && !w.Orphaned || v.crashedTwice(t) && m.Deliveries > 1 {
-		return givenUp, detail
-	}
-	return neverReturned, detail
+	return nil, ""
 }
 
 // crashedTwice reports whether a fault has killed the worker of a job twice. A queue may give up on such
@@ -67,13 +79,19 @@ func (v *view) seesAck() bool {
 	return len(one) > 0 && one[len(one)-1].Chore
 }
 
-// whyUnfetched returns the cause for a running worker that has left a job in its queue.
-func (v *view) whyUnfetched(s *history.Stall) (c *cause, detail string) {
-	switch {
+// whyWorkerStalled returns why a worker has left a job in its queue.
+func (v *view) whyWorkerStalled(s *history.Stall) (c *cause, detail string) {
+	switch waited := s.Waited.Round(time.Second).String(); {
+	case s.CrashLoop != "":
+		return crashLoop, s.CrashLoop
+	case s.Restarted || s.Unsubscribed:
+		return neverReady.with("the restarted worker has not talked to its queue within %s", ""), waited
 	case v.Profile.Jobs.Server == "":
-		return hangs, s.Waited.Round(time.Second).String()
+		return hangs, waited
 	case !v.outlasted():
 		return leased, "not fetched within " + Waited(v.Profile.Clock)
+	case s.Silent != "":
+		return disconnected, s.Silent
 	}
 	return unfetched, Waited(v.Profile.Clock)
 }

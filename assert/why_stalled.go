@@ -13,17 +13,24 @@ import (
 // whyStalled returns why the program has not come to rest in trial i, and the numbers of the
 // affected messages.
 func (v *view) whyStalled(i int) (c *cause, detail string, unfinished []string) {
-	t := &v.Trials[i]
-	s := t.Stall
+	s := v.Trials[i].Stall
 	switch waited, bad := s.Waited.Round(time.Second).String(), v.malformed(i); {
 	case bad != nil && bad.Deliveries > 0:
 		c, detail = whyPoisoned(s, bad, waited)
 		return c, detail, append([]string{bad.Number}, s.Owed...)
+	case v.Profile.Source.Jobs:
+		c, detail = v.whyWorkerStalled(s)
+		return c, detail, s.Owed
+	}
+	return v.whyConsumerStalled(i)
+}
+
+// whyConsumerStalled is whyStalled for a trial without a job queue and without a malformed message.
+func (v *view) whyConsumerStalled(i int) (c *cause, detail string, unfinished []string) {
+	s := v.Trials[i].Stall
+	switch waited := s.Waited.Round(time.Second).String(); {
 	case s.CrashLoop != "":
 		return crashLoop, s.CrashLoop, s.Owed
-	case v.Profile.Source.Jobs && s.Silent == "" && !s.Unsubscribed && !s.Restarted:
-		c, detail = v.whyUnfetched(s)
-		return c, detail, s.Owed
 	case s.Silent != "" && (len(s.Owed) > 0 || s.Failure != ""):
 		return disconnected, s.Silent, s.Owed
 	case s.Failure != "":
@@ -34,7 +41,7 @@ func (v *view) whyStalled(i int) (c *cause, detail string, unfinished []string) 
 		return objected, s.Complaint, s.Owed
 	case len(s.Circling) > 0:
 		return circles, waited, s.Circling
-	case s.Restarted && (s.Unsubscribed || v.Profile.Source.Jobs):
+	case s.Unsubscribed && s.Restarted:
 		return neverReady, waited, s.Owed
 	case s.Unsubscribed:
 		return deaf, waited, s.Owed

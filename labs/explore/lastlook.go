@@ -49,7 +49,7 @@ func (in *injector) lastLook(ctx context.Context, trials []*ledger.Trial) (waite
 // done. A sweeper waits for a lease to expire, and then finishes the work or does it twice. A relay
 // may pause for long after a failed publish.
 func (in *injector) awaitSweeper(ctx context.Context, trials []*ledger.Trial) (waited time.Duration, err error) {
-	guesses, patience := &in.profile.Guesses, in.waiter.patience
+	guesses := &in.profile.Guesses
 	// A repeated fault gets the same time.
 	guesses.Abandons = guesses.Abandons || slices.ContainsFunc(trials, in.halfDone)
 	if in.course.Stuck || in.profile.Settle > 0 || in.profile.Source.Jobs {
@@ -59,27 +59,36 @@ func (in *injector) awaitSweeper(ctx context.Context, trials []*ledger.Trial) (w
 		unfinished := !in.prober.done(trials...)
 		return guesses.Abandons && (guesses.Polls && !in.decided(trials) || unfinished) || in.profile.Source.Requests && unfinished
 	}
-	s := in.waiter.skipper
-	if s.review(); in.profile.Clock.Skips { // skipped time is cheap, so any missing message gets it
+	if in.waiter.skipper.review(); in.profile.Clock.Skips { // skipped time is cheap, so any missing message gets it
 		before, program := in.course.Ahead, in.supervisor.program
 		_, err = in.waiter.fastForward(ctx, func() bool { return open() || !in.prober.done(trials...) }, trials)
-		if err != nil || in.supervisor.program == program { // otherwise a restart has reset its timers
+		if err != nil || in.supervisor.program == program { // otherwise a restart has reset the program's timers
 			return in.course.Ahead - before, err
 		}
 	}
-	err = s.excursion(func() (err error) {
-		if open() && !guesses.Polls && !guesses.SlowPolls && s.movable() {
-			guesses.SlowPolls, err = in.waiter.fastForward(ctx, open, trials)
-		}
-		// A lease in the program's database runs in real time.
-		for began := in.clock.Now(); err == nil && waited < patience && (guesses.Polls || guesses.SlowPolls) && open(); waited = in.since(began) {
-			if in.progress(Progress{Phase: Sweeping, Left: patience - waited}); guesses.SlowPolls {
-				s.skip(ctx, timing.Stride(in.profile, timing.SweeperWait))
-			}
-			_, err = in.waiter.await(ctx, timing.Settled(), trials...)
-		}
+	err = in.waiter.skipper.excursion(func() (err error) {
+		waited, err = in.awaitInRealTime(ctx, open, trials)
 		return err
 	})
+	return waited, err
+}
+
+// awaitInRealTime is awaitSweeper for a lease that may run on a server's clock. Skips only show a slow
+// sweeper, and make that sweeper look more often.
+func (in *injector) awaitInRealTime(
+	ctx context.Context, open func() bool, trials []*ledger.Trial,
+) (waited time.Duration, err error) {
+	guesses, patience, s := &in.profile.Guesses, in.waiter.patience, in.waiter.skipper
+	if open() && !guesses.Polls && !guesses.SlowPolls && s.movable() {
+		guesses.SlowPolls, err = in.waiter.fastForward(ctx, open, trials)
+	}
+	polls := guesses.Polls || guesses.SlowPolls
+	for began := in.clock.Now(); err == nil && polls && waited < patience && open(); waited = in.since(began) {
+		if in.progress(Progress{Phase: Sweeping, Left: patience - waited}); guesses.SlowPolls {
+			s.skip(ctx, timing.Stride(in.profile, timing.SweeperWait))
+		}
+		_, err = in.waiter.await(ctx, timing.Settled(), trials...)
+	}
 	return waited, err
 }
 

@@ -14,7 +14,7 @@ import (
 // outwait is the state of a wait for jobs. All times are the program's.
 type outwait struct {
 	began   time.Time        // when the worker first rested
-	fetches int              // see ledger.Queue
+	fetched time.Time        // the delivery with which the skips have begun anew, in real time
 	stepped time.Time        // since when the skips grow
 	resets  int              // how often they have begun anew
 	failed  *ledger.Instance // see outlastLock
@@ -71,34 +71,47 @@ func horizon(p *history.Profile, j jobs, window timing.Window, gaveUp bool) time
 
 // outwaited lets time pass for a resting worker, and reports whether the wait is over.
 func (w *wait) outwaited(ctx context.Context, st ledger.State) (over bool, _ *history.Stall, _ error) {
+	if !ledger.Read(w.ledger, func(r *ledger.Records) bool { return r.Rest(st.Fetched) }) {
+		return false, nil, nil
+	}
 	s, o := w.skipper, &w.outwait
 	s.review()
-	fetches := ledger.Read(w.ledger, func(r *ledger.Records) int {
-		r.Rested()
-		return r.Queue.Fetches
-	})
 	o.began = cmp.Or(o.began, s.now())
 	j, passed := ledger.Read(w.ledger, w.jobs), s.now().Sub(o.began)
-	if st.Fetched.IsZero() && j.unfetched { // nothing shows yet which server has the queue
+	switch {
+	case st.Fetched.IsZero() && j.unfetched: // nothing shows yet which server has the queue
 		err := timing.Pause(ctx, w.clock)
 		return passed > w.patience || err != nil, w.describe(st, passed, w.trials...), err
-	}
-	if w.hopeless() || w.ends >= max(timing.FutileStarts, w.window.Ends) {
+	case w.hopeless(), w.futile >= max(timing.FutileStarts, w.window.Ends):
 		stall, err := w.stall(ctx, st, passed)
 		return true, stall, err
-	}
-	// A redelivery starts new timers. A sweeper may look at a job again and again.
-	if o.stepped.IsZero() || fetches != o.fetches && o.resets < max(timing.Circling, w.window.Deliveries) {
-		o.fetches, o.stepped, o.resets = fetches, s.now(), o.resets+1
-	}
-	if o.missing && !j.missing {
+	case o.missing && !j.missing:
 		w.profile.Jobs.Lease = max(w.profile.Jobs.Lease, passed)
 	}
 	o.missing = j.missing && j.abrupt
 	if left := horizon(w.profile, j, w.window, w.gaveUp) - passed; left > 0 {
-		s.skip(ctx, min(timing.Skip(s.now().Sub(o.stepped)), left.Truncate(time.Second)+time.Second))
+		s.skip(ctx, min(w.nextSkip(st), left.Truncate(time.Second)+time.Second))
 		return ctx.Err() != nil, nil, ctx.Err()
 	}
+	w.stopWaiting(ctx, j)
+	if j.unfetched {
+		return true, w.describe(st, passed, w.trials...), nil
+	}
+	return true, nil, nil
+}
+
+// nextSkip begins with small skips again after a redelivery, which starts new timers. The number of
+// such beginnings is limited, because a sweeper may look at a job again and again.
+func (w *wait) nextSkip(st ledger.State) time.Duration {
+	o, now := &w.outwait, w.skipper.now()
+	if o.stepped.IsZero() || st.Fetched.After(o.fetched) && o.resets < max(timing.Circling, w.window.Deliveries) {
+		o.fetched, o.stepped, o.resets = st.Fetched, now, o.resets+1
+	}
+	return timing.Skip(now.Sub(o.stepped))
+}
+
+// stopWaiting ends the wait for further copies of the jobs.
+func (w *wait) stopWaiting(ctx context.Context, j jobs) {
 	w.prober.lookAfterSkips(ctx)
 	w.gaveUp = w.gaveUp || j.missing
 	w.ledger.With(func(*ledger.Records) {
@@ -108,10 +121,6 @@ func (w *wait) outwaited(ctx context.Context, st ledger.State) (over bool, _ *hi
 			}
 		}
 	})
-	if j.unfetched {
-		return true, w.describe(st, passed, w.trials...), nil
-	}
-	return true, nil, nil
 }
 
 // awaitQuiet waits until the latest instance has ended, or has done nothing new for a while.

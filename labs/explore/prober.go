@@ -64,7 +64,9 @@ func (p *prober) look(ctx context.Context) {
 		return
 	}
 	// A row that vanishes while only time passes has met its time to live.
-	strike := ledger.Read(p.ledger, func(r *ledger.Records) string { return fmt.Sprint(r.Current.Index, r.Current.Where, len(r.Instances)) })
+	strike := ledger.Read(p.ledger, func(r *ledger.Records) string {
+		return fmt.Sprint(r.Current.Index, r.Current.Where, len(r.Instances))
+	})
 	aged := p.profile.Source.Jobs && p.course.Ahead > p.ahead && strike == p.strike
 	p.ahead, p.strike = p.course.Ahead, strike
 	for i, result := range p.results {

@@ -250,7 +250,8 @@ func (w *wait) resting(ctx context.Context, st ledger.State) bool {
 	if w.profile.Source.Jobs {
 		window = window.OfWorker(w.profile, st.InHand, st.Moved.Sub(st.Fetched))
 	}
-	if commit := window.CommitWait(w.profile, st.Uncommitted, awaited); w.since(st.Moved)+w.hurried(st.Moved) < max(timing.LeastQuiet, commit) {
+	commit := window.CommitWait(w.profile, st.Uncommitted, awaited)
+	if w.since(st.Moved)+w.hurried(st.Moved) < max(timing.LeastQuiet, commit) {
 		w.hurry(ctx, st.Moved, commit)
 		return false
 	}

@@ -153,6 +153,13 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 		return report.StatusOK, "ok: the subscription is exclusive"
 	case !p.Traced():
 		return report.StatusNotTried, "not tried: mqlab does not see the program's writes"
+	}
+	return withoutWrites(h, p)
+}
+
+// withoutWrites is withoutFaults for a traced program.
+func withoutWrites(h fault.Hazard, p *history.Profile) (_ report.Status, text string) {
+	switch {
 	case h == fault.Slow && p.Subscription.AutoAck:
 		return report.StatusNotApplicable, "does not apply: with auto-ack no message comes again"
 	case h == fault.Malformed && p.Source.Jobs:

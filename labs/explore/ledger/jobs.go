@@ -17,7 +17,6 @@ type Queue struct {
 	Server   string    // has delivered the first job
 	JSON     bool      // a job had its number in JSON
 	Fetched  time.Time // when the latest delivery came
-	Fetches  int       // counts the deliveries
 	Requests int       // counts the requests to all servers, and their answers
 
 	polls map[string]bool // the chores of a worker without a job
@@ -41,17 +40,18 @@ func (w Watcher) Received(ctx context.Context, m moment.Moment, data []byte) {
 		r.Queue.JSON = r.Queue.JSON || moment.ClosingBracket(data, numbers[0]) >= 0
 		r.fetched(m.Target, numbers, w.by(r))
 	})
-	w.pass(ctx, moment.Moment{Verb: moment.Delivery, Numbers: numbers}, func(*Records, *Instance) error { return nil }) //nolint:errcheck // a killed thread does not continue
+	delivery := moment.Moment{Verb: moment.Delivery, Numbers: numbers}
+	w.pass(ctx, delivery, func(*Records, *Instance) error { return nil }) //nolint:errcheck // a killed thread does not continue
 }
 
 func (r *Records) fetched(server string, numbers []string, by *Instance) {
 	now, q := r.config.Clock.Now(), &r.Queue
-	q.Server, q.Fetched, q.Fetches, r.Moved = server, now, q.Fetches+1, now
+	q.Server, q.Fetched, r.Moved = server, now, now
 	by.Used, by.desk.seen = true, map[string]bool{}
 	for _, n := range numbers {
 		m, again := r.messages[n], "false"
 		if m.Deliveries == 0 {
-			r.Advanced = now
+			r.Advanced, m.Settled = now, now
 		} else {
 			again, m.Redelivered = "true", m.Redelivered || m.trial.Struck()
 		}
@@ -100,8 +100,14 @@ func (r *Records) toQueue(m moment.Moment, data []byte, by *Instance) (poll bool
 			job.trace.requests[name] = m.Chore
 		}
 	}
+	r.noteGraveyards(m, data, by)
+	return m.Chore && (q.polls[name] || by.desk.resting)
+}
+
+// noteGraveyards notes the places for failed jobs that a request names only after a fault.
+func (r *Records) noteGraveyards(m moment.Moment, data []byte, by *Instance) {
 	for _, place := range m.Graveyards(data) {
-		key := name + "\n" + moment.General(place)
+		q, key := &r.Queue, m.Name()+"\n"+moment.General(place)
 		q.usual[key] = q.usual[key] || len(r.Trials) == 1 || by.desk.resting
 		for _, job := range by.desk.hand {
 			if !q.usual[key] && (m.Numbers == nil || slices.Contains(m.Numbers, job.Number)) {
@@ -109,11 +115,13 @@ func (r *Records) toQueue(m moment.Moment, data []byte, by *Instance) (poll bool
 			}
 		}
 	}
-	return m.Chore && (q.polls[name] || by.desk.resting)
 }
 
-// Rested notes that no running instance works on a job.
-func (r *Records) Rested() {
+// Rest notes that no instance works on a job. The result is false if a job has come since a delivery.
+func (r *Records) Rest(delivery time.Time) bool {
+	if r.Queue.Fetched.After(delivery) {
+		return false
+	}
 	for _, i := range r.Instances {
 		for _, m := range i.desk.hand {
 			m.Work.Orphaned = i.Ended()
@@ -121,6 +129,7 @@ func (r *Records) Rested() {
 		i.desk.hand, i.desk.focus, i.desk.resting = nil, nil, true
 	}
 	r.Advanced = r.config.Clock.Now()
+	return true
 }
 
 // Resting reports whether a worker has come to rest, and has had no job since. It needs the lock.
@@ -148,8 +157,8 @@ func (m *Message) Concluded(one moment.Line) bool {
 
 // linger holds a thread at the place of a kill while the other threads run on. A thread that
 // acknowledges the job without waiting for its work thus gets its turn.
-func (w Watcher) linger(ctx context.Context, m moment.Moment, t *Trial) {
-	clock, by := w.ledger.Clock, w.instance
+func (w Watcher) linger(ctx context.Context, m moment.Moment) {
+	clock, by, t := w.ledger.Clock, w.instance, Read(w.ledger, func(r *Records) *Trial { return r.Current })
 	began := clock.Now()
 	timing.Until(ctx, clock, t.strike.linger+timing.BusyHold, func() bool {
 		idle, alone := by.Process.Idle()

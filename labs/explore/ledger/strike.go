@@ -18,6 +18,9 @@ import (
 // errStruck keeps a command of a struck program from reaching the broker.
 var errStruck = errors.New("a fault has struck")
 
+// errLinger holds a thread at the place of a kill; see Watcher.linger.
+var errLinger = errors.New("a fault is about to strike")
+
 // strike is the state of a fault that waits for its place.
 type strike struct {
 	armed     bool                     // the driving goroutine waits for the strike
@@ -93,7 +96,6 @@ func (w Watcher) attempt(
 	w.gather(ctx, m)
 	var signalled *Instance
 	var thawed chan struct{}
-	var lingers *Trial
 	proceed := func(r *Records) {
 		err = happen(r, w.by(r))
 		t := r.Current
@@ -109,9 +111,6 @@ func (w Watcher) attempt(
 		if hit, err = w.ledger.admit(r, m, by); hit && by.Stopping {
 			signalled = by
 		}
-		if s := &r.Current.strike; s.lingering {
-			lingers, s.lingering, hit, err = r.Current, false, true, errStruck
-		}
 		if err != nil {
 			return
 		}
@@ -123,8 +122,8 @@ func (w Watcher) attempt(
 			proceed(r)
 		}
 	})
-	if lingers != nil {
-		w.linger(ctx, m, lingers)
+	if errors.Is(err, errLinger) {
+		w.linger(ctx, m)
 	}
 	if thawed != nil {
 		standStill(ctx, m, thawed)
@@ -146,7 +145,11 @@ func (l *Ledger) admit(r *Records, m moment.Moment, by *Instance) (hit bool, err
 	if r.killsAgain(t, m, by) || t.failsAgain(m, by) || t.failsAway(m, by) {
 		return true, errStruck
 	}
-	if hit = r.join(t, m) && l.aim(r, t, m); !hit || t.FaultKind().Survivable {
+	if hit = r.join(t, m) && l.aim(r, t, m); t.strike.lingering {
+		t.strike.lingering = false
+		return true, errLinger
+	}
+	if !hit || t.FaultKind().Survivable {
 		return hit, nil
 	}
 	return true, cmp.Or(t.FaultKind().Refusal, errStruck)
