@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -30,19 +31,23 @@ func terse(d time.Duration) string {
 // whyJobLost returns why a job lacks its work.
 func (v *view) whyJobLost(m *history.Message) (c *cause, detail string) {
 	t, w := &v.Trials[m.Trial], m.Work
+	during := occasion(t)
+	if t.FaultKind().Error == "" {
+		during = moment.General(during) // the keys of a queue have random IDs
+	}
 	if m.Place.Name != "" {
-		return parked, m.Place.Name + occasion(t)
+		return parked, m.Place.Name + during
 	}
 	if c, detail = v.whyConcluded(t, m); c != nil {
 		return c, detail
 	}
 	waited := Waited(v.Profile.Clock)
-	unfinished := "fetched, and never finished" + occasion(t) + "; mqlab waited for " + waited
+	unfinished := "fetched, and never finished" + during + "; mqlab waited for " + waited
 	switch {
 	case !v.outlasted():
 		return leased, "not done within " + waited
 	case m.Deliveries == 0:
-		return neverReturned, "gone from the queue before the worker had read it" + occasion(t)
+		return neverReturned, "gone from the queue before the worker had read it" + during
 	case w.Erred && t.FaultKind().Hazard == fault.Errors && !w.Orphaned, v.crashedTwice(t) && m.Deliveries > 1:
 		return givenUp, unfinished
 	}

@@ -26,6 +26,7 @@ type Fence struct {
 	leads   map[uint16]uint16
 	served  map[string]bool // the addresses that servers have bound
 	own     map[string]bool // the addresses that programs have bound
+	relays  map[string]bool // a client may connect to its peer's address again, for example to cancel a query
 	allowed map[string]bool
 	refused map[string]bool
 }
@@ -138,6 +139,8 @@ func (f *Fence) bars(to tracer.Destination) bool {
 	if !f.Closed || f.permits(to) || to.Path != "" && harmless(to.Path) {
 		return false
 	}
-	f.note(&f.refused, nameOf(to))
+	if !f.has(&f.relays, canonical(addressOf(to))) {
+		f.note(&f.refused, nameOf(to))
+	}
 	return true
 }

@@ -41,7 +41,12 @@ func (l *Launcher) enclose(t *tracer.Options, i *instance) {
 	settled := func(to tracer.Destination) bool {
 		return f.Serves(addressOf(to)) || l.protocol.Absent() && f.Closed && f.permits(to)
 	}
-	i.relay.Way, t.Relay = f.Way, i.relay.Open
+	i.relay.Way = f.Way
+	t.Relay = func(server string) string {
+		address := i.relay.Open(server)
+		f.note(&f.relays, canonical(address))
+		return address
+	}
 	t.Bound = func(address string) { f.note(&f.own, listener(address)) }
 	t.Route = func(to tracer.Destination) (r tracer.Route) {
 		if settled(to) {

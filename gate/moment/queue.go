@@ -20,7 +20,7 @@ func (m Moment) ToQueue(data []byte) Moment {
 		m.Title = m.Text + " " + string(found[1]) + string(found[2])
 	}
 	m.Text, m.Title = cmp.Or(pipeline(data), m.Title, m.Text), ""
-	m.Chore = m.Numbers == nil && !m.Commits()
+	m.Chore = m.Numbers == nil
 	m.Provisional = m.Rest && m.Chore // the server ignores half a request
 	return m
 }

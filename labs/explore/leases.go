@@ -13,39 +13,45 @@ import (
 
 // outwait is the state of a wait for jobs. All times are the program's.
 type outwait struct {
-	began   time.Time        // when the worker first rested
-	fetched time.Time        // the delivery with which the skips have begun anew, in real time
-	stepped time.Time        // since when the skips grow
-	resets  int              // how often they have begun anew
-	failed  *ledger.Instance // see outlastLock
-	missing bool             // a job was unfinished at the previous rest
+	began    time.Time        // when the worker first rested
+	fetched  time.Time        // the delivery with which the skips have begun anew, in real time
+	stepped  time.Time        // since when the skips grow
+	resets   int              // how often they have begun anew
+	failed   *ledger.Instance // see outlastLock
+	stranded bool             // see jobs; as of the previous rest
 }
 
 // jobs says what has become of the jobs of a wait.
 type jobs struct {
 	unfetched, missing, copies bool
 	disturbed                  bool // a fault may have left a finished job with its lease
-	abrupt                     bool // the worker has had no chance to hand its jobs back
+	stranded                   bool // a worker has left a job unfinished, and has had no chance to hand it back
 }
 
 func (w *wait) jobs(*ledger.Records) (j jobs) {
 	for _, t := range w.trials {
 		kind := t.FaultKind()
-		j.disturbed = j.disturbed || t.Struck() && (kind.Strike != nil || kind.Doubles || kind.Truncates) && !w.returned(t)
-		j.abrupt = j.abrupt || t.Struck() && (kind.Hazard == fault.Crash || kind.Hazard == fault.Errors)
+		j.disturbed = j.disturbed || w.disturbed(t)
+		abrupt := t.Struck() && (kind.Hazard == fault.Crash || kind.Hazard == fault.Errors)
 		for _, m := range t.Messages {
 			finished := w.prober.work().Finished(m)
 			j.unfetched = j.unfetched || m.Owed > 0 && m.Deliveries == 0 && !finished
+			j.stranded = j.stranded || abrupt && m.Deliveries > 0 && !finished
 			j.missing, j.copies = j.missing || !finished, j.copies || m.Owed > 0
 		}
 	}
 	return j
 }
 
-// returned reports whether the only job of a fault has come back, and has ended as a finished job does.
-func (w *wait) returned(t *ledger.Trial) bool {
+// disturbed reports whether a fault may have left a job with its lease. That is over when the fault's
+// only job has come back, and has ended as a finished job does.
+func (w *wait) disturbed(t *ledger.Trial) bool {
+	kind := t.FaultKind()
+	if !t.Struck() || kind.Strike == nil {
+		return t.Struck() && (kind.Doubles || kind.Truncates)
+	}
 	m := t.Messages[t.Fed]
-	return t.Fault.Messages <= 1 && !t.FaultKind().Doubles && m.Redelivered && m.Concluded(w.profile.One)
+	return t.Fault.Messages > 1 || kind.Doubles || !m.Redelivered || !m.Concluded(w.profile.One)
 }
 
 // horizon returns how long a wait for jobs lasts after the worker has come to rest.
@@ -85,10 +91,10 @@ func (w *wait) outwaited(ctx context.Context, st ledger.State) (over bool, _ *hi
 	case w.hopeless(), w.futile >= max(timing.FutileStarts, w.window.Ends):
 		stall, err := w.stall(ctx, st, passed)
 		return true, stall, err
-	case o.missing && !j.missing:
+	case o.stranded && !j.stranded:
 		w.profile.Jobs.Lease = max(w.profile.Jobs.Lease, passed)
 	}
-	o.missing = j.missing && j.abrupt
+	o.stranded = j.stranded
 	if left := horizon(w.profile, j, w.window, w.gaveUp) - passed; left > 0 {
 		s.skip(ctx, min(w.nextSkip(st), left.Truncate(time.Second)+time.Second))
 		return ctx.Err() != nil, nil, ctx.Err()

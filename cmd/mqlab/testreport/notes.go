@@ -38,7 +38,7 @@ func (t *Test) Notes() []string {
 		"the program rejects messages without any fault; check that --message is what the program expects")
 	s.add(p.Rhythm.TooLow,
 		"the program commits an offset that is one too low: each start gets the latest message again")
-	s.add(p.Process.Stubborn, "%s does not end the program: mqlab kills it after %s",
+	s.add(p.Process.Stubborn, "%s does not end the program: mqlab kills it after %s (seen at least once)",
 		p.StopSignal(), cmp.Or(p.Process.Grace, timing.Grace))
 	s.add(p.Subscription.Unread > 0,
 		"the program assigns itself %d of the topic's %d partitions, so mqlab sends only there",

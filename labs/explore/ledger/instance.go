@@ -71,7 +71,8 @@ func (r *Records) Latest() *Instance {
 
 // Started adds an instance.
 func (r *Records) Started(i *Instance) {
-	i.ID, i.Started, i.desk.seen = len(r.Instances)+1, r.config.Clock.Now(), map[string]bool{}
+	i.ID, i.Started = len(r.Instances)+1, r.config.Clock.Now()
+	i.desk.seen, i.desk.atWork = map[string]bool{}, map[string]bool{}
 	r.Instances = append(r.Instances, i)
 	if t := r.Current; t.Struck() && t.Timeline.Restart == 0 {
 		t.Timeline.Restart = i.ID

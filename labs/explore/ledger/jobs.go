@@ -77,7 +77,7 @@ func (r *Records) ofWorker(m moment.Moment, data []byte, by *Instance) (_ moment
 		by.Requests++
 	}
 	if q.Requests++; m.Verb == moment.Send && m.Target == q.Server {
-		m = m.ToQueue(data)
+		m = d.inTransaction(m.ToQueue(data))
 		if poll = r.toQueue(m, data, by); m.Chore && (m.HTTP() || m.Rest) {
 			d.assemble(m, data)
 		}
@@ -87,6 +87,20 @@ func (r *Records) ofWorker(m moment.Moment, data []byte, by *Instance) (_ moment
 		d.seen[name], r.Moved = true, r.config.Clock.Now()
 	}
 	return m, poll
+}
+
+// inTransaction takes a commit for work if its transaction has mentioned a job.
+func (d *desk) inTransaction(m moment.Moment) moment.Moment {
+	switch {
+	case m.Commits():
+		m.Chore = m.Chore && !d.atWork[m.Connection]
+		delete(d.atWork, m.Connection)
+	case m.Begins():
+		delete(d.atWork, m.Connection)
+	case m.Changes():
+		d.atWork[m.Connection] = true
+	}
+	return m
 }
 
 // toQueue notes a request to the queue's server, and reports whether the request is a poll.

@@ -22,6 +22,7 @@ type desk struct {
 	last      string              // the latest change or ack
 	requests  map[string]*request // HTTP requests whose bodies are still to come, by server
 	resting   bool                // a worker has had no job since it came to rest
+	atWork    map[string]bool     // the connections to a job queue whose transactions have mentioned a job
 	seen      map[string]bool     // a worker's changes since its start or its latest delivery
 }
 
