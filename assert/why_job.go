@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -32,9 +31,6 @@ func terse(d time.Duration) string {
 func (v *view) whyJobLost(m *history.Message) (c *cause, detail string) {
 	t, w := &v.Trials[m.Trial], m.Work
 	during := occasion(t)
-	if t.FaultKind().Error == "" {
-		during = moment.General(during) // the keys of a queue have random IDs
-	}
 	if m.Place.Name != "" {
 		return parked, m.Place.Name + during
 	}
@@ -47,8 +43,8 @@ func (v *view) whyJobLost(m *history.Message) (c *cause, detail string) {
 	case !v.outlasted():
 		return leased, "not done within " + waited
 	case m.Deliveries == 0:
-		return neverReturned, "gone from the queue before the worker had read it" + during
-	case w.Erred && t.FaultKind().Hazard == fault.Errors && !w.Orphaned, v.crashedTwice(t) && m.Deliveries > 1:
+		return neverReturned, "no worker has read it, although later jobs have arrived; mqlab waited for " + waited
+	case w.Erred && t.FaultKind().Hazard == fault.Errors && !w.Orphaned, v.crashedTwice(t) && !v.inTheQueue(t):
 		return givenUp, unfinished
 	}
 	return neverReturned, unfinished
@@ -77,6 +73,11 @@ func (v *view) whyConcluded(t *history.Trial, m *history.Message) (c *cause, det
 // crashedTwice reports whether a fault has killed the worker of a job twice. A queue may give up on such
 // a job, because the job itself may be the cause.
 func (v *view) crashedTwice(t *history.Trial) bool { return v.Profile.Source.Jobs && t.Again != "" }
+
+// inTheQueue reports whether a second kill has struck the queue's own recovery.
+func (v *view) inTheQueue(t *history.Trial) bool {
+	return strings.Contains(t.Again, v.Profile.Jobs.Server)
+}
 
 // seesAck reports whether a finished job ends with a request to the queue.
 func (v *view) seesAck() bool {

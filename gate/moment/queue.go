@@ -13,6 +13,8 @@ const Receive = "receive"
 
 var operation = lazy(`(?im)^x-amz-target:[ \t]*\w+\.(\w+)|(?:[?&]|\r\n\r\n)Action=(\w+)`)
 
+var longWord = lazy(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[a-z0-9]{12,}`)
+
 // ToQueue returns a request to the server of a job queue. Its title becomes its text, because all
 // scripts look alike, and so do all prepared statements and all operations of an AWS service.
 func (m Moment) ToQueue(data []byte) Moment {
@@ -20,6 +22,12 @@ func (m Moment) ToQueue(data []byte) Moment {
 		m.Title = m.Text + " " + string(found[1]) + string(found[2])
 	}
 	m.Text, m.Title = cmp.Or(pipeline(data), m.Title, m.Text), ""
+	m.Text = longWord().ReplaceAllStringFunc(m.Text, func(word string) string {
+		if strings.ContainsAny(word, "0123456789") && strings.Trim(word, "0123456789") != "" {
+			return "#" // the ID of a job or of a worker
+		}
+		return word
+	})
 	m.Chore = m.Numbers == nil
 	m.Provisional = m.Rest && m.Chore // the server ignores half a request
 	return m

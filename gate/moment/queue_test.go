@@ -23,6 +23,8 @@ func TestNamesOfRequestsToAQueue(t *testing.T) {
 	for want, c := range map[string]struct{ text, data string }{
 		"ZREM unacked, HDEL":   {"MULTI", string(resp("MULTI", "zrem|unacked|a", "HDEL|b|a", "EXEC"))},
 		"AUTH, SELECT":         {"login", string(resp("AUTH|secret", "SELECT|1"))},
+		"EXISTS host:71:#":     {"EXISTS host:71:9d2ec69241ff", ""},
+		"DEL job:#":            {"DEL job:39a87dee-2f27-492b-a49d-9d2ec69241ff", ""},
 		"XACK orders":          {"XACK orders", string(resp("XACK|orders|billing|1-0"))},
 		"POST / DeleteMessage": {"POST /", "POST / HTTP/1.1\r\nX-Amz-Target: AmazonSQS.DeleteMessage\r\n\r\n"},
 		"POST /q SendMessage":  {"POST /q", "POST /q HTTP/1.1\r\n\r\nAction=SendMessage&Version=1"},

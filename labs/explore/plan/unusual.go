@@ -117,7 +117,7 @@ func SecondKills(p *history.Profile, starts []moment.Line, recoveries []Recovery
 	tried, usual := map[string]bool{}, changes(steady(p, p.One))
 	// A new instance may connect with its first message. The first crash has left nothing else to do.
 	if len(recoveries) > 0 && recoveries[0].First {
-		first := steady(p, recoveries[0].Line)
+		first := slices.DeleteFunc(steady(p, recoveries[0].Line), p.Bookkeeping) // a job queue has recovered the job
 		for pattern, n := range changes(first[first.Arrival()+1:]) {
 			usual[pattern] = max(usual[pattern], n)
 		}
