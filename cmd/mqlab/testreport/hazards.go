@@ -164,6 +164,8 @@ func withoutWrites(h fault.Hazard, p *history.Profile) (_ report.Status, text st
 		return report.StatusNotApplicable, "does not apply: with auto-ack no message comes again"
 	case h == fault.Malformed && p.Source.Jobs:
 		return report.StatusNotTried, "not tried: the jobs have no JSON that mqlab could truncate"
+	case h == fault.Slow && p.Acks() && !slices.ContainsFunc(p.One[:max(0, p.One.Index(moment.Ack))], moment.Moment.Changes):
+		return report.StatusNotApplicable, "does not apply: the handler writes nothing before its ack"
 	case h == fault.Effects:
 		return report.StatusOK, "ok"
 	case h == fault.Workers && !p.Process.Forks:
