@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # Usage: scripts/record.sh [NAME...]
 # Tests the consumers in scripts/record on real brokers, three times each, and rewrites the tables in docs/track-record.md.
-# With --tables, only rewrites the tables from the saved results. The page describes the entries and the variables.
+# An entry that names a server is a job queue, and its row is in docs/job-queues.md.
+# With --tables, only rewrites the tables from the saved results. The track record describes the entries and the variables.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 record=$PWD/scripts/record
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/mqlab/record
 mqlab=${MQLAB:-$cache/mqlab}
-page=docs/track-record.md
 
 # Each installer puts its packages into the current folder.
 install_pip() { python3 -m pip install --quiet --upgrade --target . "$@"; }
@@ -34,12 +34,13 @@ build_go() { cp consumer.go.txt consumer.go && go build -mod=mod -o consumer con
 # load NAME VARIANT sets the variables of an entry.
 load() {
   name=$1 variant=$2 report='' guide='' surprise='' message='task-{n}' flags=() faults=() build=(true)
+  server='' send='' setup='' remedy=''
   source "$record/$name/entry.sh"
 }
 
 variants() {
   load "$1" affected
-  if [ -n "$report" ]; then echo affected fixed; else echo default; fi
+  if [ -n "$report" ]; then echo affected fixed; elif [ -n "$remedy" ]; then echo default fixed; else echo default; fi
 }
 
 # prepare installs the loaded entry's packages in $app, and builds the consumer there.
@@ -53,12 +54,18 @@ prepare() (
 # run_test FOLDER tests the loaded entry on a new queue or topic, and prints the verdict and the first failure.
 run_test() (
   rm -rf "$1" && mkdir -p "$1" && cd "$1" && touch done.txt
-  local queue=$name-$variant-$EPOCHSECONDS verdict failure
-  local target=(--topic "$queue" --group "$queue")
-  if [ "$broker" = rabbitmq ]; then target=(--queue "$queue"); fi
-  timeout 1800 "$mqlab" test --verbose --broker "$broker=real" "${target[@]}" --message "$message" "${flags[@]}" "${faults[@]}" \
-    --probe 'exec: cat done.txt' --env "QUEUE=$queue" --env "VARIANT=$variant" \
-    --env "PYTHONPATH=$app" --env "CLASSPATH=$app:$app/lib/*" -- "${command[@]/#.\//$app/}" >out.txt 2>err.txt || true
+  local queue=$name-$variant-$EPOCHSECONDS verdict failure target
+  local environment=("QUEUE=$queue" "VARIANT=$variant" "PYTHONPATH=$app" "CLASSPATH=$app:$app/lib/*")
+  if [ -n "$server" ]; then
+    mkdir 'done' && export "${environment[@]}" # --send and --setup need them too
+    target=(--server "$server" --send "${send//.\//$app/}" ${setup:+--setup "${setup//.\//$app/}"} --probe 'dir: done')
+  else
+    target=(--topic "$queue" --group "$queue")
+    if [ "$broker" = rabbitmq ]; then target=(--queue "$queue"); fi
+    target+=(--broker "$broker=real" --message "$message" --probe 'exec: cat done.txt' "${environment[@]/#/--env=}")
+  fi
+  timeout 1800 "$mqlab" test --verbose "${target[@]}" "${flags[@]}" "${faults[@]}" \
+    -- "${command[@]/#.\//$app/}" >out.txt 2>err.txt || true
   verdict=$(grep -oE '^(SAFE|PASSED|NOT SAFE|INCONCLUSIVE)' out.txt || echo 'no verdict')
   failure=$(sed -nE '/  (LOST|DUPLICATED|REORDERED|STUCK)/{s/^(.*[^ ])  +([A-Z]+).*/\2: \1/p;q}' out.txt)
   printf '%s\t%s\t%s\n' "$(date -u +%F)" "$verdict" "$failure"
@@ -90,6 +97,7 @@ rows() {
   for file in "$record"/*/"$1.tsv"; do
     [ -e "$file" ] || continue
     load "$(basename "${file%/*}")" "$1"
+    [ -z "$server" ] || continue
     local cells="$(verdicts "$1") | $(failures "$1")"
     if [ -n "$report" ]; then
       cells="[$summary]($report)${faults:+ Tested with \`${faults[*]}\`.} | $cells | $remedy | $(verdicts fixed)"
@@ -100,10 +108,23 @@ rows() {
   done
 }
 
-# write_table HEADING VARIANT replaces the rows of the table under a heading.
+# job_rows prints a row for each job queue that has results.
+job_rows() {
+  for file in "$record"/*/default.tsv; do
+    load "$(basename "${file%/*}")" default
+    [ -n "$server" ] || continue
+    local cells="$(outcome default) | ${remedy:-the defaults} | ${remedy:+$(outcome fixed)}"
+    echo "| [$framework](../scripts/record/$name) | $cells | $(last_run) |"
+  done
+}
+
+# outcome VARIANT prints the verdicts and the first failures in one cell.
+outcome() { { verdicts "$1" && failures "$1"; } | sed 's/ ×1$//; /^$/d' | join_lines; }
+
+# write_table PAGE HEADING ROWS replaces the rows of the table under a heading.
 write_table() {
-  local text
-  text=$(ROWS=$(rows "$2") awk -v heading="## $1" '
+  local page=docs/$1 text
+  text=$(ROWS=$3 awk -v heading="## $2" '
     /^## / { inside = ($0 == heading) }
     inside && /^\| \[/ { next }
     { print }
@@ -128,5 +149,6 @@ run_entries() {
 }
 
 [ "${1:-}" = --tables ] || run_entries "$@"
-write_table 'Public reports' affected
-write_table 'Quick starts' default
+write_table track-record.md 'Public reports' "$(rows affected)"
+write_table track-record.md 'Quick starts' "$(rows default)"
+write_table job-queues.md Recipes "$(job_rows)"
