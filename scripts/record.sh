@@ -52,6 +52,7 @@ prepare() (
 )
 
 # run_test FOLDER tests the loaded entry on a new queue or topic, and prints the verdict and the first failure.
+# For a job queue without a failure, it prints the conditions instead.
 run_test() (
   rm -rf "$1" && mkdir -p "$1" && cd "$1" && touch done.txt
   local queue=$name-$variant-$EPOCHSECONDS verdict failure target
@@ -68,6 +69,7 @@ run_test() (
     -- "${command[@]/#.\//$app/}" >out.txt 2>err.txt || true
   verdict=$(grep -oE '^(SAFE|PASSED|NOT SAFE|INCONCLUSIVE)' out.txt || echo 'no verdict')
   failure=$(sed -nE '/  (LOST|DUPLICATED|REORDERED|STUCK)/{s/^(.*[^ ])  +([A-Z]+).*/\2: \1/p;q}' out.txt)
+  if [ -n "$server" ] && [ -z "$failure" ]; then failure=$(grep -oE 'conditions: [a-z, ]+' out.txt || true); fi
   printf '%s\t%s\t%s\n' "$(date -u +%F)" "$verdict" "$failure"
 )
 
@@ -113,7 +115,7 @@ job_rows() {
   for file in "$record"/*/default.tsv; do
     load "$(basename "${file%/*}")" default
     [ -n "$server" ] || continue
-    local cells="$(outcome default) | ${remedy:-the defaults} | ${remedy:+$(outcome fixed)}"
+    local cells="$(outcome default) | $remedy | ${remedy:+$(outcome fixed)}"
     echo "| [$framework](../scripts/record/$name) | $cells | $(last_run) |"
   done
 }
