@@ -186,7 +186,7 @@ func gaps(v *view) (findings []evidence.Finding) {
 			return t.Struck() && (history.Names(part, t.Fault.Name) || history.Names(part, t.Fault.Formerly))
 		}
 		add(!slices.ContainsFunc(v.Trials, named), required, fmt.Sprintf("faults named %q", part),
-			"no such fault has struck; compare --only with the names above")
+			"no such fault has struck; compare --only with the names that --verbose prints")
 	}
 	add(v.Course.Skipped > 0, optional, fmt.Sprintf("%d more crash points", v.Course.Skipped),
 		"--all tries every point")

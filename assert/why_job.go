@@ -92,8 +92,6 @@ func (v *view) whyWorkerStalled(s *history.Stall) (c *cause, detail string) {
 		return crashLoop, s.CrashLoop
 	case s.Restarted || s.Unsubscribed:
 		return neverReady.with("the restarted worker has not talked to its queue within %s", ""), waited
-	case v.Profile.Jobs.Server == "":
-		return hangs, waited
 	case !v.outlasted():
 		return leased, "not fetched within " + Waited(v.Profile.Clock)
 	case s.Silent != "":

@@ -117,6 +117,8 @@ func (c *checker) generatedMessages() {
 		lacks := "the message has no %s in its body, key or headers"
 		if sc.Request() != "" {
 			lacks = "the request has no %s"
+		} else if sc.Jobs() {
+			lacks = "the command of send has no %s"
 		}
 		c.refuse(!HasPlaceholder(sc.Templates()),
 			"$.message", lacks+", so mqlab cannot tell the messages apart", Placeholder)

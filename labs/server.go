@@ -2,6 +2,7 @@ package labs
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -35,6 +36,7 @@ func ParseServer(text string) (Server, error) {
 func (c *checker) servers(t *Test) {
 	for i, text := range t.Servers {
 		_, err := ParseServer(text)
+		c.refuse(slices.Contains(t.Servers[:i], text), fmt.Sprintf("$.test.servers[%d]", i), "server: %q is named twice", text)
 		c.refuse(err != nil, fmt.Sprintf("$.test.servers[%d]", i), "server: %v", err)
 	}
 }

@@ -107,6 +107,14 @@ func (f *Fence) Serves(target string) bool {
 	return led || f != nil && f.has(&f.served, canonical(target))
 }
 
+// Sealed reports whether programs can reach only mqlab's servers.
+func (f *Fence) Sealed() bool {
+	f.mu.Lock()
+	allowed := slices.Collect(maps.Keys(f.allowed))
+	f.mu.Unlock()
+	return f.Closed && !slices.ContainsFunc(allowed, func(address string) bool { return !f.Serves(address) })
+}
+
 // Way returns the TCP address to dial in place of HOST:PORT or of a socket's path, or "" if the address stays.
 func (f *Fence) Way(address string) string {
 	if to, led := f.lead(address); led {

@@ -150,7 +150,7 @@ func (r *router) Guess() (found bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for port, u := range r.ports {
-		if u == unanswered && r.routed == 0 && !r.protocol.Absent() {
+		if u == unanswered && r.routed == 0 {
 			r.ports[port], found = guessed, true
 		}
 	}

@@ -57,21 +57,30 @@ func pipeline(data []byte) string {
 // graveyard matches the name of a place for failed jobs.
 var graveyard = lazy(`(?i)(?:^|[^a-z])(?:dead|dlq|failed|archived|discarded)(?:$|[^a-z]|letter)`)
 
-// Graveyards returns the keys, tables and subjects in a request that are named like a place for
-// failed jobs. A counter is no such place.
+// The requests that can put a job somewhere: by its ID, and together with its number.
+var (
+	addsID  = lazy(`(?i)^([LR]PUSH|[SXZ]ADD|B?[LS]MOVE|B?RPOPLPUSH|EVAL\w*|INSERT|UPDATE .* = ')`)
+	addsJob = lazy(`(?i)^(H?M?SET|H?PUB |UPDATE|POST|PUT)`)
+)
+
+// Graveyards returns the keys, tables and subjects that are named like a place for failed jobs, and
+// to which a request adds something.
 func (m Moment) Graveyards(data []byte) (names []string) {
-	const longestKey = 100 // a longer word is a script or a job
-	words := strings.Fields(m.Text)
-	if commands := RedisCommands(data); commands != nil {
-		words = nil
-		for _, command := range commands {
-			if !strings.Contains(strings.ToUpper(command[0]), "INCR") && !strings.EqualFold(command[0], "EXPIRE") {
-				words = append(words, keysOf(command)...)
-			}
+	const longestKey = 100
+	adds := func(request string) bool {
+		return addsID().MatchString(request) || m.Numbers != nil && addsJob().MatchString(request)
+	}
+	commands := RedisCommands(data)
+	if commands == nil && adds(m.Text) {
+		names = strings.Fields(m.Text)
+	}
+	for _, command := range commands {
+		if adds(command[0]) {
+			names = append(names, keysOf(command)...)
 		}
 	}
-	return slices.DeleteFunc(words, func(word string) bool {
-		return m.Reads || len(word) > longestKey || word != printable(word) || !graveyard().MatchString(word)
+	return slices.DeleteFunc(names, func(name string) bool {
+		return len(name) > longestKey || name != printable(name) || !graveyard().MatchString(name)
 	})
 }
 

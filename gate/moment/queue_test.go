@@ -43,7 +43,10 @@ func TestGraveyards(t *testing.T) {
 		"EVALSHA|ab|200":                        nil,
 		"INCRBY|stat:failed|1":                  nil,
 		"RPUSH|log|the write has failed":        nil,
-		"SET|deadline|1":                        nil,
+		"SET|last_failed_at|1":                  nil,
+		"SREM|failed|7":                         nil,
+		"PUBLISH|jobs:failed|7":                 nil,
+		"ZADD|deadline|1|7":                     nil,
 	} {
 		if got := (Moment{Verb: Send}).Graveyards(resp(command)); !slices.Equal(got, want) {
 			t.Errorf("%s names %q, want %q", command, got, want)

@@ -83,6 +83,7 @@ type Launcher interface {
 // Fence keeps the program away from the user's servers; see launch.Fence.
 type Fence interface {
 	Serves(server string) bool
+	Sealed() bool
 	Refused() []string
 }
 

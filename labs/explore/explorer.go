@@ -159,7 +159,7 @@ func (x *explorer) recoveries() (starts []moment.Line, all []plan.Recovery) {
 			all = append(all, plan.Recovery{
 				Fault:    plan.Fault{Injection: t.Fault, WarmUp: t.Fault.Halt.Nth > 1},
 				Line:     slices.DeleteFunc(slices.Clone(t.Recovery), foreign),
-				First:    t.Point == 1,
+				Point:    t.Point,
 				Starting: len(r.Instances[next-1].Startup),
 			})
 		}

@@ -16,6 +16,7 @@ type outwait struct {
 	began    time.Time        // when the worker first rested
 	fetched  time.Time        // the delivery with which the skips have begun anew, in real time
 	stepped  time.Time        // since when the skips grow
+	tail     time.Time        // when the last, small skips began
 	resets   int              // how often they have begun anew
 	failed   *ledger.Instance // see outlastLock
 	stranded bool             // see jobs; as of the previous rest
@@ -85,7 +86,7 @@ func (w *wait) outwaited(ctx context.Context, st ledger.State) (over bool, _ *hi
 	o.began = cmp.Or(o.began, s.now())
 	j, passed := ledger.Read(w.ledger, w.jobs), s.now().Sub(o.began)
 	switch {
-	case st.Fetched.IsZero() && j.unfetched: // nothing shows yet which server has the queue
+	case st.Fetched.IsZero() && j.unfetched && !w.profile.Clock.Skips: // nothing shows yet which server has the queue
 		err := timing.Pause(ctx, w.clock)
 		return passed > w.patience || err != nil, w.describe(st, passed, w.trials...), err
 	case w.hopeless(), w.futile >= max(timing.FutileStarts, w.window.Ends):
@@ -95,7 +96,11 @@ func (w *wait) outwaited(ctx context.Context, st ledger.State) (over bool, _ *hi
 		w.profile.Jobs.Lease = max(w.profile.Jobs.Lease, passed)
 	}
 	o.stranded = j.stranded
-	if left := horizon(w.profile, j, w.window, w.gaveUp) - passed; left > 0 {
+	left := horizon(w.profile, j, w.window, w.gaveUp) - passed
+	if left <= 0 && w.window.Last && passed >= history.LongestLease {
+		left = w.tail()
+	}
+	if left > 0 {
 		s.skip(ctx, min(w.nextSkip(st), left.Truncate(time.Second)+time.Second))
 		return ctx.Err() != nil, nil, ctx.Err()
 	}
@@ -114,6 +119,16 @@ func (w *wait) nextSkip(st ledger.State) time.Duration {
 		o.fetched, o.stepped, o.resets = st.Fetched, now, o.resets+1
 	}
 	return timing.Skip(now.Sub(o.stepped))
+}
+
+// tail returns the rest of the small skips that follow the longest wait. A sweeper may run only on a
+// leader, whose term has expired with each large skip.
+func (w *wait) tail() time.Duration {
+	o, now := &w.outwait, w.skipper.now()
+	if o.tail.IsZero() {
+		o.tail, o.stepped = now, now
+	}
+	return timing.Tail - now.Sub(o.tail)
 }
 
 // stopWaiting ends the wait for further copies of the jobs.

@@ -59,6 +59,7 @@ func (p *prober) lookEarly(ctx context.Context) error {
 
 // look reads all probes.
 func (p *prober) look(ctx context.Context) {
+	previous := p.at
 	p.at = p.clock.Now()
 	if p.profile.Guesses.Exclusive && !p.supervisor.program.Ended() {
 		return
@@ -67,10 +68,13 @@ func (p *prober) look(ctx context.Context) {
 	strike := ledger.Read(p.ledger, func(r *ledger.Records) string {
 		return fmt.Sprint(r.Current.Index, r.Current.Where, len(r.Instances))
 	})
-	aged := p.profile.Source.Jobs && p.course.Ahead > p.ahead && strike == p.strike
+	var agedSince time.Time
+	if p.profile.Source.Jobs && p.course.Ahead > p.ahead && strike == p.strike {
+		agedSince = previous
+	}
 	p.ahead, p.strike = p.course.Ahead, strike
 	for i, result := range p.results {
-		p.looks = append(p.looks, p.lookAt(ctx, i, result, aged))
+		p.looks = append(p.looks, p.lookAt(ctx, i, result, agedSince))
 	}
 	p.took, p.shown = p.since(p.at), history.Counts{}
 	p.begun = history.Counts{}
@@ -87,7 +91,7 @@ func (p *prober) look(ctx context.Context) {
 	}
 }
 
-func (p *prober) lookAt(ctx context.Context, index int, result *probeResult, aged bool) history.Look {
+func (p *prober) lookAt(ctx context.Context, index int, result *probeResult, agedSince time.Time) history.Look {
 	look := history.Look{Time: p.at, Probe: index}
 	count := published
 	if p.scouts {
@@ -97,7 +101,7 @@ func (p *prober) lookAt(ctx context.Context, index int, result *probeResult, age
 		p.ledger.With(func(r *ledger.Records) { r.Looking(mayCall) })
 		rows, err := p.read(ctx, result.probe)
 		p.ledger.With(func(r *ledger.Records) { r.Looking(false) })
-		if allExpired := len(result.counts) > 0 && (aged || len(result.expired) > 0); allExpired && errors.Is(err, probe.ErrNothingYet) {
+		if allExpired := len(result.counts) > 0 && (!agedSince.IsZero() || len(result.expired) > 0); allExpired && errors.Is(err, probe.ErrNothingYet) {
 			err = nil
 		}
 		if result.err, look.Failed = err, err != nil; look.Failed {
@@ -107,7 +111,7 @@ func (p *prober) lookAt(ctx context.Context, index int, result *probeResult, age
 		count = func(r *ledger.Records) history.Counts { return r.Matcher.Count(rows) }
 	}
 	p.ledger.With(func(r *ledger.Records) {
-		counts := result.withExpired(count(r), aged)
+		counts := result.withExpired(count(r), func(number string) bool { return r.Untouched(number, agedSince) })
 		look.Changed, result.counts = counts.ChangedSince(result.counts), counts
 		if look.Changed != nil && r.Moved.Before(p.at) {
 			if p.course.Stage == history.Baseline {
@@ -119,10 +123,10 @@ func (p *prober) lookAt(ctx context.Context, index int, result *probeResult, age
 	return look
 }
 
-// withExpired adds the expired rows to new counts. With aged, all missing rows have expired.
-func (r *probeResult) withExpired(counts history.Counts, aged bool) history.Counts {
+// withExpired adds the expired rows to new counts. aged says whether the missing rows of a message have expired.
+func (r *probeResult) withExpired(counts history.Counts, aged func(number string) bool) history.Counts {
 	for number, was := range r.counts {
-		if gone := was - counts[number]; aged && gone > r.expired[number] {
+		if gone := was - counts[number]; gone > r.expired[number] && aged(number) {
 			r.expired[number] = gone
 		}
 		if r.expired[number] > 0 {

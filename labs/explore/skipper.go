@@ -41,9 +41,9 @@ func (s *skipper) review() {
 		c.Why = history.RealTime
 	case s.time.Err() != nil:
 		c.Why = "the clock cannot be moved: " + s.time.Err().Error()
-	case s.profile.Source.Jobs && queue == "":
+	case s.profile.Source.Jobs && queue == "" && !s.fence.Sealed():
 		c.Why = "no job has arrived"
-	case s.profile.Source.Jobs && !s.fence.Serves(queue):
+	case queue != "" && !s.fence.Serves(queue):
 		c.Why = "the jobs come from " + queue + ", which mqlab has not started"
 	case !s.profile.Source.Jobs && foreign != "":
 		c.Why = foreign + " keeps real time"

@@ -83,6 +83,24 @@ var workers = map[string]worker{
 	"worker-with-expiring-rows": {only: "on delivery", run: func(q jobQueue) {
 		q.each(q.acking(func(id string) error { return q.Set(q.ctx, "done:"+id, 1, 2*lease).Err() }))
 	}},
+	"worker-cleans-up": {only: `before script "Finish`, cause: skipped, run: func(q jobQueue) {
+		q.each(q.acking(func(id string) error {
+			if os.Remove("done/"+id) == nil { // takes the file for the remains of a failed attempt
+				return nil
+			}
+			return tryStore(id)
+		}))
+	}},
+	"worker-requeues-in-two-steps": {only: "before create …/done", cause: lost("never-returned"), run: func(q jobQueue) {
+		for job, err := q.LPop(q.ctx, "working").Result(); err == nil; job, err = q.LPop(q.ctx, "working").Result() {
+			q.RPush(q.ctx, "jobs", job)
+		}
+		for {
+			job := must(q.BLMove(q.ctx, "jobs", "working", "LEFT", "RIGHT", 0).Result())
+			store(idOf(job))
+			q.LRem(q.ctx, "working", 1, job)
+		}
+	}},
 	"worker-calls-out": {only: "on delivery", run: func(q jobQueue) {
 		if c, err := new(net.Dialer).DialContext(q.ctx, "tcp", os.Getenv("OTHER")); err == nil {
 			check(c.Close())

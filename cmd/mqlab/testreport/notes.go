@@ -49,6 +49,7 @@ func (t *Test) Notes() []string {
 	for _, server := range c.Refused {
 		s.add(true, "mqlab refused a connection to %s; if that server is for tests, add --reach %[1]s", server)
 	}
+	s.add(c.Refused != nil && p.Jobs.Server == "", "if that server has the queue, let --server stand in for it on the same port")
 	s.add(p.Source.Jobs && !p.Clock.Skips && p.Jobs.Server != "",
 		"mqlab has waited in real time, up to %s for each lease (--wait), because %s", p.Clock.Wait, p.Clock.Why)
 	r := t.History.Reproduction

@@ -56,7 +56,7 @@ func (r *Records) fetched(server string, numbers []string, by *Instance) {
 			again, m.Redelivered = "true", m.Redelivered || m.trial.Struck()
 		}
 		m.Deliveries, m.Owed, m.DeliveredIn = m.Deliveries+1, max(0, m.Owed-1), r.Current
-		m.Place, m.trace.requests = history.Place{}, map[string]bool{}
+		m.Place, m.trace.requests, m.trace.touched = history.Place{}, map[string]bool{}, now
 		by.desk.take(m, now)
 		r.noteEach([]string{n}, by, "received", "redelivered", again)
 	}
@@ -81,6 +81,9 @@ func (r *Records) ofWorker(m moment.Moment, data []byte, by *Instance) (_ moment
 		if poll = r.toQueue(m, data, by); m.Chore && (m.HTTP() || m.Rest) {
 			d.assemble(m, data)
 		}
+	}
+	for _, n := range m.Numbers {
+		r.messages[n].trace.touched = r.config.Clock.Now()
 	}
 	name := m.Name() + "\n" + cmp.Or(append(m.Numbers, "")...)
 	if !d.resting && !d.seen[name] && !poll && !m.Log && len(d.seen) < timing.MostJobSteps {
@@ -144,6 +147,12 @@ func (r *Records) Rest(delivery time.Time) bool {
 	}
 	r.Advanced = r.config.Clock.Now()
 	return true
+}
+
+// Untouched reports whether no worker has got or mentioned a job since a time.
+func (r *Records) Untouched(number string, since time.Time) bool {
+	m := r.messages[number]
+	return m != nil && m.trace.touched.Before(since)
 }
 
 // Resting reports whether a worker has come to rest, and has had no job since. It needs the lock.

@@ -40,6 +40,7 @@ type trace struct {
 	effects map[Effect]bool
 	// requests holds the requests to a job queue since the latest delivery, and whether each is a chore.
 	requests map[string]bool
+	touched  time.Time // when a worker last got or mentioned the job
 }
 
 // Effect is a kind of write.

@@ -106,7 +106,7 @@ func around(m moment.Moment, first, last, messages int) (faults []Fault) {
 type Recovery struct {
 	Fault    Fault
 	Line     moment.Line // from the instance's start
-	First    bool        // the crash came before the first step
+	Point    int         // see history.Trial
 	Starting int         // how many changes came before the subscription
 }
 
@@ -116,7 +116,7 @@ type Recovery struct {
 func SecondKills(p *history.Profile, starts []moment.Line, recoveries []Recovery) (faults, mended []Fault) {
 	tried, usual := map[string]bool{}, changes(steady(p, p.One))
 	// A new instance may connect with its first message. The first crash has left nothing else to do.
-	if len(recoveries) > 0 && recoveries[0].First {
+	if len(recoveries) > 0 && recoveries[0].Point == 1 {
 		first := slices.DeleteFunc(steady(p, recoveries[0].Line), p.Bookkeeping) // a job queue has recovered the job
 		for pattern, n := range changes(first[first.Arrival()+1:]) {
 			usual[pattern] = max(usual[pattern], n)
@@ -128,7 +128,9 @@ func SecondKills(p *history.Profile, starts []moment.Line, recoveries []Recovery
 			r.Line = slices.Concat(r.Line[:delivery], steady(p, r.Line[delivery:]))
 		}
 		points := r.unusual(leastOf(starts), maps.Clone(usual))
-		course := fmt.Sprint(r.Line.Arrival() >= 0) // tells two kinds of recovery apart
+		// The probe shows a job that a queue's recovery has lost only if the work is still undone.
+		undone := p.Source.Jobs && r.Point <= endOfWork(p, p.One.Steps())+1
+		course := fmt.Sprint(r.Line.Arrival() >= 0, undone) // tells two kinds of recovery apart
 		for _, i := range points {
 			course += "\n" + r.Line[i].Pattern()
 		}

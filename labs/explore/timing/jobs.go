@@ -15,6 +15,8 @@ const (
 	RealWait = 2 * time.Minute
 	// leasePercent lengthens a measured lease. A sweeper may just have missed the job.
 	leasePercent = 50
+	// Tail follows the longest wait of a last look.
+	Tail = 5 * time.Minute
 	// usualAttempts is the default limit of SQS's redrive policy.
 	usualAttempts = 10
 	// CopyWait is the wait for the second copy of a job, which the queue may have dropped.
