@@ -20,6 +20,17 @@ func (m Moment) Clocked(data []byte) bool {
 	return slices.Contains([]string{"create", "rename", "mark", Push}, m.Verb)
 }
 
+// timedStatement matches SQL that compares a time with the server's clock, or computes a time from it.
+var timedStatement = lazy(`(?i)[<>]=?\s*\(?\s*(now\(\)|current_timestamp)|(now\(\)|current_timestamp)\s*[-+<>]`)
+
+// Expires reports whether a request is known to set or to check an expiry on the server's clock.
+func Expires(data []byte) bool {
+	if RedisCommands(data) != nil {
+		return timedCommand().Match(data)
+	}
+	return timedStatement().Match(data)
+}
+
 // Scripts counts the Redis scripts that a request calls by their hashes, and those whose texts it has.
 func Scripts(data []byte) (hashes, texts int) {
 	for _, words := range RedisCommands(data) {

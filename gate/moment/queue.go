@@ -55,7 +55,7 @@ func pipeline(data []byte) string {
 }
 
 // graveyard matches the name of a place for failed jobs.
-var graveyard = lazy(`(?i)(?:^|[^a-z])(?:dead|dlq|failed|archived|discarded)(?:$|[^a-z]|letter)`)
+var graveyard = lazy(`(?i)(?:^|[^a-z])(?:dead|dlq|failed|archived|discarded|poison|parked)(?:$|[^a-z]|letter)`)
 
 // The requests that can put a job somewhere: by its ID, and together with its number.
 var (

@@ -75,6 +75,20 @@ func TestClocked(t *testing.T) {
 	}
 }
 
+func TestExpires(t *testing.T) {
+	for data, want := range map[string]bool{
+		string(resp("SET|lock|1|NX|EX|5")):                    true,
+		string(resp("SADD|seen|1")):                           false,
+		"UPDATE locks SET owner = 1 WHERE until < now()":      true,
+		"INSERT INTO locks VALUES (NOW() + interval '1 min')": true,
+		"INSERT INTO payments VALUES (1, now())":              false,
+	} {
+		if Expires([]byte(data)) != want {
+			t.Errorf("%q has an expiry: want %t", data, want)
+		}
+	}
+}
+
 func FuzzRequestsToAQueue(f *testing.F) {
 	f.Add(resp("MULTI", "EVALSHA|ab|9|failed", "LMOVE", "SCRIPT|LOAD", `RPUSH|jobs|{"id": 42}`))
 	f.Fuzz(func(t *testing.T, data []byte) {

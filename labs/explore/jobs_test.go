@@ -49,8 +49,11 @@ func newWorkerTest(t *testing.T, name string, env ...string) *Test {
 	sc.Product, sc.Message, sc.Destination = brokers.NoProduct, "", brokers.Destination{}
 	sc.Send = fmt.Sprintf(`redis-cli -p %s RPUSH jobs '{"id": "order-{n}"}'`, port)
 	sc.Test.Servers = []string{port + ": redis-server --bind 127.0.0.1 --port {port} --save ''"}
-	if name == "worker-with-expiring-rows" {
+	switch name {
+	case "worker-with-expiring-rows":
 		sc.Test.Probe = "redis://" + address + ": KEYS done:*"
+	case "worker-swallows-in-the-queue":
+		sc.Test.Probe = "exec: redis-cli -p $((" + port + " - 1 + 1)) SMEMBERS paid" // names no server
 	}
 	test.Driver, test.Broker, test.Protocol = brokers.None{}, brokers.None{}, wire.NoProtocol()
 	test.Setup.Choice = history.Choice{Strict: []fault.Hazard{workers[name].strict}}
@@ -139,5 +142,17 @@ func TestJobsFromTheUsersServerGetRealTime(t *testing.T) {
 	}
 	if h := expect(t, test, safe).History; warned != address || h.Course.Ahead > 0 {
 		t.Errorf("the warning names %q, and the clock has skipped %s", warned, h.Course.Ahead)
+	}
+}
+
+func TestServerThatGoesAwayEndsTheTest(t *testing.T) {
+	t.Parallel()
+	test := newWorkerTest(t, "worker-idempotent")
+	port, _, _ := strings.Cut(test.Lab.Scenario.Test.Servers[0], ":")
+	test.Lab.Scenario.Timeout = source.Duration(time.Hour)
+	test.Lab.Scenario.Send = "redis-cli -p " + port + " SHUTDOWN NOSAVE # {n}"
+	test.Lab.Scenario.Test.RealTime = true
+	if _, err := test.Run(t.Context()); err == nil || !strings.Contains(err.Error(), "has gone away") {
+		t.Errorf("the error is %v", err)
 	}
 }

@@ -118,7 +118,7 @@ func (w *wait) nextSkip(st ledger.State) time.Duration {
 	if o.stepped.IsZero() || st.Fetched.After(o.fetched) && o.resets < max(timing.Circling, w.window.Deliveries) {
 		o.fetched, o.stepped, o.resets = st.Fetched, now, o.resets+1
 	}
-	return timing.Skip(now.Sub(o.stepped))
+	return min(timing.Skip(now.Sub(o.stepped)), timing.NearLease(w.profile, now.Sub(o.began)))
 }
 
 // tail returns the rest of the small skips that follow the longest wait. A sweeper may run only on a

@@ -140,6 +140,7 @@ func (p *profiler) observeOne(ctx context.Context, w timing.Window) (err error) 
 	p.profile.One, err = p.sample(ctx, 1, w)
 	p.profile.Guesses.Inbox = plan.HasInbox(p.profile.One)
 	if p.profile.Source.Jobs {
+		p.profile.Jobs.Probed = p.prober.reads(p.profile.Jobs.Server, "")
 		p.profile.Lag = plan.AfterTheWork(p.profile)
 	}
 	return cmp.Or(err, p.refused())

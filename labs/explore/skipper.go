@@ -34,7 +34,7 @@ func (s *skipper) review() {
 	c := history.Clock{}
 	var queue, foreign string
 	s.ledger.With(func(r *ledger.Records) {
-		queue, foreign, s.profile.Jobs.JSON = r.Queue.Server, r.Clocks.Foreign(), r.Queue.JSON
+		queue, foreign, s.profile.Jobs.JSON = r.Queue.Server, s.foreignClock(r), r.Queue.JSON
 	})
 	switch {
 	case s.time == nil:
@@ -45,8 +45,8 @@ func (s *skipper) review() {
 		c.Why = "no job has arrived"
 	case queue != "" && !s.fence.Serves(queue):
 		c.Why = "the jobs come from " + queue + ", which mqlab has not started"
-	case !s.profile.Source.Jobs && foreign != "":
-		c.Why = foreign + " keeps real time"
+	case foreign != "":
+		c.Why = "the program depends on the clock of " + foreign
 	default:
 		c.Skips = true
 	}
@@ -57,6 +57,20 @@ func (s *skipper) review() {
 		s.progress(Progress{Phase: UsersQueue, Name: queue})
 	}
 	s.profile.Clock, s.profile.Jobs.Server = c, queue
+}
+
+// foreignClock returns a server or a file that rules out a skip, or "". A worker would wait for minutes
+// without skips, so only a known expiry counts for a worker.
+func (s *skipper) foreignClock(r *ledger.Records) string {
+	if !s.profile.Source.Jobs {
+		return r.Clocks.Foreign()
+	}
+	for _, server := range r.Clocks.Expiring {
+		if !s.fence.Serves(server) {
+			return server
+		}
+	}
+	return ""
 }
 
 // now returns the program's time.

@@ -3,11 +3,13 @@ package explore
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/probe"
 	"github.com/mqlab/mqlab/labs/servers"
 )
@@ -46,6 +48,25 @@ func (s *surroundings) start(ctx context.Context, sc labs.Scenario) (context.Con
 	err := s.Start(ctx, &test, patienceOf(&sc))
 	test.Env, sc.Test = slices.Concat(test.Env, s.Env()), &test
 	return probe.Through(ctx, s.Fence, s.Clock, s.Env()), &sc, err
+}
+
+// whileServed returns a context that ends when a server has gone away. stop ends the watch.
+func (s *surroundings) whileServed(ctx context.Context) (_ context.Context, stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var watch sync.WaitGroup
+	watch.Go(func() {
+		defer cancel()
+		for ctx.Err() == nil && s.Check(ctx) == nil {
+			select {
+			case <-ctx.Done():
+			case <-time.After(timing.CheckServers):
+			}
+		}
+	})
+	return ctx, func() {
+		cancel()
+		watch.Wait()
+	}
 }
 
 // enclose puts the programs of a launcher on the clock and behind the fence.

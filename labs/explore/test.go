@@ -57,7 +57,9 @@ func (t *Test) perform(ctx context.Context, command []string, reserve func(int64
 	if err != nil {
 		return nil, err
 	}
-	result, err := t.engine(sc, around, command, reserve).Run(ctx)
+	served, stop := around.whileServed(ctx)
+	result, err := t.engine(sc, around, command, reserve).Run(served)
+	stop()
 	if gone := around.Check(ctx); gone != nil {
 		return nil, gone
 	}

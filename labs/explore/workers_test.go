@@ -101,6 +101,13 @@ var workers = map[string]worker{
 			q.LRem(q.ctx, "working", 1, job)
 		}
 	}},
+	"worker-swallows-in-the-queue": {only: "error at", cause: lost("error-swallowed"), run: func(q jobQueue) {
+		q.each(q.acking(func(id string) error {
+			err := tryStore(id)
+			q.Eval(q.ctx, "-- Pay\nredis.call('SADD', 'paid', ARGV[1])", nil, id)
+			return err
+		}))
+	}},
 	"worker-calls-out": {only: "on delivery", run: func(q jobQueue) {
 		if c, err := new(net.Dialer).DialContext(q.ctx, "tcp", os.Getenv("OTHER")); err == nil {
 			check(c.Close())
@@ -117,7 +124,7 @@ type jobQueue struct {
 }
 
 func openJobQueue() jobQueue {
-	return jobQueue{redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS")}), context.Background(), lease}
+	return jobQueue{redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS"), MaxRetries: -1}), context.Background(), lease}
 }
 
 const fetchJob = `-- Fetch a job

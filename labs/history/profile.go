@@ -66,6 +66,7 @@ type Traits struct {
 type Jobs struct {
 	Server string `json:"server,omitempty"` // has delivered the first job
 	JSON   bool   `json:"json,omitempty"`   // that job had its number in JSON
+	Probed bool   `json:"probed,omitempty"` // a probe reads that server
 	// Lease is the longest time after which an unfinished job has come back, or 0.
 	Lease time.Duration `json:"lease,omitempty"`
 }
@@ -161,10 +162,11 @@ func (p *Profile) UsesServer() bool {
 }
 
 // Bookkeeping reports whether a moment seems to belong to the framework of a job queue. A request to
-// the queue's server may be the handler's work only if the handler changes nothing else.
+// the queue's server seems to be the handler's work if a probe reads that server, or if the handler
+// changes nothing else.
 func (p *Profile) Bookkeeping(m moment.Moment) bool {
 	elsewhere := func(o moment.Moment) bool { return o.Changes() && o.Target != p.Jobs.Server }
-	return m.Chore || m.Verb == moment.Send && m.Target == p.Jobs.Server && slices.ContainsFunc(p.One, elsewhere)
+	return m.Chore || m.Verb == moment.Send && m.Target == p.Jobs.Server && !p.Jobs.Probed && slices.ContainsFunc(p.One, elsewhere)
 }
 
 // Traced reports whether mqlab sees the program's writes.

@@ -2,13 +2,15 @@ package ledger
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/mqlab/mqlab/gate/moment"
 )
 
-// Clocks notes whether a consumer depends on time that mqlab cannot skip.
+// Clocks notes whether a program depends on time that mqlab cannot skip.
 type Clocks struct {
-	Polls int // counts the requests that may look for unfinished work
+	Polls    int      // counts the requests that may look for unfinished work
+	Expiring []string // the servers on which the program sets or checks an expiry
 
 	clocked  string // the first server or file with a clock of its own
 	scripted string // a server that runs scripts by their hashes
@@ -19,6 +21,9 @@ type Clocks struct {
 func (c *Clocks) note(m moment.Moment, data []byte, starting bool) {
 	if m.Polls(data) {
 		c.Polls++
+	}
+	if m.Verb == moment.Send && !slices.Contains(c.Expiring, m.Target) && moment.Expires(data) {
+		c.Expiring = append(c.Expiring, m.Target)
 	}
 	if c.clocked != "" || starting && m.Verb != moment.Send {
 		return

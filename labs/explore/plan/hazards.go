@@ -58,6 +58,7 @@ func Errors(p *history.Profile, c history.Choice) (faults []Fault, skipped int) 
 		}
 		faults = append(faults, errorAmidSix(p, steps[last]))
 	}
+	faults = append(faults, errorsInTheQueue(p)...)
 	for _, kind := range []*fault.Kind{fault.LoseAnswer, fault.Unavailable} {
 		steps := counted(ownWork(p), kind)
 		points, more := limit(c, decisive(steps), timing.MostOfAKind)

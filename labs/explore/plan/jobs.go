@@ -60,6 +60,18 @@ func queueCuts(p *history.Profile) (faults []Fault) {
 	return faults
 }
 
+// errorsInTheQueue returns errors at the writes that only seem to be bookkeeping. They mention the job,
+// so they may be its work.
+func errorsInTheQueue(p *history.Profile) (faults []Fault) {
+	steps := p.One.Steps()
+	for i, m := range steps {
+		if m.Changes() && !m.Rest && p.Bookkeeping(m) && len(faults) < timing.MostOfAKind {
+			faults = append(faults, at(failing(fault.FailWrite, 0), steps, i), at(failing(fault.LoseAnswer, 0), steps, i))
+		}
+	}
+	return faults
+}
+
 // claimRace returns the fault that gives a second worker the chance to fetch a job which the first
 // worker has read, and may not have claimed yet.
 func claimRace(p *history.Profile) []Fault {

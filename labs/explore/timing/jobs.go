@@ -76,6 +76,16 @@ func Skip(passed time.Duration) time.Duration {
 	return max(leastSkip, passed/skipShare).Truncate(time.Second)
 }
 
+// NearLease bounds a skip, so that a job comes back before a marker expires that lives a little longer.
+// The measured lease is up to a skip too long.
+func NearLease(p *history.Profile, passed time.Duration) time.Duration {
+	lease := p.Jobs.Lease
+	if passed > lease {
+		return p.Clock.Wait + Tail
+	}
+	return max(leastSkip, lease/creepShare, lease-lease/skipShare-passed).Truncate(time.Second)
+}
+
 // Stride is Skip for a consumer, whose client must exchange a heartbeat with the broker between two skips.
 func Stride(p *history.Profile, passed time.Duration) time.Duration {
 	longest := cmp.Or(p.Subscription.Silence, usualSilence) / silenceShare

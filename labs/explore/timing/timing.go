@@ -12,6 +12,8 @@ const (
 	SurveyEvery = 50 * time.Millisecond
 	// SurveyAfter is the silence before the first question. A busy program needs no question.
 	SurveyAfter = 20 * time.Millisecond
+	// CheckServers is the pause between two checks of the test's servers. Each check opens a connection.
+	CheckServers = 2 * time.Second
 	// lookEvery is the least pause between two looks, because a look may start a process.
 	lookEvery = 50 * time.Millisecond
 	// peekEvery is the same for a program with messages in hand, whose database a look may lock.
