@@ -50,7 +50,7 @@ type Work struct {
 	Survived bool `json:"survived,omitempty"` // the instance that acknowledged has outlived the trial
 	// Concluded is set if the worker has ended the latest delivery of a job as it ends a finished job.
 	Concluded bool `json:"concluded,omitempty"`
-	Crowded bool `json:"crowded,omitempty"` // the worker had other jobs too, whose requests look the same
+	Crowded   bool `json:"crowded,omitempty"`  // the worker had other jobs too, whose requests look the same
 	Orphaned  bool `json:"orphaned,omitempty"` // the worker has ended during that delivery
 	// Missed lists the writes that every message of the baseline run got, and this message never got.
 	Missed []string `json:"missed,omitempty"`
