@@ -60,7 +60,7 @@ func horizon(p *history.Profile, j jobs, window timing.Window, gaveUp bool) time
 	// In real time the later faults share the wait for a job that is done, or that has stayed away before.
 	shared := !p.Clock.Skips && !window.Last
 	switch {
-	case j.unfetched, j.missing && !(shared && gaveUp):
+	case j.unfetched, j.missing && (!shared || !gaveUp):
 		return p.Clock.Wait
 	case (window.Last || window.Ends > 0) && p.Clock.Skips: // a malformed job may use up its attempts
 		return p.Clock.Wait
