@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
@@ -164,12 +165,18 @@ func (s *server) await(ctx context.Context) (err error) {
 	return err
 }
 
-func freePort(ctx context.Context) (int, error) {
-	free, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
-	if err != nil {
-		return 0, err
+// freePort avoids the ports that the kernel hands out, because any connection could take such a port
+// while the server starts.
+func freePort(ctx context.Context) (port int, err error) {
+	const first, count, attempts = 20_000, 12_000, 100
+	for range attempts {
+		var free net.Listener
+		port = first + rand.IntN(count)
+		if free, err = new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:"+strconv.Itoa(port)); err == nil {
+			return port, free.Close()
+		}
 	}
-	return free.Addr().(*net.TCPAddr).Port, free.Close()
+	return 0, err
 }
 
 func accepts(ctx context.Context, port int) bool {
