@@ -84,9 +84,7 @@ func (g *Group) serve(ctx context.Context, wanted labs.Server, test *labs.Test) 
 		return err
 	}
 	if strings.Contains(s.command, labs.PortPlaceholder) && g.Fence != nil && launch.Traceable() == nil {
-		if s.listen, err = freePort(ctx); err != nil {
-			return fmt.Errorf("find a free port: %w", err)
-		}
+		s.listen = freePort(ctx)
 	}
 	if accepts(ctx, s.listen) || slices.ContainsFunc(g.servers, func(other *server) bool { return other.port == s.port }) {
 		return fmt.Errorf("port %d is in use, so the program would reach another server; "+
@@ -166,17 +164,15 @@ func (s *server) await(ctx context.Context) (err error) {
 }
 
 // freePort avoids the ports that the kernel hands out, because any connection could take such a port
-// while the server starts.
-func freePort(ctx context.Context) (port int, err error) {
-	const first, count, attempts = 20_000, 12_000, 100
-	for range attempts {
-		var free net.Listener
-		port = first + rand.IntN(count)
-		if free, err = new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:"+strconv.Itoa(port)); err == nil {
-			return port, free.Close()
+// while the server starts. It does not listen on the port, because a child that is being forked would
+// keep the listener open for a moment.
+func freePort(ctx context.Context) int {
+	const first, count = 20_000, 12_000
+	for {
+		if port := first + rand.IntN(count); !accepts(ctx, port) {
+			return port
 		}
 	}
-	return 0, err
 }
 
 func accepts(ctx context.Context, port int) bool {

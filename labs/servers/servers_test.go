@@ -2,7 +2,7 @@ package servers
 
 import (
 	"fmt"
-	"net"
+	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -13,15 +13,9 @@ import (
 // start returns a group with a server that is a child of its shell.
 func start(t *testing.T) *Group {
 	t.Helper()
-	free, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	port := free.Addr().(*net.TCPAddr).Port
-	_ = free.Close()
 	g := new(Group)
 	t.Cleanup(g.Stop)
-	server := fmt.Sprintf("%d: python3 -m http.server --bind 127.0.0.1 %[1]d; true", port)
+	server := fmt.Sprintf("%d: python3 -m http.server --bind 127.0.0.1 %[1]d; true", freePort(t.Context()))
 	if err := g.Start(t.Context(), &labs.Test{Servers: []string{server}}, time.Minute); err != nil {
 		t.Fatal(err)
 	}
@@ -40,5 +34,24 @@ func TestServerEndsWithItsLeashAndIsMissed(t *testing.T) {
 	}
 	if err := g.Check(t.Context()); err == nil || !strings.Contains(err.Error(), "has gone away") {
 		t.Errorf("the check returns %v", err)
+	}
+}
+
+func TestFreePortStaysFreeWhileProcessesStart(t *testing.T) {
+	started := make(chan error, 1)
+	go func() {
+		var err error
+		for i := 0; i < 300 && err == nil; i++ {
+			err = exec.CommandContext(t.Context(), "true").Run()
+		}
+		started <- err
+	}()
+	for len(started) == 0 {
+		if port := freePort(t.Context()); accepts(t.Context(), port) {
+			t.Errorf("port %d accepts a connection", port)
+		}
+	}
+	if err := <-started; err != nil {
+		t.Fatal(err)
 	}
 }
