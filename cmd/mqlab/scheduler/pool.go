@@ -15,7 +15,8 @@ import (
 
 // Pool holds the brokers of a command. Labs of the same product share a broker, which is opened on
 // first use and reopened if it dies. A lab that acts on the broker's process gets a dedicated
-// broker. The caller sets all exported fields, and must call Close.
+// broker. That broker is not shared afterwards, because an idle broker soon uses more CPU time than
+// a start. The caller sets all exported fields, and must call Close.
 type Pool struct {
 	Opener    *compose.Opener // also prints the pool's notes
 	Choices   []compose.Choice

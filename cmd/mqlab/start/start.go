@@ -15,7 +15,8 @@ import (
 
 const variable = "HOST_PROC"
 
-// gcPercent replaces Go's default of 100, with which the first collection starts at 4 MB.
+// gcPercent replaces Go's default of 100, with which the first collection starts at 4 MB. GOMAXPROCS=1
+// and a prefaulted heap give no measurable gain.
 const gcPercent = 400
 
 func init() {
