@@ -14,6 +14,7 @@ has initdb || compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || miss
 has redis-server || missing+=(redis-server)
 has mariadbd || has /usr/sbin/mariadbd || missing+=(mariadb-server) # for the tests of probes
 has python3 || missing+=(python3)   # for the gate's Python client
+/usr/bin/python3 -c 'import pika' 2>/dev/null || missing+=(python3-pika) # for the lesson in the manual
 has curl || missing+=(curl)         # for the tests of --request
 has node || missing+=(nodejs)       # for the tracer's tests
 has ruby || missing+=(ruby)         # for the tests of the clock
