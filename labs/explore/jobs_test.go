@@ -156,3 +156,11 @@ func TestServerThatGoesAwayEndsTheTest(t *testing.T) {
 		t.Errorf("the error is %v", err)
 	}
 }
+
+// The attempts at the malformed job take longer together than a single wait.
+func TestMalformedJobCirclesInRealTime(t *testing.T) {
+	t.Parallel()
+	test := newWorkerTest(t, "worker-circles", "LEASE=1s")
+	test.Lab.Scenario.Test.Wait, test.Lab.Scenario.Test.RealTime = source.Duration(6*time.Second), true
+	expect(t, test, notSafe).expectCauses(t, workers["worker-circles"].cause)
+}

@@ -62,7 +62,7 @@ func horizon(p *history.Profile, j jobs, window timing.Window, gaveUp bool) time
 	switch {
 	case j.unfetched, j.missing && (!shared || !gaveUp):
 		return p.Clock.Wait
-	case (window.Last || window.Ends > 0) && p.Clock.Skips: // a malformed job may use up its attempts
+	case window.Ends > 0, window.Last && p.Clock.Skips: // a malformed job may use up its attempts
 		return p.Clock.Wait
 	case window.Leases && j.disturbed && !shared:
 		return timing.Return(p)
@@ -96,7 +96,7 @@ func (w *wait) outwaited(ctx context.Context, st ledger.State) (over bool, _ *hi
 		w.profile.Jobs.Lease = max(w.profile.Jobs.Lease, passed)
 	}
 	o.stranded = j.stranded
-	left := horizon(w.profile, j, w.window, w.gaveUp) - passed
+	left := horizon(w.profile, j, w.window, w.gaveUp) - w.spent(st, passed)
 	if left <= 0 && w.window.Last && passed >= history.LongestLease {
 		left = w.tail()
 	}
@@ -109,6 +109,15 @@ func (w *wait) outwaited(ctx context.Context, st ledger.State) (over bool, _ *hi
 		return true, w.describe(st, passed, w.trials...), nil
 	}
 	return true, nil, nil
+}
+
+// spent returns the part of the horizon that has passed. Real time is too short for all attempts at a
+// malformed job, so each attempt gets the whole horizon.
+func (w *wait) spent(st ledger.State, passed time.Duration) time.Duration {
+	if w.window.Ends > 0 && !w.profile.Clock.Skips {
+		return min(passed, w.since(st.Fetched))
+	}
+	return passed
 }
 
 // nextSkip begins with small skips again after a redelivery, which starts new timers. The number of

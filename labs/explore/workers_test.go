@@ -3,6 +3,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -67,7 +68,7 @@ var workers = map[string]worker{
 		})
 	}},
 	"worker-circles": {only: "truncated", strict: fault.Malformed, cause: cause{"circles", hangs.outcome}, run: func(q jobQueue) {
-		q.lease = time.Minute
+		q.lease = must(time.ParseDuration(cmp.Or(os.Getenv("LEASE"), "1m")))
 		q.each(func(job string) {
 			if json.Valid([]byte(job)) {
 				q.acking(tryStore)(job)
