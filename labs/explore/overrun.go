@@ -42,8 +42,13 @@ func (a overlap) outlastBroker(ctx context.Context) error {
 		}
 		s.skip(ctx, min(timing.Skip(passed), left.Truncate(time.Second)))
 	}
-	a.ledger.With(func(*ledger.Records) { a.trial.Held = a.profile.Subscription.Lease })
-	return a.Race(ctx)
+	err := a.Race(ctx)
+	a.ledger.With(func(*ledger.Records) {
+		if a.redelivered() {
+			a.trial.Held = a.profile.Subscription.Lease
+		}
+	})
+	return err
 }
 
 // creep skips time in small steps until the message of a held instance comes again. held is the time
