@@ -32,8 +32,9 @@ func companions(program string, main cause) []cause {
 	if program == "duplicate-without-event" { // has two defects
 		return []cause{eventLost}
 	}
-	// An early ack may also come after SIGTERM, or for a redelivery.
-	early := []cause{ackedAtStop, skipped}
+	// An early ack may also come after SIGTERM, or for a redelivery. A kill after the ack may also overtake
+	// a write that another thread has just begun.
+	early := []cause{ackedAtStop, skipped, lost("not-shown")}
 	return map[cause][]cause{
 		ackedEarly:     early,
 		committedEarly: early,
