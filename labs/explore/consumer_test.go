@@ -50,7 +50,7 @@ func TestMain(m *testing.M) {
 		return
 	}
 	c := consumer{dial(cmp.Or(os.Getenv("ADDRESS"), "localhost"))}
-	if run, ok := sweepers[name]; ok {
+	if run, ok := sleepers[name]; ok {
 		run(c)
 		return
 	}

@@ -20,6 +20,7 @@ type Proxy interface {
 	Outsider() bool
 	Drained(ctx context.Context) error
 	Sever() int
+	Vacant() bool
 	Away(away bool)
 }
 
