@@ -54,12 +54,25 @@ func readConfig(path string, given *pflag.FlagSet) (tests []*testFlags, err erro
 			return nil, usage("%w (in the test %s)", err, e.Key)
 		}
 		if tests = append(tests, f); err != nil {
-			wrong.At(e.Place, "%v", err)
+			wrong.At(placeOf(err, e), "%v", err)
 		} else if wrong.Err() != nil && file.OddSpace() != nil {
 			return nil, file.OddSpace()
 		}
 	}
 	return tests, wrong.Err()
+}
+
+// blamedKey matches the beginning of an error about a single key.
+var blamedKey = regexp.MustCompile(`^(?:--|test: )([a-z-]+)`)
+
+// placeOf returns the place of the key that an error of a whole test is about, or the test's place.
+func placeOf(err error, test source.Entry) source.Place {
+	if key := blamedKey.FindStringSubmatch(err.Error()); key != nil {
+		if value := test.Value.Get(key[1]); value != nil {
+			return value.Place
+		}
+	}
+	return test.Place
 }
 
 // isComplete reports whether a test is valid without the flags of the command line.
@@ -128,10 +141,15 @@ func (f *testFlags) set(flags *pflag.FlagSet, e source.Entry) error {
 		if isList {
 			return errors.New("expected a single value, not a list")
 		}
-		err = value.Set(words[0])
+		if err = value.Set(words[0]); err != nil && forms[value.Type()] != "" {
+			return fmt.Errorf("expected %s, not %q", forms[value.Type()], words[0])
+		}
 	}
 	return err
 }
+
+// forms describes the values of the flag types whose errors come from Go's library.
+var forms = map[string]string{"bool": "true or false", "int": "a whole number", "duration": "a duration with its unit, such as 90s"}
 
 // wordsOf returns a single value or the values of a list.
 func wordsOf(n source.Node) (words []string, err error) {
