@@ -172,8 +172,25 @@ func (a *attempt) LoseConfirm(ctx context.Context) error {
 }
 
 func (a *attempt) Endure(ctx context.Context) (err error) {
-	a.trial.Stall, err = a.waiter.await(ctx, timing.Malformed(a.profile, a.counts(a.trial)), a.trial)
+	t, w := a.trial, timing.Malformed(a.profile, a.counts(a.trial))
+	if t.Stall, err = a.waiter.await(ctx, w, t); err == nil && w.Patience > 0 && a.onlyAcksAreLate(ctx) {
+		w.Patience = 0
+		t.Stall, err = a.waiter.await(ctx, w, t)
+	}
 	return err
+}
+
+// onlyAcksAreLate reports whether a stalled program has settled the malformed message, and has done the
+// work of all others.
+func (a *attempt) onlyAcksAreLate(ctx context.Context) bool {
+	t := a.trial
+	if t.Stall == nil || a.profile.Source.Jobs {
+		return false
+	}
+	a.prober.look(ctx)
+	return a.prober.done(t) && !ledger.Read(a.ledger, func(*ledger.Records) bool {
+		return slices.ContainsFunc(t.Messages, func(m *ledger.Message) bool { return m.Malformed && m.Owed > 0 })
+	})
 }
 
 func (a *attempt) Rewind(ctx context.Context) error {

@@ -24,6 +24,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
 // hazardProgram is a consumer that a single hazard decides. Without a cause it survives the hazard.
@@ -292,6 +293,14 @@ func TestConditionLeavesTheVerdict(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestLateAckIsNotBlamedOnAMalformedMessage(t *testing.T) {
+	t.Parallel()
+	test := newTest(t, "acks-late-after-bad-json")
+	jsonBody(&test.Lab.Scenario)
+	test.Setup.Choice = history.Choice{Only: []string{"truncated"}}
+	expect(t, test, safe).expectCauses(t, none)
 }
 
 // The failure is repeated after the malformed message, which must be gone by then.

@@ -3,6 +3,7 @@
 package explore
 
 import (
+	"encoding/json"
 	"os"
 	"strings"
 	"sync"
@@ -26,6 +27,18 @@ var sleepers = map[string]func(consumer){
 			})
 			time.Sleep(must(time.ParseDuration(os.Getenv("DELAY"))))
 		}
+	},
+	"acks-late-after-bad-json": func(c consumer) {
+		var delay time.Duration
+		c.each(10, func(o order) {
+			if !json.Valid(o.Body) {
+				delay = 12 * time.Second
+				o.ack()
+				return
+			}
+			store(strings.Trim(o.id, `"`))
+			time.AfterFunc(delay, o.ack)
+		})
 	},
 	"sweeps-a-file": func(c consumer) {
 		var mu sync.Mutex
