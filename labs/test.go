@@ -114,6 +114,7 @@ type Strike struct {
 	Delay       source.Duration `json:"delay,omitempty" jsonschema:"strike this long after the moment, or before the next moment if that comes first"`
 	Acked       bool            `json:"acked,omitempty" jsonschema:"count only writes about a message that the program has acknowledged"`
 	Starting    bool            `json:"starting,omitempty" jsonschema:"count the moments from the start of a fresh instance"`
+	Fetching    bool            `json:"fetching,omitempty" jsonschema:"also count the requests by which a worker fetches a job, before the delivery"`
 	Anew        bool            `json:"anew,omitempty" jsonschema:"start the count of nth again with each message"`
 	Slow        bool            `json:"slow,omitempty" jsonschema:"hold the writes for the first message while the other threads run, so that an ack can overtake a write"`
 	SlowPublish bool            `json:"slow-publish,omitempty" jsonschema:"hold the publishes for the first message, so that an ack can overtake a publish"`

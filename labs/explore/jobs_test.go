@@ -50,6 +50,8 @@ func newWorkerTest(t *testing.T, name string, env ...string) *Test {
 	sc.Send = fmt.Sprintf(`redis-cli -p %s RPUSH jobs '{"id": "order-{n}"}'`, port)
 	sc.Test.Servers = []string{port + ": redis-server --bind 127.0.0.1 --port {port} --save ''"}
 	switch name {
+	case "worker-pops-an-id", "worker-moves-an-id":
+		sc.Send = fmt.Sprintf(`redis-cli -p %s EVAL %s 0 '{"id": "order-{n}"}'`, port, storeJob)
 	case "worker-with-expiring-rows":
 		sc.Test.Probe = "redis://" + address + ": KEYS done:*"
 	case "worker-swallows-in-the-queue":

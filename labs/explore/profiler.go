@@ -142,6 +142,7 @@ func (p *profiler) observeOne(ctx context.Context, w timing.Window) (err error) 
 	if p.profile.Source.Jobs {
 		p.profile.Jobs.Probed = p.prober.reads(p.profile.Jobs.Server, "")
 		p.profile.Lag = plan.AfterTheWork(p.profile)
+		p.ledger.With(func(r *ledger.Records) { p.profile.Jobs.Fetch = slices.Clone(r.Queue.Fetch) })
 	}
 	return cmp.Or(err, p.refused())
 }

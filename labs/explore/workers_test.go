@@ -102,6 +102,12 @@ var workers = map[string]worker{
 			q.LRem(q.ctx, "working", 1, job)
 		}
 	}},
+	"worker-pops-an-id": {only: "while fetching", cause: lost("never-returned"), run: func(q jobQueue) {
+		q.eachID(func() string { return q.LPop(q.ctx, "ids").Val() })
+	}},
+	"worker-moves-an-id": {only: "while fetching", run: func(q jobQueue) {
+		q.eachID(func() string { return q.LMove(q.ctx, "ids", "working", "LEFT", "LEFT").Val() })
+	}},
 	"worker-swallows-in-the-queue": {only: "error at", cause: lost("error-swallowed"), run: func(q jobQueue) {
 		q.each(q.acking(func(id string) error {
 			err := tryStore(id)
@@ -140,6 +146,23 @@ func (q jobQueue) each(handle func(job string)) {
 			handle(job)
 		} else {
 			time.Sleep(time.Second)
+		}
+	}
+}
+
+// storeJob is the script of a queue that lists only the IDs of its jobs.
+const storeJob = `"local id = redis.call('INCR', 'id'); redis.call('HSET', 'bodies', id, ARGV[1]); redis.call('RPUSH', 'ids', id)"`
+
+// eachID notes each ID as taken before it reads the job. A new worker first requeues the taken IDs.
+func (q jobQueue) eachID(next func() string) {
+	for q.LMove(q.ctx, "working", "ids", "LEFT", "LEFT").Err() == nil {
+		continue
+	}
+	for ; ; time.Sleep(20 * time.Millisecond) {
+		if id := next(); id != "" {
+			q.LPush(q.ctx, "working", id)
+			store(idOf(must(q.HGet(q.ctx, "bodies", id).Result())))
+			q.LRem(q.ctx, "working", 0, id)
 		}
 	}
 }

@@ -67,6 +67,8 @@ type Jobs struct {
 	Server string `json:"server,omitempty"` // has delivered the first job
 	JSON   bool   `json:"json,omitempty"`   // that job had its number in JSON
 	Probed bool   `json:"probed,omitempty"` // a probe reads that server
+	// Fetch holds the changes that a worker makes in the queue after it has noticed a job, and before the delivery.
+	Fetch moment.Line `json:"fetch,omitempty"`
 	// Lease is the longest time after which an unfinished job has come back, or 0.
 	Lease time.Duration `json:"lease,omitempty"`
 }

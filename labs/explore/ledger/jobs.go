@@ -14,11 +14,13 @@ import (
 // Queue is what the tracer has seen of a job queue. No request is known to be the ack, so a job
 // stays in the worker's hand until the worker rests.
 type Queue struct {
-	Server   string    // has delivered the first job
-	JSON     bool      // a job had its number in JSON
-	Fetched  time.Time // when the latest delivery came
-	Requests int       // counts the requests to all servers, and their answers
+	Server   string      // has delivered the first job
+	JSON     bool        // a job had its number in JSON
+	Fetched  time.Time   // when the latest delivery came
+	Requests int         // counts the requests to all servers, and their answers
+	Fetch    moment.Line // see history.Jobs; for the latest line
 
+	idle  map[string]bool // the chores of a worker while no job waits
 	polls map[string]bool // the chores of a worker without a job
 	usual map[string]bool // the graveyards that a request names although no job has failed
 }
@@ -118,7 +120,25 @@ func (r *Records) toQueue(m moment.Moment, data []byte, by *Instance) (poll bool
 		}
 	}
 	r.noteGraveyards(m, data, by)
-	return m.Chore && (q.polls[name] || by.desk.resting)
+	if m.Chore && by.desk.resting {
+		return !r.fetches(m) || !r.Current.Fault.Halt.Fetching
+	}
+	return m.Chore && q.polls[name]
+}
+
+// fetches notes a chore of a resting worker, and reports whether the chore is a change that only a waiting
+// job causes. The worker may have got the job's ID, and not yet its number.
+func (r *Records) fetches(m moment.Moment) bool {
+	q, t := &r.Queue, r.Current
+	switch {
+	case m.Reads || m.Provisional || q.idle[m.Name()] || len(q.idle)+len(q.Fetch) >= timing.MostJobSteps:
+	case slices.ContainsFunc(t.Messages[t.Fed:], func(job *Message) bool { return job.Deliveries == 0 }):
+		q.Fetch = append(q.Fetch, m.Hidden(r.config.Hide))
+		return true
+	case t.Kind == "":
+		q.idle[m.Name()] = true
+	}
+	return false
 }
 
 // noteGraveyards notes the places for failed jobs that a request names only after a fault.

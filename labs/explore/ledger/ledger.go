@@ -57,7 +57,7 @@ func New(c Config, matcher *probe.Matcher) *Ledger {
 	l := &Ledger{Config: c}
 	l.records = Records{
 		Contact:  Contact{Reads: map[string]bool{}, greetings: map[string]bool{}},
-		Queue:    Queue{polls: map[string]bool{}, usual: map[string]bool{}},
+		Queue:    Queue{idle: map[string]bool{}, polls: map[string]bool{}, usual: map[string]bool{}},
 		Matcher:  matcher,
 		config:   &l.Config,
 		messages: map[string]*Message{},

@@ -44,6 +44,7 @@ type strike struct {
 func (r *Records) Arm(t *Trial, count int, p *history.Profile) (release func()) {
 	sent := make(chan struct{})
 	r.Current, t.Line, t.Fed = t, nil, len(t.Messages)
+	r.Queue.Fetch = nil
 	t.strike = strike{
 		armed:    true,
 		sent:     sent,
@@ -218,7 +219,7 @@ func (t *Trial) late(m moment.Moment) bool {
 func (r *Records) join(t *Trial, m moment.Moment) bool {
 	own := slices.ContainsFunc(m.Numbers, func(n string) bool { return r.messages[n].trial == t })
 	own = own || t.strike.lags && m.Verb == moment.Ack
-	beforeTheLine := len(t.Line) == 0 && !m.Arrives() && !t.Fault.Halt.Starting
+	beforeTheLine := len(t.Line) == 0 && !m.Arrives() && !t.Fault.Halt.Starting && !t.Fault.Halt.Fetching
 	switch {
 	case t.Struck():
 		t.Recovery = append(t.Recovery[:min(len(t.Recovery), timing.LongestLine)], m)

@@ -42,6 +42,17 @@ func afterLastChange(p *history.Profile) []Fault {
 	return []Fault{f}
 }
 
+// whileFetching returns the crashes between the requests by which a worker fetches a job.
+func whileFetching(p *history.Profile) (faults []Fault) {
+	steps := p.Jobs.Fetch
+	for i := range min(len(steps), timing.MostOfAKind) {
+		f := at(labs.Injection{Name: "while fetching, before ", Halt: labs.Strike{Fetching: true}}, steps, i)
+		f.Fallbacks, f.WarmUp = nil, true
+		faults = append(faults, f)
+	}
+	return faults
+}
+
 // queueCuts returns the faults that break the connection to a job queue: at the first request after
 // the delivery, and at the first request after the work, which is mostly the ack.
 func queueCuts(p *history.Profile) (faults []Fault) {
