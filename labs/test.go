@@ -87,6 +87,7 @@ type Injection struct {
 	Every     source.Duration `json:"every,omitempty" jsonschema:"send the messages at this interval instead of at once, until the fault strikes"`
 	Meanwhile int             `json:"meanwhile,omitempty" jsonschema:"how many more messages are sent after the fault, before the restart"`
 	Fresh     bool            `json:"fresh,omitempty" jsonschema:"the fault strikes an instance that has had no message; a queue gets the messages before that instance starts"`
+	Together  bool            `json:"together,omitempty" jsonschema:"all messages go to the same partition"`
 	NewGroup  bool            `json:"new-group,omitempty" jsonschema:"the fault strikes a new instance whose consumer group seems never to have committed; needs a broker on which a new group can miss messages"`
 	Halt      Strike          `json:"halt" jsonschema:"where and how the fault strikes"`
 	Then      Moment          `json:"then,omitzero" jsonschema:"kill the next instance too, before this moment, counted from its start"`

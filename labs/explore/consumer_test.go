@@ -37,6 +37,10 @@ func TestMain(m *testing.M) {
 		p.run()
 		return
 	}
+	if p, ok := partitioned[name]; ok {
+		p.run()
+		return
+	}
 	if s, ok := services[name]; ok {
 		s.run()
 		return

@@ -66,8 +66,9 @@ func (t *Trial) beginHold(m moment.Moment) (*Message, time.Duration) {
 	return held, h.length.Write(earlier, m.Provisional)
 }
 
-// heldFor returns the message for which the fault holds a moment, or nil: the first message, or a
-// message that has fallen behind.
+// heldFor returns the message for which the fault holds a moment, or nil: the first message that another
+// message follows in its partition, or a message that has fallen behind in its partition. A hold of any
+// other message would only keep these messages from being held.
 func (t *Trial) heldFor(m moment.Moment) (held *Message, name string) {
 	h, wanted := &t.strike.holds, t.Fault.Halt.Slow
 	if m.Verb == moment.Publish {
@@ -80,11 +81,22 @@ func (t *Trial) heldFor(m moment.Moment) (held *Message, name string) {
 	}
 	ours := t.Messages[t.Fed:]
 	i := slices.IndexFunc(ours, func(o *Message) bool { return slices.Contains(m.Numbers, o.Number) })
+	first := max(0, slices.IndexFunc(ours, func(o *Message) bool { return o.followers(ours) != nil }))
 	switch {
-	case i <= 0:
-		return ours[0], m.Name()
-	case h.behind && slices.ContainsFunc(ours[i+1:], func(o *Message) bool { return len(o.work) > 0 }):
+	case i < 0 || i == first:
+		return ours[first], m.Name()
+	case h.behind && slices.ContainsFunc(ours[i].followers(ours), func(o *Message) bool { return len(o.work) > 0 }):
 		return ours[i], "behind: " + m.Name()
 	}
 	return nil, ""
+}
+
+// followers returns the later messages of a batch that share the message's partition.
+func (m *Message) followers(batch []*Message) (later []*Message) {
+	for _, o := range batch[slices.Index(batch, m)+1:] {
+		if o.partition == m.partition || o.Deliveries == 0 {
+			later = append(later, o)
+		}
+	}
+	return later
 }

@@ -24,6 +24,8 @@ type Message struct {
 	// Copies holds the unacknowledged deliveries from a topic, with the instance that got each.
 	Copies map[wire.Position]*Instance
 
+	partition wire.Partition // of the latest delivery
+
 	trial    *Trial
 	body     []byte          // as delivered
 	bodies   [][]byte        // of Published
@@ -129,7 +131,7 @@ func (m *Message) deliver(d *wire.Delivery, to *Instance, fromTested bool) {
 		m.cameBack(d, fromTested)
 	}
 	if hasPosition(d) {
-		m.Copies[d.At] = to
+		m.Copies[d.At], m.partition = to, d.At.Partition
 	}
 	m.Deliveries++
 }

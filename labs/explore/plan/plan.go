@@ -48,6 +48,7 @@ type row struct {
 	messages, meanwhile int
 	every               source.Duration
 	fresh, newGroup     bool
+	together            bool
 }
 
 func applicable(rows []row) (faults []Fault) {
@@ -60,7 +61,7 @@ func applicable(rows []row) (faults []Fault) {
 		}
 		faults = append(faults, Fault{Injection: labs.Injection{
 			Name: r.name, Halt: r.at, Messages: r.messages, Meanwhile: r.meanwhile, Every: r.every,
-			Fresh: r.fresh, NewGroup: r.newGroup,
+			Fresh: r.fresh, NewGroup: r.newGroup, Together: r.together,
 		}})
 	}
 	return faults
@@ -82,6 +83,9 @@ func First(p *history.Profile) []Fault {
 		{when: handles, name: signal + " in the handler", kind: fault.Term, at: atFirstStep},
 		{when: p.Process.Forks, name: signal + " to all processes", kind: fault.TermGroup, at: pause},
 		{when: true, name: signal + " amid six messages", kind: fault.Term, at: amid, messages: six},
+		// The middle of six messages may be the end of a partition's batch.
+		{when: handles && p.Subscription.Partitions > 1, name: signal + " amid six messages of a partition",
+			kind: fault.Term, at: amid, messages: six, together: true},
 		{when: true, name: "amid six messages", at: amid, messages: six},
 		{when: acks, name: "connection cut", kind: fault.Cut, at: beforeAck, messages: forAck, meanwhile: 1},
 		{when: acks, name: "connection cut after the ack",

@@ -139,8 +139,11 @@ const (
 	leastHold = 20 * time.Millisecond
 	// holdPauses lengthens a hold, in longest pauses of the handler, so that another worker finishes.
 	holdPauses = 2
-	// periodPercent lengthens the hold for a timer, which fires a little late.
+	// periodPercent lengthens the hold for a timer, which fires a little late. A busy machine can delay
+	// a fast timer by whole periods, so that hold grows by latePeriods, up to lateTimer.
 	periodPercent = 10
+	latePeriods   = 2
+	lateTimer     = 500 * time.Millisecond
 	// holdBudget is the total time for which writes are held longer than a measured timer needs.
 	holdBudget = 6 * time.Second
 	// BusyHold is how much longer a write is held if the program's threads never sleep.

@@ -80,7 +80,7 @@ func (h Hold) Write(earlier int, provisional bool) time.Duration {
 	if provisional {
 		return hold
 	}
-	return hold + h.period + h.period*periodPercent/100
+	return hold + h.period + max(h.period*periodPercent/100, min(latePeriods*h.period, lateTimer))
 }
 
 // Publish returns the hold of a publish. The program's writes go on meanwhile.
