@@ -48,6 +48,16 @@ func (t *test) explainRequests() {
 		"mqlab restarts a program that has ended, and checks that the program answers a further request."
 }
 
+// explainJobs adapts the texts to the worker of a job queue.
+func (t *test) explainJobs() {
+	t.Lead = strings.Replace(t.Lead, "a message consumer does the work of each message", "a worker does the work of each job", 1) +
+		" A message is a job here."
+	t.StripNote = "The steps of the worker for a single job. The result says what became of the job after a kill at that point and a restart."
+	t.Method[0] = "mqlab starts the unchanged worker, and watches the jobs that it receives and its writes to files and servers."
+	t.Method[2] = "For each fault, mqlab adds new jobs and interrupts the worker at a step. " +
+		"mqlab restarts a worker that has ended, and lets time pass until the leases have expired."
+}
+
 // problems returns a sentence for each kind of failure, and the test's notes.
 func problems(d *report.Document) (all []string) {
 	for _, r := range d.Runs {

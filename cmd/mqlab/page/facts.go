@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -77,6 +78,10 @@ func circumstances(r Run) []fact {
 	if rec == nil {
 		return []fact{{Name: "Broker", Text: r.Lab.Product + "; another program wrote the logs"}}
 	}
+	date := fact{Name: "Date", Text: rec.Started.UTC().Format("2 January 2006, 15:04 UTC")}
+	if rec.Product == brokers.NoProduct {
+		return []fact{date, {Name: "Version", Text: "mqlab " + rec.Version}}
+	}
 	broker := strings.Join(strings.Fields(rec.Product+" "+rec.Broker.Version+" "+rec.Broker.Image), " ") + ", a real broker"
 	if rec.Broker.Simulated() {
 		broker = rec.Product + ", simulated by mqlab"
@@ -86,7 +91,7 @@ func circumstances(r Run) []fact {
 	}
 	return []fact{
 		{Name: "Broker", Text: broker},
-		{Name: "Date", Text: rec.Started.UTC().Format("2 January 2006, 15:04 UTC")},
+		date,
 		{Name: "Versions", Text: "mqlab " + rec.Version + "; mqlab's own client: " + rec.Client},
 	}
 }

@@ -72,9 +72,14 @@ func OfTest(d *report.Document, runs []Run, surroundings []string) *Page {
 	sc := &runs[0].Lab.Scenario
 	t := &test{Badge: badge(d.Test.Outcome, report.Passing(d.Test.Partial), "NOT SAFE"), Command: source.Shell(d.Test.Command...), Summary: d.Test.Summary,
 		Headline: capital(cmp.Or(d.Test.Headline, d.Test.Summary)), Advice: d.Advice(), Facts: append(settings(sc), circumstances(runs[0])...),
-		Broker: "on " + circumstances(runs[0])[0].Text, Invocation: d.Test.Invocation, Lab: d.Test.Lab}
+		Invocation: d.Test.Invocation, Lab: d.Test.Lab}
 	t.Hazards = hazardsOf(d)
-	t.explain(d)
+	if first := circumstances(runs[0])[0]; first.Name == "Broker" {
+		t.Broker = "on " + first.Text
+	}
+	if t.explain(d); sc.Jobs() {
+		t.explainJobs()
+	}
 	for i, r := range runs {
 		t.Faults = append(t.Faults, faultOf(d, i, r))
 	}
