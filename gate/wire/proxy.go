@@ -290,13 +290,6 @@ func (x *Proxy) drained() bool {
 	return true
 }
 
-// Vacant reports whether no connection is open.
-func (x *Proxy) Vacant() bool {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	return len(x.conns) == 0
-}
-
 // Closed returns when no program is connected, apart from the running instances with an Entrance.
 func (x *Proxy) Closed(ctx context.Context) error {
 	for x.connected() {

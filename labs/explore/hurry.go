@@ -38,17 +38,6 @@ func (w *wait) hurry(ctx context.Context, moved time.Time, need time.Duration) {
 	}
 }
 
-// staysAway skips the time in which a consumer waits to reconnect, and reports whether the patience is
-// over. Without a connection, the consumer cannot be waiting for the broker's clock.
-func (w *wait) staysAway(ctx context.Context, st ledger.State, patience time.Duration) bool {
-	if st.Holding || !ledger.Read(w.ledger, (*ledger.Records).CutOff) {
-		return false
-	}
-	w.hurry(ctx, st.Moved, patience)
-	skipped := w.hurried(st.Moved)
-	return skipped > 0 && w.since(st.Moved)+skipped > patience && w.since(w.skips.last) > timing.ShortPatience(w.profile)
-}
-
 // fastForward skips the time in which a background worker may take up unfinished work, as long as open
 // holds. It reports whether the consumer has queried a server meanwhile.
 func (wr *waiter) fastForward(ctx context.Context, open func() bool, trials []*ledger.Trial) (polled bool, err error) {

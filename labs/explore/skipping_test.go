@@ -19,15 +19,6 @@ import (
 // sleepers are consumers with slow timers. The sweepers among them skip a claimed message, and a timer
 // finishes the claims of a crashed instance.
 var sleepers = map[string]func(consumer){
-	"reconnects-late": func(c consumer) {
-		for ; ; c = (consumer{dial("localhost")}) {
-			c.each(1, func(o order) {
-				check(appendOnce(o.id))
-				_ = o.Ack(false) // fails after a cut
-			})
-			time.Sleep(must(time.ParseDuration(os.Getenv("DELAY"))))
-		}
-	},
 	"acks-late-after-bad-json": func(c consumer) {
 		var delay time.Duration
 		c.each(10, func(o order) {
@@ -85,20 +76,6 @@ func TestClockSkipsToASlowSweeper(t *testing.T) {
 
 	test.Lab.Scenario.Test.RealTime = true
 	expect(t, test, notSafe).expectCauses(t, skipped)
-}
-
-func TestClockSkipsToAReconnect(t *testing.T) {
-	t.Parallel()
-	for delay, verdict := range map[string]assert.Outcome{"4m": safe, "6m": notSafe} {
-		t.Run(delay, func(t *testing.T) {
-			t.Parallel()
-			test := newTest(t, "reconnects-late", "DELAY="+delay)
-			test.Lab.Scenario.Timeout, test.Setup.Choice.Only = source.Duration(5*time.Minute), []string{"cut after the ack"}
-			if c := expect(t, test, verdict).History.Course; c.Ended.Sub(c.Started) > 3*time.Minute {
-				t.Errorf("the test has taken %s", c.Ended.Sub(c.Started))
-			}
-		})
-	}
 }
 
 func TestSlowSweeperOnAServersClockIsInconclusive(t *testing.T) {

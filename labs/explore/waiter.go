@@ -58,7 +58,7 @@ func (wr *waiter) await(ctx context.Context, window timing.Window, trials ...*le
 		switch {
 		case err != nil:
 			return nil, err
-		case busy && (w.since(st.Advanced) > patience || w.staysAway(ctx, st, patience)):
+		case busy && w.since(st.Advanced) > patience:
 			return w.stall(ctx, st, patience)
 		case busy && w.hopeless(), w.failsForCertain(ctx, st):
 			return w.stall(ctx, st, w.since(began))

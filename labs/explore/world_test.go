@@ -106,7 +106,6 @@ func (fakeLauncher) Learned() int                  { return 0 }
 func (fakeLauncher) Guess() bool                   { return false }
 func (fakeLauncher) Distrusted() bool              { return false }
 func (fakeLauncher) Outsider() bool                { return false }
-func (fakeLauncher) Vacant() bool                  { return false }
 func (fakeLauncher) Away(bool)                     {}
 func (fakeLauncher) Sought() int                   { return 0 }
 func (fakeLauncher) Unmocked() error               { return nil }

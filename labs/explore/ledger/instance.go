@@ -69,12 +69,6 @@ func (r *Records) Latest() *Instance {
 	return r.Instances[len(r.Instances)-1]
 }
 
-// CutOff reports whether the latest instance runs, and has had no connection to the broker since a cut.
-func (r *Records) CutOff() bool {
-	i := r.Latest()
-	return !i.severed.IsZero() && !i.Ended() && r.Proxy.Vacant()
-}
-
 // Started adds an instance.
 func (r *Records) Started(i *Instance) {
 	i.ID, i.Started = len(r.Instances)+1, r.config.Clock.Now()

@@ -20,7 +20,6 @@ type Proxy interface {
 	Outsider() bool
 	Drained(ctx context.Context) error
 	Sever() int
-	Vacant() bool
 	Away(away bool)
 }
 

@@ -89,9 +89,6 @@ func (r *Records) Note(by *Instance, status history.Word, details ...string) {
 // Skipped adds a skip of the clock to the timeline. Skips without news between them become one.
 func (r *Records) Skipped(d time.Duration) {
 	const status = "skipped"
-	if i := r.Latest(); r.CutOff() { // a later fault waits for a reconnect in real time
-		i.severed = i.severed.Add(-d)
-	}
 	line := &r.Current.Timeline
 	if last := len(line.Moments) - 1; last >= 0 && line.Moments[last].Status == status {
 		earlier, _ := time.ParseDuration(line.Moments[last].Details[0].Value) // written below
