@@ -31,6 +31,7 @@ func (l *loop) bind(c *call) {
 func (l *loop) listen(c *call) {
 	asked, known := l.bound[c.opened(0)]
 	if !known && c.overTCP() { // no caller can know a port that the kernel has chosen
+		l.pairing[c.thread] = true
 		l.tellBound(c, c.chosenAddress)
 		return
 	}
