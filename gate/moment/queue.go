@@ -33,6 +33,15 @@ func (m Moment) ToQueue(data []byte) Moment {
 	return m
 }
 
+var plainWord = lazy(`\b[A-Za-z_]{2,}\b`)
+
+// Shape returns the first words of a request that contain no digit. Two requests with the same name
+// may differ in their shapes, for example if they set different fields.
+func Shape(data []byte) string {
+	const mostWords = 8
+	return string(bytes.Join(plainWord().FindAll(data, mostWords), []byte(" ")))
+}
+
 // pipeline names several Redis commands that are sent at once, or returns "".
 func pipeline(data []byte) string {
 	const mostNamed = 3

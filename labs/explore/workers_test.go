@@ -153,16 +153,19 @@ func (q jobQueue) each(handle func(job string)) {
 // storeJob is the script of a queue that lists only the IDs of its jobs.
 const storeJob = `"local id = redis.call('INCR', 'id'); redis.call('HSET', 'bodies', id, ARGV[1]); redis.call('RPUSH', 'ids', id)"`
 
-// eachID notes each ID as taken before it reads the job. A new worker first requeues the taken IDs.
+// eachID notes each ID as taken before it reads the job, in the same hash as its heartbeat. A new worker
+// first requeues the taken IDs.
 func (q jobQueue) eachID(next func() string) {
-	for q.LMove(q.ctx, "working", "ids", "LEFT", "LEFT").Err() == nil {
-		continue
+	for _, id := range append(q.LRange(q.ctx, "working", 0, -1).Val(), q.HGet(q.ctx, "worker", "job").Val()) {
+		q.LPush(q.ctx, "ids", id)
 	}
 	for ; ; time.Sleep(20 * time.Millisecond) {
+		q.HSet(q.ctx, "worker", "seen", time.Now().Unix())
 		if id := next(); id != "" {
-			q.LPush(q.ctx, "working", id)
+			q.HSet(q.ctx, "worker", "job", id)
 			store(idOf(must(q.HGet(q.ctx, "bodies", id).Result())))
 			q.LRem(q.ctx, "working", 0, id)
+			q.HDel(q.ctx, "worker", "job")
 		}
 	}
 }

@@ -18,9 +18,9 @@ type Queue struct {
 	JSON     bool        // a job had its number in JSON
 	Fetched  time.Time   // when the latest delivery came
 	Requests int         // counts the requests to all servers, and their answers
-	Fetch    moment.Line // see history.Jobs; for the latest line
+	Fetch    moment.Line // the changes before the latest delivery; see history.Jobs
 
-	idle  map[string]bool // the chores of a worker while no job waits
+	idle  map[string]bool // the shapes of a worker's chores while no job waits
 	polls map[string]bool // the chores of a worker without a job
 	usual map[string]bool // the graveyards that a request names although no job has failed
 }
@@ -121,22 +121,23 @@ func (r *Records) toQueue(m moment.Moment, data []byte, by *Instance) (poll bool
 	}
 	r.noteGraveyards(m, data, by)
 	if m.Chore && by.desk.resting {
-		return !r.fetches(m) || !r.Current.Fault.Halt.Fetching
+		fetches := r.noteRestingChore(m, data)
+		return !fetches || !r.Current.Fault.Halt.Fetching
 	}
 	return m.Chore && q.polls[name]
 }
 
-// fetches notes a chore of a resting worker, and reports whether the chore is a change that only a waiting
-// job causes. The worker may have got the job's ID, and not yet its number.
-func (r *Records) fetches(m moment.Moment) bool {
-	q, t := &r.Queue, r.Current
+// noteRestingChore reports whether a chore of a resting worker is a change that only a waiting job causes.
+// The worker may have got the job's ID, and not yet its number.
+func (r *Records) noteRestingChore(m moment.Moment, data []byte) (fetches bool) {
+	q, t, shape := &r.Queue, r.Current, moment.Shape(data)
 	switch {
-	case m.Reads || m.Provisional || q.idle[m.Name()] || len(q.idle)+len(q.Fetch) >= timing.MostJobSteps:
+	case m.Reads || m.Provisional || q.idle[shape]:
 	case slices.ContainsFunc(t.Messages[t.Fed:], func(job *Message) bool { return job.Deliveries == 0 }):
-		q.Fetch = append(q.Fetch, m.Hidden(r.config.Hide))
+		q.Fetch = append(q.Fetch[:min(len(q.Fetch), timing.MostOfAKind)], m.Hidden(r.config.Hide))
 		return true
-	case t.Kind == "":
-		q.idle[m.Name()] = true
+	case t.Kind == "" && len(q.idle) < timing.MostJobSteps:
+		q.idle[shape] = true
 	}
 	return false
 }

@@ -47,7 +47,9 @@ func whileFetching(p *history.Profile) (faults []Fault) {
 	steps := p.Jobs.Fetch
 	for i := range min(len(steps), timing.MostOfAKind) {
 		f := at(labs.Injection{Name: "while fetching, before ", Halt: labs.Strike{Fetching: true}}, steps, i)
-		f.Fallbacks, f.WarmUp = nil, true
+		byVerb := before(moment.Place{Pattern: steps[i].Verb, Nth: i + 1}) // the name may hold the job's ID
+		byVerb.Fetching = true
+		f.Fallbacks, f.WarmUp = []labs.Strike{byVerb}, true
 		faults = append(faults, f)
 	}
 	return faults
