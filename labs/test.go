@@ -233,6 +233,8 @@ func (c *checker) injection(at string, f Injection) {
 	requests := c.sc.Test.Request != ""
 	c.refuse(requests && (kind == fault.SendAsNew || kind.Truncates), at, "%s cannot be combined with `request`", kind.ID)
 	c.refuse(!requests && kind == fault.Copy, at, "%s requires `request`", kind.ID)
+	c.refuse(f.Together && c.sc.Destination.Topic == "", at+".together", "`together` requires a topic")
+	c.refuse(f.Halt.Fetching && !c.sc.Jobs(), at+".halt.fetching", "`fetching` requires a job queue")
 	c.refuse(f.Halt.Starting && !f.Fresh, at+".halt.starting", "`starting` requires `fresh: true`")
 	if f.Then != (Moment{}) {
 		c.refuse(kind != fault.Kill || f.Then.Before == "", at+".then", "`then` requires a kill, and `before`")
