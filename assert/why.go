@@ -149,6 +149,7 @@ func (v *view) whyRedone(t *history.Trial, m *history.Message, usual *cause) (c 
 	case t.FaultKind() == fault.Copy && m.Call.Attempts > 1:
 		return copied, times
 	case v.Profile.Source.Jobs && t.FaultKind() == fault.LoseConfirm: // a second copy may have come during the first
+		return usual, times
 	case arrivals(m) == 1 && m.Work.Erred:
 		return retried, "handled " + times + " times after " + t.FaultKind().Error
 	case arrivals(m) == 1:

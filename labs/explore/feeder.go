@@ -118,7 +118,7 @@ func (f *feeder) sendBatch(ctx context.Context, t *ledger.Trial, count int) (err
 		switch truncates := t.FaultKind().Truncates; {
 		case truncates && i == count/2:
 			err = f.sendTruncated(ctx, t)
-		case truncates, t.Fault.Together: // a malformed message must stand in the way of the others
+		case t.Fault.Together, truncates: // the others must wait behind a malformed message
 			err = f.send(ctx, t, 0)
 		default:
 			err = f.send(ctx, t, plan.Lane(f.profile, i))

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
 	"github.com/mqlab/mqlab/labs"
@@ -74,10 +75,11 @@ func OfTest(d *report.Document, runs []Run, surroundings []string) *Page {
 		Headline: capital(cmp.Or(d.Test.Headline, d.Test.Summary)), Advice: d.Advice(), Facts: append(settings(sc), circumstances(runs[0])...),
 		Invocation: d.Test.Invocation, Lab: d.Test.Lab}
 	t.Hazards = hazardsOf(d)
-	if first := circumstances(runs[0])[0]; first.Name == "Broker" {
-		t.Broker = "on " + first.Text
+	if runs[0].Lab.Product != brokers.NoProduct {
+		t.Broker = "on " + circumstances(runs[0])[0].Text
 	}
-	if t.explain(d); sc.Jobs() {
+	t.explain(d)
+	if sc.Jobs() {
 		t.explainJobs()
 	}
 	for i, r := range runs {

@@ -67,8 +67,8 @@ func (t *Trial) beginHold(m moment.Moment) (*Message, time.Duration) {
 }
 
 // heldFor returns the message for which the fault holds a moment, or nil: the first message that another
-// message follows in its partition, or a message that has fallen behind in its partition. A hold of any
-// other message would only keep these messages from being held.
+// message follows in its partition, or a message that has fallen behind in its partition. No commit can
+// pass the last message of a partition, and only a single write is held at a time.
 func (t *Trial) heldFor(m moment.Moment) (held *Message, name string) {
 	h, wanted := &t.strike.holds, t.Fault.Halt.Slow
 	if m.Verb == moment.Publish {
@@ -91,7 +91,7 @@ func (t *Trial) heldFor(m moment.Moment) (held *Message, name string) {
 	return nil, ""
 }
 
-// followers returns the later messages of a batch that share the message's partition.
+// followers returns the later messages of a batch that share the message's partition, or are undelivered.
 func (m *Message) followers(batch []*Message) (later []*Message) {
 	for _, o := range batch[slices.Index(batch, m)+1:] {
 		if o.partition == m.partition || o.Deliveries == 0 {
