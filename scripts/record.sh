@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # Usage: scripts/record.sh [NAME...]
-# Tests the consumers in scripts/record on real brokers, three times each, and rewrites the tables in docs/track-record.md.
-# An entry that names a server is a job queue, and its row is in docs/job-queues.md.
-# With --tables, only rewrites the tables from the saved results. The track record describes the entries and the variables.
+# Tests the programs in scripts/record with real brokers, and writes docs/reference/results.md and the recipes' table in docs/job-queues.md.
+# With --tables, only writes the tables from the saved results. docs/track-record.md describes the entries and the variables.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 record=$PWD/scripts/record
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/mqlab/record
 mqlab=${MQLAB:-$cache/mqlab}
+rounds=${ROUNDS:-1}
 
 # Each installer puts its packages into the current folder.
 install_pip() { python3 -m pip install --quiet --upgrade --target . "$@"; }
@@ -33,9 +33,16 @@ build_go() { cp consumer.go.txt consumer.go && go build -mod=mod -o consumer con
 
 # load NAME VARIANT sets the variables of an entry.
 load() {
-  name=$1 variant=$2 report='' guide='' surprise='' message='task-{n}' flags=() faults=() build=(true)
-  server='' send='' setup='' remedy=''
+  name=$1 variant=$2 framework='' packages=() build=(true) command=()
+  report='' summary='' hazard='' remedy='' guide='' product='' surprise=''
+  broker='' server='' send='' setup='' request='' message='task-{n}' probe='' flags=() faults=()
+  # shellcheck source=/dev/null
   source "$record/$name/entry.sh"
+}
+
+# kind prints the table of the loaded entry.
+kind() {
+  if [ -n "$report" ]; then echo report; elif [ -n "$server" ]; then echo recipe; elif [ -n "$product" ]; then echo product; else echo guide; fi
 }
 
 variants() {
@@ -51,27 +58,35 @@ prepare() (
   cp -u "$record"/work.* "$record/$name"/* . && "${build[@]}"
 )
 
-# run_test FOLDER tests the loaded entry on a new queue or topic, and prints the verdict and the first failure.
-# For a job queue without a failure, it prints the conditions instead.
+# run_test FOLDER tests the loaded entry on a new queue or topic.
 run_test() (
-  rm -rf "$1" && mkdir -p "$1" && cd "$1" && touch done.txt
-  local queue=$name-$variant-$EPOCHSECONDS verdict failure target
-  local environment=("QUEUE=$queue" "VARIANT=$variant" "PYTHONPATH=$app" "CLASSPATH=$app:$app/lib/*")
+  rm -rf "$1" && mkdir -p "$1/done" && cd "$1" && touch done.txt
+  local queue=tasks-${EPOCHREALTIME//[.,]/} port=$((20000 + BASHPID % 10000)) target
+  local environment=("QUEUE=$queue" "PORT=$port" "VARIANT=$variant" "PYTHONPATH=$app" "CLASSPATH=$app:$app/lib/*")
   if [ -n "$server" ]; then
-    mkdir 'done' && export "${environment[@]}" # --send and --setup need them too
-    target=(--server "$server" --send "${send//.\//$app/}" ${setup:+--setup "${setup//.\//$app/}"} --probe 'dir: done')
+    export "${environment[@]}" # --send and --setup need them too
+    target=(--server "$server" --send "${send//.\//$app/}" ${setup:+--setup "${setup//.\//$app/}"} --probe "${probe:-dir: done}")
   else
     target=(--topic "$queue" --group "$queue")
     if [ "$broker" = rabbitmq ]; then target=(--queue "$queue"); fi
-    target+=(--broker "$broker=real" --message "$message" --probe 'exec: cat done.txt' "${environment[@]/#/--env=}")
+    if [ -n "$request" ]; then target=(--request "${request/PORT/$port}" --create "$queue"); fi
+    target+=(--broker "$broker=real" --message "$message" --probe 'file: done.txt' "${environment[@]/#/--env=}")
   fi
-  timeout 1800 "$mqlab" test --verbose "${target[@]}" "${flags[@]}" "${faults[@]}" \
+  timeout 1800 "$mqlab" test --verbose --json test.json "${target[@]}" "${flags[@]}" "${faults[@]}" \
     -- "${command[@]/#.\//$app/}" >out.txt 2>err.txt || true
-  verdict=$(grep -oE '^(SAFE|PASSED|NOT SAFE|INCONCLUSIVE)' out.txt || echo 'no verdict')
-  failure=$(sed -nE '/  (LOST|DUPLICATED|REORDERED|STUCK)/{s/^(.*[^ ])  +([A-Z]+).*/\2: \1/p;q}' out.txt)
-  if [ -n "$server" ] && [ -z "$failure" ]; then failure=$(grep -oE 'conditions: [a-z, ]+' out.txt || true); fi
-  printf '%s\t%s\t%s\n' "$(date -u +%F)" "$verdict" "$failure"
 )
+
+# result FOLDER prints the date, the verdict with its conditions, and the hazard and name of the first failure.
+# A failure under the entry's hazard comes before all other failures.
+result() {
+  jq --raw-output --arg hazard "$hazard" '
+    [.runs[].report.finding | select((.outcome | IN("lost", "duplicated", "reordered", "stuck")) and (.warning | not))] as $failures
+    | (($failures | map(select(.hazard == $hazard))) + $failures)[0] as $first
+    | .test | (.summary | split(":")[0]) as $verdict
+    | [.started[:10], $verdict + if .conditions and $first == null then " (conditions: \(.conditions | join(", ")))" else "" end,
+       $first.hazard, ($first | values | "\(.outcome | ascii_upcase): \(.fault)")]
+    | @tsv' "$1/test.json" || printf '%s\tno verdict\t\n' "$(date -u +%F)"
+}
 
 # run_variant NAME VARIANT replaces the saved results of a variant.
 run_variant() {
@@ -80,77 +95,102 @@ run_variant() {
   app=$cache/apps/$name-$(cksum <<<"${packages[*]}" | cut -d' ' -f1)
   mkdir -p "$logs"
   if prepare >"$logs/install.txt" 2>&1; then
-    results=$(for round in $(seq "${ROUNDS:-3}"); do run_test "$logs/$round"; done)
+    results=$(for round in $(seq "$rounds"); do run_test "$logs/$round" && result "$logs/$round"; done)
   else
     results=$(date -u +%F)$'\tnot installed\t'
   fi
   echo "$results" >"$record/$name/$variant.tsv"
-  echo "$name, $variant: $(verdicts "$variant"); output in $logs"
+  echo "$name, $variant: $(outcome "$variant"); output in $logs"
+  if [ "$variant" = affected ] && [ "$(cell 3 affected)" != "$hazard" ]; then echo "$name: no failure under the hazard $hazard" >&2; fi
 }
 
-# verdicts VARIANT, failures VARIANT and last_run print table cells for the loaded entry.
-verdicts() { cut -f2 "$record/$name/$1.tsv" | uniq -c | sed -E 's/ *([0-9]+) (.*)/\2 ×\1/' | join_lines; }
-failures() { cut -f3 "$record/$name/$1.tsv" | sed '/^$/d' | sort -u | join_lines; }
-last_run() { cut -f1 "$record/$name"/*.tsv | sort | tail -1; }
-join_lines() { paste -sd';' | sed 's/;/; /g'; }
+# cell COLUMNS VARIANT prints the distinct values in the loaded entry's results.
+cell() { cut -f"$1" "$record/$name/$2.tsv" | tr '\t' '\n' | awk '$0 && !seen[$0]++' | paste -sd';' | sed 's/;/; /g'; }
+outcome() { cell 2,4 "$1"; }
 
-# rows VARIANT prints a row for each entry that has results for the variant.
+# The row functions print the cells of the loaded entry.
+report_row() {
+  local role=consumer
+  if [ -n "$request" ]; then role=producer; elif [ -n "$server" ]; then role='job queue'; fi
+  echo "$(link "$name") | $framework | $role | [$summary]($report)$(options) | $(cell 3 affected) | $(outcome affected) | $remedy | $(outcome fixed)"
+}
+guide_row() { echo "$(link "$name") | [$framework]($guide$product)$(options) | $(cell 3 default) | $(outcome default) | $surprise"; }
+product_row() { guide_row; }
+recipe_row() { echo "[$framework](../scripts/record/$name) | $(outcome default) | $remedy | ${remedy:+$(outcome fixed)}"; }
+link() { echo "[$1](../../scripts/record/$1)"; }
+options() {
+  local word text=''
+  for word in "${faults[@]}"; do
+    if [[ $word = *' '* ]]; then text+=" '$word'"; else text+=" $word"; fi
+  done
+  echo "${text:+<br>Tested with \`${text# }\`.}"
+}
+
+# rows KIND prints a row for each entry of a kind that has results.
 rows() {
-  for file in "$record"/*/"$1.tsv"; do
-    [ -e "$file" ] || continue
-    load "$(basename "${file%/*}")" "$1"
-    [ -z "$server" ] || continue
-    local cells="$(verdicts "$1") | $(failures "$1")"
-    if [ -n "$report" ]; then
-      cells="[$summary]($report)${faults:+ Tested with \`${faults[*]}\`.} | $cells | $remedy | $(verdicts fixed)"
-    else
-      framework="[$framework]($guide)" cells+=" | $surprise"
-    fi
-    echo "| [$name](../scripts/record/$name) | $framework | $cells | $(last_run) |"
+  for folder in "$record"/*/; do
+    load "$(basename "$folder")" affected
+    if [ "$(kind)" = "$1" ] && compgen -G "$folder*.tsv" >/dev/null; then echo "| $("$1_row") |"; fi
   done
 }
 
-# job_rows prints a row for each job queue that has results.
-job_rows() {
-  for file in "$record"/*/default.tsv; do
-    load "$(basename "${file%/*}")" default
-    [ -n "$server" ] || continue
-    local cells="$(outcome default) | $remedy | ${remedy:+$(outcome fixed)}"
-    echo "| [$framework](../scripts/record/$name) | $cells | $(last_run) |"
-  done
+write_results() {
+  cat >docs/reference/results.md <<END
+<!-- Generated by \`scripts/record.sh\`. Do not edit. -->
+
+# Results
+
+The [track record](../track-record.md) explains these tables. The tests ran on $(cut -f1 "$record"/*/*.tsv | sort -u | paste -sd' ' | sed 's/ / and /g').
+
+## Public reports
+
+| name | framework | program | report | hazard | verdict and first failure | remedy | verdict with the remedy |
+|---|---|---|---|---|---|---|---|
+$(rows report)
+
+## Products
+
+| name | product | hazard | verdict and first failure | cause |
+|---|---|---|---|---|
+$(rows product)
+
+## Quick starts
+
+| name | framework and guide | hazard | verdict and first failure | cause |
+|---|---|---|---|---|
+$(rows guide)
+END
 }
 
-# outcome VARIANT prints the verdicts and the first failures in one cell.
-outcome() { { verdicts "$1" && failures "$1"; } | sed 's/ ×1$//; /^$/d' | join_lines; }
-
-# write_table PAGE HEADING ROWS replaces the rows of the table under a heading.
-write_table() {
-  local page=docs/$1 text
-  text=$(ROWS=$3 awk -v heading="## $2" '
-    /^## / { inside = ($0 == heading) }
+# write_recipes replaces the rows of the table under the heading Recipes.
+write_recipes() {
+  local page=docs/job-queues.md text
+  text=$(ROWS=$(rows recipe) awk '
+    /^## / { inside = ($0 == "## Recipes") }
     inside && /^\| \[/ { next }
     { print }
-    inside && /^\|---/ && ENVIRON["ROWS"] { print ENVIRON["ROWS"] }' "$page")
+    inside && /^\|---/ { print ENVIRON["ROWS"] }' "$page")
   echo "$text" >"$page"
 }
 
 run_entries() {
-  [[ ${ROUNDS:-3} =~ ^[1-9][0-9]*$ ]] || { echo 'ROUNDS must be a positive number' >&2 && exit 2; }
-  if [ $# = 0 ]; then set -- $(basename -a "$record"/*/); fi
+  [[ $rounds =~ ^[1-9][0-9]*$ ]] || { echo 'ROUNDS must be a positive number' >&2 && exit 2; }
+  local folders=("$record"/*/entry.sh)
+  folders=("${folders[@]%/*}")
+  if [ $# = 0 ]; then set -- "${folders[@]##*/}"; fi
   for entry; do
     [ -f "$record/$entry/entry.sh" ] || { echo "scripts/record has no entry $entry" >&2 && exit 2; }
   done
   [ -n "${MQLAB:-}" ] || go build -o "$mqlab" ./cmd/mqlab
   for entry; do
-    for kind in $(variants "$entry"); do
+    for each in $(variants "$entry"); do
       while [ "$(jobs -rp | wc -l)" -ge "${JOBS:-1}" ]; do wait -n; done
-      run_variant "$entry" "$kind" &
+      run_variant "$entry" "$each" &
     done
   done
   wait
 }
 
 [ "${1:-}" = --tables ] || run_entries "$@"
-write_table track-record.md 'Public reports' "$(rows affected)"
-write_table track-record.md 'Quick starts' "$(rows default)"
-write_table job-queues.md Recipes "$(job_rows)"
+write_results
+write_recipes
