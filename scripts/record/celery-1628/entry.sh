@@ -1,7 +1,8 @@
 framework='Celery 5.7.0 (Python)'
 report=https://github.com/celery/celery/issues/1628
 summary='Even with `acks_late`, a task whose child process dies is acknowledged, by design.'
-remedy='configuration: `reject_on_worker_lost`'
+hazard=workers
+remedy='configuration: `reject_on_worker_lost`. Celery also acknowledges a task that fails, so both tests use `autoretry_for`.'
 broker=rabbitmq
 packages=(pip celery==5.7.0)
 command=(python3 ./consumer.py)

@@ -23,7 +23,10 @@ def work(key: str) -> None:
 @app.agent(app.topic(QUEUE), concurrency=1 if FIXED else 2)
 async def handle(stream: faust.StreamT[bytes]) -> None:
     async for key in stream:
-        await asyncio.to_thread(work, key.decode())
+        try:
+            await asyncio.to_thread(work, key.decode())
+        except OSError:  # Faust also acknowledges a message whose agent raises.
+            await asyncio.to_thread(work, key.decode())
 
 
 app.main()

@@ -3,8 +3,13 @@ const { ServerRMQ } = require('@nestjs/microservices/server/server-rmq');
 const { queue, fixed, work } = require('./work');
 
 async function handle(key, context) {
-  work(key);
-  if (fixed) context.getChannelRef().ack(context.getMessage());
+  if (!fixed) return work(key);
+  try {
+    work(key);
+  } catch {
+    return context.getChannelRef().nack(context.getMessage());
+  }
+  context.getChannelRef().ack(context.getMessage());
 }
 
 const options = { urls: ['amqp://localhost'], queue, queueOptions: { durable: true } };

@@ -1,6 +1,7 @@
 framework='NestJS 6.8.5 (JavaScript)'
 report=https://github.com/nestjs/nest/issues/3319
 summary='The option `noAck: false` has no effect.'
+hazard=crash
 remedy='version 6.9.0'
 broker=rabbitmq
 if [ "$variant" = fixed ]; then version=6.9.0; else version=6.8.5; fi

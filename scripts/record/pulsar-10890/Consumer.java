@@ -17,6 +17,7 @@ public class Consumer {
       turn.acquireUninterruptibly();
       consumer.closeAsync().join();
     }));
+    Thread.currentThread().setUncaughtExceptionHandler((thread, error) -> System.exit(1)); // the client's threads would keep running
     while (true) {
       var message = consumer.receive();
       turn.acquire();

@@ -1,6 +1,7 @@
 framework='RocketMQ client 2.1.0 (Go)'
 report=https://github.com/apache/rocketmq-client-go/issues/618
 summary='An orderly consumer never retries a failed message, and the next success commits past it.'
+hazard=errors
 remedy='version 2.1.2'
 broker=rocketmq
 if [ "$variant" = fixed ]; then version=2.1.2; else version=2.1.0; fi
@@ -8,4 +9,3 @@ if [ "$variant" = fixed ]; then version=2.1.2; else version=2.1.0; fi
 packages=(go github.com/apache/rocketmq-client-go/v2@v"$version" github.com/json-iterator/go@v1.1.12)
 command=(./consumer)
 build=(build_go)
-faults=(--fail-writes)

@@ -17,7 +17,8 @@ class UnreachableTransport implements Transport\Sender\SenderInterface {
 
 function work(object $message): void {
     $line = "$message->body\n";
-    if (!str_contains(file_get_contents('done.txt'), $line)) file_put_contents('done.txt', $line, FILE_APPEND);
+    if (str_contains(file_get_contents('done.txt'), $line)) return;
+    if (!file_put_contents('done.txt', $line, FILE_APPEND)) throw new RuntimeException('the write has failed');
 }
 
 $chain = getenv('VARIANT') === 'fixed' ? [] : [new Middleware\RejectRedeliveredMessageMiddleware()];
