@@ -49,8 +49,8 @@ func (c *child) failure() error {
 }
 
 // leashed runs its argument, and kills its process group when the file 3 ends. A killed mqlab thus
-// leaves no server behind.
-const leashed = `(read -r _ <&3; kill -KILL 0) >/dev/null 2>&1 & exec sh -c "$1" 3<&-`
+// leaves no server behind. Until then, the waiting shell keeps other processes from getting the group's ID.
+const leashed = `(trap '' TERM; read -r _ <&3; kill -KILL 0) >/dev/null 2>&1 & exec sh -c "$1" 3<&-`
 
 // spawn starts a command without the tracer. env is the complete environment.
 func spawn(command string, env []string) (*child, error) {
@@ -76,12 +76,10 @@ func spawn(command string, env []string) (*child, error) {
 		close(c.done)
 	}()
 	c.stop = func() {
-		select {
-		case <-c.done: // the group's ID may belong to another process by now
-		default:
-			terminate(func(s syscall.Signal) { _ = syscall.Kill(-cmd.Process.Pid, s) }, c.done) // fails if the server has just ended
-		}
-		leash.Close() //nolint:errcheck // nothing was written
+		signal := func(s syscall.Signal) { _ = syscall.Kill(-cmd.Process.Pid, s) } // fails if the group has ended
+		terminate(signal, c.done)
+		signal(syscall.SIGKILL) // a server that rewrites its title has lost the mark
+		leash.Close()           //nolint:errcheck // nothing was written
 		process.EndMarked(mark)
 		<-c.done
 	}

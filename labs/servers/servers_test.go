@@ -1,9 +1,14 @@
 package servers
 
 import (
+	"errors"
 	"fmt"
+	"io"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -53,5 +58,27 @@ func TestFreePortStaysFreeWhileProcessesStart(t *testing.T) {
 	}
 	if err := <-started; err != nil {
 		t.Fatal(err)
+	}
+}
+
+// The process has lost mqlab's mark, like a server that rewrites its title. It holds a pipe open.
+func TestStopEndsWhatTheSetUpLeftBehind(t *testing.T) {
+	for range 20 {
+		pipe := filepath.Join(t.TempDir(), "pipe")
+		if err := syscall.Mkfifo(pipe, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		end, err := os.OpenFile(pipe, os.O_RDONLY|syscall.O_NONBLOCK, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		g := new(Group)
+		setup := fmt.Sprintf("exec 4>'%s' >/dev/null 2>&1; env -i sleep 60 &", pipe)
+		err = g.Start(t.Context(), &labs.Test{Setup: setup}, time.Minute)
+		g.Stop()
+		_ = end.SetReadDeadline(time.Now().Add(20 * time.Second)) // macOS has no deadlines on such a pipe
+		if _, unread := io.ReadAll(end); errors.Join(err, unread, end.Close()) != nil {
+			t.Fatalf("the set-up returns %v, and the pipe ends with %v", err, unread)
+		}
 	}
 }
