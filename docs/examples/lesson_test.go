@@ -52,6 +52,9 @@ func TestLesson(t *testing.T) {
 	}
 	program, cured := lessonProgram.FindStringSubmatch(page)[1], []string{}
 	steps := lessonStep.FindAllStringSubmatch(page, -1)
+	if len(steps) == 0 || len(steps) != strings.Count(page, "```diff") {
+		t.Fatalf("%d steps of the lesson have the expected form", len(steps))
+	}
 	for i, step := range steps {
 		hazard, failure := step[1], step[2]
 		run(fmt.Sprint(i+1, "-", hazard), program, 1, append([]string{hazard + ` +\d+ of \d+ faults? ` + failure}, cured...)...)

@@ -75,6 +75,10 @@ func TestWorkers(t *testing.T) {
 				verdict = safe
 			}
 			r := expect(t, newWorkerTest(t, name), verdict)
+			// An ack that overtakes the write in the baseline run looks like any other request.
+			if one := r.History.Profile.One.Steps(); w.cause == ackedEarly && !one[len(one)-1].Chore {
+				w.cause = lost("never-returned")
+			}
 			r.expectCauses(t, w.cause)
 			for _, trial := range r.History.Trials {
 				if w.cause.word == "overran" && trial.Struck() && (lease-trial.Held).Abs() > lease/10 {

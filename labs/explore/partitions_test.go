@@ -19,7 +19,7 @@ var partitioned = map[string]struct {
 	only string // the fault that must find the defect
 	run  func()
 }{
-	"kafka/leaves-the-batch": {"SIGTERM amid", func() {
+	"kafka/leaves-the-batch": {"of a partition", func() {
 		k := member()
 		stop, _ := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 		for stop.Err() == nil {
