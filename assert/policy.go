@@ -182,15 +182,27 @@ func gaps(v *view) (findings []evidence.Finding) {
 		"the first instance began at the latest offset, so such a crash may lose messages; "+
 			"set auto.offset.reset=earliest")
 	for _, part := range v.Setup.Choice.Only {
-		named := func(t history.Trial) bool {
-			return t.Struck() && (history.Names(part, t.Fault.Name) || history.Names(part, t.Fault.Formerly))
-		}
-		add(!slices.ContainsFunc(v.Trials, named), required, fmt.Sprintf("faults named %q", part),
-			"no such fault has struck; compare --only with the names that --verbose prints")
+		why := v.whyUnstruck(part)
+		add(why != "", required, fmt.Sprintf("faults named %q", part), why)
 	}
 	add(v.Course.Skipped > 0, optional, fmt.Sprintf("%d more crash points", v.Course.Skipped),
 		"--all tries every point")
 	return findings
+}
+
+// whyUnstruck returns why no fault that a value of --only selects has struck, or "".
+func (v *view) whyUnstruck(part string) string {
+	why := "no such fault has struck; compare --only with the names that --verbose prints"
+	for _, t := range v.Trials {
+		if !history.Names(part, t.Fault.Name) && !history.Names(part, t.Fault.Formerly) {
+			continue
+		}
+		if t.Struck() {
+			return ""
+		}
+		why = fmt.Sprintf("%q has not struck: %s", t.Fault.Name, cmp.Or(t.NotTried, t.Missed, "the program has not reached its place"))
+	}
+	return why
 }
 
 // RefusedPort explains a refused connection to another broker.

@@ -85,6 +85,8 @@ func soFar(f *evidence.Finding) string {
 		return "tried"
 	case f.Outcome == evidence.Lost && lost != nil:
 		return lost[0] + " is not done yet"
+	case f.Cause == assert.CauseEventRepeated:
+		return "an event was repeated"
 	}
 	return string(f.Outcome)
 }

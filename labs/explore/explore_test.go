@@ -162,6 +162,17 @@ func TestAckBeforeTheWorkIsLost(t *testing.T) {
 	})
 }
 
+func TestOnlyNamesTheFaultThatHasNotStruck(t *testing.T) {
+	inWorld(t, &world{handle: storeThenAck}, func(t *testing.T, e *Engine) {
+		e.Setup.Choice.Only = []string{"at a write after its ack"}
+		r := run(t, e).expect(t, assert.Inconclusive)
+		const want = `"six messages, at a write after its ack" has not struck: the program has not reached its place`
+		if !slices.ContainsFunc(r.findings, func(f evidence.Finding) bool { return f.Reason == want }) {
+			t.Errorf("no finding has the reason %s", want)
+		}
+	})
+}
+
 // lockFor returns a handler whose lock outlives a crash.
 func lockFor(lease time.Duration) func(*fakeProcess, string) {
 	var expires time.Time

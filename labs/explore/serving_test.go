@@ -137,6 +137,15 @@ func TestEventsWithoutANumberCannotHideAGhost(t *testing.T) {
 	expect(t, test, assert.Inconclusive).expectCauses(t, cause{"waiting", evidence.Inconclusive})
 }
 
+func TestServiceKeepsRealTimeWithoutTheFlag(t *testing.T) {
+	t.Parallel()
+	test := newServiceTest(t, "publishes-then-stores")
+	test.Setup.Choice.Only = []string{"before create"}
+	if clock := expect(t, test, notSafe).History.Profile.Clock; clock.Skips || !strings.Contains(clock.Why, "callers") {
+		t.Errorf("the clock is %+v", clock)
+	}
+}
+
 // pusher is a consumer whose work is a line for the client that is connected to it.
 const pusher = "pusher"
 

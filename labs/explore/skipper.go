@@ -37,6 +37,8 @@ func (s *skipper) review() {
 		queue, foreign, s.profile.Jobs.JSON = r.Queue.Server, s.foreignClock(r), r.Queue.JSON
 	})
 	switch {
+	case s.time == nil && s.profile.Source.Requests:
+		c.Why = "the callers of a service keep real time"
 	case s.time == nil:
 		c.Why = history.RealTime
 	case s.time.Err() != nil:

@@ -53,6 +53,7 @@ func (t *test) explainJobs() {
 	t.Lead = strings.Replace(t.Lead, "a message consumer does the work of each message", "a worker does the work of each job", 1) +
 		" A message is a job here."
 	t.StripNote = "The steps of the worker for a single job. The result says what became of the job after a kill at that point and a restart."
+	t.TimelineNote = strings.Replace(t.TimelineNote, "is mqlab,", "is the command that adds a job,", 1)
 	t.Method[0] = "mqlab starts the unchanged worker, and watches the jobs that it receives and its writes to files and servers."
 	t.Method[2] = "For each fault, mqlab adds new jobs and interrupts the worker at a step. " +
 		"mqlab restarts a worker that has ended, and lets time pass until the leases have expired."
