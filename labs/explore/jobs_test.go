@@ -54,6 +54,8 @@ func newWorkerTest(t *testing.T, name string, env ...string) *Test {
 		sc.Send = fmt.Sprintf(`redis-cli -p %s EVAL %s 0 '{"id": "order-{n}"}'`, port, storeJob)
 	case "worker-with-expiring-rows":
 		sc.Test.Probe = "redis://" + address + ": KEYS done:*"
+	case "worker-works-in-the-queue":
+		sc.Test.Probe = "redis://" + address + ": LRANGE done 0 -1"
 	case "worker-swallows-in-the-queue":
 		sc.Test.Probe = "exec: redis-cli -p $((" + port + " - 1 + 1)) SMEMBERS paid" // names no server
 	}

@@ -21,7 +21,10 @@ func (a overlap) Outlast(ctx context.Context) error {
 			}
 			a.awaitSecond(ctx)
 		}
-		if held, back := a.creep(ctx, first, began); back {
+		// Without a known lease, a job that is already back has come because of the second instance's start.
+		if a.profile.Jobs.Lease == 0 && a.until(ctx, 0, a.redelivered) {
+			a.awaitTurn(ctx, acknowledged)
+		} else if held, back := a.creep(ctx, first, began); back {
 			a.ledger.With(func(*ledger.Records) { a.trial.Held = max(time.Second, held.Round(time.Second)) })
 			a.awaitTurn(ctx, acknowledged)
 		}

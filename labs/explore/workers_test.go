@@ -115,6 +115,12 @@ var workers = map[string]worker{
 			return err
 		}))
 	}},
+	"worker-works-in-the-queue": {only: "connection cut", cause: redone, run: func(q jobQueue) {
+		q.eachMoved(func(id string) { check(q.RPush(q.ctx, "done", id).Err()) })
+	}},
+	"worker-requeues-at-start": {only: "slow", strict: fault.Slow, cause: duplicated("raced"), run: func(q jobQueue) {
+		q.eachMoved(func(id string) { check(appendOnce(id)) })
+	}},
 	"worker-calls-out": {only: "on delivery", run: func(q jobQueue) {
 		if c, err := new(net.Dialer).DialContext(q.ctx, "tcp", os.Getenv("OTHER")); err == nil {
 			check(c.Close())
@@ -146,6 +152,19 @@ func (q jobQueue) each(handle func(job string)) {
 			handle(job)
 		} else {
 			time.Sleep(time.Second)
+		}
+	}
+}
+
+// eachMoved has no leases. A new worker requeues all jobs that any worker has begun.
+func (q jobQueue) eachMoved(work func(id string)) {
+	for q.LMove(q.ctx, "working", "jobs", "LEFT", "RIGHT").Err() == nil {
+		continue
+	}
+	for {
+		if job := q.BLMove(q.ctx, "jobs", "working", "LEFT", "RIGHT", time.Second).Val(); job != "" {
+			work(idOf(job))
+			check(q.LRem(q.ctx, "working", 1, job).Err())
 		}
 	}
 }

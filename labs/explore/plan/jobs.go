@@ -56,13 +56,19 @@ func whileFetching(p *history.Profile) (faults []Fault) {
 }
 
 // queueCuts returns the faults that break the connection to a job queue: at the first request after
-// the delivery, and at the first request after the work, which is mostly the ack.
+// the delivery, and at the first request after the work, which is mostly the ack. If all requests may be
+// work, the connection breaks at the last request.
 func queueCuts(p *history.Profile) (faults []Fault) {
 	steps := p.One.Steps()
 	var points []int
 	for _, from := range []int{0, endOfWork(p, steps) + 1} {
 		if i := slices.IndexFunc(steps[from:], p.Bookkeeping); i >= 0 {
 			points = append(points, from+i)
+		}
+	}
+	for i, m := range slices.Backward(steps) {
+		if points == nil && m.Verb == moment.Send && m.Target == p.Jobs.Server {
+			points = []int{i}
 		}
 	}
 	for _, i := range slices.Compact(points) {
