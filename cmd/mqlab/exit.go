@@ -27,8 +27,8 @@ func exitMeaning() []struct {
 		Code int
 		Text string
 	}{
-		{exitHeld, "every assertion held"},
-		{exitViolated, "an assertion was violated"},
+		{exitHeld, "every assertion held; SAFE or PASSED"},
+		{exitViolated, "an assertion was violated; NOT SAFE"},
 		{exitUsage, "invalid usage or an invalid lab file"},
 		{exitEnvironment, "environment error, such as no broker or an unwritable folder"},
 		{exitInconclusive, "inconclusive: nothing was proved, or every selected lab was skipped"},

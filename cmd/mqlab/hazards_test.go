@@ -170,6 +170,9 @@ func TestBadHazardFlags(t *testing.T) {
 		{"--ordered --key k-{n}", "ordered: true, key: 'k-{n}'", "--key must not contain"},
 		{"--stop-signal SIGNONE", "stop-signal: SIGNONE", `"SIGNONE" is no stop signal`},
 		{"--stop-signal 99", "stop-signal: 99", `"99" is no stop signal`},
+		{"--timeout -5s", "settle: 5s, timeout: -5s", "--timeout must be between 0 and 24h"},
+		{"--queue q --topic t", "queue: q", "--queue cannot be combined with --topic"},
+		{"--send true", "send: add", "--message cannot be combined with --send"},
 		{"--stop-grace -1s", "stop-grace: -1s", "--stop-grace must be between 0 and 24h"},
 	} {
 		t.Run(c.flags, func(t *testing.T) {

@@ -63,7 +63,7 @@ func readConfig(path string, given *pflag.FlagSet) (tests []*testFlags, err erro
 }
 
 // blamedKey matches the beginning of an error about a single key.
-var blamedKey = regexp.MustCompile(`^(?:--|test: )([a-z-]+)(?::| must)`)
+var blamedKey = regexp.MustCompile(`^(?:--|test: )([a-z-]+)(?::| must| requires| cannot)`)
 
 // placeOf returns the place of the key that an error of a whole test is about, or the test's place.
 func placeOf(err error, test source.Entry) source.Place {

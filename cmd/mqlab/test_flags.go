@@ -129,13 +129,39 @@ func hasKey(d brokers.Driver, name string) bool {
 	return slices.ContainsFunc(d.Keys(), func(k brokers.Key) bool { return k.Name == name })
 }
 
-func (f *testFlags) validate() error {
-	incomplete := (f.queue == "") == (f.topic == "") && !f.jobs() || (f.message == "") == (f.send == "") || len(f.probes) == 0 || slices.Contains(f.probes, "")
-	if incomplete && f.request == "" {
-		return usage("test requires --queue or --topic, --message or --send, and --probe; or --request and --probe; or --server, --send and --probe; see `mqlab test --help`")
+// validateParts checks that the test has a single source, a single way to send, and a probe.
+func (f *testFlags) validateParts() error {
+	const see = "; see `mqlab test --help`"
+	switch {
+	case f.queue != "" && f.topic != "":
+		return usage("--queue cannot be combined with --topic")
+	case f.message != "" && f.send != "":
+		return usage("--message cannot be combined with --send")
+	case f.group != "" && f.topic == "":
+		return usage("--group requires --topic")
+	case f.retry && f.request == "":
+		return usage("--retry requires --request")
+	case f.message+f.send+f.request == "":
+		return usage("test requires --message, --send or --request" + see)
+	case f.queue+f.topic+f.request == "" && !f.jobs():
+		return usage("test requires --queue or --topic, or --send with --server for a job queue" + see)
+	case len(f.probes) == 0 || slices.Contains(f.probes, ""):
+		return usage("test requires --probe" + see)
 	}
-	if min(f.settle, f.timeout) < 0 || max(f.settle, f.timeout) > source.MaxDuration {
-		return usage("--settle and --timeout must be between 0 and 24h")
+	return nil
+}
+
+func (f *testFlags) validate() error {
+	if err := f.validateParts(); err != nil {
+		return err
+	}
+	for _, d := range []struct {
+		flag  string
+		value time.Duration
+	}{{"settle", f.settle}, {"timeout", f.timeout}, {"outage", f.outage}, {"wait", f.wait}, {"stop-grace", f.grace}} {
+		if d.value < 0 || d.value > source.MaxDuration {
+			return usage("--%s must be between 0 and 24h", d.flag)
+		}
 	}
 	if f.stop != stopMain && f.stop != stopGroup {
 		return usage("--stop must be main or group, not %q", f.stop)

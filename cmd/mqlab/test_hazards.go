@@ -85,8 +85,6 @@ func (f *testFlags) completeHazards() (err error) {
 	switch {
 	case wrongSignal != nil:
 		return usage("--stop-signal: %w", wrongSignal)
-	case f.grace < 0 || f.grace > source.MaxDuration:
-		return usage("--stop-grace must be between 0 and 24h")
 	case f.strict != nil && strings.TrimSpace(strings.Join(f.strict, "")) == "": // perhaps an unset variable
 		return usage("--strict is empty; name some hazards, or leave out the equals sign")
 	case f.Instances < 0:

@@ -76,6 +76,9 @@ func (l *learner) findSource(ctx context.Context) error {
 	l.status("looking for the program's queue or topic")
 	d, found, err := l.survey(ctx)
 	l.status("")
+	if err != nil && l.test.send != "" {
+		l.say("For the worker of a job queue, add --server, as in --server redis.")
+	}
 	if err != nil {
 		return environment(filterOf(l.sketch()).HideError(fmt.Errorf("find the program's queue or topic: %w", err)))
 	}

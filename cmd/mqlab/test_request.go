@@ -13,7 +13,6 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
 )
 
 // requestFlags describe a tested service and the servers around it.
@@ -56,20 +55,10 @@ func (f *testFlags) jobs() bool {
 // validateRequest checks the flags that go with --request.
 func (f *testFlags) validateRequest() error {
 	switch {
-	case f.outage < 0 || f.outage > source.MaxDuration:
-		return usage("--outage must be between 0 and 24h")
-	case f.wait < 0 || f.wait > source.MaxDuration:
-		return usage("--wait must be between 0 and 24h")
 	case slices.Contains(f.events, ""):
 		return usage("--event is empty")
 	case f.request == "":
 		return nil
-	case len(f.probes) == 0 || slices.Contains(f.probes, ""):
-		return usage("test requires --probe; see `mqlab test --help`")
-	case f.queue != "" && f.topic != "":
-		return usage("--queue cannot be combined with --topic")
-	case f.group != "" && f.topic == "":
-		return usage("--group requires --topic")
 	}
 	for i, header := range f.headers { // as for curl
 		f.headers[i] = httpHeader.ReplaceAllString(header, "$1=")

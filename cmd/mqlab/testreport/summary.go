@@ -39,6 +39,8 @@ func (t *Test) headline() (verdict, headline string) {
 		return "", "The baseline run worked; no fault was tried"
 	case len(t.Findings) == 1:
 		return "INCONCLUSIVE: ", "no fault was tried, because the baseline run failed"
+	case outcome == assert.Held && sum.harmless == 0:
+		return report.Passing(t.partial()) + ": ", "no failure counts after " + faults(sum.tried)
 	case outcome == assert.Held:
 		return report.Passing(t.partial()) + ": ", fmt.Sprintf("%d of %s %s", sum.harmless, faults(sum.tried), harmless)
 	}

@@ -42,12 +42,12 @@ func TestSummary(t *testing.T) {
 		"hangs":          "NOT SAFE: 1 of 1 fault left the program stuck" + others,
 		"reordered":      "NOT SAFE: 1 of 1 fault reordered messages" + others,
 		"stuck-and-lost": "NOT SAFE: 1 of 1 fault lost a message, 1 left the program stuck" + others,
-		"accepted":       "PASSED: 0 of 1 fault " + once + others + "; 1 tolerated",
+		"accepted":       "PASSED: no failure counts after 1 fault" + others + "; 1 tolerated",
 		"event-repeated": "SAFE: 1 of 1 fault " + once + others + "; warning, an event was repeated",
 		"effect-missed":  "SAFE: 1 of 1 fault " + once + "; conditions: effects" + others,
 
 		"effect-missed-strict": "NOT SAFE: effects, missing: POST /mails" + others,
-		"worker-lost": "SAFE: 0 of 1 fault " + once +
+		"worker-lost": "SAFE: no failure counts after 1 fault" +
 			"; conditions: workers; not tried: crash, shutdown, connection, errors, instances, slow, resend, malformed",
 		"baseline-empty-probe": "INCONCLUSIVE: no fault was tried, because the baseline run failed: " +
 			"the probe shows none of the messages",
