@@ -31,6 +31,7 @@ type Offsets struct {
 	mu         sync.Mutex
 	partitions map[Partition]*partition // that the program has ever read
 	begun      map[Partition]bool       // by topic and group: an instance has had all its positions
+	owners     map[Partition]*Entrance  // the instance to which a group has last given a partition
 }
 
 // partition passes from instance to instance.

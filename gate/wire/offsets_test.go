@@ -72,4 +72,19 @@ func TestPartitionMoves(t *testing.T) {
 	}
 }
 
+// In a fetch session, the owner does not name its position again after the other instance has ended.
+func TestEvictedInstanceDoesNotDisplaceTheOwner(t *testing.T) {
+	x, o := &Proxy{}, &Offsets{}
+	evicted, owner := newInstance(t, x, o), newInstance(t, x, o)
+	evicted.Assign(first, true)
+	evicted.fetch(0, 2)
+	owner.Assign(first, true)
+	owner.fetch(0, 3)
+	evicted.fetch(2, 2)
+	evicted.ended = true
+	if o.bury(); o.Progress("orders", "")[0].Reached != 3 {
+		t.Errorf("the progress is %+v, want the owner's position", o.Progress("orders", ""))
+	}
+}
+
 func TestStallWithoutAProxy(t *testing.T) { Stall(t.Context())() }

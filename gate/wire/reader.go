@@ -28,7 +28,8 @@ func (r Reader) cursor(at Partition) *cursor {
 	return &cursor{held: map[int64]held{}}
 }
 
-// Ask notes that the instance fetches from a position. The instance becomes the partition's reader.
+// Ask notes that the instance fetches from a position. The instance becomes the partition's reader,
+// unless the owner reads the partition. An evicted member fetches until it learns of its eviction.
 func (r Reader) Ask(at Position) {
 	r.o.mu.Lock()
 	defer r.o.mu.Unlock()
@@ -44,7 +45,10 @@ func (r Reader) Ask(at Position) {
 		c.since = time.Now()
 	}
 	c.by, c.asked, c.reached = r.by, at.Offset, at.Offset
-	p.reader, p.cursors[r.by.Instance()] = c, c
+	p.cursors[r.by.Instance()] = c
+	if now := p.reader; now == nil || now.by.Gone() || now.by.Instance() != r.o.owners[at.Partition] {
+		p.reader = c
+	}
 }
 
 // Assign notes that the group has given a partition to the instance, or has taken the partition
@@ -52,6 +56,12 @@ func (r Reader) Ask(at Position) {
 func (r Reader) Assign(at Partition, owns bool) {
 	r.o.mu.Lock()
 	defer r.o.mu.Unlock()
+	if r.o.owners == nil {
+		r.o.owners = map[Partition]*Entrance{}
+	}
+	if owns {
+		r.o.owners[at] = r.by.Instance()
+	}
 	switch p, c := r.o.partitions[at], r.cursor(at); {
 	case p == nil:
 	case !owns && p.reader == c:
