@@ -84,6 +84,7 @@ func (c *consumer) skipped(ctx context.Context) bool {
 	if err != nil {
 		return false
 	}
+	defer i.Close() //nolint:errcheck // never fails
 	s, err := i.State(ctx, c.d)
 	if err != nil {
 		return false
