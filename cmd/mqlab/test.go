@@ -66,7 +66,7 @@ func (a *app) test(ctx context.Context, f *testFlags, flags *pflag.FlagSet, r re
 	if len(f.command) == 0 && f.compose+f.image == "" {
 		return usage("put the program to test after --, as in -- python3 consumer.py (see `mqlab test --help`)")
 	}
-	if len(f.command) == 1 && f.message+f.send+f.request == "" && isConfig(configFile) {
+	if len(f.command) == 1 && flags.ArgsLenAtDash() < 0 && f.message+f.send+f.request == "" && isConfig(configFile) {
 		return usage("test requires --message, --send or --request; for a test of %s, write --name %s", configFile, f.command[0])
 	}
 	if err := a.prepare(ctx, f, flags); err != nil {

@@ -73,7 +73,7 @@ func TestWorkers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			verdict := notSafe
-			if w.cause == none {
+			if w.cause == none || w.cause.word == "raced" { // only a condition
 				verdict = safe
 			}
 			r := expect(t, newWorkerTest(t, name), verdict)
@@ -82,6 +82,11 @@ func TestWorkers(t *testing.T) {
 				w.cause = lost("never-returned")
 			}
 			r.expectCauses(t, w.cause)
+			for _, f := range r.findings {
+				if f.Cause == "raced" && !strings.HasSuffix(f.Condition, "or the start of another instance") {
+					t.Errorf("%s: the condition is %q", f.Fault, f.Condition)
+				}
+			}
 			for _, trial := range r.History.Trials {
 				if w.cause.word == "overran" && trial.Struck() && (lease-trial.Held).Abs() > lease/10 {
 					t.Errorf("the handler was held for %s, want about %s", trial.Held, lease)

@@ -21,7 +21,7 @@ func (a overlap) Outlast(ctx context.Context) error {
 			}
 			a.awaitSecond(ctx)
 		}
-		// Without a known lease, a job that is already back has come because of the second instance's start.
+		// Without a known lease, a job that is already back shows no lease: a start may requeue all jobs.
 		if a.profile.Jobs.Lease == 0 && a.until(ctx, 0, a.redelivered) {
 			a.awaitTurn(ctx, acknowledged)
 		} else if held, back := a.creep(ctx, first, began); back {

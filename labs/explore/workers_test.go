@@ -118,7 +118,7 @@ var workers = map[string]worker{
 	"worker-works-in-the-queue": {only: "connection cut", cause: redone, run: func(q jobQueue) {
 		q.eachMoved(func(id string) { check(q.RPush(q.ctx, "done", id).Err()) })
 	}},
-	"worker-requeues-at-start": {only: "slow", strict: fault.Slow, cause: duplicated("raced"), run: func(q jobQueue) {
+	"worker-requeues-at-start": {only: "slow", cause: duplicated("raced"), run: func(q jobQueue) {
 		q.eachMoved(func(id string) { check(appendOnce(id)) })
 	}},
 	"worker-calls-out": {only: "on delivery", run: func(q jobQueue) {

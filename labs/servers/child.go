@@ -23,7 +23,7 @@ const grace = 5 * time.Second
 type child struct {
 	done chan struct{} // closed when the command has ended; a daemon may live on
 	err  error         // valid after done is closed
-	stop func()        // ends all processes
+	stop func()        // ends all processes, except an untraced daemon that rewrites its title
 
 	mu     sync.Mutex
 	output launch.Tail
@@ -49,8 +49,8 @@ func (c *child) failure() error {
 }
 
 // leashed runs its argument, and kills its process group when the file 3 ends. A killed mqlab thus
-// leaves no server behind. Until then, the waiting shell keeps other processes from getting the group's ID.
-const leashed = `(trap '' TERM; read -r _ <&3; kill -KILL 0) >/dev/null 2>&1 & exec sh -c "$1" 3<&-`
+// leaves only daemons behind. Until then, the waiting shell keeps other processes from getting the group's ID.
+const leashed = `(trap '' HUP INT TERM; read -r _ <&3; kill -KILL 0) >/dev/null 2>&1 & exec sh -c "$1" 3<&-`
 
 // spawn starts a command without the tracer. env is the complete environment.
 func spawn(command string, env []string) (*child, error) {
