@@ -96,10 +96,8 @@ func (v *view) conditionOf(t *history.Trial, c *cause) string {
 	switch {
 	case v.Setup.Replay, unprovoked:
 		return ""
-	case !choice.Counts(kind, &v.Profile) && t.Held > 0:
-		return slowCondition(t, &v.Profile)
-	case !choice.Counts(kind, &v.Profile) && kind == fault.Overrun && c == raced:
-		return kind.Hazard.Condition() + " or the start of another instance"
+	case !choice.Counts(kind, &v.Profile) && kind == fault.Overrun:
+		return slowCondition(t, c, &v.Profile)
 	case !choice.Counts(kind, &v.Profile):
 		return kind.Hazard.Condition()
 	case c == discarded && kind.Error != "" && kind.Hazard.Condition() == "" && !choice.Insists(kind.Hazard):

@@ -101,11 +101,15 @@ func (v *view) whyWorkerStalled(s *history.Stall) (c *cause, detail string) {
 }
 
 // slowCondition returns the condition that a slow handler has shown.
-func slowCondition(t *history.Trial, p *history.Profile) string {
-	if silence := p.Subscription.Silence; silence > 0 && silence < t.Held {
+func slowCondition(t *history.Trial, c *cause, p *history.Profile) string {
+	switch silence := p.Subscription.Silence; {
+	case t.Held == 0 && c == raced:
+		return fault.Slow.Condition() + " or the start of another instance"
+	case t.Held == 0:
+		return fault.Slow.Condition()
+	case silence > 0 && silence < t.Held:
 		return fmt.Sprintf("a handler takes less than %s, or %s if it blocks the client's heartbeats", terse(t.Held), terse(silence))
-	}
-	if !p.Source.Jobs {
+	case !p.Source.Jobs:
 		return "a handler takes less than " + terse(t.Held)
 	}
 	return "a job takes less than " + terse(t.Held)
