@@ -77,6 +77,40 @@ func (l *loop) paused(thread int) {
 	}
 }
 
+// signaled handles a thread that is about to get a signal. After a skip, the kernel moves a waiting thread back
+// to the start of its call. A handler that ran there would not end the wait, so the call fails with EINTR first.
+func (l *loop) signaled(thread int, sig unix.Signal) {
+	c := &call{thread: thread}
+	if l.options.Clock == nil || !c.alive() || !c.beforeWait() || !catches(thread, sig) {
+		return
+	}
+	c.regs.SetPC(c.regs.PC() + uint64(len(callInstruction)))
+	c.fail(unix.EINTR)
+}
+
+// beforeWait reports whether a thread's next instruction makes a call with which the kernel takes up a wait.
+func (c *call) beforeWait() bool {
+	switch upcoming(&c.regs) {
+	case unix.SYS_RESTART_SYSCALL, unix.SYS_PPOLL, unix.SYS_PSELECT6, sysSelect:
+	case unix.SYS_CLOCK_NANOSLEEP:
+		if c.arg(1)&unix.TIMER_ABSTIME == 0 {
+			return false
+		}
+	default:
+		return false
+	}
+	return string(c.read(c.regs.PC(), uint64(len(callInstruction)))) == callInstruction
+}
+
+// catches reports whether a thread's process has a handler for a signal.
+func catches(thread int, sig unix.Signal) bool {
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", thread)) // empty if the thread has ended
+	_, rest, _ := strings.Cut(string(status), "SigCgt:")
+	var mask uint64
+	_, _ = fmt.Sscanf(rest, "%x", &mask)
+	return mask>>(sig-1)&1 != 0
+}
+
 // expire lets an interrupted epoll_wait time out when the skips add up to its timeout. Netty answers EINTR
 // by waiting for the whole time again.
 func (l *loop) expire(c *call, missed time.Duration) {
