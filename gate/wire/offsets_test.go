@@ -87,4 +87,19 @@ func TestEvictedInstanceDoesNotDisplaceTheOwner(t *testing.T) {
 	}
 }
 
+// The members of a group learn their partitions in any order.
+func TestPartitionIsRegainedBeforeItIsGivenUp(t *testing.T) {
+	x, o := &Proxy{}, &Offsets{}
+	a, b := newInstance(t, x, o), newInstance(t, x, o)
+	a.Assign(first, true)
+	a.fetch(0, 2)
+	a.Assign(first, false)
+	b.Assign(first, true)
+	b.fetch(2, 2)
+	a.Assign(first, true)
+	if b.Assign(first, false); !a.Reads(first) {
+		t.Error("the owner does not read its partition")
+	}
+}
+
 func TestStallWithoutAProxy(t *testing.T) { Stall(t.Context())() }

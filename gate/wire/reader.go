@@ -66,7 +66,7 @@ func (r Reader) Assign(at Partition, owns bool) {
 	case p == nil:
 	case !owns && p.reader == c:
 		p.reader = nil
-	case owns && p.reader == nil && !c.since.IsZero():
+	case owns && p.reader != c && !c.since.IsZero():
 		p.reader, c.by = c, r.by
 	}
 }
