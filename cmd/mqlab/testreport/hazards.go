@@ -45,11 +45,10 @@ func (t *tally) add(f evidence.Finding, isFault bool) {
 	switch {
 	case f.Fails() && !isFault:
 		t.observed = append(t.observed, f)
+	case f.Fails() && f.Also != "":
+		t.failures[stuckAndLost]++
 	case f.Fails():
 		t.failures[f.Outcome]++
-		if f.Also != "" {
-			t.failures[evidence.Lost]++
-		}
 	case f.Condition != "":
 		if !slices.Contains(t.conditions, f.Condition) {
 			t.conditions = append(t.conditions, f.Condition)
@@ -63,6 +62,9 @@ func (t *tally) add(f evidence.Finding, isFault bool) {
 	}
 }
 
+// stuckAndLost stands for a fault with both outcomes, so that each fault is counted once.
+const stuckAndLost evidence.Outcome = "stuck and lost"
+
 // effects describes the outcomes of a failure.
 func effects() map[evidence.Outcome]string {
 	return map[evidence.Outcome]string{
@@ -70,13 +72,14 @@ func effects() map[evidence.Outcome]string {
 		evidence.Duplicated: "duplicated a message",
 		evidence.Reordered:  "reordered messages",
 		evidence.Stuck:      "left the program stuck",
+		stuckAndLost:        "lost a message and left the program stuck",
 	}
 }
 
 // damage describes the failures that count, or returns "".
 func (t *tally) damage() string {
 	var parts []string
-	for _, o := range []evidence.Outcome{evidence.Lost, evidence.Duplicated, evidence.Reordered, evidence.Stuck} {
+	for _, o := range []evidence.Outcome{evidence.Lost, stuckAndLost, evidence.Duplicated, evidence.Reordered, evidence.Stuck} {
 		switch n := t.failures[o]; {
 		case n > 0 && parts == nil:
 			parts = append(parts, fmt.Sprintf("%d of %s %s", n, faults(t.tried), effects()[o]))
