@@ -32,6 +32,7 @@ func (s *stage) instance(t *testing.T, opts ...kgo.Opt) (d *wiretest.Diary, end 
 		t.Fatal(err)
 	}
 	cl, err := kgo.NewClient(append(opts, kgo.SeedBrokers("127.0.0.1:1"), kgo.DisableClientMetrics(),
+		kgo.WithContext(t.Context()), // Close would otherwise wait for a rebalance to end
 		kgo.HeartbeatInterval(100*time.Millisecond), kgo.Dialer(dialPort(port)))...)
 	if err != nil {
 		t.Fatal(err)
