@@ -96,7 +96,7 @@ func (l *Launcher) serveMocks(ctx context.Context, t *tracer.Options, i *instanc
 	route, greet := t.Route, t.Greet
 	t.Env = unique(append(t.Env, l.mockVariables(t.Env)...))
 	t.Invent = func(name string) bool {
-		return slices.ContainsFunc(l.mocked, func(m *mocked) bool { return m.Named(name) })
+		return slices.ContainsFunc(l.mocked, func(m *mocked) bool { return m.Host == name })
 	}
 	t.Route = func(to tracer.Destination) tracer.Route {
 		if s := i.mockAt(to); s != nil {

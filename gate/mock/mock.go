@@ -57,14 +57,11 @@ func (s Service) String() string {
 	return net.JoinHostPort(s.Host, strconv.Itoa(int(s.Port)))
 }
 
-// Named reports whether a host name means the service. A resolver may have added its search domain.
-func (s Service) Named(name string) bool { return strings.HasPrefix(name+".", s.Host+".") }
-
 // At reports whether a connection is meant for the service. name is the host name behind the address.
 func (s Service) At(to netip.AddrPort, name string) bool {
 	addr, _ := netip.ParseAddr(s.Host) // invalid for a host name
 	local := name == "" && to.Addr().IsLoopback() && (s.Host == "localhost" || addr.IsLoopback())
-	return (s.Port == 0 || s.Port == to.Port()) && (s.Named(name) || addr == to.Addr() || local)
+	return (s.Port == 0 || s.Port == to.Port()) && (s.Host == name || addr == to.Addr() || local)
 }
 
 // Addressed reports whether the first bytes of a connection are meant for the service: a TLS handshake

@@ -33,7 +33,7 @@ func TestAt(t *testing.T) {
 		want bool
 	}{
 		{Service{Host: "a.test"}, invented, "a.test", true},
-		{Service{Host: "a.test"}, invented, "a.test.svc.cluster.local", true},
+		{Service{Host: "a.test"}, invented, "a.test.au", false},
 		{Service{Host: "a.test"}, invented, "a.testing", false},
 		{Service{Host: "a.test", Port: 443}, invented, "a.test", false},
 		{Service{Host: "a.test"}, local, "", false},

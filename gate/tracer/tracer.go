@@ -47,8 +47,8 @@ type Options struct {
 	// Bind returns the TCP port that the program gets for the port that it asks for. Bind must
 	// not block, and may be nil.
 	Bind func(port uint16) uint16
-	// Invent reports whether a host name must get an invented address, whatever DNS knows. Invent must
-	// not block, and may be nil.
+	// Invent reports whether a host name must get an invented address, whatever DNS knows. The name then
+	// has that address under each search domain too. Invent must not block, and may be nil.
 	Invent func(name string) bool
 	// Listen is called when the program accepts connections on port, which it has got for asked. Both
 	// are 0 for a Unix socket. The thread waits for Listen, which may be nil and requires Bind.

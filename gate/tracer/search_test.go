@@ -1,0 +1,40 @@
+//go:build linux && (amd64 || arm64)
+
+package tracer
+
+import (
+	"net"
+	"net/netip"
+	"testing"
+
+	"golang.org/x/net/dns/dnsmessage"
+)
+
+func TestOnlySearchDomainsAreLeftOutOfAName(t *testing.T) {
+	server, err := net.ListenUDP("udp4", &net.UDPAddr{IP: loopback})
+	check(t, err)
+	n := newNames(func(name string) bool { return name == "payments" })
+	defer n.close()
+	defer server.Close()
+	n.conf = func() []byte { return []byte("search shop.svc.test. SVC.test\n") }
+	n.tasks.Go(func() { // knows every name
+		question := make([]byte, 512)
+		for size, from, err := server.ReadFromUDPAddrPort(question); err == nil; size, from, err = server.ReadFromUDPAddrPort(question) {
+			q, _ := parseQuery(question[:size])
+			_, _ = server.WriteToUDPAddrPort(q.answer(netip.MustParseAddr("192.0.2.7")), from)
+		}
+	})
+	for name, want := range map[string]string{
+		"payments.": "payments", "payments.shop.svc.test.": "payments", "payments.svc.test.": "payments",
+		"payments.db.test.": "", "payments.db.svc.test.": "",
+	} {
+		question, err := (&dnsmessage.Message{Questions: []dnsmessage.Question{
+			{Name: dnsmessage.MustNewName(name), Type: dnsmessage.TypeA, Class: dnsmessage.ClassINET},
+		}}).Pack()
+		check(t, err)
+		answer := n.answer(upstream{"udp", server.LocalAddr().(*net.UDPAddr).AddrPort()}, question)
+		if got, _ := n.name(netip.AddrFrom4([4]byte(answer[len(answer)-4:]))); got != want {
+			t.Errorf("%s gets the invented address of %q, want %q", name, got, want)
+		}
+	}
+}
