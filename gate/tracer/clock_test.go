@@ -201,6 +201,20 @@ for wait in [time.sleep, threading.Event().wait] * 20:
 	<-r.Done()
 }
 
+// Each child has the lowest priority, so its parent often sleeps before the child has begun to run.
+func TestNewChildIsNotIdle(t *testing.T) {
+	r := ride(t, python(`import os, time
+os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
+for _ in range(100):
+    print("waiting")
+    if os.fork() == 0: time.sleep(3600); os._exit(0)
+    os.wait()
+print("done")`))
+	for r.line() != "done" {
+		r.skip(1, time.Hour)
+	}
+}
+
 func TestSkipWhileFrozen(t *testing.T) {
 	for _, command := range []string{"echo waiting; exec sleep 3600", `exec python3 -uc 'import threading; print("waiting"); threading.Event().wait(3600)'`} {
 		r := ride(t, Options{Command: []string{"sh", "-c", command}})

@@ -7,7 +7,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
-	"strconv"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -15,15 +15,21 @@ import (
 // Idle reports whether every thread sleeps or is held before a change. alone is true if all
 // threads are held.
 func (p *Process) Idle() (idle, alone bool) {
-	var free []int
 	p.mu.Lock()
+	free := p.free()
+	p.mu.Unlock()
+	return !slices.ContainsFunc(free, busy), len(free) == 0
+}
+
+// free returns the threads that are not held. The caller holds the lock.
+func (p *Process) free() []int {
+	free := slices.Collect(maps.Keys(p.newborn))
 	for thread := range p.threads {
 		if !p.held[thread] {
 			free = append(free, thread)
 		}
 	}
-	p.mu.Unlock()
-	return !slices.ContainsFunc(free, busy), len(free) == 0
+	return free
 }
 
 // busy reports whether a thread runs, or waits for a processor, a disk or the tracer.
@@ -33,15 +39,20 @@ func busy(thread int) bool {
 	return at < len(stat) && bytes.ContainsAny(stat[at:at+1], "RDt")
 }
 
-var signalMask = regexp.MustCompile(`Sig(?:Cgt|Blk):\t(\w+)`)
-
 // Handles reports whether the main process catches a signal or blocks it.
 func (p *Process) Handles(s syscall.Signal) bool {
-	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.pid)) // empty if the process has ended
-	return slices.ContainsFunc(signalMask.FindAllSubmatch(status, -1), func(m [][]byte) bool {
-		mask, err := strconv.ParseUint(string(m[1]), 16, 64)
-		return err == nil && mask&(1<<(s-1)) != 0
-	})
+	return inMask(p.pid, caught, s) || inMask(p.pid, blocked, s)
+}
+
+// The labels of a thread's signal masks in /proc.
+const caught, blocked = "SigCgt:", "SigBlk:"
+
+func inMask(thread int, label string, s syscall.Signal) bool {
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", thread)) // empty if the thread has ended
+	_, rest, _ := strings.Cut(string(status), label)
+	var mask uint64
+	_, _ = fmt.Sscanf(rest, "%x", &mask) // as above
+	return mask>>(s-1)&1 != 0
 }
 
 // bookkeeping matches removed files, SQLite's index, LMDB's locks, semaphores, and the

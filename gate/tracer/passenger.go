@@ -23,7 +23,7 @@ type timekeeper struct {
 	missed  map[int]time.Duration // the skips of each thread that was interrupted and has not stopped yet
 	waits   map[int]*wait         // by thread
 	tracer  int                   // the loop's own thread
-	met     atomic.Int64          // counts the threads that have started
+	met     atomic.Int64          // grows when a thread is created or starts
 	errands chan func()           // run on that thread
 }
 
@@ -133,13 +133,9 @@ func naps(thread int) int {
 // resting also looks at the loop, which may not have met a new process yet. A thread may wake another
 // thread while their states are read, so all states are read twice.
 func (l *loop) resting() bool {
-	met, free := l.met.Load(), []int{l.tracer}
+	met := l.met.Load()
 	l.mu.Lock()
-	for thread := range l.threads {
-		if !l.held[thread] && !l.frozen[thread] {
-			free = append(free, thread)
-		}
-	}
+	free := slices.DeleteFunc(append(l.free(), l.tracer), func(thread int) bool { return l.frozen[thread] })
 	l.mu.Unlock()
 	return !slices.ContainsFunc(append(free, free...), busy) && l.met.Load() == met
 }

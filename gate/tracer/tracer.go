@@ -113,6 +113,7 @@ type Process struct {
 
 	mu         sync.Mutex
 	threads    map[int]int  // the process of each thread
+	newborn    map[int]bool // threads that exist, and have not reached their first stop
 	held       map[int]bool // threads that wait for Options.Change
 	frozen     map[int]bool // threads that a signal has stopped
 	failing    int          // the held thread whose call is to fail

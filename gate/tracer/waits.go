@@ -81,7 +81,7 @@ func (l *loop) paused(thread int) {
 // to the start of its call. A handler that ran there would not end the wait, so the call fails with EINTR first.
 func (l *loop) signaled(thread int, sig unix.Signal) {
 	c := &call{thread: thread}
-	if l.options.Clock == nil || !c.alive() || !c.beforeWait() || !catches(thread, sig) {
+	if l.options.Clock == nil || !c.alive() || !c.beforeWait() || !inMask(thread, caught, sig) {
 		return
 	}
 	c.regs.SetPC(c.regs.PC() + uint64(len(callInstruction)))
@@ -100,15 +100,6 @@ func (c *call) beforeWait() bool {
 		return false
 	}
 	return string(c.read(c.regs.PC(), uint64(len(callInstruction)))) == callInstruction
-}
-
-// catches reports whether a thread's process has a handler for a signal.
-func catches(thread int, sig unix.Signal) bool {
-	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", thread)) // empty if the thread has ended
-	_, rest, _ := strings.Cut(string(status), "SigCgt:")
-	var mask uint64
-	_, _ = fmt.Sscanf(rest, "%x", &mask)
-	return mask>>(sig-1)&1 != 0
 }
 
 // expire lets an interrupted epoll_wait time out when the skips add up to its timeout. Netty answers EINTR
