@@ -105,7 +105,7 @@ func TestNoPlaceToWrite(t *testing.T) {
 	if out, err := exec.CommandContext(t.Context(), "mount", "-t", "tmpfs", "-o", "size=64k", "none", full).CombinedOutput(); err != nil {
 		t.Skipf("a small file system cannot be mounted here: %v %s", err, out)
 	}
-	defer exec.CommandContext(context.Background(), "umount", full).Run() //nolint:errcheck // the folder is temporary
+	defer exec.CommandContext(context.Background(), "umount", "--lazy", full).Run() //nolint:errcheck // the folder is temporary
 	stdout, stderr := m.must(exitEnvironment, "run", "rabbitmq/basic", "--broker", "simulated", "--runs", full)
 	if !strings.Contains(stdout+stderr, "no space left on device") {
 		t.Errorf("full disk:\n%s%s", stdout, stderr)

@@ -218,7 +218,7 @@ func TestNoSpace(t *testing.T) {
 	if out, err := exec.CommandContext(t.Context(), "mount", "-t", "tmpfs", "-o", "size=64k", "none", dir).CombinedOutput(); err != nil {
 		t.Skipf("no small file system can be mounted here: %s", out)
 	}
-	t.Cleanup(func() { exec.CommandContext(context.Background(), "umount", dir).Run() }) //nolint:errcheck // best-effort clean-up
+	t.Cleanup(func() { exec.CommandContext(context.Background(), "umount", "--lazy", dir).Run() }) //nolint:errcheck // best-effort clean-up
 	checkCrashReason(m, "o space left on device")
 }
 

@@ -73,7 +73,7 @@ func smallDisk(t *testing.T, size string) string {
 		t.Skipf("cannot mount a small tmpfs: %v %s", err, out)
 	}
 	t.Cleanup(func() {
-		if out, err := exec.CommandContext(context.Background(), "umount", dir).CombinedOutput(); err != nil {
+		if out, err := exec.CommandContext(context.Background(), "umount", "--lazy", dir).CombinedOutput(); err != nil {
 			t.Errorf("unmount %s: %v %s", dir, err, out)
 		}
 	})

@@ -39,7 +39,7 @@ func TestFileOnAFullDisk(t *testing.T) {
 	if out, err := exec.CommandContext(t.Context(), "mount", "-t", "tmpfs", "-o", "size=1m", "none", dir).CombinedOutput(); err != nil {
 		t.Skipf("no small file system can be mounted here: %s", out)
 	}
-	defer exec.CommandContext(context.Background(), "umount", dir).Run() //nolint:errcheck // the folder is temporary
+	defer exec.CommandContext(context.Background(), "umount", "--lazy", dir).Run() //nolint:errcheck // the folder is temporary
 	s := open(t, filepath.Join(dir, "s.db"))
 	defer s.Close() //nolint:errcheck // close before unmounting
 	ctx, committed := t.Context(), 0
