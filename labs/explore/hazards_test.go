@@ -239,10 +239,8 @@ func newShop(t *testing.T) string {
 // newHazardTest prepares a strict test of a single hazard.
 func newHazardTest(t *testing.T, name string) *Test {
 	t.Helper()
-	free := need(net.Listen("tcp", "127.0.0.1:0"))(t)
-	succeed(t, free.Close())
 	p, shop := hazardPrograms[name], newShop(t)
-	test := newTest(t, name, "SHOP="+shop, "MAIL="+newShop(t), "FREE="+free.Addr().String())
+	test := newTest(t, name, "SHOP="+shop, "MAIL="+newShop(t), "FREE="+freeAddress(t))
 	if strings.HasPrefix(name, "retries") || name == "ignores-a-503" {
 		test.Lab.Scenario.Test.Probe = shop
 	}
