@@ -51,7 +51,7 @@ func inMask(thread int, label string, s syscall.Signal) bool {
 	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", thread)) // empty if the thread has ended
 	_, rest, _ := strings.Cut(string(status), label)
 	var mask uint64
-	_, _ = fmt.Sscanf(rest, "%x", &mask) // as above
+	_, _ = fmt.Sscanf(rest, "%x", &mask) // mask then stays 0
 	return mask>>(s-1)&1 != 0
 }
 

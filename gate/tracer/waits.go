@@ -77,29 +77,23 @@ func (l *loop) paused(thread int) {
 	}
 }
 
-// signaled handles a thread that is about to get a signal. After a skip, the kernel moves a waiting thread back
-// to the start of its call. A handler that ran there would not end the wait, so the call fails with EINTR first.
+// signaled handles a thread that is about to get a signal. To resume an interrupted sleep, the kernel moves the
+// thread back to the start of the call. A handler that ran there would not end the sleep, so the call fails first.
 func (l *loop) signaled(thread int, sig unix.Signal) {
 	c := &call{thread: thread}
-	if l.options.Clock == nil || !c.alive() || !c.beforeWait() || !inMask(thread, caught, sig) {
+	if l.options.Clock == nil || !c.alive() || !c.beforeSleep() || !inMask(thread, caught, sig) {
 		return
 	}
 	c.regs.SetPC(c.regs.PC() + uint64(len(callInstruction)))
 	c.fail(unix.EINTR)
 }
 
-// beforeWait reports whether a thread's next instruction makes a call with which the kernel takes up a wait.
-func (c *call) beforeWait() bool {
-	switch upcoming(&c.regs) {
-	case unix.SYS_RESTART_SYSCALL, unix.SYS_PPOLL, unix.SYS_PSELECT6, sysSelect:
-	case unix.SYS_CLOCK_NANOSLEEP:
-		if c.arg(1)&unix.TIMER_ABSTIME == 0 {
-			return false
-		}
-	default:
-		return false
-	}
-	return string(c.read(c.regs.PC(), uint64(len(callInstruction)))) == callInstruction
+// beforeSleep reports whether a thread's next instruction starts a call that any handler would end. ppoll and
+// pselect do not count, because they may block the signal or find a ready file.
+func (c *call) beforeSleep() bool {
+	next := nextCall(&c.regs)
+	sleeps := next == unix.SYS_RESTART_SYSCALL || next == unix.SYS_CLOCK_NANOSLEEP && c.arg(1)&unix.TIMER_ABSTIME != 0
+	return sleeps && string(c.read(c.regs.PC(), uint64(len(callInstruction)))) == callInstruction
 }
 
 // expire lets an interrupted epoll_wait time out when the skips add up to its timeout. Netty answers EINTR
