@@ -45,7 +45,7 @@ func (t *tally) add(f evidence.Finding, isFault bool) {
 	switch {
 	case f.Fails() && !isFault:
 		t.observed = append(t.observed, f)
-	case f.Fails() && f.Also != "":
+	case f.Fails() && f.Outcome == evidence.Stuck && f.Also != "":
 		t.failures[stuckAndLost]++
 	case f.Fails():
 		t.failures[f.Outcome]++
@@ -72,14 +72,14 @@ func effects() map[evidence.Outcome]string {
 		evidence.Duplicated: "duplicated a message",
 		evidence.Reordered:  "reordered messages",
 		evidence.Stuck:      "left the program stuck",
-		stuckAndLost:        "lost a message and left the program stuck",
+		stuckAndLost:        "left the program stuck and lost a message",
 	}
 }
 
 // damage describes the failures that count, or returns "".
 func (t *tally) damage() string {
 	var parts []string
-	for _, o := range []evidence.Outcome{evidence.Lost, stuckAndLost, evidence.Duplicated, evidence.Reordered, evidence.Stuck} {
+	for _, o := range []evidence.Outcome{evidence.Lost, evidence.Duplicated, evidence.Reordered, evidence.Stuck, stuckAndLost} {
 		switch n := t.failures[o]; {
 		case n > 0 && parts == nil:
 			parts = append(parts, fmt.Sprintf("%d of %s %s", n, faults(t.tried), effects()[o]))

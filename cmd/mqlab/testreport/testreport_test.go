@@ -41,7 +41,7 @@ func TestSummary(t *testing.T) {
 		"skipped":        "NOT SAFE: 1 of 1 fault lost a message" + others,
 		"hangs":          "NOT SAFE: 1 of 1 fault left the program stuck" + others,
 		"reordered":      "NOT SAFE: 1 of 1 fault reordered messages" + others,
-		"stuck-and-lost": "NOT SAFE: 1 of 1 fault lost a message and left the program stuck" + others,
+		"stuck-and-lost": "NOT SAFE: 1 of 1 fault left the program stuck and lost a message" + others,
 		"accepted":       "PASSED: no failure counts after 1 fault" + others + "; 1 tolerated",
 		"event-repeated": "SAFE: 1 of 1 fault " + once + others + "; warning, an event was repeated",
 		"effect-missed":  "SAFE: 1 of 1 fault " + once + "; conditions: effects" + others,
