@@ -10,10 +10,10 @@ import (
 	"golang.org/x/net/dns/dnsmessage"
 )
 
-func TestOnlySearchDomainsAreLeftOutOfAName(t *testing.T) {
+func TestOnlySearchDomainsAreStripped(t *testing.T) {
 	server, err := net.ListenUDP("udp4", &net.UDPAddr{IP: loopback})
 	check(t, err)
-	n := newNames(func(name string) bool { return name == "payments" })
+	n := newNames(func(name string) bool { return name == "payments" || name == "payments.corp.test" }, "LOCALDOMAIN=corp.test dev.test")
 	defer n.close()
 	defer server.Close()
 	n.conf = func() []byte { return []byte("search shop.svc.test. SVC.test\n") }
@@ -26,6 +26,7 @@ func TestOnlySearchDomainsAreLeftOutOfAName(t *testing.T) {
 	})
 	for name, want := range map[string]string{
 		"payments.": "payments", "payments.shop.svc.test.": "payments", "payments.svc.test.": "payments",
+		"payments.dev.test.": "payments", "payments.corp.test.": "payments.corp.test",
 		"payments.db.test.": "", "payments.db.svc.test.": "",
 	} {
 		question, err := (&dnsmessage.Message{Questions: []dnsmessage.Question{
