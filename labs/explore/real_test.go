@@ -270,6 +270,21 @@ func TestClientOfADaemon(t *testing.T) {
 	expectRefusal(t, test, "the service's own command")
 }
 
+// An unrelated client may keep trying a port that the kernel has since given to the proxy.
+func TestStrayConnectionIsNoConsumer(t *testing.T) {
+	t.Parallel()
+	test := newTest(t, "idempotent")
+	succeed(t, syscall.Mkfifo(test.State+"/port", 0o600))
+	succeed(t, syscall.Mkfifo(test.State+"/tried", 0o600))
+	stray := exec.CommandContext(t.Context(), "bash", "-c", `read port <port; : <>/dev/tcp/127.0.0.1/$port; echo >tried`)
+	stray.Dir = test.State
+	succeed(t, stray.Start())
+	t.Cleanup(func() { _ = stray.Wait() }) // killed if the program never starts
+	const first = `cd "$DIR"; if [ -p port ]; then echo ${broker.port} >port; read _ <tried; rm port; fi; cd -; exec "$0"`
+	test.Lab.Scenario.Test.Command, test.Setup.Choice.Dry = []string{"sh", "-c", first, os.Args[0]}, true
+	expect(t, test, safe)
+}
+
 // Ctrl-C cancels the context. The test is interrupted at each of its stages in turn.
 func TestInterruptionLeavesNoProcess(t *testing.T) {
 	t.Parallel()

@@ -35,7 +35,8 @@ func (w Watcher) Subscribed(sub wire.Subscription) {
 	ready, err := w.ledger.Ready(sub)
 	w.ledger.With(func(r *Records) {
 		c, by := &r.Contact, w.by(r)
-		if by == nil || r.Proxy.Outsider() {
+		// Only traced processes use the ports of an instance, so a stray connection elsewhere does not count.
+		if by == nil || w.instance == nil && r.Proxy.Outsider() {
 			c.Refused = launch.ErrOutsider
 			return
 		}
