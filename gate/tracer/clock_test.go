@@ -123,6 +123,9 @@ func TestAnHourPasses(t *testing.T) {
 			r.expect("waiting")
 			for more := true; more; more = r.line() == "waiting" {
 				start := time.Now()
+				// A runtime can take a short nap before the wait begins, as the JVM does at a safepoint.
+				// A skip during that nap does not shorten the wait, so the first skips are short.
+				r.skip(5, time.Second)
 				r.skip(6, 10*time.Minute)
 				var way string
 				var monotonic, wall int
@@ -210,8 +213,26 @@ for _ in range(100):
     if os.fork() == 0: time.sleep(3600); os._exit(0)
     os.wait()
 print("done")`))
-	for r.line() != "done" {
+	for range 100 {
+		r.expect("waiting")
 		r.skip(1, time.Hour)
+	}
+	r.expect("done")
+}
+
+// Each process wakes the other and goes to sleep, so a reader of their states often finds both asleep.
+func TestProcessesThatTakeTurnsAreNotIdle(t *testing.T) {
+	r := ride(t, python(`import os
+ping, pong = os.pipe(), os.pipe()
+if os.fork() == 0:
+    while True: os.write(pong[1], os.read(ping[0], 1))
+print("playing")
+while True: os.write(ping[1], b"x"); os.read(pong[0], 1)`))
+	r.expect("playing")
+	for i := range 2000 {
+		if r.clock.Idle() {
+			t.Fatalf("the program looks idle at reading %d", i)
+		}
 	}
 }
 

@@ -13,7 +13,8 @@ import (
 )
 
 // Idle reports whether every thread sleeps or is held before a change. alone is true if all
-// threads are held.
+// threads are held. Idle takes a single sample, so threads that take turns can look idle. The stricter test
+// of Clock.Idle never holds for a large program with a fast timer.
 func (p *Process) Idle() (idle, alone bool) {
 	p.mu.Lock()
 	free := p.free()
@@ -39,6 +40,12 @@ func busy(thread int) bool {
 	return at < len(stat) && bytes.ContainsAny(stat[at:at+1], "RDt")
 }
 
+// statusOf returns the kernel's description of a thread, or nothing if the thread has ended.
+func statusOf(thread int) []byte {
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/status", thread))
+	return status
+}
+
 // Handles reports whether the main process catches a signal or blocks it.
 func (p *Process) Handles(s syscall.Signal) bool {
 	return inMask(p.pid, caught, s) || inMask(p.pid, blocked, s)
@@ -48,8 +55,7 @@ func (p *Process) Handles(s syscall.Signal) bool {
 const caught, blocked = "SigCgt:", "SigBlk:"
 
 func inMask(thread int, label string, s syscall.Signal) bool {
-	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", thread)) // empty if the thread has ended
-	_, rest, _ := strings.Cut(string(status), label)
+	_, rest, _ := strings.Cut(string(statusOf(thread)), label)
 	var mask uint64
 	_, _ = fmt.Sscanf(rest, "%x", &mask) // mask then stays 0
 	return mask>>(s-1)&1 != 0

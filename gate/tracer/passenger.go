@@ -4,10 +4,10 @@ package tracer
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 	"unsafe"
 
@@ -23,7 +23,6 @@ type timekeeper struct {
 	missed  map[int]time.Duration // the skips of each thread that was interrupted and has not stopped yet
 	waits   map[int]*wait         // by thread
 	tracer  int                   // the loop's own thread
-	met     atomic.Int64          // grows when a thread is created or starts
 	errands chan func()           // run on that thread
 }
 
@@ -125,19 +124,29 @@ func (l *loop) missedBy(thread int) time.Duration {
 }
 
 // naps returns how often a thread has gone to sleep.
-func naps(thread int) int {
-	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/status", thread)) // empty if the thread has ended
-	return number(status, "\nvoluntary_ctxt_switches:")
+func naps(thread int) int { return number(statusOf(thread), "\nvoluntary_ctxt_switches:") }
+
+// resting reads the states of all threads three times. During a reading, a thread may create or wake another
+// thread and go to sleep. The next reading then finds a new thread or a new nap. Two readings are too few,
+// because the kernel shows a thread as sleeping shortly before it counts the nap.
+func (l *loop) resting() bool {
+	first := l.sleepers()
+	return first != nil && maps.Equal(first, l.sleepers()) && maps.Equal(first, l.sleepers())
 }
 
-// resting also looks at the loop, which may not have met a new process yet. A thread may wake another
-// thread while their states are read, so all states are read twice.
-func (l *loop) resting() bool {
-	met := l.met.Load()
+// sleepers returns the naps of each free thread and of the loop's own thread, or nil if a thread is busy.
+func (l *loop) sleepers() map[int]int {
 	l.mu.Lock()
 	free := slices.DeleteFunc(append(l.free(), l.tracer), func(thread int) bool { return l.frozen[thread] })
 	l.mu.Unlock()
-	return !slices.ContainsFunc(append(free, free...), busy) && l.met.Load() == met
+	sleepers := map[int]int{}
+	for _, thread := range free {
+		if busy(thread) {
+			return nil
+		}
+		sleepers[thread] = naps(thread)
+	}
+	return sleepers
 }
 
 func (l *loop) serves() bool { return l.options.Route == nil }
