@@ -3,11 +3,11 @@ package compose
 import (
 	"context"
 	"fmt"
-	"net"
 	"os"
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/process"
 )
 
 const (
@@ -49,19 +49,8 @@ func (r Readiness) Await(ctx context.Context, bound time.Duration, died <-chan s
 	}
 }
 
-// FreePorts returns n currently unused ports on 127.0.0.1.
-func FreePorts(n int) ([]int, error) {
-	var ports []int
-	for range n {
-		ln, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // Listen does not block
-		if err != nil {
-			return nil, fmt.Errorf("find a free port: %w", err)
-		}
-		defer ln.Close() //nolint:errcheck // held only so that the ports differ
-		ports = append(ports, ln.Addr().(*net.TCPAddr).Port)
-	}
-	return ports, nil
-}
+// FreePorts returns n consecutive unused ports.
+func FreePorts(n int) ([]int, error) { return process.FreePorts(n) }
 
 // Exists reports whether a file or folder exists.
 func Exists(path string) bool {

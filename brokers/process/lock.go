@@ -1,6 +1,6 @@
 // Package process provides operating-system helpers: checking that a file's owner is
-// alive, checking that a process is stopped, and starting children that die with their
-// parent.
+// alive, checking that a process is stopped, starting children that die with their
+// parent, and finding free ports for servers.
 package process
 
 import (

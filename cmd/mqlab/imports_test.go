@@ -51,7 +51,7 @@ func allowed() map[string][]string {
 		"mqlab/labs/evidence":            {"mqlab/labs", "mqlab/labs/source", "mqlab/brokers"},
 		"mqlab/labs/runner":              {"mqlab/labs", "mqlab/labs/evidence", "mqlab/gate", "mqlab/brokers", "mqlab/brokers/process"},
 		"mqlab/assert":                   {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/expected", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/gate/moment"},
-		"mqlab/compose":                  {"mqlab/brokers", "mqlab/brokers/standin"},
+		"mqlab/compose":                  {"mqlab/brokers", "mqlab/brokers/process", "mqlab/brokers/standin"},
 		"mqlab/compose/database":         {"mqlab/brokers", "mqlab/brokers/process"},
 		"mqlab/compose/container":        {"mqlab/compose", "mqlab/brokers", "mqlab/brokers/process"},
 		"mqlab/compose/native":           {"mqlab/compose", "mqlab/brokers", "mqlab/brokers/process", "mqlab/brokers/standin"},
@@ -77,7 +77,7 @@ func allowed() map[string][]string {
 			"mqlab/cmd/mqlab/linux", "mqlab/gate/tracer", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/labs/survey", "mqlab/labs/explore/timing",
 			"mqlab/cmd/mqlab/testreport", "mqlab/labs/explore", "mqlab/labs/fault", "mqlab/labs/history"},
 		"mqlab/gate/launch":                   {"mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/relay", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
-		"mqlab/compose/database/databasetest": {"mqlab/compose/database"},
+		"mqlab/compose/database/databasetest": {"mqlab/compose/database", "mqlab/brokers/process"},
 
 		// The engine of mqlab test. The judge, package assert, may import none of labs/explore.
 		"mqlab/labs/fault":          {"mqlab/brokers", "mqlab/gate/moment", "mqlab/gate/wire"},

@@ -37,14 +37,12 @@ func publish() (at published, err error) {
 	if at.host, err = publishedAt(); err != nil {
 		return at, err
 	}
-	for {
-		if at.ports, err = compose.FreePorts(2); err != nil {
-			return at, err
-		}
-		if d := at.ports[0] - at.ports[1]; d < -2 || d > 2 { // inside the container, a broker may also bind the neighbouring ports
-			return at, nil
-		}
+	ports, err := compose.FreePorts(4)
+	if err != nil {
+		return at, err
 	}
+	at.ports = []int{ports[0], ports[3]} // inside the container, a broker may also bind the neighbouring ports
+	return at, nil
 }
 
 // variables returns the values for the placeholders in compose.yml.

@@ -7,8 +7,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os/exec"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -100,12 +100,11 @@ func (s *server) end(sig syscall.Signal) error {
 	return nil
 }
 
-// freePort returns an unused port on 127.0.0.1.
-func freePort(ctx context.Context) (string, error) {
-	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
+// freePort returns an unused port.
+func freePort() (string, error) {
+	ports, err := process.FreePorts(1)
 	if err != nil {
-		return "", fmt.Errorf("find a port: %w", err)
+		return "", err
 	}
-	_, port, err := net.SplitHostPort(l.Addr().String())
-	return port, errors.Join(err, l.Close())
+	return strconv.Itoa(ports[0]), nil
 }

@@ -100,7 +100,7 @@ func startPostgres(ctx context.Context, programs, dir string) (*server, string, 
 	if err := createCluster(ctx, initdb); err != nil {
 		return nil, "", err
 	}
-	port, err := freePort(ctx)
+	port, err := freePort()
 	if err != nil {
 		return nil, "", err
 	}

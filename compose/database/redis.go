@@ -23,7 +23,7 @@ func openRedis(ctx context.Context, at, prefix string) (Database, error) {
 	if err != nil {
 		return fakeRedis()
 	}
-	port, err := freePort(ctx)
+	port, err := freePort()
 	if err != nil {
 		return Database{}, err
 	}

@@ -41,14 +41,11 @@ func Product() compose.Product {
 }
 
 func arrange(ctx context.Context, j *native.JVM, dir string) (start []string, listening []int, err error) {
-	ports, err := compose.FreePorts(2)
+	ports, err := compose.FreePorts(5)
 	if err != nil {
 		return nil, nil, err
 	}
-	broker, err := portPair()
-	if err != nil {
-		return nil, nil, err
-	}
+	broker := ports[4] // a broker on port N also binds port N-2
 	values := map[string]string{"PORT": strconv.Itoa(ports[0]), "HA_PORT": strconv.Itoa(ports[1]), "BROKER_PORT": strconv.Itoa(broker), "DATA": filepath.Join(dir, "data")}
 	if err := native.Configure(files, dir, values, "broker.conf", "namesrv.conf"); err != nil {
 		return nil, nil, err
@@ -95,26 +92,6 @@ func register(ctx context.Context, port int) error {
 		return fmt.Errorf("make the broker register: %w", err)
 	}
 	return nil
-}
-
-// portPair returns a free port p for which p-2 is also free. RocketMQ binds both.
-func portPair() (int, error) {
-	ports, err := compose.FreePorts(64)
-	if err != nil {
-		return 0, err
-	}
-	for _, p := range ports {
-		if free(p - 2) {
-			return p, nil
-		}
-	}
-	return 0, errors.New("find a free port: RocketMQ needs both port N and port N-2")
-}
-
-// free reports whether a port is unused on all interfaces.
-func free(port int) bool {
-	ln, err := net.Listen("tcp", ":"+strconv.Itoa(port)) //nolint:noctx // Listen does not block
-	return err == nil && ln.Close() == nil
 }
 
 // compileTimeout bounds the compilation, which takes about a second.

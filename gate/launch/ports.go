@@ -1,9 +1,9 @@
 package launch
 
 import (
-	"context"
-	"net"
 	"sync"
+
+	"github.com/mqlab/mqlab/brokers/process"
 )
 
 // ports knows which instance has bound a TCP port. In production each instance has its own host.
@@ -13,7 +13,7 @@ type ports struct {
 }
 
 // claim returns port, or a free port if another running instance has bound port.
-func (p *ports) claim(ctx context.Context, by *instance, port uint16) uint16 {
+func (p *ports) claim(by *instance, port uint16) uint16 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if owner := p.owners[port]; owner == nil || owner == by || owner.ended() {
@@ -23,10 +23,9 @@ func (p *ports) claim(ctx context.Context, by *instance, port uint16) uint16 {
 		p.owners[port] = by
 		return port
 	}
-	free, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
+	free, err := process.FreePorts(1)
 	if err != nil {
 		return port // the program reports that its port is in use
 	}
-	defer free.Close() //nolint:errcheck // nothing is written to a listener
-	return free.Addr().(*net.TCPAddr).AddrPort().Port()
+	return uint16(free[0])
 }

@@ -16,6 +16,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 )
@@ -143,13 +144,12 @@ func TestSecondInstanceGetsAnotherPort(t *testing.T) {
 port = int(sys.argv[1]); s = socket.create_server(("127.0.0.1", port))
 c = socket.create_connection(("127.0.0.1", port)); s.accept()
 print(int(s.getsockname()[1] == port), end="", flush=True); signal.pause()`
-	free := must(net.Listen("tcp", "127.0.0.1:0"))
-	_ = free.Close()
+	free := must(process.FreePorts(1))[0]
 	l := testLauncher(t)
 	start := func(want string) Process {
 		r, w := io.Pipe()
 		defer r.Close() //nolint:errcheck // never fails
-		command := []string{"python3", "-c", program, fmt.Sprint(free.Addr().(*net.TCPAddr).Port)}
+		command := []string{"python3", "-c", program, fmt.Sprint(free)}
 		p := must(l.Start(t.Context(), Options{Command: command, Output: w}))
 		b := make([]byte, 1000)
 		if got := string(b[:must(r.Read(b))]); got != want {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -29,22 +30,10 @@ import (
 )
 
 // freeAddress returns an address that no other test and no outgoing connection gets meanwhile.
-var freeAddress = func() func(*testing.T) string {
-	var mu sync.Mutex
-	next := 10_000 + os.Getpid()%100*200
-	return func(t *testing.T) string {
-		t.Helper()
-		mu.Lock()
-		defer mu.Unlock()
-		for {
-			next++
-			if free, err := new(net.ListenConfig).Listen(t.Context(), "tcp", fmt.Sprint("127.0.0.1:", next)); err == nil {
-				succeed(t, free.Close())
-				return free.Addr().String()
-			}
-		}
-	}
-}()
+func freeAddress(t *testing.T) string {
+	t.Helper()
+	return fmt.Sprint("127.0.0.1:", need(process.FreePorts(1))(t)[0])
+}
 
 func newServiceTest(t *testing.T, name string) *Test {
 	t.Helper()

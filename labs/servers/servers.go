@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
@@ -15,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/labs"
@@ -84,7 +84,11 @@ func (g *Group) serve(ctx context.Context, wanted labs.Server, test *labs.Test) 
 		return err
 	}
 	if strings.Contains(s.command, labs.PortPlaceholder) && g.Fence != nil && launch.Traceable() == nil {
-		s.listen = freePort(ctx)
+		ports, err := process.FreePorts(1)
+		if err != nil {
+			return err
+		}
+		s.listen = ports[0]
 	}
 	if accepts(ctx, s.listen) || slices.ContainsFunc(g.servers, func(other *server) bool { return other.port == s.port }) {
 		return fmt.Errorf("port %d is in use, so the program would reach another server; "+
@@ -161,18 +165,6 @@ func (s *server) await(ctx context.Context) (err error) {
 		}
 	}
 	return err
-}
-
-// freePort avoids the ports that the kernel hands out, because any connection could take such a port
-// while the server starts. It does not listen on the port, because a child that is being forked would
-// keep the listener open for a moment.
-func freePort(ctx context.Context) int {
-	const first, count = 20_000, 12_000
-	for {
-		if port := first + rand.IntN(count); !accepts(ctx, port) {
-			return port
-		}
-	}
 }
 
 func accepts(ctx context.Context, port int) bool {

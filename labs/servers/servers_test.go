@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -20,7 +20,11 @@ func start(t *testing.T) *Group {
 	t.Helper()
 	g := new(Group)
 	t.Cleanup(g.Stop)
-	server := fmt.Sprintf("%d: python3 -m http.server --bind 127.0.0.1 %[1]d; true", freePort(t.Context()))
+	ports, err := process.FreePorts(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := fmt.Sprintf("%d: python3 -m http.server --bind 127.0.0.1 %[1]d; true", ports[0])
 	if err := g.Start(t.Context(), &labs.Test{Servers: []string{server}}, time.Minute); err != nil {
 		t.Fatal(err)
 	}
@@ -39,25 +43,6 @@ func TestServerEndsWithItsLeashAndIsMissed(t *testing.T) {
 	}
 	if err := g.Check(t.Context()); err == nil || !strings.Contains(err.Error(), "has gone away") {
 		t.Errorf("the check returns %v", err)
-	}
-}
-
-func TestFreePortStaysFreeWhileProcessesStart(t *testing.T) {
-	started := make(chan error, 1)
-	go func() {
-		var err error
-		for i := 0; i < 300 && err == nil; i++ {
-			err = exec.CommandContext(t.Context(), "true").Run()
-		}
-		started <- err
-	}()
-	for len(started) == 0 {
-		if port := freePort(t.Context()); accepts(t.Context(), port) {
-			t.Errorf("port %d accepts a connection", port)
-		}
-	}
-	if err := <-started; err != nil {
-		t.Fatal(err)
 	}
 }
 

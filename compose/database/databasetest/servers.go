@@ -7,8 +7,11 @@ import (
 	"os/exec"
 	"os/user"
 	"path/filepath"
+	"strconv"
 	"testing"
 	"time"
+
+	"github.com/mqlab/mqlab/brokers/process"
 )
 
 // Password is the password of the user app on MariaDB, and of Redis.
@@ -67,13 +70,11 @@ func find(t testing.TB, name string) string {
 
 func freePort(t testing.TB) string {
 	t.Helper()
-	l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	ports, err := process.FreePorts(1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer l.Close()                                    //nolint:errcheck // no connection was accepted
-	_, port, _ := net.SplitHostPort(l.Addr().String()) // a listener's address has a port
-	return port
+	return strconv.Itoa(ports[0])
 }
 
 // serve runs a server until the end of the test, and waits until the server listens.
