@@ -20,7 +20,7 @@ import (
 func witnessed(t *testing.T, d *wiretest.Diary) *stage {
 	t.Helper()
 	s := open(t, 1)
-	p, err := wire.Listen(t.Context(), Protocol(), &url.URL{Scheme: "kafka", Host: s.cluster.ListenAddrs()[0]}, d)
+	p, err := wire.ListenAt(t.Context(), 0, Protocol(), &url.URL{Scheme: "kafka", Host: s.cluster.ListenAddrs()[0]}, d)
 	if err != nil {
 		t.Fatal(err)
 	}

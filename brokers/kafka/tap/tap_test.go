@@ -87,7 +87,7 @@ func open(t *testing.T, partitions int32) *stage {
 		t.Fatal(err)
 	}
 	t.Cleanup(s.cluster.Close)
-	s.proxy, err = wire.Listen(t.Context(), Protocol(), &url.URL{Scheme: "kafka", Host: s.cluster.ListenAddrs()[0]}, s)
+	s.proxy, err = wire.ListenAt(t.Context(), 0, Protocol(), &url.URL{Scheme: "kafka", Host: s.cluster.ListenAddrs()[0]}, s)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -307,7 +307,7 @@ func (s sender) Published(_ context.Context, sent []wire.Publication) error {
 
 func TestPublished(t *testing.T) {
 	s := open(t, 1)
-	p, err := wire.Listen(t.Context(), Protocol(), &url.URL{Scheme: "kafka", Host: s.cluster.ListenAddrs()[0]}, sender{s.watcher})
+	p, err := wire.ListenAt(t.Context(), 0, Protocol(), &url.URL{Scheme: "kafka", Host: s.cluster.ListenAddrs()[0]}, sender{s.watcher})
 	if err != nil {
 		t.Fatal(err)
 	}

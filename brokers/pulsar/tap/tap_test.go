@@ -44,7 +44,7 @@ func follow(t *testing.T, codec client.CompressionType) {
 		t.Fatal(err)
 	}
 	d := &wiretest.Diary{}
-	p, err := wire.Listen(context.WithoutCancel(t.Context()), tap.Protocol(), at.URL(), d)
+	p, err := wire.ListenAt(context.WithoutCancel(t.Context()), 0, tap.Protocol(), at.URL(), d)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -28,7 +28,7 @@ func both(b *testing.B, run func(b *testing.B, ch *client.Channel)) {
 			defer s.Close() //nolint:errcheck // it is over
 			at := must[*url.URL](b)(url.Parse(cmp.Or(os.Getenv("MQLAB_TEST_BROKER_RABBITMQ"), s.URL())))
 			if way == "proxy" {
-				p := must[*wire.Proxy](b)(wire.Listen(context.WithoutCancel(b.Context()), tap.Protocol(), at, wire.Unwatched{}))
+				p := must[*wire.Proxy](b)(wire.ListenAt(context.WithoutCancel(b.Context()), 0, tap.Protocol(), at, wire.Unwatched{}))
 				defer p.Close()
 				at = &url.URL{Scheme: "amqp", User: at.User, Host: fmt.Sprint("127.0.0.1:", p.Port())}
 			}

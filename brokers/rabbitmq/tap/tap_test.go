@@ -38,7 +38,7 @@ func stage(t *testing.T, d *wiretest.Diary) (*client.Channel, *wire.Proxy) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := wire.Listen(context.WithoutCancel(t.Context()), tap.Protocol(), broker, d)
+	p, err := wire.ListenAt(context.WithoutCancel(t.Context()), 0, tap.Protocol(), broker, d)
 	if err != nil {
 		t.Fatal(err)
 	}
