@@ -3,6 +3,7 @@ package process
 import (
 	"fmt"
 	"net"
+	"os"
 	"os/exec"
 	"slices"
 	"testing"
@@ -28,13 +29,34 @@ func freePorts(t *testing.T, n int) []int {
 }
 
 func TestKernelDoesNotHandOutFreePorts(t *testing.T) {
+	lowest := firstPort + portCount
+	setting, _ := os.ReadFile("/proc/sys/net/ipv4/ip_local_port_range") // only Linux has this file
+	if _, _ = fmt.Sscan(string(setting), &lowest); lowest < firstPort+portCount {
+		t.Skipf("this machine has widened the kernel's range to begin at port %d", lowest)
+	}
 	ports := freePorts(t, 20)
 	for range 3000 {
 		ln := listen(t, 0)
 		if port := ln.Addr().(*net.TCPAddr).Port; slices.Contains(ports, port) {
-			t.Fatalf("a listener has got port %d", port)
+			t.Fatalf("a listener got port %d", port)
 		}
 		_ = ln.Close()
+	}
+}
+
+// The second round crosses the end of the range.
+func TestCallsGetDifferentPorts(t *testing.T) {
+	for _, start := range []int{0, 2*portCount - portOffset - 7} {
+		portsTaken.Store(int64(start))
+		var all []int
+		for _, n := range []int{4, 2, 5, 1, 1, 3} {
+			for _, port := range freePorts(t, n) {
+				if slices.Contains(all, port) || port >= firstPort+portCount {
+					t.Fatalf("got port %d after %v", port, all)
+				}
+				all = append(all, port)
+			}
+		}
 	}
 }
 
@@ -48,6 +70,10 @@ func TestFreePortsSkipAPortInUse(t *testing.T) {
 }
 
 func TestPortIsReleasedWhileProcessesStart(t *testing.T) {
+	// Before its first process, Go probes the kernel with a child that ignores the fork lock.
+	if err := exec.CommandContext(t.Context(), "true").Run(); err != nil {
+		t.Fatal(err)
+	}
 	port, started := freePorts(t, 1)[0], make(chan error, 1)
 	go func() {
 		var err error

@@ -90,7 +90,8 @@ func (c *Clock) Skip(d time.Duration) {
 	}
 }
 
-// Idle reports whether every thread of every program sleeps, is held or is frozen.
+// Idle reports whether every thread of every program sleeps, is held or is frozen. No thread may wake while
+// Idle looks, so a program with many threads and a fast timer is never idle. Bound any wait for Idle.
 func (c *Clock) Idle() bool {
 	return !slices.ContainsFunc(c.passengers(), func(p passenger) bool { return !p.resting() })
 }

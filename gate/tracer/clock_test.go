@@ -123,8 +123,8 @@ func TestAnHourPasses(t *testing.T) {
 			r.expect("waiting")
 			for more := true; more; more = r.line() == "waiting" {
 				start := time.Now()
-				// A runtime can take a short nap before the wait begins, as the JVM does at a safepoint.
-				// A skip during that nap does not shorten the wait, so the first skips are short.
+				// A runtime can pause briefly before the wait begins, as the JVM does at a safepoint.
+				// A skip during that pause does not shorten the wait, so the first skips are short.
 				r.skip(5, time.Second)
 				r.skip(6, 10*time.Minute)
 				var way string

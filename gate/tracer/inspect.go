@@ -13,8 +13,7 @@ import (
 )
 
 // Idle reports whether every thread sleeps or is held before a change. alone is true if all
-// threads are held. Idle takes a single sample, so threads that take turns can look idle. The stricter test
-// of Clock.Idle never holds for a large program with a fast timer.
+// threads are held. Idle takes a single sample, so threads that take turns can look idle; see Clock.Idle.
 func (p *Process) Idle() (idle, alone bool) {
 	p.mu.Lock()
 	free := p.free()

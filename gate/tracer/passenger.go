@@ -127,8 +127,8 @@ func (l *loop) missedBy(thread int) time.Duration {
 func naps(thread int) int { return number(statusOf(thread), "\nvoluntary_ctxt_switches:") }
 
 // resting reads the states of all threads three times. During a reading, a thread may create or wake another
-// thread and go to sleep. The next reading then finds a new thread or a new nap. Two readings are too few,
-// because the kernel shows a thread as sleeping shortly before it counts the nap.
+// thread and go to sleep. The next reading then differs in its threads or in their counts of naps. Two readings
+// are too few, because the kernel shows a thread as sleeping shortly before it raises the count.
 func (l *loop) resting() bool {
 	first := l.sleepers()
 	return first != nil && maps.Equal(first, l.sleepers()) && maps.Equal(first, l.sleepers())

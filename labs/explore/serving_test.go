@@ -29,7 +29,7 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// freeAddress returns an address that no other test and no outgoing connection gets meanwhile.
+// freeAddress returns an address that no other test of this package and no outgoing connection gets.
 func freeAddress(t *testing.T) string {
 	t.Helper()
 	return fmt.Sprint("127.0.0.1:", need(process.FreePorts(1))(t)[0])
