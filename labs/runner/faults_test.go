@@ -132,10 +132,11 @@ func TestFaults(t *testing.T) {
 				st.exit(t, "consumer-run1", 137)
 			}},
 		"several arrivals of one process wait at once": {
-			scene{steps: "  - {name: producer, background: true}\n  - {name: consumer, hold: {at: before-ack, message: order-1001, until: {step: producer, exit: 0}}}\n",
+			scene{steps: "  - {name: consumer, background: true, hold: {at: before-ack, message: order-1001, until: {step: producer, exit: 0}}}\n" +
+				"  - {name: producer, after: {step: consumer, checkpoint: before-ack}}\n",
 				left: 3, acts: map[string][]string{
-					"producer": {"await passed"},
-					"consumer": {"meanwhile reach before-ack order-1001", "reach before-ack order-1002", "reach before-ack order-1003", "tell passed", "join", "left 0", "finish"}}},
+					"producer": {"tell held", "await passed"},
+					"consumer": {"meanwhile reach before-ack order-1001", "await held", "reach before-ack order-1002", "reach before-ack order-1003", "tell passed", "join", "left 0", "finish"}}},
 			func(t *testing.T, st *stage) {
 				st.clean(t)
 				st.fault(t, 0, 1, 1)
