@@ -190,13 +190,14 @@ func (r *Records) noteEffects(m moment.Moment, data []byte, by *Instance) {
 			numbers = append(slices.Clip(numbers), o.Number)
 		}
 	}
+	effect := EffectOf(m) // costly, and a page of a database mentions hundreds of messages
 	for _, n := range numbers {
 		t := &r.messages[n].trace
 		if t.effects == nil {
 			t.effects = map[Effect]bool{}
 		}
 		if len(t.effects) < timing.MostWork {
-			t.effects[EffectOf(m)] = true
+			t.effects[effect] = true
 		}
 	}
 }
