@@ -128,5 +128,6 @@ func (s *lockstep) underWay(by *Instance) bool {
 	if other == by {
 		other = s.pair[1]
 	}
-	return other.Ended() || other.desk.delivered.After(s.began) || s.Starting && other.Ready
+	full := s.Prefetch > 0 && len(other.desk.hand) >= s.Prefetch // no further delivery can come
+	return other.Ended() || full || other.desk.delivered.After(s.began) || s.Starting && other.Ready
 }

@@ -158,11 +158,12 @@ type Lockstep struct {
 	Patience time.Duration // in all
 	Step     time.Duration // once the other instance has a message
 	Starting bool          // the instances are starting, and the end of a start counts like a message
+	Prefetch int           // the most messages that an instance can have, or 0
 }
 
 // LockstepOf returns the waits for two instances. sending is the time that a message takes to send.
 func LockstepOf(p *history.Profile, sending time.Duration, starting bool) Lockstep {
-	l := Lockstep{Patience: handOver + Turn(p) + sending, Step: Turn(p), Starting: starting}
+	l := Lockstep{Patience: handOver + Turn(p) + sending, Step: Turn(p), Starting: starting, Prefetch: p.Subscription.Prefetch}
 	if starting {
 		l.Patience += p.Startup
 	}
