@@ -52,7 +52,7 @@ func (n *Namer) Title(m Moment, data []byte) string {
 	if c, found := MongoCommandOf(data); found {
 		return printable(s.mongo(c))
 	}
-	return printable(cmp.Or(postgresSession(data), s.postgres(data), s.mysql(m.Text, data), n.redis(data)))
+	return printable(cmp.Or(postgresSession(data), s.postgres(data), mysqlSession(data), s.mysql(m.Text, data), n.redis(data)))
 }
 
 func printable(text string) string {
@@ -154,6 +154,25 @@ func unlessClear(title string, readable bool) string {
 		return ""
 	}
 	return title
+}
+
+// mysqlSession names the packets that begin, check and end a session of MySQL.
+func mysqlSession(data []byte) string {
+	switch string(data) {
+	case "\x01\x00\x00\x00\x01":
+		return "the logout from MySQL"
+	case "\x01\x00\x00\x00\x0e":
+		return "a ping to MySQL"
+	case "\x01\x00\x00\x00\x1f":
+		return "the reset of a MySQL session"
+	}
+	// The login is the second packet of its sequence, and has a filler of zeros after its options.
+	const header, second, filler, fillerEnd = 4, 1 << 24, 13, 32
+	if len(data) >= fillerEnd && int(binary.LittleEndian.Uint32(data)) == second+len(data)-header &&
+		slices.Max(data[filler:fillerEnd]) == 0 {
+		return "the login to MySQL"
+	}
+	return ""
 }
 
 // mysql names a command of MySQL's protocol. Only the server's answer has the number of a prepared

@@ -45,6 +45,10 @@ func conversations() map[string][][3]string {
 			{bind("other"), "", "a prepared statement"},
 		},
 		"mysql": {
+			{"\x25\x00\x00\x01\x0d\xa2\x3a\x00\xff\xff\xff\x00\x2d" + string(make([]byte, 23)) + "app\x00\x00", "", "the login to MySQL"},
+			{mysqlPacket("\x0e"), "", "a ping to MySQL"},
+			{mysqlPacket("\x1f"), "", "the reset of a MySQL session"},
+			{mysqlPacket("\x01"), "", "the logout from MySQL"},
 			{mysqlPacket("\x16UPDATE `orders` SET a = ?"), "", "prepare UPDATE orders SET a"},
 			{mysqlPacket("\x17\x09\x00\x00\x00\x00"), "", "UPDATE orders SET a"},
 			{mysqlPacket("\x03COMMIT"), "COMMIT", "COMMIT of UPDATE orders SET a"},
