@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -33,16 +32,29 @@ func (p *Process) free() []int {
 }
 
 // busy reports whether a thread runs, or waits for a processor, a disk or the tracer.
-func busy(thread int) bool {
-	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/stat", thread)) // empty if the thread has ended
-	at := bytes.LastIndexByte(stat, ')') + 2
-	return at < len(stat) && bytes.ContainsAny(stat[at:at+1], "RDt")
+func busy(thread int) bool { return busyIn(statusOf(thread)) }
+
+func busyIn(status []byte) bool {
+	_, state, _ := bytes.Cut(status, []byte("\nState:\t"))
+	return len(state) > 0 && bytes.ContainsAny(state[:1], "RDt")
 }
 
-// statusOf returns the kernel's description of a thread, or nothing if the thread has ended.
-func statusOf(thread int) []byte {
-	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/status", thread))
-	return status
+// statusOf returns the kernel's description of a thread, or nothing if the thread has ended. Each skip of
+// the clock reads this file several times for every thread, and os.ReadFile takes half as long again.
+func statusOf(thread int) (status []byte) {
+	fd, err := syscall.Open(fmt.Sprintf("/proc/%d/task/%[1]d/status", thread), syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
+	if err != nil {
+		return nil
+	}
+	defer syscall.Close(fd) //nolint:errcheck // the file was only read
+	var chunk [4096]byte
+	for {
+		n, _ := syscall.Read(fd, chunk[:]) // fails if the thread has ended
+		if n <= 0 {
+			return status
+		}
+		status = append(status, chunk[:n]...)
+	}
 }
 
 // Handles reports whether the main process catches a signal or blocks it.

@@ -88,7 +88,7 @@ func (l *loop) advance() {
 		l.unwoken, l.ahead = l.unwoken+step, ahead
 		l.naps = map[int]int{}
 		for thread := range l.threads {
-			l.naps[thread] = naps(thread)
+			l.naps[thread] = naps(statusOf(thread))
 		}
 		for pid, d := range l.dials {
 			_ = d.set(ahead) // has worked before, so it fails only if the process has ended or is in an exec
@@ -117,14 +117,14 @@ func (l *loop) wake() {
 // missedBy returns the part of the latest skip that belongs to a thread's wait. A wait that has begun
 // since the clock moved keeps its length, but the thread must still look at the clock.
 func (l *loop) missedBy(thread int) time.Duration {
-	if before, known := l.naps[thread]; !known || before != naps(thread) {
+	if before, known := l.naps[thread]; !known || before != naps(statusOf(thread)) {
 		return time.Nanosecond
 	}
 	return l.unwoken
 }
 
 // naps returns how often a thread has gone to sleep.
-func naps(thread int) int { return number(statusOf(thread), "\nvoluntary_ctxt_switches:") }
+func naps(status []byte) int { return number(status, "\nvoluntary_ctxt_switches:") }
 
 // resting reads the states of all threads three times. During a reading, a thread may create or wake another
 // thread and go to sleep. The next reading then differs in its threads or in their counts of naps. Two readings
@@ -141,10 +141,11 @@ func (l *loop) sleepers() map[int]int {
 	l.mu.Unlock()
 	sleepers := map[int]int{}
 	for _, thread := range free {
-		if busy(thread) {
+		status := statusOf(thread)
+		if busyIn(status) {
 			return nil
 		}
-		sleepers[thread] = naps(thread)
+		sleepers[thread] = naps(status)
 	}
 	return sleepers
 }
