@@ -25,7 +25,7 @@ func (l *learner) findProbe(ctx context.Context) error {
 		return p.Flags == nil
 	})
 	if len(proposals) == 0 {
-		return usage("mqlab has not found the messages' numbers in the places that it can search; " +
+		return usage("the messages' numbers are in none of the places that mqlab can search; " +
 			"write a --probe, as `mqlab test --help` describes")
 	}
 	l.say("A test needs a probe that lists the finished work, and no markers or logs. The messages went to:")

@@ -13,15 +13,21 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// Advice returns the advice for the failures that count, without duplicates.
-func (d *Document) Advice() (all []string) {
+// Advice returns the advice for the failures that count. Advice that is a part of other advice is left out.
+func (d *Document) Advice() (lines []string) {
+	var all []string
 	for _, r := range d.Runs {
-		f := r.Report.Finding
-		if text := "To fix: " + f.Advice + "."; f.Advice != "" && f.Fails() && !slices.Contains(all, text) {
-			all = append(all, text)
+		if f := r.Report.Finding; f.Advice != "" && f.Fails() && !slices.Contains(all, f.Advice) {
+			all = append(all, f.Advice)
 		}
 	}
-	return all
+	for _, advice := range all {
+		repeats := func(other string) bool { return other != advice && strings.Contains(other, advice) }
+		if !slices.ContainsFunc(all, repeats) {
+			lines = append(lines, "To fix: "+advice+".")
+		}
+	}
+	return lines
 }
 
 func leftOut(f *evidence.Finding) bool {
