@@ -29,9 +29,7 @@ func (a *attempt) Reap(ctx context.Context) error {
 }
 
 func (a *attempt) Resume(ctx context.Context) (err error) {
-	if a.profile.Source.Requests { // a request cannot wait for a restart
-		err = a.introduce(ctx)
-	} else {
+	if !a.profile.Source.Requests { // a request cannot wait for a restart
 		err = a.feeder.send(ctx, a.trial, make([]int, a.trial.Fault.Meanwhile)...)
 	}
 	if err == nil && a.trial.Stall == nil {
@@ -46,6 +44,9 @@ func (a *attempt) Resume(ctx context.Context) (err error) {
 // recover restarts an ended program and waits for rest.
 func (a *attempt) recover(ctx context.Context) (err error) {
 	t, w := a.trial, timing.Recovery(a.profile)
+	if stalled, err := a.introduce(ctx); stalled || err != nil {
+		return err
+	}
 	// A program that skips a message commits that message only with a later message, so mqlab
 	// sends more if necessary.
 	if a.profile.Source.Commits {

@@ -164,6 +164,9 @@ func (a overlap) StartTwo(ctx context.Context) error {
 	a.until(ctx, timing.Joining(a.profile), func() bool {
 		return (first.Ready || first.Ended()) && (second.Ready || second.Ended())
 	})
+	if _, err := a.introduce(ctx); err != nil {
+		return err
+	}
 	return a.part(ctx, timing.Woken(a.profile, false))
 }
 

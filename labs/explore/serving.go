@@ -44,13 +44,19 @@ func (a *attempt) followUp(ctx context.Context) (err error) {
 
 // introduce sends a request if the broker wants to ask about a half message. The broker can ask only
 // a producer that it knows, and a client may connect with its first message.
-func (a *attempt) introduce(ctx context.Context) error {
-	pending, err := a.source.Pending(ctx)
-	if err != nil || !pending.Undecided {
-		return err
+func (a *attempt) introduce(ctx context.Context) (stalled bool, _ error) {
+	if !a.profile.Source.Requests {
+		return false, nil
 	}
-	_, err = a.feeder.request(ctx, a.trial)
-	return err
+	for range timing.CrashLoop { // a request may reach an instance that is about to end
+		if pending, err := a.source.Pending(ctx); err != nil || !pending.Undecided {
+			return false, err
+		}
+		if failure, err := a.feeder.request(ctx, a.trial); err != nil || failure == "" {
+			return a.trial.Stall != nil, err
+		}
+	}
+	return false, nil
 }
 
 func (a overlap) Repeat(ctx context.Context) error {

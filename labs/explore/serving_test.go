@@ -23,6 +23,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -87,6 +88,16 @@ func TestServices(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// The client connects with its first message, so the broker cannot ask a new instance by itself.
+func TestHalfMessageIsCheckedWhenTwoRecover(t *testing.T) {
+	t.Parallel()
+	kill := labs.Strike{How: string(fault.KillTwin.ID)}
+	kill.Before = moment.Publish
+	if f := replay(t, newServiceTest(t, "half-messages-checked-on-disk"), kill).findings[1]; f.Outcome != evidence.Once {
+		t.Errorf("the finding is %q, want once", &f)
 	}
 }
 
