@@ -100,6 +100,10 @@ var services = map[string]service{
 		go relay(2, 2600*time.Millisecond)
 		serve(tryStore)
 	}},
+	"outbox-marks-before-the-confirm": {broker: "rabbitmq", cause: eventLost, only: "during publish", run: func() {
+		go hastyRelay()
+		serve(tryStore)
+	}},
 	"outbox-pauses-for-long": {broker: "rabbitmq", only: "refusal", run: func() {
 		go relay(1<<30, 20*time.Second)
 		serve(tryStore)
@@ -227,6 +231,23 @@ func relay(attempts int, pause time.Duration) {
 				claim(id)
 			}
 			due[id] = time.Now().Add(pause)
+		}
+	}
+}
+
+// hastyRelay marks a row after some other work, and only then waits for the confirm.
+func hastyRelay() {
+	c := dial("localhost")
+	check(c.Confirm(false))
+	for range time.Tick(50 * time.Millisecond) {
+		for _, row := range must(os.ReadDir("done")) {
+			if id := row.Name(); !exists("seen/" + id) {
+				event := amqp.Publishing{Body: []byte(id), DeliveryMode: amqp.Persistent}
+				confirm := must(c.PublishWithDeferredConfirm("", queue, false, false, event))
+				time.Sleep(20 * time.Millisecond)
+				claim(id)
+				confirm.Wait()
+			}
 		}
 	}
 }

@@ -131,6 +131,19 @@ var topicPrograms = map[string]struct {
 			k.MarkCommitRecords(r)
 		})
 	}},
+	"kafka/event-awaited-too-late": {eventLost, func() {
+		k := member(kgo.ProducerLinger(0))
+		k.each(func(r *kgo.Record) {
+			ctx := context.Background()
+			if !exists("done/" + string(r.Key)) {
+				k.Produce(ctx, &kgo.Record{Topic: "events", Key: r.Key}, nil)
+				time.Sleep(30 * time.Millisecond)
+				store(string(r.Key))
+				check(k.Flush(ctx))
+			}
+			check(k.CommitRecords(ctx, r))
+		})
+	}},
 	"kafka/transaction": {none, func() {
 		ctx := context.Background()
 		s := must(kgo.NewGroupTransactSession(kafkaOptions(kgo.TransactionalID("mover"), kgo.ConsumerGroup(group), kgo.ConsumeTopics(queue))...))

@@ -3,11 +3,13 @@ package ledger
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
 )
 
 // holds is the state of a fault that slows writes or publishes.
@@ -72,7 +74,7 @@ func (t *Trial) beginHold(m moment.Moment) (*Message, time.Duration) {
 func (t *Trial) heldFor(m moment.Moment) (held *Message, name string) {
 	h, wanted := &t.strike.holds, t.Fault.Halt.Slow
 	if m.Verb == moment.Publish {
-		wanted = t.Fault.Halt.SlowPublish
+		wanted = t.Fault.Halt.SlowPublish && !t.killsInFlight()
 	}
 	waiting := wanted && t.strike.reached != nil && len(t.Line) > 0
 	full := h.active || len(h.done) >= timing.MostHolds
@@ -99,4 +101,28 @@ func (m *Message) followers(batch []*Message) (later []*Message) {
 		}
 	}
 	return later
+}
+
+// killsInFlight reports whether the place of a kill is a slow publish.
+func (t *Trial) killsInFlight() bool {
+	halt := t.Fault.Halt
+	return halt.SlowPublish && strings.HasPrefix(halt.Before, moment.Publish) && t.FaultKind() == fault.Kill
+}
+
+// linger holds a write or a publish at the place of a kill while the program runs on. Code that does not
+// wait for that moment thus gets its turn, such as the ack of a job or the removal of an outbox's row.
+func (w Watcher) linger(ctx context.Context, m moment.Moment) {
+	clock, by, t := w.ledger.Clock, Read(w.ledger, w.by), Read(w.ledger, func(r *Records) *Trial { return r.Current })
+	if m.Verb == moment.Publish {
+		defer wire.Stall(ctx)()
+	}
+	began := clock.Now()
+	timing.Until(ctx, clock, t.strike.linger+timing.BusyHold, func() bool {
+		idle, alone := by.Process.Idle()
+		return alone && m.Verb != moment.Publish || idle && timing.Since(clock, began) > t.strike.linger
+	})
+	w.ledger.With(func(r *Records) {
+		t.Line, t.strike.holds.active = append(t.Line, m), false
+		r.fire(t, "before "+m.String())
+	})
 }

@@ -198,18 +198,3 @@ func (m *Message) Concluded(one moment.Line) bool {
 		return o.Chore && !m.trace.requests[o.Name()]
 	})
 }
-
-// linger holds a thread at the place of a kill while the other threads run on. A thread that
-// acknowledges the job without waiting for its work thus gets its turn.
-func (w Watcher) linger(ctx context.Context, m moment.Moment) {
-	clock, by, t := w.ledger.Clock, w.instance, Read(w.ledger, func(r *Records) *Trial { return r.Current })
-	began := clock.Now()
-	timing.Until(ctx, clock, t.strike.linger+timing.BusyHold, func() bool {
-		idle, alone := by.Process.Idle()
-		return alone || idle && timing.Since(clock, began) > t.strike.linger
-	})
-	w.ledger.With(func(r *Records) {
-		t.Line, t.strike.holds.active = append(t.Line, m), false
-		r.fire(t, "before "+m.String())
-	})
-}

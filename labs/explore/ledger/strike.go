@@ -62,7 +62,9 @@ func (r *Records) Arm(t *Trial, count int, p *history.Profile) (release func()) 
 	if p.Source.Jobs { // a held job would lose its lease
 		t.strike.awaited, t.strike.sent = 0, nil
 	}
-	if p.Source.Jobs && t.FaultKind() == fault.Kill {
+	if t.killsInFlight() {
+		t.strike.linger = timing.InFlight(p)
+	} else if p.Source.Jobs && t.FaultKind() == fault.Kill {
 		t.strike.linger = timing.Linger(p)
 	}
 	if t.Kind != "" {
@@ -239,7 +241,7 @@ func (l *Ledger) aim(r *Records, t *Trial, m moment.Moment) bool {
 	case s.passed != "":
 		return !m.Arrives() && !m.Provisional && r.fire(t, "before "+m.String())
 	case !s.reached(m):
-	case halt.After == "" && s.linger > 0 && m.Changes():
+	case halt.After == "" && s.linger > 0 && (m.Changes() || t.killsInFlight()):
 		s.lingering, s.holds.active = true, true
 	case halt.After == "":
 		return r.fire(t, "before "+m.String())

@@ -21,22 +21,47 @@ func Connection(p *history.Profile, s *history.Setup) (faults []Fault) {
 		f.Name, f.Formerly, f.Meanwhile = "connection cut during the work", "", 1
 		faults = append(faults, f)
 	}
-	steps, seen := p.One.Steps(), map[string]bool{}
-	for i, m := range steps {
-		if m.Verb != moment.Publish || seen[m.Name()] || len(seen) == timing.MostOfAKind/2 {
-			continue
-		}
-		seen[m.Name()] = true
+	steps := p.One.Steps()
+	for _, i := range firstPublishes(steps) {
 		cut, refused := of(fault.Cut, "connection cut before "), of(fault.Refuse, "refusal of ")
 		cut.Meanwhile, refused.Meanwhile = 1, 1
 		faults = append(faults, at(cut, steps, i), at(refused, steps, i))
-		if p.Source.Requests && !m.Unconfirmed {
+		if p.Source.Requests && !steps[i].Unconfirmed {
 			faults = append(faults, at(of(fault.DropConfirm, "confirm lost at "), steps, i))
 		}
 	}
 	return append(faults, applicable([]row{
 		{when: s.ByCommand, name: "the producer's confirm is lost", kind: fault.LoseConfirm, at: onDelivery},
 	})...)
+}
+
+// firstPublishes returns the first publish to each of a few destinations.
+func firstPublishes(steps moment.Line) (points []int) {
+	seen := map[string]bool{}
+	for i, m := range steps {
+		if m.Verb == moment.Publish && !seen[m.Name()] && len(points) < timing.MostOfAKind/2 {
+			seen[m.Name()], points = true, append(points, i)
+		}
+	}
+	return points
+}
+
+// duringPublishes returns the crashes that find a write which does not wait for the confirm of a publish.
+// A cut misses that write if the client retries from memory. Without confirms no client can retry.
+func duringPublishes(p *history.Profile) (faults []Fault) {
+	steps := p.One.Steps()
+	for _, i := range firstPublishes(steps) {
+		if steps[i].Unconfirmed || !p.Traced() {
+			continue
+		}
+		f := at(labs.Injection{Name: "during ", Halt: labs.Strike{SlowPublish: true}}, steps, i)
+		for j := range f.Fallbacks {
+			f.Fallbacks[j].SlowPublish = true
+		}
+		f.WarmUp = true // the hold is measured on an instance that has published before
+		faults = append(faults, f)
+	}
+	return faults
 }
 
 // Errors returns the faults in which a write or a request fails.

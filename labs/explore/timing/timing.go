@@ -137,6 +137,8 @@ const (
 const (
 	// leastHold lets the program's other threads run.
 	leastHold = 20 * time.Millisecond
+	// leastFlight lets a program on a busy machine come to the writes after its publish.
+	leastFlight = 250 * time.Millisecond
 	// holdPauses lengthens a hold, in longest pauses of the handler, so that another worker finishes.
 	holdPauses = 2
 	// periodPercent lengthens the hold for a timer, which fires a little late. A busy machine can delay

@@ -1,8 +1,10 @@
 package timing
 
 import (
+	"slices"
 	"time"
 
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -85,6 +87,17 @@ func (h Hold) Write(earlier int, provisional bool) time.Duration {
 
 // Publish returns the hold of a publish. The program's writes go on meanwhile.
 func (h Hold) Publish(earlier int) time.Duration { return h.Write(earlier, false) + h.work }
+
+// InFlight returns the time in which a program would come from its first publish to its last change.
+func InFlight(p *history.Profile) time.Duration {
+	rest := p.One[max(0, p.One.Index(moment.Publish)):]
+	for _, m := range slices.Backward(rest) {
+		if m.Changes() {
+			return leastFlight + holdPauses*m.Time.Sub(rest[0].Time)
+		}
+	}
+	return leastFlight
+}
 
 // perMessage returns how long the program works on a message of a batch.
 func perMessage(p *history.Profile) time.Duration {
