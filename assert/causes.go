@@ -230,6 +230,8 @@ var (
 		reason:  "the request has failed, and only some probes show its work%s",
 		advice:  "do all the work of a request in one transaction, or finish it after a restart",
 	}
+	halfGhost = ghost.with("a ghost event: its half message was committed, but its row is missing%s",
+		"commit a half message only if its row exists, also in the broker's check")
 	eventUnlisted        = eventLost.with("its event is missing from the event probe", eventLost.advice)
 	storedWithoutEvent   = eventLost.with("stored, but %s", outbox)
 	answeredWithoutEvent = eventLost.with("answered, but %s", outbox)

@@ -55,6 +55,8 @@ func (v *view) whyRowless(m *history.Message) (c *cause, detail string) {
 		return v.whyEventless(m, missing)
 	case !source.OnlyRequests && !rows:
 		return v.whyLost(m)
+	case events && (m.Optional || !rows) && v.usesHalves():
+		return halfGhost, occasion(t)
 	case events && (m.Optional || !rows):
 		return ghost, occasion(t)
 	case m.Optional:
