@@ -111,8 +111,11 @@ func readRedis(ctx context.Context, p labs.Probe) (rows []string, err error) {
 	if err != nil || q.command == "KEYS" && q.amount == "" {
 		return keys, err
 	}
+	if q.command == "KEYS" { // the totals are the values
+		q.command = "GET"
+	}
 	for _, key := range keys {
-		reply, err := doRedis(ctx, c, slices.Concat([]string{strings.Replace(q.command, "KEYS", "GET", 1), key}, q.args)...)
+		reply, err := doRedis(ctx, c, slices.Concat([]string{q.command, key}, q.args)...)
 		if err != nil {
 			return nil, fmt.Errorf("read the key %s: %w", key, err)
 		}

@@ -99,6 +99,7 @@ func TestProbeRedis(t *testing.T) {
 		"HGETALL totals": {1, 1}, "HGETALL totals AS times": {3, 1}, "HGETALL order:*": {1, 0},
 		"HGET order:* amount / 100 AS times": {2, 0}, "HGET order:* absent": {0, 0}, "XRANGE log - +": {1, 0},
 		"ZRANGE scores 0 -1 WITHSCORES AS times": {2, 0}, "LRANGE entries:* 0 -1": {0, 2},
+		"HKEYS totals": {1, 1}, "HVALS order:*": {2, 0}, "KEYS paid:* / 100 AS times": {2, 1},
 	})
 }
 
