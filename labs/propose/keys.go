@@ -82,7 +82,16 @@ func (s *search) key(ctx context.Context, at store, key, pattern, written string
 	case unseen && !bookkeeping().MatchString(pattern):
 		c.doubt = "if the values are totals, the probe misses duplicates unless it ends with '" + clause[1:] + "'"
 	}
+	if query == "HGETALL %s" && pattern != key && hasMadeUpField(ctx, at, key) {
+		query = "HVALS %s" // a duplicate may add a field, and HGETALL has a single row for each hash of a pattern
+	}
 	return s.try(ctx, at, fmt.Sprintf(query, redisWord(pattern)), c)
+}
+
+// hasMadeUpField reports whether the only field of a hash is named by a time or an ID.
+func hasMadeUpField(ctx context.Context, at store, key string) bool {
+	fields, _ := read(ctx, at.address+": HKEYS "+redisWord(key), at.password) // the caller reads again
+	return len(fields) == 1 && strings.Contains(moment.General(lastWord(fields[0])), "#")
 }
 
 // timesClause returns the clause for a query whose single row for a message ends with a total, or "".

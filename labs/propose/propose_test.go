@@ -120,6 +120,16 @@ func command(words ...string) string {
 	return text
 }
 
+func TestRedisHashWithAFieldForEachHandling(t *testing.T) {
+	at := databasetest.Redis(t) + "/3"
+	t.Setenv("REDISCLI_AUTH", databasetest.Password)
+	for fields, want := range map[string]string{"1798341234567 paid": "HVALS", "state paid": "HGETALL", "a1 x a2 y": "HGETALL"} {
+		seed(t, at, "FLUSHDB", "HSET order-{n} "+fields)
+		leads := sent(at, command("SELECT", "3"), command("HSET", "order-"+numbers[0]))
+		proposes(t, Evidence{Leads: leads}, want+" order-*")
+	}
+}
+
 func TestRedis(t *testing.T) {
 	at := databasetest.Redis(t) + "/3"
 	t.Setenv("REDISCLI_AUTH", databasetest.Password)
