@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/interactive"
+	"github.com/mqlab/mqlab/cmd/mqlab/secret"
 	"github.com/mqlab/mqlab/labs/propose"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -32,6 +33,9 @@ func (l *learner) findProbe(ctx context.Context) error {
 	for i, p := range proposals {
 		l.note("%d. %s", i+1, l.printable(p.About))
 		l.say("   %s", l.command(p.Flags))
+	}
+	if strings.Contains(l.command(nil), secret.Mask) {
+		l.say("If you copy a command, put your secrets back in place of %s.", secret.Mask)
 	}
 	if !interactive.Attended() {
 		return usage("choose a probe, and run its command")
