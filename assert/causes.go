@@ -192,6 +192,8 @@ var (
 		"check the result of each publish, and retry the message or set it aside after a failure")
 	eventOvertaken = eventLost.with("acknowledged before the broker had its event for %s",
 		"wait for the broker's confirm before the ack")
+	eventInFlight = eventLost.with("%s, and the event was lost in the crash",
+		"wait for the broker's confirm before you mark or acknowledge the message")
 	eventOvertakenByTimer = eventLost.with("a timer committed its offset before the broker had its event for %s",
 		"turn auto-commit off, and commit after the broker has confirmed the event")
 	effectMissed = &cause{
@@ -237,6 +239,7 @@ var (
 	answeredWithoutEvent = eventLost.with("answered, but %s", outbox)
 	repeatedWithoutEvent = eventLost.with("repeated and answered, but %s", outbox)
 	answeredAfterError   = eventLost.with("answered as a success although %s", outbox)
+	requestEventInFlight = eventLost.with(eventInFlight.reason, outbox)
 	requestEventFailed   = eventLost.with("answered as a success although its event had failed: %s", outbox)
 	eventNotRepeated     = eventLost.with("its event failed after the answer, and was not published again: %s",
 		"keep the event until the broker has confirmed it; if your relay tries again later, raise --settle")

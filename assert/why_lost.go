@@ -149,13 +149,23 @@ func (v *view) whyUnpublished(m *history.Message, to string) (c *cause, detail s
 			return eventRefused, failure
 		}
 	}
-	switch p := &v.Profile; {
+	switch p, overtaken := &v.Profile, overtakenPublish(&v.Trials[m.Trial], to); {
+	case overtaken != "":
+		return eventInFlight, overtaken
 	case m.Redelivered || !v.publishesBeforeAck() || m.Work.Survived:
 		return eventLost, to
 	case p.Source.Commits && p.Rhythm.Timed:
 		return eventOvertakenByTimer, to
 	}
 	return eventOvertaken, to
+}
+
+// overtakenPublish says which step has overtaken a held publish to a destination, or returns "".
+func overtakenPublish(t *history.Trial, to string) string {
+	if !t.Overtook || t.Where != "before "+moment.Publish+" "+to {
+		return ""
+	}
+	return t.After + " came before the broker had confirmed its event for " + to
 }
 
 // publishesBeforeAck reports whether the handler itself publishes, and not the relay of an outbox.

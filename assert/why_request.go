@@ -92,6 +92,8 @@ func (v *view) whyEventless(m *history.Message, to string) (c *cause, detail str
 	switch {
 	case to != "" && v.usesHalves():
 		return halfUncommitted, to
+	case overtakenPublish(t, to) != "":
+		return requestEventInFlight, overtakenPublish(t, to)
 	case !m.Call.Answered:
 		return storedWithoutEvent, lack + occasion(t)
 	case m.Call.Attempts > 1:

@@ -118,7 +118,7 @@ type Strike struct {
 	Fetching    bool            `json:"fetching,omitempty" jsonschema:"also count the requests by which a worker fetches a job, before the delivery"`
 	Anew        bool            `json:"anew,omitempty" jsonschema:"start the count of nth again with each message"`
 	Slow        bool            `json:"slow,omitempty" jsonschema:"hold the writes for the first message while the other threads run, so that an ack can overtake a write"`
-	SlowPublish bool            `json:"slow-publish,omitempty" jsonschema:"hold the publishes for the first message, so that an ack or a write can overtake a publish"`
+	SlowPublish bool            `json:"slow-publish,omitempty" jsonschema:"hold the publishes for the first message, so that an ack can overtake a publish. A kill before a publish holds only that publish"`
 	How         string          `json:"how,omitempty" jsonschema:"the kind of fault"`
 }
 

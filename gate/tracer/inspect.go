@@ -40,7 +40,7 @@ func busyIn(status []byte) bool {
 }
 
 // statusOf returns the kernel's description of a thread, or nothing if the thread has ended. Each skip of
-// the clock reads this file several times for every thread, and os.ReadFile takes half as long again.
+// the clock reads this file several times for every thread, and os.ReadFile takes 50 % longer.
 func statusOf(thread int) (status []byte) {
 	fd, err := syscall.Open(fmt.Sprintf("/proc/%d/task/%[1]d/status", thread), syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
 	if err != nil {

@@ -120,7 +120,7 @@ func (x *explorer) beyondCrashes(mended []plan.Fault) (all planned) {
 	return all
 }
 
-// unusual plans the crashes inside a recovery and inside rare work.
+// unusual plans the crashes inside a recovery, inside rare work and during a publish.
 func (x *explorer) unusual(ctx context.Context) (faults, mended []plan.Fault, err error) {
 	var all planned
 	starts, recoveries := x.recoveries()
@@ -137,6 +137,7 @@ func (x *explorer) unusual(ctx context.Context) (faults, mended []plan.Fault, er
 	}
 	all.add(plan.Rare(x.profile, x.setup.Choice, sample, size))
 	all.add(plan.Limit(x.setup.Choice, again))
+	all.add(plan.Limit(x.setup.Choice, plan.DuringPublishes(x.profile)))
 	x.course.Skipped += all.skipped
 	return all.faults, mended, nil
 }

@@ -136,6 +136,7 @@ var topicPrograms = map[string]struct {
 		k.each(func(r *kgo.Record) {
 			ctx := context.Background()
 			if !exists("done/" + string(r.Key)) {
+				check(k.ProduceSync(ctx, &kgo.Record{Topic: "events", Key: r.Key, Value: []byte("begun")}).FirstErr())
 				k.Produce(ctx, &kgo.Record{Topic: "events", Key: r.Key}, nil)
 				time.Sleep(30 * time.Millisecond)
 				store(string(r.Key))

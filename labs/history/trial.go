@@ -16,8 +16,10 @@ type Trial struct {
 	NotTried string `json:"notTried,omitempty"` // the reason
 	Where    string `json:"where,omitempty"`    // the moment at which the fault has struck
 	After    string `json:"after,omitempty"`    // the instance's last change or ack before the strike
-	Again    string `json:"again,omitempty"`    // the moment of the second kill
-	Missed   string `json:"missed,omitempty"`   // why the fault has had no effect
+	// Overtook is set if After happened while the moment of Where was held.
+	Overtook bool   `json:"overtook,omitempty"`
+	Again    string `json:"again,omitempty"`  // the moment of the second kill
+	Missed   string `json:"missed,omitempty"` // why the fault has had no effect
 	// KeptOut is set if the first instance has kept the second out. The text is the evidence.
 	KeptOut string `json:"keptOut,omitempty"`
 	// Outage is how long a server was away. Outlasted is set if a request was still open by then.

@@ -117,12 +117,16 @@ func (w Watcher) linger(ctx context.Context, m moment.Moment) {
 		defer wire.Stall(ctx)()
 	}
 	began := clock.Now()
+	overtakes := func(o moment.Moment) bool {
+		return o.Time.After(began) && (o.Changes() && !o.Provisional || o.Verb == moment.Ack)
+	}
 	timing.Until(ctx, clock, t.strike.linger+timing.BusyHold, func() bool {
 		idle, alone := by.Process.Idle()
 		return alone && m.Verb != moment.Publish || idle && timing.Since(clock, began) > t.strike.linger
 	})
 	w.ledger.With(func(r *Records) {
-		t.Line, t.strike.holds.active = append(t.Line, m), false
+		t.Overtook = slices.ContainsFunc(t.Line, overtakes)
+		t.Line, t.strike.holds.active = append(t.Line, m), false // a line ends with the place of its fault
 		r.fire(t, "before "+m.String())
 	})
 }

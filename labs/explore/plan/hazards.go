@@ -21,12 +21,16 @@ func Connection(p *history.Profile, s *history.Setup) (faults []Fault) {
 		f.Name, f.Formerly, f.Meanwhile = "connection cut during the work", "", 1
 		faults = append(faults, f)
 	}
-	steps := p.One.Steps()
-	for _, i := range firstPublishes(steps) {
+	steps, seen := p.One.Steps(), map[string]bool{}
+	for i, m := range steps {
+		if m.Verb != moment.Publish || seen[m.Name()] || len(seen) == timing.MostOfAKind/2 {
+			continue
+		}
+		seen[m.Name()] = true
 		cut, refused := of(fault.Cut, "connection cut before "), of(fault.Refuse, "refusal of ")
 		cut.Meanwhile, refused.Meanwhile = 1, 1
 		faults = append(faults, at(cut, steps, i), at(refused, steps, i))
-		if p.Source.Requests && !steps[i].Unconfirmed {
+		if p.Source.Requests && !m.Unconfirmed {
 			faults = append(faults, at(of(fault.DropConfirm, "confirm lost at "), steps, i))
 		}
 	}
@@ -35,30 +39,24 @@ func Connection(p *history.Profile, s *history.Setup) (faults []Fault) {
 	})...)
 }
 
-// firstPublishes returns the first publish to each of a few destinations.
-func firstPublishes(steps moment.Line) (points []int) {
-	seen := map[string]bool{}
-	for i, m := range steps {
-		if m.Verb == moment.Publish && !seen[m.Name()] && len(points) < timing.MostOfAKind/2 {
-			seen[m.Name()], points = true, append(points, i)
-		}
-	}
-	return points
-}
-
-// duringPublishes returns the crashes that find a write which does not wait for the confirm of a publish.
-// A cut misses that write if the client retries from memory. Without confirms no client can retry.
-func duringPublishes(p *history.Profile) (faults []Fault) {
+// DuringPublishes returns the crashes that find a write which does not wait for the confirm of a publish.
+// A cut misses that write if the client retries from memory. For a publish without confirms, the cut is enough.
+func DuringPublishes(p *history.Profile) (faults []Fault) {
 	steps := p.One.Steps()
-	for _, i := range firstPublishes(steps) {
-		if steps[i].Unconfirmed || !p.Traced() {
+	for i, m := range steps {
+		// Of a run of publishes to a destination, the last is the most likely to be overtaken.
+		last := i == len(steps)-1 || steps[i+1].Name() != m.Name()
+		if m.Verb != moment.Publish || m.Unconfirmed || !last || !p.Traced() {
 			continue
 		}
 		f := at(labs.Injection{Name: "during ", Halt: labs.Strike{SlowPublish: true}}, steps, i)
 		for j := range f.Fallbacks {
 			f.Fallbacks[j].SlowPublish = true
 		}
-		f.WarmUp = true // the hold is measured on an instance that has published before
+		f.WarmUp = true     // the hold is measured on an instance that has published before
+		if f.Halt.Nth > 1 { // the client may join the publishes into a batch
+			f.Fallbacks = append(f.Fallbacks, labs.Strike{Moment: labs.Moment{Before: m.Pattern()}, SlowPublish: true})
+		}
 		faults = append(faults, f)
 	}
 	return faults

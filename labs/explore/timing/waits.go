@@ -88,7 +88,7 @@ func (h Hold) Write(earlier int, provisional bool) time.Duration {
 // Publish returns the hold of a publish. The program's writes go on meanwhile.
 func (h Hold) Publish(earlier int) time.Duration { return h.Write(earlier, false) + h.work }
 
-// InFlight returns the time in which a program would come from its first publish to its last change.
+// InFlight returns the hold of a publish before a kill. The hold outlasts the way to the last change.
 func InFlight(p *history.Profile) time.Duration {
 	rest := p.One[max(0, p.One.Index(moment.Publish)):]
 	for _, m := range slices.Backward(rest) {
