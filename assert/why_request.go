@@ -85,6 +85,11 @@ func (v *view) whyEventless(m *history.Message, to string) (c *cause, detail str
 			return requestEventFailed, failure
 		}
 	}
+	return v.whyNeverPublished(t, m, to)
+}
+
+// whyNeverPublished is whyEventless if no failed publish explains the loss.
+func (v *view) whyNeverPublished(t *history.Trial, m *history.Message, to string) (c *cause, detail string) {
 	lack := "its event was never published to " + to
 	if to == "" {
 		lack = eventUnlisted.reason

@@ -46,7 +46,7 @@ func statusOf(thread int) (status []byte) {
 	if err != nil {
 		return nil
 	}
-	defer syscall.Close(fd) //nolint:errcheck // the file was only read
+	defer syscall.Close(fd)
 	var chunk [4096]byte
 	for {
 		n, _ := syscall.Read(fd, chunk[:]) // fails if the thread has ended
