@@ -196,7 +196,7 @@ func (a overlap) Scale(ctx context.Context) error {
 		}
 	}
 	// Both instances work for a moment, so that a message that both have fetched is handled twice.
-	if err := a.traffic(ctx, timing.Turn(a.profile), func() bool { return false }); err != nil {
+	if err := a.traffic(ctx, timing.SideBySide(a.profile, a.trial.Fault.Messages), func() bool { return false }); err != nil {
 		return err
 	}
 	a.signalOther()

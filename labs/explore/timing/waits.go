@@ -135,6 +135,15 @@ func Backlog(p *history.Profile) (messages int, slowdown time.Duration) {
 // Turn returns the time in which a handler that has a message makes its checks and its writes.
 func Turn(p *history.Profile) time.Duration { return leastTurn + turnWorks*p.Handling().Duration() }
 
+// SideBySide returns how long two instances work before the first leaves. If partitions move, the first
+// must work off its backlog, because any of those messages may belong to a partition that has moved.
+func SideBySide(p *history.Profile, backlog int) time.Duration {
+	if !p.Source.Commits {
+		return Turn(p)
+	}
+	return Turn(p) + withMargin(time.Duration(backlog)*Interval(p))
+}
+
 // LongestTurn bounds the wait for a handler that keeps moving, for example by requeueing its message.
 func LongestTurn(p *history.Profile) time.Duration { return BusyHold + turnWorks*Turn(p) }
 
