@@ -184,6 +184,17 @@ func (p *Profile) Handling() moment.Line {
 	return l
 }
 
+// AfterPublish returns the time from a message's first publish to its last change, or 0 if no change follows.
+func (p *Profile) AfterPublish() time.Duration {
+	rest := p.One[max(0, p.One.Index(moment.Publish)):]
+	for _, m := range slices.Backward(rest) {
+		if m.Changes() {
+			return m.Time.Sub(rest[0].Time)
+		}
+	}
+	return 0
+}
+
 // Published reports whether a message has all its events. t is the message's trial, in which a
 // number of messages need events.
 func (p *Profile) Published(m *Message, t *Trial, messages int) bool {

@@ -1,10 +1,8 @@
 package timing
 
 import (
-	"slices"
 	"time"
 
-	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -89,15 +87,7 @@ func (h Hold) Write(earlier int, provisional bool) time.Duration {
 func (h Hold) Publish(earlier int) time.Duration { return h.Write(earlier, false) + h.work }
 
 // InFlight returns the hold of a publish before a kill. The hold outlasts the way to the last change.
-func InFlight(p *history.Profile) time.Duration {
-	rest := p.One[max(0, p.One.Index(moment.Publish)):]
-	for _, m := range slices.Backward(rest) {
-		if m.Changes() {
-			return leastFlight + holdPauses*m.Time.Sub(rest[0].Time)
-		}
-	}
-	return leastFlight
-}
+func InFlight(p *history.Profile) time.Duration { return leastFlight + holdPauses*p.AfterPublish() }
 
 // perMessage returns how long the program works on a message of a batch.
 func perMessage(p *history.Profile) time.Duration {
