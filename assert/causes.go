@@ -243,6 +243,8 @@ var (
 	requestEventFailed   = eventLost.with("answered as a success although its event had failed: %s", outbox)
 	eventNotRepeated     = eventLost.with("its event failed after the answer, and was not published again: %s",
 		"keep the event until the broker has confirmed it; if your relay tries again later, raise --settle")
+	eventForgotten = eventLost.with("its event for %s was not published after an outage and a restart",
+		"keep the event until the broker has confirmed it, and treat a timeout, such as that of flush, as a failure")
 	requestUnconfirmed = eventLost.with(eventUnconfirmed.reason, "turn publisher confirms on; "+outbox)
 	halfUncommitted    = eventLost.with("stored, but its half message for %s was never committed",
 		"answer the broker's check from the database, and not from memory")

@@ -3,6 +3,7 @@ package assert
 import (
 	"slices"
 
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -79,6 +80,8 @@ func (v *view) whyEventless(m *history.Message, to string) (c *cause, detail str
 			return halfUncommitted, p.To
 		case p.Unconfirmed:
 			return requestUnconfirmed, failure
+		case t.FaultKind() == fault.OutageKill && m.Call.Answered:
+			return eventForgotten, p.To
 		case p.Late:
 			return eventNotRepeated, failure
 		case m.Call.Answered && m.Call.Attempts == 1:

@@ -254,7 +254,7 @@ func (c *checker) strike(at string, h Strike) {
 	c.refuse((kind.AtWrites != nil || kind.Holds) && !namesWrite,
 		at+".how", "%s requires `before` with a write, such as `before: COMMIT`", h.How)
 	c.refuse(kind.Refusal != nil && !namesPublish, at+".how", "%s requires `before: publish`", h.How)
-	c.refuse(kind == fault.Outage && !namesPublish && !namesWrite,
+	c.refuse((kind == fault.Outage || kind == fault.OutageKill) && !namesPublish && !namesWrite,
 		at+".how", "%s requires `before` with a publish or with a request to a server", h.How)
 	c.oneOf(at+".how", "way to strike", h.How, strikeNames())
 	c.moment(at, h.Place())

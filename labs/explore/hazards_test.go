@@ -86,6 +86,27 @@ var hazardPrograms = map[string]hazardProgram{
 			must(c.PublishWithDeferredConfirm("", "events", false, false, amqp.Publishing{Body: []byte("paid " + id)})).Wait()
 		})
 	}},
+	"ignores-a-timeout": {fault.Connection, eventLost, nil, func(c consumer) {
+		c.declare("events", nil)
+		c.once(func(id string) {
+			if !exists("done/" + id) {
+				flushBriefly("events", "paid "+id)
+				store(id)
+			}
+		})
+	}},
+	"outbox-stores-its-backoff": {fault.Connection, none, nil, func(c consumer) {
+		c.outbox(50*time.Millisecond, func(id string) {
+			if failed, err := os.Stat("failed-" + id); err == nil && time.Since(failed.ModTime()) < 30*time.Second {
+				return
+			}
+			if announceTo("events", "paid "+id) != nil {
+				check(os.WriteFile("failed-"+id, nil, 0o666))
+				return
+			}
+			claim(id)
+		})
+	}},
 	"ignores-a-503": {fault.Errors, errorSwallowed, nil, func(c consumer) {
 		c.once(func(id string) { must(call("SHOP", http.MethodPost, id, id)) })
 	}},
@@ -244,6 +265,7 @@ func newHazardTest(t *testing.T, name string) *Test {
 	if strings.HasPrefix(name, "retries") || name == "ignores-a-503" {
 		test.Lab.Scenario.Test.Probe = shop
 	}
+	test.Lab.Scenario.Test.Outage = shortOutage
 	if p.setUp != nil {
 		p.setUp(&test.Lab.Scenario)
 	}
@@ -265,8 +287,9 @@ func TestHazards(t *testing.T) {
 			}
 			r := expect(t, newHazardTest(t, name), verdict)
 			r.expectCauses(t, p.cause, map[string][]cause{
-				"writes-back":    {erased, skipped},
-				"ignores-a-nack": {eventRepeated},
+				"writes-back":               {erased, skipped},
+				"ignores-a-nack":            {eventRepeated},
+				"outbox-stores-its-backoff": {eventRepeated},
 			}[name]...)
 			for _, f := range r.findings {
 				own := f.Hazard == string(p.hazard)

@@ -55,9 +55,10 @@ func (in *injector) awaitSweeper(ctx context.Context, trials []*ledger.Trial) (w
 	if in.course.Stuck || in.profile.Settle > 0 || in.profile.Source.Jobs {
 		return 0, nil
 	}
+	backsOff := in.profile.Source.Requests || slices.ContainsFunc(trials, in.awaitsRetry)
 	open := func() bool {
 		unfinished := !in.prober.done(trials...)
-		return guesses.Abandons && (guesses.Polls && !in.decided(trials) || unfinished) || in.profile.Source.Requests && unfinished
+		return guesses.Abandons && (guesses.Polls && !in.decided(trials) || unfinished) || backsOff && unfinished
 	}
 	if in.waiter.skipper.review(); in.profile.Clock.Skips { // skipped time is cheap, so any missing message gets it
 		before, program := in.course.Ahead, in.supervisor.program
@@ -90,6 +91,13 @@ func (in *injector) awaitInRealTime(
 		_, err = in.waiter.await(ctx, timing.Settled(), trials...)
 	}
 	return waited, err
+}
+
+// awaitsRetry reports whether a trial is unfinished after an outage or a failed publish.
+func (in *injector) awaitsRetry(t *ledger.Trial) bool {
+	return !in.prober.done(t) && ledger.Read(in.ledger, func(*ledger.Records) bool {
+		return t.Outage > 0 || slices.ContainsFunc(t.Messages, func(m *ledger.Message) bool { return m.Unsent != nil })
+	})
 }
 
 // decided reports whether no further wait can change the verdict.

@@ -88,7 +88,7 @@ var services = map[string]service{
 		c := dial("localhost")
 		check(c.Confirm(false))
 		serve(locked(func(id string) error {
-			if err := confirmed(c, id); err != nil {
+			if err := confirmed(c, queue, id); err != nil {
 				return err
 			}
 			return tryStore(id)
@@ -102,6 +102,10 @@ var services = map[string]service{
 	}},
 	"outbox-marks-before-the-confirm": {broker: "rabbitmq", cause: eventLost, only: "during publish", run: func() {
 		go hastyRelay()
+		serve(tryStore)
+	}},
+	"outbox-ignores-a-timeout": {broker: "rabbitmq", cause: eventLost, only: "while the broker", run: func() {
+		go eachUnmarked(func(id string) { flushBriefly(queue, id); claim(id) })
 		serve(tryStore)
 	}},
 	"outbox-pauses-for-long": {broker: "rabbitmq", only: "refusal", run: func() {
@@ -188,8 +192,10 @@ func locked(handle func(string) error) func(string) error {
 	}
 }
 
-// announce publishes an event on a connection of its own.
-func announce(id string) error {
+func announce(id string) error { return announceTo(queue, id) }
+
+// announceTo publishes an event on a connection of its own.
+func announceTo(destination, id string) error {
 	conn, err := amqp.Dial("amqp://localhost")
 	if err != nil {
 		return err
@@ -202,14 +208,14 @@ func announce(id string) error {
 	if err != nil {
 		return err
 	}
-	return confirmed(c, id)
+	return confirmed(c, destination, id)
 }
 
-func confirmed(c *amqp.Channel, id string) error {
+func confirmed(c *amqp.Channel, destination, id string) error {
 	if os.Getenv("ANONYMOUS") != "" {
 		id = "an order"
 	}
-	confirm, err := c.PublishWithDeferredConfirm("", queue, false, false,
+	confirm, err := c.PublishWithDeferredConfirm("", destination, false, false,
 		amqp.Publishing{Body: []byte(id), DeliveryMode: amqp.Persistent})
 	if err == nil && !confirm.Wait() {
 		return fmt.Errorf("the event about %s is not confirmed", id)
@@ -221,32 +227,48 @@ func confirmed(c *amqp.Channel, id string) error {
 // the time after a failed attempt.
 func relay(attempts int, pause time.Duration) {
 	failures, due := map[string]int{}, map[string]time.Time{}
-	for range time.Tick(50 * time.Millisecond) {
-		for _, row := range must(os.ReadDir("done")) {
-			id := row.Name()
-			if exists("seen/"+id) || time.Now().Before(due[id]) {
-				continue
-			}
-			if failures[id]++; announce(id) == nil || failures[id] >= attempts {
-				claim(id)
-			}
-			due[id] = time.Now().Add(pause)
+	eachUnmarked(func(id string) {
+		if time.Now().Before(due[id]) {
+			return
 		}
-	}
+		if failures[id]++; announce(id) == nil || failures[id] >= attempts {
+			claim(id)
+		}
+		due[id] = time.Now().Add(pause)
+	})
 }
 
 // hastyRelay marks a row after some other work, and only then waits for the confirm.
 func hastyRelay() {
 	c := dial("localhost")
 	check(c.Confirm(false))
+	eachUnmarked(func(id string) {
+		event := amqp.Publishing{Body: []byte(id), DeliveryMode: amqp.Persistent}
+		confirm := must(c.PublishWithDeferredConfirm("", queue, false, false, event))
+		time.Sleep(20 * time.Millisecond)
+		claim(id)
+		confirm.Wait()
+	})
+}
+
+// flushBriefly waits for the confirm or for a timeout. The event is retried from memory.
+func flushBriefly(destination, id string) {
+	flush, done := context.WithTimeout(context.Background(), time.Second)
+	go func() {
+		defer done()
+		for announceTo(destination, id) != nil {
+			time.Sleep(50 * time.Millisecond)
+		}
+	}()
+	<-flush.Done()
+}
+
+// eachUnmarked polls the outbox.
+func eachUnmarked(publish func(id string)) {
 	for range time.Tick(50 * time.Millisecond) {
 		for _, row := range must(os.ReadDir("done")) {
-			if id := row.Name(); !exists("seen/" + id) {
-				event := amqp.Publishing{Body: []byte(id), DeliveryMode: amqp.Persistent}
-				confirm := must(c.PublishWithDeferredConfirm("", queue, false, false, event))
-				time.Sleep(20 * time.Millisecond)
-				claim(id)
-				confirm.Wait()
+			if !exists("seen/" + row.Name()) {
+				publish(row.Name())
 			}
 		}
 	}

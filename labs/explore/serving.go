@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -48,7 +47,7 @@ func (a *attempt) introduce(ctx context.Context) (stalled bool, _ error) {
 	if !a.profile.Source.Requests {
 		return false, nil
 	}
-	for range timing.CrashLoop { // a request may reach an instance that is about to end
+	for range timing.Introductions {
 		if pending, err := a.source.Pending(ctx); err != nil || !pending.Undecided {
 			return false, err
 		}
@@ -96,9 +95,17 @@ func (a overlap) SitOut(ctx context.Context) (err error) {
 		})
 	})
 	a.ledger.With(func(r *ledger.Records) {
-		r.Restore()
 		a.trial.Outage, a.trial.Outlasted = a.since(began), calling && !r.Latest().Ended()
-		r.Note(r.Latest(), "restored", "after", a.trial.Outage.Round(time.Second/10).String())
 	})
 	return cmp.Or(err, ctx.Err())
+}
+
+func (a *attempt) Crash(ctx context.Context) error {
+	a.ledger.With((*ledger.Records).KillInOutage)
+	return a.supervisor.reap(ctx)
+}
+
+func (a *attempt) Restore(context.Context) error {
+	a.ledger.With((*ledger.Records).Restore)
+	return nil
 }

@@ -30,6 +30,8 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
+const shortOutage = source.Duration(4 * time.Second)
+
 // freeAddress returns an address that no other test of this package and no outgoing connection gets.
 func freeAddress(t *testing.T) string {
 	t.Helper()
@@ -52,7 +54,7 @@ func newServiceTest(t *testing.T, name string) *Test {
 	sc := &test.Lab.Scenario
 	sc.SetMessage("order-{n}")
 	sc.Key, sc.Test.Request, sc.Test.Retry = "", "POST http://"+address+"/pay", s.retry
-	sc.Test.Outage = source.Duration(4 * time.Second)
+	sc.Test.Outage = shortOutage
 	if !strings.HasPrefix(name, "reads") {
 		sc.Destination = brokers.Destination{}
 	}

@@ -65,7 +65,7 @@ type Target interface {
 	Freeze()
 	Hold()
 	Sever()    // breaks the connections on which the program consumes
-	TakeAway() // the broker or the server of the moment, until Platform.SitOut
+	TakeAway() // the broker or the server of the moment, until Platform.Restore
 	KillProcess(pid int)
 	FailWrite(thread int)
 	LoseAnswer(thread int)
@@ -104,8 +104,12 @@ type Platform interface {
 	LoseConfirm(ctx context.Context) error
 	// Repeat sends a second copy of a held request, and then releases the first copy.
 	Repeat(ctx context.Context) error
-	// SitOut waits until the program has given up on a server that is away, and brings the server back.
+	// SitOut waits until the program has given up on a server that is away.
 	SitOut(ctx context.Context) error
+	// Restore brings that server back.
+	Restore(ctx context.Context) error
+	// Crash kills the running instance, and waits for its end.
+	Crash(ctx context.Context) error
 	// Endure is Resume for a program that may never finish a malformed message.
 	Endure(ctx context.Context) error
 	// Rewind lets the program finish the fault's messages, and then moves its group back before them.

@@ -10,5 +10,5 @@ var Outage = define(Kind{
 	Story:    "mqlab keeps the destination of the events away for a while",
 	Error:    "a server was away",
 	Strike:   func(t Target, _ moment.Moment) { t.TakeAway() },
-	Recovery: []Step{Platform.SitOut, Platform.Resume, Platform.Renew},
+	Recovery: []Step{Platform.SitOut, Platform.Restore, Platform.Resume, Platform.Renew},
 })

@@ -1,6 +1,8 @@
 package ledger
 
 import (
+	"time"
+
 	"github.com/mqlab/mqlab/gate/moment"
 )
 
@@ -31,9 +33,18 @@ func (t *Trial) failsAway(m moment.Moment, by *Instance) bool {
 	return true
 }
 
+// KillInOutage kills the running instance. The outage may already have ended that instance.
+func (r *Records) KillInOutage() {
+	if hit := (&target{records: r, instance: r.Latest()}); !hit.instance.Ended() {
+		hit.Kill()
+		r.Note(hit.instance, hit.status, "fault", "kill during the outage")
+	}
+}
+
 // Restore ends an outage.
 func (r *Records) Restore() {
 	r.Current.outage.on = false
 	r.Proxy.Away(false)
 	r.Touch()
+	r.Note(r.Latest(), "restored", "after", r.Current.Outage.Round(time.Second/10).String())
 }

@@ -260,6 +260,9 @@ const (
 const (
 	// CrashLoop is how many ends without progress are more than bad luck.
 	CrashLoop = 3
+	// Introductions bounds the requests that make a producer known to its broker. A request may reach
+	// an instance that is about to end.
+	Introductions = 3
 	// FutileStarts is how many ends without progress end the baseline run. A message that is handled at
 	// each start has circled by then.
 	FutileStarts = Circling + 2
