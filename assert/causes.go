@@ -194,6 +194,8 @@ var (
 		"wait for the broker's confirm before the ack")
 	eventInFlight = eventLost.with("%s, and the event was lost in the crash",
 		"wait for the broker's confirm before you mark or acknowledge the message")
+	eventForgotten = eventLost.with("its event for %s was not published after an outage and a restart",
+		"keep the event until the broker has confirmed it, and do not take an error or a timeout for a confirm")
 	eventOvertakenByTimer = eventLost.with("a timer committed its offset before the broker had its event for %s",
 		"turn auto-commit off, and commit after the broker has confirmed the event")
 	effectMissed = &cause{
@@ -243,8 +245,6 @@ var (
 	requestEventFailed   = eventLost.with("answered as a success although its event had failed: %s", outbox)
 	eventNotRepeated     = eventLost.with("its event failed after the answer, and was not published again: %s",
 		"keep the event until the broker has confirmed it; if your relay tries again later, raise --settle")
-	eventForgotten = eventLost.with("its event for %s was not published after an outage and a restart",
-		"keep the event until the broker has confirmed it, and treat a timeout, such as that of flush, as a failure")
 	requestUnconfirmed = eventLost.with(eventUnconfirmed.reason, "turn publisher confirms on; "+outbox)
 	halfUncommitted    = eventLost.with("stored, but its half message for %s was never committed",
 		"answer the broker's check from the database, and not from memory")

@@ -145,6 +145,8 @@ func (v *view) whyUnpublished(m *history.Message, to string) (c *cause, detail s
 		case !slices.Contains(p.Names[:], to):
 		case p.Unconfirmed:
 			return eventUnconfirmed, failure
+		case v.Trials[m.Trial].FaultKind() == fault.OutageKill:
+			return eventForgotten, p.To
 		case !m.Redelivered && v.publishesBeforeAck():
 			return eventRefused, failure
 		}

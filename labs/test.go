@@ -26,7 +26,7 @@ type Test struct {
 	Events       []string        `json:"events,omitempty" jsonschema:"probes that list the program's events; each message must be in each, and may be there twice"`
 	Request      string          `json:"request,omitempty" jsonschema:"calls the program, once for each message: a command whose exit code 0 means success, or METHOD URL with message as the body; {n} as in message"`
 	Retry        bool            `json:"retry,omitempty" jsonschema:"the caller repeats a request until the request succeeds"`
-	Outage       source.Duration `json:"outage,omitempty" jsonschema:"the longest time for which the fault outage keeps a server away; default 15s"`
+	Outage       source.Duration `json:"outage,omitempty" jsonschema:"the longest time for which an outage keeps a server away; default 15s"`
 	Mocks        []string        `json:"mocks,omitempty" jsonschema:"HTTP services for which mqlab stands in, each HOST[:PORT][=FILE]; FILE has the body of the answers"`
 	Servers      []string        `json:"servers,omitempty" jsonschema:"servers that run during the test, each redis, postgres, nats, sqs or PORT: COMMAND"`
 	Reach        []string        `json:"reach,omitempty" jsonschema:"further servers that the worker of a job queue may use, each HOST:PORT or the path of a Unix socket"`
@@ -253,8 +253,8 @@ func (c *checker) strike(at string, h Strike) {
 	namesWrite := h.After == "" && moment.Moment{Verb: h.Before}.Works() && !namesPublish
 	c.refuse((kind.AtWrites != nil || kind.Holds) && !namesWrite,
 		at+".how", "%s requires `before` with a write, such as `before: COMMIT`", h.How)
-	c.refuse(kind.Refusal != nil && !namesPublish, at+".how", "%s requires `before: publish`", h.How)
-	c.refuse((kind == fault.Outage || kind == fault.OutageKill) && !namesPublish && !namesWrite,
+	c.refuse((kind.Refusal != nil || kind == fault.OutageKill) && !namesPublish, at+".how", "%s requires `before: publish`", h.How)
+	c.refuse(kind == fault.Outage && !namesPublish && !namesWrite,
 		at+".how", "%s requires `before` with a publish or with a request to a server", h.How)
 	c.oneOf(at+".how", "way to strike", h.How, strikeNames())
 	c.moment(at, h.Place())

@@ -112,6 +112,7 @@ func (x *explorer) beyondCrashes(mended []plan.Fault) (all planned) {
 	p, c := x.profile, x.setup.Choice
 	all.add(plan.Connection(p, &x.setup), 0)
 	all.add(plan.Outages(p, x.injector.prober.eventServer(x.setup.Probes)), 0)
+	all.add(plan.Limit(x.setup.Choice, plan.AfterOutages(p)))
 	all.add(plan.Errors(p, c))
 	all.add(plan.Resends(p, &x.setup, labs.HasPlaceholder(x.injector.feeder.scenario.Message)), 0)
 	all.add(plan.Instances(p, c, mended))

@@ -87,9 +87,11 @@ var hazardPrograms = map[string]hazardProgram{
 		})
 	}},
 	"ignores-a-timeout": {fault.Connection, eventLost, nil, func(c consumer) {
+		c.declare("begun", nil)
 		c.declare("events", nil)
 		c.once(func(id string) {
 			if !exists("done/" + id) {
+				check(announceTo("begun", "begun "+id)) // an outage at the first publish finds nothing
 				flushBriefly("events", "paid "+id)
 				store(id)
 			}
@@ -289,6 +291,7 @@ func TestHazards(t *testing.T) {
 			r.expectCauses(t, p.cause, map[string][]cause{
 				"writes-back":               {erased, skipped},
 				"ignores-a-nack":            {eventRepeated},
+				"ignores-a-timeout":         {eventRepeated},
 				"outbox-stores-its-backoff": {eventRepeated},
 			}[name]...)
 			for _, f := range r.findings {

@@ -104,7 +104,7 @@ var services = map[string]service{
 		go hastyRelay()
 		serve(tryStore)
 	}},
-	"outbox-ignores-a-timeout": {broker: "rabbitmq", cause: eventLost, only: "while the broker", run: func() {
+	"outbox-ignores-a-timeout": {broker: "rabbitmq", cause: eventLost, only: "outage and crash", run: func() {
 		go eachUnmarked(func(id string) { flushBriefly(queue, id); claim(id) })
 		serve(tryStore)
 	}},

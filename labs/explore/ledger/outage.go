@@ -37,6 +37,7 @@ func (t *Trial) failsAway(m moment.Moment, by *Instance) bool {
 func (r *Records) KillInOutage() {
 	if hit := (&target{records: r, instance: r.Latest()}); !hit.instance.Ended() {
 		hit.Kill()
+		r.Current.Outlasted = false // the kill ends every request
 		r.Note(hit.instance, hit.status, "fault", "kill during the outage")
 	}
 }

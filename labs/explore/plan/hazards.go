@@ -42,24 +42,52 @@ func Connection(p *history.Profile, s *history.Setup) (faults []Fault) {
 // DuringPublishes returns the crashes that find a write which does not wait for the confirm of a publish.
 // A cut misses that write if the client retries from memory. For a publish without confirms, the cut is enough.
 func DuringPublishes(p *history.Profile) (faults []Fault) {
+	if !p.Traced() {
+		return nil
+	}
 	steps := p.One.Steps()
-	for i, m := range steps {
-		// Of a run of publishes to a destination, the last is the most likely to be overtaken.
-		last := i == len(steps)-1 || steps[i+1].Name() != m.Name()
-		if m.Verb != moment.Publish || m.Unconfirmed || !last || !p.Traced() {
-			continue
-		}
-		f := at(labs.Injection{Name: "during ", Halt: labs.Strike{SlowPublish: true}}, steps, i)
+	for _, i := range confirmedPublishes(steps) {
+		f := atPublish(labs.Injection{Name: "during ", Halt: labs.Strike{SlowPublish: true}}, steps, i)
 		for j := range f.Fallbacks {
 			f.Fallbacks[j].SlowPublish = true
 		}
-		f.WarmUp = true     // the hold is measured on an instance that has published before
-		if f.Halt.Nth > 1 { // the client may join the publishes into a batch
-			f.Fallbacks = append(f.Fallbacks, labs.Strike{Moment: labs.Moment{Before: m.Pattern()}, SlowPublish: true})
-		}
+		f.WarmUp = true // the hold is measured on an instance that has published before
 		faults = append(faults, f)
 	}
 	return faults
+}
+
+// AfterOutages returns the crashes that find a program which stops waiting for a confirm after a timeout.
+func AfterOutages(p *history.Profile) (faults []Fault) {
+	steps := p.One.Steps()
+	for _, i := range confirmedPublishes(steps) {
+		// A consumer cannot acknowledge during the outage, so only a later write can overtake its event.
+		if p.Source.Requests || slices.ContainsFunc(steps[i:], moment.Moment.Changes) {
+			faults = append(faults, atPublish(of(fault.OutageKill, "outage and crash at "), steps, i))
+		}
+	}
+	return faults
+}
+
+// confirmedPublishes returns the last of each run of publishes to a destination, because the last publish
+// is the most likely to be overtaken.
+func confirmedPublishes(steps moment.Line) (points []int) {
+	for i, m := range steps {
+		last := i == len(steps)-1 || steps[i+1].Name() != m.Name()
+		if m.Verb == moment.Publish && !m.Unconfirmed && last {
+			points = append(points, i)
+		}
+	}
+	return points
+}
+
+// atPublish is at for a publish that the client may join with earlier publishes into a batch.
+func atPublish(in labs.Injection, steps moment.Line, i int) Fault {
+	f := at(in, steps, i)
+	if f.Halt.Nth > 1 {
+		f.Fallbacks = append(f.Fallbacks, labs.Strike{Moment: labs.Moment{Before: steps[i].Pattern()}, How: f.Halt.How})
+	}
+	return f
 }
 
 // Errors returns the faults in which a write or a request fails.

@@ -44,16 +44,9 @@ func aroundAnswers(p *history.Profile) []Fault {
 // of the events that a probe lists, or "".
 func Outages(p *history.Profile, server string) (faults []Fault) {
 	steps := p.One.Steps()
-	publish := steps.Index(moment.Publish)
-	if publish >= 0 && p.Source.Requests {
-		f := at(of(fault.Outage, ""), steps, publish)
+	if i := steps.Index(moment.Publish); i >= 0 && p.Source.Requests {
+		f := at(of(fault.Outage, ""), steps, i)
 		f.Name, f.Formerly = "the broker stays away", ""
-		faults = append(faults, f)
-	}
-	// A consumer cannot acknowledge during the outage, so only a later write can overtake its event.
-	if publish >= 0 && !steps[publish].Unconfirmed && (p.Source.Requests || p.AfterPublish() > 0) {
-		f := at(of(fault.OutageKill, ""), steps, publish)
-		f.Name, f.Formerly = "a crash while the broker is away", ""
 		faults = append(faults, f)
 	}
 	sends := func(m moment.Moment) bool { return m.Verb == moment.Send && m.Target == server && m.Changes() }
