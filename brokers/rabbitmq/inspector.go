@@ -42,6 +42,14 @@ type inspector struct {
 // management=http://host:port locates the API; the default is port 15672 of the broker's
 // host. Quorum queues also need quorum-tick; see errTick.
 func (Driver) OpenInspector(ctx context.Context, at brokers.Address) (brokers.Inspector, error) {
+	i, err := openInspector(ctx, at)
+	if err != nil {
+		return nil, err
+	}
+	return i, nil
+}
+
+func openInspector(ctx context.Context, at brokers.Address) (*inspector, error) {
 	set, err := read(at)
 	if err != nil {
 		return nil, err

@@ -154,7 +154,7 @@ func (c *consumer) read(term context.Context, topic string) {
 // pull long-polls for messages at an offset.
 func (c *consumer) pull(term context.Context, topic string, at int64) (found []*delivery, next int64, err error) {
 	want := c.n.tagFor(topic)
-	next, messages, err := c.s.pull(term, c.n.group, topic, want, at, true)
+	next, messages, err := c.s.pull(term, c.n.group, topic, 0, want, at, true)
 	for _, m := range messages {
 		if want != "*" && m.Properties[propType] != want { // the broker compares hashes only
 			continue

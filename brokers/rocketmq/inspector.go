@@ -139,7 +139,7 @@ func (i *inspector) count(ctx context.Context, n names) (int64, error) {
 		i.returned[n.retry] = t
 	}
 	for t.next < end {
-		next, messages, err := i.s.pull(ctx, toolsGroup, scheduleTopic, "*", t.next, false)
+		next, messages, err := i.s.pull(ctx, toolsGroup, scheduleTopic, 0, "*", t.next, false)
 		if err != nil {
 			return 0, err
 		}
@@ -176,16 +176,16 @@ func (s *session) scheduleStart(ctx context.Context, topic string) (int64, error
 	return offset(a)
 }
 
-// pull reads a batch of messages with a tag from a topic's first queue and returns the
+// pull reads a batch of messages with a tag from a queue and returns the
 // next offset. With wait, the broker holds the request until a message arrives, for up to
 // about 15 s.
-func (s *session) pull(ctx context.Context, group, topic, tag string, at int64, wait bool) (next int64, messages []wire.Message, err error) {
+func (s *session) pull(ctx context.Context, group, topic string, queue int, tag string, at int64, wait bool) (next int64, messages []wire.Message, err error) {
 	ask, flags := s.broker.call, "4" // the request carries a subscription but no offset to commit
 	if wait {
 		ask, flags = s.broker.wait, "6"
 	}
 	a, err := ask(ctx, wire.PullMessage, fields{
-		"consumerGroup": group, "topic": topic, "queueId": "0", "queueOffset": strconv.FormatInt(at, 10), "maxMsgNums": "32",
+		"consumerGroup": group, "topic": topic, "queueId": strconv.Itoa(queue), "queueOffset": strconv.FormatInt(at, 10), "maxMsgNums": "32",
 		"sysFlag": flags, "commitOffset": "0", "suspendTimeoutMillis": "15000", "subscription": tag, "subVersion": "0", "expressionType": "TAG",
 	}, nil)
 	if err != nil {

@@ -258,7 +258,12 @@ func (s *session) endOf(ctx context.Context, topic string, queue int) (int64, er
 
 // committed returns the group's offset in a topic's only queue, or nil before the first commit.
 func (s *session) committed(ctx context.Context, group, topic string) (*int64, error) {
-	a, err := s.broker.call(ctx, wire.QueryOffset, fields{"consumerGroup": group, "topic": topic, "queueId": "0", "setZeroIfNotFound": "false"}, nil)
+	return s.committedIn(ctx, group, topic, 0)
+}
+
+// committedIn returns the group's offset in a queue, or nil before the first commit.
+func (s *session) committedIn(ctx context.Context, group, topic string, queue int) (*int64, error) {
+	a, err := s.broker.call(ctx, wire.QueryOffset, fields{"consumerGroup": group, "topic": topic, "queueId": strconv.Itoa(queue), "setZeroIfNotFound": "false"}, nil)
 	switch {
 	case err != nil:
 		return nil, err

@@ -58,6 +58,8 @@ func (a *app) noteProgress(p explore.Progress) {
 	switch {
 	case p.Phase == explore.AwaitingTurn:
 		a.note("waiting for another test of %s to end", p.Name)
+	case p.Phase == explore.Warning:
+		a.note("warning: %s", p.Name)
 	case p.Phase == explore.UsersQueue:
 		a.note("warning: the jobs come from %s, which mqlab has not started. The worker takes all jobs there, "+
 			"and the test waits in real time. --server is safer and faster", p.Name)

@@ -47,6 +47,7 @@ type Subscription struct {
 	Filter    string // selects the messages for this member, such as RocketMQ's tags; empty: all messages
 	Settled   bool   // messages are not acknowledged
 	Alone     bool   // no other consumer can read at the same time
+	Groupless bool   // the program has assigned itself the partitions
 	Standby   bool   // the member has joined its group and may get no partition
 	Transient bool   // the program has declared the queue as not durable
 	Vanishes  bool   // the broker deletes the queue when its last consumer leaves

@@ -50,7 +50,9 @@ type Engine struct {
 	// Call makes a request of the scenario. Only a scenario with a request needs Call.
 	Call func(context.Context, labs.Fixture, caller.Guide) error
 	// Reserve returns the first of some unused message numbers.
-	Reserve  func(count int64) (int64, error)
+	Reserve func(count int64) (int64, error)
+	// Earlier lists the numbers that earlier tests have sent.
+	Earlier  []string
 	Judge    Judge
 	Progress func(Progress)
 	// Hide replaces the secrets in a text before the text is cut or becomes a name. Hide may be nil.
@@ -101,6 +103,7 @@ const (
 	LastLook      Phase = "last-look"
 	Sweeping      Phase = "sweeping" // a background worker may take up unfinished work
 	Repeating     Phase = "repeating"
+	Warning       Phase = "warning" // Progress.Name is a sentence for the user
 )
 
 // Progress tells the user of the engine how far a test has come.
@@ -204,6 +207,13 @@ func (e *Engine) assemble() (*explorer, error) {
 		Clock: e.Clock, Source: traits, Ready: e.Source.Ready, Ignores: sc.Test.Ignores, Probed: sc.Test.Names,
 		KeepsLeads: setup.Scout, StopSignal: signal, Hide: e.Hide,
 	}
+	backlog := &backlog{leftovers: newLeftovers(sc, e.Earlier)}
+	if setup.Broker.Adopted {
+		config.Leftover, config.TemporaryStore = backlog.leftovers.mention, temporaryStore(sc.Test)
+	}
+	if setup.Broker.Adopted && traits.Subscribes() {
+		backlog.sifter, _ = e.Source.(sources.Sifter)
+	}
 	s := &shared{
 		clock:    e.Clock,
 		ledger:   ledger.New(config, probe.NewMatcher(sc)),
@@ -216,6 +226,7 @@ func (e *Engine) assemble() (*explorer, error) {
 	s.profile.Process.Grace = cmp.Or(sc.Test.StopGrace.Std(), timing.Grace)
 	s.course.CommitWait = timing.FirstCommit(patience)
 	s.ledger.With(func(r *ledger.Records) { r.Current = r.Add(labs.Injection{Name: "baseline run"}) })
+	backlog.shared = s
 	supervisor := &supervisor{shared: s, command: e.Command, open: e.Open}
 	prober := &prober{
 		shared: s, supervisor: supervisor, read: e.Read, check: e.Check, results: probes, scouts: setup.Scout,
@@ -228,6 +239,7 @@ func (e *Engine) assemble() (*explorer, error) {
 		supervisor: supervisor,
 		prober:     prober,
 		waiter:     waiter,
+		backlog:    backlog,
 		outage:     cmp.Or(sc.Test.Outage.Std(), timing.Outage),
 		feeder:     &feeder{shared: s, waiter: waiter, scenario: sc, reserve: e.Reserve, sentWord: e.SentWord},
 		recorder: &recorder{

@@ -35,6 +35,9 @@ func (x *explorer) run(ctx context.Context) (*history.History, error) {
 	if err := x.supervisor.connect(ctx); err != nil {
 		return nil, err
 	}
+	if err := x.injector.backlog.check(ctx); err != nil {
+		return nil, err
+	}
 	if err := x.profiler.baseline(ctx); err != nil {
 		return nil, err
 	}

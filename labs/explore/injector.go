@@ -21,6 +21,7 @@ type injector struct {
 	waiter     *waiter
 	feeder     *feeder
 	recorder   *recorder
+	backlog    *backlog
 	outage     time.Duration  // bounds an outage
 	stalled    []fault.Hazard // see plan.Situation
 	filtered   bool           // as above
@@ -61,6 +62,9 @@ func (in *injector) inject(ctx context.Context, f plan.Fault, p Progress) (*atte
 	}
 	if err := in.prepare(ctx, f); err != nil {
 		return nil, err
+	}
+	if endangers, err := in.endangersOthers(ctx, f); endangers || err != nil {
+		return in.omit(f, history.SharedTopic), err
 	}
 	a := in.begin(f)
 	p.Name = a.trial.Fault.Name
@@ -106,6 +110,17 @@ func (in *injector) prepare(ctx context.Context, f plan.Fault) error {
 		return nil
 	}
 	return in.waiter.retire(ctx)
+}
+
+// endangersOthers reports whether a fault could move the group past a foreign message, or back before one.
+func (in *injector) endangersOthers(ctx context.Context, f plan.Fault) (bool, error) {
+	if moves := f.NewGroup || f.Halt.Kind() == fault.Rewind; !moves || in.backlog.sifter == nil {
+		return false, nil
+	}
+	if err := in.waiter.retire(ctx); err != nil {
+		return false, err
+	}
+	return in.backlog.busy(ctx)
 }
 
 // revive restarts a program that is stuck under a condition, so that the other hazards can be tried.

@@ -42,7 +42,7 @@ func (x *explorer) malformed(ctx context.Context) error {
 	return err
 }
 
-// discard removes a malformed message, and the messages that wait behind it.
+// discard removes a malformed message, and the test's messages that wait behind it.
 func (x *explorer) discard(ctx context.Context, t *ledger.Trial) error {
 	discarder, ok := x.source.(sources.Discarder)
 	if x.poisoned = true; !ok || x.profile.Guesses.OwnOffsets {
@@ -57,7 +57,7 @@ func (x *explorer) discard(ctx context.Context, t *ledger.Trial) error {
 		}
 	})
 	x.course.Stuck = false
-	if err := discarder.Discard(ctx); err != nil {
+	if err := x.injector.backlog.discard(ctx, discarder); err != nil {
 		return err
 	}
 	_, err := x.source.Pending(ctx) // tells the source that the queue is empty

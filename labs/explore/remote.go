@@ -22,7 +22,8 @@ type job struct {
 	Setup               history.Setup
 	Lab, Address, Login string
 	Origin              brokers.Origin
-	Allowed             []int // ports of other brokers
+	Allowed             []int    // ports of other brokers
+	Earlier             []string // see Engine
 }
 
 // request is a message from the container. The host answers each request with a reply.
@@ -54,7 +55,7 @@ func (t *Test) delegate(ctx context.Context) (*Result, error) {
 	sc.Product = t.Lab.Product
 	err = out.Encode(job{
 		Setup: t.Setup, Lab: source.Encode(sc), Address: origin.Address.Secret(), Login: t.Protocol.Login, Origin: origin,
-		Allowed: t.Protocol.Allowed,
+		Allowed: t.Protocol.Allowed, Earlier: t.earlier,
 	})
 	for err == nil {
 		var r request
@@ -128,9 +129,10 @@ func Serve(ctx context.Context, conn io.ReadWriter, command []string, equip func
 		return fmt.Errorf("read the host's test: %w", err)
 	}
 	t := &Test{
-		Lab:    &labs.Lab{File: source.File{Text: j.Lab}},
-		Setup:  j.Setup,
-		Broker: h,
+		Lab:     &labs.Lab{File: source.File{Text: j.Lab}},
+		Setup:   j.Setup,
+		Broker:  h,
+		earlier: j.Earlier,
 		// The next request for numbers notices a host that has gone.
 		Progress: func(p Progress) { _, _ = h.ask(request{Progress: &p}) },
 	}

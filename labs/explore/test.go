@@ -34,6 +34,8 @@ type Test struct {
 	Judge    Judge
 	Progress func(Progress)
 	Hide     func(string) string // see Engine
+
+	earlier []string // see Engine
 }
 
 // Run performs the test here or in a container, when no other test uses the source.
@@ -43,6 +45,7 @@ func (t *Test) Run(ctx context.Context) (*Result, error) {
 		return nil, fmt.Errorf("wait for other tests of %s: %w", t.Lab.Scenario.Destination.Name(), err)
 	}
 	defer turn.Close() //nolint:errcheck // only the lock matters
+	t.earlier = sentEarlier(t.State)
 	if t.Lab.Scenario.Test.InContainer() {
 		return t.delegate(ctx)
 	}
@@ -82,7 +85,11 @@ func (t *Test) takeTurn(ctx context.Context) (*process.Lock, error) {
 }
 
 func (t *Test) reserve(count int64) (int64, error) {
-	return labs.Reserve(t.State, labs.FreshNumber(), count)
+	first, err := labs.Reserve(t.State, labs.FreshNumber(), count)
+	for n := first; n < first+count && err == nil; n++ {
+		err = noteSent(t.State, n)
+	}
+	return first, err
 }
 
 // engine connects the engine to this machine.
@@ -133,6 +140,7 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 		},
 		Check:    probe.Check,
 		Reserve:  reserve,
+		Earlier:  t.earlier,
 		Judge:    t.Judge,
 		Progress: t.Progress,
 		Hide:     t.Hide,

@@ -94,6 +94,8 @@ type Course struct {
 	Stuck    bool          `json:"stuck,omitempty"`   // the program has not recovered by the end
 	Skipped  int           `json:"skipped,omitempty"` // crash points beyond the limit of the search
 	Others   int           `json:"others,omitempty"`  // deliveries of messages that the test has not sent
+	// Unremoved counts the test's messages that stay in a topic, because a foreign message waits before them.
+	Unremoved int `json:"unremoved,omitempty"`
 	// CommitWait is how long the baseline run waits for the program's first commit.
 	CommitWait time.Duration `json:"commitWait,omitempty"`
 	// Unconnected is set if the program has run and never connected to the proxy.

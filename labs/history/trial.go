@@ -49,6 +49,7 @@ const (
 	LeftOutByOnly = "left out by --only"
 	LeftOutBySkip = "left out by --skip"
 	Filtered      = "the members of the group subscribe with different filters, and have missed a message"
+	SharedTopic   = "the fault moves the group's offsets, and the topic gets messages that no test has sent"
 	Unrecovered   = "the program had not recovered from an earlier fault"
 )
 

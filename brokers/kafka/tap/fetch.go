@@ -38,7 +38,7 @@ func (t *tap) fetching(ctx context.Context, r *kmsg.FetchRequest) (subscribed []
 			subscribed = append(subscribed, t.subscription(name, group))
 		}
 		if t.groups[name] == nil {
-			subscribed = append(subscribed, wire.Subscription{To: name})
+			subscribed = append(subscribed, wire.Subscription{To: name, Groupless: true})
 		}
 	}
 	return subscribed

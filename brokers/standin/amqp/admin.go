@@ -37,6 +37,9 @@ func (b *broker) totals() []totals {
 		for _, q := range b.queues {
 			b.dropExpired(q)
 			arguments := map[string]any{}
+			if _, set := q.args.Get("x-delivery-limit"); set {
+				arguments["x-delivery-limit"] = q.maxReturns
+			}
 			if q.ttl >= 0 {
 				arguments["x-message-ttl"] = q.ttl
 			}

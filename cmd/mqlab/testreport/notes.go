@@ -46,6 +46,8 @@ func (t *Test) Notes() []string {
 	poisoned := func(t history.Trial) bool { return t.FaultKind().Truncates && t.Stall != nil }
 	s.add(p.Guesses.OwnOffsets && slices.ContainsFunc(t.History.Trials, poisoned),
 		"the program keeps its own offsets, so mqlab cannot move it past the truncated message")
+	s.add(c.Unremoved > 0, "%d of the test's messages stay in %s, perhaps with the truncated one: "+
+		"mqlab cannot move the group past them without skipping a message that no test has sent", c.Unremoved, p.Source.Name)
 	for _, server := range c.Refused {
 		s.add(true, "mqlab refused a connection to %s; if that server is for tests, add --reach %[1]s", server)
 	}

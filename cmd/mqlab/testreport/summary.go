@@ -10,16 +10,17 @@ import (
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
 // longestSummary bounds the last line before its path, in characters.
 const longestSummary = 200
 
-// partial reports whether the user's choice rules out the word SAFE.
+// partial reports whether the user's choice or set-up rules out the word SAFE.
 func (t *Test) partial() bool {
 	c := t.History.Setup.Choice
-	tolerated := func(f evidence.Finding) bool { return f.Tolerated != "" }
-	return len(c.Only)+len(c.Skip) > 0 || slices.ContainsFunc(t.Findings, tolerated)
+	excused := func(f evidence.Finding) bool { return f.Tolerated != "" || f.Reason == history.SharedTopic }
+	return len(c.Only)+len(c.Skip) > 0 || slices.ContainsFunc(t.Findings, excused)
 }
 
 // headline returns the first word of the last line, and the result that follows that word.

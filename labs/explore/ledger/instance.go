@@ -17,7 +17,7 @@ type Instance struct {
 
 	// The remaining fields change under the ledger's lock.
 	Reaped   bool // the instance has ended, and the broker has its last commands
-	Killed   bool // by a fault
+	Killed   bool // by a fault, or before it could do harm
 	Stopping bool // by a fault
 	Ahead    bool // the instance's clock has skipped, and the clocks of its servers have not
 	Used     bool // the instance has got a message
@@ -48,6 +48,11 @@ func (i *Instance) Ended() bool {
 	default:
 		return false
 	}
+}
+
+func (i *Instance) kill() {
+	i.Process.Kill()
+	i.Killed = true
 }
 
 // Serves reports whether the instance can be given a request. It needs the lock.

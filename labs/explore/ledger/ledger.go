@@ -4,6 +4,7 @@ package ledger
 
 import (
 	"context"
+	"crypto/sha256"
 	"sync"
 	"syscall"
 	"time"
@@ -46,6 +47,10 @@ type Config struct {
 	KeepsLeads bool
 	// Hide replaces the secrets in a text of the program. Hide may be nil.
 	Hide func(string) string
+	// Leftover reports whether data stems from an earlier test. It is nil if the broker belongs to this test.
+	Leftover func(data []byte) bool
+	// TemporaryStore is the flag by which the program's work ends with the test, or "".
+	TemporaryStore string
 }
 
 // New returns an empty ledger.
@@ -55,7 +60,9 @@ func New(c Config, matcher *probe.Matcher) *Ledger {
 	}
 	l := &Ledger{Config: c}
 	l.records = Records{
-		Contact:  Contact{Reads: map[string]bool{}, greetings: map[string]bool{}},
+		Contact: Contact{
+			Reads: map[string]bool{}, greetings: map[string]bool{}, consumes: map[string]bool{}, sent: map[[sha256.Size]byte]bool{},
+		},
 		Queue:    Queue{idle: map[string]bool{}, polls: map[string]bool{}, usual: map[string]bool{}},
 		Matcher:  matcher,
 		config:   &l.Config,
@@ -114,8 +121,13 @@ type Contact struct {
 	Reconnect    time.Duration   // the longest time that an instance has taken to subscribe again after a cut
 	Announced    []string        // the messages in the order of the first publish about each
 	Others       int             // deliveries of messages that the test has not sent
+	Traffic      bool            // a foreign message has arrived since the first fault
 
-	greetings map[string]bool // the messages that the program publishes when it starts
+	// consumes holds the queues and topics in which the program uses messages up. A private queue gets only
+	// copies, and a reader without a group leaves a topic as it is.
+	consumes  map[string]bool
+	sent      map[[sha256.Size]byte]bool // the bodies of the program's publishes that mention no message
+	greetings map[string]bool            // the messages that the program publishes when it starts
 }
 
 // Touch restarts the waits for rest and for progress.

@@ -17,8 +17,8 @@ type target struct {
 }
 
 func (t *target) Kill() {
-	t.instance.Process.Kill()
-	t.instance.Killed, t.status = true, "crash_injected"
+	t.instance.kill()
+	t.status = "crash_injected"
 }
 
 func (t *target) Terminate(allProcesses bool) {

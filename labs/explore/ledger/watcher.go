@@ -3,6 +3,7 @@ package ledger
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"slices"
@@ -42,6 +43,7 @@ func (w Watcher) Subscribed(sub wire.Subscription) {
 		}
 		by.Subscriptions++
 		c.Reads[sub.To] = true
+		c.consumes[sub.To] = c.consumes[sub.To] || !sub.Vanishes && !sub.Groupless
 		switch {
 		case err != nil:
 			c.Refused = err
@@ -94,6 +96,9 @@ func (w Watcher) Missing(name string) {
 // go on reading until the broker has confirmed the end of the connection.
 func (w Watcher) Delivered(ctx context.Context, d *wire.Delivery) error {
 	numbers, tested := w.about(d), w.ledger.Source.Is(d.From)
+	if numbers == nil {
+		w.ledger.With(func(r *Records) { r.screen(d, w.by(r)) })
+	}
 	if !w.ledger.Source.Subscribes() {
 		if numbers != nil {
 			w.Refused(fmt.Errorf("the program reads its own events from %s; name that queue or topic with --queue or --topic", d.From))
@@ -290,10 +295,14 @@ func (w Watcher) about(ds ...*wire.Delivery) (numbers []string) {
 // publishes returns the publications that the user does not ignore, and a moment for each.
 func (w Watcher) publishes(sent []wire.Publication) (events []wire.Publication, all moment.Line) {
 	for _, p := range sent {
+		body := wire.Unzipped(p.Body)
+		numbers := w.mentioned(body, p.Labels)
+		if numbers == nil && w.ledger.Leftover != nil {
+			w.ledger.With(func(r *Records) { r.Contact.sent[sha256.Sum256(body)] = true })
+		}
 		if exchange, _, _ := strings.Cut(p.To, "/"); w.ledger.Ignores(p.To) || w.ledger.Ignores(exchange) {
 			continue
 		}
-		numbers := w.mentioned(wire.Unzipped(p.Body), p.Labels)
 		events, all = append(events, p), append(all, moment.Moment{Verb: moment.Publish, Target: p.To, Numbers: numbers})
 	}
 	return events, all

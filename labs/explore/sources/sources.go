@@ -116,7 +116,7 @@ type Rewinder interface {
 
 // Discarder is a source from which mqlab can remove messages that the program cannot finish.
 type Discarder interface {
-	// Discard removes the messages that still wait for the program. The program must have ended.
+	// Discard removes all waiting messages, so the broker must belong to the test. The program must have ended.
 	Discard(ctx context.Context) error
 }
 
