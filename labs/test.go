@@ -32,6 +32,7 @@ type Test struct {
 	Reach        []string        `json:"reach,omitempty" jsonschema:"further servers that the worker of a job queue may use, each HOST:PORT or the path of a Unix socket"`
 	Wait         source.Duration `json:"wait,omitempty" jsonschema:"the longest wait for a lease; default 24h, or 2m in real time"`
 	RealTime     bool            `json:"real-time,omitempty" jsonschema:"never skip time"`
+	Disposable   bool            `json:"disposable,omitempty" jsonschema:"the program's databases and files exist only for the test, so skipped time may destroy their data"`
 	Setup        string          `json:"setup,omitempty" jsonschema:"a command that runs once, when the servers are up"`
 	Partitions   int             `json:"partitions,omitempty" jsonschema:"how many partitions or queues a new topic of Kafka or RocketMQ gets; default 1"`
 	Ordered      bool            `json:"ordered,omitempty" jsonschema:"the probe lists its rows in the order of handling, and the messages must keep their order"`

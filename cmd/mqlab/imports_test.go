@@ -80,8 +80,10 @@ func allowed() map[string][]string {
 		"mqlab/compose/database/databasetest": {"mqlab/compose/database", "mqlab/brokers/process"},
 
 		// The engine of mqlab test. The judge, package assert, may import none of labs/explore.
-		"mqlab/labs/fault":          {"mqlab/brokers", "mqlab/gate/moment", "mqlab/gate/wire"},
-		"mqlab/labs/explore/timing": {"mqlab/labs/history"},
+		"mqlab/internal/operation":         {},
+		"mqlab/labs/explore/internal/harm": {"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/labs", "mqlab/labs/probe"},
+		"mqlab/labs/fault":                 {"mqlab/brokers", "mqlab/gate/moment", "mqlab/gate/wire"},
+		"mqlab/labs/explore/timing":        {"mqlab/labs/history"},
 		"mqlab/labs/history": {
 			"mqlab/brokers", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/evidence",
 			"mqlab/labs/fault", "mqlab/labs/source",
@@ -103,7 +105,8 @@ func allowed() map[string][]string {
 			"mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/fault",
 			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/source", "mqlab/labs/explore/ledger",
 			"mqlab/labs/explore/plan", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",
-			"mqlab/labs/caller", "mqlab/labs/propose", "mqlab/labs/servers",
+			"mqlab/labs/caller", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/internal/operation",
+			"mqlab/labs/explore/internal/harm",
 		},
 		"mqlab/cmd/mqlab/report": {
 			"mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source",
@@ -173,6 +176,7 @@ func libraries() map[string][]string {
 		"mqlab/gate/tracer":              {"golang.org/x/sys", "golang.org/x/net/dns/dnsmessage"},
 		"mqlab/labs":                     {schema, "golang.org/x/sys"},
 		"mqlab/labs/evidence":            {schema},
+		"mqlab/internal/operation":       {pgx, "go.mongodb.org/mongo-driver"},
 		"mqlab/labs/probe":               {pgx, sqlite, redis, "github.com/go-sql-driver/mysql", "go.mongodb.org/mongo-driver", "github.com/google/shlex"},
 		"mqlab/labs/source":              {yaml},
 		"mqlab/compose/container": {
@@ -193,9 +197,9 @@ func fences() map[string][]string {
 		"github.com/moby/moby":                {"mqlab/compose/container"},
 		"github.com/containerd/errdefs":       {"mqlab/compose/container"},
 		"modernc.org/sqlite":                  {"mqlab/labs/probe", "mqlab/cmd/mqlab/role", "mqlab/docs/examples"},
-		"github.com/jackc/pgx":                {"mqlab/labs/probe", "mqlab/cmd/mqlab/role", "mqlab/compose/database"},
+		"github.com/jackc/pgx":                {"mqlab/internal/operation", "mqlab/labs/probe", "mqlab/cmd/mqlab/role", "mqlab/compose/database"},
 		"github.com/go-sql-driver/mysql":      {"mqlab/labs/probe"},
-		"go.mongodb.org/mongo-driver":         {"mqlab/labs/probe"},
+		"go.mongodb.org/mongo-driver":         {"mqlab/internal/operation", "mqlab/labs/probe"},
 		"github.com/redis/go-redis":           {"mqlab/labs/probe", "mqlab/labs/explore", "mqlab/cmd/mqlab/role", "mqlab/compose/database"},
 		"github.com/alicebob/miniredis":       {"mqlab/cmd/mqlab/role", "mqlab/compose/database"},
 		"github.com/spf13/cobra":              {"mqlab/cmd/mqlab"},

@@ -236,6 +236,7 @@ func (f *testFlags) lab() *labs.Lab {
 			Reach:        f.reach,
 			Wait:         source.Duration(f.wait),
 			RealTime:     f.realTime,
+			Disposable:   f.disposable,
 			Partitions:   f.partitions,
 			Ordered:      f.ordered,
 			IgnoreEvents: f.ignored,

@@ -22,7 +22,7 @@ type requestFlags struct {
 	events, servers, mocks []string
 	reach                  []string
 	outage, wait           time.Duration
-	realTime               bool
+	realTime, disposable   bool
 }
 
 func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
@@ -41,6 +41,8 @@ func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
 		"let the worker of a job queue connect to `HOST:PORT` or a Unix socket; mqlab refuses all servers that no flag names")
 	s.DurationVar(&r.wait, "wait", 0, "the longest wait for a lease (default: 24h of skipped time, or 2m of real time)")
 	s.BoolVar(&r.realTime, "real-time", false, "never skip time")
+	s.BoolVar(&r.disposable, "disposable", false,
+		"the program's databases and files exist only for the test, so keep skipping time even if a clean-up deletes their data")
 	s.StringVar(&r.setup, "setup", "", "run `COMMAND` once, when the servers are up and before the program starts")
 }
 

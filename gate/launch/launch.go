@@ -239,7 +239,7 @@ func (l *Launcher) tell(ctx context.Context, to func(moment.Moment, []byte), c t
 		target := strings.TrimPrefix(c.Target, l.dir+string(filepath.Separator))
 		to(moment.Moment{
 			Verb: c.Verb, Target: target, Text: c.Text, Provisional: c.Provisional, Thread: c.Thread,
-			Worker: c.Worker, Connection: c.Connection,
+			Worker: c.Worker, Connection: c.Connection, Datagram: c.Datagram,
 		}, c.Data)
 	}
 }

@@ -20,8 +20,13 @@ func (m Moment) Clocked(data []byte) bool {
 	return slices.Contains([]string{"create", "rename", "mark", Push}, m.Verb)
 }
 
+// serverTime matches the functions that read the clock of PostgreSQL or MySQL.
+const serverTime = `\b(?:(?:now|sysdate|curdate|curtime|timeofday|(?:clock|statement|transaction|unix)_timestamp)\(\d?\)|` +
+	`(?:(?:current|utc)_(?:timestamp|date|time)|localtimestamp|localtime)\b(?:\(\d?\))?)`
+
 // timedStatement matches SQL that compares a time with the server's clock, or computes a time from it.
-var timedStatement = lazy(`(?i)[<>]=?\s*\(?\s*(now\(\)|current_timestamp)|(now\(\)|current_timestamp)\s*[-+<>]`)
+var timedStatement = lazy(`(?i)(?:[<>]=?[\s(]*|\bWHERE\b[^;\x00]*|(?:add|sub|diff)\w*\([^()]*)` + serverTime +
+	`|` + serverTime + `[\s)]*[-+<>]`)
 
 // Expires reports whether a request is known to set or to check an expiry on the server's clock.
 func Expires(data []byte) bool {

@@ -44,6 +44,7 @@ type Moment struct {
 	// Unconfirmed marks a publish for which the program gets no confirm.
 	Unconfirmed bool   `json:"unconfirmed,omitempty"`
 	Connection  string `json:"-"` // of a push or a request
+	Datagram    bool   `json:"-"` // the request uses UDP
 	// Late is set if the program has acknowledged the message that this moment works on.
 	Late     bool      `json:"late,omitempty"`
 	Time     time.Time `json:"time,omitzero"`

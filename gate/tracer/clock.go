@@ -23,6 +23,7 @@ type Clock struct {
 	mu       sync.Mutex
 	ahead    time.Duration
 	err      error
+	closed   bool
 	programs []passenger // in the order of their starts
 }
 
@@ -62,6 +63,13 @@ func (c *Clock) Spoil(reason error) {
 	if c.err == nil {
 		c.err = reason
 	}
+}
+
+// Close keeps new programs off the clock. They get the machine's time, while running programs stay ahead.
+func (c *Clock) Close() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.closed = true
 }
 
 // Skip moves the wall clock and the monotonic clock of all programs by the whole seconds of d.

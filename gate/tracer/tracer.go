@@ -101,6 +101,8 @@ type Change struct {
 	Relay string
 	// Connection tells the connections of sends and pushes apart.
 	Connection string
+	// Datagram is set for a send over UDP.
+	Datagram bool
 }
 
 // Process is a traced program: its main process and all descendants.

@@ -49,6 +49,10 @@ func TestMain(m *testing.M) {
 		w.run(openJobQueue())
 		return
 	}
+	if run, ok := databaseWorkers[name]; ok {
+		run(openJobQueue())
+		return
+	}
 	if name == pusher {
 		pushOrders(os.Getenv("MARK") != "")
 		return

@@ -57,6 +57,8 @@ type Engine struct {
 	Progress func(Progress)
 	// Hide replaces the secrets in a text before the text is cut or becomes a name. Hide may be nil.
 	Hide func(string) string
+
+	began time.Time // before the servers and their set-up; older files are the user's
 }
 
 // Judge returns a finding for each trial of a history, and may add further findings.
@@ -227,7 +229,7 @@ func (e *Engine) assemble() (*explorer, error) {
 	s.course.CommitWait = timing.FirstCommit(patience)
 	s.ledger.With(func(r *ledger.Records) { r.Current = r.Add(labs.Injection{Name: "baseline run"}) })
 	backlog.shared = s
-	supervisor := &supervisor{shared: s, command: e.Command, open: e.Open}
+	supervisor := &supervisor{shared: s, command: e.Command, open: e.Open, safeguard: e.newSafeguard(s, backlog.leftovers)}
 	prober := &prober{
 		shared: s, supervisor: supervisor, read: e.Read, check: e.Check, results: probes, scouts: setup.Scout,
 	}

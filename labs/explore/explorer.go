@@ -38,6 +38,9 @@ func (x *explorer) run(ctx context.Context) (*history.History, error) {
 	if err := x.injector.backlog.check(ctx); err != nil {
 		return nil, err
 	}
+	for _, result := range x.injector.prober.results {
+		x.supervisor.safeguard.takeStock(ctx, result.probe)
+	}
 	if err := x.profiler.baseline(ctx); err != nil {
 		return nil, err
 	}

@@ -44,7 +44,7 @@ func (wr *waiter) fastForward(ctx context.Context, open func() bool, trials []*l
 	s, program := wr.skipper, wr.supervisor.program
 	polls := func() int { return ledger.Read(wr.ledger, func(r *ledger.Records) int { return r.Clocks.Polls }) }
 	ahead := wr.course.Ahead
-	for began := s.now(); err == nil && s.now().Sub(began) < timing.SweeperWait && open(); {
+	for began := s.now(); err == nil && s.now().Sub(began) < timing.SweeperWait && s.skips() && open(); {
 		before, moved := polls(), wr.prober.state().Moved
 		s.skip(ctx, timing.Stride(wr.profile, s.now().Sub(began)))
 		polled = polled || polls() > before && wr.supervisor.program == program && !program.Ended()

@@ -63,7 +63,7 @@ func (in *injector) awaitSweeper(ctx context.Context, trials []*ledger.Trial) (w
 	if in.waiter.skipper.review(); in.profile.Clock.Skips { // skipped time is cheap, so any missing message gets it
 		before, program := in.course.Ahead, in.supervisor.program
 		_, err = in.waiter.fastForward(ctx, func() bool { return open() || !in.prober.done(trials...) }, trials)
-		if err != nil || in.supervisor.program == program { // otherwise a restart has reset the program's timers
+		if err != nil || in.supervisor.program == program && in.profile.Clock.Skips { // a restart resets the program's timers
 			return in.course.Ahead - before, err
 		}
 	}
@@ -82,6 +82,9 @@ func (in *injector) awaitInRealTime(
 	guesses, patience, s := &in.profile.Guesses, in.waiter.patience, in.waiter.skipper
 	if open() && !guesses.Polls && !guesses.SlowPolls && s.movable() {
 		guesses.SlowPolls, err = in.waiter.fastForward(ctx, open, trials)
+	}
+	if open() && s.averted() { // the program has a slow timer that changes data
+		guesses.SlowPolls = true
 	}
 	polls := guesses.Polls || guesses.SlowPolls
 	for began := in.clock.Now(); err == nil && polls && waited < patience && open(); waited = in.since(began) {

@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -19,6 +18,7 @@ type outwait struct {
 	tail     time.Time        // when the last, small skips began
 	resets   int              // how often they have begun anew
 	failed   *ledger.Instance // see outlastLock
+	skips    bool             // as of began
 	stranded bool             // see jobs; as of the previous rest
 }
 
@@ -27,6 +27,7 @@ type jobs struct {
 	unfetched, missing, copies bool
 	disturbed                  bool // a fault may have left a finished job with its lease
 	stranded                   bool // a worker has left a job unfinished, and has had no chance to hand it back
+	declined                   bool // a worker has left a redelivered job unfinished
 }
 
 func (w *wait) jobs(*ledger.Records) (j jobs) {
@@ -38,6 +39,7 @@ func (w *wait) jobs(*ledger.Records) (j jobs) {
 			finished := w.prober.work().Finished(m)
 			j.unfetched = j.unfetched || m.Owed > 0 && m.Deliveries == 0 && !finished
 			j.stranded = j.stranded || abrupt && m.Deliveries > 0 && !finished
+			j.declined = j.declined || m.Redelivered && !finished && !m.Work.Orphaned
 			j.missing, j.copies = j.missing || !finished, j.copies || m.Owed > 0
 		}
 	}
@@ -82,9 +84,12 @@ func (w *wait) outwaited(ctx context.Context, st ledger.State) (over bool, _ *hi
 		return false, nil, nil
 	}
 	s, o := w.skipper, &w.outwait
-	s.review()
-	o.began = cmp.Or(o.began, s.now())
-	j, passed := ledger.Read(w.ledger, w.jobs), s.now().Sub(o.began)
+	j := ledger.Read(w.ledger, w.jobs)
+	s.declined = s.declined || j.declined
+	if s.review(); o.began.IsZero() || o.skips != w.profile.Clock.Skips { // skipped time is no part of a real wait
+		o.began, o.skips = s.now(), w.profile.Clock.Skips
+	}
+	passed := s.now().Sub(o.began)
 	switch {
 	case st.Fetched.IsZero() && j.unfetched && !w.profile.Clock.Skips: // nothing shows yet which server has the queue
 		err := timing.Pause(ctx, w.clock)

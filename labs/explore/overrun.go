@@ -61,7 +61,7 @@ func (a overlap) creep(ctx context.Context, first *ledger.Instance, began time.T
 	s.review()
 	requests := func() int { return ledger.Read(a.ledger, func(*ledger.Records) int { return first.Requests }) }
 	for before := requests(); !a.until(ctx, 0, a.redelivered); s.skip(ctx, timing.Creep(held)) {
-		if held = s.now().Sub(began); held > timing.Overrun(a.profile, requests() > before) || ctx.Err() != nil {
+		if held = s.now().Sub(began); held > timing.Overrun(a.profile, requests() > before) || ctx.Err() != nil || first.Ended() && s.averted() {
 			return held, false
 		}
 	}

@@ -27,6 +27,7 @@ type skipper struct {
 	fence      Fence
 	wait       time.Duration // the user's bound, or 0
 	forced     bool          // see excursion
+	declined   bool          // a worker has got a job again, and has left it undone
 }
 
 // review decides whether the clock may skip.
@@ -41,6 +42,8 @@ func (s *skipper) review() {
 		c.Why = "the callers of a service keep real time"
 	case s.time == nil:
 		c.Why = history.RealTime
+	case s.averted():
+		c.Why, s.forced = "skipped time could destroy data (see --disposable)", false
 	case s.time.Err() != nil:
 		c.Why = "the clock cannot be moved: " + s.time.Err().Error()
 	case s.profile.Source.Jobs && queue == "" && !s.fence.Sealed():
@@ -72,6 +75,9 @@ func (s *skipper) foreignClock(r *ledger.Records) string {
 			return server
 		}
 	}
+	if s.declined { // the worker may be waiting for a lease on that server
+		return r.Clocks.Opaque
+	}
 	return ""
 }
 
@@ -79,7 +85,18 @@ func (s *skipper) foreignClock(r *ledger.Records) string {
 func (s *skipper) now() time.Time { return s.clock.Now().Add(s.course.Ahead) }
 
 // movable reports whether the program's clock can skip, although its servers may keep real time.
-func (s *skipper) movable() bool { return s.time != nil && s.time.Err() == nil }
+func (s *skipper) movable() bool { return s.time != nil && s.time.Err() == nil && !s.averted() }
+
+// averted reports whether skipping has ended to protect the user's data.
+func (s *skipper) averted() bool {
+	return ledger.Read(s.ledger, func(r *ledger.Records) bool { return r.Clocks.Averted != "" })
+}
+
+// skips reports whether the next call to skip moves the clock.
+func (s *skipper) skips() bool {
+	s.review()
+	return s.profile.Clock.Skips || s.forced
+}
 
 // excursion lets a consumer's clock skip during f, whatever its servers do. If a server keeps real time,
 // the next instance gets that time again.
@@ -89,15 +106,15 @@ func (s *skipper) excursion(f func() error) error {
 	err := f()
 	s.forced = false
 	if s.review(); s.course.Ahead > before && !s.profile.Clock.Skips && !s.profile.Source.Jobs {
-		s.time.Reset()
-		s.ledger.With(func(r *ledger.Records) { r.Latest().Ahead = true })
+		s.supervisor.safeguard.reset()
+		s.ledger.With(func(r *ledger.Records) { r.Latest().Ahead = r.Latest().Skewed })
 	}
 	return err
 }
 
 // skip moves the clock if that is allowed, and waits until the program has looked at its timers.
 func (s *skipper) skip(ctx context.Context, d time.Duration) {
-	if s.review(); !s.profile.Clock.Skips && !s.forced {
+	if !s.skips() {
 		timing.Until(ctx, s.clock, timing.ServersReact, func() bool { return false })
 		return
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
@@ -18,15 +19,16 @@ import (
 // supervisor starts and stops the instances of the program, as its platform would.
 type supervisor struct {
 	*shared
-	command  []string
-	open     func(context.Context, wire.Watcher) (Launcher, error)
-	launcher Launcher
-	program  *ledger.Instance // the latest instance
-	other    *ledger.Instance // an earlier instance that a fault keeps running; mostly nil
-	relay    []string         // the servers whose connections lead through mqlab, for the next start
-	accepted int              // connections to the proxy before the latest start
-	exits    int              // how often an instance has ended by itself
-	lastEnd  string           // the last line and exit status of the latest instance that ended by itself
+	command   []string
+	open      func(context.Context, wire.Watcher) (Launcher, error)
+	launcher  Launcher
+	safeguard *safeguard
+	program   *ledger.Instance // the latest instance
+	other     *ledger.Instance // an earlier instance that a fault keeps running; mostly nil
+	relay     []string         // the servers whose connections lead through mqlab, for the next start
+	accepted  int              // connections to the proxy before the latest start
+	exits     int              // how often an instance has ended by itself
+	lastEnd   string           // the last line and exit status of the latest instance that ended by itself
 }
 
 // connect prepares the source and opens the proxy.
@@ -56,14 +58,17 @@ func (s *supervisor) connect(ctx context.Context) error {
 // start starts an instance and does not wait for its subscription.
 func (s *supervisor) start(ctx context.Context) error {
 	i := &ledger.Instance{Relayed: s.relay != nil}
-	w := s.ledger.Watcher(i)
+	w, open := s.ledger.Watcher(i), &connections{all: map[string]*operation.Connection{}}
 	options := launch.Options{
 		Command: s.command,
 		Output:  w,
 		Watcher: w,
 		Relay:   s.relay,
 		Listen:  w.Listening,
-		Change:  func(m moment.Moment, data []byte) { w.Changed(ctx, m, data) },
+		Change: func(m moment.Moment, data []byte) {
+			s.safeguard.inspect(ctx, i, open, m, data)
+			w.Changed(ctx, m, data)
+		},
 	}
 	if s.profile.Source.Jobs {
 		options.Received = func(m moment.Moment, data []byte) { w.Received(ctx, m, data) }
@@ -123,6 +128,7 @@ func (s *supervisor) reap(ctx context.Context) error {
 		return history.Obstacle{Err: launch.ErrOutsider}
 	}
 	s.launcher.Flush()
+	s.safeguard.realign()
 	s.ledger.With(func(r *ledger.Records) { s.program.Reaped, r.Contact.Subscribed = true, false })
 	return s.source.AfterDeath(ctx, s.launcher)
 }
@@ -142,15 +148,15 @@ func (s *supervisor) keepRunning(ctx context.Context, stalled time.Duration) (en
 	case s.since(p.Started) < timing.RestartPause(stalled):
 		return false, nil
 	}
-	killedAgain := false
+	unclaimed := false // no fault is going to restart the program
 	s.ledger.With(func(r *ledger.Records) {
-		killedAgain = p.Killed && r.Current.Again != ""
+		unclaimed = p.Killed && !r.Current.JustStruck()
 		if ended = !p.Killed && !p.Stopping; ended {
 			r.Note(p, "ended", "exit", launch.Ending(p.Process))
 			s.exits, s.lastEnd = s.exits+1, s.lastLine(p)
 		}
 	})
-	if killedAgain {
+	if unclaimed {
 		return false, s.reap(ctx)
 	}
 	if !ended { // the fault has struck since the waiter last looked

@@ -16,14 +16,15 @@ import (
 
 // surroundings holds the servers, the fence and the clock of a program on this machine. It is a Time.
 type surroundings struct {
-	servers.Group                  // has a clock only for a job queue
-	clock         *tracer.Clock    // of the program; nil for real time
+	servers.Group               // has a clock only for a job queue
+	clock         *tracer.Clock // of the program; nil for real time
+	began         time.Time
 	launcher      *launch.Launcher // nil until the engine opens the proxy
 }
 
 // surround prepares the surroundings of a scenario. A service keeps real time, because its callers do.
 func surround(sc *labs.Scenario) *surroundings {
-	s := &surroundings{Group: servers.Group{Fence: &launch.Fence{Closed: sc.Jobs()}}}
+	s := &surroundings{Group: servers.Group{Fence: &launch.Fence{Closed: sc.Jobs()}}, began: time.Now()}
 	if !sc.Test.RealTime && sc.Request() == "" {
 		s.clock = new(tracer.Clock)
 	}
@@ -87,6 +88,7 @@ func (s *surroundings) Idle() bool           { return s.clock.Idle() }
 func (s *surroundings) Err() error           { return s.clock.Err() }
 
 func (s *surroundings) Reset() {
+	s.clock.Close() // --send and the probes still refer to it
 	s.clock = new(tracer.Clock)
 	s.enclose(s.launcher)
 }

@@ -129,6 +129,7 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 		Clock:   clock,
 		Time:    around.time(),
 		Fence:   around.Fence,
+		began:   around.began,
 		Read: func(ctx context.Context, p labs.Probe) ([]string, error) {
 			if p.Kind == labs.ProbeMock {
 				return launcher.Mocked(p.Target), nil

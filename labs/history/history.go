@@ -105,6 +105,14 @@ type Course struct {
 	// Refused lists the servers that the worker of a job queue, or its sender, was not allowed to reach.
 	Refused []string      `json:"refused,omitempty"`
 	Ahead   time.Duration `json:"ahead,omitempty"` // the skipped time
+	// Averted names the change before which mqlab has put the program back on the real clock.
+	Averted string `json:"averted,omitempty"`
+}
+
+// Averted explains Course.Averted to the user.
+func Averted(change string) string {
+	return "with the program's clock ahead, " + change + " could have destroyed data from before the test. " +
+		"mqlab stopped the program first, and goes on in real time. If the stores exist only for the test, add --disposable"
 }
 
 // Obstacle is an error of the set-up or of the program that leaves the test without a verdict.

@@ -33,15 +33,19 @@ const (
 // snapshot holds the files of a database, by suffix.
 type snapshot map[string][]byte
 
-// readSQLite reads the database itself only if a copy cannot be made.
 func readSQLite(ctx context.Context, p labs.Probe) ([]string, error) {
+	return onSnapshot(ctx, p, database(openSQLite).read)
+}
+
+// onSnapshot gives read the database itself only if a copy cannot be made.
+func onSnapshot[T any](ctx context.Context, p labs.Probe, read func(context.Context, labs.Probe) (T, error)) (none T, _ error) {
 	path, err := filepath.EvalSymlinks(p.Target) // SQLite keeps its journal beside the real file
 	if info, statErr := os.Stat(path); err != nil || statErr != nil || info.IsDir() || info.Size() > largestSnapshot {
-		return database(openSQLite).read(ctx, p)
+		return read(ctx, p)
 	}
 	s, err := awaitSnapshot(ctx, path)
 	if err != nil {
-		return nil, fmt.Errorf("copy the database: %w", err)
+		return none, fmt.Errorf("copy the database: %w", err)
 	}
 	for _, parent := range []string{os.TempDir(), "/dev/shm"} { // a container may have only the second folder
 		if dir, err := os.MkdirTemp(parent, "mqlab-probe-"); err == nil {
@@ -52,7 +56,7 @@ func readSQLite(ctx context.Context, p labs.Probe) ([]string, error) {
 			}
 		}
 	}
-	return database(openSQLite).read(ctx, p)
+	return read(ctx, p)
 }
 
 // awaitSnapshot returns the files of a database as they were at one instant.

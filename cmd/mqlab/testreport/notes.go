@@ -54,6 +54,7 @@ func (t *Test) Notes() []string {
 	s.add(c.Refused != nil && p.Jobs.Server == "", "if that server has the queue, let --server stand in for it on the same port")
 	s.add(p.Source.Jobs && !p.Clock.Skips && p.Jobs.Server != "",
 		"mqlab has waited in real time, up to %s for each lease (--wait), because %s", p.Clock.Wait, p.Clock.Why)
+	s.add(c.Averted != "", "%s", history.Averted(c.Averted))
 	r := t.History.Reproduction
 	s.add(r != nil && r.NeedsPartitions,
 		"the first failure needs several partitions; if the topic has a single partition in production, add --partitions 1")

@@ -11,6 +11,9 @@ import (
 type Clocks struct {
 	Polls    int      // counts the requests that may look for unfinished work
 	Expiring []string // the servers on which the program sets or checks an expiry
+	Opaque   string   // a server of the user's whose requests would not show an expiry
+	Skewed   bool     // a new instance would be ahead of the machine's clock
+	Averted  string   // the change that has put an end to skipping; see Records.Avert
 
 	clocked  string // the first server or file with a clock of its own
 	scripted string // a server that runs scripts by their hashes
@@ -42,4 +45,17 @@ func (c *Clocks) Foreign() string {
 		return cmp.Or(c.clocked, c.scripted)
 	}
 	return c.clocked
+}
+
+// Avert kills all instances, because one of them is about to destroy data while its clock is ahead.
+func (r *Records) Avert(change string, by *Instance) {
+	r.Clocks.Averted = cmp.Or(r.Clocks.Averted, r.config.Hide(change))
+	for _, i := range r.Instances {
+		if !i.Ended() {
+			i.kill()
+		}
+	}
+	r.Contact.Subscribed = false
+	r.Touch()
+	r.Note(by, "ended", "reason", "restarted on the real clock before "+r.Clocks.Averted)
 }

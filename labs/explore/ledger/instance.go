@@ -20,6 +20,7 @@ type Instance struct {
 	Killed   bool // by a fault, or before it could do harm
 	Stopping bool // by a fault
 	Ahead    bool // the instance's clock has skipped, and the clocks of its servers have not
+	Skewed   bool // the instance's clock is ahead of the machine's
 	Used     bool // the instance has got a message
 	Ready    bool // the instance has subscribed to the source, or waits in its group for a partition
 	Assigned bool // the instance reads the source
@@ -76,7 +77,7 @@ func (r *Records) Latest() *Instance {
 
 // Started adds an instance.
 func (r *Records) Started(i *Instance) {
-	i.ID, i.Started = len(r.Instances)+1, r.config.Clock.Now()
+	i.ID, i.Started, i.Skewed = len(r.Instances)+1, r.config.Clock.Now(), r.Clocks.Skewed
 	i.desk.seen, i.desk.atWork = map[string]bool{}, map[string]bool{}
 	r.Instances = append(r.Instances, i)
 	if t := r.Current; t.Struck() && t.Timeline.Restart == 0 {

@@ -66,7 +66,7 @@ func (r *Records) State(w Work) State {
 	maps.DeleteFunc(r.inHand, func(_ *wire.Delivery, conn context.Context) bool { return conn.Err() != nil })
 	s, source := &r.Current.strike, w.Profile.Source
 	st := State{
-		Struck:     r.Current.Struck() && s.armed,
+		Struck:     r.Current.JustStruck(),
 		Subscribed: r.Contact.Subscribed,
 		Serving:    r.Latest().Serves(),
 		Holding:    s.holds.active || r.Current.overlap.holding() || s.stopTimer != nil && s.reached != nil,

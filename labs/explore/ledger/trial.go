@@ -43,6 +43,9 @@ func (r *Records) Add(f labs.Injection) *Trial {
 	return t
 }
 
+// JustStruck reports whether the fault has struck, and its recovery has yet to begin.
+func (t *Trial) JustStruck() bool { return t.Struck() && t.strike.armed }
+
 // Untouched counts the messages that are neither acknowledged nor mentioned by any work.
 func (t *Trial) Untouched() (n int) {
 	for _, m := range t.Messages {
@@ -86,9 +89,13 @@ func (r *Records) Note(by *Instance, status history.Word, details ...string) {
 	r.note(r.Current, history.Moment{Instance: by.ID, Status: status}, details...)
 }
 
-// Skipped adds a skip of the clock to the timeline. Skips without news between them become one.
+// Skipped notes that the clock is about to skip. In the timeline, skips without news between them become one.
 func (r *Records) Skipped(d time.Duration) {
 	const status = "skipped"
+	r.Clocks.Skewed = true
+	for _, i := range r.Instances {
+		i.Skewed = true
+	}
 	line := &r.Current.Timeline
 	if last := len(line.Moments) - 1; last >= 0 && line.Moments[last].Status == status {
 		earlier, _ := time.ParseDuration(line.Moments[last].Details[0].Value) // written below

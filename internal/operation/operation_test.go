@@ -1,0 +1,124 @@
+package operation
+
+import (
+	"encoding/binary"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/jackc/pgx/v5/pgproto3"
+	"go.mongodb.org/mongo-driver/v2/bson"
+)
+
+// conversation is a client's side of a connection.
+type conversation struct {
+	greeting, rest []byte
+	want           []Operation
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func pg(messages ...pgproto3.FrontendMessage) (data []byte) {
+	for _, m := range messages {
+		data = must(m.Encode(data))
+	}
+	return data
+}
+
+func le(n int) []byte { return binary.LittleEndian.AppendUint32(nil, uint32(n)) }
+
+func packet(sequence int, body string) []byte { return append(le(len(body)|sequence<<24), body...) }
+
+func opMsg(command string, deletes ...string) []byte {
+	document := func(text string) []byte {
+		var d bson.D
+		return must(bson.Marshal(must(&d, bson.UnmarshalExtJSON([]byte(text), false, &d))))
+	}
+	body := slices.Concat(le(1), le(0), le(2013), le(0), []byte{0}, document(command))
+	for _, text := range deletes {
+		section := append([]byte("deletes\x00"), document(text)...)
+		body = slices.Concat(body, []byte{1}, le(4+len(section)), section)
+	}
+	return append(le(4+len(body)), body...)
+}
+
+func conversations() map[string]conversation {
+	be := func(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
+	return map[string]conversation{
+		"postgres": {pg(&pgproto3.SSLRequest{}), pg(
+			&pgproto3.StartupMessage{ProtocolVersion: 3 << 16, Parameters: map[string]string{"user": "app", "database": "shop"}},
+			&pgproto3.PasswordMessage{Password: "secret"},
+			&pgproto3.Query{String: `BEGIN; SELECT ';\'; -- ping;`},
+			&pgproto3.Parse{Name: "s", Query: "CALL f($1, $2, $3)"}, &pgproto3.Sync{},
+			&pgproto3.Bind{PreparedStatement: "s", ParameterFormatCodes: []int16{1, 1, 0},
+				Parameters: [][]byte{be(42), be(math.Float64bits(2.5)), []byte("text")}},
+			&pgproto3.Execute{}, &pgproto3.Sync{},
+		), []Operation{
+			{PostgreSQL, "shop", "BEGIN", nil}, {PostgreSQL, "shop", `SELECT ';\'`, nil},
+			{PostgreSQL, "shop", "CALL f($1, $2, $3)", []string{"42", "2.5", "text"}},
+		}},
+		"mysql": {packet(1, string(make([]byte, 32))+"app\x00"), slices.Concat(
+			packet(0, "\x03\x00\x01SELECT '\\';'"), packet(0, "\x16DO ?"), packet(0, "\x0e"), packet(0, "\x17\x07\x00\x00\x00value"),
+		), []Operation{{MySQL, "", `SELECT '\';'`, nil}, {MySQL, "", "DO ?", []string{"value"}}}},
+		"redis": {[]byte("*2\r\n$6\r\nselect\r\n$1\r\n3\r\n"), []byte("*2\r\n$4\r\nAUTH\r\n$1\r\nx\r\n*2\r\n$3\r\ndel\r\n$3\r\n\r\n*\r\n"),
+			[]Operation{{Redis, "3", "DEL", []string{"\r\n*"}}}},
+		"mongodb": {opMsg(`{"hello": 1, "$db": "admin"}`), slices.Concat(
+			opMsg(`{"delete": "a", "$db": "shop"}`, `{"q": {"n": {"$lt": 5}}}`),
+			opMsg(`{"update": "b", "updates": [{"q": {"id": 1}, "u": {"n": 2}}], "$db": "shop"}`),
+		), []Operation{
+			{MongoDB, "admin", "hello", []string{""}}, {MongoDB, "shop", "delete", []string{"a", `{"n":{"$lt":5}}`}},
+			{MongoDB, "shop", "update", []string{"b", `{"id":1}`}},
+		}},
+		"http": {[]byte("POST /pay?a=1 HTTP/1.1\r\n"), []byte("Transfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\nDELETE /b HTTP/1.1\r\nContent-Length: 1\r\n\r\nx"),
+			[]Operation{{HTTP, "", "POST /pay", []string{"a=1", "{}"}}, {HTTP, "", "DELETE /b", []string{"", "x"}}}},
+	}
+}
+
+func TestWritesMaySplitAnywhere(t *testing.T) {
+	for name, c := range conversations() {
+		for size := 1; size <= len(c.rest); size++ {
+			var conn Connection
+			got := conn.Write(c.greeting)
+			for chunk := range slices.Chunk(c.rest, size) {
+				got = append(got, conn.Write(chunk)...)
+			}
+			if diff := cmp.Diff(c.want, got); diff != "" {
+				t.Fatalf("%s in writes of %d bytes:\n%s", name, size, diff)
+			}
+		}
+	}
+}
+
+func TestDecodingResumesAfterGarbage(t *testing.T) {
+	for name, c := range conversations() {
+		random := rand.New(rand.NewPCG(1, 2))
+		for range 2000 {
+			var conn Connection
+			garbled := slices.Clone(c.rest)
+			for range 3 {
+				garbled[random.IntN(len(garbled))] = byte(random.Uint32())
+			}
+			conn.Write(c.greeting)
+			conn.Write(garbled)
+			conn.Break()
+			if got := conn.Write(slices.Concat(c.greeting, c.rest)); len(got) != len(c.want) {
+				t.Fatalf("%s after %q: %+v", name, garbled, got)
+			}
+		}
+	}
+}
+
+func TestEncryptionAfterAPlainGreeting(t *testing.T) {
+	var conn Connection
+	got := slices.Concat(conn.Write(pg(&pgproto3.SSLRequest{})), conn.Write([]byte("\x16\x03\x01\x00\x01x")), conn.Write([]byte("\x17\x03\x03\x00\x01x")))
+	if len(got) != 1 || !got[0].Opaque() {
+		t.Errorf("the operations are %+v", got)
+	}
+}

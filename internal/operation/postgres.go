@@ -1,0 +1,84 @@
+package operation
+
+import (
+	"cmp"
+	"encoding/binary"
+	"math"
+	"strconv"
+
+	"github.com/jackc/pgx/v5/pgproto3"
+)
+
+// postgres follows https://www.postgresql.org/docs/current/protocol.html.
+type postgres struct {
+	database   string
+	statements map[string]string // by name
+}
+
+// greetsPostgres recognizes a start-up message, or a request for encryption or for a cancellation.
+func greetsPostgres(data []byte) bool {
+	const version, request = "\x00\x03\x00", "\x04\xd2\x16"
+	return len(data) >= 8 && string(data[:2]) == "\x00\x00" && (string(data[4:7]) == version || string(data[4:7]) == request)
+}
+
+func (p *postgres) next(data []byte) (size int, ops []Operation, err error) {
+	if data[0] == 0 { // only the first messages have no type
+		message, err := framed(data, 4, func(h []byte) int { return int(binary.BigEndian.Uint32(h)) })
+		if start := new(pgproto3.StartupMessage); err == nil && start.Decode(message[4:]) == nil {
+			p.database = cmp.Or(start.Parameters["database"], start.Parameters["user"])
+		}
+		return len(message), nil, err
+	}
+	message, err := framed(data, 5, func(h []byte) int { return 1 + int(binary.BigEndian.Uint32(h[1:])) })
+	if err != nil {
+		return 0, nil, err
+	}
+	switch body := message[5:]; message[0] {
+	case 'Q':
+		var m pgproto3.Query
+		err = m.Decode(body)
+		ops = statements(Operation{Protocol: PostgreSQL, Database: p.database}, m.String)
+	case 'P':
+		var m pgproto3.Parse
+		err = m.Decode(body)
+		p.statements[m.Name] = m.Query
+	case 'B':
+		var m pgproto3.Bind
+		err = m.Decode(body)
+		ops = []Operation{{PostgreSQL, p.database, p.statements[m.PreparedStatement], parameters(&m)}}
+	case 'C':
+		if m := new(pgproto3.Close); m.Decode(body) == nil && m.ObjectType == 'S' {
+			delete(p.statements, m.Name)
+		}
+	}
+	return len(message), ops, err
+}
+
+func parameters(m *pgproto3.Bind) (texts []string) {
+	for i, value := range m.Parameters {
+		text, formats := string(value), m.ParameterFormatCodes
+		if len(formats) > 0 && formats[min(i, len(formats)-1)] == pgproto3.BinaryFormat {
+			text = cmp.Or(number(value), text)
+		}
+		texts = append(texts, text)
+	}
+	return texts
+}
+
+// number returns a binary parameter in decimal, or "". Only the server knows the parameter's type, so its
+// size decides. The bits of an everyday float would make an integer of 19 digits.
+func number(value []byte) string {
+	switch len(value) {
+	case 2:
+		return strconv.Itoa(int(int16(binary.BigEndian.Uint16(value))))
+	case 4:
+		return strconv.Itoa(int(int32(binary.BigEndian.Uint32(value))))
+	case 8:
+		bits := binary.BigEndian.Uint64(value)
+		if f := math.Float64frombits(bits); math.Abs(f) > 1e-6 && math.Abs(f) < 1e19 {
+			return strconv.FormatFloat(f, 'f', -1, 64)
+		}
+		return strconv.FormatInt(int64(bits), 10)
+	}
+	return ""
+}
