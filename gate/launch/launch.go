@@ -91,6 +91,7 @@ func Open(ctx context.Context, p wire.Protocol, broker *url.URL, w wire.Watcher,
 		port = 0
 	}
 	l.router = newRouter(p, func() []int { return l.Ports() })
+	l.router.answers = l.answers
 	l.trust.router, p.Certifier = l.router, &l.trust
 	if l.Proxy, err = wire.ListenAt(ctx, port, p, broker, w); err != nil {
 		return nil, err

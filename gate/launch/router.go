@@ -27,9 +27,14 @@ type router struct {
 	protocol wire.Protocol
 	others   foreigners
 	proxy    func() []int // the proxy's ports; the first port leads to the broker's address
+	answers  func(tracer.Destination) bool
+	// Guessed is called with each port that Guess leads to the proxy. It may be nil.
+	Guessed func(port uint16)
 
 	mu      sync.Mutex
 	ports   map[uint16]use
+	tried   map[uint16][]tracer.Destination // the unanswered ports, since the latest Guess
+	spared  map[uint16]bool
 	routed  int // connections that were led to the proxy
 	learned int
 	sought  int
@@ -38,6 +43,7 @@ type router struct {
 
 func newRouter(p wire.Protocol, proxy func() []int) *router {
 	return &router{protocol: p, others: foreignersOf(p), proxy: proxy, hosts: map[string]bool{},
+		tried: map[uint16][]tracer.Destination{}, spared: map[uint16]bool{},
 		ports: map[uint16]use{uint16(p.Port): forBroker, uint16(p.Secure): forBroker}}
 }
 
@@ -67,7 +73,9 @@ func (r *router) route(to tracer.Destination) tracer.Route {
 		r.hosts[short] = true
 		return tracer.Route{To: loopback(uint16(way))}
 	case unanswered:
-		r.ports[port] = unanswered
+		if !slices.Contains(r.tried[port], to) {
+			r.tried[port] = append(r.tried[port], to)
+		}
 	}
 	return tracer.Route{}
 }
@@ -142,19 +150,6 @@ func (r *router) Learned() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.learned
-}
-
-// Guess leads all unanswered ports to the proxy if the program has never reached the proxy.
-// Guess reports whether there was such a port.
-func (r *router) Guess() (found bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for port, u := range r.ports {
-		if u == unanswered && r.routed == 0 {
-			r.ports[port], found = guessed, true
-		}
-	}
-	return found
 }
 
 // Denied returns the ports of the broker's other services that the program has tried.

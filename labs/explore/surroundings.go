@@ -32,12 +32,7 @@ func surround(sc *labs.Scenario) *surroundings {
 		return s
 	}
 	s.Clock = s.clock
-	allowed := slices.Clone(sc.Test.Reach)
-	for _, text := range sc.Test.Probes() {
-		p, _ := labs.ParseProbe(text) // the engine reports a wrong probe
-		allowed = append(allowed, probe.Addresses(p)...)
-	}
-	for _, address := range allowed {
+	for _, address := range slices.Concat(sc.Test.Reach, probe.Servers(sc.Test)) {
 		s.Fence.Allow(address)
 	}
 	return s

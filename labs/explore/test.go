@@ -92,6 +92,10 @@ func (t *Test) reserve(count int64) (int64, error) {
 	return first, err
 }
 
+func (t *Test) guessed(port uint16) {
+	t.Progress(Progress{Phase: Warning, Name: fmt.Sprintf("no server answers on port %d, so mqlab tries the broker there", port)})
+}
+
 // engine connects the engine to this machine.
 func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string, reserve func(int64) (int64, error)) *Engine {
 	setup, clock := t.Setup, timing.System{}
@@ -111,6 +115,7 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 			Patience: patienceOf(sc),
 			OwnsPort: func() bool { return launcher.Port() == t.Protocol.Port },
 			Waiting:  func() { t.Progress(Progress{Phase: AwaitingGroup}) },
+			Guessed:  t.guessed,
 		}),
 		SentWord: history.Word(t.Driver.SentWord()),
 		Open: func(ctx context.Context, w wire.Watcher) (_ Launcher, err error) {
@@ -119,6 +124,8 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 				return nil, err
 			}
 			around.enclose(launcher)
+			launcher.Spare(probe.Servers(sc.Test)...)
+			launcher.Guessed = t.guessed
 			if err := launcher.Mock(sc.Test.Mocks); err != nil {
 				launcher.Close()
 				return nil, err

@@ -110,6 +110,15 @@ func Addresses(p labs.Probe) (all []string) {
 	return all
 }
 
+// Servers returns the addresses of all probes of a test.
+func Servers(t *labs.Test) (all []string) {
+	for _, text := range t.Probes() {
+		p, _ := labs.ParseProbe(text) // a wrong probe has no address
+		all = append(all, Addresses(p)...)
+	}
+	return all
+}
+
 func postgresAddresses(target string) (all []string) {
 	c, err := pgconn.ParseConfig(target)
 	if err != nil {

@@ -36,6 +36,13 @@ func (c *Command) Confine(clock *tracer.Clock, fence *launch.Fence) {
 	c.launcher.Clock, c.launcher.Fence = clock, fence
 }
 
+// Guessing names the servers that are surely no broker, and the function that learns of each guess; see
+// launch.Launcher.Guess.
+func (c *Command) Guessing(spared []string, guessed func(port uint16)) {
+	c.launcher.Spare(spared...)
+	c.launcher.Guessed = guessed
+}
+
 // Contained reports whether the command for a message will find this proxy, and no other broker.
 func (c *Command) Contained(f labs.Fixture) bool {
 	return c.launcher.Contains(append(slices.Clip(c.env), string(f.Body)))

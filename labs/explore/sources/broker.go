@@ -30,6 +30,8 @@ type Config struct {
 	OwnsPort func() bool
 	// Waiting is called while other consumers are in the group.
 	Waiting func()
+	// Guessed is called if the command for sending is led to the broker on a guess. It may be nil.
+	Guessed func(port uint16)
 }
 
 // OnBroker returns the form of source that suits a broker: a queue, a subscription, offsets,

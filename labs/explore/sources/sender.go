@@ -54,6 +54,7 @@ func (s *sender) run(ctx context.Context, p Parcel) (err error) {
 			return err
 		}
 		s.command.Confine(s.Time, s.Fence)
+		s.command.Guessing(probe.Servers(s.Scenario.Test), s.Guessed)
 	}
 	if !s.OwnsPort() && !s.command.Contained(p.Fixture) {
 		return history.Obstacle{Err: fmt.Errorf(

@@ -1,0 +1,29 @@
+package launch
+
+import (
+	"net"
+	"net/netip"
+	"slices"
+	"testing"
+
+	"github.com/mqlab/mqlab/gate/tracer"
+)
+
+func TestOnlyAPortWithoutAServerIsGuessed(t *testing.T) {
+	t.Parallel()
+	database, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = database.Close() })
+	const closed, probed = 1, 2
+	r, got := testRouter(), []uint16(nil)
+	r.answers, r.Guessed = new(Launcher).answers, func(port uint16) { got = append(got, port) }
+	r.Spare(loopback(probed).String())
+	for _, address := range []netip.AddrPort{netip.MustParseAddrPort(database.Addr().String()), loopback(closed), loopback(probed)} {
+		r.route(tracer.Destination{Addr: address})
+	}
+	if !r.Guess() || r.Guess() || !slices.Equal(got, []uint16{closed}) {
+		t.Errorf("the guessed ports are %v", got)
+	}
+}
