@@ -63,6 +63,7 @@ func (g *safeguard) inspect(ctx context.Context, i *ledger.Instance, open *conne
 		if opaque {
 			r.Clocks.Opaque = m.Target
 		}
+		c.First = len(r.Trials[0].Messages) == 1 && i.Used && !i.Resting()
 		if i.Skewed {
 			c.Phase = harm.Ahead
 		} else if len(r.Trials[0].Messages) > 0 {

@@ -18,7 +18,7 @@ func (g *Guard) checkFile(c Change) string {
 	if !g.isOld(c.Target) || !replaces {
 		return ""
 	}
-	if c.Phase == Ahead && !g.ours(c.Target) {
+	if work := c.First && c.Verb != "remove" || g.ours(c.Target); c.Phase == Ahead && !work {
 		return c.Verb + " " + c.Target
 	}
 	delete(g.old, c.Target)

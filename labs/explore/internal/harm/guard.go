@@ -32,6 +32,9 @@ type Change struct {
 	Data       []byte
 	Operations []operation.Operation // which a send completes
 	Phase      Phase
+	// First is set while the program handles the test's first message. The clock may have skipped to a worker's
+	// first poll, and whatever the worker overwrites now is its usual work.
+	First bool
 }
 
 // Guard watches the changes to the user's stores. Its methods are safe for concurrent use.

@@ -27,7 +27,6 @@ type sqlite struct {
 	path       string
 	old        map[row]bool // the rows that no test has made and no work has changed
 	unreadable bool
-	stale      bool // the program has committed on the real clock since old was last read
 	committing bool // the next write to the log completes a commit
 }
 
@@ -43,14 +42,10 @@ func (g *Guard) checkSQLite(ctx context.Context, c Change) string {
 		maps.DeleteFunc(db.old, func(r row, _ bool) bool { return g.ours(r.text) })
 		g.databases[path] = db
 	}
-	if c.Phase != Ahead {
-		db.stale = true
+	if atStake := len(db.old) > 0 || db.unreadable; !db.completes(c) || !atStake || c.Phase != Ahead {
 		return ""
 	}
-	if len(db.old) == 0 && !db.unreadable || !db.completes(c) {
-		return ""
-	}
-	return db.check(ctx, c.Data)
+	return db.check(ctx, c)
 }
 
 // completes reports whether a change makes a transaction durable. In a write-ahead log, the tracer's COMMIT is
@@ -68,22 +63,30 @@ func (db *sqlite) completes(c Change) bool {
 	return false
 }
 
-func (db *sqlite) check(ctx context.Context, lastPage []byte) string {
-	if db.stale { // a balance, say, changes with every message
-		now := db.rows(ctx, db.path)
-		maps.DeleteFunc(db.old, func(r row, _ bool) bool { return !now[r] })
-		db.stale = false
-	}
-	after := db.rowsAfterCommit(ctx, lastPage)
+func (db *sqlite) check(ctx context.Context, c Change) string {
+	before, after := db.rows(ctx, db.path), db.rowsAfterCommit(ctx, c.Data)
 	if db.unreadable {
 		return "a commit to " + db.path
 	}
 	for r := range db.old {
-		if !after[r] {
+		switch {
+		case after[r]:
+		case !before[r], c.First && size(after, r.table) >= size(before, r.table):
+			delete(db.old, r) // a balance, say, changes with every message
+		default:
 			return "a change to " + r.table + " in " + db.path
 		}
 	}
 	return ""
+}
+
+func size(rows map[row]bool, table string) (n int) {
+	for r := range rows {
+		if r.table == table {
+			n++
+		}
+	}
+	return n
 }
 
 // rows reads the database or a copy of it.
