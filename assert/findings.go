@@ -27,6 +27,8 @@ func Findings(h *history.History) []evidence.Finding {
 		}
 	}
 	switch c := h.Course; {
+	case c.Interrupted:
+		findings = interrupt(h, findings)
 	case c.Obstacle != "":
 		giveUp(views[0], findings)
 	case c.Stage == history.Baseline:
@@ -100,6 +102,8 @@ func (v *view) finding(i int) evidence.Finding {
 	}
 	if f.Outcome == evidence.Once && f.Cause == "" {
 		f.Outcome, f.Reason = v.harmless(i)
+	} else if t.Unexcused != "" {
+		f.Reason += fmt.Sprintf("; this fault alone does no harm, and the message was still unfinished when %q struck", t.Unexcused)
 	}
 	return f
 }
@@ -191,6 +195,25 @@ func giveUp(v *view, findings []evidence.Finding) {
 	if last := len(findings) - 1; Verdict(findings) == Held { // no fault has run, so no finding names the obstacle
 		findings[last] = undecided(findings[last], v.Course.Obstacle)
 	}
+}
+
+// interrupt corrects the findings of an interrupted test. A missing message may only be late, while a duplicate
+// and a stuck program are certain.
+func interrupt(h *history.History, findings []evidence.Finding) []evidence.Finding {
+	const why = "the test was interrupted"
+	for i, f := range findings {
+		switch t := &h.Trials[i]; {
+		case t.NotTried != "", i < h.Course.Looked:
+			continue
+		case t.Span.Ended.IsZero(), h.Course.Stage == history.Baseline:
+			findings[i] = evidence.Finding{Fault: f.Fault, Hazard: f.Hazard, Outcome: evidence.NotTried, Reason: why}
+			continue
+		case f.Outcome == evidence.Lost && f.Fails():
+			findings[i].Outcome, findings[i].Reason = evidence.Inconclusive, "missing so far: "+f.Reason
+		}
+		findings[i].Provisional = true
+	}
+	return append(findings, evidence.Finding{Fault: "the remaining faults", Outcome: evidence.NotTried, Required: true, Reason: why})
 }
 
 func undecided(f evidence.Finding, reason string) evidence.Finding {

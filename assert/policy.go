@@ -94,7 +94,7 @@ func (v *view) conditionOf(t *history.Trial, c *cause) string {
 	// A stall before the strike, or in the last look, is not the work of the fault.
 	unprovoked := !t.Struck() || t.Stall != nil && t.Stall.LastLook && !t.FaultKind().Truncates
 	switch {
-	case v.Setup.Replay, unprovoked:
+	case v.Setup.Replay, unprovoked, t.Unexcused != "":
 		return ""
 	case !choice.Counts(kind, &v.Profile) && kind == fault.Overrun:
 		return slowCondition(t, c, &v.Profile)

@@ -72,7 +72,11 @@ func (a *app) runTest(ctx context.Context, f *testFlags, out io.Writer) (*report
 	if d.Exit == exitViolated {
 		a.noteVariables(judged)
 	}
-	a.compareAccepted(f, d.Runs)
+	if ctx.Err() != nil {
+		d.Exit = exitInterrupted
+	} else {
+		a.compareAccepted(f, d.Runs)
+	}
 	printTest(d, out, f.verbose)
 	a.mention(a.saveTest(judged, d, f.report))
 	return d, nil
@@ -141,7 +145,7 @@ func (a *app) newTest(r *runner.Runner, l *labs.Lab) *explore.Test {
 }
 
 // perform runs a test, judges its history, hides its secrets, and prints the notes. dir is the test's folder.
-// drafts may be nil.
+// Only a test with drafts has a result after an interruption.
 func (a *app) perform(
 	ctx context.Context, o *compose.Opener, t *explore.Test, dir string, drafts *testreport.Drafts,
 ) (_ *testreport.Test, _ *explore.Result, err error) {
@@ -172,9 +176,10 @@ func (a *app) perform(
 	}
 	result, err := t.Run(ctx)
 	t.Progress(explore.Progress{}) // clears the line
-	if err != nil {
+	if err != nil && (result == nil || drafts == nil) {
 		return nil, nil, filter.HideError(err)
 	}
+	a.mention(err)
 	judged := testreport.Judge(result.History, written, dir)
 	judged.Hide(filter, os.Environ(), result.Output)
 	secret.Rewrite(&result.Clues, filter.Hide)

@@ -20,6 +20,7 @@ type Delivery struct {
 	Labels      string   // the key, and the values of headers and properties
 	Redelivered string   // the broker's mark: true, false, or empty if the broker has no mark
 	Settled     bool     // auto-ack: the broker forgets the message on delivery
+	Groupless   bool     // as in Subscription
 }
 
 // Publication is a message that the program sends.

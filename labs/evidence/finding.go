@@ -24,23 +24,24 @@ const (
 
 // Finding is the result of a fault of `mqlab test`. Every report is written from findings.
 type Finding struct {
-	Fault     string    `json:"fault" jsonschema:"the fault's name"`
-	Hazard    string    `json:"hazard,omitempty" jsonschema:"the event of production for which the fault stands"`
-	How       string    `json:"how,omitempty" jsonschema:"the action, as in a lab's halt"`
-	Where     string    `json:"where,omitempty" jsonschema:"the moment at which the fault struck"`
-	ExposedBy string    `json:"exposedBy,omitempty" jsonschema:"for an observation: the fault after which it was made"`
-	Outcome   Outcome   `json:"outcome" jsonschema:"once, lost, duplicated, reordered, stuck, inconclusive, not reached or not tried"`
-	Warning   bool      `json:"warning,omitempty" jsonschema:"the outcome does not count for the verdict"`
-	Tolerated string    `json:"tolerated,omitempty" jsonschema:"the flag that has made a failure a warning: --allow or --accept"`
-	Condition string    `json:"condition,omitempty" jsonschema:"set if the failure does not count by default: the program is safe only if this holds"`
-	Required  bool      `json:"required,omitempty" jsonschema:"the test cannot be SAFE without this fault"`
-	Cause     string    `json:"cause,omitempty" jsonschema:"a fixed word for the reason"`
-	Reason    string    `json:"reason,omitempty"`
-	Also      string    `json:"also,omitempty" jsonschema:"the reason for a loss beside a stuck program"`
-	Advice    string    `json:"advice,omitempty" jsonschema:"how to change the program"`
-	Probe     string    `json:"probe,omitempty" jsonschema:"the probe that shows the failure, if the test has several"`
-	Messages  []Handled `json:"messages,omitempty"`
-	Lab       string    `json:"lab,omitempty" jsonschema:"the file that repeats the fault"`
+	Fault       string    `json:"fault" jsonschema:"the fault's name"`
+	Hazard      string    `json:"hazard,omitempty" jsonschema:"the event of production for which the fault stands"`
+	How         string    `json:"how,omitempty" jsonschema:"the action, as in a lab's halt"`
+	Where       string    `json:"where,omitempty" jsonschema:"the moment at which the fault struck"`
+	ExposedBy   string    `json:"exposedBy,omitempty" jsonschema:"for an observation: the fault after which it was made"`
+	Outcome     Outcome   `json:"outcome" jsonschema:"once, lost, duplicated, reordered, stuck, inconclusive, not reached or not tried"`
+	Warning     bool      `json:"warning,omitempty" jsonschema:"the outcome does not count for the verdict"`
+	Tolerated   string    `json:"tolerated,omitempty" jsonschema:"the flag that has made a failure a warning: --allow or --accept"`
+	Condition   string    `json:"condition,omitempty" jsonschema:"set if the failure does not count by default: the program is safe only if this holds"`
+	Required    bool      `json:"required,omitempty" jsonschema:"the test cannot be SAFE without this fault"`
+	Provisional bool      `json:"provisional,omitempty" jsonschema:"the test was interrupted before its last look, which might have changed the outcome"`
+	Cause       string    `json:"cause,omitempty" jsonschema:"a fixed word for the reason"`
+	Reason      string    `json:"reason,omitempty"`
+	Also        string    `json:"also,omitempty" jsonschema:"the reason for a loss beside a stuck program"`
+	Advice      string    `json:"advice,omitempty" jsonschema:"how to change the program"`
+	Probe       string    `json:"probe,omitempty" jsonschema:"the probe that shows the failure, if the test has several"`
+	Messages    []Handled `json:"messages,omitempty"`
+	Lab         string    `json:"lab,omitempty" jsonschema:"the file that repeats the fault"`
 }
 
 // Handled is the result for a single message.
@@ -70,6 +71,11 @@ func (f *Finding) With(o Outcome) (ids []string) {
 
 // String returns the outcome, the affected messages and the reason.
 func (f *Finding) String() string {
+	if f.Provisional {
+		final := *f
+		final.Provisional = false
+		return final.String() + " (provisional)"
+	}
 	text := string(f.Outcome)
 	switch {
 	case f.Outcome == Once && f.Reason == "":
@@ -107,7 +113,7 @@ func (f *Finding) Brief() string {
 
 // Sentence is String for a finding that stands alone.
 func (f *Finding) Sentence() string {
-	if f.Outcome == Once && f.Reason == "" {
+	if f.Outcome == Once && f.Reason == "" && !f.Provisional {
 		return "every message was handled once"
 	}
 	return f.String()

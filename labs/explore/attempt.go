@@ -41,6 +41,36 @@ func (a *attempt) Resume(ctx context.Context) (err error) {
 	return a.followUp(ctx)
 }
 
+// prove ends a fault by showing that the program still takes new work. A program that can never start again
+// would otherwise pass if the fault came after the work of its own message.
+func (a *attempt) prove(ctx context.Context) (err error) {
+	t := a.trial
+	defer a.ledger.With((*ledger.Records).DisarmSecondKill)
+	if a.profile.Source.Requests {
+		return a.followUp(ctx)
+	}
+	if t.Stall != nil || !a.struck(t) || a.proved() {
+		return nil
+	}
+	a.ledger.With((*ledger.Records).DisarmSecondKill)
+	recovery := ledger.Read(a.ledger, func(*ledger.Records) int { return len(t.Recovery) })
+	if err = a.feeder.send(ctx, t, 0); err == nil {
+		t.Stall, err = a.waiter.await(ctx, timing.FollowUp(a.profile), &ledger.Trial{Messages: t.Messages[len(t.Messages)-1:]})
+	}
+	a.ledger.With(func(*ledger.Records) { t.Recovery = t.Recovery[:recovery] }) // the rest is the new message's
+	return err
+}
+
+// proved reports whether the running instance has had to do the work of a message since the strike.
+func (a *attempt) proved() bool {
+	t := a.trial
+	sentSince := len(t.Messages) > t.Fed+max(1, t.Fault.Messages) || t.FaultKind().Truncates
+	finishedSince := slices.Contains(a.left, 0) && a.prober.done(t)
+	return (sentSince || finishedSince) && ledger.Read(a.ledger, func(r *ledger.Records) bool {
+		return r.Latest().Used && !r.Latest().Killed
+	})
+}
+
 // recover restarts an ended program and waits for rest.
 func (a *attempt) recover(ctx context.Context) (err error) {
 	t, w := a.trial, timing.Recovery(a.profile)

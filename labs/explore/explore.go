@@ -14,6 +14,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
@@ -161,7 +162,7 @@ func obstacle(format string, args ...any) error {
 }
 
 // Run does the baseline run. Then it injects the faults that suit the program, or with
-// Setup.Replay the faults of the scenario.
+// Setup.Replay the faults of the scenario. If ctx ends, Run returns both an error and the result so far.
 func (e *Engine) Run(ctx context.Context) (*Result, error) {
 	x, err := e.assemble()
 	if err != nil {
@@ -169,21 +170,35 @@ func (e *Engine) Run(ctx context.Context) (*Result, error) {
 	}
 	h, err := x.run(ctx)
 	o, blocked := errors.AsType[history.Obstacle](err)
-	if blocked {
+	switch interrupted := ctx.Err() != nil; {
+	case interrupted && x.course.Stage == history.Complete: // only the repetition is missing
+		h.Reproduction = nil
+	case interrupted:
+		x.course.Interrupted = true
+		h = x.injector.recorder.history()
+	case blocked:
 		x.course.Obstacle = o.Error()
 		h = x.injector.recorder.history()
 	}
 	clues := x.injector.recorder.clues()
 	x.injector.waiter.client.close()
 	x.supervisor.close(ctx)
-	switch {
-	case ctx.Err() != nil:
-		return nil, fmt.Errorf("interrupted; the program's data stays, for messages with numbers up to %d",
-			x.injector.feeder.last)
-	case err != nil && !blocked:
+	if err != nil && !blocked && (h == nil || ctx.Err() == nil) {
 		return nil, err
 	}
-	return x.injector.recorder.result(h, clues), nil
+	return x.injector.recorder.result(h, clues), interruption(ctx, h)
+}
+
+// interruption returns the error of a test whose context has ended, or nil.
+func interruption(ctx context.Context, h *history.History) error {
+	switch {
+	case ctx.Err() == nil:
+		return nil
+	case len(h.Messages) == 0:
+		return errors.New("interrupted")
+	}
+	last := slices.MaxFunc(h.Messages, func(a, b history.Message) int { return cmp.Compare(a.Number, b.Number) })
+	return fmt.Errorf("interrupted; the program's data stays, for messages with numbers up to %s", last.Number)
 }
 
 // assemble connects the parts of the engine.

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,14 +33,8 @@ type explorer struct {
 // run performs the test and returns the history on which the verdict rests.
 func (x *explorer) run(ctx context.Context) (*history.History, error) {
 	recorder := x.injector.recorder
-	if err := x.supervisor.connect(ctx); err != nil {
+	if err := x.prepare(ctx); err != nil {
 		return nil, err
-	}
-	if err := x.injector.backlog.check(ctx); err != nil {
-		return nil, err
-	}
-	for _, result := range x.injector.prober.results {
-		x.supervisor.safeguard.takeStock(ctx, result.probe)
 	}
 	if err := x.profiler.baseline(ctx); err != nil {
 		return nil, err
@@ -58,10 +53,14 @@ func (x *explorer) run(ctx context.Context) (*history.History, error) {
 		return nil, err
 	}
 	waited, err := x.injector.lastLook(ctx, x.trials())
-	if err != nil {
+	if err = cmp.Or(ctx.Err(), err); err != nil {
 		return nil, err
 	}
-	if err := x.malformed(ctx); err != nil {
+	x.course.Looked = len(x.trials())
+	if err := x.vetConditions(ctx); err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(x.malformed(ctx), ctx.Err()); err != nil {
 		return nil, err
 	}
 	x.course.Stage, x.course.Waited = history.Complete, waited
@@ -70,6 +69,17 @@ func (x *explorer) run(ctx context.Context) (*history.History, error) {
 		h.Reproduction, err = x.reproduce(ctx, h)
 	}
 	return h, err
+}
+
+// prepare does everything that must precede the program's first start.
+func (x *explorer) prepare(ctx context.Context) error {
+	if err := x.supervisor.connect(ctx); err != nil {
+		return err
+	}
+	for _, result := range x.injector.prober.results {
+		x.supervisor.safeguard.takeStock(ctx, result.probe)
+	}
+	return x.injector.backlog.check(ctx)
 }
 
 func (x *explorer) trials() []*ledger.Trial {

@@ -22,7 +22,6 @@ type feeder struct {
 	scenario *labs.Scenario
 	reserve  func(count int64) (int64, error)
 	sentWord history.Word
-	last     int64         // the highest number so far
 	took     time.Duration // to send the latest message
 	oneLane  bool          // all messages go to the first partition
 }
@@ -151,13 +150,14 @@ func (f *feeder) send(ctx context.Context, t *ledger.Trial, lanes ...int) error 
 
 // add makes a new message, which is about to be sent.
 func (f *feeder) add(t *ledger.Trial, lane int) (m *ledger.Message, err error) {
-	if f.last, err = f.reserve(1); err != nil {
+	number, err := f.reserve(1)
+	if err != nil {
 		return nil, err
 	}
 	if f.oneLane {
 		lane = 0
 	}
-	parcel := ledger.Parcel{Fixture: f.scenario.Generate("", f.last), Lane: lane}
+	parcel := ledger.Parcel{Fixture: f.scenario.Generate("", number), Lane: lane}
 	f.ledger.With(func(r *ledger.Records) { m = r.Sent(t, parcel, f.sentWord, f.profile.Source.Name) })
 	return m, nil
 }

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -84,7 +85,7 @@ func (in *injector) inject(ctx context.Context, f plan.Fault, p Progress) (*atte
 			}
 		}
 	}
-	if err := a.followUp(ctx); err != nil {
+	if err := cmp.Or(a.prove(ctx), ctx.Err()); err != nil {
 		return nil, err
 	}
 	in.end(a.trial)
@@ -210,6 +211,7 @@ func (in *injector) missed(t *ledger.Trial) bool {
 // review notes what a fault has left behind, and what that says about the program.
 func (in *injector) review(t *ledger.Trial) {
 	in.course.Stuck = in.course.Stuck || t.Stall != nil
+	t.Unfinished = !in.prober.done(t)
 	in.noteSurvivors(t)
 	// A stall ends without a look.
 	guesses, shown, current := &in.profile.Guesses, in.prober.shown, in.prober.current() && t.Stall == nil

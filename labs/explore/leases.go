@@ -109,11 +109,25 @@ func (w *wait) outwaited(ctx context.Context, st ledger.State) (over bool, _ *hi
 		s.skip(ctx, min(w.nextSkip(st), left.Truncate(time.Second)+time.Second))
 		return ctx.Err() != nil, nil, ctx.Err()
 	}
-	w.stopWaiting(ctx, j)
-	if j.unfetched {
-		return true, w.describe(st, passed, w.trials...), nil
+	return w.conclude(ctx, st, j, passed)
+}
+
+// conclude is outwaited at the end of the horizon.
+func (w *wait) conclude(ctx context.Context, st ledger.State, j jobs, passed time.Duration) (over bool, _ *history.Stall, _ error) {
+	// A large worker talks to its queue long before its start is over, and no skip makes that start faster.
+	starting := ledger.Read(w.ledger, func(r *ledger.Records) bool { return !r.Latest().Used })
+	if j.unfetched && starting && w.barren < timing.CrashLoop && w.since(w.began) < timing.ShortPatience(w.profile) {
+		err := timing.Pause(ctx, w.clock)
+		return err != nil, nil, err
 	}
-	return true, nil, nil
+	if w.stopWaiting(ctx, j); !j.unfetched {
+		return true, nil, nil
+	}
+	stall := w.describe(st, passed, w.trials...)
+	if starting && w.barren > 0 {
+		stall.CrashLoop = w.supervisor.lastEnd
+	}
+	return true, stall, nil
 }
 
 // spent returns the part of the horizon that has passed. Real time is too short for all attempts at a

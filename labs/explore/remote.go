@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync"
+	"time"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/labs"
@@ -35,37 +37,53 @@ type request struct {
 	Failure  string
 }
 
+// reply is a message from the host. Only a reply with Interrupt comes without a request.
 type reply struct {
-	First   int64
-	Failure string
+	Interrupt bool
+	First     int64
+	Failure   string
 }
+
+// lastReport is the time in which the container must send the result of an interrupted test.
+const lastReport = 5 * time.Second
 
 // delegate lets the mqlab in the container run the engine.
 func (t *Test) delegate(ctx context.Context) (*Result, error) {
-	conn, leave, err := t.Enter(ctx)
-	if err != nil {
+	linked, hangUp := context.WithCancel(context.WithoutCancel(ctx))
+	defer hangUp()
+	entered := context.AfterFunc(ctx, hangUp)
+	conn, leave, err := t.Enter(linked)
+	if entered(); err != nil {
 		return nil, err
 	}
 	defer leave()
-	ctx, hangUp := context.WithCancel(ctx)
-	defer hangUp()
-	context.AfterFunc(ctx, func() { _ = conn.Close() })
-	in, out := json.NewDecoder(conn), json.NewEncoder(conn)
+	context.AfterFunc(linked, func() { _ = conn.Close() })
+	var sending sync.Mutex
+	in, send := json.NewDecoder(conn), func(message any) error {
+		sending.Lock()
+		defer sending.Unlock()
+		return json.NewEncoder(conn).Encode(message)
+	}
 	sc, origin := t.Lab.Scenario, t.Broker.Origin()
 	sc.Product = t.Lab.Product
-	err = out.Encode(job{
+	err = send(job{
 		Setup: t.Setup, Lab: source.Encode(sc), Address: origin.Address.Secret(), Login: t.Protocol.Login, Origin: origin,
 		Allowed: t.Protocol.Allowed, Earlier: t.earlier,
 	})
+	defer context.AfterFunc(ctx, func() {
+		time.AfterFunc(lastReport, hangUp)
+		_ = send(reply{Interrupt: true}) // the loop below notices a broken connection
+	})()
 	for err == nil {
 		var r request
 		switch err = in.Decode(&r); {
+		case err != nil:
 		case r.Failure != "":
 			return nil, fmt.Errorf("in the container: %s", r.Failure)
 		case r.Result != nil:
-			return r.Result, err
-		case err == nil:
-			err = out.Encode(t.answer(ctx, r))
+			return r.Result, interruption(ctx, r.Result.History)
+		default:
+			err = send(t.answer(ctx, r))
 		}
 	}
 	if ctx.Err() != nil {
@@ -91,22 +109,41 @@ func (t *Test) answer(ctx context.Context, r request) (a reply) {
 }
 
 // host is the container's view of the host and its broker. Only the engine's driving goroutine
-// uses the connection.
+// makes requests.
 type host struct {
-	in     *json.Decoder
-	out    *json.Encoder
-	origin brokers.Origin
+	replies chan reply
+	out     *json.Encoder
+	origin  brokers.Origin
 }
 
 func (h *host) ask(r request) (first int64, err error) {
-	var a reply
-	if err := errors.Join(h.out.Encode(r), h.in.Decode(&a)); err != nil {
+	if err := h.out.Encode(r); err != nil {
 		return 0, fmt.Errorf("ask the host: %w", err)
+	}
+	a, open := <-h.replies
+	if !open {
+		return 0, errors.New("ask the host: the connection has ended")
 	}
 	if a.Failure != "" {
 		return 0, errors.New(a.Failure)
 	}
 	return a.First, nil
+}
+
+// listen reads the host's messages until the connection ends.
+func (h *host) listen(in *json.Decoder, interrupt func()) {
+	defer close(h.replies)
+	for {
+		var a reply
+		switch err := in.Decode(&a); {
+		case err != nil:
+			return
+		case a.Interrupt:
+			interrupt()
+		default:
+			h.replies <- a
+		}
+	}
 }
 
 func (h *host) Act(_ context.Context, a brokers.Act) error {
@@ -122,12 +159,15 @@ func (*host) Release() error           { return nil }
 // Serve runs the test of the host at the other end of conn. command is the service's command line.
 // equip gets the test with its lab, and sets Driver, Protocol, Judge and Hide.
 func Serve(ctx context.Context, conn io.ReadWriter, command []string, equip func(*Test)) error {
-	h := &host{in: json.NewDecoder(conn), out: json.NewEncoder(conn)}
+	in, h := json.NewDecoder(conn), &host{replies: make(chan reply, 1), out: json.NewEncoder(conn)}
 	var j job
-	err := h.in.Decode(&j)
+	err := in.Decode(&j)
 	if err != nil {
 		return fmt.Errorf("read the host's test: %w", err)
 	}
+	ctx, interrupt := context.WithCancel(ctx)
+	defer interrupt()
+	go h.listen(in, interrupt) // ends when the host hangs up
 	t := &Test{
 		Lab:     &labs.Lab{File: source.File{Text: j.Lab}},
 		Setup:   j.Setup,
@@ -147,7 +187,7 @@ func Serve(ctx context.Context, conn io.ReadWriter, command []string, equip func
 		reserve := func(count int64) (int64, error) { return h.ask(request{Numbers: count}) }
 		last.Result, err = t.perform(ctx, command, reserve)
 	}
-	if err != nil {
+	if last.Result == nil {
 		last.Failure = err.Error()
 	}
 	return h.out.Encode(last)

@@ -229,6 +229,11 @@ func (s *supervisor) buryOther(ctx context.Context) error {
 	return s.source.AfterDeath(ctx, s.launcher)
 }
 
+// killed reports whether mqlab has killed the latest instance.
+func (s *supervisor) killed() bool {
+	return ledger.Read(s.ledger, func(*ledger.Records) bool { return s.program.Killed })
+}
+
 // idle reports whether all threads of all instances sleep.
 func (s *supervisor) idle() bool { return s.program.Idle() && (s.other == nil || s.other.Idle()) }
 

@@ -38,7 +38,8 @@ type Test struct {
 	earlier []string // see Engine
 }
 
-// Run performs the test here or in a container, when no other test uses the source.
+// Run performs the test here or in a container, when no other test uses the source. The results are
+// those of Engine.Run.
 func (t *Test) Run(ctx context.Context) (*Result, error) {
 	turn, err := t.takeTurn(ctx)
 	if err != nil {

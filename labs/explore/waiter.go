@@ -29,11 +29,13 @@ type wait struct {
 	*waiter
 	window    timing.Window
 	trials    []*ledger.Trial
+	began     time.Time
 	surveyed  time.Time // when the source was last asked
 	empty     time.Time // since when the source has had no message
 	delayedIn string    // the queue from which a message is expected back
 	ends      int       // how often the program has ended by itself
 	futile    int       // the same since the latest progress
+	barren    int       // how often it has ended before it got any message
 	settled   int       // see ledger.State
 	outwait   outwait
 	skips     skips
@@ -42,9 +44,8 @@ type wait struct {
 // await returns when an armed fault strikes, or when the program has subscribed, has finished
 // every message and is at rest. The result is nil unless the program runs out of time.
 func (wr *waiter) await(ctx context.Context, window timing.Window, trials ...*ledger.Trial) (*history.Stall, error) {
-	w := &wait{waiter: wr, window: window, trials: trials}
+	w := &wait{waiter: wr, window: window, trials: trials, began: wr.clock.Now()}
 	w.ledger.With((*ledger.Records).Touch)
-	began := w.clock.Now()
 	patience := timing.Patience(w.profile, cmp.Or(window.Patience, w.patience))
 	for {
 		st := w.prober.state()
@@ -61,8 +62,9 @@ func (wr *waiter) await(ctx context.Context, window timing.Window, trials ...*le
 		case busy && w.since(st.Advanced) > patience:
 			return w.stall(ctx, st, patience)
 		case busy && w.hopeless(), w.failsForCertain(ctx, st):
-			return w.stall(ctx, st, w.since(began))
+			return w.stall(ctx, st, w.since(w.began))
 		case busy || !window.Prompt && !w.resting(ctx, st):
+		case w.supervisor.killed(): // during the look
 		case !w.profile.Source.Jobs:
 			return nil, nil
 		default:
@@ -163,6 +165,9 @@ func (w *wait) keepRunning(ctx context.Context, st ledger.State) error {
 	}
 	if limit := w.patience / 2; w.course.Stage != history.Baseline && !st.Holding && w.since(st.Advanced) > limit {
 		w.client.giveUp(limit)
+	}
+	if ended && !used {
+		w.barren++
 	}
 	if ended && !resting { // a resting worker may end because a skip has let its time run out
 		w.ends, w.futile = w.ends+1, w.futile+1

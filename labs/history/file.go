@@ -95,7 +95,7 @@ func (h *History) checkCourse() error {
 		return errors.New(`"trials" or "probes" is missing`)
 	case !slices.Contains([]Stage{Baseline, Faults, Complete}, c.Stage):
 		return fmt.Errorf("the stage %q is unknown", c.Stage)
-	case c.Stage == Faults && c.Obstacle == "":
+	case c.Stage == Faults && c.Obstacle == "" && !h.Course.Interrupted:
 		return errors.New("the test has neither a last look nor an obstacle")
 	case h.Reproduction != nil && !within(h.Reproduction.Trial, len(h.Trials)):
 		return errors.New(`"reproduction" refers to a trial that does not exist`)
@@ -119,7 +119,7 @@ func (h *History) checkTrials() error {
 			return fmt.Errorf("trials[%d]: the kind %q is unknown", i, t.Kind)
 		case !within(t.Span.LooksBefore, len(h.Looks)+1), !within(t.Span.LooksAfter, len(h.Looks)+1):
 			return fmt.Errorf("trials[%d] refers to a look that does not exist", i)
-		case ran && !sent[i] && h.Course.Obstacle == "" && t.Stall == nil:
+		case ran && !sent[i] && h.Course.Obstacle == "" && !h.Course.Interrupted && t.Stall == nil:
 			return fmt.Errorf("trials[%d] has no messages", i)
 		}
 	}

@@ -87,6 +87,10 @@ type Course struct {
 	Stage   Stage     `json:"stage"`
 	Started time.Time `json:"started,omitzero"`
 	Ended   time.Time `json:"ended,omitzero"`
+	// Interrupted is set if a signal has ended the test before its verdict.
+	Interrupted bool `json:"interrupted,omitempty"`
+	// Looked counts the trials that the first last look has covered.
+	Looked int `json:"looked,omitempty"`
 	// Obstacle is the text of the Obstacle that has ended the test.
 	Obstacle string        `json:"obstacle,omitempty"`
 	Starts   int           `json:"starts,omitempty"`  // of the program

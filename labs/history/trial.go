@@ -27,6 +27,9 @@ type Trial struct {
 	Outlasted bool          `json:"outlasted,omitempty"`
 	// Held is how long a slow handler was held before its message came again; 0 if the message stayed away.
 	Held time.Duration `json:"held,omitempty"`
+	// Unexcused names a later fault that counts, and that struck while a message of this trial was unfinished.
+	// It is set if this trial's failure would be a condition, and has not returned without that fault.
+	Unexcused string `json:"unexcused,omitempty"`
 	// Overlapped is set if two running instances have both changed data.
 	Overlapped bool   `json:"overlapped,omitempty"`
 	Span       Span   `json:"span,omitzero"`

@@ -72,6 +72,7 @@ func (t *tap) fetched(ctx context.Context, r *kmsg.FetchRequest, a *kmsg.FetchRe
 			x := &topic.Partitions[i]
 			t.mu.Lock()
 			at := t.partition(topic.Topic, topic.TopicID, x.Partition)
+			groupless := t.groups[at.Topic] == nil
 			t.mu.Unlock()
 			o.Offset = t.offsets.Of(ctx).Asked(at)
 			got, next := kgo.ProcessFetchPartition(o, x, t.decompressor, nil)
@@ -79,7 +80,7 @@ func (t *tap) fetched(ctx context.Context, r *kmsg.FetchRequest, a *kmsg.FetchRe
 				x.RecordBatches, x.HighWatermark, x.LastStableOffset = []byte{}, o.Offset, o.Offset
 				continue
 			}
-			if err := t.offsets.Deliver(ctx, t.watch, deliveries(at, got.Records), wire.Position{Partition: at, Offset: next}); err != nil {
+			if err := t.offsets.Deliver(ctx, t.watch, deliveries(at, got.Records, groupless), wire.Position{Partition: at, Offset: next}); err != nil {
 				return err
 			}
 		}
@@ -87,9 +88,9 @@ func (t *tap) fetched(ctx context.Context, r *kmsg.FetchRequest, a *kmsg.FetchRe
 	return nil
 }
 
-func deliveries(at wire.Partition, records []*kgo.Record) (ds []*wire.Delivery) {
+func deliveries(at wire.Partition, records []*kgo.Record, groupless bool) (ds []*wire.Delivery) {
 	for _, r := range records {
-		d := &wire.Delivery{Body: r.Value, Labels: labels(r), From: at.Topic, At: wire.Position{Partition: at, Offset: r.Offset}}
+		d := &wire.Delivery{Body: r.Value, Labels: labels(r), From: at.Topic, At: wire.Position{Partition: at, Offset: r.Offset}, Groupless: groupless}
 		for _, h := range r.Headers {
 			if h.Key == "messageId" {
 				d.ID = string(h.Value)

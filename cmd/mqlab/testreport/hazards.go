@@ -108,6 +108,9 @@ func (t *Test) hazards() (all []report.Hazard) {
 	for _, h := range fault.Hazards() {
 		sum := t.tally(h)
 		status, text := t.status(h, &sum)
+		if slices.ContainsFunc(t.Findings, func(f evidence.Finding) bool { return f.Provisional && f.Hazard == string(h) }) {
+			text += ", provisional"
+		}
 		all = append(all, report.Hazard{ID: string(h), Status: status, Text: text, Tried: sum.tried})
 	}
 	return all
@@ -145,7 +148,7 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 	case sum.untried != nil:
 		return report.StatusNotTried, "not tried: " + sum.untried[0]
 	case course.Stage != history.Complete:
-		return report.StatusNotTried, "not tried: " + cmp.Or(course.Obstacle, "the test has not ended")
+		return report.StatusNotTried, "not tried: " + cmp.Or(course.Obstacle, "the test was interrupted")
 	case beyondSource(h, p.Source) != "":
 		return report.StatusNotApplicable, "does not apply: " + beyondSource(h, p.Source)
 	case h == fault.Broker && p.Source.Outlet:

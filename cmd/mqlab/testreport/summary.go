@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
@@ -13,8 +12,8 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// longestSummary bounds the last line before its path, in characters.
-const longestSummary = 200
+// roomySummary is the length up to which the last line also names the wait, in characters.
+const roomySummary = 200
 
 // partial reports whether the user's choice or set-up rules out the word SAFE.
 func (t *Test) partial() bool {
@@ -30,6 +29,8 @@ func (t *Test) headline() (verdict, headline string) {
 	switch outcome := assert.Verdict(t.Findings); {
 	case outcome == assert.Violated && sum.damage() != "":
 		return "NOT SAFE: ", sum.damage()
+	case outcome == assert.Inconclusive && t.History.Course.Interrupted:
+		return "INCONCLUSIVE: ", fmt.Sprintf("%d of %s %s", sum.harmless, faults(sum.tried), harmless)
 	case outcome == assert.Violated && sum.tried > 0:
 		return "NOT SAFE: ", fmt.Sprintf("by the end of %s, a message of the baseline run was %s: %s",
 			faults(sum.tried), baseline.Outcome, baseline.Reason)
@@ -49,34 +50,26 @@ func (t *Test) headline() (verdict, headline string) {
 }
 
 // summary returns the last line without its end. The line is true by itself: it names the hazards
-// that limit the verdict. room is the number of characters that the line may have.
-func (t *Test) summary(room int) string {
+// that limit the verdict.
+func (t *Test) summary() string {
 	verdict, headline := t.headline()
 	switch {
 	case verdict == "":
 		return headline + "."
 	case len(t.Findings) == 1 && verdict == "INCONCLUSIVE: ":
-		return shorten(verdict+headline+": "+strings.TrimSuffix(t.Findings[0].Reason, "."), room)
+		return verdict + headline + ": " + strings.TrimSuffix(t.Findings[0].Reason, ".")
 	}
-	limits := t.limits()
-	line := shorten(verdict+cmp.Or(t.doubt(), headline), max(room/4, room-utf8.RuneCountInString(limits))) + limits
+	line := verdict + cmp.Or(t.doubt(), headline) + t.limits()
 	if c := t.History.Course; c.Waited > 0 && !c.Stuck && assert.Verdict(t.Findings) == assert.Held {
 		waited := fmt.Sprintf("; waited %.1f s for late work (--settle)", c.Waited.Seconds())
 		if p := &t.History.Profile; p.Source.Jobs {
 			waited = "; waited up to " + assert.Waited(p.Clock)
 		}
-		if len(line+waited) <= room {
+		if len(line+waited) <= roomySummary {
 			line += waited
 		}
 	}
-	return shorten(line, room)
-}
-
-func shorten(text string, room int) string {
-	if runes := []rune(text); len(runes) > room {
-		return string(runes[:room-1]) + "…"
-	}
-	return text
+	return line
 }
 
 // limits names the conditions, the hazards that lack a result, and the tolerated failures.
@@ -84,6 +77,7 @@ func (t *Test) limits() string {
 	var s sentences
 	hazards, tolerated := t.hazards(), t.tally("").tolerated
 	s.add(t.History.Setup.Broker.Simulated(), " (simulated broker)")
+	s.add(t.History.Course.Interrupted, "; interrupted, so the result is provisional")
 	list := func(name string, ids []string) { s.add(ids != nil, "; %s: %s", name, strings.Join(ids, ", ")) }
 	list("conditions", t.conditions())
 	list("not tried", withStatus(hazards, report.StatusNotTried))
@@ -100,7 +94,7 @@ func (t *Test) limits() string {
 func (t *Test) doubt() string {
 	i := slices.IndexFunc(t.Findings, func(f evidence.Finding) bool { return assert.OutcomeOf(&f) == assert.Inconclusive })
 	switch {
-	case assert.Verdict(t.Findings) != assert.Inconclusive:
+	case assert.Verdict(t.Findings) != assert.Inconclusive, t.History.Course.Interrupted:
 		return ""
 	case t.Findings[i].Required && t.Findings[i].Hazard == "":
 		return t.Findings[i].Fault + " were not tried: " + t.Findings[i].Reason

@@ -110,7 +110,7 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 	d := report.New(h.Setup.Version, exit(outcome), all)
 	d.Test = &report.Test{
 		Outcome:     outcome,
-		Summary:     t.summary(longestSummary-len(next)) + next + path,
+		Summary:     t.summary() + next + path,
 		Command:     test.Subject(),
 		Destination: h.Profile.Source.Name,
 		Request:     test.Request,

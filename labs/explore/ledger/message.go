@@ -33,6 +33,7 @@ type Message struct {
 	id       string          // of the first delivery
 	coming   int             // the copies that mqlab has sent again and the proxy has not seen
 	trace    trace
+	browser  *Instance // has read a copy of the message without a group
 	ownEvent bool      // the program has published the message itself
 	calls    []*Call   // the open attempts of a request
 	due      time.Time // when a failed request is repeated
@@ -115,6 +116,22 @@ func (r *Records) delivered(d *wire.Delivery, numbers []string, to *Instance, fr
 	r.noteEach(numbers, to, "received", "redelivered", d.Redelivered)
 }
 
+// browsed reports whether the program reads a record without a group, as it reads a changelog when it starts.
+// No commit will follow, so such a record is no delivery. It may still be the retry of an unfinished message.
+func (r *Records) browsed(d *wire.Delivery, numbers []string, by *Instance) bool {
+	if !d.Groupless {
+		return false
+	}
+	for _, n := range numbers {
+		m := r.messages[n]
+		if m.cameBack(d, false); m.Deliveries > 0 && bytes.Contains(d.Body, m.body) {
+			m.browser = by
+		}
+		r.Moved = r.config.Clock.Now()
+	}
+	return true
+}
+
 func (m *Message) deliver(d *wire.Delivery, to *Instance, fromTested bool) {
 	m.Redelivered = m.Redelivered || m.Deliveries > 0 && m.trial.Struck()
 	switch {
@@ -164,7 +181,7 @@ func (r *Records) settle(ds []*wire.Delivery, numbers []string, end history.Endi
 	}
 	for _, n := range numbers {
 		m := r.messages[n]
-		r.Moved = r.config.Clock.Now()
+		m.browser, r.Moved = nil, r.config.Clock.Now()
 		if m.Ending == history.Unsettled {
 			r.Advanced = r.Moved
 		}

@@ -87,6 +87,8 @@ func (r *Records) State(w Work) State {
 		}
 		if m.Owed > 0 {
 			r.addOwed(&st, w, m)
+		} else if m.awaitsRetry(w) {
+			st.Owed, st.InHand = append(st.Owed, m), true
 		}
 		if len(m.calls) > 0 {
 			st.Calling = append(st.Calling, m)
@@ -95,6 +97,11 @@ func (r *Records) State(w Work) State {
 		}
 	}
 	return st
+}
+
+// awaitsRetry reports whether a running instance has read a copy of a message that it could not finish before.
+func (m *Message) awaitsRetry(w Work) bool {
+	return m.browser != nil && !m.browser.Ended() && !w.Blind && !w.Finished(m) && w.Profile.Events.Detours(&m.Message) != nil
 }
 
 // addOwed adds an unacknowledged message to a state. Where acks are commits, a finished message

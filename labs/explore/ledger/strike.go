@@ -85,6 +85,9 @@ func (r *Records) Disarm() {
 	}
 }
 
+// DisarmSecondKill keeps the second kill of the current fault from striking after the recovery.
+func (r *Records) DisarmSecondKill() { r.Current.strike.again = nil }
+
 // pass puts a moment into the line. If the moment may happen, pass calls happen with the lock
 // held. The error is errStruck, or the error by which a tap injects the fault.
 func (w Watcher) pass(ctx context.Context, m moment.Moment, happen func(*Records, *Instance) error) error {

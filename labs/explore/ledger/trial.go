@@ -16,13 +16,14 @@ import (
 // Messages, so that goroutine may read them without the lock.
 type Trial struct {
 	history.Trial
-	Index     int
-	Messages  []*Message
-	Fed       int                     // the index of the first message of the latest attempt
-	Line      moment.Line             // from the first delivery to the strike
-	Recovery  moment.Line             // after the strike
-	Complaint string                  // the broker's latest objection
-	Output    map[string]*launch.Tail // by step
+	Index      int
+	Messages   []*Message
+	Fed        int                     // the index of the first message of the latest attempt
+	Line       moment.Line             // from the first delivery to the strike
+	Recovery   moment.Line             // after the strike
+	Unfinished bool                    // a message was not done when the trial ended
+	Complaint  string                  // the broker's latest objection
+	Output     map[string]*launch.Tail // by step
 
 	strike    strike
 	overlap   overlap

@@ -105,6 +105,9 @@ func (w Watcher) Delivered(ctx context.Context, d *wire.Delivery) error {
 		}
 		return nil
 	}
+	if !tested && Read(w.ledger, func(r *Records) bool { return r.browsed(d, numbers, w.by(r)) }) {
+		return nil
+	}
 	if numbers == nil && tested {
 		w.ledger.With(func(r *Records) { r.Contact.Others++ })
 	}

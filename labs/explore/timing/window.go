@@ -56,8 +56,8 @@ func Recovery(p *history.Profile) Window {
 	return w
 }
 
-// FollowUp returns the window for the request that shows whether a service has recovered. No fault
-// has touched that request, so the wait ends soon after its work is done.
+// FollowUp returns the window for the message that shows whether a program has recovered. No fault
+// has touched that message, so the wait ends soon after its work is done.
 func FollowUp(p *history.Profile) Window {
 	w := Recovery(p)
 	w.Complete = min(w.Complete, NextStep)

@@ -1,0 +1,144 @@
+package explore
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// inBackground calls f every so often until the process ends.
+func (p *fakeProcess) inBackground(period time.Duration, f func()) {
+	go func() {
+		for p.sleep(period) {
+			f()
+		}
+	}()
+}
+
+// The second kill aims at later and later polls, so that some fall into the slow probe at the end of a fault.
+func TestLateSecondKillIsFollowedByARestart(t *testing.T) {
+	w := &world{handle: storeThenAck}
+	w.start = func(p *fakeProcess) { p.inBackground(100*time.Millisecond, func() { p.insert("polls", "poll") }) }
+	inWorld(t, w, func(t *testing.T, e *Engine) {
+		e.Setup = history.Setup{Replay: true}
+		e.Read = func(ctx context.Context, p labs.Probe) ([]string, error) {
+			time.Sleep(300 * time.Millisecond)
+			return w.read(ctx, p)
+		}
+		for n := range 12 {
+			e.Scenario.Test.Faults = append(e.Scenario.Test.Faults, labs.Injection{
+				Name: fmt.Sprint("poll ", n+1), Halt: labs.Strike{Moment: labs.Moment{Before: "ack"}}, Then: labs.Moment{Before: "write polls", Nth: n + 1},
+			})
+		}
+		if trials := run(t, e).expect(t, safe).History.Trials; trials[1].Again == "" {
+			t.Error("the second kill has not struck")
+		}
+	})
+}
+
+// The program rewrites its cursor after the ack, and dies of a torn cursor when it next needs it.
+func TestProgramThatCannotWorkAgainIsStuck(t *testing.T) {
+	w := &world{}
+	w.handle = func(p *fakeProcess, id string) {
+		if len(w.rows("truncated")) > len(w.rows("cursor")) {
+			p.kill()
+		}
+		storeThenAck(p, id)
+		p.insert("truncated", id)
+		p.insert("cursor", id)
+	}
+	inWorld(t, w, func(t *testing.T, e *Engine) {
+		e.Setup = history.Setup{Replay: true}
+		e.Scenario.Test.Faults = []labs.Injection{{Halt: labs.Strike{Moment: labs.Moment{Before: "write cursor"}}}}
+		if f := run(t, e).expect(t, notSafe).findings[1]; f.Cause != crashLoop.word {
+			t.Errorf("the finding is %+v", f)
+		}
+	})
+}
+
+func TestChangelogIsNotAwaited(t *testing.T) {
+	w, restored := &world{handle: storeThenAck}, 0
+	w.start = func(p *fakeProcess) {
+		for rows := w.rows("done"); restored < len(rows); restored++ {
+			at := wire.Position{Partition: wire.Partition{Topic: "changelog"}, Offset: int64(restored)}
+			_ = p.options.Watcher.Delivered(p.ctx, &wire.Delivery{Body: []byte(rows[restored]), From: at.Topic, At: at, Groupless: true})
+		}
+	}
+	inWorld(t, w, func(t *testing.T, e *Engine) {
+		if c := run(t, e).expect(t, safe).History.Course; c.Ended.Sub(c.Started) > 10*time.Second {
+			t.Errorf("the test took %s", c.Ended.Sub(c.Started))
+		}
+	})
+}
+
+// A second copy makes the program do the work again from memory, a moment later or never. The hazard resend is
+// a condition, and a later fault of the hazard instances stops the program.
+func TestConditionMustFailAlone(t *testing.T) {
+	for delay, want := range map[time.Duration]assert.Outcome{700 * time.Millisecond: notSafe, time.Hour: safe} {
+		t.Run(delay.String(), func(t *testing.T) {
+			w := &world{}
+			w.handle = func(p *fakeProcess, id string) {
+				if !p.has("done", id) || p.inHand.Redelivered != "" {
+					storeThenAck(p, id)
+					return
+				}
+				w.locked(func() {
+					w.tables["done"] = slices.DeleteFunc(w.tables["done"], func(row string) bool { return row == id })
+				})
+				p.ack()
+				p.inBackground(delay, func() { p.store("done", id) })
+			}
+			inWorld(t, w, func(t *testing.T, e *Engine) {
+				e.Setup.Choice = history.Choice{Strict: []fault.Hazard{fault.Instances}, Only: []string{"sent twice", "during steady traffic"}}
+				run(t, e).expect(t, want)
+			})
+		})
+	}
+}
+
+func TestInterruptedTestIsJudged(t *testing.T) {
+	appends := func(p *fakeProcess, id string) {
+		p.insert("done", id)
+		p.ack()
+	}
+	for name, c := range map[string]struct {
+		handle  func(*fakeProcess, string)
+		verdict assert.Outcome
+		want    string
+	}{
+		"right":     {storeThenAck, assert.Inconclusive, "once (provisional)"},
+		"missing":   {markThenWork, assert.Inconclusive, "missing so far"},
+		"duplicate": {appends, notSafe, "handled 2 times (provisional)"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inWorld(t, &world{handle: c.handle}, func(t *testing.T, e *Engine) {
+				ctx, cancel := context.WithCancel(t.Context())
+				defer cancel()
+				e.Progress = func(p Progress) {
+					if p.Name == "on delivery" {
+						cancel()
+					}
+				}
+				result, err := e.Run(ctx)
+				if err == nil || result == nil {
+					t.Fatalf("the result is %v, and the error %v", result, err)
+				}
+				r := judge(t, result).expect(t, c.verdict)
+				shown := slices.ContainsFunc(r.findings, func(f evidence.Finding) bool { return strings.Contains(f.String(), c.want) })
+				if cut := r.findings[len(r.History.Trials)-1]; !shown || cut.Outcome != evidence.NotTried {
+					t.Errorf("%q is shown: %t; the unfinished fault is %s", c.want, shown, cut.Outcome)
+				}
+			})
+		})
+	}
+}
