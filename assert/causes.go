@@ -174,6 +174,12 @@ var (
 		reason:  "left the queue without an ack: expired, purged, or over a limit of the queue",
 		advice:  "do not purge the queue at start-up, and check its TTL and limits",
 	}
+	deliveryLimit = &cause{
+		word:    "delivery-limit",
+		outcome: evidence.Lost,
+		reason:  "returned to its quorum queue more than %s times, and RabbitMQ 4 then drops a message",
+		advice:  "retry through a delay queue, or give the queue a dead-letter exchange or a higher x-delivery-limit",
+	}
 	erased = &cause{
 		word:    "erased",
 		outcome: evidence.Lost,

@@ -76,6 +76,8 @@ func (v *view) ownFate(m *history.Message, times int) (c *cause, detail string) 
 	switch needsAck := !v.Profile.Source.Commits || !finished; {
 	case m.Overshot:
 		return offsetTooHigh, ""
+	case v.overTheLimit(m, times):
+		return deliveryLimit, strconv.Itoa(v.Profile.Subscription.DropsAfter)
 	case times-v.repeats[m] > 1:
 		// A tolerated duplicate must not hide a lost event.
 		if v.listsEvents() || v.tolerates(t.Fault.Name, evidence.Duplicated) != "" {
@@ -88,6 +90,21 @@ func (v *view) ownFate(m *history.Message, times int) (c *cause, detail string) 
 		return waiting, v.Profile.Source.Name
 	}
 	return v.settledFate(m, times)
+}
+
+// overTheLimit reports whether RabbitMQ 4 has dropped an unfinished message, or would have. The verdict must not
+// depend on the version of the test's broker.
+func (v *view) overTheLimit(m *history.Message, times int) bool {
+	limit := v.Profile.Subscription.DropsAfter
+	dropped := m.Returns == limit && m.Ending == history.Dropped && times == 0
+	return limit > 0 && (dropped || m.Returns > limit && !v.doneAtTheStrike(m))
+}
+
+// doneAtTheStrike reports whether the first look after a fault has shown a message.
+func (v *view) doneAtTheStrike(m *history.Message) bool {
+	t := &v.Trials[m.Trial]
+	looks := min(len(v.Looks), t.Span.LooksBefore+len(v.Setup.Probes))
+	return t.FaultKind().Hazard == fault.Crash && v.CountsAfter(looks, v.probe)[m.Number] > 0
 }
 
 // settledFate is fate for a message that has left the tested source.

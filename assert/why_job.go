@@ -105,7 +105,9 @@ func slowCondition(t *history.Trial, c *cause, p *history.Profile) string {
 	switch silence := p.Subscription.Silence; {
 	case t.Held == 0 && c == raced:
 		return fault.Slow.Condition() + " or the start of another instance"
-	case t.Held == 0:
+	case t.Held > 0 && p.Subscription.NoTimeout && silence > 0:
+		return "a handler blocks the client's heartbeats for less than " + terse(silence)
+	case t.Held == 0, p.Subscription.NoTimeout:
 		return fault.Slow.Condition()
 	case silence > 0 && silence < t.Held:
 		return fmt.Sprintf("a handler takes less than %s, or %s if it blocks the client's heartbeats", terse(t.Held), terse(silence))

@@ -380,4 +380,11 @@ type Queue struct {
 	Messages, Consumers int64
 	Forwards            bool          // expired messages go to another queue
 	TTL                 time.Duration // when messages expire; 0: never
+	Stream              bool          // an ack does not remove a message
+	// DefaultLimit is set if the broker's version decides how often a message may return before it is dropped.
+	DefaultLimit bool
+	NoTimeout    bool // the broker never takes a message away from a slow consumer
 }
+
+// DefaultDeliveryLimit is how often a message may return to a quorum queue since RabbitMQ 4.0.
+const DefaultDeliveryLimit = 20

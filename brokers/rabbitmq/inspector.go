@@ -131,12 +131,21 @@ func (i *inspector) Survey(ctx context.Context, d brokers.Destination) (map[stri
 	for _, q := range qs {
 		ttl, _ := q.setting("message-ttl").(float64)
 		found := brokers.Queue{Messages: q.Ready + q.Unacknowledged, Forwards: q.setting("dead-letter-exchange") != nil, TTL: time.Duration(ttl) * time.Millisecond}
+		found.Stream, found.DefaultLimit = q.Type == "stream", q.Type == "quorum" && q.setting("delivery-limit") == nil
+		found.NoTimeout = q.Type == "classic" && !timesClassicQueuesOut(i.s.conn.Properties["version"])
 		if q.Name == d.OnWire(d.Queue) {
 			found.Messages, found.Consumers = max(found.Messages, ready), consumers
 		}
 		all[q.Name] = found
 	}
 	return all, nil
+}
+
+// timesClassicQueuesOut reports whether consumer_timeout applies to classic queues, as it did before 4.3.
+func timesClassicQueuesOut(version any) bool {
+	var major, minor int
+	_, _ = fmt.Sscanf(fmt.Sprint(version), "%d.%d", &major, &minor) // an unknown version counts as old
+	return major < 4 || major == 4 && minor < 3
 }
 
 // setting returns a queue's argument, or else the value from its policy.

@@ -63,14 +63,11 @@ func sift(ch *amqp.Channel, q queue, count int64, choose func(brokers.Message) b
 	return ch.Nack(lastKept, true, true)
 }
 
-// defaultDeliveryLimit is how often a quorum queue of RabbitMQ 4 takes a message back.
-const defaultDeliveryLimit = 20
-
 // dropsOnReturn reports whether a message has used up the queue's delivery limit.
 func (q queue) dropsOnReturn(m amqp.Delivery) bool {
 	limit, set := q.setting("delivery-limit").(float64)
 	if !set {
-		limit = defaultDeliveryLimit
+		limit = brokers.DefaultDeliveryLimit
 	}
 	returns, _ := m.Headers["x-delivery-count"].(int64)
 	return q.Type == "quorum" && limit >= 0 && returns >= int64(limit)

@@ -58,6 +58,10 @@ func TestMain(m *testing.M) {
 		return
 	}
 	c := consumer{dial(cmp.Or(os.Getenv("ADDRESS"), "localhost"))}
+	if name == requeuer {
+		requeueOften(c)
+		return
+	}
 	if run, ok := sleepers[name]; ok {
 		run(c)
 		return

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/plan"
@@ -33,13 +34,8 @@ func (p *profiler) baseline(ctx context.Context) error {
 		return err
 	}
 	subscribed, learned := p.clock.Now(), p.supervisor.launcher.Learned()
-	if err := p.prober.lookEarly(ctx); err != nil {
+	if err := cmp.Or(p.describeSource(ctx), p.prober.lookEarly(ctx)); err != nil {
 		return err
-	}
-	if cursor, ok := p.source.(sources.Cursor); ok {
-		p.profile.Rhythm.FromLatest = cursor.FromLatest()
-		used, all := cursor.Partitions()
-		p.profile.Subscription.Partitions, p.profile.Subscription.Unread = used, all-used
 	}
 	w := timing.Baseline(p.profile, p.waiter.patience)
 	var err error
@@ -68,6 +64,23 @@ func (p *profiler) baseline(ctx context.Context) error {
 	p.profile.Process.Forks = program.Forked(subscribed)
 	err = p.lookAgain(ctx)
 	p.injector.end(p.trial)
+	return err
+}
+
+// describeSource notes how the program has set up its queue or its partitions.
+func (p *profiler) describeSource(ctx context.Context) (err error) {
+	if cursor, ok := p.source.(sources.Cursor); ok {
+		p.profile.Rhythm.FromLatest = cursor.FromLatest()
+		used, all := cursor.Partitions()
+		p.profile.Subscription.Partitions, p.profile.Subscription.Unread = used, all-used
+	}
+	if source, ok := p.source.(sources.Queue); ok {
+		_, err = p.source.Pending(ctx)
+		q, sub := source.Queue(), &p.profile.Subscription
+		if sub.NoTimeout = q.NoTimeout; q.DefaultLimit && !q.Forwards {
+			sub.DropsAfter = brokers.DefaultDeliveryLimit
+		}
+	}
 	return err
 }
 

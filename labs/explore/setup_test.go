@@ -3,6 +3,7 @@
 package explore
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -26,13 +27,14 @@ var onDelivery = labs.Strike{Moment: labs.Moment{Before: "delivery"}}
 // fakeBroker is a simulated broker in this process.
 type fakeBroker struct {
 	brokers.Control
-	address brokers.Address
-	adopted bool
+	address  brokers.Address
+	adopted  bool
+	provider string // default: embedded
 }
 
 func (b fakeBroker) Origin() brokers.Origin {
 	return brokers.Origin{
-		Product: "rabbitmq", Provider: "embedded", Address: b.address, Adopted: b.adopted,
+		Product: "rabbitmq", Provider: cmp.Or(b.provider, "embedded"), Address: b.address, Adopted: b.adopted,
 		Lacks: []brokers.Capability{brokers.Durable},
 	}
 }

@@ -67,6 +67,9 @@ func (s *skipper) review() {
 // foreignClock returns a server or a file that rules out a skip, or "". A worker would wait for minutes
 // without skips, so only a known expiry counts for a worker.
 func (s *skipper) foreignClock(r *ledger.Records) string {
+	if source := s.profile.Source; source.ChecksTime && (source.Jobs || r.Contact.Published) {
+		return "a broker that mqlab has not started"
+	}
 	if !s.profile.Source.Jobs {
 		return r.Clocks.Foreign()
 	}

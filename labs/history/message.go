@@ -10,6 +10,8 @@ type Message struct {
 	Trial      int    `json:"trial"`
 	Owed       int    `json:"owed,omitempty"` // copies that are in the queue or in the program's hands
 	Deliveries int    `json:"deliveries,omitempty"`
+	// Returns is the longest series of deliveries that the broker has marked as redelivered.
+	Returns int `json:"returns,omitempty"`
 	// Redelivered is set if the message was delivered both before and after its fault.
 	Redelivered bool   `json:"redelivered,omitempty"`
 	Ending      Ending `json:"ending,omitempty"`

@@ -60,6 +60,8 @@ type Traits struct {
 	Outlet bool `json:"outlet,omitempty"`
 	// Jobs is set if no proxy stands before the source. mqlab then sees deliveries, but no acks.
 	Jobs bool `json:"jobs,omitempty"`
+	// ChecksTime is set if the broker may refuse a message from a client whose clock is ahead.
+	ChecksTime bool `json:"checksTime,omitempty"`
 }
 
 // Jobs describes the queue of a source with the trait Jobs.
@@ -105,8 +107,11 @@ type Subscription struct {
 	Unread     int      `json:"unread,omitempty"`
 	Filters    []string `json:"filters,omitempty"` // with which the members of the group subscribe
 	// Lease and Silence are those of wire.Subscription.
-	Lease   time.Duration `json:"lease,omitempty"`
-	Silence time.Duration `json:"silence,omitempty"`
+	Lease     time.Duration `json:"lease,omitempty"`
+	Silence   time.Duration `json:"silence,omitempty"`
+	NoTimeout bool          `json:"noTimeout,omitempty"` // this broker does not enforce Lease
+	// DropsAfter is the number of redeliveries after which RabbitMQ 4 drops a message of this queue, or 0.
+	DropsAfter int `json:"dropsAfter,omitempty"`
 }
 
 // Rhythm describes when a program sends detached acks.

@@ -116,6 +116,7 @@ type Contact struct {
 	Reads        map[string]bool // all queues and topics that the program has subscribed to
 	Transacts    bool            // the program publishes and acknowledges in one transaction
 	Publisher    bool            // the program has prepared to publish
+	Published    bool            // and has done so
 	Filters      []string        // with which the members of the group have subscribed
 	Cuts         int             // how often a fault has broken the connections
 	Reconnect    time.Duration   // the longest time that an instance has taken to subscribe again after a cut

@@ -32,6 +32,7 @@ type Message struct {
 	work     map[string]bool // the names of the moments that have mentioned the message
 	id       string          // of the first delivery
 	coming   int             // the copies that mqlab has sent again and the proxy has not seen
+	returns  int             // the current series; see Returns
 	trace    trace
 	browser  *Instance // has read a copy of the message without a group
 	ownEvent bool      // the program has published the message itself
@@ -150,7 +151,10 @@ func (m *Message) deliver(d *wire.Delivery, to *Instance, fromTested bool) {
 	if hasPosition(d) {
 		m.Copies[d.At], m.partition = to, d.At.Partition
 	}
-	m.Deliveries++
+	if m.returns++; d.Redelivered != "true" {
+		m.returns = 0
+	}
+	m.Deliveries, m.Returns = m.Deliveries+1, max(m.Returns, m.returns)
 }
 
 func hasPosition(d *wire.Delivery) bool { return d.At != wire.Position{} }

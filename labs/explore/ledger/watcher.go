@@ -300,9 +300,11 @@ func (w Watcher) publishes(sent []wire.Publication) (events []wire.Publication, 
 	for _, p := range sent {
 		body := wire.Unzipped(p.Body)
 		numbers := w.mentioned(body, p.Labels)
-		if numbers == nil && w.ledger.Leftover != nil {
-			w.ledger.With(func(r *Records) { r.Contact.sent[sha256.Sum256(body)] = true })
-		}
+		w.ledger.With(func(r *Records) {
+			if r.Contact.Published = true; numbers == nil && w.ledger.Leftover != nil {
+				r.Contact.sent[sha256.Sum256(body)] = true
+			}
+		})
 		if exchange, _, _ := strings.Cut(p.To, "/"); w.ledger.Ignores(p.To) || w.ledger.Ignores(exchange) {
 			continue
 		}

@@ -87,6 +87,7 @@ func (b *broker) traits() history.Traits {
 	return history.Traits{
 		Name: b.dest.Name(), Noun: history.Word(b.dest.Kind()),
 		Requests: b.Scenario.Request() != "", Retries: b.Scenario.Test.Retry,
+		ChecksTime: b.Protocol.ChecksTime && b.Broker.Origin().Provider == "url", // mqlab's own brokers have no such limit
 	}
 }
 

@@ -3,6 +3,7 @@ package sources
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -47,12 +48,18 @@ func (q *queue) Pending(ctx context.Context) (Pending, error) {
 		q.latest, err = surveyor.Survey(ctx, q.dest)
 		return err
 	})
+	if q.Queue().Stream {
+		return Pending{}, history.Obstacle{Err: fmt.Errorf(
+			"%s is a stream, which mqlab cannot test because an ack does not remove a message; use a classic or quorum queue", q.dest.Name())}
+	}
 	pending := Pending{Messages: q.latest[q.dest.Name()].Messages > 0, Relayed: true}
 	if pending.Messages && q.Scenario.Request() != "" { // the ledger owes no event that the program has sent to itself
 		pending.Backlog = q.dest.Name()
 	}
 	return pending, err
 }
+
+func (q *queue) Queue() brokers.Queue { return q.latest[q.dest.Name()] }
 
 func (q *queue) Calibrate(ctx context.Context) error {
 	_, err := q.Pending(ctx)

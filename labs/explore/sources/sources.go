@@ -7,6 +7,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
@@ -93,6 +94,12 @@ type Creator interface {
 // Calibrator is a source that learns from the baseline run which of its parts fill up without a fault.
 type Calibrator interface {
 	Calibrate(ctx context.Context) error
+}
+
+// Queue is a source that the broker describes, whoever has declared it.
+type Queue interface {
+	// Queue returns the description as of the latest call to Pending.
+	Queue() brokers.Queue
 }
 
 // Cursor is a source with the trait Commits.
