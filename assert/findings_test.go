@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/history"
@@ -55,7 +56,7 @@ func TestEveryCauseHasAHistory(t *testing.T) {
 		erased, eventLost, redone, uncommitted, offsetTooLow, eventRepeated, crashLoop, deaf, hangs, unanswered,
 		circles, waiting, abandoned, overwritten, notShown, ackedUndone, lostWithMalformed, mixedFilters, effectMissed,
 		transientEvent, transientQueue, renamed, raced, retried, multiplied, postRepeated, objected, disconnected,
-		reordered, ghost, halfDone, copied, refusing, overran, neverReturned, parked, givenUp,
+		reordered, ghost, halfDone, copied, refusing, overran, neverReturned, parked, givenUp, deliveryLimit,
 	}
 	if defined := countCauses(t); defined != len(causes) {
 		t.Errorf("causes.go has %d causes, and this test has %d", defined, len(causes))
@@ -125,4 +126,12 @@ func FuzzFindings(f *testing.F) {
 			t.Errorf("%d findings for %d trials", len(findings), len(h.Trials))
 		}
 	})
+}
+
+func TestSlowConditionWithoutAConsumerTimeout(t *testing.T) {
+	p := &history.Profile{Subscription: history.Subscription{Lease: time.Hour, Silence: time.Minute, NoTimeout: true}}
+	const want = "a handler blocks the client's heartbeats for less than 1m"
+	if got := slowCondition(&history.Trial{Held: time.Hour}, overran, p); got != want {
+		t.Errorf("the condition is %q, want %q", got, want)
+	}
 }

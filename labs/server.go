@@ -14,6 +14,8 @@ type Server struct {
 	Name    string // the short form, such as redis; empty if the user gives the command
 	Port    int    // the port to which programs connect
 	Command string
+	// Settings follow the short forms postgres and redis, each as NAME=VALUE.
+	Settings string
 }
 
 // PortPlaceholder stands for a free port in the command of a server.
@@ -21,8 +23,14 @@ const PortPlaceholder = "{port}"
 
 // ParseServer reads a short form, or a text of the form PORT: COMMAND.
 func ParseServer(text string) (Server, error) {
-	if port := map[string]int{"redis": 6379, "postgres": 5432, "nats": 4222, "sqs": 9324}[text]; port != 0 {
-		return Server{Name: text, Port: port}, nil
+	name, settings, _ := strings.Cut(strings.TrimSpace(text), " ")
+	if port := map[string]int{"redis": 6379, "postgres": 5432, "nats": 4222, "sqs": 9324}[name]; port != 0 {
+		for setting := range strings.FieldsSeq(settings) {
+			if name != "postgres" && name != "redis" || strings.Index(setting, "=") < 1 {
+				return Server{}, fmt.Errorf("%s cannot take %q; postgres and redis take settings such as 'postgres wal_level=logical'", name, setting)
+			}
+		}
+		return Server{Name: name, Port: port, Settings: settings}, nil
 	}
 	number, command, _ := strings.Cut(text, ":")
 	port, err := strconv.ParseUint(strings.TrimSpace(number), 10, 16)

@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"sync/atomic"
 	"syscall"
+
+	"github.com/mqlab/mqlab/internal/freeport"
 )
 
 // Servers get ports below the kernel's default range. The kernel could give a port of that range to any other
@@ -39,6 +41,9 @@ func FreePorts(n int) (ports []int, err error) {
 
 // tryPort returns an error if a server could not have a port to itself. The machine may lack IPv6.
 func tryPort(port int) error {
+	if freeport.Reserved(port) {
+		return syscall.EADDRINUSE
+	}
 	if err := bind(syscall.AF_INET6, &syscall.SockaddrInet6{Port: port}); errors.Is(err, syscall.EADDRINUSE) {
 		return err
 	}

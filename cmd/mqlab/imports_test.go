@@ -80,6 +80,7 @@ func allowed() map[string][]string {
 		"mqlab/compose/database/databasetest": {"mqlab/compose/database", "mqlab/brokers/process"},
 
 		// The engine of mqlab test. The judge, package assert, may import none of labs/explore.
+		"mqlab/internal/freeport":          {}, // any package may import it
 		"mqlab/internal/operation":         {},
 		"mqlab/labs/explore/internal/harm": {"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/labs", "mqlab/labs/probe"},
 		"mqlab/labs/fault":                 {"mqlab/brokers", "mqlab/gate/moment", "mqlab/gate/wire"},
@@ -247,7 +248,7 @@ func checkImports(t *testing.T, p goPackage) {
 		t.Errorf("%s is not in the import graph", p.ImportPath)
 	}
 	for _, i := range p.Imports {
-		if strings.HasPrefix(i, "mqlab/") && !slices.Contains(may, place(i)) {
+		if strings.HasPrefix(i, "mqlab/") && i != "mqlab/internal/freeport" && !slices.Contains(may, place(i)) {
 			t.Errorf("%s imports %s", p.ImportPath, i)
 		}
 		first, _, _ := strings.Cut(i, "/")

@@ -28,7 +28,7 @@ const exampleTest = `  payments:
 func (a *app) initCommand() *cobra.Command {
 	var f testFlags
 	flags := f.flags()
-	c := &cobra.Command{Use: "init [FLAGS OF A TEST] [-- COMMAND...]", Short: "write a first " + configFile,
+	c := &cobra.Command{Use: "init [FLAGS OF A TEST] [-- COMMAND...]", DisableFlagsInUseLine: true, Short: "write a first " + configFile,
 		Long:    "init saves the flags and the command of a `mqlab test` in " + configFile + ". Without arguments, init writes\nan example to edit. init learns missing flags as test does. An existing file is never changed.",
 		Example: "  mqlab init\n  mqlab init --queue tasks --message 'task-{n}' --probe 'exec: cat done.txt' -- python3 consumer.py",
 	}

@@ -15,7 +15,7 @@ func (a *app) testCommand() *cobra.Command {
 	var f testFlags
 	var s suiteFlags
 	c := &cobra.Command{
-		Use: "test --message BODY [--queue QUEUE] [--probe PROBE] -- COMMAND...", Short: "take your consumer or service through the hazards of production and report whether it is safe",
+		Use: "test --message BODY [--queue QUEUE] [--probe PROBE] [flags] -- COMMAND...", Short: "take your consumer or service through the hazards of production and report whether it is safe",
 		Long: "test runs an unmodified program behind a proxy: first a baseline run, then a series of faults, each\nwith new messages. " +
 			"After each fault, test restarts the program and checks that every message was\nhandled exactly once. The queue and the database are not reset.\n\n" +
 			"Without --queue or --topic, test learns the broker and the subscription from the program. Without --probe,\n" +

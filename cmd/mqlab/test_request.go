@@ -36,7 +36,8 @@ func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
 	s.StringArrayVar(&r.mocks, "mock", nil, "stand in for the HTTP service `HOST[:PORT][=FILE]`, with or without TLS; "+
 		"the answer is 200 with {} or FILE, and --probe mock lists the requests that were carried out")
 	s.StringArrayVar(&r.servers, "server", nil, "run a `SERVER` during the test: redis, postgres, nats, sqs, or "+
-		"'PORT: COMMAND'; {port} in COMMAND is replaced by a free port, to which mqlab leads the connections to PORT")
+		"'PORT: COMMAND'; {port} in COMMAND is replaced by a free port, to which mqlab leads the connections to PORT; "+
+		"postgres and redis take settings, as in 'postgres wal_level=logical'")
 	s.StringArrayVar(&r.reach, "reach", nil,
 		"let the worker of a job queue connect to `HOST:PORT` or a Unix socket; mqlab refuses all servers that no flag names")
 	s.DurationVar(&r.wait, "wait", 0, "the longest wait for a lease (default: 24h of skipped time, or 2m of real time)")

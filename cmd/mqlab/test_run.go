@@ -16,6 +16,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
 	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/internal/freeport"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore"
@@ -46,6 +47,7 @@ func (a *app) runTest(ctx context.Context, f *testFlags, out io.Writer) (*report
 	for _, file := range []string{history.File, report.TestFile} {
 		os.Remove(filepath.Join(dir, file)) //nolint:errcheck // there may be no such file
 	}
+	freeport.ReserveMentioned(f.request) // before the broker takes its ports
 	r, done, err := p.Take(ctx, l)
 	if err != nil {
 		return nil, environment(err)

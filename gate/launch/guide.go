@@ -12,7 +12,7 @@ import (
 func (f *Fence) Guide(ctx context.Context, t *tracer.Options) (done func()) {
 	r := relay.New(ctx, nil)
 	r.Way, t.Relay = f.Way, r.Open
-	t.Route = func(to tracer.Destination) tracer.Route { return f.route(to) }
+	t.Route = func(to tracer.Destination) tracer.Route { return f.longWay(f.route(to)) }
 	t.RouteSocket = t.Route
 	t.Greet = func(tracer.Destination, []byte) bool { return true }
 	return r.Close
@@ -59,5 +59,11 @@ func (l *Launcher) enclose(t *tracer.Options, i *instance) {
 		return r
 	}
 	t.RouteSocket = t.Route
-	t.Greet = func(to tracer.Destination, data []byte) bool { return !to.Routed && settled(to) || greet(to, data) }
+	t.Greet = func(to tracer.Destination, data []byte) bool {
+		if f.diverts(to, data) {
+			l.learn()
+			return false
+		}
+		return !to.Routed && settled(to) || greet(to, data)
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/internal/freeport"
 )
 
 // ports knows which instance has bound a TCP port. In production each instance has its own host.
@@ -14,6 +15,7 @@ type ports struct {
 
 // claim returns port, or a free port if another running instance has bound port.
 func (p *ports) claim(by *instance, port uint16) uint16 {
+	freeport.Reserve(int(port))
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if owner := p.owners[port]; owner == nil || owner == by || owner.ended() {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/freeport"
 )
 
 const (
@@ -48,7 +49,7 @@ type Server struct {
 
 // Listen opens the server on 127.0.0.1. The caller must call Close.
 func (s *Server) Listen(ctx context.Context) (err error) {
-	if s.listener, err = new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0"); err != nil {
+	if s.listener, err = freeport.Listen(ctx); err != nil {
 		return fmt.Errorf("open the mock of %s: %w", s.Service, err)
 	}
 	ctx, s.stop = context.WithCancel(ctx)

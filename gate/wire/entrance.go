@@ -5,6 +5,8 @@ import (
 	"context"
 	"fmt"
 	"net"
+
+	"github.com/mqlab/mqlab/internal/freeport"
 )
 
 // Entrance is a set of ports that only a single instance of the program uses. The connections
@@ -37,7 +39,7 @@ func (e *Entrance) Port(ctx context.Context, other int) (int, error) {
 		}
 	}
 	if e.ways[server] == nil {
-		ln, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
+		ln, err := freeport.Listen(ctx)
 		if err != nil {
 			return 0, fmt.Errorf("open a proxy before %s: %w", server, err)
 		}

@@ -15,6 +15,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/mqlab/mqlab/internal/freeport"
 )
 
 // drainEvery is the pause between two checks for unread bytes.
@@ -57,11 +59,13 @@ func Listen(ctx context.Context, p Protocol, broker *url.URL, w Watcher) (*Proxy
 }
 
 // ListenAt is Listen with another preferred port. Port 0 means any free port.
-func ListenAt(ctx context.Context, port int, p Protocol, broker *url.URL, w Watcher) (*Proxy, error) {
-	var lc net.ListenConfig
-	ln, err := lc.Listen(ctx, "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
-	if err != nil {
-		ln, err = lc.Listen(ctx, "tcp", "127.0.0.1:0")
+func ListenAt(ctx context.Context, port int, p Protocol, broker *url.URL, w Watcher) (_ *Proxy, err error) {
+	var ln net.Listener
+	if port != 0 {
+		ln, err = new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
+	}
+	if ln == nil {
+		ln, err = freeport.Listen(ctx)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("open a proxy before the broker: %w", err)
@@ -103,9 +107,8 @@ func (x *Proxy) through(ctx context.Context, server string) (int, error) {
 	defer x.mu.Unlock()
 	ln := x.ways[server]
 	if ln == nil {
-		var lc net.ListenConfig
 		var err error
-		if ln, err = lc.Listen(ctx, "tcp", "127.0.0.1:0"); err != nil {
+		if ln, err = freeport.Listen(ctx); err != nil {
 			return 0, fmt.Errorf("open a proxy before %s: %w", server, err)
 		}
 		x.ways[server] = ln

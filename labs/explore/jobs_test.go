@@ -177,3 +177,12 @@ func TestMalformedJobCirclesInRealTime(t *testing.T) {
 	test.Lab.Scenario.Test.Wait, test.Lab.Scenario.Test.RealTime = source.Duration(6*time.Second), true
 	expect(t, test, notSafe).expectCauses(t, workers["worker-circles"].cause)
 }
+
+func TestWorkerWithAPassword(t *testing.T) {
+	t.Parallel()
+	test := newWorkerTest(t, "worker-idempotent")
+	sc := &test.Lab.Scenario
+	sc.Test.Servers, sc.Test.Env = []string{"redis"}, append(sc.Test.Env, "REDIS=127.0.0.1:6379", "LOGIN=app")
+	sc.Send, test.Setup.Choice.Only = `redis-cli RPUSH jobs '{"id": "order-{n}"}'`, []string{"on delivery"}
+	expect(t, test, safe)
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/freeport"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/caller"
 	"github.com/mqlab/mqlab/labs/explore/sources"
@@ -55,6 +56,8 @@ func (t *Test) Run(ctx context.Context) (*Result, error) {
 
 // perform runs the test's servers and the engine on this machine. command is the program's command line.
 func (t *Test) perform(ctx context.Context, command []string, reserve func(int64) (int64, error)) (*Result, error) {
+	test := t.Lab.Scenario.Test
+	freeport.ReserveMentioned(slices.Concat(command, os.Environ(), test.Env, test.Probes(), []string{test.Request})...)
 	around := surround(&t.Lab.Scenario)
 	defer around.Stop()
 	ctx, sc, err := around.start(ctx, t.Lab.Scenario)

@@ -137,7 +137,7 @@ type jobQueue struct {
 }
 
 func openJobQueue() jobQueue {
-	return jobQueue{redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS"), MaxRetries: -1}), context.Background(), lease}
+	return jobQueue{redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS"), Username: os.Getenv("LOGIN"), Password: os.Getenv("LOGIN"), MaxRetries: -1}), context.Background(), lease}
 }
 
 const fetchJob = `-- Fetch a job

@@ -34,7 +34,10 @@ func postgres(k kitchen) (recipe, error) {
 	}
 	// Shared memory in the folder is removed with the folder, even after a kill.
 	server := as + quote(filepath.Join(filepath.Dir(initdb), "postgres"))
-	const options = " -D data -F -c dynamic_shared_memory_type=mmap"
+	options := " -D data -F -c dynamic_shared_memory_type=mmap"
+	for _, setting := range k.settings {
+		options += " -c " + quote(setting)
+	}
 	return recipe{
 		command: as + quote(initdb) + " --no-sync --wal-segsize=1 --auth=trust --username=postgres --encoding=UTF8 --locale=C data && " +
 			"printf %s " + quote(creation(accounts(texts))) + " | " + server + " --single" + options + " postgres && " +

@@ -20,14 +20,16 @@ type recipe struct {
 	env        []string    // for the programs, where the user has not set the variable
 	otherPorts []int       // these ports lead to the server too
 	ready      func() bool // nil if an open port suffices
+	anyLogin   bool        // see relayLogins
 }
 
 // kitchen is what a short form may use.
 type kitchen struct {
-	dir  string // an empty folder, in which the command runs
-	port int
-	env  []string
-	test *labs.Test
+	dir      string // an empty folder, in which the command runs
+	port     int
+	env      []string
+	test     *labs.Test
+	settings []string // each NAME=VALUE
 }
 
 func (g *Group) recipeFor(s labs.Server, test *labs.Test) (r recipe, err error) {
@@ -35,21 +37,13 @@ func (g *Group) recipeFor(s labs.Server, test *labs.Test) (r recipe, err error) 
 	if write == nil {
 		return recipe{command: s.Command}, nil
 	}
-	k := kitchen{port: s.Port, env: g.environ(test), test: test}
+	k := kitchen{port: s.Port, env: g.environ(test), test: test, settings: strings.Fields(s.Settings)}
 	if k.dir, err = g.dataFolder(); err != nil {
 		return r, fmt.Errorf("create a folder for %s: %w", s.Name, err)
 	}
 	r, err = write(k)
 	r.command = "cd " + quote(k.dir) + " && " + r.command
 	return r, err
-}
-
-func redis(kitchen) (recipe, error) {
-	path := installed("redis-server", "valkey-server")
-	if path == "" {
-		return recipe{}, missing("redis-server", "apt install redis-server, or brew install redis")
-	}
-	return recipe{command: "exec " + quote(path) + " --bind 127.0.0.1 --port {port} --save ''"}, nil
 }
 
 func nats(kitchen) (recipe, error) {

@@ -98,12 +98,21 @@ func (g *Group) serve(ctx context.Context, wanted labs.Server, test *labs.Test) 
 		return fmt.Errorf("start the server for port %d: %w", s.port, err)
 	}
 	g.servers, g.env = append(g.servers, s), append(g.env, unset(s.env, g.environ(test))...)
-	if g.Fence != nil {
-		for _, port := range slices.Concat(s.otherPorts, []int{s.port}) {
-			if port == s.port || !slices.ContainsFunc(g.servers, func(other *server) bool { return other.port == port }) {
-				g.Fence.Lead(uint16(port), uint16(s.listen))
-			}
+	return g.lead(ctx, s)
+}
+
+// lead makes the ports that programs expect end at a server.
+func (g *Group) lead(ctx context.Context, s *server) error {
+	if g.Fence == nil {
+		return nil
+	}
+	for _, port := range slices.Concat(s.otherPorts, []int{s.port}) {
+		if port == s.port || !slices.ContainsFunc(g.servers, func(other *server) bool { return other.port == port }) {
+			g.Fence.Lead(uint16(port), uint16(s.listen))
 		}
+	}
+	if s.anyLogin {
+		return g.relayLogins(ctx, s.listen)
 	}
 	return nil
 }

@@ -29,6 +29,8 @@ type forms struct {
 	inArgument []*regexp.Regexp
 	harmless   *regexp.Regexp // the name of a key that is no secret
 	username   *regexp.Regexp // the first group is the name of a user or a database
+	address    *regexp.Regexp // a variable or a flag with a URL; the groups are its name and the path
+	words      *regexp.Regexp // a part of a path that a person has chosen
 	standIn    *regexp.Regexp // a reference to a variable, or a statement's parameter
 }
 
@@ -39,7 +41,8 @@ func newForms() forms {
 			user+`((?:[^\s/@'",]*[^\s/@'",\d#][^\s/@'",]*)?/[^\s@'",]*)@`, // a slash, but not after a port
 			`(?:postgres\w*|amqps?|rediss?|mysql|mongodb[+\w]*)`+user+`([^\s@?'",]+)@`,
 			`https?://([^\s:/@'",]+)@`,
-			`\w:([^\s'"]+)@(?:tcp|unix)\(`, // a MySQL address in Go
+			`\w:([^\s'"]+)@(?:tcp|unix)\(`,                      // a MySQL address in Go
+			`/(?:services/T\w+/B\w+|api/webhooks/\d+)/([\w-]+)`, // the webhooks of Slack and Discord
 			`[?&;](?:key|sig|[\w-]*signature)=`+word,
 			`\b(?:bearer|authorization[=:] ?basic) `+word,
 			`(?:--login`+gap+`|login[=:] ?['"]?)[^\s:'"]*:([^\s'"]+)`,
@@ -57,6 +60,8 @@ func newForms() forms {
 		),
 		harmless: regexp.MustCompile(`(?i)(routing|binding|partition|message|idempotency|dedupe?|primary)_key=`),
 		username: regexp.MustCompile(`(?:(?:USER|USERNAME|_DB|DATABASE|DB_NAME)=|://)([\w-]+)(?:$|[:@])`),
+		address:  regexp.MustCompile(`([\w.-]+)[=\x00]https?://[^/\s\x00]+/([^\s?#'",\x00]+)`),
+		words:    regexp.MustCompile(`^(([A-Z]?[a-z]{2,15}|v\d+)([A-Z][a-z]{2,15})*([_.:-]|$))+$`),
 		standIn:  regexp.MustCompile(`^(\$\{(env|broker)\.|(\$[\d#]+|\$\{?[A-Z_]+\}?|\?|%s)\)*$)`),
 	}
 }
@@ -72,6 +77,7 @@ func compile(patterns ...string) (all []*regexp.Regexp) {
 // program's whole output.
 var hints = []string{
 	"@", "pass", "pw", "secret", "token", "credential", "cookie", "auth", "key", "sig", "bearer", "login", "-u",
+	"/services/", "/webhooks/",
 }
 
 // span is the place of a secret in a text.
@@ -95,6 +101,20 @@ func (f forms) find(text string) (spans []span) {
 		at += len(line)
 	}
 	return spans
+}
+
+// inPath returns the tokens in the path of a URL that a setting holds. Anyone who knows the address of a webhook
+// can use it, so there even a short token counts.
+func (f forms) inPath(setting string) (tokens []string) {
+	for _, m := range f.address.FindAllStringSubmatch(setting, -1) {
+		least := 20
+		if strings.Contains(strings.ToLower(m[1]), "hook") {
+			least = 8
+		}
+		plain := func(part string) bool { return len(part) < least || f.words.MatchString(part) }
+		tokens = append(tokens, slices.DeleteFunc(strings.Split(m[2], "/"), plain)...)
+	}
+	return tokens
 }
 
 // standsIn reports whether a value only stands for a later value, as a template for messages does.

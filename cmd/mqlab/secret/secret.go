@@ -109,6 +109,9 @@ func (f *Filter) collect(previous, text string) {
 			}
 		}
 	}
+	for _, token := range f.inPath(previous + "\x00" + text) {
+		f.add("", token)
+	}
 	for _, s := range f.find(text) {
 		f.add("", text[s.from:s.to])
 	}

@@ -110,3 +110,19 @@ func TestEverySettingIsReferred(t *testing.T) {
 		}
 	}
 }
+
+func TestTokenInAPath(t *testing.T) {
+	filter := secret.New([]string{
+		"ALERT_WEBHOOK_URL=https://chat.example/hooks/k3Yq8xw2", "--ping", "https://ping.example/5f1c9e0a7b3d4c2e8f6a1b0c",
+		"WEBHOOK=https://shop.example/v1/payment-notifications/orderWasPaid",
+	})
+	for text, want := range map[string]string{
+		"POST /hooks/k3Yq8xw2": "POST /hooks/REDACTED", "before POST /hooks/k#Yq#xw#": "before POST /hooks/REDACTED",
+		"GET /5f1c9e0a7b3d4c2e8f6a1b0c": "GET /REDACTED", "POST /services/T01/B02/inTheCode": "POST /services/T01/B02/REDACTED",
+		"POST /v1/payment-notifications/orderWasPaid": "POST /v1/payment-notifications/orderWasPaid",
+	} {
+		if got := filter.Hide(text); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

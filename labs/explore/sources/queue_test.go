@@ -1,6 +1,8 @@
 package sources
 
 import (
+	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -38,5 +40,19 @@ func TestLocate(t *testing.T) {
 				t.Errorf("the message waits in %+v, want %+v", got, c.want)
 			}
 		})
+	}
+}
+
+// streams is a broker whose queues are all streams.
+type streams struct{ brokers.Inspector }
+
+func (streams) Survey(_ context.Context, d brokers.Destination) (map[string]brokers.Queue, error) {
+	return map[string]brokers.Queue{d.Queue: {Stream: true}}, nil
+}
+
+func TestStreamIsRefused(t *testing.T) {
+	q := &queue{broker: &broker{dest: brokers.Destination{Queue: "orders"}, inspector: streams{}}}
+	if _, err := q.Pending(t.Context()); !errors.As(err, &history.Obstacle{}) {
+		t.Errorf("the error is %v", err)
 	}
 }
