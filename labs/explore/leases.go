@@ -146,6 +146,9 @@ func (w *wait) nextSkip(st ledger.State) time.Duration {
 	if o.stepped.IsZero() || st.Fetched.After(o.fetched) && o.resets < max(timing.Circling, w.window.Deliveries) {
 		o.fetched, o.stepped, o.resets = st.Fetched, now, o.resets+1
 	}
+	if w.barren >= timing.CrashLoop && !st.Fetched.After(w.began) { // each small skip would cost a start
+		return timing.BeforeStart(w.barren)
+	}
 	return min(timing.Skip(now.Sub(o.stepped)), timing.NearLease(w.profile, now.Sub(o.began)))
 }
 

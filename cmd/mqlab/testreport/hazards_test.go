@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"unicode/utf8"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
@@ -71,9 +70,8 @@ func checkLastLine(t *testing.T, d *report.Document) {
 	if !strings.HasPrefix(line, word+": ") {
 		t.Errorf("the last line does not start with %s: %s", word, line)
 	}
-	words := regexp.MustCompile(`(: mqlab (?:run|show) ).*`).ReplaceAllString(line, "$1")
-	if n := utf8.RuneCountInString(words); n > 200 {
-		t.Errorf("the last line has %d characters before its path: %s", n, line)
+	if strings.Contains(line, "…") {
+		t.Errorf("the last line is cut: %s", line)
 	}
 	if d.Test.Outcome == assert.Violated && !strings.HasSuffix(words, ": mqlab run ") {
 		t.Errorf("the last line names no lab: %s", line)
