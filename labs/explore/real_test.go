@@ -149,7 +149,7 @@ func TestMomentsNameTheirInstance(t *testing.T) {
 	r := replay(t, newTest(t, "appends"), labs.Strike{Moment: onDelivery.Moment, How: labs.HowFreeze})
 	var writers []int
 	for _, m := range r.History.Trials[1].Timeline.Moments {
-		if m.Status == "changed" && m.Message != "" {
+		if m.Status == "changed" && m.Message == r.findings[1].Messages[0].ID {
 			writers = append(writers, m.Instance)
 		}
 	}

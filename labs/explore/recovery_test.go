@@ -14,6 +14,7 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // inBackground calls f every so often until the process ends.
@@ -84,7 +85,7 @@ func TestChangelogIsNotAwaited(t *testing.T) {
 // A second copy makes the program do the work again from memory, a moment later or never. The hazard resend is
 // a condition, and a later fault of the hazard instances stops the program.
 func TestConditionMustFailAlone(t *testing.T) {
-	for delay, want := range map[time.Duration]assert.Outcome{700 * time.Millisecond: notSafe, time.Hour: safe} {
+	for delay, want := range map[time.Duration]assert.Outcome{10 * time.Second: notSafe, time.Hour: safe} {
 		t.Run(delay.String(), func(t *testing.T) {
 			w := &world{}
 			w.handle = func(p *fakeProcess, id string) {
@@ -100,6 +101,7 @@ func TestConditionMustFailAlone(t *testing.T) {
 			}
 			inWorld(t, w, func(t *testing.T, e *Engine) {
 				e.Setup.Choice = history.Choice{Strict: []fault.Hazard{fault.Instances}, Only: []string{"sent twice", "during steady traffic"}}
+				e.Scenario.Settle = source.Duration(15 * time.Second)
 				run(t, e).expect(t, want)
 			})
 		})
