@@ -3,6 +3,7 @@ package explore
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate/wire"
@@ -35,6 +36,10 @@ func temporaryStore(t *labs.Test) string {
 
 // check refuses foreign messages whose work would vanish, and warns of any others.
 func (b *backlog) check(ctx context.Context) error {
+	if reach := b.leftovers.scenario.Test.Reach; len(reach) > 0 {
+		b.progress(Progress{Phase: Warning, Name: "mqlab cannot look for waiting jobs on " + strings.Join(reach, ", ") +
+			". If the worker's queue is there, the worker is about to take them all"})
+	}
 	waiting, foreign, err := b.inspect(ctx, b.leftovers.include)
 	if err != nil || !foreign {
 		return err
