@@ -2,7 +2,6 @@ package probe
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/hex"
 	"regexp"
 	"slices"
@@ -69,16 +68,39 @@ func (m *Matcher) occurrences(text []byte) (found []string) {
 			}
 		}
 	}
-	for digits := range bytes.FieldsFuncSeq(text, func(r rune) bool { return r < '0' || r > '9' }) {
-		width := cmp.Or(m.width, len(digits))
-		for ; len(digits) >= width; digits = digits[1:] {
-			if m.numbers[string(digits[:width])] {
-				found = append(found, string(digits[:width]))
-				break
-			}
+	for start := 0; start < len(text); start++ {
+		end := start
+		for end < len(text) && text[end] >= '0' && text[end] <= '9' {
+			end++
 		}
+		if n := m.numberIn(text[:end], start); n != "" {
+			found = append(found, n)
+		}
+		start = end
 	}
 	return found
+}
+
+// escape matches an escaped character at the end of a text: in a URL, perhaps encoded twice, in a
+// mail, or in a string literal.
+var escape = lazy(`((%|%25|=|\\x)[[:xdigit:]]{2}|\\u[[:xdigit:]]{4}|\\U[[:xdigit:]]{8}|\\[0-7]{3})$`)
+
+const longestEscape = len(`\U0001f600`)
+
+// numberIn returns the known number in the digits text[start:], or "". The first digits may belong
+// to an escape, as in Order%20123.
+func (m *Matcher) numberIn(text []byte, start int) string {
+	for i := start; m.width > 0 && i+m.width <= len(text); i++ {
+		if n := text[i : i+m.width]; m.numbers[string(n)] {
+			return string(n)
+		}
+	}
+	for i := start; i < min(len(text), start+longestEscape); i++ {
+		if m.numbers[string(text[i:])] && (i == start || escape().Match(text[max(0, i-longestEscape):i])) {
+			return string(text[i:])
+		}
+	}
+	return ""
 }
 
 func distinct(numbers []string) []string {

@@ -16,11 +16,16 @@ func TestCount(t *testing.T) {
 		template, rows string
 		want           map[string]int
 	}{
-		"a row for each time":        {"o-{n}", "o-A\no-B\nA", map[string]int{a: 2, b: 1}},
-		"a record names it twice":    {"o-{n}", `{"id": A, "key": "o-A"}`, map[string]int{a: 1}},
-		"a list on a single line":    {"o-{n}", "o-A o-B o-A", map[string]int{a: 2, b: 1}},
-		"a part of a longer number":  {"o-{n}", "7A A0", map[string]int{}},
-		"a template that has digits": {"000{n}", "000A", map[string]int{a: 1}},
+		"a row for each time":             {"o-{n}", "o-A\no-B\nA", map[string]int{a: 2, b: 1}},
+		"a record names it twice":         {"o-{n}", `{"id": A, "key": "o-A"}`, map[string]int{a: 1}},
+		"a list on a single line":         {"o-{n}", "o-A o-B o-A", map[string]int{a: 2, b: 1}},
+		"a part of a longer number":       {"o-{n}", "7A A0", map[string]int{}},
+		"after an escape in a URL":        {"{n}", "Order%20A\n%22A%22\n%c2%a0A\n%2520A", map[string]int{a: 4}},
+		"after an escape in a string":     {"{n}", "\\u0022A\n\\u00a0A\n\\x20A\n\\042A", map[string]int{a: 4}},
+		"after an escape in a mail":       {"{n}", "Order=20A", map[string]int{a: 1}},
+		"after a sign that is no escape":  {"{n}", "%A\nid=A", map[string]int{a: 2}},
+		"a longer number after an escape": {"{n}", "%207A \\u00227A", map[string]int{}},
+		"a template that has digits":      {"000{n}", "000A", map[string]int{a: 1}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := NewMatcher(&labs.Scenario{Message: c.template})
