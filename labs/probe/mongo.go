@@ -104,8 +104,11 @@ func (c mongoCall) query(ctx context.Context, db *mongo.Database) (documents []b
 // rows returns a document as a row. Only the user's projection or pipeline can change that: a field
 // named times gives the count, and a projection of a single array gives a row for each element.
 func (c mongoCall) rows(document bson.D) (rows []string, err error) {
-	if times := field(document, "times"); times != nil && (c.method != "find" || field(c.arg(1), "times") != nil) {
-		return repeated(bsonText(document), bsonText(times), "1")
+	for _, f := range document {
+		asked := c.method != "find" || field(c.arg(1), f.Key) != nil
+		if isTimes(f.Key) && f.Value != nil && asked {
+			return repeated(bsonText(document), bsonText(f.Value), "1")
+		}
 	}
 	fields := slices.DeleteFunc(slices.Clone(document), func(f bson.E) bool { return f.Key == "_id" })
 	if c.method != "find" || !c.projectsOneField() {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -100,11 +101,28 @@ func missing(err error) bool {
 		errors.Is(err, &mysql.MySQLError{Number: mysqlNoSuchTable})
 }
 
-// scan returns the first column, repeated as often as a column named times says.
+// findColumns returns the index of the column named times, or -1, and of the first other column.
+func findColumns(names []string) (times, message int, err error) {
+	times = slices.IndexFunc(names, isTimes)
+	message = slices.IndexFunc(names, func(name string) bool { return !isTimes(name) })
+	switch {
+	case slices.ContainsFunc(names[times+1:], isTimes):
+		err = errors.New("the query has several columns named times; select only one")
+	case message < 0:
+		err = errors.New("the query needs a column with the message's number, as in SELECT id, balance / 100 AS times")
+	}
+	return times, message, err
+}
+
+// scan returns the message's column, repeated as often as a column named times says.
 func scan(found *sql.Rows) (rows []string, err error) {
 	names, err := found.Columns()
 	if err != nil {
 		return nil, err
+	}
+	times, message, err := findColumns(names)
+	if err != nil {
+		return nil, cmp.Or(drain(found), err)
 	}
 	for found.Next() {
 		values := make([]any, len(names))
@@ -115,15 +133,22 @@ func scan(found *sql.Rows) (rows []string, err error) {
 		if err := found.Scan(into...); err != nil {
 			return nil, err
 		}
-		row := []string{textOf(values[0])}
-		if len(values) > 1 && names[1] == "times" {
-			if row, err = repeated(row[0], textOf(values[1]), "1"); err != nil {
+		row := []string{textOf(values[message])}
+		if times >= 0 {
+			if row, err = repeated(row[0], textOf(values[times]), "1"); err != nil {
 				return nil, err
 			}
 		}
 		rows = append(rows, row...)
 	}
 	return rows, found.Err()
+}
+
+// drain returns the error of a statement, which some drivers report only after its last row.
+func drain(found *sql.Rows) error {
+	for found.Next() {
+	}
+	return found.Err()
 }
 
 // textOf returns a column's value in a form that shows a message's number.

@@ -117,6 +117,7 @@ func TestProbeMongo(t *testing.T) {
 		"db.paid.find()": {2, 1}, "paid.find({amount: {$gt: 1}})": {1, 0}, "paid.find({}, {n: 1})": {1, 0},
 		"accounts.find({}, {entries: 1})": {2, 0}, `getCollection("paid").find({amount: 0})`: {0, 0},
 		`paid.aggregate([{$match: {amount: 200}}, {$project: {times: {$divide: ["$amount", 100]}}}])`: {2, 0},
+		`paid.find({amount: 200}, {Times: {$divide: ["$amount", 100]}})`:                              {2, 0},
 	})
 }
 
@@ -173,4 +174,22 @@ func FuzzQueries(f *testing.F) {
 			t.Errorf("an incomplete command: %+v", q)
 		}
 	})
+}
+
+func TestTimesIsAnyColumnInAnyCase(t *testing.T) {
+	at := t.TempDir() + "/shop.db"
+	seed(t, at, "CREATE TABLE accounts (id, balance); INSERT INTO accounts VALUES ({A}, 200), ({B}, 0)")
+	shows(t, at, map[string][2]int{
+		"SELECT id, balance, balance / 100 AS times FROM accounts": {2, 0},
+		"SELECT id, balance / 100 AS TIMES FROM accounts":          {2, 0},
+		"SELECT balance / 100 AS times, id FROM accounts":          {2, 0},
+	})
+	for query, want := range map[string]string{
+		"SELECT balance AS times FROM accounts":           "a column with the message's number",
+		"SELECT id, 1 AS times, 2 AS Times FROM accounts": "several columns",
+	} {
+		if _, err := read(t, at+": "+query); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v; want %q", query, err, want)
+		}
+	}
 }

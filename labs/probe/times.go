@@ -8,6 +8,8 @@ import (
 	"strings"
 )
 
+func isTimes(name string) bool { return strings.EqualFold(name, "times") }
+
 // repeated returns a row as often as an amount fits into a total. It serves programs that keep
 // totals instead of rows.
 func repeated(row, total, amount string) ([]string, error) {
