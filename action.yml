@@ -23,7 +23,7 @@ runs:
         BROKERS: ${{ inputs.brokers }}
     # actions/cache alone would save nothing after a verdict of NOT SAFE.
     - id: cache
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v5
       with:
         path: ${{ steps.mqlab.outputs.folder }}
         key: ${{ steps.mqlab.outputs.key }}
@@ -32,7 +32,7 @@ runs:
       env:
         BROKERS: ${{ inputs.brokers }}
     - if: steps.cache.outputs.cache-hit != 'true'
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v5
       with:
         path: ${{ steps.mqlab.outputs.folder }}
         key: ${{ steps.mqlab.outputs.key }}
@@ -43,7 +43,7 @@ runs:
         BROKERS: ${{ inputs.brokers }}
         ARGUMENTS: ${{ inputs.arguments }}
     - if: always()
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.artifact }}
         path: ${{ inputs.working-directory }}/mqlab-report

@@ -32,7 +32,7 @@ trap '"${binaries[new]}" broker down >&2; rm -rf "$work"' EXIT
 "${binaries[old]}" broker up rabbitmq --broker native >&2 # a newer binary reads an older binary's state
 sed -n '/^```python/,/^```$/{/^```/!p}' "$manual" >consumer.py
 python=$(python3 -c 'import sys; print(sys.executable)') # skips the wrapper of a version manager
-[[ $* != *test* ]] || "$python" -m pip install --quiet --target . pika >&2
+[[ $* != *test* ]] || "$python" -m pip install --quiet --target . 'pika<2' >&2
 
 # Each job takes a binary, and fails unless the binary gives the expected result.
 job_start() { "$1" version; }
