@@ -68,7 +68,7 @@ func (p *Provider) anyEngine(ctx context.Context) (*engine, error) {
 	ctx, cancel := context.WithTimeout(ctx, quickTimeout)
 	defer cancel()
 	noReaper := configure()
-	cli, err := connectEngine(ctx, os.Getenv(envEngine))
+	cli, err := findEngine(ctx)
 	if err != nil {
 		if time.Since(start) > 2*compose.AutoTimeout {
 			p.silent = err
@@ -83,7 +83,7 @@ func (p *Provider) anyEngine(ctx context.Context) (*engine, error) {
 }
 
 // connectEngine connects to the engine at host. If host is empty, testcontainers tries the
-// Docker context, the default socket and the rootless sockets.
+// default socket and the rootless sockets.
 func connectEngine(ctx context.Context, host string) (*client.Client, error) {
 	if strings.HasPrefix(host, "ssh:") {
 		return nil, fmt.Errorf("mqlab cannot reach the container engine at %s; forward its socket with ssh -L", host)
