@@ -45,10 +45,11 @@ func allowed() map[string][]string {
 		"mqlab/docs/examples":            {},
 		"mqlab/docs/examples/payment":    {},
 		"mqlab/docs/examples/sms":        {},
+		"mqlab/internal/jsonsize":        {},
 		"mqlab/expected":                 {},
 		"mqlab/labs":                     {"mqlab/gate", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/brokers", "mqlab/brokers/process", "mqlab/labs/fault", "mqlab/labs/source"},
 		"mqlab/labs/source":              {"mqlab/gate"},
-		"mqlab/labs/evidence":            {"mqlab/labs", "mqlab/labs/source", "mqlab/brokers"},
+		"mqlab/labs/evidence":            {"mqlab/labs", "mqlab/labs/source", "mqlab/brokers", "mqlab/internal/jsonsize"},
 		"mqlab/labs/runner":              {"mqlab/labs", "mqlab/labs/evidence", "mqlab/gate", "mqlab/brokers", "mqlab/brokers/process"},
 		"mqlab/assert":                   {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/expected", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/gate/moment"},
 		"mqlab/compose":                  {"mqlab/brokers", "mqlab/brokers/process", "mqlab/brokers/standin"},
@@ -87,7 +88,7 @@ func allowed() map[string][]string {
 		"mqlab/labs/explore/timing":        {"mqlab/labs/history"},
 		"mqlab/labs/history": {
 			"mqlab/brokers", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/evidence",
-			"mqlab/labs/fault", "mqlab/labs/source",
+			"mqlab/labs/fault", "mqlab/labs/source", "mqlab/internal/jsonsize",
 		},
 		"mqlab/labs/explore/plan": {
 			"mqlab/brokers", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/fault",
@@ -110,7 +111,7 @@ func allowed() map[string][]string {
 			"mqlab/labs/explore/internal/harm",
 		},
 		"mqlab/cmd/mqlab/report": {
-			"mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source",
+			"mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source", "mqlab/internal/jsonsize",
 		},
 		"mqlab/cmd/mqlab/testreport": {
 			"mqlab/assert", "mqlab/gate/launch", "mqlab/labs", "mqlab/labs/evidence",

@@ -3,7 +3,6 @@ package evidence
 import (
 	"bytes"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mqlab/mqlab/internal/jsonsize"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -127,7 +127,7 @@ func LoadRecord(dir string) (*Record, error) {
 		return nil, fmt.Errorf("read the run: %w", err)
 	}
 	r := &Record{}
-	if err := json.Unmarshal(b, r); err != nil {
+	if err := jsonsize.Unmarshal(b, r); err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}
 	if r.Schema != RecordSchema {
@@ -150,7 +150,7 @@ func (r *Run) compare() error {
 	}
 	var replay Replay
 	if err == nil {
-		err = json.Unmarshal(b, &replay)
+		err = jsonsize.Unmarshal(b, &replay)
 	}
 	if err != nil {
 		return fmt.Errorf("read %s: %w", filepath.Join(r.Dir, ReplayFile), err)

@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/mqlab/mqlab/internal/jsonsize"
 	"github.com/mqlab/mqlab/labs/fault"
 )
 
@@ -65,6 +66,9 @@ func Parse(b []byte) (*History, error) {
 	// A key that this version does not know may hold evidence, so the judge must not ignore it.
 	h, in := &History{}, json.NewDecoder(bytes.NewReader(b))
 	in.DisallowUnknownFields()
+	if err := jsonsize.Check(b, h); err != nil {
+		return nil, err
+	}
 	if err := in.Decode(h); err != nil {
 		return nil, located(b, err)
 	}

@@ -2,12 +2,13 @@ package report
 
 import (
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"strconv"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/jsonsize"
 )
 
 // Shard is a part of a selection of tests or labs. The zero value is the whole selection.
@@ -82,13 +83,12 @@ func LoadShards(files []string) (shards []*Document, err error) {
 }
 
 func loadShard(file string) (*Document, error) {
-	f, err := os.Open(file)
+	b, err := os.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}
-	defer f.Close() //nolint:errcheck // read-only
 	d := &Document{}
-	switch err := json.NewDecoder(f).Decode(d); {
+	switch err := jsonsize.Unmarshal(b, d); {
 	case err != nil:
 		return nil, fmt.Errorf("the file is not a complete JSON report: %w", err)
 	case !d.Shard.valid():

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -10,6 +9,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/internal/jsonsize"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
@@ -97,7 +97,7 @@ func LoadTest(dir string) (*Document, error) {
 	path, d := filepath.Join(dir, TestFile), &Document{}
 	b, err := os.ReadFile(path)
 	if err == nil {
-		err = json.Unmarshal(b, d)
+		err = jsonsize.Unmarshal(b, d)
 	}
 	if err == nil {
 		err = d.checkTest()
