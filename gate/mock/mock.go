@@ -8,10 +8,8 @@ import (
 	"net"
 	"net/netip"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
-	"sync"
 )
 
 // Service is a host that the mock stands in for.
@@ -73,51 +71,4 @@ func (s Service) Addressed(first []byte) bool {
 	serverName := append([]byte{0, 0, byte(len(s.Host))}, s.Host...)
 	header := regexp.MustCompile(`(?i)^(CONNECT |(?s:[A-Z]+ .*)\r\nHost: *)` + regexp.QuoteMeta(s.Host) + `[:\r ]`)
 	return bytes.HasPrefix(first, []byte{tlsHandshake}) && bytes.Contains(first, serverName) || header.Match(first)
-}
-
-// Book holds the requests that the mocks of a test have carried out. The zero value is ready to use.
-type Book struct {
-	mu      sync.Mutex
-	entries []entry
-}
-
-type entry struct{ host, line, key, body string }
-
-// repeats reports whether a server recognizes e as the repetition of an earlier request: by its
-// idempotency key, or because its method is idempotent.
-func (e entry) repeats(o entry) bool {
-	if e.key == "" {
-		return e == o && (strings.HasPrefix(e.line, "PUT ") || strings.HasPrefix(e.line, "DELETE "))
-	}
-	endpoint, _, _ := strings.Cut(e.line, "?")
-	earlier, _, _ := strings.Cut(o.line, "?")
-	return e.host == o.host && e.key == o.key && endpoint == earlier
-}
-
-// add notes a request, unless the request has been carried out.
-func (b *Book) add(e entry) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if !slices.ContainsFunc(b.entries, e.repeats) {
-		b.entries = append(b.entries, e)
-	}
-}
-
-// Selects reports whether a filter is the beginning of a request's host, of its path, or of its line,
-// which is the method and the path.
-func Selects(filter, host, line string) bool {
-	_, path, _ := strings.Cut(line, " ")
-	return slices.ContainsFunc([]string{host, line, path}, func(text string) bool { return strings.HasPrefix(text, filter) })
-}
-
-// Rows returns a row for each request that was carried out and that a filter selects.
-func (b *Book) Rows(filter string) (rows []string) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	for _, e := range b.entries {
-		if Selects(filter, e.host, e.line) {
-			rows = append(rows, e.line+" "+e.key+" "+e.body)
-		}
-	}
-	return rows
 }

@@ -2,6 +2,7 @@ package mock
 
 import (
 	"net/netip"
+	"regexp"
 	"slices"
 	"testing"
 )
@@ -63,17 +64,29 @@ func TestAddressed(t *testing.T) {
 
 func TestBookHonoursIdempotencyKeys(t *testing.T) {
 	var b Book
-	for _, e := range []entry{
+	for _, e := range [][4]string{
 		{"a.test", "POST /charges", "k", "1"}, {"a.test", "POST /charges", "k", "1"},
 		{"b.test", "POST /texts", "", "2"}, {"b.test", "POST /texts", "", "2"},
 		{"c.test", "POST /authorize", "k", "1"}, {"c.test", "POST /capture", "k", "1"},
 		{"d.test", "PUT /orders/1", "", "1"}, {"d.test", "PUT /orders/1", "", "1"},
 	} {
-		b.add(e)
+		b.add(entry{host: e[0], line: e[1], key: e[2], body: e[3]})
 	}
 	for filter, want := range map[string]int{"": 6, "a.test": 1, "POST /texts": 2, "/charges": 1, "c.test": 2, "PUT": 1, "PATCH": 0} {
 		if rows := b.Rows(filter); len(rows) != want || slices.Contains(rows, "") {
 			t.Errorf("%q: the rows are %q, want %d", filter, rows, want)
 		}
+	}
+}
+
+func TestRepeatedPutIsOneEffectForEachMessage(t *testing.T) {
+	orders := func(row []byte) []string { return regexp.MustCompile(`order-\d`).FindAllString(string(row), -1) }
+	want := []string{
+		"PUT /order-1  at=1", "PUT /latest  order-2 at=2", "PUT /latest  order-3 at=3",
+		"PUT /a  order-4", "PUT /b  order-4", "POST /texts  order-5", "POST /texts  order-5",
+	}
+	rows := append(slices.Clone(want), "PUT /order-1  at=4", "PUT /latest  order-2 at=5")
+	if got := Effects(rows, orders); !slices.Equal(got, want) {
+		t.Errorf("the effects are %q", got)
 	}
 }

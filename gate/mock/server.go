@@ -38,6 +38,7 @@ type Server struct {
 	Service
 	Answer    []byte
 	Book      *Book
+	Keys      moment.Keys
 	Certifier wire.Certifier
 	// Before is called before a request is carried out. data is the request in plain HTTP.
 	Before func(m moment.Moment, data []byte) Fault
@@ -99,14 +100,19 @@ func (s *Server) exchange(req *http.Request, out io.Writer) bool {
 	data := plainText(req, body)
 	reads := req.Method == http.MethodGet || req.Method == http.MethodHead || req.Method == http.MethodOptions
 	fault := s.Before(moment.Moment{Verb: moment.Send, Target: Prefix + s.String(), Text: line}, data)
-	if !reads && (fault == None || fault == LoseAnswer) {
-		head, _ := moment.RequestOf(data)
-		s.Book.add(entry{host: s.String(), line: req.Method + " " + req.URL.RequestURI(), key: head.Key, body: string(body)})
+	status := http.StatusOK
+	if fault == Unavailable {
+		status = http.StatusServiceUnavailable
+	} else if !reads && fault != Reset {
+		head, _ := s.Keys.RequestOf(data)
+		if !s.Book.add(entry{s.String(), req.Method + " " + req.URL.RequestURI(), head.Key, string(body), req.Header.Get("Content-Type")}) {
+			status = http.StatusBadRequest
+		}
 	}
 	if fault == Reset || fault == LoseAnswer {
 		return false
 	}
-	return s.response(req, fault).Write(out) == nil && !req.Close
+	return s.response(req, status).Write(out) == nil && !req.Close
 }
 
 func plainText(req *http.Request, body []byte) []byte {
@@ -118,15 +124,21 @@ func plainText(req *http.Request, body []byte) []byte {
 	return append(b.Bytes(), body...)
 }
 
-func (s *Server) response(req *http.Request, fault Fault) *http.Response {
-	status, body, kind := http.StatusOK, s.Answer, "application/json"
-	if fault == Unavailable {
-		status, body = http.StatusServiceUnavailable, []byte("{}")
-	} else if !json.Valid(body) {
+// changedBody is in both the status line and the body, because a client's error may quote either.
+const changedBody = "idempotency key reused with another body"
+
+func (s *Server) response(req *http.Request, status int) *http.Response {
+	reason, body, kind := "", s.Answer, "application/json"
+	switch {
+	case status == http.StatusServiceUnavailable:
+		body = []byte("{}")
+	case status == http.StatusBadRequest:
+		reason, body = changedBody, []byte(`{"error": {"type": "idempotency_error", "message": "`+changedBody+`"}}`)
+	case !json.Valid(body):
 		kind = http.DetectContentType(body)
 	}
 	return &http.Response{
-		StatusCode: status, ProtoMajor: 1, ProtoMinor: 1, Request: req, Close: req.Close,
+		StatusCode: status, Status: reason, ProtoMajor: 1, ProtoMinor: 1, Request: req, Close: req.Close,
 		Header: http.Header{"Content-Type": {kind}}, ContentLength: int64(len(body)), Body: io.NopCloser(bytes.NewReader(body)),
 	}
 }

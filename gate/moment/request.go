@@ -92,35 +92,24 @@ type Request struct {
 
 var (
 	httpLine   = regexp.MustCompile(`^(GET|HEAD|POST|PUT|PATCH|DELETE) /[^\s?]*`)
-	httpKey    = regexp.MustCompile(`(?im)^(?:[\w-]*idempoten[\w-]*|(?:paypal|repeatability)-request-id):[ \t]*([^\r\n]*\S)`)
-	bodyKey    = regexp.MustCompile(`(?i)idempotenc[ey][_-]?(?:key|token)(?:"\s*:\s*"([^"]+)"|=([^&\s]+))`)
 	httpLength = regexp.MustCompile(`(?im)^content-length:[ \t]*(\d+)`)
 )
 
 // RequestOf reads the head of an HTTP request at the beginning of data.
-func RequestOf(data []byte) (r Request, found bool) {
+func RequestOf(data []byte) (r Request, found bool) { return Keys(nil).RequestOf(data) }
+
+// RequestOf is the function RequestOf with further names for the idempotency key.
+func (k Keys) RequestOf(data []byte) (r Request, found bool) {
 	if r.Line = string(httpLine.Find(data)); r.Line == "" {
 		return r, false
 	}
 	head, body, _ := bytes.Cut(data, []byte("\r\n\r\n"))
-	if key := httpKey.FindSubmatch(head); key != nil {
-		r.Key = string(key[1])
-	} else {
-		r.Key = KeyIn(body)
-	}
+	r.Key = k.of(head, body)
 	if length := httpLength.FindSubmatch(head); length != nil {
 		all, _ := strconv.Atoi(string(length[1])) // no client sends a length that overflows
 		r.Left = max(0, all-len(body))
 	}
 	return r, true
-}
-
-// KeyIn returns the idempotency key in a JSON body or a form, or "".
-func KeyIn(body []byte) string {
-	if key := bodyKey.FindSubmatch(body); key != nil {
-		return string(key[1]) + string(key[2])
-	}
-	return ""
 }
 
 // HTTP reports whether the moment begins a plain HTTP request.

@@ -62,6 +62,10 @@ func TestRequestOf(t *testing.T) {
 		"POST /a HTTP/1.1\r\nIdempotency-Key: charge 7 \r\n\r\n":                       {Line: "POST /a", Key: "charge 7"},
 		"POST /a HTTP/1.1\r\n\r\n" + `{"idempotency_key": "k 7"}`:                      {Line: "POST /a", Key: "k 7"},
 		"POST /a HTTP/1.1\r\n\r\n" + `{"idempotencyKey": null}`:                        {Line: "POST /a"},
+		"POST / HTTP/1.1\r\n\r\n" + `{"ClientRequestToken": "7"}`:                      {Line: "POST /", Key: "7"},
+		"POST / HTTP/1.1\r\n\r\n" + `{"idempotency_key": 7}`:                           {Line: "POST /", Key: "7"},
+		"POST /?idempotency_key=7 HTTP/1.1\r\n\r\n":                                    {Line: "POST /", Key: "7"},
+		"POST / HTTP/1.1\r\nClient-Token: login\r\n\r\nclientToken=login":              {Line: "POST /"},
 		"POSTED": {},
 	} {
 		if got, _ := RequestOf([]byte(data)); got != want {
@@ -93,6 +97,21 @@ func TestCountStartsAnewWithEachMessage(t *testing.T) {
 	for i, m := range line {
 		if got := finds(m); got != (i == len(line)-1) {
 			t.Errorf("moment %d is the place: %t", i, got)
+		}
+	}
+}
+
+func TestKeysNamed(t *testing.T) {
+	for data, want := range map[string]string{
+		"POST / HTTP/1.1\r\nIdempotency-Key: random\r\nRef: 7\r\n\r\n": "7",
+		"POST /?href=1&ref=7 HTTP/1.1\r\n\r\n":                         "7",
+		"POST / HTTP/1.1\r\n\r\nref=7&a=1":                             "7",
+		"POST / HTTP/1.1\r\n\r\n" + `{"shop-ref": "1", "ref": 7}`:      "7",
+		"POST / HTTP/1.1\r\nIdempotency-Key: 7\r\n\r\n":                "7",
+		"POST / HTTP/1.1\r\nReferer: a\r\n\r\n" + `{"kind": "ref"}`:    "",
+	} {
+		if got, _ := KeysNamed([]string{"a(\xff", "ref"}).RequestOf([]byte(data)); got.Key != want {
+			t.Errorf("%q has the key %q, want %q", data, got.Key, want)
 		}
 	}
 }
