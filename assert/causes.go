@@ -315,7 +315,7 @@ var (
 		word:    "post-repeated",
 		outcome: evidence.Duplicated,
 		reason:  "%s",
-		advice:  "derive the request's idempotency key from the message",
+		advice:  "derive the request's idempotency key from the message; if it has such a key, name the field in --idempotency-key",
 	}
 	eventRepeated = &cause{
 		word:    CauseEventRepeated,

@@ -50,6 +50,7 @@ func (c *checker) servers(t *Test) {
 }
 
 func (c *checker) mocks(t *Test) {
+	c.refuse(slices.Contains(t.KeyNames, ""), "$.test.idempotency-keys", "the name of an idempotency key must not be empty")
 	for i, text := range t.Mocks {
 		_, err := mock.Parse(text)
 		c.refuse(err != nil, fmt.Sprintf("$.test.mocks[%d]", i), "mock: %v", err)

@@ -28,6 +28,7 @@ type Test struct {
 	Retry        bool            `json:"retry,omitempty" jsonschema:"the caller repeats a request until the request succeeds"`
 	Outage       source.Duration `json:"outage,omitempty" jsonschema:"the longest time for which an outage keeps a server away; default 15s"`
 	Mocks        []string        `json:"mocks,omitempty" jsonschema:"HTTP services for which mqlab stands in, each HOST[:PORT][=FILE]; FILE has the body of the answers"`
+	KeyNames     []string        `json:"idempotency-keys,omitempty" jsonschema:"the headers, parameters or JSON fields in which HTTP services take an idempotency key, besides the usual ones"`
 	Servers      []string        `json:"servers,omitempty" jsonschema:"servers that run during the test, each redis, postgres, nats, sqs or PORT: COMMAND"`
 	Reach        []string        `json:"reach,omitempty" jsonschema:"further servers that the worker of a job queue may use, each HOST:PORT or the path of a Unix socket"`
 	Wait         source.Duration `json:"wait,omitempty" jsonschema:"the longest wait for a lease; default 24h, or 2m in real time"`

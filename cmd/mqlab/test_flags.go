@@ -231,6 +231,7 @@ func (f *testFlags) lab() *labs.Lab {
 			Retry:        f.retry,
 			Outage:       source.Duration(f.outage),
 			Mocks:        f.mocks,
+			KeyNames:     f.keyNames,
 			Servers:      f.servers,
 			Setup:        f.setup,
 			Reach:        f.reach,

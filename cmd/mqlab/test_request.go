@@ -20,7 +20,7 @@ type requestFlags struct {
 	request, setup         string
 	retry                  bool
 	events, servers, mocks []string
-	reach                  []string
+	reach, keyNames        []string
 	outage, wait           time.Duration
 	realTime, disposable   bool
 }
@@ -35,6 +35,8 @@ func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
 	s.DurationVar(&r.outage, "outage", 0, "how long the destination of the events stays away at most (default 15s)")
 	s.StringArrayVar(&r.mocks, "mock", nil, "stand in for the HTTP service `HOST[:PORT][=FILE]`, with or without TLS; "+
 		"the answer is 200 with {} or FILE, and --probe mock lists the requests that were carried out")
+	s.StringArrayVar(&r.keyNames, "idempotency-key", nil,
+		"`NAME` of the header, parameter or JSON field by which an HTTP service recognizes a repeated request")
 	s.StringArrayVar(&r.servers, "server", nil, "run a `SERVER` during the test: redis, postgres, nats, sqs, or "+
 		"'PORT: COMMAND'; {port} in COMMAND is replaced by a free port, to which mqlab leads the connections to PORT; "+
 		"postgres and redis take settings, as in 'postgres wal_level=logical'")

@@ -69,6 +69,8 @@ type Launcher struct {
 	Clock *tracer.Clock
 	// Fence applies to all programs, and may be nil. Set Fence before Start.
 	Fence *Fence
+	// Keys tells the mocks where an idempotency key is. Set Keys before Start.
+	Keys moment.Keys
 
 	trust  trust
 	bound  ports

@@ -80,7 +80,7 @@ func (l *Launcher) serveMocks(ctx context.Context, t *tracer.Options, i *instanc
 		return nil
 	}
 	for _, m := range l.mocked {
-		s := &mock.Server{Service: m.Service, Answer: m.answer, Book: &l.book, Certifier: m}
+		s := &mock.Server{Service: m.Service, Answer: m.answer, Book: &l.book, Keys: l.Keys, Certifier: m}
 		s.Before = func(at moment.Moment, data []byte) mock.Fault {
 			return i.exchange(func(thread int) {
 				if at.Thread = thread; change != nil && l.Drained(ctx) == nil {

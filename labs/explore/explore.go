@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/caller"
@@ -222,7 +223,7 @@ func (e *Engine) assemble() (*explorer, error) {
 	}
 	config := ledger.Config{
 		Clock: e.Clock, Source: traits, Ready: e.Source.Ready, Ignores: sc.Test.Ignores, Probed: sc.Test.Names,
-		KeepsLeads: setup.Scout, StopSignal: signal, Hide: e.Hide,
+		KeepsLeads: setup.Scout, StopSignal: signal, Hide: e.Hide, Keys: moment.KeysNamed(sc.Test.KeyNames),
 	}
 	backlog := &backlog{leftovers: newLeftovers(sc, e.Earlier)}
 	if setup.Broker.Adopted {

@@ -184,6 +184,9 @@ var hazardPrograms = map[string]hazardProgram{
 			store(id)
 		})
 	}},
+	"mails-with-a-named-key": {fault.Effects, none, func(sc *labs.Scenario) { sc.Test.KeyNames = []string{"ref"} }, func(c consumer) {
+		c.once(func(id string) { insist("MAIL", "ref="+id, ""); store(id) })
+	}},
 	"logs-after-the-marker": {fault.Effects, none, nil, func(c consumer) {
 		c.once(func(id string) {
 			if !exists("done/" + id) {

@@ -107,6 +107,9 @@ func (p *prober) lookAt(ctx context.Context, index int, result *probeResult, age
 		if result.err, look.Failed = err, err != nil; look.Failed {
 			return look
 		}
+		if result.probe.Kind == labs.ProbeMock {
+			p.ledger.With(func(r *ledger.Records) { rows = mock.Effects(rows, r.Matcher.Find) })
+		}
 		result.rows = rows
 		count = func(r *ledger.Records) history.Counts { return r.Matcher.Count(rows) }
 	}

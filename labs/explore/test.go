@@ -11,6 +11,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/freeport"
 	"github.com/mqlab/mqlab/labs"
@@ -130,6 +131,7 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 			around.enclose(launcher)
 			launcher.Spare(probe.Servers(sc.Test)...)
 			launcher.Guessed = t.guessed
+			launcher.Keys = moment.KeysNamed(sc.Test.KeyNames)
 			if err := launcher.Mock(sc.Test.Mocks); err != nil {
 				launcher.Close()
 				return nil, err

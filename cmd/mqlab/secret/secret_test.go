@@ -96,7 +96,7 @@ func TestRefer(t *testing.T) {
 
 // A new text of a test must join labs.Lab.WithSettings, or this list of texts without secrets.
 func TestEverySettingIsReferred(t *testing.T) {
-	plain := []string{"Compose", "ComposeFile", "Image", "Create", "Mocks", "IgnoreEvents", "StopSignal", "Strict"}
+	plain := []string{"Compose", "ComposeFile", "Image", "Create", "Mocks", "KeyNames", "IgnoreEvents", "StopSignal", "Strict"}
 	for field := range reflect.TypeFor[labs.Test]().Fields() {
 		const text = "curl https://app:Z-Z-Z@host"
 		l := &labs.Lab{Scenario: labs.Scenario{Test: &labs.Test{}}}

@@ -81,7 +81,7 @@ func (r *Records) ofWorker(m moment.Moment, data []byte, by *Instance) (_ moment
 	if q.Requests++; m.Verb == moment.Send && m.Target == q.Server {
 		m = d.inTransaction(m.ToQueue(data))
 		if poll = r.toQueue(m, data, by); m.Chore && (m.HTTP() || m.Rest) {
-			d.assemble(m, data)
+			d.assemble(m, data, nil)
 		}
 	}
 	for _, n := range m.Numbers {

@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
@@ -45,6 +46,7 @@ type Config struct {
 	Probed     func(path string) bool
 	StopSignal syscall.Signal
 	KeepsLeads bool
+	Keys       moment.Keys
 	// Hide replaces the secrets in a text of the program. Hide may be nil.
 	Hide func(string) string
 	// Leftover reports whether data stems from an earlier test. It is nil if the broker belongs to this test.

@@ -176,7 +176,7 @@ func EffectOf(m moment.Moment) Effect {
 func (r *Records) noteEffects(m moment.Moment, data []byte, by *Instance) {
 	numbers := m.Numbers
 	if m.HTTP() || m.Rest {
-		whole := by.desk.assemble(m, data)
+		whole := by.desk.assemble(m, data, r.config.Keys)
 		if whole == nil {
 			return
 		}
@@ -203,12 +203,12 @@ func (r *Records) noteEffects(m moment.Moment, data []byte, by *Instance) {
 }
 
 // assemble adds data to an HTTP request, and returns the request if it is complete.
-func (d *desk) assemble(m moment.Moment, data []byte) *request {
+func (d *desk) assemble(m moment.Moment, data []byte, keys moment.Keys) *request {
 	req := d.requests[m.Target]
-	if head, begins := moment.RequestOf(data); begins || req == nil {
+	if head, begins := keys.RequestOf(data); begins || req == nil {
 		req = &request{Request: head}
 	} else {
-		req.Left, req.Key = req.Left-len(data), cmp.Or(req.Key, moment.KeyIn(data))
+		req.Left, req.Key = req.Left-len(data), cmp.Or(req.Key, keys.In(data))
 	}
 	req.numbers = slices.Compact(slices.Sorted(slices.Values(slices.Concat(req.numbers, m.Numbers))))
 	if req.Left <= 0 {
