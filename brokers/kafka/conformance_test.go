@@ -11,6 +11,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/kafka"
 	"github.com/mqlab/mqlab/brokers/standin"
 	embedded "github.com/mqlab/mqlab/brokers/standin/kafka"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 func TestMain(m *testing.M) { brokertest.Main(m, kafka.Driver{}) }
@@ -28,6 +29,7 @@ func startFake(t *testing.T, o standin.Options) *embedded.Server {
 
 // TestConformance runs the suite on the simulated broker.
 func TestConformance(t *testing.T) {
+	short.Skip(t)
 	conform(t, brokertest.Address(t, startFake(t, standin.Options{User: "mqlab", Password: "op3n/s@same"}).URL()))
 }
 

@@ -7,6 +7,8 @@ import (
 	"os/exec"
 	"slices"
 	"testing"
+
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 func listen(t *testing.T, port int) net.Listener {
@@ -70,6 +72,7 @@ func TestFreePortsSkipAPortInUse(t *testing.T) {
 }
 
 func TestPortIsReleasedWhileProcessesStart(t *testing.T) {
+	short.Skip(t)
 	// Before its first process, Go probes the kernel with a child that ignores the fork lock.
 	if err := exec.CommandContext(t.Context(), "true").Run(); err != nil {
 		t.Fatal(err)

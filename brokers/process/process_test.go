@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // envParent makes the test binary start the command in the variable.
@@ -42,6 +44,7 @@ func busy() {
 
 // AwaitStopped must check every thread of a busy process, not just the first.
 func TestAwaitStopped(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux shows the threads of a process")

@@ -10,6 +10,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/pulsar"
 	"github.com/mqlab/mqlab/brokers/standin"
 	embedded "github.com/mqlab/mqlab/brokers/standin/pulsar"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 func TestMain(m *testing.M) { brokertest.Main(m, pulsar.Driver{}, connectedLeak()) }
@@ -40,6 +41,7 @@ func variants() []variant {
 
 // TestConformance runs the suite on the simulated broker.
 func TestConformance(t *testing.T) {
+	short.Skip(t)
 	for _, v := range variants() {
 		t.Run(v.subscription, func(t *testing.T) {
 			s, err := embedded.Open(t.Context(), standin.Options{Password: "op3n/s@same"})

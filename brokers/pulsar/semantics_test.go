@@ -16,6 +16,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/pulsar"
 	"github.com/mqlab/mqlab/brokers/standin"
 	embedded "github.com/mqlab/mqlab/brokers/standin/pulsar"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // stage is a broker with a topic of its own.
@@ -137,6 +138,7 @@ func (st *stage) idle() {
 
 // A shared subscription counts nacks per message until the last consumer leaves.
 func TestNackCounts(t *testing.T) {
+	short.Skip(t)
 	for _, kind := range []string{"shared", "key-shared"} {
 		t.Run(kind, func(t *testing.T) {
 			onEach(t, func(st *stage) {
@@ -187,6 +189,7 @@ func TestNackRewinds(t *testing.T) {
 // A broker that rewinds after a nack can skip the second message. The test simulates the
 // skip by dropping the frame.
 func TestSkippedMessage(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(st *stage) {
 		r, through := newRelay(st.T, st.at)
 		st.send("a-1", "a-2")
@@ -203,6 +206,7 @@ func TestSkippedMessage(t *testing.T) {
 
 // The check for a skipped message must not duplicate messages that arrived meanwhile.
 func TestOnceAfterNack(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(st *stage) {
 		st.send("a-1")
 		c := st.consumer(st.at, "exclusive", "c-1")
@@ -380,6 +384,7 @@ func TestReconnect(t *testing.T) {
 
 // Calls to a silent broker fail within a bounded time.
 func TestSilentBroker(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(st *stage) {
 		r, through := newRelay(st.T, st.at)
 		st.send("a-1")
@@ -408,6 +413,7 @@ func TestSilentBroker(t *testing.T) {
 
 // Clients survive two seconds of silence from a busy broker.
 func TestBusyBroker(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(st *stage) {
 		r, through := newRelay(st.T, st.at)
 		p, err := pulsar.Driver{}.OpenProducer(st.ctx, through, st.d, brokers.ProducerOptions{})

@@ -10,12 +10,14 @@ import (
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
 	"github.com/mqlab/mqlab/brokers/standin"
 	embedded "github.com/mqlab/mqlab/brokers/standin/amqp"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 func TestMain(m *testing.M) { brokertest.Main(m, rabbitmq.Driver{}) }
 
 // TestConformance runs the suite on the simulated broker.
 func TestConformance(t *testing.T) {
+	short.Skip(t)
 	s, err := embedded.Open(t.Context(), standin.Options{User: "mqlab", Password: "op3n/s@same"})
 	if err != nil {
 		t.Fatal(err)

@@ -14,10 +14,12 @@ import (
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
 	"github.com/mqlab/mqlab/brokers/standin"
 	embedded "github.com/mqlab/mqlab/brokers/standin/amqp"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // State must not count an acked message, even if a busy broker reports a quorum tick late.
 func TestLateTick(t *testing.T) {
+	short.Skip(t)
 	t.Run("by two ticks", func(t *testing.T) { lateTick(t, 250*time.Millisecond, 0) })
 	t.Run("by seven, with late answers", func(t *testing.T) { lateTick(t, 700*time.Millisecond, 80*time.Millisecond) })
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/rocketmq"
 	"github.com/mqlab/mqlab/brokers/standin"
 	"github.com/mqlab/mqlab/brokers/standin/remoting"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // withTLS makes the test binary run the TLS case, which needs its own process.
@@ -22,6 +23,7 @@ func TestMain(m *testing.M) { brokertest.Main(m, rocketmq.Driver{}, leaks()...) 
 
 // TestConformance runs the suite on the simulated broker.
 func TestConformance(t *testing.T) {
+	short.Skip(t)
 	s, err := remoting.Open(t.Context(), standin.Options{User: "mqlab", Password: "op3n/s@same"})
 	if err != nil {
 		t.Fatal(err)

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // asExit finds an exit code in an error.
@@ -30,6 +32,7 @@ type mqlab struct {
 
 func newMqlab(t *testing.T) *mqlab {
 	t.Helper()
+	short.Skip(t)
 	dir := t.TempDir()
 	return &mqlab{t: t, dir: dir, env: append(os.Environ(), envMain+"=1", "MQLAB_STATE="+dir+"/state", "MQLAB_BROKER=", "GITHUB_ACTIONS=")}
 }

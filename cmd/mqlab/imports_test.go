@@ -46,6 +46,7 @@ func allowed() map[string][]string {
 		"mqlab/docs/examples/payment":    {},
 		"mqlab/docs/examples/sms":        {},
 		"mqlab/internal/jsonsize":        {},
+		"mqlab/internal/short":           {},
 		"mqlab/expected":                 {},
 		"mqlab/labs":                     {"mqlab/gate", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/brokers", "mqlab/brokers/process", "mqlab/labs/fault", "mqlab/labs/source"},
 		"mqlab/labs/source":              {"mqlab/gate"},
@@ -58,7 +59,7 @@ func allowed() map[string][]string {
 		"mqlab/compose/native":           {"mqlab/compose", "mqlab/brokers", "mqlab/brokers/process", "mqlab/brokers/standin"},
 		"mqlab/compose/NAME":             {"mqlab/compose", "mqlab/compose/native", "mqlab/brokers", "mqlab/brokers/standin", "mqlab/brokers/standin/PROTOCOL", "mqlab/brokers/wire/PROTOCOL"},
 		"mqlab/compose/reaper":           {},
-		"mqlab/cmd/mqlab/clitest":        {"mqlab/brokers"},
+		"mqlab/cmd/mqlab/clitest":        {"mqlab/brokers", "mqlab/internal/short"},
 		"mqlab/cmd/mqlab/scheduler":      {"mqlab/brokers", "mqlab/compose", "mqlab/labs", "mqlab/labs/runner"},
 		"mqlab/cmd/mqlab/start":          {},
 		"mqlab/cmd/mqlab/linux":          {},
@@ -78,7 +79,7 @@ func allowed() map[string][]string {
 			"mqlab/cmd/mqlab/linux", "mqlab/gate/tracer", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/labs/survey", "mqlab/labs/explore/timing",
 			"mqlab/cmd/mqlab/testreport", "mqlab/labs/explore", "mqlab/labs/fault", "mqlab/labs/history"},
 		"mqlab/gate/launch":                   {"mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/relay", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
-		"mqlab/compose/database/databasetest": {"mqlab/compose/database", "mqlab/brokers/process"},
+		"mqlab/compose/database/databasetest": {"mqlab/internal/short", "mqlab/compose/database", "mqlab/brokers/process"},
 
 		// The engine of mqlab test. The judge, package assert, may import none of labs/explore.
 		"mqlab/internal/freeport":          {}, // any package may import it
@@ -205,7 +206,7 @@ func fences() map[string][]string {
 		"github.com/redis/go-redis":           {"mqlab/labs/probe", "mqlab/labs/explore", "mqlab/cmd/mqlab/role", "mqlab/compose/database"},
 		"github.com/alicebob/miniredis":       {"mqlab/cmd/mqlab/role", "mqlab/compose/database"},
 		"github.com/spf13/cobra":              {"mqlab/cmd/mqlab"},
-		"github.com/goccy/go-yaml":            {"mqlab/labs", "mqlab/compose/container"},
+		"github.com/goccy/go-yaml":            {"mqlab/labs", "mqlab/compose/container", "mqlab/internal/corpus"},
 		"github.com/google/jsonschema-go":     {"mqlab/labs", "mqlab/assert", "mqlab/cmd/mqlab/report"},
 		"github.com/prometheus/client_golang": {"mqlab/brokers/pulsar"},
 		"google.golang.org/protobuf":          {"mqlab/brokers/wire/pulsar"},

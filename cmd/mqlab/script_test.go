@@ -13,6 +13,8 @@ import (
 	"github.com/mqlab/mqlab/gate/tracer"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // TestScripts runs the scripts in testdata/script. UPDATE=1 rewrites their golden files.
@@ -28,6 +30,9 @@ func runScripts(t *testing.T, dir string) {
 		Dir:           dir,
 		UpdateScripts: os.Getenv("UPDATE") != "",
 		Setup: func(e *testscript.Env) error {
+			if filepath.Base(e.WorkDir) != "script-main_job" { // -short keeps one script for the whole command
+				short.Skip(e.T().(testing.TB))
+			}
 			e.Setenv("MQLAB_STATE", e.WorkDir+"/state")
 			e.Setenv("HOME", e.WorkDir)
 			e.Setenv("GORACE", os.Getenv("GORACE"))

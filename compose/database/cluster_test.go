@@ -7,10 +7,13 @@ import (
 	"os/exec"
 	"syscall"
 	"testing"
+
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // Every server after the first starts from a copy, which must hold nothing of an earlier run.
 func TestEachPostgresIsEmpty(t *testing.T) {
+	short.Skip(t)
 	if why := Missing("postgres"); why != "" {
 		t.Skip(why)
 	}

@@ -5,11 +5,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // Close removes a private server completely, but drops only the run's schemas from a shared
 // server.
 func TestPostgres(t *testing.T) {
+	short.Skip(t)
 	if why := Missing("postgres"); why != "" {
 		t.Skip(why)
 	}

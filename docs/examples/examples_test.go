@@ -12,6 +12,7 @@ import (
 	"github.com/google/shlex"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 func TestMain(m *testing.M) {
@@ -21,6 +22,7 @@ func TestMain(m *testing.M) {
 
 // TestCasesOfTheArticle runs the commands of the manual, with and without the cure.
 func TestCasesOfTheArticle(t *testing.T) {
+	short.Skip(t)
 	page, err := os.ReadFile("../teach.md")
 	if err != nil {
 		t.Fatal(err)

@@ -18,6 +18,7 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // named is a server that answers each request with its name.
@@ -63,6 +64,7 @@ for address in sys.argv[1:]:
 
 func askBehind(t *testing.T, f *Fence, o Options, started func(Process), addresses ...string) string {
 	t.Helper()
+	short.Skip(t)
 	l := must(Open(t.Context(), wire.NoProtocol(), &url.URL{}, wire.Unwatched{}, nil))
 	defer l.Close()
 	var output bytes.Buffer
@@ -75,6 +77,7 @@ func askBehind(t *testing.T, f *Fence, o Options, started func(Process), address
 }
 
 func TestLeadsSpareTheUsersServer(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	users, ours := serveName(t, "user's", "tcp", "127.0.0.1:0"), serveName(t, "ours", "tcp", "127.0.0.1:0")
 	socket := serveName(t, "user's", "unix", filepath.Join(t.TempDir(), fmt.Sprint(".s.PGSQL.", users.port)))

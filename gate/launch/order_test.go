@@ -15,6 +15,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // counter is a tap for a protocol in which each line is a number. Even numbers take longer.
@@ -39,6 +40,7 @@ func (counter) FromBroker(_ context.Context, from io.Reader, to io.Writer) error
 }
 
 func TestCommandsKeepTheirOrderAcrossConnections(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	const program = `import socket
 two = [socket.create_connection(("127.0.0.1", 5672)) for _ in range(2)]

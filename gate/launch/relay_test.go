@@ -19,6 +19,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 func must[T any](v T, err error) T {
@@ -40,6 +41,7 @@ func testLauncher(t *testing.T) *Launcher {
 // relayed runs a Python program whose connections to a server are relayed, and returns the output.
 func relayed(t *testing.T, server, program string, change func(p Process, m moment.Moment)) string {
 	t.Helper()
+	short.Skip(t)
 	l, started := testLauncher(t), make(chan struct{})
 	var p Process
 	var output bytes.Buffer
@@ -139,6 +141,7 @@ connect().send(b"last"); os.kill(os.getpid(), 9)`
 }
 
 func TestSecondInstanceGetsAnotherPort(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	const program = `import signal, socket, sys
 port = int(sys.argv[1]); s = socket.create_server(("127.0.0.1", port))

@@ -16,6 +16,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // rider is a program on a clock.
@@ -31,6 +33,7 @@ const testTimeout = 3 * time.Minute
 
 func ride(t *testing.T, o Options) *rider {
 	t.Helper()
+	short.Skip(t)
 	if _, err := exec.LookPath(o.Command[0]); err != nil && runtime.GOARCH == "arm64" {
 		t.Skipf("the emulated machine lacks %s", o.Command[0])
 	}
@@ -109,6 +112,7 @@ func sleepInGo() {
 // Each program waits for an hour in several ways. After each wait, it prints the seconds that have passed
 // on its monotonic clock and on its wall clock.
 func TestAnHourPasses(t *testing.T) {
+	short.Skip(t)
 	musl := filepath.Join(t.TempDir(), "musl")
 	if out, err := exec.CommandContext(t.Context(), "musl-gcc", "-static", "-o", musl, "testdata/hour.c").CombinedOutput(); err != nil {
 		t.Fatalf("compile with musl-tools: %v\n%s", err, out)

@@ -16,6 +16,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/rabbitmq/tap"
 	"github.com/mqlab/mqlab/brokers/standin"
 	fake "github.com/mqlab/mqlab/brokers/standin/amqp"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/history"
@@ -45,6 +46,7 @@ func (fakeBroker) Died() <-chan struct{} { return nil }
 // skips the hazards for which most programs have no known behaviour.
 func newTest(t *testing.T, name string, env ...string) *Test {
 	t.Helper()
+	short.Skip(t)
 	server, dir := need(fake.Open(t.Context(), standin.Options{}))(t), t.TempDir()
 	t.Cleanup(func() { succeed(t, server.Close()) })
 	succeed(t, errors.Join(

@@ -5,6 +5,8 @@ import (
 	"os/exec"
 	"slices"
 	"testing"
+
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // The program moves a unit between two rows on distant pages, and has no busy timeout.
@@ -16,6 +18,7 @@ for _ in range(3000):
     db.executescript("BEGIN; UPDATE a SET n = n + 1; UPDATE b SET n = n - 1; COMMIT")`
 
 func TestProbeNeitherLocksNorTears(t *testing.T) {
+	short.Skip(t)
 	for _, mode := range []string{"DELETE", "PERSIST", "MEMORY", "WAL"} {
 		t.Run(mode, func(t *testing.T) {
 			file := t.TempDir() + "/a.db"

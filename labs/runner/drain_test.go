@@ -8,6 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
@@ -178,6 +179,7 @@ func TestOneReadingIsEnoughOnlyForBalancedLogs(t *testing.T) {
 // A process that exits while the runner waits for the broker must not seem to keep its output
 // open.
 func TestSlowAnswer(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	st := scene{steps: "  - {name: consumer}\n",
 		acts: map[string][]string{"consumer": {"await asked", "log received order-1001", "log done", "exit 0"}},

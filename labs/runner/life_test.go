@@ -10,11 +10,13 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 func TestRolesThatMisbehave(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	const one = "  - {name: producer}\n  - {name: consumer}\n"
 	tests := map[string]struct {

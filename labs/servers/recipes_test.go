@@ -16,6 +16,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/probe"
 )
@@ -23,6 +24,7 @@ import (
 // onClock starts a test's servers, and returns a context for probes.
 func onClock(t *testing.T, test labs.Test) (*Group, context.Context) {
 	t.Helper()
+	short.Skip(t)
 	g := &Group{Clock: new(tracer.Clock), Fence: new(launch.Fence)}
 	t.Cleanup(g.Stop)
 	if err := g.Start(t.Context(), &test, time.Minute); err != nil {
@@ -139,6 +141,7 @@ func TestForeignListenerSpoilsTheClock(t *testing.T) {
 }
 
 func TestKilledTestLeavesNoServer(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	const part = "SERVERS_PART"
 	if os.Getenv(part) != "" {

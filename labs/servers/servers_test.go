@@ -12,12 +12,14 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/labs"
 )
 
 // start returns a group with a server that is a child of its shell.
 func start(t *testing.T) *Group {
 	t.Helper()
+	short.Skip(t)
 	g := new(Group)
 	t.Cleanup(g.Stop)
 	ports, err := process.FreePorts(1)

@@ -21,6 +21,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -205,6 +206,7 @@ func TestTransaction(t *testing.T) {
 
 // The tap sends heartbeats for a member whose commit is held.
 func TestHeldCommit(t *testing.T) {
+	short.Skip(t)
 	s := open(t, 1)
 	cl := s.reader(t, kgo.HeartbeatInterval(40*time.Second))
 	s.send(t, 0, kgo.NoCompression(), "a")
@@ -236,6 +238,7 @@ func TestHeldCommit(t *testing.T) {
 
 // A dead member is taken out of the group, once.
 func TestBury(t *testing.T) {
+	short.Skip(t)
 	for name, opts := range map[string][]kgo.Opt{"classic": nil, "static": {kgo.InstanceID("pod")}, "KIP-848": {kgo.ServerSideBalancer()}} {
 		t.Run(name, func(t *testing.T) {
 			s := open(t, 1)
@@ -253,6 +256,7 @@ func TestBury(t *testing.T) {
 
 // The group waits for a dead member that had only begun to join, too.
 func TestBuryWhoJoins(t *testing.T) {
+	short.Skip(t)
 	s := open(t, 1)
 	joined := make(chan struct{}, 10)
 	s.cluster.ControlKey(int16(kmsg.JoinGroup), func(r kmsg.Request) (kmsg.Response, error, bool) {

@@ -20,6 +20,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
 	"github.com/mqlab/mqlab/brokers/standin"
 	embedded "github.com/mqlab/mqlab/brokers/standin/amqp"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // golden is the transcript of a real RabbitMQ.
@@ -41,6 +42,7 @@ func instead() []string {
 
 // TestProbe compares this server's transcript with that of a real RabbitMQ.
 func TestProbe(t *testing.T) {
+	short.Skip(t)
 	s, err := embedded.Open(t.Context(), standin.Options{})
 	if err != nil {
 		t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers/standin"
 	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // TestReturnBeforeConfirm looks at the order on the wire.
@@ -100,6 +101,7 @@ func TestClientHangsUpFirst(t *testing.T) {
 
 // The server sends heartbeats and disconnects a client that is silent for two intervals.
 func TestHeartbeats(t *testing.T) {
+	short.Skip(t)
 	c := connect(t, openServer(t)).open(1)
 	start := time.Now()
 	c.expectEnd()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers/standin"
 	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 func TestCloseTwice(t *testing.T) {
@@ -65,6 +66,7 @@ func TestNoise(t *testing.T) {
 
 // A silent client is disconnected and its resources are released.
 func TestSilentClient(t *testing.T) {
+	short.Skip(t)
 	r := enter(t)
 	r.send(wire.Subscribe, subscribeBody(1, 1, exclusive), nil)
 	r.next()

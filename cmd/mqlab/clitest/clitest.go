@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // The released exit codes that tests check.
@@ -61,6 +62,7 @@ func Cleanup() {
 // New returns a CLI with an empty working folder.
 func New(t *testing.T) *CLI {
 	t.Helper()
+	short.Skip(t)
 	path, err := binary()
 	if err != nil {
 		t.Fatal(err)

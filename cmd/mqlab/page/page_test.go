@@ -7,6 +7,7 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
@@ -40,6 +41,7 @@ func pageOf(t *testing.T, messages int, prefix string) string {
 }
 
 func TestLargeRun(t *testing.T) {
+	short.Skip(t)
 	html := pageOf(t, 10_000, "order-")
 	if len(html) > 100_000 {
 		t.Errorf("the page has %d bytes", len(html))

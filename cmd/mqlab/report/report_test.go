@@ -14,6 +14,7 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // odd holds CJK, an emoji, and characters that are special to terminals, XML, Markdown and
@@ -118,6 +119,7 @@ func TestUnstable(t *testing.T) {
 
 // TestManyAssertions reports 10,000 failed assertions.
 func TestManyAssertions(t *testing.T) {
+	short.Skip(t)
 	var results []assert.Result
 	for i := range 10_000 {
 		results = append(results, assert.Result{Name: fmt.Sprintf("a%d", i), Outcome: assert.Violated, Evidence: make([]assert.Evidence, 20)})

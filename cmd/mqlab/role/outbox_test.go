@@ -5,11 +5,13 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
 	"github.com/mqlab/mqlab/cmd/mqlab/role/store"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/labs"
 )
 
 // The relay drains a large outbox.
 func TestOutboxThatIsLong(t *testing.T) {
+	short.Skip(t)
 	const letters = 2000
 	st := newStage(t, "producer: {design: outbox}\n"+scenario("")+"  - {name: relay}\n")
 	s, err := (&role{o: st.opts, lab: st.lab}).openStore(t.Context(), labs.DefaultService, false)

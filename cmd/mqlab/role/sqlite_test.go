@@ -6,12 +6,14 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/role/designs"
 	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/labs"
 )
 
 // If another connection holds the lock beyond the busy timeout, the consumer requeues the
 // message and handles the redelivery.
 func TestFileThatIsLocked(t *testing.T) {
+	short.Skip(t)
 	st := newStage(t, scenario("design: transactional-dedupe"))
 	other, err := (&role{o: st.opts, lab: st.lab}).openStore(t.Context(), labs.DefaultStore, false)
 	if err != nil {

@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/compose/database"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // Open starts a server for the test, or skips the test if the database is not installed.
 func Open(t testing.TB, name string) database.Database {
 	t.Helper()
+	short.Skip(t)
 	if why := database.Missing(name); why != "" {
 		t.Skip(why)
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 // Password is the password of the user app on MariaDB, and of Redis.
@@ -58,6 +59,7 @@ func Mongo(t testing.TB) string {
 // find returns the path of a program, or skips the test.
 func find(t testing.TB, name string) string {
 	t.Helper()
+	short.Skip(t)
 	cache := cmp.Or(os.Getenv("XDG_CACHE_HOME"), filepath.Join(os.Getenv("HOME"), ".cache"))
 	for _, dir := range []string{"", "/usr/sbin", filepath.Join(cache, "mqlab", "mongodb", "bin")} {
 		if path, err := exec.LookPath(filepath.Join(dir, name)); err == nil {
