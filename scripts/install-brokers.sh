@@ -19,7 +19,7 @@ has curl || missing+=(curl)         # for the tests of --request
 has node || missing+=(nodejs)       # for the tracer's tests
 has ruby || missing+=(ruby)         # for the tests of the clock
 has nats-server || has /usr/sbin/nats-server || missing+=(nats-server) # for the tests of --server
-python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)   # for moto
+python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)   # for moto and the corpus
 has npm || missing+=(npm)           # for scripts/pages.sh, like chromium
 has "${CHROMIUM:-chromium}" || missing+=(chromium fonts-dejavu-core)
 has gcc || missing+=(gcc libc6-dev) # for the race detector
@@ -43,15 +43,19 @@ else
   echo "install these Debian packages or their equivalents: ${missing[*]}" >&2
 fi
 
-# Debian has no MongoDB. compose/database/databasetest looks into this folder.
-mongodb=${XDG_CACHE_HOME:-$HOME/.cache}/mqlab/mongodb
-if has mongod || has "$mongodb/bin/mongod"; then
-  echo "MongoDB is installed"
-elif has micromamba; then
-  micromamba create --quiet --yes --prefix "$mongodb" --override-channels --channel conda-forge mongodb
-else
-  echo "install mongod, or micromamba and run this script again; else the tests with MongoDB are skipped" >&2
-fi
+# from_conda FOLDER PROGRAM PACKAGE CONSEQUENCE installs a package that Debian lacks into the user's cache.
+from_conda() {
+  local dir=${XDG_CACHE_HOME:-$HOME/.cache}/mqlab/$1
+  if has "$dir/bin/$2"; then
+    echo "$3 is installed"
+  elif has micromamba; then
+    micromamba create --quiet --yes --prefix "$dir" --override-channels --channel conda-forge "$3"
+  else
+    echo "for $3, install micromamba and run this script again; else $4" >&2
+  fi
+}
+has mongod || from_conda mongodb mongod mongodb "the tests with MongoDB are skipped"
+from_conda rabbitmq4 rabbitmq-server rabbitmq-server=4.2.5 "MQLAB_TEST=full fails"
 
 # moto emulates SQS. The tests of labs/servers look into this folder.
 moto=${XDG_CACHE_HOME:-$HOME/.cache}/mqlab/moto

@@ -15,14 +15,16 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: ~/kept
-          key: mqlab-${{ hashFiles('go.sum', 'scripts/*.sh', 'compose/*/pom.xml') }}
+          key: mqlab-${{ hashFiles('go.sum', 'scripts/*.sh', 'compose/*/pom.xml', 'internal/corpus/testdata/requirements.txt') }}
           restore-keys: mqlab-
+      # The tests take MongoDB and RabbitMQ 4 from conda-forge.
+      - run: docker run --rm --entrypoint cat mambaorg/micromamba:2.3.2 /bin/micromamba >~/micromamba && chmod +x ~/micromamba
       # A job's own container would get the runner's engine. This container starts a private engine.
       # Its user does not own the checkout, so the tests run in a copy.
       - run: >-
           docker run --rm --init --privileged --cgroupns host --env CI --env MQLAB_TEST --volume /tmp
           --volume "$PWD:/checkout:ro" --volume ~/kept/cache:/root/.cache --volume ~/kept/maven:/root/.m2
-          --volume ~/kept/modules:/go/pkg/mod golang:1.26-bookworm
+          --volume ~/kept/modules:/go/pkg/mod --volume ~/micromamba:/usr/local/bin/micromamba:ro golang:1.26-bookworm
           bash -c 'cp -R /checkout /clone && exec /clone/.ci/run'
         env:
           MQLAB_TEST: ${{ github.event_name == 'schedule' && 'full' || '' }}
