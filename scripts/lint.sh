@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs gofmt, golangci-lint, which includes go vet, and actionlint.
+# Runs gofmt, golangci-lint, which includes go vet, actionlint, and ruff and mypy for the corpus.
 # MQLAB_TEST=full adds go vet for macOS and arm64, and govulncheck.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -15,7 +15,15 @@ govulncheck() { tool golang.org/x/vuln/cmd/govulncheck@v1.1.4 "$@"; }
 
 unformatted=$(gofmt -l .)
 if [ -n "$unformatted" ]; then echo "gofmt would change: $unformatted" && exit 1; fi
-tool github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run --allow-parallel-runners ./...
+tool github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run --allow-parallel-runners \
+  ./... ./internal/corpus/testdata/stock
+(
+  cd internal/corpus/testdata
+  python=$(./setup.sh python)/python
+  "$python/bin/ruff" format --no-cache --quiet --diff
+  "$python/bin/ruff" check --no-cache
+  "$python/bin/mypy" --cache-dir "$python/mypy" .
+)
 actionlint() { tool github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 "$@"; }
 actionlint .github/workflows/*.yml
 # The manual's workflow uses this clone's action, so that actionlint checks the action too.

@@ -47,6 +47,7 @@ func allowed() map[string][]string {
 		"mqlab/docs/examples/sms":        {},
 		"mqlab/internal/jsonsize":        {},
 		"mqlab/internal/short":           {},
+		"mqlab/internal/corpus":          {"mqlab/brokers/process", "mqlab/cmd/mqlab/report", "mqlab/labs/evidence"},
 		"mqlab/expected":                 {},
 		"mqlab/labs":                     {"mqlab/gate", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/brokers", "mqlab/brokers/process", "mqlab/labs/fault", "mqlab/labs/source"},
 		"mqlab/labs/source":              {"mqlab/gate"},
@@ -182,6 +183,7 @@ func libraries() map[string][]string {
 		"mqlab/internal/operation":       {pgx, "go.mongodb.org/mongo-driver"},
 		"mqlab/labs/probe":               {pgx, sqlite, redis, "github.com/go-sql-driver/mysql", "go.mongodb.org/mongo-driver", "github.com/google/shlex"},
 		"mqlab/labs/source":              {yaml},
+		"mqlab/internal/corpus":          {yaml},
 		"mqlab/compose/container": {
 			yaml, "github.com/testcontainers/testcontainers-go", "github.com/moby/moby", "github.com/containerd/errdefs",
 			"github.com/distribution/reference", "github.com/magiconair/properties",

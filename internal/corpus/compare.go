@@ -1,0 +1,116 @@
+package main
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/labs/evidence"
+)
+
+// The verdicts of a truth, and what stands for a verdict if mqlab has given none.
+const (
+	safe    = "SAFE"
+	notSafe = "NOT SAFE"
+	refused = "USAGE ERROR"
+	tooSlow = "TIME LIMIT"
+)
+
+// verdicts has the exit codes that are an answer of mqlab's. 124 comes from the command timeout.
+var verdicts = map[int]string{0: safe, 1: notSafe, 2: refused, 4: "INCONCLUSIVE", 124: tooSlow}
+
+// result is what mqlab has said about a case.
+type result struct {
+	verdict        string
+	failures       []string // those that count, each as HAZARD/CAUSE
+	conditions     []string // hazards
+	faults, starts int
+	seconds        float64
+}
+
+func resultOf(verdict string, d *report.Document) result {
+	r := result{verdict: verdict}
+	if t := d.Test; t != nil {
+		r.conditions, r.starts, r.seconds = t.Conditions, t.Starts, t.Seconds
+		if verdict == safe {
+			r.verdict = report.Passing(t.Partial || t.Dry)
+		}
+	}
+	for _, run := range d.Runs {
+		if run.Report == nil || run.Report.Finding == nil {
+			continue
+		}
+		f := run.Report.Finding
+		if f.Where != "" && f.ExposedBy == "" {
+			r.faults++
+		}
+		// A lab reports only its gravest finding. A lab that aims at later and later moments must miss the last.
+		if d.Test == nil && f.Outcome == evidence.NotReached {
+			r.verdict = safe
+		}
+		if f.Fails() {
+			r.failures = append(r.failures, cmp.Or(f.Hazard, "baseline")+"/"+f.Cause)
+		}
+	}
+	return r
+}
+
+func set(words []string) string {
+	return strings.Join(slices.Compact(slices.Sorted(slices.Values(words))), " ")
+}
+
+func (r result) String() string {
+	if r.failures == nil && len(r.conditions) > 0 {
+		return r.verdict + " with conditions: " + set(r.conditions)
+	}
+	return strings.TrimSpace(r.verdict + " " + set(r.failures))
+}
+
+func (t truth) failure() string { return t.Hazard + "/" + t.Cause }
+
+func (t truth) String() string {
+	if t.Verdict == notSafe {
+		return notSafe + " " + t.failure()
+	}
+	return result{verdict: t.Verdict, conditions: t.Conditions}.String()
+}
+
+// matches allows further failures beside the true one, because one bug usually fails under several hazards.
+func (t truth) matches(r result) bool {
+	if t.Verdict == notSafe {
+		return r.verdict == notSafe && slices.Contains(r.failures, t.failure())
+	}
+	return r.verdict == safe && set(r.conditions) == set(t.Conditions)
+}
+
+// status is the first word of a case's line. A word in capitals fails the run.
+type status string
+
+const (
+	right      status = "right"
+	stillWrong status = "known"
+	lucky      status = "lucky" // right, and listed as unsteady
+	wrong      status = "WRONG"
+	fixed      status = "FIXED"  // right, but listed as wrong
+	broken     status = "BROKEN" // the case could not run
+)
+
+func (s status) fails() bool { return s == wrong || s == fixed || s == broken }
+
+// compare returns the status of a case, and a remark for the developer.
+func compare(c testCase, r result) (s status, remark string) {
+	switch isRight := c.Truth.matches(r); {
+	case c.known == nil && isRight:
+		return right, ""
+	case c.known == nil:
+		return wrong, "the truth is " + c.Truth.String() + ". " + c.Why
+	case isRight && c.known.Unsteady:
+		return lucky, "remove it from " + knownWrongFile + " if it is now right in every run"
+	case isRight:
+		return fixed, "remove it from " + knownWrongFile
+	case c.known.Says != "" && c.known.Says != r.verdict:
+		return wrong, "the truth is " + c.Truth.String() + ", and " + knownWrongFile + " expects " + c.known.Says
+	}
+	return stillWrong, "the truth is " + c.Truth.String() + ". " + c.known.Why
+}

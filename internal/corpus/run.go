@@ -1,0 +1,86 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+)
+
+const logFile = "output.log"
+
+// runner runs the scripts of cases. Its paths are absolute.
+type runner struct {
+	testdata, mqlab string
+	flags           []string // for mqlab
+}
+
+// run runs a case in an empty folder.
+func (r runner) run(ctx context.Context, c testCase, dir string) (result, error) {
+	if err := os.CopyFS(dir, os.DirFS(filepath.Join(r.testdata, c.folder))); err != nil {
+		return result{}, fmt.Errorf("copy the programs: %w", err)
+	}
+	env, err := portVariables("DB", "HTTP", "OTLP", "PSP", "REDIS", "SMTP")
+	if err != nil {
+		return result{}, err
+	}
+	log, err := os.Create(filepath.Join(dir, logFile))
+	if err != nil {
+		return result{}, err
+	}
+	defer log.Close() //nolint:errcheck // only the script writes
+	script := exec.CommandContext(ctx, "bash", append([]string{"-c", ". \"$TESTDATA/lib.sh\"\n" + c.Run, c.name}, r.flags...)...)
+	script.Dir, script.Stdout, script.Stderr = dir, log, log
+	env = append(env, "TESTDATA="+r.testdata, "MQLAB="+r.mqlab, fmt.Sprint("LIMIT=", c.Limit.Seconds()))
+	script.Env = append(script.Environ(), env...)
+	script.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	script.Cancel = func() error { return syscall.Kill(-script.Process.Pid, syscall.SIGINT) }
+	began := time.Now()
+	if err := script.Run(); err != nil {
+		return result{}, fmt.Errorf("run the script: %w", err)
+	}
+	said, err := readResult(os.DirFS(dir))
+	said.seconds = cmp.Or(said.seconds, time.Since(began).Seconds())
+	return said, err
+}
+
+func portVariables(names ...string) (env []string, err error) {
+	ports, err := process.FreePorts(len(names))
+	for i, port := range ports {
+		env = append(env, fmt.Sprintf("%s_PORT=%d", names[i], port))
+	}
+	return env, err
+}
+
+// readResult reads the files that the function mqlab of lib.sh has left.
+func readResult(dir fs.FS) (result, error) {
+	text, err := fs.ReadFile(dir, "exit-code")
+	if err != nil {
+		return result{}, fmt.Errorf("the script has not run mqlab: %w", err)
+	}
+	code, err := strconv.Atoi(strings.TrimSpace(string(text)))
+	verdict := verdicts[code]
+	if err != nil || verdict == "" {
+		return result{}, errors.Join(err, fmt.Errorf("mqlab has ended with exit code %d", code))
+	}
+	var d report.Document
+	if text, err = fs.ReadFile(dir, "report.json"); err == nil {
+		err = json.Unmarshal(text, &d)
+	}
+	if err != nil && verdict != refused && verdict != tooSlow {
+		return result{}, fmt.Errorf("read mqlab's report: %w", err)
+	}
+	return resultOf(verdict, &d), nil
+}

@@ -1,0 +1,43 @@
+# Workers of job queues, for which mqlab has no proxy.
+prepare: |
+  mkdir done
+  CLI="redis-cli -p $REDIS_PORT"
+  on_redis() { mqlab test --server "$REDIS_PORT: redis-server --bind 127.0.0.1 --port {port} --save ''" "$@"; }
+  on_stream() { on_redis --setup "$CLI XGROUP CREATE orders shop 0 MKSTREAM" --send "$CLI XADD orders '*' id order-{n}" \
+    --probe 'dir: done' "$@"; }
+cases:
+  bullmq-append:
+    why: After a crash before the job is marked as finished, its line is appended again.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
+    run: |
+      need node
+      on_redis --send 'node bull.js order-{n}' --probe 'file: ledger.txt' -- node bull.js
+  job-carries-row-id:
+    why: The job holds only the key of a row, as in Rails or Django. It is moved, done idempotently, and then removed.
+    truth: {verdict: SAFE}
+    run: |
+      on_redis --send 'python row_id.py order-{n}' --probe 'shop.db: SELECT name FROM orders WHERE shipped' -- python row_id.py
+  nats-ack-last:
+    why: JetStream redelivers after 30 s, and the work is idempotent.
+    truth: {verdict: SAFE}
+    run: |
+      mqlab test --server "$DB_PORT: nats-server -a 127.0.0.1 -p {port} -js -sd data" \
+        --send 'python jetstream.py order-{n}' --probe 'dir: done' -- python jetstream.py
+  sqs-delete-first:
+    why: The message is deleted before the work, so it does not return after a crash.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: never-returned}
+    run: |
+      mqlab test --server "$DB_PORT: moto_server -H 127.0.0.1 -p {port}" \
+        --send 'python sqs.py order-{n}' --probe 'dir: done' -- python sqs.py
+  streams-autoclaim:
+    why: XAUTOCLAIM takes over after 60 s, and the work is idempotent.
+    truth: {verdict: SAFE}
+    run: on_stream -- python streams.py
+  streams-no-claim:
+    why: No worker claims the pending entries of a dead worker.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: never-returned}
+    run: BUG=no-claim on_stream -- python streams.py
+  torn-cursor-crash-loop:
+    why: A crash between the truncation and the write leaves an empty cursor, of which every later start dies.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: crash-loop}
+    run: echo '"0"' >cursor; on_stream --instances 1 -- python torn_cursor.py

@@ -1,0 +1,77 @@
+# The commands for the scripts in cases.yaml. A script runs in a copy of its folder.
+# The runner sets TESTDATA, MQLAB and LIMIT (seconds), and passes further flags for mqlab as arguments.
+set -eu
+flags=("$@") cleanup=
+trap 'set +e; eval "$cleanup"' EXIT
+at_exit() { cleanup="$1; $cleanup"; }
+
+# need PART... installs parts of setup.sh.
+need() { TOOLS=$("$TESTDATA/setup.sh" "$@"); }
+need python
+PATH=$TOOLS/python/bin:$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -1):$PATH:/usr/sbin
+PATH=$PATH:$TOOLS/../mongodb/bin:$TOOLS/../moto/bin
+export PYTHONPATH=$TESTDATA/common PYTHONUNBUFFERED=1 PYTHONDONTWRITEBYTECODE=1 NODE_PATH=$TOOLS/node/node_modules
+export MQLAB_STATE=$PWD/state MQLAB_BROKER= NO_PROXY='*' no_proxy='*' BUG=
+: "${BROKER:=simulated}"
+
+# mqlab leaves its report and its exit code for the runner.
+mqlab() {
+  local code=0
+  timeout --foreground -s INT -k 40 "$LIMIT" "$MQLAB" "$1" --json report.json "${flags[@]}" "${@:2}" || code=$?
+  echo $code >exit-code
+}
+rabbitmq() { mqlab test --broker "rabbitmq=$BROKER" --env 'AMQP=${broker.url}' "$@"; }
+kafka() { mqlab test --broker "kafka=$BROKER" --env 'KAFKA=${broker.host}:${broker.port}' "$@"; }
+ORDER='{"id": "order-{n}"}'
+
+# compile FILE compiles a Java program with the libraries of pom.xml. JAVA then starts a class.
+compile() {
+  need java
+  export CLASSPATH=".:$TOOLS/java/target/dependency/*"
+  javac -proc:none -parameters -d . "$1"
+}
+JAVA='java -XX:TieredStopAtLevel=1'
+
+# serve PORT COMMAND... runs a server until the script ends. The runner sets the variables *_PORT.
+serve() {
+  "${@:2}" >"server-$1.log" 2>&1 &
+  at_exit "kill $!; wait $!"
+  local deadline=$((SECONDS + 120))
+  until (: >"/dev/tcp/127.0.0.1/$1") 2>/dev/null; do
+    kill -0 $! && [ $SECONDS -lt $deadline ] || { echo "$2 has not opened its port" && cat "server-$1.log" && exit 1; }
+    sleep 0.1
+  done
+}
+
+start_sinks() { serve "$SMTP_PORT" python -m sinks; }
+
+# start_postgres [tls] starts a server that mqlab takes for the user's own, and applies schema.sql.
+export PG=postgres://app@127.0.0.1:$DB_PORT/postgres JDBC=jdbc:postgresql://127.0.0.1:$DB_PORT/postgres?user=app
+start_postgres() {
+  local data as options="-F -h 127.0.0.1 -p $DB_PORT -k ''"
+  data=$(mktemp -d) as="env -C $data"
+  if [ "$(id -u)" = 0 ]; then
+    chown postgres "$data"
+    as+=" setpriv --reuid postgres --regid postgres --clear-groups"
+  fi
+  at_exit "$as pg_ctl -s -D . -m immediate stop; rm -rf $data"
+  $as initdb -N -A trust -U app -E UTF8 -D . >/dev/null
+  if [ "${1:-}" = tls ]; then
+    $as openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=localhost \
+      -keyout server.key -out server.crt
+    options+=" -l"
+  fi
+  $as pg_ctl -s -w -D . -l server.log -o "$options" start
+  [ ! -f schema.sql ] || sql -f schema.sql
+}
+sql() { psql -XAtq -v ON_ERROR_STOP=1 "$PG" "$@"; }
+
+# start_production starts the servers around a service. In the end, audit.sql checks the business
+# rules without mqlab.
+start_production() {
+  mkdir logs
+  export OTLP=http://127.0.0.1:$OTLP_PORT
+  start_postgres
+  start_sinks
+  at_exit "sql -F ': ' -f audit.sql | sed 's/^/audit: /'"
+}

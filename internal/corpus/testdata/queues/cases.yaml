@@ -1,0 +1,171 @@
+# Consumers of a RabbitMQ queue.
+prepare: |
+  mkdir done
+  queue() { rabbitmq --queue orders --message "$ORDER" "$@"; }
+  on_files() { queue --probe 'dir: done' "$@"; }
+  on_sqlite() { queue --probe 'shop.db: SELECT id FROM orders' "$@"; }
+  on_postgres() { start_postgres; queue --probe "$PG: SELECT id FROM $1" "${@:2}"; }
+  listener() {
+    compile Listener.java
+    ORDER='{"id": "order-{n}", "product": "book"}' on_postgres orders --strict=poison --header content-type=application/json \
+      -- $JAVA shop.Listener --spring.datasource.url="$JDBC" "$@"
+  }
+cases:
+  asyncio-tasks-process:
+    why: The message is acknowledged when its task starts.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: acked-early}
+    run: on_files -- python asyncio_tasks.py
+  auto-delete-queue:
+    why: The queue and its messages go when the only consumer dies.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: queue-deleted}
+    run: on_files -- python auto_delete.py
+  balance-without-check:
+    why: Each redelivery adds the amount again. Only the probe's column times shows it.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
+    run: |
+      queue --probe 'shop.db: SELECT id, balance, balance / 100 AS TIMES FROM accounts' -- python balance.py
+  celery-acks-late-right:
+    why: The ack is late, the key is unique, and the task of a dead pool process is requeued.
+    truth: {verdict: SAFE}
+    run: |
+      rabbitmq --queue celery --send 'AMQP=${broker.url} python invoices.py order-{n}' \
+        --probe 'shop.db: SELECT id FROM orders' -- celery -A invoices worker --concurrency=2
+  charge-stable-key:
+    why: The provider drops a repeated charge by its key.
+    truth: {verdict: SAFE}
+    run: queue --mock "localhost:$PSP_PORT" -- python charge.py
+  charge-key-per-attempt:
+    why: Each redelivery charges the card under a new key. The probe sees only the row.
+    truth: {verdict: NOT SAFE, hazard: effects, cause: post-repeated}
+    run: start_sinks; BUG=key-per-attempt on_sqlite --strict=effects -- python charge.py
+  charge-changing-body:
+    why: The body has the time, so the provider refuses the key of each redelivery, and the exception ends the program.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: crash-loop}
+    run: BUG=changing-body queue --mock "localhost:$PSP_PORT" -- python charge.py
+  put-and-named-key:
+    why: A PUT replaces its document, and the provider recognizes the POST by a field of its own.
+    truth: {verdict: SAFE}
+    run: |
+      queue --mock "localhost:$PSP_PORT" --idempotency-key reference --probe 'mock: PUT' --probe 'mock: POST' -- python notify.py
+  check-then-insert:
+    why: Two instances both find no payment, and both insert it.
+    truth: {verdict: NOT SAFE, hazard: instances, cause: raced}
+    run: BUG=no-lock on_postgres payments -- python check_then_insert.py
+  check-then-insert-locked:
+    why: An advisory lock lasts until the commit, so the second instance sees the row.
+    truth: {verdict: SAFE}
+    run: on_postgres payments -- python check_then_insert.py
+  race-with-binary-ids:
+    why: A check and an insert without a lock. The client sends the integer ID in binary.
+    truth: {verdict: NOT SAFE, hazard: instances, cause: raced}
+    run: |
+      ORDER='{"id": {n}}' on_postgres subscriptions -- python race.py insert
+  race-through-function:
+    why: A check and an insert without a lock. The insert looks like a query.
+    truth: {verdict: NOT SAFE, hazard: instances, cause: raced}
+    run: |
+      ORDER='{"id": {n}}' on_postgres subscriptions -- python race.py function
+  commit-answer-lost:
+    why: When the answer to COMMIT is lost, the retry repeats the transaction but not the duplicate check.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: retried}
+    run: on_postgres payments -- python retried_commit.py
+  crash-loop-on-conflict:
+    why: After a crash before the ack, every start dies of the unique key.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: crash-loop}
+    run: on_sqlite -- python conflict.py
+  db-never-reconnects:
+    why: Once the database connection has broken, every message fails and is requeued.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: never-reconnects}
+    run: on_postgres orders --timeout 15s -- python one_connection.py
+  deferred-removed-then-sent:
+    why: The row of a due message is deleted and committed before its publish.
+    source: https://github.com/Particular/NServiceBus/issues/2885
+    truth: {verdict: NOT SAFE, hazard: crash, cause: abandoned}
+    run: BUG=removed-then-sent on_postgres orders -- python deferred.py
+  deferred-removed-then-sent-fixed:
+    why: The row is deleted after the confirm, and both handlers are idempotent.
+    truth: {verdict: SAFE}
+    run: on_postgres orders -- python deferred.py
+  error-between-bookkeeping:
+    why: The handler swallows a database error. The first and the last write belong to its framework.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed}
+    run: on_postgres orders -- python bookkeeping.py
+  event-not-persistent:
+    why: The event is transient, so a restart of the broker removes it although it is marked as sent.
+    truth: {verdict: NOT SAFE, hazard: broker, cause: transient-event}
+    run: BUG=transient on_sqlite --strict=broker -- python announce.py
+  outbox-without-confirms:
+    why: An event that a broken connection has lost is marked as sent.
+    truth: {verdict: NOT SAFE, hazard: connection, cause: event-lost}
+    run: BUG=no-confirms on_sqlite -- python announce.py
+  outbox-with-confirms:
+    why: The mark follows the broker's confirm. An event may be repeated.
+    truth: {verdict: SAFE}
+    run: on_sqlite -- python announce.py
+  finally-ack-upsert:
+    why: SIGTERM during the work runs the finally clause, which acknowledges the message.
+    truth: {verdict: NOT SAFE, hazard: shutdown, cause: acked-at-stop}
+    run: on_files -- python finally_ack.py
+  inbox-recovers:
+    why: The message is stored before its ack, and each start finishes the stored messages.
+    truth: {verdict: SAFE}
+    run: on_sqlite -- python inbox.py
+  recovery-marks-first:
+    why: A start claims the unfinished rows, and a second crash leaves them claimed for ever.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: abandoned}
+    run: BUG=marks-first on_sqlite -- python inbox.py
+  lease-then-delay-queue:
+    why: A message waits in a delay queue until the lease of a dead instance is over.
+    truth: {verdict: SAFE}
+    run: on_sqlite -- python lease.py
+  listener-throws-for-ever:
+    why: A readable order that always fails is requeued for ever, and blocks the orders behind it.
+    source: https://manongdao.com/article-444981.html
+    truth: {verdict: NOT SAFE, hazard: poison, cause: circles}
+    run: listener
+  listener-throws-for-ever-fixed:
+    why: After three attempts, the order goes to a dead-letter queue.
+    truth: {verdict: SAFE}
+    run: listener --spring.rabbitmq.listener.simple.{retry.enabled=true,default-requeue-rejected=false}
+  maria-ddl-commits:
+    why: CREATE TABLE commits the marker before the entry is written.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped}
+    run: |
+      mkdir data; at_exit 'rm -r data'
+      serve "$DB_PORT" mariadbd --no-defaults --user="$(id -un)" --datadir="$PWD/data" --socket=socket \
+        --bind-address=127.0.0.1 --port="$DB_PORT" --skip-grant-tables --innodb-log-file-size=8M
+      mariadb --no-defaults -h127.0.0.1 -P"$DB_PORT" -e 'CREATE DATABASE shop; CREATE TABLE shop.seen (id varchar(64) PRIMARY KEY)'
+      queue --probe "mysql://app@127.0.0.1:$DB_PORT/shop: SELECT id FROM ledger" -- python maria_ddl.py
+  mongo-marker-then-inc:
+    why: After a crash between the marker and the update, the redelivery is skipped.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped}
+    run: |
+      mkdir data; at_exit 'rm -r data'
+      serve "$DB_PORT" mongod --bind_ip 127.0.0.1 --port "$DB_PORT" --nounixsocket --dbpath data
+      queue --probe "mongodb://127.0.0.1:$DB_PORT/shop: accounts.find({}, {entries: 1})" -- python mongo_marker.py
+  producer-retry-new-id:
+    why: After a lost confirm, the producer sends the order under a new ID, and the consumer's inbox goes by ID.
+    source: https://github.com/EasyNetQ/EasyNetQ/issues/1413
+    truth: {verdict: NOT SAFE, hazard: connection, cause: new-id}
+    run: |
+      rabbitmq --queue orders --send 'AMQP=${broker.url} python message_ids.py order-{n}' \
+        --probe 'shop.db: SELECT id FROM orders' -- python message_ids.py
+  slow-start-database-first:
+    why: The insert is idempotent and the ack is late. The start takes 11 s, and opens the database first.
+    truth: {verdict: SAFE}
+    run: compile SlowStart.java; ORDER='order-{n}' on_postgres orders -- $JAVA SlowStart
+  stale-tag-after-reconnect:
+    why: A job that spans a reconnect acknowledges on the new channel, which the broker closes for good.
+    source: https://github.com/rabbitmq/rabbitmq-dotnet-client/issues/200
+    truth: {verdict: NOT SAFE, hazard: connection, cause: broker-objects}
+    run: need node; on_files --timeout 15s -- node stale_tag.js
+  tls-orm-autocommit:
+    why: With AUTOCOMMIT, the marker is committed before the payment. TLS hides the statements.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped}
+    run: |
+      start_postgres tls
+      queue --probe "$PG: SELECT id FROM payments" -- python orm_autocommit.py
+  zombie-after-cut:
+    why: A broken connection ends the consumer's thread, and the process lives on.
+    truth: {verdict: NOT SAFE, hazard: connection, cause: not-consuming}
+    run: on_files --timeout 15s -- python zombie.py

@@ -1,0 +1,58 @@
+# A Go service on Kafka and PostgreSQL.
+prepare: |
+  need stock
+  start_production
+  export STOCK=$TOOLS/stock
+  CREATED='{"event_id":"created-order-{n}","type":"created","order_id":"order-{n}","sku":"mug","qty":1}'
+  MOVED="$PG: SELECT order_id FROM movements"
+  stock() { kafka --topic orders --group stock --create stock-events --create orders.dlq "$@" -- "${START:-$STOCK}"; }
+  created() { stock --message "$CREATED" --key 'order-{n}' --probe "$MOVED WHERE kind = 'reserved'" "$@"; }
+  then_cancelled() { created --next "${CREATED//created/cancelled}"; }
+  cycle() {
+    stock --send "KAFKA=\${broker.host}:\${broker.port} $STOCK emit order-{n} created cancelled" \
+      --probe "$MOVED WHERE kind = 'reserved'" --probe "$MOVED WHERE kind = 'released'"
+  }
+cases:
+  stock-right:
+    why: The duplicate check, the stock, the movement and the outbox are one transaction under a row lock.
+    truth: {verdict: SAFE}
+    run: created
+  stock-right-cycle:
+    why: The right service. One command sends "created" and "cancelled" for each order.
+    truth: {verdict: SAFE}
+    run: cycle
+  stock-right-next:
+    why: The right service, with "cancelled" as a second message.
+    truth: {verdict: SAFE}
+    run: then_cancelled
+  stock-right-slow-start:
+    why: The right service. A migration on the JVM first reaches the database 11 s after the start.
+    truth: {verdict: SAFE}
+    run: compile Migrate.java; START=./slow-start.sh created
+  stock-right-late-second-kill:
+    why: The right service. mqlab must start it again after a second kill at the very end of a fault.
+    truth: {verdict: SAFE}
+    run: ln -s "$STOCK" stock; mqlab run late-second-kill.yaml --broker "$BROKER"
+  stock-any-error-is-duplicate:
+    why: Any error of the first INSERT is taken for a duplicate key, and the offset is committed.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed}
+    run: BUG=any-error-is-duplicate created
+  stock-lost-update:
+    why: Two replicas read the same stock and write it back. Every order has its row, but the counter misses a unit.
+    truth: {verdict: NOT SAFE, hazard: instances, cause: overwritten}
+    run: BUG=lost-update created
+  stock-oversell:
+    why: Two replicas both see the last unit, and both reserve it.
+    truth: {verdict: NOT SAFE, hazard: instances, cause: invariant}
+    run: |
+      BUG=oversell stock --message "$CREATED" --key 'order-{n}' --probe "$MOVED" \
+        --seed "$PG: UPDATE stock SET received = received - available + 1, available = 1 WHERE available >= 0" \
+        --invariant "$PG: SELECT sku FROM stock WHERE available < 0"
+  stock-resurrect:
+    why: A cancellation deletes the row that is the duplicate check of "created", so a replay reserves the stock for ever.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: marker-deleted}
+    run: BUG=resurrect then_cancelled
+  stock-resurrect-cycle:
+    why: The same bug. One command sends both events.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: marker-deleted}
+    run: BUG=resurrect cycle
