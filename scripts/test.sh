@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the linters, the Go tests, all labs on native brokers, their pages in a browser, and
+# Runs the linters, the Go tests, a few cases of the corpus, all labs on native brokers, their pages in a browser,
 # two labs per broker in containers, and the tracer's tests on an emulated arm64 machine.
 # Run scripts/install-brokers.sh first. MQLAB_TEST=full adds the race detector
 # and the steps marked "full". MQLAB_TEST_ROUNDS=N repeats each lab. Without a container
@@ -26,8 +26,18 @@ cli_test() { go_test -exec 'env GOMAXPROCS=1' -parallel 4 "$@"; }
 labs() { GOMAXPROCS=${threads-1} "$mqlab" run "$@" --repeat "${MQLAB_TEST_ROUNDS:-1}" --parallel 4 --runs "$work/runs"; }
 loopback_only() { local status && status=$("$mqlab" broker status) && echo "$status" && [[ $status != *"all interfaces"* ]]; }
 address() { sed -n 's/\\u0026/\&/g; s/.*"address":"\([^"]*\)".*/\1/p' "$MQLAB_STATE/kept/$1.json"; }
+# The transcript in brokers/standin/amqp is left out: it records version 3.10, which the simulated broker imitates.
+on_rabbitmq4() (
+  export MQLAB_TEST_BROKER_RABBITMQ
+  trap '"$mqlab" broker down' EXIT
+  scripts/rabbitmq4.sh "$mqlab" broker up rabbitmq --broker native || exit
+  MQLAB_TEST_BROKER_RABBITMQ=$(address rabbitmq) code=0
+  go_test -p 1 -skip '/ten-thousand|//ten-thousand' ./brokers/rabbitmq/... || code=1
+  cli_test -run 'TestTraps|TestKillAtMoments/rabbitmq' ./cmd/mqlab || code=1
+  scripts/rabbitmq4.sh "$mqlab" run 'rabbitmq/*' --broker native --parallel 4 --runs "$work/runs4" && exit $code
+)
 
-go build -o "$mqlab" ./cmd/mqlab
+go build -o "$work" ./cmd/mqlab ./internal/corpus
 full env CGO_ENABLED=1 go build -race -o "$mqlab-race" ./cmd/mqlab
 timeout 2h nice -n 19 scripts/lint.sh >"$work/lint.log" 2>&1 & # uses the CPU while the tests wait
 lint=$!
@@ -46,12 +56,18 @@ for p in $products; do
 done
 step "status: every port is on 127.0.0.1" loopback_only
 step "go test: cmd/mqlab" cli_test -skip "$designs" ./cmd/mqlab
+cases=(stock-right check-then-insert finally-ack-upsert put-and-named-key recovery-marks-first zombie-after-cut)
+"$work/corpus" -mqlab "$mqlab" "${cases[@]}" >"$work/corpus.log" 2>&1 & # mostly waits, like the next step
+corpus=$!
 step "go test: other packages" race_test -skip '/ten-thousand|//ten-thousand' $(go list ./... | grep -vE '/(cmd/mqlab|labs/explore)$')
+step "corpus: a few cases" wait $corpus
+cat "$work/corpus.log"
 # On a real broker, a single queue type or subscription type covers the driver.
 many='Conformance/ten-thousand|Conformance/(quorum|exclusive)/ten-thousand|Conformance$/shared/ten-thousand'
 GOMAXPROCS=1 full step "go test: 10,000 messages" go_test -p 2 -run "$many" $(printf './brokers/%s\n' $products)
 step "labs: native" labs '*/*' --broker native
 step "stop the brokers" "$mqlab" broker down
+full step "RabbitMQ 4: Go tests and labs" on_rabbitmq4
 step "arm64: the tracer" scripts/arm64.sh tracer
 full step "arm64: a whole test" scripts/arm64.sh example
 step "pages in a browser" scripts/pages.sh check "$work"/runs/rabbitmq/*/latest
