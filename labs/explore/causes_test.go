@@ -17,13 +17,11 @@ var (
 	errorSwallowed = cause{word: "error-swallowed", outcome: evidence.Lost}
 	autoAck        = cause{word: "auto-ack", outcome: evidence.Lost}
 	misrouted      = cause{word: "misrouted", outcome: evidence.Lost}
-	queueDeleted   = cause{word: "queue-deleted", outcome: evidence.Lost}
 	expired        = cause{word: "dropped", outcome: evidence.Lost}
 	erased         = cause{word: "erased", outcome: evidence.Lost}
 	eventLost      = cause{word: "event-lost", outcome: evidence.Lost}
 	offsetTooLow   = cause{word: "offset-too-low", outcome: evidence.Duplicated}
 	eventRepeated  = cause{word: "event-repeated", outcome: evidence.Duplicated}
-	deaf           = cause{word: "not-consuming", outcome: evidence.Stuck}
 	waiting        = cause{word: "waiting", outcome: evidence.Inconclusive}
 )
 

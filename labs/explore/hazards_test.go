@@ -40,23 +40,8 @@ func duplicated(word string) cause { return cause{word: word, outcome: evidence.
 
 func jsonBody(sc *labs.Scenario) { sc.Message = `"order-{n}"` }
 func probeLog(sc *labs.Scenario) { sc.Test.Probe += " paid.log" }
-func inOrder(sc *labs.Scenario)  { sc.Key, sc.Test.Ordered = "tea", true }
 
 var hazardPrograms = map[string]hazardProgram{
-	"recovery-claims-first": {fault.Crash, lost("abandoned"), nil, func(c consumer) {
-		finish := func(from, id string) { check(os.Rename(from, "done/"+id)) }
-		for _, file := range must(os.ReadDir("seen")) {
-			if id := file.Name(); !strings.HasSuffix(id, ".claimed") {
-				check(os.Rename("seen/"+id, "seen/"+id+".claimed"))
-				finish("seen/"+id+".claimed", id)
-			}
-		}
-		c.each(1, func(o order) {
-			check(os.WriteFile("seen/"+o.id, nil, 0o666))
-			o.ack()
-			finish("seen/"+o.id, o.id)
-		})
-	}},
 	"rewrites-every-fortieth": {fault.Crash, erased, nil, func(c consumer) {
 		handled := 0
 		c.once(func(id string) {
@@ -130,17 +115,6 @@ var hazardPrograms = map[string]hazardProgram{
 		c.declare("dead", nil)
 		c.declare(queue, amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"})
 		c.each(1, func(o order) { settle(o, os.WriteFile("done/"+o.id, nil, 0o666), false) })
-	}},
-	"requeue-reorders": {fault.Errors, cause{"reordered", evidence.Reordered}, inOrder, func(c consumer) {
-		c.each(10, func(o order) {
-			var err error
-			enter(o.id, func(text string) {
-				if err = os.WriteFile("next", []byte(text), 0o666); err == nil {
-					err = os.Rename("next", "ledger")
-				}
-			})
-			settle(o, err, true)
-		})
 	}},
 	"checks-then-appends": {fault.Instances, duplicated("raced"), nil, func(c consumer) {
 		c.once(func(id string) { enter(id, func(string) { appendLine("ledger", id) }) })

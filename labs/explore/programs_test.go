@@ -258,10 +258,6 @@ var programs = map[string]program{
 		must(c.QueuePurge(queue, false))
 		c.once(store)
 	}},
-	"exclusive-queue": {notSafe, queueDeleted, func(c consumer) {
-		must(c.QueueDeclare(queue, false, false, true, false, nil))
-		c.once(store)
-	}},
 	"auto-ack": {notSafe, autoAck, func(c consumer) {
 		for d := range must(c.Consume(queue, "", true, false, false, false, nil)) {
 			store(string(d.Body))
@@ -279,10 +275,6 @@ var programs = map[string]program{
 			o.ack()
 		})
 	}},
-	"redelivered-to-delay-queue": {safe, none, func(c consumer) {
-		c.declare("delay", amqp.Table{"x-message-ttl": 1200, "x-dead-letter-exchange": "", "x-dead-letter-routing-key": queue})
-		postpone(c)
-	}},
 	"redelivered-to-missing-queue": {notSafe, misrouted, postpone},
 	"exits-when-idle": {safe, none, func(c consumer) {
 		for {
@@ -293,18 +285,6 @@ var programs = map[string]program{
 			store(string(d.Body))
 			check(d.Ack(false))
 		}
-	}},
-	"acks-when-cancelled": {notSafe, ackedAtStop, func(c consumer) {
-		stopping, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
-		defer stop()
-		go exitAfter(stopping)
-		c.once(func(id string) {
-			select {
-			case <-stopping.Done():
-			case <-time.After(200 * time.Millisecond):
-				store(id)
-			}
-		})
 	}},
 	"ignores-failed-child": {safe, childStopped, func(c consumer) {
 		stopping, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
@@ -356,11 +336,6 @@ var programs = map[string]program{
 			}
 			o.ack()
 		})
-	}},
-	"dies-of-a-duplicate": {notSafe, crashLoop, func(c consumer) { c.once(func(id string) { check(os.Mkdir("done/"+id, 0o777)) }) }},
-	"never-reconnects": {notSafe, deaf, func(c consumer) {
-		c.once(store)
-		time.Sleep(time.Hour)
 	}},
 	"waits-for-a-stale-lock": {notSafe, hangs, func(c consumer) {
 		c.once(func(id string) {

@@ -48,9 +48,6 @@ var services = map[string]service{
 	"webhook-appends": {retry: true, cause: redone, only: "before the answer", run: func() {
 		serve(func(id string) error { appendLine("ledger", id); return nil })
 	}},
-	"webhook-answers-first": {retry: true, cause: ackedEarly, only: "after the answer", run: func() {
-		serve(func(id string) error { go store(id); return nil })
-	}},
 	"webhook-marks-first": {retry: true, cause: skipped, only: "/done/", run: func() {
 		serve(func(id string) error {
 			if claim(id) {

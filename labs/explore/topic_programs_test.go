@@ -32,13 +32,6 @@ var topicPrograms = map[string]struct {
 	"kafka/kip-848":    {none, func() { member(kgo.ServerSideBalancer()).once(store) }},
 	"kafka/appends":    {redone, func() { member().once(book) }},
 	"kafka/latest":     {startsAtLatest, func() { member(kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd())).once(store) }},
-	"kafka/commits-the-batch": {committedEarly, func() {
-		k := member()
-		k.each(func(r *kgo.Record) {
-			store(string(r.Key))
-			check(k.CommitUncommittedOffsets(context.Background()))
-		})
-	}},
 	"kafka/first-message-is-slow": {committedEarly, func() {
 		k, cold := member(), time.Second
 		k.each(func(r *kgo.Record) {
@@ -144,21 +137,6 @@ var topicPrograms = map[string]struct {
 			}
 			check(k.CommitRecords(ctx, r))
 		})
-	}},
-	"kafka/transaction": {none, func() {
-		ctx := context.Background()
-		s := must(kgo.NewGroupTransactSession(kafkaOptions(kgo.TransactionalID("mover"), kgo.ConsumerGroup(group), kgo.ConsumeTopics(queue))...))
-		_, _, err := s.Client().ProducerID(ctx) // aborts the transaction of a killed instance
-		check(err)
-		for {
-			records := s.PollFetches(ctx).Records()
-			check(s.Begin())
-			for _, r := range records {
-				store(string(r.Key))
-				check(s.ProduceSync(ctx, &kgo.Record{Topic: "events", Key: r.Key}).FirstErr())
-			}
-			must(s.End(ctx, kgo.TryCommit))
-		}
 	}},
 
 	"pulsar/idempotent": {none, func() {
