@@ -36,11 +36,13 @@ func (w *wait) jobs(*ledger.Records) (j jobs) {
 		j.disturbed = j.disturbed || w.disturbed(t)
 		abrupt := t.Struck() && (kind.Hazard == fault.Crash || kind.Hazard == fault.Errors)
 		for _, m := range t.Messages {
-			finished := w.prober.work().Finished(m)
-			j.unfetched = j.unfetched || m.Owed > 0 && m.Deliveries == 0 && !finished
-			j.stranded = j.stranded || abrupt && m.Deliveries > 0 && !finished
-			j.declined = j.declined || m.Redelivered && !finished && !m.Work.Orphaned
-			j.missing, j.copies = j.missing || !finished, j.copies || m.Owed > 0
+			if j.copies = j.copies || m.Owed > 0; w.prober.work().Finished(m) {
+				continue
+			}
+			j.missing = true
+			j.unfetched = j.unfetched || m.Owed > 0 && m.Deliveries == 0
+			j.stranded = j.stranded || abrupt && m.Deliveries > 0
+			j.declined = j.declined || m.Redelivered && !m.Work.Orphaned
 		}
 	}
 	return j

@@ -139,8 +139,8 @@ func walkRedis(ctx context.Context, p labs.Probe, visit Visitor) (Scope, error) 
 		return Scope{}, fmt.Errorf("list the keys: there are more than %d", mostKeys)
 	}
 	keys := c.Scan(ctx, 0, "", 1000).Iterator()
-	for keys.Next(ctx) {
-		visit(keys.Val(), keys.Val())
+	for key := range keys.Vals(ctx) {
+		visit(key, key)
 	}
 	return Scope{Database: strconv.Itoa(c.Options().DB)}, keys.Err()
 }

@@ -73,7 +73,7 @@ func checkLastLine(t *testing.T, d *report.Document) {
 	if strings.Contains(line, "…") {
 		t.Errorf("the last line is cut: %s", line)
 	}
-	if d.Test.Outcome == assert.Violated && !strings.HasSuffix(words, ": mqlab run ") {
+	if d.Test.Outcome == assert.Violated && !strings.Contains(line, ": mqlab run ") {
 		t.Errorf("the last line names no lab: %s", line)
 	}
 }
