@@ -325,6 +325,9 @@ var (
 	}
 )
 
+var mailRepeated = postRepeated.with("%s",
+	"SMTP cannot recognize a repeated mail; use a provider's API with an idempotency key, or accept it with --ignore-events")
+
 var eventListedTwice = eventRepeated.with("its event is in the event probe more than once", eventRepeated.advice)
 
 // The causes of a stuck program.

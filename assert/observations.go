@@ -66,16 +66,16 @@ func (o *observer) effects(trial int, judged evidence.Finding) {
 			o.add(fault.Effects, about("missing: "+write, evidence.Lost), effectMissed,
 				fmt.Sprintf("never done after the fault %q, although every message of the baseline run got it", name))
 		}
-		if post, repeat := o.repeatedPost(m, false); post != "" {
-			o.add(fault.Effects, about("repeated: "+post, evidence.Duplicated), postRepeated,
+		if c, post, repeat := o.repeatedPost(m, false); post != "" {
+			o.add(fault.Effects, about("repeated: "+post, evidence.Duplicated), c,
 				fmt.Sprintf("%s after the fault %q", repeat, name))
 		}
 	}
 }
 
-// repeatedPost returns a POST that a server has carried out more often for a message than in the
+// repeatedPost returns a POST or a mail that a server has carried out more often for a message than in the
 // baseline run, and how the request was repeated. probed selects the requests that a probe shows.
-func (v *view) repeatedPost(m *history.Message, probed bool) (line, how string) {
+func (v *view) repeatedPost(m *history.Message, probed bool) (c *cause, line, how string) {
 	for _, p := range m.Work.Posts {
 		usual := 1
 		if len(v.own[0]) > 0 {
@@ -83,13 +83,15 @@ func (v *view) repeatedPost(m *history.Message, probed bool) (line, how string) 
 		}
 		switch times := distinctPosts(m, p); {
 		case times <= usual, p.Probed != probed:
+		case p.Mail:
+			return mailRepeated, p.Line, fmt.Sprintf("was sent %d times", times)
 		case p.Key == 0:
-			return p.Line, fmt.Sprintf("was sent %d times without an idempotency key", times)
+			return postRepeated, p.Line, fmt.Sprintf("was sent %d times without an idempotency key", times)
 		default:
-			return p.Line, fmt.Sprintf("was sent with %d different idempotency keys", times)
+			return postRepeated, p.Line, fmt.Sprintf("was sent with %d different idempotency keys", times)
 		}
 	}
-	return "", ""
+	return nil, "", ""
 }
 
 // distinctPosts counts the requests like p that a server cannot recognize as repetitions.

@@ -151,14 +151,14 @@ func (v *view) whyMissing(m *history.Message) (c *cause, detail string) {
 // whyRedone returns why the fault of a trial has duplicated a message.
 func (v *view) whyRedone(t *history.Trial, m *history.Message, usual *cause) (c *cause, detail string) {
 	times := strconv.Itoa(v.times[m.Number])
-	post, repeat := v.repeatedPost(m, true)
+	sentAgain, post, repeat := v.repeatedPost(m, true)
 	switch {
 	case v.Profile.Rhythm.TooLow:
 		return offsetTooLow, times
 	case m.Renamed:
 		return renamed, times
 	case post != "":
-		return postRepeated, post + " " + repeat
+		return sentAgain, post + " " + repeat
 	case t.Held > 0:
 		return overran, terse(t.Held) + ", and it was handled " + times
 	case m.Work.Raced:

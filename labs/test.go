@@ -105,7 +105,7 @@ func (f Injection) Names() []string {
 
 // Moment names a moment of a traced program.
 type Moment struct {
-	Before string `json:"before,omitempty" jsonschema:"a command's moment, counted from the first delivery or request: ack, answer, reject, requeue, or the beginning of a write as reports name it, such as COMMIT, 'create out/' or 'publish receipts'; * matches any text"`
+	Before string `json:"before,omitempty" jsonschema:"a command's moment, counted from the first delivery or request: ack, answer, reject, requeue, or the beginning of a write as reports name it, such as COMMIT, 'create out/' or 'publish receipts'; * matches any text; an operation stands in brackets, as in '[COMMIT of INSERT INTO payments]'"`
 	Nth    int    `json:"nth,omitempty" jsonschema:"which of the matching moments; default 1"`
 	Since  string `json:"since,omitempty" jsonschema:"count from the first moment that matches this text"`
 }

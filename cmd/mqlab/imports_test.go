@@ -23,7 +23,7 @@ func allowed() map[string][]string {
 	return map[string][]string{
 		"mqlab/gate":                     {},
 		"mqlab/gate/wire":                {},
-		"mqlab/gate/moment":              {},
+		"mqlab/gate/moment":              {"mqlab/internal/operation"},
 		"mqlab/gate/tunnel":              {},
 		"mqlab/gate/relay":               {},
 		"mqlab/gate/tracer":              {},
@@ -102,7 +102,7 @@ func allowed() map[string][]string {
 		},
 		"mqlab/labs/explore/ledger": {
 			"mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/labs", "mqlab/labs/fault",
-			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/propose", "mqlab/labs/explore/timing",
+			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/propose", "mqlab/labs/explore/timing", "mqlab/internal/operation",
 		},
 		"mqlab/labs/explore": {
 			"mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment",

@@ -68,7 +68,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	f.bindRequests(s)
 	f.bindHazards(s, &f.Choice)
 	s.BoolVar(&f.All, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a broker restart; a topic replay")
-	s.BoolVar(&f.FailWrites, "fail-writes", false, "make each of the handler's writes return an error once, and not only the first write and the last commit")
+	s.BoolVar(&f.FailWrites, "fail-writes", false, "also make pings, polls and log lines return an error, and try each error amid six messages too")
 	s.BoolVar(&f.verbose, "verbose", false, "print every fault, and not only the hazards and their failures")
 	s.StringVar(&f.stop, "stop", stopMain, "the `PROCESSES` that get the stop signal in production: main (Docker, Kubernetes) or group (systemd); group means --strict=workers")
 	s.BoolVar(&f.Dry, "dry", false, "only the baseline run, without faults")

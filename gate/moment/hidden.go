@@ -6,6 +6,9 @@ func (m Moment) Hidden(hide func(string) string) Moment {
 	if m.Title != "" {
 		m.Title = hide(m.Title)
 	}
+	if m.Operation != "" {
+		m.Operation = hide(m.Operation)
+	}
 	if m.Text = hide(m.Text); m.Verb != Send { // a server's address holds no secret
 		m.Target = hide(m.Target)
 	}

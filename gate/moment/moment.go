@@ -3,6 +3,7 @@
 package moment
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 	"time"
@@ -30,14 +31,21 @@ type Moment struct {
 	Target string `json:"target,omitempty"` // a file, a server, or the destination of a published message
 	Text   string `json:"text,omitempty"`   // the readable beginning of the written data
 	// Title names a request better than Text does; see Namer. Patterns and plans ignore the title.
-	Title   string   `json:"title,omitempty"`
-	Numbers []string `json:"numbers,omitempty"` // the messages that the moment mentions
+	Title string `json:"title,omitempty"`
+	// Operation names an SQL statement, a MongoDB command or a mail in a way that holds for every message.
+	Operation string   `json:"operation,omitempty"`
+	Numbers   []string `json:"numbers,omitempty"` // the messages that the moment mentions
 	// Provisional marks a part of a transaction. A crash before this moment has the same
 	// result as a crash before the commit.
 	Provisional bool `json:"provisional,omitempty"`
-	Reads       bool `json:"reads,omitempty"` // the request is known to change nothing
-	Log         bool `json:"log,omitempty"`   // the target is named like a log, and no probe names it
-	Rest        bool `json:"rest,omitempty"`  // the data continues an HTTP request
+	Reads       bool `json:"reads,omitempty"`  // the request is known to change nothing
+	Log         bool `json:"log,omitempty"`    // a log line or telemetry that no probe reads
+	Rest        bool `json:"rest,omitempty"`   // the data continues an HTTP request
+	Upkeep      bool `json:"upkeep,omitempty"` // a login, a ping, or the like; Reads is set too
+	// InTransaction marks a change between BEGIN and COMMIT. Undoable is set if a crash is sure to roll it back,
+	// which in MySQL depends on the statement and on the table.
+	InTransaction bool `json:"inTransaction,omitempty"`
+	Undoable      bool `json:"undoable,omitempty"`
 	// Chore marks a request to a job queue that mentions no job, such as an ack or a heartbeat.
 	Chore     bool `json:"chore,omitempty"`
 	Encrypted int  `json:"encrypted,omitempty"` // the size of a request under TLS
@@ -80,6 +88,12 @@ func (m Moment) Changes() bool {
 	return m.Works() && m.Verb != Publish && !m.Reads && !m.Log && !m.Chore
 }
 
+// TakesEffect reports whether the moment ends a unit: something that happens as a whole or not at all, such
+// as a transaction, a statement outside one, an HTTP request, a mail, a publish, an ack or a change to a file.
+func (m Moment) TakesEffect() bool {
+	return !m.Arrives() && !m.Reads && !m.Log && !m.Provisional && !m.Undoable && !m.Rest
+}
+
 var (
 	logs    = regexp.MustCompile(`(?i)\.log(\.[\d.-]+)?$|(^|/)logs?/|^/dev/log$|^/run/systemd/journal/`)
 	commits = regexp.MustCompile(`(?i)^COMMIT\b`)
@@ -88,11 +102,13 @@ var (
 
 // Commits reports whether the moment ends a transaction of a database.
 func (m Moment) Commits() bool {
-	return m.Text == "COMMIT" || m.Verb == Send && commits.MatchString(m.Text)
+	return m.Text == "COMMIT" || m.Verb == Send && commits.MatchString(cmp.Or(m.Operation, m.Text))
 }
 
 // Begins reports whether the moment starts a transaction on a server.
-func (m Moment) Begins() bool { return m.Verb == Send && m.Reads && begins.MatchString(m.Text) }
+func (m Moment) Begins() bool {
+	return m.Verb == Send && m.Reads && begins.MatchString(cmp.Or(m.Operation, m.Text))
+}
 
 // Database returns the SQLite database to which a provisional write belongs.
 func (m Moment) Database() string {

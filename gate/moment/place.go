@@ -12,7 +12,7 @@ const Any = "*"
 // Place says at which moment a fault strikes. The line starts with the first delivery or request.
 type Place struct {
 	// Pattern is the beginning of a moment's name or text. A * stands for any text, and every
-	// number matches any other number.
+	// number matches any other number. A pattern in brackets also matches the whole name of an operation.
 	Pattern string
 	Nth     int    // which match counts; 0 means the first
 	Since   string // matches count only after the first moment with this pattern
@@ -59,7 +59,7 @@ func matcher(pattern string) func(Moment) bool {
 	re := regexp.MustCompile(`(?is)^` + strings.ReplaceAll(quoted, `\*`, ".*"))
 	matches := func(m Moment) bool { return re.MatchString(m.Name()) || re.MatchString(General(m.Text)) }
 	return func(m Moment) bool {
-		return !m.Arrives() && (matches(m) || m.Plain != nil && matches(*m.Plain))
+		return !m.Arrives() && (m.Operation != "" && m.Aim() == pattern || matches(m) || m.Plain != nil && matches(*m.Plain))
 	}
 }
 
@@ -85,6 +85,15 @@ func (m Moment) Pattern() string {
 	return m.Object()
 }
 
+// Aim is Pattern, but names an operation where there is one. The text of a prepared statement says little, and
+// the commit of a payment reads like that of an idle poll.
+func (m Moment) Aim() string {
+	if m.Operation == "" {
+		return m.Pattern()
+	}
+	return "[" + General(m.Operation) + "]"
+}
+
 // Count returns the place of line[i] for a given pattern and starting point.
 func (p Place) Count(line []Moment, i int) Place {
 	counts := p.counter()
@@ -97,22 +106,42 @@ func (p Place) Count(line []Moment, i int) Place {
 	return p
 }
 
+// unmistakable reports whether the nth moment like line[i] is the same for every message. That holds for a
+// change that only work causes. A poll gives itself away by coming twice while nothing happens to a message.
+func unmistakable(line []Moment, i, nth int) bool {
+	m := line[i]
+	if m.Operation == "" || m.Reads {
+		return m.Numbers != nil && (nth == 1 || m.Verb == Publish)
+	}
+	repeats := false
+	for _, o := range line {
+		if o.Numbers != nil {
+			repeats = false
+		} else if o.Operation == m.Operation {
+			if repeats {
+				return false
+			}
+			repeats = true
+		}
+	}
+	return true
+}
+
 // PlaceOf returns the place of line[i]. Where possible the place is counted from a nearby
 // landmark, so that a polling thread or a varying number of writes cannot shift it.
 func PlaceOf(line []Moment, i int) Place {
-	p := Place{Pattern: line[i].Pattern()}.Count(line, i)
-	unmistakable := p.Nth == 1 && line[i].Numbers != nil
-	if !line[i].Works() || unmistakable {
+	p := Place{Pattern: line[i].Aim()}.Count(line, i)
+	if !line[i].Works() || unmistakable(line, i, p.Nth) {
 		return p
 	}
 	for j, m := range slices.Backward(line[:i]) {
-		fleeting := !m.Works() || m.Provisional
+		fleeting := !m.Works() || m.Provisional || m.Upkeep
 		unrelated := m.Numbers == nil && (j < i-1 || p.Nth == 1)
 		if fleeting || unrelated {
 			continue
 		}
 		// A landmark is the first of its kind that mentions a message, or the only one of its kind.
-		landmark, end := Place{Pattern: m.Pattern()}, len(line)-1
+		landmark, end := Place{Pattern: m.Aim()}, len(line)-1
 		if m.Numbers != nil {
 			end = j
 		}

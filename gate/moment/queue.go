@@ -11,14 +11,14 @@ import (
 // Receive is the verb of data from a server.
 const Receive = "receive"
 
-var operation = lazy(`(?im)^x-amz-target:[ \t]*\w+\.(\w+)|(?:[?&]|\r\n\r\n)Action=(\w+)`)
+var awsOperation = lazy(`(?im)^x-amz-target:[ \t]*\w+\.(\w+)|(?:[?&]|\r\n\r\n)Action=(\w+)`)
 
 var longWord = lazy(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[a-z0-9]{12,}`)
 
 // ToQueue returns a request to the server of a job queue. Its title becomes its text, because all
 // scripts look alike, and so do all prepared statements and all operations of an AWS service.
 func (m Moment) ToQueue(data []byte) Moment {
-	if found := operation().FindSubmatch(data); found != nil && m.HTTP() {
+	if found := awsOperation().FindSubmatch(data); found != nil && m.HTTP() {
 		m.Title = m.Text + " " + string(found[1]) + string(found[2])
 	}
 	m.Text, m.Title = cmp.Or(pipeline(data), m.Title, m.Text), ""

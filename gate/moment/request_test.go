@@ -14,29 +14,30 @@ func mysql(query string) string {
 }
 
 func mongo(command string) string {
-	return string(binary.LittleEndian.AppendUint32(make([]byte, 12), 2013)) + "\x00\x00\x00\x00\x00....\x02" + command + "\x00."
+	return mongoMessage("\x02" + command + "\x00\x02\x00\x00\x00a\x00")
 }
 
 func requests() map[string]bool {
 	simple := func(query string) string { return postgres('Q', query+"\x00") }
-	bind := postgres('B', "\x00\x00") + postgres('E', "\x00") + postgres('S', "")
+	bind := postgres('B', "\x00s1\x00\x00\x00\x00\x00\x00\x00") + postgres('E', "\x00") + postgres('S', "")
 	parse := func(query string) string { return postgres('P', "s1\x00"+query+"\x00\x00\x00") }
 	return map[string]bool{
 		simple("BEGIN"): true,
-		simple("select 1 from seen where id = 'a';"):  true,
-		simple("SELECT 1"):                            true,
-		parse("SELECT id\nFROM seen") + bind:          true,
-		mysql("SELECT id FROM seen"):                  true,
-		mysql("\x00\x01SELECT id FROM seen"):          true,
-		"*2\r\n$3\r\nget\r\n$1\r\na\r\n":              true,
-		mongo("find"):                                 true,
-		simple("COMMIT"):                              false,
-		simple("SELECT book('a')"):                    false,
-		simple("SELECT * FROM book('a')"):             false,
-		simple("SELECT * INTO copy FROM seen"):        false,
-		simple("BEGIN; INSERT INTO seen VALUES (1)"):  false,
-		simple("BEGIN") + simple("DELETE FROM seen"):  false,
-		parse("SELECT 1") + parse("DELETE FROM seen"): false,
+		simple("select 1 from seen where id = 'a';"):         true,
+		simple("SELECT 1"):                                   true,
+		parse("SELECT id\nFROM seen") + bind:                 true,
+		mysql("SELECT id FROM seen"):                         true,
+		mysql("\x00\x01SELECT id FROM seen"):                 true,
+		"*2\r\n$3\r\nget\r\n$1\r\na\r\n":                     true,
+		mongo("find"):                                        true,
+		simple("SELECT book(1) FROM shop"):                   false,
+		simple("COMMIT"):                                     false,
+		simple("SELECT book('a')"):                           false,
+		simple("SELECT * FROM book('a')"):                    false,
+		simple("SELECT * INTO copy FROM seen"):               false,
+		simple("BEGIN; INSERT INTO seen VALUES (1)"):         false,
+		simple("BEGIN") + simple("DELETE FROM seen"):         false,
+		parse("SELECT 1") + parse("DELETE FROM seen") + bind: false,
 		bind:                                false,
 		mysql("UPDATE seen SET done = 1"):   false,
 		"*2\r\n$6\r\nGETDEL\r\n$1\r\na\r\n": false,

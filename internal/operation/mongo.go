@@ -39,7 +39,8 @@ func (mongo) next(data []byte) (size int, ops []Operation, err error) {
 	}
 	collection, _ := first.Value().StringValueOK()
 	database, _ := command.Lookup("$db").StringValueOK()
-	return len(message), []Operation{{MongoDB, database, first.Key(), append([]string{collection}, filters(command, items)...)}}, nil
+	args := append([]string{collection}, filters(command, items)...)
+	return len(message), []Operation{{Protocol: MongoDB, Database: database, Text: first.Key(), Args: args}}, nil
 }
 
 // mongoSections returns the command of an OP_MSG, and the documents that travel beside it.

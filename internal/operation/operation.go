@@ -1,5 +1,5 @@
 // Package operation decodes the bytes that a program sends to a server into operations: SQL statements with
-// their parameters, commands for Redis or MongoDB, and HTTP requests.
+// their parameters, commands for Redis or MongoDB, HTTP requests and mails. It also tells which of them change data.
 package operation
 
 import (
@@ -20,9 +20,11 @@ const (
 	Redis
 	MongoDB
 	HTTP
+	SMTP
+	HTTP2
 )
 
-// Operation is a request that a server carries out. Logins and the preparation of a statement are none.
+// Operation is a request to a server.
 type Operation struct {
 	Protocol Protocol
 	Database string // empty if the connection has not named it
@@ -33,6 +35,13 @@ type Operation struct {
 	// filters of a MongoDB command, or the query and the body of an HTTP request. Numbers are in decimal.
 	// MySQL's parameters and unknown data stay in one piece.
 	Args []string
+
+	Effect Effect
+	// Name stays the same from message to message, as in "INSERT INTO payments". It is empty for Redis and HTTP.
+	Name          string
+	Prepared      bool // the statement has travelled apart from its execution
+	InTransaction bool // the change follows a BEGIN
+	Unchanged     bool // a Commit of statements for which the server has reported no changed row
 }
 
 // decoder follows a connection of a known protocol.
@@ -49,31 +58,63 @@ var (
 // largestMessage bounds the data that a connection buffers, in bytes.
 const largestMessage = 1 << 20
 
+// longestWrite is the size from which a write may lack its end, because the tracer reads no more.
+const longestWrite = 64 << 10
+
 // Connection decodes the writes to a connection, in their order. The zero value is ready to use.
 type Connection struct {
-	decoder   decoder
-	encrypted bool
-	pending   []byte
+	decoder     decoder
+	greeted     bool
+	encrypted   bool
+	pending     []byte
+	transaction transaction
 }
 
 // Write returns the operations that data completes. Data that cannot be decoded becomes an operation of
 // Unknown, and decoding resumes with the next write.
-func (c *Connection) Write(data []byte) (ops []Operation) {
-	const handshake, applicationData = "\x16\x03", "\x17\x03\x03"
-	if len(c.pending) == 0 && len(data) > 2 && bytes.HasPrefix(data, []byte(handshake)) && data[2] > 0 {
-		c.encrypted = true
+func (c *Connection) Write(data []byte) []Operation {
+	ops := c.decode(data)
+	if len(data) >= longestWrite {
+		ops = append(ops, c.giveUp()...)
 	}
-	if c.encrypted {
-		if bytes.Contains(data, []byte(applicationData)) {
-			return []Operation{{Protocol: TLS}}
-		}
-		return nil
+	for i := range ops {
+		c.transaction.classify(&ops[i])
 	}
-	if c.decoder == nil {
-		c.decoder = recognize(data)
+	return ops
+}
+
+// Answer is what some data from the server shows.
+type Answer struct {
+	// Plain holds the content that cannot be searched in the data itself, because it is compressed or split.
+	Plain []byte
+	// Unchanged is set if the data completes the answers to the latest write that may have changed something,
+	// and the server reports that no row has changed.
+	Unchanged bool
+}
+
+// Read takes the data that the program has read from the connection.
+func (c *Connection) Read([]byte) Answer { return Answer{} }
+
+// InTransaction reports whether a transaction is open.
+func (c *Connection) InTransaction() bool { return c.transaction.open }
+
+// Incomplete reports whether the latest write has ended in the middle of a message.
+func (c *Connection) Incomplete() bool { return len(c.pending) > 0 }
+
+var handshake = lazy(`^\x16\x03[\x01-\x03]`)
+
+func (c *Connection) decode(data []byte) (ops []Operation) {
+	shakes := len(c.pending) == 0 && handshake().Match(data)
+	if c.encrypted = c.encrypted || shakes; shakes && !bytes.Contains(data, []byte("\x17\x03\x03")) { // no application data
+		return upkeep(TLS, "")
+	} else if c.encrypted {
+		return []Operation{{Protocol: TLS}}
+	}
+	if !c.greeted && len(data) > 0 { // later bytes of an unknown protocol could look like anything
+		c.decoder, c.greeted = recognize(data), true
 	}
 	if c.pending = append(c.pending, data...); c.decoder == nil {
-		return c.Break()
+		return c.giveUp()
 	}
 	for len(c.pending) > 0 {
 		size, more, err := c.decoder.next(c.pending)
@@ -81,7 +122,7 @@ func (c *Connection) Write(data []byte) (ops []Operation) {
 		case errors.Is(err, errShort) && len(c.pending) <= largestMessage:
 			return ops
 		case err != nil:
-			return append(ops, c.Break()...)
+			return append(ops, c.giveUp()...)
 		}
 		ops, c.pending = append(ops, more...), c.pending[size:]
 	}
@@ -89,9 +130,8 @@ func (c *Connection) Write(data []byte) (ops []Operation) {
 	return ops
 }
 
-// Break gives up on an incomplete message, and returns it as an operation of Unknown. Call Break if a part
-// of a write is missing.
-func (c *Connection) Break() []Operation {
+// giveUp returns an incomplete message as an operation of Unknown.
+func (c *Connection) giveUp() []Operation {
 	rest := string(c.pending)
 	if c.pending = nil; rest == "" {
 		return nil
@@ -102,16 +142,18 @@ func (c *Connection) Break() []Operation {
 // recognize returns the decoder for a connection's first write, or nil.
 func recognize(data []byte) decoder {
 	switch {
-	case greetsPostgres(data):
+	case greetsPostgres(data), queriesPostgres(data):
 		return &postgres{statements: map[string]string{}}
 	case greetsMongo(data):
 		return mongo{}
-	case greetsMySQL(data):
+	case greetsMySQL(data), queriesMySQL(data):
 		return &mysql{statements: map[uint32]string{}}
 	case greetsRedis(data):
 		return &redis{database: "0"}
 	case greetsHTTP(data):
 		return web{}
+	case smtpGreeting().Match(data):
+		return &smtp{}
 	}
 	return nil
 }

@@ -1,10 +1,12 @@
 package operation
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"math"
 	"strconv"
+	"strings"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 )
@@ -21,15 +23,23 @@ func greetsPostgres(data []byte) bool {
 	return len(data) >= 8 && string(data[:2]) == "\x00\x00" && (string(data[4:7]) == version || string(data[4:7]) == request)
 }
 
+// queriesPostgres recognizes a query on a connection whose beginning is unknown.
+func queriesPostgres(data []byte) bool {
+	message, err := framed(data, 5, typedSize)
+	return err == nil && strings.ContainsRune("QPX", rune(message[0])) && (len(message) == 5 || bytes.IndexByte(message[5:], 0) >= 0)
+}
+
+func typedSize(header []byte) int { return 1 + int(binary.BigEndian.Uint32(header[1:])) }
+
 func (p *postgres) next(data []byte) (size int, ops []Operation, err error) {
 	if data[0] == 0 { // only the first messages have no type
 		message, err := framed(data, 4, func(h []byte) int { return int(binary.BigEndian.Uint32(h)) })
 		if start := new(pgproto3.StartupMessage); err == nil && start.Decode(message[4:]) == nil {
 			p.database = cmp.Or(start.Parameters["database"], start.Parameters["user"])
 		}
-		return len(message), nil, err
+		return len(message), upkeep(PostgreSQL, Login+"PostgreSQL"), err
 	}
-	message, err := framed(data, 5, func(h []byte) int { return 1 + int(binary.BigEndian.Uint32(h[1:])) })
+	message, err := framed(data, 5, typedSize)
 	if err != nil {
 		return 0, nil, err
 	}
@@ -41,12 +51,19 @@ func (p *postgres) next(data []byte) (size int, ops []Operation, err error) {
 	case 'P':
 		var m pgproto3.Parse
 		err = m.Decode(body)
-		p.statements[m.Name] = m.Query
+		p.statements[m.Name], ops = cmp.Or(m.Query, ";"), upkeep(PostgreSQL, "prepare "+brief(m.Query))
 	case 'B':
 		var m pgproto3.Bind
 		err = m.Decode(body)
-		ops = []Operation{{PostgreSQL, p.database, p.statements[m.PreparedStatement], parameters(&m)}}
+		ops = []Operation{{
+			Protocol: PostgreSQL, Database: p.database, Text: p.statements[m.PreparedStatement], Args: parameters(&m), Prepared: true,
+		}}
+	case 'd', 'c', 'F': // the rows and the end of a COPY, or the call of a function by its number
+		ops = []Operation{{Args: []string{string(body)}}}
+	case 'X':
+		ops = upkeep(PostgreSQL, "the logout from PostgreSQL")
 	case 'C':
+		ops = upkeep(PostgreSQL, "close a statement")
 		if m := new(pgproto3.Close); m.Decode(body) == nil && m.ObjectType == 'S' {
 			delete(p.statements, m.Name)
 		}

@@ -32,7 +32,7 @@ func (r *redis) next(data []byte) (size int, ops []Operation, err error) {
 		r.database = words[len(words)-1]
 	case "AUTH", "HELLO":
 	default:
-		ops = []Operation{{Redis, r.database, name, words[1:]}}
+		ops = []Operation{{Protocol: Redis, Database: r.database, Text: name, Args: words[1:]}}
 	}
 	return size, ops, nil
 }

@@ -1,19 +1,14 @@
 package operation
 
 import (
-	"regexp"
+	"slices"
 	"strings"
-	"sync"
 )
 
 // Strings and comments. A backslash escapes a quote in MySQL, and in PostgreSQL only after an E.
 var (
-	postgresLiteral = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`(?s)\b[eE]'(?:\\.|[^'\\])*'|'[^']*'|\$\$.*?\$\$|--[^\n]*|/\*.*?\*/`)
-	})
-	mysqlLiteral = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`(?s)'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|--\s[^\n]*|/\*.*?\*/`)
-	})
+	postgresLiteral = lazy(`(?s)\b[eE]'(?:\\.|[^'\\])*'|'[^']*'|\$\$.*?\$\$|--[^\n]*|/\*.*?\*/`)
+	mysqlLiteral    = lazy(`(?s)'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|--\s[^\n]*|/\*.*?\*/`)
 )
 
 // Code returns an SQL statement with spaces in place of its strings and comments, so that positions stay.
@@ -37,23 +32,32 @@ func statements(o Operation, query string) (ops []Operation) {
 	return ops
 }
 
-// call matches a statement that begins with a procedure or a function, and captures the function's name.
-var call = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?is)^\s*(?:(?:CALL|DO|EXECUTE)\b|SELECT\s+(?:[^(]*?\bFROM\s+)?([\w."]+)\()`)
-})
+var (
+	procedure = lazy(`(?i)^\s*(CALL|DO|EXECUTE)\b`)
+	mayCall   = lazy(`(?i)^[\s(]*(SELECT|WITH|VALUES|SET)\b`)
+	// function matches a name before a parenthesis. The first group is set if that name is a table or a type.
+	function = lazy("(?i)(\\b(?:INTO|AS|WITH)\\s+|::)?([\\pL_\"`][\\pL\\w.$\"`]*)\\s*\\(")
+	// harmless matches the keywords and the common built-in functions that change no table.
+	harmless = lazy(`(?i)^(select|from|join|on|using|where|and|or|not|in|any|all|exists|as|by|over|filter|values|when|then|else|` +
+		`union|lateral|distinct|having|limit|offset|between|like|array|row|cast|extract|conflict|materialized|` +
+		`count|sum|min|max|avg|\w+_agg|row_number|coalesce|nullif|ifnull|if|greatest|least|lower|upper|length|concat|abs|round|floor|unnest|` +
+		`now|date|date_(trunc|part|add|sub)|make_interval|to_(char|date|jsonb?)|(to|clock|statement|unix|utc)_timestamp|current_(setting|schemas?|database|timestamp)|` +
+		`version|set_config|nextval|last_insert_id|hashtext|pg_(try_)?advisory_\w+|pg_backend_pid|pg_get_\w+|pg_\w+_is_visible|format_type|pg_is_in_recovery)$`)
+)
 
-// builtIn matches common functions that change no table.
-var builtIn = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?i)^(pg_.*|count|sum|min|max|avg|exists|coalesce|cast|distinct|now|version|current_\w+|set_config|nextval)$`)
-})
-
-// Calls reports whether an SQL statement runs code that is stored on the server, and may thus do anything.
+// Calls reports whether an SQL statement may run code that is stored on the server, and may thus do anything.
 func (o Operation) Calls() bool {
-	m := call().FindStringSubmatch(o.Code())
-	return m != nil && !builtIn().MatchString(m[1])
+	code := o.Code()
+	if !mayCall().MatchString(code) {
+		return procedure().MatchString(code)
+	}
+	return slices.ContainsFunc(function().FindAllStringSubmatch(code, -1), func(m []string) bool {
+		return m[1] == "" && !harmless().MatchString(strings.TrimPrefix(m[2], "pg_catalog."))
+	})
 }
 
 // Opaque reports whether the request does not show what a database does with it.
 func (o Operation) Opaque() bool {
-	return o.Protocol == TLS || (o.Protocol == PostgreSQL || o.Protocol == MySQL) && (o.Text == "" || o.Calls())
+	sql := o.Protocol == PostgreSQL || o.Protocol == MySQL
+	return o.Effect == Change && (o.Protocol == TLS || sql && (o.Text == "" || o.Calls()))
 }

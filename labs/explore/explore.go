@@ -221,8 +221,11 @@ func (e *Engine) assemble() (*explorer, error) {
 	if err != nil {
 		return nil, err
 	}
+	probed := func(target string) bool {
+		return sc.Test.Names(target) || slices.ContainsFunc(probes, func(r *probeResult) bool { return r.probe.Reads(target) })
+	}
 	config := ledger.Config{
-		Clock: e.Clock, Source: traits, Ready: e.Source.Ready, Ignores: sc.Test.Ignores, Probed: sc.Test.Names,
+		Clock: e.Clock, Source: traits, Ready: e.Source.Ready, Ignores: sc.Test.Ignores, Probed: probed,
 		KeepsLeads: setup.Scout, StopSignal: signal, Hide: e.Hide, Keys: moment.KeysNamed(sc.Test.KeyNames),
 	}
 	backlog := &backlog{leftovers: newLeftovers(sc, e.Earlier)}

@@ -229,6 +229,6 @@ func (p *profiler) measureLags(r *ledger.Records) {
 	}
 	last := slices.MaxFunc(messages, func(a, b *ledger.Message) int { return a.Settled.Compare(b.Settled) })
 	if (last.Deliveries > 0 || last.Call.Answered) && messages[len(messages)-1].Owed == 0 {
-		p.profile.Lag = max(p.profile.Lag, r.Moved.Sub(last.Settled))
+		p.profile.Lag = max(p.profile.Lag, r.Moved.Sub(last.Settled), last.Away)
 	}
 }

@@ -58,6 +58,9 @@ func (rec *recorder) history() *history.History {
 			h.Messages = append(h.Messages, rec.message(r, m, effects))
 		}
 	})
+	if h.Course.Stage == history.Complete && !h.Setup.Replay {
+		h.Course.Untried = plan.Untried(&h.Profile, h.Trials)
+	}
 	return h
 }
 

@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/mqlab/mqlab/gate/mock"
 	"github.com/mqlab/mqlab/gate/moment"
@@ -33,6 +32,7 @@ func (e *Engine) newSafeguard(s *shared, earlier leftovers) *safeguard {
 				ledger.Read(s.ledger, func(r *ledger.Records) bool { return r.Matcher.FindEncoded([]byte(text)) != nil })
 		})
 	}
+	s.ledger.Inspect = g.inspect
 	return g
 }
 
@@ -49,15 +49,12 @@ func (g *safeguard) takeStock(ctx context.Context, p labs.Probe) {
 }
 
 // inspect kills the program if a change of an instance may do harm.
-func (g *safeguard) inspect(ctx context.Context, i *ledger.Instance, open *connections, m moment.Moment, data []byte) {
+func (g *safeguard) inspect(ctx context.Context, i *ledger.Instance, m moment.Moment, data []byte, ops []operation.Operation) {
 	sends := m.Verb == moment.Send
-	if g.time == nil || m.Datagram || sends && (g.temporary(m.Target) || m.Of(nil).Log) {
+	if g.time == nil || m.Datagram || sends && (g.temporary(m.Target) || m.Log) {
 		return
 	}
-	c := harm.Change{Moment: m, Data: data}
-	if sends {
-		c.Operations = open.decode(m, data)
-	}
+	c := harm.Change{Moment: m, Data: data, Operations: ops}
 	opaque := slices.ContainsFunc(c.Operations, operation.Operation.Opaque)
 	g.ledger.With(func(r *ledger.Records) {
 		if opaque {
@@ -93,26 +90,4 @@ func (g *safeguard) realign() {
 func (g *safeguard) reset() {
 	g.time.Reset()
 	g.ledger.With(func(r *ledger.Records) { r.Clocks.Skewed = false })
-}
-
-// connections decodes the requests of an instance.
-type connections struct {
-	mu  sync.Mutex
-	all map[string]*operation.Connection
-}
-
-func (c *connections) decode(m moment.Moment, data []byte) []operation.Operation {
-	const longestWrite = 64 << 10 // the tracer cuts off the rest
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	conn := c.all[m.Connection]
-	if conn == nil {
-		conn = new(operation.Connection)
-		c.all[m.Connection] = conn
-	}
-	ops := conn.Write(data)
-	if len(data) >= longestWrite {
-		ops = append(ops, conn.Break()...)
-	}
-	return ops
 }

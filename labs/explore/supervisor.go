@@ -10,7 +10,6 @@ import (
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
-	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
@@ -58,17 +57,14 @@ func (s *supervisor) connect(ctx context.Context) error {
 // start starts an instance and does not wait for its subscription.
 func (s *supervisor) start(ctx context.Context) error {
 	i := &ledger.Instance{Relayed: s.relay != nil}
-	w, open := s.ledger.Watcher(i), &connections{all: map[string]*operation.Connection{}}
+	w := s.ledger.Watcher(i)
 	options := launch.Options{
 		Command: s.command,
 		Output:  w,
 		Watcher: w,
 		Relay:   s.relay,
 		Listen:  w.Listening,
-		Change: func(m moment.Moment, data []byte) {
-			s.safeguard.inspect(ctx, i, open, m, data)
-			w.Changed(ctx, m, data)
-		},
+		Change:  func(m moment.Moment, data []byte) { w.Changed(ctx, m, data) },
 	}
 	if s.profile.Source.Jobs {
 		options.Received = func(m moment.Moment, data []byte) { w.Received(ctx, m, data) }

@@ -98,6 +98,8 @@ type Course struct {
 	Stuck    bool          `json:"stuck,omitempty"`   // the program has not recovered by the end
 	Skipped  int           `json:"skipped,omitempty"` // crash points beyond the limit of the search
 	Others   int           `json:"others,omitempty"`  // deliveries of messages that the test has not sent
+	// Untried names the distinct units of a message's work before which no crash has struck.
+	Untried []string `json:"untried,omitempty"`
 	// Unremoved counts the test's messages that stay in a topic, because a foreign message waits before them.
 	Unremoved int `json:"unremoved,omitempty"`
 	// CommitWait is how long the baseline run waits for the program's first commit.

@@ -59,11 +59,12 @@ type Work struct {
 	Posts  []Post   `json:"posts,omitempty"`
 }
 
-// Post is an HTTP POST about a message.
+// Post is an HTTP POST or a mail about a message.
 type Post struct {
 	Server string `json:"server"`
-	Line   string `json:"line"`             // the method and the path, without the parts that vary
-	Key    int    `json:"key,omitempty"`    // numbers the message's idempotency keys from 1; 0 means no key
+	Line   string `json:"line"`          // the method and the path, without the parts that vary
+	Key    int    `json:"key,omitempty"` // numbers the message's idempotency keys from 1; 0 means no key
+	Mail   bool   `json:"mail,omitempty"`
 	Probed bool   `json:"probed,omitempty"` // a probe shows the request
 }
 

@@ -159,12 +159,12 @@ func (p *Profile) Acks() bool { return p.One.Index(moment.Ack) >= 0 || p.Many.In
 // StopSignal returns the name of the signal that stops the program.
 func (p *Profile) StopSignal() string { return string(cmp.Or(p.Process.Signal, "SIGTERM")) }
 
-// UsesServer reports whether work goes to a server other than the broker. A readable request that
-// mentions no message, such as a metric, is no work.
+// UsesServer reports whether work goes to a server other than the broker. A request of an unknown
+// protocol that is readable and mentions no message, such as a metric, is no work.
 func (p *Profile) UsesServer() bool {
 	return slices.ContainsFunc(p.One, func(m moment.Moment) bool {
 		posts := m.HTTP() && !strings.HasPrefix(m.Text, "GET")
-		return m.Verb == moment.Send && m.Changes() && !p.Bookkeeping(m) && (m.Numbers != nil || m.Text == "" || m.Commits() || posts)
+		return m.Verb == moment.Send && m.Changes() && !p.Bookkeeping(m) && (m.Numbers != nil || m.Operation != "" || m.Text == "" || m.Commits() || posts)
 	})
 }
 

@@ -15,11 +15,11 @@ import (
 // roomySummary is the length up to which the last line also names the wait, in characters.
 const roomySummary = 200
 
-// partial reports whether the user's choice or set-up rules out the word SAFE.
+// partial reports whether an omitted fault or a tolerated failure rules out the word SAFE.
 func (t *Test) partial() bool {
 	c := t.History.Setup.Choice
 	excused := func(f evidence.Finding) bool { return f.Tolerated != "" || f.Reason == history.SharedTopic }
-	return len(c.Only)+len(c.Skip) > 0 || slices.ContainsFunc(t.Findings, excused)
+	return len(c.Only)+len(c.Skip)+len(t.History.Course.Untried) > 0 || slices.ContainsFunc(t.Findings, excused)
 }
 
 // headline returns the first word of the last line, and the result that follows that word.
@@ -82,6 +82,7 @@ func (t *Test) limits() string {
 	list("conditions", t.conditions())
 	list("not tried", withStatus(hazards, report.StatusNotTried))
 	if assert.Verdict(t.Findings) != assert.Violated {
+		list("no crash before", t.History.Course.Untried)
 		list("partly tried", withStatus(hazards, report.StatusPartlyTried))
 	}
 	s.add(tolerated > 0, "; %d tolerated", tolerated)

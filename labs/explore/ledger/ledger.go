@@ -11,6 +11,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/probe"
@@ -42,13 +43,15 @@ type Config struct {
 	Ready func(wire.Subscription) (bool, error)
 	// Ignores reports whether the data for a destination may go missing.
 	Ignores func(destination string) bool
-	// Probed reports whether a probe names a file.
+	// Probed reports whether a probe reads a file or a server.
 	Probed     func(path string) bool
 	StopSignal syscall.Signal
 	KeepsLeads bool
 	Keys       moment.Keys
 	// Hide replaces the secrets in a text of the program. Hide may be nil.
 	Hide func(string) string
+	// Inspect sees each change first, without the lock. It may kill the instance, and may be nil.
+	Inspect func(context.Context, *Instance, moment.Moment, []byte, []operation.Operation)
 	// Leftover reports whether data stems from an earlier test. It is nil if the broker belongs to this test.
 	Leftover func(data []byte) bool
 	// TemporaryStore is the flag by which the program's work ends with the test, or "".

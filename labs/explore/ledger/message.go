@@ -18,9 +18,10 @@ import (
 type Message struct {
 	history.Message
 	Parcel      Parcel
-	Suspect     bool      // not done when the latest trial ended
-	DeliveredIn *Trial    // during which the latest delivery came
-	Settled     time.Time // when the message last left the source
+	Suspect     bool          // not done when the latest trial ended
+	DeliveredIn *Trial        // during which the latest delivery came
+	Settled     time.Time     // when the message last left the source
+	Away        time.Duration // the longest time from then until the program's own publish has brought it back
 	// Copies holds the unacknowledged deliveries from a topic, with the instance that got each.
 	Copies map[wire.Position]*Instance
 
@@ -109,6 +110,9 @@ func (m *Message) Truncate(body []byte) {
 func (r *Records) delivered(d *wire.Delivery, numbers []string, to *Instance, fromTested bool) {
 	for _, n := range numbers {
 		m := r.messages[n]
+		if m.Owed == 0 && !m.Settled.IsZero() {
+			m.Away = max(m.Away, timing.Since(r.config.Clock, m.Settled))
+		}
 		m.deliver(d, to, fromTested)
 		m.DeliveredIn, to.Used, r.Moved = r.Current, true, r.config.Clock.Now()
 		m.trial.strike.awaited--

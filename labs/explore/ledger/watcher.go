@@ -14,6 +14,7 @@ import (
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -226,16 +227,17 @@ func (w Watcher) Complained(why string) {
 
 // Changed is called by the tracer before each lasting change.
 func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
-	m = m.Of(data)
-	m.Log = m.Log && !w.ledger.Probed(m.Target)
+	var ops []operation.Operation
+	w.ledger.With(func(r *Records) { m, ops = r.describe(m, data, w.by(r)) })
+	if w.ledger.Inspect != nil {
+		w.ledger.Inspect(ctx, Read(w.ledger, w.by), m, data, ops)
+	}
 	routine := Read(w.ledger, func(r *Records) (poll bool) {
-		m.Numbers = r.mentioned(data, m.Target)
-		m.Rest = !m.HTTP() && w.by(r).desk.requests[m.Target] != nil
 		if m.Verb == moment.Push {
 			return r.replies(m, data, w.by(r))
 		}
 		r.keepLead(m, data)
-		if m.Title = w.by(r).desk.namer.Title(m, data); w.ledger.Source.Jobs {
+		if w.ledger.Source.Jobs {
 			m, poll = r.ofWorker(m, data, w.by(r))
 		}
 		r.Clocks.note(m, data, w.by(r).Subscriptions == 0)

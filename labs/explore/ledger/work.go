@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -18,7 +19,6 @@ type desk struct {
 	delivered time.Time           // when the latest message came
 	focus     []*Message          // mentioned last
 	pending   []*Message          // in the open transaction
-	begun     bool                // a transaction on a server is open
 	last      string              // the latest change or ack
 	requests  map[string]*request // HTTP requests whose bodies are still to come, by server
 	resting   bool                // a worker has had no job since it came to rest
@@ -62,6 +62,25 @@ func (d *desk) putAway(numbers []string) {
 	d.hand, d.focus = slices.DeleteFunc(d.hand, settled), slices.DeleteFunc(d.focus, settled)
 }
 
+// describe decodes a change, and finds the messages that it mentions.
+func (r *Records) describe(m moment.Moment, data []byte, by *Instance) (moment.Moment, []operation.Operation) {
+	m.Rest = !m.HTTP() && by.desk.requests[m.Target] != nil
+	m, ops := by.desk.namer.Describe(m, data)
+	if m.Log = m.Log && !r.config.Probed(m.Target); m.Log && m.Verb == moment.Send {
+		return m, ops // an export comes by a timer, and must not look like late work
+	}
+	text := slices.Clip(data)
+	for _, op := range ops {
+		if op.Protocol == operation.PostgreSQL || op.Protocol == operation.SMTP { // binary parameters, earlier lines
+			text = append(append(text, ' '), strings.Join(op.Args, " ")...)
+		}
+	}
+	if m.Numbers = r.mentioned(text, m.Target); m.Numbers == nil && m.Operation != "" && ops[0].Protocol != operation.PostgreSQL {
+		m.Numbers = r.Matcher.FindEncoded(text)
+	}
+	return m, ops
+}
+
 // subjects returns the messages of the current trial that a moment works on.
 func (r *Records) subjects(m moment.Moment, by *Instance) (found []*Message) {
 	foreign := func(o *Message) bool { return o.trial != r.Current }
@@ -88,7 +107,6 @@ func (r *Records) changed(m moment.Moment, data []byte, by *Instance) {
 	if m.Numbers != nil {
 		d.focus = slices.Clone(subjects)
 	}
-	d.begun = d.begun || m.Begins()
 	if !m.Changes() {
 		return
 	}
@@ -110,11 +128,11 @@ func (r *Records) changed(m moment.Moment, data []byte, by *Instance) {
 		return
 	}
 	d.done(m, !t.Struck())
-	if !d.begun || m.Commits() {
+	if !m.InTransaction {
 		for _, o := range d.pending {
 			o.trace.stored = true
 		}
-		d.pending, d.begun = nil, false
+		d.pending = nil
 	}
 }
 
@@ -146,7 +164,7 @@ func (r *Records) erred(m moment.Moment, by *Instance) {
 	for _, o := range by.desk.hand {
 		o.Work.Erred = o.Work.Erred || o.trial == r.Current && !o.trace.stored
 	}
-	by.desk.pending, by.desk.begun = nil, false
+	by.desk.pending = nil
 }
 
 // acknowledged notes an instance's ack.
@@ -163,6 +181,9 @@ func (r *Records) acknowledged(numbers []string, by *Instance) {
 // EffectOf returns the kind of a write. All writes to a SQLite database are of a single kind, and
 // so are all encrypted requests to a server.
 func EffectOf(m moment.Moment) Effect {
+	if m.Operation == operation.Mail {
+		return Effect{m.Operation, m.Target}
+	}
 	if m.Title = ""; m.Provisional {
 		m.Verb, m.Target = "write", m.Database()
 	}
@@ -183,6 +204,11 @@ func (r *Records) noteEffects(m moment.Moment, data []byte, by *Instance) {
 		m.Text, m.Rest, numbers = whole.Line, false, whole.numbers
 		for _, n := range numbers {
 			r.messages[n].posted(m.Target, whole.Request)
+		}
+	}
+	for _, n := range numbers {
+		if w := &r.messages[n].Work; m.Operation == operation.Mail && len(w.Posts) < timing.MostWork {
+			w.Posts = append(w.Posts, history.Post{Server: m.Target, Line: m.Operation, Mail: true})
 		}
 	}
 	for _, o := range r.Current.Messages {

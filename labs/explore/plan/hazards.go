@@ -90,74 +90,6 @@ func atPublish(in labs.Injection, steps moment.Line, i int) Fault {
 	return f
 }
 
-// Errors returns the faults in which a write or a request fails.
-func Errors(p *history.Profile, c history.Choice) (faults []Fault, skipped int) {
-	if c.FailWrites {
-		faults, skipped = AtWrites(p, c, fault.FailWrite)
-	}
-	steps := counted(ownWork(p), fault.FailWrite)
-	if last := lastCommit(steps); last >= 0 {
-		first := slices.IndexFunc(steps, func(m moment.Moment) bool { return !m.Log }) // may be a query
-		points := []int{first, slices.IndexFunc(steps, moment.Moment.Changes), last}
-		if p.Source.Requests { // the answer may report a success although the second of two writes has failed
-			points = append(points, lastOfEachTarget(steps)...)
-		}
-		for _, i := range slices.Compact(slices.Sorted(slices.Values(points))) {
-			if !c.FailWrites {
-				faults = append(faults, at(failing(fault.FailWrite, 0), steps, i))
-			}
-		}
-		faults = append(faults, errorAmidSix(p, steps[last]))
-	}
-	faults = append(faults, errorsInTheQueue(p)...)
-	for _, kind := range []*fault.Kind{fault.LoseAnswer, fault.Unavailable} {
-		steps := counted(ownWork(p), kind)
-		points, more := limit(c, decisive(steps), timing.MostOfAKind)
-		for _, i := range points {
-			faults = append(faults, at(failing(kind, 0), steps, i))
-		}
-		skipped += more
-	}
-	return faults, skipped
-}
-
-// lastCommit returns the last step that makes work last, or -1.
-func lastCommit(steps moment.Line) int {
-	last := -1
-	for i, m := range steps {
-		if m.Commits() || m.Changes() && !m.Rest && (last < 0 || !steps[last].Commits()) {
-			last = i
-		}
-	}
-	return last
-}
-
-// errorAmidSix fails a write in the middle of a batch.
-func errorAmidSix(p *history.Profile, write moment.Moment) Fault {
-	f, many := failing(fault.FailWrite, timing.Several), counted(p.Many, fault.FailWrite)
-	place := moment.Place{Pattern: write.Pattern()}
-	place.Nth = max(1, place.Count(many, len(many)-1).Nth/2)
-	f.Name, f.Halt.Moment = "error amid six messages", before(place).Moment
-	first := f.Halt
-	first.Nth = 0 // a batch may be written at once
-	return Fault{Injection: f, Fallbacks: []labs.Strike{first}}
-}
-
-// decisive returns the requests after which a server has changed its state for good, and the last
-// request to each server. A request outside a transaction is a commit of its own.
-func decisive(requests moment.Line) (points []int) {
-	begun := map[string]bool{}
-	for i, m := range requests {
-		last := !slices.ContainsFunc(requests[i+1:], func(o moment.Moment) bool { return o.Target == m.Target })
-		if m.Commits() || m.Changes() && !begun[m.Target] || last {
-			points = append(points, i)
-		}
-		begun[m.Target] = m.Begins() || begun[m.Target] && !m.Commits()
-	}
-	slices.Reverse(points) // a limit keeps the later requests
-	return points
-}
-
 // plainWrite matches a request that is no check.
 var plainWrite = regexp.MustCompile(`(?i)^(INSERT|UPDATE|DELETE|PUT|POST|PATCH)\b`)
 
@@ -186,13 +118,15 @@ func mayFollowChecks(line moment.Line) (steps moment.Line, points []int) {
 	steps = counted(line, fault.Pause)
 	checked := true // by a read of a file, which mqlab does not see
 	for i, m := range steps {
-		if m.Rest || m.Commits() || m.Log {
+		if m.Rest || m.Commits() || m.Log || m.Upkeep {
 			continue
 		}
 		if m.Changes() && checked {
 			points = append(points, i)
 		}
-		checked = m.Verb == moment.Send && !plainWrite.MatchString(m.Text)
+		// A write inside a transaction holds its locks, so the next statement offers no new race.
+		locks := m.InTransaction && plainWrite.MatchString(m.Operation)
+		checked = m.Verb == moment.Send && !locks && !plainWrite.MatchString(m.Text)
 	}
 	return steps, points
 }
@@ -218,10 +152,9 @@ func Instances(p *history.Profile, c history.Choice, mended []Fault) (faults []F
 	steps, points := afterChecks(p)
 	points, skipped = limit(c, points, timing.MostOfAKind)
 	if p.Source.Jobs { // only an expired lease gives a claimed job to a second worker
-		faults, points, skipped = claimRace(p), nil, 0
-	}
-	for _, i := range points {
-		faults = append(faults, at(of(fault.Pause, "frozen before "), steps, i))
+		faults, skipped = claimRace(p), 0
+	} else {
+		faults = append(faults, atEach(c, of(fault.Pause, "frozen before "), steps, points)...)
 	}
 	background := p.Guesses.Inbox || p.Guesses.Polls
 	if steps := p.One.Steps(); mended == nil && background && lastCommit(steps) >= 0 {

@@ -41,25 +41,6 @@ func expectNames(t *testing.T, faults []Fault, prefix string, want ...string) {
 	}
 }
 
-func TestSearchSkipsLaterReads(t *testing.T) {
-	var faults []Fault
-	p := profileOf(handler("BEGIN", "SELECT a", "INSERT a", "SELECT b", "SELECT c", "COMMIT"))
-	if _, err := Search(p, history.Choice{}, func(f Fault) (string, error) {
-		faults = append(faults, f)
-		return "the same", nil
-	}); err != nil {
-		t.Fatal(err)
-	}
-	expectNames(t, faults, "before ", "BEGIN", "INSERT a", "SELECT b", "COMMIT", "the ack")
-}
-
-func TestErrorsStrikeWhereTheWorkTakesEffect(t *testing.T) {
-	faults, _ := Errors(profileOf(handler("BEGIN", "INSERT a", "COMMIT", "UPDATE b", "SELECT c")), history.Choice{})
-	expectNames(t, faults, "error at ", "BEGIN", "INSERT a", "COMMIT")
-	expectNames(t, faults, "answer lost at ", "SELECT c", "UPDATE b", "COMMIT")
-	expectNames(t, faults, "503 at ")
-}
-
 func TestFreezeFollowsTheCheck(t *testing.T) {
 	faults, _ := Instances(profileOf(handler("SELECT a", "UPDATE a", "SELECT b", "INSERT b", "INSERT c")), history.Choice{}, nil)
 	expectNames(t, faults, "frozen before ", "UPDATE a", "INSERT b")

@@ -88,11 +88,29 @@ func at(f labs.Injection, steps moment.Line, i int) Fault {
 	by := func(pattern string) labs.Strike {
 		return labs.Strike{Moment: before(moment.Place{Pattern: pattern}.Count(steps, i)).Moment, How: f.Halt.How}
 	}
-	return Fault{
-		Injection: f,
-		Fallbacks: []labs.Strike{f.Halt, by(steps[i].Object()), by(steps[i].Verb)},
-		WarmUp:    f.Halt.Nth > 1,
+	fallbacks := []labs.Strike{f.Halt, by(steps[i].Object()), by(steps[i].Verb)}
+	if steps[i].Operation != "" { // any other request would be another unit than the fault's name says
+		fallbacks = fallbacks[:1]
 	}
+	return Fault{Injection: f, Fallbacks: fallbacks, WarmUp: f.Halt.Nth > 1}
+}
+
+// atEach is at for some points. It adds any other step that --only asks for, because earlier releases have
+// planned faults at more steps.
+func atEach(c history.Choice, in labs.Injection, steps moment.Line, points []int) (faults []Fault) {
+	for _, i := range points {
+		faults = append(faults, at(in, steps, i))
+	}
+	for _, part := range c.Only {
+		named := func(f Fault) bool { return history.Names(part, f.Name) || history.Names(part, f.Formerly) }
+		spelledOut := history.Names(in.Name, part) && (in.Messages < timing.Several || history.Names("six messages", part))
+		for i := 0; spelledOut && i < len(steps) && !slices.ContainsFunc(faults, named); i++ {
+			if f := at(in, steps, i); named(f) {
+				faults = append(faults, f)
+			}
+		}
+	}
+	return faults
 }
 
 // Path lists the crash points of a single message in the program's order.
@@ -106,8 +124,10 @@ func Path(p *history.Profile, trials []history.Trial) (points []history.Point) {
 	}
 	steps := p.One.Steps()
 	ack := steps.Index(moment.Ack)
-	for i := range steps {
-		add("before "+label(steps, i), func(t history.Trial) bool { return t.Point == i+1 })
+	for i, m := range steps {
+		if here := func(t history.Trial) bool { return t.Point == i+1 }; m.TakesEffect() || slices.ContainsFunc(trials, here) {
+			add("before "+label(steps, i), here)
+		}
 		if i == ack {
 			named(nameAfterAck)
 		} else if steps[i].Verb == moment.Answer {

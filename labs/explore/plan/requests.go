@@ -64,22 +64,8 @@ func afterRequestChecks(p *history.Profile) (steps moment.Line, points []int) {
 }
 
 // copies returns the faults in which a second copy of a request overtakes the first copy.
-func copies(p *history.Profile, c history.Choice, kind *fault.Kind, name string) (faults []Fault) {
+func copies(p *history.Profile, c history.Choice, kind *fault.Kind, name string) []Fault {
 	steps, points := afterRequestChecks(p)
 	points, _ = limit(c, points, timing.MostOfAKind)
-	for _, i := range points {
-		faults = append(faults, at(of(kind, name), steps, i))
-	}
-	return faults
-}
-
-// lastOfEachTarget returns the last change of each file and server that gets a message's number.
-func lastOfEachTarget(steps moment.Line) (points []int) {
-	for i, m := range steps {
-		later := func(o moment.Moment) bool { return o.Database() == m.Database() && o.Changes() && !o.Rest }
-		if m.Changes() && m.Numbers != nil && !slices.ContainsFunc(steps[i+1:], later) {
-			points = append(points, i)
-		}
-	}
-	return points
+	return atEach(c, of(kind, name), steps, points)
 }

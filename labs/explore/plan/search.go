@@ -13,16 +13,20 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// Search crashes the program wherever it turns to something else, and then halves the distance
-// between neighbours whose crashes have different results. crash injects a fault and describes
-// the result; an empty description means that the fault did not strike. skipped counts the points
+// Search crashes the program before each unit of a message's path. Of many like units it tries the first, and
+// then halves the distance between neighbours whose crashes have different results. crash injects a fault and
+// describes the result; an empty description means that the fault did not strike. skipped counts the points
 // beyond the limits.
 func Search(p *history.Profile, c history.Choice, crash func(Fault) (string, error)) (skipped int, err error) {
 	steps := p.One.Steps()
-	points, skipped := limit(c, crashPoints(steps, c), timing.MostPoints)
-	for i := range steps { // --only may name a point between two turning points
-		if len(c.Only) > 0 && (c.Selects("before "+label(steps, i)) || c.Selects("before "+patternLabel(steps, i))) {
-			points = append(points, i)
+	named := func(i int) bool { // --only may name any step
+		return len(c.Only) > 0 && (c.Selects("before "+label(steps, i)) || c.Selects("before "+patternLabel(steps, i)))
+	}
+	units, positions := unitsOf(steps, func(i int) bool { return c.All || named(i) })
+	points, skipped := limit(c, turningPoints(units), timing.MostUnits)
+	for u, i := range positions {
+		if named(i) {
+			points = append(points, u)
 		}
 	}
 	points = slices.Compact(slices.Sorted(slices.Values(points)))
@@ -30,38 +34,40 @@ func Search(p *history.Profile, c history.Choice, crash func(Fault) (string, err
 	if c.All {
 		halvings = len(steps)
 	}
-	open, err := bisect(points, halvings, func(i int) (string, error) {
-		f := at(labs.Injection{Name: "before "}, steps, i)
-		f.Point = i + 1
+	open, err := bisect(points, halvings, func(u int) (string, error) {
+		f := at(labs.Injection{Name: "before "}, steps, positions[u])
+		f.Point = positions[u] + 1
 		return crash(f)
 	})
 	return skipped + open, err
 }
 
 // Points returns the number of crashes with which the search begins.
-func Points(p *history.Profile, c history.Choice) int { return len(crashPoints(p.One.Steps(), c)) }
-
-// crashPoints returns the turning points without the later reads of a run of reads. A crash there
-// leaves the same state as a crash before the first read.
-func crashPoints(steps moment.Line, c history.Choice) []int {
-	return slices.DeleteFunc(turningPoints(steps), func(i int) bool {
-		return !c.All && i > 0 && steps[i].Reads && steps[i-1].Reads
-	})
+func Points(p *history.Profile, c history.Choice) int {
+	units, _ := unitsOf(p.One.Steps(), func(int) bool { return c.All })
+	return len(turningPoints(units))
 }
 
 // Occasional returns crashes around the work that only some of several messages cause.
 func Occasional(p *history.Profile, c history.Choice) (faults []Fault, skipped int) {
 	steps := p.Many.Steps()
-	points, skipped := limit(c, occasional(steps), timing.MostOccasional)
-	for _, i := range points {
-		faults = append(faults, at(labs.Injection{Name: "before ", Messages: timing.Several}, steps, i))
+	units, positions := unitsOf(steps, func(int) bool { return c.All })
+	points, skipped := limit(c, occasional(units), timing.MostOccasional)
+	for n, u := range points {
+		points[n] = positions[u]
 	}
-	return faults, skipped
+	return atEach(c, labs.Injection{Name: "before ", Messages: timing.Several}, steps, points), skipped
 }
 
 // AtWrites returns faults of a kind at the turning points, for a single message and for a batch.
 func AtWrites(p *history.Profile, c history.Choice, kind *fault.Kind) (faults []Fault, skipped int) {
 	steps, points := writes(p, kind)
+	if kind == fault.KillWorker && !c.All && len(c.Only) == 0 { // like any crash, this needs a single try for each unit
+		isNew := newKinds()
+		points = slices.DeleteFunc(slices.Sorted(slices.Values(points)), func(i int) bool {
+			return i > 0 && (!steps[i].TakesEffect() || !isNew(steps[i]))
+		})
+	}
 	points, skipped = limit(c, points, timing.MostPoints)
 	for _, i := range slices.Sorted(slices.Values(points)) {
 		for _, messages := range []int{0, timing.Several} {
@@ -127,14 +133,14 @@ func turningPoints(steps moment.Line) (points []int) {
 	names, objects := make([]string, len(steps)), make([]string, len(steps))
 	count := map[string]int{}
 	for i, m := range steps {
-		names[i], objects[i] = m.Name(), " "+m.Object()
+		names[i], objects[i] = cmp.Or(m.Operation, m.Name()), " "+m.Object()
 		count[names[i]]++
 		count[objects[i]]++
 	}
 	atEdge := func(i int) bool { return i == 0 || i == len(steps)-1 }
 	for i, m := range steps {
 		// Two commits or two encrypted requests look alike, but seldom are.
-		opaque := m.Text == "" || m.Text == "COMMIT"
+		opaque := m.Operation == "" && (m.Text == "" || m.Text == "COMMIT")
 		turns := atEdge(i) || names[i] != names[i-1]
 		mayDiffer := opaque || count[names[i]] <= timing.FewAlike
 		if turns || mayDiffer {
@@ -159,7 +165,7 @@ func turningPoints(steps moment.Line) (points []int) {
 // snapshot after every fifth message or the commit of a batch.
 func occasional(many moment.Line) (points []int) {
 	kind := func(m moment.Moment) string {
-		words := strings.Fields(m.Name())
+		words := strings.Fields(cmp.Or(m.Operation, m.Name()))
 		// Under TLS only the size tells two requests apart.
 		return fmt.Sprint(words[:min(len(words), timing.KindWords)], m.Encrypted)
 	}
@@ -168,7 +174,7 @@ func occasional(many moment.Line) (points []int) {
 		count[kind(m)]++
 	}
 	for i, m := range many {
-		if m.Works() && !m.Chore && count[kind(m)] < timing.Several {
+		if m.Works() && !m.Chore && !m.Log && count[kind(m)] < timing.Several {
 			count[kind(m)] = timing.Several // once is enough
 			points = append(points, i, min(i+1, len(many)-1))
 		}

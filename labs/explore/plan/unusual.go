@@ -19,7 +19,7 @@ func changes(l moment.Line) map[string]int {
 	count := map[string]int{}
 	for _, m := range l {
 		if m.Changes() && !m.Provisional {
-			count[m.Pattern()]++
+			count[m.Aim()]++
 		}
 	}
 	return count
@@ -30,11 +30,11 @@ func changes(l moment.Line) map[string]int {
 func steady(p *history.Profile, l moment.Line) moment.Line {
 	inBatch, random := changes(p.Many), map[string]bool{}
 	for _, m := range p.One.Steps() {
-		random[m.Verb] = random[m.Verb] || m.Changes() && inBatch[m.Pattern()] == 0
+		random[m.Verb] = random[m.Verb] || m.Operation == "" && m.Changes() && inBatch[m.Aim()] == 0
 	}
 	l = slices.Clone(l)
 	for i, m := range l {
-		if random[m.Verb] && m.Changes() && !m.Provisional && !m.Commits() {
+		if random[m.Verb] && m.Operation == "" && m.Changes() && !m.Provisional && !m.Commits() {
 			l[i].Target, l[i].Text, l[i].Title, l[i].Encrypted = "", "", "", 0
 		}
 	}
@@ -65,7 +65,7 @@ func Rare(p *history.Profile, c history.Choice, sample moment.Line, messages int
 	inOne, inBatch := changes(steady(p, p.One)), changes(steady(p, p.Many))
 	spreads, rounds := spreadsOf(sample)
 	for _, m := range sample {
-		pattern := m.Pattern()
+		pattern := m.Aim()
 		s, usual, times := spreads[pattern], inOne[pattern], messages
 		switch {
 		case s.turns == messages: // the single message may have had the rare work itself
@@ -89,7 +89,7 @@ func Rare(p *history.Profile, c history.Choice, sample moment.Line, messages int
 func around(m moment.Moment, first, last, messages int) (faults []Fault) {
 	line := slices.Repeat(moment.Line{m}, last)
 	for nth := first; nth <= last; nth++ {
-		halt := before(moment.Place{Pattern: m.Pattern(), Nth: nth})
+		halt := before(moment.Place{Pattern: m.Aim(), Nth: nth})
 		halt.Anew = true
 		f := labs.Injection{Messages: messages, Halt: halt}
 		appendStep(&f, "rare work, before ", line, nth-1)
@@ -116,7 +116,7 @@ type Recovery struct {
 func SecondKills(p *history.Profile, starts []moment.Line, recoveries []Recovery) (faults, mended []Fault) {
 	tried, usual := map[string]bool{}, changes(steady(p, p.One))
 	// A new instance may connect with its first message. The first crash has left nothing else to do.
-	if len(recoveries) > 0 && recoveries[0].Point == 1 {
+	if len(recoveries) > 0 && recoveries[0].Point <= 1+max(0, slices.IndexFunc(p.One.Steps(), moment.Moment.TakesEffect)) {
 		first := slices.DeleteFunc(steady(p, recoveries[0].Line), p.Bookkeeping) // a job queue has recovered the job
 		for pattern, n := range changes(first[first.Arrival()+1:]) {
 			usual[pattern] = max(usual[pattern], n)
@@ -132,14 +132,14 @@ func SecondKills(p *history.Profile, starts []moment.Line, recoveries []Recovery
 		undone := p.Source.Jobs && r.Point <= endOfWork(p, p.One.Steps())+1
 		course := fmt.Sprint(r.Line.Arrival() >= 0, undone) // tells two kinds of recovery apart
 		for _, i := range points {
-			course += "\n" + r.Line[i].Pattern()
+			course += "\n" + r.Line[i].Aim()
 		}
 		if points == nil || tried[course] {
 			continue
 		}
 		tried[course], mended = true, append(mended, r.Fault)
 		for _, i := range points {
-			f, place := r.Fault, moment.Place{Pattern: r.Line[i].Pattern()}.Count(r.Line, i)
+			f, place := r.Fault, moment.Place{Pattern: r.Line[i].Aim()}.Count(r.Line, i)
 			f.Then = before(place).Moment
 			appendStep(&f.Injection, ", then before ", r.Line, i)
 			faults = append(faults, f)
@@ -166,6 +166,7 @@ var temporary = regexp.MustCompile(`^/(tmp|var/tmp|run|dev/shm)/|__pycache__/`)
 // unusual returns the positions of the writes that exceed the usual counts. It uses up the counts.
 func (r Recovery) unusual(atStart, perMessage map[string]int) (points []int) {
 	seen, journaled := 0, false
+	open := map[string]bool{} // by connection: whether the transaction has made an unusual write
 	for i, m := range r.Line {
 		if !m.Changes() {
 			continue
@@ -181,9 +182,22 @@ func (r Recovery) unusual(atStart, perMessage map[string]int) (points []int) {
 		if m.Provisional || rollback || scratch {
 			continue
 		}
-		if usual[m.Pattern()]--; usual[m.Pattern()] < 0 {
+		if usual[m.Aim()]--; endsUnusualUnit(m, usual[m.Aim()] < 0, open) {
 			points = append(points, i)
 		}
 	}
 	return points
+}
+
+// endsUnusualUnit lets a commit stand for the writes of its transaction.
+func endsUnusualUnit(m moment.Moment, unusual bool, open map[string]bool) bool {
+	earlier, inside := open[m.Connection]
+	if m.Undoable {
+		open[m.Connection] = earlier || unusual
+		return false
+	}
+	if delete(open, m.Connection); inside && m.Commits() {
+		return earlier
+	}
+	return unusual
 }

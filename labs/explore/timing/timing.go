@@ -238,7 +238,9 @@ const (
 
 // How far the search goes.
 const (
-	// MostPoints bounds the turning points that are tried without --all.
+	// MostUnits bounds the crashes of the search without --all.
+	MostUnits = 64
+	// MostPoints bounds the errors, and the kills of a worker, that are tried without --all.
 	MostPoints = 32
 	// MostOccasional bounds the points around work that only some messages cause.
 	MostOccasional = 16

@@ -23,6 +23,9 @@ type edit struct {
 
 // editOf returns false for an operation that only reads or adds data.
 func editOf(op operation.Operation) (e edit, edits bool) {
+	if op.Effect != operation.Change || op.Protocol == operation.SMTP {
+		return e, false
+	}
 	switch all := strings.Join(op.Args, " "); op.Protocol {
 	case operation.PostgreSQL, operation.MySQL:
 		return sqlEdit(op)

@@ -9,6 +9,9 @@ import (
 )
 
 func pgMessage(kind, body string) string {
+	if kind == "P" {
+		body += "\x00\x00" // no types
+	}
 	return string(binary.BigEndian.AppendUint32([]byte(kind), uint32(len(body)+4))) + body
 }
 
@@ -17,7 +20,10 @@ func mysqlPacket(body string) string {
 }
 
 func mongoMessage(element string) string {
-	return "\x64" + string(make([]byte, 11)) + "\xdd\x07" + string(make([]byte, 11)) + element
+	sized := func(body string) string {
+		return string(binary.LittleEndian.AppendUint32(nil, uint32(4+len(body)))) + body
+	}
+	return sized(string(make([]byte, 8)) + "\xdd\x07" + string(make([]byte, 7)) + sized(element+"\x00"))
 }
 
 func redisArray(words ...string) string {
@@ -32,7 +38,9 @@ func redisArray(words ...string) string {
 func conversations() map[string][][3]string {
 	const loaded, late = "--[[\n  Move job.\n]] return 1", "redis.call('hset', 1) redis.call('HSET', 2)"
 	hash := func(script string) string { return fmt.Sprintf("%x", sha1.Sum([]byte(script))) } //nolint:gosec // as in Redis
-	bind := func(name string) string { return pgMessage("B", "\x00"+name+"\x00") + pgMessage("E", "\x00") }
+	bind := func(name string) string {
+		return pgMessage("B", "\x00"+name+"\x00\x00\x00\x00\x00\x00\x00") + pgMessage("E", "\x00")
+	}
 	return map[string][][3]string{
 		"postgres": {
 			{pgMessage("Q", "begin\x00"), "begin", ""},
@@ -109,6 +117,19 @@ func TestTitlesOfAPostgresSession(t *testing.T) {
 	} {
 		if got := new(Namer).Title(Moment{Verb: Send}, []byte(data)); got != want {
 			t.Errorf("%q has the title %q, want %q", data, got, want)
+		}
+	}
+}
+
+func TestTelemetryIsALog(t *testing.T) {
+	for data, want := range map[string]bool{
+		"POST /v1/traces": true, "POST /api/42/envelope/": true, "orders.handled:1|c|#env:ci": true,
+		"POST /v1/charges": false, "paid: order-7": false,
+	} {
+		m := Moment{Verb: Send, Text: data}
+		m.Datagram = !m.HTTP()
+		if m, _ = new(Namer).Describe(m, []byte(data)); m.Log != want {
+			t.Errorf("%q is a log: %t", data, m.Log)
 		}
 	}
 }

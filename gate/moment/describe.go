@@ -1,0 +1,94 @@
+package moment
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/internal/operation"
+)
+
+// Namer describes the changes of a single program. The zero value is ready to use.
+type Namer struct {
+	sessions map[string]*session
+	scripts  map[string]string // the titles of Redis scripts, by hash
+}
+
+// session is what the earlier requests of a connection have shown.
+type session struct {
+	operation.Connection
+	request string // the latest HTTP request
+}
+
+var (
+	// telemetryRequest matches the endpoints of OTLP over HTTP and of Sentry.
+	telemetryRequest = lazy(`^POST \S*/(v1/(traces|metrics|logs)|api/\d+/(envelope|store)/?)$`)
+	statsD           = lazy(`^[^\s:|]+:[^\s|]+\|(c|g|ms|h|s|d)($|[|\n])`)
+)
+
+// Describe returns a moment with the facts that its data shows, and the operations that the data completes.
+// It must get all requests in their order.
+func (n *Namer) Describe(m Moment, data []byte) (Moment, []operation.Operation) {
+	if m.Log = logs.MatchString(m.Target); m.Verb != Send {
+		return m, nil
+	}
+	if bytes.HasPrefix(data, []byte("\x17\x03\x03")) { // a TLS record with application data
+		m.Encrypted = len(data)
+	}
+	s := n.sessionOf(m)
+	ops := s.Write(data)
+	if m.HTTP() {
+		s.request = m.Text
+	}
+	switch {
+	case s.request != "" && m.Encrypted == 0:
+		if m.Log = telemetryRequest().MatchString(s.request); m.Rest {
+			m.Title = "the body of " + s.request
+		}
+	case m.Datagram:
+		m.Log = m.Log || statsD().Match(data)
+	case len(data) > 0 && !s.Incomplete() || ops != nil: // otherwise the request is in doubt
+		if m = m.with(ops); m.Operation == "" && m.Title == "" {
+			m.Title = printable(n.redis(data))
+		}
+	}
+	return m, ops
+}
+
+func (n *Namer) sessionOf(m Moment) *session {
+	if n.sessions == nil {
+		n.sessions, n.scripts = map[string]*session{}, map[string]string{}
+	}
+	s := n.sessions[m.Target+m.Connection]
+	if s == nil {
+		s = new(session)
+		n.sessions[m.Target+m.Connection] = s
+	}
+	return s
+}
+
+// with returns a request with the effect and the name of its operations.
+func (m Moment) with(ops []operation.Operation) Moment {
+	m.Reads = !slices.ContainsFunc(ops, operation.Operation.Writes)
+	m.Upkeep = !slices.ContainsFunc(ops, func(o operation.Operation) bool { return o.Effect != operation.Upkeep })
+	if len(ops) == 0 {
+		return m
+	}
+	main := operation.Main(ops)
+	m.InTransaction = !m.Reads && !slices.ContainsFunc(ops, func(o operation.Operation) bool { return o.Writes() && !o.InTransaction })
+	m.Undoable = m.InTransaction && main.Protocol == operation.PostgreSQL
+	if m.Operation = printable(main.Name); !m.shows(main) {
+		m.Title = m.Operation
+	}
+	return m
+}
+
+// shows reports whether the moment's text is the beginning of an operation's SQL, and so needs no title.
+func (m Moment) shows(o operation.Operation) bool {
+	verb, _, _ := strings.Cut(strings.ToUpper(o.Name), " ")
+	plain := o.Protocol == operation.PostgreSQL || o.Protocol == operation.MySQL && strings.HasPrefix(strings.ToUpper(m.Text), verb)
+	return plain && o.Text != "" && !o.Prepared && o.Effect != operation.Commit
+}
+
+// LogsIn reports whether the moment opens a session with a database.
+func (m Moment) LogsIn() bool { return strings.HasPrefix(m.Operation, operation.Login) }

@@ -1,0 +1,41 @@
+package operation
+
+import (
+	"slices"
+	"strings"
+)
+
+const tableName = "\\s+([\\w.\"`$]+)"
+
+var (
+	sqlComment = lazy(`(?s)/\*.*?\*/|--[^\n]*`)
+	sqlChange  = lazy(`(?is)^(?:WITH\b.*?[()]\s*)??` +
+		`((?:INSERT|REPLACE|MERGE)(?:\s+IGNORE)?\s+INTO|DELETE\s+FROM|UPDATE)(?:\s+ONLY)?` + tableName +
+		`(?:(?:\s+AS)?(?:\s+\w+)??\s+(SET\s+[\w."]+(?-i:\s*=\s*'[a-z_]{1,16}')?))?`)
+	sqlSource  = lazy(`(?is)^(?:SELECT|WITH)\b.*?\bFROM` + tableName)
+	sqlWords   = lazy(`^[A-Za-z_]+(\s+[A-Za-z_][\w.]*){0,2}`)
+	namesTable = lazy(`^(INSERT|REPLACE|MERGE|DELETE|UPDATE) `)
+)
+
+// brief returns the verb and the table of a statement. An update also has its first column, and that
+// column's value if it looks like a state.
+func brief(statement string) string {
+	text := strings.TrimSpace(sqlComment().ReplaceAllString(statement[:min(len(statement), 4<<10)], " "))
+	unquote := strings.NewReplacer(`"`, "", "`", "").Replace
+	if m := sqlChange().FindStringSubmatch(text); m != nil {
+		return strings.Join(strings.Fields(strings.ToUpper(m[1])+" "+unquote(m[2])+" "+unquote(m[3])), " ")
+	}
+	if m := sqlSource().FindStringSubmatch(text); m != nil {
+		return "SELECT FROM " + unquote(m[1])
+	}
+	return sqlWords().FindString(text)
+}
+
+// Main returns the operation that gives a write its name: a commit, or else the first change to a table, or
+// else the first operation of the most weight. ops must not be empty.
+func Main(ops []Operation) Operation {
+	rank := func(o Operation) int {
+		return slices.Index([]bool{o.Effect == Commit, namesTable().MatchString(o.Name), o.Effect == Change, o.Text != "", o.Name != "", true}, true)
+	}
+	return slices.MinFunc(ops, func(a, b Operation) int { return rank(a) - rank(b) })
+}
