@@ -1,9 +1,7 @@
 package operation
 
 import (
-	"cmp"
 	"regexp"
-	"strings"
 	"sync"
 )
 
@@ -42,80 +40,12 @@ var (
 	sqlUpkeep   = lazy(`(?i)^\s*((SET|RESET|USE|SAVEPOINT|RELEASE|ROLLBACK|DEALLOCATE|DISCARD|(UN)?LISTEN)\b|SELECT\s+1\s*$)`)
 	sqlQueries  = lazy(`(?i)^[\s(]*(SELECT|SHOW|WITH|VALUES|TABLE)\b`)
 	sqlMayWrite = lazy(`(?i)\b(INTO|DELETE|SET)\b`)
+	// mysqlKeepsOpen matches the changes that cause no implicit commit.
+	mysqlKeepsOpen   = lazy(`(?i)^[\s(]*(INSERT|REPLACE|UPDATE|DELETE|SELECT|WITH|DO)\b`)
+	mysqlAutocommits = lazy(`(?i)^\s*SET\b.*\bautocommit\s*=\s*(1|ON|TRUE)\b`)
 
 	redisReads = lazy(`^(M?GET|EXISTS|P?TTL|WATCH|HM?GET|HGETALL|HEXISTS|SISMEMBER|SMEMBERS|SCARD|ZSCORE|LLEN|LRANGE)$`)
 	mongoReads = lazy(`^(find|getMore|count|distinct)$`)
 	// sessionCommand matches the upkeep of Redis and of MongoDB.
 	sessionCommand = lazy(`^(PING|CLIENT|QUIT|hello|is[mM]aster|ping|sasl\w+|endSessions)$`)
 )
-
-// transaction follows the transactions of a connection.
-type transaction struct {
-	open bool
-	// The names of the last change, and of the last change that names its table.
-	changed, named string
-}
-
-// classify completes an operation with its effect and its name.
-func (t *transaction) classify(o *Operation) {
-	switch {
-	case o.Effect == Upkeep:
-	case o.Protocol == PostgreSQL, o.Protocol == MySQL:
-		t.statement(o)
-	case o.Protocol == MongoDB:
-		t.command(o)
-	case o.Protocol == Redis && sessionCommand().MatchString(o.Text):
-		o.Effect = Upkeep
-	case o.Protocol == Redis && redisReads().MatchString(o.Text):
-		o.Effect = Read
-	case o.Protocol == Unknown: // may have been a commit
-		t.open, t.changed = false, "a request"
-	}
-}
-
-func (t *transaction) statement(o *Operation) {
-	code := strings.TrimRight(o.Code(), "; \t\r\n")
-	o.Name, o.Effect = cmp.Or(brief(o.Text), "a prepared statement"), Read
-	switch {
-	case o.Text != "" && strings.TrimSpace(code) == "":
-		o.Name, o.Effect = "", Upkeep
-	case sqlBegins().MatchString(code):
-		t.begin()
-	case sqlCommits().MatchString(code) && t.changed != "":
-		o.Name, o.Effect, *t = "COMMIT of "+cmp.Or(t.named, t.changed), Commit, transaction{}
-	case sqlCommits().MatchString(code), sqlRollsBack().MatchString(code):
-		*t = transaction{}
-	case sqlUpkeep().MatchString(code) && !o.Calls():
-		o.Effect = Upkeep
-	case sqlQueries().MatchString(code) && !sqlMayWrite().MatchString(code) && !o.Calls():
-	default:
-		t.change(o, o.Text == "" || sqlEnds().MatchString(code))
-	}
-}
-
-// begin forgets the changes before the transaction. A second BEGIN is only worth a warning to PostgreSQL.
-func (t *transaction) begin() {
-	if !t.open {
-		*t = transaction{open: true}
-	}
-}
-
-func (t *transaction) change(o *Operation, mayEnd bool) {
-	t.open = t.open && !mayEnd
-	if o.Effect, o.InTransaction, t.changed = Change, t.open, o.Name; namesTable().MatchString(o.Name) {
-		t.named = o.Name
-	}
-}
-
-func (t *transaction) command(o *Operation) {
-	switch o.Name = strings.TrimSpace(o.Text + " " + o.Args[0]); {
-	case sessionCommand().MatchString(o.Text):
-		o.Effect = Upkeep
-	case mongoReads().MatchString(o.Text):
-		o.Effect = Read
-	case o.Text != "commitTransaction":
-		t.changed = o.Name
-	case t.changed != "":
-		o.Name, o.Effect, t.changed = o.Text+" of "+t.changed, Commit, ""
-	}
-}

@@ -1,15 +1,21 @@
 package operation
 
 import (
+	"bytes"
+	"compress/zlib"
 	"encoding/binary"
 
+	"github.com/klauspost/compress/snappy"
+	"github.com/klauspost/compress/zstd"
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 	"go.mongodb.org/mongo-driver/v2/x/mongo/driver/wiremessage"
 )
 
-// mongo follows MongoDB's wire protocol. It does not unpack compressed messages.
-type mongo struct{}
+// mongo follows MongoDB's wire protocol.
+type mongo struct {
+	queue[string] // the names of the commands
+}
 
 const mongoHeader = 16 // bytes; the last four are the opcode
 
@@ -21,16 +27,19 @@ func opcode(message []byte) wiremessage.OpCode {
 const opQuery = 2004
 
 func greetsMongo(data []byte) bool {
-	return len(data) >= mongoHeader && (opcode(data) == wiremessage.OpMsg || opcode(data) == opQuery)
+	return len(data) >= mongoHeader && mongoSize(data) <= largestMessage && (opcode(data) == wiremessage.OpMsg || opcode(data) == opQuery)
 }
 
-func (mongo) next(data []byte) (size int, ops []Operation, err error) {
-	message, err := framed(data, mongoHeader, func(h []byte) int { return int(binary.LittleEndian.Uint32(h)) })
+func mongoSize(header []byte) int { return int(binary.LittleEndian.Uint32(header)) }
+
+func (m *mongo) next(data []byte) (size int, ops []Operation, err error) {
+	message, err := framed(data, mongoHeader, mongoSize)
 	if err != nil || opcode(message) == opQuery {
 		return len(message), nil, err
 	}
-	command, items := mongoSections(message[mongoHeader:])
-	if opcode(message) != wiremessage.OpMsg || command.Validate() != nil {
+	body := mongoBody(message)
+	command, items := mongoSections(body)
+	if command.Validate() != nil {
 		return 0, nil, errGarbled
 	}
 	first, err := command.IndexErr(0)
@@ -40,7 +49,75 @@ func (mongo) next(data []byte) (size int, ops []Operation, err error) {
 	collection, _ := first.Value().StringValueOK()
 	database, _ := command.Lookup("$db").StringValueOK()
 	args := append([]string{collection}, filters(command, items)...)
-	return len(message), []Operation{{Protocol: MongoDB, Database: database, Text: first.Key(), Args: args}}, nil
+	if flags, _, _ := wiremessage.ReadMsgFlags(body); flags&wiremessage.MoreToCome == 0 {
+		m.push(first.Key())
+	}
+	_, inside := command.Lookup("autocommit").BooleanOK()
+	return len(message), []Operation{{Protocol: MongoDB, Database: database, Text: first.Key(), Args: args, InTransaction: inside}}, nil
+}
+
+func (m *mongo) answer(data []byte, r *round) (size int, err error) {
+	message, err := framed(data, mongoHeader, mongoSize)
+	if err != nil || opcode(message) == wiremessage.OpReply { // to an opQuery
+		return len(message), err
+	}
+	body := mongoBody(message)
+	if opcode(message) == wiremessage.OpCompressed {
+		r.reveal(body)
+	}
+	command, err := m.pop()
+	if result, _ := mongoSections(body); changedNoDocument(command, result) {
+		r.empty++
+	}
+	return len(message), err
+}
+
+func changedNoDocument(command string, result bsoncore.Document) bool {
+	has := func(key string) bool { return result.Lookup(key).Type != 0 }
+	zero := func(path ...string) bool {
+		n, found := result.Lookup(path...).AsInt64OK()
+		return found && n == 0
+	}
+	switch {
+	case result.Validate() != nil, has("writeErrors"), has("upserted"):
+		return false
+	case command == "update":
+		return zero("nModified")
+	case command == "delete":
+		return zero("n")
+	}
+	return zero("lastErrorObject", "n") // of findAndModify
+}
+
+// mongoBody returns the plain body of an OP_MSG, which may be compressed, or nil.
+func mongoBody(message []byte) []byte {
+	const prefix = 9 // bytes: the original opcode, the original size and the compressor
+	body := message[mongoHeader:]
+	if opcode(message) == wiremessage.OpMsg {
+		return body
+	}
+	if opcode(message) != wiremessage.OpCompressed || len(body) < prefix {
+		return nil
+	}
+	switch packed := body[prefix:]; wiremessage.CompressorID(body[prefix-1]) {
+	case wiremessage.CompressorNoOp:
+		return packed
+	case wiremessage.CompressorSnappy:
+		if size, err := snappy.DecodedLen(packed); err == nil && size <= largestMessage {
+			plain, _ := snappy.Decode(nil, packed) // nil after an error
+			return plain
+		}
+	case wiremessage.CompressorZLib:
+		if r, err := zlib.NewReader(bytes.NewReader(packed)); err == nil {
+			return beginning(r)
+		}
+	case wiremessage.CompressorZstd:
+		if r, err := zstd.NewReader(bytes.NewReader(packed), zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(8*largestMessage)); err == nil {
+			defer r.Close()
+			return beginning(r)
+		}
+	}
+	return nil
 }
 
 // mongoSections returns the command of an OP_MSG, and the documents that travel beside it.

@@ -10,42 +10,65 @@ import (
 // mysql follows the client/server protocol of MySQL and MariaDB.
 type mysql struct {
 	statements map[uint32]string // by number
-	unnumbered []string          // prepared, and not used yet
+	unnumbered []string          // prepared, and neither answered nor used yet
 	latest     string
+
+	queue[mysqlRequest]
+	wraps bool // the current answer is so long that its sequence numbers begin again
+}
+
+// mysqlRequest is a command that waits for its answer.
+type mysqlRequest struct {
+	prepares bool
+	text     string // empty unless the command has a single statement
+}
+
+// The commands of MySQL.
+const (
+	comQuery   = 0x03
+	comPrepare = 0x16
+	comExecute = 0x17
+	comClose   = 0x19
+	comBulk    = 0xfa
+)
+
+const mysqlHeader = 4 // bytes; the last is the sequence number
+
+func packetSize(header []byte) int {
+	return mysqlHeader + int(binary.LittleEndian.Uint32(header)&0xffffff)
 }
 
 // greetsMySQL recognizes the login. It is the second packet of its sequence, and has zeros after its options.
 func greetsMySQL(data []byte) bool {
 	const filler, fillerEnd = 13, 32
-	return len(data) >= fillerEnd && int(binary.LittleEndian.Uint32(data)) == 1<<24+len(data)-4 && slices.Max(data[filler:fillerEnd]) == 0
+	return len(data) >= fillerEnd && string(data[2:mysqlHeader]) == "\x00\x01" && slices.Max(data[filler:fillerEnd]) == 0
 }
 
 // queriesMySQL recognizes a query on a connection whose beginning is unknown.
 func queriesMySQL(data []byte) bool {
-	return len(data) > 4 && int(binary.LittleEndian.Uint32(data)) == len(data)-4 && data[4] == 0x03
+	return len(data) > 4 && int(binary.LittleEndian.Uint32(data)) == len(data)-4 && data[4] == comQuery
 }
 
 func (m *mysql) next(data []byte) (size int, ops []Operation, err error) {
-	const header, query, prepare, execute, closes, bulk = 4, 0x03, 0x16, 0x17, 0x19, 0xfa
-	packet, err := framed(data, header, func(h []byte) int { return header + int(binary.LittleEndian.Uint32(h)&0xffffff) })
+	packet, err := framed(data, mysqlHeader, packetSize)
 	if greetsMySQL(packet) {
 		return len(packet), upkeep(MySQL, Login+"MySQL"), nil
 	}
-	if isCommand := len(packet) > header && packet[3] == 0; !isCommand {
+	if isCommand := len(packet) > mysqlHeader && packet[3] == 0; !isCommand {
 		return len(packet), nil, err
 	}
-	switch command, body := packet[header], packet[header+1:]; {
-	case command == query:
+	switch command, body := packet[mysqlHeader], packet[mysqlHeader+1:]; {
+	case command == comQuery:
 		const noAttributes = "\x00\x01"
 		ops = statements(Operation{Protocol: MySQL}, string(bytes.TrimPrefix(body, []byte(noAttributes))))
-	case command == prepare:
+	case command == comPrepare:
 		m.latest = string(body)
-		m.unnumbered, ops = append(m.unnumbered, m.latest), upkeep(MySQL, "prepare "+brief(m.latest))
+		m.unnumbered, ops = append(m.unnumbered[:min(len(m.unnumbered), mostWaiting)], m.latest), upkeep(MySQL, "prepare "+brief(m.latest))
 	case len(body) < 4:
 		ops = upkeep(MySQL, map[byte]string{0x01: "the logout from MySQL", 0x0e: "a ping to MySQL", 0x1f: "the reset of a MySQL session"}[command])
-	case command == execute, command == bulk:
+	case command == comExecute, command == comBulk:
 		ops = []Operation{{Protocol: MySQL, Text: m.numbered(binary.LittleEndian.Uint32(body)), Args: []string{string(body[4:])}, Prepared: true}}
-	case command == closes:
+	case command == comClose:
 		id := binary.LittleEndian.Uint32(body)
 		m.numbered(id)
 		delete(m.statements, id)
@@ -53,10 +76,24 @@ func (m *mysql) next(data []byte) (size int, ops []Operation, err error) {
 	default: // a compressed packet, say
 		ops = []Operation{{Args: []string{string(body)}}}
 	}
+	m.await(packet[mysqlHeader], ops)
 	return len(packet), ops, nil
 }
 
-// numbered returns a prepared statement. Only the server's answer has its number, so a new number is
+// await notes the answer that a command asks for.
+func (m *mysql) await(command byte, ops []Operation) {
+	switch {
+	case command == comClose:
+	case command == comPrepare:
+		m.push(mysqlRequest{prepares: true, text: m.latest})
+	case len(ops) == 1:
+		m.push(mysqlRequest{text: ops[0].Text})
+	default:
+		m.push(mysqlRequest{})
+	}
+}
+
+// numbered returns a prepared statement. If the answer with its number has not been read, a new number is
 // matched only if a single statement is waiting for one.
 func (m *mysql) numbered(id uint32) string {
 	if id == math.MaxUint32 { // MariaDB's way to execute without waiting for the answer

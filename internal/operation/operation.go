@@ -37,11 +37,14 @@ type Operation struct {
 	Args []string
 
 	Effect Effect
-	// Name stays the same from message to message, as in "INSERT INTO payments". It is empty for Redis and HTTP.
+	// Name stays the same from message to message, as in "INSERT INTO payments". It is empty for Redis and HTTP/1.
 	Name          string
 	Prepared      bool // the statement has travelled apart from its execution
-	InTransaction bool // the change follows a BEGIN
+	InTransaction bool // the change waits for a commit
 	Unchanged     bool // a Commit of statements for which the server has reported no changed row
+	// Continues is set on a write of TLS or of an unknown protocol that follows another write without an answer
+	// between them. A one-way stream, whose server has never answered, has no such writes.
+	Continues bool
 }
 
 // decoder follows a connection of a known protocol.
@@ -58,15 +61,19 @@ var (
 // largestMessage bounds the data that a connection buffers, in bytes.
 const largestMessage = 1 << 20
 
-// longestWrite is the size from which a write may lack its end, because the tracer reads no more.
-const longestWrite = 64 << 10
+// longestChunk is the size from which a write or a read may lack its end, because the tracer reads no more.
+const longestChunk = 64 << 10
 
-// Connection decodes the writes to a connection, in their order. The zero value is ready to use.
+// Connection decodes the writes and the reads of a connection, in their order. The zero value is ready to use.
 type Connection struct {
 	decoder     decoder
 	greeted     bool
 	encrypted   bool
-	pending     []byte
+	outOfStep   bool   // answers cannot be matched with their requests
+	pending     []byte // the client's incomplete message
+	unread      []byte // the server's incomplete message
+	round       round
+	turns       turns
 	transaction transaction
 }
 
@@ -74,26 +81,17 @@ type Connection struct {
 // Unknown, and decoding resumes with the next write.
 func (c *Connection) Write(data []byte) []Operation {
 	ops := c.decode(data)
-	if len(data) >= longestWrite {
+	if len(data) >= longestChunk {
 		ops = append(ops, c.giveUp()...)
 	}
 	for i := range ops {
-		c.transaction.classify(&ops[i])
+		o := &ops[i]
+		if c.expect(o); o.Effect == Change && (c.encrypted || c.decoder == nil) {
+			o.Continues = c.turns.send(o.Protocol)
+		}
 	}
 	return ops
 }
-
-// Answer is what some data from the server shows.
-type Answer struct {
-	// Plain holds the content that cannot be searched in the data itself, because it is compressed or split.
-	Plain []byte
-	// Unchanged is set if the data completes the answers to the latest write that may have changed something,
-	// and the server reports that no row has changed.
-	Unchanged bool
-}
-
-// Read takes the data that the program has read from the connection.
-func (c *Connection) Read([]byte) Answer { return Answer{} }
 
 // InTransaction reports whether a transaction is open.
 func (c *Connection) InTransaction() bool { return c.transaction.open }
@@ -110,10 +108,13 @@ func (c *Connection) decode(data []byte) (ops []Operation) {
 	} else if c.encrypted {
 		return []Operation{{Protocol: TLS}}
 	}
-	if !c.greeted && len(data) > 0 { // later bytes of an unknown protocol could look like anything
-		c.decoder, c.greeted = recognize(data), true
+	if c.pending = append(c.pending, data...); !c.greeted {
+		c.greet()
 	}
-	if c.pending = append(c.pending, data...); c.decoder == nil {
+	switch {
+	case !c.greeted:
+		return nil
+	case c.decoder == nil:
 		return c.giveUp()
 	}
 	for len(c.pending) > 0 {
@@ -132,30 +133,15 @@ func (c *Connection) decode(data []byte) (ops []Operation) {
 
 // giveUp returns an incomplete message as an operation of Unknown.
 func (c *Connection) giveUp() []Operation {
+	c.loseStep()
+	if _, stateful := c.decoder.(*web2); stateful { // later headers refer to the missing ones
+		c.decoder = nil
+	}
 	rest := string(c.pending)
 	if c.pending = nil; rest == "" {
 		return nil
 	}
 	return []Operation{{Args: []string{rest}}}
-}
-
-// recognize returns the decoder for a connection's first write, or nil.
-func recognize(data []byte) decoder {
-	switch {
-	case greetsPostgres(data), queriesPostgres(data):
-		return &postgres{statements: map[string]string{}}
-	case greetsMongo(data):
-		return mongo{}
-	case greetsMySQL(data), queriesMySQL(data):
-		return &mysql{statements: map[uint32]string{}}
-	case greetsRedis(data):
-		return &redis{database: "0"}
-	case greetsHTTP(data):
-		return web{}
-	case smtpGreeting().Match(data):
-		return &smtp{}
-	}
-	return nil
 }
 
 // framed returns a message whose size, header included, stands in its header.

@@ -13,8 +13,11 @@ import (
 
 // postgres follows https://www.postgresql.org/docs/current/protocol.html.
 type postgres struct {
-	database   string
-	statements map[string]string // by name
+	database    string
+	statements  map[string]string // by name
+	requests    queue[struct{}]   // each ends with a ReadyForQuery
+	unsynced    bool              // an extended query lacks its Sync
+	negotiating bool              // the next answer is a single byte about encryption
 }
 
 // greetsPostgres recognizes a start-up message, or a request for encryption or for a cancellation.
@@ -33,16 +36,13 @@ func typedSize(header []byte) int { return 1 + int(binary.BigEndian.Uint32(heade
 
 func (p *postgres) next(data []byte) (size int, ops []Operation, err error) {
 	if data[0] == 0 { // only the first messages have no type
-		message, err := framed(data, 4, func(h []byte) int { return int(binary.BigEndian.Uint32(h)) })
-		if start := new(pgproto3.StartupMessage); err == nil && start.Decode(message[4:]) == nil {
-			p.database = cmp.Or(start.Parameters["database"], start.Parameters["user"])
-		}
-		return len(message), upkeep(PostgreSQL, Login+"PostgreSQL"), err
+		return p.start(data)
 	}
 	message, err := framed(data, 5, typedSize)
 	if err != nil {
 		return 0, nil, err
 	}
+	p.await(message[0])
 	switch body := message[5:]; message[0] {
 	case 'Q':
 		var m pgproto3.Query
@@ -69,6 +69,60 @@ func (p *postgres) next(data []byte) (size int, ops []Operation, err error) {
 		}
 	}
 	return len(message), ops, err
+}
+
+func (p *postgres) start(data []byte) (size int, ops []Operation, err error) {
+	message, err := framed(data, 4, func(h []byte) int { return int(binary.BigEndian.Uint32(h)) })
+	if err != nil {
+		return 0, nil, err
+	}
+	var m pgproto3.StartupMessage
+	if p.negotiating = m.Decode(message[4:]) != nil; !p.negotiating {
+		p.database = cmp.Or(m.Parameters["database"], m.Parameters["user"])
+		p.requests.push(struct{}{})
+	}
+	return len(message), upkeep(PostgreSQL, Login+"PostgreSQL"), nil
+}
+
+// await notes the answer that a kind of message asks for.
+func (p *postgres) await(kind byte) {
+	switch kind {
+	case 'Q', 'S':
+		p.unsynced = false
+		p.requests.push(struct{}{})
+	case 'B', 'E':
+		p.unsynced = true
+	}
+}
+
+func (p *postgres) idle() bool { return p.requests.idle() && !p.unsynced }
+
+func (p *postgres) answer(data []byte, r *round) (size int, err error) {
+	if p.negotiating {
+		p.negotiating = false
+		return 1, nil
+	}
+	message, err := framed(data, 5, typedSize)
+	if err != nil {
+		return 0, err
+	}
+	switch body := message[5:]; message[0] {
+	case 'C':
+		var m pgproto3.CommandComplete
+		switch err = m.Decode(body); string(m.CommandTag) {
+		case "INSERT 0 0", "UPDATE 0", "DELETE 0", "MERGE 0":
+			r.empty++
+		}
+	case 'E', 's': // an error, or a suspended portal, whose tag will count only its last rows
+		r.doubt = true
+	case 'Z':
+		var m pgproto3.ReadyForQuery
+		if err = m.Decode(body); err == nil {
+			r.status = &status{inTransaction: m.TxStatus != 'I'}
+			_, err = p.requests.pop()
+		}
+	}
+	return len(message), err
 }
 
 func parameters(m *pgproto3.Bind) (texts []string) {

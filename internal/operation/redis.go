@@ -7,7 +7,11 @@ import (
 )
 
 // redis follows RESP, in which a command is an array of bulk strings.
-type redis struct{ database string }
+type redis struct {
+	database      string
+	queue[string]     // the names of the commands
+	elements      int // that the current answer lacks
+}
 
 func greetsRedis(data []byte) bool {
 	_, _, err := redisLength(data, '*')
@@ -27,7 +31,8 @@ func (r *redis) next(data []byte) (size int, ops []Operation, err error) {
 	if size = len(data) - len(rest); err != nil || words == nil {
 		return size, nil, err
 	}
-	switch name := strings.ToUpper(words[0]); name {
+	name := strings.ToUpper(words[0])
+	switch r.push(name); name {
 	case "SELECT":
 		r.database = words[len(words)-1]
 	case "AUTH", "HELLO":
@@ -50,4 +55,49 @@ func redisLength(data []byte, mark byte) (n int, rest []byte, err error) {
 		return 0, nil, errGarbled
 	}
 	return n, rest, nil
+}
+
+var (
+	redisTakes   = lazy(`^(B?([LR]POP|[LZ]MPOP|RPOPLPUSH|LMOVE|ZPOP(MIN|MAX))|SPOP|XREADGROUP)$`)
+	redisNothing = lazy(`^([$*]-1|[*~]0|_)\r\n`)
+)
+
+// answer reads a single element, so that a long array is not parsed again with each read.
+func (r *redis) answer(data []byte, facts *round) (size int, err error) {
+	size, children, err := redisElement(data)
+	if err != nil {
+		return 0, err
+	}
+	if pushed := data[0] == '>'; r.elements == 0 && !pushed {
+		var name string
+		if name, err = r.pop(); redisNothing().Match(data[:size]) && redisTakes().MatchString(name) {
+			facts.empty++
+		}
+	}
+	r.elements = max(0, r.elements-1) + children
+	return size, err
+}
+
+// redisElement returns the size of an element of RESP2 or RESP3 without its children, and their number.
+func redisElement(data []byte) (size, children int, err error) {
+	if size = bytes.IndexByte(data, '\n') + 1; size == 0 {
+		return 0, 0, errShort
+	}
+	if strings.IndexByte("+-:_#,(", data[0]) >= 0 || bytes.HasPrefix(data[1:], []byte("-1\r\n")) {
+		return size, 0, nil
+	}
+	if strings.IndexByte("$!=%*~>", data[0]) < 0 {
+		return 0, 0, errGarbled
+	}
+	n, _, err := redisLength(data, data[0])
+	switch data[0] {
+	case '*', '~', '>':
+		return size, n, err
+	case '%':
+		return size, 2 * n, err
+	}
+	if size += n + len("\r\n"); err == nil && size > len(data) {
+		err = errShort
+	}
+	return size, 0, err
 }

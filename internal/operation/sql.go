@@ -51,6 +51,10 @@ func (o Operation) Calls() bool {
 	if !mayCall().MatchString(code) {
 		return procedure().MatchString(code)
 	}
+	return callsFunction(code)
+}
+
+func callsFunction(code string) bool {
 	return slices.ContainsFunc(function().FindAllStringSubmatch(code, -1), func(m []string) bool {
 		return m[1] == "" && !harmless().MatchString(strings.TrimPrefix(m[2], "pg_catalog."))
 	})
@@ -58,6 +62,20 @@ func (o Operation) Calls() bool {
 
 // Opaque reports whether the request does not show what a database does with it.
 func (o Operation) Opaque() bool {
-	sql := o.Protocol == PostgreSQL || o.Protocol == MySQL
-	return o.Effect == Change && (o.Protocol == TLS || sql && (o.Text == "" || o.Calls()))
+	return o.Effect == Change && (o.Protocol == TLS || o.isSQL() && (o.Text == "" || o.Calls()))
+}
+
+func (o Operation) isSQL() bool { return o.Protocol == PostgreSQL || o.Protocol == MySQL }
+
+var (
+	// conditional matches the changes that may find nothing to do. If a plain INSERT reports no row, a trigger has
+	// put the row elsewhere.
+	conditional = lazy(`(?is)^\s*(UPDATE|DELETE|MERGE|INSERT\b.*\b(SELECT|CONFLICT|IGNORE|DUPLICATE))\b`)
+	sqlWith     = lazy(`(?i)\bWITH\b`)
+)
+
+// countsRows reports whether the server's count of rows covers all that an SQL statement does.
+func (o Operation) countsRows() bool {
+	code := o.Code()
+	return conditional().MatchString(code) && !sqlWith().MatchString(code) && !callsFunction(code)
 }
