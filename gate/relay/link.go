@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"os"
 	"regexp"
 	"strings"
 	"sync"
@@ -42,6 +43,7 @@ type link struct {
 	server stream
 	fault  atomic.Int32
 	tamper func([]byte) bool // see Relay
+	http2  multiplex
 }
 
 // run copies both directions until they have ended. The end of ctx means that the program has ended.
@@ -81,6 +83,7 @@ func (l *link) requests(program stream) {
 		if l.tamper != nil && l.tamper(b) {
 			l.fault.Store(losing)
 		}
+		l.http2.request(b, l.fault.Load() == losing)
 		if _, err := l.server.Write(b); err != nil {
 			return // answers passes on the server's last bytes and its end
 		}
@@ -105,7 +108,9 @@ func (l *link) answers(program stream) {
 			return
 		}
 		passes := n
-		if l.fault.Load() == losing {
+		if before, isHTTP2 := l.http2.answer(b[:n]); isHTTP2 {
+			passes = before
+		} else if l.fault.Load() == losing {
 			passes = len(interim.Find(b[:n]))
 		}
 		if _, err := program.Write(b[:passes]); err != nil {
@@ -123,7 +128,9 @@ func (l *link) answers(program stream) {
 func (l *link) drop(b []byte) {
 	for start := time.Now(); time.Since(start) < longestAnswer; {
 		_ = l.server.SetReadDeadline(time.Now().Add(silence))
-		if _, err := l.server.Read(b); err != nil {
+		n, err := l.server.Read(b)
+		l.http2.answer(b[:n])
+		if waits := errors.Is(err, os.ErrDeadlineExceeded) && l.http2.working(); err != nil && !waits {
 			return
 		}
 	}
