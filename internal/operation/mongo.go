@@ -14,6 +14,7 @@ import (
 
 // mongo follows MongoDB's wire protocol.
 type mongo struct {
+	user          string
 	queue[string] // the names of the commands
 }
 
@@ -34,7 +35,7 @@ func mongoSize(header []byte) int { return int(binary.LittleEndian.Uint32(header
 
 func (m *mongo) next(data []byte) (size int, ops []Operation, err error) {
 	message, err := framed(data, mongoHeader, mongoSize)
-	if err != nil || opcode(message) == opQuery {
+	if m.logIn(message); err != nil || opcode(message) == opQuery {
 		return len(message), nil, err
 	}
 	body := mongoBody(message)
@@ -54,6 +55,16 @@ func (m *mongo) next(data []byte) (size int, ops []Operation, err error) {
 	}
 	_, inside := command.Lookup("autocommit").BooleanOK()
 	return len(message), []Operation{{Protocol: MongoDB, Database: database, Text: first.Key(), Args: args, InTransaction: inside}}, nil
+}
+
+// scramUser matches the first message of SCRAM.
+var scramUser = lazy(`n,,n=([^,]+),r=`)
+
+// logIn reads a saslStart, which may be part of a hello.
+func (m *mongo) logIn(message []byte) {
+	if found := scramUser().FindSubmatch(message); found != nil && bytes.Contains(message, []byte("saslStart")) {
+		m.user = string(found[1])
+	}
 }
 
 func (m *mongo) answer(data []byte, r *round) (size int, err error) {

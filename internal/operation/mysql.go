@@ -9,6 +9,8 @@ import (
 
 // mysql follows the client/server protocol of MySQL and MariaDB.
 type mysql struct {
+	user, database string // of the login
+
 	statements map[uint32]string // by number
 	unnumbered []string          // prepared, and neither answered nor used yet
 	latest     string
@@ -52,6 +54,7 @@ func queriesMySQL(data []byte) bool {
 func (m *mysql) next(data []byte) (size int, ops []Operation, err error) {
 	packet, err := framed(data, mysqlHeader, packetSize)
 	if greetsMySQL(packet) {
+		m.logIn(packet)
 		return len(packet), upkeep(MySQL, Login+"MySQL"), nil
 	}
 	if isCommand := len(packet) > mysqlHeader && packet[3] == 0; !isCommand {
@@ -78,6 +81,16 @@ func (m *mysql) next(data []byte) (size int, ops []Operation, err error) {
 	}
 	m.await(packet[mysqlHeader], ops)
 	return len(packet), ops, nil
+}
+
+// logIn reads a handshake response. A request for TLS ends before the user.
+func (m *mysql) logIn(packet []byte) {
+	const userAt, withDatabase = 36, 8
+	user, rest, _ := bytes.Cut(packet[min(len(packet), userAt):], []byte{0})
+	if m.user = string(user); len(rest) > 0 && int(rest[0]) < len(rest) && packet[mysqlHeader]&withDatabase != 0 {
+		database, _, _ := bytes.Cut(rest[1+int(rest[0]):], []byte{0})
+		m.database = string(database)
+	}
 }
 
 // await notes the answer that a command asks for.

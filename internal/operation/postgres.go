@@ -13,11 +13,11 @@ import (
 
 // postgres follows https://www.postgresql.org/docs/current/protocol.html.
 type postgres struct {
-	database    string
-	statements  map[string]string // by name
-	requests    queue[struct{}]   // each ends with a ReadyForQuery
-	unsynced    bool              // an extended query lacks its Sync
-	negotiating bool              // the next answer is a single byte about encryption
+	user, database string
+	statements     map[string]string // by name
+	requests       queue[struct{}]   // each ends with a ReadyForQuery
+	unsynced       bool              // an extended query lacks its Sync
+	negotiating    bool              // the next answer is a single byte about encryption
 }
 
 // greetsPostgres recognizes a start-up message, or a request for encryption or for a cancellation.
@@ -78,7 +78,8 @@ func (p *postgres) start(data []byte) (size int, ops []Operation, err error) {
 	}
 	var m pgproto3.StartupMessage
 	if p.negotiating = m.Decode(message[4:]) != nil; !p.negotiating {
-		p.database = cmp.Or(m.Parameters["database"], m.Parameters["user"])
+		p.user = m.Parameters["user"]
+		p.database = cmp.Or(m.Parameters["database"], p.user)
 		p.requests.push(struct{}{})
 	}
 	return len(message), upkeep(PostgreSQL, Login+"PostgreSQL"), nil

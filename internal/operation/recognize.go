@@ -18,7 +18,7 @@ func recognize(data []byte) decoder {
 	case greetsMySQL(data), queriesMySQL(data):
 		return &mysql{statements: map[uint32]string{}}
 	case greetsRedis(data):
-		return &redis{database: "0"}
+		return &redis{}
 	case bytes.HasPrefix(data, []byte(http2.ClientPreface)):
 		return &web2{requests: newDirection(), answers: newDirection()}
 	case greetsHTTP(data):

@@ -2,15 +2,16 @@ package operation
 
 import (
 	"bytes"
+	"cmp"
 	"strconv"
 	"strings"
 )
 
 // redis follows RESP, in which a command is an array of bulk strings.
 type redis struct {
-	database      string
-	queue[string]     // the names of the commands
-	elements      int // that the current answer lacks
+	user, password, database string
+	queue[string]                // the names of the commands
+	elements                 int // that the current answer lacks
 }
 
 func greetsRedis(data []byte) bool {
@@ -36,10 +37,25 @@ func (r *redis) next(data []byte) (size int, ops []Operation, err error) {
 	case "SELECT":
 		r.database = words[len(words)-1]
 	case "AUTH", "HELLO":
+		r.logIn(words)
 	default:
-		ops = []Operation{{Protocol: Redis, Database: r.database, Text: name, Args: words[1:]}}
+		ops = []Operation{{Protocol: Redis, Database: cmp.Or(r.database, "0"), Text: name, Args: words[1:]}}
 	}
 	return size, ops, nil
+}
+
+// logIn reads AUTH [USER] PASSWORD, which may follow HELLO VERSION.
+func (r *redis) logIn(words []string) {
+	if len(words) >= 5 {
+		words = words[2:5]
+	}
+	switch {
+	case !strings.EqualFold(words[0], "AUTH"):
+	case len(words) == 2:
+		r.password = words[1]
+	case len(words) == 3:
+		r.user, r.password = words[1], words[2]
+	}
 }
 
 // redisLength reads a line such as *3 or $5.

@@ -191,10 +191,8 @@ func FuzzLogins(f *testing.F) {
 	f.Add([]byte("\x00\x00\x00\x0d\x00\x03\x00\x00user\x00"))
 	f.Add([]byte("\x22\x00\x00\x01\x08" + strings.Repeat("\x00", 32) + "\xff"))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		for _, l := range []login{postgresLogin(data), mysqlLogin(data), redisLogin(data), mongoLogin(data)} {
-			if !strings.Contains(string(data), l.user) {
-				t.Errorf("an invented user: %+v", l)
-			}
+		if l := loginOf(data); !strings.Contains(string(data), l.user) {
+			t.Errorf("an invented user: %+v", l)
 		}
 	})
 }

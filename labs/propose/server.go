@@ -1,10 +1,8 @@
 package propose
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"net"
@@ -14,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -49,12 +47,10 @@ type login struct {
 func (s *search) server(ctx context.Context, target string, leads []Lead) {
 	var l login
 	for _, lead := range leads {
-		for _, loginOf := range []func([]byte) login{postgresLogin, mysqlLogin, redisLogin, mongoLogin} {
-			found := loginOf(lead.Data)
-			if l.kind = cmp.Or(l.kind, found.kind); found.kind == l.kind {
-				l.user, l.database = cmp.Or(found.user, l.user), cmp.Or(found.database, l.database)
-				l.password = cmp.Or(found.password, l.password)
-			}
+		found := loginOf(lead.Data)
+		if l.kind = cmp.Or(l.kind, found.kind); found.kind == l.kind {
+			l.user, l.database = cmp.Or(found.user, l.user), cmp.Or(found.database, l.database)
+			l.password = cmp.Or(found.password, l.password)
 		}
 	}
 	switch at := s.storeAt(ctx, target, l); at.kind {
@@ -69,68 +65,14 @@ func (s *search) server(ctx context.Context, target string, leads []Lead) {
 	}
 }
 
-// postgresLogin reads a start-up message, or the request for TLS that precedes the message.
-func postgresLogin(data []byte) (l login) {
-	const header, version, negotiation = 8, 3, 1234
-	if len(data) < header || int(binary.BigEndian.Uint32(data)) != len(data) {
-		return l
+// loginOf returns what a request shows of a login.
+func loginOf(data []byte) login {
+	kinds := map[operation.Protocol]labs.ProbeKind{
+		operation.PostgreSQL: labs.ProbePostgres, operation.MySQL: labs.ProbeMySQL,
+		operation.Redis: labs.ProbeRedis, operation.MongoDB: labs.ProbeMongo,
 	}
-	if code := binary.BigEndian.Uint16(data[4:]); code != version && code != negotiation {
-		return l
-	}
-	settings := map[string]string{}
-	for pair := range slices.Chunk(strings.Split(string(data[header:]), "\x00"), 2) {
-		settings[pair[0]] = pair[len(pair)-1]
-	}
-	return login{kind: labs.ProbePostgres, user: settings["user"], database: settings["database"]}
-}
-
-// mysqlLogin reads a handshake response, or the request for TLS that precedes the response.
-func mysqlLogin(data []byte) (l login) {
-	const header, fillerAt, fillerEnd, userAt, withDatabase = 4, 13, 32, 36, 8
-	const secondPacket = 1 << 24
-	if len(data) < userAt || int(binary.LittleEndian.Uint32(data)) != secondPacket+len(data)-header ||
-		len(bytes.Trim(data[fillerAt:fillerEnd], "\x00")) > 0 {
-		return l
-	}
-	user, rest, _ := bytes.Cut(data[userAt:], []byte{0})
-	l = login{kind: labs.ProbeMySQL, user: string(user)}
-	if len(rest) > 0 && int(rest[0]) < len(rest) && data[header]&withDatabase != 0 {
-		database, _, _ := bytes.Cut(rest[1+int(rest[0]):], []byte{0})
-		l.database = string(database)
-	}
-	return l
-}
-
-func redisLogin(data []byte) (l login) {
-	for _, words := range moment.RedisCommands(data) {
-		l.kind = labs.ProbeRedis
-		if strings.EqualFold(words[0], "HELLO") && len(words) >= 5 {
-			words = words[2:5]
-		}
-		switch command := strings.ToUpper(words[0]); {
-		case command == "SELECT" && len(words) == 2:
-			l.database = words[1]
-		case command == "AUTH" && len(words) == 2:
-			l.password = words[1]
-		case command == "AUTH" && len(words) == 3:
-			l.user, l.password = words[1], words[2]
-		}
-	}
-	return l
-}
-
-// mongoUser matches the first message of SCRAM.
-var mongoUser = lazy(`n,,n=([^,]+),r=`)
-
-func mongoLogin(data []byte) (l login) {
-	if _, found := moment.MongoCommandOf(data); found {
-		l.kind = labs.ProbeMongo
-	}
-	if m := mongoUser().FindSubmatch(data); m != nil && bytes.Contains(data, []byte("saslStart")) {
-		l.kind, l.user = labs.ProbeMongo, string(m[1])
-	}
-	return l
+	a := operation.AccountOf(data)
+	return login{kinds[a.Protocol], a.User, a.Password, a.Database}
 }
 
 // products returns for each kind of server its name, and the words that its variables have in their names.
