@@ -33,8 +33,9 @@ func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
 	s.StringArrayVar(&r.events, "event", nil,
 		"`PROBE` that lists the program's events, if they do not go to the broker; an event may repeat")
 	s.DurationVar(&r.outage, "outage", 0, "how long the destination of the events stays away at most (default 15s)")
-	s.StringArrayVar(&r.mocks, "mock", nil, "stand in for the HTTP service `HOST[:PORT][=FILE]`, with or without TLS; "+
-		"the answer is 200 with {} or FILE, and --probe mock lists the requests that were carried out")
+	s.StringArrayVar(&r.mocks, "mock", nil, "stand in for the HTTP service or mail server `HOST[:PORT][=FILE]`, with or without TLS; "+
+		"HTTP gets a 200 with {} or FILE; mail needs port 25, 465, 587 or 2525, or smtp://HOST:PORT; "+
+		"--probe mock lists the requests and mails that were carried out")
 	s.StringArrayVar(&r.keyNames, "idempotency-key", nil,
 		"`NAME` of the header, parameter or JSON field by which an HTTP service recognizes a repeated request")
 	s.StringArrayVar(&r.servers, "server", nil, "run a `SERVER` during the test: redis, postgres, nats, sqs, or "+

@@ -100,7 +100,7 @@ func (l *Launcher) serveMocks(ctx context.Context, t *tracer.Options, i *instanc
 	}
 	t.Route = func(to tracer.Destination) tracer.Route {
 		if s := i.mockAt(to); s != nil {
-			return tracer.Route{To: s.Address()}
+			return tracer.Route{To: s.AddressFor(to.Addr.Port())}
 		}
 		return route(to)
 	}

@@ -1,5 +1,5 @@
-// Package mock stands in for an HTTP service, such as a payment provider. The mock carries out each
-// request once for an idempotency key, and lists the requests that it has carried out.
+// Package mock stands in for an HTTP service, such as a payment provider, or for a mail server. The mock
+// carries out each request once for an idempotency key, and lists the requests that it has carried out.
 package mock
 
 import (
@@ -17,6 +17,42 @@ type Service struct {
 	Host string
 	Port uint16 // 0: every port
 	File string // has the body of the answers; empty: {}
+
+	scheme string // empty: the port decides
+}
+
+// The protocols of a mock. HTTP may use TLS, SMTP may use STARTTLS, and SMTPS begins with TLS.
+const (
+	schemeHTTP  = "http"
+	schemeSMTP  = "smtp"
+	schemeSMTPS = "smtps"
+)
+
+// schemeAt returns the protocol of a port. The client's bytes cannot decide: a mail client waits for the
+// server's greeting, and an HTTP client may also connect long before it speaks.
+func (s Service) schemeAt(port uint16) string {
+	switch {
+	case port == 465 && s.scheme != schemeHTTP:
+		return schemeSMTPS
+	case s.scheme != "":
+		return s.scheme
+	case port == 25, port == 587, port == 2525:
+		return schemeSMTP
+	}
+	return schemeHTTP
+}
+
+// withScheme returns the service for the scheme of a URL, which may be empty.
+func (s Service) withScheme(scheme string) (Service, error) {
+	switch {
+	case scheme == schemeSMTP, scheme == schemeSMTPS:
+		if s.scheme = scheme; s.File != "" {
+			return s, fmt.Errorf("a mail server has no answer file: remove =%s", s.File)
+		}
+	case (scheme != "" || s.File != "") && s.schemeAt(s.Port) != schemeHTTP:
+		s.scheme = schemeHTTP
+	}
+	return s, nil
 }
 
 // Prefix begins the name by which moments know a service.
@@ -24,11 +60,15 @@ const Prefix = "mock "
 
 var hostName = regexp.MustCompile(`^[a-z0-9_]([a-z0-9_.-]*[a-z0-9])?$`)
 
-// Parse reads a text of the form HOST[:PORT][=FILE]. HOST may be written as a URL without a path.
+var schemePrefix = regexp.MustCompile(`^(http|smtp)s?://`)
+
+// Parse reads a text of the form HOST[:PORT][=FILE]. HOST may be written as a URL without a path, whose
+// scheme is http, https, smtp or smtps.
 func Parse(text string) (Service, error) {
 	address, file, hasFile := strings.Cut(text, "=")
 	address = strings.ToLower(strings.TrimSpace(address))
-	address = strings.TrimSuffix(strings.TrimPrefix(strings.TrimPrefix(address, "https://"), "http://"), "/")
+	prefix := schemePrefix.FindString(address)
+	address = strings.TrimSuffix(address[len(prefix):], "/")
 	s := Service{Host: address, File: strings.TrimSpace(file)}
 	if host, number, err := net.SplitHostPort(address); err == nil {
 		port, err := strconv.ParseUint(number, 10, 16)
@@ -44,7 +84,7 @@ func Parse(text string) (Service, error) {
 	case s.Port == 0 && (s.Host == "localhost" || addr.IsLoopback()):
 		return s, fmt.Errorf("%s needs a port, because the program's other servers are there too", s.Host)
 	}
-	return s, nil
+	return s.withScheme(strings.TrimSuffix(prefix, "://"))
 }
 
 // String returns the host, and the port if the service has one.

@@ -30,7 +30,7 @@ const (
 	None        Fault = iota
 	Reset             // the request is not carried out, and the connection breaks
 	LoseAnswer        // the request is carried out, and the connection breaks
-	Unavailable       // the request is not carried out, and gets a 503
+	Unavailable       // the request is not carried out, and gets a 503; a mail gets a 451
 )
 
 // Server serves a Service for one instance of a program, with or without TLS.
@@ -40,34 +40,50 @@ type Server struct {
 	Book      *Book
 	Keys      moment.Keys
 	Certifier wire.Certifier
-	// Before is called before a request is carried out. data is the request in plain HTTP.
+	// Before is called before a request is carried out. data is the request in plain HTTP or SMTP.
 	Before func(m moment.Moment, data []byte) Fault
 
-	listener net.Listener
-	stop     context.CancelFunc
-	tasks    sync.WaitGroup
+	listeners map[string]net.Listener // by scheme
+	stop      context.CancelFunc
+	tasks     sync.WaitGroup
 }
 
 // Listen opens the server on 127.0.0.1. The caller must call Close.
-func (s *Server) Listen(ctx context.Context) (err error) {
-	if s.listener, err = freeport.Listen(ctx); err != nil {
-		return fmt.Errorf("open the mock of %s: %w", s.Service, err)
-	}
+func (s *Server) Listen(ctx context.Context) error {
 	ctx, s.stop = context.WithCancel(ctx)
-	s.tasks.Go(func() {
-		for conn, err := s.listener.Accept(); err == nil; conn, err = s.listener.Accept() {
-			s.tasks.Go(func() { s.serve(ctx, conn) })
+	s.listeners = map[string]net.Listener{}
+	for _, scheme := range []string{schemeHTTP, schemeSMTP, schemeSMTPS} {
+		ln, err := freeport.Listen(ctx)
+		if err != nil {
+			s.Close()
+			return fmt.Errorf("open the mock of %s: %w", s.Service, err)
 		}
-	})
+		if s.listeners[scheme] = ln; scheme != schemeHTTP {
+			s.tasks.Go(func() { s.serveMail(ctx, ln, scheme == schemeSMTPS) })
+			continue
+		}
+		s.tasks.Go(func() {
+			for conn, err := ln.Accept(); err == nil; conn, err = ln.Accept() {
+				s.tasks.Go(func() { s.serve(ctx, conn) })
+			}
+		})
+	}
 	return nil
 }
 
-// Address returns the address on which the server listens.
-func (s *Server) Address() netip.AddrPort { return s.listener.Addr().(*net.TCPAddr).AddrPort() }
+// Address returns the address that stands for the service's own port. If it has none, use AddressFor.
+func (s *Server) Address() netip.AddrPort { return s.AddressFor(s.Port) }
+
+// AddressFor returns the address on which the server speaks the protocol of one of the service's ports.
+func (s *Server) AddressFor(port uint16) netip.AddrPort {
+	return s.listeners[s.schemeAt(port)].Addr().(*net.TCPAddr).AddrPort()
+}
 
 // Close ends all connections.
 func (s *Server) Close() {
-	s.listener.Close() //nolint:errcheck // nothing is written to a listener
+	for _, ln := range s.listeners {
+		ln.Close() //nolint:errcheck // nothing is written to a listener
+	}
 	s.stop()
 	s.tasks.Wait()
 }

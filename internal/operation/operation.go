@@ -33,7 +33,7 @@ type Operation struct {
 	Text string
 	// Args holds the parameters of a statement, the words after a Redis command, the collection and the
 	// filters of a MongoDB command, or the query and the body of an HTTP request. Numbers are in decimal.
-	// MySQL's parameters and unknown data stay in one piece.
+	// MySQL's parameters and unknown data stay in one piece. A mail has its raw lines and its MailText.
 	Args []string
 
 	Effect Effect

@@ -9,6 +9,7 @@ const Mail = "a mail"
 type smtp struct {
 	mail   []byte // the envelope and the lines so far
 	inData bool
+	start  int // of the lines after DATA
 }
 
 var smtpGreeting = lazy(`(?i)^(EHLO|HELO|LHLO) \S+\r\n`)
@@ -22,12 +23,12 @@ func (s *smtp) next(data []byte) (size int, ops []Operation, err error) {
 	line := data[:size]
 	switch command := smtpCommand().FindSubmatch(line); {
 	case s.inData && string(bytes.TrimRight(line, "\r\n")) == ".":
-		ops, *s = []Operation{{Protocol: SMTP, Name: Mail, Args: []string{string(s.mail)}}}, smtp{}
+		ops, *s = []Operation{{Protocol: SMTP, Name: Mail, Args: []string{string(s.mail), s.text()}}}, smtp{}
 	case s.inData, command == nil:
 	case command[1] != nil:
 		s.mail = nil
 	case command[2] != nil:
-		s.inData = true
+		s.inData, s.start = true, len(s.mail)+size
 	default: // chunks, which few clients use
 		return 0, nil, errGarbled
 	}
@@ -35,4 +36,9 @@ func (s *smtp) next(data []byte) (size int, ops []Operation, err error) {
 		s.mail = append(s.mail, line...)
 	}
 	return size, ops, nil
+}
+
+// text returns the decoded mail. The client has doubled each dot at the beginning of a line.
+func (s *smtp) text() string {
+	return MailText(bytes.ReplaceAll(s.mail[min(s.start, len(s.mail)):], []byte("\n.."), []byte("\n.")))
 }
