@@ -282,6 +282,8 @@ var (
 		reason:  "arrived under two message IDs, and was handled %s times",
 		advice:  "recognize a duplicate by a key in the body, or let the producer keep the ID for all attempts",
 	}
+	republished = renamed.with("its event was published again to %s times",
+		"give the event its ID when it is stored, so that each attempt to publish it has the same ID")
 	raced = &cause{
 		word:    "raced",
 		outcome: evidence.Duplicated,

@@ -172,8 +172,13 @@ func (v *view) tolerates(fault string, o evidence.Outcome) string {
 		return ""
 	}
 	for _, t := range v.Trials {
-		if by := v.Setup.Choice.Tolerates(t.Fault.Formerly, o); by != "" && t.Fault.Name == fault {
-			return by
+		if t.Fault.Name != fault {
+			continue
+		}
+		for _, name := range append(t.Fault.Names(), t.Covers...) {
+			if by := v.Setup.Choice.Tolerates(name, o); by != "" {
+				return by
+			}
 		}
 	}
 	return v.Setup.Choice.Tolerates(fault, o)

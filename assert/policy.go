@@ -73,7 +73,7 @@ func (v *view) doubtCounts(source history.Traits) string {
 	}
 	switch maybeUnrecognized := v.Setup.ByCommand || v.Course.Others > 0 || len(v.times) > 0; {
 	case undelivered && source.Jobs:
-		return unseenJob + "; turn TLS, compression and encryption off for the test"
+		return unseenJob + "; if the connection to the queue uses TLS, turn it off for the test"
 	case undelivered && maybeUnrecognized:
 		return "the proxy has seen no message from " + source.Name + " with the number {n} in its body, key or headers"
 	case undelivered && source.Commits:

@@ -1,10 +1,8 @@
 package assert
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -122,7 +120,7 @@ func (v *view) settledFate(m *history.Message, times int) (c *cause, detail stri
 	case times == 0:
 		return v.whyMissing(m)
 	case missing != "":
-		return v.whyUnpublished(m, missing)
+		return v.whyUnpublished(m, v.firstMissing(m, missing))
 	case unmarked != "" && m == own[0]: // the first message stands for the trial
 		return v.whyUnpublished(m, unmarked)
 	case repeated != "":
@@ -151,12 +149,14 @@ func (v *view) whyMissing(m *history.Message) (c *cause, detail string) {
 // whyRedone returns why the fault of a trial has duplicated a message.
 func (v *view) whyRedone(t *history.Trial, m *history.Message, usual *cause) (c *cause, detail string) {
 	times := strconv.Itoa(v.times[m.Number])
-	sentAgain, post, repeat := v.repeatedPost(m, true)
+	sentAgain, post, repeat := v.repeatedPost(m, !v.Setup.Probes[v.probe].Indirect)
 	switch {
 	case v.Profile.Rhythm.TooLow:
 		return offsetTooLow, times
 	case m.Renamed:
 		return renamed, times
+	case v.altered(m) != "":
+		return republished, v.altered(m) + " with another ID or time in its body, and was handled " + times
 	case post != "":
 		return sentAgain, post + " " + repeat
 	case t.Held > 0:
@@ -190,15 +190,28 @@ func occasion(t *history.Trial) string {
 
 // gapOf returns the two moments between which the last strike of a trial came, or "".
 func gapOf(t *history.Trial) string {
-	next, exact := strings.CutPrefix(cmp.Or(t.Again, t.Where), "before ")
-	if !exact || t.After == "" || next == moment.Delivery || next == moment.Call {
+	switch next, exact := t.Next(); {
+	case !exact, t.After == "", next.Arrives():
+		return ""
+	case next.Settles():
+		return "between " + t.After + " and the " + next.Verb
+	case next.Verb == moment.Send, next.Commits():
+		return "between " + t.After + " and " + next.Label()
+	default:
+		return "between " + t.After + " and " + next.String()
+	}
+}
+
+// altered returns a destination from which the program has read a repeated event that differed from the first, or "".
+func (v *view) altered(m *history.Message) string {
+	usual := func(p history.Publication) bool { return p.Altered }
+	if len(v.own[0]) > 0 && slices.ContainsFunc(v.own[0][0].Published, usual) {
 		return ""
 	}
-	if next == moment.Ack || next == moment.Answer {
-		next = "the " + next
+	for _, p := range m.Published {
+		if p.Altered && p.Read {
+			return p.To
+		}
 	}
-	if _, text, found := strings.Cut(next, ": "); found && (text == "COMMIT" || strings.HasPrefix(next, moment.Send)) {
-		next = text // as in the name of the fault
-	}
-	return "between " + t.After + " and " + next
+	return ""
 }

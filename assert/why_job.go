@@ -76,7 +76,8 @@ func (v *view) crashedTwice(t *history.Trial) bool { return v.Profile.Source.Job
 
 // inTheQueue reports whether a second kill has struck the queue's own recovery.
 func (v *view) inTheQueue(t *history.Trial) bool {
-	return strings.Contains(t.Again, v.Profile.Jobs.Server)
+	next, _ := t.Next()
+	return next.Target == v.Profile.Jobs.Server
 }
 
 // seesAck reports whether a finished job ends with a request to the queue.

@@ -1,7 +1,6 @@
 package assert
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -94,18 +93,13 @@ func (v *view) finishesBeforeAck() bool {
 	return ack < 0 || !slices.ContainsFunc(v.Profile.One[ack:], moment.Moment.Changes)
 }
 
-var (
-	commit    = regexp.MustCompile(`(?i)^COMMIT\b`)
-	statement = regexp.MustCompile(`(?i)^.?(INSERT|UPDATE|DELETE|REPLACE|MERGE|WITH|CREATE|ALTER|TRUNCATE|DROP|an encrypted)\s`)
-)
-
 func whyRedeliveryFailed(w history.Work) *cause {
-	switch {
-	case w.Began == "":
+	switch w.Change() {
+	case "":
 		return skipped
-	case commit.MatchString(w.Began):
+	case history.AsCommit:
 		return skippedAfterCommit
-	case w.Server != "" && statement.MatchString(w.Began):
+	case history.AsStatement:
 		return skippedAfterStatement
 	}
 	return skippedAfterWrite
@@ -164,7 +158,7 @@ func (v *view) whyUnpublished(m *history.Message, to string) (c *cause, detail s
 
 // overtakenPublish says which step has overtaken a held publish to a destination, or returns "".
 func overtakenPublish(t *history.Trial, to string) string {
-	if !t.Overtook || t.Where != "before "+moment.Publish+" "+to {
+	if next, _ := t.Next(); !t.Overtook || next.Verb != moment.Publish || next.Target != to {
 		return ""
 	}
 	return t.After + " came before the broker had confirmed its event for " + to
@@ -175,4 +169,21 @@ func (v *view) publishesBeforeAck() bool {
 	one := v.Profile.One
 	publish, ack := one.Index(moment.Publish), one.Index(moment.Ack)
 	return publish >= 0 && (publish < ack || ack < 0) && !slices.ContainsFunc(one[publish:], moment.Moment.Changes)
+}
+
+// firstMissing returns the destination at which a message's events first depart from those of the baseline run.
+// The later events of a saga are missing only because of that one.
+func (v *view) firstMissing(m *history.Message, otherwise string) string {
+	got := map[string]int{}
+	for _, p := range m.Published {
+		got[p.Names[0]]++
+	}
+	for _, usual := range v.own[0][:min(1, len(v.own[0]))] {
+		for _, p := range usual.Published {
+			if got[p.Names[0]]--; got[p.Names[0]] < 0 && v.Profile.Events[p.Names[0]] > 0 {
+				return p.Names[0]
+			}
+		}
+	}
+	return otherwise
 }

@@ -27,7 +27,7 @@ type Test struct {
 	Request      string          `json:"request,omitempty" jsonschema:"calls the program, once for each message: a command whose exit code 0 means success, or METHOD URL with message as the body; {n} as in message"`
 	Retry        bool            `json:"retry,omitempty" jsonschema:"the caller repeats a request until the request succeeds"`
 	Outage       source.Duration `json:"outage,omitempty" jsonschema:"the longest time for which an outage keeps a server away; default 15s"`
-	Mocks        []string        `json:"mocks,omitempty" jsonschema:"HTTP services for which mqlab stands in, each HOST[:PORT][=FILE]; FILE has the body of the answers"`
+	Mocks        []string        `json:"mocks,omitempty" jsonschema:"HTTP services and mail servers for which mqlab stands in, each HOST[:PORT][=FILE]; FILE has the body of the answers"`
 	KeyNames     []string        `json:"idempotency-keys,omitempty" jsonschema:"the headers, parameters or JSON fields in which HTTP services take an idempotency key, besides the usual ones"`
 	Servers      []string        `json:"servers,omitempty" jsonschema:"servers that run during the test, each redis, postgres, nats, sqs or PORT: COMMAND"`
 	Reach        []string        `json:"reach,omitempty" jsonschema:"further servers that the worker of a job queue may use, each HOST:PORT or the path of a Unix socket"`
@@ -108,6 +108,9 @@ type Moment struct {
 	Before string `json:"before,omitempty" jsonschema:"a command's moment, counted from the first delivery or request: ack, answer, reject, requeue, or the beginning of a write as reports name it, such as COMMIT, 'create out/' or 'publish receipts'; * matches any text; an operation stands in brackets, as in '[COMMIT of INSERT INTO payments]'"`
 	Nth    int    `json:"nth,omitempty" jsonschema:"which of the matching moments; default 1"`
 	Since  string `json:"since,omitempty" jsonschema:"count from the first moment that matches this text"`
+	Own    bool   `json:"own,omitempty" jsonschema:"count only publishes and transactions that have mentioned one of the fault's messages"`
+	Within string `json:"within,omitempty" jsonschema:"count only statements that follow these changes in their transaction (- for none), acks for this queue, or encrypted requests that follow one of this size"`
+	Size   int    `json:"size,omitempty" jsonschema:"count only encrypted requests of this size, in bytes"`
 }
 
 // Strike says where and how a test's fault strikes.
@@ -157,7 +160,10 @@ func strikeHelp() string {
 
 // Place returns the strike's position in the program's sequence of moments.
 func (s Strike) Place() moment.Place {
-	return moment.Place{Pattern: cmp.Or(s.Before, s.After), Nth: s.Nth, Since: s.Since, Late: s.Acked, Anew: s.Anew}
+	return moment.Place{
+		Pattern: cmp.Or(s.Before, s.After), Nth: s.Nth, Since: s.Since, Late: s.Acked, Anew: s.Anew,
+		Own: s.Own, Within: s.Within, Size: s.Size,
+	}
 }
 
 // String returns a description such as `kill before COMMIT (no. 2)`.
@@ -269,6 +275,7 @@ func (c *checker) subject(t *Test) {
 }
 
 func (c *checker) moment(at string, p moment.Place) {
+	c.refuse(p.Size < 0, at+".size", "size must not be negative")
 	c.refuse(p.Nth < 0, at+".nth", "nth counts from 1")
 	c.refuse(max(len(p.Pattern), len(p.Since)) > maxPattern,
 		at, "the name of a moment must not be longer than %d bytes", maxPattern)

@@ -26,7 +26,7 @@ func allowed() map[string][]string {
 		"mqlab/gate/moment":              {"mqlab/internal/operation"},
 		"mqlab/gate/tunnel":              {},
 		"mqlab/gate/relay":               {},
-		"mqlab/gate/tracer":              {},
+		"mqlab/gate/tracer":              {"mqlab/internal/operation"},
 		"mqlab/gate/wire/wiretest":       {"mqlab/gate/wire"},
 		"mqlab/brokers":                  {},
 		"mqlab/brokers/process":          {},
@@ -37,8 +37,8 @@ func allowed() map[string][]string {
 		"mqlab/brokers/standin":          {},
 		"mqlab/brokers/standin/PROTOCOL": {"mqlab/brokers/standin", "mqlab/brokers/wire/PROTOCOL"},
 		"mqlab/labs/sender":              {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire"},
-		"mqlab/gate/mock":                {"mqlab/gate/moment", "mqlab/gate/wire"},
-		"mqlab/labs/propose":             {"mqlab/labs", "mqlab/labs/probe", "mqlab/gate/moment", "mqlab/gate/mock"},
+		"mqlab/gate/mock":                {"mqlab/internal/operation", "mqlab/gate/moment", "mqlab/gate/wire"},
+		"mqlab/labs/propose":             {"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/probe", "mqlab/gate/moment", "mqlab/gate/mock"},
 		"mqlab/labs/survey":              {"mqlab/labs", "mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/wire"},
 		"mqlab/labs/caller":              {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer"},
 		"mqlab/labs/servers":             {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/brokers/process"},
@@ -86,6 +86,7 @@ func allowed() map[string][]string {
 		"mqlab/internal/freeport":          {}, // any package may import it
 		"mqlab/internal/operation":         {},
 		"mqlab/labs/explore/internal/harm": {"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/labs", "mqlab/labs/probe"},
+		"mqlab/internal/units":             {"mqlab/gate/moment", "mqlab/internal/operation"},
 		"mqlab/labs/fault":                 {"mqlab/brokers", "mqlab/gate/moment", "mqlab/gate/wire"},
 		"mqlab/labs/explore/timing":        {"mqlab/labs/history"},
 		"mqlab/labs/history": {
@@ -93,7 +94,7 @@ func allowed() map[string][]string {
 			"mqlab/labs/fault", "mqlab/labs/source", "mqlab/internal/jsonsize",
 		},
 		"mqlab/labs/explore/plan": {
-			"mqlab/brokers", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/fault",
+			"mqlab/internal/units", "mqlab/brokers", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/fault",
 			"mqlab/labs/history", "mqlab/labs/source", "mqlab/labs/explore/timing",
 		},
 		"mqlab/labs/explore/sources": {
@@ -101,11 +102,11 @@ func allowed() map[string][]string {
 			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/sender", "mqlab/labs/explore/timing",
 		},
 		"mqlab/labs/explore/ledger": {
-			"mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/labs", "mqlab/labs/fault",
+			"mqlab/internal/units", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/labs", "mqlab/labs/fault",
 			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/propose", "mqlab/labs/explore/timing", "mqlab/internal/operation",
 		},
 		"mqlab/labs/explore": {
-			"mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment",
+			"mqlab/internal/units", "mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment",
 			"mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/fault",
 			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/source", "mqlab/labs/explore/ledger",
 			"mqlab/labs/explore/plan", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",
@@ -113,10 +114,10 @@ func allowed() map[string][]string {
 			"mqlab/labs/explore/internal/harm",
 		},
 		"mqlab/cmd/mqlab/report": {
-			"mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source", "mqlab/internal/jsonsize",
+			"mqlab/internal/units", "mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source", "mqlab/internal/jsonsize",
 		},
 		"mqlab/cmd/mqlab/testreport": {
-			"mqlab/assert", "mqlab/gate/launch", "mqlab/labs", "mqlab/labs/evidence",
+			"mqlab/internal/units", "mqlab/assert", "mqlab/gate/launch", "mqlab/labs", "mqlab/labs/evidence",
 			"mqlab/labs/history", "mqlab/labs/source", "mqlab/labs/explore/timing", "mqlab/cmd/mqlab/report",
 			"mqlab/cmd/mqlab/secret", "mqlab/gate/moment", "mqlab/labs/fault",
 		},
@@ -180,7 +181,9 @@ func libraries() map[string][]string {
 		"mqlab/gate/tracer":              {"golang.org/x/sys", "golang.org/x/net/dns/dnsmessage"},
 		"mqlab/labs":                     {schema, "golang.org/x/sys"},
 		"mqlab/labs/evidence":            {schema},
-		"mqlab/internal/operation":       {pgx, "go.mongodb.org/mongo-driver"},
+		"mqlab/internal/operation":       {pgx, compress, "go.mongodb.org/mongo-driver", "golang.org/x/net/http2"},
+		"mqlab/gate/relay":               {"golang.org/x/net/http2"},
+		"mqlab/gate/mock":                {"github.com/emersion/go-smtp", "github.com/emersion/go-sasl"},
 		"mqlab/labs/probe":               {pgx, sqlite, redis, "github.com/go-sql-driver/mysql", "go.mongodb.org/mongo-driver", "github.com/google/shlex"},
 		"mqlab/labs/source":              {yaml},
 		"mqlab/internal/corpus":          {yaml},

@@ -155,6 +155,9 @@ type Options struct {
 	Wrote  func() // see tracer.Options
 	// Received is called like Change, but for the data that a server has sent; see tracer.Options.
 	Received func(m moment.Moment, data []byte)
+	// Answered and Reading are those of tracer.Options. They do not wait for the proxy.
+	Answered func(m moment.Moment, data []byte)
+	Reading  func(path string)
 	// Watcher replaces the launcher's watcher for the connections of this program. Without
 	// tracing mqlab cannot tell whose connection arrives, and Watcher is never called.
 	Watcher wire.Watcher
@@ -224,6 +227,12 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *ins
 	if o.Received != nil {
 		t.Received = func(c tracer.Change) { l.tell(ctx, o.Received, c) }
 	}
+	if o.Answered != nil {
+		t.Answered = func(c tracer.Change) { o.Answered(l.momentOf(c), c.Data) }
+	}
+	if o.Reading != nil {
+		t.Reading = func(path string) { o.Reading(l.relative(path)) }
+	}
 	l.enclose(&t, i)
 	if err := l.serveMocks(ctx, &t, i, o.Change); err != nil {
 		return nil, err
@@ -239,12 +248,19 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *ins
 // tell passes a change on when the proxy has handled everything that the program sent before.
 func (l *Launcher) tell(ctx context.Context, to func(moment.Moment, []byte), c tracer.Change) {
 	if l.Drained(ctx) == nil {
-		target := strings.TrimPrefix(c.Target, l.dir+string(filepath.Separator))
-		to(moment.Moment{
-			Verb: c.Verb, Target: target, Text: c.Text, Provisional: c.Provisional, Thread: c.Thread,
-			Worker: c.Worker, Connection: c.Connection, Datagram: c.Datagram,
-		}, c.Data)
+		to(l.momentOf(c), c.Data)
 	}
+}
+
+func (l *Launcher) momentOf(c tracer.Change) moment.Moment {
+	return moment.Moment{
+		Verb: c.Verb, Target: l.relative(c.Target), Text: c.Text, Provisional: c.Provisional, Thread: c.Thread,
+		Worker: c.Worker, Connection: c.Connection, Datagram: c.Datagram,
+	}
+}
+
+func (l *Launcher) relative(path string) string {
+	return strings.TrimPrefix(path, l.dir+string(filepath.Separator))
 }
 
 // awaitTurn keeps the order of commands across connections, such as a publish and the ack after it.

@@ -3,6 +3,7 @@ package moment
 import (
 	"bytes"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/mqlab/mqlab/internal/operation"
@@ -12,17 +13,21 @@ import (
 type Namer struct {
 	sessions map[string]*session
 	scripts  map[string]string // the titles of Redis scripts, by hash
+	units    int
 }
 
 // session is what the earlier requests of a connection have shown.
 type session struct {
 	operation.Connection
 	request string // the latest HTTP request
+	unit    int
+	changes []string // the latest distinct changes of the open transaction
+	size    int      // of the latest request under TLS
 }
 
 var (
-	// telemetryRequest matches the endpoints of OTLP over HTTP and of Sentry.
-	telemetryRequest = lazy(`^POST \S*/(v1/(traces|metrics|logs)|api/\d+/(envelope|store)/?)$`)
+	// telemetryRequest matches the endpoints of OTLP and of Sentry.
+	telemetryRequest = lazy(`^POST \S*/(v1/(traces|metrics|logs)|opentelemetry\.proto\.collector\.\S+|api/\d+/(envelope|store)/?)$`)
 	statsD           = lazy(`^[^\s:|]+:[^\s|]+\|(c|g|ms|h|s|d)($|[|\n])`)
 )
 
@@ -36,6 +41,10 @@ func (n *Namer) Describe(m Moment, data []byte) (Moment, []operation.Operation) 
 		m.Encrypted = len(data)
 	}
 	s := n.sessionOf(m)
+	if !s.InTransaction() && !m.Rest {
+		n.units++
+		s.unit, s.changes = n.units, nil
+	}
 	ops := s.Write(data)
 	if m.HTTP() {
 		s.request = m.Text
@@ -45,6 +54,7 @@ func (n *Namer) Describe(m Moment, data []byte) (Moment, []operation.Operation) 
 		if m.Log = telemetryRequest().MatchString(s.request); m.Rest {
 			m.Title = "the body of " + s.request
 		}
+		m.Opaque = strings.HasPrefix(s.request, "POST ")
 	case m.Datagram:
 		m.Log = m.Log || statsD().Match(data)
 	case len(data) > 0 && !s.Incomplete() || ops != nil: // otherwise the request is in doubt
@@ -52,8 +62,23 @@ func (n *Namer) Describe(m Moment, data []byte) (Moment, []operation.Operation) 
 			m.Title = printable(n.redis(data))
 		}
 	}
-	return m, ops
+	return s.place(m), ops
 }
+
+// place completes a request with its position in its unit.
+func (s *session) place(m Moment) Moment {
+	const mostChanges = 4
+	if m.Unit, m.Within = s.unit, strings.Join(s.changes, "; "); m.Encrypted > 0 {
+		m.Within, s.size = strconv.Itoa(s.size)+" bytes", m.Encrypted
+	}
+	if name := General(m.Operation); m.InTransaction && name != "" && !slices.Contains(s.changes, name) {
+		s.changes = append(s.changes[max(0, len(s.changes)+1-mostChanges):], name)
+	}
+	return m
+}
+
+// Answer takes the data that the program has read from a server.
+func (n *Namer) Answer(m Moment, data []byte) operation.Answer { return n.sessionOf(m).Read(data) }
 
 func (n *Namer) sessionOf(m Moment) *session {
 	if n.sessions == nil {
@@ -76,11 +101,22 @@ func (m Moment) with(ops []operation.Operation) Moment {
 	}
 	main := operation.Main(ops)
 	m.InTransaction = !m.Reads && !slices.ContainsFunc(ops, func(o operation.Operation) bool { return o.Writes() && !o.InTransaction })
-	m.Undoable = m.InTransaction && main.Protocol == operation.PostgreSQL
+	m.Opaque, m.Log = slices.ContainsFunc(ops, opaque), m.Log || main.Protocol == operation.HTTP2 && telemetryRequest().MatchString(main.Text)
+	m.Unchanged, m.Continues = main.Unchanged && !slices.ContainsFunc(ops, changes), main.Continues
+	m.SQL = main.Protocol == operation.PostgreSQL || main.Protocol == operation.MySQL
+	m.Undoable = m.InTransaction && (main.Protocol == operation.PostgreSQL || main.Protocol == operation.Redis)
 	if m.Operation = printable(main.Name); !m.shows(main) {
 		m.Title = m.Operation
 	}
 	return m
+}
+
+func changes(o operation.Operation) bool { return o.Writes() && !o.Unchanged }
+
+// opaque reports whether the same operation may do work at one time, and nothing at another.
+func opaque(o operation.Operation) bool {
+	script := o.Protocol == operation.Redis && (strings.HasPrefix(o.Text, "EVAL") || o.Text == "FCALL")
+	return script || o.Opaque() || o.Protocol == operation.Unknown || o.Protocol == operation.HTTP2
 }
 
 // shows reports whether the moment's text is the beginning of an operation's SQL, and so needs no title.

@@ -7,7 +7,7 @@ func (m Moment) Hidden(hide func(string) string) Moment {
 		m.Title = hide(m.Title)
 	}
 	if m.Operation != "" {
-		m.Operation = hide(m.Operation)
+		m.Operation, m.Within = hide(m.Operation), hide(m.Within)
 	}
 	if m.Text = hide(m.Text); m.Verb != Send { // a server's address holds no secret
 		m.Target = hide(m.Target)

@@ -39,13 +39,36 @@ type Moment struct {
 	// result as a crash before the commit.
 	Provisional bool `json:"provisional,omitempty"`
 	Reads       bool `json:"reads,omitempty"`  // the request is known to change nothing
-	Log         bool `json:"log,omitempty"`    // a log line or telemetry that no probe reads
+	Log         bool `json:"log,omitempty"`    // a log line or telemetry that neither a probe nor the program reads
 	Rest        bool `json:"rest,omitempty"`   // the data continues an HTTP request
 	Upkeep      bool `json:"upkeep,omitempty"` // a login, a ping, or the like; Reads is set too
 	// InTransaction marks a change between BEGIN and COMMIT. Undoable is set if a crash is sure to roll it back,
 	// which in MySQL depends on the statement and on the table.
 	InTransaction bool `json:"inTransaction,omitempty"`
 	Undoable      bool `json:"undoable,omitempty"`
+	// Opaque marks a change whose request does not show what it does, such as the call of a stored function.
+	Opaque bool `json:"opaque,omitempty"`
+	SQL    bool `json:"sql,omitempty"`
+	// Continues marks data under TLS or of an unknown protocol that follows other data before any answer.
+	Continues bool `json:"continues,omitempty"`
+	// Unchanged is set if the server has reported no changed row, for this request or for the transaction that it commits.
+	Unchanged bool `json:"unchanged,omitempty"`
+
+	// Unit is the same for all requests of a transaction. It counts from 1 in each instance.
+	Unit int `json:"unit,omitempty"`
+	// Within tells moments with the same name apart. It holds the earlier changes of a transaction, the queue of
+	// a delivery or an ack, or the size of the previous request under TLS.
+	Within string `json:"within,omitempty"`
+	// About holds the messages that the unit has mentioned so far, and Fetched those in the answer to this request.
+	About   []string `json:"about,omitempty"`
+	Fetched []string `json:"-"`
+	// Own is set if About has one of the messages with which the line has begun.
+	Own bool `json:"own,omitempty"`
+	// These three are set only in the lines of a profile.
+	Background bool `json:"background,omitempty"` // the unit is no work for the line's messages
+	Polled     bool `json:"polled,omitempty"`     // the idle program makes this request too
+	Relayed    bool `json:"relayed,omitempty"`    // the relay of an outbox does this
+
 	// Chore marks a request to a job queue that mentions no job, such as an ack or a heartbeat.
 	Chore     bool `json:"chore,omitempty"`
 	Encrypted int  `json:"encrypted,omitempty"` // the size of a request under TLS
@@ -83,15 +106,15 @@ func (m Moment) Arrives() bool { return m.Verb == Delivery || m.Verb == Call }
 func (m Moment) Settles() bool { return m.Verb == Ack || m.Verb == Answer }
 
 // Changes reports whether the moment may be a part of the work: a write or a request that is no
-// query, no chore and no log line.
+// query, chore or log line, and does not belong to the background.
 func (m Moment) Changes() bool {
-	return m.Works() && m.Verb != Publish && !m.Reads && !m.Log && !m.Chore
+	return m.Works() && m.Verb != Publish && !m.Reads && !m.Log && !m.Chore && !m.Background
 }
 
 // TakesEffect reports whether the moment ends a unit: something that happens as a whole or not at all, such
 // as a transaction, a statement outside one, an HTTP request, a mail, a publish, an ack or a change to a file.
 func (m Moment) TakesEffect() bool {
-	return !m.Arrives() && !m.Reads && !m.Log && !m.Provisional && !m.Undoable && !m.Rest
+	return !m.Arrives() && !m.Reads && !m.Log && !m.Provisional && !m.Undoable && !m.Rest && !m.Background
 }
 
 var (

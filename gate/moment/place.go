@@ -1,6 +1,7 @@
 package moment
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,6 +19,9 @@ type Place struct {
 	Since   string // matches count only after the first moment with this pattern
 	Late    bool   // only late moments count
 	Anew    bool   // the count starts again with each message; see Line.Turns
+	Own     bool   // only moments with Moment.Own count
+	Within  string // if set, only moments with this Moment.Within count
+	Size    int    // if set, only encrypted requests of this size count
 }
 
 // Finder returns a function that takes the moments of a line in their order, and returns
@@ -44,11 +48,20 @@ func (p Place) counter() func(Moment) bool {
 		case !started:
 			started = starts(m) && !m.Provisional
 			return false
+		case !p.admits(m):
+			return false
 		case p.Late:
 			return m.Late && matches(m)
 		}
 		return !m.Provisional && matches(m)
 	}
+}
+
+// First stands in Place.Within for a moment that follows no change in its transaction.
+const First = "-"
+
+func (p Place) admits(m Moment) bool {
+	return (m.Own || !p.Own) && (p.Within == "" || p.Within == cmp.Or(m.Within, First)) && (p.Size == 0 || p.Size == m.Encrypted)
 }
 
 func matcher(pattern string) func(Moment) bool {
@@ -88,7 +101,7 @@ func (m Moment) Pattern() string {
 // Aim is Pattern, but names an operation where there is one. The text of a prepared statement says little, and
 // the commit of a payment reads like that of an idle poll.
 func (m Moment) Aim() string {
-	if m.Operation == "" {
+	if emptyPoll := m.Unchanged && m.About == nil && m.Commits(); m.Operation == "" || emptyPoll {
 		return m.Pattern()
 	}
 	return "[" + General(m.Operation) + "]"
@@ -106,36 +119,41 @@ func (p Place) Count(line []Moment, i int) Place {
 	return p
 }
 
-// unmistakable reports whether the nth moment like line[i] is the same for every message. That holds for a
-// change that only work causes. A poll gives itself away by coming twice while nothing happens to a message.
-func unmistakable(line []Moment, i, nth int) bool {
-	m := line[i]
-	if m.Operation == "" || m.Reads {
-		return m.Numbers != nil && (nth == 1 || m.Verb == Publish)
+// identify returns a place that matches a moment, and as few other moments of its line as possible.
+func identify(line []Moment, m Moment) Place {
+	p := Place{Pattern: m.Aim(), Own: m.Own && (m.Operation != "" || m.Verb == Publish), Size: m.Encrypted}
+	if m.Encrypted > 0 {
+		p.Pattern = m.Object() // the text is noise
 	}
-	repeats := false
-	for _, o := range line {
-		if o.Numbers != nil {
-			repeats = false
-		} else if o.Operation == m.Operation {
-			if repeats {
-				return false
-			}
-			repeats = true
-		}
+	namesake := func(o Moment) bool {
+		return o.Within != m.Within && o.Verb == m.Verb && o.Operation == m.Operation && o.Encrypted == m.Encrypted && !o.Background
 	}
-	return true
+	if m.Polled && m.Encrypted > 0 || slices.ContainsFunc(line, namesake) {
+		p.Within = cmp.Or(m.Within, First)
+	}
+	return p
+}
+
+// unmistakable reports whether a place finds the same moment for every message, however often the program polls.
+func (p Place) unmistakable(m Moment) bool {
+	switch {
+	case p.Own:
+		return true
+	case m.Encrypted > 0, m.Operation != "" && !m.Reads:
+		return !m.Polled && !m.Background
+	}
+	return m.Numbers != nil && (p.Nth == 1 || m.Verb == Publish)
 }
 
 // PlaceOf returns the place of line[i]. Where possible the place is counted from a nearby
 // landmark, so that a polling thread or a varying number of writes cannot shift it.
 func PlaceOf(line []Moment, i int) Place {
-	p := Place{Pattern: line[i].Aim()}.Count(line, i)
-	if !line[i].Works() || unmistakable(line, i, p.Nth) {
+	p := identify(line, line[i]).Count(line, i)
+	if !line[i].Works() || p.unmistakable(line[i]) {
 		return p
 	}
 	for j, m := range slices.Backward(line[:i]) {
-		fleeting := !m.Works() || m.Provisional || m.Upkeep
+		fleeting := !m.Works() || m.Provisional || m.Upkeep || m.Background
 		unrelated := m.Numbers == nil && (j < i-1 || p.Nth == 1)
 		if fleeting || unrelated {
 			continue

@@ -5,14 +5,21 @@ package tracer
 import "golang.org/x/sys/unix"
 
 // reading are the calls that stop the program for Options.Received, besides recvmsg.
-var reading = []uint32{unix.SYS_READ, unix.SYS_READV, unix.SYS_RECVFROM}
+var reading = []uint32{unix.SYS_READ, unix.SYS_READV, unix.SYS_PREAD64, unix.SYS_RECVFROM}
 
 // received calls Options.Received when a call has read data from a server. flags are those of recv(2).
 func (l *loop) received(c *call, flags uint64) {
-	if l.options.Received == nil || len(l.sockets) == 0 || flags&(unix.MSG_PEEK|unix.MSG_ERRQUEUE) != 0 {
+	tell := l.options.Received
+	if tell == nil {
+		tell = l.options.Answered
+	}
+	if tell == nil || flags&(unix.MSG_PEEK|unix.MSG_ERRQUEUE) != 0 {
 		return
 	}
 	name := c.opened(0)
+	if l.options.Reading != nil && !passing(name) {
+		l.options.Reading(name)
+	}
 	s := l.sockets[name]
 	if s == nil || s.peer == "" || s.datagrams {
 		return
@@ -25,9 +32,11 @@ func (l *loop) received(c *call, flags uint64) {
 		pid := l.threads[c.thread]
 		change := Change{Verb: "receive", Target: s.peer, Data: c.filled(uint64(size)), Connection: name,
 			Thread: c.thread, Process: pid, Worker: l.worker(c.thread)}
-		l.clients[pid] = true
+		if l.options.Received != nil {
+			l.clients[pid] = true
+		}
 		l.before[c.thread] = func() {} // the call is over, so Process.Fail cannot apply
-		l.hold(c.thread, func() { l.options.Received(change) })
+		l.hold(c.thread, func() { tell(change) })
 	}
 }
 

@@ -60,6 +60,12 @@ type Options struct {
 	// server, before the program sees the data. The thread waits as for Change. Received may be nil,
 	// which spares the program a stop at every read.
 	Received func(Change)
+	// Answered takes the place of Received for a program that gets no jobs from its servers. It has no
+	// effect on Change.Worker.
+	Answered func(Change)
+	// Reading is called when the program reads a file. It must not block, may be nil, and requires
+	// Received or Answered.
+	Reading func(path string)
 	// Clock is the program's clock. It is nil for real time.
 	Clock *Clock
 }

@@ -268,11 +268,12 @@ func (e *Engine) assemble() (*explorer, error) {
 			fence: e.Fence,
 		},
 	}
+	idler := &idler{shared: s, awaited: map[string]bool{}}
 	return &explorer{
 		shared:     s,
 		supervisor: supervisor,
 		injector:   injector,
-		profiler:   &profiler{shared: s, supervisor: supervisor, prober: prober, waiter: waiter, injector: injector},
+		profiler:   &profiler{shared: s, supervisor: supervisor, prober: prober, waiter: waiter, injector: injector, idler: idler},
 		setup:      setup,
 		faults:     sc.Test.Faults,
 	}, nil

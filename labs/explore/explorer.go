@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
@@ -151,6 +152,8 @@ func (x *explorer) unusual(ctx context.Context) (faults, mended []plan.Fault, er
 		if sample, err = x.profiler.sample(ctx, size, w); err != nil {
 			return nil, nil, err
 		}
+		x.profiler.idler.learnTimers(ctx, sample)
+		sample = units.Attribute(sample, x.profile.Habits)
 	}
 	all.add(plan.Rare(x.profile, x.setup.Choice, sample, size))
 	all.add(plan.Limit(x.setup.Choice, again))
@@ -175,7 +178,7 @@ func (x *explorer) recoveries() (starts []moment.Line, all []plan.Recovery) {
 			}
 			foreign := func(m moment.Moment) bool { return m.Instance != next }
 			all = append(all, plan.Recovery{
-				Fault:    plan.Fault{Injection: t.Fault, WarmUp: t.Fault.Halt.Nth > 1},
+				Fault:    plan.Fault{Injection: t.Fault, WarmUp: t.Fault.Halt.Nth > 1 || t.Fault.Halt.Size > 0},
 				Line:     slices.DeleteFunc(slices.Clone(t.Recovery), foreign),
 				Point:    t.Point,
 				Starting: len(r.Instances[next-1].Startup),
@@ -222,7 +225,7 @@ func (x *explorer) class(a *attempt) string {
 
 func (x *explorer) injectAll(ctx context.Context, faults []plan.Fault) error {
 	for _, f := range faults {
-		if x.injector.single && f.Halt.Kind().Doubles && !x.setup.Replay {
+		if !f.Wanted(x.setup.Choice) || x.injector.single && f.Halt.Kind().Doubles && !x.setup.Replay {
 			continue
 		}
 		if _, err := x.inject(ctx, f); err != nil {

@@ -154,7 +154,7 @@ func (in *injector) begin(f plan.Fault) *attempt {
 	in.ledger.With(func(r *ledger.Records) {
 		a.trial = r.Add(f.Injection)
 		a.trial.Point, a.trial.Span.LooksBefore, a.trial.Span.LooksAfter = f.Point, looks, looks
-		r.Current = a.trial
+		r.Current, a.trial.Covers = a.trial, f.Covers
 	})
 	return a
 }

@@ -228,6 +228,12 @@ func (r *probeResult) shows(target, line string) bool {
 		mock.Selects(filter, host, "") || mock.Selects(moment.General(filter), "", line))
 }
 
+// indirect reports whether the probe is known to read a place that no moment of a line changes.
+func (r *probeResult) indirect(l moment.Line) bool {
+	known := r.probe.Kind != labs.ProbeCommand && r.probe.Kind != labs.ProbeHTTP && r.probe.Kind != labs.ProbeSent
+	return known && !slices.ContainsFunc(l, func(m moment.Moment) bool { return r.probe.Reads(m.Target) })
+}
+
 // eventServer returns the server to which the program sends the events of an event probe, or "". A
 // probe that names no port stands for the last server that gets a message's number.
 func (p *prober) eventServer(probes []history.Probe) (server string) {

@@ -23,6 +23,7 @@ type profiler struct {
 	prober     *prober
 	waiter     *waiter
 	injector   *injector
+	idler      *idler
 	trial      *ledger.Trial // the baseline run
 }
 
@@ -62,6 +63,8 @@ func (p *profiler) baseline(ctx context.Context) error {
 	program := p.supervisor.program.Process
 	p.profile.Process.Graceful = program.Handles(p.ledger.StopSignal)
 	p.profile.Process.Forks = program.Forked(subscribed)
+	p.idler.learnPolls(ctx)
+	p.idler.attribute()
 	err = p.lookAgain(ctx)
 	p.injector.end(p.trial)
 	return err
@@ -91,8 +94,18 @@ func (p *profiler) meetQueue(ctx context.Context, w timing.Window) (err error) {
 	if p.profile.One, err = p.sample(ctx, 1, timing.Batch(p.profile, w)); err != nil || p.trial.Stall != nil {
 		return err
 	}
-	_, err = p.waiter.await(ctx, timing.Window{Watch: true}, p.trial)
-	return err
+	p.ledger.With((*ledger.Records).WatchWorker)
+	if _, err = p.waiter.await(ctx, timing.Window{Watch: true}, p.trial); err != nil {
+		return err
+	}
+	if ledger.Read(p.ledger, (*ledger.Records).FollowUnnumbered) {
+		p.profile.Jobs.Unnumbered = true
+		return p.meetQueue(ctx, w)
+	}
+	if queue := p.profile.Jobs.Server; queue != "" && !p.waiter.skipper.fence.Serves(queue) {
+		p.progress(Progress{Phase: UsersQueue, Name: queue})
+	}
+	return nil
 }
 
 var errRequest = errors.New("a request has failed without any fault")
@@ -181,13 +194,18 @@ func (p *profiler) observeAgain(ctx context.Context) error {
 	if err := p.warmUp(ctx, w); err != nil || p.course.Stuck {
 		return err
 	}
+	observe := p.observe
 	if p.profile.Source.Jobs { // a batch of jobs always goes to a new instance
-		return p.observeOne(ctx, w)
+		observe = p.observeOne
 	}
-	err := p.observe(ctx, w)
+	err := observe(ctx, w)
 	if errors.Is(err, errRequest) {
 		return p.withLastError(ctx, err)
 	}
+	if err == nil && !p.course.Stuck {
+		p.idler.learnTimers(ctx, slices.Concat(p.profile.One, p.profile.Many))
+	}
+	p.idler.attribute()
 	return err
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/plan"
@@ -33,6 +34,10 @@ func (rec *recorder) history() *history.History {
 		Profile: *rec.profile,
 		Course:  *rec.course,
 		Looks:   slices.Clip(rec.prober.looks),
+	}
+	h.Setup.Probes = slices.Clone(h.Setup.Probes)
+	for i, result := range rec.prober.results {
+		h.Setup.Probes[i].Indirect = result.indirect(rec.profile.One)
 	}
 	if rec.profile.Source.Jobs {
 		h.Course.Refused = rec.fence.Refused()
@@ -120,6 +125,7 @@ func (rec *recorder) result(h *history.History, clues Clues) *Result {
 		h.Course.Starts, result.evidence.Leads = len(r.Instances), r.Leads
 		for i, t := range r.Trials[:len(h.Trials)] {
 			h.Trials[i].Timeline = t.Timeline
+			h.Profile.Noise = units.Noise(slices.Concat(h.Profile.Noise, t.Line, t.Recovery), r.Matters)
 			result.Output = append(result.Output, t.Output)
 		}
 		for _, m := range r.Trials[0].Messages {

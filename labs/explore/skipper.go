@@ -58,9 +58,6 @@ func (s *skipper) review() {
 	if c.Wait = cmp.Or(s.wait, timing.RealWait); c.Skips || s.forced {
 		c.Wait = cmp.Or(s.wait, timing.SkippedWait)
 	}
-	if queue != s.profile.Jobs.Server && !s.fence.Serves(queue) {
-		s.progress(Progress{Phase: UsersQueue, Name: queue})
-	}
 	s.profile.Clock, s.profile.Jobs.Server = c, queue
 }
 

@@ -59,12 +59,14 @@ func (s *supervisor) start(ctx context.Context) error {
 	i := &ledger.Instance{Relayed: s.relay != nil}
 	w := s.ledger.Watcher(i)
 	options := launch.Options{
-		Command: s.command,
-		Output:  w,
-		Watcher: w,
-		Relay:   s.relay,
-		Listen:  w.Listening,
-		Change:  func(m moment.Moment, data []byte) { w.Changed(ctx, m, data) },
+		Command:  s.command,
+		Output:   w,
+		Watcher:  w,
+		Relay:    s.relay,
+		Listen:   w.Listening,
+		Answered: w.Answered,
+		Reading:  w.Reading,
+		Change:   func(m moment.Moment, data []byte) { w.Changed(ctx, m, data) },
 	}
 	if s.profile.Source.Jobs {
 		options.Received = func(m moment.Moment, data []byte) { w.Received(ctx, m, data) }

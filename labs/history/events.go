@@ -25,6 +25,7 @@ type Publication struct {
 	Half        bool      `json:"half,omitempty"`        // the publication is the commit of a half message
 	Why         string    `json:"why,omitempty"`         // for a publication that the broker has not kept
 	Late        bool      `json:"late,omitempty"`        // the publication has failed after the request's answer
+	Altered     bool      `json:"altered,omitempty"`     // an earlier publication had the same body, except for IDs and times
 	Read        bool      `json:"read,omitempty"`        // the program has got the publication from another queue or topic
 }
 

@@ -62,6 +62,8 @@ type Probe struct {
 	Text string         `json:"text"`
 	// Events is set if the probe lists events, which may repeat.
 	Events bool `json:"events,omitempty"`
+	// Indirect is set if the probe reads a place that the program does not write itself.
+	Indirect bool `json:"indirect,omitempty"`
 }
 
 // CountsEvents reports whether the program's published messages are its work.
@@ -98,7 +100,7 @@ type Course struct {
 	Stuck    bool          `json:"stuck,omitempty"`   // the program has not recovered by the end
 	Skipped  int           `json:"skipped,omitempty"` // crash points beyond the limit of the search
 	Others   int           `json:"others,omitempty"`  // deliveries of messages that the test has not sent
-	// Untried names the distinct units of a message's work before which no crash has struck.
+	// Untried names the distinct units of a message's work at which a crash or an error has not struck.
 	Untried []string `json:"untried,omitempty"`
 	// Unremoved counts the test's messages that stay in a topic, because a foreign message waits before them.
 	Unremoved int `json:"unremoved,omitempty"`

@@ -21,6 +21,10 @@ type Profile struct {
 
 	One  moment.Line `json:"one,omitempty"`  // for a single message, without a fault
 	Many moment.Line `json:"many,omitempty"` // for several messages at once
+	// Habits has a moment for each thing that the program keeps doing while it is idle.
+	Habits moment.Line `json:"habits,omitempty"`
+	// Noise has a moment for each log and each kind of telemetry in the whole test.
+	Noise moment.Line `json:"noise,omitempty"`
 
 	Startup time.Duration `json:"startup,omitempty"` // until the subscription
 	Lag     time.Duration `json:"lag,omitempty"`     // from the last ack until the work is done
@@ -69,6 +73,8 @@ type Jobs struct {
 	Server string `json:"server,omitempty"` // has delivered the first job
 	JSON   bool   `json:"json,omitempty"`   // that job had its number in JSON
 	Probed bool   `json:"probed,omitempty"` // a probe reads that server
+	// Unnumbered is set if the jobs do not show their numbers, and are matched in the order of their sending.
+	Unnumbered bool `json:"unnumbered,omitempty"`
 	// Fetch holds the changes that a worker makes in the queue after it has noticed a job, and before the delivery.
 	Fetch moment.Line `json:"fetch,omitempty"`
 	// Lease is the longest time after which an unfinished job has come back, or 0.

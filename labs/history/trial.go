@@ -3,6 +3,7 @@ package history
 import (
 	"time"
 
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/fault"
 )
@@ -16,6 +17,10 @@ type Trial struct {
 	NotTried string `json:"notTried,omitempty"` // the reason
 	Where    string `json:"where,omitempty"`    // the moment at which the fault has struck
 	After    string `json:"after,omitempty"`    // the instance's last change or ack before the strike
+	// Before is the moment that the last strike has preceded; see Next.
+	Before *moment.Moment `json:"before,omitempty"`
+	// Covers names the faults that this fault stands for. A failure that is accepted for one of them stays accepted.
+	Covers []string `json:"covers,omitempty"`
 	// Overtook is set if After happened while the moment of Where was held.
 	Overtook bool   `json:"overtook,omitempty"`
 	Again    string `json:"again,omitempty"`  // the moment of the second kill

@@ -31,6 +31,7 @@ type test struct {
 	Strip                      []point
 	Faults                     []fault // failures first
 	Method, Limits, Guesses    []string
+	Work                       string // the path of a message
 	Invocation, Lab            string
 }
 
@@ -75,6 +76,9 @@ func OfTest(d *report.Document, runs []Run, surroundings []string) *Page {
 		Headline: capital(cmp.Or(d.Test.Headline, d.Test.Summary)), Advice: d.Advice(), Facts: append(settings(sc), circumstances(runs[0])...),
 		Invocation: d.Test.Invocation, Lab: d.Test.Lab}
 	t.Hazards = hazardsOf(d)
+	for _, line := range d.Test.Work() {
+		t.Work += source.Printable(line, ' ') + "\n"
+	}
 	if runs[0].Lab.Product != brokers.NoProduct {
 		t.Broker = "on " + circumstances(runs[0])[0].Text
 	}

@@ -34,7 +34,7 @@ func leftOut(f *evidence.Finding) bool {
 	return f.Reason == history.LeftOutByOnly || f.Reason == history.LeftOutBySkip
 }
 
-// Table writes a row for each fault of a test, and then the hazards and the verdict.
+// Table writes the path of a message, a row for each fault, and then the hazards and the verdict.
 func (d *Document) Table(w io.Writer) error {
 	width := 0
 	for _, r := range d.Runs {
@@ -43,6 +43,9 @@ func (d *Document) Table(w io.Writer) error {
 		}
 	}
 	var lines []string
+	if d.Test.Units != nil {
+		lines = slices.Concat([]string{"the path of a message"}, d.Test.Work(), []string{""})
+	}
 	for i, r := range d.Runs {
 		if f := r.Report.Finding; !leftOut(f) {
 			lines = append(lines, fmt.Sprintf("%-*s  %s", width, f.Fault, d.Result(i)))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/internal/jsonsize"
+	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
@@ -28,21 +29,26 @@ type Test struct {
 	Seconds     float64        `json:"seconds"`
 	Starts      int            `json:"starts" jsonschema:"how often the program was started"`
 
-	Name       string   `json:"name,omitempty" jsonschema:"from mqlab.yaml, or else the destination"`
-	File       string   `json:"file,omitempty" jsonschema:"the file that defines the test or the program"`
-	Line       int      `json:"line,omitempty"`
-	Partial    bool     `json:"partial,omitempty" jsonschema:"faults were left out or failures were tolerated, so held means PASSED, not SAFE"`
-	Dry        bool     `json:"dry,omitempty" jsonschema:"only the baseline run was asked for"`
-	Hazards    []Hazard `json:"hazards,omitempty" jsonschema:"the result for each event of production"`
-	Conditions []string `json:"conditions,omitempty" jsonschema:"the hazards with failures that do not count by default"`
-	Headline   string   `json:"headline,omitempty" jsonschema:"the summary without the verdict and its limits"`
-	Invocation string   `json:"invocation,omitempty" jsonschema:"mqlab's command line"`
-	Lab        string   `json:"lab,omitempty" jsonschema:"the text of a lab with the test's settings and all faults that struck"`
-	Waited     float64  `json:"waited,omitempty" jsonschema:"seconds that mqlab waited for late work"`
-	Notes      []string `json:"notes,omitempty" jsonschema:"observations about the program and the set-up"`
-	Guesses    []string `json:"guesses,omitempty" jsonschema:"conclusions about the program that have shaped the faults and the waits, and may be wrong"`
-	Path       []Point  `json:"path,omitempty" jsonschema:"the crash points of a single message, from its delivery to its ack"`
+	Name       string       `json:"name,omitempty" jsonschema:"from mqlab.yaml, or else the destination"`
+	File       string       `json:"file,omitempty" jsonschema:"the file that defines the test or the program"`
+	Line       int          `json:"line,omitempty"`
+	Partial    bool         `json:"partial,omitempty" jsonschema:"faults were left out or failures were tolerated, so held means PASSED, not SAFE"`
+	Dry        bool         `json:"dry,omitempty" jsonschema:"only the baseline run was asked for"`
+	Hazards    []Hazard     `json:"hazards,omitempty" jsonschema:"the result for each event of production"`
+	Conditions []string     `json:"conditions,omitempty" jsonschema:"the hazards with failures that do not count by default"`
+	Headline   string       `json:"headline,omitempty" jsonschema:"the summary without the verdict and its limits"`
+	Invocation string       `json:"invocation,omitempty" jsonschema:"mqlab's command line"`
+	Lab        string       `json:"lab,omitempty" jsonschema:"the text of a lab with the test's settings and all faults that struck"`
+	Waited     float64      `json:"waited,omitempty" jsonschema:"seconds that mqlab waited for late work"`
+	Notes      []string     `json:"notes,omitempty" jsonschema:"observations about the program and the set-up"`
+	Guesses    []string     `json:"guesses,omitempty" jsonschema:"conclusions about the program that have shaped the faults and the waits, and may be wrong"`
+	Path       []Point      `json:"path,omitempty" jsonschema:"the crash points of a single message, from its delivery to its ack"`
+	Units      []units.Step `json:"units,omitempty" jsonschema:"the work for a single message, as mqlab has understood it"`
+	Background []string     `json:"background,omitempty" jsonschema:"what the program does besides that work"`
 }
+
+// Work returns the path of a message and the background as lines of text.
+func (t *Test) Work() []string { return units.Lines(t.Units, t.Background) }
 
 // Hazard sums up the faults that stand for an event of production.
 type Hazard struct {

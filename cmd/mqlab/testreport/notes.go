@@ -77,6 +77,8 @@ func guesses(p *history.Profile) []string {
 		"when its clock skipped. Work that stays half done is inconclusive, unless --settle is set.")
 	s.add(g.Sweeps, "The program finishes some work late, because a message appeared after its fault was over. "+
 		"The last look waits longer.")
+	s.add(p.Jobs.Unnumbered, "The jobs do not show their numbers, so mqlab assumes that they arrive in the order of their sending. "+
+		"A reason may describe another job of the same fault.")
 	s.add(g.Deferred, "Some work needs a restart, because the baseline run ended with missing messages.")
 	s.add(g.Exclusive, "The program locks its data, because a probe worked only while the program was down.")
 	s.add(g.OwnOffsets, "The program keeps its own offsets, because it went on after uncommitted messages.")

@@ -82,7 +82,7 @@ func (t *Test) limits() string {
 	list("conditions", t.conditions())
 	list("not tried", withStatus(hazards, report.StatusNotTried))
 	if assert.Verdict(t.Findings) != assert.Violated {
-		list("no crash before", t.History.Course.Untried)
+		list("work that a fault has missed", t.History.Course.Untried)
 		list("partly tried", withStatus(hazards, report.StatusPartlyTried))
 	}
 	s.add(tolerated > 0, "; %d tolerated", tolerated)

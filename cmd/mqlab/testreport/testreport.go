@@ -11,6 +11,7 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/history"
@@ -134,6 +135,9 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 		Waited:      h.Course.Waited.Seconds(),
 		Notes:       t.Notes(),
 		Guesses:     guesses(&h.Profile),
+	}
+	if p := &h.Profile; !t.BaselineFailed() && p.Traced() {
+		d.Test.Units, d.Test.Background = units.Path(p.One), units.Background(p.Habits, p.Noise, slices.Concat(p.One, p.Many))
 	}
 	for _, p := range h.Path {
 		d.Test.Path = append(d.Test.Path, report.Point{Name: p.Name, Run: p.Trial})

@@ -23,17 +23,20 @@ type Queue struct {
 	idle  map[string]bool // the shapes of a worker's chores while no job waits
 	polls map[string]bool // the chores of a worker without a job
 	usual map[string]bool // the graveyards that a request names although no job has failed
+
+	unnumbered unnumbered
+}
+
+func newQueue() Queue {
+	return Queue{idle: map[string]bool{}, polls: map[string]bool{}, usual: map[string]bool{}}
 }
 
 // Received is called by the tracer before the program gets data from a server.
 func (w Watcher) Received(ctx context.Context, m moment.Moment, data []byte) {
 	numbers := Read(w.ledger, func(r *Records) []string {
 		r.Queue.Requests++
-		if m.Target != cmp.Or(r.Queue.Server, m.Target) {
-			return nil
-		}
 		inHand := func(n string) bool { return slices.Contains(w.by(r).desk.hand, r.messages[n]) }
-		return slices.DeleteFunc(r.Matcher.FindEncoded(data), inHand)
+		return slices.DeleteFunc(r.jobsIn(m, data, w.by(r)), inHand)
 	})
 	if len(numbers) == 0 {
 		return
@@ -79,7 +82,7 @@ func (r *Records) ofWorker(m moment.Moment, data []byte, by *Instance) (_ moment
 		by.Requests++
 	}
 	if q.Requests++; m.Verb == moment.Send && m.Target == q.Server {
-		m = d.inTransaction(m.ToQueue(data))
+		m = d.inTransaction(r.toServerOfQueue(m, data, d))
 		if poll = r.toQueue(m, data, by); m.Chore && (m.HTTP() || m.Rest) {
 			d.assemble(m, data, nil)
 		}
@@ -92,6 +95,16 @@ func (r *Records) ofWorker(m moment.Moment, data []byte, by *Instance) (_ moment
 		d.seen[name], r.Moved = true, r.config.Clock.Now()
 	}
 	return m, poll
+}
+
+// toServerOfQueue is Moment.ToQueue. If jobs show no numbers and the work goes to the queue's server too, any
+// change may be that work.
+func (r *Records) toServerOfQueue(m moment.Moment, data []byte, d *desk) moment.Moment {
+	m, q := m.ToQueue(data), &r.Queue
+	if q.unnumbered.fetch.Server != "" && len(d.hand) > 0 && !m.Reads && !q.polls[m.Name()] && r.config.Probed(m.Target) {
+		m.Chore = false
+	}
+	return m
 }
 
 // inTransaction takes a commit for work if its transaction has mentioned a job.

@@ -68,8 +68,9 @@ func New(c Config, matcher *probe.Matcher) *Ledger {
 		Contact: Contact{
 			Reads: map[string]bool{}, greetings: map[string]bool{}, consumes: map[string]bool{}, sent: map[[sha256.Size]byte]bool{},
 		},
-		Queue:    Queue{idle: map[string]bool{}, polls: map[string]bool{}, usual: map[string]bool{}},
+		Queue:    newQueue(),
 		Matcher:  matcher,
+		read:     new(sync.Map),
 		config:   &l.Config,
 		messages: map[string]*Message{},
 		inHand:   map[*wire.Delivery]context.Context{},
@@ -106,6 +107,7 @@ type Records struct {
 	Advanced  time.Time      // when a message was last sent, or settled for the first time
 
 	config   *Config
+	read     *sync.Map // the files that the program has read
 	callers  callers
 	messages map[string]*Message                // by number
 	inHand   map[*wire.Delivery]context.Context // from a queue, with the context of the connection

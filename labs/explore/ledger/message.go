@@ -225,8 +225,14 @@ func (r *Records) publish(sent []wire.Publication, about moment.Line, by *Instan
 }
 
 func (m *Message) publish(p wire.Publication) {
-	m.bodies = append(m.bodies, bytes.Clone(p.Body))
-	m.Published = append(m.Published, m.publication(p))
+	published := m.publication(p)
+	for i, earlier := range slices.Backward(m.Published) {
+		if body := m.bodies[i]; earlier.To == p.To {
+			published.Altered = !bytes.Equal(body, p.Body) && moment.General(string(body)) == moment.General(string(p.Body))
+			break
+		}
+	}
+	m.Published, m.bodies = append(m.Published, published), append(m.bodies, bytes.Clone(p.Body))
 }
 
 func (m *Message) publication(p wire.Publication) history.Publication {

@@ -148,6 +148,7 @@ func (l *Ledger) admit(r *Records, m moment.Moment, by *Instance) (hit bool, err
 		return false, errStruck
 	}
 	m.Time, m.Instance, m.Late = l.Clock.Now(), by.ID, m.Late || t.late(m)
+	m.Own = t.owns(m)
 	if r.killsAgain(t, m, by) || t.failsAgain(m, by) || t.failsAway(m, by) {
 		return true, errStruck
 	}
@@ -184,7 +185,7 @@ func (r *Records) killsAgain(t *Trial, m moment.Moment, by *Instance) bool {
 	hit := &target{records: r, instance: by}
 	hit.Kill()
 	t.strike.again, t.Again, r.Contact.Subscribed = nil, "before "+m.String(), false
-	t.After = cmp.Or(by.desk.last, t.After)
+	t.After, t.Before = cmp.Or(by.desk.last, t.After), &m
 	r.note(t, history.Moment{Instance: by.ID, Status: hit.status}, "fault", string(t.Kind)+" "+t.Again)
 	return true
 }
@@ -242,12 +243,12 @@ func (l *Ledger) aim(r *Records, t *Trial, m moment.Moment) bool {
 	switch m, possible := t.FaultKind().Counts(m); {
 	case s.reached == nil, !possible:
 	case s.passed != "":
-		return !m.Arrives() && !m.Provisional && r.fire(t, "before "+m.String())
+		return !m.Arrives() && !m.Provisional && r.fireBefore(t, m)
 	case !s.reached(m):
 	case halt.After == "" && s.linger > 0 && (m.Changes() || t.killsInFlight()):
 		s.lingering, s.holds.active = true, true
 	case halt.After == "":
-		return r.fire(t, "before "+m.String())
+		return r.fireBefore(t, m)
 	default:
 		s.passed = m.String()
 		if delay := halt.Delay.Std(); delay > 0 {
@@ -256,6 +257,14 @@ func (l *Ledger) aim(r *Records, t *Trial, m moment.Moment) bool {
 		}
 	}
 	return false
+}
+
+func (r *Records) fireBefore(t *Trial, m moment.Moment) bool {
+	struck := r.fire(t, "before "+m.String())
+	if struck {
+		t.Before = &m
+	}
+	return struck
 }
 
 // fire carries out a fault if the fault is still armed. The fault strikes the latest instance,

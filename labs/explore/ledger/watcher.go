@@ -112,7 +112,7 @@ func (w Watcher) Delivered(ctx context.Context, d *wire.Delivery) error {
 	if numbers == nil && tested {
 		w.ledger.With(func(r *Records) { r.Contact.Others++ })
 	}
-	err := w.pass(ctx, moment.Moment{Verb: moment.Delivery, Numbers: numbers}, func(r *Records, by *Instance) error {
+	err := w.pass(ctx, moment.Moment{Verb: moment.Delivery, Numbers: numbers, Within: d.From}, func(r *Records, by *Instance) error {
 		r.delivered(d, numbers, by, tested)
 		if numbers != nil && !hasPosition(d) {
 			r.inHand[d] = ctx
@@ -134,7 +134,11 @@ func (w Watcher) Acknowledged(
 ) error {
 	numbers := w.about(ds...)
 	events, publishes := w.publishes(sent)
-	return w.pass(ctx, moment.Moment{Verb: moment.Ack, Numbers: numbers}, func(r *Records, by *Instance) error {
+	ack := moment.Moment{Verb: moment.Ack, Numbers: numbers}
+	if len(ds) > 0 {
+		ack.Within = ds[0].From
+	}
+	return w.pass(ctx, ack, func(r *Records, by *Instance) error {
 		if err := forward(); err != nil {
 			return err
 		}
@@ -180,7 +184,7 @@ func (w Watcher) Published(ctx context.Context, sent []wire.Publication) error {
 		m.Numbers = append(m.Numbers, p.Numbers...)
 	}
 	w.awaitCallers(ctx)
-	m.Late = w.hold(ctx, m)
+	m.About, m.Late = m.Numbers, w.hold(ctx, m)
 	err := w.pass(ctx, m, func(r *Records, by *Instance) error {
 		r.publish(sent, publishes, by)
 		return nil

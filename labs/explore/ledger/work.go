@@ -15,6 +15,7 @@ import (
 // desk follows which messages an instance works on. Many writes, such as a COMMIT, name no message.
 type desk struct {
 	namer     moment.Namer
+	exchanges map[string]exchange // by connection
 	hand      []*Message          // delivered to the instance and not settled by it
 	delivered time.Time           // when the latest message came
 	focus     []*Message          // mentioned last
@@ -60,25 +61,6 @@ func (d *desk) take(m *Message, now time.Time) {
 func (d *desk) putAway(numbers []string) {
 	settled := func(m *Message) bool { return slices.Contains(numbers, m.Number) }
 	d.hand, d.focus = slices.DeleteFunc(d.hand, settled), slices.DeleteFunc(d.focus, settled)
-}
-
-// describe decodes a change, and finds the messages that it mentions.
-func (r *Records) describe(m moment.Moment, data []byte, by *Instance) (moment.Moment, []operation.Operation) {
-	m.Rest = !m.HTTP() && by.desk.requests[m.Target] != nil
-	m, ops := by.desk.namer.Describe(m, data)
-	if m.Log = m.Log && !r.config.Probed(m.Target); m.Log && m.Verb == moment.Send {
-		return m, ops // an export comes by a timer, and must not look like late work
-	}
-	text := slices.Clip(data)
-	for _, op := range ops {
-		if op.Protocol == operation.PostgreSQL || op.Protocol == operation.SMTP { // binary parameters, earlier lines
-			text = append(append(text, ' '), strings.Join(op.Args, " ")...)
-		}
-	}
-	if m.Numbers = r.mentioned(text, m.Target); m.Numbers == nil && m.Operation != "" && ops[0].Protocol != operation.PostgreSQL {
-		m.Numbers = r.Matcher.FindEncoded(text)
-	}
-	return m, ops
 }
 
 // subjects returns the messages of the current trial that a moment works on.
@@ -152,6 +134,11 @@ func began(messages []*Message, m moment.Moment) {
 	for _, o := range messages {
 		if o.Work.Began, o.Work.Server = strings.ReplaceAll(m.Label(), o.Number, "#"), ""; m.Verb == moment.Send {
 			o.Work.Server = m.Target
+		}
+		if o.Work.As = history.AsWrite; m.Commits() {
+			o.Work.As = history.AsCommit
+		} else if m.SQL || m.Encrypted > 0 {
+			o.Work.As = history.AsStatement
 		}
 	}
 }
@@ -236,7 +223,7 @@ func (d *desk) assemble(m moment.Moment, data []byte, keys moment.Keys) *request
 	} else {
 		req.Left, req.Key = req.Left-len(data), cmp.Or(req.Key, keys.In(data))
 	}
-	req.numbers = slices.Compact(slices.Sorted(slices.Values(slices.Concat(req.numbers, m.Numbers))))
+	req.numbers = union(req.numbers, m.Numbers)
 	if req.Left <= 0 {
 		delete(d.requests, m.Target)
 		return req

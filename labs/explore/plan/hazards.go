@@ -23,14 +23,14 @@ func Connection(p *history.Profile, s *history.Setup) (faults []Fault) {
 	}
 	steps, seen := p.One.Steps(), map[string]bool{}
 	for i, m := range steps {
-		if m.Verb != moment.Publish || seen[m.Name()] || len(seen) == timing.MostOfAKind/2 {
+		if m.Verb != moment.Publish || seen[m.Name()] || m.Background || len(seen) == timing.MostPoints {
 			continue
 		}
 		seen[m.Name()] = true
 		cut, refused := of(fault.Cut, "connection cut before "), of(fault.Refuse, "refusal of ")
 		cut.Meanwhile, refused.Meanwhile = 1, 1
 		faults = append(faults, at(cut, steps, i), at(refused, steps, i))
-		if p.Source.Requests && !m.Unconfirmed {
+		if !m.Unconfirmed {
 			faults = append(faults, at(of(fault.DropConfirm, "confirm lost at "), steps, i))
 		}
 	}
@@ -45,12 +45,13 @@ func DuringPublishes(p *history.Profile) (faults []Fault) {
 	if !p.Traced() {
 		return nil
 	}
-	steps := p.One.Steps()
+	steps, relayed := p.One.Steps(), map[string]bool{}
 	for _, i := range confirmedPublishes(steps) {
 		f := atPublish(labs.Injection{Name: "during ", Halt: labs.Strike{SlowPublish: true}}, steps, i)
 		for j := range f.Fallbacks {
 			f.Fallbacks[j].SlowPublish = true
 		}
+		f.Spare, relayed[steps[i].Target] = steps[i].Relayed && relayed[steps[i].Target], steps[i].Relayed
 		f.WarmUp = true // the hold is measured on an instance that has published before
 		faults = append(faults, f)
 	}
@@ -59,11 +60,13 @@ func DuringPublishes(p *history.Profile) (faults []Fault) {
 
 // AfterOutages returns the crashes that find a program which stops waiting for a confirm after a timeout.
 func AfterOutages(p *history.Profile) (faults []Fault) {
-	steps := p.One.Steps()
+	steps, relayed := p.One.Steps(), false
 	for _, i := range confirmedPublishes(steps) {
 		// A consumer cannot acknowledge during the outage, so only a later write can overtake its event.
 		if p.Source.Requests || slices.ContainsFunc(steps[i:], moment.Moment.Changes) {
-			faults = append(faults, atPublish(of(fault.OutageKill, "outage and crash at "), steps, i))
+			f := atPublish(of(fault.OutageKill, "outage and crash at "), steps, i)
+			f.Spare, relayed = steps[i].Relayed && relayed, relayed || steps[i].Relayed
+			faults = append(faults, f)
 		}
 	}
 	return faults
@@ -74,7 +77,7 @@ func AfterOutages(p *history.Profile) (faults []Fault) {
 func confirmedPublishes(steps moment.Line) (points []int) {
 	for i, m := range steps {
 		last := i == len(steps)-1 || steps[i+1].Name() != m.Name()
-		if m.Verb == moment.Publish && !m.Unconfirmed && last {
+		if m.Verb == moment.Publish && !m.Unconfirmed && !m.Background && last {
 			points = append(points, i)
 		}
 	}
@@ -118,7 +121,7 @@ func mayFollowChecks(line moment.Line) (steps moment.Line, points []int) {
 	steps = counted(line, fault.Pause)
 	checked := true // by a read of a file, which mqlab does not see
 	for i, m := range steps {
-		if m.Rest || m.Commits() || m.Log || m.Upkeep {
+		if m.Rest || m.Commits() || m.Log || m.Upkeep || m.Background {
 			continue
 		}
 		if m.Changes() && checked {

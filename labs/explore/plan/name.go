@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"regexp"
+	"slices"
 	"strconv"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -27,6 +28,11 @@ func appendStep(f *labs.Injection, text string, steps moment.Line, i int) {
 // label names a step for people.
 func label(steps moment.Line, i int) string {
 	m := steps[i]
+	if !m.Background { // the number of polls differs from test to test
+		background := func(o moment.Moment) bool { return o.Background }
+		i = len(slices.DeleteFunc(slices.Clone(steps[:i]), background))
+		steps = slices.DeleteFunc(slices.Clone(steps), background)
+	}
 	if m.Encrypted == 0 && m.Title == "" {
 		return patternLabel(steps, i)
 	}

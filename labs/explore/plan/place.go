@@ -21,7 +21,7 @@ func before(p moment.Place) labs.Strike {
 	if p.Nth == 1 {
 		p.Nth = 0 // the default is left out of a lab
 	}
-	return labs.Strike{Moment: labs.Moment{Before: p.Pattern, Nth: p.Nth, Since: p.Since}}
+	return labs.Strike{Moment: labs.Moment{Before: p.Pattern, Nth: p.Nth, Since: p.Since, Own: p.Own, Within: p.Within, Size: p.Size}}
 }
 
 // inLongestPause returns the place where a real SIGTERM most likely falls.
@@ -61,17 +61,20 @@ func amid(p *history.Profile) labs.Strike {
 	}
 	// The first message may also cause work that never comes again, such as unpacking a library.
 	regular := slices.DeleteFunc(slices.Clone(steps), func(m moment.Moment) bool {
-		return m.Works() && m.Numbers == nil && !usual[m.Object()]
+		return m.Background || m.Works() && m.Numbers == nil && !usual[m.Object()]
 	})
 	if len(regular) > 0 {
 		steps = regular
 	}
 	i := (len(steps) - 1) / 2
 	for j, m := range slices.Backward(steps[:i+1]) { // the number of acks may depend on a timer
-		if m.Works() {
+		if m.Works() && !m.Upkeep && !m.Log && (m.Operation == "" || m.Own) {
 			i = j
 			break
 		}
+	}
+	if m := steps[i]; m.Own && m.Operation != "" {
+		return before(moment.Place{Pattern: m.Aim(), Own: true}.Count(steps, i))
 	}
 	return before(moment.Place{Pattern: steps[i].Verb}.Count(steps, i))
 }
@@ -92,14 +95,16 @@ func at(f labs.Injection, steps moment.Line, i int) Fault {
 	if steps[i].Operation != "" { // any other request would be another unit than the fault's name says
 		fallbacks = fallbacks[:1]
 	}
-	return Fault{Injection: f, Fallbacks: fallbacks, WarmUp: f.Halt.Nth > 1}
+	return Fault{Injection: f, Fallbacks: fallbacks, WarmUp: f.Halt.Nth > 1 && steps[i].Works() && !f.Halt.Own || f.Halt.Size > 0}
 }
 
 // atEach is at for some points. It adds any other step that --only asks for, because earlier releases have
 // planned faults at more steps.
 func atEach(c history.Choice, in labs.Injection, steps moment.Line, points []int) (faults []Fault) {
 	for _, i := range points {
-		faults = append(faults, at(in, steps, i))
+		f := at(in, steps, i)
+		f.Covers = equivalents(in, steps, i)
+		faults = append(faults, f)
 	}
 	for _, part := range c.Only {
 		named := func(f Fault) bool { return history.Names(part, f.Name) || history.Names(part, f.Formerly) }
@@ -138,4 +143,13 @@ func Path(p *history.Profile, trials []history.Trial) (points []history.Point) {
 		named(nameAfterAck)
 	}
 	return points
+}
+
+// inHandler returns the place of the handler's first step. A poll must not be taken for that step.
+func inHandler(p *history.Profile) labs.Strike {
+	steps := p.One.Steps()
+	if i := slices.IndexFunc(steps, func(m moment.Moment) bool { return m.Own }); i >= 0 && p.Habits != nil && steps[i].Operation != "" {
+		return before(moment.PlaceOf(steps, i))
+	}
+	return atFirstStep
 }

@@ -22,8 +22,14 @@ type Fault struct {
 	// WarmUp is set if a message without a fault must come first. A new instance connects and
 	// prepares statements, which would shift the count of moments.
 	WarmUp bool
-	Point  int // see history.Trial
+	Point  int      // see history.Trial
+	Covers []string // as above
+	// Spare is set if another fault leads to the same state, or tries the same code.
+	Spare bool
 }
+
+// Wanted reports whether a fault belongs to a test. --only may name a spare fault.
+func (f Fault) Wanted(c history.Choice) bool { return !f.Spare || c.All || len(c.Only) > 0 }
 
 // Of returns the faults of a lab as a plan.
 func Of(faults []labs.Injection) (all []Fault) {
@@ -48,7 +54,7 @@ type row struct {
 	messages, meanwhile int
 	every               source.Duration
 	fresh, newGroup     bool
-	together            bool
+	together, spare     bool
 }
 
 func applicable(rows []row) (faults []Fault) {
@@ -59,7 +65,7 @@ func applicable(rows []row) (faults []Fault) {
 		if r.kind != nil {
 			r.at.How = string(r.kind.ID)
 		}
-		faults = append(faults, Fault{Injection: labs.Injection{
+		faults = append(faults, Fault{Spare: r.spare, Injection: labs.Injection{
 			Name: r.name, Halt: r.at, Messages: r.messages, Meanwhile: r.meanwhile, Every: r.every,
 			Fresh: r.fresh, NewGroup: r.newGroup, Together: r.together,
 		}})
@@ -80,7 +86,7 @@ func First(p *history.Profile) []Fault {
 		{when: acks && !p.Rhythm.Timed, name: "six messages, after the first ack", at: afterAck, messages: six},
 		{when: acks && p.Traced(), name: "six messages, at a write after its ack", at: afterOwnAck, messages: six},
 		{when: true, name: signal + " in the longest pause", kind: fault.Term, at: pause},
-		{when: handles, name: signal + " in the handler", kind: fault.Term, at: atFirstStep},
+		{when: handles, name: signal + " in the handler", kind: fault.Term, at: inHandler(p)},
 		{when: p.Process.Forks, name: signal + " to all processes", kind: fault.TermGroup, at: pause},
 		{when: true, name: signal + " amid six messages", kind: fault.Term, at: amid, messages: six},
 		// The middle of six messages may be the end of a partition's batch.
@@ -121,7 +127,7 @@ func Last(p *history.Profile, s *history.Setup) (faults []Fault) {
 		// The first message of an instance is often slow.
 		{when: detached, name: "a new instance, six messages, after the first ack",
 			at: afterAck, messages: timing.Several, fresh: true},
-		{when: detached && publishes, name: "a slow publish, after the ack", at: slowPublish, messages: forAck},
+		{when: detached && publishes, name: "a slow publish, after the ack", at: slowPublish, messages: forAck, spare: relays(p)},
 		{when: buffers, name: "steady traffic, after the ack", at: afterAck, messages: steady, every: every},
 		{when: buffers, name: "steady traffic, after the ack (no. 2)", at: afterAck, messages: steady, every: every},
 		{when: !p.Source.OnlyRequests, name: nameOnDelivery,
@@ -166,6 +172,12 @@ func AtStartUp(rewrites []moment.Line) (faults []Fault) {
 		faults = append(faults, Fault{Injection: f})
 	}
 	return faults
+}
+
+// relays reports whether all events come from an outbox, so that no ack and no answer has to wait for them.
+func relays(p *history.Profile) bool {
+	direct := func(m moment.Moment) bool { return m.Verb == moment.Publish && !m.Relayed && !m.Background }
+	return p.One.Index(moment.Publish) >= 0 && !slices.ContainsFunc(p.One, direct)
 }
 
 // forAnAck returns how many messages a fault needs to meet an ack. 0 means a single message.

@@ -34,7 +34,7 @@ func aroundAnswers(p *history.Profile) []Fault {
 	slowPublish := labs.Strike{After: moment.Answer, SlowPublish: true}
 	return applicable([]row{
 		{when: requests, name: nameAfterAnswer, at: slowWrites},
-		{when: requests && publishes, name: "a slow publish, after the answer", at: slowPublish},
+		{when: requests && publishes, name: "a slow publish, after the answer", at: slowPublish, spare: relays(p)},
 		{when: requests, name: "six requests, before the first answer", at: beforeAnswer, messages: timing.Several},
 		{when: requests, name: "six requests, after the first answer", at: after, messages: timing.Several},
 	})

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
@@ -22,8 +23,10 @@ func Search(p *history.Profile, c history.Choice, crash func(Fault) (string, err
 	named := func(i int) bool { // --only may name any step
 		return len(c.Only) > 0 && (c.Selects("before "+label(steps, i)) || c.Selects("before "+patternLabel(steps, i)))
 	}
-	units, positions := unitsOf(steps, func(i int) bool { return c.All || named(i) })
-	points, skipped := limit(c, turningPoints(units), timing.MostUnits)
+	ends, positions := unitsOf(steps, func(i int) bool { return c.All || named(i) })
+	points := distinct(ends, moment.Moment.TakesEffect)
+	points = append(points, slices.DeleteFunc(turningPoints(ends), func(u int) bool { return slices.Contains(points, u) })...)
+	points, skipped = limit(c, points, timing.MostUnits)
 	for u, i := range positions {
 		if named(i) {
 			points = append(points, u)
@@ -36,7 +39,7 @@ func Search(p *history.Profile, c history.Choice, crash func(Fault) (string, err
 	}
 	open, err := bisect(points, halvings, func(u int) (string, error) {
 		f := at(labs.Injection{Name: "before "}, steps, positions[u])
-		f.Point = positions[u] + 1
+		f.Point, f.Covers = positions[u]+1, equivalents(labs.Injection{Name: "before "}, steps, positions[u])
 		return crash(f)
 	})
 	return skipped + open, err
@@ -44,15 +47,15 @@ func Search(p *history.Profile, c history.Choice, crash func(Fault) (string, err
 
 // Points returns the number of crashes with which the search begins.
 func Points(p *history.Profile, c history.Choice) int {
-	units, _ := unitsOf(p.One.Steps(), func(int) bool { return c.All })
-	return len(turningPoints(units))
+	ends, _ := unitsOf(p.One.Steps(), func(int) bool { return c.All })
+	return len(turningPoints(ends))
 }
 
 // Occasional returns crashes around the work that only some of several messages cause.
 func Occasional(p *history.Profile, c history.Choice) (faults []Fault, skipped int) {
 	steps := p.Many.Steps()
-	units, positions := unitsOf(steps, func(int) bool { return c.All })
-	points, skipped := limit(c, occasional(units), timing.MostOccasional)
+	ends, positions := unitsOf(steps, func(int) bool { return c.All })
+	points, skipped := limit(c, occasional(p.One, ends), timing.MostOccasional)
 	for n, u := range points {
 		points[n] = positions[u]
 	}
@@ -63,10 +66,7 @@ func Occasional(p *history.Profile, c history.Choice) (faults []Fault, skipped i
 func AtWrites(p *history.Profile, c history.Choice, kind *fault.Kind) (faults []Fault, skipped int) {
 	steps, points := writes(p, kind)
 	if kind == fault.KillWorker && !c.All && len(c.Only) == 0 { // like any crash, this needs a single try for each unit
-		isNew := newKinds()
-		points = slices.DeleteFunc(slices.Sorted(slices.Values(points)), func(i int) bool {
-			return i > 0 && (!steps[i].TakesEffect() || !isNew(steps[i]))
-		})
+		points = distinct(steps, moment.Moment.TakesEffect)
 	}
 	points, skipped = limit(c, points, timing.MostPoints)
 	for _, i := range slices.Sorted(slices.Values(points)) {
@@ -163,7 +163,7 @@ func turningPoints(steps moment.Line) (points []int) {
 
 // occasional returns the steps around the work that not every message causes, such as a
 // snapshot after every fifth message or the commit of a batch.
-func occasional(many moment.Line) (points []int) {
+func occasional(one, many moment.Line) (points []int) {
 	kind := func(m moment.Moment) string {
 		words := strings.Fields(cmp.Or(m.Operation, m.Name()))
 		// Under TLS only the size tells two requests apart.
@@ -174,12 +174,25 @@ func occasional(many moment.Line) (points []int) {
 		count[kind(m)]++
 	}
 	for i, m := range many {
-		if m.Works() && !m.Chore && !m.Log && count[kind(m)] < timing.Several {
+		if m.Works() && !m.Chore && !m.Log && count[kind(m)] < timing.Several && !likeOne(one, many, i) {
 			count[kind(m)] = timing.Several // once is enough
 			points = append(points, i, min(i+1, len(many)-1))
 		}
 	}
 	return slices.Compact(points)
+}
+
+// likeOne reports whether a relay does for several messages what it does for a single one, so that the search
+// has tried this state. It would not, if it removed an event that it has yet to publish.
+func likeOne(one, many moment.Line, i int) bool {
+	m := many[i]
+	relays := func(o moment.Moment) bool { return o.Relayed && units.Kind(o) == units.Kind(m) }
+	unpublished := func(number string) bool {
+		return !slices.ContainsFunc(many[:i+1], func(o moment.Moment) bool {
+			return o.Verb == moment.Publish && slices.Contains(o.Numbers, number)
+		})
+	}
+	return slices.ContainsFunc(one, relays) && !slices.ContainsFunc(m.About, unpublished)
 }
 
 // bisect crashes at all points, and then between neighbours of different classes. An empty

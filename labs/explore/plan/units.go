@@ -5,65 +5,85 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
 // unitsOf returns the steps before which crashes leave different states, and their positions. Between two units
 // nothing lasts, so the crash before a unit is also the crash after its predecessor. also adds further steps.
-//
-// A file that is named like a log may be a list of finished messages. The first line about a message that
-// follows a change therefore counts too, once for each file.
-func unitsOf(steps moment.Line, also func(int) bool) (units moment.Line, positions []int) {
-	changed, logs := false, map[string]bool{}
+func unitsOf(steps moment.Line, also func(int) bool) (ends moment.Line, positions []int) {
 	for i, m := range steps {
-		marker := changed && m.Log && m.Numbers != nil && !logs[m.Target]
-		if logs[m.Target] = logs[m.Target] || marker; m.TakesEffect() || marker || also(i) {
-			units, positions = append(units, m), append(positions, i)
+		if m.TakesEffect() && !amidOperation(steps, i) || also(i) {
+			ends, positions = append(ends, m), append(positions, i)
 		}
-		changed = changed || m.TakesEffect() && m.Works()
 	}
-	return units, positions
+	return ends, positions
 }
 
-// kindOf returns the same text for all repetitions of a unit. The lines of a file are repetitions.
-func kindOf(m moment.Moment) string {
-	if m.Verb == moment.Send || m.Commits() {
-		return m.Target + " " + m.Aim()
-	}
-	return m.Object()
+// amidOperation reports whether a step lies inside a long run of sends without an answer, such as the lines
+// of a mail under TLS. The first few sends of a run may be requests of their own, and the last one completes it.
+func amidOperation(steps moment.Line, i int) bool {
+	breaks := func(m moment.Moment) bool { return !m.Continues || m.Connection != steps[i].Connection }
+	return i >= timing.FewAlike && i+1 < len(steps) && !slices.ContainsFunc(steps[i+1-timing.FewAlike:i+2], breaks)
 }
 
-// newKinds returns a function that takes the moments of a line, and reports whether a moment is worth a fault.
-// Moments that look alike may still come from different code, so the first few of a kind count. Under TLS all
-// moments look alike.
-func newKinds() func(moment.Moment) bool {
+// distinct returns the positions of the wanted steps without their repetitions. Steps that have no name may still
+// come from different code, so the first few of those count.
+func distinct(steps moment.Line, wanted func(moment.Moment) bool) (points []int) {
 	count := map[string]int{}
-	return func(m moment.Moment) bool {
-		count[kindOf(m)]++
-		opaque := m.Commits() || m.Verb == moment.Send && cmp.Or(m.Operation, m.Text) == ""
-		return m.Encrypted > 0 || count[kindOf(m)] == 1 || opaque && count[kindOf(m)] <= timing.FewAlike
+	for i, kind := range units.Kinds(steps) {
+		m := steps[i]
+		if !wanted(m) || amidOperation(steps, i) {
+			continue
+		}
+		nameless := m.Encrypted > 0 || m.Operation == "" && (m.Commits() || m.Verb == moment.Send && m.Text == "")
+		if count[kind]++; count[kind] == 1 || nameless && count[kind] <= timing.FewAlike {
+			points = append(points, i)
+		}
 	}
+	return points
 }
 
-// Untried names the distinct units of work before which no crash has struck, because the search has met its
-// limit or the program has not come there again. It is empty if the search was left out.
+// equivalents returns the names of the faults that earlier releases have planned in place of a fault at step i:
+// those in the same unit, and those between that unit and the previous one.
+func equivalents(in labs.Injection, steps moment.Line, i int) (names []string) {
+	first, last := i, i
+	for first > 0 && !steps[first-1].TakesEffect() {
+		first--
+	}
+	for last+1 < len(steps) && !steps[last].TakesEffect() {
+		last++
+	}
+	for j := max(first, i-timing.MostPoints); j <= min(last, i+timing.MostPoints); j++ {
+		names = append(names, in.Name+label(steps, j), in.Name+patternLabel(steps, j))
+	}
+	return slices.Compact(names)
+}
+
+// Untried names the distinct units of work at which a crash or an error has not struck, because the plan has met
+// its limit or the program has not come there again.
 func Untried(p *history.Profile, trials []history.Trial) (names []string) {
-	steps, tried, planned := p.One.Steps(), map[string]bool{}, map[int]bool{}
+	settled := map[string]bool{} // the judge reports a fault that was left out
 	for _, t := range trials {
-		if t.Point > 0 && t.NotTried != "" {
-			return nil
-		}
-		if planned[t.Point-1] = true; t.Point > 0 && t.Struck() {
-			tried[kindOf(steps[t.Point-1])] = true
+		settled[t.Fault.Name] = settled[t.Fault.Name] || t.Struck() || cmp.Or(t.NotTried, t.Missed) != ""
+	}
+	// Rare work and polls need not come again for the next message.
+	inBatch := units.Count(p.Many)
+	certain := func(m moment.Moment) bool {
+		return m.Works() && !m.Chore && (m.Own || !m.Polled && inBatch[units.Kind(m)] >= timing.Several)
+	}
+	check := func(prefix string, steps moment.Line, points []int) {
+		for _, i := range points {
+			if name := label(steps, i); certain(steps[i]) && !settled[prefix+name] && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
 		}
 	}
-	inBatch := changes(p.Many)
-	for i, m := range steps {
-		work := m.Works() && (m.Numbers != nil || m.Operation != "" && inBatch[m.Aim()] >= timing.Several)
-		if m.TakesEffect() && (work && !tried[kindOf(m)] || m.Encrypted > 0 && !planned[i]) {
-			names, tried[kindOf(m)] = append(names, label(steps, i)), true
-		}
-	}
+	steps := p.One.Steps()
+	check("before ", steps, distinct(steps, moment.Moment.TakesEffect))
+	check(fault.FailWrite.AtWrites.Prefix, counted(ownWork(p), fault.FailWrite), fallible(p))
 	return slices.Clip(names[:min(len(names), timing.MostOfAKind)])
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
@@ -127,7 +128,7 @@ func SecondKills(p *history.Profile, starts []moment.Line, recoveries []Recovery
 		if delivery := r.Line.Arrival(); delivery >= 0 {
 			r.Line = slices.Concat(r.Line[:delivery], steady(p, r.Line[delivery:]))
 		}
-		points := r.unusual(leastOf(starts), maps.Clone(usual))
+		points := r.unusual(leastOf(starts), maps.Clone(usual), units.Habitual(p.Habits))
 		// The probe shows a job that a queue's recovery has lost only if the work is still undone.
 		undone := p.Source.Jobs && r.Point <= endOfWork(p, p.One.Steps())+1
 		course := fmt.Sprint(r.Line.Arrival() >= 0, undone) // tells two kinds of recovery apart
@@ -164,7 +165,7 @@ func leastOf(starts []moment.Line) map[string]int {
 var temporary = regexp.MustCompile(`^/(tmp|var/tmp|run|dev/shm)/|__pycache__/`)
 
 // unusual returns the positions of the writes that exceed the usual counts. It uses up the counts.
-func (r Recovery) unusual(atStart, perMessage map[string]int) (points []int) {
+func (r Recovery) unusual(atStart, perMessage map[string]int, habitual func(moment.Moment) bool) (points []int) {
 	seen, journaled := 0, false
 	open := map[string]bool{} // by connection: whether the transaction has made an unusual write
 	for i, m := range r.Line {
@@ -182,11 +183,19 @@ func (r Recovery) unusual(atStart, perMessage map[string]int) (points []int) {
 		if m.Provisional || rollback || scratch {
 			continue
 		}
-		if usual[m.Aim()]--; endsUnusualUnit(m, usual[m.Aim()] < 0, open) {
+		if !idles(m, habitual) {
+			usual[m.Aim()]--
+		}
+		if endsUnusualUnit(m, usual[m.Aim()] < 0 && !idles(m, habitual), open) {
 			points = append(points, i)
 		}
 	}
 	return points
+}
+
+// idles reports whether a request does nothing for a recovery, like a refused duplicate or a heartbeat.
+func idles(m moment.Moment, habitual func(moment.Moment) bool) bool {
+	return m.Unchanged || habitual(m) && m.About == nil && m.Fetched == nil && (!m.Opaque || m.Encrypted > 0)
 }
 
 // endsUnusualUnit lets a commit stand for the writes of its transaction.

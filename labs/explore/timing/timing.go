@@ -117,6 +117,8 @@ const (
 	// heartbeatPaces is the silence that exposes a heartbeat, in intervals between two messages. A
 	// slow sender can keep step with a heartbeat.
 	heartbeatPaces = 2
+	// habitPeriods is how long an idle program is watched, in periods of the awaited timer.
+	habitPeriods = 2
 	// PollsAfter separates a query of a background worker from the end of a message's work.
 	PollsAfter = 300 * time.Millisecond
 )
@@ -238,9 +240,9 @@ const (
 
 // How far the search goes.
 const (
-	// MostUnits bounds the crashes of the search without --all.
-	MostUnits = 64
-	// MostPoints bounds the errors, and the kills of a worker, that are tried without --all.
+	// MostUnits bounds the crashes of the search, and the errors of each kind, without --all.
+	MostUnits = 128
+	// MostPoints bounds the errors of --fail-writes, and the kills of a worker, that are tried without --all.
 	MostPoints = 32
 	// MostOccasional bounds the points around work that only some messages cause.
 	MostOccasional = 16

@@ -186,3 +186,11 @@ func LockstepOf(p *history.Profile, sending time.Duration, starting bool) Lockst
 func RetryPause(attempts int) time.Duration {
 	return min(longestRetry, firstRetry*time.Duration(attempts*attempts))
 }
+
+// IdleWatch bounds the wait for the polls of an idle program. The delay of its work shows their period.
+func IdleWatch(p *history.Profile) time.Duration {
+	return min(longSettle, habitPeriods*withMargin(max(leastSettle, p.Lag)))
+}
+
+// TimerWatch bounds the wait for a timer that has fired in an instance of a given age.
+func TimerWatch(age time.Duration) time.Duration { return min(longSettle, habitPeriods*age) }

@@ -33,7 +33,7 @@ func editOf(op operation.Operation) (e edit, edits bool) {
 		return redisEdit(op)
 	case operation.MongoDB:
 		return mongoEdit(op)
-	case operation.HTTP:
+	case operation.HTTP, operation.HTTP2:
 		method, _, _ := strings.Cut(op.Text, " ")
 		e = edit{name: op.Text, shape: moment.General(op.Text), selector: op.Text + " " + all}
 		e.cutOff = method == "DELETE" && timeValue().MatchString(e.selector)

@@ -1,0 +1,105 @@
+package ledger
+
+import (
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/operation"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+)
+
+// exchange is the latest request of a connection.
+type exchange struct {
+	moment.Moment
+	about []string // the messages that the request's unit has mentioned, in requests and in answers
+	sent  int      // how many messages the test had sent before the request
+}
+
+// describe decodes a change, and finds the messages that it mentions.
+func (r *Records) describe(m moment.Moment, data []byte, by *Instance) (moment.Moment, []operation.Operation) {
+	d := &by.desk
+	m.Rest = !m.HTTP() && d.requests[m.Target] != nil
+	m, ops := d.namer.Describe(m, data)
+	if m.Log = m.Log && !r.Matters(m.Target); m.Log && m.Verb == moment.Send {
+		return m, ops // an export comes by a timer, and must not look like late work
+	}
+	m.Numbers = r.numbersOf(m, data, ops)
+	m.Log = m.Log && r.Matcher.Find([]byte(m.Target)) == nil // the mere existence of such a file may mark a message
+	if m.About = m.Numbers; m.Verb != moment.Send {
+		return m, ops
+	}
+	if latest := d.exchanges[m.Connection]; latest.Unit == m.Unit {
+		m.About = union(latest.about, m.Numbers)
+	}
+	d.exchanges[m.Connection] = exchange{Moment: m, about: m.About, sent: len(r.messages)}
+	return m, ops
+}
+
+// numbersOf also searches what the data hides: binary parameters, compressed bodies, and the earlier lines of a mail.
+func (r *Records) numbersOf(m moment.Moment, data []byte, ops []operation.Operation) []string {
+	text := slices.Clip(data)
+	for _, op := range ops {
+		for _, arg := range op.Args {
+			text = append(append(text, ' '), arg...)
+		}
+	}
+	numbers := r.mentioned(text, m.Target)
+	if numbers == nil && m.Operation != "" && ops[0].Protocol != operation.PostgreSQL {
+		return r.Matcher.FindEncoded(text)
+	}
+	return numbers
+}
+
+func union(a, b []string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
+}
+
+// Reading notes that the program reads a file. It takes no lock, because the tracer waits for it.
+func (w Watcher) Reading(path string) { w.ledger.records.read.Store(path, true) }
+
+// Matters reports whether a probe reads a file or a server, or the program reads that file. A log that the
+// program reads may be its list of finished messages.
+func (r *Records) Matters(target string) bool {
+	_, read := r.read.Load(target)
+	return read || r.config.Probed(target)
+}
+
+// Answered is called by the tracer before the program gets data from a server.
+func (w Watcher) Answered(m moment.Moment, data []byte) {
+	w.ledger.With(func(r *Records) { r.answer(m, data, w.by(r)) })
+}
+
+// answer adds what an answer shows to its request, and returns the answer in a form that can be searched.
+func (r *Records) answer(m moment.Moment, data []byte, by *Instance) []byte {
+	a, asked := by.desk.namer.Answer(m, data), by.desk.exchanges[m.Connection]
+	data = slices.Concat(data, []byte{0}, a.Plain)
+	numbers := r.Matcher.Find(data)
+	if asked.Unit == 0 || numbers == nil && !a.Unchanged {
+		return data
+	}
+	asked.about = union(asked.about, numbers)
+	by.desk.exchanges[m.Connection] = asked
+	if request := r.Current.latestOf(asked.Unit, by); request != nil {
+		request.Fetched, request.Unchanged = union(request.Fetched, numbers), request.Unchanged || a.Unchanged
+	}
+	return data
+}
+
+// latestOf returns the latest moment of a unit, or nil.
+func (t *Trial) latestOf(unit int, by *Instance) *moment.Moment {
+	for _, line := range []moment.Line{t.Recovery, t.Line} {
+		for i := len(line) - 1; i >= max(0, len(line)-timing.MostJobSteps); i-- {
+			if line[i].Unit == unit && line[i].Instance == by.ID {
+				return &line[i]
+			}
+		}
+	}
+	return nil
+}
+
+// owns reports whether a moment is known to work on a message of the latest attempt.
+func (t *Trial) owns(m moment.Moment) bool {
+	return slices.ContainsFunc(t.Messages[t.Fed:], func(o *Message) bool {
+		return slices.Contains(m.About, o.Number)
+	})
+}
