@@ -41,6 +41,7 @@ func (n *Namer) Describe(m Moment, data []byte) (Moment, []operation.Operation) 
 		m.Encrypted = len(data)
 	}
 	s := n.sessionOf(m)
+	m.Rest = m.Rest || s.request != "" && s.Incomplete() && !m.HTTP()
 	if !s.InTransaction() && !m.Rest {
 		n.units++
 		s.unit, s.changes = n.units, nil

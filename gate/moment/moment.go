@@ -76,6 +76,10 @@ type Moment struct {
 	Unconfirmed bool   `json:"unconfirmed,omitempty"`
 	Connection  string `json:"-"` // of a push or a request
 	Datagram    bool   `json:"-"` // the request uses UDP
+	// Completes is the HTTP request that this data completes.
+	Completes Request `json:"-"`
+	// With lists the destinations of the publishes that an ack commits in the same transaction.
+	With []string `json:"with,omitempty"`
 	// Late is set if the program has acknowledged the message that this moment works on.
 	Late     bool      `json:"late,omitempty"`
 	Time     time.Time `json:"time,omitzero"`

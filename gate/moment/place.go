@@ -72,7 +72,7 @@ func matcher(pattern string) func(Moment) bool {
 	re := regexp.MustCompile(`(?is)^` + strings.ReplaceAll(quoted, `\*`, ".*"))
 	matches := func(m Moment) bool { return re.MatchString(m.Name()) || re.MatchString(General(m.Text)) }
 	return func(m Moment) bool {
-		return !m.Arrives() && (m.Operation != "" && m.Aim() == pattern || matches(m) || m.Plain != nil && matches(*m.Plain))
+		return !m.Arrives() && (m.operates() && m.Aim() == pattern || matches(m) || m.Plain != nil && matches(*m.Plain))
 	}
 }
 
@@ -101,10 +101,16 @@ func (m Moment) Pattern() string {
 // Aim is Pattern, but names an operation where there is one. The text of a prepared statement says little, and
 // the commit of a payment reads like that of an idle poll.
 func (m Moment) Aim() string {
-	if emptyPoll := m.Unchanged && m.About == nil && m.Commits(); m.Operation == "" || emptyPoll {
+	if !m.operates() {
 		return m.Pattern()
 	}
 	return "[" + General(m.Operation) + "]"
+}
+
+// operates reports whether a moment is known by its operation. The commit of an empty poll is not.
+func (m Moment) operates() bool {
+	emptyPoll := m.Unchanged && m.About == nil && m.Commits()
+	return m.Operation != "" && !emptyPoll
 }
 
 // Count returns the place of line[i] for a given pattern and starting point.

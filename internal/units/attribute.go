@@ -61,7 +61,7 @@ func (a *attribution) background(unit moment.Line) bool {
 // emptyPoll tells a poll from a handler's query, for a unit that has changed nothing.
 func (a *attribution) emptyPoll(unit moment.Line) bool {
 	fetches := slices.ContainsFunc(unit, func(m moment.Moment) bool { return m.Fetched != nil })
-	unusual := slices.ContainsFunc(unit, func(m moment.Moment) bool { return !m.Upkeep && !m.Late && !a.habitual(m) })
+	unusual := slices.ContainsFunc(unit, func(m moment.Moment) bool { return !m.Upkeep && !m.Late && !m.Commits() && !a.habitual(m) })
 	return !fetches && !unusual
 }
 

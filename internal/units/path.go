@@ -46,6 +46,8 @@ func stepOf(unit moment.Line) Step {
 		}
 	}
 	switch s.Text = cmp.Or(strings.Join(names, ", "), name(m)); {
+	case m.With != nil:
+		s.Kind, s.Text = "transaction", "publish "+strings.Join(m.With, ", publish ")+", ack"
 	case !m.Works(), m.Verb == moment.Publish, m.Verb == moment.Push:
 		s.Kind, s.Text = m.Verb, m.Target
 	case m.Verb != moment.Send:

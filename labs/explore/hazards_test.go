@@ -51,6 +51,14 @@ var hazardPrograms = map[string]hazardProgram{
 			}
 		})
 	}},
+	"marks-in-its-log": {fault.Crash, redone, nil, func(c consumer) {
+		c.once(func(id string) {
+			if !strings.Contains(read("app.log"), id) {
+				appendLine("ledger", id)
+				appendLine("app.log", "stored "+id)
+			}
+		})
+	}},
 	"acks-at-sigint": {fault.Shutdown, ackedAtStop, func(sc *labs.Scenario) { sc.Test.StopSignal = "int" }, func(c consumer) {
 		stopping, stop := signal.NotifyContext(context.Background(), syscall.SIGINT)
 		defer stop()

@@ -15,14 +15,21 @@ import (
 type idler struct {
 	*shared
 	line    moment.Line     // of all watches
-	awaited map[string]bool // the kinds for which a long watch has waited
+	awaited map[string]bool // the kinds for which a watch has waited
 }
 
 // learnPolls watches the idle program if anonymous units have followed the end of a message. The program must have
 // come to rest after the lines of the profile.
 func (d *idler) learnPolls(ctx context.Context) {
-	late := slices.DeleteFunc(units.Anonymous(d.profile.One), func(m moment.Moment) bool { return !m.Late })
-	d.watch(ctx, late, timing.IdleWatch(d.profile))
+	polls := units.Anonymous(d.profile.One)
+	for _, m := range d.profile.One {
+		if m.Fetched != nil && m.About == nil { // the same request finds nothing at other times
+			m.Unchanged = true
+			polls = append(polls, m)
+		}
+	}
+	polls = slices.DeleteFunc(polls, func(m moment.Moment) bool { return !m.Late || d.awaited[units.Kind(m)] })
+	d.watch(ctx, polls, timing.IdleWatch(d.profile))
 }
 
 // learnTimers is learnPolls for the anonymous units of a line that not every message has. They come from a slow
@@ -33,9 +40,6 @@ func (d *idler) learnTimers(ctx context.Context, l moment.Line) {
 		kind := units.Kind(m)
 		return d.awaited[kind] || m.Reads || m.Unchanged || m.Encrypted > 0 || inOne[kind] > 0 && inBatch[kind] >= timing.Several
 	})
-	for _, m := range irregular {
-		d.awaited[units.Kind(m)] = true
-	}
 	age := ledger.Read(d.ledger, func(r *ledger.Records) time.Duration { return d.since(r.Latest().Started) })
 	d.watch(ctx, irregular, timing.TimerWatch(age))
 }
@@ -43,6 +47,9 @@ func (d *idler) learnTimers(ctx context.Context, l moment.Line) {
 // watch waits until some moments have turned out to be habits.
 func (d *idler) watch(ctx context.Context, doubts moment.Line, limit time.Duration) {
 	p, doubts := d.profile, d.withoutState(doubts)
+	for _, m := range doubts {
+		d.awaited[units.Kind(m)] = true
+	}
 	seen := ledger.Read(d.ledger, func(r *ledger.Records) int { return len(r.Current.Line) })
 	p.Habits = units.Habits(d.withoutState(d.line))
 	doubts = slices.DeleteFunc(doubts, units.Habitual(p.Habits))

@@ -96,8 +96,9 @@ func (in *injector) inject(ctx context.Context, f plan.Fault, p Progress) (*atte
 // prepare stops the running instance if that instance does not suit a fault.
 func (in *injector) prepare(ctx context.Context, f plan.Fault) error {
 	kind := f.Halt.Kind()
-	// The relay is in the program's way only for the hazard that needs it.
-	if in.supervisor.relay = nil; kind.Hazard == fault.Errors {
+	// The relay is in the program's way only for the hazard that needs it. The instance after an outage meets
+	// that hazard next.
+	if in.supervisor.relay = nil; kind.Hazard == fault.Errors || kind == fault.OutageKill {
 		in.supervisor.relay = plan.Servers(in.profile)
 	}
 	unsuited := ledger.Read(in.ledger, func(r *ledger.Records) bool {

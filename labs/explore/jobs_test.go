@@ -52,6 +52,8 @@ func newWorkerTest(t *testing.T, name string, env ...string) *Test {
 	switch name {
 	case "worker-pops-an-id", "worker-moves-an-id":
 		sc.Send = fmt.Sprintf(`redis-cli -p %s EVAL %s 0 '{"id": "order-{n}"}'`, port, storeJob)
+	case "worker-pops-a-key", "worker-leases-a-key": // the number is only in a file
+		sc.Send = fmt.Sprintf(`printf order-{n} >%s/$$ && redis-cli -p %s RPUSH jobs '{"id": "%[1]s/'$$'"}'`, t.TempDir(), port)
 	case "worker-with-expiring-rows":
 		sc.Test.Probe = "redis://" + address + ": KEYS done:*"
 	case "worker-works-in-the-queue":

@@ -204,6 +204,7 @@ func (p *profiler) observeAgain(ctx context.Context) error {
 	}
 	if err == nil && !p.course.Stuck {
 		p.idler.learnTimers(ctx, slices.Concat(p.profile.One, p.profile.Many))
+		p.idler.learnPolls(ctx)
 	}
 	p.idler.attribute()
 	return err

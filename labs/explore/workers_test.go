@@ -108,6 +108,14 @@ var workers = map[string]worker{
 	"worker-moves-an-id": {only: "while fetching", run: func(q jobQueue) {
 		q.eachID(func() string { return q.LMove(q.ctx, "ids", "working", "LEFT", "LEFT").Val() })
 	}},
+	"worker-pops-a-key": {only: "before", cause: lost("never-returned"), run: func(q jobQueue) {
+		for {
+			store(read(idOf(must(q.BLPop(q.ctx, 0, "jobs").Result())[1])))
+		}
+	}},
+	"worker-leases-a-key": {only: "before", run: func(q jobQueue) {
+		q.each(q.acking(func(key string) error { return tryStore(read(key)) }))
+	}},
 	"worker-swallows-in-the-queue": {only: "error at", cause: lost("error-swallowed"), run: func(q jobQueue) {
 		q.each(q.acking(func(id string) error {
 			err := tryStore(id)

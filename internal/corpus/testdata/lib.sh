@@ -66,12 +66,12 @@ start_postgres() {
 }
 sql() { psql -XAtq -v ON_ERROR_STOP=1 "$PG" "$@"; }
 
-# start_production starts the servers around a service. In the end, audit.sql checks the business
+# start_production [tls] starts the servers around a service. In the end, audit.sql checks the business
 # rules without mqlab.
 start_production() {
   mkdir logs
   export OTLP=http://127.0.0.1:$OTLP_PORT
-  start_postgres
+  start_postgres "$@"
   start_sinks
   at_exit "sql -F ': ' -f audit.sql | sed 's/^/audit: /'"
 }

@@ -1,7 +1,9 @@
 package ledger
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/operation"
@@ -11,28 +13,53 @@ import (
 // exchange is the latest request of a connection.
 type exchange struct {
 	moment.Moment
-	about []string // the messages that the request's unit has mentioned, in requests and in answers
-	sent  int      // how many messages the test had sent before the request
+	head  moment.Request // of HTTP
+	about []string       // the messages that the request's unit has mentioned, in requests and in answers
+	sent  int            // how many messages the test had sent before the request
 }
 
 // describe decodes a change, and finds the messages that it mentions.
 func (r *Records) describe(m moment.Moment, data []byte, by *Instance) (moment.Moment, []operation.Operation) {
-	d := &by.desk
-	m.Rest = !m.HTTP() && d.requests[m.Target] != nil
-	m, ops := d.namer.Describe(m, data)
-	if m.Log = m.Log && !r.Matters(m.Target); m.Log && m.Verb == moment.Send {
-		return m, ops // an export comes by a timer, and must not look like late work
+	e := by.desk.exchangeOf(m)
+	m.Rest = !m.HTTP() && e.head.Left > 0
+	m, ops := by.desk.namer.Describe(m, data)
+	if m.HTTP() || m.Rest {
+		m.Completes = e.assemble(data, ops, r.config.Keys)
 	}
-	m.Numbers = r.numbersOf(m, data, ops)
-	m.Log = m.Log && r.Matcher.Find([]byte(m.Target)) == nil // the mere existence of such a file may mark a message
-	if m.About = m.Numbers; m.Verb != moment.Send {
-		return m, ops
+	// The mere existence of a file may mark the message in its name.
+	m.Log = m.Log && !r.Matters(m.Target) && r.Matcher.Find([]byte(m.Target)) == nil
+	if exports := m.Log && m.Verb == moment.Send; !exports { // an export comes by a timer, and must not look like late work
+		m.Numbers = r.numbersOf(m, data, ops)
 	}
-	if latest := d.exchanges[m.Connection]; latest.Unit == m.Unit {
-		m.About = union(latest.about, m.Numbers)
+	if m.About = m.Numbers; e.Unit == m.Unit {
+		m.About = union(e.about, m.Numbers)
 	}
-	d.exchanges[m.Connection] = exchange{Moment: m, about: m.About, sent: len(r.messages)}
+	e.Moment, e.about, e.sent = m, m.About, len(r.messages)
 	return m, ops
+}
+
+func (d *desk) exchangeOf(m moment.Moment) *exchange {
+	e := cmp.Or(d.exchanges[m.Target+m.Connection], new(exchange))
+	if m.Verb == moment.Send {
+		d.exchanges[m.Target+m.Connection] = e
+	}
+	return e
+}
+
+// assemble adds data to an HTTP request, and returns the request as soon as the decoder has finished with it.
+func (e *exchange) assemble(data []byte, ops []operation.Operation, keys moment.Keys) (whole moment.Request) {
+	if head, begins := keys.RequestOf(data); begins {
+		e.head = head
+	} else {
+		e.head.Left -= len(data)
+	}
+	for _, op := range ops {
+		e.head.Key = cmp.Or(e.head.Key, keys.In([]byte(strings.Join(op.Args, " "))))
+	}
+	if ops != nil {
+		whole, e.head.Line = e.head, ""
+	}
+	return whole
 }
 
 // numbersOf also searches what the data hides: binary parameters, compressed bodies, and the earlier lines of a mail.
@@ -71,14 +98,13 @@ func (w Watcher) Answered(m moment.Moment, data []byte) {
 
 // answer adds what an answer shows to its request, and returns the answer in a form that can be searched.
 func (r *Records) answer(m moment.Moment, data []byte, by *Instance) []byte {
-	a, asked := by.desk.namer.Answer(m, data), by.desk.exchanges[m.Connection]
+	a, asked := by.desk.namer.Answer(m, data), by.desk.exchangeOf(m)
 	data = slices.Concat(data, []byte{0}, a.Plain)
 	numbers := r.Matcher.Find(data)
 	if asked.Unit == 0 || numbers == nil && !a.Unchanged {
 		return data
 	}
 	asked.about = union(asked.about, numbers)
-	by.desk.exchanges[m.Connection] = asked
 	if request := r.Current.latestOf(asked.Unit, by); request != nil {
 		request.Fetched, request.Unchanged = union(request.Fetched, numbers), request.Unchanged || a.Unchanged
 	}

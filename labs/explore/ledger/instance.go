@@ -79,7 +79,7 @@ func (r *Records) Latest() *Instance {
 func (r *Records) Started(i *Instance) {
 	i.ID, i.Started, i.Skewed = len(r.Instances)+1, r.config.Clock.Now(), r.Clocks.Skewed
 	i.desk.seen, i.desk.atWork = map[string]bool{}, map[string]bool{}
-	i.desk.exchanges = map[string]exchange{}
+	i.desk.exchanges = map[string]*exchange{}
 	r.Instances = append(r.Instances, i)
 	if t := r.Current; t.Struck() && t.Timeline.Restart == 0 {
 		t.Timeline.Restart = i.ID

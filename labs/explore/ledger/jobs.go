@@ -83,9 +83,7 @@ func (r *Records) ofWorker(m moment.Moment, data []byte, by *Instance) (_ moment
 	}
 	if q.Requests++; m.Verb == moment.Send && m.Target == q.Server {
 		m = d.inTransaction(r.toServerOfQueue(m, data, d))
-		if poll = r.toQueue(m, data, by); m.Chore && (m.HTTP() || m.Rest) {
-			d.assemble(m, data, nil)
-		}
+		poll = r.toQueue(m, data, by)
 	}
 	for _, n := range m.Numbers {
 		r.messages[n].trace.touched = r.config.Clock.Now()

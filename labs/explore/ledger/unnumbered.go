@@ -34,7 +34,7 @@ func (r *Records) FollowUnnumbered() bool {
 
 // jobsIn returns the jobs that an answer delivers.
 func (r *Records) jobsIn(m moment.Moment, data []byte, by *Instance) []string {
-	q, u, asked := &r.Queue, &r.Queue.unnumbered, by.desk.exchanges[m.Connection]
+	q, u, asked := &r.Queue, &r.Queue.unnumbered, by.desk.exchangeOf(m)
 	a := units.Answer{Server: m.Target, Request: asked.ToQueue(nil).Name(), Size: len(data), Waiting: asked.sent == 0}
 	switch data = r.answer(m, data, by); {
 	case u.fetch.Brings(a):

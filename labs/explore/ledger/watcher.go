@@ -135,6 +135,9 @@ func (w Watcher) Acknowledged(
 	numbers := w.about(ds...)
 	events, publishes := w.publishes(sent)
 	ack := moment.Moment{Verb: moment.Ack, Numbers: numbers}
+	for _, p := range publishes {
+		ack.With = union(ack.With, []string{p.Target})
+	}
 	if len(ds) > 0 {
 		ack.Within = ds[0].From
 	}
@@ -256,7 +259,7 @@ func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
 	w.keepStep(ctx, m)
 	w.pass(ctx, m, func(r *Records, by *Instance) error { //nolint:errcheck // a killed thread does not continue
 		r.worked(m, by, changed)
-		r.changed(m, data, by)
+		r.changed(m, by)
 		return nil
 	})
 }

@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -15,21 +14,15 @@ import (
 // desk follows which messages an instance works on. Many writes, such as a COMMIT, name no message.
 type desk struct {
 	namer     moment.Namer
-	exchanges map[string]exchange // by connection
-	hand      []*Message          // delivered to the instance and not settled by it
-	delivered time.Time           // when the latest message came
-	focus     []*Message          // mentioned last
-	pending   []*Message          // in the open transaction
-	last      string              // the latest change or ack
-	requests  map[string]*request // HTTP requests whose bodies are still to come, by server
-	resting   bool                // a worker has had no job since it came to rest
-	atWork    map[string]bool     // the connections to a job queue whose transactions have mentioned a job
-	seen      map[string]bool     // a worker's changes since its start or its latest delivery
-}
-
-type request struct {
-	moment.Request
-	numbers []string
+	exchanges map[string]*exchange // by connection
+	hand      []*Message           // delivered to the instance and not settled by it
+	delivered time.Time            // when the latest message came
+	focus     []*Message           // mentioned last
+	pending   []*Message           // in the open transaction
+	last      string               // the latest change or ack
+	resting   bool                 // a worker has had no job since it came to rest
+	atWork    map[string]bool      // the connections to a job queue whose transactions have mentioned a job
+	seen      map[string]bool      // a worker's changes since its start or its latest delivery
 }
 
 // trace is the state behind a message's history.Work.
@@ -83,7 +76,7 @@ func (r *Records) subjects(m moment.Moment, by *Instance) (found []*Message) {
 }
 
 // changed notes what a write means for its messages.
-func (r *Records) changed(m moment.Moment, data []byte, by *Instance) {
+func (r *Records) changed(m moment.Moment, by *Instance) {
 	d, t := &by.desk, r.Current
 	subjects := r.subjects(m, by)
 	if m.Numbers != nil {
@@ -95,7 +88,7 @@ func (r *Records) changed(m moment.Moment, data []byte, by *Instance) {
 	if by.Subscriptions == 0 && len(by.Startup) < timing.LongestLine {
 		by.Startup = append(by.Startup, m)
 	}
-	r.noteEffects(m, data, by)
+	r.noteEffects(m)
 	t.Overlapped, t.changer = t.Overlapped || overlaps(t.changer, by), by
 	for _, o := range subjects {
 		o.Work.Raced, o.trace.changer = o.Work.Raced || overlaps(o.trace.changer, by), by
@@ -181,16 +174,15 @@ func EffectOf(m moment.Moment) Effect {
 }
 
 // noteEffects adds a write to the messages that it mentions. An HTTP request counts when it is complete.
-func (r *Records) noteEffects(m moment.Moment, data []byte, by *Instance) {
+func (r *Records) noteEffects(m moment.Moment) {
 	numbers := m.Numbers
 	if m.HTTP() || m.Rest {
-		whole := by.desk.assemble(m, data, r.config.Keys)
-		if whole == nil {
+		if m.Completes.Line == "" {
 			return
 		}
-		m.Text, m.Rest, numbers = whole.Line, false, whole.numbers
+		m.Text, m.Rest, numbers = m.Completes.Line, false, m.About
 		for _, n := range numbers {
-			r.messages[n].posted(m.Target, whole.Request)
+			r.messages[n].posted(m.Target, m.Completes)
 		}
 	}
 	for _, n := range numbers {
@@ -213,26 +205,6 @@ func (r *Records) noteEffects(m moment.Moment, data []byte, by *Instance) {
 			t.effects[effect] = true
 		}
 	}
-}
-
-// assemble adds data to an HTTP request, and returns the request if it is complete.
-func (d *desk) assemble(m moment.Moment, data []byte, keys moment.Keys) *request {
-	req := d.requests[m.Target]
-	if head, begins := keys.RequestOf(data); begins || req == nil {
-		req = &request{Request: head}
-	} else {
-		req.Left, req.Key = req.Left-len(data), cmp.Or(req.Key, keys.In(data))
-	}
-	req.numbers = union(req.numbers, m.Numbers)
-	if req.Left <= 0 {
-		delete(d.requests, m.Target)
-		return req
-	}
-	if d.requests == nil {
-		d.requests = map[string]*request{}
-	}
-	d.requests[m.Target] = req
-	return nil
 }
 
 func (m *Message) posted(server string, req moment.Request) {

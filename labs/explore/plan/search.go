@@ -117,7 +117,8 @@ func counted(l moment.Line, kind *fault.Kind) (steps moment.Line) {
 
 // Limit bounds the faults of a further search.
 func Limit(c history.Choice, faults []Fault) (kept []Fault, skipped int) {
-	return limit(c, faults, timing.MostOfAKind)
+	wanted := slices.DeleteFunc(slices.Clone(faults), func(f Fault) bool { return !f.Wanted(c) })
+	return limit(c, wanted, timing.MostOfAKind)
 }
 
 func limit[T any](c history.Choice, points []T, most int) (kept []T, skipped int) {

@@ -94,7 +94,7 @@ func around(m moment.Moment, first, last, messages int) (faults []Fault) {
 		halt.Anew = true
 		f := labs.Injection{Messages: messages, Halt: halt}
 		appendStep(&f, "rare work, before ", line, nth-1)
-		faults = append(faults, Fault{Injection: f})
+		faults = append(faults, Fault{Injection: f, Spare: nth >= first+timing.FewAlike-1 && nth < last})
 	}
 	after := faults[len(faults)-1]
 	after.Name, after.Formerly = "", ""

@@ -1,11 +1,13 @@
 # A Go service on Kafka and PostgreSQL.
 prepare: |
   need stock
-  start_production
   export STOCK=$TOOLS/stock
   CREATED='{"event_id":"created-order-{n}","type":"created","order_id":"order-{n}","sku":"mug","qty":1}'
   MOVED="$PG: SELECT order_id FROM movements"
-  stock() { kafka --topic orders --group stock --create stock-events --create orders.dlq "$@" -- "${START:-$STOCK}"; }
+  stock() {
+    start_production "${LINK:-}"
+    kafka --topic orders --group stock --create stock-events --create orders.dlq "$@" -- "${START:-$STOCK}"
+  }
   created() { stock --message "$CREATED" --key 'order-{n}' --probe "$MOVED WHERE kind = 'reserved'" "$@"; }
   then_cancelled() { created --next "${CREATED//created/cancelled}"; }
   cycle() {
@@ -32,11 +34,19 @@ cases:
   stock-right-late-second-kill:
     why: The right service. mqlab must start it again after a second kill at the very end of a fault.
     truth: {verdict: SAFE}
-    run: ln -s "$STOCK" stock; mqlab run late-second-kill.yaml --broker "$BROKER"
+    run: start_production; ln -s "$STOCK" stock; mqlab run late-second-kill.yaml --broker "$BROKER"
   stock-any-error-is-duplicate:
     why: Any error of the first INSERT is taken for a duplicate key, and the offset is committed.
     truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed}
     run: BUG=any-error-is-duplicate created
+  stock-right-tls:
+    why: The right service, with TLS to PostgreSQL.
+    truth: {verdict: SAFE}
+    run: LINK=tls created
+  stock-any-error-is-duplicate-tls:
+    why: The swallowed error, with TLS to PostgreSQL.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed}
+    run: LINK=tls BUG=any-error-is-duplicate created
   stock-lost-update:
     why: Two replicas read the same stock and write it back. Every order has its row, but the counter misses a unit.
     truth: {verdict: NOT SAFE, hazard: instances, cause: overwritten}

@@ -253,7 +253,7 @@ func main() {
 		return
 	}
 	slog.SetDefault(slog.New(slog.NewJSONHandler(must(os.OpenFile("logs/stock.json", os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)), nil)))
-	db = must(pgxpool.New(ctx, os.Getenv("PG")+"?sslmode=disable&pool_max_conns=5"))
+	db = must(pgxpool.New(ctx, os.Getenv("PG")+"?sslmode=prefer&pool_max_conns=5"))
 	must(0, pgx.BeginFunc(ctx, db, migrate))
 	if len(os.Args) > 2 {
 		for _, e := range events(os.Args[2:]) {

@@ -1,0 +1,88 @@
+package units
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/moment"
+)
+
+func request(name string, thread int) moment.Moment {
+	return moment.Moment{Verb: moment.Send, Target: "db", Operation: name, Thread: thread}
+}
+
+func TestWorkOrBackground(t *testing.T) {
+	work, beat, claim, call := request("INSERT INTO paid", 1), request("UPDATE workers", 2), request("UPDATE jobs", 2), request("SELECT run", 2)
+	work.Own, work.About, call.Opaque = true, []string{"7"}, true
+	empty, earlier, position, flush := claim, work, request("UPDATE offsets", 1), request("UPDATE totals", 2)
+	empty.Unchanged, earlier.Own, earlier.About = true, false, []string{"6"}
+	laterPosition, hiddenByTrigger := position, work
+	laterPosition.Time, hiddenByTrigger.Unchanged = work.Time.Add(time.Second), true
+	habits := Habits(moment.Line{beat, empty, call, position, flush, beat, call, position})
+	for name, c := range map[string]struct {
+		moments    moment.Line
+		background bool
+	}{
+		"a heartbeat":                             {moment.Line{beat}, true},
+		"an empty poll":                           {moment.Line{empty}, true},
+		"the work for an earlier message":         {moment.Line{earlier}, true},
+		"a function that is polled a second time": {moment.Line{call, call}, true},
+		"a habit long after the work":             {moment.Line{laterPosition}, true},
+		"a poll that changes rows":                {moment.Line{claim}, false},
+		"a polled function":                       {moment.Line{call}, false},
+		"a habit that follows the work at once":   {moment.Line{position}, false},
+		"a change that came once while idle":      {moment.Line{flush}, false},
+		"an insert that reports no row":           {moment.Line{hiddenByTrigger}, false},
+	} {
+		if l := Attribute(append(moment.Line{work}, c.moments...), habits); l[len(l)-1].Background != c.background || l[0].Background {
+			t.Errorf("%s: want background = %v", name, c.background)
+		}
+	}
+}
+
+func TestPathInWords(t *testing.T) {
+	in := func(name string) moment.Moment {
+		return moment.Moment{Verb: moment.Send, Operation: name, Unit: 1, InTransaction: true, Undoable: true}
+	}
+	line, log := moment.Moment{Verb: "write", Target: "out/7.csv", Numbers: []string{"7"}}, moment.Moment{Verb: "write", Target: "app.log", Log: true}
+	one := moment.Line{
+		{Verb: moment.Delivery}, in("INSERT INTO paid"), log, in("UPDATE stock SET n"),
+		{Verb: moment.Send, Operation: "COMMIT of UPDATE stock SET n", Unit: 1}, {Verb: moment.Ack}, line, line,
+	}
+	noise := Noise(one, func(string) bool { return false })
+	got := strings.Join(Lines(Path(one), Background(moment.Line{request("SELECT FROM outbox", 1)}, noise, one)), "\n")
+	const want = `  1  transaction  INSERT paid, UPDATE stock
+  2  ack
+  3  file         write out/{n}.csv (2 times) (later)
+background: a poll of outbox, app.log`
+	if got != want {
+		t.Errorf("the path is\n%s", got)
+	}
+}
+
+func TestFetchIsThePollThatHasGrown(t *testing.T) {
+	empty, job := Answer{Server: "redis", Request: "BRPOP", Size: 5}, Answer{Server: "redis", Request: "BRPOP", Size: 90}
+	beat, row := Answer{Server: "redis", Request: "INCR", Size: 200}, Answer{Server: "db", Request: "SELECT", Size: 900}
+	if fetch := Fetch([]Answer{beat, empty, job, row}, []Answer{empty, beat}); !fetch.Brings(job) || fetch.Brings(empty) || fetch.Brings(beat) {
+		t.Errorf("the fetch is %+v", fetch)
+	}
+	if fetch := Fetch([]Answer{beat, empty, row}, []Answer{empty, beat}); fetch != (Answer{}) {
+		t.Errorf("without a job, the fetch is %+v", fetch)
+	}
+}
+
+func TestJobIsKnownByItsOwnTokens(t *testing.T) {
+	var jobs Jobs
+	jobs.Add("a", []byte("$40\r\n"+`{"retry": 25, "row": 1, "at": 1000}`))
+	jobs.Add("b", []byte("$40\r\n"+`{"retry": 25, "row": 2, "at": 1001}`))
+	for data, want := range map[string][]string{
+		`{"retry": 25, "row": 2, "at": 1001, "failed": 1060}`: {"b"},
+		"$2\r\n" + `{"retry": 25, "row": 3, "at": 1001}`:      nil,
+	} {
+		if got := jobs.Find([]byte(data)); !slices.Equal(got, want) {
+			t.Errorf("%q is taken for %q", data, got)
+		}
+	}
+}
