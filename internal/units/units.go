@@ -81,3 +81,18 @@ func writes(m moment.Moment) bool { return m.Works() && !m.Reads && !m.Log && !m
 
 // mentions reports whether a request or its answer has the number of any message.
 func mentions(m moment.Moment) bool { return m.Numbers != nil || m.About != nil || m.Fetched != nil }
+
+// Without returns a line without the units that mention some messages and no others.
+func Without(l moment.Line, numbers []string) moment.Line {
+	var kept []int
+	for _, unit := range Group(l) {
+		var about []string
+		for _, m := range pick(l, unit) {
+			about = slices.Concat(about, m.About, m.Fetched)
+		}
+		if about == nil || slices.ContainsFunc(about, func(n string) bool { return !slices.Contains(numbers, n) }) {
+			kept = append(kept, unit...)
+		}
+	}
+	return pick(l, slices.Sorted(slices.Values(kept)))
+}

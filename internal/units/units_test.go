@@ -86,3 +86,10 @@ func TestJobIsKnownByItsOwnTokens(t *testing.T) {
 		}
 	}
 }
+
+func TestWithoutDropsWholeUnits(t *testing.T) {
+	l := moment.Line{{Unit: 1}, {Unit: 2}, {Unit: 1, About: []string{"8"}}, {Unit: 3, About: []string{"7", "8"}}}
+	if got := Without(l, []string{"8"}); len(got) != 2 || got[0].Unit != 2 || got[1].Unit != 3 {
+		t.Errorf("the line is %+v", got)
+	}
+}

@@ -176,10 +176,14 @@ func (x *explorer) recoveries() (starts []moment.Line, all []plan.Recovery) {
 			if t.Point == 0 || next == 0 || !x.injector.prober.work().Done([]*ledger.Trial{t}) {
 				continue
 			}
+			var followUps []string
+			for _, m := range t.Messages[t.Fed+1:] {
+				followUps = append(followUps, m.Number)
+			}
 			foreign := func(m moment.Moment) bool { return m.Instance != next }
 			all = append(all, plan.Recovery{
 				Fault:    plan.Fault{Injection: t.Fault, WarmUp: t.Fault.Halt.Nth > 1 || t.Fault.Halt.Size > 0},
-				Line:     slices.DeleteFunc(slices.Clone(t.Recovery), foreign),
+				Line:     slices.DeleteFunc(units.Without(t.Recovery, followUps), foreign),
 				Point:    t.Point,
 				Starting: len(r.Instances[next-1].Startup),
 			})

@@ -47,12 +47,18 @@ func MentionsOutbox(one moment.Line) bool {
 // and has left out a statement or a commit that every message of the baseline run got. struck is
 // the line up to the moment before which the kill came.
 func HalfDone(one, struck, recovery moment.Line) bool {
+	name := func(m moment.Moment) string {
+		if m.SQL && m.Title != "" { // the text of a prepared statement is noise
+			return m.Aim()
+		}
+		return m.Name()
+	}
 	owed := map[string]int{}
 	for _, m := range one.Steps() {
-		statement := m.Verb == moment.Send && m.Numbers != nil
+		statement := m.Verb == moment.Send && m.Numbers != nil && !m.Background
 		commit := m.Verb == "write" && m.Text == "COMMIT"
 		if statement || commit {
-			owed[m.Name()]++
+			owed[name(m)]++
 		}
 	}
 	done := struck[:len(struck)-1]
@@ -60,7 +66,7 @@ func HalfDone(one, struck, recovery moment.Line) bool {
 		return false
 	}
 	for _, m := range slices.Concat(done, recovery) {
-		owed[m.Name()]--
+		owed[name(m)]--
 	}
 	return slices.ContainsFunc(slices.Collect(maps.Values(owed)), func(n int) bool { return n > 0 })
 }

@@ -195,7 +195,7 @@ func (r Recovery) unusual(atStart, perMessage map[string]int, habitual func(mome
 
 // idles reports whether a request does nothing for a recovery, like a refused duplicate or a heartbeat.
 func idles(m moment.Moment, habitual func(moment.Moment) bool) bool {
-	return m.Unchanged || habitual(m) && m.About == nil && m.Fetched == nil && (!m.Opaque || m.Encrypted > 0)
+	return m.Unchanged || m.Rest || habitual(m) && m.About == nil && m.Fetched == nil && (!m.Opaque || m.Encrypted > 0)
 }
 
 // endsUnusualUnit lets a commit stand for the writes of its transaction.
