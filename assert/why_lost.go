@@ -178,10 +178,13 @@ func (v *view) firstMissing(m *history.Message, otherwise string) string {
 	for _, p := range m.Published {
 		got[p.Names[0]]++
 	}
-	for _, usual := range v.own[0][:min(1, len(v.own[0]))] {
-		for _, p := range usual.Published {
-			if got[p.Names[0]]--; got[p.Names[0]] < 0 && v.Profile.Events[p.Names[0]] > 0 {
-				return p.Names[0]
+	for _, to := range m.Looped {
+		got[to]++
+	}
+	for _, step := range v.Profile.One {
+		if to := moment.General(step.Target); step.Verb == moment.Publish && step.Own && v.Profile.Events[to] > 0 {
+			if got[to]--; got[to] < 0 {
+				return to
 			}
 		}
 	}

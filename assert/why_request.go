@@ -53,7 +53,7 @@ func (v *view) whyRowless(m *history.Message) (c *cause, detail string) {
 	missing, _ := v.Profile.Events.Check(m)
 	switch {
 	case !source.OnlyRequests && missing != "": // the row may be the work of the event's consumer
-		return v.whyEventless(m, missing)
+		return v.whyEventless(m, v.firstMissing(m, missing))
 	case !source.OnlyRequests && !rows:
 		return v.whyLost(m)
 	case events && (m.Optional || !rows) && v.usesHalves():

@@ -18,6 +18,7 @@ type Message struct {
 	// Overshot is set if a commit beyond the delivered messages has skipped the message.
 	Overshot  bool          `json:"overshot,omitempty"`
 	Published []Publication `json:"published,omitempty"` // without the copies that have come back
+	Looped    []string      `json:"looped,omitempty"`    // the destinations of those copies
 	Unsent    []Publication `json:"unsent,omitempty"`    // the publications that the broker has not kept
 	Place     Place         `json:"place,omitzero"`
 

@@ -176,6 +176,7 @@ func (m *Message) cameBack(d *wire.Delivery, fromTested bool) {
 	switch {
 	case found < 0:
 	case fromTested:
+		m.Looped = append(slices.Clip(m.Looped[:min(len(m.Looped), timing.MostWork)]), m.Published[found].Names[0])
 		m.unpublish(found)
 	case m.Published[found].To == d.From:
 		m.Published[found].Read = true

@@ -35,3 +35,12 @@ func TestLockstepAwaitsNoDeliveryBeyondThePrefetch(t *testing.T) {
 		}
 	}
 }
+
+func TestRolledBackStatementIsNotTheLastWrite(t *testing.T) {
+	d := desk{pending: []*Message{{Message: history.Message{Number: "7"}}}}
+	d.done(moment.Moment{Verb: moment.Send, Text: "COMMIT"}, true)
+	d.done(moment.Moment{Verb: moment.Send, Text: "UPDATE account", Undoable: true}, true)
+	if w := d.pending[0].Work; d.last != "COMMIT" || w.Change() != history.AsCommit {
+		t.Errorf("the last write is %q, and the message has %+v", d.last, w)
+	}
+}

@@ -113,9 +113,9 @@ func (r *Records) changed(m moment.Moment, by *Instance) {
 
 func overlaps(earlier, by *Instance) bool { return earlier != nil && earlier != by && !earlier.Ended() }
 
-// done notes a change as the latest change of the pending messages.
+// done notes a change as the latest lasting change of the pending messages.
 func (d *desk) done(m moment.Moment, beforeTheStrike bool) {
-	if m.Rest {
+	if m.Rest || m.Undoable {
 		return
 	}
 	if d.last = m.Label(); beforeTheStrike {
