@@ -109,7 +109,7 @@ type Moment struct {
 	Nth    int    `json:"nth,omitempty" jsonschema:"which of the matching moments; default 1"`
 	Since  string `json:"since,omitempty" jsonschema:"count from the first moment that matches this text"`
 	Own    bool   `json:"own,omitempty" jsonschema:"count only publishes and transactions that have mentioned one of the fault's messages"`
-	Within string `json:"within,omitempty" jsonschema:"count only statements that follow these changes in their transaction (- for none), acks for this queue, or encrypted requests that follow one of this size"`
+	Within string `json:"within,omitempty" jsonschema:"count only statements that follow these changes in their transaction ('INSERT INTO a; DELETE FROM b', or - for none), acks for this queue, or encrypted requests that follow one of this size ('87 bytes')"`
 	Size   int    `json:"size,omitempty" jsonschema:"count only encrypted requests of this size, in bytes"`
 }
 

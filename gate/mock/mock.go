@@ -4,6 +4,7 @@ package mock
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -66,6 +67,9 @@ var schemePrefix = regexp.MustCompile(`^(http|smtp)s?://`)
 // scheme is http, https, smtp or smtps.
 func Parse(text string) (Service, error) {
 	address, file, hasFile := strings.Cut(text, "=")
+	if strings.Contains(address, "@") { // the error must not show a password
+		return Service{}, errors.New("leave the login out of the address; the mock accepts any user and password")
+	}
 	address = strings.ToLower(strings.TrimSpace(address))
 	prefix := schemePrefix.FindString(address)
 	address = strings.TrimSuffix(address[len(prefix):], "/")

@@ -2,6 +2,8 @@ package moment
 
 import (
 	"bytes"
+	"cmp"
+	"hash/crc32"
 	"slices"
 	"strconv"
 	"strings"
@@ -41,29 +43,39 @@ func (n *Namer) Describe(m Moment, data []byte) (Moment, []operation.Operation) 
 		m.Encrypted = len(data)
 	}
 	s := n.sessionOf(m)
-	m.Rest = m.Rest || s.request != "" && s.Incomplete() && !m.HTTP()
-	if !s.InTransaction() && !m.Rest {
-		n.units++
-		s.unit, s.changes = n.units, nil
-	}
+	m = n.begin(s, m)
 	ops := s.Write(data)
-	if m.HTTP() {
-		s.request = m.Text
-	}
 	switch {
 	case s.request != "" && m.Encrypted == 0:
 		if m.Log = telemetryRequest().MatchString(s.request); m.Rest {
 			m.Title = "the body of " + s.request
 		}
-		m.Opaque = strings.HasPrefix(s.request, "POST ")
+		m.Opaque = !strings.HasPrefix(s.request, "GET ")
 	case m.Datagram:
 		m.Log = m.Log || statsD().Match(data)
 	case len(data) > 0 && !s.Incomplete() || ops != nil: // otherwise the request is in doubt
 		if m = m.with(ops); m.Operation == "" && m.Title == "" {
 			m.Title = printable(n.redis(data))
 		}
+		if strings.EqualFold(m.Text, "MULTI") {
+			m.Title = cmp.Or(m.Title, pipeline(data))
+		}
 	}
 	return s.place(m), ops
+}
+
+// begin starts a new unit, unless a moment continues a transaction or an HTTP request.
+func (n *Namer) begin(s *session, m Moment) Moment {
+	if m.HTTP() {
+		s.request = m.Text
+	} else if s.request != "" && s.Incomplete() {
+		m.Rest = true
+	}
+	if !s.InTransaction() && !m.Rest {
+		n.units++
+		s.unit, s.changes = n.units, nil
+	}
+	return m
 }
 
 // place completes a request with its position in its unit.
@@ -104,7 +116,9 @@ func (m Moment) with(ops []operation.Operation) Moment {
 	m.InTransaction = !m.Reads && !slices.ContainsFunc(ops, func(o operation.Operation) bool { return o.Writes() && !o.InTransaction })
 	m.Opaque, m.Log = slices.ContainsFunc(ops, opaque), m.Log || main.Protocol == operation.HTTP2 && telemetryRequest().MatchString(main.Text)
 	m.Unchanged, m.Continues = main.Unchanged && !slices.ContainsFunc(ops, changes), main.Continues
-	m.SQL = main.Protocol == operation.PostgreSQL || main.Protocol == operation.MySQL
+	if m.SQL = main.Protocol == operation.PostgreSQL || main.Protocol == operation.MySQL; m.SQL {
+		m.Code = crc32.ChecksumIEEE([]byte(General(strings.Join(strings.Fields(main.Code()), ""))))
+	}
 	m.Undoable = m.InTransaction && (main.Protocol == operation.PostgreSQL || main.Protocol == operation.Redis)
 	if m.Operation = printable(main.Name); !m.shows(main) {
 		m.Title = m.Operation

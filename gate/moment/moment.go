@@ -49,6 +49,8 @@ type Moment struct {
 	// Opaque marks a change whose request does not show what it does, such as the call of a stored function.
 	Opaque bool `json:"opaque,omitempty"`
 	SQL    bool `json:"sql,omitempty"`
+	// Code is a checksum of the SQL without its values.
+	Code uint32 `json:"-"`
 	// Continues marks data under TLS or of an unknown protocol that follows other data before any answer.
 	Continues bool `json:"continues,omitempty"`
 	// Unchanged is set if the server has reported no changed row, for this request or for the transaction that it commits.
@@ -64,7 +66,8 @@ type Moment struct {
 	Fetched []string `json:"-"`
 	// Own is set if About has one of the messages with which the line has begun.
 	Own bool `json:"own,omitempty"`
-	// These three are set only in the lines of a profile.
+	// These four are set only in the lines of a profile.
+	Handler    int  `json:"-"`                    // counts the deliveries and requests so far
 	Background bool `json:"background,omitempty"` // the unit is no work for the line's messages
 	Polled     bool `json:"polled,omitempty"`     // the idle program makes this request too
 	Relayed    bool `json:"relayed,omitempty"`    // the relay of an outbox does this
@@ -172,7 +175,7 @@ func (m Moment) String() string {
 
 // Titled returns the description, followed by the title in brackets.
 func (m Moment) Titled() string {
-	if m.Title == "" {
+	if m.Title == "" || m.Title == m.Text {
 		return m.String()
 	}
 	return m.String() + " [" + m.Title + "]"

@@ -2,13 +2,9 @@ package units
 
 import (
 	"slices"
-	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
 )
-
-// atOnce bounds the pause between two steps of the same piece of code.
-const atOnce = 100 * time.Millisecond
 
 // Attribute returns a line in which the units of the background are marked. habits is the result of Habits.
 //
@@ -35,7 +31,6 @@ type attribution struct {
 	habitual func(moment.Moment) bool
 	own      map[string]bool // the kinds that are known to work on the line's messages
 	sampled  map[string]bool // the habits that have counted as work since the latest certain work
-	latest   moment.Moment   // the end of that work
 }
 
 func (a *attribution) background(unit moment.Line) bool {
@@ -52,7 +47,6 @@ func (a *attribution) background(unit moment.Line) bool {
 		return !a.inDoubt(unit)
 	}
 	if has(writes) {
-		a.latest = last
 		clear(a.sampled)
 	}
 	return false
@@ -65,14 +59,12 @@ func (a *attribution) emptyPoll(unit moment.Line) bool {
 	return !fetches && !unusual
 }
 
-// inDoubt reports whether a change that the idle program makes too may still be work this time. A stored function
-// may have found something to do, and a worker may save its position after each fetch.
+// inDoubt reports whether a change that the idle program makes too may still be work this time. A timer may move
+// whatever it finds on a server, without naming it. The first such change after each piece of work counts.
 func (a *attribution) inDoubt(unit moment.Line) bool {
-	first, kind := unit[0], Kind(unit[len(unit)-1])
-	sameCode := first.Thread == a.latest.Thread || first.Connection != "" && first.Connection == a.latest.Connection
-	follows := sameCode && first.Time.Sub(a.latest.Time) < atOnce
-	opaque := slices.ContainsFunc(unit, func(m moment.Moment) bool { return m.Opaque })
-	if a.sampled[kind] || !follows && !opaque {
+	kind := Kind(unit[len(unit)-1])
+	changesServer := func(m moment.Moment) bool { return m.Verb == moment.Send && (m.Opaque || !m.HTTP()) }
+	if a.sampled[kind] || !slices.ContainsFunc(unit, changesServer) {
 		return false
 	}
 	a.sampled[kind] = true

@@ -13,6 +13,9 @@ import (
 func Order(l moment.Line) moment.Line {
 	l = slices.Clone(l)
 	rank, found := handlers(l), false
+	for i := range l {
+		l[i].Handler = rank[i] / 2
+	}
 	for _, unit := range Group(l) {
 		relay := relayOf(l, unit)
 		if relay == nil {

@@ -44,13 +44,16 @@ func Kind(m moment.Moment) string {
 	switch {
 	case m.Encrypted > 0:
 		return fmt.Sprint(m.Target, " ", m.Encrypted)
+	case m.Verb == moment.Send && m.Operation == "": // all Redis scripts and pipelines begin alike
+		return m.Target + " " + m.Aim() + moment.General(m.Title)
 	case m.Verb == moment.Send || m.Commits():
 		return m.Target + " " + m.Aim()
 	}
 	return m.Object()
 }
 
-// Kinds is Kind for each moment of a line, but it also tells the same statement in different transactions apart.
+// Kinds is Kind for each moment of a line, but it also tells statements with the same name apart, by their code and
+// by their transactions.
 func Kinds(l moment.Line) []string {
 	kinds := make([]string, len(l))
 	for _, unit := range Group(l) {
@@ -61,7 +64,7 @@ func Kinds(l moment.Line) []string {
 			}
 		}
 		for _, i := range unit {
-			kinds[i] = Kind(l[i]) + fmt.Sprint(changes)
+			kinds[i] = Kind(l[i]) + fmt.Sprint(changes, l[i].Code)
 		}
 	}
 	return kinds

@@ -4,35 +4,35 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
 )
 
-func request(name string, thread int) moment.Moment {
-	return moment.Moment{Verb: moment.Send, Target: "db", Operation: name, Thread: thread}
+func request(name string) moment.Moment {
+	return moment.Moment{Verb: moment.Send, Target: "db", Operation: name}
 }
 
 func TestWorkOrBackground(t *testing.T) {
-	work, beat, claim, call := request("INSERT INTO paid", 1), request("UPDATE workers", 2), request("UPDATE jobs", 2), request("SELECT run", 2)
+	work, beat, claim, call := request("INSERT INTO paid"), request("UPDATE workers"), request("UPDATE jobs"), request("SELECT run")
 	work.Own, work.About, call.Opaque = true, []string{"7"}, true
-	empty, earlier, position, flush := claim, work, request("UPDATE offsets", 1), request("UPDATE totals", 2)
+	alive := moment.Moment{Verb: "write", Target: "alive"}
+	empty, earlier, flush := claim, work, request("UPDATE totals")
 	empty.Unchanged, earlier.Own, earlier.About = true, false, []string{"6"}
-	laterPosition, hiddenByTrigger := position, work
-	laterPosition.Time, hiddenByTrigger.Unchanged = work.Time.Add(time.Second), true
-	habits := Habits(moment.Line{beat, empty, call, position, flush, beat, call, position})
+	hiddenByTrigger := work
+	hiddenByTrigger.Unchanged = true
+	habits := Habits(moment.Line{beat, empty, call, alive, flush, beat, call, alive})
 	for name, c := range map[string]struct {
 		moments    moment.Line
 		background bool
 	}{
-		"a heartbeat":                             {moment.Line{beat}, true},
+		"a liveness file":                         {moment.Line{alive}, true},
 		"an empty poll":                           {moment.Line{empty}, true},
 		"the work for an earlier message":         {moment.Line{earlier}, true},
 		"a function that is polled a second time": {moment.Line{call, call}, true},
-		"a habit long after the work":             {moment.Line{laterPosition}, true},
+		"the second round of a timer":             {moment.Line{beat, beat}, true},
 		"a poll that changes rows":                {moment.Line{claim}, false},
 		"a polled function":                       {moment.Line{call}, false},
-		"a habit that follows the work at once":   {moment.Line{position}, false},
+		"a timer that changes a server":           {moment.Line{beat}, false},
 		"a change that came once while idle":      {moment.Line{flush}, false},
 		"an insert that reports no row":           {moment.Line{hiddenByTrigger}, false},
 	} {
@@ -52,7 +52,7 @@ func TestPathInWords(t *testing.T) {
 		{Verb: moment.Send, Operation: "COMMIT of UPDATE stock SET n", Unit: 1}, {Verb: moment.Ack}, line, line,
 	}
 	noise := Noise(one, func(string) bool { return false })
-	got := strings.Join(Lines(Path(one), Background(moment.Line{request("SELECT FROM outbox", 1)}, noise, one)), "\n")
+	got := strings.Join(Lines(Path(one), Background(moment.Line{request("SELECT FROM outbox")}, noise, one)), "\n")
 	const want = `  1  transaction  INSERT paid, UPDATE stock
   2  ack
   3  file         write out/{n}.csv (2 times) (later)

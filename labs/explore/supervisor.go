@@ -111,7 +111,7 @@ func (s *supervisor) plannedGrace() time.Duration {
 // finish waits for the end of an instance, and kills the instance after the grace period.
 func (s *supervisor) finish(ctx context.Context, i *ledger.Instance, grace time.Duration) {
 	if !timing.Until(ctx, s.clock, grace, i.Ended) {
-		s.profile.Process.Stubborn = true
+		s.profile.Process.Stubborn = s.profile.Process.Stubborn || ctx.Err() == nil
 		i.Process.Kill()
 	}
 	<-i.Process.Done()

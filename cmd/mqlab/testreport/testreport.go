@@ -136,7 +136,8 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 		Notes:       t.Notes(),
 		Guesses:     guesses(&h.Profile),
 	}
-	if p := &h.Profile; !t.BaselineFailed() && p.Traced() {
+	unfinished := h.Course.Interrupted && h.Course.Stage == history.Baseline
+	if p := &h.Profile; !t.BaselineFailed() && !unfinished && p.Traced() {
 		d.Test.Units, d.Test.Background = units.Path(p.One), units.Background(p.Habits, p.Noise, slices.Concat(p.One, p.Many))
 	}
 	for _, p := range h.Path {

@@ -82,12 +82,17 @@ func union(a, b []string) []string {
 }
 
 // Reading notes that the program reads a file. It takes no lock, because the tracer waits for it.
-func (w Watcher) Reading(path string) { w.ledger.records.read.Store(path, true) }
+func (w Watcher) Reading(path string) {
+	if _, known := w.ledger.records.read.Swap(path, true); !known {
+		w.ledger.records.read.Store(moment.General(path), true)
+	}
+}
 
 // Matters reports whether a probe reads a file or a server, or the program reads that file. A log that the
-// program reads may be its list of finished messages.
+// program reads may be its list of finished messages. Numbers in the name do not count, because RocksDB reads
+// 000017.log and then writes 000018.log.
 func (r *Records) Matters(target string) bool {
-	_, read := r.read.Load(target)
+	_, read := r.read.Load(moment.General(target))
 	return read || r.config.Probed(target)
 }
 

@@ -14,7 +14,7 @@ import (
 // Errors returns the faults in which a write or a request fails.
 func Errors(p *history.Profile, c history.Choice) (faults []Fault, skipped int) {
 	steps := counted(ownWork(p), fault.FailWrite)
-	points, skipped := limit(c, fallible(p), timing.MostUnits)
+	points, skipped := limit(c, withRepeats(steps, fallible(p)), timing.MostUnits)
 	if faults = atEach(c, failing(fault.FailWrite, 0), steps, points); c.FailWrites {
 		all, more := AtWrites(p, c, fault.FailWrite)
 		faults = slices.DeleteFunc(faults, func(f Fault) bool {
@@ -88,6 +88,7 @@ func errorAmidSix(p *history.Profile, write moment.Moment) Fault {
 // decisive returns the distinct requests after which a server has changed its state for good.
 func decisive(requests moment.Line) (points []int) {
 	points = distinct(requests, func(m moment.Moment) bool { return m.Changes() && !m.InTransaction })
+	points = withRepeats(requests, points)
 	slices.Reverse(points) // a limit keeps the later requests
 	return points
 }

@@ -68,13 +68,10 @@ func amid(p *history.Profile) labs.Strike {
 	}
 	i := (len(steps) - 1) / 2
 	for j, m := range slices.Backward(steps[:i+1]) { // the number of acks may depend on a timer
-		if m.Works() && !m.Upkeep && !m.Log && (m.Operation == "" || m.Own) {
+		if m.Works() {
 			i = j
 			break
 		}
-	}
-	if m := steps[i]; m.Own && m.Operation != "" {
-		return before(moment.Place{Pattern: m.Aim(), Own: true}.Count(steps, i))
 	}
 	return before(moment.Place{Pattern: steps[i].Verb}.Count(steps, i))
 }

@@ -47,6 +47,22 @@ func distinct(steps moment.Line, wanted func(moment.Moment) bool) (points []int)
 	return points
 }
 
+// withRepeats adds the first few repetitions of some changes within the same handler. A debit and a credit may use
+// the same statement, and handle its error differently.
+func withRepeats(steps moment.Line, points []int) []int {
+	all, kinds := slices.Clone(points), units.Kinds(steps)
+	for _, first := range points {
+		for i, left := first+1, timing.FewAlike-1; i < len(steps) && left > 0; i++ {
+			m := steps[i]
+			named := m.Verb == moment.Send && m.Encrypted == 0 || m.Own && m.Text != ""
+			if named && kinds[i] == kinds[first] && m.Handler == steps[first].Handler && m.Changes() && !m.Relayed {
+				all, left = append(all, i), left-1
+			}
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(all)))
+}
+
 // equivalents returns the names of the faults that earlier releases have planned in place of a fault at step i:
 // those in the same unit, and those between that unit and the previous one.
 func equivalents(in labs.Injection, steps moment.Line, i int) (names []string) {

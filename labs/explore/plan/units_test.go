@@ -137,3 +137,9 @@ func TestUnitWithoutACrashIsNamed(t *testing.T) {
 		t.Errorf("the untried units are %q, and then %q", all, got)
 	}
 }
+
+func TestStatementsWithTheSameNameEachGetAnError(t *testing.T) {
+	const debit, credit = "INSERT INTO book VALUES (7)", "INSERT INTO book (id) VALUES (7)"
+	faults, _ := Errors(attributed(slices.Repeat([]string{debit}, 9), []string{credit}), history.Choice{})
+	expectNames(t, faults, "error at INSERT INTO book ", "VALUES (#)", "VALUES (#) (no. 2)", "VALUES (#) (no. 3)", "VALUES (#) (no. 4)", "(id) VALUES (#)")
+}

@@ -183,19 +183,21 @@ func (r Recovery) unusual(atStart, perMessage map[string]int, habitual func(mome
 		if m.Provisional || rollback || scratch {
 			continue
 		}
-		if !idles(m, habitual) {
-			usual[m.Aim()]--
-		}
-		if endsUnusualUnit(m, usual[m.Aim()] < 0 && !idles(m, habitual), open) {
+		if endsUnusualUnit(m, exceeds(m, usual, habitual), open) {
 			points = append(points, i)
 		}
 	}
 	return points
 }
 
-// idles reports whether a request does nothing for a recovery, like a refused duplicate or a heartbeat.
-func idles(m moment.Moment, habitual func(moment.Moment) bool) bool {
-	return m.Unchanged || m.Rest || habitual(m) && m.About == nil && m.Fetched == nil && (!m.Opaque || m.Encrypted > 0)
+// exceeds takes a write from the usual counts, and reports whether none was left. A refused duplicate and a heartbeat
+// do nothing for a recovery, and do not count.
+func exceeds(m moment.Moment, usual map[string]int, habitual func(moment.Moment) bool) bool {
+	if m.Unchanged || m.Rest || habitual(m) && m.About == nil && m.Fetched == nil && (!m.Opaque || m.Encrypted > 0) {
+		return false
+	}
+	usual[m.Aim()]--
+	return usual[m.Aim()] < 0
 }
 
 // endsUnusualUnit lets a commit stand for the writes of its transaction.
