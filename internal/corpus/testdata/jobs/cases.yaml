@@ -13,8 +13,8 @@ cases:
       need node
       on_redis --send 'node bull.js order-{n}' --probe 'file: ledger.txt' -- node bull.js
   job-carries-row-id:
-    why: The job holds only the key of a row, as in Rails or Django. It is moved, done idempotently, and then removed.
-    truth: {verdict: SAFE}
+    why: The job holds only the key of a row, as in Rails or Django. It is moved, done idempotently, and then removed. A second send makes a second row.
+    truth: {verdict: SAFE, conditions: [resend]}
     run: |
       on_redis --send 'python row_id.py order-{n}' --probe 'shop.db: SELECT name FROM orders WHERE shipped' -- python row_id.py
   nats-ack-last:
