@@ -40,4 +40,5 @@ cases:
   torn-cursor-crash-loop:
     why: A crash between the truncation and the write leaves an empty cursor, of which every later start dies.
     truth: {verdict: NOT SAFE, hazard: crash, cause: crash-loop}
-    run: echo '"0"' >cursor; on_stream --instances 1 -- python torn_cursor.py
+    # A SIGTERM may fall into the same gap by chance, and no fault follows a stuck program.
+    run: echo '"0"' >cursor; on_stream --instances 1 --skip shutdown -- python torn_cursor.py
