@@ -81,7 +81,8 @@ func Known(name string, o evidence.Outcome) string {
 // ReadKnown reads a file with a line "OUTCOME: FAULT" for each known failure.
 func ReadKnown(f source.File) (known []string, err error) {
 	wrong := source.Mistakes{File: f}
-	for i, line := range strings.Split(strings.TrimPrefix(f.Text, "\ufeff"), "\n") {
+	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(f.Text, "\ufeff"))
+	for i, line := range strings.Split(text, "\n") {
 		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
 			continue
 		}

@@ -19,3 +19,15 @@ func TestReadKnown(t *testing.T) {
 		t.Errorf("an accepted stuck program: %v", err)
 	}
 }
+
+func TestAcceptFileWithAnyLineEnds(t *testing.T) {
+	for _, end := range []string{"\n", "\r\n", "\r"} {
+		known, err := ReadKnown(source.File{Text: "# known" + end + "lost: on delivery" + end})
+		if err != nil || len(known) != 1 {
+			t.Errorf("with %q, the file has %q: %v", end, known, err)
+		}
+		if _, err := ReadKnown(source.File{Text: "# known" + end + "gone" + end}); err == nil || err.Error() == "" {
+			t.Errorf("with %q, a wrong line passes", end)
+		}
+	}
+}
