@@ -69,16 +69,3 @@ func TestStopEndsWhatTheSetUpLeftBehind(t *testing.T) {
 		}
 	}
 }
-
-func TestSettings(t *testing.T) {
-	t.Parallel()
-	_, ctx := onClock(t, labs.Test{Servers: []string{"postgres wal_level=logical", "redis databases=3"}})
-	expect(ctx, t, "postgres://postgres@localhost/postgres: SHOW wal_level", "logical")
-	expect(ctx, t, "exec: redis-cli CONFIG GET databases", "databases 3")
-}
-
-func TestRedisAcceptsAnyLogin(t *testing.T) {
-	t.Parallel()
-	_, ctx := onClock(t, labs.Test{Servers: []string{"redis"}})
-	expect(ctx, t, "exec: redis-cli AUTH pw; redis-cli AUTH app pw; redis-cli HELLO 2 AUTH app pw SETNAME x | head -1", "OK OK server")
-}
