@@ -210,5 +210,5 @@ func endsUnusualUnit(m moment.Moment, unusual bool, open map[string]bool) bool {
 	if delete(open, m.Connection); inside && m.Commits() {
 		return earlier
 	}
-	return unusual
+	return unusual || earlier // Redis commits with EXEC
 }
