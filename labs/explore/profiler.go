@@ -42,6 +42,7 @@ func (p *profiler) baseline(ctx context.Context) error {
 	var err error
 	if p.profile.Source.Jobs {
 		err = p.meetQueue(ctx, w)
+		p.warnOfUsersQueue()
 		w.Missing = w.Complete // the first job has shown how long a job takes
 	}
 	if err == nil && p.trial.Stall == nil {
@@ -102,10 +103,14 @@ func (p *profiler) meetQueue(ctx context.Context, w timing.Window) (err error) {
 		p.profile.Jobs.Unnumbered = true
 		return p.meetQueue(ctx, w)
 	}
+	return nil
+}
+
+// warnOfUsersQueue warns if the worker takes its jobs from a server that mqlab has not started.
+func (p *profiler) warnOfUsersQueue() {
 	if queue := p.profile.Jobs.Server; queue != "" && !p.waiter.skipper.fence.Serves(queue) {
 		p.progress(Progress{Phase: UsersQueue, Name: queue})
 	}
-	return nil
 }
 
 var errRequest = errors.New("a request has failed without any fault")
