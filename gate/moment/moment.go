@@ -30,7 +30,7 @@ type Moment struct {
 	Verb   string `json:"verb"`
 	Target string `json:"target,omitempty"` // a file, a server, or the destination of a published message
 	Text   string `json:"text,omitempty"`   // the readable beginning of the written data
-	// Title names a request better than Text does; see Namer. Patterns and plans ignore the title.
+	// Title names a request better than Text does; see Namer. Patterns ignore the title.
 	Title string `json:"title,omitempty"`
 	// Operation names an SQL statement, a MongoDB command or a mail in a way that holds for every message.
 	Operation string   `json:"operation,omitempty"`

@@ -1,5 +1,5 @@
 // Package units finds the work of a message among everything else that a program does. A unit is whatever takes
-// effect as a whole, and it belongs either to a message or to the background. All functions are pure.
+// effect as a whole, and it belongs either to a message or to the background. It does no I/O.
 package units
 
 import (
