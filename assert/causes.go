@@ -436,3 +436,34 @@ var (
 	// unfetched needs a clock that has outlasted every lease, because a leased job may block the next.
 	unfetched = hangs.with("the worker runs, but has not fetched a waiting job within %s", "")
 )
+
+// The causes that only the state of the stores shows.
+var (
+	totalRepeated = &cause{
+		word:    "total-repeated",
+		outcome: evidence.Duplicated,
+		reason:  "%s",
+		advice:  "change the total only if the duplicate check has passed, and in the same transaction",
+	}
+	totalMissed = &cause{
+		word:    "total-missed",
+		outcome: evidence.Lost,
+		reason:  "%s",
+		advice:  "change the total in the same transaction as the rest of the work",
+	}
+	totalOverwritten = overwritten.with("%s", overwritten.advice)
+	partMissing      = effectMissed.with("%s", "make all changes for a message in one transaction, or finish the rest when it comes again")
+	leftOver         = &cause{
+		word:    "left-over",
+		outcome: evidence.Duplicated,
+		reason:  "%s",
+		advice:  "make that change in the same transaction as the work",
+	}
+	invariantBroken = &cause{
+		word:    "invariant",
+		outcome: evidence.Duplicated,
+		reason:  "%s",
+		advice:  "check the rule under a lock in the transaction that makes the change, or let a constraint enforce it",
+	}
+	maybeDue = waiting.with("not done yet, but %s", "")
+)

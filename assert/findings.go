@@ -41,9 +41,9 @@ func Findings(h *history.History) []evidence.Finding {
 	case c.Stage == history.Complete && !h.Setup.Replay:
 		adviseOnWorkers(h, findings)
 		requireUntried(h, findings)
-		findings = slices.Concat(findings, observations(views[0], findings), gaps(views[0]))
+		findings = slices.Concat(findings, observations(views[0], findings), gaps(views[0]), unread(h))
 	case c.Stage == history.Complete:
-		findings = append(findings, observations(views[0], findings)...)
+		findings = slices.Concat(findings, observations(views[0], findings), unread(h))
 	}
 	return findings
 }
@@ -100,7 +100,7 @@ func (v *view) finding(i int) evidence.Finding {
 		}
 		f.Messages = append(f.Messages, handled)
 	}
-	if f.Outcome == evidence.Once && f.Cause == "" {
+	if v.judgeShared(&f, t); f.Outcome == evidence.Once && f.Cause == "" {
 		f.Outcome, f.Reason = v.harmless(i)
 	} else if t.Unexcused != "" {
 		f.Reason += fmt.Sprintf("; this fault alone does no harm, and the message was still unfinished when %q struck", t.Unexcused)
@@ -147,13 +147,15 @@ func (v *view) blame(f *evidence.Finding, c *cause, detail, condition string) {
 	worse.Tolerated, worse.Probe, worse.Condition, worse.Warning = "", "", "", true
 	switch {
 	case c.word == CauseEventRepeated && (!v.Setup.CountsEvents() || v.listsEvents()):
+	case condition == "" && c == invariantBroken && v.tolerates(f.Fault, c.outcome) != "--accept":
+		worse.Warning = false // --allow covers a breach only as the result of a failure that it allows
 	case condition == "":
 		worse.Tolerated = v.tolerates(f.Fault, c.outcome)
 		worse.Warning = worse.Tolerated != ""
 	case c.outcome.Failed():
 		worse.Condition = condition
 	}
-	inProbe := c.word != eventLost.word && c.word != CauseEventRepeated
+	inProbe := c.word != eventLost.word && c.word != CauseEventRepeated && !v.readsState()
 	if inProbe && slices.Contains(history.Tolerable(), c.outcome) {
 		worse.Probe = v.name
 	}

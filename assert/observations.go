@@ -42,7 +42,7 @@ func (o *observer) add(h fault.Hazard, f evidence.Finding, c *cause, detail stri
 		return
 	}
 	condition := h.Condition()
-	if o.Setup.Choice.Insists(h) {
+	if o.Setup.Choice.Insists(h) || h == fault.Effects && o.Setup.ComparesState() {
 		condition = ""
 	}
 	f.Hazard, f.Outcome = string(h), evidence.Once
@@ -54,10 +54,12 @@ func (o *observer) add(h fault.Hazard, f evidence.Finding, c *cause, detail stri
 // effects looks at the work outside the probes, for the messages that a trial has left in order.
 func (o *observer) effects(trial int, judged evidence.Finding) {
 	name := o.Trials[trial].Fault.Name
+	var done []*history.Message
 	for _, m := range o.own[trial] {
 		if !slices.Contains(judged.With(evidence.Once), m.ID) || o.times[m.Number] == 0 {
 			continue
 		}
+		done = append(done, m)
 		about := func(observation string, outcome evidence.Outcome) evidence.Finding {
 			handled := evidence.Handled{ID: m.ID, Times: 1, Outcome: outcome}
 			return evidence.Finding{Fault: observation, ExposedBy: name, Messages: []evidence.Handled{handled}}
@@ -71,6 +73,7 @@ func (o *observer) effects(trial int, judged evidence.Finding) {
 				fmt.Sprintf("%s after the fault %q", repeat, name))
 		}
 	}
+	o.differences(trial, done)
 }
 
 // repeatedPost returns a POST or a mail that a server has carried out more often for a message than in the

@@ -48,7 +48,7 @@ func (v *view) doubtStall(s *history.Stall) string {
 	arrived := func(m *history.Message) bool { return arrivals(m) > 0 }
 	switch {
 	case s.SetAside != "":
-		return "the program has set all messages aside in " + s.SetAside + "; check --message and the program's errors"
+		return allAside(s.SetAside)
 	case v.Profile.Source.Jobs && v.Profile.Jobs.Server == "":
 		return unseenJob + "; check that --send and the worker use the same queue"
 	case c == hangs && !slices.ContainsFunc(v.own[0], arrived):
@@ -58,6 +58,14 @@ func (v *view) doubtStall(s *history.Stall) string {
 		c = forRequests(c)
 	}
 	return c.explain(detail)
+}
+
+func allAside(place string) string {
+	return "the program has set all messages aside in " + place + "; check --message and the program's errors"
+}
+
+func (v *view) parked(m *history.Message) bool {
+	return v.times[m.Number] == 0 && m.Place.Name != "" && !m.Place.Returns
 }
 
 // doubtCounts is doubt for a baseline run that has come to rest.
@@ -79,6 +87,8 @@ func (v *view) doubtCounts(source history.Traits) string {
 	case undelivered && source.Commits:
 		return "the program has passed over all messages in " + source.Name +
 			"; if it filters them, set its tag with --header"
+	case len(v.own[0]) > 0 && every(v.parked):
+		return allAside(v.own[0][0].Place.Name)
 	case unexplained && v.finding(0).Outcome == evidence.Lost:
 		return probe + " shows none of the messages"
 	case every(func(m *history.Message) bool { return v.times[m.Number] > arrivals(m) }):

@@ -19,7 +19,7 @@ func (v *view) fate(i int, m *history.Message) (c *cause, detail string) {
 	case v.Profile.Source.OnlyRequests:
 		c = forRequests(c)
 	}
-	return c, detail
+	return v.withState(i, m, c, detail)
 }
 
 func (v *view) fateInProbe(i int, m *history.Message) (c *cause, detail string) {
@@ -27,7 +27,7 @@ func (v *view) fateInProbe(i int, m *history.Message) (c *cause, detail string) 
 	switch {
 	case m.Trial != i && times == 0:
 		return erased, ""
-	case slices.Contains(v.repeated[i], m):
+	case slices.Contains(v.repeated[i], m) && (times > 1 || !v.readsState()):
 		return v.whyRedone(t, m, uncommitted)
 	case m.Trial != i, v.gone[m] && times == 0: // only one of the two trials is to blame
 		return nil, ""

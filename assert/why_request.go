@@ -25,7 +25,7 @@ func (v *view) traces(m *history.Message) (rows, events bool) {
 		shown, listsEvents := times[m.Number] > 0, v.Setup.Probes[i].Events
 		rows, events = rows || shown && !listsEvents, events || shown && listsEvents
 	}
-	return rows, events || v.Profile.Events.Any(m)
+	return rows || m.Begun && v.Setup.ComparesState(), events || v.Profile.Events.Any(m)
 }
 
 // due returns the messages of a trial that need their events.

@@ -3,6 +3,7 @@ package labs
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -13,8 +14,9 @@ type ProbeKind string
 const (
 	ProbeHTTP     ProbeKind = "http"
 	ProbeCommand  ProbeKind = "exec"
-	ProbeSent     ProbeKind = "sent" // the messages that the program has published
-	ProbeMock     ProbeKind = "mock" // the requests that the mocks have carried out
+	ProbeSent     ProbeKind = "sent"  // the messages that the program has published
+	ProbeState    ProbeKind = "state" // the messages whose footprint is in the program's stores
+	ProbeMock     ProbeKind = "mock"  // the requests that the mocks have carried out
 	ProbePostgres ProbeKind = "postgres"
 	ProbeSQLite   ProbeKind = "sqlite"
 	ProbeMySQL    ProbeKind = "mysql" // also MariaDB
@@ -52,7 +54,9 @@ type probeForm struct {
 func probeForms() []probeForm {
 	address := func(text string) (string, string, bool) { return text, "", true }
 	command := func(text string) (string, string, bool) { return strings.TrimPrefix(text, "exec:"), "", true }
-	word := func(text string) (string, string, bool) { return "", "", text == string(ProbeSent) }
+	word := func(text string) (string, string, bool) {
+		return "", "", text == string(ProbeSent) || text == string(ProbeState)
+	}
 	filter := func(text string) (string, string, bool) {
 		word, rest, _ := strings.Cut(text, ":")
 		return strings.TrimSpace(rest), "", word == string(ProbeMock)
@@ -62,6 +66,7 @@ func probeForms() []probeForm {
 		{kind: ProbeHTTP, prefixes: []string{"http://", "https://"}, split: address},
 		{kind: ProbeCommand, prefixes: []string{"exec:"}, split: command},
 		{kind: ProbeSent, prefixes: []string{string(ProbeSent)}, split: word},
+		{kind: ProbeState, prefixes: []string{string(ProbeState)}, split: word},
 		{kind: ProbeMock, prefixes: []string{string(ProbeMock)}, split: filter},
 		{kind: ProbeFile, prefixes: []string{"file:"}, split: splitPath},
 		{kind: ProbeDir, prefixes: []string{"dir:"}, split: splitPath},
@@ -166,4 +171,17 @@ func (c *checker) seed(text string) {
 func hasPassword(probe string) bool {
 	m := password().FindStringSubmatch(probe)
 	return m != nil && (m[1] == "" || variable.FindString(m[1]) != m[1])
+}
+
+func (c *checker) state(t *Test) {
+	for i, text := range t.Invariants {
+		at := fmt.Sprintf("$.test.invariants[%d]", i)
+		c.probe(at, text)
+		c.refuse(text == string(ProbeSent) || text == string(ProbeState), at, "an invariant needs a query that lists the violations")
+	}
+	for i, place := range t.Ignore {
+		c.refuse(strings.TrimSpace(place) == "", fmt.Sprintf("$.test.ignore[%d]", i), "ignore: expected TABLE or TABLE.COLUMN")
+	}
+	c.refuse(t.Ordered && t.Probe == string(ProbeState), "$.test.ordered", "ordered requires a probe that lists its rows in the order of handling")
+	c.refuse(slices.Contains(t.Events, string(ProbeState)), "$.test.events", "events: expected a probe that lists the events")
 }

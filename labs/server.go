@@ -55,7 +55,7 @@ func (c *checker) mocks(t *Test) {
 		_, err := mock.Parse(text)
 		c.refuse(err != nil, fmt.Sprintf("$.test.mocks[%d]", i), "mock: %v", err)
 	}
-	for _, text := range t.Probes() {
+	for _, text := range slices.Concat(t.Probes(), t.Invariants) {
 		p, _ := ParseProbe(text) // reported elsewhere
 		c.refuse(p.Kind == ProbeMock && t.Mocks == nil, "$.test.probe", "the probe %s requires a mock", ProbeMock)
 	}

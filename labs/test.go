@@ -21,9 +21,11 @@ type Test struct {
 	Image        string          `json:"image,omitempty" jsonschema:"instead of compose: the container image to test"`
 	Create       []string        `json:"create,omitempty" jsonschema:"further queues or topics that must exist before the program starts"`
 	Env          []string        `json:"env,omitempty" jsonschema:"variables for the program, each NAME=VALUE"`
-	Probe        string          `json:"probe" jsonschema:"where to look up which messages were handled, as in --probe"`
+	Probe        string          `json:"probe" jsonschema:"where to look up which messages were handled, as in --probe; state compares all stores"`
 	MoreProbes   []string        `json:"more-probes,omitempty" jsonschema:"further probes; each message must be once in each probe"`
 	Events       []string        `json:"events,omitempty" jsonschema:"probes that list the program's events; each message must be in each, and may be there twice"`
+	Invariants   []string        `json:"invariants,omitempty" jsonschema:"business rules, each a probe that must return no row once the program has settled"`
+	Ignore       []string        `json:"ignore,omitempty" jsonschema:"the places that may differ after a fault, each TABLE or TABLE.COLUMN; * matches any text"`
 	Request      string          `json:"request,omitempty" jsonschema:"calls the program, once for each message: a command whose exit code 0 means success, or METHOD URL with message as the body; {n} as in message"`
 	Retry        bool            `json:"retry,omitempty" jsonschema:"the caller repeats a request until the request succeeds"`
 	Outage       source.Duration `json:"outage,omitempty" jsonschema:"the longest time for which an outage keeps a server away; default 15s"`
@@ -31,7 +33,7 @@ type Test struct {
 	KeyNames     []string        `json:"idempotency-keys,omitempty" jsonschema:"the headers, parameters or JSON fields in which HTTP services take an idempotency key, besides the usual ones"`
 	Servers      []string        `json:"servers,omitempty" jsonschema:"servers that run during the test, each redis, postgres, nats, sqs or PORT: COMMAND"`
 	Reach        []string        `json:"reach,omitempty" jsonschema:"further servers that the worker of a job queue may use, each HOST:PORT or the path of a Unix socket"`
-	Wait         source.Duration `json:"wait,omitempty" jsonschema:"the longest wait for a lease; default 24h, or 2m in real time"`
+	Wait         source.Duration `json:"wait,omitempty" jsonschema:"how long the program gets to settle; default 10m, and for a missing job 24h, or 2m in real time"`
 	RealTime     bool            `json:"real-time,omitempty" jsonschema:"never skip time"`
 	Disposable   bool            `json:"disposable,omitempty" jsonschema:"the program's databases and files exist only for the test, so skipped time may destroy their data"`
 	Setup        string          `json:"setup,omitempty" jsonschema:"a command that runs once, when the servers are up"`
@@ -48,10 +50,21 @@ type Test struct {
 func (t *Test) Probes() []string { return slices.Concat([]string{t.Probe}, t.MoreProbes, t.Events) }
 
 // Ignores reports whether the data for an exchange, a queue, a topic, a file or a server may go missing.
-func (t *Test) Ignores(destination string) bool {
+func (t *Test) Ignores(destination string) bool { return matchesAny(t.IgnoreEvents, destination) }
+
+// Exempts reports whether a table, or TABLE.COLUMN, may differ after a fault. A column includes its fields, and a
+// folder includes its files.
+func (t *Test) Exempts(place string) bool {
+	return slices.ContainsFunc(t.Ignore, func(pattern string) bool {
+		pattern = strings.ToLower(strings.TrimSuffix(strings.TrimSpace(pattern), "/"))
+		return matchesAny([]string{pattern, pattern + ".*", pattern + "/*"}, strings.ToLower(place))
+	})
+}
+
+func matchesAny(patterns []string, destination string) bool {
 	// Only * is special, and it matches a slash too. Every such pattern is valid.
 	flat := strings.NewReplacer("/", "\x00", "[", `\[`, "?", `\?`, `\`, `\\`)
-	return slices.ContainsFunc(t.IgnoreEvents, func(pattern string) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		matches, _ := path.Match(flat.Replace(pattern), strings.ReplaceAll(destination, "/", "\x00"))
 		return matches
 	})
@@ -210,6 +223,7 @@ func (c *checker) test(t *Test) {
 	for i, text := range t.Events {
 		c.probe(fmt.Sprintf("$.test.events[%d]", i), text)
 	}
+	c.state(t)
 	for i, variable := range t.Env {
 		c.refuse(strings.Index(variable, "=") < 1,
 			fmt.Sprintf("$.test.env[%d]", i), "env: %q is not NAME=VALUE", variable)

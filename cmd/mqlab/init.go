@@ -29,7 +29,7 @@ func (a *app) initCommand() *cobra.Command {
 	var f testFlags
 	flags := f.flags()
 	c := &cobra.Command{Use: "init [FLAGS OF A TEST] [-- COMMAND...]", DisableFlagsInUseLine: true, Short: "write a first " + configFile,
-		Long:    "init saves the flags and the command of a `mqlab test` in " + configFile + ". Without arguments, init writes\nan example to edit. init learns missing flags as test does. An existing file is never changed.",
+		Long:    "init saves the flags and the command of a `mqlab test` in " + configFile + ". Without arguments, init writes\nan example to edit. init learns missing flags as test does, and proposes probes.\nAn existing file is never changed.",
 		Example: "  mqlab init\n  mqlab init --queue tasks --message 'task-{n}' --probe 'exec: cat done.txt' -- python3 consumer.py",
 	}
 	c.RunE = interruptible(func(ctx context.Context, command []string) error {
@@ -42,7 +42,7 @@ func (a *app) initCommand() *cobra.Command {
 			return writeTo(configFile, os.O_EXCL, configFile, func(io.Writer) error { return nil })
 		}
 		if c.Flags().NFlag()+len(command) > 0 {
-			if err := a.learn(ctx, &f, flags); err != nil {
+			if err := a.learn(ctx, &f, flags, true); err != nil {
 				return err
 			}
 			checked := f // complete reads the message's file, and fills in defaults

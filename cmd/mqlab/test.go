@@ -19,7 +19,7 @@ func (a *app) testCommand() *cobra.Command {
 		Long: "test runs an unmodified program behind a proxy: first a baseline run, then a series of faults, each\nwith new messages. " +
 			"After each fault, test restarts the program and checks that every message was\nhandled exactly once. The queue and the database are not reset.\n\n" +
 			"Without --queue or --topic, test learns the broker and the subscription from the program. Without --probe,\n" +
-			"test looks where the messages went and proposes probes.\n\n" +
+			"the program's tables, keys and files must look as they would without the fault.\n\n" +
 			"With --request, test calls a web service. A request that has succeeded needs its row and its event.\n" +
 			"A failed request needs both or neither.\n\n" +
 			"With --send and --server, and without --queue or --topic, test takes the worker of any job queue through\n" +
@@ -84,7 +84,7 @@ func (a *app) prepare(ctx context.Context, f *testFlags, flags *pflag.FlagSet) e
 	if err := f.misplacedHazard(); err != nil {
 		return err
 	}
-	if err := a.learn(ctx, f, flags); err != nil {
+	if err := a.learn(ctx, f, flags, false); err != nil {
 		return err
 	}
 	return f.complete()

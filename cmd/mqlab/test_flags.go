@@ -26,7 +26,7 @@ type testFlags struct {
 	queue, topic, group         string
 	message, send, key          string
 	seed, replace               string
-	probes                      []string
+	probes, invariants, ignore  []string
 	settle                      time.Duration
 	report, stop                string
 	compose, composeFile, image string
@@ -59,12 +59,14 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringVar(&f.replace, "replace", "", "put the number into `TEXT` of a real message, and keep the length; for Avro and Protobuf")
 	s.StringVar(&f.key, "key", "", "message `KEY`, which may contain {n} (default: the word in --message that contains {n})")
 	s.StringArrayVar(&f.headers, "header", nil, "add the header or property `NAME=TEXT` to each message; TEXT may contain {n}")
-	s.StringArrayVar(&f.probes, "probe", nil, "`PROBE` that lists the processed messages: 'FILE: SELECT key FROM table' (SQLite), 'postgres://USER@HOST/DATABASE: SELECT ...', 'mysql://USER@HOST/DATABASE: SELECT ...', 'redis://HOST: LRANGE KEY 0 -1', 'mongodb://HOST/DATABASE: COLLECTION.find()', 'file: PATH', 'dir: PATH', an http:// URL, 'exec: COMMAND', or sent (the messages that the program published); with several probes, each message must be once in each")
+	s.StringArrayVar(&f.probes, "probe", nil, "`PROBE` that lists the processed messages: 'FILE: SELECT key FROM table' (SQLite), 'postgres://USER@HOST/DATABASE: SELECT ...', 'mysql://USER@HOST/DATABASE: SELECT ...', 'redis://HOST: LRANGE KEY 0 -1', 'mongodb://HOST/DATABASE: COLLECTION.find()', 'file: PATH', 'dir: PATH', an http:// URL, 'exec: COMMAND', or sent (the messages that the program published); with several probes, each message must be once in each (default: state, which compares all stores)")
+	s.StringArrayVar(&f.invariants, "invariant", nil, "a business rule, as a `PROBE` that must return no row at rest: 'shop.db: SELECT sku FROM stock WHERE available < 0'")
+	s.StringArrayVar(&f.ignore, "ignore", nil, "`TABLE[.COLUMN]` may differ after a fault, as a count of attempts does; also a collection, a key or a file; * matches any text")
 	s.StringVar(&f.seed, "seed", "", "statement or command to run before each message is sent: 'FILE: INSERT ... {n} ...', the same with a database's URL, or 'exec: COMMAND'")
 	s.StringVar(&f.send, "send", "", "send each message by running `COMMAND`, instead of --message; {n} is replaced by a unique number")
 	s.StringVar(&f.report, "report", "", "also write a report for reviewers to `FILE`: a web page if the name ends in .html, otherwise Markdown")
 	s.StringArrayVar(&f.env, "env", nil, "set `NAME=VALUE` in the program's environment; ${broker.url}, ${broker.host} and ${broker.port} refer to the proxy, ${broker.ca} and ${broker.truststore} to its certificate authority")
-	s.DurationVar(&f.settle, "settle", 0, "how long to wait for late writes before a message counts as lost (default: measured in the baseline run, at least 1s)")
+	s.DurationVar(&f.settle, "settle", 0, "how long to wait in real time for late writes before a message counts as lost (default: measured in the baseline run, at least 1s)")
 	f.bindRequests(s)
 	f.bindHazards(s, &f.Choice)
 	s.BoolVar(&f.All, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a broker restart; a topic replay")
@@ -129,7 +131,7 @@ func hasKey(d brokers.Driver, name string) bool {
 	return slices.ContainsFunc(d.Keys(), func(k brokers.Key) bool { return k.Name == name })
 }
 
-// validateParts checks that the test has a single source, a single way to send, and a probe.
+// validateParts checks that the test has a single source and a single way to send.
 func (f *testFlags) validateParts() error {
 	const see = "; see `mqlab test --help`"
 	switch {
@@ -145,8 +147,8 @@ func (f *testFlags) validateParts() error {
 		return usage("test requires --message, --send or --request" + see)
 	case f.queue+f.topic+f.request == "" && !f.jobs():
 		return usage("test requires --queue or --topic, or --send with --server for a job queue" + see)
-	case len(f.probes) == 0 || slices.Contains(f.probes, ""):
-		return usage("test requires --probe" + see)
+	case slices.Contains(f.probes, ""): // perhaps an unset variable
+		return usage("--probe is empty" + see)
 	}
 	return nil
 }
@@ -185,6 +187,8 @@ const mostMessage = 1_040_000
 func (f *testFlags) complete() (err error) {
 	if len(f.probes) == 0 && len(f.mocks) > 0 {
 		f.probes = []string{string(labs.ProbeMock)}
+	} else if len(f.probes) == 0 {
+		f.probes = []string{string(labs.ProbeState)}
 	}
 	f.name = cmp.Or(f.name, f.defaultName())
 	f.login, f.StopGroup = cmp.Or(f.login, os.Getenv(envLogin)), f.stop == stopGroup
@@ -227,6 +231,8 @@ func (f *testFlags) lab() *labs.Lab {
 			Env:          f.env,
 			Probe:        f.probes[0],
 			Events:       f.events,
+			Invariants:   f.invariants,
+			Ignore:       f.ignore,
 			Request:      f.request,
 			Retry:        f.retry,
 			Outage:       source.Duration(f.outage),

@@ -29,14 +29,14 @@ type learner struct {
 	added []string       // flags and their values in turn
 }
 
-// learn completes the flags of a test: the broker, the queue or the topic, and the probe.
-func (a *app) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet) (err error) {
+// learn completes the flags of a test: the broker, the queue or the topic, and with propose the probe.
+func (a *app) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet, propose bool) (err error) {
 	l := &learner{app: a, test: f, flags: flags}
 	hasSource, hasMessage := f.queue+f.topic+f.request != "" || f.jobs(), (f.message == "") != (f.send == "")
 	if !hasSource && hasMessage && f.compose+f.image == "" && len(f.command) > 0 {
 		hasSource, err = true, l.findSource(ctx)
 	}
-	if err == nil && hasSource && len(f.probes)+len(f.mocks) == 0 {
+	if err == nil && propose && hasSource && len(f.probes)+len(f.mocks) == 0 {
 		err = l.findProbe(ctx)
 	}
 	if err == nil && l.added != nil {

@@ -29,7 +29,7 @@ func (l *learner) findProbe(ctx context.Context) error {
 		return usage("the messages' numbers are in none of the places that mqlab can search; " +
 			"write a --probe, as `mqlab test --help` describes")
 	}
-	l.say("A test needs a probe that lists the finished work, and no markers or logs. The messages went to:")
+	l.say("A probe lists the finished work, and no markers or logs; --probe state compares all stores instead. The messages went to:")
 	for i, p := range proposals {
 		l.note("%d. %s", i+1, l.printable(p.About))
 		l.say("   %s", l.command(p.Flags))

@@ -43,7 +43,7 @@ func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
 		"postgres and redis take settings, as in 'postgres wal_level=logical'")
 	s.StringArrayVar(&r.reach, "reach", nil,
 		"let the worker of a job queue connect to `HOST:PORT` or a Unix socket; mqlab refuses all servers that no flag names")
-	s.DurationVar(&r.wait, "wait", 0, "the longest wait for a lease (default: 24h of skipped time, or 2m of real time)")
+	s.DurationVar(&r.wait, "wait", 0, "how long the program gets to settle (default: 10m of skipped time; for a missing job 24h, or 2m of real time)")
 	s.BoolVar(&r.realTime, "real-time", false, "never skip time")
 	s.BoolVar(&r.disposable, "disposable", false,
 		"the program's databases and files exist only for the test, so keep skipping time even if a clean-up deletes their data")

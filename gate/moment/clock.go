@@ -48,12 +48,3 @@ func Scripts(data []byte) (hashes, texts int) {
 	}
 	return hashes, texts
 }
-
-// keepAlive matches the requests by which a pool or a driver checks its connections.
-var keepAlive = lazy(`(?i)^.?(PING|SELECT 1\b|hello|isMaster|BEGIN|ROLLBACK|COMMIT|the log(in|out)|/\* ping)`)
-
-// Polls reports whether a request may look for unfinished work.
-func (m Moment) Polls(data []byte) bool {
-	const tiny = 16 // bytes of a ping or an empty statement
-	return m.Verb == Send && !m.Log && len(data) > tiny && !keepAlive().MatchString(m.Label())
-}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -61,49 +60,6 @@ func pipeline(data []byte) string {
 		return ""
 	}
 	return strings.Join(names[:min(len(names), mostNamed)], ", ")
-}
-
-// graveyard matches the name of a place for failed jobs.
-var graveyard = lazy(`(?i)(?:^|[^a-z])(?:dead|dlq|failed|archived|discarded|poison|parked)(?:$|[^a-z]|letter)`)
-
-// The requests that can put a job somewhere: by its ID, and together with its number.
-var (
-	addsID  = lazy(`(?i)^([LR]PUSH|[SXZ]ADD|B?[LS]MOVE|B?RPOPLPUSH|EVAL\w*|INSERT|UPDATE .* = ')`)
-	addsJob = lazy(`(?i)^(H?M?SET|H?PUB |UPDATE|POST|PUT)`)
-)
-
-// Graveyards returns the keys, tables and subjects that are named like a place for failed jobs, and
-// to which a request adds something.
-func (m Moment) Graveyards(data []byte) (names []string) {
-	const longestKey = 100
-	adds := func(request string) bool {
-		return addsID().MatchString(request) || m.Numbers != nil && addsJob().MatchString(request)
-	}
-	commands := RedisCommands(data)
-	if commands == nil && adds(m.Text) {
-		names = strings.Fields(m.Text)
-	}
-	for _, command := range commands {
-		if adds(command[0]) {
-			names = append(names, keysOf(command)...)
-		}
-	}
-	return slices.DeleteFunc(names, func(name string) bool {
-		return len(name) > longestKey || name != printable(name) || !graveyard().MatchString(name)
-	})
-}
-
-// keysOf returns the words of a Redis command that may be keys.
-func keysOf(command []string) []string {
-	name, end := strings.ToUpper(command[0]), 2
-	switch {
-	case strings.HasPrefix(name, "EVAL") && len(command) > 2:
-		count, _ := strconv.ParseUint(command[2], 10, 8) // Redis refuses a wrong count
-		return command[3:min(len(command), 3+int(count))]
-	case strings.Contains(name, "MOVE"), name == "RPOPLPUSH":
-		end = 3
-	}
-	return command[min(1, len(command)):min(len(command), end)]
 }
 
 // ClosingBracket returns the position of the bracket that ends the JSON object or array around a

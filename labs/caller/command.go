@@ -41,7 +41,12 @@ func runTraced(ctx context.Context, command, env []string, output io.Writer, g G
 		return fmt.Errorf("start the command: %w", err)
 	}
 	defer r.Close() //nolint:errcheck // only read
+	var clock *tracer.Clock
+	if timed, ok := g.(interface{ Clock() *tracer.Clock }); ok {
+		clock = timed.Clock()
+	}
 	p, err := tracer.Start(tracer.Options{
+		Clock:   clock,
 		Command: command,
 		Env:     env,
 		Output:  w,

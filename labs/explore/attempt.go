@@ -28,38 +28,7 @@ func (a *attempt) Reap(ctx context.Context) error {
 	return nil
 }
 
-func (a *attempt) Resume(ctx context.Context) (err error) {
-	if !a.profile.Source.Requests { // a request cannot wait for a restart
-		err = a.feeder.send(ctx, a.trial, make([]int, a.trial.Fault.Meanwhile)...)
-	}
-	if err == nil && a.trial.Stall == nil {
-		err = a.recover(ctx)
-	}
-	if err != nil {
-		return err
-	}
-	return a.followUp(ctx)
-}
-
-// prove ends a fault by showing that the program still takes new work. A program that can never start again
-// would otherwise pass if the fault came after the work of its own message.
-func (a *attempt) prove(ctx context.Context) (err error) {
-	t := a.trial
-	defer a.ledger.With((*ledger.Records).DisarmSecondKill)
-	if a.profile.Source.Requests {
-		return a.followUp(ctx)
-	}
-	if t.Stall != nil || !a.struck(t) || a.proved() {
-		return nil
-	}
-	a.ledger.With((*ledger.Records).DisarmSecondKill)
-	recovery := ledger.Read(a.ledger, func(*ledger.Records) int { return len(t.Recovery) })
-	if err = a.feeder.send(ctx, t, 0); err == nil {
-		t.Stall, err = a.waiter.await(ctx, timing.FollowUp(a.profile), &ledger.Trial{Messages: t.Messages[len(t.Messages)-1:]})
-	}
-	a.ledger.With(func(*ledger.Records) { t.Recovery = t.Recovery[:recovery] }) // the rest is the new message's
-	return err
-}
+func (a *attempt) Resume(ctx context.Context) error { return a.mode.resume(ctx, a) }
 
 // proved reports whether the running instance has had to do the work of a message since the strike.
 func (a *attempt) proved() bool {
@@ -88,37 +57,16 @@ func (a *attempt) recover(ctx context.Context) (err error) {
 		}
 		w.Hasty = false
 	}
-	if t.Stall, err = a.waiter.await(ctx, w, t); err != nil || t.Stall == nil || !a.profile.Source.Jobs {
+	if t.Stall, err = a.waiter.await(ctx, w, t); err != nil || t.Stall == nil {
 		return err
 	}
-	return a.retest(ctx, w)
-}
-
-// retest tells a stuck worker from a lost job. A queue may have sent a job to a worker that died before
-// reading it.
-func (a *attempt) retest(ctx context.Context, w timing.Window) error {
-	t, stall := a.trial, a.trial.Stall
-	last := t.Messages[len(t.Messages)-1]
-	sentSince := len(t.Messages) > t.Fed+max(1, t.Fault.Messages) && slices.Contains(stall.Owed, last.Number)
-	if stall.CrashLoop != "" || stall.Restarted || sentSince {
-		return nil
-	}
-	a.ledger.With(func(*ledger.Records) {
-		for _, m := range t.Messages {
-			m.Owed = 0
-		}
-	})
-	err := a.feeder.send(ctx, t, 0)
-	if err == nil {
-		t.Stall, err = a.waiter.await(ctx, w, t)
-	}
-	return err
+	return a.mode.stalled(ctx, a, w)
 }
 
 // unfinishedLanes returns the partitions that need a further message. The user's command and the
 // program choose their partitions themselves, so they send a batch.
 func (a *attempt) unfinishedLanes() []int {
-	if (a.recorder.setup.ByCommand || a.profile.Source.Requests) && a.profile.Subscription.Partitions > 1 {
+	if !a.feeder.choosesLanes() && a.profile.Subscription.Partitions > 1 {
 		return make([]int, timing.TwinMessages)
 	}
 	lanes := []int{0}
@@ -171,7 +119,7 @@ func (a *attempt) resend(ctx context.Context, asNew bool) error {
 		return err
 	}
 	for _, m := range a.trial.Messages {
-		err := a.feeder.sendAgain(ctx, m, asNew)
+		err := a.mode.sendAgain(ctx, a.feeder, m, asNew)
 		if errors.As(err, &history.Obstacle{}) { // a producer may refuse a second order with the same number
 			a.miss("the command does not send a message twice: " + err.Error())
 			a.ledger.With(func(*ledger.Records) { m.Abandon(history.Acked) })

@@ -10,6 +10,8 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
 // aloneAttempts gives a race several chances to return.
@@ -19,20 +21,27 @@ const aloneAttempts = 3
 // unfinished at the end of its trial has also met the later faults, and some of those count.
 func (x *explorer) vetConditions(ctx context.Context) error {
 	in, trials := x.injector, x.trials()
-	findings := in.recorder.judge(in.recorder.history())
+	h := in.recorder.history()
+	findings := in.recorder.judge(h)
 	if slices.ContainsFunc(findings, func(f evidence.Finding) bool { return f.Fails() }) { // the verdict is settled
 		return nil
 	}
 	for i, t := range trials {
 		later := slices.IndexFunc(trials[i:], func(o *ledger.Trial) bool { return in.struck(o) && in.counts(o) })
-		if excused := findings[i].Condition != "" && t.Stall == nil; !excused || !t.Unfinished || later <= 0 {
+		metLater := t.Unfinished && later > 0
+		// A total that is too high may be the late result of an earlier fault.
+		inherited := t.FaultKind().Hazard != fault.Instances && slices.ContainsFunc(h.Trials[i].Totals, func(d history.Difference) bool { return d.Surplus })
+		if excused := findings[i].Condition != "" && t.Stall == nil; !excused || !metLater && !inherited {
 			continue
 		}
 		returns, err := x.failsAlone(ctx, t, findings[i].Outcome)
-		if err != nil {
+		switch {
+		case err != nil:
 			return err
-		}
-		if !returns {
+		case returns:
+		case inherited:
+			in.books.acquit(t)
+		default:
 			x.ledger.With(func(*ledger.Records) { t.Unexcused = trials[i+later].Fault.Name })
 			return nil
 		}

@@ -5,8 +5,8 @@
 // fault strikes before a moment of that line. The instance that recovers from a fault gets
 // the next fault. All messages are judged together, after a last look.
 //
-// Each part of the engine uses only the parts before it: supervisor, prober, client, skipper,
-// waiter, injector, profiler, explorer. The engine prints nothing and writes no report.
+// Each part of the engine uses only the parts before it: supervisor, auditor, prober, books, client, skipper,
+// waiter, injector, profiler, surveyor, explorer. The engine prints nothing and writes no report.
 package explore
 
 import (
@@ -18,7 +18,6 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
-	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/caller"
@@ -27,7 +26,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/probe"
 	"github.com/mqlab/mqlab/labs/propose"
 )
 
@@ -151,6 +149,7 @@ type shared struct {
 	clock    timing.Clock
 	ledger   *ledger.Ledger
 	source   sources.Source
+	mode     mode
 	profile  *history.Profile
 	course   *history.Course
 	progress func(Progress)
@@ -184,6 +183,7 @@ func (e *Engine) Run(ctx context.Context) (*Result, error) {
 	clues := x.injector.recorder.clues()
 	x.injector.waiter.client.close()
 	x.supervisor.close(ctx)
+	x.surveyor.auditor.reader.stores.Close()
 	if err != nil && !blocked && (h == nil || ctx.Err() == nil) {
 		return nil, err
 	}
@@ -200,85 +200,4 @@ func interruption(ctx context.Context, h *history.History) error {
 	}
 	last := slices.MaxFunc(h.Messages, func(a, b history.Message) int { return cmp.Compare(a.Number, b.Number) })
 	return fmt.Errorf("interrupted; the program's data stays, for messages with numbers up to %s", last.Number)
-}
-
-// assemble connects the parts of the engine.
-func (e *Engine) assemble() (*explorer, error) {
-	sc, setup, traits := e.Scenario, e.Setup, e.Source.Traits()
-	setup.ByCommand = sc.Send != ""
-	var probes []*probeResult
-	all := sc.Test.Probes()
-	for i, text := range all {
-		p, err := labs.ParseProbe(text)
-		if err != nil {
-			return nil, err
-		}
-		probes = append(probes, &probeResult{probe: p, expired: history.Counts{}})
-		setup.Probes = append(setup.Probes, history.Probe{Kind: p.Kind, Text: p.Text, Events: i >= len(all)-len(sc.Test.Events)})
-	}
-	patience := patienceOf(sc)
-	signal, err := labs.ParseSignal(sc.Test.StopSignal)
-	if err != nil {
-		return nil, err
-	}
-	probed := func(target string) bool {
-		return sc.Test.Names(target) || slices.ContainsFunc(probes, func(r *probeResult) bool { return r.probe.Reads(target) })
-	}
-	config := ledger.Config{
-		Clock: e.Clock, Source: traits, Ready: e.Source.Ready, Ignores: sc.Test.Ignores, Probed: probed,
-		KeepsLeads: setup.Scout, StopSignal: signal, Hide: e.Hide, Keys: moment.KeysNamed(sc.Test.KeyNames),
-	}
-	backlog := &backlog{leftovers: newLeftovers(sc, e.Earlier)}
-	if setup.Broker.Adopted {
-		config.Leftover, config.TemporaryStore = backlog.leftovers.mention, temporaryStore(sc.Test)
-	}
-	if setup.Broker.Adopted && traits.Subscribes() {
-		backlog.sifter, _ = e.Source.(sources.Sifter)
-	}
-	s := &shared{
-		clock:    e.Clock,
-		ledger:   ledger.New(config, probe.NewMatcher(sc)),
-		source:   e.Source,
-		profile:  &history.Profile{Source: traits, Settle: sc.Settle.Std()},
-		course:   &history.Course{Stage: history.Baseline, Started: e.Clock.Now()},
-		progress: e.Progress,
-	}
-	s.profile.Process.Signal = history.Word(labs.SignalName(signal))
-	s.profile.Process.Grace = cmp.Or(sc.Test.StopGrace.Std(), timing.Grace)
-	s.course.CommitWait = timing.FirstCommit(patience)
-	s.ledger.With(func(r *ledger.Records) { r.Current = r.Add(labs.Injection{Name: "baseline run"}) })
-	backlog.shared = s
-	supervisor := &supervisor{shared: s, command: e.Command, open: e.Open, safeguard: e.newSafeguard(s, backlog.leftovers)}
-	prober := &prober{
-		shared: s, supervisor: supervisor, read: e.Read, check: e.Check, results: probes, scouts: setup.Scout,
-	}
-	client := &client{shared: s, supervisor: supervisor, prober: prober, call: e.Call, patience: patience}
-	skipper := &skipper{shared: s, supervisor: supervisor, time: e.Time, fence: e.Fence, wait: sc.Test.Wait.Std()}
-	waiter := &waiter{shared: s, supervisor: supervisor, prober: prober, client: client, skipper: skipper, patience: patience}
-	injector := &injector{
-		shared:     s,
-		supervisor: supervisor,
-		prober:     prober,
-		waiter:     waiter,
-		backlog:    backlog,
-		outage:     cmp.Or(sc.Test.Outage.Std(), timing.Outage),
-		feeder:     &feeder{shared: s, waiter: waiter, scenario: sc, reserve: e.Reserve, sentWord: e.SentWord},
-		recorder: &recorder{
-			shared: s, supervisor: supervisor, prober: prober, setup: setup, judge: e.Judge, ordered: sc.Test.Ordered,
-			fence: e.Fence,
-		},
-	}
-	idler := &idler{shared: s, awaited: map[string]bool{}}
-	return &explorer{
-		shared:     s,
-		supervisor: supervisor,
-		injector:   injector,
-		profiler:   &profiler{shared: s, supervisor: supervisor, prober: prober, waiter: waiter, injector: injector, idler: idler},
-		setup:      setup,
-		faults:     sc.Test.Faults,
-	}, nil
-}
-
-func patienceOf(sc *labs.Scenario) time.Duration {
-	return cmp.Or(sc.Timeout.Std(), timing.DefaultPatience)
 }

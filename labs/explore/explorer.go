@@ -25,6 +25,7 @@ type explorer struct {
 	supervisor *supervisor
 	injector   *injector
 	profiler   *profiler
+	surveyor   *surveyor
 	setup      history.Setup
 	faults     []labs.Injection // of the scenario
 	planned    int              // the expected number of faults, for the estimate of the time
@@ -37,7 +38,7 @@ func (x *explorer) run(ctx context.Context) (*history.History, error) {
 	if err := x.prepare(ctx); err != nil {
 		return nil, err
 	}
-	if err := x.profiler.baseline(ctx); err != nil {
+	if err := x.baseline(ctx); err != nil {
 		return nil, err
 	}
 	if h := recorder.history(); x.setup.Choice.Dry || recorder.judge(h)[0].Outcome != evidence.Once {
@@ -46,6 +47,33 @@ func (x *explorer) run(ctx context.Context) (*history.History, error) {
 	if err := x.profiler.learnEvents(ctx); err != nil {
 		return nil, err
 	}
+	if err := x.surveyor.startAgain(ctx); err != nil {
+		return nil, err
+	}
+	return x.test(ctx)
+}
+
+// baseline does the baseline run.
+func (x *explorer) baseline(ctx context.Context) error {
+	p := x.profiler
+	err := p.baseline(ctx)
+	if err == nil && p.trial.Stall == nil && !x.setup.Scout {
+		if err = x.surveyor.learn(ctx); errors.Is(err, errRequest) {
+			return p.withLastError(ctx, err)
+		}
+	}
+	if err != nil || p.trial.Stall != nil {
+		return err
+	}
+	defer x.injector.end(p.trial)
+	if err := p.lookAgain(ctx); err != nil {
+		return err
+	}
+	return x.injector.books.open(ctx)
+}
+
+// test injects the faults and takes the last look.
+func (x *explorer) test(ctx context.Context) (*history.History, error) {
 	faults := x.explore
 	if x.setup.Replay {
 		faults = func(ctx context.Context) error { return x.injectAll(ctx, plan.Of(x.faults)) }
@@ -53,7 +81,7 @@ func (x *explorer) run(ctx context.Context) (*history.History, error) {
 	if err := faults(ctx); err != nil {
 		return nil, err
 	}
-	waited, err := x.injector.lastLook(ctx, x.trials())
+	horizon, err := x.injector.lastLook(ctx, x.trials())
 	if err = cmp.Or(ctx.Err(), err); err != nil {
 		return nil, err
 	}
@@ -64,8 +92,8 @@ func (x *explorer) run(ctx context.Context) (*history.History, error) {
 	if err := cmp.Or(x.malformed(ctx), ctx.Err()); err != nil {
 		return nil, err
 	}
-	x.course.Stage, x.course.Waited = history.Complete, waited
-	h := recorder.history()
+	x.course.Stage, x.course.Horizon, x.course.Waited = history.Complete, horizon, horizon.Reached
+	h := x.injector.recorder.history()
 	if !x.setup.Replay && !x.course.Stuck { // a stuck program has shown its failure at every start
 		h.Reproduction, err = x.reproduce(ctx, h)
 	}
@@ -83,8 +111,8 @@ func (x *explorer) prepare(ctx context.Context) error {
 	return x.injector.backlog.check(ctx)
 }
 
-func (x *explorer) trials() []*ledger.Trial {
-	return ledger.Read(x.ledger, func(r *ledger.Records) []*ledger.Trial { return r.Trials })
+func (s *shared) trials() []*ledger.Trial {
+	return ledger.Read(s.ledger, func(r *ledger.Records) []*ledger.Trial { return r.Trials })
 }
 
 // explore injects the faults that suit the program. The hazards that count by default come first,
@@ -258,63 +286,8 @@ func (x *explorer) inject(ctx context.Context, f plan.Fault) (*attempt, error) {
 	if err == nil && a.trial.NotTried == "" {
 		x.progress(x.injector.recorder.soFar(a.trial))
 	}
+	if err == nil && a.trial.FaultKind().Hazard == fault.Crash && a.trial.NotTried == "" && x.surveyor.due() {
+		err = x.surveyor.confirm(ctx)
+	}
 	return a, err
-}
-
-// reproduce repeats the first failed fault alone. If the failure does not return, reproduce adds
-// the following fault, which may have done the damage, and then the preceding fault.
-func (x *explorer) reproduce(ctx context.Context, h *history.History) (*history.Reproduction, error) {
-	findings, struck := x.injector.recorder.judge(h), h.Struck()
-	i := slices.Index(struck, h.SimplestFailure(findings))
-	if i < 0 {
-		return nil, nil
-	}
-	if healthy, err := x.healthy(ctx); !healthy {
-		return nil, err
-	}
-	for _, group := range [][]int{struck[i : i+1], struck[i:min(i+2, len(struck))], struck[max(0, i-1) : i+1]} {
-		again, err := x.repeat(ctx, h.FaultsOf(group), findings[struck[i]].Outcome)
-		if errors.As(err, &history.Obstacle{}) {
-			break
-		}
-		if err != nil || again {
-			r := &history.Reproduction{Trial: struck[i], Faults: h.FaultsOf(group)}
-			if err == nil {
-				r.NeedsPartitions, err = x.needsPartitions(ctx, r, findings[struck[i]].Outcome)
-			}
-			return r, err
-		}
-	}
-	return &history.Reproduction{Trial: struck[i], Faults: h.FaultsOf(struck), Sporadic: true}, nil
-}
-
-// needsPartitions reports whether a failure stays away when all messages go to a single partition.
-func (x *explorer) needsPartitions(ctx context.Context, r *history.Reproduction, o evidence.Outcome) (bool, error) {
-	spread := slices.ContainsFunc(x.trials()[r.Trial].Messages, func(m *ledger.Message) bool { return m.Parcel.Lane > 0 })
-	if !spread || x.profile.Subscription.Partitions < 2 || x.setup.ByCommand || x.profile.Source.Requests || x.course.Stuck {
-		return false, nil
-	}
-	x.injector.feeder.oneLane = true
-	again, err := x.repeat(ctx, r.Faults, o)
-	if errors.As(err, &history.Obstacle{}) {
-		return false, nil
-	}
-	return !again, err
-}
-
-// repeat injects faults again, and reports whether any of them has an outcome that counts.
-func (x *explorer) repeat(ctx context.Context, faults []labs.Injection, o evidence.Outcome) (bool, error) {
-	first := len(x.trials())
-	for _, f := range plan.Of(faults) {
-		if _, err := x.injector.inject(ctx, f, Progress{Phase: Repeating}); err != nil {
-			return false, err
-		}
-	}
-	if _, err := x.injector.lastLook(ctx, x.trials()[first:]); err != nil {
-		return false, err
-	}
-	h := x.injector.recorder.history()
-	h.Setup.Replay = true
-	findings := x.injector.recorder.judge(h)[first:]
-	return slices.ContainsFunc(findings, func(f evidence.Finding) bool { return f.Fails() && f.Outcome == o }), nil
 }

@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -9,10 +8,10 @@ import (
 
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
-	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/probe"
 )
 
 // feeder gives the program new messages.
@@ -23,6 +22,7 @@ type feeder struct {
 	reserve  func(count int64) (int64, error)
 	sentWord history.Word
 	took     time.Duration // to send the latest message
+	seeded   func()        // is called between a seed and its message; may be nil
 	oneLane  bool          // all messages go to the first partition
 }
 
@@ -30,23 +30,19 @@ type feeder struct {
 // fault has struck or the program is at rest.
 func (f *feeder) feed(ctx context.Context, t *ledger.Trial, count int, w timing.Window) error {
 	atOnce, every := count, t.Fault.Every.Std()
-	// Without a fault, and in a long series, the requests take turns, so that their moments do too.
-	inTurn := f.profile.Source.Requests && (t.Kind == "" || count > timing.Several+1)
+	inTurn, err := f.mode.prepare(ctx, f, t, count)
+	if err != nil {
+		return err
+	}
 	if every > 0 || inTurn {
 		atOnce = 1
-	}
-	// A worker finds a batch only if the jobs are there before it starts.
-	if f.profile.Source.Jobs && atOnce > 1 {
-		if err := f.waiter.retire(ctx); err != nil {
-			return err
-		}
 	}
 	release := ledger.Read(f.ledger, func(r *ledger.Records) func() { return r.Arm(t, atOnce, f.profile) })
 	defer f.ledger.With((*ledger.Records).Disarm)
 	if inTurn || t.Kind == "" && count > timing.Several { // the program works while the rest of a sample is sent
 		release()
 	}
-	err := f.sendBatch(ctx, t, atOnce)
+	err = f.mode.sendBatch(ctx, f, t, atOnce)
 	release()
 	if err == nil {
 		err = f.sendRest(ctx, t, count-atOnce, inTurn && every == 0)
@@ -87,7 +83,7 @@ func (f *feeder) refusal(t *ledger.Trial) (why string) {
 
 // request sends a new request when the program is ready, and returns why the request has failed, or "".
 func (f *feeder) request(ctx context.Context, t *ledger.Trial) (failure string, err error) {
-	if err = f.sendBatch(ctx, t, 1); err == nil && t.Stall == nil {
+	if err = f.mode.sendBatch(ctx, f, t, 1); err == nil && t.Stall == nil {
 		t.Stall, err = f.waiter.await(ctx, timing.Window{Prompt: true}, t)
 	}
 	if err != nil || t.Stall != nil {
@@ -103,35 +99,6 @@ func (f *feeder) request(ctx context.Context, t *ledger.Trial) (failure string, 
 
 func (s *shared) struck(t *ledger.Trial) bool {
 	return ledger.Read(s.ledger, func(*ledger.Records) bool { return t.Struck() })
-}
-
-// sendBatch sends the messages that a fault begins with.
-func (f *feeder) sendBatch(ctx context.Context, t *ledger.Trial, count int) (err error) {
-	if f.profile.Source.Requests { // no queue keeps a request for a program that is down
-		if t.Stall, err = f.waiter.await(ctx, timing.Window{Prompt: true}, t); t.Stall != nil {
-			return nil
-		}
-		defer f.awaitEvents(ctx, count)
-	}
-	for i := 0; i < count && err == nil; i++ {
-		switch truncates := t.FaultKind().Truncates; {
-		case truncates && i == count/2:
-			err = f.sendTruncated(ctx, t)
-		case t.Fault.Together, truncates: // the others must wait behind a malformed message
-			err = f.send(ctx, t, 0)
-		default:
-			err = f.send(ctx, t, plan.Lane(f.profile, i))
-		}
-	}
-	return err
-}
-
-// awaitEvents gives a batch of requests the time to publish, so that a program that reads its own
-// events gets them as a batch.
-func (f *feeder) awaitEvents(ctx context.Context, count int) {
-	if count > 1 && !f.profile.Source.OnlyRequests {
-		timing.Until(ctx, f.clock, timing.GatherTimeout, func() bool { return f.waiter.prober.state().Calling == nil })
-	}
 }
 
 // send sends a new message to each of some partitions.
@@ -159,6 +126,7 @@ func (f *feeder) add(t *ledger.Trial, lane int) (m *ledger.Message, err error) {
 	}
 	parcel := ledger.Parcel{Fixture: f.scenario.Generate("", number), Lane: lane}
 	f.ledger.With(func(r *ledger.Records) { m = r.Sent(t, parcel, f.sentWord, f.profile.Source.Name) })
+	f.waiter.prober.auditor.reader.expect(m.Number)
 	return m, nil
 }
 
@@ -167,61 +135,32 @@ func parcelOf(m *ledger.Message) sources.Parcel {
 }
 
 func (f *feeder) dispatch(ctx context.Context, m *ledger.Message, p sources.Parcel) error {
+	if f.seeded != nil && p.Seed != "" {
+		if err := probe.Write(ctx, p.Seed); err != nil {
+			return history.Obstacle{Err: err}
+		}
+		p.Seed = ""
+		f.seeded()
+	}
 	began := f.clock.Now()
 	err := f.source.Send(ctx, p)
 	if f.took = f.since(began); errors.Is(err, sources.ErrGone) {
 		f.ledger.With(func(*ledger.Records) { m.Abandon(history.Dropped) })
 		return nil
 	}
-	if err == nil && f.profile.Source.Requests {
+	if err == nil && p.Request != "" {
 		f.waiter.client.begin(ctx, m, p.Lane)
 	}
 	return err
 }
 
-// sendTruncated sends the first half of a body. The body of the user's command is known from a delivery.
 func (f *feeder) sendTruncated(ctx context.Context, t *ledger.Trial) error {
 	m, err := f.add(t, 0)
 	if err != nil {
 		return err
 	}
-	if f.profile.Source.Jobs {
-		return f.sendTruncatedJob(ctx, t, m)
-	}
-	byCommand := f.scenario.Send != ""
-	f.ledger.With(func(r *ledger.Records) {
-		body := m.Parcel.Body
-		if model := r.Trials[0].Messages[0]; byCommand {
-			body = bytes.ReplaceAll(model.Body(), []byte(model.Number), []byte(m.Number))
-		}
-		m.Truncate(body)
-	})
-	p := parcelOf(m)
-	p.Raw = byCommand
-	return f.dispatch(ctx, m, p)
+	return f.mode.sendTruncated(ctx, f, t, m)
 }
 
-func (f *feeder) sendTruncatedJob(ctx context.Context, t *ledger.Trial, m *ledger.Message) error {
-	p := parcelOf(m)
-	p.Truncate = true
-	f.ledger.With(func(*ledger.Records) { m.Malformed = true })
-	err := f.dispatch(ctx, m, p)
-	if !errors.Is(err, sources.ErrWhole) && !errors.Is(err, sources.ErrRefused) {
-		return err
-	}
-	f.ledger.With(func(*ledger.Records) { t.Missed = err.Error() })
-	return nil
-}
-
-// sendAgain sends a second copy of a message.
-func (f *feeder) sendAgain(ctx context.Context, m *ledger.Message, asNew bool) error {
-	p := parcelOf(m)
-	if p.Again = true; f.profile.Source.Requests {
-		return f.dispatch(ctx, m, p)
-	}
-	if asNew {
-		p.Fixture = p.AsNewAttempt()
-	}
-	f.ledger.With(func(r *ledger.Records) { r.SentAgain(m, p.Envelope.MessageID, f.sentWord) })
-	return f.dispatch(ctx, m, p)
-}
+// choosesLanes reports whether mqlab picks the partitions. The user's command and a service pick them themselves.
+func (f *feeder) choosesLanes() bool { return f.scenario.Send+f.scenario.Request() == "" }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
@@ -58,16 +59,9 @@ func (s *supervisor) contact() ledger.Contact {
 func (s *supervisor) awaitSubscription(
 	ctx context.Context, learned int, patience time.Duration,
 ) (again bool, failure error) {
-	name, ready := s.profile.Source.Name, "subscribed"
-	failure = fmt.Errorf("the program has not subscribed to %s within %s; "+
-		"check the name, or raise --timeout if it starts slowly", name, patience)
-	guessAfter := timing.GuessAfter
-	if !s.profile.Source.Subscribes() { // such a program may not need its broker before the first message
-		if ready, guessAfter = "listened on a port", patience; s.profile.Source.Jobs {
-			ready = "talked to its queue"
-		}
-		failure = fmt.Errorf("the program has not %s within %s; raise --timeout if it starts slowly", ready, patience)
-	}
+	name := s.profile.Source.Name
+	ready, hint, guessAfter := s.mode.readiness(name, patience)
+	failure = fmt.Errorf("the program has not %s within %s; %sraise --timeout if it starts slowly", ready, patience, hint)
 	trusting, misled := s.clock.Now(), s.clock.Now()
 	timing.Until(ctx, s.clock, patience, func() bool {
 		ended := s.program.Ended()
@@ -89,7 +83,7 @@ func (s *supervisor) awaitSubscription(
 		case distrusts:
 			failure = launch.ErrDistrust
 		case ended:
-			failure = fmt.Errorf("the command ended before it had %s: %s", ready, launch.Ending(s.program.Process))
+			failure = fmt.Errorf("the command ended before it had %s: %s", strings.TrimSuffix(ready, " to "+name), launch.Ending(s.program.Process))
 		case s.since(misled) > timing.Misled(patience):
 			failure = fmt.Errorf("the command reads %s, not %s", contact.Elsewhere, name)
 		default:

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -29,31 +28,13 @@ func (w *wait) hurried(moved time.Time) time.Duration {
 func (w *wait) hurry(ctx context.Context, moved time.Time, need time.Duration) {
 	p, sum := w.profile, w.hurried(moved)
 	due := w.since(w.skips.last) > timing.HurryEvery && w.since(moved)+sum < need
-	if p.Source.Jobs || w.course.Stage == history.Baseline || !due || !w.window.Hurries(p, w.since(moved), need) {
+	s := w.skipper
+	if measuring := w.course.Stage == history.Baseline && !s.eager; measuring || !due || !w.window.Hurries(p, w.since(moved), need) {
 		return
 	}
-	if w.skipper.review(); p.Clock.Skips && w.supervisor.idle() {
-		w.skipper.skip(ctx, timing.Hurry)
-		w.skips = skips{silence: moved, last: w.clock.Now(), sum: sum + timing.Hurry}
+	if s.skips() && w.supervisor.idle() {
+		stride := max(timing.Hurry, min(timing.Stride(p, sum), sum, need-sum).Truncate(time.Second))
+		s.skip(ctx, stride)
+		w.skips = skips{silence: moved, last: w.clock.Now(), sum: sum + stride}
 	}
-}
-
-// fastForward skips the time in which a background worker may take up unfinished work, as long as open
-// holds. It reports whether the consumer has queried a server meanwhile.
-func (wr *waiter) fastForward(ctx context.Context, open func() bool, trials []*ledger.Trial) (polled bool, err error) {
-	s, program := wr.skipper, wr.supervisor.program
-	polls := func() int { return ledger.Read(wr.ledger, func(r *ledger.Records) int { return r.Clocks.Polls }) }
-	ahead := wr.course.Ahead
-	for began := s.now(); err == nil && s.now().Sub(began) < timing.SweeperWait && s.skips() && open(); {
-		before, moved := polls(), wr.prober.state().Moved
-		s.skip(ctx, timing.Stride(wr.profile, s.now().Sub(began)))
-		polled = polled || polls() > before && wr.supervisor.program == program && !program.Ended()
-		if err = ctx.Err(); err == nil && (wr.prober.state().Moved != moved || wr.supervisor.program.Ended()) {
-			_, err = wr.await(ctx, timing.Recovery(wr.profile), trials...)
-		}
-	}
-	if err == nil && wr.course.Ahead > ahead {
-		_, err = wr.await(ctx, timing.Window{Hasty: true}, trials...)
-	}
-	return polled, err
 }

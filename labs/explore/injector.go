@@ -23,6 +23,7 @@ type injector struct {
 	feeder     *feeder
 	recorder   *recorder
 	backlog    *backlog
+	books      *books
 	outage     time.Duration  // bounds an outage
 	stalled    []fault.Hazard // see plan.Situation
 	filtered   bool           // as above
@@ -85,12 +86,13 @@ func (in *injector) inject(ctx context.Context, f plan.Fault, p Progress) (*atte
 			}
 		}
 	}
-	if err := cmp.Or(a.prove(ctx), ctx.Err()); err != nil {
+	err := cmp.Or(in.mode.prove(ctx, a), ctx.Err())
+	if in.ledger.With((*ledger.Records).DisarmSecondKill); err != nil {
 		return nil, err
 	}
 	in.end(a.trial)
 	in.review(a.trial)
-	return a, in.revive(ctx, a.trial)
+	return a, cmp.Or(in.revive(ctx, a.trial), in.books.close(ctx, a.trial, false))
 }
 
 // prepare stops the running instance if that instance does not suit a fault.
@@ -215,12 +217,10 @@ func (in *injector) review(t *ledger.Trial) {
 	t.Unfinished = !in.prober.done(t)
 	in.noteSurvivors(t)
 	// A stall ends without a look.
-	guesses, shown, current := &in.profile.Guesses, in.prober.shown, in.prober.current() && t.Stall == nil
+	shown, current := in.prober.shown, in.prober.current() && t.Stall == nil
 	in.ledger.With(func(r *ledger.Records) {
 		for _, m := range ledger.MessagesOf(r.Trials) {
-			done := shown[m.Number] > 0
-			guesses.Sweeps = guesses.Sweeps || m.Suspect && done
-			m.Suspect = !done && current && !m.Malformed && !in.prober.work().Void(m)
+			m.Suspect = shown[m.Number] == 0 && current && !m.Malformed && !in.prober.work().Void(m)
 			in.filtered = in.filtered || m.Suspect && len(r.Contact.Filters) > 1
 			if m.Trial != t.Index && m.DeliveredIn == t {
 				t.Redelivered = append(t.Redelivered, m.Number)

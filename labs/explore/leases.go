@@ -187,22 +187,22 @@ func (wr *waiter) awaitQuiet(ctx context.Context, limit, quiet time.Duration) {
 
 // hasten skips the time in which a signalled worker without a job only waits for its last poll.
 func (wr *waiter) hasten(ctx context.Context, i *ledger.Instance) {
-	s := wr.skipper
-	for began := s.now(); wr.profile.Source.Jobs && wr.profile.Clock.Skips && ctx.Err() == nil; {
-		timing.Until(ctx, wr.clock, wr.supervisor.plannedGrace(), func() bool { return i.Ended() || i.Idle() })
-		if timing.Until(ctx, wr.clock, timing.LeastQuiet, i.Ended) || s.now().Sub(began) > wr.profile.Process.Grace {
-			return
+	wr.skipper.pass(ctx, func(passed time.Duration) time.Duration {
+		waits := wr.profile.Clock.Skips && passed <= wr.profile.Process.Grace &&
+			timing.Until(ctx, wr.clock, wr.supervisor.plannedGrace(), func() bool { return i.Ended() || i.Idle() })
+		if !waits || timing.Until(ctx, wr.clock, timing.LeastQuiet, i.Ended) {
+			return 0
 		}
-		if i.Idle() {
-			s.skip(ctx, time.Second)
-		}
-	}
+		return time.Second
+	})
 }
 
 // outlastLock skips time before the next start of a worker that ends at every start. The lock or the
 // registration of a dead worker may have to expire first.
 func (w *wait) outlastLock(ctx context.Context) {
-	if p := w.supervisor.program; w.profile.Source.Jobs && w.ends > 0 && w.outwait.failed != p && p.Ended() {
+	p := w.supervisor.program
+	starting := ledger.Read(w.ledger, func(*ledger.Records) bool { return !p.Resting() && !p.Used })
+	if starting && w.ends > 0 && w.outwait.failed != p && p.Ended() {
 		w.outwait.failed = p
 		w.skipper.skip(ctx, timing.BeforeStart(w.ends))
 	}

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -36,7 +37,7 @@ func (x *explorer) malformed(ctx context.Context) error {
 		})
 	})
 	if !late {
-		return prober.lookAtLast(ctx)
+		return cmp.Or(prober.lookAtLast(ctx), x.injector.books.close(ctx, t, true))
 	}
 	_, err := x.injector.lastLook(ctx, []*ledger.Trial{t})
 	return err

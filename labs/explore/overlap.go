@@ -70,7 +70,7 @@ func (a overlap) TakeOver(ctx context.Context) error {
 
 func (a overlap) Race(ctx context.Context) error {
 	return a.beside(ctx, false, func() error {
-		if a.awaitSecond(ctx); a.refused() {
+		if !a.awaitSecond(ctx) {
 			a.noteRefusal(ctx)
 		} else if !a.sendCopy(ctx) && a.until(ctx, timing.HandOver(a.profile), a.redelivered) {
 			a.awaitTurn(ctx, acknowledged)
@@ -80,21 +80,13 @@ func (a overlap) Race(ctx context.Context) error {
 }
 
 // awaitSecond waits for the start of an instance that a held instance may block.
-func (a overlap) awaitSecond(ctx context.Context) {
+func (a overlap) awaitSecond(ctx context.Context) (admitted bool) {
 	second := a.supervisor.program
 	a.until(ctx, timing.ShortPatience(a.profile), func() bool {
 		blocked := a.since(second.Started) > timing.BlockedStart(a.profile) && second.Idle()
 		return second.Ready || second.Ended() || blocked
 	})
-	a.awaitWorker(ctx)
-}
-
-// awaitWorker waits until the latest worker of a job queue has finished its start. The queue may still
-// turn the worker away after its first request.
-func (a overlap) awaitWorker(ctx context.Context) {
-	if a.profile.Source.Jobs {
-		a.waiter.awaitQuiet(ctx, timing.ShortPatience(a.profile), timing.SecondQuiet)
-	}
+	return a.mode.admitted(ctx, a)
 }
 
 // beside gives the messages of a frozen instance to a second instance, and wakes the frozen
@@ -129,7 +121,7 @@ func (a overlap) Join(ctx context.Context) error {
 	}
 	second := a.supervisor.program
 	a.until(ctx, timing.Joining(a.profile), func() bool { return second.Ready || second.Ended() })
-	if a.awaitWorker(ctx); a.refused() {
+	if !a.mode.admitted(ctx, a) {
 		return a.keptOut(ctx)
 	}
 	a.until(ctx, timing.HandOver(a.profile), func() bool { return second.Assigned })
@@ -184,7 +176,7 @@ func (a overlap) Scale(ctx context.Context) error {
 	if err := a.traffic(ctx, timing.Joining(a.profile), joined); err != nil {
 		return err
 	}
-	if a.refused() {
+	if !a.mode.admitted(ctx, a) {
 		return a.keptOut(ctx)
 	}
 	if err := a.traffic(ctx, timing.HandOver(a.profile), func() bool { return second.Used }); err != nil {
@@ -245,13 +237,6 @@ func (a overlap) backlogShrinks() bool {
 	return a.trial.Fault.Messages > 1 && waiting < a.trial.Fault.Messages
 }
 
-// refused reports whether the latest instance has failed to subscribe.
-func (a overlap) refused() bool {
-	return ledger.Read(a.ledger, func(r *ledger.Records) bool {
-		return !r.Latest().Ready || a.profile.Source.Jobs && r.Latest().Ended()
-	})
-}
-
 // exclusion matches the last words of a program that lets a single instance run.
 var exclusion = regexp.MustCompile(
 	`(?i)\b(f?lock(ed|file)?|lease|leader|exclusive|fenced|busy|already (running|bound)|another instance|BlockingIOError)\b`)
@@ -292,9 +277,7 @@ func (a overlap) keptOut(ctx context.Context) error {
 
 // part lets two instances come to rest, and stops the earlier instance.
 func (a overlap) part(ctx context.Context, w timing.Window) error {
-	if a.profile.Source.Jobs && a.refused() { // the second worker would end at every start
-		timing.Until(ctx, a.clock, w.Patience, func() bool { return a.since(a.prober.state().Moved) > w.Missing })
-	} else if _, err := a.waiter.await(ctx, w, a.trial); err != nil {
+	if err := a.mode.part(ctx, a, w); err != nil {
 		return err
 	}
 	a.noteSurvivors(a.trial)
@@ -312,21 +295,12 @@ func (a overlap) signalOther() {
 
 // dismiss waits for the end of the earlier instance, and lets the latest instance take over.
 func (a overlap) dismiss(ctx context.Context, grace time.Duration) error {
-	s := a.supervisor
 	a.ledger.With(func(r *ledger.Records) {
 		r.Release()
 		r.Latest().Worn = a.trial.FaultKind().Hazard
 	})
-	if s.other != nil {
-		a.waiter.hasten(ctx, s.other)
-		s.finish(ctx, s.other, grace)
-	}
-	// Without tracing the tap keeps a single list of members. A probe may need a service on its usual port.
-	if a.profile.Source.Commits && !a.profile.Traced() || a.profile.Source.OnlyRequests {
-		s.other = nil
-		if err := s.stop(ctx); err != nil {
-			return err
-		}
+	if err := a.mode.dismiss(ctx, a, grace); err != nil {
+		return err
 	}
 	return a.recover(ctx)
 }

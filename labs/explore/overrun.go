@@ -38,12 +38,10 @@ func (a overlap) Outlast(ctx context.Context) error {
 func (a overlap) outlastBroker(ctx context.Context) error {
 	s := a.waiter.skipper
 	s.review()
-	for began, passed := s.now(), time.Duration(0); s.profile.Clock.Skips && ctx.Err() == nil; passed = s.now().Sub(began) {
-		left := timing.Overrun(a.profile, true) - passed
-		if left < time.Second {
-			break
-		}
-		s.skip(ctx, min(timing.Skip(passed), left.Truncate(time.Second)))
+	if s.profile.Clock.Skips {
+		s.pass(ctx, func(passed time.Duration) time.Duration {
+			return min(timing.Skip(passed), (timing.Overrun(a.profile, true) - passed).Truncate(time.Second))
+		})
 	}
 	err := a.Race(ctx)
 	a.ledger.With(func(*ledger.Records) {
@@ -60,10 +58,15 @@ func (a overlap) creep(ctx context.Context, first *ledger.Instance, began time.T
 	s := a.waiter.skipper
 	s.review()
 	requests := func() int { return ledger.Read(a.ledger, func(*ledger.Records) int { return first.Requests }) }
-	for before := requests(); !a.until(ctx, 0, a.redelivered); s.skip(ctx, timing.Creep(held)) {
-		if held = s.now().Sub(began); held > timing.Overrun(a.profile, requests() > before) || ctx.Err() != nil || first.Ended() && s.averted() {
-			return held, false
+	before := requests()
+	s.pass(ctx, func(time.Duration) time.Duration {
+		if back = a.until(ctx, 0, a.redelivered); back {
+			return 0
 		}
-	}
-	return max(held, min(s.now().Sub(began), held+time.Second)), true
+		if held = s.now().Sub(began); held > timing.Overrun(a.profile, requests() > before) || first.Ended() && s.averted() {
+			return 0
+		}
+		return timing.Creep(held)
+	})
+	return max(held, min(s.now().Sub(began), held+time.Second)), back
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -30,6 +29,7 @@ type probeResult struct {
 type prober struct {
 	*shared
 	supervisor *supervisor
+	auditor    *auditor
 	read       func(context.Context, labs.Probe) ([]string, error)
 	check      func(context.Context, labs.Probe) error
 	results    []*probeResult
@@ -39,8 +39,7 @@ type prober struct {
 	begun      history.Counts // the highest count
 	at         time.Time      // when the latest look began
 	took       time.Duration
-	ahead      time.Duration // the skipped time at the latest look
-	strike     string        // tells the faults and the starts until then apart
+	looked     epoch
 }
 
 // lookEarly refuses a probe that can never work. The program must have started, because the program
@@ -65,19 +64,17 @@ func (p *prober) look(ctx context.Context) {
 		return
 	}
 	// A row that vanishes while only time passes has met its time to live.
-	strike := ledger.Read(p.ledger, func(r *ledger.Records) string {
-		return fmt.Sprint(r.Current.Index, r.Current.Where, len(r.Instances))
-	})
 	var agedSince time.Time
-	if p.profile.Source.Jobs && p.course.Ahead > p.ahead && strike == p.strike {
+	now := p.epoch()
+	if now.ahead > p.looked.ahead && now.strike == p.looked.strike {
 		agedSince = previous
 	}
-	p.ahead, p.strike = p.course.Ahead, strike
+	p.looked = now
 	for i, result := range p.results {
 		p.looks = append(p.looks, p.lookAt(ctx, i, result, agedSince))
 	}
 	p.took, p.shown = p.since(p.at), history.Counts{}
-	p.begun = history.Counts{}
+	p.begun = p.auditor.begun()
 	for _, result := range p.results {
 		for number, times := range result.counts {
 			p.begun[number] = max(p.begun[number], times)
@@ -94,13 +91,15 @@ func (p *prober) look(ctx context.Context) {
 func (p *prober) lookAt(ctx context.Context, index int, result *probeResult, agedSince time.Time) history.Look {
 	look := history.Look{Time: p.at, Probe: index}
 	count := published
-	if p.scouts {
+	switch {
+	case p.scouts:
 		count = (*ledger.Records).Touched
-	} else if result.probe.Kind != labs.ProbeSent {
-		mayCall := result.probe.Kind == labs.ProbeHTTP || result.probe.Kind == labs.ProbeCommand
-		p.ledger.With(func(r *ledger.Records) { r.Looking(mayCall) })
-		rows, err := p.read(ctx, result.probe)
-		p.ledger.With(func(r *ledger.Records) { r.Looking(false) })
+	case result.probe.Kind == labs.ProbeState:
+		if count, agedSince = p.auditor.times, (time.Time{}); p.auditor.hasRows() {
+			p.auditor.look(ctx, false)
+		}
+	case result.probe.Kind != labs.ProbeSent:
+		rows, err := p.rows(ctx, result.probe)
 		if allExpired := len(result.counts) > 0 && (!agedSince.IsZero() || len(result.expired) > 0); allExpired && errors.Is(err, probe.ErrNothingYet) {
 			err = nil
 		}
@@ -113,17 +112,30 @@ func (p *prober) lookAt(ctx context.Context, index int, result *probeResult, age
 		result.rows = rows
 		count = func(r *ledger.Records) history.Counts { return r.Matcher.Count(rows) }
 	}
-	p.ledger.With(func(r *ledger.Records) {
-		counts := result.withExpired(count(r), func(number string) bool { return r.Untouched(number, agedSince) })
-		look.Changed, result.counts = counts.ChangedSince(result.counts), counts
-		if look.Changed != nil && r.Moved.Before(p.at) {
-			if p.course.Stage == history.Baseline {
-				p.profile.Outside = max(p.profile.Outside, p.at.Sub(r.Moved))
-			}
-			r.Moved = p.at
-		}
-	})
+	p.ledger.With(func(r *ledger.Records) { look.Changed = p.update(r, result, count(r), agedSince) })
 	return look
+}
+
+// update keeps the new counts of a probe, and returns those that have changed.
+func (p *prober) update(r *ledger.Records, result *probeResult, counts history.Counts, agedSince time.Time) (changed history.Counts) {
+	first := r.Trials[0].Messages
+	ages := len(first) > 0 && counts[first[0].Number] == 0 // the oldest row expires first
+	counts = result.withExpired(counts, func(number string) bool { return ages && r.Untouched(number, agedSince) })
+	changed, result.counts = counts.ChangedSince(result.counts), counts
+	if changed != nil && r.Moved.Before(p.at) {
+		if p.course.Stage == history.Baseline {
+			p.profile.Outside = max(p.profile.Outside, p.at.Sub(r.Moved))
+		}
+		r.Moved = p.at
+	}
+	return changed
+}
+
+// rows runs a probe, which may call the program.
+func (p *prober) rows(ctx context.Context, query labs.Probe) ([]string, error) {
+	p.ledger.With(func(r *ledger.Records) { r.Looking(query.Kind == labs.ProbeHTTP || query.Kind == labs.ProbeCommand) })
+	defer p.ledger.With(func(r *ledger.Records) { r.Looking(false) })
+	return p.read(ctx, query)
 }
 
 // withExpired adds the expired rows to new counts. aged says whether the missing rows of a message have expired.
@@ -141,7 +153,7 @@ func (r *probeResult) withExpired(counts history.Counts, aged func(number string
 
 // lookAfterSkips reads the probes if time has skipped since the latest look.
 func (p *prober) lookAfterSkips(ctx context.Context) {
-	if p.course.Ahead > p.ahead {
+	if p.course.Ahead > p.looked.ahead {
 		p.look(ctx)
 	}
 }
@@ -181,6 +193,11 @@ func (p *prober) times(m *ledger.Message) (all []int) {
 		all = append(all, result.counts[m.Number])
 	}
 	return all
+}
+
+// rowsOf returns the highest count of a message in the probes that do not list events.
+func (p *prober) rowsOf(m *ledger.Message) int {
+	return slices.Max(p.times(m)[:len(p.results)-len(p.auditor.test.Events)])
 }
 
 func (p *prober) work() ledger.Work {
@@ -230,7 +247,7 @@ func (r *probeResult) shows(target, line string) bool {
 
 // indirect reports whether the probe is known to read a place that no moment of a line changes.
 func (r *probeResult) indirect(l moment.Line) bool {
-	known := r.probe.Kind != labs.ProbeCommand && r.probe.Kind != labs.ProbeHTTP && r.probe.Kind != labs.ProbeSent
+	known := !slices.Contains([]labs.ProbeKind{labs.ProbeCommand, labs.ProbeHTTP, labs.ProbeSent, labs.ProbeState}, r.probe.Kind)
 	return known && !slices.ContainsFunc(l, func(m moment.Moment) bool { return r.probe.Reads(m.Target) })
 }
 

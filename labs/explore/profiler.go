@@ -27,7 +27,7 @@ type profiler struct {
 	trial      *ledger.Trial // the baseline run
 }
 
-// baseline does the baseline run.
+// baseline starts the program, and measures its first messages.
 func (p *profiler) baseline(ctx context.Context) error {
 	p.progress(Progress{Phase: Baseline})
 	p.ledger.With(func(r *ledger.Records) { p.trial = r.Trials[0] })
@@ -38,13 +38,7 @@ func (p *profiler) baseline(ctx context.Context) error {
 	if err := cmp.Or(p.describeSource(ctx), p.prober.lookEarly(ctx)); err != nil {
 		return err
 	}
-	w := timing.Baseline(p.profile, p.waiter.patience)
-	var err error
-	if p.profile.Source.Jobs {
-		err = p.meetQueue(ctx, w)
-		p.warnOfUsersQueue()
-		w.Missing = w.Complete // the first job has shown how long a job takes
-	}
+	w, err := p.mode.meet(ctx, p, timing.Baseline(p.profile, p.waiter.patience))
 	if err == nil && p.trial.Stall == nil {
 		err = p.observe(ctx, w)
 	}
@@ -66,9 +60,7 @@ func (p *profiler) baseline(ctx context.Context) error {
 	p.profile.Process.Forks = program.Forked(subscribed)
 	p.idler.learnPolls(ctx)
 	p.idler.attribute()
-	err = p.lookAgain(ctx)
-	p.injector.end(p.trial)
-	return err
+	return nil
 }
 
 // describeSource notes how the program has set up its queue or its partitions.
@@ -86,31 +78,6 @@ func (p *profiler) describeSource(ctx context.Context) (err error) {
 		}
 	}
 	return err
-}
-
-// meetQueue sends the first job, which shows the queue's server. Then it watches the resting worker,
-// whose polls are no part of a job.
-func (p *profiler) meetQueue(ctx context.Context, w timing.Window) (err error) {
-	p.waiter.awaitQuiet(ctx, p.waiter.patience, timing.FirstQuiet)
-	if p.profile.One, err = p.sample(ctx, 1, timing.Batch(p.profile, w)); err != nil || p.trial.Stall != nil {
-		return err
-	}
-	p.ledger.With((*ledger.Records).WatchWorker)
-	if _, err = p.waiter.await(ctx, timing.Window{Watch: true}, p.trial); err != nil {
-		return err
-	}
-	if ledger.Read(p.ledger, (*ledger.Records).FollowUnnumbered) {
-		p.profile.Jobs.Unnumbered = true
-		return p.meetQueue(ctx, w)
-	}
-	return nil
-}
-
-// warnOfUsersQueue warns if the worker takes its jobs from a server that mqlab has not started.
-func (p *profiler) warnOfUsersQueue() {
-	if queue := p.profile.Jobs.Server; queue != "" && !p.waiter.skipper.fence.Serves(queue) {
-		p.progress(Progress{Phase: UsersQueue, Name: queue})
-	}
 }
 
 var errRequest = errors.New("a request has failed without any fault")
@@ -149,7 +116,7 @@ func (p *profiler) lookAgain(ctx context.Context) (err error) {
 	}
 	if !p.prober.done(p.trial) {
 		p.profile.Guesses.Deferred = true
-		p.course.Waited, err = p.injector.lastLook(ctx, []*ledger.Trial{p.trial})
+		_, err = p.injector.lastLook(ctx, []*ledger.Trial{p.trial})
 	}
 	return err
 }
@@ -169,12 +136,7 @@ func (p *profiler) observe(ctx context.Context, w timing.Window) (err error) {
 
 func (p *profiler) observeOne(ctx context.Context, w timing.Window) (err error) {
 	p.profile.One, err = p.sample(ctx, 1, w)
-	p.profile.Guesses.Inbox = plan.HasInbox(p.profile.One)
-	if p.profile.Source.Jobs {
-		p.profile.Jobs.Probed = p.prober.reads(p.profile.Jobs.Server, "")
-		p.profile.Lag = plan.AfterTheWork(p.profile)
-		p.ledger.With(func(r *ledger.Records) { p.profile.Jobs.Fetch = slices.Clone(r.Queue.Fetch) })
-	}
+	p.mode.measureOne(p)
 	return cmp.Or(err, p.refused())
 }
 
@@ -199,11 +161,7 @@ func (p *profiler) observeAgain(ctx context.Context) error {
 	if err := p.warmUp(ctx, w); err != nil || p.course.Stuck {
 		return err
 	}
-	observe := p.observe
-	if p.profile.Source.Jobs { // a batch of jobs always goes to a new instance
-		observe = p.observeOne
-	}
-	err := observe(ctx, w)
+	err := p.mode.observeAgain(ctx, p, w)
 	if errors.Is(err, errRequest) {
 		return p.withLastError(ctx, err)
 	}
@@ -231,12 +189,14 @@ func (p *profiler) sample(ctx context.Context, count int, w timing.Window) (line
 		known.Prefetch, known.AutoAck, known.Alone = sub.Prefetch, sub.Settled, sub.Alone
 		known.Transient, known.Vanishes = sub.Transient, sub.Vanishes
 		known.Lease, known.Silence = sub.Lease, sub.Silence
-		backlog := p.profile.Source.Requests && count > timing.Several // a relay's backlog is no lag
-		if err == nil && p.trial.Stall == nil && !backlog {
-			p.measureLags(r)
+		if err == nil && p.trial.Stall == nil {
+			p.mode.measure(p, r, count)
 		}
 		line = slices.Clone(p.trial.Line)
 	})
+	if err == nil {
+		err = p.injector.books.close(ctx, p.trial, false)
+	}
 	return line, err
 }
 
@@ -247,9 +207,6 @@ func (p *profiler) measureLags(r *ledger.Records) {
 	unacknowledged := slices.ContainsFunc(messages, func(m *ledger.Message) bool { return m.Owed > 0 })
 	if p.profile.Source.Commits && firstSamples && unacknowledged {
 		p.profile.Rhythm.Lags = true
-	}
-	if p.profile.Source.Jobs {
-		return
 	}
 	last := slices.MaxFunc(messages, func(a, b *ledger.Message) int { return a.Settled.Compare(b.Settled) })
 	if (last.Deliveries > 0 || last.Call.Answered) && messages[len(messages)-1].Owed == 0 {

@@ -20,6 +20,7 @@ type recorder struct {
 	*shared
 	supervisor *supervisor
 	prober     *prober
+	books      *books
 	setup      history.Setup
 	judge      Judge
 	fence      Fence
@@ -33,13 +34,14 @@ func (rec *recorder) history() *history.History {
 		Setup:   rec.setup,
 		Profile: *rec.profile,
 		Course:  *rec.course,
+		State:   rec.prober.auditor.state(),
 		Looks:   slices.Clip(rec.prober.looks),
 	}
 	h.Setup.Probes = slices.Clone(h.Setup.Probes)
 	for i, result := range rec.prober.results {
 		h.Setup.Probes[i].Indirect = result.indirect(rec.profile.One)
 	}
-	if rec.profile.Source.Jobs {
+	if rec.fence != nil {
 		h.Course.Refused = rec.fence.Refused()
 	}
 	rec.ledger.With(func(r *ledger.Records) {
@@ -54,6 +56,7 @@ func (rec *recorder) history() *history.History {
 			trial.Unmarked, trial.Timeline = maps.Clone(t.Unmarked), history.Timeline{}
 			h.Trials = append(h.Trials, trial)
 		}
+		rec.books.complete(h)
 		if rec.ordered {
 			h.Order = rec.prober.order(r)
 		}
@@ -84,11 +87,9 @@ func (rec *recorder) message(r *ledger.Records, m *ledger.Message, effects []led
 			message.Work.Missed = append(message.Work.Missed, e.Name)
 		}
 	}
-	if rec.profile.Source.Jobs {
-		message.Work.Concluded = m.Concluded(rec.profile.One)
-	} else {
-		message.Place, _ = rec.locate(r, m)
-	}
+	message.Work.Concluded = m.Concluded(rec.profile.One)
+	message.Place, _ = rec.locate(r, m)
+	rec.prober.auditor.complete(&message, m, rec.prober.work().Finished(m))
 	return message
 }
 
@@ -108,7 +109,7 @@ func (rec *recorder) usualEffects(baseline []*ledger.Message) (effects []ledger.
 		e := ledger.EffectOf(m)
 		lacks := func(o *ledger.Message) bool { return !o.Effects()[e] }
 		byChance := m.Encrypted > 0 && inBatch[e] < timing.Several // a timer's request mentions no message either
-		exempt := rec.prober.reads(e.Target, e.Name) || rec.ignores(e.Target)
+		exempt := rec.prober.reads(e.Target, e.Name) || rec.ignores(e.Target) || rec.prober.auditor.covers(e.Target)
 		if !byChance && !exempt && !slices.Contains(effects, e) && !slices.ContainsFunc(baseline, lacks) {
 			effects = append(effects, e)
 		}

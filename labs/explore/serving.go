@@ -9,38 +9,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 )
 
-// followUp sends new requests until the program has answered a request. A failed request may leave
-// no trace, so without followUp a service that refuses every request would pass.
-func (a *attempt) followUp(ctx context.Context) (err error) {
-	t := a.trial
-	if !a.profile.Source.Requests || a.followedUp || t.Stall != nil {
-		return nil
-	}
-	a.followedUp = true
-	recovery := ledger.Read(a.ledger, func(*ledger.Records) int { return len(t.Recovery) })
-	recovered := a.prober.done(t)
-	for began, attempts := a.clock.Now(), 1; ; attempts++ {
-		failure, err := a.feeder.request(ctx, t)
-		if err != nil || t.Stall != nil {
-			return err
-		}
-		if failure == "" {
-			break
-		}
-		if waited := a.since(began); waited > a.waiter.patience {
-			t.Stall = a.waiter.describe(a.prober.state(), waited, t)
-			t.Stall.Failure = failure
-			return nil
-		}
-		timing.Until(ctx, a.clock, timing.RetryPause(attempts), func() bool { return false })
-	}
-	t.Stall, err = a.waiter.await(ctx, timing.FollowUp(a.profile), t)
-	if recovered || !a.prober.done(t) { // the further moments belong to the new requests alone
-		a.ledger.With(func(*ledger.Records) { t.Recovery = t.Recovery[:recovery] })
-	}
-	return err
-}
-
 // introduce sends a request if the broker wants to ask about a half message. The broker can ask only
 // a producer that it knows, and a client may connect with its first message.
 func (a *attempt) introduce(ctx context.Context) (stalled bool, _ error) {

@@ -27,59 +27,43 @@ type skipper struct {
 	fence      Fence
 	wait       time.Duration // the user's bound, or 0
 	forced     bool          // see excursion
+	eager      bool          // the work waits for a slow timer, so every wait is an excursion
 	declined   bool          // a worker has got a job again, and has left it undone
 }
 
 // review decides whether the clock may skip.
 func (s *skipper) review() {
-	c := history.Clock{}
-	var queue, foreign string
+	var why string
 	s.ledger.With(func(r *ledger.Records) {
-		queue, foreign, s.profile.Jobs.JSON = r.Queue.Server, s.foreignClock(r), r.Queue.JSON
+		why, s.profile.Jobs.Server, s.profile.Jobs.JSON = s.mode.realTime(s, r), r.Queue.Server, r.Queue.JSON
 	})
 	switch {
-	case s.time == nil && s.profile.Source.Requests:
-		c.Why = "the callers of a service keep real time"
 	case s.time == nil:
-		c.Why = history.RealTime
+		why = history.RealTime
 	case s.averted():
-		c.Why, s.forced = "skipped time could destroy data (see --disposable)", false
+		why = "skipped time could destroy data (see --disposable)"
 	case s.time.Err() != nil:
-		c.Why = "the clock cannot be moved: " + s.time.Err().Error()
-	case s.profile.Source.Jobs && queue == "" && !s.fence.Sealed():
-		c.Why = "no job has arrived"
-	case queue != "" && !s.fence.Serves(queue):
-		c.Why = "the jobs come from " + queue + ", which mqlab has not started"
-	case foreign != "":
-		c.Why = "the program depends on the clock of " + foreign
-	default:
-		c.Skips = true
+		why = "the clock cannot be moved: " + s.time.Err().Error()
 	}
-	if c.Wait = cmp.Or(s.wait, timing.RealWait); c.Skips || s.forced {
+	c := history.Clock{Skips: why == "", Why: why, Wait: cmp.Or(s.wait, timing.RealWait)}
+	if c.Skips || s.alone() {
 		c.Wait = cmp.Or(s.wait, timing.SkippedWait)
 	}
-	s.profile.Clock, s.profile.Jobs.Server = c, queue
+	s.profile.Clock = c
 }
 
-// foreignClock returns a server or a file that rules out a skip, or "". A worker would wait for minutes
-// without skips, so only a known expiry counts for a worker.
-func (s *skipper) foreignClock(r *ledger.Records) string {
-	if source := s.profile.Source; source.ChecksTime && (source.Jobs || r.Contact.Published) {
-		return "a broker that mqlab has not started"
+const foreignBroker = "a broker that mqlab has not started"
+
+// dependsOn returns why a server or a file rules out a skip, or "" for no name.
+func dependsOn(name string) string {
+	if name == "" {
+		return ""
 	}
-	if !s.profile.Source.Jobs {
-		return r.Clocks.Foreign()
-	}
-	for _, server := range r.Clocks.Expiring {
-		if !s.fence.Serves(server) {
-			return server
-		}
-	}
-	if s.declined { // the worker may be waiting for a lease on that server
-		return r.Clocks.Opaque
-	}
-	return ""
+	return "the program depends on the clock of " + name
 }
+
+// alone reports whether the program's clock skips even if a server keeps real time.
+func (s *skipper) alone() bool { return (s.forced || s.eager) && s.mode.ownClock() && s.movable() }
 
 // now returns the program's time.
 func (s *skipper) now() time.Time { return s.clock.Now().Add(s.course.Ahead) }
@@ -95,21 +79,29 @@ func (s *skipper) averted() bool {
 // skips reports whether the next call to skip moves the clock.
 func (s *skipper) skips() bool {
 	s.review()
-	return s.profile.Clock.Skips || s.forced
+	return s.profile.Clock.Skips || s.alone()
 }
 
-// excursion lets a consumer's clock skip during f, whatever its servers do. If a server keeps real time,
-// the next instance gets that time again.
+// excursion lets the program's clock skip during f, whatever its servers do.
 func (s *skipper) excursion(f func() error) error {
-	before := s.course.Ahead
-	s.forced = !s.profile.Source.Jobs && s.movable()
+	s.forced = true
 	err := f()
 	s.forced = false
-	if s.review(); s.course.Ahead > before && !s.profile.Clock.Skips && !s.profile.Source.Jobs {
-		s.supervisor.safeguard.reset()
+	if s.review(); !s.profile.Clock.Skips && s.supervisor.safeguard.returns() {
 		s.ledger.With(func(r *ledger.Records) { r.Latest().Ahead = r.Latest().Skewed })
 	}
 	return err
+}
+
+// pass is the loop that lets time pass. next returns each skip, and 0 or less at the end.
+func (s *skipper) pass(ctx context.Context, next func(passed time.Duration) time.Duration) {
+	for began := s.now(); ctx.Err() == nil; {
+		d := next(s.now().Sub(began))
+		if d <= 0 {
+			return
+		}
+		s.skip(ctx, d)
+	}
 }
 
 // skip moves the clock if that is allowed, and waits until the program has looked at its timers.

@@ -47,9 +47,6 @@ func (s *supervisor) connect(ctx context.Context) error {
 		if err := launcher.Tracing(); err != nil {
 			s.profile.Process.Untraced = err.Error()
 		}
-		if s.profile.Source.Jobs && !s.profile.Traced() {
-			return obstacle("mqlab sees the jobs of a queue only by tracing the worker: %s", s.profile.Process.Untraced)
-		}
 		return nil
 	})
 }
@@ -68,8 +65,8 @@ func (s *supervisor) start(ctx context.Context) error {
 		Reading:  w.Reading,
 		Change:   func(m moment.Moment, data []byte) { w.Changed(ctx, m, data) },
 	}
-	if s.profile.Source.Jobs {
-		options.Received = func(m moment.Moment, data []byte) { w.Received(ctx, m, data) }
+	if err := s.mode.equip(ctx, s, &options, w); err != nil {
+		return err
 	}
 	err := ledger.Read(s.ledger, func(r *ledger.Records) (err error) { // the instance's first moment waits for the lock
 		s.accepted = s.launcher.Accepted()

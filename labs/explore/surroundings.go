@@ -4,11 +4,13 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/caller"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/probe"
 	"github.com/mqlab/mqlab/labs/servers"
@@ -16,22 +18,25 @@ import (
 
 // surroundings holds the servers, the fence and the clock of a program on this machine. It is a Time.
 type surroundings struct {
-	servers.Group               // has a clock only for a job queue
-	clock         *tracer.Clock // of the program; nil for real time
+	servers.Group                              // has a clock only if it has servers, or for a job queue
+	clock         *tracer.Clock                // of the program; nil for real time
+	skewed        atomic.Pointer[tracer.Clock] // the same once it has skipped, for the callers
 	began         time.Time
 	launcher      *launch.Launcher // nil until the engine opens the proxy
 }
 
-// surround prepares the surroundings of a scenario. A service keeps real time, because its callers do.
+// surround prepares the surroundings of a scenario.
 func surround(sc *labs.Scenario) *surroundings {
 	s := &surroundings{Group: servers.Group{Fence: &launch.Fence{Closed: sc.Jobs()}}, began: time.Now()}
-	if !sc.Test.RealTime && sc.Request() == "" {
+	if !sc.Test.RealTime {
 		s.clock = new(tracer.Clock)
 	}
-	if !sc.Jobs() {
+	if s.Fence.Closed || len(sc.Test.Servers) > 0 {
+		s.Clock = s.clock
+	}
+	if !s.Fence.Closed {
 		return s
 	}
-	s.Clock = s.clock
 	for _, address := range slices.Concat(sc.Test.Reach, probe.Servers(sc.Test)) {
 		s.Fence.Allow(address)
 	}
@@ -78,12 +83,25 @@ func (s *surroundings) time() Time {
 	return s
 }
 
-func (s *surroundings) Skip(d time.Duration) { s.clock.Skip(d) }
-func (s *surroundings) Idle() bool           { return s.clock.Idle() }
-func (s *surroundings) Err() error           { return s.clock.Err() }
+func (s *surroundings) Skip(d time.Duration) {
+	s.skewed.Store(s.clock)
+	s.clock.Skip(d)
+}
+
+func (s *surroundings) Idle() bool { return s.clock.Idle() }
+func (s *surroundings) Err() error { return s.clock.Err() }
 
 func (s *surroundings) Reset() {
+	s.skewed.Store(nil)
 	s.clock.Close() // --send and the probes still refer to it
 	s.clock = new(tracer.Clock)
 	s.enclose(s.launcher)
 }
+
+// punctual is a caller.Guide whose command runs on the program's clock, so that it can sign a request with the time.
+type punctual struct {
+	caller.Guide
+	clock *tracer.Clock
+}
+
+func (p punctual) Clock() *tracer.Clock { return p.clock }

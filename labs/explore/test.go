@@ -150,7 +150,7 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 			return probe.Read(ctx, p)
 		},
 		Call: func(ctx context.Context, f labs.Fixture, g caller.Guide) error {
-			return caller.Call(ctx, f, sc.Test.Env, g)
+			return caller.Call(ctx, f, sc.Test.Env, punctual{g, around.skewed.Load()})
 		},
 		Check:    probe.Check,
 		Reserve:  reserve,

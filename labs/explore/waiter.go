@@ -3,7 +3,6 @@ package explore
 import (
 	"cmp"
 	"context"
-	"regexp"
 	"slices"
 	"time"
 
@@ -54,8 +53,10 @@ func (wr *waiter) await(ctx context.Context, window timing.Window, trials ...*le
 			return nil, history.Obstacle{Err: st.Refused}
 		case st.Struck:
 			return nil, nil
+		case w.source.Err() != nil:
+			return nil, w.source.Err()
 		}
-		busy, err := w.busy(ctx, st)
+		busy, err := w.mode.busy(ctx, w, st)
 		switch {
 		case err != nil:
 			return nil, err
@@ -63,12 +64,10 @@ func (wr *waiter) await(ctx context.Context, window timing.Window, trials ...*le
 			return w.stall(ctx, st, patience)
 		case busy && w.hopeless(), w.failsForCertain(ctx, st):
 			return w.stall(ctx, st, w.since(w.began))
-		case busy || !window.Prompt && !w.resting(ctx, st):
+		case busy || !window.Prompt && !w.mode.resting(ctx, w, st):
 		case w.supervisor.killed(): // during the look
-		case !w.profile.Source.Jobs:
-			return nil, nil
 		default:
-			if over, stall, err := w.outwaited(ctx, st); over {
+			if over, stall, err := w.mode.rested(ctx, w, st); over {
 				return stall, err
 			}
 			continue
@@ -105,14 +104,11 @@ func (w *wait) failsForCertain(ctx context.Context, st ledger.State) bool {
 	return len(w.prober.begun) == 0 || w.prober.scouts
 }
 
-// graveyard matches the names of places for failed messages.
-var graveyard = regexp.MustCompile(`(?i)dl[qtx]|dead|error|fail|poison|park`)
-
-// deadLetters returns the place in which all awaited messages lie for good, or "".
+// deadLetters returns the place to which the program has rejected all awaited messages, or "".
 func (w *wait) deadLetters(r *ledger.Records) (name string) {
 	for _, m := range ledger.MessagesOf(w.trials) {
 		place, _ := w.locate(r, m)
-		if name = place.Name; name == "" || place.Returns || m.Ending != history.Rejected && !graveyard.MatchString(name) {
+		if name = place.Name; name == "" || place.Returns || m.Ending != history.Rejected {
 			return ""
 		}
 	}
@@ -127,38 +123,16 @@ func (wr *waiter) retire(ctx context.Context) error {
 			return err
 		}
 	}
-	program := wr.supervisor.program
-	if !healthy || !wr.profile.Source.Jobs {
+	if !healthy {
 		return wr.supervisor.stop(ctx)
 	}
-	program.Process.Signal(wr.ledger.StopSignal, false)
-	wr.hasten(ctx, program)
-	wr.supervisor.finish(ctx, program, wr.supervisor.plannedGrace())
-	return wr.supervisor.reap(ctx)
-}
-
-// busy keeps the program running, and reports whether the source still has work for it.
-func (w *wait) busy(ctx context.Context, st ledger.State) (bool, error) {
-	if err := w.source.Err(); err != nil {
-		return false, err
-	}
-	err := w.keepRunning(ctx, st)
-	calling := w.profile.Source.Requests && !st.Serving || st.Calling != nil || st.Failed != nil
-	if err != nil || calling || w.window.Prompt {
-		return calling, err
-	}
-	if w.profile.Source.Jobs { // a job that waits in the queue may need time to pass
-		return !st.Serving || st.Holding, nil
-	}
-	return w.pending(ctx, st)
+	return wr.mode.stop(ctx, wr)
 }
 
 // keepRunning restarts the program, ends unanswered requests and repeats failed requests.
 func (w *wait) keepRunning(ctx context.Context, st ledger.State) error {
 	var resting, used bool
-	if w.ledger.With(func(r *ledger.Records) { resting, used = r.Latest().Resting(), r.Latest().Used }); !resting && !used {
-		w.outlastLock(ctx)
-	}
+	w.ledger.With(func(r *ledger.Records) { resting, used = r.Latest().Resting(), r.Latest().Used })
 	ended, err := w.supervisor.keepRunning(ctx, w.since(st.Advanced))
 	if st.Settled > w.settled {
 		w.futile, w.settled = 0, st.Settled
@@ -177,7 +151,7 @@ func (w *wait) keepRunning(ctx context.Context, st ledger.State) error {
 	return err
 }
 
-// pending is busy for the messages of a queue or a topic.
+// pending reports whether a queue or a topic still has work for the program.
 func (w *wait) pending(ctx context.Context, st ledger.State) (_ bool, err error) {
 	if w.peek(ctx, st); !st.Subscribed || st.Holding || st.InHand && st.Owed != nil {
 		return true, nil
@@ -246,21 +220,17 @@ func (w *wait) giveUpOn(m *ledger.Message, empty time.Duration) {
 }
 
 // resting reports whether nothing has moved for as long as the window demands.
-func (w *wait) resting(ctx context.Context, st ledger.State) bool {
+func (w *wait) resting(ctx context.Context, st ledger.State, window timing.Window, hurry func(context.Context, time.Time, time.Duration)) bool {
 	var awaited time.Duration
 	if st.AwaitsAck {
 		awaited = timing.FirstCommit(w.patience)
 	}
-	window := w.window
-	if w.profile.Source.Jobs {
-		window = window.OfWorker(w.profile, st.InHand, st.Moved.Sub(st.Fetched))
-	}
 	commit := window.CommitWait(w.profile, st.Uncommitted, awaited)
 	if w.since(st.Moved)+w.hurried(st.Moved) < max(timing.LeastQuiet, commit) {
-		w.hurry(ctx, st.Moved, commit)
+		hurry(ctx, st.Moved, commit)
 		return false
 	}
-	prober, program := w.prober, w.supervisor.program
+	prober := w.prober
 	if prober.at.Before(st.Moved) || w.since(prober.at) > timing.LookPause(prober.took) {
 		prober.look(ctx)
 	}
@@ -269,11 +239,8 @@ func (w *wait) resting(ctx context.Context, st ledger.State) bool {
 	}
 	done := w.profile.Guesses.Exclusive || prober.done(w.trials...)
 	moved := ledger.Read(w.ledger, func(r *ledger.Records) time.Time { return r.Moved })
-	if !w.profile.Source.Jobs && program.Started.Before(moved) && program.Process.Queried().Sub(moved) > timing.PollsAfter {
-		w.profile.Guesses.Polls = true
-	}
 	if !window.Rested(prober.at.Sub(moved)+w.hurried(moved), done, w.supervisor.idle) {
-		w.hurry(ctx, moved, window.Need(done))
+		hurry(ctx, moved, window.Need(done))
 		return false
 	}
 	return !prober.at.Before(w.skips.last)

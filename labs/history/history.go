@@ -20,6 +20,7 @@ type History struct {
 	Trials   []Trial   `json:"trials"` // the baseline run comes first
 	Messages []Message `json:"messages,omitempty"`
 	Looks    []Look    `json:"looks,omitempty"`
+	State    State     `json:"state,omitzero"`
 	// Order lists for each probe the messages in the order of their first rows, if the order matters.
 	Order [][]string `json:"order,omitempty"`
 	// Path lists the crash points of a single message in the program's order.
@@ -71,6 +72,11 @@ func (s *Setup) CountsEvents() bool {
 	return slices.ContainsFunc(s.Probes, func(p Probe) bool { return p.Kind == labs.ProbeSent })
 }
 
+// ComparesState reports whether every difference in the stores counts, as it does in a test without a probe.
+func (s *Setup) ComparesState() bool {
+	return slices.ContainsFunc(s.Probes, func(p Probe) bool { return p.Kind == labs.ProbeState })
+}
+
 // OnlyEvents reports whether the program's published messages are all that the probes read.
 func (s *Setup) OnlyEvents() bool { return len(s.Probes) == 1 && s.CountsEvents() }
 
@@ -100,6 +106,8 @@ type Course struct {
 	Stuck    bool          `json:"stuck,omitempty"`   // the program has not recovered by the end
 	Skipped  int           `json:"skipped,omitempty"` // crash points beyond the limit of the search
 	Others   int           `json:"others,omitempty"`  // deliveries of messages that the test has not sent
+	// Horizon is that of the last look.
+	Horizon Horizon `json:"horizon,omitzero"`
 	// Untried names the distinct units of a message's work at which a crash or an error has not struck.
 	Untried []string `json:"untried,omitempty"`
 	// Unremoved counts the test's messages that stay in a topic, because a foreign message waits before them.

@@ -28,6 +28,12 @@ type Message struct {
 	Renamed   bool `json:"renamed,omitempty"`   // the message has arrived under more than one ID
 	Work      Work `json:"work,omitzero"`
 	Call      Call `json:"call,omitzero"`
+
+	// Differences compares the message's own rows with the footprint. Begun is set if some of that footprint is there.
+	Differences []Difference `json:"differences,omitempty"`
+	Begun       bool         `json:"begun,omitempty"`
+	// Awaits says why the program may still take the message up, at a time to which mqlab could not skip.
+	Awaits string `json:"awaits,omitempty"`
 }
 
 // Call is the caller's view of a message that is a request.
@@ -88,7 +94,7 @@ const (
 // Discarded reports whether the program or the broker has thrown the message out.
 func (e Ending) Discarded() bool { return e == Rejected || e == Dropped || e == Unsubscribed }
 
-// Place is a queue or topic in which a message waits that the program has rejected or published again.
+// Place is where a message waits that the program has rejected, published again or set aside.
 type Place struct {
 	Name    string `json:"name"`
 	Returns bool   `json:"returns,omitempty"` // the message comes back by itself

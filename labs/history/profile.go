@@ -147,13 +147,14 @@ type Process struct {
 
 // Guesses are the engine's conclusions about the program that may be wrong. Reports show them.
 type Guesses struct {
+	// Only the histories of earlier releases have these six.
 	Publisher string `json:"publisher,omitempty"` // why the program seems to publish events
 	Inbox     bool   `json:"inbox,omitempty"`     // the program stores a message, and works on it after the ack
 	Polls     bool   `json:"polls,omitempty"`     // the program queries its database without a message
-	// SlowPolls is set if the program has queried a server with a clock of its own only when time skipped.
-	SlowPolls  bool `json:"slowPolls,omitempty"`
-	Abandons   bool `json:"abandons,omitempty"`   // a crash has left work half done
-	Sweeps     bool `json:"sweeps,omitempty"`     // the program has finished a message long after its fault
+	SlowPolls bool   `json:"slowPolls,omitempty"` // it has done so only when time skipped
+	Abandons  bool   `json:"abandons,omitempty"`  // a crash has left work half done
+	Sweeps    bool   `json:"sweeps,omitempty"`    // the program has finished a message long after its fault
+
 	Deferred   bool `json:"deferred,omitempty"`   // the work appeared only after a restart
 	Exclusive  bool `json:"exclusive,omitempty"`  // a probe works only while the program is down
 	OwnOffsets bool `json:"ownOffsets,omitempty"` // an instance has gone on after uncommitted, finished messages

@@ -39,6 +39,9 @@ type Trial struct {
 	Overlapped bool   `json:"overlapped,omitempty"`
 	Span       Span   `json:"span,omitzero"`
 	Stall      *Stall `json:"stall,omitempty"`
+	// Totals holds the shared totals that do not match the trial's work, and Breach describes an invariant that it has broken.
+	Totals []Difference `json:"totals,omitempty"`
+	Breach string       `json:"breach,omitempty"`
 	// Unmarked counts the publishes that mention no message, by destination.
 	Unmarked Events `json:"unmarked,omitempty"`
 	// Redelivered lists the messages of earlier trials whose latest delivery came during this trial.

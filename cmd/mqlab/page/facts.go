@@ -50,7 +50,17 @@ func settings(sc *labs.Scenario) []fact {
 		{"Seed", sc.Seed, "runs before each message is sent"},
 	}
 	for _, probe := range append([]string{sc.Test.Probe}, sc.Test.MoreProbes...) {
-		all = append(all, fact{Name: "Probe", Code: probe, Text: "lists the finished work; each message must appear exactly once"})
+		text := "lists the finished work; each message must appear exactly once"
+		if probe == string(labs.ProbeState) {
+			text = "all stores must look as they would without the fault"
+		}
+		all = append(all, fact{Name: "Probe", Code: probe, Text: text})
+	}
+	for _, probe := range sc.Test.Invariants {
+		all = append(all, fact{Name: "Invariant", Code: probe, Text: "must return no row at rest"})
+	}
+	for _, place := range sc.Test.Ignore {
+		all = append(all, fact{Name: "Ignored", Code: place, Text: "may differ after a fault"})
 	}
 	for _, probe := range sc.Test.Events {
 		all = append(all, fact{Name: "Events", Code: probe, Text: "lists the events; each message must appear at least once"})

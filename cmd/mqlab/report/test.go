@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
@@ -45,10 +46,18 @@ type Test struct {
 	Path       []Point      `json:"path,omitempty" jsonschema:"the crash points of a single message, from its delivery to its ack"`
 	Units      []units.Step `json:"units,omitempty" jsonschema:"the work for a single message, as mqlab has understood it"`
 	Background []string     `json:"background,omitempty" jsonschema:"what the program does besides that work"`
+	Footprint  []string     `json:"footprint,omitempty" jsonschema:"what a message leaves in the stores without a fault"`
+	Skipped    float64      `json:"skipped,omitempty" jsonschema:"the seconds of waited that were skipped"`
 }
 
-// Work returns the path of a message and the background as lines of text.
-func (t *Test) Work() []string { return units.Lines(t.Units, t.Background) }
+// Work returns the path of a message, the background and the footprint as lines of text.
+func (t *Test) Work() []string {
+	lines := units.Lines(t.Units, t.Background)
+	if t.Footprint != nil {
+		lines = append(lines, "each message leaves: "+strings.Join(t.Footprint, ", "))
+	}
+	return lines
+}
 
 // Hazard sums up the faults that stand for an event of production.
 type Hazard struct {

@@ -45,6 +45,8 @@ func (t *tally) add(f evidence.Finding, isFault bool) {
 	switch {
 	case f.Fails() && !isFault:
 		t.observed = append(t.observed, f)
+	case f.Fails() && f.Cause == string(breach):
+		t.failures[breach]++
 	case f.Fails() && f.Outcome == evidence.Stuck && f.Also != "":
 		t.failures[stuckAndLost]++
 	case f.Fails():
@@ -65,6 +67,9 @@ func (t *tally) add(f evidence.Finding, isFault bool) {
 // stuckAndLost stands for a fault with both outcomes, so that each fault is counted once.
 const stuckAndLost evidence.Outcome = "stuck and lost"
 
+// breach stands for a broken invariant, which has no outcome of its own.
+const breach evidence.Outcome = "invariant"
+
 // effects describes the outcomes of a failure.
 func effects() map[evidence.Outcome]string {
 	return map[evidence.Outcome]string{
@@ -72,6 +77,7 @@ func effects() map[evidence.Outcome]string {
 		evidence.Duplicated: "duplicated a message",
 		evidence.Reordered:  "reordered messages",
 		evidence.Stuck:      "left the program stuck",
+		breach:              "broke an invariant",
 		stuckAndLost:        "left the program stuck and lost a message",
 	}
 }
@@ -79,7 +85,7 @@ func effects() map[evidence.Outcome]string {
 // damage describes the failures that count, or returns "".
 func (t *tally) damage() string {
 	var parts []string
-	for _, o := range []evidence.Outcome{evidence.Lost, evidence.Duplicated, evidence.Reordered, evidence.Stuck, stuckAndLost} {
+	for _, o := range []evidence.Outcome{evidence.Lost, evidence.Duplicated, evidence.Reordered, evidence.Stuck, stuckAndLost, breach} {
 		switch n := t.failures[o]; {
 		case n > 0 && parts == nil:
 			parts = append(parts, fmt.Sprintf("%d of %s %s", n, faults(t.tried), effects()[o]))

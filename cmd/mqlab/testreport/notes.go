@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // sentences collects the texts whose conditions hold.
@@ -55,6 +57,7 @@ func (t *Test) Notes() []string {
 	s.add(p.Source.Jobs && !p.Clock.Skips && p.Jobs.Server != "",
 		"mqlab has waited in real time, up to %s for each lease (--wait), because %s", p.Clock.Wait, p.Clock.Why)
 	s.add(c.Averted != "", "%s", history.Averted(c.Averted))
+	s = append(s, stateNotes(t.History)...)
 	r := t.History.Reproduction
 	s.add(r != nil && r.NeedsPartitions,
 		"the first failure needs several partitions; if the topic has a single partition in production, add --partitions 1")
@@ -110,4 +113,14 @@ func describe(p *history.Profile) string {
 		mode = "acked, with any number in hand"
 	}
 	return fmt.Sprintf("%s, %.1f s to subscribe", mode, p.Startup.Seconds())
+}
+
+// stateNotes names the places that were not compared.
+func stateNotes(h *history.History) (s sentences) {
+	for _, gap := range h.State.Gaps {
+		s.add(gap.Unread, "mqlab could not read %s: %s", gap.Place, gap.Why)
+		s.add(!gap.Unread, "%s was not compared: %s; if that is intended, add %s", gap.Place, gap.Why, source.Shell("--ignore", gap.Place))
+	}
+	s.add(h.State.Exempt != nil && h.Setup.ComparesState(), "not compared, because they belong to the job queue: %s", strings.Join(h.State.Exempt, ", "))
+	return s
 }

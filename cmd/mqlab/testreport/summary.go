@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
@@ -12,14 +13,11 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// roomySummary is the length up to which the last line also names the wait, in characters.
-const roomySummary = 200
-
 // partial reports whether an omitted fault or a tolerated failure rules out the word SAFE.
 func (t *Test) partial() bool {
 	c := t.History.Setup.Choice
 	excused := func(f evidence.Finding) bool { return f.Tolerated != "" || f.Reason == history.SharedTopic }
-	return len(c.Only)+len(c.Skip)+len(t.History.Course.Untried) > 0 || slices.ContainsFunc(t.Findings, excused)
+	return len(c.Only)+len(c.Skip)+len(t.History.Course.Untried)+len(t.uncompared()) > 0 || slices.ContainsFunc(t.Findings, excused)
 }
 
 // headline returns the first word of the last line, and the result that follows that word.
@@ -59,17 +57,43 @@ func (t *Test) summary() string {
 	case len(t.Findings) == 1 && verdict == "INCONCLUSIVE: ":
 		return verdict + headline + ": " + strings.TrimSuffix(t.Findings[0].Reason, ".")
 	}
-	line := verdict + cmp.Or(t.doubt(), headline) + t.limits()
-	if c := t.History.Course; c.Waited > 0 && !c.Stuck && assert.Verdict(t.Findings) == assert.Held {
-		waited := fmt.Sprintf("; waited %.1f s for late work (--settle)", c.Waited.Seconds())
-		if p := &t.History.Profile; p.Source.Jobs {
-			waited = "; waited up to " + assert.Waited(p.Clock)
-		}
-		if len(line+waited) <= roomySummary {
-			line += waited
+	return verdict + cmp.Or(t.doubt(), headline) + t.limits() + t.horizon()
+}
+
+// horizon says how long the program was given to settle.
+func (t *Test) horizon() string {
+	c := t.History.Course
+	switch h := c.Horizon; {
+	case c.Waited == 0, c.Stuck:
+		return ""
+	case h.Skipped > 0:
+		return fmt.Sprintf("; settled for %s (%s skipped)", roughly(h.Reached), roughly(h.Skipped))
+	case h.Reached > 0:
+		return fmt.Sprintf("; settled for %s of real time", roughly(h.Reached))
+	case assert.Verdict(t.Findings) != assert.Held: // the history of an earlier release has no horizon
+		return ""
+	case t.History.Profile.Jobs.Server != "":
+		return "; waited up to " + assert.Waited(t.History.Profile.Clock)
+	}
+	return fmt.Sprintf("; waited %.1f s for late work (--settle)", c.Waited.Seconds())
+}
+
+// roughly returns a text such as 12s, 9m58s or 24h5m.
+func roughly(d time.Duration) string {
+	if d > time.Hour {
+		d = d.Truncate(time.Minute)
+	}
+	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(max(time.Second, d.Truncate(time.Second)).String())
+}
+
+// uncompared returns the places that would count for the verdict, but differ even without a fault.
+func (t *Test) uncompared() (places []string) {
+	for _, gap := range t.History.State.Gaps {
+		if gap.Counts && !gap.Unread {
+			places = append(places, gap.Place)
 		}
 	}
-	return line
+	return places
 }
 
 // limits names the conditions, the hazards that lack a result, and the tolerated failures.
@@ -83,6 +107,7 @@ func (t *Test) limits() string {
 	list("not tried", withStatus(hazards, report.StatusNotTried))
 	if assert.Verdict(t.Findings) != assert.Violated {
 		list("work that a fault has missed", t.History.Course.Untried)
+		list("not compared", t.uncompared())
 		list("partly tried", withStatus(hazards, report.StatusPartlyTried))
 	}
 	s.add(tolerated > 0, "; %d tolerated", tolerated)

@@ -133,6 +133,8 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 		Invocation:  h.Setup.Invocation,
 		Lab:         t.labWith("all faults", h.FaultsOf(h.Struck())),
 		Waited:      h.Course.Waited.Seconds(),
+		Skipped:     h.Course.Horizon.Skipped.Seconds(),
+		Footprint:   h.State.Footprint,
 		Notes:       t.Notes(),
 		Guesses:     guesses(&h.Profile),
 	}

@@ -13,6 +13,7 @@ import (
 // exchange is the latest request of a connection.
 type exchange struct {
 	moment.Moment
+	ops   []operation.Operation
 	head  moment.Request // of HTTP
 	about []string       // the messages that the request's unit has mentioned, in requests and in answers
 	sent  int            // how many messages the test had sent before the request
@@ -34,8 +35,19 @@ func (r *Records) describe(m moment.Moment, data []byte, by *Instance) (moment.M
 	if m.About = m.Numbers; e.Unit == m.Unit {
 		m.About = union(e.about, m.Numbers)
 	}
-	e.Moment, e.about, e.sent = m, m.About, len(r.messages)
+	e.Moment, e.ops, e.about, e.sent = m, ops, m.About, len(r.messages)
 	return m, ops
+}
+
+func (e *exchange) words() (words []string) {
+	for _, op := range e.ops {
+		if e.SQL {
+			words = append(words, op.Code())
+		} else {
+			words = append(words, op.Args...)
+		}
+	}
+	return words
 }
 
 func (d *desk) exchangeOf(m moment.Moment) *exchange {

@@ -1,16 +1,22 @@
 package ledger
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/operation"
+	"github.com/mqlab/mqlab/labs/explore/timing"
 )
 
 // Clocks notes whether a program depends on time that mqlab cannot skip.
 type Clocks struct {
-	Polls    int      // counts the requests that may look for unfinished work
-	Expiring []string // the servers on which the program sets or checks an expiry
+	Polls    int // counts the requests that are about no message
+	Sweeps   []Sweep
+	Stamped  bool     // the program has stored something while its clock was ahead
+	Expiring []string // the user's servers on which the program sets or checks an expiry
 	Opaque   string   // a server of the user's whose requests would not show an expiry
 	Skewed   bool     // a new instance would be ahead of the machine's clock
 	Averted  string   // the change that has put an end to skipping; see Records.Avert
@@ -20,17 +26,55 @@ type Clocks struct {
 	texts    int    // of such scripts
 }
 
-// note takes each change. A runtime creates files of its own when it starts.
-func (c *Clocks) note(m moment.Moment, data []byte, starting bool) {
-	if m.Polls(data) {
-		c.Polls++
+// Sweep is a request that is about no message, and may compare stored records with the clock of one of the user's servers.
+type Sweep struct {
+	Server    string
+	Protocol  operation.Protocol
+	Statement string // empty unless it is SQL that shows its tables
+}
+
+// noteSweeps takes the operations of a request to one of the user's servers.
+func (c *Clocks) noteSweeps(m moment.Moment, data []byte, ops []operation.Operation) {
+	c.Polls++
+	for _, op := range ops {
+		s := Sweep{Server: m.Target, Protocol: op.Protocol}
+		if op.Text != "" && m.SQL && !op.Opaque() {
+			s.Statement, data = moment.General(op.Code()), []byte(op.Text)
+		}
+		if len(c.Sweeps) < timing.MostWork && !slices.Contains(c.Sweeps, s) && (op.Opaque() || readsClock(op, data)) {
+			c.Sweeps = append(c.Sweeps, s)
+		}
 	}
-	if m.Verb == moment.Send && !slices.Contains(c.Expiring, m.Target) && moment.Expires(data) {
-		c.Expiring = append(c.Expiring, m.Target)
+}
+
+// readsClock is moment.Expires without the commands that only give a key a time to live.
+func readsClock(op operation.Operation, data []byte) bool {
+	if op.Protocol == operation.Redis {
+		return strings.HasPrefix(op.Text, "EVAL") || slices.Contains([]string{"FCALL", "TIME", "XAUTOCLAIM", "XPENDING"}, op.Text)
 	}
-	if c.clocked != "" || starting && m.Verb != moment.Send {
+	return moment.Expires(data) || bytes.Contains(data, []byte("$$NOW"))
+}
+
+// note takes each change, except for those on mqlab's own servers. A runtime creates files of its own when it starts,
+// and the time stamp of a file that belongs to no message, such as a liveness file, is no lease.
+func (c *Clocks) note(m moment.Moment, data []byte, ops []operation.Operation, by *Instance) {
+	sends := m.Verb == moment.Send
+	if m.Log || m.Datagram {
 		return
 	}
+	c.Stamped = c.Stamped || by.Skewed && m.Changes() && (sends || m.Commits() || m.Numbers != nil)
+	if sends && m.About == nil {
+		c.noteSweeps(m, data, ops)
+	}
+	if sends && !slices.Contains(c.Expiring, m.Target) && moment.Expires(data) {
+		c.Expiring = append(c.Expiring, m.Target)
+	}
+	if c.clocked == "" && (sends || by.Subscriptions > 0 && m.Numbers != nil) {
+		c.noteClock(m, data)
+	}
+}
+
+func (c *Clocks) noteClock(m moment.Moment, data []byte) {
 	if m.Clocked(data) {
 		c.clocked = m.Target
 	}

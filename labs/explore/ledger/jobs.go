@@ -1,14 +1,15 @@
 package ledger
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"slices"
 	"time"
+	"unicode"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/explore/timing"
-	"github.com/mqlab/mqlab/labs/history"
 )
 
 // Queue is what the tracer has seen of a job queue. No request is known to be the ack, so a job
@@ -18,17 +19,17 @@ type Queue struct {
 	JSON     bool        // a job had its number in JSON
 	Fetched  time.Time   // when the latest delivery came
 	Requests int         // counts the requests to all servers, and their answers
+	Request  []string    // the statements and the arguments of the request that has brought the first job
 	Fetch    moment.Line // the changes before the latest delivery; see history.Jobs
 
 	idle  map[string]bool // the shapes of a worker's chores while no job waits
 	polls map[string]bool // the chores of a worker without a job
-	usual map[string]bool // the graveyards that a request names although no job has failed
 
 	unnumbered unnumbered
 }
 
 func newQueue() Queue {
-	return Queue{idle: map[string]bool{}, polls: map[string]bool{}, usual: map[string]bool{}}
+	return Queue{idle: map[string]bool{}, polls: map[string]bool{}}
 }
 
 // Received is called by the tracer before the program gets data from a server.
@@ -43,10 +44,31 @@ func (w Watcher) Received(ctx context.Context, m moment.Moment, data []byte) {
 	}
 	w.ledger.With(func(r *Records) { // the queue has let go of the jobs, even if a fault strikes
 		r.Queue.JSON = r.Queue.JSON || moment.ClosingBracket(data, numbers[0]) >= 0
+		if r.Queue.Request == nil {
+			r.Queue.Request = w.by(r).desk.exchangeOf(m).words()
+		}
+		for _, n := range numbers {
+			if job := r.messages[n]; job.body == nil {
+				job.body = payload(data, n)
+			}
+		}
 		r.fetched(m.Target, numbers, w.by(r))
 	})
 	delivery := moment.Moment{Verb: moment.Delivery, Numbers: numbers}
 	w.pass(ctx, delivery, func(*Records, *Instance) error { return nil }) //nolint:errcheck // a killed thread does not continue
+}
+
+// payload returns the line of an answer that has a job's number, or only its JSON object.
+func payload(data []byte, number string) []byte {
+	at := bytes.Index(data, []byte(number))
+	if at < 0 {
+		return nil
+	}
+	if end := moment.ClosingBracket(data, number); end >= 0 && data[end] == '}' {
+		return bytes.Clone(data[bytes.LastIndexAny(data[:at], "{[") : end+1])
+	}
+	line := data[bytes.LastIndexFunc(data[:at], unicode.IsControl)+1:]
+	return bytes.Clone(bytes.FieldsFunc(line, unicode.IsControl)[0])
 }
 
 func (r *Records) fetched(server string, numbers []string, by *Instance) {
@@ -61,7 +83,7 @@ func (r *Records) fetched(server string, numbers []string, by *Instance) {
 			again, m.Redelivered = "true", m.Redelivered || m.trial.Struck()
 		}
 		m.Deliveries, m.Owed, m.DeliveredIn = m.Deliveries+1, max(0, m.Owed-1), r.Current
-		m.Place, m.trace.requests, m.trace.touched = history.Place{}, map[string]bool{}, now
+		m.trace.requests, m.trace.touched = map[string]bool{}, now
 		by.desk.take(m, now)
 		r.noteEach([]string{n}, by, "received", "redelivered", again)
 	}
@@ -81,7 +103,7 @@ func (r *Records) ofWorker(m moment.Moment, data []byte, by *Instance) (_ moment
 		}
 		by.Requests++
 	}
-	if q.Requests++; m.Verb == moment.Send && m.Target == q.Server {
+	if m.Verb == moment.Send && m.Target == q.Server {
 		m = d.inTransaction(r.toServerOfQueue(m, data, d))
 		poll = r.toQueue(m, data, by)
 	}
@@ -130,7 +152,6 @@ func (r *Records) toQueue(m moment.Moment, data []byte, by *Instance) (poll bool
 			job.trace.requests[name] = m.Chore
 		}
 	}
-	r.noteGraveyards(m, data, by)
 	if m.Chore && by.desk.resting {
 		fetches := r.noteRestingChore(m, data)
 		return !fetches || !r.Current.Fault.Halt.Fetching
@@ -151,19 +172,6 @@ func (r *Records) noteRestingChore(m moment.Moment, data []byte) (fetches bool) 
 		q.idle[shape] = true
 	}
 	return false
-}
-
-// noteGraveyards notes the places for failed jobs that a request names only after a fault.
-func (r *Records) noteGraveyards(m moment.Moment, data []byte, by *Instance) {
-	for _, place := range m.Graveyards(data) {
-		q, key := &r.Queue, m.Name()+"\n"+moment.General(place)
-		q.usual[key] = q.usual[key] || len(r.Trials) == 1 || by.desk.resting
-		for _, job := range by.desk.hand {
-			if !q.usual[key] && (m.Numbers == nil || slices.Contains(m.Numbers, job.Number)) {
-				job.Place.Name = cmp.Or(job.Place.Name, r.config.Hide(place))
-			}
-		}
-	}
 }
 
 // Rest notes that no instance works on a job. The result is false if a job has come since a delivery.
@@ -194,6 +202,9 @@ func (i *Instance) Resting() bool { return i.desk.resting }
 // job: with the same last chores, and without storing the job in the queue again. one is the line of
 // a finished job. Concluded needs the lock.
 func (m *Message) Concluded(one moment.Line) bool {
+	if m.trace.requests == nil { // no queue has delivered it
+		return false
+	}
 	usual, last := map[string]bool{}, 0
 	for i, o := range one {
 		if usual[o.Name()] = true; o.Changes() {
@@ -205,7 +216,7 @@ func (m *Message) Concluded(one moment.Line) bool {
 			return false
 		}
 	}
-	return m.Deliveries > 0 && !slices.ContainsFunc(one[last:], func(o moment.Moment) bool {
+	return !slices.ContainsFunc(one[last:], func(o moment.Moment) bool {
 		return o.Chore && !m.trace.requests[o.Name()]
 	})
 }

@@ -52,6 +52,8 @@ type Config struct {
 	Hide func(string) string
 	// Inspect sees each change first, without the lock. It may kill the instance, and may be nil.
 	Inspect func(context.Context, *Instance, moment.Moment, []byte, []operation.Operation)
+	// Temporary reports whether mqlab runs a server, which is then on the program's clock. It may be nil.
+	Temporary func(server string) bool
 	// Leftover reports whether data stems from an earlier test. It is nil if the broker belongs to this test.
 	Leftover func(data []byte) bool
 	// TemporaryStore is the flag by which the program's work ends with the test, or "".
@@ -66,7 +68,8 @@ func New(c Config, matcher *probe.Matcher) *Ledger {
 	l := &Ledger{Config: c}
 	l.records = Records{
 		Contact: Contact{
-			Reads: map[string]bool{}, greetings: map[string]bool{}, consumes: map[string]bool{}, sent: map[[sha256.Size]byte]bool{},
+			Offsets: map[wire.Partition]int64{},
+			Reads:   map[string]bool{}, greetings: map[string]bool{}, consumes: map[string]bool{}, sent: map[[sha256.Size]byte]bool{},
 		},
 		Queue:    newQueue(),
 		Matcher:  matcher,
@@ -116,20 +119,21 @@ type Records struct {
 // Contact holds the proxy's findings about the program's connections.
 type Contact struct {
 	Subscription wire.Subscription
-	Subscribed   bool            // since the last fault or planned start
-	Refused      error           // why the proxy cannot follow the program
-	Missing      bool            // the program expects its queue to exist
-	Elsewhere    string          // another queue that the program reads
-	Reads        map[string]bool // all queues and topics that the program has subscribed to
-	Transacts    bool            // the program publishes and acknowledges in one transaction
-	Publisher    bool            // the program has prepared to publish
-	Published    bool            // and has done so
-	Filters      []string        // with which the members of the group have subscribed
-	Cuts         int             // how often a fault has broken the connections
-	Reconnect    time.Duration   // the longest time that an instance has taken to subscribe again after a cut
-	Announced    []string        // the messages in the order of the first publish about each
-	Others       int             // deliveries of messages that the test has not sent
-	Traffic      bool            // a foreign message has arrived since the first fault
+	Subscribed   bool                     // since the last fault or planned start
+	Refused      error                    // why the proxy cannot follow the program
+	Missing      bool                     // the program expects its queue to exist
+	Elsewhere    string                   // another queue that the program reads
+	Reads        map[string]bool          // all queues and topics that the program has subscribed to
+	Transacts    bool                     // the program publishes and acknowledges in one transaction
+	Publisher    bool                     // the program has prepared to publish
+	Published    bool                     // and has done so
+	Filters      []string                 // with which the members of the group have subscribed
+	Cuts         int                      // how often a fault has broken the connections
+	Reconnect    time.Duration            // the longest time that an instance has taken to subscribe again after a cut
+	Announced    []string                 // the messages in the order of the first publish about each
+	Offsets      map[wire.Partition]int64 // of the latest delivery from each partition
+	Others       int                      // deliveries of messages that the test has not sent
+	Traffic      bool                     // a foreign message has arrived since the first fault
 
 	// consumes holds the queues and topics in which the program uses messages up. A private queue gets only
 	// copies, and a reader without a group leaves a topic as it is.

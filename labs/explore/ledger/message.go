@@ -108,6 +108,9 @@ func (m *Message) Truncate(body []byte) {
 
 // delivered notes a delivery to an instance. fromTested is false for the program's other queues.
 func (r *Records) delivered(d *wire.Delivery, numbers []string, to *Instance, fromTested bool) {
+	if hasPosition(d) {
+		r.Contact.Offsets[d.At.Partition] = d.At.Offset
+	}
 	for _, n := range numbers {
 		m := r.messages[n]
 		if m.Owed == 0 && !m.Settled.IsZero() {

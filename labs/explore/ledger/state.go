@@ -71,7 +71,7 @@ func (r *Records) State(w Work) State {
 		Serving:    r.Latest().Serves(),
 		Holding:    s.holds.active || r.Current.overlap.holding() || s.stopTimer != nil && s.reached != nil,
 		InHand:     len(r.inHand) > 0,
-		Away:       source.Retains || source.Requests,
+		Away:       source.Retains,
 		Moved:      r.Moved,
 		Advanced:   r.Advanced,
 		Fetched:    r.Queue.Fetched,

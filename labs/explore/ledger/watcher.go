@@ -247,7 +247,9 @@ func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
 		if w.ledger.Source.Jobs {
 			m, poll = r.ofWorker(m, data, w.by(r))
 		}
-		r.Clocks.note(m, data, w.by(r).Subscriptions == 0)
+		if r.Queue.Requests++; w.ledger.Temporary == nil || m.Verb != moment.Send || !w.ledger.Temporary(m.Target) {
+			r.Clocks.note(m, data, ops, w.by(r))
+		}
 		return poll && r.Current.strike.passed == "" // an ack may look like a poll
 	})
 	if routine {

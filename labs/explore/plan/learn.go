@@ -1,10 +1,6 @@
 package plan
 
 import (
-	"maps"
-	"slices"
-	"strings"
-
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
@@ -27,46 +23,4 @@ func RhythmOf(p *history.Profile, uncommitted int) history.Rhythm {
 	r.Waits = min(one[j-1].Time.Sub(one[0].Time), delay) > timing.NoticeableWait
 	r.Period = timing.Period(delay, one[j].Time.Sub(many[i].Time))
 	return r
-}
-
-// HasInbox reports whether the program writes both before and after its ack or its answer.
-func HasInbox(one moment.Line) bool {
-	ack := one.Settlement()
-	aboutMessage := func(m moment.Moment) bool { return m.Works() && m.Numbers != nil }
-	return ack > 0 && one[:ack].Works() && slices.ContainsFunc(one[ack:], aboutMessage)
-}
-
-// MentionsOutbox reports whether a write has the word outbox.
-func MentionsOutbox(one moment.Line) bool {
-	return slices.ContainsFunc(one, func(m moment.Moment) bool {
-		return strings.Contains(strings.ToLower(m.Name()), "outbox")
-	})
-}
-
-// HalfDone reports whether a kill has left a message's work unfinished: the program had begun,
-// and has left out a statement or a commit that every message of the baseline run got. struck is
-// the line up to the moment before which the kill came.
-func HalfDone(one, struck, recovery moment.Line) bool {
-	name := func(m moment.Moment) string {
-		if m.SQL && m.Title != "" { // the text of a prepared statement is noise
-			return m.Aim()
-		}
-		return m.Name()
-	}
-	owed := map[string]int{}
-	for _, m := range one.Steps() {
-		statement := m.Verb == moment.Send && m.Numbers != nil && !m.Background
-		commit := m.Verb == "write" && m.Text == "COMMIT"
-		if statement || commit {
-			owed[name(m)]++
-		}
-	}
-	done := struck[:len(struck)-1]
-	if !done.Steps().Works() {
-		return false
-	}
-	for _, m := range slices.Concat(done, recovery) {
-		owed[name(m)]--
-	}
-	return slices.ContainsFunc(slices.Collect(maps.Values(owed)), func(n int) bool { return n > 0 })
 }

@@ -1,6 +1,7 @@
 package timing
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/mqlab/mqlab/labs/history"
@@ -194,3 +195,14 @@ func IdleWatch(p *history.Profile) time.Duration {
 
 // TimerWatch bounds the wait for a timer that has fired in an instance of a given age.
 func TimerWatch(age time.Duration) time.Duration { return min(longSettle, habitPeriods*age) }
+
+// Horizon returns how long a program gets to settle if its clock skips. wait is the user's choice, or 0.
+func Horizon(wait time.Duration) time.Duration { return cmp.Or(wait, SweeperWait) }
+
+// RealHorizon is Horizon for a clock that cannot skip. The silence of --settle replaces it.
+func RealHorizon(p *history.Profile, limit time.Duration) time.Duration {
+	if p.Settle > 0 {
+		return 0
+	}
+	return min(longSettle, limit)
+}

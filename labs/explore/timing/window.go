@@ -86,9 +86,6 @@ func Woken(p *history.Profile, frozenForLong bool) Window {
 // Last returns the window of the last look.
 func Last(p *history.Profile) Window {
 	complete, missing := max(lateDuplicate, duplicateLags*p.Lag), max(leastSettle, missingLags*p.Lag)
-	if p.Guesses.Inbox || p.Guesses.Sweeps {
-		complete, missing = max(complete, longSettle), max(missing, longSettle)
-	}
 	return Window{Complete: cmp.Or(p.Settle, complete), Missing: cmp.Or(p.Settle, missing), Leases: true, Last: true}
 }
 
@@ -113,7 +110,7 @@ func (w Window) Hurries(p *history.Profile, silence, need time.Duration) bool {
 	if least = max(least, withMargin(p.Outside)); w.Last {
 		least = max(least, leastSettle, missingLags*p.Outside)
 	}
-	return p.Settle == 0 && need > leastSettle && silence > least
+	return need > leastSettle && silence > max(least, p.Settle)
 }
 
 // Need returns the silence that the window demands.

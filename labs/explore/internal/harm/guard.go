@@ -55,7 +55,7 @@ func New(began time.Time, ours func(text string) bool) *Guard {
 	return &Guard{began: began, ours: ours, habits: map[string]*habits{}, old: map[string]bool{}, databases: map[string]*sqlite{}}
 }
 
-// TakeStock notes which tables in the database of a probe hold old data. Call it before the program starts.
+// TakeStock notes which tables in the database of a probe hold old data. Call it before time skips.
 // If a database cannot be read, all its tables are taken to hold such data.
 func (g *Guard) TakeStock(ctx context.Context, p labs.Probe) {
 	old := map[string]bool{}
@@ -67,6 +67,8 @@ func (g *Guard) TakeStock(ctx context.Context, p labs.Probe) {
 		return false
 	})
 	if err == nil {
+		g.mu.Lock()
+		defer g.mu.Unlock()
 		g.inventories = append(g.inventories, inventory{scope, p.Reads, old})
 	}
 }

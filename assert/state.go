@@ -1,0 +1,125 @@
+package assert
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// Once the program has settled, its stores must look as they would without the fault.
+
+// readsState reports whether the view counts footprints instead of the rows of a probe.
+func (v *view) readsState() bool { return v.Setup.Probes[v.probe].Kind == labs.ProbeState }
+
+// ignorable adds the flag that exempts the places of some differences to a cause's advice.
+func ignorable(c *cause, differences ...history.Difference) *cause {
+	var flags []string
+	for _, d := range differences {
+		flags = append(flags, "--ignore", d.Place)
+	}
+	return c.with(c.reason, strings.TrimPrefix(c.advice+"; if such a difference is harmless, add "+source.Shell(flags...), "; "))
+}
+
+func joined(differences []history.Difference) string {
+	var texts []string
+	for _, d := range differences {
+		texts = append(texts, d.Text)
+	}
+	return strings.Join(texts, "; ")
+}
+
+// withState completes the fate of a message with what the stores show. c is nil for a message that is once in the probe.
+func (v *view) withState(i int, m *history.Message, c *cause, detail string) (*cause, string) {
+	switch {
+	case c != nil && c.outcome == evidence.Lost && m.Awaits != "":
+		return maybeDue, m.Awaits
+	case !v.readsState(), m.Differences == nil:
+	case c != nil && c != eventRepeated && slices.Contains(history.Tolerable(), c.outcome):
+		reason := strings.NewReplacer("missing from the probe", "not done", "in the probe", "done").Replace(c.explain(detail))
+		if c = c.with("%s", c.advice); m.Begun { // no flag can excuse work that is missing altogether
+			c = ignorable(c, m.Differences...)
+		}
+		return c, reason + ": " + joined(m.Differences)
+	case (c == nil || c == eventRepeated) && m.Trial == i && !v.setAside(m) && v.times[m.Number] == 1:
+		return ignorable(leftOver, m.Differences...), joined(m.Differences)
+	}
+	return c, detail
+}
+
+// judgeShared blames a trial for the totals that count, and for the invariants that it has broken.
+func (v *view) judgeShared(f *evidence.Finding, t *history.Trial) {
+	unnamed := *v // no probe shows these failures
+	unnamed.name, v = "", &unnamed
+	for _, d := range t.Totals {
+		if c := whyOff(t, d); d.Tied || v.Setup.ComparesState() {
+			v.blame(f, ignorable(c, d), d.Text, v.conditionOf(t, c))
+		}
+	}
+	if t.Breach != "" && f.Tolerated == "" {
+		v.blame(f, invariantBroken, t.Breach, v.conditionOf(t, invariantBroken))
+	}
+}
+
+func whyOff(t *history.Trial, d history.Difference) *cause {
+	switch {
+	case d.Surplus:
+		return totalRepeated
+	case t.Overlapped, t.Kind == "":
+		return totalOverwritten
+	}
+	return totalMissed
+}
+
+// differences reports the differences outside the probes that a trial has made. done holds the messages that are
+// once in each probe.
+func (o *observer) differences(trial int, done []*history.Message) {
+	if o.Setup.ComparesState() { // they belong to the finding of the trial
+		return
+	}
+	t := &o.Trials[trial]
+	add := func(d history.Difference, c *cause, messages ...evidence.Handled) {
+		f := evidence.Finding{Fault: "differs: " + d.Place, ExposedBy: t.Fault.Name, Messages: messages}
+		o.add(fault.Effects, f, ignorable(c, d), fmt.Sprintf("%s after the fault %q", d.Text, t.Fault.Name))
+	}
+	for _, m := range done {
+		for _, d := range m.Differences {
+			if d.Surplus {
+				add(d, leftOver, evidence.Handled{ID: m.ID, Times: 1, Outcome: evidence.Duplicated})
+			} else if m.Work.Missed == nil { // otherwise the missing write has been reported
+				add(d, partMissing, evidence.Handled{ID: m.ID, Times: 1, Outcome: evidence.Lost})
+			}
+		}
+	}
+	for _, m := range o.own[trial] {
+		if i := slices.IndexFunc(m.Differences, func(d history.Difference) bool { return !d.Surplus }); i >= 0 && m.Begun && o.void(m) {
+			d := m.Differences[i]
+			d.Text = "a failed request has left only a part of its work: " + d.Text
+			add(d, partMissing, evidence.Handled{ID: m.ID, Outcome: evidence.Lost})
+		}
+	}
+	for _, d := range t.Totals {
+		if !d.Tied {
+			add(d, whyOff(t, d))
+		}
+	}
+}
+
+// unread returns a finding for each place without which the test has no verdict.
+func unread(h *history.History) (findings []evidence.Finding) {
+	for _, gap := range h.State.Gaps {
+		if gap.Unread && gap.Counts {
+			findings = append(findings, evidence.Finding{
+				Fault: "comparisons of " + gap.Place, Outcome: evidence.NotTried, Required: true,
+				Reason: cmp.Or(gap.Why, "mqlab cannot read it") + "; add a --probe for the work, or " + source.Shell("--ignore", gap.Place),
+			})
+		}
+	}
+	return findings
+}

@@ -1,0 +1,59 @@
+package explore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/probe"
+)
+
+// invariant is a probe that must return no row once the program has settled.
+type invariant struct {
+	probe labs.Probe
+	since map[string]int // for each row, the trial since which it has been there
+	err   error          // of the latest look
+}
+
+func (rule *invariant) check(ctx context.Context, p *prober, trial int) {
+	rows, err := p.rows(ctx, rule.probe)
+	// A missing file or key shows no violation, while a missing table is a typing mistake.
+	if errors.Is(err, probe.ErrNothingYet) && slices.Contains([]labs.ProbeKind{labs.ProbeFile, labs.ProbeDir, labs.ProbeRedis}, rule.probe.Kind) {
+		err = nil
+	}
+	if rule.err = nil; err != nil {
+		rule.err = fmt.Errorf("check an invariant: %w", err)
+		return
+	}
+	since := map[string]int{}
+	for _, row := range rows[:min(len(rows), timing.MostWork)] {
+		if row = p.ledger.Hide(row); strings.TrimSpace(row) == "" && rule.probe.Kind == labs.ProbeCommand {
+			continue
+		}
+		since[row] = trial
+	}
+	for row := range since {
+		if earlier, known := rule.since[row]; known {
+			since[row] = earlier
+		} else if len(since) <= len(rule.since) { // a row may change while it stays wrong
+			since[row] = slices.Min(slices.Collect(maps.Values(rule.since)))
+		}
+	}
+	rule.since = since
+}
+
+// breach describes the rows that a trial has left, or returns "".
+func (rule *invariant) breach(trial int) string {
+	for _, row := range slices.Sorted(maps.Keys(rule.since)) {
+		if rule.since[row] == trial {
+			return fmt.Sprintf("%s must return nothing, and returns %.80q", strings.TrimSpace(cmp.Or(rule.probe.Query, rule.probe.Text)), row)
+		}
+	}
+	return ""
+}

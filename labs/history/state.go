@@ -1,0 +1,36 @@
+package history
+
+import "time"
+
+// State says what mqlab has learned about the program's stores. It holds none of their rows.
+type State struct {
+	// Footprint describes what a message leaves behind without a fault, as in "1 row in payments".
+	Footprint []string `json:"footprint,omitempty"`
+	Exempt    []string `json:"exempt,omitempty"` // the tables of a job queue
+	Gaps      []Gap    `json:"gaps,omitempty"`
+}
+
+// Gap is a place that mqlab could not compare.
+type Gap struct {
+	Place string `json:"place"`
+	Why   string `json:"why"`
+	// Unread is set if the place could not be read. Otherwise it differs even without a fault.
+	Unread bool `json:"unread,omitempty"`
+	Counts bool `json:"counts,omitempty"` // a difference there would have counted for the verdict
+}
+
+// Difference is a way in which the stores do not look as they would without a fault.
+type Difference struct {
+	Place string `json:"place"` // TABLE or TABLE.COLUMN, as --ignore takes it
+	Text  string `json:"text"`  // such as "payments has no row"
+	// Surplus is set if there is too much. Otherwise something is missing or wrong.
+	Surplus bool `json:"surplus,omitempty"`
+	// Tied marks a total that changes in the transaction of the probed work, or by a value of the message.
+	Tied bool `json:"tied,omitempty"`
+}
+
+// Horizon is the time that the program was given to settle.
+type Horizon struct {
+	Reached time.Duration `json:"reached,omitempty"` // on the program's clock
+	Skipped time.Duration `json:"skipped,omitempty"` // the part of it that took no real time
+}

@@ -1,0 +1,100 @@
+package footprint
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/store"
+)
+
+// Message is what Aside must know of a message.
+type Message struct {
+	Number, Body string
+	Moved        func(path string) bool // the program has renamed a file to this path
+	InQueue      func(Place) bool       // the table belongs to a job queue
+}
+
+// Aside returns the place in which the program keeps an unfinished message, or "". No message passes through
+// that place without a fault, and it holds the message's body or its moved record. A mere mention is not enough.
+func (f *Footprint) Aside(s Snapshot, m Message) string {
+	for _, p := range s.Places(m.Number) {
+		for _, row := range s[p].own[m.Number] {
+			whole := holds(row, m.Body) || m.Moved(row.Key) || m.InQueue(p) || f.moved(s, p, m.Number)
+			if whole && f.usual(p) == nil {
+				return p.Name
+			}
+			if name := f.inQueue(s, p, row); name != "" && m.InQueue(p) {
+				return name
+			}
+		}
+	}
+	return ""
+}
+
+// usual returns the rows that a table has held for a message at any time of its way without a fault.
+func (f *Footprint) usual(p Place) (rows []store.Row) {
+	for _, single := range f.baseline.Singles {
+		for _, look := range append(slices.Clip(single.Looks), f.baseline.Settled) {
+			rows = append(rows, look[p].own[single.Number]...)
+		}
+	}
+	return rows
+}
+
+// holds reports whether a row has a body, as it is or as fields. A body that is only an ID must be a whole value.
+func holds(row store.Row, body string) bool {
+	var words []string
+	for column, value := range row.Values {
+		if strings.TrimSpace(value) == strings.TrimSpace(body) {
+			return body != ""
+		}
+		words = append(words, Words(column+" "+value)...)
+	}
+	return strings.ContainsAny(body, "{<=") && !slices.ContainsFunc(Words(body), func(w string) bool { return !slices.Contains(words, w) })
+}
+
+// moved reports whether a table has all the columns of another, through which a message passes and which it has left.
+func (f *Footprint) moved(s Snapshot, to Place, number string) bool {
+	lacks := func(column string) bool { return !slices.Contains(s[to].Columns, column) }
+	return slices.ContainsFunc(inOrder(s), func(from Place) bool {
+		t := s[from]
+		return len(t.Columns) > 1 && !slices.ContainsFunc(t.Columns, lacks) && t.own[number] == nil && f.parts[from] == nil && f.usual(from) != nil
+	})
+}
+
+// inQueue is Aside for the record of a job that stays where it is. The queue gives the record an unusual state,
+// or lists its ID in an unusual place.
+func (f *Footprint) inQueue(s Snapshot, p Place, record store.Row) string {
+	if s[p].Kind == labs.ProbeRedis {
+		return f.unusualList(s, p, record)
+	}
+	for _, column := range slices.Sorted(maps.Keys(record.Values)) {
+		states := map[string]bool{}
+		for _, row := range f.usual(p) {
+			states[row.Values[column]] = true
+		}
+		value := record.Values[column]
+		noState := func(v string) bool { return strings.ContainsAny(v, "0123456789 ") || v == "null" || v == "" }
+		if len(states) > 1 && !states[value] && !slices.ContainsFunc(slices.AppendSeq([]string{value}, maps.Keys(states)), noState) {
+			return p.Name + " (" + column + " " + f.shown(value) + ")"
+		}
+	}
+	return ""
+}
+
+// unusualList returns a Redis key that lists the ID at the end of a record's key, and that was never filled without a fault.
+func (f *Footprint) unusualList(s Snapshot, p Place, record store.Row) string {
+	key := record.Values["key"]
+	lists := func(row store.Row) bool { return row.Values["value"] == key[strings.LastIndexByte(key, ':')+1:] }
+	for _, list := range inOrder(s) {
+		filled := func(single Single) bool {
+			return slices.ContainsFunc(single.Looks, func(look Snapshot) bool { return len(look[list].Rows) > 0 })
+		}
+		if list.Store == p.Store && slices.ContainsFunc(s[list].shared, lists) && !slices.ContainsFunc(f.baseline.Singles, filled) {
+			return list.Name
+		}
+	}
+	return ""
+}

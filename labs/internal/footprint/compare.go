@@ -1,0 +1,135 @@
+package footprint
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// mostDifferences bounds the differences of a message, and longestValue the characters of a value in their texts.
+const (
+	mostDifferences = 4
+	longestValue    = 40
+)
+
+// Result is the state of a message.
+type Result struct {
+	// Times is 0 if a part of the footprint is missing or wrong, and else how often the work was done.
+	Times       int
+	Begun       bool // some of the footprint is there
+	Differences []history.Difference
+}
+
+// Compare compares the rows of a message with the footprint, and remembers which parts the message has reached.
+func (f *Footprint) Compare(s Snapshot, number string) (r Result) {
+	least, most := 1, 1
+	for _, p := range inOrder(f.parts) {
+		pt := f.parts[p]
+		found, times := f.compareIn(s, p, number)
+		_, had := pt.reached[number]
+		if had || times > 0 {
+			pt.reached[number] = times > 0
+		}
+		if pt.unseen[number] || times == 0 && pt.ages && had {
+			continue
+		}
+		r.Begun = r.Begun || pt.begun(s[p].traceOf(number)) || s.rows(number, pt.also) > 0
+		r.Differences, least, most = append(r.Differences, found...), min(least, times), max(most, times)
+	}
+	for _, p := range f.strays(s, number) {
+		if t := s[p]; t.Kind != labs.ProbeFile { // no program can remove its temporary files in a crash
+			text := fmt.Sprintf("%s has %s, and none without a fault", p.Name, count(len(t.own[number]), noun(t.Kind)))
+			r.Differences = append(r.Differences, history.Difference{Place: p.Name, Text: text, Surplus: true})
+		}
+	}
+	r.Times, r.Differences = least*most, r.Differences[:min(len(r.Differences), mostDifferences)]
+	return r
+}
+
+// Ages reports whether a difference may be the work of a clean-up that no look has preceded.
+func (f *Footprint) Ages(d history.Difference) bool {
+	return !d.Surplus && slices.ContainsFunc(inOrder(f.parts), func(p Place) bool { return f.parts[p].ages && p.Name == d.Place })
+}
+
+// strays returns the tables in which a message has rows although other messages leave none.
+func (f *Footprint) strays(s Snapshot, number string) (places []Place) {
+	for p, t := range s {
+		if t.own[number] != nil && f.parts[p] == nil && !f.free[p] && !f.baseline.Exempt(p, "") {
+			places = append(places, p)
+		}
+	}
+	slices.SortFunc(places, func(a, b Place) int { return cmp.Compare(a.Name, b.Name) })
+	return places
+}
+
+// begun reports whether a trace differs from that of a message which the program has never seen.
+func (pt *part) begun(got trace) bool {
+	for column := range pt.values {
+		if got.values[column] != pt.blank.values[column] {
+			return true
+		}
+	}
+	return got.rows != pt.blank.rows
+}
+
+// compareIn is Compare for one table.
+func (f *Footprint) compareIn(s Snapshot, p Place, number string) (found []history.Difference, times int) {
+	pt, got := f.parts[p], s[p].traceOf(number)
+	if rows := got.rows + s.rows(number, pt.also); rows != pt.rows {
+		text := p.Name + " has " + count(rows, noun(pt.kind))
+		if rows > 0 {
+			text += fmt.Sprintf(", not %d", pt.rows)
+		}
+		times = timesOf(float64(pt.blank.rows), float64(pt.rows), float64(rows))
+		return []history.Difference{{Place: p.Name, Text: text, Surplus: times > 0}}, times
+	}
+	if got.rows != pt.rows || len(got.values) == 0 { // the rows have moved, or are mentions in a list
+		return nil, 1
+	}
+	least, most := 1, 1
+	for _, column := range slices.Sorted(maps.Keys(pt.values)) {
+		usual, is, blank := pt.values[column], got.values[column], pt.blank.values[column]
+		if is == usual || !f.Confirmed && is != blank {
+			continue
+		}
+		times = repetitions(blank, usual, is)
+		text := fmt.Sprintf("%s is %s, not %s", p.with(column), f.shown(is), f.shown(usual))
+		found = append(found, history.Difference{Place: p.with(column), Text: text, Surplus: times > 0})
+		least, most = min(least, times), max(most, times)
+	}
+	return found, least * most
+}
+
+// repetitions is timesOf for values. A text that differs is wrong, and never too much.
+func repetitions(blank, usual, is string) int {
+	from, _ := amountOf(blank)
+	to, isAmount := amountOf(usual)
+	if got, ok := amountOf(is); ok && isAmount {
+		return timesOf(from, to, got)
+	}
+	return 0
+}
+
+// timesOf returns how often the work must have been done to give an unusual amount, or 0 if the amount falls short.
+func timesOf(blank, usual, got float64) int {
+	const most = 1000
+	if blank == usual { // such as a count of retries
+		blank--
+	}
+	if times := (got - blank) / (usual - blank); times > 1 {
+		return int(min(most, math.Ceil(times)))
+	}
+	return 0
+}
+
+func (f *Footprint) shown(value string) string {
+	if text := []rune(f.baseline.Hide(value)); len(text) > longestValue {
+		return string(text[:longestValue]) + "…"
+	}
+	return cmp.Or(f.baseline.Hide(value), "empty")
+}

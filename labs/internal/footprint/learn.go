@@ -1,0 +1,184 @@
+package footprint
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// Single is the way of a single message without a fault.
+type Single struct {
+	Number string
+	// Looks begins with a look before the message and ends with a look after its work. Between them there may be
+	// a look before each of its changes.
+	Looks  []Snapshot
+	Seeded Snapshot // after the message's seed, or nil
+}
+
+func (s Single) before() Snapshot { return s.Looks[0] }
+func (s Single) after() Snapshot  { return s.Looks[len(s.Looks)-1] }
+
+// Baseline is what the runs without a fault have shown.
+type Baseline struct {
+	Numbers []string // of all messages so far
+	Singles []Single // at least one
+	Settled Snapshot
+	Idle    *Idle
+	// Exempt reports whether a column may differ, or with an empty column a whole table.
+	Exempt func(p Place, column string) bool
+	// Hide replaces the secrets in a value before the value is cut.
+	Hide func(string) string
+}
+
+// Footprint is what a message leaves in its own rows.
+type Footprint struct {
+	Uneven []history.Gap
+	// Confirmed is set once a second start has shown which values are stable.
+	Confirmed bool
+
+	baseline Baseline
+	parts    map[Place]*part
+	free     map[Place]bool // the tables that are not compared, or only as a part of another
+}
+
+// part is the footprint in one table.
+type part struct {
+	trace
+	kind    labs.ProbeKind
+	blank   trace           // before the work
+	also    []Place         // the other tables in which the rows may be
+	ages    bool            // the program removes or changes old rows
+	unseen  map[string]bool // the messages from before the first look at a large table
+	reached map[string]bool // the messages that have had this part, and whether they had it at the latest look
+}
+
+// Learn returns the footprint.
+func Learn(b Baseline) *Footprint {
+	f := &Footprint{baseline: b, parts: map[Place]*part{}, free: map[Place]bool{}}
+	var uneven []Place
+	for _, p := range inOrder(b.Settled) {
+		switch least, most := b.rows(p); {
+		case most == 0 && b.Singles[0].Seeded[p].own[b.Singles[0].Number] == nil: // the work may be to remove a row
+		case b.Exempt(p, ""), b.Idle.restless(facet{Place: p, own: true}), least == 0 && b.pooled(p):
+			f.free[p] = true
+		case least == most:
+			f.parts[p] = b.partIn(p)
+		default:
+			uneven, f.free[p] = append(uneven, p), true
+		}
+	}
+	if uneven == nil {
+		return f
+	}
+	// Each message may have its rows in one of several shards.
+	if least, most := b.rows(uneven...); least == most {
+		f.parts[uneven[0]] = &part{trace: trace{rows: most}, kind: b.Settled[uneven[0]].Kind, also: uneven[1:], reached: map[string]bool{}}
+		return f
+	}
+	for _, p := range uneven {
+		least, most := b.rows(p)
+		why := fmt.Sprintf("without any fault, a message leaves between %d and %s there", least, count(most, noun(b.Settled[p].Kind)))
+		f.Uneven = append(f.Uneven, history.Gap{Place: p.Name, Why: why})
+	}
+	return f
+}
+
+// visible returns the messages whose rows a table shows.
+func (b Baseline) visible(p Place) []string {
+	if b.Settled[p].Partial {
+		return b.Numbers[slices.Index(b.Numbers, b.Singles[0].Number):]
+	}
+	return b.Numbers
+}
+
+// rows returns the range of the number of rows that a message has in some tables together.
+func (b Baseline) rows(places ...Place) (least, most int) {
+	var counts []int
+	for _, number := range b.visible(places[0]) {
+		counts = append(counts, b.Settled.rows(number, places))
+	}
+	return slices.Min(counts), slices.Max(counts)
+}
+
+func (s Snapshot) rows(number string, places []Place) (n int) {
+	for _, p := range places {
+		n += len(s[p].own[number])
+	}
+	return n
+}
+
+// pooled reports whether each message takes over the row of an earlier one, as in a column last_order.
+func (b Baseline) pooled(p Place) bool {
+	return !slices.ContainsFunc(b.Singles, func(s Single) bool {
+		return s.after()[p].own[s.Number] == nil || len(s.after()[p].own) > len(s.before()[p].own)
+	})
+}
+
+func (b Baseline) partIn(p Place) *part {
+	t, single := b.Settled[p], b.Singles[0]
+	pt := &part{
+		trace: t.traceOf(single.Number), blank: single.Seeded[p].traceOf(single.Number), kind: t.Kind,
+		unseen: map[string]bool{}, reached: map[string]bool{},
+	}
+	maps.DeleteFunc(pt.values, func(column, value string) bool {
+		return b.Exempt(p, column) || isTime(value) || b.Idle.restless(facet{p, column, true})
+	})
+	for _, number := range b.Numbers {
+		if pt.unseen[number] = !slices.Contains(b.visible(p), number); !pt.unseen[number] {
+			pt.mask(t.traceOf(number))
+		}
+	}
+	return pt
+}
+
+func (pt *part) mask(other trace) {
+	maps.DeleteFunc(pt.values, func(column, value string) bool { return other.values[column] != value })
+}
+
+// Confirm masks the values that differ for a message of another instance, such as the name of an owner.
+// A message whose work is missing shows nothing.
+func (f *Footprint) Confirm(s Snapshot, number string) {
+	if f.Compare(s, number).Times != 1 {
+		return
+	}
+	for p, pt := range f.parts {
+		if got := s[p].traceOf(number); got.rows == pt.rows {
+			pt.mask(got)
+		}
+	}
+	f.Confirmed = true
+}
+
+// Age looks at the messages that no fault has touched. If their rows have moved to another table, any row may.
+// If their rows have gone or changed in a calm time, the program cleans that table up.
+func (f *Footprint) Age(s Snapshot, untouched []string, calm bool) {
+	for p, pt := range f.parts {
+		for _, number := range untouched {
+			if pt.unseen[number] || !pt.reached[number] && s[p].own[number] != nil {
+				continue
+			}
+			if _, times := f.compareIn(s, p, number); times > 0 {
+				continue
+			}
+			elsewhere := f.strays(s, number)
+			if len(elsewhere) == 1 && s.rows(number, slices.Concat(elsewhere, pt.also, []Place{p})) == pt.rows {
+				pt.also, f.free[elsewhere[0]] = append(pt.also, elsewhere[0]), true
+			} else if calm && pt.reached[number] {
+				pt.ages = true
+			}
+		}
+	}
+}
+
+// Describe returns a phrase for each table in which the program works on a message's own rows.
+func (f *Footprint) Describe() (phrases []string) {
+	for _, p := range inOrder(f.parts) {
+		if pt := f.parts[p]; pt.begun(pt.trace) {
+			phrases = append(phrases, count(pt.rows, noun(pt.kind))+" in "+p.Name)
+		}
+	}
+	return phrases
+}

@@ -1,0 +1,65 @@
+package footprint
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"sync"
+
+	"github.com/mqlab/mqlab/labs"
+)
+
+var (
+	word = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`[\pL\pN_]+`) })
+	date = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\d{4}[-/]\d\d|\d\d:\d\d|^20\d\d[01]\d[0-3]\d`) })
+)
+
+// Words splits a text into its words and numbers.
+func Words(text string) []string { return word().FindAllString(text, -1) }
+
+// isTime reports whether a value looks like a date, or like a Unix time between 2023 and 2033 in any usual unit. Two
+// messages may share such a value by chance.
+func isTime(value string) bool {
+	n, err := strconv.ParseFloat(value, 64)
+	if err != nil {
+		return date().MatchString(value)
+	}
+	return slices.ContainsFunc([]float64{1, 1e3, 1e6, 1e9}, func(unit float64) bool { return n/unit > 1.7e9 && n/unit < 1.99e9 })
+}
+
+func amountOf(value string) (n float64, ok bool) {
+	if value == "" || value[0] > '9' { // also NaN and Infinity
+		return 0, false
+	}
+	n, err := strconv.ParseFloat(value, 64)
+	return n, err == nil && !math.IsInf(n, 0) && !isTime(value)
+}
+
+// decimal hides the rounding errors of a sum.
+func decimal(n float64) string { return strconv.FormatFloat(math.Round(n*1e6)/1e6, 'f', -1, 64) }
+
+// count returns a text such as "no row", "1 file" or "2 rows".
+func count(n int, noun string) string {
+	switch {
+	case n == 0:
+		return "no " + noun
+	case n == 1:
+		return "1 " + noun
+	case noun == "entry":
+		return fmt.Sprintf("%d entries", n)
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// noun returns the word for a row in a kind of store.
+func noun(kind labs.ProbeKind) string {
+	switch kind {
+	case labs.ProbeMongo:
+		return "document"
+	case labs.ProbeRedis, labs.ProbeFile:
+		return "entry"
+	}
+	return "row"
+}
