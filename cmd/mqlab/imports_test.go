@@ -38,7 +38,7 @@ func allowed() map[string][]string {
 		"mqlab/brokers/standin/PROTOCOL": {"mqlab/brokers/standin", "mqlab/brokers/wire/PROTOCOL"},
 		"mqlab/labs/sender":              {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire"},
 		"mqlab/gate/mock":                {"mqlab/internal/operation", "mqlab/gate/moment", "mqlab/gate/wire"},
-		"mqlab/labs/propose":             {"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/probe", "mqlab/gate/moment", "mqlab/gate/mock"},
+		"mqlab/labs/propose":             {"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/probe", "mqlab/gate/moment", "mqlab/gate/mock", "mqlab/labs/internal/dotenv", "mqlab/labs/internal/login", "mqlab/labs/internal/mirror"},
 		"mqlab/labs/survey":              {"mqlab/labs", "mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/wire"},
 		"mqlab/labs/caller":              {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer"},
 		"mqlab/labs/servers":             {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/brokers/process"},
@@ -72,7 +72,7 @@ func allowed() map[string][]string {
 		"mqlab/cmd/mqlab/role":           {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/probe", "mqlab/gate", "mqlab/gate/wire", "mqlab/brokers", "mqlab/cmd/mqlab/role/designs", "mqlab/cmd/mqlab/role/program", "mqlab/cmd/mqlab/role/store"},
 		"mqlab/cmd/mqlab/role/program":   {"mqlab/labs", "mqlab/labs/probe", "mqlab/labs/sender", "mqlab/gate", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/brokers", "mqlab/brokers/process", "mqlab/cmd/mqlab/role/store"},
 		"mqlab/cmd/mqlab/role/designs":   {"mqlab/labs", "mqlab/gate"},
-		"mqlab/labs/probe":               {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer"},
+		"mqlab/labs/probe":               {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/labs/internal/connect", "mqlab/labs/internal/mirror"},
 		"mqlab/cmd/mqlab/role/store":     {"mqlab/labs", "mqlab/cmd/mqlab/role/designs"},
 		"mqlab/cmd/mqlab": {"mqlab/gate", "mqlab/gate/launch", "mqlab/gate/tunnel", "mqlab/gate/wire", "mqlab/brokers", "mqlab/brokers/brokertest", "mqlab/brokers/standin", "mqlab/brokers/NAME", "mqlab/brokers/NAME/tap",
 			"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/runner", "mqlab/labs/source", "mqlab/assert", "mqlab/expected", "mqlab/cmd/mqlab/page", "mqlab/cmd/mqlab/secret",
@@ -81,6 +81,16 @@ func allowed() map[string][]string {
 			"mqlab/cmd/mqlab/testreport", "mqlab/labs/explore", "mqlab/labs/fault", "mqlab/labs/history"},
 		"mqlab/gate/launch":                   {"mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/relay", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
 		"mqlab/compose/database/databasetest": {"mqlab/internal/short", "mqlab/compose/database", "mqlab/brokers/process"},
+
+		// The readers of a program's data.
+		"mqlab/labs/internal/connect": {"mqlab/labs", "mqlab/gate/launch"},
+		"mqlab/labs/internal/dotenv":  {},
+		"mqlab/labs/internal/login":   {"mqlab/labs", "mqlab/internal/operation"},
+		"mqlab/labs/internal/mirror":  {},
+		"mqlab/labs/internal/store": {
+			"mqlab/labs", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/internal/operation",
+			"mqlab/labs/internal/connect", "mqlab/labs/internal/dotenv", "mqlab/labs/internal/login", "mqlab/labs/internal/mirror",
+		},
 
 		// The engine of mqlab test. The judge, package assert, may import none of labs/explore.
 		"mqlab/internal/freeport":          {}, // any package may import it
@@ -184,7 +194,9 @@ func libraries() map[string][]string {
 		"mqlab/internal/operation":       {pgx, compress, "go.mongodb.org/mongo-driver", "golang.org/x/net/http2"},
 		"mqlab/gate/relay":               {"golang.org/x/net/http2"},
 		"mqlab/gate/mock":                {"github.com/emersion/go-smtp", "github.com/emersion/go-sasl"},
-		"mqlab/labs/probe":               {pgx, sqlite, redis, "github.com/go-sql-driver/mysql", "go.mongodb.org/mongo-driver", "github.com/google/shlex"},
+		"mqlab/labs/probe":               {pgx, redis, "github.com/go-sql-driver/mysql", "go.mongodb.org/mongo-driver", "github.com/google/shlex"},
+		"mqlab/labs/internal/connect":    {pgx, sqlite, redis, "github.com/go-sql-driver/mysql", "go.mongodb.org/mongo-driver"},
+		"mqlab/labs/internal/store":      {redis, "go.mongodb.org/mongo-driver"},
 		"mqlab/labs/source":              {yaml},
 		"mqlab/internal/corpus":          {yaml},
 		"mqlab/compose/container": {
@@ -204,11 +216,11 @@ func fences() map[string][]string {
 		"github.com/testcontainers":           {"mqlab/compose/container"},
 		"github.com/moby/moby":                {"mqlab/compose/container"},
 		"github.com/containerd/errdefs":       {"mqlab/compose/container"},
-		"modernc.org/sqlite":                  {"mqlab/labs/probe", "mqlab/cmd/mqlab/role", "mqlab/docs/examples"},
-		"github.com/jackc/pgx":                {"mqlab/internal/operation", "mqlab/labs/probe", "mqlab/cmd/mqlab/role", "mqlab/compose/database"},
-		"github.com/go-sql-driver/mysql":      {"mqlab/labs/probe"},
-		"go.mongodb.org/mongo-driver":         {"mqlab/internal/operation", "mqlab/labs/probe"},
-		"github.com/redis/go-redis":           {"mqlab/labs/probe", "mqlab/labs/explore", "mqlab/cmd/mqlab/role", "mqlab/compose/database"},
+		"modernc.org/sqlite":                  {"mqlab/labs/probe", "mqlab/labs/internal", "mqlab/cmd/mqlab/role", "mqlab/docs/examples"},
+		"github.com/jackc/pgx":                {"mqlab/internal/operation", "mqlab/labs/probe", "mqlab/labs/internal", "mqlab/cmd/mqlab/role", "mqlab/compose/database"},
+		"github.com/go-sql-driver/mysql":      {"mqlab/labs/probe", "mqlab/labs/internal"},
+		"go.mongodb.org/mongo-driver":         {"mqlab/internal/operation", "mqlab/labs/probe", "mqlab/labs/internal"},
+		"github.com/redis/go-redis":           {"mqlab/labs/probe", "mqlab/labs/internal", "mqlab/labs/explore", "mqlab/cmd/mqlab/role", "mqlab/compose/database"},
 		"github.com/alicebob/miniredis":       {"mqlab/cmd/mqlab/role", "mqlab/compose/database"},
 		"github.com/spf13/cobra":              {"mqlab/cmd/mqlab"},
 		"github.com/goccy/go-yaml":            {"mqlab/labs", "mqlab/compose/container", "mqlab/internal/corpus"},

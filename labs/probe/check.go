@@ -7,18 +7,13 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/connect"
 )
-
-// connectError marks an error that came before the query.
-type connectError struct{ error }
-
-func (e connectError) Unwrap() error { return e.error }
 
 var (
 	// contention matches the errors that the running program may cause, by its locks or its connections.
 	contention = lazy(`(?i)\block(ed|s)?\b|\bbusy\b|too many (clients|connections)|` +
 		`max_(user_)?connections|connection slots|max number of clients|\bloading the dataset`)
-	badLogin = lazy(`(?i)password|access denied|NOAUTH|WRONGPASS|authenticat|unauthorized`)
 	// mistyped matches the errors of SQLite that no later write of the program can cure.
 	mistyped = lazy(`syntax error|incomplete input|unrecognized token|no such (column|function)|readonly`)
 )
@@ -40,7 +35,7 @@ func Check(ctx context.Context, p labs.Probe) error {
 		return nil
 	}
 	cause := errors.Unwrap(err).Error() // without the probe's text
-	waited := time.Since(start) >= timeout && !errors.As(err, new(connectError))
+	waited := time.Since(start) >= timeout && !errors.As(err, new(connect.Error))
 	if waited || p.Kind == labs.ProbeSQLite && !mistyped().MatchString(cause) || contention().MatchString(cause) {
 		return nil
 	}
@@ -50,7 +45,7 @@ func Check(ctx context.Context, p labs.Probe) error {
 // withHint names the password's variable in the error of a login.
 func withHint(p labs.Probe, err error) error {
 	name := p.Kind.PasswordVariable()
-	if name != "" && errors.As(err, new(connectError)) && badLogin().MatchString(err.Error()) {
+	if name != "" && connect.Refused(err) {
 		return fmt.Errorf("%w; the password comes from %s", err, name)
 	}
 	return err

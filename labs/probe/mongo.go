@@ -11,10 +11,8 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/connect"
 )
-
-// mongoDatabase matches the name of the database in a URL, which may list several hosts.
-var mongoDatabase = lazy(`^[^/]*//[^/]*/([^?]+)`)
 
 // withMongo parses a probe's call, and passes the call and its database to use.
 func withMongo(ctx context.Context, p labs.Probe, use func(*mongo.Database, mongoCall) error) error {
@@ -22,23 +20,12 @@ func withMongo(ctx context.Context, p labs.Probe, use func(*mongo.Database, mong
 	if err != nil {
 		return err
 	}
-	name := mongoDatabase().FindStringSubmatch(p.Target)
-	if name == nil {
-		return errors.New("the address needs a database, as in mongodb://localhost/shop")
-	}
-	o := options.Client().SetServerSelectionTimeout(connectTimeout).ApplyURI(p.Target)
-	if password := passwordOf(p); o.Auth != nil && !o.Auth.PasswordSet && password != "" {
-		o.Auth.Password, o.Auth.PasswordSet = password, true
-	}
-	client, err := mongo.Connect(o.SetDialer(passageOf(ctx)))
+	db, err := connect.Mongo(ctx, p)
 	if err != nil {
-		return connectError{err}
+		return err
 	}
-	defer client.Disconnect(ctx) //nolint:errcheck // the server has answered
-	if err := client.Ping(ctx, nil); err != nil {
-		return connectError{err}
-	}
-	return use(client.Database(name[1]), call)
+	defer db.Client().Disconnect(ctx) //nolint:errcheck // the server has answered
+	return use(db, call)
 }
 
 func seedMongo(ctx context.Context, p labs.Probe) error {

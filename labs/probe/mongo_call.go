@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
+
+	"github.com/mqlab/mqlab/labs/internal/connect"
 )
 
 // mongoCall is a call as MongoDB's shell spells it, such as db.orders.find({paid: true}).
@@ -88,5 +90,5 @@ func bsonText(value any) string {
 	case bson.DateTime:
 		return v.Time().UTC().String()
 	}
-	return textOf(value)
+	return connect.Text(value)
 }

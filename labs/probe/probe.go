@@ -3,24 +3,17 @@
 package probe
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"os"
-	"time"
 
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/connect"
 )
 
-// timeout limits each probe or seed operation.
-const timeout = 10 * time.Second
-
-// connectTimeout is shorter than timeout, so that a silent server differs from a query that waits for a lock.
-const connectTimeout = 5 * time.Second
+const timeout = connect.Timeout
 
 // ErrNothingYet means that the program has not created the probed file or table yet.
-var ErrNothingYet = errors.New("the probe finds nothing to read")
+var ErrNothingYet = connect.ErrNothingYet
 
 // access is the code behind a kind of probe. seed is nil if the kind cannot write.
 type access struct {
@@ -34,13 +27,13 @@ func accessTo(kind labs.ProbeKind) access {
 	return map[labs.ProbeKind]access{
 		labs.ProbeHTTP:     {read: fetch},
 		labs.ProbeCommand:  {read: readCommand, seed: seedCommand},
-		labs.ProbePostgres: {read: database(openPostgres).read, seed: database(openPostgres).seed},
-		labs.ProbeMySQL:    {read: readMySQL, seed: database(openMySQL).seed},
+		labs.ProbePostgres: {read: database(connect.Postgres).read, seed: database(connect.Postgres).seed},
+		labs.ProbeMySQL:    {read: readMySQL, seed: database(connect.MySQL).seed},
 		labs.ProbeRedis:    {read: readRedis, seed: seedRedis},
 		labs.ProbeMongo:    {read: readMongo, seed: seedMongo},
 		labs.ProbeFile:     {read: readLines},
 		labs.ProbeDir:      {read: readNames},
-		labs.ProbeSQLite:   {read: readSQLite, seed: database(openSQLite).seed},
+		labs.ProbeSQLite:   {read: readSQLite, seed: database(connect.SQLite).seed},
 	}[kind]
 }
 
@@ -58,9 +51,6 @@ func Read(ctx context.Context, p labs.Probe) ([]string, error) {
 	}
 	return rows, nil
 }
-
-// passwordOf returns the password for a probe's server, or "".
-func passwordOf(p labs.Probe) string { return cmp.Or(p.Password, os.Getenv(p.Kind.PasswordVariable())) }
 
 // Write runs a seed: a database and a statement as in a probe, or "exec: COMMAND".
 // An empty seed does nothing.

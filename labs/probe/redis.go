@@ -1,7 +1,6 @@
 package probe
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,31 +9,14 @@ import (
 
 	"github.com/google/shlex"
 	"github.com/redis/go-redis/v9"
-	"github.com/redis/go-redis/v9/logging"
 
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/connect"
 )
 
 // redisReads lists the commands of a probe. Each command only reads, and takes a key first.
 var redisReads = strings.Fields("KEYS TYPE GET LRANGE SMEMBERS HGET HGETALL HKEYS HVALS ZRANGE ZRANGEBYSCORE XRANGE " +
 	"LLEN SCARD HLEN ZCARD XLEN JSON.GET")
-
-func openRedis(ctx context.Context, p labs.Probe) (*redis.Client, error) {
-	o, err := redis.ParseURL(p.Target)
-	if err != nil {
-		return nil, err
-	}
-	logging.Disable()
-	o.Network, o.Addr = passageOf(ctx).lead(o.Network, o.Addr)
-	o.Password, o.Protocol, o.DisableIdentity = cmp.Or(o.Password, passwordOf(p)), 2, true
-	o.MaxRetries, o.DialerRetries, o.DialTimeout = -1, 1, connectTimeout
-	o.ReadTimeout, o.ContextTimeoutEnabled = timeout, true
-	c := redis.NewClient(o)
-	if err := c.Ping(ctx).Err(); err != nil && !redis.HasErrorPrefix(err, "NOPERM") {
-		return nil, errors.Join(connectError{err}, c.Close())
-	}
-	return c, nil
-}
 
 // redisWords splits a command as a shell would. A # is a part of many keys, and begins no comment.
 func redisWords(command string) ([]string, error) {
@@ -60,7 +42,7 @@ func doRedis(ctx context.Context, c *redis.Client, words ...string) (any, error)
 
 // seedRedis runs a command for each line.
 func seedRedis(ctx context.Context, p labs.Probe) error {
-	c, err := openRedis(ctx, p)
+	c, err := connect.Redis(ctx, p)
 	if err != nil {
 		return err
 	}
@@ -102,7 +84,7 @@ func readRedis(ctx context.Context, p labs.Probe) (rows []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	c, err := openRedis(ctx, p)
+	c, err := connect.Redis(ctx, p)
 	if err != nil {
 		return nil, err
 	}

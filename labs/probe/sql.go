@@ -6,61 +6,18 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/go-sql-driver/mysql"
-	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/jackc/pgx/v5/stdlib"
-	_ "modernc.org/sqlite" // for database/sql
 
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/connect"
 )
 
 // database opens a kind of SQL database. With readOnly, queries must not change the data.
 type database func(ctx context.Context, p labs.Probe, readOnly bool) (*sql.DB, error)
-
-// foreignParameters are options of Prisma and JDBC, which the server would refuse as unknown settings.
-var foreignParameters = []string{
-	"schema", "connection_limit", "pool_timeout", "socket_timeout", "pgbouncer", "statement_cache_size",
-	"sslaccept", "sslidentity", "max_connection_lifetime", "max_idle_connection_lifetime", "currentSchema",
-}
-
-func openPostgres(ctx context.Context, p labs.Probe, _ bool) (*sql.DB, error) {
-	c, err := pgx.ParseConfig(p.Target)
-	if err != nil {
-		return nil, err
-	}
-	c.Password, c.ConnectTimeout = cmp.Or(p.Password, c.Password), cmp.Or(c.ConnectTimeout, connectTimeout)
-	// PgBouncer refuses search_path at the start, so the default schema is not sent.
-	if schema := cmp.Or(c.RuntimeParams["schema"], c.RuntimeParams["currentSchema"]); schema != "" && schema != "public" {
-		c.RuntimeParams["search_path"] = pgx.Identifier{schema}.Sanitize()
-	}
-	for _, name := range foreignParameters {
-		delete(c.RuntimeParams, name)
-	}
-	// A pooler such as PgBouncer may not keep prepared statements.
-	c.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec
-	passageOf(ctx).leadPostgres(c)
-	return stdlib.OpenDB(*c), nil
-}
-
-// openSQLite always opens the file for writing. A killed program may leave a journal, from
-// which SQLite must recover.
-func openSQLite(_ context.Context, p labs.Probe, readOnly bool) (*sql.DB, error) {
-	at, pragmas := p.Target, "?_pragma=busy_timeout(5000)"
-	if readOnly {
-		if _, err := os.Stat(at); errors.Is(err, fs.ErrNotExist) {
-			return nil, fmt.Errorf("%w: there is no file %s", ErrNothingYet, at)
-		}
-		pragmas += "&_pragma=query_only(1)"
-	}
-	return sql.Open("sqlite", "file:"+strings.NewReplacer("%", "%25", "#", "%23", "?", "%3F").Replace(at)+pragmas)
-}
 
 func (open database) seed(ctx context.Context, p labs.Probe) error {
 	db, err := open(ctx, p, false)
@@ -79,7 +36,7 @@ func (open database) read(ctx context.Context, p labs.Probe) (rows []string, err
 	defer func() { err = errors.Join(err, db.Close()) }()
 	tx, err := db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
 	if err != nil {
-		return nil, connectError{err}
+		return nil, connect.Error{Err: err}
 	}
 	defer tx.Rollback() //nolint:errcheck // read-only
 	found, err := tx.QueryContext(ctx, p.Query)
@@ -133,9 +90,9 @@ func scan(found *sql.Rows) (rows []string, err error) {
 		if err := found.Scan(into...); err != nil {
 			return nil, err
 		}
-		row := []string{textOf(values[message])}
+		row := []string{connect.Text(values[message])}
 		if times >= 0 {
-			if row, err = repeated(row[0], textOf(values[times]), "1"); err != nil {
+			if row, err = repeated(row[0], connect.Text(values[times]), "1"); err != nil {
 				return nil, err
 			}
 		}
@@ -149,15 +106,4 @@ func drain(found *sql.Rows) error {
 	for found.Next() {
 	}
 	return found.Err()
-}
-
-// textOf returns a column's value in a form that shows a message's number.
-func textOf(value any) string {
-	switch v := value.(type) {
-	case []byte: // also JSON and XML
-		return string(v)
-	case float64:
-		return strconv.FormatFloat(v, 'f', -1, 64)
-	}
-	return fmt.Sprint(value)
 }

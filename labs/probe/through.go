@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/url"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/redis/go-redis/v9"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
@@ -15,10 +14,12 @@ import (
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/connect"
 )
 
 // passage is the way from a probe to the servers of a test. The zero value is the direct way.
 type passage struct {
+	connect.Route
 	fence *launch.Fence
 	clock *tracer.Clock
 	env   []string
@@ -29,40 +30,13 @@ type passageKey struct{}
 // Through returns a context in which probes and seeds follow the leads of a fence. A command gets the
 // additional variables env. It runs on the clock if the fence has leads. All three may be nil.
 func Through(ctx context.Context, fence *launch.Fence, clock *tracer.Clock, env []string) context.Context {
-	return context.WithValue(ctx, passageKey{}, passage{fence, clock, env})
+	ctx = connect.Through(ctx, fence)
+	return context.WithValue(ctx, passageKey{}, passage{connect.RouteOf(ctx), fence, clock, env})
 }
 
 func passageOf(ctx context.Context) passage {
 	p, _ := ctx.Value(passageKey{}).(passage)
 	return p
-}
-
-// lead returns the network and the address to dial.
-func (p passage) lead(network, address string) (string, string) {
-	if way := p.fence.Way(address); way != "" {
-		return "tcp", way
-	}
-	return network, address
-}
-
-// DialContext is the dialer for MongoDB's client and for HTTP.
-func (p passage) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
-	network, address = p.lead(network, address)
-	return new(net.Dialer).DialContext(ctx, network, address)
-}
-
-// leadPostgres changes the addresses before the client looks up their names.
-func (p passage) leadPostgres(c *pgx.ConnConfig) {
-	lead := func(host *string, port *uint16) {
-		_, address := pgconn.NetworkAddress(*host, *port)
-		if to, err := net.ResolveTCPAddr("tcp", p.fence.Way(address)); err == nil && to.Port != 0 {
-			*host, *port = to.IP.String(), uint16(to.Port)
-		}
-	}
-	lead(&c.Host, &c.Port)
-	for _, other := range c.Fallbacks {
-		lead(&other.Host, &other.Port)
-	}
 }
 
 func (p passage) httpClient() *http.Client {
@@ -96,7 +70,7 @@ func Addresses(p labs.Probe) (all []string) {
 		if u, err := url.Parse(p.Target); err == nil && p.Kind == labs.ProbeHTTP {
 			all = append(all, httpAddress(u))
 		} else if err == nil {
-			_, address := mysqlAddress(u)
+			_, address := connect.MySQLAddress(u)
 			all = append(all, address)
 		}
 	case labs.ProbeMongo:

@@ -12,6 +12,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/connect"
 )
 
 // Visitor gets a row as text, and reports whether it wants more rows of that table. It may get a row twice.
@@ -29,12 +30,12 @@ func Walk(ctx context.Context, p labs.Probe, visit Visitor) (scope Scope, err er
 	defer cancel()
 	switch p.Kind {
 	case labs.ProbePostgres:
-		return database(openPostgres).walk(ctx, p, postgresCatalog, visit)
+		return database(connect.Postgres).walk(ctx, p, postgresCatalog, visit)
 	case labs.ProbeMySQL:
-		return database(openMySQL).walk(ctx, p, mysqlCatalog, visit)
+		return database(connect.MySQL).walk(ctx, p, mysqlCatalog, visit)
 	case labs.ProbeSQLite:
 		return onSnapshot(ctx, p, func(ctx context.Context, p labs.Probe) (Scope, error) {
-			return database(openSQLite).walk(ctx, p, sqliteCatalog, visit)
+			return database(connect.SQLite).walk(ctx, p, sqliteCatalog, visit)
 		})
 	case labs.ProbeRedis:
 		return walkRedis(ctx, p, visit)
@@ -123,14 +124,14 @@ func columnsOf(rows *sql.Rows) ([]string, error) {
 	}
 	err = rows.Scan(values...)
 	for i, value := range values {
-		texts[i] = textOf(*value.(*any))
+		texts[i] = connect.Text(*value.(*any))
 	}
 	return texts, err
 }
 
 func walkRedis(ctx context.Context, p labs.Probe, visit Visitor) (Scope, error) {
 	const mostKeys = 100_000
-	c, err := openRedis(ctx, p)
+	c, err := connect.Redis(ctx, p)
 	if err != nil {
 		return Scope{}, err
 	}

@@ -2,7 +2,6 @@ package propose
 
 import (
 	"context"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/mirror"
 )
 
 // files searches the files that the program has written.
@@ -20,7 +20,7 @@ func (s *search) files(ctx context.Context) {
 		if slices.Contains([]string{moment.Send, moment.Publish, moment.Push}, l.Verb) || seen[path] {
 			continue
 		}
-		if seen[path] = true; isSQLite(path) {
+		if seen[path] = true; mirror.IsSQLite(path) {
 			s.tables(ctx, store{kind: labs.ProbeSQLite, address: path, name: path})
 			continue
 		}
@@ -33,21 +33,6 @@ func (s *search) files(ctx context.Context) {
 			}
 		}
 	}
-}
-
-func isSQLite(path string) bool {
-	const magic = "SQLite format 3\x00"
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe would block
-		return false
-	}
-	f, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer f.Close() //nolint:errcheck // read-only
-	head := make([]byte, len(magic))
-	_, err = io.ReadFull(f, head)
-	return err == nil && string(head) == magic
 }
 
 // probesOf returns the kinds and the paths of the probes that may show a written file.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/dotenv"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
@@ -67,7 +68,7 @@ func Probes(ctx context.Context, e Evidence) (proposals []Proposal) {
 	if len(e.Numbers) == 0 {
 		return nil
 	}
-	e.Scenario, e.Env = cmp.Or(e.Scenario, &labs.Scenario{}), append(dotenv(ctx), e.Env...)
+	e.Scenario, e.Env = cmp.Or(e.Scenario, &labs.Scenario{}), append(dotenv.Read(), e.Env...)
 	s := &search{Evidence: e, matcher: probe.NewMatcher(e.Scenario)}
 	for _, n := range e.Numbers {
 		s.matcher.Add(n)

@@ -1,7 +1,6 @@
 package propose
 
 import (
-	"crypto/tls"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -14,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/compose/database/databasetest"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/login"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
@@ -191,7 +191,7 @@ func FuzzLogins(f *testing.F) {
 	f.Add([]byte("\x00\x00\x00\x0d\x00\x03\x00\x00user\x00"))
 	f.Add([]byte("\x22\x00\x00\x01\x08" + strings.Repeat("\x00", 32) + "\xff"))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if l := loginOf(data); !strings.Contains(string(data), l.user) {
+		if l := login.Of(data); !strings.Contains(string(data), l.User) {
 			t.Errorf("an invented user: %+v", l)
 		}
 	})

@@ -1,11 +1,18 @@
 package store
 
 import (
+	"cmp"
 	"context"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
 
+	"github.com/mqlab/mqlab/gate/mock"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/login"
 )
 
 // Config describes a test.
@@ -17,21 +24,160 @@ type Config struct {
 }
 
 // Stores finds the stores of a program by its changes, and reads them. Its methods are safe for concurrent use.
-type Stores struct{}
+type Stores struct {
+	config Config
+
+	noting  sync.Mutex            // is never held during a read
+	logins  map[place]login.Login // by database, and by server alone
+	news    map[place]*changes    // since the latest Read
+	written map[string]bool       // the files since the latest Read, and whether a write has mentioned a message
+
+	reading   sync.Mutex
+	databases map[place]*database
+	firsts    map[string]place // by server
+	files     files
+}
+
+// place is a database on a server, or a SQLite file.
+type place struct{ target, database string }
 
 // New returns the stores of a program that has not started yet.
-func New(Config) *Stores { return nil }
+func New(c Config) *Stores {
+	if c.Mentions == nil {
+		c.Mentions = func(string) bool { return false }
+	}
+	return &Stores{
+		config: c, logins: map[place]login.Login{}, news: map[place]*changes{}, written: map[string]bool{},
+		databases: map[place]*database{}, firsts: map[string]place{},
+		files: files{mentions: c.Mentions, known: map[string]*file{}},
+	}
+}
 
 // Note takes each request and each change to a file, from the program's first start on. It never waits.
 // working is false while an instance starts.
-func (s *Stores) Note(m moment.Moment, data []byte, ops []operation.Operation, working bool) {}
+func (s *Stores) Note(m moment.Moment, data []byte, ops []operation.Operation, working bool) {
+	if m.Log || m.Datagram || strings.HasPrefix(m.Target, mock.Prefix) {
+		return
+	}
+	s.noting.Lock()
+	defer s.noting.Unlock()
+	switch {
+	case m.Verb == moment.Send:
+		s.noteLogin(m.Target, data, ops)
+		if working && !m.Rest {
+			s.noteChanges(m.Target, ops)
+		}
+	case working && slices.Contains([]string{"create", "write", "rename", "remove", "truncate"}, m.Verb):
+		s.written[m.Target] = s.written[m.Target] || len(m.Numbers) > 0
+	}
+}
+
+func (s *Stores) noteLogin(target string, data []byte, ops []operation.Operation) {
+	if len(ops) > 0 && ops[0].Effect != operation.Upkeep && ops[0].Protocol != operation.Redis { // AUTH may lead a pipeline
+		return
+	}
+	if l := login.Of(data); l.Kind != "" {
+		for _, at := range []place{{target, ""}, {target, l.Database}} {
+			s.logins[at] = s.logins[at].With(l)
+		}
+	}
+}
+
+func (s *Stores) noteChanges(target string, ops []operation.Operation) {
+	for _, o := range ops {
+		if o.Protocol == operation.HTTP || o.Protocol == operation.HTTP2 || o.Protocol == operation.SMTP {
+			s.logins[place{target: target}] = login.Login{Kind: labs.ProbeHTTP}
+		} else if at := (place{target, o.Database}); changesData(o) {
+			s.news[at] = cmp.Or(s.news[at], newChanges())
+			s.news[at].note(o)
+		}
+	}
+}
+
+// catchUp hands the latest notes to the readers.
+func (s *Stores) catchUp() {
+	s.noting.Lock()
+	news, written, logins := s.news, s.written, maps.Clone(s.logins)
+	s.news, s.written = map[place]*changes{}, map[string]bool{}
+	s.noting.Unlock()
+	for _, path := range s.files.note(written) {
+		at := place{target: path}
+		s.databases[at] = cmp.Or(s.databases[at], &database{place: at, name: path, changes: newChanges(), reader: newSQLite(path)})
+	}
+	for _, at := range slices.Backward(sorted(news)) { // a change without a database comes last
+		c, l := news[at], logins[place{target: at.target}].With(logins[at])
+		known := l.Kind == labs.ProbeHTTP
+		for _, d := range s.databases {
+			// A request that was not decoded may have changed any database of its server.
+			if d.place == at || d.target == at.target && at.database == "" {
+				d.changes.add(c)
+				known = true
+			}
+		}
+		if !known {
+			l.Kind, l.Database = cmp.Or(c.kind, l.Kind), cmp.Or(at.database, l.Database)
+			at.database = l.Database
+			s.databases[at] = &database{place: at, name: at.target, changes: c, login: l}
+		}
+	}
+}
+
+func sorted[T any](places map[place]T) []place {
+	return slices.SortedFunc(maps.Keys(places), func(a, b place) int {
+		return cmp.Or(cmp.Compare(a.target, b.target), cmp.Compare(a.database, b.database))
+	})
+}
 
 // Read returns the tables of all stores. Unless thorough is set, it does not look again at a table of a server that
 // no request has named and that has never changed.
-func (s *Stores) Read(ctx context.Context, thorough bool) ([]Table, []Unread) { return nil, nil }
+func (s *Stores) Read(ctx context.Context, thorough bool) ([]Table, []Unread) {
+	s.reading.Lock()
+	defer s.reading.Unlock()
+	s.catchUp()
+	r := s.files.read()
+	for _, at := range sorted(s.databases) {
+		found := s.databases[at].read(ctx, s.config, thorough)
+		s.qualify(at, found.tables)
+		r.tables, r.unread = append(r.tables, found.tables...), append(r.unread, found.unread...)
+	}
+	return r.tables, r.unread
+}
+
+// qualify puts the database before the names of its tables, unless it is the first database of its server.
+func (s *Stores) qualify(at place, tables []Table) {
+	if _, known := s.firsts[at.target]; !known && tables != nil {
+		s.firsts[at.target] = at
+	}
+	for i := 0; i < len(tables) && s.firsts[at.target] != at; i++ {
+		t := &tables[i]
+		t.Name, t.References = at.database+"."+t.Name, slices.Clone(t.References)
+		for j, r := range t.References {
+			t.References[j].Table = at.database + "." + r.Table
+		}
+	}
+}
 
 // Databases returns a probe for each database on a server that Read has logged in to. The probes suit probe.Walk.
-func (s *Stores) Databases() []labs.Probe { return nil }
+func (s *Stores) Databases() []labs.Probe {
+	s.reading.Lock()
+	defer s.reading.Unlock()
+	var probes []labs.Probe
+	for _, at := range sorted(s.databases) {
+		if p := s.databases[at].probe; p.Kind != "" {
+			probes = append(probes, p)
+		}
+	}
+	return probes
+}
 
 // Close ends the connections and removes the temporary files.
-func (s *Stores) Close() {}
+func (s *Stores) Close() {
+	s.reading.Lock()
+	defer s.reading.Unlock()
+	for _, d := range s.databases {
+		if d.reader != nil {
+			d.reader.close()
+		}
+	}
+	clear(s.databases)
+}

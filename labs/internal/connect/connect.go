@@ -1,0 +1,37 @@
+// Package connect opens the databases of a user's program, for probes and for the readers of stores.
+package connect
+
+import (
+	"cmp"
+	"errors"
+	"os"
+	"time"
+
+	"github.com/mqlab/mqlab/labs"
+)
+
+// Timeout limits each probe or seed operation.
+const Timeout = 10 * time.Second
+
+// connectTimeout is shorter than Timeout, so that a silent server differs from a query that waits for a lock.
+const connectTimeout = 5 * time.Second
+
+// ErrNothingYet means that the program has not created the probed file or table yet.
+var ErrNothingYet = errors.New("the probe finds nothing to read")
+
+// passwordOf returns the password for a probe's server, or "".
+func passwordOf(p labs.Probe) string { return cmp.Or(p.Password, os.Getenv(p.Kind.PasswordVariable())) }
+
+// Error marks an error that came before the query.
+type Error struct{ Err error }
+
+func (e Error) Error() string { return e.Err.Error() }
+
+func (e Error) Unwrap() error { return e.Err }
+
+var badLogin = lazy(`(?i)password|access denied|NOAUTH|WRONGPASS|authenticat|unauthorized`)
+
+// Refused reports whether an error is the refusal of a login.
+func Refused(err error) bool {
+	return errors.As(err, new(Error)) && badLogin().MatchString(err.Error())
+}

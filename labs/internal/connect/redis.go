@@ -1,0 +1,30 @@
+package connect
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/redis/go-redis/v9"
+	"github.com/redis/go-redis/v9/logging"
+
+	"github.com/mqlab/mqlab/labs"
+)
+
+// Redis logs in to a server.
+func Redis(ctx context.Context, p labs.Probe) (*redis.Client, error) {
+	o, err := redis.ParseURL(p.Target)
+	if err != nil {
+		return nil, err
+	}
+	logging.Disable()
+	o.Network, o.Addr = RouteOf(ctx).lead(o.Network, o.Addr)
+	o.Password, o.Protocol, o.DisableIdentity = cmp.Or(o.Password, passwordOf(p)), 2, true
+	o.MaxRetries, o.DialerRetries, o.DialTimeout = -1, 1, connectTimeout
+	o.ReadTimeout, o.ContextTimeoutEnabled = Timeout, true
+	c := redis.NewClient(o)
+	if err := c.Ping(ctx).Err(); err != nil && !redis.HasErrorPrefix(err, "NOPERM") {
+		return nil, errors.Join(Error{err}, c.Close())
+	}
+	return c, nil
+}

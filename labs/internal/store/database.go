@@ -1,0 +1,118 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/connect"
+	"github.com/mqlab/mqlab/labs/internal/dotenv"
+	"github.com/mqlab/mqlab/labs/internal/login"
+)
+
+// readTimeout limits the reading of a single database.
+const readTimeout = 30 * time.Second
+
+// reader reads a database of one product. An error means that no table could be read.
+type reader interface {
+	read(ctx context.Context, c *changes, thorough bool) (result, error)
+	close()
+}
+
+type result struct {
+	tables []Table
+	unread []Unread
+}
+
+func (r *result) fail(name string, err error) {
+	r.unread = append(r.unread, Unread{Name: name, Err: err})
+}
+
+// database is a store that the program has changed.
+type database struct {
+	place
+	name    string
+	changes *changes
+	login   login.Login
+	reader  reader     // nil until the login has worked
+	probe   labs.Probe // with which the login has worked
+	failure error      // of the latest login
+}
+
+func (d *database) read(ctx context.Context, c Config, thorough bool) (r result) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	final := connect.Refused(d.failure) || errors.Is(d.failure, errors.ErrUnsupported)
+	slow := errors.Is(d.failure, context.DeadlineExceeded)
+	if d.reader == nil && !final && (thorough || !slow) {
+		d.failure = d.logIn(ctx, c)
+	}
+	err := d.failure
+	if err == nil {
+		if r, err = d.reader.read(ctx, d.changes, thorough); err != nil && d.probe.Kind != "" {
+			r, err = d.reader.read(ctx, d.changes, thorough) // the client replaces a broken connection
+		}
+	}
+	if err != nil {
+		r = result{}
+		r.fail(d.name, err)
+	}
+	for i := range r.tables {
+		r.tables[i].Kind, r.tables[i].Store = cmp.Or(d.probe.Kind, labs.ProbeSQLite), d.target
+	}
+	for i := range r.unread {
+		r.unread[i].Store = d.target
+	}
+	return r
+}
+
+// addresses returns the ways to the database: those of the probes, and then the program's own.
+func (d *database) addresses(ctx context.Context, c Config) (all []login.Database) {
+	variables := login.Variables(append(dotenv.Read(), c.Env...))
+	for _, p := range c.Probes {
+		if p.Kind.PasswordVariable() != "" && p.Reads(d.target) {
+			l := login.Login{Kind: d.login.Kind, Database: d.login.Database, Password: cmp.Or(p.Password, d.login.Password)}
+			all = append(all, append(slices.Clip(variables), "="+p.Target).Complete(ctx, d.target, l))
+		}
+	}
+	all = append(all, variables.Complete(ctx, d.target, d.login))
+	return slices.DeleteFunc(all, func(at login.Database) bool { return at.Kind == "" })
+}
+
+func (d *database) logIn(ctx context.Context, c Config) error {
+	err := fmt.Errorf("no probe or variable names a database at this address: %w", errors.ErrUnsupported)
+	tried := map[labs.Probe]bool{}
+	for _, at := range d.addresses(ctx, c) {
+		d.name = at.Name
+		for _, password := range append(at.Passwords, "") { // "" leaves the password to mqlab's own variables
+			p := labs.Probe{Kind: at.Kind, Text: at.Address, Target: at.Address, Password: password}
+			if tried[p] {
+				continue
+			}
+			tried[p] = true
+			if d.reader, err = open(ctx, p); err == nil {
+				d.probe = p
+				return nil
+			} else if !connect.Refused(err) {
+				break
+			}
+		}
+	}
+	return fmt.Errorf("log in: %w", err)
+}
+
+func open(ctx context.Context, p labs.Probe) (reader, error) {
+	switch p.Kind {
+	case labs.ProbePostgres:
+		return openSQL(ctx, p, connect.Postgres, postgresDialect)
+	case labs.ProbeMySQL:
+		return openSQL(ctx, p, connect.MySQL, mysqlDialect)
+	case labs.ProbeRedis:
+		return openRedis(ctx, p)
+	}
+	return nil, errors.ErrUnsupported
+}

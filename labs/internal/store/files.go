@@ -1,0 +1,162 @@
+package store
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/mirror"
+)
+
+// largestFile bounds the bytes that are read of a file.
+const largestFile = 8 << 20
+
+var (
+	sqliteSuffix = lazy(`-(journal|wal|shm|mj\w+)$`)
+	noData       = lazy(`^/(dev|proc|sys)/|(^|/)(__pycache__|node_modules|hsperfdata_[^/]*)/`)
+)
+
+// files reads the files that the program has changed.
+type files struct {
+	mentions func(string) bool
+	known    map[string]*file
+	order    []*file
+}
+
+// file is a file as it was last read.
+type file struct {
+	path, family     string
+	named, mentioned bool // its path, or a write to it, has the number of a message
+	ignored, seen    bool
+	stamp            mirror.Stamp
+	rows             []Row
+	lines            map[string]Row // so that a line is decoded only once
+	err              error
+
+	older int64  // the bytes at the beginning of a large file that are not read again
+	seam  string // the last of those bytes
+}
+
+// note takes the changed files, and returns the SQLite databases among them.
+func (s *files) note(written map[string]bool) (databases []string) {
+	for _, path := range slices.Sorted(maps.Keys(written)) {
+		if database := sqliteSuffix().ReplaceAllString(path, ""); mirror.IsSQLite(database) {
+			databases = append(databases, database)
+			s.order = slices.DeleteFunc(s.order, func(f *file) bool { return f.path == database || f.path == database+"-journal" }) // seen while empty
+		} else if !noData().MatchString(path) {
+			f := s.add(path)
+			f.mentioned, f.stamp = f.mentioned || written[path], mirror.Stamp{}
+		}
+	}
+	return databases
+}
+
+func (s *files) add(path string) *file {
+	if s.known[path] == nil {
+		s.known[path] = &file{path: path, family: general(path), named: s.mentions(path)}
+		s.order = append(s.order, s.known[path])
+	}
+	return s.known[path]
+}
+
+func (s *files) read() (r result) {
+	all, failed := families{}, map[string]bool{}
+	for i := 0; i < len(s.order); i++ { // a folder adds files
+		f := s.order[i]
+		if stamp := mirror.StampOf(f.path); !f.stamp.Holds(stamp) {
+			f.stamp, f.rows = stamp, nil
+			f.err = s.refresh(f)
+		}
+		if f.err != nil && !failed[f.family] {
+			failed[f.family] = true
+			r.fail(f.family, fmt.Errorf("read the file: %w", f.err))
+		} else if f.err == nil && !f.ignored {
+			all.add(labs.ProbeFile, f.family, f.older > 0, f.rows)
+		}
+	}
+	r.tables = all.tables()
+	return r
+}
+
+func (s *files) refresh(f *file) error {
+	info := f.stamp.Info
+	if info == nil {
+		f.older = 0
+		return nil
+	}
+	if f.ignored = !info.Mode().IsRegular(); !f.ignored {
+		return f.read(info.Size())
+	}
+	if info.IsDir() && f.named { // the program may have filled the folder under another name
+		entries, err := os.ReadDir(f.path)
+		for _, e := range entries {
+			s.add(filepath.Join(f.path, e.Name()))
+		}
+		return err
+	}
+	return nil
+}
+
+func (f *file) read(size int64) error {
+	from := max(0, size-largestFile)
+	if f.older > 0 {
+		from = f.older - int64(len(f.seam))
+	}
+	content, err := readPart(f.path, from, min(size-from, largestFile))
+	content, appended := strings.CutPrefix(content, f.seam[:min(int64(len(f.seam)), f.older)])
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil:
+		return err
+	case f.named:
+		f.rows = []Row{fileRow(f.path, content)}
+	case isBinary(content):
+		if f.ignored = true; f.mentioned {
+			return errors.New("mqlab does not know its binary format")
+		}
+	case !appended:
+		return errors.New("it is large, and its older lines have changed")
+	case size-from > largestFile || f.seen && f.older == 0 && from > 0:
+		return errTooMany
+	default:
+		f.parse(content, from)
+	}
+	return nil
+}
+
+// parse makes the rows. Of a file that has many lines at first, only the later lines count.
+func (f *file) parse(content string, from int64) {
+	const seam = 4096 // bytes
+	value := any(content)
+	if from == 0 {
+		value = decodeDocument(f.path, content)
+	}
+	if _, isText := value.(string); !isText {
+		f.rows = documentRows(f.path, value)
+	} else if !f.seen && (from > 0 || strings.Count(content, "\n") > largeTable) {
+		end := strings.LastIndexByte(content, '\n') + 1
+		f.older, f.seam = from+int64(end), strings.Clone(content[max(0, end-seam):end])
+	} else {
+		f.rows, f.lines = lineRows(content, f.lines)
+	}
+	f.seen = true
+}
+
+func readPart(path string, from, size int64) (string, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close() //nolint:errcheck // read-only
+	data, err := io.ReadAll(io.NewSectionReader(f, from, max(0, size)))
+	return string(data), err
+}
+
+func isBinary(content string) bool { return strings.ContainsAny(content, "\x00\x01\x02\x03\x04\x05") }

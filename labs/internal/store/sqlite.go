@@ -1,0 +1,49 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"strconv"
+	"time"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/connect"
+	"github.com/mqlab/mqlab/labs/internal/mirror"
+)
+
+// sqliteReader reads the mirror of a SQLite database.
+type sqliteReader struct {
+	sqlReader
+	now   *mirror.Mirror
+	first *mirror.Mirror // the state at the first read; nil without a large table
+}
+
+func newSQLite(path string) reader {
+	s := &sqliteReader{now: mirror.New(path)}
+	s.dialect, s.file = sqliteDialect, s
+	return s
+}
+
+func (s *sqliteReader) read(ctx context.Context, c *changes, thorough bool) (r result, err error) {
+	brief, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	if err := s.now.Update(brief); errors.Is(err, fs.ErrNotExist) { // the program has removed the database
+		return r, nil
+	} else if err != nil {
+		return r, err
+	}
+	if s.db, err = connect.SQLite(ctx, labs.Probe{Target: s.now.Path()}, true); err != nil {
+		return r, fmt.Errorf("open the copy: %w", err)
+	}
+	defer s.sqlReader.close()
+	s.version, c.opaque = strconv.Itoa(s.now.Version), true
+	return s.sqlReader.read(ctx, c, thorough)
+}
+
+func (s *sqliteReader) close() {
+	if s.now.Close(); s.first != nil {
+		s.first.Close()
+	}
+}

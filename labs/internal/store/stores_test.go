@@ -1,0 +1,164 @@
+package store
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/mqlab/mqlab/compose/database/databasetest"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/operation"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/probe"
+)
+
+// bench changes a store as a program would, and reads it.
+type bench struct {
+	*testing.T
+	stores          *Stores
+	address, target string
+	request         operation.Operation
+}
+
+func newBench(t *testing.T, kind labs.ProbeKind) *bench {
+	t.Helper()
+	b := &bench{T: t}
+	switch kind {
+	case labs.ProbePostgres:
+		b.address, b.request.Protocol = databasetest.Open(t, labs.Postgres).Address, operation.PostgreSQL
+	case labs.ProbeMySQL:
+		b.address, b.request.Protocol = databasetest.MariaDB(t), operation.MySQL
+		t.Setenv("MYSQL_PWD", databasetest.Password)
+	case labs.ProbeRedis:
+		b.address, b.request.Protocol = databasetest.Redis(t)+"/2", operation.Redis
+		t.Setenv("REDISCLI_AUTH", databasetest.Password)
+	case labs.ProbeMongo:
+		b.address, b.request.Protocol = databasetest.Mongo(t), operation.MongoDB
+	default:
+		t.Chdir(t.TempDir())
+		b.address = "shop.db"
+	}
+	b.target = cmp.Or(probe.Addresses(labs.Probe{Kind: kind, Target: b.address})...)
+	b.stores = New(Config{Env: []string{"URL=" + b.address}, Mentions: func(s string) bool { return strings.Contains(s, "4711") }})
+	t.Cleanup(b.stores.Close)
+	return b
+}
+
+func (b *bench) must(err error) {
+	if b.Helper(); err != nil {
+		b.Fatal(err)
+	}
+}
+
+// unseen runs a statement without a note.
+func (b *bench) unseen(statement string) {
+	b.Helper()
+	b.must(probe.Write(b.Context(), b.address+": "+statement))
+}
+
+func (b *bench) run(statements ...string) {
+	b.Helper()
+	for _, statement := range statements {
+		m, o := moment.Moment{Verb: moment.Send, Target: b.target}, b.request
+		switch o.Text = statement; o.Protocol {
+		case operation.Unknown:
+			m = moment.Moment{Verb: "write", Target: b.address, Text: "COMMIT"}
+		case operation.Redis:
+			o.Text, o.Args = strings.Fields(statement)[0], strings.Fields(statement)[1:]
+		case operation.MongoDB:
+			o.Text, o.Args = "update", strings.SplitN(statement, ".", 2)
+		}
+		b.stores.Note(m, nil, []operation.Operation{o}, true)
+		b.unseen(statement)
+	}
+}
+
+// shows compares a read with a line for each row, empty table and unread place.
+func (b *bench) shows(thorough bool, want ...string) []Table {
+	b.Helper()
+	var got []string
+	tables, unread := b.stores.Read(b.Context(), thorough)
+	for _, t := range tables {
+		if len(t.Rows) == 0 {
+			got = append(got, t.Name)
+		}
+		for _, r := range t.Rows {
+			got = append(got, fmt.Sprintf("%s(%s)%s%s", t.Name, r.Key, fmt.Sprint(r.Values)[len("map"):], map[bool]string{true: " expires"}[r.Expires]))
+		}
+	}
+	for _, u := range unread {
+		got = append(got, "unread "+u.Name)
+	}
+	if slices.Sort(got); !slices.Equal(got, slices.Sorted(slices.Values(want))) {
+		b.Fatalf("got\n%.2000s\nwant\n%s\n%v", strings.Join(got, "\n"), strings.Join(want, "\n"), unread)
+	}
+	return tables
+}
+
+var sqlKinds = []labs.ProbeKind{labs.ProbeSQLite, labs.ProbePostgres, labs.ProbeMySQL}
+
+func TestSQL(t *testing.T) {
+	for _, kind := range sqlKinds {
+		t.Run(string(kind), func(t *testing.T) {
+			b, odd := newBench(t, kind), `"an ""item"`
+			if kind == labs.ProbeMySQL {
+				odd = "`an \"item`"
+			}
+			b.unseen(`CREATE TABLE orders (id int PRIMARY KEY, body text, made timestamp NULL); CREATE VIEW v AS SELECT 1;
+				CREATE TABLE ` + odd + ` (a int, b int, c int, PRIMARY KEY (a, b), FOREIGN KEY (a) REFERENCES orders (id))`)
+			b.shows(true)
+			b.run(`INSERT INTO orders VALUES (1, '{"a": {"b": 1e3}, "c": [1, 2]}', '2020-01-02 03:04:05')`)
+			const order = "orders(1)[body.a.b:1000 body.c:[1,2] id:1 made:2020-01-02T03:04:05Z]"
+			if item := b.shows(false, order, `an "item`)[0]; fmt.Sprint(item.Columns, item.References) != "[a b c] [{[a] orders [id]}]" || item.Kind != kind {
+				t.Errorf("the table is %+v", item)
+			}
+			if b.unseen("INSERT INTO " + odd + " VALUES (1, 2, NULL)"); kind != labs.ProbeSQLite {
+				b.shows(false, order, `an "item`)
+			}
+			b.shows(true, order, `an "item(1 2)[a:1 b:2 c:null]`)
+			b.unseen("DELETE FROM " + odd + "; CREATE TABLE later (a int)")
+			b.shows(false, order, `an "item`, "later")
+		})
+	}
+}
+
+func TestRedis(t *testing.T) {
+	b := newBench(t, labs.ProbeRedis)
+	b.unseen("SET other 1")
+	b.run(`SET paid:1 '{"a":2}' EX 100`, "HSET order:V1StGXR8Z5jdHi6BmyT a 1", "HSET totals acme 7", "RPUSH l x x", "SADD s x",
+		"ZADD z 2 x", "XADD log 1-1 a b", "DEL lock:1", "PUBLISH news x")
+	want := []string{
+		"paid:#(paid:1)[key:paid:1 value.a:2] expires", "order:#(order:V1StGXR8Z5jdHi6BmyT)[a:1 key:order:V1StGXR8Z5jdHi6BmyT]",
+		"totals(totals acme)[field:acme key:totals value:7]", "l()[key:l value:x]", "l()[key:l value:x]", "s(s x)[key:s value:x]",
+		"z(z x)[key:z score:2 value:x]", "log(log 1-1)[a:b key:log]", "lock:#",
+	}
+	b.shows(false, want...)
+	b.unseen("CLIENT KILL TYPE normal")
+	b.run(`EVAL "redis.call('incr','other')" 0`)
+	b.shows(false, append(want, "other(other)[key:other value:2]")...)
+}
+
+func (b *bench) write(path, content string, numbers ...string) {
+	b.stores.Note(moment.Moment{Verb: "write", Target: path, Numbers: numbers}, nil, nil, true)
+	b.must(os.WriteFile(path, []byte(content), 0o600))
+}
+
+func TestFiles(t *testing.T) {
+	b := newBench(t, labs.ProbeFile)
+	b.write("o-4711.json", `{"a":1}`)
+	b.write("s.json", `{"total":700,"ids":[1],"order-1":2}`)
+	b.write("events", "{\"a\":1}\n")
+	b.write("sum", "acme: 700\n")
+	b.write("cache", "\x00")
+	b.write("1.ldb", "\x004711", "4711")
+	want := []string{
+		"s.json(s.json)[total:700]", "s.json()[ids.value:1]", "s.json(s.json order-1)[field:order-1 value:2]", "events()[line.a:1]", "unread #.ldb",
+	}
+	b.shows(false, append(want, "o-#.json(o-4711.json)[content.a:1 path:o-4711.json]", "sum()[line:acme: 700 value:700]")...)
+	b.must(errors.Join(os.Remove("o-4711.json"), os.WriteFile("sum", []byte("acme: 800\n"), 0o600)))
+	b.shows(false, append(want, "o-#.json", "sum()[line:acme: 800 value:800]")...)
+}
