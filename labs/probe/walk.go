@@ -40,6 +40,7 @@ func Walk(ctx context.Context, p labs.Probe, visit Visitor) (scope Scope, err er
 	case labs.ProbeRedis:
 		return walkRedis(ctx, p, visit)
 	case labs.ProbeMongo:
+		p.Query = "any.find()" // a walk needs no query of the user
 		err = withMongo(ctx, p, func(db *mongo.Database, _ mongoCall) error {
 			scope.Database = db.Name()
 			return walkMongo(ctx, db, visit)

@@ -1,6 +1,7 @@
 package propose
 
 import (
+	"crypto/tls"
 	"encoding/binary"
 	"errors"
 	"fmt"

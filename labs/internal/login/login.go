@@ -87,6 +87,9 @@ func (v Variables) Complete(ctx context.Context, target string, l Login) Databas
 		u.User = url.User(user)
 	}
 	database := cmp.Or(l.Database, strings.TrimPrefix(u.Path, "/"))
+	if home := strings.TrimPrefix(u.Path, "/"); kind == labs.ProbeMongo && user != "" && database != home {
+		options.Set("authSource", cmp.Or(options.Get("authSource"), home, "admin")) // the URL's database has the account
+	}
 	if kind != labs.ProbeRedis {
 		database = cmp.Or(database, cmp.Or(setting("NAME|DB|DATABASE")...))
 	}
@@ -112,7 +115,7 @@ func (v Variables) configured(ctx context.Context, target string, kind labs.Prob
 			continue
 		}
 		// Another variable may name a server of production with the same port.
-		if u, err := url.Parse(p.Target); err == nil && sameHost(ctx, u.Hostname(), target) {
+		if u, err := url.Parse(p.Target); err == nil && sameHost(ctx, cmp.Or(u.Query().Get("host"), u.Hostname()), target) {
 			return u, p.Kind
 		}
 	}
@@ -122,7 +125,7 @@ func (v Variables) configured(ctx context.Context, target string, kind labs.Prob
 // sameHost reports whether a URL's host is the host of a target.
 func sameHost(ctx context.Context, host, target string) bool {
 	if filepath.IsAbs(target) {
-		return host == "" || host == "localhost"
+		return host == "" || host == "localhost" || filepath.Clean(host) == filepath.Dir(target)
 	}
 	reached := (&url.URL{Host: target}).Hostname()
 	if host == reached {

@@ -114,5 +114,5 @@ func open(ctx context.Context, p labs.Probe) (reader, error) {
 	case labs.ProbeRedis:
 		return openRedis(ctx, p)
 	}
-	return nil, errors.ErrUnsupported
+	return openMongo(ctx, p)
 }

@@ -26,7 +26,7 @@ const postgresName = `CASE WHEN nspname = current_schema() THEN '' ELSE nspname 
 var postgresDialect = dialect{
 	kind: labs.ProbePostgres, quote: `"`,
 	// Without row_security, a query fails instead of hiding rows.
-	begin:   `SET LOCAL lock_timeout = '100ms'; SET LOCAL row_security = off; SAVEPOINT reading`,
+	begin:   `SET LOCAL lock_timeout = '100ms'; SET LOCAL row_security = off; SET LOCAL jit = off; SAVEPOINT reading`,
 	version: `SELECT txid_current_snapshot()::text`,
 	tables: `SELECT ` + postgresName + `, format('%s%I.%I', CASE relkind WHEN 'r' THEN 'ONLY ' END, nspname, relname), c.oid::text
 		FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace

@@ -38,6 +38,11 @@ func (s *sqliteReader) read(ctx context.Context, c *changes, thorough bool) (r r
 		return r, fmt.Errorf("open the copy: %w", err)
 	}
 	defer s.sqlReader.close()
+	if s.first != nil {
+		if _, err := s.db.ExecContext(ctx, "ATTACH ? AS earlier", s.first.Path()); err != nil {
+			return r, fmt.Errorf("open the first copy: %w", err)
+		}
+	}
 	s.version, c.opaque = strconv.Itoa(s.now.Version), true
 	return s.sqlReader.read(ctx, c, thorough)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/connect"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
@@ -161,4 +162,78 @@ func TestFiles(t *testing.T) {
 	b.shows(false, append(want, "o-#.json(o-4711.json)[content.a:1 path:o-4711.json]", "sum()[line:acme: 700 value:700]")...)
 	b.must(errors.Join(os.Remove("o-4711.json"), os.WriteFile("sum", []byte("acme: 800\n"), 0o600)))
 	b.shows(false, append(want, "o-#.json", "sum()[line:acme: 800 value:800]")...)
+}
+
+func TestMongo(t *testing.T) {
+	b := newBench(t, labs.ProbeMongo)
+	b.run(`paid.insertOne({_id: 1, a: {b: 2.5}, c: [1], at: {$date: "2020-01-02T03:04:05Z"}})`)
+	b.shows(false, "paid(1)[_id:1 a.b:2.5 at:2020-01-02T03:04:05Z c:[1]]")
+	if _, err := probe.Walk(t.Context(), b.stores.Databases()[0], func(_, _ string) bool { return true }); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestPostgresLocksAndBrokenConnections(t *testing.T) {
+	b := newBench(t, labs.ProbePostgres)
+	b.run(`CREATE TABLE a (n int); CREATE SCHEMA s; CREATE TABLE s.p (n int) PARTITION BY LIST (n);
+		CREATE TABLE part PARTITION OF s.p DEFAULT; INSERT INTO s.p VALUES (1)`)
+	db, err := connect.Postgres(t.Context(), labs.Probe{Target: b.address}, false)
+	b.must(err)
+	tx, err := db.Begin()
+	b.must(err)
+	_, err = tx.Exec("LOCK a; INSERT INTO s.p VALUES (2)")
+	b.must(err)
+	b.shows(false, "unread a", "s.p()[n:1]")
+	b.must(errors.Join(tx.Commit(), db.Close()))
+	b.unseen("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()")
+	b.shows(false, "a", "s.p()[n:1]", "s.p()[n:2]")
+}
+
+func TestLogins(t *testing.T) {
+	b := newBench(t, labs.ProbeRedis)
+	b.unseen("SET a 1\nSELECT 3\nSET a 2")
+	t.Setenv("REDISCLI_AUTH", "")
+	send := func(c Config, writes ...string) {
+		b.stores = New(c)
+		t.Cleanup(b.stores.Close)
+		var connection operation.Connection
+		for _, w := range writes {
+			b.stores.Note(moment.Moment{Verb: moment.Send, Target: b.target}, []byte(w), connection.Write([]byte(w)), true)
+		}
+	}
+	command := func(name, arg string) string {
+		return fmt.Sprintf("*2\r\n$%d\r\n%s\r\n$%d\r\n%s\r\n", len(name), name, len(arg), arg)
+	}
+	incr, tls := command("INCR", "a"), "\x16\x03\x03\x17\x03\x03"
+	send(Config{}, command("AUTH", databasetest.Password), command("SELECT", "2"), incr, command("SELECT", "3"), incr)
+	b.shows(false, "a(a)[key:a value:1]", "3.a(a)[key:a value:2]")
+	send(Config{}, command("AUTH", "wrong"), incr)
+	b.shows(false, "unread Redis at "+b.target)
+	send(Config{Probes: []labs.Probe{{Kind: labs.ProbeRedis, Target: b.address, Password: databasetest.Password}}}, tls)
+	b.shows(false, "a(a)[key:a value:1]")
+	send(Config{}, "POST / HTTP/1.1\r\nHost: a\r\n\r\n")
+	b.shows(false)
+	send(Config{}, tls)
+	if _, unread := b.stores.Read(t.Context(), true); len(unread) != 1 || !errors.Is(unread[0].Err, errors.ErrUnsupported) {
+		t.Errorf("an unknown server gives %v", unread)
+	}
+}
+
+func TestSQLiteInATransaction(t *testing.T) {
+	for _, mode := range []string{"journal_mode=DELETE", "journal_mode=PERSIST", "journal_mode=WAL", "synchronous=OFF"} {
+		t.Run(mode, func(t *testing.T) {
+			b := newBench(t, labs.ProbeSQLite)
+			b.run("CREATE TABLE a AS SELECT 1 n; CREATE TABLE b (v)")
+			db, err := connect.SQLite(t.Context(), labs.Probe{Target: b.address}, false)
+			b.must(err)
+			// The blob forces the uncommitted pages into the files.
+			const begin = "BEGIN; UPDATE a SET n = n + 1; INSERT INTO b VALUES (randomblob(900000))"
+			for i, step := range []string{"PRAGMA cache_size=2; PRAGMA " + mode, begin, "ROLLBACK", begin, "DELETE FROM b; COMMIT", begin, "ROLLBACK; VACUUM"} {
+				_, err = db.Exec(step)
+				b.must(err)
+				b.shows(false, fmt.Sprintf("a(1)[n:%d]", 1+i/4), "b")
+			}
+			b.must(db.Close())
+		})
+	}
 }
