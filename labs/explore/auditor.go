@@ -120,7 +120,15 @@ func (a *auditor) exempt(p footprint.Place, column string) bool {
 	if column != "" {
 		return a.test.Exempts(p.Name + "." + column)
 	}
-	return a.test.Exempts(p.Name) || a.test.Ignores(cmp.Or(p.Store, p.Name)) || a.inQueue(p)
+	return a.test.Exempts(p.Name) || a.test.Ignores(cmp.Or(p.Store, p.Name)) || a.inQueue(p) || names(a.test.Events, p)
+}
+
+// names reports whether the text of some probes has the name of a table, or the beginning of a key or a path.
+func names(probes []string, p footprint.Place) bool {
+	words := footprint.Words(strings.ToLower(strings.Join(probes, " ")))
+	name, _, _ := strings.Cut(strings.ToLower(p.Name), "#")
+	parts := footprint.Words(name)
+	return parts != nil && !slices.ContainsFunc(parts, func(part string) bool { return !slices.Contains(words, part) })
 }
 
 func (a *auditor) inQueue(p footprint.Place) bool { return a.queue.Owns(a.now, p) }

@@ -147,8 +147,8 @@ func (c consumer) batches(handle func([]amqp.Delivery)) {
 	}
 }
 
-// store is idempotent work.
-func store(id string) { check(os.WriteFile("done/"+id, nil, 0o666)) }
+// markDone is idempotent work.
+func markDone(id string) { check(os.WriteFile("done/"+id, nil, 0o666)) }
 
 func exists(path string) bool {
 	_, err := os.Stat(path)
@@ -194,5 +194,5 @@ func (c consumer) outbox(every time.Duration, relay func(id string)) {
 			}
 		}
 	}()
-	c.once(store)
+	c.once(markDone)
 }

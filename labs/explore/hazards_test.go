@@ -67,7 +67,7 @@ var hazardPrograms = map[string]hazardProgram{
 			select {
 			case <-stopping.Done():
 			case <-time.After(100 * time.Millisecond):
-				store(id)
+				markDone(id)
 			}
 		})
 	}},
@@ -75,7 +75,7 @@ var hazardPrograms = map[string]hazardProgram{
 		c.declare("events", nil)
 		check(c.Confirm(false))
 		c.once(func(id string) {
-			store(id)
+			markDone(id)
 			must(c.PublishWithDeferredConfirm("", "events", false, false, amqp.Publishing{Body: []byte("paid " + id)})).Wait()
 		})
 	}},
@@ -86,7 +86,7 @@ var hazardPrograms = map[string]hazardProgram{
 			if !exists("done/" + id) {
 				check(announceTo("begun", "begun "+id)) // an outage at the first publish finds nothing
 				flushBriefly("events", "paid "+id)
-				store(id)
+				markDone(id)
 			}
 		})
 	}},
@@ -132,7 +132,7 @@ var hazardPrograms = map[string]hazardProgram{
 	}},
 	"listens": {fault.Instances, none, nil, func(c consumer) {
 		defer must(net.Listen("tcp", os.Getenv("FREE"))).Close() //nolint:errcheck // the program ends
-		c.once(store)
+		c.once(markDone)
 	}},
 	"locks-out": {fault.Instances, none, nil, func(c consumer) {
 		lock := must(os.Create("lock"))
@@ -155,7 +155,7 @@ var hazardPrograms = map[string]hazardProgram{
 	"mails-after-the-marker": {fault.Effects, lost("effect-missed"), nil, func(c consumer) {
 		c.once(func(id string) {
 			if !exists("done/" + id) {
-				store(id)
+				markDone(id)
 				insist("MAIL", id, id)
 			}
 		})
@@ -163,16 +163,16 @@ var hazardPrograms = map[string]hazardProgram{
 	"mails-without-a-key": {fault.Effects, duplicated("post-repeated"), nil, func(c consumer) {
 		c.once(func(id string) {
 			insist("MAIL", id, "")
-			store(id)
+			markDone(id)
 		})
 	}},
 	"mails-with-a-named-key": {fault.Effects, none, func(sc *labs.Scenario) { sc.Test.KeyNames = []string{"ref"} }, func(c consumer) {
-		c.once(func(id string) { insist("MAIL", "ref="+id, ""); store(id) })
+		c.once(func(id string) { insist("MAIL", "ref="+id, ""); markDone(id) })
 	}},
 	"logs-after-the-marker": {fault.Effects, none, nil, func(c consumer) {
 		c.once(func(id string) {
 			if !exists("done/" + id) {
-				store(id)
+				markDone(id)
 				appendLine("app.log", "stored "+id)
 			}
 		})
@@ -199,7 +199,7 @@ func (c consumer) decode(requeue bool) {
 		var id string
 		err := json.Unmarshal(o.Body, &id)
 		if err == nil {
-			store(id)
+			markDone(id)
 		}
 		settle(o, err, requeue)
 	})

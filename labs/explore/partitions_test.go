@@ -30,7 +30,7 @@ var partitioned = map[string]struct {
 				for _, r := range batch.Records {
 					if stop.Err() == nil {
 						time.Sleep(20 * time.Millisecond)
-						store(string(r.Key))
+						markDone(string(r.Key))
 					}
 				}
 				k.commit(batch.Records[len(batch.Records)-1])
@@ -43,7 +43,7 @@ var partitioned = map[string]struct {
 			records := k.PollFetches(context.Background()).Records()
 			slices.SortFunc(records, func(a, b *kgo.Record) int { return bytes.Compare(b.Key, a.Key) })
 			for _, r := range records {
-				go func() { store(string(r.Key)); k.MarkCommitRecords(r) }()
+				go func() { markDone(string(r.Key)); k.MarkCommitRecords(r) }()
 				time.Sleep(5 * time.Millisecond)
 			}
 		}

@@ -31,7 +31,7 @@ type program struct {
 }
 
 var programs = map[string]program{
-	"idempotent": {safe, none, func(c consumer) { c.once(store) }},
+	"idempotent": {safe, none, func(c consumer) { c.once(markDone) }},
 	"duplicate-without-event": {notSafe, redone, func(c consumer) {
 		c.declare("receipts", nil)
 		c.each(1, func(o order) {
@@ -45,7 +45,7 @@ var programs = map[string]program{
 	"appends": {notSafe, redone, func(c consumer) {
 		c.once(func(id string) {
 			if appendLine("ledger", id); os.Getenv("RECEIPTS") != "" {
-				store(id)
+				markDone(id)
 			}
 		})
 	}},
@@ -59,13 +59,13 @@ var programs = map[string]program{
 				}
 			}
 		}()
-		c.once(store)
+		c.once(markDone)
 	}},
 	"gap-among-300-writes": {notSafe, skipped, func(c consumer) {
 		c.once(func(id string) {
 			chatter(170)
 			if claim(id) {
-				store(id)
+				markDone(id)
 			}
 			chatter(128)
 		})
@@ -74,7 +74,7 @@ var programs = map[string]program{
 		c.once(func(id string) {
 			chatter(5 + rand.IntN(40))
 			if claim(id) {
-				store(id)
+				markDone(id)
 			}
 			chatter(5 + rand.IntN(40))
 		})
@@ -87,7 +87,7 @@ var programs = map[string]program{
 				must(flag.WriteAt([]byte(value), 0))
 			}
 			if !busy {
-				store(id)
+				markDone(id)
 			}
 		})
 	}},
@@ -97,7 +97,7 @@ var programs = map[string]program{
 			go func() {
 				runtime.LockOSThread()
 				for o := range orders {
-					store(o.id)
+					markDone(o.id)
 					o.ack()
 				}
 			}()
@@ -109,7 +109,7 @@ var programs = map[string]program{
 		var highest uint64
 		c.each(10, func(o order) {
 			go func() {
-				store(o.id)
+				markDone(o.id)
 				mu.Lock()
 				defer mu.Unlock()
 				if o.DeliveryTag > highest {
@@ -123,7 +123,7 @@ var programs = map[string]program{
 	"timer-acks": {notSafe, ackedEarly, func(c consumer) {
 		c.each(1, func(o order) {
 			time.AfterFunc(100*time.Millisecond, o.ack)
-			store(o.id)
+			markDone(o.id)
 		})
 	}},
 	"offset-in-own-database": {safe, none, func(c consumer) {
@@ -160,7 +160,7 @@ var programs = map[string]program{
 				request("u")
 			}
 			if !o.Redelivered || !locked {
-				store(o.id)
+				markDone(o.id)
 			}
 			time.Sleep(30 * time.Millisecond) // keeps SIGTERM out of the gap
 			o.ack()
@@ -183,14 +183,14 @@ var programs = map[string]program{
 	"events-flushed-by-a-timer": {notSafe, eventLost, func(c consumer) {
 		c.declare("events", nil)
 		c.once(func(id string) {
-			store(id)
+			markDone(id)
 			time.AfterFunc(1300*time.Millisecond, func() { c.publish("events", "paid "+id) })
 		})
 	}},
 	"event-with-random-key": {notSafe, eventLost, func(c consumer) {
 		c.once(func(id string) {
 			if !exists("done/" + id) {
-				store(id)
+				markDone(id)
 				key := "paid." + string('g'+rand.Int32N(20))
 				check(c.Publish("amq.topic", key, false, false, amqp.Publishing{Body: []byte("paid " + id)}))
 			}
@@ -198,7 +198,7 @@ var programs = map[string]program{
 	}},
 	"events-to-missing-queues": {assert.Inconclusive, none, func(c consumer) {
 		c.once(func(id string) {
-			store(id)
+			markDone(id)
 			c.publish("paid."+string('g'+rand.Int32N(20)), "paid "+id)
 		})
 	}},
@@ -236,7 +236,7 @@ var programs = map[string]program{
 		c.publish("events", "the service has started")
 		c.once(func(id string) {
 			if !exists("done/" + id) {
-				store(id)
+				markDone(id)
 				c.publish("events", "a payment has arrived")
 			}
 		})
@@ -256,11 +256,11 @@ var programs = map[string]program{
 	}},
 	"purges-at-start": {notSafe, expired, func(c consumer) {
 		must(c.QueuePurge(queue, false))
-		c.once(store)
+		c.once(markDone)
 	}},
 	"auto-ack": {notSafe, autoAck, func(c consumer) {
 		for d := range must(c.Consume(queue, "", true, false, false, false, nil)) {
-			store(string(d.Body))
+			markDone(string(d.Body))
 		}
 	}},
 	"redelivered-to-dead-letters": {assert.Inconclusive, waiting, func(c consumer) {
@@ -271,7 +271,7 @@ var programs = map[string]program{
 				check(o.Reject(false))
 				return
 			}
-			store(o.id)
+			markDone(o.id)
 			o.ack()
 		})
 	}},
@@ -282,7 +282,7 @@ var programs = map[string]program{
 			if check(err); !found {
 				return
 			}
-			store(string(d.Body))
+			markDone(string(d.Body))
 			check(d.Ack(false))
 		}
 	}},
@@ -312,7 +312,7 @@ var programs = map[string]program{
 				_ = tx.Rollback() // SQLite may have rolled back already
 				return
 			}
-			store(id)
+			markDone(id)
 			check(tx.Commit())
 		})
 	}},
@@ -332,7 +332,7 @@ var programs = map[string]program{
 	"drops-every-third": {notSafe, lost("acked-undone"), func(c consumer) {
 		c.each(1, func(o order) {
 			if o.DeliveryTag%3 != 0 {
-				store(o.id)
+				markDone(o.id)
 			}
 			o.ack()
 		})
@@ -342,7 +342,7 @@ var programs = map[string]program{
 			for !claim("lock") {
 				time.Sleep(50 * time.Millisecond)
 			}
-			store(id)
+			markDone(id)
 			check(os.Remove("seen/lock"))
 		})
 	}},
@@ -350,7 +350,7 @@ var programs = map[string]program{
 		c.declare("events", nil)
 		events := sync.OnceValue(func() consumer { return consumer{dial(cmp.Or(os.Getenv("EVENTS"), "localhost"))} })
 		c.once(func(id string) {
-			store(id)
+			markDone(id)
 			events().publish("events", "paid "+id)
 			events().declare("events", nil) // returns when the broker has the event
 		})
@@ -363,7 +363,7 @@ func postpone(c consumer) {
 		if o.Redelivered {
 			c.publish("delay", o.id)
 		} else {
-			store(o.id)
+			markDone(o.id)
 		}
 		o.ack()
 	})

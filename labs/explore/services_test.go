@@ -51,7 +51,7 @@ var services = map[string]service{
 	"webhook-marks-first": {retry: true, cause: skipped, only: "/done/", run: func() {
 		serve(func(id string) error {
 			if claim(id) {
-				store(id)
+				markDone(id)
 			}
 			return nil
 		})
@@ -68,7 +68,7 @@ var services = map[string]service{
 		serve(storeOr(os.ErrExist))
 	}},
 	"stores-then-publishes": {broker: "rabbitmq", cause: eventLost, only: "before publish", run: func() {
-		serve(func(id string) error { store(id); return announce(id) })
+		serve(func(id string) error { markDone(id); return announce(id) })
 	}},
 	"stores-then-publishes-again": {broker: "rabbitmq", retry: true, run: func() {
 		serve(func(id string) error { return errors.Join(tryStore(id), announce(id)) })
@@ -135,7 +135,7 @@ var services = map[string]service{
 	"half-messages-always-confirmed": {broker: "rocketmq", cause: ghost, only: "before create", run: func() {
 		halves(func(string) bool { return true })
 	}},
-	"reads-its-events": {broker: "rabbitmq", retry: true, run: func() { go consumeEvents(store); serve(announce) }},
+	"reads-its-events": {broker: "rabbitmq", retry: true, run: func() { go consumeEvents(markDone); serve(announce) }},
 	"reads-its-events-twice": {broker: "rabbitmq", cause: redone, only: "before the ack", run: func() {
 		go consumeEvents(func(id string) { appendLine("ledger", id) })
 		serve(announce)
@@ -280,7 +280,7 @@ func consumeEvents(handle func(id string)) {
 type checker func(id string) (committed bool)
 
 func (checker) ExecuteLocalTransaction(m *primitive.Message) primitive.LocalTransactionState {
-	store(string(m.Body))
+	markDone(string(m.Body))
 	return primitive.CommitMessageState
 }
 

@@ -27,7 +27,7 @@ var sleepers = map[string]func(consumer){
 				o.ack()
 				return
 			}
-			store(strings.Trim(o.id, `"`))
+			markDone(strings.Trim(o.id, `"`))
 			time.AfterFunc(delay, o.ack)
 		})
 	},

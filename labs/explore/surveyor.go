@@ -128,10 +128,7 @@ func (s *surveyor) ties() footprint.Ties {
 			ties.Values = append(ties.Values, n)
 		}
 	}
-	words := footprint.Words(strings.ToLower(strings.Join(sc.Test.Probes(), " ")))
-	named := func(p footprint.Place) bool {
-		return slices.ContainsFunc(footprint.Words(strings.ToLower(p.Name)), func(w string) bool { return slices.Contains(words, w) })
-	}
+	named := func(p footprint.Place) bool { return names(sc.Test.Probes(), p) }
 	// A probe that names no table, such as a URL or a view, may read any.
 	namesOne := slices.ContainsFunc(s.auditor.now.Places(s.profiler.trial.Messages[len(s.profiler.trial.Messages)-1].Number), named)
 	ties.Probed = func(p footprint.Place) bool { return (named(p) || !namesOne) && !s.auditor.inQueue(p) }

@@ -28,15 +28,15 @@ var topicPrograms = map[string]struct {
 	cause cause
 	run   func()
 }{
-	"kafka/idempotent": {none, func() { member().once(store) }},
-	"kafka/kip-848":    {none, func() { member(kgo.ServerSideBalancer()).once(store) }},
+	"kafka/idempotent": {none, func() { member().once(markDone) }},
+	"kafka/kip-848":    {none, func() { member(kgo.ServerSideBalancer()).once(markDone) }},
 	"kafka/appends":    {redone, func() { member().once(book) }},
-	"kafka/latest":     {startsAtLatest, func() { member(kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd())).once(store) }},
+	"kafka/latest":     {startsAtLatest, func() { member(kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd())).once(markDone) }},
 	"kafka/first-message-is-slow": {committedEarly, func() {
 		k, cold := member(), time.Second
 		k.each(func(r *kgo.Record) {
 			time.AfterFunc(cold, func() {
-				store(string(r.Key))
+				markDone(string(r.Key))
 				k.MarkCommitRecords(r)
 				check(k.CommitMarkedOffsets(context.Background()))
 			})
@@ -46,7 +46,7 @@ var topicPrograms = map[string]struct {
 	"kafka/timer-after-work": {none, func() {
 		k := member(kgo.AutoCommitInterval(must(time.ParseDuration(cmp.Or(os.Getenv("TIMER"), "2s")))))
 		k.each(func(r *kgo.Record) {
-			store(string(r.Key))
+			markDone(string(r.Key))
 			k.MarkCommitRecords(r)
 		})
 	}},
@@ -55,7 +55,7 @@ var topicPrograms = map[string]struct {
 		k.each(func(r *kgo.Record) {
 			chatter(1)
 			k.MarkCommitRecords(r)
-			store(string(r.Key))
+			markDone(string(r.Key))
 		})
 	}},
 	"kafka/one-too-low": {offsetTooLow, func() {
@@ -69,7 +69,7 @@ var topicPrograms = map[string]struct {
 	"kafka/one-too-high": {offsetTooHigh, func() {
 		k := member()
 		k.each(func(r *kgo.Record) {
-			store(string(r.Key))
+			markDone(string(r.Key))
 			r.Offset++
 			k.commit(r)
 		})
@@ -81,7 +81,7 @@ var topicPrograms = map[string]struct {
 			records := k.PollFetches(ctx).Records()
 			cancel()
 			for buffer = append(buffer, records...); len(records) == 0 && len(buffer) > 0; buffer = buffer[1:] {
-				store(string(buffer[0].Key))
+				markDone(string(buffer[0].Key))
 			}
 			if time.Now().After(due) {
 				check(k.CommitUncommittedOffsets(context.Background()))
@@ -92,7 +92,7 @@ var topicPrograms = map[string]struct {
 	"kafka/every-third-without-flush": {eventLost, func() {
 		k := member(kgo.ProducerLinger(0))
 		k.each(func(r *kgo.Record) {
-			store(string(r.Key))
+			markDone(string(r.Key))
 			k.Produce(context.Background(), &kgo.Record{Topic: "events", Key: r.Key}, nil)
 			if time.Sleep(100 * time.Millisecond); r.Offset%3 == 2 {
 				k.commit(r)
@@ -103,7 +103,7 @@ var topicPrograms = map[string]struct {
 		k := member()
 		k.each(func(r *kgo.Record) {
 			if claim(string(r.Key)) {
-				store(string(r.Key))
+				markDone(string(r.Key))
 				k.commit(r)
 			}
 		})
@@ -112,7 +112,7 @@ var topicPrograms = map[string]struct {
 	"kafka/own-offsets-first": {startsLater, func() {
 		resume("offsets").each(func(r *kgo.Record) {
 			appendLine("offsets", fmt.Sprint(r.Offset))
-			store(string(r.Key))
+			markDone(string(r.Key))
 		})
 	}},
 	"kafka/event-not-awaited": {eventLost, func() {
@@ -120,7 +120,7 @@ var topicPrograms = map[string]struct {
 		k.each(func(r *kgo.Record) {
 			k.Produce(context.Background(), &kgo.Record{Topic: "events", Key: r.Key}, nil)
 			time.Sleep(30 * time.Millisecond)
-			store(string(r.Key))
+			markDone(string(r.Key))
 			k.MarkCommitRecords(r)
 		})
 	}},
@@ -132,7 +132,7 @@ var topicPrograms = map[string]struct {
 				check(k.ProduceSync(ctx, &kgo.Record{Topic: "events", Key: r.Key, Value: []byte("begun")}).FirstErr())
 				k.Produce(ctx, &kgo.Record{Topic: "events", Key: r.Key}, nil)
 				time.Sleep(30 * time.Millisecond)
-				store(string(r.Key))
+				markDone(string(r.Key))
 				check(k.Flush(ctx))
 			}
 			check(k.CommitRecords(ctx, r))
@@ -141,7 +141,7 @@ var topicPrograms = map[string]struct {
 
 	"pulsar/idempotent": {none, func() {
 		for m := range subscribe() {
-			store(m.Key())
+			markDone(m.Key())
 			check(m.Ack(m.Message))
 		}
 	}},
@@ -154,12 +154,12 @@ var topicPrograms = map[string]struct {
 	"pulsar/grouped-ack-first": {ackedEarly, func() {
 		for m := range subscribe() {
 			check(m.Ack(m.Message))
-			store(m.Key())
+			markDone(m.Key())
 		}
 	}},
 
-	"rocketmq/idempotent": {none, func() { listen(store) }},
-	"rocketmq/hands-off":  {committedEarly, func() { listen(func(id string) { go store(id) }) }},
+	"rocketmq/idempotent": {none, func() { listen(markDone) }},
+	"rocketmq/hands-off":  {committedEarly, func() { listen(func(id string) { go markDone(id) }) }},
 }
 
 // book is work that is not idempotent.
@@ -191,7 +191,7 @@ func member(more ...kgo.Opt) reader {
 func resume(file string) reader {
 	next := kgo.NewOffset().At(int64(strings.Count(read(file), "\n")))
 	if os.Getenv("LATEST") != "" && !exists("done/started") {
-		store("started")
+		markDone("started")
 		next = next.AtEnd()
 	}
 	return reader{must(kgo.NewClient(kafkaOptions(kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{queue: {0: next}}))...))}

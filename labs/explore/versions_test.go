@@ -25,7 +25,7 @@ func requeueOften(c consumer) {
 			check(o.Reject(true))
 			return
 		}
-		store(o.id)
+		markDone(o.id)
 		o.ack()
 	})
 }

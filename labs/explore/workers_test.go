@@ -34,19 +34,19 @@ var workers = map[string]worker{
 	}},
 	"worker-without-lease": {only: "on delivery", cause: lost("never-returned"), run: func(q jobQueue) {
 		for {
-			store(idOf(must(q.BLPop(q.ctx, 0, "jobs").Result())[1]))
+			markDone(idOf(must(q.BLPop(q.ctx, 0, "jobs").Result())[1]))
 		}
 	}},
 	"worker-marks-first": {only: "before create …/done", cause: skipped, run: func(q jobQueue) {
 		q.each(q.acking(func(id string) error {
 			if claim(id) {
-				store(id)
+				markDone(id)
 			}
 			return nil
 		}))
 	}},
 	"worker-does-not-await": {only: "before create …/done", cause: ackedEarly, run: func(q jobQueue) {
-		q.each(q.acking(func(id string) error { go store(id); return nil }))
+		q.each(q.acking(func(id string) error { go markDone(id); return nil }))
 	}},
 	"worker-swallows": {only: "error at", cause: lost("error-swallowed"), run: func(q jobQueue) {
 		q.each(q.acking(func(id string) error { _ = tryStore(id); return nil }))
@@ -98,7 +98,7 @@ var workers = map[string]worker{
 		}
 		for {
 			job := must(q.BLMove(q.ctx, "jobs", "working", "LEFT", "RIGHT", 0).Result())
-			store(idOf(job))
+			markDone(idOf(job))
 			q.LRem(q.ctx, "working", 1, job)
 		}
 	}},
@@ -110,7 +110,7 @@ var workers = map[string]worker{
 	}},
 	"worker-pops-a-key": {only: "before", cause: lost("never-returned"), run: func(q jobQueue) {
 		for {
-			store(read(idOf(must(q.BLPop(q.ctx, 0, "jobs").Result())[1])))
+			markDone(read(idOf(must(q.BLPop(q.ctx, 0, "jobs").Result())[1])))
 		}
 	}},
 	"worker-leases-a-key": {only: "before", run: func(q jobQueue) {
@@ -190,7 +190,7 @@ func (q jobQueue) eachID(next func() string) {
 		q.HSet(q.ctx, "worker", "seen", time.Now().Unix())
 		if id := next(); id != "" {
 			q.HSet(q.ctx, "worker", "job", id)
-			store(idOf(must(q.HGet(q.ctx, "bodies", id).Result())))
+			markDone(idOf(must(q.HGet(q.ctx, "bodies", id).Result())))
 			q.LRem(q.ctx, "working", 0, id)
 			q.HDel(q.ctx, "worker", "job")
 		}
