@@ -29,7 +29,7 @@ const (
 	CauseEventRepeated = "event-repeated"
 )
 
-const orSettle = "; if a background job finishes such work later, raise --settle"
+const orSettle = "; if a background job finishes such work even later, raise --wait"
 
 // The causes of a loss.
 var (

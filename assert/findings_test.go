@@ -57,6 +57,7 @@ func TestEveryCauseHasAHistory(t *testing.T) {
 		circles, waiting, abandoned, overwritten, notShown, ackedUndone, lostWithMalformed, mixedFilters, effectMissed,
 		transientEvent, transientQueue, renamed, raced, retried, multiplied, postRepeated, objected, disconnected,
 		reordered, ghost, halfDone, copied, refusing, overran, neverReturned, parked, givenUp, deliveryLimit,
+		totalRepeated, totalMissed, leftOver, invariantBroken,
 	}
 	if defined := countCauses(t); defined != len(causes) {
 		t.Errorf("causes.go has %d causes, and this test has %d", defined, len(causes))
@@ -68,7 +69,7 @@ func TestEveryCauseHasAHistory(t *testing.T) {
 			if len(failed) != 1 || findings[0].Outcome != evidence.Once {
 				t.Fatalf("the findings are %+v, want a clean baseline run and a single failure", findings)
 			}
-			if f := failed[0]; f.Cause != c.word || f.Outcome != c.outcome || f.Advice != c.advice {
+			if f := failed[0]; f.Cause != c.word || f.Outcome != c.outcome || !strings.HasPrefix(f.Advice, c.advice) {
 				t.Errorf("the finding is %+v, want %+v", f, c)
 			}
 		})

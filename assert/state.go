@@ -86,7 +86,7 @@ func (o *observer) differences(trial int, done []*history.Message) {
 	t := &o.Trials[trial]
 	add := func(d history.Difference, c *cause, messages ...evidence.Handled) {
 		f := evidence.Finding{Fault: "differs: " + d.Place, ExposedBy: t.Fault.Name, Messages: messages}
-		o.add(fault.Effects, f, ignorable(c, d), fmt.Sprintf("%s after the fault %q", d.Text, t.Fault.Name))
+		o.add(fault.Effects, f, ignorable(c, d), fmt.Sprintf("after the fault %q, %s", t.Fault.Name, d.Text))
 	}
 	for _, m := range done {
 		for _, d := range m.Differences {

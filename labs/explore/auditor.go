@@ -140,7 +140,7 @@ func (a *auditor) covers(target string) bool {
 			return a.counts || a.test.Exempts(cmp.Or(p.Store, p.Name))
 		}
 	}
-	return a.test.Exempts(target)
+	return false
 }
 
 // complete adds what the stores show to the evidence about a message. It needs the lock.

@@ -62,6 +62,10 @@ func TestMain(m *testing.M) {
 		requeueOften(c)
 		return
 	}
+	if p, ok := bookkeepers[name]; ok {
+		p.run(c)
+		return
+	}
 	if run, ok := sleepers[name]; ok {
 		run(c)
 		return

@@ -145,8 +145,8 @@ func TestLateWorkIsAwaited(t *testing.T) {
 	inWorld(t, w, func(t *testing.T, e *Engine) {
 		r := run(t, e).expect(t, safe)
 		r.expectCauses(t, none)
-		if h := r.History; !h.Profile.Guesses.Inbox || h.Course.Waited < 2*lag {
-			t.Errorf("the guesses are %+v, and the last look took %s", h.Profile.Guesses, h.Course.Waited)
+		if h := r.History; h.Course.Horizon.Reached < 2*lag || h.Course.Horizon.Skipped > 0 {
+			t.Errorf("the horizon is %+v, want real time", h.Course.Horizon)
 		}
 	})
 }

@@ -22,6 +22,7 @@ func (in *injector) lastLook(ctx context.Context, trials []*ledger.Trial) (h his
 	if in.course.Stuck { // the program has had its time
 		in.waiter.patience = min(in.waiter.patience, timing.ShortPatience(in.profile))
 	}
+	defer in.waiter.shortenPolls()()
 	w, ahead := timing.Last(in.profile), in.course.Ahead
 	stall, err := in.waiter.await(ctx, w, trials...)
 	if err != nil {

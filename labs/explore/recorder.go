@@ -96,7 +96,7 @@ func (rec *recorder) message(r *ledger.Records, m *ledger.Message, effects []led
 // ignores reports whether the writes to a file or a server are no effects of a message.
 func (rec *recorder) ignores(target string) bool {
 	bookkeeping := rec.profile.Bookkeeping(moment.Moment{Verb: moment.Send, Target: target})
-	return bookkeeping || rec.ledger.Ignores(target)
+	return bookkeeping || rec.ledger.Ignores(target) || rec.prober.auditor.test.Exempts(target)
 }
 
 // usualEffects returns the writes that every message of the baseline run has got, and that no probe reads.

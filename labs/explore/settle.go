@@ -25,6 +25,13 @@ func (wr *waiter) settle(ctx context.Context, ahead time.Duration, look func(), 
 	return s.horizon(), err
 }
 
+// shortenPolls must come before the program's last message or start, after which it begins its next long poll.
+func (wr *waiter) shortenPolls() (restore func()) {
+	skips := wr.skipper.movable()
+	wr.ledger.With(func(r *ledger.Records) { r.Clocks.Settling = skips })
+	return func() { wr.ledger.With(func(r *ledger.Records) { r.Clocks.Settling = skips && wr.skipper.eager }) }
+}
+
 // settling is one call to settle.
 type settling struct {
 	*waiter

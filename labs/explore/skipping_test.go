@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/compose/database/databasetest"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -43,19 +43,19 @@ var sleepers = map[string]func(consumer){
 		c.once(func(id string) {
 			mu.Lock()
 			defer mu.Unlock()
+			replace("alive", "")
 			if !strings.Contains(read("claims"), id) {
 				appendLine("claims", id)
 				appendLine("ledger", id)
 			}
 		})
 	},
-	// The claims expire on the server's clock, long after the test.
+	// The claims become due on the server's clock. The sweeper named by SWEEP finishes them, or only purges them.
 	"sweeps-a-server": func(c consumer) {
-		q := openJobQueue()
-		go every(time.Minute, func() { q.Keys(q.ctx, "claim:*") })
+		go every(time.Minute, func() { check(execute("%s FROM claims WHERE at < now() - interval '5 min'", os.Getenv("SWEEP"))) })
 		c.once(func(id string) {
-			if must(q.SetNX(q.ctx, "claim:"+id, 1, lease).Result()) {
-				check(q.RPush(q.ctx, "done", id).Err())
+			if execute("INSERT INTO claims VALUES ('%s', now())", id) == nil {
+				check(execute("INSERT INTO done VALUES ('%s')", id))
 			}
 		})
 	},
@@ -73,18 +73,34 @@ func TestClockSkipsToASlowSweeper(t *testing.T) {
 	succeed(t, os.WriteFile(test.State+"/claims", nil, 0o666))
 	test.Setup.Choice.Only = []string{"/ledger"}
 	expect(t, test, safe).expectCauses(t, none)
-
-	test.Lab.Scenario.Test.RealTime = true
-	expect(t, test, notSafe).expectCauses(t, skipped)
 }
 
-func TestSlowSweeperOnAServersClockIsInconclusive(t *testing.T) {
+func TestSweeperOnAServersClock(t *testing.T) {
 	t.Parallel()
-	test := newTest(t, "sweeps-a-server", "REDIS=127.0.0.1:6379")
-	sc := &test.Lab.Scenario
-	sc.Test.Servers, sc.Test.Probe = []string{"redis"}, "redis://127.0.0.1: LRANGE done 0 -1"
-	sc.Timeout, test.Setup.Choice.Only = source.Duration(5*time.Second), []string{"before rpush"}
-	expect(t, test, assert.Inconclusive).expectCauses(t, cause{"waiting", evidence.Inconclusive})
+	const finishes = "INSERT INTO done SELECT id"
+	for name, c := range map[string]struct {
+		sweep, reason string
+		own           bool
+		verdict       assert.Outcome
+	}{
+		"the user's server": {sweep: finishes, verdict: assert.Inconclusive, reason: "--server postgres would decide it"},
+		"mqlab's server":    {sweep: finishes, own: true, verdict: safe},
+		"only a purge":      {sweep: "DELETE", verdict: notSafe, reason: "the redelivery was skipped"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test := newTest(t, "sweeps-a-server", "SWEEP="+c.sweep)
+			sc, at := &test.Lab.Scenario, "postgres://postgres@127.0.0.1/postgres"
+			if sc.Test.Servers = []string{"postgres"}; !c.own {
+				sc.Test.Servers, at = nil, databasetest.Open(t, "postgres").Address
+			}
+			sc.Seed = at + ": CREATE TABLE IF NOT EXISTS claims (id text PRIMARY KEY, at timestamptz); CREATE TABLE IF NOT EXISTS done (id text)"
+			sc.Test.Env, sc.Test.Probe = append(sc.Test.Env, "DATABASE="+at), at+": SELECT DISTINCT id FROM done"
+			sc.Timeout, test.Setup.Choice.Only = source.Duration(15*time.Second), []string{"before INSERT INTO done"}
+			sc.Test.Ignore = []string{"done"}
+			expect(t, test, c.verdict).expectReason(t, c.reason)
+		})
+	}
 }
 
 func TestSlowHandlerOnABrokerNamesTheLease(t *testing.T) {

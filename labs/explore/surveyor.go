@@ -29,6 +29,7 @@ type surveyor struct {
 // learn settles the program, and learns the footprint and the totals from single messages.
 func (s *surveyor) learn(ctx context.Context) (err error) {
 	a, t := s.auditor, s.profiler.trial
+	defer s.injector.waiter.shortenPolls()()
 	a.queue = footprint.Queue{Server: s.profile.Jobs.Server, Fetch: ledger.Read(s.ledger, func(r *ledger.Records) []string { return r.Queue.Request })}
 	b := footprint.Baseline{Idle: new(footprint.Idle), Exempt: a.exempt, Hide: s.ledger.Hide}
 	if b.Singles, err = s.singles(ctx); err != nil || t.Stall != nil {
@@ -77,7 +78,7 @@ func (s *surveyor) singles(ctx context.Context) (singles []footprint.Single, err
 // settle returns a bound for the period of the slowest timer that has still worked on the messages, or 0.
 func (s *surveyor) settle(ctx context.Context, idle *footprint.Idle) (lag time.Duration, err error) {
 	t, prober := s.profiler.trial, s.injector.prober
-	started, ahead := s.injector.supervisor.program.Started, s.course.Ahead
+	program, ahead := s.injector.supervisor.program, s.course.Ahead
 	var ages []time.Duration
 	var results, unmarked []int
 	look := func() {
@@ -92,10 +93,12 @@ func (s *surveyor) settle(ctx context.Context, idle *footprint.Idle) (lag time.D
 				events += n
 			}
 		})
-		ages, results, unmarked = append(ages, s.since(started)+s.course.Ahead-ahead), append(results, shown), append(unmarked, events)
+		ages, results, unmarked = append(ages, s.since(program.Started)+s.course.Ahead-ahead), append(results, shown), append(unmarked, events)
 	}
 	look()
+	rested := s.clock.Now()
 	_, err = s.injector.waiter.settle(ctx, ahead, look, t)
+	s.profile.Process.Queries = s.profile.Jobs.Server == "" && program.Process.Queried().After(rested) // a worker always polls
 	last := len(ages) - 1
 	late := max(idle.Late(s.auditor.exempt), slices.Index(results, results[last]))
 	if stopped := slices.Index(unmarked, unmarked[last]); stopped < last { // heartbeats never stop

@@ -142,6 +142,7 @@ type Process struct {
 	Graceful  bool          `json:"graceful,omitempty"`  // the main process handles the stop signal
 	Stubborn  bool          `json:"stubborn,omitempty"`  // the stop signal does not end the program
 	Forks     bool          `json:"forks,omitempty"`     // the program has had a second process
+	Queries   bool          `json:"queries,omitempty"`   // the program has used a database while it settled
 	Transacts bool          `json:"transacts,omitempty"` // the program publishes and acknowledges in one transaction
 }
 

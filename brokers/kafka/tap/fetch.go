@@ -53,6 +53,11 @@ const shortPollMillis = 50
 func (t *tap) shorten(r kmsg.Request) bool {
 	_, paced := t.watch.(wire.Pacer)
 	fetch, fetches := r.(*kmsg.FetchRequest)
+	// A long poll would run into the client's timeout while the client's clock skips.
+	if w, ok := t.watch.(interface{ Settling() bool }); ok && fetches && w.Settling() {
+		fetch.MaxWaitMillis = min(fetch.MaxWaitMillis, shortPollMillis/10)
+		return true
+	}
 	if due := paced && fetches && (len(t.unannounced) > 0 || t.offsets.Uncommitted()); !due {
 		return false
 	}

@@ -64,13 +64,13 @@ func (t *Test) summary() string {
 func (t *Test) horizon() string {
 	c := t.History.Course
 	switch h := c.Horizon; {
-	case c.Waited == 0, c.Stuck:
+	case c.Waited == 0:
 		return ""
 	case h.Skipped > 0:
 		return fmt.Sprintf("; settled for %s (%s skipped)", roughly(h.Reached), roughly(h.Skipped))
 	case h.Reached > 0:
 		return fmt.Sprintf("; settled for %s of real time", roughly(h.Reached))
-	case assert.Verdict(t.Findings) != assert.Held: // the history of an earlier release has no horizon
+	case c.Stuck, assert.Verdict(t.Findings) != assert.Held: // the history of an earlier release has no horizon
 		return ""
 	case t.History.Profile.Jobs.Server != "":
 		return "; waited up to " + assert.Waited(t.History.Profile.Clock)

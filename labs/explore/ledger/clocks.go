@@ -15,6 +15,7 @@ import (
 type Clocks struct {
 	Polls    int // counts the requests that are about no message
 	Sweeps   []Sweep
+	Settling bool     // minutes are about to skip
 	Stamped  bool     // the program has stored something while its clock was ahead
 	Expiring []string // the user's servers on which the program sets or checks an expiry
 	Opaque   string   // a server of the user's whose requests would not show an expiry
@@ -62,7 +63,7 @@ func (c *Clocks) note(m moment.Moment, data []byte, ops []operation.Operation, b
 	if m.Log || m.Datagram {
 		return
 	}
-	c.Stamped = c.Stamped || by.Skewed && m.Changes() && (sends || m.Commits() || m.Numbers != nil)
+	c.Stamped = c.Stamped || by.Skewed && stamps(m)
 	if sends && m.About == nil {
 		c.noteSweeps(m, data, ops)
 	}
@@ -72,6 +73,12 @@ func (c *Clocks) note(m moment.Moment, data []byte, ops []operation.Operation, b
 	if c.clocked == "" && (sends || by.Subscriptions > 0 && m.Numbers != nil) {
 		c.noteClock(m, data)
 	}
+}
+
+// stamps reports whether a change may store the program's time.
+func stamps(m moment.Moment) bool {
+	return m.Changes() && !m.Unchanged && !m.Undoable && !strings.HasPrefix(m.Operation, "DELETE") &&
+		(m.Verb == moment.Send || m.Commits() || m.Numbers != nil)
 }
 
 func (c *Clocks) noteClock(m moment.Moment, data []byte) {
@@ -89,6 +96,11 @@ func (c *Clocks) Foreign() string {
 		return cmp.Or(c.clocked, c.scripted)
 	}
 	return c.clocked
+}
+
+// Settling tells a tap to keep long polls short.
+func (w Watcher) Settling() bool {
+	return Read(w.ledger, func(r *Records) bool { return r.Clocks.Settling })
 }
 
 // Avert kills all instances, because one of them is about to destroy data while its clock is ahead.

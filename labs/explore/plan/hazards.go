@@ -159,7 +159,7 @@ func Instances(p *history.Profile, c history.Choice, mended []Fault) (faults []F
 	} else {
 		faults = append(faults, atEach(c, of(fault.Pause, "frozen before "), steps, points)...)
 	}
-	if steps := p.One.Steps(); mended == nil && lastCommit(steps) >= 0 {
+	if steps := p.One.Steps(); mended == nil && p.Process.Queries && lastCommit(steps) >= 0 {
 		mended = []Fault{at(labs.Injection{Name: "before "}, steps, lastCommit(steps))}
 	}
 	for _, f := range mended[:min(len(mended), timing.MostOfAKind/2)] {

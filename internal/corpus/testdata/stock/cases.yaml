@@ -10,6 +10,13 @@ prepare: |
   }
   created() { stock --message "$CREATED" --key 'order-{n}' --probe "$MOVED WHERE kind = 'reserved'" "$@"; }
   then_cancelled() { created --next "${CREATED//created/cancelled}"; }
+  # The seed puts a single unit on the shelf, so some orders are rejected.
+  scarce() {
+    stock --message "$CREATED" --key 'order-{n}' --probe "$MOVED" --invariant "$PG: SELECT sku FROM stock WHERE available < 0" \
+      --seed "$PG: UPDATE stock SET received = received - available + 1, available = 1
+        WHERE sku IN (SELECT sku FROM stock WHERE available >= 0 FOR UPDATE SKIP LOCKED)" \
+      --ignore stock --ignore reservations.state --ignore movements.kind --ignore movements.delta
+  }
   cycle() {
     stock --send "KAFKA=\${broker.host}:\${broker.port} $STOCK emit order-{n} created cancelled" \
       --probe "$MOVED WHERE kind = 'reserved'" --probe "$MOVED WHERE kind = 'released'"
@@ -54,10 +61,15 @@ cases:
   stock-oversell:
     why: Two replicas both see the last unit, and both reserve it.
     truth: {verdict: NOT SAFE, hazard: instances, cause: invariant}
-    run: |
-      BUG=oversell stock --message "$CREATED" --key 'order-{n}' --probe "$MOVED" \
-        --seed "$PG: UPDATE stock SET received = received - available + 1, available = 1 WHERE available >= 0" \
-        --invariant "$PG: SELECT sku FROM stock WHERE available < 0"
+    run: BUG=oversell scarce
+  stock-right-scarce:
+    why: The right service, with the flags of stock-oversell.
+    truth: {verdict: SAFE}
+    run: scarce
+  stock-right-no-probe:
+    why: The right service, in a test without a probe.
+    truth: {verdict: SAFE}
+    run: stock --message "$CREATED" --key 'order-{n}'
   stock-resurrect:
     why: A cancellation deletes the row that is the duplicate check of "created", so a replay reserves the stock for ever.
     truth: {verdict: NOT SAFE, hazard: crash, cause: marker-deleted}

@@ -6,8 +6,12 @@ prepare: |
 cases:
   twin-counter:
     why: The payment is idempotent, but the counter beside it rises again at each redelivery.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: total-repeated}
     run: on_sqlite counter.py
+  twin-counter-no-probe:
+    why: The same program, in a test without a probe.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: total-repeated}
+    run: twin counter.py
   twin-sweeper-fast:
     why: A crash before the DELETE leaves an intent, which the sweeper pays again.
     truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
