@@ -38,10 +38,10 @@ func allowed() map[string][]string {
 		"mqlab/brokers/standin/PROTOCOL": {"mqlab/brokers/standin", "mqlab/brokers/wire/PROTOCOL"},
 		"mqlab/labs/sender":              {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire"},
 		"mqlab/gate/mock":                {"mqlab/internal/operation", "mqlab/gate/moment", "mqlab/gate/wire"},
-		"mqlab/labs/propose":             {"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/probe", "mqlab/gate/moment", "mqlab/gate/mock", "mqlab/labs/internal/dotenv", "mqlab/labs/internal/login", "mqlab/labs/internal/mirror"},
+		"mqlab/labs/propose":             {"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/probe", "mqlab/gate/moment", "mqlab/gate/mock", "mqlab/internal/dotenv", "mqlab/labs/internal/login", "mqlab/labs/internal/mirror"},
 		"mqlab/labs/survey":              {"mqlab/labs", "mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/wire"},
 		"mqlab/labs/caller":              {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer"},
-		"mqlab/labs/servers":             {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/brokers/process"},
+		"mqlab/labs/servers":             {"mqlab/internal/dotenv", "mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/brokers/process"},
 		"mqlab/docs/examples":            {},
 		"mqlab/docs/examples/payment":    {},
 		"mqlab/docs/examples/sms":        {},
@@ -74,7 +74,7 @@ func allowed() map[string][]string {
 		"mqlab/cmd/mqlab/role/designs":   {"mqlab/labs", "mqlab/gate"},
 		"mqlab/labs/probe":               {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/labs/internal/connect", "mqlab/labs/internal/mirror"},
 		"mqlab/cmd/mqlab/role/store":     {"mqlab/labs", "mqlab/cmd/mqlab/role/designs"},
-		"mqlab/cmd/mqlab": {"mqlab/gate", "mqlab/gate/launch", "mqlab/gate/tunnel", "mqlab/gate/wire", "mqlab/brokers", "mqlab/brokers/brokertest", "mqlab/brokers/standin", "mqlab/brokers/NAME", "mqlab/brokers/NAME/tap",
+		"mqlab/cmd/mqlab": {"mqlab/internal/dotenv", "mqlab/gate", "mqlab/gate/launch", "mqlab/gate/tunnel", "mqlab/gate/wire", "mqlab/brokers", "mqlab/brokers/brokertest", "mqlab/brokers/standin", "mqlab/brokers/NAME", "mqlab/brokers/NAME/tap",
 			"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/runner", "mqlab/labs/source", "mqlab/assert", "mqlab/expected", "mqlab/cmd/mqlab/page", "mqlab/cmd/mqlab/secret",
 			"mqlab/compose", "mqlab/compose/container", "mqlab/compose/database", "mqlab/compose/native", "mqlab/compose/NAME", "mqlab/cmd/mqlab/role", "mqlab/cmd/mqlab/scheduler", "mqlab/cmd/mqlab/start", "mqlab/cmd/mqlab/timeline", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/helptext", "mqlab/cmd/mqlab/interactive",
 			"mqlab/cmd/mqlab/linux", "mqlab/gate/tracer", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/labs/survey", "mqlab/labs/explore/timing",
@@ -84,12 +84,12 @@ func allowed() map[string][]string {
 
 		// The readers of a program's data.
 		"mqlab/labs/internal/connect": {"mqlab/labs", "mqlab/gate/launch"},
-		"mqlab/labs/internal/dotenv":  {},
+		"mqlab/internal/dotenv":       {},
 		"mqlab/labs/internal/login":   {"mqlab/labs", "mqlab/internal/operation"},
 		"mqlab/labs/internal/mirror":  {},
 		"mqlab/labs/internal/store": {
 			"mqlab/labs", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/internal/operation",
-			"mqlab/labs/internal/connect", "mqlab/labs/internal/dotenv", "mqlab/labs/internal/login", "mqlab/labs/internal/mirror",
+			"mqlab/labs/internal/connect", "mqlab/internal/dotenv", "mqlab/labs/internal/login", "mqlab/labs/internal/mirror",
 		},
 
 		// The engine of mqlab test. The judge, package assert, may import none of labs/explore.

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/dotenv"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/dotenv"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 

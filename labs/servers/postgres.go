@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/dotenv"
 )
 
 // postgres runs a new cluster without TLS, which accepts any password. The cluster has a superuser and a
@@ -27,8 +29,7 @@ func postgres(k kitchen) (recipe, error) {
 	if err != nil {
 		return recipe{}, fmt.Errorf("PostgreSQL refuses to run as root: %w", err)
 	}
-	dotenv, _ := os.ReadFile(".env") // most programs have no such file
-	texts := slices.Concat(k.env, k.test.Command, k.test.Probes(), []string{k.test.Setup}, strings.Split(string(dotenv), "\n"))
+	texts := slices.Concat(k.env, k.test.Command, k.test.Probes(), []string{k.test.Setup}, dotenv.Mentions())
 	if me, err := user.Current(); err == nil {
 		texts = append(texts, "PGUSER="+me.Username)
 	}

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mqlab/mqlab/internal/dotenv"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/connect"
-	"github.com/mqlab/mqlab/labs/internal/dotenv"
 	"github.com/mqlab/mqlab/labs/internal/login"
 )
 

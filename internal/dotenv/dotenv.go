@@ -10,12 +10,29 @@ import (
 )
 
 // Read returns the variables of .env in the working directory, each as NAME=VALUE.
-func Read() []string {
+func Read() []string { return Parse(load()) }
+
+// Mentions returns the variables of .env and also its lines, for a search that must miss nothing. A comment may
+// hold a password too, and the program's dialect may take a value literally.
+func Mentions() []string {
+	text := load()
+	texts := Parse(text)
+	for line := range strings.Lines(text) {
+		if name, value, ok := strings.Cut(strings.TrimPrefix(line, "export "), "="); ok {
+			value, _, _ = strings.Cut(value, " #")
+			line = strings.TrimSpace(name) + "=" + strings.Trim(strings.TrimSpace(value), `"'`)
+		}
+		texts = append(texts, line)
+	}
+	return texts
+}
+
+func load() string {
 	if info, err := os.Stat(".env"); err != nil || !info.Mode().IsRegular() { // a pipe would block
-		return nil
+		return ""
 	}
 	text, _ := os.ReadFile(".env") // the program could not read it either
-	return Parse(string(text))
+	return string(text)
 }
 
 // Parse returns the variables in a text, in their order. ${NAME} stands for an earlier variable, except in single quotes.
