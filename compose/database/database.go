@@ -14,6 +14,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/internal/dbserver"
 )
 
 // startTimeout bounds the start of a server.
@@ -46,7 +47,7 @@ func Open(ctx context.Context, name, at, prefix string) (Database, error) {
 
 // Missing returns the reason why the named database cannot be started here, or "".
 func Missing(name string) string {
-	if name == "postgres" && postgresBin() == "" {
+	if name == "postgres" && dbserver.FindPostgres() == nil {
 		return "PostgreSQL is not installed (apt-get install postgresql)"
 	}
 	return ""

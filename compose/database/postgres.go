@@ -2,51 +2,33 @@ package database
 
 import (
 	"context"
-	"crypto/rand"
 	"database/sql"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
-	"os/user"
-	"path/filepath"
-	"strconv"
 	"strings"
 	"syscall"
 
 	"github.com/jackc/pgx/v5"
 	_ "github.com/jackc/pgx/v5/stdlib" // registers the driver "pgx"
 
-	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/internal/dbserver"
 )
-
-// postgresBin returns the folder of PostgreSQL's programs, preferring Debian's newest version
-// to the PATH.
-func postgresBin() string {
-	if found, err := filepath.Glob("/usr/lib/postgresql/*/bin/initdb"); err == nil && len(found) > 0 {
-		return filepath.Dir(found[len(found)-1]) // a client package has a folder without a server
-	}
-	if initdb, err := exec.LookPath("initdb"); err == nil {
-		return filepath.Dir(initdb)
-	}
-	return ""
-}
 
 // openPostgres uses the server at the address, or starts a server for the run.
 func openPostgres(ctx context.Context, at, prefix string) (Database, error) {
 	if at != "" {
 		return Database{at, "a URL", func(ctx context.Context) error { return dropSchemas(ctx, at, prefix) }}, query(ctx, at, "SELECT 1")
 	}
-	programs := postgresBin()
-	if programs == "" {
+	pg := dbserver.FindPostgres()
+	if pg == nil {
 		return Database{}, errors.New("PostgreSQL is not installed")
 	}
-	dir, owned, err := dataFolder()
+	dir, remove, err := dbserver.Folder()
 	if err != nil {
 		return Database{}, err
 	}
-	remove := func() error { return errors.Join(os.RemoveAll(dir), owned.Remove()) }
-	s, at, err := startPostgres(ctx, programs, dir)
+	s, at, err := startPostgres(ctx, pg, dir)
 	if err != nil {
 		return Database{}, errors.Join(err, remove())
 	}
@@ -55,49 +37,18 @@ func openPostgres(ctx context.Context, at, prefix string) (Database, error) {
 	}}, nil
 }
 
-// dataFolder creates a server's data folder and removes the folders of killed runs. The
-// folders are in the temporary directory, which the postgres user can access.
-func dataFolder() (dir string, owned *process.Lock, err error) {
-	all := filepath.Join(os.TempDir(), fmt.Sprintf("mqlab-postgres-%d", os.Getuid()))
-	if err := os.MkdirAll(all, 0o755); err != nil {
-		return "", nil, err
-	}
-	const lock = ".lock"
-	err = process.Orphans(all, func(path string) (bool, error) { return true, os.RemoveAll(strings.TrimSuffix(path, lock)) })
+// startPostgres returns a new server and its address.
+func startPostgres(ctx context.Context, pg *dbserver.Postgres, dir string) (*server, string, error) {
+	owner, err := dbserver.Unprivileged(dir)
 	if err != nil {
-		return "", nil, fmt.Errorf("remove the data of killed runs: %w", err)
+		return nil, "", fmt.Errorf("PostgreSQL refuses to run as root: %w", err)
 	}
-	dir = filepath.Join(all, strings.ToLower(rand.Text()[:10]))
-	if owned, err = process.NewLock(dir+lock, nil); err != nil {
-		return "", nil, err
-	}
-	return dir, owned, os.Mkdir(dir, 0o700)
-}
-
-// startPostgres runs the server as the current user, or as postgres if mqlab runs as root,
-// because PostgreSQL refuses to run as root.
-func startPostgres(ctx context.Context, programs, dir string) (*server, string, error) {
-	as := &syscall.SysProcAttr{}
-	if os.Getuid() == 0 {
-		owner, err := user.Lookup("postgres")
-		if err != nil {
-			return nil, "", fmt.Errorf("find the user postgres, because PostgreSQL refuses to run as root: %w", err)
-		}
-		uid, _ := strconv.Atoi(owner.Uid) // IDs are numeric on Unix
-		gid, _ := strconv.Atoi(owner.Gid)
-		as.Credential = &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}
-		if err := os.Chown(dir, uid, gid); err != nil {
-			return nil, "", err
-		}
-	}
-	program := func(name string, args ...string) *exec.Cmd {
-		c := exec.Command(filepath.Join(programs, name), args...) //nolint:noctx // the server ends with the run
-		c.Dir, c.SysProcAttr = dir, as
+	command := func(words []string) *exec.Cmd {
+		c := exec.Command(words[0], words[1:]...) //nolint:noctx // the server ends with the run
+		c.Dir, c.SysProcAttr = dir, &syscall.SysProcAttr{Credential: owner}
 		return c
 	}
-	// A WAL segment of 1 MB instead of 16 MB keeps the copies of the cluster small.
-	initdb := program("initdb", "--no-sync", "--wal-segsize=1", "--auth=trust", "--username=mqlab", "--encoding=UTF8", "--locale=C", dir)
-	if err := createCluster(ctx, initdb); err != nil {
+	if err := createCluster(ctx, command(pg.Init(dir, "mqlab"))); err != nil {
 		return nil, "", err
 	}
 	port, err := freePort()
@@ -105,8 +56,7 @@ func startPostgres(ctx context.Context, programs, dir string) (*server, string, 
 		return nil, "", err
 	}
 	at := "postgres://mqlab@127.0.0.1:" + port + "/postgres?sslmode=disable"
-	// -F disables fsync. Labs crash processes, never the machine.
-	s, err := serve(ctx, program("postgres", "-D", dir, "-h", "127.0.0.1", "-p", port, "-k", dir, "-F"), func(ctx context.Context) error { return query(ctx, at, "SELECT 1") })
+	s, err := serve(ctx, command(pg.Serve(dir, port)), func(ctx context.Context) error { return query(ctx, at, "SELECT 1") })
 	return s, at, err
 }
 

@@ -11,6 +11,8 @@ import (
 
 	"github.com/alicebob/miniredis/v2"
 	"github.com/redis/go-redis/v9"
+
+	"github.com/mqlab/mqlab/internal/dbserver"
 )
 
 // openRedis uses the server at the address. Without an address, openRedis starts redis-server
@@ -28,7 +30,8 @@ func openRedis(ctx context.Context, at, prefix string) (Database, error) {
 		return Database{}, err
 	}
 	at = "redis://127.0.0.1:" + port
-	c := exec.Command(program, "--bind", "127.0.0.1", "--port", port, "--save", "", "--appendonly", "no", "--dir", os.TempDir()) //nolint:noctx // the server exits with the run
+	words := append(dbserver.Redis(program, port), "--dir", os.TempDir())
+	c := exec.Command(words[0], words[1:]...) //nolint:noctx // the server exits with the run
 	s, err := serve(ctx, c, func(ctx context.Context) error {
 		conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", "127.0.0.1:"+port)
 		if err != nil {

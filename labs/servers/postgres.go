@@ -9,20 +9,19 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/dbserver"
 	"github.com/mqlab/mqlab/internal/dotenv"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // postgres runs a new cluster without TLS, which accepts any password. The cluster has a superuser and a
 // database named postgres, and another pair named like the user of this machine. It also has the users
 // and the databases that the test mentions; see accounts. The set-up can create more.
 func postgres(k kitchen) (recipe, error) {
-	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb") // the pattern is valid
-	slices.Reverse(found)
-	initdb := installed(append(found, "initdb")...)
-	if initdb == "" {
+	pg := dbserver.FindPostgres()
+	if pg == nil {
 		return recipe{}, missing("PostgreSQL", "apt install postgresql, or brew install postgresql")
 	}
 	as, err := unprivileged(k.dir)
@@ -33,16 +32,11 @@ func postgres(k kitchen) (recipe, error) {
 	if me, err := user.Current(); err == nil {
 		texts = append(texts, "PGUSER="+me.Username)
 	}
-	// Shared memory in the folder is removed with the folder, even after a kill.
-	server := as + quote(filepath.Join(filepath.Dir(initdb), "postgres"))
-	options := " -D data -F -c dynamic_shared_memory_type=mmap"
-	for _, setting := range k.settings {
-		options += " -c " + quote(setting)
-	}
+	pg.Settings = k.settings
 	return recipe{
-		command: as + quote(initdb) + " --no-sync --wal-segsize=1 --auth=trust --username=postgres --encoding=UTF8 --locale=C data && " +
-			"printf %s " + quote(creation(accounts(texts))) + " | " + server + " --single" + options + " postgres && " +
-			"exec " + server + options + " -h 127.0.0.1 -p {port} -k ''",
+		command: as + quote(pg.Init("data", "postgres")...) +
+			" && printf %s " + quote(creation(accounts(texts))) + " | " + as + quote(pg.Execute("data")...) +
+			" && exec " + as + quote(pg.Serve("data", labs.PortPlaceholder)...),
 		env: []string{"PGHOST=127.0.0.1"},
 		ready: func() bool { // the port opens earlier
 			state, _ := os.ReadFile(filepath.Join(k.dir, "data", "postmaster.pid"))
@@ -53,22 +47,15 @@ func postgres(k kitchen) (recipe, error) {
 
 // unprivileged returns the beginning of a command that does not run as root, and gives that user a folder.
 func unprivileged(dir string) (string, error) {
-	if os.Geteuid() != 0 {
-		return "", nil
+	owner, err := dbserver.Unprivileged(dir)
+	if owner == nil || err != nil {
+		return "", err
 	}
 	setpriv := installed("setpriv")
 	if setpriv == "" {
 		return "", errors.New("install setpriv from util-linux, or run mqlab as another user")
 	}
-	owner, err := user.Lookup("postgres")
-	if err != nil {
-		if owner, err = user.Lookup("nobody"); err != nil {
-			return "", err
-		}
-	}
-	uid, _ := strconv.Atoi(owner.Uid) // IDs are numeric on Unix
-	gid, _ := strconv.Atoi(owner.Gid)
-	return fmt.Sprintf("%s --reuid %d --regid %d --clear-groups ", quote(setpriv), uid, gid), os.Chown(dir, uid, gid)
+	return fmt.Sprintf("%s --reuid %d --regid %d --clear-groups ", quote(setpriv), owner.Uid, owner.Gid), nil
 }
 
 // accounts returns the users and the databases in texts: in an address such as postgres://shop@db/orders,

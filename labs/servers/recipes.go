@@ -2,15 +2,12 @@ package servers
 
 import (
 	"cmp"
-	"crypto/rand"
 	"fmt"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/internal/dbserver"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -37,12 +34,13 @@ func (g *Group) recipeFor(s labs.Server, test *labs.Test) (r recipe, err error) 
 	if write == nil {
 		return recipe{command: s.Command}, nil
 	}
-	k := kitchen{port: s.Port, env: g.environ(test), test: test, settings: strings.Fields(s.Settings)}
-	if k.dir, err = g.dataFolder(); err != nil {
+	dir, remove, err := dbserver.Folder()
+	if err != nil {
 		return r, fmt.Errorf("create a folder for %s: %w", s.Name, err)
 	}
-	r, err = write(k)
-	r.command = "cd " + quote(k.dir) + " && " + r.command
+	g.cleanups = append(g.cleanups, func() { _ = remove() }) // the data is disposable
+	r, err = write(kitchen{dir: dir, port: s.Port, env: g.environ(test), test: test, settings: strings.Fields(s.Settings)})
+	r.command = "cd " + quote(dir) + " && " + r.command
 	return r, err
 }
 
@@ -86,8 +84,14 @@ func missing(program, install string) error {
 	return fmt.Errorf("%s is not installed, or not in the PATH; run %s", program, install)
 }
 
-// quote makes a text a single word for the shell.
-func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
+// quote makes each text a single word for the shell.
+func quote(texts ...string) string {
+	var words []string
+	for _, text := range texts {
+		words = append(words, "'"+strings.ReplaceAll(text, "'", `'\''`)+"'")
+	}
+	return strings.Join(words, " ")
+}
 
 // valueOf returns the value of a variable, or "".
 func valueOf(env []string, name string) string {
@@ -105,26 +109,4 @@ func unset(variables, env []string) []string {
 		name, _, _ := strings.Cut(variable, "=")
 		return valueOf(env, name) != ""
 	})
-}
-
-// dataFolder creates a folder that Stop removes, and removes the folders of killed tests.
-func (g *Group) dataFolder() (string, error) {
-	const lock = ".lock"
-	all := filepath.Join(os.TempDir(), fmt.Sprintf("mqlab-servers-%d", os.Getuid()))
-	if err := os.MkdirAll(all, 0o755); err != nil {
-		return "", err
-	}
-	err := process.Orphans(all, func(path string) (bool, error) {
-		return os.RemoveAll(strings.TrimSuffix(path, lock)) == nil, nil
-	})
-	if err != nil {
-		return "", err
-	}
-	dir := filepath.Join(all, strings.ToLower(rand.Text()[:10]))
-	owned, err := process.NewLock(dir+lock, nil)
-	if err != nil {
-		return "", err
-	}
-	g.cleanups = append(g.cleanups, func() { _, _ = os.RemoveAll(dir), owned.Remove() }) // the data is disposable
-	return dir, os.Mkdir(dir, 0o700)
 }

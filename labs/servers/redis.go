@@ -11,7 +11,9 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/mqlab/mqlab/internal/dbserver"
 	"github.com/mqlab/mqlab/internal/freeport"
+	"github.com/mqlab/mqlab/labs"
 )
 
 func redis(k kitchen) (recipe, error) {
@@ -19,7 +21,7 @@ func redis(k kitchen) (recipe, error) {
 	if path == "" {
 		return recipe{}, missing("redis-server", "apt install redis-server, or brew install redis")
 	}
-	r := recipe{command: "exec " + quote(path) + " --bind 127.0.0.1 --port {port} --save ''", anyLogin: true}
+	r := recipe{command: "exec " + quote(dbserver.Redis(path, labs.PortPlaceholder)...), anyLogin: true}
 	for _, setting := range k.settings {
 		name, value, _ := strings.Cut(setting, "=")
 		r.command += " " + quote("--"+name) + " " + quote(value)
