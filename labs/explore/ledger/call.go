@@ -28,7 +28,7 @@ func (l *Ledger) Calling(m *Message, to *Instance) *Call {
 		r.callers.open, m.calls = append(r.callers.open, c), append(m.calls, c)
 		m.Call.Attempts++
 		r.Moved = l.Clock.Now()
-		r.note(m.trial, history.Moment{Status: "requested", Message: m.ID}, "attempt", strconv.Itoa(m.Call.Attempts))
+		m.trial.note(history.Moment{Status: "requested", Message: m.ID}, "attempt", strconv.Itoa(m.Call.Attempts))
 	})
 	return c
 }
@@ -64,7 +64,7 @@ func (c *Call) Arrive(ctx context.Context) {
 		if w.ledger.Source.OnlyRequests {
 			m.Redelivered = m.Redelivered || m.Call.Attempts > 1 && m.trial.Struck()
 		}
-		r.noteEach([]string{m.Number}, by, "called")
+		r.messages.noteEach([]string{m.Number}, by, "called")
 		return nil
 	})
 }
@@ -105,46 +105,46 @@ func (c *Call) Rewind() bool {
 // An earlier kill does not, because the caller has the answer.
 func (c *Call) Succeed(ctx context.Context) {
 	answered := func(r *Records, by *Instance) error {
-		r.answered(c, by)
+		c.answered(r, by)
 		return nil
 	}
 	switch hit, err := c.watcher.attempt(ctx, c.moment(moment.Answer), answered); {
 	case err != nil && hit:
 		c.Fail("the answer was lost in the fault")
 	case err != nil:
-		c.watcher.ledger.With(func(r *Records) { r.answered(c, c.watcher.instance) })
+		c.watcher.ledger.With(func(r *Records) { c.answered(r, c.watcher.instance) })
 	}
 }
 
-func (r *Records) answered(c *Call, by *Instance) {
+func (c *Call) answered(r *Records, by *Instance) {
 	m, numbers := c.message, []string{c.message.Number}
-	if r.end(c); !m.Call.Answered {
+	if c.end(r); !m.Call.Answered {
 		r.Advanced = r.Moved
 	}
 	m.Call.Answered, m.Optional, m.Settled, by.answered = true, false, r.Moved, true
 	if r.config.Source.OnlyRequests { // otherwise the ack of the request's event ends the work
-		r.acknowledged(numbers, by)
+		r.messages.acknowledged(numbers, by)
 		if m.Ending = history.Acked; by.Stopping {
 			m.Ending = history.AckedStopping
 		}
 	}
 	by.desk.last = history.TheAnswer
-	r.noteEach(numbers, by, "answered")
+	r.messages.noteEach(numbers, by, "answered")
 }
 
 // Fail ends a call that has failed.
 func (c *Call) Fail(why string) {
 	c.watcher.ledger.With(func(r *Records) {
 		m := c.message
-		r.end(c)
+		c.end(r)
 		// The baseline run judges the set-up, so its requests are not repeated.
 		m.Call.Failure, m.Optional = why, !m.Call.Answered && (!r.config.Source.Retries || m.Trial == 0)
 		m.due = r.Moved.Add(timing.RetryPause(m.Call.Attempts))
-		r.note(m.trial, history.Moment{Status: "request_failed", Message: m.ID}, "reason", why)
+		m.trial.note(history.Moment{Status: "request_failed", Message: m.ID}, "reason", why)
 	})
 }
 
-func (r *Records) end(c *Call) {
+func (c *Call) end(r *Records) {
 	is := func(o *Call) bool { return o == c }
 	r.callers.open, c.message.calls = slices.DeleteFunc(r.callers.open, is), slices.DeleteFunc(c.message.calls, is)
 	r.callers.answering = max(0, r.callers.answering-1)

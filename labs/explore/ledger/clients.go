@@ -17,7 +17,7 @@ type callers struct {
 }
 
 // Looking tells the ledger that a look begins or ends.
-func (r *Records) Looking(on bool) { r.callers.looking = on }
+func (c *callers) Looking(on bool) { c.looking = on }
 
 var (
 	// stream matches the answer that turns a connection into a WebSocket or a stream of events.
@@ -28,8 +28,7 @@ var (
 
 // replies reports whether a push goes to a call or to a probe. A connection is taken for mqlab's own
 // if its first data comes while mqlab waits for an answer.
-func (r *Records) replies(m moment.Moment, data []byte, by *Instance) bool {
-	c := &r.callers
+func (c *callers) replies(m moment.Moment, data []byte, by *Instance) bool {
 	asking := c.looking || len(c.open) > 0
 	ours, known := by.clients[m.Connection]
 	if !known {

@@ -16,16 +16,17 @@ func WouldVanish(store string) string {
 // Foreign reports whether a message comes neither from a test nor from the program.
 func (r *Records) Foreign(body []byte, labels string) bool {
 	leftover := r.config.Leftover
-	if leftover == nil || r.mentioned(body, labels) != nil || r.Contact.sent[sha256.Sum256(body)] {
+	if leftover == nil || r.mentioned(body, labels) != nil || r.publications.sent[sha256.Sum256(body)] {
 		return false
 	}
 	return !leftover(body) && !leftover([]byte(labels))
 }
 
 // screen kills an instance that is about to consume a foreign message whose work would vanish.
-func (r *Records) screen(d *wire.Delivery, to *Instance) {
+func (in *deliveries) screen(d *wire.Delivery, to *Instance) {
+	r := in.records
 	tested := r.config.Source.Is(d.From)
-	if to == nil || !tested && !r.Contact.consumes[d.From] || !r.Foreign(wire.Unzipped(d.Body), d.ID+" "+d.Labels) {
+	if to == nil || !tested && !in.consumes[d.From] || !r.Foreign(wire.Unzipped(d.Body), d.ID+" "+d.Labels) {
 		return
 	}
 	r.Contact.Traffic = r.Contact.Traffic || tested && len(r.Trials) > 1

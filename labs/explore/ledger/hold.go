@@ -127,6 +127,6 @@ func (w Watcher) linger(ctx context.Context, m moment.Moment) {
 	w.ledger.With(func(r *Records) {
 		t.Overtook = slices.ContainsFunc(t.Line, overtakes)
 		t.Line, t.strike.holds.active = append(t.Line, m), false // a line ends with the place of its fault
-		r.fireBefore(t, m)
+		t.strike.fireBefore(m)
 	})
 }

@@ -37,6 +37,7 @@ type Instance struct {
 	frozen   bool
 	answered bool // a request to the instance has succeeded
 	desk     desk
+	decoder  decoder
 	ports    map[uint16]uint16 // on which the instance listens, by the port that it has asked for
 	clients  map[string]bool   // for each accepted connection, whether mqlab has made it
 }
@@ -79,7 +80,7 @@ func (r *Records) Latest() *Instance {
 func (r *Records) Started(i *Instance) {
 	i.ID, i.Started, i.Skewed = len(r.Instances)+1, r.config.Clock.Now(), r.Clocks.Skewed
 	i.desk.seen, i.desk.atWork = map[string]bool{}, map[string]bool{}
-	i.desk.exchanges = map[string]*exchange{}
+	i.decoder = decoder{records: r, instance: i, exchanges: map[string]*exchange{}}
 	r.Instances = append(r.Instances, i)
 	if t := r.Current; t.Struck() && t.Timeline.Restart == 0 {
 		t.Timeline.Restart = i.ID

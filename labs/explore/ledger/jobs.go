@@ -37,7 +37,7 @@ func (w Watcher) Received(ctx context.Context, m moment.Moment, data []byte) {
 	numbers := Read(w.ledger, func(r *Records) []string {
 		r.Queue.Requests++
 		inHand := func(n string) bool { return slices.Contains(w.by(r).desk.hand, r.messages[n]) }
-		return slices.DeleteFunc(r.jobsIn(m, data, w.by(r)), inHand)
+		return slices.DeleteFunc(r.Queue.jobsIn(r, m, data, w.by(r)), inHand)
 	})
 	if len(numbers) == 0 {
 		return
@@ -45,14 +45,14 @@ func (w Watcher) Received(ctx context.Context, m moment.Moment, data []byte) {
 	w.ledger.With(func(r *Records) { // the queue has let go of the jobs, even if a fault strikes
 		r.Queue.JSON = r.Queue.JSON || moment.ClosingBracket(data, numbers[0]) >= 0
 		if r.Queue.Request == nil {
-			r.Queue.Request = w.by(r).desk.exchangeOf(m).words()
+			r.Queue.Request = w.by(r).decoder.exchangeOf(m).words()
 		}
 		for _, n := range numbers {
 			if job := r.messages[n]; job.body == nil {
 				job.body = payload(data, n)
 			}
 		}
-		r.fetched(m.Target, numbers, w.by(r))
+		r.Queue.fetched(r, m.Target, numbers, w.by(r))
 	})
 	delivery := moment.Moment{Verb: moment.Delivery, Numbers: numbers}
 	w.pass(ctx, delivery, func(*Records, *Instance) error { return nil }) //nolint:errcheck // a killed thread does not continue
@@ -71,8 +71,8 @@ func payload(data []byte, number string) []byte {
 	return bytes.Clone(bytes.FieldsFunc(line, unicode.IsControl)[0])
 }
 
-func (r *Records) fetched(server string, numbers []string, by *Instance) {
-	now, q := r.config.Clock.Now(), &r.Queue
+func (q *Queue) fetched(r *Records, server string, numbers []string, by *Instance) {
+	now := r.config.Clock.Now()
 	q.Server, q.Fetched, r.Moved = server, now, now
 	by.Used, by.desk.seen = true, map[string]bool{}
 	for _, n := range numbers {
@@ -85,7 +85,7 @@ func (r *Records) fetched(server string, numbers []string, by *Instance) {
 		m.Deliveries, m.Owed, m.DeliveredIn = m.Deliveries+1, max(0, m.Owed-1), r.Current
 		m.trace.requests, m.trace.touched = map[string]bool{}, now
 		by.desk.take(m, now)
-		r.noteEach([]string{n}, by, "received", "redelivered", again)
+		r.messages.noteEach([]string{n}, by, "received", "redelivered", again)
 	}
 	for _, m := range by.desk.hand {
 		m.Work.Crowded = len(by.desk.hand) > 1
@@ -94,8 +94,8 @@ func (r *Records) fetched(server string, numbers []string, by *Instance) {
 
 // ofWorker notes a change by the worker of a job queue, and returns the change as the line has it.
 // poll is set for a request that the worker also makes without a job.
-func (r *Records) ofWorker(m moment.Moment, data []byte, by *Instance) (_ moment.Moment, poll bool) {
-	q, d := &r.Queue, &by.desk
+func (q *Queue) ofWorker(r *Records, m moment.Moment, data []byte, by *Instance) (_ moment.Moment, poll bool) {
+	d := &by.desk
 	if m.Verb == moment.Send && m.Target == cmp.Or(q.Server, m.Target) {
 		if !by.Ready {
 			r.ready(by)
@@ -104,8 +104,8 @@ func (r *Records) ofWorker(m moment.Moment, data []byte, by *Instance) (_ moment
 		by.Requests++
 	}
 	if m.Verb == moment.Send && m.Target == q.Server {
-		m = d.inTransaction(r.toServerOfQueue(m, data, d))
-		poll = r.toQueue(m, data, by)
+		m = d.inTransaction(q.toServerOfQueue(r, m, data, d))
+		poll = q.toQueue(r, m, data, by)
 	}
 	for _, n := range m.Numbers {
 		r.messages[n].trace.touched = r.config.Clock.Now()
@@ -119,8 +119,8 @@ func (r *Records) ofWorker(m moment.Moment, data []byte, by *Instance) (_ moment
 
 // toServerOfQueue is Moment.ToQueue. If jobs show no numbers and the work goes to the queue's server too, any
 // change may be that work.
-func (r *Records) toServerOfQueue(m moment.Moment, data []byte, d *desk) moment.Moment {
-	m, q := m.ToQueue(data), &r.Queue
+func (q *Queue) toServerOfQueue(r *Records, m moment.Moment, data []byte, d *desk) moment.Moment {
+	m = m.ToQueue(data)
 	if q.unnumbered.fetch.Server != "" && len(d.hand) > 0 && !m.Reads && !q.polls[m.Name()] && r.config.Probed(m.Target) {
 		m.Chore = false
 	}
@@ -142,8 +142,8 @@ func (d *desk) inTransaction(m moment.Moment) moment.Moment {
 }
 
 // toQueue notes a request to the queue's server, and reports whether the request is a poll.
-func (r *Records) toQueue(m moment.Moment, data []byte, by *Instance) (poll bool) {
-	q, name := &r.Queue, m.Name()
+func (q *Queue) toQueue(r *Records, m moment.Moment, data []byte, by *Instance) (poll bool) {
+	name := m.Name()
 	if m.Chore && by.desk.resting && r.Current.Kind == "" && len(q.polls) < timing.MostJobSteps {
 		q.polls[name] = true
 	}
@@ -153,7 +153,7 @@ func (r *Records) toQueue(m moment.Moment, data []byte, by *Instance) (poll bool
 		}
 	}
 	if m.Chore && by.desk.resting {
-		fetches := r.noteRestingChore(m, data)
+		fetches := q.noteRestingChore(r, m, data)
 		return !fetches || !r.Current.Fault.Halt.Fetching
 	}
 	return m.Chore && q.polls[name]
@@ -161,8 +161,8 @@ func (r *Records) toQueue(m moment.Moment, data []byte, by *Instance) (poll bool
 
 // noteRestingChore reports whether a chore of a resting worker is a change that only a waiting job causes.
 // The worker may have got the job's ID, and not yet its number.
-func (r *Records) noteRestingChore(m moment.Moment, data []byte) (fetches bool) {
-	q, t, shape := &r.Queue, r.Current, moment.Shape(data)
+func (q *Queue) noteRestingChore(r *Records, m moment.Moment, data []byte) (fetches bool) {
+	t, shape := r.Current, moment.Shape(data)
 	switch {
 	case m.Reads || m.Provisional || q.idle[shape]:
 	case slices.ContainsFunc(t.Messages[t.Fed:], func(job *Message) bool { return job.Deliveries == 0 }):
@@ -187,12 +187,6 @@ func (r *Records) Rest(delivery time.Time) bool {
 	}
 	r.Advanced = r.config.Clock.Now()
 	return true
-}
-
-// Untouched reports whether no worker has got or mentioned a job since a time.
-func (r *Records) Untouched(number string, since time.Time) bool {
-	m := r.messages[number]
-	return m != nil && m.trace.touched.Before(since)
 }
 
 // Resting reports whether a worker has come to rest, and has had no job since. It needs the lock.

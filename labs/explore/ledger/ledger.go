@@ -66,17 +66,17 @@ func New(c Config, matcher *probe.Matcher) *Ledger {
 		c.Hide = func(text string) string { return text }
 	}
 	l := &Ledger{Config: c}
-	l.records = Records{
-		Contact: Contact{
-			Offsets: map[wire.Partition]int64{},
-			Reads:   map[string]bool{}, greetings: map[string]bool{}, consumes: map[string]bool{}, sent: map[[sha256.Size]byte]bool{},
-		},
-		Queue:    newQueue(),
-		Matcher:  matcher,
-		read:     new(sync.Map),
-		config:   &l.Config,
-		messages: map[string]*Message{},
-		inHand:   map[*wire.Delivery]context.Context{},
+	r := &l.records
+	*r = Records{
+		Contact:      Contact{Offsets: map[wire.Partition]int64{}, Reads: map[string]bool{}},
+		Queue:        newQueue(),
+		Matcher:      matcher,
+		messages:     messages{},
+		reads:        reads{files: new(sync.Map), probed: c.Probed},
+		deliveries:   deliveries{records: r, inHand: map[*wire.Delivery]context.Context{}, consumes: map[string]bool{}},
+		publications: publications{records: r, sent: map[[sha256.Size]byte]bool{}, greetings: map[string]bool{}},
+		ledger:       l,
+		config:       &l.Config,
 	}
 	return l
 }
@@ -95,7 +95,7 @@ func Read[T any](l *Ledger, f func(*Records) T) (result T) {
 }
 
 // Records is the content of the ledger. Only With and Read lead to the records, so all methods of
-// Records run under the lock.
+// Records and of its parts run under the lock.
 type Records struct {
 	Trials    []*Trial    // the baseline run comes first
 	Current   *Trial      // gets the program's moments
@@ -109,11 +109,14 @@ type Records struct {
 	Moved     time.Time      // when something last happened to a message
 	Advanced  time.Time      // when a message was last sent, or settled for the first time
 
-	config   *Config
-	read     *sync.Map // the files that the program has read
-	callers  callers
-	messages map[string]*Message                // by number
-	inHand   map[*wire.Delivery]context.Context // from a queue, with the context of the connection
+	messages
+	callers
+	reads
+	deliveries   deliveries
+	publications publications
+
+	ledger *Ledger
+	config *Config
 }
 
 // Contact holds the proxy's findings about the program's connections.
@@ -134,12 +137,6 @@ type Contact struct {
 	Offsets      map[wire.Partition]int64 // of the latest delivery from each partition
 	Others       int                      // deliveries of messages that the test has not sent
 	Traffic      bool                     // a foreign message has arrived since the first fault
-
-	// consumes holds the queues and topics in which the program uses messages up. A private queue gets only
-	// copies, and a reader without a group leaves a topic as it is.
-	consumes  map[string]bool
-	sent      map[[sha256.Size]byte]bool // the bodies of the program's publishes that mention no message
-	greetings map[string]bool            // the messages that the program publishes when it starts
 }
 
 // Touch restarts the waits for rest and for progress.

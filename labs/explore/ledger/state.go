@@ -63,14 +63,14 @@ type State struct {
 
 // State returns the progress of the program.
 func (r *Records) State(w Work) State {
-	maps.DeleteFunc(r.inHand, func(_ *wire.Delivery, conn context.Context) bool { return conn.Err() != nil })
+	maps.DeleteFunc(r.deliveries.inHand, func(_ *wire.Delivery, conn context.Context) bool { return conn.Err() != nil })
 	s, source := &r.Current.strike, w.Profile.Source
 	st := State{
 		Struck:     r.Current.JustStruck(),
 		Subscribed: r.Contact.Subscribed,
 		Serving:    r.Latest().Serves(),
 		Holding:    s.holds.active || r.Current.overlap.holding() || s.stopTimer != nil && s.reached != nil,
-		InHand:     len(r.inHand) > 0,
+		InHand:     len(r.deliveries.inHand) > 0,
 		Away:       source.Retains,
 		Moved:      r.Moved,
 		Advanced:   r.Advanced,

@@ -23,6 +23,9 @@ var errLinger = errors.New("a fault is about to strike")
 
 // strike is the state of a fault that waits for its place.
 type strike struct {
+	ledger *Ledger
+	trial  *Trial
+
 	armed     bool                     // the driving goroutine waits for the strike
 	reached   func(moment.Moment) bool // nil: the fault cannot strike any more
 	passed    string                   // the moment after which the fault is to strike
@@ -46,6 +49,8 @@ func (r *Records) Arm(t *Trial, count int, p *history.Profile) (release func()) 
 	r.Current, t.Line, t.Fed = t, nil, len(t.Messages)
 	r.Queue.Fetch = nil
 	t.strike = strike{
+		ledger:   r.ledger,
+		trial:    t,
 		armed:    true,
 		sent:     sent,
 		batching: count > 1,
@@ -106,7 +111,7 @@ func (w Watcher) attempt(
 		err = happen(r, w.by(r))
 		t := r.Current
 		if m.Settles() && t.strike.passed == m.Verb && t.Fault.Halt.Delay == 0 && err == nil {
-			r.fire(t, "after "+m.Verb)
+			t.strike.fire("after " + m.Verb)
 		}
 		if hit {
 			err = cmp.Or(err, t.FaultKind().Refusal)
@@ -114,7 +119,7 @@ func (w Watcher) attempt(
 	}
 	w.ledger.With(func(r *Records) {
 		by := w.by(r)
-		if hit, err = w.ledger.admit(r, m, by); hit && by.Stopping {
+		if hit, err = r.Current.strike.admit(m, by); hit && by.Stopping {
 			signalled = by
 		}
 		if err != nil {
@@ -142,18 +147,18 @@ func (w Watcher) attempt(
 }
 
 // admit lets a fault strike before a moment. The error is nil if the moment is to happen.
-func (l *Ledger) admit(r *Records, m moment.Moment, by *Instance) (hit bool, err error) {
-	t := r.Current
+func (s *strike) admit(m moment.Moment, by *Instance) (hit bool, err error) {
+	t := s.trial
 	if by == nil || by.Killed {
 		return false, errStruck
 	}
-	m.Time, m.Instance, m.Late = l.Clock.Now(), by.ID, m.Late || t.late(m)
+	m.Time, m.Instance, m.Late = s.ledger.Clock.Now(), by.ID, m.Late || t.late(m)
 	m.Own = t.owns(m)
-	if r.killsAgain(t, m, by) || t.failsAgain(m, by) || t.failsAway(m, by) {
+	if s.killsAgain(m, by) || t.failsAgain(m, by) || t.failsAway(m, by) {
 		return true, errStruck
 	}
-	if hit = r.join(t, m) && l.aim(r, t, m); t.strike.lingering {
-		t.strike.lingering = false
+	if hit = t.join(m) && s.aim(m); s.lingering {
+		s.lingering = false
 		return true, errLinger
 	}
 	if !hit || t.FaultKind().Survivable {
@@ -178,15 +183,16 @@ func (t *Trial) failsAgain(m moment.Moment, by *Instance) bool {
 }
 
 // killsAgain carries out the second kill of a fault if a moment of the recovery is its place.
-func (r *Records) killsAgain(t *Trial, m moment.Moment, by *Instance) bool {
-	if t.strike.again == nil || by.ID != t.Timeline.Restart || !t.strike.again(m) {
+func (s *strike) killsAgain(m moment.Moment, by *Instance) bool {
+	r, t := &s.ledger.records, s.trial
+	if s.again == nil || by.ID != t.Timeline.Restart || !s.again(m) {
 		return false
 	}
 	hit := &target{records: r, instance: by}
 	hit.Kill()
-	t.strike.again, t.Again, r.Contact.Subscribed = nil, "before "+m.String(), false
+	s.again, t.Again, r.Contact.Subscribed = nil, "before "+m.String(), false
 	t.After, t.Before = cmp.Or(by.desk.last, t.After), &m
-	r.note(t, history.Moment{Instance: by.ID, Status: hit.status}, "fault", string(t.Kind)+" "+t.Again)
+	t.note(history.Moment{Instance: by.ID, Status: hit.status}, "fault", string(t.Kind)+" "+t.Again)
 	return true
 }
 
@@ -222,8 +228,8 @@ func (t *Trial) late(m moment.Moment) bool {
 }
 
 // join adds a moment to a trial, and reports whether the moment has become a part of the line.
-func (r *Records) join(t *Trial, m moment.Moment) bool {
-	own := slices.ContainsFunc(m.Numbers, func(n string) bool { return r.messages[n].trial == t })
+func (t *Trial) join(m moment.Moment) bool {
+	own := slices.ContainsFunc(m.Numbers, func(n string) bool { return t.all[n].trial == t })
 	own = own || t.strike.lags && m.Verb == moment.Ack
 	beforeTheLine := len(t.Line) == 0 && !m.Arrives() && !t.Fault.Halt.Starting && !t.Fault.Halt.Fetching
 	switch {
@@ -238,53 +244,54 @@ func (r *Records) join(t *Trial, m moment.Moment) bool {
 }
 
 // aim follows the line to the fault's place, and reports whether the fault has struck before a moment.
-func (l *Ledger) aim(r *Records, t *Trial, m moment.Moment) bool {
-	s, halt := &t.strike, t.Fault.Halt
+func (s *strike) aim(m moment.Moment) bool {
+	t, halt := s.trial, s.trial.Fault.Halt
 	switch m, possible := t.FaultKind().Counts(m); {
 	case s.reached == nil, !possible:
 	case s.passed != "":
-		return !m.Arrives() && !m.Provisional && r.fireBefore(t, m)
+		return !m.Arrives() && !m.Provisional && s.fireBefore(m)
 	case !s.reached(m):
 	case halt.After == "" && s.linger > 0 && (m.Changes() || t.killsInFlight()):
 		s.lingering, s.holds.active = true, true
 	case halt.After == "":
-		return r.fireBefore(t, m)
+		return s.fireBefore(m)
 	default:
 		s.passed = m.String()
 		if delay := halt.Delay.Std(); delay > 0 {
 			where := delay.String() + " after " + s.passed
-			s.stopTimer = l.Clock.AfterFunc(delay, func() { l.With(func(r *Records) { r.fire(t, where) }) })
+			s.stopTimer = s.ledger.Clock.AfterFunc(delay, func() { s.ledger.With(func(*Records) { s.fire(where) }) })
 		}
 	}
 	return false
 }
 
-func (r *Records) fireBefore(t *Trial, m moment.Moment) bool {
-	struck := r.fire(t, "before "+m.String())
+func (s *strike) fireBefore(m moment.Moment) bool {
+	struck := s.fire("before " + m.String())
 	if struck {
-		t.Before = &m
+		s.trial.Before = &m
 	}
 	return struck
 }
 
 // fire carries out a fault if the fault is still armed. The fault strikes the latest instance,
 // although the last command of an ended instance may have led to the place.
-func (r *Records) fire(t *Trial, where string) bool {
-	if t.strike.reached == nil {
+func (s *strike) fire(where string) bool {
+	if s.reached == nil {
 		return false
 	}
+	r, t := &s.ledger.records, s.trial
 	kind, at := t.FaultKind(), t.Line[len(t.Line)-1]
 	hit := &target{records: r, instance: r.Latest(), at: at, status: "disturbed"}
 	if kind.Strike != nil {
 		kind.Strike(hit, at)
 	}
-	if t.strike.reached = nil; t.Missed != "" {
+	if s.reached = nil; t.Missed != "" {
 		return false
 	}
 	if kind.Error != "" {
-		r.erred(at, hit.instance)
+		t.erred(at, hit.instance)
 	}
-	r.note(t, history.Moment{Instance: hit.instance.ID, Status: hit.status}, "fault", string(t.Kind)+" "+where)
+	t.note(history.Moment{Instance: hit.instance.ID, Status: hit.status}, "fault", string(t.Kind)+" "+where)
 	t.Where, t.After = where, hit.instance.desk.last
 	return true
 }

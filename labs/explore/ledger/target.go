@@ -59,7 +59,7 @@ func (t *target) KillProcess(pid int) {
 
 func (t *target) LoseAnswer(thread int) {
 	t.spoil(launch.Spoiler.LoseAnswer, thread)
-	began(t.records.subjects(t.at, t.instance), t.at)
+	began(t.records.Current.subjects(t.at, t.instance), t.at)
 }
 
 func (t *target) Unavailable(thread int) { t.spoil(launch.Spoiler.Unavailable, thread) }

@@ -3,7 +3,6 @@ package ledger
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
@@ -25,6 +24,8 @@ type Trial struct {
 	Complaint  string                  // the broker's latest objection
 	Output     map[string]*launch.Tail // by step
 
+	clock     timing.Clock
+	all       messages // of all trials
 	strike    strike
 	overlap   overlap
 	outage    outage
@@ -35,7 +36,8 @@ type Trial struct {
 // Add adds a trial without making it the current trial.
 func (r *Records) Add(f labs.Injection) *Trial {
 	f.Name = cmp.Or(f.Name, f.Halt.String())
-	t := &Trial{Index: len(r.Trials), Output: map[string]*launch.Tail{}}
+	t := &Trial{Index: len(r.Trials), Output: map[string]*launch.Tail{}, clock: r.config.Clock, all: r.messages}
+	t.strike = strike{ledger: r.ledger, trial: t}
 	t.Fault, t.Unmarked, t.Span.Began = f, history.Events{}, r.config.Clock.Now()
 	if t.Timeline.Requests = r.config.Source.Requests; f.Halt != (labs.Strike{}) {
 		t.Kind = f.Halt.Kind().ID
@@ -76,56 +78,4 @@ func MessagesOf(trials []*Trial) (all []*Message) {
 		all = append(all, t.Messages...)
 	}
 	return all
-}
-
-// The words for a change and a publish in a timeline.
-const (
-	changed   history.Word = "changed"
-	published history.Word = "published"
-)
-
-// Note adds an instance's action to the timeline of the current trial. details are keys and
-// values in turn.
-func (r *Records) Note(by *Instance, status history.Word, details ...string) {
-	r.note(r.Current, history.Moment{Instance: by.ID, Status: status}, details...)
-}
-
-// Skipped notes that the clock is about to skip. In the timeline, skips without news between them become one.
-func (r *Records) Skipped(d time.Duration) {
-	const status = "skipped"
-	r.Clocks.Skewed = true
-	for _, i := range r.Instances {
-		i.Skewed = true
-	}
-	line := &r.Current.Timeline
-	if last := len(line.Moments) - 1; last >= 0 && line.Moments[last].Status == status {
-		earlier, _ := time.ParseDuration(line.Moments[last].Details[0].Value) // written below
-		d, line.Moments = d+earlier, line.Moments[:last]
-	}
-	r.Note(r.Latest(), status, "after", d.String())
-}
-
-// noteEach adds an action to the timelines of the messages' own trials.
-func (r *Records) noteEach(numbers []string, by *Instance, status history.Word, details ...string) {
-	for _, n := range numbers {
-		m := r.messages[n]
-		r.note(m.trial, history.Moment{Instance: by.ID, Status: status, Message: m.ID}, details...)
-	}
-}
-
-func (r *Records) note(t *Trial, m history.Moment, details ...string) {
-	limit := timing.MostMoments
-	if m.Status == changed {
-		limit /= 2
-	}
-	if len(t.Timeline.Moments) >= limit {
-		return
-	}
-	m.Time = r.config.Clock.Now()
-	for pair := range slices.Chunk(details, 2) {
-		if pair[1] != "" {
-			m.Details = append(m.Details, history.Detail{Key: history.Word(pair[0]), Value: pair[1]})
-		}
-	}
-	t.Timeline.Moments = append(t.Timeline.Moments, m)
 }

@@ -33,12 +33,12 @@ func (r *Records) FollowUnnumbered() bool {
 }
 
 // jobsIn returns the jobs that an answer delivers.
-func (r *Records) jobsIn(m moment.Moment, data []byte, by *Instance) []string {
-	q, u, asked := &r.Queue, &r.Queue.unnumbered, by.desk.exchangeOf(m)
+func (q *Queue) jobsIn(r *Records, m moment.Moment, data []byte, by *Instance) []string {
+	u, asked := &q.unnumbered, by.decoder.exchangeOf(m)
 	a := units.Answer{Server: m.Target, Request: asked.ToQueue(nil).Name(), Size: len(data), Waiting: asked.sent == 0}
-	switch data = r.answer(m, data, by); {
+	switch data = by.decoder.answer(m, data); {
 	case u.fetch.Brings(a):
-		return r.identify(data)
+		return u.identify(r.Current, data)
 	case u.fetch.Server != "":
 		return nil
 	case len(r.messages) != 1, asked.Encrypted > 0, asked.Upkeep, len(u.busy)+len(u.idle) > timing.LongestLine:
@@ -55,10 +55,9 @@ func (r *Records) jobsIn(m moment.Moment, data []byte, by *Instance) []string {
 
 // identify takes a job for one that has come before, or else for the oldest one that waits. A wrong guess can
 // change a wait or a reason, but the verdict rests on the probes.
-func (r *Records) identify(data []byte) []string {
-	t, jobs := r.Current, &r.Queue.unnumbered.jobs
+func (u *unnumbered) identify(t *Trial, data []byte) []string {
 	waiting := slices.IndexFunc(t.Messages, func(m *Message) bool { return m.Owed > 0 })
-	if known := jobs.Find(data); known != nil && (waiting < 0 || t.Kind != "") { // the baseline run shows what all jobs share
+	if known := u.jobs.Find(data); known != nil && (waiting < 0 || t.Kind != "") { // the baseline run shows what all jobs share
 		return known
 	}
 	if waiting < 0 && len(t.Messages) == 0 {
@@ -66,6 +65,6 @@ func (r *Records) identify(data []byte) []string {
 	} else if waiting < 0 { // a job may start further jobs
 		return []string{t.Messages[len(t.Messages)-1].Number}
 	}
-	jobs.Add(t.Messages[waiting].Number, data)
+	u.jobs.Add(t.Messages[waiting].Number, data)
 	return []string{t.Messages[waiting].Number}
 }

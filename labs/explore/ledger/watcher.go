@@ -44,7 +44,7 @@ func (w Watcher) Subscribed(sub wire.Subscription) {
 		}
 		by.Subscriptions++
 		c.Reads[sub.To] = true
-		c.consumes[sub.To] = c.consumes[sub.To] || !sub.Vanishes && !sub.Groupless
+		r.deliveries.consumes[sub.To] = r.deliveries.consumes[sub.To] || !sub.Vanishes && !sub.Groupless
 		switch {
 		case err != nil:
 			c.Refused = err
@@ -98,7 +98,7 @@ func (w Watcher) Missing(name string) {
 func (w Watcher) Delivered(ctx context.Context, d *wire.Delivery) error {
 	numbers, tested := w.about(d), w.ledger.Source.Is(d.From)
 	if numbers == nil {
-		w.ledger.With(func(r *Records) { r.screen(d, w.by(r)) })
+		w.ledger.With(func(r *Records) { r.deliveries.screen(d, w.by(r)) })
 	}
 	if !w.ledger.Source.Subscribes() {
 		if numbers != nil {
@@ -106,24 +106,24 @@ func (w Watcher) Delivered(ctx context.Context, d *wire.Delivery) error {
 		}
 		return nil
 	}
-	if !tested && Read(w.ledger, func(r *Records) bool { return r.browsed(d, numbers, w.by(r)) }) {
+	if !tested && Read(w.ledger, func(r *Records) bool { return r.deliveries.browsed(d, numbers, w.by(r)) }) {
 		return nil
 	}
 	if numbers == nil && tested {
 		w.ledger.With(func(r *Records) { r.Contact.Others++ })
 	}
 	err := w.pass(ctx, moment.Moment{Verb: moment.Delivery, Numbers: numbers, Within: d.From}, func(r *Records, by *Instance) error {
-		r.delivered(d, numbers, by, tested)
+		r.deliveries.delivered(d, numbers, by, tested)
 		if numbers != nil && !hasPosition(d) {
-			r.inHand[d] = ctx
+			r.deliveries.inHand[d] = ctx
 		}
 		if d.Settled {
-			r.settle([]*wire.Delivery{d}, numbers, history.AutoAcked)
+			r.deliveries.settle([]*wire.Delivery{d}, numbers, history.AutoAcked)
 		}
 		return nil
 	})
 	if err != nil && d.Settled {
-		w.ledger.With(func(r *Records) { r.settle(nil, numbers, history.AutoAcked) })
+		w.ledger.With(func(r *Records) { r.deliveries.settle(nil, numbers, history.AutoAcked) })
 	}
 	return nil
 }
@@ -145,15 +145,15 @@ func (w Watcher) Acknowledged(
 		if err := forward(); err != nil {
 			return err
 		}
-		r.publish(events, publishes, by)
-		r.acknowledged(numbers, by)
+		r.publications.publish(events, publishes, by)
+		r.messages.acknowledged(numbers, by)
 		r.Contact.Transacts = r.Contact.Transacts || sent != nil
 		end := history.Acked
 		if by.Stopping {
 			end = history.AckedStopping
 		}
-		r.settle(ds, numbers, end)
-		r.noteEach(numbers, by, "acknowledged")
+		r.deliveries.settle(ds, numbers, end)
+		r.messages.noteEach(numbers, by, "acknowledged")
 		return nil
 	})
 }
@@ -164,14 +164,14 @@ func (w Watcher) GivenBack(ds []*wire.Delivery, again bool) error {
 	m.Numbers = w.about(ds...)
 	return w.pass(context.Background(), m, func(r *Records, by *Instance) error {
 		if by.desk.putAway(m.Numbers); again {
-			r.settle(ds, nil, history.Unsettled)
+			r.deliveries.settle(ds, nil, history.Unsettled)
 			for _, n := range m.Numbers {
 				r.messages[n].Requeued = true
 			}
 		} else {
-			r.settle(ds, m.Numbers, history.Rejected)
+			r.deliveries.settle(ds, m.Numbers, history.Rejected)
 		}
-		r.noteEach(m.Numbers, by, "given_back", "requeued", strconv.FormatBool(again))
+		r.messages.noteEach(m.Numbers, by, "given_back", "requeued", strconv.FormatBool(again))
 		return nil
 	})
 }
@@ -189,7 +189,7 @@ func (w Watcher) Published(ctx context.Context, sent []wire.Publication) error {
 	w.awaitCallers(ctx)
 	m.About, m.Late = m.Numbers, w.hold(ctx, m)
 	err := w.pass(ctx, m, func(r *Records, by *Instance) error {
-		r.publish(sent, publishes, by)
+		r.publications.publish(sent, publishes, by)
 		return nil
 	})
 	if errors.Is(err, wire.ErrLoseConfirm) { // the broker has the messages
@@ -202,7 +202,7 @@ func (w Watcher) Published(ctx context.Context, sent []wire.Publication) error {
 	w.ledger.With(func(r *Records) {
 		for i, p := range sent {
 			if by := w.by(r); err != nil && by != nil && !by.Killed {
-				r.unsent(p, publishes[i], why, by)
+				r.publications.unsent(p, publishes[i], why, by)
 			}
 		}
 	})
@@ -215,8 +215,8 @@ func (w Watcher) NotTaken(sent []wire.Publication, why string) {
 	w.ledger.With(func(r *Records) {
 		for i, p := range sent {
 			if by := w.by(r); by != nil {
-				r.retract(p, publishes[i])
-				r.unsent(p, publishes[i], why, by)
+				r.publications.retract(p, publishes[i])
+				r.publications.unsent(p, publishes[i], why, by)
 			}
 		}
 	})
@@ -235,17 +235,17 @@ func (w Watcher) Complained(why string) {
 // Changed is called by the tracer before each lasting change.
 func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
 	var ops []operation.Operation
-	w.ledger.With(func(r *Records) { m, ops = r.describe(m, data, w.by(r)) })
+	w.ledger.With(func(r *Records) { m, ops = w.by(r).decoder.describe(m, data) })
 	if w.ledger.Inspect != nil {
 		w.ledger.Inspect(ctx, Read(w.ledger, w.by), m, data, ops)
 	}
 	routine := Read(w.ledger, func(r *Records) (poll bool) {
 		if m.Verb == moment.Push {
-			return r.replies(m, data, w.by(r))
+			return r.callers.replies(m, data, w.by(r))
 		}
 		r.keepLead(m, data)
 		if w.ledger.Source.Jobs {
-			m, poll = r.ofWorker(m, data, w.by(r))
+			m, poll = r.Queue.ofWorker(r, m, data, w.by(r))
 		}
 		if r.Queue.Requests++; w.ledger.Temporary == nil || m.Verb != moment.Send || !w.ledger.Temporary(m.Target) {
 			r.Clocks.note(m, data, ops, w.by(r))
@@ -261,7 +261,7 @@ func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
 	w.keepStep(ctx, m)
 	w.pass(ctx, m, func(r *Records, by *Instance) error { //nolint:errcheck // a killed thread does not continue
 		r.worked(m, by, changed)
-		r.changed(m, by)
+		r.Current.changed(m, by)
 		return nil
 	})
 }
@@ -313,7 +313,7 @@ func (w Watcher) publishes(sent []wire.Publication) (events []wire.Publication, 
 		numbers := w.mentioned(body, p.Labels)
 		w.ledger.With(func(r *Records) {
 			if r.Contact.Published = true; numbers == nil && w.ledger.Leftover != nil {
-				r.Contact.sent[sha256.Sum256(body)] = true
+				r.publications.sent[sha256.Sum256(body)] = true
 			}
 		})
 		if exchange, _, _ := strings.Cut(p.To, "/"); w.ledger.Ignores(p.To) || w.ledger.Ignores(exchange) {

@@ -13,16 +13,14 @@ import (
 
 // desk follows which messages an instance works on. Many writes, such as a COMMIT, name no message.
 type desk struct {
-	namer     moment.Namer
-	exchanges map[string]*exchange // by connection
-	hand      []*Message           // delivered to the instance and not settled by it
-	delivered time.Time            // when the latest message came
-	focus     []*Message           // mentioned last
-	pending   []*Message           // in the open transaction
-	last      string               // the latest change or ack
-	resting   bool                 // a worker has had no job since it came to rest
-	atWork    map[string]bool      // the connections to a job queue whose transactions have mentioned a job
-	seen      map[string]bool      // a worker's changes since its start or its latest delivery
+	hand      []*Message      // delivered to the instance and not settled by it
+	delivered time.Time       // when the latest message came
+	focus     []*Message      // mentioned last
+	pending   []*Message      // in the open transaction
+	last      string          // the latest change or ack
+	resting   bool            // a worker has had no job since it came to rest
+	atWork    map[string]bool // the connections to a job queue whose transactions have mentioned a job
+	seen      map[string]bool // a worker's changes since its start or its latest delivery
 }
 
 // trace is the state behind a message's history.Work.
@@ -56,12 +54,12 @@ func (d *desk) putAway(numbers []string) {
 	d.hand, d.focus = slices.DeleteFunc(d.hand, settled), slices.DeleteFunc(d.focus, settled)
 }
 
-// subjects returns the messages of the current trial that a moment works on.
-func (r *Records) subjects(m moment.Moment, by *Instance) (found []*Message) {
-	foreign := func(o *Message) bool { return o.trial != r.Current }
+// subjects returns the messages of the trial that a moment works on.
+func (t *Trial) subjects(m moment.Moment, by *Instance) (found []*Message) {
+	foreign := func(o *Message) bool { return o.trial != t }
 	for _, n := range m.Numbers {
 		// A page of a database also holds the messages that were stored earlier.
-		if o := r.messages[n]; !foreign(o) && (!m.Provisional || !o.trace.stored) {
+		if o := t.all[n]; !foreign(o) && (!m.Provisional || !o.trace.stored) {
 			found = append(found, o)
 		}
 	}
@@ -76,9 +74,9 @@ func (r *Records) subjects(m moment.Moment, by *Instance) (found []*Message) {
 }
 
 // changed notes what a write means for its messages.
-func (r *Records) changed(m moment.Moment, by *Instance) {
-	d, t := &by.desk, r.Current
-	subjects := r.subjects(m, by)
+func (t *Trial) changed(m moment.Moment, by *Instance) {
+	d := &by.desk
+	subjects := t.subjects(m, by)
 	if m.Numbers != nil {
 		d.focus = slices.Clone(subjects)
 	}
@@ -88,7 +86,7 @@ func (r *Records) changed(m moment.Moment, by *Instance) {
 	if by.Subscriptions == 0 && len(by.Startup) < timing.LongestLine {
 		by.Startup = append(by.Startup, m)
 	}
-	r.noteEffects(m)
+	t.noteEffects(m)
 	t.Overlapped, t.changer = t.Overlapped || overlaps(t.changer, by), by
 	for _, o := range subjects {
 		o.Work.Raced, o.trace.changer = o.Work.Raced || overlaps(o.trace.changer, by), by
@@ -137,25 +135,14 @@ func began(messages []*Message, m moment.Moment) {
 }
 
 // erred marks the messages that an error at a moment concerns.
-func (r *Records) erred(m moment.Moment, by *Instance) {
-	for _, o := range slices.Concat(r.subjects(m, by), by.desk.pending) {
+func (t *Trial) erred(m moment.Moment, by *Instance) {
+	for _, o := range slices.Concat(t.subjects(m, by), by.desk.pending) {
 		o.Work.Erred, o.Work.Late = o.trace.acker == nil, o.trace.acker != nil
 	}
 	for _, o := range by.desk.hand {
-		o.Work.Erred = o.Work.Erred || o.trial == r.Current && !o.trace.stored
+		o.Work.Erred = o.Work.Erred || o.trial == t && !o.trace.stored
 	}
 	by.desk.pending = nil
-}
-
-// acknowledged notes an instance's ack.
-func (r *Records) acknowledged(numbers []string, by *Instance) {
-	by.desk.putAway(numbers)
-	by.desk.last = history.TheAck
-	for _, n := range numbers {
-		if m := r.messages[n]; m.trace.acker == nil {
-			m.trace.acker, m.Work.StoredFirst = by, m.trace.stored
-		}
-	}
 }
 
 // EffectOf returns the kind of a write. All writes to a SQLite database are of a single kind, and
@@ -174,7 +161,7 @@ func EffectOf(m moment.Moment) Effect {
 }
 
 // noteEffects adds a write to the messages that it mentions. An HTTP request counts when it is complete.
-func (r *Records) noteEffects(m moment.Moment) {
+func (t *Trial) noteEffects(m moment.Moment) {
 	numbers := m.Numbers
 	if m.HTTP() || m.Rest {
 		if m.Completes.Line == "" {
@@ -182,27 +169,27 @@ func (r *Records) noteEffects(m moment.Moment) {
 		}
 		m.Text, m.Rest, numbers = m.Completes.Line, false, m.About
 		for _, n := range numbers {
-			r.messages[n].posted(m.Target, m.Completes)
+			t.all[n].posted(m.Target, m.Completes)
 		}
 	}
 	for _, n := range numbers {
-		if w := &r.messages[n].Work; m.Operation == operation.Mail && len(w.Posts) < timing.MostWork {
+		if w := &t.all[n].Work; m.Operation == operation.Mail && len(w.Posts) < timing.MostWork {
 			w.Posts = append(w.Posts, history.Post{Server: m.Target, Line: m.Operation, Mail: true})
 		}
 	}
-	for _, o := range r.Current.Messages {
+	for _, o := range t.Messages {
 		if m.Encrypted > 0 && o.Deliveries+o.Call.Attempts > 0 { // the request may be about any message
 			numbers = append(slices.Clip(numbers), o.Number)
 		}
 	}
 	effect := EffectOf(m) // costly, and a page of a database mentions hundreds of messages
 	for _, n := range numbers {
-		t := &r.messages[n].trace
-		if t.effects == nil {
-			t.effects = map[Effect]bool{}
+		trace := &t.all[n].trace
+		if trace.effects == nil {
+			trace.effects = map[Effect]bool{}
 		}
-		if len(t.effects) < timing.MostWork {
-			t.effects[effect] = true
+		if len(trace.effects) < timing.MostWork {
+			trace.effects[effect] = true
 		}
 	}
 }

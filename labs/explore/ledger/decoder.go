@@ -10,6 +10,14 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 )
 
+// decoder reads the requests of an instance and their answers.
+type decoder struct {
+	records   *Records
+	instance  *Instance
+	namer     moment.Namer
+	exchanges map[string]*exchange // by connection
+}
+
 // exchange is the latest request of a connection.
 type exchange struct {
 	moment.Moment
@@ -20,22 +28,22 @@ type exchange struct {
 }
 
 // describe decodes a change, and finds the messages that it mentions.
-func (r *Records) describe(m moment.Moment, data []byte, by *Instance) (moment.Moment, []operation.Operation) {
-	e := by.desk.exchangeOf(m)
+func (d *decoder) describe(m moment.Moment, data []byte) (moment.Moment, []operation.Operation) {
+	e := d.exchangeOf(m)
 	m.Rest = !m.HTTP() && e.head.Left > 0
-	m, ops := by.desk.namer.Describe(m, data)
+	m, ops := d.namer.Describe(m, data)
 	if m.HTTP() || m.Rest {
-		m.Completes = e.assemble(data, ops, r.config.Keys)
+		m.Completes = e.assemble(data, ops, d.records.config.Keys)
 	}
 	// The mere existence of a file may mark the message in its name.
-	m.Log = m.Log && !r.Matters(m.Target) && r.Matcher.Find([]byte(m.Target)) == nil
+	m.Log = m.Log && !d.records.Matters(m.Target) && d.records.Matcher.Find([]byte(m.Target)) == nil
 	if exports := m.Log && m.Verb == moment.Send; !exports { // an export comes by a timer, and must not look like late work
-		m.Numbers = r.numbersOf(m, data, ops)
+		m.Numbers = d.numbersOf(m, data, ops)
 	}
 	if m.About = m.Numbers; e.Unit == m.Unit {
 		m.About = union(e.about, m.Numbers)
 	}
-	e.Moment, e.ops, e.about, e.sent = m, ops, m.About, len(r.messages)
+	e.Moment, e.ops, e.about, e.sent = m, ops, m.About, len(d.records.messages)
 	return m, ops
 }
 
@@ -50,7 +58,7 @@ func (e *exchange) words() (words []string) {
 	return words
 }
 
-func (d *desk) exchangeOf(m moment.Moment) *exchange {
+func (d *decoder) exchangeOf(m moment.Moment) *exchange {
 	e := cmp.Or(d.exchanges[m.Target+m.Connection], new(exchange))
 	if m.Verb == moment.Send {
 		d.exchanges[m.Target+m.Connection] = e
@@ -75,16 +83,16 @@ func (e *exchange) assemble(data []byte, ops []operation.Operation, keys moment.
 }
 
 // numbersOf also searches what the data hides: binary parameters, compressed bodies, and the earlier lines of a mail.
-func (r *Records) numbersOf(m moment.Moment, data []byte, ops []operation.Operation) []string {
+func (d *decoder) numbersOf(m moment.Moment, data []byte, ops []operation.Operation) []string {
 	text := slices.Clip(data)
 	for _, op := range ops {
 		for _, arg := range op.Args {
 			text = append(append(text, ' '), arg...)
 		}
 	}
-	numbers := r.mentioned(text, m.Target)
+	numbers := d.records.mentioned(text, m.Target)
 	if numbers == nil && m.Operation != "" && ops[0].Protocol != operation.PostgreSQL {
-		return r.Matcher.FindEncoded(text)
+		return d.records.Matcher.FindEncoded(text)
 	}
 	return numbers
 }
@@ -93,36 +101,21 @@ func union(a, b []string) []string {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }
 
-// Reading notes that the program reads a file. It takes no lock, because the tracer waits for it.
-func (w Watcher) Reading(path string) {
-	if _, known := w.ledger.records.read.Swap(path, true); !known {
-		w.ledger.records.read.Store(moment.General(path), true)
-	}
-}
-
-// Matters reports whether a probe reads a file or a server, or the program reads that file. A log that the
-// program reads may be its list of finished messages. Numbers in the name do not count, because RocksDB reads
-// 000017.log and then writes 000018.log.
-func (r *Records) Matters(target string) bool {
-	_, read := r.read.Load(moment.General(target))
-	return read || r.config.Probed(target)
-}
-
 // Answered is called by the tracer before the program gets data from a server.
 func (w Watcher) Answered(m moment.Moment, data []byte) {
-	w.ledger.With(func(r *Records) { r.answer(m, data, w.by(r)) })
+	w.ledger.With(func(r *Records) { w.by(r).decoder.answer(m, data) })
 }
 
 // answer adds what an answer shows to its request, and returns the answer in a form that can be searched.
-func (r *Records) answer(m moment.Moment, data []byte, by *Instance) []byte {
-	a, asked := by.desk.namer.Answer(m, data), by.desk.exchangeOf(m)
+func (d *decoder) answer(m moment.Moment, data []byte) []byte {
+	a, asked := d.namer.Answer(m, data), d.exchangeOf(m)
 	data = slices.Concat(data, []byte{0}, a.Plain)
-	numbers := r.Matcher.Find(data)
+	numbers := d.records.Matcher.Find(data)
 	if asked.Unit == 0 || numbers == nil && !a.Unchanged {
 		return data
 	}
 	asked.about = union(asked.about, numbers)
-	if request := r.Current.latestOf(asked.Unit, by); request != nil {
+	if request := d.records.Current.latestOf(asked.Unit, d.instance); request != nil {
 		request.Fetched, request.Unchanged = union(request.Fetched, numbers), request.Unchanged || a.Unchanged
 	}
 	return data
