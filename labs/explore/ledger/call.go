@@ -61,9 +61,7 @@ func (c *Call) Arrive(ctx context.Context) {
 	w.pass(ctx, c.moment(moment.Call), func(r *Records, by *Instance) error { //nolint:errcheck // the request then fails
 		by.Used, r.Moved = true, w.ledger.Clock.Now()
 		by.desk.take(m, r.Moved)
-		if w.ledger.Source.OnlyRequests {
-			m.Redelivered = m.Redelivered || m.Call.Attempts > 1 && m.trial.Struck()
-		}
+		r.mode.called(m)
 		r.messages.noteEach([]string{m.Number}, by, "called")
 		return nil
 	})
@@ -122,12 +120,7 @@ func (c *Call) answered(r *Records, by *Instance) {
 		r.Advanced = r.Moved
 	}
 	m.Call.Answered, m.Optional, m.Settled, by.answered = true, false, r.Moved, true
-	if r.config.Source.OnlyRequests { // otherwise the ack of the request's event ends the work
-		r.messages.acknowledged(numbers, by)
-		if m.Ending = history.Acked; by.Stopping {
-			m.Ending = history.AckedStopping
-		}
-	}
+	r.mode.answered(r, m, by)
 	by.desk.last = history.TheAnswer
 	r.messages.noteEach(numbers, by, "answered")
 }
@@ -180,9 +173,7 @@ func (w Watcher) Listening(asked, port uint16) {
 		if by.ports == nil {
 			by.ports = map[uint16]uint16{}
 		}
-		if by.ports[asked] = port; w.ledger.Source.OnlyRequests && !by.Ready {
-			r.ready(by)
-			r.Note(by, "listening", "port", strconv.Itoa(int(asked)))
-		}
+		by.ports[asked] = port
+		r.mode.listening(r, by, asked)
 	})
 }

@@ -75,6 +75,7 @@ func New(c Config, matcher *probe.Matcher) *Ledger {
 		reads:        reads{files: new(sync.Map), probed: c.Probed},
 		deliveries:   deliveries{records: r, inHand: map[*wire.Delivery]context.Context{}, consumes: map[string]bool{}},
 		publications: publications{records: r, sent: map[[sha256.Size]byte]bool{}, greetings: map[string]bool{}},
+		mode:         modeOf(c.Source),
 		ledger:       l,
 		config:       &l.Config,
 	}
@@ -115,6 +116,7 @@ type Records struct {
 	deliveries   deliveries
 	publications publications
 
+	mode   mode
 	ledger *Ledger
 	config *Config
 }

@@ -51,7 +51,7 @@ func (m *Message) Body() []byte { return m.body }
 // Sent adds a message that is about to be sent. word and destination are for the timeline.
 func (r *Records) Sent(t *Trial, f Parcel, word history.Word, destination string) *Message {
 	m := &Message{
-		Message: history.Message{Number: f.Number, ID: f.Envelope.MessageID, Trial: t.Index, Owed: 1},
+		Message: history.Message{Number: f.Number, ID: f.Envelope.MessageID, Trial: t.Index},
 		Copies:  map[wire.Position]*Instance{},
 		Parcel:  f,
 		trial:   t,
@@ -59,11 +59,7 @@ func (r *Records) Sent(t *Trial, f Parcel, word history.Word, destination string
 	}
 	r.messages[m.Number], t.Messages = m, append(t.Messages, m)
 	r.Matcher.Add(m.Number)
-	if r.config.Source.Requests { // the source gets the message only from the program
-		m.Owed = 0
-		return m
-	}
-	t.note(history.Moment{Status: word, Message: m.ID}, "destination", destination)
+	r.mode.sent(m, word, destination)
 	return m
 }
 

@@ -70,15 +70,12 @@ func (r *Records) State(w Work) State {
 		Subscribed: r.Contact.Subscribed,
 		Serving:    r.Latest().Serves(),
 		Holding:    s.holds.active || r.Current.overlap.holding() || s.stopTimer != nil && s.reached != nil,
-		InHand:     len(r.deliveries.inHand) > 0,
+		InHand:     r.mode.inHand(r),
 		Away:       source.Retains,
 		Moved:      r.Moved,
 		Advanced:   r.Advanced,
 		Fetched:    r.Queue.Fetched,
 		Refused:    cmp.Or(r.Contact.Refused, r.Latest().Process.Refused()),
-	}
-	if source.Jobs {
-		st.InHand = slices.ContainsFunc(r.Instances, func(i *Instance) bool { return len(i.desk.hand) > 0 && !i.Ended() })
 	}
 	for _, m := range r.messages {
 		st.Away = st.Away || m.Ending == history.Rejected || len(w.Profile.Events.Detours(&m.Message)) > 0

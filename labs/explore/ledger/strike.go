@@ -11,7 +11,6 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
-	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -54,23 +53,15 @@ func (r *Records) Arm(t *Trial, count int, p *history.Profile) (release func()) 
 		armed:    true,
 		sent:     sent,
 		batching: count > 1,
-		awaited:  min(count, cmp.Or(r.Contact.Subscription.Prefetch, count)),
 		lags:     p.Rhythm.Lags,
 		holds:    holds{length: timing.HoldOf(p), behind: p.Source.DetachedAcks, done: map[string]bool{}},
 	}
 	if i := r.Latest(); i != nil {
 		i.desk.last = ""
 	}
-	if p.Source.Requests {
-		t.strike.awaited, t.strike.together = 0, count
-	}
-	if p.Source.Jobs { // a held job would lose its lease
-		t.strike.awaited, t.strike.sent = 0, nil
-	}
+	r.mode.arm(&t.strike, count, p)
 	if t.killsInFlight() {
 		t.strike.linger = timing.InFlight(p)
-	} else if p.Source.Jobs && t.FaultKind() == fault.Kill {
-		t.strike.linger = timing.Linger(p)
 	}
 	if t.Kind != "" {
 		t.strike.reached = t.Fault.Halt.Place().Finder()

@@ -27,14 +27,14 @@ func (t *target) Terminate(allProcesses bool) {
 }
 
 func (t *target) Sever() {
+	t.records.mode.sever(t)
+	t.status = "cut"
+}
+
+func (t *target) cutBroker() {
 	r := t.records
-	if r.config.Source.Jobs && t.at.Thread != 0 {
-		t.instance.Process.Fail(t.at.Thread)
-		t.status = "cut"
-		return
-	}
 	r.Proxy.Sever()
-	r.Contact.Subscribed, r.Contact.Cuts, t.status = !r.config.Source.Subscribes(), r.Contact.Cuts+1, "cut"
+	r.Contact.Cuts++
 	t.instance.severed = r.config.Clock.Now()
 }
 

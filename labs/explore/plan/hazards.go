@@ -13,14 +13,7 @@ import (
 
 // Connection returns the faults of the broker's connection that go beyond a cut at the ack.
 func Connection(p *history.Profile, s *history.Setup) (faults []Fault) {
-	if p.Source.Jobs {
-		faults = queueCuts(p)
-	} else if steps, points := afterChecks(p); points != nil && !p.Source.Commits {
-		// A client that commits offsets keeps its position, and gets no redelivery.
-		f := at(of(fault.CutHeld, ""), steps, points[0])
-		f.Name, f.Formerly, f.Meanwhile = "connection cut during the work", "", 1
-		faults = append(faults, f)
-	}
+	faults = modeOf(p).cuts()
 	steps, seen := p.One.Steps(), map[string]bool{}
 	for i, m := range steps {
 		if m.Verb != moment.Publish || seen[m.Name()] || m.Background || len(seen) == timing.MostPoints {
@@ -62,8 +55,7 @@ func DuringPublishes(p *history.Profile) (faults []Fault) {
 func AfterOutages(p *history.Profile) (faults []Fault) {
 	steps, relayed := p.One.Steps(), false
 	for _, i := range confirmedPublishes(steps) {
-		// A consumer cannot acknowledge during the outage, so only a later write can overtake its event.
-		if p.Source.Requests || slices.ContainsFunc(steps[i:], moment.Moment.Changes) {
+		if modeOf(p).overtakes(steps[i:]) {
 			f := atPublish(of(fault.OutageKill, "outage and crash at "), steps, i)
 			f.Spare, relayed = steps[i].Relayed && relayed, relayed || steps[i].Relayed
 			faults = append(faults, f)
@@ -141,7 +133,7 @@ func Instances(p *history.Profile, c history.Choice, mended []Fault) (faults []F
 	two := !p.Subscription.Alone && p.Traced()
 	backlog, _ := timing.Backlog(p)
 	// A group takes seconds for each join, so a single second instance serves two purposes.
-	scales, first := two && p.Source.Subscribes(), onArrival(p)
+	scales, first := two && p.Source.Subscribes(), modeOf(p).arrival()
 	joins := applicable([]row{
 		{when: two && !scales || c.All && !p.Subscription.Alone, name: "two at once",
 			kind: fault.Twin, at: first, meanwhile: timing.TwinMessages},
@@ -152,13 +144,8 @@ func Instances(p *history.Profile, c history.Choice, mended []Fault) (faults []F
 	if two && p.Source.Retries {
 		faults = append(faults, copies(p, c, fault.Pause, "a copy for a second instance, before ")...)
 	}
-	steps, points := afterChecks(p)
-	points, skipped = limit(c, points, timing.MostOfAKind)
-	if p.Source.Jobs { // only an expired lease gives a claimed job to a second worker
-		faults, skipped = claimRace(p), 0
-	} else {
-		faults = append(faults, atEach(c, of(fault.Pause, "frozen before "), steps, points)...)
-	}
+	frozen, skipped := modeOf(p).freezes(c)
+	faults = append(faults, frozen...)
 	if steps := p.One.Steps(); mended == nil && lastCommit(steps) >= 0 {
 		mended = []Fault{at(labs.Injection{Name: "before "}, steps, lastCommit(steps))}
 	}
@@ -178,19 +165,13 @@ func Instances(p *history.Profile, c history.Choice, mended []Fault) (faults []F
 func Resends(p *history.Profile, s *history.Setup, numberInBody bool) []Fault {
 	ownID := numberInBody && !s.ByCommand && !p.Source.Requests
 	return append(applicable([]row{
-		{when: true, name: "sent twice", kind: fault.SendAgain, at: onArrival(p)},
+		{when: true, name: "sent twice", kind: fault.SendAgain, at: modeOf(p).arrival()},
 		{when: ownID, name: "sent twice, with a new ID", kind: fault.SendAsNew, at: onDelivery},
 	}), copies(p, s.Choice, fault.Copy, "two copies at once, before ")...)
 }
 
-// Malformed returns the fault that may leave the program stuck for good. A malformed request blocks
-// no other request.
-func Malformed(p *history.Profile) []Fault {
-	return applicable([]row{
-		{when: !p.Source.Requests && (!p.Source.Jobs || p.Jobs.JSON), name: "a truncated message amid six",
-			kind: fault.Truncate, at: onDelivery, messages: timing.Several + 1},
-	})
-}
+// Malformed returns the fault that may leave the program stuck for good.
+func Malformed(p *history.Profile) []Fault { return modeOf(p).malformed() }
 
 // Servers lists the servers to which the program sends its work.
 func Servers(p *history.Profile) (servers []string) {

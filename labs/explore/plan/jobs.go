@@ -12,6 +12,22 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
+// worker takes the jobs of a queue that has no proxy.
+type worker struct{ consumer }
+
+func (w worker) crashes() []Fault { return append(afterLastChange(w.p), whileFetching(w.p)...) }
+
+func (worker) overruns(points []int) []int {
+	return slices.Compact([]int{points[0], points[len(points)-1]})
+}
+
+func (w worker) malformed() []Fault {
+	if !w.p.Jobs.JSON {
+		return nil
+	}
+	return w.consumer.malformed()
+}
+
 // AfterTheWork returns the time from the last change of a job to its last moment.
 func AfterTheWork(p *history.Profile) time.Duration {
 	if i := endOfWork(p, p.One); i >= 0 {
@@ -34,7 +50,7 @@ func endOfWork(p *history.Profile, l moment.Line) int {
 func afterLastChange(p *history.Profile) []Fault {
 	steps := p.One.Steps()
 	i := endOfWork(p, steps)
-	if !p.Source.Jobs || i < 0 {
+	if i < 0 {
 		return nil
 	}
 	f := at(labs.Injection{Name: "after "}, steps, i)
@@ -55,11 +71,11 @@ func whileFetching(p *history.Profile) (faults []Fault) {
 	return faults
 }
 
-// queueCuts returns the faults that break the connection to a job queue: at the first request after
+// cuts returns the faults that break the connection to a job queue: at the first request after
 // the delivery, and at the first request after the work, which is mostly the ack. If all requests may be
 // work, the connection breaks at the last request.
-func queueCuts(p *history.Profile) (faults []Fault) {
-	steps := p.One.Steps()
+func (w worker) cuts() (faults []Fault) {
+	p, steps := w.p, w.p.One.Steps()
 	var points []int
 	for _, from := range []int{0, endOfWork(p, steps) + 1} {
 		if i := slices.IndexFunc(steps[from:], p.Bookkeeping); i >= 0 {
@@ -91,28 +107,24 @@ func errorsInTheQueue(p *history.Profile) (faults []Fault) {
 	return faults
 }
 
-// claimRace returns the fault that gives a second worker the chance to fetch a job which the first
-// worker has read, and may not have claimed yet.
-func claimRace(p *history.Profile) []Fault {
-	steps := p.One.Steps()
+// freezes returns the fault that gives a second worker the chance to fetch a job which the first
+// worker has read, and may not have claimed yet. Only an expired lease gives a claimed job to a second worker.
+func (w worker) freezes(history.Choice) ([]Fault, int) {
+	steps := w.p.One.Steps()
 	if i := slices.IndexFunc(steps, func(m moment.Moment) bool { return !m.Reads && !m.Log && m.Thread != 0 }); i >= 0 {
-		return []Fault{at(of(fault.Pause, "frozen before "), steps, i)}
+		return []Fault{at(of(fault.Pause, "frozen before "), steps, i)}, 0
 	}
-	return nil
+	return nil, 0
 }
 
 // Overruns returns the faults in which a handler outlasts its lease: before its first change, and
 // before the last change that may follow a duplicate check.
 func Overruns(p *history.Profile) (faults []Fault) {
 	steps, points := afterChecks(p)
-	if points == nil || p.Source.OnlyRequests {
+	if points == nil {
 		return nil
 	}
-	points = slices.Compact([]int{points[0], points[len(points)-1]})
-	if !p.Source.Jobs { // a second instance costs more there, and the freezes have tried each point
-		points = points[len(points)-1:]
-	}
-	for _, i := range points {
+	for _, i := range modeOf(p).overruns(points) {
 		faults = append(faults, at(of(fault.Overrun, "slow before "), steps, i))
 	}
 	return faults

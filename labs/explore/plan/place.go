@@ -26,7 +26,7 @@ func before(p moment.Place) labs.Strike {
 
 // inLongestPause returns the place where a real SIGTERM most likely falls.
 func inLongestPause(p *history.Profile) labs.Strike {
-	l, s := p.Handling(), onArrival(p)
+	l, s := p.Handling(), modeOf(p).arrival()
 	i, pause := l.LongestPause()
 	if i > 0 {
 		s = before(moment.PlaceOf(l, i))

@@ -110,7 +110,7 @@ func Last(p *history.Profile, s *history.Setup) (faults []Fault) {
 	if c.All {
 		faults = rare(p, s)
 	}
-	faults = slices.Concat(faults, aroundAnswers(p), afterLastChange(p), whileFetching(p))
+	faults = slices.Concat(faults, modeOf(p).crashes())
 	acks, forAck := p.Acks(), forAnAck(p)
 	detached := acks && p.Source.DetachedAcks
 	publishes := p.Many.Index(moment.Publish) >= 0

@@ -18,37 +18,46 @@ var (
 	beforeAnswer = before(moment.Place{Pattern: moment.Answer})
 )
 
-// onArrival returns the first moment of a message.
-func onArrival(p *history.Profile) labs.Strike {
-	if p.Source.Requests {
-		return onRequest
-	}
-	return onDelivery
-}
+// service gets each message as a request. It may consume its own events too.
+type service struct{ consumer }
 
-// aroundAnswers returns the crashes that find an answer which does not wait for the work.
-func aroundAnswers(p *history.Profile) []Fault {
-	requests, publishes := p.Source.Requests, p.One.Index(moment.Publish) >= 0
+func (service) arrival() labs.Strike { return onRequest }
+
+// overtakes is always true, because the answer needs no broker.
+func (service) overtakes(moment.Line) bool { return true }
+
+// malformed returns nothing, because a malformed request blocks no other request.
+func (service) malformed() []Fault { return nil }
+
+// crashes finds an answer that does not wait for the work.
+func (s service) crashes() []Fault {
+	p, publishes := s.p, s.p.One.Index(moment.Publish) >= 0
 	after := labs.Strike{After: moment.Answer}
 	slowWrites := labs.Strike{After: moment.Answer, Slow: p.Traced()}
 	slowPublish := labs.Strike{After: moment.Answer, SlowPublish: true}
 	return applicable([]row{
-		{when: requests, name: nameAfterAnswer, at: slowWrites},
-		{when: requests && publishes, name: "a slow publish, after the answer", at: slowPublish, spare: relays(p)},
-		{when: requests, name: "six requests, before the first answer", at: beforeAnswer, messages: timing.Several},
-		{when: requests, name: "six requests, after the first answer", at: after, messages: timing.Several},
+		{when: true, name: nameAfterAnswer, at: slowWrites},
+		{when: publishes, name: "a slow publish, after the answer", at: slowPublish, spare: relays(p)},
+		{when: true, name: "six requests, before the first answer", at: beforeAnswer, messages: timing.Several},
+		{when: true, name: "six requests, after the first answer", at: after, messages: timing.Several},
 	})
+}
+
+func (s service) outages() (faults []Fault) {
+	steps := s.p.One.Steps()
+	if i := steps.Index(moment.Publish); i >= 0 {
+		f := at(of(fault.Outage, ""), steps, i)
+		f.Name, f.Formerly = "the broker stays away", ""
+		faults = append(faults, f)
+	}
+	return faults
 }
 
 // Outages returns the faults that keep the destination of the events away. server is the destination
 // of the events that a probe lists, or "".
 func Outages(p *history.Profile, server string) (faults []Fault) {
 	steps := p.One.Steps()
-	if i := steps.Index(moment.Publish); i >= 0 && p.Source.Requests {
-		f := at(of(fault.Outage, ""), steps, i)
-		f.Name, f.Formerly = "the broker stays away", ""
-		faults = append(faults, f)
-	}
+	faults = modeOf(p).outages()
 	sends := func(m moment.Moment) bool { return m.Verb == moment.Send && m.Target == server && m.Changes() }
 	if i := slices.IndexFunc(steps, sends); i >= 0 {
 		f := at(of(fault.Outage, ""), steps, i)

@@ -13,9 +13,9 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// service returns the line of a program with two connections to PostgreSQL. A statement that begins with ">"
+// serviceProfile returns the line of a program with two connections to PostgreSQL. A statement that begins with ">"
 // belongs to the second. The message's number is 7, and an earlier message has 6. "=>7" marks an answer with that number.
-func service(statements ...string) moment.Line {
+func serviceProfile(statements ...string) moment.Line {
 	var n moment.Namer
 	l, about := moment.Line{{Verb: moment.Delivery}}, map[int][]string{}
 	for _, text := range statements {
@@ -51,8 +51,8 @@ func relay(number string) []string {
 }
 
 func attributed(statements ...[]string) *history.Profile {
-	habits := units.Habits(service(poll...))
-	p := profileOf(units.Order(units.Attribute(service(slices.Concat(statements...)...), habits)))
+	habits := units.Habits(serviceProfile(poll...))
+	p := profileOf(units.Order(units.Attribute(serviceProfile(slices.Concat(statements...)...), habits)))
 	p.Habits = habits
 	return p
 }
@@ -77,7 +77,7 @@ func TestOneCrashForEachUnit(t *testing.T) {
 
 func TestAFaultStrikesTheUnitThatItNames(t *testing.T) {
 	p := attributed(payment, relay("7"), shipment)
-	busy := service(slices.Concat(poll, relay("6"), shipment, payment, poll, poll, relay("7"))...)
+	busy := serviceProfile(slices.Concat(poll, relay("6"), shipment, payment, poll, poll, relay("7"))...)
 	for _, f := range search(t, p) {
 		i, want := slices.IndexFunc(busy, f.Halt.Place().Finder()), p.One.Steps()[f.Point-1]
 		if i < 0 || busy[i].Titled() != want.Titled() || busy[i].Within != want.Within || busy[i].Own != want.Own {
