@@ -54,7 +54,7 @@ func (c *callers) replies(m moment.Moment, data []byte, by *Instance) bool {
 // moment stands behind these answers in the line.
 func (w Watcher) awaitCallers(ctx context.Context) {
 	arrived := func() bool { return Read(w.ledger, func(r *Records) bool { return r.callers.answering == 0 }) }
-	if !timing.Until(ctx, w.ledger.Clock, timing.AnswerWait, arrived) {
+	if !timing.Until(ctx, w.ledger.Clock, timing.Promptly, arrived) {
 		w.ledger.With(func(r *Records) { r.callers.answering = 0 })
 	}
 }

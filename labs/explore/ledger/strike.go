@@ -132,7 +132,7 @@ func (w Watcher) attempt(
 		w.ledger.With(proceed)
 	}
 	if signalled != nil { // another thread may handle the signal
-		timing.Until(ctx, w.ledger.Clock, timing.SignalWait, signalled.Idle)
+		timing.Until(ctx, w.ledger.Clock, timing.Reaction, signalled.Idle)
 	}
 	return hit, err
 }

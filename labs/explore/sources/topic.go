@@ -82,7 +82,7 @@ func (*topic) Locate(trace Trace) (place history.Place, _ time.Duration) {
 func (*topic) AfterDeath(ctx context.Context, proxy Proxy) error { return bury(ctx, proxy) }
 
 func bury(ctx context.Context, proxy Proxy) error {
-	closing, cancel := context.WithTimeout(ctx, timing.LastCommands)
+	closing, cancel := context.WithTimeout(ctx, timing.Reaction)
 	defer cancel()
 	proxy.Closed(closing) //nolint:errcheck // without tracing, a second instance may be connected
 	leaving, cancel := context.WithTimeout(ctx, timing.LeaveTimeout)

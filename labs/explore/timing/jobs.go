@@ -36,13 +36,9 @@ const (
 	// must get its turn several times in each lease.
 	leastCreep = time.Second
 	creepShare = 32
-	// renewedLeases bounds the hold of a handler that renews its lease, in measured leases, and
-	// renewedWait does so without a measurement. Larger skips would pass over the renewals.
-	renewedLeases = 2
-	renewedWait   = 10 * time.Minute
 	// LongestOverrun bounds the skip for a broker's lease. Kafka refuses a timestamp that is an hour ahead.
 	LongestOverrun = 30 * time.Minute
-	// SweeperWait is the time that skips while a consumer's background worker may take up unfinished work.
+	// SweeperWait is the time that skips for a timer or a lease whose length is unknown.
 	SweeperWait = 10 * time.Minute
 	// usualSilence and silenceShare bound a skip by the time after which a client takes its broker for dead.
 	usualSilence = 30 * time.Second
@@ -63,10 +59,6 @@ const (
 	// SecondQuiet is the same for a second worker.
 	FirstQuiet  = 400 * time.Millisecond
 	SecondQuiet = 100 * time.Millisecond
-	// jobSpans and leastJob make the silence in which an unfinished job may still be running. A skip
-	// would end the job's own timeouts.
-	jobSpans = 2
-	leastJob = 250 * time.Millisecond
 	// MostJobSteps bounds the different moments that count as movement after a delivery.
 	MostJobSteps = 2000
 )
@@ -109,6 +101,7 @@ func Return(p *history.Profile) time.Duration {
 }
 
 // Overrun returns how long a handler is held at most. renews says that its process still talks to the queue.
+// A longer hold would need skips that pass over the renewals.
 func Overrun(p *history.Profile, renews bool) time.Duration {
 	switch lease := p.Jobs.Lease; {
 	case p.Subscription.Lease > 0:
@@ -116,19 +109,19 @@ func Overrun(p *history.Profile, renews bool) time.Duration {
 	case !renews && p.Clock.Skips && p.Source.Jobs:
 		return p.Clock.Wait
 	case lease > 0:
-		return min(p.Clock.Wait, renewedLeases*lease+leastSkip)
+		return min(p.Clock.Wait, periods*lease+leastSkip)
 	}
-	return min(p.Clock.Wait, renewedWait)
+	return min(p.Clock.Wait, SweeperWait)
 }
 
 // Linger returns the time in which a worker would come from its first change to the end of its job.
 func Linger(p *history.Profile) time.Duration {
 	for _, m := range p.One {
 		if m.Changes() {
-			return leastHold + holdPauses*p.One[len(p.One)-1].Time.Sub(m.Time)
+			return LeastQuiet + slack*p.One[len(p.One)-1].Time.Sub(m.Time)
 		}
 	}
-	return leastHold
+	return LeastQuiet
 }
 
 // jobTime returns the time from the delivery of a job to its last moment.
@@ -140,12 +133,13 @@ func jobTime(p *history.Profile) time.Duration {
 }
 
 // OfWorker returns the window for the worker of a job queue. fetched is the time from the latest
-// delivery to the latest movement. A job that is done may be running a second time.
+// delivery to the latest movement. A job that is done may be running a second time, and a skip
+// would end the timeouts of an unfinished job.
 func (w Window) OfWorker(p *history.Profile, hasJob bool, fetched time.Duration) Window {
 	if !hasJob {
 		return Window{Complete: workerQuiet, Missing: workerQuiet}
 	}
 	w.Complete = max(w.Complete, workerQuiet, withMargin(jobTime(p))-fetched)
-	w.Missing = max(w.Missing, leastJob, jobSpans*jobTime(p))
+	w.Missing = max(w.Missing, Promptly, slack*jobTime(p))
 	return w
 }

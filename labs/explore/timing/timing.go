@@ -1,24 +1,37 @@
-// Package timing holds every wait and every threshold of the engine. Each number has a single
-// job, so that a change has a single effect.
+// Package timing holds every wait and every threshold of the engine. Each number stands for a single
+// idea, which several waits may share.
 package timing
 
 import "time"
+
+// What many waits assume.
+const (
+	// slack multiplies a measured time. A new instance or a busy machine may take twice as long.
+	slack = 2
+	// periods is the wait for anything that recurs, such as a timer or a poll, which may just have been missed.
+	periods = 2
+	// Reaction bounds the time in which a program or a broker reacts to a signal, a thaw or a change of connections.
+	Reaction = time.Second
+	// Promptly bounds a step that should follow at once, such as the commit after the work, on a busy machine.
+	Promptly = 250 * time.Millisecond
+	// patienceShare is the part of the patience for a wait that must end first, so that the better reason wins.
+	patienceShare = 2
+	// longestBackoff bounds a growing pause between two attempts.
+	longestBackoff = time.Second
+)
 
 // How often the engine checks.
 const (
 	// Tick is the pause between two checks of a condition. Every fault waits for several conditions.
 	Tick = 4 * time.Millisecond
-	// SurveyEvery is the least pause between two questions to the broker, which shares the CPU.
+	// SurveyEvery is the least pause between two questions to the broker or to a probe, which share the CPU.
 	SurveyEvery = 50 * time.Millisecond
 	// SurveyAfter is the silence before the first question. A busy program needs no question.
 	SurveyAfter = 20 * time.Millisecond
 	// CheckServers is the pause between two checks of the test's servers. Each check opens a connection.
 	CheckServers = 2 * time.Second
-	// lookEvery is the least pause between two looks, because a look may start a process.
-	lookEvery = 50 * time.Millisecond
-	// peekEvery is the same for a program with messages in hand, whose database a look may lock.
-	peekEvery = 250 * time.Millisecond
-	// PeekAfter is the silence after which the probe says whether the messages in hand are done.
+	// PeekAfter is the time that a program with messages in hand gets before each look, which may lock its
+	// database.
 	PeekAfter = 250 * time.Millisecond
 	// lookPause is the pause between two looks, in durations of a look. A slow probe then
 	// leaves half of the time to the program.
@@ -30,36 +43,23 @@ const (
 	// DefaultPatience bounds the wait for a start or for the next finished message. It outlasts a
 	// lock that expires after a minute.
 	DefaultPatience = 70 * time.Second
-	// batchPatience lengthens the patience, in durations of the baseline's batch. A program may
-	// finish nothing until its whole batch is done.
-	batchPatience = 2
 	// healthyWork and healthyStarts make the time in which a healthy program starts and finishes
 	// its messages. A start on a busy machine takes longer than the measured start.
 	healthyWork   = 5 * time.Second
 	healthyStarts = 3
-	// GuessAfter is how long a program may try in vain to reach its broker. A slow start needs time too.
+	// GuessAfter is how long a starting program may miss its broker, or read only other queues.
 	GuessAfter = 10 * time.Second
 	// DistrustAfter is how long a program may refuse the proxy's certificate before the test ends.
 	DistrustAfter = 10 * time.Second
-	// misledAfter is how long a program may read only other queues. Its subscriptions come in a burst.
-	misledAfter = 10 * time.Second
-	// misledShare is the part of the patience that bounds misledAfter, so that the better reason wins.
-	misledShare = 2
-	// firstCommitShare is the part of the patience for the first commit. By default the wait
-	// outlasts the 30 s after which Kafka Streams commits.
-	firstCommitShare = 2
 	// Grace is the default time to end after the stop signal, as in Docker.
 	Grace = 10 * time.Second
 	// StubbornGrace replaces Grace for a planned stop once the program has ignored the stop signal.
 	StubbornGrace = time.Second
 	// LastOutput bounds the wait for the output of an instance that has ended.
 	LastOutput = time.Second
-	// SignalWait bounds the wait for another thread to handle a signal.
-	SignalWait = time.Second
-	// longestRestartPause and restartShare let the pause between two starts grow with the time
-	// without progress, so that a crash loop leaves CPU to the other processes.
-	longestRestartPause = time.Second
-	restartShare        = 2
+	// restartShare lets the pause between two starts grow with the time without progress, so that a crash loop
+	// leaves CPU to the other processes.
+	restartShare = 2
 )
 
 // How long the engine waits for the broker.
@@ -69,16 +69,11 @@ const (
 	// CloseTimeout bounds the wait for the connections of an ended program. A connection that
 	// stays longer belongs to a process that the command did not start.
 	CloseTimeout = 10 * time.Second
-	// LastCommands bounds the same wait when a second instance may keep its connections open.
-	LastCommands = time.Second
 	// LeaveTimeout bounds the removal of a program from its groups.
 	LeaveTimeout = 10 * time.Second
 	// droppedAfter is how long the queue must be empty before an owed message counts as dropped.
 	// A requeued message is in no counter for a moment.
 	droppedAfter = 500 * time.Millisecond
-	// retryShare is the part of the patience that replaces droppedAfter for a message from a retry
-	// topic, which the survey does not cover.
-	retryShare = 2
 	// GatherTimeout bounds the wait for a whole batch. A broker may hand out less than the prefetch.
 	GatherTimeout = 500 * time.Millisecond
 	// WithholdFor bounds the delay of an empty fetch, which must not run into the client's timeout.
@@ -98,29 +93,13 @@ const (
 	longSettle = 12 * time.Second
 	// OutboxWait is how long a publisher may take for its first event. A slower relay needs --settle.
 	OutboxWait = 12 * time.Second
-	// recoveryLags and recoveryLooks bound the wait for a missing message between two faults. The
-	// wait may be short, because only the last look decides.
-	recoveryLags  = 2
+	// recoveryLooks lengthens the wait for a missing message between two faults. The wait may be short, because
+	// only the last look decides.
 	recoveryLooks = 100 * time.Millisecond
-	// duplicateLags and missingLags are the waits for a duplicate and for a missing message, in
-	// measured lags. A polling worker may just have missed the message.
-	duplicateLags = 2
-	missingLags   = 3
+	// missingLags is the wait for a missing message, in measured lags.
+	missingLags = 3
 	// marginPercent lengthens a measured time, which varies from message to message.
 	marginPercent = 25
-	// busyRest is how much longer a silent program is watched if its threads never sleep.
-	busyRest = time.Second
-	// commitFollows is the time for a commit that should follow the work at once.
-	commitFollows = 250 * time.Millisecond
-	// overlapQuiet is the time in which an instance gets over a long freeze.
-	overlapQuiet = time.Second
-	// heartbeatPaces is the silence that exposes a heartbeat, in intervals between two messages. A
-	// slow sender can keep step with a heartbeat.
-	heartbeatPaces = 2
-	// habitPeriods is how long an idle program is watched, in periods of the awaited timer.
-	habitPeriods = 2
-	// PollsAfter separates a query of a background worker from the end of a message's work.
-	PollsAfter = 300 * time.Millisecond
 )
 
 // How the engine recognizes a timer that acknowledges.
@@ -137,12 +116,6 @@ const (
 
 // How a fault holds a write, so that an ack can overtake the write.
 const (
-	// leastHold lets the program's other threads run.
-	leastHold = 20 * time.Millisecond
-	// leastFlight lets a program on a busy machine come to the writes after its publish.
-	leastFlight = 250 * time.Millisecond
-	// holdPauses lengthens a hold, in longest pauses of the handler, so that another worker finishes.
-	holdPauses = 2
 	// periodPercent lengthens the hold for a timer, which fires a little late. A busy machine can delay
 	// a fast timer by whole periods, so that hold grows by latePeriods, up to lateTimer.
 	periodPercent = 10
@@ -150,7 +123,7 @@ const (
 	lateTimer     = 500 * time.Millisecond
 	// holdBudget is the total time for which writes are held longer than a measured timer needs.
 	holdBudget = 6 * time.Second
-	// BusyHold is how much longer a write is held if the program's threads never sleep.
+	// BusyHold is how much longer a hold or a wait for rest lasts if the program's threads never sleep.
 	BusyHold = time.Second
 	// MostHolds bounds the writes that a fault holds, for a handler with hundreds of log lines.
 	MostHolds = 24
@@ -158,19 +131,9 @@ const (
 
 // How a fault makes two handlers overlap.
 const (
-	// leastTurn and turnWorks make the time in which a handler comes to its writes. A new instance is
-	// slower than the measured instance.
-	leastTurn = 100 * time.Millisecond
-	turnWorks = 2
-	// handOver bounds the time in which a broker gives a message to an instance that has subscribed.
-	handOver = time.Second
 	// rebalance lengthens the wait for a new member of a group. The other member learns of it with its
 	// next heartbeat, and then finishes its batch and its fetch.
 	rebalance = 25 * time.Second
-	// secondStarts bounds the start of a second instance that a held instance may block, in measured starts.
-	secondStarts = 2
-	// reconnects bounds the wait for a redelivery after a cut, in measured reconnects.
-	reconnects = 2
 	// MostMeetings bounds the changes that two instances make in lockstep.
 	MostMeetings = 48
 	// MostMisses ends the lockstep. An instance that does not come usually waits for the other's lock.
@@ -191,11 +154,8 @@ const (
 
 // How the engine calls a service.
 const (
-	// AnswerWait bounds the time in which a written answer reaches its caller, whose process must end.
-	AnswerWait = 250 * time.Millisecond
-	// firstRetry and longestRetry bound the pause between two attempts of a request.
-	firstRetry   = 25 * time.Millisecond
-	longestRetry = time.Second
+	// firstRetry is the first pause between two attempts of a request.
+	firstRetry = 25 * time.Millisecond
 	// Outage is the default bound of an outage. It outlasts three attempts of 3 s each, which is the
 	// default of RocketMQ's client, and four attempts with pauses that double from a second.
 	Outage = 15 * time.Second
@@ -223,16 +183,12 @@ const (
 	largestSample = 120
 	sampleTime    = 3 * time.Second
 	leastSample   = 3 * Several
-	// fastestSend is the least interval of steady traffic. A shorter pause would not outlast a Tick.
-	fastestSend = 4 * time.Millisecond
 	// mostPerPeriod bounds steady traffic for a slow timer.
 	mostPerPeriod = 250
-	// steadyPeriods is how long steady traffic lasts. The timer may have fired just before.
-	steadyPeriods = 2
 	// pauseShare puts a SIGTERM into the middle of a pause, and leastDelay after its beginning.
 	pauseShare = 2
 	leastDelay = time.Millisecond
-	// NextStep bounds the wait for the step that follows a write.
+	// NextStep is the time in which a handler comes to its next step.
 	NextStep = 100 * time.Millisecond
 	// RetryShare divides the count of a moment that has not come, because acks may have merged.
 	RetryShare = 2

@@ -7,38 +7,40 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// Patience returns how long a program may make no progress.
+// Patience returns how long a program may make no progress. It may finish nothing until its whole batch is done.
 func Patience(p *history.Profile, base time.Duration) time.Duration {
-	return base + batchPatience*p.Many.Duration()
+	return base + slack*p.Many.Duration()
 }
 
 // ShortPatience is enough for a healthy program to start and to finish its messages.
 func ShortPatience(p *history.Profile) time.Duration { return healthyWork + healthyStarts*p.Startup }
 
-// FirstCommit returns the wait for a commit whose timer has not been measured.
-func FirstCommit(patience time.Duration) time.Duration { return patience / firstCommitShare }
+// FirstCommit returns the wait for a commit whose timer has not been measured. By default it
+// outlasts the 30 s after which Kafka Streams commits.
+func FirstCommit(patience time.Duration) time.Duration { return patience / patienceShare }
 
 // Misled returns how long a program may read only other queues.
-func Misled(patience time.Duration) time.Duration { return min(misledAfter, patience/misledShare) }
+func Misled(patience time.Duration) time.Duration { return min(GuessAfter, patience/patienceShare) }
 
 // Dropped returns how long the source must be empty before an owed message counts as gone.
+// The survey does not cover a retry topic.
 func Dropped(patience time.Duration, fromRetryTopic bool) time.Duration {
 	if fromRetryTopic {
-		return patience / retryShare
+		return patience / patienceShare
 	}
 	return droppedAfter
 }
 
 // RestartPause returns the least time between two starts of a program that has stalled for a while.
 func RestartPause(stalled time.Duration) time.Duration {
-	return min(stalled/restartShare, longestRestartPause)
+	return min(stalled/restartShare, longestBackoff)
 }
 
 // LookPause returns the time between two looks at a resting program.
-func LookPause(took time.Duration) time.Duration { return max(lookEvery, lookPause*took) }
+func LookPause(took time.Duration) time.Duration { return max(SurveyEvery, lookPause*took) }
 
 // PeekPause returns the time between two looks at a program with messages in hand.
-func PeekPause(took time.Duration) time.Duration { return max(peekEvery, lookPause*took) }
+func PeekPause(took time.Duration) time.Duration { return max(PeekAfter, lookPause*took) }
 
 // Period returns an upper bound for the period of a timer. delay is the longest wait for an ack.
 // The time between two acks is a multiple of the period.
@@ -54,8 +56,8 @@ func Midway(pause time.Duration) time.Duration {
 // Steady returns traffic that keeps a message in the program's buffer whenever its timer fires.
 func Steady(p *history.Profile) (messages int, every time.Duration) {
 	perMessage := (p.Rhythm.Work - p.Handling().Duration()) / (Several - 1)
-	every = max(fastestSend, p.Rhythm.Period/mostPerPeriod, perMessage).Round(time.Millisecond)
-	return Several + int(steadyPeriods*p.Rhythm.Period/every), every
+	every = max(Tick, p.Rhythm.Period/mostPerPeriod, perMessage).Round(time.Millisecond)
+	return Several + int(periods*p.Rhythm.Period/every), every
 }
 
 // Left estimates the rest of a test from the faults that are done.
@@ -69,14 +71,14 @@ type Hold struct{ pause, period, work time.Duration }
 // HoldOf returns the holds for a program.
 func HoldOf(p *history.Profile) Hold {
 	_, pause := p.Handling().LongestPause()
-	return Hold{pause: leastHold + holdPauses*pause, period: p.Rhythm.Period, work: p.Rhythm.Work}
+	return Hold{pause: LeastQuiet + slack*pause, period: p.Rhythm.Period, work: p.Rhythm.Work}
 }
 
 // Write returns the hold of a write that follows some earlier holds.
 func (h Hold) Write(earlier int, provisional bool) time.Duration {
 	hold := h.pause
 	if time.Duration(earlier)*hold > holdBudget {
-		hold = leastHold
+		hold = LeastQuiet
 	}
 	if provisional {
 		return hold
@@ -88,7 +90,7 @@ func (h Hold) Write(earlier int, provisional bool) time.Duration {
 func (h Hold) Publish(earlier int) time.Duration { return h.Write(earlier, false) + h.work }
 
 // InFlight returns the hold of a publish before a kill. The hold outlasts the way to the last change.
-func InFlight(p *history.Profile) time.Duration { return leastFlight + holdPauses*p.AfterPublish() }
+func InFlight(p *history.Profile) time.Duration { return Promptly + slack*p.AfterPublish() }
 
 // perMessage returns how long the program works on a message of a batch.
 func perMessage(p *history.Profile) time.Duration {
@@ -124,7 +126,7 @@ func Backlog(p *history.Profile) (messages int, slowdown time.Duration) {
 }
 
 // Turn returns the time in which a handler that has a message makes its checks and its writes.
-func Turn(p *history.Profile) time.Duration { return leastTurn + turnWorks*p.Handling().Duration() }
+func Turn(p *history.Profile) time.Duration { return NextStep + slack*p.Handling().Duration() }
 
 // SideBySide returns how long two instances work before the first leaves. If partitions move, the first
 // must work off its backlog, because any of those messages may belong to a partition that has moved.
@@ -136,13 +138,13 @@ func SideBySide(p *history.Profile, backlog int) time.Duration {
 }
 
 // LongestTurn bounds the wait for a handler that keeps moving, for example by requeueing its message.
-func LongestTurn(p *history.Profile) time.Duration { return BusyHold + turnWorks*Turn(p) }
+func LongestTurn(p *history.Profile) time.Duration { return BusyHold + slack*Turn(p) }
 
 // Reconnect returns the wait for a redelivery after a cut. measured is the time of earlier reconnects.
-func Reconnect(measured time.Duration) time.Duration { return leastTurn + reconnects*measured }
+func Reconnect(measured time.Duration) time.Duration { return NextStep + slack*measured }
 
 // BlockedStart returns the wait for a second instance while the first instance may hold a lock.
-func BlockedStart(p *history.Profile) time.Duration { return handOver + secondStarts*p.Startup }
+func BlockedStart(p *history.Profile) time.Duration { return Reaction + slack*p.Startup }
 
 // Joining returns the wait for the subscription of a second instance.
 func Joining(p *history.Profile) time.Duration {
@@ -163,7 +165,7 @@ func HandOver(p *history.Profile) time.Duration {
 	if p.Subscription.Partitions > 1 {
 		return healthyWork
 	}
-	return handOver + Interval(p)
+	return Reaction + Interval(p)
 }
 
 // Lockstep says how long a change waits for a change of the other instance.
@@ -176,7 +178,7 @@ type Lockstep struct {
 
 // LockstepOf returns the waits for two instances. sending is the time that a message takes to send.
 func LockstepOf(p *history.Profile, sending time.Duration, starting bool) Lockstep {
-	l := Lockstep{Patience: handOver + Turn(p) + sending, Step: Turn(p), Starting: starting, Prefetch: p.Subscription.Prefetch}
+	l := Lockstep{Patience: Reaction + Turn(p) + sending, Step: Turn(p), Starting: starting, Prefetch: p.Subscription.Prefetch}
 	if starting {
 		l.Patience += p.Startup
 	}
@@ -185,16 +187,16 @@ func LockstepOf(p *history.Profile, sending time.Duration, starting bool) Lockst
 
 // RetryPause returns the pause after a number of attempts of a request.
 func RetryPause(attempts int) time.Duration {
-	return min(longestRetry, firstRetry*time.Duration(attempts*attempts))
+	return min(longestBackoff, firstRetry*time.Duration(attempts*attempts))
 }
 
 // IdleWatch bounds the wait for the polls of an idle program. The delay of its work shows their period.
 func IdleWatch(p *history.Profile) time.Duration {
-	return min(longSettle, habitPeriods*withMargin(max(leastSettle, p.Lag)))
+	return min(longSettle, periods*withMargin(max(leastSettle, p.Lag)))
 }
 
 // TimerWatch bounds the wait for a timer that has fired in an instance of a given age.
-func TimerWatch(age time.Duration) time.Duration { return min(longSettle, habitPeriods*age) }
+func TimerWatch(age time.Duration) time.Duration { return min(longSettle, periods*age) }
 
 // Horizon returns how long a program gets to settle if its clock skips. wait is the user's choice, or 0.
 func Horizon(wait time.Duration) time.Duration { return cmp.Or(wait, SweeperWait) }

@@ -49,7 +49,7 @@ func Recovery(p *history.Profile) Window {
 		w.Leases = true
 		return w
 	}
-	w := Window{Complete: withMargin(p.Lag), Missing: recoveryLags*p.Lag + recoveryLooks, Hasty: true, Leases: true}
+	w := Window{Complete: withMargin(p.Lag), Missing: periods*p.Lag + recoveryLooks, Hasty: true, Leases: true}
 	if p.Source.Requests { // no redelivery shows that the restarted program has taken up its stored work
 		w.Missing = max(w.Missing, leastSettle)
 	}
@@ -75,9 +75,9 @@ func SecondInstance(p *history.Profile) Window {
 // Woken returns the window in which a held handler finishes the work that it had in hand. That
 // work may be a duplicate, so no probe shows its end.
 func Woken(p *history.Profile, frozenForLong bool) Window {
-	w, quiet := Recovery(p), leastTurn+withMargin(p.Handling().Duration())
+	w, quiet := Recovery(p), NextStep+withMargin(p.Handling().Duration())
 	if frozenForLong {
-		quiet += overlapQuiet
+		quiet += Reaction
 	}
 	w.Complete, w.Missing, w.Patience = max(w.Complete, quiet), max(w.Missing, quiet), ShortPatience(p)
 	return w
@@ -85,7 +85,7 @@ func Woken(p *history.Profile, frozenForLong bool) Window {
 
 // Last returns the window of the last look.
 func Last(p *history.Profile) Window {
-	complete, missing := max(lateDuplicate, duplicateLags*p.Lag), max(leastSettle, missingLags*p.Lag)
+	complete, missing := max(lateDuplicate, periods*p.Lag), max(leastSettle, missingLags*p.Lag)
 	return Window{Complete: cmp.Or(p.Settle, complete), Missing: cmp.Or(p.Settle, missing), Leases: true, Last: true}
 }
 
@@ -95,7 +95,7 @@ func Settled() Window { return Window{Complete: leastSettle, Missing: leastSettl
 // Heartbeat returns a window that outlasts the interval of a heartbeat. pace is the time between
 // two messages so far.
 func Heartbeat(p *history.Profile, pace time.Duration) Window {
-	quiet := max(leastSettle, p.Settle, withMargin(p.Lag), heartbeatPaces*pace)
+	quiet := max(leastSettle, p.Settle, withMargin(p.Lag), periods*pace)
 	return Window{Complete: quiet, Missing: quiet}
 }
 
@@ -106,7 +106,7 @@ func (w Window) Hurries(p *history.Profile, silence, need time.Duration) bool {
 	if ack := handling.Settlement(); ack > 0 {
 		handling = handling[:ack+1]
 	}
-	least := leastTurn + turnWorks*handling.Duration()
+	least := NextStep + slack*handling.Duration()
 	if least = max(least, withMargin(p.Outside)); w.Last {
 		least = max(least, leastSettle, missingLags*p.Outside)
 	}
@@ -127,7 +127,7 @@ func (w Window) Unreadable() time.Duration { return min(w.Missing, max(leastSett
 // Rested reports whether a silence is long enough. idle says whether all threads of the program sleep.
 func (w Window) Rested(silence time.Duration, done bool, idle func() bool) bool {
 	need := w.Need(done)
-	return silence >= need && (idle() || silence > need+busyRest)
+	return silence >= need && (idle() || silence > need+BusyHold)
 }
 
 // CommitWait returns how long nothing must move before a program with uncommitted messages is at
@@ -135,7 +135,7 @@ func (w Window) Rested(silence time.Duration, done bool, idle func() bool) bool 
 // not 0, an armed fault may need the commit, and waits that long.
 func (w Window) CommitWait(p *history.Profile, uncommitted int, awaited time.Duration) time.Duration {
 	r := p.Rhythm
-	work := commitFollows + withMargin(r.Work*time.Duration(1+uncommitted/Several))
+	work := Promptly + withMargin(r.Work*time.Duration(1+uncommitted/Several))
 	switch {
 	case uncommitted == 0:
 		return 0
