@@ -1,20 +1,22 @@
 package main
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
 	"path/filepath"
 	"runtime/debug"
 	"strings"
-	"sync"
-	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/testcmd"
+	"github.com/mqlab/mqlab/cmd/mqlab/scheduler"
+	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/compose/native"
 )
@@ -22,125 +24,57 @@ import (
 // version is mqlab's version. The linker may override the value.
 var version = "0.1.0"
 
-// app holds the state shared by all commands. Reports and requested data go to standard
-// output. Progress, notes and errors go to standard error. Errors have the form `mqlab:
-// operation: cause`.
+// app holds the state shared by all commands.
 type app struct {
-	out     *output
-	err     io.Writer
-	mu      sync.Mutex // guards out and err, because labs can run in parallel
+	*console.Console
 	labsDir string
-	judges  bool // the command prints a verdict, so a broken pipe is an error
 }
 
-func newApp(out, err io.Writer) *app { return &app{out: &output{w: out}, err: err} }
+func newApp(out, err io.Writer) *app { return &app{Console: console.New(out, err)} }
 
-// output wraps standard output and records the first write error, so that commands need not
-// check every write.
-type output struct {
-	w   io.Writer
-	err error
-}
-
-func (o *output) Write(b []byte) (int, error) {
-	n, err := o.w.Write(b)
-	if err != nil && o.err == nil {
-		o.err = fmt.Errorf("write to standard output: %w", err)
+// tester returns the part of mqlab that tests foreign programs.
+func (a *app) tester() *testcmd.Tester {
+	return &testcmd.Tester{
+		Console: a.Console, Version: version, Build: buildID(), Opener: a.opener,
+		Pool: func(o *compose.Opener, choices []compose.Choice, runs string, timeout time.Duration) *scheduler.Pool {
+			return a.newPool(o, choices, runFlags{runs: runs, timeout: timeout}, false)
+		},
+		WritePage: func(t *testreport.Test, file string) error { return a.writeHistory(t, file, isHTML(file)) },
 	}
-	return n, err
 }
 
 func (a *app) root() *cobra.Command {
 	c := &cobra.Command{
 		Use:           "mqlab",
 		Short:         "crash message consumers at an exact point and check the result",
-		Long:          "mqlab crashes message consumers at an exact point, on real brokers, and checks for lost and\nduplicated messages.\n\n" + exitHelp(),
+		Long:          "mqlab crashes message consumers at an exact point, on real brokers, and checks for lost and\nduplicated messages.\n\n" + exit.Help(nil),
 		Example:       "  mqlab list\n  mqlab run rabbitmq/consumer-crash\n  mqlab help scenario",
 		SilenceErrors: true, SilenceUsage: true, Version: version,
 	}
-	c.SetOut(a.out)
-	c.SetErr(a.err)
+	c.SetOut(a.Out)
+	c.SetErr(a.Err)
 	c.SetUsageTemplate(strings.ReplaceAll(c.UsageTemplate(), ".FlagUsages ", ".FlagUsagesWrapped 100 "))
 	c.SetFlagErrorFunc(wrongFlag)
 	c.PersistentFlags().StringVar(&a.labsDir, "labs", "", "read labs from `DIR`/labs and DIR/expected, and extra fixtures from DIR/messages")
-	c.AddCommand(a.testCommand(), a.initCommand(), a.mergeCommand(), insideCommand(), a.runCommand(), a.listCommand(), a.showCommand(), a.newCommand(), a.checkCommand(), a.assertCommand(), a.brokerCommand(),
+	c.AddCommand(a.tester().Commands()...)
+	c.AddCommand(a.mergeCommand(), a.runCommand(), a.listCommand(), a.showCommand(), a.newCommand(), a.checkCommand(), a.assertCommand(), a.brokerCommand(),
 		a.doctorCommand(), a.schemaCommand(), a.versionCommand(), a.roleCommand(), a.embeddedCommand(), a.guardCommand())
 	c.AddCommand(a.topics()...)
 	wrongArgs(c)
 	return c
 }
 
-func exitHelp() string {
-	var b strings.Builder
-	b.WriteString("Exit codes:\n")
-	for _, e := range exitMeaning() {
-		fmt.Fprintf(&b, "  %3d  %s\n", e.Code, e.Text)
-	}
-	return b.String()
-}
-
-// exitCode prints an error and returns its code.
-func (a *app) exitCode(err error) int {
-	if errors.Is(a.out.err, syscall.EPIPE) && !a.judges {
-		return exitHeld // the reader closed the pipe on purpose, as in `mqlab list | head -1`
-	}
-	if a.out.err != nil {
-		// A lost report is a failure. Only an interruption or a violation takes precedence.
-		a.say("mqlab: %v", a.out.err)
-		if c := code(err); c == exitInterrupted || c == exitViolated {
-			return c
-		}
-		return exitEnvironment
-	}
-	if err == nil {
-		return exitHeld
-	}
-	if text := err.Error(); text != "" {
-		a.say("mqlab: %s", text)
-	}
-	return code(err)
-}
-
-// say writes a line to standard error.
-func (a *app) say(format string, args ...any) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	fmt.Fprintf(a.err, format+"\n", args...) //nolint:errcheck // standard error is the last resort
-}
-
-// mention prints an error that does not affect the result. A nil error is ignored.
-func (a *app) mention(err error) {
-	if err != nil {
-		a.say("mqlab: %v", err)
-	}
-}
-
-// interruptible wraps a long-running command. The first Ctrl-C cancels the command's context
-// for a clean shutdown, and the second kills mqlab. Other commands exit on the first Ctrl-C.
-func interruptible(run func(ctx context.Context, args []string) error) func(*cobra.Command, []string) error {
-	return func(cmd *cobra.Command, args []string) error {
-		ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
-		defer stop()
-		context.AfterFunc(ctx, stop)
-		err := run(ctx, args)
-		if err != nil && ctx.Err() != nil {
-			return codeError{exitInterrupted, err}
-		}
-		return err
-	}
-}
-
 func (a *app) opener() (*compose.Opener, error) {
 	state, err := stateDir()
 	if err != nil {
-		return nil, environment(err)
+		return nil, exit.EnvironmentError(err)
 	}
 	self, err := program()
 	if err != nil {
-		return nil, environment(err)
+		return nil, exit.EnvironmentError(err)
 	}
-	o := &compose.Opener{Registry: registry(), Program: self, State: state, Version: version, Providers: providers(), Product: brought, Note: func(s string) { a.say("%s", s) }}
-	a.mention(native.Sweep(state))
+	o := &compose.Opener{Registry: products.Registry(), Program: self, State: state, Version: version, Providers: providers(), Product: brought, Note: func(s string) { a.Say("%s", s) }}
+	a.Mention(native.Sweep(state))
 	return o, nil
 }
 

@@ -4,6 +4,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 )
 
 // TestArticle judges the article's logs. Without a run record, exit codes and broker counters
@@ -15,11 +17,11 @@ func TestArticle(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	out, _ := m.must(exitInconclusive, "assert", filepath.Join(saved, "article"))
+	out, _ := m.must(exit.Inconclusive, "assert", filepath.Join(saved, "article"))
 	if pass, open := strings.Count("\n"+out, "\nPASS "), strings.Count("\n"+out, "\nINCONCLUSIVE "); pass != 6 || open != 3 {
 		t.Errorf("%d PASS and %d INCONCLUSIVE, want 6 and 3\n%s", pass, open, out)
 	}
-	out, _ = m.must(exitHeld, "assert", filepath.Join(saved, "article-with-record"))
+	out, _ = m.must(exit.Held, "assert", filepath.Join(saved, "article-with-record"))
 	if pass := strings.Count("\n"+out, "\nPASS "); pass != 9 {
 		t.Errorf("%d PASS, want 9\n%s", pass, out)
 	}

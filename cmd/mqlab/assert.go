@@ -12,6 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/page"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
@@ -22,7 +25,7 @@ import (
 )
 
 func (a *app) assertCommand() *cobra.Command {
-	var f reports
+	var f console.Reports
 	var partial bool
 	c := &cobra.Command{
 		Use:   "assert RUN|TEST...",
@@ -30,24 +33,24 @@ func (a *app) assertCommand() *cobra.Command {
 		Long: "assert judges run folders. If a folder has a run.json, assert uses the lab files recorded there.\n" +
 			"Otherwise assert uses the catalogue, so another program can supply the logs as STEP.out.txt files.\n\n" +
 			"For the folder of a test, or for its " + history.File + " alone, assert judges the whole test again.\n\n" +
-			exitHelp(),
+			exit.Help(nil),
 		Example: "  mqlab assert runs/rabbitmq/consumer-crash/latest\n  mqlab assert runs/*/*/latest --junit junit.xml\n" +
 			"  mqlab assert runs/rabbitmq/test-payments",
 		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: runFolders,
 		RunE:              func(_ *cobra.Command, dirs []string) error { return a.assert(dirs, partial, f) },
 	}
-	f.flags(c)
+	f.Flags(c)
 	c.Flags().BoolVar(&partial, "partial", false, "also judge incomplete runs")
 	return c
 }
 
-func (a *app) assert(dirs []string, partial bool, f reports) error {
-	a.judges = true
-	if err := f.check(); err != nil {
+func (a *app) assert(dirs []string, partial bool, f console.Reports) error {
+	a.Judges = true
+	if err := f.Check(); err != nil {
 		return err
 	}
-	all, w := report.New(version, exitHeld, []report.Run{}), a.page(f)
+	all, w := report.New(version, exit.Held, []report.Run{}), a.Page(f)
 	rounds := map[string]int{}
 	for _, dir := range dirs {
 		var r report.Run
@@ -60,49 +63,49 @@ func (a *app) assert(dirs []string, partial bool, f reports) error {
 		rounds[r.Lab]++
 		r.Dir, r.Round = filepath.ToSlash(dir), rounds[r.Lab]
 		if err != nil {
-			a.say("mqlab: %v", err)
-			r.Outcome, r.Error, r.Exit = report.Failed, err.Error(), code(err)
+			a.Say("mqlab: %v", err)
+			r.Outcome, r.Error, r.Exit = report.Failed, err.Error(), exit.Code(err)
 		} else {
 			if len(dirs) > 1 {
-				fmt.Fprintf(w, "%s  run: %s\n", r.Lab, r.Report.Dir) //nolint:errcheck // a.out records the error
+				fmt.Fprintf(w, "%s  run: %s\n", r.Lab, r.Report.Dir) //nolint:errcheck // a.Out records the error
 			}
 			r.Report.Text(w) //nolint:errcheck // as above
 		}
-		all.Exit, all.Runs = worst(all.Exit, r.Exit), append(all.Runs, r)
+		all.Exit, all.Runs = exit.Worst(all.Exit, r.Exit), append(all.Runs, r)
 	}
 	d := report.New(version, all.Exit, all.Runs)
 	d.Test, d.Tests = all.Test, all.Tests
-	return a.finish(d, f)
+	return a.Finish(d, f)
 }
 
 // assertTest judges a history, prints its table, and adds the test to a document.
 func assertTest(file string, all *report.Document, several bool, w io.Writer) error {
 	t, err := testreport.Load(file)
 	if err != nil {
-		return environment(err)
+		return exit.EnvironmentError(err)
 	}
-	d := t.Document(t.Runs(), codeOf)
-	if all.Exit = worst(all.Exit, d.Exit); several {
-		fmt.Fprintf(w, "== %s\n", source.Printable(file, ' ')) //nolint:errcheck // a.out records the error
+	d := t.Document(t.Runs(), exit.CodeOf)
+	if all.Exit = exit.Worst(all.Exit, d.Exit); several {
+		fmt.Fprintf(w, "== %s\n", source.Printable(file, ' ')) //nolint:errcheck // a.Out records the error
 		all.Add(d)
 	} else {
 		all.Test, all.Runs = d.Test, d.Runs
 	}
-	printTest(d, w, false)
+	d.Glance(w) //nolint:errcheck // as above
 	return nil
 }
 
 // judgeSaved judges a run folder. On error, out holds the fields that could be read.
 func (a *app) judgeSaved(dir string, partial bool) (out report.Run, err error) {
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
-		return out, usage("there is no run folder %s", dir)
+		return out, exit.Usagef("there is no run folder %s", dir)
 	}
 	run, err := evidence.LoadRun(dir, partial)
 	if errors.Is(err, evidence.ErrPartial) {
-		return out, codeError{exitInconclusive, fmt.Errorf("%w (use --partial to judge the run anyway)", err)}
+		return out, exit.With(exit.Inconclusive, fmt.Errorf("%w (use --partial to judge the run anyway)", err))
 	}
 	if err != nil {
-		return out, environment(err)
+		return out, exit.EnvironmentError(err)
 	}
 	out.Lab = run.Product + "/" + run.Lab
 	if r := run.Record; r != nil {
@@ -115,7 +118,7 @@ func (a *app) judgeSaved(dir string, partial bool) (out report.Run, err error) {
 	}
 	out.Report = judged.Report
 	out.Outcome = out.Report.Outcome()
-	out.Exit = codeOf(out.Outcome)
+	out.Exit = exit.CodeOf(out.Outcome)
 	return out, nil
 }
 
@@ -125,8 +128,8 @@ func (a *app) judge(run *evidence.Run) (r page.Run, err error) {
 	if r.Lab, err = a.labOf(run); err != nil {
 		return r, err
 	}
-	if r.Driver, err = driverOf(run.Product); err != nil {
-		return r, usage("%w", err)
+	if r.Driver, err = products.DriverOf(run.Product); err != nil {
+		return r, exit.Usagef("%w", err)
 	}
 	e, err := assert.Read(r.Lab, r.Lab.Vocabulary(r.Driver))
 	if err == nil {
@@ -138,11 +141,11 @@ func (a *app) judge(run *evidence.Run) (r page.Run, err error) {
 // labOf returns the lab recorded in the run, or the catalogue's lab if the run has no record.
 func (a *app) labOf(run *evidence.Run) (*labs.Lab, error) {
 	if run.Record != nil {
-		return evidence.Recorded(run.Record, registry())
+		return evidence.Recorded(run.Record, products.Registry())
 	}
 	c, err := a.catalogue()
 	if err != nil {
-		return nil, usage("%w", err)
+		return nil, exit.Usagef("%w", err)
 	}
 	return c.Load(run.Product + "/" + run.Lab)
 }

@@ -10,6 +10,9 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 )
 
 // The broker times out a frozen consumer and redelivers to another consumer. The frozen
@@ -39,12 +42,12 @@ func TestUnreachable(t *testing.T) {
 		name, url, want string
 		code            int
 	}{
-		{"closed port", "amqp://guest:hush-hush@" + closedPort + "/", "connection refused", exitEnvironment},
-		{"wrong password", strings.Replace(at.String(), "guest:guest", "guest:hush-hush", 1), "403", exitEnvironment},
-		{"no such vhost", strings.Replace(at.String(), "/?", "/hidden?", 1), "vhost", exitEnvironment},
-		{"no management", strings.Replace(at.String(), adminPort, "1", 1), "management API", exitEnvironment},
-		{"another kind of broker", "nats://guest:hush-hush@" + closedPort, "no driver", exitUsage},
-		{"not a URL", "amqp://guest:hush-hush@[::", "parse broker URL", exitUsage},
+		{"closed port", "amqp://guest:hush-hush@" + closedPort + "/", "connection refused", exit.Environment},
+		{"wrong password", strings.Replace(at.String(), "guest:guest", "guest:hush-hush", 1), "403", exit.Environment},
+		{"no such vhost", strings.Replace(at.String(), "/?", "/hidden?", 1), "vhost", exit.Environment},
+		{"no management", strings.Replace(at.String(), adminPort, "1", 1), "management API", exit.Environment},
+		{"another kind of broker", "nats://guest:hush-hush@" + closedPort, "no driver", exit.Usage},
+		{"not a URL", "amqp://guest:hush-hush@[::", "parse broker URL", exit.Usage},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			stdout, stderr, code := m.run("run", "rabbitmq/basic", "--broker", c.url)
@@ -64,7 +67,7 @@ func TestUnreachable(t *testing.T) {
 func TestNoPlaceToWrite(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
-	if _, stderr := m.must(exitEnvironment, "run", "rabbitmq/basic", "--broker", "simulated", "--runs", "/proc/runs"); !strings.Contains(stderr, "mqlab: rabbitmq/basic: create the run folder: ") {
+	if _, stderr := m.must(exit.Environment, "run", "rabbitmq/basic", "--broker", "simulated", "--runs", "/proc/runs"); !strings.Contains(stderr, "mqlab: rabbitmq/basic: create the run folder: ") {
 		t.Error(stderr)
 	}
 	if os.Getuid() != 0 {
@@ -95,7 +98,7 @@ func TestNoPlaceToWrite(t *testing.T) {
 	c.Env, c.Dir = []string{envMain + "=1", "MQLAB_STATE=" + home + "/state"}, home
 	c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 65534, Gid: 65534}}
 	out, err := c.CombinedOutput()
-	if c.ProcessState.ExitCode() != exitEnvironment || !strings.Contains(string(out), "permission denied") {
+	if c.ProcessState.ExitCode() != exit.Environment || !strings.Contains(string(out), "permission denied") {
 		t.Errorf("read-only runs folder: %v, exit %d\n%s", err, c.ProcessState.ExitCode(), out)
 	}
 	full := m.dir + "/full"
@@ -106,7 +109,7 @@ func TestNoPlaceToWrite(t *testing.T) {
 		t.Skipf("a small file system cannot be mounted here: %v %s", err, out)
 	}
 	defer exec.CommandContext(context.Background(), "umount", "--lazy", full).Run() //nolint:errcheck // the folder is temporary
-	stdout, stderr := m.must(exitEnvironment, "run", "rabbitmq/basic", "--broker", "simulated", "--runs", full)
+	stdout, stderr := m.must(exit.Environment, "run", "rabbitmq/basic", "--broker", "simulated", "--runs", full)
 	if !strings.Contains(stdout+stderr, "no space left on device") {
 		t.Errorf("full disk:\n%s%s", stdout, stderr)
 	}
@@ -138,8 +141,8 @@ func TestAnotherKind(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
 	hosts := map[string]string{}
-	for _, p := range products() {
-		name := p.driver.Name()
+	for _, p := range products.All() {
+		name := p.Driver.Name()
 		m.must(0, "broker", "up", name, "--broker", "simulated")
 		out, _ := m.must(0, "broker", "status", name)
 		for _, word := range strings.Fields(out) {
@@ -153,16 +156,16 @@ func TestAnotherKind(t *testing.T) {
 			t.Fatalf("no address is in %q: %v", out, err)
 		}
 	}
-	for _, p := range products() {
+	for _, p := range products.All() {
 		for other, host := range hosts {
-			if other == p.driver.Name() {
+			if other == p.Driver.Name() {
 				continue
 			}
-			t.Run(p.driver.Name()+" at "+other, func(t *testing.T) {
+			t.Run(p.Driver.Name()+" at "+other, func(t *testing.T) {
 				start := time.Now()
-				stdout, stderr, code := m.run("run", p.driver.Name()+"/basic", "--broker", p.driver.Scheme()+"://someone:hush-hush@"+host)
-				if code != exitEnvironment || strings.Contains(stdout+stderr, "hush-hush") {
-					t.Errorf("exit %d, want %d\n%s%s", code, exitEnvironment, stdout, stderr)
+				stdout, stderr, code := m.run("run", p.Driver.Name()+"/basic", "--broker", p.Driver.Scheme()+"://someone:hush-hush@"+host)
+				if code != exit.Environment || strings.Contains(stdout+stderr, "hush-hush") {
+					t.Errorf("exit %d, want %d\n%s%s", code, exit.Environment, stdout, stderr)
 				}
 				if took := time.Since(start); took > 10*time.Second {
 					t.Errorf("the command took %v", took)

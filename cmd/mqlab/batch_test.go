@@ -15,6 +15,8 @@ import (
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -22,8 +24,8 @@ import (
 // broker.
 func TestBrokerDiesInBatch(t *testing.T) {
 	t.Parallel()
-	for _, p := range products() {
-		name := p.driver.Name()
+	for _, p := range products.All() {
+		name := p.Driver.Name()
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := newMqlab(t)
@@ -54,11 +56,11 @@ func TestProductMissing(t *testing.T) {
 	m := newMqlab(t)
 	m.env = append(m.env, "KAFKA_HOME="+m.dir)
 	args := []string{"run", "kafka/basic", "rabbitmq/basic", "--broker", "kafka=native", "--broker", "rabbitmq=embedded"}
-	out, stderr := m.must(exitEnvironment, args...)
+	out, stderr := m.must(exit.Environment, args...)
 	if !strings.Contains(out, "HELD rabbitmq/basic") || !strings.Contains(out, "1 held, 0 violated, 0 inconclusive, 1 without a verdict") || !strings.Contains(stderr, "kafka/basic #1: not available: ") {
 		t.Errorf("%s%s", out, stderr)
 	}
-	out, _ = m.must(exitEnvironment, append(args, "--json", "-")...)
+	out, _ = m.must(exit.Environment, append(args, "--json", "-")...)
 	if !strings.Contains(out, `"outcome": "held"`) || !strings.Contains(out, `"error": "`) {
 		t.Errorf("as JSON: %s", out)
 	}
@@ -74,9 +76,9 @@ func TestResultFailed(t *testing.T) {
 		err  error
 		want int
 	}{
-		{t.Context(), errors.New("connection refused"), exitEnvironment},
-		{t.Context(), brokers.ErrNotOurs, exitInconclusive},
-		{over, errors.New("connection refused"), exitInterrupted},
+		{t.Context(), errors.New("connection refused"), exit.Environment},
+		{t.Context(), brokers.ErrNotOurs, exit.Inconclusive},
+		{over, errors.New("connection refused"), exit.Interrupted},
 	} {
 		if r := (&result{}).failed(tt.ctx, tt.err); r.code != tt.want {
 			t.Errorf("%v: exit %d, want %d", tt.err, r.code, tt.want)
@@ -105,14 +107,14 @@ func TestInterruptAnywhere(t *testing.T) {
 			t.Fatal(err)
 		}
 		m.env = append(m.env, "RABBITMQ_HOME="+home)
-		needs(t, products()[0].driver, "native") // for epmd
+		needs(t, products.All()[0].Driver, "native") // for epmd
 		c, out := m.cli().Start("run", "rabbitmq/basic", "--broker", "native")
 		clitest.Eventually(t, "the broker starts", func() bool { return len(m.cli().Processes()) > 2 })
 		if err := c.Process.Signal(syscall.SIGINT); err != nil {
 			t.Fatal(err)
 		}
 		c.Wait() //nolint:errcheck // the exit code is checked below
-		if c.ProcessState.ExitCode() != exitInterrupted || !strings.Contains(out.String(), "interrupt signal received") || strings.Contains(out.String(), "not ready") {
+		if c.ProcessState.ExitCode() != exit.Interrupted || !strings.Contains(out.String(), "interrupt signal received") || strings.Contains(out.String(), "not ready") {
 			t.Errorf("exit %d\n%s", c.ProcessState.ExitCode(), out)
 		}
 	})
@@ -154,11 +156,11 @@ func TestUnstable(t *testing.T) {
 	a := newApp(&out, io.Discard)
 	var rounds []*result
 	for n, o := range []assert.Outcome{assert.Held, assert.Violated, assert.Held} {
-		rounds = append(rounds, &result{job: job{lab: &labs.Lab{ID: "x/y", Product: "x"}, round: n + 1}, code: codeOf(o), dir: fmt.Sprintf("runs/%d", n+1),
+		rounds = append(rounds, &result{job: job{lab: &labs.Lab{ID: "x/y", Product: "x"}, round: n + 1}, code: exit.CodeOf(o), dir: fmt.Sprintf("runs/%d", n+1),
 			report: &assert.Report{Results: []assert.Result{{Name: "n", Outcome: o}}}})
 	}
-	if err := a.conclude(rounds, runFlags{}); code(err) != exitViolated {
-		t.Errorf("exit %d", code(err))
+	if err := a.conclude(rounds, runFlags{}); exit.Code(err) != exit.Violated {
+		t.Errorf("exit %d", exit.Code(err))
 	}
 	if want := "NOT HELD x/y #2: 1 assertion(s) FAILED  runs/2\nUNSTABLE x/y: 2 held, 1 violated, 0 inconclusive\nRESULT: 3 run(s): "; !strings.HasPrefix(out.String(), want) {
 		t.Errorf("%s", &out)

@@ -12,6 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/labs/runner"
 )
@@ -22,7 +25,7 @@ func (a *app) brokerCommand() *cobra.Command {
 		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(a.upCommand(), a.downCommand(), a.statusCommand(), a.logsCommand(), a.installCommand())
 	for _, sub := range c.Commands() {
-		sub.ValidArgsFunction = cobra.FixedCompletions(registry().Names(), cobra.ShellCompDirectiveNoFileComp)
+		sub.ValidArgsFunction = cobra.FixedCompletions(products.Registry().Names(), cobra.ShellCompDirectiveNoFileComp)
 	}
 	return c
 }
@@ -32,8 +35,8 @@ func (a *app) upCommand() *cobra.Command {
 	c := &cobra.Command{Use: "up PRODUCT", Short: "start a broker and leave it running for later runs", Args: cobra.ExactArgs(1),
 		Example: "  mqlab broker up kafka\n  mqlab broker up kafka --broker simulated"}
 	c.Flags().StringVar(&want, "broker", compose.Auto, "broker `PROVIDER`: container, native or simulated; auto means native")
-	completeProviders(c)
-	c.RunE = interruptible(func(ctx context.Context, args []string) error {
+	console.CompleteProviders(c)
+	c.RunE = exit.Interruptible(func(ctx context.Context, args []string) error {
 		o, err := a.openerFor(args[0])
 		if err != nil {
 			return err
@@ -42,13 +45,13 @@ func (a *app) upCommand() *cobra.Command {
 		start := time.Now()
 		k, started, err := o.Up(ctx, args[0], want)
 		if err != nil {
-			return environment(err)
+			return exit.EnvironmentError(err)
 		}
 		since := fmt.Sprintf("%s is up after %.1f s", k.Version, time.Since(start).Seconds())
 		if !started {
 			since = "is already running"
 		}
-		fmt.Fprintf(a.out, "%s %s %s: %s\n%s\n", k.Product, compose.DisplayName(k.Provider), since, k.Shown(), endpoints(o, k)) //nolint:errcheck // a.out records the error
+		fmt.Fprintf(a.Out, "%s %s %s: %s\n%s\n", k.Product, compose.DisplayName(k.Provider), since, k.Shown(), endpoints(o, k)) //nolint:errcheck // a.Out records the error
 		return nil
 	})
 	return c
@@ -74,22 +77,22 @@ func portList(ports []compose.Port) string {
 func (a *app) downCommand() *cobra.Command {
 	return &cobra.Command{Use: "down [PRODUCT...]", Short: "stop brokers that were left running (default: all)",
 		Example: "  mqlab broker down\n  mqlab broker down kafka",
-		RunE: interruptible(func(ctx context.Context, products []string) error {
-			o, err := a.openerFor(products...)
+		RunE: exit.Interruptible(func(ctx context.Context, names []string) error {
+			o, err := a.openerFor(names...)
 			if err != nil {
 				return err
 			}
 			defer a.close(o)
-			all := len(products) == 0
+			all := len(names) == 0
 			if all {
-				products = registry().Names()
+				names = products.Registry().Names()
 			}
 			var errs []error
-			for _, product := range products {
+			for _, product := range names {
 				errs = append(errs, a.down(ctx, o, product, all))
 			}
 			if err := errors.Join(errs...); err != nil {
-				return environment(err)
+				return exit.EnvironmentError(err)
 			}
 			return nil
 		})}
@@ -103,7 +106,7 @@ func (a *app) down(ctx context.Context, o *compose.Opener, product string, quiet
 	}
 	if k == nil {
 		if !quiet {
-			fmt.Fprintf(a.out, "no %s is kept running\n", product) //nolint:errcheck // as above
+			fmt.Fprintf(a.Out, "no %s is kept running\n", product) //nolint:errcheck // as above
 		}
 		return nil
 	}
@@ -111,8 +114,8 @@ func (a *app) down(ctx context.Context, o *compose.Opener, product string, quiet
 	if err == nil {
 		err = runner.Forget(o.State, at)
 	}
-	a.mention(err)
-	fmt.Fprintf(a.out, "%s %s is down\n", k.Product, compose.DisplayName(k.Provider)) //nolint:errcheck // as above
+	a.Mention(err)
+	fmt.Fprintf(a.Out, "%s %s is down\n", k.Product, compose.DisplayName(k.Provider)) //nolint:errcheck // as above
 	return nil
 }
 
@@ -121,18 +124,18 @@ func (a *app) installCommand() *cobra.Command {
 	c := &cobra.Command{Use: "install PRODUCT...", Short: "download a broker into the user's cache folder, or pull its image", Args: cobra.MinimumNArgs(1),
 		Example: "  mqlab broker install kafka pulsar\n  mqlab broker install rabbitmq --broker container"}
 	c.Flags().StringVar(&from, "broker", compose.Native, "`PROVIDER` to install for: native, or container to pull the image")
-	c.RunE = interruptible(func(ctx context.Context, products []string) error {
+	c.RunE = exit.Interruptible(func(ctx context.Context, names []string) error {
 		if from != compose.Native && from != compose.Container {
-			return usage("--broker must be native or container, not %q", from)
+			return exit.Usagef("--broker must be native or container, not %q", from)
 		}
-		o, err := a.openerFor(products...)
+		o, err := a.openerFor(names...)
 		if err != nil {
 			return err
 		}
 		defer a.close(o)
-		for _, product := range products {
+		for _, product := range names {
 			if err := o.Providers[from].Install(ctx, o, product); err != nil {
-				return environment(err)
+				return exit.EnvironmentError(err)
 			}
 		}
 		return nil
@@ -140,10 +143,10 @@ func (a *app) installCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) openerFor(products ...string) (*compose.Opener, error) {
-	for _, p := range products {
-		if _, err := registry().Driver(p); err != nil {
-			return nil, usage("%w", err)
+func (a *app) openerFor(names ...string) (*compose.Opener, error) {
+	for _, p := range names {
+		if _, err := products.Registry().Driver(p); err != nil {
+			return nil, exit.Usagef("%w", err)
 		}
 	}
 	return a.opener()
@@ -151,14 +154,14 @@ func (a *app) openerFor(products ...string) (*compose.Opener, error) {
 
 // close releases the opener's resources. An error does not affect the result.
 func (a *app) close(o *compose.Opener) {
-	a.mention(o.Close())
+	a.Mention(o.Close())
 }
 
 func (a *app) logsCommand() *cobra.Command {
 	var follow bool
 	c := &cobra.Command{Use: "logs PRODUCT", Short: "print the log of a kept broker", Args: cobra.ExactArgs(1), Example: "  mqlab broker logs rabbitmq -f"}
 	c.Flags().BoolVarP(&follow, "follow", "f", false, "keep printing new lines until Ctrl-C or until the broker stops")
-	c.RunE = interruptible(func(ctx context.Context, args []string) error {
+	c.RunE = exit.Interruptible(func(ctx context.Context, args []string) error {
 		product := args[0]
 		o, err := a.openerFor(product)
 		if err != nil {
@@ -167,17 +170,17 @@ func (a *app) logsCommand() *cobra.Command {
 		defer a.close(o)
 		k, err := o.Kept(ctx, product)
 		if err != nil {
-			return environment(err)
+			return exit.EnvironmentError(err)
 		}
 		if k == nil {
-			return environment(fmt.Errorf("no %s is kept running (mqlab broker up %s)", product, product))
+			return exit.EnvironmentError(fmt.Errorf("no %s is kept running (mqlab broker up %s)", product, product))
 		}
 		log, err := o.Log(ctx, k, follow)
 		if err != nil {
-			return environment(err)
+			return exit.EnvironmentError(err)
 		}
 		defer log.Close() //nolint:errcheck // read-only
-		if _, err = io.Copy(a.out, log); follow && ctx.Err() != nil {
+		if _, err = io.Copy(a.Out, log); follow && ctx.Err() != nil {
 			return nil // Ctrl-C is the normal way to stop following
 		}
 		return err

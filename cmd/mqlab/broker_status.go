@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/compose"
 )
@@ -35,7 +36,7 @@ func (a *app) statusCommand() *cobra.Command {
 	c := &cobra.Command{Use: "status [PRODUCT]", Short: "show the brokers that are kept running", Args: cobra.MaximumNArgs(1),
 		Example: "  mqlab broker status\n  mqlab broker status --json"}
 	c.Flags().BoolVar(&asJSON, "json", false, "print JSON")
-	c.RunE = interruptible(func(ctx context.Context, names []string) error {
+	c.RunE = exit.Interruptible(func(ctx context.Context, names []string) error {
 		o, err := a.openerFor(names...)
 		if err != nil {
 			return err
@@ -51,12 +52,12 @@ func (a *app) statusCommand() *cobra.Command {
 			list, errs = append(list, k), append(errs, err)
 		}
 		if asJSON {
-			errs = append(errs, report.Print(a.out, list))
+			errs = append(errs, report.Print(a.Out, list))
 		} else {
 			errs = append(errs, a.table(list))
 		}
 		if err := errors.Join(errs...); err != nil {
-			return environment(err)
+			return exit.EnvironmentError(err)
 		}
 		return nil
 	})
@@ -80,7 +81,7 @@ func brokerStatus(ctx context.Context, o *compose.Opener, product string) (kept,
 }
 
 func (a *app) table(list []kept) error {
-	w := tabwriter.NewWriter(a.out, 0, 0, 2, ' ', 0)
+	w := tabwriter.NewWriter(a.Out, 0, 0, 2, ' ', 0)
 	for _, k := range list {
 		switch {
 		case k.Error != "":

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/expected"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/source"
@@ -49,7 +50,7 @@ func isFilePath(name string) bool {
 
 // read validates a lab and parses its expected file.
 func read(l *labs.Lab) (*assert.Expected, error) {
-	d, err := driverOf(l.Product)
+	d, err := products.DriverOf(l.Product)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w (a lab file outside a broker's folder must set `product: NAME`)", l.File.Path, err)
 	}
@@ -72,7 +73,7 @@ func (a *app) labNames(*cobra.Command, []string, string) ([]string, cobra.ShellC
 }
 
 func (a *app) catalogue() (*labs.Catalogue, error) {
-	c := labs.NewCatalogue(expected.Files(), registry())
+	c := labs.NewCatalogue(expected.Files(), products.Registry())
 	if a.labsDir == "" {
 		return c, nil
 	}
@@ -81,7 +82,7 @@ func (a *app) catalogue() (*labs.Catalogue, error) {
 		return nil, err
 	}
 	for _, f := range passed {
-		a.say("%s is ignored: lab file names must end in .yaml", filepath.Join(a.labsDir, f))
+		a.Say("%s is ignored: lab file names must end in .yaml", filepath.Join(a.labsDir, f))
 	}
 	return c.In(a.labsDir)
 }

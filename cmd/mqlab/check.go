@@ -5,22 +5,23 @@ import (
 	"os"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/testcmd"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
 func (a *app) checkCommand() *cobra.Command {
-	return &cobra.Command{Use: "check DIR|FILE|LAB...", Short: "validate lab files or " + configFile + " without running them",
+	return &cobra.Command{Use: "check DIR|FILE|LAB...", Short: "validate lab files or " + testcmd.ConfigFile + " without running them",
 		Example: "  mqlab check mine\n  mqlab check mine/labs/kafka/my-crash.yaml", Args: cobra.MinimumNArgs(1), ValidArgsFunction: a.labNames,
 		RunE: func(_ *cobra.Command, names []string) error {
 			var errs []error
 			n, tests := 0, 0
 			for _, name := range names {
-				if isConfig(name) {
-					found, err := readConfig(name, new(pflag.FlagSet))
-					tests, errs = tests+len(found), append(errs, err)
+				if testcmd.IsConfig(name) {
+					found, err := testcmd.CheckConfig(name)
+					tests, errs = tests+found, append(errs, err)
 					continue
 				}
 				found, err := a.toCheck(name)
@@ -32,13 +33,13 @@ func (a *app) checkCommand() *cobra.Command {
 				}
 			}
 			if err := source.Join(errs...); err != nil {
-				return codeError{exitUsage, err}
+				return exit.With(exit.Usage, err)
 			}
 			if tests > 0 {
-				fmt.Fprintf(a.out, "%d test(s) checked, no errors\n", tests) //nolint:errcheck // a.out records the error
+				fmt.Fprintf(a.Out, "%d test(s) checked, no errors\n", tests) //nolint:errcheck // a.Out records the error
 			}
 			if n > 0 || tests == 0 {
-				fmt.Fprintf(a.out, "%d lab(s) checked, no errors\n", n) //nolint:errcheck // as above
+				fmt.Fprintf(a.Out, "%d lab(s) checked, no errors\n", n) //nolint:errcheck // as above
 			}
 			return nil
 		}}

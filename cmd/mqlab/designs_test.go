@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/compose/database"
 	"github.com/mqlab/mqlab/gate/tracer"
@@ -83,9 +84,9 @@ func scoreDesign(t *testing.T, name string) (row string) {
 		t.Fatal(err)
 	}
 	want, wrong := flaws()[name]
-	wantCode, verdict := exitHeld, "SAFE"
+	wantCode, verdict := exit.Held, "SAFE"
 	if wrong && !want.condition {
-		wantCode, verdict = exitViolated, "NOT SAFE"
+		wantCode, verdict = exit.Violated, "NOT SAFE"
 	}
 	if wrong != labs.Designs()[name].Wrong || code != wantCode || !strings.HasPrefix(d.Test.Summary, verdict+": ") {
 		t.Fatalf("want %s, and an entry in flaws for each wrong design", verdict)
@@ -199,7 +200,7 @@ func TestInterruptedTest(t *testing.T) {
 			err := c.Wait()
 			m.cli().AwaitExit()
 			if said := "the program's data stays, for messages with numbers up to "; sig == syscall.SIGINT &&
-				(c.ProcessState.ExitCode() != exitInterrupted || !strings.Contains(errs.String(), said)) {
+				(c.ProcessState.ExitCode() != exit.Interrupted || !strings.Contains(errs.String(), said)) {
 				t.Errorf("%v\n%s%s", err, out.String(), errs.String())
 			}
 		})

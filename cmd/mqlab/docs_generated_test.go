@@ -14,6 +14,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -70,7 +72,7 @@ func helpBlock(t *testing.T, c *cobra.Command) string {
 // repeated table of exit codes.
 func commandSections(t *testing.T, c *cobra.Command) string {
 	t.Helper()
-	text := fmt.Sprintf("\n## %s\n\n%s", c.CommandPath(), strings.ReplaceAll(helpBlock(t, c), exitHelp()+"\n", ""))
+	text := fmt.Sprintf("\n## %s\n\n%s", c.CommandPath(), strings.ReplaceAll(helpBlock(t, c), exit.Help(nil)+"\n", ""))
 	for _, sub := range c.Commands() {
 		if sub.IsAvailableCommand() {
 			text += commandSections(t, sub)
@@ -112,7 +114,7 @@ func cataloguePage(t *testing.T) string {
 	page := catalogueHead
 	for _, name := range slices.Sorted(maps.Keys(example)) {
 		brokers := strings.Join(brokersOf[name], ", ")
-		if len(brokersOf[name]) == len(products()) {
+		if len(brokersOf[name]) == len(products.All()) {
 			brokers = "all"
 		}
 		page += fmt.Sprintf("| `%s` | %s | %s | %s |\n", name, brokers, example[name].Scenario.Summary, expectedOrders(t, example[name]))

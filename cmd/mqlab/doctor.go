@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/gate/tracer"
@@ -25,9 +27,9 @@ func (a *app) doctorCommand() *cobra.Command {
 		Long: "doctor shows which brokers can run here, which verdicts mqlab test can give, and which\n" +
 			"requirements are missing.\nWith PRODUCT, doctor also lists the features that the simulated broker does not support.",
 		Args: cobra.MaximumNArgs(1), Example: "  mqlab doctor\n  mqlab doctor kafka\n  mqlab doctor --json",
-		ValidArgsFunction: cobra.FixedCompletions(registry().Names(), cobra.ShellCompDirectiveNoFileComp)}
+		ValidArgsFunction: cobra.FixedCompletions(products.Registry().Names(), cobra.ShellCompDirectiveNoFileComp)}
 	c.Flags().BoolVar(&asJSON, "json", false, "print JSON")
-	c.RunE = interruptible(func(ctx context.Context, names []string) error { return a.doctor(ctx, names, asJSON) })
+	c.RunE = exit.Interruptible(func(ctx context.Context, names []string) error { return a.doctor(ctx, names, asJSON) })
 	return c
 }
 
@@ -41,7 +43,7 @@ func (a *app) doctor(ctx context.Context, names []string, asJSON bool) error {
 	if whole {
 		names = o.Registry.Names()
 	} else if _, err := o.Registry.Driver(names[0]); err != nil {
-		return usage("%w", err)
+		return exit.Usagef("%w", err)
 	}
 	var rows []diagnosed
 	for _, name := range names {
@@ -50,15 +52,15 @@ func (a *app) doctor(ctx context.Context, names []string, asJSON bool) error {
 		}
 	}
 	if asJSON {
-		return report.Print(a.out, rows)
+		return report.Print(a.Out, rows)
 	}
-	w := tabwriter.NewWriter(a.out, 0, 0, 2, ' ', 0)
+	w := tabwriter.NewWriter(a.Out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "BROKER\tPROVIDER\tSTATE") //nolint:errcheck // Flush returns the error
 	for _, r := range rows {
 		fmt.Fprintf(w, "%s\t%s\t%s\n", r.Broker, compose.DisplayName(r.Provider), r.State) //nolint:errcheck // as above
 	}
-	if p, ok := productNamed(names[0]); ok && len(names) == 1 {
-		fmt.Fprintf(w, "\nThe simulated broker does not support:\n  %s\n", strings.Join(p.compose.NotServed(), "\n  ")) //nolint:errcheck // as above
+	if p, ok := products.Named(names[0]); ok && len(names) == 1 {
+		fmt.Fprintf(w, "\nThe simulated broker does not support:\n  %s\n", strings.Join(p.Compose.NotServed(), "\n  ")) //nolint:errcheck // as above
 	}
 	if whole {
 		fmt.Fprint(w, "\n"+verdictTable(tracer.Check(), checkContainers(ctx, o))) //nolint:errcheck // as above

@@ -12,29 +12,31 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 )
 
 // embeddedCommand runs a simulated broker until the guard process kills the broker.
 func (a *app) embeddedCommand() *cobra.Command {
 	var announce, dir string
-	c := &cobra.Command{Use: "embedded PRODUCT", Hidden: true, Args: cobra.ExactArgs(1), RunE: interruptible(func(ctx context.Context, args []string) error {
-		p, ok := productNamed(args[0])
+	c := &cobra.Command{Use: "embedded PRODUCT", Hidden: true, Args: cobra.ExactArgs(1), RunE: exit.Interruptible(func(ctx context.Context, args []string) error {
+		p, ok := products.Named(args[0])
 		if !ok {
-			return usage("no simulated broker for %q", args[0])
+			return exit.Usagef("no simulated broker for %q", args[0])
 		}
 		var err error
 		o := standin.Options{Dir: dir}
 		if o.Port, err = announced(announce); err != nil {
-			return environment(err)
+			return exit.EnvironmentError(err)
 		}
-		s, err := p.compose.StandIn(ctx, o)
+		s, err := p.Compose.StandIn(ctx, o)
 		if err != nil {
-			return environment(err)
+			return exit.EnvironmentError(err)
 		}
 		if announce == "" {
-			fmt.Fprintln(a.out, s.URL()) //nolint:errcheck // a.out records the error
+			fmt.Fprintln(a.Out, s.URL()) //nolint:errcheck // a.Out records the error
 		} else if err := writeWhole(announce, s.URL()); err != nil {
-			return environment(errors.Join(err, s.Close()))
+			return exit.EnvironmentError(errors.Join(err, s.Close()))
 		}
 		<-ctx.Done()
 		return s.Close()

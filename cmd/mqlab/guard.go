@@ -5,13 +5,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/compose/native"
 )
 
 func (a *app) guardCommand() *cobra.Command {
 	return &cobra.Command{Use: "guard", Hidden: true, Args: cobra.NoArgs, RunE: func(*cobra.Command, []string) error {
 		if err := native.Guard(os.Stdin, os.Stdout); err != nil {
-			return environment(err)
+			return exit.EnvironmentError(err)
 		}
 		return nil
 	}}

@@ -9,19 +9,21 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/helptext"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/labs"
 )
 
 // topics returns the help pages that belong to no command. Each page is rendered on demand.
 func (a *app) topics() []*cobra.Command {
-	order := strings.Trim(strings.ReplaceAll(fmt.Sprint(precedence()), " ", ", "), "[]")
-	from := helptext.Source{Drivers: drivers(), Example: a.example, Exits: exitHelp() + "\nWith several labs, the order of precedence is " + order + ".\n"}
+	order := strings.Trim(strings.ReplaceAll(fmt.Sprint(exit.Precedence()), " ", ", "), "[]")
+	from := helptext.Source{Drivers: products.Drivers(), Example: a.example, Exits: exit.Help(nil) + "\nWith several labs, the order of precedence is " + order + ".\n"}
 	var cs []*cobra.Command
 	for _, t := range from.Topics() {
 		c := &cobra.Command{Use: t.Name, Short: t.Short}
 		c.SetHelpFunc(func(*cobra.Command, []string) {
-			if err := t.Write(a.out); !errors.Is(err, syscall.EPIPE) { // the reader may close the pipe early
-				a.mention(err)
+			if err := t.Write(a.Out); !errors.Is(err, syscall.EPIPE) { // the reader may close the pipe early
+				a.Mention(err)
 			}
 		})
 		cs = append(cs, c)
@@ -35,5 +37,5 @@ func (a *app) example() (*labs.Lab, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.Load(registry().Names()[0] + "/consumer-crash")
+	return c.Load(products.Registry().Names()[0] + "/consumer-crash")
 }

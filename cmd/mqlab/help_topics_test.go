@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/helptext"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 )
 
 // TestExamples checks that every command has examples, and that the examples parse.
@@ -78,7 +79,7 @@ func parse(t *testing.T, where, line string) {
 func TestVariables(t *testing.T) {
 	t.Parallel()
 	var known []string
-	for _, v := range helptext.Variables(drivers()) {
+	for _, v := range helptext.Variables(products.Drivers()) {
 		known = append(known, v.Names...)
 	}
 	// Internal variables of mqlab's processes and compose files.

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 )
 
 // goPackage is an entry in the output of `go list -json`.
@@ -75,11 +77,33 @@ func allowed() map[string][]string {
 		"mqlab/cmd/mqlab/role/designs":   {"mqlab/labs", "mqlab/gate"},
 		"mqlab/labs/probe":               {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/labs/internal/connect", "mqlab/labs/internal/mirror"},
 		"mqlab/cmd/mqlab/role/store":     {"mqlab/labs", "mqlab/cmd/mqlab/role/designs"},
-		"mqlab/cmd/mqlab": {"mqlab/internal/dotenv", "mqlab/gate", "mqlab/gate/launch", "mqlab/gate/tunnel", "mqlab/gate/wire", "mqlab/brokers", "mqlab/brokers/brokertest", "mqlab/brokers/standin", "mqlab/brokers/NAME", "mqlab/brokers/NAME/tap",
-			"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/runner", "mqlab/labs/source", "mqlab/assert", "mqlab/expected", "mqlab/cmd/mqlab/page", "mqlab/cmd/mqlab/secret",
-			"mqlab/compose", "mqlab/compose/container", "mqlab/compose/database", "mqlab/compose/native", "mqlab/compose/NAME", "mqlab/cmd/mqlab/role", "mqlab/cmd/mqlab/scheduler", "mqlab/cmd/mqlab/start", "mqlab/cmd/mqlab/timeline", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/helptext", "mqlab/cmd/mqlab/interactive",
-			"mqlab/cmd/mqlab/linux", "mqlab/gate/tracer", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/labs/survey", "mqlab/labs/explore/timing",
-			"mqlab/cmd/mqlab/testreport", "mqlab/labs/explore", "mqlab/labs/fault", "mqlab/labs/history"},
+		"mqlab/cmd/mqlab": {
+			"mqlab/assert", "mqlab/brokers", "mqlab/brokers/standin", "mqlab/cmd/mqlab/helptext", "mqlab/cmd/mqlab/interactive",
+			"mqlab/cmd/mqlab/internal/console", "mqlab/cmd/mqlab/internal/exit", "mqlab/cmd/mqlab/internal/products",
+			"mqlab/cmd/mqlab/internal/testcmd", "mqlab/cmd/mqlab/linux", "mqlab/cmd/mqlab/page", "mqlab/cmd/mqlab/report",
+			"mqlab/cmd/mqlab/role", "mqlab/cmd/mqlab/scheduler", "mqlab/cmd/mqlab/start", "mqlab/cmd/mqlab/testreport",
+			"mqlab/cmd/mqlab/timeline", "mqlab/compose", "mqlab/compose/container", "mqlab/compose/database",
+			"mqlab/compose/native", "mqlab/expected", "mqlab/gate", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/labs",
+			"mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/runner", "mqlab/labs/source",
+		},
+		"mqlab/cmd/mqlab/internal/exit": {"mqlab/assert"},
+		"mqlab/cmd/mqlab/internal/console": {
+			"mqlab/cmd/mqlab/internal/exit", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/timeline", "mqlab/compose",
+			"mqlab/labs/source",
+		},
+		"mqlab/cmd/mqlab/internal/products": {
+			"mqlab/brokers", "mqlab/brokers/NAME", "mqlab/brokers/NAME/tap", "mqlab/compose", "mqlab/compose/NAME",
+			"mqlab/gate/wire",
+		},
+		"mqlab/cmd/mqlab/internal/testcmd": {
+			"mqlab/assert", "mqlab/brokers", "mqlab/cmd/mqlab/interactive", "mqlab/cmd/mqlab/internal/console",
+			"mqlab/cmd/mqlab/internal/exit", "mqlab/cmd/mqlab/internal/products", "mqlab/cmd/mqlab/linux", "mqlab/cmd/mqlab/report",
+			"mqlab/cmd/mqlab/scheduler", "mqlab/cmd/mqlab/secret", "mqlab/cmd/mqlab/testreport", "mqlab/cmd/mqlab/timeline",
+			"mqlab/compose", "mqlab/compose/container", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/gate/tunnel",
+			"mqlab/gate/wire", "mqlab/internal/dotenv", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/explore",
+			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/propose", "mqlab/labs/runner",
+			"mqlab/labs/servers", "mqlab/labs/source", "mqlab/labs/survey",
+		},
 		"mqlab/gate/launch":                   {"mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/relay", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
 		"mqlab/compose/database/databasetest": {"mqlab/internal/short", "mqlab/compose/database", "mqlab/brokers/process"},
 
@@ -138,7 +162,7 @@ func allowed() map[string][]string {
 // place returns the package's key in the graph.
 func place(path string) string {
 	path = regexp.MustCompile(`^(mqlab/brokers/(?:wire|standin))/\w+`).ReplaceAllString(path, "$1/PROTOCOL")
-	return regexp.MustCompile(`^(mqlab/(?:brokers|compose))/(?:`+strings.Join(registry().Names(), "|")+`)\b`).ReplaceAllString(path, "$1/NAME")
+	return regexp.MustCompile(`^(mqlab/(?:brokers|compose))/(?:`+strings.Join(products.Registry().Names(), "|")+`)\b`).ReplaceAllString(path, "$1/NAME")
 }
 
 // libraries returns the third-party modules and the codecs that each package may import. A package
@@ -177,7 +201,7 @@ func libraries() map[string][]string {
 		"mqlab/brokers/wire/kafka":       {franz},
 		"mqlab/brokers/wire/pulsar":      {compress, lz4, "google.golang.org/protobuf/encoding/protowire"},
 		"mqlab/brokers/wire/remoting":    {compress + "/zstd", lz4},
-		"mqlab/cmd/mqlab":                {"github.com/spf13/cobra", "github.com/spf13/pflag", "github.com/google/shlex"},
+		"mqlab/cmd/mqlab":                {"github.com/spf13/cobra", "github.com/spf13/pflag"},
 		"mqlab/cmd/mqlab/interactive":    {term},
 		"mqlab/cmd/mqlab/report":         {schema},
 		"mqlab/cmd/mqlab/role/store":     {pgx, redis, sqlite},
@@ -200,6 +224,10 @@ func libraries() map[string][]string {
 		"mqlab/labs/internal/store":      {redis, "go.mongodb.org/mongo-driver"},
 		"mqlab/labs/source":              {yaml},
 		"mqlab/internal/corpus":          {yaml},
+
+		"mqlab/cmd/mqlab/internal/console": {"github.com/spf13/cobra"},
+		"mqlab/cmd/mqlab/internal/exit":    {"github.com/spf13/cobra"},
+		"mqlab/cmd/mqlab/internal/testcmd": {"github.com/spf13/cobra", "github.com/spf13/pflag", "github.com/google/shlex"},
 		"mqlab/compose/container": {
 			yaml, "github.com/testcontainers/testcontainers-go", "github.com/moby/moby", "github.com/containerd/errdefs",
 			"github.com/distribution/reference", "github.com/magiconair/properties",
@@ -229,8 +257,8 @@ func fences() map[string][]string {
 		"github.com/prometheus/client_golang": {"mqlab/brokers/pulsar"},
 		"google.golang.org/protobuf":          {"mqlab/brokers/wire/pulsar"},
 	}
-	for _, p := range products() {
-		homes[p.client] = append(homes[p.client], "mqlab/brokers/"+p.driver.Name(), "mqlab/brokers/wire/"+p.driver.Name(), "mqlab/brokers/standin", "mqlab/labs/explore") // the engine's tests contain programs
+	for _, p := range products.All() {
+		homes[p.Client] = append(homes[p.Client], "mqlab/brokers/"+p.Driver.Name(), "mqlab/brokers/wire/"+p.Driver.Name(), "mqlab/brokers/standin", "mqlab/labs/explore") // the engine's tests contain programs
 	}
 	const rocketmq = "github.com/apache/rocketmq-client-go/v2"
 	homes[rocketmq] = append(homes[rocketmq], "mqlab/docs/examples")

@@ -14,6 +14,8 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/compose"
 )
 
@@ -64,7 +66,7 @@ func TestInterrupt(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Wait() //nolint:errcheck // the exit code is checked below
-	if c.ProcessState.ExitCode() != exitInterrupted {
+	if c.ProcessState.ExitCode() != exit.Interrupted {
 		t.Fatalf("exit %d\n%s", c.ProcessState.ExitCode(), out)
 	}
 	m.cli().AwaitExit()
@@ -72,7 +74,7 @@ func TestInterrupt(t *testing.T) {
 	if err != nil || len(found) != 1 {
 		t.Fatalf("partial folders: %v %v", found, err)
 	}
-	m.must(exitInconclusive, "assert", found[0])
+	m.must(exit.Inconclusive, "assert", found[0])
 	if dirs, err := os.ReadDir(m.dir + "/state/brokers"); err != nil && !errors.Is(err, fs.ErrNotExist) || len(dirs) > 0 {
 		t.Fatalf("broker folders are left: %v %v", dirs, err)
 	}
@@ -102,11 +104,11 @@ func TestKilledWithItsBroker(t *testing.T) {
 // name.
 func TestBrokerDies(t *testing.T) {
 	t.Parallel()
-	for _, p := range products() {
+	for _, p := range products.All() {
 		for _, provider := range []string{compose.Embedded, compose.Native} {
-			t.Run(p.driver.Name()+"/"+provider, func(t *testing.T) {
+			t.Run(p.Driver.Name()+"/"+provider, func(t *testing.T) {
 				t.Parallel()
-				brokerDies(t, p.driver, provider)
+				brokerDies(t, p.Driver, provider)
 			})
 		}
 	}
@@ -156,7 +158,7 @@ func brokerDies(t *testing.T, d brokers.Driver, provider string) {
 		}
 	}
 	c.Wait() //nolint:errcheck // the exit code is checked below
-	if killed != 1 || c.ProcessState.ExitCode() != exitInconclusive || !strings.Contains(out.String(), "in mid-run") {
+	if killed != 1 || c.ProcessState.ExitCode() != exit.Inconclusive || !strings.Contains(out.String(), "in mid-run") {
 		t.Fatalf("%d killed, exit %d\n%s", killed, c.ProcessState.ExitCode(), out)
 	}
 	m.cli().AwaitExit()
@@ -220,7 +222,7 @@ func TestReaderGone(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Wait() //nolint:errcheck // the exit code is checked below
-	if c.ProcessState.ExitCode() != exitEnvironment || !strings.Contains(errs.String(), "write to standard output") {
+	if c.ProcessState.ExitCode() != exit.Environment || !strings.Contains(errs.String(), "write to standard output") {
 		t.Errorf("exit %d\n%s", c.ProcessState.ExitCode(), &errs)
 	}
 	if left := queues(t, at); len(left) != 0 {
@@ -240,7 +242,7 @@ func TestHangUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Wait() //nolint:errcheck // the exit code is checked below
-	if c.ProcessState.ExitCode() != exitInterrupted {
+	if c.ProcessState.ExitCode() != exit.Interrupted {
 		t.Errorf("exit %d\n%s", c.ProcessState.ExitCode(), out)
 	}
 	if left := queues(t, at); len(left) != 0 {

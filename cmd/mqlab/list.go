@@ -12,6 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/source"
@@ -35,10 +37,10 @@ func (a *app) listCommand() *cobra.Command {
 	c.RunE = func(_ *cobra.Command, globs []string) error {
 		list, broken, err := a.listed(globs)
 		if err != nil {
-			return usage("%w", err)
+			return exit.Usagef("%w", err)
 		}
 		if asJSON {
-			return errors.Join(broken, report.Print(a.out, list))
+			return errors.Join(broken, report.Print(a.Out, list))
 		}
 		return errors.Join(broken, a.printList(list))
 	}
@@ -52,7 +54,7 @@ func (a *app) printList(list []listed) error {
 		key := path.Base(l.Lab) + " " + l.file
 		rows[key] = append(rows[key], l)
 	}
-	w := tabwriter.NewWriter(a.out, 0, 0, 2, ' ', 0)
+	w := tabwriter.NewWriter(a.Out, 0, 0, 2, ' ', 0)
 	for _, key := range slices.Sorted(maps.Keys(rows)) {
 		l := rows[key][0]
 		if len(rows[key]) > 1 {
@@ -71,7 +73,7 @@ func brokersColumn(row []listed) string {
 	for _, l := range row {
 		names = append(names, path.Dir(l.Lab))
 	}
-	if slices.Equal(names, slices.Sorted(slices.Values(registry().Names()))) {
+	if slices.Equal(names, slices.Sorted(slices.Values(products.Registry().Names()))) {
 		return "all"
 	}
 	return strings.Join(names, ",")
@@ -107,7 +109,7 @@ func (a *app) listed(globs []string) (list []listed, broken, err error) {
 
 // known returns an error if no driver exists for the lab's broker.
 func known(l *labs.Lab) error {
-	if _, err := registry().Driver(l.Product); err != nil {
+	if _, err := products.Registry().Driver(l.Product); err != nil {
 		return fmt.Errorf("%s: %w", l.File.Path, err)
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/role"
 	"github.com/mqlab/mqlab/cmd/mqlab/start"
 )
@@ -24,7 +25,7 @@ func Main(args []string) int {
 	runsRole := len(args) > 0 && args[0] == "role" && !slices.Contains(args[1:min(2, len(args))], "--help")
 	if runsRole {
 		// A role has its own signals and its own exit codes.
-		code, err := roleMain(context.Background(), args[1:], protocolOf)
+		code, err := roleMain(context.Background(), args[1:], products.ProtocolOf)
 		if err != nil {
 			fmt.Fprintf(os.Stderr, "mqlab role: %v\n", err)
 			return role.ExitUsage
@@ -37,5 +38,5 @@ func Main(args []string) int {
 	a := newApp(os.Stdout, os.Stderr)
 	cmd := a.root()
 	cmd.SetArgs(args)
-	return a.exitCode(cmd.ExecuteContext(context.Background()))
+	return a.ExitCode(cmd.ExecuteContext(context.Background()))
 }

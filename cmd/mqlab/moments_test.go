@@ -12,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/brokertest"
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 )
 
 // moments is the number of kills per broker. MQLAB_TEST_MOMENTS overrides the number.
@@ -29,19 +30,19 @@ func TestKillAtMoments(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, p := range products() {
-		t.Run(p.driver.Name()+"/embedded", func(t *testing.T) {
+	for _, p := range products.All() {
+		t.Run(p.Driver.Name()+"/embedded", func(t *testing.T) {
 			t.Parallel()
 			m := newMqlab(t)
-			at := m.cli().Up(p.driver.Name())
-			killAtMoments(m, p.driver, at, time.Duration(many))
+			at := m.cli().Up(p.Driver.Name())
+			killAtMoments(m, p.Driver, at, time.Duration(many))
 		})
-		t.Run(p.driver.Name()+"/real", func(t *testing.T) {
+		t.Run(p.Driver.Name()+"/real", func(t *testing.T) {
 			t.Parallel()
-			at := brokertest.RealBroker(t, p.driver)
+			at := brokertest.RealBroker(t, p.Driver)
 			m := newMqlab(t)
 			m.env = append(m.env, "MQLAB_BROKER="+at.URL().String())
-			killAtMoments(m, p.driver, at, time.Duration(many))
+			killAtMoments(m, p.Driver, at, time.Duration(many))
 		})
 	}
 }

@@ -9,13 +9,15 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 )
 
 // Only a product's own folders and the registry may name the product. Comments and strings
 // that contain a space, such as help examples, are exempt.
 func TestNames(t *testing.T) {
 	t.Parallel()
-	names := strings.Join(registry().Names(), "|")
+	names := strings.Join(products.Registry().Names(), "|")
 	named := regexp.MustCompile("(?i)" + names)
 	home := regexp.MustCompile(`^(brokers/(standin|wire)/\w+/|(brokers|compose)/(` + names + `)/|docs/examples/|internal/corpus/testdata/|cmd/mqlab/registry\.go$)`)
 	const root = "../.."

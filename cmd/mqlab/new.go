@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -30,28 +32,28 @@ func (a *app) writeLab(id, from string) error {
 		dir = "."
 	}
 	product, name, _ := strings.Cut(id, "/")
-	if _, err := registry().Driver(product); err != nil {
-		return usage("a lab name must be BROKER/NAME, such as kafka/my-crash: %w", err)
+	if _, err := products.Registry().Driver(product); err != nil {
+		return exit.Usagef("a lab name must be BROKER/NAME, such as kafka/my-crash: %w", err)
 	}
 	if name != labs.Kebab(name) {
-		return usage("the NAME in BROKER/NAME must be kebab-case, such as my-crash, not %q", name)
+		return exit.Usagef("the NAME in BROKER/NAME must be kebab-case, such as my-crash, not %q", name)
 	}
 	if from == "" {
 		from = product + "/consumer-crash"
 	}
 	if !strings.HasPrefix(from, product+"/") {
-		return usage("--from: %s is not a %s lab; lab keys differ between brokers", from, product)
+		return exit.Usagef("--from: %s is not a %s lab; lab keys differ between brokers", from, product)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "labs")); errors.Is(err, fs.ErrNotExist) {
 		a.labsDir = "" // the folder does not exist yet
 	}
 	c, err := a.catalogue()
 	if err != nil {
-		return usage("%w", err)
+		return exit.Usagef("%w", err)
 	}
 	l, err := c.Load(from)
 	if err != nil {
-		return usage("%w", err)
+		return exit.Usagef("%w", err)
 	}
 	for _, f := range []struct{ folder, text string }{{"labs", l.File.Text}, {"expected", l.Expected.Text}} {
 		if f.text == "" {
@@ -59,11 +61,11 @@ func (a *app) writeLab(id, from string) error {
 		}
 		path := filepath.Join(dir, f.folder, filepath.FromSlash(id)+".yaml")
 		if err := writeNew(path, f.text); err != nil {
-			return environment(err)
+			return exit.EnvironmentError(err)
 		}
-		fmt.Fprintln(a.out, filepath.ToSlash(path)) //nolint:errcheck // a.out records the error
+		fmt.Fprintln(a.Out, filepath.ToSlash(path)) //nolint:errcheck // a.Out records the error
 	}
-	a.say("mqlab run %s --labs %s", id, dir)
+	a.Say("mqlab run %s --labs %s", id, dir)
 	return nil
 }
 

@@ -8,6 +8,9 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/testcmd"
 	"github.com/mqlab/mqlab/cmd/mqlab/page"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
@@ -21,13 +24,13 @@ import (
 func (a *app) load(dir string) (page.Run, error) {
 	run, err := evidence.LoadRun(dir, true)
 	if err != nil {
-		return page.Run{}, environment(err)
+		return page.Run{}, exit.EnvironmentError(err)
 	}
 	r, err := a.judge(run)
 	if err != nil {
 		return r, fmt.Errorf("read the run in %s: %w", dir, err)
 	}
-	own, err := labs.NewCatalogue(expected.Files(), registry()).Load(r.Lab.ID)
+	own, err := labs.NewCatalogue(expected.Files(), products.Registry()).Load(r.Lab.ID)
 	r.BuiltIn = err == nil && isBuiltIn(r.Lab, own)
 	return r, nil
 }
@@ -61,7 +64,7 @@ func (a *app) writeRuns(dirs []string, file string) error {
 	var runs []page.Run
 	for _, dir := range dirs {
 		if !isFolder(dir) {
-			return usage("there is no run folder %s; for a lab, use mqlab run LAB --html FILE", dir)
+			return exit.Usagef("there is no run folder %s; for a lab, use mqlab run LAB --html FILE", dir)
 		}
 		r, err := a.load(dir)
 		if err != nil {
@@ -69,7 +72,7 @@ func (a *app) writeRuns(dirs []string, file string) error {
 		}
 		runs = append(runs, r)
 	}
-	return a.writePage("HTML", file, page.OfRuns(runs, surroundings()).HTML)
+	return a.writePage("HTML", file, page.OfRuns(runs, testcmd.Surroundings()).HTML)
 }
 
 // faultRun reads the folder of a test's fault. The test's folder dir may have moved since the test.
@@ -77,11 +80,11 @@ func faultRun(dir string, saved report.Run) (*evidence.Run, error) {
 	run, err := evidence.LoadRun(filepath.Join(dir, filepath.Base(saved.Dir)), true)
 	switch {
 	case err != nil:
-		return nil, environment(err)
+		return nil, exit.EnvironmentError(err)
 	case run.Record == nil || run.Record.Finding == nil:
-		return nil, environment(fmt.Errorf("read the run in %s: %s is missing or has no finding", run.Dir, evidence.RecordFile))
+		return nil, exit.EnvironmentError(fmt.Errorf("read the run in %s: %s is missing or has no finding", run.Dir, evidence.RecordFile))
 	case len(run.Altered) > 0:
-		return nil, environment(fmt.Errorf("read the run in %s: %s", run.Dir, run.Altered[0]))
+		return nil, exit.EnvironmentError(fmt.Errorf("read the run in %s: %s", run.Dir, run.Altered[0]))
 	}
 	return run, nil
 }
@@ -93,20 +96,20 @@ func (a *app) writeHistory(t *testreport.Test, file string, html bool) error {
 	for i, run := range all {
 		runs = append(runs, page.Run{Evidence: run, LastWords: t.Trial(i).Timeline.LastWords})
 	}
-	return a.writeTest(t.Document(all, codeOf), t.Lab, runs, file, html)
+	return a.writeTest(t.Document(all, exit.CodeOf), t.Lab, runs, file, html)
 }
 
 // writeTest writes the report of a test. l has the test's settings, and runs the evidence of each finding.
 func (a *app) writeTest(d *report.Document, l *labs.Lab, runs []page.Run, file string, html bool) error {
-	driver, err := driverOf(l.Product)
+	driver, err := products.DriverOf(l.Product)
 	if err != nil {
-		return environment(err)
+		return exit.EnvironmentError(err)
 	}
 	for i := range runs {
 		r := &runs[i]
 		r.Lab, r.Driver, r.Report = l, driver, assert.Found(r.Evidence)
 	}
-	p := page.OfTest(d, runs, surroundings())
+	p := page.OfTest(d, runs, testcmd.Surroundings())
 	if html {
 		return a.writePage("HTML", file, p.HTML)
 	}
@@ -114,8 +117,8 @@ func (a *app) writeTest(d *report.Document, l *labs.Lab, runs []page.Run, file s
 }
 
 func (a *app) writePage(kind, file string, write func(io.Writer) error) error {
-	if err := a.writeReport(kind, file, write); err != nil {
-		return environment(err)
+	if err := a.WriteReport(kind, file, write); err != nil {
+		return exit.EnvironmentError(err)
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 )
 
 // receipts is a consumer that is SAFE with two conditions. It writes each task to done.txt once.
@@ -23,7 +24,7 @@ func writeReceipts(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	driver, err := registry().Driver("rabbitmq")
+	driver, err := products.Registry().Driver("rabbitmq")
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/role"
 	"github.com/mqlab/mqlab/expected"
 	"github.com/mqlab/mqlab/gate/wire"
@@ -25,7 +26,7 @@ func roleMain(ctx context.Context, args []string, protocol func(product string) 
 		return 0, fmt.Errorf("usage: %s=URL mqlab role ROLE --lab BROKER/NAME [--step STEP] [--store DIR] [--received N]; roles: %s",
 			role.EnvBroker, strings.Join(labs.Roles(), ", "))
 	}
-	o := role.Options{Role: args[0], Registry: registry(), Protocol: protocol, Catalogue: labs.NewCatalogue(expected.Files(), registry()),
+	o := role.Options{Role: args[0], Registry: products.Registry(), Protocol: protocol, Catalogue: labs.NewCatalogue(expected.Files(), products.Registry()),
 		Out: os.Stdout, Err: os.Stderr, Exit: os.Exit}
 	if !slices.Contains(labs.Roles(), o.Role) {
 		return 0, fmt.Errorf("no role is named %q%s", o.Role, source.Nearest(o.Role, labs.Roles()))

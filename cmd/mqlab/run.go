@@ -7,6 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/interactive"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/page"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/compose"
@@ -22,7 +25,7 @@ type runFlags struct {
 	repeat   int
 	parallel int
 	timeout  time.Duration
-	reports  reports
+	reports  console.Reports
 	shard    report.Shard
 	keep     bool
 	evidence bool
@@ -36,21 +39,21 @@ func (a *app) runCommand() *cobra.Command {
 		Use:   "run LAB...",
 		Short: "run labs and judge the results",
 		Long: "run runs labs and judges each against its expected file. LAB is BROKER/NAME, a glob such as\n'rabbitmq/*', or a file.\n\n" +
-			"The report goes to standard output and progress to standard error. Each run leaves a folder that\n`mqlab assert` can judge again.\n\n" + exitHelp(),
+			"The report goes to standard output and progress to standard error. Each run leaves a folder that\n`mqlab assert` can judge again.\n\n" + exit.Help(nil),
 		Example: "  mqlab run rabbitmq/consumer-crash\n  mqlab run 'rabbitmq/*' --broker native --repeat 5\n  mqlab run 'kafka/*' --broker real --junit junit.xml",
 		Args:    cobra.MinimumNArgs(1), ValidArgsFunction: a.labNames,
-		RunE: interruptible(func(ctx context.Context, args []string) error { return a.run(ctx, args, f) }),
+		RunE: exit.Interruptible(func(ctx context.Context, args []string) error { return a.run(ctx, args, f) }),
 	}
 	c.Flags().StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated), container, native, simulated or a URL; per product: rabbitmq=native (default: $MQLAB_BROKER, or auto)")
-	completeProviders(c)
+	console.CompleteProviders(c)
 	c.Flags().StringVar(&f.runs, "runs", "runs", "write run folders to `DIR`")
 	c.Flags().BoolVar(&f.keep, "keep", false, "leave the broker running after the run (stop it with mqlab broker down)")
 	c.Flags().IntVar(&f.repeat, "repeat", 1, "run each lab `N` times")
 	c.Flags().IntVar(&f.parallel, "parallel", 1, "run `N` labs in parallel")
 	c.Flags().DurationVar(&f.timeout, "timeout", 0, "time limit for each run (default: the lab's timeout, or 60s)")
-	c.Flags().Var(&f.shard, "shard", shardHelp)
-	f.reports.flags(c)
-	c.Flags().StringVar(&f.reports.html, "html", "", "also write the run to `FILE` as a web page; two or three runs stand side by side")
+	c.Flags().Var(&f.shard, "shard", console.ShardHelp)
+	f.reports.Flags(c)
+	c.Flags().StringVar(&f.reports.HTML, "html", "", "also write the run to `FILE` as a web page; two or three runs stand side by side")
 	c.Flags().BoolVar(&f.evidence, "evidence", false, evidenceHelp)
 	c.Flags().StringVar(&f.change.Design, "design", "", "use consumer design `DESIGN` instead of the lab's (see mqlab help designs)")
 	c.Flags().StringVar(&f.at, "at", "", "inject the lab's fault at `CHECKPOINT` instead (see mqlab help checkpoints)")
@@ -65,33 +68,28 @@ func (a *app) runCommand() *cobra.Command {
 	return c
 }
 
-func completeProviders(c *cobra.Command) {
-	words := []string{compose.Auto, compose.Real, compose.Container, compose.Native, "simulated"}
-	c.RegisterFlagCompletionFunc("broker", cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)) //nolint:errcheck // the flag exists
-}
-
 // resolve validates the flags that do not depend on the labs, and parses --at.
 func (f *runFlags) resolve() error {
 	switch {
 	case f.repeat < 1 || f.parallel < 1:
-		return usage("--repeat and --parallel must be at least 1")
+		return exit.Usagef("--repeat and --parallel must be at least 1")
 	case f.timeout < 0:
-		return usage("--timeout must not be negative")
+		return exit.Usagef("--timeout must not be negative")
 	}
-	if err := f.reports.check(); err != nil {
+	if err := f.reports.Check(); err != nil {
 		return err
 	}
 	if f.change.Hold != "" {
 		tty, err := interactive.Terminal()
 		if err != nil {
-			return usage("--hold requires a terminal: %w", err)
+			return exit.Usagef("--hold requires a terminal: %w", err)
 		}
 		defer tty.Close() //nolint:errcheck // opened only as a check
 	}
 	if f.at != "" {
 		cp, err := gate.ParseCheckpoint(f.at)
 		if err != nil {
-			return usage("--at: %w%s", err, source.Nearest(f.at, labs.CheckpointNames()))
+			return exit.Usagef("--at: %w%s", err, source.Nearest(f.at, labs.CheckpointNames()))
 		}
 		f.change.At = cp
 	}
@@ -99,31 +97,31 @@ func (f *runFlags) resolve() error {
 }
 
 func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
-	a.judges = true
-	f.reports.clear(f.shard)
+	a.Judges = true
+	f.reports.Clear(f.shard)
 	if err := f.resolve(); err != nil {
 		return err
 	}
-	choices, err := compose.ParseChoices(registry(), f.broker)
+	choices, err := compose.ParseChoices(products.Registry(), f.broker)
 	if err != nil {
-		return usage("--broker: %w", err)
+		return exit.Usagef("--broker: %w", err)
 	}
 	jobs, err := a.jobs(globs, f)
 	if err != nil {
 		return err
 	}
 	if f.change.Hold != "" && len(jobs) > 1 {
-		return usage("--hold requires a single run, but %d are selected", len(jobs))
+		return exit.Usagef("--hold requires a single run, but %d are selected", len(jobs))
 	}
-	if f.reports.html != "" && len(jobs) > page.MostRuns {
-		return usage("--html shows at most %d runs, but %d are selected", page.MostRuns, len(jobs))
+	if f.reports.HTML != "" && len(jobs) > page.MostRuns {
+		return exit.Usagef("--html shows at most %d runs, but %d are selected", page.MostRuns, len(jobs))
 	}
 	var used []string
 	for _, j := range jobs {
 		used = append(used, j.lab.Product)
 	}
 	if name := compose.Unused(choices, used); name != "" && len(f.broker) > 0 { // MQLAB_BROKER may list brokers that this run does not use
-		return usage("--broker: the address is for %s, but no %s lab is selected", name, name)
+		return exit.Usagef("--broker: the address is for %s, but no %s lab is selected", name, name)
 	}
 	jobs = report.Take(&f.shard, jobs, func(j job) string { return j.lab.ID })
 	opener, err := a.opener()
@@ -134,6 +132,6 @@ func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 	p := a.poolFor(jobs, opener, choices, f)
 	results := a.runAll(ctx, jobs, f, p)
 	p.Close(ctx)
-	a.mention(a.writeResults(results, f.reports.html))
+	a.Mention(a.writeResults(results, f.reports.HTML))
 	return a.conclude(results, f)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/scheduler"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/compose/native"
@@ -39,17 +40,17 @@ type result struct {
 func (a *app) jobs(names []string, f runFlags) ([]job, error) {
 	c, err := a.catalogue()
 	if err != nil {
-		return nil, usage("%w", err)
+		return nil, exit.Usagef("%w", err)
 	}
 	found, err := find(c, names)
 	if err != nil {
-		return nil, usage("%w", err)
+		return nil, exit.Usagef("%w", err)
 	}
 	var jobs []job
 	var errs []error
 	for _, l := range found {
 		if err := l.Apply(f.change); err != nil {
-			return nil, usage("%w", err)
+			return nil, exit.Usagef("%w", err)
 		}
 		l.HoldPool()
 		e, err := read(l)
@@ -59,7 +60,7 @@ func (a *app) jobs(names []string, f runFlags) ([]job, error) {
 		}
 	}
 	if err := source.Join(errs...); err != nil {
-		return nil, codeError{exitUsage, err}
+		return nil, exit.With(exit.Usage, err)
 	}
 	return jobs, nil
 }
@@ -83,7 +84,7 @@ func (a *app) runAll(ctx context.Context, jobs []job, f runFlags, p *scheduler.P
 	}
 	scheduler.Each(ctx, all, f.parallel, func(i, started int) {
 		if len(jobs) > 1 {
-			a.say("[%d/%d] %s #%d", started, len(jobs), jobs[i].lab.ID, jobs[i].round)
+			a.Say("[%d/%d] %s #%d", started, len(jobs), jobs[i].lab.ID, jobs[i].round)
 		}
 		results[i] = a.runOne(ctx, jobs[i], p)
 		a.print(results[i], len(jobs), f)
@@ -113,7 +114,7 @@ func (a *app) runOne(ctx context.Context, j job, p *scheduler.Pool) *result {
 func (a *app) runOn(ctx context.Context, o *compose.Opener, r *runner.Runner, res *result) error {
 	res.origin = r.Control.Origin()
 	if res.skip = r.Skips(res.lab); res.skip != "" {
-		res.code = exitInconclusive
+		res.code = exit.Inconclusive
 		return nil
 	}
 	start := time.Now()
@@ -131,13 +132,13 @@ func (a *app) runOn(ctx context.Context, o *compose.Opener, r *runner.Runner, re
 		return nil
 	}
 	res.report = assert.Judge(run, res.expected)
-	res.code = codeOf(res.report.Outcome())
+	res.code = exit.CodeOf(res.report.Outcome())
 	if ev.Record.Interrupted {
-		res.code = exitInterrupted
+		res.code = exit.Interrupted
 	}
-	a.mention(res.report.Seal(ev))
+	a.Mention(res.report.Seal(ev))
 	if left := ev.Record.Left; left != "" {
-		a.say("mqlab: %s: left behind: %s", res.lab.ID, left)
+		a.Say("mqlab: %s: left behind: %s", res.lab.ID, left)
 	}
 	res.dir = ev.Dir()
 	res.took = time.Since(start)
@@ -146,12 +147,20 @@ func (a *app) runOn(ctx context.Context, o *compose.Opener, r *runner.Runner, re
 
 // failed records that the lab ended without a verdict, and returns r.
 func (r *result) failed(ctx context.Context, err error) *result {
-	r.err, r.code = err, exitEnvironment
+	r.err, r.code = err, exit.Environment
 	switch {
 	case ctx.Err() != nil:
-		r.code = exitInterrupted
+		r.code = exit.Interrupted
 	case errors.Is(err, brokers.ErrNotOurs):
-		r.err, r.skip, r.code = nil, err.Error(), exitInconclusive
+		r.err, r.skip, r.code = nil, err.Error(), exit.Inconclusive
 	}
 	return r
+}
+
+// execute runs a lab's steps or its test.
+func (a *app) execute(ctx context.Context, o *compose.Opener, r *runner.Runner, l *labs.Lab) (*evidence.Folder, error) {
+	if l.Scenario.Test == nil {
+		return r.Run(ctx, l)
+	}
+	return a.tester().Replay(ctx, o, r, l)
 }

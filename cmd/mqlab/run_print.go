@@ -9,8 +9,9 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -21,29 +22,29 @@ func (a *app) print(r *result, jobs int, f runFlags) {
 		name += fmt.Sprintf(" #%d", r.round)
 	}
 	if r.err != nil {
-		a.say("mqlab: %s: %v", name, r.err)
+		a.Say("mqlab: %s: %v", name, r.err)
 		return
 	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
+	a.Lock()
+	defer a.Unlock()
 	var b bytes.Buffer
 	switch {
 	case r.skip != "":
 		fmt.Fprintf(&b, "SKIP %s: %s\n", name, r.skip)
-	case jobs > 1 && r.code == exitHeld:
+	case jobs > 1 && r.code == exit.Held:
 		fmt.Fprintf(&b, "HELD %s  broker: %s  %s  %s\n", name, r.origin, r.took.Round(time.Millisecond), filepath.ToSlash(r.dir))
 	default:
 		fmt.Fprintf(&b, "%s%s  broker: %s  run: %s\n", name, r.lab.Changed, r.origin, filepath.ToSlash(r.dir))
 		a.verdict(&b, r.report, f.evidence) //nolint:errcheck // writes to a buffer cannot fail
 	}
-	a.page(f.reports).Write(b.Bytes()) //nolint:errcheck // a write error does not change the verdict
+	a.Page(f.reports).Write(b.Bytes()) //nolint:errcheck // a write error does not change the verdict
 }
 
 const evidenceHelp = "print the log lines behind each failed assertion on a terminal too (default: only to a pipe or a file)"
 
 // verdict writes a report to w. On a terminal, the log lines would push the timeline off the screen.
 func (a *app) verdict(w io.Writer, r *assert.Report, evidence bool) error {
-	if _, terminal := timeline.ScreenOf(a.out.w); terminal && !evidence {
+	if _, terminal := a.Screen(); terminal && !evidence {
 		return r.Brief(w)
 	}
 	return r.Text(w)
@@ -57,7 +58,7 @@ func (a *app) conclude(results []*result, f runFlags) error {
 	for _, r := range results {
 		switch {
 		case r == nil:
-			codes = append(codes, exitInterrupted)
+			codes = append(codes, exit.Interrupted)
 		case r.skip != "":
 			skipped++
 		default:
@@ -65,9 +66,9 @@ func (a *app) conclude(results []*result, f runFlags) error {
 			counts[r.code]++
 		}
 	}
-	total := worst(codes...)
+	total := exit.Worst(codes...)
 	if skipped == max(1, len(results)) { // a shard may be empty
-		total = exitInconclusive
+		total = exit.Inconclusive
 	}
 	runs := []report.Run{}
 	for _, r := range results {
@@ -77,11 +78,11 @@ func (a *app) conclude(results []*result, f runFlags) error {
 	}
 	d := report.New(version, total, runs)
 	d.Shard = f.shard
-	a.write(d, f.reports)
+	a.WriteReports(d, f.reports)
 	if len(results) != 1 {
-		w := a.page(f.reports)
+		w := a.Page(f.reports)
 		for _, r := range results {
-			notHeld := r != nil && r.skip == "" && r.code != exitHeld
+			notHeld := r != nil && r.skip == "" && r.code != exit.Held
 			if notHeld {
 				fmt.Fprintln(w, r.failure()) //nolint:errcheck // as in print
 			}
@@ -90,13 +91,13 @@ func (a *app) conclude(results []*result, f runFlags) error {
 			fmt.Fprintf(w, "UNSTABLE %s: %s\n", u.Lab, u) //nolint:errcheck // as in print
 		}
 		fmt.Fprintf(w, "RESULT: %d run(s): %d held, %d violated, %d inconclusive, %d without a verdict, %d skipped\n", //nolint:errcheck // as in print
-			len(results), counts[exitHeld], counts[exitViolated], counts[exitInconclusive],
-			len(results)-skipped-counts[exitHeld]-counts[exitViolated]-counts[exitInconclusive], skipped)
+			len(results), counts[exit.Held], counts[exit.Violated], counts[exit.Inconclusive],
+			len(results)-skipped-counts[exit.Held]-counts[exit.Violated]-counts[exit.Inconclusive], skipped)
 	}
-	if total == exitHeld {
+	if total == exit.Held {
 		return nil
 	}
-	return codeError{total, nil}
+	return exit.With(total, nil)
 }
 
 // failure summarises why a lab did not hold, because the full report may have scrolled away.
@@ -112,11 +113,11 @@ func (r *result) failure() string {
 
 // run converts the result for the reports.
 func (r *result) run() report.Run {
-	known, _ := productNamed(r.lab.Product)
-	out := report.Run{Lab: r.lab.ID, Round: r.round, Changed: strings.TrimSpace(r.lab.Changed.String()), Broker: r.origin, Client: clientVersion(known.client), Dir: filepath.ToSlash(r.dir),
+	known, _ := products.Named(r.lab.Product)
+	out := report.Run{Lab: r.lab.ID, Round: r.round, Changed: strings.TrimSpace(r.lab.Changed.String()), Broker: r.origin, Client: clientVersion(known.Client), Dir: filepath.ToSlash(r.dir),
 		Seconds: r.took.Seconds(), Exit: r.code, Skip: r.skip, Report: r.report}
 	switch {
-	case r.report != nil && r.code == exitInterrupted:
+	case r.report != nil && r.code == exit.Interrupted:
 		out.Outcome, out.Error = report.Failed, "interrupted"
 	case r.report != nil:
 		out.Outcome = r.report.Outcome()

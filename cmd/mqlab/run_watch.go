@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"time"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -12,8 +13,8 @@ import (
 // watch returns the observer of a run. The observer prints the timeline on a terminal, and
 // otherwise a line for each finished step.
 func (a *app) watch(l *labs.Lab) func(evidence.Moment) {
-	screen, terminal := timeline.ScreenOf(a.err)
-	d, err := driverOf(l.Product)
+	screen, terminal := timeline.ScreenOf(a.Err)
+	d, err := products.DriverOf(l.Product)
 	if terminal && err == nil {
 		return timeline.New(notes{a}, screen, l, d).Print
 	}
@@ -23,7 +24,7 @@ func (a *app) watch(l *labs.Lab) func(evidence.Moment) {
 		case "start":
 			started[m.Step] = m.Time
 		case "exit":
-			a.say("%-14s exit %-3d  %s", m.Step, *m.Exit, m.Time.Sub(started[m.Step]).Round(time.Millisecond))
+			a.Say("%-14s exit %-3d  %s", m.Step, *m.Exit, m.Time.Sub(started[m.Step]).Round(time.Millisecond))
 		}
 	}
 }
@@ -33,9 +34,9 @@ func (a *app) watch(l *labs.Lab) func(evidence.Moment) {
 type notes struct{ a *app }
 
 func (n notes) Write(b []byte) (int, error) {
-	n.a.mu.Lock()
-	defer n.a.mu.Unlock()
-	if _, err := n.a.err.Write(bytes.ReplaceAll(b, []byte("\n"), []byte("\r\n"))); err != nil {
+	n.a.Lock()
+	defer n.a.Unlock()
+	if _, err := n.a.Err.Write(bytes.ReplaceAll(b, []byte("\n"), []byte("\r\n"))); err != nil {
 		return 0, err
 	}
 	return len(b), nil

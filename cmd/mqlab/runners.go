@@ -7,9 +7,12 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/interactive"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/scheduler"
 	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/compose/container"
 	"github.com/mqlab/mqlab/compose/database"
+	"github.com/mqlab/mqlab/compose/native"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/runner"
 )
@@ -17,18 +20,18 @@ import (
 // newPool returns the brokers for the runs of a command. With showSteps, a run prints its steps and
 // can ask the user.
 func (a *app) newPool(o *compose.Opener, choices []compose.Choice, f runFlags, showSteps bool) *scheduler.Pool {
-	p := &scheduler.Pool{Opener: o, Choices: choices, Warn: a.mention}
+	p := &scheduler.Pool{Opener: o, Choices: choices, Warn: a.Mention}
 	p.NewRunner = func(product string, broker brokers.Control) *runner.Runner {
-		known, _ := productOf(product)
+		known, _ := products.Of(product)
 		r := &runner.Runner{
-			Driver: known.driver, Control: broker, Program: o.Program, Env: roleEnv(), Root: f.runs, State: o.State,
+			Driver: known.Driver, Control: broker, Program: o.Program, Env: roleEnv(), Root: f.runs, State: o.State,
 			Kept: f.keep, Database: openDatabase, NoDatabase: noDatabase, Timeout: f.timeout,
-			Version: version, Client: clientVersion(known.client),
+			Version: version, Client: clientVersion(known.Client),
 		}
 		if showSteps {
-			prompt := interactive.Prompt{Program: o.Program, Note: a.say}
-			if at := broker.Origin(); known.compose.Page != nil && !at.Simulated() {
-				prompt.Page = known.compose.Page(at.Address)
+			prompt := interactive.Prompt{Program: o.Program, Note: a.Say}
+			if at := broker.Origin(); known.Compose.Page != nil && !at.Simulated() {
+				prompt.Page = known.Compose.Page(at.Address)
 			}
 			r.Watch, r.Hand = a.watch, prompt.Ask
 		}
@@ -36,7 +39,7 @@ func (a *app) newPool(o *compose.Opener, choices []compose.Choice, f runFlags, s
 	}
 	if f.keep {
 		p.Kept = func(product string, k *compose.Kept) {
-			a.say("%s is still running: %s (stop it with mqlab broker down %[1]s)\n%[3]s", product, k.Shown(), endpoints(o, k))
+			a.Say("%s is still running: %s (stop it with mqlab broker down %[1]s)\n%[3]s", product, k.Shown(), endpoints(o, k))
 		}
 	}
 	return p
@@ -67,4 +70,15 @@ func roleEnv() []string {
 		}
 	}
 	return env
+}
+
+// brought returns the description that package compose needs to start the product.
+func brought(name string) compose.Product {
+	p, _ := products.Named(name)
+	return p.Compose
+}
+
+// providers returns the ways to obtain a broker, by name.
+func providers() map[string]compose.Provider {
+	return map[string]compose.Provider{compose.Container: &container.Provider{}, compose.Native: native.Provider{}, compose.Embedded: native.StandIns{}}
 }

@@ -8,6 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/testcmd"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -21,44 +24,44 @@ func (a *app) schemaCommand() *cobra.Command {
 		Example:   "  mqlab schema scenario kafka > scenario.schema.json\n  mqlab schema report",
 		ValidArgs: of, Args: cobra.RangeArgs(1, 2), RunE: func(_ *cobra.Command, args []string) error {
 			if !slices.Contains(of, args[0]) {
-				return usage("unknown schema %q%s", args[0], source.Nearest(args[0], of))
+				return exit.Usagef("unknown schema %q%s", args[0], source.Nearest(args[0], of))
 			}
 			b, err := schemaOf(args[0], strings.Join(args[1:], ""))
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintln(a.out, string(b))
+			_, err = fmt.Fprintln(a.Out, string(b))
 			return err
 		}}
 }
 
 // schemaOf returns the schema of a file format. product is a broker, labs.Any or empty.
 func schemaOf(format, product string) (b []byte, err error) {
-	p, known := productNamed(product)
+	p, known := products.Named(product)
 	general := product == "" || product == labs.Any
 	switch {
 	case format == "scenario" && general:
-		b, err = labs.Schema(drivers()...)
+		b, err = labs.Schema(products.Drivers()...)
 	case format == "scenario" && known:
-		b, err = labs.Schema(p.driver)
+		b, err = labs.Schema(p.Driver)
 	case format == "scenario":
-		return nil, usage("no broker is named %q%s", product, source.Nearest(product, registry().Names()))
+		return nil, exit.Usagef("no broker is named %q%s", product, source.Nearest(product, products.Registry().Names()))
 	case format == "expected" && general:
 		b, err = assert.Schema()
 	case product != "":
-		return nil, usage("only the scenario schema takes a PRODUCT")
+		return nil, exit.Usagef("only the scenario schema takes a PRODUCT")
 	case format == "tests":
-		b, err = configSchema()
+		b, err = testcmd.ConfigSchema()
 	case format == "report":
 		b, err = report.Schema()
 	default:
 		b, err = evidence.Schema(format)
 	}
 	if err == nil && product == labs.Any {
-		b, err = labs.SharedSchema(b, registry().Names())
+		b, err = labs.SharedSchema(b, products.Registry().Names())
 	}
 	if err != nil {
-		return nil, environment(err)
+		return nil, exit.EnvironmentError(err)
 	}
 	return b, nil
 }

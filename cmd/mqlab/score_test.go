@@ -10,6 +10,8 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/gate"
 	"github.com/mqlab/mqlab/labs"
@@ -25,14 +27,14 @@ func TestScore(t *testing.T) {
 	t.Parallel()
 	m := newMqlab(t)
 	designOf := map[string]string{} // by lab
-	for _, p := range products() {
+	for _, p := range products.All() {
 		for name, d := range labs.Designs() {
 			if !d.Wrong { // a correct design must survive all crashes in a single lab
-				designOf[m.writeCrashLab(p.driver, name, d.First...)] = name
+				designOf[m.writeCrashLab(p.Driver, name, d.First...)] = name
 				continue
 			}
 			for _, cp := range d.First {
-				designOf[m.writeCrashLab(p.driver, name, cp)] = name
+				designOf[m.writeCrashLab(p.Driver, name, cp)] = name
 			}
 		}
 	}
@@ -64,10 +66,10 @@ func TestScore(t *testing.T) {
 	// between two consumers, or a held worker.
 	own := map[string]string{"check-then-insert": "check-then-insert-race", "async-pool": "async-pool-crash"}
 	table := "| broker | wrong designs caught | false alarms |\n|---|---|---|\n"
-	for _, p := range products() {
-		product, found, of := p.driver.Name(), 0, 0
+	for _, p := range products.All() {
+		product, found, of := p.Driver.Name(), 0, 0
 		for name, lab := range own {
-			if _, _, code := m.run("run", product+"/"+lab, "--broker", "embedded"); code == exitHeld {
+			if _, _, code := m.run("run", product+"/"+lab, "--broker", "embedded"); code == exit.Held {
 				caught[product+" "+name] = true
 			}
 		}
@@ -94,7 +96,7 @@ func TestScore(t *testing.T) {
 func (m *mqlab) writeCrashLab(d brokers.Driver, design string, at ...gate.Checkpoint) (id string) {
 	m.t.Helper()
 	kind := "topic"
-	if hasKey(d, "destination.queue") {
+	if products.HasKey(d, "destination.queue") {
 		kind = "queue"
 	}
 	id = fmt.Sprintf("%s/%s-at-%s", d.Name(), design, at[0])

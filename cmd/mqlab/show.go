@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/page"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
@@ -33,10 +34,10 @@ func (a *app) showCommand() *cobra.Command {
 	c.Flags().StringVar(&twin, "twin", "", "compare with the most similar lab that has the opposite outcome; --twin=`LAB` selects another lab")
 	c.Flags().Lookup("twin").NoOptDefVal = nearestTwin
 	c.RunE = func(_ *cobra.Command, args []string) error {
-		screen, _ := timeline.ScreenOf(a.out.w)
+		screen, _ := a.Screen()
 		switch file := historyIn(args[0]); {
 		case html != "" && twin != "":
-			return usage("--twin compares plans and cannot be combined with --html; use mqlab run LAB LAB --html FILE")
+			return exit.Usagef("--twin compares plans and cannot be combined with --html; use mqlab run LAB LAB --html FILE")
 		case len(args) == 1 && file != "" && !isLabFile(args[0]):
 			return a.showHistory(file, html)
 		case len(args) == 1 && isTest(args[0]):
@@ -44,17 +45,17 @@ func (a *app) showCommand() *cobra.Command {
 		case html != "":
 			return a.writeRuns(args, html)
 		case len(args) > 1:
-			return usage("several runs require --html FILE")
+			return exit.Usagef("several runs require --html FILE")
 		case isFolder(args[0]):
 			return a.showRun(screen, args[0], evidence)
 		}
 		c, err := a.catalogue()
 		if err != nil {
-			return usage("%w", err)
+			return exit.Usagef("%w", err)
 		}
 		found, err := find(c, args)
 		if err != nil {
-			return usage("%w", err)
+			return exit.Usagef("%w", err)
 		}
 		for _, l := range found {
 			if err := a.showLab(screen, c, l, twin); err != nil {
@@ -72,12 +73,12 @@ func (a *app) showLab(screen timeline.Screen, c *labs.Catalogue, l *labs.Lab, tw
 		if err != nil {
 			return err
 		}
-		return timeline.Twins(a.out, screen, l, other)
+		return timeline.Twins(a.Out, screen, l, other)
 	}
-	if err := timeline.Plan(a.out, screen, l); err != nil {
+	if err := timeline.Plan(a.Out, screen, l); err != nil {
 		return err
 	}
-	fmt.Fprintf(a.out, "\n# %s\n%s\n# %s\n%s", l.File.Title(), l.File.Text, l.Expected.Title(), l.Expected.Text) //nolint:errcheck // a.out records the error
+	fmt.Fprintf(a.Out, "\n# %s\n%s\n# %s\n%s", l.File.Title(), l.File.Text, l.Expected.Title(), l.Expected.Text) //nolint:errcheck // a.Out records the error
 	_, err := read(l)
 	return err
 }
@@ -99,7 +100,7 @@ func twinOf(c *labs.Catalogue, l *labs.Lab, name string) (*labs.Lab, error) {
 	if twin := timeline.Nearest(l, others); twin != nil {
 		return twin, nil
 	}
-	return nil, usage("%s has no twin among the labs of %s", l.ID, l.Product)
+	return nil, exit.Usagef("%s has no twin among the labs of %s", l.ID, l.Product)
 }
 
 // showRun prints the timeline and the verdict of a saved run.
@@ -108,13 +109,13 @@ func (a *app) showRun(screen timeline.Screen, dir string, evidence bool) error {
 	if err != nil {
 		return err
 	}
-	t := timeline.New(a.out, screen, r.Lab, r.Driver)
+	t := timeline.New(a.Out, screen, r.Lab, r.Driver)
 	for _, m := range r.Evidence.Moments {
 		t.Print(m)
 	}
 	t.End()
-	fmt.Fprintln(a.out) //nolint:errcheck // a.out records the error
-	return a.verdict(a.out, r.Report, evidence)
+	fmt.Fprintln(a.Out) //nolint:errcheck // a.Out records the error
+	return a.verdict(a.Out, r.Report, evidence)
 }
 
 // showHistory prints the findings of a saved test, or writes its page.
@@ -122,9 +123,9 @@ func (a *app) showHistory(file, html string) error {
 	t, err := testreport.Load(file)
 	switch {
 	case err != nil:
-		return environment(err)
+		return exit.EnvironmentError(err)
 	case html == "":
-		return t.Document(t.Runs(), codeOf).Table(a.out)
+		return t.Document(t.Runs(), exit.CodeOf).Table(a.Out)
 	}
 	return a.writeHistory(t, html, true)
 }
@@ -134,9 +135,9 @@ func (a *app) showTest(dir, html string) error {
 	d, err := report.LoadTest(dir)
 	switch {
 	case err != nil:
-		return environment(err)
+		return exit.EnvironmentError(err)
 	case html == "":
-		return d.Table(a.out)
+		return d.Table(a.Out)
 	}
 	baseline, err := a.load(filepath.Join(dir, filepath.Base(d.Runs[0].Dir)))
 	if err != nil {

@@ -9,17 +9,18 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/brokers/standin"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/compose"
 )
 
 // A simulated broker that restarts on the same port keeps its URL.
 func TestSimulatedBrokerRestarts(t *testing.T) {
 	t.Parallel()
-	for _, p := range products() {
-		t.Run(p.driver.Name(), func(t *testing.T) {
+	for _, p := range products.All() {
+		t.Run(p.Driver.Name(), func(t *testing.T) {
 			var err error
 			for range 3 { // another process may take the port in between
-				if err = startTwice(t, p.compose); !errors.Is(err, syscall.EADDRINUSE) {
+				if err = startTwice(t, p.Compose); !errors.Is(err, syscall.EADDRINUSE) {
 					break
 				}
 			}

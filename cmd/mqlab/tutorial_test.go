@@ -7,6 +7,7 @@ import (
 	"syscall"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 )
 
 // tutorial is a naive consumer, as in a client library's tutorial. The consumer appends
@@ -31,7 +32,7 @@ func consume(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	driver, err := registry().Driver("rabbitmq")
+	driver, err := products.Registry().Driver("rabbitmq")
 	if err != nil {
 		return err
 	}

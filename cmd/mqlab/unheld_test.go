@@ -8,6 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/gate/wire"
 )
 
@@ -19,7 +20,7 @@ func unheld() {
 		return
 	}
 	code, err := roleMain(context.Background(), os.Args[2:], func(product string) *wire.Protocol {
-		p := protocolOf(product)
+		p := products.ProtocolOf(product)
 		tap := p.Tap
 		p.Tap = func(w wire.Watcher, broker *url.URL, way wire.Through) wire.Tap {
 			h := &hasty{Watcher: w, told: make(chan func(), 1000)}

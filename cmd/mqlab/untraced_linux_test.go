@@ -7,6 +7,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 )
 
 // forbidPtrace makes ptrace fail with EPERM in every process that the calling goroutine starts.
@@ -33,12 +35,12 @@ func TestWithoutTracing(t *testing.T) {
 	t.Parallel()
 	forbidPtrace(t)
 	m := newMqlab(t)
-	out, stderr := m.must(exitInconclusive, m.testOf("transactional-dedupe")...)
+	out, stderr := m.must(exit.Inconclusive, m.testOf("transactional-dedupe")...)
 	if !regexp.MustCompile(`^mqlab cannot see the program's writes(?s:.*) --image IMAGE -- `).MatchString(stderr) {
 		t.Error(stderr)
 	}
 	if !regexp.MustCompile(`\nINCONCLUSIVE: crashes between writes were not tried: .*(ptrace|x86-64).*\n$`).MatchString(out) {
 		t.Error(out)
 	}
-	m.must(exitViolated, m.testOf("no-dedupe")...)
+	m.must(exit.Violated, m.testOf("no-dedupe")...)
 }

@@ -7,13 +7,15 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 )
 
 func (a *app) versionCommand() *cobra.Command {
 	return &cobra.Command{Use: "version", Short: "print the versions of mqlab and its clients", Args: cobra.NoArgs, Example: "  mqlab version", RunE: func(*cobra.Command, []string) error {
-		fmt.Fprintf(a.out, "mqlab %s (%s, %s/%s)\n", version, built(), runtime.GOOS, runtime.GOARCH) //nolint:errcheck // a.out records the error
-		for _, p := range products() {
-			fmt.Fprintln(a.out, p.driver.Name(), clientVersion(p.client)) //nolint:errcheck // as above
+		fmt.Fprintf(a.Out, "mqlab %s (%s, %s/%s)\n", version, built(), runtime.GOOS, runtime.GOARCH) //nolint:errcheck // a.Out records the error
+		for _, p := range products.All() {
+			fmt.Fprintln(a.Out, p.Driver.Name(), clientVersion(p.Client)) //nolint:errcheck // as above
 		}
 		return nil
 	}}

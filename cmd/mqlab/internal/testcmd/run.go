@@ -1,4 +1,4 @@
-package main
+package testcmd
 
 import (
 	"cmp"
@@ -11,6 +11,9 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/secret"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
@@ -27,13 +30,13 @@ import (
 )
 
 // runTest runs a checked test, prints its table, and saves its history, its document and its report.
-func (a *app) runTest(ctx context.Context, f *testFlags, out io.Writer) (*report.Document, error) {
-	o, err := a.opener()
+func (a *Tester) runTest(ctx context.Context, f *testFlags, out io.Writer) (*report.Document, error) {
+	o, err := a.Opener()
 	if err != nil {
 		return nil, err
 	}
 	defer a.close(o)
-	p := a.newPool(o, f.choices, f.runFlags, false)
+	p := a.Pool(o, f.choices, f.runs, f.timeout)
 	defer p.Close(ctx)
 	l := f.lab()
 	if !l.Scenario.Test.InContainer() {
@@ -41,7 +44,7 @@ func (a *app) runTest(ctx context.Context, f *testFlags, out io.Writer) (*report
 	}
 	dir := filepath.Join(f.runs, l.ID)
 	if err := os.MkdirAll(dir, 0o777); err != nil {
-		return nil, environment(fmt.Errorf("create the folder for the test: %w", err))
+		return nil, exit.EnvironmentError(fmt.Errorf("create the folder for the test: %w", err))
 	}
 	// An earlier verdict must not pass for the verdict of an interrupted test.
 	for _, file := range []string{history.File, report.TestFile} {
@@ -50,49 +53,49 @@ func (a *app) runTest(ctx context.Context, f *testFlags, out io.Writer) (*report
 	freeport.ReserveMentioned(f.request) // before the broker takes its ports
 	r, done, err := p.Take(ctx, l)
 	if err != nil {
-		return nil, environment(err)
+		return nil, exit.EnvironmentError(err)
 	}
 	defer done()
 	t := a.newTest(r, l)
 	t.Protocol.Login = f.login
 	t.Setup.Choice, t.Setup.Invocation = f.Choice, "mqlab "+source.Shell(filterOf(l).HideArguments(os.Args[1:])...)
 	t.Setup.Name, t.Setup.File, t.Setup.Line = f.name, f.definition(), f.line
-	if _, terminal := timeline.ScreenOf(a.err); !terminal {
+	if _, terminal := timeline.ScreenOf(a.Err); !terminal {
 		t.Progress = a.logProgress
 	}
 	drafts := &testreport.Drafts{Root: r.Root, Lab: l, Setup: t.Setup}
 	judged, result, err := a.perform(ctx, o, t, dir, drafts)
 	if err != nil {
-		return nil, environment(err)
+		return nil, exit.EnvironmentError(err)
 	}
 	runs, err := judged.Save(r.Root, result.Output)
 	if err != nil {
-		return nil, environment(err)
+		return nil, exit.EnvironmentError(err)
 	}
-	a.mention(drafts.Remove())
-	d := judged.Document(runs, codeOf)
-	if d.Exit == exitViolated {
+	a.Mention(drafts.Remove())
+	d := judged.Document(runs, exit.CodeOf)
+	if d.Exit == exit.Violated {
 		a.noteVariables(judged)
 	}
 	if ctx.Err() != nil {
-		d.Exit = exitInterrupted
+		d.Exit = exit.Interrupted
 	} else {
 		a.compareAccepted(f, d.Runs)
 	}
 	printTest(d, out, f.verbose)
-	a.mention(a.saveTest(judged, d, f.report))
+	a.Mention(a.saveTest(judged, d, f.report))
 	return d, nil
 }
 
 // saveTest writes the files of a test that get passed around.
-func (a *app) saveTest(t *testreport.Test, d *report.Document, reportFile string) error {
+func (a *Tester) saveTest(t *testreport.Test, d *report.Document, reportFile string) error {
 	err := errors.Join(
-		a.writeReport("JSON", filepath.Join(t.Dir, report.TestFile), d.JSON),
-		writeTo(filepath.Join(t.Dir, history.File), os.O_TRUNC, "the history", t.History.JSON))
+		a.WriteReport("JSON", filepath.Join(t.Dir, report.TestFile), d.JSON),
+		console.WriteTo(filepath.Join(t.Dir, history.File), os.O_TRUNC, "the history", t.History.JSON))
 	if reportFile == "" {
 		return err
 	}
-	return errors.Join(err, a.writeHistory(t, reportFile, isHTML(reportFile)))
+	return errors.Join(err, a.WritePage(t, reportFile))
 }
 
 // definition returns the file that defines the test or the program, or "".
@@ -108,11 +111,8 @@ func (f *testFlags) definition() string {
 	return files[i]
 }
 
-// execute runs a lab's steps or its test.
-func (a *app) execute(ctx context.Context, o *compose.Opener, r *runner.Runner, l *labs.Lab) (*evidence.Folder, error) {
-	if l.Scenario.Test == nil {
-		return r.Run(ctx, l)
-	}
+// Replay runs the test of a saved lab.
+func (a *Tester) Replay(ctx context.Context, o *compose.Opener, r *runner.Runner, l *labs.Lab) (*evidence.Folder, error) {
 	t := a.newTest(r, l)
 	t.Setup.Replay = true
 	for _, hazard := range l.Scenario.Test.Strict {
@@ -132,14 +132,14 @@ func (a *app) execute(ctx context.Context, o *compose.Opener, r *runner.Runner, 
 }
 
 // newTest prepares a lab's test on the runner's broker.
-func (a *app) newTest(r *runner.Runner, l *labs.Lab) *explore.Test {
+func (a *Tester) newTest(r *runner.Runner, l *labs.Lab) *explore.Test {
 	l.Scenario.Timeout = cmp.Or(source.Duration(r.Timeout), l.Scenario.Timeout)
 	return &explore.Test{
 		Lab:      l,
 		Setup:    history.Setup{Version: r.Version, Client: r.Client},
 		Driver:   r.Driver,
 		Broker:   r.Control,
-		Protocol: *protocolOf(l.Product),
+		Protocol: *products.ProtocolOf(l.Product),
 		State:    r.State,
 		Judge:    assert.Findings,
 		Progress: a.showProgress,
@@ -148,7 +148,7 @@ func (a *app) newTest(r *runner.Runner, l *labs.Lab) *explore.Test {
 
 // perform runs a test, judges its history, hides its secrets, and prints the notes. dir is the test's folder.
 // Only a test with drafts has a result after an interruption.
-func (a *app) perform(
+func (a *Tester) perform(
 	ctx context.Context, o *compose.Opener, t *explore.Test, dir string, drafts *testreport.Drafts,
 ) (_ *testreport.Test, _ *explore.Result, err error) {
 	written := t.Lab
@@ -165,7 +165,7 @@ func (a *app) perform(
 			return nil, nil, err
 		}
 		filter = filterOf(t.Lab, e.stack.Settings()...)
-		return e.Link, func() { a.mention(filter.HideError(e.leave())) }, nil
+		return e.Link, func() { a.Mention(filter.HideError(e.leave())) }, nil
 	}
 	show := t.Progress
 	t.Progress = func(p explore.Progress) {
@@ -173,7 +173,7 @@ func (a *app) perform(
 		secret.Rewrite(&p.Finding, filter.Hide)
 		if show(p); drafts != nil && p.Trial != nil {
 			drafts.Setup.Broker = t.Broker.Origin()
-			a.mention(drafts.Add(*p.Trial, soFar(&p.Finding), p.Output, filter))
+			a.Mention(drafts.Add(*p.Trial, soFar(&p.Finding), p.Output, filter))
 		}
 	}
 	result, err := t.Run(ctx)
@@ -181,7 +181,7 @@ func (a *app) perform(
 	if err != nil && (result == nil || drafts == nil) {
 		return nil, nil, filter.HideError(err)
 	}
-	a.mention(err)
+	a.Mention(err)
 	judged := testreport.Judge(result.History, written, dir)
 	judged.Hide(filter, os.Environ(), result.Output)
 	secret.Rewrite(&result.Clues, filter.Hide)

@@ -1,4 +1,4 @@
-package main
+package testcmd
 
 import (
 	"encoding/json"
@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// configSchema returns the JSON Schema of the configuration file, from the flags of a test.
-func configSchema() ([]byte, error) {
+// ConfigSchema returns the JSON Schema of the configuration file, from the flags of a test.
+func ConfigSchema() ([]byte, error) {
 	type object = map[string]any
 	scalar := []string{"string", "number", "boolean"}
 	list := func(about string) object {
@@ -25,7 +25,7 @@ func configSchema() ([]byte, error) {
 	})
 	test := object{"type": "object", "properties": keys, "additionalProperties": false}
 	return json.MarshalIndent(object{
-		"$schema": "https://json-schema.org/draft/2020-12/schema", "title": configFile, "type": "object",
+		"$schema": "https://json-schema.org/draft/2020-12/schema", "title": ConfigFile, "type": "object",
 		"properties":           object{"tests": object{"type": "object", "minProperties": 1, "additionalProperties": test}},
 		"patternProperties":    object{"^" + extension: object{"description": "a place for anchors"}},
 		"required":             []string{"tests"},

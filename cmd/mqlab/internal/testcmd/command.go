@@ -1,17 +1,17 @@
-package main
+package testcmd
 
 import (
-	"cmp"
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 )
 
-func (a *app) testCommand() *cobra.Command {
+func (a *Tester) testCommand() *cobra.Command {
 	var f testFlags
 	var s suiteFlags
 	c := &cobra.Command{
@@ -29,7 +29,7 @@ func (a *app) testCommand() *cobra.Command {
 			"A condition leaves the exit code at 0, unless --strict names its hazard.\n\n" +
 			"On Linux with permission to trace, mqlab redirects the program's broker connections to the proxy.\nOtherwise the proxy takes the " +
 			"broker's usual port if that port is free, and mqlab replaces every\nbroker address in the program's environment.\n\n" +
-			"Without a queue, a topic, a request or a command, test runs the tests in " + configFile + "; see mqlab init.\n\n" + testExitHelp(),
+			"Without a queue, a topic, a request or a command, test runs the tests in " + ConfigFile + "; see mqlab init.\n\n" + testExitHelp(),
 		Example: `  mqlab test --queue payments --message '{"order_id": "order-{n}", "amount": 100}' \
     --probe 'ledger.db: SELECT order_id FROM payments' -- python3 consumer.py
   mqlab test --queue payments --message 'order-{n}' --probe 'exec: cat /data/done' --compose worker
@@ -38,49 +38,49 @@ func (a *app) testCommand() *cobra.Command {
   mqlab test --server redis --send 'node add-job.js {n}' --probe 'dir: done' -- node worker.js
   mqlab test --shard 1/4 --json shard-1.json`,
 	}
-	c.RunE = interruptible(func(ctx context.Context, command []string) error {
-		a.judges, f.command = true, command
+	c.RunE = exit.Interruptible(func(ctx context.Context, command []string) error {
+		a.Judges, f.command = true, command
 		single := len(command) > 0 || slices.ContainsFunc([]string{"queue", "topic", "message", "request", "probe", "compose", "image"}, c.Flags().Changed)
-		switch err := s.reports.check(); {
+		switch err := s.reports.Check(); {
 		case err != nil:
 			return err
 		case !single:
 			return a.suite(ctx, s, c.Flags())
 		case slices.ContainsFunc([]string{"config", "name", "shard"}, c.Flags().Changed):
-			return usage("--config, --name and --shard select tests of %s, and do not apply to a test on the command line", configFile)
+			return exit.Usagef("--config, --name and --shard select tests of %s, and do not apply to a test on the command line", ConfigFile)
 		}
 		return a.test(ctx, &f, c.Flags(), s.reports)
 	})
 	c.Flags().SetInterspersed(false) // flags after the command belong to the program
 	c.Flags().AddFlagSet(f.flags())
-	c.Flags().StringVar(&s.config, "config", configFile, "read the tests from `FILE`")
+	c.Flags().StringVar(&s.config, "config", ConfigFile, "read the tests from `FILE`")
 	c.Flags().StringSliceVar(&s.names, "name", nil, "run only the test `NAME` of the file")
-	c.Flags().Var(&s.shard, "shard", shardHelp)
-	completeProviders(c)
-	s.reports.flags(c)
+	c.Flags().Var(&s.shard, "shard", console.ShardHelp)
+	console.CompleteProviders(c)
+	s.reports.Flags(c)
 	return c
 }
 
 // test runs the test on the command line.
-func (a *app) test(ctx context.Context, f *testFlags, flags *pflag.FlagSet, r reports) error {
+func (a *Tester) test(ctx context.Context, f *testFlags, flags *pflag.FlagSet, r console.Reports) error {
 	if len(f.command) == 0 && f.compose+f.image == "" {
-		return usage("put the program to test after --, as in -- python3 consumer.py (see `mqlab test --help`)")
+		return exit.Usagef("put the program to test after --, as in -- python3 consumer.py (see `mqlab test --help`)")
 	}
-	if len(f.command) == 1 && flags.ArgsLenAtDash() < 0 && f.message+f.send+f.request == "" && isConfig(configFile) {
-		return usage("test requires --message, --send or --request; for a test of %s, write --name %s", configFile, f.command[0])
+	if len(f.command) == 1 && flags.ArgsLenAtDash() < 0 && f.message+f.send+f.request == "" && IsConfig(ConfigFile) {
+		return exit.Usagef("test requires --message, --send or --request; for a test of %s, write --name %s", ConfigFile, f.command[0])
 	}
 	if err := a.prepare(ctx, f, flags); err != nil {
 		return err
 	}
-	d, err := a.runTest(ctx, f, a.page(r))
+	d, err := a.runTest(ctx, f, a.Page(r))
 	if err != nil {
 		return err
 	}
-	return a.finish(d, r)
+	return a.Finish(d, r)
 }
 
 // prepare learns the missing flags of a test on the command line, and checks all flags.
-func (a *app) prepare(ctx context.Context, f *testFlags, flags *pflag.FlagSet) error {
+func (a *Tester) prepare(ctx context.Context, f *testFlags, flags *pflag.FlagSet) error {
 	if err := f.misplacedHazard(); err != nil {
 		return err
 	}
@@ -93,15 +93,10 @@ func (a *app) prepare(ctx context.Context, f *testFlags, flags *pflag.FlagSet) e
 // testExitHelp describes the exit codes in the words of a test.
 func testExitHelp() string {
 	words := map[int]string{
-		exitHeld:         "SAFE or PASSED, perhaps with conditions; or the baseline run of --dry has passed",
-		exitViolated:     "NOT SAFE",
-		exitUsage:        "invalid usage or an invalid " + configFile + ", or a flag is still to be chosen",
-		exitInconclusive: "INCONCLUSIVE: the test has proved nothing, for example because the baseline run failed",
+		exit.Held:         "SAFE or PASSED, perhaps with conditions; or the baseline run of --dry has passed",
+		exit.Violated:     "NOT SAFE",
+		exit.Usage:        "invalid usage or an invalid " + ConfigFile + ", or a flag is still to be chosen",
+		exit.Inconclusive: "INCONCLUSIVE: the test has proved nothing, for example because the baseline run failed",
 	}
-	var b strings.Builder
-	b.WriteString("Exit codes:\n")
-	for _, e := range exitMeaning() {
-		fmt.Fprintf(&b, "  %3d  %s\n", e.Code, cmp.Or(words[e.Code], e.Text))
-	}
-	return b.String()
+	return exit.Help(words)
 }

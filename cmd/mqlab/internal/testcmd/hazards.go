@@ -1,4 +1,4 @@
-package main
+package testcmd
 
 import (
 	"cmp"
@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -66,7 +68,7 @@ func readHazards(flag string, words []string) (hazards []fault.Hazard, err error
 		case slices.Contains(hazardNames(), word):
 			hazards = append(hazards, fault.Hazard(word))
 		default:
-			return nil, usage("--%s: there is no hazard %q%s", flag, word, source.Nearest(word, hazardNames()))
+			return nil, exit.Usagef("--%s: there is no hazard %q%s", flag, word, source.Nearest(word, hazardNames()))
 		}
 	}
 	return hazards, nil
@@ -80,21 +82,21 @@ func (f *testFlags) completeHazards() (err error) {
 	if f.Skip, err = readHazards("skip", f.skip); err != nil {
 		return err
 	}
-	partitioned := protocolOf(f.driver.Name()).Offsets != nil
+	partitioned := products.ProtocolOf(f.driver.Name()).Offsets != nil
 	_, wrongSignal := labs.ParseSignal(f.signal)
 	switch {
 	case wrongSignal != nil:
-		return usage("--stop-signal: %w", wrongSignal)
+		return exit.Usagef("--stop-signal: %w", wrongSignal)
 	case f.strict != nil && strings.TrimSpace(strings.Join(f.strict, "")) == "": // perhaps an unset variable
-		return usage("--strict is empty; name some hazards, or leave out the equals sign")
+		return exit.Usagef("--strict is empty; name some hazards, or leave out the equals sign")
 	case f.Instances < 0:
-		return usage("--instances must be at least 1")
+		return exit.Usagef("--instances must be at least 1")
 	case f.partitions < 0 || f.partitions > labs.MaxPartitions:
-		return usage("--partitions must be between 1 and %d", labs.MaxPartitions)
+		return exit.Usagef("--partitions must be between 1 and %d", labs.MaxPartitions)
 	case f.partitions > 1 && !partitioned:
 		return singlePartition(f.driver.Name())
 	case f.ordered && labs.HasPlaceholder(f.key):
-		return usage("--ordered compares the messages of one key, so --key must not contain %s", labs.Placeholder)
+		return exit.Usagef("--ordered compares the messages of one key, so --key must not contain %s", labs.Placeholder)
 	}
 	f.defaults(partitioned)
 	return nil
@@ -111,9 +113,9 @@ func (f *testFlags) defaults(partitioned bool) {
 
 func singlePartition(product string) error {
 	if product == brokers.NoProduct {
-		return usage("--partitions requires a broker")
+		return exit.Usagef("--partitions requires a broker")
 	}
-	return usage("--partitions: mqlab tests %s with a single partition", product)
+	return exit.Usagef("--partitions: mqlab tests %s with a single partition", product)
 }
 
 // misplacedHazard explains a list that stands after --strict without an equals sign. That list
@@ -123,7 +125,7 @@ func (f *testFlags) misplacedHazard() error {
 		return nil
 	}
 	if first, _, _ := strings.Cut(f.command[0], ","); slices.Contains(hazardNames(), first) {
-		return usage("write --strict=%s, with an equals sign", f.command[0])
+		return exit.Usagef("write --strict=%s, with an equals sign", f.command[0])
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-package main
+package testcmd
 
 import (
 	"os"
@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/history"
@@ -26,14 +27,14 @@ func (f *testFlags) readAccepted() error {
 	}
 	file, err := readFile(f.accept)
 	if err != nil {
-		return usage("--accept %s: %w; begin with an empty file", f.accept, err)
+		return exit.Usagef("--accept %s: %w; begin with an empty file", f.accept, err)
 	}
 	f.Accept, err = history.ReadKnown(file)
 	return err
 }
 
 // compareAccepted prints the lines that the file of --accept lacks or no longer needs.
-func (a *app) compareAccepted(f *testFlags, runs []report.Run) {
+func (a *Tester) compareAccepted(f *testFlags, runs []report.Run) {
 	var fresh, fixed []string
 	for _, r := range runs {
 		for _, outcome := range history.Tolerable() {
@@ -48,9 +49,9 @@ func (a *app) compareAccepted(f *testFlags, runs []report.Run) {
 		}
 	}
 	if fresh != nil && f.accept != "" {
-		a.say("These failures are not in %s:\n%s\n", f.accept, strings.Join(fresh, "\n"))
+		a.Say("These failures are not in %s:\n%s\n", f.accept, strings.Join(fresh, "\n"))
 	}
 	if fixed != nil {
-		a.say("These failures did not occur; remove them from %s once they are fixed:\n%s\n", f.accept, strings.Join(fixed, "\n"))
+		a.Say("These failures did not occur; remove them from %s once they are fixed:\n%s\n", f.accept, strings.Join(fixed, "\n"))
 	}
 }

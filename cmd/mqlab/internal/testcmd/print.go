@@ -1,4 +1,4 @@
-package main
+package testcmd
 
 import (
 	"fmt"
@@ -8,12 +8,11 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
-	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore"
-	"github.com/mqlab/mqlab/labs/source"
 )
 
 // printTest prints the hazards of a test, or all its faults.
@@ -26,8 +25,8 @@ func printTest(d *report.Document, w io.Writer, verbose bool) {
 }
 
 // showProgress shows what a test is doing on the last line of a terminal, and prints its notes.
-func (a *app) showProgress(p explore.Progress) {
-	a.status(statusOf(p))
+func (a *Tester) showProgress(p explore.Progress) {
+	a.Status(statusOf(p))
 	a.noteProgress(p)
 }
 
@@ -54,27 +53,27 @@ func statusOf(p explore.Progress) string {
 }
 
 // noteProgress prints the progress that is worth a line of its own.
-func (a *app) noteProgress(p explore.Progress) {
+func (a *Tester) noteProgress(p explore.Progress) {
 	switch {
 	case p.Phase == explore.AwaitingTurn:
-		a.note("waiting for another test of %s to end", p.Name)
+		a.Note("waiting for another test of %s to end", p.Name)
 	case p.Phase == explore.Warning:
-		a.note("warning: %s", p.Name)
+		a.Note("warning: %s", p.Name)
 	case p.Phase == explore.UsersQueue:
-		a.note("warning: the jobs come from %s, which mqlab has not started. The worker takes all jobs there, "+
+		a.Note("warning: the jobs come from %s, which mqlab has not started. The worker takes all jobs there, "+
 			"and the test waits in real time. --server is safer and faster", p.Name)
 	case p.Finding.Fails():
-		a.note("  %s: %s", p.Finding.Fault, soFar(&p.Finding))
+		a.Note("  %s: %s", p.Finding.Fault, soFar(&p.Finding))
 	}
 }
 
 // logProgress is showProgress for a pipe, which gets a line for every fault.
-func (a *app) logProgress(p explore.Progress) {
+func (a *Tester) logProgress(p explore.Progress) {
 	switch {
 	case p.Phase == explore.Injected && !p.Finding.Fails():
-		a.note("  %s: %s", p.Finding.Fault, soFar(&p.Finding))
+		a.Note("  %s: %s", p.Finding.Fault, soFar(&p.Finding))
 	case p.Phase == explore.Baseline, p.Phase == explore.LastLook, p.Phase == explore.Repeating:
-		a.note("%s", statusOf(p))
+		a.Note("%s", statusOf(p))
 	default:
 		a.noteProgress(p)
 	}
@@ -94,29 +93,29 @@ func soFar(f *evidence.Finding) string {
 }
 
 // explain prints the notes of a finished test, and the clues to a failed set-up.
-func (a *app) explain(t *testreport.Test, clues explore.Clues) {
+func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
 	failed := t.BaselineFailed()
 	if failed && clues.Rows > 0 && t.History.Course.Obstacle == "" {
-		a.note("  the probe has found %d rows, such as %.100q, and none has the number of one of this run's messages: "+
+		a.Note("  the probe has found %d rows, such as %.100q, and none has the number of one of this run's messages: "+
 			"is it the right column?", clues.Rows, clues.Row)
 		if t.History.Profile.Source.Commits {
-			a.note("  if the program stores offsets, clear them: the offsets of a new broker begin at 0 again")
+			a.Note("  if the program stores offsets, clear them: the offsets of a new broker begin at 0 again")
 		}
 	}
 	if len(clues.Denied) > 0 {
-		a.note("  mqlab refused the program's connections to port %d, which belongs to another broker", clues.Denied[0])
+		a.Note("  mqlab refused the program's connections to port %d, which belongs to another broker", clues.Denied[0])
 	}
 	for _, port := range t.History.Course.Foreign {
-		a.note("  %s", assert.RefusedPort(port))
+		a.Note("  %s", assert.RefusedPort(port))
 	}
-	if d := productAt(clues.Sought); d != nil && t.Lab.Product == brokers.NoProduct {
-		a.note("  the program looks for a broker, and the test has none: add --broker %s=auto", d.Name())
+	if d := products.At(clues.Sought); d != nil && t.Lab.Product == brokers.NoProduct {
+		a.Note("  the program looks for a broker, and the test has none: add --broker %s=auto", d.Name())
 	}
 	if clues.Unmocked != "" {
-		a.note("  %s", clues.Unmocked)
+		a.Note("  %s", clues.Unmocked)
 	}
 	for _, note := range t.Notes() {
-		a.note("  %s", note)
+		a.Note("  %s", note)
 	}
 	if failed {
 		a.quote(clues)
@@ -124,33 +123,16 @@ func (a *app) explain(t *testreport.Test, clues explore.Clues) {
 }
 
 // quote prints the program's exits and errors, or else its last lines.
-func (a *app) quote(clues explore.Clues) {
+func (a *Tester) quote(clues explore.Clues) {
 	if clues.Exits > 0 {
-		a.note("  the program has exited %d time(s), at last with: %s", clues.Exits, clues.Exit)
+		a.Note("  the program has exited %d time(s), at last with: %s", clues.Exits, clues.Exit)
 	}
 	for i, line := range clues.Errors {
-		a.note("  the program's %s error: %s", [...]string{"first", "last"}[i], line)
+		a.Note("  the program's %s error: %s", [...]string{"first", "last"}[i], line)
 	}
 	for line := range strings.Lines(clues.LastWords) {
 		if clues.Errors == nil {
-			a.note("  %s", strings.TrimSuffix(line, "\n"))
+			a.Note("  %s", strings.TrimSuffix(line, "\n"))
 		}
 	}
-}
-
-// note prints a line that may hold the program's text.
-func (a *app) note(format string, args ...any) {
-	a.say("%s", source.Printable(fmt.Sprintf(format, args...), ' '))
-}
-
-// status replaces the last line of a terminal.
-func (a *app) status(text string) {
-	screen, terminal := timeline.ScreenOf(a.err)
-	if !terminal {
-		return
-	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	width := screen.Width - 1
-	fmt.Fprintf(a.err, "\r%-*.*s\r", width, width, source.Printable(text, ' ')) //nolint:errcheck // optional output
 }

@@ -1,4 +1,4 @@
-package main
+package testcmd
 
 import (
 	"cmp"
@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -19,8 +21,10 @@ import (
 
 // testFlags are the flags of a single test.
 type testFlags struct {
-	runFlags
 	history.Choice
+	broker                      []string
+	runs                        string
+	timeout                     time.Duration
 	command, env, headers       []string
 	driver                      brokers.Driver
 	queue, topic, group         string
@@ -81,7 +85,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringVar(&f.composeFile, "compose-file", "", "the compose `FILE` (default: the file that docker compose finds)")
 	s.StringVar(&f.image, "image", "", "test a container of `IMAGE`, as with --compose")
 	s.StringArrayVar(&f.create, "create", nil, "also create the queue or topic `NAME`, such as a topic that the program publishes to")
-	s.StringVar(&f.login, "login", "", "`USER:PASSWORD` of a program that logs in with SCRAM (default: $"+envLogin+")")
+	s.StringVar(&f.login, "login", "", "`USER:PASSWORD` of a program that logs in with SCRAM (default: $"+products.EnvLogin+")")
 	s.StringArrayVar(&f.Only, "only", nil, "try only the faults whose names contain `TEXT`, such as 'before the ack'")
 	s.StringSliceVar(&f.Allow, "allow", nil, "do not count `OUTCOME` as a failure: duplicated, lost or reordered")
 	s.StringVar(&f.accept, "accept", "", "do not count the known failures in `FILE`, which has a line 'OUTCOME: FAULT' for each")
@@ -100,21 +104,21 @@ func (f *testFlags) choose() error {
 		key = "destination.topic"
 	}
 	var fit []brokers.Driver
-	for _, p := range products() {
-		if hasKey(p.driver, key) && p.wire != nil {
-			fit = append(fit, p.driver)
-			if f.names(p.driver) {
-				f.driver = p.driver
+	for _, p := range products.All() {
+		if products.HasKey(p.Driver, key) && p.Wire != nil {
+			fit = append(fit, p.Driver)
+			if f.names(p.Driver) {
+				f.driver = p.Driver
 			}
 		}
 	}
-	for _, p := range products() {
-		if n := p.driver.Name(); !slices.Contains(fit, p.driver) && slices.ContainsFunc(f.broker, func(b string) bool { return strings.HasPrefix(b, n+"=") }) {
-			return usage("--broker: %s has no %s", n, strings.TrimPrefix(key, "destination."))
+	for _, p := range products.All() {
+		if n := p.Driver.Name(); !slices.Contains(fit, p.Driver) && slices.ContainsFunc(f.broker, func(b string) bool { return strings.HasPrefix(b, n+"=") }) {
+			return exit.Usagef("--broker: %s has no %s", n, strings.TrimPrefix(key, "destination."))
 		}
 	}
 	if len(fit) == 0 {
-		return usage("no broker with a %s has a proxy yet", strings.TrimPrefix(key, "destination."))
+		return exit.Usagef("no broker with a %s has a proxy yet", strings.TrimPrefix(key, "destination."))
 	}
 	f.driver = cmp.Or(f.driver, fit[0])
 	return nil
@@ -127,28 +131,24 @@ func (f *testFlags) names(d brokers.Driver) bool {
 	})
 }
 
-func hasKey(d brokers.Driver, name string) bool {
-	return slices.ContainsFunc(d.Keys(), func(k brokers.Key) bool { return k.Name == name })
-}
-
 // validateParts checks that the test has a single source and a single way to send.
 func (f *testFlags) validateParts() error {
 	const see = "; see `mqlab test --help`"
 	switch {
 	case f.queue != "" && f.topic != "":
-		return usage("--queue cannot be combined with --topic")
+		return exit.Usagef("--queue cannot be combined with --topic")
 	case f.message != "" && f.send != "":
-		return usage("--message cannot be combined with --send")
+		return exit.Usagef("--message cannot be combined with --send")
 	case f.group != "" && f.topic == "":
-		return usage("--group requires --topic")
+		return exit.Usagef("--group requires --topic")
 	case f.retry && f.request == "":
-		return usage("--retry requires --request")
+		return exit.Usagef("--retry requires --request")
 	case f.message+f.send+f.request == "":
-		return usage("test requires --message, --send or --request" + see)
+		return exit.Usagef("test requires --message, --send or --request" + see)
 	case f.queue+f.topic+f.request == "" && !f.jobs():
-		return usage("test requires --queue or --topic, or --send with --server for a job queue" + see)
+		return exit.Usagef("test requires --queue or --topic, or --send with --server for a job queue" + see)
 	case slices.Contains(f.probes, ""): // perhaps an unset variable
-		return usage("--probe is empty" + see)
+		return exit.Usagef("--probe is empty" + see)
 	}
 	return nil
 }
@@ -162,19 +162,19 @@ func (f *testFlags) validate() error {
 		value time.Duration
 	}{{"settle", f.settle}, {"timeout", f.timeout}, {"outage", f.outage}, {"wait", f.wait}, {"stop-grace", f.grace}} {
 		if d.value < 0 || d.value > source.MaxDuration {
-			return usage("--%s must be between 0 and 24h", d.flag)
+			return exit.Usagef("--%s must be between 0 and 24h", d.flag)
 		}
 	}
 	if f.stop != stopMain && f.stop != stopGroup {
-		return usage("--stop must be main or group, not %q", f.stop)
+		return exit.Usagef("--stop must be main or group, not %q", f.stop)
 	}
 	if f.login != "" && strings.Index(f.login, ":") < 1 {
-		return usage("--login and %s must be USER:PASSWORD", envLogin)
+		return exit.Usagef("--login and %s must be USER:PASSWORD", products.EnvLogin)
 	}
 	for i, outcome := range f.Allow {
 		f.Allow[i] = strings.Replace(strings.ToLower(strings.TrimSpace(outcome)), "doubled", "duplicated", 1)
 		if !slices.Contains(history.Tolerable(), evidence.Outcome(f.Allow[i])) {
-			return usage("--allow must be duplicated, lost or reordered, not %q", outcome)
+			return exit.Usagef("--allow must be duplicated, lost or reordered, not %q", outcome)
 		}
 	}
 	return nil
@@ -191,7 +191,7 @@ func (f *testFlags) complete() (err error) {
 		f.probes = []string{string(labs.ProbeState)}
 	}
 	f.name = cmp.Or(f.name, f.defaultName())
-	f.login, f.StopGroup = cmp.Or(f.login, os.Getenv(envLogin)), f.stop == stopGroup
+	f.login, f.StopGroup = cmp.Or(f.login, os.Getenv(products.EnvLogin)), f.stop == stopGroup
 	if err = cmp.Or(f.validate(), f.validateRequest()); err == nil && f.driver == nil {
 		err = f.choose()
 	}
@@ -201,12 +201,12 @@ func (f *testFlags) complete() (err error) {
 	if err != nil {
 		return err
 	}
-	if f.choices, err = compose.ParseChoices(registry(), f.broker); err != nil {
-		return usage("--broker: %w", err)
+	if f.choices, err = compose.ParseChoices(products.Registry(), f.broker); err != nil {
+		return exit.Usagef("--broker: %w", err)
 	}
 	l := f.lab()
 	if l.Scenario.Test.InContainer() && len(source.Flow(l.Scenario.Message)) > mostMessage {
-		return usage("--message has %d bytes; the limit for a container is about 1 MB of text or 750 kB of binary data", len(f.message))
+		return exit.Usagef("--message has %d bytes; the limit for a container is about 1 MB of text or 750 kB of binary data", len(f.message))
 	}
 	return l.Check(f.driver)
 }
@@ -257,7 +257,7 @@ func (f *testFlags) lab() *labs.Lab {
 	sc.SetMessage(f.message)
 	sc.Destination.Queue, sc.Destination.Topic = f.queue, f.topic
 	if key := "group"; f.group != "" {
-		if hasKey(f.driver, "consumer.subscription") {
+		if products.HasKey(f.driver, "consumer.subscription") {
 			key = "subscription"
 		}
 		sc.Consumer.Settings = brokers.Settings{key: f.group}

@@ -1,4 +1,4 @@
-package main
+package testcmd
 
 import (
 	"context"
@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -17,7 +19,7 @@ type suiteFlags struct {
 	config  string
 	names   []string
 	shard   report.Shard
-	reports reports
+	reports console.Reports
 }
 
 // selected returns the tests to run.
@@ -27,7 +29,7 @@ func (s *suiteFlags) selected(given *pflag.FlagSet) ([]*testFlags, error) {
 		return nil, err
 	}
 	if given.Changed("name") && len(s.names) == 0 {
-		return nil, usage("--name is empty")
+		return nil, exit.Usagef("--name is empty")
 	}
 	var known []string
 	for _, f := range tests {
@@ -35,7 +37,7 @@ func (s *suiteFlags) selected(given *pflag.FlagSet) ([]*testFlags, error) {
 	}
 	for _, name := range s.names {
 		if !slices.Contains(known, name) {
-			return nil, usage("--name: %s has no test %q%s", s.config, name, source.Nearest(name, known))
+			return nil, exit.Usagef("--name: %s has no test %q%s", s.config, name, source.Nearest(name, known))
 		}
 	}
 	tests = slices.DeleteFunc(tests, func(f *testFlags) bool { return s.names != nil && !slices.Contains(s.names, f.name) })
@@ -45,37 +47,37 @@ func (s *suiteFlags) selected(given *pflag.FlagSet) ([]*testFlags, error) {
 }
 
 // suite runs the tests of a configuration file in order. A test that cannot run does not stop the others.
-func (a *app) suite(ctx context.Context, s suiteFlags, given *pflag.FlagSet) error {
-	s.reports.clear(s.shard)
+func (a *Tester) suite(ctx context.Context, s suiteFlags, given *pflag.FlagSet) error {
+	s.reports.Clear(s.shard)
 	tests, err := s.selected(given)
 	if err != nil {
 		return err
 	}
-	all, out := report.New(version, exitHeld, []report.Run{}), a.page(s.reports)
+	all, out := report.New(a.Version, exit.Held, []report.Run{}), a.Page(s.reports)
 	all.Shard = s.shard
 	for _, f := range tests {
-		fmt.Fprintf(out, "== %s\n", f.name) //nolint:errcheck // a.out records the error
+		fmt.Fprintf(out, "== %s\n", f.name) //nolint:errcheck // a.Out records the error
 		d, err := a.runTest(ctx, f, out)
 		if err != nil {
-			a.mention(err)
-			d = f.failure(err)
+			a.Mention(err)
+			d = a.failure(f, err)
 		}
 		all.Add(d)
-		all.Exit = worst(all.Exit, d.Exit)
+		all.Exit = exit.Worst(all.Exit, d.Exit)
 		if ctx.Err() != nil {
-			all.Exit = exitInterrupted
+			all.Exit = exit.Interrupted
 			break
 		}
 	}
 	all.Overview(out) //nolint:errcheck // as above
-	return a.finish(all, s.reports)
+	return a.Finish(all, s.reports)
 }
 
 // failure returns the document of a test that has ended without a verdict.
-func (f *testFlags) failure(err error) *report.Document {
+func (a *Tester) failure(f *testFlags, err error) *report.Document {
 	l := f.lab()
 	why := filterOf(l).Hide(err.Error())
-	d := report.New(version, code(err), []report.Run{{Lab: l.ID, Outcome: report.Failed, Exit: code(err), Error: why}})
+	d := report.New(a.Version, exit.Code(err), []report.Run{{Lab: l.ID, Outcome: report.Failed, Exit: exit.Code(err), Error: why}})
 	d.Test = &report.Test{Outcome: report.Failed, Summary: "NO VERDICT: " + why, Command: []string{},
 		Name: f.name, File: f.definition(), Line: f.line}
 	d.Runs[0].Test = f.name

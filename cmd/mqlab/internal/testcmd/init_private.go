@@ -1,4 +1,4 @@
-package main
+package testcmd
 
 import (
 	"os"
@@ -32,7 +32,7 @@ func (f *testFlags) lastingBrokers() (kept []string) {
 			kept = append(kept, choice)
 		}
 	}
-	rest := testFlags{runFlags: runFlags{broker: kept}}
+	rest := testFlags{broker: kept}
 	if f.names(f.driver) && !rest.names(f.driver) {
 		kept = slices.Insert(kept, 0, f.driver.Name()+"=auto")
 	}

@@ -1,4 +1,4 @@
-package main
+package testcmd
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/interactive"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/secret"
 	"github.com/mqlab/mqlab/labs/propose"
 	"github.com/mqlab/mqlab/labs/source"
@@ -21,34 +22,34 @@ func (l *learner) findProbe(ctx context.Context) error {
 	}
 	proposals = slices.DeleteFunc(proposals, func(p propose.Proposal) bool {
 		if p.Flags == nil {
-			l.say("%s", l.printable(p.About))
+			l.Say("%s", l.printable(p.About))
 		}
 		return p.Flags == nil
 	})
 	if len(proposals) == 0 {
-		return usage("the messages' numbers are in none of the places that mqlab can search; " +
+		return exit.Usagef("the messages' numbers are in none of the places that mqlab can search; " +
 			"write a --probe, as `mqlab test --help` describes")
 	}
-	l.say("A probe lists the finished work, and no markers or logs; --probe state compares all stores instead. The messages went to:")
+	l.Say("A probe lists the finished work, and no markers or logs; --probe state compares all stores instead. The messages went to:")
 	for i, p := range proposals {
-		l.note("%d. %s", i+1, l.printable(p.About))
-		l.say("   %s", l.command(p.Flags))
+		l.Note("%d. %s", i+1, l.printable(p.About))
+		l.Say("   %s", l.command(p.Flags))
 	}
 	if strings.Contains(l.command(nil), secret.Mask) {
-		l.say("If you copy a command, put your secrets back in place of %s.", secret.Mask)
+		l.Say("If you copy a command, put your secrets back in place of %s.", secret.Mask)
 	}
 	if !interactive.Attended() {
-		return usage("choose a probe, and run its command")
+		return exit.Usagef("choose a probe, and run its command")
 	}
 	n := interactive.Choose(ctx, len(proposals), func() {
-		l.say("Which probe lists the finished work? Type its number, or press Enter to stop.")
+		l.Say("Which probe lists the finished work? Type its number, or press Enter to stop.")
 	})
 	if n == 0 {
-		return usage("no probe was chosen")
+		return exit.Usagef("no probe was chosen")
 	}
 	if name, password, needed := strings.Cut(proposals[n-1].Login, "="); needed {
 		if err := os.Setenv(name, password); err != nil {
-			return environment(fmt.Errorf("set %s for the probe: %w", name, err))
+			return exit.EnvironmentError(fmt.Errorf("set %s for the probe: %w", name, err))
 		}
 	}
 	return l.set(proposals[n-1].Flags...)
@@ -66,28 +67,28 @@ func (l *learner) scout(ctx context.Context) ([]propose.Proposal, error) {
 	if err := f.complete(); err != nil {
 		return nil, err
 	}
-	o, err := l.opener()
+	o, err := l.Opener()
 	if err != nil {
 		return nil, err
 	}
 	defer l.close(o)
-	p := l.newPool(o, f.choices, f.runFlags, false)
+	p := l.Pool(o, f.choices, f.runs, f.timeout)
 	defer p.Close(ctx)
 	lab := f.lab()
 	r, done, err := p.Take(ctx, lab)
 	if err != nil {
-		return nil, environment(err)
+		return nil, exit.EnvironmentError(err)
 	}
 	defer done()
 	t := l.newTest(r, lab)
 	t.Protocol.Login, t.Setup.Choice, t.Setup.Scout = f.login, f.Choice, true
 	judged, result, err := l.perform(ctx, o, t, "", nil)
 	if err != nil {
-		return nil, environment(err)
+		return nil, exit.EnvironmentError(err)
 	}
 	if judged.BaselineFailed() && (result.Proposals == nil || judged.History.Course.Stuck) {
 		why := source.Printable(judged.Findings[0].Reason, ' ')
-		return nil, codeError{exitInconclusive, fmt.Errorf("no probe was found, because the baseline run failed: %s", why)}
+		return nil, exit.With(exit.Inconclusive, fmt.Errorf("no probe was found, because the baseline run failed: %s", why))
 	}
 	return result.Proposals, nil
 }

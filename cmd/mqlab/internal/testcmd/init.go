@@ -1,4 +1,4 @@
-package main
+package testcmd
 
 import (
 	"context"
@@ -9,6 +9,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -25,21 +28,21 @@ const exampleTest = `  payments:
     command: [python3, consumer.py]
 `
 
-func (a *app) initCommand() *cobra.Command {
+func (a *Tester) initCommand() *cobra.Command {
 	var f testFlags
 	flags := f.flags()
-	c := &cobra.Command{Use: "init [FLAGS OF A TEST] [-- COMMAND...]", DisableFlagsInUseLine: true, Short: "write a first " + configFile,
-		Long:    "init saves the flags and the command of a `mqlab test` in " + configFile + ". Without arguments, init writes\nan example to edit. init learns missing flags as test does, and proposes probes.\nAn existing file is never changed.",
+	c := &cobra.Command{Use: "init [FLAGS OF A TEST] [-- COMMAND...]", DisableFlagsInUseLine: true, Short: "write a first " + ConfigFile,
+		Long:    "init saves the flags and the command of a `mqlab test` in " + ConfigFile + ". Without arguments, init writes\nan example to edit. init learns missing flags as test does, and proposes probes.\nAn existing file is never changed.",
 		Example: "  mqlab init\n  mqlab init --queue tasks --message 'task-{n}' --probe 'exec: cat done.txt' -- python3 consumer.py",
 	}
-	c.RunE = interruptible(func(ctx context.Context, command []string) error {
+	c.RunE = exit.Interruptible(func(ctx context.Context, command []string) error {
 		text := exampleTest
 		f.command = command
 		if err := f.misplacedHazard(); err != nil {
 			return err
 		}
-		if _, err := os.Stat(configFile); err == nil { // before the program is started in vain
-			return writeTo(configFile, os.O_EXCL, configFile, func(io.Writer) error { return nil })
+		if _, err := os.Stat(ConfigFile); err == nil { // before the program is started in vain
+			return console.WriteTo(ConfigFile, os.O_EXCL, ConfigFile, func(io.Writer) error { return nil })
 		}
 		if c.Flags().NFlag()+len(command) > 0 {
 			if err := a.learn(ctx, &f, flags, true); err != nil {
@@ -51,17 +54,17 @@ func (a *app) initCommand() *cobra.Command {
 			}
 			f.driver, f.probes = checked.driver, checked.probes
 			if err := f.referToSecrets(); err != nil {
-				a.say("%s holds no secrets; before you run the test, %v", configFile, err)
+				a.Say("%s holds no secrets; before you run the test, %v", ConfigFile, err)
 			}
 			f.broker = f.lastingBrokers()
 			text = f.entry(flags)
 		}
-		err := writeTo(configFile, os.O_EXCL, configFile, func(w io.Writer) error {
+		err := console.WriteTo(ConfigFile, os.O_EXCL, ConfigFile, func(w io.Writer) error {
 			_, err := io.WriteString(w, configHead+text)
 			return err
 		})
 		if err == nil {
-			a.say("wrote %s; check the file, then try: mqlab test --dry", configFile)
+			a.Say("wrote %s; check the file, then try: mqlab test --dry", ConfigFile)
 		}
 		return err
 	})
@@ -80,7 +83,7 @@ func (f *testFlags) entry(flags *pflag.FlagSet) string {
 		case !flag.Changed, flag.Name == "dry": // a saved dry run would pass without any fault
 		case flag.Name == "broker" && len(f.broker) == 0:
 		case flag.Name == "login":
-			text += "    # Set " + envLogin + " to the program's USER:PASSWORD.\n"
+			text += "    # Set " + products.EnvLogin + " to the program's USER:PASSWORD.\n"
 		case flag.Name == "probe" && len(f.probes) == 1:
 			add(flag.Name, f.probes[0])
 		case repeats:

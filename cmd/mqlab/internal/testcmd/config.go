@@ -1,4 +1,4 @@
-package main
+package testcmd
 
 import (
 	"cmp"
@@ -13,12 +13,14 @@ import (
 	"github.com/google/shlex"
 	"github.com/spf13/pflag"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// configFile keeps the flags of several tests.
-const configFile = "mqlab.yaml"
+// ConfigFile keeps the flags of several tests.
+const ConfigFile = "mqlab.yaml"
 
 // extension begins the top-level keys that only hold anchors, as in a compose file.
 const extension = "x-"
@@ -28,10 +30,10 @@ const extension = "x-"
 func readConfig(path string, given *pflag.FlagSet) (tests []*testFlags, err error) {
 	file, err := readFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, usage("there is no %s: run mqlab init, or put the program to test after --, as in -- python3 consumer.py (see `mqlab test --help`)", path)
+		return nil, exit.Usagef("there is no %s: run mqlab init, or put the program to test after --, as in -- python3 consumer.py (see `mqlab test --help`)", path)
 	}
 	if err != nil {
-		return nil, usage("read %s: %w", path, err)
+		return nil, exit.Usagef("read %s: %w", path, err)
 	}
 	root, err := file.ParseWithAnchors()
 	if err != nil {
@@ -51,7 +53,7 @@ func readConfig(path string, given *pflag.FlagSet) (tests []*testFlags, err erro
 	for _, e := range list.Entries {
 		f, err := readTest(e, given, wrong)
 		if err != nil && isComplete(file, e) { // the command line has the mistake
-			return nil, usage("%w (in the test %s)", err, e.Key)
+			return nil, exit.Usagef("%w (in the test %s)", err, e.Key)
 		}
 		if tests = append(tests, f); err != nil {
 			wrong.At(placeOf(err, e), "%v", err)
@@ -60,6 +62,12 @@ func readConfig(path string, given *pflag.FlagSet) (tests []*testFlags, err erro
 		}
 	}
 	return tests, wrong.Err()
+}
+
+// CheckConfig validates a file of tests, and returns their number.
+func CheckConfig(path string) (int, error) {
+	tests, err := readConfig(path, new(pflag.FlagSet))
+	return len(tests), err
 }
 
 // blamedKey matches the beginning of an error about a single key.
@@ -81,10 +89,10 @@ func isComplete(file source.File, test source.Entry) bool {
 	return err == nil
 }
 
-// isConfig reports whether a path names a file of tests, and no lab.
-func isConfig(path string) bool {
+// IsConfig reports whether a path names a file of tests, and no lab.
+func IsConfig(path string) bool {
 	file, err := readFile(path)
-	return err == nil && (filepath.Base(path) == configFile || testsKey.MatchString(file.Text))
+	return err == nil && (filepath.Base(path) == ConfigFile || testsKey.MatchString(file.Text))
 }
 
 var testsKey = regexp.MustCompile(`(?m)^\x{FEFF}?tests:`)
@@ -128,7 +136,7 @@ func (f *testFlags) set(flags *pflag.FlagSet, e source.Entry) error {
 	case err != nil:
 		return err
 	case e.Key == "login":
-		return errors.New("keep the password out of this file: set " + envLogin)
+		return errors.New("keep the password out of this file: set " + products.EnvLogin)
 	case e.Key == "command" && isList:
 		f.command = words
 	case e.Key == "command":

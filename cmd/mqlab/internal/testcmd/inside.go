@@ -1,4 +1,4 @@
-package main
+package testcmd
 
 import (
 	"context"
@@ -12,6 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/gate/tunnel"
 	"github.com/mqlab/mqlab/labs/explore"
 )
@@ -28,11 +30,11 @@ type greeting struct {
 	Settings []string // may hold the service's secrets
 }
 
-func insideCommand() *cobra.Command {
+func (a *Tester) insideCommand() *cobra.Command {
 	c := &cobra.Command{Use: "inside", Hidden: true}
 	c.AddCommand(
-		&cobra.Command{Use: insideWait, DisableFlagParsing: true, RunE: interruptible(waitInside)},
-		&cobra.Command{Use: insideServe, DisableFlagParsing: true, RunE: interruptible(serveInside)})
+		&cobra.Command{Use: insideWait, DisableFlagParsing: true, RunE: exit.Interruptible(waitInside)},
+		&cobra.Command{Use: insideServe, DisableFlagParsing: true, RunE: exit.Interruptible(a.serveInside)})
 	return c
 }
 
@@ -43,13 +45,13 @@ func waitInside(ctx context.Context, _ []string) error {
 }
 
 // serveInside runs the host's test of a command.
-func serveInside(ctx context.Context, command []string) error {
+func (a *Tester) serveInside(ctx context.Context, command []string) error {
 	link, err := tunnel.Guest(ctx, struct {
 		io.Reader
 		io.WriteCloser
 	}{os.Stdin, os.Stdout})
 	if err != nil {
-		return environment(err)
+		return exit.EnvironmentError(err)
 	}
 	// The link ends with the process: Close would wait for the standard input.
 	ctx, cancel := context.WithCancel(ctx)
@@ -60,18 +62,18 @@ func serveInside(ctx context.Context, command []string) error {
 	}()
 	var host greeting
 	if err = json.NewDecoder(link).Decode(&host); err == nil {
-		err = json.NewEncoder(link).Encode(greeting{Build: buildID()})
+		err = json.NewEncoder(link).Encode(greeting{Build: a.Build})
 	}
 	if err != nil {
-		return environment(fmt.Errorf("greet the host: %w", err))
+		return exit.EnvironmentError(fmt.Errorf("greet the host: %w", err))
 	}
 	err = explore.Serve(ctx, link, command, func(t *explore.Test) {
-		p, _ := productOf(t.Lab.Scenario.Product) // the greeting has shown that the host is the same build
-		t.Driver, t.Protocol, t.Judge = p.driver, *protocolOf(p.driver.Name()), assert.Findings
+		p, _ := products.Of(t.Lab.Scenario.Product) // the greeting has shown that the host is the same build
+		t.Driver, t.Protocol, t.Judge = p.Driver, *products.ProtocolOf(p.Driver.Name()), assert.Findings
 		t.Hide = filterOf(t.Lab, host.Settings...).Masked
 	})
 	if err != nil && ctx.Err() == nil {
-		return environment(err)
+		return exit.EnvironmentError(err)
 	}
 	<-ctx.Done() // the host hangs up when it has read the result
 	return nil

@@ -1,4 +1,4 @@
-package main
+package testcmd
 
 import (
 	"bytes"
@@ -25,7 +25,7 @@ type entered struct {
 }
 
 // enter starts a test's service, and mqlab in the service's container. The caller must call leave.
-func (a *app) enter(ctx context.Context, o *compose.Opener, t *explore.Test) (*entered, error) {
+func (a *Tester) enter(ctx context.Context, o *compose.Opener, t *explore.Test) (*entered, error) {
 	servers, err := t.Driver.(brokers.Locator).Servers(ctx, t.Broker.Origin().Address)
 	if err != nil {
 		return nil, fmt.Errorf("make the broker reachable from a container: %w", err)
@@ -42,16 +42,16 @@ func (a *app) enter(ctx context.Context, o *compose.Opener, t *explore.Test) (*e
 	test.StopSignal = cmp.Or(test.StopSignal, e.stack.Stop().Signal)
 	test.StopGrace = cmp.Or(test.StopGrace, source.Duration(min(e.stack.Stop().Grace, source.MaxDuration)))
 	if t.Setup.Emulated = e.stack.Emulated(); t.Setup.Emulated != "" {
-		a.say("the best verdict is INCONCLUSIVE: %s", t.Setup.Emulated)
+		a.Say("the best verdict is INCONCLUSIVE: %s", t.Setup.Emulated)
 	}
-	if err := e.connect(ctx, servers); err != nil {
+	if err := e.connect(ctx, a.Build, servers); err != nil {
 		return nil, errors.Join(err, e.leave())
 	}
 	return e, nil
 }
 
 // connect starts mqlab in the container, and exchanges the greetings.
-func (e *entered) connect(ctx context.Context, servers []string) error {
+func (e *entered) connect(ctx context.Context, build string, servers []string) error {
 	stream, err := e.stack.Exec(ctx, &e.complaints, container.Program, "inside", insideServe)
 	if err != nil {
 		return err
@@ -62,7 +62,7 @@ func (e *entered) connect(ctx context.Context, servers []string) error {
 		return errors.Join(err, stream.Close())
 	}
 	defer context.AfterFunc(ctx, func() { _ = stream.Close() })()
-	ours, theirs := greeting{Build: buildID(), Settings: e.stack.Settings()}, greeting{}
+	ours, theirs := greeting{Build: build, Settings: e.stack.Settings()}, greeting{}
 	if err := errors.Join(json.NewEncoder(e).Encode(ours), json.NewDecoder(e).Decode(&theirs)); err != nil {
 		return fmt.Errorf("greet the mqlab in the container: %w", err)
 	}

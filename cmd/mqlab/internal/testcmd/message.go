@@ -1,10 +1,11 @@
-package main
+package testcmd
 
 import (
 	"os"
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -13,7 +14,7 @@ func (f *testFlags) readMessage() error {
 	if file, ok := strings.CutPrefix(f.message, "@"); ok {
 		b, err := os.ReadFile(file)
 		if err != nil {
-			return usage("--message: %w", err)
+			return exit.Usagef("--message: %w", err)
 		}
 		f.message = string(b)
 	}
@@ -21,11 +22,11 @@ func (f *testFlags) readMessage() error {
 		return nil
 	}
 	if f.message == "" {
-		return usage("--replace requires --message")
+		return exit.Usagef("--replace requires --message")
 	}
 	template, err := labs.TemplateFor(f.message, f.replace)
 	if err != nil {
-		return usage("--replace: %w", err)
+		return exit.Usagef("--replace: %w", err)
 	}
 	replace := strings.NewReplacer(f.replace, template).Replace
 	f.message, f.key, f.seed, f.request = replace(f.message), replace(f.key), replace(f.seed), replace(f.request)

@@ -1,4 +1,4 @@
-package main
+package testcmd
 
 import (
 	"os"
@@ -10,19 +10,19 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// surroundings returns the texts outside a lab from which a program may get a secret.
-func surroundings() []string {
+// Surroundings returns the texts outside a lab from which a program may get a secret.
+func Surroundings() []string {
 	return slices.Concat(os.Args, os.Environ(), dotenv.Mentions())
 }
 
 // filterOf returns the filter for a test. more holds further arguments or NAME=VALUE texts.
 func filterOf(l *labs.Lab, more ...string) *secret.Filter {
-	return secret.New(slices.Concat(surroundings(), more), l)
+	return secret.New(slices.Concat(Surroundings(), more), l)
 }
 
 // noteVariables tells the user if the saved labs need a variable that is not set.
-func (a *app) noteVariables(t *testreport.Test) {
+func (a *Tester) noteVariables(t *testreport.Test) {
 	if _, err := t.Lab.Expanded(os.LookupEnv); err != nil {
-		a.note("  the saved labs hold no secrets; before you run them, %v", err)
+		a.Note("  the saved labs hold no secrets; before you run them, %v", err)
 	}
 }

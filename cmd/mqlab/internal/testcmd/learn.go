@@ -1,4 +1,4 @@
-package main
+package testcmd
 
 import (
 	"cmp"
@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/wire"
@@ -23,15 +25,15 @@ import (
 
 // learner finds the flags that a test on the command line lacks.
 type learner struct {
-	*app
+	*Tester
 	test  *testFlags
 	flags *pflag.FlagSet // bound to test
 	added []string       // flags and their values in turn
 }
 
 // learn completes the flags of a test: the broker, the queue or the topic, and with propose the probe.
-func (a *app) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet, propose bool) (err error) {
-	l := &learner{app: a, test: f, flags: flags}
+func (a *Tester) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet, propose bool) (err error) {
+	l := &learner{Tester: a, test: f, flags: flags}
 	hasSource, hasMessage := f.queue+f.topic+f.request != "" || f.jobs(), (f.message == "") != (f.send == "")
 	if !hasSource && hasMessage && f.compose+f.image == "" && len(f.command) > 0 {
 		hasSource, err = true, l.findSource(ctx)
@@ -40,7 +42,7 @@ func (a *app) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet, pro
 		err = l.findProbe(ctx)
 	}
 	if err == nil && l.added != nil {
-		a.say("the whole command: %s", l.command(nil))
+		a.Say("the whole command: %s", l.command(nil))
 	}
 	return err
 }
@@ -73,14 +75,14 @@ func (l *learner) sketch() *labs.Lab {
 
 // findSource starts the program until it has subscribed.
 func (l *learner) findSource(ctx context.Context) error {
-	l.status("looking for the program's queue or topic")
+	l.Status("looking for the program's queue or topic")
 	d, found, err := l.survey(ctx)
-	l.status("")
+	l.Status("")
 	if err != nil && l.test.send != "" {
-		l.say("For the worker of a job queue, add --server, as in --server redis.")
+		l.Say("For the worker of a job queue, add --server, as in --server redis.")
 	}
 	if err != nil {
-		return environment(filterOf(l.sketch()).HideError(fmt.Errorf("find the program's queue or topic: %w", err)))
+		return exit.EnvironmentError(filterOf(l.sketch()).HideError(fmt.Errorf("find the program's queue or topic: %w", err)))
 	}
 	if !l.test.names(d) && d != defaultFor(d) {
 		err = l.set("--broker", d.Name()+"="+l.provider(d))
@@ -97,16 +99,16 @@ func (l *learner) findSource(ctx context.Context) error {
 	if subs := found.Subscriptions; err != nil || len(subs) == 1 {
 		return cmp.Or(err, l.set(flagsFor(subs[0])...))
 	}
-	l.say("The program has %d subscriptions. Choose one:", len(found.Subscriptions))
+	l.Say("The program has %d subscriptions. Choose one:", len(found.Subscriptions))
 	for _, s := range found.Subscriptions {
-		l.say("  %s", l.command(flagsFor(s)))
+		l.Say("  %s", l.command(flagsFor(s)))
 	}
-	return usage("name the queue or topic to test")
+	return exit.Usagef("name the queue or topic to test")
 }
 
 // defaultFor returns the product that a test gets which names only its kind of destination.
 func defaultFor(d brokers.Driver) brokers.Driver {
-	all := drivers()
+	all := products.Drivers()
 	return all[slices.IndexFunc(all, func(o brokers.Driver) bool { return brokers.NameKey(o).Name == brokers.NameKey(d).Name })]
 }
 
@@ -151,19 +153,19 @@ func (l *learner) survey(ctx context.Context) (d brokers.Driver, found survey.Fo
 	if err != nil {
 		return nil, found, err
 	}
-	o, err := l.opener()
+	o, err := l.Opener()
 	if err != nil {
 		return nil, found, err
 	}
 	defer l.close(o)
 	o.Note = func(string) {}
-	simulated, _ := compose.ParseChoices(registry(), []string{compose.Embedded}) // a valid choice
+	simulated, _ := compose.ParseChoices(products.Registry(), []string{compose.Embedded}) // a valid choice
 	broker, err := o.OpenOwn(ctx, d.Name(), simulated)
 	if err != nil {
 		return nil, found, err
 	}
-	defer func() { l.mention(broker.Release()) }()
-	protocol := *protocolOf(d.Name())
+	defer func() { l.Mention(broker.Release()) }()
+	protocol := *products.ProtocolOf(d.Name())
 	protocol.Login = cmp.Or(l.test.login, protocol.Login)
 	found, err = p.Subscriptions(ctx, d, broker.Origin().Address, protocol)
 	return d, found, err
@@ -171,22 +173,12 @@ func (l *learner) survey(ctx context.Context) (d brokers.Driver, found survey.Fo
 
 // product returns the product that --broker names, or else the product that the program looks for.
 func (l *learner) product(ctx context.Context, p survey.Program) (brokers.Driver, error) {
-	if i := slices.IndexFunc(drivers(), l.test.names); i >= 0 {
-		return drivers()[i], nil
+	if i := slices.IndexFunc(products.Drivers(), l.test.names); i >= 0 {
+		return products.Drivers()[i], nil
 	}
 	if strings.Contains(strings.Join(slices.Concat(p.Env, p.Command), " "), "${broker.url}") {
-		return drivers()[0], nil // the address has the scheme of a product, so the program cannot choose
+		return products.Drivers()[0], nil // the address has the scheme of a product, so the program cannot choose
 	}
-	port, err := p.Product(ctx, *protocolOf(brokers.NoProduct))
-	return productAt(port), err
-}
-
-// productAt returns the product with a usual port, or nil.
-func productAt(port int) brokers.Driver {
-	for _, p := range products() {
-		if p.wire != nil && p.wire().Port == port {
-			return p.driver
-		}
-	}
-	return nil
+	port, err := p.Product(ctx, *products.ProtocolOf(brokers.NoProduct))
+	return products.At(port), err
 }

@@ -1,4 +1,4 @@
-package main
+package testcmd
 
 import (
 	"cmp"
@@ -12,6 +12,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -62,7 +64,7 @@ func (f *testFlags) jobs() bool {
 func (f *testFlags) validateRequest() error {
 	switch {
 	case slices.Contains(f.events, ""):
-		return usage("--event is empty")
+		return exit.Usagef("--event is empty")
 	case f.request == "":
 		return nil
 	}
@@ -80,11 +82,11 @@ func (f *testFlags) chooseOutlet() {
 	f.driver = brokers.None{}
 	usesAddress := strings.Contains(strings.Join(slices.Concat(f.env, f.command), " "), "${broker.")
 	if f.create != nil || usesAddress || slices.Contains(f.probes, string(labs.ProbeSent)) {
-		f.driver = products()[0].driver
+		f.driver = products.All()[0].Driver
 	}
-	for _, p := range products() {
-		if f.names(p.driver) {
-			f.driver = p.driver
+	for _, p := range products.All() {
+		if f.names(p.Driver) {
+			f.driver = p.Driver
 		}
 	}
 }

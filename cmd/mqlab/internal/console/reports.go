@@ -1,0 +1,118 @@
+package console
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+)
+
+// Reports names the files that receive the verdicts in addition to the text output.
+type Reports struct{ json, junit, HTML string }
+
+// toOutput is the file name that means standard output.
+const toOutput = "-"
+
+// Flags adds --json and --junit to a command.
+func (f *Reports) Flags(c *cobra.Command) {
+	c.Flags().StringVar(&f.json, "json", "", "also write the verdicts to `FILE` as JSON; with -, write JSON to standard output and text to standard error")
+	c.Flags().StringVar(&f.junit, "junit", "", "also write the verdicts to `FILE` as JUnit XML; - works as for --json")
+	c.Flags().Func("format", "text or json: the former name of --json -", func(format string) error {
+		switch format {
+		case "json":
+			f.json = toOutput
+		case "text":
+		default:
+			return errors.New("the format must be text or json")
+		}
+		return nil
+	})
+	c.Flags().Lookup("format").Hidden = true
+}
+
+// Check refuses two reports in the same file.
+func (f Reports) Check() error {
+	if f.json != "" && f.json == f.junit {
+		return exit.Usagef("--json and --junit cannot both write to %s", f.json)
+	}
+	if f.HTML != "" && slices.Contains([]string{f.json, f.junit}, f.HTML) {
+		return exit.Usagef("--html and another report cannot both write to %s", f.HTML)
+	}
+	return nil
+}
+
+// Clear empties a shard's earlier JSON report, which must not pass for the report of a killed run.
+func (f Reports) Clear(shard report.Shard) {
+	if shard.Count > 0 && f.json != toOutput {
+		os.Truncate(f.json, 0) //nolint:errcheck // there may be no such file
+	}
+}
+
+// Page returns the writer for the text output.
+func (c *Console) Page(f Reports) io.Writer {
+	if slices.Contains([]string{f.json, f.junit, f.HTML}, toOutput) {
+		return c.Err
+	}
+	return c.Out
+}
+
+// WriteReports writes the requested reports and, under GitHub Actions, annotations and a step
+// summary. Write errors are printed but do not change the verdict.
+func (c *Console) WriteReports(d *report.Document, f Reports) {
+	c.Mention(c.WriteReport("JSON", f.json, d.JSON))
+	c.Mention(c.WriteReport("JUnit", f.junit, d.JUnit))
+	if os.Getenv("GITHUB_ACTIONS") != "true" {
+		return
+	}
+	workflow := regexp.MustCompile(`\.github/workflows/[^@]+`).FindString(os.Getenv("GITHUB_WORKFLOW_REF"))
+	for _, line := range d.Annotations(os.Getenv("GITHUB_WORKSPACE"), workflow) {
+		c.Say("%s", line)
+	}
+	if file := os.Getenv("GITHUB_STEP_SUMMARY"); file != "" {
+		c.Mention(WriteTo(file, os.O_APPEND, "GitHub's step summary", d.Summary))
+	}
+}
+
+// Finish writes the reports and returns the document's exit code as an error.
+func (c *Console) Finish(d *report.Document, f Reports) error {
+	c.WriteReports(d, f)
+	if d.Exit == exit.Held {
+		return nil
+	}
+	return exit.With(d.Exit, nil)
+}
+
+// WriteReport writes a report to a file or to standard output, unless file is empty.
+func (c *Console) WriteReport(kind, file string, write func(io.Writer) error) error {
+	switch file {
+	case "":
+		return nil
+	case toOutput:
+		return write(c.Out)
+	}
+	return WriteTo(file, os.O_TRUNC, "the "+kind+" report", write)
+}
+
+// WriteTo writes a file. how is os.O_TRUNC, os.O_APPEND or os.O_EXCL.
+func WriteTo(file string, how int, what string, write func(io.Writer) error) error {
+	err := os.MkdirAll(filepath.Dir(file), 0o777)
+	var f *os.File
+	if err == nil {
+		f, err = os.OpenFile(file, os.O_WRONLY|os.O_CREATE|how, 0o666)
+	}
+	if err == nil {
+		err = errors.Join(write(f), f.Close())
+	}
+	if err != nil {
+		return fmt.Errorf("write %s: %w", what, err)
+	}
+	return nil
+}

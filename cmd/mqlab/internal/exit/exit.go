@@ -1,0 +1,134 @@
+// Package exit has mqlab's exit codes, and the errors that carry them.
+package exit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/signal"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mqlab/mqlab/assert"
+)
+
+// The exit codes. With several labs, precedence decides between them.
+const (
+	Held         = 0
+	Violated     = 1
+	Usage        = 2
+	Environment  = 3
+	Inconclusive = 4
+	Interrupted  = 130
+)
+
+// Meanings returns the table of exit codes for the help and the docs.
+func Meanings() []struct {
+	Code int
+	Text string
+} {
+	return []struct {
+		Code int
+		Text string
+	}{
+		{Held, "every assertion held; SAFE or PASSED"},
+		{Violated, "an assertion was violated; NOT SAFE"},
+		{Usage, "invalid usage or an invalid lab file"},
+		{Environment, "environment error, such as no broker or an unwritable folder"},
+		{Inconclusive, "inconclusive: nothing was proved, or every selected lab was skipped"},
+		{Interrupted, "interrupted"},
+	}
+}
+
+// Precedence lists the exit codes from highest to lowest priority.
+func Precedence() []int {
+	return []int{Interrupted, Usage, Violated, Environment, Inconclusive, Held}
+}
+
+// Worst returns the code with the highest priority.
+func Worst(codes ...int) int {
+	for _, c := range Precedence() {
+		if slices.Contains(codes, c) {
+			return c
+		}
+	}
+	return Held
+}
+
+// codeError is an error with an exit code.
+type codeError struct {
+	code int
+	err  error
+}
+
+func (e codeError) Error() string {
+	if e.err == nil {
+		return ""
+	}
+	return e.err.Error()
+}
+
+func (e codeError) Unwrap() error { return e.err }
+
+// With gives an error an exit code. If err is nil, mqlab exits without a message.
+func With(code int, err error) error { return codeError{code, err} }
+
+// EnvironmentError gives an error the code Environment.
+func EnvironmentError(err error) error { return With(Environment, err) }
+
+// Usagef formats an error with the code Usage.
+func Usagef(format string, a ...any) error { return With(Usage, fmt.Errorf(format, a...)) }
+
+// Code returns the exit code for err. Unclassified errors count as usage errors, because they
+// come from cobra (flags and arguments) or from package labs (lab files).
+func Code(err error) int {
+	var c codeError
+	switch {
+	case err == nil:
+		return Held
+	case errors.As(err, &c):
+		return c.code
+	}
+	return Usage
+}
+
+// CodeOf returns the exit code of a judged run.
+func CodeOf(o assert.Outcome) int {
+	switch o {
+	case assert.Violated:
+		return Violated
+	case assert.Inconclusive, assert.Skipped:
+		return Inconclusive
+	}
+	return Held
+}
+
+// Interruptible wraps a long-running command. The first Ctrl-C cancels the command's context
+// for a clean shutdown, and the second kills mqlab. Other commands exit on the first Ctrl-C.
+func Interruptible(run func(ctx context.Context, args []string) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+		defer stop()
+		context.AfterFunc(ctx, stop)
+		err := run(ctx, args)
+		if err != nil && ctx.Err() != nil {
+			return With(Interrupted, err)
+		}
+		return err
+	}
+}
+
+// Help describes the exit codes. words replaces the meanings of some codes.
+func Help(words map[int]string) string {
+	var b strings.Builder
+	b.WriteString("Exit codes:\n")
+	for _, e := range Meanings() {
+		fmt.Fprintf(&b, "  %3d  %s\n", e.Code, cmp.Or(words[e.Code], e.Text))
+	}
+	return b.String()
+}

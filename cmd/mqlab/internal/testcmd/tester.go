@@ -1,0 +1,33 @@
+// Package testcmd has the commands that test a foreign program: test, init, and the hidden command that runs
+// inside a container. It turns flags and mqlab.yaml into tests for package explore, and prints their results.
+package testcmd
+
+import (
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
+	"github.com/mqlab/mqlab/cmd/mqlab/scheduler"
+	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
+	"github.com/mqlab/mqlab/compose"
+)
+
+// Tester runs tests. Its fields are all that it needs from the rest of mqlab.
+type Tester struct {
+	*console.Console
+	Version string
+	Build   string // must be the same in a container
+	// Opener and Pool provide the broker. runs and timeout are the flags of those names.
+	Opener func() (*compose.Opener, error)
+	Pool   func(o *compose.Opener, choices []compose.Choice, runs string, timeout time.Duration) *scheduler.Pool
+	// WritePage writes the file of --report.
+	WritePage func(t *testreport.Test, file string) error
+}
+
+// Commands returns the commands of this package.
+func (a *Tester) Commands() []*cobra.Command {
+	return []*cobra.Command{a.testCommand(), a.initCommand(), a.insideCommand()}
+}
+
+func (a *Tester) close(o *compose.Opener) { a.Mention(o.Close()) }
