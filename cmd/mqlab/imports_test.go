@@ -112,6 +112,9 @@ func allowed() map[string][]string {
 		"mqlab/internal/dotenv":       {},
 		"mqlab/labs/internal/login":   {"mqlab/labs", "mqlab/internal/operation"},
 		"mqlab/labs/internal/mirror":  {},
+		"mqlab/labs/internal/footprint": {
+			"mqlab/labs", "mqlab/gate/moment", "mqlab/labs/history", "mqlab/labs/internal/store",
+		},
 		"mqlab/labs/internal/store": {
 			"mqlab/labs", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/internal/operation",
 			"mqlab/labs/internal/connect", "mqlab/internal/dotenv", "mqlab/labs/internal/login", "mqlab/labs/internal/mirror",
@@ -146,7 +149,7 @@ func allowed() map[string][]string {
 			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/source", "mqlab/labs/explore/ledger",
 			"mqlab/labs/explore/plan", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",
 			"mqlab/labs/caller", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/internal/operation",
-			"mqlab/labs/explore/internal/harm",
+			"mqlab/labs/explore/internal/harm", "mqlab/labs/internal/footprint", "mqlab/labs/internal/store",
 		},
 		"mqlab/cmd/mqlab/report": {
 			"mqlab/internal/units", "mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source", "mqlab/internal/jsonsize",
