@@ -17,7 +17,7 @@ type callers struct {
 }
 
 // Looking tells the ledger that a look begins or ends.
-func (c *callers) Looking(on bool) { c.looking = on }
+func (r *Records) Looking(on bool) { r.callers.looking = on }
 
 var (
 	// stream matches the answer that turns a connection into a WebSocket or a stream of events.

@@ -214,3 +214,9 @@ func (m *Message) Concluded(one moment.Line) bool {
 		return o.Chore && !m.trace.requests[o.Name()]
 	})
 }
+
+// Untouched reports whether no worker has got or mentioned a job since a time.
+func (r *Records) Untouched(number string, since time.Time) bool {
+	m := r.messages[number]
+	return m != nil && m.trace.touched.Before(since)
+}

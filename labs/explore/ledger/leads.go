@@ -5,6 +5,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/propose"
 )
 
@@ -16,4 +17,16 @@ func (r *Records) keepLead(m moment.Moment, data []byte) {
 		data = bytes.Clone(data[:min(len(data), timing.MostLeadData)])
 		r.Leads = append(r.Leads, propose.Lead{Verb: m.Verb, Target: m.Target, Text: m.Text, Data: data})
 	}
+}
+
+// Touched counts each message once that the program has mentioned in its work, or has acknowledged
+// after a write.
+func (r *Records) Touched() history.Counts {
+	counts := history.Counts{}
+	for number, m := range r.messages {
+		if len(m.work) > 0 || m.Work.StoredFirst {
+			counts[number] = 1
+		}
+	}
+	return counts
 }

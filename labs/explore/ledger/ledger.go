@@ -72,7 +72,7 @@ func New(c Config, matcher *probe.Matcher) *Ledger {
 		Queue:        newQueue(),
 		Matcher:      matcher,
 		messages:     messages{},
-		reads:        reads{files: new(sync.Map), probed: c.Probed},
+		reads:        reads{filesRead: new(sync.Map), probed: c.Probed},
 		deliveries:   deliveries{records: r, inHand: map[*wire.Delivery]context.Context{}, consumes: map[string]bool{}},
 		publications: publications{records: r, sent: map[[sha256.Size]byte]bool{}, greetings: map[string]bool{}},
 		mode:         modeOf(c.Source),
@@ -110,9 +110,9 @@ type Records struct {
 	Moved     time.Time      // when something last happened to a message
 	Advanced  time.Time      // when a message was last sent, or settled for the first time
 
-	messages
-	callers
 	reads
+	messages     messages
+	callers      callers
 	deliveries   deliveries
 	publications publications
 
