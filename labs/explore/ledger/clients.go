@@ -28,8 +28,7 @@ var (
 
 // replies reports whether a push goes to a call or to a probe. A connection is taken for mqlab's own
 // if its first data comes while mqlab waits for an answer.
-func (r *Records) replies(m moment.Moment, data []byte, by *Instance) bool {
-	c := &r.callers
+func (c *callers) replies(m moment.Moment, data []byte, by *Instance) bool {
 	asking := c.looking || len(c.open) > 0
 	ours, known := by.clients[m.Connection]
 	if !known {
@@ -55,7 +54,7 @@ func (r *Records) replies(m moment.Moment, data []byte, by *Instance) bool {
 // moment stands behind these answers in the line.
 func (w Watcher) awaitCallers(ctx context.Context) {
 	arrived := func() bool { return Read(w.ledger, func(r *Records) bool { return r.callers.answering == 0 }) }
-	if !timing.Until(ctx, w.ledger.Clock, timing.AnswerWait, arrived) {
+	if !timing.Until(ctx, w.ledger.Clock, timing.Promptly, arrived) {
 		w.ledger.With(func(r *Records) { r.callers.answering = 0 })
 	}
 }

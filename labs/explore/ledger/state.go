@@ -63,22 +63,19 @@ type State struct {
 
 // State returns the progress of the program.
 func (r *Records) State(w Work) State {
-	maps.DeleteFunc(r.inHand, func(_ *wire.Delivery, conn context.Context) bool { return conn.Err() != nil })
+	maps.DeleteFunc(r.deliveries.inHand, func(_ *wire.Delivery, conn context.Context) bool { return conn.Err() != nil })
 	s, source := &r.Current.strike, w.Profile.Source
 	st := State{
 		Struck:     r.Current.JustStruck(),
 		Subscribed: r.Contact.Subscribed,
 		Serving:    r.Latest().Serves(),
 		Holding:    s.holds.active || r.Current.overlap.holding() || s.stopTimer != nil && s.reached != nil,
-		InHand:     len(r.inHand) > 0,
+		InHand:     r.mode.inHand(r),
 		Away:       source.Retains,
 		Moved:      r.Moved,
 		Advanced:   r.Advanced,
 		Fetched:    r.Queue.Fetched,
 		Refused:    cmp.Or(r.Contact.Refused, r.Latest().Process.Refused()),
-	}
-	if source.Jobs {
-		st.InHand = slices.ContainsFunc(r.Instances, func(i *Instance) bool { return len(i.desk.hand) > 0 && !i.Ended() })
 	}
 	for _, m := range r.messages {
 		st.Away = st.Away || m.Ending == history.Rejected || len(w.Profile.Events.Detours(&m.Message)) > 0

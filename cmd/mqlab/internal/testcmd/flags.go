@@ -1,0 +1,269 @@
+package testcmd
+
+import (
+	"cmp"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// testFlags are the flags of a single test.
+type testFlags struct {
+	history.Choice
+	broker                      []string
+	runs                        string
+	timeout                     time.Duration
+	command, env, headers       []string
+	driver                      brokers.Driver
+	queue, topic, group         string
+	message, send, key          string
+	seed, replace               string
+	probes, invariants, ignore  []string
+	settle                      time.Duration
+	report, stop                string
+	compose, composeFile, image string
+	create                      []string
+	login, accept               string
+	choices                     []compose.Choice
+	hazardFlags
+	requestFlags
+	verbose bool
+
+	name string
+	file string // the configuration file, if any
+	line int
+}
+
+// The values of --stop.
+const (
+	stopMain  = "main"
+	stopGroup = "group"
+)
+
+// flags binds the fields to flags. The flags' names are also the keys of a test in the configuration file.
+func (f *testFlags) flags() *pflag.FlagSet {
+	s := pflag.NewFlagSet("test", pflag.ContinueOnError)
+	s.SortFlags = false
+	s.StringVar(&f.queue, "queue", "", "`QUEUE` that the program reads")
+	s.StringVar(&f.topic, "topic", "", "`TOPIC` that the program reads, instead of --queue")
+	s.StringVar(&f.group, "group", "", "consumer `GROUP` or subscription that the program uses for --topic")
+	s.StringVar(&f.message, "message", "", "message `BODY`, or @FILE; {n} is replaced by a unique number, {uuid} by a UUID with that number")
+	s.StringVar(&f.replace, "replace", "", "put the number into `TEXT` of a real message, and keep the length; for Avro and Protobuf")
+	s.StringVar(&f.key, "key", "", "message `KEY`, which may contain {n} (default: the word in --message that contains {n})")
+	s.StringArrayVar(&f.headers, "header", nil, "add the header or property `NAME=TEXT` to each message; TEXT may contain {n}")
+	s.StringArrayVar(&f.probes, "probe", nil, "`PROBE` that lists the processed messages: 'FILE: SELECT key FROM table' (SQLite), 'postgres://USER@HOST/DATABASE: SELECT ...', 'mysql://USER@HOST/DATABASE: SELECT ...', 'redis://HOST: LRANGE KEY 0 -1', 'mongodb://HOST/DATABASE: COLLECTION.find()', 'file: PATH', 'dir: PATH', an http:// URL, 'exec: COMMAND', or sent (the messages that the program published); with several probes, each message must be once in each (default: state, which compares all stores)")
+	s.StringArrayVar(&f.invariants, "invariant", nil, "a business rule, as a `PROBE` that must return no row at rest: 'shop.db: SELECT sku FROM stock WHERE available < 0'")
+	s.StringArrayVar(&f.ignore, "ignore", nil, "`TABLE[.COLUMN]` may differ after a fault, as a count of attempts does; also a collection, a key or a file; * matches any text")
+	s.StringVar(&f.seed, "seed", "", "statement or command to run before each message is sent: 'FILE: INSERT ... {n} ...', the same with a database's URL, or 'exec: COMMAND'")
+	s.StringVar(&f.send, "send", "", "send each message by running `COMMAND`, instead of --message; {n} is replaced by a unique number")
+	s.StringVar(&f.report, "report", "", "also write a report for reviewers to `FILE`: a web page if the name ends in .html, otherwise Markdown")
+	s.StringArrayVar(&f.env, "env", nil, "set `NAME=VALUE` in the program's environment; ${broker.url}, ${broker.host} and ${broker.port} refer to the proxy, ${broker.ca} and ${broker.truststore} to its certificate authority")
+	s.DurationVar(&f.settle, "settle", 0, "how long to wait in real time for late writes before a message counts as lost (default: measured in the baseline run, at least 1s)")
+	f.bindRequests(s)
+	f.bindHazards(s, &f.Choice)
+	s.BoolVar(&f.All, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a broker restart; a topic replay")
+	s.BoolVar(&f.FailWrites, "fail-writes", false, "also make pings, polls and log lines return an error, and try each error amid six messages too")
+	s.BoolVar(&f.verbose, "verbose", false, "print every fault, and not only the hazards and their failures")
+	s.StringVar(&f.stop, "stop", stopMain, "the `PROCESSES` that get the stop signal in production: main (Docker, Kubernetes) or group (systemd); group means --strict=workers")
+	s.BoolVar(&f.Dry, "dry", false, "only the baseline run, without faults")
+	s.StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated), container, native, simulated or a URL; to select the product: pulsar=native (default: $MQLAB_BROKER, or auto)")
+	s.StringVar(&f.runs, "runs", "runs", "write run folders to `DIR`")
+	s.DurationVar(&f.timeout, "timeout", 0, "how long to wait for the program to start or to finish the next message (default 70s)")
+	s.StringVar(&f.compose, "compose", "", "test `SERVICE` of the compose file; --probe, --seed, --send and --request run in its container")
+	s.StringVar(&f.composeFile, "compose-file", "", "the compose `FILE` (default: the file that docker compose finds)")
+	s.StringVar(&f.image, "image", "", "test a container of `IMAGE`, as with --compose")
+	s.StringArrayVar(&f.create, "create", nil, "also create the queue or topic `NAME`, such as a topic that the program publishes to")
+	s.StringVar(&f.login, "login", "", "`USER:PASSWORD` of a program that logs in with SCRAM (default: $"+products.EnvLogin+")")
+	s.StringArrayVar(&f.Only, "only", nil, "try only the faults whose names contain `TEXT`, such as 'before the ack'")
+	s.StringSliceVar(&f.Allow, "allow", nil, "do not count `OUTCOME` as a failure: duplicated, lost or reordered")
+	s.StringVar(&f.accept, "accept", "", "do not count the known failures in `FILE`, which has a line 'OUTCOME: FAULT' for each")
+	return s
+}
+
+// choose sets f.driver to the product named by --broker, as in kafka=native. The default is
+// the first product that has a proxy and the requested kind of destination.
+func (f *testFlags) choose() error {
+	if f.onlyRequests() || f.jobs() {
+		f.chooseOutlet()
+		return nil
+	}
+	key := "destination.queue"
+	if f.topic != "" {
+		key = "destination.topic"
+	}
+	var fit []brokers.Driver
+	for _, p := range products.All() {
+		if products.HasKey(p.Driver, key) && p.Wire != nil {
+			fit = append(fit, p.Driver)
+			if f.names(p.Driver) {
+				f.driver = p.Driver
+			}
+		}
+	}
+	for _, p := range products.All() {
+		if n := p.Driver.Name(); !slices.Contains(fit, p.Driver) && slices.ContainsFunc(f.broker, func(b string) bool { return strings.HasPrefix(b, n+"=") }) {
+			return exit.Usagef("--broker: %s has no %s", n, strings.TrimPrefix(key, "destination."))
+		}
+	}
+	if len(fit) == 0 {
+		return exit.Usagef("no broker with a %s has a proxy yet", strings.TrimPrefix(key, "destination."))
+	}
+	f.driver = cmp.Or(f.driver, fit[0])
+	return nil
+}
+
+// names reports whether --broker names a product.
+func (f *testFlags) names(d brokers.Driver) bool {
+	return slices.ContainsFunc(f.broker, func(b string) bool {
+		return strings.HasPrefix(b, d.Name()+"=") || strings.HasPrefix(b, d.Scheme()+"://")
+	})
+}
+
+// validateParts checks that the test has a single source and a single way to send.
+func (f *testFlags) validateParts() error {
+	const see = "; see `mqlab test --help`"
+	switch {
+	case f.queue != "" && f.topic != "":
+		return exit.Usagef("--queue cannot be combined with --topic")
+	case f.message != "" && f.send != "":
+		return exit.Usagef("--message cannot be combined with --send")
+	case f.group != "" && f.topic == "":
+		return exit.Usagef("--group requires --topic")
+	case f.retry && f.request == "":
+		return exit.Usagef("--retry requires --request")
+	case f.message+f.send+f.request == "":
+		return exit.Usagef("test requires --message, --send or --request" + see)
+	case f.queue+f.topic+f.request == "" && !f.jobs():
+		return exit.Usagef("test requires --queue or --topic, or --send with --server for a job queue" + see)
+	case slices.Contains(f.probes, ""): // perhaps an unset variable
+		return exit.Usagef("--probe is empty" + see)
+	}
+	return nil
+}
+
+func (f *testFlags) validate() error {
+	if err := f.validateParts(); err != nil {
+		return err
+	}
+	for _, d := range []struct {
+		flag  string
+		value time.Duration
+	}{{"settle", f.settle}, {"timeout", f.timeout}, {"outage", f.outage}, {"wait", f.wait}, {"stop-grace", f.grace}} {
+		if d.value < 0 || d.value > source.MaxDuration {
+			return exit.Usagef("--%s must be between 0 and 24h", d.flag)
+		}
+	}
+	if f.stop != stopMain && f.stop != stopGroup {
+		return exit.Usagef("--stop must be main or group, not %q", f.stop)
+	}
+	if f.login != "" && strings.Index(f.login, ":") < 1 {
+		return exit.Usagef("--login and %s must be USER:PASSWORD", products.EnvLogin)
+	}
+	for i, outcome := range f.Allow {
+		f.Allow[i] = strings.Replace(strings.ToLower(strings.TrimSpace(outcome)), "doubled", "duplicated", 1)
+		if !slices.Contains(history.Tolerable(), evidence.Outcome(f.Allow[i])) {
+			return exit.Usagef("--allow must be duplicated, lost or reordered, not %q", outcome)
+		}
+	}
+	return nil
+}
+
+// mostMessage leaves room for the other keys in the lab that a container gets.
+const mostMessage = 1_040_000
+
+// complete checks the flags, reads the files that they name, and fills in the defaults.
+func (f *testFlags) complete() (err error) {
+	if len(f.probes) == 0 && len(f.mocks) > 0 {
+		f.probes = []string{string(labs.ProbeMock)}
+	} else if len(f.probes) == 0 {
+		f.probes = []string{string(labs.ProbeState)}
+	}
+	f.name = cmp.Or(f.name, f.defaultName())
+	f.login, f.StopGroup = cmp.Or(f.login, os.Getenv(products.EnvLogin)), f.stop == stopGroup
+	if err = cmp.Or(f.validate(), f.validateRequest()); err == nil && f.driver == nil {
+		err = f.choose()
+	}
+	if err == nil {
+		err = cmp.Or(f.readAccepted(), f.readMessage(), f.completeHazards())
+	}
+	if err != nil {
+		return err
+	}
+	if f.choices, err = compose.ParseChoices(products.Registry(), f.broker); err != nil {
+		return exit.Usagef("--broker: %w", err)
+	}
+	l := f.lab()
+	if l.Scenario.Test.InContainer() && len(source.Flow(l.Scenario.Message)) > mostMessage {
+		return exit.Usagef("--message has %d bytes; the limit for a container is about 1 MB of text or 750 kB of binary data", len(f.message))
+	}
+	return l.Check(f.driver)
+}
+
+// lab returns the test that the flags describe, without faults.
+func (f *testFlags) lab() *labs.Lab {
+	product, name := f.driver.Name(), "test-"+f.name
+	sc := labs.Scenario{
+		Product: product,
+		Summary: "test of " + strings.Join(f.command, " "),
+		Send:    f.send,
+		Key:     f.key,
+		Headers: f.headers,
+		Seed:    f.seed,
+		Settle:  source.Duration(f.settle),
+		Test: &labs.Test{
+			Command:      f.command,
+			Compose:      f.compose,
+			ComposeFile:  f.composeFile,
+			Image:        f.image,
+			Create:       f.create,
+			Env:          f.env,
+			Probe:        f.probes[0],
+			Events:       f.events,
+			Invariants:   f.invariants,
+			Ignore:       f.ignore,
+			Request:      f.request,
+			Retry:        f.retry,
+			Outage:       source.Duration(f.outage),
+			Mocks:        f.mocks,
+			KeyNames:     f.keyNames,
+			Servers:      f.servers,
+			Setup:        f.setup,
+			Reach:        f.reach,
+			Wait:         source.Duration(f.wait),
+			RealTime:     f.realTime,
+			Disposable:   f.disposable,
+			Partitions:   f.partitions,
+			Ordered:      f.ordered,
+			IgnoreEvents: f.ignored,
+			StopSignal:   f.signal,
+			StopGrace:    source.Duration(f.grace),
+		},
+	}
+	if len(f.probes) > 1 { // an older mqlab refuses the key, even with an empty list
+		sc.Test.MoreProbes = f.probes[1:]
+	}
+	sc.SetMessage(f.message)
+	sc.Destination.Queue, sc.Destination.Topic = f.queue, f.topic
+	if key := "group"; f.group != "" {
+		if products.HasKey(f.driver, "consumer.subscription") {
+			key = "subscription"
+		}
+		sc.Consumer.Settings = brokers.Settings{key: f.group}
+	}
+	l := &labs.Lab{ID: product + "/" + name, Product: product, Name: name,
+		File: source.File{Path: "test"}, Scenario: sc, Fixtures: map[string]labs.Fixture{}}
+	l.Make(labs.FreshNumber())
+	return l
+}

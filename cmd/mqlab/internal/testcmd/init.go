@@ -1,0 +1,99 @@
+package testcmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+const configHead = "# mqlab test runs every test in this file. The keys are the flags of mqlab test --help.\ntests:\n"
+
+const exampleTest = `  payments:
+    # The queue that the program reads. For Kafka, write topic and group instead.
+    queue: payments
+    # {n} becomes a unique number.
+    message: '{"order_id": "order-{n}", "amount": 100}'
+    # The probe returns a row for each time a message was handled.
+    probe: 'ledger.db: SELECT order_id FROM payments'
+    # For a service in a compose file, write compose: SERVICE instead.
+    command: [python3, consumer.py]
+`
+
+func (a *Tester) initCommand() *cobra.Command {
+	var f testFlags
+	flags := f.flags()
+	c := &cobra.Command{Use: "init [FLAGS OF A TEST] [-- COMMAND...]", DisableFlagsInUseLine: true, Short: "write a first " + ConfigFile,
+		Long:    "init saves the flags and the command of a `mqlab test` in " + ConfigFile + ". Without arguments, init writes\nan example to edit. init learns missing flags as test does, and proposes probes.\nAn existing file is never changed.",
+		Example: "  mqlab init\n  mqlab init --queue tasks --message 'task-{n}' --probe 'exec: cat done.txt' -- python3 consumer.py",
+	}
+	c.RunE = exit.Interruptible(func(ctx context.Context, command []string) error {
+		text := exampleTest
+		f.command = command
+		if err := f.misplacedHazard(); err != nil {
+			return err
+		}
+		if _, err := os.Stat(ConfigFile); err == nil { // before the program is started in vain
+			return console.WriteTo(ConfigFile, os.O_EXCL, ConfigFile, func(io.Writer) error { return nil })
+		}
+		if c.Flags().NFlag()+len(command) > 0 {
+			if err := a.learn(ctx, &f, flags, true); err != nil {
+				return err
+			}
+			checked := f // complete reads the message's file, and fills in defaults
+			if err := checked.complete(); err != nil {
+				return err
+			}
+			f.driver, f.probes = checked.driver, checked.probes
+			if err := f.referToSecrets(); err != nil {
+				a.Say("%s holds no secrets; before you run the test, %v", ConfigFile, err)
+			}
+			f.broker = f.lastingBrokers()
+			text = f.entry(flags)
+		}
+		err := console.WriteTo(ConfigFile, os.O_EXCL, ConfigFile, func(w io.Writer) error {
+			_, err := io.WriteString(w, configHead+text)
+			return err
+		})
+		if err == nil {
+			a.Say("wrote %s; check the file, then try: mqlab test --dry", ConfigFile)
+		}
+		return err
+	})
+	flags.VisitAll(func(flag *pflag.Flag) { flag.Hidden = true }) // mqlab test --help describes the flags
+	c.Flags().AddFlagSet(flags)
+	c.Flags().SetInterspersed(false)
+	return c
+}
+
+// entry returns a test as a part of the configuration file.
+func (f *testFlags) entry(flags *pflag.FlagSet) string {
+	text := fmt.Sprintf("  %s:\n", f.defaultName())
+	add := func(key string, value any) { text += fmt.Sprintf("    %s: %s\n", key, source.Flow(value)) }
+	flags.VisitAll(func(flag *pflag.Flag) {
+		switch list, repeats := flag.Value.(pflag.SliceValue); {
+		case !flag.Changed, flag.Name == "dry": // a saved dry run would pass without any fault
+		case flag.Name == "broker" && len(f.broker) == 0:
+		case flag.Name == "login":
+			text += "    # Set " + products.EnvLogin + " to the program's USER:PASSWORD.\n"
+		case flag.Name == "probe" && len(f.probes) == 1:
+			add(flag.Name, f.probes[0])
+		case repeats:
+			add(flag.Name, list.GetSlice())
+		default:
+			add(flag.Name, flag.Value.String())
+		}
+	})
+	if len(f.command) > 0 {
+		add("command", f.command)
+	}
+	return text
+}

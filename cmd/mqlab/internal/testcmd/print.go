@@ -1,0 +1,138 @@
+package testcmd
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore"
+)
+
+// printTest prints the hazards of a test, or all its faults.
+func printTest(d *report.Document, w io.Writer, verbose bool) {
+	write := d.Glance
+	if verbose {
+		write = d.Table
+	}
+	write(w) //nolint:errcheck // the app's writer records the error
+}
+
+// showProgress shows what a test is doing on the last line of a terminal, and prints its notes.
+func (a *Tester) showProgress(p explore.Progress) {
+	a.Status(statusOf(p))
+	a.noteProgress(p)
+}
+
+func statusOf(p explore.Progress) string {
+	left := max(time.Second, p.Left.Round(time.Second))
+	switch p.Phase {
+	case explore.AwaitingGroup:
+		return "waiting for other consumers to leave the group"
+	case explore.Baseline:
+		return "baseline run"
+	case explore.Injecting:
+		if p.Left == 0 {
+			return fmt.Sprintf("fault %d: %s", p.Number, p.Name)
+		}
+		return fmt.Sprintf("fault %d, about %s left: %s", p.Number, left, p.Name)
+	case explore.LastLook:
+		return "last look"
+	case explore.Sweeping:
+		return fmt.Sprintf("last look, about %s left: a background worker may take up unfinished work", left)
+	case explore.Repeating:
+		return "repeating: " + p.Name
+	}
+	return ""
+}
+
+// noteProgress prints the progress that is worth a line of its own.
+func (a *Tester) noteProgress(p explore.Progress) {
+	switch {
+	case p.Phase == explore.AwaitingTurn:
+		a.Note("waiting for another test of %s to end", p.Name)
+	case p.Phase == explore.Warning:
+		a.Note("warning: %s", p.Name)
+	case p.Phase == explore.UsersQueue:
+		a.Note("warning: the jobs come from %s, which mqlab has not started. The worker takes all jobs there, "+
+			"and the test waits in real time. --server is safer and faster", p.Name)
+	case p.Finding.Fails():
+		a.Note("  %s: %s", p.Finding.Fault, soFar(&p.Finding))
+	}
+}
+
+// logProgress is showProgress for a pipe, which gets a line for every fault.
+func (a *Tester) logProgress(p explore.Progress) {
+	switch {
+	case p.Phase == explore.Injected && !p.Finding.Fails():
+		a.Note("  %s: %s", p.Finding.Fault, soFar(&p.Finding))
+	case p.Phase == explore.Baseline, p.Phase == explore.LastLook, p.Phase == explore.Repeating:
+		a.Note("%s", statusOf(p))
+	default:
+		a.noteProgress(p)
+	}
+}
+
+// soFar describes a provisional finding.
+func soFar(f *evidence.Finding) string {
+	switch lost := f.With(evidence.Lost); {
+	case f.Outcome == "":
+		return "tried"
+	case f.Outcome == evidence.Lost && lost != nil:
+		return lost[0] + " is not done yet"
+	case f.Cause == assert.CauseEventRepeated:
+		return "an event was repeated"
+	}
+	return string(f.Outcome)
+}
+
+// explain prints the notes of a finished test, and the clues to a failed set-up.
+func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
+	failed := t.BaselineFailed()
+	if failed && clues.Rows > 0 && t.History.Course.Obstacle == "" {
+		a.Note("  the probe has found %d rows, such as %.100q, and none has the number of one of this run's messages: "+
+			"is it the right column?", clues.Rows, clues.Row)
+		if t.History.Profile.Source.Commits {
+			a.Note("  if the program stores offsets, clear them: the offsets of a new broker begin at 0 again")
+		}
+	}
+	if len(clues.Denied) > 0 {
+		a.Note("  mqlab refused the program's connections to port %d, which belongs to another broker", clues.Denied[0])
+	}
+	for _, port := range t.History.Course.Foreign {
+		a.Note("  %s", assert.RefusedPort(port))
+	}
+	if d := products.At(clues.Sought); d != nil && t.Lab.Product == brokers.NoProduct {
+		a.Note("  the program looks for a broker, and the test has none: add --broker %s=auto", d.Name())
+	}
+	if clues.Unmocked != "" {
+		a.Note("  %s", clues.Unmocked)
+	}
+	for _, note := range t.Notes() {
+		a.Note("  %s", note)
+	}
+	if failed {
+		a.quote(clues)
+	}
+}
+
+// quote prints the program's exits and errors, or else its last lines.
+func (a *Tester) quote(clues explore.Clues) {
+	if clues.Exits > 0 {
+		a.Note("  the program has exited %d time(s), at last with: %s", clues.Exits, clues.Exit)
+	}
+	for i, line := range clues.Errors {
+		a.Note("  the program's %s error: %s", [...]string{"first", "last"}[i], line)
+	}
+	for line := range strings.Lines(clues.LastWords) {
+		if clues.Errors == nil {
+			a.Note("  %s", strings.TrimSuffix(line, "\n"))
+		}
+	}
+}

@@ -1,0 +1,190 @@
+package testcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/cmd/mqlab/secret"
+	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
+	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
+	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/internal/freeport"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/runner"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// runTest runs a checked test, prints its table, and saves its history, its document and its report.
+func (a *Tester) runTest(ctx context.Context, f *testFlags, out io.Writer) (*report.Document, error) {
+	o, err := a.Opener()
+	if err != nil {
+		return nil, err
+	}
+	defer a.close(o)
+	p := a.Pool(o, f.choices, f.runs, f.timeout)
+	defer p.Close(ctx)
+	l := f.lab()
+	if !l.Scenario.Test.InContainer() {
+		a.warnUntraced(f)
+	}
+	dir := filepath.Join(f.runs, l.ID)
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return nil, exit.EnvironmentError(fmt.Errorf("create the folder for the test: %w", err))
+	}
+	// An earlier verdict must not pass for the verdict of an interrupted test.
+	for _, file := range []string{history.File, report.TestFile} {
+		os.Remove(filepath.Join(dir, file)) //nolint:errcheck // there may be no such file
+	}
+	freeport.ReserveMentioned(f.request) // before the broker takes its ports
+	r, done, err := p.Take(ctx, l)
+	if err != nil {
+		return nil, exit.EnvironmentError(err)
+	}
+	defer done()
+	t := a.newTest(r, l)
+	t.Protocol.Login = f.login
+	t.Setup.Choice, t.Setup.Invocation = f.Choice, "mqlab "+source.Shell(filterOf(l).HideArguments(os.Args[1:])...)
+	t.Setup.Name, t.Setup.File, t.Setup.Line = f.name, f.definition(), f.line
+	if _, terminal := timeline.ScreenOf(a.Err); !terminal {
+		t.Progress = a.logProgress
+	}
+	drafts := &testreport.Drafts{Root: r.Root, Lab: l, Setup: t.Setup}
+	judged, result, err := a.perform(ctx, o, t, dir, drafts)
+	if err != nil {
+		return nil, exit.EnvironmentError(err)
+	}
+	runs, err := judged.Save(r.Root, result.Output)
+	if err != nil {
+		return nil, exit.EnvironmentError(err)
+	}
+	a.Mention(drafts.Remove())
+	d := judged.Document(runs, exit.CodeOf)
+	if d.Exit == exit.Violated {
+		a.noteVariables(judged)
+	}
+	if ctx.Err() != nil {
+		d.Exit = exit.Interrupted
+	} else {
+		a.compareAccepted(f, d.Runs)
+	}
+	printTest(d, out, f.verbose)
+	a.Mention(a.saveTest(judged, d, f.report))
+	return d, nil
+}
+
+// saveTest writes the files of a test that get passed around.
+func (a *Tester) saveTest(t *testreport.Test, d *report.Document, reportFile string) error {
+	err := errors.Join(
+		a.WriteReport("JSON", filepath.Join(t.Dir, report.TestFile), d.JSON),
+		console.WriteTo(filepath.Join(t.Dir, history.File), os.O_TRUNC, "the history", t.History.JSON))
+	if reportFile == "" {
+		return err
+	}
+	return errors.Join(err, a.WritePage(t, reportFile))
+}
+
+// definition returns the file that defines the test or the program, or "".
+func (f *testFlags) definition() string {
+	files := append([]string{f.file, f.composeFile}, f.command[min(1, len(f.command)):]...)
+	i := slices.IndexFunc(files, func(file string) bool {
+		st, err := os.Stat(file)
+		return err == nil && st.Mode().IsRegular()
+	})
+	if i < 0 {
+		return ""
+	}
+	return files[i]
+}
+
+// Replay runs the test of a saved lab.
+func (a *Tester) Replay(ctx context.Context, o *compose.Opener, r *runner.Runner, l *labs.Lab) (*evidence.Folder, error) {
+	t := a.newTest(r, l)
+	t.Setup.Replay = true
+	for _, hazard := range l.Scenario.Test.Strict {
+		t.Setup.Choice.Strict = append(t.Setup.Choice.Strict, fault.Hazard(hazard))
+	}
+	var watch func(evidence.Moment)
+	if r.Watch == nil { // several labs share the terminal
+		t.Progress = a.noteProgress
+	} else {
+		watch = r.Watch(l)
+	}
+	judged, result, err := a.perform(ctx, o, t, "", nil)
+	if err != nil {
+		return nil, err
+	}
+	return judged.SaveWorst(r.Root, result.Output, watch)
+}
+
+// newTest prepares a lab's test on the runner's broker.
+func (a *Tester) newTest(r *runner.Runner, l *labs.Lab) *explore.Test {
+	l.Scenario.Timeout = cmp.Or(source.Duration(r.Timeout), l.Scenario.Timeout)
+	return &explore.Test{
+		Lab:      l,
+		Setup:    history.Setup{Version: r.Version, Client: r.Client},
+		Driver:   r.Driver,
+		Broker:   r.Control,
+		Protocol: *products.ProtocolOf(l.Product),
+		State:    r.State,
+		Judge:    assert.Findings,
+		Progress: a.showProgress,
+	}
+}
+
+// perform runs a test, judges its history, hides its secrets, and prints the notes. dir is the test's folder.
+// Only a test with drafts has a result after an interruption.
+func (a *Tester) perform(
+	ctx context.Context, o *compose.Opener, t *explore.Test, dir string, drafts *testreport.Drafts,
+) (_ *testreport.Test, _ *explore.Result, err error) {
+	written := t.Lab
+	if t.Lab, err = written.Expanded(os.LookupEnv); err != nil {
+		return nil, nil, err
+	}
+	filter := filterOf(t.Lab)
+	t.Hide = filter.Masked
+	secret.Rewrite(&t.Setup.Choice.Accept, filter.Hide) // an older mqlab has named faults with their secrets
+	secret.Rewrite(&t.Setup.Choice.Only, filter.Hide)
+	t.Enter = func(ctx context.Context) (io.ReadWriteCloser, func(), error) {
+		e, err := a.enter(ctx, o, t)
+		if err != nil {
+			return nil, nil, err
+		}
+		filter = filterOf(t.Lab, e.stack.Settings()...)
+		return e.Link, func() { a.Mention(filter.HideError(e.leave())) }, nil
+	}
+	show := t.Progress
+	t.Progress = func(p explore.Progress) {
+		p.Name = filter.Hide(p.Name)
+		secret.Rewrite(&p.Finding, filter.Hide)
+		if show(p); drafts != nil && p.Trial != nil {
+			drafts.Setup.Broker = t.Broker.Origin()
+			a.Mention(drafts.Add(*p.Trial, soFar(&p.Finding), p.Output, filter))
+		}
+	}
+	result, err := t.Run(ctx)
+	t.Progress(explore.Progress{}) // clears the line
+	if err != nil && (result == nil || drafts == nil) {
+		return nil, nil, filter.HideError(err)
+	}
+	a.Mention(err)
+	judged := testreport.Judge(result.History, written, dir)
+	judged.Hide(filter, os.Environ(), result.Output)
+	secret.Rewrite(&result.Clues, filter.Hide)
+	a.explain(judged, result.Clues)
+	return judged, result, nil
+}

@@ -1,0 +1,28 @@
+package testcmd
+
+import (
+	"os"
+	"slices"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/secret"
+	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
+	"github.com/mqlab/mqlab/internal/dotenv"
+	"github.com/mqlab/mqlab/labs"
+)
+
+// Surroundings returns the texts outside a lab from which a program may get a secret.
+func Surroundings() []string {
+	return slices.Concat(os.Args, os.Environ(), dotenv.Mentions())
+}
+
+// filterOf returns the filter for a test. more holds further arguments or NAME=VALUE texts.
+func filterOf(l *labs.Lab, more ...string) *secret.Filter {
+	return secret.New(slices.Concat(Surroundings(), more), l)
+}
+
+// noteVariables tells the user if the saved labs need a variable that is not set.
+func (a *Tester) noteVariables(t *testreport.Test) {
+	if _, err := t.Lab.Expanded(os.LookupEnv); err != nil {
+		a.Note("  the saved labs hold no secrets; before you run them, %v", err)
+	}
+}

@@ -1,0 +1,85 @@
+package testcmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// suiteFlags select among the tests of a configuration file.
+type suiteFlags struct {
+	config  string
+	names   []string
+	shard   report.Shard
+	reports console.Reports
+}
+
+// selected returns the tests to run.
+func (s *suiteFlags) selected(given *pflag.FlagSet) ([]*testFlags, error) {
+	tests, err := readConfig(s.config, given)
+	if err != nil {
+		return nil, err
+	}
+	if given.Changed("name") && len(s.names) == 0 {
+		return nil, exit.Usagef("--name is empty")
+	}
+	var known []string
+	for _, f := range tests {
+		known = append(known, f.name)
+	}
+	for _, name := range s.names {
+		if !slices.Contains(known, name) {
+			return nil, exit.Usagef("--name: %s has no test %q%s", s.config, name, source.Nearest(name, known))
+		}
+	}
+	tests = slices.DeleteFunc(tests, func(f *testFlags) bool { return s.names != nil && !slices.Contains(s.names, f.name) })
+	return report.Take(&s.shard, tests, func(f *testFlags) string {
+		return fmt.Sprint(f.name, f.Dry, f.All, f.FailWrites, f.Only) + strings.Join(slices.Concat(f.strict, f.skip), " ")
+	}), nil
+}
+
+// suite runs the tests of a configuration file in order. A test that cannot run does not stop the others.
+func (a *Tester) suite(ctx context.Context, s suiteFlags, given *pflag.FlagSet) error {
+	s.reports.Clear(s.shard)
+	tests, err := s.selected(given)
+	if err != nil {
+		return err
+	}
+	all, out := report.New(a.Version, exit.Held, []report.Run{}), a.Page(s.reports)
+	all.Shard = s.shard
+	for _, f := range tests {
+		fmt.Fprintf(out, "== %s\n", f.name) //nolint:errcheck // a.Out records the error
+		d, err := a.runTest(ctx, f, out)
+		if err != nil {
+			a.Mention(err)
+			d = a.failure(f, err)
+		}
+		all.Add(d)
+		all.Exit = exit.Worst(all.Exit, d.Exit)
+		if ctx.Err() != nil {
+			all.Exit = exit.Interrupted
+			break
+		}
+	}
+	all.Overview(out) //nolint:errcheck // as above
+	return a.Finish(all, s.reports)
+}
+
+// failure returns the document of a test that has ended without a verdict.
+func (a *Tester) failure(f *testFlags, err error) *report.Document {
+	l := f.lab()
+	why := filterOf(l).Hide(err.Error())
+	d := report.New(a.Version, exit.Code(err), []report.Run{{Lab: l.ID, Outcome: report.Failed, Exit: exit.Code(err), Error: why}})
+	d.Test = &report.Test{Outcome: report.Failed, Summary: "NO VERDICT: " + why, Command: []string{},
+		Name: f.name, File: f.definition(), Line: f.line}
+	d.Runs[0].Test = f.name
+	return d
+}

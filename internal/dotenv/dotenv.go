@@ -1,0 +1,49 @@
+// Package dotenv reads the file .env, which many programs load by themselves. Each language has its own dialect,
+// so the parser skips a line that it does not know, and leaves a $ in a password alone.
+package dotenv
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Read returns the variables of .env in the working directory, each as NAME=VALUE.
+func Read() []string { return Parse(load()) }
+
+// Mentions returns the variables of .env and also its lines, for a search that must miss nothing. A comment may
+// hold a password too, and the program's dialect may take a value literally.
+func Mentions() []string {
+	text := load()
+	texts := Parse(text)
+	for line := range strings.Lines(text) {
+		if name, value, ok := strings.Cut(strings.TrimPrefix(line, "export "), "="); ok {
+			value, _, _ = strings.Cut(value, " #")
+			line = strings.TrimSpace(name) + "=" + strings.Trim(strings.TrimSpace(value), `"'`)
+		}
+		texts = append(texts, line)
+	}
+	return texts
+}
+
+func load() string {
+	if info, err := os.Stat(".env"); err != nil || !info.Mode().IsRegular() { // a pipe would block
+		return ""
+	}
+	text, _ := os.ReadFile(".env") // the program could not read it either
+	return string(text)
+}
+
+// Parse returns the variables in a text, in their order. ${NAME} stands for an earlier variable, except in single quotes.
+func Parse(text string) (variables []string) {
+	line := regexp.MustCompile(`(?m)^\x{FEFF}?[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*=` +
+		`(?:[ \t]*"((?:\\.|[^"\\])*)"|[ \t]*'([^']*)'|(.*?)(?:[ \t]#.*)?$)`)
+	unescape := strings.NewReplacer(`\"`, `"`, `\\`, `\`, `\n`, "\n")
+	var earlier []string
+	for _, m := range line.FindAllStringSubmatch(text, -1) {
+		value := strings.NewReplacer(earlier...).Replace(unescape.Replace(m[2])+strings.TrimSpace(m[4])) + m[3]
+		variables, earlier = append(variables, m[1]+"="+value), slices.Insert(earlier, 0, "${"+m[1]+"}", value)
+	}
+	return variables
+}
