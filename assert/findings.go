@@ -85,9 +85,7 @@ func (v *view) finding(i int) evidence.Finding {
 	f.How, f.Where = string(t.Kind), t.Where
 	if t.Stall != nil {
 		c, detail, _ := v.whyStalled(i)
-		if v.Profile.Source.OnlyRequests {
-			c = forRequests(c)
-		}
+		c = v.worded(c)
 		v.blame(&f, c, detail, v.conditionOf(t, c))
 	}
 	for _, m := range slices.Concat(v.erased[i], v.own[i], v.repeated[i]) {

@@ -54,10 +54,8 @@ func (v *view) doubtStall(s *history.Stall) string {
 	case c == hangs && !slices.ContainsFunc(v.own[0], arrived):
 		return fmt.Sprintf("the program has subscribed, but has read none of the messages in %s for %s",
 			v.Profile.Source.Name, detail)
-	case v.Profile.Source.OnlyRequests:
-		c = forRequests(c)
 	}
-	return c.explain(detail)
+	return v.worded(c).explain(detail)
 }
 
 func allAside(place string) string {

@@ -12,14 +12,10 @@ import (
 
 // fate returns why a message was not handled exactly once, as far as trial i is to blame, or nil.
 func (v *view) fate(i int, m *history.Message) (c *cause, detail string) {
-	switch c, detail = v.fateInProbe(i, m); {
-	case c == nil:
-	case v.listsEvents() && c.outcome == evidence.Duplicated && c != eventRepeated:
+	if c, detail = v.fateInProbe(i, m); c != nil && v.listsEvents() && c.outcome == evidence.Duplicated && c != eventRepeated {
 		return eventListedTwice, ""
-	case v.Profile.Source.OnlyRequests:
-		c = forRequests(c)
 	}
-	return v.withState(i, m, c, detail)
+	return v.withState(i, m, v.worded(c), detail)
 }
 
 func (v *view) fateInProbe(i int, m *history.Message) (c *cause, detail string) {

@@ -119,8 +119,8 @@ func (v *view) usesHalves() bool {
 	})
 }
 
-// forRequests returns a cause in the words of a service that answers requests.
-func forRequests(c *cause) *cause {
+// worded returns a cause in the words of a service, if the program only answers requests.
+func (v *view) worded(c *cause) *cause {
 	const (
 		skip   = "%s was its last write before the fault, and the repeated request was answered without the work"
 		answer = "answer only after the work is committed"
@@ -142,7 +142,7 @@ func forRequests(c *cause) *cause {
 		hangs:                 {"the program runs but has answered no request for %s (--timeout)", ""},
 		neverReady:            {"the restarted program has not listened within %s", ""},
 	}[c]
-	if !ok {
+	if !ok || !v.Profile.Source.OnlyRequests {
 		return c
 	}
 	return c.with(words[0], words[1])

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -160,6 +161,8 @@ func (a *auditor) complete(evidence *history.Message, m *ledger.Message, finishe
 	}
 }
 
+var afterNamespace = regexp.MustCompile(`([:.]).*`)
+
 // state describes the footprint, and the places on a message's path that were not compared.
 func (a *auditor) state() (s history.State) {
 	if a.usual == nil {
@@ -181,9 +184,9 @@ func (a *auditor) state() (s history.State) {
 	}
 	for p := range a.now {
 		if a.inQueue(p) {
-			s.Exempt = append(s.Exempt, p.Name)
+			s.Exempt = append(s.Exempt, afterNamespace.ReplaceAllString(p.Name, "$1*"))
 		}
 	}
-	slices.Sort(s.Exempt)
+	s.Exempt = slices.Compact(slices.Sorted(slices.Values(s.Exempt)))
 	return s
 }

@@ -69,7 +69,7 @@ func (in *injector) settleForGood(ctx context.Context, ahead time.Duration, tria
 // overdue notes for each message whether it waits for a clock that does not skip, and reports whether any does.
 // polls says that the program's own clock is such a clock, and that the idle program queries its database.
 func (in *injector) overdue(ctx context.Context, trials []*ledger.Trial, polls bool) (waits bool) {
-	auditor, averted := in.prober.auditor, in.waiter.skipper.averted()
+	auditor, averted := in.prober.auditor, in.waiter.skipper.averted() && in.profile.Process.Queries
 	now := auditor.look(ctx, false)
 	in.ledger.With(func(r *ledger.Records) {
 		for _, m := range ledger.MessagesOf(trials) {

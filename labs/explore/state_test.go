@@ -30,6 +30,7 @@ const (
 type bookkeeper struct {
 	steps   []string // in the handler, which takes an error for a duplicate
 	onError string
+	older   string // fills the database before the test
 	sweep   string // every minute
 
 	only, invariant, ignore string
@@ -42,6 +43,11 @@ var bookkeepers = map[string]bookkeeper{
 	"credits-again": {
 		steps: []string{addOrder + "; " + credit}, only: "before the ack", probed: notSafe, alone: notSafe,
 		reason: "accounts.balance rose by 300 for 2 messages, and by 200 without a fault",
+	},
+	"credits-an-old-row": {
+		older: "WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n LIMIT 20000) INSERT INTO accounts SELECT 500 FROM n",
+		steps: []string{addOrder + "; " + credit + " WHERE rowid = 777"}, only: "before the ack", probed: notSafe, alone: notSafe,
+		reason: "accounts.balance rose by 300 for 2 messages",
 	},
 	"pays-apart": {
 		steps: []string{"INSERT INTO orders (id) VALUES ('$id')", "INSERT INTO payments VALUES ('$id')"},
@@ -98,7 +104,7 @@ func TestStateIsCompared(t *testing.T) {
 				t.Parallel()
 				test := newTest(t, name)
 				settings, at := test.Lab.Scenario.Test, test.State+"/shop.db"
-				succeed(t, probe.Write(t.Context(), at+": "+shopSchema))
+				succeed(t, probe.Write(t.Context(), at+": "+shopSchema+"; "+b.older))
 				settings.Env, settings.Ignore, settings.Disposable = append(settings.Env, "DATABASE="+at), strings.Fields(b.ignore), true
 				if settings.Probe = string(labs.ProbeState); form == "probed" {
 					settings.Probe = at + ": SELECT id FROM orders"

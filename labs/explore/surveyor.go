@@ -59,7 +59,11 @@ func (s *surveyor) singles(ctx context.Context) (singles []footprint.Single, err
 	a, t, feeder := s.auditor, s.profiler.trial, s.injector.feeder
 	w := timing.Armed(s.profile)
 	w.Hasty = true
-	for a.look(ctx, true); len(a.now)+len(a.unread) > 0 && len(singles) < 2 && err == nil && t.Stall == nil; {
+	if a.look(ctx, true).Partial() { // an older row of a large table shows only once it has changed
+		err = feeder.feed(ctx, t, 1, w)
+		a.look(ctx, true)
+	}
+	for len(a.now)+len(a.unread) > 0 && len(singles) < 2 && err == nil && t.Stall == nil {
 		single := &footprint.Single{Looks: []footprint.Snapshot{a.now}}
 		if feeder.seeded = func() { single.Seeded = a.look(ctx, true) }; singles != nil {
 			a.reader.following.Store(single)

@@ -54,7 +54,7 @@ func (t *Test) Notes() []string {
 		s.add(true, "mqlab refused a connection to %s; if that server is for tests, add --reach %[1]s", server)
 	}
 	s.add(c.Refused != nil && p.Jobs.Server == "", "if that server has the queue, let --server stand in for it on the same port")
-	s.add(p.Source.Jobs && !p.Clock.Skips && p.Jobs.Server != "",
+	s.add(!p.Clock.Skips && p.Jobs.Server != "",
 		"mqlab has waited in real time, up to %s for each lease (--wait), because %s", p.Clock.Wait, p.Clock.Why)
 	s.add(c.Averted != "", "%s", history.Averted(c.Averted))
 	s = append(s, stateNotes(t.History)...)
@@ -121,6 +121,6 @@ func stateNotes(h *history.History) (s sentences) {
 		s.add(gap.Unread, "mqlab could not read %s: %s", gap.Place, gap.Why)
 		s.add(!gap.Unread, "%s was not compared: %s; if that is intended, add %s", gap.Place, gap.Why, source.Shell("--ignore", gap.Place))
 	}
-	s.add(h.State.Exempt != nil && h.Setup.ComparesState(), "not compared, because they belong to the job queue: %s", strings.Join(h.State.Exempt, ", "))
+	s.add(h.State.Exempt != nil && h.Setup.ComparesState(), "the job queue's own records were not compared: %s", strings.Join(h.State.Exempt, ", "))
 	return s
 }

@@ -127,6 +127,11 @@ func (s Snapshot) Has(store string) bool {
 	return slices.ContainsFunc(inOrder(s), func(p Place) bool { return store == "" || p.Store == store })
 }
 
+// Partial reports whether a table is too large to be read whole.
+func (s Snapshot) Partial() bool {
+	return slices.ContainsFunc(inOrder(s), func(p Place) bool { return s[p].Partial })
+}
+
 // trace is what a message has in a table.
 type trace struct {
 	rows   int
