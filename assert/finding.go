@@ -70,7 +70,7 @@ func Found(run *evidence.Run) *Report {
 	case res.Outcome == Violated:
 		res.Value = valueOf(Balance{Lost: f.With(evidence.Lost), Doubled: f.With(evidence.Duplicated)})
 		res.Why, res.Reason = a.Why, f.Reason
-		if f.Outcome == evidence.Stuck || f.Outcome == evidence.Reordered || f.Messages == nil {
+		if f.Outcome == evidence.Stuck || f.Outcome == evidence.Reordered || f.With(f.Outcome) == nil {
 			res.Value = Value{Text: string(f.Outcome)}
 		}
 		if ids := f.With(f.Outcome); len(ids) > 0 {

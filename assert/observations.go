@@ -25,6 +25,7 @@ func observations(v *view, findings []evidence.Finding) []evidence.Finding {
 				o.effects(i, findings[i])
 			}
 		}
+		o.differences(0, nil)
 	}
 	if o.wants(fault.Broker) {
 		o.transients()

@@ -84,9 +84,13 @@ func (o *observer) differences(trial int, done []*history.Message) {
 		return
 	}
 	t := &o.Trials[trial]
+	when := fmt.Sprintf("after the fault %q, ", t.Fault.Name)
+	if trial == 0 {
+		when = "by the end of the test, "
+	}
 	add := func(d history.Difference, c *cause, messages ...evidence.Handled) {
 		f := evidence.Finding{Fault: "differs: " + d.Place, ExposedBy: t.Fault.Name, Messages: messages}
-		o.add(fault.Effects, f, ignorable(c, d), fmt.Sprintf("after the fault %q, %s", t.Fault.Name, d.Text))
+		o.add(fault.Effects, f, ignorable(c, d), when+d.Text)
 	}
 	for _, m := range done {
 		for _, d := range m.Differences {

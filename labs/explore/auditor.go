@@ -126,7 +126,11 @@ func (a *auditor) exempt(p footprint.Place, column string) bool {
 
 // names reports whether the text of some probes has the name of a table, or the beginning of a key or a path.
 func names(probes []string, p footprint.Place) bool {
-	words := footprint.Words(strings.ToLower(strings.Join(probes, " ")))
+	var words []string
+	for _, text := range probes {
+		probe, _ := labs.ParseProbe(text) // the lab has been checked
+		words = append(words, footprint.Words(strings.ToLower(cmp.Or(probe.Query, probe.Target)))...)
+	}
 	name, _, _ := strings.Cut(strings.ToLower(p.Name), "#")
 	parts := footprint.Words(name)
 	return parts != nil && !slices.ContainsFunc(parts, func(part string) bool { return !slices.Contains(words, part) })

@@ -42,7 +42,7 @@ func (b *books) open(ctx context.Context) error {
 			return history.Obstacle{Err: rule.err}
 		}
 		if breach := rule.breach(0); breach != "" {
-			return obstacle("an invariant is broken before the first fault: %s", breach)
+			return obstacle("an invariant is broken before the first fault: %s; if an earlier test has left that, repair the data", breach)
 		}
 	}
 	return nil
@@ -67,6 +67,9 @@ func (b *books) close(ctx context.Context, t *ledger.Trial, last bool) (err erro
 	c := footprint.Closing{Snapshot: b.prober.auditor.look(ctx, last), Aged: b.course.Ahead > b.ahead, Foreign: others > b.others}
 	if ctx.Err() != nil {
 		return ctx.Err()
+	}
+	if usual := b.prober.auditor.usual; usual != nil && t.Index == 0 && !last {
+		usual.Drift(c.Snapshot, t.Messages[len(t.Messages)-1].Number)
 	}
 	if t.Stall == nil && !t.FaultKind().Truncates {
 		c.Offsets = ledger.Read(b.ledger, offsets)
@@ -108,7 +111,10 @@ func (b *books) complete(h *history.History) {
 	for _, p := range b.periods {
 		periods = append(periods, b.workIn(p))
 	}
-	h.State.Gaps = append(h.State.Gaps, b.uneven...)
+	for _, gap := range b.uneven {
+		gap.Counts = gap.Counts || b.prober.auditor.counts
+		h.State.Gaps = append(h.State.Gaps, gap)
+	}
 	for _, total := range b.totals {
 		found, gap := total.Audit(periods)
 		if gap != nil {

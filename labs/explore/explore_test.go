@@ -15,6 +15,7 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // These tests run the engine against a fake program in fake time, on any platform.
@@ -26,7 +27,7 @@ func inWorld(t *testing.T, w *world, test func(*testing.T, *Engine)) {
 	synctest.Test(t, func(t *testing.T) {
 		w.tables = map[string][]string{}
 		test(t, &Engine{
-			Scenario: &labs.Scenario{Message: "order-{n}", Test: &labs.Test{Probe: "exec:done"}},
+			Scenario: &labs.Scenario{Message: "order-{n}", Test: &labs.Test{Probe: "exec:done", Wait: source.Duration(time.Second)}},
 			Setup:    history.Setup{Choice: history.Choice{Skip: beyondCrashes()}},
 			Source:   fakeSource{w},
 			SentWord: "produced",
@@ -87,7 +88,7 @@ func TestEachFaultCostsOneStart(t *testing.T) {
 		if !slices.Equal(faults, want) {
 			t.Errorf("the faults are %q, want %q", faults, want)
 		}
-		const planned = 3 // the first start, a fresh instance for "on delivery", and the last look
+		const planned = 4 // two for the baseline run, a fresh instance for "on delivery", and the last look
 		if starts, struck := r.History.Course.Starts, len(r.History.Struck()); starts != struck+planned {
 			t.Errorf("%d starts for %d strikes", starts, struck)
 		}
@@ -143,6 +144,7 @@ func TestLateWorkIsAwaited(t *testing.T) {
 		}()
 	}
 	inWorld(t, w, func(t *testing.T, e *Engine) {
+		e.Scenario.Test.Wait = 0
 		r := run(t, e).expect(t, safe)
 		r.expectCauses(t, none)
 		if h := r.History; h.Course.Horizon.Reached < 2*lag || h.Course.Horizon.Skipped > 0 {

@@ -81,6 +81,9 @@ func (x *explorer) test(ctx context.Context) (*history.History, error) {
 	if err := faults(ctx); err != nil {
 		return nil, err
 	}
+	if err := x.surveyor.checkDrift(ctx); err != nil {
+		return nil, err
+	}
 	horizon, err := x.injector.lastLook(ctx, x.trials())
 	if err = cmp.Or(ctx.Err(), err); err != nil {
 		return nil, err

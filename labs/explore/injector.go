@@ -92,7 +92,17 @@ func (in *injector) inject(ctx context.Context, f plan.Fault, p Progress) (*atte
 	}
 	in.end(a.trial)
 	in.review(a.trial)
-	return a, cmp.Or(in.revive(ctx, a.trial), in.books.close(ctx, a.trial, false))
+	return a, cmp.Or(in.revive(ctx, a.trial), in.closeBooks(ctx, a.trial))
+}
+
+// closeBooks first waits for a slow timer, whose change to a total would otherwise count for the next fault.
+func (in *injector) closeBooks(ctx context.Context, t *ledger.Trial) error {
+	if in.waiter.skipper.eager && in.books.totals != nil && t.Stall == nil {
+		if _, err := in.waiter.await(ctx, timing.Recovery(in.profile), t); err != nil {
+			return err
+		}
+	}
+	return in.books.close(ctx, t, false)
 }
 
 // prepare stops the running instance if that instance does not suit a fault.

@@ -17,7 +17,7 @@ import (
 func (x *explorer) reproduce(ctx context.Context, h *history.History) (*history.Reproduction, error) {
 	findings, struck := x.injector.recorder.judge(h), h.Struck()
 	i := slices.Index(struck, h.SimplestFailure(findings))
-	if i < 0 {
+	if i < 0 || h.Trials[struck[i]].Breach != "" { // an invariant stays broken
 		return nil, nil
 	}
 	if healthy, err := x.healthy(ctx); !healthy {

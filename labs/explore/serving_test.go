@@ -139,12 +139,12 @@ func TestEventsWithoutANumberCannotHideAGhost(t *testing.T) {
 	expect(t, test, assert.Inconclusive).expectCauses(t, cause{"waiting", evidence.Inconclusive})
 }
 
-func TestServiceKeepsRealTimeWithoutTheFlag(t *testing.T) {
+func TestServiceSettlesInSkippedTime(t *testing.T) {
 	t.Parallel()
 	test := newServiceTest(t, "publishes-then-stores")
 	test.Setup.Choice.Only = []string{"before create"}
-	if clock := expect(t, test, notSafe).History.Profile.Clock; clock.Skips || !strings.Contains(clock.Why, "callers") {
-		t.Errorf("the clock is %+v", clock)
+	if h := expect(t, test, notSafe).History.Course.Horizon; h.Reached < 10*time.Minute || h.Skipped < 5*time.Minute {
+		t.Errorf("the horizon is %+v", h)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/footprint"
@@ -164,7 +165,7 @@ func (s *surveyor) requireWork(ctx context.Context) error {
 	case len(events) > 0: // so does a program that dead-letters them all
 		return obstacle("the program only passes its messages on to %s; if that is its work, add --probe sent", events[0].To)
 	}
-	return obstacle("%s; check --message, or add a --probe that lists the finished work", why)
+	return obstacle("%s; check --message and --ignore, or add a --probe that lists the finished work", why)
 }
 
 // startAgain replaces the instance that has settled. A program with uncommitted messages is left to the first
@@ -212,4 +213,16 @@ func (s *surveyor) confirm(ctx context.Context) error {
 		}
 	}
 	return err
+}
+
+// checkDrift sends a last message without a fault if the latest message differs, because a value may have changed for good.
+func (s *surveyor) checkDrift(ctx context.Context) error {
+	all := ledger.MessagesOf(s.trials())
+	if latest := s.auditor.results[all[len(all)-1].Number]; s.course.Stuck || s.injector.filtered || !latest.Begun || latest.Differences == nil {
+		return nil
+	}
+	if err := s.injector.prepare(ctx, plan.Fault{}); err != nil {
+		return err
+	}
+	return s.profiler.warmUp(ctx, timing.Armed(s.profile))
 }

@@ -102,12 +102,13 @@ func (t *Test) limits() string {
 	hazards, tolerated := t.hazards(), t.tally("").tolerated
 	s.add(t.History.Setup.Broker.Simulated(), " (simulated broker)")
 	s.add(t.History.Course.Interrupted, "; interrupted, so the result is provisional")
-	list := func(name string, ids []string) { s.add(ids != nil, "; %s: %s", name, strings.Join(ids, ", ")) }
+	list := func(name string, ids []string) { s.add(len(ids) > 0, "; %s: %s", name, strings.Join(ids, ", ")) }
 	list("conditions", t.conditions())
 	list("not tried", withStatus(hazards, report.StatusNotTried))
 	if assert.Verdict(t.Findings) != assert.Violated {
 		list("work that a fault has missed", t.History.Course.Untried)
 		list("not compared", t.uncompared())
+		list("ignored", t.Lab.Scenario.Test.Ignore)
 		list("partly tried", withStatus(hazards, report.StatusPartlyTried))
 	}
 	s.add(tolerated > 0, "; %d tolerated", tolerated)

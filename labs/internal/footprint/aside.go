@@ -43,24 +43,30 @@ func (f *Footprint) usual(p Place) (rows []store.Row) {
 	return rows
 }
 
-// holds reports whether a row has a body, as it is or as fields. A body that is only an ID must be a whole value.
+// holds reports whether a row has a body as a whole value, or spread over fields. A sentence that quotes it is a log line.
 func holds(row store.Row, body string) bool {
-	var words []string
+	var found []string
+	wanted := Words(body)
 	for column, value := range row.Values {
 		if strings.TrimSpace(value) == strings.TrimSpace(body) {
 			return body != ""
 		}
-		words = append(words, Words(column+" "+value)...)
+		if within(Words(value), wanted) {
+			found = append(found, Words(column+" "+value)...)
+		}
 	}
-	return strings.ContainsAny(body, "{<=") && !slices.ContainsFunc(Words(body), func(w string) bool { return !slices.Contains(words, w) })
+	return strings.ContainsAny(body, "{<=") && within(wanted, found)
+}
+
+func within(some, all []string) bool {
+	return !slices.ContainsFunc(some, func(word string) bool { return !slices.Contains(all, word) })
 }
 
 // moved reports whether a table has all the columns of another, through which a message passes and which it has left.
 func (f *Footprint) moved(s Snapshot, to Place, number string) bool {
-	lacks := func(column string) bool { return !slices.Contains(s[to].Columns, column) }
 	return slices.ContainsFunc(inOrder(s), func(from Place) bool {
 		t := s[from]
-		return len(t.Columns) > 1 && !slices.ContainsFunc(t.Columns, lacks) && t.own[number] == nil && f.parts[from] == nil && f.usual(from) != nil
+		return len(t.Columns) > 1 && within(t.Columns, s[to].Columns) && t.own[number] == nil && f.parts[from] == nil && f.usual(from) != nil
 	})
 }
 

@@ -18,7 +18,7 @@ type Closing struct {
 
 // Close notes how a total has changed in a period.
 func (t *Total) Close(c Closing) {
-	now := t.amounts(c.Snapshot)
+	now := t.amounts(c.Snapshot, t.ticking)
 	steps := change(t.latest, now) / t.step
 	for key := range t.latest {
 		if _, stays := now[key]; !stays && c.Aged && (t.column == "" || len(now) < len(t.latest)) {

@@ -131,7 +131,7 @@ func TestAsideNeedsTheBodyInANewPlace(t *testing.T) {
 	b := baselineOf(func(n int) []string { return after(n, "orders ref=m$") })
 	b.Singles[1].Looks = slices.Insert(b.Singles[1].Looks, 1, at("inbox ref=m3 sum=25"))
 	m := Message{Number: "m5", Body: `{"ref": "m5", "sum": 25}`, Moved: func(string) bool { return false }, InQueue: func(Place) bool { return false }}
-	for row, want := range map[string]string{"later body.ref=m5 body.sum=25": "later", "dead text=m5": "", "inbox ref=m5 sum=25": ""} {
+	for row, want := range map[string]string{"later body.ref=m5 body.sum=25": "later", "dead text=m5": "", "errors line=dropping:{ref:m5,sum:25}": "", "inbox ref=m5 sum=25": ""} {
 		if got := Learn(b).Aside(at(row), m); got != want {
 			t.Errorf("%s: set aside in %q, want %q", row, got, want)
 		}
@@ -195,5 +195,34 @@ func TestIdleTellsLateWorkFromHeartbeats(t *testing.T) {
 	}
 	if late := idle.Late(func(Place, string) bool { return false }); late != 2 {
 		t.Errorf("the last work came at look %d, want 2", late)
+	}
+}
+
+func TestTotalsInDisguise(t *testing.T) {
+	for name, state := range map[string]func(n int) []string{
+		"named accounts": func(n int) []string {
+			return []string{fmt.Sprint("accounts id=ann sum=", n/2*100), fmt.Sprint("accounts id=bob sum=", (n+1)/2*100)}
+		},
+		"money":       func(n int) []string { return []string{fmt.Sprintf("accounts sum=$1,%d00.00", n)} },
+		"like a time": func(n int) []string { return []string{fmt.Sprintf("accounts sum=1800000%d00 at=180000000%[1]d", n)} },
+		"beside a tick": func(n int) []string {
+			return []string{fmt.Sprint("accounts id=1 sum=", n*100), fmt.Sprint("accounts id=9 sum=", n*n)}
+		},
+	} {
+		b := baselineOf(state)
+		b.Idle.Add(at("accounts id=9 sum=1"))
+		b.Idle.Add(at("accounts id=9 sum=2"))
+		if totals, uneven := Totals(b, Ties{Values: []float64{100}}); fmt.Sprint(totals) != "[accounts.sum +100]" || uneven != nil {
+			t.Errorf("%s: the totals are %s, and the gaps %+v", name, totals, uneven)
+		}
+	}
+}
+
+func TestValueThatChangesForGoodIsReportedAndNotBlamed(t *testing.T) {
+	b := baselineOf(func(n int) []string { return after(n, "orders ref=m$ tier=silver") })
+	f, later := Learn(b), at("orders ref=m4 tier=gold", "orders ref=m5 tier=gold")
+	f.Confirm(b.Settled, "m3")
+	if f.Drift(later, "m5"); f.Compare(later, "m4").Times != 1 || len(f.Uneven) != 1 {
+		t.Errorf("the result is %+v, and the gaps are %+v", f.Compare(later, "m4"), f.Uneven)
 	}
 }

@@ -21,6 +21,8 @@ type Idle struct {
 	looks   int
 	latest  map[facet]uint64
 	changes map[facet][]int // the looks that have shown a change
+
+	before, after Snapshot // the last two looks
 }
 
 // Add adds a look. Each look should come after twice the time of the previous one.
@@ -39,7 +41,7 @@ func (d *Idle) Add(s Snapshot) {
 			d.changes[f] = append(d.changes[f], d.looks)
 		}
 	}
-	d.looks, d.latest = d.looks+1, now
+	d.looks, d.latest, d.before, d.after = d.looks+1, now, d.after, s
 }
 
 func digest(into map[facet]uint64, f facet, rows []store.Row) {
@@ -69,4 +71,14 @@ func (d *Idle) Late(exempt func(p Place, column string) bool) (look int) {
 		}
 	}
 	return look
+}
+
+// ticking returns the keys of the shared rows in which a column has changed until the end.
+func (d *Idle) ticking(p Place, column string) map[string]bool {
+	all, keys := cell{Place: p, column: column, whole: true}, map[string]bool{}
+	before := all.amounts(d.before, nil)
+	for key, n := range all.amounts(d.after, nil) {
+		keys[key] = n != before[key]
+	}
+	return keys
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // Single is the way of a single message without a fault.
@@ -150,6 +151,23 @@ func (f *Footprint) Confirm(s Snapshot, number string) {
 		}
 	}
 	f.Confirmed = true
+}
+
+// Drift looks at a later message that no fault has touched. A value that has changed by then, such as a customer's
+// tier, cannot be compared. An earlier fault may be the cause, so that is reported.
+func (f *Footprint) Drift(s Snapshot, number string) {
+	for _, p := range inOrder(f.parts) {
+		pt, got := f.parts[p], s[p].traceOf(number)
+		for _, column := range slices.Sorted(maps.Keys(pt.values)) {
+			is := got.values[column]
+			unfinished := func(row store.Row) bool { return row.Values[column] == is }
+			if f.Confirmed && got.rows == pt.rows && is != pt.values[column] && is != pt.blank.values[column] && !slices.ContainsFunc(f.usual(p), unfinished) {
+				why := fmt.Sprintf("without any fault, it is %s for a later message, and %s for the first ones", f.shown(is), f.shown(pt.values[column]))
+				f.Uneven = append(f.Uneven, history.Gap{Place: p.with(column), Why: why})
+				delete(pt.values, column)
+			}
+		}
+	}
 }
 
 // Age looks at the messages that no fault has touched. If their rows have moved to another table, any row may.

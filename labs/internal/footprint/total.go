@@ -20,6 +20,7 @@ type cell struct {
 	column string
 	key    string // in its general form unless exact is set, so that the row for each day is the same cell
 	exact  bool
+	whole  bool // any key
 	pooled bool // see Baseline.pooled
 }
 
@@ -30,21 +31,23 @@ func (c cell) rowsIn(s Snapshot) []store.Row {
 	return s[c.Place].shared
 }
 
-// amounts returns the value of each row in the cell, by key.
-func (c cell) amounts(s Snapshot) map[string]float64 {
+// amounts returns the value of each row in the cell by its key, except for some keys.
+func (c cell) amounts(s Snapshot, except map[string]bool) map[string]float64 {
 	all := map[string]float64{}
 	for _, row := range c.rowsIn(s) {
-		if c.column == "" {
+		switch n, ok := amountOf(row.Values[c.column]); {
+		case c.column == "":
 			all[row.Key]++
-		} else if n, ok := amountOf(row.Values[c.column]); ok && (row.Key == c.key || !c.exact && moment.General(row.Key) == c.key) {
+		case !ok, except[row.Key]:
+		case c.whole, row.Key == c.key, !c.exact && moment.General(row.Key) == c.key:
 			all[row.Key] += n
 		}
 	}
 	return all
 }
 
-func (c cell) change(before, after Snapshot) float64 {
-	return change(c.amounts(before), c.amounts(after))
+func (t *Total) change(before, after Snapshot) float64 {
+	return change(t.amounts(before, t.ticking), t.amounts(after, t.ticking))
 }
 
 // change subtracts row by row, because a large sum would swallow a small change.
@@ -64,6 +67,7 @@ func change(before, after map[string]float64) (sum float64) {
 type Total struct {
 	cell
 	name     string
+	ticking  map[string]bool // the rows that change without a message
 	step     float64
 	together bool // it changes in the same transaction as the work
 	byValue  bool // the step is a value of the message
@@ -82,26 +86,48 @@ type Ties struct {
 
 // Totals learns the shared totals from the single messages. The first period begins with the last of them.
 func Totals(b Baseline, ties Ties) (totals []*Total, uneven []history.Gap) {
-	last := b.Singles[len(b.Singles)-1]
+	summed := map[cell]bool{}
 	for _, c := range b.cells() {
-		first := c.change(b.Singles[0].before(), b.Singles[0].after())
-		t := &Total{cell: c, name: c.nameIn(last.after()), step: c.change(last.before(), last.after()), latest: c.amounts(b.Settled)}
-		if c.column != "" {
-			t.byValue = slices.ContainsFunc(ties.Values, func(v float64) bool { return same(math.Abs(t.step), math.Abs(v)) })
-			t.together = last.together(c, ties.Probed)
+		t, first := b.totalOf(c, ties)
+		// Each message may go to another row, such as the account of its merchant.
+		if sum := (cell{Place: c.Place, column: c.column, pooled: c.pooled, whole: true}); (first == 0) != (t.step == 0) && c.column != "" {
+			if summed[sum] {
+				continue
+			}
+			summed[sum] = true
+			t, first = b.totalOf(sum, ties)
 		}
-		// A queue on Redis counts its jobs under any name.
-		statistic := c.Store == ties.Queue && last.after()[c.Place].Kind == labs.ProbeRedis && t.step == 1 && !t.together
 		switch {
-		case statistic, first == 0 && t.step == 0:
+		case first == 0 && t.step == 0, t.incidental(b.Settled, ties):
 		case same(first, t.step):
 			totals = append(totals, t)
 		default:
 			why := fmt.Sprintf("without any fault, %s changed by %s for one message, and by %s for the next", t.name, decimal(first), decimal(t.step))
-			uneven = append(uneven, history.Gap{Place: c.with(c.column), Why: why})
+			uneven = append(uneven, history.Gap{Place: c.with(c.column), Why: why, Counts: t.together || t.byValue})
 		}
 	}
 	return totals, uneven
+}
+
+// totalOf returns a cell with the step of the last single message, and the step of the first.
+func (b Baseline) totalOf(c cell, ties Ties) (t *Total, first float64) {
+	last := b.Singles[len(b.Singles)-1]
+	t = &Total{cell: c, name: c.nameIn(last.after()), ticking: b.Idle.ticking(c.Place, c.column)}
+	t.step, t.latest = t.change(last.before(), last.after()), c.amounts(b.Settled, t.ticking)
+	if c.column != "" {
+		t.byValue = slices.ContainsFunc(ties.Values, func(v float64) bool { return v != 0 && same(math.Abs(t.step), math.Abs(v)) })
+		t.together = last.together(t, ties.Probed)
+	}
+	return t, t.change(b.Singles[0].before(), b.Singles[0].after())
+}
+
+// incidental reports whether a total is really a time, or the count of jobs that a queue on Redis keeps under any name.
+func (t *Total) incidental(s Snapshot, ties Ties) bool {
+	if t.byValue && t.step != 1 {
+		return false
+	}
+	return t.Store == ties.Queue && s[t.Place].Kind == labs.ProbeRedis && t.step == 1 && !t.together ||
+		slices.ContainsFunc(slices.Collect(maps.Values(t.latest)), func(n float64) bool { return isTime(decimal(n)) })
 }
 
 // tolerance is the share of a step that a rounding error may reach.
@@ -115,38 +141,42 @@ func (b Baseline) cells() []cell {
 	for _, s := range b.Singles {
 		for p := range s.after() {
 			rows := cell{Place: p, pooled: b.pooled(p)}
-			if len(rows.rowsIn(s.after())) != len(rows.rowsIn(s.before())) {
+			grows := len(rows.rowsIn(s.after())) != len(rows.rowsIn(s.before()))
+			if grows {
 				found[rows] = true
-				continue
 			}
-			for _, c := range s.changed(rows) {
+			for _, c := range s.changed(rows, grows) {
 				found[c] = true
 			}
 		}
 	}
 	maps.DeleteFunc(found, func(c cell, _ bool) bool {
-		return b.Exempt(c.Place, "") || b.Exempt(c.Place, c.column) || b.Idle.restless(facet{c.Place, c.column, false})
+		return b.Exempt(c.Place, "") || b.Exempt(c.Place, c.column) || b.Idle.restless(facet{Place: c.Place})
 	})
 	return slices.SortedFunc(maps.Keys(found), func(a, b cell) int {
 		return cmp.Or(cmp.Compare(a.with(a.column), b.with(b.column)), cmp.Compare(a.key, b.key))
 	})
 }
 
-// changed returns the cells with a new amount in a table whose number of rows has stayed the same.
-func (s Single) changed(rows cell) (cells []cell) {
+// changed returns the cells with a new amount. In a table that grows, those are only the rows that were there before.
+func (s Single) changed(rows cell, grows bool) (cells []cell) {
 	earlier := map[[3]string]bool{}
 	for _, row := range rows.rowsIn(s.before()) {
+		earlier[[3]string{row.Key}] = row.Key != ""
 		for column, value := range row.Values {
 			earlier[[3]string{row.Key, column, value}] = true
 		}
 	}
 	for _, row := range rows.rowsIn(s.after()) {
+		if grows && !earlier[[3]string{row.Key}] {
+			continue
+		}
 		for column, value := range row.Values {
 			if _, ok := amountOf(value); !ok || earlier[[3]string{row.Key, column, value}] || strings.Contains(value, s.Number) {
 				continue
 			}
 			c := cell{Place: rows.Place, pooled: rows.pooled, column: column, key: moment.General(row.Key)}
-			if decimal(math.Abs(c.change(s.before(), s.after()))) == "0" { // a transfer between two accounts
+			if grows || decimal(math.Abs(change(c.amounts(s.before(), nil), c.amounts(s.after(), nil)))) == "0" { // as in a transfer between two accounts
 				c.key, c.exact = row.Key, true
 			}
 			cells = append(cells, c)
@@ -155,15 +185,15 @@ func (s Single) changed(rows cell) (cells []cell) {
 	return cells
 }
 
-// together reports whether no look has come between the change of a cell and a change of the message's probed rows.
-func (s Single) together(c cell, probed func(Place) bool) bool {
+// together reports whether no look has come between the change of a total and a change of the message's probed rows.
+func (s Single) together(t *Total, probed func(Place) bool) bool {
 	for i, after := range s.Looks[1:] {
 		before := s.Looks[i]
 		works := func(p Place) bool {
 			was, is := before[p].traceOf(s.Number), after[p].traceOf(s.Number)
-			return p.Store == c.Store && probed(p) && (was.rows != is.rows || !maps.Equal(was.values, is.values))
+			return p.Store == t.Store && probed(p) && (was.rows != is.rows || !maps.Equal(was.values, is.values))
 		}
-		if c.change(before, after) != 0 && slices.ContainsFunc(after.Places(s.Number), works) {
+		if t.change(before, after) != 0 && slices.ContainsFunc(after.Places(s.Number), works) {
 			return true
 		}
 	}

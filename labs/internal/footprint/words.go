@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 
 	"github.com/mqlab/mqlab/labs"
@@ -29,12 +30,16 @@ func isTime(value string) bool {
 	return slices.ContainsFunc([]float64{1, 1e3, 1e6, 1e9}, func(unit float64) bool { return n/unit > 1.7e9 && n/unit < 1.99e9 })
 }
 
+// amountOf also reads PostgreSQL's money, as in -$1,200.00.
 func amountOf(value string) (n float64, ok bool) {
+	if strings.HasPrefix(strings.TrimPrefix(value, "-"), "$") {
+		value = strings.ReplaceAll(strings.Replace(value, "$", "", 1), ",", "")
+	}
 	if value == "" || value[0] > '9' { // also NaN and Infinity
 		return 0, false
 	}
 	n, err := strconv.ParseFloat(value, 64)
-	return n, err == nil && !math.IsInf(n, 0) && !isTime(value)
+	return n, err == nil && !math.IsInf(n, 0)
 }
 
 // decimal hides the rounding errors of a sum.
