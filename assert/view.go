@@ -69,6 +69,7 @@ func (v *view) charge(i int) {
 		case was == 0:
 		case is == 0 && !v.gone[m]:
 			v.gone[m], v.erased[i] = true, append(v.erased[i], m)
+		case v.readsState() && v.times[m.Number] == 1: // the footprint has been corrected since
 		case is > was && v.repeatedBy(t, m):
 			v.repeats[m] += is - was
 			v.repeated[i] = append(v.repeated[i], m)

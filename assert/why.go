@@ -23,7 +23,7 @@ func (v *view) fateInProbe(i int, m *history.Message) (c *cause, detail string) 
 	switch {
 	case m.Trial != i && times == 0:
 		return erased, ""
-	case slices.Contains(v.repeated[i], m) && (times > 1 || !v.readsState()):
+	case slices.Contains(v.repeated[i], m):
 		return v.whyRedone(t, m, uncommitted)
 	case m.Trial != i, v.gone[m] && times == 0: // only one of the two trials is to blame
 		return nil, ""

@@ -101,6 +101,13 @@ type Pacer interface {
 	Withhold() bool
 }
 
+// Settling reports whether a watcher is about to skip minutes of the program's time. A tap must then keep the
+// client from running into its timeouts.
+func Settling(w Watcher) bool {
+	s, ok := w.(interface{ Settling() bool })
+	return ok && s.Settling()
+}
+
 // Withhold calls the method of that name if w is a Pacer.
 func Withhold(w Watcher) bool {
 	p, ok := w.(Pacer)

@@ -126,7 +126,7 @@ func TestCleanUpKeepsForeignMessages(t *testing.T) {
 		s.Progress = func(p Progress) {
 			switch p.Phase {
 			case Injecting:
-				runShell(t, s.State, `touch poisoned; kill -KILL $(cat pid)`)
+				runShell(t, s.State, `touch poisoned; kill -KILL $(cat pid) || :`) // mqlab may just have stopped it
 			case Injected:
 				s.send(foreignMessage("real"))
 			}

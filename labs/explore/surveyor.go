@@ -106,7 +106,7 @@ func (s *surveyor) settle(ctx context.Context, idle *footprint.Idle) (lag time.D
 	s.profile.Process.Queries = s.profile.Jobs.Server == "" && program.Process.Queried().After(rested) // a worker always polls
 	last := len(ages) - 1
 	late := max(idle.Late(s.auditor.exempt), slices.Index(results, results[last]))
-	if stopped := slices.Index(unmarked, unmarked[last]); stopped < last { // heartbeats never stop
+	if stopped := slices.Index(unmarked, unmarked[last]); stopped < last && program == s.injector.supervisor.program { // heartbeats stop only with their instance
 		late = max(late, stopped)
 	}
 	if late > 0 {

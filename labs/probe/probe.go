@@ -21,8 +21,8 @@ type access struct {
 	seed func(context.Context, labs.Probe) error
 }
 
-// accessTo returns the code for a kind. labs.ProbeSent and labs.ProbeMock have none, because only
-// the caller sees the program's publishes and requests.
+// accessTo returns the code for a kind. The kinds sent, mock and state have none, because only
+// the caller sees what the program does.
 func accessTo(kind labs.ProbeKind) access {
 	return map[labs.ProbeKind]access{
 		labs.ProbeHTTP:     {read: fetch},

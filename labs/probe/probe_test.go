@@ -70,7 +70,7 @@ func read(t *testing.T, text string) ([]string, error) {
 
 func TestEveryKindHasAReader(t *testing.T) {
 	for _, kind := range labs.ProbeKinds() {
-		if kind != labs.ProbeSent && kind != labs.ProbeMock && accessTo(kind).read == nil {
+		if kind != labs.ProbeSent && kind != labs.ProbeMock && kind != labs.ProbeState && accessTo(kind).read == nil {
 			t.Errorf("the kind %s has no reader", kind)
 		}
 	}

@@ -54,7 +54,7 @@ func (t *tap) shorten(r kmsg.Request) bool {
 	_, paced := t.watch.(wire.Pacer)
 	fetch, fetches := r.(*kmsg.FetchRequest)
 	// A long poll would run into the client's timeout while the client's clock skips.
-	if w, ok := t.watch.(interface{ Settling() bool }); ok && fetches && w.Settling() {
+	if fetches && wire.Settling(t.watch) {
 		fetch.MaxWaitMillis = min(fetch.MaxWaitMillis, shortPollMillis/10)
 		return true
 	}

@@ -123,6 +123,9 @@ func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) err
 			return err
 		}
 		out := f.Raw
+		if f.Kind == amqp.FrameHeader && wire.Settling(t.watch) { // a client that publishes sends no heartbeats
+			t.echo()
+		}
 		if f.Kind == amqp.FrameHeartbeat {
 			t.echo()
 		} else if out, err = t.said(ctx, f, to); err != nil {

@@ -98,7 +98,7 @@ func (c *Clocks) Foreign() string {
 	return c.clocked
 }
 
-// Settling tells a tap to keep long polls short.
+// Settling is described at wire.Settling.
 func (w Watcher) Settling() bool {
 	return Read(w.ledger, func(r *Records) bool { return r.Clocks.Settling })
 }
