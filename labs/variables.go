@@ -18,7 +18,7 @@ func (l *Lab) WithSettings(change func([]string) []string) *Lab {
 	c, test := *l, *l.Scenario.Test
 	sc := &c.Scenario
 	sc.Test, c.Fixtures = &test, map[string]Fixture{}
-	lists := []*[]string{&test.Command, &test.Env, &test.MoreProbes, &test.Events, &test.Invariants, &test.Servers, &test.Reach, &sc.Headers}
+	lists := []*[]string{&test.Command, &test.Env, &test.MoreProbes, &test.Events, &test.Invariants, &test.Ignore, &test.Servers, &test.Reach, &sc.Headers}
 	for _, list := range lists {
 		*list = change(slices.Clone(*list))
 	}
