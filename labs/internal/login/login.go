@@ -138,7 +138,7 @@ func sameHost(ctx context.Context, host, target string) bool {
 // addressOf returns the URL of a server or of its Unix socket.
 func addressOf(target string, kind labs.ProbeKind) *url.URL {
 	u := &url.URL{Scheme: string(kind), Host: target}
-	if dir, port, isPostgres := strings.Cut(target, "/.v.PGSQL."); isPostgres {
+	if dir, port, isPostgres := strings.Cut(target, "/.s.PGSQL."); isPostgres {
 		u.Host, u.RawQuery = "", fmt.Sprintf("host=%s&port=%s", url.QueryEscape(dir), port)
 	} else if strings.Contains(target, "/") || !strings.Contains(target, ":") {
 		u.Host, u.RawQuery = "localhost", "socket="+url.QueryEscape(target)
