@@ -94,8 +94,9 @@ func (s *files) refresh(f *file) error {
 	if f.ignored = !info.Mode().IsRegular(); !f.ignored {
 		return f.read(info.Size())
 	}
-	if info.IsDir() && f.named { // the program may have filled the folder under another name
-		entries, err := os.ReadDir(f.path)
+	if info.IsDir() && f.named {
+		f.ignored, f.rows = false, []Row{newRow(f.path, "path", f.path)}
+		entries, err := os.ReadDir(f.path) // the program may have filled the folder under another name
 		for _, e := range entries {
 			s.add(filepath.Join(f.path, e.Name()))
 		}

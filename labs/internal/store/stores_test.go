@@ -164,6 +164,17 @@ func TestFiles(t *testing.T) {
 	b.shows(false, append(want, "o-#.json", "sum()[line:acme: 800 value:800]")...)
 }
 
+func TestFolderWithTheNameOfAMessage(t *testing.T) {
+	b := newBench(t, labs.ProbeFile)
+	for _, folder := range []string{"o-4711", "cache"} {
+		b.stores.Note(moment.Moment{Verb: "create", Target: folder}, nil, nil, true)
+		b.must(os.Mkdir(folder, 0o700))
+	}
+	b.shows(false, "o-#(o-4711)[path:o-4711]")
+	b.must(os.Remove("o-4711"))
+	b.shows(false, "o-#")
+}
+
 func TestMongo(t *testing.T) {
 	b := newBench(t, labs.ProbeMongo)
 	b.run(`paid.insertOne({_id: 1, a: {b: 2.5}, c: [1], at: {$date: "2020-01-02T03:04:05Z"}})`)
