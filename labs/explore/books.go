@@ -38,8 +38,8 @@ func (b *books) open(ctx context.Context) error {
 	b.booked, b.ahead, b.others = map[*ledger.Message]bool{}, b.course.Ahead, b.prober.supervisor.contact().Others
 	b.newMessages()
 	for _, rule := range b.invariants {
-		if rule.check(ctx, b.prober, 0); rule.err != nil {
-			return history.Obstacle{Err: rule.err}
+		if err := rule.check(ctx, b.prober, 0); err != nil {
+			return history.Obstacle{Err: err}
 		}
 		if breach := rule.breach(0); breach != "" {
 			return obstacle("an invariant is broken before the first fault: %s; if an earlier test has left that, repair the data", breach)
@@ -80,8 +80,8 @@ func (b *books) close(ctx context.Context, t *ledger.Trial, last bool) (err erro
 	b.ahead, b.others = b.course.Ahead, others
 	b.periods = append(b.periods, period{blamed: t.Index, faultless: t.Index == 0 && !last, messages: b.newMessages()})
 	for _, rule := range b.invariants {
-		if rule.check(ctx, b.prober, t.Index); rule.err != nil && last && !b.course.Stuck {
-			err = history.Obstacle{Err: rule.err}
+		if unread := rule.check(ctx, b.prober, t.Index); unread != nil && last && !b.course.Stuck {
+			err = history.Obstacle{Err: unread}
 		}
 	}
 	return err

@@ -18,18 +18,16 @@ import (
 type invariant struct {
 	probe labs.Probe
 	since map[string]int // for each row, the trial since which it has been there
-	err   error          // of the latest look
 }
 
-func (rule *invariant) check(ctx context.Context, p *prober, trial int) {
+func (rule *invariant) check(ctx context.Context, p *prober, trial int) error {
 	rows, err := p.rows(ctx, rule.probe)
 	// A missing file or key shows no violation, while a missing table is a typing mistake.
 	if errors.Is(err, probe.ErrNothingYet) && slices.Contains([]labs.ProbeKind{labs.ProbeFile, labs.ProbeDir, labs.ProbeRedis}, rule.probe.Kind) {
 		err = nil
 	}
-	if rule.err = nil; err != nil {
-		rule.err = fmt.Errorf("check an invariant: %w", err)
-		return
+	if err != nil {
+		return fmt.Errorf("check an invariant: %w", err)
 	}
 	since := map[string]int{}
 	for _, row := range rows[:min(len(rows), timing.MostWork)] {
@@ -46,6 +44,7 @@ func (rule *invariant) check(ctx context.Context, p *prober, trial int) {
 		}
 	}
 	rule.since = since
+	return nil
 }
 
 // breach describes the rows that a trial has left, or returns "".

@@ -67,7 +67,8 @@ func (r *storeReader) note(ctx context.Context, m moment.Moment, data []byte, op
 func (r *storeReader) look(ctx context.Context, thorough bool) (footprint.Snapshot, []store.Unread) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.read(ctx, thorough), r.unread
+	r.read(ctx, thorough)
+	return r.latest, r.unread
 }
 
 // read keeps the earlier rows of a table that cannot be read, so that no work seems to have vanished.
