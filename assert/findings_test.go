@@ -69,7 +69,8 @@ func TestEveryCauseHasAHistory(t *testing.T) {
 			if len(failed) != 1 || findings[0].Outcome != evidence.Once {
 				t.Fatalf("the findings are %+v, want a clean baseline run and a single failure", findings)
 			}
-			if f := failed[0]; f.Cause != c.word || f.Outcome != c.outcome || !strings.HasPrefix(f.Advice, c.advice) {
+			advice, _, _ := strings.Cut(failed[0].Advice, "if such a difference is harmless, add --ignore ")
+			if f := failed[0]; f.Cause != c.word || f.Outcome != c.outcome || strings.TrimSuffix(advice, "; ") != c.advice {
 				t.Errorf("the finding is %+v, want %+v", f, c)
 			}
 		})
