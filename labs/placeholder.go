@@ -6,6 +6,8 @@ import (
 	"hash/crc32"
 	"strconv"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // UUIDPlaceholder is replaced by a UUID that ends with the message's number.
@@ -28,7 +30,7 @@ func fill(template, number string) string {
 	return strings.NewReplacer(Placeholder, number, UUIDPlaceholder, id).Replace(template)
 }
 
-var wholeUUID = lazy(`(?i)^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+var wholeUUID = lazy.Regexp(`(?i)^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
 // TemplateFor returns the template that stands for a text of a real message. The filled template is as
 // long as the text, so the length prefixes of Avro and Protobuf stay right.

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // ProbeKind says how a probe reaches the program's work. Package probe has a reader for each kind.
@@ -88,13 +90,13 @@ func ProbeKinds() (kinds []ProbeKind) {
 
 var (
 	// sqlStart tells a query for a SQLite database named file or dir from a path.
-	sqlStart = lazy(
+	sqlStart = lazy.Regexp(
 		`(?i)^\s*(--|/\*|(SELECT|WITH|VALUES|PRAGMA|INSERT|REPLACE|UPDATE|DELETE|CREATE|DROP|ALTER|BEGIN)[\s(*;'"])`)
-	timesClause = lazy(`(?i)(?:\s+/\s*(\d+(?:\.\d+)?))?\s+AS\s+times\s*$`)
-	urlScheme   = lazy(`^[A-Za-z][\w+.:-]*://`)
+	timesClause = lazy.Regexp(`(?i)(?:\s+/\s*(\d+(?:\.\d+)?))?\s+AS\s+times\s*$`)
+	urlScheme   = lazy.Regexp(`^[A-Za-z][\w+.:-]*://`)
 	// driverName matches the additions of JDBC and SQLAlchemy to a scheme.
-	driverName = lazy(`^(?:jdbc:)?(postgres|postgresql|mysql|mariadb)(?:\+\w+)?://`)
-	password   = lazy(`^[A-Za-z][\w+.:-]*://[^/@:\s]*:([^/\s]*)@`)
+	driverName = lazy.Regexp(`^(?:jdbc:)?(postgres|postgresql|mysql|mariadb)(?:\+\w+)?://`)
+	password   = lazy.Regexp(`^[A-Za-z][\w+.:-]*://[^/@:\s]*:([^/\s]*)@`)
 )
 
 func splitPath(text string) (path, times string, ok bool) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/mock"
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // Reads reports whether the probe reads a file or a server, as moments name them. A server is
@@ -50,10 +51,10 @@ func (p Probe) covers(path string) bool {
 
 var (
 	// serverPort matches the end of an address, and of the path of PostgreSQL's socket.
-	serverPort = lazy(`[:.]\d+$`)
+	serverPort = lazy.Regexp(`[:.]\d+$`)
 	// urlHosts matches a URL's scheme and its list of hosts.
-	urlHosts   = lazy(`^([\w+]+)://(?:[^/?]*@)?([^/?#]*)`)
-	portOption = lazy(`[?&]port=(\d+)`)
+	urlHosts   = lazy.Regexp(`^([\w+]+)://(?:[^/?]*@)?([^/?#]*)`)
+	portOption = lazy.Regexp(`[?&]port=(\d+)`)
 )
 
 // ports returns the ports of the probe's servers. Any number in a command may be a port.

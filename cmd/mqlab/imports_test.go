@@ -122,6 +122,7 @@ func allowed() map[string][]string {
 
 		// The engine of mqlab test. The judge, package assert, may import none of labs/explore.
 		"mqlab/internal/freeport":          {}, // any package may import it
+		"mqlab/internal/lazy":              {}, // likewise
 		"mqlab/internal/operation":         {},
 		"mqlab/labs/explore/internal/harm": {"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/labs", "mqlab/labs/probe"},
 		"mqlab/internal/units":             {"mqlab/gate/moment", "mqlab/internal/operation"},
@@ -299,7 +300,7 @@ func checkImports(t *testing.T, p goPackage) {
 		t.Errorf("%s is not in the import graph", p.ImportPath)
 	}
 	for _, i := range p.Imports {
-		if strings.HasPrefix(i, "mqlab/") && i != "mqlab/internal/freeport" && !slices.Contains(may, place(i)) {
+		if strings.HasPrefix(i, "mqlab/") && i != "mqlab/internal/freeport" && i != "mqlab/internal/lazy" && !slices.Contains(may, place(i)) {
 			t.Errorf("%s imports %s", p.ImportPath, i)
 		}
 		first, _, _ := strings.Cut(i, "/")

@@ -3,10 +3,12 @@ package moment
 import (
 	"slices"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // timedCommand matches the words by which a Redis command or script depends on the server's clock.
-var timedCommand = lazy(`(?i)expire|setex|\b(EX|PX|EXAT|PXAT|TIME|P?TTL|X[A-Z]{3,}|FCALL\w*|B[LRZ][A-Z]*(POP|MOVE)\w*)\b`)
+var timedCommand = lazy.Regexp(`(?i)expire|setex|\b(EX|PX|EXAT|PXAT|TIME|P?TTL|X[A-Z]{3,}|FCALL\w*|B[LRZ][A-Z]*(POP|MOVE)\w*)\b`)
 
 // Clocked reports whether a change may depend on a clock that does not skip: that of a server, or the
 // kernel's, which stamps new files.
@@ -25,7 +27,7 @@ const serverTime = `\b(?:(?:now|sysdate|curdate|curtime|timeofday|(?:clock|state
 	`(?:(?:current|utc)_(?:timestamp|date|time)|localtimestamp|localtime)\b(?:\(\d?\))?)`
 
 // timedStatement matches SQL that compares a time with the server's clock, or computes a time from it.
-var timedStatement = lazy(`(?i)(?:[<>]=?[\s(]*|\bWHERE\b[^;\x00]*|(?:add|sub|diff)\w*\([^()]*)` + serverTime +
+var timedStatement = lazy.Regexp(`(?i)(?:[<>]=?[\s(]*|\bWHERE\b[^;\x00]*|(?:add|sub|diff)\w*\([^()]*)` + serverTime +
 	`|` + serverTime + `[\s)]*[-+<>]`)
 
 // Expires reports whether a request is known to set or to check an expiry on the server's clock.

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // Of returns the moment with the facts that a single write shows.
@@ -25,12 +27,12 @@ func (n *Namer) Title(m Moment, data []byte) string {
 }
 
 // graveyard matches the name of a place for failed jobs.
-var graveyard = lazy(`(?i)(?:^|[^a-z])(?:dead|dlq|failed|archived|discarded|poison|parked)(?:$|[^a-z]|letter)`)
+var graveyard = lazy.Regexp(`(?i)(?:^|[^a-z])(?:dead|dlq|failed|archived|discarded|poison|parked)(?:$|[^a-z]|letter)`)
 
 // The requests that can put a job somewhere: by its ID, and together with its number.
 var (
-	addsID  = lazy(`(?i)^([LR]PUSH|[SXZ]ADD|B?[LS]MOVE|B?RPOPLPUSH|EVAL\w*|INSERT|UPDATE .* = ')`)
-	addsJob = lazy(`(?i)^(H?M?SET|H?PUB |UPDATE|POST|PUT)`)
+	addsID  = lazy.Regexp(`(?i)^([LR]PUSH|[SXZ]ADD|B?[LS]MOVE|B?RPOPLPUSH|EVAL\w*|INSERT|UPDATE .* = ')`)
+	addsJob = lazy.Regexp(`(?i)^(H?M?SET|H?PUB |UPDATE|POST|PUT)`)
 )
 
 // Graveyards returns the keys, tables and subjects that are named like a place for failed jobs, and
@@ -70,7 +72,7 @@ func keysOf(command []string) []string {
 }
 
 // keepAlive matches the requests by which a pool or a driver checks its connections.
-var keepAlive = lazy(`(?i)^.?(PING|SELECT 1\b|hello|isMaster|BEGIN|ROLLBACK|COMMIT|the log(in|out)|/\* ping)`)
+var keepAlive = lazy.Regexp(`(?i)^.?(PING|SELECT 1\b|hello|isMaster|BEGIN|ROLLBACK|COMMIT|the log(in|out)|/\* ping)`)
 
 // Polls reports whether a request may look for unfinished work.
 //

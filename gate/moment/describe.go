@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/internal/operation"
 )
 
@@ -29,8 +30,8 @@ type session struct {
 
 var (
 	// telemetryRequest matches the endpoints of OTLP and of Sentry.
-	telemetryRequest = lazy(`^POST \S*/(v1/(traces|metrics|logs)|opentelemetry\.proto\.collector\.\S+|api/\d+/(envelope|store)/?)$`)
-	statsD           = lazy(`^[^\s:|]+:[^\s|]+\|(c|g|ms|h|s|d)($|[|\n])`)
+	telemetryRequest = lazy.Regexp(`^POST \S*/(v1/(traces|metrics|logs)|opentelemetry\.proto\.collector\.\S+|api/\d+/(envelope|store)/?)$`)
+	statsD           = lazy.Regexp(`^[^\s:|]+:[^\s|]+\|(c|g|ms|h|s|d)($|[|\n])`)
 )
 
 // Describe returns a moment with the facts that its data shows, and the operations that the data completes.

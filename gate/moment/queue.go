@@ -5,14 +5,16 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // Receive is the verb of data from a server.
 const Receive = "receive"
 
-var awsOperation = lazy(`(?im)^x-amz-target:[ \t]*\w+\.(\w+)|(?:[?&]|\r\n\r\n)Action=(\w+)`)
+var awsOperation = lazy.Regexp(`(?im)^x-amz-target:[ \t]*\w+\.(\w+)|(?:[?&]|\r\n\r\n)Action=(\w+)`)
 
-var longWord = lazy(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[a-z0-9]{12,}`)
+var longWord = lazy.Regexp(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[a-z0-9]{12,}`)
 
 // ToQueue returns a request to the server of a job queue. Its title becomes its text, because all
 // scripts look alike, and so do all prepared statements and all operations of an AWS service.
@@ -32,7 +34,7 @@ func (m Moment) ToQueue(data []byte) Moment {
 	return m
 }
 
-var plainWord = lazy(`\b[A-Za-z_]{2,}\b`)
+var plainWord = lazy.Regexp(`\b[A-Za-z_]{2,}\b`)
 
 // Shape returns the first words of a request that contain no digit. Two requests with the same name
 // may differ in their shapes, for example if they set different fields.

@@ -6,6 +6,8 @@ import (
 	"encoding/hex"
 	"slices"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 func printable(text string) string {
@@ -46,8 +48,8 @@ func scriptOn(words []string) string {
 }
 
 var (
-	luaComment = lazy(`^\s*--(?:\[\[)?\s*([A-Za-z][^\n\]]*)`)
-	luaCall    = lazy(`(?i)call\(\s*["'](\w+)["']`)
+	luaComment = lazy.Regexp(`^\s*--(?:\[\[)?\s*([A-Za-z][^\n\]]*)`)
+	luaCall    = lazy.Regexp(`(?i)call\(\s*["'](\w+)["']`)
 )
 
 // learn returns the title of a script: its first comment, or else its commands.

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/binary"
 	"strconv"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // RedisCommands returns the words of the Redis commands in data. The last word may be cut.
@@ -38,7 +40,7 @@ func RedisCommands(data []byte) (commands [][]string) {
 // MongoCommand is the head of a request to MongoDB.
 type MongoCommand struct{ Name, Collection, Database string }
 
-var mongoDatabase = lazy(`(?s)\x02\$db\x00.\x00\x00\x00([^\x00]+)\x00`)
+var mongoDatabase = lazy.Regexp(`(?s)\x02\$db\x00.\x00\x00\x00([^\x00]+)\x00`)
 
 // MongoCommandOf reads an OP_MSG at the beginning of data.
 func MongoCommandOf(data []byte) (c MongoCommand, found bool) {

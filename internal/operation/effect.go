@@ -1,9 +1,6 @@
 package operation
 
-import (
-	"regexp"
-	"sync"
-)
+import "github.com/mqlab/mqlab/internal/lazy"
 
 // Effect says what an operation does to the server's data.
 type Effect int
@@ -26,26 +23,21 @@ func upkeep(p Protocol, name string) []Operation {
 	return []Operation{{Protocol: p, Effect: Upkeep, Name: name}}
 }
 
-// lazy compiles a pattern on its first use, which keeps the start of mqlab's many processes short.
-func lazy(pattern string) func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
-}
-
 var (
-	sqlBegins    = lazy(`(?i)^\s*(BEGIN|START\s+TRANSACTION)\b`)
-	sqlCommits   = lazy(`(?i)^\s*(COMMIT|END)(\s+(WORK|TRANSACTION))?\s*$`)
-	sqlRollsBack = lazy(`(?i)^\s*(ROLLBACK|ABORT)(\s+(WORK|TRANSACTION))?\s*$`)
+	sqlBegins    = lazy.Regexp(`(?i)^\s*(BEGIN|START\s+TRANSACTION)\b`)
+	sqlCommits   = lazy.Regexp(`(?i)^\s*(COMMIT|END)(\s+(WORK|TRANSACTION))?\s*$`)
+	sqlRollsBack = lazy.Regexp(`(?i)^\s*(ROLLBACK|ABORT)(\s+(WORK|TRANSACTION))?\s*$`)
 	// sqlEnds matches the other statements after which a transaction may be over.
-	sqlEnds     = lazy(`(?i)^\s*(COMMIT|END|PREPARE\s+TRANSACTION)\b`)
-	sqlUpkeep   = lazy(`(?i)^\s*((SET|RESET|USE|SAVEPOINT|RELEASE|ROLLBACK|DEALLOCATE|DISCARD|(UN)?LISTEN)\b|SELECT\s+1\s*$)`)
-	sqlQueries  = lazy(`(?i)^[\s(]*(SELECT|SHOW|WITH|VALUES|TABLE)\b`)
-	sqlMayWrite = lazy(`(?i)\b(INTO|DELETE|SET)\b`)
+	sqlEnds     = lazy.Regexp(`(?i)^\s*(COMMIT|END|PREPARE\s+TRANSACTION)\b`)
+	sqlUpkeep   = lazy.Regexp(`(?i)^\s*((SET|RESET|USE|SAVEPOINT|RELEASE|ROLLBACK|DEALLOCATE|DISCARD|(UN)?LISTEN)\b|SELECT\s+1\s*$)`)
+	sqlQueries  = lazy.Regexp(`(?i)^[\s(]*(SELECT|SHOW|WITH|VALUES|TABLE)\b`)
+	sqlMayWrite = lazy.Regexp(`(?i)\b(INTO|DELETE|SET)\b`)
 	// mysqlKeepsOpen matches the changes that cause no implicit commit.
-	mysqlKeepsOpen   = lazy(`(?i)^[\s(]*(INSERT|REPLACE|UPDATE|DELETE|SELECT|WITH|DO)\b`)
-	mysqlAutocommits = lazy(`(?i)^\s*SET\b.*\bautocommit\s*=\s*(1|ON|TRUE)\b`)
+	mysqlKeepsOpen   = lazy.Regexp(`(?i)^[\s(]*(INSERT|REPLACE|UPDATE|DELETE|SELECT|WITH|DO)\b`)
+	mysqlAutocommits = lazy.Regexp(`(?i)^\s*SET\b.*\bautocommit\s*=\s*(1|ON|TRUE)\b`)
 
-	redisReads = lazy(`^(M?GET|EXISTS|P?TTL|WATCH|HM?GET|HGETALL|HEXISTS|SISMEMBER|SMEMBERS|SCARD|ZSCORE|LLEN|LRANGE)$`)
-	mongoReads = lazy(`^(find|getMore|count|distinct)$`)
+	redisReads = lazy.Regexp(`^(M?GET|EXISTS|P?TTL|WATCH|HM?GET|HGETALL|HEXISTS|SISMEMBER|SMEMBERS|SCARD|ZSCORE|LLEN|LRANGE)$`)
+	mongoReads = lazy.Regexp(`^(find|getMore|count|distinct)$`)
 	// sessionCommand matches the upkeep of Redis and of MongoDB.
-	sessionCommand = lazy(`^(PING|CLIENT|QUIT|hello|is[mM]aster|ping|sasl\w+|endSessions)$`)
+	sessionCommand = lazy.Regexp(`^(PING|CLIENT|QUIT|hello|is[mM]aster|ping|sasl\w+|endSessions)$`)
 )

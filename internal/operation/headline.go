@@ -1,12 +1,16 @@
 package operation
 
-import "bytes"
+import (
+	"bytes"
+
+	"github.com/mqlab/mqlab/internal/lazy"
+)
 
 // redisCommand matches the name and the first argument of a Redis command.
-var redisCommand = lazy(`^\*\d+\r\n\$\d+\r\n(\w+)\r\n(?:\$\d+\r\n([ -~]*))?`)
+var redisCommand = lazy.Regexp(`^\*\d+\r\n\$\d+\r\n(\w+)\r\n(?:\$\d+\r\n([ -~]*))?`)
 
 // httpRequest matches the method and the path of an HTTP request.
-var httpRequest = lazy(`^(GET|HEAD|POST|PUT|PATCH|DELETE) /[^\s?]*`)
+var httpRequest = lazy.Regexp(`^(GET|HEAD|POST|PUT|PATCH|DELETE) /[^\s?]*`)
 
 // Headline returns the text of a PostgreSQL query, an HTTP request or a Redis command, but never a password.
 // It looks at a single write without its connection. Released fault names come from the text, so it must not change.

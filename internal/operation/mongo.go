@@ -10,6 +10,8 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 	"go.mongodb.org/mongo-driver/v2/x/mongo/driver/wiremessage"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // mongo follows MongoDB's wire protocol.
@@ -58,7 +60,7 @@ func (m *mongo) next(data []byte) (size int, ops []Operation, err error) {
 }
 
 // scramUser matches the first message of SCRAM.
-var scramUser = lazy(`n,,n=([^,]+),r=`)
+var scramUser = lazy.Regexp(`n,,n=([^,]+),r=`)
 
 // logIn reads a saslStart, which may be part of a hello.
 func (m *mongo) logIn(message []byte) {

@@ -3,6 +3,8 @@ package operation
 import (
 	"encoding/binary"
 	"slices"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // The first bytes of MySQL's answers.
@@ -47,7 +49,7 @@ func (m *mysql) first(body []byte, r *round) error {
 }
 
 // matchedRows matches the answer to an UPDATE that has found rows. Their triggers run even if no value differs.
-var matchedRows = lazy(`Rows matched: [1-9]`)
+var matchedRows = lazy.Regexp(`Rows matched: [1-9]`)
 
 // prepared notes the number that the server has given to a statement.
 func (m *mysql) prepared(statement string, body []byte) error {

@@ -3,18 +3,20 @@ package operation
 import (
 	"slices"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 const tableName = "\\s+([\\w.\"`$]+)"
 
 var (
-	sqlComment = lazy(`(?s)/\*.*?\*/|--[^\n]*`)
-	sqlChange  = lazy(`(?is)^(?:WITH\b.*?[()]\s*)??` +
+	sqlComment = lazy.Regexp(`(?s)/\*.*?\*/|--[^\n]*`)
+	sqlChange  = lazy.Regexp(`(?is)^(?:WITH\b.*?[()]\s*)??` +
 		`((?:INSERT|REPLACE|MERGE)(?:\s+IGNORE)?\s+INTO|DELETE\s+FROM|UPDATE)(?:\s+ONLY)?` + tableName +
 		`(?:(?:\s+AS)?(?:\s+\w+)??\s+(SET\s+[\w."]+(?-i:\s*=\s*'[a-z_]{1,16}')?))?`)
-	sqlSource  = lazy(`(?is)^(?:SELECT|WITH)\b.*?\bFROM` + tableName)
-	sqlWords   = lazy(`^[A-Za-z_]+(\s+[A-Za-z_][\w.]*){0,2}`)
-	namesTable = lazy(`^(INSERT|REPLACE|MERGE|DELETE|UPDATE) `)
+	sqlSource  = lazy.Regexp(`(?is)^(?:SELECT|WITH)\b.*?\bFROM` + tableName)
+	sqlWords   = lazy.Regexp(`^[A-Za-z_]+(\s+[A-Za-z_][\w.]*){0,2}`)
+	namesTable = lazy.Regexp(`^(INSERT|REPLACE|MERGE|DELETE|UPDATE) `)
 )
 
 // brief returns the verb and the table of a statement. An update also has its first column, and that

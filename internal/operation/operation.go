@@ -6,6 +6,8 @@ import (
 	"bytes"
 	"errors"
 	"slices"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // Protocol is the language of a connection.
@@ -99,7 +101,7 @@ func (c *Connection) InTransaction() bool { return c.transaction.open }
 // Incomplete reports whether the latest write has ended in the middle of a message.
 func (c *Connection) Incomplete() bool { return len(c.pending) > 0 }
 
-var handshake = lazy(`^\x16\x03[\x01-\x03]`)
+var handshake = lazy.Regexp(`^\x16\x03[\x01-\x03]`)
 
 func (c *Connection) decode(data []byte) (ops []Operation) {
 	shakes := len(c.pending) == 0 && handshake().Match(data)

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"golang.org/x/net/http2"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // recognize returns the decoder for a connection's first bytes, or nil.
@@ -30,7 +32,7 @@ func recognize(data []byte) decoder {
 }
 
 // partialLine matches the beginning of a first line in RESP, HTTP/1 or SMTP.
-var partialLine = lazy(`^(\*\d+\r?|[A-Z]{3,7}( ((/|http)\S*( [HTP/1]*)?)?)?|(?i:[EHLO]{3,4}( \S*\r?)?))$`)
+var partialLine = lazy.Regexp(`^(\*\d+\r?|[A-Z]{3,7}( ((/|http)\S*( [HTP/1]*)?)?)?|(?i:[EHLO]{3,4}( \S*\r?)?))$`)
 
 // mayGreet reports whether more bytes could turn data into the greeting of a known protocol.
 func mayGreet(data []byte) bool {

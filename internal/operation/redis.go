@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"strconv"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // redis follows RESP, in which a command is an array of bulk strings.
@@ -74,8 +76,8 @@ func redisLength(data []byte, mark byte) (n int, rest []byte, err error) {
 }
 
 var (
-	redisTakes   = lazy(`^(B?([LR]POP|[LZ]MPOP|RPOPLPUSH|LMOVE|ZPOP(MIN|MAX))|SPOP|XREADGROUP)$`)
-	redisNothing = lazy(`^([$*]-1|[*~]0|_)\r\n`)
+	redisTakes   = lazy.Regexp(`^(B?([LR]POP|[LZ]MPOP|RPOPLPUSH|LMOVE|ZPOP(MIN|MAX))|SPOP|XREADGROUP)$`)
+	redisNothing = lazy.Regexp(`^([$*]-1|[*~]0|_)\r\n`)
 )
 
 // answer reads a single element, so that a long array is not parsed again with each read.

@@ -1,6 +1,10 @@
 package operation
 
-import "bytes"
+import (
+	"bytes"
+
+	"github.com/mqlab/mqlab/internal/lazy"
+)
 
 // Mail is the name of the operation that hands a mail to its server.
 const Mail = "a mail"
@@ -12,9 +16,9 @@ type smtp struct {
 	start  int // of the lines after DATA
 }
 
-var smtpGreeting = lazy(`(?i)^(EHLO|HELO|LHLO) \S+\r\n`)
+var smtpGreeting = lazy.Regexp(`(?i)^(EHLO|HELO|LHLO) \S+\r\n`)
 
-var smtpCommand = lazy(`(?i)^(?:(MAIL|RSET)|(DATA)|(BDAT))\b`)
+var smtpCommand = lazy.Regexp(`(?i)^(?:(MAIL|RSET)|(DATA)|(BDAT))\b`)
 
 func (s *smtp) next(data []byte) (size int, ops []Operation, err error) {
 	if size = bytes.IndexByte(data, '\n') + 1; size == 0 {

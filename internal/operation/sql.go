@@ -3,12 +3,14 @@ package operation
 import (
 	"slices"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // Strings and comments. A backslash escapes a quote in MySQL, and in PostgreSQL only after an E.
 var (
-	postgresLiteral = lazy(`(?s)\b[eE]'(?:\\.|[^'\\])*'|'[^']*'|\$\$.*?\$\$|--[^\n]*|/\*.*?\*/`)
-	mysqlLiteral    = lazy(`(?s)'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|--\s[^\n]*|/\*.*?\*/`)
+	postgresLiteral = lazy.Regexp(`(?s)\b[eE]'(?:\\.|[^'\\])*'|'[^']*'|\$\$.*?\$\$|--[^\n]*|/\*.*?\*/`)
+	mysqlLiteral    = lazy.Regexp(`(?s)'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|--\s[^\n]*|/\*.*?\*/`)
 )
 
 // Code returns an SQL statement with spaces in place of its strings and comments, so that positions stay.
@@ -33,12 +35,12 @@ func statements(o Operation, query string) (ops []Operation) {
 }
 
 var (
-	procedure = lazy(`(?i)^\s*(CALL|DO|EXECUTE)\b`)
-	mayCall   = lazy(`(?i)^[\s(]*(SELECT|WITH|VALUES|SET)\b`)
+	procedure = lazy.Regexp(`(?i)^\s*(CALL|DO|EXECUTE)\b`)
+	mayCall   = lazy.Regexp(`(?i)^[\s(]*(SELECT|WITH|VALUES|SET)\b`)
 	// function matches a name before a parenthesis. The first group is set if that name is a table or a type.
-	function = lazy("(?i)(\\b(?:INTO|AS|WITH)\\s+|::)?([\\pL_\"`][\\pL\\w.$\"`]*)\\s*\\(")
+	function = lazy.Regexp("(?i)(\\b(?:INTO|AS|WITH)\\s+|::)?([\\pL_\"`][\\pL\\w.$\"`]*)\\s*\\(")
 	// harmless matches the keywords and the common built-in functions that change no table.
-	harmless = lazy(`(?i)^(select|from|join|on|using|where|and|or|not|in|any|all|exists|as|by|over|filter|values|when|then|else|` +
+	harmless = lazy.Regexp(`(?i)^(select|from|join|on|using|where|and|or|not|in|any|all|exists|as|by|over|filter|values|when|then|else|` +
 		`union|lateral|distinct|having|limit|offset|between|like|array|row|cast|extract|conflict|materialized|` +
 		`count|sum|min|max|avg|\w+_agg|row_number|coalesce|nullif|ifnull|if|greatest|least|lower|upper|length|concat|abs|round|floor|unnest|` +
 		`now|date|date_(trunc|part|add|sub)|make_interval|to_(char|date|jsonb?)|(to|clock|statement|unix|utc)_timestamp|current_(setting|schemas?|database|timestamp)|` +
@@ -70,8 +72,8 @@ func (o Operation) isSQL() bool { return o.Protocol == PostgreSQL || o.Protocol 
 var (
 	// conditional matches the changes that may find nothing to do. If a plain INSERT reports no row, a trigger has
 	// put the row elsewhere.
-	conditional = lazy(`(?is)^\s*(UPDATE|DELETE|MERGE|INSERT\b.*\b(SELECT|CONFLICT|IGNORE|DUPLICATE))\b`)
-	sqlWith     = lazy(`(?i)\bWITH\b`)
+	conditional = lazy.Regexp(`(?is)^\s*(UPDATE|DELETE|MERGE|INSERT\b.*\b(SELECT|CONFLICT|IGNORE|DUPLICATE))\b`)
+	sqlWith     = lazy.Regexp(`(?i)\bWITH\b`)
 )
 
 // countsRows reports whether the server's count of rows covers all that an SQL statement does.

@@ -6,16 +6,17 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/connect"
 )
 
 var (
 	// contention matches the errors that the running program may cause, by its locks or its connections.
-	contention = lazy(`(?i)\block(ed|s)?\b|\bbusy\b|too many (clients|connections)|` +
+	contention = lazy.Regexp(`(?i)\block(ed|s)?\b|\bbusy\b|too many (clients|connections)|` +
 		`max_(user_)?connections|connection slots|max number of clients|\bloading the dataset`)
 	// mistyped matches the errors of SQLite that no later write of the program can cure.
-	mistyped = lazy(`syntax error|incomplete input|unrecognized token|no such (column|function)|readonly`)
+	mistyped = lazy.Regexp(`syntax error|incomplete input|unrecognized token|no such (column|function)|readonly`)
 )
 
 // Check reads a probe before the first message, and returns an error that no later look would lose:

@@ -5,10 +5,12 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"strconv"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // base64Run matches a text that is long enough to hold a number in Base64.
-var base64Run = lazy(`[A-Za-z0-9+/_-]{12,}`)
+var base64Run = lazy.Regexp(`[A-Za-z0-9+/_-]{12,}`)
 
 // FindEncoded is Find for data that may also have the numbers in Base64, or as integers of 32 bits.
 func (m *Matcher) FindEncoded(data []byte) []string {

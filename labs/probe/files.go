@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -33,7 +34,7 @@ func expand(pattern string) (paths []string, err error) {
 func hidden(path string) bool { return strings.HasPrefix(filepath.Base(path), ".") }
 
 // lastNumber splits a line such as `order-7: 2` before its total.
-var lastNumber = lazy(`^(.*[\s,;:=])"?(-?\d+(?:\.\d+)?)[\s",;}\]]*$`)
+var lastNumber = lazy.Regexp(`^(.*[\s,;:=])"?(-?\d+(?:\.\d+)?)[\s",;}\]]*$`)
 
 // readLines returns the lines of the files. With times, the last number of each line is its total.
 func readLines(_ context.Context, p labs.Probe) (rows []string, err error) {

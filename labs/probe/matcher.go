@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -83,7 +84,7 @@ func (m *Matcher) occurrences(text []byte) (found []string) {
 
 // escape matches an escaped character at the end of a text: in a URL, perhaps encoded twice, in a
 // mail, or in a string literal.
-var escape = lazy(`((%|%25|=|\\x)[[:xdigit:]]{2}|\\u[[:xdigit:]]{4}|\\U[[:xdigit:]]{8}|\\[0-7]{3})$`)
+var escape = lazy.Regexp(`((%|%25|=|\\x)[[:xdigit:]]{2}|\\u[[:xdigit:]]{4}|\\U[[:xdigit:]]{8}|\\[0-7]{3})$`)
 
 const longestEscape = len(`\U0001f600`)
 

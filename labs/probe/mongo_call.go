@@ -9,6 +9,7 @@ import (
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs/internal/connect"
 )
 
@@ -19,10 +20,10 @@ type mongoCall struct {
 }
 
 var (
-	callForm = lazy(
+	callForm = lazy.Regexp(
 		`(?s)^\s*(?:db\.)?(?:getCollection\(["'](.+?)["']\)\.|([^\s()]+)\.)(\w+)\((.*)\)\s*;?\s*$`)
 	// shellToken matches the strings, and the parts of the shell's syntax that JSON lacks.
-	shellToken = lazy(`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[$\pL_][$\pL\d_.]*\s*:|,\s*[}\]]`)
+	shellToken = lazy.Regexp(`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[$\pL_][$\pL\d_.]*\s*:|,\s*[}\]]`)
 )
 
 // parseCall reads a call. The arguments are data, and no JavaScript runs.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/connect"
 )
@@ -11,8 +12,8 @@ import (
 const mysqlNoSuchTable = 1146 // ER_NO_SUCH_TABLE
 
 var (
-	mysqlQuery = lazy(`(?is)^(\s|\(|/\*[^!M].*?\*/|(--\s|#)[^\n]*\n)*(SELECT|WITH|TABLE|VALUES|SHOW)\b`)
-	mysqlDump  = lazy(`(?i)\bINTO\s+(OUT|DUMP)FILE\b`)
+	mysqlQuery = lazy.Regexp(`(?is)^(\s|\(|/\*[^!M].*?\*/|(--\s|#)[^\n]*\n)*(SELECT|WITH|TABLE|VALUES|SHOW)\b`)
+	mysqlDump  = lazy.Regexp(`(?i)\bINTO\s+(OUT|DUMP)FILE\b`)
 )
 
 // readMySQL runs only queries, because a statement such as DROP TABLE ends a read-only transaction

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/mock"
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -31,7 +32,7 @@ func (s *search) publishes() {
 	}
 }
 
-var hostHeader = lazy(`(?im)^host:[ \t]*(\S+)`)
+var hostHeader = lazy.Regexp(`(?im)^host:[ \t]*(\S+)`)
 
 // calls proposes a mock for an HTTP service, with a probe for each kind of request.
 func (s *search) calls(target string, leads []Lead) {
@@ -90,7 +91,7 @@ func (s *search) mocks(host string, lines []string, requests map[string][]string
 }
 
 // nameExtension matches TLS's extension for the server's name, and the bytes that follow.
-var nameExtension = lazy(`(?s)\x00\x00\x00.\x00.\x00\x00(.)([\w.-]+)`)
+var nameExtension = lazy.Regexp(`(?s)\x00\x00\x00.\x00.\x00\x00(.)([\w.-]+)`)
 
 // serverName returns the host in the first message of TLS, with the target's port unless it is 443, or "".
 func serverName(data []byte, target string) string {

@@ -7,13 +7,14 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 var (
-	plainCollection = lazy(`^\w+$`)
-	changesFields   = lazy(`\$(set|inc|push)\x00`)
+	plainCollection = lazy.Regexp(`^\w+$`)
+	changesFields   = lazy.Regexp(`\$(set|inc|push)\x00`)
 	// arrayField matches a field of a document's row, up to the end of its array.
-	arrayField = lazy(`[{ ](\w+): (\[[^\]]*)`)
+	arrayField = lazy.Regexp(`[{ ](\w+): (\[[^\]]*)`)
 )
 
 // collections searches the collections of MongoDB to which the program has written.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/dotenv"
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/probe"
 )
@@ -172,7 +173,7 @@ func (s *search) howOften(counts map[string]int) string {
 }
 
 // bookkeeping matches the names of places that seldom hold the finished work.
-var bookkeeping = lazy(`(?i)seen|dedup|idempot|processed|handled|inbox|outbox|marker|claim|` +
+var bookkeeping = lazy.Regexp(`(?i)seen|dedup|idempot|processed|handled|inbox|outbox|marker|claim|` +
 	`audit|attempt|history|journal|(^|[^a-z])(logs?|locks?|leases?|te?mp|cache)([^a-z]|$)`)
 
 // rank is low for a likely probe. A probe that does not show each message once fails the baseline run.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -39,8 +40,8 @@ func (d dialect) quoted(name string) string {
 }
 
 var (
-	plainName = lazy(`^[a-z_][a-z0-9_]*$`)
-	keyword   = lazy(`^(order|group|user|key|keys|table|index|from|to|references|transaction|values|` +
+	plainName = lazy.Regexp(`^[a-z_][a-z0-9_]*$`)
+	keyword   = lazy.Regexp(`^(order|group|user|key|keys|table|index|from|to|references|transaction|values|` +
 		`check|default|desc|limit|offset|primary|select|where|when|end|row|rows|read|condition|lines|signal)$`)
 )
 

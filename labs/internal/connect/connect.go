@@ -7,6 +7,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -29,7 +30,7 @@ func (e Error) Error() string { return e.Err.Error() }
 
 func (e Error) Unwrap() error { return e.Err }
 
-var badLogin = lazy(`(?i)password|access denied|NOAUTH|WRONGPASS|authenticat|unauthorized`)
+var badLogin = lazy.Regexp(`(?i)password|access denied|NOAUTH|WRONGPASS|authenticat|unauthorized`)
 
 // Refused reports whether an error is the refusal of a login.
 func Refused(err error) bool {

@@ -7,11 +7,12 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 )
 
 // mongoDatabase matches the name of the database in a URL, which may list several hosts.
-var mongoDatabase = lazy(`^[^/]*//[^/]*/([^?]+)`)
+var mongoDatabase = lazy.Regexp(`^[^/]*//[^/]*/([^?]+)`)
 
 // Mongo logs in to a database. The caller must disconnect its client.
 func Mongo(ctx context.Context, p labs.Probe) (*mongo.Database, error) {

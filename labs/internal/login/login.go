@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs"
 )
@@ -104,7 +105,7 @@ func (v Variables) Complete(ctx context.Context, target string, l Login) Databas
 }
 
 // neededOption matches the options of a URL that a probe needs. Any other option may hold a secret.
-var neededOption = lazy(`(?i)^(host|port|socket|schema|currentSchema|ssl|tls|ssl-?mode|sslrootcert|` +
+var neededOption = lazy.Regexp(`(?i)^(host|port|socket|schema|currentSchema|ssl|tls|ssl-?mode|sslrootcert|` +
 	`sslcert|sslkey|tlsCAFile|authSource|authMechanism|replicaSet|directConnection)$`)
 
 // configured returns the URL of a server from the program's variables, or nil. kind may be empty.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/login"
@@ -87,9 +88,9 @@ func words(text, others string) []string {
 }
 
 var (
-	redisScript = lazy(`^(EVAL|EVALSHA|FCALL)$`)
+	redisScript = lazy.Regexp(`^(EVAL|EVALSHA|FCALL)$`)
 	// redisLeavesKeys matches the commands that change no key, but that the decoder takes for changes.
-	redisLeavesKeys = lazy(`^(S?PUBLISH|\w*SUBSCRIBE|INFO|CONFIG|COMMAND|CLUSTER|SCRIPT|FUNCTION|TIME|ECHO|WAIT|MULTI|EXEC|DISCARD|` +
+	redisLeavesKeys = lazy.Regexp(`^(S?PUBLISH|\w*SUBSCRIBE|INFO|CONFIG|COMMAND|CLUSTER|SCRIPT|FUNCTION|TIME|ECHO|WAIT|MULTI|EXEC|DISCARD|` +
 		`UNWATCH|DBSIZE|H?KEYS|HVALS|TYPE|.?SCAN|\w*LEN|\w*CARD|\w*COUNT|\w*RANK|[XZ](REV)?RANGE(BY\w+)?|LINDEX|LPOS|` +
 		`XREAD|XINFO|XPENDING|JSON\.M?GET|\w+_RO)$`)
 )

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // longestContent is the size in bytes above which a text in a message's file is replaced by its digest.
@@ -63,9 +65,9 @@ func documentRows(path string, document any) (rows []Row) {
 }
 
 var (
-	hasID = lazy(`\d\d\d|(^|\PL)\d`)
+	hasID = lazy.Regexp(`\d\d\d|(^|\PL)\d`)
 	// total matches a number at the end of a line.
-	total = lazy(`(^|[\s:=,;|])(-?\d+(?:\.\d+)?)$`)
+	total = lazy.Regexp(`(^|[\s:=,;|])(-?\d+(?:\.\d+)?)$`)
 )
 
 // lineRows returns a row for each line, and those rows by their lines. It reuses the earlier rows.

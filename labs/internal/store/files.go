@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/mirror"
 )
@@ -19,8 +20,8 @@ import (
 const largestFile = 8 << 20
 
 var (
-	sqliteSuffix = lazy(`-(journal|wal|shm|mj\w+)$`)
-	noData       = lazy(`^/(dev|proc|sys)/|(^|/)(__pycache__|node_modules|hsperfdata_[^/]*)/`)
+	sqliteSuffix = lazy.Regexp(`-(journal|wal|shm|mj\w+)$`)
+	noData       = lazy.Regexp(`^/(dev|proc|sys)/|(^|/)(__pycache__|node_modules|hsperfdata_[^/]*)/`)
 )
 
 // files reads the files that the program has changed.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/connect"
 )
@@ -42,7 +43,7 @@ func (s *redisReader) add(name string) {
 }
 
 // redisCounters matches the lines of INFO of which at least one changes with the data.
-var redisCounters = lazy(`\n(run_id|rdb_changes_since_last_save|rdb_last_save_time|expired_keys|evicted_keys):\w+`)
+var redisCounters = lazy.Regexp(`\n(run_id|rdb_changes_since_last_save|rdb_last_save_time|expired_keys|evicted_keys):\w+`)
 
 func (s *redisReader) read(ctx context.Context, c *changes, thorough bool) (r result, err error) {
 	for name := range c.names {

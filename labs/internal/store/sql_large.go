@@ -8,13 +8,14 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 )
 
 var (
-	integerType = lazy(`(?i)^(tiny|small|medium|big)?int(eger)?$`)
-	textType    = lazy(`(?i)char|text|binary|uuid`)
-	uuid        = lazy(`^[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}$`)
+	integerType = lazy.Regexp(`(?i)^(tiny|small|medium|big)?int(eger)?$`)
+	textType    = lazy.Regexp(`(?i)char|text|binary|uuid`)
+	uuid        = lazy.Regexp(`^[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}$`)
 )
 
 // largeSQL makes the queries of a search.

@@ -11,6 +11,7 @@ import (
 	"unicode"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/connect"
 )
@@ -80,7 +81,7 @@ func (r Row) set(column string, value any) {
 	}
 }
 
-var longWord = lazy(`[A-Za-z0-9]{16,}`)
+var longWord = lazy.Regexp(`[A-Za-z0-9]{16,}`)
 
 // general returns the name of a key or a file with # in place of its IDs.
 func general(name string) string {

@@ -1,13 +1,12 @@
 package harm
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/internal/operation"
 )
 
@@ -45,24 +44,19 @@ func editOf(op operation.Operation) (e edit, edits bool) {
 	}
 }
 
-// lazy compiles a pattern on its first use, which keeps the start of mqlab's many processes short.
-func lazy(pattern string) func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
-}
-
 var (
 	// timeValue matches a date, and a number that is large enough to be a timestamp.
-	timeValue = lazy(`\d{4}-\d\d-\d\d|\d{10}`)
+	timeValue = lazy.Regexp(`\d{4}-\d\d-\d\d|\d{10}`)
 	// identifier also finds a name between quotes.
-	identifier = lazy("\"[^\"]+\"|`[^`]+`|" + `[\pL_][\pL\d_$]*`)
+	identifier = lazy.Regexp("\"[^\"]+\"|`[^`]+`|" + `[\pL_][\pL\d_$]*`)
 
-	sqlLock      = lazy(`(?i)\b(FOR|ON)\s+(NO\s+KEY\s+)?(UPDATE|DELETE)\b`)
-	sqlEdits     = lazy(`(?i)\b(DELETE|UPDATE)\b|^\s*(TRUNCATE|DROP|ALTER|REPLACE)\b`)
-	sqlUpsert    = lazy(`(?i)^\s*(INSERT|REPLACE|MERGE)\b`)
-	sqlWhere     = lazy(`(?i)\b(WHERE|USING|JOIN)\b`)
-	sqlBound     = lazy(`(?i)(^|[^-=<>@#])>|<($|[^>@])|\bBETWEEN\b`)
-	sqlParameter = lazy(`\$\d+`)
-	sqlCascade   = lazy(`(?i)\bCASCADE\b|^\s*DROP\s+(DATABASE|SCHEMA)\b`)
+	sqlLock      = lazy.Regexp(`(?i)\b(FOR|ON)\s+(NO\s+KEY\s+)?(UPDATE|DELETE)\b`)
+	sqlEdits     = lazy.Regexp(`(?i)\b(DELETE|UPDATE)\b|^\s*(TRUNCATE|DROP|ALTER|REPLACE)\b`)
+	sqlUpsert    = lazy.Regexp(`(?i)^\s*(INSERT|REPLACE|MERGE)\b`)
+	sqlWhere     = lazy.Regexp(`(?i)\b(WHERE|USING|JOIN)\b`)
+	sqlBound     = lazy.Regexp(`(?i)(^|[^-=<>@#])>|<($|[^>@])|\bBETWEEN\b`)
+	sqlParameter = lazy.Regexp(`\$\d+`)
+	sqlCascade   = lazy.Regexp(`(?i)\bCASCADE\b|^\s*DROP\s+(DATABASE|SCHEMA)\b`)
 )
 
 func sqlEdit(op operation.Operation) (e edit, edits bool) {
@@ -106,9 +100,9 @@ func withValues(op operation.Operation, from int) (text string, dated bool) {
 }
 
 var (
-	redisRemoves    = lazy(`DEL|UNLINK|REM|TRIM|POP|MOVE|RENAME|EXPIRE|CLEAR|FORGET`)
-	redisOverwrites = lazy(`^(JSON\.|GET|HM?|[LMP])?SET(EX|RANGE|BIT)?$|STORE$`)
-	redisAnything   = lazy(`^(EVAL|EVALSHA|FCALL|FLUSH\w+|SWAPDB)$`)
+	redisRemoves    = lazy.Regexp(`DEL|UNLINK|REM|TRIM|POP|MOVE|RENAME|EXPIRE|CLEAR|FORGET`)
+	redisOverwrites = lazy.Regexp(`^(JSON\.|GET|HM?|[LMP])?SET(EX|RANGE|BIT)?$|STORE$`)
+	redisAnything   = lazy.Regexp(`^(EVAL|EVALSHA|FCALL|FLUSH\w+|SWAPDB)$`)
 )
 
 func redisEdit(op operation.Operation) (e edit, edits bool) {
@@ -131,9 +125,9 @@ func redisEdit(op operation.Operation) (e edit, edits bool) {
 }
 
 var (
-	mongoEdits = lazy(`(?i)^(delete|update|findAndModify|bulkWrite|drop|dropDatabase)$`)
-	mongoBound = lazy(`"\$[lg]te?"`)
-	mongoField = lazy(`"[^"]+":`)
+	mongoEdits = lazy.Regexp(`(?i)^(delete|update|findAndModify|bulkWrite|drop|dropDatabase)$`)
+	mongoBound = lazy.Regexp(`"\$[lg]te?"`)
+	mongoField = lazy.Regexp(`"[^"]+":`)
 )
 
 func mongoEdit(op operation.Operation) (e edit, edits bool) {
