@@ -104,6 +104,7 @@ const (
 	Injected      Phase = "finding" // a fault is over, and its finding is provisional
 	LastLook      Phase = "last-look"
 	Sweeping      Phase = "sweeping" // a background worker may take up unfinished work
+	Waiting       Phase = "waiting"  // a wait is long, and Progress.Name completes "waiting for"
 	Repeating     Phase = "repeating"
 	Warning       Phase = "warning" // Progress.Name is a sentence for the user
 )

@@ -106,6 +106,8 @@ type Course struct {
 	Stuck    bool          `json:"stuck,omitempty"`   // the program has not recovered by the end
 	Skipped  int           `json:"skipped,omitempty"` // crash points beyond the limit of the search
 	Others   int           `json:"others,omitempty"`  // deliveries of messages that the test has not sent
+	// Spent says where the time of the test has gone.
+	Spent Spent `json:"spent,omitzero"`
 	// Horizon is that of the last look.
 	Horizon Horizon `json:"horizon,omitzero"`
 	// Untried names the distinct units of a message's work at which a crash or an error has not struck.
@@ -123,6 +125,14 @@ type Course struct {
 	Ahead   time.Duration `json:"ahead,omitempty"` // the skipped time
 	// Averted names the change before which mqlab has put the program back on the real clock.
 	Averted string `json:"averted,omitempty"`
+}
+
+// Spent divides the real time of a test.
+type Spent struct {
+	Starts time.Duration `json:"starts"` // until an instance is ready for messages
+	Work   time.Duration `json:"work"`   // the program handles messages
+	Waits  time.Duration `json:"waits"`  // for timers, for silence and for shutdowns
+	Looks  time.Duration `json:"looks"`  // mqlab reads the probes and the stores
 }
 
 // Averted explains Course.Averted to the user.
