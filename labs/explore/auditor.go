@@ -25,12 +25,13 @@ type auditor struct {
 	test   *labs.Test
 	counts bool // every difference counts, because the test has no probe
 
-	usual   *footprint.Footprint // nil until the baseline run has settled
-	queue   footprint.Queue
-	now     footprint.Snapshot
-	unread  []store.Unread
-	results map[string]footprint.Result // by number
-	at      epoch                       // of now
+	usual     *footprint.Footprint // nil until the baseline run has settled
+	queue     footprint.Queue
+	now       footprint.Snapshot
+	unread    []store.Unread
+	results   map[string]footprint.Result // by number
+	at        epoch                       // of now
+	retention retention
 }
 
 // epoch tells what has happened between two looks.
@@ -45,9 +46,15 @@ func (s *shared) epoch() epoch {
 	})
 }
 
+// expect takes the number of a message that is about to be sent.
+func (a *auditor) expect(number string) {
+	a.reader.expect(number)
+	a.retention.latest, a.retention.sent = number, a.course.Ahead
+}
+
 // look reads the stores. A thorough look includes the tables that have never changed.
 func (a *auditor) look(ctx context.Context, thorough bool) footprint.Snapshot {
-	earlier := a.at
+	earlier, before := a.at, a.now
 	now, unread := a.reader.look(ctx, thorough)
 	if ctx.Err() != nil {
 		return a.now
@@ -58,7 +65,9 @@ func (a *auditor) look(ctx context.Context, thorough bool) footprint.Snapshot {
 	trials := a.trials()
 	// Beside a probe there is only one look for each fault, so a clean-up cannot be told from the fault.
 	calm := a.at.strike == earlier.strike && !a.recovering() || !a.counts && a.at.ahead > earlier.ahead
-	a.usual.Age(now, numbersOf(trials[0].Messages), calm)
+	latest := a.retention.latest
+	wiped := a.retention.wiped(a.at.ahead, a.usual.Rows(before, latest), a.usual.Rows(now, latest))
+	a.usual.Age(now, numbersOf(trials[0].Messages), calm && !wiped)
 	for _, m := range ledger.MessagesOf(trials) {
 		a.results[m.Number] = a.usual.Compare(now, m.Number)
 	}

@@ -126,7 +126,7 @@ func (f *feeder) add(t *ledger.Trial, lane int) (m *ledger.Message, err error) {
 	}
 	parcel := ledger.Parcel{Fixture: f.scenario.Generate("", number), Lane: lane}
 	f.ledger.With(func(r *ledger.Records) { m = r.Sent(t, parcel, f.sentWord, f.profile.Source.Name) })
-	f.waiter.prober.auditor.reader.expect(m.Number)
+	f.waiter.prober.auditor.expect(m.Number)
 	return m, nil
 }
 

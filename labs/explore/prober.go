@@ -21,6 +21,7 @@ type probeResult struct {
 	probe   labs.Probe
 	counts  history.Counts
 	expired history.Counts // the rows that have vanished while time skipped; counts still has them
+	wiped   bool           // rows have vanished too early for that
 	rows    []string
 	err     error // counts and rows are then from an earlier look
 }
@@ -120,6 +121,10 @@ func (p *prober) lookAt(ctx context.Context, index int, result *probeResult, age
 func (p *prober) update(r *ledger.Records, result *probeResult, counts history.Counts, agedSince time.Time) (changed history.Counts) {
 	first := r.Trials[0].Messages
 	ages := len(first) > 0 && counts[first[0].Number] == 0 // the oldest row expires first
+	if kept := p.auditor.retention; len(result.expired) == 0 && kept.wiped(p.course.Ahead, result.counts[kept.latest], counts[kept.latest]) {
+		result.wiped = true
+	}
+	ages = ages && !result.wiped
 	counts = result.withExpired(counts, func(number string) bool { return ages && r.Untouched(number, agedSince) })
 	changed, result.counts = counts.ChangedSince(result.counts), counts
 	if changed != nil && r.Moved.Before(p.at) {

@@ -72,6 +72,13 @@ var bookkeepers = map[string]bookkeeper{
 		steps: []string{addOrder + "; INSERT INTO payments VALUES ('$id')"}, only: "before the ack", probed: safe, alone: notSafe,
 		sweep: credit + " * (SELECT count(*) FROM payments); DELETE FROM payments", reason: "accounts.balance rose by",
 	},
+	"forgets-earlier-starts": {
+		steps: []string{addOrder}, sweep: "DELETE FROM orders WHERE owner <> $pid", only: "before the ack", probed: notSafe, alone: notSafe,
+	},
+	"keeps-the-latest-rows": {
+		steps: []string{addOrder}, sweep: "DELETE FROM orders WHERE rowid < (SELECT max(rowid) - 12 FROM orders)", only: "before the ack",
+		probed: safe, alone: safe,
+	},
 	"keeps-the-body": {
 		steps: []string{addOrder}, onError: "INSERT INTO failed VALUES ('$id')", only: "error at create", probed: safe, alone: safe,
 		reason: "was set aside in failed",

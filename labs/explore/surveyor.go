@@ -102,7 +102,8 @@ func (s *surveyor) settle(ctx context.Context, idle *footprint.Idle) (lag time.D
 	}
 	look()
 	rested := s.clock.Now()
-	_, err = s.injector.waiter.settle(ctx, ahead, look, t)
+	horizon, err := s.injector.waiter.settle(ctx, ahead, look, t)
+	s.auditor.retention.lasted = horizon.Skipped
 	s.profile.Process.Queries = s.profile.Jobs.Server == "" && program.Process.Queried().After(rested) // a worker always polls
 	last := len(ages) - 1
 	late := max(idle.Late(s.auditor.exempt), slices.Index(results, results[last]))

@@ -2,6 +2,7 @@ package footprint
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 
@@ -25,13 +26,14 @@ func (t *Total) Close(c Closing) {
 			steps = math.NaN()
 		}
 	}
-	if c.Foreign {
+	if c.Foreign || t.expiring && !slices.Equal(slices.Sorted(maps.Keys(now)), slices.Sorted(maps.Keys(t.latest))) {
 		steps = math.NaN()
 	}
 	for key, n := range now {
 		t.departs = t.departs || c.Offsets != nil && n != t.latest[key] && !t.isPosition(n, c)
 	}
 	t.latest, t.changes = now, append(t.changes, steps)
+	t.levels = append(t.levels, change(nil, now)/t.step)
 }
 
 // isPosition reports whether a value is an offset, or the highest key of a table that a relay reads. A counter may
@@ -89,7 +91,7 @@ func (t *Total) errors(periods []Period) []float64 {
 	off, repeats := make([]float64, len(periods)), 0.0
 	for i, p := range periods {
 		got := t.changes[i]
-		if math.IsNaN(got) {
+		if begunAnew := t.expiring && math.Abs(t.levels[i]) <= float64(p.Most); begunAnew || math.IsNaN(got) {
 			continue
 		}
 		surplus := max(0, got-float64(p.Most))

@@ -19,6 +19,7 @@ func at(rows ...string) Snapshot {
 			column, value, _ := strings.Cut(pair, "=")
 			row.Values[column] = value
 		}
+		_, row.Expires = row.Values["ttl"]
 		i := slices.IndexFunc(tables, func(t store.Table) bool { return t.Name == words[0] })
 		if row.Key = row.Values["id"]; i < 0 {
 			i, tables = len(tables), append(tables, store.Table{Name: words[0]})
@@ -224,5 +225,35 @@ func TestValueThatChangesForGoodIsReportedAndNotBlamed(t *testing.T) {
 	f.Confirm(b.Settled, "m3")
 	if f.Drift(later, "m5"); f.Compare(later, "m4").Times != 1 || len(f.Uneven) != 1 {
 		t.Errorf("the result is %+v, and the gaps are %+v", f.Compare(later, "m4"), f.Uneven)
+	}
+}
+
+func TestTotalWithATimeToLive(t *testing.T) {
+	state := func(n int) []string {
+		if n == 0 {
+			return nil
+		}
+		return []string{fmt.Sprint("revenue ttl id=today sum=", 100*n), fmt.Sprint("limit ttl id=minute calls=", n)}
+	}
+	for name, c := range map[string]struct{ first, second, wrong int }{
+		"right": {4, 5, 0}, "repeated": {4, 6, 1}, "missed": {4, 4, 1}, "expired": {0, 1, 0}, "begun anew": {1, 2, 0}, "a cache": {0, 5, 0},
+	} {
+		totals, _ := Totals(baselineOf(state), Ties{Values: []float64{100}})
+		if fmt.Sprint(totals) != "[revenue.sum +100]" {
+			t.Fatalf("the totals are %s", totals)
+		}
+		totals[0].Close(Closing{Snapshot: at(state(c.first)...)})
+		totals[0].Close(Closing{Snapshot: at(state(c.second)...)})
+		if found, _ := totals[0].Audit(slices.Repeat([]Period{{Least: 1, Most: 1}}, 2)); len(found) != c.wrong {
+			t.Errorf("%s: the differences are %+v", name, found)
+		}
+	}
+}
+
+func TestRandomSeedIsReported(t *testing.T) {
+	b := baselineOf(func(n int) []string { return after(n, "wallets ref=m$ balance=$25") })
+	b.Singles[0].Seeded, b.Singles[1].Seeded = at("wallets ref=m2 balance=250"), at("wallets ref=m3 balance=350")
+	if gaps := Learn(b).Uneven; len(gaps) != 1 || gaps[0].Place != "wallets.balance" || !gaps[0].Counts {
+		t.Errorf("the gaps are %+v", gaps)
 	}
 }

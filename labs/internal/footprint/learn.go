@@ -67,6 +67,7 @@ func Learn(b Baseline) *Footprint {
 			f.free[p] = true
 		case least == most:
 			f.parts[p] = b.partIn(p)
+			f.Uneven = append(f.Uneven, b.unequalSeeds(p, f.parts[p])...)
 		default:
 			uneven, f.free[p] = append(uneven, p), true
 		}
@@ -135,6 +136,31 @@ func (b Baseline) partIn(p Place) *part {
 	return pt
 }
 
+// unequalSeeds returns the amounts that each message changes by the same step, but from another starting value.
+// They are the work, and yet no usual value can be learned for them.
+func (b Baseline) unequalSeeds(p Place, pt *part) (gaps []history.Gap) {
+	for _, column := range slices.Sorted(maps.Keys(pt.blank.values)) {
+		first, last := b.Singles[0].step(p, column), b.Singles[len(b.Singles)-1].step(p, column)
+		if _, compared := pt.values[column]; compared || first == 0 || !same(first, last) || b.Exempt(p, column) {
+			continue
+		}
+		why := fmt.Sprintf("each message changes it by %s, but --seed gives it another value each time; seed a fixed value", decimal(first))
+		gaps = append(gaps, history.Gap{Place: p.with(column), Why: why, Counts: true})
+	}
+	return gaps
+}
+
+// step returns how much a message has changed an amount in its seeded row.
+func (s Single) step(p Place, column string) float64 {
+	seeded := s.Seeded[p].traceOf(s.Number).values[column]
+	from, wasAmount := amountOf(seeded)
+	to, isAmount := amountOf(s.after()[p].traceOf(s.Number).values[column])
+	if !wasAmount || !isAmount || isTime(seeded) {
+		return 0
+	}
+	return to - from
+}
+
 func (pt *part) mask(other trace) {
 	maps.DeleteFunc(pt.values, func(column, value string) bool { return other.values[column] != value })
 }
@@ -190,6 +216,9 @@ func (f *Footprint) Age(s Snapshot, untouched []string, calm bool) {
 		}
 	}
 }
+
+// Rows counts a message's rows in the tables of the footprint.
+func (f *Footprint) Rows(s Snapshot, number string) int { return s.rows(number, inOrder(f.parts)) }
 
 // Describe returns a phrase for each table in which the program works on a message's own rows.
 func (f *Footprint) Describe() (phrases []string) {

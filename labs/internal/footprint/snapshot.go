@@ -28,19 +28,23 @@ type Snapshot map[Place]table
 
 type table struct {
 	store.Table
-	own    map[string][]store.Row // by the message's number
-	shared []store.Row
+	own      map[string][]store.Row // by the message's number
+	shared   []store.Row
+	expiring []store.Row // shared rows with a time to live
 }
 
 // Sort assigns the rows to the messages. mentions returns how often a text names each message.
-// A row that is going to expire is no lasting state, and is left out.
+// A message's row that is going to expire is no lasting state, and is left out.
 func Sort(tables []store.Table, mentions func(text string) map[string]int) Snapshot {
 	s := Snapshot{}
 	for _, read := range tables {
 		t := table{Table: read, own: map[string][]store.Row{}}
 		for _, row := range read.Rows {
+			times := mentions(strings.Join(slices.AppendSeq(slices.Collect(maps.Keys(row.Values)), maps.Values(row.Values)), " "))
 			if !row.Expires {
-				t.add(row, mentions(strings.Join(slices.AppendSeq(slices.Collect(maps.Keys(row.Values)), maps.Values(row.Values)), " ")))
+				t.add(row, times)
+			} else if len(times) == 0 {
+				t.expiring = append(t.expiring, row)
 			}
 		}
 		s[Place{t.Store, t.Name}] = t

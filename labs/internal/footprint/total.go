@@ -17,15 +17,19 @@ import (
 // cell is a column in the shared rows with a key, or with an empty column the number of a table's shared rows.
 type cell struct {
 	Place
-	column string
-	key    string // in its general form unless exact is set, so that the row for each day is the same cell
-	exact  bool
-	whole  bool // any key
-	pooled bool // see Baseline.pooled
+	column   string
+	key      string // in its general form unless exact is set, so that the row for each day is the same cell
+	exact    bool
+	whole    bool // any key
+	pooled   bool // see Baseline.pooled
+	expiring bool // the rows have a time to live
 }
 
 func (c cell) rowsIn(s Snapshot) []store.Row {
-	if c.pooled {
+	switch {
+	case c.expiring:
+		return s[c.Place].expiring
+	case c.pooled:
 		return s[c.Place].Rows
 	}
 	return s[c.Place].shared
@@ -74,6 +78,7 @@ type Total struct {
 
 	latest  map[string]float64
 	changes []float64 // in steps, for each period; NaN if nothing is known
+	levels  []float64 // the value in steps at the end of each period
 	departs bool      // it has had a value that is no offset
 }
 
@@ -90,7 +95,7 @@ func Totals(b Baseline, ties Ties) (totals []*Total, uneven []history.Gap) {
 	for _, c := range b.cells() {
 		t, first := b.totalOf(c, ties)
 		// Each message may go to another row, such as the account of its merchant.
-		if sum := (cell{Place: c.Place, column: c.column, pooled: c.pooled, whole: true}); (first == 0) != (t.step == 0) && c.column != "" {
+		if sum := (cell{Place: c.Place, column: c.column, pooled: c.pooled, expiring: c.expiring, whole: true}); (first == 0) != (t.step == 0) && c.column != "" {
 			if summed[sum] {
 				continue
 			}
@@ -121,10 +126,14 @@ func (b Baseline) totalOf(c cell, ties Ties) (t *Total, first float64) {
 	return t, t.change(b.Singles[0].before(), b.Singles[0].after())
 }
 
-// incidental reports whether a total is really a time, or the count of jobs that a queue on Redis keeps under any name.
+// incidental reports whether a total is really a time, a rate limit, or the count of jobs that a queue on Redis keeps
+// under any name.
 func (t *Total) incidental(s Snapshot, ties Ties) bool {
 	if t.byValue && t.step != 1 {
 		return false
+	}
+	if t.expiring && !t.together {
+		return true
 	}
 	return t.Store == ties.Queue && s[t.Place].Kind == labs.ProbeRedis && t.step == 1 && !t.together ||
 		slices.ContainsFunc(slices.Collect(maps.Values(t.latest)), func(n float64) bool { return isTime(decimal(n)) })
@@ -145,7 +154,7 @@ func (b Baseline) cells() []cell {
 			if grows {
 				found[rows] = true
 			}
-			for _, c := range s.changed(rows, grows) {
+			for _, c := range append(s.changed(rows, grows), s.changed(cell{Place: p, expiring: true}, false)...) {
 				found[c] = true
 			}
 		}
@@ -175,7 +184,7 @@ func (s Single) changed(rows cell, grows bool) (cells []cell) {
 			if _, ok := amountOf(value); !ok || earlier[[3]string{row.Key, column, value}] || strings.Contains(value, s.Number) {
 				continue
 			}
-			c := cell{Place: rows.Place, pooled: rows.pooled, column: column, key: moment.General(row.Key)}
+			c := cell{Place: rows.Place, pooled: rows.pooled, expiring: rows.expiring, column: column, key: moment.General(row.Key)}
 			if grows || decimal(math.Abs(change(c.amounts(s.before(), nil), c.amounts(s.after(), nil)))) == "0" { // as in a transfer between two accounts
 				c.key, c.exact = row.Key, true
 			}
