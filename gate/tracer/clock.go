@@ -18,14 +18,17 @@ const (
 // A skip does not shorten alarm, setitimer and timer_create, or a wait for the answer on a single
 // connection. The kernel keeps stamping files with the machine's time.
 type Clock struct {
-	skipping sync.Mutex // held during Skip
+	skipping sync.Mutex // held during Advance
 
 	mu       sync.Mutex
-	ahead    time.Duration
+	ahead    lead
 	err      error
 	closed   bool
 	programs []passenger // in the order of their starts
 }
+
+// lead says how far the two kinds of clocks are ahead.
+type lead struct{ wall, monotonic time.Duration }
 
 // passenger is a running program on a clock.
 type passenger interface {
@@ -39,8 +42,10 @@ type passenger interface {
 	serves() bool
 }
 
-// Ahead returns the time that was skipped so far.
-func (c *Clock) Ahead() time.Duration {
+// Ahead returns how far the wall clock is ahead.
+func (c *Clock) Ahead() time.Duration { return c.lead().wall.Truncate(time.Second) }
+
+func (c *Clock) lead() lead {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.ahead
@@ -73,18 +78,21 @@ func (c *Clock) Close() {
 }
 
 // Skip moves the wall clock and the monotonic clock of all programs by the whole seconds of d.
-// Skip does nothing if Err returns an error.
+func (c *Clock) Skip(d time.Duration) { c.Advance(d.Truncate(time.Second), d.Truncate(time.Second)) }
+
+// Advance moves the two clocks by different times. Sleeps and most timers follow the monotonic clock.
+// The wall clock saves up the fractions of a second. Advance does nothing if Err returns an error.
 //
 // All clocks move before any thread wakes, and a server comes to rest before later programs wake.
 // A client therefore gets the answer to a blocking request before it looks at its own timeout.
-func (c *Clock) Skip(d time.Duration) {
+func (c *Clock) Advance(wall, monotonic time.Duration) {
 	c.skipping.Lock()
 	defer c.skipping.Unlock()
-	if d < time.Second || c.Err() != nil {
+	if wall < 0 || monotonic <= 0 || c.Err() != nil {
 		return
 	}
 	c.mu.Lock()
-	c.ahead += d.Truncate(time.Second)
+	c.ahead = lead{c.ahead.wall + wall, c.ahead.monotonic + monotonic}
 	c.mu.Unlock()
 	programs := c.passengers()
 	for _, p := range programs {

@@ -148,6 +148,22 @@ func TestAnHourPasses(t *testing.T) {
 	}
 }
 
+func TestTimersAdvanceWithoutTheWallClock(t *testing.T) {
+	r := ride(t, python(`import select, threading, time
+for wait in time.sleep, threading.Event().wait, lambda s: select.select([], [], [], s):
+    monotonic, wall = time.monotonic(), time.time()
+    print("waiting"); wait(3600)
+    print(round(time.monotonic() - monotonic - time.time() + wall))`))
+	for range 3 {
+		r.expect("waiting")
+		for _, step := range append(slices.Repeat([]time.Duration{700 * time.Millisecond}, 10), 3593*time.Second) {
+			r.until(r.clock.Idle)
+			r.clock.Advance(0, step)
+		}
+		r.expect("3600")
+	}
+}
+
 func python(program string, arguments ...string) Options {
 	return Options{Command: append([]string{"python3", "-B", "-u", "-c", program}, arguments...)}
 }

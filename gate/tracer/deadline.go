@@ -12,6 +12,7 @@ import (
 const (
 	futexCommand    = 0x7f // masks the flags of a futex operation
 	futexWaitBitset = 9    // takes a deadline; the plain wait takes a duration
+	futexRealtime   = 256  // the deadline is on the wall clock
 	sizeofTimespec  = 16
 )
 
@@ -38,21 +39,19 @@ func (l *loop) timed(c *call) bool {
 	delete(l.missed, c.thread) // the thread was awake
 	switch c.number() {
 	case unix.SYS_FUTEX:
-		l.translate(c, 3, 0)
+		l.translate(c, c.futexClock(), 3, 0)
 	case unix.SYS_CLOCK_NANOSLEEP:
-		if moves(c.arg(0)) {
-			l.translate(c, 2, 0)
-		}
+		l.translate(c, c.arg(0), 2, 0)
 	case unix.SYS_TIMERFD_SETTIME:
-		l.translate(c, 2, sizeofTimespec) // the interval comes first
+		l.translate(c, c.timerClock(), 2, sizeofTimespec) // the interval comes first
 	case unix.SYS_TIMERFD_CREATE:
 		if d := l.dials[l.threads[c.thread]]; d != nil {
 			d.timers = true
 		}
 	case unix.SYS_CLOCK_GETTIME:
-		l.addSeconds(c, 1)
+		l.addLead(c, c.arg(0), 1)
 	case unix.SYS_GETTIMEOFDAY, sysTime:
-		l.addSeconds(c, 0)
+		l.addLead(c, unix.CLOCK_REALTIME, 0)
 	default:
 		return false
 	}
@@ -60,12 +59,30 @@ func (l *loop) timed(c *call) bool {
 }
 
 // moves reports whether a skip moves the clock with this ID.
-func moves(clock uint64) bool { return uint32(movingClocks)>>uint32(clock)&1 != 0 }
+func moves(clock uint64) bool { return uint32(wallClocks|monotonicClocks)>>uint32(clock)&1 != 0 }
+
+// of returns how far the clock with an ID is ahead.
+func (a lead) of(clock uint64) time.Duration {
+	switch {
+	case uint32(wallClocks)>>uint32(clock)&1 != 0:
+		return a.wall.Truncate(time.Second)
+	case moves(clock):
+		return a.monotonic
+	}
+	return 0
+}
+
+func (c *call) futexClock() uint64 {
+	if c.arg(1)&futexRealtime != 0 {
+		return unix.CLOCK_REALTIME
+	}
+	return unix.CLOCK_MONOTONIC
+}
 
 // translate turns a deadline on the program's clock into a deadline on the kernel's clock. The
 // argument n points to a struct with the deadline at field.
-func (l *loop) translate(c *call, n int, field uint64) {
-	ahead := l.aheadOf(c.thread)
+func (l *loop) translate(c *call, clock uint64, n int, field uint64) {
+	ahead := l.aheadOf(c.thread, clock)
 	if ahead == 0 {
 		return
 	}
@@ -73,23 +90,25 @@ func (l *loop) translate(c *call, n int, field uint64) {
 	if uint64(len(b)) < field+sizeofTimespec || [sizeofTimespec]byte(b[field:]) == [sizeofTimespec]byte{} { // zero disarms a timer
 		return
 	}
-	shorten(b[field:], ahead)
+	shift(b[field:], -ahead, time.Nanosecond)
 	l.substitute(c, n, b)
 }
 
-// shorten subtracts whole seconds from a struct timespec or timeval. The result is never zero or less.
-func shorten(b []byte, by time.Duration) {
-	seconds := int64(native.Uint64(b))
-	if seconds < 0 { // the kernel refuses the call
+// shift adds a time to a struct timespec or timeval, whose fraction has a unit. The result is never zero or less.
+func shift(b []byte, by, unit time.Duration) {
+	seconds, fraction, perSecond := int64(native.Uint64(b)), int64(native.Uint64(b[8:])), int64(time.Second/unit)
+	if seconds < 0 || fraction < 0 { // the kernel refuses the call
 		return
 	}
-	if seconds -= int64(by / time.Second); seconds < 0 {
-		seconds = 0
-		native.PutUint64(b[8:], 0)
+	fraction += int64(by / unit)
+	if seconds, fraction = seconds+fraction/perSecond, fraction%perSecond; fraction < 0 {
+		seconds, fraction = seconds-1, fraction+perSecond
 	}
-	if native.PutUint64(b, uint64(seconds)); seconds == 0 && native.Uint64(b[8:]) == 0 {
-		native.PutUint64(b[8:], 1)
+	if seconds < 0 || seconds == 0 && fraction == 0 {
+		seconds, fraction = 0, 1
 	}
+	native.PutUint64(b, uint64(seconds))
+	native.PutUint64(b[8:], uint64(fraction))
 }
 
 // substitute makes the argument n point to b until the call returns. The program's own struct may be

@@ -34,17 +34,21 @@ func directRules() []unix.SockFilter {
 	}, rest...)
 }
 
-// addSeconds moves the time that a call returns. The argument n points to the seconds.
-func (l *loop) addSeconds(c *call, n int) {
-	seconds := uint64(l.aheadOf(c.thread) / time.Second)
-	if seconds == 0 {
+// addLead moves the time that a call returns. The argument n points to the seconds.
+func (l *loop) addLead(c *call, clock uint64, n int) {
+	ahead := l.aheadOf(c.thread, clock)
+	seconds := uint64(ahead / time.Second)
+	if ahead == 0 {
 		return
 	}
 	l.after[c.thread] = func(r *unix.PtraceRegs) {
 		if int64(*result(r)) < 0 {
 			return
 		}
-		if c.arg(n) != 0 {
+		if b := c.read(c.arg(n), sizeofTimespec); c.number() == unix.SYS_CLOCK_GETTIME && len(b) == sizeofTimespec {
+			shift(b, ahead, time.Nanosecond)
+			c.write(c.arg(n), b)
+		} else if c.arg(n) != 0 {
 			c.write(c.arg(n), native.AppendUint64(nil, c.word(c.arg(n))+seconds))
 		}
 		if c.number() == sysTime {

@@ -16,7 +16,7 @@ import (
 
 // timekeeper is the part of a loop that keeps the program on Options.Clock.
 type timekeeper struct {
-	ahead   time.Duration
+	ahead   lead
 	unwoken time.Duration         // the part of ahead that the sleeping threads have missed
 	naps    map[int]int           // how often each thread had gone to sleep before the latest skip
 	dials   map[int]*dial         // by process; a process without a dial runs in real time
@@ -83,9 +83,9 @@ func (l *loop) errand(f func()) {
 
 func (l *loop) advance() {
 	l.errand(func() {
-		ahead := l.options.Clock.Ahead()
-		step := ahead - l.ahead
-		l.unwoken, l.ahead = l.unwoken+step, ahead
+		ahead := l.options.Clock.lead()
+		step := lead{ahead.of(unix.CLOCK_REALTIME) - l.ahead.of(unix.CLOCK_REALTIME), ahead.monotonic - l.ahead.monotonic}
+		l.unwoken, l.ahead = l.unwoken+step.monotonic, ahead
 		l.naps = map[int]int{}
 		for thread := range l.threads {
 			l.naps[thread] = naps(statusOf(thread))
@@ -190,12 +190,12 @@ func (l *loop) dropClock(thread int) {
 	delete(l.waits, thread)
 }
 
-// aheadOf returns how far the clock of a thread is ahead.
-func (l *loop) aheadOf(thread int) time.Duration {
+// aheadOf returns how far a clock of a thread is ahead.
+func (l *loop) aheadOf(thread int, clock uint64) time.Duration {
 	if l.dials[l.threads[thread]] == nil {
 		return 0
 	}
-	return l.ahead
+	return l.ahead.of(clock)
 }
 
 // noteFrozen records whether a signal such as SIGSTOP keeps a thread stopped.

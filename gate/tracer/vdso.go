@@ -18,14 +18,15 @@ import (
 )
 
 // Programs read the time through the vDSO, a small library that the kernel maps into each process.
-// The tracer gives each process a private copy. The copy ends with the skipped seconds and with
-// wrappers that add these seconds. Its symbols point to the wrappers.
+// The tracer gives each process a private copy. The copy ends with the skipped time and with
+// wrappers that add it. Its symbols point to the wrappers.
 
-// room is the number of bytes at the end of the vDSO that hold the seconds and the wrappers.
-const room = 192
+// room is the number of bytes at the end of the vDSO that hold the skipped time and the wrappers. That time takes
+// two words: seconds for the wall clocks, and then nanoseconds for the monotonic clocks.
+const room, sizeofLead = 192, 16
 
-// movingClocks has a bit for the ID of each clock that moves. The processor clocks 2 and 3 stay.
-const movingClocks = 0xbf3
+// These have a bit for the ID of each clock that moves. The processor clocks 2 and 3 stay.
+const wallClocks, monotonicClocks = 0x921, 0x2d2
 
 // wrapper returns the code that stands in for a function. The arguments are places in the vDSO.
 type wrapper func(at, original, seconds int) []byte
@@ -82,7 +83,7 @@ func (v vdso) patch(h elf.Header64) error {
 	native.PutUint64(sizes, uint64(len(v)))
 	native.PutUint64(sizes[8:], uint64(len(v)))
 
-	tail := make([]byte, 8)
+	tail := make([]byte, sizeofLead)
 	table := v[f.SectionByType(elf.SHT_DYNSYM).Offset+elf.Sym64Size:] // symbols lacks the first entry
 	for name, wrap := range wrappers {
 		i := slices.IndexFunc(symbols, func(s elf.Symbol) bool { return s.Name == name })
@@ -127,7 +128,7 @@ func findDial(pid, mode int) (*dial, error) {
 
 // openDial sets the clock of a stopped process. A process that has not just loaded an executable
 // has inherited the copy.
-func openDial(pid int, loaded bool, ahead time.Duration) (d *dial, err error) {
+func openDial(pid int, loaded bool, ahead lead) (d *dial, err error) {
 	v, err := patched()
 	if err == nil {
 		err = asOwner(pid, func() (err error) { d, err = findDial(pid, os.O_RDWR); return err })
@@ -151,15 +152,15 @@ func openDial(pid int, loaded bool, ahead time.Duration) (d *dial, err error) {
 
 // check returns an error unless the process has the wrappers.
 func (d *dial) check(v vdso) error {
-	code := make([]byte, room-8)
-	if _, err := d.memory.ReadAt(code, d.seconds+8); err != nil || !bytes.HasSuffix(v, code) {
+	code := make([]byte, room-sizeofLead)
+	if _, err := d.memory.ReadAt(code, d.seconds+sizeofLead); err != nil || !bytes.HasSuffix(v, code) {
 		return errors.Join(errors.New("its parent runs in real time"), err)
 	}
 	return nil
 }
 
-func (d *dial) set(ahead time.Duration) error {
-	_, err := d.memory.WriteAt(native.AppendUint64(nil, uint64(ahead/time.Second)), d.seconds)
+func (d *dial) set(ahead lead) error {
+	_, err := d.memory.WriteAt(native.AppendUint64(native.AppendUint64(nil, uint64(ahead.wall/time.Second)), uint64(ahead.monotonic)), d.seconds)
 	return err
 }
 

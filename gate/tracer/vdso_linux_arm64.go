@@ -4,13 +4,21 @@ package tracer
 var wrappers = map[string]wrapper{
 	"__kernel_clock_gettime": func(at, original, seconds int) []byte {
 		return calling(at, original).
-			add(0x35000140).                 // cbnz w0, end
-			add(0x71007c5f, 0x54000108).     // cmp w2, #31; b.hi end
-			add(0x52800003|movingClocks<<5). // mov w3, #movingClocks
-			add(0x1ac22463, 0x360000a3).     // lsr w3, w3, w2; tbz w3, #0, end
+			add(0x350002e0).               // cbnz w0, end
+			add(0x71007c5f, 0x540002a8).   // cmp w2, #31; b.hi end
+			add(0x52800003|wallClocks<<5). // mov w3, #wallClocks
+			add(0x1ac22463, 0x360000c3).   // lsr w3, w3, w2; tbz w3, #0, other
 			load(seconds).
-			add(0xf9400023, 0x8b040063).      // ldr x3, [x1]; add x3, x3, x4
-			add(0xf9000023, 0xd65f03c0).bytes // str x3, [x1]; end: ret
+			add(0xf9400023, 0x8b040063).        // ldr x3, [x1]; add x3, x3, x4
+			add(0xf9000023, 0xd65f03c0).        // str x3, [x1]; ret
+			add(0x52800003|monotonicClocks<<5). // other: mov w3, #monotonicClocks
+			add(0x1ac22463, 0x36000143).        // lsr w3, w3, w2; tbz w3, #0, end
+			load(seconds+8).
+			add(0xa9401423, 0x8b050084). // ldp x3, x5, [x1]; add x4, x4, x5
+			add(0x52994006, 0x72a77346). // mov w6, #1e9
+			add(0x9ac60887, 0x9b0690e5). // udiv x7, x4, x6; msub x5, x7, x6, x4
+			add(0x8b070063, 0xa9001423). // add x3, x3, x7; stp x3, x5, [x1]
+			add(0xd65f03c0).bytes        // end: ret
 	},
 	"__kernel_gettimeofday": func(at, original, seconds int) []byte {
 		return calling(at, original).

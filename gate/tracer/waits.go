@@ -64,9 +64,11 @@ func (l *loop) paused(thread int) {
 	}
 	switch c.number() {
 	case unix.SYS_PPOLL:
-		l.shortenInPlace(c, 2, missed)
-	case unix.SYS_PSELECT6, sysSelect:
-		l.shortenInPlace(c, 4, missed)
+		l.shortenInPlace(c, 2, missed, time.Nanosecond)
+	case unix.SYS_PSELECT6:
+		l.shortenInPlace(c, 4, missed, time.Nanosecond)
+	case sysSelect:
+		l.shortenInPlace(c, 4, missed, time.Microsecond)
 	default:
 		w := l.waits[thread]
 		if w == nil || c.number() != unix.SYS_RESTART_SYSCALL && (w.restarted || w.number != c.number()) {
@@ -121,12 +123,12 @@ func over(timeout uint64, skipped time.Duration) bool {
 }
 
 // shortenInPlace shortens the remaining time, to which the argument n points.
-func (l *loop) shortenInPlace(c *call, n int, by time.Duration) {
+func (l *loop) shortenInPlace(c *call, n int, by, unit time.Duration) {
 	if by == 0 {
 		return
 	}
 	if b := c.read(c.arg(n), sizeofTimespec); len(b) == sizeofTimespec && !l.awaitsAnswer(c) {
-		shorten(b, by)
+		shift(b, -by, unit)
 		c.write(c.arg(n), b)
 	}
 }
@@ -149,7 +151,7 @@ func (l *loop) restart(c *call) {
 			return
 		}
 		c.repeat()
-		l.translate(c, 3, 0)
+		l.translate(c, c.futexClock(), 3, 0)
 	case unix.SYS_NANOSLEEP:
 		l.sleepLess(c, 0, w.skipped)
 	case unix.SYS_CLOCK_NANOSLEEP:
@@ -166,13 +168,13 @@ func (l *loop) restart(c *call) {
 // sleepLess shortens a sleep. The argument n points to its duration, and the next argument to its remainder.
 func (l *loop) sleepLess(c *call, n int, by time.Duration) {
 	if rest := c.read(c.arg(n+1), sizeofTimespec); len(rest) == sizeofTimespec {
-		shorten(rest, by)
+		shift(rest, -by, time.Nanosecond)
 		c.repeat()
 		l.substitute(c, n, rest)
 		return
 	}
 	// Without a remainder, the sleep ends when the skips alone cover its duration.
-	if seconds, skipped := c.word(c.arg(n)), uint64(by/time.Second); seconds < skipped || seconds == skipped && c.word(c.arg(n)+8) == 0 {
+	if seconds, skipped := c.word(c.arg(n)), uint64(by/time.Second); seconds < skipped || seconds == skipped && c.word(c.arg(n)+8) <= uint64(by%time.Second) {
 		c.fail(0)
 	}
 }
