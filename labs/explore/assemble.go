@@ -83,7 +83,8 @@ func (e *Engine) assemble() (*explorer, error) {
 	}
 	client := &client{shared: s, supervisor: supervisor, prober: prober, call: e.Call, patience: patience}
 	skipper := &skipper{shared: s, supervisor: supervisor, time: e.Time, fence: e.Fence, wait: sc.Test.Wait.Std()}
-	waiter := &waiter{shared: s, supervisor: supervisor, prober: prober, client: client, skipper: skipper, patience: patience}
+	nudger := &nudger{shared: s, skipper: skipper}
+	waiter := &waiter{shared: s, supervisor: supervisor, prober: prober, client: client, skipper: skipper, nudger: nudger, patience: patience}
 	injector := &injector{
 		shared:     s,
 		supervisor: supervisor,
@@ -98,7 +99,7 @@ func (e *Engine) assemble() (*explorer, error) {
 			fence: e.Fence, books: books,
 		},
 	}
-	idler := &idler{shared: s, awaited: map[string]bool{}}
+	idler := &idler{shared: s, nudger: nudger, awaited: map[string]bool{}}
 	profiler := &profiler{shared: s, supervisor: supervisor, prober: prober, waiter: waiter, injector: injector, idler: idler}
 	return &explorer{
 		shared:     s,

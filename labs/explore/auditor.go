@@ -75,8 +75,8 @@ func (a *auditor) look(ctx context.Context, thorough bool) footprint.Snapshot {
 }
 
 // recovering reports whether a fault is in progress, whose recovery may remove earlier work.
-func (a *auditor) recovering() bool {
-	return ledger.Read(a.ledger, func(r *ledger.Records) bool { return r.Current.Struck() && r.Current.Span.Ended.IsZero() })
+func (s *shared) recovering() bool {
+	return ledger.Read(s.ledger, func(r *ledger.Records) bool { return r.Current.Struck() && r.Current.Span.Ended.IsZero() })
 }
 
 func numbersOf(messages []*ledger.Message) (numbers []string) {

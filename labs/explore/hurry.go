@@ -4,37 +4,62 @@ import (
 	"context"
 	"time"
 
+	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// skips is the time that has skipped during a consumer's silence.
-type skips struct {
-	silence time.Time // when the silence began
-	last    time.Time
-	sum     time.Duration
+// silence is a time in which nothing has happened to a message.
+type silence struct {
+	began           time.Time
+	hurried         time.Time // when the program's clock last moved
+	skipped, nudged time.Duration
+	resting         bool // the program has had no message in hand
 }
 
-// hurried returns the time that has skipped since a movement.
-func (w *wait) hurried(moved time.Time) time.Duration {
-	if !w.skips.silence.Equal(moved) {
-		return 0
+// silentSince returns the silence that has followed a movement.
+func (w *wait) silentSince(moved time.Time) *silence {
+	s, n := &w.silence, w.nudger
+	if !moved.After(s.began) {
+		return s
 	}
-	return w.skips.sum
+	if s.resting && n.lateWork && !n.calibrated {
+		n.pause = max(n.pause, moved.Sub(s.began))
+	}
+	*s = silence{began: moved}
+	return s
 }
 
-// hurry skips a part of a silence in which a consumer only waits for its own timers. The baseline run
+// hurry shortens a silence in which a consumer only waits for its own timers. The baseline run
 // measures these timers, and so keeps real time.
-func (w *wait) hurry(ctx context.Context, moved time.Time, need time.Duration) {
-	p, sum := w.profile, w.hurried(moved)
-	due := w.since(w.skips.last) > timing.HurryEvery && w.since(moved)+sum < need
-	s := w.skipper
-	if measuring := w.course.Stage == history.Baseline && !s.eager; measuring || !due || !w.window.Hurries(p, w.since(moved), need) {
-		return
+func (w *wait) hurry(ctx context.Context, st ledger.State, need time.Duration) {
+	p, s := w.profile, &w.silence
+	passed, measuring := w.since(s.began), w.course.Stage == history.Baseline && !w.skipper.eager
+	long := !measuring && w.since(s.hurried) > timing.HurryEvery && w.window.Hurries(p, passed, need)
+	late := w.nudger.lateWork && !st.InHand && st.Uncommitted == 0
+	switch s.resting = true; {
+	case passed+s.skipped >= need:
+	case long && w.skipper.skips() && w.supervisor.idle():
+		stride := max(timing.Hurry, min(timing.Stride(p, s.skipped), s.skipped, need-s.skipped).Truncate(time.Second))
+		w.skipper.skip(ctx, stride)
+		s.skipped, s.hurried = s.skipped+stride, w.clock.Now()
+	case late && w.window.Least > 0:
+		w.nudge(ctx, timing.Nudge(p.Lag), need)
+	case long && st.Uncommitted > 0 && w.window.Least > 0:
+		w.nudge(ctx, timing.Hurry, need)
 	}
-	if s.skips() && w.supervisor.idle() {
-		stride := max(timing.Hurry, min(timing.Stride(p, sum), sum, need-sum).Truncate(time.Second))
-		s.skip(ctx, stride)
-		w.skips = skips{silence: moved, last: w.clock.Now(), sum: sum + stride}
+}
+
+// hurryGroup shortens the wait of a struck program for its partitions, which come with a heartbeat or after a back-off.
+func (w *wait) hurryGroup(ctx context.Context, st ledger.State) {
+	waits := w.profile.Source.Commits && st.Serving && !st.InHand && !st.Holding && (st.Owed != nil || !st.Subscribed)
+	if s := w.silentSince(st.Moved); waits && w.since(s.began) > timing.NextStep && w.since(s.hurried) > timing.LeastQuiet && w.recovering() {
+		w.nudge(ctx, timing.Promptly, timing.HeartbeatWait)
+	}
+}
+
+func (w *wait) nudge(ctx context.Context, step, limit time.Duration) {
+	if s := &w.silence; s.nudged < limit && w.nudger.nudge(ctx, step) > 0 {
+		s.nudged, s.hurried = s.nudged+step, w.clock.Now()
 	}
 }

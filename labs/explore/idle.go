@@ -9,11 +9,13 @@ import (
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
 // idler learns what the program does without a message.
 type idler struct {
 	*shared
+	nudger  *nudger
 	line    moment.Line     // of all watches
 	awaited map[string]bool // the kinds for which a watch has waited
 }
@@ -40,7 +42,7 @@ func (d *idler) learnTimers(ctx context.Context, l moment.Line) {
 		kind := units.Kind(m)
 		return d.awaited[kind] || m.Reads || m.Unchanged || m.Encrypted > 0 || inOne[kind] > 0 && inBatch[kind] >= timing.Several
 	})
-	age := ledger.Read(d.ledger, func(r *ledger.Records) time.Duration { return d.since(r.Latest().Started) })
+	age := ledger.Read(d.ledger, func(r *ledger.Records) time.Duration { return d.since(r.Latest().Started) + r.Latest().Nudged })
 	d.watch(ctx, irregular, timing.TimerWatch(age))
 }
 
@@ -53,7 +55,11 @@ func (d *idler) watch(ctx context.Context, doubts moment.Line, limit time.Durati
 	seen := ledger.Read(d.ledger, func(r *ledger.Records) int { return len(r.Current.Line) })
 	p.Habits = units.Habits(d.withoutState(d.line))
 	doubts = slices.DeleteFunc(doubts, units.Habitual(p.Habits))
+	var nudged time.Duration
 	timing.Until(ctx, d.clock, limit, func() bool {
+		if len(doubts) > 0 && d.course.Stage != history.Baseline && nudged < limit {
+			nudged += d.nudger.nudge(ctx, timing.Promptly)
+		}
 		more := ledger.Read(d.ledger, func(r *ledger.Records) moment.Line { return slices.Clone(r.Current.Line[seen:]) })
 		// The answers to the latest requests may still be on their way.
 		more = slices.DeleteFunc(more, func(m moment.Moment) bool { return d.since(m.Time) < timing.NextStep })

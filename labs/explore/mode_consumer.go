@@ -82,6 +82,7 @@ func (consumerMode) busy(ctx context.Context, w *wait, st ledger.State) (bool, e
 	if err := w.keepRunning(ctx, st); err != nil {
 		return false, err
 	}
+	w.hurryGroup(ctx, st)
 	return w.pending(ctx, st)
 }
 

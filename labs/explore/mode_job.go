@@ -98,7 +98,7 @@ func (jobMode) busy(ctx context.Context, w *wait, st ledger.State) (bool, error)
 
 func (jobMode) resting(ctx context.Context, w *wait, st ledger.State) bool {
 	window := w.window.OfWorker(w.profile, st.InHand, st.Moved.Sub(st.Fetched))
-	return w.resting(ctx, st, window, func(context.Context, time.Time, time.Duration) {}) // a skip would end the job's timeouts
+	return w.resting(ctx, st, window, func(context.Context, ledger.State, time.Duration) {}) // a skip would end the job's timeouts
 }
 
 func (jobMode) rested(ctx context.Context, w *wait, st ledger.State) (bool, *history.Stall, error) {

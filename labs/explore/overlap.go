@@ -221,6 +221,7 @@ func (a overlap) traffic(ctx context.Context, limit time.Duration, over func() b
 		if a.until(ctx, interval-a.feeder.took, over) {
 			break
 		}
+		a.hastenRebalance()
 		if len(t.Messages) >= timing.MostTraffic {
 			continue
 		}
@@ -229,6 +230,16 @@ func (a overlap) traffic(ctx context.Context, limit time.Duration, over func() b
 		}
 	}
 	return ctx.Err()
+}
+
+// hastenRebalance brings the heartbeat forward by which the first instance learns that the second waits for partitions.
+// The steps are too small for the timeout of a handler.
+func (a overlap) hastenRebalance() {
+	n, second := a.waiter.nudger, a.supervisor.program
+	waits := ledger.Read(a.ledger, func(*ledger.Records) bool { return !second.Used && second.Nudged < timing.Joining(a.profile) })
+	if a.profile.Source.Commits && timing.Brisk(a.profile) && waits && n.able() && second.Idle() {
+		n.move(timing.NextStep)
+	}
 }
 
 // backlogShrinks reports whether fewer messages wait than the fault's backlog should have.
@@ -282,7 +293,19 @@ func (a overlap) part(ctx context.Context, w timing.Window) error {
 	}
 	a.noteSurvivors(a.trial)
 	a.signalOther()
+	a.hastenLeave(ctx)
 	return a.dismiss(ctx, a.supervisor.plannedGrace())
+}
+
+// hastenLeave brings the heartbeat forward for which a leaving member waits if its group is amid a rebalance.
+func (a overlap) hastenLeave(ctx context.Context) {
+	other := a.supervisor.other
+	for range timing.HeartbeatWait / timing.Promptly {
+		if other == nil || !a.profile.Source.Commits || timing.Until(ctx, a.clock, timing.LeastQuiet, other.Ended) {
+			return
+		}
+		a.waiter.nudger.nudge(ctx, timing.Promptly)
+	}
 }
 
 // signalOther begins the shutdown of the earlier instance.

@@ -161,6 +161,7 @@ func (p *profiler) observeAgain(ctx context.Context) error {
 	if err := p.warmUp(ctx, w); err != nil || p.course.Stuck {
 		return err
 	}
+	w.Least = 0 // the lines must show the real pauses
 	err := p.mode.observeAgain(ctx, p, w)
 	if errors.Is(err, errRequest) {
 		return p.withLastError(ctx, err)

@@ -48,24 +48,42 @@ func (a overlap) sendCopy(ctx context.Context) bool {
 }
 
 // SitOut ends early only if the requests have failed and left no trace. A silent relay may be pausing.
-func (a overlap) SitOut(ctx context.Context) (err error) {
-	began, calling, looked := a.clock.Now(), false, false
+func (a overlap) SitOut(ctx context.Context) error {
+	if ledger.Read(a.ledger, func(r *ledger.Records) bool { return r.Clocks.Leased }) { // the program may give up by a server's clock
+		return a.sitOut(ctx)
+	}
+	return a.waiter.skipper.excursion(func() error { return a.sitOut(ctx) })
+}
+
+// sitOut skips in small steps, so that a loop of short retries runs out as it would in real time.
+func (a overlap) sitOut(ctx context.Context) (err error) {
+	s := a.waiter.skipper
+	began, calling, looked := s.now(), false, false
 	timing.Until(ctx, a.clock, a.outage, func() bool {
-		_, err = a.supervisor.keepRunning(ctx, a.since(began))
-		if calling = a.prober.state().Calling != nil; err != nil || calling || looked {
-			return err != nil
+		if _, err = a.supervisor.keepRunning(ctx, s.now().Sub(began)); err != nil {
+			return true
 		}
-		a.prober.look(ctx)
-		looked = true
-		return !a.prober.broken() && ledger.Read(a.ledger, func(*ledger.Records) bool {
-			traced := func(m *ledger.Message) bool { return !a.prober.work().Void(m) }
-			return !slices.ContainsFunc(a.trial.Messages, traced)
-		})
+		if calling = a.prober.state().Calling != nil; !calling && !looked {
+			if looked = true; a.leftNoTrace(ctx) {
+				return true
+			}
+		}
+		if !a.supervisor.program.Ended() && s.skips() && s.asleep() {
+			s.skip(ctx, timing.NextStep)
+		}
+		return s.now().Sub(began) > a.outage
 	})
 	a.ledger.With(func(r *ledger.Records) {
-		a.trial.Outage, a.trial.Outlasted = a.since(began), calling && !r.Latest().Ended()
+		a.trial.Outage, a.trial.Outlasted = s.now().Sub(began), calling && !r.Latest().Ended()
 	})
 	return cmp.Or(err, ctx.Err())
+}
+
+func (a *attempt) leftNoTrace(ctx context.Context) bool {
+	a.prober.look(ctx)
+	return !a.prober.broken() && ledger.Read(a.ledger, func(*ledger.Records) bool {
+		return !slices.ContainsFunc(a.trial.Messages, func(m *ledger.Message) bool { return !a.prober.work().Void(m) })
+	})
 }
 
 func (a *attempt) Crash(ctx context.Context) error {

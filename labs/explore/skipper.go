@@ -82,6 +82,12 @@ func (s *skipper) skips() bool {
 	return s.profile.Clock.Skips || s.alone()
 }
 
+// asleep reports whether the program waits for nothing but its timers and its broker.
+func (s *skipper) asleep() bool {
+	since := s.clock.Now().Add(-timing.Answer(s.profile))
+	return !ledger.Read(s.ledger, func(r *ledger.Records) bool { return r.AwaitsAnswer(since) }) && s.supervisor.idle()
+}
+
 // excursion lets the program's clock skip during f, whatever its servers do.
 func (s *skipper) excursion(f func() error) error {
 	s.forced = true
@@ -113,6 +119,11 @@ func (s *skipper) skip(ctx context.Context, d time.Duration) {
 	s.ledger.With(func(r *ledger.Records) { r.Skipped(d) })
 	s.time.Skip(d)
 	s.course.Ahead += d
+	s.awaitCalm(ctx)
+}
+
+// awaitCalm waits until the program and its servers have reacted to a change of their clock.
+func (s *skipper) awaitCalm(ctx context.Context) {
 	began, before, calm := s.clock.Now(), -1, false
 	timing.Until(ctx, s.clock, timing.BusyHold, func() bool {
 		requests := ledger.Read(s.ledger, func(r *ledger.Records) int { return r.Queue.Requests })

@@ -85,8 +85,10 @@ func (s *surroundings) time() Time {
 
 func (s *surroundings) Skip(d time.Duration) {
 	s.skewed.Store(s.clock)
-	s.clock.Skip(d)
+	s.clock.Advance(d, d)
 }
+
+func (s *surroundings) Nudge(d time.Duration) { s.clock.Advance(0, d) }
 
 func (s *surroundings) Idle() bool { return s.clock.Idle() }
 func (s *surroundings) Err() error { return s.clock.Err() }

@@ -169,9 +169,18 @@ func (s *surveyor) requireWork(ctx context.Context) error {
 	return obstacle("%s; check --message and --ignore, or add a --probe that lists the finished work", why)
 }
 
-// startAgain replaces the instance that has settled. A program with uncommitted messages is left to the first
-// fault, which must get the blame for their duplicates.
+// startAgain prepares the program for the first fault.
 func (s *surveyor) startAgain(ctx context.Context) error {
+	if err := s.replace(ctx); err != nil {
+		return err
+	}
+	defer s.injector.end(s.profiler.trial)
+	return s.injector.waiter.nudger.calibrate(ctx, s.profiler)
+}
+
+// replace replaces the instance that has settled. A program with uncommitted messages is left to the first
+// fault, which must get the blame for their duplicates.
+func (s *surveyor) replace(ctx context.Context) error {
 	if s.profile.Rhythm.Lags || s.profile.Rhythm.Silent {
 		s.ledger.With(func(r *ledger.Records) { r.Latest().Ahead = false })
 		return nil
@@ -190,7 +199,6 @@ func (s *surveyor) startAgain(ctx context.Context) error {
 	if s.course.Stuck = t.Stall != nil; t.Stall != nil {
 		t.Stall.LastLook = true // the set-up has worked before
 	}
-	s.injector.end(t)
 	return err
 }
 

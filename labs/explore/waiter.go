@@ -19,6 +19,7 @@ type waiter struct {
 	prober     *prober
 	client     *client
 	skipper    *skipper
+	nudger     *nudger
 	patience   time.Duration
 	gaveUp     bool // a job has stayed away for a whole wait
 }
@@ -37,7 +38,7 @@ type wait struct {
 	barren    int       // how often it has ended before it got any message
 	settled   int       // see ledger.State
 	outwait   outwait
-	skips     skips
+	silence   silence
 }
 
 // await returns when an armed fault strikes, or when the program has subscribed, has finished
@@ -220,14 +221,14 @@ func (w *wait) giveUpOn(m *ledger.Message, empty time.Duration) {
 }
 
 // resting reports whether nothing has moved for as long as the window demands.
-func (w *wait) resting(ctx context.Context, st ledger.State, window timing.Window, hurry func(context.Context, time.Time, time.Duration)) bool {
+func (w *wait) resting(ctx context.Context, st ledger.State, window timing.Window, hurry func(context.Context, ledger.State, time.Duration)) bool {
 	var awaited time.Duration
 	if st.AwaitsAck {
 		awaited = timing.FirstCommit(w.patience)
 	}
 	commit := window.CommitWait(w.profile, st.Uncommitted, awaited)
-	if w.since(st.Moved)+w.hurried(st.Moved) < max(timing.LeastQuiet, commit) {
-		hurry(ctx, st.Moved, commit)
+	if w.since(st.Moved)+w.silentSince(st.Moved).skipped < max(timing.LeastQuiet, commit) {
+		hurry(ctx, st, commit)
 		return false
 	}
 	prober := w.prober
@@ -239,11 +240,15 @@ func (w *wait) resting(ctx context.Context, st ledger.State, window timing.Windo
 	}
 	done := w.profile.Guesses.Exclusive || prober.done(w.trials...)
 	moved := ledger.Read(w.ledger, func(r *ledger.Records) time.Time { return r.Moved })
-	if !window.Rested(prober.at.Sub(moved)+w.hurried(moved), done, w.supervisor.idle) {
-		hurry(ctx, moved, window.Need(done))
+	s, silent := w.silentSince(moved), prober.at.Sub(moved)
+	if done && w.nudger.counts(window, silent) && w.skipper.asleep() {
+		silent += s.nudged
+	}
+	if !window.Rested(silent+s.skipped, done, w.supervisor.idle) {
+		hurry(ctx, st, window.Need(done))
 		return false
 	}
-	return !prober.at.Before(w.skips.last)
+	return !prober.at.Before(s.hurried)
 }
 
 // stall describes a program that has run out of time.

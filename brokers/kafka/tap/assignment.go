@@ -92,6 +92,18 @@ func (p *program) assignment(ctx context.Context) (assigned []wire.Partition, sy
 	return assigned, syncing
 }
 
+// shares reports whether an instance has only some of the partitions of a topic.
+func (p *program) shares(ctx context.Context) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	assigned, _ := p.assignment(ctx)
+	owned := map[string]int{}
+	for _, at := range assigned {
+		owned[at.Topic]++
+	}
+	return slices.ContainsFunc(assigned, func(at wire.Partition) bool { return owned[at.Topic] < p.partitions[at.Topic] })
+}
+
 // standBy reports a member that has got no partition beside another instance.
 func (t *tap) standBy(ctx context.Context, id string) {
 	var idle member

@@ -49,8 +49,8 @@ const shortPollMillis = 50
 
 // shorten ends a long poll early for a wire.Pacer, and reports whether the request has changed.
 // In clients with a single connection, such as Sarama, a commit waits behind the fetch. A
-// subscription that is not yet reported waits for the next fetch, too.
-func (t *tap) shorten(r kmsg.Request) bool {
+// subscription that is not yet reported waits for the next fetch, too, and so does a partition that another instance hands over.
+func (t *tap) shorten(ctx context.Context, r kmsg.Request) bool {
 	_, paced := t.watch.(wire.Pacer)
 	fetch, fetches := r.(*kmsg.FetchRequest)
 	// A long poll would run into the client's timeout while the client's clock skips.
@@ -58,7 +58,7 @@ func (t *tap) shorten(r kmsg.Request) bool {
 		fetch.MaxWaitMillis = min(fetch.MaxWaitMillis, shortPollMillis/10)
 		return true
 	}
-	if due := paced && fetches && (len(t.unannounced) > 0 || t.offsets.Uncommitted()); !due {
+	if due := paced && fetches && (len(t.unannounced) > 0 || t.offsets.Uncommitted() || t.shares(ctx)); !due {
 		return false
 	}
 	fetch.MaxWaitMillis = min(fetch.MaxWaitMillis, shortPollMillis)

@@ -59,7 +59,7 @@ func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) err
 			return err
 		}
 		t.note(ctx, r)
-		if t.shorten(r) || upgrade(r, head) {
+		if t.shorten(ctx, r) || upgrade(r, head) {
 			b = rewritten(head, r)
 		}
 		if err := t.forward(ctx, r, b, to); err != nil {

@@ -18,6 +18,7 @@ type Clocks struct {
 	Settling bool     // minutes are about to skip
 	Stamped  bool     // the program has stored something while its clock was ahead
 	Expiring []string // the user's servers on which the program sets or checks an expiry
+	Leased   bool     // such a request has been about a message
 	Opaque   string   // a server of the user's whose requests would not show an expiry
 	Skewed   bool     // a new instance would be ahead of the machine's clock
 	Averted  string   // the change that has put an end to skipping; see Records.Avert
@@ -67,8 +68,8 @@ func (c *Clocks) note(m moment.Moment, data []byte, ops []operation.Operation, b
 	if sends && m.About == nil {
 		c.noteSweeps(m, data, ops)
 	}
-	if sends && !slices.Contains(c.Expiring, m.Target) && moment.Expires(data) {
-		c.Expiring = append(c.Expiring, m.Target)
+	if sends && moment.Expires(data) {
+		c.Expiring, c.Leased = union(c.Expiring, []string{m.Target}), c.Leased || m.About != nil
 	}
 	if c.clocked == "" && (sends || by.Subscriptions > 0 && m.Numbers != nil) {
 		c.noteClock(m, data)

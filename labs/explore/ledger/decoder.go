@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/operation"
@@ -25,6 +26,7 @@ type exchange struct {
 	head  moment.Request // of HTTP
 	about []string       // the messages that the request's unit has mentioned, in requests and in answers
 	sent  int            // how many messages the test had sent before the request
+	open  time.Time      // since when it has waited for its answer, or zero
 }
 
 // describe decodes a change, and finds the messages that it mentions.
@@ -44,6 +46,9 @@ func (d *decoder) describe(m moment.Moment, data []byte) (moment.Moment, []opera
 		m.About = union(e.about, m.Numbers)
 	}
 	e.Moment, e.ops, e.about, e.sent = m, ops, m.About, len(d.records.messages)
+	if e.open = (time.Time{}); !m.Datagram && !m.Log && !m.Upkeep {
+		e.open = d.records.config.Clock.Now()
+	}
 	return m, ops
 }
 
@@ -109,6 +114,7 @@ func (w Watcher) Answered(m moment.Moment, data []byte) {
 // answer adds what an answer shows to its request, and returns the answer in a form that can be searched.
 func (d *decoder) answer(m moment.Moment, data []byte) []byte {
 	a, asked := d.namer.Answer(m, data), d.exchangeOf(m)
+	asked.open = time.Time{}
 	data = slices.Concat(data, []byte{0}, a.Plain)
 	numbers := d.records.Matcher.Find(data)
 	if asked.Unit == 0 || numbers == nil && !a.Unchanged {
@@ -119,6 +125,21 @@ func (d *decoder) answer(m moment.Moment, data []byte) []byte {
 		request.Fetched, request.Unchanged = union(request.Fetched, numbers), request.Unchanged || a.Unchanged
 	}
 	return data
+}
+
+// AwaitsAnswer reports whether a running instance has no answer to a request that it has made since some time.
+func (r *Records) AwaitsAnswer(since time.Time) bool {
+	for _, i := range r.Instances {
+		if i.Ended() {
+			continue
+		}
+		for _, e := range i.decoder.exchanges {
+			if e.open.After(since) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // latestOf returns the latest moment of a unit, or nil.

@@ -1,10 +1,12 @@
 package ledger
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 )
 
@@ -26,6 +28,7 @@ type Instance struct {
 	Assigned bool // the instance reads the source
 	// Worn is the hazard of a fault that may have left the instance with a broken connection or stale memory.
 	Worn          fault.Hazard
+	Nudged        time.Duration // how far its timers have moved without the wall clock
 	Subscriptions int
 	Requests      int         // to a job queue
 	Startup       moment.Line // the changes before the first subscription
@@ -90,6 +93,7 @@ func (r *Records) Started(i *Instance) {
 // ready notes that an instance without a subscription can be given messages.
 func (r *Records) ready(i *Instance) {
 	i.Subscriptions, i.Ready, i.Assigned, r.Contact.Subscribed = 1, true, true, true
+	i.startup = cmp.Or(i.startup, timing.Since(r.config.Clock, i.Started))
 	r.Touch()
 }
 

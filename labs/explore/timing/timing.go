@@ -134,6 +134,8 @@ const (
 	// rebalance lengthens the wait for a new member of a group. The other member learns of it with its
 	// next heartbeat, and then finishes its batch and its fetch.
 	rebalance = 25 * time.Second
+	// HeartbeatWait outlasts the usual interval of a member's heartbeats.
+	HeartbeatWait = healthyWork
 	// MostMeetings bounds the changes that two instances make in lockstep.
 	MostMeetings = 48
 	// MostMisses ends the lockstep. An instance that does not come usually waits for the other's lock.

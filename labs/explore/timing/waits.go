@@ -208,3 +208,15 @@ func RealHorizon(p *history.Profile, limit time.Duration) time.Duration {
 	}
 	return min(longSettle, limit)
 }
+
+// Nudge returns the step by which the timers move through a wait. Several steps keep the timers in their order.
+func Nudge(wait time.Duration) time.Duration { return min(Hurry, max(NextStep, wait/skipShare)) }
+
+// Answer returns how long a request may be waiting for its answer. An older one is a long poll, or needs no answer.
+func Answer(p *history.Profile) time.Duration {
+	_, pause := p.One.LongestPause()
+	return Promptly + slack*pause
+}
+
+// Brisk reports whether the handler is so fast that it cannot be waiting for a timer.
+func Brisk(p *history.Profile) bool { return Interval(p) < NextStep }

@@ -11,6 +11,7 @@ import (
 type Window struct {
 	Complete time.Duration // if every message is done
 	Missing  time.Duration // otherwise
+	Least    time.Duration // the part of Complete that nudges cannot replace; 0 rules nudges out
 	Patience time.Duration // 0: the test's patience
 	Hasty    bool          // do not wait for a commit by a slow timer
 	// Leases is set if the wait goes on until the leases of a job queue have expired. Last is set
@@ -39,7 +40,7 @@ func Batch(p *history.Profile, single Window) Window {
 
 // Armed returns the window in which a fault can still strike.
 func Armed(p *history.Profile) Window {
-	return Window{Complete: withMargin(p.Lag), Missing: max(leastSettle, missingLags*p.Lag, p.Settle)}
+	return Window{Complete: withMargin(p.Lag), Least: LeastQuiet, Missing: max(leastSettle, missingLags*p.Lag, p.Settle)}
 }
 
 // Recovery returns the window between two faults.
@@ -49,7 +50,7 @@ func Recovery(p *history.Profile) Window {
 		w.Leases = true
 		return w
 	}
-	w := Window{Complete: withMargin(p.Lag), Missing: periods*p.Lag + recoveryLooks, Hasty: true, Leases: true}
+	w := Window{Complete: withMargin(p.Lag), Least: LeastQuiet, Missing: periods*p.Lag + recoveryLooks, Hasty: true, Leases: true}
 	if p.Source.Requests { // no redelivery shows that the restarted program has taken up its stored work
 		w.Missing = max(w.Missing, leastSettle)
 	}
@@ -79,6 +80,7 @@ func Woken(p *history.Profile, frozenForLong bool) Window {
 	if frozenForLong {
 		quiet += Reaction
 	}
+	w.Least = quiet
 	w.Complete, w.Missing, w.Patience = max(w.Complete, quiet), max(w.Missing, quiet), ShortPatience(p)
 	return w
 }
@@ -111,6 +113,11 @@ func (w Window) Hurries(p *history.Profile, silence, need time.Duration) bool {
 		least = max(least, leastSettle, missingLags*p.Outside)
 	}
 	return need > leastSettle && silence > max(least, p.Settle)
+}
+
+// RealSilence returns the silence that no nudge can replace. pause is the longest pause in the work of a nudged program.
+func (w Window) RealSilence(p *history.Profile, pause time.Duration) time.Duration {
+	return max(w.Least, withMargin(pause), p.Settle)
 }
 
 // Need returns the silence that the window demands.
