@@ -2,6 +2,7 @@
 # Usage: scripts/bench.sh OLD NEW [JOB...]
 # Times two mqlab binaries in alternating order, and prints a Markdown table. The default jobs are start,
 # real, simulated and test. The job `catalogue` takes minutes for each pair, and needs all four brokers.
+# A job can also be a case of the corpus, such as stock-right, billing-right, saga-right or bullmq-append; that needs Go.
 # PAIRS sets the number of pairs (default 9). Needs Bash 5, pip and RabbitMQ.
 set -euo pipefail
 export LC_ALL=C
@@ -17,14 +18,17 @@ done
 declare -A binaries=([old]=$(realpath "$1") [new]=$(realpath "$2"))
 shift 2
 [ $# -gt 0 ] || set -- start real simulated test
+root=$(realpath "$(dirname "$0")/..")
 for job; do
-  [[ $job && ${titles[$job]:-} ]] || fail "no job is named $job; the jobs are: ${!titles[*]}"
+  [[ $job && ${titles[$job]:-} ]] || grep -qxF "  $job:" "$root"/internal/corpus/testdata/*/cases.yaml ||
+    fail "no job is named $job; the jobs are the cases of the corpus, and: ${!titles[*]}"
 done
 pairs=${PAIRS:-9}
 [[ $pairs =~ ^[1-9][0-9]*$ ]] || fail 'PAIRS must be a positive number'
 
-manual=$(realpath "$(dirname "$0")/../docs/test-your-consumer.md")
+manual=$root/docs/test-your-consumer.md
 work=$(mktemp -d -t mqlab.XXXXXX)
+chmod 755 "$work" # PostgreSQL may run as another user
 cd "$work"
 unset MQLAB_BROKER
 export MQLAB_STATE=$work/state
@@ -44,12 +48,14 @@ job_test() {
     --probe 'ledger.db: SELECT order_id FROM payments' -- "$python" consumer.py
   [ $? = 1 ] # NOT SAFE
 }
+job_case() (cd "$root" && "$work/corpus" -mqlab "$1" "$2")
 
 # measure JOB SIDE prints the time of a run in microseconds.
 measure() {
   rm -f ledger.db*
-  local began=${EPOCHREALTIME/./}
-  "job_$1" "${binaries[$2]}" >output.txt 2>&1 || fail "the $2 binary gave a wrong result for the job $1:"$'\n'"$(cat output.txt)"
+  local began=${EPOCHREALTIME/./} run=job_$1
+  [[ ${titles[$1]:-} ]] || run=job_case
+  "$run" "${binaries[$2]}" "$1" >output.txt 2>&1 || fail "the $2 binary gave a wrong result for the job $1:"$'\n'"$(cat output.txt)"
   echo $((${EPOCHREALTIME/./} - began))
 }
 
@@ -60,11 +66,16 @@ echo '| job | old: median | old: p90 | new: median | new: p90 |'
 echo '|---|---|---|---|---|'
 for job; do
   order=(old new)
-  for side in "${order[@]}"; do measure "$job" "$side" >/dev/null; done # warms the caches
+  if [[ ${titles[$job]:-} ]]; then # warms the caches
+    for side in "${order[@]}"; do measure "$job" "$side" >/dev/null; done
+  else
+    go build -C "$root" -o "$work" ./internal/corpus
+    (cd "$root" && "$work/corpus" -mqlab "${binaries[new]}" -keep "$work/warm" "$job" -- --dry) >/dev/null || true # has no verdict
+  fi
   rm -f old new
   for _ in $(seq "$pairs"); do
     for side in "${order[@]}"; do measure "$job" "$side" >>"$side"; done
     order=("${order[1]}" "${order[0]}")
   done
-  echo "| ${titles[$job]} | $(percentile old 50) | $(percentile old 90) | $(percentile new 50) | $(percentile new 90) |"
+  echo "| ${titles[$job]:-$job} | $(percentile old 50) | $(percentile old 90) | $(percentile new 50) | $(percentile new 90) |"
 done
