@@ -88,33 +88,48 @@ type queue struct {
 // numbers are seconds old (https://www.rabbitmq.com/docs/management).
 func (i *inspector) queues(ctx context.Context) ([]queue, error) {
 	u := *i.admin
-	u.User = nil
 	u.Path = strings.TrimSuffix(u.Path, "/") + "/api/queues/" + i.vhost
 	u.RawPath = strings.TrimSuffix(u.EscapedPath(), i.vhost) + url.PathEscape(i.vhost)
 	u.RawQuery = "disable_stats=true&enable_queue_totals=true"
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
+	var qs []queue
+	body, err := i.manage(ctx, http.MethodGet, u)
+	if err == nil {
+		err = json.Unmarshal(body, &qs)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("ask for the queues: %w", err)
+	}
+	return qs, nil
+}
+
+// Age implements brokers.Ager.
+func (i *inspector) Age(ctx context.Context, queue string, by time.Duration) error {
+	u := *i.admin
+	u.Path, u.RawQuery = "/mqlab/age", url.Values{"queue": {queue}, "by": {by.String()}}.Encode()
+	if _, err := i.manage(ctx, http.MethodPost, u); err != nil {
+		return fmt.Errorf("shorten the delay in %s: %w", queue, err)
+	}
+	return nil
+}
+
+// manage makes a request to the management API.
+func (i *inspector) manage(ctx context.Context, method string, u url.URL) ([]byte, error) {
+	u.User = nil
+	req, err := http.NewRequestWithContext(ctx, method, u.String(), nil)
+	if err != nil {
+		return nil, err
 	}
 	password, _ := i.admin.User.Password()
 	req.SetBasicAuth(i.admin.User.Username(), password)
 	res, err := i.http.Do(req)
 	if err != nil {
-		return nil, fmt.Errorf("ask for the queues: %w", err)
+		return nil, err
 	}
 	defer res.Body.Close() //nolint:errcheck // read-only
-	body, err := io.ReadAll(io.LimitReader(res.Body, maxAnswer))
-	if err != nil {
-		return nil, fmt.Errorf("ask for the queues: %w", err)
-	}
 	if res.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("ask for the queues: %w: HTTP %s", brokers.ErrRefused, res.Status)
+		return nil, fmt.Errorf("%w: HTTP %s", brokers.ErrRefused, res.Status)
 	}
-	var qs []queue
-	if err := json.Unmarshal(body, &qs); err != nil {
-		return nil, fmt.Errorf("ask for the queues: %w", err)
-	}
-	return qs, nil
+	return io.ReadAll(io.LimitReader(res.Body, maxAnswer))
 }
 
 // Survey returns the queues of the virtual host.

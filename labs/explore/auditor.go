@@ -32,6 +32,7 @@ type auditor struct {
 	results   map[string]footprint.Result // by number
 	at        epoch                       // of now
 	retention retention
+	reading   time.Duration // in all looks
 }
 
 // epoch tells what has happened between two looks.
@@ -54,6 +55,7 @@ func (a *auditor) expect(number string) {
 
 // look reads the stores. A thorough look includes the tables that have never changed.
 func (a *auditor) look(ctx context.Context, thorough bool) footprint.Snapshot {
+	defer func(began time.Time) { a.reading += a.since(began) }(a.clock.Now())
 	earlier, before := a.at, a.now
 	now, unread := a.reader.look(ctx, thorough)
 	if ctx.Err() != nil {

@@ -2,10 +2,13 @@ package explore
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -62,4 +65,23 @@ func (w *wait) nudge(ctx context.Context, step, limit time.Duration) {
 	if s := &w.silence; s.nudged < limit && w.nudger.nudge(ctx, step) > 0 {
 		s.nudged, s.hurried = s.nudged+step, w.clock.Now()
 	}
+}
+
+// hurryRetry shortens the delay of a message that an injected error has sent to a retry queue. That error is over.
+// If the message fails again, the cause may need real time, such as a lock that has to expire.
+func (w *wait) hurryRetry(ctx context.Context, st ledger.State) error {
+	source, delays := w.source.(sources.Delayer)
+	first := ledger.Read(w.ledger, func(r *ledger.Records) bool {
+		again := slices.ContainsFunc(r.Current.Messages, func(m *ledger.Message) bool { return m.Rejections+len(w.profile.Events.Detours(&m.Message)) > 1 })
+		return r.Current.FaultKind().Hazard == fault.Errors && !again && r.Clocks.Expiring == nil && r.Clocks.Opaque == ""
+	})
+	if !delays || !source.Ages(w.delayedIn) || !first || st.InHand || !st.Serving || !w.nudger.able() || !w.skipper.asleep() {
+		return nil
+	}
+	if w.skipper.skips() { // the program's time passes first, because a marker may expire during the delay
+		w.skipper.skip(ctx, timing.Hurry)
+	} else {
+		w.nudger.nudge(ctx, timing.Hurry)
+	}
+	return source.Age(ctx, w.delayedIn, timing.Hurry)
 }

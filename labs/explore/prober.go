@@ -12,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/probe"
 )
@@ -39,7 +40,9 @@ type prober struct {
 	shown      history.Counts // for each message, the lowest count of all probes
 	begun      history.Counts // the highest count
 	at         time.Time      // when the latest look began
+	previous   time.Time      // when the look before it began
 	took       time.Duration
+	reading    time.Duration // in all looks
 	looked     epoch
 }
 
@@ -59,8 +62,7 @@ func (p *prober) lookEarly(ctx context.Context) error {
 
 // look reads all probes.
 func (p *prober) look(ctx context.Context) {
-	previous := p.at
-	p.at = p.clock.Now()
+	p.previous, p.at = p.at, p.clock.Now()
 	if p.profile.Guesses.Exclusive && !p.supervisor.program.Ended() {
 		return
 	}
@@ -68,7 +70,7 @@ func (p *prober) look(ctx context.Context) {
 	var agedSince time.Time
 	now := p.epoch()
 	if now.ahead > p.looked.ahead && now.strike == p.looked.strike {
-		agedSince = previous
+		agedSince = p.previous
 	}
 	p.looked = now
 	for i, result := range p.results {
@@ -127,7 +129,9 @@ func (p *prober) update(r *ledger.Records, result *probeResult, counts history.C
 	ages = ages && !result.wiped
 	counts = result.withExpired(counts, func(number string) bool { return ages && r.Untouched(number, agedSince) })
 	changed, result.counts = counts.ChangedSince(result.counts), counts
-	if changed != nil && r.Moved.Before(p.at) {
+	// A look that follows a write at once only confirms that write. Any other change is a movement of its own.
+	confirms := p.profile.Traced() && p.previous.Before(r.Moved) && p.at.Sub(r.Moved) < timing.SurveyEvery
+	if changed != nil && r.Moved.Before(p.at) && !confirms {
 		if p.course.Stage == history.Baseline {
 			p.profile.Outside = max(p.profile.Outside, p.at.Sub(r.Moved))
 		}
@@ -140,6 +144,7 @@ func (p *prober) update(r *ledger.Records, result *probeResult, counts history.C
 func (p *prober) rows(ctx context.Context, query labs.Probe) ([]string, error) {
 	p.ledger.With(func(r *ledger.Records) { r.Looking(query.Kind == labs.ProbeHTTP || query.Kind == labs.ProbeCommand) })
 	defer p.ledger.With(func(r *ledger.Records) { r.Looking(false) })
+	defer func(began time.Time) { p.reading += p.since(began) }(p.clock.Now())
 	return p.read(ctx, query)
 }
 

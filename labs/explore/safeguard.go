@@ -105,6 +105,7 @@ func (g *safeguard) returns() bool {
 	return g.mode.ownClock() && !g.staysAhead && ledger.Read(g.ledger, func(r *ledger.Records) bool {
 		c := &r.Clocks
 		necessary := c.Expiring != nil || c.Opaque != "" || g.profile.Source.ChecksTime
-		return c.Skewed && (necessary || !c.Stamped && !g.servers)
+		brief := !g.profile.Clock.Skips && g.course.Ahead-g.aligned < timing.DefaultPatience // the real time soon catches up
+		return c.Skewed && (necessary || (brief || !c.Stamped) && !g.servers)
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -60,7 +61,7 @@ func (a overlap) sitOut(ctx context.Context) (err error) {
 	s := a.waiter.skipper
 	began, calling, looked := s.now(), false, false
 	timing.Until(ctx, a.clock, a.outage, func() bool {
-		if _, err = a.supervisor.keepRunning(ctx, s.now().Sub(began)); err != nil {
+		if err = a.restartInOutage(ctx, s.now().Sub(began)); err != nil {
 			return true
 		}
 		if calling = a.prober.state().Calling != nil; !calling && !looked {
@@ -77,6 +78,16 @@ func (a overlap) sitOut(ctx context.Context) (err error) {
 		a.trial.Outage, a.trial.Outlasted = s.now().Sub(began), calling && !r.Latest().Ended()
 	})
 	return cmp.Or(err, ctx.Err())
+}
+
+// restartInOutage skips the pause between two starts of a program that ends without its server.
+func (a *attempt) restartInOutage(ctx context.Context, passed time.Duration) error {
+	if p, s := a.supervisor.program, a.waiter.skipper; p.Ended() && s.skips() {
+		s.skip(ctx, max(0, timing.RestartPause(passed)-a.since(p.Started)))
+		passed = 0
+	}
+	_, err := a.supervisor.keepRunning(ctx, passed)
+	return err
 }
 
 func (a *attempt) leftNoTrace(ctx context.Context) bool {

@@ -37,6 +37,7 @@ type wait struct {
 	futile    int       // the same since the latest progress
 	barren    int       // how often it has ended before it got any message
 	settled   int       // see ledger.State
+	announced string
 	outwait   outwait
 	silence   silence
 }
@@ -57,6 +58,7 @@ func (wr *waiter) await(ctx context.Context, window timing.Window, trials ...*le
 		case w.source.Err() != nil:
 			return nil, w.source.Err()
 		}
+		w.announce(st)
 		busy, err := w.mode.busy(ctx, w, st)
 		switch {
 		case err != nil:
@@ -200,7 +202,7 @@ func (w *wait) survey(ctx context.Context, st ledger.State) error {
 			w.giveUpOn(m, asked.Sub(w.empty))
 		}
 	})
-	return nil
+	return w.hurryRetry(ctx, st)
 }
 
 // locate looks for a message that the program has rejected or published again.
@@ -232,23 +234,30 @@ func (w *wait) resting(ctx context.Context, st ledger.State, window timing.Windo
 		return false
 	}
 	prober := w.prober
-	if prober.at.Before(st.Moved) || w.since(prober.at) > timing.LookPause(prober.took) {
+	decisive := !w.silentUntil(prober.at, window) && w.silentUntil(w.clock.Now(), window)
+	if decisive || prober.at.Before(st.Moved) || w.since(prober.at) > timing.LookPause(prober.took) {
 		prober.look(ctx)
 	}
 	if prober.broken() {
 		return w.since(st.Moved) > window.Unreadable()
 	}
-	done := w.profile.Guesses.Exclusive || prober.done(w.trials...)
-	moved := ledger.Read(w.ledger, func(r *ledger.Records) time.Time { return r.Moved })
-	s, silent := w.silentSince(moved), prober.at.Sub(moved)
+	rested := w.silentUntil(prober.at, window)
+	if !rested {
+		hurry(ctx, st, window.Need(w.done()))
+	}
+	return rested
+}
+
+func (w *wait) done() bool { return w.profile.Guesses.Exclusive || w.prober.done(w.trials...) }
+
+// silentUntil reports whether the silence up to some time is long enough.
+func (w *wait) silentUntil(t time.Time, window timing.Window) bool {
+	s, done := w.silentSince(ledger.Read(w.ledger, func(r *ledger.Records) time.Time { return r.Moved })), w.done()
+	silent := t.Sub(s.began)
 	if done && w.nudger.counts(window, silent) && w.skipper.asleep() {
 		silent += s.nudged
 	}
-	if !window.Rested(silent+s.skipped, done, w.supervisor.idle) {
-		hurry(ctx, st, window.Need(done))
-		return false
-	}
-	return !prober.at.Before(s.hurried)
+	return !t.Before(s.hurried) && window.Rested(silent+s.skipped, done, w.supervisor.idle)
 }
 
 // stall describes a program that has run out of time.

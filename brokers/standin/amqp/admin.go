@@ -3,15 +3,19 @@ package amqp
 import (
 	"encoding/json"
 	"net/http"
+	"time"
 )
 
 // manage serves the only management API request that the driver makes: the list of queues
-// with their ready and unacknowledged totals.
+// with their ready and unacknowledged totals. The request to /mqlab/age is an extension; see brokers.Ager.
 func (s *Server) manage(w http.ResponseWriter, r *http.Request) {
 	user, password, _ := r.BasicAuth()
 	switch {
 	case !s.allowed(user, password):
 		writeJSON(w, http.StatusUnauthorized, map[string]string{"error": "not_authorized", "reason": "Login failed"})
+	case r.Method == http.MethodPost && r.URL.Path == "/mqlab/age":
+		by, _ := time.ParseDuration(r.FormValue("by")) // 0 changes nothing
+		s.b.age(r.FormValue("queue"), by)
 	case r.Method != http.MethodGet || r.URL.EscapedPath() != "/api/queues/%2F":
 		writeJSON(w, http.StatusNotImplemented, map[string]string{"error": "not_implemented", "reason": r.Method + " " + r.URL.Path + " is not supported by mqlab's simulated broker"})
 	default:

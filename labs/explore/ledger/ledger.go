@@ -103,6 +103,7 @@ type Records struct {
 	Instances []*Instance // in the order of their starts
 	Contact   Contact
 	Clocks    Clocks
+	Effort    Effort
 	Queue     Queue // only for a source with the trait Jobs
 	Proxy     Proxy
 	Matcher   *probe.Matcher

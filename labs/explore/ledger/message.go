@@ -15,6 +15,7 @@ import (
 // Message is a message of a test in progress.
 type Message struct {
 	history.Message
+	Rejections  int
 	Parcel      Parcel
 	Suspect     bool          // not done when the latest trial ended
 	DeliveredIn *Trial        // during which the latest delivery came

@@ -145,6 +145,7 @@ func (s *strike) admit(m moment.Moment, by *Instance) (hit bool, err error) {
 	}
 	m.Time, m.Instance, m.Late = s.ledger.Clock.Now(), by.ID, m.Late || t.late(m)
 	m.Own = t.owns(m)
+	s.ledger.records.Effort.add(m, by)
 	if s.killsAgain(m, by) || t.failsAgain(m, by) || t.failsAway(m, by) {
 		return true, errStruck
 	}

@@ -170,6 +170,9 @@ func (w Watcher) GivenBack(ds []*wire.Delivery, again bool) error {
 			}
 		} else {
 			r.deliveries.settle(ds, m.Numbers, history.Rejected)
+			for _, n := range m.Numbers {
+				r.messages[n].Rejections++
+			}
 		}
 		r.messages.noteEach(m.Numbers, by, "given_back", "requeued", strconv.FormatBool(again))
 		return nil

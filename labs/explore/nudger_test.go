@@ -1,0 +1,94 @@
+//go:build linux && (amd64 || arm64)
+
+package explore
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// longDelay is far more than a fault takes on a busy machine.
+const longDelay = time.Minute
+
+func init() {
+	// The relay repeats its work after a crash, and no nudge makes it do so sooner.
+	sleepers["polls-by-the-wall-clock"] = func(c consumer) {
+		next := time.Now().UnixMilli() + 600
+		c.outbox(10*time.Millisecond, func(id string) {
+			if time.Now().UnixMilli() >= next {
+				appendLine("ledger", id)
+				claim(id)
+				next = time.Now().UnixMilli() + 600
+			}
+		})
+	}
+	// The relay gives up on an event if its timeout fires.
+	sleepers["calls-a-slow-service"] = func(c consumer) {
+		c.outbox(500*time.Millisecond, func(id string) {
+			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+			defer cancel()
+			if answer, err := http.DefaultClient.Do(must(http.NewRequestWithContext(ctx, "GET", os.Getenv("SERVICE")+id, nil))); err == nil {
+				check(answer.Body.Close())
+				check(appendOnce(id))
+			}
+			claim(id)
+		})
+	}
+	sleepers["retries-after-a-minute"] = func(c consumer) {
+		c.declare("retry", amqp.Table{"x-message-ttl": longDelay.Milliseconds(), "x-dead-letter-exchange": "", "x-dead-letter-routing-key": queue})
+		c.each(1, func(o order) {
+			if appendOnce(o.id) != nil {
+				c.publish("retry", o.id)
+			}
+			o.ack()
+		})
+	}
+}
+
+func relayTest(t *testing.T, name string, env ...string) *Test {
+	t.Helper()
+	test := newTest(t, name, env...)
+	test.Lab.Scenario.Test.Probe, test.Setup.Replay = "file: "+test.State+"/ledger", true
+	test.Lab.Scenario.Test.Faults = []labs.Injection{{Halt: labs.Strike{Moment: labs.Moment{Before: "create *seen/*"}}}}
+	return test
+}
+
+func TestNudgesDoNotHideATimerOnTheWallClock(t *testing.T) {
+	t.Parallel()
+	expect(t, relayTest(t, "polls-by-the-wall-clock"), notSafe)
+}
+
+func TestNudgesFireNoTimeoutOfARequest(t *testing.T) {
+	t.Parallel()
+	service := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { time.Sleep(200 * time.Millisecond) }))
+	defer service.Close()
+	expect(t, relayTest(t, "calls-a-slow-service", "SERVICE="+service.URL+"/"), safe)
+}
+
+func TestLongWaitsAreSkipped(t *testing.T) {
+	t.Parallel()
+	for name, only := range map[string]string{"outbox": "outage and crash", "retries-after-a-minute": "error at write"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test := newTest(t, name)
+			test.Setup.Choice.Skip, test.Setup.Choice.Only = nil, []string{only}
+			test.Lab.Scenario.Test.Outage = source.Duration(longDelay)
+			h := expect(t, test, safe).History
+			if span := h.Trials[h.Struck()[0]].Span; span.Ended.Sub(span.Began) >= longDelay {
+				t.Errorf("the fault has taken %s", span.Ended.Sub(span.Began))
+			}
+			if s := h.Course.Spent; min(s.Starts, s.Work, s.Waits, s.Looks) <= 0 {
+				t.Errorf("the time has gone to %+v", s)
+			}
+		})
+	}
+}
