@@ -97,6 +97,11 @@ func (jobMode) busy(ctx context.Context, w *wait, st ledger.State) (bool, error)
 }
 
 func (jobMode) resting(ctx context.Context, w *wait, st ledger.State) bool {
+	// Nothing shows yet how long a job takes, so a slow call must not pass for its end.
+	calls := func(r *ledger.Records) bool { return r.AwaitsAnswer(st.Fetched) }
+	if w.profile.One == nil && st.InHand && w.since(st.Moved) < w.window.Missing && ledger.Read(w.ledger, calls) {
+		return false
+	}
 	window := w.window.OfWorker(w.profile, st.InHand, st.Moved.Sub(st.Fetched))
 	return w.resting(ctx, st, window, func(context.Context, ledger.State, time.Duration) {}) // a skip would end the job's timeouts
 }

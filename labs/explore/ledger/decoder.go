@@ -134,7 +134,7 @@ func (r *Records) AwaitsAnswer(since time.Time) bool {
 			continue
 		}
 		for _, e := range i.decoder.exchanges {
-			if e.open.After(since) {
+			if e.open.After(since) && e.Target != r.Queue.Server { // a worker's poll may wait for ever
 				return true
 			}
 		}
