@@ -235,7 +235,7 @@ func (w *wait) resting(ctx context.Context, st ledger.State, window timing.Windo
 	}
 	prober := w.prober
 	decisive := !w.silentUntil(prober.at, window) && w.silentUntil(w.clock.Now(), window)
-	if decisive || prober.at.Before(st.Moved) || w.since(prober.at) > timing.LookPause(prober.took) {
+	if decisive || prober.at.Before(st.Moved) || w.since(prober.at) > max(timing.LookPause(prober.took), timing.Backoff(w.since(st.Moved))) {
 		prober.look(ctx)
 	}
 	if prober.broken() {

@@ -39,6 +39,9 @@ func RestartPause(stalled time.Duration) time.Duration {
 // LookPause returns the time between two looks at a resting program.
 func LookPause(took time.Duration) time.Duration { return max(SurveyEvery, lookPause*took) }
 
+// Backoff returns the time between two looks after a silence, in which a change becomes ever less likely.
+func Backoff(silence time.Duration) time.Duration { return min(longestBackoff, silence/skipShare) }
+
 // PeekPause returns the time between two looks at a program with messages in hand.
 func PeekPause(took time.Duration) time.Duration { return max(PeekAfter, lookPause*took) }
 
