@@ -205,7 +205,7 @@ func giveUp(v *view, findings []evidence.Finding) {
 // interrupt corrects the findings of an interrupted test. A missing message may only be late, while a duplicate
 // and a stuck program are certain.
 func interrupt(h *history.History, findings []evidence.Finding) []evidence.Finding {
-	const why = "the test was interrupted"
+	why := WhyInterrupted(&h.Course)
 	for i, f := range findings {
 		switch t := &h.Trials[i]; {
 		case t.NotTried != "", i < h.Course.Looked:
@@ -215,10 +215,20 @@ func interrupt(h *history.History, findings []evidence.Finding) []evidence.Findi
 			continue
 		case f.Outcome == evidence.Lost && f.Fails():
 			findings[i].Outcome, findings[i].Reason = evidence.Inconclusive, "missing so far: "+f.Reason
+		case f.Fails() && h.Course.OverBudget: // the exit code would accuse the program without a last look
+			findings[i].Outcome, findings[i].Reason = evidence.Inconclusive, fmt.Sprintf("%s so far: %s", f.Outcome, f.Reason)
 		}
 		findings[i].Provisional = true
 	}
 	return append(findings, evidence.Finding{Fault: "the remaining faults", Outcome: evidence.NotTried, Required: true, Reason: why})
+}
+
+// WhyInterrupted says what has ended a test before its verdict.
+func WhyInterrupted(c *history.Course) string {
+	if c.OverBudget {
+		return "the budget ran out"
+	}
+	return "the test was interrupted"
 }
 
 func undecided(f evidence.Finding, reason string) evidence.Finding {

@@ -52,7 +52,11 @@ type Engine struct {
 	// Reserve returns the first of some unused message numbers.
 	Reserve func(count int64) (int64, error)
 	// Earlier lists the numbers that earlier tests have sent.
-	Earlier  []string
+	Earlier []string
+	// Failed names the faults that have failed in the last test. They run first, if they still suit the program.
+	Failed []string
+	// Elapsed is the part of the budget that was spent before Run.
+	Elapsed  time.Duration
 	Judge    Judge
 	Progress func(Progress)
 	// Hide replaces the secrets in a text before the text is cut or becomes a name. Hide may be nil.
@@ -114,6 +118,7 @@ type Progress struct {
 	Phase   Phase
 	Name    string        // of the fault, or of the awaited source
 	Number  int           // of the fault, from 1
+	Planned int           // the number of faults, as far as it is known
 	Left    time.Duration // an estimate; 0 if there is none
 	Finding evidence.Finding
 	// Trial and Output are the evidence of the finding so far.
@@ -169,13 +174,17 @@ func (e *Engine) Run(ctx context.Context) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	h, err := x.run(ctx)
+	x.failed, x.budget = e.Failed, newBudget(e.Clock, e.Setup.Choice.Budget, e.Elapsed)
+	limited, release := x.budget.limit(ctx)
+	defer release()
+	h, err := x.run(limited)
 	o, blocked := errors.AsType[history.Obstacle](err)
-	switch interrupted := ctx.Err() != nil; {
+	interrupted := limited.Err() != nil
+	switch {
 	case interrupted && x.course.Stage == history.Complete: // only the repetition is missing
 		h.Reproduction = nil
 	case interrupted:
-		x.course.Interrupted = true
+		x.course.Interrupted, x.course.OverBudget = true, ctx.Err() == nil
 		h = x.injector.recorder.history()
 	case blocked:
 		x.course.Obstacle = o.Error()
@@ -183,9 +192,9 @@ func (e *Engine) Run(ctx context.Context) (*Result, error) {
 	}
 	clues := x.injector.recorder.clues()
 	x.injector.waiter.client.close()
-	x.supervisor.close(ctx)
+	x.supervisor.close(limited)
 	x.surveyor.auditor.reader.stores.Close()
-	if err != nil && !blocked && (h == nil || ctx.Err() == nil) {
+	if err != nil && !blocked && !interrupted {
 		return nil, err
 	}
 	return x.injector.recorder.result(h, clues), interruption(ctx, h)

@@ -80,10 +80,10 @@ func TestEachFaultCostsOneStart(t *testing.T) {
 		}
 		// Users' files hold these names.
 		want := []string{
-			"baseline run", "six messages, before the first ack", "six messages, after the first ack",
-			"six messages, at a write after its ack", "SIGTERM in the longest pause", "SIGTERM amid six messages",
-			"amid six messages", "connection cut", "connection cut after the ack", "before write done: order-#",
-			"before the ack", "after the ack", "on delivery", "connection cut during the work",
+			"baseline run", "six messages, before the first ack", "connection cut", "before write done: order-#",
+			"SIGTERM in the longest pause", "on delivery", "connection cut after the ack", "connection cut during the work",
+			"six messages, after the first ack", "before the ack", "six messages, at a write after its ack",
+			"SIGTERM amid six messages", "amid six messages", "after the ack",
 		}
 		if !slices.Equal(faults, want) {
 			t.Errorf("the faults are %q, want %q", faults, want)

@@ -24,8 +24,9 @@ type job struct {
 	Setup               history.Setup
 	Lab, Address, Login string
 	Origin              brokers.Origin
-	Allowed             []int    // ports of other brokers
-	Earlier             []string // see Engine
+	Allowed             []int         // ports of other brokers
+	Earlier, Failed     []string      // see Engine
+	Elapsed             time.Duration // as above; the container may have another clock
 }
 
 // request is a message from the container. The host answers each request with a reply.
@@ -68,7 +69,7 @@ func (t *Test) delegate(ctx context.Context) (*Result, error) {
 	sc.Product = t.Lab.Product
 	err = send(job{
 		Setup: t.Setup, Lab: source.Encode(sc), Address: origin.Address.Secret(), Login: t.Protocol.Login, Origin: origin,
-		Allowed: t.Protocol.Allowed, Earlier: t.earlier,
+		Allowed: t.Protocol.Allowed, Earlier: t.earlier, Failed: t.Failed, Elapsed: time.Since(t.Began),
 	})
 	defer context.AfterFunc(ctx, func() {
 		time.AfterFunc(lastReport, hangUp)
@@ -173,6 +174,8 @@ func Serve(ctx context.Context, conn io.ReadWriter, command []string, equip func
 		Setup:   j.Setup,
 		Broker:  h,
 		earlier: j.Earlier,
+		Failed:  j.Failed,
+		Began:   time.Now().Add(-j.Elapsed),
 		// The next request for numbers notices a host that has gone.
 		Progress: func(p Progress) { _, _ = h.ask(request{Progress: &p}) },
 	}

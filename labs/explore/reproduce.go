@@ -23,6 +23,7 @@ func (x *explorer) reproduce(ctx context.Context, h *history.History) (*history.
 	if healthy, err := x.healthy(ctx); !healthy {
 		return nil, err
 	}
+	x.injector.stalled = nil // the failure may be such a stall
 	for _, group := range [][]int{struck[i : i+1], struck[i:min(i+2, len(struck))], struck[max(0, i-1) : i+1]} {
 		again, err := x.repeat(ctx, h.FaultsOf(group), findings[struck[i]].Outcome)
 		if errors.As(err, &history.Obstacle{}) {

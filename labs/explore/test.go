@@ -1,12 +1,14 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/process"
@@ -36,6 +38,9 @@ type Test struct {
 	Judge    Judge
 	Progress func(Progress)
 	Hide     func(string) string // see Engine
+	Failed   []string            // as above
+	// Began is the time from which the budget counts. The default is the call to Run.
+	Began time.Time
 
 	earlier []string // see Engine
 }
@@ -43,6 +48,7 @@ type Test struct {
 // Run performs the test here or in a container, when no other test uses the source. The results are
 // those of Engine.Run.
 func (t *Test) Run(ctx context.Context) (*Result, error) {
+	t.Began = cmp.Or(t.Began, time.Now())
 	turn, err := t.takeTurn(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("wait for other tests of %s: %w", t.Lab.Scenario.Destination.Name(), err)
@@ -155,6 +161,8 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 		Check:    probe.Check,
 		Reserve:  reserve,
 		Earlier:  t.earlier,
+		Failed:   t.Failed,
+		Elapsed:  time.Since(t.Began),
 		Judge:    t.Judge,
 		Progress: t.Progress,
 		Hide:     t.Hide,

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
@@ -23,6 +24,15 @@ type Choice struct {
 	Only       []string       `json:"only,omitempty"`       // parts of the names of the faults to try; empty means all
 	Allow      []string       `json:"allow,omitempty"`      // outcomes that count for no fault
 	Accept     []string       `json:"accept,omitempty"`     // known failures; see Known
+	FailFast   bool           `json:"failFast,omitempty"`   // end at the first confirmed failure
+	Budget     time.Duration  `json:"budget,omitempty"`     // bounds the whole test; 0 means no limit
+	Part       Part           `json:"part,omitzero"`
+}
+
+// Part is a share of the faults of a test. The zero value is the whole test.
+type Part struct {
+	Index int `json:"index"` // from 1
+	Count int `json:"count"`
 }
 
 var signalName = regexp.MustCompile(`^SIG\S+`)

@@ -95,8 +95,12 @@ type Course struct {
 	Stage   Stage     `json:"stage"`
 	Started time.Time `json:"started,omitzero"`
 	Ended   time.Time `json:"ended,omitzero"`
-	// Interrupted is set if a signal has ended the test before its verdict.
+	// Interrupted is set if a signal or the budget has ended the test before its verdict.
 	Interrupted bool `json:"interrupted,omitempty"`
+	// OverBudget is set if it was the budget.
+	OverBudget bool `json:"overBudget,omitempty"`
+	// Shortened is set if the budget has left no time for a fault, or for a measurement from which faults are planned.
+	Shortened bool `json:"shortened,omitempty"`
 	// Looked counts the trials that the first last look has covered.
 	Looked int `json:"looked,omitempty"`
 	// Obstacle is the text of the Obstacle that has ended the test.

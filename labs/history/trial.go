@@ -57,11 +57,14 @@ const (
 
 // The reasons for an untried fault that the judge and the reports treat specially.
 const (
-	LeftOutByOnly = "left out by --only"
-	LeftOutBySkip = "left out by --skip"
-	Filtered      = "the members of the group subscribe with different filters, and have missed a message"
-	SharedTopic   = "the fault moves the group's offsets, and the topic gets messages that no test has sent"
-	Unrecovered   = "the program had not recovered from an earlier fault"
+	LeftOutByOnly     = "left out by --only"
+	LeftOutBySkip     = "left out by --skip"
+	LeftOutBySplit    = "left out by --split"
+	LeftOutByBudget   = "left out by --budget"
+	LeftOutByFailFast = "left out by --fail-fast"
+	Filtered          = "the members of the group subscribe with different filters, and have missed a message"
+	SharedTopic       = "the fault moves the group's offsets, and the topic gets messages that no test has sent"
+	Unrecovered       = "the program had not recovered from an earlier fault"
 )
 
 // Struck reports whether the program has come to the fault's moment.

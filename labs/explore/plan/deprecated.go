@@ -6,7 +6,16 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/history"
 )
+
+// Points returns the number of crashes with which the search begins.
+//
+// Deprecated: use Crashes.
+func Points(p *history.Profile, c history.Choice) int {
+	ends, _ := unitsOf(p.One.Steps(), func(int) bool { return c.All })
+	return len(turningPoints(ends))
+}
 
 // HasInbox reports whether the program writes both before and after its ack or its answer.
 //

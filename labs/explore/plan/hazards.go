@@ -151,7 +151,7 @@ func Instances(p *history.Profile, c history.Choice, mended []Fault) (faults []F
 	}
 	for _, f := range mended[:min(len(mended), timing.MostOfAKind/2)] {
 		if two {
-			rename(&f.Injection, "two recover from a kill ", "", "")
+			rename(&f.Injection, twoRecover, "", "")
 			f.Halt.How, f.Fallbacks = string(fault.KillTwin.ID), nil
 			faults = append(faults, f)
 		}

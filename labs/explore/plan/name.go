@@ -12,6 +12,12 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
+// The words that name a fault after the crash from which it is derived.
+const (
+	thenBefore = ", then before "
+	twoRecover = "two recover from a kill "
+)
+
 // rename puts texts around a fault's name, and around its former name.
 func rename(f *labs.Injection, prefix, suffix, formerSuffix string) {
 	f.Name, f.Formerly = prefix+f.Name+suffix, prefix+cmp.Or(f.Formerly, f.Name)+formerSuffix

@@ -26,6 +26,9 @@ type Fault struct {
 	Covers []string // as above
 	// Spare is set if another fault leads to the same state, or tries the same code.
 	Spare bool
+
+	basic bool // comes from First
+	opens bool // see Opening
 }
 
 // Wanted reports whether a fault belongs to a test. --only may name a spare fault.
@@ -73,7 +76,7 @@ func applicable(rows []row) (faults []Fault) {
 	return faults
 }
 
-// First returns the faults that come before the search. The faults that find the most come first.
+// First returns the basic faults, which need only the lines of the baseline run. The faults that find the most come first.
 func First(p *history.Profile) []Fault {
 	const six = timing.Several
 	acks, forAck, pause, amid := p.Acks(), forAnAck(p), inLongestPause(p), amid(p)
@@ -99,12 +102,13 @@ func First(p *history.Profile) []Fault {
 		{when: !acks && reads, name: "connection cut", kind: fault.Cut, at: onDelivery, meanwhile: 1},
 	})
 	for i, f := range faults {
-		faults[i].Fallbacks = rougher(p, f.Halt)
+		faults[i].Fallbacks, faults[i].basic = rougher(p, f.Halt), true
 	}
+	faults[slices.IndexFunc(faults, ofHazard(fault.Crash))].opens = true
 	return faults
 }
 
-// Last returns the faults that come after the search.
+// Last returns the further faults that need only the lines of the baseline run.
 func Last(p *history.Profile, s *history.Setup) (faults []Fault) {
 	c := s.Choice
 	if c.All {

@@ -19,12 +19,36 @@ import (
 // describes the result; an empty description means that the fault did not strike. skipped counts the points
 // beyond the limits.
 func Search(p *history.Profile, c history.Choice, crash func(Fault) (string, error)) (skipped int, err error) {
+	crashAt, _, points, skipped := searched(p, c)
+	halvings := timing.MostHalvings
+	if c.All {
+		halvings = len(p.One.Steps())
+	}
+	open, err := bisect(points, halvings, func(u int) (string, error) { return crash(crashAt(u)) })
+	return skipped + open, err
+}
+
+// Crashes returns the faults with which the search begins, and those that a halving may add.
+func Crashes(p *history.Profile, c history.Choice) (certain, possible []Fault) {
+	crashAt, count, points, _ := searched(p, c)
+	for u := range count {
+		if slices.Contains(points, u) {
+			certain = append(certain, crashAt(u))
+		} else {
+			possible = append(possible, crashAt(u))
+		}
+	}
+	return certain, possible
+}
+
+// searched returns the crash before each unit, the number of units, and those at which the search begins.
+func searched(p *history.Profile, c history.Choice) (crashAt func(int) Fault, count int, points []int, skipped int) {
 	steps := p.One.Steps()
 	named := func(i int) bool { // --only may name any step
 		return len(c.Only) > 0 && (c.Selects("before "+label(steps, i)) || c.Selects("before "+patternLabel(steps, i)))
 	}
 	ends, positions := unitsOf(steps, func(i int) bool { return c.All || named(i) })
-	points := distinct(ends, moment.Moment.TakesEffect)
+	points = distinct(ends, moment.Moment.TakesEffect)
 	points = append(points, slices.DeleteFunc(turningPoints(ends), func(u int) bool { return slices.Contains(points, u) })...)
 	points, skipped = limit(c, points, timing.MostUnits)
 	for u, i := range positions {
@@ -32,23 +56,12 @@ func Search(p *history.Profile, c history.Choice, crash func(Fault) (string, err
 			points = append(points, u)
 		}
 	}
-	points = slices.Compact(slices.Sorted(slices.Values(points)))
-	halvings := timing.MostHalvings
-	if c.All {
-		halvings = len(steps)
-	}
-	open, err := bisect(points, halvings, func(u int) (string, error) {
+	crashAt = func(u int) Fault {
 		f := at(labs.Injection{Name: "before "}, steps, positions[u])
 		f.Point, f.Covers = positions[u]+1, equivalents(labs.Injection{Name: "before "}, steps, positions[u])
-		return crash(f)
-	})
-	return skipped + open, err
-}
-
-// Points returns the number of crashes with which the search begins.
-func Points(p *history.Profile, c history.Choice) int {
-	ends, _ := unitsOf(p.One.Steps(), func(int) bool { return c.All })
-	return len(turningPoints(ends))
+		return f
+	}
+	return crashAt, len(ends), slices.Compact(slices.Sorted(slices.Values(points))), skipped
 }
 
 // Occasional returns crashes around the work that only some of several messages cause.

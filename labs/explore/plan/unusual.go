@@ -142,7 +142,7 @@ func SecondKills(p *history.Profile, starts []moment.Line, recoveries []Recovery
 		for _, i := range points {
 			f, place := r.Fault, moment.Place{Pattern: r.Line[i].Aim()}.Count(r.Line, i)
 			f.Then = before(place).Moment
-			appendStep(&f.Injection, ", then before ", r.Line, i)
+			appendStep(&f.Injection, thenBefore, r.Line, i)
 			faults = append(faults, f)
 		}
 	}

@@ -1,0 +1,97 @@
+package plan
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// Opening returns the crash with which a test begins. Its recovery shows how the program works after a restart,
+// so every part of a split test needs it.
+func Opening(faults []Fault) []Fault { return allOf(faults, func(f Fault) bool { return f.opens }) }
+
+// Early chooses the faults that follow the opening: a telling fault of each hazard, and then those that need
+// no start. faults must count for the verdict, because a stuck program gets no further fault.
+//
+// An instance that has survived errors, failed publishes or a second instance is replaced before it meets another
+// hazard. Such faults therefore stay together, and a fault that needs a new instance anyway follows the errors.
+// The start that this saves pays for an early second instance.
+func Early(p *history.Profile, faults []Fault) []Fault {
+	errors, connection := allOf(faults, ofHazard(fault.Errors)), allOf(faults, ofHazard(fault.Connection))
+	samples := slices.Concat(
+		firstOf(connection, ofKind(fault.Cut)),
+		beforeLastWork(p, faults),
+		firstOf(faults, ofKind(fault.SendAgain)),
+		firstOf(faults, ofHazard(fault.Shutdown)))
+	fresh := firstOf(faults, func(f Fault) bool { return f.Fresh || p.Source.Jobs && f.basic && f.Messages > 1 })
+	if fresh == nil {
+		return slices.Concat(samples, connection, errors)
+	}
+	// The instance after an outage runs behind a relay, and the search needs a plain one.
+	plain := firstOf(faults, func(f Fault) bool { return f.basic && f.Halt.Kind() == fault.Kill })
+	return slices.Concat(samples, firstOf(faults, ofKind(fault.Scale, fault.Twin)), errors, fresh, connection, plain)
+}
+
+// beforeLastWork returns the crash that leaves the most work half done.
+func beforeLastWork(p *history.Profile, faults []Fault) []Fault {
+	steps := p.One.Steps()
+	for _, f := range slices.Backward(faults) {
+		if f.Point == 0 {
+			continue
+		}
+		if m := steps[f.Point-1]; m.Changes() && !m.Relayed && !p.Bookkeeping(m) {
+			return []Fault{f}
+		}
+	}
+	return nil
+}
+
+// Named returns the faults that have some names, and the crashes that must come before such faults.
+func Named(faults []Fault, names []string) []Fault {
+	named := allOf(faults, func(f Fault) bool {
+		derived := func(name string) bool { return strings.HasPrefix(name, f.Name+thenBefore) || name == twoRecover+f.Name }
+		return slices.Contains(names, f.Name) || slices.ContainsFunc(names, derived)
+	})
+	// Only a crash shows that a program keeps its own offsets, and must be spared a new group.
+	if slices.ContainsFunc(named, func(f Fault) bool { return f.NewGroup }) {
+		return append(Opening(faults), named...)
+	}
+	return named
+}
+
+// Movable returns the faults that may run before their turn. They must count for the verdict, and their names
+// must identify them.
+func Movable(p *history.Profile, c history.Choice, faults []Fault) []Fault {
+	uses := map[string]int{}
+	for _, f := range faults {
+		uses[f.Name]++
+	}
+	return allOf(faults, func(f Fault) bool { return uses[f.Name] == 1 && c.Counts(f.Halt.Kind(), p) })
+}
+
+// ConditionsLast moves the faults whose failures are only conditions to the end.
+func ConditionsLast(p *history.Profile, c history.Choice, faults []Fault) []Fault {
+	counts := func(f Fault) bool { return c.Counts(f.Halt.Kind(), p) }
+	return append(allOf(faults, counts), slices.DeleteFunc(slices.Clone(faults), counts)...)
+}
+
+func allOf(faults []Fault, is func(Fault) bool) []Fault {
+	return slices.DeleteFunc(slices.Clone(faults), func(f Fault) bool { return !is(f) })
+}
+
+func firstOf(faults []Fault, is func(Fault) bool) []Fault {
+	if i := slices.IndexFunc(faults, is); i >= 0 {
+		return []Fault{faults[i]}
+	}
+	return nil
+}
+
+func ofHazard(h fault.Hazard) func(Fault) bool {
+	return func(f Fault) bool { return f.Halt.Kind().Hazard == h }
+}
+
+func ofKind(kinds ...*fault.Kind) func(Fault) bool {
+	return func(f Fault) bool { return slices.Contains(kinds, f.Halt.Kind()) }
+}

@@ -1,0 +1,64 @@
+package plan
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+func oneOfEachKind() (faults []Fault) {
+	for _, kind := range fault.Kinds() {
+		faults = append(faults, Fault{Injection: of(kind, string(kind.ID))})
+	}
+	return faults
+}
+
+func TestEarlyFaultsCountAndStayTogether(t *testing.T) {
+	t.Parallel()
+	p, fresh := &history.Profile{}, Fault{Injection: of(fault.Kill, "fresh")}
+	fresh.Fresh = true
+	for name, c := range map[string]struct {
+		strict, want []fault.Hazard
+		more         []Fault
+	}{
+		"conditions": {nil, []fault.Hazard{"connection", "shutdown", "errors", "crash", "connection"}, []Fault{fresh}},
+		"strict": {
+			fault.Hazards(), []fault.Hazard{"connection", "resend", "shutdown", "instances", "errors", "crash", "connection"}, []Fault{fresh},
+		},
+		"no start to spare": {fault.Hazards(), []fault.Hazard{"connection", "resend", "shutdown", "connection", "errors"}, nil},
+	} {
+		var got []fault.Hazard
+		for _, f := range Early(p, Movable(p, history.Choice{Strict: c.strict}, append(oneOfEachKind(), c.more...))) {
+			got = append(got, f.Halt.Kind().Hazard)
+		}
+		if got = slices.Compact(got); !slices.Equal(got, c.want) {
+			t.Errorf("%s: the hazards are %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestNamesakesKeepTheirTurns(t *testing.T) {
+	t.Parallel()
+	if got := Movable(&history.Profile{}, history.Choice{}, slices.Repeat(oneOfEachKind(), 2)); len(got) > 0 {
+		t.Errorf("%q would stand in for another fault of that name", got[0].Name)
+	}
+}
+
+func TestEachFaultIsInOnePart(t *testing.T) {
+	t.Parallel()
+	for count := 1; count < 20; count++ {
+		for _, f := range append(oneOfEachKind(), Fault{Point: 1}, Fault{basic: true}) {
+			var owners []history.Part
+			for i := range count {
+				if part := (history.Part{Index: i + 1, Count: count}); f.In(part) {
+					owners = append(owners, part)
+				}
+			}
+			if len(owners) != 1 || f.Halt.Kind() == fault.KillTwin && !Searches(owners[0]) {
+				t.Errorf("%q is in the parts %v of %d", f.Name, owners, count)
+			}
+		}
+	}
+}
