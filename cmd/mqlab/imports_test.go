@@ -158,7 +158,7 @@ func allowed() map[string][]string {
 		"mqlab/cmd/mqlab/testreport": {
 			"mqlab/internal/units", "mqlab/assert", "mqlab/gate/launch", "mqlab/labs", "mqlab/labs/evidence",
 			"mqlab/labs/history", "mqlab/labs/source", "mqlab/labs/explore/timing", "mqlab/cmd/mqlab/report",
-			"mqlab/cmd/mqlab/secret", "mqlab/gate/moment", "mqlab/labs/fault",
+			"mqlab/cmd/mqlab/secret", "mqlab/gate/moment", "mqlab/labs/fault", "mqlab/internal/jsonsize",
 		},
 	}
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -10,12 +11,15 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 func (a *app) mergeCommand() *cobra.Command {
 	var f console.Reports
-	c := &cobra.Command{Use: "merge REPORT...", Short: "join the JSON reports of shards",
-		Long:    "merge joins the reports that `mqlab test` or `mqlab run` wrote with --shard and --json. The exit code\nis that of the whole run. A missing shard counts as an environment error.\n\n" + exit.Help(nil),
+	c := &cobra.Command{Use: "merge REPORT...", Short: "join the JSON reports of shards, or of the parts of a split test",
+		Long: "merge joins the reports that `mqlab test` or `mqlab run` wrote with --shard and --json. The exit code\nis that of the whole run. A missing shard counts as an environment error.\n\n" +
+			"The reports of `mqlab test --split` get the verdict of the whole test, which may be SAFE. merge refuses\nparts with different plans. A missing part counts like a missing shard.\n\n" + exit.Help(nil),
 		Example: "  mqlab merge reports/*.json --junit junit.xml", Args: cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, files []string) error { return a.merge(files, f) }}
 	f.Flags(c)
@@ -32,10 +36,14 @@ func (a *app) merge(files []string, f console.Reports) error {
 		return exit.Usagef("%w", err)
 	}
 	all := &report.Document{Runs: []report.Run{}}
-	for i, d := range shards {
-		if d == nil {
-			d = report.New(version, exit.Environment, []report.Run{{Lab: fmt.Sprintf("shard %d/%d", i+1, len(shards)),
-				Outcome: report.Failed, Exit: exit.Environment, Error: "the report is missing"}})
+	split := slices.ContainsFunc(slices.Concat(shards...), (*report.Document).Split)
+	for i, reports := range shards {
+		d, err := joinShard(fmt.Sprintf("shard %d/%d", i+1, len(shards)), reports, split, a.Page(f))
+		if err != nil {
+			return exit.Usagef("%w", err)
+		}
+		if split && d.Test != nil && len(shards) == 1 {
+			return a.Finish(d, f)
 		}
 		all.Add(d)
 		if d.Exit != exit.Inconclusive || !allSkipped(d) {
@@ -49,6 +57,65 @@ func (a *app) merge(files []string, f console.Reports) error {
 	d.Tests = all.Tests
 	d.Overview(a.Page(f)) //nolint:errcheck // a.Out records the error
 	return a.Finish(d, f)
+}
+
+// joinShard returns the document of a shard.
+func joinShard(name string, reports []*report.Document, split bool, out io.Writer) (*report.Document, error) {
+	switch {
+	case reports == nil:
+		missing := report.Run{Lab: name, Outcome: report.Failed, Exit: exit.Environment, Error: "the report is missing"}
+		return report.New(version, exit.Environment, []report.Run{missing}), nil
+	case split:
+		return joinTests(reports, out)
+	case len(reports) > 1:
+		return nil, fmt.Errorf("%s is a second report of %s", reports[1].File, name)
+	}
+	return reports[0], nil
+}
+
+// joinTests prints and returns what the tests would have reported without --split.
+func joinTests(reports []*report.Document, out io.Writer) (*report.Document, error) {
+	tests, err := report.Parts(reports)
+	if err != nil {
+		return nil, err
+	}
+	all := report.New(version, exit.Held, nil)
+	for _, parts := range tests {
+		d, err := testreport.Join(parts)
+		if err != nil {
+			return nil, err
+		}
+		if reports[0].Test != nil && len(tests) == 1 {
+			return conclude(d, out), nil
+		}
+		fmt.Fprintf(out, "== %s\n", source.Printable(d.Test.Name, ' ')) //nolint:errcheck // a.Out records the error
+		d = conclude(d, out)
+		all.Add(d)
+		all.Exit = exit.Worst(all.Exit, d.Exit)
+	}
+	for _, d := range reports {
+		if d.Exit == exit.Interrupted { // its later tests may be in no report
+			all.Exit = d.Exit
+		}
+	}
+	return all, nil
+}
+
+// conclude prints a joined test, and returns it with its exit codes.
+func conclude(joined *report.Document, out io.Writer) *report.Document {
+	d, complete := report.New(version, exit.CodeOf(joined.Test.Outcome), joined.Runs), true
+	d.Test = joined.Test
+	for i, r := range d.Runs {
+		if r.Report == nil {
+			d.Runs[i].Exit, d.Exit, complete = exit.Environment, exit.Worst(d.Exit, exit.Environment), false
+		}
+	}
+	if complete {
+		d.Glance(out) //nolint:errcheck // a.Out records the error
+	} else {
+		fmt.Fprintln(out, source.Printable(d.Test.Summary, ' ')) //nolint:errcheck // as above
+	}
+	return d
 }
 
 func allSkipped(d *report.Document) bool {

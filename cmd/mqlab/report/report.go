@@ -27,6 +27,7 @@ type Document struct {
 	Tests    []Test     `json:"tests,omitempty" jsonschema:"instead of test: the tests of a mqlab.yaml"`
 	Shard    Shard      `json:"shard,omitzero" jsonschema:"set by --shard"`
 	Runs     []Run      `json:"runs"`
+	File     string     `json:"-"` // from which the document was read
 }
 
 // Run is the result of running a lab once, or the reason why the lab did not run.

@@ -60,8 +60,9 @@ func Take[T any](s *Shard, items []T, name func(T) string) (share []T) {
 	return share
 }
 
-// LoadShards reads the reports of a sharded run, in the order of the shards. A missing shard is nil.
-func LoadShards(files []string) (shards []*Document, err error) {
+// LoadShards reads reports, and groups them in the order of their shards. A missing shard has no report, and a shard
+// of split tests has several. Split tests without --shard form a single shard.
+func LoadShards(files []string) (shards [][]*Document, err error) {
 	var first Shard
 	for _, file := range files {
 		d, err := loadShard(file)
@@ -69,15 +70,12 @@ func LoadShards(files []string) (shards []*Document, err error) {
 			return nil, fmt.Errorf("read %s: %w", file, err)
 		}
 		if shards == nil {
-			first, shards = d.Shard, make([]*Document, d.Shard.Count)
+			first, shards = d.Shard, make([][]*Document, d.Shard.Count)
 		}
 		if d.Shard.Count != first.Count || d.Shard.Selection != first.Selection {
 			return nil, fmt.Errorf("%s and %s belong to different runs: the number of shards or the selection differs", files[0], file)
 		}
-		if shards[d.Shard.Index-1] != nil {
-			return nil, fmt.Errorf("%s is a second report of shard %s", file, &d.Shard)
-		}
-		shards[d.Shard.Index-1] = d
+		shards[d.Shard.Index-1] = append(shards[d.Shard.Index-1], d)
 	}
 	return shards, nil
 }
@@ -87,14 +85,16 @@ func loadShard(file string) (*Document, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &Document{}
+	d := &Document{File: file}
 	switch err := jsonsize.Unmarshal(b, d); {
 	case err != nil:
 		return nil, fmt.Errorf("the file is not a complete JSON report: %w", err)
-	case !d.Shard.valid():
-		return nil, errors.New("the file was not written with --shard and --json")
+	case !d.Shard.valid() && !d.Split():
+		return nil, errors.New("the file was not written with --shard and --json, or with --split and --json")
 	case d.Schema != 1:
 		return nil, fmt.Errorf("schema %d, this mqlab reads 1", d.Schema)
+	case !d.Shard.valid():
+		d.Shard = Shard{Index: 1, Count: 1}
 	}
 	return d, nil
 }

@@ -31,7 +31,8 @@ func (d *Document) Advice() (lines []string) {
 }
 
 func leftOut(f *evidence.Finding) bool {
-	return f.Reason == history.LeftOutByOnly || f.Reason == history.LeftOutBySkip
+	reasons := []string{history.LeftOutByOnly, history.LeftOutBySkip, history.LeftOutBySplit, history.LeftOutByFailFast}
+	return slices.Contains(reasons, f.Reason)
 }
 
 // Table writes the path of a message, a row for each fault, and then the hazards and the verdict.

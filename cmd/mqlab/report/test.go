@@ -48,7 +48,11 @@ type Test struct {
 	Background []string     `json:"background,omitempty" jsonschema:"what the program does besides that work"`
 	Footprint  []string     `json:"footprint,omitempty" jsonschema:"what a message leaves in the stores without a fault"`
 	Skipped    float64      `json:"skipped,omitempty" jsonschema:"the seconds of waited that were skipped"`
+	Part       *Part        `json:"part,omitempty" jsonschema:"set by --split"`
 }
+
+// NoVerdict begins the summary of a test whose outcome is Failed.
+const NoVerdict = "NO VERDICT: "
 
 // Work returns the path of a message, the background and the footprint as lines of text.
 func (t *Test) Work() []string {

@@ -154,7 +154,7 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 	case sum.untried != nil:
 		return report.StatusNotTried, "not tried: " + sum.untried[0]
 	case course.Stage != history.Complete:
-		return report.StatusNotTried, "not tried: " + cmp.Or(course.Obstacle, "the test was interrupted")
+		return report.StatusNotTried, "not tried: " + cmp.Or(course.Obstacle, assert.WhyInterrupted(&course))
 	case beyondSource(h, p.Source) != "":
 		return report.StatusNotApplicable, "does not apply: " + beyondSource(h, p.Source)
 	case h == fault.Broker && p.Source.Outlet:

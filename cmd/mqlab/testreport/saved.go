@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -23,8 +25,33 @@ func Load(path string) (*Test, error) {
 	return t, nil
 }
 
+// Failed names the faults that have failed in a saved history, or seemed to when that test was cut short.
+// The names only change the order of the next test, so a missing or damaged history is no error.
+func Failed(path string) (names []string) {
+	h, err := history.Load(path)
+	if err != nil {
+		return nil
+	}
+	findings := assert.Findings(h)
+	for i, f := range findings {
+		suspect := f.Provisional && f.Outcome == evidence.Inconclusive
+		if trial := h.Exposing(findings, i); trial > 0 && (f.Fails() || suspect) {
+			names = append(names, h.Trials[trial].Fault.Name)
+		}
+	}
+	return names
+}
+
 // Open judges a history that Hide has completed.
 func Open(h *history.History, dir string) (*Test, error) {
+	l, err := labOf(h)
+	if err != nil {
+		return nil, err
+	}
+	return Judge(h, l, dir), nil
+}
+
+func labOf(h *history.History) (*labs.Lab, error) {
 	l := &labs.Lab{Name: "test-" + h.Setup.Name, File: source.File{Path: "setup.lab", Text: string(h.Setup.Lab)}}
 	if err := l.Decode(); err != nil {
 		return nil, err
@@ -34,5 +61,5 @@ func Open(h *history.History, dir string) (*Test, error) {
 	}
 	l.Product = l.Scenario.Product
 	l.ID = l.Product + "/" + l.Name
-	return Judge(h, l, dir), nil
+	return l, nil
 }

@@ -16,6 +16,9 @@ import (
 // partial reports whether an omitted fault or a tolerated failure rules out the word SAFE.
 func (t *Test) partial() bool {
 	c := t.History.Setup.Choice
+	if c.Part.Count > 0 || t.History.Course.Shortened {
+		return true
+	}
 	excused := func(f evidence.Finding) bool { return f.Tolerated != "" || f.Reason == history.SharedTopic }
 	return len(c.Only)+len(c.Skip)+len(t.History.Course.Untried)+len(t.uncompared()) > 0 || slices.ContainsFunc(t.Findings, excused)
 }
@@ -101,7 +104,7 @@ func (t *Test) limits() string {
 	var s sentences
 	hazards, tolerated := t.hazards(), t.tally("").tolerated
 	s.add(t.History.Setup.Broker.Simulated(), " (simulated broker)")
-	s.add(t.History.Course.Interrupted, "; interrupted, so the result is provisional")
+	s = append(s, t.shortcuts()...)
 	list := func(name string, ids []string) { s.add(len(ids) > 0, "; %s: %s", name, strings.Join(ids, ", ")) }
 	list("conditions", t.conditions())
 	list("not tried", withStatus(hazards, report.StatusNotTried))
@@ -115,6 +118,22 @@ func (t *Test) limits() string {
 	repeats := func(f evidence.Finding) bool { return f.Cause == assert.CauseEventRepeated && f.Warning }
 	s.add(slices.ContainsFunc(t.Findings, repeats), "; warning, an event was repeated")
 	return strings.Join(s, "")
+}
+
+// shortcuts says why a test has ended before its last fault.
+func (t *Test) shortcuts() (s sentences) {
+	c, choice, left := &t.History.Course, &t.History.Setup.Choice, map[string]int{}
+	for _, f := range t.Findings {
+		left[f.Reason]++
+	}
+	s.add(choice.Part.Count > 0, "; part %d/%d, for mqlab merge", choice.Part.Index, choice.Part.Count)
+	s.add(c.Interrupted && !c.OverBudget, "; interrupted, so the result is provisional")
+	s.add(c.OverBudget, "; --budget %s ran out before the last look had ended", choice.Budget)
+	for _, reason := range []string{history.LeftOutByBudget, history.LeftOutByFailFast} {
+		s.add(left[reason] > 0, "; %s %s", faults(left[reason]), reason)
+	}
+	s.add(c.Shortened && !c.OverBudget && left[history.LeftOutByBudget] == 0, "; shortened by --budget")
+	return s
 }
 
 // doubt returns the first reason why a test is inconclusive, or "".

@@ -137,6 +137,7 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 		Footprint:   h.State.Footprint,
 		Notes:       t.Notes(),
 		Guesses:     guesses(&h.Profile),
+		Part:        t.part(),
 	}
 	unfinished := h.Course.Interrupted && h.Course.Stage == history.Baseline
 	if p := &h.Profile; !t.BaselineFailed() && !unfinished && p.Traced() {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"sync"
 	"syscall"
+	"time"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
@@ -20,6 +21,9 @@ type Console struct {
 	Out        *output
 	Err        io.Writer
 	Judges     bool // the command prints a verdict, so a broken pipe is an error
+
+	spoke time.Time // of the latest line on Err
+	doing string    // see Doing
 }
 
 // New returns a console on two streams.
@@ -69,6 +73,7 @@ func (c *Console) ExitCode(err error) int {
 func (c *Console) Say(format string, args ...any) {
 	c.Lock()
 	defer c.Unlock()
+	c.spoke = time.Now()
 	fmt.Fprintf(c.Err, format+"\n", args...) //nolint:errcheck // standard error is the last resort
 }
 

@@ -3,6 +3,7 @@ package testcmd
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -36,11 +37,15 @@ func (a *Tester) testCommand() *cobra.Command {
   mqlab test --request 'POST http://localhost:8080/pay' --message '{"order": "order-{n}"}' \
     --probe 'shop.db: SELECT id FROM paid' --broker rabbitmq=auto --create grants -- python3 app.py
   mqlab test --server redis --send 'node add-job.js {n}' --probe 'dir: done' -- node worker.js
-  mqlab test --shard 1/4 --json shard-1.json`,
+  mqlab test --shard 1/4 --json shard-1.json
+  mqlab test --fail-fast --budget 2m
+  mqlab test --split 1/3 --json part-1.json`,
 	}
 	c.RunE = exit.Interruptible(func(ctx context.Context, command []string) error {
-		a.Judges, f.command = true, command
+		a.Judges, f.command, f.began = true, command, time.Now()
+		defer a.KeepTalking()()
 		single := len(command) > 0 || slices.ContainsFunc([]string{"queue", "topic", "message", "request", "probe", "compose", "image"}, c.Flags().Changed)
+		s.reports.Clear(f.split)
 		switch err := s.reports.Check(); {
 		case err != nil:
 			return err

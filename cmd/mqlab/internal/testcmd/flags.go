@@ -12,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -40,6 +41,8 @@ type testFlags struct {
 	hazardFlags
 	requestFlags
 	verbose bool
+	split   report.Shard
+	began   time.Time // the budget counts from here
 
 	name string
 	file string // the configuration file, if any
@@ -89,6 +92,9 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringArrayVar(&f.Only, "only", nil, "try only the faults whose names contain `TEXT`, such as 'before the ack'")
 	s.StringSliceVar(&f.Allow, "allow", nil, "do not count `OUTCOME` as a failure: duplicated, lost or reordered")
 	s.StringVar(&f.accept, "accept", "", "do not count the known failures in `FILE`, which has a line 'OUTCOME: FAULT' for each")
+	s.BoolVar(&f.FailFast, "fail-fast", false, "end at the first confirmed failure")
+	s.DurationVar(&f.Budget, "budget", 0, "end each test within this time, with a report; if faults are left, the best verdict is PASSED")
+	s.Var(&f.split, "split", "try only part `I/N` of the faults, such as 1/3; mqlab merge gives the verdict of the whole test; each part needs its own queue and stores")
 	return s
 }
 
@@ -160,10 +166,13 @@ func (f *testFlags) validate() error {
 	for _, d := range []struct {
 		flag  string
 		value time.Duration
-	}{{"settle", f.settle}, {"timeout", f.timeout}, {"outage", f.outage}, {"wait", f.wait}, {"stop-grace", f.grace}} {
+	}{{"settle", f.settle}, {"timeout", f.timeout}, {"outage", f.outage}, {"wait", f.wait}, {"stop-grace", f.grace}, {"budget", f.Budget}} {
 		if d.value < 0 || d.value > source.MaxDuration {
 			return exit.Usagef("--%s must be between 0 and 24h", d.flag)
 		}
+	}
+	if f.split.Count > 0 && len(f.Only) > 0 {
+		return exit.Usagef("--split cannot be combined with --only")
 	}
 	if f.stop != stopMain && f.stop != stopGroup {
 		return exit.Usagef("--stop must be main or group, not %q", f.stop)
@@ -190,6 +199,7 @@ func (f *testFlags) complete() (err error) {
 	} else if len(f.probes) == 0 {
 		f.probes = []string{string(labs.ProbeState)}
 	}
+	f.Part = history.Part{Index: f.split.Index, Count: f.split.Count}
 	f.name = cmp.Or(f.name, f.defaultName())
 	f.login, f.StopGroup = cmp.Or(f.login, os.Getenv(products.EnvLogin)), f.stop == stopGroup
 	if err = cmp.Or(f.validate(), f.validateRequest()); err == nil && f.driver == nil {

@@ -81,6 +81,7 @@ func (f *testFlags) entry(flags *pflag.FlagSet) string {
 	flags.VisitAll(func(flag *pflag.Flag) {
 		switch list, repeats := flag.Value.(pflag.SliceValue); {
 		case !flag.Changed, flag.Name == "dry": // a saved dry run would pass without any fault
+		case flag.Name == "split": // a saved part would pass without the others
 		case flag.Name == "broker" && len(f.broker) == 0:
 		case flag.Name == "login":
 			text += "    # Set " + products.EnvLogin + " to the program's USER:PASSWORD.\n"

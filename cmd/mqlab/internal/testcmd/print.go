@@ -13,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
 // printTest prints the hazards of a test, or all its faults.
@@ -22,6 +23,12 @@ func printTest(d *report.Document, w io.Writer, verbose bool) {
 		write = d.Table
 	}
 	write(w) //nolint:errcheck // the app's writer records the error
+}
+
+// describeSpent says where the time of a test has gone.
+func describeSpent(s history.Spent) string {
+	return fmt.Sprintf("time spent: %.1f s in starts, %.1f s in work, %.1f s in waits, %.1f s in looks",
+		s.Starts.Seconds(), s.Work.Seconds(), s.Waits.Seconds(), s.Looks.Seconds())
 }
 
 // showProgress shows what a test is doing on the last line of a terminal, and prints its notes.
@@ -35,13 +42,15 @@ func statusOf(p explore.Progress) string {
 	switch p.Phase {
 	case explore.AwaitingGroup:
 		return "waiting for other consumers to leave the group"
+	case explore.Waiting:
+		return "waiting for " + p.Name
 	case explore.Baseline:
 		return "baseline run"
 	case explore.Injecting:
 		if p.Left == 0 {
-			return fmt.Sprintf("fault %d: %s", p.Number, p.Name)
+			return fmt.Sprintf("fault %d/%d: %s", p.Number, p.Planned, p.Name)
 		}
-		return fmt.Sprintf("fault %d, about %s left: %s", p.Number, left, p.Name)
+		return fmt.Sprintf("fault %d/%d, about %s left: %s", p.Number, p.Planned, left, p.Name)
 	case explore.LastLook:
 		return "last look"
 	case explore.Sweeping:
@@ -67,9 +76,12 @@ func (a *Tester) noteProgress(p explore.Progress) {
 	}
 }
 
-// logProgress is showProgress for a pipe, which gets a line for every fault.
+// logProgress is showProgress for a pipe, which gets a line at the beginning and at the end of every fault.
 func (a *Tester) logProgress(p explore.Progress) {
+	changed := a.Doing(statusOf(p))
 	switch {
+	case p.Phase == explore.Waiting && changed, p.Phase == explore.Injecting:
+		a.Note("%s", statusOf(p))
 	case p.Phase == explore.Injected && !p.Finding.Fails():
 		a.Note("  %s: %s", p.Finding.Fault, soFar(&p.Finding))
 	case p.Phase == explore.Baseline, p.Phase == explore.LastLook, p.Phase == explore.Repeating:

@@ -46,18 +46,21 @@ func (a *Tester) runTest(ctx context.Context, f *testFlags, out io.Writer) (*rep
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return nil, exit.EnvironmentError(fmt.Errorf("create the folder for the test: %w", err))
 	}
+	failed := testreport.Failed(filepath.Join(dir, history.File))
 	// An earlier verdict must not pass for the verdict of an interrupted test.
 	for _, file := range []string{history.File, report.TestFile} {
 		os.Remove(filepath.Join(dir, file)) //nolint:errcheck // there may be no such file
 	}
 	freeport.ReserveMentioned(f.request) // before the broker takes its ports
+	a.Doing("waiting for the broker")
 	r, done, err := p.Take(ctx, l)
 	if err != nil {
 		return nil, exit.EnvironmentError(err)
 	}
 	defer done()
 	t := a.newTest(r, l)
-	t.Protocol.Login = f.login
+	a.Doing("setting up the test")
+	t.Protocol.Login, t.Failed, t.Began = f.login, failed, f.began
 	t.Setup.Choice, t.Setup.Invocation = f.Choice, "mqlab "+source.Shell(filterOf(l).HideArguments(os.Args[1:])...)
 	t.Setup.Name, t.Setup.File, t.Setup.Line = f.name, f.definition(), f.line
 	if _, terminal := timeline.ScreenOf(a.Err); !terminal {
@@ -83,6 +86,9 @@ func (a *Tester) runTest(ctx context.Context, f *testFlags, out io.Writer) (*rep
 		a.compareAccepted(f, d.Runs)
 	}
 	printTest(d, out, f.verbose)
+	if spent := judged.History.Course.Spent; f.verbose && spent != (history.Spent{}) {
+		a.Say("%s", describeSpent(spent))
+	}
 	a.Mention(a.saveTest(judged, d, f.report))
 	return d, nil
 }

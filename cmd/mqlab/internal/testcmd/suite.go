@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/pflag"
 
@@ -57,6 +58,8 @@ func (a *Tester) suite(ctx context.Context, s suiteFlags, given *pflag.FlagSet) 
 	all.Shard = s.shard
 	for _, f := range tests {
 		fmt.Fprintf(out, "== %s\n", f.name) //nolint:errcheck // a.Out records the error
+		s.reports.Clear(f.split)
+		f.began = time.Now()
 		d, err := a.runTest(ctx, f, out)
 		if err != nil {
 			a.Mention(err)
@@ -78,8 +81,11 @@ func (a *Tester) failure(f *testFlags, err error) *report.Document {
 	l := f.lab()
 	why := filterOf(l).Hide(err.Error())
 	d := report.New(a.Version, exit.Code(err), []report.Run{{Lab: l.ID, Outcome: report.Failed, Exit: exit.Code(err), Error: why}})
-	d.Test = &report.Test{Outcome: report.Failed, Summary: "NO VERDICT: " + why, Command: []string{},
+	d.Test = &report.Test{Outcome: report.Failed, Summary: report.NoVerdict + why, Command: []string{},
 		Name: f.name, File: f.definition(), Line: f.line}
 	d.Runs[0].Test = f.name
+	if f.Part.Count > 0 {
+		d.Test.Part = &report.Part{Index: f.Part.Index, Count: f.Part.Count}
+	}
 	return d
 }
