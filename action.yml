@@ -5,7 +5,10 @@ inputs:
     description: The brokers to install, separated by spaces; any of rabbitmq, kafka, rocketmq and pulsar.
     default: rabbitmq
   arguments:
-    description: Further arguments of mqlab test, such as --shard 1/4.
+    description: Further arguments of mqlab test, such as --shard 1/4 or --split 1/3.
+    default: ""
+  merge:
+    description: Runs no test, and merges the reports of the artifacts that match this pattern, such as mqlab-part-*.
     default: ""
   working-directory:
     description: The folder of mqlab.yaml.
@@ -36,7 +39,19 @@ runs:
       with:
         path: ${{ steps.mqlab.outputs.folder }}
         key: ${{ steps.mqlab.outputs.key }}
-    - shell: bash
+    - if: inputs.merge != ''
+      uses: actions/download-artifact@v7
+      with:
+        pattern: ${{ inputs.merge }}
+        path: ${{ inputs.working-directory }}/mqlab-parts
+    - if: inputs.merge != ''
+      shell: bash
+      run: |
+        mapfile -t reports < <(find mqlab-parts -maxdepth 2 -name report.json)
+        mqlab merge "${reports[@]}" --junit mqlab-report/junit.xml --json mqlab-report/report.json
+      working-directory: ${{ inputs.working-directory }}
+    - if: inputs.merge == ''
+      shell: bash
       run: bash "$GITHUB_ACTION_PATH/scripts/action.sh" test
       working-directory: ${{ inputs.working-directory }}
       env:

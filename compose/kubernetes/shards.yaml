@@ -34,9 +34,10 @@ spec:
             - -c
             - |
               shard=$((JOB_COMPLETION_INDEX + 1))
-              exec mqlab test --broker native --shard "$shard/$SHARDS" --json "/reports/$shard.json" --runs "/reports/runs-$shard"
+              exec mqlab test --broker native "--$DIVIDE" "$shard/$SHARDS" --json "/reports/$shard.json" --runs "/reports/runs-$shard"
           env:
             - {name: SHARDS, value: "4"}
+            - {name: DIVIDE, value: shard} # shard: each pod runs some tests; split: a part of every test
           resources:
             requests: {cpu: "2", memory: 2Gi}
           volumeMounts:
