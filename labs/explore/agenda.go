@@ -96,7 +96,7 @@ func (x *explorer) search(ctx context.Context) error {
 	return x.injectAll(ctx, occasional)
 }
 
-// finish injects the remaining faults. Those that count come first, because a stuck program gets no further fault.
+// finish injects the remaining faults. Conditions come late, because a stuck program gets no further fault.
 func (x *explorer) finish(ctx context.Context) error {
 	rest, err := x.afterSearch(ctx)
 	if err != nil {

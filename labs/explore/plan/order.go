@@ -71,10 +71,11 @@ func Movable(p *history.Profile, c history.Choice, faults []Fault) []Fault {
 	return allOf(faults, func(f Fault) bool { return uses[f.Name] == 1 && c.Counts(f.Halt.Kind(), p) })
 }
 
-// ConditionsLast moves the faults whose failures are only conditions to the end.
+// ConditionsLast moves the faults whose failures are only conditions to the end. The resends keep their place
+// before the second instances, whose shutdowns expose work that a copy has left unfinished.
 func ConditionsLast(p *history.Profile, c history.Choice, faults []Fault) []Fault {
-	counts := func(f Fault) bool { return c.Counts(f.Halt.Kind(), p) }
-	return append(allOf(faults, counts), slices.DeleteFunc(slices.Clone(faults), counts)...)
+	stays := func(f Fault) bool { return c.Counts(f.Halt.Kind(), p) || f.Halt.Kind().Hazard == fault.Resend }
+	return append(allOf(faults, stays), slices.DeleteFunc(slices.Clone(faults), stays)...)
 }
 
 func allOf(faults []Fault, is func(Fault) bool) []Fault {
