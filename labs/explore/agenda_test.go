@@ -2,10 +2,12 @@ package explore
 
 import (
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -156,6 +158,32 @@ func TestProgressCountsTheFaultsThatRun(t *testing.T) {
 		}
 		if run(t, e); !slices.Equal(got, [][2]int{{1, 3}, {2, 3}, {3, 3}}) {
 			t.Errorf("the progress is %v, want 1/3 to 3/3", got)
+		}
+	})
+}
+
+func TestEarlyStallHidesNoCrash(t *testing.T) {
+	var hanging atomic.Pointer[fakeProcess]
+	w := &world{}
+	w.start = func(p *fakeProcess) {
+		w.locked(func() {
+			if slices.ContainsFunc(w.running, func(o *fakeProcess) bool { return o != p && o.ctx.Err() == nil }) {
+				hanging.Store(p)
+			}
+		})
+	}
+	w.handle = func(p *fakeProcess, id string) {
+		if hanging.Load() == p {
+			<-p.ctx.Done()
+		}
+		p.insert("done", id)
+		p.ack()
+	}
+	inWorld(t, w, func(t *testing.T, e *Engine) {
+		want := []string{"another instance, during steady traffic", "before the ack"}
+		e.Setup.Choice = history.Choice{Strict: []fault.Hazard{fault.Instances}, Only: append([]string{"on delivery"}, want...)}
+		if r := run(t, e); !slices.Equal(r.failed(), want) || r.History.Trials[1].Stall == nil {
+			t.Errorf("the failed faults are %q, want %q with a stall", r.failed(), want)
 		}
 	})
 }

@@ -1,0 +1,45 @@
+//go:build linux && (amd64 || arm64)
+
+package explore
+
+import (
+	"context"
+	"io"
+	"net"
+	"slices"
+	"testing"
+	"time"
+)
+
+// delegated runs a test's engine behind a pipe, as in a container.
+func delegated(t *testing.T, test *Test) *judged {
+	t.Helper()
+	test.Enter = func(ctx context.Context) (io.ReadWriteCloser, func(), error) {
+		host, guest := net.Pipe()
+		served := make(chan error, 1)
+		go func() {
+			served <- Serve(ctx, guest, test.Lab.Scenario.Test.Command, func(inside *Test) {
+				inside.Driver, inside.Protocol, inside.Judge = test.Driver, test.Protocol, test.Judge
+			})
+		}()
+		return host, func() {
+			succeed(t, host.Close())
+			<-served // the host has got the result or the failure
+		}, nil
+	}
+	return judge(t, need(test.delegate(t.Context()))(t))
+}
+
+func TestChoicesReachTheContainer(t *testing.T) {
+	t.Parallel()
+	test := newTest(t, "appends")
+	test.Setup.Choice.FailFast, test.Setup.Choice.Budget = true, time.Hour
+	test.Failed, test.Began = []string{"before the ack"}, time.Now()
+	if got := delegated(t, test).expect(t, notSafe).withReason(""); !slices.Equal(got, test.Failed) {
+		t.Errorf("the faults are %q, want %q", got, test.Failed)
+	}
+	test.Began = test.Began.Add(-time.Hour)
+	if !delegated(t, test).History.Course.OverBudget {
+		t.Error("the time on the host has not counted for the budget")
+	}
+}
