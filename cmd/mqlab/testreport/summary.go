@@ -140,6 +140,8 @@ func (t *Test) shortcuts() (s sentences) {
 func (t *Test) doubt() string {
 	i := slices.IndexFunc(t.Findings, func(f evidence.Finding) bool { return assert.OutcomeOf(&f) == assert.Inconclusive })
 	switch {
+	case t.History.Course.OverBudget && t.tally("").tried == 0 && assert.Verdict(t.Findings) == assert.Inconclusive:
+		return "no fault was judged"
 	case assert.Verdict(t.Findings) != assert.Inconclusive, t.History.Course.Interrupted:
 		return ""
 	case t.Findings[i].Required && t.Findings[i].Hazard == "":
