@@ -24,15 +24,15 @@ func families() []family {
 		{20, followsSearch},
 		{14, ofKind(fault.FailWrite)},
 		{14, func(f Fault) bool { return kill(f) && !f.basic }},
-		{9, ofKind(fault.Term, fault.TermGroup)}, // the judge compares these two
-		{8, ofKind(fault.Scale, fault.Twin)},
+		{9, ofKind(fault.Term, fault.TermGroup)},                                           // the judge compares these two
+		{9, ofKind(fault.Scale, fault.Twin, fault.SendAgain, fault.SendAsNew, fault.Copy)}, // see ConditionsLast
 		{7, kill},
 		{6, ofKind(fault.Outage, fault.OutageKill)},
 		{6, ofHazard(fault.Connection)},
 		{4, ofHazard(fault.Errors)},
 		{4, ofHazard(fault.Instances)},
 		{4, ofHazard(fault.Slow)},
-		{4, func(Fault) bool { return true }},
+		{3, func(Fault) bool { return true }},
 	}
 }
 
