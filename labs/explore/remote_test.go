@@ -24,7 +24,7 @@ func delegated(t *testing.T, test *Test) *judged {
 		}()
 		return host, func() {
 			succeed(t, host.Close())
-			<-served // the host has got the result or the failure
+			<-served //nolint:errcheck // the host has got the result or the failure
 		}, nil
 	}
 	return judge(t, need(test.delegate(t.Context()))(t))
