@@ -114,7 +114,7 @@ func TestBudgetEndsInTime(t *testing.T) {
 	}{
 		"spent before the start": {storeThenAck, time.Second, assert.Inconclusive, false, true},
 		"in the baseline run":    {storeThenAck, 15 * time.Second, assert.Inconclusive, false, true},
-		"in the last look":       {markThenWork, 45 * time.Second, assert.Inconclusive, true, true},
+		"in the last look":       {markThenWork, 40 * time.Second, assert.Inconclusive, true, true},
 		"in a long fault":        {lockFor(time.Hour), 100 * time.Second, assert.Inconclusive, false, true},
 		"some faults":            {storeThenAck, 100 * time.Second, safe, true, false},
 		"a failure":              {markThenWork, 100 * time.Second, notSafe, true, false},
