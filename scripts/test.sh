@@ -59,7 +59,7 @@ step "go test: cmd/mqlab" cli_test -skip "$designs" ./cmd/mqlab
 cases=(stock-right check-then-insert finally-ack-upsert put-and-named-key recovery-marks-first zombie-after-cut)
 "$work/corpus" -mqlab "$mqlab" "${cases[@]}" >"$work/corpus.log" 2>&1 & # mostly waits, like the next step
 corpus=$!
-step "go test: other packages" race_test -skip '/ten-thousand|//ten-thousand' $(go list ./... | grep -vE '/(cmd/mqlab|labs/explore)$')
+step "go test: other packages" race_test -parallel 4 -skip '/ten-thousand|//ten-thousand' $(go list ./... | grep -vE '/(cmd/mqlab|labs/explore)$')
 step "corpus: a few cases" wait $corpus
 cat "$work/corpus.log"
 # On a real broker, a single queue type or subscription type covers the driver.

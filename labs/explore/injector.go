@@ -142,6 +142,11 @@ func (in *injector) revive(ctx context.Context, t *ledger.Trial) error {
 	if t.Stall == nil || !t.Struck() || in.counts(t) || t.FaultKind().Truncates {
 		return nil
 	}
+	return in.restart(ctx, t)
+}
+
+// restart replaces the instance that a fault has left stuck, and rules out the other faults of that hazard.
+func (in *injector) restart(ctx context.Context, t *ledger.Trial) error {
 	if err := in.supervisor.stop(ctx); err != nil {
 		return err
 	}

@@ -97,17 +97,12 @@ func (x *explorer) advance(ctx context.Context, faults []plan.Fault) (err error)
 // unstick restarts a program that an early error or a second instance has left stuck, so that this
 // failure does not hide what the crashes would find.
 func (x *explorer) unstick(ctx context.Context, t *ledger.Trial) error {
-	in, kind := x.injector, t.FaultKind()
+	kind := t.FaultKind()
 	survivable := kind.Error != "" || kind.Doubles
 	if t.Stall == nil || !survivable || x.confirmed {
 		return nil
 	}
-	if err := x.supervisor.stop(ctx); err != nil {
-		return err
-	}
-	stall, err := in.waiter.await(ctx, timing.SecondInstance(x.profile), t)
-	x.course.Stuck, in.stalled = stall != nil, append(in.stalled, kind.Hazard)
-	return err
+	return x.injector.restart(ctx, t)
 }
 
 func (x *explorer) injectAll(ctx context.Context, faults []plan.Fault) error {

@@ -212,8 +212,8 @@ func RealHorizon(p *history.Profile, limit time.Duration) time.Duration {
 	return min(longSettle, limit)
 }
 
-// Nudge returns the step by which the timers move through a wait. Several steps keep the timers in their order.
-func Nudge(wait time.Duration) time.Duration { return min(Hurry, max(NextStep, wait/skipShare)) }
+// Nudge returns the step by which the timers move through a wait for late work.
+func Nudge(wait time.Duration) time.Duration { return min(Hurry, max(NextStep, wait/periods)) }
 
 // Answer returns how long a request may be waiting for its answer. An older one is a long poll, or needs no answer.
 func Answer(p *history.Profile) time.Duration {
