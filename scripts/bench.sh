@@ -52,7 +52,7 @@ job_case() (cd "$root" && "$work/corpus" -mqlab "$1" "$2")
 
 # measure JOB SIDE prints the time of a run in microseconds.
 measure() {
-  rm -f ledger.db*
+  rm -rf ledger.db* runs # an earlier history would change the order of the faults
   local began=${EPOCHREALTIME/./} run=job_$1
   [[ ${titles[$1]:-} ]] || run=job_case
   "$run" "${binaries[$2]}" "$1" >output.txt 2>&1 || fail "the $2 binary gave a wrong result for the job $1:"$'\n'"$(cat output.txt)"
@@ -70,7 +70,7 @@ for job; do
     for side in "${order[@]}"; do measure "$job" "$side" >/dev/null; done
   else
     go build -C "$root" -o "$work" ./internal/corpus
-    (cd "$root" && "$work/corpus" -mqlab "${binaries[new]}" -keep "$work/warm" "$job" -- --dry) >/dev/null || true # has no verdict
+    (cd "$root" && "$work/corpus" -mqlab "${binaries[new]}" -keep "$work/warm" "$job" -- --dry) &>/dev/null || true # has no verdict
   fi
   rm -f old new
   for _ in $(seq "$pairs"); do
