@@ -48,7 +48,12 @@ job_test() {
     --probe 'ledger.db: SELECT order_id FROM payments' -- "$python" consumer.py
   [ $? = 1 ] # NOT SAFE
 }
-job_case() (cd "$root" && "$work/corpus" -mqlab "$1" "$2")
+job_case() { # an older binary may name other conditions, so only the verdict must be right
+  corpus -mqlab "$1" "$2" | tee case.txt
+  [ "$(verdict "$2" <case.txt)" = "$(corpus -list "$2" | verdict "$2")" ]
+}
+corpus() (cd "$root" && "$work/corpus" -keep "$work/cases" "$@")
+verdict() { grep -F " $1 " | grep -oE '(NOT )?SAFE' | sed -n 1p; }
 
 # measure JOB SIDE prints the time of a run in microseconds.
 measure() {
@@ -70,7 +75,7 @@ for job; do
     for side in "${order[@]}"; do measure "$job" "$side" >/dev/null; done
   else
     go build -C "$root" -o "$work" ./internal/corpus
-    (cd "$root" && "$work/corpus" -mqlab "${binaries[new]}" -keep "$work/warm" "$job" -- --dry) &>/dev/null || true # has no verdict
+    corpus -mqlab "${binaries[new]}" "$job" -- --dry &>/dev/null || true # has no verdict
   fi
   rm -f old new
   for _ in $(seq "$pairs"); do
