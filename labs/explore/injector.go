@@ -123,6 +123,26 @@ func (in *injector) prepare(ctx context.Context, f plan.Fault) error {
 	if !unsuited {
 		return nil
 	}
+	return in.retire(ctx)
+}
+
+// retire replaces the running instance. If it has survived errors, it first gets the time of day that nudges have
+// saved, because a retry may be waiting in its memory.
+func (in *injector) retire(ctx context.Context) error {
+	var t *ledger.Trial
+	var owed time.Duration
+	in.ledger.With(func(r *ledger.Records) {
+		if i := r.Latest(); i.Worn != "" && i.Worn != fault.Instances && i.Serves() && !i.Ahead {
+			t, owed = r.Current, timing.CatchUp(i.Nudged)
+		}
+	})
+	if owed > 0 && !in.course.Stuck {
+		look := func() { in.prober.lookAfterSkips(ctx) }
+		_, err := in.waiter.settleFor(ctx, owed, in.course.Ahead, look, []*ledger.Trial{t})
+		if err = cmp.Or(err, in.books.close(ctx, t, false)); err != nil {
+			return err
+		}
+	}
 	return in.waiter.retire(ctx)
 }
 

@@ -16,7 +16,7 @@ import (
 // lastLook starts the program once more, lets it settle, and reads the probes and the stores.
 func (in *injector) lastLook(ctx context.Context, trials []*ledger.Trial) (h history.Horizon, err error) {
 	in.progress(Progress{Phase: LastLook})
-	if err := in.waiter.retire(ctx); err != nil {
+	if err := in.retire(ctx); err != nil {
 		return h, err
 	}
 	if in.course.Stuck { // the program has had its time

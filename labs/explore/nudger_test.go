@@ -4,6 +4,7 @@ package explore
 
 import (
 	"context"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -37,10 +38,27 @@ func init() {
 			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 			defer cancel()
 			if answer, err := http.DefaultClient.Do(must(http.NewRequestWithContext(ctx, "GET", os.Getenv("SERVICE")+id, nil))); err == nil {
+				if _, err = io.ReadAll(answer.Body); err == nil {
+					check(appendOnce(id))
+				}
 				check(answer.Body.Close())
-				check(appendOnce(id))
 			}
 			claim(id)
+		})
+	}
+	// After an error, both the relay and a timer that reads the time of day repeat the work.
+	sleepers["retries-twice"] = func(c consumer) {
+		c.outbox(700*time.Millisecond, func(id string) {
+			if appendOnce(id) == nil {
+				claim(id)
+				return
+			}
+			go func() {
+				for due := time.Now().Round(0).Add(1500 * time.Millisecond); time.Now().Before(due); {
+					time.Sleep(100 * time.Millisecond)
+				}
+				appendLine("ledger", id)
+			}()
 		})
 	}
 	sleepers["retries-after-a-minute"] = func(c consumer) {
@@ -67,9 +85,20 @@ func TestNudgesDoNotHideATimerOnTheWallClock(t *testing.T) {
 	expect(t, relayTest(t, "polls-by-the-wall-clock"), notSafe)
 }
 
+func TestNudgedInstanceGetsItsRealTimeBeforeItEnds(t *testing.T) {
+	t.Parallel()
+	test := relayTest(t, "retries-twice")
+	test.Lab.Scenario.Test.Faults[0].Halt = labs.Strike{Moment: labs.Moment{Before: "write *ledger*"}, How: "fail-write"}
+	expect(t, test, notSafe)
+}
+
 func TestNudgesFireNoTimeoutOfARequest(t *testing.T) {
 	t.Parallel()
-	service := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { time.Sleep(200 * time.Millisecond) }))
+	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		time.Sleep(100 * time.Millisecond)
+		w.(http.Flusher).Flush() // the body follows later
+		time.Sleep(200 * time.Millisecond)
+	}))
 	defer service.Close()
 	expect(t, relayTest(t, "calls-a-slow-service", "SERVICE="+service.URL+"/"), safe)
 }

@@ -13,7 +13,11 @@ import (
 // settle lets a resting program run until the horizon, so that all its timers get their turn. Time skips if it can.
 // ahead is the skipped time from which the horizon counts. look is called whenever the time has doubled, and at the end.
 func (wr *waiter) settle(ctx context.Context, ahead time.Duration, look func(), trials ...*ledger.Trial) (history.Horizon, error) {
-	s := &settling{waiter: wr, trials: trials, began: wr.clock.Now(), ahead: ahead, look: look, moved: wr.prober.state().Moved}
+	return wr.settleFor(ctx, timing.Horizon(wr.skipper.wait)+wr.supervisor.safeguard.setback, ahead, look, trials)
+}
+
+func (wr *waiter) settleFor(ctx context.Context, length, ahead time.Duration, look func(), trials []*ledger.Trial) (history.Horizon, error) {
+	s := &settling{length: length, waiter: wr, trials: trials, began: wr.clock.Now(), ahead: ahead, look: look, moved: wr.prober.state().Moved}
 	err := wr.skipper.excursion(func() error {
 		wr.skipper.pass(ctx, func(time.Duration) time.Duration { return s.next(ctx) })
 		if s.err == nil && s.stall == nil && s.looked > 0 {
@@ -38,6 +42,7 @@ type settling struct {
 	trials []*ledger.Trial
 	look   func()
 	began  time.Time
+	length time.Duration
 	ahead  time.Duration
 
 	moved  time.Time
@@ -61,7 +66,7 @@ func (s *settling) next(ctx context.Context) time.Duration {
 		s.moved = s.prober.state().Moved
 	}
 	passed := s.horizon().Reached
-	left := timing.Horizon(s.skipper.wait) + s.supervisor.safeguard.setback - passed
+	left := s.length - passed
 	if !s.skipper.skips() {
 		left = timing.RealHorizon(s.profile, cmp.Or(s.skipper.wait, s.patience)) - s.since(s.began)
 	}

@@ -22,11 +22,12 @@ type decoder struct {
 // exchange is the latest request of a connection.
 type exchange struct {
 	moment.Moment
-	ops   []operation.Operation
-	head  moment.Request // of HTTP
-	about []string       // the messages that the request's unit has mentioned, in requests and in answers
-	sent  int            // how many messages the test had sent before the request
-	open  time.Time      // since when it has waited for its answer, or zero
+	ops      []operation.Operation
+	head     moment.Request // of HTTP
+	about    []string       // the messages that the request's unit has mentioned, in requests and in answers
+	sent     int            // how many messages the test had sent before the request
+	open     time.Time      // when it went out; zero if it needs no answer
+	answered time.Time      // when its answer began, or zero
 }
 
 // describe decodes a change, and finds the messages that it mentions.
@@ -46,7 +47,8 @@ func (d *decoder) describe(m moment.Moment, data []byte) (moment.Moment, []opera
 		m.About = union(e.about, m.Numbers)
 	}
 	e.Moment, e.ops, e.about, e.sent = m, ops, m.About, len(d.records.messages)
-	if e.open = (time.Time{}); !m.Datagram && !m.Log && !m.Upkeep {
+	e.open, e.answered = time.Time{}, time.Time{}
+	if !m.Datagram && !m.Log && !m.Upkeep {
 		e.open = d.records.config.Clock.Now()
 	}
 	return m, ops
@@ -114,7 +116,10 @@ func (w Watcher) Answered(m moment.Moment, data []byte) {
 // answer adds what an answer shows to its request, and returns the answer in a form that can be searched.
 func (d *decoder) answer(m moment.Moment, data []byte) []byte {
 	a, asked := d.namer.Answer(m, data), d.exchangeOf(m)
-	asked.open = time.Time{}
+	if r := d.records; !asked.open.IsZero() {
+		asked.answered = cmp.Or(asked.answered, r.config.Clock.Now())
+		r.answers[m.Target] = max(r.answers[m.Target], timing.Since(r.config.Clock, asked.answered))
+	}
 	data = slices.Concat(data, []byte{0}, a.Plain)
 	numbers := d.records.Matcher.Find(data)
 	if asked.Unit == 0 || numbers == nil && !a.Unchanged {
@@ -128,13 +133,15 @@ func (d *decoder) answer(m moment.Moment, data []byte) []byte {
 }
 
 // AwaitsAnswer reports whether a running instance has no answer to a request that it has made since some time.
+// An answer may come in pieces, so it is complete only when the server's longest answer would be.
 func (r *Records) AwaitsAnswer(since time.Time) bool {
 	for _, i := range r.Instances {
 		if i.Ended() {
 			continue
 		}
 		for _, e := range i.decoder.exchanges {
-			if e.open.After(since) && e.Target != r.Queue.Server { // a worker's poll may wait for ever
+			incomplete := e.answered.IsZero() || timing.Since(r.config.Clock, e.answered) < timing.RestOfAnswer(r.answers[e.Target])
+			if incomplete && e.open.After(since) && e.Target != r.Queue.Server { // a worker's poll may wait for ever
 				return true
 			}
 		}

@@ -221,5 +221,11 @@ func Answer(p *history.Profile) time.Duration {
 	return Promptly + slack*pause
 }
 
+// RestOfAnswer returns the wait for the further pieces of an answer. Pieces that follow at once need no wait.
+func RestOfAnswer(longest time.Duration) time.Duration { return slack * (longest - Tick) }
+
+// CatchUp returns how long an instance runs on before it is replaced, if nudges have shortened its life.
+func CatchUp(nudged time.Duration) time.Duration { return min(nudged, DefaultPatience/patienceShare) }
+
 // Brisk reports whether the handler is so fast that it cannot be waiting for a timer.
 func Brisk(p *history.Profile) bool { return Interval(p) < NextStep }

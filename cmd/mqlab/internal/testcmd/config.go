@@ -137,6 +137,8 @@ func (f *testFlags) set(flags *pflag.FlagSet, e source.Entry) error {
 		return err
 	case e.Key == "login":
 		return errors.New("keep the password out of this file: set " + products.EnvLogin)
+	case e.Key == "split":
+		return errors.New("a saved part would pass without the others; pass --split on the command line")
 	case e.Key == "command" && isList:
 		f.command = words
 	case e.Key == "command":

@@ -19,7 +19,7 @@ func ConfigSchema() ([]byte, error) {
 		_, about := pflag.UnquoteUsage(flag)
 		if _, repeats := flag.Value.(pflag.SliceValue); repeats {
 			keys[flag.Name] = list(about)
-		} else if flag.Name != "login" {
+		} else if flag.Name != "login" && flag.Name != "split" {
 			keys[flag.Name] = object{"description": about, "type": scalar}
 		}
 	})
