@@ -42,7 +42,7 @@ func (w *wait) hurry(ctx context.Context, st ledger.State, need time.Duration) {
 	late := w.nudger.lateWork && !st.InHand && st.Uncommitted == 0
 	switch s.resting = true; {
 	case passed+s.skipped >= need:
-	case long && w.skipper.skips() && w.supervisor.idle():
+	case long && w.skipper.skips() && !w.skipper.calling() && w.supervisor.idle():
 		stride := max(timing.Hurry, min(timing.Stride(p, s.skipped), s.skipped, need-s.skipped).Truncate(time.Second))
 		w.skipper.skip(ctx, stride)
 		s.skipped, s.hurried = s.skipped+stride, w.clock.Now()

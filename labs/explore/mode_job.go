@@ -98,7 +98,7 @@ func (jobMode) busy(ctx context.Context, w *wait, st ledger.State) (bool, error)
 
 func (jobMode) resting(ctx context.Context, w *wait, st ledger.State) bool {
 	// Nothing shows yet how long a job takes, so a slow call must not pass for its end.
-	calls := func(r *ledger.Records) bool { return r.AwaitsAnswer(st.Fetched) }
+	calls := func(r *ledger.Records) bool { return r.Unanswered(st.Fetched) != nil }
 	if w.profile.One == nil && st.InHand && w.since(st.Moved) < w.window.Missing && ledger.Read(w.ledger, calls) {
 		return false
 	}

@@ -14,6 +14,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -75,7 +76,7 @@ func init() {
 func relayTest(t *testing.T, name string, env ...string) *Test {
 	t.Helper()
 	test := newTest(t, name, env...)
-	test.Lab.Scenario.Test.Probe, test.Setup.Replay = "file: "+test.State+"/ledger", true
+	test.Lab.Scenario.Test.Probe, test.Setup = "file: "+test.State+"/ledger", history.Setup{Replay: true}
 	test.Lab.Scenario.Test.Faults = []labs.Injection{{Halt: labs.Strike{Moment: labs.Moment{Before: "create *seen/*"}}}}
 	return test
 }

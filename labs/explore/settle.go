@@ -65,6 +65,7 @@ func (s *settling) next(ctx context.Context) time.Duration {
 		}
 		s.moved = s.prober.state().Moved
 	}
+	timing.Until(ctx, s.clock, timing.Answer(s.profile), func() bool { return !s.skipper.calling() })
 	passed := s.horizon().Reached
 	left := s.length - passed
 	if !s.skipper.skips() {

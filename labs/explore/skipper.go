@@ -3,8 +3,10 @@ package explore
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
@@ -83,9 +85,16 @@ func (s *skipper) skips() bool {
 }
 
 // asleep reports whether the program waits for nothing but its timers and its broker.
-func (s *skipper) asleep() bool {
+func (s *skipper) asleep() bool { return s.unanswered() == nil && s.supervisor.idle() }
+
+func (s *skipper) unanswered() moment.Line {
 	since := s.clock.Now().Add(-timing.Answer(s.profile))
-	return !ledger.Read(s.ledger, func(r *ledger.Records) bool { return r.AwaitsAnswer(since) }) && s.supervisor.idle()
+	return ledger.Read(s.ledger, func(r *ledger.Records) moment.Line { return r.Unanswered(since) })
+}
+
+// calling reports whether the work on a message waits for a server. A skip would fire that request's timeout.
+func (s *skipper) calling() bool {
+	return slices.ContainsFunc(s.unanswered(), func(m moment.Moment) bool { return m.About != nil })
 }
 
 // excursion lets the program's clock skip during f, whatever its servers do.

@@ -116,10 +116,7 @@ func (w Watcher) Answered(m moment.Moment, data []byte) {
 // answer adds what an answer shows to its request, and returns the answer in a form that can be searched.
 func (d *decoder) answer(m moment.Moment, data []byte) []byte {
 	a, asked := d.namer.Answer(m, data), d.exchangeOf(m)
-	if r := d.records; !asked.open.IsZero() {
-		asked.answered = cmp.Or(asked.answered, r.config.Clock.Now())
-		r.answers[m.Target] = max(r.answers[m.Target], timing.Since(r.config.Clock, asked.answered))
-	}
+	d.records.timeAnswer(asked)
 	data = slices.Concat(data, []byte{0}, a.Plain)
 	numbers := d.records.Matcher.Find(data)
 	if asked.Unit == 0 || numbers == nil && !a.Unchanged {
@@ -130,23 +127,6 @@ func (d *decoder) answer(m moment.Moment, data []byte) []byte {
 		request.Fetched, request.Unchanged = union(request.Fetched, numbers), request.Unchanged || a.Unchanged
 	}
 	return data
-}
-
-// AwaitsAnswer reports whether a running instance has no answer to a request that it has made since some time.
-// An answer may come in pieces, so it is complete only when the server's longest answer would be.
-func (r *Records) AwaitsAnswer(since time.Time) bool {
-	for _, i := range r.Instances {
-		if i.Ended() {
-			continue
-		}
-		for _, e := range i.decoder.exchanges {
-			incomplete := e.answered.IsZero() || timing.Since(r.config.Clock, e.answered) < timing.RestOfAnswer(r.answers[e.Target])
-			if incomplete && e.open.After(since) && e.Target != r.Queue.Server { // a worker's poll may wait for ever
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // latestOf returns the latest moment of a unit, or nil.

@@ -72,7 +72,7 @@ func New(c Config, matcher *probe.Matcher) *Ledger {
 		Queue:        newQueue(),
 		Matcher:      matcher,
 		messages:     messages{},
-		answers:      map[string]time.Duration{},
+		latencies:    map[string]latency{},
 		reads:        reads{filesRead: new(sync.Map), probed: c.Probed},
 		deliveries:   deliveries{records: r, inHand: map[*wire.Delivery]context.Context{}, consumes: map[string]bool{}},
 		publications: publications{records: r, sent: map[[sha256.Size]byte]bool{}, greetings: map[string]bool{}},
@@ -114,7 +114,7 @@ type Records struct {
 
 	reads
 	messages     messages
-	answers      map[string]time.Duration // by server: the longest time from the first piece of an answer to its last
+	latencies    map[string]latency // by server
 	callers      callers
 	deliveries   deliveries
 	publications publications

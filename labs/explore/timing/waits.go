@@ -216,10 +216,10 @@ func RealHorizon(p *history.Profile, limit time.Duration) time.Duration {
 func Nudge(wait time.Duration) time.Duration { return min(Hurry, max(NextStep, wait/periods)) }
 
 // Answer returns how long a request may be waiting for its answer. An older one is a long poll, or needs no answer.
-func Answer(p *history.Profile) time.Duration {
-	_, pause := p.One.LongestPause()
-	return Promptly + slack*pause
-}
+func Answer(p *history.Profile) time.Duration { return Overdue(min(longSettle, jobTime(p))) }
+
+// Overdue returns the time after which something with a measured duration is no longer expected.
+func Overdue(measured time.Duration) time.Duration { return Promptly + slack*measured }
 
 // RestOfAnswer returns the wait for the further pieces of an answer. Pieces that follow at once need no wait.
 func RestOfAnswer(longest time.Duration) time.Duration { return slack * (longest - Tick) }
