@@ -4,6 +4,7 @@ package explore
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -50,7 +51,7 @@ func init() {
 	// After an error, both the relay and a timer that reads the time of day repeat the work.
 	sleepers["retries-twice"] = func(c consumer) {
 		c.outbox(700*time.Millisecond, func(id string) {
-			if appendOnce(id) == nil {
+			if tryAppend(id) == nil {
 				claim(id)
 				return
 			}
@@ -65,12 +66,19 @@ func init() {
 	sleepers["retries-after-a-minute"] = func(c consumer) {
 		c.declare("retry", amqp.Table{"x-message-ttl": longDelay.Milliseconds(), "x-dead-letter-exchange": "", "x-dead-letter-routing-key": queue})
 		c.each(1, func(o order) {
-			if appendOnce(o.id) != nil {
+			if tryAppend(o.id) != nil {
 				c.publish("retry", o.id)
 			}
 			o.ack()
 		})
 	}
+}
+
+// tryAppend adds an ID to the ledger, and survives a failed write.
+func tryAppend(id string) error {
+	f := must(os.OpenFile("ledger", os.O_WRONLY|os.O_APPEND, 0))
+	_, err := f.WriteString(id + "\n")
+	return errors.Join(err, f.Close())
 }
 
 func relayTest(t *testing.T, name string, env ...string) *Test {
