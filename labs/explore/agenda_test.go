@@ -129,6 +129,9 @@ func TestBudgetEndsInTime(t *testing.T) {
 				if took := time.Since(began) + e.Elapsed; took > c.budget || course.Shortened != c.shortened || course.OverBudget != c.over {
 					t.Errorf("the test took %s, with the course %+v", took, course)
 				}
+				if s := course.Spent; s.Starts+s.Work+s.Waits+s.Looks < course.Ended.Sub(course.Started) {
+					t.Errorf("%+v does not account for the whole test", s)
+				}
 			})
 		})
 	}

@@ -77,7 +77,6 @@ func (b *books) close(ctx context.Context, t *ledger.Trial, last bool) (err erro
 	for _, total := range b.totals {
 		total.Close(c)
 	}
-	b.course.Spent = b.prober.spent()
 	b.ahead, b.others = b.course.Ahead, others
 	b.periods = append(b.periods, period{blamed: t.Index, faultless: t.Index == 0 && !last, messages: b.newMessages()})
 	for _, rule := range b.invariants {

@@ -121,6 +121,7 @@ func (rec *recorder) usualEffects(baseline []*ledger.Message) (effects []ledger.
 func (rec *recorder) result(h *history.History, clues Clues) *Result {
 	result := &Result{History: h, Clues: clues}
 	h.Course.Ended, h.Path = rec.clock.Now(), plan.Path(&h.Profile, h.Trials)
+	h.Course.Spent = rec.prober.spent()
 	h.Profile.Process.Stubborn = rec.profile.Process.Stubborn
 	rec.ledger.With(func(r *ledger.Records) {
 		h.Course.Starts, result.evidence.Leads = len(r.Instances), r.Leads
