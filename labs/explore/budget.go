@@ -16,9 +16,6 @@ type budget struct {
 	longest  time.Duration // of the faults so far, without their long waits
 }
 
-// handover is the time that a fault may spend on a second instance or on a malformed message.
-const handover = 10 * time.Second
-
 func newBudget(clock timing.Clock, total, elapsed time.Duration) budget {
 	if total == 0 {
 		return budget{}
@@ -33,9 +30,9 @@ func (b *budget) limit(ctx context.Context) (_ context.Context, release func()) 
 	if b.deadline.IsZero() {
 		return ctx, cancel
 	}
-	timer := time.AfterFunc(b.left(), cancel)
+	stop := b.clock.AfterFunc(b.left(), cancel)
 	return ctx, func() {
-		timer.Stop()
+		stop()
 		cancel()
 	}
 }
@@ -69,7 +66,7 @@ func longWaits(kind *fault.Kind, outage, startup time.Duration) time.Duration {
 	case kind == fault.Outage, kind == fault.OutageKill, kind == fault.RestartBroker:
 		return outage
 	case kind.Hazard == fault.Instances, kind.Hazard == fault.Slow, kind.Truncates:
-		return handover + startup
+		return timing.LongFault + startup
 	}
 	return 0
 }

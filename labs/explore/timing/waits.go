@@ -93,7 +93,7 @@ func (h Hold) Write(earlier int, provisional bool) time.Duration {
 func (h Hold) Publish(earlier int) time.Duration { return h.Write(earlier, false) + h.work }
 
 // InFlight returns the hold of a publish before a kill. The hold outlasts the way to the last change.
-func InFlight(p *history.Profile) time.Duration { return Promptly + slack*p.AfterPublish() }
+func InFlight(p *history.Profile) time.Duration { return Overdue(p.AfterPublish()) }
 
 // perMessage returns how long the program works on a message of a batch.
 func perMessage(p *history.Profile) time.Duration {

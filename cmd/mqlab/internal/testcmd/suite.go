@@ -58,7 +58,6 @@ func (a *Tester) suite(ctx context.Context, s suiteFlags, given *pflag.FlagSet) 
 	all.Shard = s.shard
 	for _, f := range tests {
 		fmt.Fprintf(out, "== %s\n", f.name) //nolint:errcheck // a.Out records the error
-		s.reports.Clear(f.split)
 		f.began = time.Now()
 		d, err := a.runTest(ctx, f, out)
 		if err != nil {
