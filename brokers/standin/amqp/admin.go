@@ -14,7 +14,11 @@ func (s *Server) manage(w http.ResponseWriter, r *http.Request) {
 	case !s.allowed(user, password):
 		writeJSON(w, http.StatusUnauthorized, map[string]string{"error": "not_authorized", "reason": "Login failed"})
 	case r.Method == http.MethodPost && r.URL.Path == "/mqlab/age":
-		by, _ := time.ParseDuration(r.FormValue("by")) // 0 changes nothing
+		by, err := time.ParseDuration(r.FormValue("by"))
+		if err != nil {
+			writeJSON(w, http.StatusBadRequest, map[string]string{"error": "bad_request", "reason": err.Error()})
+			return
+		}
 		s.b.age(r.FormValue("queue"), by)
 	case r.Method != http.MethodGet || r.URL.EscapedPath() != "/api/queues/%2F":
 		writeJSON(w, http.StatusNotImplemented, map[string]string{"error": "not_implemented", "reason": r.Method + " " + r.URL.Path + " is not supported by mqlab's simulated broker"})
