@@ -23,15 +23,11 @@ import (
 const longDelay = time.Minute
 
 func init() {
-	// The relay repeats its work after a crash, and no nudge makes it do so sooner.
-	sleepers["polls-by-the-wall-clock"] = func(c consumer) {
-		next := time.Now().UnixMilli() + 600
-		c.outbox(10*time.Millisecond, func(id string) {
-			if time.Now().UnixMilli() >= next {
-				appendLine("ledger", id)
-				claim(id)
-				next = time.Now().UnixMilli() + 600
-			}
+	// The last step follows the probed work, and no nudge makes it come sooner.
+	sleepers["ends-by-the-wall-clock"] = func(c consumer) {
+		c.once(func(id string) {
+			check(appendOnce(id))
+			go byTheWallClock(600*time.Millisecond, func() { claim(id) })
 		})
 	}
 	// The relay gives up on an event if its timeout fires.
@@ -55,12 +51,7 @@ func init() {
 				claim(id)
 				return
 			}
-			go func() {
-				for due := time.Now().Round(0).Add(1500 * time.Millisecond); time.Now().Before(due); {
-					time.Sleep(100 * time.Millisecond)
-				}
-				appendLine("ledger", id)
-			}()
+			go byTheWallClock(1500*time.Millisecond, func() { appendLine("ledger", id) })
 		})
 	}
 	sleepers["retries-after-a-minute"] = func(c consumer) {
@@ -72,6 +63,14 @@ func init() {
 			o.ack()
 		})
 	}
+}
+
+// byTheWallClock is a timer that reads the time of day.
+func byTheWallClock(delay time.Duration, f func()) {
+	for due := time.Now().Round(0).Add(delay); time.Now().Before(due); {
+		time.Sleep(50 * time.Millisecond)
+	}
+	f()
 }
 
 // tryAppend adds an ID to the ledger, and survives a failed write.
@@ -91,7 +90,9 @@ func relayTest(t *testing.T, name string, env ...string) *Test {
 
 func TestNudgesDoNotHideATimerOnTheWallClock(t *testing.T) {
 	t.Parallel()
-	expect(t, relayTest(t, "polls-by-the-wall-clock"), notSafe)
+	if h := expect(t, relayTest(t, "ends-by-the-wall-clock"), safe).History; h.Struck() == nil {
+		t.Error("the wait has ended before the last step")
+	}
 }
 
 func TestNudgedInstanceGetsItsRealTimeBeforeItEnds(t *testing.T) {
