@@ -11,7 +11,7 @@ import (
 // took turns in their lists, a fault could fall between two parts. They therefore share out whole families by a
 // table that no measurement affects, and the owner of a family plans and tries it as a whole test would.
 
-// family is a group of faults with its usual share of a test's time, in percent.
+// family is a group of faults with its estimated share of a test's time, in percent.
 type family struct {
 	share int
 	has   func(Fault) bool
