@@ -387,7 +387,7 @@ var (
 	poisonKept    = unanswered.with("a truncated message was neither acknowledged nor rejected for %s", setAside)
 )
 
-const setAside = "reject or dead-letter a message that cannot be read"
+const setAside = "reject or dead-letter a message that cannot be read or keeps failing"
 
 var reordered = &cause{
 	word:    "reordered",

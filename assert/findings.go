@@ -114,7 +114,7 @@ func (v *view) harmless(i int) (_ evidence.Outcome, remark string) {
 	switch halt := t.Fault.Halt; {
 	case t.Missed != "":
 		return evidence.NotTried, t.Missed
-	case v.Profile.Source.Jobs && v.malformed(i) != nil && v.times[v.malformed(i).Number] > 0:
+	case v.Profile.Source.Jobs && t.FaultKind().Truncates && v.malformed(i) != nil && v.times[v.malformed(i).Number] > 0:
 		return evidence.NotTried, "the worker does not read the part of the job that mqlab has truncated"
 	case t.Kind != "" && !t.Struck() && !optional:
 		place := momentOf(cmp.Or(halt.Before, halt.After), halt.Nth)

@@ -107,7 +107,7 @@ func (v *view) conditionOf(t *history.Trial, c *cause) string {
 	case !choice.Counts(kind, &v.Profile) && kind == fault.Overrun:
 		return slowCondition(t, c, &v.Profile)
 	case !choice.Counts(kind, &v.Profile):
-		return kind.Hazard.Condition()
+		return cmp.Or(kind.Condition, kind.Hazard.Condition())
 	case c == discarded && kind.Error != "" && kind.Hazard.Condition() == "" && !choice.Insists(kind.Hazard):
 		return "a dead-letter exchange leads rejected messages to a queue"
 	case c == givenUp && !choice.Insists(kind.Hazard):

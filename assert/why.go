@@ -109,6 +109,8 @@ func (v *view) settledFate(m *history.Message, times int) (c *cause, detail stri
 	switch unfinished := times == 0 || missing != ""; {
 	case v.Profile.Source.Jobs && times == 0:
 		return v.whyMissing(m)
+	case v.parked(m) && v.Trials[m.Trial].FaultKind() == fault.AlwaysFail:
+		return lostWithPoison, "set aside in " + m.Place.Name
 	case m.Place.Name != "" && !m.Place.Returns && unfinished && v.Trials[m.Trial].FaultKind().Error != "":
 		return deadAfterError, m.Place.Name
 	case m.Place.Returns, m.Place.Name != "" && unfinished:

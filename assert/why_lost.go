@@ -17,7 +17,7 @@ func (v *view) whyLost(m *history.Message) (c *cause, detail string) {
 		}
 	}
 	t, sub := &v.Trials[m.Trial], v.Profile.Subscription
-	switch vanished := sub.Vanishes || sub.Transient && t.FaultKind().Hazard == fault.Broker; {
+	switch vanished := sub.Vanishes || sub.Transient && t.FaultKind() == fault.RestartBroker; {
 	case m.Ending == history.Dropped && vanished:
 		return queueDeleted, ""
 	case sub.AutoAck:
@@ -48,6 +48,9 @@ func (v *view) whyPassedOver(t *history.Trial) (c *cause, detail string) {
 
 // whyAcked returns why the program has acknowledged a lost message.
 func (v *view) whyAcked(t *history.Trial, m *history.Message) (c *cause, detail string) {
+	if c, detail = v.whyDropped(t, m); c != nil {
+		return c, detail
+	}
 	w, kind := m.Work, t.FaultKind()
 	switch filters := v.Profile.Subscription.Filters; {
 	case len(filters) > 1 && !w.StoredFirst:

@@ -14,8 +14,11 @@ import (
 // affected messages.
 func (v *view) whyStalled(i int) (c *cause, detail string, unfinished []string) {
 	s := v.Trials[i].Stall
+	if c, detail = v.whyTroubled(i); c != nil {
+		return c, detail, s.Owed
+	}
 	switch waited, bad := s.Waited.Round(time.Second).String(), v.malformed(i); {
-	case bad != nil && bad.Deliveries > 0:
+	case bad != nil && bad.Deliveries > 0 && v.Trials[i].FaultKind().Truncates:
 		c, detail = whyPoisoned(s, bad, waited)
 		return c, detail, append([]string{bad.Number}, s.Owed...)
 	case v.Profile.Source.Jobs:
@@ -63,7 +66,7 @@ func (v *view) whyOwed(i int) *cause {
 	return hangs
 }
 
-// malformed returns the truncated message of a trial, or nil.
+// malformed returns the truncated or poisoned message of a trial, or nil.
 func (v *view) malformed(trial int) *history.Message {
 	if i := slices.IndexFunc(v.own[trial], func(m *history.Message) bool { return m.Malformed }); i >= 0 {
 		return v.own[trial][i]

@@ -28,7 +28,7 @@ type Test struct {
 	Ignore       []string        `json:"ignore,omitempty" jsonschema:"the places that may differ after a fault, each TABLE or TABLE.COLUMN; * matches any text"`
 	Request      string          `json:"request,omitempty" jsonschema:"calls the program, once for each message: a command whose exit code 0 means success, or METHOD URL with message as the body; {n} as in message"`
 	Retry        bool            `json:"retry,omitempty" jsonschema:"the caller repeats a request until the request succeeds"`
-	Outage       source.Duration `json:"outage,omitempty" jsonschema:"the longest time for which an outage keeps a server away; default 15s"`
+	Outage       source.Duration `json:"outage,omitempty" jsonschema:"how long the destination of the events stays away, and the limit for a lasting failure if time cannot skip; default 15s"`
 	Mocks        []string        `json:"mocks,omitempty" jsonschema:"HTTP services and mail servers for which mqlab stands in, each HOST[:PORT][=FILE]; FILE has the body of the answers"`
 	KeyNames     []string        `json:"idempotency-keys,omitempty" jsonschema:"the headers, parameters or JSON fields in which HTTP services take an idempotency key, besides the usual ones"`
 	Servers      []string        `json:"servers,omitempty" jsonschema:"servers that run during the test, each redis, postgres, nats, sqs or PORT: COMMAND"`
@@ -193,7 +193,7 @@ func (s Strike) String() string {
 
 func (t *Test) restartsBroker() bool {
 	return t != nil && slices.ContainsFunc(t.Faults, func(f Injection) bool {
-		return f.Halt.Kind().Hazard == fault.Broker
+		return f.Halt.Kind() == fault.RestartBroker
 	})
 }
 
@@ -201,7 +201,7 @@ func (t *Test) restartsBroker() bool {
 const (
 	// MaxPartitions bounds the partitions of a new topic.
 	MaxPartitions = 100
-	maxInjected   = 1000 // messages per fault
+	maxInjected   = 5000 // messages per fault
 	maxPattern    = 5000 // bytes in the name of a moment
 )
 
@@ -253,7 +253,7 @@ func (c *checker) injection(at string, f Injection) {
 	c.refuse(kind == fault.LoseConfirm && c.sc.Send == "", at, "%s requires `send`", kind.ID)
 	c.refuse(kind == fault.SendAsNew && c.sc.Send != "", at, "%s requires `message`", kind.ID)
 	requests := c.sc.Test.Request != ""
-	c.refuse(requests && (kind == fault.SendAsNew || kind.Truncates), at, "%s cannot be combined with `request`", kind.ID)
+	c.refuse(requests && (kind == fault.SendAsNew || kind.Spoils() || kind == fault.Backlog), at, "%s cannot be combined with `request`", kind.ID)
 	c.refuse(!requests && kind == fault.Copy, at, "%s requires `request`", kind.ID)
 	c.refuse(f.Together && c.sc.Destination.Topic == "", at+".together", "`together` requires a topic")
 	c.refuse(f.Halt.Fetching && !c.sc.Jobs(), at+".halt.fetching", "`fetching` requires a job queue")
@@ -275,7 +275,9 @@ func (c *checker) strike(at string, h Strike) {
 	namesWrite := h.After == "" && moment.Moment{Verb: h.Before}.Works() && !namesPublish
 	c.refuse((kind.AtWrites != nil || kind.Holds) && !namesWrite,
 		at+".how", "%s requires `before` with a write, such as `before: COMMIT`", h.How)
-	c.refuse((kind.Refusal != nil || kind == fault.OutageKill) && !namesPublish, at+".how", "%s requires `before: publish`", h.How)
+	dismisses := kind.Trouble == fault.Dismissal
+	c.refuse(dismisses && h.Before != moment.Ack, at+".how", "%s requires `before: ack`", h.How)
+	c.refuse((kind.Refusal != nil && !dismisses || kind == fault.OutageKill) && !namesPublish, at+".how", "%s requires `before: publish`", h.How)
 	c.refuse(kind == fault.Outage && !namesPublish && !namesWrite,
 		at+".how", "%s requires `before` with a publish or with a request to a server", h.How)
 	c.oneOf(at+".how", "way to strike", h.How, strikeNames())

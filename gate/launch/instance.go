@@ -2,6 +2,7 @@ package launch
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/mqlab/mqlab/gate/relay"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/operation"
 )
 
 // instance holds the parts of mqlab that serve one start of a program.
@@ -25,7 +27,7 @@ type instance struct {
 
 func (l *Launcher) newInstance(ctx context.Context, o Options) *instance {
 	i := &instance{entrance: l.Entrance(o.Watcher), relay: relay.New(ctx, o.Relay)}
-	i.relay.Tamper = l.Tamper
+	i.relay.Tamper, i.relay.Away = l.Tamper, o.Away
 	i.entrance.Follow(i.ended)
 	return i
 }
@@ -60,7 +62,7 @@ func (i *instance) change(thread int) tracer.Change {
 	return c
 }
 
-// traced is a Process and a Spoiler.
+// traced is a Process, a Spoiler and a Disturber.
 type traced struct {
 	*tracer.Process
 	instance *instance
@@ -85,3 +87,17 @@ func (t traced) Unavailable(thread int) bool {
 	c := t.instance.change(thread)
 	return t.instance.spoil(thread, mock.Unavailable) || t.instance.relay.Unavailable(c.Relay, c.Data)
 }
+
+func (t traced) Substitute(thread int, s operation.Substitute) bool {
+	c, fault := t.instance.change(thread), mock.Refused
+	if s.Answer == nil {
+		fault = mock.Ignored
+	}
+	return t.instance.spoil(thread, fault) || t.instance.relay.Substitute(c.Relay, c.Data, s)
+}
+
+func (t traced) Ignored() bool {
+	return t.instance.relay.Ignores() || slices.ContainsFunc(t.instance.mocks, (*mock.Server).Ignores)
+}
+
+func (t traced) Disconnect(server string) { t.instance.relay.Disconnect(server) }

@@ -22,6 +22,7 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/operation"
 )
 
 // portTimeout bounds the wait for the usual port, which another test may be about to release.
@@ -55,6 +56,16 @@ type Spoiler interface {
 	LoseAnswer(thread int) bool
 	// Unavailable answers a plain HTTP request with a 503. The server does not get the request.
 	Unavailable(thread int) bool
+}
+
+// Disturber is a Process whose relayed servers can misbehave. The methods do not block.
+type Disturber interface {
+	// Substitute replaces the request that a held thread is about to send; see relay.Relay.Substitute.
+	Substitute(thread int, s operation.Substitute) bool
+	// Ignored reports whether the program still holds a connection on which no answer will come.
+	Ignored() bool
+	// Disconnect breaks all connections to a server.
+	Disconnect(server string)
 }
 
 // Launcher starts programs behind one proxy.
@@ -163,6 +174,8 @@ type Options struct {
 	Watcher wire.Watcher
 	// Relay lists the servers whose connections lead through mqlab, as moments name them.
 	Relay []string
+	// Away reports whether a server is to refuse a new connection. It may be nil.
+	Away func(server string) bool
 	// Listen is called as in tracer.Options. Without tracing Listen is never called.
 	Listen func(asked, port uint16)
 }

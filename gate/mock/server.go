@@ -11,10 +11,12 @@ import (
 	"net/http"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/freeport"
+	"github.com/mqlab/mqlab/internal/operation"
 )
 
 const (
@@ -31,6 +33,8 @@ const (
 	Reset             // the request is not carried out, and the connection breaks
 	LoseAnswer        // the request is carried out, and the connection breaks
 	Unavailable       // the request is not carried out, and gets a 503; a mail gets a 451
+	Refused           // the HTTP request is not carried out, and gets a 400
+	Ignored           // the request is not carried out, and is never answered
 )
 
 // Server serves a Service for one instance of a program, with or without TLS.
@@ -43,6 +47,7 @@ type Server struct {
 	// Before is called before a request is carried out. data is the request in plain HTTP or SMTP.
 	Before func(m moment.Moment, data []byte) Fault
 
+	ignored   atomic.Int32            // connections
 	listeners map[string]net.Listener // by scheme
 	stop      context.CancelFunc
 	tasks     sync.WaitGroup
@@ -104,7 +109,7 @@ func (s *Server) serve(ctx context.Context, conn net.Conn) {
 }
 
 // exchange handles a request, and reports whether the connection stays open.
-func (s *Server) exchange(req *http.Request, out io.Writer) bool {
+func (s *Server) exchange(req *http.Request, out io.ReadWriter) bool {
 	if req.Header.Get("Expect") != "" {
 		_, _ = io.WriteString(out, "HTTP/1.1 100 Continue\r\n\r\n") // a failure ends the body too
 	}
@@ -117,9 +122,15 @@ func (s *Server) exchange(req *http.Request, out io.Writer) bool {
 	reads := req.Method == http.MethodGet || req.Method == http.MethodHead || req.Method == http.MethodOptions
 	fault := s.Before(moment.Moment{Verb: moment.Send, Target: Prefix + s.String(), Text: line}, data)
 	status := http.StatusOK
-	if fault == Unavailable {
+	switch {
+	case fault == Ignored:
+		s.ignore(out)
+		return false
+	case fault == Refused:
+		return answerOf(req, http.StatusBadRequest, []byte(operation.Refusal)).Write(out) == nil && !req.Close
+	case fault == Unavailable:
 		status = http.StatusServiceUnavailable
-	} else if !reads && fault != Reset {
+	case !reads && fault != Reset:
 		head, _ := s.Keys.RequestOf(data)
 		if !s.Book.add(entry{s.String(), req.Method + " " + req.URL.RequestURI(), head.Key, string(body), req.Header.Get("Content-Type")}) {
 			status = http.StatusBadRequest
@@ -130,6 +141,16 @@ func (s *Server) exchange(req *http.Request, out io.Writer) bool {
 	}
 	return s.response(req, status).Write(out) == nil && !req.Close
 }
+
+// ignore returns when the program has hung up.
+func (s *Server) ignore(conn io.Reader) {
+	s.ignored.Add(1)
+	defer s.ignored.Add(-1)
+	_, _ = io.Copy(io.Discard, conn)
+}
+
+// Ignores reports whether the program still holds a connection on which no answer will come.
+func (s *Server) Ignores() bool { return s.ignored.Load() > 0 }
 
 func plainText(req *http.Request, body []byte) []byte {
 	var b bytes.Buffer
@@ -144,17 +165,24 @@ func plainText(req *http.Request, body []byte) []byte {
 const changedBody = "idempotency key reused with another body"
 
 func (s *Server) response(req *http.Request, status int) *http.Response {
-	reason, body, kind := "", s.Answer, "application/json"
-	switch {
-	case status == http.StatusServiceUnavailable:
-		body = []byte("{}")
-	case status == http.StatusBadRequest:
-		reason, body = changedBody, []byte(`{"error": {"type": "idempotency_error", "message": "`+changedBody+`"}}`)
-	case !json.Valid(body):
+	switch status {
+	case http.StatusServiceUnavailable:
+		return answerOf(req, status, []byte("{}"))
+	case http.StatusBadRequest:
+		a := answerOf(req, status, []byte(`{"error": {"type": "idempotency_error", "message": "`+changedBody+`"}}`))
+		a.Status = changedBody
+		return a
+	}
+	return answerOf(req, status, s.Answer)
+}
+
+func answerOf(req *http.Request, status int, body []byte) *http.Response {
+	kind := "application/json"
+	if !json.Valid(body) {
 		kind = http.DetectContentType(body)
 	}
 	return &http.Response{
-		StatusCode: status, Status: reason, ProtoMajor: 1, ProtoMinor: 1, Request: req, Close: req.Close,
+		StatusCode: status, ProtoMajor: 1, ProtoMinor: 1, Request: req, Close: req.Close,
 		Header: http.Header{"Content-Type": {kind}}, ContentLength: int64(len(body)), Body: io.NopCloser(bytes.NewReader(body)),
 	}
 }

@@ -89,7 +89,9 @@ func (m *mailSession) Data(r io.Reader) error {
 	if fault == Unavailable {
 		return &smtp.SMTPError{Code: 451, Message: "try again later"}
 	}
-	if fault != Reset {
+	if fault == Ignored {
+		s.ignore(m.conn)
+	} else if fault != Reset {
 		text := fmt.Sprintf("from %s to %s %s", m.from, strings.Join(m.to, ", "), operation.MailText(raw))
 		s.Book.add(entry{host: s.String(), line: operation.Mail, body: strings.Join(strings.Fields(text), " ")})
 	}

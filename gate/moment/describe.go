@@ -94,6 +94,9 @@ func (s *session) place(m Moment) Moment {
 // Answer takes the data that the program has read from a server.
 func (n *Namer) Answer(m Moment, data []byte) operation.Answer { return n.sessionOf(m).Read(data) }
 
+// Connection returns the decoder of a request's connection.
+func (n *Namer) Connection(m Moment) *operation.Connection { return &n.sessionOf(m).Connection }
+
 func (n *Namer) sessionOf(m Moment) *session {
 	if n.sessions == nil {
 		n.sessions, n.scripts = map[string]*session{}, map[string]string{}

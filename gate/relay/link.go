@@ -40,10 +40,15 @@ type stream interface {
 
 // link is one connection through the relay.
 type link struct {
+	name   string // of the server
 	server stream
 	fault  atomic.Int32
 	tamper func([]byte) bool // see Relay
 	http2  multiplex
+	swaps  swaps
+
+	detached atomic.Bool // the server has been taken off the link
+	ignored  atomic.Bool // no answer will come
 }
 
 // run copies both directions until they have ended. The end of ctx means that the program has ended.
@@ -84,7 +89,12 @@ func (l *link) requests(program stream) {
 			l.fault.Store(losing)
 		}
 		l.http2.request(b, l.fault.Load() == losing)
-		if _, err := l.server.Write(b); err != nil {
+		passed := l.swaps.request(b)
+		if passed == nil {
+			l.detach(program)
+			return
+		}
+		if _, err := l.server.Write(passed); err != nil {
 			return // answers passes on the server's last bytes and its end
 		}
 		_, _ = from.Discard(len(b))
@@ -100,6 +110,8 @@ func (l *link) answers(program stream) {
 	for {
 		n, err := l.server.Read(b)
 		switch {
+		case l.detached.Load():
+			return
 		case errors.Is(err, io.EOF):
 			_ = program.CloseWrite() // fails if the program has gone
 			return
@@ -113,7 +125,7 @@ func (l *link) answers(program stream) {
 		} else if l.fault.Load() == losing {
 			passes = len(interim.Find(b[:n]))
 		}
-		if _, err := program.Write(b[:passes]); err != nil {
+		if _, err := program.Write(l.swaps.reply(b[:passes])); err != nil {
 			return // requests passes on the program's last bytes and its end
 		}
 		if passes < n {

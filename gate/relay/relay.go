@@ -1,8 +1,9 @@
 // Package relay stands between a program and a server such as its database. The relay copies
-// bytes, until it is asked to lose an answer or to answer an HTTP request with a 503.
+// bytes, until it is asked to lose an answer, to replace a request, or to keep a server away.
 package relay
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"regexp"
@@ -15,6 +16,9 @@ import (
 // dialTimeout bounds the wait of a thread that connects. After that time the thread connects directly.
 const dialTimeout = 2 * time.Second
 
+// nowhere is as long as an abstract address that the kernel chooses, but the kernel uses only hexadecimal digits.
+const nowhere = "@never"
+
 // Relay serves the connections of one program. Each connection has an address of its own.
 type Relay struct {
 	// Way returns the TCP address to dial in place of a server, or "". A Unix socket that has such a
@@ -23,6 +27,8 @@ type Relay struct {
 	// Tamper may change each piece of the program's data in place, and returns true if the answer is to be
 	// lost. With Tamper, every server is relayed. Set Tamper before Open; it may be nil.
 	Tamper func(request []byte) (loseAnswer bool)
+	// Away reports whether a server is to refuse a new connection. Set Away before Open; it may be nil.
+	Away func(server string) bool
 
 	servers []string
 	ctx     context.Context // ends after the program
@@ -47,6 +53,9 @@ func (r *Relay) Open(server string) string {
 	if strings.HasPrefix(server, "/") || strings.HasPrefix(server, "@") {
 		network, local = "unix", "" // the kernel chooses an abstract address
 	}
+	if r.Away != nil && r.Away(server) {
+		return cmp.Or(local, nowhere) // no socket can listen on port 0
+	}
 	wanted, over, to := slices.Contains(r.servers, server) || r.Tamper != nil, network, server
 	if r.Way != nil {
 		if way := r.Way(server); way != "" {
@@ -67,7 +76,7 @@ func (r *Relay) Open(server string) string {
 		_ = upstream.Close()
 		return ""
 	}
-	l := &link{server: upstream.(stream), tamper: r.Tamper}
+	l := &link{name: server, server: upstream.(stream), tamper: r.Tamper}
 	if r.ctx.Err() != nil {
 		_, _ = upstream.Close(), ln.Close()
 		return ""
@@ -91,6 +100,17 @@ func (r *Relay) serve(ln net.Listener, l *link) {
 	})()
 	if program, err := ln.Accept(); err == nil {
 		l.run(r.ctx, program.(stream))
+	}
+}
+
+// Disconnect breaks all connections to a server.
+func (r *Relay) Disconnect(server string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, l := range r.links {
+		if l.name == server {
+			reset(l.server)
+		}
 	}
 }
 

@@ -124,7 +124,7 @@ type Process struct {
 	newborn    map[int]bool // threads that exist, and have not reached their first stop
 	held       map[int]bool // threads that wait for Options.Change
 	frozen     map[int]bool // threads that a signal has stopped
-	failing    int          // the held thread whose call is to fail
+	failing    map[int]bool // the held threads whose calls are to fail
 	mapped     map[string]bool
 	refused    error
 	code       int
@@ -156,7 +156,9 @@ func (p *Process) Kill() {
 func (p *Process) Fail(thread int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.failing = thread
+	if p.held[thread] {
+		p.failing[thread] = true
+	}
 }
 
 // Signal sends a signal to the main process or to all processes.

@@ -52,6 +52,7 @@ type Subscription struct {
 	Standby   bool   // the member has joined its group and may get no partition
 	Transient bool   // the program has declared the queue as not durable
 	Vanishes  bool   // the broker deletes the queue when its last consumer leaves
+	Revocable bool   // the tap can end the subscription; see ErrDismiss
 	Prefetch  int    // how many may be unacknowledged; 0: any number
 	// Lease is the time after which the broker takes a message from a slow handler, and Silence is
 	// that time for a client without heartbeats. Both are 0 if only the client knows such a time.
@@ -138,6 +139,10 @@ var (
 	// breaks the connection. The tap ignores this error for unconfirmed messages.
 	ErrLoseConfirm = errors.New("lose the confirm")
 )
+
+// ErrDismiss is the error with which Watcher.Acknowledged asks the tap to end a revocable subscription, as the
+// broker might. RabbitMQ cancels the consumer. Kafka removes the member from its group, and refuses the commit.
+var ErrDismiss = errors.New("end the subscription")
 
 // Witness is a Watcher that wants to know the broker's objections.
 type Witness interface {

@@ -14,6 +14,7 @@ type mysql struct {
 	statements map[uint32]string // by number
 	unnumbered []string          // prepared, and neither answered nor used yet
 	latest     string
+	attributes string // precedes the text of each query
 
 	queue[mysqlRequest]
 	wraps bool // the current answer is so long that its sequence numbers begin again
@@ -28,6 +29,7 @@ type mysqlRequest struct {
 // The commands of MySQL.
 const (
 	comQuery   = 0x03
+	comPing    = 0x0e
 	comPrepare = 0x16
 	comExecute = 0x17
 	comClose   = 0x19
@@ -63,12 +65,15 @@ func (m *mysql) next(data []byte) (size int, ops []Operation, err error) {
 	switch command, body := packet[mysqlHeader], packet[mysqlHeader+1:]; {
 	case command == comQuery:
 		const noAttributes = "\x00\x01"
+		if bytes.HasPrefix(body, []byte(noAttributes)) {
+			m.attributes = noAttributes
+		}
 		ops = statements(Operation{Protocol: MySQL}, string(bytes.TrimPrefix(body, []byte(noAttributes))))
 	case command == comPrepare:
 		m.latest = string(body)
 		m.unnumbered, ops = append(m.unnumbered[:min(len(m.unnumbered), mostWaiting)], m.latest), upkeep(MySQL, "prepare "+brief(m.latest))
 	case len(body) < 4:
-		ops = upkeep(MySQL, map[byte]string{0x01: "the logout from MySQL", 0x0e: "a ping to MySQL", 0x1f: "the reset of a MySQL session"}[command])
+		ops = upkeep(MySQL, map[byte]string{0x01: "the logout from MySQL", comPing: "a ping to MySQL", 0x1f: "the reset of a MySQL session"}[command])
 	case command == comExecute, command == comBulk:
 		ops = []Operation{{Protocol: MySQL, Text: m.numbered(binary.LittleEndian.Uint32(body)), Args: []string{string(body[4:])}, Prepared: true}}
 	case command == comClose:

@@ -127,10 +127,15 @@ func (x *explorer) independent(mended []plan.Fault) (all planned) {
 	all.add(plan.Outages(p, x.injector.prober.eventServer(x.setup.Probes)), 0)
 	all.add(plan.Limit(x.setup.Choice, plan.AfterOutages(p)))
 	all.add(plan.Errors(p, c))
+	all.add(plan.Deadlocks(p, c))
 	all.add(plan.Resends(p, &x.setup, labs.HasPlaceholder(x.injector.feeder.scenario.Message)), 0)
 	all.add(plan.Instances(p, c, mended))
 	all.add(plan.AtWrites(p, c, fault.KillWorker))
-	all.add(plan.Overruns(p), 0) // last, because the program's clock stays ahead
+	// These come last, because the program's clock stays ahead.
+	all.add(slices.Concat(plan.LongOutages(p), plan.Dismissals(p), plan.Poisoned(p)), 0)
+	all.add(plan.Hangs(p, c))
+	all.add(plan.Overruns(p), 0)
+	all.add(plan.Flood(p, x.injector.feeder.took), 0)
 	return all
 }
 

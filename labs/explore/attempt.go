@@ -8,6 +8,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -17,6 +18,14 @@ type attempt struct {
 	trial      *ledger.Trial
 	left       []int // how often each probe showed the last message right after the crash
 	followedUp bool
+}
+
+// platform returns the steps that suit the fault's kind.
+func (a *attempt) platform() fault.Platform {
+	if a.trial.FaultKind().Lingers() {
+		return lasting{overlap{a}}
+	}
+	return overlap{a}
 }
 
 func (a *attempt) Reap(ctx context.Context) error {
@@ -33,7 +42,7 @@ func (a *attempt) Resume(ctx context.Context) error { return a.mode.resume(ctx, 
 // proved reports whether the running instance has had to do the work of a message since the strike.
 func (a *attempt) proved() bool {
 	t := a.trial
-	sentSince := len(t.Messages) > t.Fed+max(1, t.Fault.Messages) || t.FaultKind().Truncates
+	sentSince := len(t.Messages) > t.Fed+max(1, t.Fault.Messages) || t.FaultKind().Spoils()
 	finishedSince := slices.Contains(a.left, 0) && a.prober.done(t)
 	return (sentSince || finishedSince) && ledger.Read(a.ledger, func(r *ledger.Records) bool {
 		return r.Latest().Used && !r.Latest().Killed
@@ -41,8 +50,12 @@ func (a *attempt) proved() bool {
 }
 
 // recover restarts an ended program and waits for rest.
-func (a *attempt) recover(ctx context.Context) (err error) {
-	t, w := a.trial, timing.Recovery(a.profile)
+func (a *attempt) recover(ctx context.Context) error {
+	return a.recoverIn(ctx, timing.Recovery(a.profile))
+}
+
+func (a *attempt) recoverIn(ctx context.Context, w timing.Window) (err error) {
+	t := a.trial
 	if stalled, err := a.introduce(ctx); stalled || err != nil {
 		return err
 	}
@@ -97,7 +110,7 @@ func (a *attempt) Renew(ctx context.Context) (err error) {
 	t := a.trial
 	replaced := ledger.Read(a.ledger, func(r *ledger.Records) bool {
 		if t.Timeline.Restart == 0 {
-			r.Latest().Worn = t.FaultKind().Hazard
+			r.Latest().Worn, r.Latest().Stale = t.FaultKind().Hazard, t.FaultKind().Lasts > 0
 		}
 		return t.Timeline.Restart > 0
 	})

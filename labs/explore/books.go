@@ -71,7 +71,7 @@ func (b *books) close(ctx context.Context, t *ledger.Trial, last bool) (err erro
 	if usual := b.prober.auditor.usual; usual != nil && t.Index == 0 && !last {
 		usual.Drift(c.Snapshot, t.Messages[len(t.Messages)-1].Number)
 	}
-	if t.Stall == nil && !t.FaultKind().Truncates {
+	if t.Stall == nil && !t.FaultKind().Spoils() {
 		c.Offsets = ledger.Read(b.ledger, offsets)
 	}
 	for _, total := range b.totals {
@@ -145,7 +145,9 @@ func (b *books) workIn(p period) footprint.Period {
 		attempts := max(1, times, m.Deliveries, m.Call.Attempts)
 		switch {
 		case work.Void(m) && !unknown:
-		case m.Malformed, !work.Finished(m), times == 0:
+		case m.Malformed: // it may be done once its fault is over
+			sum.Most, sum.Repeats = sum.Most+attempts, sum.Repeats+1
+		case !work.Finished(m), times == 0:
 			sum.Most += attempts
 		case times > 1:
 			sum.Least, sum.Most, sum.Repeats = sum.Least+1, sum.Most+attempts, sum.Repeats+attempts-1

@@ -65,7 +65,9 @@ func longWaits(kind *fault.Kind, outage, startup time.Duration) time.Duration {
 	switch {
 	case kind == fault.Outage, kind == fault.OutageKill, kind == fault.RestartBroker:
 		return outage
-	case kind.Hazard == fault.Instances, kind.Hazard == fault.Slow, kind.Truncates:
+	case kind == fault.Backlog:
+		return timing.DefaultPatience
+	case kind.Hazard == fault.Instances, kind.Hazard == fault.Slow, kind.Truncates, kind.Lingers():
 		return timing.LongFault + startup
 	}
 	return 0

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
@@ -154,12 +155,17 @@ func (f *feeder) dispatch(ctx context.Context, m *ledger.Message, p sources.Parc
 	return err
 }
 
-func (f *feeder) sendTruncated(ctx context.Context, t *ledger.Trial) error {
+// sendSpoiled sends a message that the program can never finish.
+func (f *feeder) sendSpoiled(ctx context.Context, t *ledger.Trial) error {
 	m, err := f.add(t, 0)
 	if err != nil {
 		return err
 	}
-	return f.mode.sendTruncated(ctx, f, t, m)
+	if t.FaultKind().Truncates {
+		return f.mode.sendTruncated(ctx, f, t, m)
+	}
+	f.ledger.With(func(*ledger.Records) { m.Poison(plan.Refusable(f.profile)) })
+	return f.dispatch(ctx, m, parcelOf(m))
 }
 
 // choosesLanes reports whether mqlab picks the partitions. The user's command and a service pick them themselves.

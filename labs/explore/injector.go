@@ -81,7 +81,7 @@ func (in *injector) inject(ctx context.Context, f plan.Fault, p Progress) (*atte
 	}
 	if in.struck(a.trial) {
 		for _, step := range a.trial.FaultKind().Recovery {
-			if err := step(overlap{a}, ctx); err != nil {
+			if err := step(a.platform(), ctx); err != nil {
 				return nil, err
 			}
 		}
@@ -110,15 +110,15 @@ func (in *injector) prepare(ctx context.Context, f plan.Fault) error {
 	kind := f.Halt.Kind()
 	// The relay is in the program's way only for the hazard that needs it. The instance after an outage meets
 	// that hazard next.
-	if in.supervisor.relay = nil; kind.Hazard == fault.Errors || kind == fault.OutageKill {
+	if in.supervisor.relay = nil; kind.Hazard == fault.Errors || kind.Relays || kind == fault.OutageKill {
 		in.supervisor.relay = plan.Servers(in.profile)
 	}
 	unsuited := ledger.Read(in.ledger, func(r *ledger.Records) bool {
 		i := r.Latest()
 		asGoodAsNew := !in.profile.Source.Declared && !i.Used && !f.Halt.Starting
 		// The next fault must not get the blame for a broken connection or for stale memory.
-		worn := i.Worn != "" && (i.Worn != kind.Hazard || kind.Hazard == fault.Workers)
-		return f.NewGroup || f.Fresh && !asGoodAsNew || worn || i.Ahead || kind.Relays && !i.Relayed
+		worn := i.Worn != "" && (i.Worn != kind.Hazard || kind.Hazard == fault.Workers || i.Stale)
+		return f.NewGroup || f.Fresh && !asGoodAsNew || worn || i.Ahead || kind.Relays && !i.Relayed && in.supervisor.relay != nil
 	})
 	if !unsuited {
 		return nil
@@ -157,9 +157,9 @@ func (in *injector) endangersOthers(ctx context.Context, f plan.Fault) (bool, er
 	return in.backlog.busy(ctx)
 }
 
-// revive restarts a program that is stuck under a condition, so that the other hazards can be tried.
+// revive restarts a program that is stuck under a condition or after a lasting trouble, so that the other hazards can be tried.
 func (in *injector) revive(ctx context.Context, t *ledger.Trial) error {
-	if t.Stall == nil || !t.Struck() || in.counts(t) || t.FaultKind().Truncates {
+	if t.Stall == nil || !t.Struck() || in.counts(t) && !t.FaultKind().Lingers() || t.FaultKind().Truncates {
 		return nil
 	}
 	return in.restart(ctx, t)
@@ -167,6 +167,9 @@ func (in *injector) revive(ctx context.Context, t *ledger.Trial) error {
 
 // restart replaces the instance that a fault has left stuck, and rules out the other faults of that hazard.
 func (in *injector) restart(ctx context.Context, t *ledger.Trial) error {
+	if t.Stall.Unanswered { // its shutdown would wait for the call too
+		in.supervisor.program.Process.Kill()
+	}
 	if err := in.supervisor.stop(ctx); err != nil {
 		return err
 	}

@@ -42,10 +42,10 @@ func (consumerMode) prepare(context.Context, *feeder, *ledger.Trial, int) (bool,
 // sendBatch sends the messages that a fault begins with.
 func (consumerMode) sendBatch(ctx context.Context, f *feeder, t *ledger.Trial, count int) (err error) {
 	for i := 0; i < count && err == nil; i++ {
-		switch truncates := t.FaultKind().Truncates; {
-		case truncates && i == count/2:
-			err = f.sendTruncated(ctx, t)
-		case t.Fault.Together, truncates: // the others must wait behind a malformed message
+		switch spoils := t.FaultKind().Spoils(); {
+		case spoils && i == count/2:
+			err = f.sendSpoiled(ctx, t)
+		case t.Fault.Together, spoils: // the others must wait behind the bad message
 			err = f.send(ctx, t, 0)
 		default:
 			err = f.send(ctx, t, plan.Lane(f.profile, i))

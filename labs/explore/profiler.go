@@ -188,7 +188,7 @@ func (p *profiler) sample(ctx context.Context, count int, w timing.Window) (line
 	p.ledger.With(func(r *ledger.Records) {
 		sub, known := r.Contact.Subscription, &p.profile.Subscription
 		known.Prefetch, known.AutoAck, known.Alone = sub.Prefetch, sub.Settled, sub.Alone
-		known.Transient, known.Vanishes = sub.Transient, sub.Vanishes
+		known.Transient, known.Vanishes, known.Revocable = sub.Transient, sub.Vanishes, sub.Revocable
 		known.Lease, known.Silence = sub.Lease, sub.Silence
 		if err == nil && p.trial.Stall == nil {
 			p.mode.measure(p, r, count)

@@ -50,10 +50,7 @@ func (a overlap) sendCopy(ctx context.Context) bool {
 
 // SitOut ends early only if the requests have failed and left no trace. A silent relay may be pausing.
 func (a overlap) SitOut(ctx context.Context) error {
-	if ledger.Read(a.ledger, func(r *ledger.Records) bool { return r.Clocks.Leased }) { // the program may give up by a server's clock
-		return a.sitOut(ctx)
-	}
-	return a.waiter.skipper.excursion(func() error { return a.sitOut(ctx) })
+	return a.waiter.skipper.amidOutage(func() error { return a.sitOut(ctx) })
 }
 
 // sitOut skips in small steps, so that a loop of short retries runs out as it would in real time.

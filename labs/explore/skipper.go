@@ -108,6 +108,14 @@ func (s *skipper) excursion(f func() error) error {
 	return err
 }
 
+// amidOutage is excursion, unless the program may give up by the clock of one of the user's servers.
+func (s *skipper) amidOutage(f func() error) error {
+	if ledger.Read(s.ledger, func(r *ledger.Records) bool { return r.Clocks.Leased }) {
+		return f()
+	}
+	return s.excursion(f)
+}
+
 // pass is the loop that lets time pass. next returns each skip, and 0 or less at the end.
 func (s *skipper) pass(ctx context.Context, next func(passed time.Duration) time.Duration) {
 	for began := s.now(); ctx.Err() == nil; {
@@ -125,10 +133,14 @@ func (s *skipper) skip(ctx context.Context, d time.Duration) {
 		timing.Until(ctx, s.clock, timing.ServersReact, func() bool { return false })
 		return
 	}
+	s.jump(d)
+	s.awaitCalm(ctx)
+}
+
+func (s *skipper) jump(d time.Duration) {
 	s.ledger.With(func(r *ledger.Records) { r.Skipped(d) })
 	s.time.Skip(d)
 	s.course.Ahead += d
-	s.awaitCalm(ctx)
 }
 
 // awaitCalm waits until the program and its servers have reacted to a change of their clock.

@@ -60,6 +60,7 @@ func (s *supervisor) start(ctx context.Context) error {
 		Output:   w,
 		Watcher:  w,
 		Relay:    s.relay,
+		Away:     w.Away,
 		Listen:   w.Listening,
 		Answered: w.Answered,
 		Reading:  w.Reading,

@@ -99,7 +99,7 @@ func (x *explorer) advance(ctx context.Context, faults []plan.Fault) (err error)
 func (x *explorer) unstick(ctx context.Context, t *ledger.Trial) error {
 	kind := t.FaultKind()
 	survivable := kind.Error != "" || kind.Doubles
-	if t.Stall == nil || !survivable || x.confirmed {
+	if t.Stall == nil || !survivable || kind.Lingers() || x.confirmed {
 		return nil
 	}
 	return x.injector.restart(ctx, t)

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate/moment"
@@ -24,6 +25,8 @@ type Kind struct {
 	NeedsTopic bool
 	// CountsWithAll is set if --all makes a failure count, whatever the hazard says.
 	CountsWithAll bool
+	// Condition replaces that of the hazard. It may be empty.
+	Condition string
 	// Error says what goes wrong for a program that lives on, such as "a write had failed".
 	Error string
 	// Relays is set if the program's connections to its servers must lead through mqlab.
@@ -42,6 +45,11 @@ type Kind struct {
 
 	// Strike acts before a moment, and must not block. Strike is nil if other fields do everything.
 	Strike func(Target, moment.Moment)
+	// Trouble begins with the strike, or with WhenIdle once the program is at rest. It Lasts for some of the
+	// program's time, or else concerns a single request.
+	Trouble  Trouble
+	WhenIdle bool
+	Lasts    time.Duration
 	// Refusal is the error by which the proxy injects the fault. It may be nil.
 	Refusal error
 	// Survivable is set if the moment still happens after the strike.
@@ -80,7 +88,7 @@ type Platform interface {
 	Resume(ctx context.Context) error
 	// Renew replaces the running instance before a fault of another hazard.
 	Renew(ctx context.Context) error
-	// Overtake releases a held thread when the redelivery has been handled.
+	// Overtake releases a held thread when the redelivery, or a neighbour in the life cycle, has been handled.
 	Overtake(ctx context.Context) error
 	// TakeOver drops the program's connections and gives its messages to a second instance. The first
 	// instance continues when the second is at rest. In the end a single instance runs.
@@ -110,7 +118,7 @@ type Platform interface {
 	Restore(ctx context.Context) error
 	// Crash kills the running instance, and waits for its end.
 	Crash(ctx context.Context) error
-	// Endure is Resume for a program that may never finish a malformed message.
+	// Endure is Resume for a program that may never finish one of its messages.
 	Endure(ctx context.Context) error
 	// Rewind lets the program finish the fault's messages, and then moves its group back before them.
 	Rewind(ctx context.Context) error
@@ -136,6 +144,9 @@ func anyWrite(m moment.Moment) (moment.Moment, bool) {
 	m.Provisional = false
 	return m, m.Thread != 0
 }
+
+// anyRequest counts the beginnings of the requests to servers.
+func anyRequest(m moment.Moment) (moment.Moment, bool) { return m, m.Verb == moment.Send && !m.Rest }
 
 // table changes only while the package is initialized.
 var table []*Kind

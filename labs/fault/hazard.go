@@ -14,13 +14,16 @@ const (
 	Workers    Hazard = "workers" // a child process ends before its parent
 	Resend     Hazard = "resend"
 	Malformed  Hazard = "malformed"
+	Order      Hazard = "order"   // the messages of a life cycle overtake each other
+	Poison     Hazard = "poison"  // a readable message always fails
+	Hang       Hazard = "hang"    // a call is never answered
 	Effects    Hazard = "effects" // work that no probe reads; the faults of other hazards expose it
 	Broker     Hazard = "broker"
 )
 
 // Hazards lists the hazards in the order of the reports.
 func Hazards() []Hazard {
-	return []Hazard{Crash, Shutdown, Connection, Errors, Instances, Slow, Workers, Resend, Malformed, Effects, Broker}
+	return []Hazard{Crash, Shutdown, Connection, Errors, Instances, Slow, Workers, Resend, Order, Malformed, Poison, Hang, Effects, Broker}
 }
 
 // Condition completes the sentence "safe only if". The result is empty if nearly every deployment
@@ -32,6 +35,9 @@ func (h Hazard) Condition() string {
 		Workers:   "no child process ends before its parent",
 		Resend:    "no message is sent twice",
 		Malformed: "every message is well-formed",
+		Order:     "the messages of a life cycle arrive in order",
+		Poison:    "no message fails for ever",
+		Hang:      "every call is answered",
 		Effects:   "the work outside the probes may be lost or repeated",
 		Broker:    "the broker never restarts",
 	}[h]

@@ -11,7 +11,7 @@ var LoseAnswer = define(Kind{
 	Error:  "the answer to a request was lost",
 	Relays: true,
 	AtWrites: &AtWrites{
-		Counts: func(m moment.Moment) (moment.Moment, bool) { return m, m.Verb == moment.Send && !m.Rest },
+		Counts: anyRequest,
 		Prefix: "answer lost at ",
 	},
 	Strike:     func(t Target, at moment.Moment) { t.LoseAnswer(at.Thread) },

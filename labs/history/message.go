@@ -22,7 +22,7 @@ type Message struct {
 	Unsent    []Publication `json:"unsent,omitempty"`    // the publications that the broker has not kept
 	Place     Place         `json:"place,omitzero"`
 
-	Malformed bool `json:"malformed,omitempty"` // mqlab has truncated the body
+	Malformed bool `json:"malformed,omitempty"` // mqlab has truncated the body, or makes its writes fail
 	Optional  bool `json:"optional,omitempty"`  // the producer or the caller has seen a failure
 	Requeued  bool `json:"requeued,omitempty"`  // the program has asked for a redelivery
 	Renamed   bool `json:"renamed,omitempty"`   // the message has arrived under more than one ID

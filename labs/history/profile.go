@@ -108,6 +108,7 @@ type Subscription struct {
 	Alone     bool `json:"alone,omitempty"`     // no other consumer can read at the same time
 	Transient bool `json:"transient,omitempty"` // the queue is not durable
 	Vanishes  bool `json:"vanishes,omitempty"`  // the broker deletes the queue when its last consumer leaves
+	Revocable bool `json:"revocable,omitempty"` // see wire.Subscription
 	// Partitions counts the partitions that get messages, and Unread the others. Both are 0 in a queue.
 	Partitions int      `json:"partitions,omitempty"`
 	Unread     int      `json:"unread,omitempty"`

@@ -30,6 +30,8 @@ type Trial struct {
 	// Outage is how long a server was away. Outlasted is set if a request was still open by then.
 	Outage    time.Duration `json:"outage,omitempty"`
 	Outlasted bool          `json:"outlasted,omitempty"`
+	// Refusals counts the requests and connections that a lasting trouble has refused.
+	Refusals int `json:"refusals,omitempty"`
 	// Held is how long a slow handler was held before its message came again; 0 if the message stayed away.
 	Held time.Duration `json:"held,omitempty"`
 	// Unexcused names a later fault that counts, and that struck while a message of this trial was unfinished.
@@ -113,6 +115,8 @@ type Stall struct {
 	Silent       string        `json:"silent,omitempty"`       // a server that has got nothing since its connection broke
 	SetAside     string        `json:"setAside,omitempty"`     // the place to which all messages of the baseline run went
 	Failure      string        `json:"failure,omitempty"`      // of the latest request, if requests keep failing
+	Unanswered   bool          `json:"unanswered,omitempty"`   // the program waits for an answer that the fault withholds
+	UntilRestart bool          `json:"untilRestart,omitempty"` // only a restart has finished the messages
 	LastLook     bool          `json:"lastLook,omitempty"`     // the stall came in a last look
 }
 

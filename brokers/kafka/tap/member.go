@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// byInstance is the first version of Heartbeat that knows static members. Every broker since
+	// byInstance is the first version of Heartbeat and LeaveGroup that knows static members. Every broker since
 	// 2.4 serves that version.
 	byInstance = 3
 	// leaving is the epoch in the last heartbeat of a member.
@@ -42,7 +42,7 @@ func (p *program) subscription(topic, group string) wire.Subscription {
 	s := wire.Subscription{To: topic, By: group}
 	for _, m := range p.members {
 		if m.group == group {
-			s.Lease, s.Silence = m.poll, m.session
+			s.Lease, s.Silence, s.Revocable = m.poll, m.session, true
 		}
 	}
 	return s

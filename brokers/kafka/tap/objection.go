@@ -10,13 +10,21 @@ import (
 )
 
 // refusal returns a response that refuses the records of a Produce or an EndTxn for good. Clients
-// split a batch after MESSAGE_TOO_LARGE, and give up after INVALID_RECORD.
+// split a batch after MESSAGE_TOO_LARGE, and give up after INVALID_RECORD. A commit gets the answer for a former member.
 func refusal(r kmsg.Request) kmsg.Response {
 	a := r.ResponseKind()
 	switch a := a.(type) {
 	case *kmsg.EndTxnResponse:
 		a.Default()
 		a.ErrorCode = kerr.InvalidTxnState.Code
+	case *kmsg.OffsetCommitResponse:
+		for _, t := range r.(*kmsg.OffsetCommitRequest).Topics {
+			topic := kmsg.OffsetCommitResponseTopic{Topic: t.Topic, TopicID: t.TopicID}
+			for _, x := range t.Partitions {
+				topic.Partitions = append(topic.Partitions, kmsg.OffsetCommitResponseTopicPartition{Partition: x.Partition, ErrorCode: kerr.UnknownMemberID.Code})
+			}
+			a.Topics = append(a.Topics, topic)
+		}
 	case *kmsg.ProduceResponse:
 		for _, t := range r.(*kmsg.ProduceRequest).Topics {
 			topic := kmsg.ProduceResponseTopic{Topic: t.Topic, TopicID: t.TopicID}

@@ -122,18 +122,34 @@ func (t *tap) forward(ctx context.Context, r kmsg.Request, raw []byte, to io.Wri
 	case errors.Is(err, wire.ErrLoseConfirm):
 		q.lost = true
 		return pass()
-	case errors.Is(err, wire.ErrRefuse):
+	case errors.Is(err, wire.ErrRefuse), errors.Is(err, wire.ErrDismiss):
 		return t.refuse(r, raw, to)
 	}
 	return err
 }
 
-// refuse sends the broker a harmless request in place of r, so that the responses keep their order.
+// refuse sends the broker another request in place of r, so that the responses keep their order.
 func (t *tap) refuse(r kmsg.Request, raw []byte, to io.Writer) (err error) {
 	if t.await(question{Request: r, refusal: response(raw, refusal(r))}, raw) {
-		_, err = to.Write(kmsg.NewRequestFormatter().AppendRequest(nil, &kmsg.ApiVersionsRequest{}, correlation(raw)))
+		_, err = to.Write(kmsg.NewRequestFormatter().AppendRequest(nil, t.inPlaceOf(r), correlation(raw)))
 	}
 	return err
+}
+
+// inPlaceOf returns a harmless request, or for a commit the request that removes its member from the group.
+func (t *tap) inPlaceOf(r kmsg.Request) kmsg.Request {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	commit, commits := r.(*kmsg.OffsetCommitRequest)
+	if !commits || t.members[commit.MemberID] == nil {
+		return &kmsg.ApiVersionsRequest{}
+	}
+	leave := t.members[commit.MemberID].leave
+	delete(t.members, commit.MemberID)
+	if kmsg.Key(leave.Key()) == kmsg.LeaveGroup {
+		leave.SetVersion(byInstance)
+	}
+	return leave
 }
 
 func correlation(request []byte) int32 { return int32(binary.BigEndian.Uint32(request[8:])) }

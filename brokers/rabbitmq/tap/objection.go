@@ -18,6 +18,8 @@ func (t *tap) objection(c *channel, m *amqp.Command, frames []byte) ([]byte, err
 	switch m.ID {
 	case amqp.BasicAck, amqp.BasicNack:
 		return t.confirmed(c, m.Method, frames)
+	case amqp.BasicCancelOk:
+		return c.notice(m.ConsumerTag, frames), nil
 	case amqp.TxCommitOk:
 		lost := slices.ContainsFunc(c.flights, func(f flight) bool { return f.lost })
 		if c.flights = nil; lost {

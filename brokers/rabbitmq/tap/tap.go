@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"io"
 	"net/url"
 	"slices"
@@ -59,6 +60,7 @@ type channel struct {
 	prefetch  int
 	asked     []amqp.Method          // the basic.consume without an answer yet
 	consumers map[string]amqp.Method // basic.consume by tag
+	cancelled []string               // the tags of the consumers that the tap is ending
 	polled    map[string]bool        // queues that were read with basic.get
 	polls     []amqp.Method          // the basic.get without an answer
 	unsettled []entry                // in the order of their tags
@@ -276,7 +278,11 @@ func (t *tap) actionFor(c *channel, m *amqp.Command, to io.Writer) action {
 			return nil
 		}
 		return func(ctx context.Context, pass func() error) error {
-			return wire.Forward(ctx, t.watch, ofEntries(es), nil, pass)
+			err := wire.Forward(ctx, t.watch, ofEntries(es), nil, pass)
+			if errors.Is(err, wire.ErrDismiss) {
+				return t.cancel(c, es[0].d.From, to)
+			}
+			return err
 		}
 	}
 	return nil
@@ -317,7 +323,7 @@ func (t *tap) Leave(to io.Writer) bool {
 func (t *tap) subscribed(c *channel, m amqp.Method, tag string) {
 	c.consumers[tag] = m
 	s := t.subscription(m)
-	s.Alone, s.Prefetch = m.Exclusive, c.prefetch
+	s.Alone, s.Prefetch, s.Revocable = m.Exclusive, c.prefetch, !c.inTx
 	t.watch.Subscribed(s)
 }
 

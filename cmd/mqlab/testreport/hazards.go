@@ -178,6 +178,8 @@ func withoutWrites(h fault.Hazard, p *history.Profile) (_ report.Status, text st
 		return report.StatusNotTried, "not tried: the jobs have no JSON that mqlab could truncate"
 	case h == fault.Slow && p.Acks() && !slices.ContainsFunc(p.One[:max(0, p.One.Index(moment.Ack))], moment.Moment.Changes):
 		return report.StatusNotApplicable, "does not apply: the handler writes nothing before its ack"
+	case h == fault.Poison, h == fault.Hang:
+		return withoutServer(h, p)
 	case h == fault.Effects:
 		return report.StatusOK, "ok"
 	case h == fault.Workers && !p.Process.Forks:
@@ -188,11 +190,26 @@ func withoutWrites(h fault.Hazard, p *history.Profile) (_ report.Status, text st
 	return report.StatusNotTried, "not tried"
 }
 
+// withoutServer is withoutFaults for the hazards that need a server whose protocol mqlab speaks.
+func withoutServer(h fault.Hazard, p *history.Profile) (_ report.Status, text string) {
+	switch encrypted := slices.IndexFunc(p.One, func(m moment.Moment) bool { return m.Encrypted > 0 && m.Changes() }); {
+	case encrypted >= 0:
+		return report.StatusNotTried, "not tried: the connection to " + p.One[encrypted].Target + " uses TLS"
+	case h == fault.Hang:
+		return report.StatusNotApplicable, "does not apply: the work makes no call in HTTP/1 or SMTP"
+	case !slices.ContainsFunc(p.One, moment.Moment.Changes):
+		return report.StatusNotApplicable, "does not apply: the handler only publishes"
+	}
+	return report.StatusNotTried, "not tried: mqlab can refuse only a write to PostgreSQL, MySQL or an HTTP server that names its message"
+}
+
 // beyondSource returns why a program without a subscription cannot meet a hazard, or "".
 func beyondSource(h fault.Hazard, source history.Traits) string {
 	switch {
 	case h == fault.Malformed && source.Requests:
 		return "a malformed request blocks no other request"
+	case h == fault.Poison && source.Requests:
+		return "a request that fails blocks no other request"
 	case h == fault.Slow && source.OnlyRequests:
 		return "a request has no lease"
 	case (h == fault.Broker || h == fault.Connection) && source.OnlyRequests && !source.Outlet:

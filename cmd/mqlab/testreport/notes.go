@@ -10,6 +10,7 @@ import (
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -57,6 +58,11 @@ func (t *Test) Notes() []string {
 	s.add(!p.Clock.Skips && p.Jobs.Server != "",
 		"mqlab has waited in real time, up to %s for each lease (--wait), because %s", p.Clock.Wait, p.Clock.Why)
 	s.add(c.Averted != "", "%s", history.Averted(c.Averted))
+	for _, trial := range t.History.Trials {
+		kind := trial.FaultKind()
+		s.add(kind.Trouble == fault.Absence && trial.Outage > 0 && trial.Outage < kind.Lasts,
+			"%q lasted only %s, because time could not skip; --outage %s tries the whole outage", trial.Fault.Name, roughly(trial.Outage), roughly(kind.Lasts))
+	}
 	s = append(s, stateNotes(t.History)...)
 	r := t.History.Reproduction
 	s.add(r != nil && r.NeedsPartitions,

@@ -23,6 +23,7 @@ type decoder struct {
 type exchange struct {
 	moment.Moment
 	ops      []operation.Operation
+	data     []byte         // valid while the request is held
 	head     moment.Request // of HTTP
 	about    []string       // the messages that the request's unit has mentioned, in requests and in answers
 	sent     int            // how many messages the test had sent before the request
@@ -47,7 +48,7 @@ func (d *decoder) describe(m moment.Moment, data []byte) (moment.Moment, []opera
 		m.About = union(e.about, m.Numbers)
 	}
 	e.Moment, e.ops, e.about, e.sent = m, ops, m.About, len(d.records.messages)
-	e.open, e.answered = time.Time{}, time.Time{}
+	e.data, e.open, e.answered = data, time.Time{}, time.Time{}
 	if !m.Datagram && !m.Log && !m.Upkeep {
 		e.open = d.records.config.Clock.Now()
 	}

@@ -28,6 +28,7 @@ type Instance struct {
 	Assigned bool // the instance reads the source
 	// Worn is the hazard of a fault that may have left the instance with a broken connection or stale memory.
 	Worn          fault.Hazard
+	Stale         bool          // an outage may have left broken connections in its pools
 	Nudged        time.Duration // how far its timers have moved without the wall clock
 	Subscriptions int
 	Requests      int         // to a job queue

@@ -146,7 +146,7 @@ func (s *strike) admit(m moment.Moment, by *Instance) (hit bool, err error) {
 	m.Time, m.Instance, m.Late = s.ledger.Clock.Now(), by.ID, m.Late || t.late(m)
 	m.Own = t.owns(m)
 	s.ledger.records.Effort.add(m, by)
-	if s.killsAgain(m, by) || t.failsAgain(m, by) || t.failsAway(m, by) {
+	if s.killsAgain(m, by) || t.failsAgain(m, by) || t.troubles(m, by) {
 		return true, errStruck
 	}
 	if hit = t.join(m) && s.aim(m); s.lingering {
@@ -277,10 +277,13 @@ func (s *strike) fire(where string) bool {
 	if kind.Strike != nil {
 		kind.Strike(hit, at)
 	}
+	if !kind.WhenIdle && kind.Trouble != 0 {
+		hit.cause(kind.Trouble)
+	}
 	if s.reached = nil; t.Missed != "" {
 		return false
 	}
-	if kind.Error != "" {
+	if kind.Error != "" && !kind.WhenIdle {
 		t.erred(at, hit.instance)
 	}
 	t.note(history.Moment{Instance: hit.instance.ID, Status: hit.status}, "fault", string(t.Kind)+" "+where)

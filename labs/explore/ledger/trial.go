@@ -28,7 +28,7 @@ type Trial struct {
 	all       messages // of all trials
 	strike    strike
 	overlap   overlap
-	outage    outage
+	trouble   trouble
 	truncated *Message
 	changer   *Instance // has changed data last
 }

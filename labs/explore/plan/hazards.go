@@ -173,8 +173,11 @@ func Resends(p *history.Profile, s *history.Setup, numberInBody bool) []Fault {
 // Malformed returns the fault that may leave the program stuck for good.
 func Malformed(p *history.Profile) []Fault { return modeOf(p).malformed() }
 
-// Servers lists the servers to which the program sends its work.
+// Servers lists the servers to which the program sends its work, and that of a job queue.
 func Servers(p *history.Profile) (servers []string) {
+	if p.Jobs.Server != "" {
+		servers = append(servers, p.Jobs.Server)
+	}
 	for _, m := range slices.Concat(p.One, p.Many) {
 		if m.Verb == moment.Send && !slices.Contains(servers, m.Target) {
 			servers = append(servers, m.Target)

@@ -19,6 +19,7 @@ func Opening(faults []Fault) []Fault { return allOf(faults, func(f Fault) bool {
 // hazard. Such faults therefore stay together, and a fault that needs a new instance anyway follows the errors.
 // The start that this saves pays for an early second instance.
 func Early(p *history.Profile, faults []Fault) []Fault {
+	faults = allOf(faults, func(f Fault) bool { return !f.Halt.Kind().Lingers() }) // each of these costs a start
 	errors, connection := allOf(faults, ofHazard(fault.Errors)), allOf(faults, ofHazard(fault.Connection))
 	samples := slices.Concat(
 		firstOf(connection, ofKind(fault.Cut)),

@@ -48,6 +48,8 @@ const (
 	nameAfterAck   = "after the ack"
 )
 
+const nameCut = "connection cut"
+
 // row is a fault and the condition under which the fault makes sense.
 type row struct {
 	when                bool
@@ -96,10 +98,10 @@ func First(p *history.Profile) []Fault {
 		{when: handles && p.Subscription.Partitions > 1, name: signal + " amid six messages of a partition",
 			kind: fault.Term, at: amid, messages: six, together: true},
 		{when: true, name: "amid six messages", at: amid, messages: six},
-		{when: acks, name: "connection cut", kind: fault.Cut, at: beforeAck, messages: forAck, meanwhile: 1},
+		{when: acks, name: nameCut, kind: fault.Cut, at: beforeAck, messages: forAck, meanwhile: 1},
 		{when: acks, name: "connection cut after the ack",
 			kind: fault.Cut, at: afterAck, messages: forAck, meanwhile: 1},
-		{when: !acks && reads, name: "connection cut", kind: fault.Cut, at: onDelivery, meanwhile: 1},
+		{when: !acks && reads, name: nameCut, kind: fault.Cut, at: onDelivery, meanwhile: 1},
 	})
 	for i, f := range faults {
 		faults[i].Fallbacks, faults[i].basic = rougher(p, f.Halt), true
@@ -215,6 +217,8 @@ func (s Situation) Impossible(f labs.Injection) string {
 		return "mqlab cannot make a group look new on this broker"
 	case f.NewGroup && s.Profile.Guesses.OwnOffsets:
 		return "the program keeps its own offsets"
+	case kind.Trouble == fault.Dismissal && (!s.Profile.Subscription.Revocable || s.Profile.Source.Commits != (kind == fault.RefuseCommit)):
+		return "this broker does not end the program's subscription in that way"
 	case s.Filtered:
 		return history.Filtered
 	case s.Stuck:

@@ -76,7 +76,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.DurationVar(&f.settle, "settle", 0, "how long to wait in real time for late writes before a message counts as lost (default: measured in the baseline run, at least 1s)")
 	f.bindRequests(s)
 	f.bindHazards(s, &f.Choice)
-	s.BoolVar(&f.All, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a broker restart; a topic replay")
+	s.BoolVar(&f.All, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a broker restart; a topic replay; a start under a large backlog")
 	s.BoolVar(&f.FailWrites, "fail-writes", false, "also make pings, polls and log lines return an error, and try each error amid six messages too")
 	s.BoolVar(&f.verbose, "verbose", false, "print every fault, and not only the hazards and their failures")
 	s.StringVar(&f.stop, "stop", stopMain, "the `PROCESSES` that get the stop signal in production: main (Docker, Kubernetes) or group (systemd); group means --strict=workers")

@@ -34,7 +34,7 @@ func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
 	s.BoolVar(&r.retry, "retry", false, "the caller repeats a failed or unanswered --request until it succeeds")
 	s.StringArrayVar(&r.events, "event", nil,
 		"`PROBE` that lists the program's events, if they do not go to the broker; an event may repeat")
-	s.DurationVar(&r.outage, "outage", 0, "how long the destination of the events stays away at most (default 15s)")
+	s.DurationVar(&r.outage, "outage", 0, "how long the destination of the events stays away, and the limit for a lasting failure if time cannot skip (default 15s)")
 	s.StringArrayVar(&r.mocks, "mock", nil, "stand in for the HTTP service or mail server `HOST[:PORT][=FILE]`, with or without TLS; "+
 		"HTTP gets a 200 with {} or FILE; mail needs port 25, 465, 587 or 2525, or smtp://HOST:PORT; "+
 		"--probe mock lists the requests and mails that were carried out")

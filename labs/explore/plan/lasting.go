@@ -1,0 +1,172 @@
+package plan
+
+import (
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/operation"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// Deadlocks returns a deadlock at the last change of each distinct transaction. A handler that repeats only the
+// failed statement then loses the most.
+func Deadlocks(p *history.Profile, c history.Choice) (faults []Fault, skipped int) {
+	steps := counted(ownWork(p), fault.Deadlock)
+	changes := func(m moment.Moment) bool { return m.SQL && m.Changes() && !m.Commits() }
+	candidates := distinct(steps, changes)
+	var points []int
+	for _, unit := range units.Group(steps) {
+		if unit = slices.DeleteFunc(unit, func(i int) bool { return !slices.Contains(candidates, i) }); len(unit) > 0 {
+			points = append(points, unit[len(unit)-1])
+		}
+	}
+	points, skipped = limit(c, points, timing.MostUnits)
+	for _, i := range points {
+		faults = append(faults, likeAnError(at(failing(fault.Deadlock, 0), steps, i), steps, i))
+	}
+	return faults, skipped
+}
+
+// likeAnError lets the line of an accept file that excuses an error at a step excuse a newer fault there too.
+func likeAnError(f Fault, steps moment.Line, i int) Fault {
+	f.Covers = equivalents(failing(fault.FailWrite, 0), steps, i)
+	return f
+}
+
+// LongOutages returns two outages for each server of the work, and for the source: one during the work, and
+// one while the program is idle.
+func LongOutages(p *history.Profile) (faults []Fault) {
+	if !p.Traced() {
+		return nil
+	}
+	steps := p.One.Steps()
+	add := func(server string, place Fault) {
+		for _, kind := range []*fault.Kind{fault.IdleOutage, fault.LongOutage} {
+			f := place.as(kind)
+			if f.Name = server + " is away during the work"; kind.WhenIdle {
+				f.Name = server + " is away while the program is idle"
+			}
+			faults = append(faults, f)
+		}
+	}
+	names := map[string]int{}
+	for _, i := range firstRequests(p, steps) {
+		name := serverName(p, steps[i])
+		names[name]++
+		add(name+ordinal(names[name]), likeAnError(at(labs.Injection{}, steps, i), steps, i))
+	}
+	if _, named := names[theQueue]; p.Source.Jobs && !named {
+		add(theQueue, Fault{Injection: labs.Injection{Halt: onDelivery}})
+	}
+	if place, uses := atTheBroker(p, steps); uses {
+		add("the broker", place)
+	}
+	return faults
+}
+
+// as returns a fault of another kind at the same place, without a name.
+func (f Fault) as(kind *fault.Kind) Fault {
+	f.Name, f.Formerly, f.Halt.How, f.Fallbacks = "", "", string(kind.ID), slices.Clone(f.Fallbacks)
+	for i := range f.Fallbacks {
+		f.Fallbacks[i].How = f.Halt.How
+	}
+	return f
+}
+
+// firstRequests returns the first request of the work to each server.
+func firstRequests(p *history.Profile, steps moment.Line) (points []int) {
+	seen, inBatch := map[string]bool{}, units.Count(p.Many)
+	for i, m := range steps {
+		needed := m.Changes() || !m.Upkeep && m.About != nil && asks(m, inBatch[units.Kind(m)])
+		if m.Verb == moment.Send && needed && !m.Datagram && !p.Bookkeeping(m) && !seen[m.Target] {
+			points, seen[m.Target] = append(points, i), true
+		}
+	}
+	return points
+}
+
+const theQueue = "the queue's server"
+
+// serverName names the server of a request without its port, which may differ from test to test.
+func serverName(p *history.Profile, m moment.Moment) string {
+	switch {
+	case m.Target == p.Jobs.Server:
+		return theQueue
+	case m.SQL:
+		return "the database"
+	case m.Encrypted > 0, m.Text == "":
+		return lasting(m.Target)
+	}
+	return "the server of " + label(moment.Line{m}, 0)
+}
+
+// atTheBroker returns the first moment at which the work needs the broker.
+func atTheBroker(p *history.Profile, steps moment.Line) (_ Fault, uses bool) {
+	if i := slices.IndexFunc(steps, func(m moment.Moment) bool { return m.Verb == moment.Publish && !m.Background }); i >= 0 {
+		f := at(labs.Injection{Name: "connection cut before "}, steps, i)
+		f.Covers = f.Names()
+		return f, true
+	}
+	f := Fault{Injection: labs.Injection{Halt: onDelivery}, Covers: []string{nameCut}}
+	if p.Acks() {
+		f.Halt, f.Messages = beforeAck, forAnAck(p)
+	}
+	return f, p.Source.Subscribes()
+}
+
+// Hangs returns a fault for each distinct call to an HTTP server or a mail server.
+func Hangs(p *history.Profile, c history.Choice) (faults []Fault, skipped int) {
+	steps := counted(ownWork(p), fault.NeverAnswer)
+	calls := func(m moment.Moment) bool {
+		return (m.HTTP() || m.Operation == operation.Mail) && !m.Log && !m.Background
+	}
+	points, skipped := limit(c, distinct(steps, calls), timing.MostOfAKind)
+	return atEach(c, of(fault.NeverAnswer, fault.NeverAnswer.AtWrites.Prefix), steps, points), skipped
+}
+
+// Refusable returns the writes of the work that name their message, and that mqlab can make a server refuse.
+func Refusable(p *history.Profile) moment.Line {
+	return slices.DeleteFunc(slices.Concat(p.One, p.Many), func(m moment.Moment) bool {
+		spoken := m.SQL || m.HTTP() || m.Rest
+		return !spoken || !m.Changes() || m.Numbers == nil || p.Bookkeeping(m)
+	})
+}
+
+// Poisoned returns the fault with a message that always fails. A request that fails blocks no other request.
+func Poisoned(p *history.Profile) []Fault {
+	return applicable([]row{{
+		when: len(Refusable(p)) > 0 && !p.Source.Requests, name: "a message that always fails, amid six",
+		kind: fault.AlwaysFail, at: onDelivery, messages: timing.Several + 1,
+	}})
+}
+
+// Dismissals returns the fault by which the broker ends the subscription while the connection stays.
+func Dismissals(p *history.Profile) []Fault {
+	possible := p.Subscription.Revocable && p.Acks() && !p.Subscription.Vanishes &&
+		!slices.ContainsFunc(p.One, func(m moment.Moment) bool { return m.With != nil })
+	ack := beforeAck
+	if slices.ContainsFunc(p.One, func(m moment.Moment) bool { return m.Verb == moment.Ack && !p.Source.Is(m.Within) }) {
+		ack.Within = p.Source.Name
+	}
+	faults := applicable([]row{
+		{when: possible && p.Source.Commits, name: "commit refused after a rebalance", kind: fault.RefuseCommit, at: beforeAck, messages: forAnAck(p)},
+		{when: possible && !p.Source.Commits, name: "the broker cancels the consumer", kind: fault.Cancel, at: ack},
+	})
+	for i := range faults {
+		faults[i].Covers = []string{"before the ack"}
+	}
+	return faults
+}
+
+// Flood returns the start under a backlog. sending is the time that a message takes to send.
+func Flood(p *history.Profile, sending time.Duration) []Fault {
+	return applicable([]row{{
+		when: !p.Source.Requests, name: "a start under a large backlog", spare: true,
+		kind: fault.Backlog, at: onDelivery, meanwhile: timing.Flood(p, sending),
+	}})
+}

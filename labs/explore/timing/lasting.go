@@ -1,0 +1,43 @@
+package timing
+
+import (
+	"time"
+
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// How the engine takes a program through a failure that lasts.
+const (
+	// OutageStarts is how many instances may end during an outage: the one that meets it, and one that starts in it.
+	OutageStarts = 2
+	// StaleConnections is the usual size of a pool, each of whose connections may fail once after an outage.
+	StaleConnections = 10
+	// outageShare lets the skips of an outage grow. Each skip ends one pause of a retry loop, and a minute has
+	// about a hundred of them.
+	outageShare = 16
+	// largestFlood exceeds the usual queue of a thread pool. floodTime bounds the backlog of a slower handler.
+	largestFlood = 3000
+	floodTime    = time.Minute
+)
+
+// OutageStep returns the next skip of an outage. The skips are small if a retry loop may be counting its attempts.
+func OutageStep(p *history.Profile, passed time.Duration, working, retrying bool) time.Duration {
+	switch {
+	case working:
+		return min(Hurry, max(NextStep, passed/outageShare))
+	case retrying:
+		return Hurry
+	}
+	return Stride(p, passed)
+}
+
+// Lull returns the silence after which a handler with healthy servers must be waiting for a timer.
+func Lull(p *history.Profile) time.Duration {
+	_, pause := p.Handling().LongestPause()
+	return HurryEvery + slack*pause
+}
+
+// Flood returns the size of a large backlog. sending is the time that a message takes to send.
+func Flood(p *history.Profile, sending time.Duration) int {
+	return min(largestFlood, max(Several, int(floodTime/max(1, perMessage(p)+sending))))
+}
