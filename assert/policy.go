@@ -90,9 +90,16 @@ func (v *view) doubtCounts(source history.Traits) string {
 	case unexplained && v.finding(0).Outcome == evidence.Lost:
 		return probe + " shows none of the messages"
 	case every(func(m *history.Message) bool { return v.times[m.Number] > arrivals(m) }):
-		return probe + " shows every message several times; it must return one row for each time a message was handled"
+		return probe + v.tooManyRows()
 	}
 	return ""
+}
+
+func (v *view) tooManyRows() string {
+	if len(v.Profile.Next) > 0 {
+		return " shows every life cycle several times; let it return one row at the end, or give each message a probe of its own"
+	}
+	return " shows every message several times; it must return one row for each time a message was handled"
 }
 
 // conditionOf returns the condition under which a trial's failure does not occur, or "" if the

@@ -40,7 +40,7 @@ func (v *view) withState(i int, m *history.Message, c *cause, detail string) (*c
 	switch {
 	case c != nil && c.outcome == evidence.Lost && m.Awaits != "":
 		return maybeDue, m.Awaits
-	case !v.readsState(), m.Differences == nil:
+	case !v.readsState(), m.Differences == nil, m.Halfway:
 	case c != nil && c != eventRepeated && slices.Contains(history.Tolerable(), c.outcome):
 		reason := strings.NewReplacer("missing from the probe", "not done", "in the probe", "done").Replace(c.explain(detail))
 		if c = c.with("%s", c.advice); m.Begun { // no flag can excuse work that is missing altogether
@@ -102,7 +102,7 @@ func (o *observer) differences(trial int, done []*history.Message) {
 		}
 	}
 	for _, m := range o.own[trial] {
-		if i := slices.IndexFunc(m.Differences, func(d history.Difference) bool { return !d.Surplus }); i >= 0 && m.Begun && o.void(m) {
+		if i := slices.IndexFunc(m.Differences, func(d history.Difference) bool { return !d.Surplus }); i >= 0 && m.Begun && o.void(m) && !m.Halfway {
 			d := m.Differences[i]
 			d.Text = "a failed request has left only a part of its work: " + d.Text
 			add(d, partMissing, evidence.Handled{ID: m.ID, Outcome: evidence.Lost})

@@ -58,7 +58,7 @@ func whyReordered(m *history.Message) *cause {
 func (v *view) setAside(m *history.Message) bool {
 	t := &v.Trials[m.Trial]
 	missing, _ := v.Profile.Events.Check(m)
-	troubled := m.Work.Erred || m.Work.Late || t.Overlapped || t.Held > 0 || v.crashedTwice(t)
+	troubled := m.Work.Erred || m.Work.Late || t.Overlapped || t.Held > 0 || v.crashedTwice(t) || t.FaultKind().Hazard == fault.Order
 	unfinished := v.times[m.Number] == 0 || v.times[m.Number] == 1 && missing != ""
 	return m.Malformed || troubled && unfinished && m.Place.Name != "" && !m.Place.Returns
 }
@@ -129,6 +129,9 @@ func (v *view) settledFate(m *history.Message, times int) (c *cause, detail stri
 
 // whyMissing returns why the probe does not show a message.
 func (v *view) whyMissing(m *history.Message) (c *cause, detail string) {
+	if c, detail = v.whyDisordered(m); c != nil && !v.listsEvents() {
+		return c, detail
+	}
 	switch rows, _ := v.traces(m); {
 	case v.listsEvents() && rows && m.Call.Attempts > 0:
 		return v.whyEventless(m, "")
@@ -151,6 +154,8 @@ func (v *view) whyRedone(t *history.Trial, m *history.Message, usual *cause) (c 
 	switch {
 	case v.Profile.Rhythm.TooLow:
 		return offsetTooLow, times
+	case arrivals(m) > 1 && deletedMarker(v.Profile.One) != "":
+		return markerDeleted, deletedMarker(v.Profile.One) + ", so the first message was not recognized when it came again, and was handled " + times
 	case m.Renamed:
 		return renamed, times
 	case v.altered(m) != "":

@@ -12,6 +12,9 @@ import (
 
 // void reports whether a message has failed for its sender, and is rightly missing.
 func (v *view) void(m *history.Message) bool {
+	if m.Halfway || m.Sequence != nil {
+		return m.Halfway
+	}
 	if m.Call.Attempts == 0 {
 		return m.Optional && v.times[m.Number] == 0
 	}

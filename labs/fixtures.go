@@ -20,6 +20,7 @@ type Fixture struct {
 
 	// Set for generated messages only.
 	Number  string // unique
+	Part    int    // the position in a life cycle, from 0
 	Key     string // the partitioning key; empty: the envelope's aggregateId
 	Headers map[string]string
 	Seed    string // SQL or command to run before the send; may be empty

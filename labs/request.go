@@ -3,6 +3,7 @@ package labs
 import (
 	"net/url"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -32,20 +33,31 @@ func (sc *Scenario) Request() string {
 // OnlyRequests reports whether the tested program gets requests and reads no queue or topic.
 func (sc *Scenario) OnlyRequests() bool { return sc.Request() != "" && sc.Destination.Name() == "" }
 
-func (c *checker) request(t *Test) {
-	const at = "$.test.request"
-	c.refuse(t.Retry && t.Request == "", "$.test.retry", "retry requires request")
-	if t.Request == "" {
-		return
-	}
-	_, address, short := ShortRequest(t.Request)
+// Calls reports whether any message of the life cycle is a request.
+func (t *Test) Calls() bool {
+	return t.Request != "" || slices.ContainsFunc(t.Next, func(n Next) bool { return n.Request != "" })
+}
+
+// validRequest reports whether a request is a command, or has a proper URL.
+func validRequest(request string) bool {
+	_, address, short := ShortRequest(request)
 	u, err := url.Parse(fill(address, "1"))
 	valid := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && !strings.ContainsAny(address, " \t\n")
 	if valid && u.Port() != "" {
 		_, err = strconv.ParseUint(u.Port(), 10, 16)
 		valid = err == nil
 	}
-	c.refuse(short && !valid && !variable.MatchString(address), at,
+	return !short || valid || variable.MatchString(address)
+}
+
+func (c *checker) request(t *Test) {
+	const at = "$.test.request"
+	c.refuse(t.Retry && !t.Calls(), "$.test.retry", "retry requires request")
+	if t.Request == "" {
+		return
+	}
+	_, _, short := ShortRequest(t.Request)
+	c.refuse(!validRequest(t.Request), at,
 		"expected a method and a URL, such as POST http://localhost:8080/pay")
 	c.refuse(!short && (c.sc.Message != "" || c.sc.Headers != nil), at,
 		"message and header belong to a request such as POST http://localhost:8080/pay, and not to a command")

@@ -27,6 +27,7 @@ type Test struct {
 	Invariants   []string        `json:"invariants,omitempty" jsonschema:"business rules, each a probe that must return no row once the program has settled"`
 	Ignore       []string        `json:"ignore,omitempty" jsonschema:"the places that may differ after a fault, each TABLE or TABLE.COLUMN; * matches any text"`
 	Request      string          `json:"request,omitempty" jsonschema:"calls the program, once for each message: a command whose exit code 0 means success, or METHOD URL with message as the body; {n} as in message"`
+	Next         []Next          `json:"next,omitempty" jsonschema:"the later messages of a life cycle, in order; probes read its end"`
 	Retry        bool            `json:"retry,omitempty" jsonschema:"the caller repeats a request until the request succeeds"`
 	Outage       source.Duration `json:"outage,omitempty" jsonschema:"how long the destination of the events stays away, and the limit for a lasting failure if time cannot skip; default 15s"`
 	Mocks        []string        `json:"mocks,omitempty" jsonschema:"HTTP services and mail servers for which mqlab stands in, each HOST[:PORT][=FILE]; FILE has the body of the answers"`
@@ -104,6 +105,7 @@ type Injection struct {
 	Fresh     bool            `json:"fresh,omitempty" jsonschema:"the fault strikes an instance that has had no message; a queue gets the messages before that instance starts"`
 	Together  bool            `json:"together,omitempty" jsonschema:"all messages go to the same partition"`
 	NewGroup  bool            `json:"new-group,omitempty" jsonschema:"the fault strikes a new instance whose consumer group seems never to have committed; needs a broker on which a new group can miss messages"`
+	Part      int             `json:"part,omitempty" jsonschema:"count the moments from the arrival of this message of the life cycle; a resend repeats that message instead of the last"`
 	Halt      Strike          `json:"halt" jsonschema:"where and how the fault strikes"`
 	Then      Moment          `json:"then,omitzero" jsonschema:"kill the next instance too, before this moment, counted from its start"`
 }
@@ -209,6 +211,7 @@ func (c *checker) test(t *Test) {
 	c.refuse(len(c.sc.Steps) > 0, "$.steps", "a lab has steps or a test, not both")
 	c.refuse(c.sc.Message+c.sc.Send+t.Request == "", "$.test", "a test requires `message`, `send` or `request`")
 	c.request(t)
+	c.next(t)
 	c.servers(t)
 	c.jobs(t)
 	c.mocks(t)
@@ -240,6 +243,7 @@ func (c *checker) test(t *Test) {
 	for i, f := range t.Faults {
 		at := fmt.Sprintf("$.test.faults[%d]", i)
 		c.injection(at, f)
+		c.part(at, f)
 		c.strike(at+".halt", f.Halt)
 	}
 }
@@ -254,7 +258,7 @@ func (c *checker) injection(at string, f Injection) {
 	c.refuse(kind == fault.SendAsNew && c.sc.Send != "", at, "%s requires `message`", kind.ID)
 	requests := c.sc.Test.Request != ""
 	c.refuse(requests && (kind == fault.SendAsNew || kind.Spoils() || kind == fault.Backlog), at, "%s cannot be combined with `request`", kind.ID)
-	c.refuse(!requests && kind == fault.Copy, at, "%s requires `request`", kind.ID)
+	c.refuse(!c.sc.Test.Calls() && kind == fault.Copy, at, "%s requires `request`", kind.ID)
 	c.refuse(f.Together && c.sc.Destination.Topic == "", at+".together", "`together` requires a topic")
 	c.refuse(f.Halt.Fetching && !c.sc.Jobs(), at+".halt.fetching", "`fetching` requires a job queue")
 	c.refuse(f.Halt.Starting && !f.Fresh, at+".halt.starting", "`starting` requires `fresh: true`")

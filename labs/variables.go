@@ -19,10 +19,16 @@ func (l *Lab) WithSettings(change func([]string) []string) *Lab {
 	sc := &c.Scenario
 	sc.Test, c.Fixtures = &test, map[string]Fixture{}
 	lists := []*[]string{&test.Command, &test.Env, &test.MoreProbes, &test.Events, &test.Invariants, &test.Ignore, &test.Servers, &test.Reach, &sc.Headers}
+	texts := []*string{&test.Probe, &test.Request, &test.Setup, &sc.Seed, &sc.Send, &sc.Key, &sc.Message}
+	test.Next = slices.Clone(test.Next)
+	for i := range test.Next {
+		n := &test.Next[i]
+		lists, texts = append(lists, &n.Headers), append(texts, &n.Message, &n.Request, &n.Send)
+	}
 	for _, list := range lists {
 		*list = change(slices.Clone(*list))
 	}
-	for _, text := range []*string{&test.Probe, &test.Request, &test.Setup, &sc.Seed, &sc.Send, &sc.Key, &sc.Message} {
+	for _, text := range texts {
 		*text = change([]string{*text})[0]
 	}
 	c.Make(c.First)

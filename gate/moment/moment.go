@@ -64,6 +64,8 @@ type Moment struct {
 	// About holds the messages that the unit has mentioned so far, and Fetched those in the answer to this request.
 	About   []string `json:"about,omitempty"`
 	Fetched []string `json:"-"`
+	// Part counts the messages of a life cycle from 0, up to the latest one that has arrived.
+	Part int `json:"part,omitempty"`
 	// Own is set if About has one of the messages with which the line has begun.
 	Own bool `json:"own,omitempty"`
 	// These four are set only in the lines of a profile.

@@ -52,8 +52,8 @@ func Kind(m moment.Moment) string {
 	return m.Object()
 }
 
-// Kinds is Kind for each moment of a line, but it also tells statements with the same name apart, by their code and
-// by their transactions.
+// Kinds is Kind for each moment of a line, but it also tells statements with the same name apart, by their code,
+// by their transactions, and by their parts of a life cycle.
 func Kinds(l moment.Line) []string {
 	kinds := make([]string, len(l))
 	for _, unit := range Group(l) {
@@ -64,7 +64,7 @@ func Kinds(l moment.Line) []string {
 			}
 		}
 		for _, i := range unit {
-			kinds[i] = Kind(l[i]) + fmt.Sprint(changes, l[i].Code)
+			kinds[i] = Kind(l[i]) + fmt.Sprint(changes, l[i].Code, l[i].Part)
 		}
 	}
 	return kinds

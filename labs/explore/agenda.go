@@ -129,6 +129,7 @@ func (x *explorer) independent(mended []plan.Fault) (all planned) {
 	all.add(plan.Errors(p, c))
 	all.add(plan.Deadlocks(p, c))
 	all.add(plan.Resends(p, &x.setup, labs.HasPlaceholder(x.injector.feeder.scenario.Message)), 0)
+	all.add(slices.Concat(plan.Reorderings(p, c), plan.Later(p, &x.setup)), 0)
 	all.add(plan.Instances(p, c, mended))
 	all.add(plan.AtWrites(p, c, fault.KillWorker))
 	// These come last, because the program's clock stays ahead.

@@ -40,7 +40,7 @@ func (e *Engine) assemble() (*explorer, error) {
 		return sc.Test.Names(target) || slices.ContainsFunc(probes, func(r *probeResult) bool { return r.probe.Reads(target) })
 	}
 	config := ledger.Config{
-		Clock: e.Clock, Source: traits, Ready: e.Source.Ready, Ignores: sc.Test.Ignores, Probed: probed,
+		Clock: e.Clock, Source: traits, Inputs: sc.Inputs(), Ready: e.Source.Ready, Ignores: sc.Test.Ignores, Probed: probed,
 		KeepsLeads: setup.Scout, StopSignal: signal, Hide: e.Hide, Keys: moment.KeysNamed(sc.Test.KeyNames),
 	}
 	backlog := &backlog{leftovers: newLeftovers(sc, e.Earlier)}
@@ -75,6 +75,7 @@ func (e *Engine) assemble() (*explorer, error) {
 	}
 	prober := &prober{
 		shared: s, auditor: auditor, supervisor: supervisor, read: e.Read, check: e.Check, results: probes, scouts: setup.Scout,
+		stages: map[stage]bool{},
 	}
 	books := &books{shared: s, prober: prober}
 	for _, text := range sc.Test.Invariants {
@@ -99,6 +100,8 @@ func (e *Engine) assemble() (*explorer, error) {
 			fence: e.Fence, books: books,
 		},
 	}
+	injector.feeder.cycler = newCycler(injector.feeder)
+	waiter.proceed = injector.feeder.cycler.proceed
 	idler := &idler{shared: s, nudger: nudger, awaited: map[string]bool{}}
 	profiler := &profiler{shared: s, supervisor: supervisor, prober: prober, waiter: waiter, injector: injector, idler: idler}
 	return &explorer{

@@ -22,8 +22,11 @@ type attempt struct {
 
 // platform returns the steps that suit the fault's kind.
 func (a *attempt) platform() fault.Platform {
-	if a.trial.FaultKind().Lingers() {
+	switch kind := a.trial.FaultKind(); {
+	case kind.Lingers():
 		return lasting{overlap{a}}
+	case kind.Hazard == fault.Order:
+		return reordering{overlap{a}}
 	}
 	return overlap{a}
 }
@@ -132,7 +135,10 @@ func (a *attempt) resend(ctx context.Context, asNew bool) error {
 		return err
 	}
 	for _, m := range a.trial.Messages {
-		err := a.mode.sendAgain(ctx, a.feeder, m, asNew)
+		if part := a.trial.Fault.Part; part > 0 {
+			a.ledger.With(func(*ledger.Records) { m.Parcel.Fixture = m.Parts[part-1] })
+		}
+		err := a.feeder.sendAgain(ctx, m, asNew)
 		if errors.As(err, &history.Obstacle{}) { // a producer may refuse a second order with the same number
 			a.miss("the command does not send a message twice: " + err.Error())
 			a.ledger.With(func(*ledger.Records) { m.Abandon(history.Acked) })

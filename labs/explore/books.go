@@ -145,6 +145,8 @@ func (b *books) workIn(p period) footprint.Period {
 		attempts := max(1, times, m.Deliveries, m.Call.Attempts)
 		switch {
 		case work.Void(m) && !unknown:
+		case len(m.Parts) > 1 && (m.Malformed || m.Optional || m.Midway() || !work.Finished(m) || times != 1):
+			sum.Partial = true
 		case m.Malformed: // it may be done once its fault is over
 			sum.Most, sum.Repeats = sum.Most+attempts, sum.Repeats+1
 		case !work.Finished(m), times == 0:

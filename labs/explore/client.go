@@ -15,6 +15,7 @@ import (
 	"github.com/mqlab/mqlab/labs/caller"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
 )
 
 // longestFailure bounds the description of a failed request, in characters.
@@ -44,6 +45,10 @@ var (
 
 // begin begins an attempt. While two instances run, the odd lanes lead to the earlier instance.
 func (c *client) begin(ctx context.Context, m *ledger.Message, lane int) {
+	c.beginPart(ctx, m, m.Parcel.Fixture, lane)
+}
+
+func (c *client) beginPart(ctx context.Context, m *ledger.Message, request labs.Fixture, lane int) {
 	to := ledger.Read(c.ledger, func(*ledger.Records) *ledger.Instance {
 		latest, other := c.supervisor.program, c.supervisor.other
 		if other != nil && other.Serves() && (lane%2 == 1 || !latest.Serves()) {
@@ -52,7 +57,7 @@ func (c *client) begin(ctx context.Context, m *ledger.Message, lane int) {
 		return latest
 	})
 	ctx, cancel := context.WithCancelCause(ctx)
-	call, request := c.ledger.Calling(m, to), m.Parcel.Fixture
+	call := c.ledger.CallingPart(m, request.Part, to)
 	c.attempts = append(c.attempts, openCall{c.clock.Now(), cancel})
 	strangers := c.patience // without tracing, every port is a stranger's
 	if c.profile.Traced() {
@@ -135,8 +140,9 @@ func accepts(ctx context.Context, to netip.AddrPort) bool {
 func (c *client) retry(ctx context.Context, st ledger.State) {
 	for _, m := range st.Failed {
 		var due, conflict bool
-		c.ledger.With(func(*ledger.Records) {
-			due, conflict = m.Due(c.clock.Now()), m.Call.Attempts > 1 && strings.HasPrefix(m.Call.Failure, "409")
+		c.ledger.With(func(r *ledger.Records) {
+			outdated := r.Current.FaultKind().Hazard == fault.Order // a service may refuse a message that has been overtaken
+			due, conflict = m.Due(c.clock.Now()), m.Call.Attempts > 1 && (outdated || strings.HasPrefix(m.Call.Failure, "409"))
 		})
 		if !due || !st.Serving || st.Holding {
 			continue

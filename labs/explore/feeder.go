@@ -19,6 +19,7 @@ import (
 type feeder struct {
 	*shared
 	waiter   *waiter
+	cycler   *cycler
 	scenario *labs.Scenario
 	reserve  func(count int64) (int64, error)
 	sentWord history.Word
@@ -50,6 +51,9 @@ func (f *feeder) feed(ctx context.Context, t *ledger.Trial, count int, w timing.
 	}
 	if err == nil && t.Stall == nil {
 		t.Stall, err = f.waiter.await(ctx, w, t)
+	}
+	if err == nil && f.struck(t) && t.FaultKind().Interrupts() {
+		err = f.cycler.flush(ctx, t.Messages...)
 	}
 	return err
 }
@@ -109,6 +113,9 @@ func (f *feeder) send(ctx context.Context, t *ledger.Trial, lanes ...int) error 
 		if err == nil {
 			err = f.dispatch(ctx, m, parcelOf(m))
 		}
+		if crowded := t.Fault.Messages > 1 || t.FaultKind().Doubles; err == nil && crowded {
+			err = f.cycler.flush(ctx, m)
+		}
 		if err != nil {
 			return err
 		}
@@ -125,8 +132,13 @@ func (f *feeder) add(t *ledger.Trial, lane int) (m *ledger.Message, err error) {
 	if f.oneLane {
 		lane = 0
 	}
-	parcel := ledger.Parcel{Fixture: f.scenario.Generate("", number), Lane: lane}
-	f.ledger.With(func(r *ledger.Records) { m = r.Sent(t, parcel, f.sentWord, f.profile.Source.Name) })
+	parts := f.scenario.Cycle(number)
+	f.ledger.With(func(r *ledger.Records) {
+		first := parts[turnOf(t, 0)]
+		parts[0].Seed, first.Seed = "", parts[0].Seed
+		m = r.Sent(t, ledger.Parcel{Fixture: first, Lane: lane}, f.sentWord, f.profile.Source.Name)
+		m.Begin(parts)
+	})
 	f.waiter.prober.auditor.expect(m.Number)
 	return m, nil
 }
@@ -150,7 +162,7 @@ func (f *feeder) dispatch(ctx context.Context, m *ledger.Message, p sources.Parc
 		return nil
 	}
 	if err == nil && p.Request != "" {
-		f.waiter.client.begin(ctx, m, p.Lane)
+		f.waiter.client.beginPart(ctx, m, p.Fixture, p.Lane)
 	}
 	return err
 }
@@ -170,3 +182,14 @@ func (f *feeder) sendSpoiled(ctx context.Context, t *ledger.Trial) error {
 
 // choosesLanes reports whether mqlab picks the partitions. The user's command and a service pick them themselves.
 func (f *feeder) choosesLanes() bool { return f.scenario.Send+f.scenario.Request() == "" }
+
+func (f *feeder) sendAgain(ctx context.Context, m *ledger.Message, asNew bool) error {
+	p := parcelOf(m)
+	if p.Again = true; asNew {
+		p.Fixture = p.AsNewAttempt()
+	}
+	if p.Request == "" {
+		f.ledger.With(func(r *ledger.Records) { r.SentAgain(m, p.Envelope.MessageID, f.sentWord) })
+	}
+	return f.dispatch(ctx, m, p)
+}

@@ -52,7 +52,7 @@ func (w *wait) jobs(*ledger.Records) (j jobs) {
 // only job has come back, and has ended as a finished job does.
 func (w *wait) disturbed(t *ledger.Trial) bool {
 	kind := t.FaultKind()
-	if !t.Struck() || kind.Strike == nil && kind.Trouble == 0 || kind.WhenIdle {
+	if !t.Struck() || !kind.Interrupts() {
 		return t.Struck() && (kind.Doubles || kind.Truncates)
 	}
 	m := t.Messages[t.Fed]

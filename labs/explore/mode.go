@@ -39,7 +39,6 @@ type feeding interface {
 	prepare(ctx context.Context, f *feeder, t *ledger.Trial, count int) (inTurn bool, _ error)
 	sendBatch(ctx context.Context, f *feeder, t *ledger.Trial, count int) error
 	sendTruncated(ctx context.Context, f *feeder, t *ledger.Trial, m *ledger.Message) error
-	sendAgain(ctx context.Context, f *feeder, m *ledger.Message, asNew bool) error
 }
 
 type awaiting interface {

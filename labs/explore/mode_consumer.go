@@ -69,15 +69,6 @@ func (consumerMode) sendTruncated(ctx context.Context, f *feeder, _ *ledger.Tria
 	return f.dispatch(ctx, m, p)
 }
 
-func (consumerMode) sendAgain(ctx context.Context, f *feeder, m *ledger.Message, asNew bool) error {
-	p := parcelOf(m)
-	if p.Again = true; asNew {
-		p.Fixture = p.AsNewAttempt()
-	}
-	f.ledger.With(func(r *ledger.Records) { r.SentAgain(m, p.Envelope.MessageID, f.sentWord) })
-	return f.dispatch(ctx, m, p)
-}
-
 func (consumerMode) busy(ctx context.Context, w *wait, st ledger.State) (bool, error) {
 	if err := w.keepRunning(ctx, st); err != nil {
 		return false, err

@@ -44,12 +44,6 @@ func (r requestMode) sendBatch(ctx context.Context, f *feeder, t *ledger.Trial, 
 	return err
 }
 
-func (requestMode) sendAgain(ctx context.Context, f *feeder, m *ledger.Message, _ bool) error {
-	p := parcelOf(m)
-	p.Again = true
-	return f.dispatch(ctx, m, p)
-}
-
 func (requestMode) busy(ctx context.Context, w *wait, st ledger.State) (bool, error) {
 	err := w.keepRunning(ctx, st)
 	if calling := !st.Serving || st.Calling != nil || st.Failed != nil; err != nil || calling || w.window.Prompt {

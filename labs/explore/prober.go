@@ -44,6 +44,7 @@ type prober struct {
 	took       time.Duration
 	reading    time.Duration // in all looks
 	looked     epoch
+	stages     map[stage]bool // of the life cycles of the baseline run
 }
 
 // lookEarly refuses a probe that can never work. The program must have started, because the program
@@ -78,6 +79,7 @@ func (p *prober) look(ctx context.Context) {
 	}
 	p.took, p.shown = p.since(p.at), history.Counts{}
 	p.begun = p.auditor.begun()
+	p.ledger.With(p.matchStages)
 	for _, result := range p.results {
 		for number, times := range result.counts {
 			p.begun[number] = max(p.begun[number], times)

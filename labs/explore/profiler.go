@@ -193,7 +193,7 @@ func (p *profiler) sample(ctx context.Context, count int, w timing.Window) (line
 		if err == nil && p.trial.Stall == nil {
 			p.mode.measure(p, r, count)
 		}
-		line = slices.Clone(p.trial.Line)
+		line = plan.Seamless(p.trial.Line)
 	})
 	if err == nil {
 		err = p.injector.books.close(ctx, p.trial, false)

@@ -75,6 +75,7 @@ func (rec *recorder) history() *history.History {
 // message returns the evidence about a message. effects holds the writes that the message should have got.
 func (rec *recorder) message(r *ledger.Records, m *ledger.Message, effects []ledger.Effect) history.Message {
 	message := m.Message
+	message.Halfway = m.Halfway || m.Midway()
 	message.Published, message.Unsent = slices.Clone(m.Published), slices.Clone(m.Unsent)
 	message.Work.Posts = slices.DeleteFunc(slices.Clone(m.Work.Posts), func(p history.Post) bool {
 		return rec.ignores(p.Server)

@@ -49,7 +49,9 @@ func (s *surveyor) learn(ctx context.Context) (err error) {
 	b.Numbers, b.Settled = numbersOf(t.Messages), a.look(ctx, true)
 	if books := s.injector.books; b.Singles != nil {
 		a.usual, s.first = footprint.Learn(b), s.injector.supervisor.program
-		books.totals, books.uneven = footprint.Totals(b, s.ties())
+		if books.totals, books.uneven = footprint.Totals(b, s.ties()); len(s.profile.Next) > 0 {
+			books.totals = append(books.totals, footprint.Balanced(b, s.ties())...)
+		}
 	}
 	a.look(ctx, false)
 	return cmp.Or(ctx.Err(), s.requireWork(ctx))

@@ -21,7 +21,9 @@ type waiter struct {
 	skipper    *skipper
 	nudger     *nudger
 	patience   time.Duration
-	gaveUp     bool // a job has stayed away for a whole wait
+	// proceed sends the next messages of some life cycles.
+	proceed func(context.Context, []*ledger.Message) (*history.Stall, error)
+	gaveUp  bool // a job has stayed away for a whole wait
 }
 
 // wait is one call to await.
@@ -45,6 +47,24 @@ type wait struct {
 // await returns when an armed fault strikes, or when the program has subscribed, has finished
 // every message and is at rest. The result is nil unless the program runs out of time.
 func (wr *waiter) await(ctx context.Context, window timing.Window, trials ...*ledger.Trial) (*history.Stall, error) {
+	for {
+		w := window
+		if len(wr.midway()) > 0 {
+			w = window.Between(wr.profile)
+		}
+		stall, err := wr.awaitRest(ctx, w, trials)
+		waiting := wr.midway()
+		if stall != nil || err != nil || window.Prompt || len(waiting) == 0 || wr.prober.state().Struck {
+			return stall, err
+		}
+		if stall, err = wr.proceed(ctx, waiting); stall != nil || err != nil {
+			return stall, err
+		}
+	}
+}
+
+// awaitRest is await without the further messages of the life cycles.
+func (wr *waiter) awaitRest(ctx context.Context, window timing.Window, trials []*ledger.Trial) (*history.Stall, error) {
 	w := &wait{waiter: wr, window: window, trials: trials, began: wr.clock.Now()}
 	w.ledger.With((*ledger.Records).Touch)
 	patience := timing.Patience(w.profile, cmp.Or(window.Patience, w.patience))
@@ -60,7 +80,7 @@ func (wr *waiter) await(ctx context.Context, window timing.Window, trials ...*le
 		}
 		w.announce(st)
 		busy, err := w.mode.busy(ctx, w, st)
-		switch {
+		switch busy = busy || st.Calling != nil || st.Failed != nil; {
 		case err != nil:
 			return nil, err
 		case busy && w.since(st.Advanced) > patience:
@@ -213,7 +233,7 @@ func (s *shared) locate(r *ledger.Records, m *ledger.Message) (_ history.Place, 
 
 // giveUpOn stops waiting for a message if the source has been empty for long enough.
 func (w *wait) giveUpOn(m *ledger.Message, empty time.Duration) {
-	retried := false
+	retried := m.Parcel.Part > 0 && w.ledger.Inputs != nil // the survey does not cover those either
 	for at := range m.Copies {
 		retried = retried || !w.profile.Source.Is(at.Topic)
 	}

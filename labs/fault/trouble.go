@@ -17,3 +17,8 @@ func (k *Kind) Lingers() bool { return k.Lasts > 0 || k.Trouble == Dismissal }
 
 // Spoils reports whether the middle message of the fault can never be done.
 func (k *Kind) Spoils() bool { return k.Truncates || k.Trouble == Rejection }
+
+// Interrupts reports whether the strike disturbs the handling of a message.
+func (k *Kind) Interrupts() bool {
+	return k.Strike != nil || k.Refusal != nil || k.Trouble != 0 && !k.WhenIdle
+}

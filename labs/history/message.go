@@ -32,6 +32,10 @@ type Message struct {
 	// Differences compares the message's own rows with the footprint. Begun is set if some of that footprint is there.
 	Differences []Difference `json:"differences,omitempty"`
 	Begun       bool         `json:"begun,omitempty"`
+	// Sequence lists the messages of a life cycle, from 1, in the order in which each was last settled.
+	Sequence []int `json:"sequence,omitempty"`
+	// Halfway is set for a life cycle that has rightly not come to its end.
+	Halfway bool `json:"halfway,omitempty"`
 	// Awaits says why the program may still take the message up, at a time to which mqlab could not skip.
 	Awaits string `json:"awaits,omitempty"`
 }

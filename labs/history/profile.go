@@ -19,6 +19,8 @@ type Profile struct {
 	Jobs         Jobs         `json:"jobs,omitzero"`
 	Clock        Clock        `json:"clock,omitzero"`
 
+	Next []Next `json:"next,omitempty"`
+
 	One  moment.Line `json:"one,omitempty"`  // for a single message, without a fault
 	Many moment.Line `json:"many,omitempty"` // for several messages at once
 	// Habits has a moment for each thing that the program keeps doing while it is idle.
@@ -34,6 +36,12 @@ type Profile struct {
 
 	Events   Events `json:"events,omitempty"`   // the publishes about each message
 	Unmarked Events `json:"unmarked,omitempty"` // the same for publishes that mention no message
+}
+
+// Next describes a later message of the life cycle.
+type Next struct {
+	InOrder bool `json:"inOrder,omitempty"` // the transport keeps it behind its predecessor
+	Request bool `json:"request,omitempty"`
 }
 
 // Traits are the rules of a source of messages. Outside package sources, code reads a trait

@@ -155,6 +155,10 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 		return report.StatusNotTried, "not tried: " + sum.untried[0]
 	case course.Stage != history.Complete:
 		return report.StatusNotTried, "not tried: " + cmp.Or(course.Obstacle, assert.WhyInterrupted(&course))
+	case h == fault.Order && len(p.Next) == 0:
+		return report.StatusNotApplicable, "does not apply: the test has one kind of message (see --next)"
+	case h == fault.Order:
+		return report.StatusNotApplicable, "does not apply: the messages of a life cycle share their queue or partition"
 	case beyondSource(h, p.Source) != "":
 		return report.StatusNotApplicable, "does not apply: " + beyondSource(h, p.Source)
 	case h == fault.Broker && p.Source.Outlet:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -15,6 +16,8 @@ import (
 type Call struct {
 	watcher Watcher
 	message *Message
+	part    int  // of the life cycle
+	early   bool // the request has overtaken an earlier part, so the program may refuse it
 
 	// The remaining fields change under the ledger's lock.
 	arrived bool
@@ -22,11 +25,16 @@ type Call struct {
 }
 
 // Calling adds an attempt that is about to begin.
-func (l *Ledger) Calling(m *Message, to *Instance) *Call {
-	c := &Call{watcher: l.Watcher(to), message: m}
+func (l *Ledger) Calling(m *Message, to *Instance) *Call { return l.CallingPart(m, m.Parcel.Part, to) }
+
+// CallingPart is Calling for any part of a life cycle.
+func (l *Ledger) CallingPart(m *Message, part int, to *Instance) *Call {
+	c := &Call{watcher: l.Watcher(to), message: m, part: part}
 	l.With(func(r *Records) {
+		if c.early = m.early(part) || m.Owed > 0 && m.trial.FaultKind() == fault.Collide; !c.early {
+			m.Call.Attempts++
+		}
 		r.callers.open, m.calls = append(r.callers.open, c), append(m.calls, c)
-		m.Call.Attempts++
 		r.Moved = l.Clock.Now()
 		m.trial.note(history.Moment{Status: "requested", Message: m.ID}, "attempt", strconv.Itoa(m.Call.Attempts))
 	})
@@ -71,7 +79,7 @@ func (c *Call) Arrive(ctx context.Context) {
 func (t *Trial) gathered() bool {
 	ready := 0
 	for _, m := range t.Messages[t.Fed:] {
-		if m.Call.Attempts > 0 && (len(m.calls) == 0 || m.calls[0].arrived) {
+		if m.Call.Attempts+len(m.calls) > 0 && (len(m.calls) == 0 || m.calls[0].arrived) {
 			ready++
 		}
 	}
@@ -119,7 +127,10 @@ func (c *Call) answered(r *Records, by *Instance) {
 	if c.end(r); !m.Call.Answered {
 		r.Advanced = r.Moved
 	}
-	m.Call.Answered, m.Optional, m.Settled, by.answered = true, false, r.Moved, true
+	if m.settledPart(c.part); !c.early {
+		m.Call.Answered, m.Optional = true, false
+	}
+	m.Settled, by.answered = r.Moved, true
 	r.mode.answered(r, m, by)
 	by.desk.last = history.TheAnswer
 	r.messages.noteEach(numbers, by, "answered")
@@ -129,11 +140,14 @@ func (c *Call) answered(r *Records, by *Instance) {
 func (c *Call) Fail(why string) {
 	c.watcher.ledger.With(func(r *Records) {
 		m := c.message
-		c.end(r)
+		m.trial.note(history.Moment{Status: "request_failed", Message: m.ID}, "reason", why)
+		if c.end(r); c.early { // it is repeated after its neighbour
+			m.Rest = slices.Sorted(slices.Values(append(m.Rest, c.part)))
+			return
+		}
 		// The baseline run judges the set-up, so its requests are not repeated.
 		m.Call.Failure, m.Optional = why, !m.Call.Answered && (!r.config.Source.Retries || m.Trial == 0)
 		m.due = r.Moved.Add(timing.RetryPause(m.Call.Attempts))
-		m.trial.note(history.Moment{Status: "request_failed", Message: m.ID}, "reason", why)
 	})
 }
 

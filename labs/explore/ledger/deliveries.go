@@ -31,7 +31,9 @@ func (in *deliveries) delivered(d *wire.Delivery, numbers []string, to *Instance
 		if m.Owed == 0 && !m.Settled.IsZero() {
 			m.Away = max(m.Away, timing.Since(r.config.Clock, m.Settled))
 		}
-		m.deliver(d, to, fromTested)
+		if m.deliver(d, fromTested); hasPosition(d) {
+			m.Copies[d.At], m.partition = to, d.At.Partition
+		}
 		m.DeliveredIn, to.Used, r.Moved = r.Current, true, r.config.Clock.Now()
 		m.trial.strike.awaited--
 		to.desk.take(m, r.Moved)
@@ -56,7 +58,11 @@ func (in *deliveries) browsed(d *wire.Delivery, numbers []string, by *Instance) 
 	return true
 }
 
-func (m *Message) deliver(d *wire.Delivery, to *Instance, fromTested bool) {
+func (m *Message) deliver(d *wire.Delivery, fromTested bool) {
+	if m.arrives(d) && m.Deliveries > 0 { // a later part is no redelivery
+		m.coming, m.Owed = max(0, m.coming-1), max(1, m.Owed)
+		return
+	}
 	m.Redelivered = m.Redelivered || m.Deliveries > 0 && m.trial.Struck()
 	switch {
 	case m.Deliveries == 0:
@@ -65,14 +71,11 @@ func (m *Message) deliver(d *wire.Delivery, to *Instance, fromTested bool) {
 	case m.Copies[d.At] != nil, !hasPosition(d) && d.Redelivered == "true":
 		m.Owed = max(1, m.Owed)
 	case m.coming > 0:
-		m.coming, m.Renamed = m.coming-1, m.Renamed || d.ID != m.id && !hasPosition(d)
+		m.coming, m.Renamed = m.coming-1, m.Renamed || !m.knownAs(d.ID) && !hasPosition(d)
 	default:
 		m.Owed++
-		m.Renamed = m.Renamed || d.ID != m.id && (len(m.Published) == 0 || m.origin(d.Body)) // a retry may have a new ID
+		m.Renamed = m.Renamed || !m.knownAs(d.ID) && (len(m.Published) == 0 || m.origin(d.Body)) // a retry may have a new ID
 		m.cameBack(d, fromTested)
-	}
-	if hasPosition(d) {
-		m.Copies[d.At], m.partition = to, d.At.Partition
 	}
 	if m.returns++; d.Redelivered != "true" {
 		m.returns = 0
@@ -117,7 +120,7 @@ func (in *deliveries) settle(ds []*wire.Delivery, numbers []string, end history.
 		for _, d := range ds {
 			delete(m.Copies, d.At)
 		}
-		m.Owed, m.Ending, m.Settled = max(len(m.Copies), m.Owed-1), end, r.Moved
+		m.Owed, m.Ending, m.Settled = max(len(m.Copies), m.Owed-1), m.ending(ds, end), r.Moved
 	}
 }
 

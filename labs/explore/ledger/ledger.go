@@ -39,6 +39,7 @@ type Ledger struct {
 type Config struct {
 	Clock  timing.Clock
 	Source history.Traits
+	Inputs []string // the other queues or topics to which the test sends
 	// Ready is the method of that name of the source.
 	Ready func(wire.Subscription) (bool, error)
 	// Ignores reports whether the data for a destination may go missing.

@@ -15,6 +15,7 @@ import (
 // Message is a message of a test in progress.
 type Message struct {
 	history.Message
+	cycle
 	Rejections  int
 	Parcel      Parcel
 	Suspect     bool          // not done when the latest trial ended
@@ -66,7 +67,7 @@ func (r *Records) Sent(t *Trial, f Parcel, word history.Word, destination string
 
 // SentAgain adds a further copy of a message. id is the ID of that copy.
 func (r *Records) SentAgain(m *Message, id string, word history.Word) {
-	m.Owed, m.coming, m.Renamed = m.Owed+1, m.coming+1, m.Renamed || id != m.ID
+	m.Owed, m.coming, m.Renamed = m.Owed+1, m.coming+1, m.Renamed || id != m.Parcel.Envelope.MessageID
 	m.trial.note(history.Moment{Status: word, Message: m.ID}, "destination", r.config.Source.Name, "as", id)
 }
 
@@ -98,7 +99,7 @@ func (r *Records) mentioned(data []byte, labels string) []string {
 
 // Truncate makes a message malformed: it gets the first half of a body.
 func (m *Message) Truncate(body []byte) {
-	m.Malformed, m.Parcel.Body, m.trial.truncated = true, body[:len(body)/2], m
+	m.Malformed, m.Parcel.Body, m.trial.truncated, m.Rest = true, body[:len(body)/2], m, nil
 }
 
 // worked notes a change or a publish. A moment that repeats itself, such as a polling query,

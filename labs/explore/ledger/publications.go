@@ -51,12 +51,12 @@ func (m *Message) publish(p wire.Publication) {
 }
 
 func (m *Message) publication(p wire.Publication) history.Publication {
-	isCopy := m.Deliveries > 0 && !m.origin(p.Body) && bytes.Equal(p.Body, m.body)
+	isCopy := m.delivered(p.Body, bytes.Equal)
 	return history.Publication{
 		To:          p.To,
 		Names:       history.NamesOf(p.To, isCopy),
 		Copy:        isCopy,
-		Contains:    m.Deliveries > 0 && !m.origin(p.Body) && bytes.Contains(p.Body, m.body),
+		Contains:    m.delivered(p.Body, bytes.Contains),
 		Half:        p.Half,
 		Expires:     p.Expires,
 		Delayed:     p.Delayed,

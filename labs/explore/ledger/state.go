@@ -19,9 +19,9 @@ type Work struct {
 	Blind   bool           // the probes cannot be read while the program runs
 }
 
-// Finished reports whether a message has its rows and its events. It needs the lock.
+// Finished reports whether a message has its rows and its events, or needs none yet. It needs the lock.
 func (w Work) Finished(m *Message) bool {
-	if m.Malformed || w.Void(m) {
+	if m.Malformed || m.Midway() || m.Halfway || w.Void(m) {
 		return true
 	}
 	due := len(m.trial.Messages)
@@ -33,7 +33,7 @@ func (w Work) Finished(m *Message) bool {
 
 // Void reports whether a message has failed for its sender, and has left no trace. It needs the lock.
 func (w Work) Void(m *Message) bool {
-	return m.Optional && m.Deliveries == 0 && w.Begun[m.Number] == 0 && !w.Profile.Events.Any(&m.Message)
+	return m.Optional && m.Sequence == nil && m.Deliveries == 0 && w.Begun[m.Number] == 0 && !w.Profile.Events.Any(&m.Message)
 }
 
 // Done reports whether all messages of some trials are finished. It needs the lock.

@@ -34,6 +34,7 @@ type strike struct {
 	awaited   int                      // deliveries that the program's first action waits for
 	together  int                      // requests that go out at the same time
 	lags      bool                     // a commit covers only earlier messages
+	part      int                      // see moment.Moment
 	holds     holds
 	linger    time.Duration            // see Watcher.linger; 0 if the fault strikes at once
 	lingering bool                     // the current moment is the place
@@ -127,6 +128,9 @@ func (w Watcher) attempt(
 	if errors.Is(err, errLinger) {
 		w.linger(ctx, m)
 	}
+	if hit && m.Thread != 0 {
+		w.awaitFollowers(ctx)
+	}
 	if thawed != nil {
 		standStill(ctx, m, thawed)
 		w.ledger.With(proceed)
@@ -144,7 +148,7 @@ func (s *strike) admit(m moment.Moment, by *Instance) (hit bool, err error) {
 		return false, errStruck
 	}
 	m.Time, m.Instance, m.Late = s.ledger.Clock.Now(), by.ID, m.Late || t.late(m)
-	m.Own = t.owns(m)
+	m.Own, m.Part = t.owns(m), t.partAt(m)
 	s.ledger.records.Effort.add(m, by)
 	if s.killsAgain(m, by) || t.failsAgain(m, by) || t.troubles(m, by) {
 		return true, errStruck
@@ -228,7 +232,7 @@ func (t *Trial) join(m moment.Moment) bool {
 	case t.Struck():
 		t.Recovery = append(t.Recovery[:min(len(t.Recovery), timing.LongestLine)], m)
 		return false
-	case !own && !m.Works(), beforeTheLine:
+	case !own && !m.Works(), beforeTheLine, m.Part < t.Fault.Part-1:
 		return false
 	}
 	t.Line = append(t.Line[:min(len(t.Line), timing.LongestLine)], m)

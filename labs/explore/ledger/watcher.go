@@ -96,7 +96,7 @@ func (w Watcher) Missing(name string) {
 // Delivered never fails: a struck program cannot read the message anyway, and the proxy must
 // go on reading until the broker has confirmed the end of the connection.
 func (w Watcher) Delivered(ctx context.Context, d *wire.Delivery) error {
-	numbers, tested := w.about(d), w.ledger.Source.Is(d.From)
+	numbers, tested := w.about(d), w.ledger.Source.Is(d.From) || slices.Contains(w.ledger.Inputs, d.From)
 	if numbers == nil {
 		w.ledger.With(func(r *Records) { r.deliveries.screen(d, w.by(r)) })
 	}

@@ -16,7 +16,7 @@ func Connection(p *history.Profile, s *history.Setup) (faults []Fault) {
 	faults = modeOf(p).cuts()
 	steps, seen := p.One.Steps(), map[string]bool{}
 	for i, m := range steps {
-		if m.Verb != moment.Publish || seen[m.Name()] || m.Background || len(seen) == timing.MostPoints {
+		if m.Verb != moment.Publish || seen[m.Name()] || m.Background || m.Part > steps[0].Part || len(seen) == timing.MostPoints {
 			continue
 		}
 		seen[m.Name()] = true
@@ -163,7 +163,7 @@ func Instances(p *history.Profile, c history.Choice, mended []Fault) (faults []F
 // Resends returns the faults that send a message twice. numberInBody is false if only the ID or a
 // header tells two messages apart.
 func Resends(p *history.Profile, s *history.Setup, numberInBody bool) []Fault {
-	ownID := numberInBody && !s.ByCommand && !p.Source.Requests
+	ownID := numberInBody && !s.ByCommand && !p.Source.Requests && !slices.ContainsFunc(p.Next, func(n history.Next) bool { return n.Request })
 	return append(applicable([]row{
 		{when: true, name: "sent twice", kind: fault.SendAgain, at: modeOf(p).arrival()},
 		{when: ownID, name: "sent twice, with a new ID", kind: fault.SendAsNew, at: onDelivery},

@@ -25,6 +25,7 @@ func Early(p *history.Profile, faults []Fault) []Fault {
 		firstOf(connection, ofKind(fault.Cut)),
 		beforeLastWork(p, faults),
 		firstOf(faults, ofKind(fault.SendAgain)),
+		firstOf(faults, ofKind(fault.Swap)),
 		firstOf(faults, ofHazard(fault.Shutdown)))
 	fresh := firstOf(faults, func(f Fault) bool { return f.Fresh || p.Source.Jobs && f.basic && f.Messages > 1 })
 	if fresh == nil {

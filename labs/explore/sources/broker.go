@@ -38,7 +38,7 @@ type Config struct {
 // or an outlet for events.
 func OnBroker(c Config) Source {
 	b := &broker{Config: c, dest: c.Scenario.DestinationOf("")}
-	b.sender = &sender{Config: &b.Config}
+	b.sender = &sender{Config: &b.Config, producers: map[string]brokers.Producer{}}
 	switch {
 	case c.Scenario.OnlyRequests(), c.Scenario.Jobs():
 		return outlet{b}
@@ -100,8 +100,10 @@ func (b *broker) undecided() Pending {
 }
 
 func (b *broker) Create(ctx context.Context) error {
-	if err := b.prepare(ctx, b.dest); !errors.Is(err, brokers.ErrRefused) {
-		return err
+	for _, part := range b.Scenario.Parts() {
+		if err := b.prepare(ctx, part.DestinationOf("")); err != nil && !errors.Is(err, brokers.ErrRefused) {
+			return err
+		}
 	}
 	return nil
 }

@@ -37,17 +37,10 @@ func (o *offsets) Prepare(ctx context.Context) error {
 // beyond an end has its offsets from an earlier broker.
 func (o *offsets) measure(ctx context.Context) error {
 	progress := o.progress()
-	err := o.ask(ctx, func(ctx context.Context, inspector brokers.Inspector) error {
-		measurer, ok := inspector.(brokers.Measurer)
-		if !ok {
-			return errors.New("the driver cannot list the partitions")
-		}
-		ends, err := measurer.Ends(ctx, o.dest)
-		if err == nil {
-			o.ends = ends
-		}
-		return err
-	})
+	ends, err := o.endsOf(ctx, o.dest)
+	if err == nil {
+		o.ends = ends
+	}
 	if err != nil || o.sent {
 		return err
 	}
@@ -59,6 +52,18 @@ func (o *offsets) measure(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+func (o *offsets) endsOf(ctx context.Context, topic brokers.Destination) (ends []int64, err error) {
+	err = o.ask(ctx, func(ctx context.Context, inspector brokers.Inspector) (err error) {
+		measurer, ok := inspector.(brokers.Measurer)
+		if !ok {
+			return errors.New("the driver cannot list the partitions")
+		}
+		ends, err = measurer.Ends(ctx, topic)
+		return err
+	})
+	return ends, err
 }
 
 func (o *offsets) progress() map[int]wire.Progress {
@@ -90,7 +95,15 @@ func (o *offsets) Send(ctx context.Context, p Parcel) error {
 	if driver, ok := o.Driver.(brokers.Partitioner); ok && key != "" && !labs.HasPlaceholder(key) {
 		p.Lane = driver.PartitionOf(key, len(used))
 	}
-	return o.send(ctx, p, used[p.Lane%len(used)])
+	partition := used[p.Lane%len(used)]
+	if to := o.Scenario.Parts()[p.Part].DestinationOf(""); to.Name() != o.dest.Name() {
+		ends, err := o.endsOf(ctx, to)
+		if err != nil {
+			return err
+		}
+		partition %= max(1, len(ends))
+	}
+	return o.send(ctx, p, partition)
 }
 
 // Pending compares the end of each partition with the position of its reader. A group's lag would

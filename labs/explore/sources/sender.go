@@ -15,8 +15,8 @@ import (
 // sender sends the test's messages, with mqlab's producer or with the user's command.
 type sender struct {
 	*Config
-	producer brokers.Producer
-	command  *command.Command
+	producers map[string]brokers.Producer // by queue or topic
+	command   *command.Command
 }
 
 func (s *sender) send(ctx context.Context, p Parcel, partition int) (err error) {
@@ -28,19 +28,22 @@ func (s *sender) send(ctx context.Context, p Parcel, partition int) (err error) 
 	if p.Request != "" { // the engine's caller does the rest
 		return nil
 	}
-	if s.Scenario.Send != "" && !p.Raw {
+	part := s.Scenario.Parts()[p.Part]
+	if part.Send != "" && !p.Raw {
 		return s.run(ctx, p)
 	}
-	if s.producer == nil {
+	to := part.DestinationOf("")
+	if s.producers[to.Name()] == nil {
 		options := brokers.ProducerOptions{ClientName: "mqlab test", Manual: true}
-		s.producer, err = s.Driver.OpenProducer(ctx, s.Broker.Origin().Address, s.Scenario.DestinationOf(""), options)
+		producer, err := s.Driver.OpenProducer(ctx, s.Broker.Origin().Address, to, options)
 		if err != nil {
 			return err
 		}
+		s.producers[to.Name()] = producer
 	}
 	message := p.Message()
 	message.Partition = partition
-	if _, err = s.producer.Send(ctx, message); err == nil && p.LoseConfirm {
+	if _, err = s.producers[to.Name()].Send(ctx, message); err == nil && p.LoseConfirm {
 		return ErrNoConfirm // only the user's command has a confirm to lose
 	}
 	return err
@@ -103,8 +106,9 @@ func (s *sender) close(ctx context.Context) {
 	if s.command != nil {
 		s.command.Close()
 	}
-	if s.producer != nil {
-		s.producer.Close(ctx) //nolint:errcheck // every message was confirmed
+	for _, producer := range s.producers {
+		producer.Close(ctx) //nolint:errcheck // every message was confirmed
 	}
-	s.command, s.producer = nil, nil
+	s.command = nil
+	clear(s.producers)
 }

@@ -21,15 +21,17 @@ func (t *topic) traits() history.Traits {
 	return traits
 }
 
-// Prepare creates the tested topic, which programs expect to exist.
+// Prepare creates the tested topics, which programs expect to exist.
 func (t *topic) Prepare(ctx context.Context) error {
 	if err := t.createOutputs(ctx); err != nil {
 		return err
 	}
 	creating, cancel := context.WithTimeout(ctx, timing.BrokerTimeout)
 	defer cancel()
-	if err := t.prepare(creating, t.dest); err != nil {
-		return history.Obstacle{Err: err}
+	for _, part := range t.Scenario.Parts() {
+		if err := t.prepare(creating, part.DestinationOf("")); err != nil {
+			return history.Obstacle{Err: err}
+		}
 	}
 	// A group keeps a dead member of an earlier run until that member's session expires.
 	timing.Until(ctx, t.Clock, t.Patience, func() bool {

@@ -167,3 +167,11 @@ func Malformed(p *history.Profile, counts bool) Window {
 	}
 	return w
 }
+
+// Between returns the window before the next message of a life cycle. No probe shows whether its predecessor is done.
+func (w Window) Between(p *history.Profile) Window {
+	if w.Complete = max(w.Complete, withMargin(p.Lag), p.Settle); p.One == nil {
+		w.Complete = max(w.Complete, leastSettle)
+	}
+	return w
+}

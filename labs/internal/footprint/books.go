@@ -60,6 +60,7 @@ func (t *Total) isPosition(value float64, c Closing) bool {
 type Period struct {
 	Least, Most int
 	Repeats     int  // the part of Most that stands for duplicates, which may have come in a later period
+	Partial     bool // a life cycle was done in part, which may change a total by any amount
 	Faultless   bool // the period belongs to the baseline run
 }
 
@@ -67,6 +68,9 @@ type Period struct {
 // the total does not follow the messages even without a fault, as a count of batches does not.
 func (t *Total) Audit(periods []Period) (found map[int]history.Difference, gap *history.Gap) {
 	found, place := map[int]history.Difference{}, t.with(t.column)
+	if t.balanced {
+		return t.imbalances(periods), nil
+	}
 	position := t.column != "" && t.step == 1 && !t.departs && !slices.ContainsFunc(t.changes, func(n float64) bool { return n < 0 })
 	for i, off := range t.errors(periods) {
 		if math.Abs(off) < tolerance || position && off > 0 {
@@ -86,12 +90,32 @@ func (t *Total) Audit(periods []Period) (found map[int]history.Difference, gap *
 	return found, nil
 }
 
+// imbalances is Audit for a total that each life cycle leaves as it has found it.
+func (t *Total) imbalances(periods []Period) map[int]history.Difference {
+	found := map[int]history.Difference{}
+	off := 0.0
+	for i, p := range periods {
+		got := t.changes[i]
+		if p.Partial || math.IsNaN(got) || math.Abs(got) < tolerance {
+			continue
+		}
+		found[i] = history.Difference{
+			Place: t.with(t.column), Surplus: true, Tied: t.together || t.byValue,
+			Text: fmt.Sprintf("%s %s, while a life cycle without a fault leaves it as it was", t.name, moved(got*t.step)),
+		}
+		if off += got; math.Abs(off) < tolerance { // late work has made up for the difference
+			clear(found)
+		}
+	}
+	return found
+}
+
 // errors returns by how many steps each period is off. Late work shows as a deficit that a later period makes up for.
 func (t *Total) errors(periods []Period) []float64 {
 	off, repeats := make([]float64, len(periods)), 0.0
 	for i, p := range periods {
 		got := t.changes[i]
-		if begunAnew := t.expiring && math.Abs(t.levels[i]) <= float64(p.Most); begunAnew || math.IsNaN(got) {
+		if begunAnew := t.expiring && math.Abs(t.levels[i]) <= float64(p.Most); begunAnew || p.Partial || math.IsNaN(got) {
 			continue
 		}
 		surplus := max(0, got-float64(p.Most))

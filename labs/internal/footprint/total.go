@@ -73,6 +73,7 @@ type Total struct {
 	name     string
 	ticking  map[string]bool // the rows that change without a message
 	step     float64
+	balanced bool // a later message of the life cycle takes the step back
 	together bool // it changes in the same transaction as the work
 	byValue  bool // the step is a value of the message
 
@@ -112,6 +113,25 @@ func Totals(b Baseline, ties Ties) (totals []*Total, uneven []history.Gap) {
 		}
 	}
 	return totals, uneven
+}
+
+// Balanced learns the totals that a life cycle changes and changes back, such as the stock for a cancelled order.
+func Balanced(b Baseline, ties Ties) (totals []*Total) {
+	last := b.Singles[len(b.Singles)-1]
+	for end := 2; end < len(last.Looks); end++ {
+		begun, half := last, b
+		begun.Looks = last.Looks[:end]
+		half.Singles = []Single{begun}
+		for _, c := range half.cells() {
+			t, _ := half.totalOf(c, ties)
+			stays := func(s Single) bool { return math.Abs(t.change(s.before(), s.after())) >= tolerance*math.Abs(t.step) }
+			known := slices.ContainsFunc(totals, func(o *Total) bool { return o.cell == c })
+			if c.column != "" && !known && !slices.ContainsFunc(b.Singles, stays) && !t.incidental(b.Settled, ties) {
+				t.balanced, totals = true, append(totals, t)
+			}
+		}
+	}
+	return totals
 }
 
 // totalOf returns a cell with the step of the last single message, and the step of the first.
@@ -223,5 +243,8 @@ func (c cell) nameIn(s Snapshot) string {
 
 // String returns a text such as "accounts.balance +100".
 func (t *Total) String() string {
+	if t.balanced {
+		return t.name + " unchanged"
+	}
 	return t.name + " " + strings.Replace("+"+decimal(t.step), "+-", "-", 1)
 }

@@ -109,11 +109,8 @@ func readTest(test source.Entry, given *pflag.FlagSet, wrong *source.Mistakes) (
 		wrong.At(test.Place, "expected a mapping with the test's flags, not %s", test.Value.What())
 	}
 	for _, e := range test.Value.Entries {
-		if wrong.Unknown(e, keys) {
-			continue
-		}
-		if err := f.set(flags, e); err != nil {
-			wrong.At(e.Value.Place, "%s: %s", e.Key, source.Printable(err.Error(), '?'))
+		if !wrong.Unknown(e, keys) {
+			f.take(flags, e, wrong)
 		}
 	}
 	if wrong.Err() != nil {
@@ -126,6 +123,15 @@ func readTest(test source.Entry, given *pflag.FlagSet, wrong *source.Mistakes) (
 		err = f.complete()
 	}
 	return f, err
+}
+
+// take reads a key of a test, and adds its mistakes to wrong.
+func (f *testFlags) take(flags *pflag.FlagSet, e source.Entry, wrong *source.Mistakes) {
+	if e.Key == "next" {
+		f.next = readNext(e.Value, wrong)
+	} else if err := f.set(flags, e); err != nil {
+		wrong.At(e.Value.Place, "%s: %s", e.Key, source.Printable(err.Error(), '?'))
+	}
 }
 
 // set takes a key of a test. A command in a single string is split into words, without a shell.

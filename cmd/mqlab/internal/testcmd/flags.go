@@ -30,6 +30,7 @@ type testFlags struct {
 	driver                      brokers.Driver
 	queue, topic, group         string
 	message, send, key          string
+	next                        nextFlag
 	seed, replace               string
 	probes, invariants, ignore  []string
 	settle                      time.Duration
@@ -63,6 +64,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringVar(&f.topic, "topic", "", "`TOPIC` that the program reads, instead of --queue")
 	s.StringVar(&f.group, "group", "", "consumer `GROUP` or subscription that the program uses for --topic")
 	s.StringVar(&f.message, "message", "", "message `BODY`, or @FILE; {n} is replaced by a unique number, {uuid} by a UUID with that number")
+	s.Var(&f.next, "next", "`BODY` of a later message with the same number, such as the refund of a payment; it takes the same way, so after a command it is a command too; repeatable")
 	s.StringVar(&f.replace, "replace", "", "put the number into `TEXT` of a real message, and keep the length; for Avro and Protobuf")
 	s.StringVar(&f.key, "key", "", "message `KEY`, which may contain {n} (default: the word in --message that contains {n})")
 	s.StringArrayVar(&f.headers, "header", nil, "add the header or property `NAME=TEXT` to each message; TEXT may contain {n}")
@@ -147,7 +149,7 @@ func (f *testFlags) validateParts() error {
 		return exit.Usagef("--message cannot be combined with --send")
 	case f.group != "" && f.topic == "":
 		return exit.Usagef("--group requires --topic")
-	case f.retry && f.request == "":
+	case f.retry && f.request == "" && f.next == nil:
 		return exit.Usagef("--retry requires --request")
 	case f.message+f.send+f.request == "":
 		return exit.Usagef("test requires --message, --send or --request" + see)
@@ -244,6 +246,7 @@ func (f *testFlags) lab() *labs.Lab {
 			Invariants:   f.invariants,
 			Ignore:       f.ignore,
 			Request:      f.request,
+			Next:         f.next,
 			Retry:        f.retry,
 			Outage:       source.Duration(f.outage),
 			Mocks:        f.mocks,

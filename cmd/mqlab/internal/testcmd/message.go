@@ -10,16 +10,12 @@ import (
 )
 
 // readMessage reads the file of --message, and turns the text of --replace into a placeholder.
-func (f *testFlags) readMessage() error {
-	if file, ok := strings.CutPrefix(f.message, "@"); ok {
-		b, err := os.ReadFile(file)
-		if err != nil {
-			return exit.Usagef("--message: %w", err)
-		}
-		f.message = string(b)
+func (f *testFlags) readMessage() (err error) {
+	if f.message, err = bodyOf(f.message); err != nil {
+		return exit.Usagef("--message: %w", err)
 	}
 	if f.replace == "" {
-		return nil
+		return f.completeNext(strings.Clone)
 	}
 	if f.message == "" {
 		return exit.Usagef("--replace requires --message")
@@ -34,5 +30,15 @@ func (f *testFlags) readMessage() error {
 	for i, header := range f.headers {
 		f.headers[i] = replace(header)
 	}
-	return nil
+	return f.completeNext(replace)
+}
+
+// bodyOf returns the content of @FILE, or any other text as it is.
+func bodyOf(text string) (string, error) {
+	file, named := strings.CutPrefix(text, "@")
+	if !named {
+		return text, nil
+	}
+	b, err := os.ReadFile(file)
+	return string(b), err
 }

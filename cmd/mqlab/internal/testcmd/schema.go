@@ -23,6 +23,12 @@ func ConfigSchema() ([]byte, error) {
 			keys[flag.Name] = object{"description": about, "type": scalar}
 		}
 	})
+	own := object{}
+	for _, key := range nextKeys() {
+		own[key] = keys[key]
+	}
+	entry := object{"anyOf": []object{{"type": scalar}, {"type": "object", "properties": own, "additionalProperties": false}}}
+	keys["next"].(object)["anyOf"] = []object{entry, {"type": "array", "items": entry}}
 	test := object{"type": "object", "properties": keys, "additionalProperties": false}
 	return json.MarshalIndent(object{
 		"$schema": "https://json-schema.org/draft/2020-12/schema", "title": ConfigFile, "type": "object",

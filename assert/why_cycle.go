@@ -1,0 +1,69 @@
+package assert
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+const guardStates = "let each message change only the states that may precede it, and keep or retry a message that comes too early"
+
+// The causes that only a life cycle can have.
+var (
+	undone     = erased.with("done, and then undone by message %s of its life cycle, which came late", guardStates)
+	outOfOrder = &cause{
+		word:    "out-of-order",
+		outcome: evidence.Lost,
+		reason:  "its messages were finished in the order %s, and the result is not that of the baseline run",
+		advice:  guardStates,
+	}
+	collided = outOfOrder.with("two of its messages were handled at once, and the result is not that of the baseline run",
+		"check the state and change it in one statement or under a lock, and keep or retry a message that comes too early")
+	markerDeleted = &cause{
+		word:    "marker-deleted",
+		outcome: evidence.Duplicated,
+		reason:  "a later message deletes its row in %s times",
+		advice:  "keep the row by which a duplicate is recognized, and only change its state",
+	}
+)
+
+// whyDisordered returns how the order of its messages has changed the end of a life cycle, or nil.
+func (v *view) whyDisordered(m *history.Message) (c *cause, detail string) {
+	t := &v.Trials[m.Trial]
+	shown := func(look history.Look) bool { return look.Probe == v.probe && look.Changed[m.Number] > 0 }
+	switch kind := t.FaultKind(); {
+	case m.Ending.Discarded(), m.Optional:
+	case kind == fault.Collide:
+		return collided, ""
+	case slices.IsSorted(m.Sequence):
+	case slices.ContainsFunc(v.Looks, shown):
+		return undone, strconv.Itoa(m.Sequence[len(m.Sequence)-1])
+	default:
+		return outOfOrder, strings.ReplaceAll(strings.Trim(fmt.Sprint(m.Sequence), "[]"), " ", ", ")
+	}
+	return nil, ""
+}
+
+// deletedMarker returns the table of a life cycle's first row, if the handler of a later message deletes that row.
+func deletedMarker(one moment.Line) (table string) {
+	arrivals := 0
+	for _, m := range one {
+		switch inserted, inserts := strings.CutPrefix(m.Operation, "INSERT INTO "); {
+		case m.Arrives():
+			arrivals++
+		case m.Numbers == nil, m.Relayed:
+		case inserts:
+			table = cmp.Or(table, inserted)
+		case m.Operation == "DELETE FROM "+table && arrivals > 1:
+			return table
+		}
+	}
+	return ""
+}

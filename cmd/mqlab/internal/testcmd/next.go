@@ -1,0 +1,98 @@
+package testcmd
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// nextFlag holds the later messages of a life cycle. On the command line each is a text, and in the configuration
+// file it may be a mapping.
+type nextFlag []labs.Next
+
+func (*nextFlag) Type() string               { return "stringArray" }
+func (n *nextFlag) String() string           { return strings.Join(n.GetSlice(), " ") }
+func (n *nextFlag) Append(text string) error { return n.Set(text) }
+
+func (n *nextFlag) Set(text string) error {
+	*n = append(*n, labs.Next{Message: text})
+	return nil
+}
+
+func (n *nextFlag) Replace(texts []string) error {
+	*n = nil
+	for _, text := range texts {
+		*n = append(*n, labs.Next{Message: text})
+	}
+	return nil
+}
+
+func (n *nextFlag) GetSlice() (texts []string) {
+	for _, next := range *n {
+		texts = append(texts, next.Message)
+	}
+	return texts
+}
+
+// nextKeys lists the keys of a mapping. They are named after the flags for the first message.
+func nextKeys() []string { return []string{"message", "queue", "topic", "header", "request", "send"} }
+
+// readNext reads the key next of a test.
+func readNext(value source.Node, wrong *source.Mistakes) (all nextFlag) {
+	items := value.Items
+	if value.Kind != source.List {
+		items = []source.Node{value}
+	}
+	for _, item := range items {
+		var own testFlags
+		flags := own.flags()
+		if item.Scalar() {
+			own.message = item.Text
+		}
+		for _, e := range item.Entries {
+			if !slices.Contains(nextKeys(), e.Key) {
+				wrong.At(e.Place, "next: an entry has the keys %s, not %q; put quotes around JSON", strings.Join(nextKeys(), ", "), e.Key)
+				break
+			}
+			own.take(flags, e, wrong)
+		}
+		all = append(all, labs.Next{
+			Message: own.message, Headers: own.headers, Queue: own.queue, Topic: own.topic, Request: own.request, Send: own.send,
+		})
+	}
+	return all
+}
+
+// completeNext does for the later messages what readMessage has done for the first.
+func (f *testFlags) completeNext(replace func(string) string) (err error) {
+	f.next = slices.Clone(f.next)
+	for i := range f.next {
+		n := &f.next[i]
+		*n = f.commandOf(*n)
+		if n.Message, err = bodyOf(n.Message); err != nil {
+			return exit.Usagef("--next: %w", err)
+		}
+		var body labs.Scenario
+		body.SetMessage(replace(n.Message))
+		n.Message, n.Base64, n.Request, n.Headers = body.Message, n.Base64 || body.Base64, replace(n.Request), slices.Clone(n.Headers)
+		for j, header := range n.Headers {
+			n.Headers[j] = httpHeader.ReplaceAllString(replace(header), "$1=")
+		}
+	}
+	return nil
+}
+
+// commandOf takes a bare text for a command if a command sends the first message.
+func (f *testFlags) commandOf(n labs.Next) labs.Next {
+	switch _, _, short := labs.ShortRequest(f.request); {
+	case n.Queue+n.Topic+n.Request+n.Send != "", n.Headers != nil:
+	case f.send != "":
+		return labs.Next{Send: n.Message}
+	case f.request != "" && !short:
+		return labs.Next{Request: n.Message}
+	}
+	return n
+}
