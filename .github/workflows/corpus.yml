@@ -19,6 +19,8 @@ jobs:
           - saga
           - stock
           - topics
+          - lasting
+          - cycles
           - twins
           - web
     steps:

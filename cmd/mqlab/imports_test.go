@@ -27,7 +27,7 @@ func allowed() map[string][]string {
 		"mqlab/gate/wire":                {},
 		"mqlab/gate/moment":              {"mqlab/internal/operation"},
 		"mqlab/gate/tunnel":              {},
-		"mqlab/gate/relay":               {},
+		"mqlab/gate/relay":               {"mqlab/internal/operation"},
 		"mqlab/gate/tracer":              {"mqlab/internal/operation"},
 		"mqlab/gate/wire/wiretest":       {"mqlab/gate/wire"},
 		"mqlab/brokers":                  {},
@@ -104,7 +104,7 @@ func allowed() map[string][]string {
 			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/propose", "mqlab/labs/runner",
 			"mqlab/labs/servers", "mqlab/labs/source", "mqlab/labs/survey",
 		},
-		"mqlab/gate/launch":                   {"mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/relay", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
+		"mqlab/gate/launch":                   {"mqlab/internal/operation", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/relay", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
 		"mqlab/compose/database/databasetest": {"mqlab/internal/short", "mqlab/compose/database", "mqlab/brokers/process"},
 
 		// The readers of a program's data.

@@ -100,4 +100,4 @@ func (t traced) Ignored() bool {
 	return t.instance.relay.Ignores() || slices.ContainsFunc(t.instance.mocks, (*mock.Server).Ignores)
 }
 
-func (t traced) Disconnect(server string) { t.instance.relay.Disconnect(server) }
+func (t traced) Disconnect(server string) int { return t.instance.relay.Disconnect(server) }

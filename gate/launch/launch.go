@@ -64,8 +64,8 @@ type Disturber interface {
 	Substitute(thread int, s operation.Substitute) bool
 	// Ignored reports whether the program still holds a connection on which no answer will come.
 	Ignored() bool
-	// Disconnect breaks all connections to a server.
-	Disconnect(server string)
+	// Disconnect breaks all connections to a server, and returns their number.
+	Disconnect(server string) int
 }
 
 // Launcher starts programs behind one proxy.

@@ -103,15 +103,17 @@ func (r *Relay) serve(ln net.Listener, l *link) {
 	}
 }
 
-// Disconnect breaks all connections to a server.
-func (r *Relay) Disconnect(server string) {
+// Disconnect breaks all connections to a server, and returns their number.
+func (r *Relay) Disconnect(server string) (count int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, l := range r.links {
 		if l.name == server {
 			reset(l.server)
+			count++
 		}
 	}
+	return count
 }
 
 // LoseAnswer lets the next request on a connection arrive, drops the answer and breaks the

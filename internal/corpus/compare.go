@@ -31,7 +31,11 @@ type result struct {
 
 func resultOf(verdict string, d *report.Document) result {
 	r := result{verdict: verdict}
-	if t := d.Test; t != nil {
+	t := d.Test
+	if len(d.Tests) == 1 { // from mqlab.yaml
+		t = &d.Tests[0]
+	}
+	if t != nil {
 		r.conditions, r.starts, r.seconds = t.Conditions, t.Starts, t.Seconds
 		if verdict == safe {
 			r.verdict = report.Passing(t.Partial || t.Dry)

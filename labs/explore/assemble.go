@@ -75,7 +75,7 @@ func (e *Engine) assemble() (*explorer, error) {
 	}
 	prober := &prober{
 		shared: s, auditor: auditor, supervisor: supervisor, read: e.Read, check: e.Check, results: probes, scouts: setup.Scout,
-		stages: map[stage]bool{},
+		stages: map[int]stage{},
 	}
 	books := &books{shared: s, prober: prober}
 	for _, text := range sc.Test.Invariants {

@@ -113,7 +113,7 @@ func (a *attempt) Renew(ctx context.Context) (err error) {
 	t := a.trial
 	replaced := ledger.Read(a.ledger, func(r *ledger.Records) bool {
 		if t.Timeline.Restart == 0 {
-			r.Latest().Worn, r.Latest().Stale = t.FaultKind().Hazard, t.FaultKind().Lasts > 0
+			r.Latest().Worn = t.FaultKind().Hazard
 		}
 		return t.Timeline.Restart > 0
 	})

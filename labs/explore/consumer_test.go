@@ -57,7 +57,19 @@ func TestMain(m *testing.M) {
 		pushOrders(os.Getenv("MARK") != "")
 		return
 	}
+	if l, ok := lifeCycles[name]; ok {
+		l.run()
+		return
+	}
+	runConsumer(name)
+}
+
+func runConsumer(name string) {
 	c := consumer{dial(cmp.Or(os.Getenv("ADDRESS"), "localhost"))}
+	if p, ok := endurers[name]; ok {
+		p.run(c)
+		return
+	}
 	if name == requeuer {
 		requeueOften(c)
 		return

@@ -81,14 +81,9 @@ func (c *cycler) flush(ctx context.Context, messages ...*ledger.Message) error {
 // proceed gives each life cycle its next part. The program must be at rest. Requests take turns.
 func (c *cycler) proceed(ctx context.Context, messages []*ledger.Message) (*history.Stall, error) {
 	wr := c.feeder.waiter
-	c.ledger.With(func(r *ledger.Records) {
-		for _, m := range messages {
-			wr.prober.noteStage(m)
-		}
-		if m := messages[0]; len(messages) == 1 && m.Trial == 0 && m.Owed == 0 && c.mode.ownClock() {
-			c.profile.Lag = max(c.profile.Lag, r.Moved.Sub(m.Settled))
-		}
-	})
+	if len(messages) == 1 && messages[0].Trial == 0 {
+		c.measure(ctx, messages[0])
+	}
 	for _, m := range messages {
 		if err := c.send(ctx, m); err != nil {
 			return nil, err
@@ -101,6 +96,17 @@ func (c *cycler) proceed(ctx context.Context, messages []*ledger.Message) (*hist
 		}
 	}
 	return nil, nil
+}
+
+// measure learns from a single life cycle without a fault, between two of its parts.
+func (c *cycler) measure(ctx context.Context, m *ledger.Message) {
+	prober := c.feeder.waiter.prober
+	prober.auditor.look(ctx, false)
+	c.ledger.With(func(r *ledger.Records) {
+		if prober.noteStage(m); m.Owed == 0 && !m.Settled.IsZero() && c.mode.ownClock() {
+			c.profile.Lag = max(c.profile.Lag, r.Moved.Sub(m.Settled))
+		}
+	})
 }
 
 // reordering is the fault.Platform for the hazard order.

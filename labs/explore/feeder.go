@@ -113,7 +113,7 @@ func (f *feeder) send(ctx context.Context, t *ledger.Trial, lanes ...int) error 
 		if err == nil {
 			err = f.dispatch(ctx, m, parcelOf(m))
 		}
-		if crowded := t.Fault.Messages > 1 || t.FaultKind().Doubles; err == nil && crowded {
+		if crowded := t.Fault.Messages > 1 || t.FaultKind().Doubles && f.struck(t); err == nil && crowded {
 			err = f.cycler.flush(ctx, m)
 		}
 		if err != nil {
@@ -134,10 +134,8 @@ func (f *feeder) add(t *ledger.Trial, lane int) (m *ledger.Message, err error) {
 	}
 	parts := f.scenario.Cycle(number)
 	f.ledger.With(func(r *ledger.Records) {
-		first := parts[turnOf(t, 0)]
-		parts[0].Seed, first.Seed = "", parts[0].Seed
-		m = r.Sent(t, ledger.Parcel{Fixture: first, Lane: lane}, f.sentWord, f.profile.Source.Name)
-		m.Begin(parts)
+		m = r.Sent(t, ledger.Parcel{Fixture: parts[0], Lane: lane}, f.sentWord, f.profile.Source.Name)
+		m.Begin(parts, turnOf(t, 0))
 	})
 	f.waiter.prober.auditor.expect(m.Number)
 	return m, nil

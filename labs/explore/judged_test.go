@@ -34,7 +34,9 @@ var (
 
 // beyondCrashes lists the hazards that TestHazards covers.
 func beyondCrashes() []fault.Hazard {
-	return []fault.Hazard{fault.Errors, fault.Instances, fault.Slow, fault.Resend, fault.Malformed, fault.Effects, fault.Broker}
+	return []fault.Hazard{
+		fault.Errors, fault.Instances, fault.Slow, fault.Resend, fault.Malformed, fault.Poison, fault.Hang, fault.Effects, fault.Broker,
+	}
 }
 
 func succeed(t testing.TB, err error) {

@@ -41,11 +41,16 @@ func (a lasting) SitOut(ctx context.Context) (err error) {
 		a.ledger.With((*ledger.Records).Disturb)
 	}
 	v, before := a.vigil(kind.Lasts, func(ledger.State, time.Duration) bool { return false }), a.attempts()
-	v.mostEnds = timing.OutageStarts
+	if v.mostEnds = timing.OutageStarts; kind.WhenIdle { // the outage during the work tries a start without the server
+		v.mostEnds = 1
+	}
 	v.step = func(passed time.Duration) time.Duration {
 		return timing.OutageStep(a.profile, passed, !kind.WhenIdle, a.attempts() > before)
 	}
 	passed, err := v.keep(ctx)
+	if v.ends >= v.mostEnds { // nothing runs that could notice the rest
+		passed = kind.Lasts
+	}
 	a.ledger.With(func(*ledger.Records) { t.Outage = min(passed, kind.Lasts) })
 	return err
 }
@@ -193,10 +198,18 @@ func (a lasting) tryRestart(ctx context.Context, latest *ledger.Trial) error {
 func (a lasting) catchUp(ctx context.Context, awaited *ledger.Trial, forMissing time.Duration) (err error) {
 	w := timing.Recovery(a.profile)
 	if a.mode.ownClock() { // a worker's waits skip by themselves
+		var searched time.Time
 		v := a.vigil(timing.SweeperWait, func(st ledger.State, passed time.Duration) bool {
 			a.waiter.client.retry(ctx, st)
-			settled := a.finished(ctx, st, awaited) || passed > forMissing
-			return settled && st.Serving && st.Subscribed && st.Owed == nil && st.Calling == nil && st.Failed == nil
+			switch done := a.finished(ctx, st, awaited); {
+			case !st.Serving, !st.Subscribed, len(st.Owed)+len(st.Calling)+len(st.Failed) > 0:
+				return false
+			case done, passed > forMissing:
+				return true
+			}
+			news := st.Moved.After(searched)
+			searched = st.Moved
+			return news && a.accountedFor(ctx, awaited.Messages...)
 		})
 		v.healthy = true
 		passed, err := v.keep(ctx)
@@ -204,7 +217,7 @@ func (a lasting) catchUp(ctx context.Context, awaited *ledger.Trial, forMissing 
 			return err
 		}
 		if passed >= v.length && !a.counts(a.trial) {
-			w.Patience = timing.BlockedStart(a.profile)
+			w.Patience = timing.AfterSkips(a.profile)
 		}
 	}
 	if awaited == a.trial {

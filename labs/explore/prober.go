@@ -44,7 +44,7 @@ type prober struct {
 	took       time.Duration
 	reading    time.Duration // in all looks
 	looked     epoch
-	stages     map[stage]bool // of the life cycles of the baseline run
+	stages     map[int]stage // by the number of finished parts
 }
 
 // lookEarly refuses a probe that can never work. The program must have started, because the program

@@ -9,7 +9,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
-	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -25,6 +24,7 @@ type vigil struct {
 
 	ends      int
 	delayedIn string // a queue from which a message is expected back
+	started   time.Time
 	surveyed  time.Time
 }
 
@@ -42,26 +42,28 @@ func (a *attempt) attempts() int {
 func (v *vigil) keep(ctx context.Context) (passed time.Duration, err error) {
 	s := v.waiter.skipper
 	defer v.waiter.shortenPolls()()
-	began, started := s.now(), v.clock.Now()
+	began := s.now()
+	v.started = v.clock.Now()
+	v.ledger.With((*ledger.Records).Touch)
 	err = s.amidOutage(func() error {
-		for !v.over(v.prober.state(), passed) && passed < v.length && v.ends < v.mostEnds {
+		for passed < v.length && v.ends < v.mostEnds {
+			if v.awaitPause(ctx); v.over(v.prober.state(), passed) {
+				return nil
+			}
 			skips, err := v.advance(ctx, min(v.step(passed), v.length-passed))
-			if passed = s.now().Sub(began); err != nil || !skips && v.since(started) > v.limit {
+			if passed = s.now().Sub(began); err != nil || !skips && v.since(v.started) > v.limit {
 				return err
 			}
-		}
-		if v.ends >= v.mostEnds && v.trial.FaultKind().Trouble == fault.Absence { // nothing runs that could notice the rest
-			passed = v.length
 		}
 		return nil
 	})
 	return passed, err
 }
 
-// advance waits until the program has nothing to do but wait, and then skips if that is possible.
+// advance restarts an ended program, or else skips if that is possible.
 func (v *vigil) advance(ctx context.Context, step time.Duration) (skipped bool, err error) {
 	s, program := v.waiter.skipper, v.supervisor.program
-	if v.awaitPause(ctx); program.Ended() {
+	if program.Ended() {
 		if v.ends++; v.ends < v.mostEnds {
 			_, err = v.supervisor.keepRunning(ctx, 0)
 		}
@@ -90,13 +92,17 @@ func (v *vigil) awaitPause(ctx context.Context) {
 	if v.healthy { // the broker needs the time to answer
 		nap = timing.LeastQuiet
 	}
-	timing.Until(ctx, v.clock, timing.BlockedStart(v.profile), func() bool {
+	limit := timing.BlockedStart(v.profile)
+	if v.since(v.started) > v.limit+v.profile.Startup { // a thread may never sleep
+		limit = lull
+	}
+	timing.Until(ctx, v.clock, limit, func() bool {
 		st, tried := v.prober.state(), v.attempts()-before
 		if !v.waiter.skipper.asleep() {
 			awake = v.clock.Now()
 		}
 		// A timeout must not fire during a start, or in a handler whose server is back.
-		starting := !st.Serving && v.since(program.Started) < v.profile.Startup
+		starting := !st.Serving && v.since(program.Started) < v.profile.Startup && tried == 0
 		working := v.healthy && v.since(st.Moved) < lull
 		sleeps := v.since(awake) > nap && !starting && !working
 		return program.Ended() || sleeps || tried >= timing.CrashLoop

@@ -10,6 +10,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -196,7 +197,10 @@ func withoutWrites(h fault.Hazard, p *history.Profile) (_ report.Status, text st
 
 // withoutServer is withoutFaults for the hazards that need a server whose protocol mqlab speaks.
 func withoutServer(h fault.Hazard, p *history.Profile) (_ report.Status, text string) {
+	hangs, _ := plan.Hangs(p, history.Choice{})
 	switch encrypted := slices.IndexFunc(p.One, func(m moment.Moment) bool { return m.Encrypted > 0 && m.Changes() }); {
+	case h == fault.Poison && plan.Poisoned(p) != nil, h == fault.Hang && hangs != nil:
+		return report.StatusNotTried, "not tried: the test is from an earlier release"
 	case encrypted >= 0:
 		return report.StatusNotTried, "not tried: the connection to " + p.One[encrypted].Target + " uses TLS"
 	case h == fault.Hang:

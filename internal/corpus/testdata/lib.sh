@@ -66,6 +66,15 @@ start_postgres() {
 }
 sql() { psql -XAtq -v ON_ERROR_STOP=1 "$PG" "$@"; }
 
+# start_mariadb starts a server with the table shop.seen.
+start_mariadb() {
+  mkdir data
+  at_exit 'rm -r data'
+  serve "$DB_PORT" mariadbd --no-defaults --user="$(id -un)" --datadir="$PWD/data" --socket=socket \
+    --bind-address=127.0.0.1 --port="$DB_PORT" --skip-grant-tables --innodb-log-file-size=8M
+  mariadb --no-defaults -h127.0.0.1 -P"$DB_PORT" -e 'CREATE DATABASE shop; CREATE TABLE shop.seen (id varchar(64) PRIMARY KEY)'
+}
+
 # start_production [tls] starts the servers around a service. In the end, audit.sql checks the business
 # rules without mqlab.
 start_production() {

@@ -36,14 +36,16 @@ func (m *Message) Midway() bool { return len(m.Rest) > 0 && !m.Optional }
 // BrokenOff reports whether a failed request has ended a life cycle. It needs the lock.
 func (m *Message) BrokenOff() bool { return m.Optional && len(m.Parts) > 1 }
 
-// Begin gives a new message the parts of its life cycle. Its parcel is one of them.
-func (m *Message) Begin(parts []labs.Fixture) {
+// Begin gives a new message the parts of its life cycle. The part that is sent first takes the seed.
+func (m *Message) Begin(parts []labs.Fixture, first int) {
+	m.Parcel.Fixture = parts[first]
+	m.Parcel.Seed, parts[0].Seed = parts[0].Seed, ""
 	for i := range parts {
-		if i != m.Parcel.Part {
+		if i != first {
 			m.Rest = append(m.Rest, i)
 		}
 	}
-	if m.Parts, m.latest, m.Owed = parts, m.Parcel.Part, 0; m.Parcel.Request == "" {
+	if m.Parts, m.latest, m.Owed = parts, first, 0; m.Parcel.Request == "" {
 		m.sent, m.Owed = []int{m.latest}, 1
 	}
 }

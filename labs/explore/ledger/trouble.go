@@ -56,7 +56,7 @@ func (t *target) absent() {
 	}
 	r.Current.trouble.server = server
 	if p, relayed := t.instance.Process.(launch.Disturber); relayed {
-		p.Disconnect(server)
+		t.instance.Stale = p.Disconnect(server) > 1
 	}
 }
 

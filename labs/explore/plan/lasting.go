@@ -54,6 +54,9 @@ func LongOutages(p *history.Profile) (faults []Fault) {
 			faults = append(faults, f)
 		}
 	}
+	if place, uses := atTheBroker(p, steps); uses { // first, because it leaves the pools intact
+		add("the broker", place)
+	}
 	names := map[string]int{}
 	for _, i := range firstRequests(p, steps) {
 		name := serverName(p, steps[i])
@@ -62,9 +65,6 @@ func LongOutages(p *history.Profile) (faults []Fault) {
 	}
 	if _, named := names[theQueue]; p.Source.Jobs && !named {
 		add(theQueue, Fault{Injection: labs.Injection{Halt: onDelivery}})
-	}
-	if place, uses := atTheBroker(p, steps); uses {
-		add("the broker", place)
 	}
 	return faults
 }

@@ -41,3 +41,12 @@ func Lull(p *history.Profile) time.Duration {
 func Flood(p *history.Profile, sending time.Duration) int {
 	return min(largestFlood, max(Several, int(floodTime/max(1, perMessage(p)+sending))))
 }
+
+// AfterSkips returns the patience with a program that has already had minutes of skipped time. A rebalance
+// needs real time.
+func AfterSkips(p *history.Profile) time.Duration {
+	if p.Source.Commits {
+		return ShortPatience(p)
+	}
+	return Reaction
+}

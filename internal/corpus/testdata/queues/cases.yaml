@@ -131,10 +131,7 @@ cases:
     why: CREATE TABLE commits the marker before the entry is written.
     truth: {verdict: NOT SAFE, hazard: crash, cause: skipped}
     run: |
-      mkdir data; at_exit 'rm -r data'
-      serve "$DB_PORT" mariadbd --no-defaults --user="$(id -un)" --datadir="$PWD/data" --socket=socket \
-        --bind-address=127.0.0.1 --port="$DB_PORT" --skip-grant-tables --innodb-log-file-size=8M
-      mariadb --no-defaults -h127.0.0.1 -P"$DB_PORT" -e 'CREATE DATABASE shop; CREATE TABLE shop.seen (id varchar(64) PRIMARY KEY)'
+      start_mariadb
       queue --probe "mysql://app@127.0.0.1:$DB_PORT/shop: SELECT id FROM ledger" -- python maria_ddl.py
   mongo-marker-then-inc:
     why: After a crash between the marker and the update, the redelivery is skipped.

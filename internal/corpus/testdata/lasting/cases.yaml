@@ -1,0 +1,83 @@
+# Programs that survive a single error, and meet a failure that lasts.
+prepare: |
+  mkdir done
+  ORDERS="$PG: SELECT id FROM orders"
+  topic() { kafka --topic orders --group shop --message 'order-{n}' "$@"; }
+  spring() { compile Orders.java; start_postgres; topic --create orders-dlt --probe "$ORDERS" -- $JAVA shop.Orders; }
+  pool() { compile Pool.java; topic --all --probe 'dir: done' -- $JAVA shop.Pool; }
+  bulk() { start_postgres; topic --strict=poison --probe "$ORDERS" -- python bulk.py; }
+  sweeper() { start_postgres; rabbitmq --queue orders --message "$ORDER" --probe "$ORDERS" -- python sweeper.py; }
+  victim() {
+    start_mariadb
+    rabbitmq --queue orders --message "$ORDER" --strict=poison \
+      --probe "mysql://app@127.0.0.1:$DB_PORT/shop: SELECT id FROM ledger" -- python victim.py
+  }
+  charge() {
+    need node; start_sinks
+    rabbitmq --queue orders --message 'order-{n}' --strict=hang,poison,broker --probe 'file: charges.txt' -- node charge.js
+  }
+cases:
+  spring-kafka-default-handler:
+    why: Ten attempts of 3 s each run out within the minute, and the default error handler then skips the record.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: retries-exhausted}
+    run: BUG=default-handler spring
+  spring-kafka-dead-letters:
+    why: After the ten attempts, the record goes to a dead-letter topic.
+    truth: {verdict: SAFE}
+    run: spring
+  sweeper-loop-ends:
+    why: The thread that empties the inbox ends after ten failures in a row, and the process lives on.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: loop-ended}
+    run: BUG=loop-ends sweeper
+  sweeper-few-reconnects:
+    why: The consumer's thread ends after three attempts to reach the broker, and the process lives on.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: not-consuming}
+    run: BUG=few-reconnects sweeper
+  sweeper-deadlock-is-duplicate:
+    why: The handler takes a deadlock for a sign that another instance has stored the order.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed}
+    run: BUG=deadlock-is-duplicate sweeper
+  sweeper-right:
+    why: Both loops retry for ever, and only bad data is rejected.
+    truth: {verdict: SAFE}
+    run: sweeper
+  victim-repeats-the-statement:
+    why: After a deadlock only the failed statement is repeated, although the server has rolled back the entry too.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed}
+    run: BUG=repeats-the-statement victim
+  victim-right:
+    why: After a deadlock the whole transaction is repeated.
+    truth: {verdict: SAFE}
+    run: victim
+  bulk-drops-the-batch:
+    why: One record that the database refuses makes its whole batch count as bad data.
+    truth: {verdict: NOT SAFE, hazard: poison, cause: lost-with-poison}
+    run: BUG=drops-the-batch bulk
+  bulk-ends-at-a-refusal:
+    why: The polling thread ends when a commit is refused after a rebalance, and the process lives on.
+    truth: {verdict: NOT SAFE, hazard: connection, cause: hangs}
+    run: BUG=ends-at-a-refusal bulk
+  bulk-right:
+    why: A refused batch is repeated record by record, and the next poll follows a refused commit.
+    truth: {verdict: SAFE}
+    run: bulk
+  charge-without-timeout:
+    why: Node's HTTP client waits for ever by default.
+    truth: {verdict: NOT SAFE, hazard: hang, cause: no-timeout}
+    run: BUG=no-timeout charge
+  charge-ignores-cancel:
+    why: amqplib reports a cancelled consumer as a null message, which the callback passes over.
+    truth: {verdict: NOT SAFE, hazard: broker, cause: not-consuming}
+    run: BUG=ignores-cancel charge
+  charge-right:
+    why: The call has a timeout, a 400 is not retried, and a cancellation ends the process.
+    truth: {verdict: SAFE}
+    run: charge
+  pool-drops:
+    why: The pool has room for 200 records, and the rest of a larger batch is only logged.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: overflowed}
+    run: BUG=drops pool
+  pool-right:
+    why: When the pool is full, the listener does the work itself.
+    truth: {verdict: SAFE}
+    run: pool

@@ -1,0 +1,110 @@
+//go:build linux && (amd64 || arm64)
+
+package explore
+
+import (
+	"context"
+	"math"
+	"net/http"
+	"os"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// endurer is a program that meets the faults which only selects. Without a cause it is safe.
+type endurer struct {
+	only  string
+	cause cause
+	run   func(consumer)
+}
+
+func stuck(word string) cause { return cause{word: word, outcome: evidence.Stuck} }
+
+// charge returns the status of a POST to the shop, or 503 if there is no answer.
+func charge(id string, timeout time.Duration) int {
+	req := must(http.NewRequestWithContext(context.Background(), http.MethodPost, os.Getenv("SHOP"), strings.NewReader(id)))
+	req.Header.Set("Idempotency-Key", id)
+	answer, err := (&http.Client{Timeout: timeout}).Do(req)
+	if err != nil {
+		return http.StatusServiceUnavailable
+	}
+	check(answer.Body.Close())
+	return answer.StatusCode
+}
+
+// charging tries each order once a second, while its status is at least retryFrom.
+func charging(attempts, retryFrom int, timeout time.Duration) func(consumer) {
+	return func(c consumer) {
+		c.once(func(id string) {
+			for left := attempts; left > 0 && charge(id, timeout) >= retryFrom; left-- {
+				time.Sleep(time.Second)
+			}
+		})
+	}
+}
+
+var endurers = map[string]endurer{
+	"outlasts-an-outage":    {"is away", none, charging(90, 500, 0)},
+	"gives-up-in-an-outage": {"is away during", lost("retries-exhausted"), charging(40, 500, 0)},
+	"drops-a-refused-order": {"always fails", none, charging(math.MaxInt, 500, 0)},
+	"retries-for-a-while":   {"always fails", none, charging(15, 400, 0)},
+	"retries-a-400":         {"always fails", stuck("circles"), charging(math.MaxInt, 400, 0)},
+	"times-out":             {"no answer", none, charging(2, 500, 5*time.Minute)},
+	"never-times-out":       {"no answer", stuck("no-timeout"), charging(2, 500, 0)},
+	"ends-when-cancelled":   {"cancels", none, charging(1, 500, 0)},
+	"sleeps-when-cancelled": {"cancels", stuck("not-consuming"), func(c consumer) {
+		charging(1, 500, 0)(c)
+		time.Sleep(100 * time.Hour)
+	}},
+	"ends-its-relay": {"is away during", stuck("loop-ended"), func(c consumer) {
+		c.outbox(20*time.Millisecond, func(id string) {
+			if charge(id, 0) != http.StatusOK {
+				runtime.Goexit()
+			}
+			claim(id)
+		})
+	}},
+}
+
+func TestFailuresThatLast(t *testing.T) {
+	t.Parallel()
+	for name, p := range endurers {
+		for _, server := range []string{"mock", "relay"} {
+			t.Run(name+"/"+server, func(t *testing.T) {
+				t.Parallel()
+				test := newMockTest(t, name, "https://pay.example.test")
+				if server == "relay" {
+					shop := newShop(t)
+					test = newTest(t, name, "SHOP="+shop)
+					test.Lab.Scenario.Test.Probe = shop
+				}
+				test.Lab.Scenario.Test.Outage = shortOutage
+				test.Setup.Choice = history.Choice{Only: []string{p.only}, FailFast: true}
+				verdict := safe // the other failures are conditions
+				if p.cause != none && strings.Contains(p.only, "away") {
+					verdict = notSafe
+				}
+				expect(t, test, verdict).expectCauses(t, p.cause)
+			})
+		}
+	}
+}
+
+func TestOutageInRealTimeEndsAtItsLimit(t *testing.T) {
+	t.Parallel()
+	test := newMockTest(t, "gives-up-in-an-outage", "https://pay.example.test")
+	sc := &test.Lab.Scenario
+	sc.Test.RealTime, sc.Test.Outage, sc.Settle = true, source.Duration(time.Second), source.Duration(time.Second)
+	r := replay(t, test, labs.Strike{Moment: labs.Moment{Before: "POST"}, How: string(fault.LongOutage.ID)}).expect(t, safe)
+	if trial := r.History.Trials[1]; trial.Outage < time.Second || trial.Outage >= fault.LongOutage.Lasts {
+		t.Errorf("the outage has lasted %s", trial.Outage)
+	}
+}
