@@ -109,15 +109,16 @@ func (v *view) settledFate(m *history.Message, times int) (c *cause, detail stri
 	switch unfinished := times == 0 || missing != ""; {
 	case v.Profile.Source.Jobs && times == 0:
 		return v.whyMissing(m)
-	case v.parked(m) && v.Trials[m.Trial].FaultKind() == fault.AlwaysFail:
-		return lostWithPoison, "set aside in " + m.Place.Name
-	case m.Place.Name != "" && !m.Place.Returns && unfinished && v.Trials[m.Trial].FaultKind().Error != "":
-		return deadAfterError, m.Place.Name
-	case m.Place.Returns, m.Place.Name != "" && unfinished:
+	case m.Place.Returns:
 		return waiting, m.Place.Name
+	case m.Place.Name != "" && unfinished:
+		return whyParked(v.Trials[m.Trial].FaultKind(), m.Place.Name)
 	case times == 0:
 		return v.whyMissing(m)
 	case missing != "":
+		if c, detail = v.whyDisordered(m); c != nil && c != undone {
+			return c.with("%s", c.advice), c.explain(detail) + ": an event to " + missing + " is missing"
+		}
 		return v.whyUnpublished(m, v.firstMissing(m, missing))
 	case unmarked != "" && m == own[0]: // the first message stands for the trial
 		return v.whyUnpublished(m, unmarked)
@@ -125,6 +126,17 @@ func (v *view) settledFate(m *history.Message, times int) (c *cause, detail stri
 		return eventRepeated, repeated
 	}
 	return nil, ""
+}
+
+// whyParked returns the cause for a message that was set aside although it had met no error.
+func whyParked(kind *fault.Kind, place string) (c *cause, detail string) {
+	switch {
+	case kind == fault.AlwaysFail:
+		return lostWithPoison, "set aside in " + place
+	case kind.Error != "":
+		return deadAfterError, place
+	}
+	return waiting, place
 }
 
 // whyMissing returns why the probe does not show a message.

@@ -134,9 +134,6 @@ func (v *view) whyInterrupted(t *history.Trial, m *history.Message) (c *cause, d
 
 // whyUnpublished returns why a handled message lacks its event to a destination.
 func (v *view) whyUnpublished(m *history.Message, to string) (c *cause, detail string) {
-	if c, detail = v.whyDisordered(m); c != nil && c != undone {
-		return c.with("%s", c.advice), c.explain(detail) + ": an event to " + to + " is missing"
-	}
 	if m.Call.Attempts > 0 && m.Deliveries == 0 {
 		return v.whyEventless(m, to)
 	}

@@ -133,7 +133,7 @@ func allowed() map[string][]string {
 			"mqlab/labs/fault", "mqlab/labs/source", "mqlab/internal/jsonsize",
 		},
 		"mqlab/labs/explore/plan": {
-			"mqlab/internal/units", "mqlab/brokers", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/fault",
+			"mqlab/internal/operation", "mqlab/internal/units", "mqlab/brokers", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/fault",
 			"mqlab/labs/history", "mqlab/labs/source", "mqlab/labs/explore/timing",
 		},
 		"mqlab/labs/explore/sources": {
@@ -156,7 +156,7 @@ func allowed() map[string][]string {
 			"mqlab/internal/units", "mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source", "mqlab/internal/jsonsize",
 		},
 		"mqlab/cmd/mqlab/testreport": {
-			"mqlab/internal/units", "mqlab/assert", "mqlab/gate/launch", "mqlab/labs", "mqlab/labs/evidence",
+			"mqlab/labs/explore/plan", "mqlab/internal/units", "mqlab/assert", "mqlab/gate/launch", "mqlab/labs", "mqlab/labs/evidence",
 			"mqlab/labs/history", "mqlab/labs/source", "mqlab/labs/explore/timing", "mqlab/cmd/mqlab/report",
 			"mqlab/cmd/mqlab/secret", "mqlab/gate/moment", "mqlab/labs/fault", "mqlab/internal/jsonsize",
 		},
@@ -250,8 +250,8 @@ func fences() map[string][]string {
 		"github.com/moby/moby":                {"mqlab/compose/container"},
 		"github.com/containerd/errdefs":       {"mqlab/compose/container"},
 		"modernc.org/sqlite":                  {"mqlab/labs/probe", "mqlab/labs/internal", "mqlab/cmd/mqlab/role", "mqlab/docs/examples"},
-		"github.com/jackc/pgx":                {"mqlab/internal/operation", "mqlab/labs/probe", "mqlab/labs/internal", "mqlab/cmd/mqlab/role", "mqlab/compose/database"},
-		"github.com/go-sql-driver/mysql":      {"mqlab/labs/probe", "mqlab/labs/internal"},
+		"github.com/jackc/pgx":                {"mqlab/gate/relay", "mqlab/internal/operation", "mqlab/labs/probe", "mqlab/labs/internal", "mqlab/cmd/mqlab/role", "mqlab/compose/database"},
+		"github.com/go-sql-driver/mysql":      {"mqlab/gate/relay", "mqlab/labs/probe", "mqlab/labs/internal"},
 		"go.mongodb.org/mongo-driver":         {"mqlab/internal/operation", "mqlab/labs/probe", "mqlab/labs/internal"},
 		"github.com/redis/go-redis":           {"mqlab/labs/probe", "mqlab/labs/internal", "mqlab/labs/explore", "mqlab/cmd/mqlab/role", "mqlab/compose/database"},
 		"github.com/alicebob/miniredis":       {"mqlab/cmd/mqlab/role", "mqlab/compose/database"},

@@ -116,14 +116,17 @@ func (in *injector) prepare(ctx context.Context, f plan.Fault) error {
 	unsuited := ledger.Read(in.ledger, func(r *ledger.Records) bool {
 		i := r.Latest()
 		asGoodAsNew := !in.profile.Source.Declared && !i.Used && !f.Halt.Starting
-		// The next fault must not get the blame for a broken connection or for stale memory.
-		worn := i.Worn != "" && (i.Worn != kind.Hazard || kind.Hazard == fault.Workers || i.Stale)
-		return f.NewGroup || f.Fresh && !asGoodAsNew || worn || i.Ahead || kind.Relays && !i.Relayed && in.supervisor.relay != nil
+		return f.NewGroup || f.Fresh && !asGoodAsNew || worn(i, kind) || i.Ahead || kind.Relays && !i.Relayed && in.supervisor.relay != nil
 	})
 	if !unsuited {
 		return nil
 	}
 	return in.retire(ctx)
+}
+
+// worn reports whether a fault could get the blame for an instance's broken connections or stale memory.
+func worn(i *ledger.Instance, next *fault.Kind) bool {
+	return i.Worn != "" && (i.Worn != next.Hazard || next.Hazard == fault.Workers || i.Stale)
 }
 
 // retire replaces the running instance. If it has survived errors, it first gets the time of day that nudges have

@@ -15,10 +15,10 @@ import (
 // lasting is the fault.Platform for a trouble that lingers. Its steps skip the program's back-offs and timeouts.
 type lasting struct{ overlap }
 
-// vigil returns a vigil that skips in large steps.
+// vigil returns a vigil that skips in large steps, and ends with the program.
 func (a lasting) vigil(length time.Duration, over func(ledger.State, time.Duration) bool) *vigil {
 	stride := func(passed time.Duration) time.Duration { return a.mode.stride(a.profile, passed) }
-	return &vigil{attempt: a.attempt, length: length, limit: a.outage, mostEnds: timing.CrashLoop, step: stride, over: over}
+	return &vigil{attempt: a.attempt, length: length, limit: a.outage, mostEnds: 1, step: stride, over: over}
 }
 
 // finished looks again if anything has moved, and reports whether some messages are done.
@@ -41,9 +41,6 @@ func (a lasting) SitOut(ctx context.Context) (err error) {
 		a.ledger.With((*ledger.Records).Disturb)
 	}
 	v, before := a.vigil(kind.Lasts, func(ledger.State, time.Duration) bool { return false }), a.attempts()
-	if v.mostEnds = timing.OutageStarts; kind.WhenIdle { // the outage during the work tries a start without the server
-		v.mostEnds = 1
-	}
 	v.step = func(passed time.Duration) time.Duration {
 		return timing.OutageStep(a.profile, passed, !kind.WhenIdle, a.attempts() > before)
 	}
@@ -60,7 +57,6 @@ func (a lasting) awaitTimeout(ctx context.Context) error {
 	t, caller := a.trial, a.supervisor.program
 	gaveUp := func(_ ledger.State, passed time.Duration) bool { return passed > 0 && !caller.Ignored() }
 	v := a.vigil(t.FaultKind().Lasts, gaveUp)
-	v.mostEnds = 1
 	passed, err := v.keep(ctx)
 	a.ledger.With(func(*ledger.Records) { t.Outage = min(passed, v.length) })
 	if err != nil || !caller.Ignored() {
@@ -211,7 +207,7 @@ func (a lasting) catchUp(ctx context.Context, awaited *ledger.Trial, forMissing 
 			searched = st.Moved
 			return news && a.accountedFor(ctx, awaited.Messages...)
 		})
-		v.healthy = true
+		v.mostEnds, v.healthy = timing.CrashLoop, true
 		passed, err := v.keep(ctx)
 		if err != nil {
 			return err

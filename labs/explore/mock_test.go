@@ -14,9 +14,9 @@ import (
 	"github.com/mqlab/mqlab/labs/fault"
 )
 
-func newMockTest(t *testing.T, program, address string, env ...string) *Test {
+func newMockTest(t *testing.T, program, address string) *Test {
 	t.Helper()
-	test := newTest(t, program, append(env, "SHOP="+address)...)
+	test := newTest(t, program, "SHOP="+address)
 	test.Lab.Scenario.Test.Probe, test.Lab.Scenario.Test.Mocks = "mock", []string{address}
 	test.Setup.Choice.Skip = slices.DeleteFunc(fault.Hazards(), func(h fault.Hazard) bool { return h == fault.Errors })
 	return test

@@ -64,7 +64,10 @@ func (v *vigil) keep(ctx context.Context) (passed time.Duration, err error) {
 func (v *vigil) advance(ctx context.Context, step time.Duration) (skipped bool, err error) {
 	s, program := v.waiter.skipper, v.supervisor.program
 	if program.Ended() {
-		if v.ends++; v.ends < v.mostEnds {
+		if ledger.Read(v.ledger, func(*ledger.Records) bool { return !program.Killed && !program.Reaped }) {
+			v.ends++
+		}
+		if v.ends < v.mostEnds {
 			_, err = v.supervisor.keepRunning(ctx, 0)
 		}
 		return true, cmp.Or(err, ctx.Err())

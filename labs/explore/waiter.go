@@ -79,8 +79,8 @@ func (wr *waiter) awaitRest(ctx context.Context, window timing.Window, trials []
 			return nil, w.source.Err()
 		}
 		w.announce(st)
-		busy, err := w.mode.busy(ctx, w, st)
-		switch busy = busy || st.Calling != nil || st.Failed != nil; {
+		busy, err := w.busy(ctx, st)
+		switch {
 		case err != nil:
 			return nil, err
 		case busy && w.since(st.Advanced) > patience:
@@ -99,6 +99,12 @@ func (wr *waiter) awaitRest(ctx context.Context, window timing.Window, trials []
 			return nil, err
 		}
 	}
+}
+
+// busy reports whether the program still has work. A later message of a life cycle may be a request in any mode.
+func (w *wait) busy(ctx context.Context, st ledger.State) (bool, error) {
+	busy, err := w.mode.busy(ctx, w, st)
+	return busy || st.Calling != nil || st.Failed != nil, err
 }
 
 // hopeless reports whether the program has tried a malformed message as often as the window allows.

@@ -33,7 +33,7 @@ func document(test *Test, runs []*evidence.Run) *report.Document {
 func TestSummary(t *testing.T) {
 	const (
 		once   = "left every message handled once"
-		others = "; not tried: shutdown, connection, errors, instances, slow, resend, malformed"
+		others = "; not tried: shutdown, connection, errors, instances, slow, resend, malformed, poison"
 	)
 	for name, want := range map[string]string{
 		"safe":           "SAFE: 1 of 1 fault " + once + others,
@@ -48,7 +48,7 @@ func TestSummary(t *testing.T) {
 
 		"effect-missed-strict": "NOT SAFE: effects, missing: POST /mails" + others,
 		"worker-lost": "SAFE: no failure counts after 1 fault" +
-			"; conditions: workers; not tried: crash, shutdown, connection, errors, instances, slow, resend, malformed",
+			"; conditions: workers; not tried: crash, shutdown, connection, errors, instances, slow, resend, malformed, poison",
 		"baseline-empty-probe": "INCONCLUSIVE: no fault was tried, because the baseline run failed: " +
 			"the probe shows none of the messages",
 	} {

@@ -128,9 +128,6 @@ func (w Watcher) attempt(
 	if errors.Is(err, errLinger) {
 		w.linger(ctx, m)
 	}
-	if hit && m.Thread != 0 {
-		w.awaitFollowers(ctx)
-	}
 	if thawed != nil {
 		standStill(ctx, m, thawed)
 		w.ledger.With(proceed)

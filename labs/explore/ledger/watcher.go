@@ -260,11 +260,14 @@ func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
 	m = m.Hidden(w.ledger.Hide)
 	m.Late = w.hold(ctx, m)
 	w.keepStep(ctx, m)
-	w.pass(ctx, m, func(r *Records, by *Instance) error { //nolint:errcheck // a killed thread does not continue
+	hit, _ := w.attempt(ctx, m, func(r *Records, by *Instance) error { // a killed thread does not continue
 		r.worked(m, by, changed)
 		r.Current.changed(m, by)
 		return nil
 	})
+	if hit {
+		w.awaitFollowers(ctx)
+	}
 }
 
 // Withhold lets a program fetch all messages of a trial at once; see wire.Pacer.

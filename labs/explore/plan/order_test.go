@@ -25,9 +25,9 @@ func TestEarlyFaultsCountAndStayTogether(t *testing.T) {
 	}{
 		"conditions": {nil, []fault.Hazard{"connection", "shutdown", "errors", "crash", "connection"}, []Fault{fresh}},
 		"strict": {
-			fault.Hazards(), []fault.Hazard{"connection", "resend", "shutdown", "instances", "errors", "crash", "connection"}, []Fault{fresh},
+			fault.Hazards(), []fault.Hazard{"connection", "resend", "order", "shutdown", "instances", "errors", "crash", "connection"}, []Fault{fresh},
 		},
-		"no start to spare": {fault.Hazards(), []fault.Hazard{"connection", "resend", "shutdown", "connection", "errors"}, nil},
+		"no start to spare": {fault.Hazards(), []fault.Hazard{"connection", "resend", "order", "shutdown", "connection", "errors"}, nil},
 	} {
 		var got []fault.Hazard
 		for _, f := range Early(p, Movable(p, history.Choice{Strict: c.strict}, append(oneOfEachKind(), c.more...))) {

@@ -8,8 +8,6 @@ import (
 
 // How the engine takes a program through a failure that lasts.
 const (
-	// OutageStarts is how many instances may end during an outage: the one that meets it, and one that starts in it.
-	OutageStarts = 2
 	// StaleConnections is the usual size of a pool, each of whose connections may fail once after an outage.
 	StaleConnections = 10
 	// outageShare lets the skips of an outage grow. Each skip ends one pause of a retry loop, and a minute has
