@@ -62,6 +62,12 @@ func (i *instance) change(thread int) tracer.Change {
 	return c
 }
 
+// silent reports whether the relay or the mock at an address leaves a request unanswered.
+func (i *instance) silent(address string) bool {
+	return slices.Contains(i.relay.Ignored(), address) ||
+		slices.ContainsFunc(i.mocks, func(s *mock.Server) bool { return s.Ignores() && s.Listens(address) })
+}
+
 // traced is a Process, a Spoiler and a Disturber.
 type traced struct {
 	*tracer.Process
@@ -97,7 +103,7 @@ func (t traced) Substitute(thread int, s operation.Substitute) bool {
 }
 
 func (t traced) Ignored() bool {
-	return t.instance.relay.Ignores() || slices.ContainsFunc(t.instance.mocks, (*mock.Server).Ignores)
+	return t.instance.relay.Ignored() != nil || slices.ContainsFunc(t.instance.mocks, (*mock.Server).Ignores)
 }
 
 func (t traced) Disconnect(server string) int { return t.instance.relay.Disconnect(server) }

@@ -99,10 +99,14 @@ func (l *Launcher) serveMocks(ctx context.Context, t *tracer.Options, i *instanc
 		return slices.ContainsFunc(l.mocked, func(m *mocked) bool { return m.Host == name })
 	}
 	t.Route = func(to tracer.Destination) tracer.Route {
-		if s := i.mockAt(to); s != nil {
+		switch s, away := i.mockAt(to), i.relay.Away; {
+		case s == nil:
+			return route(to)
+		case away != nil && away(mock.Prefix+s.String()):
+			return tracer.Route{Refuse: true}
+		default:
 			return tracer.Route{To: s.AddressFor(to.Addr.Port())}
 		}
-		return route(to)
 	}
 	t.Greet = func(to tracer.Destination, data []byte) bool {
 		return i.mockAt(to) != nil || !l.bypasses(data) && greet(to, data)

@@ -7,9 +7,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/netip"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -82,6 +84,11 @@ func (s *Server) Address() netip.AddrPort { return s.AddressFor(s.Port) }
 // AddressFor returns the address on which the server speaks the protocol of one of the service's ports.
 func (s *Server) AddressFor(port uint16) netip.AddrPort {
 	return s.listeners[s.schemeAt(port)].Addr().(*net.TCPAddr).AddrPort()
+}
+
+// Listens reports whether an address is one of the server's.
+func (s *Server) Listens(address string) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(s.listeners)), func(ln net.Listener) bool { return ln.Addr().String() == address })
 }
 
 // Close ends all connections.

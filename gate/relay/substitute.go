@@ -29,16 +29,16 @@ func (r *Relay) Substitute(address string, next []byte, s operation.Substitute) 
 	return true
 }
 
-// Ignores reports whether the program still holds a connection on which no answer will come.
-func (r *Relay) Ignores() bool {
+// Ignored returns the addresses of the open connections on which no answer will come.
+func (r *Relay) Ignored() (addresses []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, l := range r.links {
+	for address, l := range r.links {
 		if l.ignored.Load() {
-			return true
+			addresses = append(addresses, address)
 		}
 	}
-	return false
+	return addresses
 }
 
 type swap struct {

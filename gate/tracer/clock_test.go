@@ -182,7 +182,7 @@ func accept(t *testing.T) (port string, client func() net.Conn) {
 	}
 }
 
-func TestWaitForAnAnswerDoesNotTimeOut(t *testing.T) {
+func TestWaitForAnAnswerTimesOutOnlyIfNoneWillCome(t *testing.T) {
 	java := filepath.Join(t.TempDir(), "Main.java")
 	check(t, os.WriteFile(java, []byte(`class Main { public static void main(String[] a) throws Exception {
 		var s = new java.net.Socket("127.0.0.1", Integer.parseInt(a[0])); s.setSoTimeout(600_000);
@@ -204,6 +204,15 @@ func TestWaitForAnAnswerDoesNotTimeOut(t *testing.T) {
 			_, err := client().Write([]byte("!"))
 			check(t, err)
 			r.expect("!")
+		})
+		t.Run(name+" in vain", func(t *testing.T) {
+			port, _ := accept(t)
+			r := ride(t, Options{Command: append(command, port), Silent: func(string) bool { return true }, Answered: func(Change) {}})
+			r.expect("waiting")
+			r.until(func() bool {
+				r.clock.Skip(time.Hour)
+				return isClosed(r.Done())
+			})
 		})
 	}
 }

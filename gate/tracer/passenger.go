@@ -20,6 +20,7 @@ type timekeeper struct {
 	unwoken time.Duration         // the part of ahead that the sleeping threads have missed
 	naps    map[int]int           // how often each thread had gone to sleep before the latest skip
 	dials   map[int]*dial         // by process; a process without a dial runs in real time
+	unheard map[int]bool          // the threads that were interrupted in a read on a silent connection
 	missed  map[int]time.Duration // the skips of each thread that was interrupted and has not stopped yet
 	waits   map[int]*wait         // by thread
 	tracer  int                   // the loop's own thread
@@ -27,7 +28,7 @@ type timekeeper struct {
 }
 
 func newTimekeeper() timekeeper {
-	return timekeeper{dials: map[int]*dial{}, missed: map[int]time.Duration{}, waits: map[int]*wait{}, errands: make(chan func(), 1)}
+	return timekeeper{unheard: map[int]bool{}, dials: map[int]*dial{}, missed: map[int]time.Duration{}, waits: map[int]*wait{}, errands: make(chan func(), 1)}
 }
 
 // board puts the program on its clock until the returned function is called.
@@ -105,7 +106,7 @@ func (l *loop) advance() {
 func (l *loop) wake() {
 	l.errand(func() {
 		for thread, pid := range l.threads { // only this loop writes to the maps
-			if l.unwoken > 0 && l.dials[pid] != nil && !l.held[thread] && mayWait(thread) {
+			if l.unwoken > 0 && l.dials[pid] != nil && !l.held[thread] && l.mayWait(thread) {
 				l.missed[thread] += l.missedBy(thread)
 				_ = ptrace(unix.PTRACE_INTERRUPT, thread, 0) // fails if the thread has ended
 			}
@@ -187,6 +188,7 @@ func (l *loop) dropClock(thread int) {
 	}
 	delete(l.dials, thread)
 	delete(l.missed, thread)
+	delete(l.unheard, thread)
 	delete(l.waits, thread)
 }
 

@@ -41,6 +41,9 @@ type Options struct {
 	// is named as in Change.Target. A relay before a Unix socket has an abstract address that
 	// the kernel has chosen. The connecting thread waits for Relay, which may be nil.
 	Relay func(server string) string
+	// Silent reports whether no answer will come from the address to which Relay or Route has led a connection.
+	// Only then do skips bring the timeout of a read closer. Silent must not block, and may be nil.
+	Silent func(address string) bool
 	// Turn is called before the program writes to another routed connection than it did last. The
 	// thread waits for Turn, which may be nil.
 	Turn func()

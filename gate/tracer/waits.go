@@ -3,6 +3,7 @@
 package tracer
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -32,7 +33,7 @@ var timedCalls = []int64{unix.SYS_FUTEX, unix.SYS_NANOSLEEP, unix.SYS_CLOCK_NANO
 	unix.SYS_PPOLL, unix.SYS_PSELECT6, unix.SYS_EPOLL_PWAIT, unix.SYS_EPOLL_PWAIT2, unix.SYS_RT_SIGTIMEDWAIT, sysPoll, sysSelect, sysEpollWait}
 
 // mayWait reports false if a thread is known to be in a call that a skip does not shorten.
-func mayWait(thread int) bool {
+func (l *loop) mayWait(thread int) bool {
 	var line []byte
 	_ = asOwner(thread, func() (err error) {
 		line, err = os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/syscall", thread))
@@ -43,6 +44,11 @@ func mayWait(thread int) bool {
 		return true
 	}
 	number, _ := strconv.ParseInt(words[0], 10, 64)
+	if slices.Contains(reading, uint32(number)) || number == unix.SYS_RECVMSG {
+		file, _ := strconv.ParseUint(words[1], 0, 64)
+		l.unheard[thread] = l.silent(thread, file)
+		return l.unheard[thread]
+	}
 	endless := number == unix.SYS_FUTEX && words[4] == "0x0" || number == unix.SYS_RT_SIGTIMEDWAIT && words[3] == "0x0"
 	return slices.Contains(timedCalls, number) && !endless
 }
@@ -53,6 +59,7 @@ func (l *loop) paused(thread int) {
 	if l.options.Clock == nil || !c.alive() {
 		return
 	}
+	l.timeOut(c)
 	missed := l.missed[thread]
 	delete(l.missed, thread)
 	if n := c.number(); (n == unix.SYS_EPOLL_PWAIT || n == sysEpollWait) && int64(*result(&c.regs)) == -int64(unix.EINTR) {
@@ -187,9 +194,30 @@ func (l *loop) awaitsAnswer(c *call) bool {
 		return false
 	}
 	connections := slices.DeleteFunc(files, func(file uint64) bool {
-		return l.sockets[(&call{thread: c.thread, args: arguments{file}}).opened(0)] == nil
+		return l.socketOf(c.thread, file) == nil
 	})
-	return len(connections) == 1
+	return len(connections) == 1 && !l.silent(c.thread, connections[0])
+}
+
+func (l *loop) socketOf(thread int, file uint64) *socket {
+	return l.sockets[(&call{thread: thread, args: arguments{file}}).opened(0)]
+}
+
+// silent reports whether a file is a connection on which no answer will come.
+func (l *loop) silent(thread int, file uint64) bool {
+	s := l.socketOf(thread, file)
+	return s != nil && l.options.Silent != nil && l.options.Silent(cmp.Or(s.relay, s.route))
+}
+
+// timeOut ends an interrupted read on a silent connection as its SO_RCVTIMEO would. The kernel fails a read with
+// EINTR only if it has such a timeout, and restarts any other.
+func (l *loop) timeOut(c *call) {
+	if int64(*result(&c.regs)) == -int64(unix.EINTR) && l.unheard[c.thread] {
+		again := -int64(unix.EAGAIN)
+		*result(&c.regs) = uint64(again)
+		_ = unix.PtraceSetRegs(c.thread, &c.regs)
+	}
+	delete(l.unheard, c.thread)
 }
 
 // watched returns the descriptors of a poll or select.

@@ -275,6 +275,7 @@ func TestHazards(t *testing.T) {
 			r := expect(t, newHazardTest(t, name), verdict)
 			r.expectCauses(t, p.cause, map[string][]cause{
 				"writes-back":               {erased, skipped},
+				"flushes-again-into-a-log":  {redone},
 				"ignores-a-nack":            {eventRepeated},
 				"ignores-a-timeout":         {eventRepeated},
 				"outbox-stores-its-backoff": {eventRepeated},

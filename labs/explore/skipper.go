@@ -149,7 +149,11 @@ func (s *skipper) awaitCalm(ctx context.Context) {
 	timing.Until(ctx, s.clock, timing.BusyHold, func() bool {
 		requests := ledger.Read(s.ledger, func(r *ledger.Records) int { return r.Queue.Requests })
 		wasCalm := calm
-		calm = s.supervisor.idle() && (s.since(began) > timing.ServersReact || s.time.Idle())
+		if s.since(began) > timing.ServersReact || !wasCalm { // a look at the whole clock costs three times as much
+			calm = s.supervisor.idle()
+		} else {
+			calm = s.time.Idle()
+		}
 		silent := requests == before || s.since(began) > timing.ServersReact
 		before = requests
 		return wasCalm && calm && silent

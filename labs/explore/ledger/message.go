@@ -30,6 +30,7 @@ type Message struct {
 	trial    *Trial
 	body     []byte          // as delivered
 	bodies   [][]byte        // of Published
+	read     map[string]bool // the bodies of all deliveries
 	work     map[string]bool // the names of the moments that have mentioned the message
 	id       string          // of the first delivery
 	coming   int             // the copies that mqlab has sent again and the proxy has not seen
@@ -57,6 +58,7 @@ func (r *Records) Sent(t *Trial, f Parcel, word history.Word, destination string
 		Copies:  map[wire.Position]*Instance{},
 		Parcel:  f,
 		trial:   t,
+		read:    map[string]bool{},
 		work:    map[string]bool{},
 	}
 	r.messages[m.Number], t.Messages = m, append(t.Messages, m)

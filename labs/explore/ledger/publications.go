@@ -56,7 +56,7 @@ func (m *Message) publication(p wire.Publication) history.Publication {
 		To:          p.To,
 		Names:       history.NamesOf(p.To, isCopy),
 		Copy:        isCopy,
-		Contains:    m.delivered(p.Body, bytes.Contains),
+		Contains:    m.delivered(p.Body, bytes.Contains) || m.passesOn(p),
 		Half:        p.Half,
 		Expires:     p.Expires,
 		Delayed:     p.Delayed,
@@ -64,6 +64,17 @@ func (m *Message) publication(p wire.Publication) history.Publication {
 		Transient:   p.Transient,
 		Unconfirmed: p.Unconfirmed,
 	}
+}
+
+// passesOn reports whether a publication takes an event that the program has read, such as a step of a saga, to
+// another destination than the event's own.
+func (m *Message) passesOn(p wire.Publication) bool {
+	for i, event := range m.Published {
+		if m.read[string(m.bodies[i])] && bytes.Contains(p.Body, m.bodies[i]) {
+			return event.To != p.To
+		}
+	}
+	return false
 }
 
 // retract takes back a publication that the broker has not kept. about is its moment.
