@@ -15,9 +15,13 @@ export MQLAB_STATE=$work/state MQLAB_TEST_BINARY=$mqlab CGO_ENABLED=0 GOGC=400
 export GORACE="atexit_sleep_ms=0 suppressions='$PWD/scripts/races'"
 products=$(dirname compose/*/compose.yml | xargs -n1 basename)
 full= failed=
+declare -A running
 if [ "${MQLAB_TEST:-}" = full ]; then full=1; fi
 
 step() { printf '\n== %s (at %d s)\n' "$1" $SECONDS && "${@:2}" || failed+=$'\n'"FAILED: $1"; }
+# beside runs a step in the background, until collect prints it.
+beside() { "${@:2}" >"$work/$1.log" 2>&1 & running[$1]=$!; }
+collect() { step "$1" wait "${running[$1]}"; cat "$work/$1.log"; }
 full() { [ -z "$full" ] || "$@"; }
 go_test() { go test -count=1 -vet=off -timeout 40m "$@" 2>&1 | tee -a "$work/test.log"; }
 race_test() { CGO_ENABLED=${full:-0} go_test ${full:+-race} "$@"; }
@@ -39,8 +43,7 @@ on_rabbitmq4() (
 
 go build -o "$work" ./cmd/mqlab ./internal/corpus
 full env CGO_ENABLED=1 go build -race -o "$mqlab-race" ./cmd/mqlab
-timeout 2h nice -n 19 scripts/lint.sh >"$work/lint.log" 2>&1 & # uses the CPU while the tests wait
-lint=$!
+beside lint timeout 2h nice -n 19 scripts/lint.sh # uses the CPU while the tests wait
 
 # The real programs of labs/explore are sensitive to timing, so no other test or broker may run beside them.
 MQLAB_TEST_LOAD=$full step "go test: the engine" race_test ./labs/explore
@@ -55,21 +58,21 @@ for p in $products; do
   full export "MQLAB_TEST_BROKER_${p^^}=$(address "$p")" # the Go tests then also use the real broker
 done
 step "status: every port is on 127.0.0.1" loopback_only
+beside "go test: the manual" race_test -parallel 3 ./docs/examples # mostly waits
 step "go test: cmd/mqlab" cli_test -skip "$designs" ./cmd/mqlab
 cases=(stock-right check-then-insert finally-ack-upsert put-and-named-key recovery-marks-first zombie-after-cut)
-"$work/corpus" -mqlab "$mqlab" "${cases[@]}" >"$work/corpus.log" 2>&1 & # mostly waits, like the next step
-corpus=$!
-step "go test: other packages" race_test -parallel 4 -skip '/ten-thousand|//ten-thousand' $(go list ./... | grep -vE '/(cmd/mqlab|labs/explore)$')
-step "corpus: a few cases" wait $corpus
-cat "$work/corpus.log"
+beside "corpus: a few cases" "$work/corpus" -mqlab "$mqlab" "${cases[@]}"
+step "go test: other packages" race_test -p 3 -parallel 4 -skip '/ten-thousand|//ten-thousand' $(go list ./... | grep -vE '/(cmd/mqlab|labs/explore|docs/examples)$')
+collect "go test: the manual"
+collect "corpus: a few cases"
 # On a real broker, a single queue type or subscription type covers the driver.
 many='Conformance/ten-thousand|Conformance/(quorum|exclusive)/ten-thousand|Conformance$/shared/ten-thousand'
 GOMAXPROCS=1 full step "go test: 10,000 messages" go_test -p 2 -run "$many" $(printf './brokers/%s\n' $products)
 step "labs: native" labs '*/*' --broker native
 step "stop the brokers" "$mqlab" broker down
 full step "RabbitMQ 4: Go tests and labs" on_rabbitmq4
-step "arm64: the tracer" scripts/arm64.sh tracer
 full step "arm64: a whole test" scripts/arm64.sh example
+beside "arm64: the tracer" scripts/arm64.sh tracer # needs only one core
 step "pages in a browser" scripts/pages.sh check "$work"/runs/rabbitmq/*/latest
 
 if start_engine "$work"; then
@@ -82,7 +85,7 @@ else
   step "containers: skipped, no engine" test "${MQLAB_REQUIRE_DOCKER:-}" != 1
 fi
 
-step "lint" wait $lint
-cat "$work/lint.log"
+collect "arm64: the tracer"
+collect lint
 step "results of go test" grep -aE '^(ok|FAIL|---|\?|panic)' "$work/test.log"
 if [ -n "$failed" ]; then echo "$failed" && exit 1; fi

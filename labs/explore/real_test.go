@@ -27,7 +27,7 @@ import (
 func testProgram(t *testing.T, name string) {
 	t.Helper()
 	p := programs[name]
-	expect(t, newTest(t, name), p.verdict).expectCauses(t, p.cause, companions(name, p.cause)...)
+	expect(t, untilItFails(newTest(t, name), companions(name, p.cause)), p.verdict).expectCauses(t, p.cause, companions(name, p.cause)...)
 }
 
 func TestPrograms(t *testing.T) {
@@ -80,7 +80,7 @@ func TestSeveralProcesses(t *testing.T) {
 				t.Parallel()
 				test := newTest(t, program)
 				test.Lab.Scenario.Test.Command = []string{"sh", "-c", script, os.Args[0]}
-				expect(t, test, programs[program].verdict).expectCauses(t, programs[program].cause)
+				expect(t, untilItFails(test, nil), programs[program].verdict).expectCauses(t, programs[program].cause)
 			})
 		}
 	}

@@ -82,7 +82,7 @@ func TestServices(t *testing.T) {
 			if s.cause == none {
 				verdict = safe
 			}
-			r := expect(t, newServiceTest(t, name), verdict)
+			r := expect(t, untilItFails(newServiceTest(t, name), nil), verdict)
 			r.expectCauses(t, s.cause, eventRepeated)
 			for _, f := range r.findings {
 				if f.Outcome == evidence.NotReached {
@@ -142,7 +142,7 @@ func TestEventsWithoutANumberCannotHideAGhost(t *testing.T) {
 func TestServiceSettlesInSkippedTime(t *testing.T) {
 	t.Parallel()
 	test := newServiceTest(t, "publishes-then-stores")
-	test.Setup.Choice.Only = []string{"before create"}
+	test.Setup.Choice.Only, test.Lab.Scenario.Test.Wait = []string{"before create"}, 0
 	if h := expect(t, test, notSafe).History.Course.Horizon; h.Reached < 10*time.Minute || h.Skipped < 5*time.Minute {
 		t.Errorf("the horizon is %+v", h)
 	}

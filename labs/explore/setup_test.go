@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -42,6 +43,20 @@ func (b fakeBroker) Origin() brokers.Origin {
 
 func (fakeBroker) Died() <-chan struct{} { return nil }
 
+// full is set if every program gets the whole horizon, and every defective one the faults after its first failure.
+var full = os.Getenv("MQLAB_TEST") == "full"
+
+// hasSlowTimer reports whether a program needs more than a short horizon.
+func hasSlowTimer(name string) bool {
+	return strings.HasPrefix(name, "worker") || sleepers[name] != nil || bookkeepers[name].sweep != ""
+}
+
+// untilItFails ends a test at its first failure, if that can have only one cause.
+func untilItFails(test *Test, companions []cause) *Test {
+	test.Setup.Choice.FailFast = !full && companions == nil
+	return test
+}
+
 // newTest prepares the test of a real program, with a broker and a folder of its own. The test
 // skips the hazards for which most programs have no known behaviour.
 func newTest(t *testing.T, name string, env ...string) *Test {
@@ -59,6 +74,9 @@ func newTest(t *testing.T, name string, env ...string) *Test {
 	}
 	if programs[name].cause.outcome == evidence.Stuck {
 		sc.Timeout = source.Duration(15 * time.Second)
+	}
+	if !full && !hasSlowTimer(name) {
+		sc.Test.Wait = source.Duration(45 * time.Second)
 	}
 	return &Test{
 		Lab:      &labs.Lab{Product: "rabbitmq", Name: "test", Scenario: sc},

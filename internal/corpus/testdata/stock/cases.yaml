@@ -1,4 +1,4 @@
-# A Go service on Kafka and PostgreSQL.
+# A Go service on Kafka and PostgreSQL. It retries a data error for ever, hence the condition poison.
 prepare: |
   need stock
   export STOCK=$TOOLS/stock
@@ -24,19 +24,19 @@ prepare: |
 cases:
   stock-right:
     why: The duplicate check, the stock, the movement and the outbox are one transaction under a row lock.
-    truth: {verdict: SAFE}
+    truth: {verdict: SAFE, conditions: [poison]}
     run: created
   stock-right-cycle:
     why: The right service. One command sends "created" and "cancelled" for each order.
-    truth: {verdict: SAFE}
+    truth: {verdict: SAFE, conditions: [poison]}
     run: cycle
   stock-right-next:
     why: The right service, with "cancelled" as a second message.
-    truth: {verdict: SAFE}
+    truth: {verdict: SAFE, conditions: [poison]}
     run: then_cancelled
   stock-right-slow-start:
     why: The right service. A migration on the JVM first reaches the database 11 s after the start.
-    truth: {verdict: SAFE}
+    truth: {verdict: SAFE, conditions: [poison]}
     run: compile Migrate.java; START=./slow-start.sh created
   stock-right-late-second-kill:
     why: The right service. mqlab must start it again after a second kill at the very end of a fault.
@@ -64,11 +64,11 @@ cases:
     run: BUG=oversell scarce
   stock-right-scarce:
     why: The right service, with the flags of stock-oversell.
-    truth: {verdict: SAFE}
+    truth: {verdict: SAFE, conditions: [poison]}
     run: scarce
   stock-right-no-probe:
     why: The right service, in a test without a probe.
-    truth: {verdict: SAFE}
+    truth: {verdict: SAFE, conditions: [poison]}
     run: stock --message "$CREATED" --key 'order-{n}'
   stock-resurrect:
     why: A cancellation deletes the row that is the duplicate check of "created", so a replay reserves the stock for ever.
