@@ -178,6 +178,8 @@ type Options struct {
 	Away func(server string) bool
 	// Listen is called as in tracer.Options. Without tracing Listen is never called.
 	Listen func(asked, port uint16)
+	// Stacks learns the source lines of each write, which can change the program's behaviour. It may be nil.
+	Stacks *Stacks
 }
 
 // Start starts a program. When the main process ends, all other processes are killed, as in
@@ -248,6 +250,7 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *ins
 		t.Reading = func(path string) { o.Reading(l.relative(path)) }
 	}
 	l.enclose(&t, i)
+	l.readStacks(ctx, &t, i, o.Stacks)
 	if err := l.serveMocks(ctx, &t, i, o.Change); err != nil {
 		return nil, err
 	}

@@ -91,6 +91,8 @@ type Moment struct {
 	Instance int       `json:"instance,omitempty"` // of the program, from 1
 	Thread   int       `json:"thread,omitempty"`   // makes the lasting change; 0 for the moments that the proxy sees
 	Worker   int       `json:"worker,omitempty"`   // the thread's process, if that process descends from the consumer
+	// Stack holds the user's frames, innermost first. Only the run that finds the source lines has them.
+	Stack []Frame `json:"-"`
 	// Plain is the moment before Hidden has changed it, or nil.
 	Plain *Moment `json:"-"`
 }

@@ -69,6 +69,9 @@ type Options struct {
 	// Reading is called when the program reads a file. It must not block, may be nil, and requires
 	// Received or Answered.
 	Reading func(path string)
+	// Writing is called first at each write, and the thread waits for it. If written is not nil, it is called after
+	// the write, and must not block. Writing may be nil, and cannot be combined with Wrote.
+	Writing func(Write) (written func())
 	// Clock is the program's clock. It is nil for real time.
 	Clock *Clock
 }

@@ -59,6 +59,9 @@ func (o Outcome) Failed() bool {
 // Fails reports whether the finding is a failure that counts for the verdict.
 func (f *Finding) Fails() bool { return f.Outcome.Failed() && !f.Warning }
 
+// Defective reports whether the finding is a failure that counts, or a condition.
+func (f *Finding) Defective() bool { return f.Fails() || f.Outcome.Failed() && f.Condition != "" }
+
 // With returns the IDs of the messages that have an outcome.
 func (f *Finding) With(o Outcome) (ids []string) {
 	for _, m := range f.Messages {

@@ -6,7 +6,7 @@
 // the next fault. All messages are judged together, after a last look.
 //
 // Each part of the engine uses only the parts before it: supervisor, auditor, prober, books, client, skipper,
-// waiter, injector, profiler, surveyor, explorer. The engine prints nothing and writes no report.
+// waiter, injector, profiler, surveyor, explorer, locator. The engine prints nothing and writes no report.
 package explore
 
 import (
@@ -110,6 +110,7 @@ const (
 	Sweeping      Phase = "sweeping" // a background worker may take up unfinished work
 	Waiting       Phase = "waiting"  // a wait is long, and Progress.Name completes "waiting for"
 	Repeating     Phase = "repeating"
+	Locating      Phase = "lines"   // an extra run finds the source lines
 	Warning       Phase = "warning" // Progress.Name is a sentence for the user
 )
 
@@ -148,6 +149,8 @@ type Clues struct {
 	// Rows counts the rows of a probe that shows no message of the test, and Row is the first.
 	Rows int
 	Row  string
+
+	foreign []uint16 // Course.Foreign, as of the verdict
 }
 
 // shared is the state that all parts of the engine use. Only the driving goroutine changes the profile.
@@ -191,6 +194,9 @@ func (e *Engine) Run(ctx context.Context) (*Result, error) {
 		h = x.injector.recorder.history()
 	}
 	clues := x.injector.recorder.clues()
+	if err == nil && !interrupted && x.budget.allows(0) && wantsLines(h, e.Judge(h)) {
+		h.Sites = (&locator{injector: x.injector}).locate(limited, h.Profile.One)
+	}
 	x.injector.waiter.client.close()
 	x.supervisor.close(limited)
 	x.surveyor.auditor.reader.stores.Close()

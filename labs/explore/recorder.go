@@ -136,9 +136,10 @@ func (rec *recorder) result(h *history.History, clues Clues) *Result {
 		}
 		if r.Latest() != nil {
 			h.Course.Unconnected = rec.supervisor.launcher.Accepted() == 0
-			h.Course.Foreign = rec.supervisor.launcher.Foreign()
+			h.Course.Foreign = clues.foreign
 		}
 	})
+	rec.addAftermath(h)
 	return result
 }
 
@@ -153,7 +154,7 @@ func (rec *recorder) clues() (c Clues) {
 		}
 		c = Clues{
 			LastWords: rec.lastLines(r.Latest(), lastWords), Exits: s.exits, Exit: s.lastEnd,
-			Denied: s.launcher.Denied(), Sought: s.launcher.Sought(),
+			Denied: s.launcher.Denied(), Sought: s.launcher.Sought(), foreign: s.launcher.Foreign(),
 		}
 		// mqlab has removed the obstacles of earlier starts, such as a missing queue.
 		starts := r.Instances[max(0, slices.IndexFunc(r.Instances, func(i *ledger.Instance) bool { return i.Ready })):]

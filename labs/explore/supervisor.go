@@ -25,6 +25,7 @@ type supervisor struct {
 	program   *ledger.Instance // the latest instance
 	other     *ledger.Instance // an earlier instance that a fault keeps running; mostly nil
 	relay     []string         // the servers whose connections lead through mqlab, for the next start
+	stacks    *launch.Stacks   // for the next start; nil until the verdict stands
 	accepted  int              // connections to the proxy before the latest start
 	exits     int              // how often an instance has ended by itself
 	lastEnd   string           // the last line and exit status of the latest instance that ended by itself
@@ -53,7 +54,7 @@ func (s *supervisor) connect(ctx context.Context) error {
 
 // start starts an instance and does not wait for its subscription.
 func (s *supervisor) start(ctx context.Context) error {
-	i := &ledger.Instance{Relayed: s.relay != nil}
+	i := &ledger.Instance{Relayed: s.relay != nil, Stacks: s.stacks}
 	w := s.ledger.Watcher(i)
 	options := launch.Options{
 		Command:  s.command,
@@ -61,6 +62,7 @@ func (s *supervisor) start(ctx context.Context) error {
 		Watcher:  w,
 		Relay:    s.relay,
 		Away:     w.Away,
+		Stacks:   s.stacks,
 		Listen:   w.Listening,
 		Answered: w.Answered,
 		Reading:  w.Reading,

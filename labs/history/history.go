@@ -25,6 +25,8 @@ type History struct {
 	Order [][]string `json:"order,omitempty"`
 	// Path lists the crash points of a single message in the program's order.
 	Path []Point `json:"path,omitempty"`
+	// Sites holds the source lines of Profile.One, as far as they are known.
+	Sites []Site `json:"sites,omitempty"`
 	// Folders names the run folder of each finding, as of the test.
 	Folders []Word `json:"folders,omitempty"`
 	// Reproduction is set if the engine has repeated the first failure.
@@ -187,7 +189,7 @@ func (h *History) FaultsOf(trials []int) (faults []labs.Injection) {
 // BySimplicity returns the indexes of the trials whose faults have struck, the easiest to follow first.
 func (h *History) BySimplicity() []int {
 	trials := h.Struck()
-	slices.SortStableFunc(trials, func(a, b int) int { return h.Trials[a].intricacy() - h.Trials[b].intricacy() })
+	slices.SortStableFunc(trials, func(a, b int) int { return h.Trials[a].Intricacy() - h.Trials[b].Intricacy() })
 	return trials
 }
 

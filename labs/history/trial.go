@@ -72,9 +72,9 @@ const (
 // Struck reports whether the program has come to the fault's moment.
 func (t *Trial) Struck() bool { return t.Where != "" }
 
-// intricacy orders faults from the easiest to the hardest to follow. A fault that strikes by the
+// Intricacy orders faults from the easiest to the hardest to follow. A fault that strikes by the
 // clock comes last, because it may miss when it is repeated.
-func (t *Trial) intricacy() (score int) {
+func (t *Trial) Intricacy() (score int) {
 	f := t.Fault
 	for _, harder := range []bool{
 		f.Halt.Delay > 0, t.FaultKind().Hazard == fault.Instances,
@@ -128,6 +128,10 @@ type Timeline struct {
 	// LastWords is the end of the program's output, if the program was stuck or there is no result.
 	LastWords string `json:"lastWords,omitempty"`
 	Requests  bool   `json:"requests,omitempty"` // the sender is a caller
+	// Recovery is the work for the fault's message after the strike, and Exception is an error that the program has
+	// printed. Only a trial that shows a defect has them.
+	Recovery  moment.Line `json:"recovery,omitempty"`
+	Exception string      `json:"exception,omitempty"`
 }
 
 // Step returns the name of an instance in the logs of the trial.

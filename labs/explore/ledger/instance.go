@@ -15,7 +15,8 @@ type Instance struct {
 	ID      int // from 1
 	Process launch.Process
 	Started time.Time
-	Relayed bool // the instance's connections to its servers lead through mqlab
+	Relayed bool           // the instance's connections to its servers lead through mqlab
+	Stacks  *launch.Stacks // mostly nil
 
 	// The remaining fields change under the ledger's lock.
 	Reaped   bool // the instance has ended, and the broker has its last commands

@@ -146,6 +146,7 @@ func (s *strike) admit(m moment.Moment, by *Instance) (hit bool, err error) {
 	}
 	m.Time, m.Instance, m.Late = s.ledger.Clock.Now(), by.ID, m.Late || t.late(m)
 	m.Own, m.Part = t.owns(m), t.partAt(m)
+	m.Stack = by.Stacks.Take(m)
 	s.ledger.records.Effort.add(m, by)
 	if s.killsAgain(m, by) || t.failsAgain(m, by) || t.troubles(m, by) {
 		return true, errStruck

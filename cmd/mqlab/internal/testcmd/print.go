@@ -55,6 +55,8 @@ func statusOf(p explore.Progress) string {
 		return "last look"
 	case explore.Sweeping:
 		return fmt.Sprintf("last look, about %s left: a background worker may take up unfinished work", left)
+	case explore.Locating:
+		return "finding the source lines"
 	case explore.Repeating:
 		return "repeating: " + p.Name
 	}
@@ -84,7 +86,7 @@ func (a *Tester) logProgress(p explore.Progress) {
 		a.Note("%s", statusOf(p))
 	case p.Phase == explore.Injected && !p.Finding.Fails():
 		a.Note("  %s: %s", p.Finding.Fault, soFar(&p.Finding))
-	case p.Phase == explore.Baseline, p.Phase == explore.LastLook, p.Phase == explore.Repeating:
+	case p.Phase == explore.Baseline, p.Phase == explore.LastLook, p.Phase == explore.Repeating, p.Phase == explore.Locating:
 		a.Note("%s", statusOf(p))
 	default:
 		a.noteProgress(p)

@@ -1,0 +1,91 @@
+// Package sites joins the stacks of an extra run to the path of a message, and adds the source code.
+package sites
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+type stack = []moment.Frame
+
+// mostFrames bounds the frames of a site.
+const mostFrames = 4
+
+// Match returns the sites of a path. samples holds the attributed lines of further messages, with stacks.
+// A moment gets a site only if two samples agree. sure is false if a further sample could add a site.
+func Match(path moment.Line, samples []moment.Line) (sites []history.Site, sure bool) {
+	votes := make([][]stack, len(path))
+	for _, sample := range samples {
+		for i, s := range align(path, sample) {
+			if s != nil {
+				votes[i] = append(votes[i], s[:min(len(s), mostFrames)])
+			}
+		}
+	}
+	sure = len(samples) > 1
+	for i := range path {
+		s := agreed(votes[i])
+		if s == nil {
+			sure = sure && (votes[i] == nil || !path[i].TakesEffect())
+			continue
+		}
+		at := slices.IndexFunc(sites, func(o history.Site) bool { return same(o.Frames, s) })
+		if at < 0 {
+			at, sites = len(sites), append(sites, history.Site{Frames: slices.Clone(s)})
+		}
+		sites[at].Moments = append(sites[at].Moments, i)
+	}
+	return sites, sure
+}
+
+func same(a, b stack) bool { return fmt.Sprint(a) == fmt.Sprint(b) }
+
+// agreed returns the inner frames that the last two votes share. The first message of an instance is not typical.
+func agreed(votes []stack) (shared stack) {
+	if len(votes) < 2 {
+		return nil
+	}
+	a, b := votes[len(votes)-2], votes[len(votes)-1]
+	for i := 0; i < min(len(a), len(b)) && a[i].String() == b[i].String(); i++ {
+		shared = a[:i+1]
+	}
+	return shared
+}
+
+// align returns a stack of the sample for each moment of the path. Moments of the same kind are matched in their
+// order, and only if both lines have equally many.
+func align(path, sample moment.Line) []stack {
+	stacks, found := make([]stack, len(path)), byKind(sample)
+	for kind, positions := range byKind(path) {
+		if len(found[kind]) != len(positions) {
+			continue
+		}
+		for n, i := range positions {
+			if m := sample[found[kind][n]]; !flushed(m, sample) {
+				stacks[i] = m.Stack
+			}
+		}
+	}
+	return stacks
+}
+
+// flushed reports whether a publish has left the client only while the program was at its ack.
+func flushed(m moment.Moment, l moment.Line) bool {
+	return m.Verb == moment.Publish && slices.ContainsFunc(l, func(o moment.Moment) bool {
+		return o.Verb == moment.Ack && same(o.Stack, m.Stack)
+	})
+}
+
+func byKind(l moment.Line) map[string][]int {
+	positions := map[string][]int{}
+	for i, kind := range units.Kinds(l) {
+		if m := l[i]; !m.Background && !m.Upkeep && !m.Log {
+			positions[kind] = append(positions[kind], i)
+		}
+	}
+	return positions
+}

@@ -1,0 +1,141 @@
+// Package stacks finds the lines of the user's code that have led to a write of a traced program. It reads Go, the
+// JVM, Python, Ruby and Node. Some of them run code of this package, so no verdict may rest on such a run.
+//
+// No line is better than a wrong line: any trouble and any doubt lead to an empty result, and never to an error.
+package stacks
+
+import (
+	"context"
+	"os"
+	"sync"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/tracer"
+)
+
+// runtime reads the stacks of a single process. Calls for several threads overlap.
+type runtime interface {
+	// read returns the stacks at a write.
+	read(ctx context.Context, w tracer.Write) snapshot
+}
+
+// listener is a runtime that learns from notes and wakeups, which precede a write.
+type listener interface {
+	hear(ctx context.Context, w tracer.Write, p Phase)
+}
+
+// recognize returns the runtime of a process, or nil.
+func recognize(p *process) runtime {
+	for _, open := range []func(*process) runtime{openJVM, openPython, openRuby, openNode, openGo} {
+		if r := open(p); r != nil {
+			return r
+		}
+	}
+	return nil
+}
+
+// Phase says what the program is doing.
+type Phase int
+
+// The phases of a program.
+const (
+	Starting Phase = iota // it has had no message yet
+	Working
+	Stopping
+)
+
+// Reader reads the stacks of all processes of a program.
+type Reader struct {
+	code  []string
+	phase func() Phase
+	hook  string // the file that Node preloads, or ""
+
+	mu       sync.Mutex
+	subjects map[identity]*subject
+}
+
+// identity tells a process from the executable that it loads later.
+type identity struct {
+	pid        int
+	executable string
+}
+
+type subject struct {
+	process *process
+	runtime func() runtime
+	chooser chooser
+}
+
+// NewReader returns a reader. code names the folders and packages of the user's code, and may be empty.
+func NewReader(code []string, phase func() Phase) *Reader {
+	return &Reader{code: code, phase: phase, hook: writeNodeHook(code), subjects: map[identity]*subject{}}
+}
+
+// Variables returns the variables that the program needs. value returns the present value of a variable.
+func (r *Reader) Variables(value func(name string) string) []string {
+	return nodeVariables(r.hook, value)
+}
+
+// Close removes the reader's files. The program must have ended.
+func (r *Reader) Close() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, s := range r.subjects {
+		s.process.close()
+	}
+	_ = os.Remove(r.hook) // there may be no such file
+}
+
+func (r *Reader) subjectOf(pid int) *subject {
+	p := &process{pid: pid, code: r.code}
+	p.executable, _ = os.Readlink(p.path("exe")) // an ended process has no runtime
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	id := identity{pid, p.executable}
+	if r.subjects[id] == nil {
+		r.subjects[id] = &subject{process: p, runtime: sync.OnceValue(func() runtime { return recognize(p) })}
+	}
+	return r.subjects[id]
+}
+
+// Locate must get every write of the program. It returns the user's frames, innermost first, or nil.
+func (r *Reader) Locate(ctx context.Context, w tracer.Write) []moment.Frame {
+	phase := r.phase()
+	needless := phase == Starting && (w.Kind == tracer.Lasting || w.Kind == tracer.Wakeup) // a start has hundreds
+	if needless || phase == Stopping {
+		return nil
+	}
+	s := r.subjectOf(w.Process)
+	switch rt := s.runtime(); {
+	case rt == nil:
+	case w.Kind == tracer.Note, w.Kind == tracer.Wakeup:
+		if l, listens := rt.(listener); listens {
+			l.hear(ctx, w, phase)
+		}
+	default:
+		return s.locate(ctx, w, phase).frames()
+	}
+	return nil
+}
+
+// handover is the time in which a thread that has given a write to a library begins to wait for the result.
+const handover = 10 * time.Millisecond
+
+func (s *subject) locate(ctx context.Context, w tracer.Write, phase Phase) stack {
+	look := func() snapshot { return s.runtime().read(ctx, w).named(s.process.code) }
+	now := look()
+	if phase == Starting {
+		s.chooser.noteIdle(now)
+		return nil
+	}
+	if found := s.chooser.choose(now); found != nil || now.own.hasUser() || now.others == nil {
+		return found
+	}
+	select {
+	case <-time.After(handover):
+		return s.chooser.choose(look())
+	case <-ctx.Done():
+		return nil
+	}
+}

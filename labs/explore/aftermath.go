@@ -1,0 +1,83 @@
+package explore
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// longestRecovery bounds the moments of a recovery that a history keeps.
+const longestRecovery = 200
+
+// addAftermath notes what the program did and printed after each fault that has shown a defect.
+func (rec *recorder) addAftermath(h *history.History) {
+	findings := rec.judge(h)
+	rec.ledger.With(func(r *ledger.Records) {
+		for i, f := range findings {
+			if n := h.Exposing(findings, i); n > 0 && f.Defective() {
+				t, timeline := r.Trials[n], &h.Trials[n].Timeline
+				timeline.Recovery = recoveryOf(t, ledger.MessagesOf(r.Trials), h.Profile.Habits)
+				line := exception(outputOf(t), outputOf(r.Trials[0]))
+				timeline.Exception = new(launch.Tail(rec.ledger.Hide(line))).Lines(1)
+			}
+		}
+	})
+}
+
+// recoveryOf returns the work for a fault's message after the strike. Amid several messages it is unknown whose work
+// a moment is, and the result is nil.
+func recoveryOf(t *ledger.Trial, all []*ledger.Message, habits moment.Line) moment.Line {
+	if t.Fault.Messages > 1 || t.Fed >= len(t.Messages) {
+		return nil
+	}
+	own := t.Messages[t.Fed].Number
+	others := slices.DeleteFunc(numbersOf(all), func(n string) bool { return n == own })
+	line := slices.DeleteFunc(units.Without(units.Attribute(t.Recovery, habits), others), func(m moment.Moment) bool {
+		foreign := !m.Works() && !slices.Contains(m.Numbers, own)
+		return foreign || m.Background || m.Log || m.Reads || m.Provisional || m.Chore
+	})
+	if len(line) > longestRecovery {
+		return nil
+	}
+	return line
+}
+
+func outputOf(t *ledger.Trial) (text string) {
+	for _, step := range slices.Sorted(maps.Keys(t.Output)) {
+		text += string(*t.Output[step]) + "\n"
+	}
+	return text
+}
+
+var thrown = lazy.Regexp(`\w(Error|Exception)\b|^(panic|Error):`)
+
+// exception returns the first exception in some output, or else its first error. The usual output does not count.
+func exception(output, usual string) (found string) {
+	tells := func(line string) bool {
+		return complaint.MatchString(line) && !stackFrame.MatchString(line) && !accessLog.MatchString(line)
+	}
+	known := map[string]bool{}
+	for line := range strings.Lines(usual) {
+		if tells(line) {
+			known[moment.General(line)] = true
+		}
+	}
+	for line := range strings.Lines(output) {
+		switch {
+		case !tells(line), known[moment.General(line)]:
+		case thrown().MatchString(line):
+			return line
+		default:
+			found = cmp.Or(found, line)
+		}
+	}
+	return found
+}

@@ -1,0 +1,23 @@
+package history
+
+import (
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/moment"
+)
+
+// Site is a place in the user's code from which some moments of a message's path come. The judge reads no site.
+type Site struct {
+	Moments []int          `json:"moments"` // positions in Profile.One
+	Frames  []moment.Frame `json:"frames"`  // innermost first
+}
+
+// FramesAt returns the frames of a position in Profile.One, or nil.
+func (h *History) FramesAt(position int) []moment.Frame {
+	for _, s := range h.Sites {
+		if slices.Contains(s.Moments, position) {
+			return s.Frames
+		}
+	}
+	return nil
+}
