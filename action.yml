@@ -48,7 +48,7 @@ runs:
       shell: bash
       run: |
         mapfile -t reports < <(find mqlab-parts -maxdepth 2 -name report.json)
-        mqlab merge "${reports[@]}" --junit mqlab-report/junit.xml --json mqlab-report/report.json
+        mqlab merge "${reports[@]}" --junit mqlab-report/junit.xml --json mqlab-report/report.json --sarif mqlab-report/mqlab.sarif
       working-directory: ${{ inputs.working-directory }}
     - if: inputs.merge == ''
       shell: bash

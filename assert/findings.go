@@ -26,6 +26,7 @@ func Findings(h *history.History) []evidence.Finding {
 			}
 		}
 	}
+	fitAdvice(h, findings)
 	switch c := h.Course; {
 	case c.Interrupted:
 		findings = interrupt(h, findings)

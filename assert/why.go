@@ -187,7 +187,20 @@ func (v *view) whyRedone(t *history.Trial, m *history.Message, usual *cause) (c 
 	case arrivals(m) == 1:
 		return multiplied, "in the probe " + times + " times" + occasion(t)
 	}
-	return usual, times
+	return v.refined(usual, t, m), times
+}
+
+// refined adds what the evidence says about the second copy of a message.
+func (v *view) refined(usual *cause, t *history.Trial, m *history.Message) *cause {
+	switch {
+	case m.LeftBehind:
+		return usual.with("a transaction committed its event with the offsets of other partitions only, so it was handled %s times",
+			"add the offset of each partition of the batch to the transaction")
+	case v.Profile.Source.Jobs && t.FaultKind().Hazard == fault.Resend:
+		return usual.with("added twice, as two separate jobs, and handled %s times",
+			"recognize a duplicate by a key in the job's arguments, because a queue gives each copy its own ID")
+	}
+	return usual
 }
 
 // occasion describes the fault of a trial at the end of a sentence, or returns "".

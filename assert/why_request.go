@@ -122,6 +122,8 @@ func (v *view) usesHalves() bool {
 	})
 }
 
+const keyOfRequest = "store the request's key under a unique key in the same transaction as the work"
+
 // worded returns a cause in the words of a service, if the program only answers requests.
 func (v *view) worded(c *cause) *cause {
 	const (
@@ -141,7 +143,7 @@ func (v *view) worded(c *cause) *cause {
 		childStopped:          {"%s reached the child processes too, and unfinished work was answered", childStopped.advice},
 		workerLost:            {"answered although its worker process had died", answer},
 		errorSwallowed:        {"answered as a success although %s", "after an error, undo any duplicate marker, and report the failure"},
-		redone:                {redone.reason, "store the request's key under a unique key in the same transaction as the work"},
+		redone:                {redone.reason, keyOfRequest},
 		hangs:                 {"the program runs but has answered no request for %s (--timeout)", ""},
 		neverReady:            {"the restarted program has not listened within %s", ""},
 	}[c]

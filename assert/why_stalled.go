@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -62,6 +63,10 @@ func (v *view) whyOwed(i int) *cause {
 	}
 	if slices.ContainsFunc(v.own[i], kept) {
 		return unanswered
+	}
+	if t := &v.Trials[i]; t.Stall.EmptyHanded && t.Struck() && t.FaultKind().Hazard == fault.Connection {
+		return hangs.with("the client has reconnected and subscribed again, but has taken none of the waiting messages for %s",
+			"ask for messages again after a reconnect, or exit when the connection breaks")
 	}
 	return hangs
 }

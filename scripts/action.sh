@@ -38,6 +38,6 @@ test)
   [ -z "$words" ] || mapfile -t arguments <<<"$words"
   mkdir -p mqlab-report
   MQLAB_BROKER=${MQLAB_BROKER:-native} exec "$bin/mqlab" test --runs mqlab-report/runs \
-    --junit mqlab-report/junit.xml --json mqlab-report/report.json "${arguments[@]}"
+    --junit mqlab-report/junit.xml --json mqlab-report/report.json --sarif mqlab-report/mqlab.sarif "${arguments[@]}"
   ;;
 esac

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Usage: scripts/arm64.sh tracer [FLAG...]|example. Runs the tracer's tests, or scripts/example.sh, in the
-# emulated machine of scripts/arm64-vm.sh. The tests skip a runtime that VM_PACKAGES does not name.
+# Usage: scripts/arm64.sh tracer|stacks [FLAG...]|example. Runs the tests of a package, or scripts/example.sh, in the
+# emulated machine of scripts/arm64-vm.sh. The tracer's tests skip a runtime that VM_PACKAGES does not name.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 export GOOS=linux GOARCH=arm64 CGO_ENABLED=0
@@ -10,10 +10,17 @@ tracer)
   mkdir "$files/tmp" && cp -R gate/tracer/testdata "$files/tmp" # the guest's working directory
   VM_FILES=$files go test -count=1 -exec "$PWD/scripts/arm64-vm.sh" ./gate/tracer "${@:2}"
   ;;
+stacks)
+  mkdir "$files/tmp" && cp -R internal/stacks/testdata "$files/tmp"
+  go build -ldflags='-s -w' -o "$files/tmp/testdata/golang/golang" ./internal/stacks/testdata/golang
+  mkdir -p "$files/usr/bin" && ln -s /usr/lib/jvm/java-17-openjdk-arm64/bin/java "$files/usr/bin"
+  VM_PACKAGES='python3 ruby nodejs openjdk-17-jre-headless' VM_FILES=$files VM_TIMEOUT=1800 \
+    go test -count=1 -timeout 30m -exec "$PWD/scripts/arm64-vm.sh" ./internal/stacks "${@:2}"
+  ;;
 example)
   go build -ldflags='-s -w' -o "$files/usr/bin/mqlab" ./cmd/mqlab
   cp docs/test-your-consumer.md "$files/manual.md"
   VM_FILES=$files VM_TIMEOUT=2400 scripts/arm64-vm.sh scripts/example.sh /manual.md
   ;;
-*) echo "usage: scripts/arm64.sh tracer|example" >&2 && exit 2 ;;
+*) echo "usage: scripts/arm64.sh tracer|stacks|example" >&2 && exit 2 ;;
 esac

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs gofmt, golangci-lint, which includes go vet, actionlint, and ruff and mypy for the corpus.
+# Runs gofmt, golangci-lint, which includes go vet, actionlint, and ruff and mypy for the Python code.
 # MQLAB_TEST=full adds go vet for macOS and arm64, and govulncheck.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -20,9 +20,9 @@ tool github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run --allow-
 (
   cd internal/corpus/testdata
   python=$(./setup.sh python)/python
-  "$python/bin/ruff" format --no-cache --quiet --diff
-  "$python/bin/ruff" check --no-cache
-  "$python/bin/mypy" --cache-dir "$python/mypy" .
+  "$python/bin/ruff" format --no-cache --quiet --diff --config pyproject.toml . ../../stacks
+  "$python/bin/ruff" check --no-cache --config pyproject.toml . ../../stacks
+  "$python/bin/mypy" --cache-dir "$python/mypy" . ../../stacks
 )
 actionlint() { tool github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 "$@"; }
 actionlint .github/workflows/*.yml

@@ -56,7 +56,7 @@ func allowed() map[string][]string {
 		"mqlab/labs/source":              {"mqlab/gate"},
 		"mqlab/labs/evidence":            {"mqlab/labs", "mqlab/labs/source", "mqlab/brokers", "mqlab/internal/jsonsize"},
 		"mqlab/labs/runner":              {"mqlab/labs", "mqlab/labs/evidence", "mqlab/gate", "mqlab/brokers", "mqlab/brokers/process"},
-		"mqlab/assert":                   {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/expected", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/gate/moment"},
+		"mqlab/assert":                   {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/expected", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/gate/moment", "mqlab/internal/units"},
 		"mqlab/compose":                  {"mqlab/brokers", "mqlab/brokers/process", "mqlab/brokers/standin"},
 		"mqlab/compose/database":         {"mqlab/internal/dbserver", "mqlab/brokers", "mqlab/brokers/process"},
 		"mqlab/compose/container":        {"mqlab/compose", "mqlab/brokers", "mqlab/brokers/process"},
@@ -68,7 +68,7 @@ func allowed() map[string][]string {
 		"mqlab/cmd/mqlab/start":          {},
 		"mqlab/cmd/mqlab/linux":          {},
 		"mqlab/cmd/mqlab/timeline":       {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/gate", "mqlab/brokers"},
-		"mqlab/cmd/mqlab/page":           {"mqlab/assert", "mqlab/brokers", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/secret", "mqlab/cmd/mqlab/timeline"},
+		"mqlab/cmd/mqlab/page":           {"mqlab/gate/moment", "mqlab/assert", "mqlab/brokers", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/secret", "mqlab/cmd/mqlab/timeline"},
 		"mqlab/cmd/mqlab/secret":         {"mqlab/labs", "mqlab/gate/moment"},
 		"mqlab/cmd/mqlab/helptext":       {"mqlab/labs", "mqlab/gate", "mqlab/assert", "mqlab/brokers", "mqlab/compose"},
 		"mqlab/cmd/mqlab/interactive":    {"mqlab/labs", "mqlab/labs/runner", "mqlab/labs/source"},
@@ -104,7 +104,7 @@ func allowed() map[string][]string {
 			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/propose", "mqlab/labs/runner",
 			"mqlab/labs/servers", "mqlab/labs/source", "mqlab/labs/survey",
 		},
-		"mqlab/gate/launch":                   {"mqlab/internal/operation", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/relay", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
+		"mqlab/gate/launch":                   {"mqlab/internal/operation", "mqlab/internal/stacks", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/relay", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
 		"mqlab/compose/database/databasetest": {"mqlab/internal/short", "mqlab/compose/database", "mqlab/brokers/process"},
 
 		// The readers of a program's data.
@@ -145,6 +145,7 @@ func allowed() map[string][]string {
 			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/propose", "mqlab/labs/explore/timing", "mqlab/internal/operation",
 		},
 		"mqlab/labs/explore": {
+			"mqlab/internal/sites", "mqlab/internal/stacks",
 			"mqlab/internal/units", "mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment",
 			"mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/fault",
 			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/source", "mqlab/labs/explore/ledger",
@@ -152,11 +153,18 @@ func allowed() map[string][]string {
 			"mqlab/labs/caller", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/internal/operation",
 			"mqlab/labs/explore/internal/harm", "mqlab/labs/internal/footprint", "mqlab/labs/internal/store",
 		},
+		"mqlab/internal/stacks": {"mqlab/gate/moment", "mqlab/gate/tracer"},
+		"mqlab/internal/sites":  {"mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs/history"},
+		"mqlab/cmd/mqlab/internal/story": {
+			"mqlab/cmd/mqlab/report", "mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs/evidence", "mqlab/labs/fault", "mqlab/labs/history",
+		},
 		"mqlab/cmd/mqlab/report": {
+			"mqlab/gate/moment",
 			"mqlab/internal/units", "mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source", "mqlab/internal/jsonsize",
 		},
 		"mqlab/cmd/mqlab/testreport": {
 			"mqlab/labs/explore/plan", "mqlab/internal/units", "mqlab/assert", "mqlab/gate/launch", "mqlab/labs", "mqlab/labs/evidence",
+			"mqlab/cmd/mqlab/internal/story",
 			"mqlab/labs/history", "mqlab/labs/source", "mqlab/labs/explore/timing", "mqlab/cmd/mqlab/report",
 			"mqlab/cmd/mqlab/secret", "mqlab/gate/moment", "mqlab/labs/fault", "mqlab/internal/jsonsize",
 		},

@@ -61,7 +61,7 @@ func TestLesson(t *testing.T) {
 		hazard, failure := step[1], step[2]
 		run(fmt.Sprint(i+1, "-", hazard), program, 1, append([]string{hazard + ` +\d+ of \d+ faults? ` + failure}, cured...)...)
 		if program = patched(t, program, step[3]); i+1 == len(steps) || steps[i+1][1] != hazard {
-			cured = append(cured, hazard+" +ok")
+			cured = append(cured, "ok: .*"+hazard)
 		}
 	}
 	run("safe", program, 0, append(cured, "SAFE: ")...)

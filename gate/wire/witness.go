@@ -36,3 +36,10 @@ func Lacks(w Watcher, topic string) {
 		s.Lacks(topic)
 	}
 }
+
+// Remark passes a sentence about the program's set-up to a watcher that has a method of that name. text may be empty.
+func Remark(w Watcher, text string) {
+	if r, ok := w.(interface{ Remark(text string) }); ok && text != "" {
+		r.Remark(text)
+	}
+}

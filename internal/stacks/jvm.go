@@ -58,11 +58,16 @@ func (j *jvm) command(ctx context.Context, line string) string {
 
 var caughtSignals = lazy.Regexp(`SigCgt:\s*(\w+)`)
 
+// attachable reports whether the JVM handles SIGQUIT, which would end it early in its start or with -Xrs.
+func (j *jvm) attachable() bool {
+	caught, _ := strconv.ParseUint(group(caughtSignals(), j.text("status")), 16, 64) // 0 if the process has ended
+	return caught&(1<<(syscall.SIGQUIT-1)) != 0
+}
+
 // attach makes the JVM open its socket, and returns its command line or "".
 func (j *jvm) attach(ctx context.Context) string {
 	const question = "VM.command_line"
-	caught, _ := strconv.ParseUint(group(caughtSignals(), j.text("status")), 16, 64) // 0 if the process has ended
-	if answer := j.command(ctx, question); answer != "" || caught&(1<<(syscall.SIGQUIT-1)) == 0 {
+	if answer := j.command(ctx, question); answer != "" {
 		return answer
 	}
 	request := fmt.Sprintf("/tmp/.attach_pid%d", j.pid)
@@ -89,8 +94,8 @@ func (j *jvm) attach(ctx context.Context) string {
 }
 
 func (j *jvm) dump(ctx context.Context, thread int) snapshot {
-	// These threads answer the commands.
-	if name := j.text(fmt.Sprintf("task/%d/comm", thread)); slices.Contains([]string{"Attach Listener\n", "Signal Dispatch\n", "VM Thread\n"}, name) {
+	servers := []string{"Attach Listener\n", "Signal Dispatch\n", "VM Thread\n"} // these threads answer the commands
+	if slices.Contains(servers, j.text(fmt.Sprintf("task/%d/comm", thread))) || !j.attachable() {
 		return snapshot{}
 	}
 	j.once.Do(func() { j.app = javaAppOf(j.attach(ctx), j.absolute) })
@@ -129,6 +134,9 @@ func (j *jvm) hear(ctx context.Context, w tracer.Write, _ Phase) {
 }
 
 func (j *jvm) read(ctx context.Context, w tracer.Write) snapshot {
+	if strings.Contains(w.Target, "/hsperfdata_") { // the JVM itself is starting or ending
+		return snapshot{}
+	}
 	s := j.dump(ctx, w.Thread)
 	for _, descriptor := range j.watchedWith(strconv.Itoa(w.Descriptor)) {
 		if waker, found := j.wakers.LoadAndDelete(descriptor); found {

@@ -16,6 +16,7 @@ type Step struct {
 	Text  string `json:"text,omitempty"`
 	Times int    `json:"times" jsonschema:"how often the unit comes in a row"`
 	Later bool   `json:"later,omitempty" jsonschema:"the work goes on here after an ack or an answer"`
+	Place string `json:"place,omitempty" jsonschema:"FILE:LINE in the user's code"`
 }
 
 // Path describes the units of an attributed line that take effect.
@@ -27,8 +28,9 @@ func Path(one moment.Line) (path []Step) {
 			continue
 		}
 		s := stepOf(unit)
+		s.Place = placeOf(unit)
 		s.Later, settled = settled && unit[0].Works(), unit[0].Settles()
-		if last := len(path) - 1; last >= 0 && path[last].Kind == s.Kind && path[last].Text == s.Text {
+		if last := len(path) - 1; last >= 0 && path[last].Kind == s.Kind && path[last].Text == s.Text && path[last].Place == s.Place {
 			path[last].Times++
 		} else {
 			path = append(path, s)
@@ -36,6 +38,9 @@ func Path(one moment.Line) (path []Step) {
 	}
 	return path
 }
+
+// StepAt describes the unit with some positions of a line.
+func StepAt(l moment.Line, unit []int) Step { return stepOf(pick(l, unit)) }
 
 func stepOf(unit moment.Line) Step {
 	m, s := unit[len(unit)-1], Step{Kind: "request", Times: 1}
@@ -60,6 +65,16 @@ func stepOf(unit moment.Line) Step {
 		s.Kind, s.Text = "mail", m.Target
 	}
 	return s
+}
+
+// placeOf returns the line at which a unit takes effect, or else the line of its latest change that has one.
+func placeOf(unit moment.Line) string {
+	for _, m := range slices.Backward(unit) {
+		if len(m.Stack) > 0 && !m.Reads {
+			return m.Stack[0].String()
+		}
+	}
+	return ""
 }
 
 var terse = strings.NewReplacer(" INTO ", " ", " FROM ", " ", "COMMIT of ", "")
@@ -108,6 +123,9 @@ func Lines(path []Step, background []string) (lines []string) {
 		}
 		if s.Later {
 			line += " (later)"
+		}
+		if s.Place != "" {
+			line = fmt.Sprintf("%-52s  %s", line, s.Place)
 		}
 		lines = append(lines, strings.TrimRight(line, " "))
 	}

@@ -125,6 +125,7 @@ func (rec *recorder) result(h *history.History, clues Clues) *Result {
 	h.Course.Spent = rec.prober.spent()
 	h.Profile.Process.Stubborn = rec.profile.Process.Stubborn
 	rec.ledger.With(func(r *ledger.Records) {
+		h.Course.Remark = r.Contact.Remark
 		h.Course.Starts, result.evidence.Leads = len(r.Instances), r.Leads
 		for i, t := range r.Trials[:len(h.Trials)] {
 			h.Trials[i].Timeline = t.Timeline

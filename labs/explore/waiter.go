@@ -311,6 +311,7 @@ func (wr *waiter) describe(st ledger.State, waited time.Duration, trials ...*led
 				stall.Failure = m.Call.Failure
 			}
 		}
+		stall.EmptyHanded = !st.InHand && r.Latest().Subscriptions > 1 && r.Current.Timeline.Restart == 0
 		stall.Restarted = !r.Latest().Ready
 		stall.Unsubscribed = stall.Unsubscribed || stall.Restarted && wr.profile.Source.Requests
 		stall.Complaint, stall.Silent = r.Current.Complaint, r.Current.SilentServer()

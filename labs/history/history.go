@@ -129,6 +129,8 @@ type Course struct {
 	// Refused lists the servers that the worker of a job queue, or its sender, was not allowed to reach.
 	Refused []string      `json:"refused,omitempty"`
 	Ahead   time.Duration `json:"ahead,omitempty"` // the skipped time
+	// Remark is a mistake in the set-up of the program's client that the proxy has seen.
+	Remark string `json:"remark,omitempty"`
 	// Averted names the change before which mqlab has put the program back on the real clock.
 	Averted string `json:"averted,omitempty"`
 }

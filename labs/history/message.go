@@ -15,6 +15,8 @@ type Message struct {
 	// Redelivered is set if the message was delivered both before and after its fault.
 	Redelivered bool   `json:"redelivered,omitempty"`
 	Ending      Ending `json:"ending,omitempty"`
+	// LeftBehind is set if a transaction has committed the message's event, and no offset of its partition.
+	LeftBehind bool `json:"leftBehind,omitempty"`
 	// Overshot is set if a commit beyond the delivered messages has skipped the message.
 	Overshot  bool          `json:"overshot,omitempty"`
 	Published []Publication `json:"published,omitempty"` // without the copies that have come back

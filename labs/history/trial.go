@@ -118,6 +118,8 @@ type Stall struct {
 	Unanswered   bool          `json:"unanswered,omitempty"`   // the program waits for an answer that the fault withholds
 	UntilRestart bool          `json:"untilRestart,omitempty"` // only a restart has finished the messages
 	LastLook     bool          `json:"lastLook,omitempty"`     // the stall came in a last look
+	// EmptyHanded is set if the struck instance has subscribed again, and holds no message.
+	EmptyHanded bool `json:"emptyHanded,omitempty"`
 }
 
 // Timeline tells the story of a trial. The judge does not read the timeline.

@@ -38,6 +38,7 @@ func (t *tap) beats(ctx context.Context, f *remoting.Frame) {
 			wire.MayPublish(t.watch, "")
 		}
 	}
+	wire.Remark(t.watch, t.groups.mismatch(&h))
 	_, paced := t.watch.(wire.Pacer)
 	for _, c := range h.ConsumerDataSet {
 		for _, s := range c.SubscriptionDataSet {

@@ -38,6 +38,7 @@ type program struct {
 	locks   map[string]lock            // by body
 	queues  map[string]int             // the sizes of topics
 	members map[reading][]member
+	groups  groupTopics
 	aliases map[client]alias
 }
 

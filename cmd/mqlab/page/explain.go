@@ -30,7 +30,7 @@ func (t *test) explain(d *report.Document) {
 	if d.Test.Request != "" {
 		t.explainRequests()
 	}
-	if strings.Contains(strings.Join(t.Advice, " "), "duplicate marker") {
+	if slices.ContainsFunc(t.Defects, func(d defect) bool { return strings.Contains(d.Text, "duplicate marker") }) {
 		t.Term = "A duplicate marker is the record by which the program recognises a message that it has seen before."
 	}
 	t.Problems, t.Limits, t.Guesses = problems(d), limits(d), d.Test.Guesses

@@ -14,17 +14,19 @@ var markdownLayout string
 
 // Markdown writes the page of a test in words.
 func (p *Page) Markdown(w io.Writer) error {
-	t, err := template.New("test").Funcs(template.FuncMap{"text": prose, "code": code, "fenced": fenced}).Parse(markdownLayout)
+	t, err := template.New("test").Funcs(template.FuncMap{"text": prose, "whole": escaped, "code": code, "fenced": fenced}).Parse(markdownLayout)
 	if err != nil {
 		return err
 	}
 	return t.Execute(w, p)
 }
 
-// prose escapes the characters that are special inside a line of Markdown.
-func prose(s string) string {
+func prose(s string) string { return escaped(secret.Shorten(s, longestText)) }
+
+// escaped escapes the characters that are special inside a line of Markdown.
+func escaped(s string) string {
 	var b strings.Builder
-	for _, r := range oneLine(secret.Shorten(s, longestText)) {
+	for _, r := range oneLine(s) {
 		if strings.ContainsRune("\\`*_~[]|<>&$#", r) {
 			b.WriteByte('\\')
 		}

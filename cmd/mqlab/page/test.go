@@ -25,7 +25,8 @@ type test struct {
 	Command, Summary, Headline string
 	Broker, Lead, Term         string
 	Hazards                    []hazard
-	Problems, Advice           []string
+	Defects                    []defect
+	Problems                   []string
 	Facts                      []fact
 	StripNote, TimelineNote    string
 	Strip                      []point
@@ -45,7 +46,7 @@ type hazard struct {
 func hazardsOf(d *report.Document) (all []hazard) {
 	classes := map[report.Status]class{report.StatusOK: good, report.StatusNotApplicable: good, report.StatusFailed: bad}
 	for _, h := range d.Test.Hazards {
-		all = append(all, hazard{h.ID, h.Text, cmp.Or(classes[h.Status], odd), append(d.Remarks(h), d.Remedies(h)...)})
+		all = append(all, hazard{h.ID, h.Text, cmp.Or(classes[h.Status], odd), d.Remarks(h)})
 	}
 	return all
 }
@@ -73,7 +74,7 @@ type fault struct {
 func OfTest(d *report.Document, runs []Run, surroundings []string) *Page {
 	sc := &runs[0].Lab.Scenario
 	t := &test{Badge: badge(d.Test.Outcome, report.Passing(d.Test.Partial), "NOT SAFE"), Command: source.Shell(d.Test.Command...), Summary: d.Test.Summary,
-		Headline: capital(cmp.Or(d.Test.Headline, d.Test.Summary)), Advice: d.Advice(), Facts: append(settings(sc), circumstances(runs[0])...),
+		Headline: capital(cmp.Or(d.Test.Headline, d.Test.Summary)), Defects: defectsOf(d), Facts: append(settings(sc), circumstances(runs[0])...),
 		Invocation: d.Test.Invocation, Lab: d.Test.Lab}
 	t.Hazards = hazardsOf(d)
 	for _, line := range d.Test.Work() {

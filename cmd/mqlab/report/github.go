@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -17,8 +16,8 @@ import (
 // mostAnnotations is the number of errors that GitHub shows for a step.
 const mostAnnotations = 10
 
-// Annotations returns a GitHub workflow command for each test and each lab that did not hold.
-// An annotation points to the test or the failed assertion if that file is below root, and
+// Annotations returns a GitHub workflow command for each defect, test and lab that did not hold.
+// An annotation points to the line, the test or the failed assertion if that file is below root, and
 // otherwise to the workflow.
 func (d *Document) Annotations(root, workflow string) []string {
 	var out []string
@@ -33,8 +32,8 @@ func (d *Document) Annotations(root, workflow string) []string {
 		out = append(out, fmt.Sprintf("::error %stitle=%s::%s", place, inProperty(title), inData(text)))
 	}
 	for _, t := range d.tests() {
-		if t.Outcome != assert.Held {
-			add(t.File, t.Line, fmt.Sprintf("%s: %s", t.Name, t.Outcome), d.failures(t))
+		for _, a := range d.annotationsOf(t, root) {
+			add(a.file, a.line, a.title, a.text)
 		}
 	}
 	for _, l := range d.labs() {
@@ -56,15 +55,29 @@ func (d *Document) Annotations(root, workflow string) []string {
 	return out
 }
 
-// failures returns the summary of a test and its first failed faults.
-func (d *Document) failures(t Test) string {
-	lines := []string{t.Summary}
-	for _, r := range d.Runs {
-		if failed := r.Outcome == assert.Violated && r.Report != nil; failed && r.Test == t.Name {
-			lines = append(lines, path.Base(r.Lab)+": "+strings.Join(r.Report.Plain, ". "))
+type annotation struct {
+	file        string
+	line        int
+	title, text string
+}
+
+// annotationsOf returns an annotation at the line of each failure. The others share one at the test.
+func (d *Document) annotationsOf(t Test, root string) (all []annotation) {
+	rest := []string{t.Summary}
+	for _, defect := range d.Defects(t.Name) {
+		switch p := defect.Place; {
+		case !defect.Fails():
+		case p != nil && within(root, p.File) != "":
+			title := fmt.Sprintf("%s: %s: %s", t.Name, defect.Word(), defect.Title)
+			all = append(all, annotation{p.File, p.Line, title, strings.Join(append(defect.Body(), t.Summary), "\n")})
+		default:
+			rest = append(rest, defect.Lines()...)
 		}
 	}
-	return strings.Join(lines[:min(len(lines), shownLines)], "\n")
+	if t.Outcome != assert.Held && (all == nil || len(rest) > 1) {
+		all = append(all, annotation{t.File, t.Line, fmt.Sprintf("%s: %s", t.Name, t.Outcome), strings.Join(rest, "\n")})
+	}
+	return all
 }
 
 // worst returns the lab's run with the worst outcome.
@@ -127,12 +140,15 @@ func inProperty(s string) string {
 func (d *Document) Summary(w io.Writer) error {
 	var b strings.Builder
 	for _, t := range d.tests() {
-		fmt.Fprintf(&b, "\n**%s**: %s\n", cell(t.Name), cell(t.Summary))
+		fmt.Fprintf(&b, "\n**%s**: %s\n", cell(t.Name), escaped(t.Summary))
 		if t.Hazards != nil {
 			b.WriteString("\n")
 		}
 		for _, h := range t.Hazards {
 			fmt.Fprintf(&b, "- %s: %s\n", cell(h.ID), cell(h.Text))
+		}
+		for _, defect := range d.Defects(t.Name) {
+			fmt.Fprintf(&b, "\n<pre>%s</pre>\n", escaped(strings.Join(defect.Lines(), "\n")))
 		}
 	}
 	b.WriteString("\n| lab | outcome | broker | details |\n|---|---|---|---|\n")

@@ -119,9 +119,26 @@ func (d *Document) suite(r *Run, several bool) suite {
 			c.Failure.Text += "\n" + visible(strings.Join(r.Report.Plain, "\n"))
 		}
 		c.File = visible(r.Report.File)
-		s.add(c)
+		s.add(c.located(r.Story))
 	}
+	s.Properties = append(s.Properties, r.places()...)
 	return s
+}
+
+// located moves a failure from its lab to the user's line.
+func (c testCase) located(story *Story) testCase {
+	if c.Failure != nil && story != nil && story.Place != nil {
+		c.File, c.Line = visible(story.Place.File), story.Place.Line
+		c.Failure.Text += "\n" + visible(strings.Join(stepLines(story.Steps), "\n"))
+	}
+	return c
+}
+
+func (r *Run) places() []property {
+	if r.Story == nil || r.Story.Place == nil {
+		return nil
+	}
+	return []property{{"place", visible(r.Story.Place.String())}, {"lab", visible(r.Report.File)}}
 }
 
 func caseOf(res assert.Result) testCase {

@@ -1,4 +1,4 @@
-// Package report writes results as JSON, JUnit XML and GitHub annotations, and
+// Package report writes results as JSON, JUnit XML, SARIF and GitHub annotations, and
 // prints the table of `mqlab test`.
 package report
 
@@ -45,6 +45,7 @@ type Run struct {
 	Client  string         `json:"client,omitempty" jsonschema:"the client library with its version"`
 	Broker  brokers.Origin `json:"broker,omitzero"`
 	Report  *assert.Report `json:"report,omitempty"`
+	Story   *Story         `json:"story,omitempty" jsonschema:"for a fault that shows a defect: what has happened, and where"`
 }
 
 // Failed is the outcome of a run without a verdict.

@@ -13,29 +13,12 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// Advice returns the advice for the failures that count. Advice that is a part of other advice is left out.
-func (d *Document) Advice() (lines []string) {
-	var all []string
-	for _, r := range d.Runs {
-		if f := r.Report.Finding; f.Advice != "" && f.Fails() && !slices.Contains(all, f.Advice) {
-			all = append(all, f.Advice)
-		}
-	}
-	for _, advice := range all {
-		repeats := func(other string) bool { return other != advice && strings.Contains(other, advice) }
-		if !slices.ContainsFunc(all, repeats) {
-			lines = append(lines, "To fix: "+advice+".")
-		}
-	}
-	return lines
-}
-
 func leftOut(f *evidence.Finding) bool {
 	reasons := []string{history.LeftOutByOnly, history.LeftOutBySkip, history.LeftOutBySplit, history.LeftOutByFailFast}
 	return slices.Contains(reasons, f.Reason)
 }
 
-// Table writes the path of a message, a row for each fault, and then the hazards and the verdict.
+// Table writes the path of a message, a row for each fault, the defects, and then the hazards and the verdict.
 func (d *Document) Table(w io.Writer) error {
 	width := 0
 	for _, r := range d.Runs {
@@ -52,24 +35,61 @@ func (d *Document) Table(w io.Writer) error {
 			lines = append(lines, fmt.Sprintf("%-*s  %s", width, f.Fault, d.Result(i)))
 		}
 	}
-	if d.Test.Hazards != nil {
-		lines = append(lines, "")
+	if findings := d.findings(); d.Test.Hazards != nil || len(findings) > 1 {
+		lines = append(lines, findings...)
 	}
 	for _, h := range d.Test.Hazards {
-		lines = append(append(lines, heading(h.ID, h.Text)), indented(d.Remedies(h))...)
+		lines = append(lines, heading(h.ID, h.Text))
 	}
 	return d.conclude(w, lines)
 }
 
-// Glance writes a line for each hazard, with the faults that need attention below it, and then the verdict.
+// findings returns the defects, between empty lines.
+func (d *Document) findings() []string {
+	lines := []string{""}
+	for _, defect := range d.Defects(d.Test.Name) {
+		lines = slices.Concat(lines, defect.Lines(), []string{""})
+	}
+	return lines
+}
+
+// hazards returns a line for each hazard that needs attention. The others share a line for each result.
+func (d *Document) hazards() (lines []string) {
+	var remarks []string // of the hazards that have passed
+	shared, results := map[string][]string{}, []string{"ok", "does not apply"}
+	for _, h := range d.Test.Hazards {
+		result := h.Text
+		switch {
+		case h.Status == StatusOK && strings.HasPrefix(h.Text, "ok") && !strings.HasSuffix(h.Text, "provisional"):
+			result, remarks = "ok", append(remarks, d.Remarks(h)...)
+		case h.Status == StatusNotApplicable:
+			result = "does not apply"
+		case h.Status != StatusNotTried:
+			lines = slices.Concat(lines, []string{heading(h.ID, h.Text)}, indented(d.Remarks(h)))
+			continue
+		case shared[result] == nil:
+			results = append(results, result)
+		}
+		shared[result] = append(shared[result], h.ID)
+	}
+	for _, result := range results {
+		switch label, why, explained := strings.Cut(result, ": "); {
+		case explained:
+			lines = append(lines, fmt.Sprintf("%s: %s (%s)", label, strings.Join(shared[result], ", "), why))
+		case shared[result] != nil:
+			lines = append(lines, label+": "+strings.Join(shared[result], ", "))
+		}
+		lines, remarks = append(lines, indented(remarks)...), nil
+	}
+	return lines
+}
+
+// Glance writes each defect once, then the hazards, and then the verdict.
 func (d *Document) Glance(w io.Writer) error {
 	if d.Test.Hazards == nil {
 		return d.Table(w)
 	}
-	lines := []string{heading("baseline", d.Result(0))}
-	for _, h := range d.Test.Hazards {
-		lines = slices.Concat(lines, []string{heading(h.ID, h.Text)}, indented(d.Remarks(h)), indented(d.Remedies(h)))
-	}
+	lines := slices.Concat([]string{heading("baseline", d.Result(0))}, d.findings(), d.hazards())
 	for _, r := range d.Runs[1:] {
 		if f := r.Report.Finding; f.Hazard == "" {
 			lines = append(lines, f.Fault+": "+f.String())
@@ -106,7 +126,7 @@ func indented(lines []string) (all []string) {
 }
 
 func (d *Document) conclude(w io.Writer, lines []string) error {
-	for _, line := range slices.Concat(lines, d.Advice(), []string{d.Test.Summary}) {
+	for _, line := range append(lines, d.Test.Summary) {
 		if _, err := fmt.Fprintln(w, source.Printable(line, ' ')); err != nil {
 			return err
 		}
@@ -117,12 +137,12 @@ func (d *Document) conclude(w io.Writer, lines []string) error {
 // mostRemarks bounds the faults that are shown below a hazard.
 const mostRemarks = 5
 
-// Remarks returns a line for each fault of a hazard that needs attention, the failures first.
+// Remarks returns a line for each fault of a hazard that needs attention, and belongs to no defect.
 func (d *Document) Remarks(h Hazard) (lines []string) {
 	var found []*evidence.Finding
 	for _, r := range d.Runs {
 		f := r.Report.Finding
-		explained := f.Outcome == evidence.NotTried && h.Status == StatusNotTried ||
+		explained := f.Defective() || f.Outcome == evidence.NotTried && h.Status == StatusNotTried ||
 			f.Reason == history.Unrecovered || f.Reason == history.Filtered
 		if f.Hazard == h.ID && f.Reason != "" && !leftOut(f) && !explained && !repeatsEvent(f) {
 			found = append(found, f)
@@ -136,22 +156,8 @@ func (d *Document) Remarks(h Hazard) (lines []string) {
 		text := f.Brief()
 		if i > 0 && text == found[i-1].Brief() {
 			text = "the same"
-		} else if h.Status == StatusCondition { // the heading says so
-			text = strings.TrimPrefix(text, "condition: ")
 		}
 		lines = append(lines, f.Fault+": "+text)
-	}
-	return lines
-}
-
-// Remedies returns the advice for the conditions of a hazard.
-func (d *Document) Remedies(h Hazard) (lines []string) {
-	for _, r := range d.Runs {
-		f := r.Report.Finding
-		optional := f.Hazard == h.ID && f.Condition != "" && f.Advice != ""
-		if text := "remedy: " + f.Advice; optional && !slices.Contains(lines, text) {
-			lines = append(lines, text)
-		}
 	}
 	return lines
 }

@@ -104,29 +104,34 @@ func checkLimits(t *testing.T, d *report.Document) {
 	}
 }
 
-func TestFaultsStandBelowTheirHazard(t *testing.T) {
+func TestGlance(t *testing.T) {
 	for name, want := range map[string]string{
 		"raced": `
+  Found by: frozen before INSERT INTO ledger
+
 instances   1 of 1 fault duplicated a message
-              frozen before INSERT INTO ledger: DUPLICATED: two running instances have both worked on it`,
+`,
 		"worker-lost": `
-workers     only if no child process ends before its parent
-              worker killed before write ledger: lost: acknowledged although its worker process had died
-              remedy: requeue a message whose worker has died
-resend `,
+CONDITION  the end of a worker at this step loses a message
+
+  -- its worker process had died --
+  failed       write ledger
+
+  Result: acknowledged although its worker process had died
+  Safe only if: no child process ends before its parent
+  Remedy: requeue a message whose worker has died
+`,
 		"accepted": `
 crash       1 of 1 fault failed, tolerated
               before the ack: tolerated: duplicated: handled 2 times
-shutdown `,
+`,
 		"dead-letter-after-error": `
-errors      ok (1 fault)
+ok: errors, effects, broker
               error at write ledger: order-2 was set aside in orders.dlq
-instances `,
-		"transient-queue": `
-broker      only if the broker never restarts
-              a queue that is not durable: lost: the queue orders is not durable`,
-		"safe":     "\ncrash       ok (1 fault)\nshutdown    not tried\n",
-		"untraced": "\ncrashes between writes: not tried: tracing needs Linux\n",
+`,
+		"transient-queue": "\nCONDITION  a queue that is not durable\n",
+		"safe":            "\nok: crash, effects, broker\ndoes not apply: workers\nnot tried: shutdown, ",
+		"untraced":        "\ncrashes between writes: not tried: tracing needs Linux\n",
 	} {
 		t.Run(name, func(t *testing.T) {
 			test := load(t, name)

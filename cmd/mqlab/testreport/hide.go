@@ -26,6 +26,11 @@ func (t *Test) Hide(filter *secret.Filter, environment []string, output Output) 
 	for i, m := range t.History.Profile.One { // the judge compares the verbs, which are mqlab's own words
 		h.Profile.One[i].Verb = m.Verb
 	}
+	for i, trial := range t.History.Trials { // so does a story
+		for j, m := range trial.Timeline.Recovery {
+			h.Trials[i].Timeline.Recovery[j].Verb = m.Verb
+		}
+	}
 	for _, steps := range output {
 		for _, tail := range steps {
 			*tail = launch.Tail(filter.Masked(string(*tail)))

@@ -2,6 +2,7 @@ package testreport
 
 import (
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -33,7 +34,8 @@ func TestEqualPartsHaveTheVerdictOfTheWhole(t *testing.T) {
 			t.Fatal(err)
 		}
 		got, _, _ := strings.Cut(written(t, joined.Glance), ". Reproduce")
-		if want := written(t, whole.Glance); !strings.HasPrefix(want, strings.TrimSpace(got)) {
+		want := regexp.MustCompile(`  Reproduce: .*\n`).ReplaceAllString(written(t, whole.Glance), "") // the parts have saved no labs
+		if !strings.HasPrefix(want, strings.TrimSpace(got)) {
 			t.Errorf("the joined text is\n%s\nwant\n%s", got, want)
 		}
 		if summary := parts[0].Test.Summary; strings.HasPrefix(summary, "SAFE") {

@@ -57,6 +57,7 @@ func (t *Test) Notes() []string {
 	s.add(c.Refused != nil && p.Jobs.Server == "", "if that server has the queue, let --server stand in for it on the same port")
 	s.add(!p.Clock.Skips && p.Jobs.Server != "",
 		"mqlab has waited in real time, up to %s for each lease (--wait), because %s", p.Clock.Wait, p.Clock.Why)
+	s.add(c.Remark != "", "%s", c.Remark)
 	s.add(c.Averted != "", "%s", history.Averted(c.Averted))
 	for _, trial := range t.History.Trials {
 		kind := trial.FaultKind()

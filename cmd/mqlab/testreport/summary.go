@@ -44,6 +44,9 @@ func (t *Test) headline() (verdict, headline string) {
 		return "INCONCLUSIVE: ", "no fault was tried, because the baseline run failed"
 	case outcome == assert.Held && sum.harmless == 0:
 		return report.Passing(t.partial()) + ": ", "no failure counts after " + faults(sum.tried)
+	case outcome == assert.Held && sum.harmless < sum.tried:
+		return report.Passing(t.partial()) + ": ", fmt.Sprintf("%s %s, and %d more showed no failure that counts",
+			faults(sum.harmless), harmless, sum.tried-sum.harmless)
 	case outcome == assert.Held:
 		return report.Passing(t.partial()) + ": ", fmt.Sprintf("%d of %s %s", sum.harmless, faults(sum.tried), harmless)
 	}

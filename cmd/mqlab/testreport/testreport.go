@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/story"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
@@ -90,7 +91,8 @@ func (t *Test) labWith(name string, faults []labs.Injection, strict ...string) s
 func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *report.Document {
 	h, test := t.History, t.Lab.Scenario.Test
 	var all []report.Run
-	for _, run := range runs {
+	stories := story.Tell(h, t.Findings)
+	for i, run := range runs {
 		found, record := assert.Found(run), run.Record
 		all = append(all, report.Run{
 			Lab:     t.Lab.Product + "/" + strings.TrimSuffix(filepath.Base(record.Scenario.Path), ".yaml"),
@@ -103,6 +105,7 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 			Client:  h.Setup.Client,
 			Broker:  h.Setup.Broker,
 			Report:  found,
+			Story:   stories[i],
 		})
 	}
 	outcome := assert.Verdict(t.Findings)
@@ -141,7 +144,7 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 	}
 	unfinished := h.Course.Interrupted && h.Course.Stage == history.Baseline
 	if p := &h.Profile; !t.BaselineFailed() && !unfinished && p.Traced() {
-		d.Test.Units, d.Test.Background = units.Path(p.One), units.Background(p.Habits, p.Noise, slices.Concat(p.One, p.Many))
+		d.Test.Units, d.Test.Background = units.Path(story.Located(h)), units.Background(p.Habits, p.Noise, slices.Concat(p.One, p.Many))
 	}
 	for _, p := range h.Path {
 		d.Test.Path = append(d.Test.Path, report.Point{Name: p.Name, Run: p.Trial})

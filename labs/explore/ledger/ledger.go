@@ -137,6 +137,7 @@ type Contact struct {
 	Publisher    bool                     // the program has prepared to publish
 	Published    bool                     // and has done so
 	Filters      []string                 // with which the members of the group have subscribed
+	Remark       string                   // see wire.Remark
 	Cuts         int                      // how often a fault has broken the connections
 	Reconnect    time.Duration            // the longest time that an instance has taken to subscribe again after a cut
 	Announced    []string                 // the messages in the order of the first publish about each

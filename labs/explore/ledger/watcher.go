@@ -147,6 +147,7 @@ func (w Watcher) Acknowledged(
 		}
 		r.publications.publish(events, publishes, by)
 		r.messages.acknowledged(numbers, by)
+		r.messages.noteLeftBehind(publishes, numbers)
 		r.Contact.Transacts = r.Contact.Transacts || sent != nil
 		end := history.Acked
 		if by.Stopping {

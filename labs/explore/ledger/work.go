@@ -80,7 +80,7 @@ func (t *Trial) changed(m moment.Moment, by *Instance) {
 	if m.Numbers != nil {
 		d.focus = slices.Clone(subjects)
 	}
-	if !m.Changes() {
+	if !m.Changes() || strings.Contains(m.Target, "/hsperfdata_") { // a JVM removes its counters when it ends
 		return
 	}
 	if by.Subscriptions == 0 && len(by.Startup) < timing.LongestLine {

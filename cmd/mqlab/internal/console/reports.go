@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -16,15 +17,16 @@ import (
 )
 
 // Reports names the files that receive the verdicts in addition to the text output.
-type Reports struct{ json, junit, HTML string }
+type Reports struct{ json, junit, sarif, HTML string }
 
 // toOutput is the file name that means standard output.
 const toOutput = "-"
 
-// Flags adds --json and --junit to a command.
+// Flags adds --json, --junit and --sarif to a command.
 func (f *Reports) Flags(c *cobra.Command) {
 	c.Flags().StringVar(&f.json, "json", "", "also write the verdicts to `FILE` as JSON; with -, write JSON to standard output and text to standard error")
 	c.Flags().StringVar(&f.junit, "junit", "", "also write the verdicts to `FILE` as JUnit XML; - works as for --json")
+	c.Flags().StringVar(&f.sarif, "sarif", "", "also write the failures with their source lines to `FILE` as SARIF; - works as for --json")
 	c.Flags().Func("format", "text or json: the former name of --json -", func(format string) error {
 		switch format {
 		case "json":
@@ -43,7 +45,10 @@ func (f Reports) Check() error {
 	if f.json != "" && f.json == f.junit {
 		return exit.Usagef("--json and --junit cannot both write to %s", f.json)
 	}
-	if f.HTML != "" && slices.Contains([]string{f.json, f.junit}, f.HTML) {
+	if f.sarif != "" && slices.Contains([]string{f.json, f.junit}, f.sarif) {
+		return exit.Usagef("--sarif and another report cannot both write to %s", f.sarif)
+	}
+	if f.HTML != "" && slices.Contains([]string{f.json, f.junit, f.sarif}, f.HTML) {
 		return exit.Usagef("--html and another report cannot both write to %s", f.HTML)
 	}
 	return nil
@@ -58,7 +63,7 @@ func (f Reports) Clear(shard report.Shard) {
 
 // Page returns the writer for the text output.
 func (c *Console) Page(f Reports) io.Writer {
-	if slices.Contains([]string{f.json, f.junit, f.HTML}, toOutput) {
+	if slices.Contains([]string{f.json, f.junit, f.sarif, f.HTML}, toOutput) {
 		return c.Err
 	}
 	return c.Out
@@ -69,6 +74,7 @@ func (c *Console) Page(f Reports) io.Writer {
 func (c *Console) WriteReports(d *report.Document, f Reports) {
 	c.Mention(c.WriteReport("JSON", f.json, d.JSON))
 	c.Mention(c.WriteReport("JUnit", f.junit, d.JUnit))
+	c.Mention(c.WriteReport("SARIF", f.sarif, func(w io.Writer) error { return d.SARIF(w, repository()) }))
 	if os.Getenv("GITHUB_ACTIONS") != "true" {
 		return
 	}
@@ -79,6 +85,17 @@ func (c *Console) WriteReports(d *report.Document, f Reports) {
 	if file := os.Getenv("GITHUB_STEP_SUMMARY"); file != "" {
 		c.Mention(WriteTo(file, os.O_APPEND, "GitHub's step summary", d.Summary))
 	}
+}
+
+// repository returns the root of the checkout, or else the working directory.
+func repository() string {
+	here, _ := os.Getwd() // paths then stay as they are
+	for dir := here; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(dir, ".git")); err == nil {
+			return dir
+		}
+	}
+	return cmp.Or(os.Getenv("GITHUB_WORKSPACE"), here)
 }
 
 // Finish writes the reports and returns the document's exit code as an error.

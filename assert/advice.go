@@ -1,0 +1,80 @@
+package assert
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// fitAdvice replaces the advice to add something that the program is seen to have.
+func fitAdvice(h *history.History, findings []evidence.Finding) {
+	table, check := units.Outbox(h.Profile.One), adviceOnCheck(h, findings)
+	for i := range h.Trials {
+		switch f := &findings[i]; {
+		case f.Cause == eventLost.word && table != "" && strings.Contains(f.Advice, "an outbox"):
+			f.Advice = adviceOnOutbox(&h.Trials[i], &h.Profile, table)
+		case f.Cause == redone.word, f.Cause == uncommitted.word:
+			f.Advice = strings.NewReplacer(redone.advice, cmp.Or(check, redone.advice), keyOfRequest, cmp.Or(check, keyOfRequest)).Replace(f.Advice)
+		}
+	}
+}
+
+// adviceOnOutbox blames the relay if the fault has struck there, and otherwise the handler.
+func adviceOnOutbox(t *history.Trial, p *history.Profile, table string) string {
+	relay := "remove or mark a row of " + table + " only after the broker has confirmed its event, and keep the row after an error"
+	handler := "insert the row into " + table + " in the same transaction as the change that calls for the event"
+	next, exact := t.Next()
+	like := slices.IndexFunc(p.One, func(m moment.Moment) bool { return !m.Background && units.Kind(m) == units.Kind(next) })
+	switch {
+	case next.Verb == moment.Publish, t.FaultKind().Hazard == fault.Connection, exact && like >= 0 && p.One[like].Relayed:
+		return relay
+	case strings.Contains(strings.ToLower(next.Operation), "insert into "+table) && !sharesTransaction(p.One, table):
+		return handler
+	}
+	return "the event has left " + table + " unconfirmed, or has never got there; check how this fault is handled"
+}
+
+// sharesTransaction reports whether each insert into a table has another change in its transaction.
+func sharesTransaction(one moment.Line, table string) bool {
+	for _, unit := range units.Group(one) {
+		inserts, others := false, false
+		for _, i := range unit {
+			verb, name := units.Table(one[i])
+			inserts = inserts || verb == "INSERT" && name == table
+			others = others || one[i].Changes() && name != table && !one[i].Commits()
+		}
+		if inserts && !others {
+			return false
+		}
+	}
+	return true
+}
+
+// adviceOnCheck returns the advice for a duplicate if the program seems to have a duplicate check, and otherwise "".
+func adviceOnCheck(h *history.History, findings []evidence.Finding) string {
+	if p, found := units.Erased(h.Profile.One); found && !h.Profile.Source.Jobs {
+		return "the program deletes the message's row from " + p.Table + ", so a later copy looks new; keep the row, and change its state instead"
+	}
+	for i, t := range h.Trials {
+		lastWriteDone := t.Kind == fault.Kill.ID && t.Fault.Messages <= 1 && t.Before != nil && t.Before.Verb == moment.Ack
+		cameAgain := slices.ContainsFunc(h.Messages, func(m history.Message) bool { return m.Trial == i && m.Redelivered && m.Work.Began != "" })
+		if lastWriteDone && cameAgain && findings[i].Outcome == evidence.Once && finishes(h.Profile.One) {
+			return "the program recognizes a finished message after a crash, but not after this fault; " +
+				"commit its duplicate marker together with the work, or make the work idempotent"
+		}
+	}
+	return ""
+}
+
+// finishes reports whether a path has a single ack, and all of the handler's changes before it.
+func finishes(one moment.Line) bool {
+	ack := one.Index(moment.Ack)
+	later := func(m moment.Moment) bool { return m.Verb == moment.Ack || m.Changes() && !m.Relayed }
+	return ack >= 0 && !slices.ContainsFunc(one[ack+1:], later)
+}

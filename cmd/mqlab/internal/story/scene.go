@@ -1,0 +1,185 @@
+package story
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// beat is a moment of the path with its part in a story. A beat at none is the fault.
+type beat struct {
+	at        int
+	state     string
+	statement bool // the moment stands for itself, and not for its whole unit
+}
+
+// scene is the part of the path that explains a finding.
+type scene struct {
+	beats  []beat
+	blamed []beat // where the code must change, the most likely first
+	gap    int    // the position that the fault has preceded
+	where  string // completes the event in the title
+}
+
+const between = " between these steps"
+
+// present returns the beats that the path has.
+func present(beats ...beat) []beat {
+	return slices.DeleteFunc(beats, func(b beat) bool { return b.at == none })
+}
+
+// around returns the scene of a fault between two beats, of which one may be missing.
+func around(before beat, event string, after beat) scene {
+	sc := scene{
+		beats:  slices.Concat(present(before), []beat{{at: none, state: event}}, present(after)),
+		blamed: present(before, after), gap: after.at, where: between,
+	}
+	if before.at == none {
+		sc.where = " before this step"
+	} else if after.at == none {
+		sc.gap, sc.where = before.at+1, " after this step"
+	}
+	return sc
+}
+
+func (t *teller) scene() scene {
+	if sc, found := t.race(); found {
+		return sc
+	}
+	if p, found := units.Erased(t.one); found && t.family() == "redone" {
+		removal := beat{p.Second, "removed", true}
+		sc := around(removal, "the message comes again", beat{p.First, "ran again", true})
+		sc.gap, sc.where = t.unit[p.Second][len(t.unit[p.Second])-1]+1, ""
+		return sc
+	}
+	sc := t.strike()
+	if at := t.repeated(); at != none {
+		again := beat{at, "ran again", true}
+		sc.blamed = []beat{again}
+		sc.beats = append(sc.beats, again)
+	}
+	return sc
+}
+
+// strike returns the scene at the place of the fault.
+func (t *teller) strike() scene {
+	at := t.struck()
+	if at == none {
+		return scene{}
+	}
+	switch erred := t.kind.Error != ""; {
+	case erred && t.kind.Survivable:
+		return around(t.done(t.head(at)), t.kind.Error, beat{at: none})
+	case erred:
+		return t.failure(at)
+	}
+	before, after := t.done(t.previous(at)), beat{at: at, state: "next"}
+	if !lasts(t.one[at]) {
+		after.at = t.neighbour(at, 1)
+	}
+	if t.kind.Hazard == fault.Crash {
+		after.state = "not reached"
+	}
+	if before.at == none && after.at == none {
+		return scene{}
+	}
+	return around(before, strings.TrimPrefix(t.event(), "a "), after)
+}
+
+// head returns the head of a request for its body, and any other moment as it is.
+func (t *teller) head(at int) int {
+	if t.one[at].Rest {
+		return t.unit[at][0]
+	}
+	return at
+}
+
+func (t *teller) done(at int) beat {
+	switch {
+	case at != none && t.one[at].Commits():
+		return beat{at: at, state: "committed"}
+	case at != none && !lasts(t.one[at]):
+		return beat{at, "sent", true}
+	}
+	return beat{at: at, state: "done"}
+}
+
+// failure is strike for a step that has failed in a program that lives on.
+func (t *teller) failure(at int) scene {
+	before, failed := t.done(t.previous(at)), beat{at, "failed", !t.one[at].Commits()}
+	onward, lost := t.onward(at), t.finding.Outcome == evidence.Lost
+	mishandled := t.finding.Outcome == evidence.Stuck || t.finding.Cause == "error-swallowed" || lost && onward != none
+	if mishandled {
+		before.at = none
+	}
+	sc := around(before, t.kind.Error, failed)
+	if before.at == none {
+		sc.where = " at this step"
+	}
+	if lost {
+		sc.beats = append(sc.beats, present(beat{at: onward, state: "done anyway"})...)
+	}
+	return sc
+}
+
+// onward returns the later step of the path with which the program has gone on after an error.
+func (t *teller) onward(failed int) int {
+	recovery := t.trial.Timeline.Recovery
+	first := slices.IndexFunc(recovery, func(m moment.Moment) bool { return lasts(m) || m.Arrives() })
+	for i := t.neighbour(failed, 1); first >= 0 && i != none; i = t.neighbour(i, 1) {
+		if kind := units.Kind(t.one[i]); kind == units.Kind(recovery[first]) && !slices.Contains(t.unit[failed], i) {
+			return i
+		}
+	}
+	return none
+}
+
+// struck returns the position of the moment that the fault has preceded.
+func (t *teller) struck() int {
+	next, exact := t.trial.Next()
+	if !t.trial.Struck() || t.trial.Fault.Halt.Starting || t.kind.Truncates || exact && next.Arrives() {
+		return none
+	}
+	like := func(m moment.Moment) bool { return units.Kind(m) == units.Kind(next) && m.Within == next.Within }
+	if at := t.planned(); at != none && (!exact || like(t.one[at])) {
+		return at
+	}
+	return t.only(like)
+}
+
+// planned follows the path as the fault has followed its message.
+func (t *teller) planned() int {
+	f := t.trial.Fault
+	if f.Messages > 1 || t.trial.Again != "" {
+		return none
+	}
+	reached := f.Halt.Place().Finder()
+	at := slices.IndexFunc(t.one, func(m moment.Moment) bool {
+		m, possible := t.kind.Counts(m)
+		return possible && reached(m)
+	})
+	if at != none && f.Halt.After != "" {
+		return t.neighbour(at, 1)
+	}
+	return at
+}
+
+// previous returns the step that had taken effect when the fault came. A held step may have been overtaken.
+func (t *teller) previous(at int) int {
+	early := slices.Contains([]string{"acked-early", "committed-early", "timer-commit"}, t.finding.Cause)
+	switch after := t.trial.After; {
+	case early, t.trial.Overtook && (after == history.TheAck || after == history.TheAnswer):
+		if ack := t.only(moment.Moment.Settles); ack != at {
+			return ack
+		}
+		return none
+	case t.trial.Overtook, t.finding.Cause == "abandoned":
+		return t.only(func(m moment.Moment) bool { return moment.General(m.Label()) == moment.General(after) })
+	}
+	return t.neighbour(at, -1)
+}

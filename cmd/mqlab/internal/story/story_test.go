@@ -1,0 +1,74 @@
+package story
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// historyOf returns a path whose steps after the delivery come from the lines 1, 2 and so on.
+func historyOf(steps string) *history.History {
+	h := &history.History{Setup: history.Setup{Probes: []history.Probe{{Text: "SELECT id FROM paid"}}}, Messages: []history.Message{{ID: "m"}}}
+	h.Profile.One = moment.Line{{Verb: moment.Delivery}}
+	for i, text := range strings.Split(steps, "; ") {
+		m := moment.Moment{Verb: moment.Send, Operation: text, Own: true, Reads: strings.HasPrefix(text, "SELECT")}
+		if text == moment.Ack || text == moment.Publish {
+			m = moment.Moment{Verb: text}
+		}
+		h.Profile.One = append(h.Profile.One, m)
+		h.Sites = append(h.Sites, history.Site{Moments: []int{i + 1}, Frames: []moment.Frame{{File: "a", Line: i + 1}}})
+	}
+	return h
+}
+
+func TestTheLineOfEachKindOfDefect(t *testing.T) {
+	const lost, duplicated = evidence.Lost, evidence.Duplicated
+	for _, c := range []struct {
+		path    string
+		kind    *fault.Kind
+		before  int
+		outcome evidence.Outcome
+		cause   string
+		want    string
+	}{
+		{"INSERT INTO seen; INSERT INTO paid; ack", fault.Kill, 2, lost, "skipped", "a:1, done [a:1], not reached [a:2]"},
+		{"ack; INSERT INTO seen; INSERT INTO paid", fault.Kill, 3, lost, "acked-early", "a:1, done [a:1], not reached [a:3]"},
+		{"INSERT INTO seen; INSERT INTO paid; ack", fault.FailWrite, 2, lost, "error-swallowed", "a:2, failed [a:2]"},
+		{"INSERT INTO paid; publish; ack", fault.Kill, 3, duplicated, "redone", "a:1, done [a:2], not reached [a:3], ran again [a:1]"},
+		{"SELECT FROM users; SELECT FROM paid; UPDATE paid SET sum", fault.Twin, 0, lost, "overwritten", "a:2, read [a:2], wrote [a:3]"},
+		{"INSERT INTO seen; INSERT INTO paid; DELETE FROM seen; ack", fault.Kill, 4, duplicated, "redone", "a:3, removed [a:3], ran again [a:1]"},
+		// Amid several messages, either insert may have been struck.
+		{"INSERT INTO paid; INSERT INTO paid; ack", fault.Kill, 2, lost, "skipped", "<nil>"},
+	} {
+		h := historyOf(c.path)
+		trial := history.Trial{Kind: c.kind.ID, Where: "somewhere", Before: &h.Profile.One[c.before]}
+		trial.Fault.Messages = 6
+		h.Trials = []history.Trial{{}, trial}
+		failure := evidence.Finding{Outcome: c.outcome, Cause: c.cause, Messages: []evidence.Handled{{ID: "m", Outcome: c.outcome}}}
+		s := Tell(h, []evidence.Finding{{}, failure})[1]
+		got := fmt.Sprint(s.Place)
+		for _, step := range s.Steps {
+			if !step.Gap {
+				got += fmt.Sprint(", ", step.State, " ", step.Frames)
+			}
+		}
+		if got != c.want {
+			t.Errorf("%s in %q: %s, want %s", c.cause, c.path, got, c.want)
+		}
+	}
+}
+
+func TestAWrapperGivesWayToItsCaller(t *testing.T) {
+	h := historyOf("INSERT INTO seen; INSERT INTO paid")
+	for i, s := range h.Sites {
+		h.Sites[i].Frames = append([]moment.Frame{{File: "db", Line: 7}}, s.Frames...)
+	}
+	if got := fmt.Sprint(Located(h)[2].Stack); got != "[a:2]" {
+		t.Errorf("the second insert comes from %s", got)
+	}
+}

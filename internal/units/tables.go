@@ -1,0 +1,73 @@
+package units
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/lazy"
+)
+
+var statement = lazy.Regexp(`(?i)^(SELECT|INSERT|REPLACE|MERGE|UPDATE|DELETE)(?: \w+)??(?: INTO| FROM|)? ([^ (]+)(?: SET.*)?$`)
+
+// Table returns the verb and the table of an SQL statement that works on a message, or empty texts.
+func Table(m moment.Moment) (verb, table string) {
+	match := statement().FindStringSubmatch(m.Operation)
+	if match == nil || m.Background || m.Chore {
+		return "", ""
+	}
+	table = match[2][strings.LastIndexByte(match[2], '.')+1:]
+	return strings.ToUpper(match[1]), strings.ToLower(strings.Trim(table, "\"`"))
+}
+
+// Pair holds the positions of two statements on a table.
+type Pair struct {
+	Table         string
+	First, Second int
+}
+
+// Pairs returns for each table the first statement with one of the second verbs, and the nearest earlier statement with
+// the first verb. The relay of an outbox is left out.
+func Pairs(l moment.Line, first string, second ...string) (pairs []Pair) {
+	latest := map[string]int{}
+	for i, m := range l {
+		verb, table := Table(m)
+		earlier, found := latest[table]
+		switch {
+		case m.Relayed, slices.ContainsFunc(pairs, func(p Pair) bool { return p.Table == table }):
+		case verb == first:
+			latest[table] = i
+		case found && slices.Contains(second, verb):
+			pairs = append(pairs, Pair{table, earlier, i})
+		}
+	}
+	return pairs
+}
+
+// Erased finds a row that a handler inserts before any other change, as it would a duplicate marker, and that a
+// handler deletes again.
+func Erased(l moment.Line) (_ Pair, found bool) {
+	first := slices.IndexFunc(l, moment.Moment.Changes)
+	for _, p := range Pairs(l, "INSERT", "DELETE") {
+		if removal := l[p.Second]; p.First == first && removal.Own && !removal.Late && !removal.Unchanged {
+			return p, true
+		}
+	}
+	return Pair{}, false
+}
+
+// Outbox returns the table from which a poll takes the events that the program publishes, or "".
+func Outbox(l moment.Line) string {
+	filled, polled := map[string]bool{}, ""
+	for _, m := range l {
+		switch verb, table := Table(m); {
+		case verb == "INSERT":
+			filled[table] = true
+		case filled[table] && (m.Relayed || m.Polled):
+			polled = table
+		case m.Verb == moment.Publish && polled != "":
+			return polled
+		}
+	}
+	return ""
+}
