@@ -24,7 +24,7 @@ func (rec *recorder) addAftermath(h *history.History) {
 		for i, f := range findings {
 			if n := h.Exposing(findings, i); n > 0 && f.Defective() {
 				t, timeline := r.Trials[n], &h.Trials[n].Timeline
-				timeline.Recovery = recoveryOf(t, ledger.MessagesOf(r.Trials), h.Profile.Habits)
+				timeline.Recovery = recoveryOf(t, ledger.MessagesOf(r.Trials), &h.Profile)
 				line := exception(outputOf(t), outputOf(r.Trials[0]))
 				timeline.Exception = new(launch.Tail(rec.ledger.Hide(line))).Lines(1)
 			}
@@ -34,14 +34,15 @@ func (rec *recorder) addAftermath(h *history.History) {
 
 // recoveryOf returns the work for a fault's message after the strike. Amid several messages it is unknown whose work
 // a moment is, and the result is nil.
-func recoveryOf(t *ledger.Trial, all []*ledger.Message, habits moment.Line) moment.Line {
+func recoveryOf(t *ledger.Trial, all []*ledger.Message, p *history.Profile) moment.Line {
 	if t.Fault.Messages > 1 || t.Fed >= len(t.Messages) {
 		return nil
 	}
-	own := t.Messages[t.Fed].Number
+	own, usual := t.Messages[t.Fed].Number, units.Count(p.One)
 	others := slices.DeleteFunc(numbersOf(all), func(n string) bool { return n == own })
-	line := slices.DeleteFunc(units.Without(units.Attribute(t.Recovery, habits), others), func(m moment.Moment) bool {
-		foreign := !m.Works() && !slices.Contains(m.Numbers, own)
+	line := slices.DeleteFunc(units.Without(units.Attribute(t.Recovery, p.Habits), others), func(m moment.Moment) bool {
+		mentions := slices.Contains(m.Numbers, own) || slices.Contains(m.About, own)
+		foreign := !mentions && (!m.Works() || usual[units.Kind(m)] == 0) // such as a migration at the start
 		return foreign || m.Background || m.Log || m.Reads || m.Provisional || m.Chore
 	})
 	if len(line) > longestRecovery {

@@ -27,6 +27,7 @@ type Step struct {
 	State  string         `json:"state,omitempty" jsonschema:"such as committed or not reached"`
 	Text   string         `json:"text"`
 	Frames []moment.Frame `json:"frames,omitempty" jsonschema:"innermost first"`
+	Change *moment.Frame  `json:"change,omitempty" jsonschema:"for a commit: a statement of its transaction"`
 }
 
 // Defect is a mistake in the program, as the simplest of its faults shows it.

@@ -48,18 +48,17 @@ func stepLines(steps []Step) (lines []string) {
 		}
 		lines = append(lines, fmt.Sprintf("%-13s%s", s.State, s.Text))
 		for i, f := range s.Frames {
-			lines = append(lines, "    "+frameLine(f, i))
+			lines = append(lines, frameLine([]string{"at", "from"}[min(i, 1)], f))
+		}
+		if s.Change != nil {
+			lines = append(lines, frameLine("for", *s.Change))
 		}
 	}
 	return lines
 }
 
-func frameLine(f moment.Frame, depth int) string {
-	text := strings.TrimSpace(f.String() + "  " + strings.TrimSpace(f.Text()))
-	if depth > 0 {
-		return "from " + text
-	}
-	return "at   " + text
+func frameLine(label string, f moment.Frame) string {
+	return strings.TrimRight(fmt.Sprintf("    %-5s%s  %s", label, f, strings.TrimSpace(f.Text())), " ")
 }
 
 // Account returns what has happened, the advice, and the faults. Each line begins with a label and a colon.
@@ -69,11 +68,16 @@ func (d Defect) Account() (lines []string) {
 			lines = append(lines, line)
 		}
 	}
+	if d.ExposedBy != "" {
+		add("Observed", d.Fault)
+	}
 	add("Result", d.Reason)
 	add("Also lost", d.Also)
 	add("Probe", d.Probe)
 	lines = append(lines, d.Notes...)
-	add("The program printed", d.Exception)
+	if !strings.Contains(d.Reason, d.Exception) {
+		add("The program printed", d.Exception)
+	}
 	advice := ""
 	for _, f := range d.faults() {
 		if advice = cmp.Or(advice, f.Advice); !d.Fails() {
@@ -90,7 +94,7 @@ func (d Defect) Account() (lines []string) {
 }
 
 func (d Defect) foundBy() string {
-	text := d.Fault
+	text := cmp.Or(d.ExposedBy, d.Fault)
 	if d.Provisional {
 		text += " (provisional)"
 	}

@@ -35,7 +35,7 @@ func (t *teller) notes() (notes []string) {
 func (t *teller) deliveries() int { return units.Count(t.one)[moment.Delivery] }
 
 func (t *teller) recovery() (steps []string) {
-	l := t.trial.Timeline.Recovery
+	l := t.after
 	for _, unit := range units.Group(l) {
 		switch first, last := l[unit[0]], l[unit[len(unit)-1]]; {
 		case !first.Arrives() && !lasts(first) && !lasts(last):
@@ -50,7 +50,7 @@ func (t *teller) recovery() (steps []string) {
 
 // omitted returns the work from the fault on of which the recovery has nothing.
 func (t *teller) omitted() (steps []string) {
-	at, done := t.struck(), units.Count(t.trial.Timeline.Recovery)
+	at, done := t.struck(), units.Count(t.after)
 	if at == none || len(done) == 0 || t.finding.Outcome != evidence.Lost {
 		return nil
 	}

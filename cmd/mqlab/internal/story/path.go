@@ -119,8 +119,20 @@ func (p path) step(b beat) report.Step {
 	s := report.Step{State: b.state, Text: words(p.one, p.unit[b.at]), Frames: frames[:min(len(frames), max(2, p.telling(frames)+1))]}
 	if b.statement && m.Operation != "" {
 		s.Text = m.Operation
+	} else if m.Commits() {
+		s.Change = p.lastChange(b)
 	}
 	return s
+}
+
+// lastChange returns the line of a transaction's latest statement that the commit's own line does not show, or nil.
+func (p path) lastChange(commit beat) *moment.Frame {
+	for _, i := range slices.Backward(p.unit[commit.at]) {
+		if m := p.one[i]; m.Changes() && len(m.Stack) > 0 && fmt.Sprint(m.Stack) != fmt.Sprint(p.frames(commit)) {
+			return &m.Stack[p.telling(m.Stack)]
+		}
+	}
+	return nil
 }
 
 // words describes a unit, as in "transaction: INSERT seen".
@@ -129,7 +141,7 @@ func words(l moment.Line, unit []int) string {
 	case "request", "file":
 		return s.Text
 	case "transaction":
-		return s.Kind + ": " + s.Text
+		return s.Kind + " (" + s.Text + ")"
 	default:
 		return strings.TrimSpace(s.Kind + " " + s.Text)
 	}

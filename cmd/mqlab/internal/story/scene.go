@@ -47,7 +47,22 @@ func around(before beat, event string, after beat) scene {
 	return sc
 }
 
+// outsideThePath reports whether the cause is a setting, or code that only a fault makes run. The step at which the
+// fault happened to strike would then be a wrong line.
+func (t *teller) outsideThePath() bool {
+	settings := []string{
+		"auto-ack", "queue-deleted", "dropped", "delivery-limit", "unsubscribed", "starts-at-latest", "passed-over",
+		"offset-too-high", "offset-too-low", "mixed-filters", "child-stopped", "never-returned", "parked", "not-consuming",
+	}
+	recovery := []string{"rejected", "misrouted", "given-up", "hangs", "broker-objects"}
+	cause := t.finding.Cause
+	return slices.Contains(settings, cause) || slices.Contains(recovery, cause) && t.kind.Error == ""
+}
+
 func (t *teller) scene() scene {
+	if t.outsideThePath() {
+		return scene{}
+	}
 	if sc, found := t.race(); found {
 		return sc
 	}
@@ -60,8 +75,15 @@ func (t *teller) scene() scene {
 	sc := t.strike()
 	if at := t.repeated(); at != none {
 		again := beat{at, "ran again", true}
-		sc.blamed = []beat{again}
-		sc.beats = append(sc.beats, again)
+		sc.blamed, sc.beats = []beat{again}, append(sc.beats, again)
+	} else if at, toBlame := t.unpublished(); at != none {
+		missing := beat{at: at, state: "missing"}
+		if !slices.ContainsFunc(sc.beats, func(b beat) bool { return b.at == at }) {
+			sc.beats = append(sc.beats, missing)
+		}
+		if toBlame || sc.blamed == nil {
+			sc.blamed = []beat{missing}
+		}
 	}
 	return sc
 }
@@ -85,10 +107,14 @@ func (t *teller) strike() scene {
 	if t.kind.Hazard == fault.Crash {
 		after.state = "not reached"
 	}
-	if before.at == none && after.at == none {
+	if before.at == none && (after.at == none || t.finding.Outcome == evidence.Duplicated) {
 		return scene{}
 	}
-	return around(before, strings.TrimPrefix(t.event(), "a "), after)
+	sc := around(before, strings.TrimPrefix(t.event(), "a "), after)
+	if before.at == none { // nothing had happened yet that could be at fault
+		sc.blamed = nil
+	}
+	return sc
 }
 
 // head returns the head of a request for its body, and any other moment as it is.
@@ -129,7 +155,7 @@ func (t *teller) failure(at int) scene {
 
 // onward returns the later step of the path with which the program has gone on after an error.
 func (t *teller) onward(failed int) int {
-	recovery := t.trial.Timeline.Recovery
+	recovery := t.after
 	first := slices.IndexFunc(recovery, func(m moment.Moment) bool { return lasts(m) || m.Arrives() })
 	for i := t.neighbour(failed, 1); first >= 0 && i != none; i = t.neighbour(i, 1) {
 		if kind := units.Kind(t.one[i]); kind == units.Kind(recovery[first]) && !slices.Contains(t.unit[failed], i) {
@@ -148,6 +174,10 @@ func (t *teller) struck() int {
 	like := func(m moment.Moment) bool { return units.Kind(m) == units.Kind(next) && m.Within == next.Within }
 	if at := t.planned(); at != none && (!exact || like(t.one[at])) {
 		return at
+	}
+	// All transactions of SQLite look alike, including those that the path lacks.
+	if nameless := next.Provisional || next.Commits() && !next.SQL; nameless && (t.trial.Fault.Halt.Nth > 1 || t.trial.Again != "") {
+		return none
 	}
 	return t.only(like)
 }

@@ -22,6 +22,7 @@ type teller struct {
 	trial   *history.Trial
 	kind    *fault.Kind
 	victim  history.Message // the first message with the finding's outcome, if there is one
+	after   moment.Line     // the work for the victim after the fault, if it is known
 }
 
 // Tell returns the story of each finding, or nil for a finding that shows no defect.
@@ -39,10 +40,17 @@ func Tell(h *history.History, findings []evidence.Finding) []*report.Story {
 		if n := slices.IndexFunc(h.Messages, func(m history.Message) bool { return slices.Contains(victims, m.ID) }); n >= 0 {
 			t.victim = h.Messages[n]
 		}
+		if l := t.trial.Timeline.Recovery; slices.ContainsFunc(l, t.aboutVictim) {
+			t.after = l
+		}
 		t.kind = t.trial.FaultKind()
 		stories[i] = t.story()
 	}
 	return stories
+}
+
+func (t *teller) aboutVictim(m moment.Moment) bool {
+	return slices.Contains(m.Numbers, t.victim.Number) || slices.Contains(m.About, t.victim.Number)
 }
 
 func (t *teller) story() *report.Story {
@@ -82,11 +90,14 @@ func (t *teller) family() string {
 func (t *teller) event() string {
 	known := map[fault.Hazard]string{
 		fault.Crash: "a crash", fault.Shutdown: "a shutdown", fault.Errors: "an error", fault.Workers: "the end of a worker",
-		fault.Connection: "trouble with the broker", fault.Instances: "a second instance", fault.Slow: "a slow handler",
+		fault.Connection: "a broken connection", fault.Instances: "a second instance", fault.Slow: "a slow handler",
 		fault.Resend: "a resend",
 	}
-	if t.kind.Truncates {
+	switch {
+	case t.kind.Truncates:
 		return "a truncated message"
+	case t.kind.Hazard == fault.Connection && t.kind.Error != "":
+		return "an error"
 	}
 	return cmp.Or(known[t.kind.Hazard], fmt.Sprintf("the fault %q", t.trial.Fault.Name))
 }

@@ -43,7 +43,8 @@ func (t *teller) race() (_ scene, found bool) {
 		return scene{}, false
 	}
 	pairs := slices.DeleteFunc(units.Pairs(t.one, "SELECT", "UPDATE", "INSERT"), func(p units.Pair) bool {
-		return !names(t.damaged(), p.Table) || t.handler(p.First) != t.handler(p.Second)
+		locks := names(t.one[p.First].Text, "FOR UPDATE")
+		return locks || !names(t.damaged(), p.Table) || t.handler(p.First) != t.handler(p.Second)
 	})
 	if len(pairs) != 1 {
 		return scene{}, false
@@ -61,6 +62,8 @@ func (t *teller) repeated() int {
 		return none
 	case f.Cause == "new-id" && altered >= 0:
 		return t.only(func(m moment.Moment) bool { return m.Verb == moment.Publish && m.Target == published[altered].To })
+	case f.Cause == "multiplied": // the second write may come from code outside the path
+		return none
 	case f.Cause == "post-repeated":
 		return t.only(t.posts)
 	}
@@ -71,6 +74,18 @@ func (t *teller) repeated() int {
 		}
 		return m.Changes() && lasts(m) && names(damaged, m.Target)
 	})
+}
+
+// unpublished returns the position of the publish that the finding misses. That publish is to blame if it asks for no confirm.
+func (t *teller) unpublished() (at int, toBlame bool) {
+	if t.finding.Cause != "event-lost" {
+		return none, false
+	}
+	at = t.only(func(m moment.Moment) bool {
+		to := moment.General(m.Target)
+		return m.Verb == moment.Publish && (names(t.finding.Reason, "to "+to) || names(t.finding.Reason, "for "+to))
+	})
+	return at, slices.ContainsFunc(t.victim.Unsent, func(p history.Publication) bool { return p.Unconfirmed })
 }
 
 // posts reports whether a moment is the request or the mail that the finding names.
