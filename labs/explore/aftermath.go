@@ -40,16 +40,25 @@ func recoveryOf(t *ledger.Trial, all []*ledger.Message, p *history.Profile) mome
 	}
 	own, usual := t.Messages[t.Fed].Number, units.Count(p.One)
 	others := slices.DeleteFunc(numbersOf(all), func(n string) bool { return n == own })
-	line := slices.DeleteFunc(units.Without(units.Attribute(t.Recovery, p.Habits), others), func(m moment.Moment) bool {
-		mentions := slices.Contains(m.Numbers, own) || slices.Contains(m.About, own)
-		foreign := !mentions && (!m.Works() || usual[units.Kind(m)] == 0) // such as a migration at the start
-		return foreign || m.Background || m.Log || m.Reads || m.Provisional || m.Chore
-	})
+	var line moment.Line
+	latest := true // no other message has arrived since
+	for _, m := range units.Without(units.Attribute(t.Recovery, p.Habits), others) {
+		mentions := slices.Contains(slices.Concat(m.Numbers, m.About), own)
+		if m.Arrives() {
+			latest = mentions
+		}
+		familiar := latest && m.Works() && usual[units.Kind(m)] > 0 // unlike a migration at the start
+		if (mentions || familiar) && noteworthy(m) {
+			line = append(line, m)
+		}
+	}
 	if len(line) > longestRecovery {
 		return nil
 	}
 	return line
 }
+
+func noteworthy(m moment.Moment) bool { return m.Arrives() || !m.Chore && (m.TakesEffect() || m.InTransaction) }
 
 func outputOf(t *ledger.Trial) (text string) {
 	for _, step := range slices.Sorted(maps.Keys(t.Output)) {

@@ -28,7 +28,7 @@ type locator struct {
 // wantsLines reports whether the report of a finished test would show source lines.
 func wantsLines(h *history.History, findings []evidence.Finding) bool {
 	switch s := &h.Setup; {
-	case s.Choice.NoLines, s.Replay, s.Scout, !h.Profile.Traced(), h.Course.Stuck:
+	case s.Choice.NoLines, s.Replay, s.Scout, !h.Profile.Traced():
 		return false
 	case s.Choice.Dry:
 		return findings[0].Outcome == evidence.Once
@@ -79,6 +79,9 @@ func (l *locator) sample(ctx context.Context, path moment.Line) (found []history
 		return r.Current
 	})
 	w := timing.Lines(l.profile)
+	if l.course.Stuck { // a worker that keeps retrying a malformed job may still take others
+		w.Patience = timing.ShortPatience(l.profile)
+	}
 	if stall, err := l.waiter.await(ctx, w, t); stall != nil || err != nil {
 		return nil
 	}

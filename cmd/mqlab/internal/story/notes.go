@@ -16,7 +16,7 @@ const mostItems = 5
 // notes tells what has followed the fault.
 func (t *teller) notes() (notes []string) {
 	add := func(label, separator string, items []string) {
-		if items = slices.Compact(items); len(items) > mostItems {
+		if len(items) > mostItems {
 			items = append(items[:mostItems:mostItems], "…")
 		}
 		if len(items) > 0 {

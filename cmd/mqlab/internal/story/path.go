@@ -26,10 +26,25 @@ func newPath(h *history.History) path {
 	p := path{one: slices.Clone(h.Profile.One), unit: make([][]int, len(h.Profile.One)), sites: h.Sites}
 	for _, unit := range units.Group(p.one) {
 		for _, i := range unit {
-			p.one[i].Stack, p.unit[i] = h.FramesAt(i), unit
+			if p.unit[i] = unit; p.head(i) == i {
+				p.one[i].Stack = h.FramesAt(i)
+			}
 		}
 	}
 	return p
+}
+
+// head returns the moment that another moment only completes, or else that moment itself. An HTTP body follows its
+// header, and so does the last page of a commit in SQLite's write-ahead log.
+func (p path) head(at int) int {
+	switch {
+	case at <= 0:
+	case p.one[at].Rest:
+		return p.unit[at][0]
+	case p.one[at-1].Commits() && p.one[at].Target == p.one[at-1].Target+"-wal":
+		return at - 1
+	}
+	return at
 }
 
 // lasts reports whether a moment completes a piece of work.
@@ -43,6 +58,12 @@ func (p path) neighbour(at, direction int) int {
 		}
 	}
 	return none
+}
+
+// acksFirst reports whether the program settles a message before it has done anything.
+func (p path) acksFirst() bool {
+	first := slices.IndexFunc(p.one, lasts)
+	return first >= 0 && p.only(moment.Moment.Settles) == first
 }
 
 // handler counts the arrivals up to a moment.

@@ -90,13 +90,13 @@ func (t *teller) scene() scene {
 
 // strike returns the scene at the place of the fault.
 func (t *teller) strike() scene {
-	at := t.struck()
+	at := t.head(t.struck())
 	if at == none {
 		return scene{}
 	}
 	switch erred := t.kind.Error != ""; {
 	case erred && t.kind.Survivable:
-		return around(t.done(t.head(at)), t.kind.Error, beat{at: none})
+		return around(t.done(at), t.kind.Error, beat{at: none})
 	case erred:
 		return t.failure(at)
 	}
@@ -117,14 +117,6 @@ func (t *teller) strike() scene {
 	return sc
 }
 
-// head returns the head of a request for its body, and any other moment as it is.
-func (t *teller) head(at int) int {
-	if t.one[at].Rest {
-		return t.unit[at][0]
-	}
-	return at
-}
-
 func (t *teller) done(at int) beat {
 	switch {
 	case at != none && t.one[at].Commits():
@@ -139,7 +131,7 @@ func (t *teller) done(at int) beat {
 func (t *teller) failure(at int) scene {
 	before, failed := t.done(t.previous(at)), beat{at, "failed", !t.one[at].Commits()}
 	onward, lost := t.onward(at), t.finding.Outcome == evidence.Lost
-	mishandled := t.finding.Outcome == evidence.Stuck || t.finding.Cause == "error-swallowed" || lost && onward != none
+	mishandled := t.finding.Outcome == evidence.Stuck || t.family() == "error-swallowed" || lost && onward != none
 	if mishandled {
 		before.at = none
 	}
@@ -201,9 +193,8 @@ func (t *teller) planned() int {
 
 // previous returns the step that had taken effect when the fault came. A held step may have been overtaken.
 func (t *teller) previous(at int) int {
-	early := slices.Contains([]string{"acked-early", "committed-early", "timer-commit"}, t.finding.Cause)
 	switch after := t.trial.After; {
-	case early, t.trial.Overtook && (after == history.TheAck || after == history.TheAnswer):
+	case t.family() == "acked-early", t.trial.Overtook && (after == history.TheAck || after == history.TheAnswer):
 		if ack := t.only(moment.Moment.Settles); ack != at {
 			return ack
 		}

@@ -67,14 +67,14 @@ func (t *teller) story() *report.Story {
 	}
 	for _, b := range sc.blamed[:min(1, len(sc.blamed))] {
 		s.Gaps = append(s.Gaps, fmt.Sprintf("%s at %s", t.finding.Outcome, t.identity(b)))
-		if t.finding.Outcome != evidence.Duplicated { // each repeated write needs a fix of its own
+		if t.repeated() == none { // each repeated write needs a fix of its own
 			s.Gaps = append(s.Gaps, fmt.Sprintf("%s in handler %d", s.Family, t.handler(b.at)))
 		}
 	}
 	return s
 }
 
-// family names the cause. A missing duplicate check shows under several names.
+// family names the cause. A missing duplicate check shows under several names, and so does an early ack.
 func (t *teller) family() string {
 	f := t.finding
 	switch {
@@ -82,6 +82,9 @@ func (t *teller) family() string {
 		return f.Fault
 	case slices.Contains([]string{"uncommitted", "raced", "overran", "copied"}, f.Cause):
 		return "redone"
+	case f.Cause == "committed-early", f.Cause == "timer-commit",
+		t.acksFirst() && slices.Contains([]string{"error-swallowed", "acked-at-stop", "acked-undone"}, f.Cause):
+		return "acked-early"
 	}
 	return f.Cause
 }
