@@ -58,9 +58,6 @@ func sharesTransaction(one moment.Line, table string) bool {
 
 // adviceOnCheck returns the advice for a duplicate if the program seems to have a duplicate check, and otherwise "".
 func adviceOnCheck(h *history.History, findings []evidence.Finding) string {
-	if p, found := units.Erased(h.Profile.One); found && !h.Profile.Source.Jobs {
-		return "the program deletes the message's row from " + p.Table + ", so a later copy looks new; keep the row, and change its state instead"
-	}
 	for i, t := range h.Trials {
 		lastWriteDone := t.Kind == fault.Kill.ID && t.Fault.Messages <= 1 && t.Before != nil && t.Before.Verb == moment.Ack
 		cameAgain := slices.ContainsFunc(h.Messages, func(m history.Message) bool { return m.Trial == i && m.Redelivered && m.Work.Began != "" })

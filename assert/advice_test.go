@@ -25,9 +25,6 @@ func TestReasonsAndAdviceFollowTheEvidence(t *testing.T) {
 	}{
 		{"event-lost", "insert the row into events in the same transaction", withOutbox(0)},
 		{"event-lost", "a row of events only after the broker has confirmed", withOutbox(3)},
-		{"redone", "deletes the message's row from seen", func(h *history.History) {
-			h.Profile.One = moment.Line{sql("INSERT INTO seen"), sql("DELETE FROM seen")}
-		}},
 		{"redone", "the offsets of other partitions only", func(h *history.History) { h.Messages[1].LeftBehind = true }},
 		{"hangs", "has reconnected", func(h *history.History) { h.Trials[1].Kind, h.Trials[1].Stall.EmptyHanded = fault.Cut.ID, true }},
 	} {

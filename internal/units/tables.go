@@ -44,18 +44,6 @@ func Pairs(l moment.Line, first string, second ...string) (pairs []Pair) {
 	return pairs
 }
 
-// Erased finds a row that a handler inserts before any other change, as it would a duplicate marker, and that a
-// handler deletes again.
-func Erased(l moment.Line) (_ Pair, found bool) {
-	first := slices.IndexFunc(l, moment.Moment.Changes)
-	for _, p := range Pairs(l, "INSERT", "DELETE") {
-		if removal := l[p.Second]; p.First == first && removal.Own && !removal.Late && !removal.Unchanged {
-			return p, true
-		}
-	}
-	return Pair{}, false
-}
-
 // Outbox returns the table from which a poll takes the events that the program publishes, or "".
 func Outbox(l moment.Line) string {
 	filled, polled := map[string]bool{}, ""

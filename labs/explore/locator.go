@@ -34,7 +34,7 @@ func wantsLines(h *history.History, findings []evidence.Finding) bool {
 		return findings[0].Outcome == evidence.Once
 	}
 	for i, f := range findings {
-		if trial := h.Exposing(findings, i); trial > 0 && f.Defective() && !h.Trials[trial].FaultKind().Truncates {
+		if trial := h.Exposing(findings, i); trial > 0 && f.Defective() && !h.Trials[trial].FaultKind().Spoils() {
 			return true
 		}
 	}

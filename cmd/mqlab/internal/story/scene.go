@@ -53,6 +53,7 @@ func (t *teller) outsideThePath() bool {
 	settings := []string{
 		"auto-ack", "queue-deleted", "dropped", "delivery-limit", "unsubscribed", "starts-at-latest", "passed-over",
 		"offset-too-high", "offset-too-low", "mixed-filters", "child-stopped", "never-returned", "parked", "not-consuming",
+		"overflowed",
 	}
 	recovery := []string{"rejected", "misrouted", "given-up", "hangs", "broker-objects"}
 	cause := t.finding.Cause
@@ -66,10 +67,7 @@ func (t *teller) scene() scene {
 	if sc, found := t.race(); found {
 		return sc
 	}
-	if p, found := units.Erased(t.one); found && t.family() == "redone" {
-		removal := beat{p.Second, "removed", true}
-		sc := around(removal, "the message comes again", beat{p.First, "ran again", true})
-		sc.gap, sc.where = t.unit[p.Second][len(t.unit[p.Second])-1]+1, ""
+	if sc, found := t.erasure(); found {
 		return sc
 	}
 	sc := t.strike()
@@ -160,7 +158,7 @@ func (t *teller) onward(failed int) int {
 // struck returns the position of the moment that the fault has preceded.
 func (t *teller) struck() int {
 	next, exact := t.trial.Next()
-	if !t.trial.Struck() || t.trial.Fault.Halt.Starting || t.kind.Truncates || exact && next.Arrives() {
+	if !t.trial.Struck() || t.trial.Fault.Halt.Starting || t.kind.Spoils() || t.kind.WhenIdle || exact && next.Arrives() {
 		return none
 	}
 	like := func(m moment.Moment) bool { return units.Kind(m) == units.Kind(next) && m.Within == next.Within }

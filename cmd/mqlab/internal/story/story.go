@@ -94,12 +94,13 @@ func (t *teller) event() string {
 	known := map[fault.Hazard]string{
 		fault.Crash: "a crash", fault.Shutdown: "a shutdown", fault.Errors: "an error", fault.Workers: "the end of a worker",
 		fault.Connection: "a broken connection", fault.Instances: "a second instance", fault.Slow: "a slow handler",
-		fault.Resend: "a resend",
+		fault.Resend: "a resend", fault.Order: "another order of messages", fault.Poison: "a message that always fails",
+		fault.Hang: "a call without an answer",
 	}
 	switch {
 	case t.kind.Truncates:
 		return "a truncated message"
-	case t.kind.Hazard == fault.Connection && t.kind.Error != "":
+	case t.kind.Hazard == fault.Connection && (t.kind.Error != "" || t.kind.Trouble != 0):
 		return "an error"
 	}
 	return cmp.Or(known[t.kind.Hazard], fmt.Sprintf("the fault %q", t.trial.Fault.Name))

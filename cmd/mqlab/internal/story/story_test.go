@@ -41,7 +41,7 @@ func TestTheLineOfEachKindOfDefect(t *testing.T) {
 		{"INSERT INTO seen; INSERT INTO paid; ack", fault.FailWrite, 2, lost, "error-swallowed", "a:2, failed [a:2]"},
 		{"INSERT INTO paid; publish; ack", fault.Kill, 3, duplicated, "redone", "a:1, done [a:2], not reached [a:3], ran again [a:1]"},
 		{"SELECT FROM users; SELECT FROM paid; UPDATE paid SET sum", fault.Twin, 0, lost, "overwritten", "a:2, read [a:2], wrote [a:3]"},
-		{"INSERT INTO seen; INSERT INTO paid; DELETE FROM seen; ack", fault.Kill, 4, duplicated, "redone", "a:3, removed [a:3], ran again [a:1]"},
+		{"INSERT INTO seen; INSERT INTO paid; DELETE FROM seen; ack", fault.Kill, 4, duplicated, "marker-deleted", "a:3, removed [a:3], ran again [a:1]"},
 		// Amid several messages, either insert may have been struck.
 		{"INSERT INTO paid; INSERT INTO paid; ack", fault.Kill, 2, lost, "skipped", "<nil>"},
 	} {
@@ -49,7 +49,7 @@ func TestTheLineOfEachKindOfDefect(t *testing.T) {
 		trial := history.Trial{Kind: c.kind.ID, Where: "somewhere", Before: &h.Profile.One[c.before]}
 		trial.Fault.Messages = 6
 		h.Trials = []history.Trial{{}, trial}
-		failure := evidence.Finding{Outcome: c.outcome, Cause: c.cause, Messages: []evidence.Handled{{ID: "m", Outcome: c.outcome}}}
+		failure := evidence.Finding{Outcome: c.outcome, Cause: c.cause, Reason: "see the table seen", Messages: []evidence.Handled{{ID: "m", Outcome: c.outcome}}}
 		s := Tell(h, []evidence.Finding{{}, failure})[1]
 		got := fmt.Sprint(s.Place)
 		for _, step := range s.Steps {

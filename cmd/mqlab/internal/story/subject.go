@@ -53,6 +53,18 @@ func (t *teller) race() (_ scene, found bool) {
 	return around(beat{p.First, "read", true}, "another handler can change "+p.Table, beat{p.Second, "wrote", true}), true
 }
 
+// erasure returns the scene of a duplicate marker that a later message deletes.
+func (t *teller) erasure() (_ scene, found bool) {
+	for _, p := range units.Pairs(t.one, "INSERT", "DELETE") {
+		if t.finding.Cause == "marker-deleted" && names(t.finding.Reason, p.Table) {
+			sc := around(beat{p.Second, "removed", true}, "the message comes again", beat{p.First, "ran again", true})
+			sc.gap, sc.where = slices.Max(t.unit[p.Second])+1, ""
+			return sc, true
+		}
+	}
+	return scene{}, false
+}
+
 // repeated returns the position of the write that has happened too often.
 func (t *teller) repeated() int {
 	f, published := t.finding, t.victim.Published
