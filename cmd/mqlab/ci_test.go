@@ -42,7 +42,7 @@ func TestKubernetesRecipeEndsWithTheVerdict(t *testing.T) {
 }
 
 func TestActionPassesArgumentsAndVerdict(t *testing.T) {
-	for arguments, want := range map[string]string{"": "report.json]", `--only 'the ack' $(x)`: "[--only][the ack][$(x)]"} {
+	for arguments, want := range map[string]string{"": "mqlab.sarif]", `--only 'the ack' $(x)`: "[--only][the ack][$(x)]"} {
 		env := []string{"BROKERS=", "ARGUMENTS=" + arguments}
 		if calls, code := withFake(t, "mqlab", "exit 1", env, "scripts/action.sh", "test"); code != 1 || !strings.HasSuffix(calls, want) {
 			t.Errorf("%s: exit code %d after %s", arguments, code, calls)

@@ -26,10 +26,8 @@ type jvm struct {
 	wakers sync.Map // the stack that has last written to each eventfd
 }
 
-const (
-	attachTimeout = 3 * time.Second
-	dumpTimeout   = 5 * time.Second
-)
+// answerTimeout bounds each wait for the JVM. With attach disabled, it never answers.
+const answerTimeout = 10 * time.Second
 
 func openJVM(p *process) runtime {
 	if !strings.Contains(p.text("maps"), "/libjvm.so") {
@@ -41,7 +39,7 @@ func openJVM(p *process) runtime {
 
 // command returns the answer to a diagnostic command, or "".
 func (j *jvm) command(ctx context.Context, line string) string {
-	ctx, cancel := context.WithTimeout(ctx, dumpTimeout)
+	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
 	conn, err := new(net.Dialer).DialContext(ctx, "unix", j.socket)
 	if err != nil {
@@ -79,7 +77,7 @@ func (j *jvm) attach(ctx context.Context) string {
 	if f.Close() != nil || syscall.Kill(j.pid, syscall.SIGQUIT) != nil {
 		return ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, attachTimeout)
+	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
 	for {
 		select {
