@@ -40,9 +40,9 @@ func TestCasesOfTheArticle(t *testing.T) {
 		exit                int
 		want                string
 	}{
-		{"sms", "", "18431", 1, `confirm lost at publish sms-send: DUPLICATED: arrived under two message IDs`},
+		{"sms", "", "18431", 1, `(?s)DUPLICATED  .*sms/main.go:\d+.*Result: arrived under two message IDs`},
 		{"sms", "-cure", "18432", 0, `(?m)^SAFE: `},
-		{"payment", "", "18433", 1, `the broker stays away: LOST: answered as a success although its event had failed`},
+		{"payment", "", "18433", 1, `(?s)LOST  .*payment/main.go:\d+.*\nconnection +\d+ of \d+ faults lost`},
 		{"payment", "-cure", "18434", 0, `(?m)^SAFE: `},
 	} {
 		t.Run(c.program+c.cure, func(t *testing.T) {

@@ -55,10 +55,11 @@ type Reader struct {
 	subjects map[identity]*subject
 }
 
-// identity tells a process from the executable that it loads later.
+// identity tells a process from the executable that it loads later, which may be the same file at another address.
 type identity struct {
 	pid        int
 	executable string
+	addresses  string
 }
 
 type subject struct {
@@ -92,7 +93,7 @@ func (r *Reader) subjectOf(pid int) *subject {
 	p.executable, _ = os.Readlink(p.path("exe")) // an ended process has no runtime
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	id := identity{pid, p.executable}
+	id := identity{pid, p.executable, p.text("auxv")}
 	if r.subjects[id] == nil {
 		r.subjects[id] = &subject{process: p, runtime: sync.OnceValue(func() runtime { return recognize(p) })}
 	}

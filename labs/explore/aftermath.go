@@ -25,7 +25,7 @@ func (rec *recorder) addAftermath(h *history.History) {
 			if n := h.Exposing(findings, i); n > 0 && f.Defective() {
 				t, timeline := r.Trials[n], &h.Trials[n].Timeline
 				timeline.Recovery = recoveryOf(t, ledger.MessagesOf(r.Trials), &h.Profile)
-				line := exception(outputOf(t), outputOf(r.Trials[0]))
+				line := exception(string(t.Reaction), outputOf(r.Trials[0]))
 				timeline.Exception = new(launch.Tail(rec.ledger.Hide(line))).Lines(1)
 			}
 		}
@@ -58,7 +58,9 @@ func recoveryOf(t *ledger.Trial, all []*ledger.Message, p *history.Profile) mome
 	return line
 }
 
-func noteworthy(m moment.Moment) bool { return m.Arrives() || !m.Chore && (m.TakesEffect() || m.InTransaction) }
+func noteworthy(m moment.Moment) bool {
+	return m.Arrives() || !m.Chore && (m.TakesEffect() || m.InTransaction)
+}
 
 func outputOf(t *ledger.Trial) (text string) {
 	for _, step := range slices.Sorted(maps.Keys(t.Output)) {

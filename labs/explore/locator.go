@@ -28,7 +28,7 @@ type locator struct {
 // wantsLines reports whether the report of a finished test would show source lines.
 func wantsLines(h *history.History, findings []evidence.Finding) bool {
 	switch s := &h.Setup; {
-	case s.Choice.NoLines, s.Replay, s.Scout, !h.Profile.Traced():
+	case !s.Lines, !h.Profile.Traced():
 		return false
 	case s.Choice.Dry:
 		return findings[0].Outcome == evidence.Once

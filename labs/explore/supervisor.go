@@ -95,6 +95,7 @@ func (s *supervisor) stop(ctx context.Context) error {
 
 func (s *supervisor) terminate(ctx context.Context, i *ledger.Instance) {
 	if !i.Ended() {
+		s.ledger.With(func(*ledger.Records) { i.Retiring = true })
 		i.Process.Signal(s.ledger.StopSignal, true)
 		s.finish(ctx, i, s.plannedGrace())
 	}

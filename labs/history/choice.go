@@ -27,8 +27,7 @@ type Choice struct {
 	FailFast   bool           `json:"failFast,omitempty"`   // end at the first confirmed failure
 	Budget     time.Duration  `json:"budget,omitempty"`     // bounds the whole test; 0 means no limit
 	Part       Part           `json:"part,omitzero"`
-	Code       []string       `json:"code,omitempty"`    // the folders and packages of the user's code
-	NoLines    bool           `json:"noLines,omitempty"` // no extra run finds the source lines
+	Code       []string       `json:"code,omitempty"` // the folders and packages of the user's code
 }
 
 // Part is a share of the faults of a test. The zero value is the whole test.

@@ -49,6 +49,8 @@ type Setup struct {
 	Emulated string `json:"emulated,omitempty"`
 	// ByCommand is set if the user's command sends the messages.
 	ByCommand bool `json:"byCommand,omitempty"`
+	// Lines allows the extra run that finds the source lines.
+	Lines bool `json:"lines,omitempty"`
 	// Scout is set for a baseline run that looks for a probe. Such a history is never saved.
 	Scout bool `json:"scout,omitempty"`
 	// Replay is set if the faults come from a lab. Such a test does not claim to be complete.

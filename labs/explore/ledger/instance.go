@@ -22,6 +22,7 @@ type Instance struct {
 	Reaped   bool // the instance has ended, and the broker has its last commands
 	Killed   bool // by a fault, or before it could do harm
 	Stopping bool // by a fault
+	Retiring bool // stopped in order, which is no fault
 	Ahead    bool // the instance's clock has skipped, and the clocks of its servers have not
 	Skewed   bool // the instance's clock is ahead of the machine's
 	Used     bool // the instance has got a message

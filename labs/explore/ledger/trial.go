@@ -23,6 +23,7 @@ type Trial struct {
 	Unfinished bool                    // a message was not done when the trial ended
 	Complaint  string                  // the broker's latest objection
 	Output     map[string]*launch.Tail // by step
+	Reaction   launch.Tail             // the output since the strike, without that of orderly stops
 
 	clock     timing.Clock
 	all       messages // of all trials

@@ -15,9 +15,9 @@ func LinesDeadline(p *history.Profile) time.Duration {
 	return least + slowdown*(p.Startup+LineSamples*p.One.Duration())
 }
 
-// Lines returns the window for a message of that run. A program that keeps ending is not waited for.
+// Lines returns the window for a message of that run. A program that ends twice is not waited for.
 func Lines(p *history.Profile) Window {
 	w := Armed(p)
-	w.Ends, w.Hasty = FutileStarts, p.Rhythm.Timed // the ack of a timer has no line
+	w.Ends, w.Hasty = 2, p.Rhythm.Timed // the ack of a timer has no line
 	return w
 }

@@ -42,6 +42,7 @@ type testFlags struct {
 	hazardFlags
 	requestFlags
 	verbose bool
+	noLines bool
 	split   report.Shard
 	began   time.Time // the budget counts from here
 
@@ -82,7 +83,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.BoolVar(&f.FailWrites, "fail-writes", false, "also make pings, polls and log lines return an error, and try each error amid six messages too")
 	s.BoolVar(&f.verbose, "verbose", false, "print every fault, and not only the findings")
 	s.StringArrayVar(&f.Code, "code", nil, "your own code is in the folder or package `NAME`, such as com.shop; for the source lines of a finding (default: guessed)")
-	s.BoolVar(&f.NoLines, "no-lines", false, "leave out the source lines, and the extra run that finds them")
+	s.BoolVar(&f.noLines, "no-lines", false, "leave out the source lines, and the extra run that finds them")
 	s.StringVar(&f.stop, "stop", stopMain, "the `PROCESSES` that get the stop signal in production: main (Docker, Kubernetes) or group (systemd); group means --strict=workers")
 	s.BoolVar(&f.Dry, "dry", false, "only the baseline run, without faults")
 	s.StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated), container, native, simulated or a URL; to select the product: pulsar=native (default: $MQLAB_BROKER, or auto)")
