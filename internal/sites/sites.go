@@ -57,20 +57,35 @@ func agreed(votes []stack) (shared stack) {
 }
 
 // align returns a stack of the sample for each moment of the path. Moments of the same kind are matched in their
-// order, and only if both lines have equally many.
+// order, and only if both lines have equally many. If the data that the faults have left makes a transaction take
+// another branch, its statements are still known by their SQL.
 func align(path, sample moment.Line) []stack {
-	stacks, found := make([]stack, len(path)), byKind(sample)
-	for kind, positions := range byKind(path) {
-		if len(found[kind]) != len(positions) {
-			continue
-		}
-		for n, i := range positions {
-			if m := sample[found[kind][n]]; !flushed(m, sample) {
-				stacks[i] = m.Stack
+	stacks := make([]stack, len(path))
+	for _, kinds := range []func(moment.Line) []string{statements, units.Kinds} {
+		found := byKind(sample, kinds(sample))
+		for kind, positions := range byKind(path, kinds(path)) {
+			if len(found[kind]) != len(positions) {
+				continue
+			}
+			for n, i := range positions {
+				if m := sample[found[kind][n]]; !flushed(m, sample) {
+					stacks[i] = m.Stack
+				}
 			}
 		}
 	}
 	return stacks
+}
+
+// statements returns a kind for each statement on a table, and "" for any other moment.
+func statements(l moment.Line) []string {
+	kinds := make([]string, len(l))
+	for i, m := range l {
+		if _, table := units.Table(m); table != "" && m.SQL {
+			kinds[i] = fmt.Sprint(units.Kind(m), m.Code)
+		}
+	}
+	return kinds
 }
 
 // flushed reports whether a publish has left the client only while the program was at its ack.
@@ -80,10 +95,10 @@ func flushed(m moment.Moment, l moment.Line) bool {
 	})
 }
 
-func byKind(l moment.Line) map[string][]int {
+func byKind(l moment.Line, kinds []string) map[string][]int {
 	positions := map[string][]int{}
-	for i, kind := range units.Kinds(l) {
-		if m := l[i]; !m.Background && !m.Upkeep && !m.Log {
+	for i, kind := range kinds {
+		if m := l[i]; kind != "" && !m.Background && !m.Upkeep && !m.Log {
 			positions[kind] = append(positions[kind], i)
 		}
 	}

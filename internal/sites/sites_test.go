@@ -37,6 +37,21 @@ func TestTwoMessagesMustAgree(t *testing.T) {
 	}
 }
 
+func TestATransactionThatTakesAnotherBranch(t *testing.T) {
+	transaction := func(change string) (l moment.Line) {
+		for i, name := range []string{"SELECT FROM stock", change, "COMMIT"} {
+			l = append(l, moment.Moment{
+				Verb: moment.Send, SQL: true, Unit: 1, Operation: name, InTransaction: name == change, Stack: stack{{File: "a.go", Line: i + 1}},
+			})
+		}
+		return l
+	}
+	other := transaction("INSERT INTO refusals")
+	if got, _ := Match(transaction("UPDATE stock SET available"), []moment.Line{other, other}); fmt.Sprint(got) != "[{[0] [a.go:1]}]" {
+		t.Errorf("only the query must have its line: %v", got)
+	}
+}
+
 func TestFilesAreFoundByTheirEnds(t *testing.T) {
 	tree := Tree{Dir: t.TempDir(), Foreign: true, Hide: strings.Clone}
 	for _, name := range []string{"src/com/shop/Pay.java", "a/main.py", "b/main.py", "node_modules/x/pay.js", "pay.js"} {

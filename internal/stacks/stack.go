@@ -35,7 +35,7 @@ func (s stack) key() string {
 	var b strings.Builder
 	for _, f := range s {
 		if f.user {
-			fmt.Fprintln(&b, f.Frame)
+			fmt.Fprintln(&b, f.Frame, f.Function)
 		}
 	}
 	return b.String()
