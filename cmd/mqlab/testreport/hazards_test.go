@@ -130,7 +130,7 @@ ok: errors, effects, broker
               error at write ledger: order-2 was set aside in orders.dlq
 `,
 		"transient-queue": "\nCONDITION  a queue that is not durable\n",
-		"safe":            "\nok: crash, effects, broker\ndoes not apply: workers\nnot tried: shutdown, ",
+		"safe":            "\nok: crash, effects, broker\ndoes not apply: workers, ",
 		"untraced":        "\ncrashes between writes: not tried: tracing needs Linux\n",
 	} {
 		t.Run(name, func(t *testing.T) {
