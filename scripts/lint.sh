@@ -22,7 +22,8 @@ tool github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run --allow-
   python=$(./setup.sh python)/python
   "$python/bin/ruff" format --no-cache --quiet --diff --config pyproject.toml . ../../stacks
   "$python/bin/ruff" check --no-cache --config pyproject.toml . ../../stacks
-  "$python/bin/mypy" --cache-dir "$python/mypy" . ../../stacks
+  "$python/bin/mypy" --cache-dir "$python/mypy" .
+  "$python/bin/mypy" --cache-dir "$python/mypy" ../../stacks
 )
 actionlint() { tool github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 "$@"; }
 actionlint .github/workflows/*.yml
