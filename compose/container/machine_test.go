@@ -183,7 +183,7 @@ services:
 `)
 	out, _ := m.Must(1, "test", "--compose", "shop", "--broker", "rocketmq=simulated", "--create", "grants",
 		"--request", "POST http://shop:8080/pay/{n}", "--probe", "shop.db: SELECT id FROM orders", "--only", "before publish")
-	if !strings.Contains(out, "LOST: stored, but its event was never published to grants") {
+	if !strings.Contains(out, "Result: stored, but its event was never published to grants") {
 		t.Error(out)
 	}
 	checkEngineEmpty(m)
