@@ -26,8 +26,8 @@ func (a *Tester) testCommand() *cobra.Command {
 			"With --send and --server, and without --queue or --topic, test takes the worker of any job queue through\n" +
 			"the hazards. The clocks of the worker and of the servers skip the wait for a lease.\n\n" +
 			"Each fault belongs to a hazard: crash, shutdown, connection, errors, instances, slow, workers, resend,\n" +
-			"malformed, effects or broker. A failure that only some deployments can meet is a condition of SAFE.\n" +
-			"A condition leaves the exit code at 0, unless --strict names its hazard.\n\n" +
+			"order, malformed, poison, hang, effects or broker. A failure that only some deployments can meet is a\n" +
+			"condition of SAFE. A condition leaves the exit code at 0, unless --strict names its hazard.\n\n" +
 			"On Linux with permission to trace, mqlab redirects the program's broker connections to the proxy.\nOtherwise the proxy takes the " +
 			"broker's usual port if that port is free, and mqlab replaces every\nbroker address in the program's environment.\n\n" +
 			"Without a queue, a topic, a request or a command, test runs the tests in " + ConfigFile + "; see mqlab init.\n\n" + testExitHelp(),
@@ -63,6 +63,7 @@ func (a *Tester) testCommand() *cobra.Command {
 	c.Flags().Var(&s.shard, "shard", console.ShardHelp)
 	console.CompleteProviders(c)
 	s.reports.Flags(c)
+	groupFlags(c)
 	return c
 }
 
