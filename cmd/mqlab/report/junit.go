@@ -125,10 +125,9 @@ func (d *Document) suite(r *Run, several bool) suite {
 	return s
 }
 
-// located moves a failure from its lab to the user's line.
+// located adds the user's lines to a failure. Its file stays the lab, which scripts use to repeat the fault.
 func (c testCase) located(story *Story) testCase {
 	if c.Failure != nil && story != nil && story.Place != nil {
-		c.File, c.Line = visible(story.Place.File), story.Place.Line
 		c.Failure.Text += "\n" + visible(strings.Join(stepLines(story.Steps), "\n"))
 	}
 	return c
@@ -138,7 +137,7 @@ func (r *Run) places() []property {
 	if r.Story == nil || r.Story.Place == nil {
 		return nil
 	}
-	return []property{{"place", visible(r.Story.Place.String())}, {"lab", visible(r.Report.File)}}
+	return []property{{"place", visible(r.Story.Place.String())}}
 }
 
 func caseOf(res assert.Result) testCase {

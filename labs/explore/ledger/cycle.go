@@ -77,6 +77,9 @@ func (m *Message) early(part int) bool {
 
 // arrives notes a delivery, and reports whether it is the first of a part.
 func (m *Message) arrives(d *wire.Delivery) bool {
+	if len(m.read) < timing.MostWork && len(d.Body) > 0 {
+		m.read[string(d.Body)] = true
+	}
 	if i := m.arrivalOf(d); i >= 0 {
 		if a := &m.arrivals[i]; a.from == d.From && a.id == d.ID || len(m.arrivals) == len(m.sent) {
 			a.rejected = false

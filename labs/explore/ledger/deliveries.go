@@ -59,9 +59,6 @@ func (in *deliveries) browsed(d *wire.Delivery, numbers []string, by *Instance) 
 }
 
 func (m *Message) deliver(d *wire.Delivery, fromTested bool) {
-	if len(m.read) < timing.MostWork && len(d.Body) > 0 {
-		m.read[string(d.Body)] = true
-	}
 	if m.arrives(d) && m.Deliveries > 0 { // a later part is no redelivery
 		m.coming, m.Owed = max(0, m.coming-1), max(1, m.Owed)
 		return

@@ -6,7 +6,7 @@ prepare: |
   spring() { compile Orders.java; start_postgres; topic --create orders-dlt --probe "$ORDERS" -- $JAVA shop.Orders; }
   pool() { compile Pool.java; topic --all --probe 'dir: done' -- $JAVA shop.Pool; }
   bulk() { start_postgres; topic --strict=poison --probe "$ORDERS" -- python bulk.py; }
-  sweeper() { start_postgres; rabbitmq --queue orders --message "$ORDER" --probe "$ORDERS" -- python sweeper.py; }
+  intake() { start_postgres; rabbitmq --queue orders --message "$ORDER" --probe "$ORDERS" -- python intake.py; }
   victim() {
     start_mariadb
     rabbitmq --queue orders --message "$ORDER" --strict=poison \
@@ -25,22 +25,22 @@ cases:
     why: After the ten attempts, the record goes to a dead-letter topic.
     truth: {verdict: SAFE}
     run: spring
-  sweeper-loop-ends:
+  intake-loop-ends:
     why: The thread that empties the inbox ends after ten failures in a row, and the process lives on.
     truth: {verdict: NOT SAFE, hazard: errors, cause: loop-ended}
-    run: BUG=loop-ends sweeper
-  sweeper-few-reconnects:
+    run: BUG=loop-ends intake
+  intake-few-reconnects:
     why: The consumer's thread ends after three attempts to reach the broker, and the process lives on.
     truth: {verdict: NOT SAFE, hazard: errors, cause: not-consuming}
-    run: BUG=few-reconnects sweeper
-  sweeper-deadlock-is-duplicate:
+    run: BUG=few-reconnects intake
+  intake-deadlock-is-duplicate:
     why: The handler takes a deadlock for a sign that another instance has stored the order.
     truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed}
-    run: BUG=deadlock-is-duplicate sweeper
-  sweeper-right:
+    run: BUG=deadlock-is-duplicate intake
+  intake-right:
     why: Both loops retry for ever, and only bad data is rejected.
     truth: {verdict: SAFE}
-    run: sweeper
+    run: intake
   victim-repeats-the-statement:
     why: After a deadlock only the failed statement is repeated, although the server has rolled back the entry too.
     truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed}

@@ -31,8 +31,8 @@ cases:
       rabbitmq --queue celery --send 'AMQP=${broker.url} python invoices.py order-{n}' \
         --probe 'shop.db: SELECT id FROM orders' -- celery -A invoices worker --concurrency=2
   charge-stable-key:
-    why: The provider drops a repeated charge by its key.
-    truth: {verdict: SAFE}
+    why: The provider drops a repeated charge by its key. Any error of the handler ends the program.
+    truth: {verdict: SAFE, conditions: [poison]}
     run: queue --mock "localhost:$PSP_PORT" -- python charge.py
   charge-key-per-attempt:
     why: Each redelivery charges the card under a new key. The probe sees only the row.
@@ -43,8 +43,8 @@ cases:
     truth: {verdict: NOT SAFE, hazard: crash, cause: crash-loop}
     run: BUG=changing-body queue --mock "localhost:$PSP_PORT" -- python charge.py
   put-and-named-key:
-    why: A PUT replaces its document, and the provider recognizes the POST by a field of its own.
-    truth: {verdict: SAFE}
+    why: A PUT replaces its document, and the provider recognizes the POST by a field of its own. The calls have no timeout, and a 400 ends the program.
+    truth: {verdict: SAFE, conditions: [hang, poison]}
     run: |
       queue --mock "localhost:$PSP_PORT" --idempotency-key reference --probe 'mock: PUT' --probe 'mock: POST' -- python notify.py
   check-then-insert:
@@ -52,8 +52,8 @@ cases:
     truth: {verdict: NOT SAFE, hazard: instances, cause: raced}
     run: BUG=no-lock on_postgres payments -- python check_then_insert.py
   check-then-insert-locked:
-    why: An advisory lock lasts until the commit, so the second instance sees the row.
-    truth: {verdict: SAFE}
+    why: An advisory lock lasts until the commit, so the second instance sees the row. Any error of the handler ends the program.
+    truth: {verdict: SAFE, conditions: [poison]}
     run: on_postgres payments -- python check_then_insert.py
   race-with-binary-ids:
     why: A check and an insert without a lock. The client sends the integer ID in binary.
@@ -83,8 +83,8 @@ cases:
     truth: {verdict: NOT SAFE, hazard: crash, cause: abandoned}
     run: BUG=removed-then-sent on_postgres orders -- python deferred.py
   deferred-removed-then-sent-fixed:
-    why: The row is deleted after the confirm, and both handlers are idempotent.
-    truth: {verdict: SAFE}
+    why: The row is deleted after the confirm, and both handlers are idempotent. Any error of the handler ends the program.
+    truth: {verdict: SAFE, conditions: [poison]}
     run: on_postgres orders -- python deferred.py
   error-between-bookkeeping:
     why: The handler swallows a database error. The first and the last write belong to its framework.
@@ -148,8 +148,8 @@ cases:
       rabbitmq --queue orders --send 'AMQP=${broker.url} python message_ids.py order-{n}' \
         --probe 'shop.db: SELECT id FROM orders' -- python message_ids.py
   slow-start-database-first:
-    why: The insert is idempotent and the ack is late. The start takes 11 s, and opens the database first.
-    truth: {verdict: SAFE}
+    why: The insert is idempotent and the ack is late. The start takes 11 s, and opens the database first. Any error of the handler ends the program.
+    truth: {verdict: SAFE, conditions: [poison]}
     run: compile SlowStart.java; ORDER='order-{n}' on_postgres orders -- $JAVA SlowStart
   stale-tag-after-reconnect:
     why: A job that spans a reconnect acknowledges on the new channel, which the broker closes for good.

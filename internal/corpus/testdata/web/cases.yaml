@@ -25,8 +25,8 @@ cases:
     truth: {verdict: SAFE}
     run: payment_states
   mail-line-by-line:
-    why: The relay repeats a mail until the server has taken it, so a crash before its mark sends the mail twice.
-    truth: {verdict: SAFE, conditions: [effects]}
+    why: The relay repeats a mail until the server has taken it, so a crash before its mark sends the mail twice. It has no timeout.
+    truth: {verdict: SAFE, conditions: [effects, hang]}
     run: |
       call --server "$SMTP_PORT: python -m sinks" --message 'order-{n}' --instances 1 \
         --probe 'shop.db: SELECT id FROM orders' --probe 'exec: touch mails.txt; sort -u mails.txt' -- python mail.py
