@@ -44,7 +44,8 @@ var (
 		reason:  "the program was still waiting for the answer to %s",
 		advice:  "give the call a timeout",
 	}
-	cancelled = deaf.with("the broker has cancelled the consumer, and the program runs on without subscribing again",
+	staysBroken = disconnected.with("after %s, the program has rejected or set aside every new message", disconnected.advice)
+	cancelled   = deaf.with("the broker has cancelled the consumer, and the program runs on without subscribing again",
 		"subscribe again or exit when the broker cancels the consumer")
 	dismissed = hangs.with("the program has finished no message since the broker refused a commit",
 		"catch the error of a commit and poll again, or exit")
@@ -61,6 +62,8 @@ func (v *view) whyTroubled(i int) (c *cause, detail string) {
 	case s.LastLook:
 	case s.Unanswered:
 		return noTimeout, call.Label() + " after " + terse(s.Waited)
+	case s.Refuses:
+		return staysBroken, cmp.Or(kind.Error, "the fault")
 	case s.UntilRestart:
 		return loopEnded, cmp.Or(kind.Error, "the fault")
 	case kind.Trouble == fault.Rejection && t.Refusals > 0:

@@ -149,26 +149,41 @@ func (a lasting) Resume(ctx context.Context) error {
 }
 
 func (a lasting) takeNewWork(ctx context.Context) error {
-	t := a.trial
-	for left := timing.StaleConnections; left >= 0 && t.Stall == nil; left-- {
-		if err := a.mode.sendBatch(ctx, a.feeder, t, 1); err != nil || t.Stall != nil {
+	for range timing.StaleConnections {
+		if refused, err := a.offer(ctx); !refused || err != nil {
 			return err
 		}
-		latest := &ledger.Trial{Messages: t.Messages[len(t.Messages)-1:]}
-		if err := a.catchUp(ctx, latest, timing.SweeperWait); err != nil || t.Stall != nil {
-			return err
-		}
-		m, done := latest.Messages[0], a.finished(ctx, a.prober.state(), latest)
-		switch failed := a.until(ctx, 0, func() bool { return m.Optional }); {
-		case done && !failed:
-			a.followedUp = true
-			return nil
-		case !failed && !a.accountedFor(ctx, m):
-			return a.tryRestart(ctx, latest)
-		}
-		a.ledger.With(func(*ledger.Records) { m.Work.Erred = left > 0 })
 	}
-	return nil
+	if _, err := a.waiter.settle(ctx, a.course.Ahead, func() {}); err != nil { // a circuit breaker may still be open
+		return err
+	}
+	refused, err := a.offer(ctx)
+	if t := a.trial; refused && !a.profile.Source.Requests { // prove keeps calling a service
+		t.Stall = &history.Stall{Owed: numbersOf(t.Messages[len(t.Messages)-1:]), Refuses: true}
+	}
+	return err
+}
+
+// offer sends a new message, and reports whether the program has refused it or set it aside.
+func (a lasting) offer(ctx context.Context) (refused bool, _ error) {
+	t := a.trial
+	if err := a.mode.sendBatch(ctx, a.feeder, t, 1); err != nil || t.Stall != nil {
+		return false, err
+	}
+	latest := &ledger.Trial{Messages: t.Messages[len(t.Messages)-1:]}
+	if err := a.catchUp(ctx, latest, timing.SweeperWait); err != nil || t.Stall != nil {
+		return false, err
+	}
+	m, done := latest.Messages[0], a.finished(ctx, a.prober.state(), latest)
+	switch failed := a.until(ctx, 0, func() bool { return m.Optional }); {
+	case done && !failed:
+		a.followedUp = true
+		return false, nil
+	case !failed && !a.accountedFor(ctx, m):
+		return false, a.tryRestart(ctx, latest)
+	}
+	a.ledger.With(func(*ledger.Records) { m.Work.Erred = true })
+	return true, nil
 }
 
 // tryRestart tells a lost message from a background loop that the trouble has ended for good.

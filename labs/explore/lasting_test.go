@@ -51,6 +51,23 @@ func charging(attempts, retryFrom int, timeout time.Duration) func(consumer) {
 	}
 }
 
+// breaking rejects all orders for a while after a failure.
+func breaking(pause time.Duration) func(consumer) {
+	return func(c consumer) {
+		var failed time.Time
+		c.each(1, func(o order) {
+			if time.Since(failed) > pause && charge(o.id, 0) != http.StatusOK {
+				failed = time.Now()
+			}
+			if time.Since(failed) > pause {
+				o.ack()
+			} else {
+				check(o.Reject(false))
+			}
+		})
+	}
+}
+
 var endurers = map[string]endurer{
 	"outlasts-an-outage":    {"is away", none, charging(90, 500, 0)},
 	"gives-up-in-an-outage": {"is away during", lost("retries-exhausted"), charging(40, 500, 0)},
@@ -64,6 +81,8 @@ var endurers = map[string]endurer{
 		charging(1, 500, 0)(c)
 		time.Sleep(100 * time.Hour)
 	}},
+	"closes-its-breaker":     {"is away during", lost("rejected"), breaking(90 * time.Second)},
+	"keeps-its-breaker-open": {"is away during", stuck("never-reconnects"), breaking(100 * time.Hour)},
 	"ends-its-relay": {"is away during", stuck("loop-ended"), func(c consumer) {
 		c.outbox(20*time.Millisecond, func(id string) {
 			if charge(id, 0) != http.StatusOK {
@@ -89,7 +108,7 @@ func TestFailuresThatLast(t *testing.T) {
 				test.Lab.Scenario.Test.Outage = shortOutage
 				test.Setup.Choice = history.Choice{Only: []string{p.only}, FailFast: true}
 				verdict := safe // the other failures are conditions
-				if p.cause != none && strings.Contains(p.only, "away") {
+				if p.cause != none && p.cause != lost("rejected") && strings.Contains(p.only, "away") {
 					verdict = notSafe
 				}
 				expect(t, test, verdict).expectCauses(t, p.cause)

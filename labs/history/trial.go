@@ -116,6 +116,7 @@ type Stall struct {
 	SetAside     string        `json:"setAside,omitempty"`     // the place to which all messages of the baseline run went
 	Failure      string        `json:"failure,omitempty"`      // of the latest request, if requests keep failing
 	Unanswered   bool          `json:"unanswered,omitempty"`   // the program waits for an answer that the fault withholds
+	Refuses      bool          `json:"refuses,omitempty"`      // every new message is rejected or set aside
 	UntilRestart bool          `json:"untilRestart,omitempty"` // only a restart has finished the messages
 	LastLook     bool          `json:"lastLook,omitempty"`     // the stall came in a last look
 	// EmptyHanded is set if the struck instance has subscribed again, and holds no message.
