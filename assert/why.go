@@ -15,6 +15,9 @@ func (v *view) fate(i int, m *history.Message) (c *cause, detail string) {
 	if c, detail = v.fateInProbe(i, m); c != nil && v.listsEvents() && c.outcome == evidence.Duplicated && c != eventRepeated {
 		return eventListedTwice, ""
 	}
+	if part := v.Trials[i].Fault.Part - 2; part >= 0 && part < len(v.Profile.Next) && v.Profile.Next[part].Request {
+		c = forRequests(c)
+	}
 	return v.withState(i, m, v.worded(c), detail)
 }
 

@@ -126,6 +126,13 @@ const keyOfRequest = "store the request's key under a unique key in the same tra
 
 // worded returns a cause in the words of a service, if the program only answers requests.
 func (v *view) worded(c *cause) *cause {
+	if v.Profile.Source.OnlyRequests {
+		return forRequests(c)
+	}
+	return c
+}
+
+func forRequests(c *cause) *cause {
 	const (
 		skip   = "%s was its last write before the fault, and the repeated request was answered without the work"
 		answer = "answer only after the work is committed"
@@ -147,7 +154,7 @@ func (v *view) worded(c *cause) *cause {
 		hangs:                 {"the program runs but has answered no request for %s (--timeout)", ""},
 		neverReady:            {"the restarted program has not listened within %s", ""},
 	}[c]
-	if !ok || !v.Profile.Source.OnlyRequests {
+	if !ok {
 		return c
 	}
 	return c.with(words[0], words[1])

@@ -6,6 +6,7 @@ import (
 	"hash/crc32"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/mqlab/mqlab/labs/fault"
 )
@@ -108,6 +109,8 @@ func (n Next) wrongWay(sc *Scenario) string {
 	switch {
 	case several(n.Queue != "", n.Topic != "", n.Request != ""), n.Send != "" && n.Request != "":
 		return "must name only one of a queue, a topic and a request"
+	case HasPlaceholder(n.Queue + n.Topic), strings.TrimSpace(n.Queue+n.Topic) != n.Queue+n.Topic:
+		return "needs a fixed name for its queue or topic, without spaces around it"
 	case n.Queue != "" && sc.Destination.Queue == "":
 		return "names a queue, so the test needs a queue too"
 	case n.Topic != "" && sc.Destination.Topic == "":
@@ -146,5 +149,5 @@ func (c *checker) part(at string, f Injection) {
 	c.refuse(!between(f.Part, 0, parts), at+".part", "part must be between 1 and %d, the number of messages in a life cycle", parts)
 	c.refuse(kind == fault.Swap && f.Part < 2, at, "swap requires `next`, and a `part` of at least 2")
 	c.refuse(kind == fault.Collide && max(1, f.Part) >= parts, at, "collide requires a `part` that another message follows")
-	c.refuse((f.Part > 1 || kind.Hazard == fault.Order) && f.Messages > 1, at, "a fault at a part takes a single life cycle: remove `messages`")
+	c.refuse((f.Part > 1 && kind != fault.AlwaysFail || kind.Hazard == fault.Order) && f.Messages > 1, at, "a fault at a part takes a single life cycle: remove `messages`")
 }

@@ -113,7 +113,7 @@ func (f *feeder) send(ctx context.Context, t *ledger.Trial, lanes ...int) error 
 		if err == nil {
 			err = f.dispatch(ctx, m, parcelOf(m))
 		}
-		if crowded := t.Fault.Messages > 1 || t.FaultKind().Doubles && f.struck(t); err == nil && crowded {
+		if crowded := t.Fault.Messages > 1 && t.Fault.Part <= 1 || t.FaultKind().Doubles && f.struck(t); err == nil && crowded {
 			err = f.cycler.flush(ctx, m)
 		}
 		if err != nil {

@@ -61,7 +61,7 @@ func (t *Test) Notes() []string {
 	s.add(c.Averted != "", "%s", history.Averted(c.Averted))
 	for _, trial := range t.History.Trials {
 		kind := trial.FaultKind()
-		s.add(kind.Trouble == fault.Absence && trial.Outage > 0 && trial.Outage < kind.Lasts,
+		s.add(kind.Trouble == fault.Absence && !trial.Span.Ended.IsZero() && trial.Outage > 0 && trial.Outage < kind.Lasts,
 			"%q lasted only %s, because time could not skip; --outage %s tries the whole outage", trial.Fault.Name, roughly(trial.Outage), roughly(kind.Lasts))
 	}
 	s = append(s, stateNotes(t.History)...)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"slices"
-	"strconv"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
@@ -63,7 +62,7 @@ func (r *Records) Proceed(m *Message, part int, word history.Word, destination s
 		if m.Owed+m.Deliveries > 1 {
 			m.coming++
 		}
-		m.trial.note(history.Moment{Status: word, Message: m.ID}, "destination", destination, "part", strconv.Itoa(part+1))
+		m.trial.note(history.Moment{Status: word, Message: m.ID}, "destination", destination, "as", f.Envelope.MessageID)
 	} else if !m.early(part) {
 		m.Parcel.Fixture, m.Call = f, history.Call{}
 	}

@@ -49,6 +49,9 @@ func (d *decoder) describe(m moment.Moment, data []byte) (moment.Moment, []opera
 	}
 	e.Moment, e.ops, e.about, e.sent = m, ops, m.About, len(d.records.messages)
 	e.data, e.open, e.answered = data, time.Time{}, time.Time{}
+	if r := d.records; r.Current.Index == 0 && m.SQL && m.Numbers != nil && m.Changes() {
+		r.vocabularies[m.Aim()] = r.vocabularies[m.Aim()].with(wordsOf(ops))
+	}
 	if !m.Datagram && !m.Log && !m.Upkeep {
 		e.open = d.records.config.Clock.Now()
 	}

@@ -73,6 +73,7 @@ func New(c Config, matcher *probe.Matcher) *Ledger {
 		Queue:        newQueue(),
 		Matcher:      matcher,
 		messages:     messages{},
+		vocabularies: map[string]vocabulary{},
 		latencies:    map[string]latency{},
 		reads:        reads{filesRead: new(sync.Map), probed: c.Probed},
 		deliveries:   deliveries{records: r, inHand: map[*wire.Delivery]context.Context{}, consumes: map[string]bool{}},
@@ -115,7 +116,8 @@ type Records struct {
 
 	reads
 	messages     messages
-	latencies    map[string]latency // by server
+	latencies    map[string]latency    // by server
+	vocabularies map[string]vocabulary // by the kind of a statement
 	callers      callers
 	deliveries   deliveries
 	publications publications

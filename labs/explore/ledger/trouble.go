@@ -109,9 +109,10 @@ func (t *Trial) troubles(m moment.Moment, by *Instance) bool {
 		by.fail(m)
 		return true
 	case t.trouble.now != fault.Rejection, bad == nil, !slices.Contains(m.Numbers, bad.Number):
+	case t.Refusals > 0 && by.decoder.records.vocabularies[m.Aim()].lacks(wordsOf(by.decoder.exchangeOf(m).ops)):
 	case t.trouble.usual[endpoint(m)] && by.refuse(m, operation.BadData):
 		t.Refusals++
-		t.note(history.Moment{Instance: by.ID, Status: "disturbed", Message: bad.ID}, "fault", "refused "+m.Label())
+		t.note(history.Moment{Instance: by.ID, Status: "disturbed"}, "fault", "refused "+m.Label())
 		return true
 	}
 	return false

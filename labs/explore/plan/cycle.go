@@ -14,7 +14,8 @@ import (
 // partOf returns the profile of a single message of the life cycle. Parts count from 1.
 func partOf(p *history.Profile, part int) *history.Profile {
 	alone := *p
-	alone.One = slices.DeleteFunc(slices.Clone(p.One), func(m moment.Moment) bool { return m.Part != part-1 })
+	foreign := func(m moment.Moment) bool { return m.Part != part-1 }
+	alone.One, alone.Many = slices.DeleteFunc(slices.Clone(p.One), foreign), slices.DeleteFunc(slices.Clone(p.Many), foreign)
 	if part > 1 {
 		alone.Source.Requests = p.Next[part-2].Request
 	}
@@ -39,11 +40,14 @@ func Later(p *history.Profile, s *history.Setup) (faults []Fault) {
 			continue
 		}
 		instances, _ := Instances(q, c, []Fault{})
-		own := slices.Concat(First(q), Last(q, s), Connection(q, s), Outages(q, ""), Resends(q, s, false), instances, Overruns(q))
+		own := slices.Concat(First(q), Last(q, s), Connection(q, s), Outages(q, ""), Resends(q, s, false), instances, LongOutages(q), Overruns(q))
 		own = slices.DeleteFunc(own, func(f Fault) bool {
 			general := f.Messages > 1 || f.Fresh || f.NewGroup || f.Halt.Fetching || f.Halt.Before == moment.Delivery
-			return general || ofKind(fault.SendAgain, fault.Twin, fault.Scale)(f)
+			return general || ofKind(fault.SendAgain, fault.Twin, fault.Scale, fault.IdleOutage)(f)
 		})
+		if !p.Source.Requests {
+			own = append(own, Poisoned(q)...)
+		}
 		faults = append(faults, atPart(part, fmt.Sprintf("message %d, ", part), own)...)
 	}
 	return faults

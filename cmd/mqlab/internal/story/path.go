@@ -160,7 +160,7 @@ func (p path) lastChange(commit beat) *moment.Frame {
 func words(l moment.Line, unit []int) string {
 	switch s := units.StepAt(l, unit); s.Kind {
 	case "request", "file":
-		return s.Text
+		return cmp.Or(s.Text, s.Kind)
 	case "transaction":
 		return s.Kind + " (" + s.Text + ")"
 	default:

@@ -61,7 +61,9 @@ func (t *teller) outsideThePath() bool {
 }
 
 func (t *teller) scene() scene {
-	if t.outsideThePath() {
+	// When the order of the messages has done the damage, the step at the fault would be a wrong line.
+	reordered := slices.Contains([]string{"erased", "out-of-order"}, t.finding.Cause) && !slices.IsSorted(t.victim.Sequence)
+	if reordered || t.outsideThePath() {
 		return scene{}
 	}
 	if sc, found := t.race(); found {
@@ -161,7 +163,9 @@ func (t *teller) struck() int {
 	if !t.trial.Struck() || t.trial.Fault.Halt.Starting || t.kind.Spoils() || t.kind.WhenIdle || exact && next.Arrives() {
 		return none
 	}
-	like := func(m moment.Moment) bool { return units.Kind(m) == units.Kind(next) && m.Within == next.Within }
+	like := func(m moment.Moment) bool {
+		return units.Kind(m) == units.Kind(next) && m.Within == next.Within && t.inPart(m)
+	}
 	if at := t.planned(); at != none && (!exact || like(t.one[at])) {
 		return at
 	}
@@ -170,6 +174,11 @@ func (t *teller) struck() int {
 		return none
 	}
 	return t.only(like)
+}
+
+// inPart reports whether a moment belongs to the message of the life cycle at which the fault has aimed, if any.
+func (t *teller) inPart(m moment.Moment) bool {
+	return t.trial.Fault.Part == 0 || m.Part == t.trial.Fault.Part-1
 }
 
 // planned follows the path as the fault has followed its message.
@@ -181,7 +190,7 @@ func (t *teller) planned() int {
 	reached := f.Halt.Place().Finder()
 	at := slices.IndexFunc(t.one, func(m moment.Moment) bool {
 		m, possible := t.kind.Counts(m)
-		return possible && reached(m)
+		return possible && m.Part >= f.Part-1 && reached(m)
 	})
 	if at != none && f.Halt.After != "" {
 		return t.neighbour(at, 1)
@@ -193,7 +202,7 @@ func (t *teller) planned() int {
 func (t *teller) previous(at int) int {
 	switch after := t.trial.After; {
 	case t.family() == "acked-early", t.trial.Overtook && (after == history.TheAck || after == history.TheAnswer):
-		if ack := t.only(moment.Moment.Settles); ack != at {
+		if ack := t.only(func(m moment.Moment) bool { return m.Settles() && m.Part == t.one[at].Part }); ack != at {
 			return ack
 		}
 		return none

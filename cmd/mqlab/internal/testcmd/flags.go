@@ -65,7 +65,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringVar(&f.topic, "topic", "", "`TOPIC` that the program reads, instead of --queue")
 	s.StringVar(&f.group, "group", "", "consumer `GROUP` or subscription that the program uses for --topic")
 	s.StringVar(&f.message, "message", "", "message `BODY`, or @FILE; {n} is replaced by a unique number, {uuid} by a UUID with that number")
-	s.Var(&f.next, "next", "`BODY` of a later message with the same number, such as the refund of a payment; it takes the same way, so after a command it is a command too; repeatable")
+	s.Var(&f.next, "next", "`BODY` of a later message with the same number, such as the refund of a payment; if a command sends the first message, give a command; repeatable")
 	s.StringVar(&f.replace, "replace", "", "put the number into `TEXT` of a real message, and keep the length; for Avro and Protobuf")
 	s.StringVar(&f.key, "key", "", "message `KEY`, which may contain {n} (default: the word in --message that contains {n})")
 	s.StringArrayVar(&f.headers, "header", nil, "add the header or property `NAME=TEXT` to each message; TEXT may contain {n}")

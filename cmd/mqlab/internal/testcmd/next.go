@@ -85,10 +85,13 @@ func (f *testFlags) completeNext(replace func(string) string) (err error) {
 	return nil
 }
 
-// commandOf takes a bare text for a command if a command sends the first message.
+// commandOf takes a bare text for a request if it is a method and a URL, and for a command if a command sends the first message.
 func (f *testFlags) commandOf(n labs.Next) labs.Next {
+	_, address, isRequest := labs.ShortRequest(n.Message)
 	switch _, _, short := labs.ShortRequest(f.request); {
 	case n.Queue+n.Topic+n.Request+n.Send != "", n.Headers != nil:
+	case isRequest && strings.HasPrefix(address, "http"):
+		return labs.Next{Request: n.Message}
 	case f.send != "":
 		return labs.Next{Send: n.Message}
 	case f.request != "" && !short:
