@@ -164,7 +164,7 @@ func (t *teller) struck() int {
 		return none
 	}
 	like := func(m moment.Moment) bool {
-		return units.Kind(m) == units.Kind(next) && m.Within == next.Within && t.inPart(m)
+		return t.resembles(m, next)
 	}
 	if at := t.planned(); at != none && (!exact || like(t.one[at])) {
 		return at
@@ -176,9 +176,10 @@ func (t *teller) struck() int {
 	return t.only(like)
 }
 
-// inPart reports whether a moment belongs to the message of the life cycle at which the fault has aimed, if any.
-func (t *teller) inPart(m moment.Moment) bool {
-	return t.trial.Fault.Part == 0 || m.Part == t.trial.Fault.Part-1
+// resembles reports whether a moment of the path can be the struck one. In a life cycle, it must belong to the fault's message.
+func (t *teller) resembles(m, struck moment.Moment) bool {
+	part := t.trial.Fault.Part
+	return units.Kind(m) == units.Kind(struck) && m.Within == struck.Within && (part == 0 || m.Part == part-1)
 }
 
 // planned follows the path as the fault has followed its message.
