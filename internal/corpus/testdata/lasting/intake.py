@@ -6,7 +6,8 @@ import threading
 import time
 from typing import Any
 
-from kombu import Connection, Queue
+from kombu.connection import Connection
+from kombu.entity import Queue
 from kombu.mixins import ConsumerMixin
 from sqlalchemy import create_engine, exc, text
 
@@ -15,9 +16,9 @@ from shop import BUG
 db = create_engine(os.environ["PG"].replace("postgres:", "postgresql+psycopg:"), pool_pre_ping=True)
 
 
-class Worker(ConsumerMixin):  # type: ignore[misc]
+class Worker(ConsumerMixin):
     connection = Connection(os.environ["AMQP"])
-    connect_max_retries = 3 if BUG == "few-reconnects" else None
+    connect_max_retries = 3 if BUG == "few-reconnects" else None  # type: ignore[assignment]
 
     def get_consumers(self, consumer: Any, _channel: Any) -> list[Any]:
         return [consumer(Queue("orders"), on_message=self.store, prefetch_count=1)]
