@@ -46,6 +46,9 @@ func Open(ctx context.Context, o standin.Options) (*Server, error) {
 	opts := []kfake.Opt{kfake.NumBrokers(1), kfake.Ports(o.Port), kfake.DefaultNumPartitions(1),
 		kfake.GroupMinSessionTimeout(minSession), kfake.BrokerConfigs(Settings()), kfake.AllowAutoTopicCreation()}
 	if o.Dir != "" {
+		if err := forgetFetchSessions(o.Dir); err != nil {
+			return nil, fmt.Errorf("prepare the data of the simulated Kafka broker: %w", err)
+		}
 		opts = append(opts, kfake.DataDir(o.Dir), kfake.SyncWrites())
 	}
 	if o.User != "" {
