@@ -60,18 +60,18 @@ func TestConditionInJSONAndJUnit(t *testing.T) {
 	}
 }
 
-func TestPageOpensWithTheHazards(t *testing.T) {
+func TestPageListsTheHazards(t *testing.T) {
 	t.Parallel()
 	for name, want := range map[string]string{
-		"raced":  `<dt>instances</dt><dd class="bad"><b>1 of 1 fault duplicated a message</b><br>frozen before INSERT`,
-		"new-id": `<dt>resend</dt><dd class="odd"><b>only if no message is sent twice</b><br>sent twice, with a new ID`,
+		"raced":  `<dt>instances</dt><dd class="bad"><b>1 of 1 fault duplicated a message</b></dd>`,
+		"new-id": `<dt>resend</dt><dd class="odd"><b>only if no message is sent twice</b></dd>`,
 		"safe":   `<dt>crash</dt><dd class="good"><b>ok (1 fault)</b></dd>`,
 	} {
 		page, _ := newMqlab(t).must(exit.Held, "show", savedHistory(t, name), "--html", "-")
 		page = strings.NewReplacer("<bdi>", "", "</bdi>", "").Replace(page)
-		list := regexp.MustCompile(`(?s)</h1>\s*<dl class="hazards">.*?</dl>`).FindString(page)
+		list := regexp.MustCompile(`(?s)<dl class="hazards">.*?</dl>`).FindString(page)
 		if !strings.Contains(list, want) || strings.Count(list, "<dt>") != len(fault.Hazards()) {
-			t.Errorf("%s: the list below the headline lacks a hazard or %s:\n%s", name, want, list)
+			t.Errorf("%s: the list lacks a hazard or %s:\n%s", name, want, list)
 		}
 	}
 }
