@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -68,12 +69,28 @@ func judge(t testing.TB, r *Result) *judged {
 	for _, f := range findings {
 		t.Logf("%s: %s", f.Fault, &f)
 	}
+	checkLogKeys(t, r.History)
 	var file bytes.Buffer
 	succeed(t, r.History.JSON(&file))
 	if again := assert.Findings(need(history.Parse(file.Bytes()))(t)); !reflect.DeepEqual(again, findings) {
 		t.Errorf("the saved history gives other findings: %+v", again)
 	}
 	return &judged{Result: r, findings: findings}
+}
+
+// checkLogKeys checks the timelines against the log format. A saved run with an unknown key would be refused.
+func checkLogKeys(t testing.TB, h *history.History) {
+	t.Helper()
+	words := labs.Words()
+	for _, trial := range h.Trials {
+		for _, m := range trial.Timeline.Moments {
+			for _, d := range m.Details {
+				if !slices.Contains(words[string(m.Status)].Keys, string(d.Key)) {
+					t.Fatalf("the log format has no key %s for the status %s", d.Key, m.Status)
+				}
+			}
+		}
+	}
 }
 
 func (r *judged) expect(t testing.TB, verdict assert.Outcome) *judged {

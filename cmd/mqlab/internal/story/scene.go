@@ -62,8 +62,10 @@ func (t *teller) outsideThePath() bool {
 
 func (t *teller) scene() scene {
 	// When the order of the messages has done the damage, the step at the fault would be a wrong line.
-	reordered := slices.Contains([]string{"erased", "out-of-order"}, t.finding.Cause) && !slices.IsSorted(t.victim.Sequence)
-	if reordered || t.outsideThePath() {
+	if slices.Contains([]string{"erased", "out-of-order"}, t.finding.Cause) && !slices.IsSorted(t.victim.Sequence) {
+		return t.undoing()
+	}
+	if t.outsideThePath() {
 		return scene{}
 	}
 	if sc, found := t.race(); found {
@@ -163,9 +165,7 @@ func (t *teller) struck() int {
 	if !t.trial.Struck() || t.trial.Fault.Halt.Starting || t.kind.Spoils() || t.kind.WhenIdle || exact && next.Arrives() {
 		return none
 	}
-	like := func(m moment.Moment) bool {
-		return t.resembles(m, next)
-	}
+	like := func(m moment.Moment) bool { return t.resembles(m, next) }
 	if at := t.planned(); at != none && (!exact || like(t.one[at])) {
 		return at
 	}

@@ -63,6 +63,28 @@ func TestTheLineOfEachKindOfDefect(t *testing.T) {
 	}
 }
 
+func TestTheLineInALifeCycle(t *testing.T) {
+	for _, c := range []struct {
+		cause    string
+		sequence []int
+		want     string
+	}{
+		{"error-swallowed", []int{1, 2}, "a:3"},
+		{"erased", []int{1, 2, 1}, "a:1"},
+		{"out-of-order", []int{2, 1}, "<nil>"},
+	} {
+		h := historyOf("UPDATE paid SET state; ack; UPDATE paid SET state; ack")
+		h.Profile.One[3].Part, h.Profile.One[4].Part, h.Messages[0].Sequence = 1, 1, c.sequence
+		trial := history.Trial{Kind: fault.FailWrite.ID, Where: "somewhere", Before: &h.Profile.One[3]}
+		trial.Fault.Messages, trial.Fault.Part = 6, 2
+		h.Trials = []history.Trial{{}, trial}
+		failure := evidence.Finding{Outcome: evidence.Lost, Cause: c.cause, Messages: []evidence.Handled{{ID: "m", Outcome: evidence.Lost}}}
+		if got := fmt.Sprint(Tell(h, []evidence.Finding{{}, failure})[1].Place); got != c.want {
+			t.Errorf("%s: %s, want %s", c.cause, got, c.want)
+		}
+	}
+}
+
 func TestAWrapperGivesWayToItsCaller(t *testing.T) {
 	h := historyOf("INSERT INTO seen; INSERT INTO paid")
 	for i, s := range h.Sites {

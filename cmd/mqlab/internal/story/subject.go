@@ -1,6 +1,7 @@
 package story
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -79,13 +80,32 @@ func (t *teller) repeated() int {
 	case f.Cause == "post-repeated":
 		return t.only(t.posts)
 	}
-	damaged := t.damaged()
-	return t.only(func(m moment.Moment) bool {
-		if _, table := units.Table(m); m.Verb == moment.Send {
-			return m.Changes() && names(damaged, table)
-		}
-		return m.Changes() && lasts(m) && names(damaged, m.Target)
-	})
+	return t.only(t.damages)
+}
+
+// damages reports whether a moment changes a table or a file in which the finding shows.
+func (t *teller) damages(m moment.Moment) bool {
+	if _, table := units.Table(m); m.Verb == moment.Send {
+		return m.Changes() && names(t.damaged(), table)
+	}
+	return m.Changes() && lasts(m) && names(t.damaged(), m.Target)
+}
+
+// undoing returns the scene of a late message that has overwritten the end of its life cycle. After any other disorder,
+// either handler may be at fault, and the scene is empty.
+func (t *teller) undoing() scene {
+	writeOf := func(message int) int {
+		return t.only(func(m moment.Moment) bool { return m.Part == message-1 && t.damages(m) })
+	}
+	sequence := t.victim.Sequence
+	late := sequence[len(sequence)-1]
+	undo := beat{writeOf(late), "undid it", true}
+	if t.finding.Cause != "erased" || undo.at == none {
+		return scene{}
+	}
+	sc := around(beat{writeOf(slices.Max(sequence)), "wrote", true}, fmt.Sprintf("message %d comes late", late), undo)
+	sc.blamed, sc.where = []beat{undo}, ""
+	return sc
 }
 
 // unpublished returns the position of the publish that the finding misses. That publish is to blame if it asks for no confirm.
