@@ -26,7 +26,6 @@ done
 pairs=${PAIRS:-9}
 [[ $pairs =~ ^[1-9][0-9]*$ ]] || fail 'PAIRS must be a positive number'
 
-manual=$root/docs/test-your-consumer.md
 work=$(mktemp -d -t mqlab.XXXXXX)
 chmod 755 "$work" # PostgreSQL may run as another user
 cd "$work"
@@ -34,7 +33,7 @@ unset MQLAB_BROKER
 export MQLAB_STATE=$work/state
 trap '"${binaries[new]}" broker down >&2; rm -rf "$work"' EXIT
 "${binaries[old]}" broker up rabbitmq --broker native >&2 # a newer binary reads an older binary's state
-sed -n '/^```python/,/^```$/{/^```/!p}' "$manual" >consumer.py
+cp "$root/docs/examples/shop/consumer.py" .
 python=$(python3 -c 'import sys; print(sys.executable)') # skips the wrapper of a version manager
 [[ $* != *test* ]] || "$python" -m pip install --quiet --target . 'pika<2' >&2
 
@@ -44,7 +43,7 @@ job_real() { "$1" run rabbitmq/consumer-crash --broker native; }
 job_simulated() { "$1" run rabbitmq/consumer-crash --broker embedded; } # every release knows this name
 job_catalogue() { MQLAB_STATE=$work/none-kept "$1" run '*/*' --broker native --parallel 4; }
 job_test() {
-  "$1" test --broker native --queue payments --message '{"order_id": "order-{n}", "amount": 100}' \
+  "$1" test --broker native --queue payments --message '{"id": "order-{n}", "amount": 100}' \
     --probe 'ledger.db: SELECT order_id FROM payments' -- "$python" consumer.py
   [ $? = 1 ] # NOT SAFE
 }

@@ -19,17 +19,20 @@ tool github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run --allow-
   ./... ./internal/corpus/testdata/stock
 (
   cd internal/corpus/testdata
-  python=$(./setup.sh python)/python
-  "$python/bin/ruff" format --no-cache --quiet --diff --config pyproject.toml . ../../stacks
-  "$python/bin/ruff" check --no-cache --config pyproject.toml . ../../stacks
+  python=$(./setup.sh python)/python examples=../../../docs/examples/shop
+  "$python/bin/ruff" format --no-cache --quiet --diff --config pyproject.toml . ../../stacks $examples
+  "$python/bin/ruff" check --no-cache --config pyproject.toml . ../../stacks $examples
   "$python/bin/mypy" --cache-dir "$python/mypy" .
   "$python/bin/mypy" --cache-dir "$python/mypy" ../../stacks
+  # pika types every delivery as optional, although it yields None only after a timeout.
+  "$python/bin/mypy" --cache-dir "$python/mypy-examples" --no-strict-optional $examples
 )
 actionlint() { tool github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 "$@"; }
 actionlint .github/workflows/*.yml
-# The manual's workflow uses this clone's action, so that actionlint checks the action too.
-sed -n '/^## GitHub Actions/,/^## GitLab/p' docs/ci.md | sed '1,/^```yaml/d; /^```/,$d; s,OWNER/mqlab@main,./,' |
-  actionlint -stdin-filename .github/workflows/test.yml -
+# The manual's workflows use this clone's action, so that actionlint checks the action too.
+for page in ci tutorial; do
+  sed -n '/^on: /,$p' docs/$page.md | sed '/^```/,$d; s,OWNER/mqlab@main,./,' | actionlint -stdin-filename .github/workflows/test.yml -
+done
 [ "${MQLAB_TEST:-}" = full ] || exit 0
 
 GOOS=darwin GOARCH=arm64 go vet ./...

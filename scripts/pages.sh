@@ -41,8 +41,8 @@ check)
   node "$root/scripts/browser/check.js" "$work"
   ;;
 pictures)
-  sed -n '/^```python/,/^```$/{/^```/!p}' "$root/docs/test-your-consumer.md" >"$work/consumer.py"
-  MQLAB_BROKER=real examples --queue payments --message '{"order_id": "order-{n}", "amount": 100}' \
+  cp "$root/docs/examples/shop/consumer.py" "$work"
+  MQLAB_BROKER=real examples --queue payments --message '{"id": "order-{n}", "amount": 100}' \
     --probe 'ledger.db: SELECT order_id FROM payments' -- python3 consumer.py
   node "$root/scripts/browser/pictures.js" "$work" "$root/docs/pictures"
   pngquant --force --strip --nofs --ext .png 48 "$root"/docs/pictures/*.png

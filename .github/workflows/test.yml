@@ -41,7 +41,7 @@ jobs:
           go-version-file: go.mod
       - run: sudo apt-get update -qq && sudo apt-get install -qq musl-tools python3-pika
       - run: go test ./gate/...
-      - run: go install ./cmd/mqlab && scripts/example.sh docs/test-your-consumer.md
+      - run: go install ./cmd/mqlab && scripts/example.sh docs/examples/shop/consumer.py
   macos:
     runs-on: macos-latest
     timeout-minutes: 30

@@ -12,7 +12,7 @@ import (
 func TestDocsAndWorkflowsUseActionsForNode24(t *testing.T) {
 	earliest := map[string]int{"checkout": 5, "cache": 5, "cache/restore": 5, "cache/save": 5, "setup-go": 6, "upload-artifact": 6}
 	files, _ := filepath.Glob(repository + "/.github/workflows/*") // the pattern is valid
-	for _, file := range append(files, repository+"/action.yml", repository+"/docs/ci.md") {
+	for _, file := range append(files, repository+"/action.yml", repository+"/docs/ci.md", repository+"/docs/tutorial.md") {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
