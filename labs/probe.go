@@ -28,9 +28,6 @@ const (
 	ProbeDir      ProbeKind = "dir"  // the names of the files in a folder
 )
 
-// ProbeForms lists the commonest forms of a probe.
-const ProbeForms = "FILE: SELECT key FROM table, postgres://USER@HOST/DATABASE: SELECT ..., an http:// address, exec: COMMAND, or sent"
-
 const allProbeForms = "FILE: SELECT key FROM table, postgres://USER@HOST/DATABASE: SELECT ..., " +
 	"mysql://USER@HOST/DATABASE: SELECT ..., redis://HOST: LRANGE KEY 0 -1, " +
 	"mongodb://HOST/DATABASE: COLLECTION.find(), file: PATH, dir: PATH, an http:// address, exec: COMMAND, sent, or mock"

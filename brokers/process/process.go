@@ -9,11 +9,6 @@ import (
 	"time"
 )
 
-// StartCoarse is the same as Start.
-//
-// Deprecated: Use Start.
-func StartCoarse(c *exec.Cmd) (wait func() error, err error) { return Start(c) }
-
 // Start starts c and returns a function that waits for its exit. On Linux the child, in
 // any state, is killed when this process exits.
 func Start(c *exec.Cmd) (wait func() error, err error) {

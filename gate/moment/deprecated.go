@@ -81,3 +81,8 @@ func (m Moment) Polls(data []byte) bool {
 	const tiny = 16 // bytes of a ping or an empty statement
 	return m.Verb == Send && !m.Log && len(data) > tiny && !keepAlive().MatchString(m.Label())
 }
+
+// KeyIn returns the idempotency key in a JSON body or a form, or "".
+//
+// Deprecated: Use Keys.In.
+func KeyIn(body []byte) string { return Keys(nil).In(body) }

@@ -31,9 +31,6 @@ func KeysNamed(names []string) (k Keys) {
 	return k
 }
 
-// KeyIn returns the idempotency key in a JSON body or a form, or "".
-func KeyIn(body []byte) string { return Keys(nil).In(body) }
-
 // In is KeyIn with further names for the key.
 func (k Keys) In(body []byte) string { return k.of(nil, body) }
 
