@@ -58,17 +58,17 @@ for p in $products; do
   full export "MQLAB_TEST_BROKER_${p^^}=$(address "$p")" # the Go tests then also use the real broker
 done
 step "status: every port is on 127.0.0.1" loopback_only
-beside "go test: the manual" race_test -parallel 3 ./docs/examples # mostly waits
+beside "go test: the manual" race_test -parallel 4 ./docs/examples # mostly waits
 step "go test: cmd/mqlab" cli_test -skip "$designs" ./cmd/mqlab
 cases=(stock-right check-then-insert finally-ack-upsert put-and-named-key recovery-marks-first zombie-after-cut)
 beside "corpus: a few cases" "$work/corpus" -mqlab "$mqlab" "${cases[@]}"
 step "go test: other packages" race_test -p 3 -parallel 4 -skip '/ten-thousand|//ten-thousand' $(go list ./... | grep -vE '/(cmd/mqlab|labs/explore|docs/examples)$')
-collect "go test: the manual"
-collect "corpus: a few cases"
 # On a real broker, a single queue type or subscription type covers the driver.
 many='Conformance/ten-thousand|Conformance/(quorum|exclusive)/ten-thousand|Conformance$/shared/ten-thousand'
 GOMAXPROCS=1 full step "go test: 10,000 messages" go_test -p 2 -run "$many" $(printf './brokers/%s\n' $products)
 step "labs: native" labs '*/*' --broker native
+collect "go test: the manual"
+collect "corpus: a few cases"
 step "stop the brokers" "$mqlab" broker down
 full step "RabbitMQ 4: Go tests and labs" on_rabbitmq4
 full step "arm64: a whole test" scripts/arm64.sh example

@@ -23,6 +23,7 @@ func TestMain(m *testing.M) {
 // TestCasesOfTheArticle runs the commands of the manual, with and without the cure.
 func TestCasesOfTheArticle(t *testing.T) {
 	short.Skip(t)
+	t.Parallel()
 	page, err := os.ReadFile("../teach.md")
 	if err != nil {
 		t.Fatal(err)
