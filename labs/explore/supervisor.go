@@ -170,18 +170,21 @@ func (s *supervisor) keepRunning(ctx context.Context, stalled time.Duration) (en
 // longestTrace bounds the lines that an exception takes.
 const longestTrace = 200
 
-// stackFrame matches the lines that Java, .NET and Node.js print below an exception.
-var stackFrame = regexp.MustCompile(`^(\s|[}\]]|Node\.js v)`)
+// stackFrame matches the lines that Java, .NET, Node.js and libpq print below an exception.
+var stackFrame = regexp.MustCompile(`^(\s|[}\]]|Node\.js v|(LINE \d+|DETAIL|HINT|CONTEXT): )`)
 
 // lastLine returns the last telling output and the exit status of an ended instance. It needs the lock.
 func (s *supervisor) lastLine(i *ledger.Instance) string {
-	last := ""
-	for line := range strings.Lines(s.lastLines(i, longestTrace)) {
+	return strings.TrimSpace(lastTelling(s.lastLines(i, longestTrace)) + " (" + launch.Ending(i.Process) + ")")
+}
+
+func lastTelling(output string) (last string) {
+	for line := range strings.Lines(output) {
 		if !stackFrame.MatchString(line) {
 			last = strings.TrimSpace(line)
 		}
 	}
-	return strings.TrimSpace(last + " (" + launch.Ending(i.Process) + ")")
+	return last
 }
 
 // lastLines returns the end of an instance's output, without secrets. It needs the lock.
