@@ -88,10 +88,10 @@ func newClone(t *testing.T) *clitest.CLI {
 
 func follow(cli *clitest.CLI, page string) {
 	t, commands := cli.T, 0
-	program := filepath.Join(cli.Dir, regexp.MustCompile(`shop/(\w+\.py)`).FindStringSubmatch(page)[1])
 	for _, block := range codeBlock.FindAllStringSubmatch(page, -1) {
 		switch block[1] {
-		case "diff":
+		case "diff": // changes the first program that the page links to
+			program := filepath.Join(cli.Dir, "..", regexp.MustCompile(`shop/\w+\.py`).FindString(page))
 			if err := os.WriteFile(program, []byte(patched(t, read(t, program), block[2])), 0o600); err != nil {
 				t.Fatal(err)
 			}
