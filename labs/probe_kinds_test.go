@@ -47,3 +47,21 @@ func TestRefusedProbes(t *testing.T) {
 		}
 	}
 }
+
+func TestACommandNamesTheFilesBelowItsPaths(t *testing.T) {
+	for _, c := range []struct {
+		probe, file string
+		want        bool
+	}{
+		{"exec: find archive -type f -exec cat {} +", "archive/2026/orders.log", true},
+		{"exec: cat archive/*|sort", "archive/orders.log", true},
+		{"exec: list --from='/srv/archive'", "/srv/archive/orders.log", true},
+		{"exec: cat archive/done.txt", "archive/debug.log", false},
+		{"exec: cd .. && sqlite3 shop.db 'SELECT * FROM paid' | grep .", "debug.log", false},
+		{"shop.db: SELECT id FROM archive", "archive/debug.log", false},
+	} {
+		if got := (&Test{Probe: c.probe}).Names(c.file); got != c.want {
+			t.Errorf("%q names %s: %t, want %t", c.probe, c.file, got, c.want)
+		}
+	}
+}

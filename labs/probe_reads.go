@@ -49,6 +49,21 @@ func (p Probe) covers(path string) bool {
 	return false
 }
 
+// commandCovers reports whether a probe is a command with a word that, taken as a path, holds a file.
+// A word that holds everything in the working directory says nothing, as in "cd .." or "SELECT *".
+func commandCovers(probe, file string) bool {
+	p, err := ParseProbe(probe)
+	if err != nil || p.Kind != ProbeCommand {
+		return false
+	}
+	file, everything := absolute(file), absolute("*")
+	separates := func(r rune) bool { return strings.ContainsRune(" \t\n;&|<()='\"", r) }
+	return slices.ContainsFunc(strings.FieldsFunc(p.Target, separates), func(word string) bool {
+		folder := Probe{Kind: ProbeDir, Target: word}
+		return folder.covers(file) && !folder.covers(everything)
+	})
+}
+
 var (
 	// serverPort matches the end of an address, and of the path of PostgreSQL's socket.
 	serverPort = lazy.Regexp(`[:.]\d+$`)

@@ -78,7 +78,7 @@ func (t *Test) Names(file string) bool {
 	return slices.ContainsFunc(words, func(word string) bool {
 		matches, _ := path.Match(word, path.Base(file)) // a word that is no pattern does not match
 		return matches && word != "*" || word == path.Base(path.Dir(file)) && strings.HasPrefix(word, "log")
-	})
+	}) || slices.ContainsFunc(t.Probes(), func(probe string) bool { return commandCovers(probe, file) })
 }
 
 // InContainer reports whether the program runs in a container.
