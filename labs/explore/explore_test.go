@@ -127,6 +127,27 @@ func TestFailureThatDoesNotReturnIsSporadic(t *testing.T) {
 	})
 }
 
+// A poll that backs off can be quick in the first instance, and slow in the one whose path the search follows.
+func TestPathHasWorkThatComesLaterThanAtFirst(t *testing.T) {
+	w := &world{
+		start: func(p *fakeProcess) { p.insert("starts", "") },
+		handle: func(p *fakeProcess, id string) {
+			p.ack()
+			if len(p.world.rows("starts")) > 2 {
+				time.AfterFunc(5*time.Second, func() { p.store("done", id) })
+			} else {
+				p.store("done", id)
+			}
+		},
+	}
+	inWorld(t, w, func(t *testing.T, e *Engine) {
+		path := run(t, e).History.Profile.One
+		if last := path[len(path)-1]; last.Target != "done" || !slices.Equal(last.Numbers, path[0].Numbers) {
+			t.Errorf("the path is %v, want it to end with the work of its message", path)
+		}
+	})
+}
+
 func TestLateWorkIsAwaited(t *testing.T) {
 	const lag = 5 * time.Second
 	w := &world{}

@@ -157,6 +157,8 @@ func (p *profiler) observeAgain(ctx context.Context) error {
 	w := timing.Armed(p.profile)
 	if p.addEvents() {
 		w.Missing = p.waiter.patience
+	} else if p.prober.done(p.trial) { // work that comes later than at first must still be a part of the line
+		w.Missing = max(w.Missing, timing.Baseline(p.profile, p.waiter.patience).Missing)
 	}
 	if err := p.warmUp(ctx, w); err != nil || p.course.Stuck {
 		return err
