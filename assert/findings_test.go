@@ -137,3 +137,12 @@ func TestSlowConditionWithoutAConsumerTimeout(t *testing.T) {
 		t.Errorf("the condition is %q, want %q", got, want)
 	}
 }
+
+func TestASlowRestartIsNotBlamedOnEarlierRetries(t *testing.T) {
+	h := loadHistory(t, "circles")
+	stall := h.Trials[1].Stall
+	stall.Restarted, stall.Unsubscribed = true, true
+	if f := Findings(h)[1]; f.Cause != neverReady.word {
+		t.Errorf("the reason is: %s", f.Reason)
+	}
+}

@@ -43,10 +43,10 @@ func (v *view) whyConsumerStalled(i int) (c *cause, detail string, unfinished []
 		return staleTag, s.Complaint, s.Owed
 	case s.Complaint != "" && len(s.Owed) > 0:
 		return objected, s.Complaint, s.Owed
+	case s.Unsubscribed && s.Restarted: // any repeated delivery has gone to an earlier instance
+		return neverReady, waited, s.Owed
 	case len(s.Circling) > 0:
 		return circles, waited, s.Circling
-	case s.Unsubscribed && s.Restarted:
-		return neverReady, waited, s.Owed
 	case s.Unsubscribed:
 		return deaf, waited, s.Owed
 	case len(s.Owed) == 0:

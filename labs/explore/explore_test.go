@@ -3,6 +3,7 @@ package explore
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -172,6 +173,30 @@ func TestLateWorkIsAwaited(t *testing.T) {
 			t.Errorf("the horizon is %+v, want real time", h.Course.Horizon)
 		}
 	})
+}
+
+func TestARestartThatStillComputesGetsMoreTime(t *testing.T) {
+	for _, c := range []struct {
+		computes bool
+		takes    time.Duration
+		want     assert.Outcome
+	}{{true, 100 * time.Second, safe}, {false, 100 * time.Second, notSafe}, {true, time.Hour, notSafe}} {
+		start := func(p *fakeProcess) {
+			recovers := false
+			p.world.locked(func() { recovers = len(p.world.queue) > 0 && p.world.queue[0].Redelivered != "" })
+			if recovers {
+				p.computes.Store(c.computes)
+				p.sleep(c.takes)
+				p.computes.Store(false)
+			}
+		}
+		t.Run(fmt.Sprint(c), func(t *testing.T) {
+			inWorld(t, &world{start: start, handle: storeThenAck}, func(t *testing.T, e *Engine) {
+				e.Setup.Choice.Only = []string{"before the ack"}
+				run(t, e).expect(t, c.want)
+			})
+		})
+	}
 }
 
 func TestAckBeforeTheWorkIsLost(t *testing.T) {

@@ -32,13 +32,15 @@ type wait struct {
 	window    timing.Window
 	trials    []*ledger.Trial
 	began     time.Time
-	surveyed  time.Time // when the source was last asked
-	empty     time.Time // since when the source has had no message
-	delayedIn string    // the queue from which a message is expected back
-	ends      int       // how often the program has ended by itself
-	futile    int       // the same since the latest progress
-	barren    int       // how often it has ended before it got any message
-	settled   int       // see ledger.State
+	limit     time.Duration // for the next progress
+	extended  bool          // see overdue
+	surveyed  time.Time     // when the source was last asked
+	empty     time.Time     // since when the source has had no message
+	delayedIn string        // the queue from which a message is expected back
+	ends      int           // how often the program has ended by itself
+	futile    int           // the same since the latest progress
+	barren    int           // how often it has ended before it got any message
+	settled   int           // see ledger.State
 	announced string
 	outwait   outwait
 	silence   silence
@@ -67,7 +69,7 @@ func (wr *waiter) await(ctx context.Context, window timing.Window, trials ...*le
 func (wr *waiter) awaitRest(ctx context.Context, window timing.Window, trials []*ledger.Trial) (*history.Stall, error) {
 	w := &wait{waiter: wr, window: window, trials: trials, began: wr.clock.Now()}
 	w.ledger.With((*ledger.Records).Touch)
-	patience := timing.Patience(w.profile, cmp.Or(window.Patience, w.patience))
+	w.limit = timing.Patience(w.profile, cmp.Or(window.Patience, w.patience))
 	for {
 		st := w.prober.state()
 		switch {
@@ -83,8 +85,8 @@ func (wr *waiter) awaitRest(ctx context.Context, window timing.Window, trials []
 		switch {
 		case err != nil:
 			return nil, err
-		case busy && w.since(st.Advanced) > patience:
-			return w.stall(ctx, st, patience)
+		case busy && w.overdue(st):
+			return w.stall(ctx, st, w.limit)
 		case busy && w.hopeless(), w.failsForCertain(ctx, st):
 			return w.stall(ctx, st, w.since(w.began))
 		case busy || !window.Prompt && !w.mode.resting(ctx, w, st):
@@ -99,6 +101,20 @@ func (wr *waiter) awaitRest(ctx context.Context, window timing.Window, trials []
 			return nil, err
 		}
 	}
+}
+
+// overdue reports whether the program has run out of time. A restart that is still computing gets more time once,
+// because other work on the machine may have taken its CPU.
+func (w *wait) overdue(st ledger.State) bool {
+	if w.since(st.Advanced) <= w.limit {
+		return false
+	}
+	starting := w.ends == 0 && ledger.Read(w.ledger, func(r *ledger.Records) bool { return !r.Latest().Ready })
+	if w.extended || !starting || w.course.Stage == history.Baseline || w.supervisor.idle() {
+		return true
+	}
+	w.limit, w.extended = timing.StarvedStart(w.limit), true
+	return false
 }
 
 // busy reports whether the program still has work. A later message of a life cycle may be a request in any mode.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -126,6 +127,7 @@ type fakeProcess struct {
 	done           chan struct{}
 	inHand         *wire.Delivery
 	ignoresSignals bool
+	computes       atomic.Bool
 }
 
 func (p *fakeProcess) run() {
@@ -201,7 +203,7 @@ func (p *fakeProcess) Done() <-chan struct{}     { return p.done }
 func (*fakeProcess) PID() int                    { return 1 }
 func (*fakeProcess) Exit() (int, syscall.Signal) { return 1, 0 }
 func (*fakeProcess) Refused() error              { return nil }
-func (*fakeProcess) Idle() (idle, alone bool)    { return true, true }
+func (p *fakeProcess) Idle() (idle, alone bool)  { return !p.computes.Load(), true }
 func (*fakeProcess) Handles(syscall.Signal) bool { return false }
 func (*fakeProcess) Forked(time.Time) bool       { return false }
 func (*fakeProcess) Queried() time.Time          { return time.Time{} }

@@ -149,6 +149,9 @@ func Reconnect(measured time.Duration) time.Duration { return NextStep + slack*m
 // BlockedStart returns the wait for a second instance while the first instance may hold a lock.
 func BlockedStart(p *history.Profile) time.Duration { return Reaction + slack*p.Startup }
 
+// StarvedStart returns the wait for a start that is still computing when its time is up.
+func StarvedStart(patience time.Duration) time.Duration { return healthyStarts * patience }
+
 // Joining returns the wait for the subscription of a second instance.
 func Joining(p *history.Profile) time.Duration {
 	if p.Source.Commits {
