@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
@@ -64,11 +65,32 @@ func (t *Test) Notes() []string {
 		s.add(kind.Trouble == fault.Absence && !trial.Span.Ended.IsZero() && trial.Outage > 0 && trial.Outage < kind.Lasts,
 			"%q lasted only %s, because time could not skip; --outage %s tries the whole outage", trial.Fault.Name, roughly(trial.Outage), roughly(kind.Lasts))
 	}
+	for _, update := range emptyUpdates(p) {
+		s.add(true, "%s changed no row in the baseline run, so the test cannot judge it; "+
+			"if it should change one, check --message or create the row with --seed", update)
+	}
 	s = append(s, stateNotes(t.History)...)
 	r := t.History.Reproduction
 	s.add(r != nil && r.NeedsPartitions,
 		"the first failure needs several partitions; if the topic has a single partition in production, add --partitions 1")
 	return s
+}
+
+// emptyUpdates returns the updates on a message's path whose table has never changed, as when the message names an
+// unknown account. Repeating or skipping them leaves no trace.
+func emptyUpdates(p *history.Profile) (updates []string) {
+	covered := map[string]bool{}
+	for _, m := range slices.Concat(p.One, p.Many) {
+		if _, table := units.Table(m); m.Changes() && !m.Unchanged {
+			covered[table] = true
+		}
+	}
+	for _, m := range p.One {
+		if verb, table := units.Table(m); verb == "UPDATE" && m.Unchanged && m.Works() && !m.Chore && !covered[table] {
+			updates, covered[table] = append(updates, verb+" "+table), true
+		}
+	}
+	return updates
 }
 
 // guesses returns the engine's conclusions about the program that may be wrong, each with its effect.

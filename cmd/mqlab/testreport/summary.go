@@ -114,6 +114,7 @@ func (t *Test) limits() string {
 	if assert.Verdict(t.Findings) != assert.Violated {
 		list("work that a fault has missed", t.History.Course.Untried)
 		list("not compared", t.uncompared())
+		list("changed no row", emptyUpdates(&t.History.Profile))
 		list("ignored", t.Lab.Scenario.Test.Ignore)
 		list("partly tried", withStatus(hazards, report.StatusPartlyTried))
 	}

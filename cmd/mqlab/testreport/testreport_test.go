@@ -142,3 +142,15 @@ func TestReportShowsTheGuesses(t *testing.T) {
 		}
 	}
 }
+
+func TestTheVerdictNamesAnUpdateThatFindsNoRow(t *testing.T) {
+	for insert, want := range map[string]bool{"INSERT INTO topups": true, "INSERT INTO wallets": false} {
+		test := load(t, "safe")
+		test.History.Profile.One = moment.Line{
+			{Verb: moment.Send, Operation: "UPDATE wallets SET balance", Unchanged: true}, {Verb: moment.Send, Operation: insert},
+		}
+		if summary := test.summary(); strings.Contains(summary, "; changed no row: UPDATE wallets") != want {
+			t.Errorf("with %s: %s", insert, summary)
+		}
+	}
+}
