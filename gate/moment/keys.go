@@ -31,7 +31,7 @@ func KeysNamed(names []string) (k Keys) {
 	return k
 }
 
-// In is KeyIn with further names for the key.
+// In returns the idempotency key in a JSON body or a form, or "".
 func (k Keys) In(body []byte) string { return k.of(nil, body) }
 
 func (k Keys) of(head, body []byte) string {

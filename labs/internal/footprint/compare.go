@@ -83,7 +83,7 @@ func (f *Footprint) compareIn(s Snapshot, p Place, number string) (found []histo
 	if rows := got.rows + s.rows(number, pt.also); rows != pt.rows {
 		text := p.Name + " has " + count(rows, noun(pt.kind))
 		if pt.also != nil {
-			text = fmt.Sprintf("%s and %s have %s", p.Name, pt.also[0].Name, count(rows, noun(pt.kind)))
+			text = fmt.Sprintf("%s and %s together have %s", p.Name, pt.also[0].Name, count(rows, noun(pt.kind)))
 		}
 		if rows > 0 {
 			text += fmt.Sprintf(", not %d", pt.rows)

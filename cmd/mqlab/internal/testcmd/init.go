@@ -42,7 +42,7 @@ func (a *Tester) initCommand() *cobra.Command {
 			return err
 		}
 		if _, err := os.Stat(ConfigFile); err == nil { // before the program is started in vain
-			return console.WriteTo(ConfigFile, os.O_EXCL, ConfigFile, func(io.Writer) error { return nil })
+			return fmt.Errorf("write %s: the file exists; edit it, or delete it and run init again", ConfigFile)
 		}
 		if c.Flags().NFlag()+len(command) > 0 {
 			if err := a.learn(ctx, &f, flags, true); err != nil {

@@ -139,7 +139,7 @@ func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
 // quote prints the program's exits and errors, or else its last lines.
 func (a *Tester) quote(clues explore.Clues) {
 	if clues.Exits > 0 {
-		a.Note("  the program has exited %d time(s), at last with: %s", clues.Exits, clues.Exit)
+		a.Note("  the program has exited %d time(s), most recently with: %s", clues.Exits, clues.Exit)
 	}
 	for i, line := range clues.Errors {
 		a.Note("  the program's %s error: %s", [...]string{"first", "last"}[i], line)
