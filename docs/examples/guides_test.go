@@ -20,8 +20,8 @@ var (
 	codeBlock = regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```")
 	// exchange matches a command, which may have several lines, and its output.
 	exchange = regexp.MustCompile(`(?m)^\$ ((?:.*\\\n)*.*)\n((?:(?:[^$\n].*)?\n)*)`)
-	// figure matches a count or a duration, but not a line number.
-	figure = regexp.MustCompile(` \d[\d\\.hms]*( faults?)?`)
+	// figure matches a count or a duration in a quoted pattern, but not a line number.
+	figure = regexp.MustCompile(` \d([\dhms]|\\\.)*( faults?)?`)
 )
 
 func read(t *testing.T, path string) string {
