@@ -13,7 +13,8 @@ rounds=${ROUNDS:-1}
 # Each installer puts its packages into the current folder.
 install_pip() { python3 -m pip install --quiet --upgrade --target . "$@"; }
 install_npm() { npm install --prefix . --no-audit --no-fund --legacy-peer-deps "$@"; }
-install_apt() { dpkg --status "$@" || apt-get install --yes "$@"; }
+install_apt() { dpkg --status "$@" || DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "$@"; }
+install_conda() { micromamba create --quiet --yes --prefix "$PWD/conda" --override-channels --channel conda-forge "$@"; }
 install_go() { echo 'module consumer' >go.mod && go get go@1.26.0 "$@"; }
 install_maven() {
   local group artifact version
@@ -33,7 +34,7 @@ build_go() { cp consumer.go.txt consumer.go && go build -mod=mod -o consumer con
 
 # load NAME VARIANT sets the variables of an entry.
 load() {
-  name=$1 variant=$2 framework='' packages=() build=(true) command=()
+  name=$1 variant=$2 framework='' packages=() build=(true) before=(true) variables=() command=()
   report='' summary='' hazard='' remedy='' guide='' product='' surprise=''
   broker='' server='' send='' setup='' request='' message='task-{n}' probe='' flags=() faults=()
   # shellcheck source=/dev/null
@@ -42,7 +43,7 @@ load() {
 
 # kind prints the table of the loaded entry.
 kind() {
-  if [ -n "$report" ]; then echo report; elif [ -n "$server" ]; then echo recipe; elif [ -n "$product" ]; then echo product; else echo guide; fi
+  if [ -n "$report" ]; then echo report; elif [ -n "$product" ]; then echo product; elif [ -n "$send" ]; then echo recipe; else echo guide; fi
 }
 
 variants() {
@@ -58,33 +59,46 @@ prepare() (
   cp -u "$record"/work.* "$record/$name"/* . && "${build[@]}"
 )
 
+# ends_early succeeds if the row of the loaded entry needs only the first failure of the test. The crashes come first.
+ends_early() { [ -z "$product" ] && { [ "$variant" = default ] || [ "$variant $hazard" = 'affected crash' ]; }; }
+
 # run_test FOLDER tests the loaded entry on a new queue or topic.
 run_test() (
   rm -rf "$1" && mkdir -p "$1/done" && cd "$1" && touch done.txt
-  local queue=tasks-${EPOCHREALTIME//[.,]/} port=$((20000 + BASHPID % 10000)) target
-  local environment=("QUEUE=$queue" "PORT=$port" "VARIANT=$variant" "PYTHONPATH=$app" "CLASSPATH=$app:$app/lib/*")
-  if [ -n "$server" ]; then
-    export "${environment[@]}" # --send and --setup need them too
-    target=(--server "$server" --send "${send//.\//$app/}" ${setup:+--setup "${setup//.\//$app/}"} --probe "${probe:-dir: done}")
+  local queue=tasks-${EPOCHREALTIME//[.,]/} port=$((20000 + BASHPID % 10000)) target=()
+  local environment=("QUEUE=$queue" "PORT=$port" "VARIANT=$variant" "PYTHONPATH=$app" "CLASSPATH=$app:$app/lib/*" "${variables[@]}")
+  export "${environment[@]}" # --send and --setup need them too
+  "${before[@]/#.\//$app/}" >before.txt 2>&1 || exit 0 # result then reports no verdict
+  if [ -n "$server" ]; then target+=(--server "${server//.\//$app/}"); fi
+  if [ -n "$setup" ]; then target+=(--setup "${setup//.\//$app/}"); fi
+  if [ -n "$broker" ]; then target+=(--broker "$broker=real" "${environment[@]/#/--env=}"); fi
+  if [ -n "$send" ]; then
+    target+=(--send "${send//.\//$app/}" --probe "${probe:-dir: done}")
   else
-    target=(--topic "$queue" --group "$queue")
-    if [ "$broker" = rabbitmq ]; then target=(--queue "$queue"); fi
-    if [ -n "$request" ]; then target=(--request "${request/PORT/$port}" --create "$queue"); fi
-    target+=(--broker "$broker=real" --message "$message" --probe 'file: done.txt' "${environment[@]/#/--env=}")
+    target+=(--message "$message" --probe "${probe:-file: done.txt}")
   fi
-  timeout 1800 "$mqlab" test --verbose --json test.json "${target[@]}" "${flags[@]}" "${faults[@]}" \
+  if [ -n "$request" ]; then
+    target+=(--request "${request/PORT/$port}" ${broker:+--create "$queue"})
+  elif [ "$broker" = rabbitmq ]; then
+    target+=(--queue "$queue")
+  elif [ -n "$broker" ]; then
+    target+=(--topic "$queue" --group "$queue")
+  fi
+  if [ -z "$product" ]; then target+=(--no-lines); fi
+  if ends_early; then target+=(--fail-fast); fi
+  timeout 3600 "$mqlab" test --verbose --json test.json "${target[@]}" "${flags[@]}" "${faults[@]}" \
     -- "${command[@]/#.\//$app/}" >out.txt 2>err.txt || true
 )
 
-# result FOLDER prints the date, the verdict with its conditions, and the hazard and name of the first failure.
-# A failure under the entry's hazard comes before all other failures.
+# result FOLDER prints the date, the verdict with its conditions, the hazard and name of the first failure, the number of faults, and the seconds.
+# A failure under the entry's hazard comes first. The baseline run comes last, because a fault can damage its messages too.
 result() {
   jq --raw-output --arg hazard "$hazard" '
     [.runs[].report.finding | select((.outcome | IN("lost", "duplicated", "reordered", "stuck")) and (.warning | not))] as $failures
-    | (($failures | map(select(.hazard == $hazard))) + $failures)[0] as $first
+    | ($failures | sort_by(.hazard != $hazard, .fault == "baseline run"))[0] as $first
     | .test | (.summary | split(":")[0]) as $verdict
     | [.started[:10], $verdict + if .conditions and $first == null then " (conditions: \(.conditions | join(", ")))" else "" end,
-       $first.hazard, ($first | values | "\(.outcome | ascii_upcase): \(.fault)")]
+       $first.hazard, (($first | values | "\(.outcome | ascii_upcase): \(.fault)") // ""), ([.hazards[]?.tried] | add), (.seconds | round)]
     | @tsv' "$1/test.json" || printf '%s\tno verdict\t\n' "$(date -u +%F)"
 }
 
@@ -106,22 +120,23 @@ run_variant() {
 
 # cell COLUMNS VARIANT prints the distinct values in the loaded entry's results.
 cell() { cut -f"$1" "$record/$name/$2.tsv" | tr '\t' '\n' | awk '$0 && !seen[$0]++' | paste -sd';' | sed 's/;/; /g'; }
+dates() { cut -f1 "$record/$name"/*.tsv | sort -u | paste -sd' '; }
 outcome() { cell 2,4 "$1"; }
 
 # The row functions print the cells of the loaded entry.
 report_row() {
   local role=consumer
-  if [ -n "$request" ]; then role=producer; elif [ -n "$server" ]; then role='job queue'; fi
-  echo "$(link "$name") | $framework | $role | [$summary]($report)$(options) | $(cell 3 affected) | $(outcome affected) | $remedy | $(outcome fixed)"
+  if [ -n "$request" ]; then role=producer; elif [ -n "$send" ]; then role='job queue'; fi
+  echo "$(link "$name") | $framework | $role | [$summary]($report)$(options) | $(cell 3 affected) | $(outcome affected) | $remedy | $(outcome fixed) | $(dates)"
 }
-guide_row() { echo "$(link "$name") | [$framework]($guide$product)$(options) | $(cell 3 default) | $(outcome default) | $surprise"; }
-product_row() { guide_row; }
+guide_row() { echo "$(link "$name") | [$framework]($guide)$(options) | $(cell 3 default) | $(outcome default) | $surprise | $(dates)"; }
+product_row() { echo "$(link "$name") | $framework$(options) | $product | $(outcome default) | $(cell 5 default) | $(cell 6 default) s | $(dates)"; }
 recipe_row() { echo "[$framework](../scripts/record/$name) | $(outcome default) | $remedy | ${remedy:+$(outcome fixed)}"; }
 link() { echo "[$1](../../scripts/record/$1)"; }
 options() {
   local word text=''
   for word in "${faults[@]}"; do
-    if [[ $word = *' '* ]]; then text+=" '$word'"; else text+=" $word"; fi
+    if [[ $word = *[\ *]* ]]; then text+=" '$word'"; else text+=" $word"; fi
   done
   echo "${text:+<br>Tested with \`${text# }\`.}"
 }
@@ -140,24 +155,26 @@ write_results() {
 
 # Results
 
-The [track record](../track-record.md) explains these tables. The tests ran on $(cut -f1 "$record"/*/*.tsv | sort -u | paste -sd' ' | sed 's/ / and /g').
-
-## Public reports
-
-| name | framework | program | report | hazard | verdict and first failure | remedy | verdict with the remedy |
-|---|---|---|---|---|---|---|---|
-$(rows report)
+The [track record](../track-record.md) explains these tables.
 
 ## Products
 
-| name | product | hazard | verdict and first failure | cause |
-|---|---|---|---|---|
+Each time is from a single test on 2 cores, which it shared with several other tests. Expect less on an idle machine.
+
+| name | product | set-up | verdict and first failure | faults | time | date |
+|---|---|---|---|---|---|---|
 $(rows product)
+
+## Public reports
+
+| name | framework | program | report | hazard | verdict and first failure | remedy | verdict with the remedy | date |
+|---|---|---|---|---|---|---|---|---|
+$(rows report)
 
 ## Quick starts
 
-| name | framework and guide | hazard | verdict and first failure | cause |
-|---|---|---|---|---|
+| name | framework and guide | hazard | verdict and first failure | cause | date |
+|---|---|---|---|---|---|
 $(rows guide)
 END
 }

@@ -2,7 +2,7 @@ framework='Stripe client 16.1.0 (Python)'
 report=https://github.com/pinax/pinax-stripe-light/pull/494
 summary='A Celery task that creates a charge and is repeated needs its own idempotency key.'
 hazard=effects
-remedy='configuration: an `idempotency_key` that is made from the message'
+remedy='configuration: an `idempotency_key` that is made from the message. Three quick retries do not outlast an outage of the provider, so both tests use `max_retries=None`.'
 broker=rabbitmq
 packages=(pip celery==5.7.0 stripe==16.1.0)
 command=(python3 ./consumer.py)

@@ -1,0 +1,3 @@
+const fs = require('fs');
+
+module.exports = async ({ key }) => fs.writeFileSync(`done/${key}`, '');

@@ -1,0 +1,12 @@
+framework='Effect 3.17.7 (JavaScript)'
+report=https://github.com/latitude-dev/latitude-llm/pull/3836
+summary='A restart of PostgreSQL ends the loop that polls an outbox, while the process runs on.'
+hazard=errors
+remedy='other calls: `Effect.retry` before `Effect.repeat`'
+server=postgres
+packages=(npm effect@3.17.7 pg@8.16.3)
+setup='psql --username postgres --command "CREATE TABLE outbox (key text)"'
+send="psql --username postgres --command \"INSERT INTO outbox VALUES ('task-{n}')\""
+probe='file: done.txt'
+command=(node ./consumer.js)
+faults=(--only 'is away')
