@@ -50,3 +50,23 @@ func TestBisectFindsAGapOfOneMoment(t *testing.T) {
 		}
 	}
 }
+
+// Sidekiq's heartbeat names the running job, and may fall into the single job but not into the batch.
+func TestHeartbeatDoesNotHideTheRecoveryOfAQueue(t *testing.T) {
+	job := []string{"1001"}
+	toQueue := func(text string) moment.Moment {
+		return moment.Moment{Verb: moment.Send, Target: "redis:6379", Text: text, Numbers: job}
+	}
+	delivery := moment.Moment{Verb: moment.Delivery, Numbers: job}
+	work, finish := moment.Moment{Verb: "create", Target: "done/1001", Numbers: job}, toQueue("lrem working")
+	p := &history.Profile{
+		One:  moment.Line{delivery, work, toQueue("hset workers"), finish},
+		Many: moment.Line{delivery, work, finish},
+	}
+	p.Source.Jobs, p.Jobs.Server = true, "redis:6379"
+	recovery := Recovery{Point: 1, Line: moment.Line{delivery, toQueue("lpush queue"), work, finish}}
+	faults, _ := SecondKills(p, []moment.Line{nil}, []Recovery{recovery})
+	if len(faults) != 1 || faults[0].Then.Before != "lpush queue" {
+		t.Errorf("the second kills are %+v, want one before lpush", faults)
+	}
+}

@@ -27,15 +27,17 @@ func changes(l moment.Line) map[string]int {
 }
 
 // steady returns a line in which the writes with random names, such as temporary files, are known
-// by their verbs alone. A name is random if a single message has it and a batch does not.
+// by their verbs alone. A name is random if a single message has it and a batch does not. The requests of a job queue's
+// framework keep their names, which hold no IDs: one that the batch lacks comes from a timer.
 func steady(p *history.Profile, l moment.Line) moment.Line {
 	inBatch, random := changes(p.Many), map[string]bool{}
+	raw := func(m moment.Moment) bool { return m.Operation == "" && m.Changes() && !p.Bookkeeping(m) }
 	for _, m := range p.One.Steps() {
-		random[m.Verb] = random[m.Verb] || m.Operation == "" && m.Changes() && inBatch[m.Aim()] == 0
+		random[m.Verb] = random[m.Verb] || raw(m) && inBatch[m.Aim()] == 0
 	}
 	l = slices.Clone(l)
 	for i, m := range l {
-		if random[m.Verb] && m.Operation == "" && m.Changes() && !m.Provisional && !m.Commits() {
+		if random[m.Verb] && raw(m) && !m.Provisional && !m.Commits() {
 			l[i].Target, l[i].Text, l[i].Title, l[i].Encrypted = "", "", "", 0
 		}
 	}
