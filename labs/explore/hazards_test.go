@@ -127,6 +127,13 @@ var hazardPrograms = map[string]hazardProgram{
 	"checks-then-appends": {fault.Instances, duplicated("raced"), nil, func(c consumer) {
 		c.once(func(id string) { enter(id, func(string) { appendLine("ledger", id) }) })
 	}},
+	"warms-up-then-checks": {fault.Instances, duplicated("raced"), nil, func(c consumer) {
+		warmUp := sync.OnceFunc(func() { time.Sleep(600 * time.Millisecond) })
+		c.once(func(id string) {
+			warmUp()
+			enter(id, func(string) { appendLine("ledger", id) })
+		})
+	}},
 	"writes-back": {fault.Instances, lost("overwritten"), nil, func(c consumer) {
 		c.once(func(id string) { enter(id, func(text string) { replace("ledger", text) }) })
 	}},

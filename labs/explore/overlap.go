@@ -29,12 +29,20 @@ func (a overlap) redelivered() bool {
 	return slices.ContainsFunc(a.trial.Messages, func(m *ledger.Message) bool { return m.Redelivered })
 }
 
-// awaitTurn waits until a second handler is done, or has stood still for a while.
+// awaitTurn waits until a second handler is done, or has stood still for a while. A new instance gets longer,
+// unless a server is blocking it, because its first message may have to wait for a pool or a child process.
 func (a overlap) awaitTurn(ctx context.Context, done func(ledger.State) bool) {
 	turn, program := timing.Turn(a.profile), a.supervisor.program
-	timing.Until(ctx, a.clock, timing.LongestTurn(a.profile), func() bool {
-		st := a.prober.state()
-		return done(st) || a.since(st.Moved) > turn && program.Idle()
+	var warmUp time.Duration
+	if a.supervisor.other != nil {
+		warmUp = timing.Reaction
+	}
+	timing.Until(ctx, a.clock, timing.LongestTurn(a.profile)+warmUp, func() bool {
+		st, still := a.prober.state(), turn+warmUp
+		if ledger.Read(a.ledger, func(r *ledger.Records) bool { return r.Blocked(program, turn) }) {
+			still = turn
+		}
+		return done(st) || a.since(st.Moved) > still && program.Idle()
 	})
 }
 

@@ -23,6 +23,17 @@ func (r *Records) timeAnswer(e *exchange) {
 	}
 }
 
+// Blocked reports whether an instance has waited some time for a server's answer, as it would for a lock.
+func (r *Records) Blocked(i *Instance, atLeast time.Duration) bool {
+	for _, e := range i.decoder.exchanges {
+		unanswered := !e.open.IsZero() && e.answered.IsZero()
+		if unanswered && e.Target != r.Queue.Server && r.config.Clock.Now().Sub(e.open) > atLeast {
+			return true
+		}
+	}
+	return false
+}
+
 // awaits reports whether more of an answer may be on its way.
 func (r *Records) awaits(e *exchange) bool {
 	now := r.config.Clock.Now()
