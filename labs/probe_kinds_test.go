@@ -56,6 +56,8 @@ func TestACommandNamesTheFilesBelowItsPaths(t *testing.T) {
 		{"exec: find archive -type f -exec cat {} +", "archive/2026/orders.log", true},
 		{"exec: cat archive/*|sort", "archive/orders.log", true},
 		{"exec: list --from='/srv/archive'", "/srv/archive/orders.log", true},
+		{"exec: cd /srv && cat archive/*", "/srv/archive/orders.log", true},
+		{"exec: cd /srv && ls done", "/srv/debug.log", false},
 		{"exec: cat archive/done.txt", "archive/debug.log", false},
 		{"exec: cd .. && sqlite3 shop.db 'SELECT * FROM paid' | grep .", "debug.log", false},
 		{"shop.db: SELECT id FROM archive", "archive/debug.log", false},

@@ -50,7 +50,7 @@ func (p Probe) covers(path string) bool {
 }
 
 // commandCovers reports whether a probe is a command with a word that, taken as a path, holds a file.
-// A word that holds everything in the working directory says nothing, as in "cd .." or "SELECT *".
+// A word that holds everything in the working directory says nothing, as in "grep ." or "SELECT *".
 func commandCovers(probe, file string) bool {
 	p, err := ParseProbe(probe)
 	if err != nil || p.Kind != ProbeCommand {
@@ -58,10 +58,18 @@ func commandCovers(probe, file string) bool {
 	}
 	file, everything := absolute(file), absolute("*")
 	separates := func(r rune) bool { return strings.ContainsRune(" \t\n;&|<()='\"", r) }
-	return slices.ContainsFunc(strings.FieldsFunc(p.Target, separates), func(word string) bool {
-		folder := Probe{Kind: ProbeDir, Target: word}
-		return folder.covers(file) && !folder.covers(everything)
-	})
+	words, dir := strings.FieldsFunc(p.Target, separates), ""
+	for i, word := range words {
+		if !filepath.IsAbs(word) {
+			word = filepath.Join(dir, word)
+		}
+		if i > 0 && words[i-1] == "cd" { // reads nothing
+			dir = word
+		} else if folder := (Probe{Kind: ProbeDir, Target: word}); folder.covers(file) && !folder.covers(everything) {
+			return true
+		}
+	}
+	return false
 }
 
 var (
