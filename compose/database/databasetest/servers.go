@@ -26,7 +26,8 @@ func MariaDB(t testing.TB) string {
 		t.Fatal(err)
 	}
 	dir, port := t.TempDir(), freePort(t)
-	common := []string{"--no-defaults", "--user=" + me.Username, "--datadir=" + dir + "/data", "--innodb-log-file-size=4M"}
+	// A starting server deletes all temporary tables in its tmpdir, even those of other servers.
+	common := []string{"--no-defaults", "--user=" + me.Username, "--datadir=" + dir + "/data", "--tmpdir=" + dir, "--innodb-log-file-size=4M"}
 	install := exec.CommandContext(t.Context(), find(t, "mariadb-install-db"), append(common, "--skip-test-db")...)
 	if out, err := install.CombinedOutput(); err != nil {
 		t.Fatalf("create MariaDB's data folder: %v\n%s", err, out)

@@ -70,7 +70,7 @@ sql() { psql -XAtq -v ON_ERROR_STOP=1 "$PG" "$@"; }
 start_mariadb() {
   mkdir data
   at_exit 'rm -r data'
-  serve "$DB_PORT" mariadbd --no-defaults --user="$(id -un)" --datadir="$PWD/data" --socket=socket \
+  serve "$DB_PORT" mariadbd --no-defaults --user="$(id -un)" --datadir="$PWD/data" --tmpdir="$PWD" --socket=socket \
     --bind-address=127.0.0.1 --port="$DB_PORT" --skip-grant-tables --innodb-log-file-size=8M
   mariadb --no-defaults -h127.0.0.1 -P"$DB_PORT" -e 'CREATE DATABASE shop; CREATE TABLE shop.seen (id varchar(64) PRIMARY KEY)'
 }
