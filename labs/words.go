@@ -183,7 +183,7 @@ func Words() map[string]Word {
 		"ended": {
 			Meaning: "the command has exited on its own",
 			Roles:   consumer,
-			Keys:    with("exit"),
+			Keys:    with("exit", "reason"),
 		},
 		"duplicate_skipped": {
 			Meaning: "the design detected a duplicate",
