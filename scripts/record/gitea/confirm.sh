@@ -19,8 +19,8 @@ stop() { kill "$gitea" 2>/dev/null || true; wait; }
 trap stop EXIT
 
 start && issue 'before the crash'
-strace --follow-forks --attach "$gitea" --output strace.txt --trace-path "$PWD"/data/queues/common/*.log --trace write --inject write:signal=KILL:when=3 &
-sleep 3
+strace --follow-forks --attach "$gitea" --output strace.txt --trace-path "$PWD"/data/queues/common/*.log --trace write --inject write:signal=KILL:when=3 2>attach.txt &
+timeout 60 sh -c 'until grep -qs attached attach.txt; do sleep 0.1; done'
 issue 'during the crash' || true
 stop && start && issue 'after a restart'
 stop && start && issue 'after another restart'
