@@ -50,10 +50,9 @@ func statusOf(thread int) (status []byte) {
 	var chunk [4096]byte
 	for {
 		n, _ := syscall.Read(fd, chunk[:]) // fails if the thread has ended
-		if n <= 0 {
+		if status = append(status, chunk[:max(0, n)]...); n < len(chunk) {
 			return status
 		}
-		status = append(status, chunk[:n]...)
 	}
 }
 
