@@ -21,6 +21,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/connect"
 	"github.com/mqlab/mqlab/labs/probe"
 	"github.com/mqlab/mqlab/labs/propose"
 )
@@ -71,6 +72,8 @@ func (t *Test) perform(ctx context.Context, command []string, reserve func(int64
 	if err != nil {
 		return nil, err
 	}
+	ctx, release := connect.Keep(ctx)
+	defer release()
 	served, stop := around.whileServed(ctx)
 	result, err := t.engine(sc, around, command, reserve).Run(served)
 	stop()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/compose/database/databasetest"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/connect"
 )
 
 func TestProbePostgres(t *testing.T) {
@@ -46,6 +47,30 @@ func TestProbePostgres(t *testing.T) {
 	}
 	if _, err := read(t, at+": SELECT nonsense FROM orders"); err == nil || errors.Is(err, ErrNothingYet) {
 		t.Errorf("invalid query: %v", err)
+	}
+}
+
+func TestKeptConnection(t *testing.T) {
+	at := databasetest.Open(t, labs.Postgres).Address
+	ctx, release := connect.Keep(t.Context())
+	defer release()
+	ask := func(query string) string {
+		t.Helper()
+		rows, err := Read(ctx, labs.Probe{Kind: labs.ProbePostgres, Target: at, Query: query})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return strings.Join(rows, " ")
+	}
+	seed(t, at, "CREATE TABLE orders (id text)")
+	first := ask("SELECT pg_backend_pid()")
+	seed(t, at, "INSERT INTO orders VALUES ('order-7')")
+	if got := ask("SELECT id || ' ' || pg_backend_pid() FROM orders"); got != "order-7 "+first {
+		t.Errorf("the second look shows %q, want the new row on the connection %s", got, first)
+	}
+	seed(t, at, "SELECT pg_terminate_backend("+first+", 20000)")
+	if ask("SELECT pg_backend_pid()") == first {
+		t.Error("the broken connection is still in use")
 	}
 }
 

@@ -29,17 +29,20 @@ func (open database) seed(ctx context.Context, p labs.Probe) error {
 }
 
 func (open database) read(ctx context.Context, p labs.Probe) (rows []string, err error) {
-	db, err := open(ctx, p, true)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, db.Close()) }()
+	err = connect.Query(ctx, p, open, func(db *sql.DB) (err error) {
+		rows, err = query(ctx, db, p.Query)
+		return err
+	})
+	return rows, err
+}
+
+func query(ctx context.Context, db *sql.DB, text string) ([]string, error) {
 	tx, err := db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
 	if err != nil {
 		return nil, connect.Error{Err: err}
 	}
 	defer tx.Rollback() //nolint:errcheck // read-only
-	found, err := tx.QueryContext(ctx, p.Query)
+	found, err := tx.QueryContext(ctx, text)
 	if err != nil {
 		if missing(err) {
 			return nil, fmt.Errorf("%w: %w", ErrNothingYet, err)
