@@ -92,14 +92,17 @@ func (p *program) assignment(ctx context.Context) (assigned []wire.Partition, sy
 	return assigned, syncing
 }
 
-// shares reports whether an instance has only some of the partitions of a topic.
+// shares reports whether an instance reads only some of the partitions of a topic. A partition that it has just
+// taken over does not count until it has a position there.
 func (p *program) shares(ctx context.Context) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	assigned, _ := p.assignment(ctx)
 	owned := map[string]int{}
 	for _, at := range assigned {
-		owned[at.Topic]++
+		if p.offsets.Of(ctx).Reads(at) {
+			owned[at.Topic]++
+		}
 	}
 	return slices.ContainsFunc(assigned, func(at wire.Partition) bool { return owned[at.Topic] < p.partitions[at.Topic] })
 }

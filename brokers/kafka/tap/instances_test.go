@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/gate/wire/wiretest"
 )
 
@@ -62,6 +64,20 @@ func TestBuryLeavesRunningInstancesAlone(t *testing.T) {
 				t.Errorf("after the end of an instance: %q, %v", done, err)
 			}
 		})
+	}
+}
+
+// A client goes on fetching its old partitions while it asks for its position in a new one.
+func TestNewPartitionWaitsForNoLongPoll(t *testing.T) {
+	old, taken := wire.Partition{Topic: "orders", Name: "0"}, wire.Partition{Topic: "orders", Name: "1"}
+	tap := &tap{watch: pacer{}, program: &program{
+		partitions: map[string]int{"orders": 2}, members: map[string]*member{"only": {assigned: []wire.Partition{old, taken}}},
+	}}
+	for _, at := range []wire.Partition{old, taken} {
+		tap.offsets.Of(t.Context()).Ask(wire.Position{Partition: at})
+		if short := tap.shorten(t.Context(), &kmsg.FetchRequest{MaxWaitMillis: 5000}); short != (at == old) {
+			t.Errorf("with positions up to partition %s, shorten returns %t", at.Name, short)
+		}
 	}
 }
 
