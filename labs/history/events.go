@@ -44,6 +44,9 @@ type Events map[string]int
 
 // sort counts the publications that are events of e. The others are detours.
 func (e Events) sort(m *Message) (got Events, detours []Publication) {
+	if len(m.Published) == 0 { // each wait asks this about every message, many times a second
+		return nil, nil
+	}
 	got = Events{}
 	for _, p := range m.Published {
 		if i := slices.IndexFunc(p.Names[:], func(to string) bool { return e[to] > 0 }); i >= 0 {
@@ -75,6 +78,9 @@ func (e Events) Check(m *Message) (missing, repeated string) {
 
 // Compare is Check for the events of several messages together.
 func (e Events) Compare(got Events, messages int) (missing, repeated string) {
+	if len(e) == 0 {
+		return "", ""
+	}
 	for _, to := range slices.Sorted(maps.Keys(e)) {
 		if got[to] < e[to]*messages {
 			missing = cmp.Or(missing, to)
