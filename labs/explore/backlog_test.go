@@ -9,11 +9,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // sharedTest is a test on a broker that other producers use too.
@@ -123,6 +125,7 @@ func TestCleanUpKeepsForeignMessages(t *testing.T) {
 		test := s.Lab.Scenario.Test
 		test.Command = []string{"sh", "-c", `[ ! -e "$DIR/poisoned" ] && echo $$ >"$DIR/pid" && exec "$0"`, test.Command[0]}
 		s.Setup.Choice = history.Choice{Only: []string{"truncated"}}
+		s.Lab.Scenario.Timeout = source.Duration(15 * time.Second) // the program never starts again
 		s.Progress = func(p Progress) {
 			switch p.Phase {
 			case Injecting:
