@@ -47,7 +47,7 @@ func (w *wait) hurry(ctx context.Context, st ledger.State, need time.Duration) {
 		w.skipper.skip(ctx, stride)
 		s.skipped, s.hurried = s.skipped+stride, w.clock.Now()
 	case late && w.window.Least > 0:
-		w.nudge(ctx, timing.Nudge(p.Lag), need)
+		w.nudge(ctx, timing.Nudge(timing.Armed(p).Complete), need)
 	case long && st.Uncommitted > 0 && w.window.Least > 0:
 		w.nudge(ctx, timing.Hurry, need)
 	}

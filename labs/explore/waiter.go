@@ -35,6 +35,7 @@ type wait struct {
 	limit     time.Duration // for the next progress
 	extended  bool          // see overdue
 	surveyed  time.Time     // when the source was last asked
+	paused    time.Time     // the latest step of the clock that has replaced a pause
 	empty     time.Time     // since when the source has had no message
 	delayedIn string        // the queue from which a message is expected back
 	ends      int           // how often the program has ended by itself
@@ -97,10 +98,19 @@ func (wr *waiter) awaitRest(ctx context.Context, window timing.Window, trials []
 			}
 			continue
 		}
-		if err := timing.Pause(ctx, w.clock); err != nil {
+		if err := w.pause(ctx); err != nil {
 			return nil, err
 		}
 	}
+}
+
+// pause waits for a tick, unless a step of the program's clock has just taken that time.
+func (w *wait) pause(ctx context.Context) error {
+	if w.silence.hurried.After(w.paused) {
+		w.paused = w.silence.hurried
+		return ctx.Err()
+	}
+	return timing.Pause(ctx, w.clock)
 }
 
 // overdue reports whether the program has run out of time. A restart that is still computing gets more time once,
