@@ -68,12 +68,11 @@ many='Conformance/ten-thousand|Conformance/(quorum|exclusive)/ten-thousand|Confo
 GOMAXPROCS=1 full step "go test: 10,000 messages" go_test -p 2 -run "$many" $(printf './brokers/%s\n' $products)
 step "labs: native" labs '*/*' --broker native
 collect "go test: the manual"
-collect "corpus: a few cases"
 step "stop the brokers" "$mqlab" broker down
 full step "RabbitMQ 4: Go tests and labs" on_rabbitmq4
 full step "arm64: a whole test" scripts/arm64.sh example
 beside "arm64: the tracer" scripts/arm64.sh tracer # needs only one core
-step "pages in a browser" scripts/pages.sh check "$work"/runs/rabbitmq/*/latest
+beside "pages in a browser" scripts/pages.sh check "$work"/runs/rabbitmq/*/latest
 
 if start_engine "$work"; then
   step "images" export_images
@@ -85,6 +84,8 @@ else
   step "containers: skipped, no engine" test "${MQLAB_REQUIRE_DOCKER:-}" != 1
 fi
 
+collect "corpus: a few cases"
+collect "pages in a browser"
 collect "arm64: the tracer"
 collect lint
 step "results of go test" grep -aE '^(ok|FAIL|---|\?|panic)' "$work/test.log"
