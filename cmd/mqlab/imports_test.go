@@ -28,7 +28,7 @@ func allowed() map[string][]string {
 		"mqlab/gate/moment":              {"mqlab/internal/operation"},
 		"mqlab/gate/tunnel":              {},
 		"mqlab/gate/relay":               {"mqlab/internal/operation"},
-		"mqlab/gate/tracer":              {"mqlab/internal/operation"},
+		"mqlab/gate/tracer":              {"mqlab/internal/operation", "mqlab/gate/tracer/internal/entry"},
 		"mqlab/gate/wire/wiretest":       {"mqlab/gate/wire"},
 		"mqlab/brokers":                  {},
 		"mqlab/brokers/process":          {},
@@ -147,14 +147,16 @@ func allowed() map[string][]string {
 		"mqlab/labs/explore": {
 			"mqlab/internal/sites", "mqlab/internal/stacks",
 			"mqlab/internal/units", "mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment",
-			"mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/fault",
+			"mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/fault", "mqlab/labs/internal/connect",
 			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/source", "mqlab/labs/explore/ledger",
 			"mqlab/labs/explore/plan", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",
 			"mqlab/labs/caller", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/internal/operation",
 			"mqlab/labs/explore/internal/harm", "mqlab/labs/internal/footprint", "mqlab/labs/internal/store",
 		},
 		"mqlab/internal/stacks": {"mqlab/gate/moment", "mqlab/gate/tracer"},
-		"mqlab/internal/sites":  {"mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs/history"},
+
+		"mqlab/gate/tracer/internal/entry": {},
+		"mqlab/internal/sites":             {"mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs/history"},
 		"mqlab/cmd/mqlab/internal/story": {
 			"mqlab/cmd/mqlab/report", "mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs/evidence", "mqlab/labs/fault", "mqlab/labs/history",
 		},
@@ -226,6 +228,7 @@ func libraries() map[string][]string {
 		"mqlab/gate/launch":              {"software.sslmate.com/src/go-pkcs12"},
 		"mqlab/gate/tunnel":              {"golang.org/x/crypto/ssh"},
 		"mqlab/gate/tracer":              {"golang.org/x/sys", "golang.org/x/net/dns/dnsmessage"},
+		"mqlab/gate/moment":              {"github.com/hashicorp/golang-lru/v2"},
 		"mqlab/labs":                     {schema, "golang.org/x/sys"},
 		"mqlab/labs/evidence":            {schema},
 		"mqlab/internal/operation":       {pgx, compress, "go.mongodb.org/mongo-driver", "golang.org/x/net/http2"},
@@ -237,6 +240,7 @@ func libraries() map[string][]string {
 		"mqlab/labs/source":              {yaml},
 		"mqlab/internal/corpus":          {yaml},
 
+		"mqlab/gate/tracer/internal/entry": {"golang.org/x/sys"},
 		"mqlab/cmd/mqlab/internal/console": {"github.com/spf13/cobra"},
 		"mqlab/cmd/mqlab/internal/exit":    {"github.com/spf13/cobra"},
 		"mqlab/cmd/mqlab/internal/testcmd": {"github.com/spf13/cobra", "github.com/spf13/pflag", "github.com/google/shlex"},
