@@ -3,6 +3,7 @@ package main
 import (
 	"regexp"
 	"runtime"
+	"slices"
 	"testing"
 	"unsafe"
 
@@ -35,12 +36,13 @@ func TestWithoutTracing(t *testing.T) {
 	t.Parallel()
 	forbidPtrace(t)
 	m := newMqlab(t)
-	out, stderr := m.must(exit.Inconclusive, m.testOf("transactional-dedupe")...)
+	brief := []string{"--wait", "2s", "--outage", "2s"} // time cannot skip
+	out, stderr := m.must(exit.Inconclusive, slices.Insert(m.testOf("transactional-dedupe"), 1, brief...)...)
 	if !regexp.MustCompile(`^mqlab cannot see the program's writes(?s:.*) --image IMAGE -- `).MatchString(stderr) {
 		t.Error(stderr)
 	}
 	if !regexp.MustCompile(`\nINCONCLUSIVE: crashes between writes were not tried: .*(ptrace|x86-64).*\n$`).MatchString(out) {
 		t.Error(out)
 	}
-	m.must(exit.Violated, m.testOf("no-dedupe")...)
+	m.must(exit.Violated, slices.Insert(m.testOf("no-dedupe"), 1, brief...)...)
 }

@@ -114,9 +114,7 @@ func TestShortWaitIsInconclusive(t *testing.T) {
 				t.Parallel()
 				test := newWorkerTest(t, name)
 				test.Lab.Scenario.Test.Wait, test.Lab.Scenario.Test.RealTime = source.Duration(3*time.Second), realTime
-				if realTime && !full { // every fault would take the whole wait
-					test.Setup.Choice.Only = []string{"on delivery"}
-				}
+				test.Lab.Scenario.Timeout = source.Duration(15 * time.Second)
 				if h := expect(t, test, assert.Inconclusive).History; realTime == (h.Course.Ahead > 0) {
 					t.Errorf("the clock has skipped %s", h.Course.Ahead)
 				}
