@@ -196,18 +196,18 @@ func (m Moment) Object() string { return General(strings.TrimSpace(m.Verb + " " 
 // changing matches UUIDs, hashes, the names of temporary files, and numbers.
 var changing = regexp.MustCompile(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\b[0-9a-f]{8,}\b|\btmp\.?\w{6,}|\d+([.:]\d+)*`)
 
-// generals remembers the results for short texts. A fault compares the same moments again and again, while the program waits.
-var generals, _ = lru.New[string, string](4096) // fails only for a size below 1
+// generalCache remembers the results for short texts. The engine compares the same moments many times.
+var generalCache, _ = lru.New[string, string](4096) // fails only for a size below 1
 
 // General replaces the parts of a text that differ from message to message with #.
 func General(text string) string {
 	const longestKept = 1024
-	general, known := generals.Get(text)
+	general, known := generalCache.Get(text)
 	if known {
 		return general
 	}
 	if general = generalize(text); len(text) <= longestKept {
-		generals.Add(strings.Clone(text), general)
+		generalCache.Add(strings.Clone(text), general)
 	}
 	return general
 }

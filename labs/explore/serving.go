@@ -67,7 +67,7 @@ func (a overlap) sitOut(ctx context.Context) (err error) {
 			}
 		}
 		if !a.supervisor.program.Ended() && s.skips() && s.asleep() {
-			s.jump(timing.NextStep)
+			s.skip(ctx, timing.NextStep)
 		}
 		return s.now().Sub(began) > a.outage
 	})

@@ -35,7 +35,7 @@ type wait struct {
 	limit     time.Duration // for the next progress
 	extended  bool          // see overdue
 	surveyed  time.Time     // when the source was last asked
-	paused    time.Time     // the latest step of the clock that has replaced a pause
+	stepped   time.Time     // the latest skip or nudge that pause has seen
 	empty     time.Time     // since when the source has had no message
 	delayedIn string        // the queue from which a message is expected back
 	ends      int           // how often the program has ended by itself
@@ -104,10 +104,10 @@ func (wr *waiter) awaitRest(ctx context.Context, window timing.Window, trials []
 	}
 }
 
-// pause waits for a tick, unless a step of the program's clock has just taken that time.
+// pause waits for a tick, except after a skip or a nudge, which has already waited.
 func (w *wait) pause(ctx context.Context) error {
-	if w.silence.hurried.After(w.paused) {
-		w.paused = w.silence.hurried
+	if w.silence.hurried.After(w.stepped) {
+		w.stepped = w.silence.hurried
 		return ctx.Err()
 	}
 	return timing.Pause(ctx, w.clock)

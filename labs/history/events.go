@@ -44,7 +44,7 @@ type Events map[string]int
 
 // sort counts the publications that are events of e. The others are detours.
 func (e Events) sort(m *Message) (got Events, detours []Publication) {
-	if len(m.Published) == 0 { // each wait asks this about every message, many times a second
+	if len(m.Published) == 0 { // a fast path, because this runs for every message at every tick
 		return nil, nil
 	}
 	got = Events{}

@@ -92,8 +92,8 @@ func (p *program) assignment(ctx context.Context) (assigned []wire.Partition, sy
 	return assigned, syncing
 }
 
-// shares reports whether an instance reads only some of the partitions of a topic. A partition that it has just
-// taken over does not count until it has a position there.
+// shares reports whether an instance reads only some of the partitions of a topic. A new partition counts only once
+// the instance has a position in it.
 func (p *program) shares(ctx context.Context) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

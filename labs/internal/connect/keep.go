@@ -11,8 +11,8 @@ import (
 
 type keptKey struct{}
 
-// Keep returns a context in which Query keeps its connections open until release is called. A test reads each probe
-// hundreds of times, and a login takes much longer than the query.
+// Keep returns a context in which Query keeps its connections to PostgreSQL until release is called. A test reads each
+// probe hundreds of times, and a login takes much longer than the query.
 func Keep(ctx context.Context) (_ context.Context, release func()) {
 	idle := new(sync.Map)
 	return context.WithValue(ctx, keptKey{}, idle), func() {
@@ -22,10 +22,11 @@ func Keep(ctx context.Context) (_ context.Context, release func()) {
 	}
 }
 
-// Query opens a probe's database and calls read. If a kept connection fails, read is called again with a new one.
+// Query opens a probe's database and calls read. If read fails on a kept connection, Query tries once more with a new one.
 func Query(ctx context.Context, p labs.Probe, open func(context.Context, labs.Probe, bool) (*sql.DB, error), read func(*sql.DB) error) error {
 	idle, keeps := ctx.Value(keptKey{}).(*sync.Map)
-	keeps = keeps && p.Kind != labs.ProbeSQLite // the program may lock or replace the file
+	// The program may lock or replace an SQLite file, and MySQL's variables would outlive the rollback.
+	keeps = keeps && p.Kind == labs.ProbePostgres
 	login := [2]string{p.Target, p.Password}
 	use := func(db *sql.DB) error {
 		err := read(db)

@@ -31,7 +31,7 @@ func init() {
 	}
 }
 
-// Admit lets a child go on under a seccomp filter.
+// Admit sends the child its seccomp filter. The child then starts the program.
 func Admit(child io.Writer, filter []unix.SockFilter) error {
 	if _, err := fmt.Fprintln(child, len(filter)); err != nil {
 		return err
