@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the linters, the Go tests, a few cases of the corpus, all labs on native brokers, their pages in a browser,
-# two labs per broker in containers, and the tracer's tests on an emulated arm64 machine.
+# and two labs per broker in containers.
 # Run scripts/install-brokers.sh first. MQLAB_TEST=full adds the race detector
 # and the steps marked "full". MQLAB_TEST_ROUNDS=N repeats each lab. Without a container
 # engine, the container steps are skipped, or fail if MQLAB_REQUIRE_DOCKER=1.
@@ -71,7 +71,7 @@ collect "go test: the manual"
 step "stop the brokers" "$mqlab" broker down
 full step "RabbitMQ 4: Go tests and labs" on_rabbitmq4
 full step "arm64: a whole test" scripts/arm64.sh example
-beside "arm64: the tracer" scripts/arm64.sh tracer # needs only one core
+full beside "arm64: the tracer" scripts/arm64.sh tracer # needs only one core
 beside "pages in a browser" scripts/pages.sh check "$work"/runs/rabbitmq/*/latest
 
 if start_engine "$work"; then
@@ -86,7 +86,7 @@ fi
 
 collect "corpus: a few cases"
 collect "pages in a browser"
-collect "arm64: the tracer"
+full collect "arm64: the tracer"
 collect lint
 step "results of go test" grep -aE '^(ok|FAIL|---|\?|panic)' "$work/test.log"
 if [ -n "$failed" ]; then echo "$failed" && exit 1; fi

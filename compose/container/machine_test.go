@@ -82,7 +82,7 @@ func TestRealEngineServiceInVirtualMachine(t *testing.T) {
 	clitest.WriteFile(t, m.Dir+"/docker-compose.yml", serviceFile)
 	wrong, right := m.With(t, "LAB=ack-first-crash", "VOLUME=v"), m.With(t, "LAB=consumer-crash", "VOLUME=v")
 	for m, want := range map[*clitest.CLI]string{wrong: "\nNOT SAFE: ", right: "\nSAFE: "} {
-		if out, stderr, _ := m.Run(serviceTest("--compose", "worker")...); !strings.Contains(out, want) {
+		if out, stderr, _ := m.Run(serviceTest("--compose", "worker", "--fail-fast")...); !strings.Contains(out, want) {
 			t.Errorf("want %q:\n%s%s", want, out, stderr)
 		}
 	}

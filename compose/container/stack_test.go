@@ -33,7 +33,7 @@ volumes:
 `
 
 func serviceTest(more ...string) []string {
-	return append([]string{"test", "--env", "MQLAB_BROKER_URL=${broker.url}", "--probe", "orders.db: SELECT order_id FROM orders", "--broker", "simulated",
+	return append([]string{"test", "--wait", "10s", "--env", "MQLAB_BROKER_URL=${broker.url}", "--probe", "orders.db: SELECT order_id FROM orders", "--broker", "simulated",
 		"--queue", "orders.crash", "--message", `{"messageId":"m-{n}","aggregateId":"order-{n}","payload":{"orderId":"order-{n}","customerId":"c","amount":1,"currency":"CNY"}}`}, more...)
 }
 
