@@ -26,7 +26,7 @@ func TestMain(m *testing.M) {
 	if name == "" {
 		remove, err := trustBrokerCA()
 		defer remove()
-		if err = errors.Join(err, flag.Set("test.parallel", "14")); err != nil { // the tests mostly wait
+		if err = errors.Join(err, flag.Set("test.parallel", "10")); err != nil { // the tests mostly wait
 			panic(err) // no test has begun
 		}
 		m.Run()
