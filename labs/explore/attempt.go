@@ -169,7 +169,23 @@ func (a *attempt) LoseConfirm(ctx context.Context) error {
 	return nil
 }
 
-func (a *attempt) Endure(ctx context.Context) (err error) {
+func (a *attempt) Endure(ctx context.Context) error { return a.getPast(ctx, a.awaitOthers) }
+
+// getPast waits until the program has got past the bad message. If that message stays uncommitted, it may have
+// been the last of its batch, so only further messages show whether the program is stuck on it.
+func (a *attempt) getPast(ctx context.Context, wait func(context.Context) error) error {
+	if err := wait(ctx); err != nil || a.trial.Stall != nil || !a.profile.Source.Commits || !a.owesBadMessage() {
+		return err
+	}
+	for range timing.Several {
+		if err := a.feeder.send(ctx, a.trial, 0); err != nil {
+			return err
+		}
+	}
+	return wait(ctx)
+}
+
+func (a *attempt) awaitOthers(ctx context.Context) (err error) {
 	t, w := a.trial, timing.Malformed(a.profile, a.counts(a.trial))
 	if t.Stall, err = a.waiter.await(ctx, w, t); err == nil && w.Patience > 0 && a.onlyAcksAreLate(ctx) {
 		w.Patience = 0
@@ -186,8 +202,12 @@ func (a *attempt) onlyAcksAreLate(ctx context.Context) bool {
 		return false
 	}
 	a.prober.look(ctx)
-	return a.prober.done(t) && !ledger.Read(a.ledger, func(*ledger.Records) bool {
-		return slices.ContainsFunc(t.Messages, func(m *ledger.Message) bool { return m.Malformed && m.Owed > 0 })
+	return a.prober.done(t) && !a.owesBadMessage()
+}
+
+func (a *attempt) owesBadMessage() bool {
+	return ledger.Read(a.ledger, func(*ledger.Records) bool {
+		return slices.ContainsFunc(a.trial.Messages, func(m *ledger.Message) bool { return m.Malformed && m.Owed > 0 })
 	})
 }
 

@@ -33,6 +33,9 @@ func TestMain(m *testing.M) {
 		return
 	}
 	check(os.Chdir(os.Getenv("DIR")))
+	if name == "kafka/last-in-batch" {
+		lastInBatch()
+	}
 	if p, ok := topicPrograms[name]; ok {
 		p.run()
 		return

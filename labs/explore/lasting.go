@@ -89,7 +89,7 @@ func (a lasting) accountedFor(ctx context.Context, messages ...*ledger.Message) 
 // Endure first lets the retries of the failing message run out.
 func (a lasting) Endure(ctx context.Context) (err error) {
 	if a.mode.ownClock() { // a worker's waits skip by themselves
-		err = a.exhaustRetries(ctx)
+		err = a.getPast(ctx, a.exhaustRetries)
 	} else {
 		err = a.attempt.Endure(ctx)
 	}
@@ -107,12 +107,12 @@ func (a lasting) exhaustRetries(ctx context.Context) error {
 	})
 	v.mostEnds, v.healthy = w.Ends, true
 	passed, err := v.keep(ctx)
-	a.ledger.With(func(*ledger.Records) { t.Outage = passed })
+	a.ledger.With(func(*ledger.Records) { t.Outage += passed })
 	switch {
 	case err != nil, passedBy:
 		return err
 	case v.ends < v.mostEnds && a.attempts() < history.ManyAttempts: // the program may be waiting for its broker
-		return a.attempt.Endure(ctx)
+		return a.awaitOthers(ctx)
 	}
 	if t.Stall = a.waiter.describe(a.prober.state(), passed, t); v.ends >= v.mostEnds {
 		t.Stall.CrashLoop = a.supervisor.lastEnd

@@ -4,13 +4,17 @@ package explore
 
 import (
 	"context"
+	"encoding/json"
 	"math"
 	"net/http"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -114,6 +118,35 @@ func TestFailuresThatLast(t *testing.T) {
 				expect(t, test, verdict).expectCauses(t, p.cause)
 			})
 		}
+	}
+}
+
+// lastInBatch handles the good records of a batch, and then retries the bad one for ever.
+func lastInBatch() {
+	handled := func(r *kgo.Record) bool { return json.Valid(r.Value) && charge(string(r.Key), 0) == http.StatusOK }
+	for k := member(); ; check(k.CommitUncommittedOffsets(context.Background())) {
+		batch := k.PollFetches(context.Background()).Records()
+		for batch = slices.DeleteFunc(batch, handled); len(batch) > 0; batch = slices.DeleteFunc(batch, handled) {
+			time.Sleep(time.Second)
+		}
+	}
+}
+
+func TestBadMessageBlocksTheNextBatch(t *testing.T) {
+	t.Parallel()
+	for _, only := range []string{"always fails", "truncated"} {
+		t.Run(only, func(t *testing.T) {
+			t.Parallel()
+			shop := newShop(t)
+			test := newTopicTest(t, "kafka/last-in-batch", "SHOP="+shop)
+			test.Lab.Scenario.SetMessage(`{"id": "order-{n}"}`)
+			test.Lab.Scenario.Test.Probe = shop
+			test.Setup.Choice = history.Choice{Only: []string{only}}
+			trials := expect(t, test, safe).History.Trials
+			if !slices.ContainsFunc(trials, func(trial history.Trial) bool { return trial.Stall != nil }) {
+				t.Error("the program is stuck, but no trial says so")
+			}
+		})
 	}
 }
 
