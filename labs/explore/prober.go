@@ -293,7 +293,7 @@ func (p *prober) lookStopped(ctx context.Context) error {
 	case p.broken():
 		return history.Obstacle{Err: err}
 	default:
-		return obstacle("%w: is it spelt right?", err)
+		return obstacle("%w (is it spelt right?)", err)
 	}
 	return nil
 }

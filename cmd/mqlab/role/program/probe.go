@@ -83,7 +83,7 @@ func published(folder string) ([]string, error) {
 func (r *Role) Inspect(ctx context.Context) error {
 	rows, err := r.readProbe(ctx, r.Step.Inspect)
 	if errors.Is(err, probe.ErrNothingYet) {
-		return fmt.Errorf("%w: is it spelt right?", err)
+		return fmt.Errorf("%w (is it spelt right?)", err)
 	}
 	if err != nil {
 		return err
