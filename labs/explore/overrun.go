@@ -21,8 +21,7 @@ func (a overlap) Outlast(ctx context.Context) error {
 			}
 			a.awaitSecond(ctx)
 		}
-		// Without a known lease, a job that is already back shows no lease: a start may requeue all jobs.
-		if a.profile.Jobs.Lease == 0 && a.until(ctx, 0, a.redelivered) {
+		if a.profile.Jobs.Lease == 0 && a.requeuedByStart(ctx) {
 			a.awaitTurn(ctx, acknowledged)
 		} else if held, back := a.creep(ctx, first, began); back {
 			a.ledger.With(func(*ledger.Records) { a.trial.Held = max(time.Second, held.Round(time.Second)) })
@@ -31,6 +30,16 @@ func (a overlap) Outlast(ctx context.Context) error {
 		a.ledger.With((*ledger.Records).Release)
 		return a.part(ctx, timing.Woken(a.profile, false))
 	})
+}
+
+// requeuedByStart reports whether the job is back before any time has been skipped, which shows no lease.
+// The start is over only when the servers are idle too.
+func (a overlap) requeuedByStart(ctx context.Context) bool {
+	if s := a.waiter.skipper; s.skips() {
+		timing.Until(ctx, a.clock, timing.Reaction, s.time.Idle)
+		s.awaitCalm(ctx)
+	}
+	return a.until(ctx, 0, a.redelivered)
 }
 
 // outlastBroker is Outlast for a lease that runs on the broker's clock. That clock does not skip, so

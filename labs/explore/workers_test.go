@@ -127,6 +127,7 @@ var workers = map[string]worker{
 		q.eachMoved(func(id string) { check(q.RPush(q.ctx, "done", id).Err()) })
 	}},
 	"worker-requeues-at-start": {only: "slow", cause: duplicated("raced"), run: func(q jobQueue) {
+		check(q.Eval(q.ctx, keepBusy, nil).Err()) // a worker that waits for its server has not finished its start
 		q.eachMoved(func(id string) { check(appendOnce(id)) })
 	}},
 	"worker-calls-out": {only: "on delivery", run: func(q jobQueue) {
@@ -147,6 +148,12 @@ type jobQueue struct {
 func openJobQueue() jobQueue {
 	return jobQueue{redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS"), Username: os.Getenv("LOGIN"), Password: os.Getenv("LOGIN"), MaxRetries: -1}), context.Background(), lease}
 }
+
+// keepBusy occupies Redis for 0.3 s.
+const keepBusy = `local function now() local t = redis.call('TIME') return t[1] + t[2] / 1e6 end
+local began = now()
+repeat until now() > began + 0.3
+return 1`
 
 const fetchJob = `-- Fetch a job
 local now = redis.call('TIME')[1]
