@@ -138,9 +138,13 @@ func (f *Fence) lead(address string) (to netip.AddrPort, led bool) {
 // permits reports whether the fence knows a destination.
 func (f *Fence) permits(to tracer.Destination) bool {
 	address := addressOf(to)
+	return f.Serves(address) || f.has(&f.allowed, canonical(address)) || f.has(&f.allowed, nameOf(to)) || f.owns(to)
+}
+
+// owns reports whether the program itself has listened at a destination.
+func (f *Fence) owns(to tracer.Destination) bool {
 	local := to.Path != "" || isLocal(to.Addr.Addr())
-	return f.Serves(address) || f.has(&f.allowed, canonical(address)) || f.has(&f.allowed, nameOf(to)) ||
-		local && f.has(&f.own, listener(address))
+	return local && f.has(&f.own, listener(addressOf(to)))
 }
 
 // bars reports whether a destination is refused, and records the refusal.

@@ -56,6 +56,9 @@ func (l *Launcher) answers(to tracer.Destination) bool {
 	if to.Name != "" || l.Fence != nil && l.Fence.Closed && !l.Fence.permits(to) {
 		return false
 	}
+	if l.Fence != nil && l.Fence.owns(to) {
+		return true // the program might accept our connection in place of its own
+	}
 	conn, err := (&net.Dialer{Timeout: knockTimeout}).DialContext(context.Background(), "tcp", to.Addr.String())
 	if err == nil {
 		conn.Close() //nolint:errcheck // nothing was written

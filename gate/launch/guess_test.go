@@ -4,6 +4,7 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/mqlab/mqlab/gate/tracer"
@@ -25,5 +26,21 @@ func TestOnlyAPortWithoutAServerIsGuessed(t *testing.T) {
 	}
 	if !r.Guess() || r.Guess() || !slices.Equal(got, []uint16{closed}) {
 		t.Errorf("the guessed ports are %v", got)
+	}
+}
+
+// Many event loops build a socket pair from a listener that accepts one connection and then closes.
+func TestGuessLeavesTheProgramsOwnPortAlone(t *testing.T) {
+	t.Parallel()
+	const program = `import socket
+with socket.create_server(("127.0.0.1", 0)) as listener: socket.create_connection(listener.getsockname())
+print("paired")`
+	l := testLauncher(t)
+	l.Fence = new(Fence)
+	var output strings.Builder
+	must(l.Start(t.Context(), Options{Command: []string{"python3", "-B", "-c", program}, Output: &output}))
+	l.Flush()
+	if guessed := l.Guess(); guessed || strings.TrimSpace(output.String()) != "paired" {
+		t.Errorf("Guess() = %t after the output %q", guessed, output.String())
 	}
 }
