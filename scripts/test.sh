@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the linters, the Go tests, a few cases of the corpus, all labs on native brokers, their pages in a browser,
+# Runs the linters, the Go tests, a few cases of the corpus, all labs on native brokers, some pages in a browser,
 # and two labs per broker in containers.
 # Run scripts/install-brokers.sh first. MQLAB_TEST=full adds the race detector
 # and the steps marked "full". MQLAB_TEST_ROUNDS=N repeats each lab. Without a container
@@ -72,7 +72,9 @@ step "stop the brokers" "$mqlab" broker down
 full step "RabbitMQ 4: Go tests and labs" on_rabbitmq4
 full step "arm64: a whole test" scripts/arm64.sh example
 full beside "arm64: the tracer" scripts/arm64.sh tracer # needs only one core
-beside "pages in a browser" scripts/pages.sh check "$work"/runs/rabbitmq/*/latest
+pages=("$work"/runs/rabbitmq/{basic,confirm-lost,poison-kills,unroutable}/latest)
+if [ -n "$full" ]; then pages=("$work"/runs/rabbitmq/*/latest); fi
+beside "pages in a browser" scripts/pages.sh check "${pages[@]}"
 
 if start_engine "$work"; then
   step "images" export_images

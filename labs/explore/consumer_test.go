@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"strconv"
 	"testing"
 	"time"
 
@@ -24,9 +25,13 @@ const queue = "orders"
 func TestMain(m *testing.M) {
 	name := os.Getenv(envProgram)
 	if name == "" {
+		parallel := 16
+		if os.Getenv("MQLAB_TEST") == "full" {
+			parallel = 10 // the race detector leaves no processor idle
+		}
 		remove, err := trustBrokerCA()
 		defer remove()
-		if err = errors.Join(err, flag.Set("test.parallel", "10")); err != nil { // the tests mostly wait
+		if err = errors.Join(err, flag.Set("test.parallel", strconv.Itoa(parallel))); err != nil { // the tests mostly wait
 			panic(err) // no test has begun
 		}
 		m.Run()

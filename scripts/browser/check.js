@@ -13,21 +13,19 @@ async function inspect(tab, file) {
   tab.on("console", (line) => line.type() === "error" && defects.push(`console: ${line.text()}`));
   tab.on("request", (request) => request.isNavigationRequest() || defects.push(`request: ${request.url()}`));
   await open(tab, file);
-  // The contrast rule takes most of the time, and the labs have the colours of the examples.
-  const rules = { "color-contrast": { enabled: !file.startsWith("lab-") || process.env.MQLAB_TEST === "full" } };
   for (const [size, colorScheme] of [[wide, "light"], [narrow, "dark"]]) {
     await tab.setViewportSize(size);
     await tab.emulateMedia({ colorScheme });
-    const found = await tab.evaluate(async (rules) => {
+    const found = await tab.evaluate(async () => {
       const all = (selector) => [...document.querySelectorAll(selector)];
       all("details").forEach((details) => (details.open = true));
-      const { violations } = await window.axe.run({ rules, resultTypes: ["violations"], preload: false });
+      const { violations } = await window.axe.run({ resultTypes: ["violations"], preload: false });
       return [
         ...violations.map((v) => `${v.id}: ${v.nodes[0].html}`),
         ...all("html").filter((html) => html.scrollWidth > html.clientWidth).map(() => "wider than the page"),
         ...all("a[href]").filter((a) => !document.querySelector(a.hash)).map((a) => `dead link ${a.hash}`),
       ];
-    }, rules);
+    });
     defects.push(...found.map((defect) => `${size.width} px, ${colorScheme}: ${defect}`));
   }
   return defects.map((defect) => `${file}: ${defect}`);
