@@ -32,6 +32,7 @@ type Mirror struct {
 	Version int // rises when the copy may have changed
 
 	source   string
+	folder   *os.File
 	copy     *os.File
 	pageSize int
 	sums     []uint64 // of the pages in the copy
@@ -49,19 +50,15 @@ func (m *Mirror) Path() string { return m.copy.Name() }
 // Close removes the copy.
 func (m *Mirror) Close() {
 	if m.copy != nil {
-		_ = errors.Join(m.copy.Close(), os.RemoveAll(filepath.Dir(m.Path()))) // temporary files
+		_ = errors.Join(m.copy.Close(), os.RemoveAll(m.folder.Name()), m.folder.Close()) // temporary files
 	}
 }
 
 func (m *Mirror) create() (err error) {
-	for _, parent := range []string{os.TempDir(), "/dev/shm"} { // a container may have only the second folder
-		var dir string
-		if dir, err = os.MkdirTemp(parent, "mqlab-probe-"); err == nil {
-			m.copy, err = os.Create(filepath.Join(dir, "db"))
-			return err
-		}
+	if m.folder, err = newFolder(); err == nil {
+		m.copy, err = os.Create(filepath.Join(m.folder.Name(), copyName))
 	}
-	return fmt.Errorf("%w: %w", ErrNoRoom, err)
+	return err
 }
 
 // Update copies the pages that have changed.
