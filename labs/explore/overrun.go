@@ -32,8 +32,8 @@ func (a overlap) Outlast(ctx context.Context) error {
 	})
 }
 
-// requeuedByStart reports whether the job is back before any time has been skipped, which shows no lease.
-// The start is over only when the servers are idle too.
+// requeuedByStart reports whether the job is back before any time has been skipped. That is no sign of
+// a lease, because a start may requeue all jobs. The start is over only when the servers are idle too.
 func (a overlap) requeuedByStart(ctx context.Context) bool {
 	if s := a.waiter.skipper; s.skips() {
 		timing.Until(ctx, a.clock, timing.Reaction, s.time.Idle)
