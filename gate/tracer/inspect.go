@@ -11,14 +11,17 @@ import (
 	"time"
 )
 
-// Idle reports whether every thread sleeps or is held before a change. alone is true if all
+// Idle reports whether every thread sleeps or is held before a change, and none is connecting. alone is true if all
 // threads are held. Idle takes a single sample, so threads that take turns can look idle; see Clock.Idle.
 func (p *Process) Idle() (idle, alone bool) {
 	p.mu.Lock()
 	free := p.free()
 	p.mu.Unlock()
-	return !slices.ContainsFunc(free, busy), len(free) == 0
+	return !slices.ContainsFunc(free, busy) && !p.connecting(), len(free) == 0
 }
+
+// connecting reports whether the program waits for the tracer to resolve a name or to open a relay.
+func (p *Process) connecting() bool { return p.dialing.Load() > 0 || p.resolving() }
 
 // free returns the threads that are not held. The caller holds the lock.
 func (p *Process) free() []int {

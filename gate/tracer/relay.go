@@ -25,7 +25,11 @@ func (l *loop) relay(c *call, s *socket, b []byte) {
 			s.relay = way
 			l.leadTo(c, s, b)
 		}
-		l.hold(c.thread, func() { way = l.options.Relay(server) })
+		l.dialing.Add(1)
+		l.hold(c.thread, func() {
+			defer l.dialing.Add(-1)
+			way = l.options.Relay(server)
+		})
 	}
 }
 

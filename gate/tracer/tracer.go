@@ -119,11 +119,13 @@ type Change struct {
 
 // Process is a traced program: its main process and all descendants.
 type Process struct {
-	options  Options
-	pid      int
-	killed   atomic.Bool
-	done     chan struct{}
-	mainDone chan struct{}
+	options   Options
+	pid       int
+	killed    atomic.Bool
+	dialing   atomic.Int32 // running calls to Options.Relay
+	done      chan struct{}
+	mainDone  chan struct{}
+	resolving func() bool // reports whether the DNS server owes an answer
 
 	mu         sync.Mutex
 	threads    map[int]int  // the process of each thread

@@ -23,6 +23,7 @@ type vigil struct {
 	healthy  bool // the trouble is over, so the program needs real time for its work
 
 	ends      int
+	restless  bool   // the program never slept during the latest wait
 	delayedIn string // a queue from which a message is expected back
 	started   time.Time
 	surveyed  time.Time
@@ -88,26 +89,31 @@ func (v *vigil) advance(ctx context.Context, step time.Duration) (skipped bool, 
 	return true, source.Age(ctx, v.delayedIn, step)
 }
 
-// awaitPause waits until the program sleeps, or has shown that it retries without any pause.
+// awaitPause waits until the program sleeps, or has shown that it retries without any pause. A skip at any
+// other time ends no pause, so a retry loop would get through the trouble with attempts to spare.
 func (v *vigil) awaitPause(ctx context.Context) {
-	program, before, awake := v.supervisor.program, v.attempts(), v.clock.Now()
+	program, before, began := v.supervisor.program, v.attempts(), v.clock.Now()
 	lull, nap := timing.Lull(v.profile), timing.Tick
 	if v.healthy { // the broker needs the time to answer
 		nap = timing.LeastQuiet
 	}
-	limit := timing.BlockedStart(v.profile)
-	if v.since(v.started) > v.limit+v.profile.Startup { // a thread may never sleep
-		limit = lull
+	limit, overdue := timing.BlockedStart(v.profile), v.since(v.started) > v.limit+v.profile.Startup
+	if overdue {
+		limit = timing.OverduePause(v.profile, v.restless)
 	}
-	timing.Until(ctx, v.clock, limit, func() bool {
+	awake, idle := began, false
+	v.restless = !timing.Until(ctx, v.clock, limit, func() bool {
 		st, tried := v.prober.state(), v.attempts()-before
-		if !v.waiter.skipper.asleep() {
-			awake = v.clock.Now()
-		}
 		// A timeout must not fire during a start, or in a handler whose server is back.
 		starting := !st.Serving && v.since(program.Started) < v.profile.Startup && tried == 0
 		working := v.healthy && v.since(st.Moved) < lull
-		sleeps := v.since(awake) > nap && !starting && !working
+		pressed := overdue && v.since(began) > lull
+		wasIdle := idle // threads that take turns can look idle in a single sample
+		idle = (pressed || v.waiter.skipper.unanswered() == nil) && v.supervisor.idle()
+		if !idle {
+			awake = v.clock.Now()
+		}
+		sleeps := wasIdle && idle && v.since(awake) > nap && (pressed || !starting && !working)
 		return program.Ended() || sleeps || tried >= timing.CrashLoop
 	})
 }

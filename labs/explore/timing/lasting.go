@@ -35,6 +35,15 @@ func Lull(p *history.Profile) time.Duration {
 	return HurryEvery + slack*pause
 }
 
+// OverduePause bounds the wait for a program to sleep, once a fault has used up its real time. A restless
+// program has a thread that may never sleep, while any other is more likely waiting for a processor.
+func OverduePause(p *history.Profile, restless bool) time.Duration {
+	if restless {
+		return 2 * Lull(p)
+	}
+	return BusyHold + Lull(p)
+}
+
 // Flood returns the size of a large backlog. sending is the time that a message takes to send.
 func Flood(p *history.Profile, sending time.Duration) int {
 	return min(largestFlood, max(Several, int(floodTime/max(1, perMessage(p)+sending))))
