@@ -12,7 +12,6 @@ import (
 	"github.com/google/shlex"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
-	"github.com/mqlab/mqlab/internal/short"
 )
 
 func TestMain(m *testing.M) {
@@ -20,9 +19,17 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
+// onlyInFull leaves a guide to the full suite. The default suite runs the README and the tutorial.
+func onlyInFull(t *testing.T) {
+	t.Helper()
+	if os.Getenv("MQLAB_TEST") != "full" {
+		t.Skip("needs MQLAB_TEST=full")
+	}
+}
+
 // TestCasesOfTheArticle runs the commands of the manual, with and without the cure.
 func TestCasesOfTheArticle(t *testing.T) {
-	short.Skip(t)
+	onlyInFull(t)
 	t.Parallel()
 	page, err := os.ReadFile("../teach.md")
 	if err != nil {
@@ -31,10 +38,6 @@ func TestCasesOfTheArticle(t *testing.T) {
 	programs := t.TempDir()
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", programs, "./sms", "./payment").CombinedOutput(); err != nil {
 		t.Fatalf("go build: %v\n%s", err, out)
-	}
-	provider := "simulated"
-	if os.Getenv("MQLAB_TEST") == "full" {
-		provider = "native"
 	}
 	for _, c := range []struct {
 		program, cure, port string
@@ -52,7 +55,7 @@ func TestCasesOfTheArticle(t *testing.T) {
 			if command == nil {
 				t.Fatal("the page has no command for the program")
 			}
-			text := strings.NewReplacer("\\\n", "", "8080", c.port, "=auto", "="+provider).Replace(string(command[1]))
+			text := strings.NewReplacer("\\\n", "", "8080", c.port, "=auto", "=native").Replace(string(command[1]))
 			args, err := shlex.Split(text + programs + "/" + c.program + " -listen 127.0.0.1:" + c.port + " " + c.cure)
 			if err != nil {
 				t.Fatal(err)

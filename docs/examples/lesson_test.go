@@ -13,7 +13,6 @@ import (
 	"github.com/google/shlex"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
-	"github.com/mqlab/mqlab/internal/short"
 )
 
 var (
@@ -25,7 +24,7 @@ var (
 
 // TestLesson runs the consumer of the lesson before and after each step.
 func TestLesson(t *testing.T) {
-	short.Skip(t)
+	onlyInFull(t)
 	t.Parallel()
 	text, err := os.ReadFile("../teach.md")
 	if err != nil {
