@@ -103,19 +103,23 @@ func (v *vigil) awaitPause(ctx context.Context) {
 	}
 	awake, idle := began, false
 	v.restless = !timing.Until(ctx, v.clock, limit, func() bool {
-		st, tried := v.prober.state(), v.attempts()-before
-		// A timeout must not fire during a start, or in a handler whose server is back.
-		starting := !st.Serving && v.since(program.Started) < v.profile.Startup && tried == 0
-		working := v.healthy && v.since(st.Moved) < lull
+		tried := v.attempts() - before
 		pressed := overdue && v.since(began) > lull
 		wasIdle := idle // threads that take turns can look idle in a single sample
 		idle = (pressed || v.waiter.skipper.unanswered() == nil) && v.supervisor.idle()
 		if !idle {
 			awake = v.clock.Now()
 		}
-		sleeps := wasIdle && idle && v.since(awake) > nap && (pressed || !starting && !working)
+		sleeps := wasIdle && idle && v.since(awake) > nap && (pressed || !v.needsRealTime(tried))
 		return program.Ended() || sleeps || tried >= timing.CrashLoop
 	})
+}
+
+// needsRealTime reports whether a skip could fire a timeout during a start, or in a handler whose server is back.
+func (v *vigil) needsRealTime(tried int) bool {
+	st := v.prober.state()
+	starting := !st.Serving && v.since(v.supervisor.program.Started) < v.profile.Startup && tried == 0
+	return starting || v.healthy && v.since(st.Moved) < timing.Lull(v.profile)
 }
 
 // survey looks for a message of the trial in a delay queue.
