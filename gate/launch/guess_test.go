@@ -1,3 +1,5 @@
+//go:build linux && (amd64 || arm64)
+
 package launch
 
 import (
@@ -8,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 func TestOnlyAPortWithoutAServerIsGuessed(t *testing.T) {
@@ -31,6 +34,7 @@ func TestOnlyAPortWithoutAServerIsGuessed(t *testing.T) {
 
 // Many event loops build a socket pair from a listener that accepts one connection and then closes.
 func TestGuessLeavesTheProgramsOwnPortAlone(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	const program = `import socket
 with socket.create_server(("127.0.0.1", 0)) as listener: socket.create_connection(listener.getsockname())
