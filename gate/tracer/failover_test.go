@@ -7,8 +7,6 @@ import (
 	"net"
 	"net/netip"
 	"testing"
-
-	"golang.org/x/net/dns/dnsmessage"
 )
 
 func TestSecondServerAnswersForADeadServer(t *testing.T) {
@@ -27,14 +25,8 @@ func TestSecondServerAnswersForADeadServer(t *testing.T) {
 			_, _ = live.WriteToUDPAddrPort(q.answer(database), from)
 		}
 	})
-	question, err := (&dnsmessage.Message{Questions: []dnsmessage.Question{
-		{Name: dnsmessage.MustNewName("db."), Type: dnsmessage.TypeA, Class: dnsmessage.ClassINET},
-	}}).Pack()
-	if err != nil {
-		t.Fatal(err)
-	}
 	dead := netip.AddrPortFrom(netip.MustParseAddr("127.0.0.2"), live.LocalAddr().(*net.UDPAddr).AddrPort().Port())
-	if answer := n.answer(upstream{"udp", dead}, question); !bytes.HasSuffix(answer, database.AsSlice()) {
+	if answer := n.answer(upstream{"udp", dead}, questionFor(t, "db.")); !bytes.HasSuffix(answer, database.AsSlice()) {
 		t.Errorf("the answer is %v", answer)
 	}
 }

@@ -6,8 +6,6 @@ import (
 	"net"
 	"net/netip"
 	"testing"
-
-	"golang.org/x/net/dns/dnsmessage"
 )
 
 func TestOnlySearchDomainsAreStripped(t *testing.T) {
@@ -29,11 +27,7 @@ func TestOnlySearchDomainsAreStripped(t *testing.T) {
 		"payments.dev.test.": "payments", "payments.corp.test.": "payments.corp.test",
 		"payments.db.test.": "", "payments.db.svc.test.": "",
 	} {
-		question, err := (&dnsmessage.Message{Questions: []dnsmessage.Question{
-			{Name: dnsmessage.MustNewName(name), Type: dnsmessage.TypeA, Class: dnsmessage.ClassINET},
-		}}).Pack()
-		check(t, err)
-		answer := n.answer(upstream{"udp", server.LocalAddr().(*net.UDPAddr).AddrPort()}, question)
+		answer := n.answer(upstream{"udp", server.LocalAddr().(*net.UDPAddr).AddrPort()}, questionFor(t, name))
 		if got, _ := n.name(netip.AddrFrom4([4]byte(answer[len(answer)-4:]))); got != want {
 			t.Errorf("%s gets the invented address of %q, want %q", name, got, want)
 		}
