@@ -23,15 +23,24 @@ func (t *Test) partial() bool {
 	return len(c.Only)+len(c.Skip)+len(t.History.Course.Untried)+len(t.uncompared()) > 0 || slices.ContainsFunc(t.Findings, excused)
 }
 
+const harmless = "left every message handled once"
+
+// score says how far an interrupted test has come.
+func score(passed, tried int) string {
+	if tried == 0 {
+		return "no fault was tried"
+	}
+	return fmt.Sprintf("%d of %s %s", passed, faults(tried), harmless)
+}
+
 // headline returns the first word of the last line, and the result that follows that word.
 func (t *Test) headline() (verdict, headline string) {
 	baseline, sum := t.Findings[0], t.tally("")
-	const harmless = "left every message handled once"
 	switch outcome := assert.Verdict(t.Findings); {
 	case outcome == assert.Violated && sum.damage() != "":
 		return "NOT SAFE: ", sum.damage()
 	case outcome == assert.Inconclusive && t.History.Course.Interrupted:
-		return "INCONCLUSIVE: ", fmt.Sprintf("%d of %s %s", sum.harmless, faults(sum.tried), harmless)
+		return "INCONCLUSIVE: ", score(sum.harmless, sum.tried)
 	case outcome == assert.Violated && sum.tried > 0:
 		return "NOT SAFE: ", fmt.Sprintf("by the end of %s, a message of the baseline run was %s: %s",
 			faults(sum.tried), baseline.Outcome, baseline.Reason)

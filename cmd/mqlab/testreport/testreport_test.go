@@ -154,3 +154,14 @@ func TestTheVerdictNamesAnUpdateThatFindsNoRow(t *testing.T) {
 		}
 	}
 }
+
+func TestAnInterruptBeforeTheFirstFault(t *testing.T) {
+	test := load(t, "safe")
+	h := test.History
+	h.Trials, h.Course.Interrupted = h.Trials[:1], true
+	h.Messages = slices.DeleteFunc(h.Messages, func(m history.Message) bool { return m.Trial > 0 })
+	const want = "INCONCLUSIVE: no fault was tried"
+	if got := Judge(h, test.Lab, test.Dir).summary(); !strings.HasPrefix(got, want) || !strings.Contains(got, "interrupted") {
+		t.Errorf("the summary is %q", got)
+	}
+}

@@ -117,7 +117,8 @@ func Interruptible(run func(ctx context.Context, args []string) error) func(*cob
 		context.AfterFunc(ctx, stop)
 		err := run(ctx, args)
 		if err != nil && ctx.Err() != nil {
-			return With(Interrupted, err)
+			// "context canceled" means nothing to someone who has pressed Ctrl-C.
+			return With(Interrupted, errors.New(strings.ReplaceAll(err.Error(), context.Canceled.Error(), "interrupted")))
 		}
 		return err
 	}
