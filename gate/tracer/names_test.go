@@ -3,6 +3,9 @@
 package tracer
 
 import (
+	"context"
+	"net"
+	"net/netip"
 	"testing"
 	"time"
 
@@ -11,26 +14,33 @@ import (
 
 // Resolvers send several questions at once, and wait for all of the answers.
 func TestAnAnswerIsOwedUntilTheLastOfSeveral(t *testing.T) {
-	arrived, proceed := make(chan struct{}), make(chan struct{})
+	held, proceed := context.WithCancel(t.Context())
 	n := newNames(func(name string) bool {
 		if name == "slow" {
-			close(arrived)
-			<-proceed
+			<-held.Done()
 		}
 		return true
 	})
 	defer n.close()
+	defer proceed()
 	n.conf = func() []byte { return nil }
-	slow, fast := questionFor(t, "slow."), questionFor(t, "fast.")
+	server, err := n.server("udp", netip.AddrPort{})
+	check(t, err)
+	conn, err := net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(server))
+	check(t, err)
+	defer conn.Close()
 	n.expect(time.Now().Add(time.Hour))
-	n.tasks.Go(func() { n.answer(upstream{}, slow) })
-	<-arrived
-	n.answer(upstream{}, fast)
+	for _, name := range []string{"slow.", "fast."} {
+		_, err = conn.Write(questionFor(t, name))
+		check(t, err)
+	}
+	_, err = conn.Read(make([]byte, 512))
+	check(t, err)
 	if !n.owes() {
 		t.Error("nothing is owed after the first of two answers")
 	}
-	close(proceed)
-	n.tasks.Wait()
+	proceed()
+	n.close()
 	if n.owes() {
 		t.Error("an answer is still owed after the second")
 	}
