@@ -13,10 +13,14 @@ import (
 // misleads: it reports a missing interpreter as if the script were missing.
 func execError(path string, errno syscall.Errno) error {
 	err := &os.PathError{Op: "exec", Path: path, Err: errno}
-	if why := scriptProblem(firstLine(path), errno); why != "" {
-		return fmt.Errorf("%w; %s", err, why)
+	switch errno {
+	case syscall.ENOENT:
+		return fmt.Errorf("%w; %s", err, whyMissing(firstLine(path)))
+	case syscall.ENOEXEC:
+		return fmt.Errorf("%w; %s", err, whyMalformed(firstLine(path)))
+	default:
+		return err
 	}
-	return err
 }
 
 // firstLine returns as much of a file's first line as the kernel reads, or "" if the file is unreadable.
@@ -32,19 +36,24 @@ func firstLine(path string) string {
 	return line
 }
 
-func scriptProblem(line string, errno syscall.Errno) string {
-	command, shebang := strings.CutPrefix(line, "#!")
-	words := strings.Fields(command)
-	missing := errno == syscall.ENOENT && shebang && len(words) > 0
+func whyMissing(line string) string {
+	command, script := strings.CutPrefix(line, "#!")
+	interpreter, _, _ := strings.Cut(strings.TrimLeft(strings.ReplaceAll(command, "\t", " "), " "), " ")
 	switch {
-	case missing && strings.HasSuffix(line, "\r"):
+	case !script:
+		return "the file exists, but its dynamic loader does not; was it built for another distribution?"
+	case strings.HasSuffix(interpreter, "\r"):
 		return "the script has Windows line endings, so save it with LF"
-	case missing:
-		return fmt.Sprintf("check the interpreter %q in the script's first line", words[0])
-	case errno != syscall.ENOEXEC, shebang, strings.HasPrefix(line, "\x7fELF"):
-		return ""
-	case strings.HasPrefix(line, "\ufeff"):
-		return "the script starts with a byte order mark, so save it without one"
+	}
+	return fmt.Sprintf("check the interpreter %q in the script's first line", interpreter)
+}
+
+func whyMalformed(line string) string {
+	switch {
+	case strings.HasPrefix(line, "\ufeff"), strings.HasPrefix(line, "\xff\xfe"), strings.HasPrefix(line, "\xfe\xff"):
+		return "save the script as UTF-8 without a byte order mark"
+	case strings.ContainsAny(line, "\x00\x03"): // a JAR may have a line break before its first zero
+		return "the file is not an executable for this system and processor"
 	}
 	return "a script needs a first line such as #!/bin/sh"
 }

@@ -19,6 +19,9 @@ func TestAScriptThatCannotStartSaysWhy(t *testing.T) {
 		{"#!/bin/sh\r\ntrue\r\n", "Windows line endings", syscall.ENOENT},
 		{"#! /old/venv/bin/python -u\n", `"/old/venv/bin/python"`, syscall.ENOENT},
 		{"\ufeff#!/bin/sh\n", "byte order mark", syscall.ENOEXEC},
+		{"#!/bin/sh\u00a0-e\n", `"/bin/sh\u00a0-e"`, syscall.ENOENT},
+		{"\xff\xfe#\x00!\x00", "UTF-8", syscall.ENOEXEC},
+		{"\xcf\xfa\xed\xfe\x0c\x00\x00\x01", "not an executable for this system", syscall.ENOEXEC},
 		{"true\n", "#!/bin/sh", syscall.ENOEXEC},
 	} {
 		path := filepath.Join(t.TempDir(), "worker")
