@@ -169,7 +169,9 @@ func (s *server) await(ctx context.Context) (err error) {
 		case <-ended: // a command that succeeds may have left a daemon
 			ended, err = nil, s.failure()
 		case <-ctx.Done():
-			err = fmt.Errorf("the port has not opened; check the port, or raise --timeout: %w", ctx.Err())
+			if err = ctx.Err(); errors.Is(err, context.DeadlineExceeded) {
+				err = fmt.Errorf("the port has not opened; check the port, or raise --timeout: %w", err)
+			}
 		case <-time.After(pollEvery):
 		}
 	}

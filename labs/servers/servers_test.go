@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -67,5 +68,14 @@ func TestStopEndsWhatTheSetUpLeftBehind(t *testing.T) {
 		if _, unread := io.ReadAll(end); errors.Join(err, unread, end.Close()) != nil {
 			t.Fatalf("the set-up returns %v, and the pipe ends with %v", err, unread)
 		}
+	}
+}
+
+func TestAnInterruptIsNotBlamedOnThePort(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	s := &server{child: new(child)}
+	if err := s.await(ctx); !errors.Is(err, context.Canceled) || strings.Contains(err.Error(), "port") {
+		t.Errorf("the error is %v", err)
 	}
 }
