@@ -2,7 +2,6 @@ package compose
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"time"
@@ -40,9 +39,6 @@ func (r Readiness) Await(ctx context.Context, bound time.Duration, died <-chan s
 			}
 			return "", fmt.Errorf("the broker exited during start-up%s; its last lines: %s", why, brokers.LastWords(said))
 		case <-bounded.Done():
-			if errors.Is(ctx.Err(), context.Canceled) { // nothing is wrong with the broker
-				return "", context.Cause(ctx)
-			}
 			late := fmt.Sprintf("the broker was not ready after %s", bound)
 			if ctx.Err() != nil {
 				late = context.Cause(ctx).Error()
