@@ -27,7 +27,8 @@ func (w *wait) silentSince(moved time.Time) *silence {
 		return s
 	}
 	if s.resting && n.lateWork && !n.calibrated {
-		n.pause = max(n.pause, moved.Sub(s.began))
+		w.paused += moved.Sub(s.began) // a late step of the previous message may have cut a pause in two
+		n.pause = max(n.pause, w.paused)
 	}
 	*s = silence{began: moved}
 	return s

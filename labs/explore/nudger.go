@@ -19,7 +19,7 @@ type nudger struct {
 
 	lateWork   bool          // nudges hasten the work that follows an ack
 	calibrated bool          // pause is known
-	pause      time.Duration // the longest real silence in that work
+	pause      time.Duration // an upper bound for a real silence in that work
 }
 
 // timers is a Time whose monotonic clock can move alone.

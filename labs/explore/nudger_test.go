@@ -23,9 +23,11 @@ import (
 const longDelay = time.Minute
 
 func init() {
-	// The last step follows the probed work, and no nudge makes it come sooner.
+	// The last step follows the probed work, and no nudge makes it come sooner. The handler is so slow that
+	// the last step of one message falls into the middle of the next message's pause.
 	sleepers["ends-by-the-wall-clock"] = func(c consumer) {
 		c.once(func(id string) {
+			time.Sleep(250 * time.Millisecond)
 			check(appendOnce(id))
 			go byTheWallClock(600*time.Millisecond, func() { claim(id) })
 		})

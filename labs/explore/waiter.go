@@ -45,6 +45,7 @@ type wait struct {
 	announced string
 	outwait   outwait
 	silence   silence
+	paused    time.Duration // the sum of the silences that count for nudger.pause
 }
 
 // await returns when an armed fault strikes, or when the program has subscribed, has finished
