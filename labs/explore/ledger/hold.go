@@ -42,12 +42,13 @@ func (w Watcher) hold(ctx context.Context, m moment.Moment) (overtaken bool) {
 	}
 	clock := w.ledger.Clock
 	began := clock.Now()
+	var still timing.Stillness
 	timing.Until(ctx, clock, least+timing.BusyHold, func() bool {
 		idle, alone := by.Process.Idle()
 		gone := proxy.Drained(ctx) != nil
 		overtaken = Read(w.ledger, func(*Records) bool { return !held.open() })
 		blocked := alone && m.Verb != moment.Publish // a held publish stops no thread
-		return overtaken || gone || blocked || idle && timing.Since(clock, began) > least
+		return overtaken || gone || blocked || still.Lasts(idle) && timing.Since(clock, began) > least
 	})
 	w.ledger.With(func(r *Records) { t.strike.holds.active, r.Advanced = false, clock.Now() })
 	return overtaken
@@ -120,9 +121,10 @@ func (w Watcher) linger(ctx context.Context, m moment.Moment) {
 	overtakes := func(o moment.Moment) bool {
 		return o.Time.After(began) && (o.Changes() && !o.Provisional || o.Verb == moment.Ack)
 	}
+	var still timing.Stillness
 	timing.Until(ctx, clock, t.strike.linger+timing.BusyHold, func() bool {
 		idle, alone := by.Process.Idle()
-		return alone && m.Verb != moment.Publish || idle && timing.Since(clock, began) > t.strike.linger
+		return still.Lasts(idle) && (alone && m.Verb != moment.Publish || timing.Since(clock, began) > t.strike.linger)
 	})
 	w.ledger.With(func(r *Records) {
 		t.Overtook = slices.ContainsFunc(t.Line, overtakes)
