@@ -42,7 +42,7 @@ func jsonBody(sc *labs.Scenario) { sc.Message = `"order-{n}"` }
 func probeLog(sc *labs.Scenario) { sc.Test.Probe += " paid.log" }
 
 var hazardPrograms = map[string]hazardProgram{
-	"rewrites-every-fortieth": {fault.Crash, erased, nil, func(c consumer) {
+	rareWork: {fault.Crash, erased, nil, func(c consumer) {
 		handled := 0
 		c.once(func(id string) {
 			enter(id, func(text string) { replace("ledger", text) })
@@ -270,30 +270,44 @@ func newHazardTest(t *testing.T, name string) *Test {
 	return test
 }
 
+const rareWork = "rewrites-every-fortieth"
+
+// This test runs alone, because the sample that shows rare work shrinks on a busy machine.
+func TestRareWork(t *testing.T) { testHazard(t, rareWork) }
+
 func TestHazards(t *testing.T) {
 	t.Parallel()
-	for name, p := range hazardPrograms {
+	for name := range hazardPrograms {
+		if name == rareWork {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			verdict := notSafe
-			if p.cause == none {
-				verdict = safe
-			}
-			r := expect(t, newHazardTest(t, name), verdict)
-			r.expectCauses(t, p.cause, map[string][]cause{
-				"writes-back":               {erased, skipped},
-				"flushes-again-into-a-log":  {redone},
-				"ignores-a-nack":            {eventRepeated},
-				"ignores-a-timeout":         {eventRepeated},
-				"outbox-stores-its-backoff": {eventRepeated},
-			}[name]...)
-			for _, f := range r.findings {
-				own := f.Hazard == string(p.hazard)
-				if own && f.Outcome == evidence.NotTried || !own && f.Fails() {
-					t.Errorf("%s (%s): %s", f.Fault, f.Hazard, &f)
-				}
-			}
+			testHazard(t, name)
 		})
+	}
+}
+
+func testHazard(t *testing.T, name string) {
+	t.Helper()
+	p := hazardPrograms[name]
+	verdict := notSafe
+	if p.cause == none {
+		verdict = safe
+	}
+	r := expect(t, newHazardTest(t, name), verdict)
+	r.expectCauses(t, p.cause, map[string][]cause{
+		"writes-back":               {erased, skipped},
+		"flushes-again-into-a-log":  {redone},
+		"ignores-a-nack":            {eventRepeated},
+		"ignores-a-timeout":         {eventRepeated},
+		"outbox-stores-its-backoff": {eventRepeated},
+	}[name]...)
+	for _, f := range r.findings {
+		own := f.Hazard == string(p.hazard)
+		if own && f.Outcome == evidence.NotTried || !own && f.Fails() {
+			t.Errorf("%s (%s): %s", f.Fault, f.Hazard, &f)
+		}
 	}
 }
 
