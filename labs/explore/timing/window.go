@@ -115,7 +115,7 @@ func (w Window) Hurries(p *history.Profile, silence, need time.Duration) bool {
 	return need > leastSettle && silence > max(least, p.Settle)
 }
 
-// RealSilence returns the silence that no nudge can replace. pause is the longest pause in the work of a nudged program.
+// RealSilence returns the silence that no nudge can replace. pause bounds the pauses in the work of a nudged program.
 func (w Window) RealSilence(p *history.Profile, pause time.Duration) time.Duration {
 	return max(w.Least, withMargin(pause), p.Settle)
 }
