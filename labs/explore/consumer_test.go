@@ -69,6 +69,10 @@ func TestMain(m *testing.M) {
 		l.run()
 		return
 	}
+	if run, ok := stumblers[name]; ok {
+		run()
+		return
+	}
 	runConsumer(name)
 }
 

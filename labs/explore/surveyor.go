@@ -54,7 +54,7 @@ func (s *surveyor) learn(ctx context.Context) (err error) {
 		}
 	}
 	a.look(ctx, false)
-	return cmp.Or(ctx.Err(), s.requireWork(ctx))
+	return cmp.Or(ctx.Err(), s.requireFinishedAttempt(), s.requireWork(ctx))
 }
 
 // singles follows two messages through the stores, one after the other. The result is nil if there is no store.
@@ -144,6 +144,18 @@ func (s *surveyor) ties() footprint.Ties {
 	namesOne := slices.ContainsFunc(s.auditor.now.Places(s.profiler.trial.Messages[len(s.profiler.trial.Messages)-1].Number), named)
 	ties.Probed = func(p footprint.Place) bool { return (named(p) || !namesOne) && !s.auditor.inQueue(p) }
 	return ties
+}
+
+// requireFinishedAttempt keeps the remains of a failed attempt, such as a marker, from becoming the only measure of the work.
+func (s *surveyor) requireFinishedAttempt() error {
+	finished := ledger.Read(s.ledger, func(*ledger.Records) bool {
+		return slices.ContainsFunc(s.profiler.trial.Messages, func(m *ledger.Message) bool { return !m.Aborted() })
+	})
+	if probed := !s.auditor.counts || len(s.auditor.test.MoreProbes) > 0; probed || finished {
+		return nil
+	}
+	return obstacle("every message was rejected or redelivered after the program had begun to write, so its work may be unfinished; " +
+		"check --message and the program's errors, or add a --probe that lists the finished work")
 }
 
 // requireWork makes sure that a test without a probe has something to judge. If the stores show nothing, the

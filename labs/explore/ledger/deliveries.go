@@ -70,6 +70,7 @@ func (m *Message) deliver(d *wire.Delivery, fromTested bool) {
 		m.compare()
 	case m.Copies[d.At] != nil, !hasPosition(d) && d.Redelivered == "true":
 		m.Owed = max(1, m.Owed)
+		m.attemptFailed()
 	case m.coming > 0:
 		m.coming, m.Renamed = m.coming-1, m.Renamed || !m.knownAs(d.ID) && !hasPosition(d)
 	default:

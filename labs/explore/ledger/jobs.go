@@ -82,8 +82,11 @@ func (q *Queue) fetched(r *Records, server string, numbers []string, by *Instanc
 		} else {
 			again, m.Redelivered = "true", m.Redelivered || m.trial.Struck()
 		}
+		if m.Deliveries > 0 && m.trace.fetcher != by { // within an instance, it may be the next job of a chain
+			m.attemptFailed()
+		}
 		m.Deliveries, m.Owed, m.DeliveredIn = m.Deliveries+1, max(0, m.Owed-1), r.Current
-		m.trace.requests, m.trace.touched = map[string]bool{}, now
+		m.trace.requests, m.trace.touched, m.trace.fetcher = map[string]bool{}, now, by
 		by.desk.take(m, now)
 		r.messages.noteEach([]string{n}, by, "received", "redelivered", again)
 	}

@@ -175,6 +175,9 @@ func (w Watcher) GivenBack(ds []*wire.Delivery, again bool) error {
 				r.messages[n].Rejections++
 			}
 		}
+		for _, n := range m.Numbers {
+			r.messages[n].attemptFailed()
+		}
 		r.messages.noteEach(m.Numbers, by, "given_back", "requeued", strconv.FormatBool(again))
 		return nil
 	})

@@ -26,9 +26,11 @@ type desk struct {
 // trace is the state behind a message's history.Work.
 type trace struct {
 	stored  bool // a change has taken effect
+	aborted bool // see Aborted
 	changer *Instance
 	acker   *Instance
-	keys    []string // the idempotency keys
+	fetcher *Instance // of a job
+	keys    []string  // the idempotency keys
 	effects map[Effect]bool
 	// requests holds the requests to a job queue since the latest delivery, and whether each is a chore.
 	requests map[string]bool
@@ -43,6 +45,12 @@ func (m *Message) Effects() map[Effect]bool { return m.trace.effects }
 
 // Survived reports whether the instance that has acknowledged the message still runs.
 func (m *Message) Survived() bool { return m.trace.acker != nil && !m.trace.acker.Ended() }
+
+// Aborted reports whether an attempt at the message has failed after its first write.
+func (m *Message) Aborted() bool { return m.trace.aborted }
+
+// attemptFailed notes that the program has given the message back, or has got it again without acknowledging it.
+func (m *Message) attemptFailed() { m.trace.aborted = m.trace.changer != nil }
 
 func (d *desk) take(m *Message, now time.Time) {
 	d.hand, d.delivered, d.resting = append(d.hand, m), now, false
