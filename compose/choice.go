@@ -57,10 +57,12 @@ type Choice struct {
 
 // ParseChoices parses --broker values: auto, real, container, native, simulated (or embedded)
 // or a URL, each with an optional PRODUCT= prefix. Without flags, the values come from
-// MQLAB_BROKER. Errors never quote a URL, which may contain a password.
+// MQLAB_BROKER. Errors name the flag or the variable, and never quote a URL, which may contain
+// a password.
 func ParseChoices(r *brokers.Registry, flags []string) ([]Choice, error) {
+	origin := "--broker"
 	if env := os.Getenv(EnvChoice); len(flags) == 0 && env != "" {
-		flags = strings.Split(env, ",")
+		origin, flags = EnvChoice, strings.Split(env, ",")
 	}
 	var cs []Choice
 	for _, f := range flags {
@@ -72,16 +74,16 @@ func ParseChoices(r *brokers.Registry, flags []string) ([]Choice, error) {
 		if strings.Contains(c.want, "://") {
 			a, err := brokers.ParseAddress(c.want)
 			if err != nil {
-				return nil, err
+				return nil, fmt.Errorf("%s: %w", origin, err)
 			}
 			product := productOf(r, a)
 			mismatch := c.product != "" && c.product != product
 			if product == "" || mismatch {
-				return nil, fmt.Errorf("broker URL with scheme %s: no driver accepts this scheme for the chosen product", a.Scheme())
+				return nil, fmt.Errorf("%s: broker URL with scheme %s: no driver accepts this scheme for the chosen product", origin, a.Scheme())
 			}
 			c.product = product
 		} else if !automatic(c.want) && !slices.Contains(providers(), c.want) {
-			return nil, unknown(c.want)
+			return nil, fmt.Errorf("%s: %w", origin, unknown(c.want))
 		}
 		cs = append(cs, c)
 	}

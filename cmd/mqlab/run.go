@@ -104,7 +104,7 @@ func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 	}
 	choices, err := compose.ParseChoices(products.Registry(), f.broker)
 	if err != nil {
-		return exit.Usagef("--broker: %w", err)
+		return exit.With(exit.Usage, err)
 	}
 	jobs, err := a.jobs(globs, f)
 	if err != nil {

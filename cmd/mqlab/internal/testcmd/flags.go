@@ -45,6 +45,7 @@ type testFlags struct {
 	noLines bool
 	split   report.Shard
 	began   time.Time // the budget counts from here
+	body    string    // the content of --message, once it is read
 
 	name string
 	file string // the configuration file, if any
@@ -217,7 +218,7 @@ func (f *testFlags) complete() (err error) {
 		return err
 	}
 	if f.choices, err = compose.ParseChoices(products.Registry(), f.broker); err != nil {
-		return exit.Usagef("--broker: %w", err)
+		return exit.With(exit.Usage, err)
 	}
 	l := f.lab()
 	if l.Scenario.Test.InContainer() && len(source.Flow(l.Scenario.Message)) > mostMessage {

@@ -73,8 +73,26 @@ func (l *learner) sketch() *labs.Lab {
 	return &labs.Lab{Scenario: labs.Scenario{Test: test}}
 }
 
+// checkEarly refuses a broker or a message that is wrong for every queue and topic.
+func (f *testFlags) checkEarly() error {
+	if _, err := compose.ParseChoices(products.Registry(), f.broker); err != nil {
+		return exit.With(exit.Usage, err)
+	}
+	if err := f.readBody(); err != nil {
+		return err
+	}
+	sc := labs.Scenario{Message: f.body, Key: f.key, Headers: f.headers}
+	if f.message != "" && f.replace == "" && !labs.HasPlaceholder(sc.Templates()) {
+		return exit.Usagef("the message has no {n} in its body, key or headers, so mqlab cannot tell the messages apart")
+	}
+	return nil
+}
+
 // findSource starts the program until it has subscribed.
 func (l *learner) findSource(ctx context.Context) error {
+	if err := l.test.checkEarly(); err != nil {
+		return err
+	}
 	l.Status("looking for the program's queue or topic")
 	d, found, err := l.survey(ctx)
 	l.Status("")

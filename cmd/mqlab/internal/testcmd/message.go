@@ -9,11 +9,23 @@ import (
 	"github.com/mqlab/mqlab/labs"
 )
 
-// readMessage reads the file of --message, and turns the text of --replace into a placeholder.
-func (f *testFlags) readMessage() (err error) {
-	if f.message, err = bodyOf(f.message); err != nil {
+// readBody sets f.body. It reads the file of --message only once, because the file may be a pipe.
+func (f *testFlags) readBody() (err error) {
+	if f.body != "" {
+		return nil
+	}
+	if f.body, err = bodyOf(f.message); err != nil {
 		return exit.Usagef("--message: %w", err)
 	}
+	return nil
+}
+
+// readMessage reads the file of --message, and turns the text of --replace into a placeholder.
+func (f *testFlags) readMessage() error {
+	if err := f.readBody(); err != nil {
+		return err
+	}
+	f.message = f.body
 	if f.replace == "" {
 		return f.completeNext(strings.Clone)
 	}
