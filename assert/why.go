@@ -61,7 +61,8 @@ func whyReordered(m *history.Message) *cause {
 func (v *view) setAside(m *history.Message) bool {
 	t := &v.Trials[m.Trial]
 	missing, _ := v.Profile.Events.Check(m)
-	troubled := m.Work.Erred || m.Work.Late || t.Overlapped || t.Held > 0 || v.crashedTwice(t) || t.FaultKind().Hazard == fault.Order
+	troubled := m.Work.Erred || m.Work.Late || t.Overlapped || t.Held > 0 || t.Stalled > 0 ||
+		v.crashedTwice(t) || t.FaultKind().Hazard == fault.Order
 	unfinished := v.times[m.Number] == 0 || v.times[m.Number] == 1 && missing != ""
 	return m.Malformed || troubled && unfinished && m.Place.Name != "" && !m.Place.Returns
 }

@@ -127,9 +127,15 @@ func (v *view) whyInterrupted(t *history.Trial, m *history.Message) (c *cause, d
 	case v.Profile.Source.Commits && v.Profile.Rhythm.Timed:
 		return timerCommit, ""
 	case v.Profile.Source.Commits:
-		return committedEarly, ""
+		c = committedEarly
+	default:
+		c = ackedEarly
 	}
-	return ackedEarly, ""
+	if t.Stalled > 0 {
+		return c.with("reported as done within %s, while its write was still stalled",
+			"wait until the write is committed, and treat a timeout as a failure"), terse(t.Stalled)
+	}
+	return c, ""
 }
 
 // whyUnpublished returns why a handled message lacks its event to a destination.

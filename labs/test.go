@@ -139,6 +139,7 @@ type Strike struct {
 	Anew        bool            `json:"anew,omitempty" jsonschema:"start the count of nth again with each message"`
 	Slow        bool            `json:"slow,omitempty" jsonschema:"hold the writes for the first message while the other threads run, so that an ack can overtake a write"`
 	SlowPublish bool            `json:"slow-publish,omitempty" jsonschema:"hold the publishes for the first message, so that an ack can overtake a publish. A kill before a publish holds only that publish"`
+	Stall       bool            `json:"stall,omitempty" jsonschema:"before a kill, hold the write while up to a minute passes on the program's timers, so that a timeout can fire"`
 	How         string          `json:"how,omitempty" jsonschema:"the kind of fault"`
 }
 
@@ -279,6 +280,7 @@ func (c *checker) strike(at string, h Strike) {
 	namesWrite := h.After == "" && moment.Moment{Verb: h.Before}.Works() && !namesPublish
 	c.refuse((kind.AtWrites != nil || kind.Holds) && !namesWrite,
 		at+".how", "%s requires `before` with a write, such as `before: COMMIT`", h.How)
+	c.refuse(h.Stall && (kind != fault.Kill || !namesWrite), at+".stall", "`stall` requires a kill before a write, such as `before: COMMIT`")
 	dismisses := kind.Trouble == fault.Dismissal
 	c.refuse(dismisses && h.Before != moment.Ack, at+".how", "%s requires `before: ack`", h.How)
 	c.refuse((kind.Refusal != nil && !dismisses || kind == fault.OutageKill) && !namesPublish, at+".how", "%s requires `before: publish`", h.How)

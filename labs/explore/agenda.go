@@ -122,6 +122,9 @@ func (x *explorer) independent(mended []plan.Fault) (all planned) {
 	p, c := x.profile, x.setup.Choice
 	all.add(x.basic, 0)
 	all.add(plan.Limit(c, plan.DuringPublishes(p)))
+	if x.injector.waiter.nudger.able() {
+		all.add(plan.Limit(c, plan.Stalls(p)))
+	}
 	all.add(x.further, 0)
 	all.add(plan.Connection(p, &x.setup), 0)
 	all.add(plan.Outages(p, x.injector.prober.eventServer(x.setup.Probes)), 0)
@@ -169,6 +172,9 @@ func rewrites(r *ledger.Records) (all []moment.Line) {
 // largeSample returns the line of enough messages to show rare work, or else the line of a batch.
 func (x *explorer) largeSample(ctx context.Context) (_ moment.Line, messages int, _ error) {
 	size := timing.Sample(x.profile, x.injector.feeder.took)
+	if x.setup.Choice.All {
+		size = timing.LargestSample
+	}
 	wanted := size > 0 && x.profile.Traced() && !x.setup.Choice.Skips(fault.Crash)
 	if !wanted || x.over() {
 		return x.profile.Many, timing.Several, nil

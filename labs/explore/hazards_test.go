@@ -41,6 +41,20 @@ func duplicated(word string) cause { return cause{word: word, outcome: evidence.
 func jsonBody(sc *labs.Scenario) { sc.Message = `"order-{n}"` }
 func probeLog(sc *labs.Scenario) { sc.Test.Probe += " paid.log" }
 
+func storedInTime(id string) bool {
+	stored := make(chan struct{})
+	go func() {
+		defer close(stored)
+		markDone(id)
+	}()
+	select {
+	case <-stored:
+		return true
+	case <-time.After(5 * time.Second):
+		return false
+	}
+}
+
 var hazardPrograms = map[string]hazardProgram{
 	rareWork: {fault.Crash, erased, nil, func(c consumer) {
 		handled := 0
@@ -48,6 +62,26 @@ var hazardPrograms = map[string]hazardProgram{
 			enter(id, func(text string) { replace("ledger", text) })
 			if handled++; handled%40 == 0 {
 				check(os.WriteFile("ledger", []byte(read("ledger")), 0o666))
+			}
+		})
+	}},
+	"acks-after-a-timeout": {fault.Crash, ackedEarly, nil, func(c consumer) {
+		c.once(func(id string) { storedInTime(id) })
+	}},
+	"rejects-after-a-timeout": {fault.Crash, none, nil, func(c consumer) {
+		c.each(1, func(o order) {
+			if storedInTime(o.id) {
+				o.ack()
+			} else {
+				check(o.Reject(false))
+			}
+		})
+	}},
+	"parks-after-a-timeout": {fault.Crash, none, nil, func(c consumer) {
+		c.declare("failed", nil)
+		c.once(func(id string) {
+			if !storedInTime(id) {
+				check(announceTo("failed", id))
 			}
 		})
 	}},

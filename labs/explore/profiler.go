@@ -195,6 +195,7 @@ func (p *profiler) sample(ctx context.Context, count int, w timing.Window) (line
 		if err == nil && p.trial.Stall == nil {
 			p.mode.measure(p, r, count)
 		}
+		p.profile.Process.Threads = r.Threads
 		line = plan.Seamless(p.trial.Line)
 	})
 	if err == nil {

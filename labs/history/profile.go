@@ -151,6 +151,7 @@ type Process struct {
 	Graceful  bool          `json:"graceful,omitempty"`  // the main process handles the stop signal
 	Stubborn  bool          `json:"stubborn,omitempty"`  // the stop signal does not end the program
 	Forks     bool          `json:"forks,omitempty"`     // the program has had a second process
+	Threads   bool          `json:"threads,omitempty"`   // other threads or processes run on during a write
 	Queries   bool          `json:"queries,omitempty"`   // the program has used a database while it settled
 	Transacts bool          `json:"transacts,omitempty"` // the program publishes and acknowledges in one transaction
 }

@@ -21,6 +21,8 @@ type Trial struct {
 	Before *moment.Moment `json:"before,omitempty"`
 	// Covers names the faults that this fault stands for. A failure that is accepted for one of them stays accepted.
 	Covers []string `json:"covers,omitempty"`
+	// Stalled says how far the program's timers were moved while the moment of Where was held.
+	Stalled time.Duration `json:"stalled,omitempty"`
 	// Overtook is set if After happened while the moment of Where was held.
 	Overtook bool   `json:"overtook,omitempty"`
 	Again    string `json:"again,omitempty"`  // the moment of the second kill
@@ -78,7 +80,7 @@ func (t *Trial) Intricacy() (score int) {
 	f := t.Fault
 	for _, harder := range []bool{
 		f.Halt.Delay > 0, t.FaultKind().Hazard == fault.Instances,
-		f.Then.Before != "", f.Messages > 1, t.Kind != fault.Kill.ID,
+		f.Then.Before != "", f.Messages > 1, t.Kind != fault.Kill.ID || f.Halt.Stall,
 	} {
 		if score *= 2; harder {
 			score++

@@ -3,13 +3,11 @@ package ledger
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs/explore/timing"
-	"github.com/mqlab/mqlab/labs/fault"
 )
 
 // holds is the state of a fault that slows writes or publishes.
@@ -102,33 +100,4 @@ func (m *Message) followers(batch []*Message) (later []*Message) {
 		}
 	}
 	return later
-}
-
-// killsInFlight reports whether the place of a kill is a slow publish.
-func (t *Trial) killsInFlight() bool {
-	halt := t.Fault.Halt
-	return halt.SlowPublish && strings.HasPrefix(halt.Before, moment.Publish) && t.FaultKind() == fault.Kill
-}
-
-// linger holds a write or a publish at the place of a kill while the program runs on. Code that does not
-// wait for that moment thus gets its turn, such as the ack of a job or the removal of an outbox's row.
-func (w Watcher) linger(ctx context.Context, m moment.Moment) {
-	clock, by, t := w.ledger.Clock, Read(w.ledger, w.by), Read(w.ledger, func(r *Records) *Trial { return r.Current })
-	if m.Verb == moment.Publish {
-		defer wire.Stall(ctx)()
-	}
-	began := clock.Now()
-	overtakes := func(o moment.Moment) bool {
-		return o.Time.After(began) && (o.Changes() && !o.Provisional || o.Verb == moment.Ack)
-	}
-	var still timing.Stillness
-	timing.Until(ctx, clock, t.strike.linger+timing.BusyHold, func() bool {
-		idle, alone := by.Process.Idle()
-		return still.Lasts(idle) && (alone && m.Verb != moment.Publish || timing.Since(clock, began) > t.strike.linger)
-	})
-	w.ledger.With(func(r *Records) {
-		t.Overtook = slices.ContainsFunc(t.Line, overtakes)
-		t.Line, t.strike.holds.active = append(t.Line, m), false // a line ends with the place of its fault
-		t.strike.fireBefore(m)
-	})
 }

@@ -53,6 +53,8 @@ type Config struct {
 	Hide func(string) string
 	// Inspect sees each change first, without the lock. It may kill the instance, and may be nil.
 	Inspect func(context.Context, *Instance, moment.Moment, []byte, []operation.Operation)
+	// Nudge moves the program's timers ahead, and reports whether that was possible. It runs without the lock.
+	Nudge func(time.Duration) bool
 	// Temporary reports whether mqlab runs a server, which is then on the program's clock. It may be nil.
 	Temporary func(server string) bool
 	// Leftover reports whether data stems from an earlier test. It is nil if the broker belongs to this test.
@@ -111,6 +113,7 @@ type Records struct {
 	Proxy     Proxy
 	Matcher   *probe.Matcher
 	Leads     []propose.Lead // only with Config.KeepsLeads
+	Threads   bool           // another thread or process has run beside a write of the baseline run
 	Moved     time.Time      // when something last happened to a message
 	Advanced  time.Time      // when a message was last sent, or settled for the first time
 

@@ -38,6 +38,7 @@ type strike struct {
 	holds     holds
 	linger    time.Duration            // see Watcher.linger; 0 if the fault strikes at once
 	lingering bool                     // the current moment is the place
+	gaveUp    bool                     // the program no longer waits for a stalled write
 	failed    moment.Moment            // the write to a file that has just failed
 	again     func(moment.Moment) bool // finds the moment of a second kill; may be nil
 }
@@ -63,6 +64,9 @@ func (r *Records) Arm(t *Trial, count int, p *history.Profile) (release func()) 
 	r.mode.arm(&t.strike, count, p)
 	if t.killsInFlight() {
 		t.strike.linger = timing.InFlight(p)
+	}
+	if t.Fault.Halt.Stall {
+		t.strike.linger = timing.LeastQuiet
 	}
 	if t.Kind != "" {
 		t.strike.reached = t.Fault.Halt.Place().Finder()
@@ -148,7 +152,7 @@ func (s *strike) admit(m moment.Moment, by *Instance) (hit bool, err error) {
 	m.Own, m.Part = t.owns(m), t.partAt(m)
 	m.Stack = by.Stacks.Take(m)
 	s.ledger.records.Effort.add(m, by)
-	if s.killsAgain(m, by) || t.failsAgain(m, by) || t.troubles(m, by) {
+	if s.endsStall(m) || s.killsAgain(m, by) || t.failsAgain(m, by) || t.troubles(m, by) {
 		return true, errStruck
 	}
 	if hit = t.join(m) && s.aim(m); s.lingering {

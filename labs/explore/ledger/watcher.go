@@ -251,6 +251,7 @@ func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
 			return r.callers.replies(m, data, w.by(r))
 		}
 		r.keepLead(m, data)
+		r.noteThreads(m, w.by(r))
 		m, poll = r.mode.change(r, m, data, w.by(r))
 		if r.Queue.Requests++; w.ledger.Temporary == nil || m.Verb != moment.Send || !w.ledger.Temporary(m.Target) {
 			r.Clocks.note(m, data, ops, w.by(r))

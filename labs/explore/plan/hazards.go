@@ -51,6 +51,29 @@ func DuringPublishes(p *history.Profile) (faults []Fault) {
 	return faults
 }
 
+// Stalls returns the crashes that find a handler which stops waiting for its own write after a timeout.
+// Only another thread can notice that the write takes long.
+func Stalls(p *history.Profile) (faults []Fault) {
+	if !p.Process.Threads || p.Subscription.AutoAck {
+		return nil
+	}
+	steps := p.One.Steps()
+	crashes, _ := Crashes(p, history.Choice{})
+	for _, crash := range crashes {
+		i := crash.Point - 1
+		if m := steps[i]; !m.Changes() || !m.TakesEffect() || m.Relayed || steps[i:].Settlement() < 0 {
+			continue
+		}
+		f := at(labs.Injection{Name: "stall and crash at ", Halt: labs.Strike{Stall: true}}, steps, i)
+		for j := range f.Fallbacks {
+			f.Fallbacks[j].Stall = true
+		}
+		f.Covers = crash.Covers
+		faults = append(faults, f)
+	}
+	return faults
+}
+
 // AfterOutages returns the crashes that find a program which stops waiting for a confirm after a timeout.
 func AfterOutages(p *history.Profile) (faults []Fault) {
 	steps, relayed := p.One.Steps(), false

@@ -16,7 +16,13 @@ const (
 	// largestFlood exceeds the usual queue of a thread pool. floodTime bounds the backlog of a slower handler.
 	largestFlood = 3000
 	floodTime    = time.Minute
+	// LongestStall is the longest timeout that fires while a write is held.
+	LongestStall = time.Minute
 )
+
+// StallStep returns the next nudge while a write is held. In a single step, the heartbeat's timeout would fire together
+// with the handler's, and a wrong ack would never reach the broker.
+func StallStep(passed time.Duration) time.Duration { return max(Hurry, passed) }
 
 // OutageStep returns the next skip of an outage. The skips are small if a retry loop may be counting its attempts.
 func OutageStep(p *history.Profile, passed time.Duration, working, retrying bool) time.Duration {

@@ -184,9 +184,9 @@ const (
 	Latecomers = 2
 	// TwinMessages gives a batch to each of two instances.
 	TwinMessages = 2 * Several
-	// largestSample shows work that is done for every hundredth message. sampleTime bounds the
+	// LargestSample shows work that is done for every hundredth message. Without --all, sampleTime bounds the
 	// sample of a slower handler, and a sample below leastSample shows no more than a batch.
-	largestSample = 120
+	LargestSample = 120
 	sampleTime    = 3 * time.Second
 	leastSample   = 3 * Several
 	// mostPerPeriod bounds steady traffic for a slow timer.

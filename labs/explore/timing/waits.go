@@ -106,7 +106,7 @@ func perMessage(p *history.Profile) time.Duration {
 // Sample returns the size of the sample that shows rare work, or 0. sending is the time that a
 // message takes to send.
 func Sample(p *history.Profile, sending time.Duration) int {
-	size := min(largestSample, int(sampleTime/max(1, perMessage(p)+sending)))
+	size := min(LargestSample, int(sampleTime/max(1, perMessage(p)+sending)))
 	if size < leastSample {
 		return 0
 	}

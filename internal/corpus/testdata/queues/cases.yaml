@@ -166,3 +166,16 @@ cases:
     why: A broken connection ends the consumer's thread, and the process lives on.
     truth: {verdict: NOT SAFE, hazard: connection, cause: not-consuming}
     run: on_files --timeout 15s -- python zombie.py
+  timeout-ignored:
+    why: The message is acknowledged when the wait for its write times out.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: acked-early}
+    run: BUG=ignored on_files -- python impatient.py
+  timeout-raised:
+    why: A timeout ends the program before the ack.
+    truth: {verdict: SAFE}
+    run: on_files -- python impatient.py
+  slow-rare-compaction:
+    why: A crash during the rewrite empties the file. The handler is too slow to get there without --all.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: erased}
+    run: |
+      queue --probe 'file: orders.txt' --all --skip instances,slow -- python compaction.py
