@@ -115,9 +115,9 @@ func (v *view) conditionOf(t *history.Trial, c *cause) string {
 		return slowCondition(t, c, &v.Profile)
 	case !choice.Counts(kind, &v.Profile):
 		return cmp.Or(kind.Condition, kind.Hazard.Condition())
-	case c == discarded && kind.Error != "" && kind.Hazard.Condition() == "" && !choice.Insists(kind.Hazard):
+	case c.word == discarded.word && (kind.Error != "" || t.Stalled > 0) && kind.Hazard.Condition() == "" && !choice.Insists(kind.Hazard):
 		return "a dead-letter exchange leads rejected messages to a queue"
-	case c == givenUp && !choice.Insists(kind.Hazard):
+	case c.word == givenUp.word && !choice.Insists(kind.Hazard):
 		return "the queue keeps a failed job in a failed set or a dead-letter queue"
 	}
 	return ""

@@ -122,9 +122,7 @@ func (x *explorer) independent(mended []plan.Fault) (all planned) {
 	p, c := x.profile, x.setup.Choice
 	all.add(x.basic, 0)
 	all.add(plan.Limit(c, plan.DuringPublishes(p)))
-	if x.injector.waiter.nudger.able() {
-		all.add(plan.Limit(c, plan.Stalls(p)))
-	}
+	all.add(plan.Limit(c, plan.Stalls(p)))
 	all.add(x.further, 0)
 	all.add(plan.Connection(p, &x.setup), 0)
 	all.add(plan.Outages(p, x.injector.prober.eventServer(x.setup.Probes)), 0)

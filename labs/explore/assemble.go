@@ -85,7 +85,7 @@ func (e *Engine) assemble() (*explorer, error) {
 	client := &client{shared: s, supervisor: supervisor, prober: prober, call: e.Call, patience: patience}
 	skipper := &skipper{shared: s, supervisor: supervisor, time: e.Time, fence: e.Fence, wait: sc.Test.Wait.Std()}
 	nudger := &nudger{shared: s, skipper: skipper}
-	s.ledger.Nudge = nudger.force
+	s.ledger.Nudge = nudger.move
 	waiter := &waiter{shared: s, supervisor: supervisor, prober: prober, client: client, skipper: skipper, nudger: nudger, patience: patience}
 	injector := &injector{
 		shared:     s,

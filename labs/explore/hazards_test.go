@@ -68,7 +68,16 @@ var hazardPrograms = map[string]hazardProgram{
 	"acks-after-a-timeout": {fault.Crash, ackedEarly, nil, func(c consumer) {
 		c.once(func(id string) { storedInTime(id) })
 	}},
-	"rejects-after-a-timeout": {fault.Crash, none, nil, func(c consumer) {
+	"requeues-after-a-timeout": {fault.Crash, none, nil, func(c consumer) {
+		c.each(1, func(o order) {
+			if storedInTime(o.id) {
+				o.ack()
+			} else {
+				check(o.Reject(true))
+			}
+		})
+	}},
+	"drops-after-a-timeout": {fault.Crash, lost("rejected"), nil, func(c consumer) {
 		c.each(1, func(o order) {
 			if storedInTime(o.id) {
 				o.ack()
@@ -390,4 +399,12 @@ func TestIgnoredDestinationIsNoEvent(t *testing.T) {
 	test := newHazardTest(t, "ignores-a-nack")
 	test.Lab.Scenario.Test.IgnoreEvents = []string{"ev*"}
 	expect(t, test, safe).expectCauses(t, none)
+}
+
+func TestRejectIsAConditionWithoutAProbe(t *testing.T) {
+	t.Parallel()
+	test := newTest(t, "drops-after-a-timeout")
+	test.Lab.Scenario.Test.Probe = string(labs.ProbeState)
+	test.Setup.Choice = history.Choice{Only: []string{"stall"}}
+	expect(t, test, safe).expectReason(t, "rejected without requeue")
 }

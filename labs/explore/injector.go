@@ -35,7 +35,7 @@ func (in *injector) impossible(f plan.Fault) string {
 	setup := &in.recorder.setup
 	now := plan.Situation{
 		Profile: in.profile, Choice: setup.Choice, Broker: setup.Broker, Stuck: in.course.Stuck, Stalled: in.stalled,
-		Filtered: in.filtered,
+		Filtered: in.filtered, FixedTimers: !in.waiter.nudger.able(),
 	}
 	return now.Impossible(f.Injection)
 }

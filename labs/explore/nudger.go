@@ -41,15 +41,6 @@ func (n *nudger) nudge(ctx context.Context, d time.Duration) time.Duration {
 	return d
 }
 
-// force moves the timers even if that fires a timeout, and reports whether they can move at all.
-func (n *nudger) force(d time.Duration) bool {
-	if !n.able() {
-		return false
-	}
-	n.move(d)
-	return true
-}
-
 func (n *nudger) move(d time.Duration) {
 	n.skipper.time.(timers).Nudge(d)
 	n.ledger.With(func(r *ledger.Records) { r.Latest().Nudged += d })

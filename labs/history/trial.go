@@ -22,7 +22,7 @@ type Trial struct {
 	// Covers names the faults that this fault stands for. A failure that is accepted for one of them stays accepted.
 	Covers []string `json:"covers,omitempty"`
 	// Stalled says how far the program's timers were moved while the moment of Where was held.
-	Stalled time.Duration `json:"stalled,omitempty"`
+	Stalled time.Duration `json:"stalledFor,omitempty"`
 	// Overtook is set if After happened while the moment of Where was held.
 	Overtook bool   `json:"overtook,omitempty"`
 	Again    string `json:"again,omitempty"`  // the moment of the second kill

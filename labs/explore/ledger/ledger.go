@@ -53,8 +53,8 @@ type Config struct {
 	Hide func(string) string
 	// Inspect sees each change first, without the lock. It may kill the instance, and may be nil.
 	Inspect func(context.Context, *Instance, moment.Moment, []byte, []operation.Operation)
-	// Nudge moves the program's timers ahead, and reports whether that was possible. It runs without the lock.
-	Nudge func(time.Duration) bool
+	// Nudge moves the program's timers ahead during a stalled write. It runs without the lock.
+	Nudge func(time.Duration)
 	// Temporary reports whether mqlab runs a server, which is then on the program's clock. It may be nil.
 	Temporary func(server string) bool
 	// Leftover reports whether data stems from an earlier test. It is nil if the broker belongs to this test.

@@ -31,7 +31,7 @@ func (w Watcher) linger(ctx context.Context, m moment.Moment) {
 	}
 	w.awaitOthers(ctx, m, t.strike.linger)
 	if t.Fault.Halt.Stall {
-		w.fireTimeouts(ctx, t, m)
+		w.fireTimeouts(ctx, t, m, began)
 	}
 	w.ledger.With(func(*Records) {
 		t.Overtook = slices.ContainsFunc(t.Line, overtakes)
@@ -52,29 +52,21 @@ func (w Watcher) awaitOthers(ctx context.Context, held moment.Moment, least time
 }
 
 // fireTimeouts moves the program's timers ahead until it stops waiting for a held write.
-func (w Watcher) fireTimeouts(ctx context.Context, t *Trial, held moment.Moment) {
-	waits := func(r *Records) bool { return !t.strike.gaveUp && !w.by(r).Ended() }
-	for t.Stalled < timing.LongestStall && Read(w.ledger, waits) && ctx.Err() == nil {
-		step := timing.StallStep(t.Stalled)
-		if !w.ledger.Nudge(step) {
-			w.ledger.With(func(*Records) { t.Missed = "mqlab cannot move the program's clock" })
-			return
-		}
-		w.ledger.With(func(*Records) { t.Stalled += step })
+func (w Watcher) fireTimeouts(ctx context.Context, t *Trial, held moment.Moment, since time.Time) {
+	concludes := func(m moment.Moment) bool { return m.Time.After(since) && !m.Works() && !m.Arrives() }
+	over := func() bool {
+		return ctx.Err() != nil || Read(w.ledger, func(r *Records) bool {
+			return w.by(r).Ended() || slices.ContainsFunc(t.Line, concludes)
+		})
+	}
+	for passed := time.Duration(0); passed < timing.LongestStall && !over(); {
+		step := timing.StallStep(passed)
+		passed += step
+		w.ledger.With(func(*Records) { t.Stalled = passed })
+		w.ledger.Nudge(step)
+		timing.Until(ctx, w.ledger.Clock, t.strike.holds.length.Stall(passed), over)
 		w.awaitOthers(ctx, held, t.strike.linger)
 	}
-}
-
-// endsStall notes whether a moment shows that the program has stopped waiting for a stalled write, and reports whether
-// it gives the message back. That is the right reaction, so the fault ends as a plain crash, before the broker sees it.
-func (s *strike) endsStall(m moment.Moment) (givesBack bool) {
-	if !s.trial.Fault.Halt.Stall || !s.holds.active {
-		return false
-	}
-	givesBack = m.Verb == moment.Reject || m.Verb == moment.Requeue
-	own := slices.ContainsFunc(m.Numbers, func(n string) bool { return s.trial.all[n].trial == s.trial })
-	s.gaveUp = s.gaveUp || givesBack || own && m.Settles()
-	return givesBack
 }
 
 func (r *Records) noteThreads(m moment.Moment, by *Instance) {

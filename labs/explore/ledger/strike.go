@@ -38,7 +38,6 @@ type strike struct {
 	holds     holds
 	linger    time.Duration            // see Watcher.linger; 0 if the fault strikes at once
 	lingering bool                     // the current moment is the place
-	gaveUp    bool                     // the program no longer waits for a stalled write
 	failed    moment.Moment            // the write to a file that has just failed
 	again     func(moment.Moment) bool // finds the moment of a second kill; may be nil
 }
@@ -152,7 +151,7 @@ func (s *strike) admit(m moment.Moment, by *Instance) (hit bool, err error) {
 	m.Own, m.Part = t.owns(m), t.partAt(m)
 	m.Stack = by.Stacks.Take(m)
 	s.ledger.records.Effort.add(m, by)
-	if s.endsStall(m) || s.killsAgain(m, by) || t.failsAgain(m, by) || t.troubles(m, by) {
+	if s.killsAgain(m, by) || t.failsAgain(m, by) || t.troubles(m, by) {
 		return true, errStruck
 	}
 	if hit = t.join(m) && s.aim(m); s.lingering {

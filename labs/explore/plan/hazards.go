@@ -68,6 +68,9 @@ func Stalls(p *history.Profile) (faults []Fault) {
 		for j := range f.Fallbacks {
 			f.Fallbacks[j].Stall = true
 		}
+		if p.Source.Commits && !p.Source.Requests { // the next message's commit covers a message that was skipped
+			f.Messages, f.Together = 2, true
+		}
 		f.Covers = crash.Covers
 		faults = append(faults, f)
 	}

@@ -202,6 +202,8 @@ type Situation struct {
 	Stuck   bool // the program has not recovered from an earlier fault
 	// Filtered is set if the group misses messages by itself. Every further fault would get the blame.
 	Filtered bool
+	// FixedTimers is set if mqlab cannot make the program's timers fire early.
+	FixedTimers bool
 	// Stalled lists the hazards under which the program was stuck until a restart.
 	Stalled []fault.Hazard
 }
@@ -219,6 +221,8 @@ func (s Situation) Impossible(f labs.Injection) string {
 		return "the program keeps its own offsets"
 	case kind.Trouble == fault.Dismissal && (!s.Profile.Subscription.Revocable || s.Profile.Source.Commits != (kind == fault.RefuseCommit)):
 		return "this broker does not end the program's subscription in that way"
+	case f.Halt.Stall && s.FixedTimers:
+		return "the program's timers run in real time"
 	case s.Filtered:
 		return history.Filtered
 	case s.Stuck:

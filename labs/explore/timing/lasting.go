@@ -22,7 +22,18 @@ const (
 
 // StallStep returns the next nudge while a write is held. In a single step, the heartbeat's timeout would fire together
 // with the handler's, and a wrong ack would never reach the broker.
-func StallStep(passed time.Duration) time.Duration { return max(Hurry, passed) }
+func StallStep(passed time.Duration) time.Duration {
+	return min(max(Hurry, passed), LongestStall-passed)
+}
+
+// Stall returns the real wait after such a nudge. A commit timer may run on the wall clock, so it gets a period after
+// the last two nudges. At the first of those, Kafka's default session of 45 s has not yet expired.
+func (h Hold) Stall(passed time.Duration) time.Duration {
+	if passed <= LongestStall/2 {
+		return 0
+	}
+	return h.Write(0, false)
+}
 
 // OutageStep returns the next skip of an outage. The skips are small if a retry loop may be counting its attempts.
 func OutageStep(p *history.Profile, passed time.Duration, working, retrying bool) time.Duration {

@@ -52,3 +52,11 @@ cases:
     run: |
       mkdir done; compile TwoTags.java
       on rocketmq --header TAGS=created --probe 'dir: done' -- $JAVA -Drocketmq.log.root="$PWD/log" TwoTags
+  kafka-timeout-ignored:
+    why: The offset goes to the commit timer when the wait for the write times out.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: timer-commit}
+    run: mkdir done; on_kafka --only stall -- python slow_store.py
+  kafka-timeout-skipped:
+    why: After a timeout, the offset of the next record covers the unfinished one.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: timer-commit}
+    run: mkdir done; BUG=skips on_kafka --only stall -- python slow_store.py
