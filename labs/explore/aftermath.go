@@ -26,7 +26,7 @@ func (rec *recorder) addAftermath(h *history.History) {
 				t, timeline := r.Trials[n], &h.Trials[n].Timeline
 				timeline.Recovery = recoveryOf(t, ledger.MessagesOf(r.Trials), &h.Profile)
 				line := exception(string(t.Reaction), outputOf(r.Trials[0]))
-				timeline.Exception = new(launch.Tail(rec.ledger.Hide(line))).Lines(1)
+				timeline.Exception = new(launch.Tail(rec.hide(line))).Lines(1)
 			}
 		}
 	})

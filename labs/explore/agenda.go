@@ -76,6 +76,8 @@ func (x *explorer) observe(ctx context.Context) error {
 
 // foresee returns the faults that need no result of another fault, and expects them.
 func (x *explorer) foresee() []plan.Fault {
+	plan.Relabel(x.profile, x.setup.Choice.Only)
+	plan.Relabel(x.profile, x.setup.Choice.Accept)
 	crashes, _ := plan.Crashes(x.profile, x.setup.Choice)
 	occasional, _ := plan.Occasional(x.profile, x.setup.Choice)
 	faults := slices.Concat(crashes, occasional, x.independent(nil).faults)

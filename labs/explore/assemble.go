@@ -58,19 +58,24 @@ func (e *Engine) assemble() (*explorer, error) {
 		profile:  &history.Profile{Source: traits, Settle: sc.Settle.Std()},
 		course:   &history.Course{Stage: history.Baseline, Started: e.Clock.Now()},
 		progress: e.Progress,
+		warnings: make(chan string, timing.MostOfAKind),
 	}
 	s.profile.Process.Signal = history.Word(labs.SignalName(signal))
 	s.profile.Process.Grace = cmp.Or(sc.Test.StopGrace.Std(), timing.Grace)
 	s.course.CommitWait = timing.FirstCommit(patience)
 	s.ledger.With(func(r *ledger.Records) { r.Current = r.Add(labs.Injection{Name: "baseline run"}) })
 	backlog.shared = s
-	supervisor := &supervisor{shared: s, command: e.Command, open: e.Open, safeguard: e.newSafeguard(s, backlog.leftovers)}
+	s.ledger.AutoAcking = backlog.checkOther
+	reader := newReader(sc, probes)
+	supervisor := &supervisor{shared: s, command: e.Command, open: e.Open, safeguard: e.newSafeguard(s, backlog.leftovers, reader.stores)}
 	auditor := &auditor{
-		shared: s, reader: newReader(sc, probes), test: sc.Test, counts: setup.ComparesState(), results: map[string]footprint.Result{},
+		shared: s, reader: reader, test: sc.Test, counts: setup.ComparesState(), results: map[string]footprint.Result{},
 	}
 	s.ledger.Inspect = func(ctx context.Context, i *ledger.Instance, m moment.Moment, data []byte, ops []operation.Operation) {
 		working := ledger.Read(s.ledger, func(r *ledger.Records) bool { return i.Ready && len(r.Trials[0].Messages) > 0 })
-		auditor.reader.note(ctx, m, data, ops, working || m.Numbers != nil)
+		if m.Verb != moment.Publish {
+			reader.note(ctx, m, data, ops, working || m.Numbers != nil)
+		}
 		supervisor.safeguard.inspect(ctx, i, m, data, ops)
 	}
 	prober := &prober{

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate/wire"
@@ -17,6 +18,12 @@ type backlog struct {
 	*shared
 	sifter    sources.Sifter // nil if the broker belongs to the test
 	leftovers leftovers
+	checked   sync.Map // the other queues that hold no foreign message, or have had their warning
+}
+
+// otherSifter is a source that can look through any queue of its broker.
+type otherSifter interface {
+	SiftOther(ctx context.Context, name string, choose func(brokers.Message) brokers.Choice) (brokers.Sifted, error)
 }
 
 // temporaryStore returns the flag by which the program's work goes to a place that ends with the test, or "".
@@ -44,26 +51,54 @@ func (b *backlog) check(ctx context.Context) error {
 	if err != nil || !foreign {
 		return err
 	}
-	found := fmt.Sprintf("%s holds messages that no test has sent (%d waiting)", b.profile.Source.Name, waiting)
+	defer b.reportWarnings()
+	return b.refuseOrWarn(b.profile.Source.Name, waiting)
+}
+
+// checkOther is check for a further queue that the program is about to read with auto-ack.
+func (b *backlog) checkOther(ctx context.Context, queue string) error {
+	source, able := b.source.(otherSifter)
+	_, checked := b.checked.Load(queue)
+	if ownBroker := b.ledger.Leftover == nil; ownBroker || !able || checked || b.ledger.Source.Is(queue) {
+		return nil
+	}
+	var foreign bool
+	result, err := source.SiftOther(ctx, queue, untilForeign(b.sentByATest, &foreign))
+	if err == nil && foreign {
+		err = b.refuseOrWarn(queue, result.Waiting)
+	}
+	if err == nil {
+		b.checked.Store(queue, true)
+	}
+	return err
+}
+
+func (b *backlog) refuseOrWarn(queue string, waiting int64) error {
+	found := fmt.Sprintf("%s holds messages that no test has sent (%d waiting)", queue, waiting)
 	if store := b.ledger.TemporaryStore; store != "" {
 		return obstacle("%s; %s", found, ledger.WouldVanish(store))
 	}
-	b.progress(Progress{Phase: Warning, Name: found + ". The program is about to handle them"})
+	b.warnLater(found + ". The program is about to handle them")
 	return nil
 }
 
-// inspect stops at the first foreign message, because RabbitMQ marks every message that was looked at.
 func (b *backlog) inspect(ctx context.Context, ours func(brokers.Message) bool) (waiting int64, foreign bool, err error) {
 	if b.sifter == nil {
 		return 0, false, nil
 	}
-	result, err := b.sifter.Sift(ctx, func(m brokers.Message) brokers.Choice {
-		if foreign = !ours(m); foreign {
-			return brokers.KeepRest
-		}
-		return brokers.Keep
-	})
+	result, err := b.sifter.Sift(ctx, untilForeign(ours, &foreign))
 	return result.Waiting, foreign, err
+}
+
+// untilForeign stops at the first foreign message, because RabbitMQ marks every message that was looked at.
+func untilForeign(ours func(brokers.Message) bool, found *bool) func(brokers.Message) brokers.Choice {
+	return func(m brokers.Message) brokers.Choice {
+		if ours(m) {
+			return brokers.Keep
+		}
+		*found = true
+		return brokers.KeepRest
+	}
 }
 
 func (b *backlog) sentByATest(m brokers.Message) bool {

@@ -26,6 +26,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/older"
 	"github.com/mqlab/mqlab/labs/propose"
 )
 
@@ -63,6 +64,7 @@ type Engine struct {
 	Hide func(string) string
 
 	began time.Time // before the servers and their set-up; older files are the user's
+	state string    // the state folder; empty in a container
 }
 
 // Judge returns a finding for each trial of a history, and may add further findings.
@@ -162,9 +164,28 @@ type shared struct {
 	profile  *history.Profile
 	course   *history.Course
 	progress func(Progress)
+	older    *older.Catalog
+	warnings chan string // see warnLater
 }
 
 func (s *shared) since(t time.Time) time.Duration { return timing.Since(s.clock, t) }
+
+// warnLater leaves a warning for the driving goroutine, which alone may report progress.
+func (s *shared) warnLater(sentence string) {
+	select {
+	case s.warnings <- sentence:
+	default: // the user has enough to read
+	}
+}
+
+func (s *shared) reportWarnings() {
+	for len(s.warnings) > 0 {
+		s.progress(Progress{Phase: Warning, Name: <-s.warnings})
+	}
+}
+
+// hide replaces the secrets and the texts of older rows in something that the program has printed.
+func (s *shared) hide(text string) string { return s.older.Hide(s.ledger.Hide(text)) }
 
 func obstacle(format string, args ...any) error {
 	return history.Obstacle{Err: fmt.Errorf(format, args...)}
@@ -200,9 +221,11 @@ func (e *Engine) Run(ctx context.Context) (*Result, error) {
 	x.injector.waiter.client.close()
 	x.supervisor.close(limited)
 	x.surveyor.auditor.reader.stores.Close()
+	copies := x.supervisor.safeguard.guard.Copies()
 	if err != nil && !blocked && !interrupted {
 		return nil, err
 	}
+	h.Course.Copies = copies
 	return x.injector.recorder.result(h, clues), interruption(ctx, h)
 }
 

@@ -149,9 +149,6 @@ func (x *explorer) prepare(ctx context.Context) error {
 	if err := x.supervisor.connect(ctx); err != nil {
 		return err
 	}
-	for _, result := range x.injector.prober.results {
-		x.supervisor.safeguard.takeStock(ctx, result.probe)
-	}
 	return x.injector.backlog.check(ctx)
 }
 

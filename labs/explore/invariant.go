@@ -31,7 +31,7 @@ func (rule *invariant) check(ctx context.Context, p *prober, trial int) error {
 	}
 	since := map[string]int{}
 	for _, row := range rows[:min(len(rows), timing.MostWork)] {
-		if row = p.ledger.Hide(row); strings.TrimSpace(row) == "" && rule.probe.Kind == labs.ProbeCommand {
+		if row = p.hide(row); strings.TrimSpace(row) == "" && rule.probe.Kind == labs.ProbeCommand {
 			continue
 		}
 		since[row] = trial

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
@@ -129,6 +130,7 @@ func (rec *recorder) result(h *history.History, clues Clues) *Result {
 		h.Course.Starts, result.evidence.Leads = len(r.Instances), r.Leads
 		for i, t := range r.Trials[:len(h.Trials)] {
 			h.Trials[i].Timeline = t.Timeline
+			rec.hideTimeline(&t.Timeline)
 			h.Profile.Noise = units.Noise(slices.Concat(h.Profile.Noise, t.Line, t.Recovery), r.Matters)
 			result.Output = append(result.Output, t.Output)
 		}
@@ -142,6 +144,17 @@ func (rec *recorder) result(h *history.History, clues Clues) *Result {
 	})
 	rec.addAftermath(h)
 	return result
+}
+
+// hideTimeline also hides the texts that were written before they were known, as in a new version of an older file.
+func (rec *recorder) hideTimeline(t *history.Timeline) {
+	for _, m := range t.Moments {
+		for i, d := range m.Details {
+			if place, data, hasData := strings.Cut(d.Value, ": "); hasData && strings.HasPrefix(place, "write ") {
+				m.Details[i].Value = place + ": " + rec.older.Hide(data)
+			}
+		}
+	}
 }
 
 // clues returns the clues to a failed set-up. Call clues before the program's last shutdown, whose

@@ -10,36 +10,38 @@ import (
 	"github.com/mqlab/mqlab/gate/mock"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/operation"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/internal/harm"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/probe"
+	"github.com/mqlab/mqlab/labs/internal/harm"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
-// safeguard keeps skipped time away from the user's data.
+// safeguard keeps the test from damaging the user's data.
 type safeguard struct {
 	*shared
-	time  Time        // nil: real time
-	fence Fence       // may be nil
-	guard *harm.Guard // nil if the stores are disposable
+	time  Time  // nil: real time
+	fence Fence // may be nil
+	guard *harm.Guard
 
+	ownBroker  bool          // the broker ends with the test
 	servers    bool          // mqlab runs servers on the program's clock
 	staysAhead bool          // the program has failed after a return to the real time
 	aligned    time.Duration // the skipped time at the latest return
 	setback    time.Duration // how far in the future a stored time may lie because of a return
 }
 
-func (e *Engine) newSafeguard(s *shared, earlier leftovers) *safeguard {
-	g := &safeguard{shared: s, time: e.Time, fence: e.Fence, servers: len(e.Scenario.Test.Servers) > 0}
-	if e.Time != nil && !e.Scenario.Test.Disposable {
-		g.guard = harm.New(cmp.Or(e.began, e.Clock.Now()), func(text string) bool {
-			return earlier.mention([]byte(text)) ||
-				ledger.Read(s.ledger, func(r *ledger.Records) bool { return r.Matcher.FindEncoded([]byte(text)) != nil })
-		})
+func (e *Engine) newSafeguard(s *shared, earlier leftovers, stores *store.Stores) *safeguard {
+	g := &safeguard{shared: s, time: e.Time, fence: e.Fence, servers: len(e.Scenario.Test.Servers) > 0, ownBroker: !e.Setup.Broker.Adopted}
+	ours := func(text string) bool {
+		return earlier.mention([]byte(text)) ||
+			ledger.Read(s.ledger, func(r *ledger.Records) bool { return r.Matcher.FindEncoded([]byte(text)) != nil })
 	}
-	s.ledger.Temporary = g.temporary
+	g.guard = harm.New(harm.Config{
+		Began: cmp.Or(e.began, e.Clock.Now()), Ours: ours, Message: e.Scenario.Templates(), Locate: stores.Locate,
+		Disposable: e.Scenario.Test.Disposable, State: e.state, Warn: s.warnLater,
+	})
+	s.older, s.ledger.Temporary, s.ledger.HideOlder = g.guard.Older, g.temporary, g.guard.Older.HideMoment
 	return g
 }
 
@@ -48,37 +50,27 @@ func (g *safeguard) temporary(server string) bool {
 	return strings.HasPrefix(server, mock.Prefix) || g.fence != nil && g.fence.Serves(server)
 }
 
-// takeStock looks at the user's database behind a probe. Rows without a message's number count as the user's.
-func (g *safeguard) takeStock(ctx context.Context, p labs.Probe) {
-	if servers := probe.Addresses(p); g.guard != nil && servers != nil && !slices.ContainsFunc(servers, g.temporary) {
-		g.guard.TakeStock(ctx, p)
-	}
-}
-
-// inspect kills the program if a change of an instance may do harm.
+// inspect kills the program if a change or a publish of an instance may do harm.
 func (g *safeguard) inspect(ctx context.Context, i *ledger.Instance, m moment.Moment, data []byte, ops []operation.Operation) {
-	sends := m.Verb == moment.Send
-	if g.time == nil || m.Datagram || sends && (g.temporary(m.Target) || m.Log) {
-		return
-	}
 	c := harm.Change{Moment: m, Data: data, Operations: ops}
-	opaque := slices.ContainsFunc(c.Operations, operation.Operation.Opaque)
+	c.Temporary = m.Verb == moment.Send && g.temporary(m.Target) || m.Verb == moment.Publish && g.ownBroker
+	opaque := !c.Temporary && !m.Log && slices.ContainsFunc(ops, operation.Operation.Opaque)
 	g.ledger.With(func(r *ledger.Records) {
-		if opaque {
+		if opaque && g.time != nil {
 			r.Clocks.Opaque = m.Target
 		}
-		c.First = len(r.Trials[0].Messages) == 1 && i.Used && !i.Resting()
+		c.First, c.InHand = len(r.Trials[0].Messages) == 1 && i.Used && !i.Resting(), i.InHand()
 		if i.Skewed {
 			c.Phase = harm.Ahead
 		} else if len(r.Trials[0].Messages) > 0 {
 			c.Phase = harm.Working
 		}
 	})
-	if g.guard == nil {
-		return
-	}
-	if change := g.guard.Check(ctx, c); change != "" {
-		g.ledger.With(func(r *ledger.Records) { r.Avert(change, i) })
+	switch early, err := g.guard.Check(ctx, c); {
+	case err != nil:
+		g.ledger.With(func(r *ledger.Records) { r.Forbid(err) })
+	case early != "":
+		g.ledger.With(func(r *ledger.Records) { r.Avert(g.older.Hide(early), i) })
 	}
 }
 

@@ -54,6 +54,9 @@ func (s *supervisor) connect(ctx context.Context) error {
 
 // start starts an instance and does not wait for its subscription.
 func (s *supervisor) start(ctx context.Context) error {
+	if err := s.contact().Forbidden; err != nil {
+		return history.Obstacle{Err: err}
+	}
 	i := &ledger.Instance{Relayed: s.relay != nil, Stacks: s.stacks}
 	w := s.ledger.Watcher(i)
 	options := launch.Options{
@@ -189,7 +192,7 @@ func lastTelling(output string) (last string) {
 
 // lastLines returns the end of an instance's output, without secrets. It needs the lock.
 func (s *shared) lastLines(i *ledger.Instance, n int) string {
-	return new(launch.Tail(s.ledger.Hide(string(i.Output)))).Lines(n)
+	return new(launch.Tail(s.hide(string(i.Output)))).Lines(n)
 }
 
 // complaint matches a line that reports an error.

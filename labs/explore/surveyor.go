@@ -16,6 +16,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/footprint"
+	"github.com/mqlab/mqlab/labs/internal/older"
 )
 
 // surveyor learns from the baseline run what a message leaves behind, once the program has settled.
@@ -32,12 +33,9 @@ func (s *surveyor) learn(ctx context.Context) (err error) {
 	a, t := s.auditor, s.profiler.trial
 	defer s.injector.waiter.shortenPolls()()
 	a.queue = footprint.Queue{Server: s.profile.Jobs.Server, Fetch: ledger.Read(s.ledger, func(r *ledger.Records) []string { return r.Queue.Request })}
-	b := footprint.Baseline{Idle: new(footprint.Idle), Exempt: a.exempt, Hide: s.ledger.Hide}
+	b := footprint.Baseline{Idle: new(footprint.Idle), Exempt: a.exempt, Hide: s.hideValue}
 	if b.Singles, err = s.singles(ctx); err != nil || t.Stall != nil {
 		return err
-	}
-	for _, database := range a.reader.stores.Databases() {
-		s.injector.supervisor.safeguard.takeStock(ctx, database)
 	}
 	lag, err := s.settle(ctx, b.Idle)
 	if err == nil && lag > 0 {
@@ -55,6 +53,18 @@ func (s *surveyor) learn(ctx context.Context) (err error) {
 	}
 	a.look(ctx, false)
 	return cmp.Or(ctx.Err(), s.requireFinishedAttempt(), s.requireWork(ctx))
+}
+
+// hideValue hides a value from a store. Only the name of its column may show that it is a secret.
+func (s *surveyor) hideValue(column, value string) string {
+	if !older.IsText(value) {
+		return value
+	}
+	named := column + "=" + value
+	if hidden := s.ledger.Hide(named); hidden != named {
+		return strings.TrimPrefix(hidden, column+"=")
+	}
+	return s.older.HideValue(value)
 }
 
 // singles follows two messages through the stores, one after the other. The result is nil if there is no store.

@@ -22,6 +22,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/connect"
+	"github.com/mqlab/mqlab/labs/internal/sent"
 	"github.com/mqlab/mqlab/labs/probe"
 	"github.com/mqlab/mqlab/labs/propose"
 )
@@ -55,7 +56,7 @@ func (t *Test) Run(ctx context.Context) (*Result, error) {
 		return nil, fmt.Errorf("wait for other tests of %s: %w", t.Lab.Scenario.Destination.Name(), err)
 	}
 	defer turn.Close() //nolint:errcheck // only the lock matters
-	t.earlier = sentEarlier(t.State)
+	t.earlier = sent.Numbers(t.State)
 	if t.Lab.Scenario.Test.InContainer() {
 		return t.delegate(ctx)
 	}
@@ -101,7 +102,7 @@ func (t *Test) takeTurn(ctx context.Context) (*process.Lock, error) {
 func (t *Test) reserve(count int64) (int64, error) {
 	first, err := labs.Reserve(t.State, labs.FreshNumber(), count)
 	for n := first; n < first+count && err == nil; n++ {
-		err = noteSent(t.State, n)
+		err = sent.Note(t.State, n)
 	}
 	return first, err
 }
@@ -151,6 +152,7 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 		Clock:   clock,
 		Time:    around.time(),
 		Fence:   around.Fence,
+		state:   t.State,
 		began:   around.began,
 		Read: func(ctx context.Context, p labs.Probe) ([]string, error) {
 			if p.Kind == labs.ProbeMock {

@@ -82,6 +82,7 @@ func (wr *waiter) awaitRest(ctx context.Context, window timing.Window, trials []
 		case w.source.Err() != nil:
 			return nil, w.source.Err()
 		}
+		w.reportWarnings()
 		w.announce(st)
 		busy, err := w.busy(ctx, st)
 		switch {

@@ -135,6 +135,8 @@ type Course struct {
 	Remark string `json:"remark,omitempty"`
 	// Averted names the change before which mqlab has put the program back on the real clock.
 	Averted string `json:"averted,omitempty"`
+	// Copies holds for each older file that the program has rewritten where its earlier content is.
+	Copies map[string]string `json:"copies,omitempty"`
 }
 
 // Spent divides the real time of a test.
@@ -147,7 +149,7 @@ type Spent struct {
 
 // Averted explains Course.Averted to the user.
 func Averted(change string) string {
-	return "with the program's clock ahead, " + change + " could have destroyed data from before the test. " +
+	return "with the program's clock ahead, " + change + " could have destroyed or acted on data from before the test. " +
 		"mqlab stopped the program first, and goes on in real time. If the stores exist only for the test, add --disposable"
 }
 

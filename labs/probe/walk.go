@@ -29,25 +29,44 @@ func Walk(ctx context.Context, p labs.Probe, visit Visitor) (scope Scope, err er
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	switch p.Kind {
-	case labs.ProbePostgres:
-		return database(connect.Postgres).walk(ctx, p, postgresCatalog, visit)
-	case labs.ProbeMySQL:
-		return database(connect.MySQL).walk(ctx, p, mysqlCatalog, visit)
-	case labs.ProbeSQLite:
-		return onSnapshot(ctx, p, func(ctx context.Context, p labs.Probe) (Scope, error) {
-			return database(connect.SQLite).walk(ctx, p, sqliteCatalog, visit)
-		})
 	case labs.ProbeRedis:
 		return walkRedis(ctx, p, visit)
 	case labs.ProbeMongo:
-		p.Query = "any.find()" // a walk needs no query of the user
+		p.Query = anyCollection
 		err = withMongo(ctx, p, func(db *mongo.Database, _ mongoCall) error {
 			scope.Database = db.Name()
 			return walkMongo(ctx, db, visit)
 		})
 		return scope, err
 	}
-	return scope, fmt.Errorf("list the tables of the probe %q: %w", p.Text, errors.ErrUnsupported)
+	return eachTable(ctx, p, func(tx *sql.Tx, name, quoted string) error {
+		each := func(row []string) bool { return visit(name, strings.Join(row, "\t")) }
+		more, err := eachRow(ctx, tx, "SELECT * FROM "+quoted+" LIMIT 1", each) // spares the server a large table
+		if more && err == nil {
+			_, err = eachRow(ctx, tx, "SELECT * FROM "+quoted, each)
+		}
+		return err
+	})
+}
+
+// anyCollection stands in for the user's query, which a walk does not need.
+const anyCollection = "any.find()"
+
+// tableReader gets the plain and the quoted name of an SQL table.
+type tableReader func(tx *sql.Tx, name, quoted string) error
+
+func eachTable(ctx context.Context, p labs.Probe, read tableReader) (Scope, error) {
+	switch p.Kind {
+	case labs.ProbePostgres:
+		return database(connect.Postgres).walk(ctx, p, postgresCatalog, read)
+	case labs.ProbeMySQL:
+		return database(connect.MySQL).walk(ctx, p, mysqlCatalog, read)
+	case labs.ProbeSQLite:
+		return onSnapshot(ctx, p, func(ctx context.Context, p labs.Probe) (Scope, error) {
+			return database(connect.SQLite).walk(ctx, p, sqliteCatalog, read)
+		})
+	}
+	return Scope{}, fmt.Errorf("list the tables of the probe %q: %w", p.Text, errors.ErrUnsupported)
 }
 
 // catalog holds the queries for the Scope of a database, and for the plain and the quoted name of each table.
@@ -59,6 +78,7 @@ var (
 		`SELECT current_database(), set_config('row_security', 'off', true) = 'off' AND NOT EXISTS
 			(SELECT FROM pg_database WHERE NOT datistemplate AND datname NOT IN ('postgres', current_database()))`,
 		`SELECT relname::text, oid::regclass::text FROM pg_class WHERE pg_relation_is_updatable(oid, true) > 0
+			AND (has_any_column_privilege(oid, 'SELECT, UPDATE') OR has_table_privilege(oid, 'DELETE, TRUNCATE'))
 			AND relnamespace::regnamespace::text !~ '^(pg_|information_schema$)'`,
 	}
 	mysqlCatalog = catalog{
@@ -72,7 +92,7 @@ var (
 	}
 )
 
-func (open database) walk(ctx context.Context, p labs.Probe, c catalog, visit Visitor) (scope Scope, err error) {
+func (open database) walk(ctx context.Context, p labs.Probe, c catalog, read tableReader) (scope Scope, err error) {
 	db, err := open(ctx, p, true)
 	if err != nil {
 		return scope, err
@@ -88,11 +108,7 @@ func (open database) walk(ctx context.Context, p labs.Probe, c catalog, visit Vi
 		_, err = eachRow(ctx, tx, c.tables, func(row []string) bool { tables = append(tables, row); return true })
 	}
 	for i := 0; i < len(tables) && err == nil; i++ {
-		query, more := "SELECT * FROM "+tables[i][1], false
-		each := func(row []string) bool { return visit(tables[i][0], strings.Join(row, "\t")) }
-		if more, err = eachRow(ctx, tx, query+" LIMIT 1", each); more && err == nil { // spares the server a large table
-			_, err = eachRow(ctx, tx, query, each)
-		}
+		err = read(tx, tables[i][0], tables[i][1])
 	}
 	return scope, err
 }

@@ -32,7 +32,10 @@ const (
 type Program struct {
 	*labs.Test // has the command, its variables and its mocks
 	Patience   time.Duration
-	Fence      *launch.Fence // leads to the test's servers; may be nil
+	Fence      *launch.Fence         // leads to the test's servers; may be nil
+	State      string                // the state folder
+	Message    string                // the template of the test's messages
+	Warn       func(sentence string) // may be nil
 }
 
 // Product returns the usual port of the first broker that the program tries to reach. none is the
@@ -46,7 +49,7 @@ func (p Program) Product(ctx context.Context, none wire.Protocol) (port int, err
 	if l.Untraced != nil {
 		return 0, fmt.Errorf("mqlab cannot see the program's connections: %w", l.Untraced)
 	}
-	err = p.run(ctx, l, quest{
+	err = p.run(ctx, l, p.newGuard(), quest{
 		goal: "connected to RabbitMQ, Kafka, RocketMQ or Pulsar",
 		done: func() bool { return l.Sought() != 0 },
 		mend: func() (bool, error) { return false, nil },
@@ -62,7 +65,7 @@ type Found struct {
 
 // Subscriptions runs the program on a broker of its own, and creates the queues and topics that it misses.
 func (p Program) Subscriptions(ctx context.Context, d brokers.Driver, at brokers.Address, proto wire.Protocol) (Found, error) {
-	w := &watcher{}
+	w := &watcher{guard: p.newGuard()}
 	l, err := p.open(ctx, proto, at.URL(), w)
 	if err != nil {
 		return Found{}, err
@@ -78,7 +81,7 @@ func (p Program) Subscriptions(ctx context.Context, d brokers.Driver, at brokers
 		}
 		return again, errors.Join(err, w.refusal())
 	}
-	err = p.run(ctx, l, quest{goal: "subscribed to a queue or topic of " + d.Name(), done: w.complete, mend: create})
+	err = p.run(ctx, l, w.guard, quest{goal: "subscribed to a queue or topic of " + d.Name(), done: w.complete, mend: create})
 	return Found{Subscriptions: w.lasting(), Created: created}, err
 }
 
@@ -107,11 +110,12 @@ type quest struct {
 }
 
 // run starts the program until the quest is done.
-func (p Program) run(ctx context.Context, l *launch.Launcher, q quest) error {
+func (p Program) run(ctx context.Context, l *launch.Launcher, g *guard, q quest) error {
+	defer g.Copies()
 	for starts := 1; ; starts++ {
 		var output launch.Tail
 		learned := l.Learned()
-		process, err := l.Start(ctx, launch.Options{Command: p.Command, Output: &output})
+		process, err := g.start(ctx, l, launch.Options{Command: p.Command, Output: &output})
 		if err != nil {
 			return err
 		}
@@ -119,7 +123,7 @@ func (p Program) run(ctx context.Context, l *launch.Launcher, q quest) error {
 		process.Kill()
 		l.Flush()
 		_, _ = l.Bury(ctx) // the next start would otherwise wait for its own session, and then time out
-		switch err = errors.Join(err, ctx.Err(), process.Refused()); {
+		switch err = errors.Join(err, ctx.Err(), process.Refused(), g.err()); {
 		case err != nil, q.done() && !again:
 			return err
 		case again && starts < mostStarts:

@@ -12,6 +12,7 @@ import (
 // watcher collects the subscriptions.
 type watcher struct {
 	wire.Unwatched
+	guard         *guard
 	mu            sync.Mutex
 	subscriptions []wire.Subscription
 	latest        time.Time

@@ -3,6 +3,7 @@ package testreport
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -60,6 +61,7 @@ func (t *Test) Notes() []string {
 		"mqlab has waited in real time, up to %s for each lease (--wait), because %s", p.Clock.Wait, p.Clock.Why)
 	s.add(c.Remark != "", "%s", c.Remark)
 	s.add(c.Averted != "", "%s", history.Averted(c.Averted))
+	s = append(s, copyNotes(c.Copies)...)
 	for _, trial := range t.History.Trials {
 		kind := trial.FaultKind()
 		s.add(kind.Trouble == fault.Absence && !trial.Span.Ended.IsZero() && trial.Outage > 0 && trial.Outage < kind.Lasts,
@@ -142,6 +144,16 @@ func describe(p *history.Profile) string {
 		mode = "acked, with any number in hand"
 	}
 	return fmt.Sprintf("%s, %.1f s to subscribe", mode, p.Startup.Seconds())
+}
+
+// copyNotes says where the earlier content of the user's files is.
+func copyNotes(copies map[string]string) (s sentences) {
+	const mostNamed = 3
+	for i, file := range slices.Sorted(maps.Keys(copies)) {
+		s.add(i < mostNamed, "the program has changed %s; its content from before the test is in %s", file, copies[file])
+		s.add(i == mostNamed, "that folder has the copies of %d files in all", len(copies))
+	}
+	return s
 }
 
 // stateNotes names the places that were not compared.

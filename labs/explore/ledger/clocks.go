@@ -107,11 +107,7 @@ func (w Watcher) Settling() bool {
 // Avert kills all instances, because one of them is about to destroy data while its clock is ahead.
 func (r *Records) Avert(change string, by *Instance) {
 	r.Clocks.Averted = cmp.Or(r.Clocks.Averted, r.config.Hide(change))
-	for _, i := range r.Instances {
-		if !i.Ended() {
-			i.kill()
-		}
-	}
+	r.killAll()
 	r.Contact.Subscribed = false
 	r.Touch()
 	r.Note(by, "ended", "reason", "restarted on the real clock before "+r.Clocks.Averted)

@@ -2,9 +2,11 @@ package ledger
 
 import (
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"fmt"
 
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 )
 
@@ -35,4 +37,36 @@ func (in *deliveries) screen(d *wire.Delivery, to *Instance) {
 		r.Contact.Refused = cmp.Or(r.Contact.Refused, fmt.Errorf("%s delivers messages that no test has sent; %s",
 			cmp.Or(d.From, r.config.Source.Name), WouldVanish(store)))
 	}
+}
+
+// Forbid ends the test, because the program is about to damage older data.
+func (r *Records) Forbid(why error) {
+	r.killAll()
+	r.Contact.Forbidden = cmp.Or(r.Contact.Forbidden, why)
+	r.Contact.Refused = cmp.Or(r.Contact.Refused, why)
+}
+
+// AutoAcking is called before the program reads a queue with auto-ack. At the first delivery it would be too late,
+// because the broker has by then let go of the whole backlog.
+func (w Watcher) AutoAcking(ctx context.Context, queue string) (err error) {
+	if w.ledger.AutoAcking == nil {
+		return nil
+	}
+	if err = w.ledger.AutoAcking(ctx, queue); err != nil && ctx.Err() == nil {
+		w.ledger.With(func(r *Records) { r.Forbid(err) })
+	}
+	return err
+}
+
+// inspect shows publications to Config.Inspect, and reports whether they may still go out.
+func (w Watcher) inspect(ctx context.Context, sent []wire.Publication) bool {
+	by := Read(w.ledger, w.by)
+	if w.ledger.Inspect == nil || by == nil {
+		return true
+	}
+	for _, p := range sent {
+		body := wire.Unzipped(p.Body)
+		w.ledger.Inspect(ctx, by, moment.Moment{Verb: moment.Publish, Target: p.To, Numbers: w.mentioned(body, p.Labels)}, body, nil)
+	}
+	return Read(w.ledger, func(*Records) bool { return !by.Killed })
 }

@@ -63,6 +63,17 @@ func (i *Instance) kill() {
 	i.Killed = true
 }
 
+func (r *Records) killAll() {
+	for _, i := range r.Instances {
+		if !i.Ended() {
+			i.kill()
+		}
+	}
+}
+
+// InHand reports whether the instance has one of the test's messages, and has yet to settle it. It needs the lock.
+func (i *Instance) InHand() bool { return len(i.desk.hand) > 0 }
+
 // Serves reports whether the instance can be given a request. It needs the lock.
 func (i *Instance) Serves() bool {
 	return i.Ready && !i.Killed && !i.Stopping && !i.frozen && !i.Ended()

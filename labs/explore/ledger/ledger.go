@@ -51,7 +51,11 @@ type Config struct {
 	Keys       moment.Keys
 	// Hide replaces the secrets in a text of the program. Hide may be nil.
 	Hide func(string) string
-	// Inspect sees each change first, without the lock. It may kill the instance, and may be nil.
+	// HideOlder replaces the texts of older rows in a change. It may be nil.
+	HideOlder func(moment.Moment) moment.Moment
+	// AutoAcking is asked without the lock before the program reads a queue with auto-ack. It may be nil.
+	AutoAcking func(ctx context.Context, queue string) error
+	// Inspect sees each change and each publish first, without the lock. It may kill the instance, and may be nil.
 	Inspect func(context.Context, *Instance, moment.Moment, []byte, []operation.Operation)
 	// Nudge moves the program's timers ahead during a stalled write. It runs without the lock.
 	Nudge func(time.Duration)
@@ -67,6 +71,9 @@ type Config struct {
 func New(c Config, matcher *probe.Matcher) *Ledger {
 	if c.Hide == nil {
 		c.Hide = func(text string) string { return text }
+	}
+	if c.HideOlder == nil {
+		c.HideOlder = func(m moment.Moment) moment.Moment { return m }
 	}
 	l := &Ledger{Config: c}
 	r := &l.records
@@ -135,6 +142,7 @@ type Contact struct {
 	Subscription wire.Subscription
 	Subscribed   bool                     // since the last fault or planned start
 	Refused      error                    // why the proxy cannot follow the program
+	Forbidden    error                    // why the program must not run again
 	Missing      bool                     // the program expects its queue to exist
 	Elsewhere    string                   // another queue that the program reads
 	Reads        map[string]bool          // all queues and topics that the program has subscribed to

@@ -133,6 +133,7 @@ func (w Watcher) Acknowledged(
 	ctx context.Context, ds []*wire.Delivery, sent []wire.Publication, forward func() error,
 ) error {
 	numbers := w.about(ds...)
+	w.inspect(ctx, sent)
 	events, publishes := w.publishes(sent)
 	ack := moment.Moment{Verb: moment.Ack, Numbers: numbers}
 	for _, p := range publishes {
@@ -185,6 +186,9 @@ func (w Watcher) GivenBack(ds []*wire.Delivery, again bool) error {
 
 // Published makes one moment of a batch, because the broker gets all of its messages or none.
 func (w Watcher) Published(ctx context.Context, sent []wire.Publication) error {
+	if !w.inspect(ctx, sent) {
+		return errStruck
+	}
 	sent, publishes := w.publishes(sent)
 	if sent == nil {
 		return nil
@@ -262,7 +266,7 @@ func (w Watcher) Changed(ctx context.Context, m moment.Moment, data []byte) {
 		return
 	}
 	w.awaitCallers(ctx)
-	m = m.Hidden(w.ledger.Hide)
+	m = w.ledger.HideOlder(m.Hidden(w.ledger.Hide))
 	m.Late = w.hold(ctx, m)
 	w.keepStep(ctx, m)
 	hit, _ := w.attempt(ctx, m, func(r *Records, by *Instance) error { // a killed thread does not continue

@@ -16,10 +16,19 @@ type Sifter interface {
 }
 
 func (b *broker) Sift(ctx context.Context, choose func(brokers.Message) brokers.Choice) (brokers.Sifted, error) {
+	return b.sift(ctx, b.dest, choose)
+}
+
+// SiftOther is Sift for another queue of the program.
+func (b *broker) SiftOther(ctx context.Context, name string, choose func(brokers.Message) brokers.Choice) (brokers.Sifted, error) {
+	return b.sift(ctx, brokers.Named(b.Driver, name), choose)
+}
+
+func (b *broker) sift(ctx context.Context, dest brokers.Destination, choose func(brokers.Message) brokers.Choice) (brokers.Sifted, error) {
 	ctx, cancel := context.WithTimeout(ctx, max(b.Patience, timing.BrokerTimeout))
 	defer cancel()
 	if sifter, ok := b.Driver.(brokers.Sifter); ok {
-		return sifter.Sift(ctx, b.address(), b.dest, choose)
+		return sifter.Sift(ctx, b.address(), dest, choose)
 	}
-	return brokers.Sifted{}, fmt.Errorf("look through %s: %w", b.dest.Name(), errors.ErrUnsupported)
+	return brokers.Sifted{}, fmt.Errorf("look through %s: %w", dest.Name(), errors.ErrUnsupported)
 }

@@ -84,7 +84,7 @@ func (f *Footprint) inQueue(s Snapshot, p Place, record store.Row) string {
 		value := record.Values[column]
 		noState := func(v string) bool { return strings.ContainsAny(v, "0123456789 ") || v == "null" || v == "" }
 		if len(states) > 1 && !states[value] && !slices.ContainsFunc(slices.AppendSeq([]string{value}, maps.Keys(states)), noState) {
-			return p.Name + " (" + column + " " + f.shown(value) + ")"
+			return p.Name + " (" + column + " " + f.shown(column, value) + ")"
 		}
 	}
 	return ""

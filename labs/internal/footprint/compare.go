@@ -101,7 +101,7 @@ func (f *Footprint) compareIn(s Snapshot, p Place, number string) (found []histo
 			continue
 		}
 		times = repetitions(blank, usual, is)
-		text := fmt.Sprintf("%s is %s, not %s", p.with(column), f.shown(is), f.shown(usual))
+		text := fmt.Sprintf("%s is %s, not %s", p.with(column), f.shown(column, is), f.shown(column, usual))
 		found = append(found, history.Difference{Place: p.with(column), Text: text, Surplus: times > 0})
 		least, most = min(least, times), max(most, times)
 	}
@@ -130,9 +130,10 @@ func timesOf(blank, usual, got float64) int {
 	return 0
 }
 
-func (f *Footprint) shown(value string) string {
-	if text := []rune(f.baseline.Hide(value)); len(text) > longestValue {
+func (f *Footprint) shown(column, value string) string {
+	hidden := f.baseline.Hide(column, value)
+	if text := []rune(hidden); len(text) > longestValue {
 		return string(text[:longestValue]) + "…"
 	}
-	return cmp.Or(f.baseline.Hide(value), "empty")
+	return cmp.Or(hidden, "empty")
 }

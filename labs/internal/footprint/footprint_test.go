@@ -56,7 +56,7 @@ func baselineOf(state func(n int) []string) Baseline {
 			{Number: "m3", Looks: []Snapshot{at(state(2)...), at(state(3)...)}},
 		},
 		Exempt: func(p Place, column string) bool { return p.with(column) == "orders.tries" },
-		Hide:   strings.NewReplacer("hunter", "***").Replace,
+		Hide:   func(_, value string) string { return strings.ReplaceAll(value, "hunter", "***") },
 	}
 }
 

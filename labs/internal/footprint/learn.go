@@ -30,8 +30,8 @@ type Baseline struct {
 	Idle    *Idle
 	// Exempt reports whether a column may differ, or with an empty column a whole table.
 	Exempt func(p Place, column string) bool
-	// Hide replaces the secrets in a value before the value is cut.
-	Hide func(string) string
+	// Hide replaces the secrets and the texts of older rows in a value before the value is cut.
+	Hide func(column, value string) string
 }
 
 // Footprint is what a message leaves in its own rows.
@@ -188,7 +188,7 @@ func (f *Footprint) Drift(s Snapshot, number string) {
 			is := got.values[column]
 			unfinished := func(row store.Row) bool { return row.Values[column] == is }
 			if f.Confirmed && got.rows == pt.rows && is != pt.values[column] && is != pt.blank.values[column] && !slices.ContainsFunc(f.usual(p), unfinished) {
-				why := fmt.Sprintf("without any fault, it is %s for a later message, and %s for the first ones", f.shown(is), f.shown(pt.values[column]))
+				why := fmt.Sprintf("without any fault, it is %s for a later message, and %s for the first ones", f.shown(column, is), f.shown(column, pt.values[column]))
 				f.Uneven = append(f.Uneven, history.Gap{Place: p.with(column), Why: why})
 				delete(pt.values, column)
 			}

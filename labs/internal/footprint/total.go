@@ -137,7 +137,7 @@ func Balanced(b Baseline, ties Ties) (totals []*Total) {
 // totalOf returns a cell with the step of the last single message, and the step of the first.
 func (b Baseline) totalOf(c cell, ties Ties) (t *Total, first float64) {
 	last := b.Singles[len(b.Singles)-1]
-	t = &Total{cell: c, name: c.nameIn(last.after()), ticking: b.Idle.ticking(c.Place, c.column)}
+	t = &Total{cell: c, name: c.nameIn(last.after(), b.Hide), ticking: b.Idle.ticking(c.Place, c.column)}
 	t.step, t.latest = t.change(last.before(), last.after()), c.amounts(b.Settled, t.ticking)
 	if c.column != "" {
 		t.byValue = slices.ContainsFunc(ties.Values, func(v float64) bool { return v != 0 && same(math.Abs(t.step), math.Abs(v)) })
@@ -229,14 +229,14 @@ func (s Single) together(t *Total, probed func(Place) bool) bool {
 	return false
 }
 
-func (c cell) nameIn(s Snapshot) string {
+func (c cell) nameIn(s Snapshot, hide func(column, value string) string) string {
 	switch t := s[c.Place]; {
 	case c.column == "":
 		return "the number of " + strings.TrimPrefix(count(2, noun(t.Kind)), "2 ") + " in " + c.Name
 	case t.Kind == labs.ProbeRedis && c.column == "value":
 		return cmp.Or(c.key, c.Name)
 	case c.exact:
-		return c.with(c.column) + " of row " + c.key
+		return c.with(c.column) + " of row " + hide("row", c.key)
 	}
 	return c.with(c.column)
 }

@@ -161,7 +161,14 @@ func (l *learner) survey(ctx context.Context) (d brokers.Driver, found survey.Fo
 	if err != nil {
 		return nil, found, err
 	}
+	o, err := l.Opener()
+	if err != nil {
+		return nil, found, err
+	}
+	defer l.close(o)
 	p := survey.Program{Test: lab.Scenario.Test, Patience: cmp.Or(l.test.timeout, timing.DefaultPatience)}
+	p.State, p.Message, p.Disposable, p.MoreProbes = o.State, l.test.body, l.test.disposable, l.test.probes
+	p.Warn = func(sentence string) { l.Note("warning: %s", sentence) }
 	group := servers.Group{Fence: new(launch.Fence)}
 	defer group.Stop()
 	if err = group.Start(ctx, p.Test, p.Patience); err == nil {
@@ -171,11 +178,6 @@ func (l *learner) survey(ctx context.Context) (d brokers.Driver, found survey.Fo
 	if err != nil {
 		return nil, found, err
 	}
-	o, err := l.Opener()
-	if err != nil {
-		return nil, found, err
-	}
-	defer l.close(o)
 	o.Note = func(string) {}
 	simulated, _ := compose.ParseChoices(products.Registry(), []string{compose.Embedded}) // a valid choice
 	broker, err := o.OpenOwn(ctx, d.Name(), simulated)

@@ -1,6 +1,7 @@
 package harm
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/older"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
@@ -26,26 +28,79 @@ type row struct{ table, text string }
 type sqlite struct {
 	path       string
 	old        map[row]bool // the rows that no test has made and no work has changed
+	tables     []*older.Table
 	unreadable bool
 	committing bool // the next write to the log completes a commit
 }
 
-func (g *Guard) checkSQLite(ctx context.Context, c Change) string {
+func (g *Guard) checkSQLite(ctx context.Context, c Change) (early string, _ error) {
 	path := c.Database()
 	if strings.HasSuffix(path, "-shm") || !g.isOld(path) {
-		return ""
+		return "", nil
 	}
-	db := g.databases[path]
-	if db == nil {
-		db = &sqlite{path: path}
-		db.old = db.rows(ctx, path)
-		maps.DeleteFunc(db.old, func(r row, _ bool) bool { return g.ours(r.text) })
-		g.databases[path] = db
+	db := g.openSQLite(ctx, path)
+	if atStake := len(db.old) > 0 || db.unreadable; !db.completes(c) || !atStake || g.Disposable {
+		return "", nil
 	}
-	if atStake := len(db.old) > 0 || db.unreadable; !db.completes(c) || !atStake || c.Phase != Ahead {
-		return ""
+	exported, name := g.exports.handedOver(db.tables, c.InHand), "a commit to "+path
+	if c.Phase != Ahead && len(exported) == 0 {
+		return "", nil
 	}
-	return db.check(ctx, c)
+	commit := commit{db.rows(ctx, path), db.rowsAfterCommit(ctx, c.Data)}
+	if err := commit.checkExports(exported, db.unreadable, name); err != nil || c.Phase != Ahead {
+		return "", err
+	}
+	if db.unreadable {
+		return name, nil
+	}
+	if table := cmp.Or(db.changedOld(commit, c.First), g.addsForOthers(commit, c.InHand)); table != "" {
+		return "a change to " + table + " in " + path, nil
+	}
+	return "", nil
+}
+
+// openSQLite reads a database before the program's first write to it.
+func (g *Guard) openSQLite(ctx context.Context, path string) *sqlite {
+	if db := g.sqlite[path]; db != nil {
+		return db
+	}
+	db := &sqlite{path: path}
+	db.old = db.rows(ctx, path)
+	maps.DeleteFunc(db.old, func(r row, _ bool) bool { return g.Ours(r.text) })
+	if listed, err := g.Older.Open(ctx, labs.Probe{Kind: labs.ProbeSQLite, Target: path}); err == nil {
+		g.Older.Read(ctx, listed, nil)
+		g.exports.matchAgain()
+		db.tables = listed.Tables(nil)
+	}
+	g.sqlite[path] = db
+	return db
+}
+
+// commit holds the rows of a database around a transaction.
+type commit struct{ before, after map[row]bool }
+
+// checkExports returns an error if the commit may remove or change an exported row.
+func (c commit) checkExports(exported map[*older.Row]export, unreadable bool, name string) error {
+	for old, sent := range exported {
+		r := row{old.Table.Name, old.Text}
+		if unreadable && sent.quotes || !unreadable && c.before[r] && !c.after[r] {
+			return wouldVanish(r.table, sent.to, name)
+		}
+	}
+	return nil
+}
+
+// addsForOthers returns a table to which a commit adds a row for an older row, such as a customer's bill, or "".
+func (g *Guard) addsForOthers(c commit, inHand bool) string {
+	for r := range c.after {
+		if c.before[r] || g.Ours(r.text) || size(c.after, r.table) <= size(c.before, r.table) {
+			continue
+		}
+		if g.habits.namesOthers(g.Older.Keys(r.text), inHand) || !inHand && !g.knowsRows() {
+			return r.table
+		}
+	}
+	return ""
 }
 
 // completes reports whether a change makes a transaction durable. In a write-ahead log, the tracer's COMMIT is
@@ -63,18 +118,16 @@ func (db *sqlite) completes(c Change) bool {
 	return false
 }
 
-func (db *sqlite) check(ctx context.Context, c Change) string {
-	before, after := db.rows(ctx, db.path), db.rowsAfterCommit(ctx, c.Data)
-	if db.unreadable {
-		return "a commit to " + db.path
-	}
+// changedOld returns a table in which a commit removes or changes an older row, or "".
+func (db *sqlite) changedOld(c commit, firstMessage bool) string {
+	before, after := c.before, c.after
 	for r := range db.old {
 		switch {
 		case after[r]:
-		case !before[r], c.First && size(after, r.table) >= size(before, r.table):
+		case !before[r], firstMessage && size(after, r.table) >= size(before, r.table):
 			delete(db.old, r) // a balance, say, changes with every message
 		default:
-			return "a change to " + r.table + " in " + db.path
+			return r.table
 		}
 	}
 	return ""

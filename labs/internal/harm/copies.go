@@ -1,0 +1,123 @@
+package harm
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"errors"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"strconv"
+	"syscall"
+	"time"
+)
+
+// largestAppended bounds the size of a file that is copied although the program may only append to it, in bytes.
+const largestAppended = 64 << 20
+
+// copies holds the older files as they were before the program changed them. They lie in the state folder, because
+// run folders get passed around. In a container, only a mounted file needs a copy, which lies beside it.
+type copies struct {
+	state     string
+	dir       string            // empty until the first copy
+	of        map[string]string // by the path of the original
+	announced string            // the copy that a warning has named
+}
+
+// keep copies a file once, and returns the path of the copy, or "" if the file needs none.
+func (c *copies) keep(original string, anySize bool) (string, error) {
+	if path, kept := c.of[original]; kept {
+		return path, nil
+	}
+	info, err := os.Stat(original)
+	hasContent := err == nil && info.Mode().IsRegular() && info.Size() > 0
+	if !hasContent || info.Size() > largestAppended && !anySize || c.state == "" && !mounted(info) {
+		return "", nil
+	}
+	if err := c.makeDir(original); err != nil {
+		return "", err
+	}
+	path := filepath.Join(c.dir, filepath.Base(original))
+	if _, err := os.Lstat(path); err == nil {
+		path += "." + strconv.Itoa(len(c.of))
+	}
+	if err := copyFile(original, path); err != nil {
+		return "", err
+	}
+	c.of[original] = path
+	return path, nil
+}
+
+// mounted reports whether a file lies outside the root file system.
+func mounted(file os.FileInfo) bool {
+	root, err := os.Stat("/")
+	return err != nil || root.Sys().(*syscall.Stat_t).Dev != file.Sys().(*syscall.Stat_t).Dev
+}
+
+func (c *copies) makeDir(original string) (err error) {
+	if c.dir != "" {
+		return nil
+	}
+	parent := filepath.Join(c.state, "copies")
+	if c.state == "" {
+		parent = filepath.Join(filepath.Dir(original), ".mqlab-copies")
+	}
+	if err := os.MkdirAll(parent, 0o777); err != nil {
+		return err
+	}
+	c.dir, err = os.MkdirTemp(parent, time.Now().Format("20060102-150405-"))
+	return err
+}
+
+func copyFile(from, to string) error {
+	in, err := os.Open(from)
+	if err != nil {
+		return err
+	}
+	defer in.Close() //nolint:errcheck // read-only
+	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(out, in)
+	return errors.Join(err, out.Close())
+}
+
+// Copies returns the path of each copy by the path of its original. It first removes the copies of the files that
+// still begin with their older content. The program must have ended.
+func (g *Guard) Copies() map[string]string {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	maps.DeleteFunc(g.copies.of, func(original, path string) bool {
+		return path != g.copies.announced && beginsWith(original, path) && os.Remove(path) == nil
+	})
+	if len(g.copies.of) == 0 {
+		_ = os.Remove(g.copies.dir) // there may be none
+		return nil
+	}
+	return maps.Clone(g.copies.of)
+}
+
+func beginsWith(path, prefix string) bool {
+	info, err := os.Stat(prefix)
+	if err != nil {
+		return false
+	}
+	sum := checksum(prefix, info.Size())
+	return sum != nil && bytes.Equal(sum, checksum(path, info.Size()))
+}
+
+// checksum returns nil if the first bytes of a file cannot be read.
+func checksum(path string, size int64) []byte {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil
+	}
+	defer f.Close() //nolint:errcheck // read-only
+	hash := sha256.New()
+	if _, err := io.CopyN(hash, f, size); err != nil {
+		return nil
+	}
+	return hash.Sum(nil)
+}

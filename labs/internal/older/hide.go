@@ -1,0 +1,92 @@
+package older
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/labs"
+)
+
+var (
+	// constant matches a word as programs spell their states and types.
+	constant = lazy.Regexp(`^([a-z_]+|[A-Z_]+)$`)
+	// sqlString also matches a string whose end was cut off.
+	sqlString = lazy.Regexp(`'(?:[^']|'')*('|$)`)
+)
+
+// placeholder is the same for a text in every test. It is too short to confirm a guess at a secret.
+func placeholder(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return fmt.Sprintf("<text %d>", int(sum[0])<<8|int(sum[1]))
+}
+
+// Hide replaces the known texts of older rows in a sentence. Constants stay, and so does what the message has too.
+func (c *Catalog) Hide(text string) string {
+	c.mu.Lock()
+	found := c.find(text)
+	c.mu.Unlock()
+	slices.SortStableFunc(found, func(a, b occurrence) int { return cmp.Or(a.at-b.at, len(b.Text)-len(a.Text)) })
+	var hidden strings.Builder
+	done := 0
+	for _, o := range found {
+		if o.at >= done && c.mayBePrivate(o.Text) {
+			hidden.WriteString(text[done:o.at] + placeholder(o.Text))
+			done = o.at + len(o.Text)
+		}
+	}
+	return hidden.String() + text[done:]
+}
+
+func (c *Catalog) mayBePrivate(text string) bool {
+	return IsText(text) && !constant().MatchString(text) && !c.inMessage(text)
+}
+
+func (c *Catalog) inMessage(text string) bool {
+	return strings.Contains(moment.General(strings.ReplaceAll(c.message, labs.Placeholder, "0")),
+		moment.General(strings.ReplaceAll(text, labs.Placeholder, "0")))
+}
+
+// HideValue is Hide for a value from a store. A view or a trigger may have copied it from a table that was never
+// read, so in a database with older rows every text is hidden that may be private.
+func (c *Catalog) HideValue(value string) string {
+	identifies := slices.ContainsFunc(c.Keys(value), func(v *Value) bool { return v.Text == value && IsText(value) })
+	if identifies && !c.inMessage(value) || c.Populated() && c.mayBePrivate(value) {
+		return placeholder(value)
+	}
+	return c.Hide(value)
+}
+
+// HideMoment hides the data of a write, but not its command. A pattern that was saved with that data still matches.
+func (c *Catalog) HideMoment(m moment.Moment) moment.Moment {
+	plain := m
+	switch {
+	case m.SQL:
+		m.Text = sqlString().ReplaceAllStringFunc(m.Text, c.hideString)
+	case m.Verb == moment.Send && !m.Rest:
+		m.Text, m.Title = c.hideArguments(m.Text), c.hideArguments(m.Title)
+	default:
+		m.Text = c.Hide(m.Text)
+	}
+	if m.Text != plain.Text || m.Title != plain.Title {
+		m.Plain = cmp.Or(m.Plain, &plain)
+	}
+	return m
+}
+
+func (c *Catalog) hideString(quoted string) string {
+	text, cutOff := strings.Trim(quoted, "'"), !strings.HasSuffix(quoted, "'")
+	if unknown := !c.Complete() || cutOff && c.Populated(); unknown && c.mayBePrivate(text) {
+		return "'" + placeholder(text) + "'"
+	}
+	return c.Hide(quoted)
+}
+
+func (c *Catalog) hideArguments(request string) string {
+	command, _, _ := strings.Cut(request, " ")
+	return command + c.Hide(request[len(command):])
+}

@@ -1,0 +1,28 @@
+package store
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/mqlab/mqlab/internal/operation"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/login"
+)
+
+// Locate returns a probe that can log in to the database of an operation. Note must have seen the program's login.
+func (s *Stores) Locate(ctx context.Context, server string, op operation.Operation) (labs.Probe, bool) {
+	at := place{server, op.Database}
+	s.noting.Lock()
+	l := s.logins[place{target: server}].With(s.logins[at])
+	s.noting.Unlock()
+	l.Kind, l.Database = cmp.Or(login.KindOf(op.Protocol), l.Kind), cmp.Or(op.Database, l.Database)
+	d := &database{place: at, login: l}
+	if d.logIn(ctx, s.config) != nil {
+		return labs.Probe{}, false
+	}
+	d.reader.close()
+	return d.probe, true
+}
+
+// ChangesData reports whether an operation may change what a database stores.
+func ChangesData(o operation.Operation) bool { return changesData(o) }
