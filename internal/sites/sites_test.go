@@ -79,16 +79,21 @@ func TestFilesAreFoundByTheirEnds(t *testing.T) {
 
 func TestSecretsInCode(t *testing.T) {
 	tree := Tree{Hide: strings.NewReplacer("hunter-known", "REDACTED").Replace}
+	clean := func(code string) string { return tree.excerpt(strings.Split(code, "\n"), strings.Count(code, "\n"))[0] }
 	for _, line := range []string{
+		`pika.PlainCredentials("shop", "hunter")`, `s.login(user(), "hunter")`, `post(url, auth=("shop", "hunter"))`,
+		`DriverManager.getConnection(url, "shop", "hunter")`, `smtp.PlainAuth("", "shop", "a\"hunter", host)`,
+		`{"Authorization": "Bearer hunter"}`, `{user: 'shop', pass: 'hunter'}`, `os.getenv("TOKEN") or "hunter"`,
+		"Credentials(\n'shop',\n'hunter',", "String password =\n\"hunter\";",
 		`apiKey := "hunter"`, `PASSWORD: str = 'hunter'`, `{"client_secret": "hunter"}`, `db.setPassword("hunter")`,
 		`os.getenv("API_TOKEN", "hunter")`, `env.TOKEN || 'hunter'`, strings.Repeat("hunter/9", 8),
 		strings.Repeat(" ", longestLine-len("hunter")) + "hunter-known",
 	} {
-		if got := tree.clean(line); strings.Contains(got, "hunter") {
+		if got := clean(line); strings.Contains(got, "hunter") {
 			t.Errorf("the secret stays: %s", got)
 		}
 	}
-	if plain := `db.execute("INSERT INTO tokens VALUES (?)", [token])`; tree.clean(plain) != plain {
-		t.Errorf("plain code has become %s", tree.clean(plain))
+	if plain := `login(a); connect("a.db", n).execute("INSERT INTO tokens VALUES (?)", [token])`; clean(plain) != plain {
+		t.Errorf("plain code has become %s", clean(plain))
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
-	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -48,9 +47,7 @@ func (t *Tree) quote(f moment.Frame, file string) moment.Frame {
 		return f
 	}
 	quoted := moment.Frame{File: file, Line: f.Line, Function: f.Function, First: max(1, f.Line-around)}
-	for _, line := range lines[quoted.First-1 : min(len(lines), f.Line+around)] {
-		quoted.Code = append(quoted.Code, t.clean(line))
-	}
+	quoted.Code = t.excerpt(lines[:min(len(lines), f.Line+around)], quoted.First-1)
 	if f.Code != nil && f.Text() != quoted.Text() { // the container has another version
 		return f
 	}
@@ -60,22 +57,18 @@ func (t *Tree) quote(f moment.Frame, file string) moment.Frame {
 	return quoted
 }
 
-var (
-	// assignedSecret matches a string in an assignment such as `apiKey := "..."`. No setting tells the filter about it.
-	assignedSecret = lazy.Regexp(`(?i)((?:passw(?:or)?d|pwd|secret|token|credential|(?:api|private|access)_?key)\w*["'\]]*` +
-		`(?::? ?\w+ ?=|\s*(?:[:=]=?>?|,|\(|\|\|))\s*[bfr]?)("[^"]+"|'[^']+'|` + "`[^`]+`)")
-	keyMaterial = lazy.Regexp(`[A-Za-z0-9+/]{60,}=*`)
-)
-
-// clean hides the secrets of a line before it cuts the line.
-func (t *Tree) clean(line string) string {
-	line = assignedSecret().ReplaceAllString(t.Hide(line), `$1"REDACTED"`)
-	line = keyMaterial().ReplaceAllString(line, "REDACTED")
-	line = strings.TrimRight(strings.ReplaceAll(line, "\t", "    "), " \r")
-	if len(line) > longestLine {
-		line = line[:longestLine] + "…"
+// excerpt returns the lines from an index on, without their secrets and cut to a readable length.
+func (t *Tree) excerpt(lines []string, from int) (code []string) {
+	const longestCall = 20 // lines; a call that takes a password may begin above the excerpt
+	start := max(0, from-longestCall)
+	for _, line := range hideSecrets(lines[start:], t.Hide)[from-start:] {
+		line = strings.TrimRight(strings.ReplaceAll(line, "\t", "    "), " \r")
+		if len(line) > longestLine {
+			line = line[:longestLine] + "…"
+		}
+		code = append(code, strings.ToValidUTF8(line, ""))
 	}
-	return strings.ToValidUTF8(line, "")
+	return code
 }
 
 func readLines(file string) []string {
