@@ -21,7 +21,7 @@ func (p Probe) Reads(target string) bool {
 	case ProbeFile, ProbeDir:
 		return p.covers(absolute(target))
 	}
-	if _, query, _ := strings.Cut(p.Target, "?"); p.Kind == ProbeMySQL {
+	if _, query, _ := strings.Cut(p.Target, "?"); p.Kind.PasswordVariable() != "" {
 		if options, _ := url.ParseQuery(query); options.Has("socket") { // a wrong option names no socket
 			return absolute(options.Get("socket")) == absolute(target)
 		}

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/mqlab/mqlab/internal/dotenv"
 	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/connect"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
@@ -69,7 +71,7 @@ func Probes(ctx context.Context, e Evidence) (proposals []Proposal) {
 	if len(e.Numbers) == 0 {
 		return nil
 	}
-	e.Scenario, e.Env = cmp.Or(e.Scenario, &labs.Scenario{}), append(dotenv.Read(), e.Env...)
+	e.Scenario, e.Env = cmp.Or(e.Scenario, &labs.Scenario{}), slices.Concat(dotenv.Read(), os.Environ(), e.Env)
 	s := &search{Evidence: e, matcher: probe.NewMatcher(e.Scenario)}
 	for _, n := range e.Numbers {
 		s.matcher.Add(n)
@@ -116,7 +118,7 @@ func (s *search) try(ctx context.Context, at store, query string, c candidate) e
 		return err
 	}
 	c.Flags = []string{"--probe", text}
-	if at.password != "" {
+	if known := []string{"", connect.NoPassword, os.Getenv(at.kind.PasswordVariable())}; !slices.Contains(known, at.password) {
 		c.Login = at.kind.PasswordVariable() + "=" + at.password
 	}
 	s.add(c)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/connect"
 	"github.com/mqlab/mqlab/labs/internal/login"
 )
 
@@ -17,12 +18,12 @@ type store struct {
 	address   string   // without a password
 	name      string   // for people
 	passwords []string // that the program may use
-	password  string   // that works; empty if the probe needs none, or finds the password by itself
+	password  string   // that works
 }
 
 // logIn runs a query, and finds the password if the server refuses the first attempt.
 func (at *store) logIn(ctx context.Context, query string) (rows []string, err error) {
-	for _, at.password = range slices.Concat([]string{""}, at.passwords) {
+	for _, at.password = range slices.Concat([]string{connect.NoPassword}, at.passwords) {
 		rows, err = read(ctx, at.address+": "+query, at.password)
 		if err == nil || !strings.HasSuffix(err.Error(), at.kind.PasswordVariable()) {
 			break
@@ -37,8 +38,10 @@ func (s *search) server(ctx context.Context, target string, leads []Lead) {
 	for _, lead := range leads {
 		l = l.With(login.Of(lead.Data))
 	}
-	d := login.Variables(s.Env).Complete(ctx, target, l)
-	at := store{kind: d.Kind, address: d.Address, name: d.Name, passwords: d.Passwords}
+	var at store
+	if ways, _ := login.Variables(s.Env).Find(ctx, target, l, nil); ways != nil { // an ambiguous login gets no proposal
+		at = store{kind: ways[0].Kind, address: ways[0].Address, name: ways[0].Name, passwords: ways[0].Passwords}
+	}
 	switch at.kind {
 	case labs.ProbePostgres, labs.ProbeMySQL:
 		s.tables(ctx, at)

@@ -4,6 +4,7 @@ package connect
 import (
 	"cmp"
 	"errors"
+	"net/url"
 	"os"
 	"time"
 
@@ -20,8 +21,29 @@ const connectTimeout = 5 * time.Second
 // ErrNothingYet means that the program has not created the probed file or table yet.
 var ErrNothingYet = errors.New("the probe finds nothing to read")
 
+// NoPassword as the password of a probe keeps the password in mqlab's own variables from being sent.
+const NoPassword = "\x00"
+
 // passwordOf returns the password for a probe's server, or "".
-func passwordOf(p labs.Probe) string { return cmp.Or(p.Password, os.Getenv(p.Kind.PasswordVariable())) }
+func passwordOf(p labs.Probe) string {
+	if p.Password == NoPassword {
+		return ""
+	}
+	return cmp.Or(p.Password, os.Getenv(p.Kind.PasswordVariable()))
+}
+
+// cutSocket returns a URL without its option "socket", and the path in that option.
+func cutSocket(address string) (rest, path string) {
+	u, err := url.Parse(address)
+	if err != nil || !u.Query().Has("socket") {
+		return address, ""
+	}
+	options := u.Query()
+	path = options.Get("socket")
+	options.Del("socket")
+	u.RawQuery = options.Encode()
+	return u.String(), path
+}
 
 // Error marks an error that came before the query.
 type Error struct{ Err error }

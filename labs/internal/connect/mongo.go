@@ -20,7 +20,11 @@ func Mongo(ctx context.Context, p labs.Probe) (*mongo.Database, error) {
 	if name == nil {
 		return nil, errors.New("the address needs a database, as in mongodb://localhost/shop")
 	}
-	o := options.Client().SetServerSelectionTimeout(connectTimeout).ApplyURI(p.Target)
+	address, socket := cutSocket(p.Target)
+	o := options.Client().SetServerSelectionTimeout(connectTimeout).ApplyURI(address)
+	if socket != "" {
+		o.SetHosts([]string{socket})
+	}
 	if password := passwordOf(p); o.Auth != nil && !o.Auth.PasswordSet && password != "" {
 		o.Auth.Password, o.Auth.PasswordSet = password, true
 	}

@@ -13,9 +13,13 @@ import (
 
 // Redis logs in to a server.
 func Redis(ctx context.Context, p labs.Probe) (*redis.Client, error) {
-	o, err := redis.ParseURL(p.Target)
+	address, socket := cutSocket(p.Target)
+	o, err := redis.ParseURL(address)
 	if err != nil {
 		return nil, err
+	}
+	if socket != "" {
+		o.Network, o.Addr = "unix", socket
 	}
 	logging.Disable()
 	o.Network, o.Addr = RouteOf(ctx).lead(o.Network, o.Addr)

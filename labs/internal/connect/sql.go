@@ -33,7 +33,12 @@ func Postgres(ctx context.Context, p labs.Probe, _ bool) (*sql.DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.Password, c.ConnectTimeout = cmp.Or(p.Password, c.Password), cmp.Or(c.ConnectTimeout, connectTimeout)
+	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, connectTimeout)
+	if p.Password != NoPassword {
+		c.Password = cmp.Or(p.Password, c.Password)
+	} else if c.Password == os.Getenv("PGPASSWORD") { // a password from .pgpass does belong to this server
+		c.Password = ""
+	}
 	// PgBouncer refuses search_path at the start, so the default schema is not sent.
 	if schema := cmp.Or(c.RuntimeParams["schema"], c.RuntimeParams["currentSchema"]); schema != "" && schema != "public" {
 		c.RuntimeParams["search_path"] = pgx.Identifier{schema}.Sanitize()

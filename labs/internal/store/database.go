@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/mqlab/mqlab/internal/dotenv"
@@ -46,7 +45,7 @@ type database struct {
 func (d *database) read(ctx context.Context, c Config, thorough bool) (r result) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	final := connect.Refused(d.failure) || errors.Is(d.failure, errors.ErrUnsupported)
+	final := connect.Refused(d.failure) || errors.Is(d.failure, errors.ErrUnsupported) || errors.Is(d.failure, login.ErrAmbiguous)
 	slow := errors.Is(d.failure, context.DeadlineExceeded)
 	if d.reader == nil && !final && (thorough || !slow) {
 		d.failure = d.logIn(ctx, c)
@@ -70,25 +69,16 @@ func (d *database) read(ctx context.Context, c Config, thorough bool) (r result)
 	return r
 }
 
-// addresses returns the ways to the database: those of the probes, and then the program's own.
-func (d *database) addresses(ctx context.Context, c Config) (all []login.Database) {
-	variables := login.Variables(append(dotenv.Read(), c.Env...))
-	for _, p := range c.Probes {
-		if p.Kind.PasswordVariable() != "" && p.Reads(d.target) {
-			l := login.Login{Kind: d.login.Kind, Database: d.login.Database, Password: cmp.Or(p.Password, d.login.Password)}
-			all = append(all, append(slices.Clip(variables), "="+p.Target).Complete(ctx, d.target, l))
-		}
-	}
-	all = append(all, variables.Complete(ctx, d.target, d.login))
-	return slices.DeleteFunc(all, func(at login.Database) bool { return at.Kind == "" })
-}
-
 func (d *database) logIn(ctx context.Context, c Config) error {
-	err := fmt.Errorf("no probe or variable names a database at this address: %w", errors.ErrUnsupported)
+	ways, err := login.Variables(append(dotenv.Read(), c.Env...)).Find(ctx, d.target, d.login, c.Probes)
+	if err != nil {
+		return err
+	}
+	err = fmt.Errorf("no probe or variable names a database at this address: %w", errors.ErrUnsupported)
 	tried := map[labs.Probe]bool{}
-	for _, at := range d.addresses(ctx, c) {
+	for _, at := range ways {
 		d.name = at.Name
-		for _, password := range append(at.Passwords, "") { // "" leaves the password to mqlab's own variables
+		for _, password := range at.Passwords {
 			p := labs.Probe{Kind: at.Kind, Text: at.Address, Target: at.Address, Password: password}
 			if tried[p] {
 				continue
@@ -101,6 +91,9 @@ func (d *database) logIn(ctx context.Context, c Config) error {
 				break
 			}
 		}
+	}
+	if connect.Refused(err) {
+		return fmt.Errorf("log in: %w; put this server's URL with its password into any variable", err)
 	}
 	return fmt.Errorf("log in: %w", err)
 }

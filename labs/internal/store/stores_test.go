@@ -44,7 +44,7 @@ func newBench(t *testing.T, kind labs.ProbeKind) *bench {
 		b.address = "shop.db"
 	}
 	b.target = cmp.Or(probe.Addresses(labs.Probe{Kind: kind, Target: b.address})...)
-	b.stores = New(Config{Env: []string{"URL=" + b.address}, Mentions: func(s string) bool { return strings.Contains(s, "4711") }})
+	b.stores = New(Config{Env: append(os.Environ(), "URL="+b.address), Mentions: func(s string) bool { return strings.Contains(s, "4711") }})
 	t.Cleanup(b.stores.Close)
 	return b
 }
