@@ -47,6 +47,16 @@ func New(path string) *Mirror { return &Mirror{source: path} }
 // Path returns the file of an updated mirror. A connection to it must not outlast the next update.
 func (m *Mirror) Path() string { return m.copy.Name() }
 
+// Sum returns a checksum of some pages, which count from 1.
+func (m *Mirror) Sum(pages []int) (sum uint64) {
+	for _, page := range pages {
+		if page <= len(m.sums) {
+			sum = sum*31 + m.sums[page-1]
+		}
+	}
+	return sum
+}
+
 // Close removes the copy.
 func (m *Mirror) Close() {
 	if m.copy != nil {

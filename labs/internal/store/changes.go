@@ -75,9 +75,12 @@ func (c *changes) add(later *changes) {
 }
 
 // touch reports whether a request may have changed a table.
-func (c *changes) touch(table string) bool {
+func (c *changes) touch(table string) bool { return c.opaque || c.name(table) }
+
+// name reports whether a request has a word that may stand for a table.
+func (c *changes) name(table string) bool {
 	parts := words(strings.ToLower(table), "")
-	return c.opaque || len(parts) == 0 || c.names[parts[len(parts)-1]]
+	return len(parts) == 0 || c.names[parts[len(parts)-1]]
 }
 
 // words returns the runs of letters, digits, underscores and some other characters.

@@ -1,6 +1,8 @@
 package store
 
 import (
+	"database/sql"
+	"reflect"
 	"strings"
 
 	"github.com/mqlab/mqlab/labs"
@@ -19,6 +21,30 @@ type dialect struct {
 
 func (d dialect) quoted(name string) string {
 	return d.quote + strings.ReplaceAll(name, d.quote, d.quote+d.quote) + d.quote
+}
+
+// length returns an expression for the bytes in a column.
+func (d dialect) length(c *sql.ColumnType) string {
+	column := "t." + d.quoted(c.Name())
+	if _, isString := c.Length(); isString || d.kind != labs.ProbePostgres {
+		return "octet_length(" + column + ")"
+	}
+	if c.ScanType().Kind() == reflect.String { // JSON, an array or the like, which may be stored compressed
+		return "octet_length(" + column + "::text)"
+	}
+	return "pg_column_size(" + column + ")"
+}
+
+// rowSum returns an expression for a number that changes with a row on a server.
+func (d dialect) rowSum(columns []string) string {
+	if d.kind == labs.ProbePostgres {
+		return "hashtext(t.xmin::text)" // the transaction that has written the row
+	}
+	var sums []string
+	for _, name := range columns {
+		sums = append(sums, "coalesce(crc32(t."+d.quoted(name)+"), -1)")
+	}
+	return "crc32(concat_ws(' ', " + strings.Join(sums, ", ") + "))"
 }
 
 const postgresName = `CASE WHEN nspname = current_schema() THEN '' ELSE nspname || '.' END || relname`

@@ -119,7 +119,59 @@ func TestLargeCollection(t *testing.T) {
 
 func TestLargeRedisKeys(t *testing.T) {
 	b := newBench(t, labs.ProbeRedis)
-	b.unseen(fmt.Sprintf(`EVAL "for i = 1, %d do redis.call('rpush', 'l', i) redis.call('hset', 'h', 'f' .. i, 0) end" 0`, olderRows()))
+	b.unseen(`EVAL "for i = 1, 6000 do redis.call('rpush', 'l', 1) redis.call('sadd', 's', i) redis.call('hset', 'h', i, 0) end" 0`)
+	b.run("RPUSH l 1", "SADD s 1", "HSET h 7 0")
+	b.shows(false, "l", "s", "h")
+	b.run("RPUSH l 1", "SADD s x", "HSET h 7 1")
+	added := []string{"l()[key:l value:1]", "s(s x)[key:s value:x]"}
+	b.shows(false, append(added, "h(h 7)[field:7 key:h value:1]")...)
+	b.run("SREM s 1", "HSET h 7 0")
+	b.shows(false, append(added, "h(h 7)[field:7 key:h value:0]", "unread s")...)
+}
+
+func TestUnchangedTableIsNotKept(t *testing.T) {
+	sql := func(long string) [3]string {
+		return [3]string{"CREATE TABLE old AS SELECT " + long + " AS body, 7 AS n UNION ALL SELECT 'b', 9", "CREATE TABLE a (n int)", "UPDATE old SET n = 8 WHERE n = 7"}
+	}
+	for kind, steps := range map[labs.ProbeKind][3]string{
+		labs.ProbeSQLite: sql("zeroblob(300000)"), labs.ProbePostgres: sql("repeat('a', 300000)"), labs.ProbeMySQL: sql("repeat('a', 300000)"),
+		labs.ProbeMongo: {`old.insertMany([{n: 7}, {body: "` + strings.Repeat("a", 300000) + `"}])`, "a.insertOne({})", "old.updateOne({n: 7}, {$inc: {n: 1}})"},
+		labs.ProbeRedis: {"SETRANGE old1 300000 a\nSET old2 7", `EVAL "redis.call('incr','a')" 0`, "INCR old2"},
+	} {
+		t.Run(string(kind), func(t *testing.T) {
+			b := newBench(t, kind)
+			keeps := func(rows int) {
+				t.Helper()
+				tables, unread := b.stores.Read(t.Context(), true)
+				if len(tables) != 2 {
+					t.Fatalf("%d tables were read; unread: %v", len(tables), unread)
+				}
+				if old := tables[1]; len(old.Rows) != rows || old.Partial != (rows == 0) {
+					t.Fatalf("%s has %d rows, want %d; partial: %t", old.Name, len(old.Rows), rows, old.Partial)
+				}
+			}
+			b.unseen(steps[0])
+			b.run(steps[1])
+			keeps(0)
+			b.run(strings.Replace(steps[1], "CREATE TABLE a (n int)", "INSERT INTO a VALUES (1)", 1))
+			keeps(0)
+			b.unseen(steps[2]) // as a trigger would
+			keeps(2)
+		})
+	}
+}
+
+func TestFewLongRowsAreALargeTable(t *testing.T) {
+	b := newBench(t, labs.ProbePostgres)
+	b.run("CREATE TABLE a AS SELECT to_jsonb(repeat('a', 1000000)) AS body FROM generate_series(1, 20)")
+	b.shows(false, "a")
+	b.run("INSERT INTO a VALUES ('1')")
+	b.shows(false, "a()[body:1]")
+}
+
+func TestHugeRedisKeys(t *testing.T) {
+	b := newBench(t, labs.ProbeRedis)
+	b.unseen(fmt.Sprintf(`EVAL "for i = 1, %d do redis.call('rpush', 'l', i) redis.call('hset', 'h', 'f' .. i, 0) end" 0`, hugeKey+olderRows()))
 	b.run("RPUSH l x", "HSET h f7 0")
 	added := []string{"unread l", "unread h"}
 	b.measure(func(i int) []string {
@@ -152,14 +204,14 @@ func TestManyNewRows(t *testing.T) {
 	} {
 		t.Run(string(kind), func(t *testing.T) {
 			b := newBench(t, kind)
-			for i, statement := range fill {
-				b.run(statement)
-				for range 3 {
-					start := time.Now()
-					tables, unread := b.stores.Read(t.Context(), false)
-					if t.Log(time.Since(start)); len(tables) != 1 || len(tables[0].Rows) != 4999+i {
-						t.Fatalf("rows are missing; unread: %v", unread)
-					}
+			b.run(fill[0])
+			b.stores.Read(t.Context(), false)
+			b.run(fill[1])
+			for range 3 {
+				start := time.Now()
+				tables, unread := b.stores.Read(t.Context(), false)
+				if t.Log(time.Since(start)); len(tables) != 1 || len(tables[0].Rows) != 5000 {
+					t.Fatalf("rows are missing; unread: %v", unread)
 				}
 			}
 		})

@@ -3,6 +3,7 @@ package store
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 	"strconv"
@@ -49,12 +50,12 @@ func (s *mongoReader) read(ctx context.Context, c *changes, thorough bool) (r re
 	if err != nil {
 		return r, fmt.Errorf("list the collections: %w", err)
 	}
-	known := map[string]*tracked{}
+	known, room := map[string]*tracked{}, spareRoom
 	for _, name := range distinct(names) {
 		if strings.HasPrefix(name, "system.") {
 			continue
 		}
-		t := cmp.Or(s.collections[name], &tracked{Table: Table{Name: name}, source: collection{s.db.Collection(name)}, young: s.collections != nil})
+		t := cmp.Or(s.collections[name], &tracked{Table: Table{Name: name}, source: collection{s.db.Collection(name)}, young: s.collections != nil, room: &room})
 		if known[name] = t; t.due(c, "", thorough) {
 			t.refresh(ctx, c, "", thorough)
 		}
@@ -71,9 +72,27 @@ func rawID(field string) bson.RawValue {
 	return bson.RawValue{Type: bson.Type(field[0]), Value: []byte(field[1:])}
 }
 
-func (c collection) prepare(ctx context.Context) (large bool, err error) {
-	count, err := c.EstimatedDocumentCount(ctx)
-	return count > largeTable, err
+func (c collection) prepare(ctx context.Context) (older size, err error) {
+	err = c.all(ctx, func(r record) error {
+		older = size{older.rows + 1, older.bytes + r.size().bytes}
+		if older.exceeds(largestWhole) {
+			return errTooMany
+		}
+		return nil
+	})
+	if errors.Is(err, errTooMany) {
+		return older, nil
+	}
+	return older, err
+}
+
+// digest reads the documents without decoding them, because the server's dbHash would block the program's writes.
+func (c collection) digest(ctx context.Context) (string, error) {
+	var sum uint64
+	if err := c.all(ctx, func(r record) error { sum += r.sum(); return nil }); err != nil {
+		return "", err
+	}
+	return strconv.FormatUint(sum, 16), nil
 }
 
 func (c collection) all(ctx context.Context, visit visitor) error {

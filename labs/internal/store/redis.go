@@ -20,7 +20,8 @@ type redisReader struct {
 	keys    map[string]*redisKey
 	order   []*redisKey
 	version string
-	crowded error // why the keys of scripts are not searched
+	crowded error             // why the keys of scripts are not searched
+	dormant map[string]uint64 // the sums of the dormant families; see tracked
 	scanned bool
 	large   bool // at the first scan
 }
@@ -51,7 +52,7 @@ func (s *redisReader) read(ctx context.Context, c *changes, thorough bool) (r re
 	}
 	version := strings.Join(redisCounters().FindAllString(s.client.Info(ctx).Val(), -1), "")
 	if thorough || version != s.version || !strings.Contains(version, "rdb_changes") {
-		if err := cmp.Or(s.discover(ctx, c, thorough), s.fetch(ctx, c.values)); err != nil {
+		if err := s.refresh(ctx, c, thorough); err != nil {
 			return r, fmt.Errorf("read the keys: %w", err)
 		}
 		s.version = version
@@ -63,13 +64,26 @@ func (s *redisReader) read(ctx context.Context, c *changes, thorough bool) (r re
 			r.fail(k.family, fmt.Errorf("read the key: %w", k.err))
 		}
 		if k.err == nil || errors.Is(k.err, errIncomplete) {
-			all.add(labs.ProbeRedis, k.family, k.older > 0, k.rows)
+			_, dormant := s.dormant[k.family]
+			all.add(labs.ProbeRedis, k.family, dormant || k.older > 0, k.rows)
 		}
 	}
 	if r.tables = all.tables(); s.crowded != nil {
 		r.fail("the keys that no command names", fmt.Errorf("search the database: %w", s.crowded))
 	}
 	return r, nil
+}
+
+func (s *redisReader) refresh(ctx context.Context, c *changes, thorough bool) error {
+	if err := cmp.Or(s.discover(ctx, c, thorough), s.fetch(ctx, c.values)); err != nil {
+		return err
+	}
+	if s.dormant == nil {
+		s.chooseDormant(c)
+	} else if s.wake() {
+		return s.fetch(ctx, c.values)
+	}
+	return nil
 }
 
 // discover finds the keys whose names a script has built. A large database is searched only for the prefixes of the

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/maphash"
-	"slices"
 	"strconv"
 	"strings"
 )
@@ -17,9 +16,10 @@ type redisKey struct {
 	sum                uint64 // of the reply behind the rows
 	err                error
 
-	older   int64           // the number of elements at the first read, if that was large
-	ends    map[uint64]bool // the elements at the ends of a large list or stream, at the first read
-	members []any           // of another large key, as far as commands have named them
+	older   int64              // the number of elements at the first read, if that was large
+	first   map[uint64]element // of a large key, by the sums of their names
+	ends    map[uint64]bool    // the elements at the ends of a huge list or stream, at the first read
+	members []any              // of another huge key, as far as commands have named them
 }
 
 // asker adds a command to a pipeline. take gets the reply.
@@ -56,78 +56,33 @@ func (k *redisKey) askSize(ask asker) {
 }
 
 func (k *redisKey) askValue(ask asker, values []string) {
+	take := k.take
+	if k.older > 0 {
+		take = k.takeNews
+	}
 	switch {
 	case k.err != nil:
 	case k.kind == "none":
-		k.take(nil)
+		take(nil)
 	case k.kind == "string":
 		ask(k.take, "GET", k.name)
-	case k.older > 0:
+	case k.older > hugeKey:
 		k.askPart(ask, values)
 	case k.kind == "hash":
-		ask(k.take, "HGETALL", k.name)
+		ask(take, "HGETALL", k.name)
 	case k.kind == "list":
-		ask(k.take, "LRANGE", k.name, 0, -1)
+		ask(take, "LRANGE", k.name, 0, -1)
 	case k.kind == "set":
-		ask(k.take, "SMEMBERS", k.name)
+		ask(take, "SMEMBERS", k.name)
 	case k.kind == "zset":
-		ask(k.take, "ZRANGE", k.name, 0, -1, "WITHSCORES")
+		ask(take, "ZRANGE", k.name, 0, -1, "WITHSCORES")
 	case k.kind == "stream":
-		ask(k.take, "XRANGE", k.name, "-", "+")
+		ask(take, "XRANGE", k.name, "-", "+")
 	case k.kind == "ReJSON-RL":
 		ask(k.take, "JSON.GET", k.name)
 	default:
 		k.err = fmt.Errorf("mqlab does not know the type %s", k.kind)
 	}
-}
-
-// askPart reads the ends of a large list or stream, and the members of another large key that commands have named.
-func (k *redisKey) askPart(ask asker, values []string) {
-	k.err = errIncomplete
-	switch k.kind {
-	case "list":
-		var head []any
-		end := min(largeTable, k.older/2)
-		ask(func(reply any) { head = elements(reply) }, "LRANGE", k.name, 0, end-1)
-		ask(func(reply any) { k.takeEnds(append(head, elements(reply)...)) }, "LRANGE", k.name, -end, -1)
-	case "stream":
-		ask(k.takeEnds, "XREVRANGE", k.name, "+", "-", "COUNT", largeTable)
-	default:
-		names := slices.Clone(values)
-		for _, member := range k.members {
-			names = append(names, text(member))
-		}
-		command := []any{map[string]string{"hash": "HMGET", "set": "SMISMEMBER", "zset": "ZMSCORE"}[k.kind], k.name}
-		for _, name := range distinct(names) {
-			command = append(command, name)
-		}
-		ask(func(reply any) { k.takeMembers(command[2:], elements(reply)) }, command...)
-	}
-}
-
-func distinct(all []string) []string { return slices.Compact(slices.Sorted(slices.Values(all))) }
-
-func (k *redisKey) takeEnds(reply any) {
-	if k.ends == nil {
-		k.ends = map[uint64]bool{}
-		for _, e := range elements(reply) {
-			k.ends[sumOf(e)] = true
-		}
-	}
-	k.take(slices.DeleteFunc(elements(reply), func(e any) bool { return k.ends[sumOf(e)] }))
-}
-
-func (k *redisKey) takeMembers(names, values []any) {
-	var reply []any
-	k.members = nil
-	for i, value := range values {
-		if value != nil && value != int64(0) {
-			if k.members, reply = append(k.members, names[i]), append(reply, names[i]); k.kind != "set" {
-				reply = append(reply, value)
-			}
-		}
-	}
-	k.take(reply)
 }
 
 func elements(reply any) []any {

@@ -77,13 +77,13 @@ func (s *sqlReader) list(ctx context.Context) (tables []*sqlTable, err error) {
 	if err != nil {
 		return nil, err
 	}
-	known := map[[2]string]*sqlTable{}
+	known, room := map[[2]string]*sqlTable{}, spareRoom
 	for _, r := range found {
 		id := [2]string{r[0], r[2]}
 		t := s.tables[id]
 		if t == nil {
 			t = &sqlTable{in: s, quoted: r[1], id: r[2]}
-			t.Name, t.source, t.young = r[0], t, s.tables != nil
+			t.Name, t.source, t.young, t.room = r[0], t, s.tables != nil, &room
 		}
 		known[id], tables = t, append(tables, t)
 	}
@@ -97,8 +97,10 @@ func (s *sqlReader) records(ctx context.Context, query string, args ...any) (all
 }
 
 func collect(into *[]record) visitor {
+	room := mostKept
 	return func(r record) error {
-		if *into = append(*into, slices.Clone(r)); len(*into) > mostRows {
+		*into = append(*into, slices.Clone(r))
+		if !room.take(r.size()) {
 			return errTooMany
 		}
 		return nil

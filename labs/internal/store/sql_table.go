@@ -18,9 +18,10 @@ type sqlTable struct {
 	keys       []string // quoted
 	keyType    string   // of the first column of the key
 	types      []*sql.ColumnType
+	pages      []int // of a dormant SQLite table
 }
 
-func (t *sqlTable) prepare(ctx context.Context) (large bool, err error) {
+func (t *sqlTable) prepare(ctx context.Context) (older size, err error) {
 	keys, keysErr := t.in.records(ctx, t.in.dialect.keys, t.id)
 	references, referencesErr := t.in.records(ctx, t.in.dialect.references, t.id)
 	t.keys, t.References = nil, nil
@@ -34,9 +35,27 @@ func (t *sqlTable) prepare(ctx context.Context) (large bool, err error) {
 		last := &t.References[len(t.References)-1]
 		last.Columns, last.To = append(last.Columns, r[1]), append(last.To, r[3])
 	}
-	var beyond []record
-	err = t.scan(ctx, fmt.Sprint("LIMIT 1 OFFSET ", largeTable), nil, collect(&beyond))
-	return beyond != nil, cmp.Or(keysErr, referencesErr, err)
+	if err := cmp.Or(keysErr, referencesErr, t.scan(ctx, "LIMIT 0", nil, nil)); err != nil {
+		return older, err
+	}
+	lengths := []string{"0"}
+	for _, c := range t.types {
+		lengths = append(lengths, "coalesce("+t.in.dialect.length(c)+", 0)")
+	}
+	const measure = "SELECT count(*), coalesce(sum(n), 0) FROM (SELECT %s AS n FROM %s t LIMIT %d) lengths"
+	err = t.in.tx.QueryRowContext(ctx, fmt.Sprintf(measure, strings.Join(lengths, " + "), t.quoted, largeTable+1)).Scan(&older.rows, &older.bytes)
+	return older, err
+}
+
+func (t *sqlTable) digest(ctx context.Context) (string, error) {
+	if t.in.file != nil {
+		return t.in.file.digest(ctx, t)
+	}
+	sums, err := t.in.records(ctx, "SELECT count(*), sum("+t.in.dialect.rowSum(t.Columns)+") FROM "+t.quoted+" t")
+	if err != nil {
+		return "", err
+	}
+	return fmt.Sprint(sums), nil
 }
 
 func (t *sqlTable) all(ctx context.Context, visit visitor) error {

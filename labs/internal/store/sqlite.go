@@ -47,6 +47,26 @@ func (s *sqliteReader) read(ctx context.Context, c *changes, thorough bool) (r r
 	return s.sqlReader.read(ctx, c, thorough)
 }
 
+// digest sums up the pages that a table had at first. A table cannot gain a page without changing one of those.
+func (s *sqliteReader) digest(ctx context.Context, t *sqlTable) (string, error) {
+	if t.pages == nil {
+		pages, err := s.records(ctx, "SELECT pageno FROM dbstat WHERE name = ?", t.id)
+		if err != nil {
+			return "", err
+		}
+		for _, r := range pages {
+			page, _ := strconv.Atoi(r[0]) // the column is an integer
+			t.pages = append(t.pages, page)
+		}
+	}
+	// The pages of a table that was dropped and created again may stay as they were.
+	definition, err := s.records(ctx, "SELECT rootpage, sql FROM sqlite_schema WHERE type = 'table' AND name = ?", t.id)
+	if err != nil {
+		return "", err
+	}
+	return fmt.Sprint(definition, s.now.Sum(t.pages)), nil
+}
+
 func (s *sqliteReader) close() {
 	if s.now.Close(); s.first != nil {
 		s.first.Close()

@@ -11,8 +11,8 @@ type Table struct {
 	// Name is what the user calls the table: payments, billing.accounts, order:# or out/order-#.json.
 	Name    string
 	Columns []string // of an SQL table, even if it is empty
-	// Partial is set if the table is too large to be read whole. Rows then holds the rows that were added or changed
-	// since the store was first read.
+	// Partial is set if Rows holds only the rows that were added or changed since the store was first read. A large table
+	// stays partial. A smaller one may be partial while it is unchanged, and is whole from its first change on.
 	Partial    bool
 	References []Reference
 	Rows       []Row

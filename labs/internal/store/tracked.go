@@ -8,13 +8,8 @@ import (
 	"slices"
 )
 
-const (
-	largeTable = 5000    // rows at the first read, above which a table is partial
-	mostRows   = 200_000 // that are kept of a table
-)
-
 var (
-	errTooMany = errors.New("there are too many rows")
+	errTooMany = errors.New("there is too much data")
 	// errIncomplete accompanies rows that are right, but may lack some changes.
 	errIncomplete = errors.New("it is large, so some changes cannot be seen")
 	seed          = maphash.MakeSeed()
@@ -35,8 +30,10 @@ type visitor func(record) error
 
 // source is an SQL table or a collection.
 type source interface {
-	// prepare precedes the first read, and reports whether the table is large.
-	prepare(ctx context.Context) (large bool, err error)
+	// prepare precedes the first read, and measures the table. It may stop measuring above largestWhole.
+	prepare(ctx context.Context) (size, error)
+	// digest returns a text that changes with any row. It must not rest on statistics, which lag.
+	digest(ctx context.Context) (string, error)
 	all(ctx context.Context, visit visitor) error
 	// follow returns a function that finds the rows that were added or changed from now on.
 	follow(ctx context.Context) (finder, error)
@@ -46,13 +43,16 @@ type source interface {
 // finder visits the new and the changed rows of a large table. values are those of the latest requests.
 type finder func(ctx context.Context, values []string, thorough bool, visit visitor) error
 
-// tracked is a table as it was last read.
+// tracked is a table as it was last read. An older table that no request has named is dormant, unless it fits into
+// the spare room: it is partial and has no rows until its digest changes, and from then on it is read whole.
 type tracked struct {
 	Table
 	source   source
 	young    bool // created since the first read of its database
 	prepared bool
-	find     finder         // of a partial table
+	room     *size          // the spare room of its database
+	dormant  string         // the digest of a dormant table
+	find     finder         // of a large table
 	rows     map[uint64]Row // by their sums, so that a row is decoded only once
 	changed  bool           // ever
 	version  string         // of the database
@@ -66,44 +66,62 @@ func (t *tracked) due(c *changes, version string, thorough bool) bool {
 	case t.rows == nil || t.failed():
 		return true
 	case version != "" && version == t.version:
-		return thorough && t.Partial && !t.thorough
+		return thorough && t.find != nil && !t.thorough
 	}
 	return thorough || t.changed || c.touch(t.Name)
 }
 
 func (t *tracked) failed() bool { return t.err != nil && !errors.Is(t.err, errIncomplete) }
 
-func (t *tracked) prepare(ctx context.Context) error {
-	large, err := t.source.prepare(ctx)
-	if t.Partial = large && !t.young; t.Partial && err == nil {
+func (t *tracked) prepare(ctx context.Context, c *changes) error {
+	older, err := t.source.prepare(ctx)
+	switch {
+	case err != nil, t.young:
+	case older.exceeds(largestWhole):
 		t.find, err = t.source.follow(ctx)
+		t.Partial = err == nil
+	case !c.name(t.Name) && !t.room.take(older):
+		t.dormant, err = t.source.digest(ctx)
+		t.Partial = err == nil
 	}
 	t.prepared = err == nil
 	return err
 }
 
+// read visits the rows that are to be kept.
+func (t *tracked) read(ctx context.Context, c *changes, thorough bool, visit visitor) error {
+	switch {
+	case !t.prepared:
+		if err := t.prepare(ctx, c); err != nil || t.Partial {
+			return err
+		}
+	case t.dormant != "":
+		if now, err := t.source.digest(ctx); err != nil || now == t.dormant {
+			return err
+		}
+		t.dormant, t.Partial, t.changed = "", false, true
+	case t.Partial:
+		return t.find(ctx, c.values, thorough, visit)
+	}
+	return t.source.all(ctx, visit)
+}
+
 func (t *tracked) refresh(ctx context.Context, c *changes, version string, thorough bool) {
 	var rows []Row
-	known := make(map[uint64]Row, len(t.rows))
+	known, room := make(map[uint64]Row, len(t.rows)), mostKept
 	visit := func(r record) error {
 		sum := r.sum()
 		row, seen := t.rows[sum]
 		if !seen {
 			row, t.changed = t.source.row(r), t.rows != nil || t.young
 		}
-		if known[sum], rows = row, append(rows, row); len(rows) > mostRows {
+		known[sum], rows = row, append(rows, row)
+		if !room.take(r.size()) {
 			return errTooMany
 		}
 		return nil
 	}
-	if t.Partial && t.prepared {
-		t.err = t.find(ctx, c.values, thorough, visit)
-	} else if t.err = nil; !t.prepared {
-		t.err = t.prepare(ctx)
-	}
-	if !t.Partial && t.err == nil {
-		t.err = t.source.all(ctx, visit)
-	}
+	t.err = t.read(ctx, c, thorough, visit)
 	if !t.failed() {
 		t.changed = t.changed || len(rows) != len(t.Rows) && t.rows != nil
 		t.Rows, t.rows, t.version, t.thorough = slices.Clip(rows), known, version, thorough
