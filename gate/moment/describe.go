@@ -23,6 +23,8 @@ type Namer struct {
 type session struct {
 	operation.Connection
 	request string // the latest HTTP request
+	split   bool   // the latest write was only a piece of a request to a database
+	text    string // of the first such piece
 	unit    int
 	changes []string // the latest distinct changes of the open transaction
 	size    int      // of the latest request under TLS
@@ -45,8 +47,15 @@ func (n *Namer) Describe(m Moment, data []byte) (Moment, []operation.Operation) 
 	}
 	s := n.sessionOf(m)
 	m = n.begin(s, m)
+	earlier := s.Unfinished()
 	ops := s.Write(data)
+	if s.split {
+		m.Text, data = s.text, append(earlier, data...)
+	}
+	s.split, s.text = ops == nil && s.Unfinished() != nil, m.Text
 	switch {
+	case s.split: // the server does nothing until the last piece, which stands for the request
+		m.Reads, m.Upkeep = true, true
 	case s.request != "" && m.Encrypted == 0:
 		if m.Log = telemetryRequest().MatchString(s.request); m.Rest {
 			m.Title = "the body of " + s.request
@@ -65,14 +74,14 @@ func (n *Namer) Describe(m Moment, data []byte) (Moment, []operation.Operation) 
 	return s.place(m), ops
 }
 
-// begin starts a new unit, unless a moment continues a transaction or an HTTP request.
+// begin starts a new unit, unless a moment continues a transaction or a request.
 func (n *Namer) begin(s *session, m Moment) Moment {
 	if m.HTTP() {
 		s.request = m.Text
 	} else if s.request != "" && s.Incomplete() {
 		m.Rest = true
 	}
-	if !s.InTransaction() && !m.Rest {
+	if continues := s.InTransaction() || m.Rest || s.split; !continues {
 		n.units++
 		s.unit, s.changes = n.units, nil
 	}

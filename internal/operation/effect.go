@@ -29,7 +29,7 @@ var (
 	sqlRollsBack = lazy.Regexp(`(?i)^\s*(ROLLBACK|ABORT)(\s+(WORK|TRANSACTION))?\s*$`)
 	// sqlEnds matches the other statements after which a transaction may be over.
 	sqlEnds     = lazy.Regexp(`(?i)^\s*(COMMIT|END|PREPARE\s+TRANSACTION)\b`)
-	sqlUpkeep   = lazy.Regexp(`(?i)^\s*((SET|RESET|USE|SAVEPOINT|RELEASE|ROLLBACK|DEALLOCATE|DISCARD|(UN)?LISTEN)\b|SELECT\s+1\s*$)`)
+	sqlUpkeep   = lazy.Regexp(`(?i)^\s*((SET|RESET|USE|SAVEPOINT|RELEASE|ROLLBACK|DEALLOCATE|CLOSE|DISCARD|(UN)?LISTEN)\b|SELECT\s+1\s*$)`)
 	sqlQueries  = lazy.Regexp(`(?i)^[\s(]*(SELECT|SHOW|WITH|VALUES|TABLE)\b`)
 	sqlMayWrite = lazy.Regexp(`(?i)\b(INTO|DELETE|SET)\b`)
 	// mysqlKeepsOpen matches the changes that cause no implicit commit.

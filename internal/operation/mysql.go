@@ -5,16 +5,19 @@ import (
 	"encoding/binary"
 	"math"
 	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // mysql follows the client/server protocol of MySQL and MariaDB.
 type mysql struct {
-	user, database string // of the login
+	user, database string
 
 	statements map[uint32]string // by number
 	unnumbered []string          // prepared, and neither answered nor used yet
 	latest     string
-	attributes string // precedes the text of each query
+	attributes string // the empty list, if a list of attributes precedes the text of each query
 
 	queue[mysqlRequest]
 	wraps bool // the current answer is so long that its sequence numbers begin again
@@ -28,12 +31,14 @@ type mysqlRequest struct {
 
 // The commands of MySQL.
 const (
-	comQuery   = 0x03
-	comPing    = 0x0e
-	comPrepare = 0x16
-	comExecute = 0x17
-	comClose   = 0x19
-	comBulk    = 0xfa
+	comInitDB     = 0x02
+	comQuery      = 0x03
+	comPing       = 0x0e
+	comChangeUser = 0x11
+	comPrepare    = 0x16
+	comExecute    = 0x17
+	comClose      = 0x19
+	comBulk       = 0xfa
 )
 
 const mysqlHeader = 4 // bytes; the last is the sequence number
@@ -64,11 +69,15 @@ func (m *mysql) next(data []byte) (size int, ops []Operation, err error) {
 	}
 	switch command, body := packet[mysqlHeader], packet[mysqlHeader+1:]; {
 	case command == comQuery:
-		const noAttributes = "\x00\x01"
-		if bytes.HasPrefix(body, []byte(noAttributes)) {
-			m.attributes = noAttributes
+		if text, found := cutAttributes(body); found {
+			body, m.attributes = text, "\x00\x01"
 		}
-		ops = statements(Operation{Protocol: MySQL}, string(bytes.TrimPrefix(body, []byte(noAttributes))))
+		ops = statements(Operation{Protocol: MySQL}, string(body))
+	case command == comInitDB && !bytes.Contains(body, []byte{0}): // a compressed packet has zeros here
+		m.database, ops = string(body), upkeep(MySQL, "USE "+string(body))
+	case command == comChangeUser && len(body) > 2 && body[1]|body[2] != 0:
+		m.user, m.database = mysqlAccount(body)
+		ops = upkeep(MySQL, Login+"MySQL")
 	case command == comPrepare:
 		m.latest = string(body)
 		m.unnumbered, ops = append(m.unnumbered[:min(len(m.unnumbered), mostWaiting)], m.latest), upkeep(MySQL, "prepare "+brief(m.latest))
@@ -84,6 +93,7 @@ func (m *mysql) next(data []byte) (size int, ops []Operation, err error) {
 	default: // a compressed packet, say
 		ops = []Operation{{Args: []string{string(body)}}}
 	}
+	m.place(ops)
 	m.await(packet[mysqlHeader], ops)
 	return len(packet), ops, nil
 }
@@ -91,10 +101,29 @@ func (m *mysql) next(data []byte) (size int, ops []Operation, err error) {
 // logIn reads a handshake response. A request for TLS ends before the user.
 func (m *mysql) logIn(packet []byte) {
 	const userAt, withDatabase = 36, 8
-	user, rest, _ := bytes.Cut(packet[min(len(packet), userAt):], []byte{0})
-	if m.user = string(user); len(rest) > 0 && int(rest[0]) < len(rest) && packet[mysqlHeader]&withDatabase != 0 {
-		database, _, _ := bytes.Cut(rest[1+int(rest[0]):], []byte{0})
-		m.database = string(database)
+	m.user, m.database = mysqlAccount(packet[min(len(packet), userAt):])
+	if packet[mysqlHeader]&withDatabase == 0 {
+		m.database = ""
+	}
+}
+
+// mysqlAccount reads a user, skips the proof of the password, and reads a database.
+func mysqlAccount(data []byte) (user, database string) {
+	name, rest, _ := bytes.Cut(data, []byte{0})
+	rest, _ = afterString(rest) // nil if the data ends here
+	database, _, _ = strings.Cut(string(rest), "\x00")
+	return string(name), database
+}
+
+var mysqlUse = lazy.Regexp("(?i)^\\s*USE\\b\\s*`?(.+?)`?\\s*$")
+
+// place gives each statement the default database under which it runs.
+func (m *mysql) place(ops []Operation) {
+	for i := range ops {
+		if use := mysqlUse().FindStringSubmatch(ops[i].Code()); use != nil {
+			m.database = use[1]
+		}
+		ops[i].Schema = m.database
 	}
 }
 

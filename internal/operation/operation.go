@@ -30,6 +30,8 @@ const (
 type Operation struct {
 	Protocol Protocol
 	Database string // empty if the connection has not named it
+	// Schema is the default database of a MySQL connection. Database stays empty there, because a statement may change any.
+	Schema string
 	// Text is an SQL statement, a command's name, or the method and the path of an HTTP request. It is
 	// empty if the statement is not known.
 	Text string
@@ -100,6 +102,15 @@ func (c *Connection) InTransaction() bool { return c.transaction.open }
 
 // Incomplete reports whether the latest write has ended in the middle of a message.
 func (c *Connection) Incomplete() bool { return len(c.pending) > 0 }
+
+// Unfinished returns the beginning of a request to a database whose end has not been written yet, or nil.
+func (c *Connection) Unfinished() []byte {
+	switch c.decoder.(type) {
+	case *postgres, *mysql, *redis, *mongo:
+		return slices.Clip(c.pending)
+	}
+	return nil
+}
 
 var handshake = lazy.Regexp(`^\x16\x03[\x01-\x03]`)
 

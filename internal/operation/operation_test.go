@@ -175,3 +175,10 @@ func TestOnlyTheEndOfAMailIsAnOperation(t *testing.T) {
 		}
 	}
 }
+
+func TestResetOfAPooledConnectionChangesNothing(t *testing.T) {
+	ops := new(Connection).Write(pg(&pgproto3.Query{String: "SELECT pg_advisory_unlock_all();\nCLOSE ALL;\nUNLISTEN *;\nRESET ALL;"}))
+	if len(ops) != 4 || slices.ContainsFunc(ops, Operation.Writes) {
+		t.Errorf("the operations are %+v", ops)
+	}
+}

@@ -35,6 +35,10 @@ type exchange struct {
 func (d *decoder) describe(m moment.Moment, data []byte) (moment.Moment, []operation.Operation) {
 	e := d.exchangeOf(m)
 	m.Rest = !m.HTTP() && e.head.Left > 0
+	whole := data // with the earlier pieces of a request
+	if m.Verb == moment.Send {
+		whole = append(d.namer.Connection(m).Unfinished(), data...)
+	}
 	m, ops := d.namer.Describe(m, data)
 	if m.HTTP() || m.Rest {
 		m.Completes = e.assemble(data, ops, d.records.config.Keys)
@@ -42,7 +46,7 @@ func (d *decoder) describe(m moment.Moment, data []byte) (moment.Moment, []opera
 	// The mere existence of a file may mark the message in its name.
 	m.Log = m.Log && !d.records.Matters(m.Target) && d.records.Matcher.Find([]byte(m.Target)) == nil
 	if exports := m.Log && m.Verb == moment.Send; !exports { // an export comes by a timer, and must not look like late work
-		m.Numbers = d.numbersOf(m, data, ops)
+		m.Numbers = d.numbersOf(m, whole, ops)
 	}
 	if m.About = m.Numbers; e.Unit == m.Unit {
 		m.About = union(e.about, m.Numbers)
