@@ -32,7 +32,7 @@ func MariaDB(t testing.TB) string {
 	if out, err := install.CombinedOutput(); err != nil {
 		t.Fatalf("create MariaDB's data folder: %v\n%s", err, out)
 	}
-	setup := "CREATE DATABASE shop;\nGRANT ALL ON shop.* TO app@'127.0.0.1' IDENTIFIED BY '" + Password + "';\n"
+	setup := "CREATE DATABASE shop;\nGRANT ALL ON `shop%`.* TO app@'127.0.0.1' IDENTIFIED BY '" + Password + "';\n"
 	if err := os.WriteFile(dir+"/setup.sql", []byte(setup), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/mqlab/mqlab/internal/lazy"
@@ -19,13 +20,17 @@ const mostValues = 1000
 
 // changes is what the program's requests show of its changes to a database.
 type changes struct {
-	kind   labs.ProbeKind
-	names  map[string]bool // the keys of Redis; elsewhere the words that may name a table, in lower case
-	values []string        // of the latest requests; some may be the keys of changed rows
-	opaque bool            // a request may have changed something that it does not name
+	kind      labs.ProbeKind
+	names     map[string]bool // the keys of Redis; elsewhere the words that may name a table, in lower case
+	qualified map[string]bool // the names such as billing.paid in the statements of MySQL, in lower case
+	began     time.Time
+	values    []string // of the latest requests; some may be the keys of changed rows
+	opaque    bool     // a request may have changed something that it does not name
 }
 
-func newChanges() *changes { return &changes{names: map[string]bool{}} }
+func newChanges() *changes {
+	return &changes{names: map[string]bool{}, qualified: map[string]bool{}, began: time.Now()}
+}
 
 func changesData(o operation.Operation) bool {
 	switch {
@@ -56,6 +61,9 @@ func (c *changes) note(o operation.Operation) {
 	for _, name := range names {
 		c.names[name] = true
 	}
+	if o.Protocol == operation.MySQL {
+		c.noteQualified(o.Code())
+	}
 	if o.Protocol == operation.Redis {
 		c.remember(o.Args)
 	} else {
@@ -70,6 +78,7 @@ func (c *changes) remember(values []string) {
 
 func (c *changes) add(later *changes) {
 	maps.Copy(c.names, later.names)
+	maps.Copy(c.qualified, later.qualified)
 	c.remember(later.values)
 	c.opaque = c.opaque || later.opaque
 }

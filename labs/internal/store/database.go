@@ -5,6 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/internal/dotenv"
@@ -23,8 +26,9 @@ type reader interface {
 }
 
 type result struct {
-	tables []Table
-	unread []Unread
+	tables     []Table
+	unread     []Unread
+	neighbours []string // further databases of the server that must be read
 }
 
 func (r *result) fail(name string, err error) {
@@ -39,8 +43,12 @@ type database struct {
 	login   login.Login
 	reader  reader     // nil until the login has worked
 	probe   labs.Probe // with which the login has worked
+	probed  []string   // the databases that probes read on the server
 	failure error      // of the latest login
 }
+
+// isAt also knows the name of a database that only the variables have shown.
+func (d *database) isAt(at place) bool { return at == place{d.target, d.login.Database} }
 
 func (d *database) read(ctx context.Context, c Config, thorough bool) (r result) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
@@ -59,6 +67,9 @@ func (d *database) read(ctx context.Context, c Config, thorough bool) (r result)
 	if err != nil {
 		r = result{}
 		r.fail(d.name, err)
+	}
+	if d.database == "" && d.probe.Kind != "" { // the requests do not tell which of the probed databases they change
+		r.neighbours = slices.Concat(r.neighbours, d.probed)
 	}
 	for i := range r.tables {
 		r.tables[i].Kind, r.tables[i].Store = cmp.Or(d.probe.Kind, labs.ProbeSQLite), d.target
@@ -85,7 +96,7 @@ func (d *database) logIn(ctx context.Context, c Config) error {
 			}
 			tried[p] = true
 			if d.reader, err = open(ctx, p); err == nil {
-				d.probe = p
+				d.probe, d.login.Database, d.probed = p, databaseOf(p), login.Probed(ctx, c.Probes, d.target)
 				return nil
 			} else if !connect.Refused(err) {
 				break
@@ -96,6 +107,14 @@ func (d *database) logIn(ctx context.Context, c Config) error {
 		return fmt.Errorf("log in: %w; put this server's URL with its password into any variable", err)
 	}
 	return fmt.Errorf("log in: %w", err)
+}
+
+func databaseOf(p labs.Probe) string {
+	u, err := url.Parse(p.Target)
+	if err != nil {
+		return ""
+	}
+	return strings.TrimPrefix(u.Path, "/")
 }
 
 func open(ctx context.Context, p labs.Probe) (reader, error) {

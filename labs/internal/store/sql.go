@@ -6,7 +6,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"net/url"
 	"slices"
 
 	"github.com/mqlab/mqlab/labs"
@@ -25,9 +24,6 @@ type sqlReader struct {
 }
 
 func openSQL(ctx context.Context, p labs.Probe, open func(context.Context, labs.Probe, bool) (*sql.DB, error), d dialect) (reader, error) {
-	if u, err := url.Parse(p.Target); err == nil && d.kind == labs.ProbeMySQL && u.Path == "/" {
-		return nil, errors.New("the program's connection names no database")
-	}
 	db, err := open(ctx, p, true)
 	if err != nil {
 		return nil, err
@@ -35,7 +31,11 @@ func openSQL(ctx context.Context, p labs.Probe, open func(context.Context, labs.
 	if err := db.PingContext(ctx); err != nil {
 		return nil, errors.Join(connect.Error{Err: err}, db.Close())
 	}
-	return &sqlReader{dialect: d, db: db}, nil
+	s := &sqlReader{dialect: d, db: db}
+	if d.kind == labs.ProbeMySQL {
+		return &mysqlReader{sqlReader: s, homeless: databaseOf(p) == ""}, nil
+	}
+	return s, nil
 }
 
 func (s *sqlReader) close() { _ = s.db.Close() } // read-only

@@ -87,7 +87,7 @@ func (s *Stores) noteChanges(target string, ops []operation.Operation) {
 	for _, o := range ops {
 		if o.Protocol == operation.HTTP || o.Protocol == operation.HTTP2 || o.Protocol == operation.SMTP {
 			s.logins[place{target: target}] = login.Login{Kind: labs.ProbeHTTP}
-		} else if at := (place{target, o.Database}); changesData(o) {
+		} else if at := (place{target, cmp.Or(o.Database, o.Schema)}); changesData(o) {
 			s.news[at] = cmp.Or(s.news[at], newChanges())
 			s.news[at].note(o)
 		}
@@ -108,18 +108,39 @@ func (s *Stores) catchUp() {
 		c, l := news[at], logins[place{target: at.target}].With(logins[at])
 		known := l.Kind == labs.ProbeHTTP
 		for _, d := range s.databases {
-			// A request that was not decoded may have changed any database of its server.
-			if d.place == at || d.target == at.target && at.database == "" {
+			// A statement of MySQL, or a request that was not decoded, may have changed any database of its server.
+			same := d.isAt(at) || d.target == at.target && at.database == ""
+			if same || d.target == at.target && c.kind == labs.ProbeMySQL {
 				d.changes.add(c)
-				known = true
 			}
+			known = known || same
 		}
-		if !known {
-			l.Kind, l.Database = cmp.Or(c.kind, l.Kind), cmp.Or(at.database, l.Database)
-			at.database = l.Database
-			s.databases[at] = &database{place: at, name: at.target, changes: c, login: l}
+		if known {
+			continue
+		}
+		l.Kind, l.Database = cmp.Or(c.kind, l.Kind), cmp.Or(at.database, l.Database)
+		at.database = l.Database
+		s.databases[at] = &database{place: at, name: at.target, changes: c, login: l}
+		// Saved tests name the tables of MySQL's latest login without their database.
+		if latest := logins[place{target: at.target}].Database; l.Kind == labs.ProbeMySQL && latest != "" && latest == at.database {
+			s.firsts[at.target] = cmp.Or(s.firsts[at.target], at)
 		}
 	}
+}
+
+// addNeighbours adds the unknown ones among some databases on the server of another, and returns their places.
+func (s *Stores) addNeighbours(of *database, names []string) (added []place) {
+	for _, name := range names {
+		at := place{of.target, name}
+		if slices.ContainsFunc(slices.Collect(maps.Values(s.databases)), func(d *database) bool { return d.isAt(at) }) {
+			continue
+		}
+		d := &database{place: at, name: of.name, changes: newChanges(), login: of.login}
+		d.login.Database = name
+		d.changes.add(of.changes)
+		s.databases[at], added = d, append(added, at)
+	}
+	return added
 }
 
 func sorted[T any](places map[place]T) []place {
@@ -135,8 +156,10 @@ func (s *Stores) Read(ctx context.Context, thorough bool) ([]Table, []Unread) {
 	defer s.reading.Unlock()
 	s.catchUp()
 	r := s.files.read()
-	for _, at := range sorted(s.databases) {
+	for due := sorted(s.databases); len(due) > 0; due = due[1:] {
+		at := due[0]
 		found := s.databases[at].read(ctx, s.config, thorough)
+		due = append(due, s.addNeighbours(s.databases[at], found.neighbours)...)
 		s.qualify(at, found.tables)
 		r.tables, r.unread = append(r.tables, found.tables...), append(r.unread, found.unread...)
 	}

@@ -248,3 +248,20 @@ func TestSQLiteInATransaction(t *testing.T) {
 		})
 	}
 }
+
+func TestSeveralMySQLDatabases(t *testing.T) {
+	b := newBench(t, labs.ProbeMySQL)
+	for _, name := range []string{"shop", "shop_used", "shop_named", "shop_hidden"} {
+		b.unseen("CREATE DATABASE IF NOT EXISTS " + name + "; CREATE TABLE " + name + ".a (n int)")
+	}
+	for _, schema := range []string{"shop", "shop_used"} {
+		b.request.Schema = schema
+		b.run("DELETE FROM a")
+	}
+	b.shows(true, "a", "shop_used.a")
+	b.run("INSERT INTO `shop_named`.a VALUES (1)")
+	b.shows(false, "a", "shop_used.a", "shop_named.a()[n:1]")
+	b.unseen("CREATE TRIGGER copies AFTER INSERT ON a FOR EACH ROW INSERT INTO shop_hidden.a VALUES (3)")
+	b.run("INSERT INTO shop.a VALUES (2)")
+	b.shows(true, "a()[n:2]", "shop_used.a", "shop_named.a()[n:1]", "shop_hidden.a()[n:3]")
+}
