@@ -4,6 +4,7 @@ import (
 	"context"
 	"debug/buildinfo"
 	"debug/elf"
+	"fmt"
 	"go/version"
 	"os"
 	"path"
@@ -17,7 +18,7 @@ import (
 )
 
 // The layout of the runtime's private tables is known for these versions.
-const oldestGo, newestGo = "go1.20", "go1.26"
+const oldestGo, newestGo = "go1.20", "go1.27"
 
 // golang follows frame pointers. It only reads memory, and works for a stripped executable.
 type golang struct {
@@ -33,14 +34,17 @@ type golang struct {
 
 func openGo(p *process) runtime {
 	info, err := buildinfo.ReadFile(p.path("exe"))
-	if err != nil || !knownGo(info.GoVersion) {
+	if err != nil {
 		return nil
+	}
+	if !knownGo(info.GoVersion) {
+		return unreadable(fmt.Sprintf("%s was built with %s, and mqlab reads only %s to %s", path.Base(p.executable), info.GoVersion, oldestGo, newestGo))
 	}
 	if p.memory, err = os.Open(p.path("mem")); err != nil {
 		return nil
 	}
 	g := &golang{process: p, module: info.Main.Path, calls: map[uint64]stack{}}
-	p.images("", func(file *elf.File, shift uint64) { g.table = findGoTable(p, file, shift) })
+	p.images("", func(file *elf.File, shift uint64) { g.table = findGoTable(p, file, shift, languageOf(info.GoVersion)) })
 	if g.table == nil {
 		return nil
 	}
@@ -48,9 +52,13 @@ func openGo(p *process) runtime {
 	return g
 }
 
-func knownGo(release string) bool {
+func languageOf(release string) string {
 	release, _, _ = strings.Cut(release, " ") // experiments follow
-	language := version.Lang(release)
+	return version.Lang(release)
+}
+
+func knownGo(release string) bool {
+	language := languageOf(release)
 	return version.Compare(language, oldestGo) >= 0 && version.Compare(language, newestGo) <= 0
 }
 

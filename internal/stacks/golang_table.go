@@ -4,6 +4,7 @@ import (
 	"debug/elf"
 	"debug/gosym"
 	"encoding/binary"
+	"go/version"
 	"sort"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -12,8 +13,9 @@ import (
 // goTable turns addresses into lines. It adds the inlined calls, which debug/gosym ignores.
 type goTable struct {
 	*process
-	lines  *gosym.Table
-	module []uint64 // runtime.moduledata
+	lines    *gosym.Table
+	module   []uint64 // runtime.moduledata
+	funcData uint64
 }
 
 // The words of runtime.moduledata. The length of a slice follows its address.
@@ -25,23 +27,30 @@ const (
 	moduleIndex     = 16
 	moduleText      = 22
 	moduleGlobals   = 28
-	moduleFuncData  = 40
 )
 
+// moduleFuncData returns the word that has moved between versions of the language.
+func moduleFuncData(language string) int {
+	if version.Compare(language, "go1.27") < 0 {
+		return 40
+	}
+	return 43
+}
+
 // findGoTable searches the data for runtime.moduledata, because an external linker merges the table's own section.
-func findGoTable(p *process, file *elf.File, shift uint64) *goTable {
+func findGoTable(p *process, file *elf.File, shift uint64, language string) *goTable {
 	const magic, longestHeader = 0xfffffff1, 128
 	for _, section := range file.Sections {
 		if section.Name != ".go.module" && section.Name != ".noptrdata" {
 			continue
 		}
-		for m := p.words(shift+section.Addr, section.Size/8); len(m) > moduleFuncData; m = m[1:] {
+		for m := p.words(shift+section.Addr, section.Size/8); len(m) > moduleFuncData(language); m = m[1:] {
 			start, end := m[moduleHeader], m[moduleFunctions]+m[moduleFunctions+1]
 			if m[moduleNames] <= start || m[moduleNames] > start+longestHeader || p.uint32(start) != magic {
 				continue
 			}
 			if lines, err := gosym.NewTable(nil, gosym.NewLineTable(p.bytes(start, end-start), m[moduleText])); err == nil {
-				return &goTable{process: p, lines: lines, module: m}
+				return &goTable{process: p, lines: lines, module: m, funcData: m[moduleFuncData(language)]}
 			}
 		}
 	}
@@ -91,7 +100,7 @@ func (t *goTable) inlinedCall(entry, address uint64) uint64 {
 	if node < 0 {
 		return 0
 	}
-	nodes := t.module[moduleFuncData] + t.uint32(function+tablesAt+4*(count+tree))
+	nodes := t.funcData + t.uint32(function+tablesAt+4*(count+tree))
 	return entry + t.uint32(nodes+nodeSize*uint64(node)+parentAt)
 }
 

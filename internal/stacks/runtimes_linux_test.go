@@ -64,6 +64,26 @@ func TestRuntimes(t *testing.T) {
 	}
 }
 
+func TestUnknownVersionOfGoIsNamed(t *testing.T) {
+	short.Skip(t)
+	program, err := os.ReadFile(build(t, nil))
+	check(t, err)
+	file := filepath.Join(t.TempDir(), "shop")
+	check(t, os.WriteFile(file, regexp.MustCompile(`go1\.\d\d`).ReplaceAll(program, []byte("go1.99")), 0o700))
+	reader := NewReader(nil, nil)
+	defer reader.Close()
+	silent, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0") // keeps the program waiting
+	check(t, err)
+	t.Cleanup(func() { _ = silent.Close() })
+	cmd := exec.CommandContext(t.Context(), file, fmt.Sprint(silent.Addr().(*net.TCPAddr).Port))
+	check(t, cmd.Start())
+	t.Cleanup(func() { _ = cmd.Wait() })
+	reader.subjectOf(cmd.Process.Pid)
+	if why := reader.Obstacle(); !strings.Contains(why, "go1.99") {
+		t.Errorf("the obstacle is %q", why)
+	}
+}
+
 func check(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {

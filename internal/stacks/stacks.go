@@ -25,6 +25,11 @@ type listener interface {
 	hear(ctx context.Context, w tracer.Write, p Phase)
 }
 
+// unreadable is a runtime without stacks. Its text says why.
+type unreadable string
+
+func (unreadable) read(context.Context, tracer.Write) snapshot { return snapshot{} }
+
 // recognize returns the runtime of a process, or nil.
 func recognize(p *process) runtime {
 	for _, open := range []func(*process) runtime{openJVM, openPython, openRuby, openNode, openGo} {
@@ -76,6 +81,18 @@ func NewReader(code []string, phase func() Phase) *Reader {
 // Variables returns the variables that the program needs. value returns the present value of a variable.
 func (r *Reader) Variables(value func(name string) string) []string {
 	return nodeVariables(r.hook, value)
+}
+
+// Obstacle says why the stacks of some process cannot be read, or is empty.
+func (r *Reader) Obstacle() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, s := range r.subjects {
+		if why, is := s.runtime().(unreadable); is {
+			return string(why)
+		}
+	}
+	return ""
 }
 
 // Close removes the reader's files. The program must have ended.

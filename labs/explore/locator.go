@@ -56,6 +56,9 @@ func (l *locator) locate(ctx context.Context, path moment.Line) (found []history
 	defer cancel()
 	defer l.clock.AfterFunc(timing.LinesDeadline(l.profile), cancel)()
 	found = l.sample(limited, path)
+	if why := reader.Obstacle(); why != "" && len(found) == 0 {
+		l.progress(Progress{Phase: Warning, Name: "there are no source lines: " + why})
+	}
 	l.over.Store(true)
 	l.supervisor.terminate(limited, l.supervisor.program)
 	quote(ctx, found, sites.Tree{Roots: code, Hide: l.ledger.Hide})

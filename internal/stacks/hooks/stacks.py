@@ -38,7 +38,17 @@ def waits_for(parent: "Any", stack: "Stack", child: "Any") -> bool:
     awaited = parent._fut_waiter
     if awaited is child or child in getattr(awaited, "_children", ()):  # gather
         return True
-    return any(f.f_code.co_name == "wait_for" and f.f_locals.get("fut") is child for f in stack)
+    return any(child in children(frame) for frame in stack)
+
+
+def children(frame: "FrameType") -> "Any":
+    """Returns the tasks for which a function of asyncio waits."""
+    code = frame.f_code
+    if code.co_filename.endswith("/asyncio/taskgroups.py"):
+        return getattr(frame.f_locals.get("self"), "_tasks", ())
+    if code.co_filename.endswith("/asyncio/tasks.py") and code.co_name == "_wait":
+        return frame.f_locals.get("fs", ())
+    return [frame.f_locals.get("fut")] if code.co_name == "wait_for" else ()
 
 
 def task_stacks(asyncio: "Any", here: "FrameType") -> "list[Stack]":
