@@ -47,7 +47,7 @@ func (r *router) Guess() (found bool) {
 
 // guessable needs the lock.
 func (r *router) guessable(port uint16) bool {
-	return r.routed == 0 && r.ports[port] == unanswered && !r.spared[port]
+	return !r.found && r.ports[port] == unanswered && !r.spared[port]
 }
 
 // answers reports whether the program's connect has succeeded. Most clients connect without blocking, so the

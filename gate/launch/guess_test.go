@@ -48,3 +48,19 @@ print("paired")`
 		t.Errorf("Guess() = %t after the output %q", guessed, output.String())
 	}
 }
+
+func TestWrongGuessIsTakenBack(t *testing.T) {
+	r := testRouter()
+	r.answers = func(tracer.Destination) bool { return false }
+	logs, metrics := tracer.Destination{Addr: loopback(4560)}, tracer.Destination{Addr: loopback(4561)}
+	for _, to := range []tracer.Destination{logs, metrics} {
+		r.route(to)
+		if !r.Guess() || !r.route(to).To.IsValid() {
+			t.Fatalf("%s was not tried", to.Addr)
+		}
+	}
+	r.route(tracer.Destination{Addr: loopback(uint16(r.protocol.Port))})
+	if r.route(logs).To.IsValid() || r.Guess() {
+		t.Error("a closed port still leads to the proxy after the program has found its broker")
+	}
+}

@@ -35,7 +35,8 @@ type router struct {
 	ports   map[uint16]use
 	tried   map[uint16][]tracer.Destination // the unanswered ports, since the latest Guess
 	spared  map[uint16]bool
-	routed  int // connections that were led to the proxy
+	routed  int  // connections that were led to the proxy
+	found   bool // one of them is known to be for the broker
 	learned int
 	sought  int
 	hosts   map[string]bool // the names and addresses under which programs look for the broker
@@ -68,6 +69,9 @@ func (r *router) route(to tracer.Destination) tracer.Route {
 		return tracer.Route{Refuse: true}
 	case forBroker, guessed:
 		r.routed++
+		if r.ports[port] == forBroker {
+			r.find()
+		}
 		r.hosts[to.Addr.Addr().String()], r.hosts[to.Name] = true, true
 		short, _, _ := strings.Cut(to.Name, ".") // without the resolver's search domain
 		r.hosts[short] = true
@@ -89,6 +93,9 @@ func (r *router) greet(to tracer.Destination, data []byte) bool {
 	switch other, isForeign := r.others.greeted(port, data); {
 	case greets:
 		r.ports[port] = forBroker
+		if to.Routed {
+			r.find()
+		}
 	case r.ports[port] == forBroker && !r.protocol.Absent():
 		return true // the proxy explains why it cannot follow
 	case isForeign:
@@ -103,6 +110,12 @@ func (r *router) greet(to tracer.Destination, data []byte) bool {
 		r.learned++
 	}
 	return greets == to.Routed
+}
+
+// find notes that the program has found its broker, and takes back the guesses about other ports.
+func (r *router) find() {
+	r.found = true
+	maps.DeleteFunc(r.ports, func(_ uint16, u use) bool { return u == guessed })
 }
 
 func (r *router) refuse(port uint16, other wire.Protocol) {
@@ -121,7 +134,7 @@ func (r *router) Sought() int {
 // unfollowed reports whether the program tries the broker's second protocol. A program that has
 // found its broker is talking to another service.
 func (r *router) unfollowed(port uint16, data []byte) bool {
-	searching := r.routed == 0 || r.ports[port] == guessed
+	searching := !r.found || r.ports[port] == guessed
 	return searching && r.protocol.Unfollowed != nil && r.protocol.Unfollowed(int(port), data)
 }
 

@@ -62,9 +62,13 @@ func (s *supervisor) awaitSubscription(
 	name := s.profile.Source.Name
 	ready, hint, guessAfter := s.mode.readiness(name, patience)
 	failure = fmt.Errorf("the program has not %s within %s; %sraise --timeout if it starts slowly", ready, patience, hint)
-	trusting, misled := s.clock.Now(), s.clock.Now()
+	trusting, misled, looked := s.clock.Now(), s.clock.Now(), s.clock.Now()
 	timing.Until(ctx, s.clock, patience, func() bool {
 		ended := s.program.Ended()
+		if idle, _ := s.program.Process.Idle(); !idle { // a program that is still loading has not missed its broker
+			guessAfter += s.since(looked)
+		}
+		looked = s.clock.Now()
 		again = s.launcher.Learned() > learned || s.since(s.program.Started) > guessAfter && s.guess()
 		if !s.launcher.Distrusted() {
 			trusting = s.clock.Now()

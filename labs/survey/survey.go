@@ -17,8 +17,8 @@ import (
 
 const (
 	tick = 10 * time.Millisecond
-	// guessAfter is how long a program may try in vain to reach a broker on an unusual port. A wrong
-	// guess costs only a start.
+	// guessAfter is how long a program may wait in vain for a broker on an unusual port. The time in which it computes
+	// does not count, because a slow start often meets the closed port of a log collector first.
 	guessAfter = 2 * time.Second
 	// privateFirst is how long a framework may read nothing but its private queues.
 	privateFirst = 10 * time.Second
@@ -137,14 +137,19 @@ func (p Program) run(ctx context.Context, l *launch.Launcher, g *guard, q quest)
 
 // watch waits until the quest is done, the program has ended, or a new start may get further.
 func (p Program) watch(l *launch.Launcher, process launch.Process, learned int, q quest) (again, ended bool, err error) {
+	var waited time.Duration
 	for began := time.Now(); err == nil && !again && !ended && !q.done() && time.Since(began) < p.Patience; {
 		select {
 		case <-process.Done():
 			ended = true
 		case <-time.After(tick):
 		}
+		if idle, _ := process.Idle(); idle {
+			waited += tick
+		}
+		stuck := ended || waited > guessAfter || time.Since(began) > p.Patience/2
 		again, err = q.mend()
-		again = again || l.Learned() > learned || (ended || time.Since(began) > guessAfter) && l.Guess()
+		again = again || l.Learned() > learned || stuck && l.Guess()
 	}
 	return again, ended, err
 }
