@@ -21,6 +21,8 @@ type Fence struct {
 	// Closed refuses every TCP connection and every Unix socket that the fence does not know. The
 	// broker's proxy, mocks, DNS and the programs' own listeners stay open. Set Closed before a program starts.
 	Closed bool
+	// Broker is the proxy for the commands of Escort. It may be nil.
+	Broker *Launcher
 
 	mu      sync.Mutex
 	leads   map[uint16]uint16

@@ -12,9 +12,16 @@ import (
 func (f *Fence) Guide(ctx context.Context, t *tracer.Options) (done func()) {
 	r := relay.New(ctx, nil)
 	r.Way, t.Relay = f.Way, r.Open
-	t.Route = func(to tracer.Destination) tracer.Route { return f.longWay(f.route(to)) }
+	route, greet := t.Route, t.Greet // of Escort
+	escorted := func(to tracer.Destination) bool { return route != nil && to.Path == "" && !f.Serves(addressOf(to)) }
+	t.Route = func(to tracer.Destination) tracer.Route {
+		if escorted(to) {
+			return route(to)
+		}
+		return f.longWay(f.route(to))
+	}
 	t.RouteSocket = t.Route
-	t.Greet = func(tracer.Destination, []byte) bool { return true }
+	t.Greet = func(to tracer.Destination, data []byte) bool { return !escorted(to) || greet(to, data) }
 	return r.Close
 }
 

@@ -2,9 +2,12 @@ package launch
 
 import (
 	"bytes"
+	"fmt"
 	"regexp"
 	"strings"
 	"sync"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // mostOutput is how many bytes a Tail keeps.
@@ -36,4 +39,21 @@ func (t *Tail) Lines(n int) string {
 		all[i] = strings.ToValidUTF8(line[:min(len(line), longest)], "")
 	}
 	return strings.Join(all, "\n")
+}
+
+// complaint matches a line that reports an error. The frames of a stack and the fields of an exception are indented.
+var complaint = lazy.Regexp(`(?im)^(\S.*)?(error|exception|fatal|panic|fail).*`)
+
+// Explain adds the last line of the output to the error of a command, which may be nil. If that line is only the end
+// of a stack trace or the like, the latest line that reports an error precedes it.
+func (t *Tail) Explain(err error) error {
+	const searched = 100 // lines
+	last := t.Lines(1)
+	if err == nil || last == "" {
+		return err
+	}
+	if found := complaint().FindAllString(t.Lines(searched), -1); found != nil && found[len(found)-1] != last {
+		return fmt.Errorf("%w: %s ... %s", err, found[len(found)-1], strings.TrimSpace(last))
+	}
+	return fmt.Errorf("%w: %s", err, last)
 }

@@ -7,8 +7,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/caller"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -43,10 +45,16 @@ func surround(sc *labs.Scenario) *surroundings {
 	return s
 }
 
-// start starts the servers. It returns the scenario with their variables, and the context for its probes.
-func (s *surroundings) start(ctx context.Context, sc labs.Scenario) (context.Context, *labs.Scenario, error) {
+// start starts the servers and runs the set-up. It returns the scenario with their variables, and the context for its probes.
+func (s *surroundings) start(ctx context.Context, sc labs.Scenario, p wire.Protocol, broker brokers.Origin) (context.Context, *labs.Scenario, error) {
 	test := *sc.Test
-	err := s.Start(ctx, &test, patienceOf(&sc))
+	if broker.Provider == "url" { // the user has chosen this broker, so a set-up may use its management API
+		p.Beside = nil
+	}
+	err := s.Serve(ctx, &test, patienceOf(&sc))
+	if err == nil && test.Setup+sc.Seed != "" {
+		err = s.SetUp(ctx, &test, patienceOf(&sc), p, broker.Address.URL())
+	}
 	test.Env, sc.Test = slices.Concat(test.Env, s.Env()), &test
 	return probe.Through(ctx, s.Fence, s.Clock, s.Env()), &sc, err
 }

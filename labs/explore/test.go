@@ -69,7 +69,7 @@ func (t *Test) perform(ctx context.Context, command []string, reserve func(int64
 	freeport.ReserveMentioned(slices.Concat(command, os.Environ(), test.Env, test.Probes(), []string{test.Request})...)
 	around := surround(&t.Lab.Scenario)
 	defer around.Stop()
-	ctx, sc, err := around.start(ctx, t.Lab.Scenario)
+	ctx, sc, err := around.start(ctx, t.Lab.Scenario, t.Protocol, t.Broker.Origin())
 	if err != nil {
 		return nil, err
 	}

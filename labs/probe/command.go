@@ -1,11 +1,10 @@
 package probe
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"fmt"
 	"io"
+	"os"
 	"os/exec"
 	"strings"
 	"time"
@@ -16,38 +15,34 @@ import (
 )
 
 func readCommand(ctx context.Context, p labs.Probe) ([]string, error) {
-	out, err := shell(ctx, p.Target)
-	return strings.Split(out, "\n"), err
+	var out strings.Builder
+	via := passageOf(ctx)
+	env := (&exec.Cmd{Env: append(os.Environ(), via.env...)}).Environ()
+	_, err := via.run(ctx, tracer.Options{Command: []string{"sh", "-c", p.Target}, Env: env}, &out)
+	return strings.Split(out.String(), "\n"), err
 }
 
 func seedCommand(ctx context.Context, p labs.Probe) error {
-	_, err := shell(ctx, p.Target)
-	return err
+	via := passageOf(ctx)
+	t := tracer.Options{Command: []string{"sh", "-c", p.Target}, Env: via.env}
+	return via.fence.Escort(t, func(t tracer.Options) (error, error) { return via.run(ctx, t, io.Discard) })
 }
 
-// shell runs a command line and returns its output. An error includes the last line of standard error.
-func shell(ctx context.Context, command string) (string, error) {
-	var out, errs bytes.Buffer
-	err := passageOf(ctx).run(ctx, command, &out, &errs)
-	if said := strings.TrimSpace(errs.String()); err != nil && said != "" {
-		err = fmt.Errorf("%w: %s", err, said[strings.LastIndexByte(said, '\n')+1:])
+// run traces a command only if its connections must be led. err quotes standard error, and refusal is the tracer's.
+func (p passage) run(ctx context.Context, t tracer.Options, out io.Writer) (refusal, err error) {
+	errs := new(launch.Tail)
+	defer func() { err = errs.Explain(err) }()
+	if p.fence.Leads() {
+		t.Clock = p.clock
+	} else if t.Route == nil {
+		c := exec.CommandContext(ctx, t.Command[0], t.Command[1:]...)
+		c.Env, c.Stdout, c.Stderr, c.WaitDelay = t.Env, out, errs, time.Second // a child of the shell can keep the pipes open
+		return nil, c.Run()
 	}
-	return out.String(), err
-}
-
-// run traces a command only if its connections must be led.
-func (p passage) run(ctx context.Context, command string, out, errs io.Writer) error {
-	c := exec.CommandContext(ctx, "sh", "-c", command)
-	c.Env = append(c.Environ(), p.env...)
-	if !p.fence.Leads() {
-		c.Stdout, c.Stderr, c.WaitDelay = out, errs, time.Second // a child of the shell can keep the pipes open
-		return c.Run()
-	}
-	t := tracer.Options{Command: c.Args, Env: c.Environ(), Clock: p.clock}
 	defer p.fence.Guide(ctx, &t)()
 	h, err := launch.StartHelper(t, out, errs)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer h.Close()
 	err = h.Wait(ctx)
@@ -57,5 +52,5 @@ func (p passage) run(ctx context.Context, command string, out, errs io.Writer) e
 	case <-time.After(time.Second): // as above
 		err = cmp.Or(err, exec.ErrWaitDelay)
 	}
-	return err
+	return h.Refused(), err
 }

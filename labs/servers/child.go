@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"os"
 	"os/exec"
 	"sync"
@@ -42,10 +41,7 @@ func (c *child) Write(b []byte) (int, error) {
 func (c *child) failure() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if last := c.output.Lines(1); c.err != nil && last != "" {
-		return fmt.Errorf("%w: %s", c.err, last)
-	}
-	return c.err
+	return c.output.Explain(c.err)
 }
 
 // leashed runs its argument, and kills its process group when the file 3 ends. A killed mqlab thus

@@ -54,9 +54,16 @@ func (g *Group) environ(test *labs.Test) []string {
 	return (&exec.Cmd{Env: slices.Concat(os.Environ(), test.Env, g.env)}).Environ()
 }
 
-// Start starts the servers of a test, and runs its set-up. patience bounds the whole. The caller must
-// call Stop, also after an error.
+// Start is Serve followed by the set-up, which is not led to any broker. patience bounds each of the two.
 func (g *Group) Start(ctx context.Context, test *labs.Test, patience time.Duration) error {
+	if err := g.Serve(ctx, test, patience); err != nil {
+		return err
+	}
+	return g.setUp(ctx, test, patience)
+}
+
+// Serve starts the servers of a test. patience bounds the whole. The caller must call Stop, also after an error.
+func (g *Group) Serve(ctx context.Context, test *labs.Test, patience time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	for _, text := range test.Servers {
@@ -67,12 +74,6 @@ func (g *Group) Start(ctx context.Context, test *labs.Test, patience time.Durati
 		if err != nil {
 			return fmt.Errorf("--server: %w", err)
 		}
-	}
-	if test.Setup == "" {
-		return nil
-	}
-	if err := g.run(ctx, test.Setup, g.environ(test)); err != nil {
-		return fmt.Errorf("--setup: %w", err)
 	}
 	return nil
 }
@@ -184,28 +185,6 @@ func accepts(ctx context.Context, port int) bool {
 		conn.Close() //nolint:errcheck // nothing was written
 	}
 	return err == nil
-}
-
-// run runs a command to its end. Processes that the command leaves behind run until Stop.
-func (g *Group) run(ctx context.Context, command string, env []string) (err error) {
-	var c *child
-	if g.Fence.Leads() || g.Clock != nil && g.Clock.Err() == nil && g.servers != nil {
-		t := tracer.Options{Env: env, Clock: g.Clock}
-		done := g.Fence.Guide(ctx, &t)
-		c, err = spawnTraced(command, t, done)
-	} else {
-		c, err = spawn(command, env)
-	}
-	if err != nil {
-		return err
-	}
-	g.cleanups = append(g.cleanups, c.stop)
-	select {
-	case <-c.done:
-		return c.failure()
-	case <-ctx.Done():
-		return fmt.Errorf("the command has not ended; raise --timeout: %w", ctx.Err())
-	}
 }
 
 // Check returns an error if a server has gone away. The program is then not to blame for its failures.

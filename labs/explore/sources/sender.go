@@ -66,10 +66,7 @@ func (s *sender) run(ctx context.Context, p Parcel) (err error) {
 	}
 	var output launch.Tail
 	struck, err := s.execute(ctx, p, &output)
-	if last := output.Lines(1); err != nil && last != "" {
-		err = fmt.Errorf("%w: %s", err, last)
-	}
-	return outcome(p, struck, err)
+	return outcome(p, struck, output.Explain(err))
 }
 
 // execute runs the user's command, and reports whether the parcel's fault has struck.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net/url"
 	"os"
 	"slices"
 	"strings"
@@ -171,9 +172,9 @@ func (l *learner) survey(ctx context.Context) (d brokers.Driver, found survey.Fo
 	p.Warn = func(sentence string) { l.Note("warning: %s", sentence) }
 	group := servers.Group{Fence: new(launch.Fence)}
 	defer group.Stop()
-	if err = group.Start(ctx, p.Test, p.Patience); err == nil {
+	if err = group.Serve(ctx, p.Test, p.Patience); err == nil {
 		p.Fence, p.Env = group.Fence, append(p.Env, group.Env()...)
-		d, err = l.product(ctx, p)
+		d, err = l.product(ctx, p, &group)
 	}
 	if err != nil {
 		return nil, found, err
@@ -187,18 +188,31 @@ func (l *learner) survey(ctx context.Context) (d brokers.Driver, found survey.Fo
 	defer func() { l.Mention(broker.Release()) }()
 	protocol := *products.ProtocolOf(d.Name())
 	protocol.Login = cmp.Or(l.test.login, protocol.Login)
+	if err := group.SetUp(ctx, p.Test, p.Patience, protocol, broker.Origin().Address.URL()); err != nil {
+		return nil, found, err
+	}
 	found, err = p.Subscriptions(ctx, d, broker.Origin().Address, protocol)
 	return d, found, err
 }
 
-// product returns the product that --broker names, or else the product that the program looks for.
-func (l *learner) product(ctx context.Context, p survey.Program) (brokers.Driver, error) {
+// product returns the product that --broker names, or else the product that the set-up or the program looks for.
+// It clears a set-up that has finished without a broker.
+func (l *learner) product(ctx context.Context, p survey.Program, group *servers.Group) (brokers.Driver, error) {
 	if i := slices.IndexFunc(products.Drivers(), l.test.names); i >= 0 {
 		return products.Drivers()[i], nil
 	}
-	if strings.Contains(strings.Join(slices.Concat(p.Env, p.Command), " "), "${broker.url}") {
+	if strings.Contains(strings.Join(slices.Concat(p.Env, p.Command, []string{p.Setup}), " "), "${broker.url}") {
 		return products.Drivers()[0], nil // the address has the scheme of a product, so the program cannot choose
 	}
-	port, err := p.Product(ctx, *products.ProtocolOf(brokers.NoProduct))
+	none := *products.ProtocolOf(brokers.NoProduct)
+	err := group.SetUp(ctx, p.Test, p.Patience, none, &url.URL{})
+	if proxy := group.Fence.Broker; proxy != nil && proxy.Sought() != 0 {
+		return products.At(proxy.Sought()), nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	p.Setup = ""
+	port, err := p.Product(ctx, none)
 	return products.At(port), err
 }
