@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"github.com/mqlab/mqlab/brokers"
@@ -22,12 +21,6 @@ const maxGenerated = 10_000
 // numbered matches the word that contains the placeholder. That word identifies the message in
 // reports.
 var numbered = regexp.MustCompile(`[A-Za-z0-9_.:-]*\{(n|uuid)\}[A-Za-z0-9_.:-]*`)
-
-// FreshNumber returns a clock-based message number, higher than those of earlier runs. At 16
-// numbers a second from 2026, the result fits a signed 32-bit integer for four years.
-func FreshNumber() int64 {
-	return int64(time.Since(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)) / (time.Second / 16))
-}
 
 // template returns the body of generated messages, or else the command or the request that sends them.
 func (sc *Scenario) template() string {
