@@ -5,6 +5,7 @@ package freeport
 import (
 	"context"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -12,6 +13,10 @@ import (
 
 // reserved is shared by all tests of this process, as the machine's ports are.
 var reserved sync.Map
+
+// customary lists the high ports that programs use without being told: those of Fluentd, RabbitMQ's tools, CockroachDB,
+// Redis Sentinel, MongoDB, RethinkDB, Kafka under Compose, MySQL's X protocol, gRPC and Supabase.
+var customary = []int{24224, 25672, 26257, 26379, 27017, 27018, 27019, 28015, 29092, 29093, 33060, 50051, 54321, 54322}
 
 // Reserve leaves a port to the program.
 func Reserve(port int) { reserved.Store(port, true) }
@@ -28,7 +33,7 @@ func ReserveMentioned(texts ...string) {
 // Reserved reports whether a port belongs to the program.
 func Reserved(port int) bool {
 	_, found := reserved.Load(port)
-	return found
+	return found || slices.Contains(customary, port)
 }
 
 // Listen listens on a free port of 127.0.0.1 that is not reserved.

@@ -20,3 +20,9 @@ func TestListenAvoidsTheProgramsPorts(t *testing.T) {
 		}
 	}
 }
+
+func TestDefaultPortOfMongoDBIsReserved(t *testing.T) {
+	if !Reserved(27017) {
+		t.Error("a broker may take port 27017")
+	}
+}
