@@ -1,6 +1,7 @@
 package native
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,7 +30,7 @@ const (
 )
 
 // Install downloads a broker's jars with Maven into the user's cache folder and verifies them.
-// Install also creates a class-data archive (JEP 350), which cuts the start time to a third.
+// Install also tries to create a class-data archive (JEP 350), which cuts the start time to a third.
 // Repeating an interrupted installation redoes only the incomplete steps.
 func (Provider) Install(ctx context.Context, o *compose.Opener, product string) error {
 	driver, err := o.Registry.Driver(product)
@@ -70,12 +71,11 @@ func (Provider) Install(ctx context.Context, o *compose.Opener, product string) 
 		return nil
 	}
 	start := time.Now()
-	if err := makeArchive(ctx, o, d, driver, java, dir); err != nil {
-		return fmt.Errorf("create the class-data archive of %s: %w", product, err)
-	}
-	st, err := os.Stat(filepath.Join(dir, archiveFile))
-	if err != nil {
-		return fmt.Errorf("create the class-data archive of %s: %w", product, err)
+	err = makeArchive(ctx, o, d, driver, java, dir)
+	st, missing := os.Stat(filepath.Join(dir, archiveFile))
+	if err = cmp.Or(err, missing); err != nil {
+		o.Say(fmt.Sprintf("%s %s will start more slowly until you install it again: create the class-data archive: %v", product, d.Version, err))
+		return ctx.Err()
 	}
 	o.Say(fmt.Sprintf("%s %s: class-data archive of %d MB after %.1f s", product, d.Version, st.Size()>>20, time.Since(start).Seconds()))
 	return nil
