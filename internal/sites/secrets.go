@@ -17,7 +17,10 @@ const (
 var (
 	// assignedSecret matches a string in an assignment such as `apiKey := "..."`. No setting tells the filter about it.
 	assignedSecret = lazy.Regexp(`(` + secretName + `["'\])]*(?::? ?\w+ ?=|\s*(?:[:=]=?>?|,|\|\||\?\?| or ))\s*[bfr]?)(?:` + literal + `)`)
-	keyMaterial    = lazy.Regexp(`[A-Za-z0-9+/]{60,}=*`)
+	// secretStatement matches a line that assigns to a secret, perhaps among other variables.
+	secretStatement = lazy.Regexp(`^[\w\s.,$@]*` + secretName + `[\w\s.,]*:?=`)
+	anyString       = lazy.Regexp(literal)
+	keyMaterial     = lazy.Regexp(`[A-Za-z0-9+/]{60,}=*`)
 	// token matches a string, a comma, a closing bracket, or an opening bracket with the name before it.
 	token       = lazy.Regexp(literal + `|[,)\]}]|(?:\w+(?:\.(?:[nN]ew|of|create))?(?: *[:=]+ *)?)?[(\[{]`)
 	takesSecret = lazy.Regexp(secretName)
@@ -29,6 +32,9 @@ func hideSecrets(lines []string, hideKnown func(string) string) []string {
 	code := hideArguments(strings.Join(lines, "\n"))
 	lines = strings.Split(assignedSecret().ReplaceAllString(code, `$1`+redacted), "\n")
 	for i, line := range lines {
+		if secretStatement().MatchString(line) {
+			line = anyString().ReplaceAllString(line, redacted)
+		}
 		lines[i] = keyMaterial().ReplaceAllString(hideKnown(line), "REDACTED")
 	}
 	return lines
