@@ -5,7 +5,6 @@ package dotenv
 import (
 	"os"
 	"regexp"
-	"slices"
 	"strings"
 )
 
@@ -32,18 +31,30 @@ func load() string {
 		return ""
 	}
 	text, _ := os.ReadFile(".env") // the program could not read it either
-	return string(text)
+	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text))
 }
+
+// mostExpanded bounds the bytes that references add, because each line can double them. Further references stay as they are.
+const mostExpanded = 256 << 10
 
 // Parse returns the variables in a text, in their order. ${NAME} stands for an earlier variable, except in single quotes.
 func Parse(text string) (variables []string) {
 	line := regexp.MustCompile(`(?m)^\x{FEFF}?[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*=` +
 		`(?:[ \t]*"((?:\\.|[^"\\])*)"|[ \t]*'([^']*)'|(.*?)(?:[ \t]#.*)?$)`)
 	unescape := strings.NewReplacer(`\"`, `"`, `\\`, `\`, `\n`, "\n")
-	var earlier []string
+	reference := regexp.MustCompile(`\$\{[\w.-]+\}`)
+	earlier, room := map[string]string{}, mostExpanded
+	expand := func(name string) string {
+		value, known := earlier[name]
+		if !known || len(value) > room {
+			return name
+		}
+		room -= len(value)
+		return value
+	}
 	for _, m := range line.FindAllStringSubmatch(text, -1) {
-		value := strings.NewReplacer(earlier...).Replace(unescape.Replace(m[2])+strings.TrimSpace(m[4])) + m[3]
-		variables, earlier = append(variables, m[1]+"="+value), slices.Insert(earlier, 0, "${"+m[1]+"}", value)
+		value := reference.ReplaceAllStringFunc(unescape.Replace(m[2])+strings.TrimSpace(m[4]), expand) + m[3]
+		variables, earlier["${"+m[1]+"}"] = append(variables, m[1]+"="+value), value
 	}
 	return variables
 }

@@ -3,6 +3,7 @@ package dotenv
 import (
 	"os"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -22,5 +23,12 @@ func TestMentionsHasEveryReading(t *testing.T) {
 		if got := Mentions(); !slices.Contains(got, want) {
 			t.Errorf("%q lacks %q", got, want)
 		}
+	}
+}
+
+func TestReferencesCannotFillTheMemory(t *testing.T) {
+	variables := Parse("A=a\n" + strings.Repeat("A=${A}${A}\n", 24))
+	if size := len(strings.Join(variables, "")); size > 2*mostExpanded {
+		t.Errorf("the variables have %d bytes", size)
 	}
 }

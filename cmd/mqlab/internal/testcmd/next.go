@@ -46,7 +46,8 @@ func readNext(value source.Node, wrong *source.Mistakes) (all nextFlag) {
 	if value.Kind != source.List {
 		items = []source.Node{value}
 	}
-	for _, item := range items {
+	const mostRead = 100 // far more than a test may have, so the check of the test still refuses the list
+	for _, item := range items[:min(len(items), mostRead)] {
 		var own testFlags
 		flags := own.flags()
 		if item.Scalar() {
