@@ -8,6 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -60,6 +61,11 @@ func TestAnyPartLimitsTheWhole(t *testing.T) {
 	}{
 		{"^SAFE: 1 of 1", command("/b/worker", "--queue=orders-2")},
 		{"differ in the command", command("/a/other", "--queue=orders-1")},
+		{"differ in --key", func(t *Test) { t.Lab.Scenario.Key = "shop" }},
+		{"differ in --header", func(t *Test) { t.Lab.Scenario.Headers = []string{"type=paid"} }},
+		{"differ in --seed", func(t *Test) { t.Lab.Scenario.Seed = "shop.db: DELETE FROM stock" }},
+		{"differ in --mock", func(t *Test) { t.Lab.Scenario.Test.Mocks = []string{"pay.test"} }},
+		{"differ in --next", func(t *Test) { t.Lab.Scenario.Test.Next = []labs.Next{{Message: "refund {n}"}} }},
 		{"differ in the work", moreWork},
 		{"differ in the version", func(t *Test) { t.History.Setup.Version = "other" }},
 		{"^PASSED", func(t *Test) { t.History.Course.Shortened = true }},

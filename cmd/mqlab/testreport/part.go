@@ -76,6 +76,8 @@ func (p part) settings() []facet {
 		{"the broker", p.Lab.Product}, {"whether the broker is simulated", s.Broker.Simulated()},
 		{"the command", general(test.Subject()...)},
 		{"the message", general(sc.Message, sc.Send, test.Request)},
+		{"--key", general(sc.Key)}, {"--header", general(sc.Headers...)}, {"--next", laterMessages(test.Next)},
+		{"--seed", queries([]string{sc.Seed})}, {"--mock", general(test.Mocks...)}, {"--idempotency-key", set(test.KeyNames)},
 		{"the probes", queries(test.Probes())}, {"--invariant", queries(test.Invariants)},
 		{"--ignore", general(test.Ignore...)}, {"--ignore-events", general(test.IgnoreEvents...)},
 		{"--dry", c.Dry}, {"--all", c.All}, {"--fail-writes", c.FailWrites}, {"--stop", c.StopGroup},
@@ -101,6 +103,14 @@ func (p part) work() []facet {
 		}
 	}
 	return []facet{{"the work for each message", strings.Join(set(statements), "; ")}}
+}
+
+// laterMessages leaves out the queues and topics, because each part may have its own.
+func laterMessages(next []labs.Next) (all []string) {
+	for _, n := range next {
+		all = append(all, general(n.Message, n.Send, n.Request, general(n.Headers...)))
+	}
+	return all
 }
 
 func queries(probes []string) (all []string) {
