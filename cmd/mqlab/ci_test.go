@@ -49,3 +49,17 @@ func TestActionPassesArgumentsAndVerdict(t *testing.T) {
 		}
 	}
 }
+
+func TestActionsCacheKeyCoversAllCode(t *testing.T) {
+	script, err := os.ReadFile("../../scripts/action.sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, _ := filepath.Glob("../../*/*/*.go") // the pattern is valid
+	for _, file := range files {
+		folder := strings.Split(file, "/")[2]
+		if folder != "docs" && folder != "scripts" && !strings.Contains(string(script), " "+folder+" ") {
+			t.Fatalf("the key leaves out %s", folder)
+		}
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/gate/moment"
 )
 
 // mostAnnotations is the number of errors that GitHub shows for a step.
@@ -23,7 +24,7 @@ func (d *Document) Annotations(root, workflow string) []string {
 	var out []string
 	add := func(file string, line int, title, text string) {
 		place := ""
-		if file = within(root, file); file == "" {
+		if file == "" {
 			file, line = workflow, 1
 		}
 		if file != "" {
@@ -46,7 +47,7 @@ func (d *Document) Annotations(root, workflow string) []string {
 			title = fmt.Sprintf("%s is unstable: %s", l.name, u)
 		}
 		file, line, text := r.annotation()
-		add(file, line, title, text)
+		add(within(root, file), line, title, text)
 	}
 	if rest := len(out) - (mostAnnotations - 1); rest > 1 {
 		out = out[:mostAnnotations-1]
@@ -65,17 +66,17 @@ type annotation struct {
 func (d *Document) annotationsOf(t Test, root string) (all []annotation) {
 	rest := []string{t.Summary}
 	for _, defect := range d.Defects(t.Name) {
-		switch p := defect.Place; {
+		switch p := defect.quotedPlace(); {
 		case !defect.Fails():
-		case p != nil && within(root, p.File) != "":
+		case p != nil && sourceWithin(root, *p) != "":
 			title := fmt.Sprintf("%s: %s: %s", t.Name, defect.Word(), defect.Title)
-			all = append(all, annotation{p.File, p.Line, title, strings.Join(append(defect.Body(), t.Summary), "\n")})
+			all = append(all, annotation{sourceWithin(root, *p), p.Line, title, strings.Join(append(defect.Body(), t.Summary), "\n")})
 		default:
 			rest = append(rest, defect.Lines()...)
 		}
 	}
 	if t.Outcome != assert.Held && (all == nil || len(rest) > 1) {
-		all = append(all, annotation{t.File, t.Line, fmt.Sprintf("%s: %s", t.Name, t.Outcome), strings.Join(rest, "\n")})
+		all = append(all, annotation{within(root, t.File), t.Line, fmt.Sprintf("%s: %s", t.Name, t.Outcome), strings.Join(rest, "\n")})
 	}
 	return all
 }
@@ -112,13 +113,35 @@ const shownLines = 10
 // within returns the file's path relative to root, or "" if the file does not exist below
 // root. Built-in labs have no files on disk.
 func within(root, file string) string {
-	if file == "" {
+	if _, err := os.Stat(file); err != nil {
 		return ""
 	}
-	abs, err := filepath.Abs(file)
-	if err == nil {
-		_, err = os.Stat(abs)
+	return relative(root, file)
+}
+
+// sourceWithin is within for a line of the program. A job that only merges reports may have no checkout, so there it
+// is enough that the test has found the file.
+func sourceWithin(root string, f moment.Frame) string {
+	if _, err := os.Stat(filepath.Join(root, ".git")); err != nil && f.Code != nil {
+		return relative(root, f.File)
 	}
+	return within(root, f.File)
+}
+
+// quotedPlace returns the place of a defect with its code, which only the steps have. It may return nil.
+func (d Defect) quotedPlace() *moment.Frame {
+	for _, s := range d.Steps {
+		for _, f := range s.Frames {
+			if d.Place != nil && f.String() == d.Place.String() {
+				return &f
+			}
+		}
+	}
+	return d.Place
+}
+
+func relative(root, file string) string {
+	abs, err := filepath.Abs(file)
 	if err == nil {
 		file, err = filepath.Rel(root, abs)
 	}

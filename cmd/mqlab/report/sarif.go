@@ -68,7 +68,7 @@ func (log *sarifLog) addDefect(t Test, d Defect) {
 	if d.Fails() {
 		level = "error"
 	}
-	place := cmp.Or(d.Place, &moment.Frame{File: cmp.Or(t.File, d.Lab), Line: t.Line})
+	place := cmp.Or(d.quotedPlace(), &moment.Frame{File: cmp.Or(t.File, d.Lab), Line: t.Line})
 	text := strings.Join(append([]string{d.Word() + ": " + d.Title + "."}, d.Body()...), "\n")
 	result := log.add(d.Cause, "work is "+string(d.Outcome)+": "+d.Cause, level, text, *place)
 	var flow []object
@@ -87,7 +87,11 @@ func (log *sarifLog) addDefect(t Test, d Defect) {
 func (log *sarifLog) add(rule, description, level, text string, place moment.Frame) (result object) {
 	if !slices.Contains(log.ids, rule) {
 		log.ids = append(log.ids, rule)
-		log.rules = append(log.rules, object{"id": rule, "shortDescription": sarifText(description)})
+		log.rules = append(log.rules, object{
+			"id": rule, "shortDescription": sarifText(description),
+			"fullDescription": sarifText("mqlab has run the program with injected faults, and found that " + description + "."),
+			"help":            sarifText("The message of each result says what has happened. docs/fixes.md in mqlab's manual has a remedy for each cause."),
+		})
 	}
 	result = object{"ruleId": rule, "level": level, "message": sarifText(text)}
 	if place.File != "" {
@@ -98,7 +102,7 @@ func (log *sarifLog) add(rule, description, level, text string, place moment.Fra
 }
 
 func (log *sarifLog) location(f moment.Frame) object {
-	file := cmp.Or(within(log.root, f.File), f.File)
+	file := cmp.Or(sourceWithin(log.root, f), f.File)
 	artifact := object{"uri": (&url.URL{Path: file}).String(), "uriBaseId": sourceRoot}
 	if filepath.IsAbs(file) {
 		artifact = object{"uri": fileURL(file)}

@@ -74,7 +74,7 @@ func (c *Console) Say(format string, args ...any) {
 	c.Lock()
 	defer c.Unlock()
 	c.spoke = time.Now()
-	fmt.Fprintf(c.Err, format+"\n", args...) //nolint:errcheck // standard error is the last resort
+	fmt.Fprintf(forText(c.Err), format+"\n", args...) //nolint:errcheck // standard error is the last resort
 }
 
 // Mention prints an error that does not affect the result. A nil error is ignored.

@@ -64,9 +64,9 @@ func (f Reports) Clear(shard report.Shard) {
 // Page returns the writer for the text output.
 func (c *Console) Page(f Reports) io.Writer {
 	if slices.Contains([]string{f.json, f.junit, f.sarif, f.HTML}, toOutput) {
-		return c.Err
+		return forText(c.Err)
 	}
-	return c.Out
+	return forText(c.Out)
 }
 
 // WriteReports writes the requested reports and, under GitHub Actions, annotations and a step
@@ -75,12 +75,14 @@ func (c *Console) WriteReports(d *report.Document, f Reports) {
 	c.Mention(c.WriteReport("JSON", f.json, d.JSON))
 	c.Mention(c.WriteReport("JUnit", f.junit, d.JUnit))
 	c.Mention(c.WriteReport("SARIF", f.sarif, func(w io.Writer) error { return d.SARIF(w, repository()) }))
-	if os.Getenv("GITHUB_ACTIONS") != "true" {
+	if !inActions() {
 		return
 	}
 	workflow := regexp.MustCompile(`\.github/workflows/[^@]+`).FindString(os.Getenv("GITHUB_WORKFLOW_REF"))
 	for _, line := range d.Annotations(os.Getenv("GITHUB_WORKSPACE"), workflow) {
-		c.Say("%s", line)
+		c.Lock()
+		io.WriteString(c.Err, line+"\n") //nolint:errcheck // standard error is the last resort
+		c.Unlock()
 	}
 	if file := os.Getenv("GITHUB_STEP_SUMMARY"); file != "" {
 		c.Mention(WriteTo(file, os.O_APPEND, "GitHub's step summary", d.Summary))
