@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs gofmt, golangci-lint, which includes go vet, actionlint, and ruff and mypy for the Python code.
-# MQLAB_TEST=full adds go vet for macOS and arm64, and govulncheck.
+# MQLAB_TEST=full adds go vet for macOS and arm64, apidiff and govulncheck.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -37,6 +37,15 @@ done
 
 GOOS=darwin GOARCH=arm64 go vet ./...
 GOARCH=arm64 go vet ./gate/...
+# The Go API outside cmd/ is released.
+released=14aef704
+apidiff() { tool golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f "$@"; }
+old=$(mktemp -d) && trap 'rm -rf "$old"' EXIT
+module=$(go list -m)
+git archive $released | tar -x -C "$old" # needs a clone with its history
+(cd "$old" && apidiff -m -w api "$module")
+changes=$(apidiff -m -incompatible "$old/api" "$module")
+if grep -vE "^$|^- (\./|package $module/)cmd/" <<<"$changes"; then echo "these changes break the API of $released" && exit 1; fi
 # The module scan is fast. The slow call-graph scan is needed only if a module is vulnerable.
 if report=$(govulncheck -C cmd/mqlab -scan module 2>&1); then
   echo "no vulnerabilities"

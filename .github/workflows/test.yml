@@ -12,6 +12,8 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0 # apidiff needs the released commit
       - uses: actions/cache@v5
         with:
           path: ~/kept
