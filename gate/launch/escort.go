@@ -1,6 +1,7 @@
 package launch
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -25,6 +26,7 @@ func (f *Fence) Escort(t tracer.Options, run func(tracer.Options) (refusal, err 
 	if l.Untraced == nil {
 		t.Route, t.Greet = l.route, l.greet
 	}
+	var first error
 	for {
 		learned := l.Learned()
 		var err error
@@ -33,20 +35,20 @@ func (f *Fence) Escort(t tracer.Options, run func(tracer.Options) (refusal, err 
 			return err
 		}
 		refusal, err := run(t)
+		first = cmp.Or(first, err)
 		switch {
 		case err == nil:
 			return nil
 		case refusal != nil && t.Route != nil: // sudo, for example, works only without the tracer
 			t.Route, t.Greet = nil, nil
-		case !l.rerouted(learned):
+		case l.Learned() > learned:
+		case !f.Closed && l.Guess(): // behind a closed fence, a job queue takes the broker's place
+		case err.Error() == first.Error():
 			return l.explain(err)
+		default:
+			return l.explain(fmt.Errorf("%w; in another attempt: %w", first, err))
 		}
 	}
-}
-
-// rerouted reports whether the connections of a failed command would now lead elsewhere.
-func (l *Launcher) rerouted(learned int) bool {
-	return l.Learned() > learned || !l.protocol.Absent() && l.Guess()
 }
 
 func (l *Launcher) explain(err error) error {

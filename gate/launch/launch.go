@@ -315,7 +315,8 @@ func (l *Launcher) Shell(ctx context.Context, command string, output io.Writer) 
 		if code, signal := p.Exit(); code == 0 && signal == 0 {
 			return nil
 		}
-		if ctx.Err() != nil || !l.rerouted(learned) {
+		sameRoutes := l.Learned() == learned && (l.protocol.Absent() || !l.Guess())
+		if ctx.Err() != nil || sameRoutes {
 			return cmp.Or(ctx.Err(), p.Refused(), errors.New(Ending(p)))
 		}
 	}

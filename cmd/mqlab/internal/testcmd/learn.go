@@ -207,7 +207,8 @@ func (l *learner) product(ctx context.Context, p survey.Program, group *servers.
 	none := *products.ProtocolOf(brokers.NoProduct)
 	err := group.SetUp(ctx, p.Test, p.Patience, none, &url.URL{})
 	if proxy := group.Fence.Broker; proxy != nil && proxy.Sought() != 0 {
-		return products.At(proxy.Sought()), nil
+		group.Stop() // the set-up runs again, and a migration may need empty servers
+		return products.At(proxy.Sought()), group.Serve(ctx, p.Test, p.Patience)
 	}
 	if err != nil {
 		return nil, err
