@@ -24,7 +24,7 @@ type session struct {
 	operation.Connection
 	request string // the latest HTTP request
 	split   bool   // the latest write was only a piece of a request to a database
-	text    string // of the first such piece
+	text    string // of the latest request's first piece
 	unit    int
 	changes []string // the latest distinct changes of the open transaction
 	size    int      // of the latest request under TLS
@@ -47,12 +47,8 @@ func (n *Namer) Describe(m Moment, data []byte) (Moment, []operation.Operation) 
 	}
 	s := n.sessionOf(m)
 	m = n.begin(s, m)
-	earlier := s.Unfinished()
-	ops := s.Write(data)
-	if s.split {
-		m.Text, data = s.text, append(earlier, data...)
-	}
-	s.split, s.text = ops == nil && s.Unfinished() != nil, m.Text
+	data, ops := s.join(data, m.Text)
+	m.Text = s.text
 	switch {
 	case s.split: // the server does nothing until the last piece, which stands for the request
 		m.Reads, m.Upkeep = true, true
@@ -72,6 +68,18 @@ func (n *Namer) Describe(m Moment, data []byte) (Moment, []operation.Operation) 
 		}
 	}
 	return s.place(m), ops
+}
+
+// join decodes a write, and returns its data with the earlier pieces of the same request.
+func (s *session) join(data []byte, text string) (whole []byte, ops []operation.Operation) {
+	if s.split {
+		whole = append(s.Unfinished(), data...)
+	} else {
+		whole, s.text = data, text
+	}
+	ops = s.Write(data)
+	s.split = ops == nil && s.Unfinished() != nil
+	return whole, ops
 }
 
 // begin starts a new unit, unless a moment continues a transaction or a request.

@@ -35,10 +35,7 @@ type exchange struct {
 func (d *decoder) describe(m moment.Moment, data []byte) (moment.Moment, []operation.Operation) {
 	e := d.exchangeOf(m)
 	m.Rest = !m.HTTP() && e.head.Left > 0
-	whole := data // with the earlier pieces of a request
-	if m.Verb == moment.Send {
-		whole = append(d.namer.Connection(m).Unfinished(), data...)
-	}
+	whole := d.withEarlierPieces(m, data)
 	m, ops := d.namer.Describe(m, data)
 	if m.HTTP() || m.Rest {
 		m.Completes = e.assemble(data, ops, d.records.config.Keys)
@@ -60,6 +57,14 @@ func (d *decoder) describe(m moment.Moment, data []byte) (moment.Moment, []opera
 		e.open = d.records.config.Clock.Now()
 	}
 	return m, ops
+}
+
+// withEarlierPieces completes the data of a request that the program sends in several writes.
+func (d *decoder) withEarlierPieces(m moment.Moment, data []byte) []byte {
+	if m.Verb != moment.Send {
+		return data
+	}
+	return append(d.namer.Connection(m).Unfinished(), data...)
 }
 
 func (e *exchange) words() (words []string) {
