@@ -17,6 +17,10 @@ jobs:
           - jobs
           - queues
           - saga
+          - rights
+          - clocks
+          - arrival
+          - blind
           - stock
           - topics
           - lasting

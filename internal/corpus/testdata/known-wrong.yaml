@@ -1,3 +1,86 @@
 # The cases about which mqlab is wrong today. Remove an entry with its fix.
 # says: today's verdict, so that a case cannot get worse unnoticed. unsteady: some runs are right by luck.
-{}
+binary-number-id:
+  says: USAGE ERROR
+  why: A message has no place for a number that is not written in digits.
+delayed-exchange:
+  says: INCONCLUSIVE
+  why: The simulated broker refuses this type of exchange.
+dispatch-by-routing-key:
+  says: INCONCLUSIVE
+  why: A message always takes the default exchange, so its routing key is the queue's name.
+exchange-of-another-service:
+  says: INCONCLUSIVE
+  why: The flag --create makes queues, but no exchange.
+password-in-settings-file:
+  says: INCONCLUSIVE
+  why: mqlab looks for a password only in requests, variables and .env.
+rocketmq-one-tag:
+  says: INCONCLUSIVE
+  why: mqlab sees the subscribed tag, but does not put it on its messages.
+server-named-queue:
+  says: USAGE ERROR
+  why: mqlab picks the name that the broker has generated, and then refuses that name.
+two-groups-one-topic:
+  says: INCONCLUSIVE
+  why: The second group is taken for a mistake in --group.
+fails-halfway-and-acks:
+  says: SAFE
+  why: The half that every message leaves is taken for the whole work.
+mail-without-lock:
+  says: NOT SAFE
+  why: The race is blamed on SMTP, which may always repeat a mail.
+probe-reads-unnamed-log:
+  says: SAFE
+  why: The file is taken for a log, and gets no fault.
+rare-work-of-slow-handler:
+  says: SAFE
+  why: The sample for rare work ends before the fortieth message.
+redelivery-changes-a-value:
+  says: NOT SAFE
+  why: The changed value is explained as a skipped redelivery.
+stuck-beside-older-error:
+  says: NOT SAFE
+  why: The unrelated error is blamed instead of the missing reconnect.
+timeout-in-single-thread:
+  says: SAFE
+  why: A stalled write fires only the timeouts of other threads.
+timeout-on-wall-clock:
+  says: SAFE
+  why: A stalled write does not move the wall clock.
+hung-job-renews-its-lock:
+  says: PASSED
+  why: The hung job runs again after skipped time, probably because its lock expires before the worker can renew it.
+relay-gives-up-after-minutes:
+  says: PASSED
+  why: The outage ends before the attempts run out. With --outage 5m the loss is found, but is blamed on an early answer.
+rocketmq-claim-expires:
+  says: INCONCLUSIVE
+  why: The simulated broker's retries keep real time.
+three-retry-queues:
+  says: INCONCLUSIVE
+  why: After the outage, mqlab does not wait for the queue of five minutes.
+capped-list:
+  says: NOT SAFE
+  why: An entry that leaves the list is taken for lost work.
+event-holds-only-row-id:
+  says: INCONCLUSIVE
+  why: An event without the message's number cannot be matched with its request.
+gap-in-id-counter:
+  says: NOT SAFE
+  why: The counter of IDs is taken for a total of the work.
+relay-counts-failures:
+  says: NOT SAFE
+  why: The count of failures is compared as if it were work.
+running-average:
+  says: PASSED
+  why: The average changes by another amount for each message, so it is not compared.
+stock-sells-out:
+  says: NOT SAFE
+  why: A buyer who comes too late is compared with the early buyers of the baseline run.
+task-holds-only-uuid:
+  says: NOT SAFE
+  why: PostgreSQL is taken for the job queue, because the message's number first comes from there.
+three-mails-for-one-order:
+  says: INCONCLUSIVE
+  why: Three different requests for a message count as three times the same work.
