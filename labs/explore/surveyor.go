@@ -87,6 +87,9 @@ func (s *surveyor) singles(ctx context.Context) (singles []footprint.Single, err
 		after := a.look(ctx, true)
 		single.Number, single.Looks = t.Messages[len(t.Messages)-1].Number, append(single.Looks, after)
 		singles = append(singles, *single)
+		if after.Reveals(single.Looks[0]) { // the older rows would pass for this message's work
+			singles = nil
+		}
 	}
 	s.course.Stuck = t.Stall != nil
 	return singles, err
