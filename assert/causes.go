@@ -72,6 +72,12 @@ var (
 		reason:  "acknowledged without its work, in a batch with a truncated message",
 		advice:  "catch an error for each message, and not for the whole batch",
 	}
+	malformedAccepted = &cause{
+		word:    "malformed-accepted",
+		outcome: evidence.Duplicated, // the nearest outcome: there is more work than there were valid messages
+		reason:  "a truncated message was handled like a valid one: %s",
+		advice:  "reject a message that cannot be parsed, instead of going on with empty values",
+	}
 	mixedFilters = &cause{
 		word:    "mixed-filters",
 		outcome: evidence.Lost,

@@ -17,14 +17,12 @@ import (
 // findings are provisional.
 func Findings(h *history.History) []evidence.Finding {
 	views := viewsOf(h)
-	findings := make([]evidence.Finding, len(h.Trials))
-	for i := range findings {
-		findings[i] = views[0].finding(i)
-		for _, v := range views[1:] {
-			if f := v.finding(i); Gravity(&f) > Gravity(&findings[i]) {
-				findings[i] = f
-			}
-		}
+	findings := trialFindings(views)
+	if lines := sameDefect(views, findings); lines != nil { // an accepted failure may have hidden another one
+		lenient := *h
+		lenient.Setup.Choice.Accept = slices.Concat(h.Setup.Choice.Accept, lines)
+		views = viewsOf(&lenient)
+		findings = trialFindings(views)
 	}
 	fitAdvice(h, findings)
 	switch c := h.Course; {
@@ -42,9 +40,23 @@ func Findings(h *history.History) []evidence.Finding {
 	case c.Stage == history.Complete && !h.Setup.Replay:
 		adviseOnWorkers(h, findings)
 		requireUntried(h, findings)
-		findings = slices.Concat(findings, observations(views[0], findings), gaps(views[0]), unread(h))
+		findings = slices.Concat(findings, observations(views[0], findings), gaps(views[0]), hiddenByTLS(h), unread(h))
 	case c.Stage == history.Complete:
 		findings = slices.Concat(findings, observations(views[0], findings), unread(h))
+	}
+	return findings
+}
+
+// trialFindings returns the worst finding of all probes for each trial.
+func trialFindings(views []*view) []evidence.Finding {
+	findings := make([]evidence.Finding, len(views[0].Trials))
+	for i := range findings {
+		findings[i] = views[0].finding(i)
+		for _, v := range views[1:] {
+			if f := v.finding(i); Gravity(&f) > Gravity(&findings[i]) {
+				findings[i] = f
+			}
+		}
 	}
 	return findings
 }

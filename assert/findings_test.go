@@ -57,7 +57,7 @@ func TestEveryCauseHasAHistory(t *testing.T) {
 		circles, waiting, abandoned, overwritten, notShown, ackedUndone, lostWithMalformed, mixedFilters, effectMissed,
 		transientEvent, transientQueue, renamed, raced, retried, multiplied, postRepeated, objected, disconnected,
 		reordered, ghost, halfDone, copied, refusing, overran, neverReturned, parked, givenUp, deliveryLimit,
-		totalRepeated, totalMissed, leftOver, invariantBroken,
+		totalRepeated, totalMissed, leftOver, invariantBroken, malformedAccepted,
 	}
 	if defined := countCauses(t); defined != len(causes) {
 		t.Errorf("causes.go has %d causes, and this test has %d", defined, len(causes))

@@ -66,7 +66,7 @@ func (o *observer) effects(trial int, judged evidence.Finding) {
 			return evidence.Finding{Fault: observation, ExposedBy: name, Messages: []evidence.Handled{handled}}
 		}
 		for _, write := range m.Work.Missed {
-			o.add(fault.Effects, about("missing: "+write, evidence.Lost), effectMissed,
+			o.add(fault.Effects, about(missingWrite+write, evidence.Lost), effectMissed,
 				fmt.Sprintf("never done after the fault %q, although every message of the baseline run got it", name))
 		}
 		if c, post, repeat := o.repeatedPost(m, false); post != "" {

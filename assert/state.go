@@ -62,6 +62,9 @@ func (v *view) judgeShared(f *evidence.Finding, t *history.Trial) {
 			v.blame(f, ignorable(c, d), d.Text, v.conditionOf(t, c))
 		}
 	}
+	if t.Blank != "" {
+		v.blame(f, malformedAccepted, t.Blank, v.conditionOf(t, malformedAccepted))
+	}
 	if t.Breach != "" && f.Tolerated == "" {
 		v.blame(f, invariantBroken, t.Breach, v.conditionOf(t, invariantBroken))
 	}
@@ -89,7 +92,7 @@ func (o *observer) differences(trial int, done []*history.Message) {
 		when = "by the end of the test, "
 	}
 	add := func(d history.Difference, c *cause, messages ...evidence.Handled) {
-		f := evidence.Finding{Fault: "differs: " + d.Place, ExposedBy: t.Fault.Name, Messages: messages}
+		f := evidence.Finding{Fault: differsIn + d.Place, ExposedBy: t.Fault.Name, Messages: messages}
 		o.add(fault.Effects, f, ignorable(c, d), when+d.Text)
 	}
 	for _, m := range done {

@@ -19,6 +19,7 @@ jobs:
           - saga
           - rights
           - clocks
+          - accounts
           - arrival
           - blind
           - stock

@@ -140,7 +140,7 @@ func (a *attempt) resend(ctx context.Context, asNew bool) error {
 		}
 		err := a.feeder.sendAgain(ctx, m, asNew)
 		if errors.As(err, &history.Obstacle{}) { // a producer may refuse a second order with the same number
-			a.miss("the command does not send a message twice: " + err.Error())
+			a.miss(history.SentOnce + ": " + err.Error())
 			a.ledger.With(func(*ledger.Records) { m.Abandon(history.Acked) })
 		} else if err != nil {
 			return err
@@ -171,11 +171,14 @@ func (a *attempt) LoseConfirm(ctx context.Context) error {
 
 func (a *attempt) Endure(ctx context.Context) error { return a.getPast(ctx, a.awaitOthers) }
 
-// getPast waits until the program has got past the bad message. If that message stays uncommitted, it may have
-// been the last of its batch, so only further messages show whether the program is stuck on it.
+// getPast waits until the program has got past the bad message. If that message is a request or stays uncommitted,
+// it may have been the last of its batch, so only further messages show whether the program is stuck on it.
 func (a *attempt) getPast(ctx context.Context, wait func(context.Context) error) error {
-	if err := wait(ctx); err != nil || a.trial.Stall != nil || !a.profile.Source.Commits || !a.owesBadMessage() {
+	if err := wait(ctx); err != nil || a.trial.Stall != nil {
 		return err
+	}
+	if mayBeLast := a.profile.Source.Requests || a.profile.Source.Commits && a.owesBadMessage(); !mayBeLast {
+		return nil
 	}
 	for range timing.Several {
 		if err := a.feeder.send(ctx, a.trial, 0); err != nil {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -26,6 +25,9 @@ type auditor struct {
 	counts bool // every difference counts, because the test has no probe
 
 	usual     *footprint.Footprint // nil until the baseline run has settled
+	coverage  *footprint.Coverage  // likewise
+	gaps      []history.Gap        // that the baseline run has shown beside those two
+	encrypted []string             // see history.State
 	queue     footprint.Queue
 	now       footprint.Snapshot
 	unread    []store.Unread
@@ -86,6 +88,12 @@ func numbersOf(messages []*ledger.Message) (numbers []string) {
 		numbers = append(numbers, m.Number)
 	}
 	return numbers
+}
+
+// hasStores reports whether the program has changed a database or a file.
+func (a *auditor) hasStores() bool {
+	return len(a.now)+len(a.unread)+len(a.reader.stores.Databases()) > 0 ||
+		slices.ContainsFunc(a.profile.One, func(m moment.Moment) bool { return a.isWork(m) && unreadableFile(m).Place != "" })
 }
 
 // hasRows reports whether a message is known to leave rows of its own.
@@ -174,34 +182,4 @@ func (a *auditor) complete(evidence *history.Message, m *ledger.Message, finishe
 			Moved: func(path string) bool { _, moved := a.reader.renamed.Load(path); return moved },
 		})
 	}
-}
-
-var afterNamespace = regexp.MustCompile(`([:.]).*`)
-
-// state describes the footprint, and the places on a message's path that were not compared.
-func (a *auditor) state() (s history.State) {
-	if a.usual == nil {
-		return s
-	}
-	s.Footprint = a.usual.Describe()
-	for _, gap := range a.usual.Uneven {
-		gap.Counts = a.counts
-		s.Gaps = append(s.Gaps, gap)
-	}
-	for _, u := range a.unread {
-		changes := func(m moment.Moment) bool {
-			return m.Changes() && !a.profile.Bookkeeping(m) && (u.Store == "" || m.Database() == u.Store)
-		}
-		if slices.ContainsFunc(a.profile.One, changes) && !a.exempt(footprint.Place{Store: u.Store, Name: u.Name}, "") {
-			why := strings.Join(strings.Fields(u.Err.Error()), " ")
-			s.Gaps = append(s.Gaps, history.Gap{Place: u.Name, Why: why, Unread: true, Counts: a.counts})
-		}
-	}
-	for p := range a.now {
-		if a.inQueue(p) {
-			s.Exempt = append(s.Exempt, afterNamespace.ReplaceAllString(p.Name, "$1*"))
-		}
-	}
-	s.Exempt = slices.Compact(slices.Sorted(slices.Values(s.Exempt)))
-	return s
 }

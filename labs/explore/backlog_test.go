@@ -119,6 +119,21 @@ func TestLateForeignMessageIsKeptFromATemporaryStore(t *testing.T) {
 	s.expectWaiting("real")
 }
 
+func TestSecondQueueWithAutoAckKeepsItsBacklog(t *testing.T) {
+	t.Parallel()
+	s := newSharedTest(t, "idempotent")
+	sc := &s.Lab.Scenario
+	sc.Test.Mocks, sc.Test.Env, s.Setup.Choice.Dry = []string{"payments.invalid"}, append(sc.Test.Env, "AUTO_ACKED=refunds"), true
+	sc.Destination.Queue = "refunds"
+	succeed(t, s.Driver.Prepare(t.Context(), s.Broker.Origin().Address, sc.DestinationOf("")))
+	s.send(foreignMessage("real-a"), foreignMessage("real-b"))
+
+	sc.Destination.Queue = queue
+	expect(t, s.Test, assert.Inconclusive).expectReason(t, "refunds holds messages that no test has sent")
+	sc.Destination.Queue = "refunds"
+	s.expectWaiting("real-a", "real-b")
+}
+
 // The program ends at every start once the malformed message is due, so all messages of that fault stay.
 func TestCleanUpKeepsForeignMessages(t *testing.T) {
 	onEveryBroker(t, func(t *testing.T, s sharedTest) {

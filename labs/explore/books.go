@@ -20,6 +20,7 @@ type books struct {
 	invariants []*invariant
 	totals     []*footprint.Total
 	uneven     []history.Gap
+	raced      []history.Difference // in the first burst
 
 	periods []period
 	booked  map[*ledger.Message]bool // nil until the books are open
@@ -107,6 +108,7 @@ func (b *books) acquit(t *ledger.Trial) {
 
 // complete adds the totals and the invariants to a history. It needs the lock.
 func (b *books) complete(h *history.History) {
+	h.Trials[0].Totals = slices.Clone(b.raced)
 	var periods []footprint.Period
 	for _, p := range b.periods {
 		periods = append(periods, b.workIn(p))

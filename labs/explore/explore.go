@@ -15,6 +15,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
@@ -186,6 +187,18 @@ func (s *shared) reportWarnings() {
 
 // hide replaces the secrets and the texts of older rows in something that the program has printed.
 func (s *shared) hide(text string) string { return s.older.Hide(s.ledger.Hide(text)) }
+
+// hideValue hides a value from a store. Only the name of its column may show that it is a secret.
+func (s *shared) hideValue(column, value string) string {
+	if !older.IsText(value) {
+		return value
+	}
+	named := column + "=" + value
+	if hidden := s.ledger.Hide(named); hidden != named {
+		return strings.TrimPrefix(hidden, column+"=")
+	}
+	return s.older.HideValue(value)
+}
 
 func obstacle(format string, args ...any) error {
 	return history.Obstacle{Err: fmt.Errorf(format, args...)}

@@ -68,7 +68,7 @@ func (in *injector) inject(ctx context.Context, f plan.Fault, p Progress) (*atte
 	if endangers, err := in.endangersOthers(ctx, f); endangers || err != nil {
 		return in.omit(f, history.SharedTopic), err
 	}
-	a := in.begin(f)
+	a, before := in.begin(f), in.prober.auditor.now
 	p.Name = a.trial.Fault.Name
 	in.progress(p)
 	if f.NewGroup {
@@ -92,7 +92,9 @@ func (in *injector) inject(ctx context.Context, f plan.Fault, p Progress) (*atte
 	}
 	in.end(a.trial)
 	in.review(a.trial)
-	return a, cmp.Or(in.revive(ctx, a.trial), in.closeBooks(ctx, a.trial))
+	err = cmp.Or(in.revive(ctx, a.trial), in.closeBooks(ctx, a.trial))
+	in.prober.auditor.findBlank(a.trial, before)
+	return a, err
 }
 
 // closeBooks first waits for a slow timer, whose change to a total would otherwise count for the next fault.
@@ -220,7 +222,7 @@ func (in *injector) joinAsNew(ctx context.Context, t *ledger.Trial) (joined bool
 		return err == nil, err
 	}
 	cursor.LookNew(false)
-	t.NotTried = "the program does not start without committed offsets"
+	t.NotTried = history.NeedsOffsets
 	return false, in.supervisor.stop(ctx)
 }
 

@@ -102,7 +102,9 @@ func (a lasting) Endure(ctx context.Context) (err error) {
 func (a lasting) exhaustRetries(ctx context.Context) error {
 	t, w, passedBy := a.trial, timing.Malformed(a.profile, a.counts(a.trial)), false
 	v := a.vigil(t.FaultKind().Lasts, func(st ledger.State, passed time.Duration) bool {
-		passedBy = (a.finished(ctx, st, t) && a.attempts() > 0 || passed > fault.LongOutage.Lasts) && st.Owed == nil
+		// No queue owes the work that waits in a service's outbox, so only the probes show whether it is held up.
+		mayBeLost := passed > fault.LongOutage.Lasts && !a.profile.Source.Requests
+		passedBy = (a.finished(ctx, st, t) && a.attempts() > 0 || mayBeLost) && st.Owed == nil && st.Calling == nil
 		return passedBy || a.attempts() >= w.Deliveries
 	})
 	v.mostEnds, v.healthy = w.Ends, true
@@ -111,6 +113,9 @@ func (a lasting) exhaustRetries(ctx context.Context) error {
 	switch {
 	case err != nil, passedBy:
 		return err
+	case a.profile.Source.Requests && v.ends < v.mostEnds:
+		t.Stall = a.heldUp(passed)
+		return nil
 	case v.ends < v.mostEnds && a.attempts() < history.ManyAttempts: // the program may be waiting for its broker
 		return a.awaitOthers(ctx)
 	}
@@ -118,6 +123,17 @@ func (a lasting) exhaustRetries(ctx context.Context) error {
 		t.Stall.CrashLoop = a.supervisor.lastEnd
 	}
 	return nil
+}
+
+// heldUp describes the requests whose work waits behind a call that keeps failing, or returns nil.
+func (a lasting) heldUp(waited time.Duration) *history.Stall {
+	waiting := ledger.Read(a.ledger, func(*ledger.Records) []string {
+		return numbersOf(slices.DeleteFunc(slices.Clone(a.trial.Messages), a.prober.work().Finished))
+	})
+	if waiting == nil || a.attempts() == 0 {
+		return nil
+	}
+	return &history.Stall{Waited: waited, Owed: waiting}
 }
 
 // Restore also ends the program's membership, as a broker does after a minute without a heartbeat.

@@ -3,13 +3,16 @@ package explore
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/footprint"
 )
 
 // malformed injects the fault that may leave the program stuck for good, after the last look of all
@@ -74,4 +77,30 @@ func (x *explorer) healthy(ctx context.Context) (bool, error) {
 	w := timing.Malformed(x.profile, false)
 	err := x.profiler.warmUp(ctx, w)
 	return err == nil && !x.course.Stuck, err
+}
+
+// findBlank looks for the work that a program has done for a truncated message. Half of a plain text may be a valid
+// message, but half of a JSON or XML document never is.
+func (a *auditor) findBlank(t *ledger.Trial, before footprint.Snapshot) {
+	a.ledger.With(func(r *ledger.Records) {
+		for _, m := range t.Messages {
+			body := strings.TrimSpace(string(m.Parcel.Body))
+			switch unreadable := t.FaultKind().Truncates && m.Malformed && strings.IndexAny(body, "{[<") == 0; {
+			case unreadable && a.hasRows():
+				t.Blank = a.usual.Blank(before, a.now, footprint.Message{Number: m.Number, Body: body})
+			case unreadable:
+				t.Blank = blankEvent(t.Unmarked, r.Trials[0].Unmarked, a.profile.Events)
+			}
+		}
+	})
+}
+
+// blankEvent describes an event without a number at a destination whose events otherwise all have one, or returns "".
+func blankEvent(unmarked, usuallyUnmarked, marked history.Events) string {
+	for _, to := range slices.Sorted(maps.Keys(unmarked)) {
+		if marked[to] > 0 && usuallyUnmarked[to] == 0 {
+			return "an event without an ID went to " + to
+		}
+	}
+	return ""
 }

@@ -3,9 +3,11 @@ package explore
 import (
 	"bytes"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -23,8 +25,14 @@ func (consumerMode) equip(context.Context, *supervisor, *launch.Options, ledger.
 	return nil
 }
 
-func (consumerMode) meet(_ context.Context, _ *profiler, w timing.Window) (timing.Window, error) {
-	return w, nil
+func (consumerMode) meet(ctx context.Context, p *profiler, w timing.Window) (timing.Window, error) {
+	first := w
+	first.Missing = w.Complete // the batch waits for late work
+	line, err := p.open(ctx, first)
+	if i := slices.IndexFunc(line, moment.Moment.Works); i > 0 {
+		p.profile.Cold = line[i].Time.Sub(line[0].Time)
+	}
+	return w, err
 }
 
 func (consumerMode) observeAgain(ctx context.Context, p *profiler, w timing.Window) error {

@@ -43,7 +43,7 @@ func (jobMode) meet(ctx context.Context, p *profiler, w timing.Window) (timing.W
 // whose polls are no part of a job.
 func meetQueue(ctx context.Context, p *profiler, w timing.Window) (err error) {
 	p.waiter.awaitQuiet(ctx, p.waiter.patience, timing.FirstQuiet)
-	if p.profile.One, err = p.sample(ctx, 1, timing.Batch(p.profile, w)); err != nil || p.trial.Stall != nil {
+	if p.profile.One, err = p.open(ctx, w); err != nil || p.trial.Stall != nil {
 		return err
 	}
 	p.ledger.With((*ledger.Records).WatchWorker)

@@ -112,7 +112,7 @@ func (p *prober) lookAt(ctx context.Context, index int, result *probeResult, age
 			return look
 		}
 		if result.probe.Kind == labs.ProbeMock {
-			p.ledger.With(func(r *ledger.Records) { rows = mock.Effects(rows, r.Matcher.Find) })
+			rows = p.mockEffects(ctx, index, rows)
 		}
 		result.rows = rows
 		count = func(r *ledger.Records) history.Counts { return r.Matcher.Count(rows) }

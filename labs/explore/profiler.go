@@ -14,6 +14,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/footprint"
 )
 
 // profiler lets the program work without a fault, and measures its profile.
@@ -24,7 +25,8 @@ type profiler struct {
 	waiter     *waiter
 	injector   *injector
 	idler      *idler
-	trial      *ledger.Trial // the baseline run
+	trial      *ledger.Trial    // the baseline run
+	opening    footprint.Single // its first message
 }
 
 // baseline starts the program, and measures its first messages.
@@ -121,6 +123,23 @@ func (p *profiler) lookAgain(ctx context.Context) (err error) {
 	return err
 }
 
+// open sends the first message alone, and follows it through the stores. A burst could damage the data, and that
+// damage would then pass for the usual work.
+func (p *profiler) open(ctx context.Context, w timing.Window) (moment.Line, error) {
+	auditor, lag := p.prober.auditor, p.profile.Lag
+	p.opening = footprint.Single{}
+	auditor.reader.following.Store(&p.opening)
+	line, err := p.sample(ctx, 1, timing.Batch(p.profile, w))
+	auditor.reader.following.Store(nil)
+	p.profile.Lag = lag // the looks have slowed this message down
+	if err != nil || p.trial.Stall != nil {
+		return line, err
+	}
+	after := auditor.look(ctx, true)
+	p.opening.Number, p.opening.Looks = p.trial.Messages[len(p.trial.Messages)-1].Number, append(p.opening.Looks, after)
+	return line, p.refused()
+}
+
 // observe records the lines for several messages and for a single message. The single message
 // follows at once, so that it has to wait for a whole period of a polling worker.
 func (p *profiler) observe(ctx context.Context, w timing.Window) (err error) {
@@ -207,7 +226,7 @@ func (p *profiler) sample(ctx context.Context, count int, w timing.Window) (line
 // measureLags notes how far the commits lag behind the work, and the work behind the acks.
 func (p *profiler) measureLags(r *ledger.Records) {
 	messages := p.trial.Messages
-	firstSamples := len(messages) <= timing.Several+1 // these wait for every commit
+	firstSamples := len(messages) <= 1+timing.Several+1 // these wait for every commit
 	unacknowledged := slices.ContainsFunc(messages, func(m *ledger.Message) bool { return m.Owed > 0 })
 	if p.profile.Source.Commits && firstSamples && unacknowledged {
 		p.profile.Rhythm.Lags = true

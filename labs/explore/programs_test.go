@@ -31,7 +31,12 @@ type program struct {
 }
 
 var programs = map[string]program{
-	"idempotent": {safe, none, func(c consumer) { c.once(markDone) }},
+	"idempotent": {safe, none, func(c consumer) {
+		if other := os.Getenv("AUTO_ACKED"); other != "" {
+			must(c.Consume(other, "", true, false, false, false, nil))
+		}
+		c.once(markDone)
+	}},
 	"duplicate-without-event": {notSafe, redone, func(c consumer) {
 		c.declare("receipts", nil)
 		c.each(1, func(o order) {

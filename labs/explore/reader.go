@@ -51,6 +51,7 @@ func (r *storeReader) expect(number string) {
 // note takes a change that the program is about to make.
 func (r *storeReader) note(ctx context.Context, m moment.Moment, data []byte, ops []operation.Operation, working bool) {
 	if single := r.following.Load(); single != nil && m.TakesEffect() && !m.Unchanged {
+		r.stores.Note(m, data, ops, working) // so that the look includes a store that is about to get its first change
 		r.mu.Lock()
 		if r.following.Load() == single && len(single.Looks) < timing.MostPoints {
 			single.Looks = append(single.Looks, r.read(ctx, false))

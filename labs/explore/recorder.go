@@ -55,9 +55,15 @@ func (rec *recorder) history() *history.History {
 		for _, t := range r.Trials {
 			trial := t.Trial
 			trial.Unmarked, trial.Timeline = maps.Clone(t.Unmarked), history.Timeline{}
+			if len(rec.setup.Choice.Accept) > 0 {
+				trial.Peers = plan.Peers(rec.profile, &trial, t.Line)
+			}
 			h.Trials = append(h.Trials, trial)
 		}
 		rec.books.complete(h)
+		if h.Course.Stage == history.Complete {
+			rec.compareEvents(r, &h.State)
+		}
 		if rec.ordered {
 			h.Order = rec.prober.order(r)
 		}

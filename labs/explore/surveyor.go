@@ -16,7 +16,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/footprint"
-	"github.com/mqlab/mqlab/labs/internal/older"
 )
 
 // surveyor learns from the baseline run what a message leaves behind, once the program has settled.
@@ -45,26 +44,24 @@ func (s *surveyor) learn(ctx context.Context) (err error) {
 		return err
 	}
 	b.Numbers, b.Settled = numbersOf(t.Messages), a.look(ctx, true)
-	if books := s.injector.books; b.Singles != nil {
-		a.usual, s.first = footprint.Learn(b), s.injector.supervisor.program
-		if books.totals, books.uneven = footprint.Totals(b, s.ties()); len(s.profile.Next) > 0 {
-			books.totals = append(books.totals, footprint.Balanced(b, s.ties())...)
-		}
+	if b.Singles != nil {
+		s.learnFrom(b)
 	}
 	a.look(ctx, false)
 	return cmp.Or(ctx.Err(), s.requireFinishedAttempt(), s.requireWork(ctx))
 }
 
-// hideValue hides a value from a store. Only the name of its column may show that it is a secret.
-func (s *surveyor) hideValue(column, value string) string {
-	if !older.IsText(value) {
-		return value
+// learnFrom decides how each place that a message changes is compared.
+func (s *surveyor) learnFrom(b footprint.Baseline) {
+	a, books, ties := s.auditor, s.injector.books, s.ties()
+	a.usual, s.first = footprint.Learn(b), s.injector.supervisor.program
+	books.totals, books.uneven = footprint.Totals(b, ties)
+	if len(s.profile.Next) > 0 {
+		books.totals = append(books.totals, footprint.Balanced(b, ties)...)
 	}
-	named := column + "=" + value
-	if hidden := s.ledger.Hide(named); hidden != named {
-		return strings.TrimPrefix(hidden, column+"=")
-	}
-	return s.older.HideValue(value)
+	a.gaps, books.raced = footprint.Opening(s.profiler.opening, b, ties)
+	a.coverage = a.usual.Cover(books.totals, books.uneven, ties.Queue)
+	a.checkPath()
 }
 
 // singles follows two messages through the stores, one after the other. The result is nil if there is no store.
@@ -76,7 +73,7 @@ func (s *surveyor) singles(ctx context.Context) (singles []footprint.Single, err
 		err = feeder.feed(ctx, t, 1, w)
 		a.look(ctx, true)
 	}
-	for len(a.now)+len(a.unread) > 0 && len(singles) < 2 && err == nil && t.Stall == nil {
+	for a.hasStores() && len(singles) < 2 && err == nil && t.Stall == nil {
 		single := &footprint.Single{Looks: []footprint.Snapshot{a.now}}
 		if feeder.seeded = func() { single.Seeded = a.look(ctx, true) }; singles != nil {
 			a.reader.following.Store(single)
@@ -176,7 +173,7 @@ func (s *surveyor) requireFinishedAttempt() error {
 func (s *surveyor) requireWork(ctx context.Context) error {
 	a, prober, setup := s.auditor, s.injector.prober, &s.injector.recorder.setup
 	defer prober.look(ctx)
-	if !a.counts || a.hasRows() || s.injector.books.totals != nil {
+	if !a.counts || a.hasRows() || s.injector.books.totals != nil || len(a.test.Probes()) > 1 {
 		return nil
 	}
 	why := "mqlab has found no work of the program in a database, in a file or among its events"

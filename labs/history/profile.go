@@ -30,6 +30,8 @@ type Profile struct {
 
 	Startup time.Duration `json:"startup,omitempty"` // until the subscription
 	Lag     time.Duration `json:"lag,omitempty"`     // from the last ack until the work is done
+	// Cold is how long the first message of an instance has waited for its first step.
+	Cold time.Duration `json:"cold,omitempty"`
 	// Outside is the longest time that a probe has taken to show the program's last change.
 	Outside time.Duration `json:"outside,omitempty"`
 	Settle  time.Duration `json:"settle,omitempty"` // the user's --settle

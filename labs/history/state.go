@@ -8,15 +8,25 @@ type State struct {
 	Footprint []string `json:"footprint,omitempty"`
 	Exempt    []string `json:"exempt,omitempty"` // the tables of a job queue
 	Gaps      []Gap    `json:"gaps,omitempty"`
+	// Compared names the tables, keys, files and events that a message changes, and that mqlab has compared.
+	Compared []string `json:"compared,omitempty"`
+	// Encrypted lists the SQL servers that get a message's work under TLS.
+	Encrypted []string `json:"encrypted,omitempty"`
 }
+
+// EventsTo begins the name of a place that is the destination of events.
+const EventsTo = "the events to "
 
 // Gap is a place that mqlab could not compare.
 type Gap struct {
 	Place string `json:"place"`
 	Why   string `json:"why"`
-	// Unread is set if the place could not be read. Otherwise it differs even without a fault.
+	// Unread is set if the place could not be read.
 	Unread bool `json:"unread,omitempty"`
 	Counts bool `json:"counts,omitempty"` // a difference there would have counted for the verdict
+	Probed bool `json:"probed,omitempty"` // a probe reads the place instead
+	// Differs is set if the faults have changed the place, and mqlab cannot tell whether that is harmful.
+	Differs bool `json:"differs,omitempty"`
 }
 
 // Difference is a way in which the stores do not look as they would without a fault.

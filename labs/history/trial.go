@@ -1,6 +1,8 @@
 package history
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -21,6 +23,10 @@ type Trial struct {
 	Before *moment.Moment `json:"before,omitempty"`
 	// Covers names the faults that this fault stands for. A failure that is accepted for one of them stays accepted.
 	Covers []string `json:"covers,omitempty"`
+	// Peers names the crashes and the errors between the same two units. Only a test with accepted failures has them.
+	Peers []string `json:"peers,omitempty"`
+	// Blank describes the work that the program has made up for a truncated message.
+	Blank string `json:"blank,omitempty"`
 	// Stalled says how far the program's timers were moved while the moment of Where was held.
 	Stalled time.Duration `json:"stalledFor,omitempty"`
 	// Overtook is set if After happened while the moment of Where was held.
@@ -70,6 +76,24 @@ const (
 	SharedTopic       = "the fault moves the group's offsets, and the topic gets messages that no test has sent"
 	Unrecovered       = "the program had not recovered from an earlier fault"
 )
+
+// The reasons for a fault that cannot happen to the program. SentOnce is followed by the command's error.
+const (
+	OwnOffsets   = "the program keeps its own offsets"
+	NeedsOffsets = "the program does not start without committed offsets"
+	NoDismissal  = "this broker does not end the program's subscription in that way"
+	NoConfirm    = "the command does not wait for a confirm"
+	SentOnce     = "the command does not send a message twice"
+)
+
+// DoesNotApply reports whether the reason for an untried fault is that it cannot happen to the program.
+func DoesNotApply(reason string) bool {
+	reason, _, _ = strings.Cut(reason, ": ")
+	return slices.Contains([]string{OwnOffsets, NeedsOffsets, NoDismissal, NoConfirm, SentOnce}, reason)
+}
+
+// LeftOut reports whether the reason for an untried fault is one of the user's flags.
+func LeftOut(reason string) bool { return strings.HasPrefix(reason, "left out by --") }
 
 // Struck reports whether the program has come to the fault's moment.
 func (t *Trial) Struck() bool { return t.Where != "" }

@@ -126,6 +126,9 @@ func indented(lines []string) (all []string) {
 }
 
 func (d *Document) conclude(w io.Writer, lines []string) error {
+	if compared := d.Test.Compared; len(compared) > 0 {
+		lines = append(lines, "compared: "+strings.Join(compared, ", "))
+	}
 	for _, line := range append(lines, d.Test.Summary) {
 		if _, err := fmt.Fprintln(w, source.Printable(line, ' ')); err != nil {
 			return err

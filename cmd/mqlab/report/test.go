@@ -33,7 +33,7 @@ type Test struct {
 	Name       string       `json:"name,omitempty" jsonschema:"from mqlab.yaml, or else the destination"`
 	File       string       `json:"file,omitempty" jsonschema:"the file that defines the test or the program"`
 	Line       int          `json:"line,omitempty"`
-	Partial    bool         `json:"partial,omitempty" jsonschema:"faults were left out or failures were tolerated, so held means PASSED, not SAFE"`
+	Partial    bool         `json:"partial,omitempty" jsonschema:"something was left out, tolerated or not compared, so held means PASSED, not SAFE"`
 	Dry        bool         `json:"dry,omitempty" jsonschema:"only the baseline run was asked for"`
 	Hazards    []Hazard     `json:"hazards,omitempty" jsonschema:"the result for each event of production"`
 	Conditions []string     `json:"conditions,omitempty" jsonschema:"the hazards with failures that do not count by default"`
@@ -47,6 +47,7 @@ type Test struct {
 	Units      []units.Step `json:"units,omitempty" jsonschema:"the work for a single message, as mqlab has understood it"`
 	Background []string     `json:"background,omitempty" jsonschema:"what the program does besides that work"`
 	Footprint  []string     `json:"footprint,omitempty" jsonschema:"what a message leaves in the stores without a fault"`
+	Compared   []string     `json:"compared,omitempty" jsonschema:"the tables, keys, files, events and probes on which SAFE or PASSED rests"`
 	Skipped    float64      `json:"skipped,omitempty" jsonschema:"the seconds of waited that were skipped"`
 	Part       *Part        `json:"part,omitempty" jsonschema:"set by --split"`
 }

@@ -87,7 +87,7 @@ func sumUp(d *report.Document, parts []part) {
 		t.Findings = append(t.Findings, *r.Report.Finding)
 	}
 	whole.Outcome, whole.Summary, whole.Partial = assert.Verdict(t.Findings), t.summary(), t.partial()
-	whole.Hazards, whole.Conditions = t.hazards(), t.conditions()
+	whole.Hazards, whole.Conditions, whole.Compared = t.hazards(), t.conditions(), t.compared()
 	_, whole.Headline = t.headline()
 	if i := slices.IndexFunc(t.Findings, func(f evidence.Finding) bool { return f.Fails() }); i >= 0 {
 		whole.Summary += ". Reproduce: mqlab run " + source.Shell(t.Findings[i].Lab)

@@ -159,8 +159,19 @@ func copyNotes(copies map[string]string) (s sentences) {
 // stateNotes names the places that were not compared.
 func stateNotes(h *history.History) (s sentences) {
 	for _, gap := range h.State.Gaps {
-		s.add(gap.Unread, "mqlab could not read %s: %s", gap.Place, gap.Why)
-		s.add(!gap.Unread, "%s was not compared: %s; if that is intended, add %s", gap.Place, gap.Why, source.Shell("--ignore", gap.Place))
+		ignore := source.Shell("--ignore", gap.Place)
+		if to, isEvent := strings.CutPrefix(gap.Place, history.EventsTo); isEvent {
+			ignore = source.Shell("--ignore-events", to)
+		}
+		switch {
+		case gap.Probed:
+		case gap.Unread:
+			s.add(true, "mqlab could not read %s: %s; if it holds no work, add %s", gap.Place, gap.Why, ignore)
+		case gap.Differs:
+			s.add(true, "check %s: %s; if that is harmless, add %s", gap.Place, gap.Why, ignore)
+		default:
+			s.add(true, "%s was not compared: %s; if that is intended, add %s", gap.Place, gap.Why, ignore)
+		}
 	}
 	s.add(h.State.Exempt != nil && h.Setup.ComparesState(), "the job queue's own records were not compared: %s", strings.Join(h.State.Exempt, ", "))
 	return s

@@ -3,25 +3,20 @@ package testreport
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// partial reports whether an omitted fault or a tolerated failure rules out the word SAFE.
-func (t *Test) partial() bool {
-	c := t.History.Setup.Choice
-	if c.Part.Count > 0 || t.History.Course.Shortened {
-		return true
-	}
-	excused := func(f evidence.Finding) bool { return f.Tolerated != "" || f.Reason == history.SharedTopic }
-	return len(c.Only)+len(c.Skip)+len(t.History.Course.Untried)+len(t.uncompared()) > 0 || slices.ContainsFunc(t.Findings, excused)
-}
+// partial reports whether an omission rules out the word SAFE.
+func (t *Test) partial() bool { return !assert.OmissionsOf(t.History, t.Findings).None() }
 
 const harmless = "left every message handled once"
 
@@ -101,14 +96,34 @@ func roughly(d time.Duration) string {
 	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(max(time.Second, d.Truncate(time.Second)).String())
 }
 
-// uncompared returns the places that would count for the verdict, but differ even without a fault.
-func (t *Test) uncompared() (places []string) {
-	for _, gap := range t.History.State.Gaps {
-		if gap.Counts && !gap.Unread {
-			places = append(places, gap.Place)
+// compared returns the places and the probes on which a passing verdict rests.
+func (t *Test) compared() []string {
+	h := t.History
+	if h.Course.Stage != history.Complete || assert.Verdict(t.Findings) != assert.Held {
+		return nil
+	}
+	places := slices.Clone(h.State.Compared)
+	for _, to := range slices.Sorted(maps.Keys(h.Profile.Unmarked)) {
+		places = append(places, "the number of events to "+to)
+	}
+	for _, p := range h.Setup.Probes {
+		switch p.Kind {
+		case labs.ProbeState, labs.ProbeSent:
+		case labs.ProbeMock:
+			places = union(places, []string{"the mocked calls"})
+		default:
+			places = union(places, []string{"what the probes list"})
 		}
 	}
 	return places
+}
+
+// briefly shortens a list of faults.
+func briefly(names []string) []string {
+	if len(names) > 2 {
+		return []string{fmt.Sprintf("%s and %d more", names[0], len(names)-1)}
+	}
+	return names
 }
 
 // limits names the conditions, the hazards that lack a result, and the tolerated failures.
@@ -121,8 +136,14 @@ func (t *Test) limits() string {
 	list("conditions", t.conditions())
 	list("not tried", withStatus(hazards, report.StatusNotTried))
 	if assert.Verdict(t.Findings) != assert.Violated {
-		list("work that a fault has missed", t.History.Course.Untried)
-		list("not compared", t.uncompared())
+		open := assert.OmissionsOf(t.History, t.Findings)
+		list("work that a fault has missed", open.Missed)
+		if assert.Verdict(t.Findings) == assert.Held {
+			list("not compared", open.Uncompared)
+			list("different after the faults", open.Different)
+			list("undecided", briefly(open.Undecided))
+			list("SAFE also needs", briefly(open.Untried))
+		}
 		list("changed no row", emptyUpdates(&t.History.Profile))
 		list("ignored", t.Lab.Scenario.Test.Ignore)
 		list("partly tried", withStatus(hazards, report.StatusPartlyTried))

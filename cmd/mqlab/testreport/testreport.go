@@ -138,6 +138,7 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 		Waited:      h.Course.Waited.Seconds(),
 		Skipped:     h.Course.Horizon.Skipped.Seconds(),
 		Footprint:   h.State.Footprint,
+		Compared:    t.compared(),
 		Notes:       t.Notes(),
 		Guesses:     guesses(&h.Profile),
 		Part:        t.part(),

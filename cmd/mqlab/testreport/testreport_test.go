@@ -44,7 +44,7 @@ func TestSummary(t *testing.T) {
 		"stuck-and-lost": "NOT SAFE: 1 of 1 fault left the program stuck and lost a message" + others,
 		"accepted":       "PASSED: no failure counts after 1 fault" + others + "; 1 tolerated",
 		"event-repeated": "SAFE: 1 of 1 fault " + once + others + "; warning, an event was repeated",
-		"effect-missed":  "SAFE: 1 of 1 fault " + once + "; conditions: effects" + others,
+		"effect-missed":  "PASSED: 1 of 1 fault " + once + "; conditions: effects" + others + "; different after the faults: POST /mails",
 
 		"effect-missed-strict": "NOT SAFE: effects, missing: POST /mails" + others,
 		"worker-lost": "SAFE: no failure counts after 1 fault" +

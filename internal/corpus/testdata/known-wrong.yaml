@@ -84,3 +84,24 @@ task-holds-only-uuid:
 three-mails-for-one-order:
   says: INCONCLUSIVE
   why: Three different requests for a message count as three times the same work.
+erase-user-first:
+  says: PASSED
+  why: mqlab sees that sessions stay, but cannot tell to which message they belong.
+timeout-restocks-twice:
+  says: PASSED
+  why: mqlab sees that the stock has changed, but cannot tell which fault has done it.
+sharded-credit-twice:
+  says: PASSED
+  why: In shards, mqlab only counts the rows of a message.
+created-becomes-updated:
+  says: PASSED
+  why: mqlab sees that the event differs, but cannot tell whether that is harmful.
+refund-overtakes-beside-a-report:
+  says: PASSED
+  why: Time cannot skip, so a timer might still apply the refund.
+booking-lost-beside-the-probe:
+  says: PASSED
+  why: Beside a probe, a difference elsewhere does not count as a failure.
+booking-in-an-unseen-database:
+  says: PASSED
+  why: mqlab reads another database than the program writes, and sees no change there.

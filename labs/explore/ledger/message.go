@@ -51,6 +51,9 @@ type Parcel struct {
 // Body returns the body of the first delivery.
 func (m *Message) Body() []byte { return m.body }
 
+// PublishedBody returns the body of Published[i]. It needs the lock.
+func (m *Message) PublishedBody(i int) []byte { return wire.Unzipped(m.bodies[i]) }
+
 // Sent adds a message that is about to be sent. word and destination are for the timeline.
 func (r *Records) Sent(t *Trial, f Parcel, word history.Word, destination string) *Message {
 	m := &Message{

@@ -130,18 +130,22 @@ func Hangs(p *history.Profile, c history.Choice) (faults []Fault, skipped int) {
 }
 
 // Refusable returns the writes of the work that name their message, and that mqlab can make a server refuse.
+// A request that fails blocks no other request, so of a service only the calls that follow its answer count.
 func Refusable(p *history.Profile) moment.Line {
 	return slices.DeleteFunc(slices.Concat(p.One, p.Many), func(m moment.Moment) bool {
 		spoken := m.SQL || m.HTTP() || m.Rest
+		if p.Source.Requests {
+			spoken = p.Source.OnlyRequests && m.Late && (m.HTTP() || m.Rest)
+		}
 		return !spoken || !m.Changes() || m.Numbers == nil || p.Bookkeeping(m)
 	})
 }
 
-// Poisoned returns the fault with a message that always fails. A request that fails blocks no other request.
+// Poisoned returns the fault with a message that always fails.
 func Poisoned(p *history.Profile) []Fault {
 	return applicable([]row{{
-		when: len(Refusable(p)) > 0 && !p.Source.Requests, name: "a message that always fails, amid six",
-		kind: fault.AlwaysFail, at: onDelivery, messages: timing.Several + 1,
+		when: len(Refusable(p)) > 0, name: "a message that always fails, amid six",
+		kind: fault.AlwaysFail, at: modeOf(p).arrival(), messages: timing.Several + 1,
 	}})
 }
 

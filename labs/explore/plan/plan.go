@@ -218,9 +218,9 @@ func (s Situation) Impossible(f labs.Injection) string {
 	case f.NewGroup && !s.Profile.Source.NewGroups:
 		return "mqlab cannot make a group look new on this broker"
 	case f.NewGroup && s.Profile.Guesses.OwnOffsets:
-		return "the program keeps its own offsets"
+		return history.OwnOffsets
 	case kind.Trouble == fault.Dismissal && (!s.Profile.Subscription.Revocable || s.Profile.Source.Commits != (kind == fault.RefuseCommit)):
-		return "this broker does not end the program's subscription in that way"
+		return history.NoDismissal
 	case f.Halt.Stall && s.FixedTimers:
 		return "the program's timers run in real time"
 	case s.Filtered:

@@ -54,7 +54,7 @@ var (
 	// ErrGone means that the source has gone with the program.
 	ErrGone = errors.New("the queue or topic is gone")
 	// ErrNoConfirm means that the message was sent, and that there was no confirm to lose.
-	ErrNoConfirm = errors.New("the command does not wait for a confirm")
+	ErrNoConfirm = errors.New(history.NoConfirm)
 	// ErrWhole means that the job was sent, and that it had no JSON to truncate.
 	ErrWhole = errors.New("the command sends no JSON that mqlab could truncate")
 	// ErrRefused means that the command has failed after its job was truncated.

@@ -50,7 +50,7 @@ func Recovery(p *history.Profile) Window {
 		w.Leases = true
 		return w
 	}
-	w := Window{Complete: withMargin(p.Lag), Least: LeastQuiet, Missing: periods*p.Lag + recoveryLooks, Hasty: true, Leases: true}
+	w := Window{Complete: withMargin(p.Lag), Least: LeastQuiet, Missing: periods*p.Lag + withMargin(p.Cold) + recoveryLooks, Hasty: true, Leases: true}
 	if p.Source.Requests { // no redelivery shows that the restarted program has taken up its stored work
 		w.Missing = max(w.Missing, leastSettle)
 	}

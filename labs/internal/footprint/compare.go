@@ -131,9 +131,12 @@ func timesOf(blank, usual, got float64) int {
 }
 
 func (f *Footprint) shown(column, value string) string {
-	hidden := f.baseline.Hide(column, value)
-	if text := []rune(hidden); len(text) > longestValue {
+	return shortened(f.baseline.Hide(column, value))
+}
+
+func shortened(value string) string {
+	if text := []rune(value); len(text) > longestValue {
 		return string(text[:longestValue]) + "…"
 	}
-	return cmp.Or(hidden, "empty")
+	return cmp.Or(value, "empty")
 }

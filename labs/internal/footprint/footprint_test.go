@@ -22,7 +22,7 @@ func at(rows ...string) Snapshot {
 		_, row.Expires = row.Values["ttl"]
 		i := slices.IndexFunc(tables, func(t store.Table) bool { return t.Name == words[0] })
 		if row.Key = row.Values["id"]; i < 0 {
-			i, tables = len(tables), append(tables, store.Table{Name: words[0]})
+			i, tables = len(tables), append(tables, store.Table{Store: "db", Name: words[0]})
 		}
 		if tables[i].Rows = append(tables[i].Rows, row); words[0] == "items" {
 			tables[i].References = []store.Reference{{Columns: []string{"order"}, Table: "orders", To: []string{"id"}}}

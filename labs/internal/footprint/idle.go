@@ -63,6 +63,11 @@ func (d *Idle) restless(f facet) bool {
 	return slices.Contains(looks, d.looks-1) && (len(looks) > 1 || !f.own)
 }
 
+// changing reports whether a timer has changed a table's shared rows until the end.
+func (d *Idle) changing(p Place) bool {
+	return !maps.Equal(content(d.before, p), content(d.after, p)) || !maps.Equal(contentOf(d.before[p].expiring), contentOf(d.after[p].expiring))
+}
+
 // Late returns the index of the last look that has shown late work, or 0.
 func (d *Idle) Late(exempt func(p Place, column string) bool) (look int) {
 	for f, looks := range d.changes {

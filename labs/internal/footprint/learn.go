@@ -43,6 +43,7 @@ type Footprint struct {
 	baseline Baseline
 	parts    map[Place]*part
 	free     map[Place]bool // the tables that are not compared, or only as a part of another
+	shards   []Place
 }
 
 // part is the footprint in one table.
@@ -77,6 +78,7 @@ func Learn(b Baseline) *Footprint {
 	}
 	// Each message may have its rows in one of several shards.
 	if least, most := b.rows(uneven...); least == most {
+		f.shards = uneven
 		f.parts[uneven[0]] = &part{trace: trace{rows: most}, kind: b.Settled[uneven[0]].Kind, also: uneven[1:], reached: map[string]bool{}}
 		return f
 	}

@@ -30,7 +30,8 @@ type table struct {
 	store.Table
 	own      map[string][]store.Row // by the message's number
 	shared   []store.Row
-	expiring []store.Row // shared rows with a time to live
+	expiring []store.Row     // shared rows with a time to live
+	fleeting map[string]bool // the messages that have such a row
 }
 
 // Sort assigns the rows to the messages. mentions returns how often a text names each message.
@@ -38,13 +39,18 @@ type table struct {
 func Sort(tables []store.Table, mentions func(text string) map[string]int) Snapshot {
 	s := Snapshot{}
 	for _, read := range tables {
-		t := table{Table: read, own: map[string][]store.Row{}}
+		t := table{Table: read, own: map[string][]store.Row{}, fleeting: map[string]bool{}}
 		for _, row := range read.Rows {
 			times := mentions(strings.Join(slices.AppendSeq(slices.Collect(maps.Keys(row.Values)), maps.Values(row.Values)), " "))
 			if !row.Expires {
 				t.add(row, times)
-			} else if len(times) == 0 {
+				continue
+			}
+			if len(times) == 0 {
 				t.expiring = append(t.expiring, row)
+			}
+			for number := range times {
+				t.fleeting[number] = true
 			}
 		}
 		s[Place{t.Store, t.Name}] = t

@@ -1,6 +1,7 @@
 package harm
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -49,7 +50,7 @@ func (g *Guard) addressesOthers(c Change) bool {
 
 // databaseOf learns the older rows that an operation may read or change. The result is nil if it cannot.
 func (g *Guard) databaseOf(ctx context.Context, server string, op operation.Operation) *older.Database {
-	at := address{server, op.Database}
+	at := address{server, cmp.Or(op.Database, op.Schema)}
 	db, tried := g.databases[at]
 	if !tried && !isCall(op) {
 		if p, found := g.Locate(ctx, server, op); found {

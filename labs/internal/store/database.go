@@ -64,6 +64,7 @@ func (d *database) read(ctx context.Context, c Config, thorough bool) (r result)
 			r, err = d.reader.read(ctx, d.changes, thorough) // the client replaces a broken connection
 		}
 	}
+	r.unread = d.changes.concerned(r.unread)
 	if err != nil {
 		r = result{}
 		r.fail(d.name, err)

@@ -11,11 +11,11 @@ import (
 
 // Locate returns a probe that can log in to the database of an operation. Note must have seen the program's login.
 func (s *Stores) Locate(ctx context.Context, server string, op operation.Operation) (labs.Probe, bool) {
-	at := place{server, op.Database}
+	at := place{server, cmp.Or(op.Database, op.Schema)}
 	s.noting.Lock()
 	l := s.logins[place{target: server}].With(s.logins[at])
 	s.noting.Unlock()
-	l.Kind, l.Database = cmp.Or(login.KindOf(op.Protocol), l.Kind), cmp.Or(op.Database, l.Database)
+	l.Kind, l.Database = cmp.Or(login.KindOf(op.Protocol), l.Kind), cmp.Or(at.database, l.Database)
 	d := &database{place: at, login: l}
 	if d.logIn(ctx, s.config) != nil {
 		return labs.Probe{}, false

@@ -40,4 +40,6 @@ type Unread struct {
 	Store string // as in Table
 	Name  string // for the user
 	Err   error
+	// Unnamed marks a forbidden table that no request names, although a function or TLS may hide a change to it.
+	Unnamed bool
 }

@@ -121,8 +121,11 @@ func (t *teller) title(sc scene) string {
 		evidence.Lost: "loses " + object, evidence.Duplicated: "duplicates " + object,
 		evidence.Reordered: "reorders messages", evidence.Stuck: "leaves the program stuck",
 	}[f.Outcome]
-	if f.Cause == "invariant" {
+	switch f.Cause {
+	case "invariant":
 		effect = "breaks an invariant"
+	case "malformed-accepted":
+		effect = "is handled like a valid one"
 	}
 	return t.event() + sc.where + " " + cmp.Or(effect, "fails")
 }

@@ -90,7 +90,7 @@ func (a *Tester) prepare(ctx context.Context, f *testFlags, flags *pflag.FlagSet
 	if err := f.misplacedHazard(); err != nil {
 		return err
 	}
-	if err := a.learn(ctx, f, flags, false); err != nil {
+	if err := a.learn(ctx, f, flags); err != nil {
 		return err
 	}
 	return f.complete()

@@ -12,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -22,8 +23,6 @@ const exampleTest = `  payments:
     queue: payments
     # {n} becomes a unique number.
     message: '{"order_id": "order-{n}", "amount": 100}'
-    # The probe returns a row for each time a message was handled.
-    probe: 'ledger.db: SELECT order_id FROM payments'
     # For a service in a compose file, write compose: SERVICE instead.
     command: [python3, consumer.py]
 `
@@ -32,8 +31,8 @@ func (a *Tester) initCommand() *cobra.Command {
 	var f testFlags
 	flags := f.flags()
 	c := &cobra.Command{Use: "init [FLAGS OF A TEST] [-- COMMAND...]", DisableFlagsInUseLine: true, Short: "write a first " + ConfigFile,
-		Long:    "init saves the flags and the command of a `mqlab test` in " + ConfigFile + ". Without arguments, init writes\nan example to edit. init learns missing flags as test does, and proposes probes.\nAn existing file is never changed.",
-		Example: "  mqlab init\n  mqlab init --queue tasks --message 'task-{n}' --probe 'exec: cat done.txt' -- python3 consumer.py",
+		Long:    "init saves the flags and the command of a `mqlab test` in " + ConfigFile + ". Without arguments, init writes\nan example to edit. init learns missing flags as test does. Without a probe, the\nsaved test compares all that the program stores.\nAn existing file is never changed.",
+		Example: "  mqlab init\n  mqlab init --queue tasks --message 'task-{n}' -- python3 consumer.py",
 	}
 	c.RunE = exit.Interruptible(func(ctx context.Context, command []string) error {
 		text := exampleTest
@@ -45,8 +44,11 @@ func (a *Tester) initCommand() *cobra.Command {
 			return fmt.Errorf("write %s: the file exists; edit it, or delete it and run init again", ConfigFile)
 		}
 		if c.Flags().NFlag()+len(command) > 0 {
-			if err := a.learn(ctx, &f, flags, true); err != nil {
+			if err := a.learn(ctx, &f, flags); err != nil {
 				return err
+			}
+			if len(f.probes) == 0 && len(f.mocks) > 0 { // a mock alone would make it the only probe
+				f.probes, flags.Lookup("probe").Changed = []string{string(labs.ProbeMock), string(labs.ProbeState)}, true
 			}
 			checked := f // complete reads the message's file, and fills in defaults
 			if err := checked.complete(); err != nil {

@@ -32,15 +32,12 @@ type learner struct {
 	added []string       // flags and their values in turn
 }
 
-// learn completes the flags of a test: the broker, the queue or the topic, and with propose the probe.
-func (a *Tester) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet, propose bool) (err error) {
+// learn completes the flags of a test: the broker, and the queue or the topic.
+func (a *Tester) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet) (err error) {
 	l := &learner{Tester: a, test: f, flags: flags}
 	hasSource, hasMessage := f.queue+f.topic+f.request != "" || f.jobs(), (f.message == "") != (f.send == "")
 	if !hasSource && hasMessage && f.compose+f.image == "" && len(f.command) > 0 {
-		hasSource, err = true, l.findSource(ctx)
-	}
-	if err == nil && propose && hasSource && len(f.probes)+len(f.mocks) == 0 {
-		err = l.findProbe(ctx)
+		err = l.findSource(ctx)
 	}
 	if err == nil && l.added != nil {
 		a.Say("the whole command: %s", l.command(nil))

@@ -48,7 +48,7 @@ func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
 	s.DurationVar(&r.wait, "wait", 0, "how long the program gets to settle (default: 10m of skipped time; for a missing job 24h, or 2m of real time)")
 	s.BoolVar(&r.realTime, "real-time", false, "never skip time")
 	s.BoolVar(&r.disposable, "disposable", false,
-		"the program's databases and files exist only for the test, so keep skipping time even if a clean-up deletes their data")
+		"the program's databases and files exist only for the test, so do not protect the data that they held before it")
 	s.StringVar(&r.setup, "setup", "", "run `COMMAND` once, when the servers are up and before the program starts")
 }
 

@@ -11,13 +11,17 @@ prepare: |
   billing() {
     kafka --topic orders --group billing --create postings --timeout 150s --key 'order-{n}' \
       --message '{"eventId":"created-{n}","type":"created","orderId":"order-{n}","customer":"acme","amount":100}' \
-      --probe "$PG: SELECT order_id FROM posting" -- $JAVA -XX:SharedArchiveFile=classes.jsa shop.Billing
+      --probe "${PROBE:-$PG: SELECT order_id FROM posting}" -- $JAVA -XX:SharedArchiveFile=classes.jsa shop.Billing
   }
 cases:
   billing-right:
     why: The marker, the posting, the balance and the outbox are one transaction. A failed record returns from a retry topic.
     truth: {verdict: SAFE}
     run: billing
+  billing-right-no-probe:
+    why: The right service, in a test without a probe.
+    truth: {verdict: SAFE}
+    run: PROBE=state billing
   billing-no-lock:
     why: Two replicas change the same account without a lock or a version. The postings stay right.
     truth: {verdict: NOT SAFE, hazard: instances, cause: overwritten}

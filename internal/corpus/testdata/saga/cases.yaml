@@ -13,6 +13,10 @@ cases:
     why: Every step has its inbox, work and outbox in one transaction, and a stable key at the provider.
     truth: {verdict: SAFE}
     run: declined
+  saga-right-no-probe:
+    why: The right service, in a test without a probe.
+    truth: {verdict: SAFE}
+    run: saga AQ
   saga-double-refund:
     why: The refund has a new idempotency key at each attempt.
     truth: {verdict: NOT SAFE, hazard: crash, cause: post-repeated}

@@ -1,0 +1,101 @@
+package assert
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// Omissions is what a test without a failure has left open. SAFE needs a complete account, so any omission makes the
+// verdict PASSED.
+type Omissions struct {
+	Chosen     bool     // the user's flags have left faults out, or have tolerated failures
+	Uncompared []string // the places that a message changes, and that mqlab could not compare
+	Different  []string // the places that differ after the faults, without counting as a failure
+	Undecided  []string // the faults after which a message's fate is unknown
+	Untried    []string // the faults that would count and apply to the program
+	Missed     []string // the units of work at which no crash or no error has struck
+}
+
+// None reports whether the account is complete.
+func (o Omissions) None() bool {
+	return !o.Chosen && len(slices.Concat(o.Uncompared, o.Different, o.Undecided, o.Untried, o.Missed)) == 0
+}
+
+// OmissionsOf decides between SAFE and PASSED. It reads no trial, so it also suits the merged parts of a test.
+func OmissionsOf(h *history.History, findings []evidence.Finding) Omissions {
+	c := &h.Setup.Choice
+	o := Omissions{Chosen: c.Part.Count > 0 || h.Course.Shortened || len(c.Only)+len(c.Skip) > 0, Missed: h.Course.Untried}
+	for _, gap := range h.State.Gaps {
+		if gap.Differs {
+			o.Different = with(o.Different, gap.Place)
+		} else if !gap.Probed {
+			o.Uncompared = with(o.Uncompared, gap.Place)
+		}
+	}
+	for _, f := range findings {
+		switch place := differingPlace(&f); {
+		case f.Tolerated != "":
+			o.Chosen = true
+		case place != "":
+			o.Different = with(o.Different, place)
+		case f.Outcome == evidence.Inconclusive:
+			o.Undecided = with(o.Undecided, f.Fault)
+		case f.Outcome == evidence.NotTried && wouldCount(h, &f):
+			o.Untried = with(o.Untried, f.Fault)
+		}
+	}
+	return o
+}
+
+func with(names []string, name string) []string {
+	if slices.Contains(names, name) {
+		return names
+	}
+	return append(names, name)
+}
+
+// The beginnings of the names of the observations about work outside the probes.
+const differsIn, missingWrite = "differs: ", "missing: "
+
+func differingPlace(f *evidence.Finding) string {
+	for _, prefix := range []string{differsIn, missingWrite} {
+		if place, found := strings.CutPrefix(f.Fault, prefix); found && f.Hazard == string(fault.Effects) {
+			return place
+		}
+	}
+	return ""
+}
+
+// wouldCount reports whether an untried fault applies to the program, and whether its failure would have counted.
+// Omissions.Chosen already stands for the faults that a flag has left out.
+func wouldCount(h *history.History, f *evidence.Finding) bool {
+	switch {
+	case history.LeftOut(f.Reason), history.DoesNotApply(f.Reason):
+		return false
+	case f.Hazard == "", f.Reason == history.SharedTopic: // a group of crashes or of events
+		return true
+	}
+	return h.Setup.Choice.Counts(&fault.Kind{Hazard: fault.Hazard(f.Hazard)}, &h.Profile)
+}
+
+// hiddenByTLS returns a finding for each fault that needs to read the requests to a database.
+func hiddenByTLS(h *history.History) (findings []evidence.Finding) {
+	c := &h.Setup.Choice
+	for _, server := range h.State.Encrypted {
+		add := func(name string, hazard fault.Hazard) {
+			if !c.Skips(hazard) && c.Selects(name) {
+				why := "the connection to " + server + " uses TLS; turn that off for the test"
+				findings = append(findings, evidence.Finding{Fault: name, Hazard: string(hazard), Outcome: evidence.NotTried, Reason: why})
+			}
+		}
+		add("deadlocks", fault.Errors)
+		if c.Insists(fault.Poison) && !h.Profile.Source.Requests {
+			add("a message that always fails", fault.Poison)
+		}
+	}
+	return findings
+}

@@ -1,0 +1,35 @@
+package assert
+
+import (
+	"testing"
+
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+func TestSafeNeedsACompleteAccount(t *testing.T) {
+	untried := func(hazard, why string) evidence.Finding {
+		return evidence.Finding{Hazard: hazard, Outcome: evidence.NotTried, Reason: why}
+	}
+	for name, c := range map[string]struct {
+		state    history.State
+		finding  evidence.Finding
+		complete bool
+	}{
+		"a condition":         {finding: evidence.Finding{Hazard: "order", Outcome: evidence.Lost, Warning: true}, complete: true},
+		"an undecided one":    {finding: evidence.Finding{Hazard: "order", Outcome: evidence.Inconclusive, Warning: true}},
+		"an untried one":      {finding: untried("hang", "still open"), complete: true},
+		"an untried error":    {finding: untried("errors", "mqlab cannot relay")},
+		"an impossible crash": {finding: untried("crash", history.OwnOffsets), complete: true},
+		"further crashes":     {finding: untried("", "--all tries every point")},
+		"outside the probes":  {finding: evidence.Finding{Fault: "differs: payments", Hazard: "effects", Outcome: evidence.Lost, Warning: true}},
+		"a gap":               {state: history.State{Gaps: []history.Gap{{Place: "carts"}}}},
+		"a probed gap":        {state: history.State{Gaps: []history.Gap{{Place: "carts", Probed: true}}}, complete: true},
+		"SQL under TLS":       {state: history.State{Encrypted: []string{"db:5432"}}},
+	} {
+		h := &history.History{State: c.state}
+		if o := OmissionsOf(h, append(hiddenByTLS(h), c.finding)); o.None() != c.complete {
+			t.Errorf("%s: the omissions are %+v", name, o)
+		}
+	}
+}
