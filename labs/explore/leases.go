@@ -118,7 +118,12 @@ func (w *wait) outwaited(ctx context.Context, st ledger.State) (over bool, _ *hi
 func (w *wait) conclude(ctx context.Context, st ledger.State, j jobs, passed time.Duration) (over bool, _ *history.Stall, _ error) {
 	// A large worker talks to its queue long before its start is over, and no skip makes that start faster.
 	starting := ledger.Read(w.ledger, func(r *ledger.Records) bool { return !r.Latest().Used })
-	if j.unfetched && starting && w.barren < timing.CrashLoop && w.since(w.began) < timing.ShortPatience(w.profile) {
+	needsRealTime := starting && w.since(w.began) < timing.ShortPatience(w.profile)
+	// Before the first fault nothing but a slow machine can keep a working program from its next job.
+	if w.course.Stage == history.Baseline && !starting {
+		needsRealTime = w.since(st.Fetched) < timing.ShortPatience(w.profile)
+	}
+	if j.unfetched && needsRealTime && w.barren < timing.CrashLoop {
 		err := timing.Pause(ctx, w.clock)
 		return err != nil, nil, err
 	}

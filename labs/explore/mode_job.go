@@ -103,7 +103,21 @@ func (jobMode) resting(ctx context.Context, w *wait, st ledger.State) bool {
 		return false
 	}
 	window := w.window.OfWorker(w.profile, st.InHand, st.Moved.Sub(st.Fetched))
-	return w.resting(ctx, st, window, func(context.Context, ledger.State, time.Duration) {}) // a skip would end the job's timeouts
+	silent := w.resting(ctx, st, window, func(context.Context, ledger.State, time.Duration) {}) // a skip would end the job's timeouts
+	return silent && !w.delayed(st)
+}
+
+// delayed reports whether an unfinished job only waits for a CPU or for a server. On a busy machine that can take many
+// times as long as was measured, and no skip makes it faster.
+func (w *wait) delayed(st ledger.State) bool {
+	if !st.InHand || w.done() || w.since(st.Moved) > timing.ShortPatience(w.profile) {
+		return false
+	}
+	// After an injected error, a request may stay unanswered by design.
+	waitsForServer := ledger.Read(w.ledger, func(r *ledger.Records) bool {
+		return r.Current.FaultKind().Error == "" && (r.Blocked(r.Latest(), 0) || r.Connecting(r.Latest()))
+	})
+	return waitsForServer || !w.supervisor.idle()
 }
 
 func (jobMode) rested(ctx context.Context, w *wait, st ledger.State) (bool, *history.Stall, error) {

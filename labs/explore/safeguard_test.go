@@ -30,6 +30,15 @@ var databaseWorkers = map[string]func(jobQueue){
 			return execute("BEGIN; UPDATE totals SET n = n + 1; INSERT INTO done VALUES ('%s') ON CONFLICT DO NOTHING; COMMIT", id)
 		}))
 	},
+	"worker-meets-a-slow-server": func(q jobQueue) {
+		jobs := 0
+		q.each(q.acking(func(id string) error {
+			if jobs++; jobs == 2 { // amid the first batch
+				check(execute("SELECT pg_sleep(3)"))
+			}
+			return tryStore(id)
+		}))
+	},
 	"worker-leases-in-a-function": func(q jobQueue) {
 		q.lease = time.Second
 		q.each(q.acking(func(id string) error {
@@ -94,4 +103,15 @@ func TestHiddenLeaseOnAServersClockIsNoLoss(t *testing.T) {
 	if c := expect(t, test, assert.Inconclusive).History.Profile.Clock; !strings.Contains(c.Why, "depends on the clock") {
 		t.Errorf("the clock is %+v", c)
 	}
+}
+
+// On a busy machine, a server may take many times as long as it took for the first job.
+func TestTimeStandsStillWhileAJobWaitsForItsServer(t *testing.T) {
+	t.Parallel()
+	test := newWorkerTest(t, "worker-meets-a-slow-server")
+	at, settings := databasetest.Open(t, "postgres").Address, test.Lab.Scenario.Test
+	settings.Env = append(settings.Env, "DATABASE="+at)
+	settings.Reach = probe.Addresses(need(labs.ParseProbe(at + ": SELECT 1"))(t))
+	settings.Wait, test.Setup.Choice.Dry = source.Duration(6*time.Second), true
+	expect(t, test, safe)
 }

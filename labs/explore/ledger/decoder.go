@@ -28,6 +28,7 @@ type exchange struct {
 	about    []string       // the messages that the request's unit has mentioned, in requests and in answers
 	sent     int            // how many messages the test had sent before the request
 	open     time.Time      // when it went out; zero if it needs no answer
+	connects bool           // it opens a session, for which a server may have to start a process
 	answered time.Time      // when its answer began, or zero
 }
 
@@ -48,6 +49,7 @@ func (d *decoder) describe(m moment.Moment, data []byte) (moment.Moment, []opera
 	if m.About = m.Numbers; e.Unit == m.Unit {
 		m.About = union(e.about, m.Numbers)
 	}
+	e.connects = m.Verb == moment.Send && !m.Datagram && !m.Log && (e.Unit == 0 || m.LogsIn())
 	e.Moment, e.ops, e.about, e.sent = m, ops, m.About, len(d.records.messages)
 	e.data, e.open, e.answered = data, time.Time{}, time.Time{}
 	if r := d.records; r.Current.Index == 0 && m.SQL && m.Numbers != nil && m.Changes() {

@@ -34,6 +34,16 @@ func (r *Records) Blocked(i *Instance, atLeast time.Duration) bool {
 	return false
 }
 
+// Connecting reports whether an instance waits for the first answer on a new connection.
+func (r *Records) Connecting(i *Instance) bool {
+	for _, e := range i.decoder.exchanges {
+		if e.connects && e.answered.IsZero() && e.Target != r.Queue.Server {
+			return true
+		}
+	}
+	return false
+}
+
 // awaits reports whether more of an answer may be on its way.
 func (r *Records) awaits(e *exchange) bool {
 	now := r.config.Clock.Now()

@@ -121,8 +121,11 @@ func (t *Trial) troubles(m moment.Moment, by *Instance) bool {
 // fail breaks the connection of a request, to which no answer will then come.
 func (i *Instance) fail(m moment.Moment) {
 	i.Process.Fail(m.Thread)
-	i.decoder.exchangeOf(m).open = time.Time{}
+	i.decoder.exchangeOf(m).abandon()
 }
+
+// abandon notes that no answer will come.
+func (e *exchange) abandon() { e.open, e.connects = time.Time{}, false }
 
 // refuse makes the server answer the first change of a request with an error.
 func (i *Instance) refuse(m moment.Moment, f operation.Failure) bool {
@@ -133,7 +136,7 @@ func (i *Instance) refuse(m moment.Moment, f operation.Failure) bool {
 
 func (i *Instance) substitute(m moment.Moment, s operation.Substitute) bool {
 	if s.Request == nil {
-		i.decoder.exchangeOf(m).open = time.Time{}
+		i.decoder.exchangeOf(m).abandon()
 	}
 	p, relayed := i.Process.(launch.Disturber)
 	return relayed && p.Substitute(m.Thread, s)
