@@ -82,6 +82,7 @@ type Moment struct {
 	// Unconfirmed marks a publish for which the program gets no confirm.
 	Unconfirmed bool   `json:"unconfirmed,omitempty"`
 	Connection  string `json:"-"` // of a push or a request
+	From        string `json:"-"` // the earlier path of a renamed file
 	Datagram    bool   `json:"-"` // the request uses UDP
 	// Completes is the HTTP request that this data completes.
 	Completes Request `json:"-"`

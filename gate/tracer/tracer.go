@@ -100,6 +100,7 @@ type Change struct {
 	// data on an accepted connection. For Options.Received, Verb is receive.
 	Verb   string
 	Target string // a file's absolute path, or the peer: 127.0.0.1:5432 or a Unix socket's path
+	From   string // the earlier path of a renamed file
 	Text   string // the readable beginning of Data; empty for binary data
 	Data   []byte // the written bytes, at most 64 KB
 	// Provisional marks a part of a SQLite transaction that a crash would roll back.

@@ -43,7 +43,7 @@ func (p Program) newGuard() *guard {
 	}
 	g := &guard{stores: store.New(c), fence: p.Fence}
 	g.Guard = harm.New(harm.Config{
-		Began: time.Now(), Locate: g.stores.Locate, Disposable: p.Disposable, State: p.State, Warn: p.Warn,
+		Began: time.Now(), Locate: g.stores.Locate, Disposable: p.Disposable, State: p.State, Warn: p.Warn, Message: p.Message,
 		Ours: func(text string) bool { return earlier.Find([]byte(text)) != nil },
 	})
 	return g

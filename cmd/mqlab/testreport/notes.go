@@ -151,7 +151,7 @@ func copyNotes(copies map[string]string) (s sentences) {
 	const mostNamed = 3
 	for i, file := range slices.Sorted(maps.Keys(copies)) {
 		s.add(i < mostNamed, "the program has changed %s; its content from before the test is in %s", file, copies[file])
-		s.add(i == mostNamed, "that folder has the copies of %d files in all", len(copies))
+		s.add(i == mostNamed, "mqlab has kept %d files in that way", len(copies))
 	}
 	return s
 }

@@ -49,7 +49,7 @@ func (d *decoder) describe(m moment.Moment, data []byte) (moment.Moment, []opera
 	if m.About = m.Numbers; e.Unit == m.Unit {
 		m.About = union(e.about, m.Numbers)
 	}
-	e.connects = m.Verb == moment.Send && !m.Datagram && !m.Log && (e.Unit == 0 || m.LogsIn())
+	e.connects = e.opensSession(m)
 	e.Moment, e.ops, e.about, e.sent = m, ops, m.About, len(d.records.messages)
 	e.data, e.open, e.answered = data, time.Time{}, time.Time{}
 	if r := d.records; r.Current.Index == 0 && m.SQL && m.Numbers != nil && m.Changes() {
@@ -67,6 +67,12 @@ func (d *decoder) withEarlierPieces(m moment.Moment, data []byte) []byte {
 		return data
 	}
 	return append(d.namer.Connection(m).Unfinished(), data...)
+}
+
+// opensSession reports whether the next request of a connection is its first, or a login.
+func (e *exchange) opensSession(m moment.Moment) bool {
+	needsAnswer := m.Verb == moment.Send && !m.Datagram && !m.Log
+	return needsAnswer && (e.Unit == 0 || m.LogsIn())
 }
 
 func (e *exchange) words() (words []string) {

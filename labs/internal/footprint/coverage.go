@@ -20,6 +20,7 @@ type Coverage struct {
 	compared map[Place]bool
 	restored map[Place][]string // the columns that are changed back; "" stands for the number of rows
 	gaps     map[Place]string
+	columns  []history.Gap // in the tables that are otherwise compared
 }
 
 // Cover returns the coverage of a footprint and its totals. queue is the server of a job queue, and uneven holds the
@@ -82,12 +83,14 @@ func (c *Coverage) coverShared(p Place, totals []*Total, listsMessages bool) (wh
 	for _, column := range b.last().changedColumns(p) {
 		lasts := func(s Single) bool { return content(s.before(), p)[column] != content(s.after(), p)[column] }
 		hasTotal := slices.ContainsFunc(totals, func(t *Total) bool { return t.column == column })
-		switch {
-		case b.Exempt(p, column):
-		case b.every(lasts) && b.last().seeds(p):
+		switch always := b.every(lasts); {
+		case b.Exempt(p, column), always && listsMessages:
+		case always && b.last().seeds(p):
 			why = "--seed and the program both change rows there that have no message's number"
-		case b.every(lasts) && len(totals) == 0 && !listsMessages:
+		case always && len(totals) == 0:
 			why = "each message changes rows there that have neither its number nor an amount that adds up"
+		case always && !slices.ContainsFunc(totals, func(t *Total) bool { return t.standsFor(column) }):
+			c.columns = append(c.columns, history.Gap{Place: p.with(column), Why: "all messages share it, and it is no amount that adds up"})
 		case !slices.ContainsFunc(b.Singles, lasts) && !hasTotal && !b.temporaryFiles(p):
 			c.restored[p] = append(c.restored[p], column)
 		}
@@ -96,6 +99,12 @@ func (c *Coverage) coverShared(p Place, totals []*Total, listsMessages bool) (wh
 		return cmp.Or(why, "it expires, and all messages share it")
 	}
 	return why
+}
+
+// standsFor reports whether a total accounts for a column. New rows are only counted, and the line of a file or a JSON
+// column changes with the amount in it.
+func (t *Total) standsFor(column string) bool {
+	return t.column == "" || t.Store == "" && column == "line" || strings.HasPrefix(t.column+".", column+".")
 }
 
 func (b Baseline) last() Single { return b.Singles[len(b.Singles)-1] }
@@ -176,7 +185,8 @@ func (c *Coverage) Compared() (names []string) {
 }
 
 // Gaps returns the tables that are not compared, and those that a settled program has not left as they were.
-func (c *Coverage) Gaps(settled Snapshot) (gaps []history.Gap) {
+func (c *Coverage) Gaps(settled Snapshot) []history.Gap {
+	gaps := slices.Clone(c.columns)
 	for _, p := range inOrder(c.gaps) {
 		gaps = append(gaps, history.Gap{Place: p.Name, Why: c.gaps[p]})
 	}

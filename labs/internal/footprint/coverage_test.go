@@ -18,6 +18,7 @@ func TestEveryChangeIsComparedOrAGap(t *testing.T) {
 		compared, gaps string
 	}{
 		"a total":      {state: func(n int) []string { return orders(n, fmt.Sprint("stock id=a left=", 9-n)) }, compared: "orders stock"},
+		"beside it":    {state: func(n int) []string { return orders(n, fmt.Sprint("stock id=a left=", 9-n, " turn=x", n)) }, compared: "orders stock", gaps: "stock.turn"},
 		"an outbox":    {state: stocked, midway: append(stocked(3), "outbox ref=m3"), end: stocked(5), compared: "orders outbox"},
 		"given back":   {state: stocked, midway: orders(3, "stock id=a left=8"), end: stocked(5), compared: "orders stock"},
 		"given twice":  {state: stocked, midway: orders(3, "stock id=a left=8"), end: orders(5, "stock id=a left=10"), compared: "orders stock", gaps: "stock.left"},

@@ -8,7 +8,10 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
+	"strings"
+	"sync"
 	"syscall"
 	"time"
 )
@@ -20,27 +23,39 @@ const largestAppended = 64 << 20
 // run folders get passed around. In a container, only a mounted file needs a copy, which lies beside it.
 type copies struct {
 	state     string
-	dir       string            // empty until the first copy
 	of        map[string]string // by the path of the original
-	announced string            // the copy that a warning has named
+	announced []string          // the copies that a warning has named, or that an earlier guard has made
 }
 
-// keep copies a file once, and returns the path of the copy, or "" if the file needs none.
+// folder is the same for all guards of a command, so that the test keeps the copy from before its discovery.
+var folder = sync.OnceValue(func() string { return time.Now().Format("20060102-150405-") + strconv.Itoa(os.Getpid()) })
+
+// pathOf returns where the copy of a file belongs.
+func (c *copies) pathOf(original string) string {
+	absolute, _ := filepath.Abs(original) // without a working directory nothing runs
+	if c.state == "" {
+		return filepath.Join(filepath.Dir(absolute), ".mqlab-copies", folder(), filepath.Base(absolute))
+	}
+	return filepath.Join(c.state, "copies", folder(), absolute)
+}
+
+// keep copies a file once. It returns the path of the copy, or "" if there is nothing to tell.
 func (c *copies) keep(original string, anySize bool) (string, error) {
 	if path, kept := c.of[original]; kept {
 		return path, nil
+	}
+	path := c.pathOf(original)
+	if _, err := os.Lstat(path); err == nil {
+		c.of[original], c.announced = path, append(c.announced, path)
+		return "", nil
 	}
 	info, err := os.Stat(original)
 	hasContent := err == nil && info.Mode().IsRegular() && info.Size() > 0
 	if !hasContent || info.Size() > largestAppended && !anySize || c.state == "" && !mounted(info) {
 		return "", nil
 	}
-	if err := c.makeDir(original); err != nil {
+	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
 		return "", err
-	}
-	path := filepath.Join(c.dir, filepath.Base(original))
-	if _, err := os.Lstat(path); err == nil {
-		path += "." + strconv.Itoa(len(c.of))
 	}
 	if err := copyFile(original, path); err != nil {
 		return "", err
@@ -53,21 +68,6 @@ func (c *copies) keep(original string, anySize bool) (string, error) {
 func mounted(file os.FileInfo) bool {
 	root, err := os.Stat("/")
 	return err != nil || root.Sys().(*syscall.Stat_t).Dev != file.Sys().(*syscall.Stat_t).Dev
-}
-
-func (c *copies) makeDir(original string) (err error) {
-	if c.dir != "" {
-		return nil
-	}
-	parent := filepath.Join(c.state, "copies")
-	if c.state == "" {
-		parent = filepath.Join(filepath.Dir(original), ".mqlab-copies")
-	}
-	if err := os.MkdirAll(parent, 0o777); err != nil {
-		return err
-	}
-	c.dir, err = os.MkdirTemp(parent, time.Now().Format("20060102-150405-"))
-	return err
 }
 
 func copyFile(from, to string) error {
@@ -90,12 +90,12 @@ func (g *Guard) Copies() map[string]string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	maps.DeleteFunc(g.copies.of, func(original, path string) bool {
-		return path != g.copies.announced && beginsWith(original, path) && os.Remove(path) == nil
+		needless := !slices.Contains(g.copies.announced, path) && beginsWith(original, path)
+		for needless && strings.Contains(path, folder()) && os.Remove(path) == nil { // and the folders that are empty then
+			path = filepath.Dir(path)
+		}
+		return needless
 	})
-	if len(g.copies.of) == 0 {
-		_ = os.Remove(g.copies.dir) // there may be none
-		return nil
-	}
 	return maps.Clone(g.copies.of)
 }
 

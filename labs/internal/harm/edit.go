@@ -23,6 +23,7 @@ type edit struct {
 
 	adds         bool // it is a call, or it stores something new
 	overwrites   bool // although it adds, it may replace a row with the same key
+	conditional  bool // it adds a row only if that is missing
 	cutOff       bool // the selector has a bound, which may come from a clock
 	byServer     bool // that clock is the server's
 	several      bool // the selector may list several rows
@@ -104,6 +105,7 @@ var (
 	sqlLock      = lazy.Regexp(`(?i)\b(FOR|ON)\s+(NO\s+KEY\s+)?(UPDATE|DELETE)\b`)
 	sqlEdits     = lazy.Regexp(`(?i)\b(DELETE|UPDATE)\b|^\s*(TRUNCATE|DROP|ALTER|REPLACE)\b`)
 	sqlUpsert    = lazy.Regexp(`(?i)^\s*(INSERT|REPLACE|MERGE)\b`)
+	sqlIfMissing = lazy.Regexp(`(?i)\b(DO\s+NOTHING|IGNORE|NOT\s+EXISTS)\b`)
 	sqlWhere     = lazy.Regexp(`(?i)\b(WHERE|USING|JOIN)\b`)
 	sqlBound     = lazy.Regexp(`(?i)(^|[^-=<>@#])>|<($|[^>@])|\bBETWEEN\b`)
 	sqlList      = lazy.Regexp(`(?i)\b(IN|ANY|unnest)\s*\(|\b(OR|SELECT)\b|\)\s*,\s*\(`)
@@ -121,7 +123,7 @@ func sqlEdit(op operation.Operation) (e edit) {
 	calls, words := op.Calls(), strings.Fields(code)
 	edits, upserts := calls || sqlEdits().MatchString(code), sqlUpsert().MatchString(code)
 	e.adds, e.overwrites = !edits || upserts, edits && upserts
-	e.name, e.shape = strings.Join(words[:min(len(words), 3)], " "), moment.General(strings.Join(words, " "))
+	e.name, e.shape = cmp.Or(op.Name, strings.Join(words[:min(len(words), 3)], " ")), moment.General(strings.Join(words, " "))
 	if !calls && !sqlCascade().MatchString(code) {
 		e.objects = namesIn(op)
 	}
@@ -133,6 +135,7 @@ func sqlEdit(op operation.Operation) (e edit) {
 	e.selector, dated = withValues(op, from)
 	e.cutOff = sqlBound().MatchString(code[from:]) || calls && dated
 	e.byServer = !dated && moment.Expires([]byte(op.Text))
+	e.conditional = sqlIfMissing().MatchString(code)
 	e.several = sqlList().MatchString(code[from:])
 	e.alternatives = sqlOr().MatchString(sqlGroup().ReplaceAllString(code[from:], ""))
 	return e

@@ -1,6 +1,7 @@
 package harm
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -22,13 +23,28 @@ type exports struct {
 	latest  []export // for the tables whose rows are read later
 	rows    map[*older.Row]export
 	filled  map[string]bool // the tables to which the program adds rows, as it does to an outbox
-	// polled holds the tables that the program has queried while it had no message, each with the destination of a
-	// message that has followed. That is the only evidence where the rows are unknown.
-	polled map[address]string
+	// Where the rows are unknown, the only evidence is the order of a poll, a message and a change.
+	polled map[address]*poll // by table
+	fresh  string            // the destination of a message since the latest commit to SQLite
+}
+
+// poll describes the requests for a table that the program has made while it had no message.
+type poll struct {
+	shapes map[string]bool
+	to     string // the destination of a message that has followed
+}
+
+// notePoll begins a new round, unless the request is one that only follows a message, as an ORM's second look at a row.
+func (x *exports) notePoll(table address, shape string) {
+	p := cmp.Or(x.polled[table], &poll{shapes: map[string]bool{}})
+	if p.to == "" || p.shapes[shape] {
+		p.shapes[shape], p.to = true, ""
+	}
+	x.polled[table] = p
 }
 
 func newExports(c *older.Catalog) exports {
-	return exports{catalog: c, rows: map[*older.Row]export{}, filled: map[string]bool{}, polled: map[address]string{}}
+	return exports{catalog: c, rows: map[*older.Row]export{}, filled: map[string]bool{}, polled: map[address]*poll{}}
 }
 
 func (x *exports) add(e export) {
@@ -38,8 +54,9 @@ func (x *exports) add(e export) {
 	if !e.isMessage {
 		return
 	}
-	for table := range x.polled {
-		x.polled[table] = e.to
+	x.fresh = e.to
+	for _, p := range x.polled {
+		p.to = e.to
 	}
 }
 
@@ -78,6 +95,16 @@ func (x *exports) check(e edit, tables []*older.Table, inHand bool) error {
 		selected := slices.ContainsFunc(x.catalog.Keys(e.selector), func(key *older.Value) bool { return key.Row == row })
 		if sent.quotes || selected {
 			return wouldVanish(row.Table.Name, sent.to, e.name)
+		}
+	}
+	return nil
+}
+
+// checkMoved returns an error if an edit removes an exported row from a place to which the program has moved it.
+func (x *exports) checkMoved(e edit, inHand bool) error {
+	for _, key := range x.catalog.Keys(e.selector) {
+		if sent := x.rows[key.Row]; sent.quotes && older.IsText(key.Text) && (!inHand || x.filled[strings.ToLower(key.Row.Table.Name)]) {
+			return wouldVanish(key.Row.Table.Name, sent.to, e.name)
 		}
 	}
 	return nil

@@ -22,7 +22,17 @@ func (g *Guard) isOld(path string) bool {
 }
 
 // disposableFile matches the kernel's files and the caches of runtimes.
-var disposableFile = lazy.Regexp(`^/(dev|proc|sys)/|(^|/)(__pycache__|hsperfdata_[^/]*)/|-(journal|wal|shm)$`)
+var disposableFile = lazy.Regexp(`^/(dev|proc|sys)/|(^|/)(__pycache__|hsperfdata_[^/]*)/`)
+
+// checkRename checks both names. A spool marks a file as done by moving it, and a backup makes room for a new version.
+func (g *Guard) checkRename(c Change) (early string, err error) {
+	source := c
+	source.Target = c.From
+	if early, err = g.checkFile(source); early != "" || err != nil {
+		return early, err
+	}
+	return g.checkFile(c)
+}
 
 func (g *Guard) checkFile(c Change) (early string, _ error) {
 	if !g.isOld(c.Target) || g.Ours(c.Target) || disposableFile().MatchString(c.Target) {
@@ -36,7 +46,7 @@ func (g *Guard) checkFile(c Change) (early string, _ error) {
 		g.habits.shapes[address{name: name}] = true
 		return "", g.keepCopy(c)
 	}
-	if !slices.Contains([]string{"remove", "truncate", "rename"}, c.Verb) { // the target of a rename is the new name
+	if !slices.Contains([]string{"remove", "truncate", "rename"}, c.Verb) {
 		return "", nil
 	}
 	usualWork := c.First && c.Verb != "remove"
@@ -71,8 +81,9 @@ func (g *Guard) keepCopy(c Change) error {
 	if err != nil {
 		return fmt.Errorf("keep a copy of %s before the program changes it: %w; if the file exists only for tests, add --disposable", c.Target, err)
 	}
-	if replaces && path != "" && g.copies.announced == "" && g.Warn != nil {
-		g.copies.announced = path
+	const mostWarnings = 3 // the copies share a folder
+	if replaces && path != "" && len(g.copies.announced) < mostWarnings && g.Warn != nil {
+		g.copies.announced = append(g.copies.announced, path)
 		g.Warn(fmt.Sprintf("the program is about to change %s, which is older than the test. mqlab keeps a copy in %s", c.Target, path))
 	}
 	return nil

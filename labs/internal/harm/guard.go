@@ -99,6 +99,8 @@ func (g *Guard) Check(ctx context.Context, c Change) (early string, err error) {
 		early, err = g.checkServer(ctx, c)
 	case c.Provisional || c.Commits():
 		early, err = g.checkSQLite(ctx, c)
+	case c.From != "":
+		early, err = g.checkRename(c)
 	default:
 		early, err = g.checkFile(c)
 	}

@@ -70,15 +70,15 @@ var (
 	web   = maker(operation.HTTP, "")
 )
 
-func send(server string, o op, phase Phase) Change {
-	return Change{Moment: moment.Moment{Verb: moment.Send, Target: server}, Operations: []op{o}, Phase: phase}
+func send(o op, phase Phase) Change {
+	return Change{Moment: moment.Moment{Verb: moment.Send, Target: "db"}, Operations: []op{o}, Phase: phase}
 }
 
 // The guard cannot read these servers, and the program is handling a message.
 func TestRequests(t *testing.T) {
 	const today, later, harms, harmless = "1798000000", "1798086400", true, false
 	g := newGuard(t)
-	early(t, g, send("db", sql("DELETE FROM carts WHERE id = 1"), Starting))
+	early(t, g, send(sql("DELETE FROM carts WHERE id = 1"), Starting))
 	for _, work := range []op{
 		sql("DELETE FROM sessions WHERE expires < $1", today),
 		sql("UPDATE stock SET n = n - 1, at = $1 WHERE sku = $2 AND n >= 1", today, "mug"),
@@ -91,7 +91,7 @@ func TestRequests(t *testing.T) {
 		web("POST /v1/traces", "", today),
 		{Protocol: operation.TLS},
 	} {
-		early(t, g, send("db", work, Working))
+		early(t, g, send(work, Working))
 	}
 	for _, c := range []struct {
 		want bool
@@ -127,7 +127,7 @@ func TestRequests(t *testing.T) {
 		{harmless, mongo("delete", "outbox", `{"_id":{"$oid":"bb"}}`)},
 		{harmless, web("POST /v1/traces", "", later)},
 	} {
-		change := send("db", c.op, Ahead)
+		change := send(c.op, Ahead)
 		change.InHand = true
 		if got := early(t, g, change); (got != "") != c.want {
 			t.Errorf("%+v: harm %q, want %t", c.op, got, c.want)
@@ -179,7 +179,7 @@ func TestOnlyOldDataCounts(t *testing.T) {
 				}
 			}()
 			for i, o := range []op{c.clean("claims"), c.clean("sessions"), elsewhere} {
-				if got := early(t, g, send("db", o, Ahead)); (got != "") != (i > 0) {
+				if got := early(t, g, send(o, Ahead)); (got != "") != (i > 0) {
 					t.Errorf("%+v: harm %q", o, got)
 				}
 			}
@@ -228,7 +228,7 @@ func TestTimersLeaveOlderRowsAlone(t *testing.T) {
 		read("SELECT id FROM sessions"), sql("DELETE FROM sessions WHERE id = 500"), sql("INSERT INTO bills VALUES ($1)", "500"),
 		web("POST /remind", "", "500"),
 	} {
-		early(t, g, send("db", work, Working))
+		early(t, g, send(work, Working))
 	}
 	for _, c := range []struct {
 		want bool
@@ -249,7 +249,7 @@ func TestTimersLeaveOlderRowsAlone(t *testing.T) {
 		{harmless, sql("INSERT INTO bills VALUES ($1)", "501")},
 		{harmless, mail("", "RCPT TO:<ann-a@shop.test>", "order "+number)},
 	} {
-		if got := early(t, g, send("db", c.op, Ahead)); (got != "") != c.want {
+		if got := early(t, g, send(c.op, Ahead)); (got != "") != c.want {
 			t.Errorf("%+v: harm %q, want %t", c.op, got, c.want)
 		}
 	}
@@ -261,7 +261,7 @@ func TestTimersLeaveOlderRowsAlone(t *testing.T) {
 
 func TestOlderWorkStays(t *testing.T) {
 	const stops, goesOn = true, false
-	do := func(o op) Change { return send("db", o, Working) }
+	do := func(o op) Change { return send(o, Working) }
 	publish := func(body string) Change {
 		return Change{Moment: moment.Moment{Verb: moment.Publish}, Data: []byte(body), Temporary: true}
 	}
@@ -273,6 +273,11 @@ func TestOlderWorkStays(t *testing.T) {
 	poll, encrypted, commit := do(query), do(op{Protocol: operation.TLS}), do(op{Protocol: operation.PostgreSQL, Effect: operation.Commit})
 	handler := do(sql("UPDATE stock SET n = n - 1 WHERE sku = 'mug'"))
 	handler.InHand = true
+	again, spooled := query, filepath.Join(t.TempDir(), "event")
+	again.Text += " WHERE id = 1"
+	if err := os.WriteFile(spooled, []byte(`{"paid": "real-f"}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	for name, c := range map[string]struct {
 		want, unreadable, disposable bool
 		steps                        []Change
@@ -283,6 +288,9 @@ func TestOlderWorkStays(t *testing.T) {
 		"deletes first":       {want: stops, steps: []Change{do(take), publish("real-a"), commit}},
 		"under TLS":           {want: stops, steps: []Change{encrypted, publish("real-a"), encrypted}},
 		"without a login":     {want: stops, unreadable: true, steps: []Change{poll, publish("real-a"), do(remove("1"))}},
+		"a second look":       {want: stops, unreadable: true, steps: []Change{poll, publish("real-a"), do(again), do(remove("1"))}},
+		"moved first":         {want: stops, steps: []Change{poll, publish("real-a"), do(sql("DELETE FROM bills WHERE id = 'real-a'"))}},
+		"spool":               {want: stops, steps: []Change{publish("real-f"), {Moment: moment.Moment{Verb: "rename", From: spooled, Target: spooled + ".done"}}}},
 		"disposable":          {want: goesOn, disposable: true, steps: []Change{poll, publish("real-a"), do(remove("1"))}},
 		"the test's event":    {want: goesOn, steps: []Change{poll, publish(number), do(remove("3"))}},
 		"one without {n}":     {want: goesOn, steps: []Change{poll, publish(`{"paid": 1}`), do(remove("3"))}},

@@ -85,14 +85,16 @@ func (g *Guard) editsOf(c Change, op operation.Operation) (edits []edit) {
 
 func (g *Guard) notePoll(c Change, op operation.Operation) {
 	if table := tableOf(op); table != "" && !c.InHand {
-		g.exports.polled[address{c.Target, table}] = ""
+		g.exports.notePoll(address{c.Target, table}, moment.General(op.Text))
 	}
 }
 
 // checkExports returns an error if an edit marks older work as done that has gone to a temporary place.
 func (g *Guard) checkExports(c Change, e edit, db *older.Database) error {
 	if e.adds && !e.overwrites {
-		g.exports.filled[strings.ToLower(e.table)] = true
+		// An insert that only makes sure that the message's product exists fills nothing.
+		ensures := !g.Ours(e.selector) && e.conditional
+		g.exports.filled[strings.ToLower(e.table)] = g.exports.filled[strings.ToLower(e.table)] || !ensures
 		return nil
 	}
 	if g.Ours(e.selector) && !e.several {
@@ -100,14 +102,23 @@ func (g *Guard) checkExports(c Change, e edit, db *older.Database) error {
 	}
 	if db != nil {
 		tables := db.Tables(e.objects)
+		if tables == nil && !e.adds {
+			return g.exports.checkMoved(e, c.InHand)
+		}
 		if err := g.exports.check(e, tables, c.InHand); err != nil || complete(tables) {
 			return err
 		}
 	}
+	return g.checkPolled(c, e)
+}
+
+// checkPolled is checkExports for a table whose rows are unknown.
+func (g *Guard) checkPolled(c Change, e edit) error {
+	usualWork := e.adds || c.InHand && !g.exports.filled[strings.ToLower(e.table)]
 	// Under TLS, any request would count once the program has sent a heartbeat.
 	unreadable := e.shape == "" && c.Phase != Starting
-	if to := g.exports.polled[address{c.Target, e.table}]; to != "" && !unreadable && !e.adds {
-		return wouldVanish(e.table, to, e.name)
+	if p := g.exports.polled[address{c.Target, e.table}]; p != nil && p.to != "" && !unreadable && !usualWork {
+		return wouldVanish(e.table, p.to, e.name)
 	}
 	return nil
 }

@@ -29,6 +29,7 @@ type sqlite struct {
 	path       string
 	old        map[row]bool // the rows that no test has made and no work has changed
 	tables     []*older.Table
+	listed     bool // tables is known
 	unreadable bool
 	committing bool // the next write to the log completes a commit
 }
@@ -42,12 +43,24 @@ func (g *Guard) checkSQLite(ctx context.Context, c Change) (early string, _ erro
 	if atStake := len(db.old) > 0 || db.unreadable; !db.completes(c) || !atStake || g.Disposable {
 		return "", nil
 	}
-	exported, name := g.exports.handedOver(db.tables, c.InHand), "a commit to "+path
-	if c.Phase != Ahead && len(exported) == 0 {
+	return g.checkCommit(ctx, c, db)
+}
+
+func (g *Guard) checkCommit(ctx context.Context, c Change, db *sqlite) (early string, _ error) {
+	path, name, sentTo := db.path, "a commit to "+db.path, g.exports.fresh
+	g.exports.fresh = ""
+	inDoubt := sentTo != "" && (!db.listed || !complete(db.tables))
+	if c.Phase != Ahead && !inDoubt && len(g.exports.handedOver(db.tables, c.InHand)) == 0 {
 		return "", nil
 	}
 	commit := commit{db.rows(ctx, path), db.rowsAfterCommit(ctx, c.Data)}
-	if err := commit.checkExports(exported, db.unreadable, name); err != nil || c.Phase != Ahead {
+	if inDoubt && db.unreadable && !c.InHand {
+		return "", wouldVanish(path, sentTo, name)
+	}
+	if inDoubt {
+		g.learnChanged(db, commit)
+	}
+	if err := commit.checkExports(g.exports.handedOver(db.tables, c.InHand), db.unreadable, name); err != nil || c.Phase != Ahead {
 		return "", err
 	}
 	if db.unreadable {
@@ -70,10 +83,24 @@ func (g *Guard) openSQLite(ctx context.Context, path string) *sqlite {
 	if listed, err := g.Older.Open(ctx, labs.Probe{Kind: labs.ProbeSQLite, Target: path}); err == nil {
 		g.Older.Read(ctx, listed, nil)
 		g.exports.matchAgain()
-		db.tables = listed.Tables(nil)
+		db.tables, db.listed = listed.Tables(nil), true
 	}
 	g.sqlite[path] = db
 	return db
+}
+
+// learnChanged adds the older rows that a commit changes to the catalog, which has only the beginning of a large table.
+func (g *Guard) learnChanged(db *sqlite, c commit) {
+	for _, t := range db.tables {
+		var rows []string
+		for r := range db.old {
+			if !t.Complete && r.table == t.Name && c.before[r] && !c.after[r] {
+				rows = append(rows, r.text)
+			}
+		}
+		g.Older.Add(t, rows)
+	}
+	g.exports.matchAgain()
 }
 
 // commit holds the rows of a database around a transaction.

@@ -104,7 +104,7 @@ func (c *Catalog) Read(ctx context.Context, d *Database, names []string) bool {
 	for i, t := range unread {
 		rows, complete := c.rowsOf(ctx, d.probe, t.Name, c.room(len(unread)-i))
 		t.read, t.Complete = true, complete
-		c.add(t, rows)
+		c.Add(t, rows)
 	}
 	return len(unread) > 0
 }
@@ -145,7 +145,7 @@ func (c *Catalog) AddFile(path, content string) *Table {
 		}
 		rows = append(rows, line)
 	}
-	c.add(t, rows)
+	c.Add(t, rows)
 	return t
 }
 

@@ -52,7 +52,8 @@ func valuesOf(row string) (values []string) {
 	return values
 }
 
-func (c *Catalog) add(t *Table, rows []string) {
+// Add learns some rows of a table.
+func (c *Catalog) Add(t *Table, rows []string) {
 	values, size := map[string]*Value{}, 0
 	for _, text := range rows {
 		row := &Row{Table: t, Text: text}
