@@ -175,7 +175,8 @@ func gaps(v *view) (findings []evidence.Finding) {
 		}
 	}
 	const required, optional = true, false
-	p, blind, to := &v.Profile, cmp.Or(v.Setup.Emulated, whyBlind(&v.Profile)), v.unchecked()
+	p, blind := &v.Profile, cmp.Or(v.Setup.Emulated, whyBlind(&v.Profile))
+	to, whyUnchecked := v.unchecked()
 	add(blind != "", required, "crashes between writes", blind)
 	for _, port := range v.Course.Foreign {
 		why := RefusedPort(port)
@@ -189,7 +190,7 @@ func gaps(v *view) (findings []evidence.Finding) {
 	add(v.untaken() != "", required, "lost events", v.untaken())
 	add(p.Source.Outlet && v.silent(), required, "lost events",
 		"the program has published nothing about the requests; raise --settle above the interval of its relay")
-	add(to != "", optional, "lost events to "+to, "the program does not publish equally often for every message")
+	add(to != "", optional, "lost events to "+to, whyUnchecked)
 	add(p.Rhythm.Silent && !p.Guesses.OwnOffsets, required, "crashes at commits",
 		fmt.Sprintf("the program committed nothing within %s; "+
 			"raise --timeout to twice its commit interval, or let it commit sooner", v.Course.CommitWait))
@@ -249,17 +250,17 @@ func whyBlind(p *history.Profile) string {
 }
 
 // unchecked returns a destination whose events follow no rule that a fault could break, or "".
-func (v *view) unchecked() string {
+func (v *view) unchecked() (to, why string) {
 	for _, m := range v.own[0] {
 		if detours := v.Profile.Events.Detours(m); detours != nil {
-			return detours[0].Names[0]
+			return detours[0].Names[0], "the program does not publish equally often for every message"
 		}
 	}
 	unmarked := v.Trials[0].Unmarked
 	for _, to := range slices.Sorted(maps.Keys(unmarked)) {
 		if v.Profile.Unmarked[to] == 0 && unmarked[to] >= len(v.own[0]) {
-			return to
+			return to, history.Heartbeats
 		}
 	}
-	return ""
+	return "", ""
 }

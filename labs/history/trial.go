@@ -83,13 +83,14 @@ const (
 	NeedsOffsets = "the program does not start without committed offsets"
 	NoDismissal  = "this broker does not end the program's subscription in that way"
 	NoConfirm    = "the command does not wait for a confirm"
+	Heartbeats   = "they name no message and do not keep step with the messages, like heartbeats"
 	SentOnce     = "the command does not send a message twice"
 )
 
 // DoesNotApply reports whether the reason for an untried fault is that it cannot happen to the program.
 func DoesNotApply(reason string) bool {
 	reason, _, _ = strings.Cut(reason, ": ")
-	return slices.Contains([]string{OwnOffsets, NeedsOffsets, NoDismissal, NoConfirm, SentOnce}, reason)
+	return slices.Contains([]string{OwnOffsets, NeedsOffsets, NoDismissal, NoConfirm, Heartbeats, SentOnce}, reason)
 }
 
 // LeftOut reports whether the reason for an untried fault is one of the user's flags.

@@ -59,7 +59,7 @@ func (c consumer) cuts() []Fault {
 
 func (c consumer) freezes(choice history.Choice) ([]Fault, int) {
 	steps, points := afterChecks(c.p)
-	points, skipped := limit(choice, points, timing.MostOfAKind)
+	points, skipped := limit(choice, points, mostInASearch)
 	return atEach(choice, of(fault.Pause, "frozen before "), steps, points), skipped
 }
 

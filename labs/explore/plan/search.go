@@ -128,10 +128,13 @@ func counted(l moment.Line, kind *fault.Kind) (steps moment.Line) {
 	return steps
 }
 
+// mostInASearch bounds the faults of one kind. It is enough for a saga, because any that are left out rule out SAFE.
+const mostInASearch = 16
+
 // Limit bounds the faults of a further search.
 func Limit(c history.Choice, faults []Fault) (kept []Fault, skipped int) {
 	wanted := slices.DeleteFunc(slices.Clone(faults), func(f Fault) bool { return !f.Wanted(c) })
-	return limit(c, wanted, timing.MostOfAKind)
+	return limit(c, wanted, mostInASearch)
 }
 
 func limit[T any](c history.Choice, points []T, most int) (kept []T, skipped int) {
