@@ -43,10 +43,16 @@ func (p Program) newGuard() *guard {
 	}
 	g := &guard{stores: store.New(c), fence: p.Fence}
 	g.Guard = harm.New(harm.Config{
-		Began: time.Now(), Locate: g.stores.Locate, Disposable: p.Disposable, State: p.State, Warn: p.Warn, Message: p.Message,
+		Began: time.Now(), Locate: g.stores.Locate, Disposable: p.Disposable, State: p.State, Warn: p.warn, Message: p.Message,
 		Ours: func(text string) bool { return earlier.Find([]byte(text)) != nil },
 	})
 	return g
+}
+
+func (p Program) warn(sentence string) {
+	if p.Console != nil {
+		p.Console.Note("warning: %s", sentence)
+	}
 }
 
 // start starts the program, and kills it before a change that would do harm.

@@ -32,10 +32,13 @@ const (
 type Program struct {
 	*labs.Test // has the command, its variables and its mocks
 	Patience   time.Duration
-	Fence      *launch.Fence         // leads to the test's servers; may be nil
-	State      string                // the state folder
-	Message    string                // the template of the test's messages
-	Warn       func(sentence string) // may be nil
+	Fence      *launch.Fence // leads to the test's servers; may be nil
+	State      string        // the state folder
+	Message    string        // the template of the test's messages
+	// Console gets the warnings, and may be nil.
+	Console interface {
+		Note(format string, args ...any)
+	}
 }
 
 // Product returns the usual port of the first broker that the program tries to reach. none is the

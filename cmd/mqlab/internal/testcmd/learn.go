@@ -166,7 +166,7 @@ func (l *learner) survey(ctx context.Context) (d brokers.Driver, found survey.Fo
 	defer l.close(o)
 	p := survey.Program{Test: lab.Scenario.Test, Patience: cmp.Or(l.test.timeout, timing.DefaultPatience)}
 	p.State, p.Message, p.Disposable, p.MoreProbes = o.State, l.test.body, l.test.disposable, l.test.probes
-	p.Warn = func(sentence string) { l.Note("warning: %s", sentence) }
+	p.Console = l
 	group := servers.Group{Fence: new(launch.Fence)}
 	defer group.Stop()
 	if err = group.Serve(ctx, p.Test, p.Patience); err == nil {
