@@ -60,10 +60,9 @@ func (a *auditor) isWork(m moment.Moment) bool { return m.Changes() && !a.profil
 // checkPath holds the writes of a message against the changes that the looks have shown. mqlab may be reading
 // another database than the program writes, or a policy may hide the rows.
 func (a *auditor) checkPath() {
-	observed, databases, inBatch := a.coverage.Observed(), a.reader.stores.Databases(), units.Count(a.profile.Many)
+	observed, databases := a.coverage.Observed(), a.reader.stores.Databases()
 	for _, m := range a.profile.One {
-		regular := m.About != nil || inBatch[units.Kind(m)] >= timing.Several // unlike the write of a timer
-		if !a.isWork(m) || m.Unchanged || !regular {
+		if !a.isWork(m) || m.Unchanged || !regular(m, a.profile.Many) {
 			continue
 		}
 		var gap history.Gap
@@ -77,6 +76,15 @@ func (a *auditor) checkPath() {
 			a.gaps = append(a.gaps, gap)
 		}
 	}
+}
+
+// regular reports whether a write belongs to a message, unlike that of a timer. Encrypted requests cannot be counted
+// by their kind, because their sizes change when a driver begins to prepare its statements.
+func regular(m moment.Moment, batch moment.Line) bool {
+	if m.Encrypted > 0 {
+		return slices.ContainsFunc(batch, func(o moment.Moment) bool { return o.Target == m.Target })
+	}
+	return m.About != nil || units.Count(batch)[units.Kind(m)] >= timing.Several
 }
 
 // excuses reports whether a gap in a store is exempt, or is known already.

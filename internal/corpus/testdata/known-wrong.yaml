@@ -105,3 +105,6 @@ booking-lost-beside-the-probe:
 booking-in-an-unseen-database:
   says: PASSED
   why: mqlab reads another database than the program writes, and sees no change there.
+stock-right-tls:
+  says: PASSED
+  why: Under TLS, mqlab cannot inject a deadlock.

@@ -69,4 +69,4 @@ cases:
     run: |
       start_postgres tls
       sql -c 'CREATE DATABASE other'
-      OTHER_URL=${PG%/*}/other PG="host=127.0.0.1 port=$DB_PORT user=app dbname=postgres" orders -- python receipts.py
+      JDBC= OTHER_URL=${PG%/*}/other PG="host=127.0.0.1 port=$DB_PORT user=app dbname=postgres" orders -- python receipts.py
