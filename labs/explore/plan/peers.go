@@ -17,8 +17,9 @@ func Peers(p *history.Profile, t *history.Trial, line moment.Line) []string {
 	if !t.Struck() || len(line) == 0 || line[len(line)-1].Arrives() || kind.WhenIdle || t.Again != "" {
 		return nil
 	}
-	// A request whose answer is lost has taken effect.
-	if carriedOut := kind.Error != "" && kind.Survivable; t.Before != nil && !carriedOut {
+	// A request whose answer is lost has taken effect, and so has a step at which a stop signal arrives.
+	carriedOut := kind.Survivable && kind.Error != "" || kind.Hazard == fault.Shutdown
+	if t.Before != nil && !carriedOut {
 		line = line[:len(line)-1]
 	}
 	next := nextUnit(steps, line, t.Fault.Part, t.Fault.Messages > 1)
