@@ -104,7 +104,9 @@ func (a lasting) exhaustRetries(ctx context.Context) error {
 	v := a.vigil(t.FaultKind().Lasts, func(st ledger.State, passed time.Duration) bool {
 		// No queue owes the work that waits in a service's outbox, so only the probes show whether it is held up.
 		mayBeLost := passed > fault.LongOutage.Lasts && !a.profile.Source.Requests
-		passedBy = (a.finished(ctx, st, t) && a.attempts() > 0 || mayBeLost) && st.Owed == nil && st.Calling == nil
+		othersDone := a.finished(ctx, st, t) && a.attempts() > 0
+		nothingOpen := st.Owed == nil && st.Calling == nil
+		passedBy = (othersDone || mayBeLost) && nothingOpen
 		return passedBy || a.attempts() >= w.Deliveries
 	})
 	v.mostEnds, v.healthy = w.Ends, true

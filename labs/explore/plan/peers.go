@@ -14,7 +14,9 @@ import (
 // if the fault has no such place. line ends with the moment of the strike.
 func Peers(p *history.Profile, t *history.Trial, line moment.Line) []string {
 	kind, steps := t.FaultKind(), p.One.Steps()
-	if !t.Struck() || len(line) == 0 || line[len(line)-1].Arrives() || kind.WhenIdle || t.Again != "" {
+	struckOnce := t.Struck() && t.Again == ""
+	inTheWork := len(line) > 0 && !line[len(line)-1].Arrives() && !kind.WhenIdle
+	if !struckOnce || !inTheWork {
 		return nil
 	}
 	// A request whose answer is lost has taken effect, and so has a step at which a stop signal arrives.

@@ -22,7 +22,8 @@ func Opening(first Single, b Baseline, ties Ties) (gaps []history.Gap, lost []hi
 		t, _ := early.totalOf(c, ties)
 		stopped := b.every(func(s Single) bool { return c.anyRow().change(s) == 0 })
 		// A count of customers also rises only once, and 1 is a value of many messages.
-		if isWork := t.byValue && (math.Abs(t.step) != 1 || alike > 0); !isWork || !stopped || b.every(t.changedBy) {
+		isWork := t.byValue && (math.Abs(t.step) != 1 || alike > 0)
+		if !isWork || !stopped || b.every(t.changedBy) {
 			continue
 		}
 		why := fmt.Sprintf("it %s for the first message, and did not change for the later ones", moved(t.step))

@@ -51,7 +51,12 @@ func (c *copies) keep(original string, anySize bool) (string, error) {
 	}
 	info, err := os.Stat(original)
 	hasContent := err == nil && info.Mode().IsRegular() && info.Size() > 0
-	if !hasContent || info.Size() > largestAppended && !anySize || c.state == "" && !mounted(info) {
+	if !hasContent {
+		return "", nil
+	}
+	tooLarge := info.Size() > largestAppended && !anySize
+	endsWithContainer := c.state == "" && !mounted(info)
+	if tooLarge || endsWithContainer {
 		return "", nil
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {

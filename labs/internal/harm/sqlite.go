@@ -110,7 +110,11 @@ type commit struct{ before, after map[row]bool }
 func (c commit) checkExports(exported map[*older.Row]export, unreadable bool, name string) error {
 	for old, sent := range exported {
 		r := row{old.Table.Name, old.Text}
-		if unreadable && sent.quotes || !unreadable && c.before[r] && !c.after[r] {
+		atRisk := c.before[r] && !c.after[r]
+		if unreadable {
+			atRisk = sent.quotes
+		}
+		if atRisk {
 			return wouldVanish(r.table, sent.to, name)
 		}
 	}
