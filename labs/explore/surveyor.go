@@ -173,7 +173,8 @@ func (s *surveyor) requireFinishedAttempt() error {
 func (s *surveyor) requireWork(ctx context.Context) error {
 	a, prober, setup := s.auditor, s.injector.prober, &s.injector.recorder.setup
 	defer prober.look(ctx)
-	if !a.counts || a.hasRows() || s.injector.books.totals != nil || len(a.test.Probes()) > 1 {
+	probed := !a.counts || len(a.test.MoreProbes) > 0
+	if probed || a.hasRows() || s.injector.books.totals != nil {
 		return nil
 	}
 	why := "mqlab has found no work of the program in a database, in a file or among its events"
