@@ -19,9 +19,13 @@ func (Driver) OpenInspector(ctx context.Context, at brokers.Address) (brokers.In
 	if err != nil {
 		return nil, err
 	}
+	return newInspector(a), nil
+}
+
+func newInspector(a *admin) *inspector {
 	// The runner polls often, so spare the broker a new connection and gzip for each small response.
 	a.http = &http.Client{Transport: &http.Transport{DisableCompression: true}}
-	return &inspector{a}, nil
+	return &inspector{a}
 }
 
 // State returns the subscription's current metrics. A topic without the subscription has

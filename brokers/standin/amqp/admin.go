@@ -4,10 +4,12 @@ import (
 	"encoding/json"
 	"net/http"
 	"time"
+
+	"github.com/mqlab/mqlab/brokers/internal/simclock"
 )
 
 // manage serves the only management API request that the driver makes: the list of queues
-// with their ready and unacknowledged totals. The request to /mqlab/age is an extension; see brokers.Ager.
+// with their ready and unacknowledged totals. The requests below /mqlab are extensions; see brokers.Clock and brokers.Ager.
 func (s *Server) manage(w http.ResponseWriter, r *http.Request) {
 	user, password, _ := r.BasicAuth()
 	switch {
@@ -20,6 +22,14 @@ func (s *Server) manage(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 		s.b.age(r.FormValue("queue"), by)
+	case r.Method == http.MethodPost && r.URL.Path == "/"+simclock.Path:
+		by, err := simclock.ParseSkip(r.FormValue(simclock.Param))
+		if err != nil {
+			writeJSON(w, http.StatusBadRequest, map[string]string{"error": "bad_request", "reason": err.Error()})
+			return
+		}
+		s.b.advance(by)
+		writeJSON(w, http.StatusOK, s.b.nextDue())
 	case r.Method != http.MethodGet || r.URL.EscapedPath() != "/api/queues/%2F":
 		writeJSON(w, http.StatusNotImplemented, map[string]string{"error": "not_implemented", "reason": r.Method + " " + r.URL.Path + " is not supported by mqlab's simulated broker"})
 	default:

@@ -2,7 +2,6 @@ package amqp
 
 import (
 	"context"
-	"slices"
 	"time"
 )
 
@@ -64,21 +63,4 @@ func (b *broker) expire() error {
 		}
 	}
 	return nil
-}
-
-// age brings the expiry of the messages in a queue forward.
-func (b *broker) age(name string, by time.Duration) {
-	_ = b.do(func() error {
-		q := b.queues[name]
-		if q == nil {
-			return nil
-		}
-		for _, m := range slices.Concat(q.ready.back, q.ready.fresh) {
-			if m.expires != 0 {
-				m.expires = max(1, m.expires-int64(by))
-			}
-		}
-		b.dropExpired(q)
-		return nil
-	})
 }

@@ -23,6 +23,7 @@ func (ch *channel) get(m *wire.Command) error {
 	if err != nil {
 		return err
 	}
+	q.read = true
 	if q.ready.len() == 0 {
 		return ch.reply(m, wire.Method{ID: wire.BasicGetEmpty})
 	}

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/mqlab/mqlab/brokers/internal/simclock"
 	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
@@ -14,6 +15,7 @@ import (
 type broker struct {
 	methods map[wire.ID]method // constant
 	started time.Time
+	beats   simclock.Clock // times the heartbeats
 
 	mu        sync.Mutex
 	exchanges map[string]*exchange

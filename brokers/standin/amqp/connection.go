@@ -135,7 +135,7 @@ func (c *conn) shut() {
 
 // beat sends heartbeats until the connection ends.
 func (c *conn) beat(interval time.Duration) {
-	time.AfterFunc(interval, func() {
+	c.b.beats.AfterFunc(interval, func() {
 		if c.out.Add(func(b []byte) []byte { return wire.AppendFrame(b, wire.FrameHeartbeat, 0, nil) }) {
 			c.beat(interval)
 		}

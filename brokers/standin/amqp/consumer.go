@@ -48,6 +48,7 @@ func (ch *channel) consume(m *wire.Command) error {
 		m.ConsumerTag = randomName("amq.ctag-")
 	}
 	c := &consumer{ch: ch, q: q, tag: m.ConsumerTag, noAck: m.NoAck, exclusive: m.Exclusive, prefetch: ch.prefetch}
+	q.read = true
 	q.consumers = append(q.consumers, c)
 	if !q.single || len(q.consumers) == 1 {
 		q.active = append(q.active, c)

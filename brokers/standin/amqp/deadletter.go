@@ -23,16 +23,24 @@ func (b *broker) discard(q *queue, m *message, reason string) {
 
 // publishDeadLetter routes a dead letter. The message is dropped if the exchange is missing.
 func (b *broker) publishDeadLetter(d death) {
+	letter, targets := b.routeDeadLetter(d)
+	for _, q := range targets {
+		b.enqueue(q, message{Command: letter}, -1)
+	}
+}
+
+func (b *broker) routeDeadLetter(d death) (letter *wire.Command, targets []*queue) {
 	x := b.exchanges[d.q.dlx]
 	if x == nil {
-		return
+		return nil, nil
 	}
-	c := d.letter()
-	for _, q := range b.route(x, c.RoutingKey) {
-		if d.reason == "rejected" || !isCycle(q.name, c.Message.Headers) {
-			b.enqueue(q, message{Command: c}, -1)
+	letter = d.letter()
+	for _, q := range b.route(x, letter.RoutingKey) {
+		if d.reason == "rejected" || !isCycle(q.name, letter.Message.Headers) {
+			targets = append(targets, q)
 		}
 	}
+	return letter, targets
 }
 
 // letter returns a copy of the message with updated x-death headers and no expiration.

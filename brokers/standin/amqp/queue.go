@@ -31,6 +31,7 @@ type queue struct {
 	unacked      int
 	consumers    []*consumer // oldest first
 	active       []*consumer // unparked consumers in round-robin order
+	read         bool        // a client has consumed or fetched from the queue
 	scheduled    bool
 	deleted      bool
 	idleDeadline int64 // when the queue expires if unused, on the broker's clock

@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+
+	"github.com/mqlab/mqlab/brokers/internal/simclock"
 )
 
 // maxRequestBody bounds a request's body, in bytes.
@@ -38,6 +40,7 @@ func (s *Server) handler() http.Handler {
 	mux.HandleFunc("PUT "+topics+"/subscription/{subscription}", s.in(s.with(putSubscription)))
 	mux.HandleFunc("POST "+topics+"/subscription/{subscription}/skip_all", s.in(s.with(move)))
 	mux.HandleFunc("POST "+topics+"/subscription/{subscription}/resetcursor/{since}", s.in(s.with(move)))
+	mux.HandleFunc("POST /admin/v2/"+simclock.Path, s.advance)
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		write(w, http.StatusNotImplemented, errorBody(r.Method+" "+r.URL.Path+" is not supported by mqlab's simulated broker"))
 	})

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/mqlab/mqlab/brokers/internal/simclock"
 	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
 )
 
@@ -14,6 +15,7 @@ const namespace = "public/default"
 type broker struct {
 	url      string // returned by lookups
 	requests map[int]request
+	clock    simclock.Clock
 
 	mu      sync.Mutex
 	topics  map[string]*topic // by their name without the namespace
@@ -45,7 +47,8 @@ func (b *broker) create(name string) bool {
 		return false
 	}
 	b.ledgers++
-	b.topics[name] = &topic{name: name, ledger: b.ledgers, producers: map[*producer]struct{}{}, subs: map[string]*subscription{}}
+	b.topics[name] = &topic{name: name, ledger: b.ledgers, producers: map[*producer]struct{}{}, subs: map[string]*subscription{},
+		delayed: map[uint64]*simclock.Timer{}}
 	return true
 }
 

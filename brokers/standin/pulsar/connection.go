@@ -80,7 +80,17 @@ func (c *conn) greet(f wire.Frame) bool {
 	}
 	c.tell(wire.Connected, wire.Body(nil).Text(1, "Pulsar Server"+standin.Version).
 		Number(2, f.Number(4, 0)).Number(3, wire.MaxMessage))
+	c.keepPinging()
 	return true
+}
+
+// keepPinging pings until the connection ends, so that a client hears of the broker in skipped time too.
+func (c *conn) keepPinging() {
+	c.b.clock.AfterFunc(pingInterval, func() {
+		if c.out.Add(func(out []byte) []byte { return wire.Append(out, wire.Ping, nil, nil) }) {
+			c.keepPinging()
+		}
+	})
 }
 
 // tell sends a command.

@@ -65,6 +65,7 @@ func (c *conn) send(f wire.Frame) *refusal {
 	}
 	id := wire.Body(nil).Number(1, none).Number(2, none)
 	if p.t.fresh(p.name, f.Number(2, 0), f.Number(6, 0)) {
+		c.b.delayNext(p.t, e.delay)
 		id = p.t.id(p.t.add(e))
 	}
 	c.tell(wire.SendReceipt, wire.Body(nil).Number(1, p.id).Number(2, f.Number(2, 0)).Blob(3, id).Number(4, f.Number(6, 0)))
@@ -79,11 +80,10 @@ func stored(f wire.Frame) (entry, *refusal) {
 		return entry{}, refuse(codeChecksum, "Checksum failed on the broker")
 	case f.Number(4, 0) != 0 || f.Number(5, 0) != 0:
 		return entry{}, notServed(featureTransactions)
-	case m.Number(19, 0) != 0:
-		return entry{}, notServed(featureDelay)
 	case m.Number(27, 0) > 1:
 		return entry{}, notServed(featureChunks)
 	}
 	return entry{payload: f.Payload, published: m.Number(3, 0), messages: int64(max(1, min(m.Number(11, 1), maxPermits))),
-		key: cmp.Or(m.Text(18), m.Text(6), fmt.Sprint(m.Text(1), "-", m.Number(2, 0)))}, nil
+		delay: delayOf(m.Number(3, 0), m.Number(19, 0)),
+		key:   cmp.Or(m.Text(18), m.Text(6), fmt.Sprint(m.Text(1), "-", m.Number(2, 0)))}, nil
 }

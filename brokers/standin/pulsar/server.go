@@ -12,6 +12,9 @@ import (
 // keepAlive is how long a client may be silent before a ping, and again before a disconnect.
 const keepAlive = 2 * time.Second
 
+// pingInterval is the time between the pings that every client gets: Pulsar's default keep-alive interval.
+const pingInterval = 30 * time.Second
+
 // Server is a simulated Pulsar broker.
 type Server struct {
 	*standin.Door

@@ -10,7 +10,7 @@ func (t *topic) stats() any {
 			kind, unacknowledged = s.kind.String(), unacknowledged+n
 			consumers = append(consumers, map[string]any{"consumerName": co.name, "unackedMessages": n})
 		}
-		subs[name] = map[string]any{"type": kind, "msgBacklog": s.backlog(), "msgDelayed": 0, "unackedMessages": unacknowledged, "consumers": consumers}
+		subs[name] = map[string]any{"type": kind, "msgBacklog": s.backlog(), "msgDelayed": len(s.early), "unackedMessages": unacknowledged, "consumers": consumers}
 	}
 	deduplication := "Disabled"
 	if t.last != nil {

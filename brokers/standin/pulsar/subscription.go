@@ -25,8 +25,8 @@ func (k kind) String() string {
 func (k kind) single() bool { return k == exclusive || k == failover }
 
 // subscription is a durable cursor. Entries below mark or in acked are acknowledged.
-// Entries from next onward await delivery. All other entries are held by a consumer or
-// await redelivery.
+// Entries from next onward await delivery. All other entries are held by a consumer,
+// await redelivery or are not yet due.
 type subscription struct {
 	t    *topic
 	name string
@@ -37,6 +37,7 @@ type subscription struct {
 	ackSets    map[uint64][]uint64  // of partly acknowledged batches
 	held       map[uint64]*consumer // delivered entries; shared and key-shared only
 	again      []uint64             // entries awaiting redelivery, sorted
+	early      map[uint64]bool      // entries that were passed over because they are not yet due
 	count      map[uint64]uint64    // redeliveries
 
 	consumers []*consumer // oldest first
@@ -79,6 +80,7 @@ func (s *subscription) settle(n uint64, ackSet ...uint64) {
 	delete(s.ackSets, n)
 	s.acked[n] = struct{}{}
 	delete(s.held, n)
+	delete(s.early, n)
 	delete(s.count, n)
 	if i, ok := slices.BinarySearch(s.again, n); ok {
 		s.again = slices.Delete(s.again, i, i+1)
@@ -97,6 +99,7 @@ func (s *subscription) settle(n uint64, ackSet ...uint64) {
 // rewind restarts delivery at the first unacknowledged entry and resets the redelivery counts.
 func (s *subscription) rewind() {
 	s.next, s.again = s.mark, nil
+	clear(s.early)
 	clear(s.held)
 	clear(s.count)
 }
@@ -171,6 +174,10 @@ func (s *subscription) take() (n uint64, ok bool) {
 	for s.next < s.t.end() {
 		n = s.next
 		s.next++
+		if s.waitsFor(n) {
+			s.early[n] = true
+			continue
+		}
 		if _, done := s.acked[n]; !done {
 			return n, true
 		}

@@ -58,7 +58,6 @@ const (
 	featureSticky       feature = "key-shared subscriptions with client-defined hash ranges"
 	featureAccessMode   feature = "producer access modes other than shared"
 	featureTransactions feature = "transactions"
-	featureDelay        feature = "delayed delivery"
 	featureChunks       feature = "chunked messages"
 )
 
@@ -74,7 +73,7 @@ func NotServed() []string {
 		}
 	}
 	for _, f := range []feature{featureReader, featureCompacted, featureSticky, featureAccessMode,
-		featureTransactions, featureDelay, featureChunks} {
+		featureTransactions, featureChunks} {
 		list = append(list, string(f))
 	}
 	return append(list, "topics created on first use", "the admin API except "+servedAdmin)

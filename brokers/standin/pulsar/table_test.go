@@ -44,7 +44,6 @@ func TestUnservedFeatures(t *testing.T) {
 			r.refused("access mode", 1, codeNotAllowed)
 		},
 		featureTransactions: func(r *raw) { r.sendRefused(wire.Body(nil).Number(4, 1), meta()) },
-		featureDelay:        func(r *raw) { r.sendRefused(nil, meta().Number(19, 1)) },
 		featureChunks:       func(r *raw) { r.sendRefused(nil, meta().Number(27, 2)) },
 	}
 	for _, name := range NotServed() {

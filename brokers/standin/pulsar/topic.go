@@ -1,6 +1,11 @@
 package pulsar
 
-import wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
+import (
+	"time"
+
+	"github.com/mqlab/mqlab/brokers/internal/simclock"
+	wire "github.com/mqlab/mqlab/brokers/wire/pulsar"
+)
 
 // topic is a log of entries, from which acknowledged entries are trimmed.
 type topic struct {
@@ -10,7 +15,8 @@ type topic struct {
 	entries   []entry
 	producers map[*producer]struct{}
 	subs      map[string]*subscription
-	schemas   []string // encoded Schema messages, by version
+	delayed   map[uint64]*simclock.Timer // the entries that are not yet due
+	schemas   []string                   // encoded Schema messages, by version
 	// last holds the highest sequence ID per producer name, or is nil without deduplication.
 	last map[string]uint64
 }
@@ -32,6 +38,7 @@ type entry struct {
 	messages  int64
 	key       string // routing key for key-shared subscriptions
 	published uint64 // the producer's publish time in Unix milliseconds
+	delay     time.Duration
 }
 
 // end returns the number of the next entry.
@@ -75,7 +82,7 @@ func (t *topic) subscribe(name string, earliest bool) *subscription {
 	if s := t.subs[name]; s != nil {
 		return s
 	}
-	s := &subscription{t: t, name: name, mark: t.end(), acked: map[uint64]struct{}{},
+	s := &subscription{t: t, name: name, mark: t.end(), acked: map[uint64]struct{}{}, early: map[uint64]bool{},
 		ackSets: map[uint64][]uint64{}, held: map[uint64]*consumer{}, count: map[uint64]uint64{}}
 	if earliest {
 		s.mark = t.first

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/mqlab/mqlab/brokers/internal/simclock"
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
@@ -18,6 +19,7 @@ const (
 type broker struct {
 	addr     netip.AddrPort
 	requests map[int]request
+	clock    simclock.Clock
 
 	mu      sync.Mutex
 	topics  map[string]*topic
@@ -28,14 +30,15 @@ type broker struct {
 	waiting []*pull
 	halves  map[int64]int      // checks per open half message, by commit log offset
 	senders map[string][]*conn // targets of transaction checks, by producer group
-	passed  []int              // messages released per delay level
+	delayed map[*wire.Message]*simclock.Timer
 }
 
 func newBroker(addr netip.AddrPort) *broker {
-	b := &broker{addr: addr, requests: requests(), passed: make([]int, len(delays())),
+	b := &broker{addr: addr, requests: requests(), delayed: map[*wire.Message]*simclock.Timer{},
 		topics: map[string]*topic{}, groups: map[string]*group{}, log: map[int64]*wire.Message{},
 		locks: map[lockKey]queueLock{}, halves: map[int64]int{}, senders: map[string][]*conn{}}
 	b.topics[scheduleTopic] = newTopic(len(delays()), readWrite)
+	b.topics[timerTopic] = newTopic(1, readWrite)
 	b.topics[halfTopic] = newTopic(1, readWrite)
 	for _, name := range []string{"TOOLS_CONSUMER", "CID_ONSAPI_PERMISSION", "FILTERSRV_CONSUMER"} {
 		b.groups[name] = newGroup()
@@ -48,6 +51,7 @@ func (b *broker) leave(c *conn) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.waiting = slices.DeleteFunc(b.waiting, func(p *pull) bool { return p.c == c })
+	b.abandonLocks(c)
 	for name, cs := range b.senders {
 		b.senders[name] = slices.DeleteFunc(cs, func(s *conn) bool { return s == c })
 	}

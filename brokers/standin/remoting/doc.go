@@ -6,7 +6,6 @@
 // or lock queues, with the same behavior and response codes as on the real broker.
 // Unsupported requests, listed in table.go, yield REQUEST_CODE_NOT_SUPPORTED.
 //
-// Also unsupported: binary header serialization, TLS, timer messages, filters other than
-// "*" and tags, replicas, and creating a topic by
-// sending to it.
+// Also unsupported: binary header serialization, TLS, filters other than "*" and tags,
+// replicas, and creating a topic by sending to it.
 package remoting

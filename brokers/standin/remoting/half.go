@@ -3,6 +3,7 @@ package remoting
 import (
 	"maps"
 	"strconv"
+	"sync"
 	"time"
 
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
@@ -12,6 +13,9 @@ const (
 	// checkInterval is the delay before and between transaction checks. The labs set the real
 	// broker's transactionTimeOut and transactionCheckInterval to the same value.
 	checkInterval = time.Second
+	// skippedCheckInterval takes its place in skipped time. At a check a second, a short outage would use up
+	// the checks for which a broker with default settings takes many minutes.
+	skippedCheckInterval = time.Minute
 	// maxChecks is the real broker's default number of checks before a half message is discarded.
 	maxChecks = 15
 )
@@ -22,7 +26,17 @@ func (b *broker) storeHalf(m *wire.Message) {
 	m.Topic, m.Queue = halfTopic, 0
 	b.store(m)
 	b.halves[m.Place] = 0
-	time.AfterFunc(checkInterval, func() { b.checkTransaction(m) })
+	b.scheduleCheck(m)
+}
+
+// scheduleCheck makes the next check at the end of whichever interval passes first.
+func (b *broker) scheduleCheck(m *wire.Message) {
+	check := sync.OnceFunc(func() { b.checkTransaction(m) })
+	skipped := b.clock.AfterFunc(skippedCheckInterval, check)
+	time.AfterFunc(checkInterval, func() {
+		skipped.Stop()
+		check()
+	})
 }
 
 // checkTransaction asks a producer of the group about an undecided message. Unlike the
@@ -46,7 +60,7 @@ func (b *broker) checkTransaction(m *wire.Message) {
 		q.Body = whole.Append(nil)
 		cs[asked%len(cs)].send(q)
 	}
-	time.AfterFunc(checkInterval, func() { b.checkTransaction(m) })
+	b.scheduleCheck(m)
 }
 
 // unwrapHalf returns a half message as consumers will receive it.

@@ -28,10 +28,11 @@ type lockKey struct {
 type queueLock struct {
 	client  string
 	renewed time.Time
+	over    *conn // the connection of the latest renewal
 }
 
 // lockQueues serves LockQueues and UnlockQueues. A queue that another client has locked is skipped.
-func (b *broker) lockQueues(_ *conn, q *wire.Frame) *wire.Frame {
+func (b *broker) lockQueues(c *conn, q *wire.Frame) *wire.Frame {
 	var body struct {
 		Group  string         `json:"consumerGroup"`
 		Client string         `json:"clientId"`
@@ -48,9 +49,26 @@ func (b *broker) lockQueues(_ *conn, q *wire.Frame) *wire.Frame {
 		case q.Code == wire.UnlockQueues:
 			delete(b.locks, key)
 		default:
-			b.locks[key] = queueLock{body.Client, time.Now()}
+			b.locks[key] = queueLock{body.Client, time.Now(), c}
 			locked = append(locked, queue)
 		}
 	}
 	return successBody(map[string]any{"lockOKMQSet": locked})
+}
+
+// abandonLocks lets skipped time count for the locks of a closed connection. Other locks keep
+// real time, because their clients would have renewed them.
+func (b *broker) abandonLocks(c *conn) {
+	for key, l := range b.locks {
+		if l.over != c {
+			continue
+		}
+		b.clock.AfterFunc(lockLife-time.Since(l.renewed), func() {
+			b.mu.Lock()
+			defer b.mu.Unlock()
+			if b.locks[key] == l {
+				delete(b.locks, key)
+			}
+		})
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mqlab/mqlab/brokers/internal/simclock"
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
@@ -27,7 +28,7 @@ type pull struct {
 	topic string
 	queue int64
 	from  int64
-	timer *time.Timer // ends the suspension
+	timer *simclock.Timer // ends the suspension
 }
 
 // pullMessage returns the messages at an offset, or suspends the request until a message arrives.
@@ -49,6 +50,7 @@ func (b *broker) pullMessage(c *conn, q *wire.Frame) *wire.Frame {
 	case flags&pullSubscribes == 0 && len(g.members) == 0:
 		return failure(wire.NotSubscribed, "the consumer's group info not exist")
 	}
+	t.pulled = true
 	p := &pull{c: c, q: q, topic: name, queue: q.Number("queueId"), from: q.Number("queueOffset")}
 	if flags&pullCommits != 0 {
 		g.commit(name, p.queue, q.Number("commitOffset"))
@@ -60,7 +62,7 @@ func (b *broker) pullMessage(c *conn, q *wire.Frame) *wire.Frame {
 		return a
 	}
 	b.waiting = append(b.waiting, p)
-	p.timer = time.AfterFunc(wait, func() {
+	p.timer = b.clock.AfterFunc(wait, func() {
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		b.release(func(o *pull) bool { return o == p })

@@ -2,9 +2,7 @@ package remoting
 
 import (
 	"net"
-	"strconv"
 	"strings"
-	"time"
 
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
@@ -19,7 +17,7 @@ func (b *broker) sendMessage(c *conn, q *wire.Frame) *wire.Frame {
 	name, queue := first.Topic, max(0, first.Queue)
 	t := b.topics[name]
 	switch {
-	case name == scheduleTopic, name == halfTopic:
+	case name == scheduleTopic, name == timerTopic, name == halfTopic:
 		return failure(wire.NoPermission, "Sending message to topic[%s] is forbidden.", name)
 	case t == nil:
 		return failure(wire.TopicMissing, "topic[%s] not exist, apply first please!", name)
@@ -53,7 +51,7 @@ func (b *broker) sendMessage(c *conn, q *wire.Frame) *wire.Frame {
 		"MSG_REGION", "DefaultRegion", "TRACE_ON", "true")
 }
 
-// illegal refuses messages that the real broker refuses, and timer messages, which are unsupported.
+// illegal refuses messages that the real broker refuses.
 func illegal(m *wire.Message) *wire.Frame {
 	switch {
 	case len(m.Body) == 0:
@@ -61,39 +59,8 @@ func illegal(m *wire.Message) *wire.Frame {
 	case len(m.Body) > maxBody || len(wire.FormatProperties(m.Properties)) > maxProperties:
 		return failure(wire.IllegalMessage, "the message is illegal, maybe msg body or properties length not matched. msg body length limit %dB, msg properties length limit 32KB.", maxBody)
 	}
-	for _, name := range []string{"TIMER_DELIVER_MS", "TIMER_DELAY_SEC", "TIMER_DELAY_MS"} {
-		if m.Properties[name] != "" {
-			return failure(wire.IllegalMessage,
-				"the message is illegal, timer messages are not supported by mqlab's simulated broker")
-		}
+	if _, err := timerDelay(m); err != nil {
+		return failure(wire.IllegalMessage, "timer message illegal, %v", err)
 	}
 	return nil
-}
-
-// put stores a message, in the schedule topic when it has a delay level.
-func (b *broker) put(m *wire.Message) {
-	level, _ := strconv.Atoi(m.Properties[propDelay])
-	if level <= 0 || strings.HasPrefix(m.Topic, deadPrefix) {
-		b.store(m)
-		return
-	}
-	level = min(level, len(delays()))
-	m.Properties[propRealTopic], m.Properties[propRealQueue] = m.Topic, strconv.Itoa(int(m.Queue))
-	m.Topic, m.Queue = scheduleTopic, int32(level-1)
-	b.store(m)
-	time.AfterFunc(delays()[level-1], func() { b.releaseDelayed(level - 1) })
-}
-
-// releaseDelayed copies the next message of a delay level to its target queue, if that
-// queue still exists. The schedule topic keeps the original.
-func (b *broker) releaseDelayed(level int) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	m := *b.topics[scheduleTopic].queues[level][b.passed[level]]
-	b.passed[level]++
-	queue, _ := strconv.Atoi(m.Properties[propRealQueue])
-	m.Topic, m.Queue = m.Properties[propRealTopic], int32(queue) // the delay properties remain
-	if t := b.topics[m.Topic]; t != nil && queue < len(t.queues) {
-		b.store(&m)
-	}
 }

@@ -109,7 +109,7 @@ func TestRefusedMessages(t *testing.T) {
 		{"no body", "t", "", nil, 0, wire.SystemError},
 		{"a large body", "t", "", make([]byte, maxBody+1), 0, wire.IllegalMessage},
 		{"large properties", "t", "a\x01" + strings.Repeat("b", 33000) + "\x02", []byte("x"), 0, wire.IllegalMessage},
-		{"a timer", "t", "TIMER_DELIVER_MS\x011\x02", []byte("x"), 0, wire.IllegalMessage},
+		{"a timer of a year", "t", "TIMER_DELAY_SEC\x0131536000\x02", []byte("x"), 0, wire.IllegalMessage},
 		{"the schedule topic", scheduleTopic, "", []byte("x"), 0, wire.NoPermission},
 	} {
 		q := success("topic", row.topic, "queueId", row.queue, "properties", row.properties)

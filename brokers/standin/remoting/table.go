@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/mqlab/mqlab/brokers/internal/simclock"
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
 )
 
@@ -81,6 +82,9 @@ func NotServed() []string {
 // run serves a request under the broker's lock. It returns nil when the answer
 // comes later.
 func (b *broker) run(c *conn, q *wire.Frame) *wire.Frame {
+	if q.Code == simclock.Code {
+		return b.advance(q) // its timers take the lock
+	}
 	r, known := b.requests[q.Code]
 	if !known || r.serve == nil {
 		return failure(wire.NotSupported, "%s is not supported by mqlab's simulated broker",

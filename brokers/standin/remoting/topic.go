@@ -9,6 +9,8 @@ import (
 const (
 	// scheduleTopic holds delayed messages, with a queue per delay level.
 	scheduleTopic = "SCHEDULE_TOPIC_XXXX"
+	// timerTopic holds the messages that name their own delay.
+	timerTopic = "rmq_sys_wheel_timer"
 	// halfTopic holds uncommitted half messages.
 	halfTopic   = "RMQ_SYS_TRANS_HALF_TOPIC"
 	retryPrefix = "%RETRY%"
@@ -46,6 +48,7 @@ func delays() []time.Duration {
 type topic struct {
 	read, write int // how many queues may be read and written
 	perm        int
+	pulled      bool // a consumer has asked for messages
 	queues      [][]*wire.Message
 }
 
