@@ -53,9 +53,10 @@ func OnBroker(c Config) Source {
 // broker is the part that all forms share.
 type broker struct {
 	Config
-	dest      brokers.Destination
-	sender    *sender
-	inspector brokers.Inspector // nil until the next question
+	dest        brokers.Destination
+	sender      *sender
+	inspector   brokers.Inspector // nil until the next question
+	brokerClock brokers.Clock     // nil until the next skip
 }
 
 func (b *broker) address() brokers.Address { return b.Broker.Origin().Address }
@@ -177,5 +178,6 @@ func (b *broker) Close(ctx context.Context) {
 		b.inspector.Close() //nolint:errcheck // the broker may be gone
 		b.inspector = nil
 	}
+	b.closeClock()
 	b.sender.close(ctx)
 }

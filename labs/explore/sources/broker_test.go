@@ -12,6 +12,8 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/kafka"
 	kafkatap "github.com/mqlab/mqlab/brokers/kafka/tap"
+	"github.com/mqlab/mqlab/brokers/pulsar"
+	pulsartap "github.com/mqlab/mqlab/brokers/pulsar/tap"
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
 	rabbittap "github.com/mqlab/mqlab/brokers/rabbitmq/tap"
 	"github.com/mqlab/mqlab/brokers/rocketmq"
@@ -19,6 +21,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/standin"
 	"github.com/mqlab/mqlab/brokers/standin/amqp"
 	kafkastandin "github.com/mqlab/mqlab/brokers/standin/kafka"
+	pulsarstandin "github.com/mqlab/mqlab/brokers/standin/pulsar"
 	"github.com/mqlab/mqlab/brokers/standin/remoting"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
@@ -44,9 +47,12 @@ func check(t *testing.T, err error) {
 type located struct {
 	brokers.Control
 	address brokers.Address
+	adopted bool
 }
 
-func (l located) Origin() brokers.Origin { return brokers.Origin{Address: l.address} }
+func (l located) Origin() brokers.Origin {
+	return brokers.Origin{Address: l.address, Provider: "embedded", Adopted: l.adopted}
+}
 
 // simulated returns the configuration of a source on a new simulated broker.
 func simulated(t *testing.T, product string) Config {
@@ -61,6 +67,8 @@ func simulated(t *testing.T, product string) Config {
 		s, c.Driver, c.Protocol = must(kafkastandin.Open(t.Context(), o)), kafka.Driver{}, kafkatap.Protocol()
 	case "rocketmq":
 		s, c.Driver, c.Protocol = must(remoting.Open(t.Context(), o)), rocketmq.Driver{}, rockettap.Protocol()
+	case "pulsar":
+		s, c.Driver, c.Protocol = must(pulsarstandin.Open(t.Context(), o)), pulsar.Driver{}, pulsartap.Protocol()
 	default:
 		s, c.Driver, c.Protocol = must(amqp.Open(t.Context(), o)), rabbitmq.Driver{}, rabbittap.Protocol()
 		c.Scenario.Destination = brokers.Destination{Queue: "orders"}
