@@ -38,11 +38,12 @@ func (o *offsets) Prepare(ctx context.Context) error {
 func (o *offsets) measure(ctx context.Context) error {
 	progress := o.progress()
 	ends, err := o.endsOf(ctx, o.dest)
-	if err == nil {
-		o.ends = ends
-	}
-	if err != nil || o.sent {
+	if err != nil {
 		return err
+	}
+	o.ends = ends
+	if o.sent {
+		return nil
 	}
 	for partition, end := range o.ends {
 		if first := progress[partition].First; first > end {
@@ -73,7 +74,8 @@ func (o *offsets) progress() map[int]wire.Progress {
 // used returns the partitions that get the test's messages: those that the program has ever read.
 func (o *offsets) used() []int {
 	read := slices.Sorted(maps.Keys(o.progress()))
-	if read = slices.DeleteFunc(read, func(partition int) bool { return partition >= len(o.ends) }); len(read) > 0 {
+	read = slices.DeleteFunc(read, func(partition int) bool { return partition >= len(o.ends) })
+	if len(read) > 0 {
 		return read
 	}
 	for partition := range max(1, len(o.ends)) {
@@ -92,7 +94,8 @@ func (o *offsets) Send(ctx context.Context, p Parcel) error {
 		o.sent = true
 	}
 	used, key := o.used(), o.Scenario.Key
-	if driver, ok := o.Driver.(brokers.Partitioner); ok && key != "" && !labs.HasPlaceholder(key) {
+	sameKey := key != "" && !labs.HasPlaceholder(key)
+	if driver, ok := o.Driver.(brokers.Partitioner); ok && sameKey {
 		p.Lane = driver.PartitionOf(key, len(used))
 	}
 	partition := used[p.Lane%len(used)]

@@ -15,7 +15,8 @@ type outlet struct{ *broker }
 
 func (o outlet) Traits() history.Traits {
 	t := o.traits()
-	if t.Outlet, t.Jobs = !o.Protocol.Absent(), o.Scenario.Jobs(); t.Jobs {
+	t.Outlet, t.Jobs = !o.Protocol.Absent(), o.Scenario.Jobs()
+	if t.Jobs {
 		t.Name, t.Noun = "the job queue", "job queue"
 		return t
 	}
@@ -33,4 +34,4 @@ func (o outlet) Pending(context.Context) (Pending, error)  { return o.undecided(
 func (outlet) Locate(Trace) (history.Place, time.Duration) { return history.Place{}, 0 }
 
 // AfterDeath removes the program from the groups in which it reads other messages.
-func (outlet) AfterDeath(ctx context.Context, proxy Proxy) error { return bury(ctx, proxy) }
+func (outlet) AfterDeath(ctx context.Context, proxy Proxy) error { return leaveGroups(ctx, proxy) }

@@ -33,7 +33,8 @@ func (q *queue) Prepare(ctx context.Context) error {
 	if _, err := q.Pending(ctx); err != nil {
 		return err
 	}
-	if q.before = q.latest; q.before[q.dest.Name()].Consumers > 0 {
+	q.before = q.latest
+	if q.before[q.dest.Name()].Consumers > 0 {
 		return q.errShared()
 	}
 	return nil
@@ -53,7 +54,7 @@ func (q *queue) Pending(ctx context.Context) (Pending, error) {
 			"%s is a stream, which mqlab cannot test because an ack does not remove a message; use a classic or quorum queue", q.dest.Name())}
 	}
 	pending := Pending{Messages: q.latest[q.dest.Name()].Messages > 0, Relayed: true}
-	if pending.Messages && q.Scenario.Request() != "" { // the ledger owes no event that the program has sent to itself
+	if pending.Messages && q.Scenario.Request() != "" { // the ledger does not wait for the delivery of the program's own event
 		pending.Backlog = q.dest.Name()
 	}
 	return pending, err
@@ -81,9 +82,10 @@ func (q *queue) Discard(ctx context.Context) error {
 }
 
 func (q *queue) Ages(name string) bool {
-	_, able := q.inspector.(brokers.Ager)
-	origin := q.Broker.Origin()
-	return able && origin.Simulated() && !origin.Adopted && q.latest[name].Forwards && name != q.dest.Name()
+	if _, able := q.inspector.(brokers.Ager); !able || !q.ownsSimulation() {
+		return false
+	}
+	return q.latest[name].Forwards && name != q.dest.Name()
 }
 
 func (q *queue) Age(ctx context.Context, name string, by time.Duration) error {
@@ -102,7 +104,8 @@ func (q *queue) Locate(trace Trace) (history.Place, time.Duration) {
 		if p.Delayed {
 			return history.Place{Name: p.To, Returns: true}, q.latest[p.To].TTL
 		}
-		whole, expires = whole || p.Contains, expires || p.Expires
+		whole = whole || p.Contains
+		expires = expires || p.Expires
 	}
 	place := q.filled(whole, expires)
 	return place, q.latest[place.Name].TTL
@@ -111,7 +114,8 @@ func (q *queue) Locate(trace Trace) (history.Place, time.Duration) {
 // deadLetters reports whether a queue that the program reads has a dead-letter exchange.
 func (q *queue) deadLetters(reads map[string]bool) bool {
 	for name, now := range q.latest {
-		if read := reads[name] || name == q.dest.Name(); read && now.Forwards {
+		read := reads[name] || name == q.dest.Name()
+		if read && now.Forwards {
 			return true
 		}
 	}
@@ -123,13 +127,13 @@ func (q *queue) deadLetters(reads map[string]bool) bool {
 func (q *queue) filled(whole, expires bool) (place history.Place) {
 	for _, name := range slices.Sorted(maps.Keys(q.latest)) {
 		now := q.latest[name]
-		delays := now.Forwards && (now.TTL > 0 || expires)
+		leaves := now.TTL > 0 || expires
 		switch {
 		case now.Messages == 0:
 		case name == q.dest.Name():
 			return history.Place{Name: name, Returns: true}
 		case q.sinks[name], now.Messages == q.before[name].Messages:
-		case delays:
+		case leaves && now.Forwards:
 			return history.Place{Name: name, Returns: true}
 		case whole:
 			place.Name = name

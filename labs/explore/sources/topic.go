@@ -81,9 +81,9 @@ func (*topic) Locate(trace Trace) (place history.Place, _ time.Duration) {
 
 // AfterDeath removes the program's members from their groups, so that the next instance need not
 // wait for their sessions to expire.
-func (*topic) AfterDeath(ctx context.Context, proxy Proxy) error { return bury(ctx, proxy) }
+func (*topic) AfterDeath(ctx context.Context, proxy Proxy) error { return leaveGroups(ctx, proxy) }
 
-func bury(ctx context.Context, proxy Proxy) error {
+func leaveGroups(ctx context.Context, proxy Proxy) error {
 	closing, cancel := context.WithTimeout(ctx, timing.Reaction)
 	defer cancel()
 	proxy.Closed(closing) //nolint:errcheck // without tracing, a second instance may be connected
