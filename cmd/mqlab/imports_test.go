@@ -146,9 +146,47 @@ func allowed() map[string][]string {
 			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/labs",
 			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/sender", "mqlab/labs/explore/timing",
 		},
+		"mqlab/labs/explore/ledger/internal/callers": {"mqlab/gate/moment", "mqlab/labs/explore/timing"},
+		"mqlab/labs/explore/ledger/internal/clocks": {
+			"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units", "mqlab/labs/explore/ledger/internal/requests",
+			"mqlab/labs/explore/timing",
+		},
+		"mqlab/labs/explore/ledger/internal/holds": {
+			"mqlab/gate/moment", "mqlab/gate/wire", "mqlab/labs/explore/ledger/internal/work", "mqlab/labs/explore/timing",
+			"mqlab/labs/history",
+		},
+		"mqlab/labs/explore/ledger/internal/jobs": {
+			"mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs/explore/ledger/internal/requests",
+			"mqlab/labs/explore/ledger/internal/work", "mqlab/labs/explore/timing", "mqlab/labs/probe",
+		},
+		"mqlab/labs/explore/ledger/internal/lockstep": {
+			"mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs/explore/ledger/internal/work", "mqlab/labs/explore/timing",
+		},
+		"mqlab/labs/explore/ledger/internal/records": {
+			"mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/operation", "mqlab/internal/units",
+			"mqlab/labs", "mqlab/labs/explore/ledger/internal/callers", "mqlab/labs/explore/ledger/internal/clocks",
+			"mqlab/labs/explore/ledger/internal/holds", "mqlab/labs/explore/ledger/internal/jobs",
+			"mqlab/labs/explore/ledger/internal/lockstep", "mqlab/labs/explore/ledger/internal/requests",
+			"mqlab/labs/explore/ledger/internal/timeline", "mqlab/labs/explore/ledger/internal/traffic",
+			"mqlab/labs/explore/ledger/internal/work", "mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history",
+			"mqlab/labs/probe", "mqlab/labs/propose",
+		},
+		"mqlab/labs/explore/ledger/internal/requests": {
+			"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units", "mqlab/labs/explore/timing", "mqlab/labs/probe",
+		},
+		"mqlab/labs/explore/ledger/internal/timeline": {"mqlab/labs/explore/timing", "mqlab/labs/history"},
+		"mqlab/labs/explore/ledger/internal/traffic": {
+			"mqlab/gate/moment", "mqlab/gate/wire", "mqlab/labs/explore/timing", "mqlab/labs/history",
+		},
+		"mqlab/labs/explore/ledger/internal/work": {
+			"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units", "mqlab/labs/explore/timing", "mqlab/labs/history",
+		},
 		"mqlab/labs/explore/ledger": {
-			"mqlab/internal/units", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/labs", "mqlab/labs/fault",
-			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/propose", "mqlab/labs/explore/timing", "mqlab/internal/operation",
+			"mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/operation", "mqlab/internal/units",
+			"mqlab/labs/explore/ledger/internal/clocks", "mqlab/labs/explore/ledger/internal/jobs",
+			"mqlab/labs/explore/ledger/internal/records", "mqlab/labs/explore/ledger/internal/requests",
+			"mqlab/labs/explore/ledger/internal/traffic", "mqlab/labs/explore/ledger/internal/work", "mqlab/labs/explore/timing",
+			"mqlab/labs/history", "mqlab/labs/probe",
 		},
 		"mqlab/labs/explore": {
 			"mqlab/internal/sites", "mqlab/internal/stacks",

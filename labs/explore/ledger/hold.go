@@ -7,31 +7,20 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/explore/ledger/internal/records"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 )
-
-// holds is the state of a fault that slows writes or publishes.
-type holds struct {
-	length timing.Hold
-	behind bool            // a message that has fallen behind is held too
-	done   map[string]bool // the names that have been held; each name is held once
-	active bool
-}
 
 // hold delays a write or a publish while the program's other threads run on. It reports whether
 // the message of that moment was acknowledged in the meantime.
 func (w Watcher) hold(ctx context.Context, m moment.Moment) (overtaken bool) {
 	var (
-		t     *Trial
-		held  *Message
-		least time.Duration
+		held  *records.Hold
 		by    *Instance
 		proxy Proxy
 	)
-	w.ledger.With(func(r *Records) {
-		t, by, proxy = r.Current, w.by(r), r.Proxy
-		held, least = t.beginHold(m)
-	})
+	w.with(func(r recorder) { held, by, proxy = r.BeginHold(m), r.By, r.Proxy })
 	if held == nil {
 		return false
 	}
@@ -41,63 +30,109 @@ func (w Watcher) hold(ctx context.Context, m moment.Moment) (overtaken bool) {
 	clock := w.ledger.Clock
 	began := clock.Now()
 	var still timing.Stillness
-	timing.Until(ctx, clock, least+timing.BusyHold, func() bool {
-		idle, alone := by.Process.Idle()
+	timing.Until(ctx, clock, held.Least+timing.BusyHold, func() bool {
+		idle, blocked := threadsBeside(m, by)
 		gone := proxy.Drained(ctx) != nil
-		overtaken = Read(w.ledger, func(*Records) bool { return !held.open() })
-		blocked := alone && m.Verb != moment.Publish // a held publish stops no thread
-		return overtaken || gone || blocked || still.Lasts(idle) && timing.Since(clock, began) > least
+		overtaken = w.check(held.Overtaken)
+		cannotOvertake := gone || blocked
+		if overtaken || cannotOvertake {
+			return true
+		}
+		return still.Lasts(idle) && timing.Since(clock, began) > held.Least
 	})
-	w.ledger.With(func(r *Records) { t.strike.holds.active, r.Advanced = false, clock.Now() })
+	w.with(func(r recorder) { r.EndHold(held) })
 	return overtaken
 }
 
-// beginHold returns the message for which a moment is held, or nil, and the length of the hold.
-func (t *Trial) beginHold(m moment.Moment) (*Message, time.Duration) {
-	h := &t.strike.holds
-	held, name := t.heldFor(m)
-	if nothingToOvertake := held == nil || !held.open(); nothingToOvertake || h.done[name] {
-		return nil, 0
-	}
-	earlier := len(h.done)
-	h.active, h.done[name] = true, true
-	if m.Verb == moment.Publish {
-		return held, h.length.Publish(earlier)
-	}
-	return held, h.length.Write(earlier, m.Provisional)
+// threadsBeside reports whether an instance's threads sleep, and whether a held moment blocks its only thread.
+// A held publish stops no thread.
+func threadsBeside(held moment.Moment, by *Instance) (idle, blocked bool) {
+	idle, alone := by.Process.Idle()
+	return idle, alone && held.Verb != moment.Publish
 }
 
-// heldFor returns the message for which the fault holds a moment, or nil: the first message that another
-// message follows in its partition, or a message that has fallen behind in its partition. No commit can
-// pass the last message of a partition, and only a single write is held at a time.
-func (t *Trial) heldFor(m moment.Moment) (held *Message, name string) {
-	h, wanted := &t.strike.holds, t.Fault.Halt.Slow
+// linger holds a write or a publish at the place of a kill while the program runs on. Code that does not
+// wait for that moment thus gets its turn, such as the ack of a job or the removal of an outbox's row.
+func (w Watcher) linger(ctx context.Context, l *records.Linger, m moment.Moment) {
 	if m.Verb == moment.Publish {
-		wanted = t.Fault.Halt.SlowPublish && !t.killsInFlight()
+		defer wire.Stall(ctx)()
 	}
-	waiting := wanted && t.strike.reached != nil && len(t.Line) > 0
-	full := h.active || len(h.done) >= timing.MostHolds
-	if !waiting || full {
-		return nil, ""
+	t, began := l.Trial, w.ledger.Clock.Now()
+	w.awaitOthers(ctx, m, l.Least)
+	if t.Fault.Halt.Stall {
+		w.fireTimeouts(ctx, l, m, began)
 	}
-	ours := t.Messages[t.Fed:]
-	i := slices.IndexFunc(ours, func(o *Message) bool { return slices.Contains(m.Numbers, o.Number) })
-	first := max(0, slices.IndexFunc(ours, func(o *Message) bool { return o.followers(ours) != nil }))
-	switch {
-	case i < 0 || i == first:
-		return ours[first], m.Name()
-	case h.behind && slices.ContainsFunc(ours[i].followers(ours), func(o *Message) bool { return len(o.work) > 0 }):
-		return ours[i], "behind: " + m.Name()
-	}
-	return nil, ""
+	overtakes := func(o moment.Moment) bool { return units.Lasts(o) || o.Verb == moment.Ack }
+	w.with(func(recorder) {
+		t.Overtook = happenedSince(t.Line, began, overtakes)
+		l.Strike(m)
+	})
 }
 
-// followers returns the later messages of a batch that share the message's partition, or are undelivered.
-func (m *Message) followers(batch []*Message) (later []*Message) {
-	for _, o := range batch[slices.Index(batch, m)+1:] {
-		if o.partition == m.partition || o.Deliveries == 0 {
-			later = append(later, o)
+func happenedSince(l moment.Line, since time.Time, is func(moment.Moment) bool) bool {
+	return slices.ContainsFunc(l, func(m moment.Moment) bool { return m.Time.After(since) && is(m) })
+}
+
+// awaitOthers lets the other threads run for a while, and then until they sleep.
+func (w Watcher) awaitOthers(ctx context.Context, held moment.Moment, least time.Duration) {
+	clock, by := w.ledger.Clock, Read(w.ledger, w.by)
+	began := clock.Now()
+	var still timing.Stillness
+	timing.Until(ctx, clock, least+timing.BusyHold, func() bool {
+		idle, blocked := threadsBeside(held, by)
+		if !still.Lasts(idle) {
+			return false
 		}
+		return blocked || timing.Since(clock, began) > least
+	})
+}
+
+// fireTimeouts moves the program's timers ahead until it stops waiting for a held write.
+func (w Watcher) fireTimeouts(ctx context.Context, l *records.Linger, held moment.Moment, since time.Time) {
+	concludes := func(m moment.Moment) bool { return !m.Works() && !m.Arrives() }
+	gaveUp := func(r recorder) bool { return r.By.Ended() || happenedSince(l.Trial.Line, since, concludes) }
+	over := func() bool { return ctx.Err() != nil || ask(w, gaveUp) }
+	for passed := time.Duration(0); passed < timing.LongestStall && !over(); {
+		step := timing.StallStep(passed)
+		passed += step
+		w.with(func(recorder) { l.Trial.Stalled = passed })
+		w.ledger.Nudge(step)
+		timing.Until(ctx, w.ledger.Clock, l.Length.Stall(passed), over)
+		w.awaitOthers(ctx, held, l.Least)
 	}
-	return later
+}
+
+// keepStep delays a change as a fault with two instances demands.
+func (w Watcher) keepStep(ctx context.Context, m moment.Moment) {
+	var slowdown time.Duration
+	var meeting *records.Meeting
+	w.with(func(r recorder) { slowdown, meeting = r.Slowdown(m), r.Meet(m) })
+	clock := w.ledger.Clock
+	if slowdown > 0 {
+		timing.Until(ctx, clock, slowdown, func() bool { return false })
+	}
+	if meeting == nil {
+		return
+	}
+	since := clock.Now() // the other instance has had something to do
+	w.await(ctx, meeting.Patience, func() bool {
+		if !meeting.OtherUnderWay() {
+			since = clock.Now()
+		}
+		return meeting.Over() || timing.Since(clock, since) > meeting.Step
+	})
+	w.with(func(r recorder) {
+		r.Touch()
+		meeting.End()
+	})
+}
+
+// awaitFollowers holds a struck program until the later parts are in the source, where a retry would find them.
+func (w Watcher) awaitFollowers(ctx context.Context) {
+	inSource := func(r recorder) bool {
+		t := r.Current
+		hasFollowers := len(t.Messages) > 0 && len(t.Messages[0].Parts) > 1
+		return !hasFollowers || !t.JustStruck()
+	}
+	timing.Until(ctx, w.ledger.Clock, timing.Reaction, func() bool { return ask(w, inSource) })
 }

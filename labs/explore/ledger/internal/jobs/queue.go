@@ -1,0 +1,60 @@
+package jobs
+
+import (
+	"time"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+)
+
+// Queue is what the tracer has seen of a job queue. No request is known to be the ack, so a job
+// stays in the worker's hand until the worker rests.
+type Queue struct {
+	Server   string      // has delivered the first job
+	JSON     bool        // a job had its number in JSON
+	Fetched  time.Time   // when the latest delivery came
+	Requests int         // counts the requests to all servers, and their answers
+	Request  []string    // the statements and the arguments of the request that has brought the first job
+	Fetch    moment.Line // the changes before the latest delivery; see history.Jobs
+
+	chores     chores
+	unnumbered unnumbered
+}
+
+// NewQueue returns a queue of which nothing is known.
+func NewQueue() Queue {
+	return Queue{chores: chores{polls: map[string]bool{}, idle: map[string]bool{}}}
+}
+
+// mayBeOn reports whether a server has the queue. Before the first job, any server may.
+func (q *Queue) mayBeOn(server string) bool { return q.Server == "" || q.Server == server }
+
+// chores knows what a worker does without a job.
+type chores struct {
+	polls map[string]bool // the names of a resting worker's chores
+	idle  map[string]bool // the shapes of those that are changes, while no job waits
+}
+
+// isPoll reports whether a resting worker makes a request too.
+func (c chores) isPoll(m moment.Moment) bool { return c.polls[m.Name()] }
+
+// learn takes a chore of a resting worker in a trial without a fault.
+func (c chores) learn(m moment.Moment, data []byte, jobWaits bool) {
+	if len(c.polls) < timing.MostJobSteps {
+		c.polls[m.Name()] = true
+	}
+	if jobWaits {
+		return
+	}
+	if c.unusual(m, data) && len(c.idle) < timing.MostJobSteps {
+		c.idle[moment.Shape(data)] = true
+	}
+}
+
+// unusual reports whether a chore is a change that the worker has not made while its queue was empty.
+func (c chores) unusual(m moment.Moment, data []byte) bool {
+	if m.Reads || m.Provisional {
+		return false
+	}
+	return !c.idle[moment.Shape(data)]
+}

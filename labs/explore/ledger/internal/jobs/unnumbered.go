@@ -1,0 +1,72 @@
+package jobs
+
+import (
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/explore/ledger/internal/work"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+)
+
+// unnumbered follows the jobs that do not show their numbers, because they hold only the ID of a row or are compressed.
+// The zero value takes all jobs for numbered.
+type unnumbered struct {
+	busy, idle []units.Answer // until the first job's number has come, and while the worker is watched
+	watching   bool
+	fetch      units.Answer // zero if jobs show their numbers
+	jobs       units.Jobs
+}
+
+// sample takes an answer from the time of the first job. numberSeen is set once that job's number has come.
+func (u *unnumbered) sample(a units.Answer, request moment.Moment, numberSeen bool) {
+	if request.Encrypted > 0 || request.Upkeep {
+		return
+	}
+	if len(u.busy)+len(u.idle) > timing.LongestLine {
+		return
+	}
+	if u.watching {
+		u.idle = append(u.idle, a)
+	} else if !numberSeen {
+		u.busy = append(u.busy, a)
+	}
+}
+
+// active reports whether jobs are recognized by the request that fetches them.
+func (u *unnumbered) active() bool { return u.fetch.Server != "" }
+
+// identify takes a job for one that has come before, or else for the oldest one that waits. A wrong guess can
+// change a wait or a reason, but the verdict rests on the probes. sent holds the jobs of the current trial.
+func (u *unnumbered) identify(data []byte, sent []*work.Item, hasFault bool) []string {
+	waiting := slices.IndexFunc(sent, func(job *work.Item) bool { return job.Owed > 0 })
+	learning := waiting >= 0 && !hasFault // the baseline run shows what all jobs share
+	if known := u.jobs.Find(data); known != nil && !learning {
+		return known
+	}
+	if waiting >= 0 {
+		u.jobs.Add(sent[waiting].Number, data)
+		return []string{sent[waiting].Number}
+	}
+	if len(sent) == 0 {
+		return nil
+	}
+	return []string{sent[len(sent)-1].Number} // a job may start further jobs
+}
+
+// WatchIdle notes that the first job is done, so that further samples show an idle worker.
+func WatchIdle(q *Queue) { q.unnumbered.watching = true }
+
+// FollowUnnumbered starts anew if the samples show that the first job has come from another server than its number.
+func FollowUnnumbered(q *Queue) bool {
+	if q.unnumbered.active() {
+		return false
+	}
+	fetch := units.Fetch(q.unnumbered.busy, q.unnumbered.idle)
+	if fetch.Server == "" || fetch.Server == q.Server {
+		return false
+	}
+	*q = NewQueue()
+	q.Server, q.unnumbered.fetch = fetch.Server, fetch
+	return true
+}

@@ -1,0 +1,188 @@
+package records
+
+import (
+	"bytes"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/operation"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/explore/ledger/internal/clocks"
+	"github.com/mqlab/mqlab/labs/explore/ledger/internal/requests"
+	"github.com/mqlab/mqlab/labs/explore/ledger/internal/timeline"
+	"github.com/mqlab/mqlab/labs/explore/ledger/internal/work"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/propose"
+)
+
+// Describe decodes a change, and finds the messages that it mentions.
+func (r Recorder) Describe(m moment.Moment, data []byte) (moment.Moment, []operation.Operation) {
+	return r.By.decoder.Describe(m, data)
+}
+
+// Announce notes a change that the program is about to make, and returns it as the line has it.
+// routine is set for a poll or a reply to mqlab, which stays out of the line.
+func (r Recorder) Announce(m moment.Moment, data []byte, ops []operation.Operation) (_ moment.Moment, routine bool) {
+	if m.Verb == moment.Push {
+		return m, r.callers.Replies(m, data, r.By.ID)
+	}
+	r.keepLead(m, data)
+	r.noteThreads(m)
+	m, poll := r.mode.change(r, m, data)
+	r.Queue.Requests++
+	if !r.toTemporaryServer(m) {
+		clocks.Note(&r.Clocks, clocks.Change{Moment: m, Data: data, Ops: ops, Skewed: r.By.Skewed, Subscribed: !r.By.starting()})
+	}
+	return m, poll && r.Current.strike.passed == "" // an ack may look like a poll
+}
+
+func (r *Records) toTemporaryServer(m moment.Moment) bool {
+	if r.config.Temporary == nil {
+		return false
+	}
+	return m.Verb == moment.Send && r.config.Temporary(m.Target)
+}
+
+func (r Recorder) noteThreads(m moment.Moment) {
+	if r.Threads || !r.inBaseline() {
+		return
+	}
+	if len(r.Current.Line) > 0 && m.Changes() {
+		_, alone := r.By.Process.Idle()
+		r.Threads = !alone
+	}
+}
+
+// Changed notes a change that no fault has prevented.
+func (r Recorder) Changed(m moment.Moment) {
+	t, by := r.Current, r.By
+	if r.Contact.Subscribed || m.Numbers != nil { // a runtime makes hundreds of writes when it starts
+		r.worked(m, timeline.Changed)
+	}
+	subjects := t.subjects(m, by)
+	if m.Numbers != nil {
+		by.handler.Focus(subjects)
+	}
+	if !m.Changes() || strings.Contains(m.Target, "/hsperfdata_") { // a JVM removes its counters when it ends
+		return
+	}
+	if by.starting() && len(by.Startup) < timing.LongestLine {
+		by.Startup = append(by.Startup, m)
+	}
+	work.NoteEffects(m, t.all.items, t.items)
+	if by.handler.Overlaps(t.changer) {
+		t.Overlapped = true
+	}
+	t.changer = &by.handler
+	by.handler.Changed(m, subjects, !t.Struck())
+}
+
+// subjects returns the messages of the trial that a moment works on.
+func (t *Trial) subjects(m moment.Moment, by *Instance) []*work.Item {
+	return by.handler.Subjects(m, t.all.items(m.Numbers), t.Index)
+}
+
+// worked notes a change or a publish. A moment that repeats itself, such as a polling query,
+// does not keep the program from being at rest.
+func (r Recorder) worked(m moment.Moment, status history.Word) {
+	name, about := m.Name(), ""
+	for _, n := range m.Numbers {
+		msg := r.messages[n]
+		if msg.work.Mention(name) {
+			r.Moved = r.now()
+		}
+		if about == "" || msg.trial == r.Current {
+			about = msg.ID
+		}
+	}
+	if m.Provisional {
+		return
+	}
+	rewrite := !r.Contact.Subscribed && m.Numbers != nil
+	if rewrite && len(r.By.Rewrites) < timing.MostRewrites {
+		r.By.Rewrites = append(r.By.Rewrites, m)
+	}
+	if len(r.Current.Line) > 0 {
+		r.Current.note(history.Moment{Instance: r.By.ID, Status: status, Message: about}, "moment", m.Titled())
+	}
+}
+
+// Answered adds what a server's answer shows to its request in the line.
+func (r Recorder) Answered(m moment.Moment, data []byte) requests.Answer {
+	a := r.By.decoder.Answer(m, data)
+	telling := a.Numbers != nil || a.Unchanged
+	if !telling || a.Request.Unit == 0 {
+		return a
+	}
+	if request := r.Current.latestOf(a.Request.Unit, r.By); request != nil {
+		request.Fetched = requests.Union(request.Fetched, a.Numbers)
+		request.Unchanged = request.Unchanged || a.Unchanged
+	}
+	return a
+}
+
+// Blocked reports whether an instance has waited some time for a server's answer, as it would for a lock.
+func (r *Records) Blocked(i *Instance, atLeast time.Duration) bool {
+	return i.decoder.Blocked(r.Queue.Server, atLeast)
+}
+
+// Connecting reports whether an instance waits for the first answer on a new connection.
+func (r *Records) Connecting(i *Instance) bool { return i.decoder.Connecting(r.Queue.Server) }
+
+// Unanswered returns the requests since some time for whose answers a running instance may still be waiting.
+func (r *Records) Unanswered(since time.Time) (waiting moment.Line) {
+	for _, i := range r.Instances {
+		if !i.Ended() {
+			waiting = append(waiting, i.decoder.Unanswered(r.Queue.Server, since)...)
+		}
+	}
+	return waiting
+}
+
+// keepLead keeps a moment's data for the search for a probe. A file that mentions no message is no
+// lead, unless it is a database.
+func (r *Records) keepLead(m moment.Moment, data []byte) {
+	if !r.config.KeepsLeads {
+		return
+	}
+	if units.MayHoldWork(m) && len(r.Leads) < timing.MostLeads {
+		data = bytes.Clone(data[:min(len(data), timing.MostLeadData)])
+		r.Leads = append(r.Leads, propose.Lead{Verb: m.Verb, Target: m.Target, Text: m.Text, Data: data})
+	}
+}
+
+// Touched counts each message once that the program has mentioned in its work, or has acknowledged
+// after a write.
+func (r *Records) Touched() history.Counts {
+	counts := history.Counts{}
+	for number, m := range r.messages {
+		if m.work.Mentioned() || m.Work.StoredFirst {
+			counts[number] = 1
+		}
+	}
+	return counts
+}
+
+// reads knows which files and servers are read by the program or by a probe.
+type reads struct {
+	filesRead *sync.Map
+	probed    func(path string) bool
+}
+
+// Reading notes that the program reads a file. It needs no lock.
+func (r Recorder) Reading(path string) {
+	if _, known := r.filesRead.Swap(path, true); !known {
+		r.filesRead.Store(moment.General(path), true)
+	}
+}
+
+// Matters reports whether a probe reads a file or a server, or the program reads that file. A log that the
+// program reads may be its list of finished messages. Numbers in the name do not count, because RocksDB reads
+// 000017.log and then writes 000018.log.
+func (r reads) Matters(target string) bool {
+	_, read := r.filesRead.Load(moment.General(target))
+	return read || r.probed(target)
+}

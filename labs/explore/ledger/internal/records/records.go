@@ -1,0 +1,138 @@
+// Package records holds the trials, instances and messages of a test, and decides where a fault strikes.
+// All of it runs under the lock of package ledger, and none of it waits.
+//
+// The engine calls the methods of Records, which package ledger exports. The proxy and the tracer report through a Recorder.
+package records
+
+import (
+	"context"
+	"crypto/sha256"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/operation"
+	"github.com/mqlab/mqlab/labs/explore/ledger/internal/callers"
+	"github.com/mqlab/mqlab/labs/explore/ledger/internal/clocks"
+	"github.com/mqlab/mqlab/labs/explore/ledger/internal/jobs"
+	"github.com/mqlab/mqlab/labs/explore/ledger/internal/requests"
+	"github.com/mqlab/mqlab/labs/explore/ledger/internal/traffic"
+	"github.com/mqlab/mqlab/labs/explore/ledger/internal/work"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/probe"
+	"github.com/mqlab/mqlab/labs/propose"
+)
+
+// Proxy is the proxy before the broker; see launch.Launcher.
+type Proxy interface {
+	Outsider() bool
+	Drained(ctx context.Context) error
+	Sever() int
+	Away(away bool)
+}
+
+// Config is the part of a test that the ledger must know.
+type Config struct {
+	Clock  timing.Clock
+	Source history.Traits
+	Inputs []string // the other queues or topics to which the test sends
+	// Ready is the method of that name of the source.
+	Ready func(wire.Subscription) (bool, error)
+	// Ignores reports whether the data for a destination may go missing.
+	Ignores func(destination string) bool
+	// Probed reports whether a probe reads a file or a server.
+	Probed     func(path string) bool
+	StopSignal syscall.Signal
+	KeepsLeads bool
+	Keys       moment.Keys
+	// Hide replaces the secrets in a text of the program. Hide may be nil.
+	Hide func(string) string
+	// HideOlder replaces the texts of older rows in a change. It may be nil.
+	HideOlder func(moment.Moment) moment.Moment
+	// AutoAcking is asked without the lock before the program reads a queue with auto-ack. It may be nil.
+	AutoAcking func(ctx context.Context, queue string) error
+	// Inspect sees each change and each publish first, without the lock. It may kill the instance, and may be nil.
+	Inspect func(context.Context, *Instance, moment.Moment, []byte, []operation.Operation)
+	// Nudge moves the program's timers ahead during a stalled write. It runs without the lock.
+	Nudge func(time.Duration)
+	// Temporary reports whether mqlab runs a server, which is then on the program's clock. It may be nil.
+	Temporary func(server string) bool
+	// Leftover reports whether data stems from an earlier test. It is nil if the broker belongs to this test.
+	Leftover func(data []byte) bool
+	// TemporaryStore is the flag by which the program's work ends with the test, or "".
+	TemporaryStore string
+}
+
+// New returns empty records, which lock guards.
+func New(c *Config, matcher *probe.Matcher, lock sync.Locker) *Records {
+	r := &Records{
+		Contact:   traffic.Contact{Offsets: map[wire.Partition]int64{}, Reads: map[string]bool{}},
+		Queue:     jobs.NewQueue(),
+		Matcher:   matcher,
+		messages:  messages{},
+		reads:     reads{filesRead: new(sync.Map), probed: c.Probed},
+		inHand:    map[*wire.Delivery]context.Context{},
+		consumes:  map[string]bool{},
+		ownBodies: map[[sha256.Size]byte]bool{},
+		greetings: map[string]bool{},
+		mode:      modeOf(c.Source),
+		lock:      lock,
+		config:    c,
+	}
+	r.requests = requests.Test{
+		Clock: c.Clock, Keys: c.Keys, Matcher: matcher, Mentioned: Recorder{Records: r}.Mentioned,
+		Matters: r.Matters, InBaseline: r.inBaseline, Sent: func() int { return len(r.messages) },
+	}
+	return r
+}
+
+// Records is the content of the ledger.
+type Records struct {
+	Trials    []*Trial    // the baseline run comes first
+	Current   *Trial      // gets the program's moments
+	Instances []*Instance // in the order of their starts
+	Contact   traffic.Contact
+	Clocks    clocks.Clocks
+	Effort    work.Effort
+	Queue     jobs.Queue // only for a source with the trait Jobs
+	Proxy     Proxy
+	Matcher   *probe.Matcher
+	Leads     []propose.Lead // only with Config.KeepsLeads
+	Threads   bool           // another thread or process has run beside a write of the baseline run
+	Moved     time.Time      // when something last happened to a message
+	Advanced  time.Time      // when a message was last sent, or settled for the first time
+
+	reads
+	messages messages
+	requests requests.Test
+	callers  callers.Callers
+	inHand   map[*wire.Delivery]context.Context // from a queue, with the context of the connection
+	// consumes holds the queues and topics in which the program uses messages up. A private queue gets only
+	// copies, and a reader without a group leaves a topic as it is.
+	consumes  map[string]bool
+	ownBodies map[[sha256.Size]byte]bool // of the program's publishes that mention no message
+	greetings map[string]bool            // the messages that the program publishes when it starts
+
+	mode   mode
+	lock   sync.Locker // for a fault that strikes by the clock
+	config *Config
+}
+
+// Recorder takes the moments of an instance.
+type Recorder struct {
+	*Records
+	By *Instance // nil if no instance has started
+}
+
+// Touch restarts the waits for rest and for progress.
+func (r *Records) Touch() {
+	r.Moved = r.now()
+	r.Advanced = r.Moved
+}
+
+func (r *Records) now() time.Time { return r.config.Clock.Now() }
+
+func (r *Records) inBaseline() bool { return r.Current.Index == 0 }
