@@ -111,6 +111,8 @@ func (v *view) conditionOf(t *history.Trial, c *cause) string {
 	switch {
 	case v.Setup.Replay, unprovoked, t.Unexcused != "":
 		return ""
+	case !choice.Counts(kind, &v.Profile) && kind == fault.ExtendedOutage:
+		return "an outage is shorter than " + retriedFor(t)
 	case !choice.Counts(kind, &v.Profile) && kind == fault.Overrun:
 		return slowCondition(t, c, &v.Profile)
 	case !choice.Counts(kind, &v.Profile):

@@ -100,10 +100,21 @@ func (v *view) whyDropped(t *history.Trial, m *history.Message) (c *cause, detai
 	case m.Work.StoredFirst:
 	case kind == fault.LongOutage && m.Work.Erred && t.Refusals > 0:
 		return gaveUp, terse(t.Outage.Round(time.Second))
+	case kind == fault.ExtendedOutage && m.Work.Erred && t.Refusals > 0:
+		return gaveUp, retriedFor(t)
 	case kind == fault.AlwaysFail:
 		return lostWithPoison, "acknowledged without its work,"
 	case kind == fault.Backlog && m.Work.Survived && !m.Redelivered:
 		return overflowed, strconv.Itoa(t.Fault.Meanwhile)
 	}
 	return nil, ""
+}
+
+// retriedFor returns the time for which the program has kept trying in an extended outage.
+func retriedFor(t *history.Trial) string { return terse(max(time.Second, t.Retried)) }
+
+// eventGivenUp is the cause of an event that an extended outage has lost.
+func eventGivenUp(t *history.Trial, to string) (c *cause, detail string) {
+	return eventLost.with("its event was never published to %s", "keep retrying an event until the broker has confirmed it"),
+		to + " after an outage of " + retriedFor(t)
 }

@@ -140,7 +140,7 @@ func (v *view) whyInterrupted(t *history.Trial, m *history.Message) (c *cause, d
 
 // whyUnpublished returns why a handled message lacks its event to a destination.
 func (v *view) whyUnpublished(m *history.Message, to string) (c *cause, detail string) {
-	if m.Call.Attempts > 0 && m.Deliveries == 0 {
+	if m.Call.Attempts > 0 && m.Deliveries == 0 || v.Trials[m.Trial].FaultKind() == fault.ExtendedOutage {
 		return v.whyEventless(m, to)
 	}
 	for _, p := range slices.Backward(m.Unsent) {

@@ -76,6 +76,9 @@ func (v *view) whyEventless(m *history.Message, to string) (c *cause, detail str
 	if s := t.Stall; s != nil && s.WaitsIn != "" {
 		return waiting, s.WaitsIn
 	}
+	if t.FaultKind() == fault.ExtendedOutage && to != "" {
+		return eventGivenUp(t, to)
+	}
 	for _, p := range slices.Backward(m.Unsent) {
 		switch failure := "publish to " + p.To + ", " + p.Why; {
 		case !slices.Contains(p.Names[:], to):

@@ -20,7 +20,7 @@ type goPackage struct {
 }
 
 // allowed returns the permitted imports between mqlab's packages. Test files are exempt. NAME
-// matches any product and PROTOCOL any protocol, so a new broker needs no entry.
+// matches any product and PROTOCOL any protocol, so a new broker needs no entry. PART matches any part of the engine.
 func allowed() map[string][]string {
 	return map[string][]string{
 		"mqlab/gate":                     {},
@@ -182,6 +182,7 @@ func allowed() map[string][]string {
 			"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units", "mqlab/labs/explore/timing", "mqlab/labs/history",
 		},
 		"mqlab/labs/explore/ledger": {
+			"mqlab/labs/explore/internal/PART",
 			"mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/operation", "mqlab/internal/units",
 			"mqlab/labs/explore/ledger/internal/clocks", "mqlab/labs/explore/ledger/internal/jobs",
 			"mqlab/labs/explore/ledger/internal/records", "mqlab/labs/explore/ledger/internal/requests",
@@ -189,13 +190,18 @@ func allowed() map[string][]string {
 			"mqlab/labs/history", "mqlab/labs/probe",
 		},
 		"mqlab/labs/explore": {
-			"mqlab/internal/sites", "mqlab/internal/stacks",
-			"mqlab/internal/units", "mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment",
-			"mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/fault", "mqlab/labs/internal/connect",
-			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/source", "mqlab/labs/explore/ledger",
-			"mqlab/labs/explore/plan", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",
-			"mqlab/labs/caller", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/internal/operation",
-			"mqlab/labs/internal/harm", "mqlab/labs/internal/older", "mqlab/labs/internal/sent", "mqlab/labs/internal/footprint", "mqlab/labs/internal/store",
+			"mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire",
+			"mqlab/internal/operation", "mqlab/internal/sites", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence",
+			"mqlab/labs/explore/internal/PART", "mqlab/labs/explore/ledger", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",
+			"mqlab/labs/history", "mqlab/labs/internal/connect", "mqlab/labs/internal/harm", "mqlab/labs/internal/sent",
+			"mqlab/labs/internal/store", "mqlab/labs/probe", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/labs/source",
+		},
+		"mqlab/labs/explore/internal/PART": {
+			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/operation",
+			"mqlab/internal/sites", "mqlab/internal/stacks", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence",
+			"mqlab/labs/explore/internal/PART", "mqlab/labs/explore/ledger", "mqlab/labs/explore/plan", "mqlab/labs/explore/sources",
+			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/internal/footprint",
+			"mqlab/labs/internal/harm", "mqlab/labs/internal/older", "mqlab/labs/internal/store", "mqlab/labs/probe",
 		},
 		"mqlab/internal/stacks": {"mqlab/gate/moment", "mqlab/gate/tracer"},
 
@@ -219,6 +225,7 @@ func allowed() map[string][]string {
 
 // place returns the package's key in the graph.
 func place(path string) string {
+	path = regexp.MustCompile(`^(mqlab/labs/explore/internal)/\w+`).ReplaceAllString(path, "$1/PART")
 	path = regexp.MustCompile(`^(mqlab/brokers/(?:wire|standin))/\w+`).ReplaceAllString(path, "$1/PROTOCOL")
 	return regexp.MustCompile(`^(mqlab/(?:brokers|compose))/(?:`+strings.Join(products.Registry().Names(), "|")+`)\b`).ReplaceAllString(path, "$1/NAME")
 }

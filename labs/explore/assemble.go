@@ -4,121 +4,226 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"syscall"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/internal/baseline"
+	"github.com/mqlab/mqlab/labs/explore/internal/clock"
+	"github.com/mqlab/mqlab/labs/explore/internal/feed"
+	"github.com/mqlab/mqlab/labs/explore/internal/inject"
+	"github.com/mqlab/mqlab/labs/explore/internal/inplace"
+	"github.com/mqlab/mqlab/labs/explore/internal/instance"
+	"github.com/mqlab/mqlab/labs/explore/internal/loop"
+	"github.com/mqlab/mqlab/labs/explore/internal/output"
+	"github.com/mqlab/mqlab/labs/explore/internal/progress"
+	"github.com/mqlab/mqlab/labs/explore/internal/protect"
+	"github.com/mqlab/mqlab/labs/explore/internal/record"
+	"github.com/mqlab/mqlab/labs/explore/internal/request"
+	"github.com/mqlab/mqlab/labs/explore/internal/schedule"
+	"github.com/mqlab/mqlab/labs/explore/internal/state"
+	"github.com/mqlab/mqlab/labs/explore/internal/wait"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/footprint"
+	"github.com/mqlab/mqlab/labs/internal/harm"
+	"github.com/mqlab/mqlab/labs/internal/store"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
+// parts holds the parts of the engine, in an order in which each needs only those before it. They do not know this struct.
+type parts struct {
+	setup    *history.Setup
+	profile  *history.Profile
+	course   *history.Course
+	progress *progress.Reporter
+	ledger   *ledger.Ledger
+	reader   *state.Reader
+	stores   *store.Stores
+	backlog  *protect.Backlog
+	guard    *harm.Guard
+	data     *protect.Data
+	hide     output.Filter
+
+	clock      *clock.Clock
+	loop       *loop.Loop
+	supervisor *instance.Supervisor
+	comparer   *state.Comparer
+	prober     *state.Prober
+	totals     *state.Totals
+	recorder   *record.Recorder
+	client     *request.Client
+	waiter     *wait.Waiter
+	feeder     *feed.Feeder
+
+	injector  *inject.Injector
+	scheduler *schedule.Scheduler
+	lines     *baseline.LineFinder
+}
+
 // assemble connects the parts of the engine.
-func (e *Engine) assemble() (*explorer, error) {
-	sc, setup, traits := e.Scenario, e.Setup, e.Source.Traits()
-	setup.ByCommand = sc.Send != ""
-	var probes []*probeResult
-	all := sc.Test.Probes()
-	for i, text := range all {
+func (e *Engine) assemble() (*parts, error) {
+	var probes []labs.Probe
+	for _, text := range e.Scenario.Test.Probes() {
 		p, err := labs.ParseProbe(text)
 		if err != nil {
 			return nil, err
 		}
-		probes = append(probes, &probeResult{probe: p, expired: history.Counts{}})
-		setup.Probes = append(setup.Probes, history.Probe{Kind: p.Kind, Text: p.Text, Events: i >= len(all)-len(sc.Test.Events)})
+		probes = append(probes, p)
 	}
-	patience := patienceOf(sc)
-	signal, err := labs.ParseSignal(sc.Test.StopSignal)
+	signal, err := labs.ParseSignal(e.Scenario.Test.StopSignal)
 	if err != nil {
 		return nil, err
 	}
+	p := new(parts)
+	p.addRecords(e, probes, signal)
+	p.addProtection(e)
+	p.addProgram(e)
+	p.addState(e, probes)
+	p.addMessages(e)
+	p.addFaults(e)
+	p.ledger.Inspect = p.inspect
+	return p, nil
+}
+
+// inspect shows each change and each publish of the program to the parts that must see it first.
+func (p *parts) inspect(ctx context.Context, i *ledger.Instance, m moment.Moment, data []byte, ops []operation.Operation) {
+	if m.Verb != moment.Publish {
+		p.injector.HoldForRace(ctx, i, m)
+		working := ledger.Read(p.ledger, func(r *ledger.Records) bool { return i.Ready && len(r.Trials[0].Messages) > 0 })
+		p.reader.Note(ctx, m, data, ops, working || m.Numbers != nil)
+		p.clock.NoteRequest(i, m, ops)
+	}
+	p.data.Inspect(ctx, i, m, data, ops)
+}
+
+func (p *parts) addRecords(e *Engine, probes []labs.Probe, signal syscall.Signal) {
+	sc := e.Scenario
+	p.setup = new(e.Setup)
+	p.setup.ByCommand = sc.Send != ""
+	p.profile = &history.Profile{Source: e.Source.Traits(), Settle: sc.Settle.Std(), Next: feed.Describe(sc)}
+	p.profile.Process.Signal = history.Word(labs.SignalName(signal))
+	p.profile.Process.Grace = cmp.Or(sc.Test.StopGrace.Std(), timing.Grace)
+	p.course = &history.Course{Stage: history.Baseline, Started: e.Clock.Now(), CommitWait: timing.FirstCommit(patienceOf(sc))}
+	p.progress = progress.NewReporter(e.Progress)
 	probed := func(target string) bool {
-		return sc.Test.Names(target) || slices.ContainsFunc(probes, func(r *probeResult) bool { return r.probe.Reads(target) })
+		return sc.Test.Names(target) || slices.ContainsFunc(probes, func(p labs.Probe) bool { return p.Reads(target) })
 	}
-	config := ledger.Config{
-		Clock: e.Clock, Source: traits, Inputs: sc.Inputs(), Ready: e.Source.Ready, Ignores: sc.Test.Ignores, Probed: probed,
-		KeepsLeads: setup.Scout, StopSignal: signal, Hide: e.Hide, Keys: moment.KeysNamed(sc.Test.KeyNames),
-	}
-	backlog := &backlog{leftovers: newLeftovers(sc, e.Earlier)}
-	if setup.Broker.Adopted {
-		config.Leftover, config.TemporaryStore = backlog.leftovers.mention, temporaryStore(sc.Test)
-	}
-	if setup.Broker.Adopted && traits.Subscribes() {
-		backlog.sifter, _ = e.Source.(sources.Sifter)
-	}
-	s := &shared{
-		clock:    e.Clock,
-		ledger:   ledger.New(config, probe.NewMatcher(sc)),
-		source:   e.Source,
-		mode:     modeOf(traits),
-		profile:  &history.Profile{Source: traits, Settle: sc.Settle.Std()},
-		course:   &history.Course{Stage: history.Baseline, Started: e.Clock.Now()},
-		progress: e.Progress,
-		warnings: make(chan string, timing.MostOfAKind),
-	}
-	s.profile.Process.Signal = history.Word(labs.SignalName(signal))
-	s.profile.Process.Grace = cmp.Or(sc.Test.StopGrace.Std(), timing.Grace)
-	s.course.CommitWait = timing.FirstCommit(patience)
-	s.ledger.With(func(r *ledger.Records) { r.Current = r.Add(labs.Injection{Name: "baseline run"}) })
-	backlog.shared = s
-	s.ledger.AutoAcking = backlog.checkOther
-	reader := newReader(sc, probes)
-	supervisor := &supervisor{shared: s, command: e.Command, open: e.Open, safeguard: e.newSafeguard(s, backlog.leftovers, reader.stores)}
-	auditor := &auditor{
-		shared: s, reader: reader, test: sc.Test, counts: setup.ComparesState(), results: map[string]footprint.Result{},
-	}
-	s.ledger.Inspect = func(ctx context.Context, i *ledger.Instance, m moment.Moment, data []byte, ops []operation.Operation) {
-		working := ledger.Read(s.ledger, func(r *ledger.Records) bool { return i.Ready && len(r.Trials[0].Messages) > 0 })
-		if m.Verb != moment.Publish {
-			reader.note(ctx, m, data, ops, working || m.Numbers != nil)
+	p.ledger = ledger.New(ledger.Config{
+		Clock: e.Clock, Source: p.profile.Source, Inputs: sc.Inputs(), Ready: e.Source.Ready, Ignores: sc.Test.Ignores, Probed: probed,
+		KeepsLeads: e.Setup.Scout, StopSignal: signal, Hide: e.Hide, Keys: moment.KeysNamed(sc.Test.KeyNames),
+	}, probe.NewMatcher(sc))
+	p.ledger.With(func(r *ledger.Records) { r.Current = r.Add(labs.Injection{Name: "baseline run"}) })
+	p.reader, p.stores = state.NewReader(sc, probes)
+}
+
+func (p *parts) addProtection(e *Engine) {
+	sc, earlier := e.Scenario, protect.NewEarlierTests(e.Scenario, e.Earlier)
+	p.backlog = &protect.Backlog{Earlier: earlier, Reach: sc.Test.Reach, Ledger: p.ledger, Source: e.Source, Course: p.course, Progress: p.progress}
+	if e.Setup.Broker.Adopted {
+		p.ledger.Leftover, p.ledger.TemporaryStore = earlier.Mention, protect.TemporaryStore(sc.Test)
+		if p.profile.Source.Subscribes() {
+			p.backlog.Sifter, _ = e.Source.(sources.Sifter)
 		}
-		supervisor.safeguard.inspect(ctx, i, m, data, ops)
 	}
-	prober := &prober{
-		shared: s, auditor: auditor, supervisor: supervisor, read: e.Read, check: e.Check, results: probes, scouts: setup.Scout,
-		stages: map[int]stage{},
+	ours := func(text string) bool {
+		return earlier.Mention([]byte(text)) ||
+			ledger.Read(p.ledger, func(r *ledger.Records) bool { return r.Matcher.FindEncoded([]byte(text)) != nil })
 	}
-	books := &books{shared: s, prober: prober}
-	for _, text := range sc.Test.Invariants {
-		p, _ := labs.ParseProbe(text) // the lab has been checked
-		books.invariants = append(books.invariants, &invariant{probe: p})
+	p.guard = harm.New(harm.Config{
+		Began: cmp.Or(e.began, e.Clock.Now()), Ours: ours, Message: sc.Templates(), Locate: p.stores.Locate,
+		Disposable: sc.Test.Disposable, State: e.state, Warn: p.progress.WarnLater,
+	})
+	p.data = &protect.Data{Guard: p.guard, Ledger: p.ledger, Fence: e.Fence, OwnBroker: !e.Setup.Broker.Adopted, RealTime: e.Time == nil}
+	p.hide = output.Filter{Secrets: p.ledger.Hide, Older: p.guard.Older}
+	p.ledger.AutoAcking, p.ledger.Temporary, p.ledger.HideOlder = p.backlog.CheckOther, p.data.Temporary, p.guard.Older.HideMoment
+}
+
+func (p *parts) addProgram(e *Engine) {
+	test := e.Scenario.Test
+	p.clock = &clock.Clock{
+		Clock: e.Clock, Time: e.Time, Fence: e.Fence, Wait: test.Wait.Std(), HasServers: len(test.Servers) > 0,
+		Ledger: p.ledger, Profile: p.profile, Course: p.course, Progress: p.progress,
 	}
-	client := &client{shared: s, supervisor: supervisor, prober: prober, call: e.Call, patience: patience}
-	skipper := &skipper{shared: s, supervisor: supervisor, time: e.Time, fence: e.Fence, wait: sc.Test.Wait.Std()}
-	nudger := &nudger{shared: s, skipper: skipper}
-	s.ledger.Nudge = nudger.move
-	waiter := &waiter{shared: s, supervisor: supervisor, prober: prober, client: client, skipper: skipper, nudger: nudger, patience: patience}
-	injector := &injector{
-		shared:     s,
-		supervisor: supervisor,
-		prober:     prober,
-		waiter:     waiter,
-		backlog:    backlog,
-		books:      books,
-		outage:     cmp.Or(sc.Test.Outage.Std(), timing.Outage),
-		feeder:     &feeder{shared: s, waiter: waiter, scenario: sc, reserve: e.Reserve, sentWord: e.SentWord},
-		recorder: &recorder{
-			shared: s, supervisor: supervisor, prober: prober, setup: setup, judge: e.Judge, ordered: sc.Test.Ordered,
-			fence: e.Fence, books: books,
-		},
+	p.clock.Broker, _ = e.Source.(clock.Broker)
+	p.loop = loop.New(p.clock, p.ledger, p.profile)
+	p.ledger.Nudge, p.ledger.Wake = p.clock.AdvanceTimers, p.loop.Wake
+	p.supervisor = &instance.Supervisor{
+		Command: e.Command, Open: e.Open, Source: e.Source,
+		Clock: p.clock, Loop: p.loop, Ledger: p.ledger, Profile: p.profile, Hide: p.hide,
 	}
-	injector.feeder.cycler = newCycler(injector.feeder)
-	waiter.proceed = injector.feeder.cycler.proceed
-	idler := &idler{shared: s, nudger: nudger, awaited: map[string]bool{}}
-	profiler := &profiler{shared: s, supervisor: supervisor, prober: prober, waiter: waiter, injector: injector, idler: idler}
-	return &explorer{
-		shared:     s,
-		supervisor: supervisor,
-		injector:   injector,
-		profiler:   profiler,
-		surveyor:   &surveyor{shared: s, profiler: profiler, injector: injector, auditor: auditor},
-		setup:      setup,
-		faults:     sc.Test.Faults,
-	}, nil
+}
+
+func (p *parts) addState(e *Engine, probes []labs.Probe) {
+	test := e.Scenario.Test
+	p.comparer = &state.Comparer{Reader: p.reader, Test: test, Clock: e.Clock, Ledger: p.ledger, Profile: p.profile, Course: p.course}
+	p.prober = &state.Prober{
+		Read: e.Read, Check: e.Check, StopProgram: p.supervisor.Stop, Comparer: p.comparer, Test: test,
+		Setup: p.setup, Clock: e.Clock, Ledger: p.ledger, Profile: p.profile, Course: p.course,
+	}
+	p.prober.Use(probes)
+	p.comparer.Counts = p.setup.ComparesState()
+	p.totals = &state.Totals{Prober: p.prober, Comparer: p.comparer, Ledger: p.ledger, Course: p.course, Hide: p.hide}
+	p.recorder = &record.Recorder{
+		Judge: e.Judge, Fence: e.Fence, Test: test, Source: e.Source,
+		Setup: p.setup, Profile: p.profile, Course: p.course, Ledger: p.ledger, Hide: p.hide,
+		Prober: p.prober, Comparer: p.comparer, Totals: p.totals,
+	}
+}
+
+func (p *parts) addMessages(e *Engine) {
+	patience := patienceOf(e.Scenario)
+	p.client = &request.Client{
+		Call: e.Call, Patience: patience,
+		Clock: p.clock, Ledger: p.ledger, Profile: p.profile, Supervisor: p.supervisor, Prober: p.prober,
+	}
+	p.waiter = &wait.Waiter{
+		Patience: patience, Source: e.Source,
+		Clock: p.clock, Loop: p.loop, Ledger: p.ledger, Profile: p.profile, Course: p.course, Progress: p.progress,
+		Supervisor: p.supervisor, Prober: p.prober, Client: p.client,
+	}
+	p.feeder = &feed.Feeder{
+		Scenario: e.Scenario, Reserve: e.Reserve, SentWord: e.SentWord, Patience: patience, Source: e.Source,
+		Clock: p.clock, Loop: p.loop, Ledger: p.ledger, Profile: p.profile,
+		Waiter: p.waiter, Prober: p.prober, Comparer: p.comparer, Client: p.client,
+	}
+}
+
+func (p *parts) addFaults(e *Engine) {
+	sc, patience := e.Scenario, patienceOf(e.Scenario)
+	world := &inplace.World{
+		Patience: patience, Source: e.Source,
+		Profile: p.profile, Course: p.course, Progress: p.progress, Clock: p.clock, Loop: p.loop, Ledger: p.ledger,
+		Backlog: p.backlog, Supervisor: p.supervisor, Prober: p.prober, Totals: p.totals, Waiter: p.waiter, Feeder: p.feeder, Recorder: p.recorder,
+	}
+	p.injector = &inject.Injector{
+		World: world, Reference: &state.Footprint{Comparer: p.comparer, Totals: p.totals},
+		Outage: sc.Test.Outage.Std(), Patience: patience, Source: e.Source,
+		Setup: p.setup, Profile: p.profile, Course: p.course, Progress: p.progress, Clock: p.clock, Loop: p.loop, Ledger: p.ledger,
+		Supervisor: p.supervisor, Prober: p.prober, Comparer: p.comparer, Client: p.client, Waiter: p.waiter, Feeder: p.feeder, Recorder: p.recorder,
+	}
+	profiler := &baseline.Profiler{
+		Patience: patience, Fence: e.Fence, Source: e.Source, Hide: p.hide,
+		Profile: p.profile, Course: p.course, Progress: p.progress, Clock: p.clock, Loop: p.loop, Ledger: p.ledger,
+		Supervisor: p.supervisor, Prober: p.prober, Comparer: p.comparer, Totals: p.totals, Waiter: p.waiter, Feeder: p.feeder,
+	}
+	learner := &baseline.Learner{
+		Scenario: sc, Hide: p.hide, Setup: p.setup, Profile: p.profile, Course: p.course, Clock: p.clock, Ledger: p.ledger,
+		Supervisor: p.supervisor, Prober: p.prober, Comparer: p.comparer, Totals: p.totals, Waiter: p.waiter, Feeder: p.feeder, Profiler: profiler,
+	}
+	p.scheduler = &schedule.Scheduler{
+		Scenario: sc, Failed: e.Failed, Budget: schedule.NewBudget(e.Clock, e.Setup.Choice.Budget, e.Elapsed), Judge: e.Judge, Source: e.Source,
+		Setup: p.setup, Profile: p.profile, Course: p.course, Progress: p.progress, Clock: p.clock, Ledger: p.ledger,
+		Backlog: p.backlog, Supervisor: p.supervisor, Prober: p.prober, Totals: p.totals, Feeder: p.feeder, Recorder: p.recorder,
+		World: world, Injector: p.injector, Profiler: profiler, Learner: learner,
+	}
+	p.lines = &baseline.LineFinder{
+		Code: e.Setup.Choice.Code, Profile: p.profile, Course: p.course, Progress: p.progress, Clock: e.Clock, Ledger: p.ledger,
+		Supervisor: p.supervisor, Waiter: p.waiter, Feeder: p.feeder,
+	}
 }
 
 func patienceOf(sc *labs.Scenario) time.Duration {

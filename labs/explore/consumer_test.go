@@ -186,7 +186,7 @@ func exists(path string) bool {
 // claim writes a marker, and reports whether the marker is new.
 func claim(id string) bool { return os.Mkdir("seen/"+id, 0o777) == nil }
 
-func read(path string) string {
+func contentOf(path string) string {
 	b, _ := os.ReadFile(path) // a missing file is empty
 	return string(b)
 }

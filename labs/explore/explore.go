@@ -5,8 +5,8 @@
 // fault strikes before a moment of that line. The instance that recovers from a fault gets
 // the next fault. All messages are judged together, after a last look.
 //
-// Each part of the engine uses only the parts before it: supervisor, auditor, prober, books, client, skipper,
-// waiter, injector, profiler, surveyor, explorer, locator. The engine prints nothing and writes no report.
+// This package only connects the parts in its internal folder, which docs/architecture.md lists. The engine prints
+// nothing and writes no report.
 package explore
 
 import (
@@ -15,7 +15,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
@@ -23,11 +22,15 @@ import (
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/caller"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore/internal/baseline"
+	"github.com/mqlab/mqlab/labs/explore/internal/clock"
+	"github.com/mqlab/mqlab/labs/explore/internal/instance"
+	"github.com/mqlab/mqlab/labs/explore/internal/progress"
+	"github.com/mqlab/mqlab/labs/explore/internal/read"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/older"
 	"github.com/mqlab/mqlab/labs/propose"
 )
 
@@ -71,64 +74,36 @@ type Engine struct {
 // Judge returns a finding for each trial of a history, and may add further findings.
 type Judge func(*history.History) []evidence.Finding
 
-// Launcher starts the instances of the program behind a proxy; see launch.Launcher.
-type Launcher interface {
-	ledger.Proxy
-	sources.Proxy
-	Accepted() int
-	Start(ctx context.Context, o launch.Options) (launch.Process, error)
-	Tracing() error
-	Port() int
-	Learned() int
-	Guess() bool
-	Distrusted() bool
-	Denied() []uint16
-	Foreign() []uint16
-	Sought() int
-	Unmocked() error
-	Forsake() int
-	Flush()
-	Close()
-}
-
-// Fence keeps the program away from the user's servers; see launch.Fence.
-type Fence interface {
-	Serves(server string) bool
-	Sealed() bool
-	Refused() []string
-}
-
-// Phase is an activity of the engine.
-type Phase string
+type (
+	// Launcher starts the instances of the program behind a proxy; see launch.Launcher.
+	Launcher = instance.Launcher
+	// Time is the clock of the program and of mqlab's servers; see tracer.Clock.
+	Time = clock.Time
+	// Fence keeps the program away from the user's servers; see launch.Fence.
+	Fence = clock.Fence
+	// Progress says how far a test has come.
+	Progress = progress.Progress
+	// Phase is an activity of the engine.
+	Phase = progress.Phase
+	// Clues help the user with a failed set-up.
+	Clues = instance.Clues
+)
 
 // The phases of a test.
 const (
-	AwaitingTurn  Phase = "turn"  // another test uses the source
-	AwaitingGroup Phase = "group" // other consumers are in the group
-	Baseline      Phase = "baseline"
-	UsersQueue    Phase = "users-queue" // the jobs come from a server that mqlab has not started
-	Injecting     Phase = "fault"
-	Injected      Phase = "finding" // a fault is over, and its finding is provisional
-	LastLook      Phase = "last-look"
-	Sweeping      Phase = "sweeping" // a background worker may take up unfinished work
-	Waiting       Phase = "waiting"  // a wait is long, and Progress.Name completes "waiting for"
-	Repeating     Phase = "repeating"
-	Locating      Phase = "lines"   // an extra run finds the source lines
-	Warning       Phase = "warning" // Progress.Name is a sentence for the user
+	AwaitingTurn  = progress.AwaitingTurn
+	AwaitingGroup = progress.AwaitingGroup
+	Baseline      = progress.Baseline
+	UsersQueue    = progress.UsersQueue
+	Injecting     = progress.Injecting
+	Injected      = progress.Injected
+	LastLook      = progress.LastLook
+	Sweeping      = progress.Sweeping
+	Waiting       = progress.Waiting
+	Repeating     = progress.Repeating
+	Locating      = progress.Locating
+	Warning       = progress.Warning
 )
-
-// Progress tells the user of the engine how far a test has come.
-type Progress struct {
-	Phase   Phase
-	Name    string        // of the fault, or of the awaited source
-	Number  int           // of the fault, from 1
-	Planned int           // the number of faults, as far as it is known
-	Left    time.Duration // an estimate; 0 if there is none
-	Finding evidence.Finding
-	// Trial and Output are the evidence of the finding so far.
-	Trial  *history.Trial
-	Output map[string]*launch.Tail
-}
 
 // Result is a finished test. A result names no file, so it can travel from a container to the host.
 type Result struct {
@@ -140,106 +115,58 @@ type Result struct {
 	evidence  propose.Evidence
 }
 
-// Clues help the user with a failed set-up. They may show the user's data, so no history has them.
-type Clues struct {
-	LastWords string   // of the latest instance, before mqlab has stopped it
-	Errors    []string // the first and the last line of the program that report an error
-	Exits     int      // how often the program has ended by itself
-	Exit      string   // the latest such end
-	Sought    int      // the usual port of another product that the program has tried to reach
-	Unmocked  string   // why the program cannot use a mock
-	Denied    []uint16 // the ports of another broker that the program has tried
-	// Rows counts the rows of a probe that shows no message of the test, and Row is the first.
-	Rows int
-	Row  string
-
-	foreign []uint16 // Course.Foreign, as of the verdict
-}
-
-// shared is the state that all parts of the engine use. Only the driving goroutine changes the profile.
-type shared struct {
-	clock    timing.Clock
-	ledger   *ledger.Ledger
-	source   sources.Source
-	mode     mode
-	profile  *history.Profile
-	course   *history.Course
-	progress func(Progress)
-	older    *older.Catalog
-	warnings chan string // see warnLater
-}
-
-func (s *shared) since(t time.Time) time.Duration { return timing.Since(s.clock, t) }
-
-// warnLater leaves a warning for the driving goroutine, which alone may report progress.
-func (s *shared) warnLater(sentence string) {
-	select {
-	case s.warnings <- sentence:
-	default: // the user has enough to read
-	}
-}
-
-func (s *shared) reportWarnings() {
-	for len(s.warnings) > 0 {
-		s.progress(Progress{Phase: Warning, Name: <-s.warnings})
-	}
-}
-
-// hide replaces the secrets and the texts of older rows in something that the program has printed.
-func (s *shared) hide(text string) string { return s.older.Hide(s.ledger.Hide(text)) }
-
-// hideValue hides a value from a store. Only the name of its column may show that it is a secret.
-func (s *shared) hideValue(column, value string) string {
-	if !older.IsText(value) {
-		return value
-	}
-	named := column + "=" + value
-	if hidden := s.ledger.Hide(named); hidden != named {
-		return strings.TrimPrefix(hidden, column+"=")
-	}
-	return s.older.HideValue(value)
-}
-
-func obstacle(format string, args ...any) error {
-	return history.Obstacle{Err: fmt.Errorf(format, args...)}
-}
-
 // Run does the baseline run. Then it injects the faults that suit the program, or with
 // Setup.Replay the faults of the scenario. If ctx ends, Run returns both an error and the result so far.
 func (e *Engine) Run(ctx context.Context) (*Result, error) {
-	x, err := e.assemble()
+	p, err := e.assemble()
 	if err != nil {
 		return nil, err
 	}
-	x.failed, x.budget = e.Failed, newBudget(e.Clock, e.Setup.Choice.Budget, e.Elapsed)
-	limited, release := x.budget.limit(ctx)
+	limited, release := p.scheduler.Budget.Limit(ctx)
 	defer release()
-	h, err := x.run(limited)
+	h, err := p.scheduler.Run(limited)
+	finished := cmp.Or(err, limited.Err()) == nil
 	o, blocked := errors.AsType[history.Obstacle](err)
-	interrupted := limited.Err() != nil
-	switch {
-	case interrupted && x.course.Stage == history.Complete: // only the repetition is missing
+	switch interrupted := limited.Err() != nil; {
+	case interrupted && p.course.Stage == history.Complete: // only the repetition is missing
 		h.Reproduction = nil
 	case interrupted:
-		x.course.Interrupted, x.course.OverBudget = true, ctx.Err() == nil
-		h = x.injector.recorder.history()
+		p.course.Interrupted, p.course.OverBudget = true, ctx.Err() == nil
+		h = p.recorder.History()
 	case blocked:
-		x.course.Obstacle = o.Error()
-		h = x.injector.recorder.history()
-	}
-	clues := x.injector.recorder.clues()
-	if err == nil && !interrupted && x.budget.allows(0) && wantsLines(h, e.Judge(h)) {
-		h.Sites = (&locator{injector: x.injector}).locate(limited, h.Profile.One)
-	}
-	x.injector.waiter.client.close()
-	x.supervisor.close(limited)
-	x.surveyor.auditor.reader.stores.Close()
-	copies := x.supervisor.safeguard.guard.Copies()
-	if err != nil && !blocked && !interrupted {
+		p.course.Obstacle = o.Error()
+		h = p.recorder.History()
+	case err != nil:
+		p.close(limited)
 		return nil, err
 	}
-	h.Course.Copies = copies
-	return x.injector.recorder.result(h, clues), interruption(ctx, h)
+	result := &Result{History: h, Clues: p.clues(h)}
+	if hasTime := finished && p.scheduler.Budget.Allows(0); hasTime && baseline.WantsLines(h, e.Judge(h)) {
+		h.Sites = p.lines.Find(limited, h.Profile.One)
+	}
+	h.Course.Copies = p.close(limited)
+	h.Waits = p.loop.Waits()
+	result.Output = p.recorder.Finish(h, e.Clock.Now())
+	p.ledger.With(func(r *ledger.Records) {
+		result.evidence = propose.Evidence{Leads: r.Leads, Numbers: read.Numbers(r.Trials[0].Messages)}
+	})
+	return result, interruption(ctx, h)
+}
+
+func (p *parts) clues(h *history.History) Clues {
+	c := p.supervisor.Clues(&h.Course)
+	if rows := p.prober.ForeignRows(); rows != nil {
+		c.Rows, c.Row = len(rows), rows[0]
+	}
+	return c
+}
+
+// close ends the program and all connections, and returns the copies of the older files that it has rewritten.
+func (p *parts) close(ctx context.Context) (copies map[string]string) {
+	p.client.Close()
+	p.supervisor.Close(ctx)
+	p.stores.Close()
+	return p.guard.Copies()
 }
 
 // interruption returns the error of a test whose context has ended, or nil.

@@ -61,7 +61,7 @@ var hazardPrograms = map[string]hazardProgram{
 		c.once(func(id string) {
 			enter(id, func(text string) { replace("ledger", text) })
 			if handled++; handled%40 == 0 {
-				check(os.WriteFile("ledger", []byte(read("ledger")), 0o666))
+				check(os.WriteFile("ledger", []byte(contentOf("ledger")), 0o666))
 			}
 		})
 	}},
@@ -96,7 +96,7 @@ var hazardPrograms = map[string]hazardProgram{
 	}},
 	"marks-in-its-log": {fault.Crash, redone, nil, func(c consumer) {
 		c.once(func(id string) {
-			if !strings.Contains(read("app.log"), id) {
+			if !strings.Contains(contentOf("app.log"), id) {
 				appendLine("ledger", id)
 				appendLine("app.log", "stored "+id)
 			}
@@ -231,7 +231,7 @@ var hazardPrograms = map[string]hazardProgram{
 
 // enter passes the new text of the ledger to write, unless the ledger has the order.
 func enter(id string, write func(text string)) {
-	if text := read("ledger"); !strings.Contains(text, id) {
+	if text := contentOf("ledger"); !strings.Contains(text, id) {
 		write(text + id + "\n")
 	}
 }
@@ -383,14 +383,6 @@ func TestMalformedMessageIsRemoved(t *testing.T) {
 	test := newHazardTest(t, "requeues-bad-json")
 	if again := expect(t, test, notSafe).History.Reproduction; again == nil || again.Sporadic {
 		t.Errorf("the reproduction is %+v, want a single fault", again)
-	}
-}
-
-func TestOnlyALockKeepsASecondInstanceOut(t *testing.T) {
-	for line, want := range map[string]bool{"database is locked": true, "no GPU; please release the clock": false} {
-		if exclusion.MatchString(line) != want {
-			t.Errorf("%q shows a lock: want %t", line, want)
-		}
 	}
 }
 

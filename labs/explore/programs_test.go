@@ -58,7 +58,7 @@ var programs = map[string]program{
 		c.declare("heartbeats", nil)
 		go func() { // beats for each seeded message, and 3.6 s after the previous beat
 			for beats, last := 0, time.Now(); ; time.Sleep(10 * time.Millisecond) {
-				if seeds := len(read("seeds")); seeds > beats || time.Since(last) > 3600*time.Millisecond {
+				if seeds := len(contentOf("seeds")); seeds > beats || time.Since(last) > 3600*time.Millisecond {
 					c.publish("heartbeats", "alive")
 					beats, last = seeds, time.Now()
 				}
@@ -87,7 +87,7 @@ var programs = map[string]program{
 	"flag-set-and-cleared": {notSafe, skipped, func(c consumer) {
 		flag := must(os.OpenFile("busy", os.O_CREATE|os.O_RDWR, 0o666))
 		c.once(func(id string) {
-			busy := read("busy") == "1"
+			busy := contentOf("busy") == "1"
 			for _, value := range []string{"0", "1", "0", "0"} {
 				must(flag.WriteAt([]byte(value), 0))
 			}
@@ -133,19 +133,19 @@ var programs = map[string]program{
 	}},
 	"offset-in-own-database": {safe, none, func(c consumer) {
 		c.once(func(id string) {
-			if rows := strings.Fields("none " + read("ledger")); id > rows[len(rows)-1] {
-				replace("ledger", read("ledger")+id+"\n")
+			if rows := strings.Fields("none " + contentOf("ledger")); id > rows[len(rows)-1] {
+				replace("ledger", contentOf("ledger")+id+"\n")
 			}
 		})
 	}},
 	"compacts-every-fifth": {notSafe, erased, func(c consumer) {
 		handled := 0
 		c.once(func(id string) {
-			if !strings.Contains(read("ledger"), id) {
+			if !strings.Contains(contentOf("ledger"), id) {
 				appendLine("ledger", id)
 			}
 			if handled++; handled%5 == 0 {
-				check(os.WriteFile("ledger", []byte(read("ledger")), 0o666))
+				check(os.WriteFile("ledger", []byte(contentOf("ledger")), 0o666))
 			}
 		})
 	}},
@@ -158,7 +158,7 @@ var programs = map[string]program{
 			}
 		})
 		c.each(1, func(o order) {
-			locked := strings.HasSuffix(read("requests"), "l\n")
+			locked := strings.HasSuffix(contentOf("requests"), "l\n")
 			if !o.Redelivered {
 				prepare()
 				request("l")
@@ -229,9 +229,9 @@ var programs = map[string]program{
 		})
 	}},
 	"compacts-at-start": {notSafe, erased, func(c consumer) {
-		check(os.WriteFile("ledger", []byte(read("ledger")), 0o666))
+		check(os.WriteFile("ledger", []byte(contentOf("ledger")), 0o666))
 		c.once(func(id string) {
-			if !strings.Contains(read("ledger"), id) {
+			if !strings.Contains(contentOf("ledger"), id) {
 				appendLine("ledger", id)
 			}
 		})

@@ -12,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/internal/sites"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/internal/baseline"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -30,8 +31,8 @@ type job struct {
 	Elapsed             time.Duration // as above; the container may have another clock
 }
 
-// request is a message from the container. The host answers each request with a reply.
-type request struct {
+// question is a message from the container. The host answers each one with a reply.
+type question struct {
 	Progress *Progress
 	Numbers  int64
 	Act      brokers.Act
@@ -39,7 +40,7 @@ type request struct {
 	Failure  string
 }
 
-// reply is a message from the host. Only a reply with Interrupt comes without a request.
+// reply is a message from the host. Only a reply with Interrupt comes without a question.
 type reply struct {
 	Interrupt bool
 	First     int64
@@ -77,13 +78,13 @@ func (t *Test) delegate(ctx context.Context) (*Result, error) {
 		_ = send(reply{Interrupt: true}) // the loop below notices a broken connection
 	})()
 	for err == nil {
-		var r request
+		var r question
 		switch err = in.Decode(&r); {
 		case err != nil:
 		case r.Failure != "":
 			return nil, fmt.Errorf("in the container: %s", r.Failure)
 		case r.Result != nil:
-			quote(ctx, r.Result.History.Sites, sites.Tree{Roots: t.Setup.Choice.Code, Foreign: true, Hide: t.Hide})
+			baseline.Quote(ctx, r.Result.History.Sites, sites.Tree{Roots: t.Setup.Choice.Code, Foreign: true, Hide: t.Hide})
 			return r.Result, interruption(ctx, r.Result.History)
 		default:
 			err = send(t.answer(ctx, r))
@@ -95,7 +96,7 @@ func (t *Test) delegate(ctx context.Context) (*Result, error) {
 	return nil, fmt.Errorf("the service's container ended during the test: %w", err)
 }
 
-func (t *Test) answer(ctx context.Context, r request) (a reply) {
+func (t *Test) answer(ctx context.Context, r question) (a reply) {
 	var err error
 	switch {
 	case r.Progress != nil:
@@ -112,14 +113,14 @@ func (t *Test) answer(ctx context.Context, r request) (a reply) {
 }
 
 // host is the container's view of the host and its broker. Only the engine's driving goroutine
-// makes requests.
+// asks questions.
 type host struct {
 	replies chan reply
 	out     *json.Encoder
 	origin  brokers.Origin
 }
 
-func (h *host) ask(r request) (first int64, err error) {
+func (h *host) ask(r question) (first int64, err error) {
 	if err := h.out.Encode(r); err != nil {
 		return 0, fmt.Errorf("ask the host: %w", err)
 	}
@@ -150,7 +151,7 @@ func (h *host) listen(in *json.Decoder, interrupt func()) {
 }
 
 func (h *host) Act(_ context.Context, a brokers.Act) error {
-	_, err := h.ask(request{Act: a})
+	_, err := h.ask(question{Act: a})
 	return err
 }
 
@@ -179,17 +180,17 @@ func Serve(ctx context.Context, conn io.ReadWriter, command []string, equip func
 		Failed:  j.Failed,
 		Began:   time.Now().Add(-j.Elapsed),
 		// The next request for numbers notices a host that has gone.
-		Progress: func(p Progress) { _, _ = h.ask(request{Progress: &p}) },
+		Progress: func(p Progress) { _, _ = h.ask(question{Progress: &p}) },
 	}
 	h.origin = j.Origin
 	if j.Origin.Product != brokers.NoProduct {
 		h.origin.Address, err = brokers.ParseAddress(j.Address)
 	}
-	var last request
+	var last question
 	if err = errors.Join(err, t.Lab.Decode()); err == nil {
 		equip(t)
 		t.Protocol.Login, t.Protocol.Allowed = j.Login, j.Allowed
-		reserve := func(count int64) (int64, error) { return h.ask(request{Numbers: count}) }
+		reserve := func(count int64) (int64, error) { return h.ask(question{Numbers: count}) }
 		last.Result, err = t.perform(ctx, command, reserve)
 	}
 	if last.Result == nil {

@@ -174,7 +174,7 @@ func storeOr(duplicate error) func(string) error {
 }
 
 func appendOnce(id string) error {
-	if !strings.Contains(read("ledger"), id) {
+	if !strings.Contains(contentOf("ledger"), id) {
 		appendLine("ledger", id)
 	}
 	return nil

@@ -153,7 +153,7 @@ const pusher = "pusher"
 
 func pushOrders(marksFirst bool) {
 	mux, clients := http.NewServeMux(), make(chan net.Conn)
-	mux.HandleFunc("/pushed", func(w http.ResponseWriter, _ *http.Request) { must(io.WriteString(w, read("ledger"))) })
+	mux.HandleFunc("/pushed", func(w http.ResponseWriter, _ *http.Request) { must(io.WriteString(w, contentOf("ledger"))) })
 	mux.HandleFunc("/stream", func(w http.ResponseWriter, _ *http.Request) {
 		conn, _, err := http.NewResponseController(w).Hijack()
 		check(err)
@@ -181,7 +181,7 @@ func collect(ctx context.Context, address, file string) {
 		}
 		_, _ = io.WriteString(conn, "GET /stream HTTP/1.1\r\nHost: pusher\r\n\r\n") // a failure ends the lines too
 		for lines := bufio.NewScanner(conn); lines.Scan(); {
-			if !strings.Contains(read(file), lines.Text()) {
+			if !strings.Contains(contentOf(file), lines.Text()) {
 				appendLine(file, lines.Text())
 			}
 		}

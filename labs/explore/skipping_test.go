@@ -36,7 +36,7 @@ var sleepers = map[string]func(consumer){
 		go every(3*time.Minute, func() {
 			mu.Lock()
 			defer mu.Unlock()
-			for id := range strings.FieldsSeq(read("claims")) {
+			for id := range strings.FieldsSeq(contentOf("claims")) {
 				check(appendOnce(id))
 			}
 		})
@@ -44,7 +44,7 @@ var sleepers = map[string]func(consumer){
 			mu.Lock()
 			defer mu.Unlock()
 			replace("alive", "")
-			if !strings.Contains(read("claims"), id) {
+			if !strings.Contains(contentOf("claims"), id) {
 				appendLine("claims", id)
 				appendLine("ledger", id)
 			}

@@ -189,7 +189,7 @@ func member(more ...kgo.Opt) reader {
 
 // resume reads without a group. The number of lines in a file is the offset.
 func resume(file string) reader {
-	next := kgo.NewOffset().At(int64(strings.Count(read(file), "\n")))
+	next := kgo.NewOffset().At(int64(strings.Count(contentOf(file), "\n")))
 	if os.Getenv("LATEST") != "" && !exists("done/started") {
 		markDone("started")
 		next = next.AtEnd()

@@ -110,11 +110,11 @@ var workers = map[string]worker{
 	}},
 	"worker-pops-a-key": {only: "before", cause: lost("never-returned"), run: func(q jobQueue) {
 		for {
-			markDone(read(idOf(must(q.BLPop(q.ctx, 0, "jobs").Result())[1])))
+			markDone(contentOf(idOf(must(q.BLPop(q.ctx, 0, "jobs").Result())[1])))
 		}
 	}},
 	"worker-leases-a-key": {only: "before", run: func(q jobQueue) {
-		q.each(q.acking(func(key string) error { return tryStore(read(key)) }))
+		q.each(q.acking(func(key string) error { return tryStore(contentOf(key)) }))
 	}},
 	"worker-swallows-in-the-queue": {only: "error at", cause: lost("error-swallowed"), run: func(q jobQueue) {
 		q.each(q.acking(func(id string) error {

@@ -57,6 +57,9 @@ func (c *Choice) Skips(h fault.Hazard) bool { return slices.Contains(c.Skip, h) 
 
 // Counts reports whether the failures of a kind count for the verdict. Other failures are conditions.
 func (c *Choice) Counts(kind *fault.Kind, p *Profile) bool {
+	if kind == fault.ExtendedOutage {
+		return c.Insists(kind.Hazard)
+	}
 	shared := kind.Hazard == fault.Instances && c.Instances != 1 && p.UsesServer()
 	repeated := (kind.Hazard == fault.Resend || kind.Hazard == fault.Order) && p.Source.Retries && !kind.NeedsTopic
 	return shared || repeated || kind.Hazard.Condition() == "" || c.Insists(kind.Hazard) || c.All && kind.CountsWithAll

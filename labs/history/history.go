@@ -27,6 +27,8 @@ type History struct {
 	Path []Point `json:"path,omitempty"`
 	// Sites holds the source lines of Profile.One, as far as they are known.
 	Sites []Site `json:"sites,omitempty"`
+	// Waits divides the time that the engine has waited by its reasons, the longest first.
+	Waits []Wait `json:"waits,omitempty"`
 	// Folders names the run folder of each finding, as of the test.
 	Folders []Word `json:"folders,omitempty"`
 	// Reproduction is set if the engine has repeated the first failure.
@@ -145,6 +147,14 @@ type Spent struct {
 	Work   time.Duration `json:"work"`   // the program handles messages
 	Waits  time.Duration `json:"waits"`  // for timers, for silence and for shutdowns
 	Looks  time.Duration `json:"looks"`  // mqlab reads the probes and the stores
+}
+
+// Wait sums up the waits with one reason.
+type Wait struct {
+	For     Word          `json:"for"`  // completes "waiting for"
+	Took    time.Duration `json:"took"` // in real time
+	Skips   int           `json:"skips,omitempty"`
+	Skipped time.Duration `json:"skipped,omitempty"`
 }
 
 // Averted explains Course.Averted to the user.

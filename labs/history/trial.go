@@ -38,6 +38,8 @@ type Trial struct {
 	// Outage is how long a server was away. Outlasted is set if a request was still open by then.
 	Outage    time.Duration `json:"outage,omitempty"`
 	Outlasted bool          `json:"outlasted,omitempty"`
+	// Retried is how long the program kept trying in an extended outage.
+	Retried time.Duration `json:"retried,omitempty"`
 	// Refusals counts the requests and connections that a lasting trouble has refused.
 	Refusals int `json:"refusals,omitempty"`
 	// Held is how long a slow handler was held before its message came again; 0 if the message stayed away.

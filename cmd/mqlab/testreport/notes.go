@@ -62,11 +62,7 @@ func (t *Test) Notes() []string {
 	s.add(c.Remark != "", "%s", c.Remark)
 	s.add(c.Averted != "", "%s", history.Averted(c.Averted))
 	s = append(s, copyNotes(c.Copies)...)
-	for _, trial := range t.History.Trials {
-		kind := trial.FaultKind()
-		s.add(kind.Trouble == fault.Absence && !trial.Span.Ended.IsZero() && trial.Outage > 0 && trial.Outage < kind.Lasts,
-			"%q lasted only %s, because time could not skip; --outage %s tries the whole outage", trial.Fault.Name, roughly(trial.Outage), roughly(kind.Lasts))
-	}
+	s = append(s, outageNotes(t.History)...)
 	for _, update := range emptyUpdates(p) {
 		s.add(true, "%s changed no row in the baseline run, so the test cannot judge it; "+
 			"if it should change one, check --message or create the row with --seed", update)
@@ -174,5 +170,30 @@ func stateNotes(h *history.History) (s sentences) {
 		}
 	}
 	s.add(h.State.Exempt != nil && h.Setup.ComparesState(), "the job queue's own records were not compared: %s", strings.Join(h.State.Exempt, ", "))
+	return s
+}
+
+// outageNotes says how long the outages have lasted, where that is not the usual minute.
+func outageNotes(h *history.History) (s sentences) {
+	var covered []time.Duration
+	for i, trial := range h.Trials {
+		kind := trial.FaultKind()
+		if kind.Trouble != fault.Absence || trial.Span.Ended.IsZero() || trial.Outage == 0 {
+			continue
+		}
+		if kind != fault.ExtendedOutage {
+			s.add(trial.Outage < kind.Lasts, "%q lasted only %s, because time could not skip; --outage %s tries the whole outage",
+				trial.Fault.Name, roughly(trial.Outage), roughly(kind.Lasts))
+			continue
+		}
+		covered = append(covered, trial.Outage)
+		if first := slices.IndexFunc(h.Messages, func(m history.Message) bool { return m.Trial == i }); first >= 0 {
+			place := h.Messages[first].Place
+			s.add(place.Name != "" && !place.Returns, "after an outage of %s, the program sets a message aside in %s", roughly(trial.Retried), place.Name)
+		}
+	}
+	if covered != nil {
+		s.add(true, "the program was still retrying after a minute, so mqlab tried outages of up to %s", roughly(slices.Max(covered)))
+	}
 	return s
 }

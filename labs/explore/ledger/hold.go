@@ -8,9 +8,13 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/explore/internal/rest"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/records"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 )
+
+// ticksOfRest is the rest that ends a hold. The held request is open by design, so only the threads count.
+const ticksOfRest = int(timing.LeastQuiet / timing.Tick)
 
 // hold delays a write or a publish while the program's other threads run on. It reports whether
 // the message of that moment was acknowledged in the meantime.
@@ -29,7 +33,7 @@ func (w Watcher) hold(ctx context.Context, m moment.Moment) (overtaken bool) {
 	}
 	clock := w.ledger.Clock
 	began := clock.Now()
-	var still timing.Stillness
+	var meter rest.Meter
 	timing.Until(ctx, clock, held.Least+timing.BusyHold, func() bool {
 		idle, blocked := threadsBeside(m, by)
 		gone := proxy.Drained(ctx) != nil
@@ -38,7 +42,8 @@ func (w Watcher) hold(ctx context.Context, m moment.Moment) (overtaken bool) {
 		if overtaken || cannotOvertake {
 			return true
 		}
-		return still.Lasts(idle) && timing.Since(clock, began) > held.Least
+		meter.Add(rest.Sample{Awake: !idle})
+		return meter.Lasted(ticksOfRest) && timing.Since(clock, began) > held.Least
 	})
 	w.with(func(r recorder) { r.EndHold(held) })
 	return overtaken
@@ -77,10 +82,11 @@ func happenedSince(l moment.Line, since time.Time, is func(moment.Moment) bool) 
 func (w Watcher) awaitOthers(ctx context.Context, held moment.Moment, least time.Duration) {
 	clock, by := w.ledger.Clock, Read(w.ledger, w.by)
 	began := clock.Now()
-	var still timing.Stillness
+	var meter rest.Meter
 	timing.Until(ctx, clock, least+timing.BusyHold, func() bool {
 		idle, blocked := threadsBeside(held, by)
-		if !still.Lasts(idle) {
+		meter.Add(rest.Sample{Awake: !idle})
+		if !meter.Lasted(ticksOfRest) {
 			return false
 		}
 		return blocked || timing.Since(clock, began) > least

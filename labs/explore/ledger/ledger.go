@@ -7,6 +7,7 @@ package ledger
 
 import (
 	"sync"
+	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/clocks"
@@ -43,8 +44,20 @@ func New(c Config, matcher *probe.Matcher) *Ledger {
 func (l *Ledger) With(f func(*Records)) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	before := latestEvent(l.records)
 	f(l.records)
+	if l.Wake != nil && latestEvent(l.records) != before {
+		l.Wake()
+	}
 }
+
+// event changes whenever something happens that may end a wait.
+type event struct {
+	moved  time.Time
+	struck bool
+}
+
+func latestEvent(r *Records) event { return event{r.Moved, r.Current != nil && r.Current.Struck()} }
 
 // Read is With for a function that has a result.
 func Read[T any](l *Ledger, f func(*Records) T) (result T) {

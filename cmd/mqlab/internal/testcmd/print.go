@@ -31,6 +31,21 @@ func describeSpent(s history.Spent) string {
 		s.Starts.Seconds(), s.Work.Seconds(), s.Waits.Seconds(), s.Looks.Seconds())
 }
 
+// describeWaits returns a line for each reason for which the engine has waited noticeably.
+func describeWaits(waits []history.Wait) (lines []string) {
+	for _, w := range waits {
+		if w.Took < time.Second/10 {
+			continue
+		}
+		line := fmt.Sprintf("%7.1f s waiting for %s", w.Took.Seconds(), w.For)
+		if w.Skipped >= time.Second {
+			line += fmt.Sprintf(" (%s skipped)", w.Skipped.Round(time.Second))
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
 // showProgress shows what a test is doing on the last line of a terminal, and prints its notes.
 func (a *Tester) showProgress(p explore.Progress) {
 	a.Status(statusOf(p))

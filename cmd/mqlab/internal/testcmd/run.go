@@ -89,6 +89,9 @@ func (a *Tester) runTest(ctx context.Context, f *testFlags, out io.Writer) (*rep
 	printTest(d, out, f.verbose)
 	if spent := judged.History.Course.Spent; f.verbose && spent != (history.Spent{}) {
 		a.Say("%s", describeSpent(spent))
+		for _, line := range describeWaits(judged.History.Waits) {
+			a.Say("%s", line)
+		}
 	}
 	a.Mention(a.saveTest(judged, d, f.report))
 	return d, nil

@@ -102,6 +102,10 @@ func (r Recorder) Acknowledged(ds []*wire.Delivery, numbers []string, publishes 
 	}
 	r.Settle(ds, numbers, r.By.endingOfAck())
 	r.messages.noteEach(numbers, r.By, "acknowledged")
+	if r.By.StopsAtAck && !r.By.Stopping {
+		r.By.Stopping = true
+		r.By.Process.Signal(r.config.StopSignal, false)
+	}
 }
 
 func (i *Instance) endingOfAck() history.Ending {

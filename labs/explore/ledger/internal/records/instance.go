@@ -33,6 +33,7 @@ type Instance struct {
 	Assigned bool // the instance reads the source
 	// Worn is the hazard of a fault that may have left the instance with a broken connection or stale memory.
 	Worn          fault.Hazard
+	StopsAtAck    bool          // it gets the stop signal right after its next ack
 	Stale         bool          // an outage may have left broken connections in its pools
 	Nudged        time.Duration // how far its timers have moved without the wall clock
 	Subscriptions int
@@ -87,6 +88,9 @@ func (i *Instance) Serves() bool {
 }
 
 func (i *Instance) starting() bool { return i.Subscriptions == 0 }
+
+// Frozen reports whether a fault has stopped all threads of the instance. It needs the lock.
+func (i *Instance) Frozen() bool { return i.frozen }
 
 // Idle reports whether all threads of the instance sleep.
 func (i *Instance) Idle() bool {

@@ -58,6 +58,8 @@ type Config struct {
 	Inspect func(context.Context, *Instance, moment.Moment, []byte, []operation.Operation)
 	// Nudge moves the program's timers ahead during a stalled write. It runs without the lock.
 	Nudge func(time.Duration)
+	// Wake is called when a message has moved or a fault has struck. It must not block, and may be nil.
+	Wake func()
 	// Temporary reports whether mqlab runs a server, which is then on the program's clock. It may be nil.
 	Temporary func(server string) bool
 	// Leftover reports whether data stems from an earlier test. It is nil if the broker belongs to this test.

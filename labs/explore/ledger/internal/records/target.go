@@ -49,8 +49,8 @@ func (t *target) Freeze() {
 
 func (t *target) Hold() { t.records.Current.overlap.thawed = make(chan struct{}) }
 
-func (t *target) FailWrite(thread int) {
-	t.instance.Process.Fail(thread)
+func (t *target) FailWrite(int) {
+	t.instance.fail(t.at)
 	if t.at.Verb == "write" && !units.InSQLite(t.at) {
 		t.records.Current.strike.failed = t.at
 	}

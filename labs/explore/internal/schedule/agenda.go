@@ -1,0 +1,223 @@
+package schedule
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/internal/read"
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// retry injects the faults that have failed in the last test. They are planned anew and found by their names, so
+// a fault that no longer fits the program leaves no trace.
+func (x *Scheduler) retry(ctx context.Context) error {
+	if len(x.Failed) == 0 {
+		return nil
+	}
+	if err := x.observe(ctx); err != nil {
+		return err
+	}
+	_, halvings := plan.Crashes(x.Profile, x.Setup.Choice)
+	known := append(x.foresee(), halvings...)
+	if err := x.advance(ctx, plan.Named(x.movable(known), x.Failed)); err != nil {
+		return err
+	}
+	unknown := func(name string) bool {
+		return !slices.ContainsFunc(known, func(f plan.Fault) bool { return f.Name == name })
+	}
+	if !slices.ContainsFunc(x.Failed, unknown) {
+		return nil
+	}
+	rest, err := x.afterSearch(ctx)
+	if err != nil {
+		return err
+	}
+	return x.advance(ctx, plan.Named(x.movable(rest.faults), x.Failed))
+}
+
+// open injects the most telling faults.
+func (x *Scheduler) open(ctx context.Context) error {
+	if err := x.advance(ctx, plan.Opening(x.foresee())); err != nil {
+		return err
+	}
+	if err := x.observe(ctx); err != nil {
+		return err
+	}
+	return x.advance(ctx, plan.Early(x.Profile, x.movable(x.foresee())))
+}
+
+// observe measures the lines from which most faults are planned.
+func (x *Scheduler) observe(ctx context.Context) error {
+	if x.over() {
+		return nil
+	}
+	if err := x.World.Prepare(ctx, plan.Fault{}); err != nil {
+		return err
+	}
+	return x.Profiler.ObserveAgain(ctx)
+}
+
+// foresee returns the faults that need no result of another fault, and expects them.
+func (x *Scheduler) foresee() []plan.Fault {
+	plan.Relabel(x.Profile, x.Setup.Choice.Only)
+	plan.Relabel(x.Profile, x.Setup.Choice.Accept)
+	crashes, _ := plan.Crashes(x.Profile, x.Setup.Choice)
+	occasional, _ := plan.Occasional(x.Profile, x.Setup.Choice)
+	faults := slices.Concat(crashes, occasional, x.independent(nil).faults)
+	x.expect(faults)
+	return faults
+}
+
+func (x *Scheduler) search(ctx context.Context) error {
+	skipped, err := plan.Search(x.Profile, x.Setup.Choice, func(f plan.Fault) (string, error) {
+		done, err := x.take(ctx, f)
+		return done.class, err
+	})
+	occasional, more := plan.Occasional(x.Profile, x.Setup.Choice)
+	x.Course.Skipped += skipped + more
+	if err != nil {
+		return err
+	}
+	return x.injectAll(ctx, occasional)
+}
+
+// finish injects the remaining faults. Conditions come late, because a stuck program gets no further fault.
+func (x *Scheduler) finish(ctx context.Context) error {
+	rest, err := x.afterSearch(ctx)
+	if err != nil {
+		return err
+	}
+	x.Course.Skipped += rest.skipped
+	x.expect(rest.faults)
+	return x.injectAll(ctx, plan.ConditionsLast(x.Profile, x.Setup.Choice, rest.faults))
+}
+
+// planned is a list of faults, and the number of faults beyond the limits.
+type planned struct {
+	faults  []plan.Fault
+	skipped int
+}
+
+func (p *planned) add(faults []plan.Fault, skipped int) {
+	p.faults, p.skipped = append(p.faults, faults...), p.skipped+skipped
+}
+
+// independent plans the faults beside the search. For mended, see plan.Instances.
+func (x *Scheduler) independent(mended []plan.Fault) (all planned) {
+	p, c := x.Profile, x.Setup.Choice
+	all.add(x.basic, 0)
+	all.add(plan.Limit(c, plan.DuringPublishes(p)))
+	all.add(plan.Limit(c, plan.Stalls(p)))
+	all.add(x.further, 0)
+	all.add(plan.Connection(p, x.Setup), 0)
+	all.add(plan.Outages(p, x.Prober.EventServer()), 0)
+	all.add(plan.Limit(x.Setup.Choice, plan.AfterOutages(p)))
+	all.add(plan.Errors(p, c))
+	all.add(plan.Deadlocks(p, c))
+	all.add(plan.Resends(p, x.Setup, labs.HasPlaceholder(x.Scenario.Message)), 0)
+	all.add(slices.Concat(plan.Reorderings(p, c), plan.Later(p, x.Setup)), 0)
+	all.add(plan.Instances(p, c, mended))
+	all.add(plan.AtWrites(p, c, fault.KillWorker))
+	// These come last, because the program's clock stays ahead.
+	all.add(slices.Concat(plan.LongOutages(p), plan.Dismissals(p), plan.Poisoned(p)), 0)
+	all.add(plan.Hangs(p, c))
+	all.add(plan.Overruns(p), 0)
+	all.add(plan.Flood(p, x.Feeder.Took()), 0)
+	return all
+}
+
+// afterSearch plans the crashes inside rare work, a recovery and a start, and then the independent faults.
+func (x *Scheduler) afterSearch(ctx context.Context) (all planned, err error) {
+	if !plan.Searches(x.Setup.Choice.Part) {
+		return x.independent(nil), nil
+	}
+	starts, recoveries := x.recoveries()
+	again, mended := plan.SecondKills(x.Profile, starts, recoveries)
+	sample, size, err := x.largeSample(ctx)
+	if err != nil {
+		return all, err
+	}
+	all.add(plan.Rare(x.Profile, x.Setup.Choice, sample, size))
+	all.add(plan.Limit(x.Setup.Choice, again))
+	all.add(plan.AtStartUp(ledger.Read(x.Ledger, rewrites)), 0)
+	rest := x.independent(mended)
+	all.add(rest.faults, rest.skipped)
+	return all, nil
+}
+
+func rewrites(r *ledger.Records) (all []moment.Line) {
+	for _, i := range r.Instances {
+		all = append(all, i.Rewrites)
+	}
+	return all
+}
+
+// largeSample returns the line of enough messages to show rare work, or else the line of a batch.
+func (x *Scheduler) largeSample(ctx context.Context) (_ moment.Line, messages int, _ error) {
+	size := sampleSize(x.Profile, x.Setup)
+	wanted := x.Profile.Traced() && !x.Setup.Choice.Skips(fault.Crash)
+	expected := time.Duration(size) * (timing.Interval(x.Profile) + x.Feeder.Took())
+	switch {
+	case !wanted, x.over(), !x.affords(expected):
+		return x.Profile.Many, timing.Several, nil
+	}
+	if err := x.World.Prepare(ctx, plan.Fault{}); err != nil {
+		return nil, 0, err
+	}
+	line, err := x.Profiler.LargeSample(ctx, size)
+	return line, size, err
+}
+
+// sampleSize does not depend on the machine's speed. The sample is smaller if each message costs the start of a
+// command, or runs through several handlers.
+func sampleSize(p *history.Profile, s *history.Setup) int {
+	const smallSample = 4 * timing.Several
+	handlers := 0
+	for _, m := range p.One {
+		if m.Arrives() {
+			handlers++
+		}
+	}
+	if costly := s.ByCommand || handlers > 2; costly && !s.Choice.All {
+		return smallSample
+	}
+	return timing.LargestSample
+}
+
+// recoveries returns the changes of each complete start, and the recoveries from the harmless crashes of the search.
+func (x *Scheduler) recoveries() (starts []moment.Line, all []plan.Recovery) {
+	x.Ledger.With(func(r *ledger.Records) {
+		for _, i := range r.Instances {
+			if i.Subscriptions > 0 {
+				starts = append(starts, i.Startup)
+			}
+		}
+		for _, t := range r.Trials {
+			restarted := t.Point > 0 && t.Timeline.Restart > 0
+			if restarted && x.Prober.Work().Done([]*ledger.Trial{t}) {
+				all = append(all, x.recoveryOf(t, r.Instances[t.Timeline.Restart-1]))
+			}
+		}
+	})
+	slices.SortStableFunc(all, func(a, b plan.Recovery) int { return a.Point - b.Point })
+	return starts, all
+}
+
+func (x *Scheduler) recoveryOf(t *ledger.Trial, next *ledger.Instance) plan.Recovery {
+	followUps := read.Numbers(t.Messages[t.Fed+1:])
+	line := slices.DeleteFunc(units.Without(t.Recovery, followUps), func(m moment.Moment) bool { return m.Instance != next.ID })
+	return plan.Recovery{
+		Fault:    plan.Fault{Injection: t.Fault, WarmUp: t.Fault.Halt.Nth > 1 || t.Fault.Halt.Size > 0},
+		Line:     x.Profiler.WithoutPeriodicJobs(line),
+		Point:    t.Point,
+		Starting: len(next.Startup),
+	}
+}

@@ -1,0 +1,197 @@
+package wait
+
+import (
+	"time"
+
+	"github.com/mqlab/mqlab/labs/explore/internal/clock"
+	"github.com/mqlab/mqlab/labs/explore/internal/loop"
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// The reasons that several waits share.
+const (
+	forStart   = "the program to start"
+	forWork    = "the program to finish its messages"
+	forDelayed = "a message in the broker"
+	forLease   = "a lease to expire"
+	forHorizon = "the horizon"
+)
+
+// outlook is what a finish knows before a step. Its methods are pure.
+type outlook struct {
+	ledger.State
+	profile  *history.Profile
+	window   timing.Window
+	lateWork lateWork
+
+	over         bool // a fault has struck, or the program has run out of time
+	busy         bool // the program has work, or is about to get some
+	done         bool // the probes show all awaited messages
+	broken       bool // a probe fails
+	killed       bool
+	slowCall     bool         // an unfinished job waits for a server
+	measuring    bool         // the baseline run measures the program's timers, and so keeps real time
+	sampling     bool         // the program works through a large sample
+	recoversFrom fault.Hazard // empty before the strike
+	commitWait   time.Duration
+	looked       time.Time
+	lookTook     time.Duration
+
+	delayedIn string        // the queue from which a message is expected back
+	due       time.Duration // until it comes; 0 if no skip gets there
+	retry     clock.Purpose // of that skip
+}
+
+func (o outlook) next(s loop.State) loop.Action {
+	switch {
+	case o.over:
+		return loop.Stop()
+	case o.killed, o.slowCall, s.Silence.Began.After(o.Moved):
+		return loop.Sleep()
+	case o.busy:
+		return o.hurryWork(s)
+	case o.window.Prompt:
+		return loop.Stop()
+	case s.Silence.Real+s.Silence.Skipped < max(timing.LeastQuiet, o.commitWait):
+		return o.hurrySilence(s, o.commitWait)
+	}
+	return o.awaitSilence(s)
+}
+
+// awaitSilence ends the wait once a look at the probes has followed a long enough silence.
+func (o outlook) awaitSilence(s loop.State) loop.Action {
+	need := o.window.Need(o.done)
+	if o.broken {
+		need = o.window.Unreadable()
+	}
+	if o.silenceUntil(s, s.Now) >= need {
+		if o.looked.Before(s.LastSkip) || o.silenceUntil(s, o.looked) < need {
+			return loop.Look().AtRest()
+		}
+		return loop.Stop().AtRest()
+	}
+	pause := max(timing.LookPause(o.lookTook), timing.Backoff(s.Silence.Real))
+	if o.looked.Before(o.Moved) || s.Now.Sub(o.looked) > pause {
+		return loop.Look()
+	}
+	if o.broken {
+		return loop.Sleep()
+	}
+	return o.hurrySilence(s, need)
+}
+
+// silenceUntil returns the silence that counts at some time. Missing work always gets its whole wait on the wall clock.
+func (o outlook) silenceUntil(s loop.State, t time.Time) time.Duration {
+	silence := t.Sub(s.Silence.Began)
+	switch {
+	case !o.done, !o.lateWork.measured, o.window.Least == 0:
+	case silence >= o.window.RealSilence(o.profile, o.lateWork.pause):
+		silence += s.Silence.Nudged
+	}
+	return silence + s.Silence.Skipped
+}
+
+// hurrySilence shortens a silence in which the program only waits for its own timers.
+func (o outlook) hurrySilence(s loop.State, need time.Duration) loop.Action {
+	p, skipped := o.profile, s.Silence.Skipped
+	if p.Source.Jobs || s.Silence.Real+skipped >= need { // a skip would end the timeouts of a job
+		return loop.Sleep()
+	}
+	long := !o.measuring && o.window.Hurries(p, s.Silence.Real, need)
+	if long && s.Clock.Skips(clock.Shortcut) {
+		stride := min(timing.Stride(p, skipped), skipped, need-skipped).Truncate(time.Second)
+		return loop.Hurry(clock.Shortcut, max(timing.Hurry, stride)).After(timing.HurryEvery)
+	}
+	switch {
+	case o.window.Least == 0, s.Silence.Nudged >= need:
+	case o.Uncommitted > 0:
+		if long {
+			return loop.Hurry(clock.NextTimer, timing.Hurry).After(timing.HurryEvery)
+		}
+	case o.lateWork.hurried && !o.InHand:
+		return loop.Hurry(clock.NextTimer, timing.Nudge(timing.Armed(p).Complete))
+	}
+	return loop.Sleep()
+}
+
+// hurryWork shortens the pauses of a program that still has work.
+func (o outlook) hurryWork(s loop.State) loop.Action {
+	switch {
+	case !o.Serving, o.Holding, s.Silence.Real < timing.LeastQuiet:
+		return loop.Sleep()
+	case o.InHand:
+		return hurryTimers(s, timing.NextStep, o.sleepOfHandler(s))
+	case o.due > 0:
+		stride := min(o.due, timing.Stride(o.profile, s.Silence.Skipped))
+		return loop.Skip(o.retry, stride).After(roundTrip(o.profile))
+	case o.awaitsPartitions() && s.Silence.Real > timing.NextStep:
+		return hurryTimers(s, timing.Promptly, timing.HeartbeatWait)
+	}
+	return loop.Sleep()
+}
+
+// hurryTimers lets the timers skip in steps, up to some time in each silence.
+func hurryTimers(s loop.State, step, most time.Duration) loop.Action {
+	left := most - s.Silence.Nudged
+	if left < timing.LeastQuiet {
+		return loop.Sleep()
+	}
+	return loop.Hurry(clock.NextTimer, min(step, left)).After(timing.LeastQuiet)
+}
+
+// sleepOfHandler returns how far the timers may skip inside a handler: through its usual pause in a large sample, and
+// through a short back-off after an error. Any more could fire a timeout, or use up the attempts at a lock.
+func (o outlook) sleepOfHandler(s loop.State) time.Duration {
+	switch {
+	case s.Clock.Leased, s.Clock.Opaque:
+		return 0
+	case o.sampling:
+		_, pause := o.profile.Handling().LongestPause()
+		return pause
+	case o.recoversFrom == fault.Errors:
+		return timing.Reaction - s.Nudged + s.Silence.Nudged // once in each wait
+	}
+	return 0
+}
+
+// awaitsPartitions reports whether a struck program waits for a heartbeat or a back-off before it gets its messages.
+func (o outlook) awaitsPartitions() bool {
+	if !o.profile.Source.Commits || o.recoversFrom == "" {
+		return false
+	}
+	return o.Owed != nil || !o.Subscribed
+}
+
+// patience returns the wait for rest. An unfinished job may be waiting for a processor, and no skip makes that faster.
+func (o outlook) patience() time.Duration {
+	if !o.InHand || o.done {
+		return timing.BusyHold
+	}
+	return timing.ShortPatience(o.profile)
+}
+
+// awaited completes "waiting for".
+func (o outlook) awaited() string {
+	switch {
+	case !o.Serving:
+		return forStart
+	case !o.Subscribed:
+		return "the program to reconnect"
+	case o.Holding:
+		return "a held write"
+	case o.Calling != nil, o.Failed != nil:
+		return "the answer to a request"
+	case o.delayedIn != "":
+		return forDelayed
+	case o.Owed != nil:
+		return forWork
+	case o.Uncommitted > 0:
+		return "the program to commit"
+	case o.done:
+		return "a late duplicate"
+	}
+	return "late work"
+}
