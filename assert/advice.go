@@ -42,12 +42,12 @@ func adviceOnOutbox(t *history.Trial, p *history.Profile, table string) string {
 
 // sharesTransaction reports whether each insert into a table has another change in its transaction.
 func sharesTransaction(one moment.Line, table string) bool {
-	for _, unit := range units.Group(one) {
+	for _, unit := range units.Of(one) {
 		inserts, others := false, false
-		for _, i := range unit {
-			verb, name := units.Table(one[i])
+		for _, m := range unit.Moments {
+			verb, name := units.Table(m)
 			inserts = inserts || verb == "INSERT" && name == table
-			others = others || one[i].Changes() && name != table && !one[i].Commits()
+			others = others || m.Changes() && name != table && !m.Commits()
 		}
 		if inserts && !others {
 			return false

@@ -139,8 +139,15 @@ func allowed() map[string][]string {
 			"mqlab/labs/fault", "mqlab/labs/source", "mqlab/internal/jsonsize",
 		},
 		"mqlab/labs/explore/plan": {
-			"mqlab/internal/operation", "mqlab/internal/units", "mqlab/brokers", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/fault",
-			"mqlab/labs/history", "mqlab/labs/source", "mqlab/labs/explore/timing",
+			"mqlab/brokers", "mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units", "mqlab/labs",
+			"mqlab/labs/explore/plan/internal/choose", "mqlab/labs/explore/plan/internal/naming", "mqlab/labs/explore/timing",
+			"mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/source",
+		},
+		"mqlab/labs/explore/plan/internal/choose": {
+			"mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history",
+		},
+		"mqlab/labs/explore/plan/internal/naming": {
+			"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/explore/plan/internal/choose", "mqlab/labs/explore/timing",
 		},
 		"mqlab/labs/explore/sources": {
 			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/labs",

@@ -17,9 +17,9 @@ func Attribute(l, habits moment.Line) moment.Line {
 		a.own[Kind(m)] = a.own[Kind(m)] || m.Own
 	}
 	polled := Count(habits)
-	for _, positions := range Group(l) {
-		background := a.background(pick(l, positions))
-		for _, i := range positions {
+	for _, u := range Of(l) {
+		background := a.background(u.Moments)
+		for _, i := range u.Positions {
 			l[i].Background, l[i].Polled = background, polled[Kind(l[i])] > 0 && l[i].Numbers == nil
 		}
 	}

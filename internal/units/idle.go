@@ -41,8 +41,8 @@ func Habitual(habits moment.Line) func(moment.Moment) bool {
 // Anonymous returns the requests and changes of the units that mention no message. Only a look at the idle program
 // can tell whether they are work.
 func Anonymous(l moment.Line) (found moment.Line) {
-	for _, positions := range Group(l) {
-		if unit := pick(l, positions); !slices.ContainsFunc(unit, mentions) {
+	for _, u := range Of(l) {
+		if unit := u.Moments; !slices.ContainsFunc(unit, mentions) {
 			found = append(found, slices.DeleteFunc(unit, func(m moment.Moment) bool {
 				return !m.Works() || m.Upkeep || m.Log || m.Chore || m.Provisional || m.Rest
 			})...)

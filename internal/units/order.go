@@ -16,13 +16,13 @@ func Order(l moment.Line) moment.Line {
 	for i := range l {
 		l[i].Handler = rank[i] / 2
 	}
-	for _, unit := range Group(l) {
-		relay := relayOf(l, unit)
+	for _, unit := range Of(l) {
+		relay := relayOf(l, unit.Positions)
 		if relay == nil {
 			continue
 		}
 		found = true
-		after := rank[relay[len(unit)]] | 1 // behind the handler that was the latest at the first publish
+		after := rank[relay[len(unit.Positions)]] | 1 // behind the handler that was the latest at the first publish
 		for _, i := range relay {
 			rank[i], l[i].Relayed = after, true
 		}

@@ -22,8 +22,8 @@ type Step struct {
 // Path describes the units of an attributed line that take effect.
 func Path(one moment.Line) (path []Step) {
 	settled := false
-	for _, positions := range Group(one) {
-		unit := pick(one, positions)
+	for _, u := range Of(one) {
+		unit := u.Moments
 		if settled = settled && !unit[0].Arrives(); !slices.ContainsFunc(unit, moment.Moment.TakesEffect) {
 			continue
 		}

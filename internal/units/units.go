@@ -4,31 +4,66 @@ package units
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/moment"
 )
 
-// Group returns the positions of the moments of each unit, in the order in which the units end.
-func Group(l moment.Line) (units [][]int) {
-	open := map[string]int{}
+// Unit is a part of a line that takes effect as a whole.
+type Unit struct {
+	Positions []int // in the line
+	Moments   moment.Line
+}
+
+// End returns the position of the unit's last moment.
+func (u Unit) End() int { return u.Positions[len(u.Positions)-1] }
+
+// Last returns the unit's last moment.
+func (u Unit) Last() moment.Moment { return u.Moments[len(u.Moments)-1] }
+
+func (u Unit) with(position int, m moment.Moment) Unit {
+	return Unit{Positions: append(u.Positions, position), Moments: append(u.Moments, m)}
+}
+
+// Of returns the units of a line as the program means them, in the order in which they end. Each moment is in one of them.
+func Of(l moment.Line) (all []Unit) {
+	open := map[string]Unit{}
 	for i, m := range l {
-		key := fmt.Sprint(m.Instance, m.Unit)
-		inSQLite := m.Verb != moment.Send && (m.Provisional || m.Commits())
-		if inSQLite {
-			key = m.Database()
-		}
-		if u, found := open[key]; found {
-			units[u] = append(units[u], i)
-		} else if units = append(units, []int{i}); m.Unit > 0 || inSQLite {
-			open[key] = len(units) - 1
-		}
-		if inSQLite && m.Commits() {
-			delete(open, key)
+		switch {
+		case InSQLite(m) && m.Commits():
+			all = append(all, open[m.Database()].with(i, m))
+			delete(open, m.Database())
+		case InSQLite(m):
+			open[m.Database()] = open[m.Database()].with(i, m)
+		case m.Unit > 0:
+			key := fmt.Sprint(m.Instance, m.Unit)
+			open[key] = open[key].with(i, m)
+		default:
+			all = append(all, Unit{}.with(i, m))
 		}
 	}
-	slices.SortFunc(units, func(a, b []int) int { return a[len(a)-1] - b[len(b)-1] })
-	return units
+	all = slices.AppendSeq(all, maps.Values(open))
+	slices.SortFunc(all, func(a, b Unit) int { return a.End() - b.End() })
+	return all
+}
+
+// Indivisible returns the units that a crash is sure not to split, among the moments at the chosen positions: each
+// is a moment with the undoable changes before it on its connection. A transaction of MySQL is several such units,
+// because a table may ignore the rollback.
+func Indivisible(l moment.Line, chosen func(position int) bool) (all []Unit) {
+	open := map[string]Unit{}
+	for i, m := range l {
+		if !chosen(i) {
+			continue
+		}
+		open[m.Connection] = open[m.Connection].with(i, m)
+		if !m.Undoable {
+			all = append(all, open[m.Connection])
+			delete(open, m.Connection)
+		}
+	}
+	return all
 }
 
 func pick(l moment.Line, positions []int) (unit moment.Line) {
@@ -46,7 +81,7 @@ func Kind(m moment.Moment) string {
 		return fmt.Sprint(m.Target, " ", m.Encrypted)
 	case m.Verb == moment.Send && m.Operation == "": // all Redis scripts and pipelines begin alike
 		return m.Target + " " + m.Aim() + moment.General(m.Title)
-	case m.Verb == moment.Send || m.Commits():
+	case ToStore(m):
 		return m.Target + " " + m.Aim()
 	}
 	return m.Object()
@@ -56,14 +91,14 @@ func Kind(m moment.Moment) string {
 // by their transactions, and by their parts of a life cycle.
 func Kinds(l moment.Line) []string {
 	kinds := make([]string, len(l))
-	for _, unit := range Group(l) {
+	for _, unit := range Of(l) {
 		var changes []string
-		for _, m := range pick(l, unit) {
+		for _, m := range unit.Moments {
 			if m.InTransaction && !slices.Contains(changes, m.Aim()) {
 				changes = append(changes, m.Aim())
 			}
 		}
-		for _, i := range unit {
+		for _, i := range unit.Positions {
 			kinds[i] = Kind(l[i]) + fmt.Sprint(changes, l[i].Code, l[i].Part)
 		}
 	}
@@ -83,18 +118,18 @@ func Count(l moment.Line) map[string]int {
 func writes(m moment.Moment) bool { return m.Works() && !m.Reads && !m.Log && !m.Unchanged && !m.Rest }
 
 // mentions reports whether a request or its answer has the number of any message.
-func mentions(m moment.Moment) bool { return m.Numbers != nil || m.About != nil || m.Fetched != nil }
+func mentions(m moment.Moment) bool { return AboutMessage(m) || m.Fetched != nil }
 
 // Without returns a line without the units that mention some messages and no others.
 func Without(l moment.Line, numbers []string) moment.Line {
 	var kept []int
-	for _, unit := range Group(l) {
+	for _, unit := range Of(l) {
 		var about []string
-		for _, m := range pick(l, unit) {
+		for _, m := range unit.Moments {
 			about = slices.Concat(about, m.About, m.Fetched)
 		}
 		if about == nil || slices.ContainsFunc(about, func(n string) bool { return !slices.Contains(numbers, n) }) {
-			kept = append(kept, unit...)
+			kept = append(kept, unit.Positions...)
 		}
 	}
 	return pick(l, slices.Sorted(slices.Values(kept)))

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -26,7 +28,9 @@ func partOf(p *history.Profile, part int) *history.Profile {
 func atPart(part int, prefix string, faults []Fault) []Fault {
 	for i := range faults {
 		f := &faults[i]
-		f.Part, f.Name, f.Formerly, f.Covers, f.basic, f.opens = part, prefix+f.Name, "", nil, false, false
+		f.Part, f.Name = part, prefix+f.Name
+		f.Formerly, f.Covers = "", nil
+		f.basic, f.opens = false, false
 	}
 	return faults
 }
@@ -41,16 +45,27 @@ func Later(p *history.Profile, s *history.Setup) (faults []Fault) {
 		}
 		instances, _ := Instances(q, c, []Fault{})
 		own := slices.Concat(First(q), Last(q, s), Connection(q, s), Outages(q, ""), Resends(q, s, false), instances, LongOutages(q), Overruns(q))
-		own = slices.DeleteFunc(own, func(f Fault) bool {
-			general := f.Messages > 1 || f.Fresh || f.NewGroup || f.Halt.Fetching || f.Halt.Before == moment.Delivery
-			return general || ofKind(fault.SendAgain, fault.Twin, fault.Scale, fault.IdleOutage)(f)
-		})
+		own = allOf(own, triesHandler)
 		if !p.Source.Requests {
 			own = append(own, Poisoned(q)...)
 		}
 		faults = append(faults, atPart(part, fmt.Sprintf("message %d, ", part), own)...)
 	}
 	return faults
+}
+
+// triesHandler reports whether a fault tries the handler of a single message, rather than the program as a whole.
+func triesHandler(f Fault) bool {
+	if f.Messages > 1 {
+		return false
+	}
+	if f.Fresh || f.NewGroup { // tries a start
+		return false
+	}
+	if f.Halt.Fetching || f.Halt.Before == moment.Delivery { // strikes before any handler
+		return false
+	}
+	return !ofKind(fault.SendAgain, fault.Twin, fault.Scale, fault.IdleOutage)(f)
 }
 
 // Reorderings returns the faults in which an earlier message of a life cycle comes after a later one.
@@ -65,7 +80,7 @@ func Reorderings(p *history.Profile, c history.Choice) (faults []Fault) {
 			continue
 		}
 		faults = append(faults, onArrival(later, fault.Swap, fmt.Sprintf("message %d before message %d", later, earlier))...)
-		steps, points := mayFollowChecks(ownWork(partOf(p, earlier)))
+		steps, points := choose.MayFollowChecks(choose.OwnWork(partOf(p, earlier)))
 		points, _ = limit(c, points, timing.FewAlike)
 		collisions := atEach(c, of(fault.Collide, "before "), steps, points)
 		faults = append(faults, atPart(earlier, fmt.Sprintf("messages %d and %d at once, ", earlier, later), collisions)...)
@@ -78,13 +93,15 @@ func Reorderings(p *history.Profile, c history.Choice) (faults []Fault) {
 func Seamless(l moment.Line) moment.Line {
 	l = slices.Clone(l)
 	var worked time.Time
+	var part int
 	for i, m := range l {
-		if i > 0 && m.Part != l[i-1].Part {
+		if m.Part != part {
+			part = m.Part
 			for j := range l[:i] {
 				l[j].Time = m.Time.Add(min(0, l[j].Time.Sub(worked)))
 			}
 		}
-		if m.Numbers != nil || m.About != nil {
+		if units.AboutMessage(m) {
 			worked = m.Time
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -13,8 +14,8 @@ import (
 //
 // Deprecated: use Crashes.
 func Points(p *history.Profile, c history.Choice) int {
-	ends, _ := unitsOf(p.One.Steps(), func(int) bool { return c.All })
-	return len(turningPoints(ends))
+	ends, _ := choose.UnitEnds(p.One.Steps(), func(int) bool { return c.All })
+	return len(choose.TurningPoints(ends))
 }
 
 // HasInbox reports whether the program writes both before and after its ack or its answer.
@@ -22,8 +23,11 @@ func Points(p *history.Profile, c history.Choice) int {
 // Deprecated: every program now gets the time to settle.
 func HasInbox(one moment.Line) bool {
 	ack := one.Settlement()
+	if ack <= 0 {
+		return false
+	}
 	aboutMessage := func(m moment.Moment) bool { return m.Works() && m.Numbers != nil }
-	return ack > 0 && one[:ack].Works() && slices.ContainsFunc(one[ack:], aboutMessage)
+	return one[:ack].Works() && slices.ContainsFunc(one[ack:], aboutMessage)
 }
 
 // MentionsOutbox reports whether a write has the word outbox.
@@ -49,9 +53,7 @@ func HalfDone(one, struck, recovery moment.Line) bool {
 	}
 	owed := map[string]int{}
 	for _, m := range one.Steps() {
-		statement := m.Verb == moment.Send && m.Numbers != nil && !m.Background
-		commit := m.Verb == "write" && m.Text == "COMMIT"
-		if statement || commit {
+		if statementOrCommit(m) {
 			owed[name(m)]++
 		}
 	}
@@ -63,4 +65,14 @@ func HalfDone(one, struck, recovery moment.Line) bool {
 		owed[name(m)]--
 	}
 	return slices.ContainsFunc(slices.Collect(maps.Values(owed)), func(n int) bool { return n > 0 })
+}
+
+func statementOrCommit(m moment.Moment) bool {
+	switch m.Verb {
+	case moment.Send:
+		return m.Numbers != nil && !m.Background
+	case "write":
+		return m.Text == "COMMIT"
+	}
+	return false
 }

@@ -5,11 +5,12 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/source"
 )
 
 // worker takes the jobs of a queue that has no proxy.
@@ -30,31 +31,21 @@ func (w worker) malformed() []Fault {
 
 // AfterTheWork returns the time from the last change of a job to its last moment.
 func AfterTheWork(p *history.Profile) time.Duration {
-	if i := endOfWork(p, p.One); i >= 0 {
+	if i := choose.EndOfWork(p, p.One); i >= 0 {
 		return p.One[len(p.One)-1].Time.Sub(p.One[i].Time)
 	}
 	return 0
 }
 
-// endOfWork returns the position of the handler's last change in a line, or -1.
-func endOfWork(p *history.Profile, l moment.Line) int {
-	for i, m := range slices.Backward(l) {
-		if m.Changes() && !p.Bookkeeping(m) {
-			return i
-		}
-	}
-	return -1
-}
-
 // afterLastChange returns a crash right behind the work of a job. The line lacks an ack that looks like a poll.
 func afterLastChange(p *history.Profile) []Fault {
 	steps := p.One.Steps()
-	i := endOfWork(p, steps)
+	i := choose.EndOfWork(p, steps)
 	if i < 0 {
 		return nil
 	}
 	f := at(labs.Injection{Name: "after "}, steps, i)
-	f.Halt.Before, f.Halt.After, f.Halt.Delay, f.Fallbacks = "", f.Halt.Before, source.Duration(timing.NextStep), nil
+	f.Halt, f.Fallbacks = delayed(f.Halt, timing.NextStep), nil
 	return []Fault{f}
 }
 
@@ -77,15 +68,14 @@ func whileFetching(p *history.Profile) (faults []Fault) {
 func (w worker) cuts() (faults []Fault) {
 	p, steps := w.p, w.p.One.Steps()
 	var points []int
-	for _, from := range []int{0, endOfWork(p, steps) + 1} {
+	for _, from := range []int{0, choose.EndOfWork(p, steps) + 1} {
 		if i := slices.IndexFunc(steps[from:], p.Bookkeeping); i >= 0 {
 			points = append(points, from+i)
 		}
 	}
-	for i, m := range slices.Backward(steps) {
-		if points == nil && m.Verb == moment.Send && m.Target == p.Jobs.Server {
-			points = []int{i}
-		}
+	last := choose.Last(steps, func(m moment.Moment) bool { return units.SendsTo(m, p.Jobs.Server) })
+	if points == nil && last >= 0 {
+		points = []int{last}
 	}
 	for _, i := range slices.Compact(points) {
 		cut := of(fault.Cut, "connection cut before ")
@@ -100,7 +90,10 @@ func (w worker) cuts() (faults []Fault) {
 func errorsInTheQueue(p *history.Profile) (faults []Fault) {
 	steps := p.One.Steps()
 	for i, m := range steps {
-		if m.Changes() && !m.Rest && p.Bookkeeping(m) && len(faults) < timing.MostOfAKind {
+		if len(faults) >= timing.MostOfAKind {
+			break
+		}
+		if units.BeginsChange(m) && p.Bookkeeping(m) {
 			faults = append(faults, at(failing(fault.FailWrite, 0), steps, i), at(failing(fault.LoseAnswer, 0), steps, i))
 		}
 	}
@@ -111,16 +104,23 @@ func errorsInTheQueue(p *history.Profile) (faults []Fault) {
 // worker has read, and may not have claimed yet. Only an expired lease gives a claimed job to a second worker.
 func (w worker) freezes(history.Choice) ([]Fault, int) {
 	steps := w.p.One.Steps()
-	if i := slices.IndexFunc(steps, func(m moment.Moment) bool { return !m.Reads && !m.Log && m.Thread != 0 }); i >= 0 {
+	if i := slices.IndexFunc(steps, mayClaim); i >= 0 {
 		return []Fault{at(of(fault.Pause, "frozen before "), steps, i)}, 0
 	}
 	return nil, 0
 }
 
+func mayClaim(m moment.Moment) bool {
+	if m.Thread == 0 { // a moment of the proxy
+		return false
+	}
+	return !m.Reads && !m.Log
+}
+
 // Overruns returns the faults in which a handler outlasts its lease: before its first change, and
 // before the last change that may follow a duplicate check.
 func Overruns(p *history.Profile) (faults []Fault) {
-	steps, points := afterChecks(p)
+	steps, points := choose.AfterChecks(p)
 	if points == nil {
 		return nil
 	}
@@ -128,9 +128,4 @@ func Overruns(p *history.Profile) (faults []Fault) {
 		faults = append(faults, at(of(fault.Overrun, "slow before "), steps, i))
 	}
 	return faults
-}
-
-// ownWork returns the line of a single message without the bookkeeping of a job queue.
-func ownWork(p *history.Profile) moment.Line {
-	return slices.DeleteFunc(slices.Clone(p.One), p.Bookkeeping)
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
+	"github.com/mqlab/mqlab/labs/explore/plan/internal/naming"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -16,16 +18,8 @@ import (
 // Deadlocks returns a deadlock at the last change of each distinct transaction. A handler that repeats only the
 // failed statement then loses the most.
 func Deadlocks(p *history.Profile, c history.Choice) (faults []Fault, skipped int) {
-	steps := counted(ownWork(p), fault.Deadlock)
-	changes := func(m moment.Moment) bool { return m.SQL && m.Changes() && !m.Commits() }
-	candidates := distinct(steps, changes)
-	var points []int
-	for _, unit := range units.Group(steps) {
-		if unit = slices.DeleteFunc(unit, func(i int) bool { return !slices.Contains(candidates, i) }); len(unit) > 0 {
-			points = append(points, unit[len(unit)-1])
-		}
-	}
-	points, skipped = limit(c, points, timing.MostUnits)
+	steps := choose.Counted(choose.OwnWork(p), fault.Deadlock)
+	points, skipped := limit(c, choose.LastStatements(steps), timing.MostUnits)
 	for _, i := range points {
 		faults = append(faults, likeAnError(at(failing(fault.Deadlock, 0), steps, i), steps, i))
 	}
@@ -34,7 +28,7 @@ func Deadlocks(p *history.Profile, c history.Choice) (faults []Fault, skipped in
 
 // likeAnError lets the line of an accept file that excuses an error at a step excuse a newer fault there too.
 func likeAnError(f Fault, steps moment.Line, i int) Fault {
-	f.Covers = equivalents(failing(fault.FailWrite, 0), steps, i)
+	f.Covers = naming.Equivalents(failing(fault.FailWrite, 0), steps, i)
 	return f
 }
 
@@ -48,7 +42,8 @@ func LongOutages(p *history.Profile) (faults []Fault) {
 	add := func(server string, place Fault) {
 		for _, kind := range []*fault.Kind{fault.IdleOutage, fault.LongOutage} {
 			f := place.as(kind)
-			if f.Name = server + " is away during the work"; kind.WhenIdle {
+			f.Name = server + " is away during the work"
+			if kind.WhenIdle {
 				f.Name = server + " is away while the program is idle"
 			}
 			faults = append(faults, f)
@@ -58,10 +53,10 @@ func LongOutages(p *history.Profile) (faults []Fault) {
 		add("the broker", place)
 	}
 	names := map[string]int{}
-	for _, i := range firstRequests(p, steps) {
+	for _, i := range choose.FirstRequests(p, steps) {
 		name := serverName(p, steps[i])
 		names[name]++
-		add(name+ordinal(names[name]), likeAnError(at(labs.Injection{}, steps, i), steps, i))
+		add(name+naming.Ordinal(names[name]), likeAnError(at(labs.Injection{}, steps, i), steps, i))
 	}
 	if _, named := names[theQueue]; p.Source.Jobs && !named {
 		add(theQueue, Fault{Injection: labs.Injection{Halt: onDelivery}})
@@ -78,18 +73,6 @@ func (f Fault) as(kind *fault.Kind) Fault {
 	return f
 }
 
-// firstRequests returns the first request of the work to each server.
-func firstRequests(p *history.Profile, steps moment.Line) (points []int) {
-	seen, inBatch := map[string]bool{}, units.Count(p.Many)
-	for i, m := range steps {
-		needed := m.Changes() || !m.Upkeep && m.About != nil && asks(m, inBatch[units.Kind(m)])
-		if m.Verb == moment.Send && needed && !m.Datagram && !p.Bookkeeping(m) && !seen[m.Target] {
-			points, seen[m.Target] = append(points, i), true
-		}
-	}
-	return points
-}
-
 const theQueue = "the queue's server"
 
 // serverName names the server of a request without its port, which may differ from test to test.
@@ -100,14 +83,14 @@ func serverName(p *history.Profile, m moment.Moment) string {
 	case m.SQL:
 		return "the database"
 	case m.Encrypted > 0, m.Text == "":
-		return lasting(m.Target)
+		return naming.Server(m.Target)
 	}
-	return "the server of " + label(moment.Line{m}, 0)
+	return "the server of " + naming.Label(moment.Line{m}, 0)
 }
 
 // atTheBroker returns the first moment at which the work needs the broker.
 func atTheBroker(p *history.Profile, steps moment.Line) (_ Fault, uses bool) {
-	if i := slices.IndexFunc(steps, func(m moment.Moment) bool { return m.Verb == moment.Publish && !m.Background }); i >= 0 {
+	if i := slices.IndexFunc(steps, units.Publishes); i >= 0 {
 		f := at(labs.Injection{Name: "connection cut before "}, steps, i)
 		f.Covers = f.Names()
 		return f, true
@@ -121,24 +104,33 @@ func atTheBroker(p *history.Profile, steps moment.Line) (_ Fault, uses bool) {
 
 // Hangs returns a fault for each distinct call to an HTTP server or a mail server.
 func Hangs(p *history.Profile, c history.Choice) (faults []Fault, skipped int) {
-	steps := counted(ownWork(p), fault.NeverAnswer)
+	steps := choose.Counted(choose.OwnWork(p), fault.NeverAnswer)
 	calls := func(m moment.Moment) bool {
-		return (m.HTTP() || m.Operation == operation.Mail) && !m.Log && !m.Background
+		if units.Incidental(m) {
+			return false
+		}
+		return m.HTTP() || m.Operation == operation.Mail
 	}
-	points, skipped := limit(c, distinct(steps, calls), timing.MostOfAKind)
+	points, skipped := limit(c, choose.Distinct(steps, calls), timing.MostOfAKind)
 	return atEach(c, of(fault.NeverAnswer, fault.NeverAnswer.AtWrites.Prefix), steps, points), skipped
 }
 
 // Refusable returns the writes of the work that name their message, and that mqlab can make a server refuse.
-// A request that fails blocks no other request, so of a service only the calls that follow its answer count.
 func Refusable(p *history.Profile) moment.Line {
-	return slices.DeleteFunc(slices.Concat(p.One, p.Many), func(m moment.Moment) bool {
-		spoken := m.SQL || m.HTTP() || m.Rest
-		if p.Source.Requests {
-			spoken = p.Source.OnlyRequests && m.Late && (m.HTTP() || m.Rest)
-		}
-		return !spoken || !m.Changes() || m.Numbers == nil || p.Bookkeeping(m)
-	})
+	work := slices.DeleteFunc(slices.Concat(p.One, p.Many), p.Bookkeeping)
+	return slices.DeleteFunc(work, func(m moment.Moment) bool { return !refusable(p.Source, m) })
+}
+
+func refusable(source history.Traits, m moment.Moment) bool {
+	switch {
+	case !units.ChangesMessage(m):
+		return false
+	case !source.Requests:
+		return m.SQL || units.InHTTP(m)
+	case source.OnlyRequests: // a request that fails blocks no other request, so only the calls after the answer count
+		return m.Late && units.InHTTP(m)
+	}
+	return false
 }
 
 // Poisoned returns the fault with a message that always fails.
@@ -151,20 +143,30 @@ func Poisoned(p *history.Profile) []Fault {
 
 // Dismissals returns the fault by which the broker ends the subscription while the connection stays.
 func Dismissals(p *history.Profile) []Fault {
-	possible := p.Subscription.Revocable && p.Acks() && !p.Subscription.Vanishes &&
-		!slices.ContainsFunc(p.One, func(m moment.Moment) bool { return m.With != nil })
+	if !dismissible(p) {
+		return nil
+	}
 	ack := beforeAck
 	if slices.ContainsFunc(p.One, func(m moment.Moment) bool { return m.Verb == moment.Ack && !p.Source.Is(m.Within) }) {
 		ack.Within = p.Source.Name
 	}
 	faults := applicable([]row{
-		{when: possible && p.Source.Commits, name: "commit refused after a rebalance", kind: fault.RefuseCommit, at: beforeAck, messages: forAnAck(p)},
-		{when: possible && !p.Source.Commits, name: "the broker cancels the consumer", kind: fault.Cancel, at: ack},
+		{when: p.Source.Commits, name: "commit refused after a rebalance", kind: fault.RefuseCommit, at: beforeAck, messages: forAnAck(p)},
+		{when: !p.Source.Commits, name: "the broker cancels the consumer", kind: fault.Cancel, at: ack},
 	})
 	for i := range faults {
 		faults[i].Covers = []string{"before the ack"}
 	}
 	return faults
+}
+
+// dismissible reports whether the broker can end the subscription before a plain ack, and keeps the messages.
+func dismissible(p *history.Profile) bool {
+	if !p.Subscription.Revocable || p.Subscription.Vanishes {
+		return false
+	}
+	transacts := slices.ContainsFunc(p.One, func(m moment.Moment) bool { return m.With != nil })
+	return p.Acks() && !transacts
 }
 
 // Flood returns the start under a backlog. sending is the time that a message takes to send.

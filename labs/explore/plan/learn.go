@@ -14,7 +14,7 @@ func RhythmOf(p *history.Profile, uncommitted int) history.Rhythm {
 	r.Work = many.Duration()
 	r.TooLow = uncommitted == PartitionsOfABatch(p) && j > 0
 	r.Silent = max(i, j) < 0
-	if i < 1 || j < 1 {
+	if min(i, j) < 1 {
 		return r
 	}
 	delay := max(many[:i+1].Duration()-many[:i].Duration(), one[:j+1].Duration()-one[:j].Duration())

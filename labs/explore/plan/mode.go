@@ -5,6 +5,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -48,8 +49,11 @@ func (consumer) crashes() []Fault     { return nil }
 func (consumer) outages() []Fault     { return nil }
 
 func (c consumer) cuts() []Fault {
-	steps, points := afterChecks(c.p)
-	if points == nil || c.p.Source.Commits { // a client that commits offsets keeps its position, and gets no redelivery
+	if c.p.Source.Commits { // a client that commits offsets keeps its position, and gets no redelivery
+		return nil
+	}
+	steps, points := choose.AfterChecks(c.p)
+	if points == nil {
 		return nil
 	}
 	f := at(of(fault.CutHeld, ""), steps, points[0])
@@ -58,7 +62,7 @@ func (c consumer) cuts() []Fault {
 }
 
 func (c consumer) freezes(choice history.Choice) ([]Fault, int) {
-	steps, points := afterChecks(c.p)
+	steps, points := choose.AfterChecks(c.p)
 	points, skipped := limit(choice, points, mostInASearch)
 	return atEach(choice, of(fault.Pause, "frozen before "), steps, points), skipped
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/explore/plan/internal/naming"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -27,13 +29,21 @@ func Early(p *history.Profile, faults []Fault) []Fault {
 		firstOf(faults, ofKind(fault.SendAgain)),
 		firstOf(faults, ofKind(fault.Swap)),
 		firstOf(faults, ofHazard(fault.Shutdown)))
-	fresh := firstOf(faults, func(f Fault) bool { return f.Fresh || p.Source.Jobs && f.basic && f.Messages > 1 })
+	fresh := firstOf(faults, func(f Fault) bool { return needsNewInstance(p, f) })
 	if fresh == nil {
 		return slices.Concat(samples, connection, errors)
 	}
 	// The instance after an outage runs behind a relay, and the search needs a plain one.
 	plain := firstOf(faults, func(f Fault) bool { return f.basic && f.Halt.Kind() == fault.Kill })
 	return slices.Concat(samples, firstOf(faults, ofKind(fault.Scale, fault.Twin)), errors, fresh, connection, plain)
+}
+
+func needsNewInstance(p *history.Profile, f Fault) bool {
+	if f.Fresh {
+		return true
+	}
+	basicBatch := f.basic && f.Messages > 1
+	return basicBatch && p.Source.Jobs
 }
 
 // beforeLastWork returns the crash that leaves the most work half done.
@@ -43,7 +53,7 @@ func beforeLastWork(p *history.Profile, faults []Fault) []Fault {
 		if f.Point == 0 {
 			continue
 		}
-		if m := steps[f.Point-1]; m.Changes() && !m.Relayed && !p.Bookkeeping(m) {
+		if m := steps[f.Point-1]; units.HandlerChanges(m) && !p.Bookkeeping(m) {
 			return []Fault{f}
 		}
 	}
@@ -52,15 +62,21 @@ func beforeLastWork(p *history.Profile, faults []Fault) []Fault {
 
 // Named returns the faults that have some names, and the crashes that must come before such faults.
 func Named(faults []Fault, names []string) []Fault {
-	named := allOf(faults, func(f Fault) bool {
-		derived := func(name string) bool { return strings.HasPrefix(name, f.Name+thenBefore) || name == twoRecover+f.Name }
-		return slices.Contains(names, f.Name) || slices.ContainsFunc(names, derived)
-	})
+	named := allOf(faults, func(f Fault) bool { return slices.ContainsFunc(names, f.leadsTo) })
 	// Only a crash shows that a program keeps its own offsets, and must be spared a new group.
 	if slices.ContainsFunc(named, func(f Fault) bool { return f.NewGroup }) {
 		return append(Opening(faults), named...)
 	}
 	return named
+}
+
+// leadsTo reports whether a name is that of the fault, or of a fault that is derived from it.
+func (f Fault) leadsTo(name string) bool {
+	switch name {
+	case f.Name, naming.TwoRecover + f.Name:
+		return true
+	}
+	return strings.HasPrefix(name, f.Name+naming.ThenBefore)
 }
 
 // Movable returns the faults that may run before their turn. They must count for the verdict, and their names

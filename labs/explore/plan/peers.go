@@ -6,6 +6,7 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/plan/internal/naming"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -14,21 +15,34 @@ import (
 // if the fault has no such place. line ends with the moment of the strike.
 func Peers(p *history.Profile, t *history.Trial, line moment.Line) []string {
 	kind, steps := t.FaultKind(), p.One.Steps()
-	struckOnce := t.Struck() && t.Again == ""
-	inTheWork := len(line) > 0 && !line[len(line)-1].Arrives() && !kind.WhenIdle
-	if !struckOnce || !inTheWork {
+	if !t.Struck() {
 		return nil
 	}
-	// A request whose answer is lost has taken effect, and so has a step at which a stop signal arrives.
-	carriedOut := kind.Survivable && kind.Error != "" || kind.Hazard == fault.Shutdown
-	if t.Before != nil && !carriedOut {
+	if t.Again != "" { // a second kill has struck at another place
+		return nil
+	}
+	if kind.WhenIdle { // strikes outside the work
+		return nil
+	}
+	if len(line) == 0 || line[len(line)-1].Arrives() {
+		return nil
+	}
+	if t.Before != nil && !letsStepHappen(kind) {
 		line = line[:len(line)-1]
 	}
 	next := nextUnit(steps, line, t.Fault.Part, t.Fault.Messages > 1)
 	if next < 0 {
 		return nil
 	}
-	return append(equivalents(labs.Injection{Name: "before "}, steps, next), equivalents(failing(fault.FailWrite, 0), steps, next)...)
+	return append(naming.Equivalents(labs.Injection{Name: "before "}, steps, next), naming.Equivalents(failing(fault.FailWrite, 0), steps, next)...)
+}
+
+// letsStepHappen reports whether the struck step takes effect, as it does if a stop signal arrives or its answer is lost.
+func letsStepHappen(kind *fault.Kind) bool {
+	if kind.Hazard == fault.Shutdown {
+		return true
+	}
+	return kind.Survivable && kind.Error != ""
 }
 
 // nextUnit follows a line through the steps of a message, and returns the first unit that has yet to take effect, or

@@ -2,9 +2,12 @@ package plan
 
 import (
 	"slices"
+	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
+	"github.com/mqlab/mqlab/labs/explore/plan/internal/naming"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/source"
@@ -31,8 +34,12 @@ func inLongestPause(p *history.Profile) labs.Strike {
 	if i > 0 {
 		s = before(moment.PlaceOf(l, i))
 	}
-	s.Before, s.After = "", s.Before
-	s.Delay = source.Duration(timing.Midway(pause))
+	return delayed(s, timing.Midway(pause))
+}
+
+// delayed turns a strike before a moment into one some time after it.
+func delayed(s labs.Strike, delay time.Duration) labs.Strike {
+	s.Before, s.After, s.Delay = "", s.Before, source.Duration(delay)
 	return s
 }
 
@@ -61,17 +68,18 @@ func amid(p *history.Profile) labs.Strike {
 	}
 	// The first message may also cause work that never comes again, such as unpacking a library.
 	regular := slices.DeleteFunc(slices.Clone(steps), func(m moment.Moment) bool {
-		return m.Background || m.Works() && m.Numbers == nil && !usual[m.Object()]
+		if m.Background {
+			return true
+		}
+		unusual := m.Numbers == nil && !usual[m.Object()]
+		return unusual && m.Works()
 	})
 	if len(regular) > 0 {
 		steps = regular
 	}
 	i := (len(steps) - 1) / 2
-	for j, m := range slices.Backward(steps[:i+1]) { // the number of acks may depend on a timer
-		if m.Works() {
-			i = j
-			break
-		}
+	if work := choose.Last(steps[:i+1], moment.Moment.Works); work >= 0 { // the number of acks may depend on a timer
+		i = work
 	}
 	return before(moment.Place{Pattern: steps[i].Verb}.Count(steps, i))
 }
@@ -80,9 +88,9 @@ func amid(p *history.Profile) labs.Strike {
 // the step's name does not come again, for example because it holds a random word, the step is
 // found by its file or by its verb.
 func at(f labs.Injection, steps moment.Line, i int) Fault {
-	appendStep(&f, "", steps, i)
+	naming.AppendStep(&f, "", steps, i)
 	if f.Messages > 0 {
-		rename(&f, "six messages, ", "", "")
+		naming.Rename(&f, "six messages, ", "", "")
 	}
 	f.Halt.Moment = before(moment.PlaceOf(steps, i)).Moment
 	by := func(pattern string) labs.Strike {
@@ -92,7 +100,18 @@ func at(f labs.Injection, steps moment.Line, i int) Fault {
 	if steps[i].Operation != "" { // any other request would be another unit than the fault's name says
 		fallbacks = fallbacks[:1]
 	}
-	return Fault{Injection: f, Fallbacks: fallbacks, WarmUp: f.Halt.Nth > 1 && steps[i].Works() && !f.Halt.Own || f.Halt.Size > 0}
+	return Fault{Injection: f, Fallbacks: fallbacks, WarmUp: shiftsAtStart(f.Halt, steps[i])}
+}
+
+// shiftsAtStart reports whether the further requests of a new instance could be taken for a step.
+func shiftsAtStart(place labs.Strike, step moment.Moment) bool {
+	switch {
+	case place.Size > 0: // under TLS
+		return true
+	case place.Own: // only the message's own requests count
+		return false
+	}
+	return place.Nth > 1 && step.Works()
 }
 
 // atEach is at for some points. It adds any other step that --only asks for, because earlier releases have
@@ -100,19 +119,32 @@ func at(f labs.Injection, steps moment.Line, i int) Fault {
 func atEach(c history.Choice, in labs.Injection, steps moment.Line, points []int) (faults []Fault) {
 	for _, i := range points {
 		f := at(in, steps, i)
-		f.Covers = equivalents(in, steps, i)
+		f.Covers = naming.Equivalents(in, steps, i)
 		faults = append(faults, f)
 	}
 	for _, part := range c.Only {
-		named := func(f Fault) bool { return history.Names(part, f.Name) || history.Names(part, f.Formerly) }
-		spelledOut := history.Names(in.Name, part) && (in.Messages < timing.Several || history.Names("six messages", part))
-		for i := 0; spelledOut && i < len(steps) && !slices.ContainsFunc(faults, named); i++ {
+		named := func(f Fault) bool {
+			return slices.ContainsFunc(f.Names(), func(name string) bool { return history.Names(part, name) })
+		}
+		if !spellsOut(part, in) || slices.ContainsFunc(faults, named) {
+			continue
+		}
+		for i := range steps {
 			if f := at(in, steps, i); named(f) {
 				faults = append(faults, f)
+				break
 			}
 		}
 	}
 	return faults
+}
+
+// spellsOut reports whether a value of --only has all the words that come before the step in a fault's name.
+func spellsOut(only string, in labs.Injection) bool {
+	if in.Messages >= timing.Several && !history.Names("six messages", only) {
+		return false
+	}
+	return history.Names(in.Name, only)
 }
 
 // Path lists the crash points of a single message in the program's order.
@@ -128,7 +160,7 @@ func Path(p *history.Profile, trials []history.Trial) (points []history.Point) {
 	ack := steps.Index(moment.Ack)
 	for i, m := range steps {
 		if here := func(t history.Trial) bool { return t.Point == i+1 }; m.TakesEffect() || slices.ContainsFunc(trials, here) {
-			add("before "+label(steps, i), here)
+			add("before "+naming.Label(steps, i), here)
 		}
 		if i == ack {
 			named(nameAfterAck)
@@ -144,8 +176,11 @@ func Path(p *history.Profile, trials []history.Trial) (points []history.Point) {
 
 // inHandler returns the place of the handler's first step. A poll must not be taken for that step.
 func inHandler(p *history.Profile) labs.Strike {
+	if p.Habits == nil {
+		return atFirstStep
+	}
 	steps := p.One.Steps()
-	if i := slices.IndexFunc(steps, func(m moment.Moment) bool { return m.Own }); i >= 0 && p.Habits != nil && steps[i].Operation != "" {
+	if i := slices.IndexFunc(steps, func(m moment.Moment) bool { return m.Own }); i >= 0 && steps[i].Operation != "" {
 		return before(moment.PlaceOf(steps, i))
 	}
 	return atFirstStep

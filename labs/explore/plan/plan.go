@@ -3,11 +3,15 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
+	"github.com/mqlab/mqlab/labs/explore/plan/internal/naming"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -32,7 +36,9 @@ type Fault struct {
 }
 
 // Wanted reports whether a fault belongs to a test. --only may name a spare fault.
-func (f Fault) Wanted(c history.Choice) bool { return !f.Spare || c.All || len(c.Only) > 0 }
+func (f Fault) Wanted(c history.Choice) bool { return !f.Spare || wantsSpares(c) }
+
+func wantsSpares(c history.Choice) bool { return c.All || len(c.Only) > 0 }
 
 // Of returns the faults of a lab as a plan.
 func Of(faults []labs.Injection) (all []Fault) {
@@ -80,29 +86,8 @@ func applicable(rows []row) (faults []Fault) {
 
 // First returns the basic faults, which need only the lines of the baseline run. The faults that find the most come first.
 func First(p *history.Profile) []Fault {
-	const six = timing.Several
-	acks, forAck, pause, amid := p.Acks(), forAnAck(p), inLongestPause(p), amid(p)
-	afterOwnAck := labs.Strike{Moment: atFirstStep.Moment, Acked: true, Slow: true}
-	signal, reads := p.StopSignal(), p.Source.Subscribes()
-	handles := p.One.Steps().Works() && p.Process.Graceful
-	faults := applicable([]row{
-		{when: acks, name: "six messages, before the first ack",
-			at: beforeAck, messages: six, meanwhile: timing.Latecomers},
-		{when: acks && !p.Rhythm.Timed, name: "six messages, after the first ack", at: afterAck, messages: six},
-		{when: acks && p.Traced(), name: "six messages, at a write after its ack", at: afterOwnAck, messages: six},
-		{when: true, name: signal + " in the longest pause", kind: fault.Term, at: pause},
-		{when: handles, name: signal + " in the handler", kind: fault.Term, at: inHandler(p)},
-		{when: p.Process.Forks, name: signal + " to all processes", kind: fault.TermGroup, at: pause},
-		{when: true, name: signal + " amid six messages", kind: fault.Term, at: amid, messages: six},
-		// The middle of six messages may be the end of a partition's batch.
-		{when: handles && p.Subscription.Partitions > 1, name: signal + " amid six messages of a partition",
-			kind: fault.Term, at: amid, messages: six, together: true},
-		{when: true, name: "amid six messages", at: amid, messages: six},
-		{when: acks, name: nameCut, kind: fault.Cut, at: beforeAck, messages: forAck, meanwhile: 1},
-		{when: acks, name: "connection cut after the ack",
-			kind: fault.Cut, at: afterAck, messages: forAck, meanwhile: 1},
-		{when: !acks && reads, name: nameCut, kind: fault.Cut, at: onDelivery, meanwhile: 1},
-	})
+	crashAmid := applicable([]row{{when: true, name: "amid six messages", at: amid(p), messages: timing.Several}})
+	faults := slices.Concat(aroundFirstAck(p), stopSignals(p), crashAmid, basicCuts(p))
 	for i, f := range faults {
 		faults[i].Fallbacks, faults[i].basic = rougher(p, f.Halt), true
 	}
@@ -110,39 +95,93 @@ func First(p *history.Profile) []Fault {
 	return faults
 }
 
+func aroundFirstAck(p *history.Profile) []Fault {
+	if !p.Acks() {
+		return nil
+	}
+	const six = timing.Several
+	afterOwnAck := labs.Strike{Moment: atFirstStep.Moment, Acked: true, Slow: true}
+	return applicable([]row{
+		{when: true, name: "six messages, before the first ack", at: beforeAck, messages: six, meanwhile: timing.Latecomers},
+		{when: !p.Rhythm.Timed, name: "six messages, after the first ack", at: afterAck, messages: six},
+		{when: p.Traced(), name: "six messages, at a write after its ack", at: afterOwnAck, messages: six},
+	})
+}
+
+func stopSignals(p *history.Profile) []Fault {
+	const six = timing.Several
+	signal, pause, amid := p.StopSignal(), inLongestPause(p), amid(p)
+	handles := p.One.Steps().Works() && p.Process.Graceful
+	return applicable([]row{
+		{when: true, name: signal + " in the longest pause", kind: fault.Term, at: pause},
+		{when: handles, name: signal + " in the handler", kind: fault.Term, at: inHandler(p)},
+		{when: p.Process.Forks, name: signal + " to all processes", kind: fault.TermGroup, at: pause},
+		{when: true, name: signal + " amid six messages", kind: fault.Term, at: amid, messages: six},
+		// The middle of six messages may be the end of a partition's batch.
+		{when: handles && p.Subscription.Partitions > 1, name: signal + " amid six messages of a partition",
+			kind: fault.Term, at: amid, messages: six, together: true},
+	})
+}
+
+func basicCuts(p *history.Profile) []Fault {
+	if !p.Acks() {
+		return applicable([]row{{when: p.Source.Subscribes(), name: nameCut, kind: fault.Cut, at: onDelivery, meanwhile: 1}})
+	}
+	return applicable([]row{
+		{when: true, name: nameCut, kind: fault.Cut, at: beforeAck, messages: forAnAck(p), meanwhile: 1},
+		{when: true, name: "connection cut after the ack", kind: fault.Cut, at: afterAck, messages: forAnAck(p), meanwhile: 1},
+	})
+}
+
 // Last returns the further faults that need only the lines of the baseline run.
 func Last(p *history.Profile, s *history.Setup) (faults []Fault) {
-	c := s.Choice
-	if c.All {
+	if s.Choice.All {
 		faults = rare(p, s)
 	}
-	faults = slices.Concat(faults, modeOf(p).crashes())
-	acks, forAck := p.Acks(), forAnAck(p)
-	detached := acks && p.Source.DetachedAcks
+	crashOnDelivery := applicable([]row{{
+		when: !p.Source.OnlyRequests, name: nameOnDelivery,
+		at: onDelivery, meanwhile: 1, fresh: p.Source.Declared && !p.Subscription.Vanishes,
+	}})
+	return slices.Concat(faults, modeOf(p).crashes(), afterAcks(p), crashOnDelivery, inNewGroup(p, s.Choice))
+}
+
+// afterAcks returns the crashes that find an ack which does not wait for the work.
+func afterAcks(p *history.Profile) []Fault {
+	if !p.Acks() {
+		return nil
+	}
+	slowWrites := labs.Strike{After: moment.Ack, Slow: p.Traced()}
+	faults := applicable([]row{{when: true, name: nameAfterAck, at: slowWrites, messages: forAnAck(p)}})
+	if !p.Source.DetachedAcks {
+		return faults
+	}
 	publishes := p.Many.Index(moment.Publish) >= 0
+	slowPublish := labs.Strike{After: moment.Ack, SlowPublish: true}
 	// A timer in the polling thread cannot fire while a write is held. The timer must find a
 	// message in the program's buffer. The buffer may just have been flushed, so mqlab tries twice.
-	buffers := detached && p.Source.Commits && p.Rhythm.Waits
+	buffers := p.Source.Commits && p.Rhythm.Waits
 	steady, interval := timing.Steady(p)
 	every := source.Duration(interval)
-	failable, _ := writes(p, fault.FailWrite)
-	slowWrites := labs.Strike{After: moment.Ack, Slow: p.Traced()}
-	slowPublish := labs.Strike{After: moment.Ack, SlowPublish: true}
 	return append(faults, applicable([]row{
-		{when: acks, name: nameAfterAck, at: slowWrites, messages: forAck},
 		// The first message of an instance is often slow.
-		{when: detached, name: "a new instance, six messages, after the first ack",
+		{when: true, name: "a new instance, six messages, after the first ack",
 			at: afterAck, messages: timing.Several, fresh: true},
-		{when: detached && publishes, name: "a slow publish, after the ack", at: slowPublish, messages: forAck, spare: relays(p)},
+		{when: publishes, name: "a slow publish, after the ack", at: slowPublish, messages: forAnAck(p), spare: relays(p)},
 		{when: buffers, name: "steady traffic, after the ack", at: afterAck, messages: steady, every: every},
 		{when: buffers, name: "steady traffic, after the ack (no. 2)", at: afterAck, messages: steady, every: every},
-		{when: !p.Source.OnlyRequests, name: nameOnDelivery,
-			at: onDelivery, meanwhile: 1, fresh: p.Source.Declared && !p.Subscription.Vanishes},
-		{when: p.Source.NewGroups && c.FailWrites && failable != nil, name: "a new group, error at its first write",
-			kind: fault.FailWrite, at: atFirstStep, newGroup: true},
-		{when: p.Source.NewGroups, name: "a new group, before its first commit",
-			at: onDelivery, meanwhile: 1, newGroup: true},
 	})...)
+}
+
+func inNewGroup(p *history.Profile, c history.Choice) []Fault {
+	if !p.Source.NewGroups {
+		return nil
+	}
+	failable, _ := choose.Writes(p, fault.FailWrite)
+	return applicable([]row{
+		{when: c.FailWrites && failable != nil, name: "a new group, error at its first write",
+			kind: fault.FailWrite, at: atFirstStep, newGroup: true},
+		{when: true, name: "a new group, before its first commit", at: onDelivery, meanwhile: 1, newGroup: true},
+	})
 }
 
 // rare returns the faults that take long or seldom find more.
@@ -174,7 +213,7 @@ func AtStartUp(rewrites []moment.Line) (faults []Fault) {
 		halt := before(moment.Place{Pattern: m.Pattern()}.Count(steps, i))
 		halt.Starting = true
 		f := labs.Injection{Fresh: true, Halt: halt}
-		appendStep(&f, "at start-up, before ", steps, i)
+		naming.AppendStep(&f, "at start-up, before ", steps, i)
 		faults = append(faults, Fault{Injection: f})
 	}
 	return faults
@@ -182,8 +221,12 @@ func AtStartUp(rewrites []moment.Line) (faults []Fault) {
 
 // relays reports whether all events come from an outbox, so that no ack and no answer has to wait for them.
 func relays(p *history.Profile) bool {
-	direct := func(m moment.Moment) bool { return m.Verb == moment.Publish && !m.Relayed && !m.Background }
-	return p.One.Index(moment.Publish) >= 0 && !slices.ContainsFunc(p.One, direct)
+	for _, m := range p.One {
+		if units.Publishes(m) && !m.Relayed {
+			return false
+		}
+	}
+	return p.One.Index(moment.Publish) >= 0
 }
 
 // forAnAck returns how many messages a fault needs to meet an ack. 0 means a single message.
@@ -210,16 +253,35 @@ type Situation struct {
 
 // Impossible returns why a fault cannot be tried, or "".
 func (s Situation) Impossible(f labs.Injection) string {
-	switch kind := f.Halt.Kind(); {
-	case s.Choice.Skips(kind.Hazard):
+	return cmp.Or(s.leftOut(f), s.noNewGroup(f), s.obstacle(f))
+}
+
+func (s Situation) leftOut(f labs.Injection) string {
+	switch {
+	case s.Choice.Skips(f.Halt.Kind().Hazard):
 		return history.LeftOutBySkip
 	case !slices.ContainsFunc(f.Names(), s.Choice.Selects):
 		return history.LeftOutByOnly
-	case f.NewGroup && !s.Profile.Source.NewGroups:
+	}
+	return ""
+}
+
+func (s Situation) noNewGroup(f labs.Injection) string {
+	switch {
+	case !f.NewGroup:
+		return ""
+	case !s.Profile.Source.NewGroups:
 		return "mqlab cannot make a group look new on this broker"
-	case f.NewGroup && s.Profile.Guesses.OwnOffsets:
+	case s.Profile.Guesses.OwnOffsets:
 		return history.OwnOffsets
-	case kind.Trouble == fault.Dismissal && (!s.Profile.Subscription.Revocable || s.Profile.Source.Commits != (kind == fault.RefuseCommit)):
+	}
+	return ""
+}
+
+// obstacle returns what the program, the broker or an earlier fault has put in the way of a fault.
+func (s Situation) obstacle(f labs.Injection) string {
+	switch kind := f.Halt.Kind(); {
+	case kind.Trouble == fault.Dismissal && kind != dismissalOf(s.Profile):
 		return history.NoDismissal
 	case f.Halt.Stall && s.FixedTimers:
 		return "the program's timers run in real time"
@@ -233,4 +295,15 @@ func (s Situation) Impossible(f labs.Injection) string {
 		return kind.Impossible(s.Broker)
 	}
 	return ""
+}
+
+// dismissalOf returns the way in which the broker can end the program's subscription, or nil.
+func dismissalOf(p *history.Profile) *fault.Kind {
+	switch {
+	case !p.Subscription.Revocable:
+		return nil
+	case p.Source.Commits:
+		return fault.RefuseCommit
+	}
+	return fault.Cancel
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/explore/plan/internal/naming"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -20,8 +21,11 @@ func Relabel(p *history.Profile, names []string) {
 			}
 		}
 		for i, m := range steps {
-			for j := 0; j < len(names) && m.Plain != nil; j++ {
-				names[j] = relabelled(names[j], label(plain, i), label(steps, i))
+			if m.Plain == nil {
+				continue
+			}
+			for j := range names {
+				names[j] = relabelled(names[j], naming.Label(plain, i), naming.Label(steps, i))
 			}
 		}
 	}
@@ -34,5 +38,5 @@ func relabelled(name, former, current string) string {
 			return rest + current
 		}
 	}
-	return strings.ReplaceAll(name, former+thenBefore, current+thenBefore)
+	return strings.ReplaceAll(name, former+naming.ThenBefore, current+naming.ThenBefore)
 }

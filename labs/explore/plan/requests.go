@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -58,7 +60,7 @@ func (s service) outages() (faults []Fault) {
 func Outages(p *history.Profile, server string) (faults []Fault) {
 	steps := p.One.Steps()
 	faults = modeOf(p).outages()
-	sends := func(m moment.Moment) bool { return m.Verb == moment.Send && m.Target == server && m.Changes() }
+	sends := func(m moment.Moment) bool { return units.SendsTo(m, server) && m.Changes() }
 	if i := slices.IndexFunc(steps, sends); i >= 0 {
 		f := at(of(fault.Outage, ""), steps, i)
 		f.Name, f.Formerly, f.Meanwhile = "the server of the events stays away", "", 1
@@ -67,9 +69,9 @@ func Outages(p *history.Profile, server string) (faults []Fault) {
 	return faults
 }
 
-// afterRequestChecks is afterChecks for the handler of a request.
+// afterRequestChecks is choose.AfterChecks for the handler of a request.
 func afterRequestChecks(p *history.Profile) (steps moment.Line, points []int) {
-	return mayFollowChecks(p.One[:max(0, p.One.Index(moment.Answer))])
+	return choose.MayFollowChecks(p.One[:max(0, p.One.Index(moment.Answer))])
 }
 
 // copies returns the faults in which a second copy of a request overtakes the first copy.

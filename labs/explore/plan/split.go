@@ -39,18 +39,27 @@ func families() []family {
 
 // followsSearch reports whether a fault is a crash of the search, or is planned from what the search has shown.
 func followsSearch(f Fault) bool {
-	second, rare := f.Then.Before != "", f.Halt.Anew
-	return f.Point > 0 || second || rare || f.Halt.Starting || f.Halt.Kind() == fault.KillTwin
+	switch {
+	case f.Point > 0:
+		return true
+	case f.Then.Before != "" || f.Halt.Kind() == fault.KillTwin: // in the recovery from such a crash
+		return true
+	}
+	return f.Halt.Anew || f.Halt.Starting // at rare work, or at the writes of a start
 }
 
 // In reports whether a part of a test tries the fault. Each family goes to the part that has the least so far.
 func (f Fault) In(part history.Part) bool {
-	if part.Count == 0 || f.opens {
+	if part.Count == 0 { // the test is not split
+		return true
+	}
+	if f.opens { // every part needs the opening
 		return true
 	}
 	load, owner := make([]int, part.Count), 0
 	for _, family := range families() {
-		if owner = slices.Index(load, slices.Min(load)); family.has(f) {
+		owner = slices.Index(load, slices.Min(load))
+		if family.has(f) {
 			break
 		}
 		load[owner] += family.share

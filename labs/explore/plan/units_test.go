@@ -143,11 +143,3 @@ func TestStatementsWithTheSameNameEachGetAnError(t *testing.T) {
 	faults, _ := Errors(attributed(slices.Repeat([]string{debit}, 9), []string{credit}), history.Choice{})
 	expectNames(t, faults, "error at INSERT INTO book ", "VALUES (#)", "VALUES (#) (no. 2)", "VALUES (#) (no. 3)", "VALUES (#) (no. 4)", "(id) VALUES (#)")
 }
-
-func TestExecStandsForAnUnusualRedisCommand(t *testing.T) {
-	open := map[string]bool{}
-	queued, exec := moment.Moment{Verb: moment.Send, Text: "LPUSH jobs", Undoable: true}, moment.Moment{Verb: moment.Send, Text: "EXEC"}
-	if endsUnusualUnit(queued, true, open) || !endsUnusualUnit(exec, false, open) || endsUnusualUnit(exec, false, open) {
-		t.Error("the second kill must stand before the first EXEC, and only there")
-	}
-}

@@ -4,22 +4,22 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
+	"github.com/mqlab/mqlab/labs/explore/plan/internal/naming"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/source"
 )
 
 // changes counts the lasting changes of a line by their patterns.
 func changes(l moment.Line) map[string]int {
 	count := map[string]int{}
 	for _, m := range l {
-		if m.Changes() && !m.Provisional {
+		if units.Lasts(m) {
 			count[m.Aim()]++
 		}
 	}
@@ -31,13 +31,18 @@ func changes(l moment.Line) map[string]int {
 // framework keep their names, which hold no IDs: one that the batch lacks comes from a timer.
 func steady(p *history.Profile, l moment.Line) moment.Line {
 	inBatch, random := changes(p.Many), map[string]bool{}
-	raw := func(m moment.Moment) bool { return m.Operation == "" && m.Changes() && !p.Bookkeeping(m) }
+	raw := func(m moment.Moment) bool { return m.Operation == "" && choose.ChangesWork(p, m) }
 	for _, m := range p.One.Steps() {
-		random[m.Verb] = random[m.Verb] || raw(m) && inBatch[m.Aim()] == 0
+		if raw(m) && inBatch[m.Aim()] == 0 {
+			random[m.Verb] = true
+		}
 	}
 	l = slices.Clone(l)
 	for i, m := range l {
-		if random[m.Verb] && raw(m) && !m.Provisional && !m.Commits() {
+		if m.Provisional || m.Commits() { // a database keeps its name
+			continue
+		}
+		if random[m.Verb] && raw(m) {
 			l[i].Target, l[i].Text, l[i].Title, l[i].Encrypted = "", "", "", 0
 		}
 	}
@@ -95,13 +100,13 @@ func around(m moment.Moment, first, last, messages int) (faults []Fault) {
 		halt := before(moment.Place{Pattern: m.Aim(), Nth: nth})
 		halt.Anew = true
 		f := labs.Injection{Messages: messages, Halt: halt}
-		appendStep(&f, "rare work, before ", line, nth-1)
+		naming.AppendStep(&f, "rare work, before ", line, nth-1)
 		faults = append(faults, Fault{Injection: f, Spare: nth >= first+timing.FewAlike-1 && nth < last})
 	}
 	after := faults[len(faults)-1]
 	after.Name, after.Formerly = "", ""
-	appendStep(&after.Injection, "rare work, after ", line, last-1)
-	after.Halt.After, after.Halt.Before, after.Halt.Delay = after.Halt.Before, "", source.Duration(timing.NextStep)
+	naming.AppendStep(&after.Injection, "rare work, after ", line, last-1)
+	after.Halt = delayed(after.Halt, timing.NextStep)
 	return append(faults, after)
 }
 
@@ -130,21 +135,24 @@ func SecondKills(p *history.Profile, starts []moment.Line, recoveries []Recovery
 		if delivery := r.Line.Arrival(); delivery >= 0 {
 			r.Line = slices.Concat(r.Line[:delivery], steady(p, r.Line[delivery:]))
 		}
-		points := r.unusual(leastOf(starts), maps.Clone(usual), units.Habitual(p.Habits))
+		points := choose.Unusual(r.Line, r.Starting, leastOf(starts), maps.Clone(usual), units.Habitual(p.Habits))
+		if points == nil {
+			continue
+		}
 		// The probe shows a job that a queue's recovery has lost only if the work is still undone.
-		undone := p.Source.Jobs && r.Point <= endOfWork(p, p.One.Steps())+1
+		undone := p.Source.Jobs && r.Point <= choose.EndOfWork(p, p.One.Steps())+1
 		course := fmt.Sprint(r.Line.Arrival() >= 0, undone) // tells two kinds of recovery apart
 		for _, i := range points {
 			course += "\n" + r.Line[i].Aim()
 		}
-		if points == nil || tried[course] {
+		if tried[course] {
 			continue
 		}
 		tried[course], mended = true, append(mended, r.Fault)
 		for _, i := range points {
 			f, place := r.Fault, moment.Place{Pattern: r.Line[i].Aim()}.Count(r.Line, i)
 			f.Then = before(place).Moment
-			appendStep(&f.Injection, thenBefore, r.Line, i)
+			naming.AppendStep(&f.Injection, naming.ThenBefore, r.Line, i)
 			faults = append(faults, f)
 		}
 	}
@@ -161,56 +169,4 @@ func leastOf(starts []moment.Line) map[string]int {
 		}
 	}
 	return least
-}
-
-// temporary matches the folders whose files have random names and hold no work.
-var temporary = regexp.MustCompile(`^/(tmp|var/tmp|run|dev/shm)/|__pycache__/`)
-
-// unusual returns the positions of the writes that exceed the usual counts. It uses up the counts.
-func (r Recovery) unusual(atStart, perMessage map[string]int, habitual func(moment.Moment) bool) (points []int) {
-	seen, journaled := 0, false
-	open := map[string]bool{} // by connection: whether the transaction has made an unusual write
-	for i, m := range r.Line {
-		if !m.Changes() {
-			continue
-		}
-		usual := perMessage
-		if seen++; seen <= r.Starting {
-			usual = atStart
-		}
-		// SQLite ends the rollback of a killed transaction like a commit, but has written no journal.
-		rollback := m.Commits() && m.Verb != moment.Send && !journaled
-		journaled = m.Provisional && (journaled || m.Verb == "write" && m.Target != m.Database())
-		scratch := m.Numbers == nil && temporary.MatchString(m.Target) && m.Verb != moment.Send && !m.Commits()
-		if m.Provisional || rollback || scratch {
-			continue
-		}
-		if endsUnusualUnit(m, exceeds(m, usual, habitual), open) {
-			points = append(points, i)
-		}
-	}
-	return points
-}
-
-// exceeds takes a write from the usual counts, and reports whether none was left. A refused duplicate and a heartbeat
-// do nothing for a recovery, and do not count.
-func exceeds(m moment.Moment, usual map[string]int, habitual func(moment.Moment) bool) bool {
-	if m.Unchanged || m.Rest || habitual(m) && m.About == nil && m.Fetched == nil && (!m.Opaque || m.Encrypted > 0) {
-		return false
-	}
-	usual[m.Aim()]--
-	return usual[m.Aim()] < 0
-}
-
-// endsUnusualUnit lets a commit stand for the writes of its transaction.
-func endsUnusualUnit(m moment.Moment, unusual bool, open map[string]bool) bool {
-	earlier, inside := open[m.Connection]
-	if m.Undoable {
-		open[m.Connection] = earlier || unusual
-		return false
-	}
-	if delete(open, m.Connection); inside && m.Commits() {
-		return earlier
-	}
-	return unusual || earlier // Redis commits with EXEC
 }

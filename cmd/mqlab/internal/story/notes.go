@@ -36,13 +36,13 @@ func (t *teller) deliveries() int { return units.Count(t.one)[moment.Delivery] }
 
 func (t *teller) recovery() (steps []string) {
 	l := t.after
-	for _, unit := range units.Group(l) {
-		switch first, last := l[unit[0]], l[unit[len(unit)-1]]; {
+	for _, unit := range units.Of(l) {
+		switch first, last := unit.Moments[0], unit.Last(); {
 		case !first.Arrives() && !lasts(first) && !lasts(last):
 		case last.Unchanged:
-			steps = append(steps, words(l, unit)+" (changed no row)")
+			steps = append(steps, words(l, unit.Positions)+" (changed no row)")
 		default:
-			steps = append(steps, words(l, unit))
+			steps = append(steps, words(l, unit.Positions))
 		}
 	}
 	return steps

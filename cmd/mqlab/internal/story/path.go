@@ -24,9 +24,10 @@ type path struct {
 
 func newPath(h *history.History) path {
 	p := path{one: slices.Clone(h.Profile.One), unit: make([][]int, len(h.Profile.One)), sites: h.Sites}
-	for _, unit := range units.Group(p.one) {
-		for _, i := range unit {
-			if p.unit[i] = unit; p.head(i) == i {
+	for _, unit := range units.Of(p.one) {
+		for _, i := range unit.Positions {
+			p.unit[i] = unit.Positions
+			if p.head(i) == i {
 				p.one[i].Stack = h.FramesAt(i)
 			}
 		}
