@@ -38,8 +38,10 @@ func (w Watcher) hold(ctx context.Context, m moment.Moment) (overtaken bool) {
 		idle, blocked := threadsBeside(m, by)
 		gone := proxy.Drained(ctx) != nil
 		overtaken = w.check(held.Overtaken)
-		cannotOvertake := gone || blocked
-		if overtaken || cannotOvertake {
+		if overtaken {
+			return true
+		}
+		if gone || blocked { // no ack can come
 			return true
 		}
 		meter.Add(rest.Sample{Awake: !idle})
@@ -137,8 +139,11 @@ func (w Watcher) keepStep(ctx context.Context, m moment.Moment) {
 func (w Watcher) awaitFollowers(ctx context.Context) {
 	inSource := func(r recorder) bool {
 		t := r.Current
+		if !t.JustStruck() {
+			return true
+		}
 		hasFollowers := len(t.Messages) > 0 && len(t.Messages[0].Parts) > 1
-		return !hasFollowers || !t.JustStruck()
+		return !hasFollowers
 	}
 	timing.Until(ctx, w.ledger.Clock, timing.Reaction, func() bool { return ask(w, inSource) })
 }

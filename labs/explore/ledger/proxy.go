@@ -86,7 +86,7 @@ func (w Watcher) Delivered(ctx context.Context, d *wire.Delivery) error {
 
 func (w Watcher) deliver(ctx context.Context, d *wire.Delivery, numbers []string) {
 	tested := w.ledger.Source.Is(d.From) || slices.Contains(w.ledger.Inputs, d.From)
-	if !tested && d.Groupless {
+	if d.Groupless && !tested {
 		w.with(func(r recorder) { r.Browsed(d, numbers) })
 		return
 	}
@@ -225,7 +225,8 @@ func (w Watcher) AutoAcking(ctx context.Context, queue string) (err error) {
 	if w.ledger.AutoAcking == nil {
 		return nil
 	}
-	if err = w.ledger.AutoAcking(ctx, queue); err != nil && ctx.Err() == nil {
+	err = w.ledger.AutoAcking(ctx, queue)
+	if err != nil && ctx.Err() == nil {
 		w.ledger.With(func(r *Records) { r.Forbid(err) })
 	}
 	return err
@@ -233,8 +234,11 @@ func (w Watcher) AutoAcking(ctx context.Context, queue string) (err error) {
 
 // inspect shows publications to Config.Inspect, and reports whether they may still go out.
 func (w Watcher) inspect(ctx context.Context, sent []wire.Publication) bool {
+	if w.ledger.Inspect == nil {
+		return true
+	}
 	by := Read(w.ledger, w.by)
-	if w.ledger.Inspect == nil || by == nil {
+	if by == nil {
 		return true
 	}
 	for _, p := range sent {

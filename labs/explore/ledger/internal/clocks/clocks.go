@@ -42,11 +42,14 @@ type Sweep struct {
 func (c *Clocks) noteSweeps(m moment.Moment, data []byte, ops []operation.Operation) {
 	c.Polls++
 	for _, op := range ops {
+		if len(c.Sweeps) >= timing.MostWork {
+			return
+		}
 		s := Sweep{Server: m.Target, Protocol: op.Protocol}
 		if m.SQL && showsTables(op) {
 			s.Statement, data = moment.General(op.Code()), []byte(op.Text)
 		}
-		if len(c.Sweeps) >= timing.MostWork || slices.Contains(c.Sweeps, s) {
+		if slices.Contains(c.Sweeps, s) {
 			continue
 		}
 		if op.Opaque() || readsClock(op, data) {
@@ -109,7 +112,10 @@ func (c *Clocks) noteRequest(m moment.Moment, data []byte, ops []operation.Opera
 
 // stamps reports whether a change may store the program's time.
 func stamps(m moment.Moment) bool {
-	if !m.Changes() || m.Undoable { // the commit will count
+	if !m.Changes() {
+		return false
+	}
+	if m.Undoable { // the commit will count
 		return false
 	}
 	if m.Unchanged || strings.HasPrefix(m.Operation, "DELETE") {

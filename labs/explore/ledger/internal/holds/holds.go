@@ -40,8 +40,10 @@ func (h *Holds) Begin(m moment.Moment, batch []Message) (held int, least time.Du
 		return -1, 0
 	}
 	held, name := h.choose(m, batch)
-	nothingToOvertake := held < 0 || !batch[held].Open
-	if nothingToOvertake || h.done[name] {
+	if held < 0 || h.done[name] {
+		return -1, 0
+	}
+	if !batch[held].Open { // no ack is left to overtake the moment
 		return -1, 0
 	}
 	h.Active, h.done[name] = true, true

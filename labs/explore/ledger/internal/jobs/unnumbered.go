@@ -40,8 +40,11 @@ func (u *unnumbered) active() bool { return u.fetch.Server != "" }
 // change a wait or a reason, but the verdict rests on the probes. sent holds the jobs of the current trial.
 func (u *unnumbered) identify(data []byte, sent []*work.Item, hasFault bool) []string {
 	waiting := slices.IndexFunc(sent, func(job *work.Item) bool { return job.Owed > 0 })
-	learning := waiting >= 0 && !hasFault // the baseline run shows what all jobs share
-	if known := u.jobs.Find(data); known != nil && !learning {
+	known := u.jobs.Find(data)
+	if waiting >= 0 && !hasFault { // the baseline run shows what all jobs share
+		known = nil
+	}
+	if known != nil {
 		return known
 	}
 	if waiting >= 0 {

@@ -130,7 +130,9 @@ func (w *Worker) restingChore(m moment.Moment, data []byte, t Trial) (poll bool)
 func (w *Worker) inTransaction(m moment.Moment) moment.Moment {
 	switch {
 	case m.Commits():
-		m.Chore = m.Chore && !w.atWork[m.Connection]
+		if w.atWork[m.Connection] {
+			m.Chore = false
+		}
 		delete(w.atWork, m.Connection)
 	case m.Begins():
 		delete(w.atWork, m.Connection)

@@ -41,7 +41,10 @@ type Wait struct {
 func (p *Pair) Arrive(m moment.Moment, by *work.Handler, starting bool) *Wait {
 	continues := m.Provisional && p.inside[by]
 	p.inside[by] = m.Provisional
-	if continues || !mayFollowCheck(m, starting) {
+	if continues { // only the first page of a transaction waits
+		return nil
+	}
+	if !mayFollowCheck(m, starting) {
 		return nil
 	}
 	if p.met >= timing.MostMeetings || p.missed >= timing.MostMisses {

@@ -2,7 +2,6 @@ package records
 
 import (
 	"bytes"
-	"strings"
 	"sync"
 	"time"
 
@@ -66,7 +65,7 @@ func (r Recorder) Changed(m moment.Moment) {
 	if m.Numbers != nil {
 		by.handler.Focus(subjects)
 	}
-	if !m.Changes() || strings.Contains(m.Target, "/hsperfdata_") { // a JVM removes its counters when it ends
+	if !work.Counts(m) {
 		return
 	}
 	if by.starting() && len(by.Startup) < timing.LongestLine {
@@ -113,14 +112,7 @@ func (r Recorder) worked(m moment.Moment, status history.Word) {
 // Answered adds what a server's answer shows to its request in the line.
 func (r Recorder) Answered(m moment.Moment, data []byte) requests.Answer {
 	a := r.By.decoder.Answer(m, data)
-	telling := a.Numbers != nil || a.Unchanged
-	if !telling || a.Request.Unit == 0 {
-		return a
-	}
-	if request := r.Current.latestOf(a.Request.Unit, r.By); request != nil {
-		request.Fetched = requests.Union(request.Fetched, a.Numbers)
-		request.Unchanged = request.Unchanged || a.Unchanged
-	}
+	a.AddTo(r.By.ID, r.Current.Recovery, r.Current.Line)
 	return a
 }
 

@@ -51,9 +51,9 @@ func (r *Records) countUnmarked(p wire.Publication) {
 
 // Retract takes back a publication that the broker has not kept.
 func (r Recorder) Retract(p wire.Publication, numbers []string) {
-	if to := moment.General(p.To); numbers == nil && r.Current.Unmarked[to] > 0 {
-		r.Current.Unmarked[to]--
-		maps.DeleteFunc(r.Current.Unmarked, func(_ string, n int) bool { return n == 0 })
+	if numbers == nil {
+		r.Current.Unmarked[moment.General(p.To)]--
+		maps.DeleteFunc(r.Current.Unmarked, func(_ string, n int) bool { return n <= 0 })
 	}
 	for _, n := range numbers {
 		r.messages[n].traffic.Retract(p)

@@ -98,25 +98,37 @@ func (r Recorder) Admit(m moment.Moment) Admission {
 		return Admission{Err: ErrStruck}
 	}
 	m.Time, m.Instance = r.now(), by.ID
-	m.Late = m.Late || t.late(m)
+	if t.late(m) {
+		m.Late = true
+	}
 	m.Own, m.Part = t.owns(m), t.partAt(m)
 	m.Stack = by.Stacks.Take(m)
 	by.handler.Spend(&r.Effort, m)
-	struckAgain := t.strike.killsAgain(m, by) || t.failsAgain(m, by)
-	if struckAgain || t.troubles(m, by) {
+	if t.strikesAgain(m, by) {
 		return Admission{Hit: true, Err: ErrStruck}
 	}
 	var a Admission
 	if t.join(m) {
 		a = t.strike.aim(m)
 	}
-	if a.Err != nil || m.Arrives() { // a message on its way still reaches a frozen program
+	if a.Err != nil {
+		return a
+	}
+	if m.Arrives() { // a message on its way still reaches a frozen program
 		return a
 	}
 	if a.Hit || by.frozen {
 		a.Thawed = t.overlap.thawed
 	}
 	return a
+}
+
+// strikesAgain lets a fault that has struck before prevent a further moment, and reports whether it has.
+func (t *Trial) strikesAgain(m moment.Moment, by *Instance) bool {
+	if t.strike.killsAgain(m, by) {
+		return true
+	}
+	return t.failsAgain(m, by) || t.troubles(m, by)
 }
 
 // Alive reports whether the instance has started, and has not been killed.
@@ -149,8 +161,10 @@ func (t *Trial) failsAgain(m moment.Moment, by *Instance) bool {
 // killsAgain carries out the second kill of a fault if a moment of the recovery is its place.
 func (s *strike) killsAgain(m moment.Moment, by *Instance) bool {
 	r, t := s.records, s.trial
-	armed := s.again != nil && by.ID == t.Timeline.Restart
-	if !armed || !s.again(m) {
+	if s.again == nil || by.ID != t.Timeline.Restart {
+		return false
+	}
+	if !s.again(m) {
 		return false
 	}
 	hit := &target{records: r, instance: by}

@@ -85,18 +85,6 @@ func MessagesOf(trials []*Trial) (all []*Message) {
 	return all
 }
 
-// latestOf returns the latest moment of a unit, or nil.
-func (t *Trial) latestOf(unit int, by *Instance) *moment.Moment {
-	for _, line := range []moment.Line{t.Recovery, t.Line} {
-		for i := len(line) - 1; i >= max(0, len(line)-timing.MostJobSteps); i-- {
-			if line[i].Unit == unit && line[i].Instance == by.ID {
-				return &line[i]
-			}
-		}
-	}
-	return nil
-}
-
 // owns reports whether a moment is known to work on a message of the latest attempt.
 func (t *Trial) owns(m moment.Moment) bool {
 	return slices.ContainsFunc(t.fed(), func(o *Message) bool {

@@ -20,6 +20,8 @@ type trouble struct {
 	poisoned *Message
 }
 
+func (t trouble) keepsAway(server string) bool { return t.now == fault.Absence && t.server == server }
+
 // TakeAway is the Absence of the kinds that need no relay.
 func (t *target) TakeAway() { t.cause(fault.Absence) }
 
@@ -80,7 +82,7 @@ func (r *Records) Disturb() {
 func (r Recorder) Away(server string) bool { return r.Current.turnsAway(server) }
 
 func (t *Trial) turnsAway(server string) bool {
-	away := t.trouble.now == fault.Absence && t.trouble.server == server
+	away := t.trouble.keepsAway(server)
 	if away {
 		t.Refusals++
 	}
@@ -88,7 +90,7 @@ func (t *Trial) turnsAway(server string) bool {
 }
 
 // BrokerAway reports whether the trial keeps the broker away. It needs the lock.
-func (t *Trial) BrokerAway() bool { return t.trouble.now == fault.Absence && t.trouble.server == "" }
+func (t *Trial) BrokerAway() bool { return t.trouble.keepsAway("") }
 
 // Poison marks the message whose writes are to fail. Other writes than those of the usual line succeed, because
 // that is how a program sets a message aside.
@@ -115,7 +117,10 @@ func (t *Trial) troubles(m moment.Moment, by *Instance) bool {
 		by.fail(m)
 		return true
 	}
-	if !t.poisons(m, by) || !by.refuse(m, operation.BadData) {
+	if !t.poisons(m, by) {
+		return false
+	}
+	if !by.refuse(m, operation.BadData) {
 		return false
 	}
 	t.Refusals++
@@ -145,7 +150,10 @@ func (i *Instance) fail(m moment.Moment) {
 // refuse makes the server answer the first change of a request with an error.
 func (i *Instance) refuse(m moment.Moment, f operation.Failure) bool {
 	s, possible := i.decoder.Failing(m, f)
-	return possible && i.substitute(m, s)
+	if !possible {
+		return false
+	}
+	return i.substitute(m, s)
 }
 
 func (i *Instance) substitute(m moment.Moment, s operation.Substitute) bool {

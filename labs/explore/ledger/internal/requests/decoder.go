@@ -145,12 +145,13 @@ func (d *Decoder) numbersOf(m moment.Moment, data []byte, ops []operation.Operat
 			text = append(append(text, ' '), arg...)
 		}
 	}
-	numbers := d.test.Mentioned(text, m.Target)
-	mayBeBinary := m.Operation != "" && ops[0].Protocol != operation.PostgreSQL
-	if numbers == nil && mayBeBinary {
-		return d.test.Matcher.FindEncoded(text)
+	if numbers := d.test.Mentioned(text, m.Target); numbers != nil {
+		return numbers
 	}
-	return numbers
+	if m.Operation == "" || ops[0].Protocol == operation.PostgreSQL { // no binary parameter is left to search
+		return nil
+	}
+	return d.test.Matcher.FindEncoded(text)
 }
 
 // Union returns the sorted texts of two lists, each once.
@@ -177,6 +178,33 @@ func (d *Decoder) Answer(m moment.Moment, data []byte) Answer {
 		asked.about = Union(asked.about, numbers)
 	}
 	return Answer{Data: data, Numbers: numbers, Unchanged: decoded.Unchanged, Request: asked.Moment, Early: asked.sent == 0}
+}
+
+// AddTo adds what the answer shows to the instance's request, in the first of some lines that has that request.
+func (a Answer) AddTo(instance int, lines ...moment.Line) {
+	if a.Request.Unit == 0 {
+		return
+	}
+	request := latestOf(a.Request.Unit, instance, lines)
+	if request == nil {
+		return
+	}
+	request.Fetched = Union(request.Fetched, a.Numbers)
+	if a.Unchanged {
+		request.Unchanged = true
+	}
+}
+
+// latestOf returns the latest moment of a unit, or nil.
+func latestOf(unit, instance int, lines []moment.Line) *moment.Moment {
+	for _, line := range lines {
+		for i := len(line) - 1; i >= max(0, len(line)-timing.MostJobSteps); i-- {
+			if line[i].Unit == unit && line[i].Instance == instance {
+				return &line[i]
+			}
+		}
+	}
+	return nil
 }
 
 // Words returns the statements or the arguments of the latest request on a moment's connection.

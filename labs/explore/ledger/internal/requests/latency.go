@@ -48,8 +48,10 @@ func (d *Decoder) latestExcept(queue string) (latest []*exchange) {
 // Blocked reports whether a request has waited some time for its answer. queue is the server of a job queue, or "".
 func (d *Decoder) Blocked(queue string, atLeast time.Duration) bool {
 	return slices.ContainsFunc(d.latestExcept(queue), func(e *exchange) bool {
-		unanswered := !e.open.IsZero() && e.answered.IsZero()
-		return unanswered && timing.Since(d.test.Clock, e.open) > atLeast
+		if e.open.IsZero() { // it needs no answer
+			return false
+		}
+		return e.answered.IsZero() && timing.Since(d.test.Clock, e.open) > atLeast
 	})
 }
 

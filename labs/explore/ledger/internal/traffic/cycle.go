@@ -40,8 +40,10 @@ func (m *Log) arrives(d *wire.Delivery) bool {
 			return false
 		}
 	}
-	published := slices.ContainsFunc(m.bodies, func(body []byte) bool { return bytes.Equal(body, d.Body) })
-	if complete || published {
+	if complete {
+		return false
+	}
+	if slices.ContainsFunc(m.bodies, func(body []byte) bool { return bytes.Equal(body, d.Body) }) { // the program has sent it
 		return false
 	}
 	m.arrivals = append(m.arrivals, arrival{from: d.From, id: d.ID, body: bytes.Clone(d.Body)})

@@ -88,3 +88,11 @@ func Began(items []*Item, m moment.Moment) {
 		}
 	}
 }
+
+// Counts reports whether a moment may be a part of a message's work.
+func Counts(m moment.Moment) bool {
+	if strings.Contains(m.Target, "/hsperfdata_") { // a JVM removes its counters when it ends
+		return false
+	}
+	return m.Changes()
+}
