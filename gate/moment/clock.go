@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/operation"
 )
 
 // timedCommand matches the words by which a Redis command or script depends on the server's clock.
@@ -15,7 +16,7 @@ var timedCommand = lazy.Regexp(`(?i)expire|setex|\b(EX|PX|EXAT|PXAT|TIME|P?TTL|X
 func (m Moment) Clocked(data []byte) bool {
 	switch {
 	case m.Verb == Send:
-		return RedisCommands(data) == nil || timedCommand().Match(data)
+		return operation.RedisCommands(data) == nil || timedCommand().Match(data)
 	case m.Provisional, m.Log:
 		return false
 	}
@@ -32,7 +33,7 @@ var timedStatement = lazy.Regexp(`(?i)(?:[<>]=?[\s(]*|\bWHERE\b[^;\x00]*|(?:add|
 
 // Expires reports whether a request is known to set or to check an expiry on the server's clock.
 func Expires(data []byte) bool {
-	if RedisCommands(data) != nil {
+	if operation.RedisCommands(data) != nil {
 		return timedCommand().Match(data)
 	}
 	return timedStatement().Match(data)
@@ -40,7 +41,7 @@ func Expires(data []byte) bool {
 
 // Scripts counts the Redis scripts that a request calls by their hashes, and those whose texts it has.
 func Scripts(data []byte) (hashes, texts int) {
-	for _, words := range RedisCommands(data) {
+	for _, words := range operation.RedisCommands(data) {
 		switch name := strings.ToUpper(words[0]); {
 		case strings.HasPrefix(name, "EVALSHA"):
 			hashes++

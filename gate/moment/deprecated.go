@@ -1,11 +1,14 @@
 package moment
 
 import (
+	"bytes"
+	"encoding/binary"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/operation"
 )
 
 // Of returns the moment with the facts that a single write shows.
@@ -86,3 +89,39 @@ func (m Moment) Polls(data []byte) bool {
 //
 // Deprecated: Use Keys.In.
 func KeyIn(body []byte) string { return Keys(nil).In(body) }
+
+// RedisCommands returns the words of the Redis commands in data. The last word may be cut.
+//
+// Deprecated: Use the operations from Namer.Describe.
+func RedisCommands(data []byte) (commands [][]string) { return operation.RedisCommands(data) }
+
+// MongoCommand is the head of a request to MongoDB.
+type MongoCommand struct{ Name, Collection, Database string }
+
+var mongoDatabase = lazy.Regexp(`(?s)\x02\$db\x00.\x00\x00\x00([^\x00]+)\x00`)
+
+// MongoCommandOf reads an OP_MSG at the beginning of data.
+//
+// Deprecated: Use the operations from Namer.Describe.
+func MongoCommandOf(data []byte) (c MongoCommand, found bool) {
+	const opcodeAt, opMsg, sectionsAt, sequence, text, size = 12, 2013, 20, 1, 2, 4
+	if len(data) <= sectionsAt || binary.LittleEndian.Uint32(data[opcodeAt:]) != opMsg {
+		return c, false
+	}
+	rest := data[sectionsAt:]
+	for len(rest) > size && rest[0] == sequence { // documents may precede the command
+		rest = rest[min(len(rest), 1+int(binary.LittleEndian.Uint32(rest[1:]))):]
+	}
+	if len(rest) < 1+size+1 {
+		return c, false
+	}
+	name, value, _ := bytes.Cut(rest[1+size+1:], []byte{0})
+	if c.Name = string(name); rest[1+size] == text && len(value) > size {
+		collection, _, _ := bytes.Cut(value[size:], []byte{0})
+		c.Collection = string(collection)
+	}
+	if m := mongoDatabase().FindSubmatch(rest); m != nil {
+		c.Database = string(m[1])
+	}
+	return c, c.Name != ""
+}

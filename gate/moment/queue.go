@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/operation"
 )
 
 // Receive is the verb of data from a server.
@@ -46,7 +47,7 @@ func Shape(data []byte) string {
 // pipeline names several Redis commands that are sent at once, or returns "".
 func pipeline(data []byte) string {
 	const mostNamed = 3
-	commands := RedisCommands(data)
+	commands := operation.RedisCommands(data)
 	var names []string
 	for _, words := range commands {
 		name := strings.ToUpper(words[0])

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/operation"
 )
 
 func printable(text string) string {
@@ -19,7 +20,7 @@ func printable(text string) string {
 // redis names a script by its text if the process has sent the text before the hash, and else by its
 // first key. The title thus does not depend on the scripts that the server knows from earlier runs.
 func (n *Namer) redis(data []byte) (title string) {
-	for i, words := range RedisCommands(data) {
+	for i, words := range operation.RedisCommands(data) {
 		words = append(words, "", "", "")
 		found := ""
 		switch command := strings.ToUpper(words[0]); {

@@ -6,6 +6,8 @@ import (
 	"io"
 	"net/http"
 	"strconv"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // web follows HTTP/1.
@@ -43,6 +45,32 @@ func (w *web) next(data []byte) (size int, ops []Operation, err error) {
 	op := Operation{Protocol: HTTP, Text: request.Method + " " + request.URL.Path, Args: []string{request.URL.RawQuery, string(unzipped(body))}}
 	w.push(request.Method)
 	return len(data) - unread.Len() - buffered.Buffered(), []Operation{op}, nil
+}
+
+// HTTPStart is the first write of an HTTP/1 request, which may end anywhere.
+type HTTPStart struct {
+	Line       string // the method and the path; empty if the data begins no request
+	Head, Body []byte
+	Left       int // the bytes of the body that later writes will send
+}
+
+var contentLength = lazy.Regexp(`(?im)^content-length:[ \t]*(\d+)`)
+
+// BeginsHTTP reports whether a text begins with the method and the path of a request.
+func BeginsHTTP(text string) bool { return httpRequest().MatchString(text) }
+
+// StartOfHTTP reads a single write, without its connection.
+func StartOfHTTP(data []byte) HTTPStart {
+	s := HTTPStart{Line: string(httpRequest().Find(data))}
+	if s.Line == "" {
+		return s
+	}
+	s.Head, s.Body, _ = bytes.Cut(data, []byte("\r\n\r\n"))
+	if length := contentLength().FindSubmatch(s.Head); length != nil {
+		all, _ := strconv.Atoi(string(length[1])) // no client sends a length that overflows
+		s.Left = max(0, all-len(s.Body))
+	}
+	return s
 }
 
 // answer reads a head, the size of a chunk or a piece of a body. It skips other lines, such as trailers.

@@ -22,15 +22,7 @@ func greetsRedis(data []byte) bool {
 }
 
 func (r *redis) next(data []byte) (size int, ops []Operation, err error) {
-	count, rest, err := redisLength(data, '*')
-	var words []string
-	for length := 0; err == nil && len(words) < count; {
-		if length, rest, err = redisLength(rest, '$'); err == nil && len(rest) < length+len("\r\n") {
-			err = errShort
-		} else if err == nil {
-			words, rest = append(words, string(rest[:length])), rest[length+len("\r\n"):]
-		}
-	}
+	words, rest, err := redisWords(data)
 	if size = len(data) - len(rest); err != nil || words == nil {
 		return size, nil, err
 	}
@@ -44,6 +36,40 @@ func (r *redis) next(data []byte) (size int, ops []Operation, err error) {
 		ops = []Operation{{Protocol: Redis, Database: cmp.Or(r.database, "0"), Text: name, Args: words[1:]}}
 	}
 	return size, ops, nil
+}
+
+// RedisCommands returns the words of the commands in a single write, without its connection. The last word may be cut.
+func RedisCommands(data []byte) (commands [][]string) {
+	for {
+		words, rest, err := redisWords(data)
+		if words == nil {
+			return commands
+		}
+		commands, data = append(commands, words), rest
+		if err != nil {
+			return commands
+		}
+	}
+}
+
+// redisWords reads a command. With an error it returns the words so far, of which the last may be cut.
+func redisWords(data []byte) (words []string, rest []byte, err error) {
+	count, rest, err := redisLength(data, '*')
+	if err != nil {
+		return nil, nil, err
+	}
+	for range count {
+		length, word, err := redisLength(rest, '$')
+		if word == nil {
+			return words, nil, err
+		}
+		words = append(words, string(word[:min(length, len(word))]))
+		if err != nil || len(word) < length+len("\r\n") {
+			return words, nil, cmp.Or(err, errShort)
+		}
+		rest = word[length+len("\r\n"):]
+	}
+	return words, rest, nil
 }
 
 // logIn reads AUTH [USER] PASSWORD, which may follow HELLO VERSION.
@@ -60,7 +86,7 @@ func (r *redis) logIn(words []string) {
 	}
 }
 
-// redisLength reads a line such as *3 or $5.
+// redisLength reads a line such as *3 or $5. A length beyond largestMessage comes with an error.
 func redisLength(data []byte, mark byte) (n int, rest []byte, err error) {
 	line, rest, whole := bytes.Cut(data, []byte("\r\n"))
 	switch {
@@ -69,8 +95,11 @@ func redisLength(data []byte, mark byte) (n int, rest []byte, err error) {
 	case !whole:
 		return 0, nil, errShort
 	}
-	if n, err = strconv.Atoi(string(line[1:])); err != nil || n < 0 || n > largestMessage {
+	if n, err = strconv.Atoi(string(line[1:])); err != nil || n < 0 {
 		return 0, nil, errGarbled
+	}
+	if n > largestMessage {
+		return n, rest, errGarbled
 	}
 	return n, rest, nil
 }

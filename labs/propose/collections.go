@@ -28,7 +28,7 @@ func (s *search) collections(ctx context.Context, at store, leads []Lead) {
 	}
 	writes := map[moment.MongoCommand]bool{}
 	for _, l := range leads {
-		c, _ := moment.MongoCommandOf(l.Data) // other data has no name
+		c, _ := moment.MongoCommandOf(l.Data) //nolint:staticcheck // a lead may be cut; other data has no name
 		if !slices.Contains([]string{"insert", "update", "findandmodify"}, strings.ToLower(c.Name)) || writes[c] {
 			continue
 		}
@@ -64,7 +64,7 @@ func (s *search) collection(ctx context.Context, at store, name string, leads []
 	c := candidate{Proposal: Proposal{About: "the collection " + name + " of " + at.name}, name: name}
 	c.doubt = s.rowsComeFirst(name)
 	if c.doubt == "" && !strings.Contains(query, "{") && slices.ContainsFunc(leads, func(l Lead) bool {
-		command, _ := moment.MongoCommandOf(l.Data)
+		command, _ := moment.MongoCommandOf(l.Data) //nolint:staticcheck // a lead may be cut
 		return command.Collection == name && changesFields().Match(l.Data)
 	}) {
 		c.doubt = "the program updates documents there, so add a condition for finished work, or a field named times"

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
@@ -47,7 +48,7 @@ func (s *search) keys(ctx context.Context, at store, leads []Lead) {
 func lastCommands(leads []Lead) map[string]string {
 	commands := map[string]string{}
 	for _, l := range leads {
-		for _, words := range moment.RedisCommands(l.Data) {
+		for _, words := range operation.RedisCommands(l.Data) {
 			for _, word := range words[1:] {
 				if !strings.Contains(commands[word], "INCR") {
 					commands[word] = strings.ToUpper(words[0])
