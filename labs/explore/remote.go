@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/internal/sites"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/internal/baseline"
+	"github.com/mqlab/mqlab/labs/explore/internal/sourcelines"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -84,7 +84,7 @@ func (t *Test) delegate(ctx context.Context) (*Result, error) {
 		case r.Failure != "":
 			return nil, fmt.Errorf("in the container: %s", r.Failure)
 		case r.Result != nil:
-			baseline.Quote(ctx, r.Result.History.Sites, sites.Tree{Roots: t.Setup.Choice.Code, Foreign: true, Hide: t.Hide})
+			baseline.Quote(ctx, r.Result.History.Sites, sourcelines.Tree{Roots: t.Setup.Choice.Code, Foreign: true, Hide: t.Hide})
 			return r.Result, interruption(ctx, r.Result.History)
 		default:
 			err = send(t.answer(ctx, r))

@@ -11,7 +11,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/connect"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
 
 // withMongo parses a probe's call, and passes the call and its database to use.

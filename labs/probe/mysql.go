@@ -6,7 +6,7 @@ import (
 
 	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/connect"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
 
 const mysqlNoSuchTable = 1146 // ER_NO_SUCH_TABLE

@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/connect"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
 
 const timeout = connect.Timeout

@@ -8,7 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/compose/database/databasetest"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/connect"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
 
 func TestProbePostgres(t *testing.T) {

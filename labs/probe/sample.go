@@ -12,7 +12,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/connect"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
 
 // Sample reads up to limit rows of a table that Walk has named, until visit returns false. The rows of a Redis key

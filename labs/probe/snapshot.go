@@ -6,8 +6,8 @@ import (
 	"os"
 
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/connect"
-	"github.com/mqlab/mqlab/labs/internal/mirror"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
+	"github.com/mqlab/mqlab/labs/internal/store/sqlitecopy"
 )
 
 // largestSnapshot bounds the size of a database that is copied, in bytes.
@@ -22,11 +22,11 @@ func onSnapshot[T any](ctx context.Context, p labs.Probe, read func(context.Cont
 	if info, err := os.Stat(p.Target); err != nil || info.IsDir() || info.Size() > largestSnapshot {
 		return read(ctx, p)
 	}
-	m := mirror.New(p.Target)
+	m := sqlitecopy.New(p.Target)
 	defer m.Close()
 	if err := m.Update(ctx); err == nil {
 		p.Target = m.Path()
-	} else if !errors.Is(err, mirror.ErrNoRoom) {
+	} else if !errors.Is(err, sqlitecopy.ErrNoRoom) {
 		return none, err
 	}
 	return read(ctx, p)

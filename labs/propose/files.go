@@ -9,7 +9,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/mirror"
+	"github.com/mqlab/mqlab/labs/internal/store/sqlitecopy"
 )
 
 // files searches the files that the program has written.
@@ -20,7 +20,7 @@ func (s *search) files(ctx context.Context) {
 		if slices.Contains([]string{moment.Send, moment.Publish, moment.Push}, l.Verb) || seen[path] {
 			continue
 		}
-		if seen[path] = true; mirror.IsSQLite(path) {
+		if seen[path] = true; sqlitecopy.IsSQLite(path) {
 			s.tables(ctx, store{kind: labs.ProbeSQLite, address: path, name: path})
 			continue
 		}

@@ -14,7 +14,7 @@ import (
 	"github.com/mqlab/mqlab/compose/database/databasetest"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/login"
+	"github.com/mqlab/mqlab/labs/internal/store/login"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 

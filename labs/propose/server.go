@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/connect"
-	"github.com/mqlab/mqlab/labs/internal/login"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
+	"github.com/mqlab/mqlab/labs/internal/store/login"
 )
 
 // store is a database that a probe can read.

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/assert"
-	"github.com/mqlab/mqlab/cmd/mqlab/internal/story"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/explain"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
@@ -91,7 +91,7 @@ func (t *Test) labWith(name string, faults []labs.Injection, strict ...string) s
 func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *report.Document {
 	h, test := t.History, t.Lab.Scenario.Test
 	var all []report.Run
-	stories := story.Tell(h, t.Findings)
+	stories := explain.Tell(h, t.Findings)
 	for i, run := range runs {
 		found, record := assert.Found(run), run.Record
 		all = append(all, report.Run{
@@ -145,7 +145,7 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 	}
 	unfinished := h.Course.Interrupted && h.Course.Stage == history.Baseline
 	if p := &h.Profile; !t.BaselineFailed() && !unfinished && p.Traced() {
-		d.Test.Units, d.Test.Background = units.Path(story.Located(h)), units.Background(p.Habits, p.Noise, slices.Concat(p.One, p.Many))
+		d.Test.Units, d.Test.Background = units.Path(explain.Located(h)), units.Background(p.Habits, p.Noise, slices.Concat(p.One, p.Many))
 	}
 	for _, p := range h.Path {
 		d.Test.Path = append(d.Test.Path, report.Point{Name: p.Name, Run: p.Trial})

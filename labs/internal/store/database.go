@@ -12,8 +12,8 @@ import (
 
 	"github.com/mqlab/mqlab/internal/dotenv"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/connect"
-	"github.com/mqlab/mqlab/labs/internal/login"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
+	"github.com/mqlab/mqlab/labs/internal/store/login"
 )
 
 // readTimeout limits the reading of a single database.

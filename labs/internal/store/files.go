@@ -13,7 +13,7 @@ import (
 
 	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/mirror"
+	"github.com/mqlab/mqlab/labs/internal/store/sqlitecopy"
 )
 
 // largestFile bounds the bytes that are read of a file.
@@ -36,7 +36,7 @@ type file struct {
 	path, family     string
 	named, mentioned bool // its path, or a write to it, has the number of a message
 	ignored, seen    bool
-	stamp            mirror.Stamp
+	stamp            sqlitecopy.Stamp
 	rows             []Row
 	lines            map[string]Row // so that a line is decoded only once
 	err              error
@@ -48,12 +48,12 @@ type file struct {
 // note takes the changed files, and returns the SQLite databases among them.
 func (s *files) note(written map[string]bool) (databases []string) {
 	for _, path := range slices.Sorted(maps.Keys(written)) {
-		if database := sqliteSuffix().ReplaceAllString(path, ""); mirror.IsSQLite(database) {
+		if database := sqliteSuffix().ReplaceAllString(path, ""); sqlitecopy.IsSQLite(database) {
 			databases = append(databases, database)
 			s.order = slices.DeleteFunc(s.order, func(f *file) bool { return f.path == database || f.path == database+"-journal" }) // seen while empty
 		} else if !noData().MatchString(path) {
 			f := s.add(path)
-			f.mentioned, f.stamp = f.mentioned || written[path], mirror.Stamp{}
+			f.mentioned, f.stamp = f.mentioned || written[path], sqlitecopy.Stamp{}
 		}
 	}
 	return databases
@@ -71,7 +71,7 @@ func (s *files) read() (r result) {
 	all, failed := families{}, map[string]bool{}
 	for i := 0; i < len(s.order); i++ { // a folder adds files
 		f := s.order[i]
-		if stamp := mirror.StampOf(f.path); !f.stamp.Holds(stamp) {
+		if stamp := sqlitecopy.StampOf(f.path); !f.stamp.Holds(stamp) {
 			f.stamp, f.rows = stamp, nil
 			f.err = s.refresh(f)
 		}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/login"
+	"github.com/mqlab/mqlab/labs/internal/store/login"
 )
 
 // Locate returns a probe that can log in to the database of an operation. Note must have seen the program's login.

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/connect"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
 
 // sqlReader reads all tables of a database in one transaction.

@@ -9,19 +9,19 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/connect"
-	"github.com/mqlab/mqlab/labs/internal/mirror"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
+	"github.com/mqlab/mqlab/labs/internal/store/sqlitecopy"
 )
 
 // sqliteReader reads the mirror of a SQLite database.
 type sqliteReader struct {
 	sqlReader
-	now   *mirror.Mirror
-	first *mirror.Mirror // the state at the first read; nil without a large table
+	now   *sqlitecopy.Mirror
+	first *sqlitecopy.Mirror // the state at the first read; nil without a large table
 }
 
 func newSQLite(path string) reader {
-	s := &sqliteReader{now: mirror.New(path)}
+	s := &sqliteReader{now: sqlitecopy.New(path)}
 	s.dialect, s.file = sqliteDialect, s
 	return s
 }

@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mqlab/mqlab/labs/internal/mirror"
+	"github.com/mqlab/mqlab/labs/internal/store/sqlitecopy"
 )
 
 // leafSearch finds the new and the changed rows of a large SQLite table, on the pages that have changed.
 type leafSearch struct {
 	*sqlTable
-	leaves  map[mirror.Leaf][]record
+	leaves  map[sqlitecopy.Leaf][]record
 	touched map[string]record // the first state of the older rows that have changed, by key
 }
 
@@ -38,7 +38,7 @@ func (s *leafSearch) find(ctx context.Context, _ []string, thorough bool, visit 
 		return err
 	}
 	changed, err := file.now.Changed(file.first, root)
-	leaves, restored := map[mirror.Leaf][]record{}, maps.Clone(s.touched)
+	leaves, restored := map[sqlitecopy.Leaf][]record{}, maps.Clone(s.touched)
 	for i := 0; i < len(changed) && err == nil; i++ {
 		rows, known := s.leaves[changed[i]]
 		if !known || thorough { // a long value continues on other pages
@@ -60,7 +60,7 @@ func (s *leafSearch) find(ctx context.Context, _ []string, thorough bool, visit 
 }
 
 // compare returns the rows of a leaf that differ from the first state.
-func (s *leafSearch) compare(ctx context.Context, leaf mirror.Leaf) (rows []record, err error) {
+func (s *leafSearch) compare(ctx context.Context, leaf sqlitecopy.Leaf) (rows []record, err error) {
 	clause := fmt.Sprintf("WHERE _rowid_ BETWEEN %d AND %d", leaf.From, leaf.To)
 	first, err := s.in.records(ctx, s.selection()+"earlier."+s.quoted+" t "+clause)
 	older := map[string]record{}

@@ -12,7 +12,7 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/login"
+	"github.com/mqlab/mqlab/labs/internal/store/login"
 )
 
 // Config describes a test.

@@ -4,7 +4,7 @@ import (
 	"os"
 
 	"github.com/mqlab/mqlab/internal/lazy"
-	"github.com/mqlab/mqlab/labs/internal/mirror"
+	"github.com/mqlab/mqlab/labs/internal/store/sqlitecopy"
 )
 
 // forbidden matches the errors of PostgreSQL, MySQL and MongoDB for a table that the user may not read.
@@ -24,7 +24,7 @@ func (c *changes) concerned(all []Unread) (unread []Unread) {
 // IsBinaryFile reports whether a file holds data that Read cannot make rows of.
 func IsBinaryFile(path string) bool {
 	info, err := os.Stat(path)
-	if err != nil || !info.Mode().IsRegular() || noData().MatchString(path) || mirror.IsSQLite(sqliteSuffix().ReplaceAllString(path, "")) {
+	if err != nil || !info.Mode().IsRegular() || noData().MatchString(path) || sqlitecopy.IsSQLite(sqliteSuffix().ReplaceAllString(path, "")) {
 		return false
 	}
 	content, _ := readPart(path, 0, largestFile) // Read reports the error

@@ -8,7 +8,6 @@ import (
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
-	"github.com/mqlab/mqlab/internal/sites"
 	"github.com/mqlab/mqlab/internal/stacks"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
@@ -17,6 +16,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/internal/instance"
 	"github.com/mqlab/mqlab/labs/explore/internal/progress"
 	"github.com/mqlab/mqlab/labs/explore/internal/read"
+	"github.com/mqlab/mqlab/labs/explore/internal/sourcelines"
 	"github.com/mqlab/mqlab/labs/explore/internal/wait"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -78,7 +78,7 @@ func (l *LineFinder) Find(ctx context.Context, path moment.Line) (found []histor
 	}
 	l.over.Store(true)
 	l.Supervisor.Terminate(limited, l.Supervisor.Latest())
-	Quote(ctx, found, sites.Tree{Roots: code, Hide: l.Ledger.Hide})
+	Quote(ctx, found, sourcelines.Tree{Roots: code, Hide: l.Ledger.Hide})
 	return found
 }
 
@@ -113,13 +113,13 @@ func (l *LineFinder) sample(ctx context.Context, path moment.Line) (found []hist
 		}
 		line := read.Locked(l.Ledger, func() moment.Line { return slices.Clone(t.Line) })
 		samples = append(samples, units.Order(units.Attribute(line, l.Profile.Habits)))
-		found, sure = sites.Match(path, samples)
+		found, sure = sourcelines.Match(path, samples)
 	}
 	return found
 }
 
 // Quote adds the source code that the working directory has.
-func Quote(ctx context.Context, found []history.Site, tree sites.Tree) {
+func Quote(ctx context.Context, found []history.Site, tree sourcelines.Tree) {
 	dir, err := syscall.Getwd()
 	if err != nil || tree.Hide == nil {
 		return

@@ -1,6 +1,6 @@
-// Package story tells what has happened in a failed fault: the steps around the fault, their source lines, and what the
+// Package explain tells what has happened in a failed fault: the steps around the fault, their source lines, and what the
 // program did afterwards. It reads only the history, and changes no verdict.
-package story
+package explain
 
 import (
 	"cmp"

@@ -1,5 +1,5 @@
-// Package sites joins the stacks of an extra run to the path of a message, and adds the source code.
-package sites
+// Package sourcelines joins the stacks of an extra run to the path of a message, and adds the source code.
+package sourcelines
 
 import (
 	"fmt"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/connect"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
 
 // Database says how to reach a database.

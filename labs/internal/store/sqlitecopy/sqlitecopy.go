@@ -1,9 +1,9 @@
-// Package mirror keeps a private copy of the committed state of a SQLite database.
+// Package sqlitecopy keeps a private copy of the committed state of a SQLite database.
 //
 // A reader of a database takes locks, and a program without a busy timeout fails on the first lock that it meets.
 // The copy is therefore made without locks. The files of one instant are what a crash would leave, and the mirror
 // recovers them as SQLite would. The format is described at https://www.sqlite.org/fileformat2.html.
-package mirror
+package sqlitecopy
 
 import (
 	"bytes"
