@@ -50,8 +50,8 @@ func (jobs periodicJobs) mark(l moment.Line, keep int) moment.Line {
 			}
 		}
 	}
-	for _, unit := range units.Group(l) {
-		periodic, own := jobs.classify(l, unit, arrived)
+	for _, unit := range units.Of(l) {
+		periodic, own := jobs.classify(l, unit.Positions, arrived)
 		if !periodic {
 			continue
 		}
@@ -59,7 +59,7 @@ func (jobs periodicJobs) mark(l moment.Line, keep int) moment.Line {
 			keep--
 			continue
 		}
-		for _, i := range unit {
+		for _, i := range unit.Positions {
 			l[i].Background = true
 		}
 	}
