@@ -6,47 +6,6 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// OutcomeOf returns the meaning of a finding for a verdict.
-func OutcomeOf(f *evidence.Finding) Outcome {
-	switch {
-	case f.Outcome == evidence.Once, f.Warning:
-		return Held
-	case f.Outcome.Failed():
-		return Violated
-	case f.Outcome == evidence.Inconclusive, f.Required:
-		return Inconclusive
-	}
-	return Skipped
-}
-
-// Verdict returns the outcome of a whole test.
-func Verdict(findings []evidence.Finding) Outcome {
-	for _, o := range []Outcome{Violated, Inconclusive} {
-		if slices.ContainsFunc(findings, func(f evidence.Finding) bool { return OutcomeOf(&f) == o }) {
-			return o
-		}
-	}
-	return Held
-}
-
-// Gravity orders findings from harmless to worst.
-func Gravity(f *evidence.Finding) int {
-	outcomes := []evidence.Outcome{
-		evidence.Once, evidence.NotTried, evidence.NotReached,
-		evidence.Inconclusive, evidence.Reordered, evidence.Duplicated, evidence.Lost, evidence.Stuck,
-	}
-	rank, class := slices.Index(outcomes, f.Outcome), 3
-	switch {
-	case f.Outcome == evidence.Once, f.Cause == CauseEventRepeated && f.Warning && f.Tolerated+f.Condition == "":
-		rank, class = min(rank, 1), 0
-	case f.Tolerated != "":
-		class = 2
-	case f.Warning, f.Outcome == evidence.NotTried, f.Outcome == evidence.NotReached:
-		class = 1
-	}
-	return class*len(outcomes) + rank
-}
-
 // Found returns the report of a run that has a finding. A finding depends on the history of the
 // whole test, so the record of a single fault stores the finding.
 func Found(run *evidence.Run) *Report {

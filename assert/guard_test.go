@@ -194,7 +194,7 @@ func TestAccountGuards(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir := copyRun(t, c.run)
 			c.change(t, dir)
-			check(t, loadRun(t, dir), verdict{name, c.text, c.want, c.says})
+			check(t, loadRun(t, dir), expectation{name, c.text, c.want, c.says})
 		})
 	}
 }

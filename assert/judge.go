@@ -7,18 +7,19 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/assert/internal/verdict"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // Outcome is the verdict on an assertion or a run.
-type Outcome string
+type Outcome = verdict.Outcome
 
 // The outcomes. Only Held says that a claim is true.
 const (
-	Held         Outcome = "held"
-	Violated     Outcome = "violated"
-	Inconclusive Outcome = "inconclusive"
-	Skipped      Outcome = "skipped"
+	Held         = verdict.Held
+	Violated     = verdict.Violated
+	Inconclusive = verdict.Inconclusive
+	Skipped      = verdict.Skipped
 )
 
 // Result is a judged assertion.

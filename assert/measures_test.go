@@ -9,7 +9,7 @@ import (
 )
 
 // The expected verdict of an assertion on a recorded run.
-type verdict struct {
+type expectation struct {
 	run, text string
 	want      Outcome
 	value     string // as in the report; if inconclusive, a part of the reason
@@ -17,7 +17,7 @@ type verdict struct {
 
 func TestMeasures(t *testing.T) {
 	const both = "in: [consumer-run1, consumer-run2]"
-	all := map[string][]verdict{
+	all := map[string][]expectation{
 		"exit": {
 			{"consumer-crash", "{exit: consumer-run1, want: 137}", Held, "137"},
 			{"consumer-crash", "{exit: consumer-run1, want: 0}", Violated, "137"},
@@ -145,9 +145,9 @@ func TestFrom(t *testing.T) {
 	dir := copyRun(t, "consumer-crash")
 	rewrite(t, dir, "producer.out.txt", without("order-1003"))
 	const text = "{count: {status: received}, in: [consumer-run2], from: producer, want: 2}"
-	check(t, loadRun(t, dir), verdict{dir, text, Held, "2"})
+	check(t, loadRun(t, dir), expectation{dir, text, Held, "2"})
 	rewrite(t, dir, "producer.out.txt", without("status=confirmed"))
-	check(t, loadRun(t, dir), verdict{dir, text, Inconclusive, "producer got no message confirmed"})
+	check(t, loadRun(t, dir), expectation{dir, text, Inconclusive, "producer got no message confirmed"})
 }
 
 // The first state recorded at a checkpoint counts, and the last state at the end. Only states of
@@ -168,8 +168,8 @@ func TestSeveralStates(t *testing.T) {
 		}
 	})
 	run := loadRun(t, dir)
-	check(t, run, verdict{dir, "{state: depth, at: {step: consumer-run1, checkpoint: before-ack}, want: 3}", Held, "3"})
-	check(t, run, verdict{dir, "{state: depth, at: end, want: 0}", Held, "0"})
+	check(t, run, expectation{dir, "{state: depth, at: {step: consumer-run1, checkpoint: before-ack}, want: 3}", Held, "3"})
+	check(t, run, expectation{dir, "{state: depth, at: end, want: 0}", Held, "0"})
 }
 
 // An explicit delivery check replaces the implicit check.
@@ -182,7 +182,7 @@ func TestAccountAskedFor(t *testing.T) {
 }
 
 // check judges an assertion and compares outcome, value and report text.
-func check(t *testing.T, run *evidence.Run, c verdict) {
+func check(t *testing.T, run *evidence.Run, c expectation) {
 	t.Helper()
 	r := Judge(run, claim(t, run, "it: "+c.text))
 	res := r.Results[0]

@@ -1,12 +1,10 @@
-package assert
+package verdict
 
 import (
-	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -16,7 +14,7 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-const histories = "testdata/histories/"
+const histories = "../../testdata/histories/"
 
 func loadHistory(t testing.TB, name string) *history.History {
 	t.Helper()
@@ -25,27 +23,6 @@ func loadHistory(t testing.TB, name string) *history.History {
 		t.Fatal(err)
 	}
 	return h
-}
-
-// To turn a wrong verdict into a test, copy the history into the folder, run this test with
-// -update, and check the new lines of findings.txt.
-func TestHistories(t *testing.T) {
-	files, err := filepath.Glob(histories + "*.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var text strings.Builder
-	for _, file := range files {
-		name := strings.TrimSuffix(filepath.Base(file), ".json")
-		findings := Findings(loadHistory(t, name))
-		fmt.Fprintf(&text, "%s: %s\n", name, Verdict(findings))
-		for _, f := range findings {
-			if f.Outcome != evidence.Once {
-				fmt.Fprintf(&text, "  %s: %s\n", f.Fault, &f)
-			}
-		}
-	}
-	golden(t, histories+"findings.txt", text.String())
 }
 
 // The history of a cause is named after the cause's word, and shows no other cause.

@@ -1,4 +1,4 @@
-package assert
+package verdict
 
 import (
 	"strings"
@@ -28,7 +28,7 @@ func TestReasonsAndAdviceFollowTheEvidence(t *testing.T) {
 		{"redone", "the offsets of other partitions only", func(h *history.History) { h.Messages[1].LeftBehind = true }},
 		{"hangs", "has reconnected", func(h *history.History) { h.Trials[1].Kind, h.Trials[1].Stall.EmptyHanded = fault.Cut.ID, true }},
 	} {
-		h, err := history.Load("testdata/histories/" + c.history + ".json")
+		h, err := history.Load(histories + c.history + ".json")
 		if err != nil {
 			t.Fatal(err)
 		}
