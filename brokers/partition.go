@@ -2,7 +2,6 @@ package brokers
 
 import (
 	"context"
-	"time"
 )
 
 // Partitioner is a driver whose topics consist of partitions, which RocketMQ calls queues.
@@ -24,9 +23,4 @@ type Measurer interface {
 type Purger interface {
 	// Purge removes the messages that no consumer holds. A missing queue is not an error.
 	Purge(ctx context.Context, at Address, d Destination) error
-}
-
-// Ager is an inspector that can let time pass for the messages in a queue. Only a simulated broker supports that.
-type Ager interface {
-	Age(ctx context.Context, queue string, by time.Duration) error
 }

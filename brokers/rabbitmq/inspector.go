@@ -102,16 +102,6 @@ func (i *inspector) queues(ctx context.Context) ([]queue, error) {
 	return qs, nil
 }
 
-// Age implements brokers.Ager.
-func (i *inspector) Age(ctx context.Context, queue string, by time.Duration) error {
-	u := *i.admin
-	u.Path, u.RawQuery = "/mqlab/age", url.Values{"queue": {queue}, "by": {by.String()}}.Encode()
-	if _, err := i.manage(ctx, http.MethodPost, u); err != nil {
-		return fmt.Errorf("shorten the delay in %s: %w", queue, err)
-	}
-	return nil
-}
-
 // manage makes a request to the management API.
 func (i *inspector) manage(ctx context.Context, method string, u url.URL) ([]byte, error) {
 	u.User = nil

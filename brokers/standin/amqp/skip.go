@@ -90,14 +90,3 @@ func (q *queue) age(by time.Duration) {
 		}
 	}
 }
-
-// age lets time pass for the messages of a single queue.
-func (b *broker) age(name string, by time.Duration) {
-	_ = b.do(func() error {
-		if q := b.queues[name]; q != nil {
-			q.age(by)
-			b.dropExpired(q)
-		}
-		return nil
-	})
-}

@@ -81,17 +81,6 @@ func (q *queue) Discard(ctx context.Context) error {
 	return errors.New("remove the waiting messages: the driver cannot purge a queue")
 }
 
-func (q *queue) Ages(name string) bool {
-	if _, able := q.inspector.(brokers.Ager); !able || !q.ownsSimulation() {
-		return false
-	}
-	return q.latest[name].Forwards && name != q.dest.Name()
-}
-
-func (q *queue) Age(ctx context.Context, name string, by time.Duration) error {
-	return q.ask(ctx, func(ctx context.Context, i brokers.Inspector) error { return i.(brokers.Ager).Age(ctx, name, by) })
-}
-
 // AfterDeath has nothing to do, because the broker requeues the messages when the connection ends.
 func (*queue) AfterDeath(context.Context, Proxy) error { return nil }
 

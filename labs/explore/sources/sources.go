@@ -131,10 +131,3 @@ type Discarder interface {
 type Restarter interface {
 	Restart(ctx context.Context) error
 }
-
-// Delayer is a source with delay queues.
-type Delayer interface {
-	// Age lets time pass for the messages in a queue, and Ages reports whether that is possible.
-	Age(ctx context.Context, queue string, by time.Duration) error
-	Ages(queue string) bool
-}
