@@ -2,7 +2,6 @@ package records
 
 import (
 	"bytes"
-	"sync"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -158,23 +157,8 @@ func (r *Records) Touched() history.Counts {
 	return counts
 }
 
-// reads knows which files and servers are read by the program or by a probe.
-type reads struct {
-	filesRead *sync.Map
-	probed    func(path string) bool
-}
-
 // Reading notes that the program reads a file. It needs no lock.
-func (r Recorder) Reading(path string) {
-	if _, known := r.filesRead.Swap(path, true); !known {
-		r.filesRead.Store(moment.General(path), true)
-	}
-}
+func (r Recorder) Reading(path string) { r.reading(path) }
 
-// Matters reports whether a probe reads a file or a server, or the program reads that file. A log that the
-// program reads may be its list of finished messages. Numbers in the name do not count, because RocksDB reads
-// 000017.log and then writes 000018.log.
-func (r reads) Matters(target string) bool {
-	_, read := r.filesRead.Load(moment.General(target))
-	return read || r.probed(target)
-}
+// reads gives Records the method Matters.
+type reads = requests.Reads

@@ -75,7 +75,6 @@ func New(c *Config, matcher *probe.Matcher, lock sync.Locker) *Records {
 		Queue:     jobs.NewQueue(),
 		Matcher:   matcher,
 		messages:  messages{},
-		reads:     reads{filesRead: new(sync.Map), probed: c.Probed},
 		inHand:    map[*wire.Delivery]context.Context{},
 		consumes:  map[string]bool{},
 		ownBodies: map[[sha256.Size]byte]bool{},
@@ -84,6 +83,7 @@ func New(c *Config, matcher *probe.Matcher, lock sync.Locker) *Records {
 		lock:      lock,
 		config:    c,
 	}
+	r.reads, r.reading = requests.NewReads(c.Probed)
 	r.requests = requests.Test{
 		Clock: c.Clock, Keys: c.Keys, Matcher: matcher, Mentioned: Recorder{Records: r}.Mentioned,
 		Matters: r.Matters, InBaseline: r.inBaseline, Sent: func() int { return len(r.messages) },
@@ -108,6 +108,7 @@ type Records struct {
 	Advanced  time.Time      // when a message was last sent, or settled for the first time
 
 	reads
+	reading  func(path string)
 	messages messages
 	requests requests.Test
 	callers  callers.Callers
