@@ -32,22 +32,19 @@ func likeAnError(f Fault, steps moment.Line, i int) Fault {
 	return f
 }
 
-// LongOutages returns two outages for each server of the work, and for the source: one during the work, and
-// one while the program is idle.
+// LongOutages returns three outages for each server of the work, and for the source: a minute while the program is
+// idle, a minute during the work, and one that lasts while the program retries.
 func LongOutages(p *history.Profile) (faults []Fault) {
 	if !p.Traced() {
 		return nil
 	}
 	steps := p.One.Steps()
 	add := func(server string, place Fault) {
-		for _, kind := range []*fault.Kind{fault.IdleOutage, fault.LongOutage} {
-			f := place.as(kind)
-			f.Name = server + " is away during the work"
-			if kind.WhenIdle {
-				f.Name = server + " is away while the program is idle"
-			}
-			faults = append(faults, f)
-		}
+		idle, long, extended := place.as(fault.IdleOutage), place.as(fault.LongOutage), place.as(fault.ExtendedOutage)
+		idle.Name = server + " is away while the program is idle"
+		long.Name = server + " is away during the work"
+		extended.Name, extended.Covers = server+" is away while the program retries", append(long.Names(), long.Covers...)
+		faults = append(faults, idle, long, extended)
 	}
 	if place, uses := atTheBroker(p, steps); uses { // first, because it leaves the pools intact
 		add("the broker", place)

@@ -103,7 +103,7 @@ func aroundFirstAck(p *history.Profile) []Fault {
 	afterOwnAck := labs.Strike{Moment: atFirstStep.Moment, Acked: true, Slow: true}
 	return applicable([]row{
 		{when: true, name: "six messages, before the first ack", at: beforeAck, messages: six, meanwhile: timing.Latecomers},
-		{when: !p.Rhythm.Timed, name: "six messages, after the first ack", at: afterAck, messages: six},
+		{when: true, name: "six messages, after the first ack", at: afterAck, messages: six},
 		{when: p.Traced(), name: "six messages, at a write after its ack", at: afterOwnAck, messages: six},
 	})
 }
@@ -159,8 +159,9 @@ func afterAcks(p *history.Profile) []Fault {
 	slowPublish := labs.Strike{After: moment.Ack, SlowPublish: true}
 	// A timer in the polling thread cannot fire while a write is held. The timer must find a
 	// message in the program's buffer. The buffer may just have been flushed, so mqlab tries twice.
-	buffers := p.Source.Commits && p.Rhythm.Waits
+	buffers := p.Source.Commits
 	steady, interval := timing.Steady(p)
+	steady = max(steady, forAnAck(p))
 	every := source.Duration(interval)
 	return append(faults, applicable([]row{
 		// The first message of an instance is often slow.

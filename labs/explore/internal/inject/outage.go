@@ -3,7 +3,6 @@ package inject
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/labs/explore/internal/clock"
@@ -103,7 +102,7 @@ func (in *Injector) retriesForLong(f plan.Fault) bool {
 		return false
 	}
 	for _, t := range read.Trials(in.Ledger) {
-		if sameServer := strings.HasPrefix(f.Name, strings.TrimSuffix(t.Fault.Name, "during the work")); sameServer && t.NotTried == "" {
+		if shorter := t.FaultKind() == fault.LongOutage && slices.Contains(f.Covers, t.Fault.Name); shorter && t.NotTried == "" {
 			return read.Locked(in.Ledger, func() bool { return retriedThroughout(t) })
 		}
 	}

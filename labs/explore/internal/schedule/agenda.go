@@ -3,6 +3,7 @@ package schedule
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -166,7 +167,7 @@ func (x *Scheduler) largeSample(ctx context.Context) (_ moment.Line, messages in
 	wanted := x.Profile.Traced() && !x.Setup.Choice.Skips(fault.Crash)
 	expected := time.Duration(size) * (timing.Interval(x.Profile) + x.Feeder.Took())
 	switch {
-	case !wanted, x.over(), !x.affords(expected):
+	case !wanted, x.onlyOtherFaults(), x.over(), !x.affords(expected):
 		return x.Profile.Many, timing.Several, nil
 	}
 	if err := x.World.Prepare(ctx, plan.Fault{}); err != nil {
@@ -174,6 +175,19 @@ func (x *Scheduler) largeSample(ctx context.Context) (_ moment.Line, messages in
 	}
 	line, err := x.Profiler.LargeSample(ctx, size)
 	return line, size, err
+}
+
+// onlyOtherFaults reports whether --only cannot select any rare work, because each of its texts begins the name of
+// a fault beside the search.
+func (x *Scheduler) onlyOtherFaults() bool {
+	others := x.independent(nil).faults
+	for _, part := range x.Setup.Choice.Only {
+		begins := func(f plan.Fault) bool { return strings.HasPrefix(f.Name, part) }
+		if !slices.ContainsFunc(others, begins) {
+			return false
+		}
+	}
+	return len(x.Setup.Choice.Only) > 0
 }
 
 // sampleSize does not depend on the machine's speed. The sample is smaller if each message costs the start of a
