@@ -20,7 +20,7 @@ shift 2
 [ $# -gt 0 ] || set -- start real simulated test
 root=$(realpath "$(dirname "$0")/..")
 for job; do
-  [[ $job && ${titles[$job]:-} ]] || grep -qxF "  $job:" "$root"/internal/corpus/testdata/*/cases.yaml ||
+  [[ $job && ${titles[$job]:-} ]] || grep -qxF "  $job:" "$root"/cmd/mqlab/internal/corpus/testdata/*/cases.yaml ||
     fail "no job is named $job; the jobs are the cases of the corpus, and: ${!titles[*]}"
 done
 pairs=${PAIRS:-9}
@@ -73,7 +73,7 @@ for job; do
   if [[ ${titles[$job]:-} ]]; then # warms the caches
     for side in "${order[@]}"; do measure "$job" "$side" >/dev/null; done
   else
-    go build -C "$root" -o "$work" ./internal/corpus
+    go build -C "$root" -o "$work" ./cmd/mqlab/internal/corpus
     corpus -mqlab "${binaries[new]}" "$job" -- --dry &>/dev/null || true # has no verdict
   fi
   rm -f old new

@@ -16,16 +16,17 @@ govulncheck() { tool golang.org/x/vuln/cmd/govulncheck@v1.1.4 "$@"; }
 unformatted=$(gofmt -l .)
 if [ -n "$unformatted" ]; then echo "gofmt would change: $unformatted" && exit 1; fi
 tool github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run --allow-parallel-runners \
-  ./... ./internal/corpus/testdata/stock
+  ./... ./cmd/mqlab/internal/corpus/testdata/stock
 (
-  cd internal/corpus/testdata
-  python=$(./setup.sh python)/python examples=../../../docs/examples/shop
-  "$python/bin/ruff" format --no-cache --quiet --diff --config pyproject.toml . ../../stacks $examples
-  "$python/bin/ruff" check --no-cache --config pyproject.toml . ../../stacks $examples
+  stacks=$PWD/internal/stacks examples=$PWD/docs/examples/shop
+  cd cmd/mqlab/internal/corpus/testdata
+  python=$(./setup.sh python)/python
+  "$python/bin/ruff" format --no-cache --quiet --diff --config pyproject.toml . "$stacks" "$examples"
+  "$python/bin/ruff" check --no-cache --config pyproject.toml . "$stacks" "$examples"
   "$python/bin/mypy" --cache-dir "$python/mypy" .
-  "$python/bin/mypy" --cache-dir "$python/mypy" ../../stacks
+  "$python/bin/mypy" --cache-dir "$python/mypy" "$stacks"
   # pika types every delivery as optional, although it yields None only after a timeout.
-  "$python/bin/mypy" --cache-dir "$python/mypy-examples" --no-strict-optional $examples
+  "$python/bin/mypy" --cache-dir "$python/mypy-examples" --no-strict-optional "$examples"
 )
 actionlint() { tool github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 "$@"; }
 actionlint .github/workflows/*.yml

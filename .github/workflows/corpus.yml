@@ -37,7 +37,7 @@ jobs:
           docker run --rm --init --privileged --env CGO_ENABLED=0 --volume "$PWD:/checkout:ro" --volume ~/cases:/cases
           --volume ~/micromamba:/usr/local/bin/micromamba:ro golang:1.26-bookworm
           bash -c 'cp -R /checkout /clone && cd /clone && scripts/install-brokers.sh &&
-          go run ./internal/corpus -keep /cases ${{ matrix.folder }}'
+          go run ./cmd/mqlab/internal/corpus -keep /cases ${{ matrix.folder }}'
       - if: failure()
         run: sudo tar -czf cases.tar.gz -C ~ cases
       - if: failure()

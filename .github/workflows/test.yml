@@ -17,7 +17,7 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: ~/kept
-          key: mqlab-${{ hashFiles('go.sum', 'scripts/*.sh', 'compose/*/pom.xml', 'internal/corpus/testdata/requirements.txt') }}
+          key: mqlab-${{ hashFiles('go.sum', 'scripts/*.sh', 'compose/*/pom.xml', 'cmd/mqlab/internal/corpus/testdata/requirements.txt') }}
           restore-keys: mqlab-
       # The tests take MongoDB and RabbitMQ 4 from conda-forge.
       - run: docker run --rm --entrypoint cat mambaorg/micromamba:2.3.2 /bin/micromamba >~/micromamba && chmod +x ~/micromamba

@@ -19,7 +19,7 @@ func TestNames(t *testing.T) {
 	t.Parallel()
 	names := strings.Join(products.Registry().Names(), "|")
 	named := regexp.MustCompile("(?i)" + names)
-	home := regexp.MustCompile(`^(brokers/(standin|wire)/\w+/|(brokers|compose)/(` + names + `)/|docs/examples/|internal/corpus/testdata/|cmd/mqlab/internal/products/products\.go$)`)
+	home := regexp.MustCompile(`^(brokers/(standin|wire)/\w+/|(brokers|compose)/(` + names + `)/|docs/examples/|cmd/mqlab/internal/corpus/testdata/|cmd/mqlab/internal/products/products\.go$)`)
 	const root = "../.."
 	seen := 0
 	err := filepath.WalkDir(root, func(path string, _ fs.DirEntry, err error) error {

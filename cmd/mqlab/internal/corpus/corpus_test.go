@@ -78,7 +78,7 @@ func TestWorkflowRunsEveryFolder(t *testing.T) {
 	if err != nil || len(cases) == 0 {
 		t.Fatalf("found %d cases: %v", len(cases), err)
 	}
-	workflow, err := os.ReadFile("../../.github/workflows/corpus.yml")
+	workflow, err := os.ReadFile("../../../../.github/workflows/corpus.yml")
 	for _, c := range cases {
 		if !strings.Contains(string(workflow), "- "+c.folder+"\n") {
 			t.Fatalf("the workflow lacks the folder %s; %v", c.folder, err)

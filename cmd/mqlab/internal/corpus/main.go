@@ -26,7 +26,7 @@ var (
 
 func main() {
 	flag.Usage = func() {
-		fmt.Fprintln(os.Stderr, "Usage: go run ./internal/corpus [FLAG...] [CASE|PATTERN|FOLDER...] [-- FLAG OF MQLAB...]")
+		fmt.Fprintln(os.Stderr, "Usage: go run ./cmd/mqlab/internal/corpus [FLAG...] [CASE|PATTERN|FOLDER...] [-- FLAG OF MQLAB...]")
 		flag.PrintDefaults()
 	}
 	args, flags := os.Args[1:], []string(nil)
@@ -44,7 +44,7 @@ func command(patterns, flags []string) error {
 	if *jobs < 1 || *repeat < 1 {
 		return errors.New("-jobs and -repeat must be at least 1")
 	}
-	testdata, err := filepath.Abs("internal/corpus/testdata")
+	testdata, err := filepath.Abs("cmd/mqlab/internal/corpus/testdata")
 	if _, missing := os.Stat(testdata); err != nil || missing != nil {
 		return fmt.Errorf("find the cases: %w; run this command in the root of the repository", errors.Join(err, missing))
 	}
