@@ -204,22 +204,21 @@ func allowed() map[string][]string {
 		},
 		"mqlab/labs/explore": {
 			"mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire",
-			"mqlab/internal/operation", "mqlab/labs/explore/internal/sourcelines", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence",
+			"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence",
 			"mqlab/labs/explore/internal/PART", "mqlab/labs/explore/ledger", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",
 			"mqlab/labs/history", "mqlab/labs/internal/store/connect", "mqlab/labs/internal/harm", "mqlab/labs/internal/sent",
 			"mqlab/labs/internal/store", "mqlab/labs/probe", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/labs/source",
 		},
 		"mqlab/labs/explore/internal/PART": {
 			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/operation",
-			"mqlab/labs/explore/internal/sourcelines", "mqlab/internal/stacks", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence",
+			"mqlab/internal/stacks", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence",
 			"mqlab/labs/explore/internal/PART", "mqlab/labs/explore/ledger", "mqlab/labs/explore/plan", "mqlab/labs/explore/sources",
 			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/internal/footprint",
 			"mqlab/labs/internal/harm", "mqlab/labs/internal/older", "mqlab/labs/internal/store", "mqlab/labs/probe",
 		},
 		"mqlab/internal/stacks": {"mqlab/gate/moment", "mqlab/gate/tracer"},
 
-		"mqlab/gate/tracer/internal/entry":        {},
-		"mqlab/labs/explore/internal/sourcelines": {"mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs/history"},
+		"mqlab/gate/tracer/internal/entry": {},
 		"mqlab/cmd/mqlab/internal/explain": {
 			"mqlab/cmd/mqlab/report", "mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs/evidence", "mqlab/labs/fault", "mqlab/labs/history",
 		},
