@@ -35,17 +35,25 @@ func (p *Process) free() []int {
 }
 
 // busy reports whether a thread runs, or waits for a processor, a disk or the tracer.
-func busy(thread int) bool { return busyIn(statusOf(thread)) }
+// The kernel writes the file stat faster than status. The state follows the thread's name, which is in brackets.
+func busy(thread int) bool {
+	stat := procFile(thread, "stat")
+	return isBusy(bytes.TrimSpace(stat[bytes.LastIndexByte(stat, ')')+1:]))
+}
 
 func busyIn(status []byte) bool {
 	_, state, _ := bytes.Cut(status, []byte("\nState:\t"))
-	return len(state) > 0 && bytes.ContainsAny(state[:1], "RDt")
+	return isBusy(state)
 }
 
-// statusOf returns the kernel's description of a thread, or nothing if the thread has ended. Each skip of
-// the clock reads this file several times for every thread, and os.ReadFile takes 50 % longer.
-func statusOf(thread int) (status []byte) {
-	fd, err := syscall.Open(fmt.Sprintf("/proc/%d/task/%[1]d/status", thread), syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
+func isBusy(state []byte) bool { return len(state) > 0 && bytes.ContainsAny(state[:1], "RDt") }
+
+func statusOf(thread int) []byte { return procFile(thread, "status") }
+
+// procFile returns one of the kernel's descriptions of a thread, or nothing if the thread has ended. Each skip of
+// the clock reads such a file several times for every thread, and os.ReadFile takes 50 % longer.
+func procFile(thread int, name string) (status []byte) {
+	fd, err := syscall.Open(fmt.Sprintf("/proc/%d/task/%[1]d/%s", thread, name), syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
 	if err != nil {
 		return nil
 	}

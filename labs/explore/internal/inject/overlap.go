@@ -52,14 +52,11 @@ func (a *attempt) awaitTurn(ctx context.Context, done func() bool) {
 		warmUp = timing.Reaction
 	}
 	a.Loop.Await(ctx, forTurn, timing.LongestTurn(a.Profile)+warmUp, func(now loop.State) loop.Action {
-		still := turn + warmUp
-		if ledger.Read(a.Ledger, func(r *ledger.Records) bool { return r.Blocked(latest, turn) }) {
-			still = turn
-		}
+		blocked := ledger.Read(a.Ledger, func(r *ledger.Records) bool { return r.Blocked(latest, turn) })
 		switch {
-		case done():
+		case done(), blocked && now.Silence.Real > turn:
 			return loop.Stop()
-		case now.Silence.Real > still:
+		case now.Silence.Real > turn+warmUp:
 			return loop.Stop().AtRest()
 		}
 		return loop.Sleep()

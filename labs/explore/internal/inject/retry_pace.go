@@ -3,23 +3,23 @@ package inject
 import (
 	"time"
 
-	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 )
 
+const shortSkipsFor = 3 * time.Minute
+
 // retryPace chooses the skips of an extended outage. Each skip ends one pause of a retry loop, so they are short
-// while attempts keep coming. That costs real time, so after many attempts only a limit in time can still run out.
+// while attempts keep coming. That costs real time, so after a few minutes each attempt gets a long skip.
 type retryPace struct {
 	attempts  int
-	rounds    int           // the skips that have led to an attempt
-	attempted time.Duration // when the latest did
+	attempted time.Duration // when the latest came
 	work      time.Time
 	worked    time.Duration // when the program last worked on the message
 }
 
 func (p *retryPace) note(passed time.Duration, attempts int, work time.Time) {
 	if attempts > p.attempts {
-		p.attempts, p.rounds, p.attempted = attempts, p.rounds+1, passed
+		p.attempts, p.attempted = attempts, passed
 	}
 	if work.After(p.work) {
 		p.work, p.worked = work, passed
@@ -27,7 +27,7 @@ func (p *retryPace) note(passed time.Duration, attempts int, work time.Time) {
 }
 
 func (p *retryPace) step(passed, longest time.Duration) time.Duration {
-	if p.rounds >= timing.EndlessDeliveries {
+	if passed > shortSkipsFor {
 		return longest
 	}
 	return min(longest, max(time.Second, ((passed-p.attempted)/2).Truncate(time.Second)))

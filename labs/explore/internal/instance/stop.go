@@ -35,7 +35,11 @@ func (s *Supervisor) Terminate(ctx context.Context, i *ledger.Instance) {
 	}
 	s.Ledger.With(func(*ledger.Records) { i.Retiring = true })
 	i.Process.Signal(s.Ledger.StopSignal, true)
-	s.AwaitEnd(ctx, i, s.PlannedGrace())
+	began := s.Clock.Now()
+	if s.Profile.Source.Commits && !s.Loop.Until(ctx, forShutdown, timing.Promptly, i.Ended) { // it has had the time to commit
+		s.HastenEnd(ctx, i)
+	}
+	s.AwaitEnd(ctx, i, s.PlannedGrace()-s.Clock.Since(began))
 }
 
 // PlannedGrace returns the grace period of a stop that is not a fault.

@@ -51,6 +51,8 @@ func (o outlook) next(s loop.State) loop.Action {
 		return loop.Stop()
 	case o.killed, o.slowCall, s.Silence.Began.After(o.Moved):
 		return loop.Sleep()
+	case o.awaitsNextPoll(s):
+		return loop.Hurry(clock.NextTimer, min(timing.Promptly, timing.Armed(o.profile).Complete))
 	case o.busy:
 		return o.hurryWork(s)
 	case o.window.Prompt:
@@ -59,6 +61,20 @@ func (o outlook) next(s loop.State) loop.Action {
 		return o.hurrySilence(s, o.commitWait)
 	}
 	return o.awaitSilence(s)
+}
+
+// awaitsNextPoll reports whether the program has just settled its messages, and their late work waits for a timer.
+// A short skip then need not wait for the survey and the look.
+func (o outlook) awaitsNextPoll(s loop.State) bool {
+	switch {
+	case !o.lateWork.hurried, o.window.Least == 0, !o.Serving, !o.Subscribed, o.Holding, o.InHand:
+		return false
+	case len(o.Owed)+len(o.Calling)+len(o.Failed)+o.Uncommitted > 0:
+		return false
+	case s.Silence.Real < timing.Tick, s.Silence.Real > timing.LeastQuiet:
+		return false
+	}
+	return s.Silence.Nudged < min(2*timing.Promptly, timing.Armed(o.profile).Complete)
 }
 
 // awaitSilence ends the wait once a look at the probes has followed a long enough silence.
