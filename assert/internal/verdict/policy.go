@@ -111,18 +111,25 @@ func (v *view) conditionOf(t *history.Trial, c *cause) string {
 	switch {
 	case v.Setup.Replay, unprovoked, t.Unexcused != "":
 		return ""
-	case !choice.Counts(kind, &v.Profile) && kind == fault.ExtendedOutage:
-		return "an outage is shorter than " + retriedFor(t)
-	case !choice.Counts(kind, &v.Profile) && kind == fault.Overrun:
-		return slowCondition(t, c, &v.Profile)
 	case !choice.Counts(kind, &v.Profile):
-		return cmp.Or(kind.Condition, kind.Hazard.Condition())
+		return v.conditionOfKind(t, c)
 	case c.word == discarded.word && (kind.Error != "" || t.Stalled > 0) && kind.Hazard.Condition() == "" && !choice.Insists(kind.Hazard):
 		return "a dead-letter exchange leads rejected messages to a queue"
 	case c.word == givenUp.word && !choice.Insists(kind.Hazard):
 		return "the queue keeps a failed job in a failed set or a dead-letter queue"
 	}
 	return ""
+}
+
+func (v *view) conditionOfKind(t *history.Trial, c *cause) string {
+	kind := t.FaultKind()
+	switch kind {
+	case fault.ExtendedOutage:
+		return "an outage is shorter than " + retriedFor(t)
+	case fault.Overrun:
+		return slowCondition(t, c, &v.Profile)
+	}
+	return cmp.Or(kind.Condition, kind.Hazard.Condition())
 }
 
 // adviseOnWorkers names the platform's setting if only a signal to the child processes causes an outcome.
