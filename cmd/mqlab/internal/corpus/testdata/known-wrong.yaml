@@ -48,18 +48,9 @@ timeout-in-single-thread:
 timeout-on-wall-clock:
   says: SAFE
   why: A stalled write does not move the wall clock.
-hung-job-renews-its-lock:
-  says: PASSED
-  why: The hung job runs again after skipped time, probably because its lock expires before the worker can renew it.
 relay-gives-up-after-minutes:
   says: PASSED
-  why: The outage ends before the attempts run out. With --outage 5m the loss is found, but is blamed on an early answer.
-rocketmq-claim-expires:
-  says: INCONCLUSIVE
-  why: The simulated broker's retries keep real time.
-three-retry-queues:
-  says: INCONCLUSIVE
-  why: After the outage, mqlab does not wait for the queue of five minutes.
+  why: The loss after two minutes is a condition, and is blamed on an early answer.
 capped-list:
   says: NOT SAFE
   why: An entry that leaves the list is taken for lost work.
@@ -96,9 +87,6 @@ sharded-credit-twice:
 created-becomes-updated:
   says: PASSED
   why: mqlab sees that the event differs, but cannot tell whether that is harmful.
-refund-overtakes-beside-a-report:
-  says: PASSED
-  why: Time cannot skip, so a timer might still apply the refund.
 booking-lost-beside-the-probe:
   says: PASSED
   why: Beside a probe, a difference elsewhere does not count as a failure.
