@@ -49,7 +49,7 @@ func (o outlook) next(s loop.State) loop.Action {
 	switch {
 	case o.over:
 		return loop.Stop()
-	case o.killed, o.slowCall, s.Silence.Began.After(o.Moved):
+	case o.killed, s.Silence.Began.After(o.Moved):
 		return loop.Sleep()
 	case o.awaitsNextPoll(s):
 		return loop.Hurry(clock.NextTimer, min(timing.Promptly, timing.Armed(o.profile).Complete))
@@ -83,7 +83,7 @@ func (o outlook) awaitSilence(s loop.State) loop.Action {
 	if o.broken {
 		need = o.window.Unreadable()
 	}
-	if o.silenceUntil(s, s.Now) >= need {
+	if o.silenceUntil(s, s.Now) >= need && !o.slowCall {
 		if o.looked.Before(s.LastSkip) || o.silenceUntil(s, o.looked) < need {
 			return loop.Look().AtRest()
 		}

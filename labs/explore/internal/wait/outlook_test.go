@@ -1,0 +1,28 @@
+package wait
+
+import (
+	"testing"
+	"time"
+
+	"github.com/mqlab/mqlab/labs/explore/internal/loop"
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// Only a look can show that the job is done, and that its open request no longer matters.
+func TestOpenRequestOfAJobDelaysTheEndButNoLook(t *testing.T) {
+	moved := time.Now()
+	now := loop.State{Now: moved.Add(time.Second), Silence: loop.Silence{Began: moved, Real: time.Second}}
+	o := outlook{State: ledger.State{Moved: moved}, profile: &history.Profile{Source: history.Traits{Jobs: true}}, slowCall: true}
+	if got := o.next(now); got != loop.Look() {
+		t.Errorf("before a look, the action is %+v", got)
+	}
+	o.looked = now.Now
+	if got := o.next(now); got != loop.Sleep() {
+		t.Errorf("with an open request, the action is %+v", got)
+	}
+	o.slowCall = false
+	if got := o.next(now); got != loop.Stop().AtRest() {
+		t.Errorf("after the answer, the action is %+v", got)
+	}
+}
