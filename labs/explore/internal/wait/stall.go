@@ -12,12 +12,12 @@ import (
 )
 
 // checkProgress ends the wait with a stall if the program has run out of time, or if no wait can help it.
-func (f *finish) checkProgress(ctx context.Context) error {
+func (f *finish) checkProgress(ctx context.Context, lastSkip time.Time) error {
 	switch {
 	case f.baselineFails(ctx):
 	case !f.outlook.busy:
 		return nil
-	case f.overdue():
+	case f.overdue(lastSkip):
 		return f.stallAfter(ctx, f.limit)
 	case !f.hopeless():
 		return nil
@@ -25,11 +25,11 @@ func (f *finish) checkProgress(ctx context.Context) error {
 	return f.stallAfter(ctx, f.Clock.Since(f.began))
 }
 
-// overdue reports whether the program has run out of time. The way to a retry does not count. A restart that is still
+// overdue reports whether the program has run out of time. Skips to a retry count as progress. A restart that is still
 // computing gets more time once, because other work on the machine may have taken its CPU.
-func (f *finish) overdue() bool {
+func (f *finish) overdue(lastSkip time.Time) bool {
 	if f.outlook.due > 0 && f.retriesMayEnd() {
-		f.survey.followed = f.Clock.Now()
+		f.survey.followed = lastSkip
 	}
 	if min(f.Clock.Since(f.outlook.Advanced), f.Clock.Since(f.survey.followed)) <= f.limit {
 		return false
