@@ -54,8 +54,10 @@ func (a *attempt) awaitTurn(ctx context.Context, done func() bool) {
 	a.Loop.Await(ctx, forTurn, timing.LongestTurn(a.Profile)+warmUp, func(now loop.State) loop.Action {
 		blocked := ledger.Read(a.Ledger, func(r *ledger.Records) bool { return r.Blocked(latest, turn) })
 		switch {
-		case done(), blocked && now.Silence.Real > turn:
+		case done():
 			return loop.Stop()
+		case blocked && now.Silence.Real > turn: // its request stays open, so only its threads can come to rest
+			return loop.StopIf(latest.Idle())
 		case now.Silence.Real > turn+warmUp:
 			return loop.Stop().AtRest()
 		}
