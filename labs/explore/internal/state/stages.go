@@ -49,8 +49,8 @@ func (c *Comparer) resembles(m *ledger.Message, s stage) bool {
 	return c.usual == nil || c.usual.Resembles(c.now.Sample(m.Number), s.first, s.latest)
 }
 
-// forgotten reports whether the stores look as if a later message of a life cycle had never come, although the
-// program has acknowledged it. No timer can then know of that message.
+// forgotten reports whether the usual tables look as if a later message of a life cycle had never come, although the
+// program has acknowledged it.
 func (p *Prober) forgotten(m *ledger.Message) bool {
 	if !p.Comparer.HasRows() || slices.IsSorted(m.Sequence) {
 		return false

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/internal/operation"
+	"github.com/mqlab/mqlab/labs/explore/internal/read"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/footprint"
@@ -19,10 +20,14 @@ func (p *Prober) AwaitsRealTime(ctx context.Context, trials []*ledger.Trial, pol
 	p.Comparer.Look(ctx, false)
 	p.Ledger.With(func(r *ledger.Records) {
 		timersUntried := r.Clocks.Averted != "" && p.Profile.Process.Queries
+		usual := p.Comparer.Latest().Places(read.Last(r.Trials[0]).Number)
 		for _, m := range ledger.MessagesOf(trials) {
 			m.Awaits = ""
 			left := p.Comparer.remainsOf(m, p.Finished(m))
-			if len(left.open()) == 0 || p.forgotten(m) {
+			if len(left.open()) == 0 {
+				continue
+			}
+			if left.onlyIn(usual) && p.forgotten(m) {
 				continue
 			}
 			m.Awaits = left.swept(r.Clocks.Sweeps)
@@ -55,6 +60,11 @@ func (c *Comparer) remainsOf(m *ledger.Message, finished bool) remains {
 // open returns the places of the records that a background job may take up.
 func (r remains) open() []footprint.Place {
 	return slices.DeleteFunc(slices.Clone(r.places), func(p footprint.Place) bool { return r.finished && !r.differs(p) })
+}
+
+// onlyIn reports whether a message has no record beside those in some places. A program may park a message elsewhere.
+func (r remains) onlyIn(places []footprint.Place) bool {
+	return !slices.ContainsFunc(r.places, func(p footprint.Place) bool { return !slices.Contains(places, p) })
 }
 
 func (r remains) differs(p footprint.Place) bool {
