@@ -3,7 +3,6 @@ package schedule
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -163,11 +162,11 @@ func rewrites(r *ledger.Records) (all []moment.Line) {
 
 // largeSample returns the line of enough messages to show rare work, or else the line of a batch.
 func (x *Scheduler) largeSample(ctx context.Context) (_ moment.Line, messages int, _ error) {
-	size := sampleSize(x.Profile, x.Setup)
+	size := sampleSize(x.Profile, x.Setup, x.Feeder.Took())
 	wanted := x.Profile.Traced() && !x.Setup.Choice.Skips(fault.Crash)
 	expected := time.Duration(size) * (timing.Interval(x.Profile) + x.Feeder.Took())
 	switch {
-	case !wanted, x.onlyOtherFaults(), x.over(), !x.affords(expected):
+	case !wanted, x.over(), !x.affords(expected):
 		return x.Profile.Many, timing.Several, nil
 	}
 	if err := x.World.Prepare(ctx, plan.Fault{}); err != nil {
@@ -177,22 +176,9 @@ func (x *Scheduler) largeSample(ctx context.Context) (_ moment.Line, messages in
 	return line, size, err
 }
 
-// onlyOtherFaults reports whether --only cannot select any rare work, because each of its texts begins the name of
-// a fault beside the search.
-func (x *Scheduler) onlyOtherFaults() bool {
-	others := x.independent(nil).faults
-	for _, part := range x.Setup.Choice.Only {
-		begins := func(f plan.Fault) bool { return strings.HasPrefix(f.Name, part) }
-		if !slices.ContainsFunc(others, begins) {
-			return false
-		}
-	}
-	return len(x.Setup.Choice.Only) > 0
-}
-
-// sampleSize does not depend on the machine's speed. The sample is smaller if each message costs the start of a
-// command, or runs through several handlers.
-func sampleSize(p *history.Profile, s *history.Setup) int {
+// sampleSize is fixed, unless each message costs the start of a command or runs through several handlers. Such a
+// program gets a small sample, and more if it is fast.
+func sampleSize(p *history.Profile, s *history.Setup, sending time.Duration) int {
 	const smallSample = 4 * timing.Several
 	handlers := 0
 	for _, m := range p.One {
@@ -201,7 +187,7 @@ func sampleSize(p *history.Profile, s *history.Setup) int {
 		}
 	}
 	if costly := s.ByCommand || handlers > 2; costly && !s.Choice.All {
-		return smallSample
+		return max(smallSample, timing.Sample(p, sending))
 	}
 	return timing.LargestSample
 }
