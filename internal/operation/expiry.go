@@ -10,17 +10,17 @@ import (
 )
 
 // futureTime matches SQL that computes a time ahead of the server's clock, such as now() + interval '30 seconds'.
-var futureTime = lazy.Regexp(`(?i)(?:now\(\d?\)|_timestamp(?:\(\d?\))?)\s*[+,]\s*(?:interval\s*)?'?(\d+)'?\s*(s|min|h)`)
+var futureTime = lazy.Regexp(`(?:now\(\d?\)|_timestamp(?:\(\d?\))?)\s*[+,]\s*(?:interval\s*)?'?(\d+)'?\s*(s|min|h)`)
 
 // Expiry returns the time to live that a request gives to a Redis key or to the rows of a statement, or 0. subject is
 // the same when the program renews it.
 func (o Operation) Expiry() (subject string, ttl time.Duration) {
 	if o.Protocol != Redis {
-		found := futureTime().FindStringSubmatch(o.Text)
+		found := futureTime().FindStringSubmatch(strings.ToLower(o.Text))
 		if found == nil {
 			return "", 0
 		}
-		unit := map[string]time.Duration{"s": time.Second, "min": time.Minute, "h": time.Hour}[strings.ToLower(found[2])]
+		unit := map[string]time.Duration{"s": time.Second, "min": time.Minute, "h": time.Hour}[found[2]]
 		return o.Name, durationOf(found[1], unit)
 	}
 	if len(o.Args) < 2 {
