@@ -57,6 +57,8 @@ func (v *view) whyRowless(m *history.Message) (c *cause, detail string) {
 	switch {
 	case !source.OnlyRequests && missing != "": // the row may be the work of the event's consumer
 		return v.whyEventless(m, v.firstMissing(m, missing))
+	case t.FaultKind() == fault.ExtendedOutage && missing != "": // the row may only say that the event is unsent
+		return v.whyEventless(m, missing)
 	case !source.OnlyRequests && !rows:
 		return v.whyLost(m)
 	case events && (m.Optional || !rows) && v.usesHalves():

@@ -193,7 +193,7 @@ func outageNotes(h *history.History) (s sentences) {
 		}
 	}
 	if covered != nil {
-		s.add(true, "the program was still retrying after a minute, so mqlab tried outages of up to %s", roughly(slices.Max(covered)))
+		s.add(true, "the longest outage lasted %s", roughly(slices.Max(covered)))
 	}
 	return s
 }

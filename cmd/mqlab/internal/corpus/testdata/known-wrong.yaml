@@ -34,8 +34,8 @@ probe-reads-unnamed-log:
   says: SAFE
   why: The file is taken for a log, and gets no fault.
 rare-work-of-slow-handler:
-  says: SAFE
-  why: The sample for rare work ends before the fortieth message.
+  says: NOT SAFE
+  why: The loss is found, but is explained as work that the probe does not show.
 redelivery-changes-a-value:
   says: NOT SAFE
   why: The changed value is explained as a skipped redelivery.
@@ -48,9 +48,6 @@ timeout-in-single-thread:
 timeout-on-wall-clock:
   says: SAFE
   why: A stalled write does not move the wall clock.
-relay-gives-up-after-minutes:
-  says: PASSED
-  why: The loss after two minutes is a condition, and is blamed on an early answer.
 capped-list:
   says: NOT SAFE
   why: An entry that leaves the list is taken for lost work.

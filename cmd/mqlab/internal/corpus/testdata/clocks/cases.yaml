@@ -26,10 +26,10 @@ cases:
   relay-gives-up-after-minutes:
     why: After two minutes without the broker, the relay never tries an event again.
     source: https://github.com/KanishJebaMathewM/Truxify/issues/14693
-    truth: {verdict: NOT SAFE, hazard: connection, cause: event-lost}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: event-lost}
     run: |
       BUG=gives-up rabbitmq --create events --request "POST http://127.0.0.1:$HTTP_PORT/" --message 'order-{n}' \
-        --ignore outbox.failures --skip crash,shutdown,instances,slow --fail-fast -- python -m counting_relay
+        --strict=errors --ignore outbox.failures --skip crash,shutdown,instances,slow --fail-fast -- python -m counting_relay
   periodic-copy-of-balances:
     why: The insert is idempotent, and each copy repairs the previous one. An order that always fails ends the program each time.
     truth: {verdict: SAFE, conditions: [poison]}
