@@ -73,7 +73,8 @@ func breaking(pause time.Duration) func(consumer) {
 }
 
 var endurers = map[string]endurer{
-	"outlasts-an-outage":    {"is away", none, charging(90, 500, 0)},
+	"outlasts-an-outage":    {"is away", none, charging(math.MaxInt, 500, 0)},
+	"outlasts-a-minute":     {"is away during", none, charging(90, 500, 0)},
 	"gives-up-in-an-outage": {"is away during", lost("retries-exhausted"), charging(40, 500, 0)},
 	"drops-a-refused-order": {"always fails", none, charging(math.MaxInt, 500, 0)},
 	"retries-for-a-while":   {"always fails", none, charging(15, 400, 0)},
@@ -117,6 +118,19 @@ func TestFailuresThatLast(t *testing.T) {
 				}
 				expect(t, test, verdict).expectCauses(t, p.cause)
 			})
+		}
+	}
+}
+
+func TestLossAfterTheFirstMinuteIsACondition(t *testing.T) {
+	t.Parallel()
+	test := newMockTest(t, "outlasts-a-minute", "https://pay.example.test")
+	test.Setup.Choice = history.Choice{Only: []string{"is away"}}
+	r := expect(t, test, safe)
+	r.expectCauses(t, lost("retries-exhausted"))
+	for _, f := range r.findings {
+		if f.Cause != "" && !strings.HasPrefix(f.Condition, "an outage is shorter than ") {
+			t.Errorf("%s has the condition %q", f.Fault, f.Condition)
 		}
 	}
 }
