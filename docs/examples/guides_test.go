@@ -153,7 +153,7 @@ func TestGuidesQuoteTheExamples(t *testing.T) {
 
 func TestEachCauseHasAFix(t *testing.T) {
 	page, causes := read(t, "../fixes.md"), 0
-	for _, text := range readAll(t, "../../assert/*.go") {
+	for _, text := range readAll(t, "../../assert/internal/verdict/*.go") {
 		for _, cause := range regexp.MustCompile(`(?:&cause\{\s+word: +|Cause\w+ += )"(.+)"`).FindAllStringSubmatch(text, -1) {
 			if causes++; !strings.Contains(page, "`"+cause[1]+"`") {
 				t.Errorf("fixes.md lacks the cause %s", cause[1])
@@ -161,6 +161,6 @@ func TestEachCauseHasAFix(t *testing.T) {
 		}
 	}
 	if causes == 0 {
-		t.Error("found no cause in package assert")
+		t.Error("found no cause in package verdict")
 	}
 }
