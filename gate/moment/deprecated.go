@@ -116,7 +116,8 @@ func MongoCommandOf(data []byte) (c MongoCommand, found bool) {
 		return c, false
 	}
 	name, value, _ := bytes.Cut(rest[1+size+1:], []byte{0})
-	if c.Name = string(name); rest[1+size] == text && len(value) > size {
+	c.Name = string(name)
+	if rest[1+size] == text && len(value) > size {
 		collection, _, _ := bytes.Cut(value[size:], []byte{0})
 		c.Collection = string(collection)
 	}

@@ -131,12 +131,6 @@ func (w Window) Need(done bool) time.Duration {
 // Unreadable returns the silence that is enough if a probe fails.
 func (w Window) Unreadable() time.Duration { return min(w.Missing, max(leastSettle, w.Complete)) }
 
-// Rested reports whether a silence is long enough. idle says whether all threads of the program sleep.
-func (w Window) Rested(silence time.Duration, done bool, idle func() bool) bool {
-	need := w.Need(done)
-	return silence >= need && (idle() || silence > need+BusyHold)
-}
-
 // CommitWait returns how long nothing must move before a program with uncommitted messages is at
 // rest. The probe cannot show whether the program is still at work on a redelivery. If awaited is
 // not 0, an armed fault may need the commit, and waits that long.

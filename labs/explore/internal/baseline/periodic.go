@@ -51,7 +51,7 @@ func (jobs periodicJobs) mark(l moment.Line, keep int) moment.Line {
 		}
 	}
 	for _, unit := range units.Of(l) {
-		periodic, own := jobs.classify(l, unit.Positions, arrived)
+		periodic, own := jobs.classify(unit.Moments, arrived)
 		if !periodic {
 			continue
 		}
@@ -68,9 +68,8 @@ func (jobs periodicJobs) mark(l moment.Line, keep int) moment.Line {
 
 // classify reports whether a unit only belongs to a job. A handler may use the same statement, but only for its own
 // message and before its ack.
-func (jobs periodicJobs) classify(l moment.Line, unit []int, arrived map[string]bool) (periodic, own bool) {
-	for _, i := range unit {
-		m := l[i]
+func (jobs periodicJobs) classify(unit moment.Line, arrived map[string]bool) (periodic, own bool) {
+	for _, m := range unit {
 		if !namesAndChanges(m) {
 			continue
 		}

@@ -33,8 +33,8 @@ type request struct {
 // span runs from the first sample that has shown a request to the latest.
 type span struct{ first, last time.Time }
 
-// sample looks at the program. A sample that confirms an earlier one also looks at mqlab's servers, which costs three
-// times as much. A server may never sleep and a poll may never pause, so both count only early in the wait for rest.
+// sample looks at the program. A sample that confirms an earlier one also looks at mqlab's servers.
+// A server may never sleep and a poll may never pause, so both count only early in the wait for rest.
 func (s *sampler) sample(ctx context.Context, confirms bool, waited time.Duration) rest.Sample {
 	running := ledger.Read(s.ledger, runningInstances)
 	if slices.ContainsFunc(running, func(i *ledger.Instance) bool { return !i.Idle() }) {
