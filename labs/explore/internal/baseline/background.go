@@ -28,12 +28,29 @@ type background struct {
 func (p *Profiler) learnPolls(ctx context.Context) {
 	polls := units.Anonymous(p.Profile.One)
 	for _, m := range p.Profile.One {
-		if m.Fetched != nil && m.About == nil { // the same request finds nothing at other times
+		if findsMessage(m) { // the same request finds nothing at other times
 			m.Unchanged = true
 			polls = append(polls, m)
 		}
 	}
 	p.watch(ctx, slices.DeleteFunc(polls, func(m moment.Moment) bool { return !m.Late }), timing.IdleWatch(p.Profile))
+}
+
+func findsMessage(m moment.Moment) bool { return m.Fetched != nil && m.About == nil }
+
+// pollInterval returns the longest time between two of the polls that pick up a message after its ack, or 0. The delay
+// of one message does not show that time, because the message may have come just before a poll.
+func pollInterval(l moment.Line) (longest time.Duration) {
+	latest := map[string]time.Time{}
+	for _, m := range l {
+		kind := units.Kind(m)
+		if previous, known := latest[kind]; known {
+			longest, latest[kind] = max(longest, m.Time.Sub(previous)), m.Time
+		} else if m.Late && findsMessage(m) {
+			latest[kind] = m.Time
+		}
+	}
+	return longest
 }
 
 // learnTimers is learnPolls for the anonymous units of a line that not every message has. They come from a slow

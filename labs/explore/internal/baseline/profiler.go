@@ -84,6 +84,9 @@ func (p *Profiler) Run(ctx context.Context) error {
 	p.Profile.Process.Graceful = program.Handles(p.Ledger.StopSignal)
 	p.Profile.Process.Forks = program.Forked(subscribed)
 	p.learnPolls(ctx)
+	if !p.Profile.Source.Jobs {
+		p.Profile.Lag = max(p.Profile.Lag, pollInterval(p.lineFrom(0)))
+	}
 	p.attribute()
 	return nil
 }
