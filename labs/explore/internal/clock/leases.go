@@ -28,13 +28,20 @@ const (
 	longestCut = timing.SweeperWait / 4
 )
 
+// Hold describes a handler that is held up. Any recurring request of its instance may renew its lease.
+type Hold struct {
+	Instance int       // 0 if no handler is held
+	Since    time.Time // on the program's clock
+}
+
 // renewal is a request that may keep a lease alive.
 type renewal struct {
-	ended  func() bool // the instance that makes it
-	at     time.Time
-	ttl    time.Duration // 0 if it is unknown
-	period time.Duration // 0 until the request has come twice
-	marker bool          // it names a message, so it may be a marker that is meant to expire
+	instance int
+	ended    func() bool // that instance
+	at       time.Time
+	ttl      time.Duration // 0 if it is unknown
+	period   time.Duration // 0 until the request has come twice
+	marker   bool          // it names a message, so it may be a marker that is meant to expire
 }
 
 // leases holds the latest renewal of each kind.
@@ -49,7 +56,7 @@ func (c *Clock) NoteRequest(i *ledger.Instance, m moment.Moment, ops []operation
 	case c.Fence == nil, m.Verb != moment.Send, m.Reads, m.Log, !c.Fence.Serves(m.Target):
 		return
 	}
-	r := renewal{ended: i.Ended, at: c.Wall(), marker: m.About != nil}
+	r := renewal{instance: i.ID, ended: i.Ended, at: c.Wall(), marker: m.About != nil}
 	c.leases.note(fmt.Sprint(i.ID, units.Kind(m)), r)
 	for _, op := range ops {
 		if key, ttl := op.Expiry(); ttl > 0 {
@@ -59,9 +66,8 @@ func (c *Clock) NoteRequest(i *ledger.Instance, m moment.Moment, ops []operation
 	}
 }
 
-// SafeSkip cuts a skip short so that the program can renew its leases. held is the time on the program's clock since
-// which a handler has been held up, or zero.
-func (c *Clock) SafeSkip(d time.Duration, held time.Time) time.Duration {
+// SafeSkip cuts a skip short so that the program can renew its leases.
+func (c *Clock) SafeSkip(d time.Duration, held Hold) time.Duration {
 	return c.leases.cut(d, c.Wall(), held)
 }
 
@@ -80,8 +86,8 @@ func (l *leases) note(kind string, r renewal) {
 	l.renewals[kind] = r
 }
 
-func (l *leases) cut(d time.Duration, now, held time.Time) time.Duration {
-	if held.IsZero() && d > longestCut {
+func (l *leases) cut(d time.Duration, now time.Time, held Hold) time.Duration {
+	if held.tooLongToCut(d, now) {
 		return d
 	}
 	l.mu.Lock()
@@ -91,6 +97,15 @@ func (l *leases) cut(d time.Duration, now, held time.Time) time.Duration {
 		d = min(d, cmp.Or(r.byExpiry(now), d), cmp.Or(r.byPeriod(now, held), d))
 	}
 	return d
+}
+
+// tooLongToCut bounds the number of skips in a wait of hours. Such a hold is meant to outlast a lease of that order,
+// so its skips are still only a small part of the lease.
+func (h Hold) tooLongToCut(d time.Duration, now time.Time) bool {
+	if h.Instance == 0 {
+		return d > longestCut
+	}
+	return now.Sub(h.Since) > timing.LongestOverrun
 }
 
 // byExpiry halves the way to a known expiry, so that the renewal comes first however late it is due. 0 is no bound.
@@ -104,11 +119,11 @@ func (r renewal) byExpiry(now time.Time) time.Duration {
 }
 
 // byPeriod delays a recurring request by half of its period at most. 0 is no bound.
-func (r renewal) byPeriod(now, held time.Time) time.Duration {
+func (r renewal) byPeriod(now time.Time, held Hold) time.Duration {
 	switch {
-	case held.IsZero(), r.period == 0:
+	case r.instance != held.Instance, r.period == 0:
 		return 0
-	case r.at.Add(-r.period).Before(held): // it has not come twice since then
+	case r.at.Add(-r.period).Before(held.Since): // it has not come twice since then
 		return 0
 	case now.Sub(r.at) > 2*r.period+shortestCut: // it has stopped
 		return 0

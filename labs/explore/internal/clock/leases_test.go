@@ -12,14 +12,14 @@ func TestSkipsLetALeaseBeRenewed(t *testing.T) {
 	began := time.Now()
 	for name, c := range map[string]struct {
 		ttl, every time.Duration
-		held       time.Time
+		held       Hold
 	}{
 		"a known expiry, renewed late": {ttl: lease, every: 28 * time.Second},
-		"a script of a held handler":   {every: 15 * time.Second, held: began},
+		"a script of a held handler":   {every: 15 * time.Second, held: Hold{Instance: 1, Since: began}},
 	} {
 		var l leases
 		var ended bool
-		r := renewal{ended: func() bool { return ended }, at: began, ttl: c.ttl}
+		r := renewal{instance: 1, ended: func() bool { return ended }, at: began, ttl: c.ttl}
 		l.note("lock", r)
 		now := began
 		for now.Sub(began) < timing.SweeperWait {
@@ -35,6 +35,21 @@ func TestSkipsLetALeaseBeRenewed(t *testing.T) {
 		ended = true
 		if got := l.cut(time.Minute, now, c.held); got != time.Minute {
 			t.Errorf("%s: the lease of a dead instance cuts a skip to %s", name, got)
+		}
+	}
+}
+
+func TestPollsDoNotCutAHoldOfADayIntoSeconds(t *testing.T) {
+	const held, other = 1, 2
+	for poller, most := range map[int]int{held: 1200, other: 400} {
+		var l leases
+		began, skips := time.Now(), 0
+		for now := began; now.Sub(began) < timing.SkippedWait; skips++ {
+			l.note("poll", renewal{instance: poller, ended: func() bool { return false }, at: now})
+			now = now.Add(l.cut(timing.Creep(now.Sub(began)), now, Hold{Instance: held, Since: began}))
+		}
+		if skips > most {
+			t.Errorf("with the polls of instance %d the day takes %d skips, want at most %d", poller, skips, most)
 		}
 	}
 }

@@ -49,7 +49,7 @@ func (a lasting) SitOut(ctx context.Context) error {
 func (a lasting) awaitTimeout(ctx context.Context) error {
 	t, caller := a.trial, a.Supervisor.Latest()
 	trouble := a.trouble("the timeout of a call", t.FaultKind().Lasts)
-	trouble.Held = true
+	trouble.Held = caller.ID
 	trouble.Over = func(_ ledger.State, passed time.Duration) bool { return passed > time.Second && !caller.Ignored() }
 	endured, err := a.Waiter.Endure(ctx, trouble)
 	a.Ledger.With(func(*ledger.Records) { t.Outage = min(endured.Passed, trouble.Length) })

@@ -51,7 +51,7 @@ func (a *attempt) outlastBroker(ctx context.Context) error {
 	_, err := a.Loop.Run(ctx, loop.Goal{
 		Why:    forLease,
 		Within: timing.Overrun(a.Profile, true),
-		Held:   true,
+		Held:   a.Supervisor.Latest().ID,
 		Next: func(now loop.State) loop.Action {
 			if !now.Clock.InStep {
 				return loop.Stop()
@@ -94,7 +94,7 @@ func (a *attempt) creep(ctx context.Context, first *ledger.Instance, began time.
 		}
 		return loop.Skip(clock.Horizon, timing.Creep(held))
 	}
-	_, err := a.Loop.Run(ctx, loop.Goal{Why: forLease, Held: true, Update: update, Next: next})
+	_, err := a.Loop.Run(ctx, loop.Goal{Why: forLease, Held: first.ID, Update: update, Next: next})
 	if back {
 		held = min(a.Clock.Wall().Sub(began), held+time.Second)
 		a.Ledger.With(func(*ledger.Records) { a.trial.Held = max(time.Second, held.Round(time.Second)) })

@@ -181,11 +181,7 @@ func (l *Loop) skip(ctx context.Context, r *run, a Action) error {
 		l.clock.AdvanceTimers(a.length)
 		return nil
 	}
-	var held time.Time
-	if r.goal.Held {
-		held = r.wall
-	}
-	d := l.clock.SafeSkip(a.length, held)
+	d := l.clock.SafeSkip(a.length, clock.Hold{Instance: r.goal.Held, Since: r.wall})
 	s.Silence.Skipped += d
 	l.account.addSkip(d)
 	if a.purpose != clock.Shortcut {

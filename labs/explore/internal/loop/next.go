@@ -23,8 +23,8 @@ type Goal struct {
 	// Patience says how long the loop waits for rest before it goes on anyway, because a thread may never sleep.
 	// The default is timing.BusyHold.
 	Patience func(State) time.Duration
-	// Held is set if a handler is held up during the run, so that any recurring request may renew its lease.
-	Held bool
+	// Held is the ID of an instance whose handler is held up during the run, or 0.
+	Held int
 }
 
 // State is what the loop knows before each action.

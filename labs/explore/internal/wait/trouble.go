@@ -21,7 +21,7 @@ type Trouble struct {
 	Limit    time.Duration // bounds the wait if time cannot skip
 	MostEnds int           // after so many ends, the program stays down
 	Healthy  bool          // the servers answer, so the program needs real time for its work
-	Held     bool          // see loop.Goal
+	Held     int           // see loop.Goal
 	// Step returns the next skip.
 	Step func(passed time.Duration) time.Duration
 	// Over is asked before each skip. It may be nil.
