@@ -18,8 +18,8 @@ cases:
     run: |
       on_redis --send 'python row_id.py order-{n}' --probe 'shop.db: SELECT name FROM orders WHERE shipped' -- python row_id.py
   nats-ack-last:
-    why: JetStream redelivers after 30 s, and the work is idempotent.
-    truth: {verdict: SAFE}
+    why: JetStream redelivers after 30 s, and the work is idempotent. The client stops reconnecting after two minutes.
+    truth: {verdict: SAFE, conditions: [errors]}
     run: |
       mqlab test --server "$DB_PORT: nats-server -a 127.0.0.1 -p {port} -js -sd data" \
         --send 'python jetstream.py order-{n}' --probe 'dir: done' -- python jetstream.py
