@@ -11,6 +11,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/internal/clock"
 	"github.com/mqlab/mqlab/labs/explore/internal/loop"
 	"github.com/mqlab/mqlab/labs/explore/internal/read"
+	"github.com/mqlab/mqlab/labs/explore/internal/wait"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
@@ -119,4 +120,27 @@ func (a *attempt) awaitRace(ctx context.Context) {
 		}
 		return loop.Sleep()
 	})
+}
+
+// awaitSweepers keeps both instances until a slow timer takes up the work that their starts have left undone. No time
+// skips during the hold, because the held instance may have a lease.
+func (a *attempt) awaitSweepers(ctx context.Context) error {
+	r := a.race.Load()
+	if a.Profile.Source.Jobs || r.over.Load() { // a worker's waits skip by themselves
+		return nil
+	}
+	w := timing.SecondInstance(a.Profile)
+	w.Hasty = true
+	stall, err := a.Feeder.Await(ctx, w, a.trial)
+	if stall != nil || err != nil {
+		return err
+	}
+	if a.Prober.Done(a.trial) {
+		return nil
+	}
+	defer a.Clock.ShortenPolls()()
+	arrived := func() bool { return r.held.Load() != nil }
+	_, err = a.Waiter.Settle(ctx, wait.Settling{Trials: []*ledger.Trial{a.trial}, Until: arrived})
+	a.awaitRace(ctx)
+	return err
 }

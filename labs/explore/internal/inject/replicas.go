@@ -67,6 +67,9 @@ func (a *attempt) StartTwo(ctx context.Context) error {
 	if _, err := a.introduce(ctx); err != nil {
 		return err
 	}
+	if err := a.awaitSweepers(ctx); err != nil {
+		return err
+	}
 	return a.part(ctx, timing.Woken(a.Profile, false))
 }
 

@@ -46,6 +46,11 @@ type World struct {
 
 // Enter is Prepare, and refuses a fault that could move the group past a foreign message or back before one.
 func (w *World) Enter(ctx context.Context, f plan.Fault) (notTried string, _ error) {
+	if f.Halt.Kind() == fault.KillTwin {
+		if err := w.sweepEarlier(ctx); err != nil {
+			return "", err
+		}
+	}
 	if err := w.Prepare(ctx, f); err != nil {
 		return "", err
 	}
@@ -61,6 +66,18 @@ func (w *World) Enter(ctx context.Context, f plan.Fault) (notTried string, _ err
 		return history.SharedTopic, err
 	}
 	return "", err
+}
+
+// sweepEarlier lets a single instance finish what earlier faults have left to a sweeper. If two instances raced for
+// that work, those faults would get the blame.
+func (w *World) sweepEarlier(ctx context.Context) error {
+	trials := read.Trials(w.Ledger)
+	if w.Profile.Source.Jobs || w.Prober.Done(trials...) {
+		return nil
+	}
+	defer w.Clock.ShortenPolls()()
+	_, err := w.Waiter.Settle(ctx, wait.Settling{Trials: trials, Look: w.Prober.LookAfterSkips})
+	return cmp.Or(err, w.Totals.Close(ctx, read.Current(w.Ledger), false))
 }
 
 // Leave waits for a slow timer, whose change to a total would otherwise count for the next fault.

@@ -21,6 +21,8 @@ type Settling struct {
 	Skipped time.Duration
 	// Look is called whenever the time has doubled, and at the end. It may be nil.
 	Look func(context.Context)
+	// Until ends the time early. It may be nil.
+	Until func() bool
 }
 
 // settle is one call to Settle.
@@ -32,6 +34,7 @@ type settle struct {
 	looked   time.Duration
 	ends     int
 	stalled  bool
+	early    bool      // see Settling.Until
 	follows  int       // how often the horizon has grown
 	followed time.Time // when it last did
 }
@@ -62,6 +65,10 @@ func (s *settle) left(now loop.State) time.Duration {
 
 // update waits for the work that the latest skip has set off.
 func (s *settle) update(ctx context.Context, now loop.State) error {
+	s.early = s.Until != nil && s.Until()
+	if s.early {
+		return nil
+	}
 	if now.Ended {
 		s.ends++
 	}
@@ -99,7 +106,7 @@ func (s *settle) followDelays(ctx context.Context, passed time.Duration) error {
 
 func (s *settle) next(now loop.State) loop.Action {
 	passed, left := s.Skipped+now.Passed, s.left(now)
-	if left <= 0 || s.stalled {
+	if cutShort := s.stalled || s.early; cutShort || left <= 0 {
 		return loop.Stop()
 	}
 	stride := s.Stride(passed)

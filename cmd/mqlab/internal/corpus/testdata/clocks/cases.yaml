@@ -38,3 +38,11 @@ cases:
     why: The pollers of two instances both read a stored order, and both ship it.
     truth: {verdict: NOT SAFE, hazard: instances, cause: raced}
     run: start_postgres; orders --skip crash,shutdown,connection,errors -- python pollers.py
+  two-sweepers-take-one-row:
+    why: After a crash, the sweepers of two instances both read the stored order, and both ship it.
+    truth: {verdict: NOT SAFE, hazard: instances, cause: raced}
+    run: start_postgres; BUG=unguarded orders --skip crash,shutdown,connection,errors,slow -- python sweepers.py
+  two-sweepers-take-one-row-fixed:
+    why: Only the sweeper whose UPDATE has changed the row ships the order. An order that always fails ends the program each time.
+    truth: {verdict: SAFE, conditions: [poison]}
+    run: start_postgres; rabbitmq --queue orders --message "$ORDER" -- python sweepers.py
