@@ -18,3 +18,7 @@ cases:
     why: The refund follows its payment through the retry queue.
     truth: {verdict: SAFE, conditions: [broker]}
     run: one_queue
+  refund-passes-a-retry-in-another-queue:
+    why: A payment that has failed waits in its retry queue, and nothing holds back the refund in the other queue.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: out-of-order}
+    run: BUG=ignores-unknown rabbitmq --only 'error at'
