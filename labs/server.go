@@ -14,7 +14,7 @@ type Server struct {
 	Name    string // the short form, such as redis; empty if the user gives the command
 	Port    int    // the port to which programs connect
 	Command string
-	// Settings follow the short forms postgres and redis, each as NAME=VALUE.
+	// Settings follow the short form of a database, each as NAME=VALUE.
 	Settings string
 }
 
@@ -24,10 +24,10 @@ const PortPlaceholder = "{port}"
 // ParseServer reads a short form, or a text of the form PORT: COMMAND.
 func ParseServer(text string) (Server, error) {
 	name, settings, _ := strings.Cut(strings.TrimSpace(text), " ")
-	if port := map[string]int{"redis": 6379, "postgres": 5432, "nats": 4222, "sqs": 9324}[name]; port != 0 {
+	if port := map[string]int{"redis": 6379, "postgres": 5432, "mysql": 3306, "mongodb": 27017, "nats": 4222, "sqs": 9324}[name]; port != 0 {
 		for setting := range strings.FieldsSeq(settings) {
-			if name != "postgres" && name != "redis" || strings.Index(setting, "=") < 1 {
-				return Server{}, fmt.Errorf("%s cannot take %q; postgres and redis take settings such as 'postgres wal_level=logical'", name, setting)
+			if name == "nats" || name == "sqs" || strings.Index(setting, "=") < 1 {
+				return Server{}, fmt.Errorf("%s cannot take %q; a database takes settings such as 'postgres wal_level=logical'", name, setting)
 			}
 		}
 		return Server{Name: name, Port: port, Settings: settings}, nil
@@ -35,7 +35,7 @@ func ParseServer(text string) (Server, error) {
 	number, command, _ := strings.Cut(text, ":")
 	port, err := strconv.ParseUint(strings.TrimSpace(number), 10, 16)
 	if command = strings.TrimSpace(command); err != nil || port == 0 || command == "" {
-		return Server{}, fmt.Errorf("expected redis, postgres, nats, sqs, or PORT: COMMAND, "+
+		return Server{}, fmt.Errorf("expected redis, postgres, mysql, mongodb, nats, sqs, or PORT: COMMAND, "+
 			"such as '6390: redis-server --port {port}', not %q", text)
 	}
 	return Server{Port: int(port), Command: command}, nil

@@ -32,8 +32,10 @@ type Test struct {
 	Outage       source.Duration `json:"outage,omitempty" jsonschema:"how long the destination of the events stays away, and the limit for a lasting failure if time cannot skip; default 15s"`
 	Mocks        []string        `json:"mocks,omitempty" jsonschema:"HTTP services and mail servers for which mqlab stands in, each HOST[:PORT][=FILE]; FILE has the body of the answers"`
 	KeyNames     []string        `json:"idempotency-keys,omitempty" jsonschema:"the headers, parameters or JSON fields in which HTTP services take an idempotency key, besides the usual ones"`
-	Servers      []string        `json:"servers,omitempty" jsonschema:"servers that run during the test, each redis, postgres, nats, sqs or PORT: COMMAND"`
-	Reach        []string        `json:"reach,omitempty" jsonschema:"further servers that the worker of a job queue may use, each HOST:PORT or the path of a Unix socket"`
+	Servers      []string        `json:"servers,omitempty" jsonschema:"servers that run during the test, each redis, postgres, mysql, mongodb, nats, sqs or PORT: COMMAND"`
+	Reach        []string        `json:"reach,omitempty" jsonschema:"further servers that a program in the sandbox or the worker of a job queue may use, each HOST:PORT or the path of a Unix socket"`
+	Sandbox      bool            `json:"sandbox,omitempty" jsonschema:"run on private copies of the program's databases and files, with a closed network"`
+	Copies       []string        `json:"copies,omitempty" jsonschema:"the URLs of databases to copy into the sandbox, each with a login"`
 	Wait         source.Duration `json:"wait,omitempty" jsonschema:"how long the program gets to settle; default 10m, and for a missing job 24h, or 2m in real time"`
 	RealTime     bool            `json:"real-time,omitempty" jsonschema:"never skip time"`
 	Disposable   bool            `json:"disposable,omitempty" jsonschema:"the program's databases and files exist only for the test, so skipped time may destroy their data"`
@@ -215,6 +217,7 @@ func (c *checker) test(t *Test) {
 	c.next(t)
 	c.servers(t)
 	c.jobs(t)
+	c.sandbox(t)
 	c.mocks(t)
 	c.refuse(c.sc.Count != 0, "$.count", "count cannot be combined with test: set `messages` in each fault")
 	c.refuse(c.lab.Expected != source.File{},

@@ -18,7 +18,7 @@ func (l *Lab) WithSettings(change func([]string) []string) *Lab {
 	c, test := *l, *l.Scenario.Test
 	sc := &c.Scenario
 	sc.Test, c.Fixtures = &test, map[string]Fixture{}
-	lists := []*[]string{&test.Command, &test.Env, &test.MoreProbes, &test.Events, &test.Invariants, &test.Ignore, &test.Servers, &test.Reach, &sc.Headers}
+	lists := []*[]string{&test.Command, &test.Env, &test.MoreProbes, &test.Events, &test.Invariants, &test.Ignore, &test.Servers, &test.Reach, &test.Copies, &sc.Headers}
 	texts := []*string{&test.Probe, &test.Request, &test.Setup, &sc.Seed, &sc.Send, &sc.Key, &sc.Message}
 	test.Next = slices.Clone(test.Next)
 	for i := range test.Next {

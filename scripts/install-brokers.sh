@@ -15,6 +15,7 @@ has redis-server || missing+=(redis-server)
 has mariadbd || has /usr/sbin/mariadbd || missing+=(mariadb-server) # for the tests of probes
 has python3 || missing+=(python3)   # for the gate's Python client
 /usr/bin/python3 -c 'import pika' 2>/dev/null || missing+=(python3-pika) # for the lesson in the manual
+/usr/bin/python3 -c 'import psycopg2' 2>/dev/null || missing+=(python3-psycopg2) # for the tests of the sandbox
 has curl || missing+=(curl)         # for the tests of --request
 has node || missing+=(nodejs)       # for the tracer's tests
 has ruby || missing+=(ruby)         # for the tests of the clock

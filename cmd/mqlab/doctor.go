@@ -13,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/labs/explore"
 )
 
 // diagnosed is the state of a provider for a product.
@@ -24,7 +25,7 @@ type diagnosed struct {
 func (a *app) doctorCommand() *cobra.Command {
 	var asJSON bool
 	c := &cobra.Command{Use: "doctor [PRODUCT]", Short: "show which brokers can run here and which requirements are missing",
-		Long: "doctor shows which brokers can run here, which verdicts mqlab test can give, and which\n" +
+		Long: "doctor shows which brokers can run here, which verdicts mqlab test can give, which servers the\nsandbox has, and which " +
 			"requirements are missing.\nWith PRODUCT, doctor also lists the features that the simulated broker does not support.",
 		Args: cobra.MaximumNArgs(1), Example: "  mqlab doctor\n  mqlab doctor kafka\n  mqlab doctor --json",
 		ValidArgsFunction: cobra.FixedCompletions(products.Registry().Names(), cobra.ShellCompDirectiveNoFileComp)}
@@ -64,6 +65,10 @@ func (a *app) doctor(ctx context.Context, names []string, asJSON bool) error {
 	}
 	if whole {
 		fmt.Fprint(w, "\n"+verdictTable(tracer.Check(), checkContainers(ctx, o))) //nolint:errcheck // as above
+		fmt.Fprintln(w, "\nSANDBOX\tSTATE")                                       //nolint:errcheck // as above
+		for _, part := range explore.SandboxParts(ctx) {
+			fmt.Fprintf(w, "%s\t%s\n", part[0], part[1]) //nolint:errcheck // as above
+		}
 	}
 	return w.Flush()
 }

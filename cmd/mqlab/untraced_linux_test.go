@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 	"unsafe"
 
@@ -45,4 +46,7 @@ func TestWithoutTracing(t *testing.T) {
 		t.Error(out)
 	}
 	m.must(exit.Violated, slices.Insert(m.testOf("no-dedupe"), 1, brief...)...)
+	if _, stderr := m.must(exit.Environment, slices.Insert(m.testOf("no-dedupe"), 1, "--sandbox")...); !strings.Contains(stderr, "must see every connection") {
+		t.Error(stderr)
+	}
 }

@@ -188,3 +188,53 @@ services:
 	}
 	checkEngineEmpty(m)
 }
+
+// sandboxFile has a worker that starts only if it has its mounts and its dependency.
+const sandboxFile = `services:
+  worker:
+    image: ${MQLAB_IMAGE_RABBITMQ}
+    working_dir: /data
+    volumes: ["./data:/data", "./single:/single"]
+    depends_on: [peer]
+    command:
+      - bash
+      - -c
+      - >-
+        grep -q theirs older && grep -q theirs /single && echo ours >>older && echo ours >>/single &&
+        { : </dev/tcp/pay.invalid/443; until : </dev/tcp/peer/7002; do sleep 0.1; done; } &&
+        exec /.mqlab/mqlab role consumer --lab rabbitmq/consumer-crash
+  peer:
+    image: ${MQLAB_IMAGE_RABBITMQ}
+    volumes: ["./data:/data"]
+    environment: {HOME: /tmp}
+    stop_signal: SIGKILL
+    command:
+      - bash
+      - -c
+      - >-
+        echo peer >>/data/older &&
+        exec erl -noshell -eval 'gen_tcp:listen(7002, []), timer:sleep(infinity).'
+  agent:
+    image: ${MQLAB_IMAGE_RABBITMQ}
+    privileged: true
+`
+
+func TestRealEngineServiceInSandbox(t *testing.T) {
+	t.Parallel()
+	m := withEngine(t)
+	must(t, os.Mkdir(m.Dir+"/data", 0o777))
+	clitest.WriteFile(t, m.Dir+"/docker-compose.yml", sandboxFile)
+	clitest.WriteFile(t, m.Dir+"/data/older", "theirs\n")
+	clitest.WriteFile(t, m.Dir+"/single", "theirs\n")
+	out, notes := m.Must(0, serviceTest("--sandbox", "--compose", "worker", "--only", "after the ack", "--timeout", "30s")...)
+	if t.Log(notes, out); strings.Count(notes, "sandbox  refused") != 1 || !strings.Contains(notes, "add --mock pay.invalid:443") {
+		t.Error("want a single refusal")
+	}
+	if left, _ := shell(m, "cat single data/*"); left != "theirs\ntheirs\n" {
+		t.Errorf("the user's files have %.100q", left)
+	}
+	if _, notes := m.Must(clitest.ExitEnvironment, serviceTest("--sandbox", "--compose", "agent")...); !strings.Contains(notes, "has privileged") {
+		t.Error(notes)
+	}
+	checkEngineEmpty(m)
+}

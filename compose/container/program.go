@@ -77,8 +77,7 @@ func (p project) mountProgram(service object, volume string) {
 		object{"type": "volume", "source": programVolume, "target": programFolder, "read_only": true})
 }
 
-// copyProgram creates the stack's volume with an executable. The copy needs a container, which
-// never starts.
+// copyProgram creates the stack's volume with an executable.
 func (s *Stack) copyProgram(ctx context.Context, executable []byte, labels map[string]string) error {
 	var archive bytes.Buffer
 	w := tar.NewWriter(&archive)
@@ -87,28 +86,33 @@ func (s *Stack) copyProgram(ctx context.Context, executable []byte, labels map[s
 	if err := errors.Join(err, failed, w.Close()); err != nil {
 		return fmt.Errorf("pack mqlab: %w", err)
 	}
+	content := client.CopyToContainerOptions{DestinationPath: programFolder, Content: &archive}
+	if err := s.fillVolume(ctx, s.name, programFolder, content, labels); err != nil {
+		return fmt.Errorf("copy mqlab into a volume: %w", err)
+	}
+	return nil
+}
+
+// fillVolume creates a volume. The copy needs a container that mounts it at a folder, and that never starts.
+func (s *Stack) fillVolume(ctx context.Context, volume, folder string, content client.CopyToContainerOptions, labels map[string]string) (err error) {
 	cli, carrier := s.engine.cli, s.name+"-copy"
 	// The engine completes a cancelled request, which would leak the container.
 	err = s.engine.call(context.WithoutCancel(ctx), func(ctx context.Context) error {
-		if _, err := cli.VolumeCreate(ctx, client.VolumeCreateOptions{Name: s.name, Labels: labels}); err != nil {
+		if _, err := cli.VolumeCreate(ctx, client.VolumeCreateOptions{Name: volume, Labels: labels}); err != nil {
 			return err
 		}
 		_, err := cli.ContainerCreate(ctx, client.ContainerCreateOptions{
 			Name:       carrier,
 			Config:     &box.Config{Image: s.imageID, Entrypoint: []string{Program}, Labels: labels},
-			HostConfig: &box.HostConfig{Binds: []string{s.name + ":" + programFolder}, NetworkMode: "none"},
+			HostConfig: &box.HostConfig{Binds: []string{volume + ":" + folder}, NetworkMode: "none"},
 		})
 		return err
 	})
 	if err == nil {
 		err = s.engine.call(ctx, func(ctx context.Context) error {
-			options := client.CopyToContainerOptions{DestinationPath: programFolder, Content: &archive}
-			_, err := cli.CopyToContainer(ctx, carrier, options)
+			_, err := cli.CopyToContainer(ctx, carrier, content)
 			return err
 		})
 	}
-	if err = errors.Join(err, s.engine.remove(carrier)); err != nil {
-		return fmt.Errorf("copy mqlab into a volume: %w", err)
-	}
-	return nil
+	return errors.Join(err, s.engine.remove(carrier))
 }

@@ -29,6 +29,8 @@ type Service struct {
 	Image      string   // instead of Name
 	Command    []string // replaces the service's command; may be empty
 	Product    string   // the broker that mqlab provides
+	// Sandbox closes the networks, and gives the services copies of their writable mounts. It requires Executable.
+	Sandbox bool
 
 	Wrapper []string          // the new entrypoint, which gets the service's command line
 	Mounts  map[string]string // paths on the engine's machine, by path in the container
@@ -49,6 +51,10 @@ type Stack struct {
 	imageID  string  // of the tested service
 	wrapped  int     // the words of the wrapper
 	tested   *broker // watches the service's container
+
+	copies      map[string]string // the folder for each volume of a sandbox
+	files       string            // has the copies of single files
+	removeFiles func() error      // nil without such copies
 }
 
 // Up builds and starts a service with the user's own Docker Compose. The caller must call Down.
@@ -68,15 +74,18 @@ func (p *Provider) Up(ctx context.Context, o *compose.Opener, service Service) (
 	if err != nil {
 		return nil, err
 	}
-	if err := s.prepare(ctx, o, service, architecture); err != nil {
-		return nil, err
+	if err = s.prepare(ctx, o, service, architecture); err == nil {
+		err = e.reaper.connect(ctx, o, e)
 	}
-	if err := e.reaper.connect(ctx, o, e); err != nil {
-		return nil, err
+	if err != nil {
+		return nil, errors.Join(err, s.removeCopiedFiles())
 	}
 	o.Say("starting " + s.project.tested + " and its dependencies")
 	if executable != nil {
 		err = s.copyProgram(ctx, executable, e.labels(o, "service"))
+	}
+	if err == nil {
+		err = s.fillCopies(ctx, e.labels(o, "service"))
 	}
 	if err == nil {
 		err = s.apply(ctx, "up", "--detach", "--build", s.project.tested)
@@ -135,6 +144,11 @@ func (s *Stack) prepare(ctx context.Context, o *compose.Opener, service Service,
 		return err
 	}
 	p.isolate(labels, fmt.Sprintf("mqlab-%.4x", sha256.Sum256([]byte(folder+service.File))))
+	if service.Sandbox {
+		if err := s.enclose(ctx); err != nil {
+			return err
+		}
+	}
 	declared := func(name string) ([]string, error) {
 		image, err := s.image(ctx, o, name)
 		if err != nil {
@@ -227,7 +241,10 @@ func (s *Stack) Down() error {
 	}
 	return s.engine.call(context.Background(), func(ctx context.Context) error {
 		err := s.apply(ctx, "down", "--volumes", "--timeout", "2")
-		return errors.Join(err, s.engine.removeVolume(ctx, s.name))
+		for volume := range s.copies {
+			err = errors.Join(err, s.engine.removeVolume(ctx, volume))
+		}
+		return errors.Join(err, s.engine.removeVolume(ctx, s.name), s.removeCopiedFiles())
 	})
 }
 

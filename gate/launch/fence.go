@@ -23,6 +23,8 @@ type Fence struct {
 	Closed bool
 	// Broker is the proxy for the commands of Escort. It may be nil.
 	Broker *Launcher
+	// Sandbox confines every program and helper command, and may be nil. It requires Closed, and a Broker behind this fence.
+	Sandbox Sandbox
 
 	mu      sync.Mutex
 	leads   map[uint16]uint16
@@ -66,8 +68,8 @@ func (f *Fence) Serve(address string) { f.note(&f.served, listener(address)) }
 
 // Leads reports whether a server listens on another port than programs expect.
 func (f *Fence) Leads() bool {
-	if f == nil {
-		return false
+	if f == nil || f.sandboxed() {
+		return f.sandboxed()
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -106,6 +108,11 @@ func (f *Fence) Refused() []string {
 
 // Serves reports whether the target of a moment is one of mqlab's servers.
 func (f *Fence) Serves(target string) bool {
+	return f.runs(target) || f.sandboxed() && f.Sandbox.Serves(canonical(target))
+}
+
+// runs reports whether a target is a server of Lead or Serve.
+func (f *Fence) runs(target string) bool {
 	_, led := f.lead(target)
 	return led || f != nil && f.has(&f.served, canonical(target))
 }
@@ -122,6 +129,9 @@ func (f *Fence) Sealed() bool {
 func (f *Fence) Way(address string) string {
 	if to, led := f.lead(address); led {
 		return to.String()
+	}
+	if f.sandboxed() {
+		return f.sandboxWay(address)
 	}
 	return ""
 }
@@ -140,7 +150,8 @@ func (f *Fence) lead(address string) (to netip.AddrPort, led bool) {
 // permits reports whether the fence knows a destination.
 func (f *Fence) permits(to tracer.Destination) bool {
 	address := addressOf(to)
-	return f.Serves(address) || f.has(&f.allowed, canonical(address)) || f.has(&f.allowed, nameOf(to)) || f.owns(to)
+	served := f.Serves(address) || f.Serves(nameOf(to))
+	return served || f.has(&f.allowed, canonical(address)) || f.has(&f.allowed, nameOf(to)) || f.owns(to)
 }
 
 // owns reports whether the program itself has listened at a destination.

@@ -53,6 +53,9 @@ func (r *router) guessable(port uint16) bool {
 // answers reports whether the program's connect has succeeded. Most clients connect without blocking, so the
 // tracer does not see the result, and mqlab has to try the same address, unless it is the program's own.
 func (l *Launcher) answers(to tracer.Destination) bool {
+	if l.Fence.sandboxed() {
+		return l.Fence.permits(to) || l.Fence.sandboxRoute(to) == tracer.Route{}
+	}
 	if to.Name != "" || l.Fence != nil && l.Fence.Closed && !l.Fence.permits(to) {
 		return false
 	}

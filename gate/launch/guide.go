@@ -8,8 +8,11 @@ import (
 )
 
 // Guide makes a helper command, such as a probe, follow the leads. The fence refuses none of the
-// command's connections. Call the returned function after the command has ended.
+// command's connections, except in a sandbox. Call the returned function after the command has ended.
 func (f *Fence) Guide(ctx context.Context, t *tracer.Options) (done func()) {
+	if f.sandboxed() {
+		return f.guideInside(ctx, t)
+	}
 	r := relay.New(ctx, nil)
 	r.Way, t.Relay = f.Way, r.Open
 	route, greet := t.Route, t.Greet // of Escort
@@ -42,6 +45,10 @@ func (f *Fence) route(to tracer.Destination) tracer.Route {
 func (l *Launcher) enclose(t *tracer.Options, i *instance) {
 	f, route, greet := l.Fence, t.Route, t.Greet
 	if f == nil {
+		return
+	}
+	if f.sandboxed() {
+		l.confine(t, i)
 		return
 	}
 	// The router must not take such a connection for a search for the broker.

@@ -20,12 +20,17 @@ type instance struct {
 	process  atomic.Pointer[tracer.Process] // nil until the program is loaded
 	sending  sync.Map                       // the tracer.Change of each held thread, or a mock's fault
 
+	streams sync.Map // the *decrypt.Stream of each connection in a sandbox
+
 	mocks     []*mock.Server
 	exchanges atomic.Int64 // the requests to the mocks
 	killed    atomic.Bool
 }
 
 func (l *Launcher) newInstance(ctx context.Context, o Options) *instance {
+	if l.Fence.sandboxed() { // an overlay hides the user's sockets, so only the relay reaches them
+		o.Relay = slices.Concat(o.Relay, l.Fence.allowedSockets())
+	}
 	i := &instance{entrance: l.Entrance(o.Watcher), relay: relay.New(ctx, o.Relay)}
 	i.relay.Tamper, i.relay.Away = l.Tamper, o.Away
 	i.entrance.Follow(i.ended)
@@ -99,7 +104,7 @@ func (t traced) Substitute(thread int, s operation.Substitute) bool {
 	if s.Answer == nil {
 		fault = mock.Ignored
 	}
-	return t.instance.spoil(thread, fault) || t.instance.relay.Substitute(c.Relay, c.Data, s)
+	return t.instance.spoil(thread, fault) || t.instance.substitute(c, s)
 }
 
 func (t traced) Ignored() bool {

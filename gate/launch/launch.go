@@ -216,7 +216,7 @@ func (l *Launcher) Start(ctx context.Context, o Options) (Process, error) {
 }
 
 func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *instance) (Process, error) {
-	command, env, err := l.trust.apply(replaced(o.Command, l.protocol.Whereabouts(l.Port())), unique(slices.Concat(l.Environment.Variables, o.Env)))
+	command, env, err := l.trusting(replaced(o.Command, l.protocol.Whereabouts(l.Port())), unique(slices.Concat(l.Environment.Variables, o.Env)))
 	if err != nil {
 		return nil, err
 	}
@@ -277,7 +277,7 @@ func (l *Launcher) momentOf(c tracer.Change) moment.Moment {
 }
 
 func (l *Launcher) relative(path string) string {
-	return strings.TrimPrefix(path, l.dir+string(filepath.Separator))
+	return strings.TrimPrefix(path, cmp.Or(l.Fence.View().Dir, l.dir)+string(filepath.Separator))
 }
 
 // awaitTurn keeps the order of commands across connections, such as a publish and the ack after it.

@@ -48,6 +48,9 @@ func (l *Launcher) Mock(texts []string) error {
 		if err == nil {
 			err = l.trust.establish()
 		}
+		if err == nil && l.Fence.sandboxed() {
+			err = l.trust.adopt(l.Fence.Sandbox.Authority())
+		}
 		if err != nil {
 			return fmt.Errorf("--mock: %w", err)
 		}
@@ -57,7 +60,7 @@ func (l *Launcher) Mock(texts []string) error {
 }
 
 // Mocked returns the requests that the mocks have carried out; see mock.Book.Rows.
-func (l *Launcher) Mocked(filter string) []string { return l.book.Rows(filter) }
+func (l *Launcher) Mocked(filter string) []string { return l.mockBook().Rows(filter) }
 
 // Unmocked returns why a program cannot use a mock, or nil.
 func (l *Launcher) Unmocked() error {
@@ -76,11 +79,16 @@ func (l *Launcher) Unmocked() error {
 
 // serveMocks opens the mocks of an instance, and leads its connections there.
 func (l *Launcher) serveMocks(ctx context.Context, t *tracer.Options, i *instance, change func(moment.Moment, []byte)) error {
-	if l.mocked == nil {
+	mocks := l.mocks()
+	if mocks == nil {
 		return nil
 	}
-	for _, m := range l.mocked {
-		s := &mock.Server{Service: m.Service, Answer: m.answer, Book: &l.book, Keys: l.Keys, Certifier: m}
+	book := l.mockBook()
+	if isHelper := change == nil; isHelper {
+		book = &l.book
+	}
+	for _, m := range mocks {
+		s := &mock.Server{Service: m.Service, Answer: m.answer, Book: book, Keys: l.Keys, Certifier: m}
 		s.Before = func(at moment.Moment, data []byte) mock.Fault {
 			return i.exchange(func(thread int) {
 				if at.Thread = thread; change != nil && l.Drained(ctx) == nil {
@@ -96,7 +104,7 @@ func (l *Launcher) serveMocks(ctx context.Context, t *tracer.Options, i *instanc
 	route, greet := t.Route, t.Greet
 	t.Env = unique(append(t.Env, l.mockVariables(t.Env)...))
 	t.Invent = func(name string) bool {
-		return slices.ContainsFunc(l.mocked, func(m *mocked) bool { return m.Host == name })
+		return slices.ContainsFunc(mocks, func(m *mocked) bool { return m.Host == name })
 	}
 	t.Route = func(to tracer.Destination) tracer.Route {
 		switch s, away := i.mockAt(to), i.relay.Away; {
@@ -126,7 +134,7 @@ func (l *Launcher) bypasses(first []byte) bool {
 // mockVariables keep HTTP clients away from their proxy, and give them the CA file.
 func (l *Launcher) mockVariables(env []string) (variables []string) {
 	direct := valueOf(env, "no_proxy") + "," + valueOf(env, "NO_PROXY")
-	for _, m := range l.mocked {
+	for _, m := range l.mocks() {
 		direct += "," + m.Host
 	}
 	direct = strings.Join(strings.FieldsFunc(direct, func(r rune) bool { return r == ',' }), ",")

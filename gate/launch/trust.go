@@ -68,6 +68,15 @@ func (t *trust) establish() error {
 	return t.create()
 }
 
+// adopt replaces the authority before the first start.
+func (t *trust) adopt(a *wire.Authority) error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	err := t.create()
+	t.authority = a
+	return err
+}
+
 // create creates the authority and its folder once. The caller holds the lock.
 func (t *trust) create() (err error) {
 	if t.authority != nil {

@@ -99,3 +99,23 @@ func Effects(rows []string, messages func([]byte) []string) (effects []string) {
 	}
 	return effects
 }
+
+// CopyFrom replaces the requests with those of another book.
+func (b *Book) CopyFrom(other *Book) {
+	other.mu.Lock()
+	entries := slices.Clone(other.entries)
+	other.mu.Unlock()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.entries = entries
+}
+
+// Requests returns the host, line, key and body of each request that was carried out.
+func (b *Book) Requests() (requests []map[string]string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, e := range b.entries {
+		requests = append(requests, map[string]string{"host": e.host, "line": e.line, "key": e.key, "body": e.parameters()})
+	}
+	return requests
+}

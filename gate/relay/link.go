@@ -13,6 +13,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/mqlab/mqlab/internal/operation"
 )
 
 const (
@@ -45,7 +47,7 @@ type link struct {
 	fault  atomic.Int32
 	tamper func([]byte) bool // see Relay
 	http2  multiplex
-	swaps  swaps
+	swaps  operation.Swaps
 
 	detached atomic.Bool // the server has been taken off the link
 	ignored  atomic.Bool // no answer will come
@@ -89,7 +91,7 @@ func (l *link) requests(program stream) {
 			l.fault.Store(losing)
 		}
 		l.http2.request(b, l.fault.Load() == losing)
-		passed := l.swaps.request(b)
+		passed := l.swaps.Request(b)
 		if passed == nil {
 			l.detach(program)
 			return
@@ -125,7 +127,7 @@ func (l *link) answers(program stream) {
 		} else if l.fault.Load() == losing {
 			passes = len(interim.Find(b[:n]))
 		}
-		if _, err := program.Write(l.swaps.reply(b[:passes])); err != nil {
+		if _, err := program.Write(l.swaps.Reply(b[:passes])); err != nil {
 			return // requests passes on the program's last bytes and its end
 		}
 		if passes < n {

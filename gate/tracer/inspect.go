@@ -20,8 +20,13 @@ func (p *Process) Idle() (idle, alone bool) {
 	return !slices.ContainsFunc(free, busy) && !p.connecting(), len(free) == 0
 }
 
-// connecting reports whether the program waits for the tracer to resolve a name or to open a relay.
-func (p *Process) connecting() bool { return p.dialing.Load() > 0 || p.resolving() }
+// connecting reports whether the program waits for the tracer to resolve a name or to open a relay, or for its sandbox.
+func (p *Process) connecting() bool {
+	if rules := p.options.Rules; rules != nil && rules.Busy != nil && rules.Busy() {
+		return true
+	}
+	return p.dialing.Load() > 0 || p.resolving()
+}
 
 // free returns the threads that are not held. The caller holds the lock.
 func (p *Process) free() []int {

@@ -151,7 +151,9 @@ func (l *loop) sleepers() map[int]int {
 	return sleepers
 }
 
-func (l *loop) serves() bool { return l.options.Route == nil }
+func (l *loop) serves() bool {
+	return l.options.Route == nil || l.options.Rules != nil && l.options.Rules.Server
+}
 
 // forNewProgram returns the clock on which a program starts.
 func (c *Clock) forNewProgram() *Clock {

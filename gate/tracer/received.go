@@ -29,8 +29,12 @@ func (l *loop) received(c *call, flags uint64) {
 		if size <= 0 {
 			return
 		}
+		data := s.tls.Received(c.filled(uint64(size)))
+		if len(data) == 0 {
+			return
+		}
 		pid := l.threads[c.thread]
-		change := Change{Verb: "receive", Target: s.peer, Data: c.filled(uint64(size)), Connection: name,
+		change := Change{Verb: "receive", Target: s.peer, Data: data, Connection: name,
 			Thread: c.thread, Process: pid, Worker: l.worker(c.thread)}
 		if l.options.Received != nil {
 			l.clients[pid] = true

@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"sync"
 	"syscall"
+
+	"github.com/mqlab/mqlab/internal/confine"
 )
 
 // The file format is described at https://www.sqlite.org/fileformat2.html.
@@ -22,12 +24,13 @@ var sqliteSuffix = regexp.MustCompile(`-(journal|wal|shm)$`)
 
 // inSQLite recognizes a change to a SQLite database. The change that ends a transaction is
 // named COMMIT. All other changes under a journal are provisional.
-func inSQLite(c Change) Change {
+func inSQLite(v confine.View, c Change) Change {
 	suffix := sqliteSuffix.FindString(c.Target)
 	database := c.Target[:len(c.Target)-len(suffix)]
-	journaled := c.Verb == "write" && (exists(database+"-journal") || exists(database+"-wal"))
+	file := v.Path(database)
+	journaled := c.Verb == "write" && (exists(file+"-journal") || exists(file+"-wal"))
 	outsideTransaction := suffix == "" && !journaled
-	if outsideTransaction || !isSQLite(database) {
+	if outsideTransaction || !isSQLite(file) {
 		return c
 	}
 	if commits(c, suffix) {

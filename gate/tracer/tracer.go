@@ -14,6 +14,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/mqlab/mqlab/internal/confine"
 )
 
 // Options name the command and the handlers for its calls.
@@ -74,6 +76,8 @@ type Options struct {
 	Writing func(Write) (written func())
 	// Clock is the program's clock. It is nil for real time.
 	Clock *Clock
+	// Rules confine the program to a sandbox, and may be nil. They require a Route or a Clock.
+	Rules *confine.Rules
 }
 
 // Destination is where the program wants to connect.

@@ -13,7 +13,7 @@ import (
 func (l *loop) decodeUnusual(c *call) (change Change, lasts, known bool) {
 	switch c.number() {
 	case unix.SYS_MKNODAT:
-		change, lasts = create(c.path(int32(c.arg(0)), 1))
+		change, lasts = create(l.options.view(), c.path(int32(c.arg(0)), 1))
 	case unix.SYS_FALLOCATE:
 		change, lasts = l.allocate(c)
 	case unix.SYS_IO_SUBMIT:

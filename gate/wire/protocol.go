@@ -2,6 +2,7 @@ package wire
 
 import (
 	"context"
+	"io"
 	"net/url"
 )
 
@@ -52,6 +53,8 @@ type Protocol struct {
 	// except on the ports in Allowed.
 	Others  []Protocol
 	Allowed []int
+	// Record returns the writer that gets a copy of all that a new connection passes to the broker.
+	Record func() io.Writer
 
 	absent bool
 }

@@ -178,13 +178,20 @@ func (x *Proxy) serve(ctx context.Context, program net.Conn, server string, w Wa
 		x.end(program)
 		over()
 	})
-	x.refuse(t.FromProgram(ctx, from, upstream))
+	x.refuse(t.FromProgram(ctx, from, x.recorded(upstream)))
 	x.end(program)
 	over()
 	if broker.SetDeadline(time.Now().Add(leaveTimeout)) != nil || !leave(t, upstream) {
 		x.end(broker)
 	}
 	back.Wait()
+}
+
+func (x *Proxy) recorded(broker io.Writer) io.Writer {
+	if x.proto.Record == nil {
+		return broker
+	}
+	return io.MultiWriter(x.proto.Record(), broker)
 }
 
 // admit completes the program's TLS handshake and login, and returns the rest of the connection.

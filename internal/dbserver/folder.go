@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -22,7 +23,7 @@ func Folder() (dir string, remove func() error, err error) {
 		return "", nil, err
 	}
 	err = process.Orphans(all, func(path string) (bool, error) {
-		return os.RemoveAll(strings.TrimSuffix(path, lock)) == nil, nil
+		return Remove(strings.TrimSuffix(path, lock)) == nil, nil
 	})
 	if err != nil {
 		return "", nil, err
@@ -35,5 +36,19 @@ func Folder() (dir string, remove func() error, err error) {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return "", nil, errors.Join(err, owned.Remove())
 	}
-	return dir, func() error { return errors.Join(os.RemoveAll(dir), owned.Remove()) }, nil
+	return dir, func() error { return errors.Join(Remove(dir), owned.Remove()) }, nil
+}
+
+// Remove is os.RemoveAll for a private folder, in which some folders may be closed even to their owner.
+func Remove(dir string) error {
+	if os.RemoveAll(dir) == nil {
+		return nil
+	}
+	_ = filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error { // the second attempt reports each error
+		if err == nil && e.IsDir() {
+			_ = os.Chmod(path, 0o700)
+		}
+		return nil
+	})
+	return os.RemoveAll(dir)
 }

@@ -68,7 +68,7 @@ func (j *jvm) attach(ctx context.Context) string {
 	if answer := j.command(ctx, question); answer != "" {
 		return answer
 	}
-	request := fmt.Sprintf("/tmp/.attach_pid%d", j.pid)
+	request := j.path(fmt.Sprintf("root/tmp/.attach_pid%d", j.pid))
 	f, err := os.OpenFile(request, os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return ""
@@ -116,7 +116,7 @@ func (j *jvm) virtualThreads(ctx context.Context) string {
 	}
 	defer os.RemoveAll(dir) //nolint:errcheck // a temporary folder
 	j.command(ctx, fmt.Sprintf("Thread.dump_to_file %q", dir+"/threads.log"))
-	text, _ := os.ReadFile(dir + "/threads.log") // missing if the JVM has refused
+	text, _ := os.ReadFile(j.path("root") + dir + "/threads.log") // missing if the JVM has refused
 	return string(text)
 }
 

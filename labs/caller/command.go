@@ -45,7 +45,7 @@ func runTraced(ctx context.Context, command, env []string, output io.Writer, g G
 	if timed, ok := g.(interface{ Clock() *tracer.Clock }); ok {
 		clock = timed.Clock()
 	}
-	p, err := tracer.Start(tracer.Options{
+	t := tracer.Options{
 		Clock:   clock,
 		Command: command,
 		Env:     env,
@@ -58,7 +58,9 @@ func runTraced(ctx context.Context, command, env []string, output io.Writer, g G
 				g.Send()
 			}
 		},
-	})
+	}
+	defer confineCommand(ctx, &t, g)()
+	p, err := tracer.Start(t)
 	w.Close() //nolint:errcheck // the command has its own copy
 	if err != nil {
 		return fmt.Errorf("start the command: %w", err)

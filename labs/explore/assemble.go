@@ -122,7 +122,10 @@ func (p *parts) addRecords(e *Engine, probes []labs.Probe, signal syscall.Signal
 
 func (p *parts) addProtection(e *Engine) {
 	sc, earlier := e.Scenario, protect.NewEarlierTests(e.Scenario, e.Earlier)
-	p.backlog = &protect.Backlog{Earlier: earlier, Reach: sc.Test.Reach, Ledger: p.ledger, Source: e.Source, Course: p.course, Progress: p.progress}
+	p.backlog = &protect.Backlog{Earlier: earlier, Ledger: p.ledger, Source: e.Source, Course: p.course, Progress: p.progress}
+	if sc.Jobs() {
+		p.backlog.Reach = sc.Test.Reach
+	}
 	if e.Setup.Broker.Adopted {
 		p.ledger.Leftover, p.ledger.TemporaryStore = earlier.Mention, protect.TemporaryStore(sc.Test)
 		if p.profile.Source.Subscribes() {
@@ -138,6 +141,9 @@ func (p *parts) addProtection(e *Engine) {
 		Disposable: sc.Test.Disposable, State: e.state, Warn: p.progress.WarnLater,
 	})
 	p.data = &protect.Data{Guard: p.guard, Ledger: p.ledger, Fence: e.Fence, OwnBroker: !e.Setup.Broker.Adopted, RealTime: e.Time == nil}
+	if e.sandbox != nil {
+		p.data.Sandbox = e.sandbox
+	}
 	p.hide = output.Filter{Secrets: p.ledger.Hide, Older: p.guard.Older}
 	p.ledger.AutoAcking, p.ledger.Temporary, p.ledger.HideOlder = p.backlog.CheckOther, p.data.Temporary, p.guard.Older.HideMoment
 }
@@ -145,7 +151,7 @@ func (p *parts) addProtection(e *Engine) {
 func (p *parts) addProgram(e *Engine) {
 	test := e.Scenario.Test
 	p.clock = &clock.Clock{
-		Clock: e.Clock, Time: e.Time, Fence: e.Fence, Wait: test.Wait.Std(), HasServers: len(test.Servers) > 0,
+		Clock: e.Clock, Time: e.Time, Fence: e.Fence, Wait: test.Wait.Std(), HasServers: len(test.Servers) > 0 || test.Sandbox && !test.InContainer(),
 		Ledger: p.ledger, Profile: p.profile, Course: p.course, Progress: p.progress,
 	}
 	p.clock.Broker, _ = e.Source.(clock.Broker)

@@ -31,6 +31,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/propose"
 )
 
@@ -67,8 +68,9 @@ type Engine struct {
 	// Hide replaces the secrets in a text before the text is cut or becomes a name. Hide may be nil.
 	Hide func(string) string
 
-	began time.Time // before the servers and their set-up; older files are the user's
-	state string    // the state folder; empty in a container
+	began   time.Time        // before the servers and their set-up; older files are the user's
+	state   string           // the state folder; empty in a container
+	sandbox *sandbox.Sandbox // may be nil
 }
 
 // Judge returns a finding for each trial of a history, and may add further findings.

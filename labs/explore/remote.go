@@ -112,15 +112,17 @@ func (t *Test) answer(ctx context.Context, r question) (a reply) {
 	return a
 }
 
-// host is the container's view of the host and its broker. Only the engine's driving goroutine
-// asks questions.
+// host is the container's view of the host and its broker. It asks one question at a time.
 type host struct {
+	asking  sync.Mutex
 	replies chan reply
 	out     *json.Encoder
 	origin  brokers.Origin
 }
 
 func (h *host) ask(r question) (first int64, err error) {
+	h.asking.Lock()
+	defer h.asking.Unlock()
 	if err := h.out.Encode(r); err != nil {
 		return 0, fmt.Errorf("ask the host: %w", err)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/caller"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/probe"
 	"github.com/mqlab/mqlab/labs/servers"
 )
@@ -24,6 +25,7 @@ type surroundings struct {
 	clock         *tracer.Clock                // of the program; nil for real time
 	skewed        atomic.Pointer[tracer.Clock] // the same once it has skipped, for the callers
 	began         time.Time
+	sandbox       *sandbox.Sandbox // takes the place of the group's servers; may be nil
 	launcher      *launch.Launcher // nil until the engine opens the proxy
 }
 
@@ -57,6 +59,14 @@ func (s *surroundings) start(ctx context.Context, sc labs.Scenario, p wire.Proto
 	}
 	test.Env, sc.Test = slices.Concat(test.Env, s.Env()), &test
 	return probe.Through(ctx, s.Fence, s.Clock, s.Env()), &sc, err
+}
+
+// Check returns an error if a server or the sandbox has failed.
+func (s *surroundings) Check(ctx context.Context) error {
+	if s.sandbox != nil {
+		return s.sandbox.Check(ctx)
+	}
+	return s.Group.Check(ctx)
 }
 
 // whileServed returns a context that ends when a server has gone away. stop ends the watch.
@@ -112,6 +122,8 @@ func (s *surroundings) Reset() {
 type punctual struct {
 	caller.Guide
 	clock *tracer.Clock
+	fence *launch.Fence
 }
 
 func (p punctual) Clock() *tracer.Clock { return p.clock }
+func (p punctual) Fence() *launch.Fence { return p.fence }

@@ -67,12 +67,21 @@ func (t *Test) Run(ctx context.Context) (*Result, error) {
 func (t *Test) perform(ctx context.Context, command []string, reserve func(int64) (int64, error)) (*Result, error) {
 	test := t.Lab.Scenario.Test
 	freeport.ReserveMentioned(slices.Concat(command, os.Environ(), test.Env, test.Probes(), []string{test.Request})...)
+	if test.Sandbox {
+		return t.performInSandbox(ctx, command, reserve)
+	}
 	around := surround(&t.Lab.Scenario)
+	around.Login = t.Protocol.Login
 	defer around.Stop()
 	ctx, sc, err := around.start(ctx, t.Lab.Scenario, t.Protocol, t.Broker.Origin())
 	if err != nil {
 		return nil, err
 	}
+	return t.runEngine(ctx, sc, around, command, reserve)
+}
+
+// runEngine runs the engine for as long as its servers do.
+func (t *Test) runEngine(ctx context.Context, sc *labs.Scenario, around *surroundings, command []string, reserve func(int64) (int64, error)) (*Result, error) {
 	ctx, release := connect.Keep(ctx)
 	defer release()
 	served, stop := around.whileServed(ctx)
@@ -154,6 +163,7 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 		Fence:   around.Fence,
 		state:   t.State,
 		began:   around.began,
+		sandbox: around.sandbox,
 		Read: func(ctx context.Context, p labs.Probe) ([]string, error) {
 			if p.Kind == labs.ProbeMock {
 				return launcher.Mocked(p.Target), nil
@@ -161,7 +171,7 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 			return probe.Read(ctx, p)
 		},
 		Call: func(ctx context.Context, f labs.Fixture, g caller.Guide) error {
-			return caller.Call(ctx, f, sc.Test.Env, punctual{g, around.skewed.Load()})
+			return caller.Call(ctx, f, sc.Test.Env, punctual{g, around.skewed.Load(), around.Fence})
 		},
 		Check:    probe.Check,
 		Reserve:  reserve,

@@ -15,11 +15,11 @@ import (
 
 // expand returns the path if it exists, and else the paths that match it as a pattern. Like a
 // shell's pattern, the pattern leaves hidden files out.
-func expand(pattern string) (paths []string, err error) {
-	if _, err := os.Stat(pattern); !errors.Is(err, fs.ErrNotExist) {
+func expand(ctx context.Context, pattern string) (paths []string, err error) {
+	if _, err := os.Stat(viewOf(ctx).Path(pattern)); !errors.Is(err, fs.ErrNotExist) {
 		return []string{pattern}, err
 	}
-	matches, _ := filepath.Glob(pattern) // a wrong pattern is the name of a missing file
+	matches := viewOf(ctx).Glob(pattern) // a wrong pattern is the name of a missing file
 	for _, path := range matches {
 		if !hidden(path) || hidden(pattern) {
 			paths = append(paths, path)
@@ -37,13 +37,13 @@ func hidden(path string) bool { return strings.HasPrefix(filepath.Base(path), ".
 var lastNumber = lazy.Regexp(`^(.*[\s,;:=])"?(-?\d+(?:\.\d+)?)[\s",;}\]]*$`)
 
 // readLines returns the lines of the files. With times, the last number of each line is its total.
-func readLines(_ context.Context, p labs.Probe) (rows []string, err error) {
-	paths, err := expand(p.Target)
+func readLines(ctx context.Context, p labs.Probe) (rows []string, err error) {
+	paths, err := expand(ctx, p.Target)
 	if err != nil {
 		return nil, err
 	}
 	for _, path := range paths {
-		text, err := contentOf(path)
+		text, err := contentOf(ctx, path)
 		if err != nil {
 			return nil, err
 		}
@@ -67,11 +67,11 @@ func readLines(_ context.Context, p labs.Probe) (rows []string, err error) {
 }
 
 // contentOf returns the text of a regular file. A file that the program has just removed is empty.
-func contentOf(path string) (string, error) {
-	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+func contentOf(ctx context.Context, path string) (string, error) {
+	if info, err := os.Stat(viewOf(ctx).Path(path)); err == nil && !info.Mode().IsRegular() {
 		return "", fmt.Errorf("%s is no regular file; for a folder, write dir: %[1]s or file: %[1]s/*", path)
 	}
-	b, err := os.ReadFile(path)
+	b, err := os.ReadFile(viewOf(ctx).Path(path))
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}
@@ -81,7 +81,7 @@ func contentOf(path string) (string, error) {
 // readNames returns the paths of the files below a folder, without hidden files. With times, the
 // content of each file is its total.
 func readNames(ctx context.Context, p labs.Probe) (rows []string, err error) {
-	roots, err := expand(p.Target)
+	roots, err := expand(ctx, p.Target)
 	if err != nil {
 		return nil, err
 	}
@@ -92,7 +92,7 @@ func readNames(ctx context.Context, p labs.Probe) (rows []string, err error) {
 			return nil, err
 		}
 		for _, path := range paths {
-			more, err := countFile(path, amount)
+			more, err := countFile(ctx, path, amount)
 			if err != nil {
 				return nil, fmt.Errorf("read %s: %w", path, err)
 			}
@@ -102,18 +102,19 @@ func readNames(ctx context.Context, p labs.Probe) (rows []string, err error) {
 	return rows, nil
 }
 
-func countFile(path, amount string) ([]string, error) {
+func countFile(ctx context.Context, path, amount string) ([]string, error) {
 	if amount == "" {
 		return []string{path}, nil
 	}
-	total, err := contentOf(path)
+	total, err := contentOf(ctx, path)
 	if err != nil || total == "" { // a crash may leave an empty file
 		return nil, err
 	}
 	return repeated(path, total, amount)
 }
 
-func filesBelow(ctx context.Context, root string) (paths []string, err error) {
+func filesBelow(ctx context.Context, name string) (paths []string, err error) {
+	root := viewOf(ctx).Path(name)
 	if info, err := os.Stat(root); err == nil && info.IsDir() {
 		root += string(filepath.Separator) // follows a symbolic link
 	}
@@ -124,8 +125,12 @@ func filesBelow(ctx context.Context, root string) (paths []string, err error) {
 			return err
 		case path != root && hidden(path) && e.IsDir():
 			return fs.SkipDir
-		case !e.IsDir() && (path == root || !hidden(path)):
-			paths = append(paths, path)
+		case e.IsDir():
+		case path == root:
+			paths = append(paths, name)
+		case !hidden(path):
+			below, _ := filepath.Rel(root, path) // the walk began there
+			paths = append(paths, filepath.Join(name, below))
 		}
 		return ctx.Err()
 	})

@@ -33,7 +33,7 @@ func accessTo(kind labs.ProbeKind) access {
 		labs.ProbeMongo:    {read: readMongo, seed: seedMongo},
 		labs.ProbeFile:     {read: readLines},
 		labs.ProbeDir:      {read: readNames},
-		labs.ProbeSQLite:   {read: readSQLite, seed: database(connect.SQLite).seed},
+		labs.ProbeSQLite:   {read: readSQLite, seed: seedSQLite},
 	}[kind]
 }
 

@@ -3,8 +3,11 @@ package probe
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io/fs"
 	"os"
 
+	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/store/connect"
 	"github.com/mqlab/mqlab/labs/internal/store/sqlitecopy"
@@ -19,14 +22,20 @@ func readSQLite(ctx context.Context, p labs.Probe) ([]string, error) {
 
 // onSnapshot gives read the database itself only if a copy cannot be made.
 func onSnapshot[T any](ctx context.Context, p labs.Probe, read func(context.Context, labs.Probe) (T, error)) (none T, _ error) {
-	if info, err := os.Stat(p.Target); err != nil || info.IsDir() || info.Size() > largestSnapshot {
+	view := viewOf(ctx)
+	inSandbox := view != confine.View{} // SQLite would open the user's file
+	switch info, err := os.Stat(view.Path(p.Target)); {
+	case inSandbox && errors.Is(err, fs.ErrNotExist):
+		return none, fmt.Errorf("%w: there is no file %s", ErrNothingYet, p.Target)
+	case inSandbox:
+	case err != nil, info.IsDir(), info.Size() > largestSnapshot:
 		return read(ctx, p)
 	}
-	m := sqlitecopy.New(p.Target)
+	m := sqlitecopy.New(view.Path(p.Target))
 	defer m.Close()
 	if err := m.Update(ctx); err == nil {
 		p.Target = m.Path()
-	} else if !errors.Is(err, sqlitecopy.ErrNoRoom) {
+	} else if inSandbox || !errors.Is(err, sqlitecopy.ErrNoRoom) {
 		return none, err
 	}
 	return read(ctx, p)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
@@ -38,6 +39,8 @@ func passageOf(ctx context.Context) passage {
 	p, _ := ctx.Value(passageKey{}).(passage)
 	return p
 }
+
+func viewOf(ctx context.Context) confine.View { return passageOf(ctx).fence.View() }
 
 func (p passage) httpClient() *http.Client {
 	if p.fence == nil {

@@ -2,7 +2,6 @@ package servers
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"os"
 	"os/user"
@@ -14,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/internal/dbserver"
 	"github.com/mqlab/mqlab/internal/dotenv"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/child"
 )
 
 // postgres runs a new cluster without TLS, which accepts any password. The cluster has a superuser and a
@@ -24,7 +24,7 @@ func postgres(k kitchen) (recipe, error) {
 	if pg == nil {
 		return recipe{}, missing("PostgreSQL", "apt install postgresql, or brew install postgresql")
 	}
-	as, err := unprivileged(k.dir)
+	as, err := child.Unprivileged(k.dir)
 	if err != nil {
 		return recipe{}, fmt.Errorf("PostgreSQL refuses to run as root: %w", err)
 	}
@@ -34,28 +34,15 @@ func postgres(k kitchen) (recipe, error) {
 	}
 	pg.Settings = k.settings
 	return recipe{
-		command: as + quote(pg.Init("data", "postgres")...) +
-			" && printf %s " + quote(creation(accounts(texts))) + " | " + as + quote(pg.Execute("data")...) +
-			" && exec " + as + quote(pg.Serve("data", labs.PortPlaceholder)...),
+		command: as + child.Quote(pg.Init("data", "postgres")...) +
+			" && printf %s " + child.Quote(creation(accounts(texts))) + " | " + as + child.Quote(pg.Execute("data")...) +
+			" && exec " + as + child.Quote(pg.Serve("data", labs.PortPlaceholder)...),
 		env: []string{"PGHOST=127.0.0.1"},
 		ready: func() bool { // the port opens earlier
 			state, _ := os.ReadFile(filepath.Join(k.dir, "data", "postmaster.pid"))
 			return bytes.Contains(state, []byte("\nready"))
 		},
 	}, nil
-}
-
-// unprivileged returns the beginning of a command that does not run as root, and gives that user a folder.
-func unprivileged(dir string) (string, error) {
-	owner, err := dbserver.Unprivileged(dir)
-	if owner == nil || err != nil {
-		return "", err
-	}
-	setpriv := installed("setpriv")
-	if setpriv == "" {
-		return "", errors.New("install setpriv from util-linux, or run mqlab as another user")
-	}
-	return fmt.Sprintf("%s --reuid %d --regid %d --clear-groups ", quote(setpriv), owner.Uid, owner.Gid), nil
 }
 
 // accounts returns the users and the databases in texts: in an address such as postgres://shop@db/orders,

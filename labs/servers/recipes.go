@@ -9,6 +9,7 @@ import (
 
 	"github.com/mqlab/mqlab/internal/dbserver"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/child"
 )
 
 // recipe says how to run a server.
@@ -34,13 +35,18 @@ func (g *Group) recipeFor(s labs.Server, test *labs.Test) (r recipe, err error) 
 	if write == nil {
 		return recipe{command: s.Command}, nil
 	}
+	if g.sandboxed() { // the folder must be among the sandbox's files, and the same after a restore
+		r, err = write(kitchen{port: s.Port, env: g.environ(test), test: test})
+		r.command = fmt.Sprintf(`dir="${TMPDIR:-/tmp}/mqlab-server-%s" && mkdir -p "$dir" && cd "$dir" && %s`, s.Name, r.command)
+		return r, err
+	}
 	dir, remove, err := dbserver.Folder()
 	if err != nil {
 		return r, fmt.Errorf("create a folder for %s: %w", s.Name, err)
 	}
 	g.cleanups = append(g.cleanups, func() { _ = remove() }) // the data is disposable
 	r, err = write(kitchen{dir: dir, port: s.Port, env: g.environ(test), test: test, settings: strings.Fields(s.Settings)})
-	r.command = "cd " + quote(dir) + " && " + r.command
+	r.command = "cd " + child.Quote(dir) + " && " + r.command
 	return r, err
 }
 
@@ -49,7 +55,7 @@ func nats(kitchen) (recipe, error) {
 	if path == "" {
 		return recipe{}, missing("nats-server", "apt install nats-server, or brew install nats-server")
 	}
-	return recipe{command: "exec " + quote(path) + " --addr 127.0.0.1 --port {port} --jetstream --store_dir ."}, nil
+	return recipe{command: "exec " + child.Quote(path) + " --addr 127.0.0.1 --port {port} --jetstream --store_dir ."}, nil
 }
 
 func sqs(k kitchen) (recipe, error) {
@@ -60,10 +66,10 @@ func sqs(k kitchen) (recipe, error) {
 		"AWS_ACCESS_KEY_ID=dummy", "AWS_SECRET_ACCESS_KEY=dummy", "AWS_EC2_METADATA_DISABLED=true",
 	}}
 	if path := installed("moto_server"); path != "" {
-		r.command = "exec " + quote(path) + " --host 127.0.0.1 --port {port}"
+		r.command = "exec " + child.Quote(path) + " --host 127.0.0.1 --port {port}"
 	} else if path := installed("elasticmq-server", "elasticmq"); path != "" {
 		r.command = fmt.Sprintf("JAVA_TOOL_OPTIONS='-Drest-sqs.bind-hostname=127.0.0.1 -Drest-sqs.bind-port={port} "+
-			"-Dnode-address.host=127.0.0.1 -Dnode-address.port=%d -Drest-stats.enabled=false' exec %s", k.port, quote(path))
+			"-Dnode-address.host=127.0.0.1 -Dnode-address.port=%d -Drest-stats.enabled=false' exec %s", k.port, child.Quote(path))
 	} else {
 		return r, missing("moto_server", "pipx install 'moto[server]'")
 	}
@@ -82,15 +88,6 @@ func installed(programs ...string) string {
 
 func missing(program, install string) error {
 	return fmt.Errorf("%s is not installed, or not in the PATH; run %s", program, install)
-}
-
-// quote makes each text a single word for the shell.
-func quote(texts ...string) string {
-	var words []string
-	for _, text := range texts {
-		words = append(words, "'"+strings.ReplaceAll(text, "'", `'\''`)+"'")
-	}
-	return strings.Join(words, " ")
 }
 
 // valueOf returns the value of a variable, or "".

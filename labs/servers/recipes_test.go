@@ -147,7 +147,7 @@ func TestKilledTestLeavesNoServer(t *testing.T) {
 	if os.Getenv(part) != "" {
 		g, _ := onClock(t, labs.Test{Servers: []string{"redis"}})
 		fmt.Println(g.servers[0].listen)
-		<-g.servers[0].done
+		<-g.servers[0].Done
 	}
 	test := exec.CommandContext(t.Context(), "/proc/self/exe", "-test.run=^"+t.Name()+"$")
 	test.Env = append(os.Environ(), part+"=1", "TMPDIR="+t.TempDir())

@@ -18,6 +18,7 @@ import (
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/child"
 )
 
 // pollEvery is the pause between two attempts to connect to a starting server.
@@ -31,15 +32,18 @@ type Group struct {
 	// Fence gets a lead for each server. The caller must put all programs behind this fence.
 	// Without a fence, or without tracing, each server takes the port that programs expect.
 	Fence *launch.Fence
+	// Login is the USER:PASSWORD with which a program logs in to MongoDB. It may be empty.
+	Login string
 
-	servers  []*server
-	cleanups []func() // run in reverse order
-	env      []string
+	servers   []*server
+	databases []*privateDatabase
+	cleanups  []func() // run in reverse order
+	env       []string
 }
 
 // server is a running server.
 type server struct {
-	*child
+	*child.Child
 	recipe
 	port   int         // as programs know it
 	listen int         // the true port
@@ -80,6 +84,9 @@ func (g *Group) Serve(ctx context.Context, test *labs.Test, patience time.Durati
 
 // serve starts a server and waits until its port accepts connections.
 func (g *Group) serve(ctx context.Context, wanted labs.Server, test *labs.Test) (err error) {
+	if wanted.Name == "mysql" || wanted.Name == "mongodb" {
+		return g.serveDatabase(ctx, wanted, test)
+	}
 	s := &server{port: wanted.Port, listen: wanted.Port}
 	if s.recipe, err = g.recipeFor(wanted, test); err != nil {
 		return err
@@ -92,8 +99,7 @@ func (g *Group) serve(ctx context.Context, wanted labs.Server, test *labs.Test) 
 		s.listen = ports[0]
 	}
 	if accepts(ctx, s.listen) || slices.ContainsFunc(g.servers, func(other *server) bool { return other.port == s.port }) {
-		return fmt.Errorf("port %d is in use, so the program would reach another server; "+
-			"stop that server, or choose another port", s.port)
+		return inUse(s.port)
 	}
 	if err := g.launch(ctx, s, g.environ(test)); err != nil {
 		return fmt.Errorf("start the server for port %d: %w", s.port, err)
@@ -101,6 +107,12 @@ func (g *Group) serve(ctx context.Context, wanted labs.Server, test *labs.Test) 
 	g.servers, g.env = append(g.servers, s), append(g.env, unset(s.env, g.environ(test))...)
 	return g.lead(ctx, s)
 }
+
+func inUse(port int) error {
+	return fmt.Errorf("port %d is in use, so the program would reach another server; stop that server, or choose another port", port)
+}
+
+func (g *Group) sandboxed() bool { return g.Fence != nil && g.Fence.Sandbox != nil }
 
 // lead makes the ports that programs expect end at a server.
 func (g *Group) lead(ctx context.Context, s *server) error {
@@ -123,21 +135,24 @@ func (g *Group) launch(ctx context.Context, s *server, env []string) (err error)
 	command := strings.ReplaceAll(s.command, labs.PortPlaceholder, strconv.Itoa(s.listen))
 	if g.Clock != nil {
 		obstacle, err := g.launchTraced(ctx, s, command, env)
+		if obstacle != nil && g.sandboxed() {
+			return fmt.Errorf("it would run outside the sandbox: %w", obstacle)
+		}
 		if obstacle != nil {
 			g.Clock.Spoil(fmt.Errorf("the server for port %d runs in real time: %w", s.port, obstacle))
 		}
-		if s.child != nil {
+		if s.Child != nil {
 			return err
 		}
 	}
-	if s.child, err = spawn(command, env); err != nil {
+	if s.Child, err = child.Spawn(command, env); err != nil {
 		return err
 	}
-	g.cleanups = append(g.cleanups, s.stop)
+	g.cleanups = append(g.cleanups, s.Stop)
 	return s.await(ctx)
 }
 
-// launchTraced leaves s.child nil if the tracer keeps the server from starting. obstacle is why the
+// launchTraced leaves s.Child nil if the tracer keeps the server from starting. obstacle is why the
 // server is not on the clock.
 func (g *Group) launchTraced(ctx context.Context, s *server, command string, env []string) (obstacle, err error) {
 	t := tracer.Options{Env: env, Clock: g.Clock, Bound: func(address string) {
@@ -148,16 +163,22 @@ func (g *Group) launchTraced(ctx context.Context, s *server, command string, env
 			g.Fence.Serve(address)
 		}
 	}}
-	if s.child, obstacle = spawnTraced(command, t, func() {}); obstacle != nil {
+	done := func() {}
+	if g.sandboxed() {
+		t.Command = []string{command}
+		done = g.Fence.Guide(context.WithoutCancel(ctx), &t)
+		command = t.Command[0]
+	}
+	if s.Child, obstacle = child.SpawnTraced(command, t, done); obstacle != nil {
 		return obstacle, nil
 	}
 	err = s.await(ctx)
-	if obstacle = s.helper.Refused(); obstacle != nil {
-		s.stop()
-		s.child = nil
+	if obstacle = s.Helper.Refused(); obstacle != nil {
+		s.Stop()
+		s.Child = nil
 		return obstacle, nil
 	}
-	g.cleanups = append(g.cleanups, s.stop)
+	g.cleanups = append(g.cleanups, s.Stop)
 	if err == nil && !s.bound.Load() {
 		return errors.New("a process that its command did not start, such as a container, has opened the port"), nil
 	}
@@ -165,10 +186,10 @@ func (g *Group) launchTraced(ctx context.Context, s *server, command string, env
 }
 
 func (s *server) await(ctx context.Context) (err error) {
-	for ended := s.done; err == nil && (s.ready != nil && !s.ready() || !accepts(ctx, s.listen)); {
+	for ended := s.Done; err == nil && (s.ready != nil && !s.ready() || !accepts(ctx, s.listen)); {
 		select {
 		case <-ended: // a command that succeeds may have left a daemon
-			ended, err = nil, s.failure()
+			ended, err = nil, s.Failure()
 		case <-ctx.Done():
 			if err = ctx.Err(); errors.Is(err, context.DeadlineExceeded) {
 				err = fmt.Errorf("the port has not opened; check the port, or raise --timeout: %w", err)
@@ -189,14 +210,19 @@ func accepts(ctx context.Context, port int) bool {
 
 // Check returns an error if a server has gone away. The program is then not to blame for its failures.
 func (g *Group) Check(ctx context.Context) error {
+	for _, d := range g.databases {
+		if err := d.check(); err != nil {
+			return fmt.Errorf("--server: %w", err)
+		}
+	}
 	for _, s := range g.servers {
 		if accepts(ctx, s.listen) || ctx.Err() != nil {
 			continue
 		}
 		gone := fmt.Errorf("--server: the server for port %d has gone away during the test", s.port)
 		select {
-		case <-s.done:
-			return errors.Join(gone, s.failure())
+		case <-s.Done:
+			return errors.Join(gone, s.Failure())
 		default:
 			return gone
 		}
@@ -209,5 +235,5 @@ func (g *Group) Stop() {
 	for _, cleanup := range slices.Backward(g.cleanups) {
 		cleanup()
 	}
-	g.servers, g.cleanups = nil, nil
+	g.servers, g.databases, g.cleanups = nil, nil, nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/child"
 )
 
 // start returns a group with a server that is a child of its shell.
@@ -40,7 +41,7 @@ func TestServerEndsWithItsLeashAndIsMissed(t *testing.T) {
 	if err := g.Check(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	_ = g.servers[0].leash.Close()
+	_ = g.servers[0].Leash.Close()
 	for end := time.Now().Add(time.Minute); g.Check(t.Context()) == nil && time.Now().Before(end); {
 		time.Sleep(pollEvery)
 	}
@@ -74,7 +75,7 @@ func TestStopEndsWhatTheSetUpLeftBehind(t *testing.T) {
 func TestAnInterruptIsNotBlamedOnThePort(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	s := &server{child: new(child)}
+	s := &server{Child: new(child.Child)}
 	if err := s.await(ctx); !errors.Is(err, context.Canceled) || strings.Contains(err.Error(), "port") {
 		t.Errorf("the error is %v", err)
 	}

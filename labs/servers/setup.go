@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
@@ -12,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/child"
 )
 
 // SetUp leads the set-up and the seeds of a test to a broker, and runs the set-up. The group must have a fence.
@@ -62,27 +64,38 @@ func requireAddresses(command string) string {
 
 // run runs a command line to its end. Processes that the command leaves behind run until Stop.
 func (g *Group) run(ctx context.Context, t tracer.Options) (refusal, err error) {
-	if g.Clock != nil && g.Clock.Err() == nil && g.servers != nil {
+	hasServers := len(g.servers)+len(g.databases) > 0 || g.sandboxed()
+	if hasServers && g.Clock != nil && g.Clock.Err() == nil {
 		t.Clock = g.Clock
 	}
-	var c *child
+	var c *child.Child
 	if traced := t.Route != nil || t.Clock != nil || g.Fence.Leads(); traced {
 		done := g.Fence.Guide(context.WithoutCancel(ctx), &t)
-		c, err = spawnTraced(t.Command[0], t, done)
+		c, err = child.SpawnTraced(t.Command[0], t, done)
 	} else {
-		c, err = spawn(t.Command[0], t.Env)
+		c, err = child.Spawn(t.Command[0], t.Env)
 	}
 	if err != nil {
 		return nil, err
 	}
-	g.cleanups = append(g.cleanups, c.stop)
+	g.cleanups = append(g.cleanups, c.Stop)
 	select {
-	case <-c.done:
+	case <-c.Done:
 	case <-ctx.Done():
 		return nil, fmt.Errorf("the command has not ended; raise --timeout: %w", ctx.Err())
 	}
-	if c.helper != nil {
-		refusal = c.helper.Refused()
+	if c.Helper != nil {
+		refusal = c.Helper.Refused()
 	}
-	return refusal, c.failure()
+	return refusal, g.failureOf(c)
+}
+
+// failureOf adds the output in a sandbox, where the user cannot run the command again to see it.
+func (g *Group) failureOf(c *child.Child) error {
+	const lines = 30
+	err, output := c.Failure(), c.Lines(lines)
+	if err == nil || !g.sandboxed() || !strings.Contains(output, "\n") {
+		return err
+	}
+	return fmt.Errorf("%w; its last lines:\n%s", err, output)
 }

@@ -2,6 +2,7 @@
 package survey
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/sandbox"
 )
 
 const (
@@ -39,6 +41,8 @@ type Program struct {
 	Console interface {
 		Note(format string, args ...any)
 	}
+
+	sandbox *sandbox.Sandbox // see World
 }
 
 // Product returns the usual port of the first broker that the program tries to reach. none is the
@@ -89,6 +93,9 @@ func (p Program) Subscriptions(ctx context.Context, d brokers.Driver, at brokers
 }
 
 func (p Program) open(ctx context.Context, proto wire.Protocol, at *url.URL, w wire.Watcher) (*launch.Launcher, error) {
+	if p.Sandbox && p.sandbox == nil {
+		return nil, errors.New("the test asks for a sandbox, and World.Start has not opened it")
+	}
 	if err := launch.CheckCommand(p.Command); err != nil {
 		return nil, err
 	}
@@ -97,6 +104,9 @@ func (p Program) open(ctx context.Context, proto wire.Protocol, at *url.URL, w w
 		return nil, err
 	}
 	l.Fence = p.Fence
+	if p.sandbox != nil {
+		l.Clock = p.sandbox.Clock()
+	}
 	if err := l.Mock(p.Mocks); err != nil {
 		l.Close()
 		return nil, err
@@ -114,6 +124,16 @@ type quest struct {
 
 // run starts the program until the quest is done.
 func (p Program) run(ctx context.Context, l *launch.Launcher, g *guard, q quest) error {
+	if p.sandbox == nil {
+		return p.pursue(ctx, l, g, q)
+	}
+	inside, leave := p.sandbox.Context(ctx)
+	defer leave()
+	err := p.pursue(inside, l, g, q)
+	return cmp.Or(p.sandbox.Check(ctx), err)
+}
+
+func (p Program) pursue(ctx context.Context, l *launch.Launcher, g *guard, q quest) error {
 	defer g.Copies()
 	for starts := 1; ; starts++ {
 		var output launch.Tail

@@ -30,6 +30,7 @@ func Variables(drivers []brokers.Driver) []Variable {
 		{[]string{"MQLAB_LOGIN"}, "default for `--login`, also for labs: USER:PASSWORD of a program that logs in with SCRAM"},
 		{[]string{"MQLAB_SECRET_1"}, "a secret that a saved lab needs and that had no variable; further secrets have further numbers"},
 		{[]string{"MQLAB_STATE"}, "folder that records kept brokers and killed runs (default `~/.local/state/mqlab`)"},
+		{[]string{"MQLAB_SANDBOX_FILES"}, "`copy` makes the sandbox work on a copy of the working folder, even where it could use an overlay"},
 		{[]string{"MQLAB_JAVA_OPTS"}, "extra JVM flags for native brokers, such as `-Xmx256m`"},
 		{[]string{labs.EnvBroker}, "broker address for `mqlab role`"},
 		{[]string{labs.EnvSink}, "address of the external service for `mqlab role`, in designs with side effects"},

@@ -78,6 +78,9 @@ func (p *Pool) take(ctx context.Context, l *labs.Lab, exclude *runner.Runner) (r
 	}
 	if l.Scenario.OwnBroker() {
 		control, err := p.Opener.OpenOwn(ctx, l.Product, p.Choices)
+		if test := l.Scenario.Test; errors.Is(err, brokers.ErrNotOurs) && test != nil && test.Sandbox {
+			return nil, nil, errors.New("the sandbox needs a broker of its own, and the broker was given as a URL; use --broker auto")
+		}
 		if err != nil {
 			return nil, nil, err
 		}

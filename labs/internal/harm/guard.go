@@ -40,6 +40,26 @@ type Change struct {
 	// First is set while the program handles the test's first message. The clock may have skipped to a worker's
 	// first poll, and whatever the worker overwrites now is its usual work.
 	First bool
+
+	private bool // it stays in a sandbox
+	copied  bool // its target there may have a copy of the user's data
+}
+
+// Sandbox is a private world; see sandbox.Sandbox.
+type Sandbox interface {
+	Holds(server string) (inside, copied bool)
+}
+
+// In returns the change as it happens in a sandbox, which may be nil. Only a request to a server outside can do harm.
+func (c Change) In(s Sandbox) Change {
+	switch {
+	case s == nil, c.Verb == moment.Publish:
+	case c.Verb == moment.Send:
+		c.private, c.copied = s.Holds(c.Target)
+	default:
+		c.private, c.copied = true, true
+	}
+	return c
 }
 
 // Config describes a test.
@@ -70,11 +90,18 @@ type Guard struct {
 	habits      habits
 	exports     exports
 	copies      copies
+	learner     *Guard // sees the changes to the copies in a sandbox
 }
 
 // New returns the guard of a test.
 func New(c Config) *Guard {
-	catalog := older.New(c.Ours, c.Message)
+	g := withCatalog(c, older.New(c.Ours, c.Message))
+	c.Disposable, c.Warn = true, func(string) {}
+	g.learner = withCatalog(c, g.Older)
+	return g
+}
+
+func withCatalog(c Config, catalog *older.Catalog) *Guard {
 	return &Guard{
 		Config: c, Older: catalog,
 		databases: map[address]*older.Database{}, sqlite: map[string]*sqlite{}, files: map[string]bool{},
@@ -90,9 +117,19 @@ func (g *Guard) Check(ctx context.Context, c Change) (early string, err error) {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	if c.copied { // a report must not show the copied rows either
+		seen := c
+		seen.Temporary, seen.private = false, false
+		_, _ = g.learner.check(ctx, seen) // lets every change through
+	}
+	return g.check(ctx, c)
+}
+
+func (g *Guard) check(ctx context.Context, c Change) (early string, err error) {
 	switch {
 	case c.Temporary:
 		g.noteExport(c)
+	case c.private:
 	case c.Verb == moment.Publish:
 		early = g.checkPublish(c)
 	case c.Verb == moment.Send:

@@ -82,6 +82,13 @@ func (d *database) read(ctx context.Context, c Config, thorough bool) (r result)
 }
 
 func (d *database) logIn(ctx context.Context, c Config) error {
+	if p, private := connect.RouteOf(ctx).Private(d.target, d.login.Database); private {
+		r, err := open(ctx, p)
+		if err == nil {
+			d.reader, d.probe, d.login.Database = r, p, databaseOf(p)
+		}
+		return err
+	}
 	ways, err := login.Variables(append(dotenv.Read(), c.Env...)).Find(ctx, d.target, d.login, c.Probes)
 	if err != nil {
 		return err

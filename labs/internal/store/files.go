@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/store/sqlitecopy"
@@ -26,6 +27,7 @@ var (
 
 // files reads the files that the program has changed.
 type files struct {
+	view     confine.View
 	mentions func(string) bool
 	known    map[string]*file
 	order    []*file
@@ -48,7 +50,7 @@ type file struct {
 // note takes the changed files, and returns the SQLite databases among them.
 func (s *files) note(written map[string]bool) (databases []string) {
 	for _, path := range slices.Sorted(maps.Keys(written)) {
-		if database := sqliteSuffix().ReplaceAllString(path, ""); sqlitecopy.IsSQLite(database) {
+		if database := sqliteSuffix().ReplaceAllString(path, ""); sqlitecopy.IsSQLite(s.view.Path(database)) {
 			databases = append(databases, database)
 			s.order = slices.DeleteFunc(s.order, func(f *file) bool { return f.path == database || f.path == database+"-journal" }) // seen while empty
 		} else if !noData().MatchString(path) {
@@ -71,7 +73,7 @@ func (s *files) read() (r result) {
 	all, failed := families{}, map[string]bool{}
 	for i := 0; i < len(s.order); i++ { // a folder adds files
 		f := s.order[i]
-		if stamp := sqlitecopy.StampOf(f.path); !f.stamp.Holds(stamp) {
+		if stamp := sqlitecopy.StampOf(s.view.Path(f.path)); !f.stamp.Holds(stamp) {
 			f.stamp, f.rows = stamp, nil
 			f.err = s.refresh(f)
 		}
@@ -93,11 +95,11 @@ func (s *files) refresh(f *file) error {
 		return nil
 	}
 	if f.ignored = !info.Mode().IsRegular(); !f.ignored {
-		return f.read(info.Size())
+		return f.read(s.view.Path(f.path), info.Size())
 	}
 	if info.IsDir() && f.named {
 		f.ignored, f.rows = false, []Row{newRow(f.path, "path", f.path)}
-		entries, err := os.ReadDir(f.path) // the program may have filled the folder under another name
+		entries, err := os.ReadDir(s.view.Path(f.path)) // the program may have filled the folder under another name
 		for _, e := range entries {
 			s.add(filepath.Join(f.path, e.Name()))
 		}
@@ -106,12 +108,12 @@ func (s *files) refresh(f *file) error {
 	return nil
 }
 
-func (f *file) read(size int64) error {
+func (f *file) read(at string, size int64) error {
 	from := max(0, size-largestFile)
 	if f.older > 0 {
 		from = f.older - int64(len(f.seam))
 	}
-	content, err := readPart(f.path, from, min(size-from, largestFile))
+	content, err := readPart(at, from, min(size-from, largestFile))
 	content, appended := strings.CutPrefix(content, f.seam[:min(int64(len(f.seam)), f.older)])
 	switch {
 	case errors.Is(err, fs.ErrNotExist):

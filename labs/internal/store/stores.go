@@ -10,8 +10,10 @@ import (
 
 	"github.com/mqlab/mqlab/gate/mock"
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 	"github.com/mqlab/mqlab/labs/internal/store/login"
 )
 
@@ -95,14 +97,15 @@ func (s *Stores) noteChanges(target string, ops []operation.Operation) {
 }
 
 // catchUp hands the latest notes to the readers.
-func (s *Stores) catchUp() {
+func (s *Stores) catchUp(view confine.View) {
 	s.noting.Lock()
+	s.files.view = view
 	news, written, logins := s.news, s.written, maps.Clone(s.logins)
 	s.news, s.written = map[place]*changes{}, map[string]bool{}
 	s.noting.Unlock()
 	for _, path := range s.files.note(written) {
 		at := place{target: path}
-		s.databases[at] = cmp.Or(s.databases[at], &database{place: at, name: path, changes: newChanges(), reader: newSQLite(path)})
+		s.databases[at] = cmp.Or(s.databases[at], &database{place: at, name: path, changes: newChanges(), reader: newSQLite(s.files.view.Path(path))})
 	}
 	for _, at := range slices.Backward(sorted(news)) { // a change without a database comes last
 		c, l := news[at], logins[place{target: at.target}].With(logins[at])
@@ -154,7 +157,7 @@ func sorted[T any](places map[place]T) []place {
 func (s *Stores) Read(ctx context.Context, thorough bool) ([]Table, []Unread) {
 	s.reading.Lock()
 	defer s.reading.Unlock()
-	s.catchUp()
+	s.catchUp(connect.RouteOf(ctx).View())
 	r := s.files.read()
 	for due := sorted(s.databases); len(due) > 0; due = due[1:] {
 		at := due[0]

@@ -19,6 +19,7 @@ func (a *Tester) testCommand() *cobra.Command {
 		Use: "test --message BODY [--queue QUEUE] [--probe PROBE] [flags] -- COMMAND...", Short: "take your consumer or service through the hazards of production and report whether it is safe",
 		Long: "test runs an unmodified program behind a proxy: first a baseline run, then a series of faults, each\nwith new messages. " +
 			"After each fault, test restarts the program and checks that every message was\nhandled exactly once. The queue and the database are not reset.\n\n" +
+			"With --sandbox, the program gets private copies of its PostgreSQL, MySQL, MongoDB, Redis and files, and can\nreach no other server.\n\n" +
 			"Without --queue or --topic, test learns the broker and the subscription from the program. Without --probe,\n" +
 			"the program's tables, keys and files must look as they would without the fault.\n\n" +
 			"With --request, test calls a web service. A request that has succeeded needs its row and its event.\n" +

@@ -208,7 +208,7 @@ func (f *testFlags) complete() (err error) {
 	f.Part = history.Part{Index: f.split.Index, Count: f.split.Count}
 	f.name = cmp.Or(f.name, f.defaultName())
 	f.login, f.StopGroup = cmp.Or(f.login, os.Getenv(products.EnvLogin)), f.stop == stopGroup
-	if err = cmp.Or(f.validate(), f.validateRequest()); err == nil && f.driver == nil {
+	if err = cmp.Or(f.validate(), f.validateRequest(), f.checkSandbox()); err == nil && f.driver == nil {
 		err = f.choose()
 	}
 	if err == nil {
@@ -258,6 +258,8 @@ func (f *testFlags) lab() *labs.Lab {
 			Servers:      f.servers,
 			Setup:        f.setup,
 			Reach:        f.reach,
+			Sandbox:      f.sandbox,
+			Copies:       f.copies,
 			Wait:         source.Duration(f.wait),
 			RealTime:     f.realTime,
 			Disposable:   f.disposable,

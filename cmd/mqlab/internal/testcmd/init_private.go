@@ -15,7 +15,7 @@ func (f *testFlags) referToSecrets() error {
 	f.command, f.env, f.events, f.servers, f.headers = t.Command, t.Env, t.Events, t.Servers, sc.Headers
 	f.probes, f.invariants, f.ignore = append([]string{t.Probe}, t.MoreProbes...), t.Invariants, t.Ignore
 	f.request, f.setup, f.seed, f.send, f.key = t.Request, t.Setup, sc.Seed, sc.Send, sc.Key
-	f.next = t.Next
+	f.next, f.copies = t.Next, t.Copies
 	if !sc.Base64 {
 		f.message = sc.Message
 	}

@@ -15,11 +15,9 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/compose"
-	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
-	"github.com/mqlab/mqlab/labs/servers"
 	"github.com/mqlab/mqlab/labs/source"
 	"github.com/mqlab/mqlab/labs/survey"
 )
@@ -68,6 +66,7 @@ var lineBreaks = strings.NewReplacer("\n", `'$'\n''`, "\r", `'$'\r''`, "\t", `'$
 func (l *learner) sketch() *labs.Lab {
 	f := l.test
 	test := &labs.Test{Command: f.command, Env: f.env, Servers: f.servers, Setup: f.setup, Mocks: f.mocks}
+	test.Sandbox, test.Copies, test.Reach = f.sandbox, f.copies, f.reach
 	return &labs.Lab{Scenario: labs.Scenario{Test: test}}
 }
 
@@ -76,7 +75,7 @@ func (f *testFlags) checkEarly() error {
 	if _, err := compose.ParseChoices(products.Registry(), f.broker); err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	if err := f.readBody(); err != nil {
+	if err := cmp.Or(f.checkSandbox(), f.readBody()); err != nil {
 		return err
 	}
 	sc := labs.Scenario{Message: f.body, Key: f.key, Headers: f.headers}
@@ -167,11 +166,10 @@ func (l *learner) survey(ctx context.Context) (d brokers.Driver, found survey.Fo
 	p := survey.Program{Test: lab.Scenario.Test, Patience: cmp.Or(l.test.timeout, timing.DefaultPatience)}
 	p.State, p.Message, p.Disposable, p.MoreProbes = o.State, l.test.body, l.test.disposable, l.test.probes
 	p.Console = l
-	group := servers.Group{Fence: new(launch.Fence)}
-	defer group.Stop()
-	if err = group.Serve(ctx, p.Test, p.Patience); err == nil {
-		p.Fence, p.Env = group.Fence, append(p.Env, group.Env()...)
-		d, err = l.product(ctx, p, &group)
+	world := &survey.World{Login: cmp.Or(l.test.login, os.Getenv(products.EnvLogin)), Note: l.noteSurvey}
+	defer func() { l.Mention(world.Stop()) }()
+	if err = world.Start(ctx, &p); err == nil {
+		d, err = l.product(ctx, &p, world)
 	}
 	if err != nil {
 		return nil, found, err
@@ -185,7 +183,7 @@ func (l *learner) survey(ctx context.Context) (d brokers.Driver, found survey.Fo
 	defer func() { l.Mention(broker.Release()) }()
 	protocol := *products.ProtocolOf(d.Name())
 	protocol.Login = cmp.Or(l.test.login, protocol.Login)
-	if err := group.SetUp(ctx, p.Test, p.Patience, protocol, broker.Origin().Address.URL()); err != nil {
+	if err := world.SetUp(ctx, &p, protocol, broker.Origin().Address.URL()); err != nil {
 		return nil, found, err
 	}
 	found, err = p.Subscriptions(ctx, d, broker.Origin().Address, protocol)
@@ -194,7 +192,7 @@ func (l *learner) survey(ctx context.Context) (d brokers.Driver, found survey.Fo
 
 // product returns the product that --broker names, or else the product that the set-up or the program looks for.
 // It clears a set-up that has finished without a broker.
-func (l *learner) product(ctx context.Context, p survey.Program, group *servers.Group) (brokers.Driver, error) {
+func (l *learner) product(ctx context.Context, p *survey.Program, world *survey.World) (brokers.Driver, error) {
 	if i := slices.IndexFunc(products.Drivers(), l.test.names); i >= 0 {
 		return products.Drivers()[i], nil
 	}
@@ -202,10 +200,10 @@ func (l *learner) product(ctx context.Context, p survey.Program, group *servers.
 		return products.Drivers()[0], nil // the address has the scheme of a product, so the program cannot choose
 	}
 	none := *products.ProtocolOf(brokers.NoProduct)
-	err := group.SetUp(ctx, p.Test, p.Patience, none, &url.URL{})
-	if proxy := group.Fence.Broker; proxy != nil && proxy.Sought() != 0 {
-		group.Stop() // the set-up runs again, and a migration may need empty servers
-		return products.At(proxy.Sought()), group.Serve(ctx, p.Test, p.Patience)
+	err := world.SetUp(ctx, p, none, &url.URL{})
+	if proxy := p.Fence.Broker; proxy != nil && proxy.Sought() != 0 {
+		l.Mention(world.Stop()) // the set-up runs again, and a migration may need empty servers
+		return products.At(proxy.Sought()), world.Start(ctx, p)
 	}
 	if err != nil {
 		return nil, err

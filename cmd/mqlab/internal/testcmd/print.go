@@ -48,7 +48,9 @@ func describeWaits(waits []history.Wait) (lines []string) {
 
 // showProgress shows what a test is doing on the last line of a terminal, and prints its notes.
 func (a *Tester) showProgress(p explore.Progress) {
-	a.Status(statusOf(p))
+	if p.Phase != explore.Sandboxed {
+		a.Status(statusOf(p))
+	}
 	a.noteProgress(p)
 }
 
@@ -83,6 +85,8 @@ func (a *Tester) noteProgress(p explore.Progress) {
 	switch {
 	case p.Phase == explore.AwaitingTurn:
 		a.Note("waiting for another test of %s to end", p.Name)
+	case p.Phase == explore.Sandboxed:
+		a.noteSandbox(p.Name)
 	case p.Phase == explore.Warning:
 		a.Note("warning: %s", p.Name)
 	case p.Phase == explore.UsersQueue:

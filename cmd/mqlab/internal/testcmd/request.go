@@ -25,6 +25,8 @@ type requestFlags struct {
 	reach, keyNames        []string
 	outage, wait           time.Duration
 	realTime, disposable   bool
+	sandbox                bool
+	copies                 []string
 }
 
 func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
@@ -40,11 +42,14 @@ func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
 		"--probe mock lists the requests and mails that were carried out")
 	s.StringArrayVar(&r.keyNames, "idempotency-key", nil,
 		"`NAME` of the header, parameter or JSON field by which an HTTP service recognizes a repeated request")
-	s.StringArrayVar(&r.servers, "server", nil, "run a `SERVER` during the test: redis, postgres, nats, sqs, or "+
+	s.StringArrayVar(&r.servers, "server", nil, "run a `SERVER` during the test: redis, postgres, mysql, mongodb, nats, sqs, or "+
 		"'PORT: COMMAND'; {port} in COMMAND is replaced by a free port, to which mqlab leads the connections to PORT; "+
-		"postgres and redis take settings, as in 'postgres wal_level=logical'")
+		"a database takes settings, as in 'postgres wal_level=logical'")
 	s.StringArrayVar(&r.reach, "reach", nil,
-		"let the worker of a job queue connect to `HOST:PORT` or a Unix socket; mqlab refuses all servers that no flag names")
+		"let a program in the sandbox, or the worker of a job queue, connect to `HOST:PORT` or a Unix socket; mqlab refuses all servers that no flag names")
+	s.BoolVar(&r.sandbox, "sandbox", false,
+		"run on private copies of the program's databases and files, with a closed network; the test changes nothing outside, except what --reach names")
+	s.StringArrayVar(&r.copies, "copy", nil, "copy the database at `URL` into the sandbox, with the login in that URL (default: the program's own, if it is on this machine)")
 	s.DurationVar(&r.wait, "wait", 0, "how long the program gets to settle (default: 10m of skipped time; for a missing job 24h, or 2m of real time)")
 	s.BoolVar(&r.realTime, "real-time", false, "never skip time")
 	s.BoolVar(&r.disposable, "disposable", false,

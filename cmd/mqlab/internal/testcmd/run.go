@@ -39,9 +39,10 @@ func (a *Tester) runTest(ctx context.Context, f *testFlags, out io.Writer) (*rep
 	p := a.Pool(o, f.choices, f.runs, f.timeout)
 	defer p.Close(ctx)
 	l := f.lab()
-	if !l.Scenario.Test.InContainer() {
+	if !l.Scenario.Test.InContainer() && !f.sandbox {
 		a.warnUntraced(f)
 	}
+	a.recommendSandbox(f)
 	dir := filepath.Join(f.runs, l.ID)
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return nil, exit.EnvironmentError(fmt.Errorf("create the folder for the test: %w", err))

@@ -3,6 +3,7 @@
 package testcmd
 
 import (
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -23,6 +24,9 @@ type Tester struct {
 	Pool   func(o *compose.Opener, choices []compose.Choice, runs string, timeout time.Duration) *scheduler.Pool
 	// WritePage writes the file of --report.
 	WritePage func(t *testreport.Test, file string) error
+
+	advised  sync.Once
+	surveyed sync.Map // the lines about the sandbox that the search for the queue has printed
 }
 
 // Commands returns the commands of this package.

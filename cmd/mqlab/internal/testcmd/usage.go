@@ -11,9 +11,9 @@ import (
 // flagGroups lists the flags of test by purpose. Most tests need only the first group.
 func flagGroups() []struct{ title, names string } {
 	return []struct{ title, names string }{
-		{"Essential flags", "message queue topic request probe broker"},
+		{"Essential flags", "message sandbox queue topic request probe broker"},
 		{"Messages and requests", "next send key header replace seed retry group create partitions"},
-		{"The program and its servers", "env server setup mock reach compose compose-file image login"},
+		{"The program and its servers", "env server copy setup mock reach compose compose-file image login"},
 		{"What to check", "invariant event ordered idempotency-key ignore ignore-events"},
 		{"Your deployment", "instances stop stop-signal stop-grace"},
 		{"Which faults run", "dry all fail-writes only skip fail-fast budget split"},

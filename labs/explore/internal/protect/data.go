@@ -20,6 +20,7 @@ type Data struct {
 	Fence     clock.Fence // may be nil
 	OwnBroker bool        // the broker ends with the test
 	RealTime  bool
+	Sandbox   harm.Sandbox // may be nil
 }
 
 // Temporary reports whether a server ends with the test.
@@ -51,7 +52,7 @@ func (d *Data) Inspect(ctx context.Context, i *ledger.Instance, m moment.Moment,
 			c.Phase = harm.Working
 		}
 	})
-	switch early, err := d.Guard.Check(ctx, c); {
+	switch early, err := d.Guard.Check(ctx, c.In(d.Sandbox)); {
 	case err != nil:
 		d.Ledger.With(func(r *ledger.Records) { r.Forbid(err) })
 	case early != "":

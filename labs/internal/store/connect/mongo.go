@@ -3,6 +3,7 @@ package connect
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
@@ -27,6 +28,9 @@ func Mongo(ctx context.Context, p labs.Probe) (*mongo.Database, error) {
 	}
 	if password := passwordOf(p); o.Auth != nil && !o.Auth.PasswordSet && password != "" {
 		o.Auth.Password, o.Auth.PasswordSet = password, true
+	}
+	if slices.ContainsFunc(o.Hosts, RouteOf(ctx).skipsTLS) {
+		o.TLSConfig = nil
 	}
 	client, err := mongo.Connect(o.SetDialer(RouteOf(ctx)))
 	if err != nil {

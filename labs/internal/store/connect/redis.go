@@ -22,6 +22,9 @@ func Redis(ctx context.Context, p labs.Probe) (*redis.Client, error) {
 		o.Network, o.Addr = "unix", socket
 	}
 	logging.Disable()
+	if RouteOf(ctx).skipsTLS(o.Addr) {
+		o.TLSConfig = nil
+	}
 	o.Network, o.Addr = RouteOf(ctx).lead(o.Network, o.Addr)
 	o.Password, o.Protocol, o.DisableIdentity = cmp.Or(o.Password, passwordOf(p)), 2, true
 	o.MaxRetries, o.DialerRetries, o.DialTimeout = -1, 1, connectTimeout

@@ -2,12 +2,16 @@ package connect
 
 import (
 	"context"
+	"crypto/tls"
 	"net"
+	"net/netip"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/internal/confine"
+	"github.com/mqlab/mqlab/labs"
 )
 
 // Route is the way to the servers of a test. The zero value is the direct way.
@@ -42,14 +46,38 @@ func (r Route) DialContext(ctx context.Context, network, address string) (net.Co
 
 // leadPostgres changes the addresses before the client looks up their names.
 func (r Route) leadPostgres(c *pgx.ConnConfig) {
-	lead := func(host *string, port *uint16) {
+	lead := func(host *string, port *uint16, security **tls.Config) {
 		_, address := pgconn.NetworkAddress(*host, *port)
-		if to, err := net.ResolveTCPAddr("tcp", r.fence.Way(address)); err == nil && to.Port != 0 {
-			*host, *port = to.IP.String(), uint16(to.Port)
+		if to, err := netip.ParseAddrPort(r.fence.Way(address)); err == nil {
+			*host, *port = to.Addr().String(), to.Port()
+		}
+		if r.skipsTLS(address) {
+			*security = nil
 		}
 	}
-	lead(&c.Host, &c.Port)
+	lead(&c.Host, &c.Port, &c.TLSConfig)
 	for _, other := range c.Fallbacks {
-		lead(&other.Host, &other.Port)
+		lead(&other.Host, &other.Port, &other.TLSConfig)
 	}
+}
+
+// View returns the files as the tested program sees them.
+func (r Route) View() confine.View { return r.fence.View() }
+
+// Private returns mqlab's own login for a database on a server of a sandbox.
+func (r Route) Private(server, database string) (labs.Probe, bool) {
+	type owner interface {
+		Login(server, database string) (labs.Probe, bool)
+	}
+	if r.fence != nil {
+		if sandbox, ok := r.fence.Sandbox.(owner); ok {
+			return sandbox.Login(server, database)
+		}
+	}
+	return labs.Probe{}, false
+}
+
+// skipsTLS reports whether an address leads to a private server, which has no certificate that the user's CA has signed.
+func (r Route) skipsTLS(address string) bool {
+	return r.fence != nil && r.fence.Sandbox != nil && r.fence.Way(address) != ""
 }

@@ -90,6 +90,9 @@ func MySQL(ctx context.Context, p labs.Probe, readOnly bool) (*sql.DB, error) {
 	}
 	mode := strings.ToUpper(cmp.Or(options.Get("ssl-mode"), options.Get("sslMode")))
 	c.TLSConfig = cmp.Or(options.Get("tls"), modes[mode], "preferred")
+	if _, address := MySQLAddress(u); RouteOf(ctx).skipsTLS(address) {
+		c.TLSConfig = "false"
+	}
 	c.Timeout, c.MultiStatements, c.Logger = connectTimeout, !readOnly, &mysql.NopLogger{}
 	connector, err := mysql.NewConnector(c)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"syscall"
 	"time"
 )
@@ -69,4 +70,13 @@ func (s Stamp) Holds(later Stamp) bool {
 		return s.settled && a == b
 	}
 	return s.settled && os.SameFile(a, b) && a.Size() == b.Size() && a.ModTime().Equal(b.ModTime())
+}
+
+// realFile follows a symbolic link, because SQLite keeps its journal beside the real file. Any other path stays as it
+// is, since it may lead into a sandbox.
+func realFile(path string) (string, error) {
+	if info, err := os.Lstat(path); err != nil || info.Mode()&fs.ModeSymlink == 0 {
+		return path, err
+	}
+	return filepath.EvalSymlinks(path)
 }

@@ -73,7 +73,7 @@ func (m *Mirror) create() (err error) {
 
 // Update copies the pages that have changed.
 func (m *Mirror) Update(ctx context.Context) error {
-	path, err := filepath.EvalSymlinks(m.source) // SQLite keeps its journal beside the real file
+	path, err := realFile(m.source)
 	if err == nil && m.copy == nil {
 		err = m.create()
 	}

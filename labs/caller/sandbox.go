@@ -1,0 +1,38 @@
+package caller
+
+import (
+	"context"
+	"net/netip"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/tracer"
+)
+
+// sandboxOf returns the fence of a guide whose requests must stay in a sandbox, or nil.
+func sandboxOf(g Guide) *launch.Fence {
+	if fenced, ok := g.(interface{ Fence() *launch.Fence }); ok && fenced.Fence().Sandbox != nil {
+		return fenced.Fence()
+	}
+	return nil
+}
+
+// confineCommand puts a command into the guide's sandbox, if there is any. The service may open its port only while
+// the guide waits, so the decision about a local port comes after that wait.
+func confineCommand(ctx context.Context, t *tracer.Options, g Guide) (done func()) {
+	f := sandboxOf(g)
+	if f == nil {
+		return func() {}
+	}
+	t.Route = nil
+	done = f.Guide(ctx, t)
+	relay := t.Relay
+	t.Relay = func(server string) string {
+		if to, err := netip.ParseAddrPort(server); err == nil && !f.Serves(server) {
+			if service := netip.AddrPortFrom(to.Addr(), g.Connect(to)).String(); f.Knows(service) {
+				return service
+			}
+		}
+		return relay(server)
+	}
+	return done
+}

@@ -1,0 +1,63 @@
+package database
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/mqlab/mqlab/labs"
+)
+
+func TestClosest(t *testing.T) {
+	for _, c := range []struct {
+		kind                      labs.ProbeKind
+		original, installed, want string
+	}{
+		{labs.ProbePostgres, "15.9 (Debian)", "17.2,15.4,14.1", "15.4"},
+		{labs.ProbePostgres, "14.1", "17.2,15.4", "15.4"},
+		{labs.ProbePostgres, "16beta1", "15.4", "apt install postgresql-16"},
+		{labs.ProbeMySQL, "8.0.36", "Ver 10.11.2-MariaDB,Ver 9.6.0,Ver 5.7.1", "9.6"},
+		{labs.ProbeMySQL, "8.0.36", "Ver 10.11.2-MariaDB", "'mysql-server>=8.0'"},
+		{labs.ProbeMySQL, "5.5.5-10.6.1-MariaDB", "Ver 9.6.0,Ver 10.11.2-MariaDB", "MariaDB 10.11"},
+		{labs.ProbeRedis, "7.4.0", "Redis server v=6.2.1,Redis server v=7.0.15", "7.0"},
+	} {
+		var installed []Installation
+		for text := range strings.SplitSeq(c.installed, ",") {
+			installed = append(installed, Installation{Version: parseVersion(text)})
+		}
+		if got := fmt.Sprint(closest(c.kind, installed, parseVersion(c.original))); !strings.Contains(got, c.want) {
+			t.Errorf("%s among %s: got %s, want %s", c.original, c.installed, got, c.want)
+		}
+	}
+}
+
+func TestChooseCopy(t *testing.T) {
+	server := Config{Kind: labs.ProbePostgres, Address: "db:5432"}
+	for _, c := range []struct {
+		url             string
+		answers, chosen bool
+	}{
+		{"postgres://staging/shop", true, true},
+		{"postgres://db/other", false, true},
+		{"postgres://staging/other", false, false},
+		{"postgres://staging", false, true},
+		{"postgres://staging", true, false},
+		{"mysql://staging/shop", false, false},
+	} {
+		u, _ := ParseURL(c.url)
+		if _, chosen := chooseCopy([]URL{u}, server, "shop", c.answers); chosen != c.chosen {
+			t.Errorf("%+v: got %v", c, chosen)
+		}
+	}
+}
+
+func TestNamedIn(t *testing.T) {
+	for statement, want := range map[string]bool{
+		"INSERT INTO billing.paid VALUES (1)": true, "SELECT 1 FROM `billing` . `paid`": true, "use billing": true,
+		"CREATE DATABASE IF NOT EXISTS billing": true, "SELECT billing FROM orders": false, "SELECT 1 FROM old_billing.paid": false,
+	} {
+		if got := namedIn([]byte(statement), []string{"billing"}) != nil; got != want {
+			t.Errorf("%s: got %v", statement, got)
+		}
+	}
+}

@@ -1,0 +1,157 @@
+package database
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/labs"
+)
+
+// Kinds lists the kinds of servers.
+func Kinds() []labs.ProbeKind {
+	return []labs.ProbeKind{labs.ProbePostgres, labs.ProbeMySQL, labs.ProbeMongo, labs.ProbeRedis}
+}
+
+// UsualPort returns 0 for a kind that is no server.
+func UsualPort(kind labs.ProbeKind) uint16 {
+	return map[labs.ProbeKind]uint16{labs.ProbePostgres: 5432, labs.ProbeMySQL: 3306, labs.ProbeMongo: 27017, labs.ProbeRedis: 6379}[kind]
+}
+
+// Version is the version of a server.
+type Version struct {
+	Major, Minor int
+	MariaDB      bool
+}
+
+// versionNumber skips the 5.5.5 with which MariaDB greets its clients.
+var versionNumber = lazy.Regexp(`(?:^5\.5\.5-|^|[ =v])(\d+)(?:\.(\d+)|[a-z])`)
+
+func parseVersion(text string) Version {
+	v := Version{MariaDB: strings.Contains(text, "MariaDB")}
+	if m := versionNumber().FindStringSubmatch(text); m != nil {
+		v.Major, _ = strconv.Atoi(m[1])
+		v.Minor, _ = strconv.Atoi(m[2]) // a beta has none
+	}
+	return v
+}
+
+func (v Version) String() string {
+	if v.MariaDB {
+		return fmt.Sprintf("MariaDB %d.%d", v.Major, v.Minor)
+	}
+	return fmt.Sprintf("%d.%d", v.Major, v.Minor)
+}
+
+func (v Version) number() int { return 100*v.Major + v.Minor }
+
+// Installation is a server on this machine.
+type Installation struct {
+	Version
+	Program string
+}
+
+// Installed returns the servers of a kind, beginning with those in the PATH.
+func Installed(ctx context.Context, kind labs.ProbeKind) (found []Installation) {
+	names := map[labs.ProbeKind][]string{
+		labs.ProbePostgres: {"postgres"}, labs.ProbeMySQL: {"mysqld", "mariadbd"},
+		labs.ProbeMongo: {"mongod"}, labs.ProbeRedis: {"redis-server", "valkey-server"},
+	}[kind]
+	dirs := filepath.SplitList(os.Getenv("PATH"))
+	for _, pattern := range []string{"/usr/lib/postgresql/*/bin", "/usr/pgsql-*/bin", "/usr/sbin", "/usr/libexec"} {
+		matches, _ := filepath.Glob(pattern) // the pattern is valid
+		slices.Reverse(matches)
+		dirs = append(dirs, matches...)
+	}
+	seen := map[string]bool{}
+	for _, dir := range append(dirs, filepath.Join(cacheOf(kind), "bin")) {
+		for _, name := range names {
+			program := filepath.Join(dir, name)
+			file, err := filepath.EvalSymlinks(program)
+			if err != nil || seen[file] || !filepath.IsAbs(dir) {
+				continue
+			}
+			seen[file] = true
+			if said, err := exec.CommandContext(ctx, program, "--version").Output(); err == nil {
+				found = append(found, Installation{parseVersion(strings.TrimPrefix(string(said), program)), program})
+			}
+		}
+	}
+	return found
+}
+
+// cacheOf returns the folder for a server that the system's packages lack.
+func cacheOf(kind labs.ProbeKind) string {
+	cache, _ := os.UserCacheDir() // without a home, nothing is installed there
+	return filepath.Join(cache, "mqlab", string(kind))
+}
+
+// closest chooses the server for a copy of an original, whose version may be zero. A newer server reads the data of an
+// older one, so it is preferred. The tools of PostgreSQL refuse a newer original.
+func closest(kind labs.ProbeKind, installed []Installation, original Version) (Installation, error) {
+	if original == (Version{}) {
+		if len(installed) == 0 {
+			return Installation{}, fmt.Errorf("no such server is installed; run %s", InstallCommand(kind, original))
+		}
+		return installed[0], nil
+	}
+	installed = slices.DeleteFunc(slices.Clone(installed), func(i Installation) bool {
+		return i.MariaDB != original.MariaDB || kind == labs.ProbePostgres && i.Major < original.Major
+	})
+	if len(installed) == 0 {
+		return Installation{}, fmt.Errorf("the original has version %s, and no server for that is installed; run %s", original, InstallCommand(kind, original))
+	}
+	distance := func(i Installation) int {
+		const older = 10_000
+		ahead := i.number() - original.number()
+		if ahead < 0 && (kind != labs.ProbePostgres || i.Major != original.Major) {
+			return older - ahead
+		}
+		return max(ahead, -ahead)
+	}
+	return slices.MinFunc(installed, func(a, b Installation) int { return distance(a) - distance(b) }), nil
+}
+
+// InstallCommand returns the command that installs a server. The version may be zero.
+func InstallCommand(kind labs.ProbeKind, v Version) string {
+	conda := func(name string) string {
+		if v.Major != 0 {
+			name = fmt.Sprintf("'%s>=%s'", name, v)
+		}
+		return fmt.Sprintf("micromamba create -p %s -c conda-forge %s", cacheOf(kind), name)
+	}
+	switch anyVersion := v.Major == 0; {
+	case kind == labs.ProbePostgres && anyVersion:
+		return "apt install postgresql"
+	case kind == labs.ProbePostgres:
+		return fmt.Sprintf("apt install postgresql-%d", v.Major)
+	case kind == labs.ProbeMySQL && (anyVersion || v.MariaDB):
+		return "apt install mariadb-server"
+	case kind == labs.ProbeMySQL:
+		return conda("mysql-server") + " mysql-client"
+	case kind == labs.ProbeRedis && anyVersion:
+		return "apt install redis-server"
+	case kind == labs.ProbeRedis:
+		return conda("redis-server")
+	}
+	return conda("mongodb")
+}
+
+// tool returns the first of some programs that belongs to the installation, or else the last name, for the PATH.
+func (i Installation) tool(names ...string) string {
+	file, _ := filepath.EvalSymlinks(i.Program) // Installed has followed it
+	for _, name := range names {
+		for _, dir := range []string{"..", "../../bin", "../../scripts"} {
+			if path, err := exec.LookPath(filepath.Join(file, dir, name)); err == nil {
+				return path
+			}
+		}
+	}
+	return names[len(names)-1]
+}

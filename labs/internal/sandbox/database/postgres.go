@@ -1,0 +1,138 @@
+package database
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/binary"
+	"errors"
+	"io"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+
+	"github.com/jackc/pgx/v5/pgproto3"
+)
+
+type postgres struct{ *Server }
+
+func (p postgres) create(ctx context.Context) error {
+	return p.run(ctx, p.installation.tool("initdb"), "--no-sync", "--wal-segsize=1", "--auth=trust", "--username="+admin, "--encoding=UTF8", "--locale=C", "data")
+}
+
+// command turns off what only guards against a crash of the machine, and what would touch tables after each skip of the clock.
+func (p postgres) command() []string {
+	return append([]string{p.installation.Program, "-D", "data", "-h", "", "-p", "1", "-k", p.dir, "-F",
+		"--dynamic_shared_memory_type=mmap", "--full_page_writes=off", "--autovacuum=off"}, p.options()...)
+}
+
+func (p postgres) ready(ctx context.Context) error {
+	if state, _ := os.ReadFile(filepath.Join(p.data(), "postmaster.pid")); !bytes.Contains(state, []byte("\nready")) {
+		return errors.New("the server is starting")
+	}
+	if p.accounts != nil {
+		return nil
+	}
+	// mqlab needs a database of its own, because a copy may replace any other.
+	return withSQL(ctx, p.probe("template1"), func(db session) error {
+		return db.run(ctx, "ALTER DATABASE postgres RENAME TO "+postgresHome)
+	})
+}
+
+const postgresHome = "mqlab_sandbox"
+
+// stop never kills the server, which would leave its shared memory behind.
+func (postgres) stop(_ context.Context, keep bool) (syscall.Signal, error) {
+	if keep {
+		return syscall.SIGINT, nil
+	}
+	return syscall.SIGQUIT, nil
+}
+
+func (p postgres) login(database string) *url.URL {
+	u := urlAt(p.Kind, p.socket())
+	u.User, u.Path = url.User(admin), "/"+cmp.Or(database, postgresHome)
+	return u
+}
+
+func (p postgres) admit(ctx context.Context, a Account) error {
+	return withSQL(ctx, p.probe(""), func(db session) error {
+		return db.runResults(ctx, `
+			SELECT format('CREATE ROLE %I SUPERUSER LOGIN', name) FROM (SELECT $1::text UNION SELECT 'postgres') wanted(name)
+				WHERE name <> '' AND name NOT IN (SELECT rolname FROM pg_roles)
+			UNION ALL SELECT format('CREATE DATABASE %I OWNER %I', $2::text, $3::text)
+				WHERE $2 <> '' AND $2 NOT IN (SELECT datname FROM pg_database)`, a.User, a.Database, cmp.Or(a.User, admin))
+	})
+}
+
+func (p postgres) converse(ctx context.Context, c *Client) error {
+	message, err := negotiate(ctx, c)
+	if err != nil {
+		return err
+	}
+	if m := new(pgproto3.StartupMessage); m.Decode(message[4:]) == nil {
+		user := m.Parameters["user"]
+		err = p.enter(ctx, c, Account{User: user, Database: cmp.Or(m.Parameters["database"], user)})
+	} else if p.process.Load() == nil {
+		err = errors.New("there is no query to cancel")
+	}
+	if err != nil {
+		return err
+	}
+	server, err := p.dial(ctx)
+	if err != nil {
+		return err
+	}
+	defer server.Close() //nolint:errcheck // join has ended the connection
+	requests := func(to io.Writer, from io.Reader) error {
+		return unchanged(to, io.MultiReader(bytes.NewReader(message), from))
+	}
+	return join(ctx, c, server, requests, unchanged)
+}
+
+// negotiate answers the requests for encryption, and returns the first other message.
+func negotiate(ctx context.Context, c *Client) (message []byte, err error) {
+	const asksForTLS, asksForGSS = "\x04\xd2\x16\x2f", "\x04\xd2\x16\x30"
+	for err = c.unwrap(ctx); err == nil; {
+		switch message, err = readMessage(c, binary.BigEndian.Uint32); {
+		case err != nil:
+		case string(message[4:]) == asksForTLS && c.Secure != nil:
+			if _, err = io.WriteString(c, "S"); err == nil {
+				err = c.startTLS(ctx)
+			}
+		case string(message[4:]) == asksForTLS, string(message[4:]) == asksForGSS:
+			_, err = io.WriteString(c, "N")
+		default:
+			return message, nil
+		}
+	}
+	return nil, err
+}
+
+// postgresFiles lists the name of each table, a file with its rows, and its columns. A checkpoint leaves out unlogged tables.
+const postgresFiles = `
+	SELECT CASE WHEN nspname = current_schema() THEN '' ELSE nspname || '.' END || root.relname,
+		CASE WHEN c.relkind = 'p' THEN 'PG_VERSION' WHEN c.relpersistence = 'p' THEN pg_relation_filepath(c.oid) END,
+		(SELECT string_agg(attname, ' ' ORDER BY attnum) FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0)
+	FROM pg_class c JOIN pg_class root ON root.oid = coalesce(pg_partition_root(c.oid), c.oid) JOIN pg_namespace n ON n.oid = root.relnamespace
+	WHERE c.relkind IN ('r', 'p') AND nspname !~ '^(pg_|information_schema$)' ORDER BY c.oid`
+
+// marks looks at the tables' files after a checkpoint. The server's statistics would lag.
+func (p postgres) marks(ctx context.Context, _ bool) (map[table]string, error) {
+	var databases [][]string
+	err := withSQL(ctx, p.probe(""), func(db session) (err error) {
+		databases, err = db.rows(ctx, "SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate AND datname <> current_database()")
+		return cmp.Or(err, db.run(ctx, "CHECKPOINT"))
+	})
+	marks := map[table]string{}
+	for _, database := range slices.Concat(databases...) {
+		rows, failure := query(ctx, p.probe(database), postgresFiles)
+		for _, r := range rows {
+			marks[table{database, r[0]}] += p.stampOf(r[1]) + r[2]
+		}
+		err = cmp.Or(err, failure)
+	}
+	return marks, err
+}

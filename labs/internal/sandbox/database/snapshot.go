@@ -1,0 +1,116 @@
+package database
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/mqlab/mqlab/internal/dbserver"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/folder"
+)
+
+// table is a table, a collection or a key of Redis.
+type table struct{ database, name string }
+
+// unmarked is in the mark of a table that may have changed at any time.
+const unmarked = "\x00"
+
+// Snapshot is the content of a server: its folder for a restore, and its rows for a comparison. Several servers may
+// use a snapshot at once.
+type Snapshot struct {
+	content
+	copied bool
+	dir    string
+	remove func() error
+
+	rows      *os.File // has a chunk of tables after another
+	places    map[table]*chunk
+	databases []string
+}
+
+// Close removes the snapshot.
+func (s *Snapshot) Close() error {
+	_ = s.rows.Close() // may be nil
+	return s.remove()
+}
+
+// Save returns the server's content, or nil if it has never started. All clients lose their connections.
+func (s *Server) Save(ctx context.Context) (_ *Snapshot, err error) {
+	s.preparing.Lock()
+	defer s.preparing.Unlock()
+	if s.process.Load() == nil {
+		return nil, nil
+	}
+	saved := &Snapshot{content: s.clone(), copied: s.Copied(), places: map[table]*chunk{}}
+	if saved.dir, saved.remove, err = dbserver.Folder(); err != nil {
+		return nil, fmt.Errorf("create a folder for a snapshot: %w", err)
+	}
+	if err = s.saveRows(ctx, saved); err == nil {
+		err = s.halt(ctx, true)
+	}
+	if err == nil {
+		err = folder.Mirror(ctx, s.data(), filepath.Join(saved.dir, "data"), nil)
+	}
+	if err == nil {
+		err = s.resume(ctx, saved)
+	}
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("save the %s for %s: %w", s.Kind, s.Address, err), saved.Close())
+	}
+	return saved, nil
+}
+
+func (c content) clone() content {
+	c.inherited, c.others, c.filled, c.accounts = slices.Clone(c.inherited), slices.Clone(c.others), slices.Clone(c.filled), slices.Clone(c.accounts)
+	return c
+}
+
+// Restore starts the server anew from a snapshot, or for nil from its original. Only the files that have changed are
+// copied. Databases that the snapshot lacks, and that clients have used since, are filled again.
+func (s *Server) Restore(ctx context.Context, from *Snapshot) error {
+	s.preparing.Lock()
+	defer s.preparing.Unlock()
+	accounts, err := s.accounts, s.halt(ctx, false)
+	s.content, s.base = content{}, nil
+	s.prepared.Clear()
+	if err == nil && from != nil {
+		err = s.restore(ctx, from)
+	}
+	for _, a := range accounts {
+		if err == nil {
+			err = s.prepare(ctx, a)
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("restore the %s for %s: %w", s.Kind, s.Address, err)
+	}
+	return nil
+}
+
+func (s *Server) restore(ctx context.Context, from *Snapshot) error {
+	s.content = from.clone()
+	s.copied.Store(from.copied)
+	s.used.Store(true)
+	if err := s.makeFolder(); err != nil {
+		return err
+	}
+	if err := folder.Mirror(ctx, filepath.Join(from.dir, "data"), s.data(), nil); err != nil {
+		return err
+	}
+	err := s.resume(ctx, from)
+	for _, a := range s.accounts {
+		s.note(a)
+	}
+	return err
+}
+
+// resume starts the server on the data of a snapshot.
+func (s *Server) resume(ctx context.Context, base *Snapshot) (err error) {
+	if s.base, err = base, s.start(ctx); err == nil {
+		s.baseline, err = s.product.marks(ctx, false)
+	}
+	return err
+}

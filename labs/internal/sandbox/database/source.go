@@ -1,0 +1,241 @@
+package database
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/child"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
+	"github.com/mqlab/mqlab/labs/internal/store/login"
+)
+
+var (
+	errAbsent     = errors.New("the server has no such database")
+	errNoOriginal = errors.New("there is nothing to copy")
+	errTooLarge   = errors.New("too large for a copy")
+)
+
+// knockTimeout is the time after which an address on this machine counts as silent.
+const knockTimeout = 2 * time.Second
+
+// source is one of the user's databases. mqlab only reads it.
+type source struct {
+	URL      // without a password
+	password string
+	database string
+	size     int64
+}
+
+func sourceAt(u URL, database string) source {
+	at, a, options := *u.URL, u.Account(), u.Query()
+	if options.Del("password"); a.User != "" {
+		at.User = url.User(a.User)
+	} else {
+		at.User = nil
+	}
+	if u.Kind == labs.ProbeMongo && a.User != "" {
+		options.Set("authSource", cmp.Or(options.Get("authSource"), a.Database, "admin"))
+	}
+	at.Path, at.RawPath, at.RawQuery = "/"+database, "", options.Encode()
+	return source{URL: URL{&at, u.Kind}, password: a.Password, database: database}
+}
+
+func (s source) probe() labs.Probe {
+	return labs.Probe{Kind: s.Kind, Target: s.String(), Password: s.password}
+}
+
+// secret returns the password for a tool.
+func (s source) secret() string {
+	if s.password == connect.NoPassword {
+		return ""
+	}
+	return cmp.Or(s.password, os.Getenv(s.Kind.PasswordVariable()))
+}
+
+// answers reports whether a server on this machine listens where the program expects it.
+func (s *Server) answers(ctx context.Context) bool {
+	if s.Original == "" {
+		return false
+	}
+	conn, err := (&net.Dialer{Timeout: knockTimeout}).DialContext(ctx, networkOf(s.Original), s.Original)
+	if err == nil {
+		_ = conn.Close() // nothing was written
+	}
+	return err == nil
+}
+
+// chooseCopy returns the URL of --copy for a database, whose name may not be known yet. The same name counts most, and
+// then the same server. A URL without a name stands in for any server that does not answer.
+func chooseCopy(copies []URL, c Config, database string, answers bool) (best URL, found bool) {
+	var highest int
+	for _, u := range copies {
+		named, score := u.Account().Database, 0
+		if c.Kind == labs.ProbeRedis { // a copy has all its databases
+			named = ""
+		}
+		if named == database && named != "" {
+			score += 4
+		}
+		if u.Server() == c.Address || u.Server() == c.Original {
+			score += 2
+		}
+		if open := named == "" || database == ""; open && !answers {
+			score++
+		}
+		if u.Kind == c.Kind && score > highest {
+			best, highest = u, score
+		}
+	}
+	return best, highest > 0
+}
+
+// originalServer returns the server to copy without logging in, for a product whose clients log in late.
+func (s *Server) originalServer(ctx context.Context) (URL, bool) {
+	answers := s.answers(ctx)
+	if u, found := chooseCopy(s.Logins.Copies, s.Config, "", answers); found {
+		return u, true
+	}
+	return URL{urlAt(s.Kind, s.Original), s.Kind}, answers
+}
+
+// sourceOf logs in to the original of an account's database. With errAbsent, the result still names the server.
+func (s *Server) sourceOf(ctx context.Context, a Account) (from source, err error) {
+	answers := s.answers(ctx)
+	if u, found := chooseCopy(s.Logins.Copies, s.Config, a.Database, answers); found {
+		s.Logins.used.Store(u, true)
+		return s.weigh(ctx, sourceAt(u, a.Database))
+	}
+	if !answers {
+		return from, errNoOriginal
+	}
+	l := login.Login{Kind: s.Kind, User: a.User, Password: a.Password, Database: a.Database}
+	ways, err := login.Variables(s.Logins.Variables).Find(ctx, s.Original, l, s.Logins.Probes)
+	for _, way := range ways {
+		for _, password := range way.Passwords {
+			from = s.localSource(way, a, password)
+			if from, err = s.weigh(ctx, from); err == nil || errors.Is(err, errAbsent) || errors.Is(err, errTooLarge) {
+				return from, err
+			}
+		}
+	}
+	example := sourceAt(URL{urlAt(s.Kind, s.Original), s.Kind}, a.Database)
+	if a.User != "" {
+		example.User = url.User(a.User)
+	}
+	return from, fmt.Errorf("a server answers there, and mqlab cannot log in to copy it; "+
+		"add --copy '%s' with the password in that URL, or start empty with --server %s: %w",
+		example, s.Kind, err)
+}
+
+// localSource keeps only the login of a way, so that no list of hosts and no replica set leads to another machine.
+func (s *Server) localSource(way login.Database, a Account, password string) source {
+	at := urlAt(s.Kind, s.Original)
+	options := at.Query()
+	if u, err := url.Parse(way.Address); err == nil {
+		at.Scheme, at.User = strings.TrimSuffix(u.Scheme, "+srv"), u.User
+		for name, values := range u.Query() {
+			if !slices.Contains([]string{"host", "port", "socket", "replicaSet"}, name) {
+				options[name] = values
+			}
+		}
+	}
+	if s.Kind == labs.ProbeMongo {
+		options.Set("directConnection", "true")
+	}
+	if a.Realm != "" && at.User.Username() == a.User {
+		options.Set("authSource", a.Realm)
+	}
+	at.Path, at.RawQuery = "/"+a.Database, options.Encode()
+	return source{URL: URL{at, s.Kind}, password: password, database: a.Database}
+}
+
+// weigh adds the size to a source, and refuses one that is too large.
+func (s *Server) weigh(ctx context.Context, from source) (_ source, err error) {
+	limit := cmp.Or(s.Logins.Largest, 1<<30)
+	if from.size, err = s.product.measure(ctx, from); err == nil && from.size > limit {
+		err = fmt.Errorf("%s is %w: it has %s, and the limit is %s; name a smaller database with --copy, or start empty with --server %s",
+			from.name(), errTooLarge, sizeOf(from.size), sizeOf(limit), s.Kind)
+	}
+	return from, err
+}
+
+func (s source) name() string {
+	if s.Kind == labs.ProbeRedis {
+		return s.Server()
+	}
+	return s.database + " at " + s.Server()
+}
+
+func sizeOf(bytes int64) string {
+	if bytes < 1<<20 {
+		return fmt.Sprintf("%d kB", (bytes+1023)>>10)
+	}
+	return fmt.Sprintf("%d MB", bytes>>20)
+}
+
+// fill copies the database of an account once, if it has an original.
+func (s *Server) fill(ctx context.Context, a Account) error {
+	if slices.Contains(s.filled, a.Database) {
+		return nil
+	}
+	switch from, err := s.sourceOf(ctx, a); {
+	case errors.Is(err, errNoOriginal):
+		s.Owner.Filled(s.Kind, "empty; "+s.whyEmpty())
+	case errors.Is(err, errAbsent):
+		s.Owner.Filled(s.Kind, "empty; there is no "+from.name())
+	case err != nil:
+		return err
+	default:
+		return s.copyOnce(ctx, from)
+	}
+	s.filled = append(s.filled, a.Database)
+	return nil
+}
+
+func (s *Server) copyOnce(ctx context.Context, from source) error {
+	s.filled = append(s.filled, from.database) // two databases may refer to each other
+	s.Owner.Filled(s.Kind, fmt.Sprintf("a copy of %s (%s)", from.name(), sizeOf(from.size)))
+	s.copied.Store(true)
+	if err := s.product.copy(ctx, from); err != nil {
+		return fmt.Errorf("copy %s into version %s: %w", from.name(), s.installation.Version, err)
+	}
+	return nil
+}
+
+func (s *Server) whyEmpty() string {
+	switch {
+	case s.Declared:
+		return "--server names it"
+	case s.Original == "":
+		return s.Address + " is not on this machine, and no --copy names its data"
+	}
+	return "nothing answers at " + s.Original
+}
+
+// dump writes the output of a tool for an original to a private file. The caller should remove the file.
+func (s *Server) dump(ctx context.Context, from source, command []string) (file string, err error) {
+	file = filepath.Join(s.dir, fmt.Sprintf("dump-%d.sql", len(s.filled)))
+	env := append(s.environment(), "HOME="+os.Getenv("HOME"), "PGPASSFILE="+os.Getenv("PGPASSFILE")) // for the user's saved logins
+	if password := from.secret(); password != "" {
+		env = append(env, "PGPASSWORD="+password, "MYSQL_PWD="+password)
+	}
+	if err = s.shell(ctx, filepath.Base(command[0]), "exec "+child.Quote(command...)+" >"+child.Quote(file), env); err != nil {
+		err = fmt.Errorf("%w; --copy can name a user who may read everything", err)
+	}
+	return file, err
+}
+
+// load passes a file to a tool for the private server.
+func (s *Server) load(ctx context.Context, file string, command ...string) error {
+	return s.shell(ctx, filepath.Base(command[0]), "exec "+child.Quote(command...)+" >/dev/null <"+child.Quote(file), s.environment())
+}

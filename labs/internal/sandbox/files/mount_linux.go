@@ -1,0 +1,130 @@
+package files
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/mqlab/mqlab/brokers/process"
+)
+
+// mounter is the name under which mqlab's executable mounts the layers. Only a new process can get a user namespace.
+// It reads an order, writes an outcome, and ends with its input.
+const mounter = "mqlab-mounter"
+
+type order struct {
+	Layers   []layer
+	Rootless bool
+}
+
+type outcome struct {
+	Failures map[string]string // by folder
+	Error    string
+}
+
+func init() {
+	if len(os.Args) == 0 || os.Args[0] != mounter {
+		return
+	}
+	var o order
+	result := outcome{Failures: map[string]string{}}
+	err := json.NewDecoder(os.Stdin).Decode(&o)
+	if err == nil {
+		err = o.carryOut(result.Failures)
+	}
+	if err != nil {
+		result.Error = err.Error()
+	}
+	_ = json.NewEncoder(os.Stdout).Encode(result) // fails if the parent has ended
+	_, _ = io.Copy(io.Discard, os.Stdin)
+	os.Exit(0)
+}
+
+// enter creates the namespace, and keeps it in place of an earlier one.
+func (o *overlay) enter(ctx context.Context, layers []layer) (map[string]string, error) {
+	c, rootless := exec.CommandContext(ctx, "/proc/self/exe"), os.Geteuid() != 0
+	c.Args, c.SysProcAttr = []string{mounter}, &syscall.SysProcAttr{Cloneflags: unix.CLONE_NEWNS, Setpgid: true}
+	if a := c.SysProcAttr; rootless {
+		a.Cloneflags |= unix.CLONE_NEWUSER
+		a.UidMappings = []syscall.SysProcIDMap{{HostID: os.Geteuid(), Size: 1}}
+		a.GidMappings = []syscall.SysProcIDMap{{HostID: os.Getegid(), Size: 1}}
+	}
+	in, noInput := c.StdinPipe()
+	out, noOutput := c.StdoutPipe()
+	if err := cmp.Or(noInput, noOutput); err != nil {
+		return nil, err
+	}
+	wait, err := process.Start(c)
+	if err != nil {
+		return nil, fmt.Errorf("the kernel refuses a new namespace: %w", cmp.Or(errors.Unwrap(err), err))
+	}
+	defer func() { _, _ = in.Close(), wait() }() // the outcome has the errors
+	var result outcome
+	if err := cmp.Or(json.NewEncoder(in).Encode(order{layers, rootless}), json.NewDecoder(out).Decode(&result)); err != nil {
+		return nil, fmt.Errorf("mount the overlay: %w", cmp.Or(ctx.Err(), err))
+	}
+	if result.Error != "" {
+		return nil, errors.New(result.Error)
+	}
+	proc := fmt.Sprintf("/proc/%d/", c.Process.Pid)
+	return result.Failures, cmp.Or(reopen(&o.root, proc+"root"), reopen(&o.namespace, proc+"ns/mnt"))
+}
+
+// reopen keeps the number of a descriptor, because the view refers to it.
+func reopen(f **os.File, path string) error {
+	opened, err := os.Open(path)
+	switch {
+	case err != nil:
+		return err
+	case *f == nil:
+		*f = opened
+		return nil
+	}
+	return errors.Join(unix.Dup3(int(opened.Fd()), int((*f).Fd()), unix.O_CLOEXEC), opened.Close())
+}
+
+func (o order) carryOut(failures map[string]string) error {
+	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
+		return fmt.Errorf("make the mounts private: %w", err)
+	}
+	var options []string // before any folder is covered
+	for _, l := range o.Layers {
+		// Without volatile, the end of the overlay would wait for the whole disk.
+		text := fmt.Sprintf("lowerdir=%s,upperdir=%s,workdir=%s,volatile,index=off", pin(l.Lower), pin(l.Upper), pin(l.Work))
+		if o.Rootless {
+			options = append(options, text+",userxattr")
+		} else {
+			options = append(options, text+",metacopy=off,redirect_dir=off")
+		}
+	}
+	writable := []string{"/proc"}
+	for i, l := range o.Layers {
+		if err := unix.Mount("overlay", l.Lower, "overlay", 0, options[i]); err != nil {
+			failures[l.Lower] = "the kernel refuses the mount: " + err.Error()
+		} else {
+			writable = append(writable, l.Lower)
+		}
+	}
+	err := unix.MountSetattr(unix.AT_FDCWD, "/", unix.AT_RECURSIVE, &unix.MountAttr{Attr_set: unix.MOUNT_ATTR_RDONLY})
+	for _, dir := range writable {
+		err = cmp.Or(err, unix.MountSetattr(unix.AT_FDCWD, dir, 0, &unix.MountAttr{Attr_clr: unix.MOUNT_ATTR_RDONLY}))
+	}
+	if err != nil {
+		return fmt.Errorf("make the other mounts read-only, which needs Linux 5.12: %w", err)
+	}
+	return nil
+}
+
+// pin returns a path that leads to a folder even below a later mount, and that needs no quotes in an option.
+func pin(dir string) string {
+	fd, _ := unix.Open(dir, unix.O_PATH|unix.O_DIRECTORY, 0) // the mount then fails
+	return fmt.Sprintf("/proc/self/fd/%d", fd)
+}

@@ -1,0 +1,150 @@
+// Package folder copies folders, and copies again only what has changed.
+package folder
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/mqlab/mqlab/internal/dbserver"
+)
+
+// tick bounds the time within which two writes may give a file the same modification time.
+const tick = 10 * time.Millisecond
+
+// Mirror makes a private folder equal to another. It keeps modes, owners, times and the marks of an overlay. An entry
+// for which linked is true becomes a symbolic link to the original; linked may be nil.
+func Mirror(ctx context.Context, from, to string, linked func(path string) bool) error {
+	began := time.Now()
+	if err := (mirror{linked}).entry(ctx, from, to); err != nil {
+		return fmt.Errorf("copy %s: %w", from, err)
+	}
+	time.Sleep(tick - time.Since(began)) // so that Same notices the next write
+	return nil
+}
+
+// Same reports whether a file that is no folder has stayed as Mirror has copied it.
+func Same(a, b fs.FileInfo) bool {
+	return a.Mode() == b.Mode() && a.Size() == b.Size() && a.ModTime().Equal(b.ModTime())
+}
+
+type mirror struct{ linked func(string) bool }
+
+func (m mirror) entry(ctx context.Context, from, to string) error {
+	info, err := os.Lstat(from)
+	if errors.Is(err, fs.ErrNotExist) { // the user has just removed it
+		return nil
+	} else if err = cmp.Or(err, ctx.Err()); err != nil {
+		return err
+	}
+	if old, err := os.Lstat(to); err == nil {
+		if info.IsDir() && old.IsDir() {
+			return cmp.Or(m.entries(ctx, from, to), Adopt(to, info))
+		}
+		if Same(info, old) {
+			return nil
+		}
+		if err := dbserver.Remove(to); err != nil {
+			return err
+		}
+	}
+	return m.create(ctx, from, to, info)
+}
+
+func (m mirror) create(ctx context.Context, from, to string, info fs.FileInfo) (err error) {
+	if m.linked != nil && m.linked(from) {
+		return os.Symlink(from, to)
+	}
+	switch kind := info.Mode().Type(); kind {
+	case fs.ModeDir:
+		err = cmp.Or(os.Mkdir(to, 0o700), copyMark(from, to), m.entries(ctx, from, to))
+	case fs.ModeSymlink:
+		target, unread := os.Readlink(from)
+		err = cmp.Or(unread, os.Symlink(target, to))
+	case fs.ModeDevice | fs.ModeCharDevice: // marks a removed file in an overlay
+		return unix.Mknod(to, unix.S_IFCHR, 0)
+	case fs.ModeNamedPipe:
+		err = unix.Mkfifo(to, 0o600)
+	case 0:
+		err = copyFile(from, to)
+	default: // a socket is of no use without its server
+		return nil
+	}
+	return cmp.Or(err, Adopt(to, info))
+}
+
+func (m mirror) entries(ctx context.Context, from, to string) error {
+	opened := os.Chmod(to, 0o700)
+	wanted, err := os.ReadDir(from)
+	present, unread := os.ReadDir(to)
+	err = cmp.Or(opened, err, unread)
+	for _, e := range present {
+		_, stays := slices.BinarySearchFunc(wanted, e, func(a, b fs.DirEntry) int { return cmp.Compare(a.Name(), b.Name()) })
+		if !stays && err == nil {
+			err = dbserver.Remove(filepath.Join(to, e.Name()))
+		}
+	}
+	for _, e := range wanted {
+		if err == nil {
+			err = m.entry(ctx, filepath.Join(from, e.Name()), filepath.Join(to, e.Name()))
+		}
+	}
+	return err
+}
+
+func copyFile(from, to string) error {
+	in, err := os.Open(from)
+	if err != nil {
+		return err
+	}
+	defer in.Close() //nolint:errcheck // read-only
+	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(out, in)
+	return errors.Join(err, out.Close())
+}
+
+// Adopt gives a file the mode and the time of another. Root also gives it the owner.
+func Adopt(path string, like fs.FileInfo) (err error) {
+	if owner := like.Sys().(*syscall.Stat_t); os.Geteuid() == 0 {
+		_ = os.Lchown(path, int(owner.Uid), int(owner.Gid)) // the root of a container may not know that user
+	}
+	if like.Mode().Type() != fs.ModeSymlink {
+		err = os.Chmod(path, like.Mode())
+	}
+	at := unix.NsecToTimespec(like.ModTime().UnixNano())
+	return cmp.Or(err, unix.UtimesNanoAt(unix.AT_FDCWD, path, []unix.Timespec{at, at}, unix.AT_SYMLINK_NOFOLLOW))
+}
+
+// Opaque reports whether a folder of an overlay has replaced the folder below it.
+func Opaque(dir string) bool {
+	value := make([]byte, 1)
+	_, err := unix.Getxattr(dir, opaqueMark(), value)
+	return err == nil && value[0] == 'y'
+}
+
+func opaqueMark() string {
+	if os.Geteuid() == 0 {
+		return "trusted.overlay.opaque"
+	}
+	return "user.overlay.opaque"
+}
+
+func copyMark(from, to string) error {
+	if !Opaque(from) {
+		return nil
+	}
+	return unix.Setxattr(to, opaqueMark(), []byte("y"), 0)
+}

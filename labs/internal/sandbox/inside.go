@@ -1,0 +1,72 @@
+package sandbox
+
+import (
+	"net"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/mock"
+	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/internal/confine"
+	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/files"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/network"
+)
+
+// inside is the sandbox as its fence sees it; see launch.Sandbox.
+type inside struct {
+	*network.Network
+	sandbox *Sandbox
+}
+
+func (i inside) Book() *mock.Book { return &i.sandbox.book }
+
+func (i inside) View() confine.View {
+	if i.sandbox.files == nil {
+		return confine.View{}
+	}
+	return i.sandbox.files.View()
+}
+
+// Login serves connect.Route.Private.
+func (i inside) Login(server, database string) (labs.Probe, bool) {
+	if s := i.Server(server); s != nil {
+		return s.Login(i.sandbox.ctx, database)
+	}
+	return labs.Probe{}, false
+}
+
+func (i inside) Confine(t *tracer.Options) {
+	s, server := i.sandbox, i.sandbox.starting.Load()
+	t.Rules = &confine.Rules{View: i.View(), Server: server != nil, MayAsk: s.mayAsk, Connecting: i.Connecting, Busy: i.Busy, Follow: i.Follow}
+	t.Rules.MayWrite = func(path string) bool {
+		allowed, matters := s.files == nil || s.files.MayWrite(path), !incidental().MatchString(path)
+		if matters && !allowed {
+			s.notes.refuse(path, "it is read-only here, so let the program write below the working folder or $TMPDIR")
+		} else if matters && server != nil && !files.Passing(path) && !bookkeeping().MatchString(path) {
+			server.keepsFiles.Store(true)
+		}
+		return allowed
+	}
+	if s.files != nil {
+		t.Command, t.Env = s.files.Adapt(t.Command, t.Env)
+	}
+}
+
+var (
+	// incidental matches the files that runtimes can do without.
+	incidental = lazy.Regexp(`/(__pycache__|\.cache|\.npm|hsperfdata_[^/]*|\.(java|attach)_pid[^/]*)(/|$)`)
+	// bookkeeping matches the files in which a server keeps no data.
+	bookkeeping = lazy.Regexp(`\.(log|out|pid|lock|sock)$|/mqlab-server-\w+$`)
+)
+
+// mayAsk keeps all names from DNS, except those of --reach and of the test's containers.
+func (s *Sandbox) mayAsk(host string) bool {
+	if s.Test.InContainer() {
+		return s.hosts.has(net.JoinHostPort(host, "0"))
+	}
+	return host == "localhost" || slices.ContainsFunc(s.Test.Reach, func(address string) bool {
+		return strings.HasPrefix(strings.ToLower(address), host+":")
+	})
+}

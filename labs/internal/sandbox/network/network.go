@@ -1,0 +1,203 @@
+// Package network decides where the connections in a sandbox end. Each address that a program tries gets a listener of
+// mqlab. If the client turns out to look for a database, a private server stands behind that listener from then on.
+// Any other address is refused. The real server never gets the connection.
+package network
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"os"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/decrypt"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/database"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
+)
+
+// Config describes a network.
+type Config struct {
+	Logins   *database.Logins
+	Declared []labs.Server // the databases of --server, which take all hosts on their ports
+	Clock    func() *tracer.Clock
+	// Neighbour reports whether an address is private already, as another container of the test is. It may be nil.
+	Neighbour func(address string) bool
+
+	// These functions are called from any goroutine.
+
+	Note    func(subject, text string)
+	Refused func(address, advice string)
+	Fail    func(error)
+	Login   func(*url.URL) // see database.Owner
+}
+
+// Network is the private side of a sandbox's connections.
+type Network struct {
+	Config
+	authority *wire.Authority
+	keys      decrypt.Keys
+	ctx       context.Context // ends with Close
+	stop      context.CancelFunc
+	tasks     sync.WaitGroup
+	users     sync.Map // the IDs under which programs have connected
+	setbacks  atomic.Int32
+
+	mu        sync.Mutex
+	endpoints map[string]*endpoint // by each address that leads there
+	preparing int
+	prepared  *sync.Cond
+}
+
+// New returns a network without servers. The caller must call Close.
+func New(ctx context.Context, c Config) (n *Network, err error) {
+	n = &Network{Config: c, endpoints: map[string]*endpoint{}}
+	if n.authority, err = wire.NewAuthority(); err != nil {
+		return nil, err
+	}
+	n.prepared = sync.NewCond(&n.mu)
+	n.ctx, n.stop = context.WithCancel(connect.Through(ctx, nil))
+	n.Connecting(os.Geteuid())
+	return n, nil
+}
+
+// Route implements launch.Sandbox.
+func (n *Network) Route(address string, port uint16) tracer.Route {
+	_, declared := n.declared(port)
+	if database.IsPrivateSocket(address) || !declared && n.Neighbour != nil && n.Neighbour(address) {
+		return tracer.Route{}
+	}
+	if n.find(address) == nil && needsNoMention(address, port) {
+		return tracer.Route{Refuse: true}
+	}
+	e, err := n.endpointFor(address, port)
+	if err != nil {
+		n.Fail(err)
+		return tracer.Route{Refuse: true}
+	}
+	if e.refused.Load() {
+		e.refuse()
+		return tracer.Route{Refuse: true}
+	}
+	target := database.Target(e.address)
+	if isSocket(address) {
+		target = address
+	}
+	return tracer.Route{To: e.listener.Addr().(*net.TCPAddr).AddrPort(), Server: target}
+}
+
+func (n *Network) declared(port uint16) (labs.Server, bool) {
+	if i := slices.IndexFunc(n.Declared, func(s labs.Server) bool { return s.Port == int(port) }); i >= 0 {
+		return n.Declared[i], true
+	}
+	return labs.Server{}, false
+}
+
+func (n *Network) find(address string) *endpoint {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.endpoints[address]
+}
+
+func (n *Network) endpointFor(address string, port uint16) (*endpoint, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if e := n.endpoints[address]; e != nil {
+		return e, nil
+	}
+	name, original := identity(n.ctx, address, port)
+	if _, declared := n.declared(port); declared {
+		name = local(port)
+	}
+	e := n.endpoints[name]
+	if e == nil {
+		e = &endpoint{network: n, address: name, original: original, port: port}
+		if err := e.listen(); err != nil {
+			return nil, fmt.Errorf("open a port in place of %s: %w", address, err)
+		}
+		e.expect(address)
+	}
+	own := local(e.listener.Addr().(*net.TCPAddr).AddrPort().Port()) // a client may connect to its peer again, to cancel a query
+	for _, alias := range []string{address, name, database.Target(name), own} {
+		n.endpoints[alias] = e
+	}
+	return e, nil
+}
+
+// Greet implements launch.Sandbox.
+func (n *Network) Greet(address string, first []byte) bool {
+	e := n.find(address)
+	if e == nil || e.server.Load() != nil {
+		return true
+	}
+	kind, err := database.KindOf(first)
+	if err != nil {
+		e.quiet.Store(telemetryRequest().Match(first))
+		e.refuse()
+	} else if kind != "" {
+		e.become(kind)
+	}
+	return err == nil
+}
+
+// Server returns the private server for an address, or nil.
+func (n *Network) Server(address string) *database.Server {
+	if e := n.find(address); e != nil {
+		return e.server.Load()
+	}
+	return nil
+}
+
+// Serves implements launch.Sandbox.
+func (n *Network) Serves(address string) bool { return n.Server(address) != nil }
+
+// Authority implements launch.Sandbox.
+func (n *Network) Authority() *wire.Authority { return n.authority }
+
+// Follow is the function of confine.Rules.
+func (n *Network) Follow(server, _ string) *decrypt.Stream {
+	if n.find(server) == nil {
+		return nil
+	}
+	return n.keys.Follow()
+}
+
+// Connecting is the function of confine.Rules. Only such users may connect to the private servers.
+func (n *Network) Connecting(uid int) { n.users.Store(uid, true) }
+
+// served returns the endpoints that have a server.
+func (n *Network) served() (all []*endpoint) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for name, e := range n.endpoints {
+		if name == e.address && e.server.Load() != nil {
+			all = append(all, e)
+		}
+	}
+	return all
+}
+
+// Check returns an error if a server has ended by itself.
+func (n *Network) Check() (err error) {
+	for _, e := range n.served() {
+		err = cmp.Or(err, e.server.Load().Check())
+	}
+	return err
+}
+
+// Close ends all connections and servers, and removes their data.
+func (n *Network) Close() (err error) {
+	n.stop()
+	n.tasks.Wait()
+	for _, e := range n.served() {
+		err = errors.Join(err, e.server.Load().Close())
+	}
+	return err
+}

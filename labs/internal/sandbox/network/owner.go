@@ -1,0 +1,66 @@
+package network
+
+import (
+	"net/url"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/internal/confine"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/child"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/files"
+)
+
+// owner is the database.Owner of all servers.
+type owner struct{ *Network }
+
+// Start confines a server, because a copy may have a foreign table, or a function that writes a file.
+func (o owner) Start(command, dir string, env []string) (*child.Child, error) {
+	rules := &confine.Rules{
+		View:     confine.View{Dir: dir},
+		MayWrite: func(path string) bool { return confine.Within(path, dir) || files.Passing(path) },
+		MaySend: func(address string) bool {
+			if address != "" && !isSocket(address) && !strings.HasSuffix(address, ":53") {
+				o.Note("refused", address+" for a private server, which can reach nothing")
+			}
+			return confine.Within(address, dir)
+		},
+	}
+	return child.SpawnTraced(command, tracer.Options{Env: env, Clock: o.Clock(), Rules: rules}, func() {})
+}
+
+func (o owner) Filled(kind labs.ProbeKind, content string) { o.Note(string(kind), content) }
+
+func (o owner) LoggingIn(address *url.URL) { o.Login(address) }
+
+func (o owner) Preparing() func(error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.preparing++
+	return func(err error) {
+		if err != nil && o.ctx.Err() == nil {
+			o.Fail(err)
+		}
+		o.mu.Lock()
+		defer o.mu.Unlock()
+		o.preparing--
+		o.prepared.Broadcast()
+	}
+}
+
+// Busy is the function of confine.Rules.
+func (n *Network) Busy() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.preparing > 0
+}
+
+// Setbacks implements launch.Sandbox. Each preparation ends with the network's context.
+func (n *Network) Setbacks() int {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for n.preparing > 0 {
+		n.prepared.Wait()
+	}
+	return int(n.setbacks.Load())
+}

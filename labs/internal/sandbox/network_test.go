@@ -1,0 +1,137 @@
+//go:build linux
+
+package sandbox
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/caller"
+)
+
+// bystander is one of the user's servers, which counts its connections.
+func bystander(t *testing.T, network, address string) (_ string, connections *atomic.Int32) {
+	t.Helper()
+	ln, err := new(net.ListenConfig).Listen(t.Context(), network, address)
+	must(t, err)
+	connections = new(atomic.Int32)
+	s := &httptest.Server{Listener: ln, Config: &http.Server{
+		Handler:   http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "real") }),
+		ConnState: func(net.Conn, http.ConnState) { connections.Add(1) },
+	}}
+	s.Start()
+	t.Cleanup(s.Close)
+	return strings.Replace(ln.Addr().String(), "127.0.0.1", "localhost", 1), connections
+}
+
+func TestNetworkIsClosed(t *testing.T) {
+	const curl = "exec: curl -sS --noproxy '*' "
+	reached, _ := bystander(t, "tcp", "127.0.0.1:0")
+	reachedSocket, _ := bystander(t, "unix", t.TempDir()+"/a")
+	mocked, toMocked := bystander(t, "tcp", "127.0.0.1:0")
+	w := openWorld(t, configOf(labs.Test{Reach: []string{reached, reachedSocket}, Mocks: []string{mocked}}))
+	w.expect(curl+reached, "real")
+	w.expect(curl+"--unix-socket "+reachedSocket+" localhost", "real")
+	if w.expect(curl+"https://"+mocked, "{}"); toMocked.Load() > 0 {
+		t.Error("the mocked server has had a connection")
+	}
+
+	var refused []string
+	for _, form := range []string{curl + "%s", curl + "https://%s", curl + "smtp://%s", "http://%s/rows", curl + "--unix-socket %s localhost", curl + "-d x %s/v1/traces"} {
+		network, address := "tcp", "127.0.0.1:0"
+		if strings.Contains(form, "socket") {
+			network, address = "unix", t.TempDir()+"/b"
+		}
+		address, connections := bystander(t, network, address)
+		for range 2 {
+			if _, err := w.try(fmt.Sprintf(form, address)); err == nil || connections.Load() > 0 {
+				t.Errorf("%s: got %v and %d connections", form, err, connections.Load())
+			}
+		}
+		if w.network.Setbacks(); !strings.Contains(form, "traces") {
+			w.expectNote("--reach " + address)
+			refused = append(refused, address)
+		}
+	}
+	if slices.Sort(refused); !slices.Equal(w.Refused(), refused) {
+		t.Errorf("refused %q, want %q", w.Refused(), refused)
+	}
+}
+
+func TestDatagramsVanish(t *testing.T) {
+	collector, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	must(t, err)
+	t.Cleanup(func() { must(t, collector.Close()) })
+	send := fmt.Sprintf(`/usr/bin/python3 -c 'import socket, sys; s = socket.socket(type=socket.SOCK_DGRAM); to = "127.0.0.1", %d; `+
+		`text = sys.argv[1].encode(); print(s.sendto(text, to)); s.connect(to); print(s.send(text))' `, collector.LocalAddr().(*net.UDPAddr).Port)
+	openWorld(t, configOf(labs.Test{})).expect("exec: "+send+"inside", "6 6")
+	shell(t, send+"outside")
+	first := make([]byte, 100)
+	if n, err := collector.Read(first); err != nil || string(first[:n]) != "outside" {
+		t.Errorf("the first datagram is %q; %v", first[:n], err)
+	}
+}
+
+func freeAddress(t testing.TB) string {
+	t.Helper()
+	ports, err := process.FreePorts(1)
+	must(t, err)
+	return fmt.Sprint("127.0.0.1:", ports[0])
+}
+
+func TestRestoreOfCommands(t *testing.T) {
+	t.Chdir(t.TempDir())
+	inFiles, inMemory := freeAddress(t), freeAddress(t)
+	port := func(address string) string { return strings.TrimPrefix(address, "127.0.0.1:") }
+	const server = ": exec redis-server --bind 127.0.0.1 --port {port} --save '' "
+	w := openWorld(t, configOf(labs.Test{
+		Servers: []string{port(inFiles) + server + "--appendonly yes", port(inMemory) + server},
+		Setup:   fmt.Sprintf("mkdir once && redis-cli -p %s RPUSH l set-up && redis-cli -p %s RPUSH l set-up", port(inFiles), port(inMemory)),
+	}))
+	w.write("redis://" + inFiles + ": RPUSH l saved")
+	loaded := "exec: until redis-cli -p " + port(inFiles) + " PING | grep PONG; do :; done"
+	saved := w.save()
+	w.write(loaded)
+	w.write("redis://" + inFiles + ": RPUSH l later")
+	w.write("redis://" + inMemory + ": RPUSH l later")
+	must(t, w.Restore(t.Context(), saved))
+	w.write(loaded)
+	w.expect("redis://"+inFiles+": LRANGE l 0 -1", "saved set-up")
+	w.expect("redis://"+inMemory+": LRANGE l 0 -1", "set-up")
+	if left := shell(t, "ls"); left != "" {
+		t.Errorf("the user's folder has %s", left)
+	}
+}
+
+// fencedGuide leaves each port as it is.
+type fencedGuide struct{ fence *launch.Fence }
+
+func (fencedGuide) Connect(to netip.AddrPort) uint16 { return to.Port() }
+func (fencedGuide) Send()                            {}
+func (g fencedGuide) Fence() *launch.Fence           { return g.fence }
+
+func TestRequestsStayInside(t *testing.T) {
+	t.Chdir(t.TempDir())
+	theirs, connections := bystander(t, "tcp", "127.0.0.1:0")
+	ours := freeAddress(t)
+	w := openWorld(t, configOf(labs.Test{Setup: "/usr/bin/python3 -um http.server --bind " + strings.Replace(ours, ":", " ", 1) + " >out & until grep -s Serving out; do sleep 0.05; done"}))
+	for _, form := range []string{"GET http://%s/", "curl -f --noproxy '*' http://%s/"} {
+		for address, works := range map[string]bool{ours: true, theirs: false} {
+			request := fmt.Sprintf(form, address)
+			if err := caller.Call(t.Context(), labs.Fixture{Request: request}, nil, fencedGuide{w.Fence}); (err == nil) != works || connections.Load() > 0 {
+				t.Errorf("%s: got %v and %d connections", request, err, connections.Load())
+			}
+		}
+	}
+}

@@ -1,0 +1,253 @@
+// Package sandbox is a private copy of a program's world: its databases, its files and its mocks, on a clock of their
+// own and behind a closed fence. A test in the sandbox changes nothing outside it, except what --reach names.
+//
+// A Sandbox shares no state with another, so several can run side by side, and each can start from any snapshot.
+package sandbox
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/mock"
+	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/dotenv"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/database"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/files"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/network"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
+	"github.com/mqlab/mqlab/labs/probe"
+	"github.com/mqlab/mqlab/labs/servers"
+)
+
+// Config describes a sandbox.
+type Config struct {
+	Test     *labs.Test
+	Seed     string
+	Login    string // USER:PASSWORD, for SCRAM
+	Patience time.Duration
+	// Brokers may be nil. The caller then passes a broker to Connect, and snapshots leave it out.
+	Brokers *Brokers
+	// Note gets each line for the user once, from any goroutine. It may be nil.
+	Note func(line string)
+}
+
+// Sandbox is a running private world. Save, Restore, Changes and Close must not overlap.
+type Sandbox struct {
+	Config
+	// Fence confines each launcher and each helper command that has it.
+	Fence *launch.Fence
+
+	ctx     context.Context // ends with a failure or with Close
+	fail    context.CancelCauseFunc
+	clock   atomic.Pointer[tracer.Clock]
+	files   *files.Files // nil in a container
+	network *network.Network
+	book    mock.Book
+	broker  broker
+	notes   notes
+	hosts   neighbours
+
+	commands  []*command
+	starting  atomic.Pointer[command]
+	setup     servers.Group
+	launchers []*launch.Launcher
+	env       []string
+	onLogin   atomic.Pointer[func(*url.URL)]
+	base      *Snapshot
+}
+
+// failure is a reason for which the sandbox cannot go on.
+type failure struct{ error }
+
+// Open creates a sandbox and starts the servers of its test. Call SetUp next. The caller must call Close.
+func Open(ctx context.Context, c Config) (*Sandbox, error) {
+	return open(ctx, c, func(s *Sandbox) (err error) {
+		if !c.Test.InContainer() {
+			if s.files, err = files.Open(ctx); err != nil {
+				return err
+			}
+			s.Say("files", describeFiles(s.files.NoOverlay))
+		}
+		if err := cmp.Or(s.network.Logins.Check(s.ctx), s.renewBroker(ctx, nil)); err != nil {
+			return err
+		}
+		if err := s.startCommands(ctx, s.commands); err != nil {
+			return err
+		}
+		return s.prepareDatabases()
+	})
+}
+
+func open(ctx context.Context, c Config, fill func(*Sandbox) error) (*Sandbox, error) {
+	if err := launch.Traceable(); err != nil {
+		return nil, fmt.Errorf("--sandbox must see every connection of the program, and cannot here: %w; --compose and --image run the test in a container", err)
+	}
+	s := &Sandbox{Config: c, Fence: &launch.Fence{Closed: true}, notes: notes{print: c.Note}}
+	s.ctx, s.fail = context.WithCancelCause(connect.Through(ctx, nil))
+	s.clock.Store(new(tracer.Clock))
+	err := s.openNetwork()
+	if err == nil {
+		err = s.Connect(ctx, wire.NoProtocol(), &url.URL{})
+	}
+	if err == nil {
+		err = fill(s)
+	}
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("sandbox: %w", err), s.Close())
+	}
+	return s, nil
+}
+
+func (s *Sandbox) openNetwork() (err error) {
+	c := network.Config{
+		Logins: s.logins(), Clock: s.Clock, Note: s.notes.add, Refused: s.notes.refuse,
+		Fail: func(err error) { s.fail(failure{err}) },
+		Login: func(address *url.URL) {
+			if f := s.onLogin.Load(); f != nil {
+				(*f)(address)
+			}
+		},
+	}
+	if s.Test.InContainer() {
+		c.Neighbour = s.hosts.has
+		c.Refused = func(address, _ string) {
+			s.notes.refuse(address, "add --mock "+address+", or a service that the tested one depends on")
+		}
+	}
+	for _, text := range s.Test.Servers {
+		if server, _ := labs.ParseServer(text); database.UsualPort(labs.ProbeKind(server.Name)) != 0 { // a command reports the error
+			c.Declared = append(c.Declared, server)
+		} else {
+			s.commands = append(s.commands, &command{text: text})
+		}
+	}
+	for _, address := range s.Test.Reach {
+		s.Fence.Allow(address)
+	}
+	s.network, err = network.New(s.ctx, c)
+	s.Fence.Sandbox = inside{s.network, s}
+	return err
+}
+
+func (s *Sandbox) logins() *database.Logins {
+	l := &database.Logins{Variables: slices.Concat(dotenv.Read(), os.Environ(), s.Test.Env), Login: s.Login}
+	for _, text := range s.Test.Copies {
+		if u, ok := database.ParseURL(text); ok {
+			l.Copies = append(l.Copies, u)
+		} else {
+			s.fail(failure{errors.New("--copy needs the URL of a database, such as postgres://USER:PASSWORD@HOST/DATABASE")})
+		}
+	}
+	for _, text := range slices.Concat(s.Test.Probes(), s.Test.Invariants, []string{s.Seed}) {
+		if p, err := labs.ParseProbe(text); err == nil { // the engine reports a wrong probe
+			l.Probes = append(l.Probes, p)
+		}
+	}
+	return l
+}
+
+// prepareDatabases starts the servers of the probes and the seed, whose clients would not wait for a copy.
+func (s *Sandbox) prepareDatabases() error {
+	for _, p := range s.network.Logins.Probes {
+		u, ok := database.ParseURL(p.Target)
+		if !ok || s.Fence.Way(u.Server()) == "" {
+			continue
+		}
+		a := u.Account()
+		if u.Kind == labs.ProbeRedis {
+			a.Database = "0"
+		}
+		if server := s.network.Server(u.Server()); server != nil {
+			if err := server.Prepare(s.ctx, a); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// Clock returns the clock of the servers, which the programs must share. Restore replaces it.
+func (s *Sandbox) Clock() *tracer.Clock { return s.clock.Load() }
+
+// Env returns the variables that the programs need for the servers. The user has set none of them.
+func (s *Sandbox) Env() (env []string) {
+	for _, c := range s.commands {
+		env = append(env, c.group.Env()...)
+	}
+	for _, server := range s.network.Declared {
+		if server.Name == string(labs.ProbePostgres) && !s.isSet("PGHOST") { // as without the sandbox
+			env = append(env, "PGHOST=127.0.0.1")
+		}
+	}
+	return env
+}
+
+func (s *Sandbox) isSet(name string) bool {
+	return slices.ContainsFunc(slices.Concat(os.Environ(), s.Test.Env), func(variable string) bool { return strings.HasPrefix(variable, name+"=") })
+}
+
+// Context returns a context in which probes, seeds and the readers of stores see the sandbox, and which ends if the
+// sandbox fails. Get a new one after Restore.
+func (s *Sandbox) Context(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(probe.Through(ctx, s.Fence, s.Clock(), s.Env()))
+	stop := context.AfterFunc(s.ctx, cancel)
+	return ctx, func() {
+		stop()
+		cancel()
+	}
+}
+
+// Check returns why the sandbox cannot go on, or nil. The program is then not to blame for its failures.
+func (s *Sandbox) Check(ctx context.Context) error {
+	failed, _ := errors.AsType[failure](context.Cause(s.ctx))
+	err := cmp.Or(failed.error, s.network.Check())
+	for _, c := range s.commands {
+		err = cmp.Or(err, c.group.Check(ctx))
+	}
+	if err != nil {
+		return fmt.Errorf("sandbox: %w", err)
+	}
+	return nil
+}
+
+// Holds reports whether the target of a send lies inside the sandbox. copied is set if it has the user's data.
+func (s *Sandbox) Holds(target string) (inside, copied bool) {
+	if server := s.network.Server(target); server != nil {
+		return true, server.Copied()
+	}
+	mayBeReached := len(s.Test.Reach) > 0 && !strings.HasPrefix(target, mock.Prefix) && !s.Fence.Serves(target)
+	return !mayBeReached, false
+}
+
+// Close ends all servers and removes all data. The programs must have ended.
+func (s *Sandbox) Close() (err error) {
+	s.setup.Stop()
+	stopCommands(s.commands)
+	s.closeLaunchers(len(s.launchers))
+	if s.fail(nil); s.network != nil {
+		err = s.network.Close()
+	}
+	if s.files != nil {
+		err = errors.Join(err, s.files.Close())
+	}
+	return errors.Join(err, s.releaseBroker())
+}
+
+// closeLaunchers closes the oldest proxies of the helper commands, which must have ended.
+func (s *Sandbox) closeLaunchers(count int) {
+	for _, l := range s.launchers[:count] {
+		l.Close()
+	}
+	s.launchers = s.launchers[count:]
+}

@@ -1,0 +1,310 @@
+//go:build linux
+
+package sandbox
+
+import (
+	"context"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"go.mongodb.org/mongo-driver/v2/bson"
+
+	"github.com/mqlab/mqlab/compose/database/databasetest"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/database"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
+	"github.com/mqlab/mqlab/labs/probe"
+)
+
+// original starts one of the user's servers, and returns its URL with the password.
+func original(t testing.TB, kind labs.ProbeKind) string {
+	t.Helper()
+	password := ":" + url.QueryEscape(databasetest.Password) + "@"
+	switch kind {
+	case labs.ProbePostgres:
+		return databasetest.Open(t, "postgres").Address
+	case labs.ProbeMySQL:
+		return strings.Replace(databasetest.MariaDB(t), "@", password, 1)
+	case labs.ProbeRedis:
+		return strings.Replace(databasetest.Redis(t), "//", "//"+password, 1)
+	}
+	return databasetest.Mongo(t)
+}
+
+// execute runs statements, commands of Redis, or commands of MongoDB as JSON.
+func execute(ctx context.Context, t testing.TB, address string, statements ...string) {
+	t.Helper()
+	u, _ := database.ParseURL(address)
+	p := labs.Probe{Kind: u.Kind, Target: address}
+	switch u.Kind {
+	case labs.ProbeMongo:
+		db, err := connect.Mongo(ctx, p)
+		must(t, err)
+		for _, text := range statements {
+			var command bson.D
+			must(t, bson.UnmarshalExtJSON([]byte(text), false, &command))
+			must(t, db.RunCommand(ctx, command).Err())
+		}
+		must(t, db.Client().Disconnect(ctx))
+	default:
+		for _, text := range statements {
+			must(t, probe.Write(ctx, address+": "+text))
+		}
+	}
+}
+
+func (w world) execute(address string, statements ...string) {
+	w.t.Helper()
+	ctx, leave := w.Context(w.t.Context())
+	defer leave()
+	execute(ctx, w.t, address, statements...)
+}
+
+// script fills a store, and then changes stock, adds to paid and empties carts. No request names all three.
+type script struct {
+	fill, change []string
+	stock        string
+}
+
+func scriptFor(kind labs.ProbeKind) script {
+	s := script{
+		fill: []string{`CREATE TABLE stock (id int PRIMARY KEY, n int); CREATE TABLE paid (id int); CREATE TABLE carts (id int); CREATE TABLE idle (id int);
+			INSERT INTO stock VALUES (1, 5), (2, 7); INSERT INTO carts VALUES (1); INSERT INTO idle VALUES (1); INSERT INTO paid VALUES (1)`},
+		change: []string{"INSERT INTO paid VALUES (1)", "TRUNCATE carts"}, stock: "SELECT n FROM stock",
+	}
+	switch kind {
+	case labs.ProbePostgres:
+		s.fill = append(s.fill, "CREATE RULE sell AS ON INSERT TO paid DO ALSO UPDATE stock SET n = n - 1 WHERE id = 1")
+	case labs.ProbeMySQL:
+		s.fill = append(s.fill, "CREATE TRIGGER sell AFTER INSERT ON paid FOR EACH ROW UPDATE stock SET n = n - 1 WHERE id = 1")
+	case labs.ProbeRedis:
+		s = script{
+			[]string{"RPUSH stock 5 7", "RPUSH paid 1", "SET carts 1", "SET idle 1"},
+			[]string{`EVAL "return redis.call('LSET', 'sto' .. 'ck', 0, 4)" 0`, "RPUSH paid 1", "DEL carts"}, "LRANGE stock 0 -1",
+		}
+	case labs.ProbeMongo:
+		s = script{
+			[]string{`{"insert": "stock", "documents": [{"_id": 1, "n": 5}, {"_id": 2, "n": 7}]}`, `{"insert": "carts", "documents": [{}]}`,
+				`{"createIndexes": "idle", "indexes": [{"key": {"n": 1}, "name": "n", "unique": true}]}`},
+			[]string{`{"aggregate": "carts", "cursor": {}, "pipeline": [{"$replaceWith": {"_id": 1, "n": 4}}, {"$merge": "stock"}]}`,
+				`{"insert": "paid", "documents": [{}]}`, `{"drop": "carts"}`}, `stock.find({}, {"n": 1, "_id": 0})`,
+		}
+	}
+	return s
+}
+
+func TestCopyAndRestore(t *testing.T) {
+	for _, kind := range database.Kinds() {
+		t.Run(string(kind), func(t *testing.T) {
+			address, s := original(t, kind), scriptFor(kind)
+			execute(t.Context(), t, address, s.fill...)
+			stock := address + ": " + s.stock
+			w := openWorld(t, configOf(labs.Test{Probe: stock}))
+			w.expectNote(fmt.Sprintf("%-9s a copy of", kind))
+			saved := w.save()
+			w.expectChanges()
+			w.execute(address, s.change...)
+			w.expectChanges("carts -1 +0", "paid -0 +1", "stock -1 +1")
+
+			other := w.another(saved)
+			other.expect(stock, "5 7")
+			w.expect(stock, "4 7")
+			must(t, w.Restore(t.Context(), saved))
+			other.execute(address, s.change...)
+			other.expectChanges("carts -1 +0", "paid -0 +1", "stock -1 +1")
+			w.expect(stock, "5 7")
+			w.expectChanges()
+			if got, err := read(t.Context(), stock); err != nil || got != "5 7" {
+				t.Errorf("the original has %q; %v", got, err)
+			}
+		})
+	}
+}
+
+func TestEmptyServer(t *testing.T) {
+	// Nothing but its first bytes tells which server a client wants, and each client insists on TLS.
+	for kind, client := range map[labs.ProbeKind]string{
+		labs.ProbePostgres: `psql "host=db.invalid port=$0 user=app dbname=shop password=any sslmode=verify-full sslrootcert=${broker.ca}" -Atc 'SELECT current_database()'`,
+		labs.ProbeMySQL:    `mariadb --no-defaults --ssl-verify-server-cert --ssl-ca=${broker.ca} -h db.invalid -P $0 -uapp -pany -Ne 'SELECT DATABASE()' shop`,
+		labs.ProbeRedis:    `redis-cli --tls --cacert ${broker.ca} -h db.invalid -p $0 --user app --pass any ECHO shop`,
+	} {
+		t.Run(string(kind), func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			w := openWorld(t, configOf(labs.Test{Setup: strings.ReplaceAll(client, "$0", "7001") + " >answer"}))
+			w.expect("file: answer", "shop")
+			w.expectNote("empty; db.invalid:7001 is not on this machine")
+		})
+	}
+}
+
+func TestEmptyMongoHasTransactions(t *testing.T) {
+	if database.Installed(t.Context(), labs.ProbeMongo) == nil {
+		t.Skip("mongod is not installed; run scripts/install-brokers.sh")
+	}
+	address := "mongodb://app:made-up@" + freeAddress(t) + "/shop?replicaSet=theirs"
+	w := openWorld(t, configOf(labs.Test{Probe: address + ": paid.find()"}))
+	w.execute(address, `{"insert": "paid", "documents": [{"n": 1}]}`)
+	saved := w.save()
+	ctx, leave := w.Context(t.Context())
+	defer leave()
+	db, err := connect.Mongo(ctx, labs.Probe{Target: address})
+	must(t, err)
+	session, err := db.Client().StartSession()
+	must(t, err)
+	_, err = session.WithTransaction(ctx, func(ctx context.Context) (any, error) {
+		return nil, db.Collection("paid").FindOneAndUpdate(ctx, bson.M{}, bson.M{"$inc": bson.M{"n": 1}}).Err()
+	})
+	session.EndSession(ctx)
+	must(t, errors.Join(err, db.Client().Disconnect(ctx)))
+	w.expectChanges("paid -1 +1")
+	w.another(saved).expect(address+`: paid.find({}, {"n": 1, "_id": 0})`, "1")
+}
+
+func TestPrivatePostgres(t *testing.T) {
+	address := original(t, labs.ProbePostgres)
+	u, _ := database.ParseURL(address)
+	outside, connections := bystander(t, "tcp", "127.0.0.1:0")
+	execute(t.Context(), t, address, `CREATE USER "a b"`, `CREATE DATABASE "my shop" OWNER "a b"`, `ALTER DATABASE "my shop" SET search_path = "My App", public`,
+		"CREATE EXTENSION dblink")
+	w := openWorld(t, configOf(labs.Test{Probe: address + ": SELECT 1", Copies: []string{address}}))
+
+	leak := filepath.Join(os.TempDir(), "mqlab-leak-"+u.Port())
+	for statement, refusal := range map[string]string{
+		"SELECT dblink_connect('postgres://" + outside + "')": "could not establish", "COPY (SELECT 1) TO '" + leak + "'": "Read-only",
+	} {
+		if _, err := w.try(address + ": " + statement); err == nil || !strings.Contains(err.Error(), refusal) || connections.Load() > 0 {
+			t.Errorf("%s: got %v and %d connections", statement, err, connections.Load())
+		}
+	}
+
+	w.Clock().Skip(time.Hour)
+	saved := w.save()
+	w.Clock().Skip(time.Hour)
+	hours := fmt.Sprintf("%s: SELECT round((extract(epoch FROM now()) - %d) / 3600)", address, time.Now().Unix())
+	w.expect(hours, "2")
+	w.expect("exec: psql -Atq -h 127.0.0.1 -p "+u.Port()+` -U 'a b' 'my shop' -c 'SHOW search_path' -c 'SHOW is_superuser'`, `"My App", public off`)
+	if _, err := w.Changes(t.Context()); !errors.Is(err, ErrOutdated) {
+		t.Errorf("after the first use of a database: got %v", err)
+	}
+	must(t, w.Restore(t.Context(), saved))
+	w.expect(hours, "1")
+	w.save()
+	w.expectChanges()
+
+	t.Chdir(t.TempDir())
+	authority, err := wire.NewAuthority()
+	must(t, err)
+	must(t, os.WriteFile("ca.pem", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: authority.Root().Raw}), 0o600))
+	pinned := openWorld(t, configOf(labs.Test{}))
+	_, _ = pinned.try("exec: psql 'host=db.invalid sslmode=verify-ca sslrootcert=ca.pem'")
+	select {
+	case <-pinned.ctx.Done():
+	case <-time.After(pinned.Patience):
+	}
+	if err := pinned.Check(t.Context()); err == nil || !strings.Contains(err.Error(), "${broker.ca}") {
+		t.Errorf("with a pinned CA: got %v", err)
+	}
+}
+
+func TestRefusedCopies(t *testing.T) {
+	address := original(t, labs.ProbeRedis)
+	u, _ := database.ParseURL(address)
+	execute(t.Context(), t, address, "SET name theirs")
+	for client, want := range map[string]string{"redis://" + u.Host: "add --copy", address: "too large for a copy"} {
+		w := openWorld(t, configOf(labs.Test{}))
+		w.network.Logins.Largest = 1000
+		_, failed := w.try(client + ": GET name")
+		if err := w.Check(t.Context()); failed == nil || err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+
+	w := openWorld(t, configOf(labs.Test{Copies: []string{address}}))
+	w.expect("redis://cache.invalid: GET name", "theirs")
+	get := "redis-cli -u redis://" + w.Fence.Way("cache.invalid:6379") + " GET name || true"
+	if got := shell(t, get); got != "theirs\n" {
+		t.Errorf("the user gets %q", got)
+	}
+	if os.Geteuid() == 0 && strings.Contains(shell(t, "setpriv --reuid 65534 "+get), "theirs") {
+		t.Error("another user can read the copy")
+	}
+}
+
+// BenchmarkStores measures each step once per round. A single table changes between two restores.
+func BenchmarkStores(b *testing.B) {
+	for _, kind := range database.Kinds() {
+		for _, size := range [][2]int{{3, 10}, {100, 3000}} {
+			b.Run(fmt.Sprintf("%s/%dx%d", kind, size[0], size[1]), func(b *testing.B) {
+				address := original(b, kind)
+				fill, change := bulkScript(kind, size[0], size[1])
+				execute(b.Context(), b, address, fill...)
+				times := map[string][]float64{}
+				timed := func(step string, f func()) {
+					began := time.Now()
+					f()
+					times[step] = append(times[step], time.Since(began).Seconds())
+				}
+				var w world
+				var saved *Snapshot
+				timed("copy", func() { w = openWorld(b, configOf(labs.Test{Probe: address + ": " + scriptFor(kind).stock})) })
+				timed("save", func() { saved = w.save() })
+				for b.Loop() {
+					w.execute(address, change)
+					timed("changes", func() {
+						if d, err := w.Changes(b.Context()); err != nil || len(d.Changes) != 1 {
+							b.Fatalf("got %+v and %v", d, err)
+						}
+					})
+					timed("restore", func() { must(b, w.Restore(b.Context(), saved)) })
+				}
+				for step, all := range times {
+					slices.Sort(all)
+					b.ReportMetric(all[len(all)/2], "s/"+step)
+				}
+			})
+		}
+	}
+}
+
+func bulkScript(kind labs.ProbeKind, tables, rows int) (fill []string, change string) {
+	const create = "CREATE TABLE t%d (id int PRIMARY KEY, n int, note text); INSERT INTO t%[1]d SELECT seq, 0, md5(concat(seq)) FROM "
+	form, change := create+"generate_series(1, %d) seq", "UPDATE t0 SET n = 1 WHERE id = 1"
+	switch kind {
+	case labs.ProbeMySQL:
+		form = create + "seq_1_to_%d"
+	case labs.ProbeRedis:
+		form, change = `EVAL "for i = 1, %[2]d do redis.call('HSET', 't%[1]d:' .. i, 'n', 0, 'note', redis.sha1hex(i)) end return 0" 0`, "HSET t0:1 n 1"
+	case labs.ProbeMongo:
+		form = `{"aggregate": 1, "cursor": {}, "pipeline": [{"$documents": {"$map": {"input": {"$range": [0, %[2]d]},
+			"in": {"_id": "$$this", "n": 0, "note": "as long as the digest in the other stores"}}}}, {"$out": "t%[1]d"}]}`
+		change = `{"update": "t0", "updates": [{"q": {"_id": 1}, "u": {"n": 1}}]}`
+	}
+	for i := range tables {
+		fill = append(fill, fmt.Sprintf(form, i, rows))
+	}
+	return fill, change
+}
+
+func TestFirstBytesDecide(t *testing.T) {
+	// The client stays silent for some milliseconds, or until the server hangs up.
+	const client = `exec: /usr/bin/python3 -c 'import select, socket; s = socket.create_connection(("db.invalid", 7001)); p = select.poll(); ` +
+		`p.register(s, select.POLLRDHUP); p.poll(%d); s.send(b"*1\r\n$4\r\nPING\r\n"); print(s.recv(5))'`
+	w := openWorld(t, configOf(labs.Test{}))
+	_, _ = w.try(fmt.Sprintf(client, -1)) // ignores the greeting
+	if got := w.network.Setbacks(); got != 1 {
+		t.Errorf("got %d setbacks", got)
+	}
+	if w.expect(fmt.Sprintf(client, 1000), "b'+PONG'"); len(w.Refused()) > 0 {
+		t.Errorf("refused %q", w.Refused())
+	}
+	openWorld(t, configOf(labs.Test{Env: []string{"OLD_URL=mongodb://db.invalid:7001/shop"}})).expect(fmt.Sprintf(client, 0), "b'+PONG'")
+}

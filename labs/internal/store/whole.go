@@ -1,0 +1,148 @@
+package store
+
+import (
+	"context"
+	"crypto/sha256"
+	"database/sql"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"slices"
+	"syscall"
+
+	"github.com/mqlab/mqlab/internal/confine"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
+	"github.com/mqlab/mqlab/labs/internal/store/sqlitecopy"
+)
+
+// Visit gets a whole table under the name by which it was asked for, or why the table cannot be read.
+type Visit func(name string, t Table, err error)
+
+// ReadWhole reads some tables or collections of a database on a server. For Redis the names are keys, and each key
+// comes as a part of its family. A name that does not exist may be left out.
+func ReadWhole(ctx context.Context, p labs.Probe, names []string, visit Visit) error {
+	r, err := open(ctx, p)
+	if err != nil {
+		return err
+	}
+	defer r.close()
+	return r.(wholeReader).whole(ctx, names, func(name string, t Table, err error) {
+		t.Kind = p.Kind
+		visit(name, t, err)
+	})
+}
+
+type wholeReader interface {
+	whole(ctx context.Context, names []string, visit Visit) error
+}
+
+func (t *tracked) whole(ctx context.Context, visit Visit) {
+	t.young = true
+	t.refresh(ctx, newChanges(), "", true)
+	visit(t.Name, t.Table, t.err)
+	t.Rows, t.rows = nil, nil
+}
+
+// whole reads all tables if names is nil.
+func (s *sqlReader) whole(ctx context.Context, names []string, visit Visit) (err error) {
+	if s.tx, err = s.db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true, Isolation: sql.LevelRepeatableRead}); err != nil {
+		return fmt.Errorf("begin a transaction: %w", err)
+	}
+	defer s.tx.Rollback() //nolint:errcheck // read-only
+	tables, err := s.list(ctx)
+	for _, t := range tables {
+		if names != nil && !slices.Contains(names, t.Name) {
+			continue
+		}
+		if t.whole(ctx, visit); t.failed() && s.dialect.kind == labs.ProbePostgres {
+			_, err = s.tx.ExecContext(ctx, "ROLLBACK TO reading")
+		}
+	}
+	return err
+}
+
+func (s *mongoReader) whole(ctx context.Context, names []string, visit Visit) error {
+	for _, name := range names {
+		t := tracked{Table: Table{Name: name}, source: collection{s.db.Collection(name)}, prepared: true}
+		t.whole(ctx, visit)
+	}
+	return ctx.Err()
+}
+
+func (s *redisReader) whole(ctx context.Context, names []string, visit Visit) error {
+	for batch := range slices.Chunk(names, largeTable) {
+		s.order = nil
+		for _, name := range batch {
+			s.order = append(s.order, &redisKey{name: name, family: general(name), measured: true})
+		}
+		if err := s.fetch(ctx, nil); err != nil {
+			return fmt.Errorf("read the keys: %w", err)
+		}
+		for _, k := range s.order {
+			visit(k.name, Table{Name: k.family, Rows: k.rows}, k.err)
+		}
+	}
+	return nil
+}
+
+// DataFile returns the file whose data a path holds: a SQLite database for its journal, and else the path itself. The
+// result is empty for a cache of a runtime.
+func DataFile(v confine.View, path string) string {
+	if database := sqliteSuffix().ReplaceAllString(path, ""); sqlitecopy.IsSQLite(v.Path(database)) {
+		return database
+	}
+	if noData().MatchString(path) {
+		return ""
+	}
+	return path
+}
+
+// ReadFile reads all tables of a SQLite database, or another file as a part of its family. The file has a row with its
+// path. A binary file has its digest there, and a text has further rows for its lines or for its JSON.
+func ReadFile(ctx context.Context, v confine.View, path string, visit Visit) error {
+	info, err := os.Lstat(v.Link(path))
+	var content string
+	switch {
+	case errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ENOTDIR):
+		return nil
+	case err != nil:
+	case info.Mode()&fs.ModeSymlink != 0:
+		content, err = os.Readlink(v.Link(path))
+	case !info.Mode().IsRegular():
+	case sqlitecopy.IsSQLite(v.Path(path)):
+		return readSQLite(ctx, v, path, visit)
+	case info.Size() > int64(mostKept.bytes):
+		err = errTooMany
+	default:
+		content, err = readPart(v.Path(path), 0, info.Size())
+	}
+	f := file{path: path, seen: true}
+	if isBinary(content) {
+		f.rows = []Row{newRow(path, "path", path, "content", fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(content))))}
+	} else {
+		f.parse(content, 0)
+		f.rows = append(f.rows, newRow("", "path", path))
+	}
+	visit(path, Table{Kind: labs.ProbeFile, Name: general(path), Rows: f.rows}, err)
+	return nil
+}
+
+func readSQLite(ctx context.Context, v confine.View, path string, visit Visit) error {
+	mirror := sqlitecopy.New(v.Path(path))
+	defer mirror.Close()
+	if err := mirror.Update(ctx); err != nil {
+		return err
+	}
+	db, err := connect.SQLite(ctx, labs.Probe{Target: mirror.Path()}, true)
+	if err != nil {
+		return fmt.Errorf("open the copy: %w", err)
+	}
+	s := &sqlReader{dialect: sqliteDialect, db: db}
+	defer s.close()
+	return s.whole(ctx, nil, func(name string, t Table, err error) {
+		t.Kind, t.Store = labs.ProbeSQLite, path
+		visit(name, t, err)
+	})
+}
