@@ -22,9 +22,12 @@ func (c *changes) concerned(all []Unread) (unread []Unread) {
 }
 
 // IsBinaryFile reports whether a file holds data that Read cannot make rows of.
-func IsBinaryFile(path string) bool {
+func (s *Stores) IsBinaryFile(name string) bool {
+	s.noting.Lock()
+	path := s.files.view.Path(name)
+	s.noting.Unlock()
 	info, err := os.Stat(path)
-	if err != nil || !info.Mode().IsRegular() || noData().MatchString(path) || sqlitecopy.IsSQLite(sqliteSuffix().ReplaceAllString(path, "")) {
+	if err != nil || !info.Mode().IsRegular() || noData().MatchString(name) || sqlitecopy.IsSQLite(sqliteSuffix().ReplaceAllString(path, "")) {
 		return false
 	}
 	content, _ := readPart(path, 0, largestFile) // Read reports the error

@@ -21,6 +21,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
 
 // LineFinder finds the source lines of a message's path, in an extra run without faults. The history is complete by
@@ -78,7 +79,8 @@ func (l *LineFinder) Find(ctx context.Context, path moment.Line) (found []histor
 	}
 	l.over.Store(true)
 	l.Supervisor.Terminate(limited, l.Supervisor.Latest())
-	Quote(ctx, found, sourcelines.Tree{Roots: code, Hide: l.Ledger.Hide})
+	inCopy := connect.RouteOf(ctx).View().Origin != "" // the stacks name the files of a sandbox
+	Quote(ctx, found, sourcelines.Tree{Roots: code, Foreign: inCopy, Hide: l.Ledger.Hide})
 	return found
 }
 

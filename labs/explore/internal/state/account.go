@@ -83,7 +83,7 @@ func (c *Comparer) checkPath() {
 
 func (c *Comparer) gapAt(m moment.Moment) history.Gap {
 	if m.Verb != moment.Send {
-		return unreadableFile(m)
+		return c.unreadableFile(m)
 	}
 	for _, database := range c.Reader.databases() {
 		if database.Reads(m.Target) {
@@ -147,9 +147,9 @@ func unseenServer(server string, observed []footprint.Place) history.Gap {
 }
 
 // unreadableFile returns a gap for a binary file that all messages share, which the stores pass over.
-func unreadableFile(m moment.Moment) history.Gap {
+func (c *Comparer) unreadableFile(m moment.Moment) history.Gap {
 	shared := m.Numbers == nil && !m.Provisional && !m.Commits()
-	if !shared || !store.IsBinaryFile(m.Target) {
+	if !shared || !c.Reader.stores.IsBinaryFile(m.Target) {
 		return history.Gap{}
 	}
 	return history.Gap{Place: m.Target, Why: "mqlab does not know its binary format"}

@@ -106,7 +106,7 @@ func (c *Comparer) HasStores() bool {
 	if len(c.now)+len(c.unread)+len(c.Reader.databases()) > 0 {
 		return true
 	}
-	return slices.ContainsFunc(c.work(), func(m moment.Moment) bool { return unreadableFile(m).Place != "" })
+	return slices.ContainsFunc(c.work(), func(m moment.Moment) bool { return c.unreadableFile(m).Place != "" })
 }
 
 // HasRows reports whether a message is known to leave rows of its own.
