@@ -12,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
 )
 
 // A skip must not let a lease expire that the program would have renewed in real time. Two things show such a lease:
@@ -99,13 +100,13 @@ func (l *leases) cut(d time.Duration, now time.Time, held Hold) time.Duration {
 	return d
 }
 
-// tooLongToCut bounds the number of skips in a wait of hours. Such a hold is meant to outlast a lease of that order,
-// so its skips are still only a small part of the lease.
+// tooLongToCut bounds the number of skips in a wait of hours. A hold that is longer than a hang is meant to outlast a
+// lease of that order, so its skips are still only a small part of the lease.
 func (h Hold) tooLongToCut(d time.Duration, now time.Time) bool {
 	if h.Instance == 0 {
 		return d > longestCut
 	}
-	return now.Sub(h.Since) > timing.LongestOverrun
+	return now.Sub(h.Since) > fault.NeverAnswer.Lasts
 }
 
 // byExpiry halves the way to a known expiry, so that the renewal comes first however late it is due. 0 is no bound.

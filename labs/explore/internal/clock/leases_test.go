@@ -5,24 +5,25 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
 )
 
 func TestSkipsLetALeaseBeRenewed(t *testing.T) {
 	const lease = 30 * time.Second
 	began := time.Now()
 	for name, c := range map[string]struct {
-		ttl, every time.Duration
-		held       Hold
+		ttl, every, wait time.Duration
+		held             Hold
 	}{
-		"a known expiry, renewed late": {ttl: lease, every: 28 * time.Second},
-		"a script of a held handler":   {every: 15 * time.Second, held: Hold{Instance: 1, Since: began}},
+		"a known expiry, renewed late": {ttl: lease, every: 28 * time.Second, wait: timing.SweeperWait},
+		"a script of a held handler":   {every: 15 * time.Second, wait: fault.NeverAnswer.Lasts, held: Hold{Instance: 1, Since: began}},
 	} {
 		var l leases
 		var ended bool
 		r := renewal{instance: 1, ended: func() bool { return ended }, at: began, ttl: c.ttl}
 		l.note("lock", r)
 		now := began
-		for now.Sub(began) < timing.SweeperWait {
+		for now.Sub(began) < c.wait {
 			now = now.Add(l.cut(timing.Skip(now.Sub(began)), now, c.held))
 			if now.Sub(r.at) >= lease {
 				t.Fatalf("%s: the lease has expired after %s", name, now.Sub(began))
@@ -41,7 +42,7 @@ func TestSkipsLetALeaseBeRenewed(t *testing.T) {
 
 func TestPollsDoNotCutAHoldOfADayIntoSeconds(t *testing.T) {
 	const held, other = 1, 2
-	for poller, most := range map[int]int{held: 1200, other: 400} {
+	for poller, most := range map[int]int{held: 2000, other: 400} {
 		var l leases
 		began, skips := time.Now(), 0
 		for now := began; now.Sub(began) < timing.SkippedWait; skips++ {
