@@ -57,8 +57,8 @@ func (a lasting) awaitTimeout(ctx context.Context) error {
 		return err
 	}
 	st := a.Prober.State()
-	if nothingOpen(st) && a.accountedFor(ctx, t.Messages...) { // the program has abandoned the call without hanging up
-		return nil
+	if abandoned, err := a.abandonedCall(ctx, st, trouble); abandoned || err != nil {
+		return err
 	}
 	if endured.Passed >= trouble.Length {
 		t.Stall = a.Waiter.Describe(st, trouble.Length, t)
@@ -67,6 +67,22 @@ func (a lasting) awaitTimeout(ctx context.Context) error {
 	}
 	a.miss(fmt.Sprintf("the call was still open after %s of real time; set --outage above its timeout", endured.Passed.Round(time.Second)))
 	return a.Crash(ctx)
+}
+
+// abandonedCall reports whether the program has given up on a call without hanging up. A job that looks set aside must
+// stay so, because a queue may list a running job as a suspect until its worker next renews the lease.
+func (a lasting) abandonedCall(ctx context.Context, st ledger.State, hang wait.Trouble) (bool, error) {
+	abandoned := nothingOpen(st) && a.accountedFor(ctx, a.trial.Messages...)
+	if !abandoned || a.Prober.Done(a.trial) {
+		return abandoned, nil
+	}
+	hang.Length = timing.SweeperWait
+	hang.Over = func(ledger.State, time.Duration) bool {
+		abandoned = a.accountedFor(ctx, a.trial.Messages...)
+		return !abandoned
+	}
+	_, err := a.Waiter.Endure(ctx, hang)
+	return abandoned, err
 }
 
 // accountedFor reports whether each of some messages is done, or has been given up in plain sight.
