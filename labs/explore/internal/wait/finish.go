@@ -3,6 +3,7 @@ package wait
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/mqlab/mqlab/labs/explore/internal/loop"
@@ -31,7 +32,7 @@ type finish struct {
 	survey    survey
 	exits     exits
 	jobs      jobWait
-	announced string
+	announced []string
 	paused    time.Duration // the sum of the silences that count for lateWork.pause
 }
 
@@ -203,8 +204,8 @@ func (f *finish) announce() {
 	if what == forDelayed {
 		what = "a message in " + f.outlook.delayedIn
 	}
-	if what != f.announced && f.Clock.Since(f.outlook.Advanced) > timing.LongWait {
-		f.announced = what
+	if !slices.Contains(f.announced, what) && f.Clock.Since(f.outlook.Advanced) > timing.LongWait {
+		f.announced = append(f.announced, what)
 		f.Progress.Report(progress.Progress{Phase: progress.Waiting, Name: what})
 	}
 }
