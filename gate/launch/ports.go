@@ -1,7 +1,10 @@
 package launch
 
 import (
+	"context"
+	"net"
 	"sync"
+	"time"
 
 	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/internal/freeport"
@@ -13,12 +16,16 @@ type ports struct {
 	owners map[uint16]*instance
 }
 
-// claim returns port, or a free port if another running instance has bound port.
-func (p *ports) claim(by *instance, port uint16) uint16 {
+// claim returns port, or a free port if another running instance or an outsider has bound port.
+func (p *ports) claim(by *instance, port uint16, outsider func() bool) uint16 {
 	freeport.Reserve(int(port))
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if owner := p.owners[port]; owner == nil || owner == by || owner.ended() {
+	owner := p.owners[port]
+	if owner == by {
+		return port
+	}
+	if vacant := owner == nil || owner.ended(); vacant && !outsider() {
 		if p.owners == nil {
 			p.owners = map[uint16]*instance{}
 		}
@@ -30,4 +37,22 @@ func (p *ports) claim(by *instance, port uint16) uint16 {
 		return port // the program reports that its port is in use
 	}
 	return uint16(free[0])
+}
+
+// yields reports whether a process outside the sandbox listens on a port, and closes the way there. With SO_REUSEPORT,
+// the user's own instance of the program would otherwise get some of the test's requests.
+func (f *Fence) yields(ctx context.Context, port uint16) bool {
+	if !f.sandboxed() {
+		return false
+	}
+	address := listener(loopback(port).String())
+	conn, err := (&net.Dialer{Timeout: time.Second}).DialContext(ctx, "tcp", address)
+	if err != nil {
+		return false
+	}
+	_ = conn.Close() // nothing was written
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	delete(f.own, address)
+	return true
 }

@@ -3,6 +3,7 @@ package caller
 import (
 	"context"
 	"net/netip"
+	"sync"
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/tracer"
@@ -25,10 +26,18 @@ func confineCommand(ctx context.Context, t *tracer.Options, g Guide) (done func(
 	}
 	t.Route = nil
 	done = f.Guide(ctx, t)
-	relay := t.Relay
+	relay, greet := t.Relay, t.Greet
+	var followed sync.Map // the ports that have led to the service, which may listen on another
+	t.Greet = func(to tracer.Destination, first []byte) bool {
+		if _, toService := followed.Load(to.Addr.Port()); toService && to.Addr.Addr().IsLoopback() {
+			return true
+		}
+		return greet(to, first)
+	}
 	t.Relay = func(server string) string {
 		if to, err := netip.ParseAddrPort(server); err == nil && !f.Serves(server) {
 			if service := netip.AddrPortFrom(to.Addr(), g.Connect(to)).String(); f.Knows(service) {
+				followed.Store(to.Port(), true)
 				return service
 			}
 		}

@@ -3,6 +3,7 @@
 package sandbox
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net"
@@ -114,12 +115,15 @@ func TestRestoreOfCommands(t *testing.T) {
 	}
 }
 
-// fencedGuide leaves each port as it is.
-type fencedGuide struct{ fence *launch.Fence }
+// fencedGuide leaves each port as it is, unless the service has moved.
+type fencedGuide struct {
+	fence *launch.Fence
+	moved uint16
+}
 
-func (fencedGuide) Connect(to netip.AddrPort) uint16 { return to.Port() }
-func (fencedGuide) Send()                            {}
-func (g fencedGuide) Fence() *launch.Fence           { return g.fence }
+func (g fencedGuide) Connect(to netip.AddrPort) uint16 { return cmp.Or(g.moved, to.Port()) }
+func (fencedGuide) Send()                              {}
+func (g fencedGuide) Fence() *launch.Fence             { return g.fence }
 
 func TestRequestsStayInside(t *testing.T) {
 	t.Chdir(t.TempDir())
@@ -129,9 +133,51 @@ func TestRequestsStayInside(t *testing.T) {
 	for _, form := range []string{"GET http://%s/", "curl -f --noproxy '*' http://%s/"} {
 		for address, works := range map[string]bool{ours: true, theirs: false} {
 			request := fmt.Sprintf(form, address)
-			if err := caller.Call(t.Context(), labs.Fixture{Request: request}, nil, fencedGuide{w.Fence}); (err == nil) != works || connections.Load() > 0 {
+			if err := caller.Call(t.Context(), labs.Fixture{Request: request}, nil, fencedGuide{fence: w.Fence}); (err == nil) != works || connections.Load() > 0 {
 				t.Errorf("%s: got %v and %d connections", request, err, connections.Load())
 			}
 		}
+	}
+}
+
+func TestOnlyACollectorsPortPassesForTelemetry(t *testing.T) {
+	const logstash, sinatra = "logs.invalid:4560", "pay.invalid:4567"
+	w := openWorld(t, configOf(labs.Test{}))
+	for _, address := range []string{logstash, sinatra} {
+		if _, err := w.try("http://" + address + "/charges"); err == nil {
+			t.Errorf("%s has answered", address)
+		}
+		w.network.Setbacks()
+		w.expectNote("--mock " + address)
+	}
+	if got := w.Refused(); !slices.Equal(got, []string{sinatra}) {
+		t.Errorf("refused %q, want only %s", got, sinatra)
+	}
+}
+
+func TestProgramDoesNotShareItsPortWithTheUsersInstance(t *testing.T) {
+	theirs, _ := bystander(t, "tcp", "127.0.0.1:0")
+	w := openWorld(t, configOf(labs.Test{}))
+	listening := make(chan uint16, 1)
+	p, err := w.Fence.Broker.Start(t.Context(), launch.Options{
+		Command: []string{"/usr/bin/python3", "-m", "http.server", "--bind", "127.0.0.1", strings.TrimPrefix(theirs, "localhost:")},
+		Output:  io.Discard,
+		Listen:  func(_, port uint16) { listening <- port },
+	})
+	must(t, err)
+	t.Cleanup(func() {
+		p.Kill()
+		<-p.Done()
+	})
+	select {
+	case port := <-listening:
+		if ours := fmt.Sprint("localhost:", port); !w.Fence.Knows(ours) || w.Fence.Knows(theirs) {
+			t.Errorf("the fence should open %s, and not %s", ours, theirs)
+		}
+		for _, client := range []string{"GET ", "curl -f --noproxy '*' "} {
+			must(t, caller.Call(t.Context(), labs.Fixture{Request: client + "http://" + theirs + "/"}, nil, fencedGuide{w.Fence, port}))
+		}
+	case <-p.Done():
+		t.Error("the program has got no port")
 	}
 }

@@ -51,7 +51,7 @@ func identity(ctx context.Context, address string, port uint16) (name, original 
 var (
 	// collector matches the usual addresses of syslog, OTLP, Logstash, StatsD, Datadog, Zipkin, SkyWalking, Graylog, Jaeger,
 	// Fluentd and some hosted services.
-	collector = lazy.Regexp(`:(514|431[78]|456\d|5044|812[56]|9411|11800|12201|14250|14268|24224)$|` +
+	collector = lazy.Regexp(`:(514|431[78]|456[0-3]|5044|812[56]|9411|11800|12201|14250|14268|24224)$|` +
 		`(^|\.)(sentry\.io|datadoghq\.(com|eu)|newrelic\.com|nr-data\.net|honeycomb\.io):\d+$`)
 	// telemetryRequest matches the endpoints of OTLP and of Sentry.
 	telemetryRequest = lazy.Regexp(`^POST \S*/(v1/(traces|metrics|logs)|api/\d+/(envelope|store)/?)[ ?]`)
@@ -59,12 +59,11 @@ var (
 	databaseSocket   = lazy.Regexp(`(?i)redis|valkey|mysql|maria|mongo|PGSQL`)
 )
 
-// needsNoMention reports whether a refusal takes nothing from the test: the address is for telemetry or belongs to the
+// needsNoMention reports whether a refusal takes nothing from the test: the socket belongs to the
 // system, or the connection would fail without the sandbox too.
-func needsNoMention(address string, port uint16) bool {
-	const localStack = 4566
+func needsNoMention(address string) bool {
 	if !isSocket(address) {
-		return port != localStack && collector().MatchString(address)
+		return false
 	}
 	_, err := os.Stat(address)
 	missing := address[0] == '/' && errors.Is(err, fs.ErrNotExist)

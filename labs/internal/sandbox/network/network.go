@@ -74,7 +74,11 @@ func (n *Network) Route(address string, port uint16) tracer.Route {
 	if database.IsPrivateSocket(address) || !declared && n.Neighbour != nil && n.Neighbour(address) {
 		return tracer.Route{}
 	}
-	if n.find(address) == nil && needsNoMention(address, port) {
+	if n.find(address) == nil && needsNoMention(address) {
+		return tracer.Route{Refuse: true}
+	}
+	if collector().MatchString(address) {
+		n.Note("telemetry", fmt.Sprintf("%s is refused; if it does a part of the work, add --mock %[1]s", address))
 		return tracer.Route{Refuse: true}
 	}
 	e, err := n.endpointFor(address, port)
