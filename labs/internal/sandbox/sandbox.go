@@ -146,7 +146,8 @@ func (s *Sandbox) logins() *database.Logins {
 		if u, ok := database.ParseURL(text); ok {
 			l.Copies = append(l.Copies, u)
 		} else {
-			s.fail(failure{errors.New("--copy needs the URL of a database, such as postgres://USER:PASSWORD@HOST/DATABASE")})
+			s.fail(failure{errors.New("--copy needs the URL of a database, such as postgres://app@localhost/shop; " +
+				"percent-encode any #, / or % in its login")})
 		}
 	}
 	for _, text := range slices.Concat(s.Test.Probes(), s.Test.Invariants, []string{s.Seed}) {

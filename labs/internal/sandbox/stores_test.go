@@ -308,3 +308,25 @@ func TestFirstBytesDecide(t *testing.T) {
 	}
 	openWorld(t, configOf(labs.Test{Env: []string{"OLD_URL=mongodb://db.invalid:7001/shop"}})).expect(fmt.Sprintf(client, 0), "b'+PONG'")
 }
+
+func TestSkippedTimeEndsACopiedLockButNoCachedValue(t *testing.T) {
+	address := original(t, labs.ProbeRedis)
+	execute(t.Context(), t, address, "SET rate 2 EX 600", "SET lock 1 EX 50")
+	w := openWorld(t, configOf(labs.Test{Probe: address + ": KEYS *"}))
+	w.Clock().Skip(time.Hour)
+	w.expect(address+": KEYS *", "rate")
+}
+
+func TestCopyOfAnotherDatabaseIsRefused(t *testing.T) {
+	u, _ := database.ParseURL(original(t, labs.ProbePostgres))
+	execute(t.Context(), t, u.String(), "CREATE DATABASE customers", "CREATE DATABASE anonymized")
+	used, named := *u.URL, *u.URL
+	used.Path, named.Path = "/customers", "/anonymized"
+	s, err := Open(t.Context(), configOf(labs.Test{Probe: used.String() + ": SELECT 1", Copies: []string{named.String()}}))
+	if err == nil {
+		must(t, s.Close())
+	}
+	if !strings.Contains(fmt.Sprint(err), "names the database anonymized, but the program uses customers") {
+		t.Errorf("got %v", err)
+	}
+}

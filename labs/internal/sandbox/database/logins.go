@@ -116,7 +116,7 @@ func (l *Logins) Check(ctx context.Context) error {
 	for _, u := range l.Copies {
 		s := New(Config{Kind: u.Kind, Logins: l})
 		if _, err := s.weigh(ctx, sourceAt(u, u.Account().Database)); err != nil {
-			return fmt.Errorf("--copy: read the %s at %s: %w", u.Kind, u.Server(), err)
+			return fmt.Errorf("--copy: read the %s at %s%s: %w", u.Kind, u.Server(), u.Path, err)
 		}
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 
@@ -163,11 +164,21 @@ func copyKeys(ctx context.Context, original, private *redis.Client, keys []strin
 		case err != nil:
 			return err
 		default:
-			writes.RestoreReplace(ctx, key, max(0, lives[i].Val()), values[i].Val())
+			writes.RestoreReplace(ctx, key, lifeOfCopy(lives[i].Val()), values[i].Val())
 		}
 	}
 	_, err := writes.Exec(ctx)
 	return err
+}
+
+// lifeOfCopy returns the time to live of a copied key, or 0. A key that would outlast a short test, such as a cached
+// rate, must not expire in skipped time, because whoever refreshes it is outside. A lock of the user's instance must.
+func lifeOfCopy(left time.Duration) time.Duration {
+	const beyondAllSkips = 365 * 24 * time.Hour
+	if left > time.Minute {
+		return max(left, beyondAllSkips)
+	}
+	return max(0, left)
 }
 
 func (*redisServer) admit(context.Context, Account) error { return nil }

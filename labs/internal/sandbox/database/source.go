@@ -113,7 +113,10 @@ func (s *Server) sourceOf(ctx context.Context, a Account) (from source, err erro
 	answers := s.answers(ctx)
 	if u, found := chooseCopy(s.Logins.Copies, s.Config, a.Database, answers); found {
 		s.Logins.used.Store(u, true)
-		return s.weigh(ctx, sourceAt(u, a.Database))
+		if from, err = s.weigh(ctx, sourceAt(u, a.Database)); err != nil {
+			return from, err
+		}
+		return from, checkName(u, a.Database)
 	}
 	if !answers {
 		return from, errNoOriginal
@@ -135,6 +138,16 @@ func (s *Server) sourceOf(ctx context.Context, a Account) (from source, err erro
 	return from, fmt.Errorf("a server answers there, and mqlab cannot log in to copy it; "+
 		"add --copy '%s' with the password in that URL, or start empty with --server %s: %w",
 		example, s.Kind, err)
+}
+
+// checkName keeps a real database from being copied for a user who has named another, such as an anonymized one.
+func checkName(u URL, used string) error {
+	named, onlyForLogins := u.Account().Database, []string{"", "postgres", "admin"}
+	switch {
+	case named == used, u.Kind == labs.ProbeRedis, slices.Contains(onlyForLogins, named), slices.Contains(onlyForLogins, used):
+		return nil
+	}
+	return fmt.Errorf("--copy names the database %s, but the program uses %s; point the program at %[1]s, or add a --copy for %[2]s", named, used)
 }
 
 // localSource keeps only the login of a way, so that no list of hosts and no replica set leads to another machine.
@@ -163,7 +176,7 @@ func (s *Server) localSource(way login.Database, a Account, password string) sou
 func (s *Server) weigh(ctx context.Context, from source) (_ source, err error) {
 	limit := cmp.Or(s.Logins.Largest, 1<<30)
 	if from.size, err = s.product.measure(ctx, from); err == nil && from.size > limit {
-		err = fmt.Errorf("%s is %w: it has %s, and the limit is %s; name a smaller database with --copy, or start empty with --server %s",
+		err = fmt.Errorf("%s is %w: it has %s, and the limit is %s; point the program at a smaller database, or start empty with --server %s",
 			from.name(), errTooLarge, sizeOf(from.size), sizeOf(limit), s.Kind)
 	}
 	return from, err

@@ -60,7 +60,11 @@ func (f *Files) Adapt(command, env []string) (_, _ []string) {
 		return command, env
 	}
 	view := f.View()
-	mention := regexp.MustCompile(`(^|[^\w.-])` + regexp.QuoteMeta(f.working) + `($|[^\w.-])`)
+	names := regexp.QuoteMeta(f.working)
+	if typed, err := os.Getwd(); err == nil { // may lead through a symbolic link
+		names += "|" + regexp.QuoteMeta(typed)
+	}
+	mention := regexp.MustCompile(`(^|[^\w.-])(?:` + names + `)($|[^\w.-])`)
 	move := func(words []string) (moved []string) {
 		for _, word := range words {
 			moved = append(moved, mention.ReplaceAllString(word, "${1}"+strings.ReplaceAll(view.Dir, "$", "$$")+"${2}"))
