@@ -49,6 +49,9 @@ func (rec *Recorder) eventsOf(t *ledger.Trial, to string) (all []footprint.Event
 		}
 		var events footprint.Events
 		for i, p := range m.Published {
+			if repeatsOwnCommand(&m.Message, p) {
+				continue
+			}
 			event := slices.IndexFunc(p.Names[:], func(name string) bool { return rec.Profile.Events[name] > 0 })
 			if event >= 0 && p.Names[event] == to {
 				events = append(events, footprint.EventOf(m.PublishedBody(i), m.Number))
@@ -59,6 +62,12 @@ func (rec *Recorder) eventsOf(t *ledger.Trial, to string) (all []footprint.Event
 		}
 	}
 	return all
+}
+
+// repeatsOwnCommand reports whether a publication is an undelivered copy of what a saga sends to its tested queue. The
+// delivered ones are no events, so the baseline run has nothing to compare it with.
+func repeatsOwnCommand(m *history.Message, p history.Publication) bool {
+	return !p.Read && slices.Contains(m.Looped, p.Names[0])
 }
 
 func endedEarly(m *ledger.Message) bool {
