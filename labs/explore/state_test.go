@@ -3,6 +3,7 @@
 package explore
 
 import (
+	"context"
 	"os"
 	"slices"
 	"strconv"
@@ -127,6 +128,27 @@ func TestStateIsCompared(t *testing.T) {
 			})
 		}
 	}
+}
+
+// On a busy disk, a look may come between the skip that sets off a clean-up and the commit of that clean-up.
+func TestCleanUpThatShowsOneLookLate(t *testing.T) {
+	t.Parallel()
+	test := newTest(t, "keeps-the-latest-rows")
+	sc, at := &test.Lab.Scenario, test.State+"/shop.db"
+	succeed(t, probe.Write(t.Context(), at+": "+shopSchema))
+	sc.Test.Env, sc.Test.Probe, sc.Test.Disposable = append(sc.Test.Env, "DATABASE="+at), at+": SELECT id FROM orders", true
+	test.Setup.Choice.Only = []string{"before the ack"}
+	e := test.engine(sc, surround(sc), sc.Test.Command, test.reserve)
+	var latest []string
+	e.Read = func(ctx context.Context, p labs.Probe) ([]string, error) {
+		earlier := latest
+		rows, err := probe.Read(ctx, p)
+		if latest = rows; len(rows) < len(earlier) {
+			return earlier, err
+		}
+		return rows, err
+	}
+	judge(t, need(e.Run(t.Context()))(t)).expect(t, safe)
 }
 
 func (r *judged) expectReason(t testing.TB, part string) {

@@ -36,6 +36,8 @@ type Prober struct {
 	took     time.Duration
 	reading  time.Duration // in all looks
 	looked   epoch
+	latest   string        // the number of the last message before that look
+	aging    time.Time     // see agedSince
 	stages   map[int]stage // by the number of finished parts
 }
 
@@ -74,13 +76,7 @@ func (p *Prober) Look(ctx context.Context) {
 	if p.Profile.Guesses.Exclusive && !ledger.Read(p.Ledger, (*ledger.Records).Latest).Ended() {
 		return
 	}
-	// A row that vanishes while only time passes has met its time to live.
-	var agedSince time.Time
-	now := epochOf(p.Ledger, p.Course)
-	if now.ahead > p.looked.ahead && now.strike == p.looked.strike {
-		agedSince = p.previous
-	}
-	p.looked = now
+	agedSince := p.agedSince()
 	for i, result := range p.results {
 		p.looks = append(p.looks, p.lookAt(ctx, i, result, agedSince))
 	}
@@ -97,6 +93,22 @@ func (p *Prober) Look(ctx context.Context) {
 		}
 		p.shown[number] = times
 	}
+}
+
+// agedSince begins a look, and returns since when only time has passed, or zero. A row that vanishes in such a time has
+// met its time to live. The clean-up that a skip has set off may take several looks.
+func (p *Prober) agedSince() time.Time {
+	now, latest := epochOf(p.Ledger, p.Course), p.Comparer.retention.latest
+	switch {
+	case now.strike != p.looked.strike:
+		p.aging = time.Time{}
+	case now.ahead > p.looked.ahead:
+		p.aging = p.previous
+	case latest != p.latest:
+		p.aging = time.Time{}
+	}
+	p.looked, p.latest = now, latest
+	return p.aging
 }
 
 func (p *Prober) lookAt(ctx context.Context, index int, result *probeResult, agedSince time.Time) history.Look {
