@@ -26,6 +26,7 @@ type Choice struct {
 	Accept     []string       `json:"accept,omitempty"`     // known failures; see Known
 	FailFast   bool           `json:"failFast,omitempty"`   // end at the first confirmed failure
 	Budget     time.Duration  `json:"budget,omitempty"`     // bounds the whole test; 0 means no limit
+	Parallel   int            `json:"parallel,omitempty"`   // the experiments at once; 0 suits the machine
 	Part       Part           `json:"part,omitzero"`
 	Code       []string       `json:"code,omitempty"` // the folders and packages of the user's code
 }

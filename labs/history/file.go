@@ -117,6 +117,9 @@ func (h *History) checkTrials() error {
 		sent[m.Trial] = true
 	}
 	for i, t := range h.Trials {
+		if err := t.Experiment.check(len(h.Setup.Probes)); err != nil {
+			return fmt.Errorf("trials[%d]: %w", i, err)
+		}
 		_, known := fault.Lookup(t.Kind)
 		switch ran := t.NotTried == ""; {
 		case i > 0 && ran && !known:

@@ -12,6 +12,12 @@ type State struct {
 	Compared []string `json:"compared,omitempty"`
 	// Encrypted lists the SQL servers that get a message's work under TLS.
 	Encrypted []string `json:"encrypted,omitempty"`
+
+	// The remaining fields are set only in the sandbox.
+	Masks      []string `json:"masks,omitempty"`      // what is not compared literally, and why
+	Erased     []string `json:"erased,omitempty"`     // the places whose work a mere restart erases
+	Supply     int      `json:"supply,omitempty"`     // see labs.Scenario.Supply
+	OnlyEvents bool     `json:"onlyEvents,omitempty"` // the events are all the work, so they must not repeat
 }
 
 // EventsTo begins the name of a place that is the destination of events.
@@ -37,6 +43,8 @@ type Difference struct {
 	Surplus bool `json:"surplus,omitempty"`
 	// Tied marks a total that changes in the transaction of the probed work, or by a value of the message.
 	Tied bool `json:"tied,omitempty"`
+	// Whole is set if an experiment has a row, a call or an event too many or too few, and not just another value.
+	Whole bool `json:"whole,omitempty"`
 }
 
 // Horizon is the time that the program was given to settle.

@@ -58,7 +58,9 @@ type Trial struct {
 	Unmarked Events `json:"unmarked,omitempty"`
 	// Redelivered lists the messages of earlier trials whose latest delivery came during this trial.
 	Redelivered []string `json:"redelivered,omitempty"`
-	Timeline    Timeline `json:"timeline,omitzero"`
+	// Experiment is set in the sandbox.
+	Experiment *Experiment `json:"experiment,omitempty"`
+	Timeline   Timeline    `json:"timeline,omitzero"`
 }
 
 // The values of Trial.After for an ack and for an answer.
@@ -76,6 +78,8 @@ const (
 	LeftOutByFailFast = "left out by --fail-fast"
 	Filtered          = "the members of the group subscribe with different filters, and have missed a message"
 	SharedTopic       = "the fault moves the group's offsets, and the topic gets messages that no test has sent"
+	AlreadyStuck      = "an earlier fault of this hazard has left the program stuck"
+	NeedsMessages     = "needs more messages; put {n} into the message's ID, or name that ID with --replace"
 	Unrecovered       = "the program had not recovered from an earlier fault"
 )
 

@@ -21,7 +21,7 @@ type Message struct {
 func (f *Footprint) Aside(s Snapshot, m Message) string {
 	for _, p := range s.Places(m.Number) {
 		for _, row := range s[p].own[m.Number] {
-			whole := holds(row, m.Body) || m.Moved(row.Key) || m.InQueue(p) || f.moved(s, p, m.Number)
+			whole := Holds(row, m.Body) || m.Moved(row.Key) || m.InQueue(p) || f.moved(s, p, m.Number)
 			if whole && f.usual(p) == nil {
 				return p.Name
 			}
@@ -43,8 +43,8 @@ func (f *Footprint) usual(p Place) (rows []store.Row) {
 	return rows
 }
 
-// holds reports whether a row has a body as a whole value, or spread over fields. A sentence that quotes it is a log line.
-func holds(row store.Row, body string) bool {
+// Holds reports whether a row has a body as a whole value, or spread over fields. A sentence that quotes it is a log line.
+func Holds(row store.Row, body string) bool {
 	var found []string
 	wanted := Words(body)
 	for column, value := range row.Values {

@@ -43,7 +43,7 @@ func (f *Footprint) Compare(s Snapshot, number string) (r Result) {
 	}
 	for _, p := range f.strays(s, number) {
 		if t := s[p]; t.Kind != labs.ProbeFile { // no program can remove its temporary files in a crash
-			text := fmt.Sprintf("%s has %s, and none without a fault", p.Name, count(len(t.own[number]), noun(t.Kind)))
+			text := fmt.Sprintf("%s has %s, and none without a fault", p.Name, Count(len(t.own[number]), Noun(t.Kind)))
 			r.Differences = append(r.Differences, history.Difference{Place: p.Name, Text: text, Surplus: true})
 		}
 	}
@@ -81,9 +81,9 @@ func (pt *part) begun(got trace) bool {
 func (f *Footprint) compareIn(s Snapshot, p Place, number string) (found []history.Difference, times int) {
 	pt, got := f.parts[p], s[p].traceOf(number)
 	if rows := got.rows + s.rows(number, pt.also); rows != pt.rows {
-		text := p.Name + " has " + count(rows, noun(pt.kind))
+		text := p.Name + " has " + Count(rows, Noun(pt.kind))
 		if pt.also != nil {
-			text = fmt.Sprintf("%s and %s together have %s", p.Name, pt.also[0].Name, count(rows, noun(pt.kind)))
+			text = fmt.Sprintf("%s and %s together have %s", p.Name, pt.also[0].Name, Count(rows, Noun(pt.kind)))
 		}
 		if rows > 0 {
 			text += fmt.Sprintf(", not %d", pt.rows)
@@ -110,9 +110,9 @@ func (f *Footprint) compareIn(s Snapshot, p Place, number string) (found []histo
 
 // repetitions is timesOf for values. A text that differs is wrong, and never too much.
 func repetitions(blank, usual, is string) int {
-	from, _ := amountOf(blank)
-	to, isAmount := amountOf(usual)
-	if got, ok := amountOf(is); ok && isAmount {
+	from, _ := AmountOf(blank)
+	to, isAmount := AmountOf(usual)
+	if got, ok := AmountOf(is); ok && isAmount {
 		return timesOf(from, to, got)
 	}
 	return 0

@@ -198,8 +198,8 @@ func (c *Coverage) Gaps(settled Snapshot) []history.Gap {
 		}
 		column, why := c.restored[p][i], "a message without a fault leaves it as it was, and the faults have not"
 		if column == "" {
-			rows := noun(settled[p].Kind)
-			why = fmt.Sprintf("it has %s after the faults, and %s without them", count(int(is[""]), rows), count(int(was[""]), rows))
+			rows := Noun(settled[p].Kind)
+			why = fmt.Sprintf("it has %s after the faults, and %s without them", Count(int(is[""]), rows), Count(int(was[""]), rows))
 		}
 		gaps = append(gaps, history.Gap{Place: p.with(column), Why: why, Differs: true})
 	}

@@ -84,7 +84,7 @@ func Learn(b Baseline) *Footprint {
 	}
 	for _, p := range uneven {
 		least, most := b.rows(p)
-		why := fmt.Sprintf("without any fault, a message leaves between %d and %s there", least, count(most, noun(b.Settled[p].Kind)))
+		why := fmt.Sprintf("without any fault, a message leaves between %d and %s there", least, Count(most, Noun(b.Settled[p].Kind)))
 		f.Uneven = append(f.Uneven, history.Gap{Place: p.Name, Why: why})
 	}
 	return f
@@ -155,8 +155,8 @@ func (b Baseline) unequalSeeds(p Place, pt *part) (gaps []history.Gap) {
 // step returns how much a message has changed an amount in its seeded row.
 func (s Single) step(p Place, column string) float64 {
 	seeded := s.Seeded[p].traceOf(s.Number).values[column]
-	from, wasAmount := amountOf(seeded)
-	to, isAmount := amountOf(s.after()[p].traceOf(s.Number).values[column])
+	from, wasAmount := AmountOf(seeded)
+	to, isAmount := AmountOf(s.after()[p].traceOf(s.Number).values[column])
 	if !wasAmount || !isAmount || isTime(seeded) {
 		return 0
 	}
@@ -226,7 +226,7 @@ func (f *Footprint) Rows(s Snapshot, number string) int { return s.rows(number, 
 func (f *Footprint) Describe() (phrases []string) {
 	for _, p := range inOrder(f.parts) {
 		if pt := f.parts[p]; pt.begun(pt.trace) {
-			phrases = append(phrases, count(pt.rows, noun(pt.kind))+" in "+p.Name)
+			phrases = append(phrases, Count(pt.rows, Noun(pt.kind))+" in "+p.Name)
 		}
 	}
 	return phrases

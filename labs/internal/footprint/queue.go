@@ -6,6 +6,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // Queue describes a job queue. The zero value stands for a program without one.
@@ -17,11 +18,16 @@ type Queue struct {
 // Owns reports whether a table holds the queue's own records: the request for a job names it, or it shares the
 // namespace of a name in that request, or it refers to such a table.
 func (q Queue) Owns(s Snapshot, p Place) bool {
-	if q.Server == "" || p.Store != q.Server {
+	return q.Has(store.Table{Store: p.Store, Name: p.Name, Kind: s[p].Kind, References: s[p].References})
+}
+
+// Has is Owns for a table outside a snapshot.
+func (q Queue) Has(t store.Table) bool {
+	if q.Server == "" || t.Store != q.Server {
 		return false
 	}
-	if s[p].Kind == labs.ProbeRedis {
-		space, _, _ := strings.Cut(p.Name, ":")
+	if t.Kind == labs.ProbeRedis {
+		space, _, _ := strings.Cut(t.Name, ":")
 		return slices.ContainsFunc(q.Fetch, func(key string) bool { return strings.HasPrefix(moment.General(key)+":", space+":") })
 	}
 	words := Words(strings.Join(q.Fetch, " "))
@@ -29,10 +35,10 @@ func (q Queue) Owns(s Snapshot, p Place) bool {
 		schemaOrTable, _, _ := strings.Cut(table, ".")
 		return slices.Contains(words, schemaOrTable)
 	}
-	for _, ref := range s[p].References {
+	for _, ref := range t.References {
 		if named(ref.Table) {
 			return true
 		}
 	}
-	return named(p.Name)
+	return named(t.Name)
 }

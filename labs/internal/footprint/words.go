@@ -30,8 +30,8 @@ func isTime(value string) bool {
 	return slices.ContainsFunc([]float64{1, 1e3, 1e6, 1e9}, func(unit float64) bool { return n/unit > 1.7e9 && n/unit < 1.99e9 })
 }
 
-// amountOf also reads PostgreSQL's money, as in -$1,200.00.
-func amountOf(value string) (n float64, ok bool) {
+// AmountOf also reads PostgreSQL's money, as in -$1,200.00.
+func AmountOf(value string) (n float64, ok bool) {
 	if strings.HasPrefix(strings.TrimPrefix(value, "-"), "$") {
 		value = strings.ReplaceAll(strings.Replace(value, "$", "", 1), ",", "")
 	}
@@ -45,8 +45,8 @@ func amountOf(value string) (n float64, ok bool) {
 // decimal hides the rounding errors of a sum.
 func decimal(n float64) string { return strconv.FormatFloat(math.Round(n*1e6)/1e6, 'f', -1, 64) }
 
-// count returns a text such as "no row", "1 file" or "2 rows".
-func count(n int, noun string) string {
+// Count returns a text such as "no row", "1 file" or "2 rows".
+func Count(n int, noun string) string {
 	switch {
 	case n == 0:
 		return "no " + noun
@@ -58,8 +58,8 @@ func count(n int, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
-// noun returns the word for a row in a kind of store.
-func noun(kind labs.ProbeKind) string {
+// Noun returns the word for a row in a kind of store.
+func Noun(kind labs.ProbeKind) string {
 	switch kind {
 	case labs.ProbeMongo:
 		return "document"

@@ -22,7 +22,7 @@ type Difference struct {
 
 // Add compares two states of a table, or of a part of a family. Either may be the zero value.
 func (d *Difference) Add(database string, before, after Table) {
-	gone, added := without(before.Rows, after.Rows), without(after.Rows, before.Rows)
+	gone, added := Without(before.Rows, after.Rows), Without(after.Rows, before.Rows)
 	if gone == nil && added == nil && slices.Equal(before.Columns, after.Columns) {
 		return
 	}
@@ -40,8 +40,8 @@ func (d *Difference) Add(database string, before, after Table) {
 	c.Before.Rows, c.After.Rows = append(c.Before.Rows, gone...), append(c.After.Rows, added...)
 }
 
-// without returns the rows that others lacks. Equal rows count as often as they occur.
-func without(rows, others []Row) (rest []Row) {
+// Without returns the rows that others lacks. Equal rows count as often as they occur.
+func Without(rows, others []Row) (rest []Row) {
 	counts := make(map[uint64]int, len(others))
 	for _, r := range others {
 		counts[r.sum()]++

@@ -105,3 +105,6 @@ func (f families) add(kind labs.ProbeKind, name string, partial bool, rows []Row
 func (f families) tables() []Table {
 	return slices.SortedFunc(maps.Values(f), func(a, b Table) int { return cmp.Compare(a.Name, b.Name) })
 }
+
+// Fields returns a value as the columns of a row. A JSON object has a column for each field.
+func Fields(column, value string) map[string]string { return newRow("", column, value).Values }

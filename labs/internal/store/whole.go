@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"slices"
+	"strings"
 	"syscall"
 
 	"github.com/mqlab/mqlab/internal/confine"
@@ -146,3 +147,9 @@ func readSQLite(ctx context.Context, v confine.View, path string, visit Visit) e
 		visit(name, t, err)
 	})
 }
+
+// Family returns the name of the table to which a file belongs.
+func Family(path string) string { return general(path) }
+
+// IsBinary reports whether a row of ReadFile stands for a binary file.
+func IsBinary(r Row) bool { return strings.HasPrefix(r.Values["content"], "sha256:") }

@@ -1,0 +1,85 @@
+package outcome
+
+import (
+	"slices"
+)
+
+// background holds what the program changes without any message, such as a heartbeat or a row for each start.
+type background map[Place][]habit
+
+// habit is a row that the idle program adds or changes.
+type habit struct {
+	key     string            // of a row that exists in the snapshot
+	fixed   map[string]string // the columns that are the same in each run
+	varying []string
+}
+
+// LearnBackground takes two runs without a message, of which one has had more starts and more time.
+func (n Noise) LearnBackground(plain, varied *Outcome) Noise {
+	found, a, b := background{}, n.stateOf(plain, varied), n.stateOf(varied, plain)
+	for p, rows := range b.rows {
+		others := slices.Concat(a.rows[p], rows)
+		for _, r := range rows {
+			if h, isHabit := habitOf(r, others, len(a.rows[p]) != len(rows)); isHabit {
+				found[p] = append(found[p], h)
+			}
+		}
+	}
+	n.background = found
+	return n
+}
+
+// habitOf compares a row with its closest neighbour. A row that is simply there in each run needs no mask.
+func habitOf(r *row, others []*row, grows bool) (h habit, isHabit bool) {
+	others = slices.DeleteFunc(slices.Clone(others), func(o *row) bool { return o == r })
+	if len(others) == 0 {
+		return h, false
+	}
+	neighbour := others[closest(r, others)]
+	h.fixed = map[string]string{}
+	if r.was != nil {
+		h.key = r.Key
+	}
+	for column, value := range r.Values {
+		if value != neighbour.Values[column] {
+			h.varying, value = append(h.varying, column), shapeOf(value)
+		}
+		h.fixed[column] = value
+	}
+	return h, h.varying != nil || grows && r.was == nil
+}
+
+// shapeOf returns the plain words of a value.
+func shapeOf(value string) (shape string) {
+	for _, t := range tokensOf(value) {
+		if plainWord().MatchString(t.text) {
+			shape += t.text + " "
+		}
+	}
+	return shape
+}
+
+// adds reports whether the idle program adds such a row.
+func (b background) adds(r *row) bool {
+	if r.owner != "" || r.was != nil {
+		return false
+	}
+	return slices.ContainsFunc(b[r.place], func(h habit) bool { return h.key == "" && h.matches(r) })
+}
+
+func (h habit) matches(r *row) bool {
+	for column, value := range r.Values {
+		if slices.Contains(h.varying, column) {
+			value = shapeOf(value)
+		}
+		if value != h.fixed[column] {
+			return false
+		}
+	}
+	return true
+}
+
+// changes reports whether the idle program changes a column of an existing row.
+func (b background) changes(r *row, column string) bool {
+	return r.Key != "" && slices.ContainsFunc(b[r.place], func(h habit) bool { return h.key == r.Key && slices.Contains(h.varying, column) })
+}

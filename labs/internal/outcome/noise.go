@@ -1,0 +1,209 @@
+package outcome
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// kind says why the tokens of a slot differ between two runs without a fault.
+type kind string
+
+const (
+	aTime     kind = "a time, compared by its distance from the clock"
+	anID      kind = "a generated ID, renamed everywhere"
+	aSerial   kind = "an ID from a sequence, renamed everywhere"
+	aProcess  kind = "a process ID"
+	someBytes kind = "binary, so only its words are compared"
+	unstable  kind = "not compared"
+)
+
+// mask covers the tokens of a slot. A column may hold an ID in one row and a total in another, so the tokens and the
+// rows that were the same in both runs stay uncovered.
+type mask struct {
+	kind       kind
+	sequence   int64 // tells the IDs of two sequences apart
+	same, keys []string
+}
+
+// Noise is what may differ between two runs. Its methods return a changed copy, so goroutines may share it.
+type Noise struct {
+	// Exempt reports whether the user lets a column differ.
+	Exempt func(p Place, column string) bool
+	// Hide replaces the secrets and the texts of copied rows in a value.
+	Hide func(column, value string) string
+	// Gaps lists the places that are left out, because they differ without any fault.
+	Gaps []history.Gap
+
+	masks      map[slot]mask
+	uneven     []slot // without a column for a whole table
+	background background
+	counters   []Counter     // that only supply IDs
+	offsets    map[slot]bool // the columns that hold the offsets of a topic
+	written    map[slot]bool // the columns and the tables that a message changes at any time
+}
+
+// Variation is what mqlab has changed on purpose before the second of two runs.
+type Variation struct {
+	Sequences []int64 // how far each has moved
+	Counters  []Counter
+}
+
+// sample is a token of the first run and its counterpart in the second.
+type sample struct{ plain, varied, key string }
+
+// Learn adds what differs between two runs of the same messages without a fault.
+func (n Noise) Learn(plain, varied *Outcome, v Variation) Noise {
+	n.counters = v.Counters
+	for _, c := range v.Counters {
+		v.Sequences = append(slices.Clip(v.Sequences), c.By)
+	}
+	masks := map[slot]mask{}
+	for s, samples := range n.samples(plain, varied) {
+		m, differing := mask{}, []sample(nil)
+		for _, x := range samples {
+			if x.plain != x.varied {
+				differing = append(differing, x)
+			} else {
+				m.same, m.keys = append(m.same, x.plain), append(m.keys, x.key)
+			}
+		}
+		if _, known := n.masks[s]; differing == nil || known {
+			continue
+		}
+		m.kind, m.sequence = classify(s, differing, plain, varied, v.Sequences)
+		masks[s] = m
+		if x := differing[0]; m.kind == unstable {
+			n.addGap(s.with(s.column), fmt.Sprintf("it is %s in one run without a fault, and %s in another", n.Hide(s.column, x.plain), n.Hide(s.column, x.varied)))
+		}
+	}
+	maps.Copy(masks, n.masks)
+	n.masks = masks
+	for _, d := range n.Compare(plain, varied, nil) {
+		if !d.counter {
+			n.uneven = append(slices.Clip(n.uneven), d.at)
+			n.addGap(d.Place, "two runs without a fault differ: "+d.Text)
+		}
+	}
+	return n
+}
+
+func (n *Noise) addGap(place, why string) {
+	i, known := slices.BinarySearchFunc(n.Gaps, place, func(g history.Gap, place string) int { return cmp.Compare(g.Place, place) })
+	if !known {
+		n.Gaps = slices.Insert(slices.Clone(n.Gaps), i, history.Gap{Place: place, Why: why, Counts: true})
+	}
+}
+
+// samples pairs the rows of two runs, and then their tokens.
+func (n Noise) samples(plain, varied *Outcome) map[slot][]sample {
+	all, a, b := map[slot][]sample{}, n.stateOf(plain, plain), n.stateOf(varied, varied)
+	for p, rows := range a.rows {
+		pairs, _, _ := pairUp(rows, b.rows[p])
+		for _, pair := range pairs {
+			if n.isCounter(pair[0]) {
+				continue
+			}
+			for column := range pair[0].masked {
+				addSamples(all, firstSlot(p, column), pair[0].name(), tokensOf(pair[0].Values[column]), tokensOf(pair[1].Values[column]))
+			}
+		}
+	}
+	return all
+}
+
+func addSamples(to map[slot][]sample, s slot, key string, plain, varied []token) {
+	if len(plain) != len(varied) {
+		return
+	}
+	for i, t := range plain {
+		to[s] = append(to[s], sample{t.text, varied[i].text, key})
+		s = s.next(t, t.text != varied[i].text)
+	}
+}
+
+func classify(s slot, samples []sample, plain, varied *Outcome, sequences []int64) (_ kind, sequence int64) {
+	every := func(holds func(sample) bool) bool {
+		return !slices.ContainsFunc(samples, func(x sample) bool { return !holds(x) })
+	}
+	followsClock := func(x sample) bool {
+		a, isTime := timeOf(x.plain, plain.Began)
+		b, alsoTime := timeOf(x.varied, varied.Began)
+		return isTime && alsoTime && sameDistance(a, b, plain, varied)
+	}
+	switch shift := shiftOf(samples); {
+	case s.column == bytesColumn:
+		return someBytes, 0
+	case every(followsClock):
+		return aTime, 0
+	case every(func(x sample) bool { return plain.namesProcess(x.plain) && varied.namesProcess(x.varied) }):
+		return aProcess, 0
+	case slices.Contains(sequences, shift):
+		return aSerial, shift
+	case slices.ContainsFunc(samples, func(x sample) bool { return looksGenerated(x.plain) && looksGenerated(x.varied) }):
+		return anID, 0
+	}
+	return unstable, 0
+}
+
+// shiftOf returns how far the lowest number of a slot has moved, or 0. Rows that differ only in their IDs may have been
+// paired in any way, so a single pair would not tell.
+func shiftOf(samples []sample) int64 {
+	var plain, varied []int64
+	for _, x := range samples {
+		a, isSerial := serialOf(x.plain)
+		b, alsoSerial := serialOf(x.varied)
+		if !isSerial || !alsoSerial {
+			return 0
+		}
+		plain, varied = append(plain, a), append(varied, b)
+	}
+	return slices.Min(varied) - slices.Min(plain)
+}
+
+func (o *Outcome) namesProcess(text string) bool {
+	return slices.ContainsFunc(digitRun().FindAllString(text, -1), func(number string) bool {
+		id, err := strconv.Atoi(number)
+		return err == nil && slices.Contains(o.Processes, id)
+	})
+}
+
+// sameDistance reports whether two times may be equally far from the clock, at some moment of their runs.
+func sameDistance(a, b instant, runOfA, runOfB *Outcome) bool {
+	later, slack := b.Sub(a.Time), max(a.precision, b.precision)+time.Second
+	return later == 0 || later >= runOfB.Began.Sub(runOfA.Ended)-slack && later <= runOfB.Ended.Sub(runOfA.Began)+slack
+}
+
+// Masks describes what is not compared literally.
+func (n Noise) Masks() (lines []string) {
+	for s, m := range n.masks {
+		if m.kind != unstable {
+			lines = append(lines, s.String()+": "+string(m.kind))
+		}
+	}
+	for s := range n.offsets {
+		lines = append(lines, s.String()+": an offset in the topic")
+	}
+	for _, c := range n.counters {
+		lines = append(lines, c.Name+": a counter that supplies IDs")
+	}
+	for p := range n.background {
+		lines = append(lines, p.Name+": what changes there without any message")
+	}
+	return slices.Compact(slices.Sorted(slices.Values(lines)))
+}
+
+func (s slot) String() string {
+	switch {
+	case s.column == bytesColumn:
+		return s.Name
+	case s.isEvents():
+		return s.column + " in " + s.Name
+	}
+	return s.with(s.column)
+}
