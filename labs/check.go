@@ -120,7 +120,7 @@ func (c *checker) generatedMessages() {
 		} else if sc.Jobs() {
 			lacks = "the command of send has no %s"
 		}
-		c.refuse(!HasPlaceholder(sc.Templates()),
+		c.refuse(!HasPlaceholder(sc.Templates()) && sc.Supply() == 0,
 			"$.message", lacks+", so mqlab cannot tell the messages apart", Placeholder)
 		c.refuse(len(sc.Messages) != sc.count(), "$.messages", "generated messages cannot be combined with fixtures")
 	}

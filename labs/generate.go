@@ -36,6 +36,16 @@ func (sc *Scenario) Templates() string {
 	return strings.Join(append([]string{sc.template(), sc.Request(), sc.Key}, sc.Headers...), " ")
 }
 
+// Supply returns how many different messages a test has, or 0 if it can make any number. A fixed message needs the
+// sandbox, where each fault finds the program without it.
+func (sc *Scenario) Supply() int {
+	switch {
+	case sc.Test == nil, !sc.Test.Sandbox, sc.Test.InContainer(), sc.Send != "", HasPlaceholder(sc.Templates()):
+		return 0
+	}
+	return 1
+}
+
 // SetMessage sets the body of the messages. A binary body is encoded, because YAML holds only text.
 func (sc *Scenario) SetMessage(body string) {
 	sc.Message = body
@@ -65,6 +75,9 @@ func (sc *Scenario) Generate(name string, number int64) Fixture {
 	n := strconv.FormatInt(number, 10)
 	own := func(text string) string { return fill(text, n) }
 	id := own(strings.TrimLeft(numbered.FindString(sc.Templates()), ":")) // as in {"id":{n}}
+	if id == "" {
+		id = "message-" + n
+	}
 	f := Fixture{
 		Name:     name,
 		Number:   n,

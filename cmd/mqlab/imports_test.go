@@ -229,8 +229,9 @@ func allowed() map[string][]string {
 			"mqlab/labs/explore/ledger/internal/traffic", "mqlab/labs/explore/ledger/internal/work", "mqlab/labs/explore/timing",
 			"mqlab/labs/history", "mqlab/labs/probe",
 		},
+		"mqlab/labs/internal/outcome": {"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/history", "mqlab/labs/internal/footprint", "mqlab/labs/internal/store"},
 		"mqlab/labs/explore": {
-			"mqlab/labs/internal/sandbox",
+			"mqlab/labs/internal/sandbox", "mqlab/labs/internal/older",
 			"mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire",
 			"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence",
 			"mqlab/labs/explore/internal/PART", "mqlab/labs/explore/ledger", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",
@@ -238,6 +239,7 @@ func allowed() map[string][]string {
 			"mqlab/labs/internal/store", "mqlab/labs/probe", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/labs/source",
 		},
 		"mqlab/labs/explore/internal/PART": {
+			"mqlab/labs/internal/outcome", "mqlab/labs/internal/sandbox",
 			"mqlab/labs/internal/store/connect",
 			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/operation",
 			"mqlab/internal/stacks", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence",

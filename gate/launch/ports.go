@@ -46,11 +46,13 @@ func (f *Fence) yields(ctx context.Context, port uint16) bool {
 		return false
 	}
 	address := listener(loopback(port).String())
-	conn, err := (&net.Dialer{Timeout: time.Second}).DialContext(ctx, "tcp", address)
-	if err != nil {
-		return false
+	if !f.Sandbox.MovesPorts() {
+		conn, err := (&net.Dialer{Timeout: time.Second}).DialContext(ctx, "tcp", address)
+		if err != nil {
+			return false
+		}
+		_ = conn.Close() // nothing was written
 	}
-	_ = conn.Close() // nothing was written
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	delete(f.own, address)

@@ -30,6 +30,8 @@ type Sandbox interface {
 	// Setbacks counts the connections that have failed only because their server was not ready. It waits for the
 	// servers that are starting.
 	Setbacks() int
+	// MovesPorts reports whether the program must leave its usual ports alone.
+	MovesPorts() bool
 	// Authority signs all certificates. Book gets the requests of the tested program to its mocks.
 	Authority() *wire.Authority
 	Book() *mock.Book
@@ -166,6 +168,18 @@ func (l *Launcher) Learned() int {
 		return l.Fence.Sandbox.Setbacks() + l.router.Learned()
 	}
 	return l.router.Learned()
+}
+
+// Inherit takes over the ports at which the programs of a closed launcher have looked for their broker.
+func (l *Launcher) Inherit(from *Launcher) {
+	own := from.Ports()
+	l.router.mu.Lock()
+	defer l.router.mu.Unlock()
+	for port, use := range from.router.ports {
+		if use == forBroker && !slices.Contains(own, int(port)) {
+			l.router.ports[port] = use
+		}
+	}
 }
 
 // mockBook returns the book of the tested program.

@@ -1,6 +1,7 @@
 package units
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 )
@@ -76,4 +77,11 @@ func (j *Jobs) Find(data []byte) (found []string) {
 		}
 	}
 	return found
+}
+
+// Shared returns a set without any job, which still knows the tokens that several jobs have had.
+func (j *Jobs) Shared() Jobs {
+	shared := Jobs{owners: maps.Clone(j.owners), marks: map[string]int{}}
+	maps.DeleteFunc(shared.owners, func(_, job string) bool { return job != "" })
+	return shared
 }

@@ -36,17 +36,18 @@ import (
 
 // parts holds the parts of the engine, in an order in which each needs only those before it. They do not know this struct.
 type parts struct {
-	setup    *history.Setup
-	profile  *history.Profile
-	course   *history.Course
-	progress *progress.Reporter
-	ledger   *ledger.Ledger
-	reader   *state.Reader
-	stores   *store.Stores
-	backlog  *protect.Backlog
-	guard    *harm.Guard
-	data     *protect.Data
-	hide     output.Filter
+	setup     *history.Setup
+	profile   *history.Profile
+	course    *history.Course
+	progress  *progress.Reporter
+	ledger    *ledger.Ledger
+	reader    *state.Reader
+	stores    *store.Stores
+	backlog   *protect.Backlog
+	guard     *harm.Guard
+	data      *protect.Data
+	hide      output.Filter
+	unguarded bool // the guard has nothing to protect, and nothing to learn
 
 	clock      *clock.Clock
 	loop       *loop.Loop
@@ -97,7 +98,9 @@ func (p *parts) inspect(ctx context.Context, i *ledger.Instance, m moment.Moment
 		p.reader.Note(ctx, m, data, ops, working || m.Numbers != nil)
 		p.clock.NoteRequest(i, m, ops)
 	}
-	p.data.Inspect(ctx, i, m, data, ops)
+	if !p.unguarded {
+		p.data.Inspect(ctx, i, m, data, ops)
+	}
 }
 
 func (p *parts) addRecords(e *Engine, probes []labs.Probe, signal syscall.Signal) {
@@ -113,7 +116,7 @@ func (p *parts) addRecords(e *Engine, probes []labs.Probe, signal syscall.Signal
 		return sc.Test.Names(target) || slices.ContainsFunc(probes, func(p labs.Probe) bool { return p.Reads(target) })
 	}
 	p.ledger = ledger.New(ledger.Config{
-		Clock: e.Clock, Source: p.profile.Source, Inputs: sc.Inputs(), Ready: e.Source.Ready, Ignores: sc.Test.Ignores, Probed: probed,
+		Clock: e.Clock, Source: p.profile.Source, Inputs: sc.Inputs(), Fixed: sc.Supply() > 0, Ready: e.Source.Ready, Ignores: sc.Test.Ignores, Probed: probed,
 		KeepsLeads: e.Setup.Scout, StopSignal: signal, Hide: e.Hide, Keys: moment.KeysNamed(sc.Test.KeyNames),
 	}, probe.NewMatcher(sc))
 	p.ledger.With(func(r *ledger.Records) { r.Current = r.Add(labs.Injection{Name: "baseline run"}) })
@@ -144,8 +147,9 @@ func (p *parts) addProtection(e *Engine) {
 	if e.sandbox != nil {
 		p.data.Sandbox = e.sandbox
 	}
-	p.hide = output.Filter{Secrets: p.ledger.Hide, Older: p.guard.Older}
-	p.ledger.AutoAcking, p.ledger.Temporary, p.ledger.HideOlder = p.backlog.CheckOther, p.data.Temporary, p.guard.Older.HideMoment
+	p.hide = output.Filter{Secrets: p.ledger.Hide, Older: cmp.Or(e.older, p.guard.Older)}
+	p.unguarded = e.older != nil && len(sc.Test.Reach) == 0
+	p.ledger.AutoAcking, p.ledger.Temporary, p.ledger.HideOlder = p.backlog.CheckOther, p.data.Temporary, p.hide.Older.HideMoment
 }
 
 func (p *parts) addProgram(e *Engine) {

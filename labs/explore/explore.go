@@ -31,6 +31,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/older"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/propose"
 )
@@ -70,6 +71,7 @@ type Engine struct {
 
 	began   time.Time        // before the servers and their set-up; older files are the user's
 	state   string           // the state folder; empty in a container
+	older   *older.Catalog   // the copied texts, if an earlier run in the sandbox has read them
 	sandbox *sandbox.Sandbox // may be nil
 }
 

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -8,7 +9,8 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/internal/experiment"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/servers"
 )
@@ -18,10 +20,10 @@ const Sandboxed Phase = "sandbox"
 
 // performInSandbox is perform in a private world.
 func (t *Test) performInSandbox(ctx context.Context, command []string, reserve func(int64) (int64, error)) (_ *Result, err error) {
-	sc, test, began := t.Lab.Scenario, *t.Lab.Scenario.Test, time.Now()
+	sc, began := t.Lab.Scenario, time.Now()
 	t.Progress = oneAtATime(t.Progress)
 	box, err := sandbox.Open(ctx, sandbox.Config{
-		Test: sc.Test, Seed: sc.Seed, Login: t.Protocol.Login, Patience: patienceOf(&sc),
+		Test: sc.Test, Seed: sc.Seed, Login: t.Protocol.Login, Patience: patienceOf(&sc), Brokers: t.brokers(),
 		Note: func(line string) { t.Progress(Progress{Phase: Sandboxed, Name: line}) },
 	})
 	if err != nil {
@@ -31,23 +33,43 @@ func (t *Test) performInSandbox(ctx context.Context, command []string, reserve f
 	if err := t.setUp(ctx, box); err != nil {
 		return nil, err
 	}
+	var result *Result
+	if t.experiments() {
+		result, err = t.experiment(ctx, box, began, reserve)
+	} else {
+		result, err = t.shareSandbox(ctx, box, began, command, reserve)
+	}
+	if ctx.Err() == nil && result != nil {
+		box.MentionUnused()
+	} else if ctx.Err() != nil && len(sc.Test.Reach) == 0 {
+		err = errors.New("interrupted") // no data stays
+	}
+	return result, err
+}
+
+// shareSandbox runs all faults in a single world, as a test in place does.
+func (t *Test) shareSandbox(ctx context.Context, box *sandbox.Sandbox, began time.Time, command []string, reserve func(int64) (int64, error)) (*Result, error) {
+	sc, around := t.inside(box, began)
+	ctx, leave := box.Context(ctx)
+	defer leave()
+	result, err := t.runEngine(ctx, sc, around, command, reserve)
+	if failed := box.Check(ctx); failed != nil || result == nil {
+		return nil, cmp.Or(failed, err)
+	}
+	result.History.State.Gaps = append(result.History.State.Gaps, experiment.Refusals(box)...)
+	return result, err
+}
+
+// inside returns a copy of the scenario for a sandbox, and the surroundings of its program.
+func (t *Test) inside(box *sandbox.Sandbox, began time.Time) (*labs.Scenario, *surroundings) {
+	sc, test := t.Lab.Scenario, *t.Lab.Scenario.Test
 	around := &surroundings{Group: servers.Group{Fence: box.Fence}, began: began, sandbox: box}
 	if !test.RealTime {
 		around.clock, around.Clock = box.Clock(), box.Clock()
+		around.skewed.Store(around.clock)
 	}
 	test.Env, sc.Test = slices.Concat(test.Env, box.Env()), &test
-	inside, leave := box.Context(ctx)
-	defer leave()
-	result, err := t.runEngine(inside, &sc, around, command, reserve)
-	if ctx.Err() == nil && result != nil {
-		box.MentionUnused()
-	} else if ctx.Err() != nil && len(test.Reach) == 0 {
-		err = errors.New("interrupted") // no data stays
-	}
-	if result != nil {
-		addRefusals(result.History, box.Refused())
-	}
-	return result, err
+	return &sc, around
 }
 
 func (t *Test) setUp(ctx context.Context, box *sandbox.Sandbox) error {
@@ -60,24 +82,27 @@ func (t *Test) setUp(ctx context.Context, box *sandbox.Sandbox) error {
 	default:
 		box.Say(broker.Product, broker.String()+", started for this test")
 	}
-	if err := box.Connect(ctx, t.Protocol, t.Broker.Origin().Address.URL()); err != nil {
-		return err
+	if box.Brokers == nil {
+		if err := box.Connect(ctx, t.Protocol, t.Broker.Origin().Address.URL()); err != nil {
+			return err
+		}
 	}
 	return box.SetUp(ctx)
 }
 
-// addRefusals rules out SAFE for a program that was kept from a part of its work.
-func addRefusals(h *history.History, places []string) {
-	for _, place := range places {
-		h.State.Gaps = append(h.State.Gaps, history.Gap{Place: place, Why: "the sandbox has refused it"})
-	}
-}
-
+// oneAtATime also drops the notes and the warnings that another world has already made.
 func oneAtATime(report func(Progress)) func(Progress) {
 	var mu sync.Mutex
+	said := map[string]bool{}
 	return func(p Progress) {
 		mu.Lock()
 		defer mu.Unlock()
+		if p.Phase == Sandboxed || p.Phase == Warning {
+			if said[p.Name] {
+				return
+			}
+			said[p.Name] = true
+		}
 		report(p)
 	}
 }

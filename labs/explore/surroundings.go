@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -15,6 +16,7 @@ import (
 	"github.com/mqlab/mqlab/labs/caller"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 	"github.com/mqlab/mqlab/labs/probe"
 	"github.com/mqlab/mqlab/labs/servers"
 )
@@ -67,6 +69,16 @@ func (s *surroundings) Check(ctx context.Context) error {
 		return s.sandbox.Check(ctx)
 	}
 	return s.Group.Check(ctx)
+}
+
+// serve calls f for as long as the servers run. The end of a server comes before any error of f.
+func (s *surroundings) serve(ctx context.Context, f func(context.Context) error) error {
+	ctx, release := connect.Keep(ctx)
+	defer release()
+	served, stop := s.whileServed(ctx)
+	err := f(served)
+	stop()
+	return cmp.Or(s.Check(ctx), err)
 }
 
 // whileServed returns a context that ends when a server has gone away. stop ends the watch.

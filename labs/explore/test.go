@@ -22,7 +22,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/sent"
-	"github.com/mqlab/mqlab/labs/internal/store/connect"
 	"github.com/mqlab/mqlab/labs/probe"
 	"github.com/mqlab/mqlab/labs/propose"
 )
@@ -35,6 +34,8 @@ type Test struct {
 	Broker   brokers.Control
 	Protocol wire.Protocol
 	State    string // the state folder
+	// NewBroker starts another broker like Broker. Without it, all faults of a test in the sandbox share one world.
+	NewBroker func(context.Context) (brokers.Control, wire.Protocol, error)
 	// Enter starts the container of a service, and returns the connection to Serve in that container.
 	Enter    func(context.Context) (conn io.ReadWriteCloser, leave func(), err error)
 	Judge    Judge
@@ -82,17 +83,17 @@ func (t *Test) perform(ctx context.Context, command []string, reserve func(int64
 
 // runEngine runs the engine for as long as its servers do.
 func (t *Test) runEngine(ctx context.Context, sc *labs.Scenario, around *surroundings, command []string, reserve func(int64) (int64, error)) (*Result, error) {
-	ctx, release := connect.Keep(ctx)
-	defer release()
-	served, stop := around.whileServed(ctx)
-	result, err := t.engine(sc, around, command, reserve).Run(served)
-	stop()
-	if gone := around.Check(ctx); gone != nil {
-		return nil, gone
-	}
-	if err == nil && t.Setup.Scout {
-		result.evidence.Env, result.evidence.Scenario = slices.Concat(os.Environ(), sc.Test.Env), sc
-		result.Proposals = propose.Probes(ctx, result.evidence)
+	var result *Result
+	err := around.serve(ctx, func(ctx context.Context) (err error) {
+		result, err = t.engine(sc, around, command, reserve).Run(ctx)
+		if err == nil && t.Setup.Scout {
+			result.evidence.Env, result.evidence.Scenario = slices.Concat(os.Environ(), sc.Test.Env), sc
+			result.Proposals = propose.Probes(ctx, result.evidence)
+		}
+		return err
+	})
+	if err != nil && ctx.Err() == nil {
+		return nil, err
 	}
 	return result, err
 }

@@ -40,7 +40,7 @@ func Findings(h *history.History) []evidence.Finding {
 	case c.Stage == history.Complete && !h.Setup.Replay:
 		adviseOnWorkers(h, findings)
 		requireUntried(h, findings)
-		findings = slices.Concat(findings, observations(views[0], findings), gaps(views[0]), hiddenByTLS(h), unread(h))
+		findings = slices.Concat(findings, observations(views[0], findings), gaps(views[0]), hiddenByTLS(h), unread(h), experimentGaps(h))
 	case c.Stage == history.Complete:
 		findings = slices.Concat(findings, observations(views[0], findings), unread(h))
 	}
@@ -89,6 +89,7 @@ func Repeating(h *history.History, findings []evidence.Finding) [][]labs.Injecti
 
 // finding judges a trial by a single probe.
 func (v *view) finding(i int) evidence.Finding {
+	v = v.at(i)
 	t := &v.Trials[i]
 	f := evidence.Finding{Fault: t.Fault.Name, Hazard: string(t.FaultKind().Hazard), Outcome: evidence.Once}
 	if t.NotTried != "" {
@@ -111,7 +112,9 @@ func (v *view) finding(i int) evidence.Finding {
 		}
 		f.Messages = append(f.Messages, handled)
 	}
-	if v.judgeShared(&f, t); f.Outcome == evidence.Once && f.Cause == "" {
+	v.judgeShared(&f, t)
+	v.judgeExperiment(&f, i)
+	if f.Outcome == evidence.Once && f.Cause == "" {
 		f.Outcome, f.Reason = v.harmless(i)
 	} else if t.Unexcused != "" {
 		f.Reason += fmt.Sprintf("; this fault alone does no harm, and the message was still unfinished when %q struck", t.Unexcused)
@@ -157,7 +160,7 @@ func (v *view) blame(f *evidence.Finding, c *cause, detail, condition string) {
 	worse.Reason, worse.Advice = c.explain(detail), c.advice
 	worse.Tolerated, worse.Probe, worse.Condition, worse.Warning = "", "", "", true
 	switch {
-	case c.word == CauseEventRepeated && (!v.Setup.CountsEvents() || v.listsEvents()):
+	case c.word == CauseEventRepeated && (!v.Setup.CountsEvents() && !v.State.OnlyEvents || v.listsEvents()):
 	case condition == "" && c == invariantBroken && v.tolerates(f.Fault, c.outcome) != "--accept":
 		worse.Warning = false // --allow covers a breach only as the result of a failure that it allows
 	case condition == "":
@@ -204,7 +207,7 @@ func giveUp(v *view, findings []evidence.Finding) {
 		switch t := &v.Trials[i]; {
 		case i == 0 && v.Course.Stage == history.Faults:
 			findings[i] = v.passedBaseline()
-		case t.NotTried != "":
+		case t.NotTried != "", t.Experiment != nil && f.Fails():
 		case t.Struck() && f.Fails() && f.Outcome != evidence.Lost:
 		default:
 			findings[i] = undecided(f, v.Course.Obstacle)

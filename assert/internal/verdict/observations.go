@@ -22,7 +22,9 @@ func observations(v *view, findings []evidence.Finding) []evidence.Finding {
 		for _, i := range v.BySimplicity() {
 			// Under a condition of its own, a fault says nothing about the other deployments.
 			if v.Setup.Replay || v.Setup.Choice.Counts(v.Trials[i].FaultKind(), &v.Profile) {
+				o.view = v.at(i)
 				o.effects(i, findings[i])
+				o.bookkeeping(&v.Trials[i], findings[i])
 			}
 		}
 		o.differences(0, nil)
@@ -43,7 +45,7 @@ func (o *observer) add(h fault.Hazard, f evidence.Finding, c *cause, detail stri
 		return
 	}
 	condition := h.Condition()
-	if o.Setup.Choice.Insists(h) || h == fault.Effects && o.Setup.ComparesState() {
+	if o.Setup.Choice.Insists(h) || h == fault.Effects && o.Setup.ComparesState() && c.word != bookkeeping.word {
 		condition = ""
 	}
 	f.Hazard, f.Outcome = string(h), evidence.Once

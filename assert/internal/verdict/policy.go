@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -15,7 +16,7 @@ import (
 // doubtBaseline takes the verdict from a baseline run whose result a mistyped option could explain.
 func doubtBaseline(views []*view, f *evidence.Finding) {
 	for _, v := range views {
-		if reason := v.doubt(); reason != "" {
+		if reason := v.at(0).doubt(); reason != "" {
 			*f = undecided(*f, reason)
 			return
 		}
@@ -199,7 +200,7 @@ func gaps(v *view) (findings []evidence.Finding) {
 	add(v.untaken() != "", required, "lost events", v.untaken())
 	add(p.Source.Outlet && v.silent(), required, "lost events",
 		"the program has published nothing about the requests; raise --settle above the interval of its relay")
-	add(to != "", optional, "lost events to "+to, whyUnchecked)
+	add(to != "" && v.Trials[0].Experiment == nil, optional, "lost events to "+to, whyUnchecked)
 	add(p.Rhythm.Silent && !p.Guesses.OwnOffsets, required, "crashes at commits",
 		fmt.Sprintf("the program committed nothing within %s; "+
 			"raise --timeout to twice its commit interval, or let it commit sooner", v.Course.CommitWait))
@@ -239,7 +240,8 @@ func RefusedPort(port uint16) string {
 // silent reports whether the program has not tried to publish about any message of the baseline run.
 func (v *view) silent() bool {
 	publishes := func(m *history.Message) bool { return len(m.Published)+len(m.Unsent) > 0 }
-	return len(v.Profile.Unmarked) == 0 && !slices.ContainsFunc(v.own[0], publishes)
+	compared := slices.ContainsFunc(v.State.Compared, func(place string) bool { return strings.HasPrefix(place, history.EventsTo) })
+	return !compared && len(v.Profile.Unmarked) == 0 && !slices.ContainsFunc(v.own[0], publishes)
 }
 
 // whyBlind returns why the line of moments may lack the program's work, or "".

@@ -22,7 +22,12 @@ func (v *view) readsState() bool { return v.Setup.Probes[v.probe].Kind == labs.P
 func ignorable(c *cause, differences ...history.Difference) *cause {
 	var flags []string
 	for _, d := range differences {
-		flags = append(flags, "--ignore", d.Place)
+		if d.Event() == "" {
+			flags = append(flags, "--ignore", d.Place)
+		}
+	}
+	if flags == nil {
+		return c
 	}
 	return c.with(c.reason, strings.TrimPrefix(c.advice+"; if such a difference is harmless, add "+source.Shell(flags...), "; "))
 }
@@ -48,7 +53,7 @@ func (v *view) withState(i int, m *history.Message, c *cause, detail string) (*c
 		}
 		return c, reason + ": " + joined(m.Differences)
 	case (c == nil || c == eventRepeated) && m.Trial == i && !v.setAside(m) && v.times[m.Number] == 1:
-		return ignorable(leftOver, m.Differences...), joined(m.Differences)
+		return ignorable(whyDifferent(m.Differences[0]), m.Differences...), joined(m.Differences)
 	}
 	return c, detail
 }
@@ -72,6 +77,8 @@ func (v *view) judgeShared(f *evidence.Finding, t *history.Trial) {
 
 func whyOff(t *history.Trial, d history.Difference) *cause {
 	switch {
+	case d.Event() != "", d.Whole && !t.Overlapped:
+		return whyDifferent(d)
 	case d.Surplus:
 		return totalRepeated
 	case t.Overlapped, t.Kind == "":

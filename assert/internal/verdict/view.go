@@ -45,7 +45,7 @@ func viewsOf(h *history.History) (views []*view) {
 			gone:     map[*history.Message]bool{},
 			repeats:  map[*history.Message]int{},
 		}
-		if len(h.Setup.Probes) > 1 {
+		if implied := probe == 0 && h.Trials[0].Experiment != nil; len(h.Setup.Probes) > 1 && !implied {
 			v.name = p.Text
 		}
 		for i := 1; i < len(h.Trials); i++ {

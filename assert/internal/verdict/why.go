@@ -60,7 +60,7 @@ func whyReordered(m *history.Message) *cause {
 // dead-lettered it after an error or a conflict with another instance.
 func (v *view) setAside(m *history.Message) bool {
 	t := &v.Trials[m.Trial]
-	missing, _ := v.Profile.Events.Check(m)
+	missing, _ := v.checkEvents(m)
 	troubled := m.Work.Erred || m.Work.Late || t.Overlapped || t.Held > 0 || t.Stalled > 0 ||
 		v.crashedTwice(t) || t.FaultKind().Hazard == fault.Order
 	unfinished := v.times[m.Number] == 0 || v.times[m.Number] == 1 && missing != ""
@@ -70,7 +70,7 @@ func (v *view) setAside(m *history.Message) bool {
 // ownFate is fate for a message that no other fault and no stall has touched.
 func (v *view) ownFate(m *history.Message, times int) (c *cause, detail string) {
 	t := &v.Trials[m.Trial]
-	finished := times > 0 && v.Profile.Published(m, t, len(v.due(m.Trial)))
+	finished := times > 0 && (t.Experiment != nil || v.Profile.Published(m, t, len(v.due(m.Trial))))
 	switch needsAck := !v.Profile.Source.Commits || !finished; {
 	case m.Overshot:
 		return offsetTooHigh, ""
@@ -108,7 +108,7 @@ func (v *view) doneAtTheStrike(m *history.Message) bool {
 // settledFate is fate for a message that has left the tested source.
 func (v *view) settledFate(m *history.Message, times int) (c *cause, detail string) {
 	own := v.due(m.Trial)
-	missing, repeated := v.Profile.Events.Check(m)
+	missing, repeated := v.checkEvents(m)
 	unmarked, _ := v.Profile.Unmarked.Compare(v.Trials[m.Trial].Unmarked, len(own))
 	switch unfinished := times == 0 || missing != ""; {
 	case v.Profile.Source.Jobs && times == 0:

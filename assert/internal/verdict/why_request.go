@@ -53,7 +53,7 @@ func (v *view) mayBeGhost(m *history.Message) string {
 func (v *view) whyRowless(m *history.Message) (c *cause, detail string) {
 	t, source := &v.Trials[m.Trial], v.Profile.Source
 	rows, events := v.traces(m)
-	missing, _ := v.Profile.Events.Check(m)
+	missing, _ := v.checkEvents(m)
 	switch {
 	case !source.OnlyRequests && missing != "": // the row may be the work of the event's consumer
 		return v.whyEventless(m, v.firstMissing(m, missing))

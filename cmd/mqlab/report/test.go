@@ -48,6 +48,8 @@ type Test struct {
 	Background []string     `json:"background,omitempty" jsonschema:"what the program does besides that work"`
 	Footprint  []string     `json:"footprint,omitempty" jsonschema:"what a message leaves in the stores without a fault"`
 	Compared   []string     `json:"compared,omitempty" jsonschema:"the tables, keys, files, events and probes on which SAFE or PASSED rests"`
+	Masks      []string     `json:"masks,omitempty" jsonschema:"in the sandbox: what differs between two runs without a fault, and how it is compared"`
+	Changes    []string     `json:"changes,omitempty" jsonschema:"in the sandbox: the places that a message changes"`
 	Skipped    float64      `json:"skipped,omitempty" jsonschema:"the seconds of waited that were skipped"`
 	Part       *Part        `json:"part,omitempty" jsonschema:"set by --split"`
 }
@@ -60,6 +62,12 @@ func (t *Test) Work() []string {
 	lines := units.Lines(t.Units, t.Background)
 	if t.Footprint != nil {
 		lines = append(lines, "each message leaves: "+strings.Join(t.Footprint, ", "))
+	}
+	if t.Changes != nil {
+		lines = append(lines, "a message changes: "+strings.Join(t.Changes, ", "))
+	}
+	for _, mask := range t.Masks {
+		lines = append(lines, "masked: "+mask)
 	}
 	return lines
 }

@@ -154,6 +154,7 @@ func copyNotes(copies map[string]string) (s sentences) {
 
 // stateNotes names the places that were not compared.
 func stateNotes(h *history.History) (s sentences) {
+	s.add(h.State.Erased != nil, "%s", history.ErasedByRestart(h.State.Erased))
 	for _, gap := range h.State.Gaps {
 		ignore := source.Shell("--ignore", gap.Place)
 		if to, isEvent := strings.CutPrefix(gap.Place, history.EventsTo); isEvent {

@@ -138,6 +138,8 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 		Waited:      h.Course.Waited.Seconds(),
 		Skipped:     h.Course.Horizon.Skipped.Seconds(),
 		Footprint:   h.State.Footprint,
+		Masks:       h.State.Masks,
+		Changes:     changesOf(h),
 		Compared:    t.compared(),
 		Notes:       t.Notes(),
 		Guesses:     guesses(&h.Profile),
@@ -205,4 +207,12 @@ func (t *Test) run(i int, file source.File) *evidence.Run {
 		Scenario: file,
 		Finding:  &finding,
 	}, slices.Concat(t.timelineLines(&trial.Timeline), t.probeLines(&finding)))
+}
+
+// changesOf returns the places that a message changes in the sandbox. A test in place describes its footprint instead.
+func changesOf(h *history.History) []string {
+	if len(h.Trials) == 0 || h.Trials[0].Experiment == nil {
+		return nil
+	}
+	return h.State.Compared
 }

@@ -51,6 +51,16 @@ func (l *Ledger) With(f func(*Records)) {
 	}
 }
 
+// Inherit takes over what the ledger of a finished run has learned about the program.
+func (l *Ledger) Inherit(from *Ledger) {
+	l.With(func(r *Records) { from.With(r.Inherit) })
+}
+
+// HasMessages reports whether a message has been sent.
+func (l *Ledger) HasMessages() bool {
+	return Read(l, func(r *Records) bool { return MessagesOf(r.Trials) != nil })
+}
+
 // event changes whenever something happens that may end a wait.
 type event struct {
 	moved  time.Time

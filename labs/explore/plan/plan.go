@@ -291,7 +291,7 @@ func (s Situation) obstacle(f labs.Injection) string {
 	case s.Stuck:
 		return history.Unrecovered
 	case slices.Contains(s.Stalled, kind.Hazard):
-		return "an earlier fault of this hazard has left the program stuck"
+		return history.AlreadyStuck
 	case kind.Impossible != nil:
 		return kind.Impossible(s.Broker)
 	}

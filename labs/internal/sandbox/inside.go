@@ -22,6 +22,8 @@ type inside struct {
 
 func (i inside) Book() *mock.Book { return &i.sandbox.book }
 
+func (i inside) MovesPorts() bool { return i.sandbox.MovesPorts }
+
 func (i inside) View() confine.View {
 	if i.sandbox.files == nil {
 		return confine.View{}

@@ -38,6 +38,8 @@ type Config struct {
 	Patience time.Duration
 	// Brokers may be nil. The caller then passes a broker to Connect, and snapshots leave it out.
 	Brokers *Brokers
+	// MovesPorts gives a program free ports instead of those that it asks for, because it also runs in other sandboxes.
+	MovesPorts bool
 	// Note gets each line for the user once, from any goroutine. It may be nil.
 	Note func(line string)
 }
@@ -230,6 +232,15 @@ func (s *Sandbox) Holds(target string) (inside, copied bool) {
 	mayBeReached := len(s.Test.Reach) > 0 && !strings.HasPrefix(target, mock.Prefix) && !s.Fence.Serves(target)
 	return !mayBeReached, false
 }
+
+// Lists reports whether Changes covers what is sent to a target. The program's own ports keep nothing.
+func (s *Sandbox) Lists(target string) bool {
+	inside, _ := s.Holds(target)
+	return s.network.Server(target) != nil || inside && !s.Fence.Serves(target)
+}
+
+// HasCommands reports whether the test has a server that is no database.
+func (s *Sandbox) HasCommands() bool { return len(s.commands) > 0 }
 
 // Close ends all servers and removes all data. The programs must have ended.
 func (s *Sandbox) Close() (err error) {

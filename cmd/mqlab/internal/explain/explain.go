@@ -37,7 +37,11 @@ func Tell(h *history.History, findings []evidence.Finding) []*report.Story {
 			t.trial = &h.Trials[n]
 		}
 		victims := f.With(f.Outcome)
-		if n := slices.IndexFunc(h.Messages, func(m history.Message) bool { return slices.Contains(victims, m.ID) }); n >= 0 {
+		isVictim := func(m history.Message) bool {
+			inOtherWorld := t.trial.Experiment != nil && t.trial != &h.Trials[m.Trial]
+			return slices.Contains(victims, m.ID) && !inOtherWorld
+		}
+		if n := slices.IndexFunc(h.Messages, isVictim); n >= 0 {
 			t.victim = h.Messages[n]
 		}
 		if l := t.trial.Timeline.Recovery; slices.ContainsFunc(l, t.aboutVictim) {

@@ -100,7 +100,8 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringVar(&f.accept, "accept", "", "do not count the known failures in `FILE`, which has a line 'OUTCOME: FAULT' for each")
 	s.BoolVar(&f.FailFast, "fail-fast", false, "end at the first confirmed failure")
 	s.DurationVar(&f.Budget, "budget", 0, "end each test within this time, with a report; if faults are left, the best verdict is PASSED")
-	s.Var(&f.split, "split", "try only part `I/N` of the faults, such as 1/3; mqlab merge gives the verdict of the whole test; each part needs its own queue and stores")
+	s.Var(&f.split, "split", "try only part `I/N` of the faults, such as 1/3; mqlab merge gives the verdict of the whole test; without --sandbox, each part needs its own queue and stores")
+	s.IntVar(&f.Parallel, "parallel", 0, "try `N` faults side by side in the sandbox (default: as many as the cores and the memory carry)")
 	return s
 }
 
@@ -200,7 +201,7 @@ const mostMessage = 1_040_000
 
 // complete checks the flags, reads the files that they name, and fills in the defaults.
 func (f *testFlags) complete() (err error) {
-	if len(f.probes) == 0 && len(f.mocks) > 0 {
+	if len(f.probes) == 0 && len(f.mocks) > 0 && !f.experiments() {
 		f.probes = []string{string(labs.ProbeMock)}
 	} else if len(f.probes) == 0 {
 		f.probes = []string{string(labs.ProbeState)}

@@ -79,8 +79,8 @@ func (f *testFlags) checkEarly() error {
 		return err
 	}
 	sc := labs.Scenario{Message: f.body, Key: f.key, Headers: f.headers}
-	if f.message != "" && f.replace == "" && !labs.HasPlaceholder(sc.Templates()) {
-		return exit.Usagef("the message has no {n} in its body, key or headers, so mqlab cannot tell the messages apart")
+	if f.message != "" && f.replace == "" && !f.sandbox && !labs.HasPlaceholder(sc.Templates()) {
+		return exit.Usagef("the message has no {n} in its body, key or headers, so mqlab cannot tell the messages apart; with --sandbox, a single message is enough")
 	}
 	return nil
 }

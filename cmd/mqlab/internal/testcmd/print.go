@@ -92,6 +92,8 @@ func (a *Tester) noteProgress(p explore.Progress) {
 	case p.Phase == explore.UsersQueue:
 		a.Note("warning: the jobs come from %s, which mqlab has not started. The worker takes all jobs there, "+
 			"and the test waits in real time. --server is safer and faster", p.Name)
+	case p.Finding.Fails() && p.Final:
+		a.Note("  %s: %s", p.Finding.Fault, p.Finding.Brief())
 	case p.Finding.Fails():
 		a.Note("  %s: %s", p.Finding.Fault, soFar(&p.Finding))
 	}

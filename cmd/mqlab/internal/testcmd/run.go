@@ -167,7 +167,7 @@ func (a *Tester) perform(
 		return nil, nil, err
 	}
 	filter := filterOf(t.Lab)
-	t.Hide = filter.Masked
+	t.Hide, t.NewBroker = filter.Masked, newBrokers(o, t.Broker.Origin())
 	secret.Rewrite(&t.Setup.Choice.Accept, filter.Hide) // an older mqlab has named faults with their secrets
 	secret.Rewrite(&t.Setup.Choice.Only, filter.Hide)
 	t.Enter = func(ctx context.Context) (io.ReadWriteCloser, func(), error) {

@@ -18,7 +18,7 @@ func flagGroups() []struct{ title, names string } {
 		{"Your deployment", "instances stop stop-signal stop-grace"},
 		{"Which faults run", "dry all fail-writes only skip fail-fast budget split"},
 		{"Which failures count", "strict allow accept"},
-		{"Time", "timeout wait settle outage real-time disposable"},
+		{"Time", "parallel timeout wait settle outage real-time disposable"},
 		{"Output", "verbose report json junit sarif code no-lines runs"},
 		{"Saved tests", "config name shard"},
 	}

@@ -42,8 +42,19 @@ type Learner struct {
 	first *ledger.Instance // has shown the footprint; nil once a second instance has had its message
 }
 
-// Learn settles the program, and learns the footprint and the totals from single messages.
+// Learn is Watch, and makes sure that a test without a probe has something to judge.
 func (l *Learner) Learn(ctx context.Context) error {
+	err := l.Watch(ctx)
+	probed := !l.Setup.ComparesState() || len(l.Scenario.Test.MoreProbes) > 0
+	if probed || l.Setup.Scout || !l.Profiler.goesOn(err) {
+		return err
+	}
+	defer l.Prober.Look(ctx)
+	return cmp.Or(l.RequireFinishedAttempt(), l.requireWork())
+}
+
+// Watch settles the program, and learns the footprint and the totals from single messages.
+func (l *Learner) Watch(ctx context.Context) error {
 	l.trial = read.Trials(l.Ledger)[0]
 	if l.trial.Stall != nil || l.Setup.Scout {
 		return nil
@@ -60,11 +71,8 @@ func (l *Learner) Learn(ctx context.Context) error {
 		state.Learn(l.Comparer, l.Totals, l.Scenario, b, l.Profiler.opening)
 	}
 	l.Comparer.Look(ctx, false)
-	defer l.Prober.Look(ctx)
-	if probed := !l.Setup.ComparesState() || len(l.Scenario.Test.MoreProbes) > 0; probed {
-		return ctx.Err()
-	}
-	return cmp.Or(ctx.Err(), l.requireFinishedAttempt(), l.requireWork())
+	l.Prober.Look(ctx)
+	return ctx.Err()
 }
 
 // watch follows single messages and the settling program through the stores.
@@ -169,9 +177,9 @@ func (l *Learner) count() (shown, unmarked int) {
 	return shown, unmarked
 }
 
-// requireFinishedAttempt keeps the remains of a failed attempt, such as a marker, from becoming the only measure of the work.
-func (l *Learner) requireFinishedAttempt() error {
-	if read.Any(l.Ledger, l.trial.Messages, func(m *ledger.Message) bool { return !m.Aborted() }) {
+// RequireFinishedAttempt keeps the remains of a failed attempt, such as a marker, from becoming the only measure of the work.
+func (l *Learner) RequireFinishedAttempt() error {
+	if read.Any(l.Ledger, read.Trials(l.Ledger)[0].Messages, func(m *ledger.Message) bool { return !m.Aborted() }) {
 		return nil
 	}
 	return obstacle.Errorf("every message was rejected or redelivered after the program had begun to write, so its work may be unfinished; " +

@@ -52,6 +52,7 @@ type Profiler struct {
 	trial      *ledger.Trial    // the baseline run
 	opening    footprint.Single // its first message
 	background background
+	single     bool // see RunSingle
 }
 
 // Run starts the program, and measures its first messages.
@@ -65,10 +66,7 @@ func (p *Profiler) Run(ctx context.Context) error {
 	if err := cmp.Or(p.describeSource(ctx), p.Prober.CheckEarly(ctx)); err != nil {
 		return err
 	}
-	w, err := p.meet(ctx, timing.Baseline(p.Profile, p.Patience))
-	if p.goesOn(err) {
-		err = p.observe(ctx, w)
-	}
+	err := p.observeFirst(ctx)
 	switch {
 	case p.Supervisor.LearnedPorts() > learned: // mqlab has broken a connection to a second broker
 		return p.startOver(ctx)

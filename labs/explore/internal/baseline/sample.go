@@ -10,6 +10,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
 // WarmUp sends a message without a fault, because the first message of an instance is not typical.
@@ -64,7 +65,7 @@ func (p *Profiler) showsLags(count int) bool {
 // measureLags notes how far the commits lag behind the work, and the work behind the acks.
 func (p *Profiler) measureLags(r *ledger.Records) {
 	messages := p.trial.Messages
-	firstSamples := len(messages) <= 1+timing.Several+1 // these wait for every commit
+	firstSamples := len(messages) <= 1+timing.Several+1 && p.Course.Stage == history.Baseline // these wait for every commit
 	if p.Profile.Source.Commits && firstSamples {
 		if slices.ContainsFunc(messages, func(m *ledger.Message) bool { return m.Owed > 0 }) {
 			p.Profile.Rhythm.Lags = true

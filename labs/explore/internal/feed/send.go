@@ -13,9 +13,18 @@ import (
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
-// Send sends a new message to each of some partitions.
+// Exhausted reports whether a test with fixed messages has sent them all.
+func (f *Feeder) Exhausted() bool {
+	supply := f.Scenario.Supply()
+	return supply > 0 && len(ledger.MessagesOf(read.Trials(f.Ledger))) >= supply
+}
+
+// Send sends a new message to each of some partitions, as long as there are any.
 func (f *Feeder) Send(ctx context.Context, t *ledger.Trial, lanes ...int) error {
 	for _, lane := range lanes {
+		if f.Exhausted() {
+			return nil
+		}
 		m, err := f.add(t, lane)
 		if err != nil {
 			return err

@@ -75,7 +75,7 @@ func (a *attempt) strike(ctx context.Context, f plan.Fault) error {
 			return err
 		}
 		reached := a.holds(func() bool { return t.Struck() || t.Missed != "" })
-		if reached || t.Stall != nil {
+		if reached || t.Stall != nil || a.Feeder.Exhausted() {
 			break
 		}
 	}

@@ -119,7 +119,7 @@ func (a lasting) Resume(ctx context.Context) error {
 	if err := a.catchUp(ctx, t, fault.LongOutage.Lasts); err != nil {
 		return err
 	}
-	if t.Stall == nil && !t.FaultKind().Spoils() {
+	if t.Stall == nil && !t.FaultKind().Spoils() && !a.Feeder.Exhausted() {
 		if err := a.takeNewWork(ctx); err != nil {
 			return err
 		}

@@ -103,13 +103,14 @@ func (in *Injector) retriesForLong(f plan.Fault) bool {
 	}
 	for _, t := range read.Trials(in.Ledger) {
 		if shorter := t.FaultKind() == fault.LongOutage && slices.Contains(f.Covers, t.Fault.Name); shorter && t.NotTried == "" {
-			return read.Locked(in.Ledger, func() bool { return retriedThroughout(t) })
+			return read.Locked(in.Ledger, func() bool { return RetriedThroughout(t) })
 		}
 	}
 	return true
 }
 
-func retriedThroughout(t *ledger.Trial) bool {
+// RetriedThroughout reports whether the program has lived through an outage, and then finished its message. It needs the lock.
+func RetriedThroughout(t *ledger.Trial) bool {
 	if t.Outage < t.FaultKind().Lasts || t.Timeline.Restart > 0 {
 		return false
 	}

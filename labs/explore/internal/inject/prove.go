@@ -14,7 +14,7 @@ import (
 func (a *attempt) prove(ctx context.Context) (err error) {
 	t := a.trial
 	switch {
-	case t.Stall != nil:
+	case t.Stall != nil, a.Feeder.Exhausted():
 		return nil
 	case a.Profile.Source.Requests:
 		return a.proveService(ctx)

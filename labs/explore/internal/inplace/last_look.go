@@ -21,6 +21,11 @@ func (w *World) LastLook(ctx context.Context, trials ...*ledger.Trial) (h histor
 	if err := w.retire(ctx); err != nil {
 		return h, err
 	}
+	return w.Settle(ctx, trials...)
+}
+
+// Settle is LastLook without the restart.
+func (w *World) Settle(ctx context.Context, trials ...*ledger.Trial) (h history.Horizon, _ error) {
 	if w.Course.Stuck { // the program has had its time
 		w.Patience = min(w.Patience, timing.ShortPatience(w.Profile))
 		w.Waiter.LimitPatience(w.Patience)

@@ -92,12 +92,18 @@ func (w *World) Leave(ctx context.Context, t *ledger.Trial) error {
 
 // Prepare stops the running instance if it does not suit a fault.
 func (w *World) Prepare(ctx context.Context, f plan.Fault) error {
-	relayed := w.relayedFor(f.Halt.Kind())
-	w.Supervisor.Relay(relayed)
-	if ledger.Read(w.Ledger, func(r *ledger.Records) bool { return w.suits(r.Latest(), f, relayed != nil) }) {
+	relays := w.Relay(f)
+	if ledger.Read(w.Ledger, func(r *ledger.Records) bool { return w.suits(r.Latest(), f, relays) }) {
 		return nil
 	}
 	return w.retire(ctx)
+}
+
+// Relay sets the way of the next instances to their servers, and reports whether it leads through mqlab.
+func (w *World) Relay(f plan.Fault) bool {
+	relayed := w.relayedFor(f.Halt.Kind())
+	w.Supervisor.Relay(relayed)
+	return relayed != nil
 }
 
 // relayedFor puts the relay in the program's way only for the hazard that needs it. The instance after an outage

@@ -48,7 +48,7 @@ func (s *Supervisor) FirstStart(ctx context.Context, patience time.Duration) err
 		if err := creator.Create(ctx); err != nil {
 			return err
 		}
-		creator = nil
+		creator, s.created = nil, true
 	}
 }
 

@@ -58,6 +58,8 @@ type Supervisor struct {
 	stacks   *launch.Stacks
 	exits    int // how often an instance has ended by itself
 	lastEnd  string
+	created  bool     // the program expects its queue to exist
+	earlier  Launcher // of an earlier run; may be nil
 }
 
 // Latest returns the instance that started last.
@@ -81,6 +83,9 @@ func (s *Supervisor) Relay(servers []string) { s.relay = servers }
 // ReadStacks has the next instances run without a relay, and reads their stacks.
 func (s *Supervisor) ReadStacks(stacks *launch.Stacks) { s.relay, s.stacks = nil, stacks }
 
+// Inherit removes the obstacles that the first start of an earlier run has met. Call it before Connect.
+func (s *Supervisor) Inherit(from *Supervisor) { s.created, s.earlier = from.created, from.launcher }
+
 // Connect prepares the source and opens the proxy.
 func (s *Supervisor) Connect(ctx context.Context) error {
 	if err := launch.CheckCommand(s.Command); err != nil {
@@ -89,12 +94,20 @@ func (s *Supervisor) Connect(ctx context.Context) error {
 	if err := s.Source.Prepare(ctx); err != nil {
 		return err
 	}
+	if s.created {
+		if err := s.Source.(sources.Creator).Create(ctx); err != nil {
+			return err
+		}
+	}
 	return ledger.Read(s.Ledger, func(r *ledger.Records) error { // a connection can arrive at once
 		launcher, err := s.Open(ctx, s.Ledger.Watcher(nil))
 		if err != nil {
 			return history.Obstacle{Err: err}
 		}
 		s.launcher, r.Proxy = launcher, launcher
+		if earlier, ok := s.earlier.(*launch.Launcher); ok {
+			launcher.(*launch.Launcher).Inherit(earlier)
+		}
 		if err := launcher.Tracing(); err != nil {
 			s.Profile.Process.Untraced = err.Error()
 		}

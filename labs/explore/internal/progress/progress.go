@@ -36,6 +36,7 @@ type Progress struct {
 	Planned int           // the number of faults, as far as it is known
 	Left    time.Duration // an estimate; 0 if there is none
 	Finding evidence.Finding
+	Final   bool // no later look can change the finding
 	// Trial and Output are the evidence of the finding so far.
 	Trial  *history.Trial
 	Output map[string]*launch.Tail

@@ -19,15 +19,23 @@ const longestRecovery = 200
 // addRecoveries notes what the program did and printed after each fault that has shown a defect.
 func (rec *Recorder) addRecoveries(h *history.History) {
 	findings := rec.Judge(h)
-	rec.Ledger.With(func(r *ledger.Records) {
-		for i, f := range findings {
-			if n := h.Exposing(findings, i); n > 0 && f.Defective() {
-				t, timeline := r.Trials[n], &h.Trials[n].Timeline
-				timeline.Recovery = recoveryOf(t, ledger.MessagesOf(r.Trials), &h.Profile)
-				line := output.Exception(string(t.Reaction), outputOf(r.Trials[0]))
-				timeline.Exception = new(launch.Tail(rec.Hide.Text(line))).Lines(1)
-			}
+	for i, f := range findings {
+		if f.Defective() {
+			rec.AddRecovery(h, h.Exposing(findings, i))
 		}
+	}
+}
+
+// AddRecovery does so for a single trial.
+func (rec *Recorder) AddRecovery(h *history.History, trial int) {
+	if trial <= 0 {
+		return
+	}
+	rec.Ledger.With(func(r *ledger.Records) {
+		t, timeline := r.Trials[trial], &h.Trials[trial].Timeline
+		timeline.Recovery = recoveryOf(t, ledger.MessagesOf(r.Trials), &h.Profile)
+		line := output.Exception(string(t.Reaction), outputOf(r.Trials[0]))
+		timeline.Exception = new(launch.Tail(rec.Hide.Text(line))).Lines(1)
 	})
 }
 

@@ -26,7 +26,7 @@ func (x *Scheduler) retry(ctx context.Context) error {
 		return err
 	}
 	_, halvings := plan.Crashes(x.Profile, x.Setup.Choice)
-	known := append(x.foresee(), halvings...)
+	known := append(x.Foresee(), halvings...)
 	if err := x.advance(ctx, plan.Named(x.movable(known), x.Failed)); err != nil {
 		return err
 	}
@@ -45,13 +45,13 @@ func (x *Scheduler) retry(ctx context.Context) error {
 
 // open injects the most telling faults.
 func (x *Scheduler) open(ctx context.Context) error {
-	if err := x.advance(ctx, plan.Opening(x.foresee())); err != nil {
+	if err := x.advance(ctx, plan.Opening(x.Foresee())); err != nil {
 		return err
 	}
 	if err := x.observe(ctx); err != nil {
 		return err
 	}
-	return x.advance(ctx, plan.Early(x.Profile, x.movable(x.foresee())))
+	return x.advance(ctx, plan.Early(x.Profile, x.movable(x.Foresee())))
 }
 
 // observe measures the lines from which most faults are planned.
@@ -65,8 +65,11 @@ func (x *Scheduler) observe(ctx context.Context) error {
 	return x.Profiler.ObserveAgain(ctx)
 }
 
-// foresee returns the faults that need no result of another fault, and expects them.
-func (x *Scheduler) foresee() []plan.Fault {
+// Foresee returns the faults that need no result of another fault, and expects them.
+func (x *Scheduler) Foresee() []plan.Fault {
+	if x.basic == nil {
+		x.planBasics()
+	}
 	plan.Relabel(x.Profile, x.Setup.Choice.Only)
 	plan.Relabel(x.Profile, x.Setup.Choice.Accept)
 	crashes, _ := plan.Crashes(x.Profile, x.Setup.Choice)
@@ -74,6 +77,10 @@ func (x *Scheduler) foresee() []plan.Fault {
 	faults := slices.Concat(crashes, occasional, x.independent(nil).faults)
 	x.expect(faults)
 	return faults
+}
+
+func (x *Scheduler) planBasics() {
+	x.basic, x.further = plan.First(x.Profile), plan.Last(x.Profile, x.Setup)
 }
 
 func (x *Scheduler) search(ctx context.Context) error {
@@ -134,35 +141,49 @@ func (x *Scheduler) independent(mended []plan.Fault) (all planned) {
 	return all
 }
 
-// afterSearch plans the crashes inside rare work, a recovery and a start, and then the independent faults.
+// afterSearch measures what the remaining faults are planned from, and plans them.
 func (x *Scheduler) afterSearch(ctx context.Context) (all planned, err error) {
-	if !plan.Searches(x.Setup.Choice.Part) {
-		return x.independent(nil), nil
+	var s Searched
+	if plan.Searches(x.Setup.Choice.Part) {
+		s = x.Searched()
+		s.Sample, s.Messages, err = x.largeSample(ctx)
+		if err != nil {
+			return all, err
+		}
 	}
-	starts, recoveries := x.recoveries()
-	again, mended := plan.SecondKills(x.Profile, starts, recoveries)
-	sample, size, err := x.largeSample(ctx)
-	if err != nil {
-		return all, err
-	}
-	all.add(plan.Rare(x.Profile, x.Setup.Choice, sample, size))
-	all.add(plan.Limit(x.Setup.Choice, again))
-	all.add(plan.AtStartUp(ledger.Read(x.Ledger, rewrites)), 0)
-	rest := x.independent(mended)
-	all.add(rest.faults, rest.skipped)
+	all.add(x.After(s))
 	return all, nil
 }
 
-func rewrites(r *ledger.Records) (all []moment.Line) {
-	for _, i := range r.Instances {
-		all = append(all, i.Rewrites)
-	}
-	return all
+// Searched is what the crashes of the search and a large sample have shown.
+type Searched struct {
+	Starts, Rewrites []moment.Line   // the changes of each complete start, and those about earlier messages
+	Recoveries       []plan.Recovery // from the harmless crashes
+	Sample           moment.Line
+	Messages         int // of the sample
 }
+
+// After plans the crashes inside rare work, a recovery and a start, and then the independent faults.
+func (x *Scheduler) After(s Searched) (faults []plan.Fault, skipped int) {
+	var all planned
+	var again, mended []plan.Fault
+	if plan.Searches(x.Setup.Choice.Part) {
+		slices.SortStableFunc(s.Recoveries, func(a, b plan.Recovery) int { return a.Point - b.Point })
+		again, mended = plan.SecondKills(x.Profile, s.Starts, s.Recoveries)
+		all.add(plan.Rare(x.Profile, x.Setup.Choice, s.Sample, s.Messages))
+		all.add(plan.Limit(x.Setup.Choice, again))
+		all.add(plan.AtStartUp(s.Rewrites), 0)
+	}
+	rest := x.independent(mended)
+	return append(all.faults, rest.faults...), all.skipped + rest.skipped
+}
+
+// SampleSize returns the number of messages that show rare work.
+func (x *Scheduler) SampleSize() int { return sampleSize(x.Profile, x.Setup, x.Feeder.Took()) }
 
 // largeSample returns the line of enough messages to show rare work, or else the line of a batch.
 func (x *Scheduler) largeSample(ctx context.Context) (_ moment.Line, messages int, _ error) {
-	size := sampleSize(x.Profile, x.Setup, x.Feeder.Took())
+	size := x.SampleSize()
 	wanted := x.Profile.Traced() && !x.Setup.Choice.Skips(fault.Crash)
 	expected := time.Duration(size) * (timing.Interval(x.Profile) + x.Feeder.Took())
 	switch {
@@ -192,23 +213,23 @@ func sampleSize(p *history.Profile, s *history.Setup, sending time.Duration) int
 	return timing.LargestSample
 }
 
-// recoveries returns the changes of each complete start, and the recoveries from the harmless crashes of the search.
-func (x *Scheduler) recoveries() (starts []moment.Line, all []plan.Recovery) {
+// Searched returns what the starts and the crashes so far have shown, without a sample.
+func (x *Scheduler) Searched() (s Searched) {
 	x.Ledger.With(func(r *ledger.Records) {
 		for _, i := range r.Instances {
+			s.Rewrites = append(s.Rewrites, i.Rewrites)
 			if i.Subscriptions > 0 {
-				starts = append(starts, i.Startup)
+				s.Starts = append(s.Starts, i.Startup)
 			}
 		}
 		for _, t := range r.Trials {
 			restarted := t.Point > 0 && t.Timeline.Restart > 0
 			if restarted && x.Prober.Work().Done([]*ledger.Trial{t}) {
-				all = append(all, x.recoveryOf(t, r.Instances[t.Timeline.Restart-1]))
+				s.Recoveries = append(s.Recoveries, x.recoveryOf(t, r.Instances[t.Timeline.Restart-1]))
 			}
 		}
 	})
-	slices.SortStableFunc(all, func(a, b plan.Recovery) int { return a.Point - b.Point })
-	return starts, all
+	return s
 }
 
 func (x *Scheduler) recoveryOf(t *ledger.Trial, next *ledger.Instance) plan.Recovery {

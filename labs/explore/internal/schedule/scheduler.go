@@ -132,7 +132,8 @@ func (x *Scheduler) injectFaults(ctx context.Context) error {
 		x.planned = len(x.Scenario.Test.Faults)
 		return x.injectAll(ctx, plan.Of(x.Scenario.Test.Faults))
 	}
-	x.basic, x.further, x.ahead = plan.First(x.Profile), plan.Last(x.Profile, x.Setup), map[string]tried{}
+	x.planBasics()
+	x.ahead = map[string]tried{}
 	return inTurn(ctx, x.retry, x.open, x.search, x.finish)
 }
 

@@ -162,7 +162,7 @@ func (x *Scheduler) inject(ctx context.Context, f plan.Fault) (tried, error) {
 	}
 	x.Budget.note(x.Clock.Since(began), x.waits(f))
 	if f.Point > 0 {
-		done.class = x.class(result)
+		done.class = x.Class(result)
 	}
 	return done, x.failFast(ctx)
 }
@@ -177,9 +177,9 @@ func (x *Scheduler) next() progress.Progress {
 	return p
 }
 
-// class describes the result of a crash: the probes right after the crash and after the
+// Class describes the result of a crash: the probes right after the crash and after the
 // recovery, and the files and servers that the next instance changed for the redelivery.
-func (x *Scheduler) class(result inject.Result) string {
+func (x *Scheduler) Class(result inject.Result) string {
 	return read.Locked(x.Ledger, func() string {
 		t := result.Trial
 		if !t.Struck() {

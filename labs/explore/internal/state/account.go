@@ -19,9 +19,12 @@ import (
 
 var afterNamespace = regexp.MustCompile(`([:.]).*`)
 
+// Namespace returns a pattern for the tables that share the beginning of a name, such as bull:*.
+func Namespace(name string) string { return afterNamespace.ReplaceAllString(name, "$1*") }
+
 // Account describes the footprint, and the places on a message's path that were not compared.
 func (c *Comparer) Account() (s history.State) {
-	if c.usual == nil {
+	if c.coverage == nil {
 		return s
 	}
 	s.Footprint, s.Compared, s.Encrypted = c.usual.Describe(), c.coverage.Compared(), c.encrypted
@@ -37,7 +40,7 @@ func (c *Comparer) Account() (s history.State) {
 	}
 	for p := range c.now {
 		if c.inQueue(p) {
-			s.Exempt = append(s.Exempt, afterNamespace.ReplaceAllString(p.Name, "$1*"))
+			s.Exempt = append(s.Exempt, Namespace(p.Name))
 		}
 	}
 	s.Exempt = slices.Compact(slices.Sorted(slices.Values(s.Exempt)))

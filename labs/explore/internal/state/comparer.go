@@ -32,6 +32,7 @@ type Comparer struct {
 	Course  *history.Course
 
 	usual     *footprint.Footprint // nil until the baseline run has settled
+	baseline  *footprint.Baseline  // likewise
 	coverage  *footprint.Coverage  // likewise
 	gaps      []history.Gap        // that the baseline run has shown beside those two
 	encrypted []string             // see history.State
@@ -180,6 +181,14 @@ func names(probes []string, p footprint.Place) bool {
 }
 
 func (c *Comparer) inQueue(p footprint.Place) bool { return c.queue.Owns(c.now, p) }
+
+// InQueue reports whether a table holds the records of a job queue.
+func (c *Comparer) InQueue(t store.Table) bool { return c.queue.Has(t) }
+
+// ListsEvents reports whether --event names a table.
+func (c *Comparer) ListsEvents(table string) bool {
+	return names(c.Test.Events, footprint.Place{Name: table})
+}
 
 // Covers reports whether the comparison replaces the check for a missing write to a file or a server.
 func (c *Comparer) Covers(target string) bool {

@@ -27,7 +27,7 @@ func (c *Comparer) Outlived(d time.Duration) { c.retention.lasted = d }
 // Learn decides how each place that a message changes is compared. opening is the very first message.
 func Learn(c *Comparer, t *Totals, sc *labs.Scenario, b footprint.Baseline, opening footprint.Single) {
 	ties := c.ties(sc, b.Numbers[len(b.Numbers)-1])
-	c.usual, c.results = footprint.Learn(b), map[string]footprint.Result{}
+	c.baseline, c.usual, c.results = &b, footprint.Learn(b), map[string]footprint.Result{}
 	t.totals, t.uneven = footprint.Totals(b, ties)
 	if len(c.Profile.Next) > 0 {
 		t.totals = append(t.totals, footprint.Balanced(b, ties)...)
@@ -35,6 +35,14 @@ func Learn(c *Comparer, t *Totals, sc *labs.Scenario, b footprint.Baseline, open
 	c.gaps, t.raced = footprint.Opening(opening, b, ties)
 	c.coverage = c.usual.Cover(t.totals, t.uneven, ties.Queue)
 	c.checkPath()
+}
+
+// Inherit takes over what the comparer of a finished run has learned.
+func (c *Comparer) Inherit(from *Comparer) {
+	c.queue, c.baseline, c.retention.lasted = from.queue, from.baseline, from.retention.lasted
+	if c.baseline != nil {
+		c.usual, c.results = footprint.Learn(*c.baseline), map[string]footprint.Result{}
+	}
 }
 
 // Confirm holds the footprint against a message of a second instance, and reports whether it is confirmed.

@@ -20,7 +20,10 @@ func (p *Prober) AwaitsRealTime(ctx context.Context, trials []*ledger.Trial, pol
 	p.Comparer.Look(ctx, false)
 	p.Ledger.With(func(r *ledger.Records) {
 		timersUntried := r.Clocks.Averted != "" && p.Profile.Process.Queries
-		usual := p.Comparer.Latest().Places(read.Last(r.Trials[0]).Number)
+		var usual []footprint.Place
+		if faultless := r.Trials[0]; len(faultless.Messages) > 0 {
+			usual = p.Comparer.Latest().Places(read.Last(faultless).Number)
+		}
 		for _, m := range ledger.MessagesOf(trials) {
 			m.Awaits = ""
 			left := p.Comparer.remainsOf(m, p.Finished(m))

@@ -90,6 +90,9 @@ func (w *Waiter) Quiet(ctx context.Context, limit, quiet time.Duration) {
 	})
 }
 
+// Inherit takes over what the waiter of a finished run has measured.
+func (w *Waiter) Inherit(from *Waiter) { w.lateWork = from.lateWork }
+
 // LimitPatience shortens all further waits.
 func (w *Waiter) LimitPatience(d time.Duration) { w.Patience = min(w.Patience, d) }
 

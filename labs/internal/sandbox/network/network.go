@@ -188,6 +188,15 @@ func (n *Network) served() (all []*endpoint) {
 	return all
 }
 
+// Servers returns the private servers in the order of their addresses.
+func (n *Network) Servers() (all []*database.Server) {
+	for _, e := range n.served() {
+		all = append(all, e.server.Load())
+	}
+	slices.SortFunc(all, func(a, b *database.Server) int { return cmp.Compare(a.Address, b.Address) })
+	return all
+}
+
 // Check returns an error if a server has ended by itself.
 func (n *Network) Check() (err error) {
 	for _, e := range n.served() {

@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"maps"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -24,6 +25,15 @@ type Queue struct {
 // NewQueue returns a queue of which nothing is known.
 func NewQueue() Queue {
 	return Queue{chores: chores{polls: map[string]bool{}, idle: map[string]bool{}}}
+}
+
+// Learned returns the queue as another run of the same worker finds it.
+func (q *Queue) Learned() Queue {
+	return Queue{
+		Server: q.Server, JSON: q.JSON, Request: q.Request,
+		chores:     chores{maps.Clone(q.chores.polls), maps.Clone(q.chores.idle)},
+		unnumbered: unnumbered{fetch: q.unnumbered.fetch, jobs: q.unnumbered.jobs.Shared()},
+	}
 }
 
 // mayBeOn reports whether a server has the queue. Before the first job, any server may.

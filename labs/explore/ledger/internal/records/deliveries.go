@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"maps"
 	"slices"
 	"strconv"
@@ -50,6 +51,9 @@ func (r Recorder) SubscribedToSource(sub wire.Subscription) {
 
 // Delivered notes a delivery on a connection, which ends with ctx. tested is false for the program's other queues.
 func (r Recorder) Delivered(ctx context.Context, d *wire.Delivery, numbers []string, tested bool) {
+	if r.config.KeepsEvents {
+		r.delivered[sha256.Sum256(d.Body)] = true
+	}
 	if traffic.HasPosition(d) {
 		r.Contact.Offsets[d.At.Partition] = d.At.Offset
 	} else if numbers != nil {
@@ -63,6 +67,9 @@ func (r Recorder) Delivered(ctx context.Context, d *wire.Delivery, numbers []str
 		r.Settle([]*wire.Delivery{d}, numbers, history.AutoAcked)
 	}
 }
+
+// WasDelivered reports whether the program has got a message with a body.
+func (r *Records) WasDelivered(body []byte) bool { return r.delivered[sha256.Sum256(body)] }
 
 func (r Recorder) deliver(m *Message, d *wire.Delivery, tested bool) {
 	r.Moved = r.now()

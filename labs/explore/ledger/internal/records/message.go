@@ -111,6 +111,13 @@ func (r Recorder) Mentioned(data []byte, labels string) []string {
 	if bad := r.Current.truncated; bad != nil && bad.wasSentAs(data) { // a copy of a truncated message may lack the ID
 		return []string{bad.Number}
 	}
+	if r.config.Fixed {
+		for _, m := range r.messages {
+			if m.wasSentAs(data) {
+				return []string{m.Number}
+			}
+		}
+	}
 	return r.Matcher.Find([]byte(labels))
 }
 

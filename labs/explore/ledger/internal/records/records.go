@@ -38,16 +38,18 @@ type Proxy interface {
 type Config struct {
 	Clock  timing.Clock
 	Source history.Traits
+	Fixed  bool     // the messages carry no number, and are recognized by their bodies
 	Inputs []string // the other queues or topics to which the test sends
 	// Ready is the method of that name of the source.
 	Ready func(wire.Subscription) (bool, error)
 	// Ignores reports whether the data for a destination may go missing.
 	Ignores func(destination string) bool
 	// Probed reports whether a probe reads a file or a server.
-	Probed     func(path string) bool
-	StopSignal syscall.Signal
-	KeepsLeads bool
-	Keys       moment.Keys
+	Probed      func(path string) bool
+	StopSignal  syscall.Signal
+	KeepsLeads  bool
+	KeepsEvents bool
+	Keys        moment.Keys
 	// Hide replaces the secrets in a text of the program. Hide may be nil.
 	Hide func(string) string
 	// HideOlder replaces the texts of older rows in a change. It may be nil.
@@ -78,6 +80,7 @@ func New(c *Config, matcher *probe.Matcher, lock sync.Locker) *Records {
 		inHand:    map[*wire.Delivery]context.Context{},
 		consumes:  map[string]bool{},
 		ownBodies: map[[sha256.Size]byte]bool{},
+		delivered: map[[sha256.Size]byte]bool{},
 		greetings: map[string]bool{},
 		mode:      modeOf(c.Source),
 		lock:      lock,
@@ -102,10 +105,11 @@ type Records struct {
 	Queue     jobs.Queue // only for a source with the trait Jobs
 	Proxy     Proxy
 	Matcher   *probe.Matcher
-	Leads     []propose.Lead // only with Config.KeepsLeads
-	Threads   bool           // another thread or process has run beside a write of the baseline run
-	Moved     time.Time      // when something last happened to a message
-	Advanced  time.Time      // when a message was last sent, or settled for the first time
+	Leads     []propose.Lead     // only with Config.KeepsLeads
+	Events    []wire.Publication // that the broker has kept; only with Config.KeepsEvents
+	Threads   bool               // another thread or process has run beside a write of the baseline run
+	Moved     time.Time          // when something last happened to a message
+	Advanced  time.Time          // when a message was last sent, or settled for the first time
 
 	reads
 	reading  func(path string)
@@ -117,6 +121,7 @@ type Records struct {
 	// copies, and a reader without a group leaves a topic as it is.
 	consumes  map[string]bool
 	ownBodies map[[sha256.Size]byte]bool // of the program's publishes that mention no message
+	delivered map[[sha256.Size]byte]bool // the bodies of all deliveries; only with Config.KeepsEvents
 	greetings map[string]bool            // the messages that the program publishes when it starts
 
 	mode   mode

@@ -4,6 +4,7 @@ package requests
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -27,6 +28,7 @@ type Test struct {
 	InBaseline func() bool
 	Sent       func() int // counts the test's messages so far
 
+	inherited    bool
 	latencies    map[string]latency    // by server
 	vocabularies map[string]vocabulary // by the kind of a statement
 }
@@ -36,6 +38,11 @@ type Decoder struct {
 	test      *Test
 	namer     moment.Namer
 	exchanges map[string]*exchange // by connection
+}
+
+// Inherit takes over what a finished test has learned. Its words are shared, so this test learns no further ones.
+func (t *Test) Inherit(from *Test) {
+	t.latencies, t.vocabularies, t.inherited = maps.Clone(from.latencies), from.vocabularies, true
 }
 
 // NewDecoder returns the decoder for a new instance.
@@ -80,7 +87,7 @@ func (d *Decoder) Describe(m moment.Moment, data []byte) (moment.Moment, []opera
 	if !oneWay(m) && !m.Upkeep {
 		e.open = d.test.Clock.Now()
 	}
-	if d.test.InBaseline() {
+	if d.test.InBaseline() && !d.test.inherited {
 		d.test.learnWords(m, ops)
 	}
 	return m, ops

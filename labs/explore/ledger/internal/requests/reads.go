@@ -31,3 +31,10 @@ func (r Reads) Matters(target string) bool {
 	_, read := r.filesRead.Load(moment.General(target))
 	return read || r.probed(target)
 }
+
+// EachRead calls f with each file that the program has read.
+func (r Reads) EachRead(f func(path string)) {
+	for path := range r.filesRead.Range {
+		f(path.(string))
+	}
+}

@@ -1,0 +1,176 @@
+package experiment
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/labs/explore/internal/world"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/outcome"
+)
+
+// expectation says which messages a run may rightly have left undone.
+type expectation struct {
+	void       []string // have failed for their senders, and must have left nothing
+	unfinished []string // have been set aside, and may have left any of their steps
+}
+
+// comparison is the result of holding a run against its references.
+type comparison struct {
+	expectation
+	differences []outcome.Difference
+	gaps        []history.Gap
+	script      world.Script
+}
+
+func (c comparison) harm() int { return outcome.Count(c.differences, outcome.Harmful) }
+
+// expectations lists what a run may have left, the most likely first. A failed request may have taken effect or not.
+func expectations(got *world.Result) (all []expectation) {
+	var failed, void, unfinished []string
+	for i, m := range got.History.Messages {
+		switch setAside := m.Place.Name != ""; {
+		case m.Malformed, m.Halfway, setAside:
+			unfinished = append(unfinished, m.Number)
+		case !m.Optional:
+		case got.Sent[i].Void:
+			failed, void = append(failed, m.Number), append(void, m.Number)
+		default:
+			failed = append(failed, m.Number)
+		}
+	}
+	all = []expectation{{void, unfinished}}
+	for done := range min(len(failed), timing.Several) + 1 {
+		if !slices.Equal(failed[done:], void) {
+			all = append(all, expectation{failed[done:], unfinished})
+		}
+	}
+	return all
+}
+
+// compare tries the cheap references first, which other experiments have mostly needed too. It accepts a difference
+// only after a reference with the run's own order and timing, and after a repetition of the best reference.
+func (r *references) compare(ctx context.Context, got *world.Result) (best comparison, _ error) {
+	for i := range got.History.Messages {
+		place := &got.History.Messages[i].Place
+		place.Name = cmp.Or(place.Name, r.noise.Keeps(got.Outcome, got.Sent[i].Body))
+	}
+	for _, exact := range []bool{false, true} {
+		for i, e := range expectations(got) {
+			c, err := r.closest(ctx, got, e, exact)
+			if err != nil || c.harm() == 0 {
+				return c, err
+			}
+			if i == 0 {
+				best = c
+			}
+		}
+	}
+	return r.repeat(ctx, got, best)
+}
+
+func (r *references) closest(ctx context.Context, got *world.Result, e expectation, exact bool) (comparison, error) {
+	plain := without(asSent(got), e.void)
+	best, err := r.against(ctx, got, comparison{expectation: e, script: plain}, r.noise, nil)
+	if err != nil || !exact {
+		return best, err
+	}
+	reference, err := r.play(ctx, plain)
+	if err != nil {
+		return best, err
+	}
+	orders := [][]string{r.noise.Order(reference.Outcome, got.Outcome), observedOrder(got)}
+	if r.known.Engine.Scenario.Test.Ordered {
+		orders = [][]string{got.Outcome.Numbers}
+	}
+	for _, order := range slices.DeleteFunc(orders, func(order []string) bool { return order == nil }) {
+		script := without(inOrder(got, order, reference.Skipped), e.void)
+		c, err := r.against(ctx, got, comparison{expectation: e, script: script}, r.noise, nil)
+		if err != nil || c.harm() == 0 {
+			return c, err
+		}
+		if c.harm() < best.harm() || best.script.Batched {
+			best = c
+		}
+	}
+	return best, nil
+}
+
+// against fills in the differences from the reference of a comparison.
+func (r *references) against(ctx context.Context, got *world.Result, c comparison, n outcome.Noise, seeded *outcome.Outcome) (comparison, error) {
+	whole, err := r.play(ctx, c.script)
+	if err != nil {
+		return c, err
+	}
+	c.differences = n.Compare(whole.Outcome, got.Outcome, seeded)
+	if c.harm() == 0 || c.unfinished == nil {
+		c.unfinished = nil
+		return c, nil
+	}
+	rest, err := r.play(ctx, without(c.script, c.unfinished))
+	if err == nil {
+		c.differences = outcome.Beyond(c.differences, n.Compare(rest.Outcome, got.Outcome, seeded), c.unfinished)
+	}
+	return c, err
+}
+
+// repeat runs the reference of a comparison again, in case the difference is noise that few messages do not show.
+func (r *references) repeat(ctx context.Context, got *world.Result, c comparison) (comparison, error) {
+	first, err := r.play(ctx, c.script)
+	if err != nil {
+		return c, err
+	}
+	second, err := r.vary(ctx, c.script)
+	if err != nil {
+		return c, err
+	}
+	seeded, err := r.seeds(ctx, c.script)
+	if err != nil {
+		return c, err
+	}
+	n := r.noise.Learn(first.Outcome, second.Outcome, second.Variation)
+	c.gaps = n.Gaps
+	return r.against(ctx, got, c, n, cmp.Or(seeded, new(world.Result)).Outcome)
+}
+
+// asSent returns the simplest script with the messages of a run.
+func asSent(got *world.Result) (s world.Script) {
+	for _, m := range got.Sent {
+		s.Steps = append(s.Steps, world.Step{Number: m.Number})
+	}
+	s.Batched = len(s.Steps) > timing.TwinMessages+timing.Several
+	return s
+}
+
+func observedOrder(got *world.Result) (numbers []string) {
+	for _, m := range slices.SortedStableFunc(slices.Values(got.Sent), func(a, b world.Sent) int { return a.Worked.Compare(b.Worked) }) {
+		numbers = append(numbers, m.Number)
+	}
+	return numbers
+}
+
+// inOrder returns a script with the partitions and the long pauses of a run, so that a clean-up or the end of a day
+// meets the same rows. usual is the time that skips without a fault.
+func inOrder(got *world.Result, order []string, usual time.Duration) (s world.Script) {
+	const precision = 30 * time.Second // lets experiments share a script
+	for _, m := range got.Sent {
+		m.At = m.At.Truncate(precision)
+		s.Steps = append(s.Steps, m.Step)
+	}
+	slices.SortStableFunc(s.Steps, func(a, b world.Step) int { return slices.Index(order, a.Number) - slices.Index(order, b.Number) })
+	if got.Skipped > usual+precision {
+		s.Length = got.Skipped.Round(precision)
+	}
+	return s
+}
+
+func without(s world.Script, numbers []string) world.Script {
+	s.Steps = slices.Clone(s.Steps)
+	for i, step := range s.Steps {
+		s.Steps[i].SeedOnly = step.SeedOnly || slices.Contains(numbers, step.Number)
+	}
+	return s
+}

@@ -1,0 +1,135 @@
+package experiment
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/labs/explore/internal/world"
+	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/outcome"
+)
+
+// mostDifferences bounds the differences that a history keeps of a message, and of a trial.
+const mostDifferences = 4
+
+// trial is a finished experiment, as the history has it.
+type trial struct {
+	history.Trial
+	messages []history.Message
+	output   map[string]*launch.Tail
+	gaps     []history.Gap
+	run      *world.Result // nil if the fault was not tried
+}
+
+func notTried(f plan.Fault, why string) *trial {
+	return &trial{Trial: history.Trial{Fault: f.Injection, Kind: f.Halt.Kind().ID, Point: f.Point, NotTried: why}}
+}
+
+// trialOf joins the last trial of a run and its comparison. The first probe stands for that comparison.
+func trialOf(got *world.Result, c comparison) *trial {
+	h := got.History
+	index := len(h.Trials) - 1
+	t := &trial{Trial: h.Trials[index], output: got.Output[index], gaps: withGaps(got.Gaps, c.gaps), run: got}
+	t.Span.LooksBefore, t.Span.LooksAfter, t.Totals = 0, 0, nil
+	t.Breach = cmp.Or(t.Breach, h.Trials[0].Breach)
+	e := &history.Experiment{Shown: []history.Counts{{}}, Order: h.Order}
+	for probe := 1; probe < len(h.Setup.Probes); probe++ {
+		e.Shown = append(e.Shown, h.CountsAfter(len(h.Looks), probe))
+	}
+	t.Experiment = e
+	own := t.share(c.differences, got.Sent)
+	for _, m := range h.Messages {
+		undone := slices.Contains(c.void, m.Number) || slices.Contains(c.unfinished, m.Number)
+		e.Shown[0][m.Number] = timesOf(own[m.Number], undone)
+		if got.Outcome == nil && (m.Malformed || m.Optional) {
+			e.Shown[0][m.Number] = 0
+		}
+		addDifferences(&m, own[m.Number])
+		if m.Trial == index {
+			t.messages = append(t.messages, m)
+		} else {
+			e.Earlier = append(e.Earlier, m)
+		}
+	}
+	return t
+}
+
+// share keeps the differences that belong to the trial as a whole, and returns the others by their messages.
+func (t *trial) share(differences []outcome.Difference, sent []world.Sent) map[string][]outcome.Difference {
+	own := map[string][]outcome.Difference{}
+	struck := slices.IndexFunc(sent, func(m world.Sent) bool { return m.Struck })
+	for _, d := range differences {
+		if struck >= 0 && (d.Whole || d.Event() != "") {
+			d.Number = cmp.Or(d.Number, sent[struck].Number)
+		}
+		switch {
+		case d.Weight == outcome.Bookkeeping:
+			t.Experiment.Bookkeeping = withDifference(t.Experiment.Bookkeeping, d)
+		case d.Weight == outcome.Doubtful:
+			why := fmt.Sprintf("after the fault %q, %s", t.Fault.Name, d.Text)
+			t.gaps = withGaps(t.gaps, []history.Gap{{Place: d.Place, Why: why, Differs: true}})
+		case d.Number == "":
+			t.Totals = withDifference(t.Totals, d)
+		default:
+			own[d.Number] = append(own[d.Number], d)
+		}
+	}
+	return own
+}
+
+// withDifference keeps one difference for each place and direction.
+func withDifference(known []history.Difference, d outcome.Difference) []history.Difference {
+	alike := slices.DeleteFunc(slices.Clone(known), func(o history.Difference) bool { return o.Surplus != d.Surplus })
+	if len(alike) >= mostDifferences || slices.ContainsFunc(alike, func(o history.Difference) bool { return o.Place == d.Place }) {
+		return known
+	}
+	return append(known, d.Difference)
+}
+
+// addDifferences replaces what the footprint has guessed about a message.
+func addDifferences(m *history.Message, differences []outcome.Difference) {
+	m.Differences, m.Work.Missed = nil, nil
+	for _, d := range differences {
+		m.Differences = withDifference(m.Differences, d)
+	}
+	m.Begun = m.Differences != nil && (m.Begun || m.Optional)
+	m.Overshot = m.Overshot && m.Differences != nil
+}
+
+// timesOf returns how often the stores show a message's work. A part that is missing or wrong makes that 0.
+func timesOf(differences []outcome.Difference, undone bool) int {
+	if undone {
+		return 0
+	}
+	times := 1
+	for _, d := range differences {
+		switch {
+		case d.Event() != "":
+		case d.Surplus:
+			times = max(times, d.Times)
+		default:
+			return 0
+		}
+	}
+	return times
+}
+
+// historyOf returns a copy of a history with other trials.
+func historyOf(base *history.History, trials ...*trial) *history.History {
+	h := *base
+	h.Trials, h.Messages, h.Looks, h.Order = nil, nil, nil, nil
+	for i, t := range trials {
+		h.Trials = append(h.Trials, t.Trial)
+		for _, m := range t.messages {
+			m.Trial = i
+			h.Messages = append(h.Messages, m)
+		}
+		if h.Setup.Choice.Counts(t.FaultKind(), &h.Profile) {
+			h.State.Gaps = withGaps(h.State.Gaps, t.gaps)
+		}
+	}
+	return &h
+}

@@ -1,0 +1,182 @@
+// Package experiment leads through a test in the sandbox. Each fault runs in a world of its own, and must leave what the
+// same messages leave without it. The plan, the faults and the judge are those of a test in place.
+package experiment
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore/internal/baseline"
+	"github.com/mqlab/mqlab/labs/explore/internal/instance"
+	"github.com/mqlab/mqlab/labs/explore/internal/progress"
+	"github.com/mqlab/mqlab/labs/explore/internal/world"
+	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// Test is a test in the sandbox.
+type Test struct {
+	World    world.World // after the set-up
+	First    int64       // the number of the first message
+	Failed   []string    // the faults that have failed in the last test
+	Deadline time.Time   // of the budget; zero if there is none
+	Judge    func(*history.History) []evidence.Finding
+	// Progress and Note may be called from any goroutine.
+	Progress func(progress.Progress)
+	Note     func(line string)
+
+	pool       pool
+	references references
+	known      world.Knowledge
+	latest     *world.Result    // the latest run before the faults
+	base       *history.History // what all trials share; nil until the baseline run has been compared
+	trials     []*trial
+}
+
+// Result is a finished test.
+type Result struct {
+	History *history.History
+	Output  []map[string]*launch.Tail
+	Clues   instance.Clues
+}
+
+// Run performs the test. It has a result also if ctx ends, unless the program has not even started.
+func (t *Test) Run(ctx context.Context) (_ *Result, err error) {
+	began := time.Now()
+	t.pool.first, t.known.First = t.World, t.First
+	defer func() { err = errors.Join(err, t.pool.close()) }()
+	limited, release := t.limit(ctx)
+	defer release()
+	err = t.run(limited)
+	o, blocked := errors.AsType[history.Obstacle](err)
+	if failed := err != nil && !blocked && limited.Err() == nil; failed || t.latest == nil {
+		return nil, err
+	}
+	result := t.result()
+	h := result.History
+	switch {
+	case ctx.Err() != nil, limited.Err() != nil && t.base == nil:
+		h.Course.Interrupted, h.Course.OverBudget = true, ctx.Err() == nil
+	case blocked:
+		h.Course.Obstacle = o.Error()
+	case t.base != nil && limited.Err() == nil && baseline.WantsLines(h, t.Judge(h)):
+		t.Progress(progress.Progress{Phase: progress.Locating})
+		_, _ = t.pool.perform(limited, t.known, world.FindLines(&h.Sites)) // the verdict stands without the lines
+	}
+	t.pool.complete(h)
+	h.Course.Started, h.Course.Ended = began, time.Now()
+	return result, nil
+}
+
+var errBudget = errors.New(history.LeftOutByBudget)
+
+// limit ends the runs a little before the budget does, which leaves the time to close the worlds.
+func (t *Test) limit(ctx context.Context) (_ context.Context, release func()) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	if t.Deadline.IsZero() {
+		return ctx, func() { cancel(nil) }
+	}
+	timer := time.AfterFunc(time.Until(t.Deadline)-timing.Reaction, func() { cancel(errBudget) })
+	return ctx, func() {
+		timer.Stop()
+		cancel(nil)
+	}
+}
+
+func (t *Test) run(ctx context.Context) error {
+	t.Progress(progress.Progress{Phase: progress.Baseline})
+	if err := t.survey(ctx); err != nil || t.latest.History.Trials[0].Stall != nil {
+		return err
+	}
+	if err := t.measure(ctx); err != nil || t.base == nil {
+		return err
+	}
+	if t.base.Setup.Choice.Dry || t.Judge(historyOf(t.base, t.trials...))[0].Outcome != evidence.Once {
+		return nil
+	}
+	t.base.Course.Stage = history.Complete
+	return newAgenda(t).run(ctx)
+}
+
+// keep makes a run the source of what later runs know.
+func (t *Test) keep(r *world.Result, err error) error {
+	if r != nil {
+		r.History.Course.Stage = history.Baseline
+		t.latest, t.known.Engine, t.known.Profile = r, r.Engine, r.History.Profile
+	}
+	return err
+}
+
+// survey takes the snapshot, and gets to know the program.
+func (t *Test) survey(ctx context.Context) error {
+	if err := t.keep(t.World.Perform(ctx, t.known, world.FirstStart)); err != nil {
+		return err
+	}
+	t.pool.count(t.latest)
+	if err := t.pool.save(ctx); err != nil {
+		return err
+	}
+	t.pool.resize(1)
+	if err := t.keep(t.pool.perform(ctx, t.known, world.Survey)); err != nil {
+		return err
+	}
+	worlds := cmp.Or(t.known.Engine.Setup.Choice.Parallel, thisMachine().carries(t.known.Profile.Startup))
+	if why := whyInTurns(t.known.Engine, t.World.Box.HasCommands()); why != "" && worlds > 1 {
+		worlds = 1
+		t.Note("take turns, because " + why)
+	}
+	t.pool.resize(worlds)
+	return t.pool.update(ctx)
+}
+
+// measure learns the noise, and compares a run with several messages at once. That run is the baseline of the history.
+func (t *Test) measure(ctx context.Context) error {
+	t.references.pool, t.references.known = &t.pool, t.known
+	err := together(
+		func() error { return t.keep(t.pool.perform(ctx, t.references.known, world.Measure)) },
+		func() error { return t.references.learn(ctx) })
+	if err != nil || t.latest.Outcome == nil {
+		return err
+	}
+	h, r := t.latest.History, &t.references
+	h.State = history.State{
+		Compared: r.work, Masks: r.noise.Masks(), Gaps: withGaps(r.base.Gaps, r.noise.Gaps), Exempt: union(r.base.Exempt, nil),
+		Supply: t.known.Engine.Scenario.Supply(),
+	}
+	if err := requireWork(h); err != nil {
+		return err
+	}
+	c, err := r.compare(ctx, t.latest)
+	if err == nil {
+		t.base, t.trials = h, []*trial{trialOf(t.latest, c)}
+	}
+	return err
+}
+
+func (t *Test) result() *Result {
+	result := &Result{History: t.latest.History, Output: t.latest.Output, Clues: t.latest.Clues}
+	if t.base == nil {
+		return result
+	}
+	h := historyOf(t.base, t.trials...)
+	result.History, result.Output = h, nil
+	findings := t.Judge(h)
+	for i, trial := range t.trials {
+		result.Output = append(result.Output, trial.output)
+		exposes := func(f evidence.Finding) bool { return f.ExposedBy == trial.Fault.Name }
+		if !findings[i].Defective() && !slices.ContainsFunc(findings, exposes) {
+			h.Trials[i].Timeline.Recovery, h.Trials[i].Timeline.Exception = nil, ""
+		}
+	}
+	h.Path, h.Course.Looked, h.Course.Waited = plan.Path(&h.Profile, h.Trials), len(h.Trials), h.Course.Horizon.Reached
+	if h.Course.Stage == history.Complete && !h.Setup.Replay {
+		h.Course.Untried = plan.Untried(&h.Profile, h.Trials)
+	}
+	return result
+}

@@ -1,0 +1,163 @@
+package experiment
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/mqlab/mqlab/labs/explore/internal/world"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/sandbox"
+)
+
+// pool lends out the worlds. All of them start each run from the same snapshot.
+type pool struct {
+	first    world.World
+	snapshot *sandbox.Snapshot
+	free     chan *world.World // nil stands for a world that is yet to be opened
+
+	mu     sync.Mutex
+	opened []*sandbox.Sandbox
+	effort history.History // has the starts, the time and the waits of all runs
+}
+
+// save takes the snapshot in the first world.
+func (p *pool) save(ctx context.Context) error {
+	saved, err := p.first.Box.Save(ctx)
+	if err != nil {
+		return err
+	}
+	earlier := p.snapshot
+	p.snapshot = saved
+	if earlier != nil {
+		return earlier.Close()
+	}
+	return nil
+}
+
+// update adds the databases to the snapshot that the program has first used for a message.
+func (p *pool) update(ctx context.Context) error {
+	if _, err := p.first.Box.Changes(ctx); !errors.Is(err, sandbox.ErrOutdated) {
+		return err
+	}
+	if err := p.first.Box.Restore(ctx, p.snapshot); err != nil {
+		return err
+	}
+	return p.save(ctx)
+}
+
+// resize sets the number of worlds. No run may be going on.
+func (p *pool) resize(worlds int) {
+	p.first.Box.MovesPorts = worlds > 1
+	p.free = make(chan *world.World, worlds)
+	p.free <- &p.first
+	for range worlds - 1 {
+		p.free <- nil
+	}
+}
+
+// perform waits for a free world, and carries out a task from the snapshot.
+func (p *pool) perform(ctx context.Context, k world.Knowledge, task world.Task) (*world.Result, error) {
+	var w *world.World
+	select {
+	case w = <-p.free:
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	w, err := p.restore(ctx, w)
+	if err != nil {
+		p.free <- nil
+		return nil, err
+	}
+	result, err := w.Perform(ctx, k, task)
+	if errors.Is(err, sandbox.ErrOutdated) { // each restore would bring that database back
+		w = nil
+	}
+	p.free <- w
+	p.count(result)
+	return result, err
+}
+
+// restore is not cut short by ctx, because a world outlives the experiment that has opened it.
+func (p *pool) restore(ctx context.Context, w *world.World) (*world.World, error) {
+	ctx = context.WithoutCancel(ctx)
+	if w != nil {
+		return w, w.Box.Restore(ctx, p.snapshot)
+	}
+	box, err := p.snapshot.Open(ctx, p.first.Box.Config)
+	if err != nil {
+		return nil, err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.opened = append(p.opened, box)
+	return &world.World{Box: box, Drive: p.first.Drive}, nil
+}
+
+func (p *pool) count(r *world.Result) {
+	if r == nil {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	sum, c := &p.effort.Course, r.History.Course
+	sum.Starts += c.Starts
+	sum.Spent.Starts += c.Spent.Starts
+	sum.Spent.Work += c.Spent.Work
+	sum.Spent.Waits += c.Spent.Waits
+	sum.Spent.Looks += c.Spent.Looks
+	sum.Foreign = union(sum.Foreign, c.Foreign)
+	for _, w := range r.History.Waits {
+		i := slices.IndexFunc(p.effort.Waits, func(o history.Wait) bool { return o.For == w.For })
+		if i < 0 {
+			p.effort.Waits = append(p.effort.Waits, w)
+			continue
+		}
+		known := &p.effort.Waits[i]
+		known.Took, known.Skips, known.Skipped = known.Took+w.Took, known.Skips+w.Skips, known.Skipped+w.Skipped
+	}
+}
+
+// complete adds the sums of all runs to a history, and the places that any world has refused.
+func (p *pool) complete(h *history.History) {
+	sum := p.effort.Course
+	h.Course.Starts, h.Course.Spent, h.Course.Foreign = sum.Starts, sum.Spent, sum.Foreign
+	h.Waits = slices.SortedFunc(slices.Values(p.effort.Waits), func(a, b history.Wait) int { return cmp.Compare(b.Took, a.Took) })
+	for _, box := range append(slices.Clip(p.opened), p.first.Box) {
+		h.State.Gaps = withGaps(h.State.Gaps, Refusals(box))
+	}
+}
+
+// Refusals rules out SAFE for a program that was kept from a part of its work.
+func Refusals(box *sandbox.Sandbox) (gaps []history.Gap) {
+	for _, place := range box.Refused() {
+		gaps = append(gaps, history.Gap{Place: place, Why: "the sandbox has refused it"})
+	}
+	return gaps
+}
+
+// close closes all worlds but the first.
+func (p *pool) close() (err error) {
+	for _, box := range p.opened {
+		err = errors.Join(err, box.Close())
+	}
+	if p.snapshot != nil {
+		err = errors.Join(err, p.snapshot.Close())
+	}
+	return err
+}
+
+func union[T cmp.Ordered](a, b []T) []T {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
+}
+
+func withGaps(gaps, more []history.Gap) []history.Gap {
+	for _, gap := range more {
+		if !slices.ContainsFunc(gaps, func(known history.Gap) bool { return known.Place == gap.Place }) {
+			gaps = append(slices.Clip(gaps), gap)
+		}
+	}
+	return gaps
+}

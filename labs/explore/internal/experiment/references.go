@@ -1,0 +1,149 @@
+package experiment
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/mqlab/mqlab/labs/explore/internal/world"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/outcome"
+)
+
+// references performs the runs without a fault. Many experiments send the same messages, so each script runs once.
+type references struct {
+	pool   *pool
+	known  world.Knowledge
+	played sync.Map // a function for the result of each script
+
+	// These are set by learn.
+	noise    outcome.Noise
+	counters []outcome.Counter
+	base     *world.Result
+	work     []string // the places that a message changes
+}
+
+func (r *references) play(ctx context.Context, s world.Script) (*world.Result, error) {
+	if r.known.Engine.Scenario.Seed == "" {
+		s.Steps = slices.DeleteFunc(slices.Clone(s.Steps), func(step world.Step) bool { return step.SeedOnly })
+	}
+	once, _ := r.played.LoadOrStore(fmt.Sprint(s), sync.OnceValues(func() (*world.Result, error) {
+		result, err := r.pool.perform(ctx, r.known, s.Play)
+		if result != nil {
+			result.Engine = nil // it holds the content of the stores
+		}
+		return result, err
+	}))
+	return once.(func() (*world.Result, error))()
+}
+
+// baseScript has three messages, which show what all messages share. On a topic, they leave different offsets.
+func (r *references) baseScript() (s world.Script) {
+	const messages = 3
+	for i := range min(messages, cmp.Or(r.known.Engine.Scenario.Supply(), messages)) {
+		s.Steps = append(s.Steps, world.Step{Number: fmt.Sprint(r.known.First + int64(i)), Lane: i / 2})
+	}
+	return s
+}
+
+// learn finds out what differs without any fault, and what a message changes.
+func (r *references) learn(ctx context.Context) error {
+	var idle, idleVaried, varied, seeded *world.Result
+	script := r.baseScript()
+	err := together(
+		func() (err error) {
+			idleVaried, err = r.play(ctx, world.Script{Varied: true})
+			idle = idleVaried
+			if err == nil && len(idle.Outcome.Tables) > 0 {
+				idle, err = r.play(ctx, world.Script{})
+			}
+			return err
+		},
+		func() (err error) {
+			r.base, err = r.play(ctx, world.Script{Steps: script.Steps, Watched: true})
+			return err
+		},
+		func() (err error) {
+			varied, err = r.vary(ctx, script)
+			return err
+		},
+		func() (err error) {
+			seeded, err = r.seeds(ctx, script)
+			return err
+		})
+	if err == nil {
+		varied, err = r.varyCounters(ctx, script, varied)
+	}
+	if err != nil {
+		return err
+	}
+	e := r.known.Engine
+	exempt := func(p outcome.Place, column string) bool {
+		return e.Scenario.Test.Exempts(strings.TrimPrefix(p.Name, history.EventsTo) + "." + column)
+	}
+	r.noise = outcome.Noise{Exempt: exempt, Hide: e.Hide.Value}.
+		LearnBackground(idle.Outcome, idleVaried.Outcome).
+		LearnPath(r.base.Looks, r.base.Outcome).
+		Learn(r.base.Outcome, varied.Outcome, varied.Variation)
+	r.work = r.noise.Work(r.base.Outcome, cmp.Or(seeded, idle).Outcome)
+	return nil
+}
+
+func (r *references) vary(ctx context.Context, s world.Script) (*world.Result, error) {
+	s.Varied, s.Counters = true, r.counters
+	return r.play(ctx, s)
+}
+
+// varyCounters moves the counters that may supply IDs, and keeps those for which that has turned out to be so.
+func (r *references) varyCounters(ctx context.Context, s world.Script, varied *world.Result) (*world.Result, error) {
+	r.counters = outcome.Counters(r.base.Outcome)
+	if r.counters == nil {
+		return varied, nil
+	}
+	varied, err := r.vary(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	r.counters = outcome.Confirmed(r.counters, varied.Outcome)
+	return r.vary(ctx, s)
+}
+
+// seeds returns the run with the seeds of a script and without its messages, or nil if the test has no seed.
+func (r *references) seeds(ctx context.Context, s world.Script) (result *world.Result, err error) {
+	if r.known.Engine.Scenario.Seed == "" {
+		return result, nil
+	}
+	var seeds world.Script
+	for _, step := range s.Steps {
+		seeds.Steps = append(seeds.Steps, world.Step{Number: step.Number, SeedOnly: true})
+	}
+	return r.play(ctx, seeds)
+}
+
+// erasedByRestart names the places that lose the work of earlier messages when the program is merely restarted.
+func (r *references) erasedByRestart(ctx context.Context) (places []string) {
+	restarted, err := r.play(ctx, world.Script{Steps: r.baseScript().Steps, Restarted: true})
+	if err != nil {
+		return nil
+	}
+	for _, d := range r.noise.Compare(r.base.Outcome, restarted.Outcome, nil) {
+		if d.Weight == outcome.Harmful && !d.Surplus {
+			places = append(places, d.Place)
+		}
+	}
+	return union(places, nil)
+}
+
+// together calls some functions at once, and returns the first error.
+func together(calls ...func() error) error {
+	var running sync.WaitGroup
+	errs := make([]error, len(calls))
+	for i, call := range calls {
+		running.Go(func() { errs[i] = call() })
+	}
+	running.Wait()
+	return cmp.Or(errs...)
+}

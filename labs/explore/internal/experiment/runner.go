@@ -1,0 +1,195 @@
+package experiment
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore/internal/progress"
+	"github.com/mqlab/mqlab/labs/explore/internal/world"
+	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/sandbox"
+)
+
+// repetitions gives a race several chances to return.
+const repetitions = 3
+
+var errFailFast = errors.New(history.LeftOutByFailFast)
+
+// runner carries out the experiments side by side. They begin in the order of the calls to enqueue.
+type runner struct {
+	test    *Test
+	stop    context.CancelCauseFunc
+	slots   chan struct{}
+	last    *entry
+	running sync.WaitGroup
+	restart sync.Once
+	erased  []string // see history.State
+
+	mu                             sync.Mutex
+	began                          time.Time
+	expected, queued, begun, ended int
+	stalled                        []fault.Hazard
+}
+
+func newRunner(t *Test, stop context.CancelCauseFunc) *runner {
+	return &runner{test: t, stop: stop, slots: make(chan struct{}, cap(t.pool.free)), began: time.Now()}
+}
+
+func (r *runner) with(f func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	f()
+}
+
+// expect sets the number of faults for the progress, unless more have been enqueued.
+func (r *runner) expect(faults int) { r.with(func() { r.expected = faults }) }
+
+func (r *runner) enqueue(ctx context.Context, e *entry) {
+	previous := r.last
+	if e.shorter == nil {
+		r.last = e
+		r.with(func() { r.queued++ })
+	}
+	r.running.Go(func() {
+		defer close(e.done)
+		if e.shorter != nil && e.shorter.result().Sent != nil && !e.shorter.result().Retried {
+			return
+		}
+		if previous != nil {
+			<-previous.begun
+		}
+		r.slots <- struct{}{}
+		defer func() { <-r.slots }()
+		e.trial = r.carryOut(ctx, e)
+	})
+}
+
+// carryOut returns nil if an error or an interruption has ended the test.
+func (r *runner) carryOut(ctx context.Context, e *entry) *trial {
+	why := r.begin(ctx, e.fault)
+	close(e.begun)
+	if why != "" {
+		return notTried(e.fault, why)
+	}
+	t, err := r.confirm(ctx, e)
+	if err == nil {
+		r.end(ctx, t)
+		return t
+	}
+	r.stop(err)
+	if cause := context.Cause(ctx).Error(); history.LeftOut(cause) {
+		return notTried(e.fault, cause)
+	}
+	return nil
+}
+
+// begin reports a fault, or returns why it is not tried. A stuck program would cost its whole patience each time.
+func (r *runner) begin(ctx context.Context, f plan.Fault) (notTried string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if slices.Contains(r.stalled, f.Halt.Kind().Hazard) {
+		return history.AlreadyStuck
+	}
+	if ctx.Err() != nil {
+		return ""
+	}
+	r.begun++
+	p := progress.Progress{Phase: progress.Injecting, Name: f.Name, Number: r.begun, Planned: max(r.expected, r.queued, r.begun)}
+	if r.ended >= cap(r.slots) {
+		p.Left = timing.Left(time.Since(r.began), r.ended, p.Planned)
+	}
+	r.test.Progress(p)
+	return ""
+}
+
+func (r *runner) end(ctx context.Context, t *trial) {
+	if t.NotTried != "" {
+		return
+	}
+	f := r.judge(t)
+	if f.Fails() && f.Outcome == evidence.Lost {
+		r.restart.Do(func() { r.checkRestart(ctx) })
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.ended++
+	if t.Stall != nil && (f.Fails() || t.FaultKind().Hazard.Condition() != "") {
+		r.stalled = append(r.stalled, t.FaultKind().Hazard)
+	}
+	draft, output := t.Trial, map[string]*launch.Tail{} // the receiver hides the secrets in place
+	draft.Experiment, draft.Timeline.Moments = nil, slices.Clone(draft.Timeline.Moments)
+	for step, tail := range t.output {
+		output[step] = new(slices.Clone(*tail))
+	}
+	r.test.Progress(progress.Progress{Phase: progress.Injected, Number: r.ended, Finding: f, Final: true, Trial: &draft, Output: output})
+	if f.Fails() && r.test.base.Setup.Choice.FailFast {
+		r.stop(errFailFast)
+	}
+}
+
+func (r *runner) checkRestart(ctx context.Context) {
+	r.erased = r.test.references.erasedByRestart(ctx)
+	if r.erased != nil {
+		r.test.Progress(progress.Progress{Phase: progress.Warning, Name: history.ErasedByRestart(r.erased)})
+	}
+}
+
+func (r *runner) judge(t *trial) evidence.Finding {
+	return r.test.Judge(historyOf(r.test.base, r.test.trials[0], t))[1]
+}
+
+// confirm repeats a fault whose failure counts. A program that has used up its whole patience has had its chance.
+func (r *runner) confirm(ctx context.Context, e *entry) (*trial, error) {
+	first, err := r.try(ctx, e)
+	if err != nil {
+		return nil, err
+	}
+	found, c := r.judge(first), first.run.History.Course
+	if waitedOut := first.Stall != nil && c.Ended.Sub(c.Started) > e.known.Engine.Waiter.Patience; !found.Fails() || waitedOut {
+		return first, nil
+	}
+	var again *trial
+	for range repetitions {
+		again, err = r.try(ctx, e)
+		if err != nil {
+			return nil, err
+		}
+		if f := r.judge(again); f.Fails() {
+			return first, nil
+		}
+	}
+	first.Experiment.Sporadic = true
+	return first, nil
+}
+
+// try runs an experiment once.
+func (r *runner) try(ctx context.Context, e *entry) (*trial, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	got, err := r.test.pool.perform(ctx, e.known, world.Inject(e.fault))
+	var c comparison
+	if err == nil && got.Outcome != nil {
+		c, err = r.test.references.compare(ctx, got)
+	}
+	var t *trial
+	switch {
+	case errors.Is(err, world.ErrUnsteady), errors.Is(err, sandbox.ErrOutdated):
+		t = notTried(e.fault, "there is no reference: "+err.Error())
+		t.run = got
+	case err != nil:
+		return nil, err
+	default:
+		t = trialOf(got, c)
+	}
+	got.Engine, got.Outcome = nil, nil // they hold the content of the stores
+	return t, nil
+}

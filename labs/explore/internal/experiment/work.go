@@ -1,0 +1,46 @@
+package experiment
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/explore/internal/obstacle"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// requireWork makes sure that a test without a probe has something to compare, because any program would equal an
+// empty reference.
+func requireWork(h *history.History) error {
+	stored := slices.ContainsFunc(h.State.Compared, func(place string) bool { return !strings.HasPrefix(place, history.EventsTo) })
+	if stored || len(h.Setup.Probes) > 1 {
+		return nil
+	}
+	if gaps := h.State.Gaps; len(gaps) > 0 {
+		return obstacle.Errorf("mqlab cannot compare %s: %s; add a --probe that lists the finished work", gaps[0].Place, gaps[0].Why)
+	}
+	events := h.Messages[0].Published
+	if len(events) > 0 && !slices.ContainsFunc(events, func(p history.Publication) bool { return !p.Contains }) {
+		return obstacle.Errorf("the program only passes its messages on to %s; if that is its work, add --probe sent", events[0].To)
+	}
+	if len(h.State.Compared) > 0 {
+		h.State.OnlyEvents = true
+		return nil
+	}
+	return obstacle.Errorf("the message changes nothing%s; check the message and --ignore, or create its rows with --seed", lastQuestion(h.Profile.One))
+}
+
+// lastQuestion names the request after which the program has given up on a message.
+func lastQuestion(l moment.Line) string {
+	for _, m := range slices.Backward(l) {
+		switch {
+		case m.Verb != moment.Send, m.Upkeep, m.Background, m.Late, m.Log, m.Commits():
+		case m.Unchanged && !m.Reads:
+			return fmt.Sprintf(": %q has changed no row", m.Text)
+		case m.Reads && strings.Contains(m.Text, " "): // unlike BEGIN and ROLLBACK
+			return fmt.Sprintf(": the program stops after %q, which may have found no row or a duplicate", m.Text)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,135 @@
+package world
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/mock"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/internal/read"
+	"github.com/mqlab/mqlab/labs/explore/internal/state"
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/outcome"
+	"github.com/mqlab/mqlab/labs/internal/store"
+)
+
+// findings is a look at the sandbox.
+type findings struct {
+	outcome.Outcome
+	gaps   []history.Gap
+	exempt []string
+}
+
+// changes lists what the run has changed so far, without what is exempt.
+func (r *Run) changes(ctx context.Context) (f findings, _ error) {
+	r.watch.looking.Lock()
+	defer r.watch.looking.Unlock()
+	d, err := r.box.Changes(ctx)
+	if err != nil {
+		return f, err
+	}
+	f.Began, f.Ended = r.began, r.now()
+	r.watch.with(func() { f.Processes = slices.Collect(maps.Keys(r.watch.threads)) })
+	r.Ledger.With(func(records *ledger.Records) { addTraffic(&f.Outcome, records) })
+	for _, c := range d.Changes {
+		r.addChange(&f, c)
+	}
+	for _, u := range d.Unread {
+		isWork := u.Store != "" || r.watch.wrote(store.Family(u.Name))
+		if isWork && !r.ignores(u.Store, u.Name) {
+			f.gaps = append(f.gaps, history.Gap{Place: u.Name, Why: u.Err.Error(), Unread: true, Counts: len(r.Setup.Probes) == 1})
+		}
+	}
+	return f, nil
+}
+
+func addTraffic(o *outcome.Outcome, r *ledger.Records) {
+	messages := ledger.MessagesOf(r.Trials)
+	o.Numbers, o.Offsets = read.Numbers(messages), slices.Sorted(maps.Values(r.Contact.Offsets))
+	for _, i := range r.Instances {
+		o.Processes = append(o.Processes, i.Process.PID())
+	}
+	o.Processes = slices.DeleteFunc(o.Processes, func(id int) bool { return id == 0 })
+	for _, e := range r.Events {
+		row := outcome.RowOf(wire.Unzipped(e.Body))
+		table := outcome.Table{Kind: labs.ProbeSent, After: []store.Row{row}, Repeats: true, Retries: r.WasDelivered(e.Body)}
+		o.Add(outcome.Place{Name: history.EventsTo + moment.General(e.To)}, table)
+	}
+}
+
+func (r *Run) ignores(server, name string) bool {
+	test := r.Scenario.Test
+	return test.Exempts(name) || test.Exempts(server) || test.Ignores(cmp.Or(server, name))
+}
+
+func (r *Run) addChange(f *findings, c store.Change) {
+	t := c.After
+	place := outcome.Place{Store: t.Store, Database: c.Database, Name: t.Name}
+	switch isFile := t.Kind == labs.ProbeFile; {
+	case r.ignores(t.Store, t.Name):
+	case t.Kind == labs.ProbeMock:
+		r.addCalls(&f.Outcome, t)
+	case r.Comparer.InQueue(t):
+		f.exempt = append(f.exempt, state.Namespace(t.Name))
+	case isFile && !r.watch.wrote(t.Name) && !namesAny(t.Rows, f.Numbers):
+	case isFile && slices.ContainsFunc(c.Before.Rows, store.IsBinary) && t.Rows != nil:
+		f.gaps = append(f.gaps, history.Gap{Place: t.Name, Why: "mqlab does not know its binary format", Probed: r.hasProbeFor(t.Name)})
+	default:
+		f.Add(place, outcome.Table{Kind: t.Kind, Before: c.Before.Rows, After: t.Rows, Repeats: r.Comparer.ListsEvents(t.Name)})
+	}
+}
+
+// namesAny reports whether the path of a file has the number of a message, as the file of a seed does.
+func namesAny(files []store.Row, numbers []string) bool {
+	return slices.ContainsFunc(files, func(file store.Row) bool {
+		return slices.ContainsFunc(numbers, func(number string) bool { return strings.Contains(file.Values["path"], number) })
+	})
+}
+
+// addCalls gives each kind of request to a mock its own table. Of several PUTs to a URL, only the last one stays.
+func (r *Run) addCalls(o *outcome.Outcome, calls store.Table) {
+	for i, call := range calls.Rows {
+		line := call.Values["line"]
+		method, _, _ := strings.Cut(line, " ")
+		idempotent := method == http.MethodPut || method == http.MethodDelete
+		if idempotent && slices.ContainsFunc(calls.Rows[i+1:], func(later store.Row) bool { return later.Values["line"] == line }) {
+			continue
+		}
+		row := outcome.RowOf([]byte(call.Values["body"]))
+		row.Values["request"] = line
+		isEvent := slices.ContainsFunc(r.Scenario.Test.Events, func(text string) bool {
+			p, _ := labs.ParseProbe(text) // the lab has been checked
+			return p.Kind == labs.ProbeMock && mock.Selects(p.Target, calls.Name, line)
+		})
+		place := outcome.Place{Store: calls.Store, Database: fmt.Sprint(method, isEvent), Name: calls.Name}
+		o.Add(place, outcome.Table{Kind: labs.ProbeMock, After: []store.Row{row}, Repeats: isEvent})
+	}
+}
+
+// unseenServers returns a gap for each server on a message's path whose data mqlab cannot list.
+func (r *Run) unseenServers() (gaps []history.Gap) {
+	for _, m := range r.Profile.One {
+		switch {
+		case m.Verb != moment.Send, !m.Changes(), m.Datagram, m.Background, m.Target == r.Profile.Jobs.Server:
+		case r.box.Lists(m.Target), r.ignores(m.Target, m.Target):
+		default:
+			gaps = append(gaps, history.Gap{Place: m.Target, Why: "each message changes it, and mqlab cannot list its data", Probed: r.hasProbeFor(m.Target)})
+		}
+	}
+	return gaps
+}
+
+// hasProbeFor reports whether a probe may read a file or a server. A command or a URL may read any.
+func (r *Run) hasProbeFor(target string) bool {
+	return r.Ledger.Probed(target) || slices.ContainsFunc(r.Setup.Probes, func(p history.Probe) bool {
+		return p.Kind == labs.ProbeCommand || p.Kind == labs.ProbeHTTP
+	})
+}
