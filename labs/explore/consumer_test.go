@@ -9,6 +9,7 @@ import (
 	"flag"
 	"fmt"
 	"log"
+	"maps"
 	"os"
 	"strconv"
 	"testing"
@@ -86,6 +87,7 @@ func runConsumer(name string) {
 		requeueOften(c)
 		return
 	}
+	maps.Copy(bookkeepers, subjects)
 	if p, ok := bookkeepers[name]; ok {
 		p.run(c)
 		return

@@ -18,9 +18,8 @@ type habit struct {
 func (n Noise) LearnBackground(plain, varied *Outcome) Noise {
 	found, a, b := background{}, n.stateOf(plain, varied), n.stateOf(varied, plain)
 	for p, rows := range b.rows {
-		others := slices.Concat(a.rows[p], rows)
 		for _, r := range rows {
-			if h, isHabit := habitOf(r, others, len(a.rows[p]) != len(rows)); isHabit {
+			if h, isHabit := habitOf(r, a.rows[p], len(a.rows[p]) != len(rows)); isHabit {
 				found[p] = append(found[p], h)
 			}
 		}
@@ -29,9 +28,9 @@ func (n Noise) LearnBackground(plain, varied *Outcome) Noise {
 	return n
 }
 
-// habitOf compares a row with its closest neighbour. A row that is simply there in each run needs no mask.
+// habitOf compares a row with its counterpart in the other run. A row that is simply there in each run needs no mask.
 func habitOf(r *row, others []*row, grows bool) (h habit, isHabit bool) {
-	others = slices.DeleteFunc(slices.Clone(others), func(o *row) bool { return o == r })
+	others = slices.DeleteFunc(slices.Clone(others), func(o *row) bool { return r.was != nil && o.Key != r.Key })
 	if len(others) == 0 {
 		return h, false
 	}

@@ -126,7 +126,7 @@ func (t *Test) survey(ctx context.Context) error {
 	if err := t.keep(t.pool.perform(ctx, t.known, world.Survey)); err != nil {
 		return err
 	}
-	worlds := cmp.Or(t.known.Engine.Setup.Choice.Parallel, thisMachine().carries(t.known.Profile.Startup))
+	worlds := cmp.Or(t.known.Engine.Setup.Choice.Parallel, thisMachine().carries(t.known.Engine.Supervisor.Loading()))
 	if why := whyInTurns(t.known.Engine, t.World.Box.HasCommands()); why != "" && worlds > 1 {
 		worlds = 1
 		t.Note("take turns, because " + why)

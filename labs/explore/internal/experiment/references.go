@@ -51,7 +51,7 @@ func (r *references) baseScript() (s world.Script) {
 
 // learn finds out what differs without any fault, and what a message changes.
 func (r *references) learn(ctx context.Context) error {
-	var idle, idleVaried, varied, seeded *world.Result
+	var idle, idleVaried, varied, seeded, seededVaried *world.Result
 	script := r.baseScript()
 	err := together(
 		func() (err error) {
@@ -73,6 +73,10 @@ func (r *references) learn(ctx context.Context) error {
 		func() (err error) {
 			seeded, err = r.seeds(ctx, script)
 			return err
+		},
+		func() (err error) {
+			seededVaried, err = r.seeds(ctx, world.Script{Steps: script.Steps, Varied: true})
+			return err
 		})
 	if err == nil {
 		varied, err = r.varyCounters(ctx, script, varied)
@@ -88,6 +92,10 @@ func (r *references) learn(ctx context.Context) error {
 		LearnBackground(idle.Outcome, idleVaried.Outcome).
 		LearnPath(r.base.Looks, r.base.Outcome).
 		Learn(r.base.Outcome, varied.Outcome, varied.Variation)
+	if seeded != nil { // a message may remove the rows that have generated IDs
+		seededVaried.Variation.Counters = varied.Variation.Counters
+		r.noise = r.noise.Learn(seeded.Outcome, seededVaried.Outcome, seededVaried.Variation)
+	}
 	r.work = r.noise.Work(r.base.Outcome, cmp.Or(seeded, idle).Outcome)
 	return nil
 }
@@ -116,7 +124,7 @@ func (r *references) seeds(ctx context.Context, s world.Script) (result *world.R
 	if r.known.Engine.Scenario.Seed == "" {
 		return result, nil
 	}
-	var seeds world.Script
+	seeds := world.Script{Varied: s.Varied}
 	for _, step := range s.Steps {
 		seeds.Steps = append(seeds.Steps, world.Step{Number: step.Number, SeedOnly: true})
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/labs/explore/internal/clock"
 	"github.com/mqlab/mqlab/labs/explore/internal/loop"
 	"github.com/mqlab/mqlab/labs/explore/internal/read"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
@@ -67,6 +68,9 @@ func (s *Supervisor) GuessPorts() bool {
 	return usesBroker && s.launcher.Guess()
 }
 
+// Loading returns how long the first start has kept a processor busy, or has waited for one.
+func (s *Supervisor) Loading() time.Duration { return s.loading }
+
 // LearnedPorts counts the ports at which the program has turned out to expect a broker.
 func (s *Supervisor) LearnedPorts() int { return s.launcher.Learned() }
 
@@ -103,12 +107,31 @@ func (f *firstStart) await(ctx context.Context) error {
 		Why:    "the program to start",
 		Limit:  f.patience,
 		Update: f.check,
-		Next:   func(loop.State) loop.Action { return loop.StopIf(read.Contact(s.Ledger).Subscribed) },
+		Next: func(now loop.State) loop.Action {
+			if read.Contact(s.Ledger).Subscribed {
+				return loop.Stop()
+			}
+			return HurryJoin(now, s.Joining())
+		},
 	})
 	if result.Reason == loop.TimedOut {
 		return fmt.Errorf("the program has not %s within %s; %sraise --timeout if it starts slowly", f.ready, f.patience, f.hint)
 	}
 	return err
+}
+
+// Joining reports whether a start in the sandbox may be waiting for the next tick of its client, before it joins its
+// group. Each experiment would otherwise spend seconds there.
+func (s *Supervisor) Joining() bool {
+	return s.earlier != nil && s.Profile.Source.Commits && s.Connections() > s.connected
+}
+
+// HurryJoin lets the timers of such a start skip, by less than any usual timeout of a request.
+func HurryJoin(now loop.State, joining bool) loop.Action {
+	if !joining || now.Nudged >= timing.HeartbeatWait {
+		return loop.Sleep()
+	}
+	return loop.Hurry(clock.NextTimer, timing.Promptly).After(timing.HurryEvery)
 }
 
 // check returns an error as soon as the start cannot succeed.
@@ -139,6 +162,7 @@ func (f *firstStart) note(elapsed time.Duration, contact ledger.Contact) {
 	s := f.supervisor
 	if !s.latest.Idle() { // a program that is still loading has not missed its broker
 		f.guessAfter += elapsed - f.looked
+		s.loading += elapsed - f.looked
 	}
 	f.looked = elapsed
 	if s.launcher.Learned() > f.learned {

@@ -51,15 +51,17 @@ type Supervisor struct {
 	Profile *history.Profile
 	Hide    output.Filter
 
-	launcher Launcher
-	latest   *ledger.Instance
-	other    *ledger.Instance
-	relay    []string
-	stacks   *launch.Stacks
-	exits    int // how often an instance has ended by itself
-	lastEnd  string
-	created  bool     // the program expects its queue to exist
-	earlier  Launcher // of an earlier run; may be nil
+	launcher  Launcher
+	latest    *ledger.Instance
+	other     *ledger.Instance
+	relay     []string
+	stacks    *launch.Stacks
+	exits     int // how often an instance has ended by itself
+	lastEnd   string
+	loading   time.Duration
+	connected int      // the connections before the latest start
+	created   bool     // the program expects its queue to exist
+	earlier   Launcher // of an earlier run; may be nil
 }
 
 // Latest returns the instance that started last.
@@ -123,6 +125,7 @@ func (s *Supervisor) Start(ctx context.Context) error {
 	if s.Profile.Source.Jobs && !s.Profile.Traced() {
 		return obstacle.Errorf("mqlab sees the jobs of a queue only by tracing the worker: %s", s.Profile.Process.Untraced)
 	}
+	s.connected = s.Connections()
 	i := &ledger.Instance{Relayed: s.relay != nil, Stacks: s.stacks}
 	w := s.Ledger.Watcher(i)
 	err := ledger.Read(s.Ledger, func(r *ledger.Records) error { // the instance's first moment waits for the lock

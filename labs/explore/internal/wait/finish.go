@@ -111,6 +111,7 @@ func (f *finish) gather(st ledger.State, now loop.State, busy bool) outlook {
 		done:      f.done(),
 		broken:    f.Prober.Broken(),
 		killed:    read.Locked(f.Ledger, func() bool { return f.Supervisor.Latest().Killed }),
+		joining:   f.Supervisor.Joining() && read.Locked(f.Ledger, func() bool { return !f.Supervisor.Latest().Ready && !st.InHand }),
 		measuring: f.inBaseline() && !now.Clock.SlowTimer,
 		sampling:  current.Index == 0 && len(current.Messages)-current.Fed > timing.Several,
 		delayedIn: f.survey.delayedIn,

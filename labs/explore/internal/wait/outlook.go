@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/labs/explore/internal/clock"
+	"github.com/mqlab/mqlab/labs/explore/internal/instance"
 	"github.com/mqlab/mqlab/labs/explore/internal/loop"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -31,6 +32,7 @@ type outlook struct {
 	busy         bool // the program has work, or is about to get some
 	done         bool // the probes show all awaited messages
 	broken       bool // a probe fails
+	joining      bool // see instance.Supervisor.Joining
 	killed       bool
 	slowCall     bool         // an unfinished job waits for a server
 	measuring    bool         // the baseline run measures the program's timers, and so keeps real time
@@ -136,7 +138,9 @@ func (o outlook) hurrySilence(s loop.State, need time.Duration) loop.Action {
 // hurryWork shortens the pauses of a program that still has work.
 func (o outlook) hurryWork(s loop.State) loop.Action {
 	switch {
-	case !o.Serving, o.Holding, s.Silence.Real < timing.LeastQuiet:
+	case !o.Serving:
+		return instance.HurryJoin(s, o.joining)
+	case o.Holding, s.Silence.Real < timing.LeastQuiet:
 		return loop.Sleep()
 	case o.InHand:
 		return hurryTimers(s, timing.NextStep, o.sleepOfHandler(s))

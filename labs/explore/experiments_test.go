@@ -1,0 +1,117 @@
+//go:build linux && (amd64 || arm64)
+
+package explore
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"slices"
+	"sync"
+	"testing"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/brokers/rabbitmq/tap"
+	"github.com/mqlab/mqlab/brokers/standin"
+	fake "github.com/mqlab/mqlab/brokers/standin/amqp"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/probe"
+)
+
+// subjects are the programs whose work a footprint cannot describe. Only the field alone has a verdict.
+var subjects = map[string]bookkeeper{
+	"erases-in-two-steps": {
+		older: "WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n LIMIT 500) INSERT INTO attempts SELECT i FROM n",
+		steps: []string{"INSERT INTO orders (id) VALUES ('$id')", "DELETE FROM attempts WHERE id = (SELECT min(id) FROM attempts)"},
+		only:  "before COMMIT (no. 2)", alone: notSafe, reason: "attempts still has 1 row that should be gone",
+	},
+	"gives-back-twice": {
+		steps: []string{addOrder + "; UPDATE accounts SET balance = balance - 100" + ifNew, credit},
+		only:  "before the ack", alone: notSafe, reason: "accounts.balance is 100, not 0",
+	},
+	"sells-out": {
+		steps: []string{"INSERT OR IGNORE INTO orders SELECT '$id', hex(randomblob(8)), $pid WHERE (SELECT count(*) FROM orders) < 4; " +
+			"UPDATE accounts SET balance = (balance + 100) / 2" + ifNew},
+		only: "six messages, before the first ack", alone: safe,
+	},
+	"dead-letters-in-a-table": {
+		steps: []string{addOrder}, onError: "INSERT INTO failed VALUES ('$id')", only: "error at create", alone: safe, reason: "was set aside in failed",
+	},
+	"changes-no-row": {steps: []string{credit + " WHERE rowid = 2"}, alone: assert.Inconclusive, reason: "the message changes nothing"},
+}
+
+// ownBroker is a simulated broker that ends with its run.
+type ownBroker struct {
+	fakeBroker
+	close func() error
+}
+
+func (b ownBroker) Release() error { return b.close() }
+
+func newBroker(ctx context.Context) (brokers.Control, wire.Protocol, error) {
+	server, err := fake.Open(ctx, standin.Options{})
+	if err != nil {
+		return nil, wire.Protocol{}, err
+	}
+	address, err := brokers.ParseAddress(server.URL())
+	return ownBroker{fakeBroker{address: address}, sync.OnceValue(server.Close)}, tap.Protocol(), err
+}
+
+// newExperiments also checks that the user's database stays as it is. The sandbox may be a copy of the working folder,
+// so these tests cannot run beside others.
+func newExperiments(t *testing.T, name string, b bookkeeper) *Test {
+	t.Helper()
+	test := newTest(t, name)
+	t.Chdir(test.State)
+	succeed(t, probe.Write(t.Context(), "shop.db: "+shopSchema+"; "+b.older))
+	before := need(os.ReadFile("shop.db"))(t)
+	t.Cleanup(func() {
+		if !bytes.Equal(before, need(os.ReadFile("shop.db"))(t)) {
+			t.Error("the test has changed the user's database")
+		}
+	})
+	settings := test.Lab.Scenario.Test
+	settings.Env, settings.Probe, settings.Sandbox = append(settings.Env, "DATABASE=shop.db"), string(labs.ProbeState), true
+	test.Broker, test.NewBroker = ownBroker{test.Broker.(fakeBroker), func() error { return nil }}, newBroker
+	test.Setup.Choice = history.Choice{Only: []string{b.only}, Skip: []fault.Hazard{fault.Instances}, Parallel: 3}
+	return test
+}
+
+func TestExperiments(t *testing.T) {
+	for name, b := range subjects {
+		t.Run(name, func(t *testing.T) {
+			r := expect(t, newExperiments(t, name, b), b.alone)
+			r.expectReason(t, b.reason)
+			if gaps := r.History.State.Gaps; gaps != nil {
+				t.Errorf("there are gaps: %v", gaps)
+			}
+		})
+	}
+}
+
+func TestOneFixedMessageIsEnoughToBegin(t *testing.T) {
+	for name, verdict := range map[string]assert.Outcome{"books-once": safe, "credits-again": notSafe} {
+		t.Run(name, func(t *testing.T) {
+			test := newExperiments(t, name, bookkeepers[name])
+			test.Lab.Scenario.Message = "order-17"
+			expect(t, test, verdict).expectReason(t, history.NeedsMessages)
+		})
+	}
+}
+
+func TestSavedFaultReplaysItsExperiment(t *testing.T) {
+	expectCrashBeforeAck(t, newExperiments(t, "credits-again", bookkeeper{}), evidence.Duplicated)
+}
+
+func TestRestartThatErasesTheDataIsNamed(t *testing.T) {
+	const name = "forgets-earlier-starts"
+	r := expect(t, newExperiments(t, name, bookkeepers[name]), notSafe)
+	if erased := r.History.State.Erased; !slices.Equal(erased, []string{"orders"}) {
+		t.Errorf("a restart erases %q", erased)
+	}
+}
