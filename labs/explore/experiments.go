@@ -10,7 +10,7 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/internal/experiment"
-	"github.com/mqlab/mqlab/labs/explore/internal/world"
+	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
 )
 
@@ -52,7 +52,7 @@ func (t *Test) experiment(ctx context.Context, box *sandbox.Sandbox, began time.
 	}
 	d := &driver{test: *t, began: began}
 	x := experiment.Test{
-		World: world.World{Box: box, Drive: d.drive}, First: first, Failed: t.Failed, Judge: t.Judge,
+		World: isolated.World{Box: box, Drive: d.drive}, First: first, Failed: t.Failed, Judge: t.Judge,
 		Progress: t.Progress, Note: func(line string) { box.Say("faults", line) },
 	}
 	if budget := t.Setup.Choice.Budget; budget > 0 {
@@ -71,8 +71,8 @@ type driver struct {
 	began time.Time
 }
 
-// drive is the function of world.World.
-func (d *driver) drive(ctx context.Context, box *sandbox.Sandbox, earlier *world.Engine, use func(context.Context, *world.Engine) error) error {
+// drive is the function of isolated.World.
+func (d *driver) drive(ctx context.Context, box *sandbox.Sandbox, earlier *isolated.Engine, use func(context.Context, *isolated.Engine) error) error {
 	t := d.test
 	if box.Brokers != nil {
 		t.Broker, t.Protocol = box.Broker()
@@ -107,9 +107,9 @@ func compareFirst(test *labs.Test) {
 	test.Probe, test.MoreProbes = comparison, slices.DeleteFunc(others, func(text string) bool { return text == comparison })
 }
 
-func (p *parts) forRun(e *Engine) *world.Engine {
+func (p *parts) forRun(e *Engine) *isolated.Engine {
 	x := p.scheduler
-	return &world.Engine{
+	return &isolated.Engine{
 		Scenario: e.Scenario, Setup: p.setup, Profile: p.profile, Course: p.course, Hide: p.hide, Ledger: p.ledger, Source: e.Source,
 		Clock: p.clock, Loop: p.loop, Supervisor: p.supervisor, Comparer: p.comparer, Prober: p.prober, Totals: p.totals,
 		Recorder: p.recorder, Waiter: p.waiter, Feeder: p.feeder, InPlace: x.World, Injector: p.injector,

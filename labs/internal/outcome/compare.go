@@ -55,8 +55,8 @@ func (n Noise) Compare(reference, got, seeded *Outcome) []Difference {
 	for _, p := range places {
 		c.compareRows(p)
 	}
-	if Count(c.found, Harmful) == 0 {
-		for _, p := range places {
+	for _, p := range places {
+		if !slices.ContainsFunc(c.found, func(d Difference) bool { return d.at.Place == p && d.Weight == Harmful }) {
 			c.compareMasked(p)
 		}
 	}
@@ -235,7 +235,7 @@ func direction(want, got *row, was map[string]string, column string) (surplus, g
 	}
 	a, isTime := timeOf(want.Values[column], time.Time{})
 	b, alsoTime := timeOf(got.Values[column], time.Time{})
-	return isTime && alsoTime && b.After(a.Time), !blank(got.Values[column])
+	return isTime && alsoTime && b.After(a), !blank(got.Values[column])
 }
 
 // Beyond returns the differences that the steps of some unfinished messages cannot explain. It takes the differences
@@ -246,6 +246,9 @@ func Beyond(with, without []Difference, unfinished []string) []Difference {
 			sameWay := o.Surplus == d.Surplus && o.Number == d.Number
 			return sameWay && o.at.Place == d.at.Place && (o.at.column == d.at.column || o.at.column == "" && !d.guessed)
 		}
-		return d.unused || slices.Contains(unfinished, d.Number) || !slices.ContainsFunc(without, alike)
+		if slices.Contains(unfinished, d.Number) {
+			return !d.Whole || d.Times < 2 || d.Event() != ""
+		}
+		return d.unused || !slices.ContainsFunc(without, alike)
 	})
 }

@@ -3,7 +3,6 @@ package outcome
 import (
 	"fmt"
 	"slices"
-	"time"
 )
 
 // A mask must not swallow the work, so the checks of this file look at the masked tokens of rows that are otherwise equal.
@@ -28,16 +27,13 @@ func (c *comparison) compareMasked(p Place) {
 func (c *comparison) compareTimes(twins []*row, r *row) {
 	for i, t := range r.times {
 		fits := func(twin *row) bool {
-			if i >= len(twin.times) || r.untouched && !twin.untouched && !twin.times[i].value.Equal(t.value.Time) {
+			if i >= len(twin.times) {
 				return false
 			}
-			usual := twin.times[i].value
-			for _, unit := range []time.Duration{time.Minute, time.Hour, day} {
-				if usual.Equal(usual.Truncate(unit)) && t.value.Equal(t.value.Truncate(unit)) {
-					usual.precision = max(usual.precision, unit)
-				}
+			if r.untouched { // the time of the set-up must not pass for that of the work
+				return twin.times[i].value.Equal(t.value)
 			}
-			return sameDistance(usual, t.value, c.want.Outcome, c.got.Outcome)
+			return sameDistance(twin.times[i].value, t.value, c.want.Outcome, c.got.Outcome)
 		}
 		if !slices.ContainsFunc(twins, fits) {
 			c.addValue(twins[0], r, t.column)
@@ -79,7 +75,7 @@ func (c *comparison) compareLinks(twins []*row, r *row) {
 		}
 		if !slices.ContainsFunc(twins, fits) {
 			d := c.differenceAt(r, id.column, fmt.Sprintf("%s has an ID that does not match %s", id.slot, lacks.slot))
-			d.Surplus = c.table(r.place).Repeats
+			d.Surplus, d.guessed = c.table(r.place).Repeats, true
 			c.found = append(c.found, d)
 		}
 	}

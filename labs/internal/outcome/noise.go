@@ -59,7 +59,9 @@ type sample struct{ plain, varied, key string }
 
 // Learn adds what differs between two runs of the same messages without a fault.
 func (n Noise) Learn(plain, varied *Outcome, v Variation) Noise {
-	n.counters = v.Counters
+	if n.counters == nil {
+		n.counters = v.Counters
+	}
 	for _, c := range v.Counters {
 		v.Sequences = append(slices.Clip(v.Sequences), c.By)
 	}
@@ -173,10 +175,24 @@ func (o *Outcome) namesProcess(text string) bool {
 	})
 }
 
-// sameDistance reports whether two times may be equally far from the clock, at some moment of their runs.
-func sameDistance(a, b instant, runOfA, runOfB *Outcome) bool {
-	later, slack := b.Sub(a.Time), max(a.precision, b.precision)+time.Second
-	return later == 0 || later >= runOfB.Began.Sub(runOfA.Ended)-slack && later <= runOfB.Ended.Sub(runOfA.Began)+slack
+// sameDistance reports whether two times may be equally far from the clock, at some moment of their runs. Two dates
+// may differ only if a day has ended in between, and likewise whole hours and minutes.
+func sameDistance(a, b time.Time, runOfA, runOfB *Outcome) bool {
+	const slack = 2 * time.Second
+	later := b.Sub(a)
+	_, local := runOfA.Began.Zone()
+	for _, unit := range []time.Duration{time.Second, time.Minute, time.Hour, day} {
+		for _, zone := range []time.Duration{0, time.Duration(local) * time.Second} {
+			between := func(from, to time.Time) time.Duration {
+				return to.Add(zone).Truncate(unit).Sub(from.Add(zone).Truncate(unit))
+			}
+			least, most := between(runOfA.Ended, runOfB.Began), between(runOfA.Began, runOfB.Ended)
+			if later%unit == 0 && later >= least-slack && later <= most+slack {
+				return true
+			}
+		}
+	}
+	return later == 0
 }
 
 // Masks describes what is not compared literally.

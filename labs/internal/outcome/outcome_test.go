@@ -80,6 +80,7 @@ func TestCompare(t *testing.T) {
 			usual: `kv {"key":"last","v":"$a"}|kv {"key":"sum","v":1000000}`, got: `kv {"key":"last","v":"$a"}|kv {"key":"sum","v":2000000}`, want: "+ kv.v is 2000000",
 		},
 		"renewed twice":       {usual: `plan {"until":"$month"}`, got: `plan {"until":"$months"}`, want: "+ plan.until is"},
+		"a date moves twice":  {usual: `loan {"due":"2026-03-01"}`, got: `loan {"due":"2026-03-02"}`, want: "+ loan.due is"},
 		"a time is missing":   {usual: `t {"id":"$1","paid":"$now"}`, got: `t {"id":"$1","paid":null}`, want: "- t.paid is null"},
 		"a gap in a sequence": {usual: `t {"id":$s1,"m":"$1"}|u {"t":$s1}`, got: `t {"id":2,"m":"$1"}|u {"t":2}`},
 		"a wrong foreign key": {usual: `t {"id":$s1,"m":"$1"}|u {"t":$s1}`, got: `t {"id":2,"m":"$1"}|u {"t":1}`, want: "- t.id has an ID that does not match u.t"},
@@ -160,6 +161,7 @@ func TestUnfinishedMessageExcusesOnlyItsOwnSteps(t *testing.T) {
 	n := noNoise().LearnPath(nil, with)
 	for got, want := range map[*Outcome]string{
 		total(2, one): "", total(1, one, two): "", total(3, one): "+ kv.sum is 3, not 2", total(1): "- t has no entry",
+		total(1, one, two, two): "+ t has 2 entries, not 1",
 	} {
 		if text := describe(Beyond(n.Compare(with, got, nil), n.Compare(without, got, nil), []string{second})); text != want {
 			t.Errorf("got %q, want %q", text, want)

@@ -22,7 +22,7 @@ type row struct {
 	masked    map[string]string // the compared columns
 	text      string            // all of masked
 	ids       []marked[string]
-	times     []marked[instant]
+	times     []marked[time.Time]
 	mentions  []string // the numbers of messages
 	owner     string   // the only message that it mentions, or to whose rows it is linked
 }
@@ -174,7 +174,7 @@ func (m masker) cover(r *row, s slot, column, text string) bool {
 	mask := m.masks[s]
 	exempt := slices.Contains(mask.same, text) || r.name() != "" && slices.Contains(mask.keys, r.name())
 	if t, isTime := timeOf(text, m.run.Began); isTime && (mask.kind == aTime || m.isToday(t)) {
-		r.times = append(r.times, marked[instant]{s, column, t})
+		r.times = append(r.times, marked[time.Time]{s, column, t})
 		return true
 	}
 	switch mask.kind {
@@ -198,7 +198,7 @@ func (m masker) cover(r *row, s slot, column, text string) bool {
 }
 
 // isToday reports whether a time is a day or an hour of the run. Two references seldom differ in those.
-func (m masker) isToday(t instant) bool {
+func (m masker) isToday(t time.Time) bool {
 	coarse := t.Equal(t.Truncate(time.Hour))
 	return coarse && t.After(m.run.Began.Add(-2*day)) && t.Before(m.run.Ended.Add(day)) // in any time zone
 }

@@ -63,37 +63,30 @@ func (s slot) next(t token, masked bool) slot {
 	return s
 }
 
-// instant is a time, and the precision with which it was written.
-type instant struct {
-	time.Time
-	precision time.Duration
-}
-
 const day = 24 * time.Hour
 
-// timeOf reads a date, or a Unix time in any usual unit. A time of day alone is as precise as a day.
-func timeOf(text string, today time.Time) (_ instant, ok bool) {
+// timeOf reads a date, or a Unix time in any usual unit. A time of day alone stands for the present.
+func timeOf(text string, now time.Time) (_ time.Time, ok bool) {
 	if n, isNumber := footprint.AmountOf(text); isNumber {
 		for _, unit := range []float64{1, 1e3, 1e6, 1e9} {
 			if seconds := n / unit; seconds > 1e9 && seconds < 5e9 {
-				return instant{time.Unix(int64(seconds), 0), time.Second}, true
+				return time.Unix(int64(seconds), 0), true
 			}
 		}
-		return instant{}, false
+		return time.Time{}, false
 	}
 	if timeToken().FindString(text) != text || text == "" {
-		return instant{}, false
+		return time.Time{}, false
 	}
 	// A program keeps its time zone, so the zone plays no part in a difference.
 	const layout = "2006-01-02T15:04:05"
 	text = strings.NewReplacer("/", "-", " ", "T").Replace(text)
-	for i, precision := range []time.Duration{time.Second, time.Minute, time.Hour, day} {
-		length := len(layout) - i*len(":05")
+	for length := len(layout); length >= len(time.DateOnly); length -= len(":05") {
 		if t, err := time.Parse(layout[:length], text[:min(length, len(text))]); err == nil {
-			return instant{t, precision}, true
+			return t, true
 		}
 	}
-	return instant{today, day}, true
+	return now.Truncate(time.Second), true
 }
 
 // serialOf returns the number at the end of a token, as in INV-0017.

@@ -40,6 +40,7 @@ type truth struct {
 type knownWrong struct {
 	Why      string
 	Says     string // today's verdict; empty: any
+	InPlace  bool   `yaml:"inPlace"` // the case is right with --sandbox
 	Unsteady bool   // some runs are right by luck
 }
 

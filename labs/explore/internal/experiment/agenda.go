@@ -8,8 +8,8 @@ import (
 	"sync"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
 	"github.com/mqlab/mqlab/labs/explore/internal/schedule"
-	"github.com/mqlab/mqlab/labs/explore/internal/world"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
@@ -29,7 +29,7 @@ type agenda struct {
 // entry is a fault on the agenda.
 type entry struct {
 	fault   plan.Fault
-	known   world.Knowledge
+	known   isolated.Knowledge
 	shorter *entry // the outage that shows whether this longer one is worth a try
 
 	begun, done chan struct{}
@@ -42,9 +42,9 @@ func (e *entry) await() *trial {
 }
 
 // result waits for the experiment, and returns the zero value if it has not run.
-func (e *entry) result() *world.Result {
+func (e *entry) result() *isolated.Result {
 	if e == nil || e.await() == nil || e.trial.run == nil {
-		return &world.Result{History: new(history.History)}
+		return &isolated.Result{History: new(history.History)}
 	}
 	return e.trial.run
 }
@@ -113,7 +113,7 @@ func (a *agenda) search(ctx context.Context) (s schedule.Searched, skipped int) 
 	if a.wantsSample() {
 		known, size := a.test.known, a.planner.SampleSize()
 		sampling.Go(func() {
-			sample, err := a.test.pool.perform(ctx, known, world.Sample(size))
+			sample, err := a.test.pool.perform(ctx, known, isolated.Sample(size))
 			if err != nil {
 				a.runner.stop(err)
 				return
@@ -142,7 +142,7 @@ func (a *agenda) wantsSample() bool {
 }
 
 // learnFrom passes on what only a crash shows.
-func (a *agenda) learnFrom(r *world.Result) {
+func (a *agenda) learnFrom(r *isolated.Result) {
 	p, shown := a.planner.Profile, &r.History.Profile
 	p.Guesses.OwnOffsets = p.Guesses.OwnOffsets || shown.Guesses.OwnOffsets
 	p.Jobs.Lease = max(p.Jobs.Lease, shown.Jobs.Lease)

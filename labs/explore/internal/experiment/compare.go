@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/mqlab/mqlab/labs/explore/internal/world"
+	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/outcome"
@@ -23,13 +23,13 @@ type comparison struct {
 	expectation
 	differences []outcome.Difference
 	gaps        []history.Gap
-	script      world.Script
+	script      isolated.Script
 }
 
 func (c comparison) harm() int { return outcome.Count(c.differences, outcome.Harmful) }
 
 // expectations lists what a run may have left, the most likely first. A failed request may have taken effect or not.
-func expectations(got *world.Result) (all []expectation) {
+func expectations(got *isolated.Result) (all []expectation) {
 	var failed, void, unfinished []string
 	for i, m := range got.History.Messages {
 		switch setAside := m.Place.Name != ""; {
@@ -53,7 +53,7 @@ func expectations(got *world.Result) (all []expectation) {
 
 // compare tries the cheap references first, which other experiments have mostly needed too. It accepts a difference
 // only after a reference with the run's own order and timing, and after a repetition of the best reference.
-func (r *references) compare(ctx context.Context, got *world.Result) (best comparison, _ error) {
+func (r *references) compare(ctx context.Context, got *isolated.Result) (best comparison, _ error) {
 	for i := range got.History.Messages {
 		place := &got.History.Messages[i].Place
 		place.Name = cmp.Or(place.Name, r.noise.Keeps(got.Outcome, got.Sent[i].Body))
@@ -72,7 +72,7 @@ func (r *references) compare(ctx context.Context, got *world.Result) (best compa
 	return r.repeat(ctx, got, best)
 }
 
-func (r *references) closest(ctx context.Context, got *world.Result, e expectation, exact bool) (comparison, error) {
+func (r *references) closest(ctx context.Context, got *isolated.Result, e expectation, exact bool) (comparison, error) {
 	plain := without(asSent(got), e.void)
 	best, err := r.against(ctx, got, comparison{expectation: e, script: plain}, r.noise, nil)
 	if err != nil || !exact {
@@ -100,7 +100,7 @@ func (r *references) closest(ctx context.Context, got *world.Result, e expectati
 }
 
 // against fills in the differences from the reference of a comparison.
-func (r *references) against(ctx context.Context, got *world.Result, c comparison, n outcome.Noise, seeded *outcome.Outcome) (comparison, error) {
+func (r *references) against(ctx context.Context, got *isolated.Result, c comparison, n outcome.Noise, seeded *outcome.Outcome) (comparison, error) {
 	whole, err := r.play(ctx, c.script)
 	if err != nil {
 		return c, err
@@ -118,7 +118,7 @@ func (r *references) against(ctx context.Context, got *world.Result, c compariso
 }
 
 // repeat runs the reference of a comparison again, in case the difference is noise that few messages do not show.
-func (r *references) repeat(ctx context.Context, got *world.Result, c comparison) (comparison, error) {
+func (r *references) repeat(ctx context.Context, got *isolated.Result, c comparison) (comparison, error) {
 	first, err := r.play(ctx, c.script)
 	if err != nil {
 		return c, err
@@ -133,20 +133,20 @@ func (r *references) repeat(ctx context.Context, got *world.Result, c comparison
 	}
 	n := r.noise.Learn(first.Outcome, second.Outcome, second.Variation)
 	c.gaps = n.Gaps
-	return r.against(ctx, got, c, n, cmp.Or(seeded, new(world.Result)).Outcome)
+	return r.against(ctx, got, c, n, cmp.Or(seeded, new(isolated.Result)).Outcome)
 }
 
 // asSent returns the simplest script with the messages of a run.
-func asSent(got *world.Result) (s world.Script) {
+func asSent(got *isolated.Result) (s isolated.Script) {
 	for _, m := range got.Sent {
-		s.Steps = append(s.Steps, world.Step{Number: m.Number})
+		s.Steps = append(s.Steps, isolated.Step{Number: m.Number})
 	}
 	s.Batched = len(s.Steps) > timing.TwinMessages+timing.Several
 	return s
 }
 
-func observedOrder(got *world.Result) (numbers []string) {
-	for _, m := range slices.SortedStableFunc(slices.Values(got.Sent), func(a, b world.Sent) int { return a.Worked.Compare(b.Worked) }) {
+func observedOrder(got *isolated.Result) (numbers []string) {
+	for _, m := range slices.SortedStableFunc(slices.Values(got.Sent), func(a, b isolated.Sent) int { return a.Worked.Compare(b.Worked) }) {
 		numbers = append(numbers, m.Number)
 	}
 	return numbers
@@ -154,20 +154,20 @@ func observedOrder(got *world.Result) (numbers []string) {
 
 // inOrder returns a script with the partitions and the long pauses of a run, so that a clean-up or the end of a day
 // meets the same rows. usual is the time that skips without a fault.
-func inOrder(got *world.Result, order []string, usual time.Duration) (s world.Script) {
+func inOrder(got *isolated.Result, order []string, usual time.Duration) (s isolated.Script) {
 	const precision = 30 * time.Second // lets experiments share a script
 	for _, m := range got.Sent {
 		m.At = m.At.Truncate(precision)
 		s.Steps = append(s.Steps, m.Step)
 	}
-	slices.SortStableFunc(s.Steps, func(a, b world.Step) int { return slices.Index(order, a.Number) - slices.Index(order, b.Number) })
+	slices.SortStableFunc(s.Steps, func(a, b isolated.Step) int { return slices.Index(order, a.Number) - slices.Index(order, b.Number) })
 	if got.Skipped > usual+precision {
 		s.Length = got.Skipped.Round(precision)
 	}
 	return s
 }
 
-func without(s world.Script, numbers []string) world.Script {
+func without(s isolated.Script, numbers []string) isolated.Script {
 	s.Steps = slices.Clone(s.Steps)
 	for i, step := range s.Steps {
 		s.Steps[i].SeedOnly = step.SeedOnly || slices.Contains(numbers, step.Number)

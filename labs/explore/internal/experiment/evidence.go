@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/launch"
-	"github.com/mqlab/mqlab/labs/explore/internal/world"
+	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/outcome"
@@ -21,7 +21,7 @@ type trial struct {
 	messages []history.Message
 	output   map[string]*launch.Tail
 	gaps     []history.Gap
-	run      *world.Result // nil if the fault was not tried
+	run      *isolated.Result // nil if the fault was not tried
 }
 
 func notTried(f plan.Fault, why string) *trial {
@@ -29,7 +29,7 @@ func notTried(f plan.Fault, why string) *trial {
 }
 
 // trialOf joins the last trial of a run and its comparison. The first probe stands for that comparison.
-func trialOf(got *world.Result, c comparison) *trial {
+func trialOf(got *isolated.Result, c comparison) *trial {
 	h := got.History
 	index := len(h.Trials) - 1
 	t := &trial{Trial: h.Trials[index], output: got.Output[index], gaps: withGaps(got.Gaps, c.gaps), run: got}
@@ -42,6 +42,9 @@ func trialOf(got *world.Result, c comparison) *trial {
 	t.Experiment = e
 	own := t.share(c.differences, got.Sent)
 	for _, m := range h.Messages {
+		if m.Malformed { // its attempts may repeat any step
+			delete(own, m.Number)
+		}
 		undone := slices.Contains(c.void, m.Number) || slices.Contains(c.unfinished, m.Number)
 		e.Shown[0][m.Number] = timesOf(own[m.Number], undone)
 		if got.Outcome == nil && (m.Malformed || m.Optional) {
@@ -58,9 +61,9 @@ func trialOf(got *world.Result, c comparison) *trial {
 }
 
 // share keeps the differences that belong to the trial as a whole, and returns the others by their messages.
-func (t *trial) share(differences []outcome.Difference, sent []world.Sent) map[string][]outcome.Difference {
+func (t *trial) share(differences []outcome.Difference, sent []isolated.Sent) map[string][]outcome.Difference {
 	own := map[string][]outcome.Difference{}
-	struck := slices.IndexFunc(sent, func(m world.Sent) bool { return m.Struck })
+	struck := slices.IndexFunc(sent, func(m isolated.Sent) bool { return m.Struck })
 	for _, d := range differences {
 		if struck >= 0 && (d.Whole || d.Event() != "") {
 			d.Number = cmp.Or(d.Number, sent[struck].Number)

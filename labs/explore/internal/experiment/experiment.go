@@ -13,8 +13,8 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/internal/baseline"
 	"github.com/mqlab/mqlab/labs/explore/internal/instance"
+	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
 	"github.com/mqlab/mqlab/labs/explore/internal/progress"
-	"github.com/mqlab/mqlab/labs/explore/internal/world"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
@@ -22,10 +22,10 @@ import (
 
 // Test is a test in the sandbox.
 type Test struct {
-	World    world.World // after the set-up
-	First    int64       // the number of the first message
-	Failed   []string    // the faults that have failed in the last test
-	Deadline time.Time   // of the budget; zero if there is none
+	World    isolated.World // after the set-up
+	First    int64          // the number of the first message
+	Failed   []string       // the faults that have failed in the last test
+	Deadline time.Time      // of the budget; zero if there is none
 	Judge    func(*history.History) []evidence.Finding
 	// Progress and Note may be called from any goroutine.
 	Progress func(progress.Progress)
@@ -33,8 +33,8 @@ type Test struct {
 
 	pool       pool
 	references references
-	known      world.Knowledge
-	latest     *world.Result    // the latest run before the faults
+	known      isolated.Knowledge
+	latest     *isolated.Result // the latest run before the faults
 	base       *history.History // what all trials share; nil until the baseline run has been compared
 	trials     []*trial
 }
@@ -67,7 +67,7 @@ func (t *Test) Run(ctx context.Context) (_ *Result, err error) {
 		h.Course.Obstacle = o.Error()
 	case t.base != nil && limited.Err() == nil && baseline.WantsLines(h, t.Judge(h)):
 		t.Progress(progress.Progress{Phase: progress.Locating})
-		_, _ = t.pool.perform(limited, t.known, world.FindLines(&h.Sites)) // the verdict stands without the lines
+		_, _ = t.pool.perform(limited, t.known, isolated.FindLines(&h.Sites)) // the verdict stands without the lines
 	}
 	t.pool.complete(h)
 	h.Course.Started, h.Course.Ended = began, time.Now()
@@ -105,7 +105,7 @@ func (t *Test) run(ctx context.Context) error {
 }
 
 // keep makes a run the source of what later runs know.
-func (t *Test) keep(r *world.Result, err error) error {
+func (t *Test) keep(r *isolated.Result, err error) error {
 	if r != nil {
 		r.History.Course.Stage = history.Baseline
 		t.latest, t.known.Engine, t.known.Profile = r, r.Engine, r.History.Profile
@@ -115,7 +115,7 @@ func (t *Test) keep(r *world.Result, err error) error {
 
 // survey takes the snapshot, and gets to know the program.
 func (t *Test) survey(ctx context.Context) error {
-	if err := t.keep(t.World.Perform(ctx, t.known, world.FirstStart)); err != nil {
+	if err := t.keep(t.World.Perform(ctx, t.known, isolated.FirstStart)); err != nil {
 		return err
 	}
 	t.pool.count(t.latest)
@@ -123,7 +123,7 @@ func (t *Test) survey(ctx context.Context) error {
 		return err
 	}
 	t.pool.resize(1)
-	if err := t.keep(t.pool.perform(ctx, t.known, world.Survey)); err != nil {
+	if err := t.keep(t.pool.perform(ctx, t.known, isolated.Survey)); err != nil {
 		return err
 	}
 	worlds := cmp.Or(t.known.Engine.Setup.Choice.Parallel, thisMachine().carries(t.known.Engine.Supervisor.Loading()))
@@ -139,7 +139,7 @@ func (t *Test) survey(ctx context.Context) error {
 func (t *Test) measure(ctx context.Context) error {
 	t.references.pool, t.references.known = &t.pool, t.known
 	err := together(
-		func() error { return t.keep(t.pool.perform(ctx, t.references.known, world.Measure)) },
+		func() error { return t.keep(t.pool.perform(ctx, t.references.known, isolated.Measure)) },
 		func() error { return t.references.learn(ctx) })
 	if err != nil || t.latest.Outcome == nil {
 		return err

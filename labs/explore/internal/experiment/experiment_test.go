@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mqlab/mqlab/labs/explore/internal/world"
+	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -29,11 +29,11 @@ func TestWorldsFitTheMachine(t *testing.T) {
 
 func TestOnlyAFailedRequestMayLeaveNothing(t *testing.T) {
 	t.Parallel()
-	got := &world.Result{
+	got := &isolated.Result{
 		History: &history.History{Messages: []history.Message{
 			{Number: "1"}, {Number: "2", Optional: true}, {Number: "3", Place: history.Place{Name: "dead"}}, {Number: "4", Ending: history.Rejected},
 		}},
-		Sent: []world.Sent{{}, {Void: true}, {}, {}},
+		Sent: []isolated.Sent{{}, {Void: true}, {}, {}},
 	}
 	if text := fmt.Sprint(expectations(got)); text != "[{[2] [3]} {[] [3]}]" {
 		t.Errorf("the expectations are %s", text)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/internal/world"
+	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 )
@@ -51,7 +51,7 @@ func (m machine) carries(startup time.Duration) int {
 }
 
 // whyInTurns returns why two worlds could not be kept apart, or "".
-func whyInTurns(e *world.Engine, commands bool) string {
+func whyInTurns(e *isolated.Engine, commands bool) string {
 	listens := ledger.Read(e.Ledger, func(r *ledger.Records) bool { return slices.ContainsFunc(r.Instances, (*ledger.Instance).Listens) })
 	switch broker := e.Setup.Broker; {
 	case broker.Product != brokers.NoProduct && !broker.Simulated():

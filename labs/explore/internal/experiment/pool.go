@@ -7,16 +7,16 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/mqlab/mqlab/labs/explore/internal/world"
+	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
 )
 
 // pool lends out the worlds. All of them start each run from the same snapshot.
 type pool struct {
-	first    world.World
+	first    isolated.World
 	snapshot *sandbox.Snapshot
-	free     chan *world.World // nil stands for a world that is yet to be opened
+	free     chan *isolated.World // nil stands for a world that is yet to be opened
 
 	mu     sync.Mutex
 	opened []*sandbox.Sandbox
@@ -51,7 +51,7 @@ func (p *pool) update(ctx context.Context) error {
 // resize sets the number of worlds. No run may be going on.
 func (p *pool) resize(worlds int) {
 	p.first.Box.MovesPorts = worlds > 1
-	p.free = make(chan *world.World, worlds)
+	p.free = make(chan *isolated.World, worlds)
 	p.free <- &p.first
 	for range worlds - 1 {
 		p.free <- nil
@@ -59,8 +59,8 @@ func (p *pool) resize(worlds int) {
 }
 
 // perform waits for a free world, and carries out a task from the snapshot.
-func (p *pool) perform(ctx context.Context, k world.Knowledge, task world.Task) (*world.Result, error) {
-	var w *world.World
+func (p *pool) perform(ctx context.Context, k isolated.Knowledge, task isolated.Task) (*isolated.Result, error) {
+	var w *isolated.World
 	select {
 	case w = <-p.free:
 	case <-ctx.Done():
@@ -81,7 +81,7 @@ func (p *pool) perform(ctx context.Context, k world.Knowledge, task world.Task) 
 }
 
 // restore is not cut short by ctx, because a world outlives the experiment that has opened it.
-func (p *pool) restore(ctx context.Context, w *world.World) (*world.World, error) {
+func (p *pool) restore(ctx context.Context, w *isolated.World) (*isolated.World, error) {
 	ctx = context.WithoutCancel(ctx)
 	if w != nil {
 		return w, w.Box.Restore(ctx, p.snapshot)
@@ -93,10 +93,10 @@ func (p *pool) restore(ctx context.Context, w *world.World) (*world.World, error
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.opened = append(p.opened, box)
-	return &world.World{Box: box, Drive: p.first.Drive}, nil
+	return &isolated.World{Box: box, Drive: p.first.Drive}, nil
 }
 
-func (p *pool) count(r *world.Result) {
+func (p *pool) count(r *isolated.Result) {
 	if r == nil {
 		return
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/mqlab/mqlab/labs/explore/internal/world"
+	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/outcome"
 )
@@ -16,54 +16,54 @@ import (
 // references performs the runs without a fault. Many experiments send the same messages, so each script runs once.
 type references struct {
 	pool   *pool
-	known  world.Knowledge
+	known  isolated.Knowledge
 	played sync.Map // a function for the result of each script
 
 	// These are set by learn.
 	noise    outcome.Noise
 	counters []outcome.Counter
-	base     *world.Result
+	base     *isolated.Result
 	work     []string // the places that a message changes
 }
 
-func (r *references) play(ctx context.Context, s world.Script) (*world.Result, error) {
+func (r *references) play(ctx context.Context, s isolated.Script) (*isolated.Result, error) {
 	if r.known.Engine.Scenario.Seed == "" {
-		s.Steps = slices.DeleteFunc(slices.Clone(s.Steps), func(step world.Step) bool { return step.SeedOnly })
+		s.Steps = slices.DeleteFunc(slices.Clone(s.Steps), func(step isolated.Step) bool { return step.SeedOnly })
 	}
-	once, _ := r.played.LoadOrStore(fmt.Sprint(s), sync.OnceValues(func() (*world.Result, error) {
+	once, _ := r.played.LoadOrStore(fmt.Sprint(s), sync.OnceValues(func() (*isolated.Result, error) {
 		result, err := r.pool.perform(ctx, r.known, s.Play)
 		if result != nil {
 			result.Engine = nil // it holds the content of the stores
 		}
 		return result, err
 	}))
-	return once.(func() (*world.Result, error))()
+	return once.(func() (*isolated.Result, error))()
 }
 
 // baseScript has three messages, which show what all messages share. On a topic, they leave different offsets.
-func (r *references) baseScript() (s world.Script) {
+func (r *references) baseScript() (s isolated.Script) {
 	const messages = 3
 	for i := range min(messages, cmp.Or(r.known.Engine.Scenario.Supply(), messages)) {
-		s.Steps = append(s.Steps, world.Step{Number: fmt.Sprint(r.known.First + int64(i)), Lane: i / 2})
+		s.Steps = append(s.Steps, isolated.Step{Number: fmt.Sprint(r.known.First + int64(i)), Lane: i / 2})
 	}
 	return s
 }
 
 // learn finds out what differs without any fault, and what a message changes.
 func (r *references) learn(ctx context.Context) error {
-	var idle, idleVaried, varied, seeded, seededVaried *world.Result
+	var idle, idleVaried, varied, seeded, seededVaried *isolated.Result
 	script := r.baseScript()
 	err := together(
 		func() (err error) {
-			idleVaried, err = r.play(ctx, world.Script{Varied: true})
+			idleVaried, err = r.play(ctx, isolated.Script{Varied: true})
 			idle = idleVaried
 			if err == nil && len(idle.Outcome.Tables) > 0 {
-				idle, err = r.play(ctx, world.Script{})
+				idle, err = r.play(ctx, isolated.Script{})
 			}
 			return err
 		},
 		func() (err error) {
-			r.base, err = r.play(ctx, world.Script{Steps: script.Steps, Watched: true})
+			r.base, err = r.play(ctx, isolated.Script{Steps: script.Steps, Watched: true})
 			return err
 		},
 		func() (err error) {
@@ -75,7 +75,7 @@ func (r *references) learn(ctx context.Context) error {
 			return err
 		},
 		func() (err error) {
-			seededVaried, err = r.seeds(ctx, world.Script{Steps: script.Steps, Varied: true})
+			seededVaried, err = r.seeds(ctx, isolated.Script{Steps: script.Steps, Varied: true})
 			return err
 		})
 	if err == nil {
@@ -93,20 +93,19 @@ func (r *references) learn(ctx context.Context) error {
 		LearnPath(r.base.Looks, r.base.Outcome).
 		Learn(r.base.Outcome, varied.Outcome, varied.Variation)
 	if seeded != nil { // a message may remove the rows that have generated IDs
-		seededVaried.Variation.Counters = varied.Variation.Counters
 		r.noise = r.noise.Learn(seeded.Outcome, seededVaried.Outcome, seededVaried.Variation)
 	}
 	r.work = r.noise.Work(r.base.Outcome, cmp.Or(seeded, idle).Outcome)
 	return nil
 }
 
-func (r *references) vary(ctx context.Context, s world.Script) (*world.Result, error) {
+func (r *references) vary(ctx context.Context, s isolated.Script) (*isolated.Result, error) {
 	s.Varied, s.Counters = true, r.counters
 	return r.play(ctx, s)
 }
 
 // varyCounters moves the counters that may supply IDs, and keeps those for which that has turned out to be so.
-func (r *references) varyCounters(ctx context.Context, s world.Script, varied *world.Result) (*world.Result, error) {
+func (r *references) varyCounters(ctx context.Context, s isolated.Script, varied *isolated.Result) (*isolated.Result, error) {
 	r.counters = outcome.Counters(r.base.Outcome)
 	if r.counters == nil {
 		return varied, nil
@@ -120,20 +119,20 @@ func (r *references) varyCounters(ctx context.Context, s world.Script, varied *w
 }
 
 // seeds returns the run with the seeds of a script and without its messages, or nil if the test has no seed.
-func (r *references) seeds(ctx context.Context, s world.Script) (result *world.Result, err error) {
+func (r *references) seeds(ctx context.Context, s isolated.Script) (result *isolated.Result, err error) {
 	if r.known.Engine.Scenario.Seed == "" {
 		return result, nil
 	}
-	seeds := world.Script{Varied: s.Varied}
+	seeds := isolated.Script{Varied: s.Varied}
 	for _, step := range s.Steps {
-		seeds.Steps = append(seeds.Steps, world.Step{Number: step.Number, SeedOnly: true})
+		seeds.Steps = append(seeds.Steps, isolated.Step{Number: step.Number, SeedOnly: true})
 	}
 	return r.play(ctx, seeds)
 }
 
 // erasedByRestart names the places that lose the work of earlier messages when the program is merely restarted.
 func (r *references) erasedByRestart(ctx context.Context) (places []string) {
-	restarted, err := r.play(ctx, world.Script{Steps: r.baseScript().Steps, Restarted: true})
+	restarted, err := r.play(ctx, isolated.Script{Steps: r.baseScript().Steps, Restarted: true})
 	if err != nil {
 		return nil
 	}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
 	"github.com/mqlab/mqlab/labs/explore/internal/progress"
-	"github.com/mqlab/mqlab/labs/explore/internal/world"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
@@ -175,14 +175,14 @@ func (r *runner) try(ctx context.Context, e *entry) (*trial, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	got, err := r.test.pool.perform(ctx, e.known, world.Inject(e.fault))
+	got, err := r.test.pool.perform(ctx, e.known, isolated.Inject(e.fault))
 	var c comparison
 	if err == nil && got.Outcome != nil {
 		c, err = r.test.references.compare(ctx, got)
 	}
 	var t *trial
 	switch {
-	case errors.Is(err, world.ErrUnsteady), errors.Is(err, sandbox.ErrOutdated):
+	case errors.Is(err, isolated.ErrUnsteady), errors.Is(err, sandbox.ErrOutdated):
 		t = notTried(e.fault, "there is no reference: "+err.Error())
 		t.run = got
 	case err != nil:

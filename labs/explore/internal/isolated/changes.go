@@ -1,4 +1,4 @@
-package world
+package isolated
 
 import (
 	"cmp"
@@ -80,11 +80,17 @@ func (r *Run) addChange(f *findings, c store.Change) {
 	case r.Comparer.InQueue(t):
 		f.exempt = append(f.exempt, state.Namespace(t.Name))
 	case isFile && !r.watch.wrote(t.Name) && !namesAny(t.Rows, f.Numbers):
-	case isFile && slices.ContainsFunc(c.Before.Rows, store.IsBinary) && t.Rows != nil:
+	case isFile && sharedBinary(c):
 		f.gaps = append(f.gaps, history.Gap{Place: t.Name, Why: "mqlab does not know its binary format", Probed: r.hasProbeFor(t.Name)})
 	default:
 		f.Add(place, outcome.Table{Kind: t.Kind, Before: c.Before.Rows, After: t.Rows, Repeats: r.Comparer.ListsEvents(t.Name)})
 	}
+}
+
+// sharedBinary reports whether a binary file holds the work of several messages, which its digest cannot tell apart.
+func sharedBinary(c store.Change) bool {
+	oneForEach := c.Before.Rows == nil && strings.Contains(c.After.Name, "#")
+	return !oneForEach && slices.ContainsFunc(c.After.Rows, store.IsBinary)
 }
 
 // namesAny reports whether the path of a file has the number of a message, as the file of a seed does.
@@ -118,7 +124,7 @@ func (r *Run) addCalls(o *outcome.Outcome, calls store.Table) {
 func (r *Run) unseenServers() (gaps []history.Gap) {
 	for _, m := range r.Profile.One {
 		switch {
-		case m.Verb != moment.Send, !m.Changes(), m.Datagram, m.Background, m.Target == r.Profile.Jobs.Server:
+		case m.Verb != moment.Send, !m.Changes(), m.Datagram, m.Background, r.Profile.Bookkeeping(m):
 		case r.box.Lists(m.Target), r.ignores(m.Target, m.Target):
 		default:
 			gaps = append(gaps, history.Gap{Place: m.Target, Why: "each message changes it, and mqlab cannot list its data", Probed: r.hasProbeFor(m.Target)})
