@@ -32,7 +32,7 @@ func (q *Queue) Learned() Queue {
 	return Queue{
 		Server: q.Server, JSON: q.JSON, Request: q.Request,
 		chores:     chores{maps.Clone(q.chores.polls), maps.Clone(q.chores.idle)},
-		unnumbered: unnumbered{fetch: q.unnumbered.fetch, jobs: q.unnumbered.jobs.Shared()},
+		unnumbered: unnumbered{fetch: q.unnumbered.fetch, scheduled: q.unnumbered.scheduled, jobs: q.unnumbered.jobs.Shared()},
 	}
 }
 

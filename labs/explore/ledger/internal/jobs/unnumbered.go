@@ -14,7 +14,8 @@ import (
 type unnumbered struct {
 	busy, idle []units.Answer // until the first job's number has come, and while the worker is watched
 	watching   bool
-	fetch      units.Answer // zero if jobs show their numbers
+	fetch      units.Answer   // zero if jobs show their numbers
+	scheduled  []units.Answer // have brought the jobs that come without the test
 	jobs       units.Jobs
 }
 
@@ -35,6 +36,12 @@ func (u *unnumbered) sample(a units.Answer, request moment.Moment, numberSeen bo
 
 // active reports whether jobs are recognized by the request that fetches them.
 func (u *unnumbered) active() bool { return u.fetch.Server != "" }
+
+// brings reports whether an answer may have one of the test's jobs.
+func (u *unnumbered) brings(a units.Answer) bool {
+	isScheduled := slices.ContainsFunc(u.scheduled, func(o units.Answer) bool { return o.Request == a.Request && o.Size == a.Size })
+	return u.fetch.Brings(a) && !isScheduled
+}
 
 // identify takes a job for one that has come before, or else for the oldest one that waits. A wrong guess can
 // change a wait or a reason, but the verdict rests on the probes. sent holds the jobs of the current trial.
@@ -66,10 +73,32 @@ func FollowUnnumbered(q *Queue) bool {
 		return false
 	}
 	fetch := units.Fetch(q.unnumbered.busy, q.unnumbered.idle)
+	var scheduled []units.Answer
+	if fetch.Server == "" { // a scheduler may have sent the idle worker jobs that are just as large
+		var empty []units.Answer
+		empty, scheduled = splitBySize(q.unnumbered.idle)
+		fetch = units.Fetch(q.unnumbered.busy, empty)
+	}
 	if fetch.Server == "" || fetch.Server == q.Server {
 		return false
 	}
 	*q = NewQueue()
-	q.Server, q.unnumbered.fetch = fetch.Server, fetch
+	q.Server, q.unnumbered.fetch, q.unnumbered.scheduled = fetch.Server, fetch, scheduled
 	return true
+}
+
+// splitBySize separates the answers that are larger than the median for their request.
+func splitBySize(answers []units.Answer) (usual, large []units.Answer) {
+	sizes := map[string][]int{}
+	for _, a := range slices.SortedFunc(slices.Values(answers), func(a, b units.Answer) int { return a.Size - b.Size }) {
+		sizes[a.Server+a.Request] = append(sizes[a.Server+a.Request], a.Size)
+	}
+	for _, a := range answers {
+		if all := sizes[a.Server+a.Request]; a.Size > all[len(all)/2] {
+			large = append(large, a)
+		} else {
+			usual = append(usual, a)
+		}
+	}
+	return usual, large
 }

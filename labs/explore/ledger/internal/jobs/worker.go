@@ -43,7 +43,7 @@ type Trial struct {
 func (w *Worker) JobsIn(server string, size int, a requests.Answer, t Trial) []string {
 	u := &w.queue.unnumbered
 	outline := units.Answer{Server: server, Request: a.Request.ToQueue(nil).Name(), Size: size, Waiting: a.Early}
-	if u.fetch.Brings(outline) {
+	if u.brings(outline) {
 		return u.identify(a.Data, t.Jobs, t.HasFault)
 	}
 	if u.active() {
