@@ -49,7 +49,7 @@ type comparison struct {
 func (n Noise) Compare(reference, got, seeded *Outcome) []Difference {
 	c := &comparison{Noise: n, want: n.stateOf(reference, got), got: n.stateOf(got, reference)}
 	if seeded != nil {
-		c.seeded = n.stateOf(seeded, seeded).rows
+		c.seeded = n.stateOf(seeded, &Outcome{Numbers: got.Numbers}).rows
 	}
 	places := placesOf(reference, got)
 	for _, p := range places {

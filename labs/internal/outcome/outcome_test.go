@@ -140,6 +140,18 @@ func TestBackgroundLeavesTheWorkBesideIt(t *testing.T) {
 	}
 }
 
+func TestSeedsTellUndoneWorkFromSurplusWork(t *testing.T) {
+	t.Parallel()
+	const waiting, promoted = `t {"m":"$1","is":"waiting"}`, `t {"m":"$1","is":"promoted"}`
+	seeded, reference := run(1, waiting, waiting), run(1, promoted, waiting)
+	seeded.Numbers = nil
+	for got, want := range map[*Outcome]string{run(2, promoted, promoted): "+", run(2, waiting, waiting): "-"} {
+		if text := describe(noNoise().Compare(reference, got, seeded)); !strings.HasPrefix(text, want+" ") {
+			t.Errorf("got %q, want %s", text, want)
+		}
+	}
+}
+
 func TestOrderExplainsARunningBalance(t *testing.T) {
 	t.Parallel()
 	reference := run(1, `t {"m":"$1","after":5}`, `t {"m":"$2","after":10}`)

@@ -153,7 +153,7 @@ func (r *Run) connect(k Knowledge) {
 		return
 	}
 	r.Supervisor.Inherit(k.Engine.Supervisor)
-	if measured := k.Profile.One != nil; !measured {
+	if measured := k.Engine.Ledger.HasMessages(); !measured {
 		return
 	}
 	*r.Profile, r.Course.Stage = k.Profile, history.Faults
