@@ -16,9 +16,10 @@ import (
 // Difference is a way in which a run differs from its reference.
 type Difference struct {
 	history.Difference
-	Number string // of the message to which it belongs, or ""
-	Weight Weight
-	Times  int // how often the work seems to have been done, if there is too much of it
+	Number  string // of the message to which it belongs, or ""
+	Weight  Weight
+	Follows bool // from a clearer difference
+	Times   int  // how often the work seems to have been done, if there is too much of it
 
 	at      slot // without a column for a whole row
 	unused  bool // the reference has left the table as it was
@@ -88,7 +89,7 @@ func ordered(found []Difference) []Difference {
 	slices.SortStableFunc(found, func(a, b Difference) int { return cmp.Or(int(a.Weight-b.Weight), rank(a)-rank(b)) })
 	for i := range found {
 		if found[i].guessed && !found[0].guessed {
-			found[i].Surplus, found[i].Number = found[0].Surplus, found[0].Number
+			found[i].Follows = found[i].Weight == found[0].Weight
 		}
 	}
 	return slices.Compact(found)
@@ -229,7 +230,7 @@ func direction(want, got *row, was map[string]string, column string) (surplus, g
 	case was != nil && want.Values[column] == was[column]:
 		return true, false
 	case isAmount && alsoAmount:
-		return usual == from || (is-from)/(usual-from) > 1, was == nil && want.owner != ""
+		return usual == from || (is-from)/(usual-from) > 1, was == nil
 	case len(got.mentions) != len(want.mentions):
 		return len(got.mentions) > len(want.mentions), false
 	}
@@ -246,7 +247,8 @@ func Beyond(with, without []Difference, unfinished []string) []Difference {
 			sameWay := o.Surplus == d.Surplus && o.Number == d.Number
 			return sameWay && o.at.Place == d.at.Place && (o.at.column == d.at.column || o.at.column == "" && !d.guessed)
 		}
-		if slices.Contains(unfinished, d.Number) {
+		inItsPlace := d.Number == "" && d.Whole && d.Times == 1 // a truncated message has lost its number
+		if inItsPlace || slices.Contains(unfinished, d.Number) {
 			return !d.Whole || d.Times < 2 || d.Event() != ""
 		}
 		return d.unused || !slices.ContainsFunc(without, alike)

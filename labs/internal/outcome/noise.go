@@ -199,17 +199,17 @@ func sameDistance(a, b time.Time, runOfA, runOfB *Outcome) bool {
 func (n Noise) Masks() (lines []string) {
 	for s, m := range n.masks {
 		if m.kind != unstable {
-			lines = append(lines, s.String()+": "+string(m.kind))
+			lines = append(lines, s.String()+" is "+string(m.kind))
 		}
 	}
 	for s := range n.offsets {
-		lines = append(lines, s.String()+": an offset in the topic")
+		lines = append(lines, s.String()+" is an offset in the topic")
 	}
 	for _, c := range n.counters {
-		lines = append(lines, c.Name+": a counter that supplies IDs")
+		lines = append(lines, c.Name+" is a counter that supplies IDs")
 	}
 	for p := range n.background {
-		lines = append(lines, p.Name+": what changes there without any message")
+		lines = append(lines, "what changes in "+p.Name+" without any message")
 	}
 	return slices.Compact(slices.Sorted(slices.Values(lines)))
 }
@@ -217,7 +217,7 @@ func (n Noise) Masks() (lines []string) {
 func (s slot) String() string {
 	switch {
 	case s.column == bytesColumn:
-		return s.Name
+		return "the body of " + s.Name
 	case s.isEvents():
 		return s.column + " in " + s.Name
 	}

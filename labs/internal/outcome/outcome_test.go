@@ -173,7 +173,7 @@ func TestUnfinishedMessageExcusesOnlyItsOwnSteps(t *testing.T) {
 	n := noNoise().LearnPath(nil, with)
 	for got, want := range map[*Outcome]string{
 		total(2, one): "", total(1, one, two): "", total(3, one): "+ kv.sum is 3, not 2", total(1): "- t has no entry",
-		total(1, one, two, two): "+ t has 2 entries, not 1",
+		total(1, one, `t {"m":"50"}`): "", total(1, one, two, two): "+ t has 2 entries, not 1",
 	} {
 		if text := describe(Beyond(n.Compare(with, got, nil), n.Compare(without, got, nil), []string{second})); text != want {
 			t.Errorf("got %q, want %q", text, want)

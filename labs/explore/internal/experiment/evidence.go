@@ -69,6 +69,7 @@ func (t *trial) share(differences []outcome.Difference, sent []isolated.Sent) ma
 			d.Number = cmp.Or(d.Number, sent[struck].Number)
 		}
 		switch {
+		case d.Follows && !differences[0].Follows && d.Weight == differences[0].Weight:
 		case d.Weight == outcome.Bookkeeping:
 			t.Experiment.Bookkeeping = withDifference(t.Experiment.Bookkeeping, d)
 		case d.Weight == outcome.Doubtful:
