@@ -173,11 +173,11 @@ func (l *Launcher) Learned() int {
 // Inherit takes over the ports at which the programs of a closed launcher have looked for their broker.
 func (l *Launcher) Inherit(from *Launcher) {
 	own := from.Ports()
-	l.router.mu.Lock()
-	defer l.router.mu.Unlock()
-	for port, use := range from.router.ports {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for port, use := range from.ports {
 		if use == forBroker && !slices.Contains(own, int(port)) {
-			l.router.ports[port] = use
+			l.ports[port] = use
 		}
 	}
 }

@@ -160,7 +160,7 @@ func (v *view) blame(f *evidence.Finding, c *cause, detail, condition string) {
 	worse.Reason, worse.Advice = c.explain(detail), c.advice
 	worse.Tolerated, worse.Probe, worse.Condition, worse.Warning = "", "", "", true
 	switch {
-	case c.word == CauseEventRepeated && (!v.Setup.CountsEvents() && !v.State.OnlyEvents || v.listsEvents()):
+	case c.word == CauseEventRepeated && v.eventsMayRepeat():
 	case condition == "" && c == invariantBroken && v.tolerates(f.Fault, c.outcome) != "--accept":
 		worse.Warning = false // --allow covers a breach only as the result of a failure that it allows
 	case condition == "":
@@ -179,6 +179,11 @@ func (v *view) blame(f *evidence.Finding, c *cause, detail, condition string) {
 	case f.Outcome == evidence.Stuck && c.outcome == evidence.Lost:
 		f.Also = cmp.Or(f.Also, worse.Reason)
 	}
+}
+
+func (v *view) eventsMayRepeat() bool {
+	areTheWork := v.Setup.CountsEvents() || v.State.OnlyEvents
+	return !areTheWork || v.listsEvents()
 }
 
 // tolerates returns the flag by which an outcome does not count. No failure is tolerated before

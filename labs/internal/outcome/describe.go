@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/footprint"
@@ -14,6 +15,8 @@ import (
 
 // longestValue is in characters.
 const longestValue = 40
+
+var maskedToken = lazy.Regexp(`\x00\[[\d ]*\]`)
 
 // counts returns how many rows like r the two runs have.
 func (c *comparison) counts(r *row) (want, got int) {
@@ -70,7 +73,14 @@ func (c *comparison) describeValue(want, got *row, column string) string {
 
 // contrast cuts two long values just before the place where they differ.
 func (c *comparison) contrast(want, got *row, column string) string {
-	is, usual := []rune(c.Hide(column, got.Values[column])), []rune(c.Hide(column, want.Values[column]))
+	shown := func(r *row) []rune {
+		value := r.Values[column]
+		if len(value) > longestValue && want.masked[column] != got.masked[column] { // the cut must not land on the noise
+			value = maskedToken().ReplaceAllString(r.masked[column], "*")
+		}
+		return []rune(c.Hide(column, value))
+	}
+	is, usual := shown(got), shown(want)
 	common := 0
 	for common < min(len(is), len(usual)) && is[common] == usual[common] {
 		common++

@@ -1,5 +1,6 @@
 # The cases about which mqlab is wrong today. Remove an entry with its fix.
 # says: today's verdict, so that a case cannot get worse unnoticed. unsteady: some runs are right by luck.
+# inPlace: the case is right with --sandbox.
 binary-number-id:
   says: USAGE ERROR
   why: A message has no place for a number that is not written in digits.
@@ -49,42 +50,54 @@ timeout-on-wall-clock:
   says: SAFE
   why: A stalled write does not move the wall clock.
 capped-list:
+  inPlace: true
   says: NOT SAFE
   why: An entry that leaves the list is taken for lost work.
 event-holds-only-row-id:
+  inPlace: true
   says: INCONCLUSIVE
   why: An event without the message's number cannot be matched with its request.
 gap-in-id-counter:
+  inPlace: true
   says: NOT SAFE
   why: The counter of IDs is taken for a total of the work.
 relay-counts-failures:
+  inPlace: true
   says: NOT SAFE
   why: The count of failures is compared as if it were work.
 running-average:
+  inPlace: true
   says: PASSED
   why: The average changes by another amount for each message, so it is not compared.
 stock-sells-out:
+  inPlace: true
   says: NOT SAFE
   why: A buyer who comes too late is compared with the early buyers of the baseline run.
 task-holds-only-uuid:
   says: NOT SAFE
   why: PostgreSQL is taken for the job queue, because the message's number first comes from there.
 three-mails-for-one-order:
+  inPlace: true
   says: INCONCLUSIVE
   why: Three different requests for a message count as three times the same work.
 erase-user-first:
+  inPlace: true
   says: PASSED
   why: mqlab sees that sessions stay, but cannot tell to which message they belong.
 timeout-restocks-twice:
+  inPlace: true
   says: PASSED
   why: mqlab sees that the stock has changed, but cannot tell which fault has done it.
 sharded-credit-twice:
+  inPlace: true
   says: PASSED
   why: In shards, mqlab only counts the rows of a message.
 created-becomes-updated:
+  inPlace: true
   says: PASSED
   why: mqlab sees that the event differs, but cannot tell whether that is harmful.
 booking-lost-beside-the-probe:
+  inPlace: true
   says: PASSED
   why: Beside a probe, a difference elsewhere does not count as a failure.
 booking-in-an-unseen-database:

@@ -15,7 +15,7 @@ cases:
       INSERT INTO sessions VALUES (last_insert_rowid())" -- python erase_account.py
   timeout-restocks-twice:
     why: An order takes stock, and its timeout gives it back. A redelivered timeout gives it back again.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: total-repeated}
     run: BUG=unchecked orders -- python timeout_restocks.py
   timeout-restocks-once:
     why: Only the timeout that closes the order gives its stock back. The second consumer keeps it running after a cancel.

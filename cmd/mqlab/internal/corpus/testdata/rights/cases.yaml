@@ -11,7 +11,7 @@ cases:
     run: orders "${REDIS[@]}" -- python leaderboard.py
   gap-in-id-counter:
     why: The marker is watched and set in the transaction, so a crash costs only an unused ID.
-    truth: {verdict: SAFE}
+    truth: {verdict: SAFE, conditions: [effects]}
     run: orders "${REDIS[@]}" -- python notifications.py
   stock-sells-out:
     why: Each order is decided once, in one transaction. The stock runs out during the test.
@@ -23,7 +23,7 @@ cases:
     run: orders -- python ratings.py
   relay-counts-failures:
     why: The relay tries until the broker confirms. Its count of failures is not part of the work.
-    truth: {verdict: SAFE}
+    truth: {verdict: SAFE, conditions: [effects]}
     run: requests -- python -m counting_relay
   task-holds-only-uuid:
     why: The task is idempotent, and a sweep adds it again for each unfinished row.
