@@ -42,7 +42,7 @@ var subjects = map[string]bookkeeper{
 	"dead-letters-in-a-table": {
 		steps: []string{addOrder}, onError: "INSERT INTO failed VALUES ('$id')", only: "error at create", alone: safe, reason: "was set aside in failed",
 	},
-	"changes-no-row": {steps: []string{credit + " WHERE rowid = 2"}, alone: assert.Inconclusive, reason: "the message changes nothing"},
+	"pays-seeded-orders": {steps: []string{"UPDATE orders SET status = 'paid' WHERE id = '$id'"}, alone: assert.Inconclusive, reason: "the message changes nothing"},
 }
 
 // ownBroker is a simulated broker that ends with its run.
@@ -102,6 +102,13 @@ func TestOneFixedMessageIsEnoughToBegin(t *testing.T) {
 			expect(t, test, verdict).expectReason(t, history.NeedsMessages)
 		})
 	}
+}
+
+func TestSeedOfATruncatedMessageIsNoWork(t *testing.T) {
+	test := newExperiments(t, "pays-seeded-orders", bookkeeper{only: "truncated"})
+	sc := &test.Lab.Scenario
+	sc.Message, sc.Seed = `{"id":{n}}`, `shop.db: INSERT INTO orders (id) VALUES ('{"id":{n}}')`
+	expect(t, test, safe).expectCauses(t, none)
 }
 
 func TestSavedFaultReplaysItsExperiment(t *testing.T) {

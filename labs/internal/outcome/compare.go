@@ -239,6 +239,11 @@ func direction(want, got *row, was map[string]string, column string) (surplus, g
 	return isTime && alsoTime && b.After(a), !blank(got.Values[column])
 }
 
+// InUsualPlaces reports whether any difference is in a place that the reference has changed.
+func InUsualPlaces(differences []Difference) bool {
+	return slices.ContainsFunc(differences, func(d Difference) bool { return !d.unused })
+}
+
 // Beyond returns the differences that the steps of some unfinished messages cannot explain. It takes the differences
 // from a reference with those messages and from one without them.
 func Beyond(with, without []Difference, unfinished []string) []Difference {

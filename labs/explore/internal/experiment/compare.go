@@ -22,6 +22,7 @@ type expectation struct {
 type comparison struct {
 	expectation
 	differences []outcome.Difference
+	noSteps     bool // the unfinished messages have left no work at all
 	gaps        []history.Gap
 	script      isolated.Script
 }
@@ -112,7 +113,8 @@ func (r *references) against(ctx context.Context, got *isolated.Result, c compar
 	}
 	rest, err := r.play(ctx, without(c.script, c.unfinished))
 	if err == nil {
-		c.differences = outcome.Beyond(c.differences, n.Compare(rest.Outcome, got.Outcome, seeded), c.unfinished)
+		steps := n.Compare(rest.Outcome, got.Outcome, seeded)
+		c.differences, c.noSteps = outcome.Beyond(c.differences, steps, c.unfinished), !outcome.InUsualPlaces(steps)
 	}
 	return c, err
 }

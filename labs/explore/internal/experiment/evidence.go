@@ -35,6 +35,9 @@ func trialOf(got *isolated.Result, c comparison) *trial {
 	t := &trial{Trial: h.Trials[index], output: got.Output[index], gaps: withGaps(got.Gaps, c.gaps), run: got}
 	t.Span.LooksBefore, t.Span.LooksAfter, t.Totals = 0, 0, nil
 	t.Breach = cmp.Or(t.Breach, h.Trials[0].Breach)
+	if c.noSteps { // the footprint has taken the row of a seed for made-up work
+		t.Blank = ""
+	}
 	e := &history.Experiment{Shown: []history.Counts{{}}, Order: h.Order}
 	for probe := 1; probe < len(h.Setup.Probes); probe++ {
 		e.Shown = append(e.Shown, h.CountsAfter(len(h.Looks), probe))
