@@ -8,7 +8,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/internal/simclock"
 )
 
-// manage serves the only management API request that the driver makes: the list of queues
+// manage serves the management API requests that the driver makes: the list of bindings, and that of queues
 // with their ready and unacknowledged totals. The requests below /mqlab are extensions; see brokers.Clock and brokers.Ager.
 func (s *Server) manage(w http.ResponseWriter, r *http.Request) {
 	user, password, _ := r.BasicAuth()
@@ -30,6 +30,8 @@ func (s *Server) manage(w http.ResponseWriter, r *http.Request) {
 		}
 		s.b.advance(by)
 		writeJSON(w, http.StatusOK, s.b.nextDue())
+	case r.Method == http.MethodGet && r.URL.EscapedPath() == "/api/bindings/%2F":
+		writeJSON(w, http.StatusOK, s.b.bindings())
 	case r.Method != http.MethodGet || r.URL.EscapedPath() != "/api/queues/%2F":
 		writeJSON(w, http.StatusNotImplemented, map[string]string{"error": "not_implemented", "reason": r.Method + " " + r.URL.Path + " is not supported by mqlab's simulated broker"})
 	default:
@@ -68,6 +70,24 @@ func (b *broker) totals() []totals {
 		}
 		return nil
 	})
+	return list
+}
+
+func (b *broker) bindings() []map[string]string {
+	list := []map[string]string{}
+	add := func(exchange, queue, key string) {
+		list = append(list, map[string]string{"source": exchange, "destination": queue, "destination_type": "queue", "routing_key": key})
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for name := range b.queues {
+		add("", name, name)
+	}
+	for _, x := range b.exchanges {
+		for _, bd := range x.bindings {
+			add(x.name, bd.q.name, bd.key)
+		}
+	}
 	return list
 }
 

@@ -52,6 +52,7 @@ func (b *broker) reap(ctx context.Context) {
 
 func (b *broker) expire() error {
 	b.alarm.at = 0
+	b.routePostponed()
 	for _, q := range b.queues {
 		b.dropExpired(q)
 		switch {

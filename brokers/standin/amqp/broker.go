@@ -21,8 +21,9 @@ type broker struct {
 	exchanges map[string]*exchange
 	queues    map[string]*queue
 	seq       uint64
-	deaths    []death  // dead letters that still have to be routed
-	runnable  []*queue // queues that may have something to deliver
+	deaths    []death     // dead letters that still have to be routed
+	runnable  []*queue    // queues that may have something to deliver
+	postponed []postponed // the first is due first
 	alarm     alarm
 }
 

@@ -1,5 +1,5 @@
-// Package amqp simulates RabbitMQ with an in-process AMQP 0-9-1 server and the only
-// management API endpoint that mqlab uses.
+// Package amqp simulates RabbitMQ with an in-process AMQP 0-9-1 server and the
+// management API endpoints that mqlab uses. It includes the plugin for delayed messages.
 //
 // To a client, the server behaves like the classic and quorum queues of RabbitMQ 3.10:
 // message order, redelivered flags and error texts are the same. The probe test checks

@@ -11,6 +11,7 @@ import (
 type exchange struct {
 	name       string
 	kind       string // direct, fanout, topic, headers
+	delays     bool
 	durable    bool
 	autoDelete bool
 	internal   bool

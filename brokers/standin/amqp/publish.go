@@ -26,10 +26,17 @@ func (ch *channel) publish(m *wire.Command) error {
 		return err
 	}
 	queues := ch.conn.b.route(x, m.RoutingKey)
+	store := func() { ch.store(m, queues, ttl) }
+	if delay := x.delayOf(m); delay > 0 {
+		store = func() {
+			ch.conn.b.postpone(*m, delay, ttl)
+			ch.store(m, nil, ttl)
+		}
+	}
 	if ch.tx != nil {
-		ch.tx.publishes = append(ch.tx.publishes, func() { ch.store(m, queues, ttl) })
+		ch.tx.publishes = append(ch.tx.publishes, store)
 	} else {
-		ch.store(m, queues, ttl)
+		store()
 	}
 	return nil
 }

@@ -39,6 +39,9 @@ func (b *broker) advance(by time.Duration) {
 				b.deleteQueue(q)
 			}
 		}
+		for i := range b.postponed {
+			b.postponed[i].due -= int64(by)
+		}
 		return b.expire()
 	})
 }
@@ -61,13 +64,18 @@ func (b *broker) expireInOrder(queues []*queue, until int64) {
 	}
 }
 
-// nextDue returns the first expiry in a delay queue from which a message will reach another queue.
+// nextDue returns the first expiry in a delay queue or an exchange from which a message will reach another queue.
 func (b *broker) nextDue() (next simclock.Due) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, q := range b.queues {
 		if q.delays() && b.passesOn(q) {
 			next.Add(time.Duration(q.ready.first().expires-b.now()), q.name)
+		}
+	}
+	for _, p := range b.postponed {
+		if b.targetsOf(p) != nil {
+			next.Add(time.Duration(p.due-b.now()), p.Exchange)
 		}
 	}
 	return next

@@ -55,7 +55,7 @@ const (
 	consumerPriority  = "consumer argument x-priority"
 	consumerCredit    = "consumer argument x-credit"
 	headersExchange   = "headers exchange"
-	management        = "management API except for the queues' totals" // 501 in HTTP
+	management        = "management API except for the queues' totals and the bindings" // 501 in HTTP
 )
 
 // NotServed lists the RabbitMQ methods, queue arguments and features that the server

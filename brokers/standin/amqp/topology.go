@@ -39,27 +39,25 @@ func (ch *channel) exchangeDeclare(m *wire.Command) error {
 }
 
 func (b *broker) declareExchange(m *wire.Command) error {
-	switch m.Type {
-	case "direct", "fanout", "topic":
-	case "headers":
-		return notServed(headersExchange)
-	default:
-		return wire.Errorf(wire.CommandInvalid, "invalid exchange type '%s'", m.Type)
+	kind, err := routingOf(m)
+	if err != nil {
+		return err
 	}
 	if _, ok := m.Arguments.Get(alternateExchange); ok {
 		return notServed(alternateExchange)
 	}
 	r := resource("exchange", m.Exchange)
 	if x := b.exchanges[m.Exchange]; x != nil {
-		if x.kind != m.Type {
-			return inequivalent("type", r, quoted(m.Type), quoted(x.kind))
+		if x.declaredType() != m.Type {
+			return inequivalent("type", r, quoted(m.Type), quoted(x.declaredType()))
 		}
 		return sameFlags(r, flag{"durable", x.durable, m.Durable}, flag{"auto_delete", x.autoDelete, m.AutoDelete}, flag{"internal", x.internal, m.Internal})
 	}
 	if err := checkName("exchange", m.Exchange); err != nil {
 		return err
 	}
-	b.exchanges[m.Exchange] = &exchange{name: m.Exchange, kind: m.Type, durable: m.Durable, autoDelete: m.AutoDelete, internal: m.Internal}
+	b.exchanges[m.Exchange] = &exchange{name: m.Exchange, kind: kind, delays: m.Type == delayedExchange,
+		durable: m.Durable, autoDelete: m.AutoDelete, internal: m.Internal}
 	return nil
 }
 
