@@ -13,6 +13,8 @@ import (
 	"maps"
 	"strconv"
 	"time"
+
+	"github.com/mqlab/mqlab/internal/message"
 )
 
 // Errors that a driver wraps so that a role can choose its exit code.
@@ -247,6 +249,8 @@ type Message struct {
 	Sequence int64
 	// Partition has an effect only with ProducerOptions.Manual.
 	Partition int
+	// Route replaces the direct way to the destination. A driver ignores the parts that its product lacks.
+	Route message.Route
 }
 
 // headerAttempt carries the number of the next attempt in a republished message.

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -25,6 +26,7 @@ type Fixture struct {
 	Headers map[string]string
 	Seed    string // SQL or command to run before the send; may be empty
 	Request string // calls a tested service; may be empty
+	Route   message.Route
 }
 
 // fixtures reads the message files that the scenario names.

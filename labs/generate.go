@@ -88,6 +88,10 @@ func (sc *Scenario) Generate(name string, number int64) Fixture {
 		Headers:  map[string]string{},
 		Request:  own(sc.Request()),
 	}
+	if sc.Test != nil {
+		f.Route = sc.Test.Route
+		f.Route.RoutingKey = own(f.Route.RoutingKey)
+	}
 	if f.Request != "" && sc.Message == "" {
 		f.Body = nil
 	}
@@ -113,6 +117,7 @@ func (f Fixture) Message() brokers.Message {
 		Headers:       f.Headers,
 		Body:          f.Body,
 		Sequence:      f.Sequence,
+		Route:         f.Route,
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs/fault"
 )
 
@@ -21,6 +22,8 @@ type Next struct {
 	Topic   string   `json:"topic,omitempty" jsonschema:"another topic that the program reads"`
 	Request string   `json:"request,omitempty" jsonschema:"another request"`
 	Send    string   `json:"send,omitempty" jsonschema:"instead of message: the command that sends it"`
+
+	message.Route `json:",inline"`
 }
 
 // maxNext bounds the later messages of a life cycle.
@@ -37,8 +40,9 @@ func (sc *Scenario) Parts() []*Scenario {
 			part.Destination.Queue, part.Destination.Topic = n.Queue, n.Topic
 		}
 		if n.Queue+n.Topic+n.Send+n.Request != "" {
-			test.Request = n.Request
+			test.Request, test.Route = n.Request, message.Route{}
 		}
+		test.Route = n.Or(test.Route)
 		parts = append(parts, &part)
 	}
 	return parts

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -15,38 +16,39 @@ import (
 // Test replaces a scenario's steps. The engine of `mqlab test` performs a baseline run, the
 // faults, and a final probe.
 type Test struct {
-	Command      []string        `json:"command,omitempty" jsonschema:"the program and its arguments; with compose or image, replaces the service's command"`
-	Compose      string          `json:"compose,omitempty" jsonschema:"the service to test, from a compose file"`
-	ComposeFile  string          `json:"compose-file,omitempty" jsonschema:"the compose file; default: the file that docker compose finds"`
-	Image        string          `json:"image,omitempty" jsonschema:"instead of compose: the container image to test"`
-	Create       []string        `json:"create,omitempty" jsonschema:"further queues or topics that must exist before the program starts"`
-	Env          []string        `json:"env,omitempty" jsonschema:"variables for the program, each NAME=VALUE"`
-	Probe        string          `json:"probe" jsonschema:"where to look up which messages were handled, as in --probe; state compares all stores"`
-	MoreProbes   []string        `json:"more-probes,omitempty" jsonschema:"further probes; each message must be once in each probe"`
-	Events       []string        `json:"events,omitempty" jsonschema:"probes that list the program's events; each message must be in each, and may be there twice"`
-	Invariants   []string        `json:"invariants,omitempty" jsonschema:"business rules, each a probe that must return no row once the program has settled"`
-	Ignore       []string        `json:"ignore,omitempty" jsonschema:"the places that may differ after a fault, each TABLE or TABLE.COLUMN; * matches any text"`
-	Request      string          `json:"request,omitempty" jsonschema:"calls the program, once for each message: a command whose exit code 0 means success, or METHOD URL with message as the body; {n} as in message"`
-	Next         []Next          `json:"next,omitempty" jsonschema:"the later messages of a life cycle, in order; probes read its end"`
-	Retry        bool            `json:"retry,omitempty" jsonschema:"the caller repeats a request until the request succeeds"`
-	Outage       source.Duration `json:"outage,omitempty" jsonschema:"how long the destination of the events stays away, and the limit for a lasting failure if time cannot skip; default 15s"`
-	Mocks        []string        `json:"mocks,omitempty" jsonschema:"HTTP services and mail servers for which mqlab stands in, each HOST[:PORT][=FILE]; FILE has the body of the answers"`
-	KeyNames     []string        `json:"idempotency-keys,omitempty" jsonschema:"the headers, parameters or JSON fields in which HTTP services take an idempotency key, besides the usual ones"`
-	Servers      []string        `json:"servers,omitempty" jsonschema:"servers that run during the test, each redis, postgres, mysql, mongodb, nats, sqs or PORT: COMMAND"`
-	Reach        []string        `json:"reach,omitempty" jsonschema:"further servers that a program in the sandbox or the worker of a job queue may use, each HOST:PORT or the path of a Unix socket"`
-	Sandbox      bool            `json:"sandbox,omitempty" jsonschema:"run on private copies of the program's databases and files, with a closed network"`
-	Copies       []string        `json:"copies,omitempty" jsonschema:"the URLs of databases to copy into the sandbox, each with a login"`
-	Wait         source.Duration `json:"wait,omitempty" jsonschema:"how long the program gets to settle; default 10m, and for a missing job 24h, or 2m in real time"`
-	RealTime     bool            `json:"real-time,omitempty" jsonschema:"never skip time"`
-	Disposable   bool            `json:"disposable,omitempty" jsonschema:"the program's databases and files exist only for the test, so skipped time may destroy their data"`
-	Setup        string          `json:"setup,omitempty" jsonschema:"a command that runs once, when the servers are up"`
-	Partitions   int             `json:"partitions,omitempty" jsonschema:"how many partitions or queues a new topic of Kafka or RocketMQ gets; default 1"`
-	Ordered      bool            `json:"ordered,omitempty" jsonschema:"the probe lists its rows in the order of handling, and the messages must keep their order"`
-	IgnoreEvents []string        `json:"ignore-events,omitempty" jsonschema:"patterns for exchanges, queues, topics, files and servers whose data may go missing; * matches any text"`
-	StopSignal   string          `json:"stop-signal,omitempty" jsonschema:"the signal that stops the program in production; default SIGTERM, or the container's signal"`
-	StopGrace    source.Duration `json:"stop-grace,omitempty" jsonschema:"the time between the stop signal and SIGKILL; default 10s, or the service's stop_grace_period"`
-	Strict       []string        `json:"strict,omitempty" jsonschema:"the hazards effects and broker, if their observations are to be judged too"`
-	Faults       []Injection     `json:"faults,omitempty" jsonschema:"the faults, in order; the instance that recovers from a fault gets the next fault"`
+	Command       []string `json:"command,omitempty" jsonschema:"the program and its arguments; with compose or image, replaces the service's command"`
+	Compose       string   `json:"compose,omitempty" jsonschema:"the service to test, from a compose file"`
+	ComposeFile   string   `json:"compose-file,omitempty" jsonschema:"the compose file; default: the file that docker compose finds"`
+	Image         string   `json:"image,omitempty" jsonschema:"instead of compose: the container image to test"`
+	Create        []string `json:"create,omitempty" jsonschema:"further queues or topics that must exist before the program starts"`
+	message.Route `json:",inline"`
+	Env           []string        `json:"env,omitempty" jsonschema:"variables for the program, each NAME=VALUE"`
+	Probe         string          `json:"probe" jsonschema:"where to look up which messages were handled, as in --probe; state compares all stores"`
+	MoreProbes    []string        `json:"more-probes,omitempty" jsonschema:"further probes; each message must be once in each probe"`
+	Events        []string        `json:"events,omitempty" jsonschema:"probes that list the program's events; each message must be in each, and may be there twice"`
+	Invariants    []string        `json:"invariants,omitempty" jsonschema:"business rules, each a probe that must return no row once the program has settled"`
+	Ignore        []string        `json:"ignore,omitempty" jsonschema:"the places that may differ after a fault, each TABLE or TABLE.COLUMN; * matches any text"`
+	Request       string          `json:"request,omitempty" jsonschema:"calls the program, once for each message: a command whose exit code 0 means success, or METHOD URL with message as the body; {n} as in message"`
+	Next          []Next          `json:"next,omitempty" jsonschema:"the later messages of a life cycle, in order; probes read its end"`
+	Retry         bool            `json:"retry,omitempty" jsonschema:"the caller repeats a request until the request succeeds"`
+	Outage        source.Duration `json:"outage,omitempty" jsonschema:"how long the destination of the events stays away, and the limit for a lasting failure if time cannot skip; default 15s"`
+	Mocks         []string        `json:"mocks,omitempty" jsonschema:"HTTP services and mail servers for which mqlab stands in, each HOST[:PORT][=FILE]; FILE has the body of the answers"`
+	KeyNames      []string        `json:"idempotency-keys,omitempty" jsonschema:"the headers, parameters or JSON fields in which HTTP services take an idempotency key, besides the usual ones"`
+	Servers       []string        `json:"servers,omitempty" jsonschema:"servers that run during the test, each redis, postgres, mysql, mongodb, nats, sqs or PORT: COMMAND"`
+	Reach         []string        `json:"reach,omitempty" jsonschema:"further servers that a program in the sandbox or the worker of a job queue may use, each HOST:PORT or the path of a Unix socket"`
+	Sandbox       bool            `json:"sandbox,omitempty" jsonschema:"run on private copies of the program's databases and files, with a closed network"`
+	Copies        []string        `json:"copies,omitempty" jsonschema:"the URLs of databases to copy into the sandbox, each with a login"`
+	Wait          source.Duration `json:"wait,omitempty" jsonschema:"how long the program gets to settle; default 10m, and for a missing job 24h, or 2m in real time"`
+	RealTime      bool            `json:"real-time,omitempty" jsonschema:"never skip time"`
+	Disposable    bool            `json:"disposable,omitempty" jsonschema:"the program's databases and files exist only for the test, so skipped time may destroy their data"`
+	Setup         string          `json:"setup,omitempty" jsonschema:"a command that runs once, when the servers are up"`
+	Partitions    int             `json:"partitions,omitempty" jsonschema:"how many partitions or queues a new topic of Kafka or RocketMQ gets; default 1"`
+	Ordered       bool            `json:"ordered,omitempty" jsonschema:"the probe lists its rows in the order of handling, and the messages must keep their order"`
+	IgnoreEvents  []string        `json:"ignore-events,omitempty" jsonschema:"patterns for exchanges, queues, topics, files and servers whose data may go missing; * matches any text"`
+	StopSignal    string          `json:"stop-signal,omitempty" jsonschema:"the signal that stops the program in production; default SIGTERM, or the container's signal"`
+	StopGrace     source.Duration `json:"stop-grace,omitempty" jsonschema:"the time between the stop signal and SIGKILL; default 10s, or the service's stop_grace_period"`
+	Strict        []string        `json:"strict,omitempty" jsonschema:"the hazards effects and broker, if their observations are to be judged too"`
+	Faults        []Injection     `json:"faults,omitempty" jsonschema:"the faults, in order; the instance that recovers from a fault gets the next fault"`
 }
 
 // Probes returns all probes of the test. The probes for events come last.
@@ -215,6 +217,7 @@ func (c *checker) test(t *Test) {
 	c.refuse(c.sc.Message+c.sc.Send+t.Request == "", "$.test", "a test requires `message`, `send` or `request`")
 	c.request(t)
 	c.next(t)
+	c.routes(t)
 	c.servers(t)
 	c.jobs(t)
 	c.sandbox(t)

@@ -49,7 +49,7 @@ func checkQueue(d brokers.Destination) error {
 	switch {
 	case d.Queue == "":
 		return errors.New("destination.queue is missing")
-	case strings.HasPrefix(d.Queue, "amq."):
+	case strings.HasPrefix(d.Queue, "amq.") && !isAlias(d):
 		return errors.New("destination.queue must not begin with amq., which RabbitMQ reserves")
 	case strings.ContainsFunc(d.Queue, unicode.IsControl):
 		return errors.New("destination.queue has a control character")

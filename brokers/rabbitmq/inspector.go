@@ -86,20 +86,25 @@ type queue struct {
 // queues reads the totals of every queue of the vhost. With disable_stats and
 // enable_queue_totals they come from the queues' own counters; the ordinary
 // numbers are seconds old (https://www.rabbitmq.com/docs/management).
-func (i *inspector) queues(ctx context.Context) ([]queue, error) {
+func (i *inspector) queues(ctx context.Context) (qs []queue, err error) {
+	err = i.list(ctx, "queues", "disable_stats=true&enable_queue_totals=true", &qs)
+	return qs, err
+}
+
+// list reads all objects of a kind in the vhost.
+func (i *inspector) list(ctx context.Context, kind, query string, into any) error {
 	u := *i.admin
-	u.Path = strings.TrimSuffix(u.Path, "/") + "/api/queues/" + i.vhost
+	u.Path = strings.TrimSuffix(u.Path, "/") + "/api/" + kind + "/" + i.vhost
 	u.RawPath = strings.TrimSuffix(u.EscapedPath(), i.vhost) + url.PathEscape(i.vhost)
-	u.RawQuery = "disable_stats=true&enable_queue_totals=true"
-	var qs []queue
+	u.RawQuery = query
 	body, err := i.manage(ctx, http.MethodGet, u)
 	if err == nil {
-		err = json.Unmarshal(body, &qs)
+		err = json.Unmarshal(body, into)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("ask for the queues: %w", err)
+		return fmt.Errorf("ask for the %s: %w", kind, err)
 	}
-	return qs, nil
+	return nil
 }
 
 // manage makes a request to the management API.

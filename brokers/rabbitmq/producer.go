@@ -13,9 +13,10 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/internal/message"
 )
 
-// producer publishes through the default exchange and waits for each confirm. Messages
+// producer publishes through the default exchange, unless a message has a route, and waits for each confirm. Messages
 // are persistent and mandatory by default.
 type producer struct {
 	s           *session
@@ -38,7 +39,9 @@ func (Driver) OpenProducer(ctx context.Context, at brokers.Address, d brokers.De
 	if o.Is("transient") {
 		p.mode = amqp.Transient
 	}
-	err = s.barrier(ctx, d.OnWire(d.Queue))
+	if !isAlias(d) {
+		err = s.barrier(ctx, d.OnWire(d.Queue))
+	}
 	if errors.Is(err, errLocked) { // an exclusive queue takes messages from every connection
 		err = s.reopen(ctx)
 	}
@@ -58,9 +61,13 @@ func (Driver) OpenProducer(ctx context.Context, at brokers.Address, d brokers.De
 func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt, error) {
 	start := time.Now()
 	out := publishing(m, p.mode)
+	exchange, key := "", p.d.OnWire(p.to)
+	if r := m.Route; r.Exchange != "" && r.Exchange != message.DefaultExchange {
+		exchange, key = r.Exchange, r.RoutingKey
+	}
 	var wait *amqp.DeferredConfirmation
 	err := p.s.call(ctx, func() (err error) {
-		wait, err = p.s.ch.PublishWithDeferredConfirm("", p.d.OnWire(p.to), p.mandatory, false, out)
+		wait, err = p.s.ch.PublishWithDeferredConfirm(exchange, key, p.mandatory, false, out)
 		return err
 	})
 	if err != nil {

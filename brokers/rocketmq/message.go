@@ -36,8 +36,12 @@ func toWire(topic string, m brokers.Message) *primitive.Message {
 	for name, text := range m.Headers {
 		w.WithProperty(name, text)
 	}
+	w.WithTag(m.Route.Tag) // the library leaves an empty property out
 	return w
 }
+
+// TagHeader implements brokers.Tagger.
+func (Driver) TagHeader() string { return primitive.PropertyTags }
 
 // fromWire reverses toWire. Values that fail to decode come from other producers and are
 // kept unchanged.

@@ -41,7 +41,7 @@ func allowed() map[string][]string {
 		"mqlab/labs/sender":               {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire"},
 		"mqlab/gate/mock":                 {"mqlab/internal/operation", "mqlab/gate/moment", "mqlab/gate/wire"},
 		"mqlab/labs/propose":              {"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/probe", "mqlab/gate/moment", "mqlab/gate/mock", "mqlab/internal/dotenv", "mqlab/labs/internal/store/connect", "mqlab/labs/internal/store/login", "mqlab/labs/internal/store/sqlitecopy"},
-		"mqlab/labs/survey":               {"mqlab/labs/internal/sandbox", "mqlab/labs/servers", "mqlab/labs", "mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/wire", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/labs/probe", "mqlab/labs/internal/harm", "mqlab/labs/internal/sent", "mqlab/labs/internal/store"},
+		"mqlab/labs/survey":               {"mqlab/labs/internal/topology", "mqlab/labs/internal/sandbox", "mqlab/labs/servers", "mqlab/labs", "mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/wire", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/labs/probe", "mqlab/labs/internal/harm", "mqlab/labs/internal/sent", "mqlab/labs/internal/store"},
 		"mqlab/labs/caller":               {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer"},
 		"mqlab/labs/servers":              {"mqlab/labs/internal/child", "mqlab/labs/internal/sandbox/database", "mqlab/internal/dbserver", "mqlab/internal/dotenv", "mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
 		"mqlab/docs/examples":             {},
@@ -111,6 +111,9 @@ func allowed() map[string][]string {
 		"mqlab/gate/launch":                   {"mqlab/internal/confine", "mqlab/internal/decrypt", "mqlab/internal/operation", "mqlab/internal/stacks", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/relay", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
 		"mqlab/compose/database/databasetest": {"mqlab/internal/short", "mqlab/compose/database", "mqlab/brokers/process"},
 
+		// The way of a message to its handler.
+		"mqlab/labs/internal/topology": {"mqlab/brokers", "mqlab/gate/wire", "mqlab/labs"},
+
 		// The sandbox.
 		"mqlab/internal/confine":    {"mqlab/internal/decrypt"},
 		"mqlab/internal/decrypt":    {"mqlab/internal/operation"},
@@ -153,6 +156,7 @@ func allowed() map[string][]string {
 		// The engine of mqlab test. The judge, package assert, may import none of labs/explore.
 		"mqlab/internal/freeport":   {}, // any package may import it
 		"mqlab/internal/lazy":       {}, // likewise
+		"mqlab/internal/message":    {}, // likewise
 		"mqlab/internal/operation":  {},
 		"mqlab/labs/internal/sent":  {},
 		"mqlab/labs/internal/older": {"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/probe"},
@@ -184,7 +188,7 @@ func allowed() map[string][]string {
 		},
 		"mqlab/labs/explore/sources": {
 			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/labs",
-			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/sender", "mqlab/labs/explore/timing",
+			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/sender", "mqlab/labs/explore/timing", "mqlab/labs/internal/topology",
 		},
 		"mqlab/labs/explore/ledger/internal/callers": {"mqlab/gate/moment", "mqlab/labs/explore/timing"},
 		"mqlab/labs/explore/ledger/internal/clocks": {
@@ -232,6 +236,8 @@ func allowed() map[string][]string {
 		"mqlab/labs/internal/outcome": {"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/history", "mqlab/labs/internal/footprint", "mqlab/labs/internal/store"},
 		"mqlab/labs/explore": {
 			"mqlab/labs/internal/sandbox", "mqlab/labs/internal/older",
+			"mqlab/labs/internal/topology",
+			"mqlab/labs/internal/sandbox",
 			"mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire",
 			"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence",
 			"mqlab/labs/explore/internal/PART", "mqlab/labs/explore/ledger", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",
@@ -413,7 +419,7 @@ func checkImports(t *testing.T, p goPackage) {
 		t.Errorf("%s is not in the import graph", p.ImportPath)
 	}
 	for _, i := range p.Imports {
-		if strings.HasPrefix(i, "mqlab/") && i != "mqlab/internal/freeport" && i != "mqlab/internal/lazy" && !slices.Contains(may, place(i)) {
+		if strings.HasPrefix(i, "mqlab/") && !slices.Contains([]string{"mqlab/internal/freeport", "mqlab/internal/lazy", "mqlab/internal/message"}, i) && !slices.Contains(may, place(i)) {
 			t.Errorf("%s imports %s", p.ImportPath, i)
 		}
 		first, _, _ := strings.Cut(i, "/")

@@ -31,6 +31,6 @@ func TestMain(m *testing.M) {
 	}
 	testscript.Main(m, map[string]func(){
 		"mqlab": main, "mqlab-unheld": unheld, "tutorial": tutorial, "receipts": receipts,
-		"webshop": webshop, "eventlog": eventlog, "submit": submit,
+		"webshop": webshop, "eventlog": eventlog, "submit": submit, "parcels": parcels,
 	})
 }

@@ -55,6 +55,10 @@ type Protocol struct {
 	Allowed []int
 	// Record returns the writer that gets a copy of all that a new connection passes to the broker.
 	Record func() io.Writer
+	// Supply is called before the broker gets a command that names a resource, and may create that resource.
+	Supply func(context.Context, Use, Resource)
+	// Tested names the topic and the group of a test.
+	Tested Subscription
 
 	absent bool
 }

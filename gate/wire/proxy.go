@@ -161,6 +161,7 @@ func (x *Proxy) serve(ctx context.Context, program net.Conn, server string, w Wa
 	x.conns[program], x.conns[broker] = side{by: by, tap: t, stalled: stalled}, side{by: by, broker: true}
 	x.mu.Unlock()
 	ctx = context.WithValue(ctx, callerKey{}, by)
+	ctx = context.WithValue(ctx, protocolKey{}, &x.proto)
 	ctx, over := context.WithCancel(context.WithValue(ctx, stallKey{}, stalled))
 	defer over()
 	forsaken := x.forsaken.Load()

@@ -22,6 +22,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/sent"
+	"github.com/mqlab/mqlab/labs/internal/topology"
 	"github.com/mqlab/mqlab/labs/probe"
 	"github.com/mqlab/mqlab/labs/propose"
 )
@@ -45,7 +46,8 @@ type Test struct {
 	// Began is the time from which the budget counts. The default is the call to Run.
 	Began time.Time
 
-	earlier []string // see Engine
+	earlier  []string // see Engine
+	topology *topology.Memory
 }
 
 // Run performs the test here or in a container, when no other test uses the source. The results are
@@ -65,8 +67,10 @@ func (t *Test) Run(ctx context.Context) (*Result, error) {
 }
 
 // perform runs the test's servers and the engine on this machine. command is the program's command line.
-func (t *Test) perform(ctx context.Context, command []string, reserve func(int64) (int64, error)) (*Result, error) {
+func (t *Test) perform(ctx context.Context, command []string, reserve func(int64) (int64, error)) (result *Result, _ error) {
 	test := t.Lab.Scenario.Test
+	t.topology = new(topology.Memory)
+	defer func() { t.addTopology(result) }()
 	freeport.ReserveMentioned(slices.Concat(command, os.Environ(), test.Env, test.Probes(), []string{test.Request})...)
 	if test.Sandbox {
 		return t.performInSandbox(ctx, command, reserve)
@@ -98,6 +102,16 @@ func (t *Test) runEngine(ctx context.Context, sc *labs.Scenario, around *surroun
 	return result, err
 }
 
+// addTopology adds what the test has learned about the broker to a result, which may be nil.
+func (t *Test) addTopology(r *Result) {
+	if r == nil {
+		return
+	}
+	name := t.Lab.Scenario.Destination.Name()
+	routes, _ := t.topology.Routes(name)
+	r.Clues.Routes, r.History.Course.Supplied = topology.Choices(name, routes), t.topology.Supplied()
+}
+
 // takeTurn waits until no other test with this state folder uses the queue or topic of a shared
 // broker. Two programs would take each other's messages.
 func (t *Test) takeTurn(ctx context.Context) (*process.Lock, error) {
@@ -126,6 +140,7 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 	setup, clock := t.Setup, timing.System{}
 	setup.Broker = t.Broker.Origin()
 	var launcher *launch.Launcher
+	supplier := t.topology.Supplier(sc, t.Driver, func() brokers.Address { return t.Broker.Origin().Address })
 	return &Engine{
 		Scenario: sc,
 		Setup:    setup,
@@ -141,10 +156,11 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 			OwnsPort: func() bool { return launcher.Port() == t.Protocol.Port },
 			Waiting:  func() { t.Progress(Progress{Phase: AwaitingGroup}) },
 			Guessed:  t.guessed,
+			Supplier: supplier,
 		}),
 		SentWord: history.Word(t.Driver.SentWord()),
 		Open: func(ctx context.Context, w wire.Watcher) (_ Launcher, err error) {
-			launcher, err = launch.OpenFor(ctx, command, t.Protocol, t.Broker.Origin().Address.URL(), w, sc.Test.Env)
+			launcher, err = launch.OpenFor(ctx, command, supplier.Attach(t.Protocol), t.Broker.Origin().Address.URL(), w, sc.Test.Env)
 			if err != nil {
 				return nil, err
 			}

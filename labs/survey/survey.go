@@ -13,8 +13,10 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
+	"github.com/mqlab/mqlab/labs/internal/topology"
 )
 
 const (
@@ -57,9 +59,10 @@ func (p Program) Product(ctx context.Context, none wire.Protocol) (port int, err
 		return 0, fmt.Errorf("mqlab cannot see the program's connections: %w", l.Untraced)
 	}
 	err = p.run(ctx, l, p.newGuard(), quest{
-		goal: "connected to RabbitMQ, Kafka, RocketMQ or Pulsar",
-		done: func() bool { return l.Sought() != 0 },
-		mend: func() (bool, error) { return false, nil },
+		goal:  "connected to RabbitMQ, Kafka, RocketMQ or Pulsar",
+		done:  func() bool { return l.Sought() != 0 },
+		mend:  func() (bool, error) { return false, nil },
+		retry: func() bool { return false },
 	})
 	return l.Sought(), err
 }
@@ -68,12 +71,15 @@ func (p Program) Product(ctx context.Context, none wire.Protocol) (port int, err
 type Found struct {
 	Subscriptions []wire.Subscription
 	Created       []string // the queues or topics that the program expects to exist
+	// Routes holds the bindings or the tags of each subscription.
+	Routes map[wire.Subscription][]message.Route
 }
 
 // Subscriptions runs the program on a broker of its own, and creates the queues and topics that it misses.
 func (p Program) Subscriptions(ctx context.Context, d brokers.Driver, at brokers.Address, proto wire.Protocol) (Found, error) {
 	w := &watcher{guard: p.newGuard()}
-	l, err := p.open(ctx, proto, at.URL(), w)
+	supplier := new(topology.Memory).Supplier(&labs.Scenario{Test: p.Test}, d, func() brokers.Address { return at })
+	l, err := p.open(ctx, supplier.Attach(proto), at.URL(), w)
 	if err != nil {
 		return Found{}, err
 	}
@@ -88,8 +94,20 @@ func (p Program) Subscriptions(ctx context.Context, d brokers.Driver, at brokers
 		}
 		return again, errors.Join(err, w.refusal())
 	}
-	err = p.run(ctx, l, w.guard, quest{goal: "subscribed to a queue or topic of " + d.Name(), done: w.complete, mend: create})
-	return Found{Subscriptions: w.lasting(), Created: created}, err
+	err = p.run(ctx, l, w.guard, quest{goal: "subscribed to a queue or topic of " + d.Name(), done: w.complete, mend: create, retry: supplier.Lacked})
+	return Found{Subscriptions: w.lasting(), Created: created, Routes: routesTo(ctx, d, at, w.lasting())}, err
+}
+
+func routesTo(ctx context.Context, d brokers.Driver, at brokers.Address, all []wire.Subscription) map[wire.Subscription][]message.Route {
+	routes := map[wire.Subscription][]message.Route{}
+	for _, s := range all {
+		routes[s] = message.Tagged(s.Filter)
+		if driver, ok := d.(brokers.Exchanger); ok {
+			bindings, _ := driver.Bindings(ctx, at, s.To) // the test finds those of a queue that has gone with the program
+			routes[s] = topology.Choices(s.To, bindings)
+		}
+	}
+	return routes
 }
 
 func (p Program) open(ctx context.Context, proto wire.Protocol, at *url.URL, w wire.Watcher) (*launch.Launcher, error) {
@@ -120,6 +138,8 @@ type quest struct {
 	done func() bool
 	// mend removes an obstacle, and reports whether a new start may get further.
 	mend func() (again bool, err error)
+	// retry reports whether a program that has ended may get further at its next start.
+	retry func() bool
 }
 
 // run starts the program until the quest is done.
@@ -150,6 +170,7 @@ func (p Program) pursue(ctx context.Context, l *launch.Launcher, g *guard, q que
 		case err != nil, q.done() && !again:
 			return err
 		case again && starts < mostStarts:
+		case ended && q.retry():
 		case ended:
 			return fmt.Errorf("the command ended before it had %s: %s%s", q.goal, launch.Ending(process), lastWords(output))
 		default:

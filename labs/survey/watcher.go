@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/message"
 )
 
 // watcher collects the subscriptions.
@@ -70,7 +71,7 @@ func (w *watcher) complete() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	quiet := privateFirst
-	if slices.ContainsFunc(w.subscriptions, func(s wire.Subscription) bool { return !s.Vanishes }) {
+	if slices.ContainsFunc(w.subscriptions, func(s wire.Subscription) bool { return !private(s) }) {
 		quiet = burst
 	}
 	return w.subscriptions != nil && time.Since(w.latest) > quiet
@@ -80,9 +81,15 @@ func (w *watcher) complete() bool {
 func (w *watcher) lasting() []wire.Subscription {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	lasting := slices.DeleteFunc(slices.Clone(w.subscriptions), func(s wire.Subscription) bool { return s.Vanishes })
+	lasting := slices.DeleteFunc(slices.Clone(w.subscriptions), private)
 	if len(lasting) == 0 {
 		return slices.Clone(w.subscriptions)
 	}
 	return lasting
+}
+
+// private reports whether a queue looks like a framework's own. A server-named queue with a binding does not.
+func private(s wire.Subscription) bool {
+	_, bound := message.OfAlias(s.To)
+	return s.Vanishes && !bound
 }

@@ -246,11 +246,11 @@ func (t *tap) answer(ctx context.Context, q question, b []byte) ([]byte, error) 
 		t.joined(ctx, r.(*kmsg.JoinGroupRequest), a)
 		return b, nil
 	case *kmsg.SyncGroupResponse:
+		t.unassign(ctx, r.(*kmsg.SyncGroupRequest).Group, a)
 		t.synced(ctx, r.(*kmsg.SyncGroupRequest), a)
-		return b, nil
 	case *kmsg.ConsumerGroupHeartbeatResponse:
+		t.unassignByID(ctx, r.(*kmsg.ConsumerGroupHeartbeatRequest).Group, a)
 		t.reconciled(ctx, r.(*kmsg.ConsumerGroupHeartbeatRequest), a)
-		return b, nil
 	case *kmsg.ApiVersionsResponse:
 		if a.ErrorCode != 0 {
 			return b, nil
@@ -258,7 +258,7 @@ func (t *tap) answer(ctx context.Context, q question, b []byte) ([]byte, error) 
 		limitVersions(a)
 	case *kmsg.MetadataResponse:
 		t.learnTopics(a)
-		t.reportUnknown(a)
+		t.reportUnknown(ctx, a)
 		err = t.redirect(a)
 	case *kmsg.DescribeClusterResponse, *kmsg.FindCoordinatorResponse, *kmsg.ProduceResponse:
 		err = t.redirect(a)
@@ -268,9 +268,10 @@ func (t *tap) answer(ctx context.Context, q question, b []byte) ([]byte, error) 
 	return rewritten(head, a), err
 }
 
-func (t *tap) reportUnknown(a *kmsg.MetadataResponse) {
+func (t *tap) reportUnknown(ctx context.Context, a *kmsg.MetadataResponse) {
 	for _, topic := range a.Topics {
 		if topic.Topic != nil && topic.ErrorCode == kerr.UnknownTopicOrPartition.Code {
+			wire.Mention(ctx, wire.AsksFor, wire.Topic, *topic.Topic) // a client that needs the topic asks again
 			wire.Lacks(t.watch, *topic.Topic)
 		}
 	}

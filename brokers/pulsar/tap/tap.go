@@ -64,6 +64,8 @@ func (t *tap) forward(ctx context.Context, f pulsar.Frame, to io.Writer) error {
 	switch f.Kind {
 	case pulsar.Connect:
 		f.Raw, t.client = t.logIn(f), f.Text(1)
+	case pulsar.Partitions, pulsar.Lookup:
+		wire.Mention(ctx, wire.Needs, wire.Topic, plain(f.Text(1)))
 	case pulsar.Producer:
 		wire.MayPublish(t.watch, "")
 	case pulsar.Redeliver:

@@ -90,6 +90,8 @@ func (t *tap) deliveryOf(c *channel, cmd *amqp.Command) *wire.Delivery {
 		d = nil
 	case amqp.BasicDeliver:
 		d.Settled, d.From = c.consumers[cmd.ConsumerTag].NoAck, c.consumers[cmd.ConsumerTag].Queue
+	case amqp.QueueDeclareOk:
+		d, c.lastQueue = nil, cmd.Queue
 	case amqp.ConnectionCloseOk:
 		d, t.closed = nil, true
 	default:

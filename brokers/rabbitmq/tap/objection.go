@@ -30,8 +30,11 @@ func (t *tap) objection(c *channel, m *amqp.Command, frames []byte) ([]byte, err
 		if m.Exchange != "" {
 			why = fmt.Sprintf("the exchange %s has no route for %q", m.Exchange, m.RoutingKey)
 		}
-		if !strings.HasPrefix(m.RoutingKey, directReply) {
-			wire.NotTaken(t.watch, []wire.Publication{t.publication(c, m)}, why)
+		p := t.publication(c, m)
+		_, delays := t.delayers.Load(m.Exchange)
+		held := delays && p.Delayed // the plugin returns each mandatory message that it holds back
+		if !held && !strings.HasPrefix(m.RoutingKey, directReply) {
+			wire.NotTaken(t.watch, []wire.Publication{p}, why)
 		}
 		if m.Exchange == "" && c.watched[m.RoutingKey] {
 			return nil, nil

@@ -19,13 +19,13 @@ import (
 
 // Protocol returns RabbitMQ's protocol.
 func Protocol() wire.Protocol {
-	queues := &sync.Map{}
+	queues, delayers := &sync.Map{}, &sync.Map{}
 	return wire.Protocol{Port: 5672, Secure: 5671, Beside: []int{5551, 5552, 15671, 15672}, KeepsPath: true,
 		Greets:  func(first []byte) bool { return bytes.HasPrefix(first, []byte("AMQP")) },
 		Schemes: []string{"amqp", "amqps", "pyamqp", "librabbitmq"}, Names: []string{"RABBIT", "AMQP", "RMQ"},
 		Tap: func(w wire.Watcher, broker *url.URL, _ wire.Through) wire.Tap {
-			return &tap{watch: w, broker: broker, queues: queues,
-				channels: map[uint16]*channel{}, declared: map[string]amqp.Method{}}
+			return &tap{watch: w, broker: broker, queues: queues, delayers: delayers,
+				channels: map[uint16]*channel{}, declared: map[string]amqp.Method{}, aliases: map[string]string{}}
 		}}
 }
 
@@ -41,10 +41,11 @@ const largest = 128 << 20
 
 // tap follows one connection.
 type tap struct {
-	watch  wire.Watcher
-	broker *url.URL
-	queues *sync.Map // the queue.declare of all connections, by queue
-	closed bool      // the broker has confirmed the end; only FromBroker uses the field
+	watch    wire.Watcher
+	broker   *url.URL
+	queues   *sync.Map // the queue.declare of all connections, by queue
+	delayers *sync.Map // the names of the exchanges for delayed messages
+	closed   bool      // the broker has confirmed the end; only FromBroker uses the field
 
 	mu        sync.Mutex
 	open      bool          // the program has opened a channel and has not closed the connection
@@ -52,12 +53,14 @@ type tap struct {
 	program   io.Writer     // nil until FromBroker has begun
 	channels  map[uint16]*channel
 	declared  map[string]amqp.Method // the program's queue.declare, by queue
+	aliases   map[string]string      // of the server-named queues
 }
 
 // channel holds the state of an AMQP channel.
 type channel struct {
 	number    uint16
 	prefetch  int
+	lastQueue string                 // the latest that was declared; an empty name stands for it
 	asked     []amqp.Method          // the basic.consume without an answer yet
 	consumers map[string]amqp.Method // basic.consume by tag
 	cancelled []string               // the tags of the consumers that the tap is ending
@@ -169,20 +172,31 @@ func (t *tap) said(ctx context.Context, f amqp.Frame, to io.Writer) ([]byte, err
 	if err != nil {
 		c.sent = amqp.Assembly{}
 	}
+	t.mu.Unlock()
+	if err != nil {
+		return raw, nil
+	}
+	mention(ctx, m)
+	return t.command(ctx, c, m, raw, to)
+}
+
+// command is said for a whole command.
+func (t *tap) command(ctx context.Context, c *channel, m *amqp.Command, raw []byte, to io.Writer) (_ []byte, err error) {
+	t.mu.Lock()
 	switch {
-	case err != nil, c.closed && m.ID != amqp.ChannelOpen && f.Channel != 0: // the broker ignores the command
+	case c.closed && m.ID != amqp.ChannelOpen && c.number != 0: // the broker ignores the command
 		t.mu.Unlock()
 		return raw, nil
 	case t.enters(m):
 		t.mu.Unlock()
-		return m.Method.Append(nil, f.Channel), nil
+		return m.Method.Append(nil, c.number), nil
 	case m.ID == amqp.BasicPublish:
 		t.mu.Unlock()
 		return nil, t.publish(ctx, c, m, raw, to)
 	}
-	t.note(c, m, f.Channel)
+	t.note(c, m, c.number)
 	act := t.actionFor(c, m, to)
-	if prepares(m.ID, f.Channel) {
+	if prepares(m.ID, c.number) {
 		wire.MayPublish(t.watch, m.Queue)
 	}
 	t.mu.Unlock()
@@ -249,15 +263,23 @@ func (t *tap) note(c *channel, m *amqp.Command, n uint16) {
 			t.declared[m.Queue] = m.Method
 			t.queues.Store(m.Queue, m.Method)
 		}
+	case amqp.ExchangeDeclare:
+		if m.Type == "x-delayed-message" {
+			t.delayers.Store(m.Exchange, true)
+		}
+	case amqp.QueueBind:
+		t.bound(c, m.Method)
 	case amqp.BasicQos:
 		c.prefetch = int(m.PrefetchCount)
 	case amqp.BasicConsume:
+		m.Method = t.reading(c, m.Method)
 		if m.NoWait {
 			t.subscribed(c, m.Method, m.ConsumerTag)
 		} else {
 			c.asked = append(c.asked, m.Method)
 		}
 	case amqp.BasicGet:
+		m.Method = t.reading(c, m.Method)
 		c.polls = append(c.polls, m.Method)
 	}
 }

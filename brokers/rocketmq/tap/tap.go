@@ -90,6 +90,9 @@ func (t *tap) forward(ctx context.Context, f *remoting.Frame, to io.Writer) (err
 	case pop:
 		err = errPop
 	case remoting.Route, remoting.ClusterInfo, remoting.ConsumerList:
+		if topic := f.Fields["topic"]; isUsersTopic(topic) {
+			wire.Mention(ctx, wire.Needs, wire.Topic, topic)
+		}
 		t.await(f, request{topic: f.Fields["topic"]})
 	case remoting.Unregister, remoting.LockQueues, remoting.UnlockQueues:
 		err = t.rename(ctx, f)
@@ -155,7 +158,7 @@ func (t *tap) FromBroker(ctx context.Context, from io.Reader, to io.Writer) erro
 			})
 			continue
 		case r.code == remoting.Route && f.Code != remoting.Success:
-			if r.topic != "TBW102" && !strings.HasPrefix(r.topic, "%") { // the clients ask for these themselves
+			if isUsersTopic(r.topic) {
 				wire.Lacks(t.watch, r.topic)
 			}
 		case !followed, f.Code != remoting.Success, ctx.Err() != nil:
@@ -174,6 +177,11 @@ func (t *tap) FromBroker(ctx context.Context, from io.Reader, to io.Writer) erro
 			return err
 		}
 	}
+}
+
+// isUsersTopic is false for the topics for which the clients ask by themselves.
+func isUsersTopic(name string) bool {
+	return name != "" && name != "TBW102" && !strings.HasPrefix(name, "%")
 }
 
 // address matches a broker in a route. The name server uses numbers as keys, so a route is not valid JSON.

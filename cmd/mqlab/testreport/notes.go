@@ -59,6 +59,8 @@ func (t *Test) Notes() []string {
 	s.add(c.Refused != nil && p.Jobs.Server == "", "if that server has the queue, let --server stand in for it on the same port")
 	s.add(!p.Clock.Skips && p.Jobs.Server != "",
 		"mqlab has waited in real time, up to %s for each lease (--wait), because %s", p.Clock.Wait, p.Clock.Why)
+	s.add(c.Supplied != nil, "mqlab has created what the program uses and does not declare: %s; "+
+		"check the spelling, and that another service declares it", strings.Join(c.Supplied, ", "))
 	s.add(c.Remark != "", "%s", c.Remark)
 	s.add(c.Averted != "", "%s", history.Averted(c.Averted))
 	s = append(s, copyNotes(c.Copies)...)

@@ -77,6 +77,7 @@ func (p part) settings() []facet {
 		{"the command", general(test.Subject()...)},
 		{"the message", general(sc.Message, sc.Send, test.Request)},
 		{"--key", general(sc.Key)}, {"--header", general(sc.Headers...)}, {"--next", laterMessages(test.Next)},
+		{"the route", general(test.Flags()...)},
 		{"--seed", queries([]string{sc.Seed})}, {"--mock", general(test.Mocks...)}, {"--idempotency-key", set(test.KeyNames)},
 		{"the probes", queries(test.Probes())}, {"--invariant", queries(test.Invariants)},
 		{"--ignore", general(test.Ignore...)}, {"--ignore-events", general(test.IgnoreEvents...)},
@@ -108,7 +109,7 @@ func (p part) work() []facet {
 // laterMessages leaves out the queues and topics, because each part may have its own.
 func laterMessages(next []labs.Next) (all []string) {
 	for _, n := range next {
-		all = append(all, general(n.Message, n.Send, n.Request, general(n.Headers...)))
+		all = append(all, general(n.Message, n.Send, n.Request, general(n.Headers...)+general(n.Flags()...)))
 	}
 	return all
 }

@@ -134,6 +134,7 @@ func (t *Test) limits() string {
 	s = append(s, t.shortcuts()...)
 	list := func(name string, ids []string) { s.add(len(ids) > 0, "; %s: %s", name, strings.Join(ids, ", ")) }
 	list("conditions", t.conditions())
+	list("created by mqlab", t.History.Course.Supplied)
 	list("not tried", withStatus(hazards, report.StatusNotTried))
 	if assert.Verdict(t.Findings) != assert.Violated {
 		open := assert.OmissionsOf(t.History, t.Findings)

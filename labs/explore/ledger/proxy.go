@@ -31,6 +31,8 @@ func (w Watcher) Subscribed(sub wire.Subscription) {
 		case !w.ledger.Source.Subscribes():
 		case ready:
 			r.SubscribedToSource(sub)
+		case sub.To == w.ledger.Source.Name:
+			r.Contact.Elsewhere, r.Contact.OtherGroup = sub.To, sub.By
 		default:
 			r.Contact.Elsewhere = cmp.Or(r.Contact.Elsewhere, sub.To)
 		}

@@ -10,9 +10,11 @@ import (
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/topology"
 )
 
 // Config describes a source on a broker.
@@ -32,12 +34,17 @@ type Config struct {
 	Waiting func()
 	// Guessed is called if the command for sending is led to the broker on a guess. It may be nil.
 	Guessed func(port uint16)
+	// Supplier knows the routes to the program. It may be nil.
+	Supplier *topology.Supplier
 }
 
 // OnBroker returns the form of source that suits a broker: a queue, a subscription, offsets,
 // or an outlet for events.
 func OnBroker(c Config) Source {
 	b := &broker{Config: c, dest: c.Scenario.DestinationOf("")}
+	if c.Supplier == nil {
+		b.Supplier = new(topology.Memory).Supplier(c.Scenario, c.Driver, b.address)
+	}
 	b.sender = &sender{Config: &b.Config, producers: map[string]brokers.Producer{}}
 	switch {
 	case c.Scenario.OnlyRequests(), c.Scenario.Jobs():
@@ -74,10 +81,15 @@ func (b *broker) send(ctx context.Context, p Parcel, partition int) error {
 }
 
 func (b *broker) Ready(sub wire.Subscription) (bool, error) {
+	tested := b.traits().Is(sub.To)
+	otherGroup := tested && sub.By != "" && sub.By != b.dest.Readers()
+	if sub.Filter != "" && !otherGroup {
+		b.Supplier.Learn(sub.To, message.Tagged(sub.Filter))
+	}
 	switch {
-	case !b.traits().Is(sub.To):
+	case !tested, otherGroup && b.dest.Group != "": // the program may have several groups
 		return false, nil
-	case sub.By != "" && sub.By != b.dest.Readers():
+	case otherGroup:
 		return false, fmt.Errorf("the command reads %s in the group %s, not in %s; name its group with --group",
 			sub.To, sub.By, b.dest.Readers())
 	}

@@ -2,6 +2,7 @@ package sources
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -43,16 +44,22 @@ func (s *sender) send(ctx context.Context, p Parcel, partition int) (err error) 
 	}
 	message := p.Message()
 	message.Partition = partition
+	if message.Route, err = s.route(ctx, to.Name(), message); err != nil {
+		return err
+	}
 	if _, err = s.producers[to.Name()].Send(ctx, message); err == nil && p.LoseConfirm {
 		return ErrNoConfirm // only the user's command has a confirm to lose
 	}
-	return err
+	if errors.Is(err, brokers.ErrNotFound) { // a missing exchange closes the channel
+		s.close(ctx)
+	}
+	return s.explain(err, to.Name(), message.Route)
 }
 
 func (s *sender) run(ctx context.Context, p Parcel) (err error) {
 	if s.command == nil {
 		broker := s.Broker.Origin().Address.URL()
-		s.command, err = command.Open(context.WithoutCancel(ctx), s.Protocol, broker, s.Scenario.Test.Env)
+		s.command, err = command.Open(context.WithoutCancel(ctx), s.Supplier.Attach(s.Protocol), broker, s.Scenario.Test.Env)
 		if err != nil {
 			return err
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/history"
@@ -30,6 +31,7 @@ type testFlags struct {
 	driver                      brokers.Driver
 	queue, topic, group         string
 	message, send, key          string
+	route                       message.Route
 	next                        nextFlag
 	seed, replace               string
 	probes, invariants, ignore  []string
@@ -70,6 +72,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringVar(&f.replace, "replace", "", "put the number into `TEXT` of a real message, and keep the length; for Avro and Protobuf")
 	s.StringVar(&f.key, "key", "", "message `KEY`, which may contain {n} (default: the word in --message that contains {n})")
 	s.StringArrayVar(&f.headers, "header", nil, "add the header or property `NAME=TEXT` to each message; TEXT may contain {n}")
+	f.bindRoute(s)
 	s.StringArrayVar(&f.probes, "probe", nil, "`PROBE` that lists the processed messages: 'FILE: SELECT key FROM table' (SQLite), 'postgres://USER@HOST/DATABASE: SELECT ...', 'mysql://USER@HOST/DATABASE: SELECT ...', 'redis://HOST: LRANGE KEY 0 -1', 'mongodb://HOST/DATABASE: COLLECTION.find()', 'file: PATH', 'dir: PATH', an http:// URL, 'exec: COMMAND', or sent (the messages that the program published); with several probes, each message must be once in each (default: state, which compares all stores)")
 	s.StringArrayVar(&f.invariants, "invariant", nil, "a business rule, as a `PROBE` that must return no row at rest: 'shop.db: SELECT sku FROM stock WHERE available < 0'")
 	s.StringArrayVar(&f.ignore, "ignore", nil, "`TABLE[.COLUMN]` may differ after a fault, as a count of attempts does; also a collection, a key or a file; * matches any text")
@@ -93,7 +96,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringVar(&f.compose, "compose", "", "test `SERVICE` of the compose file; --probe, --seed, --send and --request run in its container")
 	s.StringVar(&f.composeFile, "compose-file", "", "the compose `FILE` (default: the file that docker compose finds)")
 	s.StringVar(&f.image, "image", "", "test a container of `IMAGE`, as with --compose")
-	s.StringArrayVar(&f.create, "create", nil, "also create the queue or topic `NAME`, such as a topic that the program publishes to")
+	s.StringArrayVar(&f.create, "create", nil, "also create the queue, exchange or topic `NAME`, such as a topic that the program publishes to")
 	s.StringVar(&f.login, "login", "", "`USER:PASSWORD` of a program that logs in with SCRAM (default: $"+products.EnvLogin+")")
 	s.StringArrayVar(&f.Only, "only", nil, "try only the faults whose names contain `TEXT`, such as 'before the ack'")
 	s.StringSliceVar(&f.Allow, "allow", nil, "do not count `OUTCOME` as a failure: duplicated, lost or reordered")
@@ -245,6 +248,7 @@ func (f *testFlags) lab() *labs.Lab {
 			ComposeFile:  f.composeFile,
 			Image:        f.image,
 			Create:       f.create,
+			Route:        f.route,
 			Env:          f.env,
 			Probe:        f.probes[0],
 			Events:       f.events,

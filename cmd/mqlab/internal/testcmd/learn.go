@@ -16,9 +16,9 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
-	"github.com/mqlab/mqlab/labs/source"
 	"github.com/mqlab/mqlab/labs/survey"
 )
 
@@ -54,9 +54,7 @@ func (l *learner) set(words ...string) (err error) {
 
 // command returns the user's command line with the added flags, and with some more.
 func (l *learner) command(more []string) string {
-	at := 1 + max(0, slices.IndexFunc(os.Args, func(arg string) bool { return arg == "test" || arg == "init" }))
-	words := slices.Concat([]string{"mqlab"}, os.Args[1:at], l.added, more, os.Args[at:])
-	return source.Printable(lineBreaks.Replace(source.Shell(filterOf(l.sketch()).HideArguments(words)...)), ' ')
+	return commandWith(l.sketch(), slices.Concat(l.added, more))
 }
 
 // lineBreaks spells the control characters of a quoted word, so that a copy of the line keeps them.
@@ -65,7 +63,7 @@ var lineBreaks = strings.NewReplacer("\n", `'$'\n''`, "\r", `'$'\r''`, "\t", `'$
 // sketch returns a lab with the settings that the program needs to start.
 func (l *learner) sketch() *labs.Lab {
 	f := l.test
-	test := &labs.Test{Command: f.command, Env: f.env, Servers: f.servers, Setup: f.setup, Mocks: f.mocks}
+	test := &labs.Test{Command: f.command, Env: f.env, Servers: f.servers, Setup: f.setup, Mocks: f.mocks, Create: f.create}
 	test.Sandbox, test.Copies, test.Reach = f.sandbox, f.copies, f.reach
 	return &labs.Lab{Scenario: labs.Scenario{Test: test}}
 }
@@ -111,12 +109,19 @@ func (l *learner) findSource(ctx context.Context) error {
 		}
 		return flags
 	}
-	if subs := found.Subscriptions; err != nil || len(subs) == 1 {
+	subs := l.test.addressed(found)
+	if err != nil || len(subs) == 1 {
 		return cmp.Or(err, l.set(flagsFor(subs[0])...))
 	}
-	l.Say("The program has %d subscriptions. Choose one:", len(found.Subscriptions))
-	for _, s := range found.Subscriptions {
-		l.Say("  %s", l.command(flagsFor(s)))
+	l.Say("The program has %d subscriptions. Choose one:", len(subs))
+	for _, s := range subs {
+		routes := found.Routes[s]
+		if len(routes) < 2 || !l.test.seeksRoute() {
+			routes = []message.Route{{}}
+		}
+		for _, r := range routes {
+			l.Say("  %s", l.command(append(flagsFor(s), r.Flags()...)))
+		}
 	}
 	return exit.Usagef("name the queue or topic to test")
 }

@@ -38,7 +38,9 @@ func (n *nextFlag) GetSlice() (texts []string) {
 }
 
 // nextKeys lists the keys of a mapping. They are named after the flags for the first message.
-func nextKeys() []string { return []string{"message", "queue", "topic", "header", "request", "send"} }
+func nextKeys() []string {
+	return []string{"message", "queue", "topic", "header", "request", "send", "exchange", "routing-key", "tag"}
+}
 
 // readNext reads the key next of a test.
 func readNext(value source.Node, wrong *source.Mistakes) (all nextFlag) {
@@ -61,7 +63,7 @@ func readNext(value source.Node, wrong *source.Mistakes) (all nextFlag) {
 			own.take(flags, e, wrong)
 		}
 		all = append(all, labs.Next{
-			Message: own.message, Headers: own.headers, Queue: own.queue, Topic: own.topic, Request: own.request, Send: own.send,
+			Message: own.message, Headers: own.headers, Queue: own.queue, Topic: own.topic, Request: own.request, Send: own.send, Route: own.route,
 		})
 	}
 	return all

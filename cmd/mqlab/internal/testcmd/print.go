@@ -155,6 +155,7 @@ func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
 	if failed {
 		a.quote(clues)
 	}
+	a.adviseOnRoutes(t, clues.Routes)
 }
 
 // quote prints the program's exits and errors, or else its last lines.

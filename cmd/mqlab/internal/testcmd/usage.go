@@ -12,7 +12,7 @@ import (
 func flagGroups() []struct{ title, names string } {
 	return []struct{ title, names string }{
 		{"Essential flags", "message sandbox queue topic request probe broker"},
-		{"Messages and requests", "next send key header replace seed retry group create partitions"},
+		{"Messages and requests", "next send key header exchange routing-key tag replace seed retry group create partitions"},
 		{"The program and its servers", "env server copy setup mock reach compose compose-file image login"},
 		{"What to check", "invariant event ordered idempotency-key ignore ignore-events"},
 		{"Your deployment", "instances stop stop-signal stop-grace"},

@@ -3,6 +3,7 @@ package instance
 import (
 	"slices"
 
+	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
@@ -20,6 +21,8 @@ type Clues struct {
 	// Rows counts the rows of a probe that shows no message of the test, and Row is the first.
 	Rows int
 	Row  string
+	// Routes lists the bindings of the tested queue, or the tags of the subscription.
+	Routes []message.Route
 }
 
 // Clues returns the clues of the instances, and notes their connections in the course of the test. Call it before

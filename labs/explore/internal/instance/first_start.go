@@ -38,7 +38,7 @@ func (s *Supervisor) FirstStart(ctx context.Context, patience time.Duration) err
 		if err := s.abort(ctx); err != nil {
 			return err
 		}
-		if first.rerouted || s.GuessPorts() {
+		if first.rerouted || s.lacked() || s.GuessPorts() {
 			continue
 		}
 		mayNeedQueue := ended || read.Contact(s.Ledger).Missing
@@ -51,6 +51,12 @@ func (s *Supervisor) FirstStart(ctx context.Context, patience time.Duration) err
 		}
 		creator, s.created = nil, true
 	}
+}
+
+// lacked reports whether the sandbox will supply something that the last start has missed.
+func (s *Supervisor) lacked() bool {
+	source, supplies := s.Source.(interface{ Lacked() bool })
+	return supplies && source.Lacked()
 }
 
 // abort ends a start that has failed. The result is nil if another start may succeed.
@@ -153,9 +159,16 @@ func (f *firstStart) check(_ context.Context, now loop.State) error {
 	case now.Ended:
 		return fmt.Errorf("the command ended before it had %s: %s", strings.TrimSuffix(f.ready, " to "+name), launch.Ending(s.latest.Process))
 	case now.Elapsed-f.onCourse > timing.Misled(f.patience):
-		return fmt.Errorf("the command reads %s, not %s", contact.Elsewhere, name)
+		return misled(contact, name)
 	}
 	return nil
+}
+
+func misled(contact ledger.Contact, tested string) error {
+	if contact.OtherGroup != "" {
+		return fmt.Errorf("the command reads %s in the group %s, not in that of the test; name its group with --group", tested, contact.OtherGroup)
+	}
+	return fmt.Errorf("the command reads %s, not %s", contact.Elsewhere, tested)
 }
 
 func (f *firstStart) note(elapsed time.Duration, contact ledger.Contact) {

@@ -4,27 +4,9 @@
 binary-number-id:
   says: USAGE ERROR
   why: A message has no place for a number that is not written in digits.
-delayed-exchange:
-  says: INCONCLUSIVE
-  why: The simulated broker refuses this type of exchange.
-dispatch-by-routing-key:
-  says: INCONCLUSIVE
-  why: A message always takes the default exchange, so its routing key is the queue's name.
-exchange-of-another-service:
-  says: INCONCLUSIVE
-  why: The flag --create makes queues, but no exchange.
 password-in-settings-file:
   says: INCONCLUSIVE
   why: mqlab looks for a password only in requests, variables and .env.
-rocketmq-one-tag:
-  says: INCONCLUSIVE
-  why: mqlab sees the subscribed tag, but does not put it on its messages.
-server-named-queue:
-  says: USAGE ERROR
-  why: mqlab picks the name that the broker has generated, and then refuses that name.
-two-groups-one-topic:
-  says: INCONCLUSIVE
-  why: The second group is taken for a mistake in --group.
 fails-halfway-and-acks:
   says: SAFE
   why: The half that every message leaves is taken for the whole work.

@@ -14,6 +14,7 @@ type Contact struct {
 	Forbidden    error                    // why the program must not run again
 	Missing      bool                     // the program expects its queue to exist
 	Elsewhere    string                   // another queue that the program reads
+	OtherGroup   string                   // another group in which it reads the tested topic
 	Reads        map[string]bool          // all queues and topics that the program has subscribed to
 	Transacts    bool                     // the program publishes and acknowledges in one transaction
 	Publisher    bool                     // the program has prepared to publish

@@ -18,7 +18,7 @@ cases:
   dispatch-by-routing-key:
     why: The routing key selects the handler, whose work is idempotent.
     truth: {verdict: SAFE}
-    run: topology routing-key --queue orders --key order.created
+    run: topology routing-key --queue orders --routing-key order.created
   exchange-of-another-service:
     why: The work is idempotent, and its event is confirmed. Another service declares the exchange.
     truth: {verdict: SAFE}

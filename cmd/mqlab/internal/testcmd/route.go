@@ -1,0 +1,94 @@
+package testcmd
+
+import (
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/message"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs/survey"
+)
+
+func (f *testFlags) bindRoute(s *pflag.FlagSet) {
+	s.StringVar(&f.route.Exchange, "exchange", "", "publish to RabbitMQ's exchange `NAME` (default: in the sandbox that of the queue's only binding, "+
+		"otherwise "+message.DefaultExchange+", which leads straight to the queue)")
+	s.StringVar(&f.route.RoutingKey, "routing-key", "", "routing `KEY` for the exchange, which may contain {n} (default: that of the binding)")
+	s.StringVar(&f.route.Tag, "tag", "", "RocketMQ's `TAG` of each message (default: the only tag that the program reads)")
+}
+
+// seeksRoute reports whether the route is still to be chosen.
+func (f *testFlags) seeksRoute() bool { return f.send == "" && f.route == message.Route{} }
+
+// addressed returns the subscriptions to which the test's route leads, or all if it names none of them.
+func (f *testFlags) addressed(found survey.Found) []wire.Subscription {
+	subs := found.Subscriptions
+	keep := func(fits func(wire.Subscription) bool) {
+		if slices.ContainsFunc(subs, fits) {
+			subs = slices.DeleteFunc(slices.Clone(subs), func(s wire.Subscription) bool { return !fits(s) })
+		}
+	}
+	keepRoutes := func(fits func(message.Route) bool) {
+		keep(func(s wire.Subscription) bool {
+			first, _ := message.OfAlias(s.To)
+			return fits(first) || slices.ContainsFunc(found.Routes[s], fits)
+		})
+	}
+	given := f.route
+	keepRoutes(func(r message.Route) bool { return r.Exchange != "" && r.Exchange == given.Exchange })
+	keepRoutes(func(r message.Route) bool { return r.RoutingKey != "" && r.RoutingKey == given.RoutingKey })
+	keepRoutes(func(r message.Route) bool { return r.Tag != "" && r.Tag == given.Tag })
+	return subs
+}
+
+// adviseOnRoutes offers the program's routes if the test has taken none of them.
+func (a *Tester) adviseOnRoutes(t *testreport.Test, routes []message.Route) {
+	sc := &t.Lab.Scenario
+	if len(routes) == 0 || sc.Send+sc.Request() != "" || t.History.Setup.Replay {
+		return
+	}
+	given, name := sc.Test.Route, sc.Destination.Name()
+	unnamed := given == message.Route{}
+	_, isAlias := message.OfAlias(name)
+	automatic := sc.Test.Sandbox || isAlias || routes[0].Tag != ""
+	switch {
+	case unnamed && automatic && len(routes) == 1:
+		a.Note("  the messages were sent as the program listens: %s", source.Shell(routes[0].Flags()...))
+	case t.BaselineFailed() && !slices.Contains(routes, given):
+		a.Note("  if the handler depends on the route to %s, choose one:", name)
+		for _, r := range routes {
+			a.Note("    %s", commandWith(t.Lab, r.Flags()))
+		}
+	case unnamed && sc.Test.Sandbox && routes[0].Tag == "":
+		a.Note("  %s has %d bindings; if the handler depends on them, test each, as with %s", name, len(routes), source.Shell(routes[0].Flags()...))
+	}
+	isPattern := func(r message.Route) bool { return strings.ContainsAny(r.RoutingKey, "*#") }
+	if given.RoutingKey == "" && t.BaselineFailed() && slices.ContainsFunc(routes, isPattern) {
+		a.Note("  in --routing-key, replace * and # with the words of a real key")
+	}
+}
+
+// commandWith returns the user's command line with more flags, each with its value.
+func commandWith(l *labs.Lab, flags []string) string {
+	return source.Printable(lineBreaks.Replace(source.Shell(filterOf(l).HideArguments(withFlags(os.Args, flags))...)), ' ')
+}
+
+// withFlags puts flags after the name of the subcommand. A new route replaces the old one.
+func withFlags(args, flags []string) []string {
+	at := 1 + max(0, slices.IndexFunc(args, func(arg string) bool { return arg == "test" || arg == "init" }))
+	words := slices.Concat([]string{"mqlab"}, args[1:at], flags)
+	isRoute := func(flag string) bool { return flag == "--exchange" || flag == "--routing-key" || flag == "--tag" }
+	for reroutes := slices.ContainsFunc(flags, isRoute); reroutes && at < len(args) && args[at] != "--"; at++ {
+		if name, _, joined := strings.Cut(args[at], "="); !isRoute(name) {
+			words = append(words, args[at])
+		} else if !joined {
+			at++
+		}
+	}
+	return append(words, args[min(at, len(args)):]...)
+}
