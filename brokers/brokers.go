@@ -251,6 +251,8 @@ type Message struct {
 	Partition int
 	// Route replaces the direct way to the destination. A driver ignores the parts that its product lacks.
 	Route message.Route
+	// Sample gives the message its key, its headers and its properties, and the driver adds none. It may be nil.
+	Sample *message.Sample
 }
 
 // headerAttempt carries the number of the next attempt in a republished message.

@@ -62,17 +62,7 @@ func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt
 		return brokers.Receipt{}, fmt.Errorf("send %s: %w", m.ID, brokers.ErrClosed)
 	}
 	r := &kgo.Record{Topic: p.d.OnWire(p.d.Topic), Value: m.Body, Partition: int32(m.Partition)}
-	if m.Key != "" {
-		r.Key = []byte(m.Key) // empty keys would all hash to the same partition
-	}
-	for _, h := range [][2]string{{headerMessage, m.ID}, {headerType, m.Type}, {headerCorrelation, m.CorrelationID}, {headerTrace, m.TraceID}} {
-		if h[1] != "" && m.Headers[h[0]] == "" { // a republished message already has the header
-			r.Headers = append(r.Headers, kgo.RecordHeader{Key: h[0], Value: []byte(h[1])})
-		}
-	}
-	for name, text := range m.Headers {
-		r.Headers = append(r.Headers, kgo.RecordHeader{Key: name, Value: []byte(text)})
-	}
+	label(r, m)
 	start := time.Now()
 	sending, cancel := p.s.during(ctx)
 	defer cancel()
@@ -92,6 +82,27 @@ func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt
 		return brokers.Receipt{}, fmt.Errorf("send %s: lose-answer failed to drop the response", m.ID)
 	}
 	return brokers.Receipt{Took: time.Since(start), Fields: positionFields(r)}, nil
+}
+
+// label gives a record its key and its headers.
+func label(r *kgo.Record, m brokers.Message) {
+	if s := m.Sample; s != nil {
+		m = brokers.Message{Key: s.RawKey()}
+		for _, h := range s.Headers {
+			r.Headers = append(r.Headers, kgo.RecordHeader{Key: h.Name, Value: h.Bytes()})
+		}
+	}
+	if m.Key != "" {
+		r.Key = []byte(m.Key) // empty keys would all hash to the same partition
+	}
+	for _, h := range [][2]string{{headerMessage, m.ID}, {headerType, m.Type}, {headerCorrelation, m.CorrelationID}, {headerTrace, m.TraceID}} {
+		if h[1] != "" && m.Headers[h[0]] == "" { // a republished message already has the header
+			r.Headers = append(r.Headers, kgo.RecordHeader{Key: h[0], Value: []byte(h[1])})
+		}
+	}
+	for name, text := range m.Headers {
+		r.Headers = append(r.Headers, kgo.RecordHeader{Key: name, Value: []byte(text)})
+	}
 }
 
 func positionFields(r *kgo.Record) []brokers.Field {

@@ -11,6 +11,7 @@ import (
 	"github.com/apache/pulsar-client-go/pulsar"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/internal/message"
 )
 
 // producer sends messages sequentially, without batching. The producer never reconnects:
@@ -86,6 +87,9 @@ func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt
 	properties := map[string]string{"messageId": m.ID, "eventType": m.Type, "correlationId": m.CorrelationID, "traceId": m.TraceID}
 	maps.Copy(properties, m.Headers)
 	out := &pulsar.ProducerMessage{Payload: payload, Key: m.Key, Properties: properties}
+	if s := m.Sample; s != nil {
+		out.Key, out.Properties = s.RawKey(), message.Texts(s.Headers)
+	}
 	if m.Sequence > 0 {
 		out.SequenceID = &m.Sequence
 	}

@@ -100,6 +100,9 @@ func (p *producer) Send(ctx context.Context, m brokers.Message) (brokers.Receipt
 // sets that property. Other spellings, such as message_id and messageId, set the property and
 // remain headers too.
 func publishing(m brokers.Message, mode uint8) amqp.Publishing {
+	if m.Sample != nil {
+		return asSampled(m.Sample, m.Body)
+	}
 	out := amqp.Publishing{ContentType: "application/json", MessageId: m.ID, CorrelationId: m.CorrelationID, Type: m.Type, DeliveryMode: mode,
 		Headers: amqp.Table{"traceId": m.TraceID, "eventType": m.Type, "aggregateId": m.Key}, Body: m.Body}
 	properties := map[string]*string{"content-type": &out.ContentType, "content-encoding": &out.ContentEncoding, "message-id": &out.MessageId,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	wire "github.com/mqlab/mqlab/brokers/wire/remoting"
+	"github.com/mqlab/mqlab/internal/message"
 )
 
 // Properties for message fields that RocketMQ lacks.
@@ -29,6 +30,10 @@ func toWire(topic string, m brokers.Message) *primitive.Message {
 	if len(m.Body) == 0 {
 		w.Body = []byte{0}
 		w.WithProperty(propNoBody, "true")
+	}
+	if s := m.Sample; s != nil {
+		m = brokers.Message{Headers: message.Texts(s.Headers), Route: m.Route}
+		m.Headers[primitive.PropertyKeys] = s.RawKey()
 	}
 	for name, text := range map[string]string{primitive.PropertyKeys: m.Key, propID: m.ID, propType: m.Type, propCorrelation: m.CorrelationID, propTrace: m.TraceID} {
 		w.WithProperty(name, url.PathEscape(text))

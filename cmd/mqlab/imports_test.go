@@ -105,14 +105,16 @@ func allowed() map[string][]string {
 			"mqlab/compose", "mqlab/compose/container", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/gate/tunnel",
 			"mqlab/gate/wire", "mqlab/internal/dotenv", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/explore",
 			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/propose", "mqlab/labs/runner",
-			"mqlab/labs/servers", "mqlab/labs/source", "mqlab/labs/survey",
+			"mqlab/labs/servers", "mqlab/labs/source", "mqlab/labs/survey", "mqlab/cmd/mqlab/internal/samples",
 		},
 		"mqlab/brokers/internal/simclock":     {},
 		"mqlab/gate/launch":                   {"mqlab/internal/confine", "mqlab/internal/decrypt", "mqlab/internal/operation", "mqlab/internal/stacks", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/relay", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
 		"mqlab/compose/database/databasetest": {"mqlab/internal/short", "mqlab/compose/database", "mqlab/brokers/process"},
 
 		// The way of a message to its handler.
-		"mqlab/labs/internal/topology": {"mqlab/brokers", "mqlab/gate/wire", "mqlab/labs"},
+		"mqlab/internal/textfile":          {},
+		"mqlab/cmd/mqlab/internal/samples": {"mqlab/internal/textfile", "mqlab/labs/source"},
+		"mqlab/labs/internal/topology":     {"mqlab/brokers", "mqlab/gate/wire", "mqlab/labs"},
 
 		// The sandbox.
 		"mqlab/internal/confine":    {"mqlab/internal/decrypt"},
@@ -339,6 +341,7 @@ func libraries() map[string][]string {
 		"mqlab/labs/internal/store":         {redis, "go.mongodb.org/mongo-driver"},
 		"mqlab/labs/internal/harm":          {"golang.org/x/sys"},
 		"mqlab/labs/source":                 {yaml},
+		"mqlab/internal/textfile":           {"golang.org/x/text"},
 		"mqlab/cmd/mqlab/internal/corpus":   {yaml},
 
 		"mqlab/internal/decrypt":               {"golang.org/x/crypto/chacha20poly1305"},

@@ -9,6 +9,8 @@ import (
 	"io"
 	"sync"
 	"time"
+
+	"github.com/mqlab/mqlab/internal/message"
 )
 
 // Delivery is a message on its way to the program.
@@ -39,6 +41,8 @@ type Publication struct {
 	Unconfirmed bool
 	// Half is set for the commit of a half message. If the commit is lost, the broker asks the program.
 	Half bool
+	// Sample returns the whole message. Call it only while the tap waits for the watcher.
+	Sample func() message.Sample
 }
 
 // Subscription describes how the program reads a queue or topic.

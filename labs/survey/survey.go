@@ -134,8 +134,9 @@ func (p Program) open(ctx context.Context, proto wire.Protocol, at *url.URL, w w
 
 // quest is the purpose of a survey.
 type quest struct {
-	goal string // describes done, for an error
-	done func() bool
+	goal   string // describes done, for an error
+	done   func() bool
+	finite bool // the quest is also done when the program has succeeded
 	// mend removes an obstacle, and reports whether a new start may get further.
 	mend func() (again bool, err error)
 	// retry reports whether a program that has ended may get further at its next start.
@@ -167,7 +168,7 @@ func (p Program) pursue(ctx context.Context, l *launch.Launcher, g *guard, q que
 		l.Flush()
 		_, _ = l.Bury(ctx) // the next start would otherwise wait for its own session, and then time out
 		switch err = errors.Join(err, ctx.Err(), process.Refused(), g.err()); {
-		case err != nil, q.done() && !again:
+		case err != nil, q.done() && !again, q.finite && ended && succeeded(process):
 			return err
 		case again && starts < mostStarts:
 		case ended && q.retry():
@@ -196,6 +197,11 @@ func (p Program) watch(l *launch.Launcher, process launch.Process, learned int, 
 		again = again || l.Learned() > learned || stuck && l.Guess()
 	}
 	return again, ended, err
+}
+
+func succeeded(p launch.Process) bool {
+	code, signal := p.Exit()
+	return code == 0 && signal == 0
 }
 
 func lastWords(output launch.Tail) string {

@@ -6,7 +6,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mqlab/mqlab/brokers/wire/kafka"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/message"
 )
 
 // producer identifies an idempotent producer. A restart changes the epoch, so the open
@@ -93,7 +95,8 @@ func (p *program) produce(e *effect, to wire.Partition, raw []byte, unconfirmed 
 	got, _ := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{}, &kmsg.FetchResponseTopicPartition{RecordBatches: raw}, p.decompressor, nil)
 	var sent []wire.Publication
 	for _, r := range got.Records {
-		sent = append(sent, wire.Publication{To: to.Topic, Body: r.Value, Labels: labels(r), Unconfirmed: unconfirmed})
+		sent = append(sent, wire.Publication{To: to.Topic, Body: r.Value, Labels: labels(r), Unconfirmed: unconfirmed,
+			Sample: func() message.Sample { return kafka.Sample(to.Topic, r) }})
 	}
 	var head kmsg.RecordBatch
 	idempotent := sent != nil && head.ReadFrom(raw) == nil && head.Magic == 2 && head.ProducerID >= 0

@@ -13,6 +13,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers/wire/pulsar"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/message"
 )
 
 // beat is how often the tap pings a side that waits for the watcher. The brokers that mqlab
@@ -123,6 +124,7 @@ func (t *tap) effectOf(f pulsar.Frame) (e effect) {
 		topic := t.producers[f.Number(1, 0)]
 		for _, m := range pulsar.Unpack(f.Payload) {
 			e.sent = append(e.sent, wire.Publication{To: plain(topic), Body: m.Body, Labels: m.Labels,
+				Sample:    func() message.Sample { return m.Sample(plain(topic)) },
 				Transient: strings.HasPrefix(topic, "non-persistent://")})
 		}
 		return t.unlessInTransaction(e, f, 4)

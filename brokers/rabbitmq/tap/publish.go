@@ -9,6 +9,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers/wire/amqp"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/message"
 )
 
 const (
@@ -23,6 +24,7 @@ const (
 func (t *tap) publication(c *channel, m *amqp.Command) wire.Publication {
 	p := wire.Publication{To: m.RoutingKey, Labels: labels(m), Body: m.Body, Expires: m.Message.Expiration != "",
 		Transient: m.Message.DeliveryMode != persistent, Unconfirmed: !c.confirms && !c.inTx}
+	p.Sample = func() message.Sample { return sampleOf(m) }
 	_, p.Delayed = m.Message.Headers.Get("x-delay")
 	if m.Exchange != "" {
 		p.To = m.Exchange + "/" + m.RoutingKey

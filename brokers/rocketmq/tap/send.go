@@ -33,7 +33,7 @@ func labels(m remoting.Message) string {
 }
 
 func publication(m remoting.Message) wire.Publication {
-	return wire.Publication{To: topicOf(m), Body: m.Body, Labels: labels(m)}
+	return wire.Publication{To: topicOf(m), Body: m.Body, Labels: labels(m), Sample: m.Sample}
 }
 
 // sentBy returns the messages that a request makes visible to consumers.

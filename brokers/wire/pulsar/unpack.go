@@ -11,6 +11,8 @@ import (
 	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
 	"github.com/pierrec/lz4/v4"
+
+	"github.com/mqlab/mqlab/internal/message"
 )
 
 // maxUnpacked bounds a decompressed payload, in bytes.
@@ -26,8 +28,10 @@ const (
 
 // Unpacked is one message of a payload.
 type Unpacked struct {
-	Body   []byte
-	Labels string // the key and the values of the properties
+	Body       []byte
+	Labels     string // the key and the values of the properties
+	Key        string
+	Properties map[string]string
 }
 
 // Unpack decompresses a payload and splits a batch. A payload that cannot be decompressed, such
@@ -44,7 +48,7 @@ func Unpack(payload []byte) (all []Unpacked) {
 	encrypted := m.Has(13)
 	opaque := err != nil || encrypted
 	if opaque || !m.Has(11) {
-		return []Unpacked{{body, labels(m.Text(6), m.Flag(17), m.Blobs[4])}}
+		return []Unpacked{unpacked(body, m.Text(6), m.Flag(17), m.Blobs[4])}
 	}
 	for len(body) > 4 {
 		end := 4 + uint64(binary.BigEndian.Uint32(body))
@@ -56,23 +60,30 @@ func Unpack(payload []byte) (all []Unpacked) {
 		if body = body[end:]; err != nil || size > uint64(len(body)) {
 			break
 		}
-		all = append(all, Unpacked{body[:size:size], labels(single.Text(2), single.Flag(6), single.Blobs[1])})
+		all = append(all, unpacked(body[:size:size], single.Text(2), single.Flag(6), single.Blobs[1]))
 		body = body[size:]
 	}
 	return all
 }
 
-func labels(key string, encoded bool, properties [][]byte) string {
+func unpacked(body []byte, key string, encoded bool, properties [][]byte) Unpacked {
 	if plain, err := base64.StdEncoding.DecodeString(key); encoded && err == nil {
 		key = string(plain)
 	}
-	all := []string{key}
+	all, named := []string{key}, map[string]string{}
 	for _, raw := range properties {
 		if property, err := Decode(raw); err == nil {
-			all = append(all, property.Text(2))
+			all, named[property.Text(1)] = append(all, property.Text(2)), property.Text(2)
 		}
 	}
-	return strings.Join(all, " ")
+	return Unpacked{body, strings.Join(all, " "), key, named}
+}
+
+// Sample returns the message of a topic.
+func (u Unpacked) Sample(topic string) message.Sample {
+	s := message.New(topic, []byte(u.Key), u.Body)
+	s.Headers = message.FieldsOf(u.Properties)
+	return s
 }
 
 func decompress(codec uint64, packed []byte, size uint64) ([]byte, error) {

@@ -89,7 +89,11 @@ func (l *learner) findSource(ctx context.Context) error {
 		return err
 	}
 	l.Status("looking for the program's queue or topic")
-	d, found, err := l.survey(ctx)
+	var found survey.Found
+	d, err := l.survey(ctx, func(p survey.Program, d brokers.Driver, at brokers.Address, protocol wire.Protocol) (err error) {
+		found, err = p.Subscriptions(ctx, d, at, protocol)
+		return err
+	})
 	l.Status("")
 	if err != nil && l.test.send != "" {
 		l.Say("For the worker of a job queue, add --server, as in --server redis.")
@@ -157,15 +161,17 @@ func flagsOf(d brokers.Driver, s wire.Subscription) []string {
 	return []string{"--topic", s.To, "--group", s.By}
 }
 
+type surveyRun func(survey.Program, brokers.Driver, brokers.Address, wire.Protocol) error
+
 // survey runs the program on a simulated broker, where it can take nobody's messages.
-func (l *learner) survey(ctx context.Context) (d brokers.Driver, found survey.Found, err error) {
+func (l *learner) survey(ctx context.Context, run surveyRun) (d brokers.Driver, err error) {
 	lab, err := l.sketch().Expanded(os.LookupEnv)
 	if err != nil {
-		return nil, found, err
+		return nil, err
 	}
 	o, err := l.Opener()
 	if err != nil {
-		return nil, found, err
+		return nil, err
 	}
 	defer l.close(o)
 	p := survey.Program{Test: lab.Scenario.Test, Patience: cmp.Or(l.test.timeout, timing.DefaultPatience)}
@@ -177,22 +183,21 @@ func (l *learner) survey(ctx context.Context) (d brokers.Driver, found survey.Fo
 		d, err = l.product(ctx, &p, world)
 	}
 	if err != nil {
-		return nil, found, err
+		return nil, err
 	}
 	o.Note = func(string) {}
 	simulated, _ := compose.ParseChoices(products.Registry(), []string{compose.Embedded}) // a valid choice
 	broker, err := o.OpenOwn(ctx, d.Name(), simulated)
 	if err != nil {
-		return nil, found, err
+		return nil, err
 	}
 	defer func() { l.Mention(broker.Release()) }()
 	protocol := *products.ProtocolOf(d.Name())
 	protocol.Login = cmp.Or(l.test.login, protocol.Login)
 	if err := world.SetUp(ctx, &p, protocol, broker.Origin().Address.URL()); err != nil {
-		return nil, found, err
+		return nil, err
 	}
-	found, err = p.Subscriptions(ctx, d, broker.Origin().Address, protocol)
-	return d, found, err
+	return d, run(p, d, broker.Origin().Address, protocol)
 }
 
 // product returns the product that --broker names, or else the product that the set-up or the program looks for.

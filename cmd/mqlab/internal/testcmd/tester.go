@@ -1,4 +1,4 @@
-// Package testcmd has the commands that test a foreign program: test, init, and the hidden command that runs
+// Package testcmd has the commands that test a foreign program: test, init, record, and the hidden command that runs
 // inside a container. It turns flags and mqlab.yaml into tests for package explore, and prints their results.
 package testcmd
 
@@ -31,7 +31,7 @@ type Tester struct {
 
 // Commands returns the commands of this package.
 func (a *Tester) Commands() []*cobra.Command {
-	return []*cobra.Command{a.testCommand(), a.initCommand(), a.insideCommand()}
+	return []*cobra.Command{a.testCommand(), a.initCommand(), a.recordCommand(), a.insideCommand()}
 }
 
 func (a *Tester) close(o *compose.Opener) { a.Mention(o.Close()) }

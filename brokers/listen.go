@@ -1,0 +1,22 @@
+package brokers
+
+import (
+	"context"
+
+	"github.com/mqlab/mqlab/internal/message"
+)
+
+// Listener is a driver that can copy messages without taking them from any consumer.
+type Listener interface {
+	// Listen runs until ctx ends or an error occurs. It leaves no queue, group or offset on the broker.
+	Listen(ctx context.Context, at Address, l Listening) error
+}
+
+// Listening says which messages a Listener copies.
+type Listening struct {
+	Topic   string
+	Earlier bool            // begin with the oldest message of the topic
+	Routes  []message.Route // instead of a topic: the bindings of a temporary queue
+	Ready   func()          // is called once no new message can be missed
+	Take    func(message.Sample)
+}

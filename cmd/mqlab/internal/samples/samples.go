@@ -1,0 +1,85 @@
+// Package samples reads and writes files of real messages.
+package samples
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/mqlab/mqlab/internal/message"
+	"github.com/mqlab/mqlab/internal/textfile"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// The limits of a file. A saved lab holds the messages too, and may have 1 MiB.
+const (
+	MostMessages = 1000
+	MostBytes    = 900_000
+)
+
+// File is the content of a sample file.
+type File struct {
+	Broker   string           `json:"broker"` // the product; may be empty
+	Messages []message.Sample `json:"messages"`
+}
+
+// Read reads a file of mqlab record, of kcat -J, or of RabbitMQ's "Get messages".
+func Read(path string) (File, error) {
+	text, err := textfile.Read(path, MostBytes)
+	if err != nil {
+		return File{}, err
+	}
+	return parse(text)
+}
+
+func parse(text textfile.File) (f File, err error) {
+	if start := bytes.TrimSpace(text.Data); len(start) == 0 || start[0] == '{' || start[0] == '[' {
+		f, err = parseJSON(text)
+	} else {
+		f, err = parseYAML(text)
+	}
+	switch {
+	case err != nil:
+		return f, err
+	case len(f.Messages) == 0:
+		return f, fmt.Errorf("%s has no message", text.Path)
+	case len(f.Messages) > MostMessages:
+		return f, fmt.Errorf("%s has more than %d messages, which is the limit", text.Path, MostMessages)
+	case len(f.Text()) > MostBytes:
+		return f, fmt.Errorf("the messages of %s take more than %d bytes in Base64, which is the limit", text.Path, MostBytes)
+	}
+	return f, nil
+}
+
+func parseYAML(text textfile.File) (f File, _ error) {
+	for i, line := range bytes.Split(text.Data, []byte("\n")) {
+		if !utf8.Valid(line) {
+			return f, fmt.Errorf("%s:%d: the line is not in UTF-8; if the file is a bare body, pass it as --message @FILE", text.Path, i+1)
+		}
+	}
+	file := source.File{Path: text.Path, Text: string(text.Data)}
+	root, err := source.Decode(file, &f)
+	if err != nil {
+		return f, err
+	}
+	for i := range f.Messages {
+		if place, err := f.Messages[i].Check(); err != nil {
+			return f, file.ErrorAt(root.Find(fmt.Sprintf("$.messages[%d].%s", i, place)).Place, err.Error())
+		}
+	}
+	return f, nil
+}
+
+// Text returns the file as YAML.
+func (f File) Text() string {
+	var b strings.Builder
+	b.WriteString("# Real messages for mqlab test --sample. The bodies are as they were sent.\n")
+	b.WriteString(source.Encode(File{Broker: f.Broker}) + "messages:\n")
+	for _, m := range f.Messages {
+		lines := cmp.Or(strings.TrimSuffix(source.Encode(m), "\n"), "{}")
+		b.WriteString("  - " + strings.ReplaceAll(lines, "\n", "\n    ") + "\n")
+	}
+	return b.String()
+}
