@@ -113,7 +113,7 @@ func open(ctx context.Context, c Config, fill func(*Sandbox) error) (*Sandbox, e
 
 func (s *Sandbox) openNetwork() (err error) {
 	c := network.Config{
-		Logins: s.logins(), Clock: s.Clock, Note: s.notes.add, Refused: s.notes.refuse,
+		Logins: s.logins(), Registry: s.Test.RegistryCopy(), Clock: s.Clock, Note: s.notes.add, Refused: s.notes.refuse,
 		Fail: func(err error) { s.fail(failure{err}) },
 		Login: func(address *url.URL) {
 			if f := s.onLogin.Load(); f != nil {
@@ -147,7 +147,7 @@ func (s *Sandbox) logins() *database.Logins {
 	for _, text := range s.Test.Copies {
 		if u, ok := database.ParseURL(text); ok {
 			l.Copies = append(l.Copies, u)
-		} else {
+		} else if text != s.Test.RegistryCopy() {
 			s.fail(failure{errors.New("--copy needs the URL of a database, such as postgres://app@localhost/shop; " +
 				"percent-encode any #, / or % in its login")})
 		}

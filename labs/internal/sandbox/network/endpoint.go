@@ -13,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/internal/freeport"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/database"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/registry"
 )
 
 // endpoint listens in place of a server.
@@ -22,12 +23,13 @@ type endpoint struct {
 	port              uint16
 	listener          net.Listener
 
-	server  atomic.Pointer[database.Server] // nil unless a client has looked for a database
-	refused atomic.Bool
-	quiet   atomic.Bool // the clients send telemetry
-	silent  atomic.Bool // the clients wait for a greeting
-	early   atomic.Bool // the clients connect long before they speak, and need no greeting
-	trusted atomic.Bool // a client has accepted the certificate
+	server   atomic.Pointer[database.Server]   // nil unless a client has looked for a database
+	registry atomic.Pointer[registry.Registry] // likewise for a schema registry
+	refused  atomic.Bool
+	quiet    atomic.Bool // the clients send telemetry
+	silent   atomic.Bool // the clients wait for a greeting
+	early    atomic.Bool // the clients connect long before they speak, and need no greeting
+	trusted  atomic.Bool // a client has accepted the certificate
 }
 
 func (e *endpoint) listen() (err error) {
@@ -97,6 +99,8 @@ func (e *endpoint) serve(c *database.Client) {
 	c.Secure, c.SetBack = e.secure, func() { n.setbacks.Add(1) }
 	if e.hear(c); e.server.Load() != nil || e.identify(c) {
 		e.server.Load().Serve(n.ctx, c)
+	} else if r := e.registry.Load(); r != nil {
+		r.Serve(n.ctx, c)
 	}
 }
 
@@ -104,7 +108,7 @@ func (e *endpoint) serve(c *database.Client) {
 func (e *endpoint) hear(c *database.Client) {
 	expected := e.server.Load()
 	switch {
-	case expected == nil && e.early.Load():
+	case expected == nil && e.early.Load(), e.registry.Load() != nil:
 		c.FirstBytes()
 	case expected == nil, expected.Kind == labs.ProbeMySQL, expected.Used():
 	default:
@@ -122,6 +126,9 @@ func (e *endpoint) identify(c *database.Client) bool {
 	switch {
 	case kind != "":
 		e.become(kind)
+	case e.registry.Load() != nil, !c.Greeted() && registry.Addressed(c.FirstBytes()):
+		e.becomeRegistry()
+		return false
 	case errors.Is(err, database.ErrNotListening):
 		e.early.Store(true)
 		n.Refused(e.address, "its client was silent; a database stands in if the next one asks for it, or else "+advice(e.address, e.port, false))

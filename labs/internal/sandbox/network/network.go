@@ -20,6 +20,7 @@ import (
 	"github.com/mqlab/mqlab/internal/decrypt"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/database"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/registry"
 	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
 
@@ -27,6 +28,7 @@ import (
 type Config struct {
 	Logins   *database.Logins
 	Declared []labs.Server // the databases of --server, which take all hosts on their ports
+	Registry string        // the URL of the schema registry to copy; may be empty
 	Clock    func() *tracer.Clock
 	// Neighbour reports whether an address is private already, as another container of the test is. It may be nil.
 	Neighbour func(address string) bool
@@ -141,6 +143,12 @@ func (n *Network) Greet(address string, first []byte) bool {
 	if e == nil || e.server.Load() != nil {
 		return true
 	}
+	if registry.Addressed(first) {
+		e.becomeRegistry()
+	}
+	if e.registry.Load() != nil {
+		return true
+	}
 	kind, err := database.KindOf(first)
 	if err != nil {
 		e.quiet.Store(telemetryRequest().Match(first))
@@ -160,7 +168,9 @@ func (n *Network) Server(address string) *database.Server {
 }
 
 // Serves implements launch.Sandbox.
-func (n *Network) Serves(address string) bool { return n.Server(address) != nil }
+func (n *Network) Serves(address string) bool {
+	return n.Server(address) != nil || n.IsRegistry(address)
+}
 
 // Authority implements launch.Sandbox.
 func (n *Network) Authority() *wire.Authority { return n.authority }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/database"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/registry"
 	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
@@ -15,7 +16,8 @@ import (
 type Snapshot map[string]savedServer
 
 type savedServer struct {
-	kind     labs.ProbeKind
+	kind     labs.ProbeKind // empty for a schema registry
+	schemas  registry.Snapshot
 	original string
 	port     uint16
 	content  *database.Snapshot // nil if the server had not started
@@ -35,11 +37,14 @@ func (s Snapshot) Close() (err error) {
 func (n *Network) Save(ctx context.Context) (Snapshot, error) {
 	var mu sync.Mutex
 	saved := Snapshot{}
+	if err := n.saveRegistries(ctx, saved); err != nil {
+		return saved, err
+	}
 	return saved, n.together(func(e *endpoint, s *database.Server) error {
 		content, err := s.Save(ctx)
 		mu.Lock()
 		defer mu.Unlock()
-		saved[e.address] = savedServer{s.Kind, e.original, e.port, content}
+		saved[e.address] = savedServer{kind: s.Kind, original: e.original, port: e.port, content: content}
 		return err
 	})
 }
@@ -51,9 +56,14 @@ func (n *Network) Restore(ctx context.Context, from Snapshot) error {
 		if err != nil {
 			return err
 		}
-		if expected := e.server.Load(); expected == nil || !expected.Used() {
+		if saved.kind == "" {
+			e.becomeRegistry()
+		} else if expected := e.server.Load(); expected == nil || !expected.Used() {
 			e.server.Store(e.newServer(saved.kind))
 		}
+	}
+	if err := n.restoreRegistries(from); err != nil {
+		return err
 	}
 	return n.together(func(e *endpoint, s *database.Server) error { return s.Restore(ctx, from[e.address].content) })
 }
