@@ -32,7 +32,7 @@ type Test struct {
 	Next          []Next          `json:"next,omitempty" jsonschema:"the later messages of a life cycle, in order; probes read its end"`
 	Retry         bool            `json:"retry,omitempty" jsonschema:"the caller repeats a request until the request succeeds"`
 	Outage        source.Duration `json:"outage,omitempty" jsonschema:"how long the destination of the events stays away, and the limit for a lasting failure if time cannot skip; default 15s"`
-	Mocks         []string        `json:"mocks,omitempty" jsonschema:"HTTP services and mail servers for which mqlab stands in, each HOST[:PORT][=FILE]; FILE has the body of the answers"`
+	Mocks         []string        `json:"mocks,omitempty" jsonschema:"HTTP services and mail servers for which mqlab stands in, each HOST[:PORT][=FILE]; FILE has the body of the answers, or WireMock's mappings"`
 	KeyNames      []string        `json:"idempotency-keys,omitempty" jsonschema:"the headers, parameters or JSON fields in which HTTP services take an idempotency key, besides the usual ones"`
 	Servers       []string        `json:"servers,omitempty" jsonschema:"servers that run during the test, each redis, postgres, mysql, mongodb, nats, sqs or PORT: COMMAND"`
 	Reach         []string        `json:"reach,omitempty" jsonschema:"further servers that a program in the sandbox or the worker of a job queue may use, each HOST:PORT or the path of a Unix socket"`

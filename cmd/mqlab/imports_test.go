@@ -39,7 +39,7 @@ func allowed() map[string][]string {
 		"mqlab/brokers/standin":           {},
 		"mqlab/brokers/standin/PROTOCOL":  {"mqlab/brokers/standin", "mqlab/brokers/internal/simclock", "mqlab/brokers/wire/PROTOCOL"},
 		"mqlab/labs/sender":               {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire"},
-		"mqlab/gate/mock":                 {"mqlab/internal/operation", "mqlab/gate/moment", "mqlab/gate/wire"},
+		"mqlab/gate/mock":                 {"mqlab/internal/operation", "mqlab/internal/textfile", "mqlab/gate/moment", "mqlab/gate/wire"},
 		"mqlab/labs/propose":              {"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/probe", "mqlab/gate/moment", "mqlab/gate/mock", "mqlab/internal/dotenv", "mqlab/labs/internal/store/connect", "mqlab/labs/internal/store/login", "mqlab/labs/internal/store/sqlitecopy"},
 		"mqlab/labs/survey":               {"mqlab/labs/internal/topology", "mqlab/labs/internal/sandbox", "mqlab/labs/servers", "mqlab/labs", "mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/wire", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/labs/probe", "mqlab/labs/internal/harm", "mqlab/labs/internal/sent", "mqlab/labs/internal/store"},
 		"mqlab/labs/caller":               {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer"},
@@ -105,16 +105,17 @@ func allowed() map[string][]string {
 			"mqlab/compose", "mqlab/compose/container", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/gate/tunnel",
 			"mqlab/gate/wire", "mqlab/internal/dotenv", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/explore",
 			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/propose", "mqlab/labs/runner",
-			"mqlab/labs/servers", "mqlab/labs/source", "mqlab/labs/survey", "mqlab/cmd/mqlab/internal/samples",
+			"mqlab/labs/servers", "mqlab/labs/source", "mqlab/labs/survey", "mqlab/cmd/mqlab/internal/samples", "mqlab/gate/mock",
 		},
 		"mqlab/brokers/internal/simclock":     {},
 		"mqlab/gate/launch":                   {"mqlab/internal/confine", "mqlab/internal/decrypt", "mqlab/internal/operation", "mqlab/internal/stacks", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/relay", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
 		"mqlab/compose/database/databasetest": {"mqlab/internal/short", "mqlab/compose/database", "mqlab/brokers/process"},
 
 		// The way of a message to its handler.
-		"mqlab/internal/textfile":          {},
-		"mqlab/cmd/mqlab/internal/samples": {"mqlab/internal/textfile", "mqlab/labs/source"},
-		"mqlab/labs/internal/topology":     {"mqlab/brokers", "mqlab/gate/wire", "mqlab/labs"},
+		"mqlab/labs/internal/sandbox/registry": {},
+		"mqlab/internal/textfile":              {},
+		"mqlab/cmd/mqlab/internal/samples":     {"mqlab/internal/textfile", "mqlab/labs/source"},
+		"mqlab/labs/internal/topology":         {"mqlab/brokers", "mqlab/gate/wire", "mqlab/labs"},
 
 		// The sandbox.
 		"mqlab/internal/confine":    {"mqlab/internal/decrypt"},
@@ -136,6 +137,7 @@ func allowed() map[string][]string {
 		},
 		"mqlab/labs/internal/sandbox/folder": {"mqlab/internal/dbserver"},
 		"mqlab/labs/internal/sandbox/network": {
+			"mqlab/labs/internal/sandbox/registry",
 			"mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/internal/confine", "mqlab/internal/decrypt",
 			"mqlab/labs", "mqlab/labs/internal/child", "mqlab/labs/internal/sandbox/database", "mqlab/labs/internal/sandbox/files",
 			"mqlab/labs/internal/store", "mqlab/labs/internal/store/connect",
@@ -239,6 +241,7 @@ func allowed() map[string][]string {
 		"mqlab/labs/explore": {
 			"mqlab/labs/internal/sandbox", "mqlab/labs/internal/older",
 			"mqlab/labs/internal/topology",
+			"mqlab/labs/internal/topology", "mqlab/gate/mock",
 			"mqlab/labs/internal/sandbox",
 			"mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire",
 			"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence",
@@ -349,6 +352,7 @@ func libraries() map[string][]string {
 		"mqlab/labs/internal/sandbox/files":    {"golang.org/x/sys"},
 		"mqlab/labs/internal/sandbox/folder":   {"golang.org/x/sys"},
 		"mqlab/labs/internal/sandbox/network":  {"golang.org/x/sys"},
+		"mqlab/labs/internal/sandbox/registry": {franz + "/pkg/sr"},
 
 		"mqlab/gate/tracer/internal/entry": {"golang.org/x/sys"},
 		"mqlab/cmd/mqlab/internal/console": {"github.com/spf13/cobra"},

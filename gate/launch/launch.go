@@ -82,6 +82,8 @@ type Launcher struct {
 	Fence *Fence
 	// Keys tells the mocks where an idempotency key is. Set Keys before Start.
 	Keys moment.Keys
+	// Missed gets the requests for which a mock has no answer. It may be nil.
+	Missed func(mock.Miss)
 
 	trust  trust
 	bound  ports

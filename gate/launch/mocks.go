@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -17,8 +16,9 @@ import (
 // mocked is a service that a mock stands in for. It is the wire.Certifier of that mock.
 type mocked struct {
 	mock.Service
-	answer []byte
-	trust  *trust
+	answer   []byte
+	mappings *mock.Mappings
+	trust    *trust
 
 	asked, accepted atomic.Bool // a certificate
 	bypassed        atomic.Bool // the program has tried to reach the real service
@@ -41,9 +41,9 @@ func (l *Launcher) Mock(texts []string) error {
 			return fmt.Errorf("--mock needs tracing, or the program would reach the real service: %w", l.Untraced)
 		}
 		s, err := mock.Parse(text)
-		m := &mocked{Service: s, answer: []byte("{}"), trust: &l.trust}
-		if err == nil && s.File != "" {
-			m.answer, err = os.ReadFile(s.File)
+		m := &mocked{Service: s, trust: &l.trust}
+		if err == nil {
+			m.answer, m.mappings, err = s.Answers()
 		}
 		if err == nil {
 			err = l.trust.establish()
@@ -88,7 +88,7 @@ func (l *Launcher) serveMocks(ctx context.Context, t *tracer.Options, i *instanc
 		book = &l.book
 	}
 	for _, m := range mocks {
-		s := &mock.Server{Service: m.Service, Answer: m.answer, Book: book, Keys: l.Keys, Certifier: m}
+		s := &mock.Server{Service: m.Service, Answer: m.answer, Mappings: m.mappings, Missed: l.Missed, Book: book, Keys: l.Keys, Certifier: m}
 		s.Before = func(at moment.Moment, data []byte) mock.Fault {
 			return i.exchange(func(thread int) {
 				if at.Thread = thread; change != nil && l.Drained(ctx) == nil {

@@ -17,7 +17,7 @@ import (
 type Service struct {
 	Host string
 	Port uint16 // 0: every port
-	File string // has the body of the answers; empty: {}
+	File string // has the body of the answers, or mappings; empty: {}
 
 	scheme string // empty: the port decides
 }

@@ -43,6 +43,8 @@ const (
 type Server struct {
 	Service
 	Answer    []byte
+	Mappings  *Mappings  // replace Answer; may be nil
+	Missed    func(Miss) // may be nil
 	Book      *Book
 	Keys      moment.Keys
 	Certifier wire.Certifier
@@ -128,25 +130,26 @@ func (s *Server) exchange(req *http.Request, out io.ReadWriter) bool {
 	data := plainText(req, body)
 	reads := req.Method == http.MethodGet || req.Method == http.MethodHead || req.Method == http.MethodOptions
 	fault := s.Before(moment.Moment{Verb: moment.Send, Target: Prefix + s.String(), Text: line}, data)
-	status := http.StatusOK
+	answer := s.answer(req)
 	switch {
 	case fault == Ignored:
 		s.ignore(out)
 		return false
 	case fault == Refused:
-		return answerOf(req, http.StatusBadRequest, []byte(operation.Refusal)).Write(out) == nil && !req.Close
+		answer = answerOf(req, http.StatusBadRequest, []byte(operation.Refusal))
 	case fault == Unavailable:
-		status = http.StatusServiceUnavailable
-	case !reads && fault != Reset:
+		answer = answerOf(req, http.StatusServiceUnavailable, []byte("{}"))
+	case reads, fault == Reset, answer.StatusCode >= http.StatusBadRequest: // nothing is carried out
+	default:
 		head, _ := s.Keys.RequestOf(data)
 		if !s.Book.add(entry{s.String(), req.Method + " " + req.URL.RequestURI(), head.Key, string(body), req.Header.Get("Content-Type")}) {
-			status = http.StatusBadRequest
+			answer = reusedKey(req)
 		}
 	}
 	if fault == Reset || fault == LoseAnswer {
 		return false
 	}
-	return s.response(req, status).Write(out) == nil && !req.Close
+	return answer.Write(out) == nil && !req.Close
 }
 
 // ignore returns when the program has hung up.
@@ -171,16 +174,10 @@ func plainText(req *http.Request, body []byte) []byte {
 // changedBody is in both the status line and the body, because a client's error may quote either.
 const changedBody = "idempotency key reused with another body"
 
-func (s *Server) response(req *http.Request, status int) *http.Response {
-	switch status {
-	case http.StatusServiceUnavailable:
-		return answerOf(req, status, []byte("{}"))
-	case http.StatusBadRequest:
-		a := answerOf(req, status, []byte(`{"error": {"type": "idempotency_error", "message": "`+changedBody+`"}}`))
-		a.Status = changedBody
-		return a
-	}
-	return answerOf(req, status, s.Answer)
+func reusedKey(req *http.Request) *http.Response {
+	a := answerOf(req, http.StatusBadRequest, []byte(`{"error": {"type": "idempotency_error", "message": "`+changedBody+`"}}`))
+	a.Status = changedBody
+	return a
 }
 
 func answerOf(req *http.Request, status int, body []byte) *http.Response {

@@ -48,6 +48,7 @@ type Test struct {
 
 	earlier  []string // see Engine
 	topology *topology.Memory
+	misses   *misses
 }
 
 // Run performs the test here or in a container, when no other test uses the source. The results are
@@ -69,8 +70,8 @@ func (t *Test) Run(ctx context.Context) (*Result, error) {
 // perform runs the test's servers and the engine on this machine. command is the program's command line.
 func (t *Test) perform(ctx context.Context, command []string, reserve func(int64) (int64, error)) (result *Result, _ error) {
 	test := t.Lab.Scenario.Test
-	t.topology = new(topology.Memory)
-	defer func() { t.addTopology(result) }()
+	t.topology, t.misses = new(topology.Memory), new(misses)
+	defer func() { t.addLearned(result) }()
 	freeport.ReserveMentioned(slices.Concat(command, os.Environ(), test.Env, test.Probes(), []string{test.Request})...)
 	if test.Sandbox {
 		return t.performInSandbox(ctx, command, reserve)
@@ -102,14 +103,15 @@ func (t *Test) runEngine(ctx context.Context, sc *labs.Scenario, around *surroun
 	return result, err
 }
 
-// addTopology adds what the test has learned about the broker to a result, which may be nil.
-func (t *Test) addTopology(r *Result) {
+// addLearned adds what the test has learned about the broker and the mocks to a result, which may be nil.
+func (t *Test) addLearned(r *Result) {
 	if r == nil {
 		return
 	}
 	name := t.Lab.Scenario.Destination.Name()
 	routes, _ := t.topology.Routes(name)
 	r.Clues.Routes, r.History.Course.Supplied = topology.Choices(name, routes), t.topology.Supplied()
+	t.misses.addTo(r, t.Lab.Scenario.Test)
 }
 
 // takeTurn waits until no other test with this state folder uses the queue or topic of a shared
@@ -166,7 +168,7 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 			}
 			around.enclose(launcher)
 			launcher.Spare(probe.Servers(sc.Test)...)
-			launcher.Guessed = t.guessed
+			launcher.Guessed, launcher.Missed = t.guessed, t.misses.note
 			launcher.Keys = moment.KeysNamed(sc.Test.KeyNames)
 			if err := launcher.Mock(sc.Test.Mocks); err != nil {
 				launcher.Close()

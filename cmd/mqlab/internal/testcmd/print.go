@@ -155,6 +155,7 @@ func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
 	if failed {
 		a.quote(clues)
 	}
+	a.adviseOnMocks(clues.Misses, failed)
 	a.adviseOnRoutes(t, clues.Routes)
 }
 

@@ -38,7 +38,7 @@ func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
 		"`PROBE` that lists the program's events, if they do not go to the broker; an event may repeat")
 	s.DurationVar(&r.outage, "outage", 0, "how long the destination of the events stays away, and the limit for a lasting failure if time cannot skip (default 15s)")
 	s.StringArrayVar(&r.mocks, "mock", nil, "stand in for the HTTP service or mail server `HOST[:PORT][=FILE]`, with or without TLS; "+
-		"HTTP gets a 200 with {} or FILE; mail needs port 25, 465, 587 or 2525, or smtp://HOST:PORT; "+
+		"HTTP gets a 200 with {} or FILE, or the answers of WireMock's mappings in a file or folder; mail needs port 25, 465, 587 or 2525, or smtp://HOST:PORT; "+
 		"--probe mock lists the requests and mails that were carried out")
 	s.StringArrayVar(&r.keyNames, "idempotency-key", nil,
 		"`NAME` of the header, parameter or JSON field by which an HTTP service recognizes a repeated request")
@@ -49,7 +49,7 @@ func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
 		"let a program in the sandbox, or the worker of a job queue, connect to `HOST:PORT` or a Unix socket; mqlab refuses all servers that no flag names")
 	s.BoolVar(&r.sandbox, "sandbox", false,
 		"run on private copies of the program's databases and files, with a closed network; the test changes nothing outside, except what --reach names")
-	s.StringArrayVar(&r.copies, "copy", nil, "copy the database at `URL` into the sandbox, with the login in that URL (default: the program's own, if it is on this machine)")
+	s.StringArrayVar(&r.copies, "copy", nil, "copy the database or schema registry at `URL` into the sandbox, with the login in that URL (default: the program's own, if it is on this machine)")
 	s.DurationVar(&r.wait, "wait", 0, "how long the program gets to settle (default: 10m of skipped time; for a missing job 24h, or 2m of real time)")
 	s.BoolVar(&r.realTime, "real-time", false, "never skip time")
 	s.BoolVar(&r.disposable, "disposable", false,

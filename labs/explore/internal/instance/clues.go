@@ -3,6 +3,7 @@ package instance
 import (
 	"slices"
 
+	"github.com/mqlab/mqlab/gate/mock"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -23,6 +24,7 @@ type Clues struct {
 	Row  string
 	// Routes lists the bindings of the tested queue, or the tags of the subscription.
 	Routes []message.Route
+	Misses []mock.Miss
 }
 
 // Clues returns the clues of the instances, and notes their connections in the course of the test. Call it before

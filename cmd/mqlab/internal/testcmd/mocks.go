@@ -1,0 +1,21 @@
+package testcmd
+
+import (
+	"github.com/mqlab/mqlab/gate/mock"
+)
+
+// adviseOnMocks prints a mapping for each request without an answer. The default answer matters only if it was not enough.
+func (a *Tester) adviseOnMocks(misses []mock.Miss, failed bool) {
+	for _, m := range misses {
+		switch {
+		case m.File != "":
+			a.Note("  %s has no answer for %s %s, and gave a 404; fill in this mapping, and add it to %s:", m.Service, m.Method, m.Path, m.File)
+		case failed:
+			a.Note("  %s has answered %s %s with {}; if the program needs more, fill in this mapping, and pass its file as --mock %[1]s=FILE:",
+				m.Service, m.Method, m.Path)
+		default:
+			continue
+		}
+		a.Note("    %s", m.Mapping())
+	}
+}

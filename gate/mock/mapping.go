@@ -1,0 +1,182 @@
+package mock
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"io/fs"
+	"maps"
+	"net/http"
+	"os"
+	"regexp"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/textfile"
+)
+
+// mapping is the part of a WireMock stub that mqlab supports.
+type mapping struct {
+	priority  int
+	method    string
+	url       *regexp.Regexp // nil matches all
+	withQuery bool
+
+	status int
+	header http.Header
+	body   []byte
+}
+
+const anyMethod = "ANY"
+
+func (m *mapping) matches(req *http.Request) bool {
+	if m.method != anyMethod && m.method != req.Method {
+		return false
+	}
+	if m.withQuery {
+		return m.url.MatchString(req.URL.RequestURI())
+	}
+	return m.url == nil || m.url.MatchString(req.URL.EscapedPath())
+}
+
+func (m *mapping) response(req *http.Request) *http.Response {
+	a := answerOf(req, m.status, m.body)
+	maps.Copy(a.Header, m.header)
+	return a
+}
+
+// parseMapping refuses each key that it does not know, because to ignore it would change the answers.
+func parseMapping(v textfile.Value, bodies string) (mapping, error) {
+	const defaultPriority = 5
+	m := mapping{priority: defaultPriority, method: anyMethod, status: http.StatusOK, header: http.Header{}}
+	if !v.Get("request").Is('{') || !v.Get("response").Is('{') {
+		return m, v.Errorf(`expected a mapping with the objects "request" and "response"`)
+	}
+	err := eachMember(v, func(member textfile.Value) error {
+		switch member.Key {
+		case "request":
+			return eachMember(member, m.readRequest)
+		case "response":
+			return eachMember(member, func(v textfile.Value) error { return m.readResponse(v, bodies) })
+		case "priority":
+			return member.Into(&m.priority, "a whole number")
+		case "id", "uuid", "name", "persistent", "metadata", "insertionIndex", "$schema":
+			return nil
+		}
+		return unsupported(member, "request, response and priority")
+	})
+	return m, err
+}
+
+func eachMember(object textfile.Value, read func(textfile.Value) error) error {
+	seen := map[string]bool{}
+	for _, member := range object.Children() {
+		if seen[member.Key] {
+			return member.Errorf("%.80q stands twice", member.Key)
+		}
+		seen[member.Key] = true
+		if member.Is('n') { // null
+			continue
+		}
+		if err := read(member); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func unsupported(v textfile.Value, supported string) error {
+	return v.Errorf("mqlab does not support %.80q; here it reads %s", v.Key, supported)
+}
+
+func (m *mapping) readRequest(v textfile.Value) error {
+	switch v.Key {
+	case "method":
+		err := v.Into(&m.method, "a string")
+		m.method = strings.ToUpper(strings.TrimSpace(m.method))
+		return err
+	case "url", "urlPath", "urlPattern", "urlPathPattern", "urlPathTemplate":
+		return m.readURL(v)
+	}
+	return unsupported(v, "method, url, urlPath, urlPattern, urlPathPattern and urlPathTemplate")
+}
+
+var quotedVariable = lazy.Regexp(`\\\{[^/]+?\\\}`)
+
+func (m *mapping) readURL(v textfile.Value) (err error) {
+	var pattern string
+	if err := v.Into(&pattern, "a string"); err != nil {
+		return err
+	}
+	if m.url != nil {
+		return v.Errorf("a request may have only one key for its URL")
+	}
+	if !strings.HasSuffix(v.Key, "Pattern") {
+		if !strings.HasPrefix(pattern, "/") {
+			return v.Errorf("%q must begin with /", v.Key)
+		}
+		pattern = regexp.QuoteMeta(pattern)
+	}
+	if v.Key == "urlPathTemplate" {
+		pattern = quotedVariable().ReplaceAllString(pattern, "[^/]+")
+	}
+	m.withQuery = !strings.HasPrefix(v.Key, "urlPath")
+	if m.url, err = regexp.Compile("^(?:" + pattern + ")$"); err != nil {
+		return v.Errorf("%w", err)
+	}
+	return nil
+}
+
+func (m *mapping) readResponse(v textfile.Value, bodies string) error {
+	switch v.Key {
+	case "status":
+		if err := v.Into(&m.status, ""); err != nil || m.status < 200 || m.status > 599 {
+			return v.Errorf(`"status" must be a number between 200 and 599`)
+		}
+		return nil
+	case "headers":
+		return cmp.Or(v.Into(new(map[string]any), "an object"), eachMember(v, m.readHeader))
+	case "body", "jsonBody", "base64Body", "bodyFileName":
+		if m.body != nil {
+			return v.Errorf("a response may have only one key for its body")
+		}
+		return m.readBody(v, bodies)
+	}
+	return unsupported(v, "status, headers, body, jsonBody, base64Body and bodyFileName")
+}
+
+func (m *mapping) readHeader(v textfile.Value) error {
+	values := []string{""}
+	var target any = &values[0]
+	if v.Is('[') {
+		target = &values
+	}
+	err := v.Into(target, "a string, or a list of strings")
+	m.header[http.CanonicalHeaderKey(v.Key)] = values
+	return err
+}
+
+func (m *mapping) readBody(v textfile.Value, bodies string) (err error) {
+	if !utf8.Valid(v.Raw) {
+		return v.Errorf("the body is not in UTF-8; save the file in that encoding, or use base64Body")
+	}
+	switch v.Key {
+	case "jsonBody":
+		var compact bytes.Buffer
+		err = json.Compact(&compact, v.Raw)
+		m.body = compact.Bytes()
+		return err
+	case "base64Body":
+		return v.Into(&m.body, "a string in Base64")
+	}
+	var text string
+	if err := v.Into(&text, "a string"); err != nil || v.Key == "body" {
+		m.body = []byte(text)
+		return err
+	}
+	if m.body, err = fs.ReadFile(os.DirFS(bodies), strings.TrimPrefix(text, "/")); err != nil {
+		return v.Errorf("read the body in %s: %w", bodies, err)
+	}
+	return nil
+}
