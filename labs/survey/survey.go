@@ -28,6 +28,8 @@ const (
 	privateFirst = 10 * time.Second
 	// burst is the silence after which a program has made all its subscriptions.
 	burst = time.Second
+	// noticeAfter is when the user learns of an error that the starting program has printed.
+	noticeAfter = 12 * time.Second
 	// mostStarts bounds the starts. Each start may find a further missing queue.
 	mostStarts = 8
 )
@@ -157,13 +159,15 @@ func (p Program) run(ctx context.Context, l *launch.Launcher, g *guard, q quest)
 func (p Program) pursue(ctx context.Context, l *launch.Launcher, g *guard, q quest) error {
 	defer g.Copies()
 	for starts := 1; ; starts++ {
-		var output launch.Tail
+		output := new(sharedTail)
 		learned := l.Learned()
-		process, err := g.start(ctx, l, launch.Options{Command: p.Command, Output: &output})
+		process, err := g.start(ctx, l, launch.Options{Command: p.Command, Output: output})
 		if err != nil {
 			return err
 		}
+		notice := time.AfterFunc(noticeAfter, func() { p.noteSlowStart(q, output.copy()) })
 		again, ended, err := p.watch(l, process, learned, q)
+		notice.Stop()
 		process.Kill()
 		l.Flush()
 		_, _ = l.Bury(ctx) // the next start would otherwise wait for its own session, and then time out
@@ -173,9 +177,9 @@ func (p Program) pursue(ctx context.Context, l *launch.Launcher, g *guard, q que
 		case again && starts < mostStarts:
 		case ended && q.retry():
 		case ended:
-			return fmt.Errorf("the command ended before it had %s: %s%s", q.goal, launch.Ending(process), lastWords(output))
+			return fmt.Errorf("the command ended before it had %s: %s%s", q.goal, launch.Ending(process), lastWords(output.copy()))
 		default:
-			return fmt.Errorf("the program has not %s within %s%s", q.goal, p.Patience, lastWords(output))
+			return fmt.Errorf("the program has not %s within %s%s", q.goal, p.Patience, lastWords(output.copy()))
 		}
 	}
 }
@@ -202,12 +206,4 @@ func (p Program) watch(l *launch.Launcher, process launch.Process, learned int, 
 func succeeded(p launch.Process) bool {
 	code, signal := p.Exit()
 	return code == 0 && signal == 0
-}
-
-func lastWords(output launch.Tail) string {
-	const lines = 5
-	if last := output.Lines(lines); last != "" {
-		return "; its last lines:\n" + last
-	}
-	return ""
 }

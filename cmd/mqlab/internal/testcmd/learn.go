@@ -43,6 +43,11 @@ func (a *Tester) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet) 
 	return err
 }
 
+// Note hides the secrets in a line of the survey, which may quote the program.
+func (l *learner) Note(format string, args ...any) {
+	l.Tester.Note("%s", filterOf(l.sketch()).Hide(fmt.Sprintf(format, args...)))
+}
+
 // set adds flags with their values.
 func (l *learner) set(words ...string) (err error) {
 	for pair := range slices.Chunk(words, 2) {

@@ -6,7 +6,12 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
+	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
 // readBody sets f.body. It reads the file of --message only once, because the file may be a pipe.
@@ -53,4 +58,22 @@ func bodyOf(text string) (string, error) {
 	}
 	b, err := os.ReadFile(file)
 	return string(b), err
+}
+
+// adviseOnMessage follows a baseline run in which a message has arrived, and has proved nothing.
+func (a *Tester) adviseOnMessage(t *testreport.Test) {
+	sc := &t.Lab.Scenario
+	if sc.Message == "" || sc.Request() != "" || t.Findings[0].Outcome != evidence.Inconclusive {
+		return
+	}
+	driver, err := products.DriverOf(t.Lab.Product)
+	if err != nil {
+		return
+	}
+	from := []string{"--" + sc.Destination.Kind(), sc.Destination.Name()}
+	if binding, isAlias := message.OfAlias(sc.Destination.Queue); isAlias {
+		from = binding.Flags()
+	}
+	a.Note("  if the handler needs another body or a --header, test with real messages from your development broker:")
+	a.Note("    mqlab record --broker %s://localhost:%d %s", driver.Scheme(), products.ProtocolOf(t.Lab.Product).Port, source.Shell(from...))
 }

@@ -3,6 +3,7 @@ package testcmd
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -157,9 +158,12 @@ func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
 	}
 	a.adviseOnMocks(clues.Misses, failed)
 	a.adviseOnRoutes(t, clues.Routes)
+	if failed && clues.Seen != nil {
+		a.adviseOnMessage(t)
+	}
 }
 
-// quote prints the program's exits and errors, or else its last lines.
+// quote prints the program's exits, its errors or its last lines, and its steps.
 func (a *Tester) quote(clues explore.Clues) {
 	if clues.Exits > 0 {
 		a.Note("  the program has exited %d time(s), most recently with: %s", clues.Exits, clues.Exit)
@@ -167,9 +171,20 @@ func (a *Tester) quote(clues explore.Clues) {
 	for i, line := range clues.Errors {
 		a.Note("  the program's %s error: %s", [...]string{"first", "last"}[i], line)
 	}
-	for line := range strings.Lines(clues.LastWords) {
-		if clues.Errors == nil {
-			a.Note("  %s", strings.TrimSuffix(line, "\n"))
-		}
+	words := clues.LastWords
+	switch {
+	case clues.Errors == nil:
+	case clues.Trace != "" && !slices.Contains(clues.Errors, strings.TrimSpace(clues.Trace)):
+		words = "in full:\n" + clues.Trace
+	case strings.HasSuffix(words, clues.Errors[len(clues.Errors)-1]):
+		words = ""
+	default:
+		words = "its last lines:\n" + words
+	}
+	for line := range strings.Lines(words) {
+		a.Note("  %s", strings.TrimSuffix(line, "\n"))
+	}
+	if clues.Seen != nil {
+		a.Note("  what mqlab saw: %s", strings.Join(clues.Seen, ", "))
 	}
 }

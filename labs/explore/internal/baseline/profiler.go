@@ -58,6 +58,7 @@ type Profiler struct {
 // Run starts the program, and measures its first messages.
 func (p *Profiler) Run(ctx context.Context) error {
 	p.Progress.Report(progress.Progress{Phase: progress.Baseline})
+	defer p.explainWaits()()
 	p.trial = read.Trials(p.Ledger)[0]
 	if err := p.Supervisor.FirstStart(ctx, p.Patience); err != nil {
 		return err

@@ -1,9 +1,12 @@
 package instance
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/gate/mock"
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -14,6 +17,8 @@ import (
 type Clues struct {
 	LastWords string   // of the latest instance, before mqlab has stopped it
 	Errors    []string // the first and the last line of the program that report an error
+	Trace     string   // the last error in full
+	Seen      []string // the steps from the delivery of the latest message of the baseline run
 	Exits     int      // how often the program has ended by itself
 	Exit      string   // the latest such end
 	Sought    int      // the usual port of another product that the program has tried to reach
@@ -44,9 +49,48 @@ func (s *Supervisor) Clues(course *history.Course) Clues {
 		// mqlab has removed the obstacles of earlier starts, such as a missing queue.
 		firstReady := slices.IndexFunc(r.Instances, func(i *ledger.Instance) bool { return i.Ready })
 		starts := r.Instances[max(0, firstReady):]
+		c.Seen = s.seen(r)
+		for _, i := range starts[:min(len(starts), timing.FutileStarts)] {
+			c.Trace = cmp.Or(s.Hide.Trace(i), c.Trace)
+		}
 		if all := s.Hide.Errors(starts[:min(len(starts), timing.FutileStarts)]); all != nil {
 			c.Errors = slices.Compact([]string{all[0], all[len(all)-1]})
 		}
 	})
 	return c
+}
+
+// seen names each kind of step since the first arrival in the latest line of the baseline run.
+func (s *Supervisor) seen(r *ledger.Records) (steps []string) {
+	const most = 12
+	line := r.Trials[0].Line
+	first := slices.IndexFunc(line, moment.Moment.Arrives)
+	if first < 0 {
+		return nil
+	}
+	for _, m := range line[first:] {
+		step := s.Hide.Text(cmp.Or(m.Operation, moment.General(m.Titled())))
+		if m.Unchanged {
+			step += " (no row)"
+		}
+		if tells := !m.Log && !m.Upkeep && !m.Rest; tells && !slices.Contains(steps, step) {
+			steps = append(steps, step)
+		}
+	}
+	return steps[:min(len(steps), most)]
+}
+
+// Unfinished describes a first message that the program has got and not finished, or returns "".
+func (s *Supervisor) Unfinished() string {
+	return ledger.Read(s.Ledger, func(r *ledger.Records) string {
+		steps, messages := s.seen(r), r.Trials[0].Messages
+		if steps == nil || len(messages) != 1 || messages[0].Owed == 0 {
+			return ""
+		}
+		text := "the first message is not finished yet; so far mqlab has seen: " + strings.Join(steps, ", ")
+		if last := s.Hide.LastLines(r.Latest(), 1); last != "" {
+			text += "; the program's last line: " + last
+		}
+		return text
+	})
 }

@@ -62,3 +62,6 @@ func (f Filter) Errors(instances []*ledger.Instance) (all []string) {
 	}
 	return all
 }
+
+// Trace returns the latest error of an instance in full.
+func (f Filter) Trace(i *ledger.Instance) string { return f.Text(i.Output.Trace()) }

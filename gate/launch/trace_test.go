@@ -1,0 +1,24 @@
+package launch
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestTrace(t *testing.T) {
+	for _, want := range []string{
+		"Traceback (most recent call last):\n  File \"a.py\", line 1\nKeyError: 'id'",
+		"java.lang.IllegalStateException: a\n\tat A.b\nCaused by: java.io.IOException: b\n\tat C.d",
+		"Error: Cannot find module 'x'\nRequire stack:\n- a.js\n    at load {\n  code: 1\n}",
+		`{"level": "error", "why": "` + strings.Repeat("x", 1000) + `"}`,
+		"",
+	} {
+		if got := new(Tail("started\n  with a banner\n" + want + "\nbye\n")).Trace(); got != want {
+			t.Errorf("got\n%s\nwant\n%s", got, want)
+		}
+	}
+	deep := Tail("AException\n" + strings.Repeat("\tat A.b\n", 500) + "Caused by: BException")
+	if got := deep.Trace(); len(got) > 200 || !strings.HasSuffix(got, "BException") {
+		t.Errorf("got\n%s", got)
+	}
+}
