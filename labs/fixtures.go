@@ -27,6 +27,7 @@ type Fixture struct {
 	Seed    string // SQL or command to run before the send; may be empty
 	Request string // calls a tested service; may be empty
 	Route   message.Route
+	Sample  *message.Sample // see brokers.Message
 }
 
 // fixtures reads the message files that the scenario names.

@@ -43,7 +43,7 @@ func (sc *Scenario) Supply() int {
 	case sc.Test == nil, !sc.Test.Sandbox, sc.Test.InContainer(), sc.Send != "", HasPlaceholder(sc.Templates()):
 		return 0
 	}
-	return 1
+	return max(1, len(sc.Test.Samples))
 }
 
 // SetMessage sets the body of the messages. A binary body is encoded, because YAML holds only text.
@@ -118,6 +118,7 @@ func (f Fixture) Message() brokers.Message {
 		Body:          f.Body,
 		Sequence:      f.Sequence,
 		Route:         f.Route,
+		Sample:        f.Sample,
 	}
 }
 

@@ -22,33 +22,34 @@ type Test struct {
 	Image         string   `json:"image,omitempty" jsonschema:"instead of compose: the container image to test"`
 	Create        []string `json:"create,omitempty" jsonschema:"further queues or topics that must exist before the program starts"`
 	message.Route `json:",inline"`
-	Env           []string        `json:"env,omitempty" jsonschema:"variables for the program, each NAME=VALUE"`
-	Probe         string          `json:"probe" jsonschema:"where to look up which messages were handled, as in --probe; state compares all stores"`
-	MoreProbes    []string        `json:"more-probes,omitempty" jsonschema:"further probes; each message must be once in each probe"`
-	Events        []string        `json:"events,omitempty" jsonschema:"probes that list the program's events; each message must be in each, and may be there twice"`
-	Invariants    []string        `json:"invariants,omitempty" jsonschema:"business rules, each a probe that must return no row once the program has settled"`
-	Ignore        []string        `json:"ignore,omitempty" jsonschema:"the places that may differ after a fault, each TABLE or TABLE.COLUMN; * matches any text"`
-	Request       string          `json:"request,omitempty" jsonschema:"calls the program, once for each message: a command whose exit code 0 means success, or METHOD URL with message as the body; {n} as in message"`
-	Next          []Next          `json:"next,omitempty" jsonschema:"the later messages of a life cycle, in order; probes read its end"`
-	Retry         bool            `json:"retry,omitempty" jsonschema:"the caller repeats a request until the request succeeds"`
-	Outage        source.Duration `json:"outage,omitempty" jsonschema:"how long the destination of the events stays away, and the limit for a lasting failure if time cannot skip; default 15s"`
-	Mocks         []string        `json:"mocks,omitempty" jsonschema:"HTTP services and mail servers for which mqlab stands in, each HOST[:PORT][=FILE]; FILE has the body of the answers, or WireMock's mappings"`
-	KeyNames      []string        `json:"idempotency-keys,omitempty" jsonschema:"the headers, parameters or JSON fields in which HTTP services take an idempotency key, besides the usual ones"`
-	Servers       []string        `json:"servers,omitempty" jsonschema:"servers that run during the test, each redis, postgres, mysql, mongodb, nats, sqs or PORT: COMMAND"`
-	Reach         []string        `json:"reach,omitempty" jsonschema:"further servers that a program in the sandbox or the worker of a job queue may use, each HOST:PORT or the path of a Unix socket"`
-	Sandbox       bool            `json:"sandbox,omitempty" jsonschema:"run on private copies of the program's databases and files, with a closed network"`
-	Copies        []string        `json:"copies,omitempty" jsonschema:"the URLs of databases to copy into the sandbox, each with a login"`
-	Wait          source.Duration `json:"wait,omitempty" jsonschema:"how long the program gets to settle; default 10m, and for a missing job 24h, or 2m in real time"`
-	RealTime      bool            `json:"real-time,omitempty" jsonschema:"never skip time"`
-	Disposable    bool            `json:"disposable,omitempty" jsonschema:"the program's databases and files exist only for the test, so skipped time may destroy their data"`
-	Setup         string          `json:"setup,omitempty" jsonschema:"a command that runs once, when the servers are up"`
-	Partitions    int             `json:"partitions,omitempty" jsonschema:"how many partitions or queues a new topic of Kafka or RocketMQ gets; default 1"`
-	Ordered       bool            `json:"ordered,omitempty" jsonschema:"the probe lists its rows in the order of handling, and the messages must keep their order"`
-	IgnoreEvents  []string        `json:"ignore-events,omitempty" jsonschema:"patterns for exchanges, queues, topics, files and servers whose data may go missing; * matches any text"`
-	StopSignal    string          `json:"stop-signal,omitempty" jsonschema:"the signal that stops the program in production; default SIGTERM, or the container's signal"`
-	StopGrace     source.Duration `json:"stop-grace,omitempty" jsonschema:"the time between the stop signal and SIGKILL; default 10s, or the service's stop_grace_period"`
-	Strict        []string        `json:"strict,omitempty" jsonschema:"the hazards effects and broker, if their observations are to be judged too"`
-	Faults        []Injection     `json:"faults,omitempty" jsonschema:"the faults, in order; the instance that recovers from a fault gets the next fault"`
+	Env           []string         `json:"env,omitempty" jsonschema:"variables for the program, each NAME=VALUE"`
+	Probe         string           `json:"probe" jsonschema:"where to look up which messages were handled, as in --probe; state compares all stores"`
+	MoreProbes    []string         `json:"more-probes,omitempty" jsonschema:"further probes; each message must be once in each probe"`
+	Events        []string         `json:"events,omitempty" jsonschema:"probes that list the program's events; each message must be in each, and may be there twice"`
+	Invariants    []string         `json:"invariants,omitempty" jsonschema:"business rules, each a probe that must return no row once the program has settled"`
+	Ignore        []string         `json:"ignore,omitempty" jsonschema:"the places that may differ after a fault, each TABLE or TABLE.COLUMN; * matches any text"`
+	Request       string           `json:"request,omitempty" jsonschema:"calls the program, once for each message: a command whose exit code 0 means success, or METHOD URL with message as the body; {n} as in message"`
+	Next          []Next           `json:"next,omitempty" jsonschema:"the later messages of a life cycle, in order; probes read its end"`
+	Samples       []message.Sample `json:"samples,omitempty" jsonschema:"instead of message: real messages, which are sent as they are; requires sandbox"`
+	Retry         bool             `json:"retry,omitempty" jsonschema:"the caller repeats a request until the request succeeds"`
+	Outage        source.Duration  `json:"outage,omitempty" jsonschema:"how long the destination of the events stays away, and the limit for a lasting failure if time cannot skip; default 15s"`
+	Mocks         []string         `json:"mocks,omitempty" jsonschema:"HTTP services and mail servers for which mqlab stands in, each HOST[:PORT][=FILE]; FILE has the body of the answers, or WireMock's mappings"`
+	KeyNames      []string         `json:"idempotency-keys,omitempty" jsonschema:"the headers, parameters or JSON fields in which HTTP services take an idempotency key, besides the usual ones"`
+	Servers       []string         `json:"servers,omitempty" jsonschema:"servers that run during the test, each redis, postgres, mysql, mongodb, nats, sqs or PORT: COMMAND"`
+	Reach         []string         `json:"reach,omitempty" jsonschema:"further servers that a program in the sandbox or the worker of a job queue may use, each HOST:PORT or the path of a Unix socket"`
+	Sandbox       bool             `json:"sandbox,omitempty" jsonschema:"run on private copies of the program's databases and files, with a closed network"`
+	Copies        []string         `json:"copies,omitempty" jsonschema:"the URLs of databases to copy into the sandbox, each with a login"`
+	Wait          source.Duration  `json:"wait,omitempty" jsonschema:"how long the program gets to settle; default 10m, and for a missing job 24h, or 2m in real time"`
+	RealTime      bool             `json:"real-time,omitempty" jsonschema:"never skip time"`
+	Disposable    bool             `json:"disposable,omitempty" jsonschema:"the program's databases and files exist only for the test, so skipped time may destroy their data"`
+	Setup         string           `json:"setup,omitempty" jsonschema:"a command that runs once, when the servers are up"`
+	Partitions    int              `json:"partitions,omitempty" jsonschema:"how many partitions or queues a new topic of Kafka or RocketMQ gets; default 1"`
+	Ordered       bool             `json:"ordered,omitempty" jsonschema:"the probe lists its rows in the order of handling, and the messages must keep their order"`
+	IgnoreEvents  []string         `json:"ignore-events,omitempty" jsonschema:"patterns for exchanges, queues, topics, files and servers whose data may go missing; * matches any text"`
+	StopSignal    string           `json:"stop-signal,omitempty" jsonschema:"the signal that stops the program in production; default SIGTERM, or the container's signal"`
+	StopGrace     source.Duration  `json:"stop-grace,omitempty" jsonschema:"the time between the stop signal and SIGKILL; default 10s, or the service's stop_grace_period"`
+	Strict        []string         `json:"strict,omitempty" jsonschema:"the hazards effects and broker, if their observations are to be judged too"`
+	Faults        []Injection      `json:"faults,omitempty" jsonschema:"the faults, in order; the instance that recovers from a fault gets the next fault"`
 }
 
 // Probes returns all probes of the test. The probes for events come last.
@@ -214,10 +215,11 @@ const (
 
 func (c *checker) test(t *Test) {
 	c.refuse(len(c.sc.Steps) > 0, "$.steps", "a lab has steps or a test, not both")
-	c.refuse(c.sc.Message+c.sc.Send+t.Request == "", "$.test", "a test requires `message`, `send` or `request`")
+	c.refuse(c.sc.Message+c.sc.Send+t.Request == "" && !c.sc.Sampled(), "$.test", "a test requires `message`, `send` or `request`")
 	c.request(t)
 	c.next(t)
 	c.routes(t)
+	c.samples(t)
 	c.servers(t)
 	c.jobs(t)
 	c.sandbox(t)

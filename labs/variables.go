@@ -20,7 +20,7 @@ func (l *Lab) WithSettings(change func([]string) []string) *Lab {
 	sc.Test, c.Fixtures = &test, map[string]Fixture{}
 	lists := []*[]string{&test.Command, &test.Env, &test.MoreProbes, &test.Events, &test.Invariants, &test.Ignore, &test.Servers, &test.Reach, &test.Copies, &sc.Headers}
 	texts := []*string{&test.Probe, &test.Request, &test.Setup, &sc.Seed, &sc.Send, &sc.Key, &sc.Message}
-	test.Next = slices.Clone(test.Next)
+	test.Next, test.Samples = slices.Clone(test.Next), withTexts(test.Samples, change)
 	for i := range test.Next {
 		n := &test.Next[i]
 		lists, texts = append(lists, &n.Headers), append(texts, &n.Message, &n.Request, &n.Send)

@@ -105,7 +105,7 @@ func allowed() map[string][]string {
 			"mqlab/compose", "mqlab/compose/container", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/gate/tunnel",
 			"mqlab/gate/wire", "mqlab/internal/dotenv", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/explore",
 			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/propose", "mqlab/labs/runner",
-			"mqlab/labs/servers", "mqlab/labs/source", "mqlab/labs/survey", "mqlab/cmd/mqlab/internal/samples", "mqlab/gate/mock",
+			"mqlab/labs/servers", "mqlab/labs/source", "mqlab/labs/survey", "mqlab/cmd/mqlab/internal/samples", "mqlab/gate/mock", "mqlab/gate/moment",
 		},
 		"mqlab/brokers/internal/simclock":     {},
 		"mqlab/gate/launch":                   {"mqlab/internal/confine", "mqlab/internal/decrypt", "mqlab/internal/operation", "mqlab/internal/stacks", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/relay", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
@@ -240,9 +240,7 @@ func allowed() map[string][]string {
 		"mqlab/labs/internal/outcome": {"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/history", "mqlab/labs/internal/footprint", "mqlab/labs/internal/store"},
 		"mqlab/labs/explore": {
 			"mqlab/labs/internal/sandbox", "mqlab/labs/internal/older",
-			"mqlab/labs/internal/topology",
 			"mqlab/labs/internal/topology", "mqlab/gate/mock",
-			"mqlab/labs/internal/sandbox",
 			"mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire",
 			"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence",
 			"mqlab/labs/explore/internal/PART", "mqlab/labs/explore/ledger", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",

@@ -27,6 +27,7 @@ func panicOn(err error) {
 func parcels() {
 	flags := flag.NewFlagSet("parcels", flag.ExitOnError)
 	queue, asks, publishes := flags.String("queue", "parcels", ""), flags.String("ask", "", ""), flags.Bool("publish", false, "")
+	once, to := flags.Bool("once", false, ""), flags.String("to", "tracking", "")
 	panicOn(flags.Parse(os.Args[1:]))
 	ch := orPanic(orPanic(amqp.Dial(os.Getenv("AMQP_URL"))).Channel())
 	panicOn(ch.Confirm(false))
@@ -50,9 +51,11 @@ func parcels() {
 		if d.Type == "parcel" && d.Headers["version"] != int16(2) {
 			panic(fmt.Sprint("wrong headers: ", d.Headers))
 		}
-		if d.RoutingKey == "parcel.created" && allows(*asks) {
+		done, _ := os.ReadFile("done.txt")
+		seen := *once && strings.Contains(string(done), fmt.Sprintf("%q", d.Body))
+		if d.RoutingKey == "parcel.created" && !seen && allows(*asks) {
 			panicOn(appendLine("done.txt", fmt.Appendf(nil, "%q", d.Body)))
-			publish("tracking", "parcel.stored", amqp.Publishing{Body: d.Body, DeliveryMode: amqp.Persistent})
+			publish(*to, "parcel.stored", amqp.Publishing{Body: d.Body, DeliveryMode: amqp.Persistent})
 		}
 		panicOn(d.Ack(false))
 	}

@@ -135,6 +135,8 @@ type Course struct {
 	Ahead   time.Duration `json:"ahead,omitempty"` // the skipped time
 	// Remark is a mistake in the set-up of the program's client that the proxy has seen.
 	Remark string `json:"remark,omitempty"`
+	// Forecast is set after a dry run.
+	Forecast *Forecast `json:"forecast,omitempty"`
 	// Supplied lists the exchanges, queues and topics that were missing, and that mqlab has created unasked.
 	Supplied []string `json:"supplied,omitempty"`
 	// Averted names the change before which mqlab has put the program back on the real clock.

@@ -79,7 +79,7 @@ const (
 	Filtered          = "the members of the group subscribe with different filters, and have missed a message"
 	SharedTopic       = "the fault moves the group's offsets, and the topic gets messages that no test has sent"
 	AlreadyStuck      = "an earlier fault of this hazard has left the program stuck"
-	NeedsMessages     = "needs more messages; put {n} into the message's ID, or name that ID with --replace"
+	NeedsMessages     = "needs more messages; put {n} into the message's ID, name that ID with --replace, or give --sample more of them"
 	Unrecovered       = "the program had not recovered from an earlier fault"
 )
 

@@ -2,6 +2,7 @@ package page
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -37,6 +38,10 @@ func settings(sc *labs.Scenario) []fact {
 	if sc.Base64 {
 		message = "binary, shown in Base64"
 	}
+	var sampled string
+	if sc.Sampled() {
+		sampled = fmt.Sprint(len(sc.Test.Samples))
+	}
 	all := []fact{
 		{"Program", source.Shell(sc.Test.Subject()...), ""},
 		{"Environment", source.Shell(sc.Test.Env...), ""},
@@ -44,6 +49,8 @@ func settings(sc *labs.Scenario) []fact {
 		{"Group", cmp.Or(sc.Consumer.Settings["group"], sc.Consumer.Settings["subscription"]), ""},
 		{"Request", sc.Request(), retries(sc.Test)},
 		{"Message", sc.Message, message},
+		{"Samples", sampled, "are sent as they were recorded"},
+		{"Route", source.Shell(sc.Test.Flags()...), ""},
 		{"Sender", sc.Send, message},
 		{"Key", sc.Key, ""},
 		{"Headers", source.Shell(sc.Headers...), ""},

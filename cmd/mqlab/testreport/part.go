@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"regexp"
 	"slices"
 	"strings"
@@ -77,7 +78,7 @@ func (p part) settings() []facet {
 		{"the command", general(test.Subject()...)},
 		{"the message", general(sc.Message, sc.Send, test.Request)},
 		{"--key", general(sc.Key)}, {"--header", general(sc.Headers...)}, {"--next", laterMessages(test.Next)},
-		{"the route", general(test.Flags()...)},
+		{"the route", general(test.Flags()...)}, {"--sample", crc32.ChecksumIEEE(fmt.Append(nil, test.Samples))},
 		{"--seed", queries([]string{sc.Seed})}, {"--mock", general(test.Mocks...)}, {"--idempotency-key", set(test.KeyNames)},
 		{"the probes", queries(test.Probes())}, {"--invariant", queries(test.Invariants)},
 		{"--ignore", general(test.Ignore...)}, {"--ignore-events", general(test.IgnoreEvents...)},

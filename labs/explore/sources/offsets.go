@@ -9,7 +9,6 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate/wire"
-	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -93,9 +92,8 @@ func (o *offsets) Send(ctx context.Context, p Parcel) error {
 		}
 		o.sent = true
 	}
-	used, key := o.used(), o.Scenario.Key
-	sameKey := key != "" && !labs.HasPlaceholder(key)
-	if driver, ok := o.Driver.(brokers.Partitioner); ok && sameKey {
+	used, key := o.used(), o.Scenario.SharedKey(p.Fixture)
+	if driver, ok := o.Driver.(brokers.Partitioner); ok && key != "" {
 		p.Lane = driver.PartitionOf(key, len(used))
 	}
 	partition := used[p.Lane%len(used)]

@@ -236,7 +236,7 @@ func (s *Sandbox) Holds(target string) (inside, copied bool) {
 // Lists reports whether Changes covers what is sent to a target. The program's own ports keep nothing.
 func (s *Sandbox) Lists(target string) bool {
 	inside, _ := s.Holds(target)
-	return s.network.Server(target) != nil || inside && !s.Fence.Serves(target)
+	return s.network.Serves(target) || inside && !s.Fence.Serves(target)
 }
 
 // HasCommands reports whether the test has a server that is no database.

@@ -45,7 +45,7 @@ func (a *Tester) testCommand() *cobra.Command {
 	c.RunE = exit.Interruptible(func(ctx context.Context, command []string) error {
 		a.Judges, f.command, f.began = true, command, time.Now()
 		defer a.KeepTalking()()
-		single := len(command) > 0 || slices.ContainsFunc([]string{"queue", "topic", "message", "request", "probe", "compose", "image"}, c.Flags().Changed)
+		single := len(command) > 0 || slices.ContainsFunc([]string{"queue", "topic", "message", "sample", "request", "probe", "compose", "image"}, c.Flags().Changed)
 		s.reports.Clear(f.split)
 		switch err := s.reports.Check(); {
 		case err != nil:
@@ -73,7 +73,7 @@ func (a *Tester) test(ctx context.Context, f *testFlags, flags *pflag.FlagSet, r
 	if len(f.command) == 0 && f.compose+f.image == "" {
 		return exit.Usagef("put the program to test after --, as in -- python3 consumer.py (see `mqlab test --help`)")
 	}
-	if len(f.command) == 1 && flags.ArgsLenAtDash() < 0 && f.message+f.send+f.request == "" && IsConfig(ConfigFile) {
+	if len(f.command) == 1 && flags.ArgsLenAtDash() < 0 && f.message+f.send+f.request+f.sample == "" && IsConfig(ConfigFile) {
 		return exit.Usagef("test requires --message, --send or --request; for a test of %s, write --name %s", ConfigFile, f.command[0])
 	}
 	if err := a.prepare(ctx, f, flags); err != nil {

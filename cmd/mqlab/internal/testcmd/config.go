@@ -117,7 +117,7 @@ func readTest(test source.Entry, given *pflag.FlagSet, wrong *source.Mistakes) (
 		return f, nil
 	}
 	f.DryByFile = f.Dry && !given.Changed("dry")
-	err := f.choose() // the file decides on the product
+	err := cmp.Or(f.readSamples(), f.choose()) // the file decides on the product
 	given.Visit(func(flag *pflag.Flag) { err = errors.Join(err, override(flags.Lookup(flag.Name), flag)) })
 	if err == nil {
 		err = f.complete()
@@ -188,7 +188,7 @@ func override(own, given *pflag.Flag) error {
 	switch {
 	case own == nil:
 		return nil
-	case slices.Contains([]string{"report", "accept"}, own.Name):
+	case slices.Contains([]string{"report", "accept", "sample"}, own.Name):
 		return fmt.Errorf("--%s belongs to a single test: put it into the file", own.Name)
 	case !repeats:
 		return own.Value.Set(given.Value.String())

@@ -12,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/samples"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/internal/message"
@@ -31,6 +32,8 @@ type testFlags struct {
 	driver                      brokers.Driver
 	queue, topic, group         string
 	message, send, key          string
+	sample                      string
+	recorded                    samples.File // the content of --sample, once it is read
 	route                       message.Route
 	next                        nextFlag
 	seed, replace               string
@@ -68,6 +71,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringVar(&f.topic, "topic", "", "`TOPIC` that the program reads, instead of --queue")
 	s.StringVar(&f.group, "group", "", "consumer `GROUP` or subscription that the program uses for --topic")
 	s.StringVar(&f.message, "message", "", "message `BODY`, or @FILE; {n} is replaced by a unique number, {uuid} by a UUID with that number")
+	s.StringVar(&f.sample, "sample", "", "instead of --message: send the real messages in `FILE`, from mqlab record, kcat -J or RabbitMQ's \"Get messages\"; implies --sandbox")
 	s.Var(&f.next, "next", "`BODY` of a later message with the same number, such as the refund of a payment; if a command sends the first message, give a command; repeatable")
 	s.StringVar(&f.replace, "replace", "", "put the number into `TEXT` of a real message, and keep the length; for Avro and Protobuf")
 	s.StringVar(&f.key, "key", "", "message `KEY`, which may contain {n} (default: the word in --message that contains {n})")
@@ -123,7 +127,7 @@ func (f *testFlags) choose() error {
 	for _, p := range products.All() {
 		if products.HasKey(p.Driver, key) && p.Wire != nil {
 			fit = append(fit, p.Driver)
-			if f.names(p.Driver) {
+			if f.names(p.Driver) || f.recordedOn(p.Driver) {
 				f.driver = p.Driver
 			}
 		}
@@ -159,7 +163,7 @@ func (f *testFlags) validateParts() error {
 		return exit.Usagef("--group requires --topic")
 	case f.retry && f.request == "" && f.next == nil:
 		return exit.Usagef("--retry requires --request")
-	case f.message+f.send+f.request == "":
+	case f.message+f.send+f.request+f.sample == "":
 		return exit.Usagef("test requires --message, --send or --request" + see)
 	case f.queue+f.topic+f.request == "" && !f.jobs():
 		return exit.Usagef("test requires --queue or --topic, or --send with --server for a job queue" + see)
@@ -204,6 +208,9 @@ const mostMessage = 1_040_000
 
 // complete checks the flags, reads the files that they name, and fills in the defaults.
 func (f *testFlags) complete() (err error) {
+	if err := f.readSamples(); err != nil {
+		return err
+	}
 	if len(f.probes) == 0 && len(f.mocks) > 0 && !f.experiments() {
 		f.probes = []string{string(labs.ProbeMock)}
 	} else if len(f.probes) == 0 {
@@ -278,6 +285,7 @@ func (f *testFlags) lab() *labs.Lab {
 	if len(f.probes) > 1 { // an older mqlab refuses the key, even with an empty list
 		sc.Test.MoreProbes = f.probes[1:]
 	}
+	sc.Test.Samples, _ = f.chosenSamples()
 	sc.SetMessage(f.message)
 	sc.Destination.Queue, sc.Destination.Topic = f.queue, f.topic
 	if key := "group"; f.group != "" {

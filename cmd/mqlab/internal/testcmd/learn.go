@@ -32,8 +32,11 @@ type learner struct {
 
 // learn completes the flags of a test: the broker, and the queue or the topic.
 func (a *Tester) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet) (err error) {
+	if err := f.readSamples(); err != nil {
+		return err
+	}
 	l := &learner{Tester: a, test: f, flags: flags}
-	hasSource, hasMessage := f.queue+f.topic+f.request != "" || f.jobs(), (f.message == "") != (f.send == "")
+	hasSource, hasMessage := f.queue+f.topic+f.request != "" || f.jobs(), (f.message+f.sample == "") != (f.send == "")
 	if !hasSource && hasMessage && f.compose+f.image == "" && len(f.command) > 0 {
 		err = l.findSource(ctx)
 	}
@@ -209,6 +212,9 @@ func (l *learner) survey(ctx context.Context, run surveyRun) (d brokers.Driver, 
 // It clears a set-up that has finished without a broker.
 func (l *learner) product(ctx context.Context, p *survey.Program, world *survey.World) (brokers.Driver, error) {
 	if i := slices.IndexFunc(products.Drivers(), l.test.names); i >= 0 {
+		return products.Drivers()[i], nil
+	}
+	if i := slices.IndexFunc(products.Drivers(), l.test.recordedOn); i >= 0 {
 		return products.Drivers()[i], nil
 	}
 	if strings.Contains(strings.Join(slices.Concat(p.Env, p.Command, []string{p.Setup}), " "), "${broker.url}") {

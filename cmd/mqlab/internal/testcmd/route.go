@@ -23,23 +23,23 @@ func (f *testFlags) bindRoute(s *pflag.FlagSet) {
 }
 
 // seeksRoute reports whether the route is still to be chosen.
-func (f *testFlags) seeksRoute() bool { return f.send == "" && f.route == message.Route{} }
+func (f *testFlags) seeksRoute() bool { return f.send+f.sample == "" && f.route == message.Route{} }
 
 // addressed returns the subscriptions to which the test's route leads, or all if it names none of them.
 func (f *testFlags) addressed(found survey.Found) []wire.Subscription {
-	subs := found.Subscriptions
-	keep := func(fits func(wire.Subscription) bool) {
-		if slices.ContainsFunc(subs, fits) {
-			subs = slices.DeleteFunc(slices.Clone(subs), func(s wire.Subscription) bool { return !fits(s) })
-		}
-	}
+	subs := narrow(found.Subscriptions, func(s wire.Subscription) bool {
+		return slices.ContainsFunc(f.recorded.Messages, func(m message.Sample) bool { return m.To == s.To })
+	})
 	keepRoutes := func(fits func(message.Route) bool) {
-		keep(func(s wire.Subscription) bool {
+		subs = narrow(subs, func(s wire.Subscription) bool {
 			first, _ := message.OfAlias(s.To)
 			return fits(first) || slices.ContainsFunc(found.Routes[s], fits)
 		})
 	}
 	given := f.route
+	if chosen, _ := f.chosenSamples(); chosen != nil {
+		given = given.Or(chosen[0].Route)
+	}
 	keepRoutes(func(r message.Route) bool { return r.Exchange != "" && r.Exchange == given.Exchange })
 	keepRoutes(func(r message.Route) bool { return r.RoutingKey != "" && r.RoutingKey == given.RoutingKey })
 	keepRoutes(func(r message.Route) bool { return r.Tag != "" && r.Tag == given.Tag })
@@ -52,7 +52,7 @@ func (a *Tester) adviseOnRoutes(t *testreport.Test, routes []message.Route) {
 	if len(routes) == 0 || sc.Send+sc.Request() != "" || t.History.Setup.Replay {
 		return
 	}
-	given, name := sc.Test.Route, sc.Destination.Name()
+	given, name := sc.WithSample(labs.Fixture{Route: sc.Test.Route}, 0).Route, sc.Destination.Name()
 	unnamed := given == message.Route{}
 	_, isAlias := message.OfAlias(name)
 	automatic := sc.Test.Sandbox || isAlias || routes[0].Tag != ""

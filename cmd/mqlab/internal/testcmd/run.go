@@ -43,6 +43,7 @@ func (a *Tester) runTest(ctx context.Context, f *testFlags, out io.Writer) (*rep
 		a.warnUntraced(f)
 	}
 	a.recommendSandbox(f)
+	a.noteSamples(f)
 	dir := filepath.Join(f.runs, l.ID)
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return nil, exit.EnvironmentError(fmt.Errorf("create the folder for the test: %w", err))

@@ -17,7 +17,13 @@ func Surroundings() []string {
 
 // filterOf returns the filter for a test. more holds further arguments or NAME=VALUE texts.
 func filterOf(l *labs.Lab, more ...string) *secret.Filter {
-	return secret.New(slices.Concat(Surroundings(), more), l)
+	texts := slices.Concat(Surroundings(), more)
+	for _, s := range l.Scenario.Test.Samples {
+		for _, h := range s.Headers {
+			texts = append(texts, h.Name+"="+h.Value)
+		}
+	}
+	return secret.New(texts, l)
 }
 
 // noteVariables tells the user if the saved labs need a variable that is not set.

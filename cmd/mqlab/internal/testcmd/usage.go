@@ -11,7 +11,7 @@ import (
 // flagGroups lists the flags of test by purpose. Most tests need only the first group.
 func flagGroups() []struct{ title, names string } {
 	return []struct{ title, names string }{
-		{"Essential flags", "message sandbox queue topic request probe broker"},
+		{"Essential flags", "message sample sandbox queue topic request probe broker"},
 		{"Messages and requests", "next send key header exchange routing-key tag replace seed retry group create partitions"},
 		{"The program and its servers", "env server copy setup mock reach compose compose-file image login"},
 		{"What to check", "invariant event ordered idempotency-key ignore ignore-events"},

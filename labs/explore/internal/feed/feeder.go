@@ -24,6 +24,7 @@ import (
 type Feeder struct {
 	Scenario *labs.Scenario
 	Reserve  func(count int64) (int64, error)
+	First    int64 // the number that stands for the first sample
 	SentWord history.Word
 	Patience time.Duration
 	Clock    *clock.Clock

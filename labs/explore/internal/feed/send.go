@@ -60,6 +60,7 @@ func (f *Feeder) add(t *ledger.Trial, lane int) (m *ledger.Message, err error) {
 		lane = 0
 	}
 	parts := f.Scenario.Cycle(number)
+	parts[0] = f.Scenario.WithSample(parts[0], number-f.First)
 	f.Ledger.With(func(r *ledger.Records) {
 		m = r.Sent(t, ledger.Parcel{Fixture: parts[0], Lane: lane}, f.SentWord, f.Profile.Source.Name)
 		m.Begin(parts, turnOf(t, 0))

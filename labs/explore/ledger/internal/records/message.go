@@ -122,7 +122,7 @@ func (r Recorder) Mentioned(data []byte, labels string) []string {
 }
 
 func (m *Message) wasSentAs(body []byte) bool {
-	return len(body) > 0 && bytes.Equal(body, m.Parcel.Body)
+	return len(body) > 0 && bytes.Equal(body, wire.Unzipped(m.Parcel.Body))
 }
 
 // Truncate makes a message malformed: it gets the first half of a body.
