@@ -35,7 +35,7 @@ func (v *view) doubt() string {
 	if len(v.Profile.Subscription.Filters) > 1 && v.finding(0).Cause == mixedFilters.word {
 		return ""
 	}
-	if untaken := v.untaken(); untaken != "" && v.Setup.CountsEvents() {
+	if untaken := v.untaken(); untaken != "" && (v.Setup.CountsEvents() || v.Setup.Choice.Dry) {
 		return untaken
 	}
 	return v.doubtCounts(source)

@@ -97,7 +97,12 @@ func (t *Test) run(ctx context.Context) error {
 	if err := t.measure(ctx); err != nil || t.base == nil {
 		return err
 	}
-	if t.base.Setup.Choice.Dry || t.Judge(historyOf(t.base, t.trials...))[0].Outcome != evidence.Once {
+	if t.Judge(historyOf(t.base, t.trials...))[0].Outcome != evidence.Once {
+		return nil
+	}
+	if t.base.Setup.Choice.Dry {
+		a, each := newAgenda(t), t.base.Course.Ended.Sub(t.base.Course.Started)/time.Duration(min(cap(t.pool.free), thisMachine().cores))
+		t.base.Course.Forecast = a.planner.Forecast(each, a.whyNot)
 		return nil
 	}
 	t.base.Course.Stage = history.Complete
@@ -149,7 +154,7 @@ func (t *Test) measure(ctx context.Context) error {
 		Compared: r.work, Masks: r.noise.Masks(), Gaps: withGaps(r.base.Gaps, r.noise.Gaps), Exempt: union(r.base.Exempt, nil),
 		Supply: t.known.Engine.Scenario.Supply(),
 	}
-	if err := requireWork(h); err != nil {
+	if err := cmp.Or(r.requireNewSample(ctx, h), requireWork(h)); err != nil {
 		return err
 	}
 	c, err := r.compare(ctx, t.latest)

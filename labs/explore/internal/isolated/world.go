@@ -138,6 +138,7 @@ func (w *World) Perform(ctx context.Context, k Knowledge, task Task) (result *Re
 }
 
 func (r *Run) connect(k Knowledge) {
+	r.Feeder.First = k.First
 	r.Feeder.Reserve = func(count int64) (int64, error) {
 		r.next += count
 		return r.next - count, nil

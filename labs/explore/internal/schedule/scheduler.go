@@ -75,7 +75,10 @@ func (x *Scheduler) Run(ctx context.Context) (*history.History, error) {
 	if err := inTurn(ctx, x.Supervisor.Connect, x.Backlog.Check, x.Profiler.Run, x.Learner.Learn, x.endBaseline); err != nil {
 		return nil, err
 	}
-	if h := x.Recorder.History(); x.Setup.Choice.Dry || x.Judge(h)[0].Outcome != evidence.Once {
+	if h := x.Recorder.History(); x.Judge(h)[0].Outcome != evidence.Once {
+		return h, nil
+	} else if x.Setup.Choice.Dry {
+		h.Course.Forecast = x.Forecast(x.Budget.look, x.Injector.Impossible)
 		return h, nil
 	}
 	if err := inTurn(ctx, x.Profiler.LearnEvents, x.Learner.StartAgain, x.injectFaults, x.lastLook, x.vetConditions, x.malformed); err != nil {

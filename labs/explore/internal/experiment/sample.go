@@ -1,0 +1,59 @@
+package experiment
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
+	"github.com/mqlab/mqlab/labs/explore/internal/obstacle"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// noStores is the place to ignore for a program that stores nothing.
+const noStores = "storage"
+
+// requireNewSample makes sure that the sample which the faults meet has work to lose. A recorded message has often been
+// handled already.
+func (r *references) requireNewSample(ctx context.Context, h *history.History) error {
+	if !r.known.Engine.Scenario.Sampled() || len(h.State.Gaps) > 0 {
+		return nil
+	}
+	steps := r.baseScript().Steps
+	n := min(2, len(steps)) // the first is the lead-in
+	with, err := r.play(ctx, isolated.Script{Steps: steps[:n]})
+	if err != nil {
+		return err
+	}
+	before, err := r.play(ctx, isolated.Script{Steps: steps[:n-1]})
+	if err != nil {
+		return err
+	}
+	stored := func(place string) bool { return !strings.HasPrefix(place, history.EventsTo) }
+	const cure = "record one that no consumer has handled, change its ID in the file, or test on an empty database with --server"
+	work, ignored := r.noise.Work(with.Outcome, before.Outcome), ignoredInsert(h.Profile.One)
+	switch {
+	case slices.ContainsFunc(work, stored):
+	case ignored != "":
+		return obstacle.Errorf("sample %d was skipped as a duplicate: %s has its row already; %s", n, ignored, cure)
+	case work == nil, slices.ContainsFunc(r.work, stored):
+		return obstacle.Errorf("sample %d changes nothing in the stores%s. If the copied data has seen it, it was skipped as a duplicate; %s",
+			n, lastQuestion(h.Profile.One), cure)
+	case !r.known.Engine.Scenario.Test.Exempts(noStores):
+		why := "the samples lead only to events, as they would if the copied data had seen them"
+		h.State.Gaps = append(h.State.Gaps, history.Gap{Place: noStores, Why: why})
+	}
+	return nil
+}
+
+// ignoredInsert returns a table in which an insert has added no row, or "".
+func ignoredInsert(l moment.Line) string {
+	for _, m := range l {
+		if verb, table := units.Table(m); verb == "INSERT" && m.Unchanged && !m.Background {
+			return table
+		}
+	}
+	return ""
+}
