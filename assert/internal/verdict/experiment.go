@@ -121,7 +121,10 @@ func experimentGaps(h *history.History) (findings []evidence.Finding) {
 			Fault: "the first crashes", Outcome: evidence.NotTried, Required: true, Reason: "the budget ran out before each gap of the message's path had its crash",
 		})
 	}
-	if h.State.Supply > 0 {
+	hasBatch := slices.ContainsFunc(h.Trials, func(t history.Trial) bool {
+return t.Fault.Messages > 1 && t.NotTried != history.NeedsMessages
+})
+if h.State.Supply > 0 && !hasBatch {
 		findings = append(findings, evidence.Finding{Fault: "batches and races between messages", Outcome: evidence.NotTried, Reason: history.NeedsMessages})
 	}
 	return findings
