@@ -174,9 +174,9 @@ func (a *Tester) quote(clues explore.Clues) {
 	}
 	words := clues.LastWords
 	switch {
-	case clues.Errors == nil:
 	case clues.Trace != "" && !slices.Contains(clues.Errors, strings.TrimSpace(clues.Trace)):
-		words = "in full:\n" + clues.Trace
+		words = "its error in full:\n" + clues.Trace
+	case clues.Errors == nil:
 	case strings.HasSuffix(words, clues.Errors[len(clues.Errors)-1]):
 		words = ""
 	default:

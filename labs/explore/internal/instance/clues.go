@@ -88,7 +88,7 @@ func (s *Supervisor) Unfinished() string {
 			return ""
 		}
 		text := "the first message is not finished yet; so far mqlab has seen: " + strings.Join(steps, ", ")
-		if last := s.Hide.LastLines(r.Latest(), 1); last != "" {
+		if last := s.Hide.LastLine(r.Latest()); last != "" {
 			text += "; the program's last line: " + last
 		}
 		return text

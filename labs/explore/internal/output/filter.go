@@ -1,6 +1,7 @@
 package output
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/launch"
@@ -65,3 +66,8 @@ func (f Filter) Errors(instances []*ledger.Instance) (all []string) {
 
 // Trace returns the latest error of an instance in full.
 func (f Filter) Trace(i *ledger.Instance) string { return f.Text(i.Output.Trace()) }
+
+// LastLine returns the last telling line of an instance. A structured log may have its error far into the line.
+func (f Filter) LastLine(i *ledger.Instance) string {
+	return fmt.Sprintf("%.2000s", f.Text(lastTelling(string(i.Output))))
+}

@@ -3,7 +3,16 @@ prepare: |
   mkdir done
   orders() { rabbitmq --queue orders --message "$ORDER" --fail-fast "$@"; }
   topology() { rabbitmq --message 'order-{n}' --fail-fast "${@:2}" -- python topologies.py "$1"; }
+  charging() { orders --sandbox --mock customers.test=customers.json --mock payments.test -- python ask_then_charge.py; }
 cases:
+  asks-then-charges-twice:
+    why: A crash before the ack repeats the charge, which has no idempotency key.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
+    run: BUG=no-key charging
+  asks-then-charges-once:
+    why: The charge has an idempotency key. A charge that is always refused ends the program.
+    truth: {verdict: SAFE, conditions: [poison]}
+    run: charging
   setup-declares-queues:
     why: A separate command declares the queues, at a fixed address. The work is idempotent, and its event is confirmed.
     truth: {verdict: SAFE}
