@@ -390,6 +390,9 @@ func fences() map[string][]string {
 	}
 	const rocketmq = "github.com/apache/rocketmq-client-go/v2"
 	homes[rocketmq] = append(homes[rocketmq], "mqlab/docs/examples")
+	const amqp, franz = "github.com/rabbitmq/amqp091-go", "github.com/twmb/franz-go"
+	homes[amqp] = append(homes[amqp], "mqlab/cmd/mqlab") // a program in its tests
+	homes[franz] = append(homes[franz], "mqlab/labs/internal/sandbox/registry")
 	return homes
 }
 

@@ -122,9 +122,9 @@ func experimentGaps(h *history.History) (findings []evidence.Finding) {
 		})
 	}
 	hasBatch := slices.ContainsFunc(h.Trials, func(t history.Trial) bool {
-return t.Fault.Messages > 1 && t.NotTried != history.NeedsMessages
-})
-if h.State.Supply > 0 && !hasBatch {
+		return t.Fault.Messages > 1 && t.NotTried != history.NeedsMessages
+	})
+	if h.State.Supply > 0 && !hasBatch {
 		findings = append(findings, evidence.Finding{Fault: "batches and races between messages", Outcome: evidence.NotTried, Reason: history.NeedsMessages})
 	}
 	return findings

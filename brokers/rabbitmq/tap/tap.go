@@ -258,17 +258,8 @@ func (t *tap) note(c *channel, m *amqp.Command, n uint16) {
 		}
 	case amqp.TxRollback:
 		c.rollBack()
-	case amqp.QueueDeclare:
-		if !m.Passive {
-			t.declared[m.Queue] = m.Method
-			t.queues.Store(m.Queue, m.Method)
-		}
-	case amqp.ExchangeDeclare:
-		if m.Type == "x-delayed-message" {
-			t.delayers.Store(m.Exchange, true)
-		}
-	case amqp.QueueBind:
-		t.bound(c, m.Method)
+	case amqp.QueueDeclare, amqp.ExchangeDeclare, amqp.QueueBind:
+		t.declares(c, m)
 	case amqp.BasicQos:
 		c.prefetch = int(m.PrefetchCount)
 	case amqp.BasicConsume:

@@ -38,6 +38,23 @@ func mention(ctx context.Context, m *amqp.Command) {
 	report(use, wire.Queue, m.Queue)
 }
 
+// declares follows a declaration or a binding. The caller holds the lock.
+func (t *tap) declares(c *channel, m *amqp.Command) {
+	switch m.ID {
+	case amqp.QueueDeclare:
+		if !m.Passive {
+			t.declared[m.Queue] = m.Method
+			t.queues.Store(m.Queue, m.Method)
+		}
+	case amqp.ExchangeDeclare:
+		if m.Type == "x-delayed-message" {
+			t.delayers.Store(m.Exchange, true)
+		}
+	case amqp.QueueBind:
+		t.bound(c, m.Method)
+	}
+}
+
 // bound gives a server-named queue its alias. The caller holds the lock.
 func (t *tap) bound(c *channel, m amqp.Method) {
 	if queue := cmp.Or(m.Queue, c.lastQueue); message.Generated(queue) && t.aliases[queue] == "" {

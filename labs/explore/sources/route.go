@@ -43,7 +43,9 @@ func (s *sender) routeToQueue(ctx context.Context, driver brokers.Exchanger, que
 		s.Supplier.Learn(queue, bindings)
 	}
 	route, err := topology.ToQueue(queue, given, bindings, sandboxed)
-	if unbound := route.Exchange != "" && len(topology.From(route.Exchange, bindings)) == 0; unbound && !broker.Adopted {
+	_, serverNamed := message.OfAlias(queue)
+	unbound := route.Exchange != "" && len(topology.From(route.Exchange, bindings)) == 0
+	if mayBind := !broker.Adopted && !serverNamed; unbound && mayBind {
 		err = s.Supplier.Bind(ctx, queue, route)
 	}
 	if err != nil {

@@ -62,7 +62,7 @@ func (a *Tester) recordCommand() *cobra.Command {
 	s.StringVar(&t.route.RoutingKey, "routing-key", "", "only those with this `KEY`, which a direct exchange requires")
 	s.StringVar(&t.route.Tag, "tag", "", "only those with this `TAG`")
 	s.BoolVar(&f.earlier, "earlier", false, "begin with the oldest message that the topic keeps")
-	s.IntVar(&f.count, "count", 10, "save at most `N` messages")
+	s.IntVar(&f.count, "count", 20, "save at most `N` messages")
 	s.DurationVar(&t.timeout, "timeout", 5*time.Minute, "end after this time")
 	s.StringVar(&f.output, "output", "sample.yaml", "write the messages to `FILE`")
 	ofTest := new(testFlags).flags()

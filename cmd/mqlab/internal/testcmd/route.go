@@ -59,17 +59,21 @@ func (a *Tester) adviseOnRoutes(t *testreport.Test, routes []message.Route) {
 	switch {
 	case unnamed && automatic && len(routes) == 1:
 		a.Note("  the messages were sent as the program listens: %s", source.Shell(routes[0].Flags()...))
+		a.adviseOnPatterns(routes)
 	case t.BaselineFailed() && !slices.Contains(routes, given):
 		a.Note("  if the handler depends on the route to %s, choose one:", name)
 		for _, r := range routes {
 			a.Note("    %s", commandWith(t.Lab, r.Flags()))
 		}
+		a.adviseOnPatterns(routes)
 	case unnamed && sc.Test.Sandbox && routes[0].Tag == "":
 		a.Note("  %s has %d bindings; if the handler depends on them, test each, as with %s", name, len(routes), source.Shell(routes[0].Flags()...))
 	}
-	isPattern := func(r message.Route) bool { return strings.ContainsAny(r.RoutingKey, "*#") }
-	if given.RoutingKey == "" && t.BaselineFailed() && slices.ContainsFunc(routes, isPattern) {
-		a.Note("  in --routing-key, replace * and # with the words of a real key")
+}
+
+func (a *Tester) adviseOnPatterns(routes []message.Route) {
+	if slices.ContainsFunc(routes, func(r message.Route) bool { return strings.ContainsAny(r.RoutingKey, "*#") }) {
+		a.Note("  if the handler reads the routing key, pass a real one in place of the pattern")
 	}
 }
 
