@@ -121,9 +121,8 @@ func experimentGaps(h *history.History) (findings []evidence.Finding) {
 			Fault: "the first crashes", Outcome: evidence.NotTried, Required: true, Reason: "the budget ran out before each gap of the message's path had its crash",
 		})
 	}
-	hasBatch := slices.ContainsFunc(h.Trials, func(t history.Trial) bool {
-		return t.Fault.Messages > 1 && t.NotTried != history.NeedsMessages
-	})
+	const inTurn = 2 // the messages of the baseline run before its batch
+	hasBatch := len(h.Messages) > inTurn && h.Messages[inTurn].Trial == 0
 	if h.State.Supply > 0 && !hasBatch {
 		findings = append(findings, evidence.Finding{Fault: "batches and races between messages", Outcome: evidence.NotTried, Reason: history.NeedsMessages})
 	}
