@@ -95,6 +95,9 @@ func (m *mapping) readRequest(v textfile.Value) error {
 	case "method":
 		err := v.Into(&m.method, "a string")
 		m.method = strings.ToUpper(strings.TrimSpace(m.method))
+		if m.method == "" || strings.ContainsFunc(m.method, func(r rune) bool { return r < 'A' || r > 'Z' }) {
+			return v.Errorf("expected a method such as GET, POST or ANY, not %.40q", m.method)
+		}
 		return err
 	case "url", "urlPath", "urlPattern", "urlPathPattern", "urlPathTemplate":
 		return m.readURL(v)

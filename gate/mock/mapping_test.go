@@ -60,6 +60,7 @@ func TestWrongMappings(t *testing.T) {
 		{`"priority"`, `"scenarioName"`, `a.json:4:58: mqlab does not support "scenarioName"`},
 		{`"url"`, `"bodyPatterns"`, `does not support "bodyPatterns"`},
 		{"403", "403,", "a.json:3:85: invalid JSON"},
+		{"GET", "GET.", "expected a method"},
 		{"403", "4030", "between 200 and 599"},
 		{".*", "(?!x)", "a.json:4:28: error parsing regexp"},
 		{"paid.json", "../mappings/a.json", "read the body"},
