@@ -45,7 +45,7 @@ func NewLock(path string, b []byte) (*Lock, error) {
 	if err == nil {
 		err = os.Rename(f.Name(), path)
 	}
-	if errors.Is(err, fs.ErrNotExist) { // Orphans removed the file before it was locked
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, ErrOwned) { // Orphans got to the file before it was locked, and removes it
 		l.Close() //nolint:errcheck // the file is gone
 		return NewLock(path, b)
 	}
