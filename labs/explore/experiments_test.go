@@ -104,6 +104,14 @@ func TestOneFixedMessageIsEnoughToBegin(t *testing.T) {
 	}
 }
 
+func TestLateWorkOfAFixedMessageIsAGap(t *testing.T) {
+	test := newExperiments(t, "credits-late", bookkeeper{})
+	test.Lab.Scenario.Message, test.Setup.Choice.Dry = "order-17", true
+	if gaps := expect(t, test, safe).History.State.Gaps; len(gaps) == 0 || gaps[0].Place != "accounts" {
+		t.Errorf("the gaps are %v", gaps)
+	}
+}
+
 func TestSeedOfATruncatedMessageIsNoWork(t *testing.T) {
 	test := newExperiments(t, "pays-seeded-orders", bookkeeper{only: "truncated"})
 	sc := &test.Lab.Scenario

@@ -24,9 +24,10 @@ func (p Program) Record(ctx context.Context, d brokers.Driver, at brokers.Addres
 	}
 	defer l.Close()
 	err = p.run(ctx, l, w.guard, quest{
-		goal: "finished its work", finite: true, retry: supplier.Lacked,
-		done: func() bool { return false },
-		mend: func() (bool, error) { return false, cmp.Or(w.refusal(), ctx.Err()) },
+		goal: "finished its work", finite: true,
+		retry: func() bool { return false }, // a second run would change the user's data again
+		done:  func() bool { return false },
+		mend:  func() (bool, error) { return false, cmp.Or(w.refusal(), ctx.Err()) },
 	})
 	return cmp.Or(err, l.Closed(ctx)) // a producer without confirms may end before the proxy has read its messages
 }

@@ -2,6 +2,8 @@ package outcome
 
 import (
 	"slices"
+
+	"github.com/mqlab/mqlab/labs/internal/footprint"
 )
 
 // background holds what the program changes without any message, such as a heartbeat or a row for each start.
@@ -21,11 +23,26 @@ func (n Noise) LearnBackground(plain, varied *Outcome) Noise {
 		for _, r := range rows {
 			if h, isHabit := habitOf(r, a.rows[p], len(a.rows[p]) != len(rows)); isHabit {
 				found[p] = append(found[p], h)
+				n.noteAmounts(r, h, varied)
 			}
 		}
 	}
 	n.background = found
 	return n
+}
+
+// noteAmounts adds a gap for each amount that the idle program changes, because a message may change it too.
+func (n *Noise) noteAmounts(r *row, h habit, run *Outcome) {
+	for _, column := range h.varying {
+		value := r.Values[column]
+		_, isAmount := footprint.AmountOf(value)
+		_, isTime := timeOf(value, run.Began)
+		switch {
+		case h.key == "", !isAmount, isTime, run.namesProcess(value), n.Exempt(r.place, column):
+		default:
+			n.addGap(r.place.with(column), "it also changes without any message")
+		}
+	}
 }
 
 // habitOf compares a row with its counterpart in the other run. A row that is simply there in each run needs no mask.

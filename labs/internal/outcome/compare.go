@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -33,7 +34,7 @@ type Weight int
 // The weights.
 const (
 	Harmful     Weight = iota
-	Doubtful           // a key that expires is missing, which may be work or a cache
+	Doubtful           // it may be work or not, like a missing key that expires
 	Bookkeeping        // only the handling of an error writes there, or a counter of IDs has a gap
 )
 
@@ -158,13 +159,25 @@ func (c *comparison) addExtra(r *row) {
 	case r.Expires && (d.unused || r.untouched): // a lock that its dead owner could not release
 		return
 	case !d.Surplus, !d.unused, kind == labs.ProbeSent, kind == labs.ProbeMock:
-	case kind == labs.ProbeFile: // no program can remove its temporary files in a crash
-		return
+	case kind == labs.ProbeFile:
+		if c.isTemporary(r) {
+			return
+		}
+		d.Weight = Doubtful
 	case !c.written[d.at]:
 		d.Weight = Bookkeeping
 	}
 	c.found = append(c.found, d)
 }
+
+// isTemporary reports whether an extra file may be one that a crash has kept the program from removing.
+func (c *comparison) isTemporary(r *row) bool {
+	namesMessage := r.owner != "" && strings.Contains(r.Values["path"], r.owner)
+	return !namesMessage || c.written[slot{Place: r.place}]
+}
+
+// InCounter reports whether a difference is in a counter that supplies IDs.
+func (d Difference) InCounter() bool { return d.counter }
 
 func (s *state) hasKey(r *row) bool {
 	return slices.ContainsFunc(s.rows[r.place], func(o *row) bool { return o.masked["key"] == r.masked["key"] })
@@ -254,7 +267,7 @@ func Beyond(with, without []Difference, unfinished []string) []Difference {
 		}
 		inItsPlace := d.Number == "" && d.Whole && d.Times == 1 // a truncated message has lost its number
 		if inItsPlace || slices.Contains(unfinished, d.Number) {
-			return !d.Whole || d.Times < 2 || d.Event() != ""
+			return d.Times < 2 || d.Event() != ""
 		}
 		return d.unused || !slices.ContainsFunc(without, alike)
 	})

@@ -135,7 +135,7 @@ func TestBackgroundLeavesTheWorkBesideIt(t *testing.T) {
 	n := noNoise().LearnBackground(run(1, row(60, 0)...), run(2, append(row(67, 0), start)...)).LearnPath(nil, plain).
 		Learn(plain, run(2, append(row(67, 5), start, credit)...), Variation{})
 	const want = "+ log has 2 entries, not 1; + kv.sum is 10, not 5"
-	if got := describe(n.Compare(plain, run(3, append(row(99, 10), start, start, credit, credit)...), nil)); got != want || n.Gaps != nil {
+	if got := describe(n.Compare(plain, run(3, append(row(99, 10), start, start, credit, credit)...), nil)); got != want || len(n.Gaps) != 1 {
 		t.Errorf("got %q with the gaps %v, want %q", got, n.Gaps, want)
 	}
 }

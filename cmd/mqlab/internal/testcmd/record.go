@@ -170,5 +170,8 @@ func (a *Tester) listen(ctx context.Context, f *recordFlags, take func(message.S
 		return fmt.Errorf("%s has no binding, so mqlab cannot copy its messages without taking them; "+
 			`record the producer's command, or give --sample the JSON of "Get messages"`, t.queue)
 	}
+	if t.topic == "" {
+		a.Say("on an exchange that shares messages out, such as x-consistent-hash, or has an alternate exchange, this can take messages from your consumers")
+	}
 	return t.driver.(brokers.Listener).Listen(ctx, f.address, l)
 }

@@ -110,8 +110,8 @@ func (a *agenda) search(ctx context.Context) (s schedule.Searched, skipped int) 
 	s = a.planner.Searched()
 	s.Sample, s.Messages = a.planner.Profile.Many, timing.Several
 	var sampling sync.WaitGroup
-	if a.wantsSample() {
-		known, size := a.test.known, a.planner.SampleSize()
+	if size := a.sampleSize(); size > timing.Several {
+		known := a.test.known
 		sampling.Go(func() {
 			sample, err := a.test.pool.perform(ctx, known, isolated.Sample(size))
 			if err != nil {
@@ -136,9 +136,14 @@ func (a *agenda) search(ctx context.Context) (s schedule.Searched, skipped int) 
 	return s, skipped
 }
 
-func (a *agenda) wantsSample() bool {
-	enoughMessages := a.planner.Scenario.Supply() == 0
-	return enoughMessages && plan.Searches(a.choice.Part) && !a.choice.Skips(fault.Crash)
+func (a *agenda) sampleSize() int {
+	if !plan.Searches(a.choice.Part) || a.choice.Skips(fault.Crash) {
+		return 0
+	}
+	if supply := a.planner.Scenario.Supply(); supply > 0 {
+		return min(a.planner.SampleSize(), supply-1) // one is the lead-in
+	}
+	return a.planner.SampleSize()
 }
 
 // learnFrom passes on what only a crash shows.

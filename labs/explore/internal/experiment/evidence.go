@@ -8,6 +8,7 @@ import (
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
 	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/outcome"
 )
@@ -68,6 +69,9 @@ func (t *trial) share(differences []outcome.Difference, sent []isolated.Sent) ma
 	own := map[string][]outcome.Difference{}
 	struck := slices.IndexFunc(sent, func(m isolated.Sent) bool { return m.Struck })
 	for _, d := range differences {
+		if d.Weight == outcome.Bookkeeping && !d.InCounter() && !t.causesError() {
+			d.Weight = outcome.Doubtful
+		}
 		if struck >= 0 && (d.Whole || d.Event() != "") {
 			d.Number = cmp.Or(d.Number, sent[struck].Number)
 		}
@@ -85,6 +89,12 @@ func (t *trial) share(differences []outcome.Difference, sent []isolated.Sent) ma
 		}
 	}
 	return own
+}
+
+// causesError reports whether the fault gives the program an error of which it may keep a record.
+func (t *trial) causesError() bool {
+	kind := t.FaultKind()
+	return kind.Error != "" || kind.Hazard == fault.Errors || kind.Hazard == fault.Connection
 }
 
 // withDifference keeps one difference for each place and direction.

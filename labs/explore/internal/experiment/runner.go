@@ -159,6 +159,9 @@ func (r *runner) confirm(ctx context.Context, e *entry) (*trial, error) {
 	var again *trial
 	for range repetitions {
 		again, err = r.try(ctx, e)
+		if errors.Is(context.Cause(ctx), errBudget) { // the failure must not pass for a fault that was left out
+			return first, nil
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -48,6 +48,19 @@ func (r *references) requireNewSample(ctx context.Context, h *history.History) e
 	return nil
 }
 
+// unfollowed returns a gap for the late work of messages without a number. Nothing ties such work to its message, so it
+// may be missing from the path, and then no fault has met it.
+func (r *references) unfollowed() (gaps []history.Gap) {
+	if r.known.Engine.Scenario.Supply() == 0 {
+		return nil
+	}
+	atRest := r.base.Looks[len(r.base.Looks)-1]
+	for _, place := range r.noise.Work(r.base.Outcome, atRest) {
+		gaps = append(gaps, history.Gap{Place: place, Why: "it changes after the ack, where faults reliably follow only a message with {n}", Differs: true})
+	}
+	return gaps
+}
+
 // ignoredInsert returns a table in which an insert has added no row, or "".
 func ignoredInsert(l moment.Line) string {
 	for _, m := range l {

@@ -127,7 +127,7 @@ func (r *Run) unseenServers() (gaps []history.Gap) {
 		case m.Verb != moment.Send, !m.Changes(), m.Datagram, m.Background, r.Profile.Bookkeeping(m):
 		case r.box.Lists(m.Target), r.ignores(m.Target, m.Target):
 		default:
-			gaps = append(gaps, history.Gap{Place: m.Target, Why: "each message changes it, and mqlab cannot list its data", Probed: r.hasProbeFor(m.Target)})
+			gaps = append(gaps, history.Gap{Place: m.Target, Why: "mqlab can list only the data of its own databases, such as that of --server redis", Probed: r.hasProbeFor(m.Target)})
 		}
 	}
 	return gaps

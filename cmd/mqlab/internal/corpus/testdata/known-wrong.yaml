@@ -32,7 +32,6 @@ timeout-on-wall-clock:
   says: SAFE
   why: A stalled write does not move the wall clock.
 capped-list:
-  inPlace: true
   says: NOT SAFE
   why: An entry that leaves the list is taken for lost work.
 event-holds-only-row-id:
@@ -40,7 +39,6 @@ event-holds-only-row-id:
   says: INCONCLUSIVE
   why: An event without the message's number cannot be matched with its request.
 gap-in-id-counter:
-  inPlace: true
   says: NOT SAFE
   why: The counter of IDs is taken for a total of the work.
 relay-counts-failures:

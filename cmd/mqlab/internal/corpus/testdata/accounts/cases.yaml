@@ -32,7 +32,7 @@ cases:
       ORDER='{"id": "order-{n}", "amount": 7}' orders -- python burst_breaks_account.py
   created-becomes-updated:
     why: After a crash before the publish, the redelivery announces "updated", and "created" is never sent.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: event-lost}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: event-changed}
     run: BUG=updated orders -- python parcels.py
   created-stays-created:
     why: A repeated event differs only in its time and its trace ID.
