@@ -5,8 +5,9 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
-	"math"
+	"io"
 	"net"
 	"os"
 	"slices"
@@ -128,28 +129,42 @@ func (m *mysql) dumpCommand(ctx context.Context, from source) []string {
 	return append(command, "--databases", "--", from.database)
 }
 
-var definer = lazy.Regexp("DEFINER=((?:`[^`]*`)+@(?:`[^`]*`)+)")
+// definer matches a user, a role, or the empty name that a server without grant tables has stored.
+var definer = lazy.Regexp("DEFINER=(`[^`]*`)+(@(`[^`]*`)+)?")
 
-// provideFor creates what the views, triggers and routines of a dump need: their users and the other databases.
-func (m *mysql) provideFor(ctx context.Context, from source, file string) error {
-	f, err := os.Open(file)
+// prepareDump blanks the definers of a dump's views, triggers and routines, which then belong to mqlab's own user. It
+// returns those of some databases that they use.
+func prepareDump(file string, databases []string) (needed []string, err error) {
+	f, err := os.OpenFile(file, os.O_RDWR, 0)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	defer f.Close() //nolint:errcheck // read-only
-	var statements, needed []string
-	lines, inRows := bufio.NewScanner(f), false
-	for lines.Buffer(nil, math.MaxInt); lines.Scan(); {
-		line := lines.Bytes()
-		if inRows = bytes.HasPrefix(line, []byte("LOCK TABLES ")) || inRows && string(line) != "UNLOCK TABLES;"; inRows {
+	defer func() { err = cmp.Or(err, f.Close()) }()
+	lines, inRows := bufio.NewReader(f), false
+	for offset := 0; ; {
+		line, err := lines.ReadBytes('\n')
+		if errors.Is(err, io.EOF) { // a dump ends with a comment
+			return needed, nil
+		} else if err != nil {
+			return nil, err
+		}
+		began := offset
+		offset += len(line)
+		if inRows = bytes.HasPrefix(line, []byte("LOCK TABLES ")) || inRows && string(line) != "UNLOCK TABLES;\n"; inRows {
 			continue
 		}
-		if user := definer().FindSubmatch(line); user != nil {
-			statements = append(statements, "CREATE USER IF NOT EXISTS "+string(user[1]), "GRANT ALL ON *.* TO "+string(user[1]))
+		if at := definer().FindIndex(line); at != nil {
+			if _, err := f.WriteAt(bytes.Repeat([]byte(" "), at[1]-at[0]), int64(began+at[0])); err != nil {
+				return nil, err
+			}
 		}
-		needed = append(needed, namedIn(line, m.others)...)
+		needed = append(needed, namedIn(line, databases)...)
 	}
-	err = cmp.Or(lines.Err(), withSQL(ctx, m.probe(""), func(db session) error { return db.run(ctx, statements...) }))
+}
+
+// provideFor prepares a dump, and copies the other databases that it needs.
+func (m *mysql) provideFor(ctx context.Context, from source, file string) error {
+	needed, err := prepareDump(file, m.others)
 	for _, name := range needed {
 		if err == nil && !slices.Contains(m.filled, name) {
 			other := source{URL: sourceAt(from.URL, name).URL, password: from.password, database: name}
