@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -67,6 +68,18 @@ var hazardPrograms = map[string]hazardProgram{
 	}},
 	"acks-after-a-timeout": {fault.Crash, ackedEarly, nil, func(c consumer) {
 		c.once(func(id string) { storedInTime(id) })
+	}},
+	"acks-after-a-time-of-day": {fault.Crash, ackedEarly, nil, func(c consumer) {
+		c.once(func(id string) {
+			var stored atomic.Bool
+			go func() {
+				markDone(id)
+				stored.Store(true)
+			}()
+			for deadline := time.Now().Unix() + 10; !stored.Load() && time.Now().Unix() < deadline; {
+				time.Sleep(5 * time.Millisecond)
+			}
+		})
 	}},
 	"requeues-after-a-timeout": {fault.Crash, none, nil, func(c consumer) {
 		c.each(1, func(o order) {

@@ -54,6 +54,7 @@ type Clock struct {
 	HasServers bool          // mqlab runs servers on the program's clock
 
 	skipped, nudged atomic.Int64
+	stallSkips      atomic.Bool // the time of day may skip in a stall, as of the latest call to Facts
 	leases          leases
 	slowTimer       bool
 	declined        bool
@@ -73,14 +74,35 @@ func (c *Clock) Timers() time.Time { return c.Wall().Add(time.Duration(c.nudged.
 
 // AdvanceAll moves both clocks. The broker comes last, because a marker may expire during a message's delay.
 func (c *Clock) AdvanceAll(ctx context.Context, d time.Duration, withBroker bool) error {
-	c.Ledger.With(func(r *ledger.Records) { r.Skipped(d) })
-	c.skipped.Add(int64(d))
-	c.Time.Skip(d)
-	c.Course.Ahead += d
+	c.advanceBoth(d)
+	c.noteAhead()
 	if !withBroker {
 		return nil
 	}
 	return c.Broker.AdvanceClock(ctx, d)
+}
+
+func (c *Clock) advanceBoth(d time.Duration) {
+	c.Ledger.With(func(r *ledger.Records) { r.Skipped(d) })
+	c.skipped.Add(int64(d))
+	c.Time.Skip(d)
+}
+
+func (c *Clock) noteAhead() { c.Course.Ahead = time.Duration(c.skipped.Load()) }
+
+// AdvanceDeadlines moves the timers while a write is stalled. A deadline may be a time of day, so that clock moves too,
+// as far as it would in an outage. Any goroutine may call it.
+func (c *Clock) AdvanceDeadlines(d time.Duration) {
+	var both time.Duration
+	if c.stallSkips.Load() {
+		both = c.SafeSkip(d, Hold{}).Truncate(time.Second)
+	}
+	if both > 0 {
+		c.advanceBoth(both)
+	}
+	if d > both {
+		c.AdvanceTimers(d - both)
+	}
 }
 
 // AdvanceTimers moves the monotonic clock alone. Any goroutine may call it.

@@ -33,6 +33,8 @@ func (c *Clock) Facts() Facts {
 	}
 	why := cmp.Or(immovable, dependence)
 	f.WallMoves, f.InStep = immovable == "", why == ""
+	c.stallSkips.Store(f.Skips(Outage))
+	c.noteAhead()
 	c.Profile.Clock = history.Clock{Skips: f.InStep, Why: why, Wait: c.LongestWait(f.Skips(Shortcut))}
 	return f
 }
