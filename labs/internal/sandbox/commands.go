@@ -7,7 +7,9 @@ import (
 	"io"
 	"net/url"
 	"slices"
+	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/tracer"
@@ -101,6 +103,13 @@ func (s *Sandbox) firstLogin(ctx context.Context) string {
 			return nil, err
 		}
 		defer h.Close()
+		var watching sync.WaitGroup
+		defer watching.Wait()
+		defer cancel()
+		watching.Go(func() {
+			awaitSleep(ctx, s.Clock())
+			cancel()
+		})
 		if err := h.Wait(ctx); ctx.Err() == nil {
 			return nil, err
 		}
@@ -111,5 +120,21 @@ func (s *Sandbox) firstLogin(ctx context.Context) string {
 		return address
 	default:
 		return ""
+	}
+}
+
+// awaitSleep returns when the programs on a clock have slept for five seconds in all. A program that connects only for
+// its first message would otherwise use up the whole patience, while a slow start is busy.
+func awaitSleep(ctx context.Context, clock *tracer.Clock) {
+	const enough, every = 5 * time.Second, 100 * time.Millisecond
+	for slept := time.Duration(0); slept < enough; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(every):
+		}
+		if clock.Idle() {
+			slept += every
+		}
 	}
 }

@@ -226,3 +226,11 @@ func TestWithoutRoot(t *testing.T) {
 		t.Errorf("as nobody: %v", err)
 	}
 }
+
+func TestSetupDoesNotWaitLongForAProgramThatNeverLogsIn(t *testing.T) {
+	w := openWorld(t, configOf(labs.Test{}))
+	w.Test.Setup, w.Test.Command, w.Patience = `psql "$DATABASE_URL"`, []string{"sleep", "86400"}, time.Hour
+	if err := w.SetUp(t.Context()); err == nil || !strings.Contains(err.Error(), "DATABASE_URL") {
+		t.Errorf("got %v", err)
+	}
+}
