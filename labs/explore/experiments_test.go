@@ -130,3 +130,18 @@ func TestRestartThatErasesTheDataIsNamed(t *testing.T) {
 		t.Errorf("a restart erases %q", erased)
 	}
 }
+
+func TestGroupHasOffsetsInEachExperiment(t *testing.T) {
+	const name = "kafka/latest"
+	test := newTopicTest(t, name)
+	t.Chdir(test.State)
+	test.Broker = ownBroker{test.Broker.(fakeBroker), func() error { return nil }}
+	test.NewBroker = func(context.Context) (brokers.Control, wire.Protocol, error) {
+		next := newTopicTest(t, name)
+		return ownBroker{next.Broker.(fakeBroker), func() error { return nil }}, next.Protocol, nil
+	}
+	settings := test.Lab.Scenario.Test
+	settings.Env, settings.Probe, settings.Sandbox = append(settings.Env, "DIR=."), string(labs.ProbeState), true
+	test.Setup.Choice = history.Choice{Only: []string{"six messages, before the first ack"}, Parallel: 1}
+	expect(t, test, safe).expectCauses(t, none)
+}

@@ -129,6 +129,9 @@ func (w *World) Perform(ctx context.Context, k Knowledge, task Task) (result *Re
 		r.connect(k)
 		err := e.Supervisor.Connect(ctx)
 		if err == nil {
+			err = r.establishGroup(ctx)
+		}
+		if err == nil {
 			err = task(ctx, r)
 		}
 		result = r.finish(ctx)
@@ -164,6 +167,16 @@ func (r *Run) connect(k Knowledge) {
 	r.Comparer.Inherit(k.Engine.Comparer)
 	r.Profiler.Inherit(k.Engine.Profiler)
 	r.trustProbes()
+}
+
+// establishGroup gives the tested group an offset in each partition, as it has in production. Each run has a new broker,
+// where a client that starts at the latest offset would skip messages after any crash. A separate fault tries that.
+func (r *Run) establishGroup(ctx context.Context) error {
+	topic, movable := r.Source.(sources.Discarder)
+	if surveyed := r.Course.Stage == history.Faults; !surveyed || !movable || !r.Profile.Source.Commits {
+		return nil
+	}
+	return topic.Discard(ctx) // the topic is still empty
 }
 
 // trustProbes takes a missing file or table for an empty one, because the survey has shown that the probes work.
