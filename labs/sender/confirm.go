@@ -13,9 +13,18 @@ import (
 type loser struct {
 	wire.Unwatched
 	armed, lost atomic.Bool
+	observer    atomic.Pointer[func(wire.Publication)]
 }
 
+// Observe sets a function that gets each publish of the command before the broker does. It may be nil.
+func (c *Command) Observe(f func(wire.Publication)) { c.loser.observer.Store(&f) }
+
 func (l *loser) Published(_ context.Context, sent []wire.Publication) error {
+	if observe := l.observer.Load(); observe != nil && *observe != nil {
+		for _, p := range sent {
+			(*observe)(p)
+		}
+	}
 	if !l.armed.Swap(false) || sent[0].Unconfirmed {
 		return nil
 	}

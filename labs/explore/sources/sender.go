@@ -72,6 +72,7 @@ func (s *sender) run(ctx context.Context, p Parcel) (err error) {
 			s.Protocol.Port)}
 	}
 	var output launch.Tail
+	s.command.Observe(p.Observe)
 	struck, err := s.execute(ctx, p, &output)
 	return outcome(p, struck, output.Explain(err))
 }

@@ -47,6 +47,8 @@ type Parcel struct {
 	Truncate bool
 	// LoseConfirm hides the broker's first confirm from the user's command.
 	LoseConfirm bool
+	// Observe gets each publish of the user's command before the broker does. It may be nil.
+	Observe func(wire.Publication)
 }
 
 // The errors of Send.

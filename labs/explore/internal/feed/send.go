@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs/explore/internal/read"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/plan"
@@ -80,6 +81,9 @@ func (f *Feeder) dispatch(ctx context.Context, m *ledger.Message, p sources.Parc
 		}
 		p.Seed = ""
 		f.seeded()
+	}
+	p.Observe = func(sent wire.Publication) {
+		f.Ledger.With(func(r *ledger.Records) { r.SentByCommand(m, sent) })
 	}
 	began := f.Clock.Now()
 	err := f.Source.Send(ctx, p)

@@ -34,6 +34,7 @@ type Message struct {
 	work      work.Item
 	job       jobs.Job
 	partition wire.Partition // of the latest delivery
+	numbered  bool           // the user's command has published it with a readable number
 	latest    int            // the part that was sent last
 	browser   *Instance      // has read a copy of the message without a group
 	calls     []*Attempt     // the open attempts of a request
@@ -98,6 +99,7 @@ func (m *Message) Abandon(end history.Ending) {
 // Forget drops the messages of the baseline run, which is about to start again.
 func (r *Records) Forget() {
 	clear(r.messages)
+	clear(r.unnumbered)
 	r.Matcher.Forget()
 	t := r.Trials[0]
 	t.Messages, t.Fed, t.Unmarked = nil, 0, history.Events{}
@@ -118,7 +120,29 @@ func (r Recorder) Mentioned(data []byte, labels string) []string {
 			}
 		}
 	}
-	return r.Matcher.Find([]byte(labels))
+	found := r.Matcher.Find([]byte(labels))
+	if number := r.unnumbered[string(data)]; found == nil && number != "" {
+		return []string{number}
+	}
+	return found
+}
+
+// SentByCommand takes a publish of the user's command for a message. If its number is encoded or encrypted, the
+// message is later recognized by that body, unless the command sends the same body for another message too.
+func (r *Records) SentByCommand(m *Message, p wire.Publication) {
+	body := wire.Unzipped(p.Body)
+	m.numbered = m.numbered || r.Matcher.Find(body) != nil || r.Matcher.Find([]byte(p.Labels)) != nil
+	if m.numbered || len(body) == 0 {
+		return
+	}
+	if r.unnumbered == nil {
+		r.unnumbered = map[string]string{}
+	}
+	number := m.Number
+	if earlier, known := r.unnumbered[string(body)]; known && earlier != number {
+		number = ""
+	}
+	r.unnumbered[string(body)] = number
 }
 
 func (m *Message) wasSentAs(body []byte) bool {

@@ -124,6 +124,8 @@ type Records struct {
 	delivered map[[sha256.Size]byte]bool // the bodies of all deliveries; only with Config.KeepsEvents
 	greetings map[string]bool            // the messages that the program publishes when it starts
 
+	unnumbered map[string]string // the number for each body of SentByCommand, or "" if several messages share it
+
 	mode   mode
 	lock   sync.Locker // for a fault that strikes by the clock
 	config *Config
