@@ -39,7 +39,7 @@ var (
 // Describe returns a moment with the facts that its data shows, and the operations that the data completes.
 // It must get all requests in their order.
 func (n *Namer) Describe(m Moment, data []byte) (Moment, []operation.Operation) {
-	if m.Log = logs.MatchString(m.Target); m.Verb != Send {
+	if m.Log = IsLog(m.Target); m.Verb != Send {
 		return m, nil
 	}
 	if bytes.HasPrefix(data, []byte("\x17\x03\x03")) { // a TLS record with application data
@@ -164,3 +164,6 @@ func (m Moment) shows(o operation.Operation) bool {
 
 // LogsIn reports whether the moment opens a session with a database.
 func (m Moment) LogsIn() bool { return strings.HasPrefix(m.Operation, operation.Login) }
+
+// IsLog reports whether a file or a socket is named like a log.
+func IsLog(target string) bool { return logs.MatchString(target) }

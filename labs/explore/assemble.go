@@ -113,6 +113,9 @@ func (p *parts) addRecords(e *Engine, probes []labs.Probe, signal syscall.Signal
 	p.course = &history.Course{Stage: history.Baseline, Started: e.Clock.Now(), CommitWait: timing.FirstCommit(patienceOf(sc))}
 	p.progress = progress.NewReporter(e.Progress)
 	probed := func(target string) bool {
+		if e.probed != nil && e.probed(target) {
+			return true
+		}
 		return sc.Test.Names(target) || slices.ContainsFunc(probes, func(p labs.Probe) bool { return p.Reads(target) })
 	}
 	p.ledger = ledger.New(ledger.Config{
@@ -160,7 +163,7 @@ func (p *parts) addProgram(e *Engine) {
 	}
 	p.clock.Broker, _ = e.Source.(clock.Broker)
 	p.loop = loop.New(p.clock, p.ledger, p.profile)
-	p.ledger.Nudge, p.ledger.Wake = p.clock.AdvanceTimers, p.loop.Wake
+	p.ledger.Nudge, p.ledger.Wake = p.clock.AdvanceDeadlines, p.loop.Wake
 	p.supervisor = &instance.Supervisor{
 		Command: e.Command, Open: e.Open, Source: e.Source,
 		Clock: p.clock, Loop: p.loop, Ledger: p.ledger, Profile: p.profile, Hide: p.hide,

@@ -96,6 +96,10 @@ func runConsumer(name string) {
 		run(c)
 		return
 	}
+	if run, ok := inconspicuous[name]; ok {
+		run(c)
+		return
+	}
 	if p, ok := hazardPrograms[name]; ok {
 		p.run(c)
 		return

@@ -73,6 +73,8 @@ type Engine struct {
 	state   string           // the state folder; empty in a container
 	older   *older.Catalog   // the copied texts, if an earlier run in the sandbox has read them
 	sandbox *sandbox.Sandbox // may be nil
+
+	probed func(path string) bool // reports whether the command of a probe has read a file; may be nil
 }
 
 // Judge returns a finding for each trial of a history, and may add further findings.

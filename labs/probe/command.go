@@ -18,8 +18,24 @@ func readCommand(ctx context.Context, p labs.Probe) ([]string, error) {
 	var out strings.Builder
 	via := passageOf(ctx)
 	env := (&exec.Cmd{Env: append(os.Environ(), via.env...)}).Environ()
-	_, err := via.run(ctx, tracer.Options{Command: []string{"sh", "-c", p.Target}, Env: env}, &out)
+	t := tracer.Options{Command: []string{"sh", "-c", p.Target}, Env: env}
+	if note, wanted := ctx.Value(readsKey{}).(func(string)); wanted {
+		dir := via.fence.View().Dir
+		if dir == "" {
+			dir, _ = os.Getwd() // without it, the paths stay absolute
+		}
+		t.Answered = func(tracer.Change) {}
+		t.Reading = func(path string) { note(strings.TrimPrefix(path, dir+"/")) }
+	}
+	_, err := via.run(ctx, t, &out)
 	return strings.Split(out.String(), "\n"), err
+}
+
+type readsKey struct{}
+
+// NotingReads returns a context in which a traced command reports each file that it reads. note must not block.
+func NotingReads(ctx context.Context, note func(path string)) context.Context {
+	return context.WithValue(ctx, readsKey{}, note)
 }
 
 func seedCommand(ctx context.Context, p labs.Probe) error {

@@ -157,7 +157,7 @@ func (t *Test) measure(ctx context.Context) error {
 	if err := cmp.Or(r.requireNewSample(ctx, h), requireWork(h)); err != nil {
 		return err
 	}
-	h.State.Gaps = withGaps(h.State.Gaps, r.unfollowed())
+	h.State.Gaps = withGaps(h.State.Gaps, append(r.unfollowed(), r.failing(t.latest)...))
 	c, err := r.compare(ctx, t.latest)
 	if err == nil {
 		t.base, t.trials = h, []*trial{trialOf(t.latest, c)}

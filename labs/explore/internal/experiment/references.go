@@ -23,7 +23,8 @@ type references struct {
 	noise    outcome.Noise
 	counters []outcome.Counter
 	base     *isolated.Result
-	work     []string // the places that a message changes
+	idle     *isolated.Result // without any message
+	work     []string         // the places that a message changes
 }
 
 func (r *references) play(ctx context.Context, s isolated.Script) (*isolated.Result, error) {
@@ -95,7 +96,7 @@ func (r *references) learn(ctx context.Context) error {
 	if seeded != nil { // a message may remove the rows that have generated IDs
 		r.noise = r.noise.Learn(seeded.Outcome, seededVaried.Outcome, seededVaried.Variation)
 	}
-	r.work = r.noise.Work(r.base.Outcome, cmp.Or(seeded, idle).Outcome)
+	r.idle, r.work = idle, r.noise.Work(r.base.Outcome, cmp.Or(seeded, idle).Outcome)
 	return nil
 }
 

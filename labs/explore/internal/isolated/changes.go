@@ -80,6 +80,7 @@ func (r *Run) addChange(f *findings, c store.Change) {
 	case r.Comparer.InQueue(t):
 		f.exempt = append(f.exempt, state.Namespace(t.Name))
 	case isFile && !r.watch.wrote(t.Name) && !namesAny(t.Rows, f.Numbers):
+	case isFile && moment.IsLog(t.Name) && r.Ledger.Probed(t.Name): // the probe knows which of its lines are work
 	case isFile && sharedBinary(c):
 		f.gaps = append(f.gaps, history.Gap{Place: t.Name, Why: "mqlab does not know its binary format", Probed: r.hasProbeFor(t.Name)})
 	default:

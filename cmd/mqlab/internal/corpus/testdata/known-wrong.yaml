@@ -8,12 +8,12 @@ password-in-settings-file:
   says: INCONCLUSIVE
   why: mqlab looks for a password only in requests, variables and .env.
 fails-halfway-and-acks:
-  says: SAFE
-  why: The half that every message leaves is taken for the whole work.
+  why: The half that every message leaves is taken for the whole work. That is SAFE in place, and PASSED in the sandbox.
 mail-without-lock:
   says: NOT SAFE
   why: The race is blamed on SMTP, which may always repeat a mail.
 probe-reads-unnamed-log:
+  inPlace: true
   says: SAFE
   why: The file is taken for a log, and gets no fault.
 rare-work-of-slow-handler:
@@ -28,9 +28,6 @@ stuck-beside-older-error:
 timeout-in-single-thread:
   says: SAFE
   why: A stalled write fires only the timeouts of other threads.
-timeout-on-wall-clock:
-  says: SAFE
-  why: A stalled write does not move the wall clock.
 capped-list:
   says: NOT SAFE
   why: An entry that leaves the list is taken for lost work.
