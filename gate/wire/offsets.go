@@ -27,6 +27,8 @@ type Offsets struct {
 	AskedFirst, AskedLast atomic.Bool
 	// Overshot is set when the program commits an offset beyond all messages that it has received.
 	Overshot atomic.Bool
+	// PollMillis is the longest wait of the latest fetch that a tap has shortened for Settling.
+	PollMillis atomic.Int32
 
 	mu         sync.Mutex
 	partitions map[Partition]*partition // that the program has ever read

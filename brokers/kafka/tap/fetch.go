@@ -6,6 +6,7 @@ import (
 	"math/big"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -55,7 +56,8 @@ func (t *tap) shorten(ctx context.Context, r kmsg.Request) bool {
 	fetch, fetches := r.(*kmsg.FetchRequest)
 	// A long poll would run into the client's timeout while the client's clock skips.
 	if fetches && wire.Settling(t.watch) {
-		fetch.MaxWaitMillis = min(fetch.MaxWaitMillis, shortPollMillis/10)
+		fetch.MaxWaitMillis = min(fetch.MaxWaitMillis, int32(t.pollers.length(t, time.Now()).Milliseconds()))
+		t.offsets.PollMillis.Store(fetch.MaxWaitMillis)
 		return true
 	}
 	if due := paced && fetches && (len(t.unannounced) > 0 || t.offsets.Uncommitted() || t.shares(ctx)); !due {

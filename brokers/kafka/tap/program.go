@@ -27,6 +27,7 @@ func Protocol() wire.Protocol {
 
 // program holds the state that all connections of a program share.
 type program struct {
+	pollers      pollers
 	decompressor kgo.Decompressor
 	offsets      wire.Offsets
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate/wire"
@@ -125,6 +126,11 @@ func (o *offsets) Pending(ctx context.Context) (Pending, error) {
 
 func (o *offsets) FromLatest() bool {
 	return o.Protocol.Offsets.AskedLast.Load() && !o.Protocol.Offsets.AskedFirst.Load()
+}
+
+// PollLength returns how long an empty fetch takes while the program settles.
+func (o *offsets) PollLength() time.Duration {
+	return time.Duration(o.Protocol.Offsets.PollMillis.Load()) * time.Millisecond
 }
 
 func (o *offsets) Overshot() bool { return o.Protocol.Offsets.Overshot.Load() }

@@ -115,6 +115,7 @@ func (f *finish) gather(st ledger.State, now loop.State, busy bool) outlook {
 		measuring: f.inBaseline() && !now.Clock.SlowTimer,
 		sampling:  current.Index == 0 && len(current.Messages)-current.Fed > timing.Several,
 		delayedIn: f.survey.delayedIn,
+		roundTrip: f.roundTrip(),
 	}
 	o.looked, o.lookTook = f.Prober.LatestLook()
 	if read.Recovering(f.Ledger) {

@@ -39,6 +39,7 @@ type outlook struct {
 	sampling     bool         // the program works through a large sample
 	recoversFrom fault.Hazard // empty before the strike
 	commitWait   time.Duration
+	roundTrip    time.Duration
 	looked       time.Time
 	lookTook     time.Duration
 
@@ -146,7 +147,7 @@ func (o outlook) hurryWork(s loop.State) loop.Action {
 		return hurryTimers(s, timing.NextStep, o.sleepOfHandler(s))
 	case o.due > 0:
 		stride := min(o.due, timing.Stride(o.profile, s.Silence.Skipped))
-		return loop.Skip(o.retry, stride).After(roundTrip(o.profile))
+		return loop.Skip(o.retry, stride).After(o.roundTrip)
 	case o.awaitsPartitions() && s.Silence.Real > timing.NextStep:
 		return hurryTimers(s, timing.Promptly, timing.HeartbeatWait)
 	}

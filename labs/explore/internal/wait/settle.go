@@ -113,5 +113,5 @@ func (s *settle) next(now loop.State) loop.Action {
 	if s.ends >= timing.CrashLoop { // the program ends when it is idle, so each small skip would cost a start
 		stride = max(stride, passed)
 	}
-	return loop.Skip(clock.Horizon, min(stride, left+time.Second).Truncate(time.Second)).After(roundTrip(s.Profile))
+	return loop.Skip(clock.Horizon, min(stride, left+time.Second).Truncate(time.Second)).After(s.roundTrip())
 }

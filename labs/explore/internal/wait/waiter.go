@@ -129,8 +129,11 @@ func (w *Waiter) Stride(passed time.Duration) time.Duration {
 
 // roundTrip returns the real time that a client needs between two long skips. A client of a topic waits for the
 // broker to answer its poll, while the proxy itself answers the heartbeat for a queue.
-func roundTrip(p *history.Profile) time.Duration {
-	if p.Source.Retains {
+func (w *Waiter) roundTrip() time.Duration {
+	if topic, polls := w.Source.(interface{ PollLength() time.Duration }); polls {
+		return max(timing.Tick, topic.PollLength())
+	}
+	if w.Profile.Source.Retains {
 		return timing.Tick
 	}
 	return 0

@@ -1,0 +1,27 @@
+package tap
+
+import (
+	"maps"
+	"sync"
+	"time"
+)
+
+// pollers counts the connections that fetch. A client such as kafka-go has one for each partition.
+type pollers struct {
+	mu     sync.Mutex
+	latest map[*tap]time.Time
+}
+
+// length notes a fetch, and returns how long it may wait while the program settles. The connections share a fixed
+// rate, because the program would otherwise never be at rest.
+func (p *pollers) length(t *tap, now time.Time) time.Duration {
+	const each, forgetAfter = 5 * time.Millisecond, 2 * time.Second
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.latest == nil {
+		p.latest = map[*tap]time.Time{}
+	}
+	maps.DeleteFunc(p.latest, func(_ *tap, at time.Time) bool { return now.Sub(at) > forgetAfter })
+	p.latest[t] = now
+	return each * time.Duration(len(p.latest))
+}
