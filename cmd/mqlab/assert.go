@@ -57,7 +57,7 @@ func (a *app) assert(dirs []string, partial bool, f console.Reports) error {
 		var err error
 		if file := historyIn(dir); file == "" {
 			r, err = a.judgeSaved(dir, partial)
-		} else if err = assertTest(file, all, len(dirs) > 1, w); err == nil {
+		} else if err = a.assertTest(file, all, len(dirs) > 1, w); err == nil {
 			continue
 		}
 		rounds[r.Lab]++
@@ -79,7 +79,7 @@ func (a *app) assert(dirs []string, partial bool, f console.Reports) error {
 }
 
 // assertTest judges a history, prints its table, and adds the test to a document.
-func assertTest(file string, all *report.Document, several bool, w io.Writer) error {
+func (a *app) assertTest(file string, all *report.Document, several bool, w io.Writer) error {
 	t, err := testreport.Load(file)
 	if err != nil {
 		return exit.EnvironmentError(err)
@@ -91,7 +91,7 @@ func assertTest(file string, all *report.Document, several bool, w io.Writer) er
 	} else {
 		all.Test, all.Runs = d.Test, d.Runs
 	}
-	d.Glance(w) //nolint:errcheck // as above
+	d.GlanceFor(w, a.Width()) //nolint:errcheck // as above
 	return nil
 }
 

@@ -169,9 +169,11 @@ func allowed() map[string][]string {
 			"mqlab/labs/internal/older", "mqlab/labs/internal/store",
 		},
 		"mqlab/internal/units":      {"mqlab/gate/moment", "mqlab/internal/operation"},
+		"mqlab/internal/steps":      {"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units"},
 		"mqlab/labs/fault":          {"mqlab/brokers", "mqlab/gate/moment", "mqlab/gate/wire"},
 		"mqlab/labs/explore/timing": {"mqlab/labs/history"},
 		"mqlab/labs/history": {
+			"mqlab/internal/steps",
 			"mqlab/brokers", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/evidence",
 			"mqlab/labs/fault", "mqlab/labs/source", "mqlab/internal/jsonsize",
 		},
@@ -187,6 +189,7 @@ func allowed() map[string][]string {
 			"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/explore/plan/internal/choose", "mqlab/labs/explore/timing",
 		},
 		"mqlab/assert/internal/verdict": {
+			"mqlab/internal/steps",
 			"mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/fault", "mqlab/labs/history",
 			"mqlab/labs/source",
 		},
@@ -260,6 +263,7 @@ func allowed() map[string][]string {
 
 		"mqlab/gate/tracer/internal/entry": {},
 		"mqlab/cmd/mqlab/internal/explain": {
+			"mqlab/internal/steps",
 			"mqlab/cmd/mqlab/report", "mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs/evidence", "mqlab/labs/fault", "mqlab/labs/history",
 		},
 		"mqlab/cmd/mqlab/report": {
@@ -320,7 +324,7 @@ func libraries() map[string][]string {
 		"mqlab/brokers/wire/remoting":       {compress + "/zstd", lz4},
 		"mqlab/cmd/mqlab":                   {"github.com/spf13/cobra", "github.com/spf13/pflag"},
 		"mqlab/cmd/mqlab/interactive":       {term},
-		"mqlab/cmd/mqlab/report":            {schema},
+		"mqlab/cmd/mqlab/report":            {schema, "github.com/mattn/go-runewidth"},
 		"mqlab/cmd/mqlab/role/store":        {pgx, redis, sqlite},
 		"mqlab/cmd/mqlab/timeline":          {term, "github.com/mattn/go-runewidth"},
 		"mqlab/compose/database":            {pgx, redis, "github.com/alicebob/miniredis"},

@@ -125,7 +125,7 @@ func (a *app) showHistory(file, html string) error {
 	case err != nil:
 		return exit.EnvironmentError(err)
 	case html == "":
-		return t.Document(t.Runs(), exit.CodeOf).Table(a.Out)
+		return t.Document(t.Runs(), exit.CodeOf).TableFor(a.Out, a.Width())
 	}
 	return a.writeHistory(t, html, true)
 }
@@ -137,7 +137,7 @@ func (a *app) showTest(dir, html string) error {
 	case err != nil:
 		return exit.EnvironmentError(err)
 	case html == "":
-		return d.Table(a.Out)
+		return d.TableFor(a.Out, a.Width())
 	}
 	baseline, err := a.load(filepath.Join(dir, filepath.Base(d.Runs[0].Dir)))
 	if err != nil {

@@ -42,7 +42,7 @@ func TestWithoutTracing(t *testing.T) {
 	if !regexp.MustCompile(`^mqlab cannot see the program's writes(?s:.*) --image IMAGE -- `).MatchString(stderr) {
 		t.Error(stderr)
 	}
-	if !regexp.MustCompile(`\nINCONCLUSIVE: crashes between writes were not tried: .*(ptrace|x86-64).*\n$`).MatchString(out) {
+	if !regexp.MustCompile(`\n(INCONCLUSIVE|no verdict): crashes between writes were not tried: .*(ptrace|x86-64)`).MatchString(out) || !strings.Contains(out, "\nINCONCLUSIVE: ") {
 		t.Error(out)
 	}
 	m.must(exit.Violated, slices.Insert(m.testOf("no-dedupe"), 1, brief...)...)

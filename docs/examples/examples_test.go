@@ -46,7 +46,7 @@ func TestCasesOfTheArticle(t *testing.T) {
 	}{
 		{"sms", "", "18431", 1, `(?s)DUPLICATED  .*sms/main.go:\d+.*Result: arrived under two message IDs`},
 		{"sms", "-cure", "18432", 0, `(?m)^SAFE: `},
-		{"payment", "", "18433", 1, `(?s)LOST  .*payment/main.go:\d+.*\nconnection +\d+ of \d+ faults lost`},
+		{"payment", "", "18433", 1, `(?s)LOST  .*payment/main.go:\d+.*\nbroken connections: \d+ of \d+ faults lost`},
 		{"payment", "-cure", "18434", 0, `(?m)^SAFE: `},
 	} {
 		t.Run(c.program+c.cure, func(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"github.com/google/shlex"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
 )
 
 var (
@@ -58,9 +59,10 @@ func TestLesson(t *testing.T) {
 	}
 	for i, step := range steps {
 		hazard, failure := step[1], step[2]
-		run(fmt.Sprint(i+1, "-", hazard), program, 1, append([]string{hazard + ` +\d+ of \d+ faults? ` + failure}, cured...)...)
+		plain := report.Hazard{ID: hazard}.Plain()
+		run(fmt.Sprint(i+1, "-", hazard), program, 1, append([]string{plain + `: \d+ of \d+ faults? ` + failure}, cured...)...)
 		if program = patched(t, program, step[3]); i+1 == len(steps) || steps[i+1][1] != hazard {
-			cured = append(cured, "ok: .*"+hazard)
+			cured = append(cured, "ok: .*"+plain)
 		}
 	}
 	run("safe", program, 0, append(cured, "SAFE: ")...)

@@ -140,6 +140,7 @@ func (m Moment) with(ops []operation.Operation) Moment {
 	if m.SQL = main.Protocol == operation.PostgreSQL || main.Protocol == operation.MySQL; m.SQL {
 		m.Code = crc32.ChecksumIEEE([]byte(General(strings.Join(strings.Fields(main.Code()), ""))))
 	}
+	m.Redis, m.MongoDB = main.Protocol == operation.Redis, main.Protocol == operation.MongoDB
 	m.Undoable = m.InTransaction && (main.Protocol == operation.PostgreSQL || main.Protocol == operation.Redis)
 	if m.Operation = printable(main.Name); !m.shows(main) {
 		m.Title = m.Operation

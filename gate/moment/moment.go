@@ -50,7 +50,10 @@ type Moment struct {
 	Undoable      bool `json:"undoable,omitempty"`
 	// Opaque marks a change whose request does not show what it does, such as the call of a stored function.
 	Opaque bool `json:"opaque,omitempty"`
-	SQL    bool `json:"sql,omitempty"`
+	// At most one of these three names the protocol of a request.
+	SQL     bool `json:"sql,omitempty"`
+	Redis   bool `json:"redis,omitempty"`
+	MongoDB bool `json:"mongoDB,omitempty"`
 	// Code is a checksum of the SQL without its values.
 	Code uint32 `json:"-"`
 	// Continues marks data under TLS or of an unknown protocol that follows other data before any answer.

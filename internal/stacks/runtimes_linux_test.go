@@ -57,10 +57,18 @@ func TestRuntimes(t *testing.T) {
 					want[name] = fmt.Sprintf("%s:%d", filepath.Base(c.source), i+1)
 				}
 			}
-			if diff := gocmp.Diff(want, linesOf(t, command, c.code)); diff != "" {
+			if diff := gocmp.Diff(want, linesOf(t, command, c.code, 1)); diff != "" {
 				t.Errorf("the lines differ (-want +got):\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestACoroutineKeepsItsCaller(t *testing.T) {
+	short.Skip(t)
+	lines := linesOf(t, []string{"node", "testdata/coroutine.cjs"}, nil, 8)
+	if !strings.Contains(lines["@first"], "coroutine.cjs:22") || !strings.Contains(lines["@second"], "coroutine.cjs:23") {
+		t.Errorf("the stacks are %q", lines)
 	}
 }
 
@@ -106,8 +114,8 @@ func build(t *testing.T, flags []string) string {
 	return file
 }
 
-// linesOf runs a program, and returns the line for each tag that it writes.
-func linesOf(t *testing.T, command, code []string) map[string]string {
+// linesOf runs a program, and returns the innermost lines for each tag that it writes.
+func linesOf(t *testing.T, command, code []string, depth int) map[string]string {
 	t.Helper()
 	reader := NewReader(code, func() Phase { return Working })
 	defer reader.Close()
@@ -129,11 +137,11 @@ func linesOf(t *testing.T, command, code []string) map[string]string {
 			mu.Lock()
 			defer mu.Unlock()
 			if name, frames := string(tag.Find(c.Data)), latest[c.Thread]; name != "" && !strings.Contains(c.Target, ".pyc") {
-				place := ""
-				if frames != nil {
-					place = filepath.Base(frames[0].String())
+				var places []string
+				for _, f := range frames[:min(len(frames), depth)] {
+					places = append(places, filepath.Base(f.String()))
 				}
-				lines[name] += place // a repeated write would show
+				lines[name] += strings.Join(places, " ") // a repeated write would show
 			}
 		},
 	})

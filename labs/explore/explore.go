@@ -147,8 +147,12 @@ func (e *Engine) Run(ctx context.Context) (*Result, error) {
 		return nil, err
 	}
 	result := &Result{History: h, Clues: p.clues(h)}
-	if hasTime := finished && p.scheduler.Budget.Allows(0); hasTime && baseline.WantsLines(h, e.Judge(h)) {
-		h.Sites = p.lines.Find(limited, h.Profile.One)
+	if baseline.WantsLines(h, e.Judge(h)) {
+		if finished {
+			h.Sites, h.NoLines = p.lines.Find(limited, h.Profile.One)
+		} else if limited.Err() != nil && ctx.Err() == nil {
+			h.NoLines = baseline.OutOfBudget
+		}
 	}
 	h.Course.Copies = p.close(limited)
 	h.Waits = p.loop.Waits()

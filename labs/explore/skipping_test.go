@@ -85,7 +85,7 @@ func TestSweeperOnAServersClock(t *testing.T) {
 	}{
 		"the user's server": {sweep: finishes, verdict: assert.Inconclusive, reason: "--server postgres would decide it"},
 		"mqlab's server":    {sweep: finishes, own: true, verdict: safe},
-		"only a purge":      {sweep: "DELETE", verdict: notSafe, reason: "the redelivery was skipped"},
+		"only a purge":      {sweep: "DELETE", verdict: notSafe, reason: "its redelivery was acknowledged without the step"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

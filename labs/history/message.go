@@ -55,7 +55,7 @@ type Work struct {
 	// Began is the last change for the message before the strike, and Server is where that change went.
 	Began       string `json:"began,omitempty"`
 	Server      string `json:"server,omitempty"`
-	As          Word   `json:"as,omitempty"`          // see Change
+	As          Word   `json:"as,omitempty"`          // only the histories of earlier releases have it
 	StoredFirst bool   `json:"storedFirst,omitempty"` // a change had taken effect before the first ack
 	Writes      int    `json:"writes,omitempty"`      // the changes for the message before the first ack
 	// Erred is set if the fault's error came while the message was in hand, and the message had no

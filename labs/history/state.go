@@ -45,6 +45,12 @@ type Difference struct {
 	Tied bool `json:"tied,omitempty"`
 	// Whole is set if an experiment has a row, a call or an event too many or too few, and not just another value.
 	Whole bool `json:"whole,omitempty"`
+	// Spare is set if a message without a fault leaves the place empty, like a count of retries.
+	Spare bool `json:"spare,omitempty"`
+	// Want and Got hold a value or a row without and with the fault, cut around the place where they differ. One of
+	// them is empty for a row that only one run has, and both are if Text says all that is known.
+	Want string `json:"want,omitempty"`
+	Got  string `json:"got,omitempty"`
 }
 
 // Horizon is the time that the program was given to settle.

@@ -156,7 +156,7 @@ type Stall struct {
 	EmptyHanded bool `json:"emptyHanded,omitempty"`
 }
 
-// Timeline tells the story of a trial. The judge does not read the timeline.
+// Timeline tells the story of a trial. It may sharpen a reason or an advice, but never changes an outcome.
 type Timeline struct {
 	Moments []Moment `json:"moments,omitempty"`
 	// Restart is the first instance that started after the strike, or 0.
@@ -164,9 +164,11 @@ type Timeline struct {
 	// LastWords is the end of the program's output, if the program was stuck or there is no result.
 	LastWords string `json:"lastWords,omitempty"`
 	Requests  bool   `json:"requests,omitempty"` // the sender is a caller
-	// Recovery is the work for the fault's message after the strike, and Exception is an error that the program has
-	// printed. Only a trial that shows a defect has them.
+	// Work and Recovery hold the moments before and after the strike, and Exception is an error that the program has
+	// printed since. Only a trial that shows a defect has them. Unless Followed is set, they are incomplete.
+	Work      moment.Line `json:"work,omitempty"`
 	Recovery  moment.Line `json:"recovery,omitempty"`
+	Followed  bool        `json:"followed,omitempty"`
 	Exception string      `json:"exception,omitempty"`
 }
 

@@ -1,7 +1,6 @@
 package verdict
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -12,32 +11,46 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// fitAdvice replaces the advice to add something that the program is seen to have.
+// fitAdvice replaces the usual advice of each cause if the program's steps call for another, or already follow it.
 func fitAdvice(h *history.History, findings []evidence.Finding) {
 	table, check := units.Outbox(h.Profile.One), adviceOnCheck(h, findings)
-	for i := range h.Trials {
-		switch f := &findings[i]; {
-		case f.Cause == eventLost.word && table != "" && strings.Contains(f.Advice, "an outbox"):
-			f.Advice = adviceOnOutbox(&h.Trials[i], &h.Profile, table)
-		case f.Cause == redone.word, f.Cause == uncommitted.word:
-			f.Advice = strings.NewReplacer(redone.advice, cmp.Or(check, redone.advice), keyOfRequest, cmp.Or(check, keyOfRequest)).Replace(f.Advice)
+	for i := range findings {
+		f, trial := &findings[i], h.Exposing(findings, i)
+		if trial < 0 || !f.Outcome.Failed() {
+			continue
+		}
+		advice, flags, ignorable := strings.Cut("; "+f.Advice, orIgnore)
+		switch advice = strings.TrimPrefix(advice, "; "); {
+		case f.Cause == eventLost.word && table != "" && strings.Contains(advice, "an outbox"):
+			advice = adviceOnOutbox(&h.Trials[trial], &h.Profile, table)
+		case check != "" && (advice == redone.advice || advice == keyOfRequest):
+			advice = check
+		default:
+			advice = remedyFor(h, trial, f).fit(f.Cause, advice)
+		}
+		if f.Advice = advice; ignorable {
+			f.Advice = strings.TrimPrefix(advice+orIgnore+flags, "; ")
 		}
 	}
 }
 
-// adviceOnOutbox blames the relay if the fault has struck there, and otherwise the handler.
+// adviceOnOutbox blames the relay if the fault has struck there, and the handler if it fills the outbox apart from its work.
 func adviceOnOutbox(t *history.Trial, p *history.Profile, table string) string {
 	relay := "remove or mark a row of " + table + " only after the broker has confirmed its event, and keep the row after an error"
 	handler := "insert the row into " + table + " in the same transaction as the change that calls for the event"
 	next, exact := t.Next()
 	like := slices.IndexFunc(p.One, func(m moment.Moment) bool { return !m.Background && units.Kind(m) == units.Kind(next) })
+	operation := strings.ToLower(next.Operation)
+	fills := strings.Contains(operation, "insert into "+table)
 	switch {
 	case next.Verb == moment.Publish, t.FaultKind().Hazard == fault.Connection, exact && like >= 0 && p.One[like].Relayed:
 		return relay
-	case strings.Contains(strings.ToLower(next.Operation), "insert into "+table) && !sharesTransaction(p.One, table):
+	case !fills && slices.Contains(strings.Fields(operation), table):
+		return relay
+	case fills && !sharesTransaction(p.One, table):
 		return handler
 	}
-	return "the event has left " + table + " unconfirmed, or has never got there; check how this fault is handled"
+	return ""
 }
 
 // sharesTransaction reports whether each insert into a table has another change in its transaction.
@@ -63,7 +76,7 @@ func adviceOnCheck(h *history.History, findings []evidence.Finding) string {
 		cameAgain := slices.ContainsFunc(h.Messages, func(m history.Message) bool { return m.Trial == i && m.Redelivered && m.Work.Began != "" })
 		if lastWriteDone && cameAgain && findings[i].Outcome == evidence.Once && finishes(h.Profile.One) {
 			return "the program recognizes a finished message after a crash, but not after this fault; " +
-				"commit its duplicate marker together with the work, or make the work idempotent"
+				"record the message in the same atomic step as the work, or make the work idempotent"
 		}
 	}
 	return ""

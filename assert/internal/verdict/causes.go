@@ -29,8 +29,6 @@ const (
 	CauseEventRepeated = "event-repeated"
 )
 
-const orSettle = "; if a background job finishes such work even later, raise --wait"
-
 // The causes of a loss.
 var (
 	skipped = &cause{
@@ -38,12 +36,16 @@ var (
 		outcome: evidence.Lost,
 		reason:  "its redelivery was acknowledged without the work",
 	}
-	skippedAfterCommit = skipped.with("%s was its last write before the fault, and the redelivery was skipped",
-		"write the duplicate marker and the work in one transaction"+orSettle)
-	skippedAfterStatement = skipped.with(skippedAfterCommit.reason,
-		"keep the duplicate marker and the work in one transaction; autocommit and a DDL statement commit early"+orSettle)
-	skippedAfterWrite = skipped.with(skippedAfterCommit.reason,
-		"write the duplicate marker together with the work, or after it"+orSettle)
+	skippedAfter   = skipped.with("%s was its last write before the fault, and the redelivery was skipped", "")
+	skippedStep    = skipped.with(`its redelivery was acknowledged without the step "%s"`, "")
+	skippedInBatch = skipped.with("it came in a batch with messages that were already stored, and the batch's write did not store it",
+		"let the write of a batch go on after a duplicate, as an unordered insert or an upsert does")
+	rewritten = &cause{
+		word:    "redone",
+		outcome: evidence.Lost,
+		reason:  "its work was complete, and then it came again and was written differently",
+		advice:  "leave a message alone that is already stored, or let the second write store the same values as the first",
+	}
 	abandoned = &cause{
 		word:    "abandoned",
 		outcome: evidence.Lost,
@@ -61,7 +63,8 @@ var (
 		outcome: evidence.Lost,
 		reason:  "acknowledged after a write for it, but missing from the probe",
 	}
-	ackedUndone = &cause{
+	notShownInBatch = notShown.with(skippedInBatch.reason, skippedInBatch.advice)
+	ackedUndone     = &cause{
 		word:    "acked-undone",
 		outcome: evidence.Lost,
 		reason:  "acknowledged, but missing from the probe",
@@ -100,7 +103,7 @@ var (
 		word:    "timer-commit",
 		outcome: evidence.Lost,
 		reason:  "a timer committed its offset before its work was stored",
-		advice:  "turn auto-commit off, or hand an offset to the client only after the work",
+		advice:  "turn auto-commit off (enable.auto.commit=false in a Kafka client), and commit after the work",
 	}
 	startsAtLatest = &cause{
 		word:    "starts-at-latest",
@@ -148,7 +151,7 @@ var (
 		word:    "error-swallowed",
 		outcome: evidence.Lost,
 		reason:  "acknowledged although %s",
-		advice:  "after an error, undo any duplicate marker, and retry the message or exit without an ack",
+		advice:  "after an error, roll back what marks the message as done, and retry it or exit without an ack",
 	}
 	autoAck = &cause{
 		word:    "auto-ack",
@@ -190,13 +193,13 @@ var (
 		word:    "erased",
 		outcome: evidence.Lost,
 		reason:  "done earlier, but gone from the probe after this fault",
-		advice:  "replace stored data atomically: write a new file and rename it, or use one transaction",
+		advice:  "replace stored data in a single step",
 	}
 	eventLost = &cause{
 		word:    "event-lost",
 		outcome: evidence.Lost,
 		reason:  "its event was never published to %s",
-		advice:  "publish the event on redelivery too, or keep it in an outbox; use --ignore-events if it may go missing",
+		advice:  "publish the event also when the message is already stored, or keep it in an outbox",
 	}
 	eventUnconfirmed = eventLost.with("its event was lost without notice, because the program asks for no confirms: %s",
 		"turn publisher confirms on, and wait for the confirm before you mark or acknowledge the message")

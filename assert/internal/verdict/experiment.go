@@ -90,7 +90,7 @@ func (v *view) judgeExperiment(f *evidence.Finding, i int) {
 	for _, m := range messages {
 		for _, d := range m.Differences {
 			if c := whyDifferent(d); v.readsState() && !f.Defective() && f.Outcome != evidence.Inconclusive {
-				v.blame(f, ignorable(c, d), d.Text, v.conditionOf(t, c))
+				v.blame(f, c, d.Text, v.conditionOf(t, c))
 			}
 		}
 	}

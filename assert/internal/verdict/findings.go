@@ -24,7 +24,6 @@ func Findings(h *history.History) []evidence.Finding {
 		views = viewsOf(&lenient)
 		findings = trialFindings(views)
 	}
-	fitAdvice(h, findings)
 	switch c := h.Course; {
 	case c.Interrupted:
 		findings = interrupt(h, findings)
@@ -44,6 +43,7 @@ func Findings(h *history.History) []evidence.Finding {
 	case c.Stage == history.Complete:
 		findings = slices.Concat(findings, observations(views[0], findings), unread(h))
 	}
+	fitAdvice(h, findings)
 	return findings
 }
 

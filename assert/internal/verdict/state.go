@@ -18,18 +18,27 @@ import (
 // readsState reports whether the view counts footprints instead of the rows of a probe.
 func (v *view) readsState() bool { return v.Setup.Probes[v.probe].Kind == labs.ProbeState }
 
-// ignorable adds the flag that exempts the places of some differences to a cause's advice.
+const orIgnore = "; if such a difference is harmless, add "
+
+// ignorable adds the flag that exempts the place of a difference to a cause's advice.
 func ignorable(c *cause, differences ...history.Difference) *cause {
 	var flags []string
 	for _, d := range differences {
-		if d.Event() == "" {
-			flags = append(flags, "--ignore", d.Place)
+		if d.Event() != "" || d.Tied {
+			return c
 		}
+		flags = append(flags, "--ignore", d.Place)
 	}
-	if flags == nil {
+	return c.with(c.reason, strings.TrimPrefix(c.advice+orIgnore+source.Shell(flags...), "; "))
+}
+
+// ifSpare is ignorable for differences that count. The flag must not hide what a message is sent for, so it is offered
+// only for places that stay empty without a fault.
+func ifSpare(c *cause, differences ...history.Difference) *cause {
+	if slices.ContainsFunc(differences, func(d history.Difference) bool { return !d.Spare }) {
 		return c
 	}
-	return c.with(c.reason, strings.TrimPrefix(c.advice+"; if such a difference is harmless, add "+source.Shell(flags...), "; "))
+	return ignorable(c, differences...)
 }
 
 func joined(differences []history.Difference) string {
@@ -48,12 +57,9 @@ func (v *view) withState(i int, m *history.Message, c *cause, detail string) (*c
 	case !v.readsState(), m.Differences == nil, m.Halfway:
 	case c != nil && c != eventRepeated && slices.Contains(history.Tolerable(), c.outcome):
 		reason := strings.NewReplacer("missing from the probe", "not done", "in the probe", "done").Replace(c.explain(detail))
-		if c = c.with("%s", c.advice); m.Begun { // no flag can excuse work that is missing altogether
-			c = ignorable(c, m.Differences...)
-		}
-		return c, reason + ": " + joined(m.Differences)
+		return ifSpare(c.with("%s", c.advice), m.Differences...), reason + ": " + joined(m.Differences)
 	case (c == nil || c == eventRepeated) && m.Trial == i && !v.setAside(m) && v.times[m.Number] == 1:
-		return ignorable(whyDifferent(m.Differences[0]), m.Differences...), joined(m.Differences)
+		return ifSpare(whyDifferent(m.Differences[0]), m.Differences...), joined(m.Differences)
 	}
 	return c, detail
 }
@@ -64,7 +70,7 @@ func (v *view) judgeShared(f *evidence.Finding, t *history.Trial) {
 	unnamed.name, v = "", &unnamed
 	for _, d := range t.Totals {
 		if c := whyOff(t, d); d.Tied || v.Setup.ComparesState() {
-			v.blame(f, ignorable(c, d), d.Text, v.conditionOf(t, c))
+			v.blame(f, c, d.Text, v.conditionOf(t, c))
 		}
 	}
 	if t.Blank != "" {

@@ -124,7 +124,7 @@ func (v *view) settledFate(m *history.Message, times int) (c *cause, detail stri
 			return c.with("%s", c.advice), c.explain(detail) + ": an event to " + missing + " is missing"
 		}
 		return v.whyUnpublished(m, v.firstMissing(m, missing))
-	case unmarked != "" && m == own[0]: // the first message stands for the trial
+	case unmarked != "" && m == v.eventless(m.Trial, own):
 		return v.whyUnpublished(m, unmarked)
 	case repeated != "":
 		return eventRepeated, repeated
@@ -177,7 +177,7 @@ func (v *view) whyRedone(t *history.Trial, m *history.Message, usual *cause) (c 
 	case v.altered(m) != "":
 		return republished, v.altered(m) + " with another ID or time in its body, and was handled " + times
 	case post != "":
-		return sentAgain, post + " " + repeat
+		return orRace(sentAgain, t, m), post + " " + repeat
 	case t.Held > 0:
 		return overran, terse(t.Held) + ", and it was handled " + times
 	case m.Work.Raced:
@@ -192,6 +192,15 @@ func (v *view) whyRedone(t *history.Trial, m *history.Message, usual *cause) (c 
 		return multiplied, "in the probe " + times + " times" + occasion(t)
 	}
 	return v.refined(usual, t, m), times
+}
+
+// orRace returns the cause of a repeated call or mail. If two instances have made it side by side, and no fault has
+// taken the message away from either, the program needs a lock rather than a key.
+func orRace(repeated *cause, t *history.Trial, m *history.Message) *cause {
+	if kind := t.FaultKind(); m.Work.Raced && (kind == fault.Pause || kind == fault.Twin) {
+		return raced.with("two running instances have both worked on it, and %s", raced.advice)
+	}
+	return repeated
 }
 
 // refined adds what the evidence says about the second copy of a message.
@@ -214,7 +223,7 @@ func occasion(t *history.Trial) string {
 		return " after two instances have run at once"
 	case t.FaultKind().Error != "":
 		return " after " + t.FaultKind().Error
-	case gap != "":
+	case gap != "" && t.Fault.Messages <= 1: // otherwise the gap may be that of another message
 		return " after a fault " + gap
 	}
 	return ""

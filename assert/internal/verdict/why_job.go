@@ -57,7 +57,7 @@ func (v *view) whyConcluded(t *history.Trial, m *history.Message) (c *cause, det
 	switch acked := v.seesAck() && !w.Crowded; {
 	case !w.Concluded, !acked && !v.outlasted():
 	case m.Redelivered:
-		return whyRedeliveryFailed(w), w.Began
+		return v.whyRedeliveryFailed(m)
 	case w.Erred && kind == fault.KillWorker:
 		return workerLost, ""
 	case w.Erred && (acked || !w.Orphaned):

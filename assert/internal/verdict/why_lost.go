@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/steps"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -62,7 +63,7 @@ func (v *view) whyAcked(t *history.Trial, m *history.Message) (c *cause, detail 
 	case m.Ending == history.AckedStopping:
 		return ackedAtStop, v.Profile.StopSignal()
 	case m.Redelivered:
-		return whyRedeliveryFailed(w), w.Began
+		return v.whyRedeliveryFailed(m)
 	case w.Erred && kind == fault.KillWorker:
 		return workerLost, ""
 	case w.Erred:
@@ -96,21 +97,64 @@ func (v *view) finishesBeforeAck() bool {
 	return ack < 0 || !slices.ContainsFunc(v.Profile.One[ack:], moment.Moment.Changes)
 }
 
-func whyRedeliveryFailed(w history.Work) *cause {
-	switch w.Change() {
-	case "":
-		return skipped
-	case history.AsCommit:
-		return skippedAfterCommit
-	case history.AsStatement:
-		return skippedAfterStatement
+// whyRedeliveryFailed is whyAcked for a message that has come again.
+func (v *view) whyRedeliveryFailed(m *history.Message) (c *cause, detail string) {
+	got := v.Run(m.Trial).Compare(m.Number)
+	again, missing := got.Redelivery(), got.Missing()
+	rewrote, stored := slices.ContainsFunc(again, writes), slices.ContainsFunc(got.Finished(), writes)
+	switch {
+	case again != nil && missing != nil && stored:
+		return skippedStep, missing[0].String()
+	case !rewrote || missing != nil:
+	case stored && steps.Comparison{Path: got.Path, Own: got.Finished()}.Missing() == nil:
+		return rewritten, ""
+	case !stored && v.inStaleBatch(m):
+		return skippedInBatch, ""
+	default:
+		return skipped.with("it came again and got its writes, but the result is not the same as without the fault", ""), ""
 	}
-	return skippedAfterWrite
+	if m.Work.Began == "" {
+		return skipped, ""
+	}
+	return skippedAfter, m.Work.Began
+}
+
+func writes(s steps.Step) bool { return s.Works() && s.Result == steps.Done }
+
+// inStaleBatch reports whether a message was written together with one whose write had taken effect before the fault.
+func (v *view) inStaleBatch(m *history.Message) bool {
+	var stored []string
+	for _, s := range v.Run(m.Trial).Steps() {
+		switch {
+		case !writes(s):
+		case !s.AfterFault:
+			stored = append(stored, s.Messages...)
+		case s.About(m.Number) && slices.ContainsFunc(stored, s.About):
+			return true
+		}
+	}
+	return false
+}
+
+// eventless returns the message that stands for the missing events of a trial, which mention no message. That is a
+// finished message whose steps lack a publish, or else the first one.
+func (v *view) eventless(trial int, due []*history.Message) *history.Message {
+	run, publishes := v.Run(trial), func(s steps.Step) bool { return s.Store() == steps.Broker }
+	for _, m := range due {
+		settled := m.Owed == 0 && (m.Call.Attempts == 0 || m.Call.Answered || m.Optional) && v.Trials[trial].Stall == nil
+		finished := settled && v.times[m.Number] == 1 && m.Place.Name == "" && !v.setAside(m)
+		if finished && slices.ContainsFunc(run.Compare(m.Number).Missing(), publishes) {
+			return m
+		}
+	}
+	return due[0]
 }
 
 // whyUndone is whyAcked for an instance that had the time to do the work.
 func (v *view) whyUndone(m *history.Message) *cause {
 	switch {
+	case m.Work.StoredFirst && v.inStaleBatch(m):
+		return notShownInBatch
 	case m.Work.StoredFirst:
 		return notShown
 	case v.malformed(m.Trial) != nil:

@@ -143,21 +143,20 @@ func forRequests(c *cause) *cause {
 		answer = "answer only after the work is committed"
 	)
 	words, ok := map[*cause][2]string{
-		skipped:               {"the repeated request was answered without the work", ""},
-		skippedAfterCommit:    {skip, skippedAfterCommit.advice},
-		skippedAfterStatement: {skip, skippedAfterStatement.advice},
-		skippedAfterWrite:     {skip, skippedAfterWrite.advice},
-		abandoned:             {"stored and answered, but never finished after a fault %s", abandoned.advice},
-		notShown:              {"answered after a write for it, but missing from the probe", ""},
-		ackedUndone:           {"answered, but missing from the probe", ""},
-		ackedEarly:            {"answered before its work was stored", answer},
-		ackedAtStop:           {"answered after %s although its work was not done", answer},
-		childStopped:          {"%s reached the child processes too, and unfinished work was answered", childStopped.advice},
-		workerLost:            {"answered although its worker process had died", answer},
-		errorSwallowed:        {"answered as a success although %s", "after an error, undo any duplicate marker, and report the failure"},
-		redone:                {redone.reason, keyOfRequest},
-		hangs:                 {"the program runs but has answered no request for %s (--timeout)", ""},
-		neverReady:            {"the restarted program has not listened within %s", ""},
+		skipped:        {"the repeated request was answered without the work", ""},
+		skippedAfter:   {skip, ""},
+		skippedStep:    {`the repeated request was answered without the step "%s"`, ""},
+		abandoned:      {"stored and answered, but never finished after a fault %s", abandoned.advice},
+		notShown:       {"answered after a write for it, but missing from the probe", ""},
+		ackedUndone:    {"answered, but missing from the probe", ""},
+		ackedEarly:     {"answered before its work was stored", answer},
+		ackedAtStop:    {"answered after %s although its work was not done", answer},
+		childStopped:   {"%s reached the child processes too, and unfinished work was answered", childStopped.advice},
+		workerLost:     {"answered although its worker process had died", answer},
+		errorSwallowed: {"answered as a success although %s", "after an error, roll back what marks the request as done, and report the failure"},
+		redone:         {redone.reason, keyOfRequest},
+		hangs:          {"the program runs but has answered no request for %s (--timeout)", ""},
+		neverReady:     {"the restarted program has not listened within %s", ""},
 	}[c]
 	if !ok {
 		return c

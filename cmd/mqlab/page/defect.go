@@ -1,28 +1,32 @@
 package page
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/gate/moment"
 )
 
-// defect is a finding with its path and its code.
+// defect is a finding with its two columns, its code and its diff.
 type defect struct {
 	Word        label
 	Title, Text string // Text is as on the terminal
-	Path, Steps []step
+	Left, Right string // the headings; empty if only the steps around the fault are known
+	Rows        []stepRow
+	Excerpts    []excerpt
+	Diff        []report.Change
 	Facts       []fact
 }
 
-type step struct {
-	Gap         bool
-	State, Text string
-	Excerpts    []excerpt // innermost first
+type stepRow struct {
+	Place, Left, Right, Event string
+	Differs                   bool
 }
 
 type excerpt struct {
-	Place string
+	File  string
 	Lines []codeLine
 }
 
@@ -34,11 +38,16 @@ type codeLine struct {
 
 func defectsOf(d *report.Document) (all []defect) {
 	for _, found := range d.Defects(d.Test.Name) {
-		shown := defect{Word: label{found.Word(), odd}, Title: capital(found.Title), Path: stepsOf(found.Path), Steps: stepsOf(found.Steps)}
+		shown := defect{
+			Word: label{found.Word(), odd}, Title: capital(found.Title), Text: strings.Join(found.Body(), "\n"),
+			Rows: stepRows(found.Story), Excerpts: excerptsOf(found.Code()), Diff: found.Diff,
+		}
 		if found.Fails() {
 			shown.Word.Class = bad
 		}
-		shown.Text = strings.Join(found.Body(), "\n")
+		if c := found.Comparison; c != nil {
+			shown.Left, shown.Right = c.Left, c.Right
+		}
 		for _, line := range found.Account() {
 			name, text, _ := strings.Cut(line, ": ")
 			shown.Facts = append(shown.Facts, fact{Name: name, Text: text})
@@ -48,21 +57,41 @@ func defectsOf(d *report.Document) (all []defect) {
 	return all
 }
 
-func stepsOf(steps []report.Step) (all []step) {
-	for _, s := range steps {
-		shown := step{Gap: s.Gap, State: s.State, Text: s.Text}
-		for _, f := range s.Frames {
-			shown.Excerpts = append(shown.Excerpts, excerptOf(f))
+func stepRows(s *report.Story) (rows []stepRow) {
+	if s.Comparison != nil {
+		for _, r := range s.Comparison.Rows {
+			rows = append(rows, stepRow{report.ShortPlace(r.Place), r.Left, r.Right, r.Event, r.Differs})
 		}
-		all = append(all, shown)
+		return rows
 	}
-	return all
+	for _, step := range s.Steps {
+		if step.Gap {
+			rows = append(rows, stepRow{Event: step.Text})
+		} else {
+			rows = append(rows, stepRow{Left: step.State, Right: step.Text})
+		}
+	}
+	return rows
 }
 
-func excerptOf(f moment.Frame) excerpt {
-	e := excerpt{Place: f.String()}
-	for i, text := range f.Code {
-		e.Lines = append(e.Lines, codeLine{Number: f.First + i, Text: text, Marked: f.First+i == f.Line})
+// excerptsOf returns the code around some lines. Excerpts that touch each other become one.
+func excerptsOf(frames []moment.Frame) (all []excerpt) {
+	frames = slices.Clone(frames)
+	slices.SortStableFunc(frames, func(a, b moment.Frame) int { return cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line) })
+	end := 0 // the last line of the latest excerpt
+	for i, f := range frames {
+		if f.Code == nil {
+			all, end = append(all, excerpt{File: f.String()}), -1
+			continue
+		}
+		if i == 0 || f.File != frames[i-1].File || f.First > end+1 {
+			all, end = append(all, excerpt{File: f.File}), f.First-1
+		}
+		e := &all[len(all)-1]
+		for ; end+1 < f.First+len(f.Code); end++ {
+			marked := slices.ContainsFunc(frames, func(o moment.Frame) bool { return o.File == f.File && o.Line == end+1 })
+			e.Lines = append(e.Lines, codeLine{Number: end + 1, Text: f.Code[end+1-f.First], Marked: marked})
+		}
 	}
-	return e
+	return all
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
@@ -13,12 +14,42 @@ type Story struct {
 	Title     string        `json:"title"`
 	Place     *moment.Frame `json:"place,omitempty" jsonschema:"the line of the user's code to look at first"`
 	Steps     []Step        `json:"steps,omitempty" jsonschema:"the steps around the fault"`
-	Notes     []string      `json:"notes,omitempty" jsonschema:"what the recovery did, and how the state differs"`
+	Notes     []string      `json:"notes,omitempty" jsonschema:"further facts, such as how the state differs"`
 	Exception string        `json:"exception,omitempty" jsonschema:"an error that the program has printed"`
 	Gaps      []string      `json:"gaps,omitempty" jsonschema:"faults that share one of these texts show the same defect"`
 	Family    string        `json:"family,omitempty" jsonschema:"a fault without gaps counts for the first defect of its family"`
 	Intricacy int           `json:"intricacy,omitempty" jsonschema:"the fault with the lowest value is the easiest to follow"`
-	Path      []Step        `json:"-"` // the steps of a message, with the gap
+
+	Comparison *Comparison `json:"comparison,omitempty" jsonschema:"the steps of the harmed message beside those without the fault, or the two instances of a race"`
+	Diff       []Change    `json:"diff,omitempty" jsonschema:"the values and rows that differ"`
+}
+
+// Comparison shows where two runs of a message part.
+type Comparison struct {
+	Message string `json:"message,omitempty" jsonschema:"the ID; absent for a race"`
+	Left    string `json:"left" jsonschema:"the heading of a column"`
+	Right   string `json:"right"`
+	Rows    []Row  `json:"rows"`
+}
+
+// Row is a step in one or both columns, or an event.
+type Row struct {
+	Place   *moment.Frame `json:"at,omitempty" jsonschema:"the line that makes the step"`
+	Left    string        `json:"left,omitempty"`
+	Right   string        `json:"right,omitempty"`
+	Event   string        `json:"event,omitempty" jsonschema:"something that happens to the program, such as the fault"`
+	Differs bool          `json:"differs,omitempty"`
+}
+
+// Cut is the event of a row that stands for several.
+const Cut = "…"
+
+// Change is a value or a row that differs.
+type Change struct {
+	Place string `json:"place"`
+	Want  string `json:"want,omitempty" jsonschema:"without the fault"`
+	Got   string `json:"got,omitempty" jsonschema:"with the fault"`
+	Text  string `json:"text" jsonschema:"the same as a sentence"`
 }
 
 // Step is something that the program does, or the gap in which the fault comes.
@@ -26,7 +57,7 @@ type Step struct {
 	Gap    bool           `json:"gap,omitempty"`
 	State  string         `json:"state,omitempty" jsonschema:"such as committed or not reached"`
 	Text   string         `json:"text"`
-	Frames []moment.Frame `json:"frames,omitempty" jsonschema:"innermost first"`
+	Frames []moment.Frame `json:"frames,omitempty" jsonschema:"the handler's line, and its caller"`
 	Change *moment.Frame  `json:"change,omitempty" jsonschema:"for a commit: a statement of its transaction"`
 }
 
@@ -37,7 +68,7 @@ type Defect struct {
 	Others []Defect // the further faults
 }
 
-// Defects returns the defects of a test: the failures, and then the conditions.
+// Defects returns the defects of a test: the failures with the worst first, and then the conditions.
 func (d *Document) Defects(test string) (defects []Defect) {
 	var all []Defect
 	for _, r := range d.Runs {
@@ -55,6 +86,7 @@ func (d *Document) Defects(test string) (defects []Defect) {
 			defects = append(defects, next)
 		}
 	}
+	slices.SortStableFunc(defects, func(a, b Defect) int { return assert.Gravity(b.Finding) - assert.Gravity(a.Finding) })
 	return defects
 }
 

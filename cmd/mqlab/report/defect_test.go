@@ -2,11 +2,45 @@ package report
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
+
+func TestTheWorstDefectComesFirst(t *testing.T) {
+	t.Parallel()
+	var d Document
+	for _, o := range []evidence.Outcome{evidence.Duplicated, evidence.Lost} {
+		d.Runs = append(d.Runs, Run{Report: &assert.Report{Finding: &evidence.Finding{Outcome: o}}, Story: &Story{Gaps: []string{string(o)}}})
+	}
+	if got := d.Defects(""); len(got) != 2 || got[0].Outcome != evidence.Lost {
+		t.Errorf("the first of %d defects is %s", len(got), got[0].Word())
+	}
+}
+
+func TestADefectFitsItsScreen(t *testing.T) {
+	t.Parallel()
+	long, place := strings.Repeat("INSERT 注文, ", 12)+"COMMIT", moment.Frame{File: "src/main/java/com/shop/AVeryLongNameForTheOrderService.java", Line: 7}
+	place.First, place.Code = 7, []string{"save(\x1b[2J" + long + ")"}
+	d := Defect{Finding: &evidence.Finding{Outcome: evidence.Lost, Reason: long, Advice: long}, Story: &Story{
+		Title: long, Place: &place, Steps: []Step{{Frames: []moment.Frame{place}}}, Diff: []Change{{Place: "orders", Want: long}},
+		Comparison: &Comparison{Left: "without", Right: "with", Rows: []Row{{Place: &place, Left: long, Right: long}, {Event: long}}},
+	}}
+	for _, width := range []Width{80, 120} {
+		lines := d.linesFor(width)
+		for _, line := range lines {
+			if columns(line) > int(width) || strings.Contains(line, "\x1b") {
+				t.Errorf("%d columns cannot show %q", width, line)
+			}
+		}
+		if text := strings.Join(lines, "\n"); strings.Count(text, "COMMIT") < 7 || !strings.Contains(text, place.String()) {
+			t.Errorf("%d columns have lost a text:\n%s", width, text)
+		}
+	}
+}
 
 func TestOneDefectIsOneFinding(t *testing.T) {
 	t.Parallel()

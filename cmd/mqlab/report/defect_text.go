@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"path"
 	"slices"
 	"strings"
 
@@ -19,10 +20,12 @@ func (d Defect) Word() string {
 	return strings.ToUpper(string(d.Outcome))
 }
 
-// Lines returns a defect as text.
-func (d Defect) Lines() []string {
-	lines := []string{d.Word() + "  " + d.Title, ""}
-	for _, line := range d.Body() {
+// Lines returns a defect as text for a file.
+func (d Defect) Lines() []string { return d.linesFor(Unlimited) }
+
+func (d Defect) linesFor(width Width) []string {
+	lines := append(width.wrap(d.Word()+"  ", d.Title), "")
+	for _, line := range d.bodyFor(width.less(2)) {
 		lines = append(lines, strings.TrimRight("  "+line, " "))
 	}
 	if exists(d.Lab) {
@@ -31,34 +34,161 @@ func (d Defect) Lines() []string {
 	return lines
 }
 
-// Body returns the steps and the account.
-func (d Defect) Body() []string {
-	lines := stepLines(d.Steps)
-	if lines != nil {
-		lines = append(lines, "")
+// Body returns the steps, the code, the diff and the account.
+func (d Defect) Body() []string { return d.bodyFor(Unlimited) }
+
+func (d Defect) bodyFor(width Width) (lines []string) {
+	for _, block := range [][]string{d.stepsFor(width), d.codeFor(width), d.diffFor(width)} {
+		if block != nil {
+			lines = append(append(lines, block...), "")
+		}
 	}
-	return append(lines, d.Account()...)
+	for _, line := range d.Account() {
+		label, text, _ := strings.Cut(line, ": ")
+		lines = append(lines, width.wrap(label+": ", text)...)
+	}
+	return lines
 }
 
-func stepLines(steps []Step) (lines []string) {
-	for _, s := range steps {
-		if s.Gap {
-			lines = append(lines, "-- "+s.Text+" --")
-			continue
-		}
-		lines = append(lines, fmt.Sprintf("%-13s%s", s.State, s.Text))
-		for i, f := range s.Frames {
-			lines = append(lines, frameLine([]string{"at", "from"}[min(i, 1)], f))
-		}
-		if s.Change != nil {
-			lines = append(lines, frameLine("for", *s.Change))
+// stepsFor returns the two columns. The report of an earlier release has only the steps around the fault.
+func (s *Story) stepsFor(width Width) (lines []string) {
+	if s.Comparison != nil {
+		return s.Comparison.linesFor(width)
+	}
+	for _, step := range s.Steps {
+		if step.Gap {
+			lines = append(lines, "-- "+step.Text+" --")
+		} else {
+			lines = append(lines, width.cut(fmt.Sprintf("%-13s%s", step.State, step.Text)))
 		}
 	}
 	return lines
 }
 
-func frameLine(label string, f moment.Frame) string {
-	return strings.TrimRight(fmt.Sprintf("    %-5s%s  %s", label, f, strings.TrimSpace(f.Text())), " ")
+func (c *Comparison) linesFor(width Width) (lines []string) {
+	const longestPlace, longestStep, space = 28, 56, 3
+	rows := append([]Row{{Left: c.Left, Right: c.Right}}, c.Rows...)
+	places, left, right := 0, 0, 0
+	for _, r := range rows {
+		places, left, right = max(places, columns(ShortPlace(r.Place))), max(left, columns(r.Left)), max(right, columns(r.Right))
+	}
+	if places = min(places, longestPlace); places > 0 {
+		places += space
+	}
+	left, right = min(left, longestStep), min(right, longestStep)
+	if room := int(width.less(places + space)); width != Unlimited {
+		left = min(left, max(room/2, room-right))
+		right = room - left
+	}
+	for _, r := range rows {
+		if r.Event != "" {
+			lines = append(lines, eventLines(r.Event, places+left+space, width)...)
+			continue
+		}
+		place, lefts, rights := Width(places-space).cutStart(ShortPlace(r.Place)), Width(left).hang(r.Left, "  "), Width(right).hang(r.Right, "  ")
+		for i := range max(len(lefts), len(rights)) {
+			lines = append(lines, strings.TrimRight(padded(place, places)+padded(at(lefts, i), left+space)+at(rights, i), " "))
+			place = ""
+		}
+	}
+	return lines
+}
+
+// eventLines begins an event in the right column, or as far left of it as its length demands.
+func eventLines(event string, column int, width Width) []string {
+	if event != Cut {
+		event = "-- " + event + " --"
+	}
+	if width != Unlimited {
+		column = max(0, min(column, int(width)-columns(event)))
+	}
+	return width.wrap(padded("", column), event)
+}
+
+func at(lines []string, i int) string {
+	if i < len(lines) {
+		return lines[i]
+	}
+	return ""
+}
+
+// ShortPlace returns FILE:LINE without the folder, or "" for nil.
+func ShortPlace(f *moment.Frame) string {
+	switch {
+	case f == nil:
+		return ""
+	case f.Line == 0:
+		return f.Function + "()"
+	}
+	return fmt.Sprintf("%s:%d", path.Base(f.File), f.Line)
+}
+
+// Code returns the lines that make the steps around the fault, each once. A commit comes with a statement of its transaction.
+func (s *Story) Code() (frames []moment.Frame) {
+	for _, step := range s.Steps {
+		own := slices.Clone(step.Frames[:min(1, len(step.Frames))])
+		if step.Change != nil {
+			own = append(own, *step.Change)
+		}
+		if len(own) == 2 && (own[1].File != own[0].File || own[1].Line < own[0].Line) {
+			slices.Reverse(own)
+		}
+		for _, f := range own {
+			if !slices.ContainsFunc(frames, func(o moment.Frame) bool { return o.String() == f.String() }) {
+				frames = append(frames, f)
+			}
+		}
+	}
+	return frames
+}
+
+// codeFor marks the line to look at first. A place is never cut, so that an editor can open it.
+func (s *Story) codeFor(width Width) (lines []string) {
+	const marker, space, longestPlace = "> ", 2, 36
+	places := 0
+	for _, f := range s.Code() {
+		if n := columns(f.String()); n <= longestPlace {
+			places = max(places, len(marker)+n+space)
+		}
+	}
+	for _, f := range s.Code() {
+		place, code := "  "+f.String(), strings.TrimSpace(f.Text())
+		if s.Place != nil && f.String() == s.Place.String() {
+			place = marker + f.String()
+		}
+		if columns(f.String()) <= longestPlace || code == "" {
+			lines = append(lines, strings.TrimRight(padded(place, places)+width.less(places).cut(code), " "))
+		} else {
+			lines = append(lines, place, width.cut("      "+code))
+		}
+	}
+	return lines
+}
+
+func (s *Story) diffFor(width Width) (lines []string) {
+	for _, c := range s.Diff {
+		if c.Want != "" {
+			lines = append(lines, width.wrap("- ", c.Place+"  "+c.Want)...)
+		}
+		if c.Got != "" {
+			lines = append(lines, width.wrap("+ ", c.Place+"  "+c.Got)...)
+		}
+	}
+	if lines == nil {
+		return nil
+	}
+	return append([]string{"Difference (- without the fault, + with it):"}, lines...)
+}
+
+// result returns the reason without the values that the diff shows.
+func (d Defect) result() string {
+	reason := d.Reason
+	for _, c := range d.Diff {
+		if c.Want != "" && c.Got != "" {
+			reason = strings.NewReplacer(c.Text+"; ", "", "; "+c.Text, "", c.Text, "").Replace(reason)
+		}
+	}
+	return strings.TrimRight(reason, ":, ")
 }
 
 // Account returns what has happened, the advice, and the faults. Each line begins with a label and a colon.
@@ -71,26 +201,33 @@ func (d Defect) Account() (lines []string) {
 	if d.ExposedBy != "" {
 		add("Observed", d.Fault)
 	}
-	add("Result", d.Reason)
+	add("Result", d.result())
 	add("Also lost", d.Also)
 	add("Probe", d.Probe)
 	lines = append(lines, d.Notes...)
 	if !strings.Contains(d.Reason, d.Exception) {
 		add("The program printed", d.Exception)
 	}
-	advice := ""
-	for _, f := range d.faults() {
-		if advice = cmp.Or(advice, f.Advice); !d.Fails() {
+	if d.Fails() {
+		add("To fix", d.advice())
+	} else {
+		for _, f := range d.faults() {
 			add("Safe only if", f.Condition)
 		}
-	}
-	if d.Fails() {
-		add("To fix", advice)
-	} else {
-		add("Remedy", advice)
+		add("Remedy", d.advice())
 	}
 	add("Found by", d.foundBy())
 	return lines
+}
+
+// advice falls back on another fault with the same cause. The advice for another cause may not fit the steps shown.
+func (d Defect) advice() (advice string) {
+	for _, f := range d.faults() {
+		if f.Cause == d.Cause || !d.Fails() {
+			advice = cmp.Or(advice, f.Advice)
+		}
+	}
+	return advice
 }
 
 func (d Defect) foundBy() string {

@@ -70,7 +70,7 @@ func (d *Document) annotationsOf(t Test, root string) (all []annotation) {
 		case !defect.Fails():
 		case p != nil && sourceWithin(root, *p) != "":
 			title := fmt.Sprintf("%s: %s: %s", t.Name, defect.Word(), defect.Title)
-			all = append(all, annotation{sourceWithin(root, *p), p.Line, title, strings.Join(append(defect.Body(), t.Summary), "\n")})
+			all = append(all, annotation{sourceWithin(root, *p), p.Line, title, strings.Join(append(defect.Body(), t.Verdict()), "\n")})
 		default:
 			rest = append(rest, defect.Lines()...)
 		}
@@ -131,7 +131,11 @@ func sourceWithin(root string, f moment.Frame) string {
 // quotedPlace returns the place of a defect with its code, which only the steps have. It may return nil.
 func (d Defect) quotedPlace() *moment.Frame {
 	for _, s := range d.Steps {
-		for _, f := range s.Frames {
+		frames := s.Frames
+		if s.Change != nil {
+			frames = append(slices.Clone(frames), *s.Change)
+		}
+		for _, f := range frames {
 			if d.Place != nil && f.String() == d.Place.String() {
 				return &f
 			}

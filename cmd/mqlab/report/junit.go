@@ -4,6 +4,7 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/mqlab/mqlab/assert"
@@ -127,8 +128,8 @@ func (d *Document) suite(r *Run, several bool) suite {
 
 // located adds the user's lines to a failure. Its file stays the lab, which scripts use to repeat the fault.
 func (c testCase) located(story *Story) testCase {
-	if c.Failure != nil && story != nil && story.Place != nil {
-		c.Failure.Text += "\n" + visible(strings.Join(stepLines(story.Steps), "\n"))
+	if c.Failure != nil && story != nil && (story.Place != nil || story.Comparison != nil) {
+		c.Failure.Text += "\n" + visible(strings.Join(slices.Concat(story.stepsFor(Unlimited), story.codeFor(Unlimited), story.diffFor(Unlimited)), "\n"))
 	}
 	return c
 }

@@ -37,7 +37,7 @@ func (d *Document) Overview(w io.Writer) error {
 		} else {
 			count[t.Outcome]++
 		}
-		line(t.Name, t.Summary)
+		line(t.Name, t.Verdict())
 	}
 	for _, r := range d.Runs {
 		if r.Test != "" {

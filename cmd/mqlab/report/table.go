@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -19,7 +20,10 @@ func leftOut(f *evidence.Finding) bool {
 }
 
 // Table writes the path of a message, a row for each fault, the defects, and then the hazards and the verdict.
-func (d *Document) Table(w io.Writer) error {
+func (d *Document) Table(w io.Writer) error { return d.TableFor(w, Unlimited) }
+
+// TableFor is Table for a screen.
+func (d *Document) TableFor(w io.Writer, screen Width) error {
 	width := 0
 	for _, r := range d.Runs {
 		if f := r.Report.Finding; !leftOut(f) {
@@ -35,70 +39,92 @@ func (d *Document) Table(w io.Writer) error {
 			lines = append(lines, fmt.Sprintf("%-*s  %s", width, f.Fault, d.Result(i)))
 		}
 	}
-	if findings := d.findings(); d.Test.Hazards != nil || len(findings) > 1 {
+	if findings := d.findings(screen); d.Test.Hazards != nil || len(findings) > 1 {
 		lines = append(lines, findings...)
 	}
 	for _, h := range d.Test.Hazards {
 		lines = append(lines, heading(h.ID, h.Text))
 	}
-	return d.conclude(w, lines)
+	return d.conclude(w, lines, screen)
 }
 
 // findings returns the defects, between empty lines.
-func (d *Document) findings() []string {
+func (d *Document) findings(screen Width) []string {
 	lines := []string{""}
 	for _, defect := range d.Defects(d.Test.Name) {
-		lines = slices.Concat(lines, defect.Lines(), []string{""})
+		lines = slices.Concat(lines, defect.linesFor(screen), []string{""})
 	}
 	return lines
 }
 
-// hazards returns a line for each hazard that needs attention. The others share a line for each result.
-func (d *Document) hazards() (lines []string) {
+// hazards returns a line for each hazard that needs attention. The others share a line for each result, except those
+// that do not apply.
+func (d *Document) hazards(screen Width) (lines []string) {
 	var remarks []string // of the hazards that have passed
-	shared, results := map[string][]string{}, []string{"ok", "does not apply"}
+	shared, results := map[string][]string{}, []string{"ok"}
 	for _, h := range d.Test.Hazards {
 		result := h.Text
 		switch {
 		case h.Status == StatusOK && strings.HasPrefix(h.Text, "ok") && !strings.HasSuffix(h.Text, "provisional"):
 			result, remarks = "ok", append(remarks, d.Remarks(h)...)
 		case h.Status == StatusNotApplicable:
-			result = "does not apply"
+			continue
 		case h.Status != StatusNotTried:
-			lines = slices.Concat(lines, []string{heading(h.ID, h.Text)}, indented(d.Remarks(h)))
+			lines = slices.Concat(lines, screen.wrap(h.Plain()+": ", h.result()), indented(d.Remarks(h), screen))
 			continue
 		case shared[result] == nil:
 			results = append(results, result)
 		}
-		shared[result] = append(shared[result], h.ID)
+		shared[result] = append(shared[result], h.Plain())
 	}
 	for _, result := range results {
 		switch label, why, explained := strings.Cut(result, ": "); {
 		case explained:
-			lines = append(lines, fmt.Sprintf("%s: %s (%s)", label, strings.Join(shared[result], ", "), why))
+			lines = append(lines, screen.wrap(label+": ", fmt.Sprintf("%s (%s)", strings.Join(shared[result], ", "), why))...)
 		case shared[result] != nil:
-			lines = append(lines, label+": "+strings.Join(shared[result], ", "))
+			lines = append(lines, screen.wrap(label+": ", strings.Join(shared[result], ", "))...)
 		}
-		lines, remarks = append(lines, indented(remarks)...), nil
+		lines, remarks = append(lines, indented(remarks, screen)...), nil
 	}
 	return lines
 }
 
-// Glance writes each defect once, then the hazards, and then the verdict.
-func (d *Document) Glance(w io.Writer) error {
-	if d.Test.Hazards == nil {
-		return d.Table(w)
+// result returns the hazard's text, and for a condition the flag that makes it count.
+func (h Hazard) result() string {
+	if h.Status == StatusCondition {
+		return fmt.Sprintf("safe %s (--strict=%s fails the test instead)", h.Text, h.ID)
 	}
-	lines := slices.Concat([]string{heading("baseline", d.Result(0))}, d.findings(), d.hazards())
+	return h.Text
+}
+
+// Plain names the hazard for a reader who does not know its ID.
+func (h Hazard) Plain() string {
+	return cmp.Or(map[string]string{
+		"crash": "crashes", "shutdown": "shutdowns", "connection": "broken connections", "instances": "two instances",
+		"slow": "slow handlers", "workers": "dying workers", "resend": "resent messages", "order": "message order",
+		"malformed": "malformed messages", "poison": "poison messages", "hang": "hanging calls", "effects": "side effects",
+		"broker": "broker trouble",
+	}[h.ID], h.ID)
+}
+
+// Glance writes each defect once, then the hazards, and then the verdict.
+func (d *Document) Glance(w io.Writer) error { return d.GlanceFor(w, Unlimited) }
+
+// GlanceFor is Glance for a screen.
+func (d *Document) GlanceFor(w io.Writer, screen Width) error {
+	if d.Test.Hazards == nil {
+		return d.TableFor(w, screen)
+	}
+	lines := slices.Concat(screen.wrap(heading("baseline", ""), d.Result(0)), d.findings(screen), d.hazards(screen))
 	for _, r := range d.Runs[1:] {
 		if f := r.Report.Finding; f.Hazard == "" {
-			lines = append(lines, f.Fault+": "+f.String())
+			lines = append(lines, screen.sentence(f.Fault+": "+f.String())...)
 		}
 	}
 	if warning := d.Warning(); warning != "" {
-		lines = append(lines, heading("warning", warning))
+		lines = append(lines, screen.wrap("warning: ", warning)...)
 	}
-	return d.conclude(w, lines)
+	return d.conclude(w, lines, screen)
 }
 
 // repeatsEvent reports whether a finding is only the warning that nearly every publisher gets.
@@ -118,18 +144,21 @@ func (d *Document) Warning() string {
 
 func heading(name, text string) string { return fmt.Sprintf("%-12s%s", name, text) }
 
-func indented(lines []string) (all []string) {
+func indented(lines []string, screen Width) (all []string) {
 	for _, line := range lines {
-		all = append(all, heading("", "  "+line))
+		all = append(all, screen.wrap("    ", line)...)
 	}
 	return all
 }
 
-func (d *Document) conclude(w io.Writer, lines []string) error {
+func (d *Document) conclude(w io.Writer, lines []string, screen Width) error {
 	if compared := d.Test.Compared; len(compared) > 0 {
-		lines = append(lines, "compared: "+strings.Join(compared, ", "))
+		lines = append(lines, screen.wrap("compared: ", strings.Join(compared, ", "))...)
 	}
-	for _, line := range append(lines, d.Test.Summary) {
+	for _, limit := range d.Test.Limits {
+		lines = append(lines, screen.sentence(limit)...)
+	}
+	for _, line := range append(lines, d.Test.Verdict()) {
 		if _, err := fmt.Fprintln(w, source.Printable(line, ' ')); err != nil {
 			return err
 		}

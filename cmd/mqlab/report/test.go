@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -18,7 +19,7 @@ import (
 // Test describes a whole `mqlab test`. Each run of its document has a finding.
 type Test struct {
 	Outcome     assert.Outcome `json:"outcome" jsonschema:"held: SAFE; violated: NOT SAFE; or inconclusive"`
-	Summary     string         `json:"summary" jsonschema:"the last line of the text"`
+	Summary     string         `json:"summary" jsonschema:"the verdict, with everything that limits it"`
 	Command     []string       `json:"command"`
 	Destination string         `json:"destination"`
 	Request     string         `json:"request,omitempty"` // calls the program
@@ -38,6 +39,8 @@ type Test struct {
 	Hazards    []Hazard     `json:"hazards,omitempty" jsonschema:"the result for each event of production"`
 	Conditions []string     `json:"conditions,omitempty" jsonschema:"the hazards with failures that do not count by default"`
 	Headline   string       `json:"headline,omitempty" jsonschema:"the summary without the verdict and its limits"`
+	LastLine   string       `json:"lastLine,omitempty" jsonschema:"the last line of the text, with at most 100 characters"`
+	Limits     []string     `json:"limits,omitempty" jsonschema:"the lines between the hazards and the last line"`
 	Invocation string       `json:"invocation,omitempty" jsonschema:"mqlab's command line"`
 	Lab        string       `json:"lab,omitempty" jsonschema:"the text of a lab with the test's settings and all faults that struck"`
 	Waited     float64      `json:"waited,omitempty" jsonschema:"seconds that mqlab waited for late work"`
@@ -56,6 +59,9 @@ type Test struct {
 
 // NoVerdict begins the summary of a test whose outcome is Failed.
 const NoVerdict = "NO VERDICT: "
+
+// Verdict returns the last line. The report of an earlier release has only the summary.
+func (t *Test) Verdict() string { return cmp.Or(t.LastLine, t.Summary) }
 
 // Work returns the path of a message, the background and the footprint as lines of text.
 func (t *Test) Work() []string {

@@ -22,6 +22,7 @@ type tally struct {
 	observed                              []evidence.Finding       // the observations that count
 	conditions                            []string
 	untried                               []string // the reasons
+	unreached                             int      // among the untried faults
 }
 
 // tally counts the findings after the baseline run that belong to a hazard, or to any hazard for "".
@@ -37,7 +38,7 @@ func (t *Test) tally(hazard fault.Hazard) tally {
 
 func (t *tally) add(f evidence.Finding, isFault bool) {
 	if f.Outcome == evidence.NotTried || f.Outcome == evidence.NotReached {
-		t.untried = append(t.untried, f.Reason)
+		t.addUntried(f)
 		return
 	}
 	if isFault {
@@ -62,6 +63,12 @@ func (t *tally) add(f evidence.Finding, isFault bool) {
 		t.undecided++
 	default:
 		t.harmless++
+	}
+}
+
+func (t *tally) addUntried(f evidence.Finding) {
+	if t.untried = append(t.untried, f.Reason); f.Outcome == evidence.NotReached {
+		t.unreached++
 	}
 }
 
@@ -100,11 +107,22 @@ func (t *tally) damage() string {
 	return strings.Join(parts, ", ")
 }
 
-func faults(n int) string {
+func faults(n int) string { return count(n, "fault") }
+
+func count(n int, noun string) string {
 	if n == 1 {
-		return "1 fault"
+		return "1 " + noun
 	}
-	return fmt.Sprintf("%d faults", n)
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// partly describes the faults of a hazard of which some have no result.
+func (t *tally) partly() string {
+	s := sentences{faults(t.harmless) + " ok"}
+	s.add(t.undecided > 0, "%d undecided", t.undecided)
+	s.add(t.unreached > 0, "%d not reached", t.unreached)
+	s.add(len(t.untried) > t.unreached, "%d not tried", len(t.untried)-t.unreached)
+	return strings.Join(s, ", ")
 }
 
 // hazards returns the result of each hazard, or nil if the test has ended with its baseline run.
@@ -143,7 +161,7 @@ func (t *Test) status(h fault.Hazard, sum *tally) (_ report.Status, text string)
 	case sum.tried == 0:
 		return t.withoutFaults(h, sum)
 	case incomplete > 0:
-		return report.StatusPartlyTried, fmt.Sprintf("%s ok, %d without a result", faults(sum.harmless), incomplete)
+		return report.StatusPartlyTried, sum.partly()
 	}
 	return report.StatusOK, fmt.Sprintf("ok (%s)", faults(sum.tried))
 }

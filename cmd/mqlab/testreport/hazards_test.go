@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"unicode/utf8"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
@@ -22,7 +23,7 @@ func written(t *testing.T, write func(io.Writer) error) string {
 	return b.String()
 }
 
-// eachHistory checks the document of every saved history. The labs are on disk, so the last line
+// eachHistory checks the document of every saved history. The labs are on disk, so the summary
 // of a failure has its path.
 func eachHistory(t *testing.T, check func(*testing.T, *report.Document)) {
 	t.Helper()
@@ -51,8 +52,8 @@ func TestEveryHistory(t *testing.T) {
 		checkLastLine(t, d)
 		checkLimits(t, d)
 		for _, text := range []string{written(t, d.Glance), written(t, d.Table)} {
-			if !strings.HasSuffix(text, "\n"+d.Test.Summary+"\n") {
-				t.Errorf("the summary is not the last line:\n%s", text)
+			if !strings.HasSuffix(text, "\n"+d.Test.LastLine+"\n") {
+				t.Errorf("the verdict is not the last line:\n%s", text)
 			}
 			if d.Test.Outcome == assert.Held && strings.Contains(text, "To fix:") {
 				t.Errorf("a test that has passed has something to fix:\n%s", text)
@@ -67,18 +68,21 @@ func checkLastLine(t *testing.T, d *report.Document) {
 	word := map[assert.Outcome]string{
 		assert.Held: report.Passing(d.Test.Partial), assert.Violated: "NOT SAFE", assert.Inconclusive: "INCONCLUSIVE",
 	}[d.Test.Outcome]
+	if last := d.Test.LastLine; !strings.HasPrefix(last, word+": ") || utf8.RuneCountInString(last) > 100 {
+		t.Errorf("the last line must start with %s and have at most 100 characters: %s", word, last)
+	}
 	if !strings.HasPrefix(line, word+": ") {
-		t.Errorf("the last line does not start with %s: %s", word, line)
+		t.Errorf("the summary does not start with %s: %s", word, line)
 	}
 	if strings.Contains(line, "…") {
-		t.Errorf("the last line is cut: %s", line)
+		t.Errorf("the summary is cut: %s", line)
 	}
 	if d.Test.Outcome == assert.Violated && !strings.Contains(line, ": mqlab run ") {
-		t.Errorf("the last line names no lab: %s", line)
+		t.Errorf("the summary names no lab: %s", line)
 	}
 }
 
-// checkLimits compares the lists of the last line with the findings and the hazards.
+// checkLimits compares the lists of the summary with the findings and the hazards.
 func checkLimits(t *testing.T, d *report.Document) {
 	t.Helper()
 	var conditions []string
@@ -99,7 +103,7 @@ func checkLimits(t *testing.T, d *report.Document) {
 			got = m[1]
 		}
 		if want := strings.Join(ids, ", "); got != want {
-			t.Errorf("the last line must say %q after %q: %s", want, name, d.Test.Summary)
+			t.Errorf("the summary must say %q after %q: %s", want, name, d.Test.Summary)
 		}
 	}
 }
@@ -109,10 +113,10 @@ func TestGlance(t *testing.T) {
 		"raced": `
   Found by: frozen before INSERT INTO ledger
 
-instances   1 of 1 fault duplicated a message
+two instances: 1 of 1 fault duplicated a message
 `,
 		"worker-lost": `
-CONDITION  the end of a worker at this step loses a message
+CONDITION  the end of a worker at the write loses a message
 
   -- its worker process had died --
   failed       write ledger
@@ -122,15 +126,15 @@ CONDITION  the end of a worker at this step loses a message
   Remedy: requeue a message whose worker has died
 `,
 		"accepted": `
-crash       1 of 1 fault failed, tolerated
-              before the ack: tolerated: duplicated: handled 2 times
+crashes: 1 of 1 fault failed, tolerated
+    before the ack: tolerated: duplicated: handled 2 times
 `,
 		"dead-letter-after-error": `
-ok: errors, effects, broker
-              error at write ledger: order-2 was set aside in orders.dlq
+ok: errors, side effects, broker trouble
+    error at write ledger: order-2 was set aside in orders.dlq
 `,
 		"transient-queue": "\nCONDITION  a queue that is not durable\n",
-		"safe":            "\nok: crash, effects, broker\ndoes not apply: workers, ",
+		"safe":            "\nok: crashes, side effects, broker trouble\nnot tried: shutdowns, ",
 		"untraced":        "\ncrashes between writes: not tried: tracing needs Linux\n",
 	} {
 		t.Run(name, func(t *testing.T) {

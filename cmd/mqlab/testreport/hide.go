@@ -27,6 +27,9 @@ func (t *Test) Hide(filter *secret.Filter, environment []string, output Output) 
 		h.Profile.One[i].Verb = m.Verb
 	}
 	for i, trial := range t.History.Trials { // so does a story
+		for j, m := range trial.Timeline.Work {
+			h.Trials[i].Timeline.Work[j].Verb = m.Verb
+		}
 		for j, m := range trial.Timeline.Recovery {
 			h.Trials[i].Timeline.Recovery[j].Verb = m.Verb
 		}

@@ -43,9 +43,6 @@ func Join(documents []*report.Document) (*report.Document, error) {
 	if gaps != nil {
 		withGaps(d, gaps)
 	}
-	for i := range d.Runs {
-		d.Runs[i].Test = whole.Name // by default each part is named after its own queue
-	}
 	return d, nil
 }
 
@@ -61,7 +58,11 @@ func gap(name string, d *report.Document) report.Run {
 // withGaps takes the verdict from a test that lacks parts, unless another part has failed.
 func withGaps(d *report.Document, gaps []report.Run) {
 	t, why := d.Test, gaps[0].Lab+": "+gaps[0].Error
-	d.Runs, t.Partial, t.Hazards = append(d.Runs, gaps...), true, nil
+	for _, r := range gaps {
+		r.Test = t.Name
+		d.Runs = append(d.Runs, r)
+	}
+	t.Partial, t.Hazards, t.LastLine, t.Limits = true, nil, "", nil
 	if t.Outcome == assert.Violated {
 		t.Summary = "NOT SAFE: " + t.Headline + "; " + why
 	} else {
@@ -83,15 +84,17 @@ func sumUp(d *report.Document, parts []part) {
 	}
 	d.Runs, h.Trials = append(trials, others...), make([]history.Trial, len(trials))
 	t := &Test{History: &h, Lab: parts[0].Lab}
-	for _, r := range d.Runs {
+	for i, r := range d.Runs {
+		d.Runs[i].Test = whole.Name // by default each part is named after its own queue
 		t.Findings = append(t.Findings, *r.Report.Finding)
 	}
 	whole.Outcome, whole.Summary, whole.Partial = assert.Verdict(t.Findings), t.summary(), t.partial()
 	whole.Hazards, whole.Conditions, whole.Compared = t.hazards(), t.conditions(), t.compared()
 	_, whole.Headline = t.headline()
 	if i := slices.IndexFunc(t.Findings, func(f evidence.Finding) bool { return f.Fails() }); i >= 0 {
-		whole.Summary += ". Reproduce: mqlab run " + source.Shell(t.Findings[i].Lab)
+		whole.Summary += reproduce + source.Shell(t.Findings[i].Lab)
 	}
+	t.conclude(d)
 }
 
 // unite adds the runs of a part to those of the earlier parts. Where parts overlap, the worst result stands.
@@ -122,7 +125,7 @@ func addLimits(whole, part *history.History) {
 	c, o := &whole.Course, &part.Course
 	c.Untried, whole.State.Gaps = union(c.Untried, o.Untried), union(whole.State.Gaps, part.State.Gaps)
 	c.Shortened, c.Interrupted = c.Shortened || o.Shortened, c.Interrupted || o.Interrupted
-	c.Obstacle = cmp.Or(c.Obstacle, o.Obstacle)
+	c.Obstacle, whole.NoLines = cmp.Or(c.Obstacle, o.Obstacle), cmp.Or(whole.NoLines, part.NoLines)
 	if o.OverBudget {
 		c.OverBudget, whole.Setup.Choice.Budget = true, part.Setup.Choice.Budget
 	}

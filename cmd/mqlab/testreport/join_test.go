@@ -34,9 +34,9 @@ func TestEqualPartsHaveTheVerdictOfTheWhole(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, _, _ := strings.Cut(written(t, joined.Glance), ". Reproduce")
-		want := regexp.MustCompile(`  Reproduce: .*\n`).ReplaceAllString(written(t, whole.Glance), "") // the parts have saved no labs
-		if !strings.HasPrefix(want, strings.TrimSpace(got)) {
+		got := written(t, joined.Glance)
+		want := regexp.MustCompile(`(  Reproduce|Details): .*\n`).ReplaceAllString(written(t, whole.Glance), "") // the parts have saved no labs
+		if got != want {
 			t.Errorf("the joined text is\n%s\nwant\n%s", got, want)
 		}
 		if summary := parts[0].Test.Summary; strings.HasPrefix(summary, "SAFE") {

@@ -26,6 +26,10 @@ func (s *sentences) add(applies bool, format string, args ...any) {
 	}
 }
 
+func (s *sentences) list(name string, items []string) {
+	s.add(len(items) > 0, "%s: %s", name, strings.Join(items, ", "))
+}
+
 // BaselineFailed reports whether the test has ended with a failed baseline run.
 func (t *Test) BaselineFailed() bool {
 	return len(t.Findings) == 1 && t.Findings[0].Outcome != evidence.Once

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
@@ -28,7 +29,7 @@ func score(passed, tried int) string {
 	return fmt.Sprintf("%d of %s %s", passed, faults(tried), harmless)
 }
 
-// headline returns the first word of the last line, and the result that follows that word.
+// headline returns the first word of the summary, and the result that follows that word.
 func (t *Test) headline() (verdict, headline string) {
 	baseline, sum := t.Findings[0], t.tally("")
 	switch outcome := assert.Verdict(t.Findings); {
@@ -57,8 +58,7 @@ func (t *Test) headline() (verdict, headline string) {
 	return "INCONCLUSIVE: ", faults(sum.harmless) + " " + harmless
 }
 
-// summary returns the last line without its end. The line is true by itself: it names the hazards
-// that limit the verdict.
+// summary returns the verdict in a sentence that is true by itself: it names everything that limits the verdict.
 func (t *Test) summary() string {
 	verdict, headline := t.headline()
 	switch {
@@ -68,6 +68,86 @@ func (t *Test) summary() string {
 		return verdict + headline + ": " + strings.TrimSuffix(t.Findings[0].Reason, ".")
 	}
 	return verdict + cmp.Or(t.doubt(), headline) + t.limits() + t.horizon()
+}
+
+const simulated = " (simulated broker)"
+
+// longestLastLine is in characters.
+const longestLastLine = 100
+
+// conclude gives a document its last line, and the lines above that name what the hazards do not show.
+func (t *Test) conclude(d *report.Document) {
+	verdict, result := t.headline()
+	doubt, sum := t.doubt(), t.tally("")
+	switch {
+	case verdict == "":
+		d.Test.LastLine, d.Test.Limits = t.summary(), nil
+		return
+	case d.Test.Outcome == assert.Violated:
+		result = t.defects(d)
+	case d.Test.Outcome == assert.Held && sum.harmless < sum.tried:
+		result = "no failure counts after " + faults(sum.tried)
+	case len(t.Findings) == 1:
+		doubt = "" // the row of the baseline run has the reason
+	case doubt != "" && utf8.RuneCountInString(verdict+doubt) <= longestLastLine:
+		result, doubt = doubt, ""
+	case doubt != "":
+		result = "there is no verdict after " + faults(sum.tried) + ", for the reason above"
+	}
+	s := slices.Concat(t.shortcuts(), t.openPlaces())
+	s.add(t.History.NoLines != "", "no source lines: %s", t.History.NoLines)
+	s.add(sum.tolerated > 0, "%d tolerated by --allow or --accept", sum.tolerated)
+	s.add(t.waited() != "", "%s", t.waited())
+	s.add(doubt != "", "no verdict: %s", doubt)
+	d.Test.LastLine, d.Test.Limits = verdict+result, s
+	t.qualify(d.Test)
+}
+
+// qualify adds to the last line what a reader of only that line must know, as far as there is room.
+func (t *Test) qualify(test *report.Test) {
+	var ends sentences
+	conditions := len(t.conditions())
+	ends.add(t.History.Course.Interrupted && !t.History.Course.OverBudget, "; interrupted")
+	ends.add(conditions > 0 && test.Outcome == assert.Held, "; %s", count(conditions, "condition"))
+	ends.add(t.History.Setup.Broker.Simulated() && len(t.Findings) > 1, simulated)
+	for _, end := range ends {
+		if utf8.RuneCountInString(test.LastLine+end) <= longestLastLine {
+			test.LastLine += end
+		} else if end == simulated {
+			test.Limits = append(test.Limits, "the broker was simulated")
+		}
+	}
+}
+
+// defects counts the defects that fail a test, and the faults that have found them.
+func (t *Test) defects(d *report.Document) string {
+	failures := slices.DeleteFunc(d.Defects(d.Test.Name), func(found report.Defect) bool { return !found.Fails() })
+	finders := map[string]bool{}
+	for i, f := range t.Findings[1:] {
+		if isFault := i+1 < len(t.History.Trials); f.Fails() && (isFault || f.ExposedBy != "" && f.ExposedBy != t.Findings[0].Fault) {
+			finders[cmp.Or(f.ExposedBy, f.Fault)] = true
+		}
+	}
+	switch text, tried := count(len(failures), "defect"), t.tally("").tried; {
+	case tried == 0:
+		return text + ", found without any fault"
+	case len(finders) == 0:
+		return text + ", found in a test of " + faults(tried)
+	default:
+		return fmt.Sprintf("%s, found by %d of %s", text, len(finders), faults(tried))
+	}
+}
+
+// waited is horizon in plain words.
+func (t *Test) waited() string {
+	switch h := t.History.Course.Horizon; {
+	case t.horizon() == "", h.Reached == 0:
+		return strings.TrimPrefix(t.horizon(), "; ")
+	case h.Skipped > 0:
+		return fmt.Sprintf("waited %s for late work, by moving the program's clock (see --wait)", roughly(h.Reached))
+	default:
+		return fmt.Sprintf("waited %s of real time for late work (see --wait)", roughly(h.Reached))
+	}
 }
 
 // horizon says how long the program was given to settle.
@@ -128,31 +208,40 @@ func briefly(names []string) []string {
 
 // limits names the conditions, the hazards that lack a result, and the tolerated failures.
 func (t *Test) limits() string {
-	var s sentences
-	hazards, tolerated := t.hazards(), t.tally("").tolerated
-	s.add(t.History.Setup.Broker.Simulated(), " (simulated broker)")
-	s = append(s, t.shortcuts()...)
-	list := func(name string, ids []string) { s.add(len(ids) > 0, "; %s: %s", name, strings.Join(ids, ", ")) }
-	list("conditions", t.conditions())
-	list("created by mqlab", t.History.Course.Supplied)
-	list("not tried", withStatus(hazards, report.StatusNotTried))
-	if assert.Verdict(t.Findings) != assert.Violated {
-		open := assert.OmissionsOf(t.History, t.Findings)
-		list("work that a fault has missed", open.Missed)
-		if assert.Verdict(t.Findings) == assert.Held {
-			list("not compared", open.Uncompared)
-			list("different after the faults", open.Different)
-			list("undecided", briefly(open.Undecided))
-			list("SAFE also needs", briefly(open.Untried))
-		}
-		list("changed no row", emptyUpdates(&t.History.Profile))
-		list("ignored", t.Lab.Scenario.Test.Ignore)
-		list("partly tried", withStatus(hazards, report.StatusPartlyTried))
+	s, hazards, tolerated := t.shortcuts(), t.hazards(), t.tally("").tolerated
+	s.list("conditions", t.conditions())
+	s.list("not tried", withStatus(hazards, report.StatusNotTried))
+	if s = append(s, t.openPlaces()...); assert.Verdict(t.Findings) != assert.Violated {
+		s.list("partly tried", withStatus(hazards, report.StatusPartlyTried))
 	}
-	s.add(tolerated > 0, "; %d tolerated", tolerated)
+	s.add(tolerated > 0, "%d tolerated", tolerated)
 	repeats := func(f evidence.Finding) bool { return f.Cause == assert.CauseEventRepeated && f.Warning }
-	s.add(slices.ContainsFunc(t.Findings, repeats), "; warning, an event was repeated")
-	return strings.Join(s, "")
+	s.add(slices.ContainsFunc(t.Findings, repeats), "warning, an event was repeated")
+	broker := ""
+	if t.History.Setup.Broker.Simulated() {
+		broker = simulated
+	}
+	return strings.Join(append([]string{broker}, s...), "; ")
+}
+
+// openPlaces names what mqlab has assumed, and what the verdict does not cover.
+func (t *Test) openPlaces() (s sentences) {
+	s.list("created by mqlab", t.History.Course.Supplied)
+	outcome := assert.Verdict(t.Findings)
+	if outcome == assert.Violated {
+		return s
+	}
+	open := assert.OmissionsOf(t.History, t.Findings)
+	s.list("work that a fault has missed", open.Missed)
+	if outcome == assert.Held {
+		s.list("not compared", open.Uncompared)
+		s.list("different after the faults", open.Different)
+		s.list("undecided", briefly(open.Undecided))
+		s.list("SAFE also needs", briefly(open.Untried))
+	}
+	s.list("changed no row", emptyUpdates(&t.History.Profile))
+	s.list("ignored", t.Lab.Scenario.Test.Ignore)
+	return s
 }
 
 // shortcuts says why a test has ended before its last fault.
@@ -161,13 +250,13 @@ func (t *Test) shortcuts() (s sentences) {
 	for _, f := range t.Findings {
 		left[f.Reason]++
 	}
-	s.add(choice.Part.Count > 0, "; part %d/%d, for mqlab merge", choice.Part.Index, choice.Part.Count)
-	s.add(c.Interrupted && !c.OverBudget, "; interrupted, so the result is provisional")
-	s.add(c.OverBudget, "; --budget %s ran out before the last look had ended", choice.Budget)
+	s.add(choice.Part.Count > 0, "part %d/%d, for mqlab merge", choice.Part.Index, choice.Part.Count)
+	s.add(c.Interrupted && !c.OverBudget, "interrupted, so the result is provisional")
+	s.add(c.OverBudget, "--budget %s ran out before the final check had ended", choice.Budget)
 	for _, reason := range []string{history.LeftOutByBudget, history.LeftOutByFailFast} {
-		s.add(left[reason] > 0, "; %s %s", faults(left[reason]), reason)
+		s.add(left[reason] > 0, "%s %s", faults(left[reason]), reason)
 	}
-	s.add(c.Shortened && !c.OverBudget && left[history.LeftOutByBudget] == 0, "; shortened by --budget")
+	s.add(c.Shortened && !c.OverBudget && left[history.LeftOutByBudget] == 0, "shortened by --budget")
 	return s
 }
 

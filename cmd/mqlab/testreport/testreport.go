@@ -149,11 +149,16 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 	if p := &h.Profile; !t.BaselineFailed() && !unfinished && p.Traced() {
 		d.Test.Units, d.Test.Background = units.Path(explain.Located(h)), units.Background(p.Habits, p.Noise, slices.Concat(p.One, p.Many))
 	}
+	if t.conclude(d); next != "" && next != reproduce { // each defect has that command
+		d.Test.Limits = append(d.Test.Limits, strings.TrimPrefix(next, ". ")+path)
+	}
 	for _, p := range h.Path {
 		d.Test.Path = append(d.Test.Path, report.Point{Name: p.Name, Run: p.Trial})
 	}
 	return d
 }
+
+const reproduce = ". Reproduce: mqlab run "
 
 // nextStep returns the end of the summary: the command that shows a failure. A history may have
 // come without the files that the command needs.
@@ -170,7 +175,7 @@ func (t *Test) nextStep(runs []*evidence.Run) (words, path string) {
 	case sporadic:
 		return ". The failure did not return alone. Run all faults again: mqlab run ", source.Shell(lab)
 	case outcome == assert.Violated:
-		return ". Reproduce: mqlab run ", source.Shell(lab)
+		return reproduce, source.Shell(lab)
 	case len(runs) == 1:
 		return ". Details: mqlab show ", source.Shell(filepath.ToSlash(runs[0].Dir))
 	}

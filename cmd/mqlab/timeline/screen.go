@@ -36,6 +36,14 @@ func ScreenOf(w io.Writer) (s Screen, terminal bool) {
 	return s, true
 }
 
+// ColumnsOf returns the whole width of a terminal. It is 0 for any other writer, and if the terminal does not tell.
+func ColumnsOf(w io.Writer) (columns int) {
+	if f, ok := w.(*os.File); ok {
+		columns, _, _ = term.GetSize(int(f.Fd()))
+	}
+	return max(0, columns)
+}
+
 // Tone says whether an event is good or bad news. The value is an ANSI colour code.
 type Tone int
 

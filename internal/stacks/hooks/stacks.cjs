@@ -12,6 +12,7 @@ const { fileURLToPath } = require('url');
 const { existsSync, writeSync } = fs;
 const tracer = fs.openSync('/dev/null', 'w');
 const named = []; // mqlab fills in the values of --code
+const mostLines = 32;
 let captures = 0;
 process.setSourceMapsEnabled?.(true);
 
@@ -45,13 +46,23 @@ function placeOf(site) {
   return places.get(key);
 }
 
+// A coroutine that is made of a generator, as TypeScript compiles async functions for old targets, has no callers on the
+// stack once it has been resumed. They are in the cause of the promise that has resumed it.
+function callersOfCoroutine(sites) {
+  const resumes = (site) => !site.getFileName() && ['next', 'throw'].includes(site.getFunctionName());
+  return (sites.some(resumes) && causes.get(asyncHooks.executionAsyncResource())?.lines) || [];
+}
+
 // Returns the user's lines on the stack. They are not direct if they only await the running function.
 function capture() {
   const { prepareStackTrace, stackTraceLimit } = Error;
   try {
     Object.assign(Error, { prepareStackTrace: (_, sites) => sites, stackTraceLimit: 64 });
-    const sites = new Error().stack.filter(placeOf);
-    return sites.length ? { lines: sites.map(placeOf), direct: !sites[0].isAsync(), number: ++captures } : undefined;
+    const all = new Error().stack;
+    const sites = all.filter(placeOf);
+    if (!sites.length) return undefined;
+    const lines = [...new Set([...sites.map(placeOf), ...callersOfCoroutine(all)])].slice(0, mostLines);
+    return { lines, direct: !sites[0].isAsync(), number: ++captures };
   } catch {
     return undefined; // an exception in an async hook would end the program
   } finally {

@@ -190,7 +190,7 @@ func (w Watcher) NotTaken(sent []wire.Publication, why string) {
 func (w Watcher) Complained(why string) {
 	w.ledger.With(func(r *Records) {
 		if by := w.by(r); by != nil {
-			r.Current.Complaint = why
+			r.Complained(why)
 			r.Note(by, "refused", "reason", why)
 		}
 	})

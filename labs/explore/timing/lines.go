@@ -9,10 +9,18 @@ import (
 // LineSamples bounds the messages of the run that finds the source lines.
 const LineSamples = 3
 
-// LinesDeadline bounds that run. Reading stacks slows the program down.
+// LinesSlowdown bounds the factor by which reading stacks slows the program down.
+const LinesSlowdown = 3
+
+// LinesTime estimates that run.
+func LinesTime(p *history.Profile) time.Duration {
+	return LinesSlowdown * (p.Startup + LineSamples*p.One.Duration())
+}
+
+// LinesDeadline bounds that run, beyond the usual patience with a start.
 func LinesDeadline(p *history.Profile) time.Duration {
-	const least, slowdown = 30 * time.Second, 3
-	return least + slowdown*(p.Startup+LineSamples*p.One.Duration())
+	const least = 30 * time.Second
+	return least + LinesTime(p)
 }
 
 // Lines returns the window for a message of that run. A program that ends twice is not waited for.

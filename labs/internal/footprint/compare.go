@@ -11,11 +11,8 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// mostDifferences bounds the differences of a message, and longestValue the characters of a value in their texts.
-const (
-	mostDifferences = 4
-	longestValue    = 40
-)
+// mostDifferences bounds the differences of a message.
+const mostDifferences = 4
 
 // Result is the state of a message.
 type Result struct {
@@ -44,7 +41,7 @@ func (f *Footprint) Compare(s Snapshot, number string) (r Result) {
 	for _, p := range f.strays(s, number) {
 		if t := s[p]; t.Kind != labs.ProbeFile { // no program can remove its temporary files in a crash
 			text := fmt.Sprintf("%s has %s, and none without a fault", p.Name, Count(len(t.own[number]), Noun(t.Kind)))
-			r.Differences = append(r.Differences, history.Difference{Place: p.Name, Text: text, Surplus: true})
+			r.Differences = append(r.Differences, history.Difference{Place: p.Name, Text: text, Surplus: true, Spare: true})
 		}
 	}
 	r.Times, r.Differences = least*most, r.Differences[:min(len(r.Differences), mostDifferences)]
@@ -101,8 +98,10 @@ func (f *Footprint) compareIn(s Snapshot, p Place, number string) (found []histo
 			continue
 		}
 		times = repetitions(blank, usual, is)
-		text := fmt.Sprintf("%s is %s, not %s", p.with(column), f.shown(column, is), f.shown(column, usual))
-		found = append(found, history.Difference{Place: p.with(column), Text: text, Surplus: times > 0})
+		d := history.Difference{Place: p.with(column), Surplus: times > 0, Spare: isNothing(usual) && isNothing(blank)}
+		d.Want, d.Got = Contrast(f.baseline.Hide(column, usual), f.baseline.Hide(column, is))
+		d.Text = fmt.Sprintf("%s is %s, not %s", d.Place, d.Got, d.Want)
+		found = append(found, d)
 		least, most = min(least, times), max(most, times)
 	}
 	return found, least * most
@@ -130,13 +129,4 @@ func timesOf(blank, usual, got float64) int {
 	return 0
 }
 
-func (f *Footprint) shown(column, value string) string {
-	return shortened(f.baseline.Hide(column, value))
-}
-
-func shortened(value string) string {
-	if text := []rune(value); len(text) > longestValue {
-		return string(text[:longestValue]) + "…"
-	}
-	return cmp.Or(value, "empty")
-}
+func isNothing(value string) bool { return value == "" || value == "0" || value == "null" }

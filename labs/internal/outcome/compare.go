@@ -93,7 +93,10 @@ func ordered(found []Difference) []Difference {
 			found[i].Follows = found[i].Weight == found[0].Weight
 		}
 	}
-	return slices.Compact(found)
+	return slices.CompactFunc(found, func(a, b Difference) bool {
+		a.Want, a.Got = b.Want, b.Got // the text counts the rows, and the first one serves as an example
+		return a == b
+	})
 }
 
 func (c *comparison) table(p Place) Table {
@@ -138,7 +141,7 @@ func (c *comparison) addMissing(r *row) {
 	}
 	d := c.differenceAt(r, "", c.describeCount(r))
 	usedUp := len(c.want.Tables[r.place].Before) > 0 // as a coupon from a pool is
-	d.Surplus = r.untouched && usedUp
+	d.Surplus, d.Want = r.untouched && usedUp, c.describeRow(r)
 	if r.Expires && !c.got.hasKey(r) && c.want.hasLasting() {
 		d.Weight = Doubtful
 	}
@@ -147,7 +150,7 @@ func (c *comparison) addMissing(r *row) {
 
 func (c *comparison) addExtra(r *row) {
 	d := c.differenceAt(r, "", c.describeCount(r))
-	d.Surplus = !c.untouched(r)
+	d.Surplus, d.Got = !c.untouched(r), c.describeRow(r)
 	if want, got := c.counts(r); want > 0 {
 		each := want
 		if r.mentions == nil {
@@ -205,8 +208,9 @@ func (c *comparison) compareValues(want, got *row) {
 }
 
 func (c *comparison) addValue(want, got *row, column string) {
-	d := c.differenceAt(got, column, c.describeValue(want, got, column))
-	d.Number = cmp.Or(d.Number, want.owner)
+	text, usual, is := c.describeValue(want, got, column)
+	d := c.differenceAt(got, column, text)
+	d.Number, d.Want, d.Got = cmp.Or(d.Number, want.owner), usual, is
 	was := want.was
 	if seed := c.seedOf(want); seed != nil {
 		was = seed.Values

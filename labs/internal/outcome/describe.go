@@ -1,7 +1,6 @@
 package outcome
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,8 +12,8 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/footprint"
 )
 
-// longestValue is in characters.
-const longestValue = 40
+// longestRow is in characters.
+const longestRow = 120
 
 var maskedToken = lazy.Regexp(`\x00\[[\d ]*\]`)
 
@@ -58,41 +57,55 @@ func (c *comparison) describeNews(r *row) string {
 	pairs, _, _ := pairUp([]*row{r}, c.want.rows[r.place])
 	for _, column := range slices.Sorted(maps.Keys(r.masked)) {
 		if pairs != nil && pairs[0][1].masked[column] != r.masked[column] {
-			return ": " + column + " " + c.contrast(pairs[0][1], r, column)
+			usual, is := c.contrast(pairs[0][1], r, column)
+			return fmt.Sprintf(": %s is %s, not %s", column, is, usual)
 		}
 	}
 	return ""
 }
 
-func (c *comparison) describeValue(want, got *row, column string) string {
+// describeValue returns the text of a difference in a column, and its two values.
+func (c *comparison) describeValue(want, got *row, column string) (text, usual, is string) {
 	if column == bytesColumn {
-		return "the binary content of " + got.place.Name + " differs"
+		return "the binary content of " + got.place.Name + " differs", "", ""
 	}
-	return firstSlot(got.place, column).String() + " " + c.contrast(want, got, column)
+	usual, is = c.contrast(want, got, column)
+	if text = fmt.Sprintf("%s is %s, not %s", firstSlot(got.place, column), is, usual); got.place.isEvents() {
+		return text, column + ": " + usual, column + ": " + is // the place does not name the field
+	}
+	return text, usual, is
 }
 
-// contrast cuts two long values just before the place where they differ.
-func (c *comparison) contrast(want, got *row, column string) string {
-	shown := func(r *row) []rune {
+func (c *comparison) contrast(want, got *row, column string) (usual, is string) {
+	shown := func(r *row) string {
 		value := r.Values[column]
-		if len(value) > longestValue && want.masked[column] != got.masked[column] { // the cut must not land on the noise
+		if len(value) > footprint.LongestValue && want.masked[column] != got.masked[column] { // the cut must not land on the noise
 			value = maskedToken().ReplaceAllString(r.masked[column], "*")
 		}
-		return []rune(c.Hide(column, value))
+		return c.Hide(column, value)
 	}
-	is, usual := shown(got), shown(want)
-	common := 0
-	for common < min(len(is), len(usual)) && is[common] == usual[common] {
-		common++
-	}
-	cut := func(value []rune) string {
-		if max(len(is), len(usual)) > longestValue && common > longestValue/2 {
-			value = append([]rune("…"), value[common-longestValue/4:]...)
+	return footprint.Contrast(shown(want), shown(got))
+}
+
+// describeRow returns the values of a row that are the same in every run, beginning with those that name a message.
+func (c *comparison) describeRow(r *row) string {
+	var naming, others []string
+	for _, column := range slices.Sorted(maps.Keys(r.masked)) {
+		value := r.Values[column]
+		switch field := column + ": " + c.Hide(column, value); {
+		case column == bytesColumn, value == "", maskedToken().MatchString(r.masked[column]):
+		case r.owner != "" && strings.Contains(value, r.owner):
+			naming = append(naming, field)
+		default:
+			others = append(others, field)
 		}
-		if len(value) > longestValue {
-			return string(value[:longestValue]) + "…"
-		}
-		return cmp.Or(string(value), "empty")
 	}
-	return fmt.Sprintf("is %s, not %s", cut(is), cut(usual))
+	text := []rune(strings.Join(append(naming, others...), ", "))
+	switch {
+	case len(text) == 0:
+		return ""
+	case len(text) > longestRow:
+		text = append(text[:longestRow], '…')
+	}
+	return "{" + string(text) + "}"
 }

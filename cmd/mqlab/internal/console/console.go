@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -31,6 +32,9 @@ func New(out, err io.Writer) *Console { return &Console{Out: &output{w: out}, Er
 
 // Screen describes standard output, and reports whether it is a terminal.
 func (c *Console) Screen() (timeline.Screen, bool) { return timeline.ScreenOf(c.Out.w) }
+
+// Width returns the columns of standard output, if it is a terminal.
+func (c *Console) Width() report.Width { return report.Width(timeline.ColumnsOf(c.Out.w)) }
 
 // output wraps standard output and records the first write error, so that commands need not
 // check every write.

@@ -11,12 +11,11 @@ import (
 // longestSilence keeps a log well below 30 s without a line, even on a busy machine.
 const longestSilence = 20 * time.Second
 
-// Doing sets the activity that KeepTalking names, and reports whether it has changed.
-func (c *Console) Doing(activity string) (changed bool) {
+// Doing sets the activity that KeepTalking names.
+func (c *Console) Doing(activity string) {
 	c.Lock()
 	defer c.Unlock()
-	changed, c.doing = activity != c.doing, activity
-	return changed
+	c.doing = activity
 }
 
 // KeepTalking prints a line whenever a log has been silent for long. A terminal has its status line instead.

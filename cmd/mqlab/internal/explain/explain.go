@@ -6,9 +6,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/steps"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -18,65 +20,125 @@ import (
 type teller struct {
 	path
 	setup   *history.Setup
+	profile *history.Profile
 	finding *evidence.Finding
+	index   int // of the trial
 	trial   *history.Trial
 	kind    *fault.Kind
-	victim  history.Message // the first message with the finding's outcome, if there is one
-	after   moment.Line     // the work for the victim after the fault, if it is known
+	ids     map[string]string // of the messages, by number
+	victim  history.Message   // the first message with the finding's outcome, if there is one
+	subject history.Message   // the message whose steps are shown: the victim, if it has any
+	steps   steps.Comparison  // of the subject
+	rivals  *[2]steps.Attempt // of a race, or nil
 }
 
 // Tell returns the story of each finding, or nil for a finding that shows no defect.
 func Tell(h *history.History, findings []evidence.Finding) []*report.Story {
-	stories, p := make([]*report.Story, len(findings)), newPath(h)
+	stories, p, ids := make([]*report.Story, len(findings)), newPath(h), map[string]string{}
+	for _, m := range h.Messages {
+		ids[m.Number] = m.ID
+	}
 	for i, f := range findings {
 		if !f.Defective() {
 			continue
 		}
-		t := &teller{path: p, setup: &h.Setup, finding: &f, trial: &history.Trial{}}
-		if n := h.Exposing(findings, i); n >= 0 {
-			t.trial = &h.Trials[n]
+		t := &teller{path: p, setup: &h.Setup, profile: &h.Profile, finding: &f, index: h.Exposing(findings, i), trial: &history.Trial{}, ids: ids}
+		if t.index >= 0 {
+			t.trial = &h.Trials[t.index]
 		}
-		victims := f.With(f.Outcome)
-		isVictim := func(m history.Message) bool {
-			inOtherWorld := t.trial.Experiment != nil && t.trial != &h.Trials[m.Trial]
-			return slices.Contains(victims, m.ID) && !inOtherWorld
+		if t.kind = t.trial.FaultKind(); t.index >= 0 {
+			t.follow(h)
 		}
-		if n := slices.IndexFunc(h.Messages, isVictim); n >= 0 {
-			t.victim = h.Messages[n]
-		}
-		if l := t.trial.Timeline.Recovery; slices.ContainsFunc(l, t.aboutVictim) {
-			t.after = l
-		}
-		t.kind = t.trial.FaultKind()
 		stories[i] = t.story()
 	}
 	return stories
 }
 
-func (t *teller) aboutVictim(m moment.Moment) bool {
-	return slices.Contains(m.Numbers, t.victim.Number) || slices.Contains(m.About, t.victim.Number)
+// follow finds the message whose steps explain the finding.
+func (t *teller) follow(h *history.History) {
+	run, harmed := h.Run(t.index), h.Harmed(t.index, t.finding)
+	if harmed != nil {
+		t.victim = *harmed
+	}
+	if race, found := run.Race(t.victim.Number); found && t.overlaps() {
+		t.rivals = &race
+	}
+	shows := func(m *history.Message) bool {
+		if m != nil {
+			t.subject, t.steps = *m, t.credible(run.Compare(m.Number))
+		}
+		return m != nil && t.steps.Own != nil
+	}
+	if shows(harmed) || harmed != nil && harmed.Trial == t.index || shows(h.Sole(t.index)) {
+		return
+	}
+	for _, m := range h.Messages {
+		if m.Trial == t.index && shows(&m) && t.departs() {
+			return
+		}
+	}
+	t.subject, t.steps = t.victim, steps.Comparison{}
+}
+
+// credible drops the steps that would contradict the finding. To go on with the test, mqlab restarts a stuck program,
+// which may then finish the message. And an event without a number may have been taken for that of another message.
+func (t *teller) credible(c steps.Comparison) steps.Comparison {
+	settles := func(s steps.Step) bool { return s.Last().Settles() }
+	if last := len(c.Own) - 1; t.finding.Outcome == evidence.Stuck && last >= 0 && slices.ContainsFunc(c.Redelivery(), settles) {
+		rescuer := c.Own[last].Instance()
+		c.Own = slices.DeleteFunc(c.Own, func(s steps.Step) bool { return s.AfterFault && s.Instance() == rescuer })
+	}
+	published := !slices.ContainsFunc(c.Missing(), func(s steps.Step) bool { return s.Store() == steps.Broker })
+	guessed := len(t.profile.Unmarked) > 0 && t.trial.Fault.Messages > 1
+	if len(c.Own) == 0 || t.finding.Cause == "event-lost" && published && guessed {
+		c.Own = nil
+	}
+	return c
+}
+
+// departs reports whether the subject's steps account for harm that belongs to no message of the fault.
+func (t *teller) departs() bool {
+	damages := func(s steps.Step) bool { return slices.ContainsFunc(s.Moments, t.damages) }
+	if !slices.ContainsFunc(t.steps.Path, damages) { // the commits of SQLite do not show their tables
+		damages = func(s steps.Step) bool { return s.Store() != steps.Broker }
+	}
+	switch {
+	case t.victim.ID != "": // an earlier message is gone
+		return slices.ContainsFunc(t.steps.Own, func(s steps.Step) bool { return s.Struck }) || t.struckAtSubject()
+	case t.finding.Outcome == evidence.Duplicated:
+		return slices.ContainsFunc(t.steps.Repeated(), damages)
+	}
+	return slices.ContainsFunc(t.steps.Missing(), damages)
 }
 
 func (t *teller) story() *report.Story {
 	sc := t.scene()
 	s := &report.Story{
-		Title: t.title(sc), Notes: t.notes(), Exception: t.trial.Timeline.Exception, Intricacy: t.trial.Intricacy(),
-		Family: t.family(), Path: t.overview(sc),
+		Title: t.title(sc), Comparison: t.comparison(), Diff: t.diff(), Exception: t.exception(),
+		Intricacy: t.trial.Intricacy(), Family: t.family(),
 	}
+	s.Notes = t.notes(s.Comparison)
 	for _, b := range sc.beats {
 		s.Steps = append(s.Steps, t.step(b))
 	}
 	for _, b := range sc.blamed {
-		s.Place = cmp.Or(s.Place, t.place(b))
+		s.Place = cmp.Or(s.Place, t.culprit(b))
 	}
 	for _, b := range sc.blamed[:min(1, len(sc.blamed))] {
-		s.Gaps = append(s.Gaps, fmt.Sprintf("%s at %s", t.finding.Outcome, t.identity(b)))
-		if t.repeated() == none { // each repeated write needs a fix of its own
+		gap := fmt.Sprintf("%s at %s", t.finding.Outcome, t.identity(b))
+		if s.Family == racedCall {
+			gap += " in a race"
+		}
+		if s.Gaps = append(s.Gaps, gap); t.repeated() == none { // each repeated write needs a fix of its own
 			s.Gaps = append(s.Gaps, fmt.Sprintf("%s in handler %d", s.Family, t.handler(b.at)))
 		}
 	}
 	return s
 }
+
+// racedCall is the family of a call or a mail that two instances have both made. A lock cures that, but not the
+// repetition after a crash.
+const racedCall = "raced-call"
 
 // family names the cause. A missing duplicate check shows under several names, and so does an early ack.
 func (t *teller) family() string {
@@ -84,6 +146,8 @@ func (t *teller) family() string {
 	switch {
 	case t.trial.Fault.Name != f.Fault: // an observation is made only once
 		return f.Fault
+	case f.Cause == "raced" && slices.ContainsFunc(t.one, t.posts):
+		return racedCall
 	case slices.Contains([]string{"uncommitted", "raced", "overran", "copied"}, f.Cause):
 		return "redone"
 	case f.Cause == "committed-early", f.Cause == "timer-commit",
@@ -111,27 +175,55 @@ func (t *teller) event() string {
 }
 
 func (t *teller) title(sc scene) string {
-	f := t.finding
-	if t.trial.Kind == "" {
+	switch f := t.finding; {
+	case t.trial.Kind == "":
 		return f.Fault
+	case t.rivals == nil:
+		return t.event() + sc.where + " " + t.effect()
+	case t.rivals[0].Message != t.rivals[1].Message:
+		return "a race between two instances " + t.effect()
 	}
-	object := "a message"
-	if f.Cause == "event-lost" {
+	return "a race between two instances for the same message " + strings.Replace(t.effect(), "a message", "it", 1)
+}
+
+func (t *teller) effect() string {
+	f, object := t.finding, "a message"
+	switch {
+	case f.Cause == "invariant":
+		return "breaks an invariant"
+	case f.Cause == "malformed-accepted":
+		return "is handled like a valid one"
+	case f.Cause == "event-changed" && f.Outcome == evidence.Lost:
+		return "changes an event"
+	case f.Cause == "redone" && f.Outcome == evidence.Lost:
+		return "changes what a message has stored"
+	case f.Cause == "event-lost", f.Cause == "event-changed":
 		object = "an event"
-	} else if f.ExposedBy != "" || t.victim.ID == "" {
+	case f.Cause == "overwritten":
+		object = "an update"
+	case t.external() != "":
+		object = "a " + t.external()
+	case t.victim.ID != "" && t.victim.Trial != t.index:
+		object = "an earlier message"
+	case f.ExposedBy != "" || t.victim.ID == "":
 		object = "a part of the work"
 	}
-	effect := map[evidence.Outcome]string{
+	return cmp.Or(map[evidence.Outcome]string{
 		evidence.Lost: "loses " + object, evidence.Duplicated: "duplicates " + object,
 		evidence.Reordered: "reorders messages", evidence.Stuck: "leaves the program stuck",
-	}[f.Outcome]
-	switch f.Cause {
-	case "invariant":
-		effect = "breaks an invariant"
-	case "malformed-accepted":
-		effect = "is handled like a valid one"
+	}[f.Outcome], "fails")
+}
+
+// external returns "call" or "mail" if only such steps were left out or repeated, and otherwise "".
+func (t *teller) external() string {
+	harmed := t.steps.Missing()
+	if t.finding.Outcome == evidence.Duplicated {
+		harmed = t.steps.Repeated()
 	}
-	return t.event() + sc.where + " " + cmp.Or(effect, "fails")
+	if len(harmed) != 1 || harmed[0].Store() != steps.Call && harmed[0].Store() != steps.Mail {
+		return ""
+	}
+	return steps.Noun(harmed[0].Last())
 }
 
 // Located returns the path of a message with the frames of each moment. A moment's frames begin with the first
@@ -140,7 +232,7 @@ func Located(h *history.History) moment.Line {
 	p := newPath(h)
 	located := slices.Clone(p.one)
 	for i, m := range p.one {
-		located[i].Stack = m.Stack[p.telling(m.Stack):]
+		located[i].Stack = p.own(m.Stack)
 	}
 	return located
 }

@@ -2,9 +2,11 @@ package explain
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
@@ -13,13 +15,14 @@ import (
 
 // historyOf returns a path whose steps after the delivery come from the lines 1, 2 and so on.
 func historyOf(steps string) *history.History {
-	h := &history.History{Setup: history.Setup{Probes: []history.Probe{{Text: "SELECT id FROM paid"}}}, Messages: []history.Message{{ID: "m"}}}
+	h := &history.History{Setup: history.Setup{Probes: []history.Probe{{Text: "SELECT id FROM paid"}}}, Messages: []history.Message{{ID: "m", Number: "7", Trial: 1}}}
 	h.Profile.One = moment.Line{{Verb: moment.Delivery}}
 	for i, text := range strings.Split(steps, "; ") {
 		m := moment.Moment{Verb: moment.Send, Operation: text, Own: true, Reads: strings.HasPrefix(text, "SELECT")}
 		if text == moment.Ack || text == moment.Publish {
 			m = moment.Moment{Verb: text}
 		}
+		m.Numbers = []string{"7"}
 		h.Profile.One = append(h.Profile.One, m)
 		h.Sites = append(h.Sites, history.Site{Moments: []int{i + 1}, Frames: []moment.Frame{{File: "a", Line: i + 1}}})
 	}
@@ -82,6 +85,52 @@ func TestTheLineInALifeCycle(t *testing.T) {
 		if got := fmt.Sprint(Tell(h, []evidence.Finding{{}, failure})[1].Place); got != c.want {
 			t.Errorf("%s: %s, want %s", c.cause, got, c.want)
 		}
+	}
+}
+
+// The fault strikes at the ack of one message, while another message has only been stored.
+func TestTheStepsAreThoseOfTheHarmedMessage(t *testing.T) {
+	h := historyOf("INSERT INTO paid; publish; ack")
+	of := func(number string, instance int, positions ...int) (l moment.Line) {
+		for _, i := range positions {
+			m := h.Profile.One[i]
+			m.Numbers, m.Instance = []string{number}, instance
+			l = append(l, m)
+		}
+		return l
+	}
+	trial := history.Trial{Kind: fault.Kill.ID, Where: "before ack", Before: &of("6", 1, 3)[0]}
+	trial.Fault.Messages, trial.Timeline.Followed = 6, true
+	trial.Timeline.Work, trial.Timeline.Recovery = slices.Concat(of("6", 1, 0, 1), of("7", 1, 0, 1), of("6", 1, 2, 3)), of("7", 2, 0, 3)
+	h.Trials = []history.Trial{{}, trial}
+	failure := evidence.Finding{Outcome: evidence.Lost, Cause: "event-lost", Messages: []evidence.Handled{{ID: "m", Outcome: evidence.Lost}}}
+	s := Tell(h, []evidence.Finding{{}, failure})[1]
+	got := s.Title + " at " + s.Place.String()
+	for _, r := range s.Comparison.Rows {
+		got += fmt.Sprintf("\n%s|%s|%s%s", report.ShortPlace(r.Place), r.Left, r.Right, r.Event)
+	}
+	const want = `a crash between the write and the publish loses an event at a:1
+a:1|INSERT paid|INSERT paid
+||crash; the message comes again
+a:2|publish|(left out)
+a:3|ack|ack`
+	if got != want {
+		t.Errorf("the story is\n%s\nwant\n%s", got, want)
+	}
+
+	h.Trials[1].Timeline = history.Timeline{} // as in the history of an earlier release
+	if s = Tell(h, []evidence.Finding{{}, failure})[1]; s.Comparison != nil || len(s.Steps) > 0 {
+		t.Errorf("the steps of the other message are shown: %+v", s)
+	}
+}
+
+func TestAWrapperGivesWayToTheHandlerAlsoBehindASecondOne(t *testing.T) {
+	h := historyOf("INSERT INTO seen; INSERT INTO paid; INSERT INTO log")
+	for i, repository := range []string{"orders", "orders", "audit"} {
+		h.Sites[i].Frames = append([]moment.Frame{{File: "base", Line: 7}, {File: repository, Line: 3}}, h.Sites[i].Frames...)
+	}
+	if got := fmt.Sprint(Located(h)[2].Stack[0], Located(h)[3].Stack[0]); got != "a:2 audit:3" {
+		t.Errorf("the inserts come from %s", got)
 	}
 }
 

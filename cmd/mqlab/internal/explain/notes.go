@@ -5,70 +5,63 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mqlab/mqlab/gate/moment"
-	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
-// mostItems bounds a list in a note.
-const mostItems = 5
-
-// notes tells what has followed the fault.
-func (t *teller) notes() (notes []string) {
-	add := func(label, separator string, items []string) {
-		if len(items) > mostItems {
-			items = append(items[:mostItems:mostItems], "…")
-		}
-		if len(items) > 0 {
-			notes = append(notes, label+": "+strings.Join(items, separator))
-		}
+// notes says whose steps are shown, and names the differences that neither the reason nor the diff has.
+func (t *teller) notes(c *report.Comparison) (notes []string) {
+	if c != nil && c.Message != "" && t.victim.ID != "" && c.Message != t.victim.ID {
+		notes = append(notes, fmt.Sprintf("Harmed: %s, which was finished earlier; the steps are those of %s", t.victim.ID, c.Message))
 	}
-	add("After the fault", " → ", t.recovery())
-	add("Left out, unlike the baseline run", "; ", t.omitted())
-	if n, usual := t.victim.Deliveries, t.deliveries(); t.finding.Outcome == evidence.Duplicated && n > usual {
-		notes = append(notes, fmt.Sprintf("Deliveries: %d, and %d without a fault", n, usual))
-	}
-	add("State", "; ", t.differences())
-	return notes
-}
-
-func (t *teller) deliveries() int { return units.Count(t.one)[moment.Delivery] }
-
-func (t *teller) recovery() (steps []string) {
-	l := t.after
-	for _, unit := range units.Of(l) {
-		switch first, last := unit.Moments[0], unit.Last(); {
-		case !first.Arrives() && !lasts(first) && !lasts(last):
-		case last.Unchanged:
-			steps = append(steps, words(l, unit.Positions)+" (changed no row)")
-		default:
-			steps = append(steps, words(l, unit.Positions))
-		}
-	}
-	return steps
-}
-
-// omitted returns the work from the fault on of which the recovery has nothing.
-func (t *teller) omitted() (steps []string) {
-	at, done := t.struck(), units.Count(t.after)
-	if at == none || len(done) == 0 || t.finding.Outcome != evidence.Lost {
-		return nil
-	}
-	for i := at; i != none; i = t.neighbour(i, 1) {
-		happened := done[units.Kind(t.one[i])] > 0 || i == at && t.kind.Survivable || i == t.previous(at)
-		if lasts(t.one[i]) && t.one[i].Works() && !happened {
-			steps = append(steps, words(t.one, t.unit[i]))
-		}
-	}
-	return steps
-}
-
-// differences returns the differences in the stores that the reason does not name.
-func (t *teller) differences() (texts []string) {
-	for _, d := range slices.Concat(t.victim.Differences, t.trial.Totals) {
-		if !strings.Contains(t.finding.Reason, d.Text) && t.finding.Outcome != evidence.Stuck {
+	var texts []string
+	for _, d := range t.differences() {
+		if !strings.Contains(t.finding.Reason, d.Text) && (d.Want == "" || d.Got == "") {
 			texts = append(texts, d.Text)
 		}
 	}
-	return texts
+	if texts != nil {
+		notes = append(notes, "State: "+strings.Join(texts, "; "))
+	}
+	return notes
+}
+
+// exception returns the program's error if it can explain the finding. Only an error of the fault can cause a duplicate.
+func (t *teller) exception() string {
+	erred := t.kind.Error != "" || t.kind.Hazard == fault.Connection || t.kind.Spoils()
+	if !erred && t.finding.Outcome == evidence.Duplicated {
+		return ""
+	}
+	return t.trial.Timeline.Exception
+}
+
+func (t *teller) differences() []history.Difference {
+	if t.finding.Outcome == evidence.Stuck {
+		return nil
+	}
+	all := slices.Concat(t.victim.Differences, t.trial.Totals)
+	if t.finding.ExposedBy == "" {
+		return all
+	}
+	if e := t.trial.Experiment; e != nil {
+		all = append(all, e.Bookkeeping...)
+	}
+	// An observation is about one place, and the trial may have another finding.
+	return slices.DeleteFunc(all, func(d history.Difference) bool { return !strings.Contains(t.finding.Reason, d.Text) })
+}
+
+func (t *teller) diff() (changes []report.Change) {
+	for _, d := range t.differences() {
+		if d.Want+d.Got == "" {
+			continue
+		}
+		change := report.Change{Place: d.Place, Want: d.Want, Got: d.Got, Text: d.Text}
+		if to := d.Event(); to != "" {
+			change.Place = "event to " + to
+		}
+		changes = append(changes, change)
+	}
+	return changes
 }

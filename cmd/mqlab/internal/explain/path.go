@@ -1,19 +1,18 @@
 package explain
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/steps"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
 // none is the position of a moment that the path lacks.
-const none = -1
+const none = steps.None
 
 // path is the work for a single message without a fault.
 type path struct {
@@ -87,18 +86,9 @@ func (p path) only(matches func(moment.Moment) bool) int {
 	return found
 }
 
-// telling returns the index of the first frame that is not a wrapper, through which different lines write.
-func (p path) telling(frames []moment.Frame) (index int) {
-	for _, s := range p.sites {
-		if len(frames) > 1 && len(s.Frames) > 1 && s.Frames[0].String() == frames[0].String() {
-			for i := 1; i < min(len(frames), len(s.Frames)); i++ {
-				if s.Frames[i].String() != frames[i].String() {
-					index = min(cmp.Or(index, i), i)
-				}
-			}
-		}
-	}
-	return index
+// own returns a stack without the wrappers through which several lines write.
+func (p path) own(frames []moment.Frame) []moment.Frame {
+	return frames[history.Telling(p.sites, frames):]
 }
 
 // frames returns the frames of a beat. If a commit has no line, the latest change of its transaction stands in.
@@ -116,12 +106,32 @@ func (p path) frames(b beat) []moment.Frame {
 }
 
 func (p path) place(b beat) *moment.Frame {
-	frames := p.frames(b)
+	frames := p.own(p.frames(b))
 	if len(frames) == 0 || frames[0].Line == 0 {
 		return nil
 	}
-	f := frames[p.telling(frames)]
-	return &moment.Frame{File: f.File, Line: f.Line, Function: f.Function}
+	return &moment.Frame{File: frames[0].File, Line: frames[0].Line, Function: frames[0].Function}
+}
+
+// culprit is place for a beat that is to blame. If a transaction has run again, its statement says more than its commit.
+func (p path) culprit(b beat) *moment.Frame {
+	if b.state == ranAgain && p.one[b.at].Commits() {
+		if f := p.lastChange(b); f != nil && f.Line > 0 {
+			return &moment.Frame{File: f.File, Line: f.Line, Function: f.Function}
+		}
+	}
+	return p.place(b)
+}
+
+// placeOfStatement returns the line of a moment of a fault, if the path has only one line for such a moment.
+func (p path) placeOfStatement(m moment.Moment) *moment.Frame {
+	at := p.only(func(o moment.Moment) bool {
+		return units.Kind(o) == units.Kind(m) && o.Part == m.Part && (!m.Commits() || o.Within == m.Within)
+	})
+	if at == none {
+		return nil
+	}
+	return p.place(beat{at: at, statement: !m.Commits()})
 }
 
 // identity is the same for beats from the same code.
@@ -137,8 +147,12 @@ func (p path) step(b beat) report.Step {
 	if b.at == none {
 		return report.Step{Text: b.state, Gap: true}
 	}
-	m, frames := p.one[b.at], p.frames(b)
-	s := report.Step{State: b.state, Text: words(p.one, p.unit[b.at]), Frames: frames[:min(len(frames), max(2, p.telling(frames)+1))]}
+	var unit moment.Line
+	for _, i := range p.unit[b.at] {
+		unit = append(unit, p.one[i])
+	}
+	m, frames := p.one[b.at], p.own(p.frames(b))
+	s := report.Step{State: b.state, Text: steps.Describe(unit), Frames: frames[:min(len(frames), 2)]}
 	if b.statement && m.Operation != "" {
 		s.Text = m.Operation
 	} else if m.Commits() {
@@ -151,51 +165,8 @@ func (p path) step(b beat) report.Step {
 func (p path) lastChange(commit beat) *moment.Frame {
 	for _, i := range slices.Backward(p.unit[commit.at]) {
 		if m := p.one[i]; m.Changes() && len(m.Stack) > 0 && fmt.Sprint(m.Stack) != fmt.Sprint(p.frames(commit)) {
-			return &m.Stack[p.telling(m.Stack)]
+			return &p.own(m.Stack)[0]
 		}
 	}
 	return nil
-}
-
-// words describes a unit, as in "transaction: INSERT seen".
-func words(l moment.Line, unit []int) string {
-	switch s := units.StepAt(l, unit); s.Kind {
-	case "request", "file":
-		return cmp.Or(s.Text, s.Kind)
-	case "transaction":
-		return s.Kind + " (" + s.Text + ")"
-	default:
-		return strings.TrimSpace(s.Kind + " " + s.Text)
-	}
-}
-
-// overview returns the steps around a scene, with its gap.
-func (p path) overview(sc scene) (steps []report.Step) {
-	const around = 6
-	gap := slices.IndexFunc(sc.beats, func(b beat) bool { return b.at == none })
-	if gap < 0 {
-		return nil
-	}
-	middle := 0
-	for i, m := range p.one {
-		b := beat{at: i}
-		if n := slices.IndexFunc(sc.beats, func(o beat) bool { return o.at == i }); n >= 0 {
-			b = sc.beats[n]
-		}
-		if b.state != "" || lasts(m) || m.Arrives() {
-			steps = append(steps, p.step(b))
-		}
-		if i < sc.gap {
-			middle = len(steps)
-		}
-	}
-	steps = slices.Insert(steps, middle, p.step(sc.beats[gap]))
-	more := report.Step{Text: "…"}
-	if end := middle + 1 + around; end < len(steps) {
-		steps = append(steps[:end], more)
-	}
-	if middle > around {
-		steps = slices.Replace(steps, 0, middle-around, more)
-	}
-	return steps
 }

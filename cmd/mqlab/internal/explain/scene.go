@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/steps"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
@@ -22,11 +23,10 @@ type beat struct {
 type scene struct {
 	beats  []beat
 	blamed []beat // where the code must change, the most likely first
-	gap    int    // the position that the fault has preceded
 	where  string // completes the event in the title
 }
 
-const between = " between these steps"
+const ranAgain = "ran again"
 
 // present returns the beats that the path has.
 func present(beats ...beat) []beat {
@@ -34,17 +34,31 @@ func present(beats ...beat) []beat {
 }
 
 // around returns the scene of a fault between two beats, of which one may be missing.
-func around(before beat, event string, after beat) scene {
+func (t *teller) around(before beat, event string, after beat) scene {
 	sc := scene{
 		beats:  slices.Concat(present(before), []beat{{at: none, state: event}}, present(after)),
-		blamed: present(before, after), gap: after.at, where: between,
+		blamed: present(before, after),
 	}
-	if before.at == none {
-		sc.where = " before this step"
-	} else if after.at == none {
-		sc.gap, sc.where = before.at+1, " after this step"
+	switch first, second := t.noun(before), t.noun(after); {
+	case first == "" && second == "":
+	case first == "":
+		sc.where = " before the " + second
+	case second == "":
+		sc.where = " after the " + first
+	case first == second:
+		sc.where = " between two " + first + "s"
+	default:
+		sc.where = " between the " + first + " and the " + second
 	}
+	sc.where = strings.Replace(sc.where, "publishs", "publishes", 1)
 	return sc
+}
+
+func (t *teller) noun(b beat) string {
+	if b.at == none {
+		return ""
+	}
+	return steps.Noun(t.one[t.head(b.at)])
 }
 
 // outsideThePath reports whether the cause is a setting, or code that only a fault makes run. The step at which the
@@ -74,9 +88,13 @@ func (t *teller) scene() scene {
 	if sc, found := t.erasure(); found {
 		return sc
 	}
+	if at := t.batch(); at != none {
+		failed := beat{at, "did not store it", true}
+		return scene{beats: []beat{failed}, blamed: []beat{failed}}
+	}
 	sc := t.strike()
 	if at := t.repeated(); at != none {
-		again := beat{at, "ran again", true}
+		again := beat{at, ranAgain, !t.one[at].Commits()}
 		sc.blamed, sc.beats = []beat{again}, append(sc.beats, again)
 	} else if at, toBlame := t.unpublished(); at != none {
 		missing := beat{at: at, state: "missing"}
@@ -92,13 +110,16 @@ func (t *teller) scene() scene {
 
 // strike returns the scene at the place of the fault.
 func (t *teller) strike() scene {
+	if t.amidOthers() {
+		return t.interruption()
+	}
 	at := t.head(t.struck())
 	if at == none {
-		return scene{}
+		return t.interruption()
 	}
 	switch erred := t.kind.Error != ""; {
 	case erred && t.kind.Survivable:
-		return around(t.done(at), t.kind.Error, beat{at: none})
+		return t.around(t.done(at), t.kind.Error, beat{at: none})
 	case erred:
 		return t.failure(at)
 	}
@@ -112,7 +133,7 @@ func (t *teller) strike() scene {
 	if before.at == none && (after.at == none || t.finding.Outcome == evidence.Duplicated) {
 		return scene{}
 	}
-	sc := around(before, strings.TrimPrefix(t.event(), "a "), after)
+	sc := t.around(before, strings.TrimPrefix(t.event(), "a "), after)
 	if before.at == none { // nothing had happened yet that could be at fault
 		sc.blamed = nil
 	}
@@ -137,10 +158,8 @@ func (t *teller) failure(at int) scene {
 	if mishandled {
 		before.at = none
 	}
-	sc := around(before, t.kind.Error, failed)
-	if before.at == none {
-		sc.where = " at this step"
-	}
+	sc := t.around(before, t.kind.Error, failed)
+	sc.where = " at the " + t.noun(failed)
 	if lost {
 		sc.beats = append(sc.beats, present(beat{at: onward, state: "done anyway"})...)
 	}
@@ -149,14 +168,47 @@ func (t *teller) failure(at int) scene {
 
 // onward returns the later step of the path with which the program has gone on after an error.
 func (t *teller) onward(failed int) int {
-	recovery := t.after
-	first := slices.IndexFunc(recovery, func(m moment.Moment) bool { return lasts(m) || m.Arrives() })
-	for i := t.neighbour(failed, 1); first >= 0 && i != none; i = t.neighbour(i, 1) {
-		if kind := units.Kind(t.one[i]); kind == units.Kind(recovery[first]) && !slices.Contains(t.unit[failed], i) {
-			return i
+	for _, s := range t.steps.Own {
+		switch {
+		case !s.AfterFault, s.Struck, s.Result != steps.Done:
+		case s.Arrives(), s.At <= slices.Max(t.unit[failed]):
+			return none
+		default:
+			return t.head(s.At)
 		}
 	}
 	return none
+}
+
+// amidOthers reports whether the fault has struck at the work for another message than the subject.
+func (t *teller) amidOthers() bool {
+	several := t.trial.Fault.Messages > 1 || t.kind.Doubles
+	return several && !t.struckAtSubject()
+}
+
+// struckAtSubject reports whether the moment that the fault has preceded belongs to the subject.
+func (t *teller) struckAtSubject() bool {
+	next, _ := t.trial.Next()
+	named := slices.Concat(next.Numbers, next.About)
+	inFile := next.Verb != moment.Send && next.Verb != moment.Publish && next.Works() && len(named) > 1 // with earlier messages
+	hit := slices.ContainsFunc(t.steps.Own, func(s steps.Step) bool { return s.Struck })
+	return hit || slices.Contains(named, t.subject.Number) && !inFile
+}
+
+// interruption is strike for a message that has met the fault of another message. The gap follows its own last step.
+func (t *teller) interruption() scene {
+	done := slices.DeleteFunc(t.steps.Finished(), func(s steps.Step) bool { return s.At == none })
+	next := slices.IndexFunc(t.steps.Path, func(p steps.Step) bool {
+		return !p.Arrives() && !slices.ContainsFunc(done, func(s steps.Step) bool { return s.At == p.At })
+	})
+	if len(done) == 0 || next < 0 {
+		return scene{}
+	}
+	last := done[len(done)-1]
+	if ack := slices.IndexFunc(done, func(s steps.Step) bool { return s.Last().Settles() }); ack >= 0 {
+		last = done[ack]
+	}
+	return t.around(t.done(t.head(last.At)), strings.TrimPrefix(t.event(), "a "), beat{at: t.head(t.steps.Path[next].At), state: "not reached"})
 }
 
 // struck returns the position of the moment that the fault has preceded.

@@ -7,8 +7,10 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/steps"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -37,33 +39,59 @@ func names(text, name string) bool {
 	return name != "" && err == nil && word.MatchString(text)
 }
 
+// overlaps reports whether the harm comes from two handlers that have worked at once.
+func (t *teller) overlaps() bool {
+	sideBySide := t.trial.Overlapped && t.kind.Survivable && (t.kind.Hazard == fault.Instances || t.kind.Hazard == fault.Slow)
+	switch t.finding.Cause {
+	case "overwritten", "raced", "overran", "copied":
+		return true
+	case "invariant":
+		return t.trial.Overlapped
+	}
+	return sideBySide && slices.Contains([]string{"total-repeated", "left-over"}, t.finding.Cause)
+}
+
 // race returns the scene of a query and a change between which another handler has changed the same table.
 func (t *teller) race() (_ scene, found bool) {
-	overlaps := slices.Contains([]string{"overwritten", "raced", "overran", "copied"}, t.finding.Cause)
-	if !overlaps && (t.finding.Cause != "invariant" || !t.trial.Overlapped) {
+	if !t.overlaps() {
 		return scene{}, false
 	}
-	pairs := slices.DeleteFunc(units.Pairs(t.one, "SELECT", "UPDATE", "INSERT"), func(p units.Pair) bool {
+	pairs := slices.DeleteFunc(units.Pairs(t.one, "SELECT", "UPDATE", "INSERT", "DELETE"), func(p units.Pair) bool {
 		locks := names(t.one[p.First].Text, "FOR UPDATE")
-		return locks || !names(t.damaged(), p.Table) || t.handler(p.First) != t.handler(p.Second)
+		return locks || t.handler(p.First) != t.handler(p.Second)
 	})
-	if len(pairs) != 1 {
+	// An update is lost in the table that was read, while a check may guard any other work.
+	if len(pairs) > 1 || t.finding.Outcome != evidence.Duplicated {
+		pairs = slices.DeleteFunc(pairs, func(p units.Pair) bool { return !names(t.damaged(), p.Table) })
+	}
+	if len(pairs) != 1 || !names(t.damaged(), pairs[0].Table) && t.rivals == nil {
 		return scene{}, false
 	}
 	p := pairs[0]
-	return around(beat{p.First, "read", true}, "another handler can change "+p.Table, beat{p.Second, "wrote", true}), true
+	return t.around(beat{p.First, "read", true}, "another handler can change "+p.Table, beat{p.Second, "wrote", true}), true
 }
 
 // erasure returns the scene of a duplicate marker that a later message deletes.
 func (t *teller) erasure() (_ scene, found bool) {
 	for _, p := range units.Pairs(t.one, "INSERT", "DELETE") {
 		if t.finding.Cause == "marker-deleted" && names(t.finding.Reason, p.Table) {
-			sc := around(beat{p.Second, "removed", true}, "the message comes again", beat{p.First, "ran again", true})
-			sc.gap, sc.where = slices.Max(t.unit[p.Second])+1, ""
+			sc := t.around(beat{p.Second, "removed", true}, "the message comes again", beat{p.First, ranAgain, true})
+			sc.where = ""
 			return sc, true
 		}
 	}
 	return scene{}, false
+}
+
+// batch returns the position of the write for several messages that should have stored a lost message after the fault.
+func (t *teller) batch() int {
+	for _, s := range t.steps.Own {
+		skips := t.finding.Cause == "skipped" || t.finding.Cause == "not-shown"
+		if skips && s.AfterFault && s.Works() && len(s.Messages) > 1 && t.steps.Missing() == nil {
+			return t.head(s.At)
+		}
+	}
+	return none
 }
 
 // repeated returns the position of the write that has happened too often.
@@ -77,10 +105,17 @@ func (t *teller) repeated() int {
 		return t.only(func(m moment.Moment) bool { return m.Verb == moment.Publish && m.Target == published[altered].To })
 	case f.Cause == "multiplied": // the second write may come from code outside the path
 		return none
-	case f.Cause == "post-repeated":
+	case f.Cause == "post-repeated", t.family() == racedCall:
 		return t.only(t.posts)
 	}
-	return t.only(t.damages)
+	if at := t.only(t.damages); at != none {
+		return at
+	}
+	stores := slices.DeleteFunc(t.steps.Repeated(), func(s steps.Step) bool { return s.Store() == steps.Broker })
+	if len(stores) == 1 {
+		return t.head(stores[0].At)
+	}
+	return none
 }
 
 // damages reports whether a moment changes a table or a file in which the finding shows.
@@ -103,7 +138,7 @@ func (t *teller) undoing() scene {
 	if t.finding.Cause != "erased" || undo.at == none {
 		return scene{}
 	}
-	sc := around(beat{writeOf(slices.Max(sequence)), "wrote", true}, fmt.Sprintf("message %d comes late", late), undo)
+	sc := t.around(beat{writeOf(slices.Max(sequence)), "wrote", true}, fmt.Sprintf("message %d comes late", late), undo)
 	sc.blamed, sc.where = []beat{undo}, ""
 	return sc
 }
@@ -123,7 +158,7 @@ func (t *teller) unpublished() (at int, toBlame bool) {
 // posts reports whether a moment is the request or the mail that the finding names.
 func (t *teller) posts(m moment.Moment) bool {
 	return lasts(m) && slices.ContainsFunc(t.victim.Work.Posts, func(p history.Post) bool {
-		named := strings.HasPrefix(t.finding.Reason, p.Line+" ") || t.finding.Fault == "repeated: "+p.Line
+		named := strings.Contains(t.finding.Reason, p.Line+" was sent") || t.finding.Fault == "repeated: "+p.Line
 		return named && p.Server == m.Target && (p.Line == m.Operation || p.Line == moment.General(m.Text))
 	})
 }

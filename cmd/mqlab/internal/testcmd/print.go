@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
@@ -18,12 +19,12 @@ import (
 )
 
 // printTest prints the hazards of a test, or all its faults.
-func printTest(d *report.Document, w io.Writer, verbose bool) {
-	write := d.Glance
+func (a *Tester) printTest(d *report.Document, w io.Writer, verbose bool) {
+	write := d.GlanceFor
 	if verbose {
-		write = d.Table
+		write = d.TableFor
 	}
-	write(w) //nolint:errcheck // the app's writer records the error
+	write(w, a.Width()) //nolint:errcheck // the app's writer records the error
 }
 
 // describeSpent says where the time of a test has gone.
@@ -70,9 +71,9 @@ func statusOf(p explore.Progress) string {
 		}
 		return fmt.Sprintf("fault %d/%d, about %s left: %s", p.Number, p.Planned, left, p.Name)
 	case explore.LastLook:
-		return "last look"
+		return "final check"
 	case explore.Sweeping:
-		return fmt.Sprintf("last look, about %s left: a background worker may take up unfinished work", left)
+		return fmt.Sprintf("final check, about %s left: a background worker may take up unfinished work", left)
 	case explore.Locating:
 		return "finding the source lines"
 	case explore.Repeating:
@@ -93,26 +94,47 @@ func (a *Tester) noteProgress(p explore.Progress) {
 	case p.Phase == explore.UsersQueue:
 		a.Note("warning: the jobs come from %s, which mqlab has not started. The worker takes all jobs there, "+
 			"and the test waits in real time. --server is safer and faster", p.Name)
-	case p.Finding.Fails() && p.Final:
-		a.Note("  %s: %s", p.Finding.Fault, p.Finding.Brief())
 	case p.Finding.Fails():
-		a.Note("  %s: %s", p.Finding.Fault, soFar(&p.Finding))
+		a.Note("  %s: %s", p.Finding.Fault, outcomeOf(p))
 	}
 }
 
-// logProgress is showProgress for a pipe, which gets a line at the beginning and at the end of every fault.
-func (a *Tester) logProgress(p explore.Progress) {
-	changed := a.Doing(statusOf(p))
-	switch {
-	case p.Phase == explore.Waiting && changed, p.Phase == explore.Injecting:
-		a.Note("%s", statusOf(p))
-	case p.Phase == explore.Injected && !p.Finding.Fails():
-		a.Note("  %s: %s", p.Finding.Fault, soFar(&p.Finding))
-	case p.Phase == explore.Baseline, p.Phase == explore.LastLook, p.Phase == explore.Repeating, p.Phase == explore.Locating:
-		a.Note("%s", statusOf(p))
+// progressLog is showProgress for a pipe, which gets a single line for each fault, at its end.
+type progressLog struct {
+	*Tester
+	mu     sync.Mutex
+	latest explore.Progress // the beginning of a fault
+	ended  int
+}
+
+func (l *progressLog) add(p explore.Progress) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.Doing(statusOf(p))
+	switch p.Phase {
+	case explore.Injecting:
+		l.latest = p
+	case explore.Injected:
+		l.ended++
+		fault := l.latest
+		fault.Phase, fault.Name, fault.Number, fault.Planned = explore.Injecting, p.Finding.Fault, l.ended, max(l.ended, fault.Planned)
+		l.Note("%s: %s", statusOf(fault), outcomeOf(p))
+	case explore.Baseline, explore.LastLook, explore.Repeating, explore.Locating:
+		l.Note("%s", statusOf(p))
 	default:
-		a.noteProgress(p)
+		l.noteProgress(p)
 	}
+}
+
+// outcomeOf describes the finding of a fault that has just ended.
+func outcomeOf(p explore.Progress) string {
+	switch {
+	case p.Finding.Fails() && p.Final:
+		return p.Finding.Brief()
+	case p.Finding.Outcome == evidence.Once:
+		return "ok"
+	}
+	return soFar(&p.Finding)
 }
 
 // soFar describes a provisional finding.

@@ -21,15 +21,20 @@ func TestProgressTellsARepeatedEventFromADuplicate(t *testing.T) {
 	}
 }
 
-func TestLogNamesEachFaultAndEachLongWait(t *testing.T) {
+func TestLogHasOneLineForEachFault(t *testing.T) {
 	t.Parallel()
-	var log strings.Builder
-	a := &Tester{Console: console.New(io.Discard, &log)}
-	a.logProgress(explore.Progress{Phase: explore.Injecting, Name: "on delivery", Number: 12, Planned: 31, Left: time.Minute})
-	for range 2 {
-		a.logProgress(explore.Progress{Phase: explore.Waiting, Name: "the program to subscribe"})
+	var text strings.Builder
+	log := &progressLog{Tester: &Tester{Console: console.New(io.Discard, &text)}}
+	for _, p := range []explore.Progress{
+		{Phase: explore.Injecting, Name: "on delivery", Number: 1, Planned: 31},
+		{Phase: explore.Injecting, Name: "before the ack", Number: 2, Planned: 31, Left: time.Minute},
+		{Phase: explore.Waiting, Name: "the program to subscribe"},
+		{Phase: explore.Injected, Finding: evidence.Finding{Fault: "before the ack", Outcome: evidence.Duplicated}},
+		{Phase: explore.Injected, Finding: evidence.Finding{Fault: "on delivery", Outcome: evidence.Once}},
+	} {
+		log.add(p)
 	}
-	if want := "fault 12/31, about 1m0s left: on delivery\nwaiting for the program to subscribe\n"; log.String() != want {
-		t.Errorf("the log is %q, want %q", &log, want)
+	if want := "fault 1/31, about 1m0s left: before the ack: duplicated\nfault 2/31, about 1m0s left: on delivery: ok\n"; text.String() != want {
+		t.Errorf("the log is %q, want %q", &text, want)
 	}
 }

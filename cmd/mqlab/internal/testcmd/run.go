@@ -67,7 +67,7 @@ func (a *Tester) runTest(ctx context.Context, f *testFlags, out io.Writer) (*rep
 	t.Setup.Name, t.Setup.File, t.Setup.Line = f.name, f.definition(), f.line
 	t.Setup.Lines = !f.noLines
 	if _, terminal := timeline.ScreenOf(a.Err); !terminal {
-		t.Progress = a.logProgress
+		t.Progress = (&progressLog{Tester: a}).add
 	}
 	drafts := &testreport.Drafts{Root: r.Root, Lab: l, Setup: t.Setup}
 	judged, result, err := a.perform(ctx, o, t, dir, drafts)
@@ -88,7 +88,7 @@ func (a *Tester) runTest(ctx context.Context, f *testFlags, out io.Writer) (*rep
 	} else {
 		a.compareAccepted(f, d.Runs)
 	}
-	printTest(d, out, f.verbose)
+	a.printTest(d, out, f.verbose)
 	if spent := judged.History.Course.Spent; f.verbose && spent != (history.Spent{}) {
 		a.Say("%s", describeSpent(spent))
 		for _, line := range describeWaits(judged.History.Waits) {

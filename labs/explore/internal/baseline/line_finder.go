@@ -2,9 +2,11 @@ package baseline
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync/atomic"
 	"syscall"
+	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
@@ -59,11 +61,14 @@ func WantsLines(h *history.History, findings []evidence.Finding) bool {
 	return false
 }
 
-// Find returns the sites of a path, as far as it finds them in time.
-func (l *LineFinder) Find(ctx context.Context, path moment.Line) (found []history.Site) {
+// OutOfBudget is the reason for missing lines if the test's time is over.
+const OutOfBudget = "--budget has left no time for the extra run that finds them"
+
+// Find returns the sites of a path, or else the reason why there are none.
+func (l *LineFinder) Find(ctx context.Context, path moment.Line) (found []history.Site, whyNone string) {
 	l.Progress.Report(progress.Progress{Phase: progress.Locating})
-	if l.Waiter.Retire(ctx) != nil {
-		return nil
+	if err := l.Waiter.Retire(ctx); err != nil {
+		return nil, "the program could not be stopped for the extra run that finds them: " + err.Error()
 	}
 	code := l.Code
 	reader := stacks.NewReader(code, l.phase)
@@ -72,16 +77,23 @@ func (l *LineFinder) Find(ctx context.Context, path moment.Line) (found []histor
 
 	limited, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer l.Clock.AfterFunc(timing.LinesDeadline(l.Profile), cancel)()
-	found = l.sample(limited, path)
-	if why := reader.Obstacle(); why != "" && len(found) == 0 {
-		l.Progress.Warn("there are no source lines: " + why)
+	deadline := l.Waiter.Patience + timing.LinesDeadline(l.Profile)
+	defer l.Clock.AfterFunc(deadline, cancel)()
+	found, whyNone = l.sample(limited, path)
+	switch {
+	case len(found) > 0:
+		whyNone = ""
+	case ctx.Err() != nil:
+		whyNone = OutOfBudget
+	case reader.Obstacle() != "":
+		whyNone = reader.Obstacle()
+	case limited.Err() != nil:
+		whyNone = fmt.Sprintf("the extra run that finds them took more than %s; raise --timeout", deadline.Round(time.Second))
 	}
 	l.over.Store(true)
 	l.Supervisor.Terminate(limited, l.Supervisor.Latest())
 	inCopy := connect.RouteOf(ctx).View().Origin != "" // the stacks name the files of a sandbox
-	Quote(ctx, found, sourcelines.Tree{Roots: code, Foreign: inCopy, Hide: l.Ledger.Hide})
-	return found
+	return Quote(ctx, found, sourcelines.Tree{Roots: code, Foreign: inCopy, Hide: l.Ledger.Hide}), whyNone
 }
 
 func (l *LineFinder) phase() stacks.Phase {
@@ -94,38 +106,39 @@ func (l *LineFinder) phase() stacks.Phase {
 	return stacks.Starting
 }
 
-// sample starts the program, and sends single messages until their stacks agree.
-func (l *LineFinder) sample(ctx context.Context, path moment.Line) (found []history.Site) {
+// sample starts the program, and sends single messages until their stacks agree. whyNone applies if it finds no site.
+func (l *LineFinder) sample(ctx context.Context, path moment.Line) (found []history.Site, whyNone string) {
 	t := ledger.Read(l.Ledger, func(r *ledger.Records) *ledger.Trial {
 		r.Current = r.Add(labs.Injection{Name: "source lines"})
 		return r.Current
 	})
 	w := timing.Lines(l.Profile)
-	if l.Course.Stuck { // a worker that keeps retrying a malformed job may still take others
-		w.Patience = timing.ShortPatience(l.Profile)
+	w.Patience = l.Waiter.Patience + timing.LinesDeadline(l.Profile) // reading stacks slows a start down the most
+	if l.Course.Stuck {                                              // a worker that keeps retrying a malformed job may still take others
+		w.Patience = timing.ShortPatience(l.Profile) + timing.LinesSlowdown*l.Profile.Startup
 	}
 	if stall, err := l.Feeder.Await(ctx, w, t); stall != nil || err != nil {
-		return nil
+		return nil, "the program did not become ready in the extra run that finds them"
 	}
 	l.sent.Store(true)
 	var samples []moment.Line
 	for sure := false; !sure && len(samples) < timing.LineSamples; {
 		if l.Feeder.Feed(ctx, t, 1, w) != nil || t.Stall != nil {
-			break
+			return found, "the program did not finish a message in the extra run that finds them"
 		}
 		line := read.Locked(l.Ledger, func() moment.Line { return slices.Clone(t.Line) })
 		samples = append(samples, units.Order(units.Attribute(line, l.Profile.Habits)))
 		found, sure = sourcelines.Match(path, samples)
 	}
-	return found
+	return found, "no write has come from a line of your code in Go, Java, Python, Ruby or Node; if that is the language, name the code with --code"
 }
 
-// Quote adds the source code that the working directory has.
-func Quote(ctx context.Context, found []history.Site, tree sourcelines.Tree) {
+// Quote adds the source code that the working directory has, and drops the frames of generated code.
+func Quote(ctx context.Context, found []history.Site, tree sourcelines.Tree) []history.Site {
 	dir, err := syscall.Getwd()
-	if err != nil || tree.Hide == nil {
-		return
+	if err == nil && tree.Hide != nil {
+		tree.Dir = dir
+		tree.Quote(ctx, found)
 	}
-	tree.Dir = dir
-	tree.Quote(ctx, found)
+	return sourcelines.Trim(found)
 }

@@ -37,6 +37,7 @@ type Test struct {
 	latest     *isolated.Result // the latest run before the faults
 	base       *history.History // what all trials share; nil until the baseline run has been compared
 	trials     []*trial
+	lines      lines
 }
 
 // Result is a finished test.
@@ -65,9 +66,9 @@ func (t *Test) Run(ctx context.Context) (_ *Result, err error) {
 		h.Course.Interrupted, h.Course.OverBudget = true, ctx.Err() == nil
 	case blocked:
 		h.Course.Obstacle = o.Error()
-	case t.base != nil && limited.Err() == nil && baseline.WantsLines(h, t.Judge(h)):
-		t.Progress(progress.Progress{Phase: progress.Locating})
-		_, _ = t.pool.perform(limited, t.known, isolated.FindLines(&h.Sites)) // the verdict stands without the lines
+	case t.base != nil && baseline.WantsLines(h, t.Judge(h)):
+		t.findLines(limited, t.known)
+		h.Sites, h.NoLines = t.lines.sites, t.lines.whyNone
 	}
 	t.pool.complete(h)
 	h.Course.Started, h.Course.Ended = began, time.Now()
@@ -177,7 +178,8 @@ func (t *Test) result() *Result {
 		result.Output = append(result.Output, trial.output)
 		exposes := func(f evidence.Finding) bool { return f.ExposedBy == trial.Fault.Name }
 		if !findings[i].Defective() && !slices.ContainsFunc(findings, exposes) {
-			h.Trials[i].Timeline.Recovery, h.Trials[i].Timeline.Exception = nil, ""
+			line := &h.Trials[i].Timeline
+			line.Work, line.Recovery, line.Followed, line.Exception = nil, nil, false, ""
 		}
 	}
 	h.Path, h.Course.Looked, h.Course.Waited = plan.Path(&h.Profile, h.Trials), len(h.Trials), h.Course.Horizon.Reached

@@ -82,6 +82,9 @@ func (r *runner) carryOut(ctx context.Context, e *entry) *trial {
 	t, err := r.confirm(ctx, e)
 	if err == nil {
 		r.end(ctx, t)
+		if !r.test.Deadline.IsZero() && r.test.base.Setup.Lines && t.NotTried == "" && r.failed(t) { // later, no time may be left
+			r.test.findLines(ctx, e.known)
+		}
 		return t
 	}
 	r.stop(err)
@@ -144,6 +147,11 @@ func (r *runner) checkRestart(ctx context.Context) {
 
 func (r *runner) judge(t *trial) evidence.Finding {
 	return r.test.Judge(historyOf(r.test.base, r.test.trials[0], t))[1]
+}
+
+func (r *runner) failed(t *trial) bool {
+	f := r.judge(t)
+	return f.Fails()
 }
 
 // confirm repeats a fault whose failure counts. A program that has used up its whole patience has had its chance.

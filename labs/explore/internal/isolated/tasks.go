@@ -82,11 +82,11 @@ func Sample(size int) Task {
 }
 
 // FindLines finds the source lines of a message's path.
-func FindLines(into *[]history.Site) Task {
+func FindLines(into *[]history.Site, whyNone *string) Task {
 	return func(ctx context.Context, r *Run) error {
 		err := r.start(ctx)
 		if err == nil {
-			*into = r.Lines.Find(ctx, r.Profile.One)
+			*into, *whyNone = r.Lines.Find(ctx, r.Profile.One)
 		}
 		return err
 	}

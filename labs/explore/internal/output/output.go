@@ -3,6 +3,7 @@ package output
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -12,13 +13,15 @@ import (
 var (
 	complaint = lazy.Regexp(`(?i)error|exception|panic|fatal|fail|refused|denied|cannot|unable`)
 	thrown    = lazy.Regexp(`\w(Error|Exception)\b|^(panic|Error):`)
+	logLevel  = lazy.Regexp(`\b(TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)\b|(?i:\blevel"?[=:] ?"?\w+)`)
 	// stackFrame matches the lines that Java, .NET, Node.js and libpq print below an exception.
 	stackFrame = lazy.Regexp(`^(\s|[}\]]|Node\.js v|(LINE \d+|DETAIL|HINT|CONTEXT): )`)
 	// accessLog matches the line in which a web server logs a request and its status.
 	accessLog = lazy.Regexp(`HTTP/[\d.]+\S* \d{3}\b`)
 )
 
-// errorLines returns the lines that report an error.
+// errorLines returns the lines that report an error. Those that the program logs below that level count only if there
+// are no others.
 func errorLines(text string) (lines []string) {
 	for line := range strings.Lines(text) {
 		if stackFrame().MatchString(line) || accessLog().MatchString(line) {
@@ -28,26 +31,43 @@ func errorLines(text string) (lines []string) {
 			lines = append(lines, line)
 		}
 	}
+	if grave := slices.DeleteFunc(slices.Clone(lines), isMinor); len(grave) > 0 {
+		return grave
+	}
 	return lines
 }
 
-// Exception returns the first exception in some output, or else its first error. The usual output does not count.
-func Exception(text, usual string) (found string) {
-	known := map[string]bool{}
-	for _, line := range errorLines(usual) {
-		known[moment.General(line)] = true
-	}
-	for _, line := range errorLines(text) {
-		if known[moment.General(line)] {
-			continue
-		}
-		if thrown().MatchString(line) {
-			return line
-		}
-		found = cmp.Or(found, line)
-	}
-	return found
+// isMinor reports whether a line has a log level below that of an error.
+func isMinor(line string) bool {
+	level := logLevel().FindString(line)
+	return level != "" && !complaint().MatchString(level)
 }
+
+// Errors returns the first exception in some output, and its first error of any kind. The usual output does not
+// count, and neither does a warning that names no exception.
+func Errors(text, usual string) (exception, first string) {
+	known := map[string]bool{}
+	for line := range strings.Lines(usual) {
+		known[signature(line)] = true
+	}
+	var unusual strings.Builder
+	for line := range strings.Lines(text) {
+		if !known[signature(line)] {
+			unusual.WriteString(line)
+		}
+	}
+	for _, line := range errorLines(unusual.String()) {
+		if thrown().MatchString(line) {
+			exception = cmp.Or(exception, line)
+		}
+		if !isMinor(line) {
+			first = cmp.Or(first, line)
+		}
+	}
+	return exception, first
+}
+
+func signature(line string) string { return moment.General(strings.TrimSpace(line)) }
 
 func lastTelling(text string) (last string) {
 	for line := range strings.Lines(text) {

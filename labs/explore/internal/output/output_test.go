@@ -4,13 +4,17 @@ import "testing"
 
 func TestTheProgramsOwnException(t *testing.T) {
 	const usual = "12:00:01 ExportError: no collector\n"
-	for output, want := range map[string]string{
-		"12:00:09 ExportError: no collector\n":                         "",
-		"attempt failed\n    raise KeyError(id)\nKeyError: 'order'\n":  "KeyError: 'order'\n",
-		"12:00:09 ExportError: no collector\ninsert failed: EOF\nok\n": "insert failed: EOF\n",
+	const warning = "WARN cannot find a template\n"
+	for output, want := range map[string][2]string{
+		"12:00:09 ExportError: no collector\n":                         {},
+		"attempt failed\n    raise KeyError(id)\nKeyError: 'order'\n":  {"KeyError: 'order'\n", "attempt failed\n"},
+		"12:00:09 ExportError: no collector\ninsert failed: EOF\nok\n": {"", "insert failed: EOF\n"},
+		warning: {},
+		"WARN NoSuchBeanException, using the default\nERROR SQLException: closed\n": {"ERROR SQLException: closed\n", "ERROR SQLException: closed\n"},
+		warning + "WARN retrying after SQLException\n":                              {"WARN retrying after SQLException\n", ""},
 	} {
-		if got := Exception(output, usual); got != want {
-			t.Errorf("%q has the exception %q, want %q", output, got, want)
+		if exception, first := Errors(output, usual); [2]string{exception, first} != want {
+			t.Errorf("%q has the errors %q and %q, want %q", output, exception, first, want)
 		}
 	}
 }

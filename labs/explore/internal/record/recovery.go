@@ -3,20 +3,21 @@ package record
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/steps"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/explore/internal/output"
-	"github.com/mqlab/mqlab/labs/explore/internal/read"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// longestRecovery bounds the moments of a recovery that a history keeps.
-const longestRecovery = 200
+// longestWork bounds the moments of a trial that a history keeps.
+const longestWork = 500
 
-// addRecoveries notes what the program did and printed after each fault that has shown a defect.
+// addRecoveries notes what the program did and printed in each fault that has shown a defect.
 func (rec *Recorder) addRecoveries(h *history.History) {
 	findings := rec.Judge(h)
 	for i, f := range findings {
@@ -33,48 +34,63 @@ func (rec *Recorder) AddRecovery(h *history.History, trial int) {
 	}
 	rec.Ledger.With(func(r *ledger.Records) {
 		t, timeline := r.Trials[trial], &h.Trials[trial].Timeline
-		timeline.Recovery = recoveryOf(t, ledger.MessagesOf(r.Trials), &h.Profile)
-		line := output.Exception(string(t.Reaction), outputOf(r.Trials[0]))
-		timeline.Exception = new(launch.Tail(rec.Hide.Text(line))).Lines(1)
+		if before, after := rec.workOf(t); len(before)+len(after) <= longestWork {
+			timeline.Work, timeline.Recovery, timeline.Followed = before, after, true
+		}
+		timeline.Exception = new(launch.Tail(rec.Hide.Text(exceptionOf(t, r.Trials[0])))).Lines(1)
 	})
 }
 
-// recoveryOf returns the work for a fault's message after the strike. Amid several messages it is unknown whose work
-// a moment is, and the result is nil.
-func recoveryOf(t *ledger.Trial, all []*ledger.Message, p *history.Profile) moment.Line {
-	if t.Fault.Messages > 1 || t.Fed >= len(t.Messages) {
-		return nil
+// workOf returns the moments that make up the steps before and after the strike. The struck moment ends the first line.
+func (rec *Recorder) workOf(t *ledger.Trial) (before, after moment.Line) {
+	struck, twin := -1, -1
+	if t.StruckBefore() && len(t.Line) > 0 {
+		struck = len(t.Line) - 1
+		twin = heldSince(t)
 	}
-	own, usual := t.Messages[t.Fed].Number, units.Count(p.One)
-	others := slices.DeleteFunc(read.Numbers(all), func(n string) bool { return n == own })
-	var line moment.Line
-	latest := true // no other message has arrived since
-	for _, m := range units.Without(units.Attribute(t.Recovery, p.Habits), others) {
-		belongs := slices.Contains(slices.Concat(m.Numbers, m.About), own)
-		if m.Arrives() {
-			latest = belongs
+	for i, m := range units.Attribute(slices.Concat(t.Line, t.Recovery), rec.Profile.Habits) {
+		if i == twin || i != struck && !steps.Noteworthy(m) {
+			continue
 		}
-		if familiar := m.Works() && usual[units.Kind(m)] > 0; familiar && latest { // unlike a migration at the start
-			belongs = true
+		if m.Verb != moment.Send && !m.Commits() { // a new version of a file may hold older data
+			m.Text = ""
 		}
-		if belongs && noteworthy(m) {
-			line = append(line, m)
+		if i < len(t.Line) {
+			before = append(before, m)
+		} else {
+			after = append(after, m)
 		}
 	}
-	if len(line) > longestRecovery {
-		return nil
-	}
-	return line
+	return before, after
 }
 
-func noteworthy(m moment.Moment) bool {
-	switch {
-	case m.Arrives():
-		return true
-	case m.Chore:
-		return false
+// heldSince returns the position at which the line first has a moment that was held until the strike, or -1.
+func heldSince(t *ledger.Trial) int {
+	last := len(t.Line) - 1
+	if halt := t.Fault.Halt; !halt.Stall && !halt.SlowPublish {
+		return -1
 	}
-	return m.TakesEffect() || m.InTransaction
+	for i, m := range slices.Backward(t.Line[:last]) {
+		if m.String() == t.Line[last].String() && slices.Equal(m.Numbers, t.Line[last].Numbers) {
+			return i
+		}
+	}
+	return -1
+}
+
+// exceptionOf returns an error that the program has printed only since the strike. Unless the fault is itself an error,
+// nothing less than an exception counts.
+func exceptionOf(t, baseline *ledger.Trial) string {
+	reaction := string(t.Reaction)
+	usual := outputOf(baseline)
+	if earlier, _, found := strings.Cut(outputOf(t), reaction); found {
+		usual += earlier
+	}
+	exception, complaint := output.Errors(reaction, usual)
+	if kind := t.FaultKind(); exception == "" && (kind.Error != "" || kind.Spoils() || t.Stall != nil) {
+		return complaint
+	}
+	return exception
 }
 
 func outputOf(t *ledger.Trial) (text string) {

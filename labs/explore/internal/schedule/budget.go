@@ -13,6 +13,7 @@ type Budget struct {
 	time     timing.Clock
 	deadline time.Time     // zero if there is no limit
 	look     time.Duration // the expected time for the last look
+	lines    time.Duration // the expected time for the source lines, once a fault has failed
 	longest  time.Duration // of the faults so far, without their long waits
 }
 
@@ -46,7 +47,7 @@ func (b *Budget) Allows(waits time.Duration) bool {
 	if b.deadline.IsZero() || b.longest == 0 {
 		return true
 	}
-	return waits+(b.longest+b.look)*3/2 < b.left()
+	return waits+b.lines+(b.longest+b.look)*3/2 < b.left()
 }
 
 // note learns from a finished fault.

@@ -154,7 +154,10 @@ func (x *Scheduler) inject(ctx context.Context, f plan.Fault) (tried, error) {
 	if err != nil || done.trial.NotTried != "" {
 		return done, err
 	}
-	x.Progress.Report(x.Recorder.SoFar(done.trial))
+	soFar := x.Recorder.SoFar(done.trial)
+	if x.Progress.Report(soFar); soFar.Finding.Fails() && x.Setup.Lines {
+		x.Budget.lines = timing.LinesTime(x.Profile)
+	}
 	if f.Halt.Kind().Hazard == fault.Crash && x.Injector.Healthy() {
 		if err := x.Learner.ConfirmAfterCrash(ctx); err != nil {
 			return done, err

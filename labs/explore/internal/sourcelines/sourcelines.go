@@ -12,8 +12,18 @@ import (
 
 type stack = []moment.Frame
 
-// mostFrames bounds the frames of a site.
-const mostFrames = 4
+// mostFrames bounds the frames among which the handler is looked for.
+const mostFrames = 24
+
+// Trim cuts each site after the handler's line and its callers.
+func Trim(sites []history.Site) []history.Site {
+	const callers = 2
+	trimmed := slices.Clone(sites)
+	for i, s := range sites {
+		trimmed[i].Frames = s.Frames[:min(len(s.Frames), history.Telling(sites, s.Frames)+1+callers)]
+	}
+	return trimmed
+}
 
 // Match returns the sites of a path. samples holds the attributed lines of further messages, with stacks.
 // A moment gets a site only if two samples agree. sure is false if a further sample could add a site.

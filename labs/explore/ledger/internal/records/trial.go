@@ -24,17 +24,18 @@ type Trial struct {
 	Line       moment.Line             // from the first delivery to the strike
 	Recovery   moment.Line             // after the strike
 	Unfinished bool                    // a message was not done when the trial ended
-	Complaint  string                  // the broker's latest objection
+	Complaint  string                  // the broker's latest objection, unless the baseline run has had it too
 	Output     map[string]*launch.Tail // by step
-	Reaction   launch.Tail             // the output since the strike, without that of orderly stops
+	Reaction   launch.Tail             // the output since the strike, without that of starts and orderly stops
 
-	clock     timing.Clock
-	all       messages // of all trials
-	strike    strike
-	overlap   overlap
-	trouble   trouble
-	truncated *Message
-	changer   *work.Handler // has changed data last
+	clock      timing.Clock
+	all        messages // of all trials
+	strike     strike
+	overlap    overlap
+	trouble    trouble
+	truncated  *Message
+	changer    *work.Handler // has changed data last
+	objections []string      // all of the broker's, in general terms
 }
 
 // Add adds a trial without making it the current trial.
@@ -158,6 +159,18 @@ func (t *Trial) hasBegunAt(m moment.Moment) bool {
 // values in turn.
 func (r *Records) Note(by *Instance, status history.Word, details ...string) {
 	r.Current.note(history.Moment{Instance: by.ID, Status: status}, details...)
+}
+
+// Complained notes an objection of the broker. One that also comes without a fault explains no failure after a fault.
+func (r *Records) Complained(why string) {
+	t, baseline := r.Current, r.Trials[0]
+	usual := slices.Contains(baseline.objections, moment.General(why))
+	if t == baseline && !usual {
+		t.objections = append(t.objections, moment.General(why))
+	}
+	if t == baseline || !usual {
+		t.Complaint = why
+	}
 }
 
 // Skipped notes that the clock is about to skip. In the timeline, skips without news between them become one.

@@ -78,14 +78,6 @@ func Began(items []*Item, m moment.Moment) {
 	for _, it := range items {
 		w := &it.Work
 		w.Began, w.Server = strings.ReplaceAll(m.Label(), it.Number, "#"), server
-		switch {
-		case m.Commits():
-			w.As = history.AsCommit
-		case m.SQL || m.Encrypted > 0:
-			w.As = history.AsStatement
-		default:
-			w.As = history.AsWrite
-		}
 	}
 }
 

@@ -1,0 +1,161 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/internal/steps"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// remedy finds the advice that fits the steps and the stores of a failure. A transaction, for example, is of no use
+// for an HTTP call.
+type remedy struct {
+	steps.Comparison
+	profile *history.Profile
+	trial   *history.Trial
+	harmed  *history.Message // may be nil
+}
+
+func remedyFor(h *history.History, trial int, f *evidence.Finding) remedy {
+	r := remedy{profile: &h.Profile, trial: &h.Trials[trial], harmed: h.Harmed(trial, f)}
+	number := ""
+	if m := cmp.Or(r.harmed, h.Sole(trial)); m != nil {
+		number = m.Number
+	}
+	r.Comparison = h.Run(trial).Compare(number)
+	return r
+}
+
+// fit returns the advice for a finding, which has the usual advice of its cause.
+func (r remedy) fit(cause, usual string) string {
+	switch {
+	case cause == skipped.word && usual == "", usual == partMissing.advice, usual == totalMissed.advice:
+		return r.againstGap()
+	case usual == totalRepeated.advice, usual == leftOver.advice:
+		return cmp.Or(r.againstRace(), r.againstRepetition(), usual)
+	case usual == redone.advice, usual == keyOfRequest:
+		return cmp.Or(r.againstRepetition(), usual)
+	case usual == raced.advice:
+		return cmp.Or(r.againstRace(), usual)
+	case usual == erased.advice:
+		return r.againstErasure()
+	case usual == overran.advice && r.lease() != "":
+		return usual + " (the lease is now " + r.lease() + ")"
+	case usual == eventLost.advice && r.harmed != nil && r.harmed.Deliveries == 1 && r.trial.Timeline.Followed:
+		return outbox
+	}
+	return usual
+}
+
+func (r remedy) lease() string {
+	if lease := cmp.Or(r.profile.Jobs.Lease, r.profile.Subscription.Lease); lease > 0 {
+		return terse(lease)
+	}
+	return ""
+}
+
+// work returns the handler's changes and publishes without a fault.
+func (r remedy) work() []steps.Step {
+	return slices.DeleteFunc(slices.Clone(r.Path), func(s steps.Step) bool {
+		return !s.Works() || s.Last().Relayed || r.profile.Bookkeeping(s.Last())
+	})
+}
+
+// againstGap is for a message that has got only a part of its work.
+func (r remedy) againstGap() string {
+	work := r.work()
+	if len(work) < 2 {
+		return ""
+	}
+	missing := slices.Clone(work[1:])
+	if r.Own != nil {
+		missing = slices.DeleteFunc(r.Missing(), func(s steps.Step) bool { return s.Last().Relayed })
+	}
+	done := slices.DeleteFunc(work, func(s steps.Step) bool {
+		return slices.ContainsFunc(missing, func(m steps.Step) bool { return m.At == s.At })
+	})
+	if len(done) == 0 || len(missing) == 0 {
+		return ""
+	}
+	return joining(done[0], missing)
+}
+
+// joining says how the missing steps can be tied to the first step, by which the program knows a message.
+func joining(first steps.Step, missing []steps.Step) string {
+	apart := slices.IndexFunc(missing, func(s steps.Step) bool {
+		return s.Store() != first.Store() || s.Last().Database() != first.Last().Database()
+	})
+	switch next := missing[max(0, apart)]; {
+	case slices.Contains([]steps.Store{steps.Call, steps.Mail, steps.Broker}, next.Store()):
+		advice := "do the " + steps.Noun(next.Last()) + " also when the message is already stored"
+		if first.Store() == steps.SQL {
+			advice += ", or queue it in an outbox table in the same transaction"
+		}
+		return advice
+	case apart >= 0:
+	case first.Store() == steps.SQL && first.Last().Commits():
+		return "make these writes in one transaction, with a single commit at its end"
+	case first.Store() == steps.SQL:
+		return "make these writes in one transaction; autocommit and a DDL statement commit early"
+	case first.Store() == steps.Redis:
+		return "run the check and all these commands as one Lua script, which Redis does not interrupt"
+	case first.Store() == steps.MongoDB:
+		return "make these writes in one transaction, or as a single update of one document"
+	}
+	return "move the step \"" + first.String() + "\" to the end, and make the steps before it safe to repeat"
+}
+
+// againstRepetition is for work that was done twice. It returns "" if a unique key and a transaction fit.
+func (r remedy) againstRepetition() string {
+	suspects := r.Repeated()
+	if len(suspects) == 0 {
+		suspects = r.work()
+	}
+	if len(suspects) == 0 || slices.ContainsFunc(suspects, func(s steps.Step) bool { return s.Store() == steps.SQL }) {
+		return ""
+	}
+	stores := map[steps.Store]string{
+		steps.Redis:   "set a key for the message's ID with SET NX, and change the data in the same Lua script only if the key was new",
+		steps.MongoDB: "write under a unique index on the message's ID, and make any other change in the same transaction",
+		steps.File:    "make the write safe to repeat: look for the message's ID in the file first, or give each message a file of its own",
+		steps.Call:    "send an idempotency key that is derived from the message, and let the server drop a repeated request",
+	}
+	return cmp.Or(stores[suspects[0].Store()], "make the step \""+suspects[0].String()+"\" safe to repeat, for example by a key that is derived from the message")
+}
+
+// againstRace is for two instances that have both passed a check. It returns "" for any other failure.
+func (r remedy) againstRace() string {
+	if kind := r.trial.FaultKind(); !r.trial.Overlapped || !kind.Survivable || kind.Hazard != fault.Instances && kind.Hazard != fault.Slow {
+		return ""
+	}
+	one := r.profile.One
+	for _, p := range units.Pairs(one, "SELECT", "UPDATE", "DELETE") {
+		if !strings.Contains(strings.ToUpper(one[p.First].Text), "FOR UPDATE") {
+			return "lock the row of " + p.Table + " when you read it (SELECT ... FOR UPDATE), " +
+				"or first claim it with a conditional UPDATE, and go on only if that has changed a row"
+		}
+	}
+	if r.againstRepetition() != "" && !slices.ContainsFunc(r.work(), func(s steps.Step) bool { return s.Store() == steps.SQL }) {
+		return "check for the message and claim it in one atomic step, before the work"
+	}
+	return raced.advice
+}
+
+// againstErasure is for earlier work that a fault has destroyed.
+func (r remedy) againstErasure() string {
+	struck, exact := r.trial.Next()
+	if !exact {
+		return ""
+	}
+	return map[steps.Store]string{
+		steps.File:    "write the new content to a temporary file, and rename that over the old one",
+		steps.SQL:     "remove the old rows and write the new ones in one transaction",
+		steps.MongoDB: "remove the old documents and write the new ones in one transaction",
+		steps.Redis:   "remove the old data and write the new data in one MULTI or Lua script",
+	}[steps.StoreOf(struck)]
+}

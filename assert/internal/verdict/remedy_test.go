@@ -1,0 +1,96 @@
+package verdict
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+func inSQL(operation string) moment.Moment {
+	return moment.Moment{Verb: moment.Send, Target: "db", Operation: operation, SQL: true, Reads: strings.HasPrefix(operation, "SELECT")}
+}
+
+func inRedis(command string) moment.Moment {
+	return moment.Moment{Verb: moment.Send, Target: "cache", Text: command, Title: command, Redis: true}
+}
+
+// followed gives the fault of a saved history a path, and its message the writes before and after a redelivery.
+func followed(t *testing.T, name string, path, before, after moment.Line) *history.History {
+	t.Helper()
+	h := loadHistory(t, name)
+	handling := func(instance int, parts ...moment.Line) moment.Line {
+		l := slices.Concat(append([]moment.Line{{{Verb: moment.Delivery}}}, parts...)...)
+		for i := range l {
+			l[i].Instance, l[i].Numbers = instance, []string{h.Messages[1].Number}
+		}
+		return l
+	}
+	ack := moment.Line{{Verb: moment.Ack}}
+	h.Profile.One, h.Trials[1].Where = handling(1, path, ack), "after a write"
+	h.Trials[1].Timeline = history.Timeline{Work: handling(1, before), Recovery: handling(2, after, ack), Followed: true}
+	return h
+}
+
+func TestAdviceFitsTheStores(t *testing.T) {
+	seen, paid := inSQL("INSERT INTO seen"), inSQL("INSERT INTO paid")
+	call := moment.Moment{Verb: moment.Send, Target: "index", Text: "PUT /orders"}
+	for _, c := range []struct {
+		history             string
+		path, before, after moment.Line
+		want                string
+	}{
+		{"skipped", moment.Line{seen, paid}, moment.Line{seen}, nil, "in one transaction"},
+		{"skipped", moment.Line{seen, call}, moment.Line{seen}, nil, "do the call also when"},
+		{"skipped", moment.Line{inRedis("SET"), inRedis("INCR")}, moment.Line{inRedis("SET")}, nil, "one Lua script"},
+		{"skipped", moment.Line{inRedis("SET"), paid}, moment.Line{inRedis("SET")}, nil, `move the step "SET" to the end`},
+		{"skipped", moment.Line{paid}, moment.Line{paid}, moment.Line{paid}, "let the second write store the same values"},
+		{"redone", moment.Line{paid}, moment.Line{paid}, moment.Line{paid}, "unique key in the same transaction"},
+		{"redone", moment.Line{inRedis("INCR"), seen}, moment.Line{inRedis("INCR")}, moment.Line{inRedis("INCR"), seen}, "SET NX"},
+	} {
+		if f := Findings(followed(t, c.history, c.path, c.before, c.after))[1]; !strings.Contains(f.Advice, c.want) {
+			t.Errorf("the advice for %v is %q, want %q", c.path, f.Advice, c.want)
+		}
+	}
+}
+
+func TestAChangedValueIsNoSkippedRedelivery(t *testing.T) {
+	write := moment.Line{inSQL("INSERT INTO labels")}
+	if f := Findings(followed(t, "skipped", write, write, write))[1]; f.Cause != "redone" || f.Outcome != skipped.outcome {
+		t.Errorf("the finding is %+v", f)
+	}
+}
+
+func TestARaceGetsALockInsteadOfTheCheckThatItHas(t *testing.T) {
+	h := loadHistory(t, "total-repeated")
+	h.Profile.One = moment.Line{inSQL("SELECT FROM accounts"), inSQL("UPDATE accounts SET balance")}
+	h.Trials[1].Kind, h.Trials[1].Overlapped = fault.Pause.ID, true
+	if f := Findings(h)[1]; !strings.Contains(f.Advice, "lock the row of accounts") {
+		t.Errorf("the advice is %q", f.Advice)
+	}
+}
+
+func TestIgnoreIsOfferedOnlyForAPlaceWithoutWork(t *testing.T) {
+	if f := Findings(loadHistory(t, "total-repeated"))[1]; strings.Contains(f.Advice, "--ignore") {
+		t.Errorf("the advice for a doubled balance is %q", f.Advice)
+	}
+	for _, spare := range []bool{false, true} {
+		h := loadHistory(t, "left-over")
+		h.Setup.Probes[0].Kind, h.Messages[1].Differences[0].Spare = labs.ProbeState, spare
+		if f := Findings(h)[1]; strings.Contains(f.Advice, "--ignore holds") != spare {
+			t.Errorf("spare is %v, and the advice is %q", spare, f.Advice)
+		}
+	}
+}
+
+func TestTwoInstancesThatBothCallAreARace(t *testing.T) {
+	h := loadHistory(t, "post-repeated")
+	h.Trials[1].Kind, h.Messages[1].Work.Raced = fault.Pause.ID, true
+	if f := Findings(h)[1]; f.Cause != raced.word || !strings.Contains(f.Reason, "POST /charges was sent") {
+		t.Errorf("the finding is %+v", f)
+	}
+}

@@ -1,0 +1,235 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/steps"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// comparison returns the two columns that show a finding, or nil if the steps of its message are unknown.
+func (t *teller) comparison() *report.Comparison {
+	switch {
+	case t.rivals != nil:
+		return &report.Comparison{Left: "one instance", Right: "another instance", Rows: abridged(t.raceRows())}
+	case t.steps.Own == nil, t.kind.Spoils() && t.finding.Outcome != evidence.Lost:
+		return nil
+	}
+	return &report.Comparison{Message: t.subject.ID, Left: "without the fault", Right: "with the fault", Rows: abridged(t.rows())}
+}
+
+// rows holds the subject's steps against the path.
+func (t *teller) rows() (rows []report.Row) {
+	c, fault := t.steps, t.faultsTurn()
+	if t.subject.Trial != t.index {
+		rows = withEvent(rows, "finished before this fault")
+	}
+	for _, r := range c.Rows() {
+		if r.Own == steps.None {
+			rows = append(rows, t.pathRow(r.Path)...)
+			continue
+		}
+		if r.Own == 0 && fault == 0 {
+			rows = withEvent(rows, t.faultEvent())
+		}
+		rows = t.withOwn(rows, r)
+		if r.Own+1 == fault {
+			rows = withEvent(rows, t.faultEvent())
+		}
+	}
+	if t.comesLater() {
+		rows = withEvent(rows, "it comes again later in the test")
+	}
+	return rows
+}
+
+// comesLater reports whether the subject was delivered once more when its fault was over.
+func (t *teller) comesLater() bool {
+	arrivals := slices.DeleteFunc(slices.Clone(t.steps.Own), func(s steps.Step) bool { return !s.Arrives() })
+	return t.subject.Trial == t.index && t.subject.Deliveries > len(arrivals) && t.finding.Outcome != evidence.Stuck
+}
+
+// faultsTurn counts the subject's steps that precede the fault. An error follows the step that it has hit.
+func (t *teller) faultsTurn() int {
+	own := t.steps.Own
+	if i := slices.IndexFunc(own, func(s steps.Step) bool { return s.Struck }); i >= 0 && t.kind.Error != "" {
+		return i + 1
+	}
+	if i := slices.IndexFunc(own, func(s steps.Step) bool { return s.AfterFault }); i >= 0 {
+		return i
+	}
+	return len(own)
+}
+
+func (t *teller) faultEvent() string {
+	switch {
+	case t.kind.Error != "":
+		return strings.Replace(t.kind.Error, " had ", " has ", 1)
+	case t.kind.Hazard == fault.Shutdown:
+		return t.profile.StopSignal()
+	}
+	return strings.TrimPrefix(t.event(), "a ")
+}
+
+// withEvent adds something that happens to the program. Events in a row share a line.
+func withEvent(rows []report.Row, event string) []report.Row {
+	if last := len(rows) - 1; last >= 0 && rows[last].Event != "" {
+		rows[last].Event += "; " + event
+		return rows
+	}
+	return append(rows, report.Row{Event: event})
+}
+
+// pathRow returns the row of a step that only the path has at this point. The first arrival needs none.
+func (t *teller) pathRow(index int) []report.Row {
+	s := t.steps.Path[index]
+	if index == 0 && s.Arrives() {
+		return nil
+	}
+	row := report.Row{Place: t.place(beat{at: t.head(s.At)}), Left: s.String()}
+	if slices.ContainsFunc(t.steps.Missing(), func(m steps.Step) bool { return m.At == s.At }) {
+		row.Right, row.Differs = "(left out)", true
+		if t.trial.Overtook && t.struckAtSubject() && slices.Contains(s.Positions, t.struck()) {
+			row.Right = s.String() + " (stalled)"
+		}
+	}
+	return []report.Row{row}
+}
+
+// withOwn adds a step of the subject, and the events that lead to it.
+func (t *teller) withOwn(rows []report.Row, r steps.Row) []report.Row {
+	own := t.steps.Own
+	s, earlier := own[r.Own], own[:r.Own]
+	if r.Own > 0 && s.Instance() != own[r.Own-1].Instance() {
+		if event := t.takeover(r.Own); event != "" {
+			rows = withEvent(rows, event)
+		}
+	}
+	if s.Arrives() {
+		again := slices.ContainsFunc(earlier, func(o steps.Step) bool { return o.Arrives() && o.At == s.At })
+		if again || r.Own == 0 && t.subject.Trial != t.index {
+			return withEvent(rows, "the "+noun(s.Last())+" comes again")
+		}
+		if r.Own == 0 {
+			return rows
+		}
+	}
+	row := report.Row{Right: s.String()}
+	if s.At != steps.None {
+		row.Place = t.place(beat{at: t.head(s.At)})
+	}
+	if r.Path != steps.None {
+		row.Left = t.steps.Path[r.Path].String()
+	}
+	if remark := t.remark(s, earlier); remark != "" {
+		row.Right += " (" + remark + ")"
+	}
+	row.Differs = row.Right != row.Left && (r.Path == steps.None || s.Works())
+	return append(rows, row)
+}
+
+func noun(arrival moment.Moment) string {
+	if arrival.Verb == moment.Call {
+		return "request"
+	}
+	return "message"
+}
+
+// takeover explains why a step comes from another instance than the previous one. After a crash that goes without saying.
+func (t *teller) takeover(own int) string {
+	switch {
+	case t.trial.Overlapped:
+		return "another instance"
+	case own == t.faultsTurn() && t.kind.Hazard == fault.Crash:
+		return ""
+	case own > t.faultsTurn() && t.trial.Again != "":
+		return "second crash"
+	}
+	return "restart"
+}
+
+// remark says what is special about a step.
+func (t *teller) remark(s steps.Step, earlier []steps.Step) string {
+	same := slices.DeleteFunc(slices.Clone(earlier), func(o steps.Step) bool { return o.At != s.At || o.Result != steps.Done })
+	last := s.Last()
+	to := func(p history.Publication) bool { return p.To == last.Target }
+	switch {
+	case s.Result != steps.Done:
+		return string(s.Result)
+	case last.Verb == moment.Publish && slices.ContainsFunc(t.subject.Unsent, to) && !slices.ContainsFunc(t.subject.Published, to):
+		return "not kept by the broker"
+	case s.Works() && s.At != steps.None && (len(same) > 0 || t.subject.Trial != t.index):
+		return "again"
+	case s.Works() && len(s.Messages) > 1:
+		return fmt.Sprintf("for %d messages", len(s.Messages))
+	}
+	return ""
+}
+
+// raceRows shows two instances statement by statement, in the order of time.
+func (t *teller) raceRows() (rows []report.Row) {
+	byPosition := map[int]report.Row{}
+	var positions []int
+	for side, attempt := range t.rivals {
+		for _, s := range attempt.Steps {
+			for i, m := range s.Moments {
+				if m.Provisional || m.Rest {
+					continue
+				}
+				row := report.Row{Place: t.placeOfStatement(m), Left: t.statement(m, attempt.Message)}
+				if side == 1 {
+					row.Left, row.Right = "", row.Left
+				}
+				byPosition[s.Positions[i]], positions = row, append(positions, s.Positions[i])
+			}
+		}
+	}
+	slices.Sort(positions)
+	for _, i := range positions {
+		rows = append(rows, byPosition[i])
+	}
+	return rows
+}
+
+func (t *teller) statement(m moment.Moment, number string) string {
+	text := steps.Describe(moment.Line{m})
+	switch held := t.trial.Before; {
+	case m.Arrives():
+		return "gets " + t.ids[number]
+	case m.Commits() && m.Verb == moment.Send:
+		text = "COMMIT"
+	case m.Unchanged && !m.Reads:
+		text += " (changed no row)"
+	case held != nil && held.Time.Equal(m.Time) && held.Instance == m.Instance:
+		text += " (delayed)"
+	}
+	return text
+}
+
+// abridged cuts the rows that are far from any difference, and the middle of a long series of attempts.
+func abridged(rows []report.Row) (kept []report.Row) {
+	const few, context, most = 12, 2, 24
+	matters := func(r report.Row) bool { return r.Differs || r.Event != "" || r.Left == "" || r.Right == "" }
+	if len(rows) <= few {
+		return rows
+	}
+	cut := report.Row{Event: report.Cut}
+	for i, r := range rows {
+		switch {
+		case slices.ContainsFunc(rows[max(0, i-context):min(len(rows), i+context+1)], matters):
+			kept = append(kept, r)
+		case len(kept) == 0 || kept[len(kept)-1].Event != cut.Event:
+			kept = append(kept, cut)
+		}
+	}
+	if len(kept) > most {
+		return slices.Replace(kept, most*2/3, len(kept)-most/3+1, cut)
+	}
+	return kept
+}

@@ -1,0 +1,141 @@
+package steps
+
+import "slices"
+
+// Comparison holds the steps for one message beside those of the path. Own is nil if they are unknown.
+type Comparison struct {
+	Path, Own []Step
+}
+
+// Compare finds the steps of a run that work on a message in the path. It leaves out the queries that have succeeded.
+func (r Run) Compare(number string) Comparison {
+	c := Comparison{Path: OfPath(r.Path)}
+	for _, s := range r.Steps() {
+		switch {
+		case !s.About(number), s.Reads() && s.Result != Failed:
+		case s.doubtful:
+			return Comparison{Path: c.Path}
+		default:
+			c.Own = append(c.Own, s)
+		}
+	}
+	reached := map[int]int{} // by instance: the index of the next step of the path
+	for i, s := range c.Own {
+		n := c.locate(i, reached[s.Instance()])
+		if n == None {
+			continue
+		}
+		if c.Own[i].At = c.Path[n].At; s.Result != Failed && s.Result != Uncommitted {
+			n++
+		}
+		reached[s.Instance()] = n
+	}
+	return c
+}
+
+// locate returns the index in the path of an own step. The instance has come as far as the index next.
+func (c Comparison) locate(own, next int) int {
+	s, k := c.Own[own], key(c.Own[own].Moments)
+	var all, ahead []int
+	for n, p := range c.Path {
+		if key(p.Moments) != k || s.Arrives() && p.Last().Part != s.Last().Part {
+			continue
+		}
+		if all = append(all, n); n >= next && !slices.ContainsFunc(c.Path[next:n], Step.Arrives) {
+			ahead = append(ahead, n)
+		}
+	}
+	switch {
+	case len(all) == 1:
+		return all[0]
+	case len(ahead) == 0:
+		return None
+	case s.AfterFault && !s.Struck && s.Works() && c.left(own) < len(ahead): // it is unknown which ones the program skips
+		return None
+	}
+	return ahead[0]
+}
+
+// left counts the steps like an own step, from that one to the next arrival at its instance.
+func (c Comparison) left(own int) (count int) {
+	first := c.Own[own]
+	for _, s := range c.Own[own:] {
+		switch {
+		case s.Instance() != first.Instance():
+		case s.Arrives():
+			return count
+		case key(s.Moments) == key(first.Moments):
+			count++
+		}
+	}
+	return count
+}
+
+// Times counts how often the step that ends at a position of the path has taken effect.
+func (c Comparison) Times(at int) (times int) {
+	for _, s := range c.Own {
+		if s.At == at && s.Result == Done {
+			times++
+		}
+	}
+	return times
+}
+
+// Missing returns the work of the path that the message has certainly not got.
+func (c Comparison) Missing() (missing []Step) {
+	for _, p := range c.Path {
+		mayBe := func(s Step) bool { return s.At == None && s.Result == Done && key(s.Moments) == key(p.Moments) }
+		idle := func(s Step) bool { return s.At == p.At && s.Result == NoRow && p.Last().Unchanged }
+		if c.Own != nil && p.Works() && c.Times(p.At) == 0 && !slices.ContainsFunc(c.Own, mayBe) && !slices.ContainsFunc(c.Own, idle) {
+			missing = append(missing, p)
+		}
+	}
+	return missing
+}
+
+// Repeated returns the work of the path that has taken effect more than once.
+func (c Comparison) Repeated() []Step {
+	return slices.DeleteFunc(slices.Clone(c.Path), func(p Step) bool { return !p.Works() || c.Times(p.At) < 2 })
+}
+
+// Finished returns the steps that had taken effect when the fault came.
+func (c Comparison) Finished() []Step {
+	return slices.DeleteFunc(slices.Clone(c.Own), func(s Step) bool { return s.AfterFault || s.Result != Done || s.Arrives() })
+}
+
+// Redelivery returns the steps from the message's first arrival after the fault on.
+func (c Comparison) Redelivery() []Step {
+	if i := slices.IndexFunc(c.Own, func(s Step) bool { return s.AfterFault && s.Arrives() }); i >= 0 {
+		return c.Own[i:]
+	}
+	return nil
+}
+
+// Row is a line of the two runs side by side. It has the index of a step of the path, of an own step, or of both.
+type Row struct{ Path, Own int }
+
+// Rows keeps the order of both sides, and pairs as many steps as it can.
+func (c Comparison) Rows() (rows []Row) {
+	pairs := make([][]int, len(c.Path)+1) // the most pairs among the steps from two indexes on
+	for p := range pairs {
+		pairs[p] = make([]int, len(c.Own)+1)
+	}
+	for p := range slices.Backward(c.Path) {
+		for o := range slices.Backward(c.Own) {
+			if pairs[p][o] = max(pairs[p+1][o], pairs[p][o+1]); c.Path[p].At == c.Own[o].At {
+				pairs[p][o] = pairs[p+1][o+1] + 1
+			}
+		}
+	}
+	for p, o := 0, 0; p < len(c.Path) || o < len(c.Own); {
+		switch {
+		case p < len(c.Path) && o < len(c.Own) && c.Path[p].At == c.Own[o].At:
+			rows, p, o = append(rows, Row{p, o}), p+1, o+1
+		case o < len(c.Own) && pairs[p][o+1] == pairs[p][o]:
+			rows, o = append(rows, Row{None, o}), o+1
+		default:
+			rows, p = append(rows, Row{p, None}), p+1
+		}
+	}
+	return rows
+}

@@ -1,0 +1,183 @@
+// Package steps finds out what a program has done for each message of a fault, and holds that against the path of a
+// message without a fault. It does no I/O.
+package steps
+
+import (
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
+)
+
+// None is the position of a step that the path lacks, or that could be several of its steps.
+const None = -1
+
+// Fate says what has become of the moment that a fault has preceded.
+type Fate int
+
+// The fates.
+const (
+	Untouched Fate = iota // the moment has happened, or the fault has preceded no moment
+	Prevented
+	Refused
+	Delayed // the moment has happened when its instance went on
+)
+
+// Run is what a program has done in a fault.
+type Run struct {
+	Path          moment.Line // of a single message without a fault
+	Before, After moment.Line // the strike
+	Last          Fate        // of the last moment of Before
+	Only          string      // the number of the fault's message, if it has only one
+	DetachedAcks  bool        // an ack may come long after the work, or for several messages
+}
+
+// Result says whether a step has taken effect.
+type Result string
+
+// The results. Their texts complete the description of a step.
+const (
+	Done        Result = ""
+	NoRow       Result = "changed no row"
+	Failed      Result = "failed"
+	Uncommitted Result = "not committed"
+)
+
+// Step is a unit of a run.
+type Step struct {
+	units.Unit
+	Messages   []string // the numbers of those that it works on
+	Result     Result
+	AfterFault bool
+	Struck     bool // the fault has preceded one of its moments
+	// At is the position in the path at which the same unit ends, or None. Only Compare sets it.
+	At int
+
+	doubtful bool // it may work on only some of its messages
+}
+
+// Instance returns the instance that has made the step.
+func (s Step) Instance() int { return s.Last().Instance }
+
+// Arrives reports whether the step is a delivery or a request.
+func (s Step) Arrives() bool { return s.Last().Arrives() }
+
+// Works reports whether the step is a change or a publish.
+func (s Step) Works() bool { return s.Last().Works() && !s.Reads() }
+
+// Reads reports whether the step only queries.
+func (s Step) Reads() bool { return !slices.ContainsFunc(s.Moments, acts) }
+
+// About reports whether the step works on a message.
+func (s Step) About(number string) bool { return slices.Contains(s.Messages, number) }
+
+// acts is false for a query, and for the commit of a transaction on a server, which is nothing by itself.
+func acts(m moment.Moment) bool { return !m.Reads && (m.Verb != moment.Send || !m.Commits()) }
+
+// Noteworthy reports whether a moment can be a part of a step.
+func Noteworthy(m moment.Moment) bool {
+	switch {
+	case m.Arrives():
+		return true
+	case m.Background, m.Chore, m.Log, m.Upkeep:
+		return false
+	case m.Provisional:
+		return m.Numbers != nil
+	case m.Reads:
+		_, table := units.Table(m)
+		return table != "" || m.Numbers != nil
+	}
+	return true
+}
+
+// key is the same for a unit and its repetitions, also if a transaction ends early.
+func key(unit moment.Line) string {
+	m := unit[max(0, slices.IndexFunc(unit, acts))]
+	switch {
+	case units.InSQLite(m):
+		return m.Database()
+	case m.Encrypted > 0:
+		return m.Target
+	case m.Arrives(), m.Settles():
+		return m.Verb + " " + m.Within
+	}
+	return units.Kind(m)
+}
+
+// OfPath returns the steps of a path that take effect, and its arrivals.
+func OfPath(path moment.Line) (all []Step) {
+	for _, u := range units.Of(path) {
+		s := Step{Unit: u, At: u.End()}
+		if lasts := slices.ContainsFunc(u.Moments, takesEffect); s.Arrives() || lasts && !s.Reads() {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+func takesEffect(m moment.Moment) bool { return m.TakesEffect() && !m.InTransaction && !m.Chore }
+
+// Steps returns the steps for all messages, in the order in which they have ended.
+func (r Run) Steps() (all []Step) {
+	line, strike, struck := r.line()
+	for _, u := range unitsOf(line) {
+		s := Step{Unit: u, At: None, AfterFault: u.End() >= strike, Struck: slices.Contains(u.Positions, struck)}
+		lasts := slices.ContainsFunc(u.Moments, takesEffect)
+		switch {
+		case s.Struck && r.Last == Refused:
+			s.Result = Failed
+		case s.Reads(), s.Arrives():
+		case !lasts && !u.Last().InTransaction: // pages of SQLite, or the rest of a request
+			continue
+		case !lasts:
+			s.Result = Uncommitted
+		case !slices.ContainsFunc(u.Moments, func(m moment.Moment) bool { return acts(m) && !m.Unchanged }):
+			s.Result = NoRow
+		}
+		all = append(all, s)
+	}
+	return attribute(all, r)
+}
+
+// line joins the moments that have happened or failed. It also returns the position at which the fault has come, and
+// that of the struck moment.
+func (r Run) line() (line moment.Line, strike, struck int) {
+	last := len(r.Before) - 1
+	if r.Last == Untouched || last < 0 {
+		return slices.Concat(r.Before, r.After), len(r.Before), None
+	}
+	m := r.Before[last]
+	switch r.Last {
+	case Prevented:
+		return slices.Concat(r.Before[:last], r.After), last, None
+	case Refused:
+		return slices.Concat(r.Before, r.After), last, last
+	}
+	resumes := slices.IndexFunc(r.After, func(o moment.Moment) bool { return o.Instance == m.Instance && !o.Arrives() })
+	if resumes < 0 { // nothing shows that the instance went on
+		return slices.Concat(r.Before[:last], r.After), last, None
+	}
+	return slices.Concat(r.Before[:last], r.After[:resumes], moment.Line{m}, r.After[resumes:]), last, last + resumes
+}
+
+// unitsOf is units.Of for several instances, which may write to the same file.
+func unitsOf(line moment.Line) (all []units.Unit) {
+	byInstance := map[int][]int{}
+	for i, m := range line {
+		byInstance[m.Instance] = append(byInstance[m.Instance], i)
+	}
+	for _, positions := range byInstance {
+		var own moment.Line
+		for _, i := range positions {
+			own = append(own, line[i])
+		}
+		for _, u := range units.Of(own) {
+			for n, i := range u.Positions {
+				u.Positions[n] = positions[i]
+			}
+			all = append(all, u)
+		}
+	}
+	slices.SortFunc(all, func(a, b units.Unit) int { return a.End() - b.End() })
+	return all
+}

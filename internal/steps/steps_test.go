@@ -1,0 +1,107 @@
+package steps
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/mqlab/mqlab/gate/moment"
+)
+
+// lineOf reads moments such as "2 delivery 7" or "1 INSERT:paid 7,8": the instance, the action and the messages.
+// "commit" is a transaction of SQLite.
+func lineOf(text string) (l moment.Line) {
+	for part := range strings.SplitSeq(text, "; ") {
+		var m moment.Moment
+		var action, numbers string
+		if n, _ := fmt.Sscan(part, &m.Instance, &action, &numbers); n == 0 {
+			continue
+		} else if n == 3 {
+			m.Numbers = strings.Split(numbers, ",")
+		}
+		switch verb, table, isSQL := strings.Cut(action, ":"); {
+		case isSQL:
+			m.Verb, m.Operation, m.Reads = moment.Send, verb+" "+table, verb == "SELECT"
+		case action == "commit":
+			m.Verb, m.Target, m.Text = "remove", "db", "COMMIT"
+		default:
+			m.Verb = action
+		}
+		l = append(l, m)
+	}
+	return l
+}
+
+func positions(all []Step) (at []int) {
+	for _, s := range all {
+		at = append(at, s.At)
+	}
+	return at
+}
+
+func TestTheStepsOfAMessage(t *testing.T) {
+	const (
+		twoWrites  = "1 delivery 1; 1 INSERT:seen 1; 1 UPDATE:stock; 1 ack 1"
+		twoCommits = "1 delivery 1; 1 commit 1; 1 commit 1; 1 ack 1"
+	)
+	for name, c := range map[string]struct {
+		path, before, after string
+		last                Fate
+		detached            bool
+		want                string // for message 7: its steps, the missing ones and the repeated ones
+	}{
+		"a skipped redelivery": {
+			twoWrites, "1 delivery 7; 1 INSERT:seen 7; 1 UPDATE:stock", "2 delivery 7; 2 ack 7", Prevented, false, "[0 1 0 3] [2] []",
+		},
+		"a write without a number belongs to the latest message": {
+			twoWrites, "1 delivery 6; 1 delivery 7; 1 INSERT:seen 6; 1 UPDATE:stock; 1 INSERT:seen 7", "", Untouched, false, "[0 1] [2] []",
+		},
+		"a failed write has no effect": {
+			twoWrites, "1 delivery 7; 1 INSERT:seen 7; 1 UPDATE:stock", "1 ack 7", Refused, false, "[0 1 2 3] [2] []",
+		},
+		"a migration is no step": {
+			twoWrites, "1 delivery 7; 1 INSERT:seen 7", "2 CREATE:seen; 2 delivery 7; 2 INSERT:seen 7; 2 UPDATE:stock", Untouched, false, "[0 1 0 1 2] [] [1]",
+		},
+		"a page also holds earlier messages": {
+			twoCommits, "1 delivery 7; 1 delivery 8; 1 commit 7; 1 commit 7; 1 ack 7; 1 commit 7,8", "", Untouched, false, "[0 1 2 3] [] []",
+		},
+		"one of two equal commits could be either": {
+			twoCommits, "1 delivery 7; 1 commit 7", "2 delivery 7; 2 commit 7; 2 ack 7", Untouched, false, "[0 1 0 -1 3] [] []",
+		},
+		"both commits come again": {
+			twoCommits, "1 delivery 7; 1 commit 7", "2 delivery 7; 2 commit 7; 2 commit 7", Untouched, false, "[0 1 0 1 2] [] [1]",
+		},
+		"without single acks, a redelivered message may have been skipped": {
+			twoCommits, "1 delivery 6; 1 delivery 7; 1 commit 6; 1 commit 6; 1 commit 6,7", "2 delivery 6; 2 delivery 7; 2 commit 6,7", Untouched, true, "[] [] []",
+		},
+	} {
+		r := Run{Path: lineOf(c.path), Before: lineOf(c.before), After: lineOf(c.after), Last: c.last, DetachedAcks: c.detached}
+		got := r.Compare("7")
+		if text := fmt.Sprint(positions(got.Own), positions(got.Missing()), positions(got.Repeated())); text != c.want {
+			t.Errorf("%s: %s, want %s", name, text, c.want)
+		}
+	}
+}
+
+func TestRowsKeepTheOrderOfBothRuns(t *testing.T) {
+	r := Run{Path: lineOf("1 delivery 1; 1 INSERT:paid 1; 1 publish 1; 1 ack 1"), Before: lineOf("1 delivery 7; 1 INSERT:paid 7")}
+	r.After = lineOf("2 delivery 7; 2 INSERT:paid 7; 2 ack 7")
+	if got, want := fmt.Sprint(r.Compare("7").Rows()), "[{0 0} {1 1} {-1 2} {-1 3} {2 -1} {3 4}]"; got != want {
+		t.Errorf("the rows are %s, want %s", got, want)
+	}
+}
+
+func TestADelayedWriteComesAfterItsRival(t *testing.T) {
+	r := Run{
+		Path:   lineOf("1 delivery 1; 1 SELECT:stock 1; 1 UPDATE:stock 1; 1 ack 1"),
+		Before: lineOf("2 delivery 5; 2 UPDATE:stock 5; 2 ack 5; 1 delivery 7; 1 SELECT:stock 7; 1 UPDATE:stock 7"),
+		After:  lineOf("2 delivery 8; 2 SELECT:stock 8; 2 UPDATE:stock 8; 2 ack 8; 1 ack 7"),
+		Last:   Delayed,
+	}
+	if race, found := r.Race(""); !found || race[0].Message != "7" || race[1].Message != "8" {
+		t.Errorf("the race is between %q and %q", race[0].Message, race[1].Message)
+	}
+	if _, found := r.Race("5"); found {
+		t.Error("a message that was finished earlier has a rival")
+	}
+}

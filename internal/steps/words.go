@@ -1,0 +1,96 @@
+package steps
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/operation"
+	"github.com/mqlab/mqlab/internal/units"
+)
+
+// Store is the kind of place to which a step goes.
+type Store int
+
+// The stores. Call stands for HTTP.
+const (
+	Unknown Store = iota
+	SQL
+	Redis
+	MongoDB
+	File
+	Call
+	Mail
+	Broker
+)
+
+// StoreOf returns where a moment goes.
+func StoreOf(m moment.Moment) Store {
+	_, table := units.Table(m)
+	switch {
+	case m.Redis:
+		return Redis
+	case m.MongoDB:
+		return MongoDB
+	case !m.Works(), m.Verb == moment.Publish:
+		return Broker
+	case m.SQL, table != "", m.Commits(), m.Provisional:
+		return SQL
+	case units.InHTTP(m):
+		return Call
+	case m.Operation == operation.Mail:
+		return Mail
+	case m.Verb == moment.Send, m.Verb == moment.Push:
+		return Unknown
+	}
+	return File
+}
+
+// Store returns where the step goes.
+func (s Step) Store() Store { return StoreOf(s.Last()) }
+
+// Noun names the kind of a moment in a sentence, as in "the commit".
+func Noun(m moment.Moment) string {
+	switch store := StoreOf(m); {
+	case store == Broker:
+		return m.Verb
+	case m.Commits():
+		return "commit"
+	case m.Begins():
+		return "start of a transaction"
+	case m.Reads:
+		return "query"
+	case store == Call:
+		return "call"
+	case store == Mail:
+		return "mail"
+	}
+	return "write"
+}
+
+// String describes the step, as in "INSERT orders, COMMIT".
+func (s Step) String() string { return Describe(s.Moments) }
+
+// Describe names the changes of a unit, or the query of a unit without any.
+func Describe(unit moment.Line) string {
+	all := make([]int, len(unit))
+	for i := range all {
+		all[i] = i
+	}
+	switch d, last := units.StepAt(unit, all), unit[len(unit)-1]; {
+	case last.Provisional:
+		return "write " + last.Database()
+	case units.InSQLite(last):
+		return "COMMIT " + d.Text
+	case last.With != nil, d.Kind == "request", d.Kind == "file":
+		return cmp.Or(d.Text, d.Kind)
+	case d.Kind == "transaction" && last.Commits() && len(unit) > 1 && !last.Redis:
+		return d.Text + ", COMMIT"
+	case d.Kind == "transaction":
+		return d.Text
+	case d.Kind == "mail":
+		return "mail via " + d.Text
+	default:
+		return strings.TrimSpace(d.Kind + " " + d.Text)
+	}
+}

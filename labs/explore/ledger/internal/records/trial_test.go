@@ -1,0 +1,15 @@
+package records
+
+import "testing"
+
+func TestAUsualObjectionIsNoComplaint(t *testing.T) {
+	r := &Records{Trials: []*Trial{{}, {}}}
+	r.Current = r.Trials[0]
+	r.Complained("no exchange 'audit' on channel 2")
+	r.Current = r.Trials[1]
+	r.Complained("unknown delivery tag 1")
+	r.Complained("no exchange 'audit' on channel 9")
+	if r.Trials[0].Complaint == "" || r.Current.Complaint != "unknown delivery tag 1" {
+		t.Errorf("the complaints are %q and %q", r.Trials[0].Complaint, r.Current.Complaint)
+	}
+}

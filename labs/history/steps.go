@@ -1,0 +1,89 @@
+package history
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/steps"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+)
+
+// Harmed returns the first message that has the outcome of a trial's finding, or nil.
+func (h *History) Harmed(trial int, f *evidence.Finding) *Message {
+	ids, e := f.With(f.Outcome), h.Trials[trial].Experiment
+	if ids == nil {
+		return nil
+	}
+	for i, m := range h.Messages {
+		if m.ID == ids[0] && (e == nil || m.Trial == trial) {
+			return &h.Messages[i]
+		}
+	}
+	if e != nil {
+		if i := slices.IndexFunc(e.Earlier, func(m Message) bool { return m.ID == ids[0] }); i >= 0 {
+			return &e.Earlier[i]
+		}
+	}
+	return nil
+}
+
+// Sole returns the message at which a trial's fault was aimed, or nil if it had several.
+func (h *History) Sole(trial int) *Message {
+	t := &h.Trials[trial]
+	if t.Fault.Messages > 1 || t.FaultKind().Doubles {
+		return nil
+	}
+	for i, m := range h.Messages {
+		arrives := func(o moment.Moment) bool { return o.Arrives() && slices.Contains(o.Numbers, m.Number) }
+		if m.Trial == trial && (!slices.ContainsFunc(t.Timeline.Work, moment.Moment.Arrives) || slices.ContainsFunc(t.Timeline.Work, arrives)) {
+			return &h.Messages[i]
+		}
+	}
+	return nil
+}
+
+// Run returns what the program has done in a trial that shows a defect. It is empty for the history of an earlier release.
+func (h *History) Run(trial int) steps.Run {
+	t := &h.Trials[trial]
+	r := steps.Run{Path: h.Profile.One, DetachedAcks: h.Profile.Source.DetachedAcks}
+	if !t.Timeline.Followed {
+		return r
+	}
+	r.Before, r.After, r.Last = t.Timeline.Work, t.Timeline.Recovery, t.fateOfStruck(&h.Profile)
+	if m := h.Sole(trial); m != nil {
+		r.Only = m.Number
+	}
+	return r
+}
+
+// StruckBefore reports whether the fault has preceded a moment, instead of coming after one or by the clock.
+func (t *Trial) StruckBefore() bool { return strings.HasPrefix(t.Where, "before ") }
+
+func (t *Trial) fateOfStruck(p *Profile) steps.Fate {
+	switch kind := t.FaultKind(); {
+	case !t.StruckBefore():
+		return steps.Untouched
+	case kind.Hazard == fault.Instances && kind.Survivable, kind.Hazard == fault.Slow, kind == fault.CutHeld, kind == fault.Collide:
+		return steps.Delayed
+	case kind.Survivable:
+		return steps.Untouched
+	case kind.Error != "" && kind != fault.KillWorker:
+		return steps.Refused
+	case kind.Hazard == fault.Connection, kind.Hazard == fault.Broker:
+		return t.fateInCut(p)
+	}
+	return steps.Prevented
+}
+
+// fateInCut is fateOfStruck for a fault that only concerns the connection to the source.
+func (t *Trial) fateInCut(p *Profile) steps.Fate {
+	switch m, _ := t.Next(); {
+	case m.Arrives():
+		return steps.Prevented
+	case steps.StoreOf(m) == steps.Broker, m.Target == p.Jobs.Server:
+		return steps.Refused
+	}
+	return steps.Untouched
+}
