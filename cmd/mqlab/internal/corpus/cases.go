@@ -15,6 +15,7 @@ import (
 
 const (
 	knownWrongFile = "known-wrong.yaml"
+	noLine         = "none"
 	defaultLimit   = time.Hour
 )
 
@@ -30,9 +31,11 @@ type testCase struct {
 	known        *knownWrong
 }
 
-// truth follows from a program's design. Hazard and Cause belong to NOT SAFE, and Conditions to SAFE.
+// truth follows from a program's design. Conditions belongs to SAFE, and the other details to NOT SAFE.
 type truth struct {
 	Verdict, Hazard, Cause string
+	Line                   string   // FILE:LINE of the defect, or noLine; only a truth with a line lists all defects
+	Also                   []string // the causes of further defects
 	Conditions             []string
 }
 
@@ -84,7 +87,9 @@ func (c testCase) check() error {
 	switch t := c.Truth; {
 	case c.Why == "" || c.Run == "":
 		return errors.New("a case needs why and run")
-	case t.Verdict == safe && t.Hazard+t.Cause == "":
+	case t.Also != nil && t.Line == "":
+		return errors.New("a truth that lists further defects needs a line")
+	case t.Verdict == safe && t.Hazard+t.Cause+t.Line == "":
 	case t.Verdict == notSafe && t.Hazard != "" && t.Cause != "" && t.Conditions == nil:
 	default:
 		return errors.New("a truth is NOT SAFE with a hazard and a cause, or SAFE with its conditions")

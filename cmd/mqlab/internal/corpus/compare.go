@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -24,9 +25,32 @@ var verdicts = map[int]string{0: safe, 1: notSafe, 2: refused, 4: "INCONCLUSIVE"
 type result struct {
 	verdict        string
 	failures       []string // those that count, each as HAZARD/CAUSE
+	defects        []defect // those that count
 	conditions     []string // hazards
 	faults, starts int
 	seconds        float64
+}
+
+// defect is a finding as the user reads it.
+type defect struct {
+	line     string
+	failures []string // as HAZARD/CAUSE, beginning with the one that is printed
+}
+
+func failureOf(f *evidence.Finding) string { return cmp.Or(f.Hazard, "baseline") + "/" + f.Cause }
+
+func defectsOf(d *report.Document, test string) (all []defect) {
+	for _, found := range d.Defects(test) {
+		if !found.Fails() {
+			continue
+		}
+		next := defect{line: cmp.Or(report.ShortPlace(found.Place), noLine), failures: []string{failureOf(found.Finding)}}
+		for _, other := range found.Others {
+			next.failures = append(next.failures, failureOf(other.Finding))
+		}
+		all = append(all, next)
+	}
+	return all
 }
 
 func resultOf(verdict string, d *report.Document) result {
@@ -36,7 +60,7 @@ func resultOf(verdict string, d *report.Document) result {
 		t = &d.Tests[0]
 	}
 	if t != nil {
-		r.conditions, r.starts, r.seconds = t.Conditions, t.Starts, t.Seconds
+		r.conditions, r.starts, r.seconds, r.defects = t.Conditions, t.Starts, t.Seconds, defectsOf(d, t.Name)
 		if verdict == safe {
 			r.verdict = report.Passing(t.Partial || t.Dry)
 		}
@@ -54,7 +78,7 @@ func resultOf(verdict string, d *report.Document) result {
 			r.verdict = safe
 		}
 		if f.Fails() {
-			r.failures = append(r.failures, cmp.Or(f.Hazard, "baseline")+"/"+f.Cause)
+			r.failures = append(r.failures, failureOf(f))
 		}
 	}
 	return r
@@ -83,9 +107,33 @@ func (t truth) String() string {
 // matches allows further failures beside the true one, because one bug usually fails under several hazards.
 func (t truth) matches(r result) bool {
 	if t.Verdict == notSafe {
-		return r.verdict == notSafe && slices.Contains(r.failures, t.failure())
+		return r.verdict == notSafe && slices.Contains(r.failures, t.failure()) && t.misreport(r) == ""
 	}
 	return r.verdict == safe && set(r.conditions) == set(t.Conditions)
+}
+
+// misreport names a wrong line or an unlisted defect, or returns "".
+func (t truth) misreport(r result) string {
+	if t.Line == "" {
+		return ""
+	}
+	var lines []string
+	for _, d := range r.defects {
+		_, cause, _ := strings.Cut(d.failures[0], "/")
+		switch {
+		case slices.Contains(d.failures, t.failure()):
+			lines = append(lines, d.line)
+		case !slices.Contains(t.Also, cause):
+			return fmt.Sprintf("the truth does not list the defect %s at %s", d.failures[0], d.line)
+		}
+	}
+	if lines != nil && !slices.Contains(lines, t.Line) {
+		return fmt.Sprintf("the line is %s, and mqlab names %s", t.Line, strings.Join(lines, ", "))
+	}
+	if len(lines) > 1 && !slices.Contains(t.Also, t.Cause) {
+		return fmt.Sprintf("one defect is reported %d times, at %s", len(lines), strings.Join(lines, ", "))
+	}
+	return ""
 }
 
 // status is the first word of a case's line. A word in capitals fails the run.
@@ -107,6 +155,8 @@ func compare(c testCase, r result) (s status, remark string) {
 	switch isRight := c.Truth.matches(r); {
 	case c.known == nil && isRight:
 		return right, ""
+	case c.known == nil && slices.Contains(r.failures, c.Truth.failure()) && c.Truth.misreport(r) != "":
+		return wrong, c.Truth.misreport(r)
 	case c.known == nil:
 		return wrong, "the truth is " + c.Truth.String() + ". " + c.Why
 	case isRight && c.known.Unsteady:

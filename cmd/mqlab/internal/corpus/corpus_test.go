@@ -21,6 +21,14 @@ func TestCompare(t *testing.T) {
 	}
 	lost, sound := truth{Verdict: notSafe, Hazard: "crash", Cause: "skipped"}, truth{Verdict: safe}
 	found, conditional := finding(`"hazard": "crash", "cause": "skipped"`), `{"test": {"conditions": ["resend"]}}`
+	located := func(further string) string {
+		return `{"test": {}, "runs": [{"report": {"finding": {"outcome": "lost", "hazard": "crash", "cause": "skipped"}},
+			"story": {"place": {"file": "src/a.py", "line": 7}, "gaps": ["a"]}}` + further + `]}`
+	}
+	const second = `, {"report": {"finding": {"outcome": "lost", "hazard": "errors", "cause": "erased"}}, "story": {"gaps": ["b"]}}`
+	at := func(line string, also ...string) truth {
+		return truth{Verdict: notSafe, Hazard: "crash", Cause: "skipped", Line: line, Also: also}
+	}
 	const missed = `"runs": [{"report": {"finding": {"outcome": "not reached"}}}]}`
 	for name, c := range map[string]struct {
 		truth        truth
@@ -29,6 +37,11 @@ func TestCompare(t *testing.T) {
 		want         status
 	}{
 		"the true failure":    {lost, nil, "1", found, right},
+		"the true line":       {at("a.py:7"), nil, "1", located(""), right},
+		"another line":        {at("a.py:8"), nil, "1", located(""), wrong},
+		"a needless line":     {at(noLine), nil, "1", located(""), wrong},
+		"an unlisted defect":  {at("a.py:7"), nil, "1", located(second), wrong},
+		"a listed defect":     {at("a.py:7", "erased"), nil, "1", located(second), right},
 		"another verdict":     {lost, nil, "0", "{}", wrong},
 		"another hazard":      {lost, nil, "1", finding(`"hazard": "errors", "cause": "skipped"`), wrong},
 		"another cause":       {lost, nil, "1", finding(`"hazard": "crash", "cause": "erased"`), wrong},

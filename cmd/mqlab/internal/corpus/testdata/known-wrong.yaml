@@ -9,9 +9,6 @@ password-in-settings-file:
   why: mqlab looks for a password only in requests, variables and .env.
 fails-halfway-and-acks:
   why: The half that every message leaves is taken for the whole work. That is SAFE in place, and PASSED in the sandbox.
-mail-without-lock:
-  says: NOT SAFE
-  why: The race is blamed on SMTP, which may always repeat a mail.
 probe-reads-unnamed-log:
   inPlace: true
   says: SAFE
@@ -19,12 +16,6 @@ probe-reads-unnamed-log:
 rare-work-of-slow-handler:
   says: NOT SAFE
   why: The loss is found, but is explained as work that the probe does not show.
-redelivery-changes-a-value:
-  says: NOT SAFE
-  why: The changed value is explained as a skipped redelivery.
-stuck-beside-older-error:
-  says: NOT SAFE
-  why: The unrelated error is blamed instead of the missing reconnect.
 timeout-in-single-thread:
   says: SAFE
   why: A stalled write fires only the timeouts of other threads.

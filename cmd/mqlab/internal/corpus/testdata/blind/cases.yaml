@@ -5,7 +5,7 @@ prepare: |
 cases:
   two-mysql-databases:
     why: A crash before the ack charges twice.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'two_databases.py:17'}
     run: |
       start_mariadb
       mariadb --no-defaults -h127.0.0.1 -P"$DB_PORT" -e 'CREATE DATABASE books; CREATE TABLE books.charges (id text)'
@@ -35,14 +35,14 @@ cases:
       orders --probe 'exec: sh paid.sh' -- python journal.py
   redelivery-changes-a-value:
     why: The redelivery is handled again, and its update differs from the insert.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'labels.py:8'}
     run: orders --only 'before the ack' -- python labels.py
   stuck-beside-older-error:
     why: After a broken connection the program sleeps for ever. Its refused event has nothing to do with that.
-    truth: {verdict: NOT SAFE, hazard: connection, cause: not-consuming}
+    truth: {verdict: NOT SAFE, hazard: connection, cause: not-consuming, line: none}
     run: need node; ORDER='order-{n}' orders --skip crash,shutdown,errors -- node older_error.js
   mail-without-lock:
     why: Two instances both find no mark, and both send the mail.
     source: https://github.com/postalserver/postal/issues/2222
-    truth: {verdict: NOT SAFE, hazard: instances, cause: raced}
+    truth: {verdict: NOT SAFE, hazard: instances, cause: raced, line: 'unlocked_mail.py:15'}
     run: orders --mock "smtp://127.0.0.1:$SMTP_PORT" --skip crash,shutdown,connection,errors -- python unlocked_mail.py

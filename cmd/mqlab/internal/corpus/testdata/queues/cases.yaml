@@ -17,11 +17,11 @@ cases:
     run: on_files -- python asyncio_tasks.py
   auto-delete-queue:
     why: The queue and its messages go when the only consumer dies.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: queue-deleted}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: queue-deleted, line: none}
     run: on_files -- python auto_delete.py
   balance-without-check:
     why: Each redelivery adds the amount again. Only the probe's column times shows it.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'balance.py:11'}
     run: |
       queue --probe 'shop.db: SELECT id, balance, balance / 100 AS TIMES FROM accounts' -- python balance.py
   celery-acks-late-right:
@@ -49,7 +49,7 @@ cases:
       queue --mock "localhost:$PSP_PORT" --idempotency-key reference --probe 'mock: PUT' --probe 'mock: POST' -- python notify.py
   check-then-insert:
     why: Two instances both find no payment, and both insert it.
-    truth: {verdict: NOT SAFE, hazard: instances, cause: raced}
+    truth: {verdict: NOT SAFE, hazard: instances, cause: raced, line: 'check_then_insert.py:17'}
     run: BUG=no-lock on_postgres payments -- python check_then_insert.py
   check-then-insert-locked:
     why: An advisory lock lasts until the commit, so the second instance sees the row. Any error of the handler ends the program.
@@ -67,7 +67,7 @@ cases:
       ORDER='{"id": {n}}' on_postgres subscriptions -- python race.py function
   commit-answer-lost:
     why: When the answer to COMMIT is lost, the retry repeats the transaction but not the duplicate check.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: retried}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: retried, line: 'retried_commit.py:27', also: [raced]}
     run: on_postgres payments -- python retried_commit.py
   crash-loop-on-conflict:
     why: After a crash before the ack, every start dies of the unique key.
@@ -88,7 +88,7 @@ cases:
     run: on_postgres orders -- python deferred.py
   error-between-bookkeeping:
     why: The handler swallows a database error. The first and the last write belong to its framework.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'bookkeeping.py:23'}
     run: on_postgres orders -- python bookkeeping.py
   event-not-persistent:
     why: The event is transient, so a restart of the broker removes it although it is marked as sent.
@@ -129,13 +129,13 @@ cases:
     run: listener --spring.rabbitmq.listener.simple.{retry.enabled=true,default-requeue-rejected=false}
   maria-ddl-commits:
     why: CREATE TABLE commits the marker before the entry is written.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'maria_ddl.py:16'}
     run: |
       start_mariadb
       queue --probe "mysql://app@127.0.0.1:$DB_PORT/shop: SELECT id FROM ledger" -- python maria_ddl.py
   mongo-marker-then-inc:
     why: After a crash between the marker and the update, the redelivery is skipped.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'mongo_marker.py:16'}
     run: |
       mkdir data; at_exit 'rm -r data'
       serve "$DB_PORT" mongod --bind_ip 127.0.0.1 --port "$DB_PORT" --nounixsocket --dbpath data

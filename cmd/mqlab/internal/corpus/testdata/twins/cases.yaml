@@ -10,7 +10,7 @@ cases:
     run: on_sqlite counter.py
   twin-counter-no-probe:
     why: The same program, in a test without a probe.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: total-repeated}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: total-repeated, line: 'counter.py:12'}
     run: twin counter.py
   twin-sweeper-fast:
     why: A crash before the DELETE leaves an intent, which the sweeper pays again.

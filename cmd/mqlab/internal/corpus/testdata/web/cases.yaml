@@ -52,7 +52,7 @@ cases:
       call --message 'order-{n}' --instances 1 --probe 'dir: done' -- python spool.py
   web-dual-write:
     why: A crash between the commit and the publish leaves a row without its event.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: event-lost}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: event-lost, line: 'dual_write.py:15'}
     run: |
       call --server "$REDIS_PORT: redis-server --bind 127.0.0.1 --port {port} --save ''" --message 'order-{n}' \
         --probe 'shop.db: SELECT id FROM orders' --event "redis://127.0.0.1:$REDIS_PORT: XRANGE events - +" -- python dual_write.py
