@@ -251,6 +251,7 @@ func allowed() map[string][]string {
 			"mqlab/labs/internal/store", "mqlab/labs/probe", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/labs/source",
 		},
 		"mqlab/labs/explore/internal/PART": {
+			"mqlab/internal/steps",
 			"mqlab/labs/internal/outcome", "mqlab/labs/internal/sandbox",
 			"mqlab/labs/internal/store/connect",
 			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/operation",
