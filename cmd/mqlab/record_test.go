@@ -106,8 +106,11 @@ func startRecording(ctx context.Context, t *testing.T, flags ...string) (wait fu
 	cmd.Env = append(os.Environ(), envMain+"=1")
 	said := bufio.NewReader(orPanic(cmd.StderrPipe()))
 	panicOn(cmd.Start())
-	if line, _ := said.ReadString('\n'); !strings.HasPrefix(line, "waiting for") {
-		t.Fatal(line, cmd.Wait())
+	for output := ""; !strings.Contains(output, "waiting for"); {
+		line, err := said.ReadString('\n')
+		if output += line; err != nil {
+			t.Fatal(output, cmd.Wait())
+		}
 	}
 	return func() samples.File {
 		t.Logf("%s", orPanic(io.ReadAll(said)))

@@ -159,14 +159,14 @@ func (f *firstStart) check(_ context.Context, now loop.State) error {
 	case now.Ended:
 		return fmt.Errorf("the command ended before it had %s: %s", strings.TrimSuffix(f.ready, " to "+name), launch.Ending(s.latest.Process))
 	case now.Elapsed-f.onCourse > timing.Misled(f.patience):
-		return misled(contact, name)
+		return misled(contact, name, s.Group)
 	}
 	return nil
 }
 
-func misled(contact ledger.Contact, tested string) error {
+func misled(contact ledger.Contact, tested, group string) error {
 	if contact.OtherGroup != "" {
-		return fmt.Errorf("the command reads %s in the group %s, not in that of the test; name its group with --group", tested, contact.OtherGroup)
+		return fmt.Errorf("the command reads %s in the group %s, not in %s; name its group with --group", tested, contact.OtherGroup, group)
 	}
 	return fmt.Errorf("the command reads %s, not %s", contact.Elsewhere, tested)
 }

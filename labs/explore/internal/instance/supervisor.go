@@ -43,6 +43,7 @@ type Launcher interface {
 // Supervisor runs one instance, and for some faults two.
 type Supervisor struct {
 	Command []string
+	Group   string // in which the program is expected to read a topic
 	Open    func(context.Context, wire.Watcher) (Launcher, error)
 	Clock   *clock.Clock
 	Loop    *loop.Loop
