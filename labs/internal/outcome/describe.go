@@ -40,6 +40,8 @@ func (c *comparison) describeCount(r *row) string {
 		return fmt.Sprintf("%s has got an event that it does not get without the fault%s", to, c.describeNews(r))
 	case kind == labs.ProbeSent:
 		return fmt.Sprintf("an event to %s is missing", to)
+	case want == got && !c.untouched(r):
+		return fmt.Sprintf("the content of %s is not the same as without the fault", name)
 	case kind == labs.ProbeMock:
 		return fmt.Sprintf("%s has carried out %s, not %d", name, footprint.Count(got, "request"), want)
 	case isExtra && c.untouched(r):

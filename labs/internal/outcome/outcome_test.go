@@ -75,6 +75,9 @@ func TestCompare(t *testing.T) {
 			usual: order, onTheWay: stock + `|stock {"key":"s","left":8}`, got: order + "|" + stock + `|stock {"key":"s","left":10}`,
 			want: "+ stock.left is 10, not 9",
 		},
+		"as many other rows": {
+			usual: `t {"u":"$a","n":1}|u {"id":"$a","m":"$1"}`, got: `t {"u":"$b","n":2}|u {"id":"$a","m":"$1"}`, want: "- the content of t is not the same",
+		},
 		"an amount beside an ID": {usual: `f $a,100,$now`, got: `f $a,200,$now`, want: "- f.body is *,200,*, not *,100,*"},
 		"a total in a column of IDs": {
 			usual: `kv {"key":"last","v":"$a"}|kv {"key":"sum","v":1000000}`, got: `kv {"key":"last","v":"$a"}|kv {"key":"sum","v":2000000}`, want: "+ kv.v is 2000000",
