@@ -15,6 +15,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/topology"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
@@ -138,6 +139,7 @@ func TestCleanUpThatShowsOneLookLate(t *testing.T) {
 	succeed(t, probe.Write(t.Context(), at+": "+shopSchema))
 	sc.Test.Env, sc.Test.Probe, sc.Test.Disposable = append(sc.Test.Env, "DATABASE="+at), at+": SELECT id FROM orders", true
 	test.Setup.Choice.Only = []string{"before the ack"}
+	test.topology, test.misses = new(topology.Memory), new(misses)
 	e := test.engine(sc, surround(sc), sc.Test.Command, test.reserve)
 	var latest []string
 	e.Read = func(ctx context.Context, p labs.Probe) ([]string, error) {
