@@ -20,11 +20,11 @@ func ThrownForEach(first Run, others ...Run) string {
 	runs := append([]Run{first}, others...)
 	for i, run := range runs {
 		counts[i] = map[string]int{}
-		for _, line := range errorLines(run.Text) {
+		for _, line := range complaints(run.Text) {
 			counts[i][moment.General(line)]++
 		}
 	}
-	for _, line := range errorLines(first.Text) {
+	for _, line := range complaints(first.Text) {
 		var times, messages []int
 		for i, run := range runs {
 			times, messages = append(times, counts[i][moment.General(line)]), append(messages, run.Messages)

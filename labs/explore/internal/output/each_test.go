@@ -6,7 +6,7 @@ import (
 )
 
 func TestThrownForEach(t *testing.T) {
-	const failure = "12:00:01 KeyError: 'amount' in order-17\n"
+	const failure = "12:00:01 WARNING KeyError: 'amount' in order-17\n"
 	for name, c := range map[string]struct {
 		line          string
 		ofThree, idle int
@@ -17,7 +17,9 @@ func TestThrownForEach(t *testing.T) {
 		"also without messages": {failure, 3, 1, false},
 		"no exception":          {"handled with errors=0\n", 3, 0, false},
 	} {
-		run := func(lines, messages int) Run { return Run{strings.Repeat(c.line, lines), messages} }
+		run := func(lines, messages int) Run {
+			return Run{"ERROR cannot reach the metrics server\n" + strings.Repeat(c.line, lines), messages}
+		}
 		if got := ThrownForEach(run(8, 8), run(c.ofThree, 3), run(c.idle, 0)); (got != "") != c.want {
 			t.Errorf("%s: found %q", name, got)
 		}

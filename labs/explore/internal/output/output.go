@@ -20,9 +20,8 @@ var (
 	accessLog = lazy.Regexp(`HTTP/[\d.]+\S* \d{3}\b`)
 )
 
-// errorLines returns the lines that report an error. Those that the program logs below that level count only if there
-// are no others.
-func errorLines(text string) (lines []string) {
+// complaints returns the lines that report an error, at any log level.
+func complaints(text string) (lines []string) {
 	for line := range strings.Lines(text) {
 		if stackFrame().MatchString(line) || accessLog().MatchString(line) {
 			continue
@@ -31,6 +30,12 @@ func errorLines(text string) (lines []string) {
 			lines = append(lines, line)
 		}
 	}
+	return lines
+}
+
+// errorLines is complaints, but the lines below the level of an error count only if there are no others.
+func errorLines(text string) []string {
+	lines := complaints(text)
 	if grave := slices.DeleteFunc(slices.Clone(lines), isMinor); len(grave) > 0 {
 		return grave
 	}
