@@ -49,7 +49,8 @@ func TestRealEngineServiceInCompose(t *testing.T) {
 		}
 	}
 	out, _ := m.Must(1, serviceTest("--compose", "worker", "--only", "after the ack")...)
-	_, lab, _ := strings.Cut(strings.TrimSpace(out), ". Reproduce: mqlab run ")
+	_, lab, _ := strings.Cut(out, "Reproduce: mqlab run ")
+	lab, _, _ = strings.Cut(lab, "\n")
 	m.Must(1, "run", lab, "--broker", "simulated")
 	if _, stderr := m.Must(clitest.ExitEnvironment, serviceTest("--compose", "wroker")...); !strings.Contains(stderr, "its services: migrate, queue, worker") {
 		t.Error(stderr)
