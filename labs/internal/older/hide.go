@@ -47,8 +47,11 @@ func (c *Catalog) mayBePrivate(text string) bool {
 }
 
 func (c *Catalog) inMessage(text string) bool {
-	return strings.Contains(moment.General(strings.ReplaceAll(c.message, labs.Placeholder, "0")),
-		moment.General(strings.ReplaceAll(text, labs.Placeholder, "0")))
+	general := moment.General(strings.ReplaceAll(text, labs.Placeholder, "0"))
+	if general == "#" { // a code such as an IBAN would match any number
+		return strings.Contains(c.message, text) || strings.Contains(text, labs.UUIDMiddle)
+	}
+	return strings.Contains(moment.General(strings.ReplaceAll(c.message, labs.Placeholder, "0")), general)
 }
 
 // HideValue is Hide for a value from a store. A view or a trigger may have copied it from a table that was never

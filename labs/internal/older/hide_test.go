@@ -33,7 +33,7 @@ func TestHideValue(t *testing.T) {
 	c := catalogOf(t, "customers")
 	for value, hidden := range map[string]bool{
 		"ann": true, "a@shop.test": true, "user5999@shop.test": true,
-		"active": false, "paid": false, "Blue mug": false, "order-{n}": false, "12.50": false, "null": false,
+		"active": false, "paid": false, "Blue mug": false, "order-{n}": false, "12.50": false, "null": false, "DE89370400440532013000": true,
 	} {
 		if got := c.HideValue(value); hidden && got != placeholder(value) || !hidden && got != value {
 			t.Errorf("%q appears as %q", value, got)

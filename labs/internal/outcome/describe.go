@@ -89,7 +89,8 @@ func (c *comparison) contrast(want, got *row, column string) (usual, is string) 
 	return footprint.Contrast(shown(want), shown(got))
 }
 
-// describeRow returns the values of a row that are the same in every run, beginning with those that name a message.
+// describeRow returns the values of a row that come from its message, beginning with those that name it. Any other value
+// may be a copy of the user's data.
 func (c *comparison) describeRow(r *row) string {
 	var naming, others []string
 	for _, column := range slices.Sorted(maps.Keys(r.masked)) {
@@ -98,7 +99,7 @@ func (c *comparison) describeRow(r *row) string {
 		case column == bytesColumn, value == "", maskedToken().MatchString(r.masked[column]):
 		case r.owner != "" && strings.Contains(value, r.owner):
 			naming = append(naming, field)
-		default:
+		case strings.Contains(c.Message, value):
 			others = append(others, field)
 		}
 	}

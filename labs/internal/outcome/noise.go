@@ -37,6 +37,8 @@ type Noise struct {
 	Exempt func(p Place, column string) bool
 	// Hide replaces the secrets and the texts of copied rows in a value.
 	Hide func(column, value string) string
+	// Message is the template of the messages.
+	Message string
 	// Gaps lists the places that are left out, because they differ without any fault.
 	Gaps []history.Gap
 

@@ -203,3 +203,13 @@ func TestNoValueHidesADuplicate(t *testing.T) {
 		}
 	}
 }
+
+func TestRowOfADifferenceShowsOnlyWhatTheMessageHas(t *testing.T) {
+	t.Parallel()
+	n := noNoise()
+	n.Message = `{"id": {n}, "total": 100}`
+	found := n.Compare(run(1, `payments {"id":"$1","total":100,"card":4111111111111111}`), run(2), nil)
+	if want := "{id: " + first + ", total: 100}"; len(found) != 1 || found[0].Want != want {
+		t.Errorf("found %+v, want %s", found, want)
+	}
+}

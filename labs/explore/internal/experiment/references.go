@@ -89,7 +89,7 @@ func (r *references) learn(ctx context.Context) error {
 	exempt := func(p outcome.Place, column string) bool {
 		return e.Scenario.Test.Exempts(strings.TrimPrefix(p.Name, history.EventsTo) + "." + column)
 	}
-	r.noise = outcome.Noise{Exempt: exempt, Hide: e.Hide.Value}.
+	r.noise = outcome.Noise{Exempt: exempt, Hide: e.Hide.Value, Message: e.Scenario.Templates()}.
 		LearnBackground(idle.Outcome, idleVaried.Outcome).
 		LearnPath(r.base.Looks, r.base.Outcome).
 		Learn(r.base.Outcome, varied.Outcome, varied.Variation)
