@@ -34,6 +34,9 @@ func greet(ctx context.Context, s site) (version string, err error) {
 		return "", lost(ctx, err)
 	}
 	answer, err := wire.Read(conn)
+	for err == nil && answer.Kind == wire.Ping { // from a proxy that still waits for its broker
+		answer, err = wire.Read(conn)
+	}
 	if err != nil {
 		return "", lost(ctx, err)
 	}
