@@ -165,7 +165,7 @@ func (p *parts) addProgram(e *Engine) {
 	p.loop = loop.New(p.clock, p.ledger, p.profile)
 	p.ledger.Nudge, p.ledger.Wake = p.clock.AdvanceDeadlines, p.loop.Wake
 	p.supervisor = &instance.Supervisor{
-		Command: e.Command, Group: e.Scenario.Destination.Readers(), Open: e.Open, Source: e.Source,
+		Command: e.Command, Group: e.Scenario.DestinationOf("").Readers(), Open: e.Open, Source: e.Source,
 		Clock: p.clock, Loop: p.loop, Ledger: p.ledger, Profile: p.profile, Hide: p.hide,
 	}
 }
