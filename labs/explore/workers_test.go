@@ -84,7 +84,7 @@ var workers = map[string]worker{
 	"worker-with-expiring-rows": {only: "on delivery", run: func(q jobQueue) {
 		q.each(q.acking(func(id string) error { return q.Set(q.ctx, "done:"+id, 1, 2*lease).Err() }))
 	}},
-	"worker-cleans-up": {only: `before script "Finish`, cause: skipped, run: func(q jobQueue) {
+	"worker-cleans-up": {only: `before script "Finish`, cause: lost("redone"), run: func(q jobQueue) {
 		q.each(q.acking(func(id string) error {
 			if os.Remove("done/"+id) == nil { // takes the file for the remains of a failed attempt
 				return nil
