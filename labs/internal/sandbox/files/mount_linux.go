@@ -115,12 +115,21 @@ func (o order) carryOut(failures map[string]string) error {
 	}
 	err := unix.MountSetattr(unix.AT_FDCWD, "/", unix.AT_RECURSIVE, &unix.MountAttr{Attr_set: unix.MOUNT_ATTR_RDONLY})
 	for _, dir := range writable {
-		err = cmp.Or(err, unix.MountSetattr(unix.AT_FDCWD, dir, 0, &unix.MountAttr{Attr_clr: unix.MOUNT_ATTR_RDONLY}))
+		err = cmp.Or(err, allowWrites(dir))
 	}
 	if err != nil {
 		return fmt.Errorf("make the other mounts read-only, which needs Linux 5.12: %w", err)
 	}
 	return nil
+}
+
+// allowWrites accepts a folder that another program has removed meanwhile, together with its overlay.
+func allowWrites(dir string) error {
+	err := unix.MountSetattr(unix.AT_FDCWD, dir, 0, &unix.MountAttr{Attr_clr: unix.MOUNT_ATTR_RDONLY})
+	if errors.Is(err, unix.ENOENT) {
+		return nil
+	}
+	return err
 }
 
 // pin returns a path that leads to a folder even below a later mount, and that needs no quotes in an option.
