@@ -39,7 +39,8 @@ var (
 // Describe returns a moment with the facts that its data shows, and the operations that the data completes.
 // It must get all requests in their order.
 func (n *Namer) Describe(m Moment, data []byte) (Moment, []operation.Operation) {
-	if m.Log = IsLog(m.Target); m.Verb != Send {
+	m.Log = IsLog(m.Target)
+	if m.Verb != Send {
 		return m, nil
 	}
 	if bytes.HasPrefix(data, []byte("\x17\x03\x03")) { // a TLS record with application data

@@ -86,7 +86,8 @@ func (c Comparison) Missing() (missing []Step) {
 	for _, p := range c.Path {
 		mayBe := func(s Step) bool { return s.At == None && s.Result == Done && key(s.Moments) == key(p.Moments) }
 		idle := func(s Step) bool { return s.At == p.At && s.Result == NoRow && p.Last().Unchanged }
-		if c.Own != nil && p.Works() && c.Times(p.At) == 0 && !slices.ContainsFunc(c.Own, mayBe) && !slices.ContainsFunc(c.Own, idle) {
+		unseen := c.Own != nil && p.Works() && c.Times(p.At) == 0
+		if unseen && !slices.ContainsFunc(c.Own, mayBe) && !slices.ContainsFunc(c.Own, idle) {
 			missing = append(missing, p)
 		}
 	}

@@ -28,7 +28,8 @@ func fitAdvice(h *history.History, findings []evidence.Finding) {
 		default:
 			advice = remedyFor(h, trial, f).fit(f.Cause, advice)
 		}
-		if f.Advice = advice; ignorable {
+		f.Advice = advice
+		if ignorable {
 			f.Advice = strings.TrimPrefix(advice+orIgnore+flags, "; ")
 		}
 	}

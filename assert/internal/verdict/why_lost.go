@@ -141,7 +141,8 @@ func (v *view) inStaleBatch(m *history.Message) bool {
 func (v *view) eventless(trial int, due []*history.Message) *history.Message {
 	run, publishes := v.Run(trial), func(s steps.Step) bool { return s.Store() == steps.Broker }
 	for _, m := range due {
-		settled := m.Owed == 0 && (m.Call.Attempts == 0 || m.Call.Answered || m.Optional) && v.Trials[trial].Stall == nil
+		callEnded := m.Call.Attempts == 0 || m.Call.Answered || m.Optional
+		settled := m.Owed == 0 && callEnded && v.Trials[trial].Stall == nil
 		finished := settled && v.times[m.Number] == 1 && m.Place.Name == "" && !v.setAside(m)
 		if finished && slices.ContainsFunc(run.Compare(m.Number).Missing(), publishes) {
 			return m

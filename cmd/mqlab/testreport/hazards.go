@@ -67,7 +67,8 @@ func (t *tally) add(f evidence.Finding, isFault bool) {
 }
 
 func (t *tally) addUntried(f evidence.Finding) {
-	if t.untried = append(t.untried, f.Reason); f.Outcome == evidence.NotReached {
+	t.untried = append(t.untried, f.Reason)
+	if f.Outcome == evidence.NotReached {
 		t.unreached++
 	}
 }

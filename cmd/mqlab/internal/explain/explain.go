@@ -46,7 +46,8 @@ func Tell(h *history.History, findings []evidence.Finding) []*report.Story {
 		if t.index >= 0 {
 			t.trial = &h.Trials[t.index]
 		}
-		if t.kind = t.trial.FaultKind(); t.index >= 0 {
+		t.kind = t.trial.FaultKind()
+		if t.index >= 0 {
 			t.follow(h)
 		}
 		stories[i] = t.story()
@@ -129,7 +130,8 @@ func (t *teller) story() *report.Story {
 		if s.Family == racedCall {
 			gap += " in a race"
 		}
-		if s.Gaps = append(s.Gaps, gap); t.repeated() == none { // each repeated write needs a fix of its own
+		s.Gaps = append(s.Gaps, gap)
+		if t.repeated() == none { // each repeated write needs a fix of its own
 			s.Gaps = append(s.Gaps, fmt.Sprintf("%s in handler %d", s.Family, t.handler(b.at)))
 		}
 	}

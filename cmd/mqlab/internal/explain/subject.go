@@ -87,7 +87,8 @@ func (t *teller) erasure() (_ scene, found bool) {
 func (t *teller) batch() int {
 	for _, s := range t.steps.Own {
 		skips := t.finding.Cause == "skipped" || t.finding.Cause == "not-shown"
-		if skips && s.AfterFault && s.Works() && len(s.Messages) > 1 && t.steps.Missing() == nil {
+		batchAfterFault := s.AfterFault && s.Works() && len(s.Messages) > 1
+		if skips && batchAfterFault && t.steps.Missing() == nil {
 			return t.head(s.At)
 		}
 	}
