@@ -11,7 +11,7 @@ import (
 func TestRemovedFolderDoesNotFailTheMounts(t *testing.T) {
 	err := allowWrites(filepath.Join(t.TempDir(), "removed"))
 	if errors.Is(err, unix.EPERM) || errors.Is(err, unix.ENOSYS) {
-		t.Skip("this process cannot change mounts")
+		t.Skip("needs root and Linux 5.12")
 	}
 	if err != nil {
 		t.Error(err)
