@@ -276,7 +276,7 @@ func (l *Launcher) tell(ctx context.Context, to func(moment.Moment, []byte), c t
 func (l *Launcher) momentOf(c tracer.Change) moment.Moment {
 	return moment.Moment{
 		Verb: c.Verb, Target: l.relative(c.Target), Text: c.Text, Provisional: c.Provisional, Thread: c.Thread,
-		Worker: c.Worker, Connection: c.Connection, Datagram: c.Datagram, From: l.relative(c.From),
+		Worker: c.Worker, Connection: c.Connection, Datagram: c.Datagram, From: l.relative(c.From), Alarmed: c.Alarmed,
 	}
 }
 

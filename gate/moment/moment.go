@@ -91,6 +91,8 @@ type Moment struct {
 	Completes Request `json:"-"`
 	// With lists the destinations of the publishes that an ack commits in the same transaction.
 	With []string `json:"with,omitempty"`
+	// Alarmed marks a change that the program has given a timeout with alarm or setitimer.
+	Alarmed bool `json:"alarmed,omitempty"`
 	// Late is set if the program has acknowledged the message that this moment works on.
 	Late     bool      `json:"late,omitempty"`
 	Time     time.Time `json:"time,omitzero"`

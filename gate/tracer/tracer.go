@@ -120,6 +120,8 @@ type Change struct {
 	Connection string
 	// Datagram is set for a send over UDP.
 	Datagram bool
+	// Alarmed is set if the thread has set an alarm, whose handler would interrupt a slow call.
+	Alarmed bool
 }
 
 // Process is a traced program: its main process and all descendants.
@@ -133,11 +135,11 @@ type Process struct {
 	resolving func() bool // reports whether the DNS server owes an answer
 
 	mu         sync.Mutex
-	threads    map[int]int  // the process of each thread
-	newborn    map[int]bool // threads that exist, and have not reached their first stop
-	held       map[int]bool // threads that wait for Options.Change
-	frozen     map[int]bool // threads that a signal has stopped
-	failing    map[int]bool // the held threads whose calls are to fail
+	threads    map[int]int           // the process of each thread
+	newborn    map[int]bool          // threads that exist, and have not reached their first stop
+	held       map[int]bool          // threads that wait for Options.Change
+	frozen     map[int]bool          // threads that a signal has stopped
+	failing    map[int]syscall.Errno // how the calls of held threads are to fail
 	mapped     map[string]bool
 	refused    error
 	code       int
@@ -166,11 +168,16 @@ func (p *Process) Kill() {
 }
 
 // Fail makes the call of a held thread fail: with EIO for a file, and with a reset for a connection.
-func (p *Process) Fail(thread int) {
+func (p *Process) Fail(thread int) { p.failWith(thread, syscall.EIO) }
+
+// Alarm lets the alarm of a held thread go off now; see Change.Alarmed. The call fails with EINTR, and its connection breaks.
+func (p *Process) Alarm(thread int) { p.failWith(thread, syscall.EINTR) }
+
+func (p *Process) failWith(thread int, failure syscall.Errno) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.held[thread] {
-		p.failing[thread] = true
+		p.failing[thread] = failure
 	}
 }
 

@@ -27,7 +27,7 @@ func Errors(p *history.Profile, c history.Choice) (faults []Fault, skipped int) 
 		faults = append(faults, errorAmidSix(p, steps[last]))
 	}
 	faults = append(faults, errorsInTheQueue(p)...)
-	for _, kind := range []*fault.Kind{fault.LoseAnswer, fault.Unavailable} {
+	for _, kind := range []*fault.Kind{fault.LoseAnswer, fault.Unavailable, fault.Alarm} {
 		steps := choose.Counted(choose.OwnWork(p), kind)
 		points, more := limit(c, choose.Decisive(steps), timing.MostUnits)
 		faults, skipped = append(faults, atEach(c, failing(kind, 0), steps, points)...), skipped+more

@@ -16,9 +16,6 @@ probe-reads-unnamed-log:
 rare-work-of-slow-handler:
   says: NOT SAFE
   why: The loss is found, but is explained as work that the probe does not show.
-timeout-in-single-thread:
-  says: SAFE
-  why: A stalled write fires only the timeouts of other threads.
 capped-list:
   says: NOT SAFE
   why: An entry that leaves the list is taken for lost work.

@@ -56,6 +56,14 @@ func (t *target) FailWrite(int) {
 	}
 }
 
+// Alarm is for fault.Alarm. Only a traced process reports an alarm.
+func (t *target) Alarm(thread int) {
+	if traced, can := t.instance.Process.(interface{ Alarm(thread int) }); can {
+		traced.Alarm(thread)
+		t.instance.decoder.Abandon(t.at)
+	}
+}
+
 func (t *target) KillProcess(pid int) {
 	_ = syscall.Kill(pid, syscall.SIGKILL) // fails if the process has just ended
 }

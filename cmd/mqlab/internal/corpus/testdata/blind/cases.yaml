@@ -16,7 +16,7 @@ cases:
     run: BUG=wall-clock orders -- python deadlines.py
   timeout-in-single-thread:
     why: An alarm interrupts a stalled write, and the order is acknowledged without it.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: acked-early}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed}
     run: BUG=alarm orders -- python deadlines.py
   rare-work-of-slow-handler:
     why: A crash between the two transactions of the move erases the earlier orders.
