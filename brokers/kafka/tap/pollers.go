@@ -25,3 +25,10 @@ func (p *pollers) length(t *tap, now time.Time) time.Duration {
 	p.latest[t] = now
 	return each * time.Duration(len(p.latest))
 }
+
+// forget drops a closed connection. After each skip, kafka-go replaces those whose deadlines have passed.
+func (p *pollers) forget(t *tap) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delete(p.latest, t)
+}

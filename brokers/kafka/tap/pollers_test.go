@@ -1,6 +1,9 @@
 package tap
 
 import (
+	"errors"
+	"io"
+	"strings"
 	"testing"
 	"time"
 )
@@ -18,5 +21,18 @@ func TestManyConnectionsPollNoMoreOftenThanOne(t *testing.T) {
 	}
 	if got := p.length(first, now.Add(time.Minute)); got != alone {
 		t.Errorf("after the others have gone, a poll takes %s", got)
+	}
+}
+
+func TestClosedConnectionsDoNotLengthenAPoll(t *testing.T) {
+	shared, now := new(program), time.Now()
+	open, closed := &tap{program: shared}, &tap{program: shared}
+	alone := shared.pollers.length(open, now)
+	shared.pollers.length(closed, now)
+	if err := closed.FromProgram(t.Context(), strings.NewReader(""), io.Discard); !errors.Is(err, io.EOF) {
+		t.Fatalf("the connection has ended with %v", err)
+	}
+	if got := shared.pollers.length(open, now); got != alone {
+		t.Errorf("a poll takes %s, and %s before the other connection", got, alone)
 	}
 }

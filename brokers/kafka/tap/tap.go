@@ -49,6 +49,7 @@ type question struct {
 
 // FromProgram follows the requests.
 func (t *tap) FromProgram(ctx context.Context, from io.Reader, to io.Writer) error {
+	defer t.pollers.forget(t)
 	for {
 		b, err := frame(from)
 		if err != nil {
