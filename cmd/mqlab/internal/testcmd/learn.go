@@ -37,7 +37,8 @@ func (a *Tester) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet) 
 	}
 	l := &learner{Tester: a, test: f, flags: flags}
 	hasSource, hasMessage := f.queue+f.topic+f.request != "" || f.jobs(), (f.message+f.sample == "") != (f.send == "")
-	if !hasSource && hasMessage && f.compose+f.image == "" && len(f.command) > 0 {
+	isLocal := f.compose+f.image == "" && len(f.command) > 0
+	if incomplete := !hasSource || f.lacksGroup(); incomplete && hasMessage && isLocal {
 		err = l.findSource(ctx)
 	}
 	if err == nil && l.added != nil {
@@ -45,6 +46,9 @@ func (a *Tester) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet) 
 	}
 	return err
 }
+
+// lacksGroup is false for a test in place, where a released command may rely on the default group.
+func (f *testFlags) lacksGroup() bool { return f.sandbox && f.topic != "" && f.group == "" }
 
 // Note hides the secrets in a line of the survey, which may quote the program.
 func (l *learner) Note(format string, args ...any) {
@@ -114,12 +118,21 @@ func (l *learner) findSource(ctx context.Context) error {
 	}
 	flagsFor := func(s wire.Subscription) []string {
 		flags := flagsOf(d, s)
+		if l.test.topic != "" {
+			flags = flags[2:] // the command has --topic already
+		}
 		for _, name := range found.Created {
 			if name != s.To && !slices.Contains(l.test.create, name) {
 				flags = append(flags, "--create", name)
 			}
 		}
 		return flags
+	}
+	if topic := l.test.topic; topic != "" {
+		found.Subscriptions = slices.DeleteFunc(found.Subscriptions, func(s wire.Subscription) bool { return s.To != topic })
+	}
+	if len(found.Subscriptions) == 0 { // the test says what the program reads instead
+		return err
 	}
 	subs := l.test.addressed(found)
 	if err != nil || len(subs) == 1 {
