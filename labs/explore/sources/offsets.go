@@ -124,6 +124,20 @@ func (o *offsets) Pending(ctx context.Context) (Pending, error) {
 	return o.pending(left), nil
 }
 
+// Establish moves groups to the ends of their topics.
+func (o *offsets) Establish(ctx context.Context, groups []wire.Subscription) error {
+	for _, g := range groups {
+		if supply := o.Protocol.Supply; supply != nil { // the program may have left the topic to the broker
+			supply(ctx, wire.Needs, wire.Resource{Kind: wire.Topic, Name: g.To})
+		}
+		err := o.move(ctx, brokers.Destination{Topic: g.To, Group: g.By}, time.Time{})
+		if err != nil && !errors.Is(err, brokers.ErrNotFound) {
+			return fmt.Errorf("give the group %s its offsets in %s: %w", g.By, g.To, err)
+		}
+	}
+	return nil
+}
+
 func (o *offsets) FromLatest() bool {
 	return o.Protocol.Offsets.AskedLast.Load() && !o.Protocol.Offsets.AskedFirst.Load()
 }

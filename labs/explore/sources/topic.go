@@ -94,7 +94,7 @@ func leaveGroups(ctx context.Context, proxy Proxy) error {
 }
 
 func (t *topic) Rewind(ctx context.Context, to time.Time) error {
-	if err := t.move(ctx, to); err != nil {
+	if err := t.move(ctx, t.dest, to); err != nil {
 		return fmt.Errorf("rewind the topic: %w", err)
 	}
 	return nil
@@ -102,17 +102,17 @@ func (t *topic) Rewind(ctx context.Context, to time.Time) error {
 
 // Discard moves the group to the end of the topic. Offsets that the program stores itself stay.
 func (t *topic) Discard(ctx context.Context) error {
-	if err := t.move(ctx, time.Time{}); err != nil {
+	if err := t.move(ctx, t.dest, time.Time{}); err != nil {
 		return fmt.Errorf("skip the waiting messages: %w", err)
 	}
 	return nil
 }
 
-func (t *topic) move(ctx context.Context, to time.Time) error {
+func (t *topic) move(ctx context.Context, group brokers.Destination, to time.Time) error {
 	ctx, cancel := context.WithTimeout(ctx, timing.BrokerTimeout)
 	defer cancel()
 	if mover, ok := t.Driver.(brokers.Mover); ok {
-		return mover.Move(ctx, t.address(), t.dest, to)
+		return mover.Move(ctx, t.address(), group, to)
 	}
 	return errors.ErrUnsupported
 }

@@ -6,11 +6,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/internal/baseline"
@@ -129,7 +131,7 @@ func (w *World) Perform(ctx context.Context, k Knowledge, task Task) (result *Re
 		r.connect(k)
 		err := e.Supervisor.Connect(ctx)
 		if err == nil {
-			err = r.establishGroup(ctx)
+			err = r.establishGroups(ctx, k.Engine)
 		}
 		if err == nil {
 			err = task(ctx, r)
@@ -169,14 +171,27 @@ func (r *Run) connect(k Knowledge) {
 	r.trustProbes()
 }
 
-// establishGroup gives the tested group an offset in each partition, as it has in production. Each run has a new broker,
-// where a client that starts at the latest offset would skip messages after any crash. A separate fault tries that.
-func (r *Run) establishGroup(ctx context.Context) error {
-	topic, movable := r.Source.(sources.Discarder)
-	if surveyed := r.Course.Stage == history.Faults; !surveyed || !movable || !r.Profile.Source.Commits {
+// establishGroups gives the program's groups an offset in each partition, as they have in production. Each run has a new
+// broker, where a client that starts at the latest offset would skip messages after any crash. A separate fault tries that.
+func (r *Run) establishGroups(ctx context.Context, earlier *Engine) error {
+	topic, commits := r.Source.(grouped)
+	if earlier == nil || !commits {
 		return nil
 	}
+	others := ledger.Read(earlier.Ledger, func(records *ledger.Records) []wire.Subscription {
+		return slices.Collect(maps.Keys(records.Contact.Groups))
+	})
+	err := topic.Establish(ctx, slices.DeleteFunc(others, func(g wire.Subscription) bool { return r.Profile.Source.Is(g.To) }))
+	if surveys := r.Course.Stage != history.Faults; surveys || err != nil { // the survey must see where the tested group begins
+		return err
+	}
 	return topic.Discard(ctx) // the topic is still empty
+}
+
+// grouped is a source whose groups commit offsets.
+type grouped interface {
+	sources.Discarder
+	Establish(context.Context, []wire.Subscription) error
 }
 
 // trustProbes takes a missing file or table for an empty one, because the survey has shown that the probes work.

@@ -21,6 +21,9 @@ import (
 func (r Recorder) Subscribed(sub wire.Subscription) {
 	r.By.Subscriptions++
 	r.Contact.Reads[sub.To] = true
+	if sub.By != "" {
+		r.Contact.Groups[wire.Subscription{To: sub.To, By: sub.By}] = true
+	}
 	if !sub.Vanishes && !sub.Groupless {
 		r.consumes[sub.To] = true
 	}

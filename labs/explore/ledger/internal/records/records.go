@@ -73,7 +73,7 @@ type Config struct {
 // New returns empty records, which lock guards.
 func New(c *Config, matcher *probe.Matcher, lock sync.Locker) *Records {
 	r := &Records{
-		Contact:   traffic.Contact{Offsets: map[wire.Partition]int64{}, Reads: map[string]bool{}},
+		Contact:   traffic.Contact{Offsets: map[wire.Partition]int64{}, Reads: map[string]bool{}, Groups: map[wire.Subscription]bool{}},
 		Queue:     jobs.NewQueue(),
 		Matcher:   matcher,
 		messages:  messages{},

@@ -47,6 +47,10 @@ cases:
     why: Both listeners are idempotent, and commit after their work.
     truth: {verdict: SAFE}
     run: kafka --topic orders --group shop --message 'order-{n}' --fail-fast -- python two_groups.py
+  own-events-from-latest:
+    why: Both listeners commit after their work. Their groups have offsets in production, so "latest" skips nothing.
+    truth: {verdict: SAFE}
+    run: kafka --sandbox --topic orders --create invoices --message 'order-{n}' --fail-fast -- python own_events.py
   migration-without-address:
     why: A crash before the ack stores the sale twice. The first command must stop, because its migration has no address.
     truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
