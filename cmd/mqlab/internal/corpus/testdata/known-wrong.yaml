@@ -17,6 +17,7 @@ rare-work-of-slow-handler:
   says: NOT SAFE
   why: The loss is found, but is explained as work that the probe does not show.
 capped-list:
+  inPlace: true
   says: NOT SAFE
   why: An entry that leaves the list is taken for lost work.
 event-holds-only-row-id:
@@ -24,6 +25,7 @@ event-holds-only-row-id:
   says: INCONCLUSIVE
   why: An event without the message's number cannot be matched with its request.
 gap-in-id-counter:
+  inPlace: true
   says: NOT SAFE
   why: The counter of IDs is taken for a total of the work.
 relay-counts-failures:

@@ -2,17 +2,17 @@
 prepare: |
   mkdir done
   orders() { rabbitmq --queue orders --message "$ORDER" --fail-fast "$@"; }
-  REDIS=(--server "$REDIS_PORT: redis-server --bind 127.0.0.1 --port {port} --save ''")
+  export REDIS_PORT=6379 # mqlab redirects it
   requests() { rabbitmq --create events --request "POST http://127.0.0.1:$HTTP_PORT/" --message 'order-{n}' --fail-fast "$@"; }
 cases:
   capped-list:
     why: One script marks the match and adds its points. Older matches leave the list by design.
     truth: {verdict: SAFE}
-    run: orders "${REDIS[@]}" -- python leaderboard.py
+    run: orders --server redis -- python leaderboard.py
   gap-in-id-counter:
     why: The marker is watched and set in the transaction, so a crash costs only an unused ID.
     truth: {verdict: SAFE, conditions: [effects]}
-    run: orders "${REDIS[@]}" -- python notifications.py
+    run: orders --server redis -- python notifications.py
   stock-sells-out:
     why: Each order is decided once, in one transaction. The stock runs out during the test.
     truth: {verdict: SAFE}
@@ -30,7 +30,7 @@ cases:
     truth: {verdict: SAFE}
     run: |
       export PG=postgres://app@127.0.0.1/app
-      mqlab test "${REDIS[@]}" --server postgres --setup 'psql -q "$PG" -f schema.sql' --send 'bash add_crawl.sh docs-{n}' \
+      mqlab test --server redis --server postgres --setup 'psql -q "$PG" -f schema.sql' --send 'bash add_crawl.sh docs-{n}' \
         --fail-fast -- celery -A crawler worker -c 2 -B --scheduler celery.beat.Scheduler --without-mingle --without-gossip
   three-mails-for-one-order:
     why: Each mail has its own idempotency key. A mail that is always refused ends the program each time.
