@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -126,6 +128,9 @@ func TestLongWaitsAreSkipped(t *testing.T) {
 			h := expect(t, test, safe).History
 			if span := h.Trials[h.Struck()[0]].Span; span.Ended.Sub(span.Began) >= longDelay {
 				t.Errorf("the fault has taken %s", span.Ended.Sub(span.Began))
+			}
+			if !slices.ContainsFunc(h.Waits, func(w history.Wait) bool { return strings.HasSuffix(string(w.For), "sent") }) {
+				t.Errorf("the sending is not among the waits: %v", h.Waits)
 			}
 			if s := h.Course.Spent; min(s.Starts, s.Work, s.Waits, s.Looks) <= 0 {
 				t.Errorf("the time has gone to %+v", s)

@@ -36,6 +36,12 @@ func (a *account) addSkip(d time.Duration) {
 	a.waits[a.current] = w
 }
 
+// Book counts the time until done is called as a wait, such as that for a command of the user.
+func (l *Loop) Book(why string) (done func()) {
+	outer := l.account.switchTo(why, l.clock.Now())
+	return func() { l.account.switchTo(outer, l.clock.Now()) }
+}
+
 // Waits returns the time of all waits so far, the longest first.
 func (l *Loop) Waits() []history.Wait {
 	return slices.SortedFunc(maps.Values(l.account.waits), func(a, b history.Wait) int { return cmp.Compare(b.Took, a.Took) })

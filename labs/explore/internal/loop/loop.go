@@ -62,9 +62,8 @@ type run struct {
 // Run waits for a goal.
 func (l *Loop) Run(ctx context.Context, g Goal) (Result, error) {
 	r := &run{goal: g, began: l.clock.Now(), wall: l.clock.Wall()}
-	outer := l.account.switchTo(g.Why, r.began)
+	defer l.Book(g.Why)()
 	defer func() {
-		l.account.switchTo(outer, l.clock.Now())
 		if r.ranAhead {
 			l.clock.MarkAhead()
 		}
