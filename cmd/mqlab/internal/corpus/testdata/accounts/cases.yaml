@@ -9,13 +9,13 @@ prepare: |
 cases:
   erase-user-first:
     why: The user is deleted first, so after a crash the request looks done and the sessions stay.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'erase_account.py:13'}
     run: >-
       BUG=user-first orders --seed "shop.db: INSERT INTO users (name) VALUES ('order-{n}');
       INSERT INTO sessions VALUES (last_insert_rowid())" -- python erase_account.py
   timeout-restocks-twice:
     why: An order takes stock, and its timeout gives it back. A redelivered timeout gives it back again.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: total-repeated}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: total-repeated, line: 'timeout_restocks.py:30'}
     run: BUG=unchecked orders -- python timeout_restocks.py
   timeout-restocks-once:
     why: Only the timeout that closes the order gives its stock back. The second consumer keeps it running after a cancel.
@@ -23,16 +23,16 @@ cases:
     run: orders -- python timeout_restocks.py
   sharded-credit-twice:
     why: The accounts lie in two tables, and a redelivery credits one again.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'sharded_accounts.py:11'}
     run: orders -- python sharded_accounts.py
   burst-breaks-account:
     why: The first messages that arrive together lose a debit, and every later payment is then refused.
-    truth: {verdict: NOT SAFE, hazard: baseline, cause: overwritten}
+    truth: {verdict: NOT SAFE, hazard: baseline, cause: overwritten, line: 'burst_breaks_account.py:21'}
     run: |
       ORDER='{"id": "order-{n}", "amount": 7}' orders -- python burst_breaks_account.py
   created-becomes-updated:
     why: After a crash before the publish, the redelivery announces "updated", and "created" is never sent.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: event-changed}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: event-changed, line: 'parcels.py:21'}
     run: BUG=updated orders -- python parcels.py
   created-stays-created:
     why: A repeated event differs only in its time and its trace ID.
@@ -59,13 +59,13 @@ cases:
       mqlab test --broker "rabbitmq=$BROKER"
   booking-lost-beside-the-probe:
     why: The probe lists only the receipts. A receipt is also the marker, so a crash after it loses the booking.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'receipts.py:17'}
     run: |
       start_postgres
       BUG=receipt-first orders --probe 'dir: done' -- python receipts.py
   booking-in-an-unseen-database:
     why: A redelivery books the payment again. TLS hides the login, and the only URL names another database.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'receipts.py:18'}
     run: |
       start_postgres tls
       sql -c 'CREATE DATABASE other'

@@ -7,7 +7,7 @@ prepare: |
 cases:
   asks-then-charges-twice:
     why: A crash before the ack repeats the charge, which has no idempotency key.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'ask_then_charge.py:15'}
     run: BUG=no-key charging
   asks-then-charges-once:
     why: The charge has an idempotency key. A charge that is always refused ends the program.
@@ -22,7 +22,7 @@ cases:
         -- python topologies.py tracking
   server-named-queue:
     why: The exclusive queue goes away with the process, and so do its messages.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: queue-deleted}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: queue-deleted, line: none}
     run: topology server-named
   dispatch-by-routing-key:
     why: The routing key selects the handler, whose work is idempotent.
@@ -53,7 +53,7 @@ cases:
     run: kafka --sandbox --topic orders --create invoices --message 'order-{n}' --fail-fast -- python own_events.py
   migration-without-address:
     why: A crash before the ack stores the sale twice. The first command must stop, because its migration has no address.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'sales.py:11'}
     run: |
       unset DATABASE_URL; echo postgres://postgres@127.0.0.1/postgres >settings
       migrated() { orders --server postgres --setup 'psql "$DATABASE_URL" -f schema.sql' --only 'before the ack' -- python sales.py settings; }
@@ -61,7 +61,7 @@ cases:
       DATABASE_URL=$(cat settings) migrated
   password-in-settings-file:
     why: A crash before the ack stores the sale twice.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'sales.py:11'}
     run: |
       start_postgres
       sql -c "ALTER ROLE app PASSWORD 'only-for-tests'"
@@ -70,7 +70,7 @@ cases:
       orders --only 'before the ack' -- python sales.py settings
   binary-number-id:
     why: A crash before the ack stores the refund twice.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'binary_id.py:9'}
     run: |
       printf '\0\0\0\0\x07\x5b\xcd\x15' >sample.bin
       rabbitmq --queue orders --message @sample.bin --replace 123456789 --only 'before the ack' -- python binary_id.py
@@ -83,5 +83,5 @@ cases:
       orders -- python pieces.py
   closed-port-of-log-collector:
     why: A crash before the ack stores the sale twice. The closed port is not that of the broker.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: none}
     run: rabbitmq --message "$ORDER" --no-lines --only 'before the ack' -- python log_collector.py

@@ -24,13 +24,13 @@ cases:
     run: PROBE=state billing
   billing-no-lock:
     why: Two replicas change the same account without a lock or a version. The postings stay right.
-    truth: {verdict: NOT SAFE, hazard: instances, cause: overwritten}
+    truth: {verdict: NOT SAFE, hazard: instances, cause: overwritten, line: 'Billing.java:100'}
     run: BUG=no-lock billing
   billing-requires-new:
     why: The marker is committed in a transaction of its own.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'Billing.java:97'}
     run: BUG=requires-new billing
   billing-unawaited-send:
     why: The relay deletes the outbox row without waiting for KafkaTemplate.send.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: event-lost}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: event-lost, line: 'Billing.java:122'}
     run: BUG=unawaited-send billing

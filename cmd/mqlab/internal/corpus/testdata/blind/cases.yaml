@@ -12,24 +12,24 @@ cases:
       orders --only 'before the ack' -- python two_databases.py
   timeout-on-wall-clock:
     why: The order is acknowledged while its stalled write is still open.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: acked-early}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: acked-early, line: 'shop.py:19'}
     run: BUG=wall-clock orders -- python deadlines.py
   timeout-in-single-thread:
     why: An alarm interrupts a stalled write, and the order is acknowledged without it.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'shop.py:19'}
     run: BUG=alarm orders -- python deadlines.py
   rare-work-of-slow-handler:
     why: A crash between the two transactions of the move erases the earlier orders.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: erased}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: erased, line: 'slow_archive.py:20'}
     run: |
       orders --probe 'shop.db: SELECT id FROM orders UNION SELECT id FROM archive' -- python slow_archive.py
   fails-halfway-and-acks:
     why: The message has no amount, so no payment is ever stored.
-    truth: {verdict: NOT SAFE, hazard: baseline, cause: error-swallowed}
+    truth: {verdict: NOT SAFE, hazard: baseline, cause: error-swallowed, line: 'halfway.py:13'}
     run: orders -- python halfway.py
   probe-reads-unnamed-log:
     why: An order whose line cannot be written is acknowledged anyway.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'journal.py:9'}
     run: |
       touch payments.log; echo 'sort -u payments.log' >paid.sh
       orders --probe 'exec: sh paid.sh' -- python journal.py

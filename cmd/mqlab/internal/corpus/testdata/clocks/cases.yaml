@@ -7,7 +7,7 @@ cases:
   hung-job-renews-its-lock:
     why: A call that is never answered keeps its job for ever, because the worker goes on renewing the lock.
     source: https://github.com/taskforcesh/bullmq/issues/3289
-    truth: {verdict: NOT SAFE, hazard: hang, cause: no-timeout}
+    truth: {verdict: NOT SAFE, hazard: hang, cause: no-timeout, line: 'limiter.js:7'}
     run: |
       need node
       mqlab test "${REDIS[@]}" --strict=hang --skip crash,shutdown,connection,errors,instances,slow,resend,malformed,poison \
@@ -26,7 +26,7 @@ cases:
   relay-gives-up-after-minutes:
     why: After two minutes without the broker, the relay never tries an event again.
     source: https://github.com/KanishJebaMathewM/Truxify/issues/14693
-    truth: {verdict: NOT SAFE, hazard: errors, cause: event-lost}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: event-lost, line: 'counting_relay.py:23'}
     run: |
       BUG=gives-up rabbitmq --create events --request "POST http://127.0.0.1:$HTTP_PORT/" --message 'order-{n}' \
         --strict=errors --ignore outbox.failures --skip crash,shutdown,instances,slow --fail-fast -- python -m counting_relay
@@ -36,11 +36,11 @@ cases:
     run: start_postgres; orders -- python copier.py
   two-pollers-take-one-row:
     why: The pollers of two instances both read a stored order, and both ship it.
-    truth: {verdict: NOT SAFE, hazard: instances, cause: raced}
+    truth: {verdict: NOT SAFE, hazard: instances, cause: raced, line: 'pollers.py:13'}
     run: start_postgres; orders --skip crash,shutdown,connection,errors -- python pollers.py
   two-sweepers-take-one-row:
     why: After a crash, the sweepers of two instances both read the stored order, and both ship it.
-    truth: {verdict: NOT SAFE, hazard: instances, cause: raced}
+    truth: {verdict: NOT SAFE, hazard: instances, cause: raced, line: 'sweepers.py:25'}
     run: start_postgres; BUG=unguarded orders --skip crash,shutdown,connection,errors,slow -- python sweepers.py
   two-sweepers-take-one-row-fixed:
     why: Only the sweeper whose UPDATE has changed the row ships the order. An order that always fails ends the program each time.

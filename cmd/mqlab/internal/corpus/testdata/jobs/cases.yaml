@@ -8,7 +8,7 @@ prepare: |
 cases:
   bullmq-append:
     why: After a crash before the job is marked as finished, its line is appended again.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'bull.js:12'}
     run: |
       need node
       on_redis --send 'node bull.js order-{n}' --probe 'file: ledger.txt' -- node bull.js
@@ -25,7 +25,7 @@ cases:
         --send 'python jetstream.py order-{n}' --probe 'dir: done' -- python jetstream.py
   sqs-delete-first:
     why: The message is deleted before the work, so it does not return after a crash.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: never-returned}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: never-returned, line: 'sqs.py:31'}
     run: |
       mqlab test --server "$DB_PORT: moto_server -H 127.0.0.1 -p {port}" \
         --send 'python sqs.py order-{n}' --probe 'dir: done' -- python sqs.py
@@ -35,10 +35,10 @@ cases:
     run: on_stream -- python streams.py
   streams-no-claim:
     why: No worker claims the pending entries of a dead worker.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: never-returned}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: never-returned, line: none}
     run: BUG=no-claim on_stream -- python streams.py
   torn-cursor-crash-loop:
     why: A crash between the truncation and the write leaves an empty cursor, of which every later start dies.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: crash-loop}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: crash-loop, line: 'torn_cursor.py:23'}
     # A SIGTERM may fall into the same gap by chance, and no fault follows a stuck program.
     run: echo '"0"' >cursor; on_stream --instances 1 --skip shutdown -- python torn_cursor.py

@@ -19,7 +19,7 @@ prepare: |
 cases:
   spring-kafka-default-handler:
     why: Ten attempts of 3 s each run out within the minute, and the default error handler then skips the record.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: retries-exhausted}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: retries-exhausted, line: none}
     run: BUG=default-handler spring
   spring-kafka-dead-letters:
     why: After the ten attempts, the record goes to a dead-letter topic.
@@ -27,15 +27,15 @@ cases:
     run: spring
   intake-loop-ends:
     why: The thread that empties the inbox ends after ten failures in a row, and the process lives on.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: loop-ended}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: loop-ended, line: 'intake.py:47'}
     run: BUG=loop-ends intake
   intake-few-reconnects:
     why: The consumer's thread ends after three attempts to reach the broker, and the process lives on.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: not-consuming}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: not-consuming, line: none}
     run: BUG=few-reconnects intake
   intake-deadlock-is-duplicate:
     why: The handler takes a deadlock for a sign that another instance has stored the order.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'intake.py:29'}
     run: BUG=deadlock-is-duplicate intake
   intake-right:
     why: Both loops retry for ever, and only bad data is rejected.
@@ -43,7 +43,7 @@ cases:
     run: intake
   victim-repeats-the-statement:
     why: After a deadlock only the failed statement is repeated, although the server has rolled back the entry too.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'victim.py:18'}
     run: BUG=repeats-the-statement victim
   victim-right:
     why: After a deadlock the whole transaction is repeated.
@@ -51,11 +51,11 @@ cases:
     run: victim
   bulk-drops-the-batch:
     why: One record that the database refuses makes its whole batch count as bad data.
-    truth: {verdict: NOT SAFE, hazard: poison, cause: lost-with-poison}
+    truth: {verdict: NOT SAFE, hazard: poison, cause: lost-with-poison, line: 'bulk.py:24'}
     run: BUG=drops-the-batch bulk
   bulk-ends-at-a-refusal:
     why: The polling thread ends when a commit is refused after a rebalance, and the process lives on.
-    truth: {verdict: NOT SAFE, hazard: connection, cause: hangs}
+    truth: {verdict: NOT SAFE, hazard: connection, cause: hangs, line: 'bulk.py:39'}
     run: BUG=ends-at-a-refusal bulk
   bulk-right:
     why: A refused batch is repeated record by record, and the next poll follows a refused commit.
@@ -63,11 +63,11 @@ cases:
     run: bulk
   charge-without-timeout:
     why: Node's HTTP client waits for ever by default.
-    truth: {verdict: NOT SAFE, hazard: hang, cause: no-timeout}
+    truth: {verdict: NOT SAFE, hazard: hang, cause: no-timeout, line: 'charge.js:13'}
     run: BUG=no-timeout charge
   charge-ignores-cancel:
     why: amqplib reports a cancelled consumer as a null message, which the callback passes over.
-    truth: {verdict: NOT SAFE, hazard: broker, cause: not-consuming}
+    truth: {verdict: NOT SAFE, hazard: broker, cause: not-consuming, line: none}
     run: BUG=ignores-cancel charge
   charge-right:
     why: The call has a timeout, a 400 is not retried, and a cancellation ends the process.
@@ -75,7 +75,7 @@ cases:
     run: charge
   pool-drops:
     why: The pool has room for 200 records, and the rest of a larger batch is only logged.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: overflowed}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: overflowed, line: none}
     run: BUG=drops pool
   pool-right:
     why: When the pool is full, the listener does the work itself.

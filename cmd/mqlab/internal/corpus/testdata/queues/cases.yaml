@@ -13,7 +13,7 @@ prepare: |
 cases:
   asyncio-tasks-process:
     why: The message is acknowledged when its task starts.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: acked-early}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: acked-early, line: 'asyncio_tasks.py:25'}
     run: on_files -- python asyncio_tasks.py
   auto-delete-queue:
     why: The queue and its messages go when the only consumer dies.
@@ -36,11 +36,11 @@ cases:
     run: queue --mock "localhost:$PSP_PORT" -- python charge.py
   charge-key-per-attempt:
     why: Each redelivery charges the card under a new key. The probe sees only the row.
-    truth: {verdict: NOT SAFE, hazard: effects, cause: post-repeated}
+    truth: {verdict: NOT SAFE, hazard: effects, cause: post-repeated, line: 'charge.py:19'}
     run: start_sinks; BUG=key-per-attempt on_sqlite --strict=effects -- python charge.py
   charge-changing-body:
     why: The body has the time, so the provider refuses the key of each redelivery, and the exception ends the program.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: crash-loop}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: crash-loop, line: 'charge.py:19'}
     run: BUG=changing-body queue --mock "localhost:$PSP_PORT" -- python charge.py
   put-and-named-key:
     why: A PUT replaces its document, and the provider recognizes the POST by a field of its own. The calls have no timeout, and a 400 ends the program.
@@ -57,12 +57,12 @@ cases:
     run: on_postgres payments -- python check_then_insert.py
   race-with-binary-ids:
     why: A check and an insert without a lock. The client sends the integer ID in binary.
-    truth: {verdict: NOT SAFE, hazard: instances, cause: raced}
+    truth: {verdict: NOT SAFE, hazard: instances, cause: raced, line: 'race.py:14'}
     run: |
       ORDER='{"id": {n}}' on_postgres subscriptions -- python race.py insert
   race-through-function:
     why: A check and an insert without a lock. The insert looks like a query.
-    truth: {verdict: NOT SAFE, hazard: instances, cause: raced}
+    truth: {verdict: NOT SAFE, hazard: instances, cause: raced, line: 'race.py:20'}
     run: |
       ORDER='{"id": {n}}' on_postgres subscriptions -- python race.py function
   commit-answer-lost:
@@ -71,16 +71,16 @@ cases:
     run: on_postgres payments -- python retried_commit.py
   crash-loop-on-conflict:
     why: After a crash before the ack, every start dies of the unique key.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: crash-loop}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: crash-loop, line: 'conflict.py:7'}
     run: on_sqlite -- python conflict.py
   db-never-reconnects:
     why: Once the database connection has broken, every message fails and is requeued.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: never-reconnects}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: never-reconnects, line: 'one_connection.py:15'}
     run: on_postgres orders --timeout 15s -- python one_connection.py
   deferred-removed-then-sent:
     why: The row of a due message is deleted and committed before its publish.
     source: https://github.com/Particular/NServiceBus/issues/2885
-    truth: {verdict: NOT SAFE, hazard: crash, cause: abandoned}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: abandoned, line: 'deferred.py:27'}
     run: BUG=removed-then-sent on_postgres orders -- python deferred.py
   deferred-removed-then-sent-fixed:
     why: The row is deleted after the confirm, and both handlers are idempotent. Any error of the handler ends the program.
@@ -92,11 +92,11 @@ cases:
     run: on_postgres orders -- python bookkeeping.py
   event-not-persistent:
     why: The event is transient, so a restart of the broker removes it although it is marked as sent.
-    truth: {verdict: NOT SAFE, hazard: broker, cause: transient-event}
+    truth: {verdict: NOT SAFE, hazard: broker, cause: transient-event, line: 'announce.py:18'}
     run: BUG=transient on_sqlite --strict=broker -- python announce.py
   outbox-without-confirms:
     why: An event that a broken connection has lost is marked as sent.
-    truth: {verdict: NOT SAFE, hazard: connection, cause: event-lost}
+    truth: {verdict: NOT SAFE, hazard: connection, cause: event-lost, line: 'announce.py:18'}
     run: BUG=no-confirms on_sqlite -- python announce.py
   outbox-with-confirms:
     why: The mark follows the broker's confirm. An event may be repeated.
@@ -104,7 +104,7 @@ cases:
     run: on_sqlite -- python announce.py
   finally-ack-upsert:
     why: SIGTERM during the work runs the finally clause, which acknowledges the message.
-    truth: {verdict: NOT SAFE, hazard: shutdown, cause: acked-at-stop}
+    truth: {verdict: NOT SAFE, hazard: shutdown, cause: acked-at-stop, line: 'finally_ack.py:17', also: [error-swallowed]}
     run: on_files -- python finally_ack.py
   inbox-recovers:
     why: The message is stored before its ack, and each start finishes the stored messages.
@@ -112,7 +112,7 @@ cases:
     run: on_sqlite -- python inbox.py
   recovery-marks-first:
     why: A start claims the unfinished rows, and a second crash leaves them claimed for ever.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: abandoned}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: abandoned, line: 'inbox.py:17'}
     run: BUG=marks-first on_sqlite -- python inbox.py
   lease-then-delay-queue:
     why: A message waits in a delay queue until the lease of a dead instance is over.
@@ -121,7 +121,7 @@ cases:
   listener-throws-for-ever:
     why: A readable order that always fails is requeued for ever, and blocks the orders behind it.
     source: https://manongdao.com/article-444981.html
-    truth: {verdict: NOT SAFE, hazard: poison, cause: circles}
+    truth: {verdict: NOT SAFE, hazard: poison, cause: circles, line: none}
     run: listener
   listener-throws-for-ever-fixed:
     why: After three attempts, the order goes to a dead-letter queue.
@@ -143,7 +143,7 @@ cases:
   producer-retry-new-id:
     why: After a lost confirm, the producer sends the order under a new ID, and the consumer's inbox goes by ID.
     source: https://github.com/EasyNetQ/EasyNetQ/issues/1413
-    truth: {verdict: NOT SAFE, hazard: connection, cause: new-id}
+    truth: {verdict: NOT SAFE, hazard: connection, cause: new-id, line: 'message_ids.py:33'}
     run: |
       rabbitmq --queue orders --send 'AMQP=${broker.url} python message_ids.py order-{n}' \
         --probe 'shop.db: SELECT id FROM orders' -- python message_ids.py
@@ -154,21 +154,21 @@ cases:
   stale-tag-after-reconnect:
     why: A job that spans a reconnect acknowledges on the new channel, which the broker closes for good.
     source: https://github.com/rabbitmq/rabbitmq-dotnet-client/issues/200
-    truth: {verdict: NOT SAFE, hazard: connection, cause: broker-objects}
+    truth: {verdict: NOT SAFE, hazard: connection, cause: broker-objects, line: 'stale_tag.js:13'}
     run: need node; on_files --timeout 15s -- node stale_tag.js
   tls-orm-autocommit:
     why: With AUTOCOMMIT, the marker is committed before the payment. TLS hides the statements.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'orm_autocommit.py:31'}
     run: |
       start_postgres tls
       queue --probe "$PG: SELECT id FROM payments" -- python orm_autocommit.py
   zombie-after-cut:
     why: A broken connection ends the consumer's thread, and the process lives on.
-    truth: {verdict: NOT SAFE, hazard: connection, cause: not-consuming}
+    truth: {verdict: NOT SAFE, hazard: connection, cause: not-consuming, line: none, also: [unanswered]}
     run: on_files --timeout 15s -- python zombie.py
   timeout-ignored:
     why: The message is acknowledged when the wait for its write times out.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: acked-early}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: acked-early, line: 'shop.py:19'}
     run: BUG=ignored on_files -- python impatient.py
   timeout-raised:
     why: A timeout ends the program before the ack.
@@ -176,6 +176,6 @@ cases:
     run: on_files -- python impatient.py
   slow-rare-compaction:
     why: A crash during the rewrite empties the file. The handler is too slow to get there without --all.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: erased}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: erased, line: 'compaction.py:22'}
     run: |
       queue --probe 'file: orders.txt' --all --skip instances,slow -- python compaction.py

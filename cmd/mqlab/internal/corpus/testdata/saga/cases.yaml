@@ -19,13 +19,13 @@ cases:
     run: saga AQ
   saga-double-refund:
     why: The refund has a new idempotency key at each attempt.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: post-repeated}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: post-repeated, line: 'saga.py:146'}
     run: BUG=double-refund declined
   saga-lost-compensation:
     why: The state "refunding" and the command "refund" are two transactions, so the command is never published.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: event-lost}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: event-lost, line: 'saga.py:135'}
     run: BUG=lost-compensation declined
   saga-relay-new-id:
     why: The relay gives a repeated message a new ID. Shipping checks IDs, so an order is shipped twice.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: new-id}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: new-id, line: 'saga.py:200'}
     run: BUG=relay-new-id shipped

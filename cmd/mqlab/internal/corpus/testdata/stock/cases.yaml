@@ -44,7 +44,7 @@ cases:
     run: start_production; ln -s "$STOCK" stock; mqlab run late-second-kill.yaml --broker "$BROKER"
   stock-any-error-is-duplicate:
     why: Any error of the first INSERT is taken for a duplicate key, and the offset is committed.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'main.go:100'}
     run: BUG=any-error-is-duplicate created
   stock-right-tls:
     why: The right service, with TLS to PostgreSQL.
@@ -52,15 +52,15 @@ cases:
     run: LINK=tls created
   stock-any-error-is-duplicate-tls:
     why: The swallowed error, with TLS to PostgreSQL.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'main.go:100'}
     run: LINK=tls BUG=any-error-is-duplicate created
   stock-lost-update:
     why: Two replicas read the same stock and write it back. Every order has its row, but the counter misses a unit.
-    truth: {verdict: NOT SAFE, hazard: instances, cause: overwritten}
+    truth: {verdict: NOT SAFE, hazard: instances, cause: overwritten, line: 'main.go:93'}
     run: BUG=lost-update created
   stock-oversell:
     why: Two replicas both see the last unit, and both reserve it.
-    truth: {verdict: NOT SAFE, hazard: instances, cause: invariant}
+    truth: {verdict: NOT SAFE, hazard: instances, cause: invariant, line: 'main.go:93'}
     run: BUG=oversell scarce
   stock-right-scarce:
     why: The right service, with the flags of stock-oversell.
@@ -72,9 +72,9 @@ cases:
     run: stock --message "$CREATED" --key 'order-{n}'
   stock-resurrect:
     why: A cancellation deletes the row that is the duplicate check of "created", so a replay reserves the stock for ever.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: marker-deleted}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: marker-deleted, line: 'main.go:128'}
     run: BUG=resurrect then_cancelled
   stock-resurrect-cycle:
     why: The same bug. One command sends both events.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: marker-deleted}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: marker-deleted, line: 'main.go:128'}
     run: BUG=resurrect cycle

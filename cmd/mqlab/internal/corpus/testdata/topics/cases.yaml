@@ -8,7 +8,7 @@ cases:
   buffer-survives-rebalance:
     why: Records that were polled before a rebalance are still handled, while their new owner reads them too.
     source: https://github.com/swift-server/swift-kafka-client/issues/136
-    truth: {verdict: NOT SAFE, hazard: instances, cause: raced}
+    truth: {verdict: NOT SAFE, hazard: instances, cause: raced, line: 'buffer.py:37'}
     run: BUG=keeps-buffer on_kafka --strict=instances --probe "$ROWS" -- python buffer.py
   buffer-survives-rebalance-fixed:
     why: The position is stored with the work, and fences an old owner. A message that is sent again has a new position.
@@ -16,15 +16,15 @@ cases:
     run: on_kafka --strict=instances --probe "$ROWS" -- python buffer.py
   kafka-commit-covers-the-batch:
     why: The commit after the first record covers the whole poll.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: committed-early}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: committed-early, line: 'batch.py:23'}
     run: BUG=commits-each MESSAGE=$ORDER on_kafka --probe "$ROWS" -- python batch.py
   kafka-poison-takes-batch:
     why: One malformed record makes its whole batch count as bad data.
-    truth: {verdict: NOT SAFE, hazard: malformed, cause: lost-with-malformed}
+    truth: {verdict: NOT SAFE, hazard: malformed, cause: lost-with-malformed, line: none}
     run: MESSAGE=$ORDER on_kafka --strict=malformed --probe "$ROWS" -- python batch.py
   kafka-starts-at-latest:
     why: After a crash before the first commit, the next instance begins at the end of the topic.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: starts-at-latest}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: starts-at-latest, line: none}
     run: BUG=latest MESSAGE=$ORDER on_kafka --probe "$ROWS" -- python batch.py
   kafka-restores-changelog:
     why: The work is idempotent and the commit is last. The limit fails a test that waits for acks of the changelog.
@@ -38,25 +38,25 @@ cases:
   ack-timeout-slow-handler:
     why: A handler that outlasts the ack timeout runs again in another thread, and both pass the duplicate check.
     source: https://github.com/apache/pulsar/issues/18910
-    truth: {verdict: NOT SAFE, hazard: slow, cause: overran}
+    truth: {verdict: NOT SAFE, hazard: slow, cause: overran, line: 'ack_timeout.py:29'}
     run: on pulsar --strict=slow --probe "$ROWS" -- python ack_timeout.py
   nack-reorders-key:
     why: A message that has failed once returns after the later messages of its key.
     source: https://github.com/apache/pulsar/issues/15317
-    truth: {verdict: NOT SAFE, hazard: errors, cause: reordered}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: reordered, line: 'nack.py:22'}
     run: on pulsar --ordered --key tea --probe "$ROWS" -- python nack.py
   one-group-two-tags:
     why: Each member passes over the other's tag in the queues that it owns. This needs no fault.
     source: https://github.com/apache/rocketmq/issues/2954
-    truth: {verdict: NOT SAFE, hazard: baseline, cause: mixed-filters}
+    truth: {verdict: NOT SAFE, hazard: baseline, cause: mixed-filters, line: none}
     run: |
       mkdir done; compile TwoTags.java
       on rocketmq --header TAGS=created --probe 'dir: done' -- $JAVA -Drocketmq.log.root="$PWD/log" TwoTags
   kafka-timeout-ignored:
     why: The offset goes to the commit timer when the wait for the write times out.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: timer-commit}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: timer-commit, line: 'shop.py:19'}
     run: mkdir done; on_kafka --only stall -- python slow_store.py
   kafka-timeout-skipped:
     why: After a timeout, the offset of the next record covers the unfinished one.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: timer-commit}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: timer-commit, line: 'shop.py:19'}
     run: mkdir done; BUG=skips on_kafka --only stall -- python slow_store.py

@@ -18,7 +18,7 @@ cases:
   late-failure-undoes-payment:
     why: The late webhook of a failed attempt overwrites the state "paid".
     source: https://github.com/NEARBuilders/nearmerch.com/issues/209
-    truth: {verdict: NOT SAFE, hazard: order, cause: erased}
+    truth: {verdict: NOT SAFE, hazard: order, cause: erased, line: 'payment_states.py:18'}
     run: BUG=any-state payment_states
   late-failure-undoes-payment-fixed:
     why: Each event changes only the states that may precede it.
@@ -33,7 +33,7 @@ cases:
   outbox-batch-without-reports:
     why: Rows are deleted as soon as the Kafka client has buffered their events.
     source: https://github.com/abpframework/abp/issues/24340
-    truth: {verdict: NOT SAFE, hazard: crash, cause: event-lost}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: event-lost, line: 'outbox.py:66'}
     run: BUG=no-reports POOL=4 outbox
   outbox-batch-without-reports-fixed:
     why: Only rows with a good delivery report are deleted.
@@ -42,7 +42,7 @@ cases:
   outbox-connects-each-poll:
     why: The same bug, amid the logins of a program that keeps no connection open.
     source: https://github.com/abpframework/abp/issues/24340
-    truth: {verdict: NOT SAFE, hazard: crash, cause: event-lost}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: event-lost, line: 'outbox.py:66'}
     run: BUG=no-reports POOL=0 outbox
   spool-sets-aside:
     why: The request is stored before its answer. After an error, the job is kept in the folder "failed".
@@ -58,13 +58,13 @@ cases:
         --probe 'shop.db: SELECT id FROM orders' --event "redis://127.0.0.1:$REDIS_PORT: XRANGE events - +" -- python dual_write.py
   webhook-answer-first:
     why: The answer does not wait for the work, and the sender does not call again after a success.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: acked-early}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: acked-early, line: 'answer_first.js:7'}
     run: |
       call --retry --message "$ORDER" --probe 'dir: done' -- node answer_first.js
   webhook-without-event-id:
     why: Two deliveries at once both pass the check.
     source: https://github.com/PrestaShopCorp/ps_checkout/pull/1548
-    truth: {verdict: NOT SAFE, hazard: resend, cause: copied}
+    truth: {verdict: NOT SAFE, hazard: resend, cause: copied, line: 'webhook.py:21'}
     run: BUG=no-event-id webhook
   webhook-without-event-id-fixed:
     why: The event's ID, the purchase and the payment are one transaction.
