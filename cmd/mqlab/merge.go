@@ -38,7 +38,7 @@ func (a *app) merge(files []string, f console.Reports) error {
 	all := &report.Document{Runs: []report.Run{}}
 	split := slices.ContainsFunc(slices.Concat(shards...), (*report.Document).Split)
 	for i, reports := range shards {
-		d, err := joinShard(fmt.Sprintf("shard %d/%d", i+1, len(shards)), reports, split, a.Page(f))
+		d, err := joinShard(fmt.Sprintf("shard %d/%d", i+1, len(shards)), reports, split, a.Page(f), a.Width())
 		if err != nil {
 			return exit.Usagef("%w", err)
 		}
@@ -60,13 +60,13 @@ func (a *app) merge(files []string, f console.Reports) error {
 }
 
 // joinShard returns the document of a shard.
-func joinShard(name string, reports []*report.Document, split bool, out io.Writer) (*report.Document, error) {
+func joinShard(name string, reports []*report.Document, split bool, out io.Writer, screen report.Width) (*report.Document, error) {
 	switch {
 	case reports == nil:
 		missing := report.Run{Lab: name, Outcome: report.Failed, Exit: exit.Environment, Error: "the report is missing"}
 		return report.New(version, exit.Environment, []report.Run{missing}), nil
 	case split:
-		return joinTests(reports, out)
+		return joinTests(reports, out, screen)
 	case len(reports) > 1:
 		return nil, fmt.Errorf("%s is a second report of %s", reports[1].File, name)
 	}
@@ -74,7 +74,7 @@ func joinShard(name string, reports []*report.Document, split bool, out io.Write
 }
 
 // joinTests prints and returns what the tests would have reported without --split.
-func joinTests(reports []*report.Document, out io.Writer) (*report.Document, error) {
+func joinTests(reports []*report.Document, out io.Writer, screen report.Width) (*report.Document, error) {
 	tests, err := report.Parts(reports)
 	if err != nil {
 		return nil, err
@@ -86,10 +86,10 @@ func joinTests(reports []*report.Document, out io.Writer) (*report.Document, err
 			return nil, err
 		}
 		if reports[0].Test != nil && len(tests) == 1 {
-			return conclude(d, out), nil
+			return conclude(d, out, screen), nil
 		}
 		fmt.Fprintf(out, "== %s\n", source.Printable(d.Test.Name, ' ')) //nolint:errcheck // a.Out records the error
-		d = conclude(d, out)
+		d = conclude(d, out, screen)
 		all.Add(d)
 		all.Exit = exit.Worst(all.Exit, d.Exit)
 	}
@@ -102,7 +102,7 @@ func joinTests(reports []*report.Document, out io.Writer) (*report.Document, err
 }
 
 // conclude prints a joined test, and returns it with its exit codes.
-func conclude(joined *report.Document, out io.Writer) *report.Document {
+func conclude(joined *report.Document, out io.Writer, screen report.Width) *report.Document {
 	d, complete := report.New(version, exit.CodeOf(joined.Test.Outcome), joined.Runs), true
 	d.Test = joined.Test
 	for i, r := range d.Runs {
@@ -111,7 +111,7 @@ func conclude(joined *report.Document, out io.Writer) *report.Document {
 		}
 	}
 	if complete {
-		d.Glance(out) //nolint:errcheck // a.Out records the error
+		d.GlanceFor(out, screen) //nolint:errcheck // a.Out records the error
 	} else {
 		fmt.Fprintln(out, source.Printable(d.Test.Summary, ' ')) //nolint:errcheck // as above
 	}
