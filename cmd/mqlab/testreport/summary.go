@@ -29,6 +29,14 @@ func score(passed, tried int) string {
 	return fmt.Sprintf("%d of %s %s", passed, faults(tried), harmless)
 }
 
+// passed describes the faults of a test that has passed, although not all of them were harmless.
+func (t *tally) passed() string {
+	if t.tolerated > 0 {
+		return faults(t.tried) + " found only tolerated defects"
+	}
+	return faults(t.tried) + " found no defect"
+}
+
 // headline returns the first word of the summary, and the result that follows that word.
 func (t *Test) headline() (verdict, headline string) {
 	baseline, sum := t.Findings[0], t.tally("")
@@ -48,7 +56,7 @@ func (t *Test) headline() (verdict, headline string) {
 	case len(t.Findings) == 1:
 		return "INCONCLUSIVE: ", "no fault was tried, because the baseline run failed"
 	case outcome == assert.Held && sum.harmless == 0:
-		return report.Passing(t.partial()) + ": ", "no failure counts after " + faults(sum.tried)
+		return report.Passing(t.partial()) + ": ", sum.passed()
 	case outcome == assert.Held && sum.harmless < sum.tried:
 		return report.Passing(t.partial()) + ": ", fmt.Sprintf("%s %s, and %d more showed no failure that counts",
 			faults(sum.harmless), harmless, sum.tried-sum.harmless)
@@ -86,7 +94,7 @@ func (t *Test) conclude(d *report.Document) {
 	case d.Test.Outcome == assert.Violated:
 		result = t.defects(d)
 	case d.Test.Outcome == assert.Held && sum.harmless < sum.tried:
-		result = "no failure counts after " + faults(sum.tried)
+		result = sum.passed()
 	case len(t.Findings) == 1:
 		doubt = "" // the row of the baseline run has the reason
 	case doubt != "" && utf8.RuneCountInString(verdict+doubt) <= longestLastLine:

@@ -42,12 +42,12 @@ func TestSummary(t *testing.T) {
 		"hangs":          "NOT SAFE: 1 of 1 fault left the program stuck" + others,
 		"reordered":      "NOT SAFE: 1 of 1 fault reordered messages" + others,
 		"stuck-and-lost": "NOT SAFE: 1 of 1 fault left the program stuck and lost a message" + others,
-		"accepted":       "PASSED: no failure counts after 1 fault" + others + "; 1 tolerated",
+		"accepted":       "PASSED: 1 fault found only tolerated defects" + others + "; 1 tolerated",
 		"event-repeated": "SAFE: 1 of 1 fault " + once + others + "; warning, an event was repeated",
 		"effect-missed":  "PASSED: 1 of 1 fault " + once + "; conditions: effects" + others + "; different after the faults: POST /mails",
 
 		"effect-missed-strict": "NOT SAFE: effects, missing: POST /mails" + others,
-		"worker-lost": "SAFE: no failure counts after 1 fault" +
+		"worker-lost": "SAFE: 1 fault found no defect" +
 			"; conditions: workers; not tried: crash, shutdown, connection, errors, instances, slow, resend, malformed, poison",
 		"baseline-empty-probe": "INCONCLUSIVE: no fault was tried, because the baseline run failed: " +
 			"the probe shows none of the messages",
