@@ -73,6 +73,9 @@ func (t *tally) addUntried(f evidence.Finding) {
 	}
 }
 
+// leftOut reports whether a flag has left out any fault.
+func (t *tally) leftOut() bool { return slices.ContainsFunc(t.untried, history.LeftOut) }
+
 // stuckAndLost stands for a fault with both outcomes, so that each fault is counted once.
 const stuckAndLost evidence.Outcome = "stuck and lost"
 
@@ -163,13 +166,15 @@ func (t *Test) status(h fault.Hazard, sum *tally) (_ report.Status, text string)
 		return t.withoutFaults(h, sum)
 	case incomplete > 0:
 		return report.StatusPartlyTried, sum.partly()
+	case t.History.Course.Stage != history.Complete: // the findings lack the faults that were still to come
+		return report.StatusPartlyTried, sum.partly() + " before the test ended early"
 	}
 	return report.StatusOK, fmt.Sprintf("ok (%s)", faults(sum.tried))
 }
 
 // withoutFaults is status for a hazard of which no fault has struck.
 func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text string) {
-	p, course := &t.History.Profile, t.History.Course
+	p, course, all := &t.History.Profile, t.History.Course, t.tally("")
 	switch {
 	case sum.untried != nil:
 		return report.StatusNotTried, "not tried: " + sum.untried[0]
@@ -181,6 +186,10 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 		return report.StatusNotApplicable, "does not apply: the messages of a life cycle share their queue or partition"
 	case beyondSource(h, p.Source) != "":
 		return report.StatusNotApplicable, "does not apply: " + beyondSource(h, p.Source)
+	case h == fault.Effects && all.leftOut() && all.tried > 0: // they show only in the faults of the other hazards
+		return report.StatusPartlyTried, "checked in only " + faults(all.tried)
+	case h == fault.Effects && all.leftOut():
+		return report.StatusNotTried, "not tried: " + all.untried[0]
 	case h == fault.Broker && p.Source.Outlet:
 		return report.StatusOK, "ok: no event is transient"
 	case h == fault.Broker:

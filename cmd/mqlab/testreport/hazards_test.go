@@ -12,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
 func written(t *testing.T, write func(io.Writer) error) string {
@@ -170,5 +171,23 @@ func TestStrictMakesOnlyItsOwnConditionCount(t *testing.T) {
 				t.Errorf("with its own hazard, %v have failed: %s", failed, got.Summary)
 			}
 		})
+	}
+}
+
+func TestAShortenedTestCallsNoHazardOK(t *testing.T) {
+	for name, shorten := range map[string]func(*history.History){
+		"crash": func(h *history.History) {
+			h.Course.Stage, h.Course.Interrupted, h.Course.Looked = history.Faults, true, len(h.Trials)
+		},
+		"effects": func(h *history.History) {
+			h.Trials = append(h.Trials, history.Trial{Kind: fault.FailWrite.ID, NotTried: history.LeftOutByOnly})
+		},
+	} {
+		test := load(t, "safe")
+		shorten(test.History)
+		hazards := Judge(test.History, test.Lab, test.Dir).hazards()
+		if got := withStatus(hazards, report.StatusPartlyTried); !slices.Equal(got, []string{name}) {
+			t.Errorf("%v are partly tried, want %s: %+v", got, name, hazards)
+		}
 	}
 }
