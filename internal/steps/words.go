@@ -2,6 +2,8 @@ package steps
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -70,6 +72,16 @@ func Noun(m moment.Moment) string {
 
 // String describes the step, as in "INSERT orders, COMMIT".
 func (s Step) String() string { return Describe(s.Moments) }
+
+// Name quotes a step of the path in a sentence. Steps that read alike get their numbers, as in the names of faults.
+func (c Comparison) Name(step Step) string {
+	alike := slices.DeleteFunc(slices.Clone(c.Path), func(s Step) bool { return s.String() != step.String() })
+	name := `"` + step.String() + `"`
+	if len(alike) < 2 {
+		return name
+	}
+	return fmt.Sprintf("%s (no. %d)", name, 1+slices.IndexFunc(alike, func(s Step) bool { return s.At == step.At }))
+}
 
 // Describe names the changes of a unit, or the query of a unit without any.
 func Describe(unit moment.Line) string {

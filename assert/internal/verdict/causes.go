@@ -37,7 +37,7 @@ var (
 		reason:  "its redelivery was acknowledged without the work",
 	}
 	skippedAfter   = skipped.with("%s was its last write before the fault, and the redelivery was skipped", "")
-	skippedStep    = skipped.with(`its redelivery was acknowledged without the step "%s"`, "")
+	skippedStep    = skipped.with("its redelivery was acknowledged without the step %s", "")
 	skippedInBatch = skipped.with("it came in a batch with messages that were already stored, and the batch's write did not store it",
 		"let the write of a batch go on after a duplicate, as an unordered insert or an upsert does")
 	rewritten = &cause{

@@ -72,42 +72,53 @@ func (r remedy) againstGap() string {
 	if len(work) < 2 {
 		return ""
 	}
-	missing := slices.Clone(work[1:])
-	if r.Own != nil {
-		missing = slices.DeleteFunc(r.Missing(), func(s steps.Step) bool { return s.Last().Relayed })
+	if r.Own == nil { // only an advice that suits every gap is safe
+		return together(work[0], work[1:])
 	}
+	missing := slices.DeleteFunc(r.Missing(), func(s steps.Step) bool { return s.Last().Relayed })
 	done := slices.DeleteFunc(work, func(s steps.Step) bool {
 		return slices.ContainsFunc(missing, func(m steps.Step) bool { return m.At == s.At })
 	})
 	if len(done) == 0 || len(missing) == 0 {
 		return ""
 	}
-	return joining(done[0], missing)
+	return r.joining(done[0], missing)
 }
 
 // joining says how the missing steps can be tied to the first step, by which the program knows a message.
-func joining(first steps.Step, missing []steps.Step) string {
-	apart := slices.IndexFunc(missing, func(s steps.Step) bool {
+func (r remedy) joining(first steps.Step, missing []steps.Step) string {
+	next := missing[max(0, elsewhere(first, missing))]
+	if !slices.Contains([]steps.Store{steps.Call, steps.Mail, steps.Broker}, next.Store()) {
+		return cmp.Or(together(first, missing), "move the step "+r.Name(first)+" to the end, and make the steps before it safe to repeat")
+	}
+	advice := "do the " + steps.Noun(next.Last()) + " also when the message is already stored"
+	if first.Store() == steps.SQL {
+		advice += ", or queue it in an outbox table in the same transaction"
+	}
+	return advice
+}
+
+// elsewhere returns the index of a step that goes to another database than the first step, or -1.
+func elsewhere(first steps.Step, others []steps.Step) int {
+	return slices.IndexFunc(others, func(s steps.Step) bool {
 		return s.Store() != first.Store() || s.Last().Database() != first.Last().Database()
 	})
-	switch next := missing[max(0, apart)]; {
-	case slices.Contains([]steps.Store{steps.Call, steps.Mail, steps.Broker}, next.Store()):
-		advice := "do the " + steps.Noun(next.Last()) + " also when the message is already stored"
-		if first.Store() == steps.SQL {
-			advice += ", or queue it in an outbox table in the same transaction"
-		}
-		return advice
-	case apart >= 0:
-	case first.Store() == steps.SQL && first.Last().Commits():
+}
+
+// together says how some steps can take effect as a whole, or returns "" if they cannot.
+func together(first steps.Step, others []steps.Step) string {
+	switch store := first.Store(); {
+	case elsewhere(first, others) >= 0:
+	case store == steps.SQL && first.Last().Commits():
 		return "make these writes in one transaction, with a single commit at its end"
-	case first.Store() == steps.SQL:
+	case store == steps.SQL:
 		return "make these writes in one transaction; autocommit and a DDL statement commit early"
-	case first.Store() == steps.Redis:
+	case store == steps.Redis:
 		return "run the check and all these commands as one Lua script, which Redis does not interrupt"
-	case first.Store() == steps.MongoDB:
+	case store == steps.MongoDB:
 		return "make these writes in one transaction, or as a single update of one document"
 	}
-	return "move the step \"" + first.String() + "\" to the end, and make the steps before it safe to repeat"
+	return ""
 }
 
 // againstRepetition is for work that was done twice. It returns "" if a unique key and a transaction fit.
@@ -125,7 +136,7 @@ func (r remedy) againstRepetition() string {
 		steps.File:    "make the write safe to repeat: look for the message's ID in the file first, or give each message a file of its own",
 		steps.Call:    "send an idempotency key that is derived from the message, and let the server drop a repeated request",
 	}
-	return cmp.Or(stores[suspects[0].Store()], "make the step \""+suspects[0].String()+"\" safe to repeat, for example by a key that is derived from the message")
+	return cmp.Or(stores[suspects[0].Store()], "make the step "+r.Name(suspects[0])+" safe to repeat, for example by a key that is derived from the message")
 }
 
 // againstRace is for two instances that have both passed a check. It returns "" for any other failure.

@@ -94,3 +94,25 @@ func TestTwoInstancesThatBothCallAreARace(t *testing.T) {
 		t.Errorf("the finding is %+v", f)
 	}
 }
+
+func TestAdviceDoesNotGuessTheMissingStep(t *testing.T) {
+	seen, paid := inSQL("INSERT INTO seen"), inSQL("INSERT INTO paid")
+	for want, path := range map[string]moment.Line{
+		"make these writes in one transaction": {seen, paid},
+		"":                                     {seen, paid, {Verb: moment.Send, Target: "index", Text: "PUT /orders"}},
+	} {
+		h := followed(t, "skipped", path, nil, nil)
+		h.Trials[1].Timeline = history.Timeline{}
+		if got, _, _ := strings.Cut(Findings(h)[1].Advice, ";"); got != want {
+			t.Errorf("the advice for %v is %q, want %q", path, got, want)
+		}
+	}
+}
+
+func TestTheReasonTellsEqualStepsApart(t *testing.T) {
+	commit := moment.Moment{Verb: "remove", Target: "ledger.db", Text: "COMMIT"}
+	f := Findings(followed(t, "skipped", moment.Line{commit, commit}, moment.Line{commit}, nil))[1]
+	if want := `without the step "COMMIT ledger.db" (no. 2)`; !strings.HasSuffix(f.Reason, want) {
+		t.Errorf("the reason is %q, want %q", f.Reason, want)
+	}
+}

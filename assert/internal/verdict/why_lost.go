@@ -104,7 +104,7 @@ func (v *view) whyRedeliveryFailed(m *history.Message) (c *cause, detail string)
 	rewrote, stored := slices.ContainsFunc(again, writes), slices.ContainsFunc(got.Finished(), writes)
 	switch {
 	case again != nil && missing != nil && stored:
-		return skippedStep, missing[0].String()
+		return skippedStep, got.Name(missing[0])
 	case !rewrote || missing != nil:
 	case stored && steps.Comparison{Path: got.Path, Own: got.Finished()}.Missing() == nil:
 		return rewritten, ""

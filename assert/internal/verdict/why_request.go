@@ -145,7 +145,7 @@ func forRequests(c *cause) *cause {
 	words, ok := map[*cause][2]string{
 		skipped:        {"the repeated request was answered without the work", ""},
 		skippedAfter:   {skip, ""},
-		skippedStep:    {`the repeated request was answered without the step "%s"`, ""},
+		skippedStep:    {"the repeated request was answered without the step %s", ""},
 		abandoned:      {"stored and answered, but never finished after a fault %s", abandoned.advice},
 		notShown:       {"answered after a write for it, but missing from the probe", ""},
 		ackedUndone:    {"answered, but missing from the probe", ""},
