@@ -1,46 +1,55 @@
 package steps
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
+)
 
 // Attempt is the work of one instance for one message.
 type Attempt struct {
 	Message string
 	Steps   []Step // with the queries
+
+	changes []Step // of the contested data
 }
 
 func (a Attempt) instance() int { return a.Steps[0].Instance() }
 
-// span returns the positions of the first and the last moment between the delivery and the ack.
+func (a Attempt) lastChange() Step { return a.changes[len(a.changes)-1] }
+
+// span returns the positions of the first request and of the end of the last contested change.
 func (a Attempt) span() (first, last int) {
-	first, last = None, None
-	for _, s := range a.Steps {
-		if s.Last().Works() {
-			if last = s.End(); first == None {
-				first = s.Positions[0]
-			}
-		}
-	}
-	return first, last
+	begins := slices.IndexFunc(a.Steps, func(s Step) bool { return s.Last().Works() })
+	return a.Steps[begins].Positions[0], a.lastChange().End()
 }
 
 func (a Attempt) overlaps(b Attempt) bool {
 	first, last := a.span()
 	from, to := b.span()
-	return first != None && from != None && first < to && from < last
+	return first < to && from < last
 }
 
-// Race returns two attempts by different instances, the earlier one first. If the message with a number has had two
-// such attempts, those are returned. Otherwise one attempt is for that message, and the other overlaps it. An empty
-// number stands for any message.
-func (r Run) Race(number string) (race [2]Attempt, found bool) {
-	all := r.attempts()
-	sameMessage := func(a, b Attempt) bool { return a.Message == b.Message && (number != "" || a.overlaps(b)) }
+// repeats reports whether two attempts have made the same contested change for the same message.
+func (a Attempt) repeats(b Attempt) bool {
+	return a.Message == b.Message && slices.ContainsFunc(a.changes, func(s Step) bool {
+		return slices.ContainsFunc(b.changes, func(o Step) bool { return key(o.Moments) == key(s.Moments) })
+	})
+}
+
+// Race returns two attempts by different instances that have both made a contested change, the earlier one first. If the
+// message with a number has had two such attempts, those are returned. Otherwise one attempt is for that message, and the
+// other overlaps it. An empty number stands for any message.
+func (r Run) Race(number string, contested func(Step) bool) (race [2]Attempt, found bool) {
+	all := r.attempts(contested)
+	sameMessage := func(a, b Attempt) bool { return a.repeats(b) && (number != "" || a.overlaps(b)) }
 	for _, competes := range []func(a, b Attempt) bool{sameMessage, Attempt.overlaps} {
 		for i, a := range all {
 			for _, b := range all[i+1:] {
 				concerned := number == "" || a.Message == number || b.Message == number
 				if concerned && a.instance() != b.instance() && competes(a, b) {
-					return [2]Attempt{a, b}, true
+					return [2]Attempt{r.shown(a), r.shown(b)}, true
 				}
 			}
 		}
@@ -48,8 +57,8 @@ func (r Run) Race(number string) (race [2]Attempt, found bool) {
 	return race, false
 }
 
-// attempts returns those that have changed something.
-func (r Run) attempts() (all []Attempt) {
+// attempts returns those that have made a contested change.
+func (r Run) attempts(contested func(Step) bool) (all []Attempt) {
 	for _, s := range r.Steps() {
 		for _, number := range s.Messages {
 			i := slices.IndexFunc(all, func(a Attempt) bool { return a.Message == number && a.instance() == s.Instance() })
@@ -57,10 +66,35 @@ func (r Run) attempts() (all []Attempt) {
 				i, all = len(all), append(all, Attempt{Message: number})
 			}
 			all[i].Steps = append(all[i].Steps, s)
+			if s.Works() && s.Result == Done && contested(s) {
+				all[i].changes = append(all[i].changes, s)
+			}
 		}
 	}
-	changes := func(s Step) bool { return s.Works() && s.Result == Done }
 	return slices.DeleteFunc(all, func(a Attempt) bool {
-		return !slices.ContainsFunc(a.Steps, changes) || slices.ContainsFunc(a.Steps, func(s Step) bool { return s.doubtful })
+		return a.changes == nil || slices.ContainsFunc(a.Steps, func(s Step) bool { return s.doubtful })
 	})
+}
+
+// shown returns an attempt without the work that follows its part in the race, such as that of a relay.
+func (r Run) shown(a Attempt) Attempt {
+	change := a.lastChange()
+	later := func(s Step) bool { return s.End() > change.End() && !s.Last().Settles() }
+	a.Steps = slices.Concat(r.pollFor(change), slices.DeleteFunc(a.Steps, later))
+	return a
+}
+
+// pollFor returns the query by which an instance has found work after the ack, if there is one: its latest query on a
+// table of the change. Such a query names no message.
+func (r Run) pollFor(change Step) []Step {
+	for _, s := range slices.Backward(r.unattributed()) {
+		_, table := units.Table(s.Last())
+		onTable := func(m moment.Moment) bool { _, changed := units.Table(m); return changed == table }
+		earlier := s.Instance() == change.Instance() && s.End() < change.Positions[0]
+		polls := s.Reads() && table != "" && mentionsOf(s.Moments) == nil
+		if change.Last().Late && earlier && polls && slices.ContainsFunc(change.Moments, onTable) {
+			return []Step{s}
+		}
+	}
+	return nil
 }

@@ -118,7 +118,9 @@ func OfPath(path moment.Line) (all []Step) {
 func takesEffect(m moment.Moment) bool { return m.TakesEffect() && !m.InTransaction && !m.Chore }
 
 // Steps returns the steps for all messages, in the order in which they have ended.
-func (r Run) Steps() (all []Step) {
+func (r Run) Steps() []Step { return attribute(r.unattributed(), r) }
+
+func (r Run) unattributed() (all []Step) {
 	line, strike, struck := r.line()
 	for _, u := range unitsOf(line) {
 		s := Step{Unit: u, At: None, AfterFault: u.End() >= strike, Struck: slices.Contains(u.Positions, struck)}
@@ -136,7 +138,7 @@ func (r Run) Steps() (all []Step) {
 		}
 		all = append(all, s)
 	}
-	return attribute(all, r)
+	return all
 }
 
 // line joins the moments that have happened or failed. It also returns the position at which the fault has come, and

@@ -98,10 +98,34 @@ func TestADelayedWriteComesAfterItsRival(t *testing.T) {
 		After:  lineOf("2 delivery 8; 2 SELECT:stock 8; 2 UPDATE:stock 8; 2 ack 8; 1 ack 7"),
 		Last:   Delayed,
 	}
-	if race, found := r.Race(""); !found || race[0].Message != "7" || race[1].Message != "8" {
+	if race, found := r.Race("", Step.Works); !found || race[0].Message != "7" || race[1].Message != "8" {
 		t.Errorf("the race is between %q and %q", race[0].Message, race[1].Message)
 	}
-	if _, found := r.Race("5"); found {
+	if _, found := r.Race("5", Step.Works); found {
 		t.Error("a message that was finished earlier has a rival")
+	}
+}
+
+func TestACrashedInstanceIsNoRivalOfThoseThatTakeOverItsWork(t *testing.T) {
+	r := Run{
+		Path:   lineOf("1 delivery 1; 1 INSERT:inbox 1; 1 ack 1; 1 SELECT:inbox; 1 UPDATE:inbox 1"),
+		Before: lineOf("1 delivery 7; 1 INSERT:inbox 7; 1 ack 7"),
+		After:  lineOf("2 SELECT:inbox; 3 SELECT:inbox; 2 UPDATE:inbox 7; 3 UPDATE:inbox 7"),
+	}
+	for i := range r.After {
+		r.After[i].Late = true
+	}
+	race, _ := r.Race("7", Step.Works)
+	if got, want := fmt.Sprint(race[0].instance(), race[0].Steps, race[1].instance()), "2 [SELECT inbox UPDATE inbox] 3"; got != want {
+		t.Errorf("the race is %s, want %s", got, want)
+	}
+}
+
+func TestARelayIsNoRivalForOtherData(t *testing.T) {
+	r := Run{After: lineOf("1 delivery 6; 1 UPDATE:stock 6; 2 publish 6; 1 ack 6; 1 publish 6; " +
+		"1 delivery 7; 2 delivery 8; 1 SELECT:stock 7; 2 SELECT:stock 8; 2 UPDATE:stock 8; 1 UPDATE:stock 7; 1 ack 7; 1 publish 7")}
+	race, _ := r.Race("", func(s Step) bool { return s.Store() == SQL })
+	if got, want := fmt.Sprint(race[0].Steps, " ", race[1].Message), "[delivery SELECT stock UPDATE stock ack] 8"; got != want {
+		t.Errorf("the race is %s, want %s", got, want)
 	}
 }

@@ -61,7 +61,7 @@ func (t *teller) follow(h *history.History) {
 	if harmed != nil {
 		t.victim = *harmed
 	}
-	if race, found := run.Race(t.victim.Number); found && t.overlaps() {
+	if race, found := run.Race(t.victim.Number, t.suspect); found && t.overlaps() {
 		t.rivals = &race
 	}
 	shows := func(m *history.Message) bool {
@@ -97,19 +97,23 @@ func (t *teller) credible(c steps.Comparison) steps.Comparison {
 	return c
 }
 
+// suspect reports whether a step may have changed the data in which the finding shows.
+func (t *teller) suspect(s steps.Step) bool {
+	if !slices.ContainsFunc(t.one, t.damages) { // the commits of SQLite do not show their tables
+		return s.Store() != steps.Broker || !slices.ContainsFunc(t.one, moment.Moment.Changes)
+	}
+	return slices.ContainsFunc(s.Moments, t.damages)
+}
+
 // departs reports whether the subject's steps account for harm that belongs to no message of the fault.
 func (t *teller) departs() bool {
-	damages := func(s steps.Step) bool { return slices.ContainsFunc(s.Moments, t.damages) }
-	if !slices.ContainsFunc(t.steps.Path, damages) { // the commits of SQLite do not show their tables
-		damages = func(s steps.Step) bool { return s.Store() != steps.Broker }
-	}
 	switch {
 	case t.victim.ID != "": // an earlier message is gone
 		return slices.ContainsFunc(t.steps.Own, func(s steps.Step) bool { return s.Struck }) || t.struckAtSubject()
 	case t.finding.Outcome == evidence.Duplicated:
-		return slices.ContainsFunc(t.steps.Repeated(), damages)
+		return slices.ContainsFunc(t.steps.Repeated(), t.suspect)
 	}
-	return slices.ContainsFunc(t.steps.Missing(), damages)
+	return slices.ContainsFunc(t.steps.Missing(), t.suspect)
 }
 
 func (t *teller) story() *report.Story {

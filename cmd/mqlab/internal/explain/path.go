@@ -131,7 +131,7 @@ func (p path) placeOfStatement(m moment.Moment) *moment.Frame {
 	if at == none {
 		return nil
 	}
-	return p.place(beat{at: at, statement: !m.Commits()})
+	return p.place(beat{at: at, statement: true})
 }
 
 // identity is the same for beats from the same code.
