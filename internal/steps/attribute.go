@@ -8,7 +8,7 @@ import (
 
 // handler follows which messages an instance works on.
 type handler struct {
-	usual  map[string]int // how often a message without a fault gets each step
+	usual  map[string]int // see perArrival
 	run    *Run
 	known  map[string]bool // the messages on which any instance has worked
 	inHand []string
@@ -19,10 +19,7 @@ type handler struct {
 
 // attribute gives each step its messages, and drops the steps that work on none, such as a migration.
 func attribute(all []Step, r Run) []Step {
-	usual, known, handlers := map[string]int{}, map[string]bool{}, map[int]*handler{}
-	for _, s := range OfPath(r.Path) {
-		usual[key(s.Moments)]++
-	}
+	usual, known, handlers := perArrival(r.Path), map[string]bool{}, map[int]*handler{}
 	for i, s := range all {
 		h := handlers[s.Instance()]
 		if h == nil {
@@ -32,6 +29,20 @@ func attribute(all []Step, r Run) []Step {
 		all[i].Messages, all[i].doubtful = h.follow(s)
 	}
 	return slices.DeleteFunc(all, func(s Step) bool { return s.Messages == nil })
+}
+
+// perArrival counts how often each step follows a single arrival without a fault, at most.
+func perArrival(path moment.Line) map[string]int {
+	most, since := map[string]int{}, map[string]int{}
+	for _, s := range OfPath(path) {
+		if s.Arrives() {
+			clear(since)
+		}
+		k := key(s.Moments)
+		since[k]++
+		most[k] = max(most[k], since[k])
+	}
+	return most
 }
 
 func (h *handler) follow(s Step) (messages []string, doubtful bool) {

@@ -38,7 +38,7 @@ func (c Comparison) locate(own, next int) int {
 	s, k := c.Own[own], key(c.Own[own].Moments)
 	var all, ahead []int
 	for n, p := range c.Path {
-		if key(p.Moments) != k || s.Arrives() && p.Last().Part != s.Last().Part {
+		if key(p.Moments) != k {
 			continue
 		}
 		if all = append(all, n); n >= next && !slices.ContainsFunc(c.Path[next:n], Step.Arrives) {
@@ -48,23 +48,39 @@ func (c Comparison) locate(own, next int) int {
 	switch {
 	case len(all) == 1:
 		return all[0]
+	case s.Arrives():
+		return c.inTurn(own, all)
 	case len(ahead) == 0:
 		return None
-	case s.AfterFault && !s.Struck && s.Works() && c.left(own) < len(ahead): // it is unknown which ones the program skips
+	case s.AfterFault && !s.Struck && s.Works() && c.unplaced(own) != len(ahead): // it is unknown which ones the program skips or adds
 		return None
 	}
 	return ahead[0]
 }
 
-// left counts the steps like an own step, from that one to the next arrival at its instance.
-func (c Comparison) left(own int) (count int) {
-	first := c.Own[own]
-	for _, s := range c.Own[own:] {
+// inTurn is locate for a message of a life cycle, whose parts have the same number. They first arrive in their order,
+// and nothing shows which of them comes again.
+func (c Comparison) inTurn(own int, arrivals []int) int {
+	sent := slices.DeleteFunc(arrivals, func(n int) bool { return c.Path[n].Last().Part > c.Own[own].Last().Part })
+	for _, n := range sent {
+		if len(sent) == 1 || !slices.ContainsFunc(c.Own[:own], func(s Step) bool { return s.At == c.Path[n].At }) {
+			return n
+		}
+	}
+	return None
+}
+
+// unplaced counts the steps like an own step that have no position yet, between two arrivals at its instance.
+func (c Comparison) unplaced(own int) (count int) {
+	step := c.Own[own]
+	for i, s := range c.Own {
 		switch {
-		case s.Instance() != first.Instance():
-		case s.Arrives():
+		case s.Instance() != step.Instance():
+		case s.Arrives() && i > own:
 			return count
-		case key(s.Moments) == key(first.Moments):
+		case s.Arrives():
+			count = 0
+		case s.At == None && key(s.Moments) == key(step.Moments):
 			count++
 		}
 	}
@@ -84,7 +100,10 @@ func (c Comparison) Times(at int) (times int) {
 // Missing returns the work of the path that the message has certainly not got.
 func (c Comparison) Missing() (missing []Step) {
 	for _, p := range c.Path {
-		mayBe := func(s Step) bool { return s.At == None && s.Result == Done && key(s.Moments) == key(p.Moments) }
+		mayBe := func(s Step) bool {
+			caughtUp := p.Last().Relayed && s.At > p.At // a relay takes all waiting rows at once
+			return (s.At == None || caughtUp) && s.Result == Done && key(s.Moments) == key(p.Moments)
+		}
 		idle := func(s Step) bool { return s.At == p.At && s.Result == NoRow && p.Last().Unchanged }
 		unseen := c.Own != nil && p.Works() && c.Times(p.At) == 0
 		if unseen && !slices.ContainsFunc(c.Own, mayBe) && !slices.ContainsFunc(c.Own, idle) {
@@ -92,6 +111,24 @@ func (c Comparison) Missing() (missing []Step) {
 		}
 	}
 	return missing
+}
+
+// PassedOver returns the first work of the path for an arrival that the program has settled without any change.
+func (c Comparison) PassedOver() (work Step, found bool) {
+	var arrival *Step
+	for _, s := range c.Own {
+		switch {
+		case s.Arrives():
+			arrival = &s
+		case s.Works() && s.Result != NoRow:
+			arrival = nil
+		case s.Last().Settles() && arrival != nil && arrival.At != None:
+			if i := slices.IndexFunc(c.Path, func(p Step) bool { return p.At > arrival.At && p.Works() }); i >= 0 {
+				return c.Path[i], true
+			}
+		}
+	}
+	return Step{}, false
 }
 
 // Repeated returns the work of the path that has taken effect more than once.

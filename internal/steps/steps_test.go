@@ -43,6 +43,7 @@ func TestTheStepsOfAMessage(t *testing.T) {
 	const (
 		twoWrites  = "1 delivery 1; 1 INSERT:seen 1; 1 UPDATE:stock; 1 ack 1"
 		twoCommits = "1 delivery 1; 1 commit 1; 1 commit 1; 1 ack 1"
+		cycle      = "1 delivery 1; 1 INSERT:orders 1; 1 ack 1; 1 delivery 1; 1 UPDATE:orders 1; 1 ack 1"
 	)
 	for name, c := range map[string]struct {
 		path, before, after string
@@ -67,6 +68,16 @@ func TestTheStepsOfAMessage(t *testing.T) {
 		},
 		"one of two equal commits could be either": {
 			twoCommits, "1 delivery 7; 1 commit 7", "2 delivery 7; 2 commit 7; 2 ack 7", Untouched, false, "[0 1 0 -1 3] [] []",
+		},
+		"one of too many commits could be any": {
+			twoCommits, "1 delivery 7; 1 commit 7", "1 commit 7; 1 commit 7", Untouched, false, "[0 1 -1 -1] [] []",
+		},
+		"a batch brings both messages of a life cycle": {
+			cycle, "1 delivery 7; 1 delivery 7; 1 INSERT:orders 7", "2 delivery 7", Untouched, false, "[0 3 1 -1] [4] []",
+		},
+		"the page of a later message also holds a finished one": {
+			"1 delivery 1; 1 commit 1; 1 ack 1; 1 delivery 1; 1 commit 1; 1 ack 1",
+			"1 delivery 8; 1 commit 8; 1 ack 8; 1 delivery 7; 1 commit 7,8; 1 ack 7; 1 delivery 8; 1 commit 7,8", "", Untouched, false, "[0 1 2] [4] []",
 		},
 		"both commits come again": {
 			twoCommits, "1 delivery 7; 1 commit 7", "2 delivery 7; 2 commit 7; 2 commit 7", Untouched, false, "[0 1 0 1 2] [] [1]",
