@@ -21,7 +21,7 @@ func (t *teller) comparison() *report.Comparison {
 	case t.steps.Own == nil, t.kind.Spoils() && t.finding.Outcome != evidence.Lost:
 		return nil
 	}
-	return &report.Comparison{Message: t.subject.ID, Left: "without the fault", Right: "with the fault", Rows: abridged(t.rows())}
+	return &report.Comparison{Message: t.subject.ID, Left: "without the fault", Right: "with the fault", Rows: abridged(joined(folded(t.rows())))}
 }
 
 // rows holds the subject's steps against the path.
@@ -77,13 +77,56 @@ func (t *teller) faultEvent() string {
 	return strings.TrimPrefix(t.event(), "a ")
 }
 
-// withEvent adds something that happens to the program. Events in a row share a line.
+// withEvent adds something that happens to the program.
 func withEvent(rows []report.Row, event string) []report.Row {
-	if last := len(rows) - 1; last >= 0 && rows[last].Event != "" {
-		rows[last].Event += "; " + event
-		return rows
-	}
 	return append(rows, report.Row{Event: event})
+}
+
+// folded shows each series of equal attempts once, with their number.
+func folded(rows []report.Row) (kept []report.Row) {
+	for len(rows) > 0 {
+		length, times := series(rows)
+		kept, rows = append(kept, rows[:length]...), rows[length*times:]
+		switch last := &kept[len(kept)-1]; {
+		case times == 1:
+		case length > 1:
+			kept = withEvent(kept, fmt.Sprintf("and so on, for %d rounds", times))
+		case last.Event != "":
+			last.Event += fmt.Sprintf(" (%d times)", times)
+		default:
+			last.Right += fmt.Sprintf(" (%d times)", times)
+		}
+	}
+	return kept
+}
+
+// series returns the length of the first few rows if they repeat without a step of the path, and how often they come.
+func series(rows []report.Row) (length, times int) {
+	same := func(a, b report.Row) bool { return a.Left+b.Left == "" && fmt.Sprint(a) == fmt.Sprint(b) }
+	for length = 1; 2*length <= len(rows); length++ {
+		times = 1
+		for (times+1)*length <= len(rows) && slices.EqualFunc(rows[:length], rows[times*length:][:length], same) {
+			times++
+		}
+		if times > 1 {
+			return length, times
+		}
+	}
+	return 1, 1
+}
+
+// joined lets the events in a row share a line, unless one of them would stand there twice.
+func joined(rows []report.Row) (kept []report.Row) {
+	for _, r := range rows {
+		last := len(kept) - 1
+		follows := last >= 0 && kept[last].Event != "" && r.Event != ""
+		if follows && !slices.Contains(strings.Split(kept[last].Event, "; "), r.Event) {
+			kept[last].Event += "; " + r.Event
+		} else {
+			kept = append(kept, r)
+		}
+	}
+	return kept
 }
 
 // pathRow returns the row of a step that only the path has at this point. The first arrival needs none.
@@ -92,7 +135,7 @@ func (t *teller) pathRow(index int) []report.Row {
 	if index == 0 && s.Arrives() {
 		return nil
 	}
-	row := report.Row{Place: t.place(beat{at: t.head(s.At)}), Left: s.String()}
+	row := report.Row{Place: t.place(beat{at: t.head(s.At)}), Left: t.label(s)}
 	if slices.ContainsFunc(t.steps.Missing(), func(m steps.Step) bool { return m.At == s.At }) {
 		row.Right, row.Differs = "(left out)", true
 		if t.trial.Overtook && t.struckAtSubject() && slices.Contains(s.Positions, t.struck()) {
@@ -112,20 +155,20 @@ func (t *teller) withOwn(rows []report.Row, r steps.Row) []report.Row {
 		}
 	}
 	if s.Arrives() {
-		again := slices.ContainsFunc(earlier, func(o steps.Step) bool { return o.Arrives() && o.At == s.At })
+		again := slices.ContainsFunc(earlier, func(o steps.Step) bool { return o.Arrives() && (o.At == s.At || s.At == steps.None) })
 		if again || r.Own == 0 && t.subject.Trial != t.index {
-			return withEvent(rows, "the "+noun(s.Last())+" comes again")
+			return withEvent(rows, t.arriving(s)+" comes again")
 		}
-		if r.Own == 0 {
+		if r.Own == 0 && s.At <= 0 {
 			return rows
 		}
 	}
-	row := report.Row{Right: s.String()}
+	row := report.Row{Right: t.label(s)}
 	if s.At != steps.None {
 		row.Place = t.place(beat{at: t.head(s.At)})
 	}
 	if r.Path != steps.None {
-		row.Left = t.steps.Path[r.Path].String()
+		row.Left = t.label(t.steps.Path[r.Path])
 	}
 	if remark := t.remark(s, earlier); remark != "" {
 		row.Right += " (" + remark + ")"
@@ -134,11 +177,27 @@ func (t *teller) withOwn(rows []report.Row, r steps.Row) []report.Row {
 	return append(rows, row)
 }
 
-func noun(arrival moment.Moment) string {
-	if arrival.Verb == moment.Call {
-		return "request"
+// label describes a step in a column.
+func (t *teller) label(s steps.Step) string {
+	if s.Arrives() {
+		return "gets " + t.arriving(s)
 	}
-	return "message"
+	return s.String()
+}
+
+// arriving names what an arrival brings. If the path has several arrivals, they have numbers.
+func (t *teller) arriving(s steps.Step) string {
+	noun := "message"
+	if s.Last().Verb == moment.Call {
+		noun = "request"
+	}
+	switch {
+	case t.handler(len(t.one)) < 2:
+		return "the " + noun
+	case s.At == steps.None:
+		return "a " + noun
+	}
+	return fmt.Sprint(noun, " ", t.handler(s.At)+1)
 }
 
 // takeover explains why a step comes from another instance than the previous one. After a crash that goes without saying.
@@ -160,6 +219,8 @@ func (t *teller) remark(s steps.Step, earlier []steps.Step) string {
 	last := s.Last()
 	to := func(p history.Publication) bool { return p.To == last.Target }
 	switch {
+	case s.Result == steps.Failed && t.kind.Hazard == fault.Hang:
+		return "no answer"
 	case s.Result != steps.Done:
 		return string(s.Result)
 	case last.Verb == moment.Publish && slices.ContainsFunc(t.subject.Unsent, to) && !slices.ContainsFunc(t.subject.Published, to):

@@ -174,6 +174,10 @@ func (t *teller) event() string {
 	switch {
 	case t.kind.Truncates:
 		return "a truncated message"
+	case t.kind == fault.Cancel:
+		return "a cancelled consumer"
+	case t.kind == fault.RestartBroker:
+		return "a restart of the broker"
 	case t.kind.Hazard == fault.Connection && (t.kind.Error != "" || t.kind.Trouble != 0):
 		return "an error"
 	}

@@ -19,7 +19,7 @@ func historyOf(steps string) *history.History {
 	h.Profile.One = moment.Line{{Verb: moment.Delivery}}
 	for i, text := range strings.Split(steps, "; ") {
 		m := moment.Moment{Verb: moment.Send, Operation: text, Own: true, Reads: strings.HasPrefix(text, "SELECT")}
-		if text == moment.Ack || text == moment.Publish {
+		if slices.Contains([]string{moment.Delivery, moment.Ack, moment.Publish}, text) {
 			m = moment.Moment{Verb: text}
 		}
 		m.Numbers = []string{"7"}
@@ -27,6 +27,35 @@ func historyOf(steps string) *history.History {
 		h.Sites = append(h.Sites, history.Site{Moments: []int{i + 1}, Frames: []moment.Frame{{File: "a", Line: i + 1}}})
 	}
 	return h
+}
+
+// replay returns some moments of the path as those of a message at an instance.
+func replay(h *history.History, number string, instance int, positions ...int) (l moment.Line) {
+	for _, i := range positions {
+		m := h.Profile.One[i]
+		m.Numbers, m.Instance = []string{number}, instance
+		l = append(l, m)
+	}
+	return l
+}
+
+// storyOf tells how a trial has harmed its only message. The last moment of work is the struck one.
+func storyOf(h *history.History, kind *fault.Kind, work, recovery moment.Line, outcome evidence.Outcome, cause string) *report.Story {
+	trial := history.Trial{Kind: kind.ID, Where: "before a step", Timeline: history.Timeline{Work: work, Recovery: recovery, Followed: true}}
+	if len(work) > 0 {
+		trial.Before = &work[len(work)-1]
+	}
+	h.Trials = []history.Trial{{}, trial}
+	failure := evidence.Finding{Outcome: outcome, Cause: cause, Messages: []evidence.Handled{{ID: "m", Outcome: outcome}}}
+	return Tell(h, []evidence.Finding{{}, failure})[1]
+}
+
+func textOf(s *report.Story) string {
+	text := fmt.Sprint(s.Title, " at ", s.Place)
+	for _, r := range s.Comparison.Rows {
+		text += fmt.Sprintf("\n%s|%s|%s%s", report.ShortPlace(r.Place), r.Left, r.Right, r.Event)
+	}
+	return text
 }
 
 func TestTheLineOfEachKindOfDefect(t *testing.T) {
@@ -91,13 +120,8 @@ func TestTheLineInALifeCycle(t *testing.T) {
 // The fault strikes at the ack of one message, while another message has only been stored.
 func TestTheStepsAreThoseOfTheHarmedMessage(t *testing.T) {
 	h := historyOf("INSERT INTO paid; publish; ack")
-	of := func(number string, instance int, positions ...int) (l moment.Line) {
-		for _, i := range positions {
-			m := h.Profile.One[i]
-			m.Numbers, m.Instance = []string{number}, instance
-			l = append(l, m)
-		}
-		return l
+	of := func(number string, instance int, positions ...int) moment.Line {
+		return replay(h, number, instance, positions...)
 	}
 	trial := history.Trial{Kind: fault.Kill.ID, Where: "before ack", Before: &of("6", 1, 3)[0]}
 	trial.Fault.Messages, trial.Timeline.Followed = 6, true
@@ -105,10 +129,7 @@ func TestTheStepsAreThoseOfTheHarmedMessage(t *testing.T) {
 	h.Trials = []history.Trial{{}, trial}
 	failure := evidence.Finding{Outcome: evidence.Lost, Cause: "event-lost", Messages: []evidence.Handled{{ID: "m", Outcome: evidence.Lost}}}
 	s := Tell(h, []evidence.Finding{{}, failure})[1]
-	got := s.Title + " at " + s.Place.String()
-	for _, r := range s.Comparison.Rows {
-		got += fmt.Sprintf("\n%s|%s|%s%s", report.ShortPlace(r.Place), r.Left, r.Right, r.Event)
-	}
+	got := textOf(s)
 	const want = `a crash between the write and the publish loses an event at a:1
 a:1|INSERT paid|INSERT paid
 ||crash; the message comes again
@@ -141,5 +162,29 @@ func TestAWrapperGivesWayToItsCaller(t *testing.T) {
 	}
 	if got := fmt.Sprint(Located(h)[2].Stack); got != "[a:2]" {
 		t.Errorf("the second insert comes from %s", got)
+	}
+}
+
+func TestASeriesOfAttemptsIsShownOnce(t *testing.T) {
+	h := historyOf("INSERT INTO paid; ack")
+	recovery := slices.Concat(replay(h, "7", 2, 0, 0, 0, 1, 0, 1, 0, 1, 0, 1))
+	const want = `a crash between the write and the ack leaves the program stuck at a:1
+a:1|INSERT paid|INSERT paid
+||crash; the message comes again (3 times)
+a:1||INSERT paid (again)
+||the message comes again; and so on, for 3 rounds
+a:1||INSERT paid (again)
+a:2|ack|`
+	if got := textOf(storyOf(h, fault.Kill, replay(h, "7", 1, 0, 1, 2), recovery, evidence.Stuck, "circles")); got != want {
+		t.Errorf("the story is\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestAMessageThatComesTooEarlyIsBlamedIfItHasChangedNothing(t *testing.T) {
+	h := historyOf("INSERT INTO paid; ack; delivery; UPDATE paid SET state; ack")
+	h.Profile.One[3].Within, h.Profile.One[5].Within, h.Messages[0].Sequence = "refunds", "refunds", []int{2, 1}
+	got := textOf(storyOf(h, fault.Swap, nil, replay(h, "7", 1, 3, 5, 0, 1, 2), evidence.Lost, "out-of-order"))
+	if !strings.Contains(got, "loses a message at a:4\n") || !strings.Contains(got, "gets message 2") {
+		t.Errorf("the story is\n%s", got)
 	}
 }

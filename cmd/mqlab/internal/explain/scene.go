@@ -33,6 +33,9 @@ func present(beats ...beat) []beat {
 	return slices.DeleteFunc(beats, func(b beat) bool { return b.at == none })
 }
 
+// sceneAt returns the scene of a single step that is to blame, wherever the fault has struck.
+func sceneAt(b beat) scene { return scene{beats: present(b), blamed: present(b)} }
+
 // around returns the scene of a fault between two beats, of which one may be missing.
 func (t *teller) around(before beat, event string, after beat) scene {
 	sc := scene{
@@ -77,7 +80,7 @@ func (t *teller) outsideThePath() bool {
 func (t *teller) scene() scene {
 	// When the order of the messages has done the damage, the step at the fault would be a wrong line.
 	if slices.Contains([]string{"erased", "out-of-order"}, t.finding.Cause) && !slices.IsSorted(t.victim.Sequence) {
-		return t.undoing()
+		return t.disorder()
 	}
 	if t.outsideThePath() {
 		return scene{}
@@ -89,8 +92,7 @@ func (t *teller) scene() scene {
 		return sc
 	}
 	if at := t.batch(); at != none {
-		failed := beat{at, "did not store it", true}
-		return scene{beats: []beat{failed}, blamed: []beat{failed}}
+		return sceneAt(beat{at, "did not store it", true})
 	}
 	sc := t.strike()
 	if at := t.repeated(); at != none {
@@ -159,7 +161,9 @@ func (t *teller) failure(at int) scene {
 		before.at = none
 	}
 	sc := t.around(before, t.kind.Error, failed)
-	sc.where = " at the " + t.noun(failed)
+	if sc.where = " at the " + t.noun(failed); t.kind.Hazard == fault.Hang { // the event names the call
+		sc.where = ""
+	}
 	if lost {
 		sc.beats = append(sc.beats, present(beat{at: onward, state: "done anyway"})...)
 	}

@@ -127,9 +127,12 @@ func (t *teller) damages(m moment.Moment) bool {
 	return m.Changes() && lasts(m) && names(t.damaged(), m.Target)
 }
 
-// undoing returns the scene of a late message that has overwritten the end of its life cycle. After any other disorder,
-// either handler may be at fault, and the scene is empty.
-func (t *teller) undoing() scene {
+// disorder returns the scene of an early message that has changed nothing, or of a late one that has overwritten the end
+// of its life cycle. Otherwise either handler may be at fault, and the scene is empty.
+func (t *teller) disorder() scene {
+	if work, found := t.steps.PassedOver(); found && t.finding.Cause == "out-of-order" {
+		return sceneAt(beat{at: t.head(work.At), state: "missing"})
+	}
 	writeOf := func(message int) int {
 		return t.only(func(m moment.Moment) bool { return m.Part == message-1 && t.damages(m) })
 	}
