@@ -34,7 +34,7 @@ type testCase struct {
 // truth follows from a program's design. Conditions belongs to SAFE, and the other details to NOT SAFE.
 type truth struct {
 	Verdict, Hazard, Cause string
-	Line                   string   // FILE:LINE of the defect, or noLine; only a truth with a line lists all defects
+	Line                   string   // FILE:LINE of the defect, or noLine
 	Also                   []string // the causes of further defects
 	Conditions             []string
 }
@@ -43,6 +43,7 @@ type truth struct {
 type knownWrong struct {
 	Why      string
 	Says     string // today's verdict; empty: any
+	Line     string // today's line, if only that is wrong; the rest of the truth must then hold
 	InPlace  bool   `yaml:"inPlace"` // the case is right with --sandbox
 	Unsteady bool   // some runs are right by luck
 }
@@ -87,12 +88,10 @@ func (c testCase) check() error {
 	switch t := c.Truth; {
 	case c.Why == "" || c.Run == "":
 		return errors.New("a case needs why and run")
-	case t.Also != nil && t.Line == "":
-		return errors.New("a truth that lists further defects needs a line")
-	case t.Verdict == safe && t.Hazard+t.Cause+t.Line == "":
-	case t.Verdict == notSafe && t.Hazard != "" && t.Cause != "" && t.Conditions == nil:
+	case t.Verdict == safe && t.Hazard+t.Cause+t.Line == "" && t.Also == nil:
+	case t.Verdict == notSafe && !slices.Contains([]string{t.Hazard, t.Cause, t.Line}, "") && t.Conditions == nil:
 	default:
-		return errors.New("a truth is NOT SAFE with a hazard and a cause, or SAFE with its conditions")
+		return errors.New("a truth is NOT SAFE with a hazard, a cause and a line, or SAFE with its conditions")
 	}
 	return nil
 }

@@ -104,7 +104,13 @@ func (t truth) String() string {
 	return result{verdict: t.Verdict, conditions: t.Conditions}.String()
 }
 
-// matches allows further failures beside the true one, because one bug usually fails under several hazards.
+// at returns the truth with another line.
+func (t truth) at(line string) truth {
+	t.Line = line
+	return t
+}
+
+// matches allows further failures of the true defect, because one bug usually fails under several hazards.
 func (t truth) matches(r result) bool {
 	if t.Verdict == notSafe {
 		return r.verdict == notSafe && slices.Contains(r.failures, t.failure()) && t.misreport(r) == ""
@@ -114,9 +120,6 @@ func (t truth) matches(r result) bool {
 
 // misreport names a wrong line or an unlisted defect, or returns "".
 func (t truth) misreport(r result) string {
-	if t.Line == "" {
-		return ""
-	}
 	var lines []string
 	for _, d := range r.defects {
 		_, cause, _ := strings.Cut(d.failures[0], "/")
@@ -163,6 +166,10 @@ func compare(c testCase, r result) (s status, remark string) {
 		return lucky, "remove it from " + knownWrongFile + " if it is now right in every run"
 	case isRight:
 		return fixed, "remove it from " + knownWrongFile
+	case c.known.Line != "" && !c.Truth.at(c.known.Line).matches(r):
+		return wrong, "the truth is " + c.Truth.String() + ", and " + knownWrongFile + " expects it alone at " + c.known.Line
+	case c.known.Line != "":
+		return stillWrong, "the line is " + c.Truth.Line + ". " + c.known.Why
 	case c.known.Says != "" && c.known.Says != r.verdict:
 		return wrong, "the truth is " + c.Truth.String() + ", and " + knownWrongFile + " expects " + c.known.Says
 	}

@@ -19,7 +19,7 @@ func TestCompare(t *testing.T) {
 	finding := func(fields string) string {
 		return `{"runs": [{"report": {"finding": {"outcome": "lost", ` + fields + `}}}]}`
 	}
-	lost, sound := truth{Verdict: notSafe, Hazard: "crash", Cause: "skipped"}, truth{Verdict: safe}
+	lost, sound := truth{Verdict: notSafe, Hazard: "crash", Cause: "skipped", Line: noLine}, truth{Verdict: safe}
 	found, conditional := finding(`"hazard": "crash", "cause": "skipped"`), `{"test": {"conditions": ["resend"]}}`
 	located := func(further string) string {
 		return `{"test": {}, "runs": [{"report": {"finding": {"outcome": "lost", "hazard": "crash", "cause": "skipped"}},
@@ -42,6 +42,9 @@ func TestCompare(t *testing.T) {
 		"a needless line":     {at(noLine), nil, "1", located(""), wrong},
 		"an unlisted defect":  {at("a.py:7"), nil, "1", located(second), wrong},
 		"a listed defect":     {at("a.py:7", "erased"), nil, "1", located(second), right},
+		"a known line":        {at("a.py:8"), &knownWrong{Line: "a.py:7"}, "1", located(""), stillWrong},
+		"a third line":        {at("a.py:8"), &knownWrong{Line: noLine}, "1", located(""), wrong},
+		"known, and more":     {at("a.py:8"), &knownWrong{Line: "a.py:7"}, "1", located(second), wrong},
 		"another verdict":     {lost, nil, "0", "{}", wrong},
 		"another hazard":      {lost, nil, "1", finding(`"hazard": "errors", "cause": "skipped"`), wrong},
 		"another cause":       {lost, nil, "1", finding(`"hazard": "crash", "cause": "erased"`), wrong},
@@ -73,10 +76,10 @@ func TestCompare(t *testing.T) {
 func TestLoadNamesAMistake(t *testing.T) {
 	const valid = "cases: {a: {why: x, run: x, truth: {verdict: SAFE}}}"
 	for want, change := range map[string][2]string{
-		"a hazard and a cause": {"a/cases.yaml", strings.Replace(valid, "SAFE", "NOT SAFE, hazard: crash", 1)},
-		"unknown field":        {"a/cases.yaml", strings.Replace(valid, "SAFE", "SAFE, condition: slow", 1)},
-		"has a case a too":     {"b/cases.yaml", valid},
-		"there is no case b":   {knownWrongFile, "b: {why: x}"},
+		"a cause and a line": {"a/cases.yaml", strings.Replace(valid, "SAFE", "NOT SAFE, hazard: crash, cause: skipped", 1)},
+		"unknown field":      {"a/cases.yaml", strings.Replace(valid, "SAFE", "SAFE, condition: slow", 1)},
+		"has a case a too":   {"b/cases.yaml", valid},
+		"there is no case b": {knownWrongFile, "b: {why: x}"},
 	} {
 		texts := map[string]string{"a/cases.yaml": valid, knownWrongFile: "# none"}
 		texts[change[0]] = change[1]

@@ -1,6 +1,6 @@
 # The cases about which mqlab is wrong today. Remove an entry with its fix.
 # says: today's verdict, so that a case cannot get worse unnoticed. unsteady: some runs are right by luck.
-# inPlace: the case is right with --sandbox.
+# inPlace: the case is right with --sandbox. line: today's line, if nothing else is wrong.
 binary-number-id:
   says: USAGE ERROR
   why: A message has no place for a number that is not written in digits.
