@@ -19,18 +19,44 @@ func (r Run) Compare(number string) Comparison {
 			c.Own = append(c.Own, s)
 		}
 	}
-	reached := map[int]int{} // by instance: the index of the next step of the path
+	cursors := map[int]cursor{} // by instance
 	for i, s := range c.Own {
-		n := c.locate(i, reached[s.Instance()])
-		if n == None {
-			continue
+		n := c.locate(i, cursors[s.Instance()].next)
+		if n != None {
+			c.Own[i].At = c.Path[n].At
 		}
-		if c.Own[i].At = c.Path[n].At; s.Result != Failed && s.Result != Uncommitted {
-			n++
-		}
-		reached[s.Instance()] = n
+		cursors[s.Instance()] = c.advance(cursors[s.Instance()], s, n)
 	}
 	return c
+}
+
+// cursor says how far an instance has come in the path.
+type cursor struct {
+	next int   // the index of the next step
+	open []int // the indexes of the arrivals that the instance has not settled, which it handles in their order
+}
+
+// advance moves a cursor over an own step, which has the index n in the path.
+func (c Comparison) advance(at cursor, s Step, n int) cursor {
+	settles := slices.ContainsFunc(c.Path, func(p Step) bool { return p.Last().Settles() })
+	switch ends := !s.Arrives() && !s.Last().Works(); {
+	case ends && len(at.open) > 1:
+		return cursor{next: at.open[1] + 1, open: at.open[1:]}
+	case ends:
+		at.open = nil
+	case s.Arrives() && settles && n != None && !slices.Contains(at.open, n):
+		if at.open = append(at.open, n); len(at.open) > 1 {
+			return at
+		}
+	}
+	switch {
+	case n == None:
+	case s.Result == Failed, s.Result == Uncommitted:
+		at.next = n
+	default:
+		at.next = n + 1
+	}
+	return at
 }
 
 // locate returns the index in the path of an own step. The instance has come as far as the index next.

@@ -79,6 +79,10 @@ func TestTheStepsOfAMessage(t *testing.T) {
 			"1 delivery 1; 1 commit 1; 1 ack 1; 1 delivery 1; 1 commit 1; 1 ack 1",
 			"1 delivery 8; 1 commit 8; 1 ack 8; 1 delivery 7; 1 commit 7,8; 1 ack 7; 1 delivery 8; 1 commit 7,8", "", Untouched, false, "[0 1 2] [4] []",
 		},
+		"two messages in hand are handled in their order": {
+			"1 delivery 1; 1 commit 1; 1 ack 1; 1 request 1; 1 commit 1; 1 answer 1",
+			"1 request 7; 1 delivery 7; 1 commit 7; 1 answer 7; 1 commit 7", "", Untouched, false, "[3 0 4 5 1] [] []",
+		},
 		"both commits come again": {
 			twoCommits, "1 delivery 7; 1 commit 7", "2 delivery 7; 2 commit 7; 2 commit 7", Untouched, false, "[0 1 0 1 2] [] [1]",
 		},
