@@ -105,6 +105,12 @@ func LeftOut(reason string) bool { return strings.HasPrefix(reason, "left out by
 // Struck reports whether the program has come to the fault's moment.
 func (t *Trial) Struck() bool { return t.Where != "" }
 
+// SideBySide reports whether two instances have worked at once, and the fault has interrupted neither.
+func (t *Trial) SideBySide() bool {
+	kind := t.FaultKind()
+	return t.Overlapped && kind.Survivable && (kind.Hazard == fault.Instances || kind.Hazard == fault.Slow)
+}
+
 // Intricacy orders faults from the easiest to the hardest to follow. A fault that strikes by the
 // clock comes last, because it may miss when it is repeated.
 func (t *Trial) Intricacy() (score int) {
@@ -155,6 +161,9 @@ type Stall struct {
 	// EmptyHanded is set if the struck instance has subscribed again, and holds no message.
 	EmptyHanded bool `json:"emptyHanded,omitempty"`
 }
+
+// StaleTag reports whether the broker has objected to an ack on another channel than that of the delivery.
+func (s *Stall) StaleTag() bool { return strings.Contains(s.Complaint, "unknown delivery tag") }
 
 // Timeline tells the story of a trial. It may sharpen a reason or an advice, but never changes an outcome.
 type Timeline struct {

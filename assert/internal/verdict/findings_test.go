@@ -40,6 +40,7 @@ func TestEveryCauseHasAHistory(t *testing.T) {
 	}
 	fitted := map[*cause]bool{ // see remedy_test.go
 		erased: true, redone: true, uncommitted: true, overran: true, totalRepeated: true, totalMissed: true, leftOver: true,
+		raced: true, copied: true,
 	}
 	for _, c := range causes {
 		t.Run(c.word, func(t *testing.T) {

@@ -8,7 +8,6 @@ import (
 	"github.com/mqlab/mqlab/internal/steps"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -37,11 +36,14 @@ func (r remedy) fit(cause, usual string) string {
 	case cause == skipped.word && usual == "", usual == partMissing.advice, usual == totalMissed.advice:
 		return r.againstGap()
 	case usual == totalRepeated.advice, usual == leftOver.advice:
-		return cmp.Or(r.againstRace(), r.againstRepetition(), usual)
+		if r.trial.SideBySide() {
+			return r.againstRace()
+		}
+		return cmp.Or(r.againstRepetition(), usual)
 	case usual == redone.advice, usual == keyOfRequest:
 		return cmp.Or(r.againstRepetition(), usual)
 	case usual == raced.advice:
-		return cmp.Or(r.againstRace(), usual)
+		return r.againstRace()
 	case usual == erased.advice:
 		return r.againstErasure()
 	case usual == overran.advice && r.lease() != "":
@@ -139,11 +141,8 @@ func (r remedy) againstRepetition() string {
 	return cmp.Or(stores[suspects[0].Store()], "make the step "+r.Name(suspects[0])+" safe to repeat, for example by a key that is derived from the message")
 }
 
-// againstRace is for two instances that have both passed a check. It returns "" for any other failure.
+// againstRace is for two instances that have both passed a check.
 func (r remedy) againstRace() string {
-	if kind := r.trial.FaultKind(); !r.trial.Overlapped || !kind.Survivable || kind.Hazard != fault.Instances && kind.Hazard != fault.Slow {
-		return ""
-	}
 	one := r.profile.One
 	for _, p := range units.Pairs(one, "SELECT", "UPDATE", "DELETE") {
 		if !strings.Contains(strings.ToUpper(one[p.First].Text), "FOR UPDATE") {
@@ -151,7 +150,7 @@ func (r remedy) againstRace() string {
 				"or first claim it with a conditional UPDATE, and go on only if that has changed a row"
 		}
 	}
-	if r.againstRepetition() != "" && !slices.ContainsFunc(r.work(), func(s steps.Step) bool { return s.Store() == steps.SQL }) {
+	if r.againstRepetition() != "" {
 		return "check for the message and claim it in one atomic step, before the work"
 	}
 	return raced.advice

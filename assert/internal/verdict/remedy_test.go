@@ -116,3 +116,11 @@ func TestTheReasonTellsEqualStepsApart(t *testing.T) {
 		t.Errorf("the reason is %q, want %q", f.Reason, want)
 	}
 }
+
+func TestAUniqueKeyIsNoAdviceForARacedCall(t *testing.T) {
+	call, mark := moment.Moment{Verb: moment.Send, Target: "psp", Text: "POST /charges"}, inSQL("INSERT INTO seen")
+	h := followed(t, "raced", moment.Line{call, mark}, moment.Line{call, mark}, moment.Line{call})
+	if f := Findings(h)[1]; !strings.Contains(f.Advice, "claim it in one atomic step") {
+		t.Errorf("the advice is %q", f.Advice)
+	}
+}
