@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/labs/fault"
@@ -39,7 +38,7 @@ func (v *view) whyConsumerStalled(i int) (c *cause, detail string, unfinished []
 		return disconnected, s.Silent, s.Owed
 	case s.Failure != "":
 		return refusing, waited + ", the last with " + s.Failure, s.Owed
-	case strings.Contains(s.Complaint, "unknown delivery tag"):
+	case s.StaleTag():
 		return staleTag, s.Complaint, s.Owed
 	case s.Complaint != "" && len(s.Owed) > 0:
 		return objected, s.Complaint, s.Owed

@@ -188,6 +188,8 @@ func (t *teller) title(sc scene) string {
 	switch f := t.finding; {
 	case t.trial.Kind == "":
 		return f.Fault
+	case t.trial.Again != "":
+		return "a second crash" + sc.where + " " + t.effect()
 	case t.rivals == nil:
 		return t.event() + sc.where + " " + t.effect()
 	case t.rivals[0].Message != t.rivals[1].Message:

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/gate/moment"
@@ -39,15 +40,15 @@ func replay(h *history.History, number string, instance int, positions ...int) (
 	return l
 }
 
-// storyOf tells how a trial has harmed its only message. The last moment of work is the struck one.
-func storyOf(h *history.History, kind *fault.Kind, work, recovery moment.Line, outcome evidence.Outcome, cause string) *report.Story {
+// harm adds a trial that has harmed its only message, and returns the findings. The last moment of work is the struck one.
+func harm(h *history.History, kind *fault.Kind, work, recovery moment.Line, outcome evidence.Outcome, cause string) []evidence.Finding {
 	trial := history.Trial{Kind: kind.ID, Where: "before a step", Timeline: history.Timeline{Work: work, Recovery: recovery, Followed: true}}
 	if len(work) > 0 {
 		trial.Before = &work[len(work)-1]
 	}
 	h.Trials = []history.Trial{{}, trial}
 	failure := evidence.Finding{Outcome: outcome, Cause: cause, Messages: []evidence.Handled{{ID: "m", Outcome: outcome}}}
-	return Tell(h, []evidence.Finding{{}, failure})[1]
+	return []evidence.Finding{{}, failure}
 }
 
 func textOf(s *report.Story) string {
@@ -167,7 +168,7 @@ func TestAWrapperGivesWayToItsCaller(t *testing.T) {
 
 func TestASeriesOfAttemptsIsShownOnce(t *testing.T) {
 	h := historyOf("INSERT INTO paid; ack")
-	recovery := slices.Concat(replay(h, "7", 2, 0, 0, 0, 1, 0, 1, 0, 1, 0, 1))
+	recovery := replay(h, "7", 2, 0, 0, 0, 1, 0, 1, 0, 1, 0, 1)
 	const want = `a crash between the write and the ack leaves the program stuck at a:1
 a:1|INSERT paid|INSERT paid
 ||crash; the message comes again (3 times)
@@ -175,7 +176,7 @@ a:1||INSERT paid (again)
 ||the message comes again; and so on, for 3 rounds
 a:1||INSERT paid (again)
 a:2|ack|`
-	if got := textOf(storyOf(h, fault.Kill, replay(h, "7", 1, 0, 1, 2), recovery, evidence.Stuck, "circles")); got != want {
+	if got := textOf(Tell(h, harm(h, fault.Kill, replay(h, "7", 1, 0, 1, 2), recovery, evidence.Stuck, "circles"))[1]); got != want {
 		t.Errorf("the story is\n%s\nwant\n%s", got, want)
 	}
 }
@@ -183,8 +184,51 @@ a:2|ack|`
 func TestAMessageThatComesTooEarlyIsBlamedIfItHasChangedNothing(t *testing.T) {
 	h := historyOf("INSERT INTO paid; ack; delivery; UPDATE paid SET state; ack")
 	h.Profile.One[3].Within, h.Profile.One[5].Within, h.Messages[0].Sequence = "refunds", "refunds", []int{2, 1}
-	got := textOf(storyOf(h, fault.Swap, nil, replay(h, "7", 1, 3, 5, 0, 1, 2), evidence.Lost, "out-of-order"))
+	got := textOf(Tell(h, harm(h, fault.Swap, nil, replay(h, "7", 1, 3, 5, 0, 1, 2), evidence.Lost, "out-of-order"))[1])
 	if !strings.Contains(got, "loses a message at a:4\n") || !strings.Contains(got, "gets message 2") {
 		t.Errorf("the story is\n%s", got)
+	}
+}
+
+func TestTheLineThatACausePointsTo(t *testing.T) {
+	const lost, stuck = evidence.Lost, evidence.Stuck
+	for name, c := range map[string]struct {
+		kind           *fault.Kind
+		work, recovery []int
+		outcome        evidence.Outcome
+		cause          string
+		evidence       func(*history.Trial)
+		want           string
+	}{
+		"an ack at a shutdown": {fault.Term, []int{0, 1}, []int{2}, lost, "acked-at-stop", nil, "a:2"},
+		"a loop that has ended": {fault.IdleOutage, nil, []int{0, 1, 2}, stuck, "loop-ended", func(t *history.Trial) {
+			t.Timeline.Recovery = append(t.Timeline.Recovery, moment.Moment{Verb: moment.Send, Operation: "INSERT INTO paid", Numbers: []string{"7"}, Instance: 2})
+		}, "a:3"},
+		"a refused commit":         {fault.RefuseCommit, []int{0, 1, 2}, nil, stuck, "hangs", func(t *history.Trial) { t.Stall = &history.Stall{} }, "a:2"},
+		"a write that has stalled": {fault.Kill, []int{0, 2, 1}, nil, lost, "acked-early", func(t *history.Trial) { t.Stalled = time.Second }, "a:1"},
+		"a crash in the recovery": {fault.Kill, []int{0, 1, 2, 3}, nil, lost, "abandoned", func(t *history.Trial) {
+			t.Again, t.Before = "before a step", &moment.Moment{Verb: moment.Send, Operation: "UPDATE inbox"}
+		}, "<nil>"},
+	} {
+		h := historyOf("INSERT INTO inbox; ack; INSERT INTO paid")
+		findings := harm(h, c.kind, replay(h, "7", 1, c.work...), replay(h, "7", 1, c.recovery...), c.outcome, c.cause)
+		if c.evidence != nil {
+			c.evidence(&h.Trials[1])
+		}
+		if got := fmt.Sprint(Tell(h, findings)[1].Place); got != c.want {
+			t.Errorf("%s: %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestACommitThatEndsABlockGivesWayToItsStatement(t *testing.T) {
+	for line, want := range map[int]string{3: "a:4", 5: "a:5"} {
+		h := historyOf("DELETE FROM outbox; COMMIT; publish")
+		h.Profile.One[1].InTransaction, h.Profile.One[1].Unit, h.Profile.One[2].Unit = true, 1, 1
+		h.Sites[0].Frames[0].Line, h.Sites[1].Frames[0].Line = 4, line
+		findings := harm(h, fault.Kill, replay(h, "7", 1, 0, 1, 2, 3), nil, evidence.Lost, "event-lost")
+		if got := fmt.Sprint(Tell(h, findings)[1].Place); got != want {
+			t.Errorf("for a commit in line %d, the line is %s, want %s", line, got, want)
+		}
 	}
 }

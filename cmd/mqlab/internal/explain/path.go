@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -113,14 +114,33 @@ func (p path) place(b beat) *moment.Frame {
 	return &moment.Frame{File: frames[0].File, Line: frames[0].Line, Function: frames[0].Function}
 }
 
-// culprit is place for a beat that is to blame. If a transaction has run again, its statement says more than its commit.
+// culprit is place for a beat that is to blame. A statement says more than its commit if the transaction has run again,
+// or if the commit only ends a block.
 func (p path) culprit(b beat) *moment.Frame {
-	if b.state == ranAgain && p.one[b.at].Commits() {
-		if f := p.lastChange(b); f != nil && f.Line > 0 {
-			return &moment.Frame{File: f.File, Line: f.Line, Function: f.Function}
-		}
+	if at := p.lastChange(b); at != none && (b.state == ranAgain || p.encloses(b, at)) {
+		return cmp.Or(p.place(beat{at: at, statement: true}), p.place(b))
 	}
 	return p.place(b)
+}
+
+// encloses reports whether a commit comes from the head of the block in which a statement stands.
+func (p path) encloses(commit beat, statement int) bool {
+	head, inner := p.own(p.frames(commit)), p.own(p.one[statement].Stack)
+	if len(head) == 0 || head[0].File != inner[0].File {
+		return false
+	}
+	sameCaller := fmt.Sprint(head[1:min(2, len(head))]) == fmt.Sprint(inner[1:min(2, len(inner))])
+	return sameCaller && head[0].Line < inner[0].Line
+}
+
+// beginning returns the first change of a step that has a line.
+func (p path) beginning(s steps.Step) beat {
+	for _, i := range s.Positions {
+		if m := p.one[i]; m.Changes() && len(m.Stack) > 0 {
+			return beat{i, "missing", m.Verb == moment.Send}
+		}
+	}
+	return beat{at: p.head(s.At), state: "missing"}
 }
 
 // placeOfStatement returns the line of a moment of a fault, if the path has only one line for such a moment.
@@ -155,18 +175,21 @@ func (p path) step(b beat) report.Step {
 	s := report.Step{State: b.state, Text: steps.Describe(unit), Frames: frames[:min(len(frames), 2)]}
 	if b.statement && m.Operation != "" {
 		s.Text = m.Operation
-	} else if m.Commits() {
-		s.Change = p.lastChange(b)
+	} else if at := p.lastChange(b); at != none {
+		s.Change = &p.own(p.one[at].Stack)[0]
 	}
 	return s
 }
 
-// lastChange returns the line of a transaction's latest statement that the commit's own line does not show, or nil.
-func (p path) lastChange(commit beat) *moment.Frame {
+// lastChange returns the latest statement of a commit's transaction that the commit's own line does not show, or none.
+func (p path) lastChange(commit beat) int {
+	if !p.one[commit.at].Commits() {
+		return none
+	}
 	for _, i := range slices.Backward(p.unit[commit.at]) {
 		if m := p.one[i]; m.Changes() && len(m.Stack) > 0 && fmt.Sprint(m.Stack) != fmt.Sprint(p.frames(commit)) {
-			return &p.own(m.Stack)[0]
+			return i
 		}
 	}
-	return nil
+	return none
 }

@@ -36,6 +36,14 @@ func present(beats ...beat) []beat {
 // sceneAt returns the scene of a single step that is to blame, wherever the fault has struck.
 func sceneAt(b beat) scene { return scene{beats: present(b), blamed: present(b)} }
 
+// with adds a beat, unless the scene has its step.
+func (sc scene) with(b beat) scene {
+	if !slices.ContainsFunc(sc.beats, func(o beat) bool { return o.at == b.at }) {
+		sc.beats = append(sc.beats, b)
+	}
+	return sc
+}
+
 // around returns the scene of a fault between two beats, of which one may be missing.
 func (t *teller) around(before beat, event string, after beat) scene {
 	sc := scene{
@@ -82,6 +90,9 @@ func (t *teller) scene() scene {
 	if slices.Contains([]string{"erased", "out-of-order"}, t.finding.Cause) && !slices.IsSorted(t.victim.Sequence) {
 		return t.disorder()
 	}
+	if b := t.named(); b.at != none {
+		return sceneAt(b)
+	}
 	if t.outsideThePath() {
 		return scene{}
 	}
@@ -95,15 +106,17 @@ func (t *teller) scene() scene {
 		return sceneAt(beat{at, "did not store it", true})
 	}
 	sc := t.strike()
+	if ack := t.only(moment.Moment.Settles); ack != none && t.finding.Cause == "acked-at-stop" {
+		anyway := beat{at: ack, state: "done anyway"}
+		sc.blamed = append([]beat{anyway}, sc.blamed...)
+		return sc.with(anyway)
+	}
 	if at := t.repeated(); at != none {
 		again := beat{at, ranAgain, !t.one[at].Commits()}
 		sc.blamed, sc.beats = []beat{again}, append(sc.beats, again)
 	} else if at, toBlame := t.unpublished(); at != none {
 		missing := beat{at: at, state: "missing"}
-		if !slices.ContainsFunc(sc.beats, func(b beat) bool { return b.at == at }) {
-			sc.beats = append(sc.beats, missing)
-		}
-		if toBlame || sc.blamed == nil {
+		if sc = sc.with(missing); toBlame || sc.blamed == nil {
 			sc.blamed = []beat{missing}
 		}
 	}
@@ -112,14 +125,12 @@ func (t *teller) scene() scene {
 
 // strike returns the scene at the place of the fault.
 func (t *teller) strike() scene {
-	if t.amidOthers() {
-		return t.interruption()
-	}
 	at := t.head(t.struck())
-	if at == none {
-		return t.interruption()
-	}
 	switch erred := t.kind.Error != ""; {
+	case at == none && t.trial.Again != "": // the second crash has struck code that only recovers
+		return scene{}
+	case at == none, t.amidOthers():
+		return t.interruption()
 	case erred && t.kind.Survivable:
 		return t.around(t.done(at), t.kind.Error, beat{at: none})
 	case erred:
@@ -136,7 +147,10 @@ func (t *teller) strike() scene {
 		return scene{}
 	}
 	sc := t.around(before, strings.TrimPrefix(t.event(), "a "), after)
-	if before.at == none { // nothing had happened yet that could be at fault
+	switch {
+	case t.trial.Stalled > 0: // the code that has given up on the write is to blame, and not the usual ack after it
+		slices.Reverse(sc.blamed)
+	case before.at == none: // nothing had happened yet that could be at fault
 		sc.blamed = nil
 	}
 	return sc

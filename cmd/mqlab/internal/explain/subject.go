@@ -41,14 +41,13 @@ func names(text, name string) bool {
 
 // overlaps reports whether the harm comes from two handlers that have worked at once.
 func (t *teller) overlaps() bool {
-	sideBySide := t.trial.Overlapped && t.kind.Survivable && (t.kind.Hazard == fault.Instances || t.kind.Hazard == fault.Slow)
 	switch t.finding.Cause {
 	case "overwritten", "raced", "overran", "copied":
 		return true
 	case "invariant":
 		return t.trial.Overlapped
 	}
-	return sideBySide && slices.Contains([]string{"total-repeated", "left-over"}, t.finding.Cause)
+	return t.trial.SideBySide() && slices.Contains([]string{"total-repeated", "left-over"}, t.finding.Cause)
 }
 
 // race returns the scene of a query and a change between which another handler has changed the same table.
@@ -131,7 +130,7 @@ func (t *teller) damages(m moment.Moment) bool {
 // of its life cycle. Otherwise either handler may be at fault, and the scene is empty.
 func (t *teller) disorder() scene {
 	if work, found := t.steps.PassedOver(); found && t.finding.Cause == "out-of-order" {
-		return sceneAt(beat{at: t.head(work.At), state: "missing"})
+		return sceneAt(t.beginning(work))
 	}
 	writeOf := func(message int) int {
 		return t.only(func(m moment.Moment) bool { return m.Part == message-1 && t.damages(m) })
@@ -147,16 +146,34 @@ func (t *teller) disorder() scene {
 	return sc
 }
 
+// named returns the step that the cause itself points to, wherever the fault has struck.
+func (t *teller) named() beat {
+	f, missing := t.finding, t.steps.Missing()
+	switch stall := t.trial.Stall; {
+	case stall != nil && (t.kind == fault.RefuseCommit || stall.StaleTag()):
+		return beat{at: t.only(moment.Moment.Settles), state: "failed"}
+	case f.Cause == "transient-event":
+		return beat{at: t.publish(), state: "done"}
+	case missing != nil && (f.Cause == "loop-ended" || f.Cause == "lost-with-poison"):
+		return t.beginning(missing[0])
+	}
+	return beat{at: none}
+}
+
+// publish returns the position of the publish whose destination the finding names.
+func (t *teller) publish() int {
+	return t.only(func(m moment.Moment) bool {
+		to := moment.General(m.Target)
+		return m.Verb == moment.Publish && (names(t.finding.Reason, "to "+to) || names(t.finding.Reason, "for "+to))
+	})
+}
+
 // unpublished returns the position of the publish that the finding misses. That publish is to blame if it asks for no confirm.
 func (t *teller) unpublished() (at int, toBlame bool) {
 	if t.finding.Cause != "event-lost" {
 		return none, false
 	}
-	at = t.only(func(m moment.Moment) bool {
-		to := moment.General(m.Target)
-		return m.Verb == moment.Publish && (names(t.finding.Reason, "to "+to) || names(t.finding.Reason, "for "+to))
-	})
-	return at, slices.ContainsFunc(t.victim.Unsent, func(p history.Publication) bool { return p.Unconfirmed })
+	return t.publish(), slices.ContainsFunc(t.victim.Unsent, func(p history.Publication) bool { return p.Unconfirmed })
 }
 
 // posts reports whether a moment is the request or the mail that the finding names.
