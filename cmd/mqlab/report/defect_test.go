@@ -67,3 +67,18 @@ CONDITION [Safe only if: well formed Safe only if: no poison Remedy: dead-letter
 		t.Errorf("the findings are\n%swant\n%s", got, want)
 	}
 }
+
+func TestTheResultLeavesOutOnlyWholeClauses(t *testing.T) {
+	t.Parallel()
+	for reason, want := range map[string]string{
+		"n is 1":                            "",
+		"handled 2 times: n is 1; a is off": "handled 2 times: a is off",
+		"handled 2 times: a is off; n is 1": "handled 2 times: a is off",
+		"all the work is there, but n is 1": "all the work is there, but n is 1",
+	} {
+		d := Defect{Finding: &evidence.Finding{Reason: reason}, Story: &Story{Diff: []Change{{Want: "0", Got: "1", Text: "n is 1"}}}}
+		if got := d.result(); got != want {
+			t.Errorf("the result is %q, want %q", got, want)
+		}
+	}
+}

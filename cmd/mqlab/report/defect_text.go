@@ -180,15 +180,15 @@ func (s *Story) diffFor(width Width) (lines []string) {
 	return append([]string{"Difference (- without the fault, + with it):"}, lines...)
 }
 
-// result returns the reason without the values that the diff shows.
+// result returns the reason without the clauses that the diff shows. One that completes a sentence stays.
 func (d Defect) result() string {
-	reason := d.Reason
+	reason := ": " + d.Reason
 	for _, c := range d.Diff {
 		if c.Want != "" && c.Got != "" {
-			reason = strings.NewReplacer(c.Text+"; ", "", "; "+c.Text, "", c.Text, "").Replace(reason)
+			reason = strings.NewReplacer(": "+c.Text+"; ", ": ", ": "+c.Text, "", "; "+c.Text, "").Replace(reason)
 		}
 	}
-	return strings.TrimRight(reason, ":, ")
+	return strings.TrimPrefix(reason, ": ")
 }
 
 // Account returns what has happened, the advice, and the faults. Each line begins with a label and a colon.
