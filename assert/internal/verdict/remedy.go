@@ -44,7 +44,7 @@ func (r remedy) fit(cause, usual string) string {
 		return cmp.Or(r.againstRepetition(), usual)
 	case usual == raced.advice:
 		return r.againstRace()
-	case usual == erased.advice:
+	case usual == erased.advice, usual == crashLoop.advice && r.emptied():
 		return r.againstErasure()
 	case usual == overran.advice && r.lease() != "":
 		return usual + " (the lease is now " + r.lease() + ")"
@@ -154,6 +154,12 @@ func (r remedy) againstRace() string {
 		return "check for the message and claim it in one atomic step, before the work"
 	}
 	return raced.advice
+}
+
+// emptied reports whether the fault has struck between the truncation of a file and its new content.
+func (r remedy) emptied() bool {
+	struck, exact := r.trial.Next()
+	return exact && r.trial.After == "truncate "+struck.Target
 }
 
 // againstErasure is for earlier work that a fault has destroyed.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
@@ -122,5 +123,22 @@ func TestAUniqueKeyIsNoAdviceForARacedCall(t *testing.T) {
 	h := followed(t, "raced", moment.Line{call, mark}, moment.Line{call, mark}, moment.Line{call})
 	if f := Findings(h)[1]; !strings.Contains(f.Advice, "claim it in one atomic step") {
 		t.Errorf("the advice is %q", f.Advice)
+	}
+}
+
+func TestAnEmptiedFileIsNoStaleLock(t *testing.T) {
+	h := loadHistory(t, "crash-loop")
+	trial := &h.Trials[1]
+	trial.After, trial.Where, trial.Before = "truncate cursor", "before write cursor", &moment.Moment{Verb: "write", Target: "cursor"}
+	if f := Findings(h)[1]; !strings.Contains(f.Advice, "rename") {
+		t.Errorf("the advice is %q", f.Advice)
+	}
+}
+
+func TestAStallUnderATimerNamesTheTimeout(t *testing.T) {
+	h := loadHistory(t, "timer-commit")
+	h.Trials[1].Stalled = time.Second
+	if f := Findings(h)[1]; f.Cause != timerCommit.word || !strings.Contains(f.Advice, "timeout") {
+		t.Errorf("the finding is %+v", f)
 	}
 }

@@ -169,6 +169,9 @@ func (v *view) whyInterrupted(t *history.Trial, m *history.Message) (c *cause, d
 	switch gap := gapOf(t); {
 	case m.Work.StoredFirst && !v.finishesBeforeAck() && gap != "" && t.After != history.TheAck && t.After != history.TheAnswer:
 		return abandoned, gap
+	case v.Profile.Source.Commits && v.Profile.Rhythm.Timed && t.Stalled > 0:
+		return timerCommit.with("a timer committed its offset while its write was still stalled",
+			timerCommit.advice+"; if you wait for the write with a timeout, treat the timeout as a failure"), ""
 	case v.Profile.Source.Commits && v.Profile.Rhythm.Timed:
 		return timerCommit, ""
 	case v.Profile.Source.Commits:
