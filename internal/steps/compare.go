@@ -84,10 +84,14 @@ func (c Comparison) locate(own, next int) int {
 	return ahead[0]
 }
 
-// inTurn is locate for a message of a life cycle, whose parts have the same number. They first arrive in their order,
-// and nothing shows which of them comes again.
+// inTurn is locate for a message of a life cycle, whose parts have the same number. Unless one is known to come
+// late, they first arrive in their order. Nothing shows which of them comes again.
 func (c Comparison) inTurn(own int, arrivals []int) int {
-	sent := slices.DeleteFunc(arrivals, func(n int) bool { return c.Path[n].Last().Part > c.Own[own].Last().Part })
+	part := c.Own[own].Last().Part
+	sent := slices.DeleteFunc(arrivals, func(n int) bool {
+		overtaken := func(s Step) bool { return s.Arrives() && s.Last().Part == c.Path[n].Last().Part && s.Last().Part < part }
+		return c.Path[n].Last().Part > part || slices.ContainsFunc(c.Own[own:], overtaken)
+	})
 	for _, n := range sent {
 		if len(sent) == 1 || !slices.ContainsFunc(c.Own[:own], func(s Step) bool { return s.At == c.Path[n].At }) {
 			return n
@@ -155,6 +159,20 @@ func (c Comparison) PassedOver() (work Step, found bool) {
 		}
 	}
 	return Step{}, false
+}
+
+// Unprompted reports whether an instance has made a change that is no step of the path, while it did not hold the
+// message. A sweeper does that.
+func (c Comparison) Unprompted() bool {
+	holds := map[int]bool{}
+	for _, s := range c.Own {
+		if !s.Last().Works() {
+			holds[s.Instance()] = s.Arrives()
+		} else if s.At == None && s.Result == Done && !holds[s.Instance()] {
+			return true
+		}
+	}
+	return false
 }
 
 // Repeated returns the work of the path that has taken effect more than once.

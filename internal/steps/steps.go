@@ -4,6 +4,7 @@ package steps
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
@@ -122,7 +123,11 @@ func (r Run) Steps() []Step { return attribute(r.unattributed(), r) }
 
 func (r Run) unattributed() (all []Step) {
 	line, strike, struck := r.line()
-	for _, u := range unitsOf(line) {
+	parts := unitsOf(line)
+	if r.Last == Refused {
+		parts = withoutRollback(endingAt(parts, struck), line, struck)
+	}
+	for _, u := range parts {
 		s := Step{Unit: u, At: None, AfterFault: u.End() >= strike, Struck: slices.Contains(u.Positions, struck)}
 		lasts := slices.ContainsFunc(u.Moments, takesEffect)
 		switch {
@@ -162,6 +167,38 @@ func (r Run) line() (line moment.Line, strike, struck int) {
 	return slices.Concat(r.Before[:last], r.After[:resumes], moment.Line{m}, r.After[resumes:]), last, last + resumes
 }
 
+// endingAt ends a unit at its failed moment. A server may have rolled the transaction back, and the rest is then a new one.
+func endingAt(all []units.Unit, failed int) []units.Unit {
+	for i, u := range all {
+		if n := slices.Index(u.Positions, failed) + 1; n > 0 && n < len(u.Positions) {
+			all[i] = units.Unit{Positions: u.Positions[n:], Moments: u.Moments[n:]}
+			return byEnd(append(all, units.Unit{Positions: u.Positions[:n], Moments: u.Moments[:n]}))
+		}
+	}
+	return all
+}
+
+// withoutRollback drops the unit by which SQLite undoes a failed write. With a journal, it ends just like a commit.
+func withoutRollback(all []units.Unit, line moment.Line, failed int) []units.Unit {
+	if failed == None {
+		return all
+	}
+	m := line[failed]
+	journaled := units.InSQLite(m) && m.Verb != "create" && !strings.HasSuffix(m.Target, "-wal")
+	undoes := func(u units.Unit) bool {
+		return u.End() > failed && u.Last().Instance == m.Instance && u.Last().Database() == m.Database()
+	}
+	if i := slices.IndexFunc(all, undoes); journaled && i >= 0 {
+		return slices.Delete(all, i, i+1)
+	}
+	return all
+}
+
+func byEnd(all []units.Unit) []units.Unit {
+	slices.SortFunc(all, func(a, b units.Unit) int { return a.End() - b.End() })
+	return all
+}
+
 // unitsOf is units.Of for several instances, which may write to the same file.
 func unitsOf(line moment.Line) (all []units.Unit) {
 	byInstance := map[int][]int{}
@@ -180,6 +217,5 @@ func unitsOf(line moment.Line) (all []units.Unit) {
 			all = append(all, u)
 		}
 	}
-	slices.SortFunc(all, func(a, b units.Unit) int { return a.End() - b.End() })
-	return all
+	return byEnd(all)
 }

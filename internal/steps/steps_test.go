@@ -83,6 +83,9 @@ func TestTheStepsOfAMessage(t *testing.T) {
 			"1 delivery 1; 1 commit 1; 1 ack 1; 1 request 1; 1 commit 1; 1 answer 1",
 			"1 request 7; 1 delivery 7; 1 commit 7; 1 answer 7; 1 commit 7", "", Untouched, false, "[3 0 4 5 1] [] []",
 		},
+		"the rollback of SQLite is no commit": {
+			"1 delivery 1; 1 commit 1; 1 ack 1", "1 delivery 7; 1 commit 7", "1 commit 7; 1 ack 7", Refused, false, "[0 1 2] [1] []",
+		},
 		"both commits come again": {
 			twoCommits, "1 delivery 7; 1 commit 7", "2 delivery 7; 2 commit 7; 2 commit 7", Untouched, false, "[0 1 0 1 2] [] [1]",
 		},
@@ -142,5 +145,21 @@ func TestARelayIsNoRivalForOtherData(t *testing.T) {
 	race, _ := r.Race("", func(s Step) bool { return s.Store() == SQL })
 	if got, want := fmt.Sprint(race[0].Steps, " ", race[1].Message), "[delivery SELECT stock UPDATE stock ack] 8"; got != want {
 		t.Errorf("the race is %s, want %s", got, want)
+	}
+}
+
+func TestWhatFollowsAFailedStatementIsAStepOfItsOwn(t *testing.T) {
+	r := Run{Before: lineOf("1 INSERT:paid 7; 1 INSERT:seen 7"), After: lineOf("1 INSERT:seen 7"), Last: Refused}
+	r.Before[0].Unit, r.Before[1].Unit, r.After[0].Unit = 1, 1, 1
+	if got := r.Steps(); len(got) != 2 || got[0].Result != Failed || got[1].Result != Done {
+		t.Errorf("the steps are %v", got)
+	}
+}
+
+func TestAMessageThatOvertakesKeepsItsPlace(t *testing.T) {
+	r := Run{Path: lineOf("1 request 1; 1 answer 1; 1 request 1; 1 answer 1"), After: lineOf("1 request 7; 1 answer 7; 1 request 7")}
+	r.Path[2].Part, r.After[0].Part = 1, 1
+	if got := fmt.Sprint(positions(r.Compare("7").Own)); got != "[2 3 0]" {
+		t.Errorf("the steps are at %s", got)
 	}
 }
