@@ -138,7 +138,7 @@ func (t *teller) pathRow(index int) []report.Row {
 	row := report.Row{Place: t.place(beat{at: t.head(s.At)}), Left: t.label(s)}
 	if slices.ContainsFunc(t.steps.Missing(), func(m steps.Step) bool { return m.At == s.At }) {
 		row.Right, row.Differs = "(left out)", true
-		if t.trial.Overtook && t.struckAtSubject() && slices.Contains(s.Positions, t.struck()) {
+		if t.trial.Overtook && !t.amidOthers() && slices.Contains(s.Positions, t.struck()) {
 			row.Right = s.String() + " (stalled)"
 		}
 	}

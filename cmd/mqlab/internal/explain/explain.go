@@ -174,6 +174,8 @@ func (t *teller) event() string {
 	switch {
 	case t.kind.Truncates:
 		return "a truncated message"
+	case t.kind == fault.Backlog:
+		return "a start under a large backlog"
 	case t.kind == fault.Cancel:
 		return "a cancelled consumer"
 	case t.kind == fault.RestartBroker:
@@ -203,6 +205,8 @@ func (t *teller) effect() string {
 	switch {
 	case f.Cause == "invariant":
 		return "breaks an invariant"
+	case f.Cause == "bookkeeping":
+		return "changes data beside the work"
 	case f.Cause == "malformed-accepted":
 		return "is handled like a valid one"
 	case f.Cause == "event-changed" && f.Outcome == evidence.Lost:

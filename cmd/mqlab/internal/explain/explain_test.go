@@ -232,3 +232,37 @@ func TestACommitThatEndsABlockGivesWayToItsStatement(t *testing.T) {
 		}
 	}
 }
+
+func TestTheHandlerIsNotBlamedForTheDuplicateOfASweeper(t *testing.T) {
+	h := historyOf("INSERT INTO intents; ack")
+	sweep := moment.Line{{Verb: moment.Send, Operation: "INSERT INTO paid", Numbers: []string{"7"}, Instance: 2}}
+	if s := Tell(h, harm(h, fault.Kill, replay(h, "7", 1, 0, 1, 2), sweep, evidence.Duplicated, "redone"))[1]; s.Place != nil {
+		t.Errorf("the line is %s", s.Place)
+	}
+}
+
+func TestTheTitleNamesTheFaultAndTheHarm(t *testing.T) {
+	for want, c := range map[string]struct {
+		kind    *fault.Kind
+		outcome evidence.Outcome
+		cause   string
+	}{
+		"a start under a large backlog loses a message":                      {fault.Backlog, evidence.Lost, "overflowed"},
+		"a cancelled consumer leaves the program stuck":                      {fault.Cancel, evidence.Stuck, "not-consuming"},
+		"a call without an answer leaves the program stuck":                  {fault.NeverAnswer, evidence.Stuck, "no-timeout"},
+		"a crash between the write and the ack changes data beside the work": {fault.Kill, evidence.Duplicated, "bookkeeping"},
+	} {
+		h := historyOf("INSERT INTO paid; ack")
+		if got := Tell(h, harm(h, c.kind, replay(h, "7", 1, 0, 1, 2), nil, c.outcome, c.cause))[1].Title; got != want {
+			t.Errorf("the title is %q, want %q", got, want)
+		}
+	}
+}
+
+func TestAJobThatIsDeletedFirstBlamesTheDeletion(t *testing.T) {
+	h := historyOf("DeleteMessage; INSERT INTO paid")
+	h.Profile.One[1].Chore, h.Messages[0].Work.Concluded = true, true
+	if got := fmt.Sprint(Tell(h, harm(h, fault.Kill, replay(h, "7", 1, 0, 2), nil, evidence.Lost, "never-returned"))[1].Place); got != "a:1" {
+		t.Errorf("the line is %s", got)
+	}
+}

@@ -67,6 +67,16 @@ func (p path) acksFirst() bool {
 	return first >= 0 && p.only(moment.Moment.Settles) == first
 }
 
+// choreBeforeWork returns the last request to a job queue between a delivery and the first work, or none.
+func (p path) choreBeforeWork() int {
+	for i, m := range slices.Backward(p.one[:max(0, slices.IndexFunc(p.one, lasts))]) {
+		if m.Chore && !m.Reads && !m.Background {
+			return i
+		}
+	}
+	return none
+}
+
 // handler counts the arrivals up to a moment.
 func (p path) handler(at int) int {
 	return len(slices.DeleteFunc(slices.Clone(p.one[:at]), func(m moment.Moment) bool { return !m.Arrives() }))

@@ -114,6 +114,8 @@ func (t *teller) scene() scene {
 	if at := t.repeated(); at != none {
 		again := beat{at, ranAgain, !t.one[at].Commits()}
 		sc.blamed, sc.beats = []beat{again}, append(sc.beats, again)
+	} else if t.finding.Outcome == evidence.Duplicated && t.steps.Unprompted() {
+		sc.blamed = nil // the path lacks the code that has repeated the work
 	} else if at, toBlame := t.unpublished(); at != none {
 		missing := beat{at: at, state: "missing"}
 		if sc = sc.with(missing); toBlame || sc.blamed == nil {
@@ -241,6 +243,9 @@ func (t *teller) struck() int {
 	}
 	// All transactions of SQLite look alike, including those that the path lacks.
 	if nameless := next.Provisional || next.Commits() && !next.SQL; nameless && (t.trial.Fault.Halt.Nth > 1 || t.trial.Again != "") {
+		if i := slices.IndexFunc(t.steps.Own, func(s steps.Step) bool { return s.Struck }); i >= 0 {
+			return t.steps.Own[i].At
+		}
 		return none
 	}
 	return t.only(like)

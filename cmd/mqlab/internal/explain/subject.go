@@ -152,6 +152,8 @@ func (t *teller) named() beat {
 	switch stall := t.trial.Stall; {
 	case stall != nil && (t.kind == fault.RefuseCommit || stall.StaleTag()):
 		return beat{at: t.only(moment.Moment.Settles), state: "failed"}
+	case f.Cause == "never-returned" && t.victim.Work.Concluded:
+		return beat{t.choreBeforeWork(), "done", true}
 	case f.Cause == "transient-event":
 		return beat{at: t.publish(), state: "done"}
 	case missing != nil && (f.Cause == "loop-ended" || f.Cause == "lost-with-poison"):
