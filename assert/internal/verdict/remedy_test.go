@@ -142,3 +142,18 @@ func TestAStallUnderATimerNamesTheTimeout(t *testing.T) {
 		t.Errorf("the finding is %+v", f)
 	}
 }
+
+func TestAnEncryptedRequestIsNoSecondWrite(t *testing.T) {
+	request := moment.Line{{Verb: moment.Send, Target: "db", Encrypted: 90}}
+	if f := Findings(followed(t, "skipped", request, request, request))[1]; f.Cause != skipped.word {
+		t.Errorf("the finding is %+v", f)
+	}
+}
+
+func TestAnAbandonedMessageIsNotGivenTheGapOfAnother(t *testing.T) {
+	h := loadHistory(t, "abandoned")
+	h.Trials[1].Fault.Messages = 6
+	if f := Findings(h)[1]; f.Cause != abandoned.word || strings.Contains(f.Reason, "between") {
+		t.Errorf("the finding is %+v", f)
+	}
+}

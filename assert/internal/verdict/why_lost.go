@@ -101,7 +101,8 @@ func (v *view) finishesBeforeAck() bool {
 func (v *view) whyRedeliveryFailed(m *history.Message) (c *cause, detail string) {
 	got := v.Run(m.Trial).Compare(m.Number)
 	again, missing := got.Redelivery(), got.Missing()
-	rewrote, stored := slices.ContainsFunc(again, writes), slices.ContainsFunc(got.Finished(), writes)
+	surelyWrites := func(s steps.Step) bool { return writes(s) && s.Last().Encrypted == 0 } // under TLS, a query looks the same
+	rewrote, stored := slices.ContainsFunc(again, surelyWrites), slices.ContainsFunc(got.Finished(), writes)
 	switch {
 	case again != nil && missing != nil && stored:
 		return skippedStep, got.Name(missing[0])
@@ -168,6 +169,9 @@ func (v *view) whyUndone(m *history.Message) *cause {
 func (v *view) whyInterrupted(t *history.Trial, m *history.Message) (c *cause, detail string) {
 	switch gap := gapOf(t); {
 	case m.Work.StoredFirst && !v.finishesBeforeAck() && gap != "" && t.After != history.TheAck && t.After != history.TheAnswer:
+		if t.Fault.Messages > 1 { // the gap may be that of another message
+			gap = "amid several messages"
+		}
 		return abandoned, gap
 	case v.Profile.Source.Commits && v.Profile.Rhythm.Timed && t.Stalled > 0:
 		return timerCommit.with("a timer committed its offset while its write was still stalled",
