@@ -161,18 +161,18 @@ func (c Comparison) PassedOver() (work Step, found bool) {
 	return Step{}, false
 }
 
-// Unprompted reports whether an instance has made a change that is no step of the path, while it did not hold the
-// message. A sweeper does that.
-func (c Comparison) Unprompted() bool {
+// MayRepeat reports whether a handler may have made a step twice. A change without a position counts if its instance
+// was holding the message.
+func (c Comparison) MayRepeat() bool {
 	holds := map[int]bool{}
 	for _, s := range c.Own {
 		if !s.Last().Works() {
 			holds[s.Instance()] = s.Arrives()
-		} else if s.At == None && s.Result == Done && !holds[s.Instance()] {
+		} else if s.At == None && s.Result == Done && holds[s.Instance()] {
 			return true
 		}
 	}
-	return false
+	return len(c.Repeated()) > 0
 }
 
 // Repeated returns the work of the path that has taken effect more than once.

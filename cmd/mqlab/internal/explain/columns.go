@@ -82,15 +82,22 @@ func withEvent(rows []report.Row, event string) []report.Row {
 	return append(rows, report.Row{Event: event})
 }
 
+const andSoOn = "and so on, for "
+
 // folded shows each series of equal attempts once, with their number.
 func folded(rows []report.Row) (kept []report.Row) {
 	for len(rows) > 0 {
 		length, times := series(rows)
-		kept, rows = append(kept, rows[:length]...), rows[length*times:]
+		kept = append(kept, rows[:length]...)
+		end := length * times
+		for times > 1 && end < len(rows) && repeats(rows[end-length], rows[end]) { // the last round may be cut short
+			end++
+		}
+		rows = rows[end:]
 		switch last := &kept[len(kept)-1]; {
 		case times == 1:
 		case length > 1:
-			kept = withEvent(kept, fmt.Sprintf("and so on, for %d rounds", times))
+			kept = withEvent(kept, fmt.Sprintf("%s%d rounds", andSoOn, times))
 		case last.Event != "":
 			last.Event += fmt.Sprintf(" (%d times)", times)
 		default:
@@ -100,12 +107,14 @@ func folded(rows []report.Row) (kept []report.Row) {
 	return kept
 }
 
-// series returns the length of the first few rows if they repeat without a step of the path, and how often they come.
+// repeats reports whether two rows are equal, and show no step of the path.
+func repeats(a, b report.Row) bool { return a.Left == "" && fmt.Sprint(a) == fmt.Sprint(b) }
+
+// series returns the length of the first few rows if they repeat, and how often they come.
 func series(rows []report.Row) (length, times int) {
-	same := func(a, b report.Row) bool { return a.Left+b.Left == "" && fmt.Sprint(a) == fmt.Sprint(b) }
 	for length = 1; 2*length <= len(rows); length++ {
 		times = 1
-		for (times+1)*length <= len(rows) && slices.EqualFunc(rows[:length], rows[times*length:][:length], same) {
+		for (times+1)*length <= len(rows) && slices.EqualFunc(rows[:length], rows[times*length:][:length], repeats) {
 			times++
 		}
 		if times > 1 {
@@ -117,9 +126,10 @@ func series(rows []report.Row) (length, times int) {
 
 // joined lets the events in a row share a line, unless one of them would stand there twice.
 func joined(rows []report.Row) (kept []report.Row) {
+	happens := func(r report.Row) bool { return r.Event != "" && !strings.HasPrefix(r.Event, andSoOn) }
 	for _, r := range rows {
 		last := len(kept) - 1
-		follows := last >= 0 && kept[last].Event != "" && r.Event != ""
+		follows := last >= 0 && happens(kept[last]) && happens(r)
 		if follows && !slices.Contains(strings.Split(kept[last].Event, "; "), r.Event) {
 			kept[last].Event += "; " + r.Event
 		} else {

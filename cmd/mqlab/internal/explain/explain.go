@@ -89,6 +89,10 @@ func (t *teller) credible(c steps.Comparison) steps.Comparison {
 		rescuer := c.Own[last].Instance()
 		c.Own = slices.DeleteFunc(c.Own, func(s steps.Step) bool { return s.AfterFault && s.Instance() == rescuer })
 	}
+	if stall := t.trial.Stall; stall != nil && stall.Unanswered {
+		call, _ := t.trial.Next()
+		c.Own = slices.DeleteFunc(c.Own, func(s steps.Step) bool { return s.AfterFault && s.Instance() != call.Instance })
+	}
 	published := !slices.ContainsFunc(c.Missing(), func(s steps.Step) bool { return s.Store() == steps.Broker })
 	guessed := len(t.profile.Unmarked) > 0 && t.trial.Fault.Messages > 1
 	if len(c.Own) == 0 || t.finding.Cause == "event-lost" && published && guessed {
@@ -156,6 +160,8 @@ func (t *teller) family() string {
 		return racedCall
 	case slices.Contains([]string{"uncommitted", "raced", "overran", "copied"}, f.Cause):
 		return "redone"
+	case f.Cause == "not-shown" && t.kind.WhenIdle && t.kind.Error != "": // the write has met a connection that the outage has broken
+		return "error-swallowed"
 	case f.Cause == "committed-early", f.Cause == "timer-commit",
 		t.acksFirst() && slices.Contains([]string{"error-swallowed", "acked-at-stop", "acked-undone"}, f.Cause):
 		return "acked-early"

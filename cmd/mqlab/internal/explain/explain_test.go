@@ -173,8 +173,8 @@ func TestASeriesOfAttemptsIsShownOnce(t *testing.T) {
 a:1|INSERT paid|INSERT paid
 ||crash; the message comes again (3 times)
 a:1||INSERT paid (again)
-||the message comes again; and so on, for 3 rounds
-a:1||INSERT paid (again)
+||the message comes again
+||and so on, for 3 rounds
 a:2|ack|`
 	if got := textOf(Tell(h, harm(h, fault.Kill, replay(h, "7", 1, 0, 1, 2), recovery, evidence.Stuck, "circles"))[1]); got != want {
 		t.Errorf("the story is\n%s\nwant\n%s", got, want)
@@ -236,8 +236,10 @@ func TestACommitThatEndsABlockGivesWayToItsStatement(t *testing.T) {
 func TestTheHandlerIsNotBlamedForTheDuplicateOfASweeper(t *testing.T) {
 	h := historyOf("INSERT INTO intents; ack")
 	sweep := moment.Line{{Verb: moment.Send, Operation: "INSERT INTO paid", Numbers: []string{"7"}, Instance: 2}}
-	if s := Tell(h, harm(h, fault.Kill, replay(h, "7", 1, 0, 1, 2), sweep, evidence.Duplicated, "redone"))[1]; s.Place != nil {
-		t.Errorf("the line is %s", s.Place)
+	for _, recovery := range []moment.Line{sweep, nil} { // the sweep may come when the fault is over
+		if s := Tell(h, harm(h, fault.Kill, replay(h, "7", 1, 0, 1, 2), recovery, evidence.Duplicated, "redone"))[1]; s.Place != nil {
+			t.Errorf("the line is %s", s.Place)
+		}
 	}
 }
 
@@ -264,5 +266,38 @@ func TestAJobThatIsDeletedFirstBlamesTheDeletion(t *testing.T) {
 	h.Profile.One[1].Chore, h.Messages[0].Work.Concluded = true, true
 	if got := fmt.Sprint(Tell(h, harm(h, fault.Kill, replay(h, "7", 1, 0, 2), nil, evidence.Lost, "never-returned"))[1].Place); got != "a:1" {
 		t.Errorf("the line is %s", got)
+	}
+}
+
+func TestTheGapAmidSeveralMessagesFollowsTheHarmedMessage(t *testing.T) {
+	h := historyOf("DELETE FROM deferred; publish; INSERT INTO paid")
+	findings := harm(h, fault.Kill, replay(h, "7", 1, 0, 1, 2), nil, evidence.Lost, "abandoned")
+	h.Trials[1].Fault.Messages, h.Trials[1].After, h.Profile.One[3].Title = 6, "INSERT INTO paid", "INSERT INTO paid"
+	if got := fmt.Sprint(Tell(h, findings)[1].Place); got != "a:1" {
+		t.Errorf("the line is %s", got)
+	}
+}
+
+func TestARaceThroughAFunctionBlamesTheCheck(t *testing.T) {
+	h := historyOf("SELECT FROM paid; CALL pay; ack")
+	work := slices.Concat(replay(h, "7", 1, 0, 1), replay(h, "7", 2, 0, 1, 2), replay(h, "7", 1, 2))
+	if got := fmt.Sprint(Tell(h, harm(h, fault.Twin, nil, work, evidence.Duplicated, "raced"))[1].Place); got != "a:1" {
+		t.Errorf("the line is %s", got)
+	}
+}
+
+func TestAWriteOnABrokenConnectionIsASwallowedError(t *testing.T) {
+	h := historyOf("INSERT INTO paid; ack")
+	if got := Tell(h, harm(h, fault.IdleOutage, nil, nil, evidence.Lost, "not-shown"))[1].Family; got != "error-swallowed" {
+		t.Errorf("the family is %s", got)
+	}
+}
+
+func TestTheRestartThatEndsAHangIsNotShown(t *testing.T) {
+	h := historyOf("POST /charges")
+	findings := harm(h, fault.NeverAnswer, replay(h, "7", 1, 0, 1), replay(h, "7", 2, 0, 1), evidence.Stuck, "no-timeout")
+	h.Trials[1].Stall = &history.Stall{Unanswered: true}
+	if got := textOf(Tell(h, findings)[1]); strings.Contains(got, "restart") || !strings.Contains(got, "(no answer)") {
+		t.Errorf("the story is\n%s", got)
 	}
 }

@@ -114,8 +114,8 @@ func (t *teller) scene() scene {
 	if at := t.repeated(); at != none {
 		again := beat{at, ranAgain, !t.one[at].Commits()}
 		sc.blamed, sc.beats = []beat{again}, append(sc.beats, again)
-	} else if t.finding.Outcome == evidence.Duplicated && t.steps.Unprompted() {
-		sc.blamed = nil // the path lacks the code that has repeated the work
+	} else if t.repeatedElsewhere() {
+		sc.blamed = nil
 	} else if at, toBlame := t.unpublished(); at != none {
 		missing := beat{at: at, state: "missing"}
 		if sc = sc.with(missing); toBlame || sc.blamed == nil {
@@ -282,7 +282,7 @@ func (t *teller) previous(at int) int {
 			return ack
 		}
 		return none
-	case t.trial.Overtook, t.finding.Cause == "abandoned":
+	case t.trial.Overtook, t.finding.Cause == "abandoned" && t.trial.Fault.Messages <= 1: // otherwise it may be that of another message
 		return t.only(func(m moment.Moment) bool { return moment.General(m.Label()) == moment.General(after) })
 	}
 	return t.neighbour(at, -1)

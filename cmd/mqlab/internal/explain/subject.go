@@ -63,11 +63,20 @@ func (t *teller) race() (_ scene, found bool) {
 	if len(pairs) > 1 || t.finding.Outcome != evidence.Duplicated {
 		pairs = slices.DeleteFunc(pairs, func(p units.Pair) bool { return !names(t.damaged(), p.Table) })
 	}
+	if check := t.only(t.checks); len(pairs) == 0 && check != none && t.rivals != nil { // a function may hide the write
+		return sceneAt(beat{check, "read", true}), true
+	}
 	if len(pairs) != 1 || !names(t.damaged(), pairs[0].Table) && t.rivals == nil {
 		return scene{}, false
 	}
 	p := pairs[0]
 	return t.around(beat{p.First, "read", true}, "another handler can change "+p.Table, beat{p.Second, "wrote", true}), true
+}
+
+// checks reports whether a moment reads a table in which the finding shows, without a lock.
+func (t *teller) checks(m moment.Moment) bool {
+	_, table := units.Table(m)
+	return m.Reads && !m.Upkeep && names(t.damaged(), table) && !names(m.Text, "FOR UPDATE")
 }
 
 // erasure returns the scene of a duplicate marker that a later message deletes.
@@ -116,6 +125,12 @@ func (t *teller) repeated() int {
 		return t.head(stores[0].At)
 	}
 	return none
+}
+
+// repeatedElsewhere reports whether a duplicate comes from code that the path lacks, such as a sweeper.
+func (t *teller) repeatedElsewhere() bool {
+	known := t.steps.Own != nil && !t.comesLater()
+	return t.finding.Outcome == evidence.Duplicated && known && !t.steps.MayRepeat()
 }
 
 // damages reports whether a moment changes a table or a file in which the finding shows.
