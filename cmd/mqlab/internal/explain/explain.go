@@ -130,10 +130,9 @@ func (t *teller) story() *report.Story {
 	for _, b := range sc.beats {
 		s.Steps = append(s.Steps, t.step(b))
 	}
-	for _, b := range sc.blamed {
-		s.Place = cmp.Or(s.Place, t.culprit(b))
-	}
-	for _, b := range sc.blamed[:min(1, len(sc.blamed))] {
+	if located := slices.IndexFunc(sc.blamed, func(b beat) bool { return t.culprit(b) != nil }); len(sc.blamed) > 0 {
+		b := sc.blamed[max(0, located)]
+		s.Place = t.culprit(b)
 		gap := fmt.Sprintf("%s at %s", t.finding.Outcome, t.identity(b))
 		if s.Family == racedCall {
 			gap += " in a race"

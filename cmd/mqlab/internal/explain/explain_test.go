@@ -301,3 +301,11 @@ func TestTheRestartThatEndsAHangIsNotShown(t *testing.T) {
 		t.Errorf("the story is\n%s", got)
 	}
 }
+
+func TestFaultsThatMarkTheSameLineShareAGap(t *testing.T) {
+	h := historyOf("ack; INSERT INTO paid")
+	h.Sites = h.Sites[1:] // the ack has no line
+	if s := Tell(h, harm(h, fault.Kill, replay(h, "7", 1, 0, 1, 2), nil, evidence.Lost, "acked-early"))[1]; !slices.Contains(s.Gaps, "lost at a:2") {
+		t.Errorf("the line is %s, and the gaps are %q", s.Place, s.Gaps)
+	}
+}
