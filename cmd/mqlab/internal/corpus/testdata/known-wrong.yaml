@@ -73,3 +73,48 @@ booking-in-an-unseen-database:
 stock-right-tls:
   says: PASSED
   why: Under TLS, mqlab cannot inject a deadlock.
+two-sweepers-take-one-row:
+  line: 'sweepers.py:16'
+  why: The sweeper's query is not on the path of a message, so it has no line.
+twin-sweeper-fast:
+  line: none
+  why: Only a fault makes the sweeper write, so its statement has no line.
+twin-sweeper-slow:
+  line: none
+  why: Only a fault makes the sweeper write, so its statement has no line.
+recovery-marks-first:
+  line: none
+  why: The claim at the start is not on the path of a message, so it has no line.
+slow-rare-compaction:
+  line: none
+  why: The run that finds the lines does not reach rare work.
+crash-loop-on-conflict:
+  line: none
+  why: The program also dies in the run that finds the lines.
+charge-changing-body:
+  line: none
+  why: The program also dies in the run that finds the lines.
+torn-cursor-crash-loop:
+  line: none
+  why: The program also dies in the run that finds the lines.
+bulk-drops-the-batch:
+  line: none
+  why: mqlab looks for no lines if only a message that always fails has shown a defect.
+event-not-persistent:
+  line: none
+  why: mqlab looks for no lines if a defect has needed no fault.
+burst-breaks-account:
+  line: none
+  why: mqlab looks for no lines if a defect has needed no fault.
+bulk-ends-at-a-refusal:
+  line: none
+  why: librdkafka commits from a thread of its own, so the commit has no line.
+kafka-commit-covers-the-batch:
+  line: 'batch.py:21'
+  why: librdkafka commits from a thread of its own, so the write stands in for the commit.
+sqs-delete-first:
+  line: 'sqs.py:18'
+  why: Only one step of the path goes through the helper, so mqlab does not take it for a wrapper.
+spring-kafka-default-handler:
+  line: 'Orders.java:26'
+  why: mqlab cannot see that a library has given up, and names the write that has failed.
