@@ -18,7 +18,7 @@ cases:
   late-failure-undoes-payment:
     why: The late webhook of a failed attempt overwrites the state "paid".
     source: https://github.com/NEARBuilders/nearmerch.com/issues/209
-    truth: {verdict: NOT SAFE, hazard: order, cause: erased, line: 'payment_states.py:18'}
+    truth: {verdict: NOT SAFE, hazard: order, cause: erased, line: 'payment_states.py:18', also: [out-of-order]}
     run: BUG=any-state payment_states
   late-failure-undoes-payment-fixed:
     why: Each event changes only the states that may precede it.
