@@ -89,8 +89,9 @@ func (c Comparison) locate(own, next int) int {
 func (c Comparison) inTurn(own int, arrivals []int) int {
 	part := c.Own[own].Last().Part
 	sent := slices.DeleteFunc(arrivals, func(n int) bool {
-		overtaken := func(s Step) bool { return s.Arrives() && s.Last().Part == c.Path[n].Last().Part && s.Last().Part < part }
-		return c.Path[n].Last().Part > part || slices.ContainsFunc(c.Own[own:], overtaken)
+		usual := c.Path[n].Last().Part
+		comesLate := slices.ContainsFunc(c.Own[own:], func(s Step) bool { return s.Arrives() && s.Last().Part == usual })
+		return usual > part || usual < part && comesLate
 	})
 	for _, n := range sent {
 		if len(sent) == 1 || !slices.ContainsFunc(c.Own[:own], func(s Step) bool { return s.At == c.Path[n].At }) {

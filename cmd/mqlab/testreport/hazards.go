@@ -186,10 +186,8 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 		return report.StatusNotApplicable, "does not apply: the messages of a life cycle share their queue or partition"
 	case beyondSource(h, p.Source) != "":
 		return report.StatusNotApplicable, "does not apply: " + beyondSource(h, p.Source)
-	case h == fault.Effects && all.leftOut() && all.tried > 0: // they show only in the faults of the other hazards
-		return report.StatusPartlyTried, "checked in only " + faults(all.tried)
 	case h == fault.Effects && all.leftOut():
-		return report.StatusNotTried, "not tried: " + all.untried[0]
+		return all.effectsSoFar()
 	case h == fault.Broker && p.Source.Outlet:
 		return report.StatusOK, "ok: no event is transient"
 	case h == fault.Broker:
@@ -200,6 +198,15 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 		return report.StatusNotTried, "not tried: mqlab does not see the program's writes"
 	}
 	return withoutWrites(h, p)
+}
+
+// effectsSoFar is status for the side effects of a test that has left faults out. They show only in the faults of the
+// other hazards.
+func (t *tally) effectsSoFar() (_ report.Status, text string) {
+	if t.tried == 0 {
+		return report.StatusNotTried, "not tried: " + t.untried[0]
+	}
+	return report.StatusPartlyTried, "checked in only " + faults(t.tried)
 }
 
 // withoutWrites is withoutFaults for a traced program.

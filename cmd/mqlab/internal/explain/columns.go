@@ -165,8 +165,7 @@ func (t *teller) withOwn(rows []report.Row, r steps.Row) []report.Row {
 		}
 	}
 	if s.Arrives() {
-		again := slices.ContainsFunc(earlier, func(o steps.Step) bool { return o.Arrives() && (o.At == s.At || s.At == steps.None) })
-		if again || r.Own == 0 && t.subject.Trial != t.index {
+		if t.returns(s, earlier) {
 			return withEvent(rows, t.arriving(s)+" comes again")
 		}
 		if r.Own == 0 && s.At <= 0 {
@@ -185,6 +184,16 @@ func (t *teller) withOwn(rows []report.Row, r steps.Row) []report.Row {
 	}
 	row.Differs = row.Right != row.Left && (r.Path == steps.None || s.Works())
 	return append(rows, row)
+}
+
+// returns reports whether an arrival repeats an earlier one, in this fault or before it.
+func (t *teller) returns(arrival steps.Step, earlier []steps.Step) bool {
+	if len(earlier) == 0 {
+		return t.subject.Trial != t.index
+	}
+	return slices.ContainsFunc(earlier, func(s steps.Step) bool {
+		return s.Arrives() && (s.At == arrival.At || arrival.At == steps.None)
+	})
 }
 
 // label describes a step in a column.
