@@ -93,12 +93,14 @@ func (c *comparison) contrast(want, got *row, column string) (usual, is string) 
 // may be a copy of the user's data.
 func (c *comparison) describeRow(r *row) string {
 	var naming, others []string
+	_, binary := r.Values[bytesColumn]
 	for _, column := range slices.Sorted(maps.Keys(r.masked)) {
 		value := r.Values[column]
 		switch field := column + ": " + c.Hide(column, value); {
 		case column == bytesColumn, value == "", maskedToken().MatchString(r.masked[column]):
 		case r.owner != "" && strings.Contains(value, r.owner):
 			naming = append(naming, field)
+		case binary: // a stray word says nothing about the event
 		case strings.Contains(c.Message, value):
 			others = append(others, field)
 		}

@@ -213,3 +213,13 @@ func TestRowOfADifferenceShowsOnlyWhatTheMessageHas(t *testing.T) {
 		t.Errorf("found %+v, want %s", found, want)
 	}
 }
+
+func TestRowOfABinaryEventShowsNoStrayWord(t *testing.T) {
+	t.Parallel()
+	n, reference := noNoise(), run(1)
+	n.Message = "\x0a\x05large"
+	reference.Add(Place{Name: "events"}, Table{Kind: labs.ProbeSent, After: []store.Row{RowOf([]byte(n.Message))}})
+	if found := n.Compare(reference, run(2), nil); len(found) != 1 || found[0].Want != "" {
+		t.Errorf("found %+v, want a difference without a row", found)
+	}
+}
