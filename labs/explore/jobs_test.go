@@ -13,6 +13,7 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
@@ -93,6 +94,9 @@ func TestWorkers(t *testing.T) {
 				if w.cause.word == "overran" && trial.Struck() && (lease-trial.Held).Abs() > lease/10 {
 					t.Errorf("the handler was held for %s, want about %s", trial.Held, lease)
 				}
+				if work := trial.Timeline.Work; trial.FaultKind() == fault.Kill && endsTwice(work) {
+					t.Errorf("%s: the prevented step also stands as done: %v", trial.Fault.Name, work)
+				}
 			}
 			for _, h := range []fault.Hazard{fault.Crash, fault.Shutdown, fault.Connection, fault.Errors,
 				fault.Instances, fault.Slow, fault.Resend, fault.Malformed} {
@@ -106,6 +110,16 @@ func TestWorkers(t *testing.T) {
 }
 
 // A wait that is shorter than a lease proves nothing, whether the job is missing or may come again.
+// endsTwice reports whether a line ends with two copies of a change for a message.
+func endsTwice(l moment.Line) bool {
+	if len(l) < 2 {
+		return false
+	}
+	a, b := l[len(l)-2], l[len(l)-1]
+	sameMessage := a.Numbers != nil && slices.Equal(a.Numbers, b.Numbers)
+	return sameMessage && a.String() == b.String()
+}
+
 func TestShortWaitIsInconclusive(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"worker-without-lease", "worker-appends"} {

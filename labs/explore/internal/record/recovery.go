@@ -45,8 +45,7 @@ func (rec *Recorder) AddRecovery(h *history.History, trial int) {
 func (rec *Recorder) workOf(t *ledger.Trial) (before, after moment.Line) {
 	struck, twin := -1, -1
 	if t.StruckBefore() && len(t.Line) > 0 {
-		struck = len(t.Line) - 1
-		twin = heldSince(t)
+		struck, twin = len(t.Line)-1, t.HeldAt()
 	}
 	for i, m := range units.Attribute(slices.Concat(t.Line, t.Recovery), rec.Profile.Habits) {
 		if i == twin || i != struck && !steps.Noteworthy(m) {
@@ -62,20 +61,6 @@ func (rec *Recorder) workOf(t *ledger.Trial) (before, after moment.Line) {
 		}
 	}
 	return before, after
-}
-
-// heldSince returns the position at which the line first has a moment that was held until the strike, or -1.
-func heldSince(t *ledger.Trial) int {
-	last := len(t.Line) - 1
-	if halt := t.Fault.Halt; !halt.Stall && !halt.SlowPublish {
-		return -1
-	}
-	for i, m := range slices.Backward(t.Line[:last]) {
-		if m.String() == t.Line[last].String() && slices.Equal(m.Numbers, t.Line[last].Numbers) {
-			return i
-		}
-	}
-	return -1
 }
 
 // exceptionOf returns an error that the program has printed only since the strike. Unless the fault is itself an error,

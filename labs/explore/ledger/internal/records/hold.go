@@ -72,6 +72,9 @@ func (l *Linger) Strike(m moment.Moment) {
 	t.strike.fireBefore(m)
 }
 
+// HeldAt returns the position at which the line first has the moment that was held until the strike, or -1.
+func (t *Trial) HeldAt() int { return t.strike.lingered - 1 }
+
 // Batch is the way of a trial's messages to the program, which is to get them at once.
 type Batch struct {
 	Sent       <-chan struct{} // closed when all are in the source; nil if deliveries need not wait for that

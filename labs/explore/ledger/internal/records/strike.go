@@ -33,6 +33,7 @@ type strike struct {
 	part      int                      // see moment.Moment
 	holds     holds.Holds
 	linger    time.Duration            // see Linger; 0 if the fault strikes at once
+	lingered  int                      // the length of the line when its last moment began to linger
 	failed    moment.Moment            // the write to a file that has just failed
 	again     func(moment.Moment) bool // finds the moment of a second kill; may be nil
 }
@@ -196,7 +197,7 @@ func (s *strike) aim(m moment.Moment) Admission {
 	}
 	canBeOvertaken := m.Changes() || s.trial.killsInFlight()
 	if s.linger > 0 && canBeOvertaken {
-		s.holds.Active = true
+		s.holds.Active, s.lingered = true, len(s.trial.Line)
 		return Admission{Hit: true, Err: ErrStruck, Linger: &Linger{Trial: s.trial, Least: s.linger, Length: s.holds.Length}}
 	}
 	return s.fireBefore(m)
