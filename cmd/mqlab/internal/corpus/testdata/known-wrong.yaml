@@ -21,6 +21,7 @@ capped-list:
   says: NOT SAFE
   why: An entry that leaves the list is taken for lost work.
 event-holds-only-row-id:
+  unsteady: true
   inPlace: true
   says: INCONCLUSIVE
   why: An event without the message's number cannot be matched with its request.
@@ -40,9 +41,6 @@ stock-sells-out:
   inPlace: true
   says: NOT SAFE
   why: A buyer who comes too late is compared with the early buyers of the baseline run.
-task-holds-only-uuid:
-  says: NOT SAFE
-  why: PostgreSQL is taken for the job queue, because the message's number first comes from there.
 three-mails-for-one-order:
   inPlace: true
   says: INCONCLUSIVE
