@@ -170,7 +170,7 @@ func allowed() map[string][]string {
 		},
 		"mqlab/internal/units":      {"mqlab/gate/moment", "mqlab/internal/operation"},
 		"mqlab/internal/steps":      {"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units"},
-		"mqlab/labs/fault":          {"mqlab/brokers", "mqlab/gate/moment", "mqlab/gate/wire"},
+		"mqlab/labs/fault":          {"mqlab/brokers", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/units"},
 		"mqlab/labs/explore/timing": {"mqlab/labs/history"},
 		"mqlab/labs/history": {
 			"mqlab/internal/steps",

@@ -1,6 +1,9 @@
 package fault
 
-import "github.com/mqlab/mqlab/gate/moment"
+import (
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
+)
 
 // Alarm is a write that takes longer than the timeout which the program has set with alarm or setitimer.
 var Alarm = define(Kind{
@@ -10,10 +13,7 @@ var Alarm = define(Kind{
 	Story:  "mqlab lets the program's alarm go off during a write",
 	Error:  "a write had timed out",
 	AtWrites: &AtWrites{
-		Counts: func(m moment.Moment) (moment.Moment, bool) {
-			m, writes := anyWrite(m)
-			return m, writes && m.Alarmed
-		},
+		Counts: interruptible,
 		Prefix: "alarm at ",
 	},
 	Strike: func(t Target, at moment.Moment) {
@@ -23,3 +23,11 @@ var Alarm = define(Kind{
 	},
 	Recovery: []Step{Platform.Resume, Platform.Renew},
 })
+
+// interruptible leaves out SQLite, which finishes its statement before the program's handler runs.
+func interruptible(m moment.Moment) (moment.Moment, bool) {
+	if !m.Alarmed || units.InSQLite(m) {
+		return m, false
+	}
+	return anyWrite(m)
+}

@@ -60,7 +60,10 @@ func (t *target) FailWrite(int) {
 func (t *target) Alarm(thread int) {
 	if traced, can := t.instance.Process.(interface{ Alarm(thread int) }); can {
 		traced.Alarm(thread)
-		t.instance.decoder.Abandon(t.at)
+	}
+	t.instance.decoder.Abandon(t.at)
+	if t.at.Verb != moment.Send { // a library may repeat an interrupted call before the handler runs
+		t.records.Current.strike.failed = t.at
 	}
 }
 
