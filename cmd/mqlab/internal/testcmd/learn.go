@@ -148,6 +148,9 @@ func (l *learner) findSource(ctx context.Context) error {
 			l.Say("  %s", l.command(append(flagsFor(s), r.Flags()...)))
 		}
 	}
+	if l.test.topic != "" {
+		return exit.Usagef("name the group to test with --group")
+	}
 	return exit.Usagef("name the queue or topic to test")
 }
 
