@@ -107,7 +107,7 @@ func (s *Sandbox) firstLogin(ctx context.Context) string {
 		defer watching.Wait()
 		defer cancel()
 		watching.Go(func() {
-			awaitSleep(ctx, s.Clock())
+			s.awaitSleep(ctx)
 			cancel()
 		})
 		if err := h.Wait(ctx); ctx.Err() == nil {
@@ -123,9 +123,9 @@ func (s *Sandbox) firstLogin(ctx context.Context) string {
 	}
 }
 
-// awaitSleep returns when the programs on a clock have slept for five seconds in all. A program that connects only for
-// its first message would otherwise use up the whole patience, while a slow start is busy.
-func awaitSleep(ctx context.Context, clock *tracer.Clock) {
+// awaitSleep returns when the program has slept for five seconds in all. A program that connects only for its first
+// message would otherwise use up the whole patience. A slow start is busy, or waits for a server that is being prepared.
+func (s *Sandbox) awaitSleep(ctx context.Context) {
 	const enough, every = 5 * time.Second, 100 * time.Millisecond
 	for slept := time.Duration(0); slept < enough; {
 		select {
@@ -133,7 +133,7 @@ func awaitSleep(ctx context.Context, clock *tracer.Clock) {
 			return
 		case <-time.After(every):
 		}
-		if clock.Idle() {
+		if s.Clock().Idle() && !s.network.Busy() {
 			slept += every
 		}
 	}
