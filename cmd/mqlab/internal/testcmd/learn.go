@@ -114,8 +114,15 @@ func (l *learner) findSource(ctx context.Context) error {
 		return exit.EnvironmentError(filterOf(l.sketch()).HideError(fmt.Errorf("find the program's queue or topic: %w", err)))
 	}
 	if !l.test.names(d) && d != defaultFor(d) {
-		err = l.set("--broker", d.Name()+"="+l.provider(d))
+		if err := l.set("--broker", d.Name()+"="+l.provider(d)); err != nil {
+			return err
+		}
 	}
+	return l.choose(d, found)
+}
+
+// choose sets the flags for the program's only subscription, or prints a command for each.
+func (l *learner) choose(d brokers.Driver, found survey.Found) error {
 	flagsFor := func(s wire.Subscription) []string {
 		flags := flagsOf(d, s)
 		if l.test.topic != "" {
@@ -132,11 +139,11 @@ func (l *learner) findSource(ctx context.Context) error {
 		found.Subscriptions = slices.DeleteFunc(found.Subscriptions, func(s wire.Subscription) bool { return s.To != topic })
 	}
 	if len(found.Subscriptions) == 0 { // the test says what the program reads instead
-		return err
+		return nil
 	}
 	subs := l.test.addressed(found)
-	if err != nil || len(subs) == 1 {
-		return cmp.Or(err, l.set(flagsFor(subs[0])...))
+	if len(subs) == 1 {
+		return l.set(flagsFor(subs[0])...)
 	}
 	l.Say("The program has %d subscriptions. Choose one:", len(subs))
 	for _, s := range subs {
