@@ -45,7 +45,8 @@ func (c Comparison) advance(at cursor, s Step, n int) cursor {
 	case ends:
 		at.open = nil
 	case s.Arrives() && settles && n != None && !slices.Contains(at.open, n):
-		if at.open = append(at.open, n); len(at.open) > 1 {
+		at.open = append(at.open, n)
+		if len(at.open) > 1 {
 			return at
 		}
 	}

@@ -118,7 +118,8 @@ func (t *teller) scene() scene {
 		sc.blamed = nil
 	} else if at, toBlame := t.unpublished(); at != none {
 		missing := beat{at: at, state: "missing"}
-		if sc = sc.with(missing); toBlame || sc.blamed == nil {
+		sc = sc.with(missing)
+		if toBlame || sc.blamed == nil {
 			sc.blamed = []beat{missing}
 		}
 	}
@@ -177,7 +178,8 @@ func (t *teller) failure(at int) scene {
 		before.at = none
 	}
 	sc := t.around(before, t.kind.Error, failed)
-	if sc.where = " at the " + t.noun(failed); t.kind.Hazard == fault.Hang { // the event names the call
+	sc.where = " at the " + t.noun(failed)
+	if t.kind.Hazard == fault.Hang { // the event names the call
 		sc.where = ""
 	}
 	if lost {
