@@ -336,6 +336,7 @@ func libraries() map[string][]string {
 		"mqlab/gate/launch":                 {"software.sslmate.com/src/go-pkcs12"},
 		"mqlab/gate/tunnel":                 {"golang.org/x/crypto/ssh"},
 		"mqlab/gate/tracer":                 {"golang.org/x/sys", "golang.org/x/net/dns/dnsmessage"},
+		"mqlab/gate/wire":                   {"golang.org/x/sys"},
 		"mqlab/gate/moment":                 {"github.com/hashicorp/golang-lru/v2"},
 		"mqlab/labs":                        {schema, "golang.org/x/sys"},
 		"mqlab/labs/evidence":               {schema},

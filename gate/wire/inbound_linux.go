@@ -6,7 +6,8 @@ import (
 	"net"
 	"sync"
 	"syscall"
-	"unsafe"
+
+	"golang.org/x/sys/unix"
 )
 
 // inbound is the program's side of a connection. It tells whether the tap has handled
@@ -14,6 +15,7 @@ import (
 type inbound struct {
 	net.Conn
 	raw syscall.RawConn
+	fd  int32 // only for drained, which a closed or reused number merely delays
 
 	mu      sync.Mutex // held while the kernel hands over bytes
 	waiting bool       // the tap has handled everything and waits for more
@@ -28,7 +30,8 @@ func follow(c net.Conn) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &inbound{Conn: c, raw: raw}, nil
+	in := &inbound{Conn: c, raw: raw}
+	return in, raw.Control(func(fd uintptr) { in.fd = int32(fd) })
 }
 
 // Read reads under the lock, so that the bytes are never in between the kernel and the tap.
@@ -63,16 +66,26 @@ func (c *inbound) Read(b []byte) (n int, err error) {
 	return n, nil
 }
 
-// drained reports whether the tap has handled everything that has arrived.
-func (c *inbound) drained() bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if !c.waiting {
+// drained reports whether the taps have handled everything that has arrived on some connections. It asks the kernel
+// only once, because a client may have a connection for each partition, and each of its writes waits for this.
+func drained(conns []*inbound) bool {
+	sockets := make([]unix.PollFd, len(conns))
+	for i, c := range conns {
+		sockets[i] = unix.PollFd{Fd: c.fd, Events: unix.POLLIN}
+	}
+	if _, err := unix.Poll(sockets, 0); err != nil {
 		return false
 	}
-	unread := int32(0)
-	err := c.raw.Control(func(fd uintptr) {
-		syscall.Syscall(syscall.SYS_IOCTL, fd, syscall.TIOCINQ, uintptr(unsafe.Pointer(&unread))) //nolint:errcheck // of a closed socket nothing can be read
-	})
-	return err != nil || unread == 0
+	for i, c := range conns { // bytes that had left the kernel by then keep their tap from waiting
+		if sockets[i].Revents&unix.POLLIN != 0 || !c.waits() {
+			return false
+		}
+	}
+	return true
+}
+
+func (c *inbound) waits() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.waiting
 }

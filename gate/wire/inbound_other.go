@@ -9,4 +9,4 @@ type inbound struct{ net.Conn }
 
 func follow(c net.Conn) (net.Conn, error) { return c, nil }
 
-func (c *inbound) drained() bool { return true }
+func drained([]*inbound) bool { return true }

@@ -19,8 +19,8 @@ import (
 	"github.com/mqlab/mqlab/internal/freeport"
 )
 
-// drainEvery is the pause between two checks for unread bytes.
-const drainEvery = 50 * time.Microsecond
+// The pause between two checks for unread bytes grows from drainEvery to longestDrainPause.
+const drainEvery, longestDrainPause = 50 * time.Microsecond, time.Millisecond
 
 // leaveTimeout bounds the wait for a broker to confirm the end of a connection.
 const leaveTimeout = 5 * time.Second
@@ -35,6 +35,7 @@ type Proxy struct {
 	accepted atomic.Int64 // connections so far
 	forsaken atomic.Int64 // calls to Forsake
 	away     atomic.Bool
+	draining chan struct{} // holds a token while a call to Drained is polling
 
 	wg    sync.WaitGroup
 	mu    sync.Mutex
@@ -77,7 +78,7 @@ func ListenAt(ctx context.Context, port int, p Protocol, broker *url.URL, w Watc
 		}
 		broker.Host = net.JoinHostPort(broker.Hostname(), strconv.Itoa(usual))
 	}
-	x := &Proxy{ln: ln, proto: p, broker: broker, watch: w,
+	x := &Proxy{ln: ln, proto: p, broker: broker, watch: w, draining: make(chan struct{}, 1),
 		conns: map[net.Conn]side{}, ways: map[string]net.Listener{}, entrances: map[int]string{}}
 	x.wg.Go(func() { x.accept(ctx, ln, broker.Host, w, nil) })
 	return x, nil
@@ -262,13 +263,22 @@ func (x *Proxy) Bury(ctx context.Context) (done string, err error) {
 }
 
 // Drained returns when the tap has handled everything that the program has sent on any of
-// its connections.
+// its connections. The callers take turns, because dozens of polling threads would starve the taps that they wait for.
 func (x *Proxy) Drained(ctx context.Context) error {
-	for !x.drained() {
+	if x.drained() {
+		return nil
+	}
+	select {
+	case x.draining <- struct{}{}:
+		defer func() { <-x.draining }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	for pause := drainEvery; !x.drained(); pause = min(pause+pause/2, longestDrainPause) {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(drainEvery):
+		case <-time.After(pause):
 		}
 	}
 	return nil
@@ -290,15 +300,14 @@ func Stall(ctx context.Context) (resume func()) {
 func (x *Proxy) drained() bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
+	var awaited []*inbound
 	for c, s := range x.conns {
-		if s.stalled != nil && s.stalled.Load() {
-			continue
-		}
-		if p, ok := c.(*inbound); ok && !p.drained() {
-			return false
+		stalled := s.stalled != nil && s.stalled.Load()
+		if in, ok := c.(*inbound); ok && !stalled {
+			awaited = append(awaited, in)
 		}
 	}
-	return true
+	return drained(awaited)
 }
 
 // Closed returns when no program is connected, apart from the running instances with an Entrance.

@@ -56,8 +56,10 @@ func (t *tap) shorten(ctx context.Context, r kmsg.Request) bool {
 	fetch, fetches := r.(*kmsg.FetchRequest)
 	// A long poll would run into the client's timeout while the client's clock skips.
 	if fetches && wire.Settling(t.watch) {
-		fetch.MaxWaitMillis = min(fetch.MaxWaitMillis, int32(t.pollers.length(t, time.Now()).Milliseconds()))
-		t.offsets.PollMillis.Store(fetch.MaxWaitMillis)
+		now := time.Now()
+		period := t.pollers.length(t, now)
+		t.offsets.PollMillis.Store(min(fetch.MaxWaitMillis, int32(period.Milliseconds())))
+		fetch.MaxWaitMillis = min(fetch.MaxWaitMillis, int32(untilNextRound(period, now).Milliseconds()))
 		return true
 	}
 	if due := paced && fetches && (len(t.unannounced) > 0 || t.offsets.Uncommitted() || t.shares(ctx)); !due {

@@ -6,6 +6,8 @@ import (
 	"time"
 )
 
+const shortestPoll = 5 * time.Millisecond
+
 // pollers counts the connections that fetch. A client such as kafka-go has one for each partition.
 type pollers struct {
 	mu     sync.Mutex
@@ -15,7 +17,7 @@ type pollers struct {
 // length notes a fetch, and returns how long it may wait while the program settles. The connections share a fixed
 // rate, because the program would otherwise never be at rest.
 func (p *pollers) length(t *tap, now time.Time) time.Duration {
-	const each, forgetAfter = 5 * time.Millisecond, 2 * time.Second
+	const forgetAfter = 2 * time.Second
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.latest == nil {
@@ -23,7 +25,12 @@ func (p *pollers) length(t *tap, now time.Time) time.Duration {
 	}
 	maps.DeleteFunc(p.latest, func(_ *tap, at time.Time) bool { return now.Sub(at) > forgetAfter })
 	p.latest[t] = now
-	return each * time.Duration(len(p.latest))
+	return shortestPoll * time.Duration(len(p.latest))
+}
+
+// untilNextRound lets the fetches of all connections end together, so that the program rests between two rounds.
+func untilNextRound(period time.Duration, now time.Time) time.Duration {
+	return max(shortestPoll, now.Truncate(period).Add(period).Sub(now))
 }
 
 // forget drops a closed connection. After each skip, kafka-go replaces those whose deadlines have passed.

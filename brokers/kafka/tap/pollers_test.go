@@ -36,3 +36,12 @@ func TestClosedConnectionsDoNotLengthenAPoll(t *testing.T) {
 		t.Errorf("a poll takes %s, and %s before the other connection", got, alone)
 	}
 }
+
+func TestFetchesOfARoundEndTogether(t *testing.T) {
+	const period = 150 * time.Millisecond
+	first := time.Now().Truncate(period).Add(time.Millisecond)
+	later := first.Add(period / 2)
+	if a, b := first.Add(untilNextRound(period, first)), later.Add(untilNextRound(period, later)); !a.Equal(b) {
+		t.Errorf("the fetches end %s apart", b.Sub(a))
+	}
+}
