@@ -60,6 +60,9 @@ type Moment struct {
 	Continues bool `json:"continues,omitempty"`
 	// Unchanged is set if the server has reported no changed row, for this request or for the transaction that it commits.
 	Unchanged bool `json:"unchanged,omitempty"`
+	// Failed is set if a database has answered with an error. Error is its text, which may quote the user's data.
+	Failed bool   `json:"failed,omitempty"`
+	Error  string `json:"-"`
 
 	// Unit is the same for all requests of a transaction. It counts from 1 in each instance.
 	Unit int `json:"unit,omitempty"`

@@ -1,6 +1,9 @@
 package operation
 
-import "errors"
+import (
+	"cmp"
+	"errors"
+)
 
 // Answer is what some data from the server shows.
 type Answer struct {
@@ -9,6 +12,8 @@ type Answer struct {
 	// Unchanged is set if the data completes the answers to the latest write that may have changed something,
 	// and the server reports that no row has changed.
 	Unchanged bool
+	// Error is the text with which the server has refused the latest request, once the data completes its answer.
+	Error string
 }
 
 // listener is a decoder that also follows the server.
@@ -25,6 +30,7 @@ type round struct {
 	empty            int  // changes for which the server has reported no row
 	doubt            bool // data may have changed, whatever the counts say
 	status           *status
+	failure          string // the server's first error
 	plain            []byte // not yet returned by Read
 }
 
@@ -34,6 +40,13 @@ type status struct{ inTransaction, manualCommit bool }
 func (r *round) reveal(content []byte) {
 	if len(content) > 0 && len(r.plain) < largestMessage {
 		r.plain = append(append(r.plain, content...), '\n')
+	}
+}
+
+// fail notes an error of the server. Among several changes, some may have taken effect, so the error then stands for none.
+func (r *round) fail(text string) {
+	if r.changes <= 1 {
+		r.failure = cmp.Or(r.failure, text)
 	}
 }
 
@@ -54,6 +67,7 @@ func (c *Connection) Read(data []byte) (a Answer) {
 		c.loseStep()
 	}
 	if a.Plain, c.round.plain = c.round.plain, nil; !c.outOfStep && l.idle() && !c.Incomplete() {
+		a.Error = c.round.failure
 		a.Unchanged = c.settle()
 	}
 	return a

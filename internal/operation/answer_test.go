@@ -84,3 +84,22 @@ func TestGarbledBSONDoesNotPanic(*testing.T) {
 		}
 	}
 }
+
+func TestErrorsOfServers(t *testing.T) {
+	refusal := must((&pgproto3.ErrorResponse{Message: "no such table"}).Encode(nil))
+	const get, set = "*2\r\n$3\r\nGET\r\n$1\r\na\r\n", "*2\r\n$4\r\nINCR\r\n$1\r\na\r\n"
+	for name, c := range map[string]struct {
+		request, answer, want string
+	}{
+		"PostgreSQL":              {string(pg(&pgproto3.Query{String: "DELETE FROM a"})), string(refusal) + "Z\x00\x00\x00\x05I", "no such table"},
+		"Redis":                   {set, "-WRONGTYPE no number\r\n", "WRONGTYPE no number"},
+		"no error":                {get, "$1\r\n-\r\n", ""},
+		"one of several requests": {set + set, ":1\r\n-WRONGTYPE no number\r\n", ""},
+	} {
+		var conn Connection
+		conn.Write([]byte(c.request))
+		if got := conn.Read([]byte(c.answer)).Error; got != c.want {
+			t.Errorf("%s: the error is %q", name, got)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package operation
 
 import (
 	"bytes"
+	"cmp"
 	"compress/zlib"
 	"encoding/binary"
 
@@ -79,10 +80,25 @@ func (m *mongo) answer(data []byte, r *round) (size int, err error) {
 		r.reveal(body)
 	}
 	command, err := m.pop()
-	if result, _ := mongoSections(body); changedNoDocument(command, result) {
+	result, _ := mongoSections(body)
+	if changedNoDocument(command, result) {
 		r.empty++
 	}
+	r.fail(mongoError(result))
 	return len(message), err
+}
+
+// mongoError returns the error of a command that has written nothing, or "".
+func mongoError(result bsoncore.Document) string {
+	if result.Validate() != nil {
+		return ""
+	}
+	if written, _ := result.Lookup("n").AsInt64OK(); written > 0 {
+		return ""
+	}
+	ofCommand, _ := result.Lookup("errmsg").StringValueOK()
+	ofWrite, _ := result.Lookup("writeErrors", "0", "errmsg").StringValueOK()
+	return cmp.Or(ofCommand, ofWrite)
 }
 
 func changedNoDocument(command string, result bsoncore.Document) bool {

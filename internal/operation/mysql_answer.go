@@ -33,8 +33,13 @@ func (m *mysql) answer(data []byte, r *round) (size int, err error) {
 
 // first reads the first packet of an answer.
 func (m *mysql) first(body []byte, r *round) error {
+	const errorHeader = 9 // the code and the SQL state
+	if body[0] == mysqlError && len(body) > errorHeader {
+		r.fail(string(body[errorHeader:]))
+	}
 	request, err := m.pop()
-	switch r.status = nil; {
+	r.status = nil
+	switch {
 	case err != nil:
 		return err
 	case request.prepares:

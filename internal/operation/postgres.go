@@ -114,7 +114,11 @@ func (p *postgres) answer(data []byte, r *round) (size int, err error) {
 		case "INSERT 0 0", "UPDATE 0", "DELETE 0", "MERGE 0":
 			r.empty++
 		}
-	case 'E', 's': // an error, or a suspended portal, whose tag will count only its last rows
+	case 'E':
+		var m pgproto3.ErrorResponse
+		err, r.doubt = m.Decode(body), true
+		r.fail(m.Message)
+	case 's': // a suspended portal, whose tag will count only its last rows
 		r.doubt = true
 	case 'Z':
 		var m pgproto3.ReadyForQuery

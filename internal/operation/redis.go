@@ -120,6 +120,9 @@ func (r *redis) answer(data []byte, facts *round) (size int, err error) {
 		if name, err = r.pop(); redisNothing().Match(data[:size]) && redisTakes().MatchString(name) {
 			facts.empty++
 		}
+		if data[0] == '-' {
+			facts.fail(string(bytes.TrimSpace(data[1:size])))
+		}
 	}
 	r.elements = max(0, r.elements-1) + children
 	return size, err

@@ -137,7 +137,7 @@ func (c Comparison) Missing() (missing []Step) {
 			return (s.At == None || caughtUp) && s.Result == Done && key(s.Moments) == key(p.Moments)
 		}
 		idle := func(s Step) bool { return s.At == p.At && s.Result == NoRow && p.Last().Unchanged }
-		unseen := c.Own != nil && p.Works() && c.Times(p.At) == 0
+		unseen := c.Own != nil && p.Works() && !refusedByServer(p.Moments) && c.Times(p.At) == 0
 		if unseen && !slices.ContainsFunc(c.Own, mayBe) && !slices.ContainsFunc(c.Own, idle) {
 			missing = append(missing, p)
 		}

@@ -131,7 +131,7 @@ func (r Run) unattributed() (all []Step) {
 		s := Step{Unit: u, At: None, AfterFault: u.End() >= strike, Struck: slices.Contains(u.Positions, struck)}
 		lasts := slices.ContainsFunc(u.Moments, takesEffect)
 		switch {
-		case s.Struck && r.Last == Refused:
+		case s.Struck && r.Last == Refused, refusedByServer(u.Moments):
 			s.Result = Failed
 		case s.Reads(), s.Arrives():
 		case !lasts && !u.Last().InTransaction: // pages of SQLite, or the rest of a request
@@ -144,6 +144,11 @@ func (r Run) unattributed() (all []Step) {
 		all = append(all, s)
 	}
 	return all
+}
+
+// refusedByServer reports whether the server has answered each change of a unit with an error.
+func refusedByServer(unit moment.Line) bool {
+	return slices.ContainsFunc(unit, acts) && !slices.ContainsFunc(unit, func(m moment.Moment) bool { return acts(m) && !m.Failed })
 }
 
 // line joins the moments that have happened or failed. It also returns the position at which the fault has come, and

@@ -163,3 +163,12 @@ func TestAMessageThatOvertakesKeepsItsPlace(t *testing.T) {
 		t.Errorf("the steps are at %s", got)
 	}
 }
+
+func TestAWriteThatTheServerRefusesIsNotRepeated(t *testing.T) {
+	r := Run{Path: lineOf("1 delivery 1; 1 INSERT:paid 1; 1 publish 1; 1 ack 1"), Before: lineOf("1 delivery 7; 1 INSERT:paid 7")}
+	r.After = lineOf("2 delivery 7; 2 INSERT:paid 7; 2 ack 7")
+	r.After[1].Failed = true
+	if c := r.Compare("7"); len(c.Repeated()) > 0 || c.Own[3].Result != Failed {
+		t.Errorf("%v is repeated, and the second attempt is %q", c.Repeated(), c.Own[3].Result)
+	}
+}

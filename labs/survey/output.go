@@ -44,8 +44,12 @@ func lastWords(output launch.Tail) (words string) {
 	if last != "" {
 		words = "; its last lines:\n" + last
 	}
-	if trace := output.Trace(); !strings.Contains(last, trace) {
-		words += "\nits error in full:\n" + trace
+	switch trace := output.Trace(); {
+	case strings.Contains(last, trace):
+		return words
+	case strings.Contains(trace, strings.SplitAfter(last, "\n")[0]): // the last lines are only the end of the error
+		return "; its error in full:\n" + trace
+	default:
+		return words + "\nits error in full:\n" + trace
 	}
-	return words
 }

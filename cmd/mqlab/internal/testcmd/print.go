@@ -110,7 +110,9 @@ type progressLog struct {
 func (l *progressLog) add(p explore.Progress) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.Doing(statusOf(p))
+	if p.Phase != explore.Sandboxed {
+		l.Doing(statusOf(p))
+	}
 	switch p.Phase {
 	case explore.Injecting:
 		l.latest = p
@@ -131,6 +133,8 @@ func outcomeOf(p explore.Progress) string {
 	switch {
 	case p.Finding.Fails() && p.Final:
 		return p.Finding.Brief()
+	case p.Finding.Defective() && p.Final:
+		return "safe only if " + p.Finding.Condition
 	case p.Finding.Outcome == evidence.Once:
 		return "ok"
 	}
@@ -181,6 +185,9 @@ func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
 	}
 	a.adviseOnMocks(clues.Misses, failed)
 	a.adviseOnRoutes(t, clues.Routes)
+	if failed && clues.Refusal != "" && t.Lab.Scenario.Test.Sandbox {
+		a.Note("  if a table is missing, start your development database, or add --copy URL or --setup 'MIGRATION COMMAND'")
+	}
 	if failed && clues.Seen != nil {
 		a.adviseOnMessage(t)
 	}
@@ -209,5 +216,8 @@ func (a *Tester) quote(clues explore.Clues) {
 	}
 	if clues.Seen != nil {
 		a.Note("  what mqlab saw: %s", strings.Join(clues.Seen, ", "))
+	}
+	if clues.Refusal != "" {
+		a.Note("  %s", clues.Refusal)
 	}
 }

@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -50,7 +51,7 @@ func (p *Profiler) observeFirst(ctx context.Context) error {
 	if p.single {
 		err := p.observeOne(ctx, w)
 		p.Profile.Many = p.Profile.One
-		return err
+		return cmp.Or(err, requireEffect(p.Profile.One))
 	}
 	w, err := p.meet(ctx, w)
 	if !p.goesOn(err) {

@@ -192,7 +192,7 @@ func (p *Profiler) open(ctx context.Context, w timing.Window) (moment.Line, erro
 	}
 	after := p.Comparer.Look(ctx, true)
 	p.opening.Number, p.opening.Looks = read.Last(p.trial).Number, append(p.opening.Looks, after)
-	return line, p.refused()
+	return line, cmp.Or(p.refused(), requireEffect(line))
 }
 
 // observe records the lines for several messages and for a single message. The single message

@@ -37,10 +37,12 @@ func requireWork(h *history.History) error {
 func lastQuestion(l moment.Line) string {
 	for _, m := range slices.Backward(l) {
 		switch {
-		case m.Verb != moment.Send, m.Upkeep, m.Background, m.Late, m.Log, m.Commits():
+		case m.Failed && !m.Background:
+			return fmt.Sprintf(": %s has refused %q", m.Target, m.Label())
+		case m.Verb != moment.Send, m.Upkeep, m.Background, m.Late, m.Log, m.Commits(), m.Begins():
 		case m.Unchanged && !m.Reads:
 			return fmt.Sprintf(": %q has changed no row", m.Text)
-		case m.Reads && strings.Contains(m.Text, " "): // unlike BEGIN and ROLLBACK
+		case m.Reads && strings.Contains(m.Text, " "): // unlike ROLLBACK
 			return fmt.Sprintf(": the program stops after %q, which may have found no row or a duplicate", m.Text)
 		}
 	}

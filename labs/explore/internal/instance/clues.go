@@ -2,6 +2,7 @@ package instance
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -19,6 +20,7 @@ type Clues struct {
 	Errors    []string // the first and the last line of the program that report an error
 	Trace     string   // the last error in full
 	Seen      []string // the steps from the delivery of the latest message of the baseline run
+	Refusal   string   // the last error with which a database has answered one of those steps
 	Exits     int      // how often the program has ended by itself
 	Exit      string   // the latest such end
 	Sought    int      // the usual port of another product that the program has tried to reach
@@ -49,7 +51,7 @@ func (s *Supervisor) Clues(course *history.Course) Clues {
 		// mqlab has removed the obstacles of earlier starts, such as a missing queue.
 		firstReady := slices.IndexFunc(r.Instances, func(i *ledger.Instance) bool { return i.Ready })
 		starts := r.Instances[max(0, firstReady):]
-		c.Seen = s.seen(r)
+		c.Seen, c.Refusal = s.seen(r), s.Hide.Text(lastRefusal(r.Trials[0].Line))
 		for _, i := range starts[:min(len(starts), timing.FutileStarts)] {
 			c.Trace = cmp.Or(s.Hide.Trace(i), c.Trace)
 		}
@@ -72,12 +74,23 @@ func (s *Supervisor) seen(r *ledger.Records) (steps []string) {
 		step := s.Hide.Text(cmp.Or(m.Operation, moment.General(m.Titled())))
 		if m.Unchanged {
 			step += " (no row)"
+		} else if m.Failed {
+			step += " (failed)"
 		}
-		if tells := !m.Log && !m.Upkeep && !m.Rest; tells && !slices.Contains(steps, step) {
+		if tells := m.Failed || !m.Log && !m.Upkeep && !m.Rest; tells && !slices.Contains(steps, step) {
 			steps = append(steps, step)
 		}
 	}
 	return steps[:min(len(steps), most)]
+}
+
+func lastRefusal(line moment.Line) string {
+	for _, m := range slices.Backward(line) {
+		if m.Failed {
+			return fmt.Sprintf("%s has answered: %.500s", m.Target, m.Error)
+		}
+	}
+	return ""
 }
 
 // Unfinished describes a first message that the program has got and not finished, or returns "".

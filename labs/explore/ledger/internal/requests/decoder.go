@@ -171,6 +171,7 @@ type Answer struct {
 	Data      []byte        // in a form that can be searched
 	Numbers   []string      // the messages that it mentions
 	Unchanged bool          // the server reports that no row has changed
+	Error     string        // with which the server has refused the request
 	Request   moment.Moment // zero if the server speaks first
 	Early     bool          // the request is older than the test's first message
 }
@@ -184,7 +185,7 @@ func (d *Decoder) Answer(m moment.Moment, data []byte) Answer {
 	if numbers != nil {
 		asked.about = Union(asked.about, numbers)
 	}
-	return Answer{Data: data, Numbers: numbers, Unchanged: decoded.Unchanged, Request: asked.Moment, Early: asked.sent == 0}
+	return Answer{Data: data, Numbers: numbers, Unchanged: decoded.Unchanged, Error: decoded.Error, Request: asked.Moment, Early: asked.sent == 0}
 }
 
 // AddTo adds what the answer shows to the instance's request, in the first of some lines that has that request.
@@ -199,6 +200,9 @@ func (a Answer) AddTo(instance int, lines ...moment.Line) {
 	request.Fetched = Union(request.Fetched, a.Numbers)
 	if a.Unchanged {
 		request.Unchanged = true
+	}
+	if a.Error != "" && request.Name() == a.Request.Name() { // the line may lack the request itself
+		request.Failed, request.Error = true, a.Error
 	}
 }
 
