@@ -28,6 +28,7 @@ func parcels() {
 	flags := flag.NewFlagSet("parcels", flag.ExitOnError)
 	queue, asks, publishes := flags.String("queue", "parcels", ""), flags.String("ask", "", ""), flags.Bool("publish", false, "")
 	once, to := flags.Bool("once", false, ""), flags.String("to", "tracking", "")
+	delays := flags.Bool("delay", false, "")
 	panicOn(flags.Parse(os.Args[1:]))
 	ch := orPanic(orPanic(amqp.Dial(os.Getenv("AMQP_URL"))).Channel())
 	panicOn(ch.Confirm(false))
@@ -43,6 +44,11 @@ func parcels() {
 		return
 	}
 	panicOn(ch.ExchangeDeclarePassive("events", "topic", true, false, false, false, nil))
+	if *delays {
+		panicOn(ch.ExchangeDeclare("later", "direct", true, false, false, false, nil))
+		orPanic(ch.QueueDeclare("waiting", true, false, false, false, amqp.Table{"x-dead-letter-exchange": "events"}))
+		panicOn(ch.QueueBind("waiting", "parcel.created", "later", false, nil))
+	}
 	name := orPanic(ch.QueueDeclare(*queue, *queue != "", false, *queue == "", false, nil)).Name
 	for _, key := range flags.Args() {
 		panicOn(ch.QueueBind(name, key, "events", false, nil))

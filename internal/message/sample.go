@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -27,6 +28,12 @@ func New(to string, key, body []byte) Sample {
 	s := Sample{To: to}
 	s.Key, s.KeyBase64 = spell(string(key))
 	s.Body, s.BodyBase64 = spell(string(body))
+	return s
+}
+
+// AfterDelay returns the sample as a delay queue passes it on. RabbitMQ then removes its expiration.
+func (s Sample) AfterDelay() Sample {
+	s.Properties = slices.DeleteFunc(slices.Clone(s.Properties), func(f Field) bool { return f.Name == "expiration" })
 	return s
 }
 

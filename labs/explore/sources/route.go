@@ -14,44 +14,57 @@ import (
 // Lacked reports whether a new start of the program will find something that the last one has missed.
 func (b *broker) Lacked() bool { return b.Supplier.Lacked() }
 
-// route returns the way by which the program expects a message.
-func (s *sender) route(ctx context.Context, to string, m brokers.Message) (message.Route, error) {
+// route returns a message with the way by which the program expects it.
+func (s *sender) route(ctx context.Context, to string, m brokers.Message) (brokers.Message, error) {
 	switch driver := s.Driver.(type) {
 	case brokers.Exchanger:
-		return s.routeToQueue(ctx, driver, to, m.Route)
+		return s.routeToQueue(ctx, driver, to, m)
 	case brokers.Tagger:
 		tags, _ := s.Supplier.Routes(to)
 		if m.Route.Tag+m.Headers[driver.TagHeader()] != "" || tags == nil {
 			break
 		}
 		if len(tags) > 1 && s.Scenario.Send == "" {
-			return m.Route, history.Obstacle{Err: fmt.Errorf("the program reads %d tags of %s; choose one with --tag", len(tags), to)}
+			return m, history.Obstacle{Err: fmt.Errorf("the program reads %d tags of %s; choose one with --tag", len(tags), to)}
 		}
-		return tags[0], nil
+		m.Route = tags[0]
 	}
-	return m.Route, nil
+	return m, nil
 }
 
-func (s *sender) routeToQueue(ctx context.Context, driver brokers.Exchanger, queue string, given message.Route) (_ message.Route, err error) {
+func (s *sender) routeToQueue(ctx context.Context, driver brokers.Exchanger, queue string, m brokers.Message) (_ brokers.Message, err error) {
 	broker, sandboxed := s.Broker.Origin(), s.Scenario.Test.Sandbox
 	bindings, known := s.Supplier.Routes(queue)
 	if !known {
 		bindings, err = driver.Bindings(ctx, broker.Address, queue)
-		if needed := sandboxed || given != (message.Route{}); err != nil && needed {
-			return given, err
+		if needed := sandboxed || m.Route != (message.Route{}); err != nil && needed {
+			return m, err
 		}
 		s.Supplier.Learn(queue, bindings)
 	}
-	route, err := topology.ToQueue(queue, given, bindings, sandboxed)
+	if s.comesIndirectly(m, bindings) {
+		m.Route, m.Sample = message.Route{}, new(m.Sample.AfterDelay())
+	}
+	m.Route, err = topology.ToQueue(queue, m.Route, bindings, sandboxed)
 	_, serverNamed := message.OfAlias(queue)
-	unbound := route.Exchange != "" && len(topology.From(route.Exchange, bindings)) == 0
+	unbound := m.Route.Exchange != "" && len(topology.From(m.Route.Exchange, bindings)) == 0
 	if mayBind := !broker.Adopted && !serverNamed; unbound && mayBind {
-		err = s.Supplier.Bind(ctx, queue, route)
+		err = s.Supplier.Bind(ctx, queue, m.Route)
 	}
 	if err != nil {
-		return route, history.Obstacle{Err: fmt.Errorf("find the way to %s: %w", queue, err)}
+		return m, history.Obstacle{Err: fmt.Errorf("find the way to %s: %w", queue, err)}
 	}
-	return route, nil
+	return m, nil
+}
+
+// comesIndirectly reports whether a sample was recorded on its way to another queue of the program, such as a delay
+// queue. The program has declared the sample's exchange, and has chosen not to bind the tested queue to it. With such a
+// binding, the message would arrive twice.
+func (s *sender) comesIndirectly(m brokers.Message, bindings []message.Route) bool {
+	if m.Sample == nil || s.Scenario.Test.Route != (message.Route{}) {
+		return false
+	}
+	return s.Supplier.Declared(m.Route.Exchange) && len(topology.From(m.Route.Exchange, bindings)) == 0
 }
 
 // explain tells a wrong route from a queue that has gone with its program.

@@ -42,11 +42,11 @@ func (s *sender) send(ctx context.Context, p Parcel, partition int) (err error) 
 		}
 		s.producers[to.Name()] = producer
 	}
-	message := p.Message()
-	message.Partition = partition
-	if message.Route, err = s.route(ctx, to.Name(), message); err != nil {
+	message, err := s.route(ctx, to.Name(), p.Message())
+	if err != nil {
 		return err
 	}
+	message.Partition = partition
 	if _, err = s.producers[to.Name()].Send(ctx, message); err == nil && p.LoseConfirm {
 		return ErrNoConfirm // only the user's command has a confirm to lose
 	}

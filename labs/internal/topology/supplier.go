@@ -74,6 +74,9 @@ func (s *Supplier) supply(ctx context.Context, use wire.Use, r wire.Resource) {
 
 // covers is false for the queues and topics that the test creates by itself.
 func (s *Supplier) covers(r wire.Resource) bool {
+	if _, withheld := s.withheld.Load(r); withheld {
+		return false
+	}
 	sc := s.scenario
 	if r.Kind == wire.Exchange {
 		return sc.Test.Sandbox || s.named(r)

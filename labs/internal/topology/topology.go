@@ -17,6 +17,7 @@ type Memory struct {
 	routes   map[string][]message.Route // by queue or topic
 	supplied sync.Map                   // a set of wire.Resource
 	declared sync.Map                   // likewise, by the program
+	withheld sync.Map                   // likewise, not to be supplied
 	reached  sync.Map                   // a set of queues
 }
 
@@ -47,6 +48,26 @@ func (m *Memory) Reached(queue string) { m.reached.Store(queue, true) }
 func (m *Memory) WasReached(queue string) bool {
 	_, reached := m.reached.Load(queue)
 	return reached
+}
+
+// Declared reports whether the program has declared an exchange.
+func (m *Memory) Declared(exchange string) bool {
+	_, declared := m.declared.Load(wire.Resource{Kind: wire.Exchange, Name: exchange})
+	return declared
+}
+
+// Withhold leaves an exchange missing on later brokers, until undo is called. undo is nil unless mqlab has created
+// that exchange unasked.
+func (m *Memory) Withhold(exchange string) (undo func()) {
+	r := wire.Resource{Kind: wire.Exchange, Name: exchange}
+	if _, supplied := m.supplied.LoadAndDelete(r); !supplied {
+		return nil
+	}
+	m.withheld.Store(r, true)
+	return func() {
+		m.withheld.Delete(r)
+		m.supplied.Store(r, true)
+	}
 }
 
 // Supplied lists the resources that mqlab has created unasked, such as `exchange tracking`.

@@ -57,6 +57,8 @@ func (a *Tester) adviseOnRoutes(t *testreport.Test, routes []message.Route) {
 	_, isAlias := message.OfAlias(name)
 	automatic := sc.Test.Sandbox || isAlias || routes[0].Tag != ""
 	switch {
+	case sentDirectly(t, given, routes):
+		a.Note("  the program does not bind %s to the samples' exchange %s, so they were sent as it listens", name, given.Exchange)
 	case unnamed && automatic && len(routes) == 1:
 		a.Note("  the messages were sent as the program listens: %s", source.Shell(routes[0].Flags()...))
 		a.adviseOnPatterns(routes)
@@ -69,6 +71,17 @@ func (a *Tester) adviseOnRoutes(t *testreport.Test, routes []message.Route) {
 	case unnamed && sc.Test.Sandbox && routes[0].Tag == "":
 		a.Note("  %s has %d bindings; if the handler depends on them, test each, as with %s", name, len(routes), source.Shell(routes[0].Flags()...))
 	}
+}
+
+// sentDirectly reports whether the samples have bypassed their own exchange, which leads to another queue.
+func sentDirectly(t *testreport.Test, given message.Route, bindings []message.Route) bool {
+	switch sc := &t.Lab.Scenario; {
+	case !sc.Sampled(), sc.Test.Route != message.Route{}, given.Exchange == "", given.Exchange == message.DefaultExchange:
+		return false
+	case slices.ContainsFunc(t.History.Course.Supplied, func(name string) bool { return strings.HasPrefix(name, "binding ") }):
+		return false
+	}
+	return !slices.ContainsFunc(bindings, func(b message.Route) bool { return b.Exchange == given.Exchange })
 }
 
 func (a *Tester) adviseOnPatterns(routes []message.Route) {
