@@ -56,7 +56,7 @@ func (t *Test) experiment(ctx context.Context, box *sandbox.Sandbox, began time.
 	d := &driver{test: *t, began: began}
 	x := experiment.Test{
 		World: isolated.World{Box: box, Drive: d.drive}, First: first, Failed: t.Failed, Judge: t.Judge,
-		Progress: t.Progress, Note: func(line string) { box.Say("faults", line) },
+		Progress: t.Progress, Note: box.Say, Withhold: t.topology.Withhold,
 	}
 	if budget := t.Setup.Choice.Budget; budget > 0 {
 		x.Deadline = t.Began.Add(budget)

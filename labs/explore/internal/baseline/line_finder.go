@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -38,6 +39,9 @@ type LineFinder struct {
 	Supervisor *instance.Supervisor
 	Waiter     *wait.Waiter
 	Feeder     *feed.Feeder
+
+	// Samples holds the lines with stacks so far. With few messages, they come from several runs.
+	Samples []moment.Line
 
 	sent, over atomic.Bool
 }
@@ -93,7 +97,7 @@ func (l *LineFinder) Find(ctx context.Context, path moment.Line) (found []histor
 	l.over.Store(true)
 	l.Supervisor.Terminate(limited, l.Supervisor.Latest())
 	inCopy := connect.RouteOf(ctx).View().Origin != "" // the stacks name the files of a sandbox
-	return Quote(ctx, found, sourcelines.Tree{Roots: code, Foreign: inCopy, Hide: l.Ledger.Hide}), whyNone
+	return Quote(ctx, sourcelines.Unwrap(path, found), sourcelines.Tree{Roots: code, Foreign: inCopy, Hide: l.Ledger.Hide}), whyNone
 }
 
 func (l *LineFinder) phase() stacks.Phase {
@@ -121,14 +125,14 @@ func (l *LineFinder) sample(ctx context.Context, path moment.Line) (found []hist
 		return nil, "the program did not become ready in the extra run that finds them"
 	}
 	l.sent.Store(true)
-	var samples []moment.Line
-	for sure := false; !sure && len(samples) < timing.LineSamples; {
+	most := min(timing.LineSamples, len(l.Samples)+cmp.Or(l.Feeder.Scenario.Supply(), timing.LineSamples)) // a repeated message takes another path
+	for sure := false; !sure && len(l.Samples) < most; {
 		if l.Feeder.Feed(ctx, t, 1, w) != nil || t.Stall != nil {
 			return found, "the program did not finish a message in the extra run that finds them"
 		}
 		line := read.Locked(l.Ledger, func() moment.Line { return slices.Clone(t.Line) })
-		samples = append(samples, units.Order(units.Attribute(line, l.Profile.Habits)))
-		found, sure = sourcelines.Match(path, samples)
+		l.Samples = append(l.Samples, units.Order(units.Attribute(line, l.Profile.Habits)))
+		found, sure = sourcelines.Match(path, l.Samples)
 	}
 	return found, "no write has come from a line of your code in Go, Java, Python, Ruby or Node; if that is the language, name the code with --code"
 }

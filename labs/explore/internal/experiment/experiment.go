@@ -27,9 +27,10 @@ type Test struct {
 	Failed   []string       // the faults that have failed in the last test
 	Deadline time.Time      // of the budget; zero if there is none
 	Judge    func(*history.History) []evidence.Finding
+	Withhold func(exchange string) (undo func()) // see topology.Memory
 	// Progress and Note may be called from any goroutine.
 	Progress func(progress.Progress)
-	Note     func(line string)
+	Note     func(subject, text string)
 
 	pool       pool
 	references references
@@ -64,12 +65,16 @@ func (t *Test) Run(ctx context.Context) (_ *Result, err error) {
 	switch {
 	case ctx.Err() != nil, limited.Err() != nil && t.base == nil:
 		h.Course.Interrupted, h.Course.OverBudget = true, ctx.Err() == nil
+		if t.lines.Sites == nil && t.base != nil && baseline.WantsLines(h, t.Judge(h)) {
+			h.NoLines = "the test was interrupted before the extra run that finds them"
+		}
 	case blocked:
 		h.Course.Obstacle = o.Error()
 	case t.base != nil && baseline.WantsLines(h, t.Judge(h)):
 		t.findLines(limited, t.known)
-		h.Sites, h.NoLines = t.lines.sites, t.lines.whyNone
+		h.NoLines = t.lines.WhyNone
 	}
+	h.Sites = t.lines.Sites
 	t.pool.complete(h)
 	h.Course.Started, h.Course.Ended = began, time.Now()
 	return result, nil
@@ -92,7 +97,7 @@ func (t *Test) limit(ctx context.Context) (_ context.Context, release func()) {
 
 func (t *Test) run(ctx context.Context) error {
 	t.Progress(progress.Progress{Phase: progress.Baseline})
-	if err := t.survey(ctx); err != nil || t.latest.History.Trials[0].Stall != nil {
+	if err := t.survey(ctx); err != nil || stalled(t.latest) {
 		return err
 	}
 	if err := t.measure(ctx); err != nil || t.base == nil {
@@ -129,13 +134,13 @@ func (t *Test) survey(ctx context.Context) error {
 		return err
 	}
 	t.pool.resize(1)
-	if err := t.keep(t.pool.perform(ctx, t.known, isolated.Survey)); err != nil {
+	if err := t.keep(t.surveyProgram(ctx)); err != nil {
 		return err
 	}
 	worlds := cmp.Or(t.known.Engine.Setup.Choice.Parallel, thisMachine().carries(t.known.Engine.Supervisor.Loading()))
 	if why := whyInTurns(t.known.Engine, t.World.Box.HasCommands()); why != "" && worlds > 1 {
 		worlds = 1
-		t.Note("take turns, because " + why)
+		t.Note("faults", "take turns, because "+why)
 	}
 	t.pool.resize(worlds)
 	return t.pool.update(ctx)

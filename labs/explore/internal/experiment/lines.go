@@ -7,15 +7,13 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/internal/baseline"
 	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
 	"github.com/mqlab/mqlab/labs/explore/internal/progress"
-	"github.com/mqlab/mqlab/labs/history"
 )
 
 // lines is the result of the run that finds the source lines.
 type lines struct {
 	sync.Mutex
-	done    bool
-	sites   []history.Site
-	whyNone string
+	isolated.Lines
+	done bool
 }
 
 // findLines performs that run, unless an earlier one has come to its end. The verdict stands without it.
@@ -28,11 +26,16 @@ func (t *Test) findLines(ctx context.Context, known isolated.Knowledge) {
 	}
 	if ctx.Err() == nil {
 		t.Progress(progress.Progress{Phase: progress.Locating})
-		if _, err := t.pool.perform(ctx, known, isolated.FindLines(&l.sites, &l.whyNone)); err != nil && l.sites == nil {
-			l.whyNone = "the extra run that finds them has failed: " + err.Error()
+		_, err := t.pool.perform(ctx, known, isolated.FindLines(&l.Lines))
+		if err == nil && len(l.Samples) == 1 && known.Engine.Scenario.Supply() == 1 { // two samples must agree
+			_, err = t.pool.perform(ctx, known, isolated.FindLines(&l.Lines))
+		}
+		if err != nil && l.Sites == nil {
+			l.WhyNone = "the extra run that finds them has failed: " + err.Error()
 		}
 	}
-	if l.done = ctx.Err() == nil || l.sites != nil; !l.done {
-		l.whyNone = baseline.OutOfBudget
+	l.done = ctx.Err() == nil || l.Sites != nil
+	if !l.done {
+		l.WhyNone, l.Samples = baseline.OutOfBudget, nil
 	}
 }

@@ -60,7 +60,7 @@ func (r *runner) enqueue(ctx context.Context, e *entry) {
 	}
 	r.running.Go(func() {
 		defer close(e.done)
-		if e.shorter != nil && e.shorter.result().Sent != nil && !e.shorter.result().Retried {
+		if e.shorter != nil && !r.mayOutlast(e.shorter) {
 			return
 		}
 		if previous != nil {
@@ -70,6 +70,16 @@ func (r *runner) enqueue(ctx context.Context, e *entry) {
 		defer func() { <-r.slots }()
 		e.trial = r.carryOut(ctx, e)
 	})
+}
+
+// mayOutlast waits for an outage, and reports whether a longer one can show more. It cannot if the program has given up
+// or has lost its message already.
+func (r *runner) mayOutlast(outage *entry) bool {
+	run := outage.result()
+	if run.Sent == nil {
+		return true
+	}
+	return run.Retried && !r.judge(outage.trial).Outcome.Failed()
 }
 
 // carryOut returns nil if an error or an interruption has ended the test.
@@ -82,7 +92,7 @@ func (r *runner) carryOut(ctx context.Context, e *entry) *trial {
 	t, err := r.confirm(ctx, e)
 	if err == nil {
 		r.end(ctx, t)
-		if !r.test.Deadline.IsZero() && r.test.base.Setup.Lines && t.NotTried == "" && r.failed(t) { // later, no time may be left
+		if r.test.base.Setup.Lines && t.NotTried == "" && r.failed(t) { // the budget or the user may end the test early
 			r.test.findLines(ctx, e.known)
 		}
 		return t

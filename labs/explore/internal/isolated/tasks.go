@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/explore/internal/inject"
 	"github.com/mqlab/mqlab/labs/explore/internal/obstacle"
 	"github.com/mqlab/mqlab/labs/explore/internal/progress"
@@ -81,14 +82,23 @@ func Sample(size int) Task {
 	}
 }
 
+// Lines is what FindLines has found so far.
+type Lines struct {
+	Sites   []history.Site
+	WhyNone string
+	Samples []moment.Line
+}
+
 // FindLines finds the source lines of a message's path.
-func FindLines(into *[]history.Site, whyNone *string) Task {
+func FindLines(into *Lines) Task {
 	return func(ctx context.Context, r *Run) error {
-		err := r.start(ctx)
-		if err == nil {
-			*into, *whyNone = r.Lines.Find(ctx, r.Profile.One)
+		if err := r.start(ctx); err != nil {
+			return err
 		}
-		return err
+		r.Lines.Samples = into.Samples
+		into.Sites, into.WhyNone = r.Lines.Find(ctx, r.Profile.One)
+		into.Samples = r.Lines.Samples
+		return nil
 	}
 }
 
