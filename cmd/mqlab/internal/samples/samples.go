@@ -62,7 +62,7 @@ func parseYAML(text textfile.File) (f File, _ error) {
 	file := source.File{Path: text.Path, Text: string(text.Data)}
 	root, err := source.Decode(file, &f)
 	if err != nil {
-		return f, err
+		return f, cmp.Or(text.Conflict(), err)
 	}
 	for i := range f.Messages {
 		if place, err := f.Messages[i].Check(); err != nil {
