@@ -45,7 +45,12 @@ func (o *observer) add(h fault.Hazard, f evidence.Finding, c *cause, detail stri
 		return
 	}
 	condition := h.Condition()
-	if o.Setup.Choice.Insists(h) || h == fault.Effects && o.Setup.ComparesState() && c.word != bookkeeping.word {
+	switch {
+	case o.Setup.Choice.Insists(h):
+		condition = ""
+	case c.word == bookkeeping.word:
+		condition = "the data beside the work may differ"
+	case h == fault.Effects && o.Setup.ComparesState():
 		condition = ""
 	}
 	f.Hazard, f.Outcome = string(h), evidence.Once

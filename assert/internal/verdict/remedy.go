@@ -91,7 +91,11 @@ func (r remedy) againstGap() string {
 func (r remedy) joining(first steps.Step, missing []steps.Step) string {
 	next := missing[max(0, elsewhere(first, missing))]
 	if !slices.Contains([]steps.Store{steps.Call, steps.Mail, steps.Broker}, next.Store()) {
-		return cmp.Or(together(first, missing), "move the step "+r.Name(first)+" to the end, and make the steps before it safe to repeat")
+		reorder, atomic := "move the step "+r.Name(first)+" to the end, and make the steps before it safe to repeat", together(first, missing)
+		if atomic != "" && first.Store() == steps.MongoDB { // the server may have no transactions
+			return reorder + "; or " + atomic
+		}
+		return cmp.Or(atomic, reorder)
 	}
 	advice := "do the " + steps.Noun(next.Last()) + " also when the message is already stored"
 	if first.Store() == steps.SQL {
@@ -118,7 +122,7 @@ func together(first steps.Step, others []steps.Step) string {
 	case store == steps.Redis:
 		return "run the check and all these commands as one Lua script, which Redis does not interrupt"
 	case store == steps.MongoDB:
-		return "make these writes in one transaction, or as a single update of one document"
+		return "make these writes in one transaction, which needs a replica set"
 	}
 	return ""
 }

@@ -57,7 +57,10 @@ func (v *view) withState(i int, m *history.Message, c *cause, detail string) (*c
 	case !v.readsState(), m.Differences == nil, m.Halfway:
 	case c != nil && c != eventRepeated && slices.Contains(history.Tolerable(), c.outcome):
 		reason := strings.NewReplacer("missing from the probe", "not done", "in the probe", "done").Replace(c.explain(detail))
-		return ifSpare(c.with("%s", c.advice), m.Differences...), reason + ": " + joined(m.Differences)
+		if d := m.Differences[0]; c != eventLost || len(m.Differences) > 1 || d.Event() != detail { // or else the reason says it all
+			reason += ": " + joined(m.Differences)
+		}
+		return ifSpare(c.with("%s", c.advice), m.Differences...), reason
 	case (c == nil || c == eventRepeated) && m.Trial == i && !v.setAside(m) && v.times[m.Number] == 1:
 		return ifSpare(whyDifferent(m.Differences[0]), m.Differences...), joined(m.Differences)
 	}

@@ -145,13 +145,13 @@ func (s *Story) Code() (frames []moment.Frame) {
 // codeFor marks the line to look at first. A place is never cut, so that an editor can open it.
 func (s *Story) codeFor(width Width) (lines []string) {
 	const marker, space, longestPlace = "> ", 2, 36
-	places := 0
-	for _, f := range s.Code() {
+	places, frames := 0, s.withGuards(s.Code())
+	for _, f := range frames {
 		if n := columns(f.String()); n <= longestPlace {
 			places = max(places, len(marker)+n+space)
 		}
 	}
-	for _, f := range s.Code() {
+	for _, f := range frames {
 		place, code := "  "+f.String(), strings.TrimSpace(f.Text())
 		if s.Place != nil && f.String() == s.Place.String() {
 			place = marker + f.String()

@@ -63,7 +63,7 @@ func (d *Document) hazards(screen Width) (lines []string) {
 	var remarks []string // of the hazards that have passed
 	shared, results := map[string][]string{}, []string{"ok"}
 	for _, h := range d.Test.Hazards {
-		result := h.Text
+		result := d.brief(h.Text)
 		switch {
 		case h.Status == StatusOK && strings.HasPrefix(h.Text, "ok") && !strings.HasSuffix(h.Text, "provisional"):
 			result, remarks = "ok", append(remarks, d.Remarks(h)...)
@@ -169,7 +169,7 @@ func (d *Document) conclude(w io.Writer, lines []string, screen Width) error {
 // mostRemarks bounds the faults that are shown below a hazard.
 const mostRemarks = 5
 
-// Remarks returns a line for each fault of a hazard that needs attention, and belongs to no defect.
+// Remarks describes the faults of a hazard that need attention, and belong to no defect. Those with the same result share a line.
 func (d *Document) Remarks(h Hazard) (lines []string) {
 	var found []*evidence.Finding
 	for _, r := range d.Runs {
@@ -181,15 +181,26 @@ func (d *Document) Remarks(h Hazard) (lines []string) {
 		}
 	}
 	slices.SortStableFunc(found, func(a, b *evidence.Finding) int { return assert.Gravity(b) - assert.Gravity(a) })
-	for i, f := range found {
-		if i == mostRemarks {
-			return append(lines, fmt.Sprintf("and %d more; --verbose shows every fault", len(found)-i))
+	for len(found) > 0 {
+		if len(lines) == mostRemarks {
+			return append(lines, fmt.Sprintf("and %d more; --verbose shows every fault", len(found)))
 		}
-		text := f.Brief()
-		if i > 0 && text == found[i-1].Brief() {
-			text = "the same"
+		name, text, before := found[0].Fault, found[0].Brief(), len(found)
+		found = slices.DeleteFunc(found, func(f *evidence.Finding) bool { return f.Brief() == text })
+		if others := before - len(found) - 1; others > 0 {
+			name += fmt.Sprintf(", and %d more", others)
 		}
-		lines = append(lines, f.Fault+": "+text)
+		lines = append(lines, name+": "+d.brief(text))
 	}
 	return lines
+}
+
+// brief drops the advice on more messages from a text, if a finding for the whole test gives that advice.
+func (d *Document) brief(text string) string {
+	advises := func(r Run) bool { return r.Report.Finding.Hazard == "" && r.Report.Finding.Reason == history.NeedsMessages }
+	if !slices.ContainsFunc(d.Runs, advises) {
+		return text
+	}
+	lack, _, _ := strings.Cut(history.NeedsMessages, ";")
+	return strings.Replace(text, history.NeedsMessages, lack, 1)
 }

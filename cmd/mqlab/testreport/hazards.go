@@ -166,11 +166,14 @@ func (t *Test) status(h fault.Hazard, sum *tally) (_ report.Status, text string)
 		return t.withoutFaults(h, sum)
 	case incomplete > 0:
 		return report.StatusPartlyTried, sum.partly()
-	case t.History.Course.Stage != history.Complete: // the findings lack the faults that were still to come
+	case endedEarly(&t.History.Course): // the findings lack the faults that were still to come
 		return report.StatusPartlyTried, sum.partly() + " before the test ended early"
 	}
 	return report.StatusOK, fmt.Sprintf("ok (%s)", faults(sum.tried))
 }
+
+// endedEarly also holds for interrupted experiments, which need no last look and so count as complete from the start.
+func endedEarly(c *history.Course) bool { return c.Stage != history.Complete || c.Interrupted }
 
 // withoutFaults is status for a hazard of which no fault has struck.
 func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text string) {
@@ -178,7 +181,7 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 	switch {
 	case sum.untried != nil:
 		return report.StatusNotTried, "not tried: " + sum.untried[0]
-	case course.Stage != history.Complete:
+	case endedEarly(&course):
 		return report.StatusNotTried, "not tried: " + cmp.Or(course.Obstacle, assert.WhyInterrupted(&course))
 	case h == fault.Order && len(p.Next) == 0:
 		return report.StatusNotApplicable, "does not apply: the test has one kind of message (see --next)"
@@ -188,6 +191,8 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 		return report.StatusNotApplicable, "does not apply: " + beyondSource(h, p.Source)
 	case h == fault.Effects && all.leftOut():
 		return all.effectsSoFar()
+	case h == fault.Broker && slices.Contains(all.untried, history.LeftOutByFailFast):
+		return report.StatusNotTried, "not tried: " + history.LeftOutByFailFast
 	case h == fault.Broker && p.Source.Outlet:
 		return report.StatusOK, "ok: no event is transient"
 	case h == fault.Broker:

@@ -201,11 +201,12 @@ func (t *Test) worst() (worst int) {
 func (t *Test) run(i int, file source.File) *evidence.Run {
 	setup, trial, finding := &t.History.Setup, t.Trial(i), t.Findings[i]
 	finding.Lab = file.Path
+	began := cmp.Or(trial.Span.Began, t.History.Course.Started) // a fault may not have been tried
 	return evidence.RunOf(&evidence.Record{
 		Product:  t.Lab.Product,
 		Lab:      t.Lab.Name,
-		Started:  trial.Span.Began.UTC(),
-		Ended:    cmp.Or(trial.Span.Ended, trial.Span.Began).UTC(),
+		Started:  began.UTC(),
+		Ended:    cmp.Or(trial.Span.Ended, began).UTC(),
 		Broker:   setup.Broker,
 		Version:  setup.Version,
 		Client:   setup.Client,

@@ -238,7 +238,7 @@ func (t *teller) remark(s steps.Step, earlier []steps.Step) string {
 	last := s.Last()
 	to := func(p history.Publication) bool { return p.To == last.Target }
 	switch {
-	case s.Result == steps.Failed && t.kind.Hazard == fault.Hang:
+	case s.Result == steps.Failed && s.Struck && t.kind.Hazard == fault.Hang:
 		return "no answer"
 	case s.Result != steps.Done:
 		return string(s.Result)
@@ -246,10 +246,21 @@ func (t *teller) remark(s steps.Step, earlier []steps.Step) string {
 		return "not kept by the broker"
 	case s.Works() && s.At != steps.None && (len(same) > 0 || t.subject.Trial != t.index):
 		return "again"
-	case s.Works() && len(s.Messages) > 1:
-		return fmt.Sprintf("for %d messages", len(s.Messages))
+	case s.Works() && t.batchSize(s) > 1:
+		return fmt.Sprintf("for %d messages", t.batchSize(s))
 	}
 	return ""
+}
+
+// batchSize counts the messages of a step that have arrived in this fault. A document may also list earlier ones.
+func (t *teller) batchSize(s steps.Step) (size int) {
+	line := slices.Concat(t.trial.Timeline.Work, t.trial.Timeline.Recovery)
+	for _, number := range s.Messages {
+		if slices.ContainsFunc(line, func(m moment.Moment) bool { return m.Arrives() && slices.Contains(m.Numbers, number) }) {
+			size++
+		}
+	}
+	return size
 }
 
 // raceRows shows two instances statement by statement, in the order of time.
@@ -284,6 +295,8 @@ func (t *teller) statement(m moment.Moment, number string) string {
 		return "gets " + t.ids[number]
 	case m.Commits() && m.Verb == moment.Send:
 		text = "COMMIT"
+	case m.Failed:
+		text += " (failed)"
 	case m.Unchanged && !m.Reads:
 		text += " (changed no row)"
 	case held != nil && held.Time.Equal(m.Time) && held.Instance == m.Instance:

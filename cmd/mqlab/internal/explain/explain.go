@@ -61,7 +61,11 @@ func (t *teller) follow(h *history.History) {
 	if harmed != nil {
 		t.victim = *harmed
 	}
-	if race, found := run.Race(t.victim.Number, t.suspect); found && t.overlaps() {
+	race, found := run.Race(t.victim.Number, t.suspect)
+	if !found && t.losesSharedUpdate() {
+		race, found = run.Race("", t.suspect)
+	}
+	if found && t.overlaps() {
 		t.rivals = &race
 	}
 	shows := func(m *history.Message) bool {

@@ -18,7 +18,9 @@ func (t *teller) notes(c *report.Comparison) (notes []string) {
 	}
 	var texts []string
 	for _, d := range t.differences() {
-		if !strings.Contains(t.finding.Reason, d.Text) && (d.Want == "" || d.Got == "") {
+		lostEvent := t.finding.Cause == "event-lost" && d.Event() != "" && strings.HasSuffix(t.finding.Reason, d.Event())
+		said := lostEvent || strings.Contains(t.finding.Reason, d.Text)
+		if !said && (d.Want == "" || d.Got == "") {
 			texts = append(texts, d.Text)
 		}
 	}

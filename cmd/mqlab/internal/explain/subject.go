@@ -19,6 +19,9 @@ import (
 // damaged returns a text that names the tables or files in which the finding shows.
 func (t *teller) damaged() string {
 	f := t.finding
+	if t.losesSharedUpdate() {
+		return t.trial.Totals[0].Place
+	}
 	for _, d := range slices.Concat(t.victim.Differences, t.trial.Totals) {
 		if strings.Contains(f.Reason, d.Text) {
 			return d.Place
@@ -32,6 +35,10 @@ func (t *teller) damaged() string {
 	}
 	return t.setup.Probes[0].Text
 }
+
+// losesSharedUpdate reports whether a race has damaged a value that all messages change, such as a balance. The rows of
+// later messages may copy that value, and so differ although those messages have met no rival.
+func (t *teller) losesSharedUpdate() bool { return t.finding.Cause == "overwritten" && len(t.trial.Totals) > 0 }
 
 // names reports whether a text has a name as a whole word.
 func names(text, name string) bool {
