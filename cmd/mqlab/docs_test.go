@@ -66,7 +66,7 @@ func markdownFiles(t *testing.T) map[string]markdown {
 	return files
 }
 
-// TestDocsReadme checks that the README is short and links to every page of the manual.
+// TestDocsReadme checks that the README is short, and that the index of the manual links to every page.
 func TestDocsReadme(t *testing.T) {
 	t.Parallel()
 	const maxLines = 130
@@ -75,9 +75,23 @@ func TestDocsReadme(t *testing.T) {
 	if n := strings.Count(readme, "\n"); n > maxLines {
 		t.Errorf("README.md has %d lines, want at most %d", n, maxLines)
 	}
+	const index = "docs/README.md"
 	for name := range files {
-		if strings.HasPrefix(name, "docs/") && !strings.Contains(readme, "]("+name+")") {
-			t.Errorf("README.md has no link to %s", name)
+		page, inManual := strings.CutPrefix(name, "docs/")
+		if inManual && name != index && !strings.Contains(string(files[index]), "]("+page+")") {
+			t.Errorf("%s has no link to %s", index, name)
+		}
+	}
+}
+
+// TestDocsAdmitKnownMistakes keeps the limits in step with the cases about which mqlab is wrong.
+func TestDocsAdmitKnownMistakes(t *testing.T) {
+	t.Parallel()
+	known := orPanic(fs.ReadFile(os.DirFS(repository), "cmd/mqlab/internal/corpus/testdata/known-wrong.yaml"))
+	limits := string(markdownFiles(t)["docs/limits.md"])
+	for _, name := range captures(`(?m)^([\w-]+):`, string(known)) {
+		if !strings.Contains(limits, "`"+name+"`") {
+			t.Errorf("docs/limits.md lacks the case %s", name)
 		}
 	}
 }
