@@ -70,7 +70,7 @@ func agreed(votes []stack) (shared stack) {
 // order, and only if both lines have equally many. If the data that the faults have left makes a transaction take
 // another branch, its statements are still known by their SQL.
 func align(path, sample moment.Line) []stack {
-	stacks := make([]stack, len(path))
+	stacks := byName(path, sample)
 	for _, kinds := range []func(moment.Line) []string{statements, units.Kinds} {
 		found := byKind(sample, kinds(sample))
 		for kind, positions := range byKind(path, kinds(path)) {
@@ -82,6 +82,27 @@ func align(path, sample moment.Line) []stack {
 					stacks[i] = m.Stack
 				}
 			}
+		}
+	}
+	return stacks
+}
+
+// byName finds the statements whose SQL or number depends on the message, as with an ORM's update or a loop over items.
+// Such a statement must be the only one with its name in the path, and must come from a single line in the sample.
+func byName(path, sample moment.Line) []stack {
+	stacks := make([]stack, len(path))
+	for i, m := range path {
+		alike := func(l moment.Line) moment.Line {
+			return slices.DeleteFunc(slices.Clone(l), func(o moment.Moment) bool { return o.Background || units.Kind(o) != units.Kind(m) })
+		}
+		if _, table := units.Table(m); table == "" || !m.SQL || m.Commits() || m.Upkeep {
+			continue
+		}
+		found := alike(sample)
+		otherSQL := slices.ContainsFunc(alike(path), func(o moment.Moment) bool { return o.Code != m.Code })
+		otherLine := slices.ContainsFunc(found, func(o moment.Moment) bool { return !same(o.Stack, found[0].Stack) })
+		if len(found) > 0 && !otherSQL && !otherLine {
+			stacks[i] = found[0].Stack
 		}
 	}
 	return stacks

@@ -33,3 +33,16 @@ func TestASiteBeginsInTheHandler(t *testing.T) {
 		}
 	}
 }
+
+func TestAStatementThatVariesWithTheMessageHasItsLine(t *testing.T) {
+	update := func(code uint32, line int) moment.Moment {
+		return moment.Moment{Verb: moment.Send, SQL: true, Operation: "UPDATE stock SET n", Code: code, Stack: stack{{File: "a", Line: line}}}
+	}
+	path := moment.Line{update(1, 0)}
+	if sites, _ := Match(path, []moment.Line{{update(2, 7)}, {update(1, 7), update(1, 7)}}); len(sites) != 1 {
+		t.Errorf("one line gives the sites %v", sites)
+	}
+	if sites, _ := Match(path, []moment.Line{{update(2, 7), update(3, 9)}, {update(2, 7), update(3, 9)}}); len(sites) != 0 {
+		t.Errorf("two lines give the sites %v", sites)
+	}
+}
