@@ -59,7 +59,8 @@ func TestWrongMappings(t *testing.T) {
 	for _, c := range [][3]string{
 		{`"priority"`, `"scenarioName"`, `a.json:4:58: mqlab does not support "scenarioName"`},
 		{`"url"`, `"bodyPatterns"`, `does not support "bodyPatterns"`},
-		{"403", "403,", "a.json:3:84: invalid JSON: no comma may stand before '}'"},
+		{"403", "403,", "a.json:3:85: invalid JSON"},
+		{"403", "[403,\n]", "a.json:3:85: invalid JSON: no comma may stand before ']'"},
 		{`"url"`, "“url”", "unexpected '“'"},
 		{`"url"`, "\n<<<<<<< HEAD\n", "unresolved merge conflict"},
 		{"GET", "GET.", "expected a method"},
