@@ -10,6 +10,7 @@ import (
 
 var (
 	exception = lazy.Regexp(`^(\S.*)?(\w(Error|Exception)\b|\bError:|^panic:)`)
+	informs   = lazy.Regexp(`\b(TRACE|DEBUG|INFO)\b`)
 	// frame matches the lines that belong to the exception above or, in Python, below them.
 	frame = lazy.Regexp(`^(\s|[}\]]|- |(Require stack|LINE \d+|DETAIL|HINT|CONTEXT):)`)
 )
@@ -18,6 +19,9 @@ var (
 func (t *Tail) Trace() string {
 	lines := strings.Split(strings.TrimSpace(string(*t)), "\n")
 	at := lastMatch(lines, exception().MatchString)
+	if at < 0 {
+		at = lastMatch(lines, func(line string) bool { return complaint().MatchString(line) && !informs().MatchString(line) })
+	}
 	if at < 0 {
 		at = lastMatch(lines, complaint().MatchString)
 	}

@@ -17,6 +17,9 @@ func TestTrace(t *testing.T) {
 			t.Errorf("got\n%s\nwant\n%s", got, want)
 		}
 	}
+	if got := new(Tail("ERROR no credit\nINFO sent failureMessages=[]\n")).Trace(); got != "ERROR no credit" {
+		t.Errorf("got %s", got)
+	}
 	deep := Tail("AException\n" + strings.Repeat("\tat A.b\n", 500) + "Caused by: BException")
 	if got := deep.Trace(); len(got) > 200 || !strings.HasSuffix(got, "BException") {
 		t.Errorf("got\n%s", got)

@@ -172,3 +172,21 @@ func TestAWriteThatTheServerRefusesIsNotRepeated(t *testing.T) {
 		t.Errorf("%v is repeated, and the second attempt is %q", c.Repeated(), c.Own[3].Result)
 	}
 }
+
+func TestHandlersOfOneInstanceOverlap(t *testing.T) {
+	for text, want := range map[string]bool{ // the numbers are threads
+		"1 SELECT:credit; 2 SELECT:credit; 1 UPDATE:credit; 2 UPDATE:credit": true,
+		"1 SELECT:credit; 1 UPDATE:credit; 2 SELECT:credit; 2 UPDATE:credit": false,
+		"1 SELECT:credit; 1 UPDATE:credit; 1 UPDATE:credit":                  false,
+		"1 UPDATE:credit; 2 UPDATE:credit":                                   false,
+		"1 SELECT:audit; 2 SELECT:audit; 1 UPDATE:audit; 2 UPDATE:audit":     false,
+	} {
+		l := lineOf(text)
+		for i := range l {
+			l[i].Thread, l[i].Unit = l[i].Instance, i+1
+		}
+		if _, found := Overlap(l, func(table string) bool { return table == "credit" }); found != want {
+			t.Errorf("%s: got %t", text, found)
+		}
+	}
+}

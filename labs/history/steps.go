@@ -58,6 +58,14 @@ func (h *History) Run(trial int) steps.Run {
 	return r
 }
 
+// BaselineRace returns two handlers that have updated a shared row at once in the baseline run, if that run has left
+// another value there than the same messages leave one by one.
+func (h *History) BaselineRace() (race [2]steps.Attempt, found bool) {
+	return steps.Overlap(h.Profile.Many, func(table string) bool {
+		return slices.ContainsFunc(h.Trials[0].Totals, func(d Difference) bool { return strings.Contains("."+d.Place, "."+table+".") })
+	})
+}
+
 // StruckBefore reports whether the fault has preceded a moment, instead of coming after one or by the clock.
 func (t *Trial) StruckBefore() bool { return strings.HasPrefix(t.Where, "before ") }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
@@ -94,9 +95,21 @@ func (v *view) judgeExperiment(f *evidence.Finding, i int) {
 			}
 		}
 	}
+	if i == 0 && f.Fails() {
+		v.explainBatch(f)
+	}
 	if t.Experiment.Sporadic && f.Fails() {
 		f.Reason = fmt.Sprintf("%s once, but not when the fault was repeated: %s", f.Outcome, f.Reason)
 		f.Outcome, f.Warning = evidence.Inconclusive, !v.Setup.Replay
+	}
+}
+
+// explainBatch names the race that has made the baseline run fail.
+func (v *view) explainBatch(f *evidence.Finding) {
+	if _, raced := v.BaselineRace(); raced {
+		f.Outcome, f.Cause, f.Advice = overwritten.outcome, overwritten.word, overwritten.advice
+		values := slices.DeleteFunc(slices.Clone(v.Trials[0].Totals), func(d history.Difference) bool { return d.Got == "" })
+		f.Reason = strings.TrimSuffix("two handlers have read and updated the same table at once: "+joined(values), ": ")
 	}
 }
 

@@ -56,6 +56,9 @@ func (c *comparison) describeCount(r *row) string {
 
 // describeNews says how an unexpected event differs from the usual one.
 func (c *comparison) describeNews(r *row) string {
+	if _, binary := r.Values[bytesColumn]; binary { // it has no fields to name
+		return ""
+	}
 	pairs, _, _ := pairUp([]*row{r}, c.want.rows[r.place])
 	for _, column := range slices.Sorted(maps.Keys(r.masked)) {
 		if pairs != nil && pairs[0][1].masked[column] != r.masked[column] {

@@ -16,6 +16,8 @@ import (
 // comparison returns the two columns that show a finding, or nil if the steps of its message are unknown.
 func (t *teller) comparison() *report.Comparison {
 	switch {
+	case t.rivals != nil && t.index == 0:
+		return &report.Comparison{Left: "one handler", Right: "another handler", Rows: abridged(t.raceRows())}
 	case t.rivals != nil:
 		return &report.Comparison{Left: "one instance", Right: "another instance", Rows: abridged(t.raceRows())}
 	case t.steps.Own == nil, t.kind.Spoils() && t.finding.Outcome != evidence.Lost:

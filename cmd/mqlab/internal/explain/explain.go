@@ -62,7 +62,11 @@ func (t *teller) follow(h *history.History) {
 		t.victim = *harmed
 	}
 	race, found := run.Race(t.victim.Number, t.suspect)
-	if !found && t.losesSharedUpdate() {
+	switch {
+	case found, !t.losesSharedUpdate():
+	case t.index == 0:
+		race, found = h.BaselineRace()
+	default:
 		race, found = run.Race("", t.suspect)
 	}
 	if found && t.overlaps() {
@@ -197,6 +201,8 @@ func (t *teller) event() string {
 
 func (t *teller) title(sc scene) string {
 	switch f := t.finding; {
+	case t.index == 0 && t.rivals != nil:
+		return "without any fault, a race between two handlers " + t.effect()
 	case t.trial.Kind == "":
 		return f.Fault
 	case t.trial.Again != "":

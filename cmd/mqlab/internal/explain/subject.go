@@ -20,7 +20,11 @@ import (
 func (t *teller) damaged() string {
 	f := t.finding
 	if t.losesSharedUpdate() {
-		return t.trial.Totals[0].Place
+		var places []string
+		for _, d := range t.trial.Totals {
+			places = append(places, d.Place)
+		}
+		return strings.Join(places, " ")
 	}
 	for _, d := range slices.Concat(t.victim.Differences, t.trial.Totals) {
 		if strings.Contains(f.Reason, d.Text) {

@@ -54,6 +54,9 @@ func WantsLines(h *history.History, findings []evidence.Finding) bool {
 	case s.Choice.Dry:
 		return findings[0].Outcome == evidence.Once
 	}
+	if _, raced := h.BaselineRace(); raced {
+		return true
+	}
 	for i, f := range findings {
 		if !f.Defective() {
 			continue
