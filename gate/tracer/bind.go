@@ -49,10 +49,16 @@ func (l *loop) listen(c *call) {
 // followBind leads the program's connection to its own listener, and reports whether that
 // listener has got another port.
 func (l *loop) followBind(c *call, to netip.AddrPort, b []byte) bool {
-	port, moved := l.moved[to.Port()]
-	if local := to.Addr().IsLoopback() || to.Addr().IsUnspecified(); !moved || !local {
-		return false
+	port, moved := l.movedListener(to)
+	if moved {
+		l.replace(c, c.arg(1), b[:4], []byte{b[0], b[1], byte(port >> 8), byte(port)})
 	}
-	l.replace(c, c.arg(1), b[:4], []byte{b[0], b[1], byte(port >> 8), byte(port)})
-	return true
+	return moved
+}
+
+// movedListener returns the port that the program's own listener at an address has got instead.
+func (l *loop) movedListener(to netip.AddrPort) (port uint16, moved bool) {
+	port, moved = l.moved[to.Port()]
+	local := to.Addr().IsLoopback() || to.Addr().IsUnspecified()
+	return port, moved && local
 }

@@ -110,7 +110,7 @@ type progressLog struct {
 func (l *progressLog) add(p explore.Progress) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if p.Phase != explore.Sandboxed {
+	if p.Phase != explore.Sandboxed && p.Phase != explore.Warning {
 		l.Doing(statusOf(p))
 	}
 	switch p.Phase {
