@@ -40,6 +40,9 @@ func (l *Launcher) readStacks(ctx context.Context, t *tracer.Options, i *instanc
 	}
 	t.Env = unique(append(t.Env, s.reader.Variables(func(name string) string { return valueOf(t.Env, name) })...))
 	t.Writing = func(w tracer.Write) (written func()) {
+		if l.polls(w) && s.reader.Working() { // a client with a connection for each partition would get nothing else done
+			return nil
+		}
 		switch frames := s.reader.Locate(ctx, w); {
 		case w.Kind == tracer.Lasting:
 			s.latest.Store(w.Thread, frames)
@@ -51,6 +54,10 @@ func (l *Launcher) readStacks(ctx context.Context, t *tracer.Options, i *instanc
 		}
 		return nil
 	}
+}
+
+func (l *Launcher) polls(w tracer.Write) bool {
+	return w.Kind == tracer.Routed && l.protocol.Polls != nil && l.protocol.Polls(w.Data)
 }
 
 // takeTurn lets the writes to the broker pass one by one, so that each moment of the proxy stems from the latest.

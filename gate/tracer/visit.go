@@ -45,13 +45,22 @@ func (l *loop) describeWrite(c *call) Write {
 	}
 	switch name := c.opened(0); {
 	case l.sockets[name] != nil && l.sockets[name].destination.Routed:
-		return Write{Kind: Routed, Destination: l.sockets[name].destination}
+		return Write{Kind: Routed, Destination: l.sockets[name].destination, Data: c.beginning()}
 	case strings.HasSuffix(name, "[eventfd]"):
 		return Write{Kind: Wakeup}
 	case name == os.DevNull:
 		return Write{Kind: Note, Data: c.note()}
 	}
 	return Write{}
+}
+
+// beginning returns the first bytes of a plain write, or nil for any other call.
+func (c *call) beginning() []byte {
+	const header = 16
+	if c.number() != unix.SYS_WRITE {
+		return nil
+	}
+	return c.read(c.arg(1), min(c.arg(2), header))
 }
 
 // note returns the data of a write to /dev/null, or nil for any other call.

@@ -7,7 +7,7 @@ type Write struct {
 	Descriptor      int         // has no meaning for a call that takes a path
 	Target          string      // of a Lasting write; see Change
 	Destination     Destination // of a Routed write
-	Data            []byte      // of a Note
+	Data            []byte      // of a Note, or the first bytes of a Routed write if they are known
 	// FramePointer and Goroutine are the registers that Go uses for these purposes.
 	FramePointer, Goroutine uint64
 	// Caller is valid until Options.Writing returns.

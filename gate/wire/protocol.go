@@ -22,6 +22,8 @@ type Protocol struct {
 	// Unfollowed reports whether the first bytes to a port look like a second protocol of the
 	// broker, which the tap refuses. Unfollowed may be nil.
 	Unfollowed func(port int, first []byte) bool
+	// Polls reports whether a write begins a request for messages. It may be nil.
+	Polls func(first []byte) bool
 
 	Schemes   []string // of the broker's URLs; the first scheme is the proxy's
 	Names     []string // words in the names of variables that hold the broker's address

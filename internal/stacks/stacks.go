@@ -83,6 +83,9 @@ func (r *Reader) Variables(value func(name string) string) []string {
 	return nodeVariables(r.hook, value)
 }
 
+// Working reports whether the program has been sent a message, and is not stopping.
+func (r *Reader) Working() bool { return r.phase() == Working }
+
 // Obstacle says why the stacks of some process cannot be read, or is empty.
 func (r *Reader) Obstacle() string {
 	r.mu.Lock()

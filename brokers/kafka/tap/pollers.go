@@ -1,12 +1,21 @@
 package tap
 
 import (
+	"encoding/binary"
 	"maps"
 	"sync"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 const shortestPoll = 5 * time.Millisecond
+
+// polls reports whether data begins with the header of a fetch.
+func polls(first []byte) bool {
+	const key, version = 4, 6 // their offsets
+	return len(first) > version && kmsg.Key(binary.BigEndian.Uint16(first[key:])) == kmsg.Fetch && first[version] == 0
+}
 
 // pollers counts the connections that fetch. A client such as kafka-go has one for each partition.
 type pollers struct {

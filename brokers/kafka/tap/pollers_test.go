@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 func TestManyConnectionsPollNoMoreOftenThanOne(t *testing.T) {
@@ -43,5 +45,14 @@ func TestFetchesOfARoundEndTogether(t *testing.T) {
 	later := first.Add(period / 2)
 	if a, b := first.Add(untilNextRound(period, first)), later.Add(untilNextRound(period, later)); !a.Equal(b) {
 		t.Errorf("the fetches end %s apart", b.Sub(a))
+	}
+}
+
+func TestOnlyAFetchIsAPoll(t *testing.T) {
+	for _, request := range []kmsg.Request{new(kmsg.FetchRequest), new(kmsg.ProduceRequest), new(kmsg.OffsetCommitRequest)} {
+		data := new(kmsg.RequestFormatter).AppendRequest(nil, request, 1)
+		if want := request.Key() == kmsg.Fetch.Int16(); polls(data) != want || polls(data[:5]) {
+			t.Errorf("%T is taken for a poll: %t", request, polls(data))
+		}
 	}
 }
