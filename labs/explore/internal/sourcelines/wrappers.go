@@ -12,14 +12,13 @@ import (
 func Unwrap(path moment.Line, sites []history.Site) []history.Site {
 	unwrapped := slices.Clone(sites)
 	for i, s := range sites {
-		var others stack
+		handler := len(s.Frames)
 		for _, o := range sites {
 			if belongTogether(path[s.Moments[0]], path[o.Moments[0]]) {
-				others = append(others, o.Frames...)
+				handler = min(handler, parting(s.Frames, o.Frames))
 			}
 		}
-		handler := slices.IndexFunc(s.Frames, func(f moment.Frame) bool { return makesAnother(f, s.Frames, others) })
-		if handler > 0 && s.Frames[handler].File != s.Frames[0].File {
+		if handler < len(s.Frames) && s.Frames[handler].File != s.Frames[0].File {
 			unwrapped[i].Frames = s.Frames[handler:]
 		}
 	}
@@ -32,9 +31,18 @@ func belongTogether(step, other moment.Moment) bool {
 	return other.Works() && step.Handler == other.Handler && step.Relayed == other.Relayed
 }
 
-func makesAnother(f moment.Frame, own, others stack) bool {
-	return f.Line > 0 && slices.ContainsFunc(others, func(o moment.Frame) bool {
-		isOwn := slices.ContainsFunc(own, func(mine moment.Frame) bool { return mine.String() == o.String() })
-		return o.File == f.File && o.Function == f.Function && !isOwn
-	})
+// parting returns the index of the frame in which a stack parts from another, or the stack's length.
+func parting(own, other stack) int {
+	for i, f := range own {
+		for j, o := range other {
+			sameFunction := f.File == o.File && f.Function == o.Function && f.Line > 0
+			if sameFunction && f.Line != o.Line && sameCaller(own[i+1:], other[j+1:]) {
+				return i
+			}
+		}
+	}
+	return len(own)
 }
+
+// sameCaller tells functions without names apart. A stack may have been cut before the caller.
+func sameCaller(a, b stack) bool { return len(a) == 0 || len(b) == 0 || a[0].String() == b[0].String() }

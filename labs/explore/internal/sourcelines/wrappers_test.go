@@ -16,6 +16,7 @@ func TestASiteBeginsInTheHandler(t *testing.T) {
 	for want, stacks := range map[string][]stack{
 		"[handler:16 handler:17 loop:6]": {save, {at("bus", 110), at("handler", 17), at("loop", 5)}, ack},
 		"[handler:16 handler:3 loop:6]":  {save, {helper, at("handler", 17), at("loop", 5)}, ack},
+		"[handler:16 handler:12 loop:6]": {save, {at("repository", 9), at("handler", 12), at("loop", 5)}, ack},
 		"[repository:28 loop:6]":         {save, nil, ack},
 	} {
 		var sites []history.Site
