@@ -15,7 +15,7 @@ import (
 type inbound struct {
 	net.Conn
 	raw syscall.RawConn
-	fd  int32 // only for drained, which a closed or reused number merely delays
+	fd  int32 // for drained; if the socket has been closed meanwhile, that check is just repeated
 
 	mu      sync.Mutex // held while the kernel hands over bytes
 	waiting bool       // the tap has handled everything and waits for more

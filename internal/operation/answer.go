@@ -3,6 +3,8 @@ package operation
 import (
 	"cmp"
 	"errors"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // Answer is what some data from the server shows.
@@ -30,6 +32,8 @@ type round struct {
 	empty            int  // changes for which the server has reported no row
 	doubt            bool // data may have changed, whatever the counts say
 	status           *status
+	answers          int    // each may stand or fall by itself
+	composite        bool   // a change runs code on the server
 	failure          string // the server's first error
 	plain            []byte // not yet returned by Read
 }
@@ -43,11 +47,16 @@ func (r *round) reveal(content []byte) {
 	}
 }
 
-// fail notes an error of the server. Among several changes, some may have taken effect, so the error then stands for none.
-func (r *round) fail(text string) {
-	if r.changes <= 1 {
-		r.failure = cmp.Or(r.failure, text)
+// fail notes an error of the server.
+func (r *round) fail(text string) { r.failure = cmp.Or(r.failure, text) }
+
+// refusal returns the server's error if it shows that the round has had no effect. In a pipeline, a script or a
+// procedure, another part may have worked.
+func (r *round) refusal() string {
+	if r.answers > 1 || r.changes+r.commits > 1 || r.composite {
+		return ""
 	}
+	return r.failure
 }
 
 // Read takes the data that the program has read from the connection.
@@ -67,7 +76,7 @@ func (c *Connection) Read(data []byte) (a Answer) {
 		c.loseStep()
 	}
 	if a.Plain, c.round.plain = c.round.plain, nil; !c.outOfStep && l.idle() && !c.Incomplete() {
-		a.Error = c.round.failure
+		a.Error = c.round.refusal()
 		a.Unchanged = c.settle()
 	}
 	return a
@@ -135,8 +144,11 @@ func (c *Connection) expect(o *Operation) {
 		r.commits, r.doubt = r.commits+1, r.doubt || !known || earlier > r.changes
 	case o.Effect == Change:
 		r.changes, r.doubt = r.changes+1, r.doubt || o.isSQL() && !o.countsRows()
+		r.composite = r.composite || o.Opaque() || o.Protocol == Redis && runsScript().MatchString(o.Text)
 	}
 }
+
+var runsScript = lazy.Regexp(`(?i)^(EVAL|FCALL|EXEC)`)
 
 // mostWaiting bounds the requests of a connection that wait for their answers.
 const mostWaiting = 1024

@@ -94,6 +94,8 @@ func TestErrorsOfServers(t *testing.T) {
 		"PostgreSQL":              {string(pg(&pgproto3.Query{String: "DELETE FROM a"})), string(refusal) + "Z\x00\x00\x00\x05I", "no such table"},
 		"Redis":                   {set, "-WRONGTYPE no number\r\n", "WRONGTYPE no number"},
 		"no error":                {get, "$1\r\n-\r\n", ""},
+		"a query beside a change": {get + set, "-WRONGTYPE no text\r\n:1\r\n", ""},
+		"a script":                {"*3\r\n$4\r\nEVAL\r\n$1\r\na\r\n$1\r\n0\r\n", "-ERR halfway\r\n", ""},
 		"one of several requests": {set + set, ":1\r\n-WRONGTYPE no number\r\n", ""},
 	} {
 		var conn Connection

@@ -80,6 +80,7 @@ func (m *mongo) answer(data []byte, r *round) (size int, err error) {
 		r.reveal(body)
 	}
 	command, err := m.pop()
+	r.answers++
 	result, _ := mongoSections(body)
 	if changedNoDocument(command, result) {
 		r.empty++

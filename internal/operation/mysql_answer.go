@@ -38,7 +38,7 @@ func (m *mysql) first(body []byte, r *round) error {
 		r.fail(string(body[errorHeader:]))
 	}
 	request, err := m.pop()
-	r.status = nil
+	r.status, r.answers = nil, r.answers+1
 	switch {
 	case err != nil:
 		return err

@@ -125,6 +125,7 @@ func (p *postgres) answer(data []byte, r *round) (size int, err error) {
 		if err = m.Decode(body); err == nil {
 			r.status = &status{inTransaction: m.TxStatus != 'I'}
 			_, err = p.requests.pop()
+			r.answers++
 		}
 	}
 	return len(message), err

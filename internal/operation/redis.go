@@ -120,6 +120,7 @@ func (r *redis) answer(data []byte, facts *round) (size int, err error) {
 		if name, err = r.pop(); redisNothing().Match(data[:size]) && redisTakes().MatchString(name) {
 			facts.empty++
 		}
+		facts.answers++
 		if data[0] == '-' {
 			facts.fail(string(bytes.TrimSpace(data[1:size])))
 		}

@@ -2,23 +2,24 @@ package steps
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
 )
 
 // Overlap is Race for the threads or the transactions of a single instance. It finds a handler that has read a contested
-// table before another handler's update of that table, and has then updated it too.
+// table without a lock before another handler's update of that table, and has then updated it too.
 func Overlap(l moment.Line, contested func(table string) bool) (race [2]Attempt, found bool) {
 	type update struct{ read, write int }
 	var earlier []update
 	for i, m := range l {
 		verb, table := units.Table(m)
-		if verb != "UPDATE" || !contested(table) {
+		if verb != "UPDATE" || m.Unchanged || m.Failed || !contested(table) {
 			continue
 		}
 		own := update{readBefore(l, i), i}
-		if own.read == None {
+		if own.read == None || strings.Contains(strings.ToUpper(l[own.read].Text), "FOR UPDATE") {
 			continue
 		}
 		for _, other := range earlier {

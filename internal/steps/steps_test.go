@@ -188,5 +188,11 @@ func TestHandlersOfOneInstanceOverlap(t *testing.T) {
 		if _, found := Overlap(l, func(table string) bool { return table == "credit" }); found != want {
 			t.Errorf("%s: got %t", text, found)
 		}
+		for i := range l {
+			l[i].Text = "SELECT cents FROM credit for update"
+		}
+		if _, found := Overlap(l, func(string) bool { return true }); found {
+			t.Errorf("%s: a handler that waits for a lock is a rival", text)
+		}
 	}
 }

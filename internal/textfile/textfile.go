@@ -79,7 +79,7 @@ func (f File) syntaxError(from int) error {
 	before, rest := bytes.TrimSpace(f.Data[:max(0, from)]), f.Data[max(0, from):]
 	switch r, size := utf8.DecodeRune(rest); {
 	case size > 1: // the parser would name only the first byte
-		err = fmt.Errorf("unexpected %q; JSON needs plain quotes and spaces", r)
+		err = fmt.Errorf("unexpected %q; JSON allows it only between plain double quotes", r)
 	case (r == '}' || r == ']') && bytes.HasSuffix(before, []byte(",")):
 		from, err = len(bytes.TrimRight(f.Data[:from], " \t\r\n"))-1, fmt.Errorf("no comma may stand before %q", r)
 	}

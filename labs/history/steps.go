@@ -59,8 +59,13 @@ func (h *History) Run(trial int) steps.Run {
 }
 
 // BaselineRace returns two handlers that have updated a shared row at once in the baseline run, if that run has left
-// another value there than the same messages leave one by one.
+// another value there than the same messages leave one by one. A message that lacks a row of its own has another
+// cause, which may also explain that value.
 func (h *History) BaselineRace() (race [2]steps.Attempt, found bool) {
+	lacksRow := func(d Difference) bool { return d.Whole && !d.Surplus && d.Event() == "" }
+	if slices.ContainsFunc(h.Messages, func(m Message) bool { return m.Trial == 0 && slices.ContainsFunc(m.Differences, lacksRow) }) {
+		return race, false
+	}
 	return steps.Overlap(h.Profile.Many, func(table string) bool {
 		return slices.ContainsFunc(h.Trials[0].Totals, func(d Difference) bool { return strings.Contains("."+d.Place, "."+table+".") })
 	})

@@ -11,7 +11,7 @@ import (
 
 const shortestPoll = 5 * time.Millisecond
 
-// polls reports whether data begins with the header of a fetch.
+// polls reports whether the first bytes of a write are the header of a fetch.
 func polls(first []byte) bool {
 	const key, version = 4, 6 // their offsets
 	return len(first) > version && kmsg.Key(binary.BigEndian.Uint16(first[key:])) == kmsg.Fetch && first[version] == 0

@@ -64,6 +64,10 @@ func (s *sender) comesIndirectly(m brokers.Message, bindings []message.Route) bo
 	if m.Sample == nil || s.Scenario.Test.Route != (message.Route{}) {
 		return false
 	}
+	delayed := len(m.Sample.AfterDelay().Properties) < len(m.Sample.Properties)
+	if len(bindings) == 0 && !delayed { // the program leaves its bindings to the broker's set-up
+		return false
+	}
 	return s.Supplier.Declared(m.Route.Exchange) && len(topology.From(m.Route.Exchange, bindings)) == 0
 }
 

@@ -185,7 +185,7 @@ func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
 	}
 	a.adviseOnMocks(clues.Misses, failed)
 	a.adviseOnRoutes(t, clues.Routes)
-	if failed && clues.Refusal != "" && t.Lab.Scenario.Test.Sandbox {
+	if failed && clues.InSQL && t.Lab.Scenario.Test.Sandbox {
 		a.Note("  if a table is missing, start your development database, or add --copy URL or --setup 'MIGRATION COMMAND'")
 	}
 	if failed && clues.Seen != nil {

@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -16,7 +17,7 @@ func requireEffect(first moment.Line) error {
 	}
 	for _, m := range slices.Backward(first) {
 		if m.Failed {
-			return obstacle.Errorf("the first message has changed nothing, and %s has refused %q", m.Target, m.Label())
+			return obstacle.Errorf("the first message has changed nothing, and %s has refused %q", m.Target, cmp.Or(m.Operation, m.Label()))
 		}
 	}
 	return nil

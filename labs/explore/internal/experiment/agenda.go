@@ -178,7 +178,8 @@ func (a *agenda) add(ctx context.Context, f plan.Fault) *entry {
 	f.Name = cmp.Or(f.Name, f.Halt.String())
 	e := &entry{fault: f, known: a.test.known, begun: make(chan struct{}), done: make(chan struct{})}
 	for _, earlier := range a.entries {
-		if f.Halt.Kind() == fault.ExtendedOutage && slices.Contains(f.Covers, earlier.fault.Name) {
+		extends := f.Halt.Kind() == fault.ExtendedOutage && earlier.fault.Halt.Kind() == fault.LongOutage
+		if extends && slices.Contains(f.Covers, earlier.fault.Name) {
 			e.shorter = cmp.Or(e.shorter, earlier)
 		}
 	}

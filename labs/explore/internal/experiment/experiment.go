@@ -27,7 +27,8 @@ type Test struct {
 	Failed   []string       // the faults that have failed in the last test
 	Deadline time.Time      // of the budget; zero if there is none
 	Judge    func(*history.History) []evidence.Finding
-	Withhold func(exchange string) (undo func()) // see topology.Memory
+	// Withhold keeps mqlab from creating an exchange again. undo is nil if mqlab has not created it.
+	Withhold func(exchange string) (undo func())
 	// Progress and Note may be called from any goroutine.
 	Progress func(progress.Progress)
 	Note     func(subject, text string)
@@ -66,7 +67,7 @@ func (t *Test) Run(ctx context.Context) (_ *Result, err error) {
 	case ctx.Err() != nil, limited.Err() != nil && t.base == nil:
 		h.Course.Interrupted, h.Course.OverBudget = true, ctx.Err() == nil
 		if t.lines.Sites == nil && t.base != nil && baseline.WantsLines(h, t.Judge(h)) {
-			h.NoLines = "the test was interrupted before the extra run that finds them"
+			h.NoLines = "the test was interrupted before an extra run had found them"
 		}
 	case blocked:
 		h.Course.Obstacle = o.Error()

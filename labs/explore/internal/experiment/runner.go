@@ -79,7 +79,7 @@ func (r *runner) mayOutlast(outage *entry) bool {
 	if run.Sent == nil {
 		return true
 	}
-	return run.Retried && !r.judge(outage.trial).Outcome.Failed()
+	return run.Retried && r.judge(outage.trial).Outcome != evidence.Lost
 }
 
 // carryOut returns nil if an error or an interruption has ended the test.

@@ -1,6 +1,7 @@
 package experiment
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -38,7 +39,7 @@ func lastQuestion(l moment.Line) string {
 	for _, m := range slices.Backward(l) {
 		switch {
 		case m.Failed && !m.Background:
-			return fmt.Sprintf(": %s has refused %q", m.Target, m.Label())
+			return fmt.Sprintf(": %s has refused %q", m.Target, cmp.Or(m.Operation, m.Label()))
 		case m.Verb != moment.Send, m.Upkeep, m.Background, m.Late, m.Log, m.Commits(), m.Begins():
 		case m.Unchanged && !m.Reads:
 			return fmt.Sprintf(": %q has changed no row", m.Text)

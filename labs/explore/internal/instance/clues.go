@@ -20,7 +20,8 @@ type Clues struct {
 	Errors    []string // the first and the last line of the program that report an error
 	Trace     string   // the last error in full
 	Seen      []string // the steps from the delivery of the latest message of the baseline run
-	Refusal   string   // the last error with which a database has answered one of those steps
+	Refusal   string   // the last error with which a database has answered in that line
+	InSQL     bool     // that database speaks SQL
 	Exits     int      // how often the program has ended by itself
 	Exit      string   // the latest such end
 	Sought    int      // the usual port of another product that the program has tried to reach
@@ -51,7 +52,12 @@ func (s *Supervisor) Clues(course *history.Course) Clues {
 		// mqlab has removed the obstacles of earlier starts, such as a missing queue.
 		firstReady := slices.IndexFunc(r.Instances, func(i *ledger.Instance) bool { return i.Ready })
 		starts := r.Instances[max(0, firstReady):]
-		c.Seen, c.Refusal = s.seen(r), s.Hide.Text(lastRefusal(r.Trials[0].Line))
+		c.Seen = s.seen(r)
+		for _, m := range r.Trials[0].Line {
+			if m.Failed {
+				c.Refusal, c.InSQL = fmt.Sprintf("%s has answered: %.500s", m.Target, s.Hide.Text(m.Error)), m.SQL
+			}
+		}
 		for _, i := range starts[:min(len(starts), timing.FutileStarts)] {
 			c.Trace = cmp.Or(s.Hide.Trace(i), c.Trace)
 		}
@@ -82,15 +88,6 @@ func (s *Supervisor) seen(r *ledger.Records) (steps []string) {
 		}
 	}
 	return steps[:min(len(steps), most)]
-}
-
-func lastRefusal(line moment.Line) string {
-	for _, m := range slices.Backward(line) {
-		if m.Failed {
-			return fmt.Sprintf("%s has answered: %.500s", m.Target, m.Error)
-		}
-	}
-	return ""
 }
 
 // Unfinished describes a first message that the program has got and not finished, or returns "".
