@@ -194,7 +194,7 @@ func (p *parts) addMessages(e *Engine) {
 		Clock: p.clock, Ledger: p.ledger, Profile: p.profile, Supervisor: p.supervisor, Prober: p.prober,
 	}
 	p.waiter = &wait.Waiter{
-		Patience: patience, Source: e.Source,
+		Patience: patience, Source: e.Source, Unnumbered: e.Scenario.Supply() > 0,
 		Clock: p.clock, Loop: p.loop, Ledger: p.ledger, Profile: p.profile, Course: p.course, Progress: p.progress,
 		Supervisor: p.supervisor, Prober: p.prober, Client: p.client,
 	}

@@ -102,20 +102,21 @@ func (f *finish) update(ctx context.Context, now loop.State) error {
 func (f *finish) gather(st ledger.State, now loop.State, busy bool) outlook {
 	current := read.Current(f.Ledger)
 	o := outlook{
-		State:     st,
-		profile:   f.Profile,
-		window:    f.window,
-		lateWork:  f.lateWork,
-		busy:      busy,
-		over:      f.retried != nil,
-		done:      f.done(),
-		broken:    f.Prober.Broken(),
-		killed:    read.Locked(f.Ledger, func() bool { return f.Supervisor.Latest().Killed }),
-		joining:   f.Supervisor.Joining() && read.Locked(f.Ledger, func() bool { return !f.Supervisor.Latest().Ready && !st.InHand }),
-		measuring: f.inBaseline() && !now.Clock.SlowTimer,
-		sampling:  current.Index == 0 && len(current.Messages)-current.Fed > timing.Several,
-		delayedIn: f.survey.delayedIn,
-		roundTrip: f.roundTrip(),
+		State:      st,
+		profile:    f.Profile,
+		window:     f.window,
+		lateWork:   f.lateWork,
+		busy:       busy,
+		over:       f.retried != nil,
+		done:       f.done(),
+		unnumbered: f.Unnumbered,
+		broken:     f.Prober.Broken(),
+		killed:     read.Locked(f.Ledger, func() bool { return f.Supervisor.Latest().Killed }),
+		joining:    f.Supervisor.Joining() && read.Locked(f.Ledger, func() bool { return !f.Supervisor.Latest().Ready && !st.InHand }),
+		measuring:  f.inBaseline() && !now.Clock.SlowTimer,
+		sampling:   current.Index == 0 && len(current.Messages)-current.Fed > timing.Several,
+		delayedIn:  f.survey.delayedIn,
+		roundTrip:  f.roundTrip(),
 	}
 	o.looked, o.lookTook = f.Prober.LatestLook()
 	if read.Recovering(f.Ledger) {

@@ -31,6 +31,7 @@ type outlook struct {
 	over         bool // a fault has struck, or the program has run out of time
 	busy         bool // the program has work, or is about to get some
 	done         bool // the probes show all awaited messages
+	unnumbered   bool // see Waiter.Unnumbered
 	broken       bool // a probe fails
 	joining      bool // see instance.Supervisor.Joining
 	killed       bool
@@ -188,10 +189,11 @@ func (o outlook) awaitsPartitions() bool {
 
 // patience returns the wait for rest. An unfinished job may be waiting for a processor, and no skip makes that faster.
 func (o outlook) patience() time.Duration {
-	if !o.InHand || o.done {
-		return timing.BusyHold
+	unfinished, mayBeUnfinished := o.InHand && !o.done, o.unnumbered && o.Uncommitted > 0
+	if unfinished || mayBeUnfinished {
+		return timing.ShortPatience(o.profile)
 	}
-	return timing.ShortPatience(o.profile)
+	return timing.BusyHold
 }
 
 // awaited completes "waiting for".

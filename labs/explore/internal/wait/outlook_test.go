@@ -6,6 +6,7 @@ import (
 
 	"github.com/mqlab/mqlab/labs/explore/internal/loop"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -24,5 +25,13 @@ func TestOpenRequestOfAJobDelaysTheEndButNoLook(t *testing.T) {
 	o.slowCall = false
 	if got := o.next(now); got != loop.Stop().AtRest() {
 		t.Errorf("after the answer, the action is %+v", got)
+	}
+}
+
+func TestABusyProgramMayStillWorkOnARealMessage(t *testing.T) {
+	o := outlook{profile: new(history.Profile), done: true, unnumbered: true}
+	o.Uncommitted = 1
+	if got := o.patience(); got != timing.ShortPatience(o.profile) {
+		t.Errorf("the wait for rest ends after %s", got)
 	}
 }

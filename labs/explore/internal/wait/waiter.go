@@ -32,6 +32,8 @@ type Waiter struct {
 	Prober     *state.Prober
 	Client     *request.Client
 	Patience   time.Duration // bounds the time without progress
+	// Unnumbered is set for real messages. No footprint shows whether their work is done.
+	Unnumbered bool
 
 	lateWork lateWork
 	gaveUp   bool // a job has stayed away for a whole wait
