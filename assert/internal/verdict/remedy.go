@@ -84,6 +84,9 @@ func (r remedy) againstGap() string {
 	if len(done) == 0 || len(missing) == 0 {
 		return ""
 	}
+	if unclear := done[0].Last().Opaque; unclear && elsewhere(done[0], done) >= 0 { // a driver's SELECT USER() marks no message
+		return r.joining(done[len(done)-1], missing)
+	}
 	return r.joining(done[0], missing)
 }
 
