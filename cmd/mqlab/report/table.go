@@ -197,7 +197,9 @@ func (d *Document) Remarks(h Hazard) (lines []string) {
 
 // brief drops the advice on more messages from a text, if a finding for the whole test gives that advice.
 func (d *Document) brief(text string) string {
-	advises := func(r Run) bool { return r.Report.Finding.Hazard == "" && r.Report.Finding.Reason == history.NeedsMessages }
+	advises := func(r Run) bool {
+		return r.Report.Finding.Hazard == "" && r.Report.Finding.Reason == history.NeedsMessages
+	}
 	if !slices.ContainsFunc(d.Runs, advises) {
 		return text
 	}

@@ -42,7 +42,9 @@ func (t *teller) damaged() string {
 
 // losesSharedUpdate reports whether a race has damaged a value that all messages change, such as a balance. The rows of
 // later messages may copy that value, and so differ although those messages have met no rival.
-func (t *teller) losesSharedUpdate() bool { return t.finding.Cause == "overwritten" && len(t.trial.Totals) > 0 }
+func (t *teller) losesSharedUpdate() bool {
+	return t.finding.Cause == "overwritten" && len(t.trial.Totals) > 0
+}
 
 // names reports whether a text has a name as a whole word.
 func names(text, name string) bool {
