@@ -191,18 +191,25 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 		return report.StatusNotApplicable, "does not apply: " + beyondSource(h, p.Source)
 	case h == fault.Effects && all.leftOut():
 		return all.effectsSoFar()
-	case h == fault.Broker && slices.Contains(all.untried, history.LeftOutByFailFast):
-		return report.StatusNotTried, "not tried: " + history.LeftOutByFailFast
-	case h == fault.Broker && p.Source.Outlet:
-		return report.StatusOK, "ok: no event is transient"
 	case h == fault.Broker:
-		return report.StatusOK, "ok: nothing is transient; --all also restarts the broker"
+		return all.brokerSoFar(p)
 	case h == fault.Instances && p.Subscription.Alone:
 		return report.StatusOK, "ok: the subscription is exclusive"
 	case !p.Traced():
 		return report.StatusNotTried, "not tried: mqlab does not see the program's writes"
 	}
 	return withoutWrites(h, p)
+}
+
+// brokerSoFar is status for the hazard broker without a fault of its own.
+func (t *tally) brokerSoFar(p *history.Profile) (_ report.Status, text string) {
+	switch {
+	case slices.Contains(t.untried, history.LeftOutByFailFast):
+		return report.StatusNotTried, "not tried: " + history.LeftOutByFailFast
+	case p.Source.Outlet:
+		return report.StatusOK, "ok: no event is transient"
+	}
+	return report.StatusOK, "ok: nothing is transient; --all also restarts the broker"
 }
 
 // effectsSoFar is status for the side effects of a test that has left faults out. They show only in the faults of the

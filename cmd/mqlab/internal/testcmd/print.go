@@ -182,14 +182,18 @@ func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
 	}
 	if failed {
 		a.quote(clues)
+		a.adviseOnSchema(t, clues)
 	}
 	a.adviseOnMocks(clues.Misses, failed)
 	a.adviseOnRoutes(t, clues.Routes)
-	if failed && clues.InSQL && t.Lab.Scenario.Test.Sandbox {
-		a.Note("  if a table is missing, start your development database, or add --copy URL or --setup 'MIGRATION COMMAND'")
-	}
 	if failed && clues.Seen != nil {
 		a.adviseOnMessage(t)
+	}
+}
+
+func (a *Tester) adviseOnSchema(t *testreport.Test, clues explore.Clues) {
+	if clues.InSQL && t.Lab.Scenario.Test.Sandbox {
+		a.Note("  if a table is missing, start your development database, or add --copy URL or --setup 'MIGRATION COMMAND'")
 	}
 }
 

@@ -135,7 +135,7 @@ func (r *Run) start(ctx context.Context) error {
 	err := r.Supervisor.FirstStart(ctx, timing.StarvedStart(r.Waiter.Patience))
 	r.Profile.Startup = max(r.Profile.Startup, usual)
 	if err == nil && r.Scenario.Supply() == 1 { // no lead-in keeps the rest of the start out of the message's path
-		r.Waiter.Quiet(ctx, timing.Reaction+r.Profile.Startup, timing.LeastQuiet)
+		r.Waiter.Quiet(ctx, timing.ShortPatience(r.Profile), timing.LeastQuiet)
 	}
 	r.watch.begin()
 	return err
