@@ -24,5 +24,9 @@ func requireEffect(first moment.Line) error {
 }
 
 func hasEffect(m moment.Moment) bool {
-	return m.Works() && m.TakesEffect() && !m.InTransaction && !m.Failed && !m.Unchanged
+	if m.Failed || m.Unchanged {
+		return false
+	}
+	endsUnit := m.TakesEffect() && !m.InTransaction
+	return m.Works() && endsUnit
 }

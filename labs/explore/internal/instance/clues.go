@@ -83,7 +83,9 @@ func (s *Supervisor) seen(r *ledger.Records) (steps []string) {
 		} else if m.Failed {
 			step += " (failed)"
 		}
-		if tells := m.Failed || !m.Log && !m.Upkeep && !m.Rest; tells && !slices.Contains(steps, step) {
+		routine := m.Log || m.Upkeep || m.Rest
+		tells := m.Failed || !routine
+		if tells && !slices.Contains(steps, step) {
 			steps = append(steps, step)
 		}
 	}
