@@ -141,6 +141,7 @@ func (m Moment) with(ops []operation.Operation) Moment {
 	if m.SQL = main.Protocol == operation.PostgreSQL || main.Protocol == operation.MySQL; m.SQL {
 		m.Code = crc32.ChecksumIEEE([]byte(General(strings.Join(strings.Fields(main.Code()), ""))))
 	}
+	m.ForUpdate = slices.ContainsFunc(ops, operation.Operation.Locks)
 	m.Redis, m.MongoDB = main.Protocol == operation.Redis, main.Protocol == operation.MongoDB
 	m.Undoable = m.InTransaction && (main.Protocol == operation.PostgreSQL || main.Protocol == operation.Redis)
 	if m.Operation = printable(main.Name); !m.shows(main) {
@@ -153,8 +154,7 @@ func changes(o operation.Operation) bool { return o.Writes() && !o.Unchanged }
 
 // opaque reports whether the same operation may do work at one time, and nothing at another.
 func opaque(o operation.Operation) bool {
-	script := o.Protocol == operation.Redis && (strings.HasPrefix(o.Text, "EVAL") || o.Text == "FCALL")
-	return script || o.Opaque() || o.Protocol == operation.Unknown || o.Protocol == operation.HTTP2
+	return o.RunsScript() || o.Opaque() || o.Protocol == operation.Unknown || o.Protocol == operation.HTTP2
 }
 
 // shows reports whether the moment's text is the beginning of an operation's SQL, and so needs no title.
@@ -162,6 +162,11 @@ func (m Moment) shows(o operation.Operation) bool {
 	verb, _, _ := strings.Cut(strings.ToUpper(o.Name), " ")
 	plain := o.Protocol == operation.PostgreSQL || o.Protocol == operation.MySQL && strings.HasPrefix(strings.ToUpper(m.Text), verb)
 	return plain && o.Text != "" && !o.Prepared && o.Effect != operation.Commit
+}
+
+// Locks reports whether the moment is a query that locks its rows.
+func (m Moment) Locks() bool {
+	return m.ForUpdate || operation.Operation{Protocol: operation.PostgreSQL, Text: m.Text}.Locks()
 }
 
 // LogsIn reports whether the moment opens a session with a database.

@@ -4,6 +4,7 @@ import (
 	"crypto/sha1" //nolint:gosec // as in Redis
 	"encoding/binary"
 	"fmt"
+	"strings"
 	"testing"
 	"unicode/utf8"
 )
@@ -130,6 +131,18 @@ func TestTelemetryIsALog(t *testing.T) {
 		m.Datagram = !m.HTTP()
 		if m, _ = new(Namer).Describe(m, []byte(data)); m.Log != want {
 			t.Errorf("%q is a log: %t", data, m.Log)
+		}
+	}
+}
+
+func TestALockIsSeenInTheWholeQuery(t *testing.T) {
+	long := "SELECT " + strings.Repeat("cents, ", 100) + "id FROM credit "
+	for query, want := range map[string]bool{
+		long + "FOR UPDATE": true, long + "for\nno key update": true, long: false, long + "WHERE note = 'for update'": false,
+	} {
+		m, _ := new(Namer).Describe(Moment{Verb: Send, Text: query[:40]}, []byte(pgMessage("Q", query+"\x00")))
+		if m.Locks() != want {
+			t.Errorf("...%s: got %t", query[len(long):], m.Locks())
 		}
 	}
 }

@@ -50,6 +50,8 @@ type Moment struct {
 	Undoable      bool `json:"undoable,omitempty"`
 	// Opaque marks a change whose request does not show what it does, such as the call of a stored function.
 	Opaque bool `json:"opaque,omitempty"`
+	// ForUpdate marks a query that locks its rows, which Text may be too short to show. Locks also serves older histories.
+	ForUpdate bool `json:"forUpdate,omitempty"`
 	// At most one of these three names the protocol of a request.
 	SQL     bool `json:"sql,omitempty"`
 	Redis   bool `json:"redis,omitempty"`

@@ -3,8 +3,6 @@ package operation
 import (
 	"cmp"
 	"errors"
-
-	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // Answer is what some data from the server shows.
@@ -144,11 +142,9 @@ func (c *Connection) expect(o *Operation) {
 		r.commits, r.doubt = r.commits+1, r.doubt || !known || earlier > r.changes
 	case o.Effect == Change:
 		r.changes, r.doubt = r.changes+1, r.doubt || o.isSQL() && !o.countsRows()
-		r.composite = r.composite || o.Opaque() || o.Protocol == Redis && runsScript().MatchString(o.Text)
+		r.composite = r.composite || o.Opaque() || o.RunsScript()
 	}
 }
-
-var runsScript = lazy.Regexp(`(?i)^(EVAL|FCALL|EXEC)`)
 
 // mostWaiting bounds the requests of a connection that wait for their answers.
 const mostWaiting = 1024

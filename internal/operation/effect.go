@@ -1,6 +1,10 @@
 package operation
 
-import "github.com/mqlab/mqlab/internal/lazy"
+import (
+	"strings"
+
+	"github.com/mqlab/mqlab/internal/lazy"
+)
 
 // Effect says what an operation does to the server's data.
 type Effect int
@@ -15,6 +19,11 @@ const (
 
 // Writes reports whether the operation may change data.
 func (o Operation) Writes() bool { return o.Effect == Change || o.Effect == Commit }
+
+// RunsScript reports whether the operation runs a script or a function in Redis.
+func (o Operation) RunsScript() bool {
+	return o.Protocol == Redis && (strings.HasPrefix(o.Text, "EVAL") || o.Text == "FCALL")
+}
 
 // Login begins the name of a login to an SQL database.
 const Login = "the login to "

@@ -143,6 +143,7 @@ func TestEffectsOfStatements(t *testing.T) {
 		{"SELECT 1", Upkeep, false},
 		{"SET search_path = shop", Upkeep, false},
 		{"BEGIN", Read, false},
+		{"SELECT USER()", Read, false},
 		{"SELECT count(*) FROM outbox WHERE id IN (SELECT max(id) FROM a) AND due < now() FOR UPDATE", Read, false},
 		{"COMMIT", Read, false},
 		{"SELECT pay(7) FROM shop", Change, false},

@@ -44,7 +44,7 @@ var (
 		`union|lateral|distinct|having|limit|offset|between|like|array|row|cast|extract|conflict|materialized|` +
 		`count|sum|min|max|avg|\w+_agg|row_number|coalesce|nullif|ifnull|if|greatest|least|lower|upper|length|concat|abs|round|floor|unnest|` +
 		`now|date|date_(trunc|part|add|sub)|make_interval|to_(char|date|jsonb?)|(to|clock|statement|unix|utc)_timestamp|current_(setting|schemas?|database|timestamp)|` +
-		`version|set_config|nextval|last_insert_id|hashtext|pg_(try_)?advisory_\w+|pg_backend_pid|pg_get_\w+|pg_\w+_is_visible|format_type|pg_is_in_recovery)$`)
+		`version|user|set_config|nextval|last_insert_id|hashtext|pg_(try_)?advisory_\w+|pg_backend_pid|pg_get_\w+|pg_\w+_is_visible|format_type|pg_is_in_recovery)$`)
 )
 
 // Calls reports whether an SQL statement may run code that is stored on the server, and may thus do anything.
@@ -66,6 +66,11 @@ func callsFunction(code string) bool {
 func (o Operation) Opaque() bool {
 	return o.Effect == Change && (o.Protocol == TLS || o.isSQL() && (o.Text == "" || o.Calls()))
 }
+
+var forUpdate = lazy.Regexp(`(?i)\bFOR\s+(NO\s+KEY\s+)?UPDATE\b`)
+
+// Locks reports whether a query keeps other transactions from locking or changing the rows that it reads.
+func (o Operation) Locks() bool { return o.isSQL() && forUpdate().MatchString(o.Code()) }
 
 func (o Operation) isSQL() bool { return o.Protocol == PostgreSQL || o.Protocol == MySQL }
 

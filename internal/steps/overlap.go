@@ -2,7 +2,6 @@ package steps
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
@@ -19,7 +18,7 @@ func Overlap(l moment.Line, contested func(table string) bool) (race [2]Attempt,
 			continue
 		}
 		own := update{readBefore(l, i), i}
-		if own.read == None || strings.Contains(strings.ToUpper(l[own.read].Text), "FOR UPDATE") {
+		if own.read == None || l[own.read].Locks() {
 			continue
 		}
 		for _, other := range earlier {

@@ -3,7 +3,6 @@ package verdict
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/mqlab/mqlab/internal/steps"
 	"github.com/mqlab/mqlab/internal/units"
@@ -84,9 +83,6 @@ func (r remedy) againstGap() string {
 	if len(done) == 0 || len(missing) == 0 {
 		return ""
 	}
-	if unclear := done[0].Last().Opaque; unclear && elsewhere(done[0], done) >= 0 { // a driver's SELECT USER() marks no message
-		return r.joining(done[len(done)-1], missing)
-	}
 	return r.joining(done[0], missing)
 }
 
@@ -152,7 +148,7 @@ func (r remedy) againstRepetition() string {
 func (r remedy) againstRace() string {
 	one := r.profile.One
 	for _, p := range units.Pairs(one, "SELECT", "UPDATE", "DELETE") {
-		if !strings.Contains(strings.ToUpper(one[p.First].Text), "FOR UPDATE") {
+		if !one[p.First].Locks() {
 			return "lock the row of " + p.Table + " when you read it (SELECT ... FOR UPDATE), " +
 				"or first claim it with a conditional UPDATE, and go on only if that has changed a row"
 		}

@@ -40,7 +40,6 @@ func followed(t *testing.T, name string, path, before, after moment.Line) *histo
 func TestAdviceFitsTheStores(t *testing.T) {
 	seen, paid := inSQL("INSERT INTO seen"), inSQL("INSERT INTO paid")
 	call := moment.Moment{Verb: moment.Send, Target: "index", Text: "PUT /orders"}
-	login := moment.Moment{Verb: moment.Send, Target: "db", Operation: "SELECT USER", SQL: true, Opaque: true}
 	for _, c := range []struct {
 		history             string
 		path, before, after moment.Line
@@ -50,7 +49,6 @@ func TestAdviceFitsTheStores(t *testing.T) {
 		{"skipped", moment.Line{seen, call}, moment.Line{seen}, nil, "do the call also when"},
 		{"skipped", moment.Line{inRedis("SET"), inRedis("INCR")}, moment.Line{inRedis("SET")}, nil, "one Lua script"},
 		{"skipped", moment.Line{inRedis("SET"), paid}, moment.Line{inRedis("SET")}, nil, `move the step "SET" to the end`},
-		{"skipped", moment.Line{login, inRedis("SET"), paid}, moment.Line{login, inRedis("SET")}, nil, `move the step "SET" to the end`},
 		{"skipped", moment.Line{paid}, moment.Line{paid}, moment.Line{paid}, "let the second write store the same values"},
 		{"redone", moment.Line{paid}, moment.Line{paid}, moment.Line{paid}, "unique key in the same transaction"},
 		{"redone", moment.Line{inRedis("INCR"), seen}, moment.Line{inRedis("INCR")}, moment.Line{inRedis("INCR"), seen}, "SET NX"},
