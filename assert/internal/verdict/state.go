@@ -57,7 +57,7 @@ func (v *view) withState(i int, m *history.Message, c *cause, detail string) (*c
 	case !v.readsState(), m.Differences == nil, m.Halfway:
 	case c != nil && c != eventRepeated && slices.Contains(history.Tolerable(), c.outcome):
 		reason := strings.NewReplacer("missing from the probe", "not done", "in the probe", "done").Replace(c.explain(detail))
-		if d := m.Differences[0]; c != eventLost || len(m.Differences) > 1 || d.Event() != detail { // or else the reason says it all
+		if !namesLostEvent(c, detail, m.Differences) {
 			reason += ": " + joined(m.Differences)
 		}
 		return ifSpare(c.with("%s", c.advice), m.Differences...), reason
@@ -65,6 +65,13 @@ func (v *view) withState(i int, m *history.Message, c *cause, detail string) (*c
 		return ifSpare(whyDifferent(m.Differences[0]), m.Differences...), joined(m.Differences)
 	}
 	return c, detail
+}
+
+// namesLostEvent reports whether a reason already says all that differs.
+func namesLostEvent(c *cause, detail string, differences []history.Difference) bool {
+	d := differences[0]
+	onlyAnEvent := len(differences) == 1 && d.Event() != "" && !d.Surplus
+	return c.word == eventLost.word && onlyAnEvent && strings.Contains(detail, d.Event())
 }
 
 // judgeShared blames a trial for the totals that count, and for the invariants that it has broken.

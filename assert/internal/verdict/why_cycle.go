@@ -21,10 +21,10 @@ var (
 	outOfOrder = &cause{
 		word:    "out-of-order",
 		outcome: evidence.Lost,
-		reason:  "its messages were finished in the order %s, and the result is not that of the baseline run",
+		reason:  "its messages were finished in the order %s, and the result is not that of the usual order",
 		advice:  guardStates,
 	}
-	collided = outOfOrder.with("two of its messages were handled at once, and the result is not that of the baseline run",
+	collided = outOfOrder.with("two of its messages were handled at once, and the result is not that of the usual order",
 		"check the state and change it in one statement or under a lock, and keep or retry a message that comes too early")
 	markerDeleted = &cause{
 		word:    "marker-deleted",

@@ -220,6 +220,8 @@ func (t *teller) effect() string {
 	switch {
 	case f.Cause == "invariant":
 		return "breaks an invariant"
+	case t.disordered():
+		return "leaves a wrong final state"
 	case f.Cause == "bookkeeping":
 		return "changes data beside the work"
 	case f.Cause == "malformed-accepted":

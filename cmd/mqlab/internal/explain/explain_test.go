@@ -185,8 +185,18 @@ func TestAMessageThatComesTooEarlyIsBlamedIfItHasChangedNothing(t *testing.T) {
 	h := historyOf("INSERT INTO paid; ack; delivery; UPDATE paid SET state; ack")
 	h.Profile.One[3].Within, h.Profile.One[5].Within, h.Messages[0].Sequence = "refunds", "refunds", []int{2, 1}
 	got := textOf(Tell(h, harm(h, fault.Swap, nil, replay(h, "7", 1, 3, 5, 0, 1, 2), evidence.Lost, "out-of-order"))[1])
-	if !strings.Contains(got, "loses a message at a:4\n") || !strings.Contains(got, "gets message 2") {
+	if !strings.Contains(got, "leaves a wrong final state at a:4\n") || !strings.Contains(got, "gets message 2") {
 		t.Errorf("the story is\n%s", got)
+	}
+}
+
+func TestALateMessageIsBlamedIfItHasWrittenLast(t *testing.T) {
+	h := historyOf("UPDATE paid SET state; ack; delivery; UPDATE paid SET refund; ack")
+	h.Profile.One[3].Within, h.Profile.One[5].Within, h.Messages[0].Sequence = "refunds", "refunds", []int{2, 1}
+	h.Profile.One[3].Part, h.Profile.One[4].Part, h.Profile.One[5].Part = 1, 1, 1
+	s := Tell(h, harm(h, fault.Kill, nil, replay(h, "7", 1, 3, 4, 5, 0, 1, 2), evidence.Lost, "out-of-order"))[1]
+	if fmt.Sprint(s.Place) != "a:1" {
+		t.Errorf("got %s", textOf(s))
 	}
 }
 

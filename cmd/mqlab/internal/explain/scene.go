@@ -86,8 +86,7 @@ func (t *teller) outsideThePath() bool {
 }
 
 func (t *teller) scene() scene {
-	// When the order of the messages has done the damage, the step at the fault would be a wrong line.
-	if slices.Contains([]string{"erased", "out-of-order"}, t.finding.Cause) && !slices.IsSorted(t.victim.Sequence) {
+	if t.disordered() { // the step at the fault would be a wrong line
 		return t.disorder()
 	}
 	if b := t.named(); b.at != none {

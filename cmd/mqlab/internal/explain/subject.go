@@ -69,8 +69,7 @@ func (t *teller) race() (_ scene, found bool) {
 		return scene{}, false
 	}
 	pairs := slices.DeleteFunc(units.Pairs(t.one, "SELECT", "UPDATE", "INSERT", "DELETE"), func(p units.Pair) bool {
-		locks := names(t.one[p.First].Text, "FOR UPDATE")
-		return locks || t.handler(p.First) != t.handler(p.Second)
+		return t.one[p.First].Locks() || t.handler(p.First) != t.handler(p.Second)
 	})
 	// An update is lost in the table that was read, while a check may guard any other work.
 	if len(pairs) > 1 || t.finding.Outcome != evidence.Duplicated {
@@ -89,7 +88,7 @@ func (t *teller) race() (_ scene, found bool) {
 // checks reports whether a moment reads a table in which the finding shows, without a lock.
 func (t *teller) checks(m moment.Moment) bool {
 	_, table := units.Table(m)
-	return m.Reads && !m.Upkeep && names(t.damaged(), table) && !names(m.Text, "FOR UPDATE")
+	return m.Reads && !m.Upkeep && names(t.damaged(), table) && !m.Locks()
 }
 
 // erasure returns the scene of a duplicate marker that a later message deletes.
@@ -166,12 +165,27 @@ func (t *teller) disorder() scene {
 	sequence := t.victim.Sequence
 	late := sequence[len(sequence)-1]
 	undo := beat{writeOf(late), "undid it", true}
-	if t.finding.Cause != "erased" || undo.at == none {
+	end := beat{writeOf(slices.Max(sequence)), "wrote", true}
+	if undo.at == none || t.finding.Cause != "erased" && !t.overwrites(end.at) {
 		return scene{}
 	}
-	sc := t.around(beat{writeOf(slices.Max(sequence)), "wrote", true}, fmt.Sprintf("message %d comes late", late), undo)
+	sc := t.around(end, fmt.Sprintf("message %d comes late", late), undo)
 	sc.blamed, sc.where = []beat{undo}, ""
 	return sc
+}
+
+// overwrites reports whether the subject has changed the damaged data again after the write that should have been the last.
+func (t *teller) overwrites(lastWrite int) bool {
+	writes := slices.DeleteFunc(slices.Clone(t.steps.Own), func(s steps.Step) bool {
+		return s.Result != steps.Done || !slices.ContainsFunc(s.Moments, t.damages)
+	})
+	i := slices.IndexFunc(writes, func(s steps.Step) bool { return s.At != steps.None && t.head(s.At) == t.head(lastWrite) })
+	return lastWrite != none && i >= 0 && i < len(writes)-1
+}
+
+// disordered reports whether the order of the messages has done the damage.
+func (t *teller) disordered() bool {
+	return slices.Contains([]string{"erased", "out-of-order"}, t.finding.Cause) && !slices.IsSorted(t.victim.Sequence)
 }
 
 // named returns the step that the cause itself points to, wherever the fault has struck.
