@@ -111,6 +111,7 @@ func (t *Test) addLearned(r *Result) {
 	name := t.Lab.Scenario.Destination.Name()
 	routes, _ := t.topology.Routes(name)
 	r.Clues.Routes, r.History.Course.Supplied = topology.Choices(name, routes), t.topology.Supplied()
+	r.Clues.Bypassed = t.topology.WasBypassed(name)
 	t.misses.addTo(r, t.Lab.Scenario.Test)
 }
 

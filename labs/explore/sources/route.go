@@ -44,6 +44,7 @@ func (s *sender) routeToQueue(ctx context.Context, driver brokers.Exchanger, que
 	}
 	if s.comesIndirectly(m, bindings) {
 		m.Route, m.Sample = message.Route{}, new(m.Sample.AfterDelay())
+		s.Supplier.Bypass(queue)
 	}
 	m.Route, err = topology.ToQueue(queue, m.Route, bindings, sandboxed)
 	_, serverNamed := message.OfAlias(queue)

@@ -19,6 +19,7 @@ type Memory struct {
 	declared sync.Map                   // likewise, by the program
 	withheld sync.Map                   // likewise, not to be supplied
 	reached  sync.Map                   // a set of queues
+	bypassed sync.Map                   // likewise
 }
 
 // Learn keeps the first routes that are reported for a queue or topic.
@@ -48,6 +49,15 @@ func (m *Memory) Reached(queue string) { m.reached.Store(queue, true) }
 func (m *Memory) WasReached(queue string) bool {
 	_, reached := m.reached.Load(queue)
 	return reached
+}
+
+// Bypass notes that a queue has got a sample without the sample's own exchange.
+func (m *Memory) Bypass(queue string) { m.bypassed.Store(queue, true) }
+
+// WasBypassed reports whether Bypass has been called.
+func (m *Memory) WasBypassed(queue string) bool {
+	_, bypassed := m.bypassed.Load(queue)
+	return bypassed
 }
 
 // Declared reports whether the program has declared an exchange.

@@ -185,7 +185,7 @@ func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
 		a.adviseOnSchema(t, clues)
 	}
 	a.adviseOnMocks(clues.Misses, failed)
-	a.adviseOnRoutes(t, clues.Routes)
+	a.adviseOnRoutes(t, clues)
 	if failed && clues.Seen != nil {
 		a.adviseOnMessage(t)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore"
 	"github.com/mqlab/mqlab/labs/source"
 	"github.com/mqlab/mqlab/labs/survey"
 )
@@ -47,8 +48,8 @@ func (f *testFlags) addressed(found survey.Found) []wire.Subscription {
 }
 
 // adviseOnRoutes offers the program's routes if the test has taken none of them.
-func (a *Tester) adviseOnRoutes(t *testreport.Test, routes []message.Route) {
-	sc := &t.Lab.Scenario
+func (a *Tester) adviseOnRoutes(t *testreport.Test, clues explore.Clues) {
+	sc, routes := &t.Lab.Scenario, clues.Routes
 	if len(routes) == 0 || sc.Send+sc.Request() != "" || t.History.Setup.Replay {
 		return
 	}
@@ -57,7 +58,7 @@ func (a *Tester) adviseOnRoutes(t *testreport.Test, routes []message.Route) {
 	_, isAlias := message.OfAlias(name)
 	automatic := sc.Test.Sandbox || isAlias || routes[0].Tag != ""
 	switch {
-	case sentDirectly(t, given, routes):
+	case clues.Bypassed:
 		a.Note("  the program does not bind %s to the samples' exchange %s, so they were sent as it listens", name, given.Exchange)
 	case unnamed && automatic && len(routes) == 1:
 		a.Note("  the messages were sent as the program listens: %s", source.Shell(routes[0].Flags()...))
@@ -71,17 +72,6 @@ func (a *Tester) adviseOnRoutes(t *testreport.Test, routes []message.Route) {
 	case unnamed && sc.Test.Sandbox && routes[0].Tag == "":
 		a.Note("  %s has %d bindings; if the handler depends on them, test each, as with %s", name, len(routes), source.Shell(routes[0].Flags()...))
 	}
-}
-
-// sentDirectly reports whether the samples have bypassed their own exchange, which leads to another queue.
-func sentDirectly(t *testreport.Test, given message.Route, bindings []message.Route) bool {
-	switch sc := &t.Lab.Scenario; {
-	case !sc.Sampled(), sc.Test.Route != message.Route{}, given.Exchange == "", given.Exchange == message.DefaultExchange:
-		return false
-	case slices.ContainsFunc(t.History.Course.Supplied, func(name string) bool { return strings.HasPrefix(name, "binding ") }):
-		return false
-	}
-	return !slices.ContainsFunc(bindings, func(b message.Route) bool { return b.Exchange == given.Exchange })
 }
 
 func (a *Tester) adviseOnPatterns(routes []message.Route) {

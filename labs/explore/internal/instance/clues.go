@@ -32,7 +32,9 @@ type Clues struct {
 	Row  string
 	// Routes lists the bindings of the tested queue, or the tags of the subscription.
 	Routes []message.Route
-	Misses []mock.Miss
+	// Bypassed is set if the samples were sent without their own exchange, which leads to another queue.
+	Bypassed bool
+	Misses   []mock.Miss
 }
 
 // Clues returns the clues of the instances, and notes their connections in the course of the test. Call it before
