@@ -54,14 +54,12 @@ func WantsLines(h *history.History, findings []evidence.Finding) bool {
 	case s.Choice.Dry:
 		return findings[0].Outcome == evidence.Once
 	}
-	if _, raced := h.BaselineRace(); raced {
-		return true
-	}
 	for i, f := range findings {
-		if !f.Defective() {
-			continue
+		if f.Fails() && len(h.Profile.One) > 0 {
+			return true
 		}
-		if trial := h.Exposing(findings, i); trial > 0 && !h.Trials[trial].FaultKind().Spoils() {
+		// Most programs have a condition about bad messages, and no line would be marked for it.
+		if trial := h.Exposing(findings, i); f.Defective() && trial > 0 && !h.Trials[trial].FaultKind().Spoils() {
 			return true
 		}
 	}
