@@ -28,9 +28,10 @@ type agenda struct {
 
 // entry is a fault on the agenda.
 type entry struct {
-	fault   plan.Fault
-	known   isolated.Knowledge
-	shorter *entry // the outage that shows whether this longer one is worth a try
+	fault    plan.Fault
+	known    isolated.Knowledge
+	previous *entry // begins before this one
+	shorter  *entry // the outage that shows whether this longer one is worth a try
 
 	begun, done chan struct{}
 	trial       *trial // nil if the fault has turned out not to apply

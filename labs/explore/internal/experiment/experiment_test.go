@@ -1,11 +1,17 @@
 package experiment
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
+	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -38,4 +44,36 @@ func TestOnlyAFailedRequestMayLeaveNothing(t *testing.T) {
 	if text := fmt.Sprint(expectations(got)); text != "[{[2] [3]} {[] [3]}]" {
 		t.Errorf("the expectations are %s", text)
 	}
+}
+
+func TestOnlyALossMakesALongerOutageNeedless(t *testing.T) {
+	t.Parallel()
+	for outcome, want := range map[evidence.Outcome]bool{evidence.Once: true, evidence.Duplicated: true, evidence.Lost: false} {
+		judge := func(*history.History) []evidence.Finding { return []evidence.Finding{{}, {Outcome: outcome}} }
+		r := runner{test: &Test{Judge: judge, base: new(history.History), trials: []*trial{{}}}}
+		outage := &entry{done: make(chan struct{}), trial: &trial{run: &isolated.Result{Sent: []isolated.Sent{{}}, Retried: true}}}
+		close(outage.done)
+		if got := r.mayOutlast(outage); got != want {
+			t.Errorf("after the outcome %s: got %t", outcome, got)
+		}
+	}
+}
+
+func TestFailFastAwaitsTheSimplerFaults(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		ctx, stop := context.WithCancelCause(t.Context())
+		r, simpler := runner{stop: stop}, &entry{done: make(chan struct{})}
+		var failed sync.WaitGroup
+		failed.Go(func() { r.stopAfter(&entry{previous: simpler}) })
+		synctest.Wait()
+		if why := r.begin(ctx, plan.Fault{}); ctx.Err() != nil || why != history.LeftOutByFailFast {
+			t.Errorf("the test has the error %v, and a later fault is not tried because of %q", ctx.Err(), why)
+		}
+		close(simpler.done)
+		failed.Wait()
+		if !errors.Is(context.Cause(ctx), errFailFast) {
+			t.Error("the test goes on")
+		}
+	})
 }

@@ -37,6 +37,7 @@ type runner struct {
 	began                          time.Time
 	expected, queued, begun, ended int
 	stalled                        []fault.Hazard
+	failedFast                     bool
 }
 
 func newRunner(t *Test, stop context.CancelCauseFunc) *runner {
@@ -53,7 +54,7 @@ func (r *runner) with(f func()) {
 func (r *runner) expect(faults int) { r.with(func() { r.expected = faults }) }
 
 func (r *runner) enqueue(ctx context.Context, e *entry) {
-	previous := r.last
+	e.previous = r.last
 	if e.shorter == nil {
 		r.last = e
 		r.with(func() { r.queued++ })
@@ -63,8 +64,8 @@ func (r *runner) enqueue(ctx context.Context, e *entry) {
 		if e.shorter != nil && !r.mayOutlast(e.shorter) {
 			return
 		}
-		if previous != nil {
-			<-previous.begun
+		if e.previous != nil {
+			<-e.previous.begun
 		}
 		r.slots <- struct{}{}
 		defer func() { <-r.slots }()
@@ -92,7 +93,11 @@ func (r *runner) carryOut(ctx context.Context, e *entry) *trial {
 	t, err := r.confirm(ctx, e)
 	if err == nil {
 		r.end(ctx, t)
-		if r.test.base.Setup.Lines && t.NotTried == "" && r.failed(t) { // the budget or the user may end the test early
+		switch setup := &r.test.base.Setup; {
+		case t.NotTried != "", !r.failed(t):
+		case setup.Choice.FailFast:
+			r.stopAfter(e)
+		case setup.Lines: // the budget or the user may end the test early
 			r.test.findLines(ctx, e.known)
 		}
 		return t
@@ -104,10 +109,23 @@ func (r *runner) carryOut(ctx context.Context, e *entry) *trial {
 	return nil
 }
 
+// stopAfter ends the test once the faults before a failed one have their results. They are the simpler ones, and
+// the finding must not depend on which experiment is the quickest.
+func (r *runner) stopAfter(failed *entry) {
+	r.with(func() { r.failedFast = true })
+	for e := failed.previous; e != nil; e = e.previous {
+		<-e.done
+	}
+	r.stop(errFailFast)
+}
+
 // begin reports a fault, or returns why it is not tried. A stuck program would cost its whole patience each time.
 func (r *runner) begin(ctx context.Context, f plan.Fault) (notTried string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.failedFast {
+		return history.LeftOutByFailFast
+	}
 	if slices.Contains(r.stalled, f.Halt.Kind().Hazard) {
 		return history.AlreadyStuck
 	}
@@ -143,9 +161,6 @@ func (r *runner) end(ctx context.Context, t *trial) {
 		output[step] = new(slices.Clone(*tail))
 	}
 	r.test.Progress(progress.Progress{Phase: progress.Injected, Number: r.ended, Finding: f, Final: true, Trial: &draft, Output: output})
-	if f.Fails() && r.test.base.Setup.Choice.FailFast {
-		r.stop(errFailFast)
-	}
 }
 
 func (r *runner) checkRestart(ctx context.Context) {
