@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -70,6 +71,16 @@ func (p *Pool) attempt(
 	return r, err
 }
 
+// choicesFor lets auto stand for the simulated broker in the sandbox. Each experiment needs a new broker, and with a real
+// one, the experiments take turns.
+func (p *Pool) choicesFor(l *labs.Lab) []compose.Choice {
+	if test := l.Scenario.Test; test == nil || !test.Sandbox || test.InContainer() {
+		return p.Choices
+	}
+	fallback, _ := compose.ParseChoices(p.Opener.Registry, []string{compose.Simulated}) // a valid choice
+	return slices.Concat(p.Choices, fallback)
+}
+
 // take returns a runner for the lab, but never exclude, whose broker has died. The caller must
 // call done after the run.
 func (p *Pool) take(ctx context.Context, l *labs.Lab, exclude *runner.Runner) (r *runner.Runner, done func(), err error) {
@@ -77,7 +88,7 @@ func (p *Pool) take(ctx context.Context, l *labs.Lab, exclude *runner.Runner) (r
 		return p.NewRunner(l.Product, brokers.None{}), func() {}, nil
 	}
 	if l.Scenario.OwnBroker() {
-		control, err := p.Opener.OpenOwn(ctx, l.Product, p.Choices)
+		control, err := p.Opener.OpenOwn(ctx, l.Product, p.choicesFor(l))
 		if test := l.Scenario.Test; errors.Is(err, brokers.ErrNotOurs) && test != nil && test.Sandbox {
 			return nil, nil, errors.New("the sandbox needs a broker of its own, and the broker was given as a URL; use --broker auto")
 		}
