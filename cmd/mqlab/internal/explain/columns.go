@@ -168,7 +168,7 @@ func (t *teller) withOwn(rows []report.Row, r steps.Row) []report.Row {
 	}
 	if s.Arrives() {
 		if t.returns(s, earlier) {
-			return withEvent(rows, t.arriving(s)+" comes again")
+			return withEvent(rows, t.returning(s))
 		}
 		if r.Own == 0 && s.At <= 0 {
 			return rows
@@ -196,6 +196,14 @@ func (t *teller) returns(arrival steps.Step, earlier []steps.Step) bool {
 	return slices.ContainsFunc(earlier, func(s steps.Step) bool {
 		return s.Arrives() && (s.At == arrival.At || arrival.At == steps.None)
 	})
+}
+
+// returning describes a repeated arrival. A worker also reads a job that it will not run, as when it gives the job up.
+func (t *teller) returning(arrival steps.Step) string {
+	if t.profile.Source.Jobs {
+		return "a worker reads the job again"
+	}
+	return t.arriving(arrival) + " comes again"
 }
 
 // label describes a step in a column.
