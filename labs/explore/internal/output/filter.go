@@ -50,8 +50,17 @@ func (f Filter) LastLines(i *ledger.Instance, n int) string {
 
 // Ending returns the last telling line and the exit status of an instance that has ended.
 func (f Filter) Ending(i *ledger.Instance) string {
+	return strings.TrimSpace(f.lastWords(i) + " (" + launch.Ending(i.Process) + ")")
+}
+
+// lastWords returns "" for an instance that has got as far as a message, and has then ended without a word. What it
+// printed at its start is no cause of that.
+func (f Filter) lastWords(i *ledger.Instance) string {
 	const longestTrace = 200 // lines
-	return strings.TrimSpace(lastTelling(f.LastLines(i, longestTrace)) + " (" + launch.Ending(i.Process) + ")")
+	if i.Used && !i.PrintedAtWork {
+		return ""
+	}
+	return lastTelling(f.LastLines(i, longestTrace))
 }
 
 // Errors returns the lines in which some instances report an error.

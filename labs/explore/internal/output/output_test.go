@@ -1,6 +1,11 @@
 package output
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/internal/older"
+)
 
 func TestTheProgramsOwnException(t *testing.T) {
 	const usual = "12:00:01 ExportError: no collector\n"
@@ -24,6 +29,16 @@ func TestACrashLoopQuotesTheErrorAndNotItsDetails(t *testing.T) {
 	for _, details := range []string{"\tat shop.Main.run", "LINE 1: INSERT INTO t\n  ^", "DETAIL:  Key (id)=(1) already exists."} {
 		if got := lastTelling("starting\n" + want + "\n" + details); got != want {
 			t.Errorf("the line is %q", got)
+		}
+	}
+}
+
+func TestALineFromTheStartIsNoCauseOfALaterEnd(t *testing.T) {
+	const warning = "DeprecationWarning: use Connection"
+	f := Filter{Secrets: func(text string) string { return text }, Older: older.New(nil, "")}
+	for used, want := range map[bool]string{false: warning, true: ""} {
+		if got := f.lastWords(&ledger.Instance{Used: used, Output: []byte(warning)}); got != want {
+			t.Errorf("after a message: %t; the last words are %q", used, got)
 		}
 	}
 }
