@@ -44,7 +44,7 @@ var (
 		word:    "redone",
 		outcome: evidence.Lost,
 		reason:  "its work was complete, and then it came again and was written differently",
-		advice:  "leave a message alone that is already stored, or let the second write store the same values as the first",
+		advice:  "skip a message that is already stored, or let the second write store the same values as the first",
 	}
 	abandoned = &cause{
 		word:    "abandoned",

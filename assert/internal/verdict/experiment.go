@@ -111,6 +111,9 @@ func (v *view) explainBatch(f *evidence.Finding) {
 		values := slices.DeleteFunc(slices.Clone(v.Trials[0].Totals), func(d history.Difference) bool { return d.Got == "" })
 		f.Reason = strings.TrimSuffix("two handlers have read and updated the same table at once: "+joined(values), ": ")
 	}
+	if f.Advice == "" && v.Trials[0].Totals != nil { // the same messages have left other shared data one by one
+		f.Advice = "let a handler lock the data that it shares with others before it reads that data, or handle one message at a time"
+	}
 }
 
 // bookkeeping reports the harmless-looking differences of a trial whose work is all there.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/internal/steps"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -45,12 +46,19 @@ func (r remedy) fit(cause, usual string) string {
 		return r.againstRace()
 	case usual == erased.advice, usual == crashLoop.advice && r.emptied():
 		return r.againstErasure()
+	case usual == queueDeleted.advice && r.serverNamed():
+		return "give the queue a fixed name instead of letting the broker choose one, and " + usual
 	case usual == overran.advice && r.lease() != "":
 		return usual + " (the lease is now " + r.lease() + ")"
 	case usual == eventLost.advice && r.harmed != nil && r.harmed.Deliveries == 1 && r.trial.Timeline.Followed:
 		return outbox
 	}
 	return usual
+}
+
+func (r remedy) serverNamed() bool {
+	_, isAlias := message.OfAlias(r.profile.Source.Name)
+	return isAlias
 }
 
 func (r remedy) lease() string {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -155,5 +156,15 @@ func TestAnAbandonedMessageIsNotGivenTheGapOfAnother(t *testing.T) {
 	h.Trials[1].Fault.Messages = 6
 	if f := Findings(h)[1]; f.Cause != abandoned.word || strings.Contains(f.Reason, "between") {
 		t.Errorf("the finding is %+v", f)
+	}
+}
+
+func TestAQueueThatTheBrokerNamesNeedsAName(t *testing.T) {
+	r := remedy{profile: new(history.Profile), trial: new(history.Trial)}
+	for queue, want := range map[string]bool{"parcels": false, message.Alias(message.Route{Exchange: "parcels"}): true} {
+		r.profile.Source.Name = queue
+		if advice := r.fit(queueDeleted.word, queueDeleted.advice); strings.Contains(advice, "a fixed name") != want {
+			t.Errorf("%s: %s", queue, advice)
+		}
 	}
 }

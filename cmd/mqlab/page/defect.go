@@ -17,6 +17,7 @@ type defect struct {
 	Rows        []stepRow
 	Excerpts    []excerpt
 	Diff        []report.Change
+	DiffTitle   string
 	Facts       []fact
 }
 
@@ -40,7 +41,7 @@ func defectsOf(d *report.Document) (all []defect) {
 	for _, found := range d.Defects(d.Test.Name) {
 		shown := defect{
 			Word: label{found.Word(), odd}, Title: capital(found.Title), Text: strings.Join(found.Body(), "\n"),
-			Rows: stepRows(found.Story), Excerpts: excerptsOf(found.Code()), Diff: found.Diff,
+			Rows: stepRows(found.Story), Excerpts: excerptsOf(found.Code()), Diff: found.Diff, DiffTitle: found.DiffTitle(),
 		}
 		if found.Fails() {
 			shown.Word.Class = bad

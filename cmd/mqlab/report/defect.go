@@ -22,6 +22,12 @@ type Story struct {
 
 	Comparison *Comparison `json:"comparison,omitempty" jsonschema:"the steps of the harmed message beside those without the fault, or the two instances of a race"`
 	Diff       []Change    `json:"diff,omitempty" jsonschema:"the values and rows that differ"`
+	Sides      string      `json:"sides,omitempty" jsonschema:"what the diff compares, if not the runs without and with the fault"`
+}
+
+// DiffTitle names the two sides of the diff.
+func (s *Story) DiffTitle() string {
+	return "Difference (" + cmp.Or(s.Sides, "- without the fault, + with it") + ")"
 }
 
 // Comparison shows where two runs of a message part.

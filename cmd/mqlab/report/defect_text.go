@@ -177,7 +177,7 @@ func (s *Story) diffFor(width Width) (lines []string) {
 	if lines == nil {
 		return nil
 	}
-	return append([]string{"Difference (- without the fault, + with it):"}, lines...)
+	return append([]string{s.DiffTitle() + ":"}, lines...)
 }
 
 // result returns the reason without the clauses that the diff shows. One that completes a sentence stays.

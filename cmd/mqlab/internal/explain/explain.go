@@ -134,6 +134,9 @@ func (t *teller) story() *report.Story {
 		Title: t.title(sc), Comparison: t.comparison(), Diff: t.diff(), Exception: t.exception(),
 		Intricacy: t.trial.Intricacy(), Family: t.family(),
 	}
+	if t.comparesBatch() {
+		s.Sides = "- one by one, + together"
+	}
 	s.Notes = t.notes(s.Comparison)
 	for _, b := range sc.beats {
 		s.Steps = append(s.Steps, t.step(b))
@@ -151,6 +154,11 @@ func (t *teller) story() *report.Story {
 		}
 	}
 	return s
+}
+
+// comparesBatch reports whether the finding is a difference between several messages at once and their reference.
+func (t *teller) comparesBatch() bool {
+	return t.index == 0 && t.trial.Experiment != nil && len(t.differences()) > 0
 }
 
 // racedCall is the family of a call or a mail that two instances have both made. A lock cures that, but not the
@@ -203,6 +211,8 @@ func (t *teller) title(sc scene) string {
 	switch f := t.finding; {
 	case t.index == 0 && t.rivals != nil:
 		return "without any fault, a race between two handlers " + t.effect()
+	case t.comparesBatch():
+		return "without any fault, messages that arrive together leave other data than one by one"
 	case t.trial.Kind == "":
 		return f.Fault
 	case t.trial.Again != "":

@@ -200,6 +200,15 @@ func TestALateMessageIsBlamedIfItHasWrittenLast(t *testing.T) {
 	}
 }
 
+func TestABatchIsComparedWithItsMessagesOneByOne(t *testing.T) {
+	h := historyOf("UPDATE paid SET sum; ack")
+	h.Trials = []history.Trial{{Experiment: new(history.Experiment), Totals: []history.Difference{{Place: "paid.sum", Want: "6", Got: "4"}}}}
+	s := Tell(h, []evidence.Finding{{Fault: "baseline run", Outcome: evidence.Lost}})[0]
+	if !strings.Contains(s.Title, "arrive together") || strings.Contains(s.DiffTitle(), "fault") {
+		t.Errorf("%s: %s", s.Title, s.DiffTitle())
+	}
+}
+
 func TestTheLineThatACausePointsTo(t *testing.T) {
 	const lost, stuck = evidence.Lost, evidence.Stuck
 	for name, c := range map[string]struct {
