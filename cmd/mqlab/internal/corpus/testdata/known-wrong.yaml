@@ -95,15 +95,9 @@ charge-changing-body:
 torn-cursor-crash-loop:
   line: none
   why: The program also dies in the run that finds the lines.
-bulk-drops-the-batch:
-  line: none
-  why: mqlab looks for no lines if only a message that always fails has shown a defect.
-event-not-persistent:
-  line: none
-  why: mqlab looks for no lines if a defect has needed no fault.
 burst-breaks-account:
   line: none
-  why: mqlab looks for no lines if a defect has needed no fault.
+  why: mqlab sees no query of SQLite, so it cannot find the two handlers of a race that needs no fault.
 bulk-ends-at-a-refusal:
   line: none
   why: librdkafka commits from a thread of its own, so the commit has no line.
