@@ -31,7 +31,7 @@ func TestDocsGenerated(t *testing.T) {
 	root := newApp(nil, nil).root()
 	pages := map[string]string{
 		"catalogue.md":          cataloguePage(t),
-		"reference/commands.md": "# Commands\n\n`mqlab help COMMAND` prints these texts. The [exit codes](exit-codes.md) have their own page.\n" + commandSections(t, root),
+		"reference/commands.md": "# Commands\n\n`mqlab help COMMAND` prints these texts; for the whole text of `test`, run `mqlab test --help-all`. The [exit codes](exit-codes.md) have their own page.\n" + commandSections(t, root),
 	}
 	for _, c := range root.Commands() {
 		if c.IsAdditionalHelpTopicCommand() {
@@ -62,6 +62,9 @@ func helpBlock(t *testing.T, c *cobra.Command) string {
 	var out strings.Builder
 	root := newApp(&out, io.Discard).root()
 	root.SetArgs(append([]string{"help"}, strings.Fields(c.CommandPath())[1:]...))
+	if c.Flags().Lookup("help-all") != nil {
+		root.SetArgs([]string{c.Name(), "--help-all"})
+	}
 	if err := root.ExecuteContext(t.Context()); err != nil || out.Len() == 0 {
 		t.Fatalf("no help for %s: %v", c.CommandPath(), err)
 	}

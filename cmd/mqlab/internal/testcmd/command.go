@@ -15,34 +15,17 @@ import (
 func (a *Tester) testCommand() *cobra.Command {
 	var f testFlags
 	var s suiteFlags
+	var helpAll bool
 	c := &cobra.Command{
-		Use: "test --message BODY [--queue QUEUE] [--probe PROBE] [flags] -- COMMAND...", Short: "take your consumer or service through the hazards of production and report whether it is safe",
-		Long: "test runs an unmodified program behind a proxy: first a baseline run, then a series of faults, each\nwith new messages. " +
-			"After each fault, test restarts the program and checks that every message was\nhandled exactly once. The queue and the database are not reset.\n\n" +
-			"With --sandbox, the program gets private copies of its PostgreSQL, MySQL, MongoDB, Redis and files, and can\nreach no other server.\n\n" +
-			"Without --queue or --topic, test learns the broker and the subscription from the program. Without --probe,\n" +
-			"the program's tables, keys and files must look as they would without the fault.\n\n" +
-			"With --request, test calls a web service. A request that has succeeded needs its row and its event.\n" +
-			"A failed request needs both or neither.\n\n" +
-			"With --send and --server, and without --queue or --topic, test takes the worker of any job queue through\n" +
-			"the hazards. The clocks of the worker and of the servers skip the wait for a lease.\n\n" +
-			"Each fault belongs to a hazard: crash, shutdown, connection, errors, instances, slow, workers, resend,\n" +
-			"order, malformed, poison, hang, effects or broker. A failure that only some deployments can meet is a\n" +
-			"condition of SAFE. A condition leaves the exit code at 0, unless --strict names its hazard.\n\n" +
-			"On Linux with permission to trace, mqlab redirects the program's broker connections to the proxy.\nOtherwise the proxy takes the " +
-			"broker's usual port if that port is free, and mqlab replaces every\nbroker address in the program's environment.\n\n" +
-			"Without a queue, a topic, a request or a command, test runs the tests in " + ConfigFile + "; see mqlab init.\n\n" + testExitHelp(),
-		Example: `  mqlab test --queue payments --message '{"order_id": "order-{n}", "amount": 100}' \
-    --probe 'ledger.db: SELECT order_id FROM payments' -- python3 consumer.py
-  mqlab test --queue payments --message 'order-{n}' --probe 'exec: cat /data/done' --compose worker
-  mqlab test --request 'POST http://localhost:8080/pay' --message '{"order": "order-{n}"}' \
-    --probe 'shop.db: SELECT id FROM paid' --broker rabbitmq=auto --create grants -- python3 app.py
-  mqlab test --server redis --send 'node add-job.js {n}' --probe 'dir: done' -- node worker.js
-  mqlab test --shard 1/4 --json shard-1.json
-  mqlab test --fail-fast --budget 2m
-  mqlab test --split 1/3 --json part-1.json`,
+		Use:     "test --sandbox --message BODY [flags] -- COMMAND...",
+		Short:   "take your consumer or service through the hazards of production and report whether it is safe",
+		Long:    testHelp + "\n\n" + testExitHelp(),
+		Example: testExamples,
 	}
 	c.RunE = exit.Interruptible(func(ctx context.Context, command []string) error {
+		if helpAll {
+			return showFullHelp(c)
+		}
 		a.Judges, f.command, f.began = true, command, time.Now()
 		defer a.KeepTalking()()
 		single := len(command) > 0 || slices.ContainsFunc([]string{"queue", "topic", "message", "sample", "request", "probe", "compose", "image"}, c.Flags().Changed)
@@ -64,7 +47,8 @@ func (a *Tester) testCommand() *cobra.Command {
 	c.Flags().Var(&s.shard, "shard", console.ShardHelp)
 	console.CompleteProviders(c)
 	s.reports.Flags(c)
-	groupFlags(c)
+	c.Flags().BoolVar(&helpAll, "help-all", false, "print the help with all flags")
+	showFlags(c, firstFlags(), "\nmqlab test --help-all lists all flags.\n")
 	return c
 }
 

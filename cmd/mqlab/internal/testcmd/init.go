@@ -16,9 +16,11 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-const configHead = "# mqlab test runs every test in this file. The keys are the flags of mqlab test --help.\ntests:\n"
+const configHead = "# mqlab test runs every test in this file. The keys are the flags of mqlab test --help-all.\ntests:\n"
 
 const exampleTest = `  payments:
+    # The program gets private copies of its databases and files.
+    sandbox: true
     # The queue that the program reads. For Kafka, write topic and group instead.
     queue: payments
     # {n} becomes a unique number.
@@ -31,8 +33,8 @@ func (a *Tester) initCommand() *cobra.Command {
 	var f testFlags
 	flags := f.flags()
 	c := &cobra.Command{Use: "init [FLAGS OF A TEST] [-- COMMAND...]", DisableFlagsInUseLine: true, Short: "write a first " + ConfigFile,
-		Long:    "init saves the flags and the command of a `mqlab test` in " + ConfigFile + ". Without arguments, init writes\nan example to edit. init learns missing flags as test does. Without a probe, the\nsaved test compares all that the program stores.\nAn existing file is never changed.",
-		Example: "  mqlab init\n  mqlab init --queue tasks --message 'task-{n}' -- python3 consumer.py",
+		Long:    "init saves the flags and the command of a `mqlab test` in " + ConfigFile + ". Without arguments, init writes\nan example to edit. init learns missing flags as test does. An existing file is never changed.",
+		Example: "  mqlab init\n  mqlab init --sandbox --message 'task-{n}' -- python3 consumer.py",
 	}
 	c.RunE = exit.Interruptible(func(ctx context.Context, command []string) error {
 		text := exampleTest

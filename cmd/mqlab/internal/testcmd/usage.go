@@ -8,32 +8,88 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// flagGroups lists the flags of test by purpose. Most tests need only the first group.
-func flagGroups() []struct{ title, names string } {
-	return []struct{ title, names string }{
-		{"Essential flags", "message sample sandbox queue topic request probe broker"},
-		{"Messages and requests", "next send key header exchange routing-key tag replace seed retry group create partitions"},
-		{"The program and its servers", "env server copy setup mock reach compose compose-file image login"},
+// flagGroup names the flags with a common purpose.
+type flagGroup struct{ title, names string }
+
+// firstFlags lists what a first test in the sandbox may need.
+func firstFlags() []flagGroup {
+	return []flagGroup{
+		{"The message", "message sample header request send queue topic"},
+		{"The program's world", "sandbox env copy setup mock server broker"},
+		{"The test", "dry fail-fast budget strict ignore timeout verbose report"},
+	}
+}
+
+// allFlags lists each flag of test.
+func allFlags() []flagGroup {
+	return []flagGroup{
+		{"Messages and requests", "message sample request send next key header replace seed retry"},
+		{"Their destination", "queue topic group exchange routing-key tag create partitions"},
+		{"The program and its servers", "sandbox broker env server copy setup mock reach compose compose-file image login"},
 		{"What to check", "invariant event ordered idempotency-key ignore ignore-events"},
+		{"Mainly for a test without --sandbox", "probe disposable"},
 		{"Your deployment", "instances stop stop-signal stop-grace"},
 		{"Which faults run", "dry all fail-writes only skip fail-fast budget split"},
 		{"Which failures count", "strict allow accept"},
-		{"Time", "parallel timeout wait settle outage real-time disposable"},
-		{"Output", "verbose report json junit sarif code no-lines runs"},
+		{"Time", "parallel timeout wait settle outage real-time"},
+		{"Output", "verbose report json junit sarif code no-lines runs help-all"},
 		{"Saved tests", "config name shard"},
 	}
 }
 
-// groupFlags makes the help of a command list its flags by purpose.
-func groupFlags(c *cobra.Command) {
+// showFlags makes the help of a command list some groups of its flags, and end with a text.
+func showFlags(c *cobra.Command, groups []flagGroup, end string) {
 	const width = 100
 	var text strings.Builder
-	for _, group := range flagGroups() {
+	for _, group := range groups {
 		flags := new(pflag.FlagSet) // keeps the order
 		for name := range strings.FieldsSeq(group.names) {
 			flags.AddFlag(c.Flags().Lookup(name))
 		}
 		text.WriteString("\n" + group.title + ":\n" + flags.FlagUsagesWrapped(width))
 	}
-	c.SetUsageTemplate("Usage:\n  {{.UseLine}}\n\nExamples:\n{{.Example}}\n{{" + strconv.Quote(text.String()) + "}}")
+	c.SetUsageTemplate("Usage:\n  {{.UseLine}}\n\nExamples:\n{{.Example}}\n{{" + strconv.Quote(text.String()+end) + "}}")
 }
+
+// showFullHelp answers --help-all.
+func showFullHelp(c *cobra.Command) error {
+	c.Long, c.Example = testHelp+"\n\n"+moreTestHelp+"\n\n"+testExitHelp(), testExamples+"\n"+moreTestExamples
+	showFlags(c, allFlags(), "")
+	return c.Help()
+}
+
+const testHelp = `test takes your unmodified program through crashes, errors, resends and second instances, and checks
+that every message is handled exactly once. It finds the program's broker and queue by itself.
+
+Use --sandbox. The program then gets private copies of its PostgreSQL, MySQL, MongoDB, Redis and files,
+and can reach no other server. Each fault is compared with a run of the same messages without it.
+
+Without a message or a command, test runs the tests in ` + ConfigFile + `; see mqlab init.`
+
+const moreTestHelp = `With --request, test calls a web service. A request that has succeeded needs its row and its event.
+A failed request needs both or neither.
+
+With --send and --server, and without --queue or --topic, test takes the worker of any job queue through
+the hazards. The clocks of the worker and of the servers skip the wait for a lease.
+
+Each fault belongs to a hazard: crash, shutdown, connection, errors, instances, slow, workers, resend,
+order, malformed, poison, hang, effects or broker. A failure that only some deployments can meet is a
+condition of SAFE. A condition leaves the exit code at 0, unless --strict names its hazard.
+
+Without --sandbox, the program uses its own databases, and the test's rows stay there. Each fault gets new
+messages, so they need {n}. --probe then says where their work is.
+
+On Linux with permission to trace, mqlab redirects the program's broker connections to its proxy.
+Otherwise the proxy takes the broker's usual port if that port is free, and mqlab replaces every
+broker address in the program's environment.`
+
+const testExamples = `  mqlab test --sandbox --message '{"order_id": "order-{n}", "amount": 100}' -- python3 consumer.py
+  mqlab test --sample sample.yaml -- ./orders
+  mqlab test --sandbox --request 'POST http://localhost:8080/pay' --message '{"order": "order-{n}"}' \
+    --broker rabbitmq=auto -- python3 app.py
+  mqlab test --sandbox --server redis --send 'node add-job.js {n}' -- node worker.js`
+
+const moreTestExamples = `  mqlab test --queue payments --message 'order-{n}' --probe 'exec: cat /data/done' --compose worker
+  mqlab test --shard 1/4 --json shard-1.json
+  mqlab test --fail-fast --budget 2m
+  mqlab test --split 1/3 --json part-1.json`
