@@ -104,6 +104,9 @@ bulk-ends-at-a-refusal:
 kafka-commit-covers-the-batch:
   line: 'batch.py:21'
   why: librdkafka commits from a thread of its own, so the write stands in for the commit.
+billing-unawaited-send:
+  line: 'Billing.java:120'
+  why: JPA sends the deletion only at the commit, so the publish stands in for it.
 sqs-delete-first:
   line: 'sqs.py:18'
   why: Only one step of the path goes through the helper, so mqlab does not take it for a wrapper.
