@@ -110,6 +110,9 @@ billing-unawaited-send:
 sqs-delete-first:
   line: 'sqs.py:18'
   why: Only one step of the path goes through the helper, so mqlab does not take it for a wrapper.
+saga-relay-new-id:
+  line: 'saga.py:96'
+  why: Only the relay's call of the helper is on the path, so mqlab does not take it for a wrapper.
 spring-kafka-default-handler:
   line: 'Orders.java:26'
   why: mqlab cannot see that a library has given up, and names the write that has failed.
