@@ -209,6 +209,15 @@ func TestABatchIsComparedWithItsMessagesOneByOne(t *testing.T) {
 	}
 }
 
+func TestALostUpdateIsBlamedAlthoughOtherTablesDifferToo(t *testing.T) {
+	h := historyOf("SELECT FROM credit; SELECT FROM debits; INSERT INTO debits; UPDATE credit SET sum; ack")
+	findings := harm(h, fault.Twin, nil, nil, evidence.Lost, "overwritten")
+	h.Trials[1].Totals = []history.Difference{{Place: "credit.sum"}, {Place: "debits"}}
+	if s := Tell(h, findings)[1]; fmt.Sprint(s.Place) != "a:1" {
+		t.Errorf("the line is %s", s.Place)
+	}
+}
+
 func TestTheLineThatACausePointsTo(t *testing.T) {
 	const lost, stuck = evidence.Lost, evidence.Stuck
 	for name, c := range map[string]struct {

@@ -75,6 +75,9 @@ func (t *teller) race() (_ scene, found bool) {
 	if len(pairs) > 1 || t.finding.Outcome != evidence.Duplicated {
 		pairs = slices.DeleteFunc(pairs, func(p units.Pair) bool { return !names(t.damaged(), p.Table) })
 	}
+	if len(pairs) > 1 && t.finding.Cause == "overwritten" { // the other tables differ as a consequence
+		pairs = slices.DeleteFunc(pairs, func(p units.Pair) bool { return !updates(t.one[p.Second]) })
+	}
 	if check := t.only(t.checks); len(pairs) == 0 && check != none && t.rivals != nil { // a function may hide the write
 		return sceneAt(beat{check, "read", true}), true
 	}
@@ -83,6 +86,11 @@ func (t *teller) race() (_ scene, found bool) {
 	}
 	p := pairs[0]
 	return t.around(beat{p.First, "read", true}, "another handler can change "+p.Table, beat{p.Second, "wrote", true}), true
+}
+
+func updates(m moment.Moment) bool {
+	verb, _ := units.Table(m)
+	return verb == "UPDATE"
 }
 
 // checks reports whether a moment reads a table in which the finding shows, without a lock.
