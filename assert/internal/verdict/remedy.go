@@ -46,8 +46,8 @@ func (r remedy) fit(cause, usual string) string {
 		return r.againstRace()
 	case usual == erased.advice, usual == crashLoop.advice && r.emptied():
 		return r.againstErasure()
-	case usual == queueDeleted.advice && r.serverNamed():
-		return "give the queue a fixed name instead of letting the broker choose one, and " + usual
+	case usual == queueDeleted.advice:
+		return r.againstDeletion()
 	case usual == overran.advice && r.lease() != "":
 		return usual + " (the lease is now " + r.lease() + ")"
 	case usual == eventLost.advice && r.harmed != nil && r.harmed.Deliveries == 1 && r.trial.Timeline.Followed:
@@ -56,9 +56,12 @@ func (r remedy) fit(cause, usual string) string {
 	return usual
 }
 
-func (r remedy) serverNamed() bool {
-	_, isAlias := message.OfAlias(r.profile.Source.Name)
-	return isAlias
+// againstDeletion is for a queue that has gone with its program.
+func (r remedy) againstDeletion() string {
+	if _, serverNamed := message.OfAlias(r.profile.Source.Name); serverNamed {
+		return "give the queue a fixed name instead of letting the broker choose one, and " + queueDeleted.advice
+	}
+	return queueDeleted.advice
 }
 
 func (r remedy) lease() string {
