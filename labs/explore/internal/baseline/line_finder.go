@@ -84,6 +84,7 @@ func (l *LineFinder) Find(ctx context.Context, path moment.Line) (found []histor
 	defer cancel()
 	deadline := l.Waiter.Patience + timing.LinesDeadline(l.Profile)
 	defer l.Clock.AfterFunc(deadline, cancel)()
+	exits := l.Supervisor.Exits()
 	found, whyNone = l.sample(limited, path)
 	switch {
 	case len(found) > 0:
@@ -92,6 +93,8 @@ func (l *LineFinder) Find(ctx context.Context, path moment.Line) (found []histor
 		whyNone = OutOfBudget
 	case reader.Obstacle() != "":
 		whyNone = reader.Obstacle()
+	case l.Supervisor.Exits() > exits:
+		whyNone = "the program has also ended in the extra run that finds them"
 	case limited.Err() != nil:
 		whyNone = fmt.Sprintf("the extra run that finds them took more than %s; raise --timeout", deadline.Round(time.Second))
 	}

@@ -71,6 +71,9 @@ func (s *Supervisor) Latest() *ledger.Instance { return s.latest }
 // Other returns an earlier instance that a fault keeps running, or nil.
 func (s *Supervisor) Other() *ledger.Instance { return s.other }
 
+// Exits returns how often an instance has ended by itself.
+func (s *Supervisor) Exits() int { return s.exits }
+
 // LastEnd returns the last line and the exit status of the latest instance that ended by itself.
 func (s *Supervisor) LastEnd() string { return s.lastEnd }
 
