@@ -168,3 +168,15 @@ func TestAQueueThatTheBrokerNamesNeedsAName(t *testing.T) {
 		}
 	}
 }
+
+func TestAStoredMessageWasNotAcknowledgedTooEarly(t *testing.T) {
+	stored, taken := inSQL("INSERT INTO inbox"), inSQL("DELETE FROM inbox")
+	before := moment.Line{stored, {Verb: moment.Ack}, taken}
+	h := followed(t, "abandoned", append(before, inSQL("INSERT INTO paid")), before, nil)
+	trial := &h.Trials[1]
+	h.Profile.One = h.Profile.One[:len(h.Profile.One)-1] // the only ack precedes the late work
+	trial.Fault.Messages, trial.After, trial.Timeline.Recovery = 6, "", nil
+	if f := Findings(h)[1]; f.Cause != abandoned.word {
+		t.Errorf("the finding is %+v", f)
+	}
+}

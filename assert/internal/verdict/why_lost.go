@@ -167,11 +167,12 @@ func (v *view) whyUndone(m *history.Message) *cause {
 
 // whyInterrupted is whyAcked for work that a fault has interrupted after the ack.
 func (v *view) whyInterrupted(t *history.Trial, m *history.Message) (c *cause, detail string) {
-	switch gap := gapOf(t); {
-	case m.Work.StoredFirst && !v.finishesBeforeAck() && gap != "" && t.After != history.TheAck && t.After != history.TheAnswer:
-		if t.Fault.Messages > 1 { // the gap may be that of another message
-			gap = "amid several messages"
-		}
+	gap, defers := gapOf(t), m.Work.StoredFirst && !v.finishesBeforeAck()
+	inLateWork := gap != "" && t.After != history.TheAck && t.After != history.TheAnswer
+	switch amid := t.Fault.Messages > 1; {
+	case defers && amid && (inLateWork || v.workedAfterAck(m)): // the gap may be that of another message
+		return abandoned, "amid several messages"
+	case defers && inLateWork:
 		return abandoned, gap
 	case v.Profile.Source.Commits && v.Profile.Rhythm.Timed && t.Stalled > 0:
 		return timerCommit.with("a timer committed its offset while its write was still stalled",
@@ -188,6 +189,13 @@ func (v *view) whyInterrupted(t *history.Trial, m *history.Message) (c *cause, d
 			"wait until the write is committed, and treat a timeout as a failure"), terse(t.Stalled)
 	}
 	return c, ""
+}
+
+// workedAfterAck reports whether the program has stored something for a message after its ack.
+func (v *view) workedAfterAck(m *history.Message) bool {
+	own := v.Run(m.Trial).Compare(m.Number).Own
+	ack := slices.IndexFunc(own, func(s steps.Step) bool { return s.Last().Settles() })
+	return ack >= 0 && slices.ContainsFunc(own[ack:], writes)
 }
 
 // whyUnpublished returns why a handled message lacks its event to a destination.
