@@ -63,6 +63,12 @@ func (v *view) checkEvents(m *history.Message) (missing, repeated string) {
 	return "", repeated
 }
 
+// differsOnlyAt reports whether all that a message has left too often is at a mock.
+func differsOnlyAt(m *history.Message, mock string) bool {
+	elsewhere := func(d history.Difference) bool { return !d.Surplus || !strings.HasSuffix(mock, " "+d.Place) }
+	return len(m.Differences) > 0 && !slices.ContainsFunc(m.Differences, elsewhere)
+}
+
 // whyDifferent returns the cause of a difference that nothing else explains.
 func whyDifferent(d history.Difference) *cause {
 	switch {

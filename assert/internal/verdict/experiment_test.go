@@ -52,3 +52,14 @@ func TestVerdictOfExperiments(t *testing.T) {
 		}
 	}
 }
+
+func TestARepeatedCallToAMockIsBlamedOnItsKey(t *testing.T) {
+	t.Parallel()
+	h := experiments()
+	m, post := &h.Messages[1], history.Post{Server: "mock pay.example", Line: "POST /charges"}
+	m.Deliveries, m.Work.Posts, h.Trials[1].Experiment.Shown[0]["1"] = 2, []history.Post{post, post}, 2
+	m.Differences = []history.Difference{{Place: "pay.example", Surplus: true}}
+	if f := Findings(h)[1]; f.Cause != postRepeated.word || !f.Fails() {
+		t.Errorf("the finding is %+v", f)
+	}
+}

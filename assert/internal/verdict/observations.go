@@ -76,7 +76,7 @@ func (o *observer) effects(trial int, judged evidence.Finding) {
 			o.add(fault.Effects, about(missingWrite+write, evidence.Lost), effectMissed,
 				fmt.Sprintf("never done after the fault %q, although every message of the baseline run got it", name))
 		}
-		if c, post, repeat := o.repeatedPost(m, false); post != "" {
+		if c, post, repeat := o.repeatedPost(m, func(p history.Post) bool { return !p.Probed }); post != "" {
 			o.add(fault.Effects, about("repeated: "+post, evidence.Duplicated), c,
 				fmt.Sprintf("%s after the fault %q", repeat, name))
 		}
@@ -85,15 +85,15 @@ func (o *observer) effects(trial int, judged evidence.Finding) {
 }
 
 // repeatedPost returns a POST or a mail that a server has carried out more often for a message than in the
-// baseline run, and how the request was repeated. probed selects the requests that a probe shows.
-func (v *view) repeatedPost(m *history.Message, probed bool) (c *cause, line, how string) {
+// baseline run, and how the request was repeated. It considers only the selected requests.
+func (v *view) repeatedPost(m *history.Message, selected func(history.Post) bool) (c *cause, line, how string) {
 	for _, p := range m.Work.Posts {
 		usual := 1
 		if len(v.own[0]) > 0 {
 			usual = max(usual, distinctPosts(v.own[0][0], p))
 		}
 		switch times := distinctPosts(m, p); {
-		case times <= usual, p.Probed != probed:
+		case times <= usual, !selected(p):
 		case p.Mail:
 			return mailRepeated, p.Line, fmt.Sprintf("was sent %d times", times)
 		case p.Key == 0:

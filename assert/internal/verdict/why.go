@@ -166,7 +166,9 @@ func (v *view) whyMissing(m *history.Message) (c *cause, detail string) {
 // whyRedone returns why the fault of a trial has duplicated a message.
 func (v *view) whyRedone(t *history.Trial, m *history.Message, usual *cause) (c *cause, detail string) {
 	times := strconv.Itoa(v.times[m.Number])
-	sentAgain, post, repeat := v.repeatedPost(m, !v.Setup.Probes[v.probe].Indirect)
+	sentAgain, post, repeat := v.repeatedPost(m, func(p history.Post) bool {
+		return p.Probed != v.Setup.Probes[v.probe].Indirect || t.Experiment != nil && differsOnlyAt(m, p.Server)
+	})
 	switch {
 	case v.Profile.Rhythm.TooLow:
 		return offsetTooLow, times

@@ -238,7 +238,7 @@ func (t *teller) effect() string {
 		return "is handled like a valid one"
 	case f.Cause == "event-changed" && f.Outcome == evidence.Lost:
 		return "changes an event"
-	case f.Cause == "redone" && f.Outcome == evidence.Lost:
+	case t.altersValues():
 		return "changes what a message has stored"
 	case f.Cause == "event-lost", f.Cause == "event-changed":
 		object = "an event"
@@ -255,6 +255,17 @@ func (t *teller) effect() string {
 		evidence.Lost: "loses " + object, evidence.Duplicated: "duplicates " + object,
 		evidence.Reordered: "reorders messages", evidence.Stuck: "leaves the program stuck",
 	}[f.Outcome], "fails")
+}
+
+// altersValues reports whether a message has got all of its writes, and has still left other values.
+func (t *teller) altersValues() bool {
+	f := t.finding
+	if f.Cause == "redone" {
+		return f.Outcome == evidence.Lost
+	}
+	lacksRow := slices.ContainsFunc(t.victim.Differences, func(d history.Difference) bool { return d.Whole })
+	complete := t.steps.Own != nil && t.steps.Missing() == nil
+	return f.Cause == "skipped" && complete && t.victim.Differences != nil && !lacksRow
 }
 
 // external returns "call" or "mail" if only such steps were left out or repeated, and otherwise "".
