@@ -90,6 +90,14 @@ func ParseChoices(r *brokers.Registry, flags []string) ([]Choice, error) {
 	return cs, nil
 }
 
+// PreferSimulated lets auto stand for the simulated broker. PRODUCT=auto often only names a product, so a provider for
+// all products still applies, also one from MQLAB_BROKER.
+func PreferSimulated(r *brokers.Registry, cs []Choice) []Choice {
+	fromVariable, _ := ParseChoices(r, nil) // flags take the place of an invalid value
+	general := slices.DeleteFunc(slices.Concat(cs, fromVariable), func(c Choice) bool { return c.product != "" })
+	return slices.Concat(cs, general, []Choice{{want: Embedded}})
+}
+
 // Unused returns a product that has a URL in cs but is not among products, or "".
 func Unused(cs []Choice, products []string) string {
 	for _, c := range cs {

@@ -71,3 +71,23 @@ func TestParseChoicesRefuses(t *testing.T) {
 		}
 	}
 }
+
+func TestNamingAProductDoesNotCancelARealBroker(t *testing.T) {
+	for _, c := range []struct {
+		env   string
+		flags []string
+		want  string
+	}{
+		{"", nil, Embedded},
+		{"", []string{"one=auto"}, Embedded},
+		{"", []string{Real, "one=auto"}, Real},
+		{Native, []string{"one=auto"}, Native},
+		{Native, []string{Simulated}, Embedded},
+	} {
+		t.Setenv(EnvChoice, c.env)
+		cs, err := ParseChoices(two(), c.flags)
+		if got := choose("one", PreferSimulated(two(), cs)); err != nil || got != c.want {
+			t.Errorf("%+v: got %s, %v", c, got, err)
+		}
+	}
+}

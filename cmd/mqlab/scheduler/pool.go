@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -77,8 +76,7 @@ func (p *Pool) choicesFor(l *labs.Lab) []compose.Choice {
 	if test := l.Scenario.Test; test == nil || !test.Sandbox || test.InContainer() {
 		return p.Choices
 	}
-	fallback, _ := compose.ParseChoices(p.Opener.Registry, []string{compose.Simulated}) // a valid choice
-	return slices.Concat(p.Choices, fallback)
+	return compose.PreferSimulated(p.Opener.Registry, p.Choices)
 }
 
 // take returns a runner for the lab, but never exclude, whose broker has died. The caller must
