@@ -63,9 +63,10 @@ func TestFailFastAwaitsTheSimplerFaults(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancelCause(t.Context())
-		r, simpler := runner{stop: stop}, &entry{done: make(chan struct{})}
+		r, simpler := runner{stop: stop, test: &Test{base: new(history.History)}}, &entry{done: make(chan struct{})}
+		r.test.base.Setup.Choice.FailFast = true
 		var failed sync.WaitGroup
-		failed.Go(func() { r.stopAfter(&entry{previous: simpler}) })
+		failed.Go(func() { r.afterFailure(ctx, &entry{previous: simpler}) })
 		synctest.Wait()
 		if why := r.begin(ctx, plan.Fault{}); ctx.Err() != nil || why != history.LeftOutByFailFast {
 			t.Errorf("the test has the error %v, and a later fault is not tried because of %q", ctx.Err(), why)

@@ -93,12 +93,8 @@ func (r *runner) carryOut(ctx context.Context, e *entry) *trial {
 	t, err := r.confirm(ctx, e)
 	if err == nil {
 		r.end(ctx, t)
-		switch setup := &r.test.base.Setup; {
-		case t.NotTried != "", !r.failed(t):
-		case setup.Choice.FailFast:
-			r.stopAfter(e)
-		case setup.Lines: // the budget or the user may end the test early
-			r.test.findLines(ctx, e.known)
+		if t.NotTried == "" && r.failed(t) {
+			r.afterFailure(ctx, e)
 		}
 		return t
 	}
@@ -109,10 +105,18 @@ func (r *runner) carryOut(ctx context.Context, e *entry) *trial {
 	return nil
 }
 
-// stopAfter ends the test once the faults before a failed one have their results. They are the simpler ones, and
-// the finding must not depend on which experiment is the quickest.
-func (r *runner) stopAfter(failed *entry) {
-	r.with(func() { r.failedFast = true })
+// afterFailure finds the source lines at once, because the budget or the user may end the test. With --fail-fast, it
+// then awaits the faults before the failed one. They are simpler, and the finding must not depend on which experiment
+// is the quickest.
+func (r *runner) afterFailure(ctx context.Context, failed *entry) {
+	setup := &r.test.base.Setup
+	r.with(func() { r.failedFast = setup.Choice.FailFast })
+	if setup.Lines {
+		r.test.findLines(ctx, failed.known)
+	}
+	if !setup.Choice.FailFast {
+		return
+	}
 	for e := failed.previous; e != nil; e = e.previous {
 		<-e.done
 	}
