@@ -110,15 +110,14 @@ func (v *view) judgeExperiment(f *evidence.Finding, i int) {
 	}
 }
 
-// explainBatch names the race that has made the baseline run fail.
+// explainBatch names the race that has made the baseline run fail, if the steps show one.
 func (v *view) explainBatch(f *evidence.Finding) {
 	if _, raced := v.BaselineRace(); raced {
 		f.Outcome, f.Cause, f.Advice = overwritten.outcome, overwritten.word, overwritten.advice
 		values := slices.DeleteFunc(slices.Clone(v.Trials[0].Totals), func(d history.Difference) bool { return d.Got == "" })
 		f.Reason = strings.TrimSuffix("two handlers have read and updated the same table at once: "+joined(values), ": ")
-	}
-	if f.Advice == "" && v.Trials[0].Totals != nil { // the same messages have left other shared data one by one
-		f.Advice = "let a handler lock the data that it shares with others before it reads that data, or handle one message at a time"
+	} else if v.Trials[0].Totals != nil { // either a race or a batch
+		f.Advice = "handle one message at a time; or else lock what a handler reads and writes back, and let a batch do the work of each of its messages"
 	}
 }
 
