@@ -33,7 +33,7 @@ func (a *Tester) initCommand() *cobra.Command {
 	var f testFlags
 	flags := f.flags()
 	c := &cobra.Command{Use: "init [FLAGS OF A TEST] [-- COMMAND...]", DisableFlagsInUseLine: true, Short: "write a first " + ConfigFile,
-		Long:    "init saves the flags and the command of a `mqlab test` in " + ConfigFile + ". Without arguments, init writes\nan example to edit. init learns missing flags as test does. An existing file is never changed.",
+		Long:    "init saves the flags and the command of a `mqlab test` in " + ConfigFile + ". Without arguments, init writes\nan example to edit. init learns missing flags as test does. An existing file is never changed.\n`mqlab test --help-all` lists the flags.",
 		Example: "  mqlab init\n  mqlab init --sandbox --message 'task-{n}' -- python3 consumer.py",
 	}
 	c.RunE = exit.Interruptible(func(ctx context.Context, command []string) error {
@@ -72,7 +72,7 @@ func (a *Tester) initCommand() *cobra.Command {
 		}
 		return err
 	})
-	flags.VisitAll(func(flag *pflag.Flag) { flag.Hidden = true }) // mqlab test --help describes the flags
+	flags.VisitAll(func(flag *pflag.Flag) { flag.Hidden = true }) // mqlab test --help-all describes the flags
 	c.Flags().AddFlagSet(flags)
 	c.Flags().SetInterspersed(false)
 	return c

@@ -14,7 +14,7 @@ type flagGroup struct{ title, names string }
 // firstFlags lists what a first test in the sandbox may need.
 func firstFlags() []flagGroup {
 	return []flagGroup{
-		{"The message", "message sample header request send queue topic"},
+		{"The message", "message sample header request send queue topic group"},
 		{"The program's world", "sandbox env copy setup mock server broker"},
 		{"The test", "dry fail-fast budget strict ignore timeout verbose report"},
 	}

@@ -94,7 +94,7 @@ func (l *LineFinder) Find(ctx context.Context, path moment.Line) (found []histor
 	case reader.Obstacle() != "":
 		whyNone = reader.Obstacle()
 	case l.Supervisor.Exits() > exits:
-		whyNone = "the program has also ended in the extra run that finds them"
+		whyNone = "the program has ended by itself in the extra run that finds them"
 	case limited.Err() != nil:
 		whyNone = fmt.Sprintf("the extra run that finds them took more than %s; raise --timeout", deadline.Round(time.Second))
 	}
