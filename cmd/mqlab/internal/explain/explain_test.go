@@ -218,6 +218,15 @@ func TestALostUpdateIsBlamedAlthoughOtherTablesDifferToo(t *testing.T) {
 	}
 }
 
+func TestAWriteThatHasOvertakenItsPublishIsBlamed(t *testing.T) {
+	h := historyOf("publish; DELETE FROM outbox; ack")
+	findings := harm(h, fault.Kill, replay(h, "7", 1, 0, 2, 1), nil, evidence.Lost, "event-lost")
+	h.Trials[1].After = h.Profile.One[2].Label()
+	if s := Tell(h, findings)[1]; fmt.Sprint(s.Place) != "a:2" {
+		t.Errorf("got %s", textOf(s))
+	}
+}
+
 func TestTheLineThatACausePointsTo(t *testing.T) {
 	const lost, stuck = evidence.Lost, evidence.Stuck
 	for name, c := range map[string]struct {

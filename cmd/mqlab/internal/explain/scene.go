@@ -284,7 +284,24 @@ func (t *teller) previous(at int) int {
 		}
 		return none
 	case t.trial.Overtook, t.finding.Cause == "abandoned" && t.trial.Fault.Messages <= 1: // otherwise it may be that of another message
-		return t.only(func(m moment.Moment) bool { return moment.General(m.Label()) == moment.General(after) })
+		return t.lastBeforeFault()
 	}
-	return t.neighbour(at, -1)
+	before := t.neighbour(at, -1)
+	if before == none && t.one[at].Verb == moment.Publish { // a client's own thread may send later than on the path
+		return t.ifFinished(t.lastBeforeFault())
+	}
+	return before
+}
+
+// lastBeforeFault returns the position of the step after which the fault has struck.
+func (t *teller) lastBeforeFault() int {
+	return t.only(func(m moment.Moment) bool { return moment.General(m.Label()) == moment.General(t.trial.After) })
+}
+
+// ifFinished returns a position if the subject had finished that step before the fault, and otherwise none.
+func (t *teller) ifFinished(at int) int {
+	if slices.ContainsFunc(t.steps.Finished(), func(s steps.Step) bool { return s.At == at }) {
+		return at
+	}
+	return none
 }
