@@ -166,9 +166,7 @@ func (v *view) whyMissing(m *history.Message) (c *cause, detail string) {
 // whyRedone returns why the fault of a trial has duplicated a message.
 func (v *view) whyRedone(t *history.Trial, m *history.Message, usual *cause) (c *cause, detail string) {
 	times := strconv.Itoa(v.times[m.Number])
-	sentAgain, post, repeat := v.repeatedPost(m, func(p history.Post) bool {
-		return p.Probed != v.Setup.Probes[v.probe].Indirect || t.Experiment != nil && differsOnlyAt(m, p.Server)
-	})
+	sentAgain, post, repeat := v.repeatedPost(m, func(p history.Post) bool { return v.isWork(t, m, p) })
 	switch {
 	case v.Profile.Rhythm.TooLow:
 		return offsetTooLow, times
@@ -194,6 +192,14 @@ func (v *view) whyRedone(t *history.Trial, m *history.Message, usual *cause) (c 
 		return multiplied, "in the probe " + times + " times" + occasion(t)
 	}
 	return v.refined(usual, t, m), times
+}
+
+// isWork reports whether a call is the work that the view counts.
+func (v *view) isWork(t *history.Trial, m *history.Message, p history.Post) bool {
+	if t.Experiment != nil && differsOnlyAt(m, p.Server) {
+		return true
+	}
+	return p.Probed != v.Setup.Probes[v.probe].Indirect
 }
 
 // orRace returns the cause of a repeated call or mail. If two instances have made it side by side, and no fault has

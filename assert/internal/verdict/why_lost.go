@@ -167,12 +167,8 @@ func (v *view) whyUndone(m *history.Message) *cause {
 
 // whyInterrupted is whyAcked for work that a fault has interrupted after the ack.
 func (v *view) whyInterrupted(t *history.Trial, m *history.Message) (c *cause, detail string) {
-	gap, defers := gapOf(t), m.Work.StoredFirst && !v.finishesBeforeAck()
-	inLateWork := gap != "" && t.After != history.TheAck && t.After != history.TheAnswer
-	switch amid := t.Fault.Messages > 1; {
-	case defers && amid && (inLateWork || v.workedAfterAck(m)): // the gap may be that of another message
-		return abandoned, "amid several messages"
-	case defers && inLateWork:
+	switch gap := v.gapInLateWork(t, m); {
+	case gap != "":
 		return abandoned, gap
 	case v.Profile.Source.Commits && v.Profile.Rhythm.Timed && t.Stalled > 0:
 		return timerCommit.with("a timer committed its offset while its write was still stalled",
@@ -189,6 +185,21 @@ func (v *view) whyInterrupted(t *history.Trial, m *history.Message) (c *cause, d
 			"wait until the write is committed, and treat a timeout as a failure"), terse(t.Stalled)
 	}
 	return c, ""
+}
+
+// gapInLateWork says where a fault has cut short the work that a program defers for a stored message, or returns "".
+func (v *view) gapInLateWork(t *history.Trial, m *history.Message) string {
+	if !m.Work.StoredFirst || v.finishesBeforeAck() {
+		return ""
+	}
+	gap := gapOf(t)
+	if t.After == history.TheAck || t.After == history.TheAnswer {
+		gap = ""
+	}
+	if t.Fault.Messages > 1 && (gap != "" || v.workedAfterAck(m)) { // the gap may be that of another message
+		return "amid several messages"
+	}
+	return gap
 }
 
 // workedAfterAck reports whether the program has stored something for a message after its ack.
