@@ -1,7 +1,6 @@
 package tracer
 
 import (
-	"bytes"
 	"fmt"
 	"maps"
 	"regexp"
@@ -17,7 +16,7 @@ func (p *Process) Idle() (idle, alone bool) {
 	p.mu.Lock()
 	free := p.free()
 	p.mu.Unlock()
-	return !slices.ContainsFunc(free, busy) && !p.connecting(), len(free) == 0
+	return !slices.ContainsFunc(free, p.states.busy) && !p.connecting(), len(free) == 0
 }
 
 // connecting reports whether the program waits for the tracer to resolve a name or to open a relay, or for its sandbox.
@@ -37,39 +36,6 @@ func (p *Process) free() []int {
 		}
 	}
 	return free
-}
-
-// busy reports whether a thread runs, or waits for a processor, a disk or the tracer.
-// The kernel writes the file stat faster than status. The state follows the thread's name, which is in brackets.
-func busy(thread int) bool {
-	stat := procFile(thread, "stat")
-	return isBusy(bytes.TrimSpace(stat[bytes.LastIndexByte(stat, ')')+1:]))
-}
-
-func busyIn(status []byte) bool {
-	_, state, _ := bytes.Cut(status, []byte("\nState:\t"))
-	return isBusy(state)
-}
-
-func isBusy(state []byte) bool { return len(state) > 0 && bytes.ContainsAny(state[:1], "RDt") }
-
-func statusOf(thread int) []byte { return procFile(thread, "status") }
-
-// procFile returns one of the kernel's descriptions of a thread, or nothing if the thread has ended. Each skip of
-// the clock reads such a file several times for every thread, and os.ReadFile takes 50 % longer.
-func procFile(thread int, name string) (status []byte) {
-	fd, err := syscall.Open(fmt.Sprintf("/proc/%d/task/%[1]d/%s", thread, name), syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
-	if err != nil {
-		return nil
-	}
-	defer syscall.Close(fd)
-	var chunk [4096]byte
-	for {
-		n, _ := syscall.Read(fd, chunk[:]) // fails if the thread has ended
-		if status = append(status, chunk[:max(0, n)]...); n < len(chunk) {
-			return status
-		}
-	}
 }
 
 // Handles reports whether the main process catches a signal or blocks it.

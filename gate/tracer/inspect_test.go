@@ -33,7 +33,7 @@ with socket.create_server(("127.0.0.1", 0)) as own: socket.create_connection(own
 		Env:     os.Environ(),
 		Route:   func(Destination) Route { return Route{} },
 		Invent: func(string) bool {
-			look("an address", func() bool { return !busy(p.PID()) })
+			look("an address", func() bool { return !p.states.busy(p.PID()) })
 			return true
 		},
 		Relay: func(string) string {

@@ -89,7 +89,7 @@ func (l *loop) advance() {
 		l.unwoken, l.ahead = l.unwoken+step.monotonic, ahead
 		l.naps = map[int]int{}
 		for thread := range l.threads {
-			l.naps[thread] = naps(statusOf(thread))
+			l.naps[thread] = naps(l.states.status(thread))
 		}
 		for pid, d := range l.dials {
 			_ = d.set(ahead) // has worked before, so it fails only if the process has ended or is in an exec
@@ -118,7 +118,7 @@ func (l *loop) wake() {
 // missedBy returns the part of the latest skip that belongs to a thread's wait. A wait that has begun
 // since the clock moved keeps its length, but the thread must still look at the clock.
 func (l *loop) missedBy(thread int) time.Duration {
-	if before, known := l.naps[thread]; !known || before != naps(statusOf(thread)) {
+	if before, known := l.naps[thread]; !known || before != naps(l.states.status(thread)) {
 		return time.Nanosecond
 	}
 	return l.unwoken
@@ -142,7 +142,7 @@ func (l *loop) sleepers() map[int]int {
 	l.mu.Unlock()
 	sleepers := map[int]int{}
 	for _, thread := range free {
-		status := statusOf(thread)
+		status := l.states.status(thread)
 		if busyIn(status) {
 			return nil
 		}

@@ -133,6 +133,7 @@ type Process struct {
 	done      chan struct{}
 	mainDone  chan struct{}
 	resolving func() bool // reports whether the DNS server owes an answer
+	states    states
 
 	mu         sync.Mutex
 	threads    map[int]int           // the process of each thread
