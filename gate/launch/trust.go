@@ -102,7 +102,7 @@ func (t *trust) apply(command, env []string) (_, _ []string, err error) {
 	}
 	bundle, store := filepath.Join(t.dir, "ca.pem"), filepath.Join(t.dir, "truststore.p12")
 	if _, err := os.Stat(store); err != nil {
-		if err := writeRoots(bundle, store, append([]*x509.Certificate{t.authority.Root()}, usualRoots(env)...)); err != nil {
+		if err := writeRoots(bundle, store, rootsOf(t.authority, env)); err != nil {
 			return nil, nil, fmt.Errorf("write the CA file: %w", err)
 		}
 	}
@@ -113,28 +113,50 @@ func (t *trust) apply(command, env []string) (_, _ []string, err error) {
 	return replaced(command, paths), replaced(env, paths), nil
 }
 
-func writeRoots(bundle, store string, roots []*x509.Certificate) error {
-	var text []byte
-	for _, root := range roots {
-		text = append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: root.Raw})...)
-	}
-	encoded, err := pkcs12.LegacyDES.EncodeTrustStore(roots, pkcs12.DefaultPassword) // readable by Java 8
-	return errors.Join(err, os.WriteFile(bundle, text, 0o644), os.WriteFile(store, encoded, 0o644))
+// roots names the certificates that a program trusts: mqlab's own, and those in the files of two variables.
+type roots struct {
+	authority  *wire.Authority
+	file, more string
 }
 
-// usualRoots returns the certificates that the program trusts without mqlab. The program needs
+func rootsOf(a *wire.Authority, env []string) roots {
+	return roots{a, valueOf(env, "SSL_CERT_FILE"), valueOf(env, "NODE_EXTRA_CA_CERTS")}
+}
+
+// encodedRoots has the content of the two files.
+type encodedRoots struct{ bundle, store []byte }
+
+// encoded has a function for each value of roots. Encoding takes 30 ms, and each experiment needs the files anew.
+var encoded sync.Map
+
+func writeRoots(bundle, store string, r roots) error {
+	once, _ := encoded.LoadOrStore(r, sync.OnceValues(r.encode))
+	content, err := once.(func() (encodedRoots, error))()
+	return errors.Join(err, os.WriteFile(bundle, content.bundle, 0o644), os.WriteFile(store, content.store, 0o644))
+}
+
+func (r roots) encode() (e encodedRoots, err error) {
+	all := append([]*x509.Certificate{r.authority.Root()}, r.usual()...)
+	for _, root := range all {
+		e.bundle = append(e.bundle, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: root.Raw})...)
+	}
+	e.store, err = pkcs12.LegacyDES.EncodeTrustStore(all, pkcs12.DefaultPassword) // readable by Java 8
+	return e, err
+}
+
+// usual returns the certificates that the program trusts without mqlab. The program needs
 // these for its other servers.
-func usualRoots(env []string) (roots []*x509.Certificate) {
-	for _, file := range []string{valueOf(env, "SSL_CERT_FILE"), valueOf(env, "NODE_EXTRA_CA_CERTS"),
+func (r roots) usual() (all []*x509.Certificate) {
+	for _, file := range []string{r.file, r.more,
 		"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"} {
 		text, _ := os.ReadFile(file) // each system has only some of the files
 		for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
-			if root, err := x509.ParseCertificate(block.Bytes); err == nil && !slices.ContainsFunc(roots, root.Equal) {
-				roots = append(roots, root)
+			if root, err := x509.ParseCertificate(block.Bytes); err == nil && !slices.ContainsFunc(all, root.Equal) {
+				all = append(all, root)
 			}
 		}
 	}
-	return roots
+	return all
 }
 
 // close removes the files. The proxy must be closed.
