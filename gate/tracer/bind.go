@@ -14,7 +14,13 @@ func (l *loop) bind(c *call) {
 	defer l.tellBound(c, c.boundAddress) // runs before the program's own address is restored
 	b := c.read(c.arg(1), min(c.arg(2), unix.SizeofSockaddrAny))
 	addr, ok := parse(b)
-	if !ok || addr.Port() == 0 || l.options.Bind == nil || c.protocol() != "tcp" {
+	if !ok || addr.Port() == 0 || c.protocol() != "tcp" {
+		return
+	}
+	if l.options.Rules != nil {
+		l.reusePort(c)
+	}
+	if l.options.Bind == nil {
 		return
 	}
 	port, known := l.moved[addr.Port()] // workers and address families share a port
@@ -24,6 +30,15 @@ func (l *loop) bind(c *call) {
 	if l.bound[c.opened(0)] = addr.Port(); port != addr.Port() {
 		l.moved[addr.Port()] = port
 		l.replace(c, c.arg(1), b[:4], []byte{b[0], b[1], byte(port >> 8), byte(port)})
+	}
+}
+
+// reusePort sets SO_REUSEADDR. Otherwise the closed connections of an earlier experiment would block the port for a
+// minute of real time.
+func (l *loop) reusePort(c *call) {
+	if socket, err := copyDescriptor(l.threads[c.thread], int(int32(c.arg(0)))); err == nil { // or else the program reports it
+		_ = unix.SetsockoptInt(socket, unix.SOL_SOCKET, unix.SO_REUSEADDR, 1)
+		_ = unix.Close(socket)
 	}
 }
 

@@ -47,17 +47,23 @@ func shortenTimers(pid int, by lead) error {
 	})
 }
 
-func shortenTimer(pid, number int, by time.Duration) error {
+// copyDescriptor returns the tracer's own descriptor for an open file of a process.
+func copyDescriptor(pid, number int) (int, error) {
 	process, err := unix.PidfdOpen(pid, 0)
 	if err != nil {
-		return os.NewSyscallError("pidfd_open", err)
+		return 0, os.NewSyscallError("pidfd_open", err)
 	}
 	defer unix.Close(process)
-	timer, err := unix.PidfdGetfd(process, number, 0)
+	file, err := unix.PidfdGetfd(process, number, 0)
+	return file, os.NewSyscallError("pidfd_getfd", err)
+}
+
+func shortenTimer(pid, number int, by time.Duration) error {
+	timer, err := copyDescriptor(pid, number)
 	if errors.Is(err, unix.EBADF) {
 		return nil // closed by now
 	} else if err != nil {
-		return os.NewSyscallError("pidfd_getfd", err)
+		return err
 	}
 	defer unix.Close(timer)
 	var t unix.ItimerSpec

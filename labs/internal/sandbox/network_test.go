@@ -115,6 +115,19 @@ func TestRestoreOfCommands(t *testing.T) {
 	}
 }
 
+// A server that closes its connections first leaves its port in TIME_WAIT.
+func TestACommandGetsItsFixedPortAgainAtOnce(t *testing.T) {
+	t.Chdir(t.TempDir())
+	address := freeAddress(t)
+	port := strings.TrimPrefix(address, "127.0.0.1:")
+	const server = `%s: exec perl -MIO::Socket::INET -e '$s = IO::Socket::INET->new(LocalAddr => "%s", Listen => 5) or die $!; $s->accept while 1'`
+	w := openWorld(t, configOf(labs.Test{Servers: []string{fmt.Sprintf(server, port, address)}}))
+	call := "exec: bash -c 'cat </dev/tcp/127.0.0.1/" + port + " && echo closed'"
+	w.expect(call, "closed")
+	w.save()
+	w.expect(call, "closed")
+}
+
 // fencedGuide leaves each port as it is, unless the service has moved.
 type fencedGuide struct {
 	fence *launch.Fence
