@@ -75,6 +75,15 @@ func shapeOf(value string) (shape string) {
 	return shape
 }
 
+// uses reports whether a run has changed a table. The rows that the idle program adds too do not count.
+func (n Noise) uses(s *state, p Place) bool {
+	t, changed := s.Tables[p]
+	if n.background[p] == nil || len(t.Before) > 0 {
+		return changed
+	}
+	return slices.ContainsFunc(s.rows[p], func(r *row) bool { return !r.untouched })
+}
+
 // adds reports whether the idle program adds such a row.
 func (b background) adds(r *row) bool {
 	if r.owner != "" || r.was != nil {

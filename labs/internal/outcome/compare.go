@@ -191,10 +191,9 @@ func (s *state) hasLasting() bool {
 }
 
 func (c *comparison) differenceAt(r *row, column, text string) Difference {
-	_, used := c.want.Tables[r.place]
 	return Difference{
 		Difference: history.Difference{Place: r.place.with(moment.General(column)), Text: text, Whole: column == ""},
-		Number:     r.owner, at: firstSlot(r.place, column), unused: !used,
+		Number:     r.owner, at: firstSlot(r.place, column), unused: !c.uses(c.want, r.place),
 	}
 }
 

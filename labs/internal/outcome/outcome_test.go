@@ -143,6 +143,17 @@ func TestBackgroundLeavesTheWorkBesideIt(t *testing.T) {
 	}
 }
 
+func TestARowForEachStartIsNoWork(t *testing.T) {
+	t.Parallel()
+	const order, start = `orders {"id":"$1"}`, `checkpoints {"next":0}`
+	plain := run(1, order, start)
+	n := noNoise().LearnBackground(run(1, start), run(2, start, start)).LearnPath(nil, plain)
+	const want = "+b checkpoints has 1 entry, not 0"
+	if got := describe(n.Compare(plain, run(3, order, start, `checkpoints {"next":2}`), nil)); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestSeedsTellUndoneWorkFromSurplusWork(t *testing.T) {
 	t.Parallel()
 	const waiting, promoted = `t {"m":"$1","is":"waiting"}`, `t {"m":"$1","is":"promoted"}`
