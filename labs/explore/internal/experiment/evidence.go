@@ -67,13 +67,13 @@ func trialOf(got *isolated.Result, c comparison) *trial {
 // share keeps the differences that belong to the trial as a whole, and returns the others by their messages.
 func (t *trial) share(differences []outcome.Difference, sent []isolated.Sent) map[string][]outcome.Difference {
 	own := map[string][]outcome.Difference{}
-	struck := slices.IndexFunc(sent, func(m isolated.Sent) bool { return m.Struck })
+	suspect := suspectOf(differences, sent)
 	for _, d := range differences {
 		if d.Weight == outcome.Bookkeeping && !d.InCounter() && !t.causesError() {
 			d.Weight = outcome.Doubtful
 		}
-		if struck >= 0 && (d.Whole || d.Event() != "") {
-			d.Number = cmp.Or(d.Number, sent[struck].Number)
+		if d.Whole || d.Event() != "" {
+			d.Number = cmp.Or(d.Number, suspect)
 		}
 		switch {
 		case d.Follows && !differences[0].Follows && d.Weight == differences[0].Weight:
@@ -89,6 +89,25 @@ func (t *trial) share(differences []outcome.Difference, sent []isolated.Sent) ma
 		}
 	}
 	return own
+}
+
+// suspectOf returns the message to which a row without a number belongs, or "" after a fault amid several messages.
+// It is the struck one, unless the rows with a number show that the fault has harmed only another message.
+func suspectOf(differences []outcome.Difference, sent []isolated.Sent) string {
+	struck := slices.IndexFunc(sent, func(m isolated.Sent) bool { return m.Struck })
+	if struck < 0 {
+		return ""
+	}
+	var harmed []string
+	for _, d := range differences {
+		if d.Number != "" && d.Weight == outcome.Harmful {
+			harmed = union(harmed, []string{d.Number})
+		}
+	}
+	if len(harmed) == 1 {
+		return harmed[0]
+	}
+	return sent[struck].Number
 }
 
 // causesError reports whether the fault gives the program an error of which it may keep a record.

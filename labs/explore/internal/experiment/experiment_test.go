@@ -13,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/outcome"
 )
 
 func TestWorldsFitTheMachine(t *testing.T) {
@@ -77,4 +78,25 @@ func TestFailFastAwaitsTheSimplerFaults(t *testing.T) {
 			t.Error("the test goes on")
 		}
 	})
+}
+
+func TestARowWithoutANumberJoinsTheOnlyHarmedMessage(t *testing.T) {
+	t.Parallel()
+	sent := []isolated.Sent{{Step: isolated.Step{Number: "1"}, Struck: true}, {Step: isolated.Step{Number: "2"}}}
+	for _, c := range []struct {
+		numbers []string
+		want    string
+	}{
+		{[]string{""}, "1"},
+		{[]string{"", "2"}, "2"},
+		{[]string{"", "2", "1"}, "1"},
+	} {
+		var differences []outcome.Difference
+		for _, number := range c.numbers {
+			differences = append(differences, outcome.Difference{Number: number, Weight: outcome.Harmful, Difference: history.Difference{Whole: true}})
+		}
+		if own := new(trial).share(differences, sent)[c.want]; len(own) != min(2, len(c.numbers)) {
+			t.Errorf("with the numbers %q, message %s has %v", c.numbers, c.want, own)
+		}
+	}
 }
