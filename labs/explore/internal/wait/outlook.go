@@ -83,7 +83,7 @@ func (o outlook) awaitsNextPoll(s loop.State) bool {
 
 // awaitSilence ends the wait once a look at the probes has followed a long enough silence.
 func (o outlook) awaitSilence(s loop.State) loop.Action {
-	need := o.window.Need(o.done)
+	need := o.window.Need(o.complete())
 	if o.broken {
 		need = o.window.Unreadable()
 	}
@@ -103,11 +103,18 @@ func (o outlook) awaitSilence(s loop.State) loop.Action {
 	return o.hurrySilence(s, need)
 }
 
+// complete reports whether all awaited work is there. A fault's place on the path is awaited too, because a look may
+// miss the last steps of a program that works after its ack.
+func (o outlook) complete() bool {
+	awaitsPlace := o.Aiming && o.lateWork.hurried
+	return o.done && !awaitsPlace
+}
+
 // silenceUntil returns the silence that counts at some time. Missing work always gets its whole wait on the wall clock.
 func (o outlook) silenceUntil(s loop.State, t time.Time) time.Duration {
 	silence := t.Sub(s.Silence.Began)
 	switch {
-	case !o.done, !o.lateWork.measured, o.window.Least == 0:
+	case !o.complete(), !o.lateWork.measured, o.window.Least == 0:
 	case silence >= o.window.RealSilence(o.profile, o.lateWork.pause):
 		silence += s.Silence.Nudged
 	}

@@ -35,3 +35,17 @@ func TestABusyProgramMayStillWorkOnARealMessage(t *testing.T) {
 		t.Errorf("the wait for rest ends after %s", got)
 	}
 }
+
+// The late work may be due at a time of day, which a skip of the timers alone does not bring any closer.
+func TestAFaultAwaitsItsPlaceOnTheWallClock(t *testing.T) {
+	moved, p := time.Now(), &history.Profile{Lag: time.Second}
+	now := loop.State{Now: moved.Add(timing.Promptly), Silence: loop.Silence{Began: moved, Real: timing.Promptly, Nudged: time.Minute}}
+	o := outlook{profile: p, window: timing.Armed(p), lateWork: lateWork{hurried: true, measured: true}, done: true, looked: now.Now}
+	o.Moved = moved
+	for aiming, want := range map[bool]loop.Action{false: loop.Stop().AtRest(), true: loop.Sleep()} {
+		o.Aiming = aiming
+		if got := o.next(now); got != want {
+			t.Errorf("while aiming is %t, the action is %+v", aiming, got)
+		}
+	}
+}

@@ -65,6 +65,7 @@ func (w Work) Done(trials []*Trial) bool {
 // State is a snapshot of the program's progress.
 type State struct {
 	Struck      bool // the armed fault has struck
+	Aiming      bool // it has yet to come to its place
 	Subscribed  bool
 	Serving     bool       // the latest instance can be given a request
 	Holding     bool       // a fault delays the program, or is about to strike by the clock
@@ -88,6 +89,7 @@ func (r *Records) State(w Work) State {
 	s, source := &r.Current.strike, w.Profile.Source
 	st := State{
 		Struck:     r.Current.JustStruck(),
+		Aiming:     s.reached != nil && !r.Current.Struck(),
 		Subscribed: r.Contact.Subscribed,
 		Serving:    r.Latest().Serves(),
 		Holding:    s.delays() || r.Current.overlap.lockstep.Holding(),
