@@ -200,6 +200,25 @@ func TestALateMessageIsBlamedIfItHasWrittenLast(t *testing.T) {
 	}
 }
 
+func TestALateMessageIsBlamedInsideItsTransaction(t *testing.T) {
+	h := historyOf("UPDATE paid SET state; COMMIT; ack; delivery; UPDATE paid SET refund; COMMIT; ack")
+	one := h.Profile.One
+	for i := range one {
+		if i >= 4 {
+			one[i].Part, one[i].Within = 1, "refunds"
+		}
+		if one[i].Verb == moment.Send {
+			one[i].SQL, one[i].Unit = true, 1+one[i].Part
+		}
+		one[i].InTransaction = strings.HasPrefix(one[i].Operation, "UPDATE")
+	}
+	h.Messages[0].Sequence = []int{2, 1}
+	s := Tell(h, harm(h, fault.Kill, nil, replay(h, "7", 1, 4, 5, 6, 7, 0, 1, 2, 3), evidence.Lost, "out-of-order"))[1]
+	if fmt.Sprint(s.Place) != "a:1" {
+		t.Errorf("got %s", textOf(s))
+	}
+}
+
 func TestABatchIsComparedWithItsMessagesOneByOne(t *testing.T) {
 	h := historyOf("UPDATE paid SET sum; ack")
 	h.Trials = []history.Trial{{Experiment: new(history.Experiment), Totals: []history.Difference{{Place: "paid.sum", Want: "6", Got: "4"}}}}

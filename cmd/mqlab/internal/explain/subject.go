@@ -187,8 +187,8 @@ func (t *teller) overwrites(lastWrite int) bool {
 	writes := slices.DeleteFunc(slices.Clone(t.steps.Own), func(s steps.Step) bool {
 		return s.Result != steps.Done || !slices.ContainsFunc(s.Moments, t.damages)
 	})
-	i := slices.IndexFunc(writes, func(s steps.Step) bool { return s.At != steps.None && t.head(s.At) == t.head(lastWrite) })
-	return lastWrite != none && i >= 0 && i < len(writes)-1
+	i := slices.IndexFunc(writes, func(s steps.Step) bool { return s.At != steps.None && slices.Contains(t.unit[s.At], lastWrite) })
+	return i >= 0 && i < len(writes)-1
 }
 
 // disordered reports whether the order of the messages has done the damage.
