@@ -209,7 +209,7 @@ func (t *tally) brokerSoFar(p *history.Profile) (_ report.Status, text string) {
 	case p.Source.Outlet:
 		return report.StatusOK, "ok: no event is transient"
 	}
-	return report.StatusOK, "ok: nothing is transient; --all also restarts the broker"
+	return report.StatusOK, "ok: nothing is transient; --all also restarts a real broker"
 }
 
 // effectsSoFar is status for the side effects of a test that has left faults out. They show only in the faults of the

@@ -162,9 +162,9 @@ func copyNotes(copies map[string]string) (s sentences) {
 func stateNotes(h *history.History) (s sentences) {
 	s.add(h.State.Erased != nil, "%s", history.ErasedByRestart(h.State.Erased))
 	for _, gap := range h.State.Gaps {
-		ignore := source.Shell("--ignore", gap.Place)
+		ignore, was := source.Shell("--ignore", gap.Place), "was"
 		if to, isEvent := strings.CutPrefix(gap.Place, history.EventsTo); isEvent {
-			ignore = source.Shell("--ignore-events", to)
+			ignore, was = source.Shell("--ignore-events", to), "were"
 		}
 		switch {
 		case gap.Probed:
@@ -173,7 +173,7 @@ func stateNotes(h *history.History) (s sentences) {
 		case gap.Differs:
 			s.add(true, "check %s: %s; if that is harmless, add %s", gap.Place, gap.Why, ignore)
 		default:
-			s.add(true, "%s was not compared: %s; if that is intended, add %s", gap.Place, gap.Why, ignore)
+			s.add(true, "%s %s not compared: %s; if that is intended, add %s", gap.Place, was, gap.Why, ignore)
 		}
 	}
 	s.add(h.State.Exempt != nil && h.Setup.ComparesState(), "the job queue's own records were not compared: %s", strings.Join(h.State.Exempt, ", "))
