@@ -19,6 +19,7 @@ const (
 	anID      kind = "a generated ID, renamed everywhere"
 	aSerial   kind = "an ID from a sequence, renamed everywhere"
 	aProcess  kind = "a process ID"
+	aSession  kind = "the ID of a connection to the database"
 	someBytes kind = "binary, so only its words are compared"
 	unstable  kind = "not compared"
 )
@@ -149,6 +150,8 @@ func classify(s slot, samples []sample, plain, varied *Outcome, sequences []int6
 		return aProcess, 0
 	case slices.Contains(sequences, shift):
 		return aSerial, shift
+	case every(func(x sample) bool { return plain.isSession(x.plain) && varied.isSession(x.varied) }):
+		return aSession, 0
 	case slices.ContainsFunc(samples, func(x sample) bool { return looksGenerated(x.plain) && looksGenerated(x.varied) }):
 		return anID, 0
 	}
@@ -175,6 +178,11 @@ func (o *Outcome) namesProcess(text string) bool {
 		id, err := strconv.Atoi(number)
 		return err == nil && slices.Contains(o.Processes, id)
 	})
+}
+
+func (o *Outcome) isSession(text string) bool {
+	id, err := strconv.Atoi(text)
+	return err == nil && slices.Contains(o.Sessions, id)
 }
 
 // sameDistance reports whether two times may be equally far from the clock, at some moment of their runs. Two dates

@@ -45,6 +45,7 @@ type Outcome struct {
 	Numbers      []string  // of the messages, in the order of their sending
 	Began, Ended time.Time // on the program's clock
 	Processes    []int     // the program's process and thread IDs
+	Sessions     []int     // the IDs of its connections to databases
 	Offsets      []int64   // of the last delivery from each partition, sorted
 }
 

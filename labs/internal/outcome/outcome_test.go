@@ -154,6 +154,26 @@ func TestARowForEachStartIsNoWork(t *testing.T) {
 	}
 }
 
+func TestOnlyTheIDsOfTheRunsOwnConnectionsAreMasked(t *testing.T) {
+	t.Parallel()
+	audited := func(n, stored, session int) *Outcome {
+		o := run(n, fmt.Sprintf(`audit {"order":"$1","by":%d}`, stored))
+		o.Sessions = []int{session}
+		return o
+	}
+	plain := audited(1, 6, 6)
+	n := noNoise().LearnPath(nil, plain).Learn(plain, audited(2, 108, 108), Variation{})
+	if found := n.Compare(plain, audited(3, 9, 9), nil); found != nil || n.Gaps != nil {
+		t.Errorf("another connection gives %q, with the gaps %v", describe(found), n.Gaps)
+	}
+	if n.Compare(plain, audited(3, 12, 9), nil) == nil {
+		t.Error("the mask covers any number")
+	}
+	if n := noNoise().Learn(plain, audited(2, 8, 108), Variation{}); len(n.Gaps) != 1 {
+		t.Errorf("an amount that is an ID in a single run has the gaps %v", n.Gaps)
+	}
+}
+
 func TestSeedsTellUndoneWorkFromSurplusWork(t *testing.T) {
 	t.Parallel()
 	const waiting, promoted = `t {"m":"$1","is":"waiting"}`, `t {"m":"$1","is":"promoted"}`

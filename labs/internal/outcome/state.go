@@ -191,6 +191,8 @@ func (m masker) cover(r *row, s slot, column, text string) bool {
 		r.ids = append(r.ids, marked[string]{s, column, fmt.Sprint(mask.sequence, " ", serial)})
 	case aProcess:
 		return m.run.namesProcess(text)
+	case aSession:
+		return m.run.isSession(text)
 	case "", aTime:
 		return false
 	}

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -125,6 +126,24 @@ func TestCopyAndRestore(t *testing.T) {
 			w.expectChanges()
 			if got, err := read(t.Context(), stock); err != nil || got != "5 7" {
 				t.Errorf("the original has %q; %v", got, err)
+			}
+		})
+	}
+}
+
+func TestChangesListTheIDsOfConnections(t *testing.T) {
+	for kind, query := range map[labs.ProbeKind]string{labs.ProbePostgres: "SELECT pg_backend_pid()", labs.ProbeMySQL: "SELECT connection_id()"} {
+		t.Run(string(kind), func(t *testing.T) {
+			own := original(t, kind) + ": " + query
+			w := openWorld(t, configOf(labs.Test{Probe: own}))
+			w.save()
+			_, err := w.AdvanceSequences(t.Context(), func() int64 { return 1 })
+			must(t, err)
+			text, err := w.try(own)
+			must(t, err)
+			id, _ := strconv.Atoi(text)
+			if sessions := w.expectChanges().Sessions; id < 50 || !slices.Contains(sessions, id) {
+				t.Errorf("the connection has the ID %q, and the sandbox lists %v", text, sessions)
 			}
 		})
 	}

@@ -16,8 +16,9 @@ type Change struct {
 
 // Difference collects changes. The zero value is ready to use.
 type Difference struct {
-	Changes []Change
-	Unread  []Unread // the tables that may have changed, and could not be read
+	Changes  []Change
+	Unread   []Unread // the tables that may have changed, and could not be read
+	Sessions []int    // the IDs of the connections that clients have had to a database
 }
 
 // Add compares two states of a table, or of a part of a family. Either may be the zero value.

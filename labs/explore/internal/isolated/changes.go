@@ -36,7 +36,7 @@ func (r *Run) changes(ctx context.Context) (f findings, _ error) {
 	if err != nil {
 		return f, err
 	}
-	f.Began, f.Ended = r.began, r.now()
+	f.Began, f.Ended, f.Sessions = r.began, r.now(), d.Sessions
 	r.watch.with(func() { f.Processes = slices.Collect(maps.Keys(r.watch.threads)) })
 	r.Ledger.With(func(records *ledger.Records) { addTraffic(&f.Outcome, records) })
 	for _, c := range d.Changes {

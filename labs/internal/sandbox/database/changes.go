@@ -125,6 +125,7 @@ func (s *Server) Changes(ctx context.Context, d *store.Difference) error {
 	if err != nil {
 		return fmt.Errorf("find the changed tables of the %s for %s: %w", s.Kind, s.Address, err)
 	}
+	d.Sessions = append(d.Sessions, s.sessions.list()...)
 	saved := s.base.reader()
 	compare := func(at table, after savedTable) {
 		before := saved(at)

@@ -46,6 +46,7 @@ func writePacket(to io.Writer, number byte, body []byte) error {
 type mysqlGreeting struct {
 	body         []byte
 	version      Version
+	session      uint32
 	low, high    []byte // the halves of the capabilities in body
 	capabilities uint32
 }
@@ -62,6 +63,7 @@ func readGreeting(from io.Reader) (*mysqlGreeting, error) {
 		return nil, fmt.Errorf("the server says %q", body)
 	}
 	g := &mysqlGreeting{body: body, version: parseVersion(string(version[1:])), low: rest[lowAt:], high: rest[highAt:]}
+	g.session = binary.LittleEndian.Uint32(rest)
 	g.capabilities = uint32(binary.LittleEndian.Uint16(g.low)) | uint32(binary.LittleEndian.Uint16(g.high))<<16
 	return g, nil
 }
@@ -183,11 +185,12 @@ func (m *mysql) converse(ctx context.Context, c *Client) error {
 	}
 	if !prepared { // only a new session has the original's settings
 		_ = server.Close()
-		if server, _, err = m.dialGreeted(ctx); err != nil {
+		if server, g, err = m.dialGreeted(ctx); err != nil {
 			return err
 		}
 		defer server.Close() //nolint:errcheck // as above
 	}
+	m.sessions.add(g.session)
 	if err := l.pass(c, server); err != nil {
 		return err
 	}

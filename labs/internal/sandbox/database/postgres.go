@@ -89,7 +89,7 @@ func (p postgres) converse(ctx context.Context, c *Client) error {
 	requests := func(to io.Writer, from io.Reader) error {
 		return unchanged(to, io.MultiReader(bytes.NewReader(message), from))
 	}
-	return join(ctx, c, server, requests, unchanged)
+	return join(ctx, c, server, requests, p.answers)
 }
 
 // negotiate answers the requests for encryption, and returns the first other message.

@@ -39,6 +39,7 @@ func (s *Server) AdvanceSequences(ctx context.Context, steps func() int64) (move
 	switch s.Kind {
 	case labs.ProbeMySQL:
 		advance("", "SET @fresh = 1 /*!80000 , information_schema_stats_expiry = 0 */", mysqlSequences)
+		err = cmp.Or(err, s.product.(*mysql).skipSessions(ctx))
 	case labs.ProbePostgres:
 		for _, database := range slices.Sorted(slices.Values(s.base.databases)) {
 			advance(database, postgresSequences)

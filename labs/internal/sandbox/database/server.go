@@ -88,6 +88,7 @@ type Server struct {
 	base     *Snapshot
 	baseline map[table]string
 
+	sessions sessions
 	process  atomic.Pointer[child.Child] // nil while the server is not meant to run
 	prepared sync.Map                    // each Account that needs nothing more
 	copied   atomic.Bool

@@ -76,6 +76,7 @@ func (s *Server) Restore(ctx context.Context, from *Snapshot) error {
 	accounts, err := s.accounts, s.halt(ctx, false)
 	s.content, s.base = content{}, nil
 	s.prepared.Clear()
+	s.sessions.reset()
 	if err == nil && from != nil {
 		err = s.restore(ctx, from)
 	}
