@@ -24,8 +24,10 @@ type testCase struct {
 	Why    string // the reason for the truth
 	Source string // a public report of the bug
 	Truth  truth
-	Limit  time.Duration
-	Run    string // a script with the commands of lib.sh
+	// Sandbox replaces Truth in the sandbox, where mqlab compares more than the case's probes show.
+	Sandbox *truth
+	Limit   time.Duration
+	Run     string // a script with the commands of lib.sh
 
 	name, folder string
 	known        *knownWrong
@@ -41,11 +43,12 @@ type truth struct {
 
 // knownWrong is an entry of known-wrong.yaml.
 type knownWrong struct {
-	Why      string
-	Says     string // today's verdict; empty: any
-	Line     string // today's line, if only that is wrong; the rest of the truth must then hold
-	InPlace  bool   `yaml:"inPlace"` // the case is right with --sandbox
-	Unsteady bool   // some runs are right by luck
+	Why       string
+	Says      string // today's verdict; empty: any
+	Line      string // today's line, if only that is wrong; the rest of the truth must then hold
+	InPlace   bool   `yaml:"inPlace"`   // the case is right with --sandbox
+	InSandbox bool   `yaml:"inSandbox"` // the case is right without --sandbox
+	Unsteady  bool   // some runs are right by luck
 }
 
 // load returns the cases of all folders, sorted by name.
@@ -85,15 +88,33 @@ func load(testdata fs.FS) ([]testCase, error) {
 }
 
 func (c testCase) check() error {
-	switch t := c.Truth; {
-	case c.Why == "" || c.Run == "":
+	if c.Why == "" || c.Run == "" {
 		return errors.New("a case needs why and run")
+	}
+	return cmp.Or(c.Truth.check(), c.in(true).Truth.check())
+}
+
+func (t truth) check() error {
+	switch {
 	case t.Verdict == safe && t.Hazard+t.Cause+t.Line == "" && t.Also == nil:
 	case t.Verdict == notSafe && !slices.Contains([]string{t.Hazard, t.Cause, t.Line}, "") && t.Conditions == nil:
 	default:
 		return errors.New("a truth is NOT SAFE with a hazard, a cause and a line, or SAFE with its conditions")
 	}
 	return nil
+}
+
+// in returns the case as it holds in the sandbox, or in place.
+func (c testCase) in(sandbox bool) testCase {
+	if sandbox {
+		c.Truth = *cmp.Or(c.Sandbox, &c.Truth)
+	}
+	switch {
+	case c.known == nil:
+	case sandbox && c.known.InPlace, !sandbox && c.known.InSandbox:
+		c.known = nil
+	}
+	return c
 }
 
 func readYAML(from fs.FS, name string, into any) error {

@@ -126,10 +126,7 @@ func runOne(ctx context.Context, r runner, c testCase) status {
 	if err == nil {
 		said, err = r.run(ctx, c, dir)
 	}
-	if c.known != nil && c.known.InPlace && slices.Contains(r.flags, "--sandbox") {
-		c.known = nil
-	}
-	s, remark := compare(c, said)
+	s, remark := compare(c.in(slices.Contains(r.flags, "--sandbox")), said)
 	if err != nil {
 		s, remark = broken, err.Error()
 	}

@@ -1,10 +1,12 @@
 # The cases about which mqlab is wrong today. Remove an entry with its fix.
 # says: today's verdict, so that a case cannot get worse unnoticed. unsteady: some runs are right by luck.
-# inPlace: the case is right with --sandbox. line: today's line, if nothing else is wrong.
+# inPlace: the case is right with --sandbox. inSandbox: it is right without. line: today's line, if nothing else is wrong.
 binary-number-id:
+  inPlace: true
   says: USAGE ERROR
   why: A message has no place for a number that is not written in digits.
 password-in-settings-file:
+  inPlace: true
   says: INCONCLUSIVE
   why: mqlab looks for a password only in requests, variables and .env.
 fails-halfway-and-acks:
@@ -66,6 +68,7 @@ booking-lost-beside-the-probe:
   says: PASSED
   why: Beside a probe, a difference elsewhere does not count as a failure.
 booking-in-an-unseen-database:
+  inPlace: true
   says: PASSED
   why: mqlab reads another database than the program writes, and sees no change there.
 stock-right-tls:
@@ -87,9 +90,11 @@ slow-rare-compaction:
   line: none
   why: The run that finds the lines does not reach rare work.
 crash-loop-on-conflict:
+  inPlace: true
   line: none
   why: The program also dies in the run that finds the lines.
 charge-changing-body:
+  inPlace: true
   line: none
   why: The program also dies in the run that finds the lines.
 torn-cursor-crash-loop:
@@ -116,3 +121,7 @@ saga-relay-new-id:
 spring-kafka-default-handler:
   line: 'Orders.java:26'
   why: mqlab cannot see that a library has given up, and names the write that has failed.
+buffer-survives-rebalance:
+  inSandbox: true
+  line: 'buffer.py:35'
+  why: mqlab sees no statement of SQLite, so the first write of the transaction stands in for the repeated one.

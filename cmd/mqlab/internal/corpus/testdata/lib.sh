@@ -16,9 +16,21 @@ export MQLAB_STATE=$PWD/state MQLAB_BROKER= NO_PROXY='*' no_proxy='*' BUG=
 
 # mqlab leaves its report and its exit code for the runner.
 mqlab() {
-  local code=0
-  timeout --foreground -s INT -k 40 "$LIMIT" "$MQLAB" "$1" --json report.json "${flags[@]}" "${@:2}" || code=$?
+  local code=0 arguments=("${@:2}")
+  ! sandboxed || drop_probes "${@:2}"
+  timeout --foreground -s INT -k 40 "$LIMIT" "$MQLAB" "$1" --json report.json "${flags[@]}" "${arguments[@]}" || code=$?
   echo $code >exit-code
+}
+
+# With the runner's flag --sandbox, a case runs without its probes, unless it sets KEEP_PROBES.
+sandboxed() { [[ " ${flags[*]} " == *' --sandbox '* ]]; }
+drop_probes() {
+  [ -z "${KEEP_PROBES:-}" ] || return 0
+  arguments=()
+  while [ $# -gt 0 ]; do
+    if [ "$1" = --probe ]; then shift; else arguments+=("$1"); fi
+    shift
+  done
 }
 rabbitmq() { mqlab test --broker "rabbitmq=$BROKER" --env 'AMQP=${broker.url}' "$@"; }
 kafka() { mqlab test --broker "kafka=$BROKER" --env 'KAFKA=${broker.host}:${broker.port}' "$@"; }
@@ -43,6 +55,8 @@ serve() {
   done
 }
 
+# mock_provider replaces the payment provider of start_sinks in the sandbox, which refuses that server.
+mock_provider() { ! sandboxed || flags+=(--mock "127.0.0.1:$PSP_PORT"); }
 start_sinks() { serve "$SMTP_PORT" python -m sinks; }
 
 # start_postgres [tls] starts a server that mqlab takes for the user's own, and applies schema.sql.

@@ -62,7 +62,7 @@ cases:
     truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'receipts.py:17'}
     run: |
       start_postgres
-      BUG=receipt-first orders --probe 'dir: done' -- python receipts.py
+      KEEP_PROBES=1 BUG=receipt-first orders --probe 'dir: done' -- python receipts.py
   booking-in-an-unseen-database:
     why: A redelivery books the payment again. TLS hides the login, and the only URL names another database.
     truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'receipts.py:18'}

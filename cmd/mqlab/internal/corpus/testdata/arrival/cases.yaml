@@ -7,7 +7,7 @@ prepare: |
 cases:
   asks-then-charges-twice:
     why: A crash before the ack repeats the charge, which has no idempotency key.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'ask_then_charge.py:15'}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: post-repeated, line: 'ask_then_charge.py:15'}
     run: BUG=no-key charging
   asks-then-charges-once:
     why: The charge has an idempotency key. A charge that is always refused ends the program.
@@ -57,8 +57,11 @@ cases:
     run: |
       unset DATABASE_URL; echo postgres://postgres@127.0.0.1/postgres >settings
       migrated() { orders --server postgres --setup 'psql "$DATABASE_URL" -f schema.sql' --only 'before the ack' -- python sales.py settings; }
-      migrated 2>&1 | grep 'DATABASE_URL: is not set'
-      DATABASE_URL=$(cat settings) migrated
+      if ! sandboxed; then # the sandbox finds the address itself
+        migrated 2>&1 | grep 'DATABASE_URL: is not set'
+        export DATABASE_URL=$(cat settings)
+      fi
+      migrated
   password-in-settings-file:
     why: A crash before the ack stores the sale twice.
     truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'sales.py:11'}
@@ -67,13 +70,15 @@ cases:
       sql -c "ALTER ROLE app PASSWORD 'only-for-tests'"
       echo 'host all all 127.0.0.1/32 md5' >"$(sql -c 'SHOW hba_file')"; sql -c 'SELECT pg_reload_conf()'
       echo "${PG/@/:only-for-tests@}" >settings
+      ! sandboxed || flags+=(--copy "$(cat settings)") # as mqlab asks
       orders --only 'before the ack' -- python sales.py settings
   binary-number-id:
     why: A crash before the ack stores the refund twice.
     truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'binary_id.py:9'}
     run: |
       printf '\0\0\0\0\x07\x5b\xcd\x15' >sample.bin
-      rabbitmq --queue orders --message @sample.bin --replace 123456789 --only 'before the ack' -- python binary_id.py
+      sandboxed || flags+=(--replace 123456789) # the sandbox takes the message as it is
+      rabbitmq --queue orders --message @sample.bin --only 'before the ack' -- python binary_id.py
   request-in-three-writes:
     why: One idempotent upsert precedes the ack.
     truth: {verdict: SAFE}

@@ -32,7 +32,7 @@ cases:
     truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'journal.py:9'}
     run: |
       touch payments.log; echo 'sort -u payments.log' >paid.sh
-      orders --probe 'exec: sh paid.sh' -- python journal.py
+      KEEP_PROBES=1 orders --probe 'exec: sh paid.sh' -- python journal.py
   redelivery-changes-a-value:
     why: The redelivery is handled again, and its update differs from the insert.
     truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'labels.py:8'}

@@ -13,7 +13,7 @@ prepare: |
       --probe "mysql://app@127.0.0.1:$DB_PORT/shop: SELECT id FROM ledger" -- python victim.py
   }
   charge() {
-    need node; start_sinks
+    need node; start_sinks; mock_provider
     rabbitmq --queue orders --message 'order-{n}' --strict=hang,poison,broker --probe 'file: charges.txt' -- node charge.js
   }
 cases:

@@ -28,6 +28,7 @@ cases:
     why: The ack is late, the key is unique, and the task of a dead pool process is requeued.
     truth: {verdict: SAFE}
     run: |
+      ! sandboxed || flags+=(--ignore-events 'celeryev/*') # its heartbeats count the tasks, as a total of the work would
       rabbitmq --queue celery --send 'AMQP=${broker.url} python invoices.py order-{n}' \
         --probe 'shop.db: SELECT id FROM orders' -- celery -A invoices worker --concurrency=2
   charge-stable-key:
@@ -37,7 +38,8 @@ cases:
   charge-key-per-attempt:
     why: Each redelivery charges the card under a new key. The probe sees only the row.
     truth: {verdict: NOT SAFE, hazard: effects, cause: post-repeated, line: 'charge.py:19'}
-    run: start_sinks; BUG=key-per-attempt on_sqlite --strict=effects -- python charge.py
+    sandbox: {verdict: NOT SAFE, hazard: crash, cause: post-repeated, line: 'charge.py:19'} # the call is a part of the work
+    run: start_sinks; mock_provider; BUG=key-per-attempt on_sqlite --strict=effects -- python charge.py
   charge-changing-body:
     why: The body has the time, so the provider refuses the key of each redelivery, and the exception ends the program.
     truth: {verdict: NOT SAFE, hazard: crash, cause: crash-loop, line: 'charge.py:19'}

@@ -1,6 +1,6 @@
 # An order saga of five Python processes on RabbitMQ and PostgreSQL.
 prepare: |
-  start_production
+  start_production; mock_provider
   saga() {
     rabbitmq --queue payments --request "POST http://127.0.0.1:$HTTP_PORT/orders" \
       --message '{"order": "order-{n}", "country": "'"$1"'"}' "${@:2}" -- python saga.py all

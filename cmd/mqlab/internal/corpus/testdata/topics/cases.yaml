@@ -30,11 +30,13 @@ cases:
     why: The work is idempotent and the commit is last. The limit fails a test that waits for acks of the changelog.
     truth: {verdict: SAFE}
     limit: 5m
-    run: on_kafka --create changelog --partitions 1 --instances 1 --probe "$ROWS" -- python changelog.py
+    run: |
+      ! sandboxed || flags+=(--ignore checkpoints) # each start adds its position
+      on_kafka --create changelog --partitions 1 --instances 1 --probe "$ROWS" -- python changelog.py
   kafka-transactional-forwarder:
     why: The event and the offset are one transaction. A message that is sent again is forwarded again.
     truth: {verdict: SAFE, conditions: [resend]}
-    run: on_kafka --create shipping --probe sent -- python forwarder.py
+    run: KEEP_PROBES=1 on_kafka --create shipping --probe sent -- python forwarder.py
   ack-timeout-slow-handler:
     why: A handler that outlasts the ack timeout runs again in another thread, and both pass the duplicate check.
     source: https://github.com/apache/pulsar/issues/18910
@@ -44,7 +46,7 @@ cases:
     why: A message that has failed once returns after the later messages of its key.
     source: https://github.com/apache/pulsar/issues/15317
     truth: {verdict: NOT SAFE, hazard: errors, cause: reordered, line: 'nack.py:22'}
-    run: on pulsar --ordered --key tea --probe "$ROWS" -- python nack.py
+    run: KEEP_PROBES=1 on pulsar --ordered --key tea --probe "$ROWS" -- python nack.py
   one-group-two-tags:
     why: Each member passes over the other's tag in the queues that it owns. This needs no fault.
     source: https://github.com/apache/rocketmq/issues/2954

@@ -19,6 +19,7 @@ cases:
     why: The late webhook of a failed attempt overwrites the state "paid".
     source: https://github.com/NEARBuilders/nearmerch.com/issues/209
     truth: {verdict: NOT SAFE, hazard: order, cause: erased, line: 'payment_states.py:18', also: [out-of-order]}
+    sandbox: {verdict: NOT SAFE, hazard: order, cause: out-of-order, line: 'payment_states.py:18'}
     run: BUG=any-state payment_states
   late-failure-undoes-payment-fixed:
     why: Each event changes only the states that may precede it.
@@ -27,8 +28,9 @@ cases:
   mail-line-by-line:
     why: The relay repeats a mail until the server has taken it, so a crash before its mark sends the mail twice. It has no timeout.
     truth: {verdict: SAFE, conditions: [effects, hang]}
+    sandbox: {verdict: NOT SAFE, hazard: effects, cause: post-repeated, line: 'mail.py:30'} # an extra mail always counts
     run: |
-      call --server "$SMTP_PORT: python -m sinks" --message 'order-{n}' --instances 1 \
+      KEEP_PROBES=1 call --server "$SMTP_PORT: python -m sinks" --message 'order-{n}' --instances 1 \
         --probe 'shop.db: SELECT id FROM orders' --probe 'exec: touch mails.txt; sort -u mails.txt' -- python mail.py
   outbox-batch-without-reports:
     why: Rows are deleted as soon as the Kafka client has buffered their events.
