@@ -1,6 +1,7 @@
 package outcome
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/mqlab/mqlab/labs/internal/footprint"
@@ -75,21 +76,22 @@ func shapeOf(value string) (shape string) {
 	return shape
 }
 
-// uses reports whether a run has changed a table. The rows that the idle program adds too do not count.
-func (n Noise) uses(s *state, p Place) bool {
-	t, changed := s.Tables[p]
-	if n.background[p] == nil || len(t.Before) > 0 {
-		return changed
-	}
-	return slices.ContainsFunc(s.rows[p], func(r *row) bool { return !r.untouched })
-}
-
 // adds reports whether the idle program adds such a row.
 func (b background) adds(r *row) bool {
 	if r.owner != "" || r.was != nil {
 		return false
 	}
 	return slices.ContainsFunc(b[r.place], func(h habit) bool { return h.key == "" && h.matches(r) })
+}
+
+// resembles reports whether a row differs only in its numbers from one that the idle program adds.
+func (b background) resembles(r *row) bool {
+	if r.owner != "" || r.was != nil {
+		return false
+	}
+	return slices.ContainsFunc(b[r.place], func(h habit) bool {
+		return h.key == "" && maps.EqualFunc(r.Values, h.fixed, func(a, b string) bool { return shapeOf(a) == shapeOf(b) })
+	})
 }
 
 func (h habit) matches(r *row) bool {

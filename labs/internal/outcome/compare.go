@@ -161,7 +161,10 @@ func (c *comparison) addExtra(r *row) {
 	switch kind := c.table(r.place).Kind; {
 	case r.Expires && (d.unused || r.untouched): // a lock that its dead owner could not release
 		return
-	case !d.Surplus, !d.unused, kind == labs.ProbeSent, kind == labs.ProbeMock:
+	case !d.Surplus, kind == labs.ProbeSent, kind == labs.ProbeMock:
+	case c.want.rows[r.place] == nil && c.background.resembles(r): // such as the checkpoint of a later start
+		d.Weight = Doubtful
+	case !d.unused:
 	case kind == labs.ProbeFile:
 		if c.isTemporary(r) {
 			return
@@ -191,9 +194,10 @@ func (s *state) hasLasting() bool {
 }
 
 func (c *comparison) differenceAt(r *row, column, text string) Difference {
+	_, used := c.want.Tables[r.place]
 	return Difference{
 		Difference: history.Difference{Place: r.place.with(moment.General(column)), Text: text, Whole: column == ""},
-		Number:     r.owner, at: firstSlot(r.place, column), unused: !c.uses(c.want, r.place),
+		Number:     r.owner, at: firstSlot(r.place, column), unused: !used,
 	}
 }
 

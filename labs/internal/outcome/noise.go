@@ -82,6 +82,9 @@ func (n Noise) Learn(plain, varied *Outcome, v Variation) Noise {
 			continue
 		}
 		m.kind, m.sequence = classify(s, differing, plain, varied, v.Sequences)
+		if m.kind == aSession && m.same != nil { // the column holds other numbers too, and the IDs may be as small
+			m.kind = unstable
+		}
 		masks[s] = m
 		if x := differing[0]; m.kind == unstable {
 			n.addGap(s.with(s.column), fmt.Sprintf("it is %s in one run without a fault, and %s in another", n.Hide(s.column, x.plain), n.Hide(s.column, x.varied)))

@@ -143,14 +143,19 @@ func TestBackgroundLeavesTheWorkBesideIt(t *testing.T) {
 	}
 }
 
-func TestARowForEachStartIsNoWork(t *testing.T) {
+func TestOnlyARowLikeThatOfAStartIsDoubtful(t *testing.T) {
 	t.Parallel()
-	const order, start = `orders {"id":"$1"}`, `checkpoints {"next":0}`
+	const order, start = `orders {"id":"$1"}`, `journal {"is":"opened","at":0}`
 	plain := run(1, order, start)
 	n := noNoise().LearnBackground(run(1, start), run(2, start, start)).LearnPath(nil, plain)
-	const want = "+b checkpoints has 1 entry, not 0"
-	if got := describe(n.Compare(plain, run(3, order, start, `checkpoints {"next":2}`), nil)); got != want {
-		t.Errorf("got %q, want %q", got, want)
+	for extra, want := range map[string]string{
+		`journal {"is":"opened","at":2}`:    "+? ",
+		`journal {"is":"refund","at":0}`:    "+ ",
+		`journal {"is":"opened","at":"$1"}`: "+ ",
+	} {
+		if got := describe(n.Compare(plain, run(3, order, start, extra), nil)); !strings.HasPrefix(got, want) {
+			t.Errorf("%s gives %q, want %q", extra, got, want)
+		}
 	}
 }
 
@@ -171,6 +176,18 @@ func TestOnlyTheIDsOfTheRunsOwnConnectionsAreMasked(t *testing.T) {
 	}
 	if n := noNoise().Learn(plain, audited(2, 8, 108), Variation{}); len(n.Gaps) != 1 {
 		t.Errorf("an amount that is an ID in a single run has the gaps %v", n.Gaps)
+	}
+}
+
+func TestAColumnWithACountBesideAConnectionIsAGap(t *testing.T) {
+	t.Parallel()
+	mixed := func(n, session int) *Outcome {
+		o := run(n, fmt.Sprintf(`kv {"key":"owner","v":%d}`, session), `kv {"key":"count","v":7}`)
+		o.Sessions = []int{session, 7}
+		return o
+	}
+	if n := noNoise().Learn(mixed(1, 6), mixed(2, 58), Variation{}); len(n.Gaps) != 1 {
+		t.Errorf("the gaps are %v", n.Gaps)
 	}
 }
 

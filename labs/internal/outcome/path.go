@@ -13,13 +13,10 @@ import (
 func (n Noise) LearnPath(looks []*Outcome, end *Outcome) Noise {
 	n.written = map[slot]bool{}
 	for _, o := range append(slices.Clip(looks), end) {
-		s := n.stateOf(o, o)
 		for p := range o.Tables {
-			if n.uses(s, p) {
-				n.written[slot{Place: p}] = true
-			}
+			n.written[slot{Place: p}] = true
 		}
-		for _, r := range s.all() {
+		for _, r := range n.stateOf(o, o).all() {
 			for column, value := range r.Values {
 				if r.writes(column, value) {
 					n.written[firstSlot(r.place, column)] = true

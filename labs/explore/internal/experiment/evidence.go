@@ -100,7 +100,7 @@ func suspectOf(differences []outcome.Difference, sent []isolated.Sent) string {
 	}
 	var harmed []string
 	for _, d := range differences {
-		if d.Number != "" && d.Weight == outcome.Harmful {
+		if d.Number != "" && d.Weight == outcome.Harmful && !d.Follows {
 			harmed = union(harmed, []string{d.Number})
 		}
 	}

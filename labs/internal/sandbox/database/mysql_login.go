@@ -190,7 +190,7 @@ func (m *mysql) converse(ctx context.Context, c *Client) error {
 		}
 		defer server.Close() //nolint:errcheck // as above
 	}
-	m.sessions.add(g.session)
+	m.sessions.add(c.greeted.session, g.session) // the client and the server may know different IDs
 	if err := l.pass(c, server); err != nil {
 		return err
 	}

@@ -15,10 +15,12 @@ type sessions struct {
 	ids []int
 }
 
-func (s *sessions) add(id uint32) {
+func (s *sessions) add(ids ...uint32) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.ids = append(s.ids, int(id))
+	for _, id := range ids {
+		s.ids = append(s.ids, int(id))
+	}
 }
 
 func (s *sessions) list() []int {
