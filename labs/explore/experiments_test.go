@@ -119,6 +119,14 @@ func TestSeedOfATruncatedMessageIsNoWork(t *testing.T) {
 	expect(t, test, safe).expectCauses(t, none)
 }
 
+func TestASeedThatOvertakesAMessageIsNoDefect(t *testing.T) {
+	test := newExperiments(t, "books-once", bookkeepers["books-once"])
+	test.Lab.Scenario.Seed, test.Setup.Choice.Dry = "shop.db: UPDATE accounts SET balance = 1000", true
+	if gaps := expect(t, test, safe).History.State.Gaps; len(gaps) != 1 || gaps[0].Place != "accounts.balance" {
+		t.Errorf("the gaps are %v", gaps)
+	}
+}
+
 func TestSavedFaultReplaysItsExperiment(t *testing.T) {
 	expectCrashBeforeAck(t, newExperiments(t, "credits-again", bookkeeper{}), evidence.Duplicated)
 }

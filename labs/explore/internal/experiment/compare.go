@@ -133,9 +133,30 @@ func (r *references) repeat(ctx context.Context, got *isolated.Result, c compari
 	if err != nil {
 		return c, err
 	}
-	n := r.noise.Learn(first.Outcome, second.Outcome, second.Variation)
+	n, err := r.learnSeeds(ctx, r.noise.Learn(first.Outcome, second.Outcome, second.Variation), c.script)
+	if err != nil {
+		return c, err
+	}
 	c.gaps = n.Gaps
 	return r.against(ctx, got, c, n, cmp.Or(seeded, new(isolated.Result)).Outcome)
+}
+
+// learnSeeds adds what depends on the time of the seeds, such as a stock that each seed sets anew. A batch or a
+// redelivery lets a later seed overtake a message.
+func (r *references) learnSeeds(ctx context.Context, n outcome.Noise, s isolated.Script) (outcome.Noise, error) {
+	if r.known.Engine.Scenario.Seed == "" || len(s.Steps) < 2 {
+		return n, nil
+	}
+	inTurn, err := r.play(ctx, s)
+	if err != nil {
+		return n, err
+	}
+	s.SeedsFirst = true
+	early, err := r.play(ctx, s)
+	if err != nil {
+		return n, err
+	}
+	return n.Learn(inTurn.Outcome, early.Outcome, outcome.Variation{}), nil
 }
 
 // asSent returns the simplest script with the messages of a run.

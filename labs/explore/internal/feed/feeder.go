@@ -37,13 +37,17 @@ type Feeder struct {
 	Comparer *state.Comparer
 	Client   *request.Client
 
-	took    time.Duration
-	seeded  func()
-	oneLane bool
+	took     time.Duration
+	seeded   func()
+	unseeded bool
+	oneLane  bool
 }
 
 // Took returns the time that the latest message took to send.
 func (f *Feeder) Took() time.Duration { return f.took }
+
+// SkipSeeds sends all further messages without their seeds.
+func (f *Feeder) SkipSeeds() { f.unseeded = true }
 
 // AfterSeeds sets a function that is called between a seed and its message. It may be nil.
 func (f *Feeder) AfterSeeds(seeded func()) { f.seeded = seeded }

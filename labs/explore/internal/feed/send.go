@@ -76,6 +76,9 @@ func parcelOf(m *ledger.Message) sources.Parcel {
 
 func (f *Feeder) dispatch(ctx context.Context, m *ledger.Message, p sources.Parcel) error {
 	defer f.Loop.Book("messages to be seeded and sent")()
+	if f.unseeded {
+		p.Seed = ""
+	}
 	if f.seeded != nil && p.Seed != "" {
 		if err := probe.Write(ctx, p.Seed); err != nil {
 			return history.Obstacle{Err: err}

@@ -22,6 +22,8 @@ type Script struct {
 	Batched bool
 	// Watched adds a look before each change for the first message, and one after the last message.
 	Watched bool
+	// SeedsFirst runs all seeds before the first message, as a batch does.
+	SeedsFirst bool
 	// Restarted stops and starts the program after the last message.
 	Restarted bool
 	// Varied changes what a fault may harmlessly change: the time, the number of starts, the sequences and Counters.
@@ -72,6 +74,12 @@ func (s Script) send(ctx context.Context, r *Run) error {
 	if s.Batched && !r.Profile.Source.Requests {
 		size = timing.Several
 	}
+	if s.SeedsFirst {
+		if err := r.seedAll(ctx, s.Steps); err != nil {
+			return err
+		}
+		s.Steps = slices.DeleteFunc(slices.Clone(s.Steps), func(step Step) bool { return step.SeedOnly })
+	}
 	r.watch.follow(s.Watched)
 	for steps := range slices.Chunk(s.Steps, size) {
 		if err := r.play(ctx, steps); err != nil {
@@ -85,6 +93,16 @@ func (s Script) send(ctx context.Context, r *Run) error {
 	atRest, err := r.changes(ctx)
 	r.result.Looks = append(r.result.Looks, &atRest.Outcome)
 	return err
+}
+
+func (r *Run) seedAll(ctx context.Context, steps []Step) error {
+	for _, step := range steps {
+		if err := r.send(ctx, Step{Number: step.Number, SeedOnly: true}); err != nil {
+			return err
+		}
+	}
+	r.Feeder.SkipSeeds()
+	return nil
 }
 
 // play sends some messages, and waits until they are done.
