@@ -98,6 +98,7 @@ charge-changing-body:
   line: none
   why: The program also dies in the run that finds the lines.
 torn-cursor-crash-loop:
+  inPlace: true
   line: none
   why: The program also dies in the run that finds the lines.
 burst-breaks-account:

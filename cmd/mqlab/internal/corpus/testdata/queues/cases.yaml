@@ -138,6 +138,7 @@ cases:
   mongo-marker-then-inc:
     why: After a crash between the marker and the update, the redelivery is skipped.
     truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'mongo_marker.py:16'}
+    sandbox: {verdict: NOT SAFE, hazard: crash, cause: total-missed, line: 'mongo_marker.py:16'} # all messages share the document
     run: |
       mkdir data; at_exit 'rm -r data'
       serve "$DB_PORT" mongod --bind_ip 127.0.0.1 --port "$DB_PORT" --nounixsocket --dbpath data
