@@ -176,10 +176,15 @@ func (c *comparison) addExtra(r *row) {
 	c.found = append(c.found, d)
 }
 
-// isTemporary reports whether an extra file may be one that a crash has kept the program from removing.
+// isTemporary reports whether an extra file may be one that a crash has kept the program from removing. A file that
+// mentions a message only in its content may be a draft of another file, unless the reference leaves no file.
 func (c *comparison) isTemporary(r *row) bool {
-	namesMessage := r.owner != "" && strings.Contains(r.Values["path"], r.owner)
-	return !namesMessage || c.written[slot{Place: r.place}]
+	if r.owner == "" || c.written[slot{Place: r.place}] {
+		return true
+	}
+	isFile := func(t Table) bool { return t.Kind == labs.ProbeFile }
+	leavesFiles := slices.ContainsFunc(slices.Collect(maps.Values(c.want.Tables)), isFile)
+	return leavesFiles && !strings.Contains(r.Values["path"], r.owner)
 }
 
 // InCounter reports whether a difference is in a counter that supplies IDs.

@@ -191,6 +191,16 @@ func TestAColumnWithACountBesideAConnectionIsAGap(t *testing.T) {
 	}
 }
 
+func TestAFileThatOnlyAFaultWritesIsNoDraft(t *testing.T) {
+	t.Parallel()
+	const order = `orders {"id":"$1"}`
+	got := run(3, order)
+	got.Add(Place{Name: "payouts.txt"}, Table{Kind: labs.ProbeFile, After: []store.Row{RowOf([]byte(`{"path":"payouts.txt","line":"refund ` + first + `"}`))}})
+	if text := describe(learned([]string{order}, nil).Compare(run(1, order), got, nil)); !strings.HasPrefix(text, "+? ") {
+		t.Errorf("got %q", text)
+	}
+}
+
 func TestSeedsTellUndoneWorkFromSurplusWork(t *testing.T) {
 	t.Parallel()
 	const waiting, promoted = `t {"m":"$1","is":"waiting"}`, `t {"m":"$1","is":"promoted"}`
