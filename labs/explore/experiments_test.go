@@ -7,6 +7,7 @@ import (
 	"context"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 
@@ -41,6 +42,9 @@ var subjects = map[string]bookkeeper{
 	},
 	"dead-letters-in-a-table": {
 		steps: []string{addOrder}, onError: "INSERT INTO failed VALUES ('$id')", only: "error at create", alone: safe, reason: "was set aside in failed",
+	},
+	"refunds-a-duplicate": {
+		steps: []string{"INSERT INTO orders (id) VALUES ('$id')"}, journal: "refunds.txt", only: "before the ack", alone: safe,
 	},
 	"pays-seeded-orders": {steps: []string{"UPDATE orders SET status = 'paid' WHERE id = '$id'"}, alone: assert.Inconclusive, reason: "the message changes nothing"},
 }
@@ -87,8 +91,12 @@ func TestExperiments(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := expect(t, newExperiments(t, name, b), b.alone)
 			r.expectReason(t, b.reason)
-			if gaps := r.History.State.Gaps; gaps != nil {
-				t.Errorf("there are gaps: %v", gaps)
+			var gaps []string
+			for _, gap := range r.History.State.Gaps {
+				gaps = append(gaps, gap.Place)
+			}
+			if !slices.Equal(gaps, strings.Fields(b.journal)) {
+				t.Errorf("the gaps are %v", r.History.State.Gaps)
 			}
 		})
 	}

@@ -32,6 +32,7 @@ const (
 type bookkeeper struct {
 	steps   []string // in the handler, which takes an error for a duplicate
 	onError string
+	journal string // a file that gets a line after an error
 	older   string // fills the database before the test
 	sweep   string // every minute
 
@@ -101,6 +102,9 @@ func (b bookkeeper) run(c consumer) {
 	c.once(func(id string) {
 		if slices.ContainsFunc(b.steps, func(step string) bool { return transact(step, id) != nil }) {
 			check(transact(b.onError, id))
+			if b.journal != "" {
+				appendLine(b.journal, "refund")
+			}
 		}
 	})
 }

@@ -28,7 +28,7 @@ func (n Noise) LearnBackground(plain, varied *Outcome) Noise {
 			}
 		}
 	}
-	n.background = found
+	n.background, n.restarts = found, varied.Files
 	return n
 }
 
@@ -78,20 +78,20 @@ func shapeOf(value string) (shape string) {
 
 // adds reports whether the idle program adds such a row.
 func (b background) adds(r *row) bool {
-	if r.owner != "" || r.was != nil {
-		return false
-	}
-	return slices.ContainsFunc(b[r.place], func(h habit) bool { return h.key == "" && h.matches(r) })
+	return b.addsSome(r, func(h habit) bool { return h.matches(r) })
 }
 
 // resembles reports whether a row differs only in its numbers from one that the idle program adds.
 func (b background) resembles(r *row) bool {
+	sameShape := func(a, b string) bool { return shapeOf(a) == shapeOf(b) }
+	return b.addsSome(r, func(h habit) bool { return maps.EqualFunc(r.Values, h.fixed, sameShape) })
+}
+
+func (b background) addsSome(r *row, like func(habit) bool) bool {
 	if r.owner != "" || r.was != nil {
 		return false
 	}
-	return slices.ContainsFunc(b[r.place], func(h habit) bool {
-		return h.key == "" && maps.EqualFunc(r.Values, h.fixed, func(a, b string) bool { return shapeOf(a) == shapeOf(b) })
-	})
+	return slices.ContainsFunc(b[r.place], func(h habit) bool { return h.key == "" && like(h) })
 }
 
 func (h habit) matches(r *row) bool {

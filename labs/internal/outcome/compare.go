@@ -5,7 +5,6 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -174,17 +173,6 @@ func (c *comparison) addExtra(r *row) {
 		d.Weight = Bookkeeping
 	}
 	c.found = append(c.found, d)
-}
-
-// isTemporary reports whether an extra file may be one that a crash has kept the program from removing. A file that
-// mentions a message only in its content may be a draft of another file, unless the reference leaves no file.
-func (c *comparison) isTemporary(r *row) bool {
-	if r.owner == "" || c.written[slot{Place: r.place}] {
-		return true
-	}
-	isFile := func(t Table) bool { return t.Kind == labs.ProbeFile }
-	leavesFiles := slices.ContainsFunc(slices.Collect(maps.Values(c.want.Tables)), isFile)
-	return leavesFiles && !strings.Contains(r.Values["path"], r.owner)
 }
 
 // InCounter reports whether a difference is in a counter that supplies IDs.

@@ -46,6 +46,7 @@ type Noise struct {
 	masks      map[slot]mask
 	uneven     []slot // without a column for a whole table
 	background background
+	restarts   []string      // the files that the idle program changes when it stops and starts
 	counters   []Counter     // that only supply IDs
 	offsets    map[slot]bool // the columns that hold the offsets of a topic
 	written    map[slot]bool // the columns and the tables that a message changes at any time

@@ -47,6 +47,7 @@ type Outcome struct {
 	Processes    []int     // the program's process and thread IDs
 	Sessions     []int     // the IDs of its connections to databases
 	Offsets      []int64   // of the last delivery from each partition, sorted
+	Files        []string  // the general names of all that the program has changed on its way, its starts included
 }
 
 // Add adds some changes to a place.

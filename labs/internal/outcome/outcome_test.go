@@ -191,12 +191,42 @@ func TestAColumnWithACountBesideAConnectionIsAGap(t *testing.T) {
 	}
 }
 
-func TestAFileThatOnlyAFaultWritesIsNoDraft(t *testing.T) {
+func TestOnlyAFileLikeThoseOfTheReferenceIsTemporary(t *testing.T) {
+	t.Parallel()
+	file := func(path, line string) Table {
+		return Table{Kind: labs.ProbeFile, After: []store.Row{{Values: map[string]string{"path": path, "line": line}}}}
+	}
+	work := func(n int, files ...string) *Outcome {
+		o := run(n)
+		o.Add(Place{Name: "out/orders.txt"}, file("out/orders.txt", first))
+		o.Files = append(files, "out/orders.txt", "lock")
+		return o
+	}
+	idle := run(2)
+	idle.Files = []string{"stopped"}
+	reference := work(1, "out/tmpqx.part", "out/.orders.wk", "/tmp/kfj/draft")
+	noise := noNoise().LearnBackground(run(1), idle).LearnPath(nil, reference)
+	for path, temporary := range map[string]bool{
+		"lock": true, "stopped": true, "out/tmpzy.part": true, "out/.orders.ab": true, "/tmp/uwe/draft": true,
+		"out/refund.txt": false, "payouts": false, "tmpzy.part": false, "/tmp/uwe/refund": false,
+	} {
+		for _, line := range []string{"refund", "refund " + first} {
+			got := work(3, path)
+			got.Add(Place{Name: path}, file(path, line))
+			if text := describe(noise.Compare(reference, got, nil)); (text == "") != temporary {
+				t.Errorf("%s with %q: got %q", path, line, text)
+			}
+		}
+	}
+}
+
+func TestAFileWithAMessageIsNoDraftIfTheWorkLeavesNoFile(t *testing.T) {
 	t.Parallel()
 	const order = `orders {"id":"$1"}`
-	got := run(3, order)
+	reference, got := run(1, order), run(3, order)
+	reference.Files = []string{"payouts.txt"}
 	got.Add(Place{Name: "payouts.txt"}, Table{Kind: labs.ProbeFile, After: []store.Row{RowOf([]byte(`{"path":"payouts.txt","line":"refund ` + first + `"}`))}})
-	if text := describe(learned([]string{order}, nil).Compare(run(1, order), got, nil)); !strings.HasPrefix(text, "+? ") {
+	if text := describe(learned([]string{order}, nil).Compare(reference, got, nil)); !strings.HasPrefix(text, "+? ") {
 		t.Errorf("got %q", text)
 	}
 }

@@ -37,7 +37,9 @@ func (r *Run) changes(ctx context.Context) (f findings, _ error) {
 		return f, err
 	}
 	f.Began, f.Ended, f.Sessions = r.began, r.now(), d.Sessions
-	r.watch.with(func() { f.Processes = slices.Collect(maps.Keys(r.watch.threads)) })
+	r.watch.with(func() {
+		f.Processes, f.Files = slices.Collect(maps.Keys(r.watch.threads)), slices.Collect(maps.Keys(r.watch.ever))
+	})
 	r.Ledger.With(func(records *ledger.Records) { addTraffic(&f.Outcome, records) })
 	for _, c := range d.Changes {
 		r.addChange(&f, c)

@@ -1,6 +1,7 @@
 package isolated
 
 import (
+	"cmp"
 	"context"
 	"path/filepath"
 	"sync"
@@ -16,6 +17,7 @@ import (
 type watch struct {
 	mu        sync.Mutex
 	files     map[string]bool // the general names of those that the program has changed since its first start
+	ever      map[string]bool // the same, from the beginning of the run
 	logs      map[string]bool
 	threads   map[int]bool
 	last      map[string]change // by the number of a message
@@ -61,6 +63,9 @@ func (w *watch) lastChange(number string) (c change) {
 func (r *Run) note(ctx context.Context, m moment.Moment) {
 	w, look := &r.watch, false
 	w.with(func() {
+		if isFile := m.Verb != moment.Send && m.Verb != moment.Publish; isFile {
+			w.ever[store.Family(m.Target)], w.ever[store.Family(cmp.Or(m.From, m.Target))] = true, true
+		}
 		if w.files != nil {
 			w.add(m, change{r.Clock.Now(), r.skipped()})
 			look = w.following && m.TakesEffect() && len(w.looks) < timing.MostPoints
