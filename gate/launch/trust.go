@@ -124,18 +124,28 @@ func rootsOf(a *wire.Authority, env []string) roots {
 }
 
 // encodedRoots has the content of the two files.
-type encodedRoots struct{ bundle, store []byte }
-
-// encoded has a function for each value of roots. Encoding takes 30 ms, and each experiment needs the files anew.
-var encoded sync.Map
-
-func writeRoots(bundle, store string, r roots) error {
-	once, _ := encoded.LoadOrStore(r, sync.OnceValues(r.encode))
-	content, err := once.(func() (encodedRoots, error))()
-	return errors.Join(err, os.WriteFile(bundle, content.bundle, 0o644), os.WriteFile(store, content.store, 0o644))
+type encodedRoots struct {
+	roots         roots
+	bundle, store []byte
 }
 
-func (r roots) encode() (e encodedRoots, err error) {
+// latestRoots saves the slow encoding, because all experiments of a test need the same files.
+var latestRoots atomic.Pointer[encodedRoots]
+
+func writeRoots(bundle, store string, r roots) error {
+	content := latestRoots.Load()
+	if content == nil || content.roots != r {
+		var err error
+		if content, err = r.encode(); err != nil {
+			return err
+		}
+		latestRoots.Store(content)
+	}
+	return errors.Join(os.WriteFile(bundle, content.bundle, 0o644), os.WriteFile(store, content.store, 0o644))
+}
+
+func (r roots) encode() (e *encodedRoots, err error) {
+	e = &encodedRoots{roots: r}
 	all := append([]*x509.Certificate{r.authority.Root()}, r.usual()...)
 	for _, root := range all {
 		e.bundle = append(e.bundle, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: root.Raw})...)
