@@ -66,6 +66,7 @@ func New(texts []string, all ...*labs.Lab) *Filter {
 	}
 	for _, name := range names { // to hide a user's name everywhere would show that the password is the same
 		delete(f.known, known{secret: name})
+		delete(f.known, known{secret: moment.General(name)})
 	}
 	for _, l := range all {
 		if test := l.Scenario.Test; test != nil {

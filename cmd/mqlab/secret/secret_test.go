@@ -57,11 +57,11 @@ func TestKept(t *testing.T) {
 }
 
 func TestPartsOfTexts(t *testing.T) {
-	filter := secret.New([]string{"API_TOKEN=sesame-opens", "PIN_SECRET=2345", "DB_USER=shop", "DB_PASSWORD=shop"})
+	filter := secret.New([]string{"API_TOKEN=sesame-opens", "PIN_SECRET=2345", "DB_USER=shop", "DB_PASSWORD=shop", "postgres://app2:app2@db"})
 	long := strings.Repeat("x", 190)
 	for text, want := range map[string]string{
 		long + " sesame": long + " REDACTED", "sesame": "sesame", "order-123456789 2345": "order-123456789 REDACTED",
-		"shop.db DB_PASSWORD=shop": "shop.db DB_PASSWORD=REDACTED",
+		"shop.db DB_PASSWORD=shop": "shop.db DB_PASSWORD=REDACTED", "before INSERT INTO app#": "before INSERT INTO app#",
 	} {
 		if got := filter.Masked(text); got != want {
 			t.Errorf("got %q, want %q", got, want)
