@@ -25,6 +25,9 @@ const drainEvery, longestDrainPause = 50 * time.Microsecond, time.Millisecond
 // leaveTimeout bounds the wait for a broker to confirm the end of a connection.
 const leaveTimeout = 5 * time.Second
 
+// noticeTimeout bounds the wait for a program to answer the notice of a shutdown.
+const noticeTimeout = time.Second
+
 // Proxy stands between one program and its broker.
 type Proxy struct {
 	ln     net.Listener // forwards to the broker's address
@@ -51,6 +54,7 @@ type side struct {
 	broker  bool
 	tap     Tap          // nil until the broker has been reached
 	stalled *atomic.Bool // see Stall; may be nil
+	warned  bool         // of a shutdown, so the connection ends by itself
 }
 
 // Listen opens the proxy on 127.0.0.1. The proxy takes the protocol's usual port if that port
@@ -349,15 +353,40 @@ func (x *Proxy) Cut() int { return x.endAll(func(side) bool { return true }) / 2
 func (x *Proxy) Sever() int {
 	return x.endAll(func(s side) bool {
 		b, ok := s.tap.(Bystander)
-		return !s.broker && (!ok || !b.Uninvolved())
+		return s.breakable() && (!ok || !b.Uninvolved())
 	})
 }
 
 // Away makes the broker seem to be down, or up again. Meanwhile every connection breaks at once.
 func (x *Proxy) Away(away bool) {
 	if x.away.Store(away); away {
-		x.endAll(func(s side) bool { return !s.broker })
+		x.endAll(side.breakable)
 	}
+}
+
+func (s side) breakable() bool { return !s.broker && !s.warned }
+
+// AnnounceShutdown ends the program's connections as a broker does that is being stopped, and returns their number.
+// It leaves a connection alone if its protocol has no such notice.
+func (x *Proxy) AnnounceShutdown() (warned int) {
+	x.mu.Lock()
+	conns := maps.Clone(x.conns)
+	x.mu.Unlock()
+	for c, s := range conns {
+		a, announces := s.tap.(Announcer)
+		if !announces || !a.AnnounceShutdown() {
+			continue
+		}
+		warned++
+		c.SetDeadline(time.Now().Add(noticeTimeout)) //nolint:errcheck // fails only if the connection has ended
+		x.mu.Lock()
+		if _, open := x.conns[c]; open {
+			s.warned = true
+			x.conns[c] = s
+		}
+		x.mu.Unlock()
+	}
+	return warned
 }
 
 // Accepted returns the number of connections that were ever made to the proxy.

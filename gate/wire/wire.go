@@ -212,6 +212,13 @@ type Leaver interface {
 	Leave(to io.Writer) bool
 }
 
+// Announcer is a tap whose broker tells its clients when it shuts down.
+type Announcer interface {
+	// AnnounceShutdown sends the broker's notice to the program, and reports whether the connection was open.
+	// FromProgram returns when the program has answered.
+	AnnounceShutdown() bool
+}
+
 // Meanwhile runs f, and calls alive at every interval until f returns.
 func Meanwhile(every time.Duration, alive, f func() error) error {
 	var mu sync.Mutex

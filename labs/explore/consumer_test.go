@@ -42,6 +42,10 @@ func TestMain(m *testing.M) {
 	if name == "kafka/last-in-batch" {
 		lastInBatch()
 	}
+	if name == "sleeps-after-a-failed-start" {
+		sleepAfterAFailedStart()
+		return
+	}
 	if p, ok := topicPrograms[name]; ok {
 		p.run()
 		return

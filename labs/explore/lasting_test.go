@@ -5,6 +5,7 @@ package explore
 import (
 	"context"
 	"encoding/json"
+	"log"
 	"math"
 	"net/http"
 	"os"
@@ -14,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	amqp "github.com/rabbitmq/amqp091-go"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/mqlab/mqlab/labs"
@@ -86,6 +88,13 @@ var endurers = map[string]endurer{
 		charging(1, 500, 0)(c)
 		time.Sleep(100 * time.Hour)
 	}},
+	"sleeps-when-closed": {"the broker is away while the program is idle", stuck("not-consuming"), func(c consumer) {
+		closed := c.NotifyClose(make(chan *amqp.Error, 1))
+		charging(1, 500, 0)(c)
+		if (<-closed).Code == amqp.ConnectionForced {
+			time.Sleep(100 * time.Hour)
+		}
+	}},
 	"closes-its-breaker":     {"is away during", lost("rejected"), breaking(90 * time.Second)},
 	"keeps-its-breaker-open": {"is away during", stuck("never-reconnects"), breaking(100 * time.Hour)},
 	"ends-its-relay": {"is away during", stuck("loop-ended"), func(c consumer) {
@@ -133,6 +142,24 @@ func TestLossAfterTheFirstMinuteIsACondition(t *testing.T) {
 			t.Errorf("%s has the condition %q", f.Fault, f.Condition)
 		}
 	}
+}
+
+// sleepAfterAFailedStart exits when its connection breaks, but only logs the failure of its first attempt to connect.
+func sleepAfterAFailedStart() {
+	conn, err := amqp.Dial("amqp://localhost")
+	if err != nil {
+		log.Print(err)
+		time.Sleep(100 * time.Hour)
+	}
+	charging(1, 500, 0)(consumer{must(conn.Channel())})
+}
+
+func TestRestartMeetsTheOutage(t *testing.T) {
+	t.Parallel()
+	test := newMockTest(t, "sleeps-after-a-failed-start", "https://pay.example.test")
+	test.Lab.Scenario.Test.Outage = shortOutage
+	test.Setup.Choice = history.Choice{Only: []string{"the broker is away during"}}
+	expect(t, test, notSafe).expectReason(t, "was restarted while a server was away")
 }
 
 // lastInBatch handles the good records of a batch, and then retries the bad one for ever.

@@ -47,6 +47,10 @@ var (
 	staysBroken = disconnected.with("after %s, the program has rejected or set aside every new message", disconnected.advice)
 	cancelled   = deaf.with("the broker has cancelled the consumer, and the program runs on without subscribing again",
 		"subscribe again or exit when the broker cancels the consumer")
+	closedByBroker = deaf.with("the broker has shut down and closed the connection, and the program runs on without subscribing again",
+		"reconnect or exit when the broker closes the connection, which a client may not report as an error")
+	failedStart = deaf.with("the program was restarted while a server was away, and runs on without subscribing",
+		"retry or exit when a connection fails at the start")
 	dismissed = hangs.with("the program has finished no message since the broker refused a commit",
 		"catch the error of a commit and poll again, or exit")
 	failureEnds    = crashLoop.with("a message that always fails ends the program at every start: %s", setAside)
@@ -68,7 +72,12 @@ func (v *view) whyTroubled(i int) (c *cause, detail string) {
 		return loopEnded, cmp.Or(kind.Error, "the fault")
 	case kind.Trouble == fault.Rejection && t.Refusals > 0:
 		return whyFailureStays(t, v.malformed(i))
-	case s.CrashLoop != "", s.Restarted, !t.Struck():
+	case s.CrashLoop != "", !t.Struck():
+	case t.StartedInOutage && s.Unsubscribed:
+		return failedStart, ""
+	case s.Restarted:
+	case t.Announced && s.Unsubscribed:
+		return closedByBroker, ""
 	case kind == fault.Cancel && s.Unsubscribed:
 		return cancelled, ""
 	case kind == fault.RefuseCommit && s.Circling == nil:

@@ -49,6 +49,7 @@ type tap struct {
 
 	mu        sync.Mutex
 	open      bool          // the program has opened a channel and has not closed the connection
+	announced bool          // the program takes the broker to be shutting down
 	heartbeat time.Duration // the timeout that the program has chosen; 0: none
 	program   io.Writer     // nil until FromBroker has begun
 	channels  map[uint16]*channel
@@ -184,6 +185,12 @@ func (t *tap) said(ctx context.Context, f amqp.Frame, to io.Writer) ([]byte, err
 func (t *tap) command(ctx context.Context, c *channel, m *amqp.Command, raw []byte, to io.Writer) (_ []byte, err error) {
 	t.mu.Lock()
 	switch {
+	case t.announced: // the broker now waits only for the answer
+		t.mu.Unlock()
+		if m.ID == amqp.ConnectionCloseOk {
+			return nil, io.EOF
+		}
+		return nil, nil
 	case c.closed && m.ID != amqp.ChannelOpen && c.number != 0: // the broker ignores the command
 		t.mu.Unlock()
 		return raw, nil

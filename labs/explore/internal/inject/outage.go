@@ -74,7 +74,8 @@ func (a *attempt) Restore(context.Context) error {
 	return nil
 }
 
-// stayAway keeps a server away for a minute, or for as long as the user says.
+// stayAway keeps a server away for a minute, or for as long as the user says. A program that ends is restarted at
+// once, as a platform would do, so its start meets the outage too.
 func (a lasting) stayAway(ctx context.Context) error {
 	t, idle := a.trial, a.trial.FaultKind().WhenIdle
 	if idle {
@@ -84,6 +85,8 @@ func (a lasting) stayAway(ctx context.Context) error {
 		a.Ledger.With((*ledger.Records).Disturb)
 	}
 	trouble, before := a.trouble(forOutage, max(t.FaultKind().Lasts, a.Outage)), a.attempts()
+	first := a.Supervisor.Latest()
+	trouble.MostEnds = 2
 	trouble.Step = func(passed time.Duration) time.Duration {
 		return timing.OutageStep(a.Profile, passed, !idle, a.attempts() > before)
 	}
@@ -91,7 +94,10 @@ func (a lasting) stayAway(ctx context.Context) error {
 	if endured.Down { // nothing runs that could notice the rest
 		endured.Passed = trouble.Length
 	}
-	a.Ledger.With(func(*ledger.Records) { t.Outage = min(endured.Passed, trouble.Length) })
+	last := a.Supervisor.Latest()
+	a.Ledger.With(func(*ledger.Records) {
+		t.Outage, t.StartedInOutage = min(endured.Passed, trouble.Length), last != first && !last.Ended()
+	})
 	return err
 }
 

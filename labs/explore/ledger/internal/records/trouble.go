@@ -45,7 +45,11 @@ func (t *target) cause(kind fault.Trouble) {
 	}
 }
 
-// absent takes away the server of the struck request, or else the source.
+// announcer is a Proxy that can end connections in the way of a broker that shuts down.
+type announcer interface{ AnnounceShutdown() int }
+
+// absent takes away the server of the struck request, or else the source. The broker of an idle program shuts down in
+// order, because the other faults already break its connections.
 func (t *target) absent() {
 	r := t.records
 	switch {
@@ -55,6 +59,9 @@ func (t *target) absent() {
 		}
 		t.disconnect(t.at.Target)
 	case t.at.Verb == moment.Publish || r.Queue.Server == "":
+		if p, announces := r.Proxy.(announcer); announces && r.Current.FaultKind().WhenIdle {
+			r.Current.Announced = p.AnnounceShutdown() > 0
+		}
 		r.Proxy.Away(true)
 		t.Sever()
 	default:
