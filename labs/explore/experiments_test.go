@@ -46,6 +46,10 @@ var subjects = map[string]bookkeeper{
 	"refunds-a-duplicate": {
 		steps: []string{"INSERT INTO orders (id) VALUES ('$id')"}, journal: "refunds.txt", only: "before the ack", alone: safe,
 	},
+	"skips-by-its-starts": {
+		start: "INSERT INTO attempts VALUES ('start')", alone: notSafe, reason: "orders has no row",
+		steps: []string{"INSERT INTO orders (id) SELECT '$id' WHERE (substr('$id', -1) + (SELECT count(*) FROM attempts)) % 2 = 0"},
+	},
 	"pays-seeded-orders": {steps: []string{"UPDATE orders SET status = 'paid' WHERE id = '$id'"}, alone: assert.Inconclusive, reason: "the message changes nothing"},
 }
 

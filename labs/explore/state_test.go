@@ -35,6 +35,7 @@ type bookkeeper struct {
 	journal string // a file that gets a line after an error
 	older   string // fills the database before the test
 	sweep   string // every minute
+	start   string // at each start
 
 	only, invariant, ignore string
 	probed, alone           assert.Outcome // the verdicts with a probe of the orders, and without one
@@ -95,6 +96,9 @@ var bookkeepers = map[string]bookkeeper{
 func (b bookkeeper) run(c consumer) {
 	transact := func(statements, id string) error {
 		return execute("BEGIN IMMEDIATE; %s; COMMIT", strings.NewReplacer("$id", id, "$pid", strconv.Itoa(os.Getpid())).Replace(statements))
+	}
+	if b.start != "" {
+		check(transact(b.start, ""))
 	}
 	if b.sweep != "" {
 		go every(time.Minute, func() { check(transact(b.sweep, "")) })

@@ -64,6 +64,21 @@ func (n Noise) Compare(reference, got, seeded *Outcome) []Difference {
 	return ordered(c.found)
 }
 
+// Dropped lists the rows of the messages that have left work in one run without a fault, and no trace in another.
+func (n Noise) Dropped(with, without *Outcome) []Difference {
+	n.uneven = nil
+	c := &comparison{Noise: n, want: n.stateOf(with, without), got: n.stateOf(without, with)}
+	traced := ownersOf(c.got.all())
+	for _, p := range placesOf(with) {
+		for _, r := range c.want.rows[p] {
+			if isWork := r.owner != "" && !r.untouched; isWork && !slices.Contains(traced, r.owner) {
+				c.addMissing(r)
+			}
+		}
+	}
+	return ordered(c.found)
+}
+
 // Count counts the differences of a weight.
 func Count(differences []Difference, w Weight) (count int) {
 	for _, d := range differences {

@@ -161,8 +161,16 @@ func (t *Test) measure(ctx context.Context) error {
 		Compared: r.work, Masks: r.noise.Masks(), Gaps: withGaps(r.base.Gaps, r.noise.Gaps), Exempt: union(r.base.Exempt, nil),
 		Supply: t.known.Engine.Scenario.Supply(),
 	}
-	if err := cmp.Or(r.requireNewSample(ctx, h), requireWork(h)); err != nil {
+	if err := r.requireNewSample(ctx, h); err != nil {
 		return err
+	}
+	if err := requireWork(h); err != nil {
+		lost := r.dropped()
+		if lost == nil {
+			return err
+		}
+		h.State.Gaps, t.base, t.trials = nil, h, []*trial{lost}
+		return nil
 	}
 	h.State.Gaps = withGaps(h.State.Gaps, append(r.unfollowed(), r.failing(t.latest)...))
 	c, err := r.compare(ctx, t.latest)

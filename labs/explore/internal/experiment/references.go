@@ -23,6 +23,7 @@ type references struct {
 	noise    outcome.Noise
 	counters []outcome.Counter
 	base     *isolated.Result
+	varied   *isolated.Result // has the same messages
 	idle     *isolated.Result // without any message
 	work     []string         // the places that a message changes
 }
@@ -96,7 +97,8 @@ func (r *references) learn(ctx context.Context) error {
 	if seeded != nil { // a message may remove the rows that have generated IDs
 		r.noise = r.noise.Learn(seeded.Outcome, seededVaried.Outcome, seededVaried.Variation)
 	}
-	r.idle, r.work = idle, r.noise.Work(r.base.Outcome, cmp.Or(seeded, idle).Outcome)
+	r.idle, r.varied = idle, varied
+	r.work = r.noise.Work(r.base.Outcome, cmp.Or(seeded, idle).Outcome)
 	return nil
 }
 

@@ -34,6 +34,18 @@ func requireWork(h *history.History) error {
 	return obstacle.Errorf("the message changes nothing%s; check the message and --ignore, or create its rows with --seed", lastQuestion(h.Profile.One))
 }
 
+// dropped returns a run without a fault in which a message has left none of the work that it leaves in another, or nil.
+// Two listeners that share a queue by mistake do that.
+func (r *references) dropped() *trial {
+	for _, runs := range [][2]*isolated.Result{{r.varied, r.base}, {r.base, r.varied}} {
+		with, without := runs[0], runs[1]
+		if c := (comparison{differences: r.noise.Dropped(with.Outcome, without.Outcome)}); c.harm() > 0 {
+			return trialOf(without, c)
+		}
+	}
+	return nil
+}
+
 // lastQuestion names the request after which the program has given up on a message.
 func lastQuestion(l moment.Line) string {
 	for _, m := range slices.Backward(l) {
