@@ -92,7 +92,8 @@ func (t *trial) share(differences []outcome.Difference, sent []isolated.Sent) ma
 }
 
 // suspectOf returns the message to which a row without a number belongs, or "" after a fault amid several messages.
-// It is the struck one, unless the rows with a number show that the fault has harmed only another message.
+// It is the struck one, unless the rows with a number show that the fault has harmed only another message, or unless
+// there is too much work and only another message has been done again.
 func suspectOf(differences []outcome.Difference, sent []isolated.Sent) string {
 	struck := slices.IndexFunc(sent, func(m isolated.Sent) bool { return m.Struck })
 	if struck < 0 {
@@ -104,8 +105,13 @@ func suspectOf(differences []outcome.Difference, sent []isolated.Sent) string {
 			harmed = union(harmed, []string{d.Number})
 		}
 	}
-	if len(harmed) == 1 {
+	redone := slices.DeleteFunc(slices.Clone(sent), func(m isolated.Sent) bool { return !m.Redone })
+	lacksWork := slices.ContainsFunc(differences, func(d outcome.Difference) bool { return !d.Surplus })
+	switch {
+	case len(harmed) == 1:
 		return harmed[0]
+	case len(redone) == 1 && !lacksWork:
+		return redone[0].Number
 	}
 	return sent[struck].Number
 }

@@ -100,3 +100,13 @@ func TestARowWithoutANumberJoinsTheOnlyHarmedMessage(t *testing.T) {
 		}
 	}
 }
+
+func TestAnExtraRowWithoutANumberJoinsTheMessageThatWasDoneAgain(t *testing.T) {
+	t.Parallel()
+	sent := []isolated.Sent{{Step: isolated.Step{Number: "1"}, Redone: true}, {Step: isolated.Step{Number: "2"}, Struck: true}}
+	for surplus, want := range map[bool]string{true: "1", false: "2"} {
+		if got := suspectOf([]outcome.Difference{{Difference: history.Difference{Whole: true, Surplus: surplus}}}, sent); got != want {
+			t.Errorf("with the surplus %t, the suspect is message %s", surplus, got)
+		}
+	}
+}

@@ -107,6 +107,7 @@ type Sent struct {
 	Worked time.Time // when the program last changed something for it
 	Void   bool      // it seems to have failed for its sender without a trace
 	Struck bool      // the fault has met this message alone
+	Redone bool      // it came again although some of its work had taken effect
 }
 
 // Task is the part of a run that differs from other runs.
@@ -221,6 +222,9 @@ func (r *Run) finish(ctx context.Context) *Result {
 	result := r.result
 	result.Engine, result.History, result.Skipped = r.Engine, r.Recorder.History(), r.skipped()
 	result.Clues, result.Sent = r.Clues(result.History), r.sent()
+	for i, m := range result.History.Messages {
+		result.Sent[i].Redone = m.Deliveries > 1 && m.Work.Began != ""
+	}
 	for _, i := range ledger.Read(r.Ledger, func(records *ledger.Records) []*ledger.Instance { return records.Instances }) {
 		if !i.Ended() {
 			i.Process.Kill()
