@@ -99,6 +99,8 @@ var (
 		reason:  "a commit passed its offset before its work was stored",
 		advice:  "commit an offset only when all messages below that offset are done",
 	}
+	committedFirst = committedEarly.with("the program commits an offset before it does the work",
+		"commit an offset only after the work for it and for all lower offsets; the call that reads a message may also commit it")
 	timerCommit = &cause{
 		word:    "timer-commit",
 		outcome: evidence.Lost,

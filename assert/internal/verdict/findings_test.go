@@ -70,6 +70,17 @@ func countCauses(t *testing.T) (n int) {
 	return n
 }
 
+func TestAProgramThatAlwaysCommitsFirstIsToldSo(t *testing.T) {
+	for _, ending := range []history.Ending{history.Acked, history.AckedStopping} {
+		h := loadHistory(t, "committed-early")
+		slices.Reverse(h.Profile.One[1:])
+		h.Messages[1].Ending = ending
+		if f := Findings(h)[1]; f.Advice != committedFirst.advice {
+			t.Errorf("after the ending %q, the finding is %+v", ending, f)
+		}
+	}
+}
+
 func TestUncommittedDuplicateNeedsThePreviousFault(t *testing.T) {
 	h := loadHistory(t, "uncommitted")
 	earlier := history.Trial{Kind: "kill", Where: "after ack"}

@@ -58,6 +58,8 @@ func (v *view) whyAcked(t *history.Trial, m *history.Message) (c *cause, detail 
 		return v.whyPassedOver(t)
 	case t.Overlapped && !w.Raced && v.written(m):
 		return overwritten, ""
+	case m.Ending == history.AckedStopping && v.acksFirst(): // the signal has changed nothing about that
+		return v.whyInterrupted(t, m)
 	case m.Ending == history.AckedStopping && kind == fault.TermGroup:
 		return childStopped, v.Profile.StopSignal()
 	case m.Ending == history.AckedStopping:
@@ -95,6 +97,11 @@ func (v *view) complete(w history.Work) bool {
 func (v *view) finishesBeforeAck() bool {
 	ack := v.Profile.One.Settlement()
 	return ack < 0 || !slices.ContainsFunc(v.Profile.One[ack:], moment.Moment.Changes)
+}
+
+// acksFirst reports whether the baseline run has seen the ack before all changes.
+func (v *view) acksFirst() bool {
+	return !v.finishesBeforeAck() && !slices.ContainsFunc(v.Profile.One[:v.Profile.One.Settlement()], moment.Moment.Changes)
 }
 
 // whyRedeliveryFailed is whyAcked for a message that has come again.
@@ -175,6 +182,8 @@ func (v *view) whyInterrupted(t *history.Trial, m *history.Message) (c *cause, d
 			timerCommit.advice+"; if you wait for the write with a timeout, treat the timeout as a failure"), ""
 	case v.Profile.Source.Commits && v.Profile.Rhythm.Timed:
 		return timerCommit, ""
+	case v.Profile.Source.Commits && v.acksFirst():
+		c = committedFirst
 	case v.Profile.Source.Commits:
 		c = committedEarly
 	default:
