@@ -18,6 +18,8 @@ type Experiment struct {
 	Bookkeeping []Difference `json:"bookkeeping,omitempty"`
 	// Sporadic is set if the failure did not come again when the fault was repeated.
 	Sporadic bool `json:"sporadic,omitempty"`
+	// Erratic is set if the trial is itself a reference, and lacks work that another reference has.
+	Erratic bool `json:"erratic,omitempty"`
 }
 
 // Event returns the destination of the events that differ, or "".

@@ -134,7 +134,10 @@ func (t *teller) story() *report.Story {
 		Title: t.title(sc), Comparison: t.comparison(), Diff: t.diff(), Exception: t.exception(),
 		Intricacy: t.trial.Intricacy(), Family: t.family(),
 	}
-	if t.comparesBatch() {
+	switch {
+	case t.comparesReferences():
+		s.Sides = "- one run, + another"
+	case t.comparesBatch():
 		s.Sides = "- one by one, + together"
 	}
 	s.Notes = t.notes(s.Comparison)
@@ -156,6 +159,11 @@ func (t *teller) story() *report.Story {
 	return s
 }
 
+// comparesReferences reports whether the finding is a difference between two runs of one message at a time.
+func (t *teller) comparesReferences() bool {
+	return t.trial.Experiment != nil && t.trial.Experiment.Erratic
+}
+
 // comparesBatch reports whether the finding is a difference between several messages at once and their reference.
 func (t *teller) comparesBatch() bool {
 	return t.index == 0 && t.trial.Experiment != nil && len(t.differences()) > 0
@@ -175,6 +183,8 @@ func (t *teller) family() string {
 		return racedCall
 	case slices.Contains([]string{"uncommitted", "raced", "overran", "copied"}, f.Cause):
 		return "redone"
+	case f.Cause == "not-consuming" && t.trial.StartedInOutage: // the start needs a fix of its own
+		return "failed-start"
 	case f.Cause == "not-shown" && t.kind.WhenIdle && t.kind.Error != "": // the write has met a connection that the outage has broken
 		return "error-swallowed"
 	case f.Cause == "committed-early", f.Cause == "timer-commit",
@@ -209,6 +219,8 @@ func (t *teller) event() string {
 
 func (t *teller) title(sc scene) string {
 	switch f := t.finding; {
+	case t.comparesReferences():
+		return "without any fault, a message leaves its work in one run and nothing in another"
 	case t.index == 0 && t.rivals != nil:
 		return "without any fault, a race between two handlers " + t.effect()
 	case t.comparesBatch():

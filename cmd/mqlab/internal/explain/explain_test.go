@@ -226,6 +226,10 @@ func TestABatchIsComparedWithItsMessagesOneByOne(t *testing.T) {
 	if !strings.Contains(s.Title, "arrive together") || strings.Contains(s.DiffTitle(), "fault") {
 		t.Errorf("%s: %s", s.Title, s.DiffTitle())
 	}
+	h.Trials[0].Experiment.Erratic = true
+	if s = Tell(h, []evidence.Finding{{Fault: "baseline run", Outcome: evidence.Lost}})[0]; strings.Contains(s.Title+s.DiffTitle(), "together") {
+		t.Errorf("two references are told as %s: %s", s.Title, s.DiffTitle())
+	}
 }
 
 func TestALostUpdateIsBlamedAlthoughOtherTablesDifferToo(t *testing.T) {

@@ -40,7 +40,9 @@ func (r *references) dropped() *trial {
 	for _, runs := range [][2]*isolated.Result{{r.varied, r.base}, {r.base, r.varied}} {
 		with, without := runs[0], runs[1]
 		if c := (comparison{differences: r.noise.Dropped(with.Outcome, without.Outcome)}); c.harm() > 0 {
-			return trialOf(without, c)
+			t := trialOf(without, c)
+			t.Experiment.Erratic = true
+			return t
 		}
 	}
 	return nil
