@@ -366,19 +366,17 @@ func (x *Proxy) Away(away bool) {
 
 func (s side) breakable() bool { return !s.broker && !s.warned }
 
-// AnnounceShutdown ends the program's connections as a broker does that is being stopped, and returns their number.
+// AnnounceShutdown ends the program's connections as a broker does that is being stopped.
 // It leaves a connection alone if its protocol has no such notice.
-func (x *Proxy) AnnounceShutdown() (warned int) {
+func (x *Proxy) AnnounceShutdown() {
 	x.mu.Lock()
 	conns := maps.Clone(x.conns)
 	x.mu.Unlock()
 	for c, s := range conns {
 		a, announces := s.tap.(Announcer)
-		if !announces || !a.AnnounceShutdown() {
+		if !announces || c.SetDeadline(time.Now().Add(noticeTimeout)) != nil || !a.AnnounceShutdown() {
 			continue
 		}
-		warned++
-		c.SetDeadline(time.Now().Add(noticeTimeout)) //nolint:errcheck // fails only if the connection has ended
 		x.mu.Lock()
 		if _, open := x.conns[c]; open {
 			s.warned = true
@@ -386,7 +384,6 @@ func (x *Proxy) AnnounceShutdown() (warned int) {
 		}
 		x.mu.Unlock()
 	}
-	return warned
 }
 
 // Accepted returns the number of connections that were ever made to the proxy.

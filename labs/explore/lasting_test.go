@@ -88,7 +88,7 @@ var endurers = map[string]endurer{
 		charging(1, 500, 0)(c)
 		time.Sleep(100 * time.Hour)
 	}},
-	"sleeps-when-closed": {"the broker is away while the program is idle", stuck("not-consuming"), func(c consumer) {
+	"sleeps-when-closed": {"shuts down", stuck("not-consuming"), func(c consumer) {
 		closed := c.NotifyClose(make(chan *amqp.Error, 1))
 		charging(1, 500, 0)(c)
 		if (<-closed).Code == amqp.ConnectionForced {
@@ -122,7 +122,8 @@ func TestFailuresThatLast(t *testing.T) {
 				test.Lab.Scenario.Test.Outage = shortOutage
 				test.Setup.Choice = history.Choice{Only: []string{p.only}, FailFast: true}
 				verdict := safe // the other failures are conditions
-				if p.cause != none && p.cause != lost("rejected") && strings.Contains(p.only, "away") {
+				counts := strings.Contains(p.only, "away") || p.only == "shuts down"
+				if p.cause != none && p.cause != lost("rejected") && counts {
 					verdict = notSafe
 				}
 				expect(t, test, verdict).expectCauses(t, p.cause)

@@ -63,6 +63,8 @@ type Traits struct {
 	NewGroups bool `json:"newGroups,omitempty"`
 	// Declared is set if the program declares the source when it starts, and may purge the source then.
 	Declared bool `json:"declared,omitempty"`
+	// Announces is set if the broker tells its clients when it shuts down.
+	Announces bool `json:"announces,omitempty"`
 	// Multiplexed is set if a single connection is enough for a consumer.
 	Multiplexed bool `json:"multiplexed,omitempty"`
 	// Requests is set if each message begins as a request to the program, and Retries if the caller

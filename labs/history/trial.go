@@ -38,9 +38,7 @@ type Trial struct {
 	// Outage is how long a server was away. Outlasted is set if a request was still open by then.
 	Outage    time.Duration `json:"outage,omitempty"`
 	Outlasted bool          `json:"outlasted,omitempty"`
-	// Announced is set if the broker began its outage with the notice of a shutdown. StartedInOutage is set if the
-	// program was restarted during an outage, and was still running at its end.
-	Announced       bool `json:"announced,omitempty"`
+	// StartedInOutage is set if the program was restarted during an outage, and was still running at its end.
 	StartedInOutage bool `json:"startedInOutage,omitempty"`
 	// Retried is how long the program kept trying in an extended outage.
 	Retried time.Duration `json:"retried,omitempty"`

@@ -76,7 +76,7 @@ func (v *view) whyTroubled(i int) (c *cause, detail string) {
 	case t.StartedInOutage && s.Unsubscribed:
 		return failedStart, ""
 	case s.Restarted:
-	case t.Announced && s.Unsubscribed:
+	case kind == fault.BrokerShutdown && s.Unsubscribed:
 		return closedByBroker, ""
 	case kind == fault.Cancel && s.Unsubscribed:
 		return cancelled, ""

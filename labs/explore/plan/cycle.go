@@ -65,7 +65,7 @@ func triesHandler(f Fault) bool {
 	if f.Halt.Fetching || f.Halt.Before == moment.Delivery { // strikes before any handler
 		return false
 	}
-	return !ofKind(fault.SendAgain, fault.Twin, fault.Scale, fault.IdleOutage, fault.ExtendedOutage)(f)
+	return !ofKind(fault.SendAgain, fault.Twin, fault.Scale, fault.IdleOutage, fault.BrokerShutdown, fault.ExtendedOutage)(f)
 }
 
 // Reorderings returns the faults in which an earlier message of a life cycle comes after a later one.

@@ -33,7 +33,7 @@ func likeAnError(f Fault, steps moment.Line, i int) Fault {
 }
 
 // LongOutages returns three outages for each server of the work, and for the source: a minute while the program is
-// idle, a minute during the work, and one that lasts while the program retries.
+// idle, a minute during the work, and one that lasts while the program retries. It adds the broker's orderly shutdown.
 func LongOutages(p *history.Profile) (faults []Fault) {
 	if !p.Traced() {
 		return nil
@@ -48,6 +48,10 @@ func LongOutages(p *history.Profile) (faults []Fault) {
 	}
 	if place, uses := atTheBroker(p, steps); uses { // first, because it leaves the pools intact
 		add("the broker", place)
+		if p.Source.Announces {
+			faults = append(faults, place.as(fault.BrokerShutdown))
+			faults[len(faults)-1].Name = "the broker shuts down in order"
+		}
 	}
 	names := map[string]int{}
 	for _, i := range choose.FirstRequests(p, steps) {

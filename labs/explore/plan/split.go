@@ -26,7 +26,7 @@ func families() []family {
 		{14, func(f Fault) bool { return kill(f) && !f.basic }},
 		{9, ofKind(fault.Term, fault.TermGroup)},                                           // the judge compares these two
 		{9, ofKind(fault.Scale, fault.Twin, fault.SendAgain, fault.SendAsNew, fault.Copy)}, // see ConditionsLast
-		{9, ofKind(fault.LongOutage, fault.IdleOutage, fault.ExtendedOutage)},
+		{9, ofKind(fault.LongOutage, fault.IdleOutage, fault.BrokerShutdown, fault.ExtendedOutage)},
 		{7, kill},
 		{6, ofKind(fault.Outage, fault.OutageKill)},
 		{6, ofHazard(fault.Connection)},

@@ -22,7 +22,7 @@ type queue struct {
 
 func (q *queue) Traits() history.Traits {
 	t := q.traits()
-	t.Gone, t.Declared, t.Multiplexed = history.Dropped, true, true
+	t.Gone, t.Declared, t.Multiplexed, t.Announces = history.Dropped, true, true, true
 	return t
 }
 

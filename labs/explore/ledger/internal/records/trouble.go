@@ -46,10 +46,9 @@ func (t *target) cause(kind fault.Trouble) {
 }
 
 // announcer is a Proxy that can end connections in the way of a broker that shuts down.
-type announcer interface{ AnnounceShutdown() int }
+type announcer interface{ AnnounceShutdown() }
 
-// absent takes away the server of the struck request, or else the source. The broker of an idle program shuts down in
-// order, because the other faults already break its connections.
+// absent takes away the server of the struck request, or else the source.
 func (t *target) absent() {
 	r := t.records
 	switch {
@@ -59,8 +58,8 @@ func (t *target) absent() {
 		}
 		t.disconnect(t.at.Target)
 	case t.at.Verb == moment.Publish || r.Queue.Server == "":
-		if p, announces := r.Proxy.(announcer); announces && r.Current.FaultKind().WhenIdle {
-			r.Current.Announced = p.AnnounceShutdown() > 0
+		if p, announces := r.Proxy.(announcer); announces && r.Current.FaultKind() == fault.BrokerShutdown {
+			p.AnnounceShutdown()
 		}
 		r.Proxy.Away(true)
 		t.Sever()
