@@ -28,7 +28,7 @@ func (n Noise) LearnBackground(plain, varied *Outcome) Noise {
 			}
 		}
 	}
-	n.background, n.restarts = found, varied.Files
+	n.background, n.restarted = found, b
 	return n
 }
 
@@ -76,6 +76,8 @@ func shapeOf(value string) (shape string) {
 	return shape
 }
 
+func sameShape(a, b string) bool { return shapeOf(a) == shapeOf(b) }
+
 // adds reports whether the idle program adds such a row.
 func (b background) adds(r *row) bool {
 	return b.addsSome(r, func(h habit) bool { return h.matches(r) })
@@ -83,7 +85,6 @@ func (b background) adds(r *row) bool {
 
 // resembles reports whether a row differs only in its numbers from one that the idle program adds.
 func (b background) resembles(r *row) bool {
-	sameShape := func(a, b string) bool { return shapeOf(a) == shapeOf(b) }
 	return b.addsSome(r, func(h habit) bool { return maps.EqualFunc(r.Values, h.fixed, sameShape) })
 }
 

@@ -64,11 +64,15 @@ func (n Noise) Compare(reference, got, seeded *Outcome) []Difference {
 	return ordered(c.found)
 }
 
-// Dropped lists the rows of the messages that have left work in one run without a fault, and no trace in another.
+// Dropped lists the rows of the messages that have left work in one run without a fault, and no trace in another. It lists
+// nothing if the latter has no trace of any message.
 func (n Noise) Dropped(with, without *Outcome) []Difference {
 	n.uneven = nil
 	c := &comparison{Noise: n, want: n.stateOf(with, without), got: n.stateOf(without, with)}
 	traced := ownersOf(c.got.all())
+	if traced == nil {
+		return nil
+	}
 	for _, p := range placesOf(with) {
 		for _, r := range c.want.rows[p] {
 			if isWork := r.owner != "" && !r.untouched; isWork && !slices.Contains(traced, r.owner) {

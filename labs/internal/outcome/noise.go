@@ -46,7 +46,7 @@ type Noise struct {
 	masks      map[slot]mask
 	uneven     []slot // without a column for a whole table
 	background background
-	restarts   []string      // the files that the idle program changes when it stops and starts
+	restarted  *state        // the idle program after a further start; nil until that is known
 	counters   []Counter     // that only supply IDs
 	offsets    map[slot]bool // the columns that hold the offsets of a topic
 	written    map[slot]bool // the columns and the tables that a message changes at any time

@@ -48,6 +48,7 @@ type Outcome struct {
 	Sessions     []int     // the IDs of its connections to databases
 	Offsets      []int64   // of the last delivery from each partition, sorted
 	Files        []string  // the general names of all that the program has changed on its way, its starts included
+	Removed      []string  // those of Files that it has removed or renamed
 }
 
 // Add adds some changes to a place.

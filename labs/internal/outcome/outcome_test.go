@@ -203,15 +203,21 @@ func TestOnlyAFileLikeThoseOfTheReferenceIsTemporary(t *testing.T) {
 		return o
 	}
 	idle := run(2)
-	idle.Files = []string{"stopped"}
-	reference := work(1, "out/tmpqx.part", "out/.orders.wk", "/tmp/kfj/draft")
+	idle.Add(Place{Name: "refunds.csv"}, file("refunds.csv", "kind,amount"))
+	reference := work(1, "out/tmpqx.part", "out/.orders.wk", "/tmp/job-kfj/page-a.pdf", "refunds.csv")
+	reference.Removed = []string{"lock"}
 	noise := noNoise().LearnBackground(run(1), idle).LearnPath(nil, reference)
+	restarted := work(3, "refunds.csv")
+	restarted.Add(Place{Name: "refunds.csv"}, file("refunds.csv", "kind,amount"))
+	if text := describe(noise.Compare(reference, restarted, nil)); text != "" {
+		t.Errorf("the line of a start: got %q", text)
+	}
 	for path, temporary := range map[string]bool{
-		"lock": true, "stopped": true, "out/tmpzy.part": true, "out/.orders.ab": true, "/tmp/uwe/draft": true,
-		"out/refund.txt": false, "payouts": false, "tmpzy.part": false, "/tmp/uwe/refund": false,
+		"lock": true, "out/tmpzy.part": true, "out/.orders.ab": true, "/tmp/job-uwe/page-b.pdf": true,
+		"out/refund.txt": false, "payouts": false, "refunds.csv": false, "archive/tmpzy.part": false, "/tmp/job-uwe/refund": false,
 	} {
 		for _, line := range []string{"refund", "refund " + first} {
-			got := work(3, path)
+			got := work(3, path, "refunds.csv")
 			got.Add(Place{Name: path}, file(path, line))
 			if text := describe(noise.Compare(reference, got, nil)); (text == "") != temporary {
 				t.Errorf("%s with %q: got %q", path, line, text)
@@ -224,7 +230,7 @@ func TestAFileWithAMessageIsNoDraftIfTheWorkLeavesNoFile(t *testing.T) {
 	t.Parallel()
 	const order = `orders {"id":"$1"}`
 	reference, got := run(1, order), run(3, order)
-	reference.Files = []string{"payouts.txt"}
+	reference.Removed = []string{"payouts.txt"}
 	got.Add(Place{Name: "payouts.txt"}, Table{Kind: labs.ProbeFile, After: []store.Row{RowOf([]byte(`{"path":"payouts.txt","line":"refund ` + first + `"}`))}})
 	if text := describe(learned([]string{order}, nil).Compare(reference, got, nil)); !strings.HasPrefix(text, "+? ") {
 		t.Errorf("got %q", text)

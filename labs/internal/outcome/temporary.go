@@ -10,12 +10,12 @@ import (
 )
 
 // isTemporary reports whether an extra file is one that a fault has kept the program from removing. That needs evidence:
-// without a fault, the program must write such a file too.
+// without a fault, the program must remove such a file, or write the same at each start.
 func (c *comparison) isTemporary(r *row) bool {
 	switch {
 	case c.written[slot{Place: r.place}]:
 		return true
-	case !c.isUsualFile(r.place.Name):
+	case !c.isDraft(r.place.Name) && !c.comesWithAStart(r):
 		return false
 	case r.owner == "":
 		return true
@@ -26,25 +26,41 @@ func (c *comparison) isTemporary(r *row) bool {
 	return leavesFiles && !strings.Contains(r.Values["path"], r.owner)
 }
 
-// isUsualFile reports whether a run without a fault has changed a file of that name, or one with another random name.
-func (c *comparison) isUsualFile(name string) bool {
-	return slices.Contains(c.restarts, name) || slices.ContainsFunc(c.want.Files, func(usual string) bool {
-		isRandom := !slices.Contains(c.got.Files, usual)
-		return usual == name || isRandom && sameButForAName(usual, name)
-	})
+// isDraft reports whether the reference has removed a file of that name, or has had one with another random name.
+func (c *comparison) isDraft(name string) bool {
+	isVariant := func(usual string) bool { return isRandomVariant(usual, name, c.got.Files) }
+	return slices.Contains(c.want.Removed, name) || slices.ContainsFunc(c.want.Files, isVariant)
 }
 
-// sameButForAName reports whether two paths differ only in one element, and there only before or after the last dot.
-func sameButForAName(a, b string) bool {
-	as, bs := strings.Split(a, "/"), strings.Split(b, "/")
+// comesWithAStart reports whether a start of the idle program leaves such a line, as in a file with its process ID.
+func (c *comparison) comesWithAStart(r *row) bool {
+	if c.restarted == nil {
+		return false
+	}
+	return slices.ContainsFunc(c.restarted.rows[r.place], func(o *row) bool { return maps.EqualFunc(r.Values, o.Values, sameShape) })
+}
+
+// isRandomVariant reports whether a path is like a usual one but for random names. A name is random if none of the files
+// of the other run has it. The names may differ before or after their last dot.
+func isRandomVariant(usual, path string, others []string) bool {
+	as, bs := strings.Split(usual, "/"), strings.Split(path, "/")
 	if len(as) != len(bs) {
 		return false
 	}
-	for i, x := range as {
-		if y := bs[i]; x != y {
-			sameStem := strings.TrimSuffix(x, filepath.Ext(x)) == strings.TrimSuffix(y, filepath.Ext(y))
-			return (sameStem || filepath.Ext(x) == filepath.Ext(y)) && slices.Equal(as[i+1:], bs[i+1:])
+	for i, a := range as {
+		if a == bs[i] {
+			continue
+		}
+		prefix := strings.Join(as[:i+1], "/")
+		recurs := slices.ContainsFunc(others, func(o string) bool { return o == prefix || strings.HasPrefix(o, prefix+"/") })
+		if recurs || !sameStemOrExtension(a, bs[i]) {
+			return false
 		}
 	}
-	return true
+	return usual != path
+}
+
+func sameStemOrExtension(a, b string) bool {
+	x, y := filepath.Ext(a), filepath.Ext(b)
+	return x == y || strings.TrimSuffix(a, x) == strings.TrimSuffix(b, y)
 }

@@ -34,18 +34,16 @@ func requireWork(h *history.History) error {
 	return obstacle.Errorf("the message changes nothing%s; check the message and --ignore, or create its rows with --seed", lastQuestion(h.Profile.One))
 }
 
-// dropped returns a run without a fault in which a message has left none of the work that it leaves in another, or nil.
-// Two listeners that share a queue by mistake do that.
+// dropped returns the plain reference if it has done some of its messages, and has dropped one that the other reference
+// has done. Two listeners that share a queue by mistake do that. The other way round, the later clock may be the reason.
 func (r *references) dropped() *trial {
-	for _, runs := range [][2]*isolated.Result{{r.varied, r.base}, {r.base, r.varied}} {
-		with, without := runs[0], runs[1]
-		if c := (comparison{differences: r.noise.Dropped(with.Outcome, without.Outcome)}); c.harm() > 0 {
-			t := trialOf(without, c)
-			t.Experiment.Erratic = true
-			return t
-		}
+	c := comparison{differences: r.noise.Dropped(r.varied.Outcome, r.base.Outcome)}
+	if c.harm() == 0 {
+		return nil
 	}
-	return nil
+	t := trialOf(r.base, c)
+	t.Experiment.Erratic = true
+	return t
 }
 
 // lastQuestion names the request after which the program has given up on a message.

@@ -38,7 +38,8 @@ func (r *Run) changes(ctx context.Context) (f findings, _ error) {
 	}
 	f.Began, f.Ended, f.Sessions = r.began, r.now(), d.Sessions
 	r.watch.with(func() {
-		f.Processes, f.Files = slices.Collect(maps.Keys(r.watch.threads)), slices.Collect(maps.Keys(r.watch.ever))
+		f.Processes = slices.Collect(maps.Keys(r.watch.threads))
+		f.Files, f.Removed = slices.Collect(maps.Keys(r.watch.ever)), slices.Collect(maps.Keys(r.watch.removed))
 	})
 	r.Ledger.With(func(records *ledger.Records) { addTraffic(&f.Outcome, records) })
 	for _, c := range d.Changes {

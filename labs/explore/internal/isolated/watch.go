@@ -1,7 +1,6 @@
 package isolated
 
 import (
-	"cmp"
 	"context"
 	"path/filepath"
 	"sync"
@@ -18,6 +17,7 @@ type watch struct {
 	mu        sync.Mutex
 	files     map[string]bool // the general names of those that the program has changed since its first start
 	ever      map[string]bool // the same, from the beginning of the run
+	removed   map[string]bool // or renamed, at any time
 	logs      map[string]bool
 	threads   map[int]bool
 	last      map[string]change // by the number of a message
@@ -63,9 +63,7 @@ func (w *watch) lastChange(number string) (c change) {
 func (r *Run) note(ctx context.Context, m moment.Moment) {
 	w, look := &r.watch, false
 	w.with(func() {
-		if isFile := m.Verb != moment.Send && m.Verb != moment.Publish; isFile {
-			w.ever[store.Family(m.Target)], w.ever[store.Family(cmp.Or(m.From, m.Target))] = true, true
-		}
+		w.addFile(m)
 		if w.files != nil {
 			w.add(m, change{r.Clock.Now(), r.skipped()})
 			look = w.following && m.TakesEffect() && len(w.looks) < timing.MostPoints
@@ -79,6 +77,18 @@ func (r *Run) note(ctx context.Context, m moment.Moment) {
 	if found, err := r.changes(ctx); err == nil {
 		w.with(func() { w.looks = append(w.looks, &found.Outcome) })
 	}
+}
+
+func (w *watch) addFile(m moment.Moment) {
+	switch m.Verb {
+	case moment.Send, moment.Publish:
+		return
+	case "remove":
+		w.removed[store.Family(m.Target)] = true
+	case "rename":
+		w.ever[store.Family(m.From)], w.removed[store.Family(m.From)] = true, true
+	}
+	w.ever[store.Family(m.Target)] = true
 }
 
 func (w *watch) add(m moment.Moment, now change) {

@@ -128,7 +128,7 @@ type Run struct {
 // and the result so far.
 func (w *World) Perform(ctx context.Context, k Knowledge, task Task) (result *Result, _ error) {
 	err := w.Drive(ctx, w.Box, k.Engine, func(ctx context.Context, e *Engine) error {
-		r := &Run{Engine: e, box: w.Box, next: k.First, watch: watch{ever: map[string]bool{}}}
+		r := &Run{Engine: e, box: w.Box, next: k.First, watch: watch{ever: map[string]bool{}, removed: map[string]bool{}}}
 		r.connect(k)
 		err := e.Supervisor.Connect(ctx)
 		if err == nil {

@@ -126,3 +126,8 @@ buffer-survives-rebalance:
   inSandbox: true
   line: 'buffer.py:35'
   why: mqlab sees no statement of SQLite, so the first write of the transaction stands in for the repeated one.
+one-group-two-tags:
+  inSandbox: true
+  unsteady: true
+  says: INCONCLUSIVE
+  why: All messages of the first reference may go to the queues of the wrong member, and then seem to change nothing.
