@@ -72,18 +72,26 @@ func (v *view) whyTroubled(i int) (c *cause, detail string) {
 		return loopEnded, cmp.Or(kind.Error, "the fault")
 	case kind.Trouble == fault.Rejection && t.Refusals > 0:
 		return whyFailureStays(t, v.malformed(i))
-	case s.CrashLoop != "", !t.Struck():
-	case t.StartedInOutage && s.Unsubscribed:
-		return failedStart, ""
-	case s.Restarted:
-	case kind == fault.BrokerShutdown && s.Unsubscribed:
-		return closedByBroker, ""
-	case kind == fault.Cancel && s.Unsubscribed:
-		return cancelled, ""
-	case kind == fault.RefuseCommit && s.Circling == nil:
-		return dismissed, ""
+	case s.CrashLoop == "" && t.Struck():
+		return whyNotConsuming(t), ""
 	}
 	return nil, ""
+}
+
+// whyNotConsuming returns the cause for a running program that takes no messages since its trouble, or nil.
+func whyNotConsuming(t *history.Trial) *cause {
+	switch s, kind := t.Stall, t.FaultKind(); {
+	case t.StartedInOutage && s.Unsubscribed:
+		return failedStart
+	case s.Restarted:
+	case kind == fault.BrokerShutdown && s.Unsubscribed:
+		return closedByBroker
+	case kind == fault.Cancel && s.Unsubscribed:
+		return cancelled
+	case kind == fault.RefuseCommit && s.Circling == nil:
+		return dismissed
+	}
+	return nil
 }
 
 func whyFailureStays(t *history.Trial, bad *history.Message) (c *cause, detail string) {

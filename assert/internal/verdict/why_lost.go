@@ -58,12 +58,8 @@ func (v *view) whyAcked(t *history.Trial, m *history.Message) (c *cause, detail 
 		return v.whyPassedOver(t)
 	case t.Overlapped && !w.Raced && v.written(m):
 		return overwritten, ""
-	case m.Ending == history.AckedStopping && v.acksFirst(): // the signal has changed nothing about that
-		return v.whyInterrupted(t, m)
-	case m.Ending == history.AckedStopping && kind == fault.TermGroup:
-		return childStopped, v.Profile.StopSignal()
 	case m.Ending == history.AckedStopping:
-		return ackedAtStop, v.Profile.StopSignal()
+		return v.whyAckedAtStop(t, m)
 	case m.Redelivered:
 		return v.whyRedeliveryFailed(m)
 	case w.Erred && kind == fault.KillWorker:
@@ -74,6 +70,17 @@ func (v *view) whyAcked(t *history.Trial, m *history.Message) (c *cause, detail 
 		return v.whyUndone(m), ""
 	}
 	return v.whyInterrupted(t, m)
+}
+
+// whyAckedAtStop is whyAcked for an ack that has followed the signal to stop.
+func (v *view) whyAckedAtStop(t *history.Trial, m *history.Message) (c *cause, detail string) {
+	switch {
+	case v.acksFirst(): // the signal has changed nothing about that
+		return v.whyInterrupted(t, m)
+	case t.FaultKind() == fault.TermGroup:
+		return childStopped, v.Profile.StopSignal()
+	}
+	return ackedAtStop, v.Profile.StopSignal()
 }
 
 // undisturbed reports whether no fault has cut the work for a message short: its instance has lived
