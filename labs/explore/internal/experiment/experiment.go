@@ -166,7 +166,7 @@ func (t *Test) measure(ctx context.Context) error {
 	}
 	if err := requireWork(h); err != nil {
 		lost := r.dropped()
-		if lost == nil {
+		if lost == nil || t.Judge(historyOf(h, lost))[0].Outcome != evidence.Lost { // no fault may run without work to compare
 			return err
 		}
 		h.State.Gaps, t.base, t.trials = nil, h, []*trial{lost}
