@@ -20,10 +20,17 @@ func (t *teller) comparison() *report.Comparison {
 		return &report.Comparison{Left: "one handler", Right: "another handler", Rows: abridged(t.raceRows())}
 	case t.rivals != nil:
 		return &report.Comparison{Left: "one instance", Right: "another instance", Rows: abridged(t.raceRows())}
-	case t.steps.Own == nil, t.kind.Spoils() && t.finding.Outcome != evidence.Lost:
+	case t.steps.Own == nil, t.kind.Spoils() && t.finding.Outcome != evidence.Lost, t.repeatsUnseen():
 		return nil
 	}
 	return &report.Comparison{Message: t.subject.ID, Left: "without the fault", Right: "with the fault", Rows: abridged(joined(folded(t.rows())))}
+}
+
+// repeatsUnseen reports whether an earlier message was duplicated by writes that do not mention it. The columns would
+// show those writes as left out.
+func (t *teller) repeatsUnseen() bool {
+	repeated := t.subject.Trial != t.index && t.finding.Outcome == evidence.Duplicated
+	return repeated && !slices.ContainsFunc(t.steps.Own, steps.Step.Works)
 }
 
 // rows holds the subject's steps against the path.
