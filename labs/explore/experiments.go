@@ -121,6 +121,7 @@ func compareFirst(test *labs.Test) {
 
 func (p *parts) forRun(e *Engine) *isolated.Engine {
 	x := p.scheduler
+	x.World.Experiment = true
 	return &isolated.Engine{
 		Scenario: e.Scenario, Setup: p.setup, Profile: p.profile, Course: p.course, Hide: p.hide, Ledger: p.ledger, Source: e.Source,
 		Clock: p.clock, Loop: p.loop, Supervisor: p.supervisor, Comparer: p.comparer, Prober: p.prober, Totals: p.totals,

@@ -79,6 +79,10 @@ var bookkeepers = map[string]bookkeeper{
 	"forgets-earlier-starts": {
 		steps: []string{addOrder}, sweep: "DELETE FROM orders WHERE owner <> $pid", only: "before the ack", probed: notSafe, alone: notSafe,
 	},
+	"forgets-unnoticed": { // the second step has put each number into the journal, so the sweep writes nothing new
+		steps: []string{addOrder, "UPDATE orders SET status = 'sent' WHERE id = '$id'"}, sweep: "DELETE FROM orders WHERE owner <> $pid",
+		only: "before the ack", probed: notSafe, alone: notSafe,
+	},
 	"keeps-the-latest-rows": {
 		steps: []string{addOrder}, sweep: "DELETE FROM orders WHERE rowid < (SELECT max(rowid) - 12 FROM orders)", only: "before the ack",
 		probed: safe, alone: safe,

@@ -60,7 +60,11 @@ func (w *World) noteStall(stall *history.Stall) {
 func (w *World) settleForGood(ctx context.Context, skipped time.Duration, trials []*ledger.Trial) (history.Horizon, error) {
 	w.Ledger.With(func(r *ledger.Records) { r.Clocks.Sweeps = nil })
 	rested := w.Clock.Now()
-	h, err := w.Waiter.Settle(ctx, wait.Settling{Trials: trials, Skipped: skipped})
+	settling := wait.Settling{Trials: trials, Skipped: skipped}
+	if !w.Experiment { // only the age at which rows vanish tells a loss from a clean-up
+		settling.Look = w.Prober.LookAfterSkips
+	}
+	h, err := w.Waiter.Settle(ctx, settling)
 	h.Reached += w.Profile.Settle
 	if err != nil || w.Profile.Settle > 0 {
 		return h, err

@@ -28,6 +28,7 @@ import (
 // World is the inject.World of a test in place.
 type World struct {
 	Patience   time.Duration
+	Experiment bool // the world serves a single run, whose reference shows which rows should last
 	Profile    *history.Profile
 	Course     *history.Course
 	Progress   *progress.Reporter
