@@ -149,10 +149,10 @@ func openJobQueue() jobQueue {
 	return jobQueue{redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS"), Username: os.Getenv("LOGIN"), Password: os.Getenv("LOGIN"), MaxRetries: -1}), context.Background(), lease}
 }
 
-// keepBusy occupies Redis for 0.3 s.
+// keepBusy occupies Redis for longer than mqlab waits for an ordinary reaction.
 const keepBusy = `local function now() local t = redis.call('TIME') return t[1] + t[2] / 1e6 end
 local began = now()
-repeat until now() > began + 0.3
+repeat until now() > began + 1.5
 return 1`
 
 const fetchJob = `-- Fetch a job

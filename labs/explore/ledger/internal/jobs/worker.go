@@ -15,6 +15,8 @@ import (
 
 // Worker follows an instance that takes jobs.
 type Worker struct {
+	Polled bool // it has made a request that a resting worker makes too
+
 	queue   *Queue
 	handler *work.Handler
 	jobs    map[*work.Item]*Job // that the worker has fetched
@@ -89,6 +91,7 @@ func (w *Worker) Asks(m moment.Moment, data []byte, t Trial) (_ moment.Moment, p
 		m.Chore = false
 	}
 	m = w.inTransaction(m)
+	w.Polled = w.Polled || w.queue.chores.isPoll(m)
 	for _, it := range w.handler.Hand {
 		if job, fetched := w.jobs[it]; fetched { // otherwise it has come as a request
 			job.requested(m, it.Number)

@@ -116,6 +116,9 @@ func (r *Records) Rest(delivery time.Time) bool {
 // Resting reports whether a worker has come to rest, and has had no job since. It needs the lock.
 func (i *Instance) Resting() bool { return i.handler.Resting }
 
+// Polled reports whether a worker has got far enough in its start to ask for jobs. It needs the lock.
+func (i *Instance) Polled() bool { return i.worker.Polled }
+
 // Untouched reports whether no worker has got or mentioned a job since a time.
 func (r *Records) Untouched(number string, since time.Time) bool {
 	m := r.messages[number]
