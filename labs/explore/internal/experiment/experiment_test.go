@@ -110,3 +110,16 @@ func TestAnExtraRowWithoutANumberJoinsTheMessageThatWasDoneAgain(t *testing.T) {
 		}
 	}
 }
+
+func TestTimeLeftEndsWithTheBudget(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	r := &runner{test: new(Test), slots: make(chan struct{}, 2), began: now.Add(-time.Minute), ended: 2}
+	if left := r.left(now, 40); left < 19*time.Minute {
+		t.Errorf("38 faults of 30s each have %s left", left)
+	}
+	r.test.Deadline = now.Add(3 * time.Minute)
+	if left := r.left(now, 40); left != 3*time.Minute {
+		t.Errorf("%s are left of a budget that ends in 3m", left)
+	}
+}

@@ -138,11 +138,21 @@ func (r *runner) begin(ctx context.Context, f plan.Fault) (notTried string) {
 	}
 	r.begun++
 	p := progress.Progress{Phase: progress.Injecting, Name: f.Name, Number: r.begun, Planned: max(r.expected, r.queued, r.begun)}
-	if r.ended >= cap(r.slots) {
-		p.Left = timing.Left(time.Since(r.began), r.ended, p.Planned)
-	}
+	p.Left = r.left(time.Now(), p.Planned)
 	r.test.Progress(p)
 	return ""
+}
+
+// left estimates the rest of the test. It is 0 until each world has ended a fault. It needs the lock.
+func (r *runner) left(now time.Time, planned int) time.Duration {
+	if r.ended < cap(r.slots) {
+		return 0
+	}
+	left := timing.Left(now.Sub(r.began), r.ended, planned)
+	if r.test.Deadline.IsZero() {
+		return left
+	}
+	return min(left, r.test.Deadline.Sub(now))
 }
 
 func (r *runner) end(ctx context.Context, t *trial) {
