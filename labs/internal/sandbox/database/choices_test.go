@@ -61,3 +61,16 @@ func TestNamedIn(t *testing.T) {
 		}
 	}
 }
+
+func TestMongoPasswordInVariables(t *testing.T) {
+	for variable, want := range map[string]string{
+		"MONGO_PASSWORD=word": "word", "APP_MONGO_PASS=word": "word", "mongodbPW=word": "word", "mongoPassword=word": "word",
+		"MONGO_COMPASS=on": "", "REDIS_PASSWORD=word": "",
+	} {
+		server := mongodb{new(Server)}
+		server.Logins = &Logins{Variables: []string{variable}}
+		if got := server.passwordOf("shop"); got != want {
+			t.Errorf("%s gives the password %q, want %q", variable, got, want)
+		}
+	}
+}

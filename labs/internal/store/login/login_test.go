@@ -31,6 +31,7 @@ func TestPasswordGoesOnlyToItsServer(t *testing.T) {
 		sent             bool
 	}{
 		{"DB_PASSWORD=word", "", true},
+		{"dbPW=word", "", true},
 		{"SPRING_DATASOURCE_PASSWORD=word", "", true},
 		{"PROD_DB_PASSWORD=word", "", false},
 		{"PROD_DB_PASSWORD=word PROD_DB_PORT=5433", "", false},

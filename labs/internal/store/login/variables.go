@@ -73,7 +73,7 @@ type group struct {
 func (v Variables) groups(ctx context.Context, target string, kind labs.ProbeKind) (groups []group) {
 	// A framework's own prefix is no label.
 	parts := regexp.MustCompile(`^((?:SPRING_(?:DATA_)?|QUARKUS_)?(.*_)??(?:` + products[kind].words + `))_?` +
-		`(HOSTS?|HOSTNAME|SERVER|ADDR|ADDRESS|(?:JDBC_)?URL|URI|DSN|PORT|USER|USERNAME|PASS|PASSWORD|PASSWD|PWD|AUTH|NAME|DB|DATABASE)$`)
+		`(HOSTS?|HOSTNAME|SERVER|ADDR|ADDRESS|(?:JDBC_)?URL|URI|DSN|PORT|USER|USERNAME|PASS|PASSWORD|PASSWD|PWD|PW|AUTH|NAME|DB|DATABASE)$`)
 	for name, value := range v.all() {
 		m := parts.FindStringSubmatch(strings.ToUpper(name))
 		if m == nil {
@@ -88,7 +88,7 @@ func (v Variables) groups(ctx context.Context, target string, kind labs.ProbeKin
 			g.port = value
 		case "USER", "USERNAME":
 			g.user = cmp.Or(g.user, value)
-		case "PASS", "PASSWORD", "PASSWD", "PWD", "AUTH":
+		case "PASS", "PASSWORD", "PASSWD", "PWD", "PW", "AUTH":
 			g.passwords = append(g.passwords, value)
 		case "NAME", "DB", "DATABASE":
 			if kind != labs.ProbeRedis && g.database == "" {
