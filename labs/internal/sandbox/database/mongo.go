@@ -115,7 +115,7 @@ func (m mongodb) admit(ctx context.Context, a Account) error {
 	})
 }
 
-var mongoPassword = lazy.Regexp(`(?i)^\w*MONGO\w*(?:PASSWORD|(?:_|DB)(?:PASS|PWD?))=(.+)`)
+var mongoPassword = lazy.Regexp(`(?i)^\w*MONGO\w*(?:PASSWORD|PASSWD|PW|_PASS|_PWD)=(.+)`)
 
 // passwordOf returns the password that a user probably has, or "".
 func (m mongodb) passwordOf(user string) (password string) {
