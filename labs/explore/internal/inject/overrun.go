@@ -42,7 +42,8 @@ func (a *attempt) requeuedByStart(ctx context.Context) bool {
 	if a.Profile.Jobs.Lease > 0 {
 		return false
 	}
-	if latest := a.Supervisor.Latest(); a.Profile.Source.Jobs {
+	if a.Profile.Source.Jobs {
+		latest := a.Supervisor.Latest()
 		a.until(ctx, forSecond, timing.ShortPatience(a.Profile), func() bool { return latest.Polled() || latest.Ended() || a.redelivered() })
 	}
 	a.Loop.Await(ctx, forSecond, timing.Reaction, func(loop.State) loop.Action { return loop.Stop().AtRest() })

@@ -28,7 +28,7 @@ import (
 // World is the inject.World of a test in place.
 type World struct {
 	Patience   time.Duration
-	Experiment bool // the world serves a single run, whose reference shows which rows should last
+	Experiment bool // an experiment uses the world for one run, and compares its result with a reference
 	Profile    *history.Profile
 	Course     *history.Course
 	Progress   *progress.Reporter

@@ -15,7 +15,7 @@ import (
 
 // Worker follows an instance that takes jobs.
 type Worker struct {
-	Polled bool // it has made a request that a resting worker makes too
+	Polled bool // it has made a request that a resting worker makes too, so its start is over
 
 	queue   *Queue
 	handler *work.Handler

@@ -116,7 +116,7 @@ func (r *Records) Rest(delivery time.Time) bool {
 // Resting reports whether a worker has come to rest, and has had no job since. It needs the lock.
 func (i *Instance) Resting() bool { return i.handler.Resting }
 
-// Polled reports whether a worker has got far enough in its start to ask for jobs. It needs the lock.
+// Polled reports whether a worker has made a request that a resting worker makes too. It needs the lock.
 func (i *Instance) Polled() bool { return i.worker.Polled }
 
 // Untouched reports whether no worker has got or mentioned a job since a time.
