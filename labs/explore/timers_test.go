@@ -24,6 +24,9 @@ import (
 // longDelay is far more than a fault takes on a busy machine.
 const longDelay = time.Minute
 
+// The slow service answers in two pieces.
+const untilHead, untilBody = 100 * time.Millisecond, 200 * time.Millisecond
+
 func init() {
 	// The last step follows the probed work, and no nudge makes it come sooner. The handler is so slow that
 	// the last step of one message falls into the middle of the next message's pause.
@@ -34,16 +37,14 @@ func init() {
 			go byTheWallClock(600*time.Millisecond, func() { claim(id) })
 		})
 	}
-	// The relay gives up on an event if its timeout fires.
+	// The relay gives up on an event if its timeout fires before the answer is even due. A busy machine can cause a later one.
 	sleepers["calls-a-slow-service"] = func(c consumer) {
 		c.outbox(500*time.Millisecond, func(id string) {
-			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-			defer cancel()
-			if answer, err := http.DefaultClient.Do(must(http.NewRequestWithContext(ctx, "GET", os.Getenv("SERVICE")+id, nil))); err == nil {
-				if _, err = io.ReadAll(answer.Body); err == nil {
-					check(appendOnce(id))
-				}
-				check(answer.Body.Close())
+			due := time.Now().Round(0).Add(untilHead + untilBody) // by the wall clock
+			if callService(id) == nil {
+				check(appendOnce(id))
+			} else if time.Now().After(due) {
+				return
 			}
 			claim(id)
 		})
@@ -67,6 +68,17 @@ func init() {
 			o.ack()
 		})
 	}
+}
+
+func callService(id string) error {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	answer, err := http.DefaultClient.Do(must(http.NewRequestWithContext(ctx, "GET", os.Getenv("SERVICE")+id, nil)))
+	if err != nil {
+		return err
+	}
+	_, err = io.ReadAll(answer.Body)
+	return errors.Join(err, answer.Body.Close())
 }
 
 // byTheWallClock is a timer that reads the time of day.
@@ -109,9 +121,9 @@ func TestNudgedInstanceGetsItsRealTimeBeforeItEnds(t *testing.T) {
 func TestNudgesFireNoTimeoutOfARequest(t *testing.T) {
 	t.Parallel()
 	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		time.Sleep(100 * time.Millisecond)
-		w.(http.Flusher).Flush() // the body follows later
-		time.Sleep(200 * time.Millisecond)
+		time.Sleep(untilHead)
+		w.(http.Flusher).Flush()
+		time.Sleep(untilBody)
 	}))
 	defer service.Close()
 	expect(t, relayTest(t, "calls-a-slow-service", "SERVICE="+service.URL+"/"), safe)

@@ -54,6 +54,7 @@ type run struct {
 	began    time.Time
 	wall     time.Time // began, on the program's clock
 	meter    rest.Meter
+	sampled  time.Time       // when the latest sample began
 	watching time.Time       // since when the loop has been waiting for rest
 	exit     <-chan struct{} // of the latest instance, while it runs
 	ranAhead bool
@@ -130,6 +131,10 @@ func (r *run) patience() time.Duration {
 func (l *Loop) perform(ctx context.Context, r *run, a Action) error {
 	switch a.verb {
 	case skip:
+		if l.hasWoken(r, a) {
+			r.meter = rest.Meter{}
+			return nil
+		}
 		return l.skip(ctx, r, a)
 	case watch:
 		l.watch(ctx, r)
@@ -161,11 +166,21 @@ func (l *Loop) sleep(ctx context.Context, r *run, d time.Duration) {
 // watch takes a sample. No event says that a thread has gone to sleep, so the loop polls, and less often as time goes by.
 func (l *Loop) watch(ctx context.Context, r *run) {
 	const shortestPause = timing.Tick / 8
-	r.watching = cmp.Or(r.watching, r.state.Now)
+	r.watching, r.sampled = cmp.Or(r.watching, r.state.Now), l.clock.Now()
 	r.meter.Add(l.sampler.sample(ctx, r.meter.Lasted(0), r.unrest()))
 	if !r.meter.Lasted(1) {
 		l.sleep(ctx, r, min(timing.Tick, max(shortestPause, r.unrest()/4)))
 	}
+}
+
+// hasWoken takes a last look before a skip. A timer of the program may have fired since the latest sample, and the skip
+// would then fire the timeout of its request. A nudge always gets this look, because it comes amid the work.
+func (l *Loop) hasWoken(r *run, a Action) bool {
+	nudge, stale := r.state.Clock.Choose(a.purpose) == clock.TimersAlone, l.clock.Since(r.sampled) > timing.Tick
+	if !r.state.Resting {
+		return false
+	}
+	return (nudge || stale) && l.sampler.active()
 }
 
 // skip is the only place where a wait moves the clock.

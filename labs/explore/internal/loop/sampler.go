@@ -36,8 +36,7 @@ type span struct{ first, last time.Time }
 // sample looks at the program. A sample that confirms an earlier one also looks at mqlab's servers.
 // A server may never sleep and a poll may never pause, so both count only early in the wait for rest.
 func (s *sampler) sample(ctx context.Context, confirms bool, waited time.Duration) rest.Sample {
-	running := ledger.Read(s.ledger, runningInstances)
-	if slices.ContainsFunc(running, func(i *ledger.Instance) bool { return !i.Idle() }) {
+	if s.awake() {
 		return rest.Sample{Awake: true}
 	}
 	early := waited < timing.ServersReact
@@ -50,6 +49,13 @@ func (s *sampler) sample(ctx context.Context, confirms bool, waited time.Duratio
 	}
 	sample.Requests = ledger.Read(s.ledger, func(r *ledger.Records) int { return r.Queue.Requests })
 	return sample
+}
+
+// active is a short sample, which waits for nothing.
+func (s *sampler) active() bool { return s.awake() || s.calling() }
+
+func (s *sampler) awake() bool {
+	return slices.ContainsFunc(ledger.Read(s.ledger, runningInstances), func(i *ledger.Instance) bool { return !i.Idle() })
 }
 
 func runningInstances(r *ledger.Records) []*ledger.Instance {
