@@ -127,6 +127,8 @@ var workers = map[string]worker{
 		q.eachMoved(func(id string) { check(q.RPush(q.ctx, "done", id).Err()) })
 	}},
 	"worker-requeues-at-start": {only: "slow", cause: duplicated("raced"), run: func(q jobQueue) {
+		// The worker reconnects while it rests, so its login looks like a poll.
+		q.Client = redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS"), MaxRetries: -1, ConnMaxLifetime: time.Minute})
 		check(q.Eval(q.ctx, keepBusy, nil).Err()) // a worker that waits for its server has not finished its start
 		q.eachMoved(func(id string) { check(appendOnce(id)) })
 	}},

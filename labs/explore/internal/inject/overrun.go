@@ -46,7 +46,9 @@ func (a *attempt) requeuedByStart(ctx context.Context) bool {
 		latest := a.Supervisor.Latest()
 		a.until(ctx, forSecond, timing.ShortPatience(a.Profile), func() bool { return latest.Polled() || latest.Ended() || a.redelivered() })
 	}
-	a.Loop.Await(ctx, forSecond, timing.Reaction, func(loop.State) loop.Action { return loop.Stop().AtRest() })
+	a.Loop.Await(ctx, forSecond, timing.Reaction, func(loop.State) loop.Action {
+		return loop.StopIf(a.Clock.AllAsleep()).AtRest() // a busy server may still owe the answer to that poll
+	})
 	return a.holds(a.redelivered)
 }
 

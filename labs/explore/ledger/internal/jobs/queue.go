@@ -31,7 +31,7 @@ func NewQueue() Queue {
 func (q *Queue) Learned() Queue {
 	return Queue{
 		Server: q.Server, JSON: q.JSON, Request: q.Request,
-		chores:     chores{maps.Clone(q.chores.polls), maps.Clone(q.chores.idle)},
+		chores:     chores{maps.Clone(q.chores.polls), maps.Clone(q.chores.idle), q.chores.fetch},
 		unnumbered: unnumbered{fetch: q.unnumbered.fetch, scheduled: q.unnumbered.scheduled, jobs: q.unnumbered.jobs.Shared()},
 	}
 }
@@ -43,13 +43,30 @@ func (q *Queue) mayBeOn(server string) bool { return q.Server == "" || q.Server 
 type chores struct {
 	polls map[string]bool // the names of a resting worker's chores
 	idle  map[string]bool // the shapes of those that are changes, while no job waits
+	fetch string          // the first poll that has brought a job
 }
 
 // isPoll reports whether a resting worker makes a request too.
-func (c chores) isPoll(m moment.Moment) bool { return c.polls[m.Name()] }
+func (c *chores) isPoll(m moment.Moment) bool { return c.polls[m.Name()] }
+
+// asksForJob reports whether a request is the poll that brings jobs. Other polls can come early in a start: a resting
+// worker that reconnects also logs in. If no poll has brought a job, as when it brings only an ID, any poll counts.
+func (c *chores) asksForJob(m moment.Moment) bool {
+	if c.fetch == "" {
+		return c.isPoll(m)
+	}
+	return m.Name() == c.fetch
+}
+
+// learnFetch takes the name of a request that has brought a job.
+func (c *chores) learnFetch(name string) {
+	if c.fetch == "" && c.polls[name] {
+		c.fetch = name
+	}
+}
 
 // learn takes a chore of a resting worker in a trial without a fault.
-func (c chores) learn(m moment.Moment, data []byte, jobWaits bool) {
+func (c *chores) learn(m moment.Moment, data []byte, jobWaits bool) {
 	if len(c.polls) < timing.MostJobSteps {
 		c.polls[m.Name()] = true
 	}
@@ -62,7 +79,7 @@ func (c chores) learn(m moment.Moment, data []byte, jobWaits bool) {
 }
 
 // unusual reports whether a chore is a change that the worker has not made while its queue was empty.
-func (c chores) unusual(m moment.Moment, data []byte) bool {
+func (c *chores) unusual(m moment.Moment, data []byte) bool {
 	if m.Reads || m.Provisional {
 		return false
 	}

@@ -15,18 +15,22 @@ import (
 
 // Worker follows an instance that takes jobs.
 type Worker struct {
-	Polled bool // it has made a request that a resting worker makes too, so its start is over
+	Polled bool // it has asked for a job, so its start is over
 
 	queue   *Queue
 	handler *work.Handler
 	jobs    map[*work.Item]*Job // that the worker has fetched
 	atWork  map[string]bool     // the connections whose transactions have mentioned a job
 	seen    map[string]bool     // the changes since the start or the latest delivery
+	asked   map[string]string   // by connection: the name of the latest request to the queue
 }
 
 // NewWorker returns the worker of a new instance.
 func NewWorker(q *Queue, h *work.Handler) *Worker {
-	return &Worker{queue: q, handler: h, jobs: map[*work.Item]*Job{}, atWork: map[string]bool{}, seen: map[string]bool{}}
+	return &Worker{
+		queue: q, handler: h,
+		jobs: map[*work.Item]*Job{}, atWork: map[string]bool{}, seen: map[string]bool{}, asked: map[string]string{},
+	}
 }
 
 // Trial is what a worker must know of the test in progress.
@@ -60,6 +64,9 @@ func (w *Worker) JobsIn(server string, size int, a requests.Answer, t Trial) []s
 	return t.Matcher.FindEncoded(a.Data)
 }
 
+// GotJobsOn notes that the latest request on a connection has brought jobs.
+func (w *Worker) GotJobsOn(connection string) { w.queue.chores.learnFetch(w.asked[connection]) }
+
 // Take notes the delivery of a job.
 func (w *Worker) Take(j *Job, it *work.Item, now time.Time) {
 	if it.Deliveries > 0 && j.fetcher != w { // within an instance, it may be the next job of a chain
@@ -91,7 +98,8 @@ func (w *Worker) Asks(m moment.Moment, data []byte, t Trial) (_ moment.Moment, p
 		m.Chore = false
 	}
 	m = w.inTransaction(m)
-	w.Polled = w.Polled || w.queue.chores.isPoll(m)
+	w.asked[m.Connection] = m.Name()
+	w.Polled = w.Polled || w.queue.chores.asksForJob(m)
 	for _, it := range w.handler.Hand {
 		if job, fetched := w.jobs[it]; fetched { // otherwise it has come as a request
 			job.requested(m, it.Number)

@@ -78,6 +78,7 @@ func (r Recorder) Received(m moment.Moment, data []byte) (numbers []string) {
 	if q.Request == nil {
 		q.Request = by.decoder.Words(m)
 	}
+	by.worker.GotJobsOn(m.Connection)
 	r.Moved, by.Used = r.now(), true
 	q.Server, q.Fetched = m.Target, r.Moved
 	for _, n := range numbers {
@@ -116,7 +117,7 @@ func (r *Records) Rest(delivery time.Time) bool {
 // Resting reports whether a worker has come to rest, and has had no job since. It needs the lock.
 func (i *Instance) Resting() bool { return i.handler.Resting }
 
-// Polled reports whether a worker has made a request that a resting worker makes too. It needs the lock.
+// Polled reports whether a worker has asked for a job. It needs the lock.
 func (i *Instance) Polled() bool { return i.worker.Polled }
 
 // Untouched reports whether no worker has got or mentioned a job since a time.
