@@ -19,3 +19,15 @@ func TestDeadLetterOfASagaStepHoldsItsMessage(t *testing.T) {
 		}
 	}
 }
+
+func TestStepOfASagaMayFirstArriveAsARedelivery(t *testing.T) {
+	m, tested := Of(new(history.Message)), Circumstances{Tested: true}
+	m.Deliver(&wire.Delivery{From: "payments", Body: []byte("charge")}, tested)
+	m.Publish(wire.Publication{To: "payments", Body: []byte("refund")})
+	refund := &wire.Delivery{From: "payments", Body: []byte("refund"), Redelivered: "true"}
+	for _, want := range []bool{false, true} {
+		if repeated := m.Deliver(refund, tested); repeated != want || m.Owed != 2 || len(m.Published) > 0 {
+			t.Errorf("repeated is %t, with %d acks owed and the events %v; want %t, 2 and none", repeated, m.Owed, m.Published, want)
+		}
+	}
+}

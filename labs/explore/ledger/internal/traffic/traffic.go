@@ -43,6 +43,7 @@ type Circumstances struct {
 
 // Deliver notes a delivery, and reports whether it repeats one that the program has not acknowledged.
 func (m *Log) Deliver(d *wire.Delivery, c Circumstances) (repeated bool) {
+	requeued := m.isRequeued(d)
 	m.noteRead(d.Body)
 	newPart := m.arrives(d)
 	if m.Deliveries == 0 {
@@ -59,13 +60,22 @@ func (m *Log) Deliver(d *wire.Delivery, c Circumstances) (repeated bool) {
 		m.Redelivered = true
 	}
 	m.count(d)
-	requeued := !HasPosition(d) && d.Redelivered == "true"
 	if c.Held || requeued {
 		m.Owed = max(1, m.Owed)
 		return true
 	}
 	m.deliverCopy(d, c.Tested)
 	return false
+}
+
+// isRequeued reports whether a queue repeats a delivery that the proxy has seen. The broker's flag does not prove that:
+// it may have given a saga's next step to a connection that was just ending.
+func (m *Log) isRequeued(d *wire.Delivery) bool {
+	if HasPosition(d) || d.Redelivered != "true" {
+		return false
+	}
+	nextStep := len(d.Body) > 0 && !m.read[string(d.Body)] && m.causeOf(d) >= 0
+	return !nextStep
 }
 
 // deliverCopy notes a further copy, which mqlab or the program has sent.
