@@ -11,7 +11,7 @@ import (
 // Parts of the patterns.
 const (
 	// name matches the end of the name of a variable, flag or key that holds a secret.
-	name = `(?:pass(?:word|wd|phrase)(?:_r[ow])?|(?:\b|_|db|require)pass|(?:[_;]|db)pwd|pw|secret(?:_\w+)?|token|credentials?|cookie|` +
+	name = `(?:pass(?:word|wd|phrase)(?:_r[ow])?|(?:\b|_|db|require)pass|(?-i:Pass|Pwd)|(?:[_;]|db)pwd|pw|secret(?:_\w+)?|token|credentials?|cookie|` +
 		`auth|authorization|(?:api|access|account|private|secret|signing)[_-]?key)`
 	// gap matches the text between a flag and its value, in a command line or a YAML list.
 	gap = `(?:=|['"]?,? +['"]?)`

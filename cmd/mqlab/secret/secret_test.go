@@ -17,6 +17,7 @@ func TestHidden(t *testing.T) {
 		{"amqp://app:Z@host/"}, {"redis://:Z%40Z@host"}, {"amqp://app:Z@Z'Z@host/"}, {"app:Z@tcp(db)/shop"},
 		{"--login", "app:ZZ"}, {"--login=app:Z Z"}, {"--login", "app:Z'Z Z"},
 		{"PGPASSWORD=Z"}, {"DB_PASS=Z 'Z\"\nZ"}, {"--env=STRIPE_KEY=Z Z"}, {"SECRET_KEY_BASE=Z"}, {"MYSQL_PWD=Z"}, {"mongodbPW=Z"}, {"redisPW=Z"},
+		{"mongoPass=Z"}, {"redisPwd=Z"},
 		{"--db-password", "Z"}, {"--token", "ZZ ZZ"}, {"-Dspring.rabbitmq.password=Z"},
 		{"Authorization=Basic Z"}, {"curl -H 'Authorization: Bearer Z' http://host/?api_key=Z&a=b"},
 		{"exec: PGPASSWORD='ZZ ZZ' psql"}, {"host=db password=Z user=app"}, {`{"password": "Z Z"}`},

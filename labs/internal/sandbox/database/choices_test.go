@@ -65,7 +65,7 @@ func TestNamedIn(t *testing.T) {
 func TestMongoPasswordInVariables(t *testing.T) {
 	for variable, want := range map[string]string{
 		"MONGO_PASSWORD=word": "word", "APP_MONGO_PASS=word": "word", "mongodbPW=word": "word", "MONGO_PASSWD=word": "word",
-		"MONGO_COMPASS=on": "", "REDIS_PASSWORD=word": "",
+		"mongoPass=word": "word", "MONGO_COMPASS=on": "", "REDIS_PASSWORD=word": "",
 	} {
 		server := mongodb{new(Server)}
 		server.Logins = &Logins{Variables: []string{variable}}

@@ -115,7 +115,7 @@ func (m mongodb) admit(ctx context.Context, a Account) error {
 	})
 }
 
-var mongoPassword = lazy.Regexp(`(?i)^\w*MONGO\w*(?:PASSWORD|PASSWD|PW|_PASS|_PWD)=(.+)`)
+var mongoPassword = lazy.Regexp(`(?i)^\w*MONGO\w*(?:PASSWORD|PASSWD|PW|_PASS|_PWD|(?-i:Pass|Pwd))=(.+)`)
 
 // passwordOf returns the password that a user probably has, or "".
 func (m mongodb) passwordOf(user string) (password string) {
