@@ -57,11 +57,18 @@ func (n Noise) Compare(reference, got, seeded *Outcome) []Difference {
 		c.compareRows(p)
 	}
 	for _, p := range places {
-		if !slices.ContainsFunc(c.found, func(d Difference) bool { return d.at.Place == p && d.Weight == Harmful }) {
+		if !c.isHarmed(p) {
 			c.compareMasked(p)
+		}
+		if !c.isHarmed(p) {
+			c.compareMetadata(p)
 		}
 	}
 	return ordered(c.found)
+}
+
+func (c *comparison) isHarmed(p Place) bool {
+	return slices.ContainsFunc(c.found, func(d Difference) bool { return d.at.Place == p && d.Weight == Harmful })
 }
 
 // Dropped lists the rows of the messages that have left work in one run without a fault, and no trace in another. It lists

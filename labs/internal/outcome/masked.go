@@ -8,10 +8,7 @@ import (
 // A mask must not swallow the work, so the checks of this file look at the masked tokens of rows that are otherwise equal.
 
 func (c *comparison) compareMasked(p Place) {
-	twins := map[string][]*row{}
-	for _, r := range c.want.rows[p] {
-		twins[r.text] = append(twins[r.text], r)
-	}
+	twins := byText(c.want.rows[p])
 	for _, r := range c.got.rows[p] {
 		if twins[r.text] != nil {
 			c.compareTimes(twins[r.text], r)
@@ -21,6 +18,14 @@ func (c *comparison) compareMasked(p Place) {
 	if t := c.table(p); t.Repeats {
 		c.compareDistinct(p, twins)
 	}
+}
+
+func byText(rows []*row) map[string][]*row {
+	groups := map[string][]*row{}
+	for _, r := range rows {
+		groups[r.text] = append(groups[r.text], r)
+	}
+	return groups
 }
 
 // compareTimes finds a time that is too far from the clock, as after a plan has been renewed twice.

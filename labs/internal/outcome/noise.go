@@ -50,6 +50,8 @@ type Noise struct {
 	counters   []Counter     // that only supply IDs
 	offsets    map[slot]bool // the columns that hold the offsets of a topic
 	written    map[slot]bool // the columns and the tables that a message changes at any time
+
+	steady map[eventAttribute]bool // whether it has been the same in all runs without a fault
 }
 
 // Variation is what mqlab has changed on purpose before the second of two runs.
@@ -93,6 +95,7 @@ func (n Noise) Learn(plain, varied *Outcome, v Variation) Noise {
 	}
 	maps.Copy(masks, n.masks)
 	n.masks = masks
+	n.steady = n.steadyMetadata(plain, varied)
 	for _, d := range n.Compare(plain, varied, nil) {
 		if !d.counter {
 			n.uneven = append(slices.Clip(n.uneven), d.at)
@@ -214,6 +217,11 @@ func (n Noise) Masks() (lines []string) {
 	for s, m := range n.masks {
 		if m.kind != unstable {
 			lines = append(lines, s.String()+" is "+string(m.kind))
+		}
+	}
+	for a, steady := range n.steady {
+		if !steady {
+			lines = append(lines, a.String()+" differs from run to run")
 		}
 	}
 	for s := range n.offsets {

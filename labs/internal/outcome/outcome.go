@@ -35,8 +35,9 @@ func (p Place) isEvents() bool { return strings.HasPrefix(p.Name, history.Events
 type Table struct {
 	Kind          labs.ProbeKind
 	Before, After []store.Row
-	Repeats       bool // a second copy of a row does no harm
-	Retries       bool // the program sends messages to itself this way, so neither does any further row
+	Metadata      []Metadata // of each event in After
+	Repeats       bool       // a second copy of a row does no harm
+	Retries       bool       // the program sends messages to itself this way, so neither does any further row
 }
 
 // Outcome is everything that a run has changed since the snapshot.
@@ -58,6 +59,7 @@ func (o *Outcome) Add(p Place, t Table) {
 	}
 	known := o.Tables[p]
 	t.Before, t.After = append(known.Before, t.Before...), append(known.After, t.After...)
+	t.Metadata = append(known.Metadata, t.Metadata...)
 	t.Retries = t.Retries || known.Retries
 	o.Tables[p] = t
 }
@@ -84,12 +86,8 @@ var readable = lazy.Regexp(`[A-Za-z_]{5,}|\d{9,}`)
 // RowOf takes the body of an event or a call apart. Of a binary body it keeps a digest and the words, which can still
 // be compared if the digest differs from run to run.
 func RowOf(body []byte) store.Row {
-	control := func(r rune) bool { return r < ' ' && !strings.ContainsRune("\t\r\n", r) }
-	if !utf8.Valid(body) || bytes.ContainsFunc(body, control) {
-		words := readable().FindAll(uuid().ReplaceAll(body, nil), -1)
-		return store.Row{Values: map[string]string{
-			textColumn: string(bytes.Join(words, []byte(" "))), bytesColumn: fmt.Sprintf("%x", sha256.Sum256(body)),
-		}}
+	if isBinary(body) {
+		return store.Row{Values: map[string]string{textColumn: readableIn(body), bytesColumn: digestOf(body)}}
 	}
 	values := map[string]string{}
 	for column, value := range store.Fields(textColumn, string(body)) {
@@ -97,3 +95,14 @@ func RowOf(body []byte) store.Row {
 	}
 	return store.Row{Values: values}
 }
+
+func isBinary(data []byte) bool {
+	control := func(r rune) bool { return r < ' ' && !strings.ContainsRune("\t\r\n", r) }
+	return !utf8.Valid(data) || bytes.ContainsFunc(data, control)
+}
+
+func readableIn(data []byte) string {
+	return string(bytes.Join(readable().FindAll(uuid().ReplaceAll(data, nil), -1), []byte(" ")))
+}
+
+func digestOf(data []byte) string { return fmt.Sprintf("%x", sha256.Sum256(data)) }

@@ -17,6 +17,7 @@ import (
 type row struct {
 	store.Row
 	place     Place
+	metadata  Metadata
 	was       map[string]string // the values in the snapshot; nil for a new row
 	untouched bool              // the run has left it as it was, or as its seed has made it
 	masked    map[string]string // the compared columns
@@ -87,6 +88,9 @@ func rowsOf(p Place, t, other Table) (rows []*row) {
 	delete(was, "")
 	for _, r := range t.After {
 		rows = append(rows, &row{Row: r, place: p, was: was[r.Key]})
+	}
+	for i, m := range t.Metadata {
+		rows[i].metadata = m
 	}
 	for _, r := range store.Without(other.Before, t.Before) {
 		rows = append(rows, &row{Row: r, place: p, untouched: true})

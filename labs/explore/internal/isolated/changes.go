@@ -64,6 +64,7 @@ func addTraffic(o *outcome.Outcome, r *ledger.Records) {
 	for _, e := range r.Events {
 		row := outcome.RowOf(wire.Unzipped(e.Body))
 		table := outcome.Table{Kind: labs.ProbeSent, After: []store.Row{row}, Repeats: true, Retries: r.WasDelivered(e.Body)}
+		table.Metadata = []outcome.Metadata{outcome.MetadataOf(e.To, e.Sample)}
 		o.Add(outcome.Place{Name: history.EventsTo + moment.General(e.To)}, table)
 	}
 }

@@ -1,7 +1,6 @@
 package records
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"maps"
 	"slices"
@@ -35,7 +34,7 @@ func (r Recorder) Published(sent []wire.Publication, about moment.Line) {
 			r.countUnmarked(p)
 		}
 		if r.config.KeepsEvents && !p.Returned {
-			r.Events = append(r.Events, wire.Publication{To: p.To, Body: bytes.Clone(p.Body)})
+			r.Events.Add(p)
 		}
 		r.keepLead(about[i], p.Body)
 		r.worked(about[i], timeline.Published)
@@ -55,9 +54,7 @@ func (r *Records) countUnmarked(p wire.Publication) {
 
 // Retract takes back a publication that the broker has not kept.
 func (r Recorder) Retract(p wire.Publication, numbers []string) {
-	if i := slices.IndexFunc(r.Events, func(e wire.Publication) bool { return e.To == p.To && bytes.Equal(e.Body, p.Body) }); i >= 0 {
-		r.Events = slices.Delete(r.Events, i, i+1)
-	}
+	r.Events.Remove(p)
 	if numbers == nil {
 		r.Current.Unmarked[moment.General(p.To)]--
 		maps.DeleteFunc(r.Current.Unmarked, func(_ string, n int) bool { return n <= 0 })

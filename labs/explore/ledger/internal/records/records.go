@@ -105,11 +105,11 @@ type Records struct {
 	Queue     jobs.Queue // only for a source with the trait Jobs
 	Proxy     Proxy
 	Matcher   *probe.Matcher
-	Leads     []propose.Lead     // only with Config.KeepsLeads
-	Events    []wire.Publication // that the broker has kept; only with Config.KeepsEvents
-	Threads   bool               // another thread or process has run beside a write of the baseline run
-	Moved     time.Time          // when something last happened to a message
-	Advanced  time.Time          // when a message was last sent, or settled for the first time
+	Leads     []propose.Lead // only with Config.KeepsLeads
+	Events    traffic.Events // only with Config.KeepsEvents
+	Threads   bool           // another thread or process has run beside a write of the baseline run
+	Moved     time.Time      // when something last happened to a message
+	Advanced  time.Time      // when a message was last sent, or settled for the first time
 
 	reads
 	reading  func(path string)

@@ -14,6 +14,14 @@ cases:
     why: The position is stored with the work, and fences an old owner. A message that is sent again has a new position.
     truth: {verdict: SAFE, conditions: [resend]}
     run: on_kafka --strict=instances --probe "$ROWS" -- python buffer.py
+  second-key-only-if-new:
+    why: Two events have the same body. A redelivery finds the order stored, and leaves out the seller's event.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: event-lost, line: 'notices.py:33'}
+    run: BUG=only-if-new on_kafka --create notices -- python notices.py
+  second-key-always:
+    why: A redelivery repeats both events. Only a trace ID and an offset in their headers differ.
+    truth: {verdict: SAFE}
+    run: on_kafka --create notices -- python notices.py
   kafka-commit-covers-the-batch:
     why: The commit after the first record covers the whole poll.
     truth: {verdict: NOT SAFE, hazard: crash, cause: committed-early, line: 'batch.py:23'}
