@@ -4,7 +4,6 @@ package tracer
 
 import (
 	"fmt"
-	"maps"
 	"os"
 	"slices"
 	"sync"
@@ -126,30 +125,6 @@ func (l *loop) missedBy(thread int) time.Duration {
 
 // naps returns how often a thread has gone to sleep.
 func naps(status []byte) int { return number(status, "\nvoluntary_ctxt_switches:") }
-
-// resting reads the states of all threads three times. During a reading, a thread may create or wake another
-// thread and go to sleep. The next reading then differs in its threads or in their counts of naps. Two readings
-// are too few, because the kernel shows a thread as sleeping shortly before it raises the count.
-func (l *loop) resting() bool {
-	first := l.sleepers()
-	return first != nil && maps.Equal(first, l.sleepers()) && maps.Equal(first, l.sleepers())
-}
-
-// sleepers returns the naps of each free thread and of the loop's own thread, or nil if a thread is busy.
-func (l *loop) sleepers() map[int]int {
-	l.mu.Lock()
-	free := slices.DeleteFunc(append(l.free(), l.tracer), func(thread int) bool { return l.frozen[thread] })
-	l.mu.Unlock()
-	sleepers := map[int]int{}
-	for _, thread := range free {
-		status := l.states.status(thread)
-		if busyIn(status) {
-			return nil
-		}
-		sleepers[thread] = naps(status)
-	}
-	return sleepers
-}
 
 func (l *loop) serves() bool {
 	return l.options.Route == nil || l.options.Rules != nil && l.options.Rules.Server

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"os"
+	"strconv"
 	"sync"
 	"syscall"
 )
@@ -22,6 +23,16 @@ func statusOf(thread int) []byte {
 	return status
 }
 
+// number finds an integer behind its label in a file of /proc.
+func number(text []byte, label string) int {
+	_, rest, _ := bytes.Cut(text, []byte(label))
+	for word := range bytes.FieldsSeq(rest) {
+		n, _ := strconv.Atoi(string(word)) // 0 is also the result without the label
+		return n
+	}
+	return 0
+}
+
 // states reads the states of a program's threads. Each skip of the clock does that several times for every thread, and
 // opening a file takes as long as reading it, so the files stay open.
 type states struct {
@@ -34,17 +45,11 @@ type states struct {
 // The kernel writes the file stat faster than status. The state follows the thread's name, which is in brackets.
 func (s *states) busy(thread int) bool {
 	stat := s.read(threadFile{thread, "stat"})
-	return isBusy(bytes.TrimSpace(stat[bytes.LastIndexByte(stat, ')')+1:]))
+	state := bytes.TrimSpace(stat[bytes.LastIndexByte(stat, ')')+1:])
+	return len(state) > 0 && bytes.ContainsAny(state[:1], "RDt")
 }
 
 func (s *states) status(thread int) []byte { return s.read(threadFile{thread, "status"}) }
-
-func busyIn(status []byte) bool {
-	_, state, _ := bytes.Cut(status, []byte("\nState:\t"))
-	return isBusy(state)
-}
-
-func isBusy(state []byte) bool { return len(state) > 0 && bytes.ContainsAny(state[:1], "RDt") }
 
 // read returns nothing if the thread has ended.
 func (s *states) read(f threadFile) []byte {
@@ -91,8 +96,9 @@ func (s *states) release(f threadFile) {
 func (s *states) forget(thread int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.release(threadFile{thread, "stat"})
-	s.release(threadFile{thread, "status"})
+	for _, name := range []string{"stat", "status", "syscall"} {
+		s.release(threadFile{thread, name})
+	}
 }
 
 // close closes all files once the program has ended.

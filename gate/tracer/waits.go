@@ -4,7 +4,6 @@ package tracer
 
 import (
 	"cmp"
-	"fmt"
 	"os"
 	"slices"
 	"strconv"
@@ -35,9 +34,11 @@ var timedCalls = []int64{unix.SYS_FUTEX, unix.SYS_NANOSLEEP, unix.SYS_CLOCK_NANO
 // mayWait reports false if a thread is known to be in a call that a skip does not shorten.
 func (l *loop) mayWait(thread int) bool {
 	var line []byte
-	_ = asOwner(thread, func() (err error) {
-		line, err = os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/syscall", thread))
-		return err
+	_ = asOwner(thread, func() error {
+		if line = l.states.read(threadFile{thread, "syscall"}); line == nil {
+			return os.ErrPermission // or the thread has ended
+		}
+		return nil
 	})
 	words := strings.Fields(string(line)) // the number and the arguments
 	if len(words) < 7 {
