@@ -2,8 +2,6 @@ package launch
 
 import (
 	"crypto/tls"
-	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"os"
@@ -100,73 +98,17 @@ func (t *trust) apply(command, env []string) (_, _ []string, err error) {
 	if err := t.create(); err != nil {
 		return nil, nil, err
 	}
-	bundle, store := filepath.Join(t.dir, "ca.pem"), filepath.Join(t.dir, "truststore.p12")
+	bundle, store := filepath.Join(t.dir, bundleName), filepath.Join(t.dir, storeName)
 	if _, err := os.Stat(store); err != nil {
-		if err := writeRoots(bundle, store, rootsOf(t.authority, env)); err != nil {
+		if err := rootsOf(t.authority, env).write(t.dir); err != nil {
 			return nil, nil, fmt.Errorf("write the CA file: %w", err)
 		}
 	}
 	java := "-Djavax.net.ssl.trustStore='" + store + "' -Djavax.net.ssl.trustStorePassword=" + pkcs12.DefaultPassword
-	env = unique(append(env, "SSL_CERT_FILE="+bundle, "NODE_EXTRA_CA_CERTS="+bundle,
+	env = unique(append(env, "SSL_CERT_FILE="+bundle, "NODE_EXTRA_CA_CERTS="+filepath.Join(t.dir, extraName),
 		"JAVA_TOOL_OPTIONS="+java+" "+valueOf(env, "JAVA_TOOL_OPTIONS")))
 	paths := strings.NewReplacer(caFile, bundle, trustStore, store)
 	return replaced(command, paths), replaced(env, paths), nil
-}
-
-// roots names the certificates that a program trusts: mqlab's own, and those in the files of two variables.
-type roots struct {
-	authority  *wire.Authority
-	file, more string
-}
-
-func rootsOf(a *wire.Authority, env []string) roots {
-	return roots{a, valueOf(env, "SSL_CERT_FILE"), valueOf(env, "NODE_EXTRA_CA_CERTS")}
-}
-
-// encodedRoots has the content of the two files.
-type encodedRoots struct {
-	roots         roots
-	bundle, store []byte
-}
-
-// latestRoots saves the slow encoding, because all experiments of a test need the same files.
-var latestRoots atomic.Pointer[encodedRoots]
-
-func writeRoots(bundle, store string, r roots) error {
-	content := latestRoots.Load()
-	if content == nil || content.roots != r {
-		var err error
-		if content, err = r.encode(); err != nil {
-			return err
-		}
-		latestRoots.Store(content)
-	}
-	return errors.Join(os.WriteFile(bundle, content.bundle, 0o644), os.WriteFile(store, content.store, 0o644))
-}
-
-func (r roots) encode() (e *encodedRoots, err error) {
-	e = &encodedRoots{roots: r}
-	all := append([]*x509.Certificate{r.authority.Root()}, r.usual()...)
-	for _, root := range all {
-		e.bundle = append(e.bundle, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: root.Raw})...)
-	}
-	e.store, err = pkcs12.LegacyDES.EncodeTrustStore(all, pkcs12.DefaultPassword) // readable by Java 8
-	return e, err
-}
-
-// usual returns the certificates that the program trusts without mqlab. The program needs
-// these for its other servers.
-func (r roots) usual() (all []*x509.Certificate) {
-	for _, file := range []string{r.file, r.more,
-		"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"} {
-		text, _ := os.ReadFile(file) // each system has only some of the files
-		for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
-			if root, err := x509.ParseCertificate(block.Bytes); err == nil && !slices.ContainsFunc(all, root.Equal) {
-				all = append(all, root)
-			}
-		}
-	}
-	return all
 }
 
 // close removes the files. The proxy must be closed.

@@ -58,10 +58,13 @@ type Network struct {
 	prepared  *sync.Cond
 }
 
+// sharedAuthority serves all sandboxes, so that their programs can have the same trust store, which is slow to encode.
+var sharedAuthority = sync.OnceValues(wire.NewAuthority)
+
 // New returns a network without servers. The caller must call Close.
 func New(ctx context.Context, c Config) (n *Network, err error) {
 	n = &Network{Config: c, endpoints: map[string]*endpoint{}}
-	if n.authority, err = wire.NewAuthority(); err != nil {
+	if n.authority, err = sharedAuthority(); err != nil {
 		return nil, err
 	}
 	n.prepared = sync.NewCond(&n.mu)

@@ -1,0 +1,88 @@
+package launch
+
+import (
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+
+	"software.sslmate.com/src/go-pkcs12"
+
+	"github.com/mqlab/mqlab/gate/wire"
+)
+
+// The files with the certificates that a program trusts.
+const (
+	bundleName = "ca.pem"
+	storeName  = "truststore.p12"
+	// extraName leaves out the machine's certificates. Node has its own, and would parse them all at each start.
+	extraName = "extra.pem"
+)
+
+var machineBundles = []string{
+	"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem",
+}
+
+// roots names the certificates that a program trusts: mqlab's own, and those in the files of two variables.
+// The program needs the latter for its other servers.
+type roots struct {
+	authority   *wire.Authority
+	file, extra string
+}
+
+func rootsOf(a *wire.Authority, env []string) roots {
+	return roots{a, valueOf(env, "SSL_CERT_FILE"), valueOf(env, "NODE_EXTRA_CA_CERTS")}
+}
+
+// encodedRoots has the content of the files, by name.
+type encodedRoots struct {
+	roots roots
+	files map[string][]byte
+}
+
+// latestRoots saves the slow encoding, because all experiments of a test need the same files.
+var latestRoots atomic.Pointer[encodedRoots]
+
+func (r roots) write(dir string) (err error) {
+	encoded := latestRoots.Load()
+	if encoded == nil || encoded.roots != r {
+		if encoded, err = r.encode(); err != nil {
+			return err
+		}
+		latestRoots.Store(encoded)
+	}
+	for name, content := range encoded.files {
+		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), content, 0o644))
+	}
+	return err
+}
+
+func (r roots) encode() (*encodedRoots, error) {
+	all := r.with(append([]string{r.file, r.extra}, machineBundles...)...)
+	store, err := pkcs12.LegacyDES.EncodeTrustStore(all, pkcs12.DefaultPassword) // readable by Java 8
+	return &encodedRoots{r, map[string][]byte{bundleName: asPEM(all), storeName: store, extraName: asPEM(r.with(r.extra))}}, err
+}
+
+// with returns mqlab's certificate and those in some files.
+func (r roots) with(files ...string) []*x509.Certificate {
+	all := []*x509.Certificate{r.authority.Root()}
+	for _, file := range files {
+		text, _ := os.ReadFile(file) // each system has only some of the files
+		for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+			if root, err := x509.ParseCertificate(block.Bytes); err == nil && !slices.ContainsFunc(all, root.Equal) {
+				all = append(all, root)
+			}
+		}
+	}
+	return all
+}
+
+func asPEM(certificates []*x509.Certificate) (text []byte) {
+	for _, c := range certificates {
+		text = append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})...)
+	}
+	return text
+}
