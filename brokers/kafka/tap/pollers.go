@@ -9,7 +9,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-const shortestPoll = 5 * time.Millisecond
+const (
+	shortestPoll = 5 * time.Millisecond
+	// roundPause lengthens each round of fetches. A skip needs only one round, and any more only cost CPU time.
+	roundPause = 15 * time.Millisecond
+)
 
 // polls reports whether the first bytes of a write are the header of a fetch.
 func polls(first []byte) bool {
@@ -23,7 +27,7 @@ type pollers struct {
 	latest map[*tap]time.Time
 }
 
-// length notes a fetch, and returns how long it may wait while the program settles. The connections share a fixed
+// length notes a fetch, and returns how long it may wait while the program settles. The connections share a limited
 // rate, because the program would otherwise never be at rest.
 func (p *pollers) length(t *tap, now time.Time) time.Duration {
 	const forgetAfter = 2 * time.Second
@@ -34,7 +38,7 @@ func (p *pollers) length(t *tap, now time.Time) time.Duration {
 	}
 	maps.DeleteFunc(p.latest, func(_ *tap, at time.Time) bool { return now.Sub(at) > forgetAfter })
 	p.latest[t] = now
-	return shortestPoll * time.Duration(len(p.latest))
+	return roundPause + shortestPoll*time.Duration(len(p.latest))
 }
 
 // untilNextRound lets the fetches of all connections end together, so that the program rests between two rounds.

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-func TestManyConnectionsPollNoMoreOftenThanOne(t *testing.T) {
+func TestEachConnectionLengthensAPoll(t *testing.T) {
 	const connections = 30
 	var p pollers
 	first, now := new(tap), time.Now()
@@ -18,7 +18,7 @@ func TestManyConnectionsPollNoMoreOftenThanOne(t *testing.T) {
 	for range connections - 1 {
 		p.length(new(tap), now)
 	}
-	if got := p.length(first, now); got != connections*alone {
+	if got := p.length(first, now); got != alone+(connections-1)*shortestPoll {
 		t.Errorf("a poll takes %s, and %s on a single connection", got, alone)
 	}
 	if got := p.length(first, now.Add(time.Minute)); got != alone {

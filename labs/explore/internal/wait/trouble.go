@@ -119,7 +119,11 @@ func (e *endure) next(now loop.State) loop.Action {
 	case !skips, !e.checked:
 		return loop.Sleep().AtRest().After(gap)
 	}
-	return loop.Skip(clock.Outage, e.Step(now.Passed)).After(gap)
+	step := e.Step(now.Passed)
+	if step > timing.Hurry { // a few long skips within a single poll would fire its timeout
+		gap = max(gap, e.roundTrip())
+	}
+	return loop.Skip(clock.Outage, step).After(gap)
 }
 
 // patience does not wait for a program that retries without any pause.
