@@ -149,6 +149,7 @@ func (t *Test) survey(ctx context.Context) error {
 
 // measure learns the noise, and compares a run with several messages at once. That run is the baseline of the history.
 func (t *Test) measure(ctx context.Context) error {
+	t.Progress(progress.Progress{Phase: progress.Waiting, Name: "the runs without a fault"})
 	t.references.pool, t.references.known = &t.pool, t.known
 	err := together(
 		func() error { return t.keep(t.pool.perform(ctx, t.references.known, isolated.Measure)) },
