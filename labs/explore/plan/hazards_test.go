@@ -101,3 +101,25 @@ func TestSecondKillSparesTheUsualWrites(t *testing.T) {
 	expectNames(t, faults, "", "b, then before UPDATE inbox")
 	expectNames(t, mended, "", "b")
 }
+
+func TestLoopsThatOverlapAreNoRareWork(t *testing.T) {
+	const messages = 120
+	sampleOf := func(owners ...int) (sample moment.Line) {
+		for first := 0; first < messages; first += 2 {
+			pair, next := slices.Concat(handler("INSERT"), handler("INSERT", "INSERT", "INSERT")), owners
+			for i, m := range pair {
+				if m.Verb == moment.Send {
+					pair[i].About, next = []string{strconv.Itoa(first + next[0])}, next[1:]
+				}
+			}
+			sample = append(sample, pair...)
+		}
+		return sample
+	}
+	p := profileOf(handler("INSERT", "INSERT"))
+	faults, _ := Rare(p, history.Choice{}, sampleOf(0, 0, 1, 1), messages)
+	expectNames(t, faults, "")
+	if faults, _ = Rare(p, history.Choice{}, sampleOf(0, 1, 1, 1), messages); len(faults) == 0 {
+		t.Error("the third write of every second message gets no fault")
+	}
+}

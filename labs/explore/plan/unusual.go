@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
@@ -83,7 +84,8 @@ func Rare(p *history.Profile, c history.Choice, sample moment.Line, messages int
 		case inBatch[pattern] < usual*timing.Several: // the program writes batches
 			times = min(messages, rounds)
 		}
-		if extra := s.total - usual*times; extra > 0 && s.most > usual {
+		extra := s.total - usual*times
+		if uneven := extra > 0 && s.most > usual; uneven && !evenlyShared(sample, pattern, inOne[pattern], messages) {
 			// Twice the interval is enough wherever the program's count stands.
 			enough := min(messages, 2*messages*(s.most-usual)/extra+1)
 			faults = append(faults, around(m, usual+1, s.most, enough)...)
@@ -91,6 +93,18 @@ func Rare(p *history.Profile, c history.Choice, sample moment.Line, messages int
 		delete(spreads, pattern)
 	}
 	return Limit(c, faults)
+}
+
+// evenlyShared reports whether each message has the usual number of some writes. If handlers overlap, a write may fall
+// into the turn of another message, and would then look like rare work.
+func evenlyShared(sample moment.Line, pattern string, usual, messages int) bool {
+	counts := map[string]int{}
+	for _, m := range sample {
+		if units.Lasts(m) && m.Aim() == pattern {
+			counts[strings.Join(m.About, " ")]++
+		}
+	}
+	return slices.Equal(slices.Collect(maps.Values(counts)), slices.Repeat([]int{usual}, messages))
 }
 
 // around returns crashes before some occurrences of a write for a single message, and after the last.
