@@ -17,6 +17,9 @@ const (
 	leasePercent = 50
 	// Tail follows the longest wait of a last look.
 	Tail = 5 * time.Minute
+	// ClosingSkips is the number of short skips at the end of a last look. The last long skip sets off the scheduled
+	// jobs, and a worker such as Celery may acknowledge those only at its next tick.
+	ClosingSkips = 2
 	// usualAttempts is the default limit of SQS's redrive policy.
 	usualAttempts = 10
 	// CopyWait is the wait for the second copy of a job, which the queue may have dropped.

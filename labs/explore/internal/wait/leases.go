@@ -20,6 +20,7 @@ type jobWait struct {
 	stepped  time.Time        // since when the skips grow
 	tail     time.Time        // when the last, small skips began
 	resets   int              // how often they have begun anew
+	closing  int              // see timing.ClosingSkips
 	failed   *ledger.Instance // see outlastLock
 	skips    bool             // as of began
 	stranded bool             // see jobs; as of the previous rest
@@ -44,6 +45,10 @@ func (f *finish) awaitLeases(ctx context.Context) (over bool, _ error) {
 	}
 	if left := f.timeLeft(j, passed); left > 0 {
 		return false, f.Loop.Step(ctx, forLease, clock.Shortcut, min(f.nextSkip(), left.Truncate(time.Second)+time.Second))
+	}
+	if final := f.window.Last && f.jobs.skips; final && f.jobs.closing < timing.ClosingSkips {
+		f.jobs.closing++
+		return false, f.Loop.Step(ctx, forLease, clock.Shortcut, timing.Skip(0))
 	}
 	return f.conclude(ctx, j, passed)
 }
