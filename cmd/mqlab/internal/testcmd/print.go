@@ -110,8 +110,8 @@ type progressLog struct {
 func (l *progressLog) add(p explore.Progress) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if status := statusOf(p); status != "" { // other experiments go on after the end of a fault
-		l.Doing(status)
+	if p.Phase != explore.Sandboxed && p.Phase != explore.Warning {
+		l.Doing(statusOf(p))
 	}
 	switch p.Phase {
 	case explore.Injecting:

@@ -39,11 +39,8 @@ func (u *unnumbered) active() bool { return u.fetch.Server != "" }
 
 // brings reports whether an answer may have one of the test's jobs.
 func (u *unnumbered) brings(a units.Answer) bool {
-	return u.fetch.Brings(a) && !resemblesAny(a, u.scheduled)
-}
-
-func resemblesAny(a units.Answer, others []units.Answer) bool {
-	return slices.ContainsFunc(others, func(o units.Answer) bool { return o.Request == a.Request && o.Size == a.Size })
+	isScheduled := slices.ContainsFunc(u.scheduled, func(o units.Answer) bool { return o.Request == a.Request && o.Size == a.Size })
+	return u.fetch.Brings(a) && !isScheduled
 }
 
 // identify takes a job for one that has come before, or else for the oldest one that waits. A wrong guess can
@@ -75,25 +72,19 @@ func FollowUnnumbered(q *Queue) bool {
 	if q.unnumbered.active() {
 		return false
 	}
-	fetch, scheduled := findFetch(q.unnumbered.busy, q.unnumbered.idle)
+	fetch := units.Fetch(q.unnumbered.busy, q.unnumbered.idle)
+	var scheduled []units.Answer
+	if fetch.Server == "" { // a scheduler may have sent the idle worker jobs that are just as large
+		var empty []units.Answer
+		empty, scheduled = splitBySize(q.unnumbered.idle)
+		fetch = units.Fetch(q.unnumbered.busy, empty)
+	}
 	if fetch.Server == "" || fetch.Server == q.Server {
 		return false
 	}
 	*q = NewQueue()
 	q.Server, q.unnumbered.fetch, q.unnumbered.scheduled = fetch.Server, fetch, scheduled
 	return true
-}
-
-// findFetch is units.Fetch for a worker that may get jobs from a scheduler while it is idle. Those jobs hide the growth
-// of the real fetch, so any other answer that happens to be a little longer, such as an error, would pass for the job.
-func findFetch(busy, idle []units.Answer) (fetch units.Answer, scheduled []units.Answer) {
-	fetch = units.Fetch(busy, idle)
-	empty, scheduled := splitBySize(idle)
-	unusual := slices.DeleteFunc(slices.Clone(busy), func(a units.Answer) bool { return resemblesAny(a, scheduled) })
-	if hidden := units.Fetch(unusual, empty); hidden.Size > fetch.Size {
-		return hidden, scheduled
-	}
-	return fetch, nil
 }
 
 // splitBySize separates the answers that are larger than the median for their request.

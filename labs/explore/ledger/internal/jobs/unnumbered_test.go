@@ -1,9 +1,13 @@
 package jobs
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/explore/ledger/internal/requests"
+	"github.com/mqlab/mqlab/labs/probe"
 )
 
 func TestScheduledJobsDoNotHideTheQueue(t *testing.T) {
@@ -16,18 +20,24 @@ func TestScheduledJobsDoNotHideTheQueue(t *testing.T) {
 	}
 }
 
-func TestFetchIsFoundAmongOtherAnswersThatVary(t *testing.T) {
+func TestErrorIsNoJob(t *testing.T) {
 	t.Parallel()
-	pop := func(size int) units.Answer { return units.Answer{Server: "redis", Request: "BRPOP", Size: size} }
-	script := func(size int) units.Answer { return units.Answer{Server: "redis", Request: "EVALSHA", Size: size} }
-	for name, c := range map[string]struct{ busy, idle []units.Answer }{
-		"an unknown script beside scheduled jobs": {[]units.Answer{pop(400), script(48)}, []units.Answer{pop(3), pop(970), pop(3), script(4)}},
-		"a script whose answer is sometimes long": {[]units.Answer{pop(400), script(900)}, []units.Answer{pop(3), script(4), script(900), script(4)}},
-	} {
-		q := NewQueue()
-		q.Server, q.unnumbered.busy, q.unnumbered.idle = "postgres", c.busy, c.idle
-		if !FollowUnnumbered(&q) || !q.unnumbered.brings(pop(400)) {
-			t.Errorf("%s: the fetch is %+v", name, q.unnumbered.fetch)
-		}
+	q := NewQueue()
+	w := NewWorker(&q, nil)
+	sent := Trial{First: true, Matcher: new(probe.Matcher)}
+	answer := func(command, data string) {
+		request := moment.Moment{Verb: moment.Send, Target: "redis", Text: command, Redis: true}
+		w.JobsIn("redis", len(data), requests.Answer{Data: []byte(data), Request: request}, sent)
+	}
+	job, scheduled, nothing := strings.Repeat("j", 400), strings.Repeat("s", 970), "*-1\r\n"
+	answer("BRPOP", job)
+	answer("EVALSHA", "-NOSCRIPT No matching script. Please use EVAL.\r\n")
+	WatchIdle(&q)
+	answer("EVALSHA", ":1\r\n")
+	for _, data := range []string{nothing, scheduled, nothing} {
+		answer("BRPOP", data)
+	}
+	if !FollowUnnumbered(&q) || !strings.Contains(q.unnumbered.fetch.Request, "BRPOP") {
+		t.Errorf("the fetch is %+v", q.unnumbered.fetch)
 	}
 }

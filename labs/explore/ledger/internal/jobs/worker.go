@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"time"
@@ -55,13 +56,20 @@ func (w *Worker) JobsIn(server string, size int, a requests.Answer, t Trial) []s
 	if u.active() {
 		return nil
 	}
-	if t.First {
+	if t.First && !isError(a) {
 		u.sample(outline, a.Request, w.queue.Server != "")
 	}
 	if !w.queue.mayBeOn(server) {
 		return nil
 	}
 	return t.Matcher.FindEncoded(a.Data)
+}
+
+// isError also recognizes the error of a Redis script, which Answer.Error leaves out. An error is longer than the usual
+// answer to a poll, and so could pass for a job.
+func isError(a requests.Answer) bool {
+	fromRedis := a.Request.Redis && bytes.HasPrefix(a.Data, []byte("-"))
+	return fromRedis || a.Error != ""
 }
 
 // GotJobsOn notes that the latest request on a connection has brought jobs.
