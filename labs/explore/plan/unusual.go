@@ -77,6 +77,7 @@ func Rare(p *history.Profile, c history.Choice, sample moment.Line, messages int
 		pattern := m.Aim()
 		s, usual, times := spreads[pattern], inOne[pattern], messages
 		switch {
+		case s.turns == messages && evenlyShared(sample, pattern, usual, messages):
 		case s.turns == messages: // the single message may have had the rare work itself
 			usual = s.least
 		case usual == 0 && inBatch[pattern] > 0: // see Occasional
@@ -84,8 +85,7 @@ func Rare(p *history.Profile, c history.Choice, sample moment.Line, messages int
 		case inBatch[pattern] < usual*timing.Several: // the program writes batches
 			times = min(messages, rounds)
 		}
-		extra := s.total - usual*times
-		if uneven := extra > 0 && s.most > usual; uneven && !evenlyShared(sample, pattern, inOne[pattern], messages) {
+		if extra := s.total - usual*times; extra > 0 && s.most > usual {
 			// Twice the interval is enough wherever the program's count stands.
 			enough := min(messages, 2*messages*(s.most-usual)/extra+1)
 			faults = append(faults, around(m, usual+1, s.most, enough)...)
