@@ -175,6 +175,9 @@ func (r *runner) end(ctx context.Context, t *trial) {
 		output[step] = new(slices.Clone(*tail))
 	}
 	r.test.Progress(progress.Progress{Phase: progress.Injected, Number: r.ended, Finding: f, Final: true, Trial: &draft, Output: output})
+	if len(r.slots) > 1 {
+		r.test.Progress(progress.Progress{Phase: progress.Waiting, Name: "the other experiments"})
+	}
 }
 
 func (r *runner) checkRestart(ctx context.Context) {
