@@ -18,7 +18,7 @@ import (
 const (
 	bundleName = "ca.pem"
 	storeName  = "truststore.p12"
-	// extraName leaves out the machine's certificates. Node has its own, and would parse them all at each start.
+	// extraName leaves out the machine's certificates. Node does not need them, and would parse them at each start.
 	extraName = "extra.pem"
 )
 

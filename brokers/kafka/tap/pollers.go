@@ -11,7 +11,7 @@ import (
 
 const (
 	shortestPoll = 5 * time.Millisecond
-	// roundPause lengthens each round of fetches. A skip needs only one round, and any more only cost CPU time.
+	// roundPause lengthens each round of fetches. A skip needs only one round, and further rounds just cost CPU time.
 	roundPause = 15 * time.Millisecond
 )
 
