@@ -8,6 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/outcome"
 )
@@ -89,6 +90,9 @@ func (r *references) closest(ctx context.Context, got *isolated.Result, e expect
 	}
 	for _, order := range slices.DeleteFunc(orders, func(order []string) bool { return order == nil }) {
 		script := without(inOrder(got, order, reference.Skipped), e.void)
+		if hadBacklog(got) && r.sameInBatches(ctx, script, reference) {
+			continue
+		}
 		c, err := r.against(ctx, got, comparison{expectation: e, script: script}, r.noise, nil)
 		if err != nil || c.harm() == 0 {
 			return c, err
@@ -98,6 +102,18 @@ func (r *references) closest(ctx context.Context, got *isolated.Result, e expect
 		}
 	}
 	return best, nil
+}
+
+func hadBacklog(got *isolated.Result) bool {
+	return slices.ContainsFunc(got.History.Trials, func(t history.Trial) bool { return t.FaultKind() == fault.Backlog })
+}
+
+// sameInBatches reports whether a script leaves the same as a reference in another order, so that the order cannot
+// explain a difference. One at a time, the thousands of messages of a backlog would take many minutes.
+func (r *references) sameInBatches(ctx context.Context, s isolated.Script, reference *isolated.Result) bool {
+	s.Batched = true
+	reordered, err := r.play(ctx, s)
+	return err == nil && outcome.Count(r.noise.Compare(reference.Outcome, reordered.Outcome, nil), outcome.Harmful) == 0
 }
 
 // against fills in the differences from the reference of a comparison.

@@ -18,7 +18,7 @@ import (
 type Script struct {
 	Steps  []Step
 	Length time.Duration // the least time that skips, if that is more than the horizon
-	// Batched sends several messages at once to save time. Such a run can only clear a program.
+	// Batched sends several messages at once to save time. A single such run can only clear a program.
 	Batched bool
 	// Watched adds a look before each change for the first message, and one after the last message.
 	Watched bool
