@@ -71,7 +71,12 @@ booking-in-an-unseen-database:
   inPlace: true
   says: PASSED
   why: mqlab reads another database than the program writes, and sees no change there.
+stock-right-scarce:
+  inSandbox: true
+  says: PASSED
+  why: The seed resets the stock that all messages share, so their events differ between the references.
 stock-right-tls:
+  inPlace: true
   says: PASSED
   why: Under TLS, mqlab cannot inject a deadlock.
 two-sweepers-take-one-row:
