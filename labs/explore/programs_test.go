@@ -300,7 +300,10 @@ var programs = map[string]program{
 	"ignores-killed-child": {safe, workerLost, func(c consumer) {
 		c.once(func(id string) {
 			check(exec.Command("sh", "-c", ": >seen/"+id).Run())
-			_ = exec.Command("sh", "-c", ": >done/"+id).Run()
+			err := exec.Command("sh", "-c", ": >done/"+id).Run()
+			if killed := err != nil && err.Error() == "signal: killed"; !killed { // after SIGTERM, the ack would race with the exit
+				check(err)
+			}
 		})
 	}},
 	// The next three programs are safe as long as no write fails.
