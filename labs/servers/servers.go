@@ -48,10 +48,19 @@ type server struct {
 	port   int         // as programs know it
 	listen int         // the true port
 	bound  atomic.Bool // a traced process has bound the true port
+	more   atomic.Bool // it has also bound another address
 }
 
 // Env returns the variables that the programs need for the short forms. The user has set none of them.
 func (g *Group) Env() []string { return slices.Clone(g.env) }
+
+// Movable reports whether each server listens only on a port that mqlab has chosen, so that a copy can run beside it.
+func (g *Group) Movable() bool {
+	return !slices.ContainsFunc(g.servers, func(s *server) bool {
+		moved := s.listen != s.port && s.bound.Load()
+		return !moved || s.more.Load()
+	})
+}
 
 // environ returns the complete environment of a command.
 func (g *Group) environ(test *labs.Test) []string {
@@ -158,6 +167,8 @@ func (g *Group) launchTraced(ctx context.Context, s *server, command string, env
 	t := tracer.Options{Env: env, Clock: g.Clock, Bound: func(address string) {
 		if strings.HasSuffix(address, ":"+strconv.Itoa(s.listen)) {
 			s.bound.Store(true)
+		} else {
+			s.more.Store(true)
 		}
 		if g.Fence != nil {
 			g.Fence.Serve(address)

@@ -44,6 +44,11 @@ func stopCommands(commands []*command) {
 	}
 }
 
+// HasFixedPorts reports whether a server listens on an address that its copy in another sandbox would need too.
+func (s *Sandbox) HasFixedPorts() bool {
+	return slices.ContainsFunc(s.commands, func(c *command) bool { return !c.group.Movable() })
+}
+
 // Connect leads the set-up, the seeds and the other helper commands to a broker, which must be private.
 func (s *Sandbox) Connect(ctx context.Context, p wire.Protocol, broker *url.URL) error {
 	l, err := launch.Open(ctx, p, broker, wire.Unwatched{}, nil)

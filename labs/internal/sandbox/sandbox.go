@@ -239,9 +239,6 @@ func (s *Sandbox) Lists(target string) bool {
 	return s.network.Serves(target) || inside && !s.Fence.Serves(target)
 }
 
-// HasCommands reports whether the test has a server that is no database.
-func (s *Sandbox) HasCommands() bool { return len(s.commands) > 0 }
-
 // Close ends all servers and removes all data. The programs must have ended.
 func (s *Sandbox) Close() (err error) {
 	s.setup.Stop()

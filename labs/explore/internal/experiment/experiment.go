@@ -139,7 +139,7 @@ func (t *Test) survey(ctx context.Context) error {
 		return err
 	}
 	worlds := cmp.Or(t.known.Engine.Setup.Choice.Parallel, thisMachine().carries(t.known.Engine.Supervisor.Loading()))
-	if why := whyInTurns(t.known.Engine, t.World.Box.HasCommands()); why != "" && worlds > 1 {
+	if why := whyInTurns(t.known.Engine, t.World.Box.HasFixedPorts()); why != "" && worlds > 1 {
 		worlds = 1
 		t.Note("faults", "take turns, because "+why)
 	}

@@ -51,15 +51,15 @@ func (m machine) carries(startup time.Duration) int {
 }
 
 // whyInTurns returns why two worlds could not be kept apart, or "".
-func whyInTurns(e *isolated.Engine, commands bool) string {
+func whyInTurns(e *isolated.Engine, fixedPorts bool) string {
 	listens := ledger.Read(e.Ledger, func(r *ledger.Records) bool { return slices.ContainsFunc(r.Instances, (*ledger.Instance).Listens) })
 	switch broker := e.Setup.Broker; {
 	case broker.Product != brokers.NoProduct && !broker.Simulated():
 		return "each needs a real broker of its own; --broker simulated is much faster"
 	case len(e.Scenario.Test.Reach) > 0:
 		return "they share the servers of --reach"
-	case commands:
-		return "a command of --server has a fixed port"
+	case fixedPorts:
+		return "a command of --server listens on an address other than " + labs.PortPlaceholder
 	case listens && mayCallProgram(e.Scenario):
 		return "a probe, a seed or --send may need the program on its usual port"
 	}

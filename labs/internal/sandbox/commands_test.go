@@ -1,0 +1,48 @@
+//go:build linux
+
+package sandbox
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/mqlab/mqlab/labs"
+)
+
+const redisCommand = ": exec redis-server --bind 127.0.0.1 --save '' "
+
+func TestEachWorldHasItsOwnCommand(t *testing.T) {
+	t.Chdir(t.TempDir())
+	port := strings.TrimPrefix(freeAddress(t), "127.0.0.1:")
+	server := "redis://127.0.0.1:" + port
+	first := openWorld(t, configOf(labs.Test{
+		Servers: []string{port + redisCommand + "--port {port}"},
+		Setup:   "redis-cli -p " + port + " RPUSH l set-up",
+	}))
+	saved := first.save()
+	if first.HasFixedPorts() {
+		t.Error("{port} counts as a fixed port")
+	}
+	other, err := saved.Open(t.Context(), first.Config)
+	must(t, err)
+	t.Cleanup(func() { must(t, other.Close()) })
+	second := world{other, t}
+	first.write(server + ": RPUSH l first")
+	second.write(server + ": RPUSH l second")
+	first.expect(server+": LRANGE l 0 -1", "first set-up")
+	second.expect(server+": LRANGE l 0 -1", "second set-up")
+}
+
+func TestAnyOtherAddressOfACommandIsFixed(t *testing.T) {
+	t.Chdir(t.TempDir())
+	port := strings.TrimPrefix(freeAddress(t), "127.0.0.1:")
+	for name, flags := range map[string]string{"port": "--port " + port, "socket": "--port {port} --unixsocket redis.sock"} {
+		t.Run(name, func(t *testing.T) {
+			w := openWorld(t, configOf(labs.Test{Servers: []string{port + redisCommand + flags}}))
+			w.write("redis://127.0.0.1:" + port + ": SET started yes")
+			if !w.HasFixedPorts() {
+				t.Error("another world may use the same address")
+			}
+		})
+	}
+}
