@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"software.sslmate.com/src/go-pkcs12"
@@ -26,15 +27,24 @@ var machineBundles = []string{
 	"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem",
 }
 
-// roots names the certificates that a program trusts: mqlab's own, and those in the files of two variables.
+// roots holds the certificates that a program trusts: mqlab's own, and those in the files of two variables.
 // The program needs the latter for its other servers.
 type roots struct {
 	authority   *wire.Authority
-	file, extra string
+	file, extra string // as PEM
 }
 
 func rootsOf(a *wire.Authority, env []string) roots {
-	return roots{a, valueOf(env, "SSL_CERT_FILE"), valueOf(env, "NODE_EXTRA_CA_CERTS")}
+	return roots{a, readPEM(valueOf(env, "SSL_CERT_FILE")), readPEM(valueOf(env, "NODE_EXTRA_CA_CERTS"))}
+}
+
+func readPEM(files ...string) string {
+	var texts []string
+	for _, file := range files {
+		text, _ := os.ReadFile(file) // each system has only some of the files
+		texts = append(texts, string(text))
+	}
+	return strings.Join(texts, "\n")
 }
 
 // encodedRoots has the content of the files, by name.
@@ -61,17 +71,16 @@ func (r roots) write(dir string) (err error) {
 }
 
 func (r roots) encode() (*encodedRoots, error) {
-	all := r.with(append([]string{r.file, r.extra}, machineBundles...)...)
+	all := r.with(r.file, r.extra, readPEM(machineBundles...))
 	store, err := pkcs12.LegacyDES.EncodeTrustStore(all, pkcs12.DefaultPassword) // readable by Java 8
 	return &encodedRoots{r, map[string][]byte{bundleName: asPEM(all), storeName: store, extraName: asPEM(r.with(r.extra))}}, err
 }
 
-// with returns mqlab's certificate and those in some files.
-func (r roots) with(files ...string) []*x509.Certificate {
+// with returns mqlab's certificate and those in some texts.
+func (r roots) with(texts ...string) []*x509.Certificate {
 	all := []*x509.Certificate{r.authority.Root()}
-	for _, file := range files {
-		text, _ := os.ReadFile(file) // each system has only some of the files
-		for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+	for _, text := range texts {
+		for block, rest := pem.Decode([]byte(text)); block != nil; block, rest = pem.Decode(rest) {
 			if root, err := x509.ParseCertificate(block.Bytes); err == nil && !slices.ContainsFunc(all, root.Equal) {
 				all = append(all, root)
 			}
