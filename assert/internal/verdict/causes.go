@@ -194,7 +194,7 @@ var (
 	erased = &cause{
 		word:    "erased",
 		outcome: evidence.Lost,
-		reason:  "done earlier, but gone from the probe after this fault",
+		reason:  "done earlier, but gone after this fault",
 		advice:  "replace stored data in a single step",
 	}
 	eventLost = &cause{
