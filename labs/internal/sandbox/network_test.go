@@ -95,7 +95,7 @@ func TestRestoreOfCommands(t *testing.T) {
 	t.Chdir(t.TempDir())
 	inFiles, inMemory := freeAddress(t), freeAddress(t)
 	port := func(address string) string { return strings.TrimPrefix(address, "127.0.0.1:") }
-	const server = ": exec redis-server --bind 127.0.0.1 --port {port} --save '' "
+	const server = redisCommand + "--port {port} "
 	w := openWorld(t, configOf(labs.Test{
 		Servers: []string{port(inFiles) + server + "--appendonly yes", port(inMemory) + server},
 		Setup:   fmt.Sprintf("mkdir once && redis-cli -p %s RPUSH l set-up && redis-cli -p %s RPUSH l set-up", port(inFiles), port(inMemory)),
