@@ -24,8 +24,8 @@ func writeRoot(t *testing.T, dir string) (path, text string) {
 	return path, text
 }
 
+// A parallel test could replace the cached files, and so hide the fault.
 func TestAChangedCertificateIsReadAgain(t *testing.T) {
-	t.Parallel()
 	a, err := wire.NewAuthority()
 	if err != nil {
 		t.Fatal(err)
