@@ -27,12 +27,15 @@ func (r *router) Spare(addresses ...string) {
 func (r *router) Guess() (found bool) {
 	r.mu.Lock()
 	tried := maps.Clone(r.tried)
-	clear(r.tried)
 	maps.DeleteFunc(tried, func(port uint16, _ []tracer.Destination) bool { return !r.guessable(port) })
 	r.mu.Unlock()
 	for port, addresses := range tried {
+		if r.undecided != nil && slices.ContainsFunc(addresses, r.undecided) {
+			continue
+		}
 		served := slices.ContainsFunc(addresses, r.answers)
 		r.mu.Lock()
+		delete(r.tried, port)
 		guess := !served && r.guessable(port)
 		if r.spared[port] = served; guess {
 			r.ports[port], found = guessed, true
@@ -48,6 +51,12 @@ func (r *router) Guess() (found bool) {
 // guessable needs the lock.
 func (r *router) guessable(port uint16) bool {
 	return !r.found && r.ports[port] == unanswered && !r.spared[port]
+}
+
+// undecided reports whether the sandbox is still waiting to hear which server the clients of an address expect.
+func (l *Launcher) undecided(to tracer.Destination) bool {
+	f := l.Fence
+	return f.sandboxed() && !f.permits(to) && f.sandboxRoute(to).To.IsValid()
 }
 
 // answers reports whether the program's connect has succeeded. Most clients connect without blocking, so the

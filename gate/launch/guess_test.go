@@ -64,3 +64,28 @@ func TestWrongGuessIsTakenBack(t *testing.T) {
 		t.Error("a closed port still leads to the proxy after the program has found its broker")
 	}
 }
+
+// oneRoute is a sandbox without databases that has the same route for every address.
+type oneRoute struct {
+	Sandbox
+	route tracer.Route
+}
+
+func (s *oneRoute) Route(string, uint16) tracer.Route { return s.route }
+func (*oneRoute) Serves(string) bool                  { return false }
+
+// A database's client may take seconds between its connect and its first bytes.
+func TestGuessWaitsUntilTheSandboxRefusesAPort(t *testing.T) {
+	t.Parallel()
+	sandbox := &oneRoute{route: tracer.Route{To: loopback(2)}}
+	l := testLauncher(t)
+	l.Fence = &Fence{Closed: true, Sandbox: sandbox}
+	l.route(tracer.Destination{Addr: loopback(1)})
+	if l.Guess() {
+		t.Fatal("a port was guessed before its client had spoken")
+	}
+	sandbox.route = tracer.Route{Refuse: true}
+	if !l.Guess() {
+		t.Error("a refused port was not guessed")
+	}
+}

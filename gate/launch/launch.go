@@ -106,7 +106,7 @@ func Open(ctx context.Context, p wire.Protocol, broker *url.URL, w wire.Watcher,
 		port = 0
 	}
 	l.router = newRouter(p, func() []int { return l.Ports() })
-	l.router.answers = l.answers
+	l.router.answers, l.router.undecided = l.answers, l.undecided
 	l.trust.router, p.Certifier = l.router, &l.trust
 	if l.Proxy, err = wire.ListenAt(ctx, port, p, broker, w); err != nil {
 		return nil, err

@@ -24,16 +24,17 @@ const (
 
 // router decides where the connections of traced programs lead.
 type router struct {
-	protocol wire.Protocol
-	others   foreigners
-	proxy    func() []int // the proxy's ports; the first port leads to the broker's address
-	answers  func(tracer.Destination) bool
+	protocol  wire.Protocol
+	others    foreigners
+	proxy     func() []int // the proxy's ports; the first port leads to the broker's address
+	answers   func(tracer.Destination) bool
+	undecided func(tracer.Destination) bool // Guess leaves these addresses for later; may be nil
 	// Guessed is called with each port that Guess leads to the proxy. It may be nil.
 	Guessed func(port uint16)
 
 	mu      sync.Mutex
 	ports   map[uint16]use
-	tried   map[uint16][]tracer.Destination // the unanswered ports, since the latest Guess
+	tried   map[uint16][]tracer.Destination // the unanswered ports that Guess has not checked
 	spared  map[uint16]bool
 	routed  int  // connections that were led to the proxy
 	found   bool // one of them is known to be for the broker
