@@ -12,6 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
+        flags: ['', --sandbox]
         folder:
           - billing
           - jobs
@@ -37,11 +38,11 @@ jobs:
           docker run --rm --init --privileged --env CGO_ENABLED=0 --volume "$PWD:/checkout:ro" --volume ~/cases:/cases
           --volume ~/micromamba:/usr/local/bin/micromamba:ro golang:1.26-bookworm
           bash -c 'cp -R /checkout /clone && cd /clone && scripts/install-brokers.sh &&
-          go run ./cmd/mqlab/internal/corpus -keep /cases ${{ matrix.folder }}'
+          go run ./cmd/mqlab/internal/corpus -keep /cases ${{ matrix.folder }} -- ${{ matrix.flags }}'
       - if: failure()
         run: sudo tar -czf cases.tar.gz -C ~ cases
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: ${{ matrix.folder }}
+          name: ${{ matrix.folder }}${{ matrix.flags }}
           path: cases.tar.gz

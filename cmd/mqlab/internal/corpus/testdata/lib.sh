@@ -34,6 +34,14 @@ drop_probes() {
 }
 rabbitmq() { mqlab test --broker "rabbitmq=$BROKER" --env 'AMQP=${broker.url}' "$@"; }
 kafka() { mqlab test --broker "kafka=$BROKER" --env 'KAFKA=${broker.host}:${broker.port}' "$@"; }
+# lab FILE runs a saved test. A lab asks for the sandbox with a key, and not with a flag.
+lab() {
+  local flag others=()
+  ! sandboxed || sed -i 's/^test:$/&\n  sandbox: true/' "$1"
+  for flag in "${flags[@]}"; do [ "$flag" = --sandbox ] || others+=("$flag"); done
+  local flags=("${others[@]}")
+  mqlab run "$1" --broker "$BROKER"
+}
 ORDER='{"id": "order-{n}"}'
 
 # compile FILE compiles a Java program with the libraries of pom.xml. JAVA then starts a class.

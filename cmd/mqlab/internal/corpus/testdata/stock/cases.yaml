@@ -41,7 +41,7 @@ cases:
   stock-right-late-second-kill:
     why: The right service. mqlab must start it again after a second kill at the very end of a fault.
     truth: {verdict: SAFE}
-    run: start_production; ln -s "$STOCK" stock; mqlab run late-second-kill.yaml --broker "$BROKER"
+    run: start_production; ln -s "$STOCK" stock; lab late-second-kill.yaml
   stock-any-error-is-duplicate:
     why: Any error of the first INSERT is taken for a duplicate key, and the offset is committed.
     truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'main.go:100'}
