@@ -37,6 +37,8 @@ type Protocol struct {
 	// Bury removes the callers that are gone from their groups and describes the result. Bury is nil
 	// if the end of the connections is enough.
 	Bury func(ctx context.Context, broker *url.URL) (done string, err error)
+	// Coordinated is set if a client must join its group at the broker, which then hands out the partitions.
+	Coordinated bool
 	// ChecksTime is set if the broker refuses a timestamp far in the future, unless it is configured otherwise.
 	ChecksTime bool
 	// Offsets is nil unless programs acknowledge by committing offsets.

@@ -57,6 +57,7 @@ type Subscription struct {
 	Transient bool   // the program has declared the queue as not durable
 	Vanishes  bool   // the broker deletes the queue when its last consumer leaves
 	Revocable bool   // the tap can end the subscription; see ErrDismiss
+	Implicit  bool   // the client has added the subscription itself, as RocketMQ's does for its retry topic
 	Prefetch  int    // how many may be unacknowledged; 0: any number
 	// Lease is the time after which the broker takes a message from a slow handler, and Silence is
 	// that time for a client without heartbeats. Both are 0 if only the client knows such a time.

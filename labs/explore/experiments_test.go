@@ -5,10 +5,13 @@ package explore
 import (
 	"bytes"
 	"context"
+	"io"
+	"net/url"
 	"os"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/mqlab/mqlab/assert"
@@ -102,6 +105,37 @@ func TestExperiments(t *testing.T) {
 			if !slices.Equal(gaps, strings.Fields(b.journal)) {
 				t.Errorf("the gaps are %v", r.History.State.Gaps)
 			}
+		})
+	}
+}
+
+// hangingUp is a tap that ends each connection at once.
+type hangingUp struct{}
+
+func (hangingUp) FromProgram(context.Context, io.Reader, io.Writer) error { return io.EOF }
+func (hangingUp) FromBroker(context.Context, io.Reader, io.Writer) error  { return io.EOF }
+
+func TestARunBeginsAgainAfterAFailedStart(t *testing.T) {
+	const firstReference = 3 // of the brokers
+	for name, c := range map[string]struct {
+		fails   func(broker int32) bool
+		verdict assert.Outcome
+		reason  string
+	}{
+		"once":   {func(broker int32) bool { return broker == firstReference }, safe, ""},
+		"always": {func(broker int32) bool { return broker >= firstReference }, assert.Inconclusive, "its last line: "},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var started atomic.Int32
+			test := newExperiments(t, "books-once", bookkeepers["books-once"])
+			test.NewBroker = func(ctx context.Context) (brokers.Control, wire.Protocol, error) {
+				control, protocol, err := newBroker(ctx)
+				if c.fails(started.Add(1)) {
+					protocol.Tap = func(wire.Watcher, *url.URL, wire.Through) wire.Tap { return hangingUp{} }
+				}
+				return control, protocol, err
+			}
+			expect(t, test, c.verdict).expectReason(t, c.reason)
 		})
 	}
 }

@@ -59,6 +59,8 @@ type Traits struct {
 	DetachedAcks bool `json:"detachedAcks,omitempty"`
 	// Commits is set if an ack is the commit of an offset. A finished message may stay uncommitted.
 	Commits bool `json:"commits,omitempty"`
+	// Coordinated is set if a client gets no partition until it has joined its group at the broker.
+	Coordinated bool `json:"coordinated,omitempty"`
 	// NewGroups is set if a new group can miss messages, and the source can make a group look new.
 	NewGroups bool `json:"newGroups,omitempty"`
 	// Declared is set if the program declares the source when it starts, and may purge the source then.

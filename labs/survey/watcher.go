@@ -2,7 +2,6 @@ package survey
 
 import (
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -22,7 +21,7 @@ type watcher struct {
 }
 
 func (w *watcher) Subscribed(s wire.Subscription) {
-	if strings.HasPrefix(s.To, "%RETRY%") { // RocketMQ's clients add this topic themselves
+	if s.Implicit {
 		return
 	}
 	w.mu.Lock()

@@ -102,7 +102,8 @@ func (t *tap) announce(ctx context.Context, f *remoting.Frame) bool {
 		return false
 	}
 	t.announced[r] = true
-	t.watch.Subscribed(wire.Subscription{To: r.topic, By: r.group, Filter: filter(tags), Lease: consumeTimeout})
+	t.watch.Subscribed(wire.Subscription{To: r.topic, By: r.group, Filter: filter(tags), Lease: consumeTimeout,
+		Implicit: strings.HasPrefix(r.topic, retryPrefix)})
 	return true
 }
 

@@ -33,7 +33,7 @@ func (w Watcher) Subscribed(sub wire.Subscription) {
 			r.SubscribedToSource(sub)
 		case sub.To == w.ledger.Source.Name:
 			r.Contact.Elsewhere, r.Contact.OtherGroup = sub.To, sub.By
-		default:
+		case !sub.Implicit:
 			r.Contact.Elsewhere = cmp.Or(r.Contact.Elsewhere, sub.To)
 		}
 	})

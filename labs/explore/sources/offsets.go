@@ -23,6 +23,7 @@ type offsets struct {
 func (o *offsets) Traits() history.Traits {
 	t := o.traits()
 	t.Gone, t.Commits, t.NewGroups = history.PassedOver, true, o.Protocol.HideCommits != nil
+	t.Coordinated = o.Protocol.Coordinated
 	return t
 }
 

@@ -58,8 +58,18 @@ func (p *pool) resize(worlds int) {
 	}
 }
 
-// perform waits for a free world, and carries out a task from the snapshot.
+// perform gives a run a second chance if its first start fails. A test has hundreds of starts, and on a busy machine
+// one of them may exceed a timeout of the program.
 func (p *pool) perform(ctx context.Context, k isolated.Knowledge, task isolated.Task) (*isolated.Result, error) {
+	result, err := p.performOnce(ctx, k, task)
+	if result != nil && result.Unstarted {
+		return p.performOnce(ctx, k, task)
+	}
+	return result, err
+}
+
+// performOnce waits for a free world, and carries out a task from the snapshot.
+func (p *pool) performOnce(ctx context.Context, k isolated.Knowledge, task isolated.Task) (*isolated.Result, error) {
 	var w *isolated.World
 	select {
 	case w = <-p.free:

@@ -129,10 +129,10 @@ func (f *firstStart) await(ctx context.Context) error {
 // Joining reports whether a start in the sandbox may be waiting for the next tick of its client, before it joins its
 // group. Each experiment would otherwise spend seconds there.
 func (s *Supervisor) Joining() bool {
-	return s.earlier != nil && s.Profile.Source.Commits && s.Connections() > s.connected
+	return s.earlier != nil && s.Profile.Source.Coordinated && s.Connections() > s.connected
 }
 
-// HurryJoin lets the timers of such a start skip, by less than any usual timeout of a request.
+// HurryJoin lets the timers of such a start skip, by less than the request timeouts of Kafka's clients.
 func HurryJoin(now loop.State, joining bool) loop.Action {
 	if !joining || now.Nudged >= timing.HeartbeatWait {
 		return loop.Sleep()
@@ -186,7 +186,7 @@ func (f *firstStart) note(elapsed time.Duration, contact ledger.Contact) {
 	if !s.launcher.Distrusted() {
 		f.trusting = elapsed
 	}
-	if contact.Elsewhere == "" {
+	if subscribedBefore := s.earlier != nil; subscribedBefore || contact.Elsewhere == "" {
 		f.onCourse = elapsed
 	}
 }

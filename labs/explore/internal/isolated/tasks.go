@@ -2,6 +2,7 @@ package isolated
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -134,6 +135,12 @@ func (r *Run) start(ctx context.Context) error {
 	usual := r.Profile.Startup
 	err := r.Supervisor.FirstStart(ctx, timing.StarvedStart(r.Waiter.Patience))
 	r.Profile.Startup = max(r.Profile.Startup, usual)
+	if o, blocked := errors.AsType[history.Obstacle](err); blocked && r.Supervisor.Latest() != nil {
+		r.result.Unstarted = true
+		if last := read.Locked(r.Ledger, func() string { return r.Hide.LastLine(r.Supervisor.Latest()) }); last != "" {
+			return obstacle.Errorf("%w; its last line: %s", o.Err, last)
+		}
+	}
 	if err == nil && r.Scenario.Supply() == 1 { // no lead-in keeps the rest of the start out of the message's path
 		r.Waiter.Quiet(ctx, timing.ShortPatience(r.Profile), timing.LeastQuiet)
 	}

@@ -86,6 +86,8 @@ type Result struct {
 	History *history.History
 	Output  []map[string]*launch.Tail
 	Clues   instance.Clues
+	// Unstarted is set if the first start has failed, before any message or fault.
+	Unstarted bool
 
 	Outcome *outcome.Outcome // nil if the program is stuck
 	Gaps    []history.Gap
