@@ -11,13 +11,12 @@ import (
 // The page about the articles names only existing labs, and gives each claim a lab or a reason.
 func TestArticles(t *testing.T) {
 	t.Parallel()
-	b, err := os.ReadFile("../docs/teach.md")
+	b, err := os.ReadFile("../docs/reference/claims.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	rows := 0
-	_, claims, _ := strings.Cut(string(b), "## The claims")
-	for line := range strings.Lines(claims) {
+	for line := range strings.Lines(string(b)) {
 		cells := strings.Split(strings.TrimSpace(line), " | ")
 		if !strings.HasPrefix(line, "| ") || len(cells) != 3 || cells[0] == "| claim" {
 			continue

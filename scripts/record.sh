@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: scripts/record.sh [NAME...]
 # Tests the programs in scripts/record with real brokers, and writes docs/reference/results.md and the recipes' table in docs/job-queues.md.
-# With --tables, only writes the tables from the saved results. docs/track-record.md describes the entries and the variables.
+# With --tables, only writes the tables from the saved results. scripts/record/README.md describes the entries and the variables.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

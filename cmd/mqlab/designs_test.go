@@ -25,7 +25,7 @@ import (
 
 // TestDesignsAsPrograms runs `mqlab test` on each built-in design as an unmodified program.
 // A wrong design must show its own failure, and a correct design must be safe.
-// docs/performance.md must show the result.
+// docs/reference/score.md must show the result.
 func TestDesignsAsPrograms(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("MQLAB_TEST") != "full" {
@@ -37,7 +37,7 @@ func TestDesignsAsPrograms(t *testing.T) {
 	names := slices.Sorted(maps.Keys(labs.Designs()))
 	rows := make([]string, len(names))
 	t.Cleanup(func() { // runs after the parallel subtests
-		const page = "docs/performance.md"
+		const page = "docs/reference/score.md"
 		if slices.Contains(rows, "") {
 			return // a design has failed, or -run has left it out
 		}

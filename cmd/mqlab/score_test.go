@@ -19,7 +19,7 @@ import (
 
 // TestScore crashes every design at each of its checkpoints, on every simulated broker.
 // Every wrong design must be caught, and every correct design must pass.
-// docs/performance.md must show the result.
+// docs/reference/score.md must show the result.
 func TestScore(t *testing.T) {
 	if os.Getenv("MQLAB_TEST") != "full" {
 		t.Skip("runs only with MQLAB_TEST=full")
@@ -85,7 +85,7 @@ func TestScore(t *testing.T) {
 		}
 		table += fmt.Sprintf("| %s | %d of %d | %d |\n", product, found, of, falseAlarms[product])
 	}
-	const page = "docs/performance.md"
+	const page = "docs/reference/score.md"
 	if !strings.Contains(string(markdownFiles(t)[page]), table) {
 		t.Errorf("%s lacks this table:\n%s", page, table)
 	}
