@@ -14,16 +14,16 @@ unset MQLAB_BROKER
 export MQLAB_STATE=$work/state MQLAB_TEST_BINARY=$mqlab CGO_ENABLED=0 GOGC=400
 export GORACE="atexit_sleep_ms=0 suppressions='$PWD/scripts/races'"
 products=$(dirname compose/*/compose.yml | xargs -n1 basename)
-full= failed=
+full= failed= limit=40m
 declare -A running
-if [ "${MQLAB_TEST:-}" = full ]; then full=1; fi
+if [ "${MQLAB_TEST:-}" = full ]; then full=1 limit=2h; fi
 
 step() { printf '\n== %s (at %d s)\n' "$1" $SECONDS && "${@:2}" || failed+=$'\n'"FAILED: $1"; }
 # beside runs a step in the background, until collect prints it.
 beside() { "${@:2}" >"$work/$1.log" 2>&1 & running[$1]=$!; }
 collect() { step "$1" wait "${running[$1]}"; cat "$work/$1.log"; }
 full() { [ -z "$full" ] || "$@"; }
-go_test() { go test -count=1 -vet=off -timeout 40m "$@" 2>&1 | tee -a "$work/test.log"; }
+go_test() { go test -count=1 -vet=off -timeout $limit "$@" 2>&1 | tee -a "$work/test.log"; }
 race_test() { CGO_ENABLED=${full:-0} go_test ${full:+-race} "$@"; }
 # These two start thousands of short processes, which are cheapest with a single thread each.
 cli_test() { go_test -exec 'env GOMAXPROCS=1' -parallel 4 "$@"; }
