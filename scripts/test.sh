@@ -59,6 +59,7 @@ for p in $products; do
 done
 step "status: every port is on 127.0.0.1" loopback_only
 beside "go test: the manual" race_test -parallel 4 ./docs/examples # mostly waits
+full wait $! || true # all guides together would starve the other tests; collect reports the result
 step "go test: cmd/mqlab" cli_test -skip "$designs" ./cmd/mqlab
 cases=(stock-right check-then-insert finally-ack-upsert put-and-named-key recovery-marks-first two-sweepers-take-one-row zombie-after-cut)
 beside "corpus: a few cases" "$work/corpus" -mqlab "$mqlab" "${cases[@]}"
