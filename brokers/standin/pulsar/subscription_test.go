@@ -187,8 +187,8 @@ func TestUnsubscribe(t *testing.T) {
 func TestTrim(t *testing.T) {
 	r := enter(t)
 	const n = 3 * trimAt
+	r.fill(n) // on this connection, which the server would close if it stayed silent meanwhile
 	r.subscribe(1, exclusive, n)
-	r.fill2(n)
 	r.messages(n)
 	if code := r.ack(1, 1, n-1); code != 0 {
 		t.Errorf("refused: %d", code)
