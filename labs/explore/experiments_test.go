@@ -53,6 +53,11 @@ var subjects = map[string]bookkeeper{
 		start: "INSERT INTO attempts VALUES ('start')", alone: notSafe, reason: "orders has no row",
 		steps: []string{"INSERT INTO orders (id) SELECT '$id' WHERE (substr('$id', -1) + (SELECT count(*) FROM attempts)) % 2 = 0"},
 	},
+	"fails-to-restart": { // only in a reference, which restarts before its first message
+		start: "INSERT INTO attempts VALUES ('start'); INSERT INTO orders (id) SELECT 'same' FROM attempts " +
+			"WHERE (SELECT count(*) FROM attempts) > 3 AND NOT EXISTS (SELECT 1 FROM orders)",
+		steps: []string{addOrder}, alone: assert.Inconclusive, reason: "the program ends at every restart: ",
+	},
 	"pays-seeded-orders": {steps: []string{"UPDATE orders SET status = 'paid' WHERE id = '$id'"}, alone: assert.Inconclusive, reason: "the message changes nothing"},
 }
 

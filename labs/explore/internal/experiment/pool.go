@@ -62,7 +62,8 @@ func (p *pool) resize(worlds int) {
 // one of them may exceed a timeout of the program.
 func (p *pool) perform(ctx context.Context, k isolated.Knowledge, task isolated.Task) (*isolated.Result, error) {
 	result, err := p.performOnce(ctx, k, task)
-	if result != nil && result.Unstarted {
+	if result != nil && result.Unstarted && ctx.Err() == nil {
+		p.first.Box.Say("faults", "the program has failed to start, so that run begins again")
 		return p.performOnce(ctx, k, task)
 	}
 	return result, err

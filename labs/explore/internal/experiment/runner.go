@@ -235,7 +235,7 @@ func (r *runner) try(ctx context.Context, e *entry) (*trial, error) {
 	}
 	var t *trial
 	switch {
-	case errors.Is(err, isolated.ErrUnsteady), errors.Is(err, sandbox.ErrOutdated):
+	case errors.As(err, new(isolated.UnsteadyError)), errors.Is(err, sandbox.ErrOutdated):
 		t = notTried(e.fault, "there is no reference: "+err.Error())
 		t.run = got
 	case err != nil:

@@ -66,7 +66,7 @@ func (s Script) Play(ctx context.Context, r *Run) error {
 	if err := r.conclude(ctx, s.Restarted); err != nil || r.result.Outcome != nil {
 		return err
 	}
-	return ErrUnsteady
+	return UnsteadyError{}
 }
 
 func (s Script) send(ctx context.Context, r *Run) error {
@@ -135,7 +135,7 @@ func (r *Run) send(ctx context.Context, step Step) (err error) {
 func (r *Run) await(ctx context.Context, w timing.Window, trials ...*ledger.Trial) error {
 	stall, err := r.Feeder.Await(ctx, w, trials...)
 	if stall != nil {
-		return ErrUnsteady
+		return UnsteadyError{CrashLoop: stall.CrashLoop}
 	}
 	return err
 }

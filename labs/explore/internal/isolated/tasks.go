@@ -128,8 +128,19 @@ func Inject(f plan.Fault) Task {
 	}
 }
 
-// ErrUnsteady means that the program has not finished a message although no fault had struck.
-var ErrUnsteady = obstacle.Errorf("the program has not finished a message without any fault")
+// UnsteadyError is the obstacle of a program that has stalled although no fault had struck.
+type UnsteadyError struct {
+	CrashLoop string // see history.Stall
+}
+
+func (e UnsteadyError) Error() string { return e.Unwrap().Error() }
+
+func (e UnsteadyError) Unwrap() error {
+	if e.CrashLoop != "" {
+		return obstacle.Errorf("without any fault, the program ends at every restart: %s", e.CrashLoop)
+	}
+	return obstacle.Errorf("the program has not finished a message without any fault")
+}
 
 func (r *Run) start(ctx context.Context) error {
 	usual := r.Profile.Startup
@@ -159,8 +170,8 @@ func (r *Run) leadIn(ctx context.Context) error {
 	if err := r.Profiler.WarmUp(ctx, timing.Armed(r.Profile)); err != nil {
 		return err
 	}
-	if r.faultless().Stall != nil {
-		return ErrUnsteady
+	if stall := r.faultless().Stall; stall != nil {
+		return UnsteadyError{CrashLoop: stall.CrashLoop}
 	}
 	r.Comparer.Confirm(ctx, read.Last(r.faultless()))
 	if calibrator, ok := r.Source.(sources.Calibrator); ok {
