@@ -49,11 +49,17 @@ func TestDraining(t *testing.T) {
 				st.before(t, "start consumer", "exit inspect-now 0", "finish consumer", "exit consumer 0")
 			}},
 		"a producer still to come keeps it undrained": {
-			scene{steps: "  - {name: consumer, background: true}\n  - {name: producer, after: {step: consumer, checkpoint: after-delivery}}\n",
-				acts: map[string][]string{"consumer": {"reach after-delivery order-1001", "finish"}}},
+			scene{steps: "  - {name: consumer, background: true}\n  - {name: producer, after: {broker: depth, is: 7}}\n",
+				acts: map[string][]string{"consumer": {"finish"}},
+				hook: func(_ *stage, n int, s *brokers.State) error {
+					if n > 20 { // nothing is left at any of these queries
+						*s.Figures["depth"] = 7
+					}
+					return nil
+				}},
 			func(t *testing.T, st *stage) {
 				st.clean(t)
-				st.before(t, "arrival consumer after-delivery", "start producer", "exit producer 0", "finish consumer")
+				st.before(t, "start consumer", "start producer", "exit producer 0", "finish consumer")
 			}},
 		"a producer that starts only after them does not": {
 			scene{steps: "  - {name: consumer}\n  - {name: producer}\n  - {name: consumer-late, role: consumer}\n",

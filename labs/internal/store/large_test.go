@@ -135,7 +135,10 @@ func TestUnchangedTableIsNotKept(t *testing.T) {
 	}
 	for kind, steps := range map[labs.ProbeKind][3]string{
 		labs.ProbeSQLite: sql("zeroblob(300000)"), labs.ProbePostgres: sql("repeat('a', 300000)"), labs.ProbeMySQL: sql("repeat('a', 300000)"),
-		labs.ProbeMongo: {`old.insertMany([{n: 7}, {body: "` + strings.Repeat("a", 300000) + `"}])`, "a.insertOne({})", "old.updateOne({n: 7}, {$inc: {n: 1}})"},
+		labs.ProbeMongo: {
+			"old.insertMany([{n: 7}, {n: 9}])\nold.updateOne({n: 9}, [{$set: {body: {$range: [0, 60000]}}}])",
+			"a.insertOne({})", "old.updateOne({n: 7}, {$inc: {n: 1}})",
+		},
 		labs.ProbeRedis: {"SETRANGE old1 300000 a\nSET old2 7", `EVAL "redis.call('incr','a')" 0`, "INCR old2"},
 	} {
 		t.Run(string(kind), func(t *testing.T) {
@@ -150,7 +153,9 @@ func TestUnchangedTableIsNotKept(t *testing.T) {
 					t.Fatalf("%s has %d rows, want %d; partial: %t", old.Name, len(old.Rows), rows, old.Partial)
 				}
 			}
-			b.unseen(steps[0])
+			for step := range strings.SplitSeq(steps[0], "\n") {
+				b.unseen(step)
+			}
 			b.run(steps[1])
 			keeps(0)
 			b.run(strings.Replace(steps[1], "CREATE TABLE a (n int)", "INSERT INTO a VALUES (1)", 1))
