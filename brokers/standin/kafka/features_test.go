@@ -11,7 +11,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/standin"
 )
 
-func TestOldClientsSeeNoLevelZeroFeaturesOrTelemetry(t *testing.T) {
+func TestJavaClientsAreOfferedOnlyWhatTheyCanRead(t *testing.T) {
 	s, err := Open(t.Context(), standin.Options{User: "user", Password: "secret"})
 	if err != nil {
 		t.Fatal(err)
@@ -29,6 +29,12 @@ func TestOldClientsSeeNoLevelZeroFeaturesOrTelemetry(t *testing.T) {
 		cl.Close()
 		if err != nil {
 			t.Fatal(err)
+		}
+		if kversion.FromApiVersionsResponse(res).HasKey(kmsg.DescribeTopicPartitions.Int16()) {
+			t.Errorf("v%d offers DescribeTopicPartitions", version)
+		}
+		if newest, _ := kversion.FromApiVersionsResponse(res).LookupMaxKeyVersion(kmsg.CreateTopics.Int16()); newest != 4 {
+			t.Errorf("v%d offers CreateTopics v%d", version, newest)
 		}
 		got := slices.ContainsFunc(res.SupportedFeatures, func(f kmsg.ApiVersionsResponseSupportedFeature) bool { return f.MinVersion == 0 })
 		telemetry := kversion.FromApiVersionsResponse(res).HasKey(kmsg.GetTelemetrySubscriptions.Int16())

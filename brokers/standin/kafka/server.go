@@ -67,7 +67,7 @@ func Open(ctx context.Context, o standin.Options) (*Server, error) {
 		s.cluster.Close()
 		return nil, fmt.Errorf("start the simulated Kafka broker: %s is not a loopback address", s.cluster.ListenAddrs()[0])
 	}
-	if err := s.supportOldClients(ctx); err != nil {
+	if err := s.supportJavaClients(ctx); err != nil {
 		s.cluster.Close()
 		return nil, fmt.Errorf("start the simulated Kafka broker: %w", err)
 	}
