@@ -77,26 +77,32 @@ func (s *surroundings) serve(ctx context.Context, f func(context.Context) error)
 	defer release()
 	served, stop := s.whileServed(ctx)
 	err := f(served)
-	stop()
-	return cmp.Or(s.Check(ctx), err)
+	gone := stop()
+	return cmp.Or(s.Check(ctx), gone, err)
 }
 
-// whileServed returns a context that ends when a server has gone away. stop ends the watch.
-func (s *surroundings) whileServed(ctx context.Context) (_ context.Context, stop func()) {
+// whileServed returns a context that ends when a server has gone away. stop ends the watch, and returns
+// that error even if the server has come back.
+func (s *surroundings) whileServed(ctx context.Context) (_ context.Context, stop func() error) {
 	ctx, cancel := context.WithCancel(ctx)
+	var gone error
 	var watch sync.WaitGroup
 	watch.Go(func() {
 		defer cancel()
-		for ctx.Err() == nil && s.Check(ctx) == nil {
+		for ctx.Err() == nil {
+			if gone = s.Check(ctx); gone != nil {
+				return
+			}
 			select {
 			case <-ctx.Done():
 			case <-time.After(timing.CheckServers):
 			}
 		}
 	})
-	return ctx, func() {
+	return ctx, func() error {
 		cancel()
 		watch.Wait()
+		return gone
 	}
 }
 

@@ -183,7 +183,10 @@ func (g *Group) launchTraced(ctx context.Context, s *server, command string, env
 	if s.Child, obstacle = child.SpawnTraced(command, t, done); obstacle != nil {
 		return obstacle, nil
 	}
-	err = s.await(ctx)
+	if err = s.await(ctx); err == nil && s.ready == nil {
+		g.awaitRest(ctx) // a server may open its port only to see that it is free, and close it again
+		err = s.await(ctx)
+	}
 	if obstacle = s.Helper.Refused(); obstacle != nil {
 		s.Stop()
 		s.Child = nil
@@ -194,6 +197,19 @@ func (g *Group) launchTraced(ctx context.Context, s *server, command string, env
 		return errors.New("a process that its command did not start, such as a container, has opened the port"), nil
 	}
 	return nil, err
+}
+
+// awaitRest gives the processes on the clock up to a second to fall asleep.
+func (g *Group) awaitRest(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	for !g.Clock.Idle() {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(pollEvery):
+		}
+	}
 }
 
 func (s *server) await(ctx context.Context) (err error) {
@@ -227,16 +243,25 @@ func (g *Group) Check(ctx context.Context) error {
 		}
 	}
 	for _, s := range g.servers {
-		if accepts(ctx, s.listen) || ctx.Err() != nil {
-			continue
+		if !accepts(ctx, s.listen) && ctx.Err() == nil {
+			return errors.Join(fmt.Errorf("--server: the server for port %d has gone away during the test", s.port), s.ending())
 		}
-		gone := fmt.Errorf("--server: the server for port %d has gone away during the test", s.port)
-		select {
-		case <-s.Done:
-			return errors.Join(gone, s.Failure())
-		default:
-			return gone
+	}
+	return nil
+}
+
+// ending quotes a server whose port has closed. It may still be shutting down, or may have ended without an error.
+func (s *server) ending() error {
+	const lines = 5
+	select {
+	case <-s.Done:
+		if err := s.Failure(); err != nil {
+			return err
 		}
+	default:
+	}
+	if last := s.Lines(lines); last != "" {
+		return fmt.Errorf("its last lines:\n%s", last)
 	}
 	return nil
 }

@@ -50,6 +50,24 @@ func TestServerEndsWithItsLeashAndIsMissed(t *testing.T) {
 	}
 }
 
+func TestServerThatOnlyClosesItsPortIsQuoted(t *testing.T) {
+	g := new(Group)
+	t.Cleanup(g.Stop)
+	ports, err := process.FreePorts(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := fmt.Sprintf(`%d: python3 -c 'import socket; socket.create_server(("127.0.0.1", %[1]d)).accept()'; echo giving up; sleep 600`, ports[0])
+	if err := g.Start(t.Context(), &labs.Test{Servers: []string{server}}, time.Minute); err != nil {
+		t.Fatal(err)
+	}
+	for end := time.Now().Add(time.Minute); !strings.Contains(fmt.Sprint(err), "giving up"); time.Sleep(pollEvery) {
+		if err = g.Check(t.Context()); time.Now().After(end) {
+			t.Fatalf("the check returns %v", err)
+		}
+	}
+}
+
 // The process has lost mqlab's mark, like a server that rewrites its title. It holds a pipe open.
 func TestStopEndsWhatTheSetUpLeftBehind(t *testing.T) {
 	for range 20 {

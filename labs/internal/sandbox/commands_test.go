@@ -33,6 +33,18 @@ func TestEachWorldHasItsOwnCommand(t *testing.T) {
 	second.expect(server+": LRANGE l 0 -1", "second set-up")
 }
 
+// The server polls its first listener, so that mqlab is sure to see it.
+func TestAServerMayTryItsPortBeforeItStarts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	port := strings.TrimPrefix(freeAddress(t), "127.0.0.1:")
+	const try = `: python3 -c 'import select, socket, time
+with socket.create_server(("127.0.0.1", {port})) as s:
+    while not select.select([s], [], [], 0)[0]: pass
+time.sleep(0.5)';`
+	w := openWorld(t, configOf(labs.Test{Servers: []string{port + try + strings.TrimPrefix(redisCommand, ":") + "--port {port}"}}))
+	w.write("redis://127.0.0.1:" + port + ": SET started yes")
+}
+
 func TestAnyOtherAddressOfACommandIsFixed(t *testing.T) {
 	t.Chdir(t.TempDir())
 	port := strings.TrimPrefix(freeAddress(t), "127.0.0.1:")
