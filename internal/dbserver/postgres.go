@@ -45,9 +45,10 @@ func (p *Postgres) Serve(dir, port string) []string {
 }
 
 // server disables fsync, because mqlab crashes processes and never the machine. Shared memory in the
-// folder is removed with the folder, even after a kill.
+// folder is removed with the folder, even after a kill. A client of a replication slot gets no timeout, because it cannot
+// answer while time skips.
 func (p *Postgres) server(args ...string) []string {
-	command := slices.Concat([]string{filepath.Join(p.programs, "postgres")}, args, []string{"-F", "-c", "dynamic_shared_memory_type=mmap"})
+	command := slices.Concat([]string{filepath.Join(p.programs, "postgres")}, args, []string{"-F", "-c", "dynamic_shared_memory_type=mmap", "-c", "wal_sender_timeout=0"})
 	for _, setting := range p.Settings {
 		command = append(command, "-c", setting)
 	}

@@ -140,6 +140,8 @@ const (
 	rebalance = 25 * time.Second
 	// HeartbeatWait outlasts the usual interval of a member's heartbeats.
 	HeartbeatWait = healthyWork
+	// TimedAck outlasts the usual interval at which a worker reports its position.
+	TimedAck = 65 * time.Second
 	// MostMeetings bounds the changes that two instances make in lockstep.
 	MostMeetings = 48
 	// MostMisses ends the lockstep. An instance that does not come usually waits for the other's lock.

@@ -210,6 +210,7 @@ func TestPrivatePostgres(t *testing.T) {
 	w.Clock().Skip(time.Hour)
 	hours := fmt.Sprintf("%s: SELECT round((extract(epoch FROM now()) - %d) / 3600)", address, time.Now().Unix())
 	w.expect(hours, "2")
+	w.expect(address+": SELECT current_setting('wal_sender_timeout')", "0") // each skip would cut off the reader of a slot
 	w.expect("exec: psql -Atq -h 127.0.0.1 -p "+u.Port()+` -U 'a b' 'my shop' -c 'SHOW search_path' -c 'SHOW is_superuser'`, `"My App", public off`)
 	if _, err := w.Changes(t.Context()); !errors.Is(err, ErrOutdated) {
 		t.Errorf("after the first use of a database: got %v", err)

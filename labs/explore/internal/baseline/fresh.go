@@ -25,6 +25,9 @@ func (p *Profiler) ObserveFresh(ctx context.Context) (err error) {
 	err = p.observeOne(ctx, w)
 	supply := p.Feeder.Scenario.Supply()
 	if hasBatch := supply == 0 || supply >= len(p.trial.Messages)+timing.Several; hasBatch && p.goesOn(err) {
+		if err := p.Waiter.AwaitTimedAcks(ctx, p.trial); err != nil {
+			return err
+		}
 		p.Profile.Many, err = p.sample(ctx, timing.Several, timing.Batch(p.Profile, w))
 	}
 	if p.goesOn(err) {

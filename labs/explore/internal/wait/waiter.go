@@ -77,6 +77,15 @@ func (w *Waiter) Retire(ctx context.Context) error {
 	return w.Supervisor.Stop(ctx)
 }
 
+// AwaitTimedAcks gives a worker that acknowledges on a timer the time to do so. Otherwise the stop before a batch
+// would be a fault, and bring finished jobs back.
+func (w *Waiter) AwaitTimedAcks(ctx context.Context, t *ledger.Trial) (err error) {
+	if w.Profile.Source.Jobs && w.Profile.Clock.Skips {
+		_, err = w.Settle(ctx, Settling{Trials: []*ledger.Trial{t}, Length: timing.TimedAck})
+	}
+	return err
+}
+
 // Quiet waits until the latest instance has ended, or has done nothing new for a while.
 func (w *Waiter) Quiet(ctx context.Context, limit, quiet time.Duration) {
 	_, _ = w.Loop.Run(ctx, loop.Goal{ // the next wait reports an ended context

@@ -23,9 +23,10 @@ func (p postgres) create(ctx context.Context) error {
 }
 
 // command turns off what only guards against a crash of the machine, and what would touch tables after each skip of the clock.
+// A client of a replication slot cannot answer during a skip, so it gets no timeout.
 func (p postgres) command() []string {
 	return append([]string{p.installation.Program, "-D", "data", "-h", "", "-p", "1", "-k", p.dir, "-F",
-		"--dynamic_shared_memory_type=mmap", "--full_page_writes=off", "--autovacuum=off"}, p.options()...)
+		"--dynamic_shared_memory_type=mmap", "--full_page_writes=off", "--autovacuum=off", "--wal_sender_timeout=0"}, p.options()...)
 }
 
 func (p postgres) ready(ctx context.Context) error {

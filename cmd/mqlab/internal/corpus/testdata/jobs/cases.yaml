@@ -37,6 +37,13 @@ cases:
     why: No worker claims the pending entries of a dead worker.
     truth: {verdict: NOT SAFE, hazard: crash, cause: never-returned, line: none}
     run: BUG=no-claim on_stream -- python streams.py
+  streams-timed-ack:
+    why: A timer acknowledges the entries, so a crash repeats their lines. Without a fault, nothing is repeated.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'timed_ack.py:18'}
+    sandbox: {verdict: NOT SAFE, hazard: crash, cause: uncommitted, line: 'timed_ack.py:18'}
+    run: |
+      on_redis --setup "$CLI XGROUP CREATE orders shop 0 MKSTREAM" --send "$CLI XADD orders '*' id order-{n}" \
+        --probe 'file: ledger.txt' --fail-fast -- python timed_ack.py
   torn-cursor-crash-loop:
     why: A crash between the truncation and the write leaves an empty cursor, of which every later start dies.
     truth: {verdict: NOT SAFE, hazard: crash, cause: crash-loop, line: 'torn_cursor.py:23'}
