@@ -120,6 +120,16 @@ type hangingUp struct{}
 func (hangingUp) FromProgram(context.Context, io.Reader, io.Writer) error { return io.EOF }
 func (hangingUp) FromBroker(context.Context, io.Reader, io.Writer) error  { return io.EOF }
 
+func hangingUpWhen(broken func() bool) func(context.Context) (brokers.Control, wire.Protocol, error) {
+	return func(ctx context.Context) (brokers.Control, wire.Protocol, error) {
+		control, protocol, err := newBroker(ctx)
+		if broken() {
+			protocol.Tap = func(wire.Watcher, *url.URL, wire.Through) wire.Tap { return hangingUp{} }
+		}
+		return control, protocol, err
+	}
+}
+
 func TestARunBeginsAgainAfterAFailedStart(t *testing.T) {
 	const firstReference = 3 // of the brokers
 	for name, c := range map[string]struct {
@@ -133,15 +143,33 @@ func TestARunBeginsAgainAfterAFailedStart(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var started atomic.Int32
 			test := newExperiments(t, "books-once", bookkeepers["books-once"])
-			test.NewBroker = func(ctx context.Context) (brokers.Control, wire.Protocol, error) {
-				control, protocol, err := newBroker(ctx)
-				if c.fails(started.Add(1)) {
-					protocol.Tap = func(wire.Watcher, *url.URL, wire.Through) wire.Tap { return hangingUp{} }
-				}
-				return control, protocol, err
+			test.NewBroker = hangingUpWhen(func() bool { return c.fails(started.Add(1)) })
+			r := expect(t, test, c.verdict)
+			r.expectReason(t, c.reason)
+			if c.verdict != safe && len(r.Clues.Errors) == 0 {
+				t.Errorf("the clues are not those of the failed run: %+v", r.Clues)
 			}
-			expect(t, test, c.verdict).expectReason(t, c.reason)
 		})
+	}
+}
+
+func TestAFailedStartIsBlamedOnItsOwnExperiment(t *testing.T) {
+	const first, second = "before COMMIT", "before the ack"
+	var broken atomic.Bool
+	test := newExperiments(t, "books-once", bookkeeper{})
+	test.Setup.Choice.Only, test.Setup.Choice.Parallel = []string{first, second, "connection cut"}, 1
+	test.Progress = func(p Progress) { broken.CompareAndSwap(false, p.Name == second) }
+	test.NewBroker = hangingUpWhen(broken.Load)
+	want := map[string]evidence.Outcome{
+		"baseline run": evidence.Once, first: evidence.Once, second: evidence.Inconclusive, "connection cut": evidence.NotTried,
+	}
+	for _, f := range expect(t, test, assert.Inconclusive).findings {
+		if f.Outcome == want[f.Fault] {
+			delete(want, f.Fault)
+		}
+	}
+	if len(want) > 0 {
+		t.Errorf("the findings lack %v", want)
 	}
 }
 

@@ -206,13 +206,15 @@ func (v *view) tolerates(fault string, o evidence.Outcome) string {
 }
 
 // giveUp corrects the findings of a test that an obstacle has ended. Without a last look only a
-// duplicate and a stuck program are certain.
+// duplicate and a stuck program are certain. A finished experiment has had its own last look.
 func giveUp(v *view, findings []evidence.Finding) {
 	for i, f := range findings {
 		switch t := &v.Trials[i]; {
+		case t.NotTried == v.Course.Obstacle:
+			findings[i] = undecided(f, v.Course.Obstacle)
+		case t.NotTried != "", t.Experiment != nil:
 		case i == 0 && v.Course.Stage == history.Faults:
 			findings[i] = v.passedBaseline()
-		case t.NotTried != "", t.Experiment != nil && f.Fails():
 		case t.Struck() && f.Fails() && f.Outcome != evidence.Lost:
 		default:
 			findings[i] = undecided(f, v.Course.Obstacle)

@@ -180,7 +180,8 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 	p, course, all := &t.History.Profile, t.History.Course, t.tally("")
 	switch {
 	case sum.untried != nil:
-		return report.StatusNotTried, "not tried: " + sum.untried[0]
+		chosen := slices.IndexFunc(sum.untried, func(why string) bool { return why != history.LeftOutByOnly })
+		return report.StatusNotTried, "not tried: " + sum.untried[max(0, chosen)]
 	case endedEarly(&course):
 		return report.StatusNotTried, "not tried: " + cmp.Or(course.Obstacle, assert.WhyInterrupted(&course))
 	case h == fault.Order && len(p.Next) == 0:

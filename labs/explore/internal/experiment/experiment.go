@@ -71,6 +71,12 @@ func (t *Test) Run(ctx context.Context) (_ *Result, err error) {
 		}
 	case blocked:
 		h.Course.Obstacle = o.Error()
+		if h.Course.Stage == history.Complete {
+			h.Course.Stage, h.Course.Untried = history.Faults, nil
+		}
+		if run, ok := errors.AsType[*runError](err); ok {
+			result.Clues = run.clues
+		}
 	case t.base != nil && baseline.WantsLines(h, t.Judge(h)):
 		t.findLines(limited, t.known)
 		h.NoLines = t.lines.WhyNone

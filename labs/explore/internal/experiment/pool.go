@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/mqlab/mqlab/labs/explore/internal/instance"
 	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
@@ -64,10 +65,21 @@ func (p *pool) perform(ctx context.Context, k isolated.Knowledge, task isolated.
 	result, err := p.performOnce(ctx, k, task)
 	if result != nil && result.Unstarted && ctx.Err() == nil {
 		p.first.Box.Say("faults", "the program has failed to start, so that run begins again")
-		return p.performOnce(ctx, k, task)
+		result, err = p.performOnce(ctx, k, task)
+	}
+	if result != nil && err != nil {
+		err = &runError{err, result.Clues}
 	}
 	return result, err
 }
+
+// runError lets the report quote the run that has failed.
+type runError struct {
+	error
+	clues instance.Clues
+}
+
+func (e *runError) Unwrap() error { return e.error }
 
 // performOnce waits for a free world, and carries out a task from the snapshot.
 func (p *pool) performOnce(ctx context.Context, k isolated.Knowledge, task isolated.Task) (*isolated.Result, error) {

@@ -83,7 +83,7 @@ func (r *runner) mayOutlast(outage *entry) bool {
 	return run.Retried && r.judge(outage.trial).Outcome != evidence.Lost
 }
 
-// carryOut returns nil if an error or an interruption has ended the test.
+// carryOut ends the test after an error. The fault that has met an obstacle gets that obstacle as its reason.
 func (r *runner) carryOut(ctx context.Context, e *entry) *trial {
 	why := r.begin(ctx, e.fault)
 	close(e.begun)
@@ -99,10 +99,14 @@ func (r *runner) carryOut(ctx context.Context, e *entry) *trial {
 		return t
 	}
 	r.stop(err)
-	if cause := context.Cause(ctx).Error(); history.LeftOut(cause) {
-		return notTried(e.fault, cause)
+	cause := context.Cause(ctx)
+	if history.LeftOut(cause.Error()) {
+		return notTried(e.fault, cause.Error())
 	}
-	return nil
+	if o, blocked := errors.AsType[history.Obstacle](err); blocked && errors.Is(cause, err) {
+		return notTried(e.fault, o.Error())
+	}
+	return notTried(e.fault, "the test ended early")
 }
 
 // afterFailure finds the source lines at once, because the budget or the user may end the test. With --fail-fast, it
