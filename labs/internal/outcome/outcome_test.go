@@ -82,6 +82,7 @@ func TestCompare(t *testing.T) {
 		"a total in a column of IDs": {
 			usual: `kv {"key":"last","v":"$a"}|kv {"key":"sum","v":1000000}`, got: `kv {"key":"last","v":"$a"}|kv {"key":"sum","v":2000000}`, want: "+ kv.v is 2000000",
 		},
+		"an ID with a dot":    {usual: `call <2026030109$pid.1@shop>`, got: `call <2026030109$pid.1@shop>`},
 		"renewed twice":       {usual: `plan {"until":"$month"}`, got: `plan {"until":"$months"}`, want: "+ plan.until is"},
 		"a date moves twice":  {usual: `loan {"due":"2026-03-01"}`, got: `loan {"due":"2026-03-02"}`, want: "+ loan.due is"},
 		"a time is missing":   {usual: `t {"id":"$1","paid":"$now"}`, got: `t {"id":"$1","paid":null}`, want: "- t.paid is null"},

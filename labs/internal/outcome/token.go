@@ -101,7 +101,8 @@ const shortestID = 6
 // looksGenerated reports whether a token that differs from run to run is an ID, and neither an amount nor a state.
 func looksGenerated(text string) bool {
 	if strings.Trim(text, digits+"-.") == "" {
-		return len(text) >= 2*shortestID && !strings.Contains(text, ".")
+		whole, _, _ := strings.Cut(text, ".")
+		return len(whole) >= 2*shortestID
 	}
 	return len(text) >= shortestID && !plainWord().MatchString(text)
 }
