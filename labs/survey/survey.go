@@ -179,7 +179,7 @@ func (p Program) pursue(ctx context.Context, l *launch.Launcher, g *guard, q que
 		case ended:
 			return fmt.Errorf("the command ended before it had %s: %s%s", q.goal, launch.Ending(process), lastWords(output.copy()))
 		default:
-			return fmt.Errorf("the program has not %s within %s%s", q.goal, p.Patience, lastWords(output.copy()))
+			return fmt.Errorf("the program has not %s within %s; raise --timeout if it starts slowly%s", q.goal, p.Patience, lastWords(output.copy()))
 		}
 	}
 }

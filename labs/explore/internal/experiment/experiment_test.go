@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
 	"github.com/mqlab/mqlab/labs/explore/plan"
@@ -121,5 +123,17 @@ func TestTimeLeftEndsWithTheBudget(t *testing.T) {
 	r.test.Deadline = now.Add(3 * time.Minute)
 	if left := r.left(now, 40); left != 3*time.Minute {
 		t.Errorf("%s are left of a budget that ends in 3m", left)
+	}
+}
+
+func TestALogWithTheOnlyWorkIsNamed(t *testing.T) {
+	t.Parallel()
+	h := &history.History{Messages: []history.Message{{}}}
+	h.Profile.One = moment.Line{
+		{Verb: "write", Target: "debug.log", Log: true},
+		{Verb: "write", Target: "orders.log", Log: true, About: []string{"1"}},
+	}
+	if err := requireWork(h); err == nil || !strings.Contains(err.Error(), "takes orders.log for a log") {
+		t.Errorf("got %v", err)
 	}
 }

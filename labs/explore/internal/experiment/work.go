@@ -31,7 +31,18 @@ func requireWork(h *history.History) error {
 		h.State.OnlyEvents = true
 		return nil
 	}
-	return obstacle.Errorf("the message changes nothing%s; check the message and --ignore, or create its rows with --seed", lastQuestion(h.Profile.One))
+	return obstacle.Errorf("the message changes nothing%s; check the message and --ignore, or create its rows with --seed%s",
+		lastQuestion(h.Profile.One), skippedLog(h.Profile.One))
+}
+
+// skippedLog names a file that has received the message, and that is exempt only because of its name.
+func skippedLog(l moment.Line) string {
+	for _, m := range l {
+		if m.Log && m.Verb != moment.Send && len(m.About) > 0 {
+			return fmt.Sprintf("; mqlab takes %s for a log, so if that is the work, read it with --probe", m.Target)
+		}
+	}
+	return ""
 }
 
 // dropped returns the plain reference if it has done some of its messages, and has dropped one that the other reference
