@@ -11,6 +11,8 @@ import (
 var (
 	exception = lazy.Regexp(`^(\S.*)?(\w(Error|Exception)\b|\bError:|^panic:)`)
 	informs   = lazy.Regexp(`\b(TRACE|DEBUG|INFO)\b`)
+	// plainComplaint is complaint for whole words, because an INFO line often lists the names of classes or settings.
+	plainComplaint = lazy.Regexp(`(?i)^(\S.*)?\b(error|exception|fatal|panic|fail(s|ed|ure)?)\b`)
 	// frame matches the lines that belong to the exception above or, in Python, below them.
 	frame = lazy.Regexp(`^(\s|[}\]]|- |(Require stack|LINE \d+|DETAIL|HINT|CONTEXT):)`)
 )
@@ -23,7 +25,7 @@ func (t *Tail) Trace() string {
 		at = lastMatch(lines, func(line string) bool { return complaint().MatchString(line) && !informs().MatchString(line) })
 	}
 	if at < 0 {
-		at = lastMatch(lines, complaint().MatchString)
+		at = lastMatch(lines, plainComplaint().MatchString)
 	}
 	if at < 0 {
 		return ""

@@ -11,9 +11,10 @@ func TestTrace(t *testing.T) {
 		"java.lang.IllegalStateException: a\n\tat A.b\nCaused by: java.io.IOException: b\n\tat C.d",
 		"Error: Cannot find module 'x'\nRequire stack:\n- a.js\n    at load {\n  code: 1\n}",
 		`{"level": "error", "why": "` + strings.Repeat("x", 1000) + `"}`,
+		"INFO failed to connect",
 		"",
 	} {
-		if got := new(Tail("started\n  with a banner\n" + want + "\nbye\n")).Trace(); got != want {
+		if got := new(Tail("INFO started with ExceptionTranslationFilter\n  with a banner\n" + want + "\nbye\n")).Trace(); got != want {
 			t.Errorf("got\n%s\nwant\n%s", got, want)
 		}
 	}

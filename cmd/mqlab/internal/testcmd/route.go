@@ -82,12 +82,19 @@ func (a *Tester) adviseOnPatterns(routes []message.Route) {
 
 // commandWith returns the user's command line with more flags, each with its value.
 func commandWith(l *labs.Lab, flags []string) string {
-	return source.Printable(lineBreaks.Replace(source.Shell(filterOf(l).HideArguments(withFlags(os.Args, flags))...)), ' ')
+	words := withFlags(os.Args, flags)
+	shown, at := filterOf(l).HideArguments(words), subcommandAt(words)
+	shown[0], shown[at] = words[0], words[at] // a mask here would give away a password such as "test"
+	return source.Printable(lineBreaks.Replace(source.Shell(shown...)), ' ')
+}
+
+func subcommandAt(args []string) int {
+	return max(0, slices.IndexFunc(args, func(arg string) bool { return arg == "test" || arg == "init" }))
 }
 
 // withFlags puts flags after the name of the subcommand. A new route replaces the old one.
 func withFlags(args, flags []string) []string {
-	at := 1 + max(0, slices.IndexFunc(args, func(arg string) bool { return arg == "test" || arg == "init" }))
+	at := 1 + subcommandAt(args)
 	words := slices.Concat([]string{"mqlab"}, args[1:at], flags)
 	isRoute := func(flag string) bool { return flag == "--exchange" || flag == "--routing-key" || flag == "--tag" }
 	for reroutes := slices.ContainsFunc(flags, isRoute); reroutes && at < len(args) && args[at] != "--"; at++ {
