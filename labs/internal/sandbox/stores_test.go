@@ -165,6 +165,12 @@ func TestEmptyServer(t *testing.T) {
 	}
 }
 
+// Debezium checks this attribute, although a superuser does not need it.
+func TestEmptyPostgresLetsItsUserReplicate(t *testing.T) {
+	const query = "SELECT rolreplication FROM pg_roles WHERE rolname = current_user"
+	openWorld(t, configOf(labs.Test{})).expect("exec: psql -Atq postgres://cdc@db.invalid/shop -c '"+query+"'", "t")
+}
+
 func TestEmptyMongoHasTransactions(t *testing.T) {
 	if database.Installed(t.Context(), labs.ProbeMongo) == nil {
 		t.Skip("mongod is not installed; run scripts/install-brokers.sh")

@@ -61,7 +61,7 @@ func (p postgres) login(database string) *url.URL {
 func (p postgres) admit(ctx context.Context, a Account) error {
 	return withSQL(ctx, p.probe(""), func(db session) error {
 		return db.runResults(ctx, `
-			SELECT format('CREATE ROLE %I SUPERUSER LOGIN', name) FROM (SELECT $1::text UNION SELECT 'postgres') wanted(name)
+			SELECT format('CREATE ROLE %I SUPERUSER LOGIN REPLICATION', name) FROM (SELECT $1::text UNION SELECT 'postgres') wanted(name)
 				WHERE name <> '' AND name NOT IN (SELECT rolname FROM pg_roles)
 			UNION ALL SELECT format('CREATE DATABASE %I OWNER %I', $2::text, $3::text)
 				WHERE $2 <> '' AND $2 NOT IN (SELECT datname FROM pg_database)`, a.User, a.Database, cmp.Or(a.User, admin))
