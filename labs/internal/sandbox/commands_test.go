@@ -5,6 +5,7 @@ package sandbox
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/mqlab/mqlab/labs"
 )
@@ -43,6 +44,18 @@ with socket.create_server(("127.0.0.1", {port})) as s:
 time.sleep(0.5)';`
 	w := openWorld(t, configOf(labs.Test{Servers: []string{port + try + strings.TrimPrefix(redisCommand, ":") + "--port {port}"}}))
 	w.write("redis://127.0.0.1:" + port + ": SET started yes")
+}
+
+func TestALaterSnapshotSkipsNoTimeAfterAServersStart(t *testing.T) {
+	t.Chdir(t.TempDir())
+	port := strings.TrimPrefix(freeAddress(t), "127.0.0.1:")
+	w := openWorld(t, configOf(labs.Test{Servers: []string{port + redisCommand + "--port {port}"}}))
+	const later = 48 * time.Hour
+	must(t, w.Restore(t.Context(), w.save().Later(later)))
+	w.expect("exec: redis-cli -p "+port+" INFO server | grep -o 'uptime_in_days:[0-9]*'", "uptime_in_days:0")
+	if ahead := w.Clock().Ahead(); ahead != later {
+		t.Errorf("the clock is %s ahead", ahead)
+	}
 }
 
 func TestAnyOtherAddressOfACommandIsFixed(t *testing.T) {

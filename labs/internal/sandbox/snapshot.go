@@ -29,10 +29,17 @@ type Snapshot struct {
 	ahead      time.Duration
 	files      *files.Files
 	servers    network.Snapshot
-	book       mock.Book
+	book       *mock.Book
 	topology   [][]byte // see journal
 	keepsFiles []bool   // of each command
 	env        []string
+}
+
+// Later returns the same content at a later time. Close only the original, which owns the data.
+func (s *Snapshot) Later(d time.Duration) *Snapshot {
+	later := *s
+	later.ahead += d
+	return &later
 }
 
 // Close removes the snapshot's data.
@@ -51,7 +58,7 @@ func (s *Sandbox) Save(ctx context.Context) (_ *Snapshot, err error) {
 		return nil, fmt.Errorf("take a snapshot of containers: %w", errors.ErrUnsupported)
 	}
 	ctx = connect.Through(ctx, nil)
-	saved := &Snapshot{ahead: s.Clock().Ahead(), env: s.env}
+	saved := &Snapshot{ahead: s.Clock().Ahead(), book: new(mock.Book), env: s.env}
 	if saved.topology, err = s.broker.journal.save(); err != nil {
 		return nil, fmt.Errorf("take a snapshot: %w", err)
 	}
@@ -94,7 +101,7 @@ func (s *Sandbox) Restore(ctx context.Context, from *Snapshot) (err error) {
 	clock.Skip(from.ahead)
 	s.clock.Store(clock)
 	s.base, s.env = from, from.env
-	s.book.CopyFrom(&from.book)
+	s.book.CopyFrom(from.book)
 	stopped := s.commands
 	if s.Test.Setup != "" && slices.Contains(from.keepsFiles, false) {
 		stopped, err = s.repeatSetup(ctx, from)

@@ -59,13 +59,17 @@ func (p *pool) resize(worlds int) {
 	}
 }
 
-// perform gives a run a second chance if its first start fails. A test has hundreds of starts, and on a busy machine
-// one of them may exceed a timeout of the program.
 func (p *pool) perform(ctx context.Context, k isolated.Knowledge, task isolated.Task) (*isolated.Result, error) {
-	result, err := p.performOnce(ctx, k, task)
+	return p.performFrom(ctx, p.snapshot, k, task)
+}
+
+// performFrom gives a run a second chance if its first start fails. A test has hundreds of starts, and on a busy machine
+// one of them may exceed a timeout of the program.
+func (p *pool) performFrom(ctx context.Context, from *sandbox.Snapshot, k isolated.Knowledge, task isolated.Task) (*isolated.Result, error) {
+	result, err := p.performOnce(ctx, from, k, task)
 	if result != nil && result.Unstarted && ctx.Err() == nil {
 		p.first.Box.Say("faults", "the program has failed to start, so that run begins again")
-		result, err = p.performOnce(ctx, k, task)
+		result, err = p.performOnce(ctx, from, k, task)
 	}
 	if result != nil && err != nil {
 		err = &runError{err, result.Clues}
@@ -81,15 +85,15 @@ type runError struct {
 
 func (e *runError) Unwrap() error { return e.error }
 
-// performOnce waits for a free world, and carries out a task from the snapshot.
-func (p *pool) performOnce(ctx context.Context, k isolated.Knowledge, task isolated.Task) (*isolated.Result, error) {
+// performOnce waits for a free world, and carries out a task from a snapshot.
+func (p *pool) performOnce(ctx context.Context, from *sandbox.Snapshot, k isolated.Knowledge, task isolated.Task) (*isolated.Result, error) {
 	var w *isolated.World
 	select {
 	case w = <-p.free:
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	w, err := p.restore(ctx, w)
+	w, err := p.restore(ctx, w, from)
 	if err != nil {
 		p.free <- nil
 		return nil, err
@@ -104,12 +108,12 @@ func (p *pool) performOnce(ctx context.Context, k isolated.Knowledge, task isola
 }
 
 // restore is not cut short by ctx, because a world outlives the experiment that has opened it.
-func (p *pool) restore(ctx context.Context, w *isolated.World) (*isolated.World, error) {
+func (p *pool) restore(ctx context.Context, w *isolated.World, from *sandbox.Snapshot) (*isolated.World, error) {
 	ctx = context.WithoutCancel(ctx)
 	if w != nil {
-		return w, w.Box.Restore(ctx, p.snapshot)
+		return w, w.Box.Restore(ctx, from)
 	}
-	box, err := p.snapshot.Open(ctx, p.first.Box.Config)
+	box, err := from.Open(ctx, p.first.Box.Config)
 	if err != nil {
 		return nil, err
 	}

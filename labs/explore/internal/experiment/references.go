@@ -33,7 +33,7 @@ func (r *references) play(ctx context.Context, s isolated.Script) (*isolated.Res
 		s.Steps = slices.DeleteFunc(slices.Clone(s.Steps), func(step isolated.Step) bool { return step.SeedOnly })
 	}
 	once, _ := r.played.LoadOrStore(fmt.Sprint(s), sync.OnceValues(func() (*isolated.Result, error) {
-		result, err := r.pool.perform(ctx, r.known, s.Play)
+		result, err := r.pool.performFrom(ctx, r.pool.snapshot.Later(s.Delay(r.known)), r.known, s.Play)
 		if result != nil {
 			result.Engine = nil // it holds the content of the stores
 		}

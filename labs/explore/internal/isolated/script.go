@@ -42,6 +42,15 @@ type Step struct {
 // variedBy changes both the minute and the second, and is too short to outdate copied data.
 const variedBy = 71 * time.Second
 
+// Delay returns how long after the snapshot a script must begin. A skip right after the restore would fire the timeouts
+// of a server that is still starting.
+func (s Script) Delay(k Knowledge) time.Duration {
+	if s.Varied && k.Profile.Clock.Skips {
+		return variedBy
+	}
+	return 0
+}
+
 // Play is the task for a script.
 func (s Script) Play(ctx context.Context, r *Run) error {
 	if s.Varied {
@@ -167,10 +176,6 @@ func (r *Run) restart(ctx context.Context) error {
 }
 
 func (r *Run) vary(ctx context.Context, counters []outcome.Counter) (err error) {
-	if r.Profile.Clock.Skips {
-		r.box.Clock().Skip(variedBy)
-		r.startClock()
-	}
 	// Each sequence moves by another amount, by which its IDs are then recognized.
 	v, step := &r.result.Variation, int64(100)
 	next := func() int64 {
