@@ -11,7 +11,7 @@ import (
 var (
 	exception = lazy.Regexp(`^(\S.*)?(\w(Error|Exception)\b|\bError:|^panic:)`)
 	informs   = lazy.Regexp(`\b(TRACE|DEBUG|INFO)\b`)
-	// plainComplaint is complaint for whole words, because an INFO line often lists the names of classes or settings.
+	// plainComplaint matches only whole words, because an INFO line often lists the names of classes or settings.
 	plainComplaint = lazy.Regexp(`(?i)^(\S.*)?\b(error|exception|fatal|panic|fail(s|ed|ure)?)\b`)
 	// frame matches the lines that belong to the exception above or, in Python, below them.
 	frame = lazy.Regexp(`^(\s|[}\]]|- |(Require stack|LINE \d+|DETAIL|HINT|CONTEXT):)`)

@@ -82,6 +82,7 @@ const (
 	SharedTopic       = "the fault moves the group's offsets, and the topic gets messages that no test has sent"
 	AlreadyStuck      = "an earlier fault of this hazard has left the program stuck"
 	NeedsMessages     = "needs more messages; put {n} into the message's ID, name that ID with --replace, or give --sample more of them"
+	EndedEarly        = "the test ended early"
 	Unrecovered       = "the program had not recovered from an earlier fault"
 )
 

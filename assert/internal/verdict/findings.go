@@ -220,7 +220,7 @@ func giveUp(v *view, findings []evidence.Finding) {
 			findings[i] = undecided(f, v.Course.Obstacle)
 		}
 	}
-	if last := len(findings) - 1; Verdict(findings) == Held { // no fault has run, so no finding names the obstacle
+	if last := len(findings) - 1; Verdict(findings) == Held { // no fault has met the obstacle, so no finding names it
 		findings[last] = undecided(findings[last], v.Course.Obstacle)
 	}
 }

@@ -182,6 +182,8 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 	case sum.untried != nil:
 		chosen := slices.IndexFunc(sum.untried, func(why string) bool { return why != history.LeftOutByOnly })
 		return report.StatusNotTried, "not tried: " + sum.untried[max(0, chosen)]
+	case slices.Contains(all.untried, history.EndedEarly):
+		return report.StatusNotTried, "not tried: " + history.EndedEarly
 	case endedEarly(&course):
 		return report.StatusNotTried, "not tried: " + cmp.Or(course.Obstacle, assert.WhyInterrupted(&course))
 	case h == fault.Order && len(p.Next) == 0:

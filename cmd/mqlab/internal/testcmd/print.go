@@ -180,8 +180,10 @@ func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
 	for _, note := range t.Notes() {
 		a.Note("  %s", note)
 	}
-	if failed {
+	if blocked := t.Lab.Scenario.Test.Sandbox && t.History.Course.Obstacle != ""; failed || blocked {
 		a.quote(clues)
+	}
+	if failed {
 		a.adviseOnSchema(t, clues)
 	}
 	a.adviseOnMocks(clues.Misses, failed)

@@ -133,7 +133,7 @@ func TestALogWithTheOnlyWorkIsNamed(t *testing.T) {
 		{Verb: "write", Target: "debug.log", Log: true},
 		{Verb: "write", Target: "orders.log", Log: true, About: []string{"1"}},
 	}
-	if err := requireWork(h); err == nil || !strings.Contains(err.Error(), "takes orders.log for a log") {
+	if err := requireWork(h); err == nil || !strings.Contains(err.Error(), "changes only orders.log") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -83,7 +83,7 @@ func (r *runner) mayOutlast(outage *entry) bool {
 	return run.Retried && r.judge(outage.trial).Outcome != evidence.Lost
 }
 
-// carryOut ends the test after an error. The fault that has met an obstacle gets that obstacle as its reason.
+// carryOut runs a fault, and ends the test after an error. A fault that has met an obstacle gets it as its reason.
 func (r *runner) carryOut(ctx context.Context, e *entry) *trial {
 	why := r.begin(ctx, e.fault)
 	close(e.begun)
@@ -106,7 +106,7 @@ func (r *runner) carryOut(ctx context.Context, e *entry) *trial {
 	if o, blocked := errors.AsType[history.Obstacle](err); blocked && errors.Is(cause, err) {
 		return notTried(e.fault, o.Error())
 	}
-	return notTried(e.fault, "the test ended early")
+	return notTried(e.fault, history.EndedEarly)
 }
 
 // afterFailure finds the source lines at once, because the budget or the user may end the test. With --fail-fast, it

@@ -31,15 +31,18 @@ func requireWork(h *history.History) error {
 		h.State.OnlyEvents = true
 		return nil
 	}
-	return obstacle.Errorf("the message changes nothing%s; check the message and --ignore, or create its rows with --seed%s",
-		lastQuestion(h.Profile.One), skippedLog(h.Profile.One))
+	question := lastQuestion(h.Profile.One)
+	if log := skippedLog(h.Profile.One); log != "" && question == "" {
+		return obstacle.Errorf("the message changes only %s, which mqlab takes for a log; if that is the work, read it with --probe, and otherwise check the message", log)
+	}
+	return obstacle.Errorf("the message changes nothing%s; check the message and --ignore, or create its rows with --seed", question)
 }
 
 // skippedLog names a file that has received the message, and that is exempt only because of its name.
 func skippedLog(l moment.Line) string {
 	for _, m := range l {
 		if m.Log && m.Verb != moment.Send && len(m.About) > 0 {
-			return fmt.Sprintf("; mqlab takes %s for a log, so if that is the work, read it with --probe", m.Target)
+			return m.Target
 		}
 	}
 	return ""
