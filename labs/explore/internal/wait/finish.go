@@ -124,6 +124,7 @@ func (f *finish) gather(st ledger.State, now loop.State, busy bool) outlook {
 	}
 	if f.Profile.Source.Jobs {
 		o.window = f.window.OfWorker(f.Profile, st.InHand, st.Moved.Sub(st.Fetched))
+		o.starting = ledger.Read(f.Ledger, func(r *ledger.Records) bool { return !r.Latest().Resting() && !r.Latest().Used })
 		o.slowCall = f.jobAwaitsServer(st)
 	}
 	var firstCommit time.Duration

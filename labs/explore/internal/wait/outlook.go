@@ -36,6 +36,7 @@ type outlook struct {
 	joining      bool // see instance.Supervisor.Joining
 	killed       bool
 	slowCall     bool         // an unfinished job waits for a server
+	starting     bool         // the worker has connected, but has neither rested nor had a job
 	measuring    bool         // the baseline run measures the program's timers, and so keeps real time
 	sampling     bool         // the program works through a large sample
 	recoversFrom fault.Hazard // empty before the strike
@@ -195,9 +196,10 @@ func (o outlook) awaitsPartitions() bool {
 }
 
 // patience returns the wait for rest. An unfinished job may be waiting for a processor, and no skip makes that faster.
+// So may a new worker, where a skip would fire the timeouts of its start.
 func (o outlook) patience() time.Duration {
 	unfinished, mayBeUnfinished := o.InHand && !o.done, o.unnumbered && o.Uncommitted > 0
-	if unfinished || mayBeUnfinished {
+	if working := unfinished || mayBeUnfinished; working || o.starting {
 		return timing.ShortPatience(o.profile)
 	}
 	return timing.BusyHold

@@ -49,3 +49,11 @@ func TestAFaultAwaitsItsPlaceOnTheWallClock(t *testing.T) {
 		}
 	}
 }
+
+func TestABusyStartGetsMorePatience(t *testing.T) {
+	t.Parallel()
+	o := outlook{profile: new(history.Profile), starting: true}
+	if got := o.patience(); got <= timing.BusyHold {
+		t.Errorf("time skips after %s of a worker's start", got)
+	}
+}
