@@ -154,6 +154,12 @@ func soFar(f *evidence.Finding) string {
 	return string(f.Outcome)
 }
 
+// endedAtFailedRun reports whether the clues are those of a run that has ended the test.
+func endedAtFailedRun(t *testreport.Test) bool {
+	blocked := t.Lab.Scenario.Test.Sandbox && t.History.Course.Obstacle != ""
+	return blocked || t.BaselineFailed()
+}
+
 // explain prints the notes of a finished test, and the clues to a failed set-up.
 func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
 	a.printForecast(t.History.Course.Forecast)
@@ -180,7 +186,7 @@ func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
 	for _, note := range t.Notes() {
 		a.Note("  %s", note)
 	}
-	if blocked := t.Lab.Scenario.Test.Sandbox && t.History.Course.Obstacle != ""; failed || blocked {
+	if endedAtFailedRun(t) {
 		a.quote(clues)
 	}
 	if failed {
