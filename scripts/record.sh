@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Usage: scripts/record.sh [NAME...]
-# Tests the programs in scripts/record with real brokers, and writes docs/reference/results.md and the recipes' table in docs/job-queues.md.
+# Tests the programs in scripts/record and writes docs/reference/results.md and the recipes' table in docs/job-queues.md.
 # With --tables, only writes the tables from the saved results. scripts/record/README.md describes the entries and the variables.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -36,9 +36,10 @@ build_go() { cp consumer.go.txt consumer.go && go build -mod=mod -o consumer con
 load() {
   name=$1 variant=$2 framework='' packages=() build=(true) before=(true) variables=() command=()
   report='' summary='' hazard='' remedy='' guide='' product='' surprise=''
-  broker='' server='' send='' setup='' request='' message='task-{n}' probe='' flags=() faults=()
+  broker='' server='' send='' setup='' request='' message='task-{n}' probe='' flags=() faults=() sandbox=() in_place=()
   # shellcheck source=/dev/null
   source "$record/$name/entry.sh"
+  if [ "$variant" = sandbox ]; then faults+=("${sandbox[@]}"); fi
 }
 
 # kind prints the table of the loaded entry.
@@ -48,7 +49,11 @@ kind() {
 
 variants() {
   load "$1" affected
-  if [ -n "$report" ]; then echo affected fixed; elif [ -n "$remedy" ]; then echo default fixed; else echo default; fi
+  case $(kind) in
+  report) echo affected fixed ;;
+  product) echo default sandbox ;;
+  *) echo default ${remedy:+fixed} ;;
+  esac
 }
 
 # prepare installs the loaded entry's packages in $app, and builds the consumer there.
@@ -71,12 +76,14 @@ run_test() (
   "${before[@]/#.\//$app/}" >before.txt 2>&1 || exit 0 # result then reports no verdict
   if [ -n "$server" ]; then target+=(--server "${server//.\//$app/}"); fi
   if [ -n "$setup" ]; then target+=(--setup "${setup//.\//$app/}"); fi
-  if [ -n "$broker" ]; then target+=(--broker "$broker=real" "${environment[@]/#/--env=}"); fi
   if [ -n "$send" ]; then
-    target+=(--send "${send//.\//$app/}" --probe "${probe:-dir: done}")
+    target+=(--send "${send//.\//$app/}") probe=${probe:-dir: done}
   else
-    target+=(--message "$message" --probe "${probe:-file: done.txt}")
+    target+=(--message "$message") probe=${probe:-file: done.txt}
   fi
+  local provider=real
+  if [ "$variant" = sandbox ]; then target+=(--sandbox) provider=simulated; else target+=(--probe "$probe" "${in_place[@]}"); fi
+  if [ -n "$broker" ]; then target+=(--broker "$broker=$provider" "${environment[@]/#/--env=}"); fi
   if [ -n "$request" ]; then
     target+=(--request "${request/PORT/$port}" ${broker:+--create "$queue"})
   elif [ "$broker" = rabbitmq ]; then
@@ -130,7 +137,11 @@ report_row() {
   echo "$(link "$name") | $framework | $role | [$summary]($report)$(options) | $(cell 3 affected) | $(outcome affected) | $remedy | $(outcome fixed) | $(dates)"
 }
 guide_row() { echo "$(link "$name") | [$framework]($guide)$(options) | $(cell 3 default) | $(outcome default) | $surprise | $(dates)"; }
-product_row() { echo "$(link "$name") | $framework$(options) | $product | $(outcome default) | $(cell 5 default) | $(cell 6 default) s | $(dates)"; }
+product_row() { echo "$(link "$name") | $framework$(options) | $product | $(outcome default) | $(cell 5 default) | $(cell 6 default) s | $(cell 1 default)"; }
+sandbox_row() {
+  load "$name" sandbox
+  echo "$(link "$name") | $framework$(options) | $(outcome sandbox) | $(cell 5 sandbox) | $(cell 6 sandbox) s | $(cell 1 sandbox)"
+}
 recipe_row() { echo "[$framework](../scripts/record/$name) | $(outcome default) | $remedy | ${remedy:+$(outcome fixed)}"; }
 link() { echo "[$1](../../scripts/record/$1)"; }
 options() {
@@ -141,11 +152,11 @@ options() {
   echo "${text:+<br>Tested with \`${text# }\`.}"
 }
 
-# rows KIND prints a row for each entry of a kind that has results.
+# rows KIND [TABLE] prints a row for each entry of a kind that has results.
 rows() {
   for folder in "$record"/*/; do
     load "$(basename "$folder")" affected
-    if [ "$(kind)" = "$1" ] && compgen -G "$folder*.tsv" >/dev/null; then echo "| $("$1_row") |"; fi
+    if [ "$(kind)" = "$1" ] && compgen -G "$folder*.tsv" >/dev/null; then echo "| $("${2:-$1}_row") |"; fi
   done
 }
 
@@ -164,6 +175,14 @@ Each time is from a single test on 2 cores, which it shared with several other t
 | name | product | set-up | verdict and first failure | faults | time | date |
 |---|---|---|---|---|---|---|
 $(rows product)
+
+## Products in the sandbox
+
+The set-ups and the machine are the same. The brokers are simulated, and a test has no probe unless its row names one.
+
+| name | product | verdict and first failure | faults | time | date |
+|---|---|---|---|---|---|
+$(rows product sandbox)
 
 ## Public reports
 

@@ -9,3 +9,4 @@ command=(java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dorg.slf4j.simpleLogger.
 build=(javac -proc:none -cp 'lib/*' Relay.java)
 flags=(--code org.apache.kafka.connect)
 faults=(--allow duplicated)
+sandbox=(--ignore offsets.dat --ignore done.txt.line.source --fail-fast)

@@ -6,5 +6,7 @@ request='POST http://127.0.0.1:PORT/api/v1/repos/tester/shop/issues'
 message='{"title": "task-{n}"}'
 probe='data/gitea.db: SELECT name FROM issue'
 command=(sh -c 'exec "$0" web --work-path "$PWD"' ./conda/bin/gitea)
-flags=(--header "Authorization=Basic $(printf tester:only-for-this-test | base64)" --mock localhost:12112 --event mock --disposable --code code.gitea.io/gitea)
+flags=(--header "Authorization=Basic $(printf tester:only-for-this-test | base64)" --mock localhost:12112 --event mock --code code.gitea.io/gitea)
 faults=(--instances 1)
+in_place=(--disposable)
+sandbox=(--ignore data/indexers --ignore data/queues --fail-fast)

@@ -7,3 +7,4 @@ probe=sent
 command=(java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.io.tmpdir=tmp -Dorg.slf4j.simpleLogger.defaultLogLevel=warn Counts)
 build=(javac -cp 'lib/*' Counts.java)
 flags=(--create totals)
+sandbox=(--ignore tmp --ignore streams-state --only 'on delivery' --only 'before the ack')

@@ -9,3 +9,4 @@ probe='exec: find done -type f -exec cat {} +'
 command=(./nsq_to_file --nsqd-tcp-address 127.0.0.1:4150 --topic tasks --output-dir 'done' --host-identifier test --sync-interval 500ms)
 flags=(--code github.com/nsqio/nsq)
 faults=(--allow duplicated)
+sandbox=(--probe "$probe") # the output is named like a log
