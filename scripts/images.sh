@@ -36,7 +36,8 @@ files() {
 pack() {
   local tag=$1 list=$2
   shift 2
-  tar -C / -c --no-recursion "$@" -T "$list" | docker import "${config[@]}" - "$tag" >/dev/null
+  # Status 1 means that an entry has changed while tar read it. The list includes /tmp and /run, which change all the time.
+  { tar -C / -c --no-recursion "$@" -T "$list" || [ $? = 1 ]; } | docker import "${config[@]}" - "$tag" >/dev/null
 }
 
 # jars PRODUCT FOLDER builds a Java image with the product's jars in FOLDER.
