@@ -67,6 +67,11 @@ var services = map[string]service{
 	"webhook-answers-a-copy-with-500": {retry: true, cause: refusing, only: "before the answer", run: func() {
 		serve(storeOr(os.ErrExist))
 	}},
+	"webhook-fails-late-in-its-start": {retry: true, cause: crashLoop, only: "before create …/done", run: func() {
+		var starting sync.WaitGroup
+		starting.Go(failIfInterrupted)
+		serve(locked(func(id string) error { starting.Wait(); return storeWithMarker(id) }))
+	}},
 	"stores-then-publishes": {broker: "rabbitmq", cause: eventLost, only: "before publish", run: func() {
 		serve(func(id string) error { markDone(id); return announce(id) })
 	}},
@@ -163,6 +168,23 @@ func serve(handle func(id string) error) {
 }
 
 func tryStore(id string) error { return os.WriteFile("done/"+id, nil, 0o666) }
+
+// storeWithMarker leaves a marker behind if it is interrupted.
+func storeWithMarker(id string) error {
+	claim("marker")
+	return errors.Join(tryStore(id), os.Remove("seen/marker"))
+}
+
+// failIfInterrupted computes for a while and then exits, if storeWithMarker has left its marker.
+func failIfInterrupted() {
+	if _, err := os.Stat("seen/marker"); err != nil {
+		return
+	}
+	for began := time.Now(); time.Since(began) < 100*time.Millisecond; {
+		continue
+	}
+	check(errors.New("the store is corrupt"))
+}
 
 func storeOr(duplicate error) func(string) error {
 	return func(id string) error {

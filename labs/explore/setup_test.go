@@ -72,7 +72,7 @@ func newTest(t *testing.T, name string, env ...string) *Test {
 		Env:     append(env, envProgram+"="+name, "DIR="+dir, "GORACE=atexit_sleep_ms=0"),
 		Probe:   fmt.Sprintf("exec: cd '%s' && ls done && cat ledger", dir),
 	}
-	if programs[name].cause.outcome == evidence.Stuck {
+	if programs[name].cause.outcome == evidence.Stuck || workers[name].cause == crashLoop {
 		sc.Timeout = source.Duration(15 * time.Second)
 	}
 	if !full && !hasSlowTimer(name) {

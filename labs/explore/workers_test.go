@@ -81,6 +81,11 @@ var workers = map[string]worker{
 		}
 		q.each(q.acking(tryStore))
 	}},
+	"worker-fails-late-in-its-start": {only: "before create …/done", cause: crashLoop, run: func(q jobQueue) {
+		check(q.LLen(q.ctx, "jobs").Err())
+		failIfInterrupted()
+		q.each(q.acking(storeWithMarker))
+	}},
 	"worker-with-expiring-rows": {only: "on delivery", run: func(q jobQueue) {
 		q.each(q.acking(func(id string) error { return q.Set(q.ctx, "done:"+id, 1, 2*lease).Err() }))
 	}},

@@ -40,7 +40,7 @@ func (f *finish) awaitLeases(ctx context.Context) (over bool, _ error) {
 		}
 		return false, f.awaitFetch(ctx)
 	}
-	if f.hopeless() || f.exits.futile >= max(timing.FutileStarts, f.window.Ends) {
+	if f.hopeless() || f.startsInVain() {
 		return true, f.stallAfter(ctx, passed)
 	}
 	if left := f.timeLeft(j, passed); left > 0 {

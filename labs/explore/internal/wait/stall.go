@@ -17,7 +17,7 @@ func (f *finish) checkProgress(ctx context.Context, lastSkip time.Time) error {
 	case f.baselineFails(ctx):
 	case !f.outlook.busy:
 		return nil
-	case f.overdue(lastSkip):
+	case f.overdue(lastSkip), f.overdueByExits():
 		return f.stallAfter(ctx, f.limit)
 	case !f.hopeless():
 		return nil
@@ -42,6 +42,16 @@ func (f *finish) overdue(lastSkip time.Time) bool {
 	}
 	f.limit, f.extended = timing.StarvedStart(f.limit), true
 	return false
+}
+
+// overdueByExits reports whether the program has spent all its time on failed starts. overdue misses a program that
+// fails after it has connected to its queue or opened its port, because that counts as progress.
+func (f *finish) overdueByExits() bool {
+	return f.startsInVain() && f.Clock.Since(f.exits.since) > f.limit
+}
+
+func (f *finish) startsInVain() bool {
+	return f.exits.futile >= max(timing.FutileStarts, f.window.Ends)
 }
 
 func (f *finish) retriesMayEnd() bool {
