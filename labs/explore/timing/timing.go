@@ -231,7 +231,7 @@ const (
 	// Introductions bounds the requests that make a producer known to its broker. A request may reach
 	// an instance that is about to end.
 	Introductions = 3
-	// FutileStarts is how many ends without progress end the baseline run. A message that is handled at
+	// FutileStarts is how many ends without progress show that a restart does not help. A message that is handled at
 	// each start has circled by then.
 	FutileStarts = Circling + 2
 	// Circling is how many deliveries of a message are still no loop.

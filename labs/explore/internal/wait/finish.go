@@ -39,10 +39,20 @@ type finish struct {
 // exits counts how often the program has ended by itself.
 type exits struct {
 	all     int
-	futile  int       // since the latest progress
-	barren  int       // before it got any message
-	since   time.Time // of the first futile exit
-	settled int       // the messages that had left the source at the latest progress
+	futile  int // since the latest progress
+	barren  int // before it got any message
+	settled int // the messages that had left the source at the latest progress
+
+	firstFutile, lastFutile time.Time
+}
+
+func (e *exits) add(now time.Time) {
+	if e.futile == 0 {
+		e.firstFutile = now
+	}
+	e.all++
+	e.futile++
+	e.lastFutile = now
 }
 
 func (w *Waiter) begin(window timing.Window, trials []*ledger.Trial) *finish {
@@ -160,11 +170,7 @@ func (f *finish) keepRunning(ctx context.Context, st ledger.State) error {
 		f.exits.barren++
 	}
 	if !resting { // a resting worker may end because a skip has let its time run out
-		if f.exits.futile == 0 {
-			f.exits.since = f.Clock.Now()
-		}
-		f.exits.all++
-		f.exits.futile++
+		f.exits.add(f.Clock.Now())
 	}
 	return err
 }

@@ -47,7 +47,7 @@ func (f *finish) overdue(lastSkip time.Time) bool {
 // overdueByExits reports whether the program has spent all its time on failed starts. overdue misses a program that
 // fails after it has connected to its queue or opened its port, because that counts as progress.
 func (f *finish) overdueByExits() bool {
-	return f.startsInVain() && f.Clock.Since(f.exits.since) > f.limit
+	return f.startsInVain() && f.exits.lastFutile.Sub(f.exits.firstFutile) > f.limit
 }
 
 func (f *finish) startsInVain() bool {
