@@ -8,7 +8,7 @@ files=$(mktemp -d) && trap 'rm -rf "$files"' EXIT
 case ${1:-} in
 tracer)
   mkdir "$files/tmp" && cp -R gate/tracer/testdata "$files/tmp" # the guest's working directory
-  VM_FILES=$files go test -count=1 -exec "$PWD/scripts/arm64-vm.sh" ./gate/tracer "${@:2}"
+  VM_FILES=$files VM_TIMEOUT=1800 go test -count=1 -timeout 30m -exec "$PWD/scripts/arm64-vm.sh" ./gate/tracer "${@:2}"
   ;;
 stacks)
   mkdir "$files/tmp" && cp -R internal/stacks/testdata "$files/tmp"
