@@ -35,6 +35,9 @@ relay-counts-failures:
   inPlace: true
   says: NOT SAFE
   why: The count of failures is compared as if it were work.
+failed-request-is-recorded:
+  says: NOT SAFE
+  why: The cancelled order is taken for half of the request's work.
 running-average:
   inPlace: true
   says: PASSED

@@ -40,3 +40,7 @@ cases:
     why: The row is its own outbox, and is marked only after the confirm.
     truth: {verdict: SAFE}
     run: requests -- python index_later.py
+  failed-request-is-recorded:
+    why: The cancelled order only records the failure that the caller has seen.
+    truth: {verdict: SAFE, conditions: [effects]}
+    run: mqlab test --request "POST http://127.0.0.1:$HTTP_PORT/" --message 'order-{n}' --fail-fast -- python declined_orders.py
