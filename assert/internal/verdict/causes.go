@@ -248,7 +248,7 @@ var (
 	halfDone = &cause{
 		word:    "half-done",
 		outcome: evidence.Lost,
-		reason:  "the request has failed, and only some probes show its work%s",
+		reason:  "the request has failed, but a part of its work remains%s",
 		advice:  "do all the work of a request in one transaction, or finish it after a restart",
 	}
 	halfGhost = ghost.with("a ghost event: its half message was committed, but its row is missing%s",
