@@ -64,7 +64,6 @@ step "go test: cmd/mqlab" cli_test -skip "$designs" ./cmd/mqlab
 cases=(stock-right check-then-insert finally-ack-upsert put-and-named-key recovery-marks-first two-sweepers-take-one-row zombie-after-cut)
 beside "corpus: a few cases" "$work/corpus" -mqlab "$mqlab" "${cases[@]}"
 step "go test: other packages" race_test -p 3 -parallel 4 -skip '/ten-thousand|//ten-thousand' $(go list ./... | grep -vE '/(cmd/mqlab|labs/explore|docs/examples)$')
-full beside "arm64: a whole test" scripts/arm64.sh example # needs one core for half an hour
 # On a real broker, a single queue type or subscription type covers the driver.
 many='Conformance/ten-thousand|Conformance/(quorum|exclusive)/ten-thousand|Conformance$/shared/ten-thousand'
 GOMAXPROCS=1 full step "go test: 10,000 messages" go_test -p 2 -run "$many" $(printf './brokers/%s\n' $products)
@@ -72,6 +71,7 @@ step "labs: native" labs '*/*' --broker native
 collect "go test: the manual"
 step "stop the brokers" "$mqlab" broker down
 full step "RabbitMQ 4: Go tests and labs" on_rabbitmq4
+full step "arm64: a whole test" scripts/arm64.sh example # beside other steps, its program cannot start in time
 full beside "arm64: the tracer" scripts/arm64.sh tracer # needs only one core
 pages=("$work"/runs/rabbitmq/{basic,confirm-lost,poison-kills,unroutable}/latest)
 if [ -n "$full" ]; then pages=("$work"/runs/rabbitmq/*/latest); fi
@@ -90,7 +90,6 @@ fi
 collect "corpus: a few cases"
 collect "pages in a browser"
 full collect "arm64: the tracer"
-full collect "arm64: a whole test"
 collect lint
 step "results of go test" grep -aE '^(ok|FAIL|---|\?|panic)' "$work/test.log"
 if [ -n "$failed" ]; then echo "$failed" && exit 1; fi
