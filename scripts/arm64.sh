@@ -20,7 +20,7 @@ stacks)
 example)
   go build -ldflags='-s -w' -o "$files/usr/bin/mqlab" ./cmd/mqlab
   cp docs/examples/shop/consumer.py "$files"
-  VM_FILES=$files VM_TIMEOUT=3600 scripts/arm64-vm.sh scripts/example.sh /consumer.py
+  VM_FILES=$files VM_TIMEOUT=2400 scripts/arm64-vm.sh scripts/example.sh /consumer.py
   ;;
 *) echo "usage: scripts/arm64.sh tracer|stacks|example" >&2 && exit 2 ;;
 esac
