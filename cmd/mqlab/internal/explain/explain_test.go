@@ -346,6 +346,21 @@ func TestARaceThroughAFunctionBlamesTheCheck(t *testing.T) {
 	}
 }
 
+func TestTwoCopiesBlameTheCheckWhicheverTableDiffersFirst(t *testing.T) {
+	for _, tables := range [][]string{{"carts", "paid"}, {"paid", "carts"}} {
+		h := historyOf("SELECT FROM carts; INSERT INTO carts; INSERT INTO paid; ack")
+		findings := harm(h, fault.Copy, replay(h, "7", 1, 0, 1, 2), replay(h, "7", 1, 0, 1, 2, 3, 3), evidence.Duplicated, "copied")
+		for _, table := range tables {
+			d := history.Difference{Place: table, Text: table + " has 2 rows"}
+			h.Messages[0].Differences = append(h.Messages[0].Differences, d)
+			findings[1].Reason += d.Text
+		}
+		if got := fmt.Sprint(Tell(h, findings)[1].Place); got != "a:1" {
+			t.Errorf("with differences in %v, the line is %s", tables, got)
+		}
+	}
+}
+
 func TestAWriteOnABrokenConnectionIsASwallowedError(t *testing.T) {
 	h := historyOf("INSERT INTO paid; ack")
 	if got := Tell(h, harm(h, fault.IdleOutage, nil, nil, evidence.Lost, "not-shown"))[1].Family; got != "error-swallowed" {

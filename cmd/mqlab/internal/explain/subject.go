@@ -40,6 +40,12 @@ func (t *teller) damaged() string {
 	return t.setup.Probes[0].Text
 }
 
+// differsIn reports whether a table is among those that have gone wrong. damaged names only the first of them.
+func (t *teller) differsIn(table string) bool {
+	there := func(d history.Difference) bool { return names(d.Place, table) }
+	return names(t.damaged(), table) || slices.ContainsFunc(t.victim.Differences, there)
+}
+
 // losesSharedUpdate reports whether a race has damaged a value that all messages change, such as a balance. The rows of
 // later messages may copy that value, and so differ although those messages have met no rival.
 func (t *teller) losesSharedUpdate() bool {
@@ -81,7 +87,7 @@ func (t *teller) race() (_ scene, found bool) {
 	if check := t.only(t.checks); len(pairs) == 0 && check != none && t.rivals != nil { // a function may hide the write
 		return sceneAt(beat{check, "read", true}), true
 	}
-	if len(pairs) != 1 || !names(t.damaged(), pairs[0].Table) && t.rivals == nil {
+	if len(pairs) != 1 || !t.differsIn(pairs[0].Table) && t.rivals == nil {
 		return scene{}, false
 	}
 	p := pairs[0]
