@@ -76,7 +76,7 @@ func adviceOnCheck(h *history.History, findings []evidence.Finding) string {
 		lastWriteDone := t.Kind == fault.Kill.ID && t.Fault.Messages <= 1 && t.Before != nil && t.Before.Verb == moment.Ack
 		cameAgain := slices.ContainsFunc(h.Messages, func(m history.Message) bool { return m.Trial == i && m.Redelivered && m.Work.Began != "" })
 		if lastWriteDone && cameAgain && findings[i].Outcome == evidence.Once && finishes(h.Profile.One) {
-			return "the program recognizes a finished message after a crash, but not after this fault; " +
+			return "the program recognizes a finished message after a crash just before the ack, but not after this fault; " +
 				"record the message in the same atomic step as the work, or make the work idempotent"
 		}
 	}
