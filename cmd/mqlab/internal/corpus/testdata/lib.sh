@@ -98,11 +98,11 @@ start_mariadb() {
 }
 
 # start_production [tls] starts the servers around a service. In the end, audit.sql checks the business
-# rules without mqlab.
+# rules without mqlab. The sandbox leaves no data to check.
 start_production() {
   mkdir logs
   export OTLP=http://127.0.0.1:$OTLP_PORT
   start_postgres "$@"
   start_sinks
-  at_exit "sql -F ': ' -f audit.sql | sed 's/^/audit: /'"
+  sandboxed || at_exit "sql -F ': ' -f audit.sql | sed 's/^/audit: /'"
 }
