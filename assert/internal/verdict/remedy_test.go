@@ -89,9 +89,15 @@ func TestIgnoreIsOfferedOnlyForAPlaceWithoutWork(t *testing.T) {
 	}
 }
 
-func TestTwoInstancesThatBothCallAreARace(t *testing.T) {
+func TestTwoInstancesThatBothCallAreARaceUnlessTheCallHasAKey(t *testing.T) {
 	h := loadHistory(t, "post-repeated")
 	h.Trials[1].Kind, h.Messages[1].Work.Raced = fault.Pause.ID, true
+	if f := Findings(h)[1]; f.Cause != postRepeated.word || !strings.Contains(f.Advice, "idempotency key") {
+		t.Errorf("with different keys, the finding is %+v", f)
+	}
+	for i := range h.Messages[1].Work.Posts {
+		h.Messages[1].Work.Posts[i].Key = 0
+	}
 	if f := Findings(h)[1]; f.Cause != raced.word || !strings.Contains(f.Reason, "POST /charges was sent") {
 		t.Errorf("the finding is %+v", f)
 	}

@@ -177,7 +177,7 @@ func (v *view) whyRedone(t *history.Trial, m *history.Message, usual *cause) (c 
 	case v.altered(m) != "":
 		return republished, v.altered(m) + " with another ID or time in its body, and was handled " + times
 	case post != "":
-		return orRace(sentAgain, t, m), post + " " + repeat
+		return orRace(sentAgain, t, m, post), post + " " + repeat
 	case t.Held > 0:
 		return overran, terse(t.Held) + ", and it was handled " + times
 	case m.Work.Raced:
@@ -203,9 +203,12 @@ func (v *view) isWork(t *history.Trial, m *history.Message, p history.Post) bool
 }
 
 // orRace returns the cause of a repeated call or mail. If two instances have made it side by side, and no fault has
-// taken the message away from either, the program needs a lock rather than a key.
-func orRace(repeated *cause, t *history.Trial, m *history.Message) *cause {
-	if kind := t.FaultKind(); m.Work.Raced && (kind == fault.Pause || kind == fault.Twin) {
+// taken the message away from either, the program needs a lock rather than a key. If the call already has a key, that
+// key only has to stay the same.
+func orRace(repeated *cause, t *history.Trial, m *history.Message, line string) *cause {
+	sideBySide := m.Work.Raced && (t.FaultKind() == fault.Pause || t.FaultKind() == fault.Twin)
+	hasKey := slices.ContainsFunc(m.Work.Posts, func(p history.Post) bool { return p.Line == line && p.Key != 0 })
+	if sideBySide && !hasKey {
 		return raced.with("two running instances have both worked on it, and %s", raced.advice)
 	}
 	return repeated
