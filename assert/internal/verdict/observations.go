@@ -76,8 +76,8 @@ func (o *observer) effects(trial int, judged evidence.Finding) {
 			o.add(fault.Effects, about(missingWrite+write, evidence.Lost), effectMissed,
 				fmt.Sprintf("never done after the fault %q, although every message of the baseline run got it", name))
 		}
-		if c, post, repeat := o.repeatedPost(m, func(p history.Post) bool { return !p.Probed }); post != "" {
-			o.add(fault.Effects, about("repeated: "+post, evidence.Duplicated), c,
+		if c, post, repeat := o.repeatedPost(m, func(p history.Post) bool { return !p.Probed }); post.Line != "" {
+			o.add(fault.Effects, about("repeated: "+post.Line, evidence.Duplicated), c,
 				fmt.Sprintf("%s after the fault %q", repeat, name))
 		}
 	}
@@ -86,7 +86,7 @@ func (o *observer) effects(trial int, judged evidence.Finding) {
 
 // repeatedPost returns a POST or a mail that a server has carried out more often for a message than in the
 // baseline run, and how the request was repeated. It considers only the selected requests.
-func (v *view) repeatedPost(m *history.Message, selected func(history.Post) bool) (c *cause, line, how string) {
+func (v *view) repeatedPost(m *history.Message, selected func(history.Post) bool) (c *cause, post history.Post, how string) {
 	for _, p := range m.Work.Posts {
 		usual := 1
 		if len(v.own[0]) > 0 {
@@ -95,14 +95,14 @@ func (v *view) repeatedPost(m *history.Message, selected func(history.Post) bool
 		switch times := distinctPosts(m, p); {
 		case times <= usual, !selected(p):
 		case p.Mail:
-			return mailRepeated, p.Line, fmt.Sprintf("was sent %d times", times)
+			return mailRepeated, p, fmt.Sprintf("was sent %d times", times)
 		case p.Key == 0:
-			return postRepeated, p.Line, fmt.Sprintf("was sent %d times without an idempotency key", times)
+			return postRepeated, p, fmt.Sprintf("was sent %d times without an idempotency key", times)
 		default:
-			return postRepeated, p.Line, fmt.Sprintf("was sent with %d different idempotency keys", times)
+			return postRepeated, p, fmt.Sprintf("was sent with %d different idempotency keys", times)
 		}
 	}
-	return nil, "", ""
+	return nil, history.Post{}, ""
 }
 
 // distinctPosts counts the requests like p that a server cannot recognize as repetitions.

@@ -95,9 +95,11 @@ func TestTwoInstancesThatBothCallAreARaceUnlessTheCallHasAKey(t *testing.T) {
 	if f := Findings(h)[1]; f.Cause != postRepeated.word || !strings.Contains(f.Advice, "idempotency key") {
 		t.Errorf("with different keys, the finding is %+v", f)
 	}
-	for i := range h.Messages[1].Work.Posts {
-		h.Messages[1].Work.Posts[i].Key = 0
+	work := &h.Messages[1].Work
+	for i := range work.Posts {
+		work.Posts[i].Key = 0
 	}
+	work.Posts = append(work.Posts, history.Post{Server: "another", Line: work.Posts[0].Line, Key: 1})
 	if f := Findings(h)[1]; f.Cause != raced.word || !strings.Contains(f.Reason, "POST /charges was sent") {
 		t.Errorf("the finding is %+v", f)
 	}

@@ -176,8 +176,8 @@ func (v *view) whyRedone(t *history.Trial, m *history.Message, usual *cause) (c 
 		return renamed, times
 	case v.altered(m) != "":
 		return republished, v.altered(m) + " with another ID or time in its body, and was handled " + times
-	case post != "":
-		return orRace(sentAgain, t, m, post), post + " " + repeat
+	case post.Line != "":
+		return orRace(sentAgain, t, m, post), post.Line + " " + repeat
 	case t.Held > 0:
 		return overran, terse(t.Held) + ", and it was handled " + times
 	case m.Work.Raced:
@@ -205,10 +205,9 @@ func (v *view) isWork(t *history.Trial, m *history.Message, p history.Post) bool
 // orRace returns the cause of a repeated call or mail. If two instances have made it side by side, and no fault has
 // taken the message away from either, the program needs a lock rather than a key. If the call already has a key, that
 // key only has to stay the same.
-func orRace(repeated *cause, t *history.Trial, m *history.Message, line string) *cause {
+func orRace(repeated *cause, t *history.Trial, m *history.Message, post history.Post) *cause {
 	sideBySide := m.Work.Raced && (t.FaultKind() == fault.Pause || t.FaultKind() == fault.Twin)
-	hasKey := slices.ContainsFunc(m.Work.Posts, func(p history.Post) bool { return p.Line == line && p.Key != 0 })
-	if sideBySide && !hasKey {
+	if sideBySide && post.Key == 0 {
 		return raced.with("two running instances have both worked on it, and %s", raced.advice)
 	}
 	return repeated
