@@ -346,8 +346,8 @@ func TestARaceThroughAFunctionBlamesTheCheck(t *testing.T) {
 	}
 }
 
-func TestTwoCopiesBlameTheCheckWhicheverTableDiffersFirst(t *testing.T) {
-	for _, tables := range [][]string{{"carts", "paid"}, {"paid", "carts"}} {
+func TestTwoCopiesBlameTheCheckWhicheverTableDiffers(t *testing.T) {
+	for _, tables := range [][]string{{"carts", "paid"}, {"paid", "carts"}, {"paid"}} {
 		h := historyOf("SELECT FROM carts; INSERT INTO carts; INSERT INTO paid; ack")
 		findings := harm(h, fault.Copy, replay(h, "7", 1, 0, 1, 2), replay(h, "7", 1, 0, 1, 2, 3, 3), evidence.Duplicated, "copied")
 		for _, table := range tables {

@@ -40,12 +40,6 @@ func (t *teller) damaged() string {
 	return t.setup.Probes[0].Text
 }
 
-// differsIn reports whether a table is among those that have gone wrong. damaged names only the first of them.
-func (t *teller) differsIn(table string) bool {
-	there := func(d history.Difference) bool { return names(d.Place, table) }
-	return names(t.damaged(), table) || slices.ContainsFunc(t.victim.Differences, there)
-}
-
 // losesSharedUpdate reports whether a race has damaged a value that all messages change, such as a balance. The rows of
 // later messages may copy that value, and so differ although those messages have met no rival.
 func (t *teller) losesSharedUpdate() bool {
@@ -84,10 +78,11 @@ func (t *teller) race() (_ scene, found bool) {
 	if len(pairs) > 1 && t.finding.Cause == "overwritten" { // the other tables differ as a consequence
 		pairs = slices.DeleteFunc(pairs, func(p units.Pair) bool { return !updates(t.one[p.Second]) })
 	}
-	if check := t.only(t.checks); len(pairs) == 0 && check != none && t.rivals != nil { // a function may hide the write
+	proven := t.rivals != nil || t.finding.Cause == "copied" // two copies meet within one instance
+	if check := t.only(t.checks); len(pairs) == 0 && check != none && proven { // a function may hide the write
 		return sceneAt(beat{check, "read", true}), true
 	}
-	if len(pairs) != 1 || !t.differsIn(pairs[0].Table) && t.rivals == nil {
+	if len(pairs) != 1 || !names(t.damaged(), pairs[0].Table) && !proven {
 		return scene{}, false
 	}
 	p := pairs[0]

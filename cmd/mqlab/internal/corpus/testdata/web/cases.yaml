@@ -64,9 +64,10 @@ cases:
     run: |
       call --retry --message "$ORDER" --probe 'dir: done' -- node answer_first.js
   webhook-without-event-id:
-    why: Two deliveries at once both pass the check. A crash between the two inserts also loses the payment, which the probe does not read.
+    why: Two deliveries at once both pass the check.
     source: https://github.com/PrestaShopCorp/ps_checkout/pull/1548
     truth: {verdict: NOT SAFE, hazard: resend, cause: copied, line: 'webhook.py:21'}
+    # A crash between the two inserts also loses the payment.
     sandbox: {verdict: NOT SAFE, hazard: resend, cause: copied, line: 'webhook.py:21', also: [skipped]}
     run: BUG=no-event-id webhook
   webhook-without-event-id-fixed:
