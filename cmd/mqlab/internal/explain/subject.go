@@ -78,7 +78,7 @@ func (t *teller) race() (_ scene, found bool) {
 	if len(pairs) > 1 && t.finding.Cause == "overwritten" { // the other tables differ as a consequence
 		pairs = slices.DeleteFunc(pairs, func(p units.Pair) bool { return !updates(t.one[p.Second]) })
 	}
-	proven := t.rivals != nil || t.finding.Cause == "copied" // two copies meet within one instance
+	proven := t.rivals != nil || t.finding.Cause == "copied"                   // two copies meet within one instance
 	if check := t.only(t.checks); len(pairs) == 0 && check != none && proven { // a function may hide the write
 		return sceneAt(beat{check, "read", true}), true
 	}
