@@ -25,7 +25,6 @@ cases:
   billing-no-lock:
     why: Two replicas change the same account without a lock or a version. The postings stay right.
     truth: {verdict: NOT SAFE, hazard: instances, cause: overwritten, line: 'Billing.java:100'}
-    limit: 2h # in the sandbox, each race is confirmed with many starts
     run: BUG=no-lock billing
   billing-requires-new:
     why: The marker is committed in a transaction of its own.
