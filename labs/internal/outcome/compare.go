@@ -178,7 +178,7 @@ func (c *comparison) addExtra(r *row) {
 	d.Surplus, d.Got = !c.untouched(r), c.describeRow(r)
 	if want, got := c.counts(r); want > 0 {
 		each := want
-		if r.mentions == nil {
+		if !c.countsByMessage(r) {
 			each = max(1, want/max(1, len(c.want.Numbers)))
 		}
 		d.Times = 1 + (got-want+each-1)/each

@@ -17,11 +17,22 @@ const longestRow = 120
 
 var maskedToken = lazy.Regexp(`\x00\[[\d ]*\]`)
 
+// countsByMessage reports whether to count only the rows of r's message, instead of the whole table.
+func (c *comparison) countsByMessage(r *row) bool {
+	if r.mentions != nil {
+		return true
+	}
+	want := c.want.rows[r.place]
+	inReference := slices.ContainsFunc(want, func(o *row) bool { return o.owner == r.owner })
+	return inReference && allOwned(want, c.got.rows[r.place])
+}
+
 // counts returns how many rows like r the two runs have.
 func (c *comparison) counts(r *row) (want, got int) {
+	byMessage := c.countsByMessage(r)
 	count := func(s *state) (n int) {
 		for _, o := range s.rows[r.place] {
-			if r.mentions == nil || o.owner == r.owner {
+			if !byMessage || o.owner == r.owner {
 				n++
 			}
 		}

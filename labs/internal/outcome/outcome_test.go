@@ -115,6 +115,54 @@ func TestCompare(t *testing.T) {
 	}
 }
 
+func TestEqualChildRowsBelongToTheMessagesOfTheirParents(t *testing.T) {
+	t.Parallel()
+	orders := func(messages ...string) (lines []string) {
+		for i, m := range messages {
+			lines = append(lines, fmt.Sprintf(`orders {"id":$s%d,"m":%q}`, i+1, m), fmt.Sprintf(`items {"order":$s%d,"count":"one"}`, i+1))
+		}
+		return lines
+	}
+	const doubled = ": items has 2 entries, not 1 (2 times)"
+	usual := orders(first, second)
+	for name, c := range map[string]struct{ got, want []string }{
+		"the first is doubled": {orders(first, first, second), []string{first + doubled}},
+		"both are doubled":     {orders(first, second, first, second), []string{first + doubled, second + doubled}},
+		"the first is lost":    {orders(second), []string{first + ": items has no entry (0 times)"}},
+		"another order":        {orders(second, first), nil},
+	} {
+		var got []string
+		for _, d := range learned(usual, nil).Compare(run(3, usual...), run(4, c.got...), nil) {
+			if d.Place == "items" {
+				got = append(got, fmt.Sprintf("%s: %s (%d times)", d.Number, d.Text, d.Times))
+			}
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestAnUnfinishedMessageExcusesOnlyItsOwnChildRows(t *testing.T) {
+	t.Parallel()
+	const order1, order2 = `orders {"id":$s1,"m":"$1"}`, `orders {"id":$s2,"m":"$2"}`
+	const item1, item2 = `items {"order":$s1,"count":"one"}`, `items {"order":$s2,"count":"one"}`
+	usual := []string{order1, item1, order2, item2}
+	n := learned(usual, nil)
+	for want, lines := range map[string][]string{
+		"":                              {order1, item1, order2},
+		"- items has no entry":          {order1, order2, item2},
+		"+ items has 2 entries, not 1":  {order1, item1, item1},
+		"- items.count is two, not one": {order1, `items {"order":$s1,"count":"two"}`, order2, item2},
+	} {
+		left := run(4, lines...)
+		with, without := n.Compare(run(3, usual...), left, nil), n.Compare(run(3, order1, item1), left, nil)
+		if got := describe(Beyond(with, without, []string{second})); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestWorkThatDiffersWithoutAFaultIsAGap(t *testing.T) {
 	t.Parallel()
 	const usual = `t {"amount":17,"status":"accepted"}`

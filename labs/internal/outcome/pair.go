@@ -57,19 +57,29 @@ func similarity(a, b *row) (score int) {
 
 // unmatched returns the rows that others lacks. Unless rows may repeat, equal ones count as often as they occur.
 func unmatched(rows, others []*row, repeats bool) (rest []*row) {
+	keyOf := func(r *row) string { return r.text }
+	if !repeats && allOwned(rows, others) { // the child rows of two messages may differ only in their masked IDs
+		keyOf = func(r *row) string { return r.owner + r.text }
+	}
 	counts := map[string]int{}
 	for _, r := range others {
-		counts[r.text]++
+		counts[keyOf(r)]++
 	}
 	for _, r := range rows {
-		if counts[r.text] <= 0 {
+		if counts[keyOf(r)] <= 0 {
 			rest = append(rest, r)
 		}
 		if repeats {
-			counts[r.text] = 1
+			counts[keyOf(r)] = 1
 		} else {
-			counts[r.text]--
+			counts[keyOf(r)]--
 		}
 	}
 	return rest
+}
+
+// allOwned reports whether each row belongs to a message. It is false for a shared row, or if a fault has broken a link.
+func allOwned(a, b []*row) bool {
+	unowned := func(r *row) bool { return r.owner == "" }
+	return !slices.ContainsFunc(a, unowned) && !slices.ContainsFunc(b, unowned)
 }
