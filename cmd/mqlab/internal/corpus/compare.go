@@ -37,7 +37,12 @@ type defect struct {
 	failures []string // as HAZARD/CAUSE, beginning with the one that is printed
 }
 
-func failureOf(f *evidence.Finding) string { return cmp.Or(f.Hazard, "baseline") + "/" + f.Cause }
+// baseline stands in for the hazard of a failure that needs no fault.
+const baseline = "baseline"
+
+func failureOf(f *evidence.Finding) string { return cmp.Or(f.Hazard, baseline) + "/" + f.Cause }
+
+func needsNoFault(failure string) bool { return strings.HasPrefix(failure, baseline+"/") }
 
 func defectsOf(d *report.Document, test string) (all []defect) {
 	for _, found := range d.Defects(test) {
@@ -118,8 +123,11 @@ func (t truth) matches(r result) bool {
 	return r.verdict == safe && set(r.conditions) == set(t.Conditions)
 }
 
-// misreport names a wrong line or an unlisted defect, or returns "".
+// misreport names a wrongly blamed baseline run, a wrong line or an unlisted defect, or returns "".
 func (t truth) misreport(r result) string {
+	if t.Hazard != baseline && slices.ContainsFunc(r.failures, needsNoFault) {
+		return "the defect needs a fault, but mqlab blames the baseline run"
+	}
 	var lines []string
 	for _, d := range r.defects {
 		_, cause, _ := strings.Cut(d.failures[0], "/")

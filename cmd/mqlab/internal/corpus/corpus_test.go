@@ -26,6 +26,8 @@ func TestCompare(t *testing.T) {
 			"story": {"place": {"file": "src/a.py", "line": 7}, "gaps": ["a"]}}` + further + `]}`
 	}
 	const second = `, {"report": {"finding": {"outcome": "lost", "hazard": "errors", "cause": "erased"}}, "story": {"gaps": ["b"]}}`
+	const withoutFault = `, {"report": {"finding": {"outcome": "lost", "cause": "skipped"}},
+		"story": {"place": {"file": "src/a.py", "line": 7}, "gaps": ["a"]}}`
 	at := func(line string, also ...string) truth {
 		return truth{Verdict: notSafe, Hazard: "crash", Cause: "skipped", Line: line, Also: also}
 	}
@@ -42,6 +44,8 @@ func TestCompare(t *testing.T) {
 		"a needless line":     {at(noLine), nil, "1", located(""), wrong},
 		"an unlisted defect":  {at("a.py:7"), nil, "1", located(second), wrong},
 		"a listed defect":     {at("a.py:7", "erased"), nil, "1", located(second), right},
+		"a blamed baseline":   {at("a.py:7"), nil, "1", located(withoutFault), wrong},
+		"a failing baseline":  {truth{Verdict: notSafe, Hazard: "baseline", Cause: "skipped", Line: "a.py:7"}, nil, "1", located(withoutFault), right},
 		"a known line":        {at("a.py:8"), &knownWrong{Line: "a.py:7"}, "1", located(""), stillWrong},
 		"a third line":        {at("a.py:8"), &knownWrong{Line: noLine}, "1", located(""), wrong},
 		"known, and more":     {at("a.py:8"), &knownWrong{Line: "a.py:7"}, "1", located(second), wrong},

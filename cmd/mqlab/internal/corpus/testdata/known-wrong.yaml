@@ -18,6 +18,10 @@ probe-reads-unnamed-log:
 rare-work-of-slow-handler:
   says: NOT SAFE
   why: The loss is found, but is explained as work that the probe does not show.
+streams-timed-ack:
+  inPlace: true
+  says: NOT SAFE
+  why: mqlab stops the worker before its timer has acknowledged a job, and blames the baseline run for the duplicate.
 capped-list:
   inPlace: true
   says: NOT SAFE
