@@ -49,6 +49,8 @@ type knownWrong struct {
 	InPlace   bool   `yaml:"inPlace"`   // the case is right with --sandbox
 	InSandbox bool   `yaml:"inSandbox"` // the case is right without --sandbox
 	Unsteady  bool   // some runs are right by luck
+	// Sandbox replaces the entry in the sandbox, if mqlab makes another mistake there.
+	Sandbox *knownWrong
 }
 
 // load returns the cases of all folders, sorted by name.
@@ -113,6 +115,8 @@ func (c testCase) in(sandbox bool) testCase {
 	case c.known == nil:
 	case sandbox && c.known.InPlace, !sandbox && c.known.InSandbox:
 		c.known = nil
+	case sandbox:
+		c.known = cmp.Or(c.known.Sandbox, c.known)
 	}
 	return c
 }

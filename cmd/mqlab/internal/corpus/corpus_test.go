@@ -77,6 +77,28 @@ func TestCompare(t *testing.T) {
 	}
 }
 
+func TestKnownMistakeInTheSandbox(t *testing.T) {
+	for entry, want := range map[string][2]status{ // for a wrong SAFE in place, and in the sandbox
+		"{says: SAFE}":                          {stillWrong, stillWrong},
+		"{says: SAFE, inPlace: true}":           {stillWrong, wrong},
+		"{says: SAFE, inSandbox: true}":         {wrong, stillWrong},
+		"{says: SAFE, sandbox: {says: PASSED}}": {stillWrong, wrong},
+	} {
+		cases, err := load(files(map[string]string{
+			"a/cases.yaml": "cases: {a: {why: x, run: x, truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: none}}}",
+			knownWrongFile: "a: " + entry,
+		}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		inPlace, _ := compare(cases[0].in(false), result{verdict: safe})
+		inSandbox, _ := compare(cases[0].in(true), result{verdict: safe})
+		if got := [2]status{inPlace, inSandbox}; got != want {
+			t.Errorf("%s: got %v, want %v", entry, got, want)
+		}
+	}
+}
+
 func TestLoadNamesAMistake(t *testing.T) {
 	const valid = "cases: {a: {why: x, run: x, truth: {verdict: SAFE}}}"
 	for want, change := range map[string][2]string{

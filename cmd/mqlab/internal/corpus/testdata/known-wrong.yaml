@@ -1,6 +1,7 @@
 # The cases about which mqlab is wrong today. Remove an entry with its fix.
 # says: today's verdict, so that a case cannot get worse unnoticed. unsteady: some runs are right by luck.
 # inPlace: the case is right with --sandbox. inSandbox: it is right without. line: today's line, if nothing else is wrong.
+# sandbox: the entry that holds with --sandbox, if the mistake differs there.
 binary-number-id:
   inPlace: true
   says: USAGE ERROR
@@ -10,7 +11,11 @@ password-in-settings-file:
   says: INCONCLUSIVE
   why: mqlab looks for a password only in requests, variables and .env.
 fails-halfway-and-acks:
-  why: The half that every message leaves is taken for the whole work. That is SAFE in place, and PASSED in the sandbox.
+  says: SAFE
+  why: The half that every message leaves is taken for the whole work.
+  sandbox:
+    says: PASSED
+    why: The references leave the same half of the work, so nothing differs.
 probe-reads-unnamed-log:
   inPlace: true
   says: SAFE
@@ -18,6 +23,9 @@ probe-reads-unnamed-log:
 rare-work-of-slow-handler:
   says: NOT SAFE
   why: The loss is found, but is explained as work that the probe does not show.
+  sandbox:
+    line: none
+    why: The run that finds the lines does not reach rare work.
 streams-timed-ack:
   inPlace: true
   says: NOT SAFE
