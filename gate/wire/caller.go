@@ -5,6 +5,7 @@ import "context"
 // Caller is the instance behind a connection. The zero value stands for a program without an
 // Entrance, which counts as ended whenever the proxy's owner asks.
 type Caller struct {
+	proxy    *Proxy
 	entrance *Entrance
 	forsaken int64 // the calls to Forsake before the connection was made
 }
@@ -26,4 +27,7 @@ func (c Caller) Ended() bool {
 }
 
 // Gone reports whether the instance has ended, or Forsake has broken the connection.
-func (c Caller) Gone() bool { return c.Ended() || c.entrance.proxy.forsaken.Load() > c.forsaken }
+func (c Caller) Gone() bool { return c.Ended() || c.Forsaken() }
+
+// Forsaken reports whether Forsake has broken the connection, so that nothing on it reaches the broker.
+func (c Caller) Forsaken() bool { return c.proxy != nil && c.proxy.forsaken.Load() > c.forsaken }

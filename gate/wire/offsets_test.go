@@ -18,7 +18,7 @@ var first = Partition{"orders", "0"}
 func newInstance(t *testing.T, x *Proxy, o *Offsets) *instance {
 	i, e := &instance{}, x.Entrance(nil)
 	e.Follow(func() bool { return i.ended })
-	i.ctx = context.WithValue(t.Context(), callerKey{}, Caller{e, x.forsaken.Load()})
+	i.ctx = context.WithValue(t.Context(), callerKey{}, Caller{x, e, x.forsaken.Load()})
 	i.Reader = o.Of(i.ctx)
 	return i
 }

@@ -135,7 +135,7 @@ func (x *Proxy) accept(ctx context.Context, ln net.Listener, server string, w Wa
 			c.Close() //nolint:errcheck // nothing was read
 			continue
 		}
-		by := Caller{entrance: e, forsaken: x.forsaken.Load()}
+		by := Caller{proxy: x, entrance: e, forsaken: x.forsaken.Load()}
 		x.mu.Lock()
 		x.conns[followed] = side{by: by}
 		x.mu.Unlock()

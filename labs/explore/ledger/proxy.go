@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"strings"
 
@@ -153,7 +154,13 @@ func (w Watcher) Published(ctx context.Context, sent []wire.Publication) error {
 	}
 	w.awaitCallers(ctx)
 	m.About, m.Late = m.Numbers, w.hold(ctx, m)
-	_, err := w.pass(ctx, m, func(r recorder) { r.Published(sent, publishes) })
+	_, err := w.try(ctx, m, func(r recorder) error {
+		if wire.CallerOf(ctx).Forsaken() { // the eviction may have come while the publish was held
+			return net.ErrClosed
+		}
+		r.Published(sent, publishes)
+		return nil
+	})
 	if err == nil || errors.Is(err, wire.ErrLoseConfirm) { // the broker has the messages
 		return err
 	}
