@@ -13,14 +13,25 @@ import (
 // Publish notes a publication that reaches the broker.
 func (m *Log) Publish(p wire.Publication) {
 	published := m.publication(p)
+	published.Altered = m.alters(p)
+	m.Published, m.bodies = append(m.Published, published), append(m.bodies, bytes.Clone(p.Body))
+}
+
+// alters reports whether a publication repeats the previous one to its destination with other IDs or times. Further
+// steps of a saga, which the program reads itself, may lie between the two.
+func (m *Log) alters(p wire.Publication) bool {
 	for i, earlier := range slices.Backward(m.Published) {
-		if earlier.To == p.To {
-			body := m.bodies[i]
-			published.Altered = !bytes.Equal(body, p.Body) && moment.General(string(body)) == moment.General(string(p.Body))
-			break
+		switch body := m.bodies[i]; {
+		case earlier.To != p.To:
+		case bytes.Equal(body, p.Body):
+			return false
+		case moment.General(string(body)) == moment.General(string(p.Body)):
+			return true
+		case !earlier.Read:
+			return false
 		}
 	}
-	m.Published, m.bodies = append(m.Published, published), append(m.bodies, bytes.Clone(p.Body))
+	return false
 }
 
 func (m *Log) publication(p wire.Publication) history.Publication {

@@ -31,3 +31,16 @@ func TestStepOfASagaMayFirstArriveAsARedelivery(t *testing.T) {
 		}
 	}
 }
+
+func TestRepeatedEventIsComparedWithItsOwnKind(t *testing.T) {
+	for last, want := range map[string]bool{"charged 1": false, "charged 3": true, "refunded 3": false} {
+		m := Of(new(history.Message))
+		for _, body := range []string{"charged 1", "shipped 2", last} {
+			m.Publish(wire.Publication{To: "orders", Body: []byte(body)})
+			m.Deliver(&wire.Delivery{From: "orders", Body: []byte(body)}, Circumstances{})
+		}
+		if got := m.Published[2].Altered; got != want {
+			t.Errorf("%s: Altered is %t", last, got)
+		}
+	}
+}
