@@ -165,11 +165,13 @@ func (x *Proxy) serve(ctx context.Context, program net.Conn, server string, w Wa
 	x.mu.Lock()
 	x.conns[program], x.conns[broker] = side{by: by, tap: t, stalled: stalled}, side{by: by, broker: true}
 	x.mu.Unlock()
+	if by.Forsaken() { // Forsake may have missed the broker's side, which was still being dialled
+		return
+	}
 	ctx = context.WithValue(ctx, callerKey{}, by)
 	ctx = context.WithValue(ctx, protocolKey{}, &x.proto)
 	ctx, over := context.WithCancel(context.WithValue(ctx, stallKey{}, stalled))
 	defer over()
-	forsaken := x.forsaken.Load()
 	from, to, err := x.admit(ctx, t, program, upstream)
 	if err != nil {
 		x.refuse(err)
@@ -178,7 +180,7 @@ func (x *Proxy) serve(ctx context.Context, program net.Conn, server string, w Wa
 	var back sync.WaitGroup
 	back.Go(func() {
 		x.refuse(t.FromBroker(ctx, upstream, lenient{to}))
-		if x.forsaken.Load() > forsaken {
+		if by.Forsaken() {
 			<-ctx.Done()
 		}
 		x.end(program)
