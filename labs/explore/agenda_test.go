@@ -2,6 +2,7 @@ package explore
 
 import (
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -43,18 +44,30 @@ func TestEarlierFailuresChangeOnlyTheOrder(t *testing.T) {
 	})
 }
 
-func TestFailedSecondKillFollowsItsCrash(t *testing.T) {
-	recoversOnce := func(p *fakeProcess, id string) {
-		if !p.has("begun", id) {
-			p.insert("begun", id)
-			p.insert("done", id)
-		} else if !p.has("done", id) && !p.has("mended", id) {
-			p.insert("mended", id)
-			p.insert("journal", id)
-			p.insert("done", id)
-		}
-		p.ack()
+func recoversOnce(p *fakeProcess, id string) {
+	if !p.has("begun", id) {
+		p.insert("begun", id)
+		p.insert("done", id)
+	} else if !p.has("done", id) && !p.has("mended", id) {
+		p.insert("mended", id)
+		p.insert("journal", id)
+		p.insert("done", id)
 	}
+	p.ack()
+}
+
+func TestOnlyAddsTheCrashThatAFaultFollows(t *testing.T) {
+	inWorld(t, &world{handle: recoversOnce}, func(t *testing.T, e *Engine) {
+		for _, name := range []string{inGap + ", then before write journal: order-#", "two recover from a kill " + inGap} {
+			e.Setup.Choice = history.Choice{Only: []string{" " + strings.ToUpper(name)}}
+			if got, want := run(t, e).withReason(""), []string{inGap, name}; !slices.Equal(got, want) {
+				t.Errorf("the faults are %q, want %q", got, want)
+			}
+		}
+	})
+}
+
+func TestFailedSecondKillFollowsItsCrash(t *testing.T) {
 	inWorld(t, &world{handle: recoversOnce}, func(t *testing.T, e *Engine) {
 		e.Failed, e.Setup.Choice.FailFast = run(t, e).expect(t, notSafe).failed(), true
 		want := []string{inGap, inGap + ", then before write journal: order-#"}

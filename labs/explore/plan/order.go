@@ -2,7 +2,6 @@ package plan
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/explore/plan/internal/naming"
@@ -71,13 +70,7 @@ func Named(faults []Fault, names []string) []Fault {
 }
 
 // leadsTo reports whether a name is that of the fault, or of a fault that is derived from it.
-func (f Fault) leadsTo(name string) bool {
-	switch name {
-	case f.Name, naming.TwoRecover + f.Name:
-		return true
-	}
-	return strings.HasPrefix(name, f.Name+naming.ThenBefore)
-}
+func (f Fault) leadsTo(name string) bool { return name == f.Name || naming.DerivesFrom(name, f.Name) }
 
 // Movable returns the faults that may run before their turn. They must count for the verdict, and their names
 // must identify them.

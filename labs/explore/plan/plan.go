@@ -40,6 +40,15 @@ func (f Fault) Wanted(c history.Choice) bool { return !f.Spare || wantsSpares(c)
 
 func wantsSpares(c history.Choice) bool { return c.All || len(c.Only) > 0 }
 
+// selected reports whether --only asks for a fault by one of its names. A fault in a recovery is planned from the
+// result of a crash, so its name selects that crash too.
+func selected(c history.Choice, names []string) bool {
+	return slices.ContainsFunc(names, func(name string) bool {
+		derived := func(only string) bool { return naming.DerivesFrom(only, name) }
+		return c.Selects(name) || slices.ContainsFunc(c.Only, derived)
+	})
+}
+
 // Of returns the faults of a lab as a plan.
 func Of(faults []labs.Injection) (all []Fault) {
 	for _, f := range faults {
@@ -261,7 +270,7 @@ func (s Situation) leftOut(f labs.Injection) string {
 	switch {
 	case s.Choice.Skips(f.Halt.Kind().Hazard):
 		return history.LeftOutBySkip
-	case !slices.ContainsFunc(f.Names(), s.Choice.Selects):
+	case !selected(s.Choice, f.Names()):
 		return history.LeftOutByOnly
 	}
 	return ""

@@ -46,7 +46,7 @@ func searched(p *history.Profile, c history.Choice) (crashAt func(int) Fault, co
 		if len(c.Only) == 0 {
 			return false
 		}
-		return slices.ContainsFunc(naming.Both("before ", steps, i), c.Selects)
+		return selected(c, naming.Both("before ", steps, i))
 	}
 	ends, positions := choose.UnitEnds(steps, func(i int) bool { return c.All || named(i) })
 	points = choose.Distinct(ends, moment.Moment.TakesEffect)

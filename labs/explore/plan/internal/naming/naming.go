@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
@@ -20,6 +21,12 @@ const (
 	ThenBefore = ", then before "
 	TwoRecover = "two recover from a kill "
 )
+
+// DerivesFrom reports whether a name is that of a fault which is derived from a crash. Like --only, it ignores case.
+func DerivesFrom(name, crash string) bool {
+	name, crash = strings.ToLower(strings.TrimSpace(name)), strings.ToLower(crash)
+	return name == TwoRecover+crash || strings.HasPrefix(name, crash+ThenBefore)
+}
 
 // Rename puts texts around a fault's name, and around its former name.
 func Rename(f *labs.Injection, prefix, suffix, formerSuffix string) {
