@@ -173,10 +173,8 @@ func (f *testFlags) validateParts() error {
 	return nil
 }
 
-func (f *testFlags) validate() error {
-	if err := f.validateParts(); err != nil {
-		return err
-	}
+// readOptions checks and reads the flags that do not depend on the broker or on the source of the messages.
+func (f *testFlags) readOptions() error {
 	for _, d := range []struct {
 		flag  string
 		value time.Duration
@@ -200,7 +198,7 @@ func (f *testFlags) validate() error {
 			return exit.Usagef("--allow must be duplicated, lost or reordered, not %q", outcome)
 		}
 	}
-	return nil
+	return f.checkHazards()
 }
 
 // mostMessage leaves room for the other keys in the lab that a container gets.
@@ -219,7 +217,7 @@ func (f *testFlags) complete() (err error) {
 	f.Part = history.Part{Index: f.split.Index, Count: f.split.Count}
 	f.name = cmp.Or(f.name, f.defaultName())
 	f.login, f.StopGroup = cmp.Or(f.login, os.Getenv(products.EnvLogin)), f.stop == stopGroup
-	if err = cmp.Or(f.validate(), f.validateRequest(), f.checkSandbox()); err == nil && f.driver == nil {
+	if err = cmp.Or(f.validateParts(), f.readOptions(), f.validateRequest(), f.checkSandbox()); err == nil && f.driver == nil {
 		err = f.choose()
 	}
 	if err == nil {

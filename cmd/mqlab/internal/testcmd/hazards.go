@@ -74,15 +74,14 @@ func readHazards(flag string, words []string) (hazards []fault.Hazard, err error
 	return hazards, nil
 }
 
-// completeHazards checks the flags of the deployment and fills in their defaults.
-func (f *testFlags) completeHazards() (err error) {
+// checkHazards checks the flags of the deployment, and reads their lists.
+func (f *testFlags) checkHazards() (err error) {
 	if f.Strict, err = readHazards("strict", f.strict); err != nil {
 		return err
 	}
 	if f.Skip, err = readHazards("skip", f.skip); err != nil {
 		return err
 	}
-	partitioned := products.ProtocolOf(f.driver.Name()).Offsets != nil
 	_, wrongSignal := labs.ParseSignal(f.signal)
 	switch {
 	case wrongSignal != nil:
@@ -93,6 +92,14 @@ func (f *testFlags) completeHazards() (err error) {
 		return exit.Usagef("--instances must be at least 1")
 	case f.partitions < 0 || f.partitions > labs.MaxPartitions:
 		return exit.Usagef("--partitions must be between 1 and %d", labs.MaxPartitions)
+	}
+	return nil
+}
+
+// completeHazards checks the deployment against the broker and the message, and fills in its defaults.
+func (f *testFlags) completeHazards() error {
+	partitioned := products.ProtocolOf(f.driver.Name()).Offsets != nil
+	switch {
 	case f.partitions > 1 && !partitioned:
 		return singlePartition(f.driver.Name())
 	case f.ordered && labs.HasPlaceholder(f.key):

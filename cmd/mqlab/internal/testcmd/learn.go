@@ -80,12 +80,12 @@ func (l *learner) sketch() *labs.Lab {
 	return &labs.Lab{Scenario: labs.Scenario{Test: test}}
 }
 
-// checkEarly refuses a broker or a message that is wrong for every queue and topic.
+// checkEarly refuses a broker, a message or an option that is wrong for every queue and topic.
 func (f *testFlags) checkEarly() error {
 	if _, err := compose.ParseChoices(products.Registry(), f.broker); err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	if err := cmp.Or(f.checkSandbox(), f.readBody()); err != nil {
+	if err := cmp.Or(f.readOptions(), f.checkSandbox(), f.readBody()); err != nil {
 		return err
 	}
 	sc := labs.Scenario{Message: f.body, Key: f.key, Headers: f.headers}
