@@ -173,7 +173,7 @@ func (f *testFlags) validateParts() error {
 	return nil
 }
 
-// readOptions checks and reads the flags that do not depend on the broker or on the source of the messages.
+// readOptions checks and reads the durations, the login and the choice of faults. It may be called twice.
 func (f *testFlags) readOptions() error {
 	for _, d := range []struct {
 		flag  string
@@ -198,7 +198,7 @@ func (f *testFlags) readOptions() error {
 			return exit.Usagef("--allow must be duplicated, lost or reordered, not %q", outcome)
 		}
 	}
-	return f.checkHazards()
+	return f.readDeployment()
 }
 
 // mostMessage leaves room for the other keys in the lab that a container gets.

@@ -74,8 +74,8 @@ func readHazards(flag string, words []string) (hazards []fault.Hazard, err error
 	return hazards, nil
 }
 
-// checkHazards checks the flags of the deployment, and reads their lists.
-func (f *testFlags) checkHazards() (err error) {
+// readDeployment checks the flags of the deployment, and reads their lists of hazards.
+func (f *testFlags) readDeployment() (err error) {
 	if f.Strict, err = readHazards("strict", f.strict); err != nil {
 		return err
 	}

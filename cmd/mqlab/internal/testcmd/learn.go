@@ -80,7 +80,7 @@ func (l *learner) sketch() *labs.Lab {
 	return &labs.Lab{Scenario: labs.Scenario{Test: test}}
 }
 
-// checkEarly refuses a broker, a message or an option that is wrong for every queue and topic.
+// checkEarly refuses common mistakes before the program is started to find its queue or topic.
 func (f *testFlags) checkEarly() error {
 	if _, err := compose.ParseChoices(products.Registry(), f.broker); err != nil {
 		return exit.With(exit.Usage, err)

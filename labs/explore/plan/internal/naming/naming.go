@@ -22,7 +22,7 @@ const (
 	TwoRecover = "two recover from a kill "
 )
 
-// DerivesFrom reports whether a name is that of a fault which is derived from a crash. Like --only, it ignores case.
+// DerivesFrom reports whether name is a fault in the recovery from the given crash. Like --only, it ignores case.
 func DerivesFrom(name, crash string) bool {
 	name, crash = strings.ToLower(strings.TrimSpace(name)), strings.ToLower(crash)
 	return name == TwoRecover+crash || strings.HasPrefix(name, crash+ThenBefore)
