@@ -107,6 +107,9 @@ func (t *Test) run(ctx context.Context) error {
 	if err := t.survey(ctx); err != nil || stalled(t.latest) {
 		return err
 	}
+	if err := requireOneFilter(t.known.Profile.Subscription.Filters); err != nil {
+		return err
+	}
 	if err := t.measure(ctx); err != nil || t.base == nil {
 		return err
 	}

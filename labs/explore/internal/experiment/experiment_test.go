@@ -126,6 +126,16 @@ func TestTimeLeftEndsWithTheBudget(t *testing.T) {
 	}
 }
 
+func TestAGroupNeedsOneFilter(t *testing.T) {
+	if err := errors.Join(requireOneFilter(nil), requireOneFilter([]string{"created"})); err != nil {
+		t.Error(err)
+	}
+	o, blocked := errors.AsType[history.Obstacle](requireOneFilter([]string{"created", "cancelled"}))
+	if !blocked || !strings.Contains(o.Error(), "created; cancelled") {
+		t.Errorf("two filters give %v", o)
+	}
+}
+
 func TestALogWithTheOnlyWorkIsNamed(t *testing.T) {
 	t.Parallel()
 	h := &history.History{Messages: []history.Message{{}}}

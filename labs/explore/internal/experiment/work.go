@@ -38,6 +38,16 @@ func requireWork(h *history.History) error {
 	return obstacle.Errorf("the message changes nothing%s; check the message and --ignore, or create its rows with --seed", question)
 }
 
+// requireOneFilter makes sure that the references can be trusted. If the members of a group filter differently, any run
+// may miss any message, so a fault would pass or fail by chance.
+func requireOneFilter(filters []string) error {
+	if len(filters) <= 1 {
+		return nil
+	}
+	return obstacle.Errorf("the members of the group subscribe with different filters (%s), so they can miss messages even without a fault; "+
+		"let them all subscribe with the same tags, or give each filter its own group", strings.Join(filters, "; "))
+}
+
 // skippedLog names a file that has received the message, and that is exempt only because of its name.
 func skippedLog(l moment.Line) string {
 	for _, m := range l {

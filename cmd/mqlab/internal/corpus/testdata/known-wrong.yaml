@@ -148,6 +148,5 @@ buffer-survives-rebalance:
   why: mqlab sees no statement of SQLite, so the first write of the transaction stands in for the repeated one.
 one-group-two-tags:
   inSandbox: true
-  unsteady: true
   says: INCONCLUSIVE
-  why: All messages of the first reference may go to the queues of the wrong member, and then seem to change nothing.
+  why: The references lose messages too, so mqlab only names the different filters.
