@@ -169,7 +169,7 @@ func stateNotes(h *history.History) (s sentences) {
 		switch {
 		case gap.Probed:
 		case gap.Unread:
-			s.add(true, "mqlab could not read %s: %s; if it holds no work, add %s", gap.Place, gap.Why, ignore)
+			s.add(true, "mqlab could not read %s: %s; if %s holds no work, add %s", gap.Place, gap.Why, gap.Place, ignore)
 		case gap.Differs:
 			s.add(true, "check %s: %s; if that is harmless, add %s", gap.Place, gap.Why, ignore)
 		default:

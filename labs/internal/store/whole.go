@@ -42,6 +42,9 @@ type wholeReader interface {
 func (t *tracked) whole(ctx context.Context, visit Visit) {
 	t.young = true
 	t.refresh(ctx, newChanges(), "", true)
+	if errors.Is(t.err, errTooMany) {
+		t.err = fmt.Errorf("%w (%s has more than %d rows or %d MB)", t.err, t.Name, mostKept.rows, mostKept.bytes>>20)
+	}
 	visit(t.Name, t.Table, t.err)
 	t.Rows, t.rows = nil, nil
 }
@@ -115,7 +118,7 @@ func ReadFile(ctx context.Context, v confine.View, path string, visit Visit) err
 	case sqlitecopy.IsSQLite(v.Path(path)):
 		return readSQLite(ctx, v, path, visit)
 	case info.Size() > int64(mostKept.bytes):
-		err = errTooMany
+		err = fmt.Errorf("%w (the file has more than %d MB)", errTooMany, mostKept.bytes>>20)
 	default:
 		content, err = readPart(v.Path(path), 0, info.Size())
 	}

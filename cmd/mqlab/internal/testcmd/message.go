@@ -11,6 +11,7 @@ import (
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -65,6 +66,9 @@ func (a *Tester) adviseOnMessage(t *testreport.Test) {
 	sc := &t.Lab.Scenario
 	if sc.Message == "" || sc.Request() != "" || t.Findings[0].Outcome != evidence.Inconclusive {
 		return
+	}
+	if slices.ContainsFunc(t.History.State.Gaps, func(g history.Gap) bool { return g.Unread && g.Counts }) {
+		return // another message would not make that place readable
 	}
 	driver, err := products.DriverOf(t.Lab.Product)
 	if err != nil {
