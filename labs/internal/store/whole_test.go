@@ -1,7 +1,6 @@
 package store
 
 import (
-	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -11,12 +10,16 @@ import (
 )
 
 func TestReadFileNamesTheExceededLimit(t *testing.T) {
+	// Under the race detector, a table of the real size can take longer to fill than a seed may run.
+	original := mostKept
+	t.Cleanup(func() { mostKept = original })
+	mostKept.rows = 2
 	b := newBench(t, labs.ProbeSQLite)
-	b.unseen(fmt.Sprintf("CREATE TABLE orders AS WITH RECURSIVE s(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM s LIMIT %d) SELECT n FROM s", mostRows+1))
+	b.unseen("CREATE TABLE orders AS VALUES (1), (2), (3)")
 	b.must(os.WriteFile("orders.txt", nil, 0o600))
 	b.must(os.Truncate("orders.txt", int64(mostKept.bytes)+1))
 	for path, want := range map[string]string{
-		b.address:    "orders has more than 200000 rows or 256 MB",
+		b.address:    "orders has more than 2 rows or 256 MB",
 		"orders.txt": "the file has more than 256 MB",
 	} {
 		var got error
