@@ -17,20 +17,25 @@ cases:
   billing-right:
     why: The marker, the posting, the balance and the outbox are one transaction. A failed record returns from a retry topic.
     truth: {verdict: SAFE}
+    limit: 2h
     run: billing
   billing-right-no-probe:
     why: The right service, in a test without a probe.
     truth: {verdict: SAFE}
+    limit: 2h
     run: PROBE=state billing
   billing-no-lock:
     why: Two replicas change the same account without a lock or a version. The postings stay right.
     truth: {verdict: NOT SAFE, hazard: instances, cause: overwritten, line: 'Billing.java:100'}
+    limit: 2h
     run: BUG=no-lock billing
   billing-requires-new:
     why: The marker is committed in a transaction of its own.
     truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'Billing.java:97'}
+    limit: 2h
     run: BUG=requires-new billing
   billing-unawaited-send:
     why: The relay deletes the outbox row without waiting for KafkaTemplate.send.
     truth: {verdict: NOT SAFE, hazard: crash, cause: event-lost, line: 'Billing.java:122'}
+    limit: 2h
     run: BUG=unawaited-send billing
