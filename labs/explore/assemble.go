@@ -40,6 +40,7 @@ type parts struct {
 	profile   *history.Profile
 	course    *history.Course
 	progress  *progress.Reporter
+	probed    *state.ProbedFiles
 	ledger    *ledger.Ledger
 	reader    *state.Reader
 	stores    *store.Stores
@@ -112,8 +113,9 @@ func (p *parts) addRecords(e *Engine, probes []labs.Probe, signal syscall.Signal
 	p.profile.Process.Grace = cmp.Or(sc.Test.StopGrace.Std(), timing.Grace)
 	p.course = &history.Course{Stage: history.Baseline, Started: e.Clock.Now(), CommitWait: timing.FirstCommit(patienceOf(sc))}
 	p.progress = progress.NewReporter(e.Progress)
+	p.probed = cmp.Or(e.probed, new(state.ProbedFiles))
 	probed := func(target string) bool {
-		if e.probed != nil && e.probed(target) {
+		if p.probed.Has(target) {
 			return true
 		}
 		return sc.Test.Names(target) || slices.ContainsFunc(probes, func(p labs.Probe) bool { return p.Reads(target) })
@@ -174,7 +176,7 @@ func (p *parts) addState(e *Engine, probes []labs.Probe) {
 	test := e.Scenario.Test
 	p.comparer = &state.Comparer{Reader: p.reader, Test: test, Clock: e.Clock, Ledger: p.ledger, Profile: p.profile, Course: p.course}
 	p.prober = &state.Prober{
-		Read: e.Read, Check: e.Check, StopProgram: p.supervisor.Stop, Comparer: p.comparer, Test: test,
+		Read: e.Read, Check: e.Check, StopProgram: p.supervisor.Stop, Files: p.probed, Comparer: p.comparer, Test: test,
 		Setup: p.setup, Clock: e.Clock, Ledger: p.ledger, Profile: p.profile, Course: p.course,
 	}
 	p.prober.Use(probes)

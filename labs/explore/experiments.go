@@ -3,16 +3,15 @@ package explore
 import (
 	"context"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/internal/experiment"
 	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
+	"github.com/mqlab/mqlab/labs/explore/internal/state"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/probe"
 )
@@ -72,14 +71,7 @@ func (t *Test) experiment(ctx context.Context, box *sandbox.Sandbox, began time.
 type driver struct {
 	test   Test
 	began  time.Time
-	probed sync.Map // the general names of the files that the commands of probes have read
-}
-
-func (d *driver) noteProbed(path string) { d.probed.Store(moment.General(path), true) }
-
-func (d *driver) isProbed(path string) bool {
-	_, probed := d.probed.Load(moment.General(path))
-	return probed
+	probed state.ProbedFiles // by any run
 }
 
 // drive is the function of isolated.World.
@@ -96,11 +88,11 @@ func (d *driver) drive(ctx context.Context, box *sandbox.Sandbox, earlier *isola
 	}
 	sc, around := t.inside(box, d.began)
 	compareFirst(sc.Test)
-	ctx, leave := box.Context(probe.NotingReads(ctx, d.noteProbed))
+	ctx, leave := box.Context(probe.NotingReads(ctx, d.probed.Add))
 	defer leave()
 	return around.serve(ctx, func(ctx context.Context) error {
 		e := t.engine(sc, around, sc.Test.Command, nil)
-		e.probed = d.isProbed
+		e.probed = &d.probed
 		if measured {
 			e.older, e.Earlier = earlier.Hide.Older, nil
 		}

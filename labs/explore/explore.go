@@ -27,6 +27,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/internal/instance"
 	"github.com/mqlab/mqlab/labs/explore/internal/progress"
 	"github.com/mqlab/mqlab/labs/explore/internal/read"
+	"github.com/mqlab/mqlab/labs/explore/internal/state"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -74,7 +75,7 @@ type Engine struct {
 	older   *older.Catalog   // the copied texts, if an earlier run in the sandbox has read them
 	sandbox *sandbox.Sandbox // may be nil
 
-	probed func(path string) bool // reports whether the command of a probe has read a file; may be nil
+	probed *state.ProbedFiles // nil unless several runs share it
 }
 
 // Judge returns a finding for each trial of a history, and may add further findings.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
@@ -22,7 +23,7 @@ func readCommand(ctx context.Context, p labs.Probe) ([]string, error) {
 	if note, wanted := ctx.Value(readsKey{}).(func(string)); wanted {
 		dir := via.fence.View().Dir
 		if dir == "" {
-			dir, _ = os.Getwd() // without it, the paths stay absolute
+			dir, _ = syscall.Getwd() // without symbolic links, like the tracer's paths; after an error, those stay absolute
 		}
 		t.Answered = func(tracer.Change) {}
 		t.Reading = func(path string) { note(strings.TrimPrefix(path, dir+"/")) }
@@ -33,7 +34,7 @@ func readCommand(ctx context.Context, p labs.Probe) ([]string, error) {
 
 type readsKey struct{}
 
-// NotingReads returns a context in which a traced command reports each file that it reads. note must not block.
+// NotingReads returns a context in which a command is traced, and reports each file that it reads. note must not block.
 func NotingReads(ctx context.Context, note func(path string)) context.Context {
 	return context.WithValue(ctx, readsKey{}, note)
 }
@@ -44,18 +45,20 @@ func seedCommand(ctx context.Context, p labs.Probe) error {
 	return via.fence.Escort(t, func(t tracer.Options) (error, error) { return via.run(ctx, t, io.Discard) })
 }
 
-// run traces a command only if its connections must be led. err quotes standard error, and refusal is the tracer's.
+// run traces a command only to lead its connections or to note its reads. err quotes standard error, and refusal is the tracer's.
 func (p passage) run(ctx context.Context, t tracer.Options, out io.Writer) (refusal, err error) {
 	errs := new(launch.Tail)
 	defer func() { err = errs.Explain(err) }()
 	if p.fence.Leads() {
 		t.Clock = p.clock
-	} else if t.Route == nil {
+	} else if t.Route == nil && t.Reading == nil {
 		c := exec.CommandContext(ctx, t.Command[0], t.Command[1:]...)
 		c.Env, c.Stdout, c.Stderr, c.WaitDelay = t.Env, out, errs, time.Second // a child of the shell can keep the pipes open
 		return nil, c.Run()
 	}
-	defer p.fence.Guide(ctx, &t)()
+	if p.fence != nil {
+		defer p.fence.Guide(ctx, &t)()
+	}
 	h, err := launch.StartHelper(t, out, errs)
 	if err != nil {
 		return nil, err

@@ -52,6 +52,7 @@ func (p *Profiler) sample(ctx context.Context, count int, w timing.Window) (line
 	if err != nil {
 		return line, err
 	}
+	p.Prober.CheckLogs(ctx, line)
 	return line, p.Totals.Close(ctx, p.trial, false)
 }
 

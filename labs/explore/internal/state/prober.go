@@ -19,6 +19,7 @@ type Prober struct {
 	Read        func(context.Context, labs.Probe) ([]string, error)
 	Check       func(context.Context, labs.Probe) error // may be nil
 	StopProgram func(context.Context) error
+	Files       *ProbedFiles
 	Comparer    *Comparer
 	Test        *labs.Test
 	Setup       *history.Setup
