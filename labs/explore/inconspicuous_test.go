@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
 // inconspicuous holds the programs whose messages or defects are easy to overlook.
@@ -45,12 +47,28 @@ func TestCommandMayEncodeTheNumber(t *testing.T) {
 	expect(t, test, notSafe).expectCauses(t, redone)
 }
 
+// inBothWays runs a test of a program in the sandbox and in place, without a probe and with only some faults.
+func inBothWays(t *testing.T, name, only string, run func(*testing.T, *Test)) {
+	t.Helper()
+	t.Run(name+"/in the sandbox", func(t *testing.T) { run(t, newExperiments(t, name, bookkeeper{only: only})) })
+	t.Run(name+"/in place", func(t *testing.T) {
+		test := newTest(t, name)
+		link := t.TempDir() + "/link" // the tracer's paths have no links
+		succeed(t, os.Symlink(test.State, link))
+		t.Chdir(link)
+		test.Lab.Scenario.Test.Probe, test.Setup.Choice = string(labs.ProbeState), history.Choice{Only: []string{only}}
+		run(t, test)
+	})
+}
+
 func TestExceptionForEachMessageIsAGap(t *testing.T) {
-	test := newExperiments(t, "fails-halfway", bookkeeper{})
-	test.Setup.Choice.Dry = true
-	if gaps := expect(t, test, safe).History.State.Gaps; len(gaps) != 1 || !strings.Contains(gaps[0].Why, "KeyError") {
-		t.Errorf("the gaps are %v", gaps)
-	}
+	inBothWays(t, "fails-halfway", "", func(t *testing.T, test *Test) {
+		t.Helper()
+		test.Setup.Choice.Dry = true
+		if gaps := expect(t, test, safe).History.State.Gaps; len(gaps) != 1 || !strings.Contains(gaps[0].Why, "KeyError") {
+			t.Errorf("the gaps are %v", gaps)
+		}
+	})
 }
 
 func TestLogThatAProbeReadsGetsFaults(t *testing.T) {
@@ -58,10 +76,11 @@ func TestLogThatAProbeReadsGetsFaults(t *testing.T) {
 		only    string
 		verdict assert.Outcome
 	}{"pays-into-a-log": {"before the ack", safe}, "ignores-errors-of-a-log": {"error at write", notSafe}} {
-		t.Run(name, func(t *testing.T) {
-			test := newExperiments(t, name, bookkeeper{only: c.only})
+		inBothWays(t, name, c.only, func(t *testing.T, test *Test) {
+			t.Helper()
 			succeed(t, os.WriteFile("paid.log", nil, 0o666))
-			test.Lab.Scenario.Test.Probe = "exec: sort -u paid.l?g" // does not name the file
+			succeed(t, os.WriteFile("paid.sh", []byte("sort -u paid.log"), 0o666))
+			test.Lab.Scenario.Test.Probe = "exec: sh paid.sh" // does not name the file
 			expect(t, test, c.verdict)
 		})
 	}

@@ -44,13 +44,24 @@ type Learner struct {
 
 // Learn is Watch, and makes sure that a test without a probe has something to judge.
 func (l *Learner) Learn(ctx context.Context) error {
+	early := l.printed()
 	err := l.Watch(ctx)
+	if l.Setup.ComparesState() && l.Profiler.goesOn(err) { // a probe says itself what a finished message looks like
+		l.Comparer.AddGaps(l.Hide.Failing(l.Scenario.Test, early, l.printed())...)
+	}
 	probed := !l.Setup.ComparesState() || len(l.Scenario.Test.MoreProbes) > 0
 	if probed || l.Setup.Scout || !l.Profiler.goesOn(err) {
 		return err
 	}
 	defer l.Prober.Look(ctx)
 	return cmp.Or(l.RequireFinishedAttempt(), l.requireWork())
+}
+
+// printed returns the output of the baseline run so far.
+func (l *Learner) printed() output.Run {
+	return ledger.Read(l.Ledger, func(r *ledger.Records) output.Run {
+		return output.RunOf(len(r.Trials[0].Messages), r.Trials[0].Output)
+	})
 }
 
 // Watch settles the program, and learns the footprint and the totals from single messages.

@@ -86,27 +86,9 @@ func lastQuestion(l moment.Line) string {
 	return ""
 }
 
-// programOutput is the place to ignore for a program whose exception plays no part in its work.
-const programOutput = "output"
-
-// failing returns a gap if the program reports an exception for every message. A handler that always fails halfway
-// equals its reference, and the faults never meet the rest of its work.
+// failing returns a gap if the program reports an exception for every message.
 func (r *references) failing(baseline *isolated.Result) []history.Gap {
+	printed := func(r *isolated.Result) output.Run { return output.RunOf(len(r.Sent), r.Output...) }
 	e := r.known.Engine
-	line := output.ThrownForEach(printedIn(baseline), printedIn(r.base), printedIn(r.idle))
-	if line == "" || e.Scenario.Test.Exempts(programOutput) {
-		return nil
-	}
-	why := fmt.Sprintf("the program prints %.200q for every message, so it may do only a part of its work", e.Hide.Text(line))
-	return []history.Gap{{Place: programOutput, Why: why, Differs: true}}
-}
-
-func printedIn(r *isolated.Result) output.Run {
-	run := output.Run{Messages: len(r.Sent)}
-	for _, trial := range r.Output {
-		for _, tail := range trial {
-			run.Text += string(*tail) + "\n"
-		}
-	}
-	return run
+	return e.Hide.Failing(e.Scenario.Test, printed(baseline), printed(r.base), printed(r.idle))
 }

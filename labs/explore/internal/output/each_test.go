@@ -8,19 +8,21 @@ import (
 func TestThrownForEach(t *testing.T) {
 	const failure = "12:00:01 WARNING KeyError: 'amount' in order-17\n"
 	for name, c := range map[string]struct {
-		line          string
-		ofThree, idle int
-		want          bool
+		line                   string
+		ofEight, ofThree, idle int
+		want                   bool
 	}{
-		"each message":          {failure, 3, 0, true},
-		"a timer":               {failure, 8, 0, false},
-		"also without messages": {failure, 3, 1, false},
-		"no exception":          {"handled with errors=0\n", 3, 0, false},
+		"each message":          {failure, 8, 3, 0, true},
+		"each message twice":    {failure, 16, 6, 0, true},
+		"some messages":         {failure, 4, 0, 0, false},
+		"a timer":               {failure, 8, 8, 0, false},
+		"also without messages": {failure, 8, 3, 1, false},
+		"no exception":          {"handled with errors=0\n", 8, 3, 0, false},
 	} {
 		run := func(lines, messages int) Run {
 			return Run{"ERROR cannot reach the metrics server\n" + strings.Repeat(c.line, lines), messages}
 		}
-		if got := ThrownForEach(run(8, 8), run(c.ofThree, 3), run(c.idle, 0)); (got != "") != c.want {
+		if got := thrownForEach(run(c.ofEight, 8), run(c.ofThree, 3), run(c.idle, 0)); (got != "") != c.want {
 			t.Errorf("%s: found %q", name, got)
 		}
 	}

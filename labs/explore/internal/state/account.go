@@ -25,7 +25,7 @@ func Namespace(name string) string { return afterNamespace.ReplaceAllString(name
 // Account describes the footprint, and the places on a message's path that were not compared.
 func (c *Comparer) Account() (s history.State) {
 	if c.coverage == nil {
-		return s
+		return history.State{Gaps: slices.Clone(c.gaps)}
 	}
 	s.Footprint, s.Compared, s.Encrypted = c.usual.Describe(), c.coverage.Compared(), c.encrypted
 	for _, gap := range c.usual.Uneven {
@@ -46,6 +46,9 @@ func (c *Comparer) Account() (s history.State) {
 	s.Exempt = slices.Compact(slices.Sorted(slices.Values(s.Exempt)))
 	return s
 }
+
+// AddGaps takes gaps that have shown outside the stores. It must follow Learn.
+func (c *Comparer) AddGaps(gaps ...history.Gap) { c.gaps = append(c.gaps, gaps...) }
 
 func (c *Comparer) probeFills(gap history.Gap) bool {
 	if gap.Differs || gap.Counts {
