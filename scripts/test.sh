@@ -61,7 +61,7 @@ step "status: every port is on 127.0.0.1" loopback_only
 beside "go test: the manual" race_test -parallel 4 ./docs/examples # mostly waits
 full wait $! || true # all guides together would starve the other tests; collect reports the result
 step "go test: cmd/mqlab" cli_test -skip "$designs" ./cmd/mqlab
-cases=(stock-right check-then-insert finally-ack-upsert put-and-named-key recovery-marks-first two-sweepers-take-one-row zombie-after-cut)
+cases=(stock-right check-then-insert finally-ack-upsert put-and-named-key recovery-marks-first streams-timed-ack two-sweepers-take-one-row zombie-after-cut)
 beside "corpus: a few cases" "$work/corpus" -mqlab "$mqlab" "${cases[@]}"
 step "go test: other packages" race_test -p 3 -parallel 4 -skip '/ten-thousand|//ten-thousand' $(go list ./... | grep -vE '/(cmd/mqlab|labs/explore|docs/examples)$')
 # On a real broker, a single queue type or subscription type covers the driver.

@@ -95,6 +95,9 @@ func (w *World) Leave(ctx context.Context, t *ledger.Trial) error {
 func (w *World) Prepare(ctx context.Context, f plan.Fault) error {
 	relays := w.Relay(f)
 	if ledger.Read(w.Ledger, func(r *ledger.Records) bool { return w.suits(r.Latest(), f, relays) }) {
+		if f.Messages > 1 { // the feeder stops a job worker before a batch
+			return w.awaitBaselineAcks(ctx)
+		}
 		return nil
 	}
 	return w.retire(ctx)
@@ -145,6 +148,9 @@ func worn(i *ledger.Instance, next *fault.Kind) bool {
 // retire replaces the running instance. If it has survived errors, it first gets the time of day that its timers have
 // skipped, because a retry may be waiting in its memory.
 func (w *World) retire(ctx context.Context) error {
+	if err := w.awaitBaselineAcks(ctx); err != nil {
+		return err
+	}
 	owed := ledger.Read(w.Ledger, func(r *ledger.Records) time.Duration { return owedTime(r.Latest()) })
 	if owed > 0 && !w.Course.Stuck {
 		t := read.Current(w.Ledger)
@@ -154,6 +160,20 @@ func (w *World) retire(ctx context.Context) error {
 		}
 	}
 	return w.Waiter.Retire(ctx)
+}
+
+// awaitBaselineAcks lets a job worker acknowledge the jobs that it has just got without a fault. If a stop brought them
+// back, their duplicates would seem to need no fault. An experiment blames its own fault for them.
+func (w *World) awaitBaselineAcks(ctx context.Context) error {
+	if w.Experiment || w.Course.Stuck {
+		return nil
+	}
+	t := read.Current(w.Ledger)
+	holdsJobs := ledger.Read(w.Ledger, func(r *ledger.Records) bool { return r.Latest().Used && r.Latest().Serves() })
+	if t.Index > 0 || !holdsJobs {
+		return nil
+	}
+	return w.Waiter.AwaitTimedAcks(ctx, t)
 }
 
 func owedTime(i *ledger.Instance) time.Duration {

@@ -190,7 +190,7 @@ func (x *Scheduler) largeSample(ctx context.Context) (_ moment.Line, messages in
 	case !wanted, x.over(), !x.affords(expected):
 		return x.Profile.Many, timing.Several, nil
 	}
-	if err := x.World.Prepare(ctx, plan.Fault{}); err != nil {
+	if err := x.World.Prepare(ctx, plan.Fault{Injection: labs.Injection{Messages: size}}); err != nil {
 		return nil, 0, err
 	}
 	line, err := x.Profiler.LargeSample(ctx, size)
