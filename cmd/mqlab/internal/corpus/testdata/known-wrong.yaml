@@ -11,25 +11,14 @@ password-in-settings-file:
   says: INCONCLUSIVE
   why: mqlab looks for a password only in requests, variables and .env.
 fails-halfway-and-acks:
-  says: SAFE
-  why: The half that every message leaves is taken for the whole work.
-  sandbox:
-    says: PASSED
-    why: The references leave the same half of the work, so nothing differs.
-probe-reads-unnamed-log:
-  inPlace: true
-  says: SAFE
-  why: The file is taken for a log, and gets no fault.
+  says: PASSED
+  why: Every message leaves the same half of the work, so only the printed exception rules out SAFE.
 rare-work-of-slow-handler:
   says: NOT SAFE
   why: The loss is found, but is explained as work that the probe does not show.
   sandbox:
     line: none
     why: The run that finds the lines does not reach rare work.
-streams-timed-ack:
-  inPlace: true
-  says: NOT SAFE
-  why: mqlab stops the worker before its timer has acknowledged a job, and blames the baseline run for the duplicate.
 capped-list:
   inPlace: true
   says: NOT SAFE
