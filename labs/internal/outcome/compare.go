@@ -23,6 +23,7 @@ type Difference struct {
 
 	at      slot // without a column for a whole row
 	unused  bool // the reference has left the table as it was
+	unusual bool // a stored value that no message has at any time without a fault
 	counter bool
 	guessed bool // nothing shows whether a value is too much or too little
 }
@@ -240,6 +241,7 @@ func (c *comparison) addValue(want, got *row, column string) {
 	d.Surplus, d.guessed = direction(want, got, was, column)
 	kind := c.table(got.place).Kind
 	stored := kind != labs.ProbeSent && kind != labs.ProbeMock
+	d.unusual = stored && !blank(got.Values[column]) && !c.held[valueOf(got, column)]
 	d.counter, d.Times = c.isCounter(got), timesOf(was[column], want.Values[column], got.Values[column], want.mentions != nil)
 	if unwritten := !c.written[d.at] && !want.writes(column, want.Values[column]); stored && unwritten || d.counter && d.Surplus {
 		d.Weight = Bookkeeping

@@ -46,10 +46,11 @@ type Noise struct {
 	masks      map[slot]mask
 	uneven     []slot // without a column for a whole table
 	background background
-	restarted  *state        // the idle program after a further start; nil until that is known
-	counters   []Counter     // that only supply IDs
-	offsets    map[slot]bool // the columns that hold the offsets of a topic
-	written    map[slot]bool // the columns and the tables that a message changes at any time
+	restarted  *state         // the idle program after a further start; nil until that is known
+	counters   []Counter      // that only supply IDs
+	offsets    map[slot]bool  // the columns that hold the offsets of a topic
+	written    map[slot]bool  // the columns and the tables that a message changes at any time
+	held       map[value]bool // the values that those rows have at any time
 
 	steady map[eventAttribute]bool // whether it has been the same in all runs without a fault
 }

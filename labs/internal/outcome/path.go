@@ -11,13 +11,14 @@ import (
 // LearnPath takes the looks along the way of a message without a fault, and the end of its run. A column that is
 // changed and then changed back, like stock that a timeout returns, shows only on the way.
 func (n Noise) LearnPath(looks []*Outcome, end *Outcome) Noise {
-	n.written = map[slot]bool{}
+	n.written, n.held = map[slot]bool{}, map[value]bool{}
 	for _, o := range append(slices.Clip(looks), end) {
 		for p := range o.Tables {
 			n.written[slot{Place: p}] = true
 		}
 		for _, r := range n.stateOf(o, o).all() {
 			for column, value := range r.Values {
+				n.held[valueOf(r, column)] = true
 				if r.writes(column, value) {
 					n.written[firstSlot(r.place, column)] = true
 				}

@@ -71,7 +71,31 @@ func (r *references) compare(ctx context.Context, got *isolated.Result) (best co
 			}
 		}
 	}
+	if c, recorded, err := r.asRecords(ctx, got, best.unfinished); err != nil || recorded {
+		return c, err
+	}
 	return r.repeat(ctx, got, best)
+}
+
+// asRecords reports whether the failed requests of a run have only left records of their failure.
+func (r *references) asRecords(ctx context.Context, got *isolated.Result, unfinished []string) (none comparison, recorded bool, _ error) {
+	var failed []string
+	for _, m := range got.History.Messages {
+		if m.Optional && m.Call.Attempts > 0 && !slices.Contains(unfinished, m.Number) {
+			failed = append(failed, m.Number)
+		}
+	}
+	if failed == nil {
+		return none, false, nil
+	}
+	all, err := r.closest(ctx, got, expectation{nil, unfinished}, false)
+	if err != nil {
+		return none, false, err
+	}
+	if none, err = r.closest(ctx, got, expectation{failed, unfinished}, false); err == nil {
+		none.differences, recorded = outcome.OnlyRecords(all.differences, none.differences, failed)
+	}
+	return none, recorded, err
 }
 
 func (r *references) closest(ctx context.Context, got *isolated.Result, e expectation, exact bool) (comparison, error) {

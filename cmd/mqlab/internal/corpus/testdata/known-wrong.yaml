@@ -39,6 +39,9 @@ relay-counts-failures:
 failed-request-is-recorded:
   says: NOT SAFE
   why: The cancelled order is taken for half of the request's work.
+  sandbox:
+    says: PASSED
+    why: mqlab sees that only the failure leaves this state, but does not know what the state means.
 running-average:
   inPlace: true
   says: PASSED
