@@ -40,10 +40,15 @@ func (sc *Scenario) Templates() string {
 // sandbox, where each fault finds the program without it.
 func (sc *Scenario) Supply() int {
 	switch {
-	case sc.Test == nil, !sc.Test.Sandbox, sc.Test.InContainer(), sc.Send != "", HasPlaceholder(sc.Templates()):
+	case !sc.mayBeFixed(), !sc.Test.Sandbox, HasPlaceholder(sc.Templates()):
 		return 0
 	}
 	return max(1, len(sc.Test.Samples))
+}
+
+// mayBeFixed reports whether the sandbox would let a test do without a number in its message.
+func (sc *Scenario) mayBeFixed() bool {
+	return sc.Test != nil && !sc.Test.InContainer() && sc.Send == ""
 }
 
 // SetMessage sets the body of the messages. A binary body is encoded, because YAML holds only text.

@@ -49,8 +49,8 @@ type testFlags struct {
 	verbose bool
 	noLines bool
 	split   report.Shard
-	began   time.Time // the budget counts from here
-	body    string    // the content of --message, once it is read
+	began   time.Time         // the budget counts from here
+	bodies  map[string]string // the files of --message and --next, once they are read
 
 	name string
 	file string // the configuration file, if any
@@ -173,7 +173,7 @@ func (f *testFlags) validateParts() error {
 	return nil
 }
 
-// readOptions checks and reads the durations, the login and the choice of faults. It may be called twice.
+// readOptions checks and reads the durations, the login and the choice of faults.
 func (f *testFlags) readOptions() error {
 	for _, d := range []struct {
 		flag  string

@@ -98,7 +98,7 @@ func (f *testFlags) readDeployment() (err error) {
 
 // completeHazards checks the deployment against the broker and the message, and fills in its defaults.
 func (f *testFlags) completeHazards() error {
-	partitioned := products.ProtocolOf(f.driver.Name()).Offsets != nil
+	partitioned := isPartitioned(f.driver)
 	switch {
 	case f.partitions > 1 && !partitioned:
 		return singlePartition(f.driver.Name())
@@ -108,6 +108,8 @@ func (f *testFlags) completeHazards() error {
 	f.defaults(partitioned)
 	return nil
 }
+
+func isPartitioned(d brokers.Driver) bool { return products.ProtocolOf(d.Name()).Offsets != nil }
 
 func (f *testFlags) defaults(partitioned bool) {
 	if partitioned {

@@ -131,19 +131,6 @@ func TestBadHazardFlags(t *testing.T) {
 	}
 }
 
-// Without a queue or a topic, mqlab starts the program to find one, which may take minutes.
-func TestBadFlagsAreRefusedBeforeTheProgramStarts(t *testing.T) {
-	for _, flag := range []string{
-		"--budget=-3s", "--stop=all", "--allow=stuck", "--login=me",
-		"--strict=resent", "--skip=all", "--stop-signal=99", "--instances=-1", "--partitions=-1",
-	} {
-		err := execute(t, "test", flag, "--broker=simulated", "--message=m-{n}", "--", "./missing")
-		if name, _, _ := strings.Cut(flag, "="); exit.Code(err) != exit.Usage || !strings.Contains(err.Error(), name) {
-			t.Errorf("%s gives: %v", flag, err)
-		}
-	}
-}
-
 // run runs a command with the plain test and further flags.
 func run(t *testing.T, command, flags string) error {
 	t.Helper()

@@ -80,21 +80,6 @@ func (l *learner) sketch() *labs.Lab {
 	return &labs.Lab{Scenario: labs.Scenario{Test: test}}
 }
 
-// checkEarly refuses common mistakes before the program is started to find its queue or topic.
-func (f *testFlags) checkEarly() error {
-	if _, err := compose.ParseChoices(products.Registry(), f.broker); err != nil {
-		return exit.With(exit.Usage, err)
-	}
-	if err := cmp.Or(f.readOptions(), f.checkSandbox(), f.readBody()); err != nil {
-		return err
-	}
-	sc := labs.Scenario{Message: f.body, Key: f.key, Headers: f.headers}
-	if f.message != "" && f.replace == "" && !f.sandbox && !labs.HasPlaceholder(sc.Templates()) {
-		return exit.Usagef("the message has no {n} in its body, key or headers, so mqlab cannot tell the messages apart; with --sandbox, a single message is enough")
-	}
-	return nil
-}
-
 // findSource starts the program until it has subscribed.
 func (l *learner) findSource(ctx context.Context) error {
 	if err := l.test.checkEarly(); err != nil {
@@ -182,9 +167,11 @@ func (l *learner) provider(d brokers.Driver) string {
 	return provider
 }
 
+func readsQueue(d brokers.Driver) bool { return brokers.NameKey(d).Name == brokers.QueueKey }
+
 func flagsOf(d brokers.Driver, s wire.Subscription) []string {
 	switch {
-	case brokers.NameKey(d).Name == brokers.QueueKey:
+	case readsQueue(d):
 		return []string{"--queue", s.To}
 	case s.By == "":
 		return []string{"--topic", s.To}
@@ -206,7 +193,8 @@ func (l *learner) survey(ctx context.Context, run surveyRun) (d brokers.Driver, 
 	}
 	defer l.close(o)
 	p := survey.Program{Test: lab.Scenario.Test, Patience: cmp.Or(l.test.timeout, timing.DefaultPatience)}
-	p.State, p.Message, p.Disposable, p.MoreProbes = o.State, l.test.body, l.test.disposable, l.test.probes
+	p.State, p.Disposable, p.MoreProbes = o.State, l.test.disposable, l.test.probes
+	p.Message, _ = l.test.bodyOf(l.test.message) // checkEarly has read the file
 	p.Console = l
 	world := &survey.World{Login: cmp.Or(l.test.login, os.Getenv(products.EnvLogin)), Note: l.noteSurvey}
 	defer func() { l.Mention(world.Stop()) }()

@@ -15,23 +15,11 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// readBody sets f.body. It reads the file of --message only once, because the file may be a pipe.
-func (f *testFlags) readBody() (err error) {
-	if f.body != "" {
-		return nil
-	}
-	if f.body, err = bodyOf(f.message); err != nil {
+// readMessage reads the file of --message, and turns the text of --replace into a placeholder.
+func (f *testFlags) readMessage() (err error) {
+	if f.message, err = f.bodyOf(f.message); err != nil {
 		return exit.Usagef("--message: %w", err)
 	}
-	return nil
-}
-
-// readMessage reads the file of --message, and turns the text of --replace into a placeholder.
-func (f *testFlags) readMessage() error {
-	if err := f.readBody(); err != nil {
-		return err
-	}
-	f.message = f.body
 	if f.replace == "" {
 		return f.completeNext(strings.Clone)
 	}
@@ -51,14 +39,24 @@ func (f *testFlags) readMessage() error {
 	return f.completeNext(replace)
 }
 
-// bodyOf returns the content of @FILE, or any other text as it is.
-func bodyOf(text string) (string, error) {
+// bodyOf returns the content of @FILE, or any other text as it is. It reads a file only once, because the file may be a pipe.
+func (f *testFlags) bodyOf(text string) (string, error) {
 	file, named := strings.CutPrefix(text, "@")
 	if !named {
 		return text, nil
 	}
+	if body, known := f.bodies[file]; known {
+		return body, nil
+	}
 	b, err := os.ReadFile(file)
-	return string(b), err
+	if err != nil {
+		return "", err
+	}
+	if f.bodies == nil {
+		f.bodies = map[string]string{}
+	}
+	f.bodies[file] = string(b)
+	return string(b), nil
 }
 
 // adviseOnMessage follows a baseline run in which a message has arrived, and has proved nothing.

@@ -75,7 +75,7 @@ func (f *testFlags) completeNext(replace func(string) string) (err error) {
 	for i := range f.next {
 		n := &f.next[i]
 		*n = f.commandOf(*n)
-		if n.Message, err = bodyOf(n.Message); err != nil {
+		if n.Message, err = f.bodyOf(n.Message); err != nil {
 			return exit.Usagef("--next: %w", err)
 		}
 		var body labs.Scenario

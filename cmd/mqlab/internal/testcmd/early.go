@@ -1,0 +1,47 @@
+package testcmd
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+)
+
+// checkEarly refuses bad flags before the program is started to find its queue or topic. It runs all checks of a test
+// on a copy with a made-up source.
+func (f *testFlags) checkEarly() error {
+	const madeUp = "source"
+	trial := *f
+	trial.driver, trial.group = f.possibleProduct(), ""
+	if f.topic == "" && readsQueue(trial.driver) {
+		trial.queue = madeUp
+	} else {
+		trial.topic = madeUp // each product has its own rules for a name
+	}
+	err := trial.complete()
+	f.bodies = trial.bodies
+	return err
+}
+
+// possibleProduct returns the product that the user has chosen, or else the first that supports the flags.
+func (f *testFlags) possibleProduct() brokers.Driver {
+	all := products.Drivers()
+	for _, fits := range []func(brokers.Driver) bool{f.names, f.recordedOn, f.supportedBy} {
+		if i := slices.IndexFunc(all, fits); i >= 0 {
+			return all[i]
+		}
+	}
+	return all[0]
+}
+
+// supportedBy reports whether a product has the topic, the route and the partitions that the flags ask for.
+func (f *testFlags) supportedBy(d brokers.Driver) bool {
+	_, hasExchanges := d.(brokers.Exchanger)
+	_, hasTags := d.(brokers.Tagger)
+	lacksTopic := f.topic != "" && readsQueue(d)
+	lacksExchange := f.route.Exchange+f.route.RoutingKey != "" && !hasExchanges
+	lacksTag := f.route.Tag != "" && !hasTags
+	lacksPartitions := f.partitions > 1 && !isPartitioned(d)
+	return !cmp.Or(lacksTopic, lacksExchange, lacksTag, lacksPartitions)
+}
