@@ -32,6 +32,10 @@ func TestBadFlagsAreRefusedBeforeTheProgramStarts(t *testing.T) {
 		name, _, _ := strings.Cut(flag[2:], "=")
 		refused(name, flag)
 	}
+	for _, seed := range []string{"./seed.sh {n}", "INSERT INTO t VALUES ({n})", `INSERT INTO t VALUES ('{"id": {n}}')`, "file: a", "http://localhost/seed"} {
+		refused("a seed is FILE: SQL", "--seed", seed)
+	}
+	refused(`"exe" is taken for a SQLite file`, "--probe=exe: cat done.txt")
 	refused("an invariant needs a query", "--invariant=sent")
 	refused("copy: expected a URL", "--sandbox", "--copy=shop.db")
 	refused("kafka has no tag", "--broker=kafka=simulated", "--tag=paid")
@@ -47,6 +51,17 @@ func TestFlagsOfAnyProductPassTheEarlyCheck(t *testing.T) {
 	} {
 		if err := withoutSource(t, strings.Fields(flags)...).checkEarly(); err != nil {
 			t.Errorf("%s gives: %v", flags, err)
+		}
+	}
+}
+
+func TestWorkingSeedsPassTheEarlyCheck(t *testing.T) {
+	for _, seed := range []string{
+		"exec:true", "shop.db: vacuum", "create table.db: /* a */ DELETE FROM t", "file: INSERT INTO t VALUES ({n})", "redis://localhost: SET a {n}",
+		"jdbc:postgresql://localhost/shop: CALL seed({n})", "${env.SEED}", "shop.db: ${env.SQL}", "${env.REDIS_URL}: SET a {n}",
+	} {
+		if err := withoutSource(t, "--seed", seed).checkEarly(); err != nil {
+			t.Errorf("%s gives: %v", seed, err)
 		}
 	}
 }
