@@ -61,7 +61,7 @@ func allowed() map[string][]string {
 		},
 		"mqlab/compose":                {"mqlab/brokers", "mqlab/brokers/process", "mqlab/brokers/standin"},
 		"mqlab/compose/database":       {"mqlab/internal/dbserver", "mqlab/brokers", "mqlab/brokers/process"},
-		"mqlab/compose/container":      {"mqlab/internal/dbserver", "mqlab/compose", "mqlab/brokers", "mqlab/brokers/process"},
+		"mqlab/compose/container":      {"mqlab/compose", "mqlab/brokers", "mqlab/brokers/process"},
 		"mqlab/compose/native":         {"mqlab/compose", "mqlab/brokers", "mqlab/brokers/process", "mqlab/brokers/standin"},
 		"mqlab/compose/NAME":           {"mqlab/compose", "mqlab/compose/native", "mqlab/brokers", "mqlab/brokers/standin", "mqlab/brokers/standin/PROTOCOL", "mqlab/brokers/wire/PROTOCOL"},
 		"mqlab/compose/reaper":         {},
@@ -132,10 +132,10 @@ func allowed() map[string][]string {
 			"mqlab/labs/internal/sandbox/folder", "mqlab/labs/internal/store", "mqlab/labs/internal/store/connect", "mqlab/labs/internal/store/login",
 		},
 		"mqlab/labs/internal/sandbox/files": {
-			"mqlab/brokers/process", "mqlab/internal/confine", "mqlab/internal/dbserver", "mqlab/labs/internal/sandbox/folder",
+			"mqlab/brokers/process", "mqlab/internal/confine", "mqlab/labs/internal/sandbox/folder",
 			"mqlab/labs/internal/store",
 		},
-		"mqlab/labs/internal/sandbox/folder": {"mqlab/internal/dbserver"},
+		"mqlab/labs/internal/sandbox/folder": {},
 		"mqlab/labs/internal/sandbox/network": {
 			"mqlab/labs/internal/sandbox/registry",
 			"mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/internal/confine", "mqlab/internal/decrypt",
@@ -158,9 +158,10 @@ func allowed() map[string][]string {
 		},
 
 		// The engine of mqlab test. The judge, package assert, may import none of labs/explore.
-		"mqlab/internal/freeport":   {}, // any package may import it
-		"mqlab/internal/lazy":       {}, // likewise
-		"mqlab/internal/message":    {}, // likewise
+		"mqlab/internal/freeport":   {},                        // any package may import it
+		"mqlab/internal/lazy":       {},                        // likewise
+		"mqlab/internal/message":    {},                        // likewise
+		"mqlab/internal/tempdir":    {"mqlab/brokers/process"}, // likewise
 		"mqlab/internal/operation":  {},
 		"mqlab/labs/internal/sent":  {},
 		"mqlab/labs/internal/older": {"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/probe"},
@@ -433,7 +434,7 @@ func checkImports(t *testing.T, p goPackage) {
 		t.Errorf("%s is not in the import graph", p.ImportPath)
 	}
 	for _, i := range p.Imports {
-		if strings.HasPrefix(i, "mqlab/") && !slices.Contains([]string{"mqlab/internal/freeport", "mqlab/internal/lazy", "mqlab/internal/message"}, i) && !slices.Contains(may, place(i)) {
+		if strings.HasPrefix(i, "mqlab/") && !slices.Contains([]string{"mqlab/internal/freeport", "mqlab/internal/lazy", "mqlab/internal/message", "mqlab/internal/tempdir"}, i) && !slices.Contains(may, place(i)) {
 			t.Errorf("%s imports %s", p.ImportPath, i)
 		}
 		first, _, _ := strings.Cut(i, "/")

@@ -18,7 +18,7 @@ import (
 
 	"github.com/moby/moby/client"
 
-	"github.com/mqlab/mqlab/internal/dbserver"
+	"github.com/mqlab/mqlab/internal/tempdir"
 )
 
 // enclose makes the project a sandbox.
@@ -134,7 +134,7 @@ func (s *Stack) mountCopy(m mount) (err error) {
 		return nil
 	}
 	if s.removeFiles == nil {
-		s.files, s.removeFiles, err = dbserver.Folder()
+		s.files, s.removeFiles, err = tempdir.New()
 	}
 	content, unread := os.ReadFile(source)
 	if err = cmp.Or(err, unread); err != nil {

@@ -13,6 +13,7 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib" // registers the driver "pgx"
 
 	"github.com/mqlab/mqlab/internal/dbserver"
+	"github.com/mqlab/mqlab/internal/tempdir"
 )
 
 // openPostgres uses the server at the address, or starts a server for the run.
@@ -24,7 +25,7 @@ func openPostgres(ctx context.Context, at, prefix string) (Database, error) {
 	if pg == nil {
 		return Database{}, errors.New("PostgreSQL is not installed")
 	}
-	dir, remove, err := dbserver.Folder()
+	dir, remove, err := tempdir.New()
 	if err != nil {
 		return Database{}, err
 	}

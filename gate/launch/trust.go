@@ -14,6 +14,7 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/tempdir"
 )
 
 // The placeholders for the files with mqlab's certificate authority.
@@ -36,6 +37,7 @@ type trust struct {
 	mu        sync.Mutex
 	authority *wire.Authority
 	dir       string
+	remove    func() error // nil without dir
 }
 
 // Certificate implements wire.Certifier. Java sends no server name for a host without a dot, so
@@ -80,7 +82,7 @@ func (t *trust) create() (err error) {
 	if t.authority != nil {
 		return nil
 	}
-	if t.dir, err = os.MkdirTemp("", "mqlab-ca-"); err != nil {
+	if t.dir, t.remove, err = tempdir.New(); err != nil {
 		return fmt.Errorf("create a folder for the CA file: %w", err)
 	}
 	t.authority, err = wire.NewAuthority()
@@ -113,5 +115,7 @@ func (t *trust) apply(command, env []string) (_, _ []string, err error) {
 
 // close removes the files. The proxy must be closed.
 func (t *trust) close() {
-	os.RemoveAll(t.dir) //nolint:errcheck // the folder is temporary
+	if t.remove != nil {
+		_ = t.remove() // the folder is temporary
+	}
 }

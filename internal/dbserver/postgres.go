@@ -1,3 +1,5 @@
+// Package dbserver knows how to launch a disposable PostgreSQL or Redis: its programs, user and arguments.
+// The caller owns the process, because a test runs its servers under the tracer and a lab does not.
 package dbserver
 
 import (

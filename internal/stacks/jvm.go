@@ -15,6 +15,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/tempdir"
 )
 
 // jvm asks HotSpot for thread dumps, as jcmd does. The stopped thread is in native code, so a dump does not wait for it.
@@ -110,11 +111,11 @@ func (j *jvm) dump(ctx context.Context, thread int) snapshot {
 
 // virtualThreads returns the only kind of dump that has them all.
 func (j *jvm) virtualThreads(ctx context.Context) string {
-	dir, err := os.MkdirTemp("", "mqlab-")
+	dir, remove, err := tempdir.New()
 	if err != nil {
 		return ""
 	}
-	defer os.RemoveAll(dir) //nolint:errcheck // a temporary folder
+	defer remove() //nolint:errcheck // a temporary folder
 	j.command(ctx, fmt.Sprintf("Thread.dump_to_file %q", dir+"/threads.log"))
 	text, _ := os.ReadFile(j.path("root") + dir + "/threads.log") // missing if the JVM has refused
 	return string(text)

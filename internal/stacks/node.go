@@ -13,24 +13,25 @@ import (
 	"sync"
 
 	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/internal/tempdir"
 )
 
 //go:embed hooks/stacks.cjs
 var nodeHook string
 
 // writeNodeHook returns the file of the hook, or "". Node would not start with a file that it cannot read.
-func writeNodeHook(code []string) string {
-	f, err := os.CreateTemp("", "mqlab-*.cjs")
+func writeNodeHook(code []string) (file string, remove func() error) {
+	dir, remove, err := tempdir.New()
 	if err != nil {
-		return ""
+		return "", func() error { return nil }
 	}
 	named, _ := json.Marshal(append([]string{}, code...)) // JSON takes any string
-	_, err = f.WriteString(strings.Replace(nodeHook, "named = []", "named = "+string(named), 1))
-	if errors.Join(err, f.Chmod(0o644), f.Close()) != nil {
-		_ = os.Remove(f.Name()) // of no use
-		return ""
+	file = path.Join(dir, "mqlab-hook.cjs")
+	err = os.WriteFile(file, []byte(strings.Replace(nodeHook, "named = []", "named = "+string(named), 1)), 0o600)
+	if errors.Join(err, os.Chmod(file, 0o644), os.Chmod(dir, 0o755)) != nil { // the program may change its user
+		return "", remove
 	}
-	return f.Name()
+	return file, remove
 }
 
 func nodeVariables(hook string, value func(name string) string) []string {

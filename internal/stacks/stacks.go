@@ -52,9 +52,10 @@ const (
 
 // Reader reads the stacks of all processes of a program.
 type Reader struct {
-	code  []string
-	phase func() Phase
-	hook  string // the file that Node preloads, or ""
+	code       []string
+	phase      func() Phase
+	hook       string // the file that Node preloads, or ""
+	removeHook func() error
 
 	mu       sync.Mutex
 	subjects map[identity]*subject
@@ -75,7 +76,8 @@ type subject struct {
 
 // NewReader returns a reader. code names the folders and packages of the user's code, and may be empty.
 func NewReader(code []string, phase func() Phase) *Reader {
-	return &Reader{code: code, phase: phase, hook: writeNodeHook(code), subjects: map[identity]*subject{}}
+	hook, remove := writeNodeHook(code)
+	return &Reader{code: code, phase: phase, hook: hook, removeHook: remove, subjects: map[identity]*subject{}}
 }
 
 // Variables returns the variables that the program needs. value returns the present value of a variable.
@@ -105,7 +107,7 @@ func (r *Reader) Close() {
 	for _, s := range r.subjects {
 		s.process.close()
 	}
-	_ = os.Remove(r.hook) // there may be no such file
+	_ = r.removeHook() // a temporary file
 }
 
 func (r *Reader) subjectOf(pid int) *subject {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mqlab/mqlab/internal/dbserver"
+	"github.com/mqlab/mqlab/internal/tempdir"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/child"
 )
@@ -40,7 +40,7 @@ func (g *Group) recipeFor(s labs.Server, test *labs.Test) (r recipe, err error) 
 		r.command = fmt.Sprintf(`dir="${TMPDIR:-/tmp}/mqlab-server-%s" && mkdir -p "$dir" && cd "$dir" && %s`, s.Name, r.command)
 		return r, err
 	}
-	dir, remove, err := dbserver.Folder()
+	dir, remove, err := tempdir.New()
 	if err != nil {
 		return r, fmt.Errorf("create a folder for %s: %w", s.Name, err)
 	}

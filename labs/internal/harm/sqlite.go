@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/tempdir"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/older"
 	"github.com/mqlab/mqlab/labs/probe"
@@ -193,11 +194,11 @@ func (db *sqlite) rowsAfterCommit(ctx context.Context, lastPage []byte) map[row]
 	if db.unreadable {
 		return nil
 	}
-	dir, err := os.MkdirTemp("", "mqlab-commit-")
+	dir, remove, err := tempdir.New()
 	if db.unreadable = err != nil; db.unreadable {
 		return nil
 	}
-	defer os.RemoveAll(dir) //nolint:errcheck // the rows are read
+	defer remove() //nolint:errcheck // the rows are read
 	copied := filepath.Join(dir, "db")
 	content, err := os.ReadFile(db.path)
 	err = errors.Join(err, os.WriteFile(copied, content, 0o600))

@@ -17,8 +17,8 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
-	"github.com/mqlab/mqlab/internal/dbserver"
 	"github.com/mqlab/mqlab/internal/short"
+	"github.com/mqlab/mqlab/internal/tempdir"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/child"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/files"
@@ -212,7 +212,7 @@ func TestWithoutRoot(t *testing.T) {
 		t.Skip("all tests run without root")
 	}
 	const nobody = 65534
-	dir, remove, err := dbserver.Folder()
+	dir, remove, err := tempdir.New()
 	must(t, err)
 	t.Cleanup(func() { must(t, remove()) })
 	self, err := os.Executable()

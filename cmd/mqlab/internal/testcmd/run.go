@@ -20,6 +20,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/internal/freeport"
+	"github.com/mqlab/mqlab/internal/tempdir"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore"
@@ -36,6 +37,7 @@ func (a *Tester) runTest(ctx context.Context, f *testFlags, out io.Writer) (*rep
 		return nil, err
 	}
 	defer a.close(o)
+	tempdir.Sweep()
 	p := a.Pool(o, f.choices, f.runs, f.timeout)
 	defer p.Close(ctx)
 	l := f.lab()

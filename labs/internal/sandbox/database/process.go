@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/mqlab/mqlab/internal/dbserver"
+	"github.com/mqlab/mqlab/internal/tempdir"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/child"
 )
@@ -63,7 +63,7 @@ func (s *Server) makeFolder() (err error) {
 	if s.remove != nil {
 		return nil
 	}
-	if s.dir, s.remove, err = dbserver.Folder(); err == nil {
+	if s.dir, s.remove, err = tempdir.New(); err == nil {
 		s.dir, err = filepath.EvalSymlinks(s.dir)
 	}
 	if err == nil && s.Kind == labs.ProbePostgres {
@@ -84,7 +84,7 @@ func (s *Server) firstStart(ctx context.Context, a Account) error {
 		err = s.makeFolder()
 	}
 	if err == nil {
-		err = cmp.Or(dbserver.Remove(s.data()), s.product.create(ctx))
+		err = cmp.Or(tempdir.Remove(s.data()), s.product.create(ctx))
 	}
 	if err != nil {
 		return err

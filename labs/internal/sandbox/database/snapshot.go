@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/mqlab/mqlab/internal/dbserver"
+	"github.com/mqlab/mqlab/internal/tempdir"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/folder"
 )
 
@@ -45,7 +45,7 @@ func (s *Server) Save(ctx context.Context) (_ *Snapshot, err error) {
 		return nil, nil
 	}
 	saved := &Snapshot{content: s.clone(), copied: s.Copied(), places: map[table]*chunk{}}
-	if saved.dir, saved.remove, err = dbserver.Folder(); err != nil {
+	if saved.dir, saved.remove, err = tempdir.New(); err != nil {
 		return nil, fmt.Errorf("create a folder for a snapshot: %w", err)
 	}
 	if err = s.saveRows(ctx, saved); err == nil {

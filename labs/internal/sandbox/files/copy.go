@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/mqlab/mqlab/internal/dbserver"
+	"github.com/mqlab/mqlab/internal/tempdir"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/folder"
 )
 
@@ -39,7 +39,7 @@ func (f *Files) copyWorkingFolder(ctx context.Context) error {
 		return ctx.Err()
 	})
 	dir := f.View().Dir
-	if err = cmp.Or(err, dbserver.Remove(f.temporary()), os.Mkdir(f.temporary(), 0o700), os.MkdirAll(dir, 0o700)); err != nil {
+	if err = cmp.Or(err, tempdir.Remove(f.temporary()), os.Mkdir(f.temporary(), 0o700), os.MkdirAll(dir, 0o700)); err != nil {
 		return err
 	}
 	return folder.Mirror(ctx, f.working, dir, f.linked)

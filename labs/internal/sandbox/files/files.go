@@ -11,8 +11,8 @@ import (
 	"syscall"
 
 	"github.com/mqlab/mqlab/internal/confine"
-	"github.com/mqlab/mqlab/internal/dbserver"
 	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/tempdir"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/folder"
 )
 
@@ -66,7 +66,7 @@ func tryOverlay(ctx context.Context) (f *Files, err error) {
 }
 
 func (f *Files) makeFolder() (err error) {
-	if f.dir, f.remove, err = dbserver.Folder(); err != nil {
+	if f.dir, f.remove, err = tempdir.New(); err != nil {
 		return fmt.Errorf("create a folder for the sandbox's files: %w", err)
 	}
 	f.dir = confine.View{Dir: f.working}.Resolve(f.dir)

@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/internal/confine"
-	"github.com/mqlab/mqlab/internal/dbserver"
+	"github.com/mqlab/mqlab/internal/tempdir"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/folder"
 )
 
@@ -47,7 +47,7 @@ func newOverlay(ctx context.Context, parent, working string) (*overlay, error) {
 	}
 	if err != nil {
 		o.close()
-		return nil, errors.Join(err, dbserver.Remove(o.dir))
+		return nil, errors.Join(err, tempdir.Remove(o.dir))
 	}
 	return o, nil
 }
@@ -71,7 +71,7 @@ func (o *overlay) remount(ctx context.Context, parent string, from *overlay) err
 			err = fmt.Errorf("cover %s: %s", dir, failure)
 		}
 	}
-	return errors.Join(err, dbserver.Remove(old))
+	return errors.Join(err, tempdir.Remove(old))
 }
 
 // mount returns why each folder that stays read-only could not be covered.

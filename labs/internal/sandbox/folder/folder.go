@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/mqlab/mqlab/internal/dbserver"
+	"github.com/mqlab/mqlab/internal/tempdir"
 )
 
 // tick bounds the time within which two writes may give a file the same modification time.
@@ -54,7 +54,7 @@ func (m mirror) entry(ctx context.Context, from, to string) error {
 		if Same(info, old) {
 			return nil
 		}
-		if err := dbserver.Remove(to); err != nil {
+		if err := tempdir.Remove(to); err != nil {
 			return err
 		}
 	}
@@ -91,7 +91,7 @@ func (m mirror) entries(ctx context.Context, from, to string) error {
 	for _, e := range present {
 		_, stays := slices.BinarySearchFunc(wanted, e, func(a, b fs.DirEntry) int { return cmp.Compare(a.Name(), b.Name()) })
 		if !stays && err == nil {
-			err = dbserver.Remove(filepath.Join(to, e.Name()))
+			err = tempdir.Remove(filepath.Join(to, e.Name()))
 		}
 	}
 	for _, e := range wanted {

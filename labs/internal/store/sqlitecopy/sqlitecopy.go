@@ -17,6 +17,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/mqlab/mqlab/internal/tempdir"
 )
 
 // lockTimeout is how long Update waits for a program that writes without a journal file.
@@ -32,7 +34,7 @@ type Mirror struct {
 	Version int // rises when the copy may have changed
 
 	source   string
-	folder   *os.File
+	remove   func() error // removes the folder of the copy
 	copy     *os.File
 	pageSize int
 	sums     []uint64 // of the pages in the copy
@@ -60,15 +62,23 @@ func (m *Mirror) Sum(pages []int) (sum uint64) {
 // Close removes the copy.
 func (m *Mirror) Close() {
 	if m.copy != nil {
-		_ = errors.Join(m.copy.Close(), os.RemoveAll(m.folder.Name()), m.folder.Close()) // temporary files
+		_ = errors.Join(m.copy.Close(), m.remove()) // temporary files
 	}
 }
 
-func (m *Mirror) create() (err error) {
-	if m.folder, err = newFolder(); err == nil {
-		m.copy, err = os.Create(filepath.Join(m.folder.Name(), copyName))
+func (m *Mirror) create() error {
+	dir, remove, err := tempdir.New()
+	if err != nil {
+		dir, remove, err = tempdir.In(tempdir.Memory)
 	}
-	return err
+	if err != nil {
+		return fmt.Errorf("%w: %w", ErrNoRoom, err)
+	}
+	if m.copy, err = os.Create(filepath.Join(dir, "db")); err != nil {
+		return errors.Join(err, remove())
+	}
+	m.remove = remove
+	return nil
 }
 
 // Update copies the pages that have changed.
