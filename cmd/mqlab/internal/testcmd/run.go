@@ -200,5 +200,8 @@ func (a *Tester) perform(
 	judged.Hide(filter, os.Environ(), result.Output)
 	secret.Rewrite(&result.Clues, filter.Hide)
 	a.explain(judged, result.Clues)
+	if endedAtFailedRun(judged) {
+		a.noteBrokenJSON(&t.Lab.Scenario) // with the values of its variables
+	}
 	return judged, result, nil
 }
