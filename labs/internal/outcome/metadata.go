@@ -77,15 +77,11 @@ func (a attribute) values(events []*row, form func(string) string) map[string]st
 func literally(value string) string { return value }
 
 // wordsOf keeps the words of a value and the messages that it mentions. Any other number may be an offset or an attempt.
-func (o *Outcome) wordsOf(value string) string {
+func (s *state) wordsOf(value string) string {
 	if isBinary([]byte(value)) {
 		value = readableIn([]byte(value))
 	}
-	return fmt.Sprint(moment.General(value), o.mentionedIn(value))
-}
-
-func (o *Outcome) mentionedIn(value string) []string {
-	return slices.DeleteFunc(digitRun().FindAllString(value, -1), func(n string) bool { return !slices.Contains(o.Numbers, n) })
+	return fmt.Sprint(moment.General(value), s.numbers.in(value))
 }
 
 // steadyMetadata returns a copy of n.steady, with what two runs without a fault show.
@@ -135,7 +131,7 @@ func (c *comparison) compareAttribute(g sameBody, form func(string) string, w We
 	if d.Weight == Doubtful { // the advice is then to ignore this attribute, and not all the events
 		d.Place = d.Event() + "." + g.name
 	}
-	if numbers := c.got.mentionedIn(slices.Concat(missing, extra)[0]); len(numbers) == 1 && d.Number == "" {
+	if numbers := c.got.numbers.in(slices.Concat(missing, extra)[0]); len(numbers) == 1 && d.Number == "" {
 		d.Number = numbers[0]
 	}
 	c.found = append(c.found, d)

@@ -64,9 +64,6 @@ func (o *Outcome) Add(p Place, t Table) {
 	o.Tables[p] = t
 }
 
-// Duration returns the length of the run on the program's clock.
-func (o *Outcome) Duration() time.Duration { return o.Ended.Sub(o.Began) }
-
 func placesOf(outcomes ...*Outcome) (places []Place) {
 	for _, o := range outcomes {
 		places = slices.AppendSeq(places, maps.Keys(o.Tables))

@@ -46,8 +46,17 @@ func (r *row) name() string {
 // state holds, as of the end of a run, each row that this run or another has changed.
 type state struct {
 	*Outcome
-	rows map[Place][]*row
-	byID map[string][]*row
+	rows    map[Place][]*row
+	byID    map[string][]*row
+	numbers numberSet
+}
+
+// numberSet holds the numbers of the messages in two runs.
+type numberSet map[string]bool
+
+// in returns the numbers that a text mentions.
+func (s numberSet) in(text string) []string {
+	return slices.DeleteFunc(digitRun().FindAllString(text, -1), func(n string) bool { return !s[n] })
 }
 
 func (s *state) all() (rows []*row) {
@@ -59,10 +68,10 @@ func (s *state) all() (rows []*row) {
 
 // stateOf prepares a run for its comparison with another.
 func (n Noise) stateOf(o, other *Outcome) *state {
-	s := &state{Outcome: o, rows: map[Place][]*row{}, byID: map[string][]*row{}}
-	m := masker{Noise: n, run: o, numbers: map[string]bool{}, shifted: !slices.Equal(o.Offsets, other.Offsets)}
+	s := &state{Outcome: o, rows: map[Place][]*row{}, byID: map[string][]*row{}, numbers: numberSet{}}
+	m := masker{Noise: n, run: o, numbers: s.numbers, shifted: !slices.Equal(o.Offsets, other.Offsets)}
 	for _, number := range slices.Concat(o.Numbers, other.Numbers) {
-		m.numbers[number] = true
+		s.numbers[number] = true
 	}
 	for _, p := range placesOf(o, other) {
 		if slices.Contains(n.uneven, slot{Place: p}) {
@@ -134,14 +143,14 @@ func ownersOf(rows []*row) (owners []string) {
 type masker struct {
 	Noise
 	run     *Outcome
-	numbers map[string]bool
+	numbers numberSet
 	shifted bool // the topic has got other records than in the other run
 }
 
 func (m masker) mask(r *row) {
 	r.masked = map[string]string{}
 	for _, column := range slices.Sorted(maps.Keys(r.Values)) {
-		r.mentions = append(r.mentions, m.mentions(column+" "+r.Values[column])...)
+		r.mentions = append(r.mentions, m.numbers.in(column+" "+r.Values[column])...)
 		switch s := firstSlot(r.place, column); {
 		case m.Exempt(r.place, column), slices.Contains(m.uneven, s), m.background.changes(r, column):
 		case m.shifted && m.offsets[s]:
@@ -155,17 +164,13 @@ func (m masker) mask(r *row) {
 	}
 }
 
-func (m masker) mentions(text string) []string {
-	return slices.DeleteFunc(digitRun().FindAllString(text, -1), func(n string) bool { return !m.numbers[n] })
-}
-
 func (m masker) maskValue(r *row, column string) string {
 	var masked strings.Builder
 	value, done, s := r.Values[column], 0, firstSlot(r.place, column)
 	for _, t := range tokensOf(value) {
 		covered := m.cover(r, s, column, t.text)
 		if covered {
-			fmt.Fprintf(&masked, "%s\x00%s", value[done:t.from], m.mentions(t.text))
+			fmt.Fprintf(&masked, "%s\x00%s", value[done:t.from], m.numbers.in(t.text))
 			done = t.to
 		}
 		s = s.next(t, covered)
