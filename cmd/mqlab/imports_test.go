@@ -19,6 +19,11 @@ type goPackage struct {
 	Imports, TestImports, XTestImports []string
 }
 
+// helpers are the packages that any package may import.
+var helpers = []string{
+	"mqlab/internal/freeport", "mqlab/internal/lazy", "mqlab/internal/message", "mqlab/internal/secretname", "mqlab/internal/tempdir",
+}
+
 // allowed returns the permitted imports between mqlab's packages. Test files are exempt. NAME
 // matches any product and PROTOCOL any protocol, so a new broker needs no entry. PART matches any part of the engine.
 func allowed() map[string][]string {
@@ -161,6 +166,7 @@ func allowed() map[string][]string {
 		"mqlab/internal/freeport":   {},                        // any package may import it
 		"mqlab/internal/lazy":       {},                        // likewise
 		"mqlab/internal/message":    {},                        // likewise
+		"mqlab/internal/secretname": {},                        // likewise
 		"mqlab/internal/tempdir":    {"mqlab/brokers/process"}, // likewise
 		"mqlab/internal/operation":  {},
 		"mqlab/labs/internal/sent":  {},
@@ -434,7 +440,7 @@ func checkImports(t *testing.T, p goPackage) {
 		t.Errorf("%s is not in the import graph", p.ImportPath)
 	}
 	for _, i := range p.Imports {
-		if strings.HasPrefix(i, "mqlab/") && !slices.Contains([]string{"mqlab/internal/freeport", "mqlab/internal/lazy", "mqlab/internal/message", "mqlab/internal/tempdir"}, i) && !slices.Contains(may, place(i)) {
+		if strings.HasPrefix(i, "mqlab/") && !slices.Contains(helpers, i) && !slices.Contains(may, place(i)) {
 			t.Errorf("%s imports %s", p.ImportPath, i)
 		}
 		first, _, _ := strings.Cut(i, "/")

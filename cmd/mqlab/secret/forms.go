@@ -5,14 +5,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/secretname"
 	"github.com/mqlab/mqlab/labs"
 )
 
 // Parts of the patterns.
 const (
 	// name matches the end of the name of a variable, flag or key that holds a secret.
-	name = `(?:pass(?:word|wd|phrase)(?:_r[ow])?|(?:\b|_|db|require)pass|(?-i:Pass|Pwd)|(?:[_;]|db)pwd|pw|secret(?:_\w+)?|token|credentials?|cookie|` +
-		`auth|authorization|(?:api|access|account|private|secret|signing)[_-]?key)`
+	name = `(?:` + secretname.Password + `|` + secretname.Word + `|pass(?:word|wd|phrase)_r[ow]|secret_\w+|cookie|auth|authorization)`
 	// gap matches the text between a flag and its value, in a command line or a YAML list.
 	gap = `(?:=|['"]?,? +['"]?)`
 	// word matches a value without quotes.

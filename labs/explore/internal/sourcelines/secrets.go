@@ -4,14 +4,14 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/secretname"
 )
 
 const (
 	redacted = `"REDACTED"`
 	literal  = `"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|` + "`[^`\n]*`"
 	// secretName matches the end of a name for a secret, or for something that takes one.
-	secretName = `(?i:(?:passw(?:or)?d|passphrase|pwd|secret|token|credential|login|authenticat|authoriz|hmac|` +
-		`(?:api|private|access|signing)[_-]?key)\w*|(?:auth|pass|creds)\b)`
+	secretName = `(?i:(?:` + secretname.Word + `|pwd|login|authenticat|authoriz|hmac)\w*|(?:` + secretname.Password + `|auth|pass|creds)\b)`
 )
 
 var (

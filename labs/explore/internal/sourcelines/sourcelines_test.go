@@ -100,7 +100,7 @@ func TestSecretsInCode(t *testing.T) {
 		`DriverManager.getConnection(url, "shop", "hunter")`, `smtp.PlainAuth("", "shop", "a\"hunter", host)`,
 		`{"Authorization": "Bearer hunter"}`, `{user: 'shop', pass: 'hunter'}`, `os.getenv("TOKEN") or "hunter"`,
 		"Credentials(\n'shop',\n'hunter',", "String password =\n\"hunter\";",
-		`key, auth = "a", ("shop", "hunter")`, `password = decode("hunter")`,
+		`key, auth = "a", ("shop", "hunter")`, `password = decode("hunter")`, `db_pw = "hunter"`, `AccountKey = "hunter"`,
 		`apiKey := "hunter"`, `PASSWORD: str = 'hunter'`, `{"client_secret": "hunter"}`, `db.setPassword("hunter")`,
 		`os.getenv("API_TOKEN", "hunter")`, `env.TOKEN || 'hunter'`, strings.Repeat("hunter/9", 8),
 		strings.Repeat(" ", longestLine-len("hunter")) + "hunter-known",

@@ -15,6 +15,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 
 	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/secretname"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
@@ -115,7 +116,7 @@ func (m mongodb) admit(ctx context.Context, a Account) error {
 	})
 }
 
-var mongoPassword = lazy.Regexp(`(?i)^\w*MONGO\w*(?:PASSWORD|PASSWD|PW|_PASS|_PWD|(?-i:Pass|Pwd))=(.+)`)
+var mongoPassword = lazy.Regexp(`(?i)^\w*MONGO\w*` + secretname.Password + `=(.+)`)
 
 // passwordOf returns the password that a user probably has, or "".
 func (m mongodb) passwordOf(user string) (password string) {
