@@ -19,10 +19,7 @@ func leftOut(f *evidence.Finding) bool {
 	return slices.Contains(reasons, f.Reason)
 }
 
-// Table writes the path of a message, a row for each fault, the defects, and then the hazards and the verdict.
-func (d *Document) Table(w io.Writer) error { return d.TableFor(w, Unlimited) }
-
-// TableFor is Table for a screen.
+// TableFor writes the path of a message, a row for each fault, the defects, and then the hazards and the verdict.
 func (d *Document) TableFor(w io.Writer, screen Width) error {
 	width := 0
 	for _, r := range d.Runs {
@@ -107,10 +104,7 @@ func (h Hazard) Plain() string {
 	}[h.ID], h.ID)
 }
 
-// Glance writes each defect once, then the hazards, and then the verdict.
-func (d *Document) Glance(w io.Writer) error { return d.GlanceFor(w, Unlimited) }
-
-// GlanceFor is Glance for a screen.
+// GlanceFor writes each defect once, then the hazards, and then the verdict.
 func (d *Document) GlanceFor(w io.Writer, screen Width) error {
 	if d.Test.Hazards == nil {
 		return d.TableFor(w, screen)

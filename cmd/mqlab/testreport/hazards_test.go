@@ -15,10 +15,10 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-func written(t *testing.T, write func(io.Writer) error) string {
+func written(t *testing.T, write func(io.Writer, report.Width) error) string {
 	t.Helper()
 	var b strings.Builder
-	if err := write(&b); err != nil {
+	if err := write(&b, report.Unlimited); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -52,7 +52,7 @@ func TestEveryHistory(t *testing.T) {
 		t.Helper()
 		checkLastLine(t, d)
 		checkLimits(t, d)
-		for _, text := range []string{written(t, d.Glance), written(t, d.Table)} {
+		for _, text := range []string{written(t, d.GlanceFor), written(t, d.TableFor)} {
 			if !strings.HasSuffix(text, "\n"+d.Test.LastLine+"\n") {
 				t.Errorf("the verdict is not the last line:\n%s", text)
 			}
@@ -140,7 +140,7 @@ ok: errors, side effects, broker trouble
 	} {
 		t.Run(name, func(t *testing.T) {
 			test := load(t, name)
-			if got := written(t, document(test, test.Runs()).Glance); !strings.Contains(got, want) {
+			if got := written(t, document(test, test.Runs()).GlanceFor); !strings.Contains(got, want) {
 				t.Errorf("the text lacks%s\n\n%s", want, got)
 			}
 		})

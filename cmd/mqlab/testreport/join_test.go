@@ -34,8 +34,8 @@ func TestEqualPartsHaveTheVerdictOfTheWhole(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := written(t, joined.Glance)
-		want := regexp.MustCompile(`(  Reproduce|Details): .*\n`).ReplaceAllString(written(t, whole.Glance), "") // the parts have saved no labs
+		got := written(t, joined.GlanceFor)
+		want := regexp.MustCompile(`(  Reproduce|Details): .*\n`).ReplaceAllString(written(t, whole.GlanceFor), "") // the parts have saved no labs
 		if got != want {
 			t.Errorf("the joined text is\n%s\nwant\n%s", got, want)
 		}
