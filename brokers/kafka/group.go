@@ -64,16 +64,10 @@ func text(s *string) string {
 // removeGroup deletes the group. Kafka deletes only empty groups, so static and crashed
 // members are removed first.
 func (s *session) removeGroup(ctx context.Context, d brokers.Destination) error {
-	ms, err := s.members(ctx, d)
-	if err != nil {
+	if err := s.removeMembers(ctx, d); err != nil {
 		return err
 	}
 	group := d.OnWire(d.Readers())
-	for _, m := range ms {
-		if err := s.removeMember(ctx, group, m); err != nil {
-			return fmt.Errorf("remove a member of group %s: %w", d.Readers(), s.reason(ctx, err))
-		}
-	}
 	for {
 		res, err := s.admin.DeleteGroup(ctx, group)
 		if err == nil {
@@ -90,6 +84,19 @@ func (s *session) removeGroup(ctx context.Context, d brokers.Destination) error 
 		case <-time.After(pollInterval):
 		}
 	}
+}
+
+func (s *session) removeMembers(ctx context.Context, d brokers.Destination) error {
+	ms, err := s.members(ctx, d)
+	if err != nil {
+		return err
+	}
+	for _, m := range ms {
+		if err := s.removeMember(ctx, d.OnWire(d.Readers()), m); err != nil {
+			return fmt.Errorf("remove a member of group %s: %w", d.Readers(), s.reason(ctx, err))
+		}
+	}
+	return nil
 }
 
 // removeMember leaves the group on behalf of m, with LeaveGroup or, under KIP-848, a

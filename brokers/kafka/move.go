@@ -32,16 +32,10 @@ func (Driver) Move(ctx context.Context, at brokers.Address, d brokers.Destinatio
 // commitFor commits offsets on behalf of a group. Kafka accepts a commit from a non-member only
 // if the group is empty, so commitFor first removes leftover members.
 func (s *session) commitFor(ctx context.Context, d brokers.Destination, to kadm.Offsets) error {
-	ms, err := s.members(ctx, d)
-	if err != nil {
+	if err := s.removeMembers(ctx, d); err != nil {
 		return err
 	}
 	group := d.OnWire(d.Readers())
-	for _, m := range ms {
-		if err := s.removeMember(ctx, group, m); err != nil {
-			return fmt.Errorf("remove a member of group %s: %w", d.Readers(), s.reason(ctx, err))
-		}
-	}
 	for {
 		err := s.admin.CommitAllOffsets(ctx, group, to)
 		if err == nil {
