@@ -173,7 +173,7 @@ func allowed() map[string][]string {
 		"mqlab/labs/internal/older": {"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/probe"},
 		"mqlab/labs/internal/harm": {
 			"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/probe",
-			"mqlab/labs/internal/older", "mqlab/labs/internal/store",
+			"mqlab/labs/internal/older", "mqlab/labs/internal/sandbox/folder", "mqlab/labs/internal/store",
 		},
 		"mqlab/internal/units":      {"mqlab/gate/moment", "mqlab/internal/operation"},
 		"mqlab/internal/steps":      {"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units"},

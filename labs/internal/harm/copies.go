@@ -3,7 +3,6 @@ package harm
 import (
 	"bytes"
 	"crypto/sha256"
-	"errors"
 	"io"
 	"maps"
 	"os"
@@ -14,6 +13,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/mqlab/mqlab/labs/internal/sandbox/folder"
 )
 
 // largestAppended bounds the size of a file that is copied although the program may only append to it, in bytes.
@@ -27,16 +28,16 @@ type copies struct {
 	announced []string          // the copies that a warning has named, or that an earlier guard has made
 }
 
-// folder is the same for all guards of a command, so that the test keeps the copy from before its discovery.
-var folder = sync.OnceValue(func() string { return time.Now().Format("20060102-150405-") + strconv.Itoa(os.Getpid()) })
+// subfolder is the same for all guards of a command, so that the test keeps the copy from before its discovery.
+var subfolder = sync.OnceValue(func() string { return time.Now().Format("20060102-150405-") + strconv.Itoa(os.Getpid()) })
 
 // pathOf returns where the copy of a file belongs.
 func (c *copies) pathOf(original string) string {
 	absolute, _ := filepath.Abs(original) // without a working directory nothing runs
 	if c.state == "" {
-		return filepath.Join(filepath.Dir(absolute), ".mqlab-copies", folder(), filepath.Base(absolute))
+		return filepath.Join(filepath.Dir(absolute), ".mqlab-copies", subfolder(), filepath.Base(absolute))
 	}
-	return filepath.Join(c.state, "copies", folder(), absolute)
+	return filepath.Join(c.state, "copies", subfolder(), absolute)
 }
 
 // keep copies a file once. It returns the path of the copy, or "" if there is nothing to tell.
@@ -62,7 +63,7 @@ func (c *copies) keep(original string, anySize bool) (string, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
 		return "", err
 	}
-	if err := copyFile(original, path); err != nil {
+	if err := folder.CopyFile(original, path); err != nil {
 		return "", err
 	}
 	c.of[original] = path
@@ -75,20 +76,6 @@ func mounted(file os.FileInfo) bool {
 	return err != nil || root.Sys().(*syscall.Stat_t).Dev != file.Sys().(*syscall.Stat_t).Dev
 }
 
-func copyFile(from, to string) error {
-	in, err := os.Open(from)
-	if err != nil {
-		return err
-	}
-	defer in.Close() //nolint:errcheck // read-only
-	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = io.Copy(out, in)
-	return errors.Join(err, out.Close())
-}
-
 // Copies returns the path of each copy by the path of its original. It first removes the copies of the files that
 // still begin with their older content. The program must have ended.
 func (g *Guard) Copies() map[string]string {
@@ -96,7 +83,7 @@ func (g *Guard) Copies() map[string]string {
 	defer g.mu.Unlock()
 	maps.DeleteFunc(g.copies.of, func(original, path string) bool {
 		needless := !slices.Contains(g.copies.announced, path) && beginsWith(original, path)
-		for needless && strings.Contains(path, folder()) && os.Remove(path) == nil { // and the folders that are empty then
+		for needless && strings.Contains(path, subfolder()) && os.Remove(path) == nil { // and the folders that are empty then
 			path = filepath.Dir(path)
 		}
 		return needless

@@ -76,7 +76,7 @@ func (m mirror) create(ctx context.Context, from, to string, info fs.FileInfo) (
 	case fs.ModeNamedPipe:
 		err = unix.Mkfifo(to, 0o600)
 	case 0:
-		err = copyFile(from, to)
+		err = CopyFile(from, to)
 	default: // a socket is of no use without its server
 		return nil
 	}
@@ -102,7 +102,8 @@ func (m mirror) entries(ctx context.Context, from, to string) error {
 	return err
 }
 
-func copyFile(from, to string) error {
+// CopyFile copies the content of a file to a new file, which only its owner can read.
+func CopyFile(from, to string) error {
 	in, err := os.Open(from)
 	if err != nil {
 		return err
