@@ -27,7 +27,7 @@ func TestBadFlagsAreRefusedBeforeTheProgramStarts(t *testing.T) {
 		"--budget=-3s", "--stop=all", "--allow=stuck", "--login=me", "--strict=resent", "--skip=all", "--stop-signal=99",
 		"--instances=-1", "--partitions=-1", "--accept=missing", "--probe=done", "--header=X", "--env=X", "--event=",
 		"--next=@missing", "--next=fixed", "--ignore=", "--server=oracle", "--mock=a:b", "--reach=db", "--retry",
-		"--replace=absent", "--compose-file=compose.yml", "--message=fixed",
+		"--replace=absent", "--compose-file=compose.yml", "--message=fixed", "--create=",
 	} {
 		name, _, _ := strings.Cut(flag[2:], "=")
 		refused(name, flag)

@@ -169,6 +169,8 @@ func (f *testFlags) validateParts() error {
 		return exit.Usagef("test requires --queue or --topic, or --send with --server for a job queue" + see)
 	case slices.Contains(f.probes, ""): // perhaps an unset variable
 		return exit.Usagef("--probe is empty" + see)
+	case slices.Contains(f.create, "") && f.queue+f.topic != "":
+		return exit.Usagef("--create is empty" + see)
 	}
 	return nil
 }
