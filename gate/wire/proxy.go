@@ -57,13 +57,7 @@ type side struct {
 	warned  bool         // of a shutdown, so the connection ends by itself
 }
 
-// Listen opens the proxy on 127.0.0.1. The proxy takes the protocol's usual port if that port
-// is free, and otherwise any free port.
-func Listen(ctx context.Context, p Protocol, broker *url.URL, w Watcher) (*Proxy, error) {
-	return ListenAt(ctx, p.Port, p, broker, w)
-}
-
-// ListenAt is Listen with another preferred port. Port 0 means any free port.
+// ListenAt opens the proxy on 127.0.0.1. It takes the given port if that port is free and not 0, and otherwise any free port.
 func ListenAt(ctx context.Context, port int, p Protocol, broker *url.URL, w Watcher) (_ *Proxy, err error) {
 	var ln net.Listener
 	if port != 0 {

@@ -47,7 +47,7 @@ func openProxy(t *testing.T) (*wire.Proxy, func() context.Context) {
 	t.Cleanup(func() { _ = broker.Close() })
 	tap := make(idleTap, 1)
 	protocol := wire.Protocol{Tap: func(wire.Watcher, *url.URL, wire.Through) wire.Tap { return tap }}
-	proxy, err := wire.Listen(t.Context(), protocol, &url.URL{Host: broker.Addr().String()}, wire.Unwatched{})
+	proxy, err := wire.ListenAt(t.Context(), 0, protocol, &url.URL{Host: broker.Addr().String()}, wire.Unwatched{})
 	if err != nil {
 		t.Fatal(err)
 	}
