@@ -33,6 +33,8 @@ type Gap struct {
 	Probed bool `json:"probed,omitempty"` // a probe reads the place instead
 	// Differs is set if the faults have changed the place, and mqlab cannot tell whether that is harmful.
 	Differs bool `json:"differs,omitempty"`
+	// Work is set if the place holds the work of a message, so that only a probe can replace its comparison.
+	Work bool `json:"work,omitempty"`
 }
 
 // Difference is a way in which the stores do not look as they would without a fault.

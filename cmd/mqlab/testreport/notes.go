@@ -170,6 +170,8 @@ func stateNotes(h *history.History) (s sentences) {
 		case gap.Probed:
 		case gap.Unread:
 			s.add(true, "mqlab could not read %s: %s; if %s holds no work, add %s", gap.Place, gap.Why, gap.Place, ignore)
+		case gap.Work:
+			s.add(true, "check %s: %s; mqlab cannot tell whether that only records the failure", gap.Place, gap.Why)
 		case gap.Differs:
 			s.add(true, "check %s: %s; if that is harmless, add %s", gap.Place, gap.Why, ignore)
 		default:

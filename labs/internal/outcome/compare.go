@@ -19,11 +19,13 @@ type Difference struct {
 	Number  string // of the message to which it belongs, or ""
 	Weight  Weight
 	Follows bool // from a clearer difference
+	Record  bool // the place holds work, but this row may only record a failure
 	Times   int  // how often the work seems to have been done, if there is too much of it
 
 	at      slot // without a column for a whole row
 	unused  bool // the reference has left the table as it was
 	unusual bool // a stored value that no message has at any time without a fault
+	empty   bool // the column has no value
 	counter bool
 	guessed bool // nothing shows whether a value is too much or too little
 }
@@ -241,7 +243,8 @@ func (c *comparison) addValue(want, got *row, column string) {
 	d.Surplus, d.guessed = direction(want, got, was, column)
 	kind := c.table(got.place).Kind
 	stored := kind != labs.ProbeSent && kind != labs.ProbeMock
-	d.unusual = stored && !blank(got.Values[column]) && !c.held[valueOf(got, column)]
+	d.empty = blank(got.Values[column])
+	d.unusual = stored && !d.empty && !c.held[valueOf(got, column)]
 	d.counter, d.Times = c.isCounter(got), timesOf(was[column], want.Values[column], got.Values[column], want.mentions != nil)
 	if unwritten := !c.written[d.at] && !want.writes(column, want.Values[column]); stored && unwritten || d.counter && d.Surplus {
 		d.Weight = Bookkeeping

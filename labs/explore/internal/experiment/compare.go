@@ -78,7 +78,7 @@ func (r *references) compare(ctx context.Context, got *isolated.Result) (best co
 }
 
 // asRecords reports whether the failed requests of a run have only left records of their failure.
-func (r *references) asRecords(ctx context.Context, got *isolated.Result, unfinished []string) (none comparison, recorded bool, _ error) {
+func (r *references) asRecords(ctx context.Context, got *isolated.Result, unfinished []string) (c comparison, recorded bool, _ error) {
 	var failed []string
 	for _, m := range got.History.Messages {
 		if m.Optional && m.Call.Attempts > 0 && !slices.Contains(unfinished, m.Number) {
@@ -86,16 +86,16 @@ func (r *references) asRecords(ctx context.Context, got *isolated.Result, unfini
 		}
 	}
 	if failed == nil {
-		return none, false, nil
+		return c, false, nil
 	}
-	all, err := r.closest(ctx, got, expectation{nil, unfinished}, false)
+	finished, err := r.closest(ctx, got, expectation{nil, unfinished}, false)
 	if err != nil {
-		return none, false, err
+		return c, false, err
 	}
-	if none, err = r.closest(ctx, got, expectation{failed, unfinished}, false); err == nil {
-		none.differences, recorded = outcome.OnlyRecords(all.differences, none.differences, failed)
+	if c, err = r.closest(ctx, got, expectation{failed, unfinished}, false); err == nil {
+		c.differences, recorded = outcome.OnlyRecords(finished.differences, c.differences, failed)
 	}
-	return none, recorded, err
+	return c, recorded, err
 }
 
 func (r *references) closest(ctx context.Context, got *isolated.Result, e expectation, exact bool) (comparison, error) {

@@ -81,7 +81,7 @@ func (t *trial) share(differences []outcome.Difference, sent []isolated.Sent) ma
 			t.Experiment.Bookkeeping = withDifference(t.Experiment.Bookkeeping, d)
 		case d.Weight == outcome.Doubtful:
 			why := fmt.Sprintf("after the fault %q, %s", t.Fault.Name, d.Text)
-			t.gaps = withGaps(t.gaps, []history.Gap{{Place: d.Place, Why: why, Differs: true}})
+			t.gaps = withGaps(t.gaps, []history.Gap{{Place: d.Place, Why: why, Differs: true, Work: d.Record}})
 		case d.Number == "":
 			t.Totals = withDifference(t.Totals, d)
 		default:
