@@ -26,6 +26,9 @@ var inconspicuous = map[string]func(consumer){
 			fmt.Println("KeyError: no amount in", id)
 		})
 	},
+	"pays-and-logs": func(c consumer) {
+		c.once(func(id string) { markDone(id); appendLine("app.log", id) })
+	},
 	"pays-into-a-log": func(c consumer) {
 		c.once(func(id string) { appendLine("paid.log", id) })
 	},
@@ -83,5 +86,15 @@ func TestLogThatAProbeReadsGetsFaults(t *testing.T) {
 			test.Lab.Scenario.Test.Probe = "exec: sh paid.sh" // does not name the file
 			expect(t, test, c.verdict)
 		})
+	}
+}
+
+func TestLogIsAGapIfTheProbeCannotBeTraced(t *testing.T) {
+	t.Parallel()
+	test := newTest(t, "pays-and-logs")
+	test.Setup.Choice.Dry = true
+	test.Lab.Scenario.Test.Probe += ` && grep -q 'TracerPid:.0' /proc/self/status`
+	if gaps := expect(t, test, safe).History.State.Gaps; len(gaps) != 1 || !strings.HasSuffix(gaps[0].Place, "app.log") {
+		t.Errorf("the gaps are %v", gaps)
 	}
 }

@@ -130,6 +130,7 @@ func (p *Prober) Complete(h *history.History, r *ledger.Records) {
 	for i, result := range p.results {
 		h.Setup.Probes[i].Indirect = result.indirect(p.Profile.One)
 	}
+	h.State.Gaps = append(h.State.Gaps, p.untracedLogs()...)
 	if p.Test.Ordered {
 		h.Order = p.order(r)
 	}
