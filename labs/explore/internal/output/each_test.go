@@ -17,6 +17,7 @@ func TestThrownForEach(t *testing.T) {
 		"some messages":         {failure, 4, 0, 0, false},
 		"a timer":               {failure, 8, 8, 0, false},
 		"also without messages": {failure, 8, 3, 1, false},
+		"a field":               {"INFO stored order-17 lastError=None\n", 8, 3, 0, false},
 		"no exception":          {"handled with errors=0\n", 8, 3, 0, false},
 	} {
 		run := func(lines, messages int) Run {

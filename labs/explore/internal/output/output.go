@@ -12,7 +12,7 @@ import (
 
 var (
 	complaint = lazy.Regexp(`(?i)error|exception|panic|fatal|fail|refused|denied|cannot|unable`)
-	thrown    = lazy.Regexp(`\w(Error|Exception)\b|^(panic|Error):`)
+	thrown    = lazy.Regexp(`\b_?[A-Z]\w*(Error|Exception)\b|^(panic|Error):`) // a class, unlike the field lastError
 	logLevel  = lazy.Regexp(`\b(TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)\b|(?i:\blevel"?[=:] ?"?\w+)`)
 	// stackFrame matches the lines that Java, .NET, Node.js and libpq print below an exception.
 	stackFrame = lazy.Regexp(`^(\s|[}\]]|Node\.js v|(LINE \d+|DETAIL|HINT|CONTEXT): )`)
