@@ -89,9 +89,6 @@ var (
 	// sqlStart tells a query for a SQLite database named file or dir from a path.
 	sqlStart = lazy.Regexp(
 		`(?i)^\s*(--|/\*|(SELECT|WITH|VALUES|PRAGMA|INSERT|REPLACE|UPDATE|DELETE|CREATE|DROP|ALTER|BEGIN)[\s(*;'"])`)
-	// sqliteStatement matches the beginning of every text that SQLite can run.
-	sqliteStatement = lazy.Regexp(`(?i)^[\s;\x{FEFF}]*($|--|/\*|(ALTER|ANALYZE|ATTACH|BEGIN|COMMIT|CREATE|DELETE|DETACH|DROP|END|EXPLAIN|` +
-		`INSERT|PRAGMA|REINDEX|RELEASE|REPLACE|ROLLBACK|SAVEPOINT|SELECT|UPDATE|VACUUM|VALUES|WITH)\b)`)
 	timesClause = lazy.Regexp(`(?i)(?:\s+/\s*(\d+(?:\.\d+)?))?\s+AS\s+times\s*$`)
 	urlScheme   = lazy.Regexp(`^[A-Za-z][\w+.:-]*://`)
 	// driverName matches the additions of JDBC and SQLAlchemy to a scheme.
@@ -157,34 +154,16 @@ const noPassword = "an address with a password would be kept with every run: " +
 
 func (c *checker) probe(at, text string) {
 	c.refuse(hasPassword(text), at, noPassword)
-	p, err := ParseProbe(text)
-	c.refuse(err != nil, at, "%v", err)
-	c.refuse(p.lacksSQL(), at, "%q is taken for a SQLite file, but no SQL follows it; a probe is %s", p.Target, allProbeForms)
-}
-
-// seed refuses a password, and a text that cannot write. A seed with a variable is known only when it runs.
-func (c *checker) seed(text string) {
-	const at = "$.seed"
-	p, err := ParseProbe(text)
-	if urlScheme().MatchString(text) {
-		if c.probe(at, text); err != nil {
-			return
-		}
+	if _, err := ParseProbe(text); err != nil {
+		c.fail(at, "%v", err)
 	}
-	runs := text != "" && (c.sc.template() != "" || c.sc.Sampled())
-	c.refuse(runs && !p.writes() && !variable.MatchString(text), at,
-		"a seed is FILE: SQL, postgres://USER@HOST/DATABASE: SQL, or exec: COMMAND; mysql://, redis:// and mongodb:// work too")
 }
 
-// writes reports whether a probe can serve as a seed.
-func (p Probe) writes() bool {
-	isServer := p.Kind.PasswordVariable() != ""
-	return isServer || p.Kind == ProbeCommand || p.Kind == ProbeSQLite && !p.lacksSQL()
-}
-
-// lacksSQL reports whether a text counts as a SQLite probe only because it has a colon, as "exe: ls" does.
-func (p Probe) lacksSQL() bool {
-	return p.Kind == ProbeSQLite && !sqliteStatement().MatchString(p.Query) && !variable.MatchString(p.Text)
+// seed refuses a password, and an address without a client or without a statement.
+func (c *checker) seed(text string) {
+	if urlScheme().MatchString(text) {
+		c.probe("$.seed", text)
+	}
 }
 
 // hasPassword reports whether an address has a password that is more than a variable.

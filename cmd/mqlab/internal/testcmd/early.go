@@ -14,10 +14,13 @@ func (f *testFlags) checkEarly() error {
 	const madeUp = "source"
 	trial := *f
 	trial.driver, trial.group = f.possibleProduct(), ""
-	if f.topic == "" && readsQueue(trial.driver) {
-		trial.queue = madeUp
-	} else {
+	switch {
+	case !readsQueue(trial.driver):
 		trial.topic = madeUp // each product has its own rules for a name
+	case f.topic == "":
+		trial.queue = madeUp
+	default: // complete says that the product has no topic
+		trial.driver = nil
 	}
 	err := trial.complete()
 	f.bodies = trial.bodies

@@ -36,6 +36,7 @@ func TestBadFlagsAreRefusedBeforeTheProgramStarts(t *testing.T) {
 		refused("a seed is FILE: SQL", "--seed", seed)
 	}
 	refused(`"exe" is taken for a SQLite file`, "--probe=exe: cat done.txt")
+	refused("rabbitmq has no topic", "--broker=rabbitmq=simulated", "--sandbox", "--topic=t")
 	refused("an invariant needs a query", "--invariant=sent")
 	refused("copy: expected a URL", "--sandbox", "--copy=shop.db")
 	refused("kafka has no tag", "--broker=kafka=simulated", "--tag=paid")

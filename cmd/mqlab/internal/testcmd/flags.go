@@ -235,7 +235,7 @@ func (f *testFlags) complete() (err error) {
 	if l.Scenario.Test.InContainer() && len(source.Flow(l.Scenario.Message)) > mostMessage {
 		return exit.Usagef("--message has %d bytes; the limit for a container is about 1 MB of text or 750 kB of binary data", len(f.message))
 	}
-	return l.Check(f.driver)
+	return cmp.Or(l.Check(f.driver), checkProbes(&l.Scenario))
 }
 
 // lab returns the test that the flags describe, without faults.

@@ -1,0 +1,46 @@
+package testcmd
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/labs"
+)
+
+// sqliteStatement matches the beginning of every text that SQLite can run.
+var sqliteStatement = lazy.Regexp(`(?i)^[\s;\x{FEFF}]*($|--|/\*|(ALTER|ANALYZE|ATTACH|BEGIN|COMMIT|CREATE|DELETE|DETACH|DROP|END|EXPLAIN|` +
+	`INSERT|PRAGMA|REINDEX|RELEASE|REPLACE|ROLLBACK|SAVEPOINT|SELECT|UPDATE|VACUUM|VALUES|WITH)\b)`)
+
+// checkProbes refuses the probes and the seed that can never work. This is no part of a lab's check, because the saved
+// labs of such tests must still open.
+func checkProbes(sc *labs.Scenario) error {
+	for _, text := range slices.DeleteFunc(sc.Test.Probes(), hasVariable) {
+		if p, _ := labs.ParseProbe(text); lacksSQL(p) { // the lab's check reports an error
+			return exit.Usagef("in the probe %q, %q is taken for a SQLite file, but no SQL follows it; a command begins with exec:", text, p.Target)
+		}
+	}
+	if p, _ := labs.ParseProbe(sc.Seed); sc.Seed != "" && !hasVariable(sc.Seed) && !canWrite(p) {
+		return exit.Usagef("a seed is FILE: SQL, postgres://USER@HOST/DATABASE: SQL, or exec: COMMAND; mysql://, redis:// and mongodb:// work too")
+	}
+	return nil
+}
+
+// hasVariable reports whether a text is known only when the test runs.
+func hasVariable(text string) bool { return strings.Contains(text, "${env.") }
+
+func canWrite(p labs.Probe) bool {
+	switch p.Kind {
+	case labs.ProbeCommand:
+		return true
+	case labs.ProbeSQLite:
+		return !lacksSQL(p)
+	}
+	return p.Kind.PasswordVariable() != "" // a database server
+}
+
+// lacksSQL reports whether a text counts as a SQLite probe only because it has a colon, as "exe: ls" does.
+func lacksSQL(p labs.Probe) bool {
+	return p.Kind == labs.ProbeSQLite && !sqliteStatement().MatchString(p.Query)
+}
