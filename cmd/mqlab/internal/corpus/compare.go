@@ -109,10 +109,12 @@ func (t truth) String() string {
 	return result{verdict: t.Verdict, conditions: t.Conditions}.String()
 }
 
-// at returns the truth with another line.
-func (t truth) at(line string) truth {
-	t.Line = line
-	return t
+// matchesAt reports whether the truth matches with one of these lines instead of its own.
+func (t truth) matchesAt(lines []string, r result) bool {
+	return slices.ContainsFunc(lines, func(line string) bool {
+		t.Line = line
+		return t.matches(r)
+	})
 }
 
 // matches allows further failures of the true defect, because one bug usually fails under several hazards.
@@ -174,7 +176,7 @@ func compare(c testCase, r result) (s status, remark string) {
 		return lucky, "remove it from " + knownWrongFile + " if it is now right in every run"
 	case isRight:
 		return fixed, "remove it from " + knownWrongFile
-	case c.known.Line != "" && !c.Truth.at(c.known.Line).matches(r):
+	case c.known.Line != "" && !c.Truth.matchesAt(strings.Fields(c.known.Line), r):
 		return wrong, "the truth is " + c.Truth.String() + ", and " + knownWrongFile + " expects it alone at " + c.known.Line
 	case c.known.Line != "":
 		return stillWrong, "the line is " + c.Truth.Line + ". " + c.known.Why

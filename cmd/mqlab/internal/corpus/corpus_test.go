@@ -47,6 +47,8 @@ func TestCompare(t *testing.T) {
 		"a blamed baseline":   {at("a.py:7"), nil, "1", located(withoutFault), wrong},
 		"a failing baseline":  {truth{Verdict: notSafe, Hazard: "baseline", Cause: "skipped", Line: "a.py:7"}, nil, "1", located(withoutFault), right},
 		"a known line":        {at("a.py:8"), &knownWrong{Line: "a.py:7"}, "1", located(""), stillWrong},
+		"one of two lines":    {at("a.py:8"), &knownWrong{Line: "none a.py:7"}, "1", located(""), stillWrong},
+		"neither of them":     {at("a.py:8"), &knownWrong{Line: "none a.py:77"}, "1", located(""), wrong},
 		"a third line":        {at("a.py:8"), &knownWrong{Line: noLine}, "1", located(""), wrong},
 		"known, and more":     {at("a.py:8"), &knownWrong{Line: "a.py:7"}, "1", located(second), wrong},
 		"another verdict":     {lost, nil, "0", "{}", wrong},

@@ -1,6 +1,7 @@
 # The cases about which mqlab is wrong today. Remove an entry with its fix.
 # says: today's verdict, so that a case cannot get worse unnoticed. unsteady: some runs are right by luck.
 # inPlace: the case is right with --sandbox. inSandbox: it is right without. line: today's line, if nothing else is wrong.
+# If that line varies, list each, with spaces between them.
 # sandbox: the entry that holds with --sandbox, if the mistake differs there.
 binary-number-id:
   inPlace: true
@@ -86,6 +87,11 @@ stock-right-tls:
   inPlace: true
   says: PASSED
   why: Under TLS, mqlab cannot inject a deadlock.
+stock-any-error-is-duplicate-tls:
+  unsteady: true
+  inPlace: true
+  line: 'main.go:93 main.go:110 none'
+  why: mqlab cannot read encrypted requests, and their number differs from one message to the next.
 two-sweepers-take-one-row:
   line: 'sweepers.py:16'
   why: The sweeper's query is not on the path of a message, so it has no line.
