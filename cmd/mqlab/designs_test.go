@@ -125,7 +125,7 @@ func (m *mqlab) completeTestOf(design string) []string {
 	case d.Affects():
 		sink := effects(m.t)
 		add("--env", labs.EnvSink+"="+sink)
-		probe(sink)
+		add("--probe", sink)
 	case design == "account-flow", design == "balance-only":
 		probe("orders.db: SELECT customer_id, balance_cents / 100 AS times FROM accounts")
 	}
