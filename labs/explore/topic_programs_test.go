@@ -75,7 +75,9 @@ var topicPrograms = map[string]struct {
 		})
 	}},
 	"kafka/timer-in-the-polling-thread": {timerCommit, func() {
-		k, due := member(), time.Now().Add(2*time.Second)
+		// The commit must come more than timing.SlowTimer after the work, which is late on a busy machine.
+		const period = 5 * time.Second
+		k, due := member(), time.Now().Add(period)
 		for buffer := []*kgo.Record(nil); ; {
 			ctx, cancel := context.WithTimeout(context.Background(), 300*time.Millisecond)
 			records := k.PollFetches(ctx).Records()
@@ -85,7 +87,7 @@ var topicPrograms = map[string]struct {
 			}
 			if time.Now().After(due) {
 				check(k.CommitUncommittedOffsets(context.Background()))
-				due = time.Now().Add(2 * time.Second)
+				due = time.Now().Add(period)
 			}
 		}
 	}},
