@@ -69,6 +69,11 @@ func judge(t testing.TB, r *Result) *judged {
 	for _, f := range findings {
 		t.Logf("%s: %s", f.Fault, &f)
 	}
+	for _, trial := range r.History.Trials {
+		if trial.Stall != nil {
+			t.Logf("%s has stalled: %+v", trial.Fault.Name, *trial.Stall)
+		}
+	}
 	checkLogKeys(t, r.History)
 	var file bytes.Buffer
 	succeed(t, r.History.JSON(&file))
