@@ -81,7 +81,11 @@ func (m *CLI) Command(ctx context.Context, args ...string) *exec.Cmd {
 // Run runs mqlab to completion and returns its output and exit code.
 func (m *CLI) Run(args ...string) (stdout, stderr string, code int) {
 	m.T.Helper()
-	ctx, cancel := context.WithTimeout(m.T.Context(), 15*time.Minute) // a whole test on a real broker can take over five
+	limit := 5 * time.Minute
+	if os.Getenv("MQLAB_TEST") == "full" { // the guides then run whole tests on real brokers
+		limit = 15 * time.Minute
+	}
+	ctx, cancel := context.WithTimeout(m.T.Context(), limit)
 	defer cancel()
 	var out, errs bytes.Buffer
 	c := m.Command(ctx, args...)
