@@ -75,7 +75,7 @@ var topicPrograms = map[string]struct {
 		})
 	}},
 	"kafka/timer-in-the-polling-thread": {timerCommit, func() {
-		// The commit must come more than timing.SlowTimer after the work, which is late on a busy machine.
+		// A busy machine delays the work, and the commit must still follow it by more than timing.SlowTimer.
 		const period = 5 * time.Second
 		k, due := member(), time.Now().Add(period)
 		for buffer := []*kgo.Record(nil); ; {

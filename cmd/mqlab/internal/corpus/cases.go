@@ -45,7 +45,7 @@ type truth struct {
 type knownWrong struct {
 	Why       string
 	Says      string // today's verdict; empty: any
-	Line      string // today's line, or several with spaces between them; the rest of the truth must then hold
+	Line      string // today's lines, separated by spaces, if only the line is wrong; the rest of the truth must then hold
 	InPlace   bool   `yaml:"inPlace"`   // the case is right with --sandbox
 	InSandbox bool   `yaml:"inSandbox"` // the case is right without --sandbox
 	Unsteady  bool   // some runs are right by luck

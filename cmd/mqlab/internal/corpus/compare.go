@@ -177,7 +177,8 @@ func compare(c testCase, r result) (s status, remark string) {
 	case isRight:
 		return fixed, "remove it from " + knownWrongFile
 	case c.known.Line != "" && !c.Truth.matchesAt(strings.Fields(c.known.Line), r):
-		return wrong, "the truth is " + c.Truth.String() + ", and " + knownWrongFile + " expects it alone at " + c.known.Line
+		return wrong, "the truth is " + c.Truth.String() + ", and " + knownWrongFile + " expects it alone at " +
+			strings.ReplaceAll(c.known.Line, " ", " or ")
 	case c.known.Line != "":
 		return stillWrong, "the line is " + c.Truth.Line + ". " + c.known.Why
 	case c.known.Says != "" && c.known.Says != r.verdict:

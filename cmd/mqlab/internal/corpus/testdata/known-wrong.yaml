@@ -91,7 +91,7 @@ stock-any-error-is-duplicate-tls:
   unsteady: true
   inPlace: true
   line: 'main.go:93 main.go:110 none'
-  why: mqlab cannot read encrypted requests, and their number differs from one message to the next.
+  why: mqlab can only count encrypted requests, and some messages need more of them than others.
 two-sweepers-take-one-row:
   line: 'sweepers.py:16'
   why: The sweeper's query is not on the path of a message, so it has no line.
