@@ -90,6 +90,15 @@ var hazardPrograms = map[string]hazardProgram{
 			}
 		})
 	}},
+	"marks-first-and-requeues-after-a-timeout": {fault.Crash, skipped, nil, func(c consumer) {
+		c.each(1, func(o order) {
+			if !claim(o.id) || storedInTime(o.id) {
+				o.ack()
+			} else {
+				check(o.Reject(true))
+			}
+		})
+	}},
 	"drops-after-a-timeout": {fault.Crash, lost("rejected"), nil, func(c consumer) {
 		c.each(1, func(o order) {
 			if storedInTime(o.id) {

@@ -12,7 +12,7 @@ type Message struct {
 	Deliveries int    `json:"deliveries,omitempty"`
 	// Returns is the longest series of deliveries that the broker has marked as redelivered.
 	Returns int `json:"returns,omitempty"`
-	// Redelivered is set if the message was delivered both before and after its fault.
+	// Redelivered is set if the message was delivered both before and after its fault began.
 	Redelivered bool   `json:"redelivered,omitempty"`
 	Ending      Ending `json:"ending,omitempty"`
 	// LeftBehind is set if a transaction has committed the message's event, and no offset of its partition.

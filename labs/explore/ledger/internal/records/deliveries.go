@@ -83,6 +83,9 @@ func (r Recorder) deliver(m *Message, d *wire.Delivery, tested bool) {
 	if repeated {
 		m.work.AttemptFailed()
 	}
+	if repeated && m.trial.Stalled > 0 { // the fault has begun, although its crash is still to come
+		m.Redelivered = true
+	}
 	if traffic.HasPosition(d) {
 		m.Copies[d.At], m.partition = r.By, d.At.Partition
 	}
