@@ -44,7 +44,7 @@ func (n *Namer) Describe(m Moment, data []byte) (Moment, []operation.Operation) 
 		return m, nil
 	}
 	if bytes.HasPrefix(data, []byte("\x17\x03\x03")) { // a TLS record with application data
-		m.Encrypted = len(data)
+		m.Encrypted, m.Text = len(data), "" // ciphertext can be printable by chance
 	}
 	s := n.sessionOf(m)
 	m = n.begin(s, m)

@@ -146,3 +146,13 @@ func TestALockIsSeenInTheWholeQuery(t *testing.T) {
 		}
 	}
 }
+
+func TestPrintableCiphertextIsNoText(t *testing.T) {
+	describe := func(text string) Moment {
+		m, _ := new(Namer).Describe(Moment{Verb: Send, Target: "db", Text: text}, []byte("\x17\x03\x03\x00\x08h]%lZ#O$"))
+		return m
+	}
+	if got, want := describe("h]%lZ#O$").Aim(), describe("").Aim(); got != want {
+		t.Errorf("a fault aims at %q, want %q as for any encrypted request", got, want)
+	}
+}
