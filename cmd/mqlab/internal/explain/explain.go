@@ -209,7 +209,7 @@ func (t *teller) event() string {
 		return "a start under a large backlog"
 	case t.kind == fault.Cancel:
 		return "a cancelled consumer"
-	case t.kind == fault.RestartBroker:
+	case t.kind == fault.RestartBroker, t.kind == fault.BrokerShutdown:
 		return "a restart of the broker"
 	case t.kind.Hazard == fault.Connection && (t.kind.Error != "" || t.kind.Trouble != 0):
 		return "an error"

@@ -311,6 +311,7 @@ func TestTheTitleNamesTheFaultAndTheHarm(t *testing.T) {
 	}{
 		"a start under a large backlog loses a message":                      {fault.Backlog, evidence.Lost, "overflowed"},
 		"a cancelled consumer leaves the program stuck":                      {fault.Cancel, evidence.Stuck, "not-consuming"},
+		"a restart of the broker leaves the program stuck":                   {fault.BrokerShutdown, evidence.Stuck, "not-consuming"},
 		"a call without an answer leaves the program stuck":                  {fault.NeverAnswer, evidence.Stuck, "no-timeout"},
 		"a crash between the write and the ack changes data beside the work": {fault.Kill, evidence.Duplicated, "bookkeeping"},
 	} {
