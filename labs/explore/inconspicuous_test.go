@@ -21,6 +21,7 @@ var inconspicuous = map[string]func(consumer){
 		c.once(func(text string) { appendLine("ledger", string(must(hex.DecodeString(text)))) })
 	},
 	"fails-halfway": func(c consumer) {
+		fmt.Println("KeyError: no amount in order-0") // a self-test at the start
 		c.once(func(id string) {
 			markDone(id)
 			fmt.Println("KeyError: no amount in", id)

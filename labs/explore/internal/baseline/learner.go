@@ -60,7 +60,7 @@ func (l *Learner) Learn(ctx context.Context) error {
 // printed returns the output of the baseline run so far.
 func (l *Learner) printed() output.Run {
 	return ledger.Read(l.Ledger, func(r *ledger.Records) output.Run {
-		return output.RunOf(len(r.Trials[0].Messages), r.Trials[0].Output)
+		return output.RunOf(len(r.Trials[0].Messages), len(r.Instances), r.Trials[0].Output)
 	})
 }
 

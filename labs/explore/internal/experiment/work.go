@@ -88,7 +88,9 @@ func lastQuestion(l moment.Line) string {
 
 // failing returns a gap if the program reports an exception for every message.
 func (r *references) failing(baseline *isolated.Result) []history.Gap {
-	printed := func(r *isolated.Result) output.Run { return output.RunOf(len(r.Sent), r.Output...) }
+	printed := func(r *isolated.Result) output.Run {
+		return output.RunOf(len(r.Sent), r.History.Course.Starts, r.Output...)
+	}
 	e := r.known.Engine
 	return e.Hide.Failing(e.Scenario.Test, printed(baseline), printed(r.base), printed(r.idle))
 }

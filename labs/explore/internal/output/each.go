@@ -18,11 +18,12 @@ const place = "output"
 type Run struct {
 	Text     string
 	Messages int
+	Starts   int
 }
 
 // RunOf joins the output of some trials.
-func RunOf(messages int, trials ...map[string]*launch.Tail) Run {
-	run := Run{Messages: messages}
+func RunOf(messages, starts int, trials ...map[string]*launch.Tail) Run {
+	run := Run{Messages: messages, Starts: starts}
 	for _, trial := range trials {
 		for _, tail := range trial {
 			run.Text += string(*tail) + "\n"
@@ -45,24 +46,35 @@ func (f Filter) Failing(test *labs.Test, first Run, others ...Run) []history.Gap
 // thrownForEach returns an exception that all runs have printed equally often for each of their messages, or "". The
 // errors of a start or of a timer do not follow the number of messages.
 func thrownForEach(first Run, others ...Run) string {
-	counts := make([]map[string]int, len(others)+1)
+	counts := map[string][]int{}
 	runs := append([]Run{first}, others...)
 	for i, run := range runs {
-		counts[i] = map[string]int{}
 		for _, line := range complaints(run.Text) {
-			counts[i][moment.General(line)]++
+			kind := moment.General(line)
+			if counts[kind] == nil {
+				counts[kind] = make([]int, len(runs))
+			}
+			counts[kind][i]++
 		}
 	}
 	for _, line := range complaints(first.Text) {
-		kind := moment.General(line)
-		each := counts[0][kind] / max(1, first.Messages)
-		var printed, expected []int
-		for i, run := range runs {
-			printed, expected = append(printed, counts[i][kind]), append(expected, each*run.Messages)
-		}
-		if thrown().MatchString(line) && slices.Equal(printed, expected) {
+		if thrown().MatchString(line) && followsMessages(counts[moment.General(line)], runs) {
 			return strings.TrimSpace(line)
 		}
 	}
 	return ""
+}
+
+// followsMessages reports whether every message adds the same amount to a run's count. The starts may add to it too,
+// because the code that fails for a message may also run at a start.
+func followsMessages(counts []int, runs []Run) bool {
+	first := runs[0]
+	for perMessage := counts[0] / max(1, first.Messages); perMessage > 0; perMessage-- {
+		perStart := (counts[0] - perMessage*first.Messages) / max(1, first.Starts)
+		fits := func(count int, r Run) bool { return count == perMessage*r.Messages+perStart*r.Starts }
+		if slices.EqualFunc(counts, runs, fits) {
+			return true
+		}
+	}
+	return false
 }

@@ -14,16 +14,19 @@ func TestThrownForEach(t *testing.T) {
 	}{
 		"each message":          {failure, 8, 3, 0, true},
 		"each message twice":    {failure, 16, 6, 0, true},
+		"also at each start":    {failure, 10, 4, 1, true},
+		"often at each start":   {failure, 28, 13, 10, true},
+		"only at each start":    {failure, 16, 8, 8, false},
 		"some messages":         {failure, 4, 0, 0, false},
 		"a timer":               {failure, 8, 8, 0, false},
 		"also without messages": {failure, 8, 3, 1, false},
 		"a field":               {"INFO stored order-17 lastError=None\n", 8, 3, 0, false},
 		"no exception":          {"handled with errors=0\n", 8, 3, 0, false},
 	} {
-		run := func(lines, messages int) Run {
-			return Run{"ERROR cannot reach the metrics server\n" + strings.Repeat(c.line, lines), messages}
+		run := func(lines, messages, starts int) Run {
+			return Run{"ERROR cannot reach the metrics server\n" + strings.Repeat(c.line, lines), messages, starts}
 		}
-		if got := thrownForEach(run(c.ofEight, 8), run(c.ofThree, 3), run(c.idle, 0)); (got != "") != c.want {
+		if got := thrownForEach(run(c.ofEight, 8, 2), run(c.ofThree, 3, 1), run(c.idle, 0, 1)); (got != "") != c.want {
 			t.Errorf("%s: found %q", name, got)
 		}
 	}
