@@ -66,14 +66,16 @@ func thrownForEach(first Run, others ...Run) string {
 }
 
 // followsMessages reports whether every message adds the same amount to a run's count. The starts may add to it too,
-// because the code that fails for a message may also run at a start.
+// because the code that fails for a message may also run at a start. Only runs with different numbers of messages
+// per start can show that.
 func followsMessages(counts []int, runs []Run) bool {
 	first := runs[0]
+	tellsThemApart := func(r Run) bool { return r.Messages*first.Starts != first.Messages*r.Starts }
 	for perMessage := counts[0] / max(1, first.Messages); perMessage > 0; perMessage-- {
 		perStart := (counts[0] - perMessage*first.Messages) / max(1, first.Starts)
 		fits := func(count int, r Run) bool { return count == perMessage*r.Messages+perStart*r.Starts }
 		if slices.EqualFunc(counts, runs, fits) {
-			return true
+			return perStart == 0 || slices.ContainsFunc(runs, tellsThemApart)
 		}
 	}
 	return false

@@ -31,3 +31,10 @@ func TestThrownForEach(t *testing.T) {
 		}
 	}
 }
+
+func TestEqualRunsDoNotBlameMessagesForTheStart(t *testing.T) {
+	run := Run{Text: strings.Repeat("ConnectionRefusedError: metrics\n", 13), Messages: 8, Starts: 1}
+	if got := thrownForEach(run, run); got != "" {
+		t.Errorf("found %q", got)
+	}
+}
