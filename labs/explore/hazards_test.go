@@ -99,6 +99,17 @@ var hazardPrograms = map[string]hazardProgram{
 			}
 		})
 	}},
+	"skips-what-it-has-begun": {fault.Crash, skipped, nil, func(c consumer) {
+		begun := map[string]bool{}
+		c.each(1, func(o order) {
+			if begun[o.id] || storedInTime(o.id) {
+				o.ack()
+			} else {
+				begun[o.id] = true
+				check(o.Reject(true))
+			}
+		})
+	}},
 	"drops-after-a-timeout": {fault.Crash, lost("rejected"), nil, func(c consumer) {
 		c.each(1, func(o order) {
 			if storedInTime(o.id) {
@@ -421,4 +432,11 @@ func TestRejectIsAConditionWithoutAProbe(t *testing.T) {
 	test.Lab.Scenario.Test.Probe = string(labs.ProbeState)
 	test.Setup.Choice = history.Choice{Only: []string{"stall"}}
 	expect(t, test, safe).expectReason(t, "rejected without requeue")
+}
+
+func TestRedeliveryDuringAStallIsExplained(t *testing.T) {
+	t.Parallel()
+	test := newTest(t, "skips-what-it-has-begun")
+	test.Setup.Choice = history.Choice{Only: []string{"stall"}}
+	expect(t, test, notSafe).expectReason(t, "while its first write was still stalled")
 }

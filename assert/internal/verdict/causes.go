@@ -40,6 +40,8 @@ var (
 	skippedStep    = skipped.with("its redelivery was acknowledged without the step %s", "")
 	skippedInBatch = skipped.with("it came in a batch with messages that were already stored, and the batch's write did not store it",
 		"let the write of a batch go on after a duplicate, as an unordered insert or an upsert does")
+	skippedInStall = skipped.with("its redelivery was acknowledged while its first write was still stalled",
+		"acknowledge a redelivery only when the work is committed, and not because another attempt has begun it")
 	rewritten = &cause{
 		word:    "redone",
 		outcome: evidence.Lost,

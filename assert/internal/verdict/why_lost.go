@@ -128,10 +128,13 @@ func (v *view) whyRedeliveryFailed(m *history.Message) (c *cause, detail string)
 	default:
 		return skipped.with("it came again and got its writes, but the result is not the same as without the fault", ""), ""
 	}
-	if m.Work.Began == "" {
-		return skipped, ""
+	switch {
+	case m.Work.Began != "":
+		return skippedAfter, m.Work.Began
+	case v.Trials[m.Trial].Stalled > 0 && again == nil: // it came back before the crash
+		return skippedInStall, ""
 	}
-	return skippedAfter, m.Work.Began
+	return skipped, ""
 }
 
 func writes(s steps.Step) bool { return s.Works() && s.Result == steps.Done }
