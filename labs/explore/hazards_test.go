@@ -102,6 +102,9 @@ var hazardPrograms = map[string]hazardProgram{
 	"skips-what-it-has-begun": {fault.Crash, skipped, nil, func(c consumer) {
 		begun := map[string]bool{}
 		c.each(1, func(o order) {
+			if o.Redelivered {
+				time.Sleep(200 * time.Millisecond) // a back-off, in which the program looks idle
+			}
 			if begun[o.id] || storedInTime(o.id) {
 				o.ack()
 			} else {

@@ -68,6 +68,7 @@ func (w Watcher) linger(ctx context.Context, l *records.Linger, m moment.Moment)
 	w.awaitOthers(ctx, m, l.Least)
 	if t.Fault.Halt.Stall {
 		w.fireTimeouts(ctx, l, m, began)
+		w.awaitRetry(ctx, t, began)
 	}
 	overtakes := func(o moment.Moment) bool { return units.Lasts(o) || o.Verb == moment.Ack }
 	w.with(func(recorder) {
@@ -97,7 +98,6 @@ func (w Watcher) awaitOthers(ctx context.Context, held moment.Moment, least time
 
 // fireTimeouts moves the program's timers ahead until it stops waiting for a held write.
 func (w Watcher) fireTimeouts(ctx context.Context, l *records.Linger, held moment.Moment, since time.Time) {
-	concludes := func(m moment.Moment) bool { return !m.Works() && !m.Arrives() }
 	gaveUp := func(r recorder) bool { return r.By.Ended() || happenedSince(l.Trial.Line, since, concludes) }
 	over := func() bool { return ctx.Err() != nil || ask(w, gaveUp) }
 	for passed := time.Duration(0); passed < timing.LongestStall && !over(); {
@@ -108,6 +108,23 @@ func (w Watcher) fireTimeouts(ctx context.Context, l *records.Linger, held momen
 		timing.Until(ctx, w.ledger.Clock, l.Length.Stall(passed), over)
 		w.awaitOthers(ctx, held, l.Least)
 	}
+}
+
+func concludes(m moment.Moment) bool { return !m.Works() && !m.Arrives() }
+
+// awaitRetry keeps a write held until the program has dealt with the redelivery of a message that it has requeued.
+// Sleeping threads do not show that, because the message may still be on its way.
+func (w Watcher) awaitRetry(ctx context.Context, t *Trial, since time.Time) {
+	by := Read(w.ledger, w.by)
+	w.await(ctx, timing.Reaction, func() bool {
+		var endings []string
+		for _, m := range t.Line {
+			if m.Time.After(since) && concludes(m) {
+				endings = append(endings, m.Verb)
+			}
+		}
+		return by.Ended() || !slices.Equal(endings, []string{moment.Requeue})
+	})
 }
 
 // keepStep delays a change as a fault with two instances demands.
