@@ -60,7 +60,7 @@ func (v *view) whyAcked(t *history.Trial, m *history.Message) (c *cause, detail 
 		return overwritten, ""
 	case m.Ending == history.AckedStopping:
 		return v.whyAckedAtStop(t, m)
-	case m.Redelivered:
+	case m.Redelivered && !v.stoppedAfterEarlyAck(t, m):
 		return v.whyRedeliveryFailed(m)
 	case w.Erred && kind == fault.KillWorker:
 		return workerLost, ""
@@ -109,6 +109,14 @@ func (v *view) finishesBeforeAck() bool {
 // acksFirst reports whether the baseline run has seen the ack before all changes.
 func (v *view) acksFirst() bool {
 	return !v.finishesBeforeAck() && !slices.ContainsFunc(v.Profile.One[:v.Profile.One.Settlement()], moment.Moment.Changes)
+}
+
+// stoppedAfterEarlyAck reports whether a fault has stopped an instance between the ack of a redelivered message
+// and its work. Only a rolling update and a second kill stop the instance that gets a redelivery.
+func (v *view) stoppedAfterEarlyAck(t *history.Trial, m *history.Message) bool {
+	stopsReceiver := t.FaultKind() == fault.Scale || t.Again != ""
+	mayLookDone := m.Work.Began != "" // the program may have skipped the message because of an earlier write
+	return v.acksFirst() && stopsReceiver && !m.Work.Survived && !mayLookDone
 }
 
 // whyRedeliveryFailed is whyAcked for a message that has come again.
