@@ -112,7 +112,7 @@ func (v *view) acksFirst() bool {
 }
 
 // stoppedAfterEarlyAck reports whether a fault has stopped an instance between the ack of a redelivered message
-// and its work. Only a rolling update and a second kill stop the instance that gets a redelivery.
+// and its work. The history does not say why an instance has ended, so the kind of fault stands in for that.
 func (v *view) stoppedAfterEarlyAck(t *history.Trial, m *history.Message) bool {
 	stopsReceiver := t.FaultKind() == fault.Scale || t.Again != ""
 	mayLookDone := m.Work.Began != "" // the program may have skipped the message because of an earlier write
