@@ -28,5 +28,4 @@ cases:
   saga-relay-new-id:
     why: The relay gives a repeated message a new ID. Shipping checks IDs, so an order is shipped twice.
     truth: {verdict: NOT SAFE, hazard: crash, cause: new-id, line: 'saga.py:200'}
-    limit: 2h
     run: BUG=relay-new-id shipped
