@@ -78,23 +78,26 @@ func (l *Launcher) Unmocked() error {
 }
 
 // serveMocks opens the mocks of an instance, and leads its connections there.
-func (l *Launcher) serveMocks(ctx context.Context, t *tracer.Options, i *instance, change func(moment.Moment, []byte)) error {
+func (l *Launcher) serveMocks(ctx context.Context, t *tracer.Options, i *instance, o Options) error {
 	mocks := l.mocks()
 	if mocks == nil {
 		return nil
 	}
 	book := l.mockBook()
-	if isHelper := change == nil; isHelper {
+	if isHelper := o.Change == nil; isHelper {
 		book = &l.book
 	}
 	for _, m := range mocks {
 		s := &mock.Server{Service: m.Service, Answer: m.answer, Mappings: m.mappings, Missed: l.Missed, Book: book, Keys: l.Keys, Certifier: m}
 		s.Before = func(at moment.Moment, data []byte) mock.Fault {
 			return i.exchange(func(thread int) {
-				if at.Thread = thread; change != nil && l.Drained(ctx) == nil {
-					change(at, data)
+				if at.Thread = thread; o.Change != nil && l.Drained(ctx) == nil {
+					o.Change(at, data)
 				}
 			})
+		}
+		if o.Answered != nil {
+			s.After = func(at moment.Moment) { o.Answered(at, nil) }
 		}
 		if err := s.Listen(ctx); err != nil {
 			return err

@@ -147,7 +147,7 @@ func (f *Fence) guideInside(ctx context.Context, t *tracer.Options) (done func()
 	if l.confine(t, i); bound != nil {
 		t.Bound = bound
 	}
-	_ = l.serveMocks(ctx, t, i, nil)
+	_ = l.serveMocks(ctx, t, i, Options{})
 	return i.close
 }
 

@@ -50,6 +50,8 @@ type Server struct {
 	Certifier wire.Certifier
 	// Before is called before a request is carried out. data is the request in plain HTTP or SMTP.
 	Before func(m moment.Moment, data []byte) Fault
+	// After is called when such a request has had its answer, or has lost its connection. It may be nil.
+	After func(m moment.Moment)
 
 	ignored   atomic.Int32            // connections
 	listeners map[string]net.Listener // by scheme
@@ -129,12 +131,15 @@ func (s *Server) exchange(req *http.Request, out io.ReadWriter) bool {
 	body, line := wire.Unzipped(body), req.Method+" "+req.URL.EscapedPath()
 	data := plainText(req, body)
 	reads := req.Method == http.MethodGet || req.Method == http.MethodHead || req.Method == http.MethodOptions
-	fault := s.Before(moment.Moment{Verb: moment.Send, Target: Prefix + s.String(), Text: line}, data)
+	at := moment.Moment{Verb: moment.Send, Target: Prefix + s.String(), Text: line}
+	fault := s.Before(at, data)
 	answer := s.answer(req)
-	switch {
-	case fault == Ignored:
+	if fault == Ignored {
 		s.ignore(out)
 		return false
+	}
+	defer s.answered(at)
+	switch {
 	case fault == Refused:
 		answer = answerOf(req, http.StatusBadRequest, []byte(operation.Refusal))
 	case fault == Unavailable:
@@ -150,6 +155,12 @@ func (s *Server) exchange(req *http.Request, out io.ReadWriter) bool {
 		return false
 	}
 	return answer.Write(out) == nil && !req.Close
+}
+
+func (s *Server) answered(request moment.Moment) {
+	if s.After != nil {
+		s.After(request)
+	}
 }
 
 // ignore returns when the program has hung up.

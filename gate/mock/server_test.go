@@ -41,3 +41,19 @@ func TestRepeatedKeyNeedsTheSameParameters(t *testing.T) {
 		})
 	}
 }
+
+func TestAnAnswerIsReportedOnceItIsWritten(t *testing.T) {
+	for fault, want := range map[Fault]int{None: 1, Unavailable: 1, Reset: 1, Ignored: 0} {
+		var out bytes.Buffer
+		var reports int
+		s := &Server{Book: &Book{}, Before: func(moment.Moment, []byte) Fault { return fault }}
+		s.After = func(m moment.Moment) {
+			if reports++; m.Text != "POST /mails" || out.Len() == 0 && fault != Reset {
+				t.Errorf("fault %d: %q is reported after %d bytes of its answer", fault, m.Text, out.Len())
+			}
+		}
+		if s.exchange(httptest.NewRequest(http.MethodPost, "/mails", nil), &out); reports != want {
+			t.Errorf("fault %d: %d reports, want %d", fault, reports, want)
+		}
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/textproto"
 	"strings"
+	"sync/atomic"
 
 	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
@@ -62,9 +63,16 @@ type mailSession struct {
 	conn   net.Conn
 	from   string
 	to     []string
+	open   atomic.Pointer[moment.Moment] // a mail whose answer the server has yet to write
 }
 
-func (*mailSession) Reset()        {}
+// Reset follows the answer to each mail.
+func (m *mailSession) Reset() {
+	if mail := m.open.Swap(nil); mail != nil {
+		m.server.answered(*mail)
+	}
+}
+
 func (*mailSession) Logout() error { return nil }
 
 func (m *mailSession) Mail(from string, _ *smtp.MailOptions) error {
@@ -86,6 +94,9 @@ func (m *mailSession) Data(r io.Reader) error {
 	// The connection's name keeps the mails apart from HTTP requests to the same host, which need another decoder.
 	at := moment.Moment{Verb: moment.Send, Target: Prefix + s.String(), Text: operation.Mail, Connection: schemeSMTP}
 	fault := s.Before(at, m.dialogue(raw))
+	if fault != Ignored {
+		m.open.Store(&at)
+	}
 	if fault == Unavailable {
 		return &smtp.SMTPError{Code: 451, Message: "try again later"}
 	}

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/emersion/go-sasl"
@@ -40,6 +41,8 @@ func TestMailsAndTheirFaults(t *testing.T) {
 				}
 				return fault
 			}
+			var answers atomic.Int32
+			s.After = func(moment.Moment) { answers.Add(1) }
 			if err := s.Listen(t.Context()); err != nil {
 				t.Fatal(err)
 			}
@@ -53,6 +56,9 @@ func TestMailsAndTheirFaults(t *testing.T) {
 			err = c.SendMail("shop@example.com", []string{"a@example.com", "b@example.com"}, strings.NewReader(mail))
 			s.Close()
 			_ = c.Close()
+			if answers.Load() != 1 {
+				t.Errorf("port %d, fault %d: %d answers were reported, want 1", port, fault, answers.Load())
+			}
 			if rows := s.Book.Rows("mail"); (err == nil) != (fault == None) || strings.Count(strings.Join(rows, ""), "order-4711") != want {
 				t.Errorf("port %d, fault %d: %v, and the rows are %q", port, fault, err, rows)
 			}
