@@ -31,7 +31,6 @@ func (l *loop) visits(c *call) bool {
 	w.Thread, w.Process, w.Descriptor, w.Caller = c.thread, l.threads[c.thread], int(int32(c.arg(0))), v
 	w.FramePointer, w.Goroutine = goRegisters(&c.regs)
 	l.visited[c.thread] = v
-	l.telling++
 	l.visitors.Go(func() {
 		v.written = l.options.Writing(w)
 		l.errand(v.end)
@@ -79,7 +78,6 @@ func (c *call) note() (data []byte) {
 func (v *visit) current() bool { return v.loop.visited[v.write.thread] == v }
 
 func (v *visit) end() {
-	v.loop.telling--
 	switch {
 	case !v.current():
 	case v.loan != nil:

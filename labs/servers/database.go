@@ -68,7 +68,7 @@ type privateDatabase struct {
 	failure atomic.Pointer[error]
 }
 
-func (d *privateDatabase) Start(command, _ string, env []string) (*child.Child, error) {
+func (d *privateDatabase) Start(command, _ string, env []string, _ func(name, title string) bool) (*child.Child, error) {
 	if d.clock == nil || launch.Traceable() != nil {
 		return child.Spawn(command, env)
 	}
