@@ -219,6 +219,9 @@ func (f *Footprint) Age(s Snapshot, untouched []string, calm bool) {
 	}
 }
 
+// Places returns the tables of the footprint.
+func (f *Footprint) Places() []Place { return inOrder(f.parts) }
+
 // Rows counts a message's rows in the tables of the footprint.
 func (f *Footprint) Rows(s Snapshot, number string) int { return s.rows(number, inOrder(f.parts)) }
 

@@ -83,6 +83,16 @@ func (c *changes) add(later *changes) {
 	c.opaque = c.opaque || later.opaque
 }
 
+// addTables treats some tables as if a request had named them.
+func (c *changes) addTables(tables []string) {
+	if c.kind == labs.ProbeRedis { // it has no tables, and its reader finds new keys by itself
+		return
+	}
+	for _, word := range words(strings.ToLower(strings.Join(tables, " ")), "") {
+		c.names[word] = true
+	}
+}
+
 // touch reports whether a request may have changed a table.
 func (c *changes) touch(table string) bool { return c.opaque || c.name(table) }
 

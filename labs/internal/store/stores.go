@@ -36,7 +36,8 @@ type Stores struct {
 
 	reading   sync.Mutex
 	databases map[place]*database
-	firsts    map[string]place // by server
+	firsts    map[string]place    // by server
+	followed  map[string][]string // see Follow; by server
 	files     files
 }
 
@@ -50,7 +51,7 @@ func New(c Config) *Stores {
 	}
 	return &Stores{
 		config: c, logins: map[place]login.Login{}, news: map[place]*changes{}, written: map[string]bool{},
-		databases: map[place]*database{}, firsts: map[string]place{},
+		databases: map[place]*database{}, firsts: map[string]place{}, followed: map[string][]string{},
 		files: files{mentions: c.Mentions, known: map[string]*file{}},
 	}
 }
@@ -94,6 +95,13 @@ func (s *Stores) noteChanges(target string, ops []operation.Operation) {
 			s.news[at].note(o)
 		}
 	}
+}
+
+// Follow has each Read look at a table of a server even if no request names it. A trigger or a producer may write it.
+func (s *Stores) Follow(server, table string) {
+	s.reading.Lock()
+	defer s.reading.Unlock()
+	s.followed[server] = append(s.followed[server], table)
 }
 
 // catchUp hands the latest notes to the readers.
@@ -161,6 +169,7 @@ func (s *Stores) Read(ctx context.Context, thorough bool) ([]Table, []Unread) {
 	r := s.files.read()
 	for due := sorted(s.databases); len(due) > 0; due = due[1:] {
 		at := due[0]
+		s.databases[at].changes.addTables(s.followed[at.target])
 		found := s.databases[at].read(ctx, s.config, thorough)
 		due = append(due, s.addNeighbours(s.databases[at], found.neighbours)...)
 		s.qualify(at, found.tables)

@@ -265,3 +265,13 @@ func TestSeveralMySQLDatabases(t *testing.T) {
 	b.run("INSERT INTO shop.a VALUES (2)")
 	b.shows(true, "a()[n:2]", "shop_used.a", "shop_named.a()[n:1]", "shop_hidden.a()[n:3]")
 }
+
+func TestAFollowedTableIsReadAlthoughNoRequestNamesIt(t *testing.T) {
+	b := newBench(t, labs.ProbePostgres)
+	b.unseen("CREATE TABLE mails (id int PRIMARY KEY); CREATE TABLE users (id int PRIMARY KEY)")
+	b.stores.Follow(b.target, "users")
+	b.run("INSERT INTO mails VALUES (1)")
+	b.shows(false, "mails(1)[id:1]", "users")
+	b.unseen("INSERT INTO users VALUES (2)")
+	b.shows(false, "mails(1)[id:1]", "users(2)[id:2]")
+}

@@ -40,8 +40,12 @@ func Learn(c *Comparer, t *Totals, sc *labs.Scenario, b footprint.Baseline, open
 // Inherit takes over what the comparer of a finished run has learned.
 func (c *Comparer) Inherit(from *Comparer) {
 	c.queue, c.baseline, c.retention.lasted = from.queue, from.baseline, from.retention.lasted
-	if c.baseline != nil {
-		c.usual, c.results = footprint.Learn(*c.baseline), map[string]footprint.Result{}
+	if c.baseline == nil {
+		return
+	}
+	c.usual, c.results = footprint.Learn(*c.baseline), map[string]footprint.Result{}
+	for _, p := range c.usual.Places() {
+		c.Reader.stores.Follow(p.Store, p.Name)
 	}
 }
 
