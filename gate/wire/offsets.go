@@ -29,6 +29,8 @@ type Offsets struct {
 	Overshot atomic.Bool
 	// PollMillis is the longest wait of the latest fetch that a tap has shortened for Settling.
 	PollMillis atomic.Int32
+	// Joins counts the program's requests to join a group.
+	Joins atomic.Int32
 
 	mu         sync.Mutex
 	partitions map[Partition]*partition // that the program has ever read

@@ -60,11 +60,15 @@ func (p *program) join(ctx context.Context, r kmsg.Request, id string) {
 	p.members[id], m.by = m, wire.CallerOf(ctx)
 	switch r := r.(type) {
 	case *kmsg.JoinGroupRequest:
+		p.offsets.Joins.Add(1)
 		leave := kmsg.NewPtrLeaveGroupRequest()
 		leave.Group, leave.MemberID, leave.Members = r.Group, id, []kmsg.LeaveGroupRequestMember{{MemberID: id, InstanceID: r.InstanceID}}
 		m.group, m.leave, m.topics = r.Group, leave, topicsOf(r)
 		m.poll, m.session = millis(max(r.RebalanceTimeoutMillis, r.SessionTimeoutMillis)), millis(r.SessionTimeoutMillis)
 	case *kmsg.ConsumerGroupHeartbeatRequest:
+		if r.MemberEpoch == 0 {
+			p.offsets.Joins.Add(1)
+		}
 		leave := kmsg.NewPtrConsumerGroupHeartbeatRequest()
 		leave.Group, leave.MemberID, leave.MemberEpoch = r.Group, id, leaving
 		m.poll = max(m.poll, millis(r.RebalanceTimeoutMillis)) // only the first heartbeat has the time

@@ -148,6 +148,9 @@ func (o *offsets) PollLength() time.Duration {
 	return time.Duration(o.Protocol.Offsets.PollMillis.Load()) * time.Millisecond
 }
 
+// Joins counts how often the program has joined its group.
+func (o *offsets) Joins() int { return int(o.Protocol.Offsets.Joins.Load()) }
+
 func (o *offsets) Overshot() bool { return o.Protocol.Offsets.Overshot.Load() }
 
 func (o *offsets) LookNew(on bool) {
