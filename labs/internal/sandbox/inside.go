@@ -1,6 +1,7 @@
 package sandbox
 
 import (
+	"context"
 	"net"
 	"slices"
 	"strings"
@@ -43,6 +44,9 @@ func (i inside) Confine(t *tracer.Options) {
 	s, server := i.sandbox, i.sandbox.starting.Load()
 	t.Rules = &confine.Rules{View: i.View(), Server: server != nil, MayAsk: s.mayAsk, Connecting: i.Connecting, Busy: i.Busy, Follow: i.Follow}
 	t.Rules.MayWrite = func(path string) bool {
+		if isCache, allowed := s.Caches.Writes(path); isCache {
+			return allowed
+		}
 		allowed, matters := s.files == nil || s.files.MayWrite(path), !incidental().MatchString(path)
 		if matters && !allowed {
 			s.notes.refuse(path, "it is read-only here, so let the program write below the working folder or $TMPDIR")
@@ -54,6 +58,18 @@ func (i inside) Confine(t *tracer.Options) {
 	if s.files != nil {
 		t.Command, t.Env = s.files.Adapt(t.Command, t.Env)
 	}
+	if server == nil {
+		t.Env = s.Caches.Variables(t.Command, t.Env)
+	}
+}
+
+// KeepCaches ends the start that has filled Config.Caches. No program may be running.
+func (s *Sandbox) KeepCaches(ctx context.Context, killed bool) error {
+	description, err := s.Caches.Keep(ctx, s.files.View(), killed)
+	if description != "" {
+		s.Say("starts", description+"; --no-quick-start turns this off")
+	}
+	return err
 }
 
 var (

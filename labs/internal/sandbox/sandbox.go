@@ -25,6 +25,7 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/sandbox/database"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/files"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/network"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/quickstart"
 	"github.com/mqlab/mqlab/labs/internal/store/connect"
 	"github.com/mqlab/mqlab/labs/probe"
 	"github.com/mqlab/mqlab/labs/servers"
@@ -38,6 +39,8 @@ type Config struct {
 	Patience time.Duration
 	// Brokers may be nil. The caller then passes a broker to Connect, and snapshots leave it out.
 	Brokers *Brokers
+	// Caches shorten the starts of the programs, and may be nil. The caller closes them.
+	Caches *quickstart.Caches
 	// MovesPorts gives a program free ports instead of those that it asks for, because it also runs in other sandboxes.
 	MovesPorts bool
 	// Note gets each line for the user once, from any goroutine. It may be nil.
