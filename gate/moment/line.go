@@ -53,6 +53,17 @@ func (l Line) Duration() time.Duration {
 	return 0
 }
 
+// WorkSince returns the time from a position to the last moment of the program's own work, or 0 for the position -1.
+// A logout, a ping or a periodic job may come at any later time, and so does not count.
+func (l Line) WorkSince(position int) time.Duration {
+	for i := len(l) - 1; position >= 0 && i > position; i-- {
+		if m := l[i]; !m.Upkeep && !m.Background {
+			return m.Time.Sub(l[position].Time)
+		}
+	}
+	return 0
+}
+
 // LongestPause returns the moment that starts the longest pause before the last ack or answer,
 // or in the whole line if there is neither.
 func (l Line) LongestPause() (after int, pause time.Duration) {

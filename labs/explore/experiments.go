@@ -82,7 +82,7 @@ func (d *driver) drive(ctx context.Context, box *sandbox.Sandbox, earlier *isola
 	}
 	measured := earlier != nil && earlier.Ledger.HasMessages()
 	t.Progress = func(p Progress) {
-		if p.Phase == Warning || p.Phase == Waiting && !measured {
+		if p.Phase == Warning || p.Phase == Waiting {
 			d.test.Progress(p)
 		}
 	}
@@ -113,7 +113,7 @@ func compareFirst(test *labs.Test) {
 
 func (p *parts) forRun(e *Engine) *isolated.Engine {
 	x := p.scheduler
-	x.World.Experiment = true
+	x.World.Experiment, p.injector.FixedTraffic = true, true
 	return &isolated.Engine{
 		Scenario: e.Scenario, Setup: p.setup, Profile: p.profile, Course: p.course, Hide: p.hide, Ledger: p.ledger, Source: e.Source,
 		Clock: p.clock, Loop: p.loop, Supervisor: p.supervisor, Comparer: p.comparer, Prober: p.prober, Totals: p.totals,

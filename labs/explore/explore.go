@@ -28,6 +28,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/internal/progress"
 	"github.com/mqlab/mqlab/labs/explore/internal/read"
 	"github.com/mqlab/mqlab/labs/explore/internal/state"
+	"github.com/mqlab/mqlab/labs/explore/internal/wait"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -104,6 +105,7 @@ const (
 	UsersQueue    = progress.UsersQueue
 	Injecting     = progress.Injecting
 	Injected      = progress.Injected
+	Suspected     = progress.Suspected
 	LastLook      = progress.LastLook
 	Sweeping      = progress.Sweeping
 	Waiting       = progress.Waiting
@@ -156,7 +158,7 @@ func (e *Engine) Run(ctx context.Context) (*Result, error) {
 		}
 	}
 	h.Course.Copies = p.close(limited)
-	h.Waits = p.loop.Waits()
+	h.Waits = wait.Explain(p.loop.Waits(), p.profile)
 	result.Output = p.recorder.Finish(h, e.Clock.Now())
 	p.ledger.With(func(r *ledger.Records) {
 		result.evidence = propose.Evidence{Leads: r.Leads, Numbers: read.Numbers(r.Trials[0].Messages)}

@@ -12,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/internal/experiment"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/quickstart"
 	"github.com/mqlab/mqlab/labs/servers"
 )
 
@@ -22,8 +23,15 @@ const Sandboxed Phase = "sandbox"
 func (t *Test) performInSandbox(ctx context.Context, command []string, reserve func(int64) (int64, error)) (_ *Result, err error) {
 	sc, began := t.Lab.Scenario, time.Now()
 	t.Progress = oneAtATime(t.Progress)
+	var caches *quickstart.Caches
+	if t.experiments() && !sc.Test.NoQuickStart {
+		if caches, err = quickstart.New(); err != nil {
+			return nil, err
+		}
+	}
+	defer func() { err = errors.Join(err, caches.Close()) }()
 	box, err := sandbox.Open(ctx, sandbox.Config{
-		Test: sc.Test, Seed: sc.Seed, Login: t.Protocol.Login, Patience: patienceOf(&sc), Brokers: t.brokers(),
+		Test: sc.Test, Seed: sc.Seed, Login: t.Protocol.Login, Patience: patienceOf(&sc), Brokers: t.brokers(), Caches: caches,
 		Note: func(line string) { t.Progress(Progress{Phase: Sandboxed, Name: line}) },
 	})
 	if err != nil {

@@ -161,6 +161,10 @@ type Wait struct {
 	Took    time.Duration `json:"took"` // in real time
 	Skips   int           `json:"skips,omitempty"`
 	Skipped time.Duration `json:"skipped,omitempty"`
+	// Idle is the part of Took that was spent in long pauses, in which the program was at rest and no time skipped.
+	Idle time.Duration `json:"idle,omitempty"`
+	// WhyIdle says why no time could skip in them, if there is a reason.
+	WhyIdle string `json:"whyIdle,omitempty"`
 }
 
 // Averted explains Course.Averted to the user.

@@ -29,12 +29,9 @@ func (w worker) malformed() []Fault {
 	return w.consumer.malformed()
 }
 
-// AfterTheWork returns the time from the last change of a job to its last moment.
+// AfterTheWork returns the time from the last change of a job to its last step, which is mostly the ack.
 func AfterTheWork(p *history.Profile) time.Duration {
-	if i := choose.EndOfWork(p, p.One); i >= 0 {
-		return p.One[len(p.One)-1].Time.Sub(p.One[i].Time)
-	}
-	return 0
+	return p.One.WorkSince(choose.EndOfWork(p, p.One))
 }
 
 // afterLastChange returns a crash right behind the work of a job. The line lacks an ack that looks like a poll.

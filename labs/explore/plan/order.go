@@ -37,6 +37,12 @@ func Early(p *history.Profile, faults []Fault) []Fault {
 	return slices.Concat(samples, firstOf(faults, ofKind(fault.Scale, fault.Twin)), errors, fresh, connection, plain)
 }
 
+// ErrorAndRace returns the first error of a database and the first fault with two healthy instances.
+func ErrorAndRace(faults []Fault) []Fault {
+	brief := allOf(faults, func(f Fault) bool { return !f.Halt.Kind().Lingers() })
+	return append(firstOf(brief, ofHazard(fault.Errors)), firstOf(faults, ofKind(fault.Scale, fault.Twin))...)
+}
+
 func needsNewInstance(p *history.Profile, f Fault) bool {
 	if f.Fresh {
 		return true

@@ -62,3 +62,13 @@ func TestEachFaultIsInOnePart(t *testing.T) {
 		}
 	}
 }
+
+func TestErrorAndRaceLeavesOutWhatLasts(t *testing.T) {
+	var faults []Fault
+	for _, kind := range []*fault.Kind{fault.Kill, fault.LongOutage, fault.Pause, fault.Scale, fault.FailWrite, fault.Twin, fault.LoseAnswer} {
+		faults = append(faults, Fault{Injection: of(kind, string(kind.ID))})
+	}
+	if got := ErrorAndRace(faults); len(got) != 2 || got[0].Halt.Kind() != fault.FailWrite || got[1].Halt.Kind() != fault.Scale {
+		t.Errorf("got %+v", got)
+	}
+}

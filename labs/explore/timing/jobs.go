@@ -50,6 +50,8 @@ const (
 	// the time to answer before a request times out.
 	Hurry      = time.Second
 	HurryEvery = 40 * time.Millisecond
+	// LongestHandshake bounds the wait for the first answer on a connection. A fault may withhold that answer.
+	LongestHandshake = slack * Reaction
 	// ServersReact bounds the wait for the servers after a skip. A server may never sleep.
 	ServersReact = 100 * time.Millisecond
 )
@@ -119,21 +121,21 @@ func Overrun(p *history.Profile, renews bool) time.Duration {
 
 // Linger returns the time in which a worker would come from its first change to the end of its job.
 func Linger(p *history.Profile) time.Duration {
-	for _, m := range p.One {
-		if m.Changes() {
-			return LeastQuiet + slack*p.One[len(p.One)-1].Time.Sub(m.Time)
-		}
-	}
-	return LeastQuiet
+	return LeastQuiet + slack*p.One.WorkSince(firstChange(p))
 }
 
-// jobTime returns the time from the delivery of a job to its last moment.
-func jobTime(p *history.Profile) time.Duration {
-	if len(p.One) == 0 {
-		return 0
+// firstChange returns a position in the line of a job, or -1.
+func firstChange(p *history.Profile) int {
+	for i, m := range p.One {
+		if m.Changes() {
+			return i
+		}
 	}
-	return p.One[len(p.One)-1].Time.Sub(p.One[0].Time)
+	return -1
 }
+
+// jobTime returns the time from the delivery of a job to the end of its work.
+func jobTime(p *history.Profile) time.Duration { return p.One.WorkSince(0) }
 
 // OfWorker returns the window for the worker of a job queue. fetched is the time from the latest
 // delivery to the latest movement. A job that is done may be running a second time, and a skip

@@ -152,6 +152,8 @@ const (
 	backlogTime  = time.Second
 	leastBacklog = 3
 	mostBacklog  = 3 * Several
+	// FullBacklog bounds the messages that wait for two instances in the sandbox.
+	FullBacklog = mostBacklog + Several
 	// RefillRate speeds the traffic up while a backlog shrinks. The measured pace of the handler is rough.
 	RefillRate = 3
 	// refillTime is the time in which traffic makes a backlog.

@@ -128,6 +128,15 @@ func Backlog(p *history.Profile) (messages int, slowdown time.Duration) {
 	return messages, (Interval(p) - perMessage(p)) / time.Duration(max(1, changes))
 }
 
+// Traffic rounds the messages for two instances up to one of a few sizes, so that their runs share a reference.
+func Traffic(sent int) int {
+	size := 2 * FullBacklog
+	for size < sent {
+		size *= 2
+	}
+	return min(size, MostTraffic)
+}
+
 // Turn returns the time in which a handler that has a message makes its checks and its writes.
 func Turn(p *history.Profile) time.Duration { return NextStep + slack*p.Handling().Duration() }
 

@@ -274,6 +274,7 @@ func (f *testFlags) lab() *labs.Lab {
 			Copies:       f.copies,
 			Wait:         source.Duration(f.wait),
 			RealTime:     f.realTime,
+			NoQuickStart: f.noQuickStart,
 			Disposable:   f.disposable,
 			Partitions:   f.partitions,
 			Ordered:      f.ordered,

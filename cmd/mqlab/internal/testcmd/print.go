@@ -5,7 +5,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
@@ -13,7 +12,6 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
-	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -33,7 +31,8 @@ func describeSpent(s history.Spent) string {
 		s.Starts.Seconds(), s.Work.Seconds(), s.Waits.Seconds(), s.Looks.Seconds())
 }
 
-// describeWaits returns a line for each reason for which the engine has waited noticeably.
+// describeWaits returns a line for each reason for which the engine has waited noticeably, and then for each
+// reason for which it has left the program idle for long.
 func describeWaits(waits []history.Wait) (lines []string) {
 	for _, w := range waits {
 		if w.Took < time.Second/10 {
@@ -45,113 +44,13 @@ func describeWaits(waits []history.Wait) (lines []string) {
 		}
 		lines = append(lines, line)
 	}
-	return lines
-}
-
-// showProgress shows what a test is doing on the last line of a terminal, and prints its notes.
-func (a *Tester) showProgress(p explore.Progress) {
-	if p.Phase != explore.Sandboxed {
-		a.Status(statusOf(p))
-	}
-	a.noteProgress(p)
-}
-
-func statusOf(p explore.Progress) string {
-	left := max(time.Second, p.Left.Round(time.Second))
-	switch p.Phase {
-	case explore.AwaitingGroup:
-		return "waiting for other consumers to leave the group"
-	case explore.Waiting:
-		return "waiting for " + p.Name
-	case explore.Baseline:
-		return "baseline run"
-	case explore.Injecting:
-		if p.Left == 0 {
-			return fmt.Sprintf("fault %d/%d: %s", p.Number, p.Planned, p.Name)
+	for _, w := range waits {
+		if w.Idle > 0 {
+			line := fmt.Sprintf("%7.1f s idle in real time, waiting for %s: %s", w.Idle.Seconds(), w.For, w.WhyIdle)
+			lines = append(lines, strings.TrimSuffix(line, ": "))
 		}
-		return fmt.Sprintf("fault %d/%d, about %s left: %s", p.Number, p.Planned, left, p.Name)
-	case explore.LastLook:
-		return "final check"
-	case explore.Sweeping:
-		return fmt.Sprintf("final check, about %s left: a background worker may take up unfinished work", left)
-	case explore.Locating:
-		return "finding the source lines"
-	case explore.Repeating:
-		return "repeating: " + p.Name
 	}
-	return ""
-}
-
-// noteProgress prints the progress that is worth a line of its own.
-func (a *Tester) noteProgress(p explore.Progress) {
-	switch {
-	case p.Phase == explore.AwaitingTurn:
-		a.Note("waiting for another test of %s to end", p.Name)
-	case p.Phase == explore.Sandboxed:
-		a.noteSandbox(p.Name)
-	case p.Phase == explore.Warning:
-		a.Note("warning: %s", p.Name)
-	case p.Phase == explore.UsersQueue:
-		a.Note("warning: the jobs come from %s, which mqlab has not started. The worker takes all jobs there, "+
-			"and the test waits in real time. --server is safer and faster", p.Name)
-	case p.Finding.Fails():
-		a.Note("  %s: %s", p.Finding.Fault, outcomeOf(p))
-	}
-}
-
-// progressLog is showProgress for a pipe, which gets a single line for each fault, at its end.
-type progressLog struct {
-	*Tester
-	mu     sync.Mutex
-	latest explore.Progress // the beginning of a fault
-	ended  int
-}
-
-func (l *progressLog) add(p explore.Progress) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if p.Phase != explore.Sandboxed && p.Phase != explore.Warning {
-		l.Doing(statusOf(p))
-	}
-	switch p.Phase {
-	case explore.Injecting:
-		l.latest = p
-	case explore.Injected:
-		l.ended++
-		fault := l.latest
-		fault.Phase, fault.Name, fault.Number, fault.Planned = explore.Injecting, p.Finding.Fault, l.ended, max(l.ended, fault.Planned)
-		l.Note("%s: %s", statusOf(fault), outcomeOf(p))
-	case explore.Baseline, explore.LastLook, explore.Repeating, explore.Locating:
-		l.Note("%s", statusOf(p))
-	default:
-		l.noteProgress(p)
-	}
-}
-
-// outcomeOf describes the finding of a fault that has just ended.
-func outcomeOf(p explore.Progress) string {
-	switch {
-	case p.Finding.Fails() && p.Final:
-		return p.Finding.Brief()
-	case p.Finding.Defective() && p.Final:
-		return "safe only if " + p.Finding.Condition
-	case p.Finding.Outcome == evidence.Once:
-		return "ok"
-	}
-	return soFar(&p.Finding)
-}
-
-// soFar describes a provisional finding.
-func soFar(f *evidence.Finding) string {
-	switch lost := f.With(evidence.Lost); {
-	case f.Outcome == "":
-		return "tried"
-	case f.Outcome == evidence.Lost && lost != nil:
-		return lost[0] + " is not done yet"
-	case f.Cause == assert.CauseEventRepeated:
-		return "an event was repeated"
-	}
-	return string(f.Outcome)
+	return lines
 }
 
 // endedAtFailedRun reports whether the clues are those of a run that has ended the test.

@@ -25,7 +25,7 @@ type requestFlags struct {
 	reach, keyNames        []string
 	outage, wait           time.Duration
 	realTime, disposable   bool
-	sandbox                bool
+	sandbox, noQuickStart  bool
 	copies                 []string
 }
 
@@ -52,6 +52,8 @@ func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
 	s.StringArrayVar(&r.copies, "copy", nil, "copy the database or schema registry at `URL` into the sandbox, with the login in that URL (default: the program's own, if it is on this machine)")
 	s.DurationVar(&r.wait, "wait", 0, "how long the program gets to settle (default: 10m of skipped time; for a missing job 24h, or 2m of real time)")
 	s.BoolVar(&r.realTime, "real-time", false, "never skip time")
+	s.BoolVar(&r.noQuickStart, "no-quick-start", false,
+		"in the sandbox, give the JVM no quick-start flags, and keep no compiled code of the JVM, Python or Node between starts")
 	s.BoolVar(&r.disposable, "disposable", false,
 		"the program's databases and files exist only for the test, so do not protect the data that they held before it")
 	s.StringVar(&r.setup, "setup", "", "run `COMMAND` once, when the servers are up and before the program starts")

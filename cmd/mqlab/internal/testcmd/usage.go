@@ -31,7 +31,7 @@ func allFlags() []flagGroup {
 		{"Your deployment", "instances stop stop-signal stop-grace"},
 		{"Which faults run", "dry all fail-writes only skip fail-fast budget split"},
 		{"Which failures count", "strict allow accept"},
-		{"Time", "parallel timeout wait settle outage real-time"},
+		{"Time", "parallel timeout wait settle outage real-time no-quick-start"},
 		{"Output", "verbose report json junit sarif code no-lines runs help-all"},
 		{"Saved tests", "config name shard"},
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/internal/loop"
 	"github.com/mqlab/mqlab/labs/explore/internal/read"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -93,10 +94,16 @@ func (p *Profiler) watch(ctx context.Context, doubts moment.Line, limit time.Dur
 		switch {
 		case len(doubts) == 0:
 			return loop.Stop()
-		case p.Course.Stage == history.Baseline, now.Nudged >= limit:
+		case p.Course.Stage == history.Baseline:
 			return loop.Sleep()
+		case now.Nudged < limit:
+			return loop.Hurry(clock.NextTimer, timing.Promptly)
+		case !now.Clock.InStep:
+			return loop.Sleep()
+		case now.Passed >= limit:
+			return loop.Stop()
 		}
-		return loop.Hurry(clock.NextTimer, timing.Promptly)
+		return loop.Hurry(clock.Shortcut, timing.Hurry).After(timing.HurryEvery) // for a timer that reads the time of day
 	}
 	// The next wait reports an ended context.
 	_, _ = p.Loop.Run(ctx, loop.Goal{Why: "the polls of the idle program", Limit: limit, Update: update, Next: next})
@@ -111,6 +118,9 @@ func (p *Profiler) attribute() {
 	one, many := units.Attribute(p.Profile.One, p.Profile.Habits), units.Attribute(p.Profile.Many, p.Profile.Habits)
 	p.Profile.One = units.Order(p.background.periodic.mark(one, 1))
 	p.Profile.Many = p.WithoutPeriodicJobs(many)
+	if p.Profile.Source.Jobs {
+		p.Profile.Lag = plan.AfterTheWork(p.Profile)
+	}
 }
 
 // WithoutPeriodicJobs marks the periodic jobs of a line as background.

@@ -167,6 +167,7 @@ func (p *Profiler) meetQueue(ctx context.Context, w timing.Window) (err error) {
 	if !p.goesOn(err) {
 		return err
 	}
+	p.Profile.One = trimEnd(p.Profile.One, isIncidental) // polls and acks cannot be told apart yet
 	p.Ledger.With((*ledger.Records).WatchWorker)
 	if _, err = p.Feeder.Await(ctx, timing.Window{Watch: true}, p.trial); err != nil {
 		return err
@@ -177,6 +178,8 @@ func (p *Profiler) meetQueue(ctx context.Context, w timing.Window) (err error) {
 	}
 	return nil
 }
+
+func isIncidental(m moment.Moment) bool { return m.Chore || m.Upkeep }
 
 // open sends the first message alone, and follows it through the stores. A burst could damage the data, and that
 // damage would then pass for the usual work.

@@ -49,11 +49,22 @@ func (p *Profiler) sample(ctx context.Context, count int, w timing.Window) (line
 		p.Profile.Process.Threads = r.Threads
 		line = plan.Seamless(p.trial.Line)
 	})
+	if p.Profile.Source.Jobs { // no ack ends the line, and a pool may log out much later
+		line = trimEnd(line, func(m moment.Moment) bool { return m.Upkeep })
+	}
 	if err != nil {
 		return line, err
 	}
 	p.Prober.CheckLogs(ctx, line)
 	return line, p.Totals.Close(ctx, p.trial, false)
+}
+
+// trimEnd drops the moments at the end of a line that meet a condition.
+func trimEnd(l moment.Line, drop func(moment.Moment) bool) moment.Line {
+	for len(l) > 0 && drop(l[len(l)-1]) {
+		l = l[:len(l)-1]
+	}
+	return l
 }
 
 func (p *Profiler) showsLags(count int) bool {

@@ -56,6 +56,7 @@ type Clock struct {
 	skipped, nudged atomic.Int64
 	stallSkips      atomic.Bool // the time of day may skip in a stall, as of the latest call to Facts
 	leases          leases
+	shortening      int // the calls to ShortenPolls that are still in force
 	slowTimer       bool
 	declined        bool
 	staysAhead      bool
@@ -147,8 +148,10 @@ func (c *Clock) LongestWait(skips bool) time.Duration {
 // message or start, after which it begins its next long poll.
 func (c *Clock) ShortenPolls() (restore func()) {
 	skips := c.Facts().WallMoves
+	c.shortening++
 	c.Ledger.With(func(r *ledger.Records) { r.Clocks.Settling = skips })
 	return func() {
-		c.Ledger.With(func(r *ledger.Records) { r.Clocks.Settling = skips && c.slowTimer })
+		c.shortening--
+		c.Ledger.With(func(r *ledger.Records) { r.Clocks.Settling = skips && (c.slowTimer || c.shortening > 0) })
 	}
 }

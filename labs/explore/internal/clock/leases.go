@@ -26,7 +26,7 @@ const (
 	shortestCut = 2 * time.Second
 	// longestCut is the longest skip that an idle program's leases cut short. Longer ones come only after ten
 	// minutes, in the wait for a job that may stay away for a day.
-	longestCut = timing.SweeperWait / 4
+	longestCut = timing.LongestEarlySkip
 )
 
 // Hold describes a handler that is held up. Any recurring request of its instance may renew its lease.

@@ -13,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
+	"github.com/mqlab/mqlab/labs/explore/internal/progress"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/outcome"
@@ -116,12 +117,13 @@ func TestAnExtraRowWithoutANumberJoinsTheMessageThatWasDoneAgain(t *testing.T) {
 func TestTimeLeftEndsWithTheBudget(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
-	r := &runner{test: new(Test), slots: make(chan struct{}, 2), began: now.Add(-time.Minute), ended: 2}
-	if left := r.left(now, 40); left < 19*time.Minute {
+	faults := make([]plan.Fault, 40)
+	r := &runner{test: new(Test), tally: tally{began: now.Add(-time.Minute), expected: faults, ended: faults[:2]}}
+	if left := r.progress(progress.Injecting, "").Left; left < 19*time.Minute {
 		t.Errorf("38 faults of 30s each have %s left", left)
 	}
 	r.test.Deadline = now.Add(3 * time.Minute)
-	if left := r.left(now, 40); left != 3*time.Minute {
+	if left := r.progress(progress.Injecting, "").Left; left > 3*time.Minute || left < 2*time.Minute {
 		t.Errorf("%s are left of a budget that ends in 3m", left)
 	}
 }

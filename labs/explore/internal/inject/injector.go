@@ -44,25 +44,28 @@ type Reference interface {
 
 // Injector injects one fault after another.
 type Injector struct {
-	World      World
-	Reference  Reference
-	Outage     time.Duration // the user's choice, or 0
-	Patience   time.Duration
-	Setup      *history.Setup
-	Profile    *history.Profile
-	Course     *history.Course
-	Progress   *progress.Reporter
-	Clock      *clock.Clock
-	Loop       *loop.Loop
-	Ledger     *ledger.Ledger
-	Source     sources.Source
-	Supervisor *instance.Supervisor
-	Prober     *state.Prober
-	Comparer   *state.Comparer
-	Client     *request.Client
-	Waiter     *wait.Waiter
-	Feeder     *feed.Feeder
-	Recorder   *record.Recorder
+	World     World
+	Reference Reference
+	Outage    time.Duration // the user's choice, or 0
+	Patience  time.Duration
+	// FixedTraffic keeps the load of the machine from deciding how many messages two instances get. Each other number
+	// would need references of its own.
+	FixedTraffic bool
+	Setup        *history.Setup
+	Profile      *history.Profile
+	Course       *history.Course
+	Progress     *progress.Reporter
+	Clock        *clock.Clock
+	Loop         *loop.Loop
+	Ledger       *ledger.Ledger
+	Source       sources.Source
+	Supervisor   *instance.Supervisor
+	Prober       *state.Prober
+	Comparer     *state.Comparer
+	Client       *request.Client
+	Waiter       *wait.Waiter
+	Feeder       *feed.Feeder
+	Recorder     *record.Recorder
 
 	race     atomic.Pointer[pollerRace]
 	stalled  []fault.Hazard // see plan.Situation

@@ -6,8 +6,10 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/mqlab/mqlab/labs/explore/internal/clock"
 	"github.com/mqlab/mqlab/labs/explore/internal/loop"
 	"github.com/mqlab/mqlab/labs/explore/internal/read"
+	"github.com/mqlab/mqlab/labs/explore/internal/wait"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 )
@@ -16,8 +18,8 @@ import (
 // lock or a blocking client may keep the awaited event from coming.
 
 const (
-	forTurn   = "the turn of a second handler"
-	forSecond = "a second instance"
+	forTurn   = wait.ForTurn
+	forSecond = wait.ForSecond
 )
 
 // until waits for a condition on the ledger's records.
@@ -71,11 +73,18 @@ func (a *attempt) Overtake(ctx context.Context) error {
 	if unmeasured := contact.Cuts == 1; unmeasured {
 		limit = timing.Reconnect(timing.ShortPatience(a.Profile))
 	}
-	a.until(ctx, "the program to reconnect", limit, func() bool {
+	next := func(now loop.State) loop.Action {
 		_, alone := held.Process.Idle()
-		cannotReconnect := alone || held.Ended()
-		return cannotReconnect || a.redelivered()
-	})
+		switch cannotReconnect := alone || held.Ended(); {
+		case cannotReconnect, a.holds(a.redelivered):
+			return loop.Stop()
+		case now.Elapsed < timing.Reaction, !now.Clock.InStep, !now.Clock.MovesBroker(clock.Shortcut):
+			return loop.Sleep()
+		}
+		return loop.Hurry(clock.Shortcut, timing.Hurry).After(timing.HurryEvery) // through a back-off
+	}
+	// The next wait reports an error.
+	_, _ = a.Loop.Run(ctx, loop.Goal{Why: wait.ForReconnect, Within: limit, Held: held.ID, Next: next})
 	if a.holds(a.redelivered) {
 		a.awaitTurn(ctx, a.acknowledged)
 	}

@@ -104,7 +104,24 @@ func (a *attempt) Scale(ctx context.Context) error {
 	if err := a.leaveAmidTraffic(ctx, first); err != nil {
 		return err
 	}
+	return a.roundUpTraffic(ctx)
+}
+
+// roundUpTraffic sends the rest of the fault's messages, and ends it. With --send, the extra messages would take too long.
+func (a *attempt) roundUpTraffic(ctx context.Context) error {
+	if sent := len(a.trial.Messages); a.FixedTraffic && !a.Setup.ByCommand {
+		for lane := sent; lane < timing.Traffic(sent); lane++ {
+			if err := a.Feeder.Send(ctx, a.trial, lane); err != nil {
+				return err
+			}
+		}
+	}
 	return a.dismiss(ctx, 0)
+}
+
+// backlogIsFull reports whether further messages would only wait. A busy machine thus gets no more traffic than an idle one.
+func (a *attempt) backlogIsFull() bool {
+	return a.FixedTraffic && read.Locked(a.Ledger, a.trial.Untouched) >= timing.FullBacklog
 }
 
 // leaveAmidTraffic stops the first instance. For a program that does not handle the signal, that is a crash, so it comes
@@ -145,7 +162,7 @@ func (a *attempt) traffic(ctx context.Context, limit time.Duration, condition fu
 			return nil
 		}
 		sent, ticks = now.Elapsed, now.Skips+1
-		if len(t.Messages) >= timing.MostTraffic {
+		if len(t.Messages) >= timing.MostTraffic || a.backlogIsFull() {
 			return nil
 		}
 		return a.Feeder.Send(ctx, t, len(t.Messages))

@@ -29,19 +29,27 @@ func FirstStart(ctx context.Context, r *Run) error {
 // Survey learns the program's pace, its timers and its events. It also learns a footprint, which only tells the waits
 // whether a message seems to be done.
 func Survey(ctx context.Context, r *Run) error {
-	steps := []func(context.Context) error{r.Profiler.Run, r.Learner.Watch, r.checkProbes, r.Profiler.LearnEvents, r.Learner.StartAgain}
+	steps := []func(context.Context) error{r.Profiler.Run, r.Learner.Watch, r.checkProbes, r.Profiler.LearnEvents, r.shortenPolls, r.Learner.StartAgain}
 	if r.Scenario.Supply() > 0 {
-		steps = []func(context.Context) error{r.Profiler.RunSingle, r.checkProbes}
+		steps = []func(context.Context) error{r.shortenPolls, r.Profiler.RunSingle, r.checkProbes}
 	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil || r.faultless().Stall != nil {
 			return err
 		}
 	}
-	if len(r.Setup.Probes) > 1 {
-		return nil
+	if len(r.Setup.Probes) == 1 {
+		if err := r.Learner.RequireFinishedAttempt(); err != nil {
+			return err
+		}
 	}
-	return r.Learner.RequireFinishedAttempt()
+	return r.Waiter.LearnLongestSkip(ctx)
+}
+
+// shortenPolls lasts for the rest of the run.
+func (r *Run) shortenPolls(context.Context) error {
+	r.Clock.ShortenPolls()
+	return nil
 }
 
 // checkProbes finds the probes that show the work only while the program is down, or after its next start.
@@ -186,6 +194,7 @@ func (r *Run) conclude(ctx context.Context, restart bool) (err error) {
 	if r.Course.Stuck {
 		return r.Prober.LookAtLast(ctx)
 	}
+	defer r.Waiter.SetPace(r.result.Pace)()
 	settle := r.InPlace.Settle
 	if restart || r.Profile.Guesses.Deferred {
 		settle = r.InPlace.LastLook

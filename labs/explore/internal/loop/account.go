@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -14,6 +15,35 @@ type account struct {
 	waits   map[string]history.Wait
 	current string // empty outside the loop
 	since   time.Time
+	pause   pause
+}
+
+// pause is a stretch of real time in which no time skips, no message moves, and the program and its servers are idle.
+type pause struct {
+	began, checked time.Time
+	booked         time.Duration
+	awake          bool // at the latest check
+}
+
+// watchPause books the part of a long pause that has passed since the latest call. moved is when a message last
+// moved. A timer may wake the program for a moment, so only two such checks in a row end the pause.
+func (a *account) watchPause(now, moved time.Time, awake func() bool) {
+	p := &a.pause
+	if moved.After(p.began) {
+		*p = pause{began: moved, checked: moved}
+	}
+	if now.Sub(p.checked) < timing.Promptly {
+		return
+	}
+	wasAwake, away := p.awake, now.Sub(p.checked) > timing.Reaction // the engine was busy outside the loop
+	p.checked, p.awake = now, awake()
+	if away || wasAwake && p.awake {
+		*p = pause{began: now, checked: now, awake: p.awake}
+	} else if length := now.Sub(p.began); length > timing.IdleWait {
+		w := a.waits[a.current]
+		w.Idle, p.booked = w.Idle+length-p.booked, length
+		a.waits[a.current] = w
+	}
 }
 
 // switchTo books the time so far, and returns its reason.
@@ -30,7 +60,8 @@ func (a *account) switchTo(why string, now time.Time) (previous string) {
 	return previous
 }
 
-func (a *account) addSkip(d time.Duration) {
+func (a *account) addSkip(d time.Duration, now time.Time) {
+	a.pause = pause{began: now, checked: now}
 	w := a.waits[a.current]
 	w.Skips, w.Skipped = w.Skips+1, w.Skipped+d
 	a.waits[a.current] = w

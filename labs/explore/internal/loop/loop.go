@@ -55,6 +55,7 @@ type run struct {
 	wall     time.Time // began, on the program's clock
 	meter    rest.Meter
 	sampled  time.Time       // when the latest sample began
+	skipped  time.Time       // when the latest skip began
 	watching time.Time       // since when the loop has been waiting for rest
 	exit     <-chan struct{} // of the latest instance, while it runs
 	ranAhead bool
@@ -73,6 +74,7 @@ func (l *Loop) Run(ctx context.Context, g Goal) (Result, error) {
 		if err := l.update(ctx, r); err != nil {
 			return Result{State: r.state}, err
 		}
+		l.account.watchPause(r.state.Now, r.state.Silence.Began, l.anyAwake)
 		a := next(r.state, g)
 		if a.verb == stop {
 			return Result{r.state, a.reason}, nil
@@ -85,6 +87,8 @@ func (l *Loop) Run(ctx context.Context, g Goal) (Result, error) {
 		}
 	}
 }
+
+func (l *Loop) anyAwake() bool { return l.sampler.awake() || !l.clock.AllAsleep() }
 
 func (l *Loop) update(ctx context.Context, r *run) error {
 	l.observe(r)
@@ -104,7 +108,7 @@ func (l *Loop) observe(r *run) {
 			s.Silence, r.meter = Silence{Began: records.Moved}, rest.Meter{}
 		}
 		s.Ended, r.exit = records.Latest().Ended(), records.Latest().Process.Done()
-		struck = records.Current.JustStruck()
+		struck, s.Handshaking = records.Current.JustStruck(), records.Handshaking()
 	})
 	s.Now, s.Clock = l.clock.Now(), l.clock.Facts()
 	s.Elapsed, s.Passed, s.Silence.Real = s.Now.Sub(r.began), l.clock.Wall().Sub(r.wall), s.Now.Sub(s.Silence.Began)
@@ -115,7 +119,7 @@ func (l *Loop) observe(r *run) {
 	s.Restless = r.unrest() >= r.patience()
 	reacted := s.Calm() || struck
 	if s.Reacting && reacted {
-		s.Reacting, s.LastSkip = false, s.Now
+		s.Reacting, s.LastSkip, s.Reaction = false, s.Now, s.Now.Sub(r.skipped)
 	}
 }
 
@@ -186,18 +190,18 @@ func (l *Loop) hasWoken(r *run, a Action) bool {
 // skip is the only place where a wait moves the clock.
 func (l *Loop) skip(ctx context.Context, r *run, a Action) error {
 	s := &r.state
-	s.Skips++
+	s.Skips, r.skipped = s.Skips+1, l.clock.Now()
 	s.Reacting, r.meter, r.watching = true, rest.Meter{}, time.Time{}
 	if s.Clock.Choose(a.purpose) == clock.TimersAlone {
 		s.Nudged += a.length
 		s.Silence.Nudged += a.length
-		l.account.addSkip(a.length)
+		l.account.addSkip(a.length, s.Now)
 		l.clock.AdvanceTimers(a.length)
 		return nil
 	}
 	d := l.clock.SafeSkip(a.length, clock.Hold{Instance: r.goal.Held, Since: r.wall})
 	s.Silence.Skipped += d
-	l.account.addSkip(d)
+	l.account.addSkip(d, s.Now)
 	if a.purpose != clock.Shortcut {
 		r.ranAhead = true
 	}

@@ -83,3 +83,24 @@ func TestNoSkipHitsAProgramThatHasJustWoken(t *testing.T) {
 		})
 	}
 }
+
+func TestOnlyALongPauseOfAnIdleProgramIsBookedAsIdle(t *testing.T) {
+	for name, c := range map[string]struct {
+		pause, work time.Duration
+		idle        bool
+	}{
+		"a long pause":      {pause: 10 * time.Second, idle: true},
+		"a short pause":     {pause: 2 * time.Second},
+		"a program at work": {pause: 10 * time.Second, work: 9 * time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				l := loopOf(&program{busyUntil: time.Now().Add(c.work)})
+				l.Pause(t.Context(), "nothing", c.pause)
+				if idle := l.Waits()[0].Idle; c.idle != (idle > 0) || c.idle && idle < c.pause-time.Second {
+					t.Errorf("%s of %s were idle", idle, c.pause)
+				}
+			})
+		})
+	}
+}

@@ -29,18 +29,20 @@ type Goal struct {
 
 // State is what the loop knows before each action.
 type State struct {
-	Now      time.Time
-	Elapsed  time.Duration // the real time of the run
-	Passed   time.Duration // the same plus the skips of both clocks
-	Nudged   time.Duration // the skips of the timers alone
-	Skips    int
-	LastSkip time.Time // when the program had reacted to the latest skip
-	Silence  Silence
-	Clock    clock.Facts
-	Ended    bool // the latest instance has ended
-	Resting  bool // see package rest
-	Restless bool // the loop has run out of patience while waiting for rest
-	Reacting bool // the program has not been at rest since the latest skip
+	Now         time.Time
+	Elapsed     time.Duration // the real time of the run
+	Passed      time.Duration // the same plus the skips of both clocks
+	Nudged      time.Duration // the skips of the timers alone
+	Skips       int
+	LastSkip    time.Time     // when the program had reacted to the latest skip
+	Reaction    time.Duration // how long that took
+	Silence     Silence
+	Clock       clock.Facts
+	Ended       bool // the latest instance has ended
+	Resting     bool // see package rest
+	Restless    bool // the loop has run out of patience while waiting for rest
+	Handshaking bool // a skip would fire the timeout of a connect
+	Reacting    bool // the program has not been at rest since the latest skip
 }
 
 // Calm reports whether the loop has stopped waiting for rest.
@@ -157,6 +159,8 @@ func admit(s State, a Action) Action {
 	switch since := s.Now.Sub(s.LastSkip); {
 	case since < a.gap:
 		return Action{length: min(timing.Tick, a.gap-since)}
+	case a.verb == skip && s.Handshaking:
+		return Sleep()
 	case a.atRest && !ready:
 		return Action{verb: watch}
 	case !possible:

@@ -16,6 +16,7 @@ func TestNext(t *testing.T) {
 	}{
 		"time skips at rest":             {State{Clock: inStep, Resting: true}, minute, minute},
 		"a skip waits for rest":          {State{Clock: inStep}, minute, Action{verb: watch}},
+		"and for a handshake":            {State{Clock: inStep, Restless: true, Handshaking: true}, minute, Sleep()},
 		"but not for ever":               {State{Clock: inStep, Restless: true}, minute, minute},
 		"unless it only saves time":      {State{Clock: inStep, Restless: true}, Hurry(clock.Horizon, time.Minute), Action{verb: watch}},
 		"the policy may forbid it":       {State{Resting: true}, minute, Action{length: timing.LeastQuiet}},

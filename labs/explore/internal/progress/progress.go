@@ -20,6 +20,7 @@ const (
 	UsersQueue    Phase = "users-queue" // the jobs come from a server that mqlab has not started
 	Injecting     Phase = "fault"
 	Injected      Phase = "finding" // a fault is over, and its finding is provisional
+	Suspected     Phase = "suspect" // a fault has failed once, and is about to be repeated
 	LastLook      Phase = "last-look"
 	Sweeping      Phase = "sweeping" // a background worker may take up unfinished work
 	Waiting       Phase = "waiting"  // a wait is long, and Progress.Name completes "waiting for"
@@ -31,9 +32,9 @@ const (
 // Progress is a single report.
 type Progress struct {
 	Phase   Phase
-	Name    string        // of the fault, or of the awaited source
-	Number  int           // of the fault, from 1
-	Planned int           // the number of faults, as far as it is known
+	Name    string        // of the fault, of the step of the baseline run, or of the awaited source
+	Number  int           // of the fault or the step, from 1
+	Planned int           // the number of faults or steps, as far as it is known
 	Left    time.Duration // an estimate; 0 if there is none
 	Finding evidence.Finding
 	Final   bool // no later look can change the finding

@@ -32,6 +32,7 @@ type finish struct {
 	survey    survey
 	exits     exits
 	jobs      jobWait
+	pacer     pacer
 	announced []string
 	paused    time.Duration // the sum of the silences that count for lateWork.pause
 }
@@ -58,7 +59,7 @@ func (e *exits) add(now time.Time) {
 func (w *Waiter) begin(window timing.Window, trials []*ledger.Trial) *finish {
 	w.Ledger.With((*ledger.Records).Touch)
 	limit := timing.Patience(w.Profile, cmp.Or(window.Patience, w.Patience))
-	return &finish{Waiter: w, window: window, trials: trials, began: w.Clock.Now(), ahead: w.Course.Ahead, limit: limit}
+	return &finish{Waiter: w, window: window, trials: trials, began: w.Clock.Now(), ahead: w.Course.Ahead, limit: limit, pacer: pacer{waiter: w}}
 }
 
 func (f *finish) run(ctx context.Context) (*history.Stall, error) {

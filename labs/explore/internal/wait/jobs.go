@@ -77,7 +77,7 @@ func (j jobs) horizon(p *history.Profile, window timing.Window, gaveUp bool) tim
 	switch {
 	case j.unfetched, j.missing:
 		return p.Clock.Wait
-	case window.Ends > 0, window.Last && p.Clock.Skips: // a malformed job may use up its attempts
+	case window.Deliveries > 0, window.Last && p.Clock.Skips: // a malformed job may use up its attempts
 		return p.Clock.Wait
 	case window.Leases && j.disturbed:
 		return timing.Return(p)

@@ -32,6 +32,9 @@ func (f *finish) awaitLeases(ctx context.Context) (over bool, _ error) {
 	if !ledger.Read(f.Ledger, func(r *ledger.Records) bool { return r.Rest(st.Fetched) }) {
 		return false, nil
 	}
+	if err := f.pacer.check(st.Moved); err != nil {
+		return true, err
+	}
 	j, passed := f.reviewJobs()
 	if unknownQueue := st.Fetched.IsZero() && !f.jobs.skips; unknownQueue && j.unfetched {
 		if passed > f.Patience {
@@ -44,7 +47,7 @@ func (f *finish) awaitLeases(ctx context.Context) (over bool, _ error) {
 		return true, f.stallAfter(ctx, passed)
 	}
 	if left := f.timeLeft(j, passed); left > 0 {
-		return false, f.Loop.Step(ctx, forLease, clock.Shortcut, min(f.nextSkip(), left.Truncate(time.Second)+time.Second))
+		return false, f.Loop.Step(ctx, forLease, clock.Shortcut, min(f.nextSkip(j), left.Truncate(time.Second)+time.Second))
 	}
 	if final := f.window.Last && f.jobs.skips; final && f.jobs.closing < timing.ClosingSkips {
 		f.jobs.closing++
@@ -80,7 +83,7 @@ func (f *finish) reviewJobs() (_ jobs, passed time.Duration) {
 func (f *finish) timeLeft(j jobs, passed time.Duration) time.Duration {
 	w, spent := &f.jobs, passed
 	// Real time is too short for all attempts at a malformed job, so each attempt gets the whole horizon.
-	if f.window.Ends > 0 && !w.skips {
+	if f.window.Deliveries > 0 && !w.skips {
 		spent = min(passed, f.Clock.Since(f.outlook.Fetched))
 	}
 	if left := j.horizon(f.Profile, f.window, f.gaveUp) - spent; left > 0 {
@@ -99,7 +102,7 @@ func (f *finish) timeLeft(j jobs, passed time.Duration) time.Duration {
 
 // nextSkip begins with small skips again after a redelivery, which starts new timers. The number of
 // such beginnings is limited, because a sweeper may look at a job again and again.
-func (f *finish) nextSkip() time.Duration {
+func (f *finish) nextSkip(j jobs) time.Duration {
 	w, now, fetched := &f.jobs, f.Clock.Wall(), f.outlook.Fetched
 	anew := fetched.After(w.fetched) && w.resets < max(timing.Circling, f.window.Deliveries)
 	if anew || w.stepped.IsZero() {
@@ -108,7 +111,12 @@ func (f *finish) nextSkip() time.Duration {
 	if f.exits.barren >= timing.CrashLoop && !fetched.After(f.began) { // each small skip would cost a start
 		return timing.BeforeStart(f.exits.barren)
 	}
-	return min(timing.Skip(now.Sub(w.stepped)), timing.NearLease(f.Profile, now.Sub(w.began)))
+	silence, passed := now.Sub(w.stepped), now.Sub(w.began)
+	usual := min(timing.Skip(silence), timing.NearLease(f.Profile, passed))
+	if expectsJob := j.missing || j.unfetched; expectsJob || !f.window.Last || !w.tail.IsZero() {
+		return usual
+	}
+	return f.pacer.skip(usual, passed, silence)
 }
 
 // conclude is awaitLeases at the end of the horizon.

@@ -19,6 +19,9 @@ const (
 	forDelayed = "a message in the broker"
 	forLease   = "a lease to expire"
 	forHorizon = "the horizon"
+	forCommit  = "the program to commit"
+	// ForReconnect is also the reason of a fault that cuts a connection.
+	ForReconnect = "the program to reconnect"
 )
 
 // outlook is what a finish knows before a step. Its methods are pure.
@@ -131,7 +134,11 @@ func (o outlook) hurrySilence(s loop.State, need time.Duration) loop.Action {
 	long := !o.measuring && o.window.Hurries(p, s.Silence.Real, need)
 	if long && s.Clock.Skips(clock.Shortcut) {
 		stride := min(timing.Stride(p, skipped), skipped, need-skipped).Truncate(time.Second)
-		return loop.Hurry(clock.Shortcut, max(timing.Hurry, stride)).After(timing.HurryEvery)
+		gap := timing.HurryEvery
+		if s.Clock.SlowTimer && s.Clock.InStep { // its polls are short, as they are while it settles
+			gap = o.roundTrip
+		}
+		return loop.Hurry(clock.Shortcut, max(timing.Hurry, stride)).After(gap)
 	}
 	switch {
 	case o.window.Least == 0, s.Silence.Nudged >= need:
@@ -211,9 +218,9 @@ func (o outlook) awaited() string {
 	case !o.Serving:
 		return forStart
 	case !o.Subscribed:
-		return "the program to reconnect"
+		return ForReconnect
 	case o.Holding:
-		return "a held write"
+		return ForHeldWrite
 	case o.Calling != nil, o.Failed != nil:
 		return "the answer to a request"
 	case o.delayedIn != "":
@@ -221,7 +228,7 @@ func (o outlook) awaited() string {
 	case o.Owed != nil:
 		return forWork
 	case o.Uncommitted > 0:
-		return "the program to commit"
+		return forCommit
 	case o.done:
 		return "a late duplicate"
 	}

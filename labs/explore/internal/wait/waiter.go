@@ -35,8 +35,10 @@ type Waiter struct {
 	// Unnumbered is set for real messages. No footprint shows whether their work is done.
 	Unnumbered bool
 
-	lateWork lateWork
-	gaveUp   bool // a job has stayed away for a whole wait
+	pace      Pace
+	tolerated time.Duration // the longest skip that the program's clients survive; 0 if it is unknown
+	lateWork  lateWork
+	gaveUp    bool // a job has stayed away for a whole wait
 }
 
 // lateWork says how skips of the timers affect the work that follows an ack. A timer on the wall clock does not react
@@ -102,7 +104,7 @@ func (w *Waiter) Quiet(ctx context.Context, limit, quiet time.Duration) {
 }
 
 // Inherit takes over what the waiter of a finished run has measured.
-func (w *Waiter) Inherit(from *Waiter) { w.lateWork = from.lateWork }
+func (w *Waiter) Inherit(from *Waiter) { w.lateWork, w.tolerated = from.lateWork, from.tolerated }
 
 // LimitPatience shortens all further waits.
 func (w *Waiter) LimitPatience(d time.Duration) { w.Patience = min(w.Patience, d) }

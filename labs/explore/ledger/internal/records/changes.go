@@ -2,6 +2,7 @@ package records
 
 import (
 	"bytes"
+	"slices"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -122,6 +123,11 @@ func (r *Records) Blocked(i *Instance, atLeast time.Duration) bool {
 
 // Connecting reports whether an instance waits for the first answer on a new connection.
 func (r *Records) Connecting(i *Instance) bool { return i.decoder.Connecting(r.Queue.Server) }
+
+// Handshaking reports whether a running instance has begun a session with a server, and waits for the answer.
+func (r *Records) Handshaking() bool {
+	return slices.ContainsFunc(r.Instances, func(i *Instance) bool { return !i.Ended() && !i.frozen && i.decoder.Handshaking() })
+}
 
 // Unanswered returns the requests since some time for whose answers a running instance may still be waiting.
 func (r *Records) Unanswered(since time.Time) (waiting moment.Line) {

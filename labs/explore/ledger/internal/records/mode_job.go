@@ -34,7 +34,9 @@ func (worker) change(r Recorder, m moment.Moment, data []byte) (_ moment.Moment,
 			r.Note(by, "subscribed", "destination", m.Target)
 		}
 		by.Requests++
-		m, poll = by.worker.Asks(m, data, r.jobTrial())
+		if m, poll = by.worker.Asks(m, data, r.jobTrial()); poll && !m.Upkeep {
+			by.decoder.NotePoll(m)
+		}
 	}
 	for _, n := range m.Numbers {
 		r.messages[n].job.Touched = r.now()

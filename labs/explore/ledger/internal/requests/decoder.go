@@ -61,9 +61,10 @@ type exchange struct {
 	head     moment.Request // of HTTP
 	about    []string       // the messages that the request's unit has mentioned, in requests and in answers
 	sent     int            // how many messages the test had sent before the request
-	open     time.Time      // when it went out; zero if it needs no answer
-	connects bool           // it opens a session, for which a server may have to start a process
-	answered time.Time      // when its answer began, or zero
+	sentAt   time.Time
+	open     time.Time // the same, but zero if it needs no answer
+	connects bool      // it opens a session, for which a server may have to start a process
+	answered time.Time // when its answer began, or zero
 }
 
 // Describe decodes a change, and finds the messages that it mentions.
@@ -84,8 +85,8 @@ func (d *Decoder) Describe(m moment.Moment, data []byte) (moment.Moment, []opera
 		m.About = Union(e.about, m.Numbers)
 	}
 	*e = exchange{Moment: m, ops: ops, data: data, head: e.head, about: m.About, sent: d.test.Sent(), connects: e.opensSession(m)}
-	if !oneWay(m) && !m.Upkeep {
-		e.open = d.test.Clock.Now()
+	if e.sentAt = d.test.Clock.Now(); !oneWay(m) && !m.Upkeep {
+		e.open = e.sentAt
 	}
 	if d.test.InBaseline() && !d.test.inherited {
 		d.test.learnWords(m, ops)

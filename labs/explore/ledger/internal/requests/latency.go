@@ -60,6 +60,20 @@ func (d *Decoder) Connecting(queue string) bool {
 	return slices.ContainsFunc(d.latestExcept(queue), func(e *exchange) bool { return e.connects && e.answered.IsZero() })
 }
 
+// Handshaking reports whether a connection to any server, also to that of a job queue, has recently sent its first
+// request or a login, and has had no answer.
+func (d *Decoder) Handshaking() bool {
+	for _, e := range d.exchanges {
+		if e.connects && e.answered.IsZero() && timing.Since(d.test.Clock, e.sentAt) < timing.LongestHandshake {
+			return true
+		}
+	}
+	return false
+}
+
+// NotePoll notes that a request asks for a job. It may wait for ever, even as the first request of its connection.
+func (d *Decoder) NotePoll(m moment.Moment) { d.exchangeOf(m).connects = false }
+
 // Unanswered returns the requests since some time whose answers may still be on their way.
 func (d *Decoder) Unanswered(queue string, since time.Time) (waiting moment.Line) {
 	for _, e := range d.latestExcept(queue) {

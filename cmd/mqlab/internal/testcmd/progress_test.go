@@ -21,6 +21,26 @@ func TestProgressTellsARepeatedEventFromADuplicate(t *testing.T) {
 	}
 }
 
+func TestAWaitHasTheLatestCount(t *testing.T) {
+	t.Parallel()
+	var s status
+	for _, step := range []struct {
+		explore.Progress
+		want string
+	}{
+		{explore.Progress{Phase: explore.Baseline, Name: "the first start", Number: 1, Planned: 3}, "baseline run 1/3: the first start"},
+		{explore.Progress{Phase: explore.Waiting, Name: "late work"}, "baseline run 1/3: waiting for late work"},
+		{explore.Progress{Phase: explore.Injecting, Name: "on delivery", Number: 2, Planned: 31}, "fault 2/31: on delivery"},
+		{explore.Progress{Phase: explore.Suspected, Name: "on delivery"}, "fault 2/31: repeating: on delivery"},
+		{explore.Progress{Phase: explore.Waiting, Name: "it", Number: 3, Planned: 30, Left: time.Minute}, "fault 3/30, about 1m0s left: waiting for it"},
+		{explore.Progress{}, ""},
+	} {
+		if got, _ := s.next(step.Progress); got != step.want {
+			t.Errorf("the status is %q, want %q", got, step.want)
+		}
+	}
+}
+
 func TestLogHasOneLineForEachFault(t *testing.T) {
 	t.Parallel()
 	var text strings.Builder

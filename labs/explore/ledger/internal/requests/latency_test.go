@@ -1,0 +1,37 @@
+package requests
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/probe"
+)
+
+func TestAHandshakeLastsUntilItsAnswer(t *testing.T) {
+	connect := moment.Moment{Verb: moment.Send, Target: "127.0.0.1:4222", Connection: "socket:[1]"}
+	for name, end := range map[string]func(*Decoder){
+		"an answer":     func(d *Decoder) { d.Answer(connect, []byte("PONG\r\n")) },
+		"a poll":        func(d *Decoder) { d.NotePoll(connect) },
+		"a silent peer": func(*Decoder) { time.Sleep(timing.LongestHandshake) }, // in fake time
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				d := (&Test{
+					Clock: timing.System{}, Matcher: probe.NewMatcher(new(labs.Scenario)),
+					Mentioned:  func([]byte, string) []string { return nil },
+					InBaseline: func() bool { return false }, Sent: func() int { return 0 },
+				}).NewDecoder()
+				if d.Describe(connect, []byte("CONNECT {}\r\nPING\r\n")); !d.Handshaking() {
+					t.Fatal("the first request is no handshake")
+				}
+				if end(&d); d.Handshaking() {
+					t.Error("the handshake goes on")
+				}
+			})
+		})
+	}
+}
