@@ -3,6 +3,7 @@
 # Times two mqlab binaries in alternating order, and prints a Markdown table. The default jobs are start,
 # real, simulated and test. The job `catalogue` takes minutes for each pair, and needs all four brokers.
 # A job can also be a case of the corpus, such as stock-right, billing-right, saga-right or bullmq-append; that needs Go.
+# The job `sandbox` stands alone. It runs nine tests in the sandbox once, and remembers the old binary's figures.
 # PAIRS sets the number of pairs (default 9). Needs Bash 5, pip and RabbitMQ.
 set -euo pipefail
 export LC_ALL=C
@@ -19,9 +20,13 @@ declare -A binaries=([old]=$(realpath "$1") [new]=$(realpath "$2"))
 shift 2
 [ $# -gt 0 ] || set -- start real simulated test
 root=$(realpath "$(dirname "$0")/..")
+if [ "$*" = sandbox ]; then
+  exec go run -C "$root" ./cmd/mqlab/internal/corpus -old "${binaries[old]}" -mqlab "${binaries[new]}" \
+    speed stock-right bullmq-append celery-acks-late-right -- --verbose
+fi
 for job; do
   [[ $job && ${titles[$job]:-} ]] || grep -qxF "  $job:" "$root"/cmd/mqlab/internal/corpus/testdata/*/cases.yaml ||
-    fail "no job is named $job; the jobs are the cases of the corpus, and: ${!titles[*]}"
+    fail "no job is named $job; the jobs are the cases of the corpus, and: ${!titles[*]}, or sandbox alone"
 done
 pairs=${PAIRS:-9}
 [[ $pairs =~ ^[1-9][0-9]*$ ]] || fail 'PAIRS must be a positive number'

@@ -39,7 +39,7 @@ done
 GOOS=darwin GOARCH=arm64 go vet ./...
 GOARCH=arm64 go vet ./gate/...
 # The Go API outside cmd/ is released.
-released=14aef704
+released=9c0b6969
 apidiff() { tool golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f "$@"; }
 old=$(mktemp -d) && trap 'rm -rf "$old"' EXIT
 module=$(go list -m)

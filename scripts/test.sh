@@ -28,6 +28,12 @@ race_test() { CGO_ENABLED=${full:-0} go_test ${full:+-race} "$@"; }
 # These two start thousands of short processes, which are cheapest with a single thread each.
 cli_test() { go_test -exec 'env GOMAXPROCS=1' -parallel 4 "$@"; }
 labs() { GOMAXPROCS=${threads-1} "$mqlab" run "$@" --repeat "${MQLAB_TEST_ROUNDS:-1}" --parallel 4 --runs "$work/runs"; }
+few_cases() {
+  local code=0
+  "$work/corpus" -mqlab "$mqlab" stock-right check-then-insert finally-ack-upsert put-and-named-key streams-timed-ack \
+    timer-books-again timer-counts-ticks -- --sandbox || code=1
+  "$work/corpus" -mqlab "$mqlab" recovery-marks-first two-sweepers-take-one-row zombie-after-cut && return $code
+}
 loopback_only() { local status && status=$("$mqlab" broker status) && echo "$status" && [[ $status != *"all interfaces"* ]]; }
 address() { sed -n 's/\\u0026/\&/g; s/.*"address":"\([^"]*\)".*/\1/p' "$MQLAB_STATE/kept/$1.json"; }
 # The transcript in brokers/standin/amqp is left out: it records version 3.10, which the simulated broker imitates.
@@ -61,8 +67,7 @@ step "status: every port is on 127.0.0.1" loopback_only
 beside "go test: the manual" race_test -parallel 4 ./docs/examples # mostly waits
 full wait $! || true # all guides together would starve the other tests; collect reports the result
 step "go test: cmd/mqlab" cli_test -skip "$designs" ./cmd/mqlab
-cases=(stock-right check-then-insert finally-ack-upsert put-and-named-key recovery-marks-first streams-timed-ack two-sweepers-take-one-row zombie-after-cut)
-beside "corpus: a few cases" "$work/corpus" -mqlab "$mqlab" "${cases[@]}"
+beside "corpus: a few cases" few_cases
 step "go test: other packages" race_test -p 3 -parallel 4 -skip '/ten-thousand|//ten-thousand' $(go list ./... | grep -vE '/(cmd/mqlab|labs/explore|docs/examples)$')
 # On a real broker, a single queue type or subscription type covers the driver.
 many='Conformance/ten-thousand|Conformance/(quorum|exclusive)/ten-thousand|Conformance$/shared/ten-thousand'

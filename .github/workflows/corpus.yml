@@ -23,6 +23,7 @@ jobs:
           - accounts
           - arrival
           - blind
+          - speed
           - stock
           - topics
           - lasting

@@ -55,7 +55,7 @@ func allowed() map[string][]string {
 		"mqlab/internal/jsonsize":         {},
 		"mqlab/internal/dbserver":         {"mqlab/brokers/process"},
 		"mqlab/internal/short":            {},
-		"mqlab/cmd/mqlab/internal/corpus": {"mqlab/brokers/process", "mqlab/cmd/mqlab/report", "mqlab/labs/evidence"},
+		"mqlab/cmd/mqlab/internal/corpus": {"mqlab/brokers/process", "mqlab/cmd/mqlab/report", "mqlab/labs/evidence", "mqlab/labs/history"},
 		"mqlab/expected":                  {},
 		"mqlab/labs":                      {"mqlab/gate", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/brokers", "mqlab/brokers/process", "mqlab/labs/fault", "mqlab/labs/source"},
 		"mqlab/labs/source":               {"mqlab/gate"},
@@ -107,7 +107,7 @@ func allowed() map[string][]string {
 			"mqlab/assert", "mqlab/brokers", "mqlab/cmd/mqlab/interactive", "mqlab/cmd/mqlab/internal/console",
 			"mqlab/cmd/mqlab/internal/exit", "mqlab/cmd/mqlab/internal/products", "mqlab/cmd/mqlab/linux", "mqlab/cmd/mqlab/report",
 			"mqlab/cmd/mqlab/scheduler", "mqlab/cmd/mqlab/secret", "mqlab/cmd/mqlab/testreport", "mqlab/cmd/mqlab/timeline",
-			"mqlab/compose", "mqlab/compose/container", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/gate/tunnel",
+			"mqlab/compose", "mqlab/compose/container", "mqlab/compose/native", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/gate/tunnel",
 			"mqlab/gate/wire", "mqlab/internal/dotenv", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/explore",
 			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/propose", "mqlab/labs/runner",
 			"mqlab/labs/servers", "mqlab/labs/source", "mqlab/labs/survey", "mqlab/cmd/mqlab/internal/samples", "mqlab/gate/mock", "mqlab/gate/moment",
@@ -127,6 +127,7 @@ func allowed() map[string][]string {
 		"mqlab/internal/decrypt":    {"mqlab/internal/operation"},
 		"mqlab/labs/internal/child": {"mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/internal/dbserver"},
 		"mqlab/labs/internal/sandbox": {
+			"mqlab/labs/internal/sandbox/quickstart",
 			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment",
 			"mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/internal/confine", "mqlab/internal/dotenv",
 			"mqlab/labs", "mqlab/labs/internal/sandbox/database", "mqlab/labs/internal/sandbox/files", "mqlab/labs/internal/sandbox/network",
@@ -140,7 +141,8 @@ func allowed() map[string][]string {
 			"mqlab/brokers/process", "mqlab/internal/confine", "mqlab/labs/internal/sandbox/folder",
 			"mqlab/labs/internal/store",
 		},
-		"mqlab/labs/internal/sandbox/folder": {},
+		"mqlab/labs/internal/sandbox/folder":     {},
+		"mqlab/labs/internal/sandbox/quickstart": {"mqlab/internal/confine", "mqlab/labs/internal/sandbox/folder"},
 		"mqlab/labs/internal/sandbox/network": {
 			"mqlab/labs/internal/sandbox/registry",
 			"mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/internal/confine", "mqlab/internal/decrypt",
@@ -249,6 +251,7 @@ func allowed() map[string][]string {
 		},
 		"mqlab/labs/internal/outcome": {"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/history", "mqlab/labs/internal/footprint", "mqlab/labs/internal/store"},
 		"mqlab/labs/explore": {
+			"mqlab/labs/internal/sandbox/quickstart",
 			"mqlab/labs/internal/sandbox", "mqlab/labs/internal/older",
 			"mqlab/labs/internal/topology", "mqlab/gate/mock",
 			"mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire",

@@ -27,6 +27,7 @@ type testCase struct {
 	// Sandbox replaces Truth in the sandbox, where mqlab compares more than the case's probes show.
 	Sandbox *truth
 	Limit   time.Duration
+	Quick   bool   // the case belongs to -quick
 	Run     string // a script with the commands of lib.sh
 
 	name, folder string

@@ -28,7 +28,8 @@ type result struct {
 	defects        []defect // those that count
 	conditions     []string // hazards
 	faults, starts int
-	seconds        float64
+	cost           cost
+	remembered     bool // an earlier run has saved it
 }
 
 // defect is a finding as the user reads it.
@@ -65,7 +66,7 @@ func resultOf(verdict string, d *report.Document) result {
 		t = &d.Tests[0]
 	}
 	if t != nil {
-		r.conditions, r.starts, r.seconds, r.defects = t.Conditions, t.Starts, t.Seconds, defectsOf(d, t.Name)
+		r.conditions, r.starts, r.defects = t.Conditions, t.Starts, defectsOf(d, t.Name)
 		if verdict == safe {
 			r.verdict = report.Passing(t.Partial || t.Dry)
 		}

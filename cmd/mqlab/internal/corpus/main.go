@@ -22,6 +22,9 @@ var (
 	jobs   = flag.Int("jobs", 1, "run `N` cases at once")
 	repeat = flag.Int("repeat", 1, "run each case `N` times")
 	list   = flag.Bool("list", false, "list the cases with their truths, and run nothing")
+	quick  = flag.Bool("quick", false, "run only the quick cases, in the sandbox")
+	again  = flag.Bool("again", false, "run the cases even if their results are remembered")
+	old    = flag.String("old", "", "time the cases in the sandbox, beside the executable at `PATH`")
 )
 
 func main() {
@@ -48,12 +51,12 @@ func command(patterns, flags []string) error {
 	if _, missing := os.Stat(testdata); err != nil || missing != nil {
 		return fmt.Errorf("find the cases: %w; run this command in the root of the repository", errors.Join(err, missing))
 	}
-	cases, err := load(os.DirFS(testdata))
-	if err == nil {
-		cases, err = choose(cases, patterns)
-	}
+	cases, err := chosen(testdata, patterns)
 	if err != nil {
 		return err
+	}
+	if needsSandbox := *quick || *old != ""; needsSandbox && !slices.Contains(flags, "--sandbox") {
+		flags = append(flags, "--sandbox")
 	}
 	if *list {
 		for _, c := range cases {
@@ -68,15 +71,34 @@ func command(patterns, flags []string) error {
 	if err != nil {
 		return err
 	}
-	return runAll(ctx, runner{testdata, mqlab, flags}, slices.Repeat(cases, *repeat))
+	r := runner{testdata: testdata, mqlab: mqlab, flags: flags}
+	if *old != "" {
+		return benchmark(ctx, r, *old, cases)
+	}
+	if whole := len(patterns) == 0 && !*quick && *repeat == 1; whole {
+		if r.memory, err = memoryOf(mqlab); err != nil {
+			return err
+		}
+	}
+	return runAll(ctx, r, slices.Repeat(cases, *repeat))
+}
+
+// chosen returns the cases that the patterns and -quick ask for.
+func chosen(testdata string, patterns []string) ([]testCase, error) {
+	cases, err := load(os.DirFS(testdata))
+	if err != nil {
+		return nil, err
+	}
+	if *quick {
+		cases = slices.DeleteFunc(cases, func(c testCase) bool { return !c.Quick })
+	}
+	return choose(cases, patterns)
 }
 
 // executable returns the mqlab to test, and a function that removes it if it was built.
 func executable(ctx context.Context) (path string, remove func(), err error) {
 	if *binary != "" {
-		if path, err = exec.LookPath(*binary); err == nil {
-			path, err = filepath.Abs(path)
-		}
+		path, err = find(*binary)
 		return path, func() {}, err
 	}
 	dir, err := os.MkdirTemp("", "mqlab-corpus-")
@@ -92,17 +114,31 @@ func executable(ctx context.Context) (path string, remove func(), err error) {
 	return path, remove, nil
 }
 
+// find returns the absolute path of an executable.
+func find(name string) (string, error) {
+	path, err := exec.LookPath(name)
+	if err != nil {
+		return "", err
+	}
+	return filepath.Abs(path)
+}
+
 const row = "%-6s %-35s %6v %6v %7v  %v\n"
 
+func printHeading() { fmt.Printf(row, "", "case", "faults", "starts", "seconds", "mqlab says") }
+
 func runAll(ctx context.Context, r runner, cases []testCase) error {
-	fmt.Printf(row, "", "case", "faults", "starts", "seconds", "mqlab says")
+	printHeading()
 	statuses, slots := make([]status, len(cases)), make(chan struct{}, *jobs)
 	var running sync.WaitGroup
 	for i, c := range cases {
 		if slots <- struct{}{}; ctx.Err() != nil {
 			break
 		}
-		running.Go(func() { statuses[i] = runOne(ctx, r, c); <-slots })
+		running.Go(func() {
+			statuses[i], _ = runOne(ctx, r, c)
+			<-slots
+		})
 	}
 	running.Wait()
 	n := map[status]int{}
@@ -117,14 +153,14 @@ func runAll(ctx context.Context, r runner, cases []testCase) error {
 }
 
 // runOne runs a case and prints its lines.
-func runOne(ctx context.Context, r runner, c testCase) status {
+func runOne(ctx context.Context, r runner, c testCase) (status, result) {
 	if *keep != "" {
 		_ = os.MkdirAll(*keep, 0o755) // MkdirTemp reports a failure
 	}
 	var said result
 	dir, err := os.MkdirTemp(*keep, c.name+".")
 	if err == nil {
-		said, err = r.run(ctx, c, dir)
+		said, err = r.result(ctx, c, dir)
 	}
 	s, remark := compare(c.in(slices.Contains(r.flags, "--sandbox")), said)
 	if err != nil {
@@ -134,15 +170,19 @@ func runOne(ctx context.Context, r runner, c testCase) status {
 	if said.starts == 0 { // only the report of a whole test has the counts
 		faults, starts = "-", "-"
 	}
-	lines := fmt.Sprintf(row, s, c.name, faults, starts, int(said.seconds), said)
+	lines := fmt.Sprintf(row, s, c.name, faults, starts, int(said.cost.Seconds), said)
 	if remark != "" {
 		lines += "         " + remark + "\n"
 	}
-	if s.fails() {
+	switch {
+	case said.remembered:
+		lines += "         remembered from an earlier run; -again repeats it\n"
+		_ = os.Remove(dir) // it is empty
+	case s.fails():
 		lines += "         see " + filepath.Join(dir, logFile) + "\n"
-	} else if *keep == "" {
+	case *keep == "":
 		_ = os.RemoveAll(dir) // the folder is temporary
 	}
 	fmt.Print(lines)
-	return s
+	return s, said
 }

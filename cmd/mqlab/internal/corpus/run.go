@@ -13,21 +13,47 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
-	"time"
 
 	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 )
 
-const logFile = "output.log"
+// The files in the folder of a case that has run.
+const (
+	logFile    = "output.log"
+	exitFile   = "exit-code"
+	reportFile = "report.json"
+	timesFile  = "times"
+	costFile   = "cost.json"
+)
 
 // runner runs the scripts of cases. Its paths are absolute.
 type runner struct {
 	testdata, mqlab string
 	flags           []string // for mqlab
+	memory          *memory  // nil if every case must run
 }
 
-// run runs a case in an empty folder.
+// result runs a case in an empty folder, unless its result is remembered.
+func (r runner) result(ctx context.Context, c testCase, dir string) (result, error) {
+	if r.memory == nil {
+		return r.run(ctx, c, dir)
+	}
+	entry, err := r.memory.entry(r, c)
+	if err != nil {
+		return result{}, err
+	}
+	if said, err := readResult(os.DirFS(entry)); err == nil && !*again {
+		said.remembered = true
+		return said, nil
+	}
+	said, err := r.run(ctx, c, dir)
+	if err != nil || ctx.Err() != nil {
+		return said, cmp.Or(err, ctx.Err())
+	}
+	return said, remember(entry, dir)
+}
+
 func (r runner) run(ctx context.Context, c testCase, dir string) (result, error) {
 	if err := os.CopyFS(dir, os.DirFS(filepath.Join(r.testdata, c.folder))); err != nil {
 		return result{}, fmt.Errorf("copy the programs: %w", err)
@@ -47,13 +73,13 @@ func (r runner) run(ctx context.Context, c testCase, dir string) (result, error)
 	script.Env = append(script.Environ(), env...)
 	script.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	script.Cancel = func() error { return syscall.Kill(-script.Process.Pid, syscall.SIGINT) }
-	began := time.Now()
 	if err := script.Run(); err != nil {
 		return result{}, fmt.Errorf("run the script: %w", err)
 	}
-	said, err := readResult(os.DirFS(dir))
-	said.seconds = cmp.Or(said.seconds, time.Since(began).Seconds())
-	return said, err
+	if err := saveCost(dir); err != nil {
+		return result{}, err
+	}
+	return readResult(os.DirFS(dir))
 }
 
 func portVariables(names ...string) (env []string, err error) {
@@ -66,7 +92,7 @@ func portVariables(names ...string) (env []string, err error) {
 
 // readResult reads the files that the function mqlab of lib.sh has left.
 func readResult(dir fs.FS) (result, error) {
-	text, err := fs.ReadFile(dir, "exit-code")
+	text, err := fs.ReadFile(dir, exitFile)
 	if err != nil {
 		return result{}, fmt.Errorf("the script has not run mqlab: %w", err)
 	}
@@ -76,11 +102,15 @@ func readResult(dir fs.FS) (result, error) {
 		return result{}, errors.Join(err, fmt.Errorf("mqlab has ended with exit code %d", code))
 	}
 	var d report.Document
-	if text, err = fs.ReadFile(dir, "report.json"); err == nil {
+	if text, err = fs.ReadFile(dir, reportFile); err == nil {
 		err = json.Unmarshal(text, &d)
 	}
 	if err != nil && verdict != refused && verdict != tooSlow {
 		return result{}, fmt.Errorf("read mqlab's report: %w", err)
 	}
-	return resultOf(verdict, &d), nil
+	said := resultOf(verdict, &d)
+	if text, err = fs.ReadFile(dir, costFile); err == nil {
+		return said, json.Unmarshal(text, &said.cost)
+	}
+	return said, nil
 }

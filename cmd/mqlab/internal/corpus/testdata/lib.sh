@@ -14,11 +14,12 @@ export PYTHONPATH=$TESTDATA/common PYTHONUNBUFFERED=1 PYTHONDONTWRITEBYTECODE=1 
 export MQLAB_STATE=$PWD/state MQLAB_BROKER= NO_PROXY='*' no_proxy='*' BUG=
 : "${BROKER:=simulated}"
 
-# mqlab leaves its report and its exit code for the runner.
+# mqlab leaves its report, its exit code and its times for the runner.
 mqlab() {
-  local code=0 arguments=("${@:2}")
+  local code=0 arguments=("${@:2}") TIMEFORMAT='%R %U %S' LC_NUMERIC=C
   ! sandboxed || drop_probes "${@:2}"
-  timeout --foreground -s INT -k 40 "$LIMIT" "$MQLAB" "$1" --json report.json "${flags[@]}" "${arguments[@]}" || code=$?
+  { time timeout --foreground -s INT -k 40 "$LIMIT" "$MQLAB" "$1" --json report.json "${flags[@]}" "${arguments[@]}" 2>&1; } 2>times ||
+    code=$?
   echo $code >exit-code
 }
 

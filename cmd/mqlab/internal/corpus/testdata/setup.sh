@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: setup.sh [python|node|java|billing|stock]...
+# Usage: setup.sh [python|node|java|billing|listener|stock]...
 # Installs the programs' libraries into the user's cache, builds the services, and prints that folder.
 # A part is installed again when its files have changed. The servers come from scripts/install-brokers.sh.
 set -euo pipefail
@@ -19,13 +19,14 @@ build() {
   fi
 }
 
-[ $# -gt 0 ] || set -- python node java billing stock
+[ $# -gt 0 ] || set -- python node java billing listener stock
 for part; do
   case $part in
   python) build python 'python3 -m venv . && bin/pip install --quiet -r requirements.txt' requirements.txt ;;
   node) build node 'npm install --silent --ignore-scripts' package.json ;;
   java) build java 'mvn -q -B dependency:copy-dependencies' pom.xml ;;
   billing) build billing 'mvn -q -B compile jar:jar dependency:copy-dependencies' billing/pom.xml billing/src ;;
+  listener) build listener 'mvn -q -B package -DskipTests' speed/listener/pom.xml speed/listener/src ;;
   stock) CGO_ENABLED=0 go build -buildvcs=false -o "$tools/stock" ./stock ;;
   *) echo "setup.sh has no part named $part" && exit 2 ;;
   esac

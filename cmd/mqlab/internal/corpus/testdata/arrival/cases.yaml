@@ -39,6 +39,7 @@ cases:
   rocketmq-one-tag:
     why: The work is idempotent. The command does not name the tag to which the program subscribes.
     truth: {verdict: SAFE}
+    quick: true
     run: |
       compile OneTag.java
       mqlab test --broker "rocketmq=$BROKER" --topic orders --group shop --message 'order-{n}' --probe 'dir: done' --fail-fast \

@@ -45,4 +45,5 @@ cases:
     why: Two instances both find no mark, and both send the mail.
     source: https://github.com/postalserver/postal/issues/2222
     truth: {verdict: NOT SAFE, hazard: instances, cause: raced, line: 'unlocked_mail.py:15'}
+    quick: true
     run: orders --mock "smtp://127.0.0.1:$SMTP_PORT" --skip crash,shutdown,connection,errors -- python unlocked_mail.py

@@ -12,6 +12,16 @@ cases:
       need node
       mqlab test "${REDIS[@]}" --strict=hang --skip crash,shutdown,connection,errors,instances,slow,resend,malformed,poison \
         --mock "127.0.0.1:$PSP_PORT" --send 'node limiter.js contact-{n}' -- node limiter.js
+  timer-books-again:
+    why: Five minutes after a redelivery, a timer in memory books the payment again.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'late_booking.py:18'}
+    quick: true
+    run: "orders --probe 'shop.db: SELECT id FROM payments' -- python late_booking.py"
+  timer-counts-ticks:
+    why: The same, but the timer sleeps a hundred times for a second, and shows nothing meanwhile.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'late_booking.py:18'}
+    quick: true
+    run: "BUG=ticks orders --probe 'shop.db: SELECT id FROM payments' -- python late_booking.py"
   three-retry-queues:
     why: The insert is idempotent, and a failed order is acknowledged only after its copy is confirmed.
     truth: {verdict: SAFE}

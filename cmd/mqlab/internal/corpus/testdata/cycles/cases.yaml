@@ -5,6 +5,7 @@ cases:
   refund-overtakes-payment:
     why: A refund for an unknown order is acknowledged, and its payment is still in another queue.
     truth: {verdict: NOT SAFE, hazard: order, cause: out-of-order, line: 'refunds.py:20'}
+    quick: true
     run: BUG=ignores-unknown rabbitmq
   refund-overtakes-payment-fixed:
     why: A refund for an unknown order is retried.

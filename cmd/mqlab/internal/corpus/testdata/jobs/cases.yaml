@@ -9,6 +9,7 @@ cases:
   bullmq-append:
     why: After a crash before the job is marked as finished, its line is appended again.
     truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'bull.js:12'}
+    quick: true
     run: |
       need node
       on_redis --send 'node bull.js order-{n}' --probe 'file: ledger.txt' -- node bull.js
@@ -20,12 +21,14 @@ cases:
   nats-ack-last:
     why: JetStream redelivers after 30 s, and the work is idempotent. The client stops reconnecting after two minutes.
     truth: {verdict: SAFE, conditions: [errors]}
+    quick: true
     run: |
       mqlab test --server "$DB_PORT: nats-server -a 127.0.0.1 -p {port} -js -sd data" \
         --send 'python jetstream.py order-{n}' --probe 'dir: done' -- python jetstream.py
   sqs-delete-first:
     why: The message is deleted before the work, so it does not return after a crash.
     truth: {verdict: NOT SAFE, hazard: crash, cause: never-returned, line: 'sqs.py:31'}
+    quick: true
     run: |
       mqlab test --server "$DB_PORT: moto_server -H 127.0.0.1 -p {port}" \
         --send 'python sqs.py order-{n}' --probe 'dir: done' -- python sqs.py

@@ -72,6 +72,7 @@ cases:
   charge-right:
     why: The call has a timeout, a 400 is not retried, and a cancellation ends the process.
     truth: {verdict: SAFE}
+    quick: true
     run: charge
   pool-drops:
     why: The pool has room for 200 records, and the rest of a larger batch is only logged.

@@ -103,6 +103,7 @@ cases:
   outbox-with-confirms:
     why: The mark follows the broker's confirm. An event may be repeated.
     truth: {verdict: SAFE}
+    quick: true
     run: on_sqlite -- python announce.py
   finally-ack-upsert:
     why: SIGTERM during the work runs the finally clause, which acknowledges the message.
@@ -132,6 +133,7 @@ cases:
   maria-ddl-commits:
     why: CREATE TABLE commits the marker before the entry is written.
     truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'maria_ddl.py:16'}
+    quick: true
     run: |
       start_mariadb
       queue --probe "mysql://app@127.0.0.1:$DB_PORT/shop: SELECT id FROM ledger" -- python maria_ddl.py
@@ -139,6 +141,7 @@ cases:
     why: After a crash between the marker and the update, the redelivery is skipped.
     truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'mongo_marker.py:16'}
     sandbox: {verdict: NOT SAFE, hazard: crash, cause: total-missed, line: 'mongo_marker.py:16'} # all messages share the document
+    quick: true
     run: |
       mkdir data; at_exit 'rm -r data'
       serve "$DB_PORT" mongod --bind_ip 127.0.0.1 --port "$DB_PORT" --nounixsocket --dbpath data

@@ -8,6 +8,7 @@ cases:
   capped-list:
     why: One script marks the match and adds its points. Older matches leave the list by design.
     truth: {verdict: SAFE}
+    quick: true
     run: orders --server redis -- python leaderboard.py
   gap-in-id-counter:
     why: The marker is watched and set in the transaction, so a crash costs only an unused ID.

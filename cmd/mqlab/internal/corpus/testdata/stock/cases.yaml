@@ -58,6 +58,7 @@ cases:
   stock-lost-update:
     why: Two replicas read the same stock and write it back. Every order has its row, but the counter misses a unit.
     truth: {verdict: NOT SAFE, hazard: instances, cause: overwritten, line: 'main.go:93'}
+    quick: true
     run: BUG=lost-update created
   stock-oversell:
     why: Two replicas both see the last unit, and both reserve it.

@@ -54,6 +54,7 @@ cases:
     why: A message that has failed once returns after the later messages of its key.
     source: https://github.com/apache/pulsar/issues/15317
     truth: {verdict: NOT SAFE, hazard: errors, cause: reordered, line: 'nack.py:22'}
+    quick: true
     run: KEEP_PROBES=1 on pulsar --ordered --key tea --probe "$ROWS" -- python nack.py
   one-group-two-tags:
     why: Each member passes over the other's tag in the queues that it owns. This needs no fault.

@@ -19,6 +19,7 @@ cases:
   twin-sweeper-slow:
     why: The same sweeper, once a minute.
     truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'sweeper.py:22'}
+    quick: true
     run: PERIOD=60 on_sqlite sweeper.py
   twin-relay-outbox:
     why: The relay deletes an event before it publishes it.

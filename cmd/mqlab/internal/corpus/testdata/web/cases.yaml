@@ -55,6 +55,7 @@ cases:
   web-dual-write:
     why: A crash between the commit and the publish leaves a row without its event.
     truth: {verdict: NOT SAFE, hazard: crash, cause: event-lost, line: 'dual_write.py:15'}
+    quick: true
     run: |
       call --server "$REDIS_PORT: redis-server --bind 127.0.0.1 --port {port} --save ''" --message 'order-{n}' \
         --probe 'shop.db: SELECT id FROM orders' --event "redis://127.0.0.1:$REDIS_PORT: XRANGE events - +" -- python dual_write.py
@@ -73,4 +74,5 @@ cases:
   webhook-without-event-id-fixed:
     why: The event's ID, the purchase and the payment are one transaction.
     truth: {verdict: SAFE}
+    quick: true
     run: webhook
