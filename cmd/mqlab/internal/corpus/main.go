@@ -55,9 +55,6 @@ func command(patterns, flags []string) error {
 	if err != nil {
 		return err
 	}
-	if needsSandbox := *quick || *old != ""; needsSandbox && !slices.Contains(flags, "--sandbox") {
-		flags = append(flags, "--sandbox")
-	}
 	if *list {
 		for _, c := range cases {
 			fmt.Printf("%-8s %-35s %s\n", c.folder, c.name, c.Truth)
@@ -71,7 +68,7 @@ func command(patterns, flags []string) error {
 	if err != nil {
 		return err
 	}
-	r := runner{testdata: testdata, mqlab: mqlab, flags: flags}
+	r := runner{testdata: testdata, mqlab: mqlab, flags: withSandbox(flags)}
 	if *old != "" {
 		return benchmark(ctx, r, *old, cases)
 	}
@@ -81,6 +78,14 @@ func command(patterns, flags []string) error {
 		}
 	}
 	return runAll(ctx, r, slices.Repeat(cases, *repeat))
+}
+
+// withSandbox adds --sandbox to mqlab's flags if -quick or -old needs it.
+func withSandbox(flags []string) []string {
+	if needed := *quick || *old != ""; needed && !slices.Contains(flags, "--sandbox") {
+		return append(flags, "--sandbox")
+	}
+	return flags
 }
 
 // chosen returns the cases that the patterns and -quick ask for.
