@@ -59,6 +59,7 @@ type run struct {
 	watching time.Time       // since when the loop has been waiting for rest
 	exit     <-chan struct{} // of the latest instance, while it runs
 	ranAhead bool
+	greeted  bool // the program has been in a handshake since the latest skip
 }
 
 // Run waits for a goal.
@@ -112,6 +113,9 @@ func (l *Loop) observe(r *run) {
 	})
 	s.Now, s.Clock = l.clock.Now(), l.clock.Facts()
 	s.Elapsed, s.Passed, s.Silence.Real = s.Now.Sub(r.began), l.clock.Wall().Sub(r.wall), s.Now.Sub(s.Silence.Began)
+	if s.Handshaking { // that is no rest, and more requests will follow the answer
+		r.greeted, r.meter = true, rest.Meter{}
+	}
 	s.Resting = r.meter.Lasted(1)
 	if s.Resting {
 		r.watching = time.Time{}
@@ -126,8 +130,11 @@ func (l *Loop) observe(r *run) {
 func (r *run) unrest() time.Duration { return r.state.Now.Sub(cmp.Or(r.watching, r.state.Now)) }
 
 func (r *run) patience() time.Duration {
-	if r.goal.Patience == nil {
+	switch {
+	case r.goal.Patience == nil:
 		return timing.BusyHold
+	case r.greeted:
+		return max(timing.BusyHold, r.goal.Patience(r.state))
 	}
 	return r.goal.Patience(r.state)
 }
@@ -191,7 +198,7 @@ func (l *Loop) hasWoken(r *run, a Action) bool {
 func (l *Loop) skip(ctx context.Context, r *run, a Action) error {
 	s := &r.state
 	s.Skips, r.skipped = s.Skips+1, l.clock.Now()
-	s.Reacting, r.meter, r.watching = true, rest.Meter{}, time.Time{}
+	s.Reacting, r.greeted, r.meter, r.watching = true, false, rest.Meter{}, time.Time{}
 	if s.Clock.Choose(a.purpose) == clock.TimersAlone {
 		s.Nudged += a.length
 		s.Silence.Nudged += a.length

@@ -7,11 +7,13 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/internal/clock"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/probe"
 )
 
 // program is a process and its clock. It works until some time, and counts the skips that come before that.
@@ -43,7 +45,7 @@ type drainedProxy struct{ ledger.Proxy }
 func (drainedProxy) Drained(context.Context) error { return nil }
 
 func loopOf(p *program) *Loop {
-	l, profile := ledger.New(ledger.Config{Clock: timing.System{}}, nil), new(history.Profile)
+	l, profile := ledger.New(ledger.Config{Clock: timing.System{}}, probe.NewMatcher(new(labs.Scenario))), new(history.Profile)
 	l.With(func(r *ledger.Records) {
 		r.Current, r.Proxy = r.Add(labs.Injection{}), drainedProxy{}
 		r.Started(&ledger.Instance{Process: p})
@@ -82,6 +84,19 @@ func TestNoSkipHitsAProgramThatHasJustWoken(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAStepWaitsForTheWorkAfterAHandshake(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := &program{busyUntil: time.Now().Add(timing.BusyHold / 2)}
+		l, connect := loopOf(p), moment.Moment{Verb: moment.Send, Target: "127.0.0.1:4222", Connection: "socket:[1]"}
+		watcher := l.ledger.Watcher(nil)
+		watcher.Changed(t.Context(), connect, []byte("CONNECT {}\r\n"))
+		defer time.AfterFunc(timing.BusyHold/4, func() { watcher.Answered(connect, []byte("+OK\r\n")) }).Stop()
+		if err := l.Step(t.Context(), "a lease", clock.Horizon, time.Minute); err != nil || p.skips != 1 || p.skipsAtWork != 0 {
+			t.Errorf("%d of %d skips came amid the work, want 0 of 1; error: %v", p.skipsAtWork, p.skips, err)
+		}
+	})
 }
 
 func TestOnlyALongPauseOfAnIdleProgramIsBookedAsIdle(t *testing.T) {

@@ -61,10 +61,10 @@ type exchange struct {
 	head     moment.Request // of HTTP
 	about    []string       // the messages that the request's unit has mentioned, in requests and in answers
 	sent     int            // how many messages the test had sent before the request
-	sentAt   time.Time
-	open     time.Time // the same, but zero if it needs no answer
-	connects bool      // it opens a session, for which a server may have to start a process
-	answered time.Time // when its answer began, or zero
+	open     time.Time      // when it was sent, or zero if it needs no answer
+	greeted  time.Time      // when the handshake began of which it is a part, or zero
+	connects bool           // it opens a session, for which a server may have to start a process
+	answered time.Time      // when its answer began, or zero
 }
 
 // Describe decodes a change, and finds the messages that it mentions.
@@ -84,9 +84,13 @@ func (d *Decoder) Describe(m moment.Moment, data []byte) (moment.Moment, []opera
 	if e.Unit == m.Unit {
 		m.About = Union(e.about, m.Numbers)
 	}
-	*e = exchange{Moment: m, ops: ops, data: data, head: e.head, about: m.About, sent: d.test.Sent(), connects: e.opensSession(m)}
-	if e.sentAt = d.test.Clock.Now(); !oneWay(m) && !m.Upkeep {
-		e.open = e.sentAt
+	now := d.test.Clock.Now()
+	*e = exchange{
+		Moment: m, ops: ops, data: data, head: e.head, about: m.About, sent: d.test.Sent(),
+		connects: e.opensSession(m), greeted: e.handshakeOf(m, now),
+	}
+	if !oneWay(m) && !m.Upkeep {
+		e.open = now
 	}
 	if d.test.InBaseline() && !d.test.inherited {
 		d.test.learnWords(m, ops)
@@ -119,6 +123,18 @@ func (e *exchange) opensSession(m moment.Moment) bool {
 		return false
 	}
 	return e.Unit == 0 || m.LogsIn()
+}
+
+// handshakeOf returns when the handshake began of which the next request is a part, or zero. A client may need
+// several writes before the server answers, as that of NATS does with CONNECT and PING.
+func (e *exchange) handshakeOf(m moment.Moment, now time.Time) time.Time {
+	switch {
+	case e.opensSession(m):
+		return now
+	case e.answered.IsZero():
+		return e.greeted
+	}
+	return time.Time{}
 }
 
 func (d *Decoder) exchangeOf(m moment.Moment) *exchange {
@@ -241,5 +257,5 @@ func (d *Decoder) Failing(m moment.Moment, f operation.Failure) (_ operation.Sub
 // Abandon notes that a request will get no answer.
 func (d *Decoder) Abandon(m moment.Moment) {
 	e := d.exchangeOf(m)
-	e.open, e.connects = time.Time{}, false
+	e.open, e.greeted, e.connects = time.Time{}, time.Time{}, false
 }

@@ -64,7 +64,7 @@ func (d *Decoder) Connecting(queue string) bool {
 // request or a login, and has had no answer.
 func (d *Decoder) Handshaking() bool {
 	for _, e := range d.exchanges {
-		if e.connects && e.answered.IsZero() && timing.Since(d.test.Clock, e.sentAt) < timing.LongestHandshake {
+		if e.answered.IsZero() && timing.Since(d.test.Clock, e.greeted) < timing.LongestHandshake {
 			return true
 		}
 	}
@@ -72,7 +72,10 @@ func (d *Decoder) Handshaking() bool {
 }
 
 // NotePoll notes that a request asks for a job. It may wait for ever, even as the first request of its connection.
-func (d *Decoder) NotePoll(m moment.Moment) { d.exchangeOf(m).connects = false }
+func (d *Decoder) NotePoll(m moment.Moment) {
+	e := d.exchangeOf(m)
+	e.greeted, e.connects = time.Time{}, false
+}
 
 // Unanswered returns the requests since some time whose answers may still be on their way.
 func (d *Decoder) Unanswered(queue string, since time.Time) (waiting moment.Line) {

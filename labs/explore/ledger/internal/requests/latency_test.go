@@ -25,11 +25,17 @@ func TestAHandshakeLastsUntilItsAnswer(t *testing.T) {
 					Mentioned:  func([]byte, string) []string { return nil },
 					InBaseline: func() bool { return false }, Sent: func() int { return 0 },
 				}).NewDecoder()
-				if d.Describe(connect, []byte("CONNECT {}\r\nPING\r\n")); !d.Handshaking() {
-					t.Fatal("the first request is no handshake")
+				d.Answer(connect, []byte("INFO {}\r\n"))
+				for _, write := range []string{"CONNECT {}\r\n", "PING\r\n"} {
+					if d.Describe(connect, []byte(write)); !d.Handshaking() {
+						t.Fatalf("%q is no part of the handshake", write)
+					}
 				}
 				if end(&d); d.Handshaking() {
 					t.Error("the handshake goes on")
+				}
+				if d.Describe(connect, []byte("SUB orders 1\r\n")); d.Handshaking() {
+					t.Error("the next request begins another handshake")
 				}
 			})
 		})
