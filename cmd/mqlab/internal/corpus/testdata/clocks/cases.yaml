@@ -14,12 +14,12 @@ cases:
         --mock "127.0.0.1:$PSP_PORT" --send 'node limiter.js contact-{n}' -- node limiter.js
   timer-books-again:
     why: Five minutes after a redelivery, a timer in memory books the payment again.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'late_booking.py:18'}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'late_booking.py:18', also: [multiplied]}
     quick: true
     run: "orders --probe 'shop.db: SELECT id FROM payments' -- python late_booking.py"
   timer-counts-ticks:
     why: The same, but the timer sleeps a hundred times for a second, and shows nothing meanwhile.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'late_booking.py:18'}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'late_booking.py:18', also: [multiplied]}
     quick: true
     run: "BUG=ticks orders --probe 'shop.db: SELECT id FROM payments' -- python late_booking.py"
   three-retry-queues:
