@@ -9,7 +9,8 @@ import (
 // Experiment is the result of a trial that has had a world of its own. All such trials send the same messages, so
 // each has its own counts instead of History.Looks.
 type Experiment struct {
-	// Shown holds the counts of each probe at the end. The first probe is the comparison with a run without the fault.
+	// Shown holds the counts of each of the user's probes at the end. The first probe is the comparison with a run without
+	// the fault, whose result is in the Differences of the messages. Only earlier releases have written counts for it.
 	Shown []Counts   `json:"shown"`
 	Order [][]string `json:"order,omitempty"` // see History
 	// Earlier holds the messages that the program had finished before the fault.

@@ -34,6 +34,9 @@ type Message struct {
 	// Differences compares the message's own rows with the footprint. Begun is set if some of that footprint is there.
 	Differences []Difference `json:"differences,omitempty"`
 	Begun       bool         `json:"begun,omitempty"`
+	// Undone is set if an experiment has left what it would leave without this message, or without a part of its work.
+	// That is right only for a message that has failed for its sender or has been set aside.
+	Undone bool `json:"undone,omitempty"`
 	// Sequence lists the messages of a life cycle, from 1, in the order in which each was last settled.
 	Sequence []int `json:"sequence,omitempty"`
 	// Halfway is set for a life cycle that has rightly not come to its end.

@@ -43,6 +43,8 @@ type Difference struct {
 	Text  string `json:"text"`  // such as "payments has no row"
 	// Surplus is set if there is too much. Otherwise something is missing or wrong.
 	Surplus bool `json:"surplus,omitempty"`
+	// Times says how often the work of a message seems to have been done, if an experiment has too much of it. 0 is unknown.
+	Times int `json:"times,omitempty"`
 	// Tied marks a total that changes in the transaction of the probed work, or by a value of the message.
 	Tied bool `json:"tied,omitempty"`
 	// Whole is set if an experiment has a row, a call or an event too many or too few, and not just another value.

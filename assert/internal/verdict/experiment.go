@@ -32,7 +32,11 @@ func (v *view) at(i int) *view {
 	}
 	own, h := *v, *v.History
 	h.Profile.Unmarked = nil // the comparison covers these events
-	own.History, own.times, own.all, own.overtaken = &h, e.Shown[v.probe], e.Shown, nil
+	own.History, own.all, own.overtaken = &h, slices.Clone(e.Shown), nil
+	if own.all[0] == nil {
+		own.all[0] = v.compared(i)
+	}
+	own.times = own.all[v.probe]
 	own.erased, own.repeated = make([][]*history.Message, len(h.Trials)), make([][]*history.Message, len(h.Trials))
 	for n := range e.Earlier {
 		switch m := &e.Earlier[n]; {
@@ -47,6 +51,36 @@ func (v *view) at(i int) *view {
 		own.overtaken = overtaken(&h, e.Order[v.probe])
 	}
 	return &own
+}
+
+// compared returns how often the stores of an experiment show the work of each message.
+func (v *view) compared(trial int) history.Counts {
+	counts := history.Counts{}
+	for _, m := range v.own[trial] {
+		counts[m.Number] = timesDone(m)
+	}
+	for _, m := range v.Trials[trial].Experiment.Earlier {
+		counts[m.Number] = timesDone(&m)
+	}
+	return counts
+}
+
+// timesDone is 0 if a part of a message's work is missing or wrong.
+func timesDone(m *history.Message) int {
+	if m.Undone {
+		return 0
+	}
+	times := 1
+	for _, d := range m.Differences {
+		switch {
+		case d.Event() != "":
+		case d.Surplus:
+			times = max(times, d.Times)
+		default:
+			return 0
+		}
+	}
+	return times
 }
 
 // checkEvents is Events.Check. In an experiment, an event is missing only if the reference has it.

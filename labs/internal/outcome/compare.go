@@ -20,7 +20,6 @@ type Difference struct {
 	Weight  Weight
 	Follows bool // from a clearer difference
 	Record  bool // the place holds work, but this row may only record a failure
-	Times   int  // how often the work seems to have been done, if there is too much of it
 
 	at      slot // without a column for a whole row
 	unused  bool // the reference has left the table as it was
