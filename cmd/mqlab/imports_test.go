@@ -25,7 +25,7 @@ var helpers = []string{
 }
 
 // allowed returns the permitted imports between mqlab's packages. Test files are exempt. NAME
-// matches any product and PROTOCOL any protocol, so a new broker needs no entry. PART matches any part of the engine.
+// matches any product and PROTOCOL any protocol, so a new broker needs no entry. PART matches any part of a run.
 func allowed() map[string][]string {
 	return map[string][]string{
 		"mqlab/gate":                      {},
@@ -46,7 +46,7 @@ func allowed() map[string][]string {
 		"mqlab/labs/sender":               {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire"},
 		"mqlab/gate/mock":                 {"mqlab/internal/operation", "mqlab/internal/textfile", "mqlab/gate/moment", "mqlab/gate/wire"},
 		"mqlab/labs/propose":              {"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/probe", "mqlab/gate/moment", "mqlab/gate/mock", "mqlab/internal/dotenv", "mqlab/labs/internal/store/connect", "mqlab/labs/internal/store/login", "mqlab/labs/internal/store/sqlitecopy"},
-		"mqlab/labs/survey":               {"mqlab/labs/internal/topology", "mqlab/labs/internal/sandbox", "mqlab/labs/servers", "mqlab/labs", "mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/wire", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/labs/probe", "mqlab/labs/internal/harm", "mqlab/labs/internal/sent", "mqlab/labs/internal/store"},
+		"mqlab/labs/survey":               {"mqlab/labs/internal/topology", "mqlab/labs/internal/sandbox", "mqlab/labs/servers", "mqlab/labs", "mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/wire", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/labs/probe", "mqlab/labs/internal/protect/harm", "mqlab/labs/internal/sent", "mqlab/labs/internal/store"},
 		"mqlab/labs/caller":               {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer"},
 		"mqlab/labs/servers":              {"mqlab/labs/internal/child", "mqlab/labs/internal/sandbox/database", "mqlab/internal/dbserver", "mqlab/internal/dotenv", "mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
 		"mqlab/docs/examples":             {},
@@ -155,9 +155,6 @@ func allowed() map[string][]string {
 		"mqlab/internal/dotenv":                {},
 		"mqlab/labs/internal/store/login":      {"mqlab/labs", "mqlab/labs/internal/store/connect", "mqlab/internal/operation"},
 		"mqlab/labs/internal/store/sqlitecopy": {},
-		"mqlab/labs/internal/footprint": {
-			"mqlab/labs", "mqlab/gate/moment", "mqlab/labs/history", "mqlab/labs/internal/store",
-		},
 		"mqlab/labs/internal/store": {
 			"mqlab/internal/confine",
 			"mqlab/labs", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/internal/operation",
@@ -172,11 +169,6 @@ func allowed() map[string][]string {
 		"mqlab/internal/tempdir":    {"mqlab/brokers/process"}, // likewise
 		"mqlab/internal/operation":  {},
 		"mqlab/labs/internal/sent":  {},
-		"mqlab/labs/internal/older": {"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/probe"},
-		"mqlab/labs/internal/harm": {
-			"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/probe",
-			"mqlab/labs/internal/older", "mqlab/labs/internal/sandbox/folder", "mqlab/labs/internal/store",
-		},
 		"mqlab/internal/units":      {"mqlab/gate/moment", "mqlab/internal/operation"},
 		"mqlab/internal/steps":      {"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units"},
 		"mqlab/labs/fault":          {"mqlab/brokers", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/units"},
@@ -242,33 +234,22 @@ func allowed() map[string][]string {
 			"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units", "mqlab/labs/explore/timing", "mqlab/labs/history",
 		},
 		"mqlab/labs/explore/ledger": {
-			"mqlab/labs/explore/internal/PART",
 			"mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/operation", "mqlab/internal/units",
 			"mqlab/labs/explore/ledger/internal/clocks", "mqlab/labs/explore/ledger/internal/jobs",
 			"mqlab/labs/explore/ledger/internal/records", "mqlab/labs/explore/ledger/internal/requests",
 			"mqlab/labs/explore/ledger/internal/traffic", "mqlab/labs/explore/ledger/internal/work", "mqlab/labs/explore/timing",
-			"mqlab/labs/history", "mqlab/labs/probe",
+			"mqlab/labs/history", "mqlab/labs/internal/run/PART", "mqlab/labs/probe",
 		},
-		"mqlab/labs/internal/outcome": {"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/history", "mqlab/labs/internal/footprint", "mqlab/labs/internal/store"},
 		"mqlab/labs/explore": {
-			"mqlab/labs/internal/sandbox/quickstart",
-			"mqlab/labs/internal/sandbox", "mqlab/labs/internal/older",
-			"mqlab/labs/internal/topology", "mqlab/gate/mock",
-			"mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire",
-			"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence",
-			"mqlab/labs/explore/internal/PART", "mqlab/labs/explore/ledger", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",
-			"mqlab/labs/history", "mqlab/labs/internal/store/connect", "mqlab/labs/internal/harm", "mqlab/labs/internal/sent",
-			"mqlab/labs/internal/store", "mqlab/labs/probe", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/labs/source",
-		},
-		"mqlab/labs/explore/internal/PART": {
-			"mqlab/internal/steps",
-			"mqlab/labs/internal/outcome", "mqlab/labs/internal/sandbox",
-			"mqlab/labs/internal/store/connect",
-			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/operation",
-			"mqlab/internal/stacks", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence",
-			"mqlab/labs/explore/internal/PART", "mqlab/labs/explore/ledger", "mqlab/labs/explore/plan", "mqlab/labs/explore/sources",
-			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/internal/footprint",
-			"mqlab/labs/internal/harm", "mqlab/labs/internal/older", "mqlab/labs/internal/store", "mqlab/labs/probe",
+			"mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/tracer",
+			"mqlab/gate/wire", "mqlab/internal/operation", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence",
+			"mqlab/labs/explore/ledger", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing", "mqlab/labs/history",
+			"mqlab/labs/internal/experiment", "mqlab/labs/internal/inplace", "mqlab/labs/internal/inplace/schedule",
+			"mqlab/labs/internal/inplace/state", "mqlab/labs/internal/protect", "mqlab/labs/internal/protect/harm",
+			"mqlab/labs/internal/protect/older", "mqlab/labs/internal/run", "mqlab/labs/internal/run/PART",
+			"mqlab/labs/internal/sandbox", "mqlab/labs/internal/sandbox/quickstart", "mqlab/labs/internal/sent",
+			"mqlab/labs/internal/store", "mqlab/labs/internal/store/connect", "mqlab/labs/internal/topology", "mqlab/labs/probe",
+			"mqlab/labs/propose", "mqlab/labs/servers", "mqlab/labs/source",
 		},
 		"mqlab/internal/stacks": {"mqlab/gate/moment", "mqlab/gate/tracer"},
 
@@ -287,12 +268,68 @@ func allowed() map[string][]string {
 			"mqlab/labs/history", "mqlab/labs/source", "mqlab/labs/explore/timing", "mqlab/cmd/mqlab/report",
 			"mqlab/cmd/mqlab/secret", "mqlab/gate/moment", "mqlab/labs/fault", "mqlab/internal/jsonsize",
 		},
+
+		// The private parts of the engine.
+		"mqlab/labs/internal/compare": {
+			"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/history", "mqlab/labs/internal/inplace/footprint",
+			"mqlab/labs/internal/store",
+		},
+		"mqlab/labs/internal/experiment": {
+			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/evidence",
+			"mqlab/labs/explore/ledger", "mqlab/labs/explore/plan", "mqlab/labs/explore/timing", "mqlab/labs/fault",
+			"mqlab/labs/history", "mqlab/labs/internal/compare", "mqlab/labs/internal/inplace/schedule", "mqlab/labs/internal/run",
+			"mqlab/labs/internal/run/PART", "mqlab/labs/internal/sandbox",
+		},
+		"mqlab/labs/internal/inplace": {
+			"mqlab/labs/evidence", "mqlab/labs/explore/ledger", "mqlab/labs/explore/plan", "mqlab/labs/explore/sources",
+			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/internal/inplace/state",
+			"mqlab/labs/internal/protect", "mqlab/labs/internal/run/PART",
+		},
+		"mqlab/labs/internal/inplace/footprint": {
+			"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/history", "mqlab/labs/internal/store",
+		},
+		"mqlab/labs/internal/inplace/schedule": {
+			"mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/explore/ledger",
+			"mqlab/labs/explore/plan", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing", "mqlab/labs/fault",
+			"mqlab/labs/history", "mqlab/labs/internal/inplace", "mqlab/labs/internal/inplace/state", "mqlab/labs/internal/protect",
+			"mqlab/labs/internal/run/PART",
+		},
+		"mqlab/labs/internal/inplace/state": {
+			"mqlab/gate/mock", "mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units", "mqlab/labs",
+			"mqlab/labs/explore/ledger", "mqlab/labs/explore/timing", "mqlab/labs/history", "mqlab/labs/internal/inplace/footprint",
+			"mqlab/labs/internal/run/PART", "mqlab/labs/internal/store", "mqlab/labs/probe",
+		},
+		"mqlab/labs/internal/protect": {
+			"mqlab/brokers", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/operation", "mqlab/labs",
+			"mqlab/labs/explore/ledger", "mqlab/labs/explore/sources", "mqlab/labs/history", "mqlab/labs/internal/protect/harm",
+			"mqlab/labs/internal/run/PART", "mqlab/labs/probe",
+		},
+		"mqlab/labs/internal/protect/harm": {
+			"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/internal/protect/older",
+			"mqlab/labs/internal/sandbox/folder", "mqlab/labs/internal/store", "mqlab/labs/probe",
+		},
+		"mqlab/labs/internal/protect/older": {"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/probe"},
+		"mqlab/labs/internal/run": {
+			"mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/operation", "mqlab/labs",
+			"mqlab/labs/explore/ledger", "mqlab/labs/explore/plan", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",
+			"mqlab/labs/history", "mqlab/labs/internal/compare", "mqlab/labs/internal/inplace", "mqlab/labs/internal/inplace/schedule",
+			"mqlab/labs/internal/inplace/state", "mqlab/labs/internal/run/PART", "mqlab/labs/internal/sandbox",
+			"mqlab/labs/internal/store", "mqlab/labs/probe",
+		},
+		"mqlab/labs/internal/run/PART": {
+			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/operation",
+			"mqlab/internal/stacks", "mqlab/internal/steps", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/caller",
+			"mqlab/labs/evidence", "mqlab/labs/explore/ledger", "mqlab/labs/explore/plan", "mqlab/labs/explore/sources",
+			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/internal/inplace/footprint",
+			"mqlab/labs/internal/inplace/state", "mqlab/labs/internal/protect/older", "mqlab/labs/internal/run/PART",
+			"mqlab/labs/internal/store/connect", "mqlab/labs/probe",
+		},
 	}
 }
 
 // place returns the package's key in the graph.
 func place(path string) string {
-	path = regexp.MustCompile(`^(mqlab/labs/explore/internal)/\w+`).ReplaceAllString(path, "$1/PART")
+	path = regexp.MustCompile(`^(mqlab/labs/internal/run)/\w+`).ReplaceAllString(path, "$1/PART")
 	path = regexp.MustCompile(`^(mqlab/brokers/(?:wire|standin))/\w+`).ReplaceAllString(path, "$1/PROTOCOL")
 	return regexp.MustCompile(`^(mqlab/(?:brokers|compose))/(?:`+strings.Join(products.Registry().Names(), "|")+`)\b`).ReplaceAllString(path, "$1/NAME")
 }
@@ -356,7 +393,7 @@ func libraries() map[string][]string {
 		"mqlab/labs/probe":                  {pgx, redis, "github.com/go-sql-driver/mysql", "go.mongodb.org/mongo-driver", "github.com/google/shlex"},
 		"mqlab/labs/internal/store/connect": {pgx, sqlite, redis, "github.com/go-sql-driver/mysql", "go.mongodb.org/mongo-driver"},
 		"mqlab/labs/internal/store":         {redis, "go.mongodb.org/mongo-driver"},
-		"mqlab/labs/internal/harm":          {"golang.org/x/sys"},
+		"mqlab/labs/internal/protect/harm":  {"golang.org/x/sys"},
 		"mqlab/labs/source":                 {yaml},
 		"mqlab/internal/textfile":           {"golang.org/x/text"},
 		"mqlab/cmd/mqlab/internal/corpus":   {yaml},

@@ -31,10 +31,10 @@ func sorted(names []string) []string { return slices.Sorted(slices.Values(names)
 
 func TestEarlierFailuresChangeOnlyTheOrder(t *testing.T) {
 	inWorld(t, &world{handle: storeThenAck}, func(t *testing.T, e *Engine) {
-		usual := run(t, e).withReason("")
+		usual := runEngine(t, e).withReason("")
 		failed := []string{"before the ack", "six messages, at a write after its ack", "on delivery"}
 		e.Failed = append([]string{"before write gone: order-#", "sent twice"}, failed...)
-		r := run(t, e).expect(t, safe)
+		r := runEngine(t, e).expect(t, safe)
 		if got := r.withReason(""); !slices.Equal(got[:3], failed) || !slices.Equal(sorted(got), sorted(usual)) {
 			t.Errorf("the faults are %q, want %q and then the rest of %q", got, failed, usual)
 		}
@@ -60,7 +60,7 @@ func TestOnlyAddsTheCrashThatAFaultFollows(t *testing.T) {
 	inWorld(t, &world{handle: recoversOnce}, func(t *testing.T, e *Engine) {
 		for _, name := range []string{inGap + ", then before write journal: order-#", "two recover from a kill " + inGap} {
 			e.Setup.Choice = history.Choice{Only: []string{" " + strings.ToUpper(name)}}
-			if got, want := run(t, e).withReason(""), []string{inGap, name}; !slices.Equal(got, want) {
+			if got, want := runEngine(t, e).withReason(""), []string{inGap, name}; !slices.Equal(got, want) {
 				t.Errorf("the faults are %q, want %q", got, want)
 			}
 		}
@@ -69,9 +69,9 @@ func TestOnlyAddsTheCrashThatAFaultFollows(t *testing.T) {
 
 func TestFailedSecondKillFollowsItsCrash(t *testing.T) {
 	inWorld(t, &world{handle: recoversOnce}, func(t *testing.T, e *Engine) {
-		e.Failed, e.Setup.Choice.FailFast = run(t, e).expect(t, notSafe).failed(), true
+		e.Failed, e.Setup.Choice.FailFast = runEngine(t, e).expect(t, notSafe).failed(), true
 		want := []string{inGap, inGap + ", then before write journal: order-#"}
-		if got := run(t, e).expect(t, notSafe).withReason(""); !slices.Equal(got, want) {
+		if got := runEngine(t, e).expect(t, notSafe).withReason(""); !slices.Equal(got, want) {
 			t.Errorf("the faults are %q, want %q", got, want)
 		}
 	})
@@ -80,7 +80,7 @@ func TestFailedSecondKillFollowsItsCrash(t *testing.T) {
 func TestFailFastEndsAtTheFirstFailure(t *testing.T) {
 	inWorld(t, &world{handle: markThenWork}, func(t *testing.T, e *Engine) {
 		e.Setup.Choice.FailFast = true
-		r := run(t, e).expect(t, notSafe)
+		r := runEngine(t, e).expect(t, notSafe)
 		if got, want := r.withReason(""), []string{opening, "connection cut", inGap}; !slices.Equal(got, want) {
 			t.Errorf("the faults are %q, want %q", got, want)
 		}
@@ -112,7 +112,7 @@ func TestFailFastGoesOnIfAMessageWasOnlyLate(t *testing.T) {
 				looks++
 			}
 		}
-		if left := run(t, e).expect(t, safe).withReason(history.LeftOutByFailFast); left != nil || looks < 2 {
+		if left := runEngine(t, e).expect(t, safe).withReason(history.LeftOutByFailFast); left != nil || looks < 2 {
 			t.Errorf("%d looks have left out %q, want several looks and all faults", looks, left)
 		}
 	})
@@ -138,7 +138,7 @@ func TestBudgetEndsInTime(t *testing.T) {
 			inWorld(t, &world{handle: c.handle, start: slowStart}, func(t *testing.T, e *Engine) {
 				began := time.Now()
 				e.Setup.Choice.Budget, e.Elapsed = c.budget, time.Second
-				course := run(t, e).expect(t, c.verdict).History.Course
+				course := runEngine(t, e).expect(t, c.verdict).History.Course
 				if took := time.Since(began) + e.Elapsed; took > c.budget || course.Shortened != c.shortened || course.OverBudget != c.over {
 					t.Errorf("the test took %s, with the course %+v", took, course)
 				}
@@ -152,11 +152,11 @@ func TestBudgetEndsInTime(t *testing.T) {
 
 func TestPartsShareOnlyTheOpening(t *testing.T) {
 	inWorld(t, &world{handle: storeThenAck}, func(t *testing.T, e *Engine) {
-		want := append(run(t, e).withReason(""), opening, opening)
+		want := append(runEngine(t, e).withReason(""), opening, opening)
 		var got []string
 		for i := range 3 {
 			e.Setup.Choice.Part, e.Failed = history.Part{Index: i + 1, Count: 3}, want[i:i+4]
-			got = append(got, run(t, e).expect(t, safe).withReason("")...)
+			got = append(got, runEngine(t, e).expect(t, safe).withReason("")...)
 		}
 		if !slices.Equal(sorted(got), sorted(want)) {
 			t.Errorf("the parts have tried %q, want %q", got, want)
@@ -172,7 +172,7 @@ func TestProgressCountsTheFaultsThatRun(t *testing.T) {
 				got = append(got, [2]int{p.Number, p.Planned})
 			}
 		}
-		if run(t, e); !slices.Equal(got, [][2]int{{1, 3}, {2, 3}, {3, 3}}) {
+		if runEngine(t, e); !slices.Equal(got, [][2]int{{1, 3}, {2, 3}, {3, 3}}) {
 			t.Errorf("the progress is %v, want 1/3 to 3/3", got)
 		}
 	})
@@ -198,7 +198,7 @@ func TestEarlyStallHidesNoCrash(t *testing.T) {
 	inWorld(t, w, func(t *testing.T, e *Engine) {
 		want := []string{"another instance, during steady traffic", "before the ack"}
 		e.Setup.Choice = history.Choice{Strict: []fault.Hazard{fault.Instances}, Only: append([]string{"on delivery"}, want...)}
-		if r := run(t, e); !slices.Equal(r.failed(), want) || r.History.Trials[1].Stall == nil {
+		if r := runEngine(t, e); !slices.Equal(r.failed(), want) || r.History.Trials[1].Stall == nil {
 			t.Errorf("the failed faults are %q, want %q with a stall", r.failed(), want)
 		}
 	})

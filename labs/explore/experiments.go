@@ -9,9 +9,9 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/internal/experiment"
-	"github.com/mqlab/mqlab/labs/explore/internal/isolated"
-	"github.com/mqlab/mqlab/labs/explore/internal/state"
+	"github.com/mqlab/mqlab/labs/internal/experiment"
+	"github.com/mqlab/mqlab/labs/internal/inplace/state"
+	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/probe"
 )
@@ -54,7 +54,7 @@ func (t *Test) experiment(ctx context.Context, box *sandbox.Sandbox, began time.
 	}
 	d := &driver{test: *t, began: began}
 	x := experiment.Test{
-		World: isolated.World{Box: box, Drive: d.drive}, First: first, Failed: t.Failed, Judge: t.Judge,
+		World: run.World{Box: box, Drive: d.drive}, First: first, Failed: t.Failed, Judge: t.Judge,
 		Progress: t.Progress, Note: box.Say, Withhold: t.topology.Withhold,
 	}
 	if budget := t.Setup.Choice.Budget; budget > 0 {
@@ -74,8 +74,8 @@ type driver struct {
 	probed state.ProbedFiles // by any run
 }
 
-// drive is the function of isolated.World.
-func (d *driver) drive(ctx context.Context, box *sandbox.Sandbox, earlier *isolated.Engine, use func(context.Context, *isolated.Engine) error) error {
+// drive is the function of run.World.
+func (d *driver) drive(ctx context.Context, box *sandbox.Sandbox, earlier *run.Engine, use func(context.Context, *run.Engine) error) error {
 	t := d.test
 	if box.Brokers != nil {
 		t.Broker, t.Protocol = box.Broker()
@@ -111,10 +111,10 @@ func compareFirst(test *labs.Test) {
 	test.Probe, test.MoreProbes = comparison, slices.DeleteFunc(others, func(text string) bool { return text == comparison })
 }
 
-func (p *parts) forRun(e *Engine) *isolated.Engine {
+func (p *parts) forRun(e *Engine) *run.Engine {
 	x := p.scheduler
 	x.World.Experiment, p.injector.FixedTraffic = true, true
-	return &isolated.Engine{
+	return &run.Engine{
 		Scenario: e.Scenario, Setup: p.setup, Profile: p.profile, Course: p.course, Hide: p.hide, Ledger: p.ledger, Source: e.Source,
 		Clock: p.clock, Loop: p.loop, Supervisor: p.supervisor, Comparer: p.comparer, Prober: p.prober, Totals: p.totals,
 		Recorder: p.recorder, Waiter: p.waiter, Feeder: p.feeder, InPlace: x.World, Injector: p.injector,

@@ -42,7 +42,7 @@ func inWorld(t *testing.T, w *world, test func(*testing.T, *Engine)) {
 	})
 }
 
-func run(t *testing.T, e *Engine) *judged {
+func runEngine(t *testing.T, e *Engine) *judged {
 	t.Helper()
 	return judge(t, need(e.Run(t.Context()))(t))
 }
@@ -71,7 +71,7 @@ func markThenWork(p *fakeProcess, id string) {
 
 func TestEachFaultCostsOneStart(t *testing.T) {
 	inWorld(t, &world{handle: storeThenAck}, func(t *testing.T, e *Engine) {
-		r := run(t, e).expect(t, safe)
+		r := runEngine(t, e).expect(t, safe)
 		r.expectCauses(t, none)
 		var faults []string
 		for _, f := range r.findings {
@@ -99,7 +99,7 @@ func TestEachFaultCostsOneStart(t *testing.T) {
 func TestGapIsFoundAndRepeatedAlone(t *testing.T) {
 	inWorld(t, &world{handle: markThenWork}, func(t *testing.T, e *Engine) {
 		e.Setup.Choice.Only = []string{"before write", "before the ack"}
-		r := run(t, e).expect(t, notSafe)
+		r := runEngine(t, e).expect(t, notSafe)
 		r.expectCauses(t, skipped)
 		if got := r.failed(); !slices.Equal(got, []string{"before write done: order-#"}) {
 			t.Errorf("the failed faults are %q, want only the kill in the gap", got)
@@ -121,7 +121,7 @@ func TestFailureThatDoesNotReturnIsSporadic(t *testing.T) {
 		storeThenAck(p, id)
 	}
 	inWorld(t, &world{handle: dropsOnce}, func(t *testing.T, e *Engine) {
-		h := run(t, e).expect(t, notSafe).History
+		h := runEngine(t, e).expect(t, notSafe).History
 		if again := h.Reproduction; again == nil || !again.Sporadic || len(again.Faults) != len(h.Struck()) {
 			t.Errorf("the reproduction is %+v, want all faults", again)
 		}
@@ -142,7 +142,7 @@ func TestPathHasWorkThatComesLaterThanAtFirst(t *testing.T) {
 		},
 	}
 	inWorld(t, w, func(t *testing.T, e *Engine) {
-		path := run(t, e).History.Profile.One
+		path := runEngine(t, e).History.Profile.One
 		if last := path[len(path)-1]; last.Target != "done" || !slices.Equal(last.Numbers, path[0].Numbers) {
 			t.Errorf("the path is %v, want it to end with the work of its message", path)
 		}
@@ -167,7 +167,7 @@ func TestLateWorkIsAwaited(t *testing.T) {
 	}
 	inWorld(t, w, func(t *testing.T, e *Engine) {
 		e.Scenario.Test.Wait = 0
-		r := run(t, e).expect(t, safe)
+		r := runEngine(t, e).expect(t, safe)
 		r.expectCauses(t, none)
 		if h := r.History; h.Course.Horizon.Reached < 2*lag || h.Course.Horizon.Skipped > 0 {
 			t.Errorf("the horizon is %+v, want real time", h.Course.Horizon)
@@ -193,7 +193,7 @@ func TestARestartThatStillComputesGetsMoreTime(t *testing.T) {
 		t.Run(fmt.Sprint(c), func(t *testing.T) {
 			inWorld(t, &world{start: start, handle: storeThenAck}, func(t *testing.T, e *Engine) {
 				e.Setup.Choice.Only = []string{"before the ack"}
-				run(t, e).expect(t, c.want)
+				runEngine(t, e).expect(t, c.want)
 			})
 		})
 	}
@@ -206,14 +206,14 @@ func TestAckBeforeTheWorkIsLost(t *testing.T) {
 	}
 	inWorld(t, &world{handle: ackThenStore}, func(t *testing.T, e *Engine) {
 		e.Setup.Choice.Only = []string{"after the ack"}
-		run(t, e).expect(t, notSafe).expectCauses(t, ackedEarly)
+		runEngine(t, e).expect(t, notSafe).expectCauses(t, ackedEarly)
 	})
 }
 
 func TestOnlyNamesTheFaultThatHasNotStruck(t *testing.T) {
 	inWorld(t, &world{handle: storeThenAck}, func(t *testing.T, e *Engine) {
 		e.Setup.Choice.Only = []string{"at a write after its ack"}
-		r := run(t, e).expect(t, assert.Inconclusive)
+		r := runEngine(t, e).expect(t, assert.Inconclusive)
 		const want = `"six messages, at a write after its ack" has not struck: the program has not reached its place`
 		if !slices.ContainsFunc(r.findings, func(f evidence.Finding) bool { return f.Reason == want }) {
 			t.Errorf("no finding has the reason %s", want)
@@ -239,7 +239,7 @@ func lockFor(lease time.Duration) func(*fakeProcess, string) {
 func TestLockOfAMinuteIsOutlasted(t *testing.T) {
 	inWorld(t, &world{handle: lockFor(time.Minute)}, func(t *testing.T, e *Engine) {
 		e.Setup.Choice.Only = []string{"before write"}
-		if c := run(t, e).expect(t, safe).History.Course; c.Ended.Sub(c.Started) < time.Minute {
+		if c := runEngine(t, e).expect(t, safe).History.Course; c.Ended.Sub(c.Started) < time.Minute {
 			t.Errorf("the test took %s, so no crash has left the lock behind", c.Ended.Sub(c.Started))
 		}
 	})
@@ -248,7 +248,7 @@ func TestLockOfAMinuteIsOutlasted(t *testing.T) {
 func TestStuckProgramGetsNoFurtherFault(t *testing.T) {
 	inWorld(t, &world{handle: lockFor(time.Hour)}, func(t *testing.T, e *Engine) {
 		e.Setup.Choice.Only = []string{"before write", "on delivery"}
-		r := run(t, e).expect(t, notSafe)
+		r := runEngine(t, e).expect(t, notSafe)
 		r.expectCauses(t, hangs)
 		last := r.findings[slices.IndexFunc(r.findings, func(f evidence.Finding) bool { return f.Fault == "on delivery" })]
 		if !strings.Contains(last.Reason, "had not recovered") {
@@ -268,7 +268,7 @@ func TestCrashLoopBacksOff(t *testing.T) {
 		storeThenAck(p, id)
 	}
 	inWorld(t, &world{handle: diesOfADuplicate}, func(t *testing.T, e *Engine) {
-		r := run(t, e).expect(t, notSafe)
+		r := runEngine(t, e).expect(t, notSafe)
 		r.expectCauses(t, crashLoop)
 		if c := r.History.Course; float64(c.Starts) > c.Ended.Sub(c.Started).Seconds()+40 {
 			t.Errorf("%d starts in %s, want about one a second", c.Starts, c.Ended.Sub(c.Started))
@@ -281,7 +281,7 @@ func TestIgnoredSIGTERMCostsTheGracePeriodOnce(t *testing.T) {
 	w.start = func(p *fakeProcess) { w.locked(func() { p.ignoresSignals = true }) }
 	inWorld(t, w, func(t *testing.T, e *Engine) {
 		e.Setup.Choice.Only = []string{"on delivery"}
-		h := run(t, e).expect(t, safe).History
+		h := runEngine(t, e).expect(t, safe).History
 		took := h.Course.Ended.Sub(h.Course.Started)
 		if !h.Profile.Process.Stubborn || took < timing.Grace || took > 2*timing.Grace {
 			t.Errorf("the test took %s, with the profile %+v", took, h.Profile.Process)
@@ -296,7 +296,7 @@ func TestWorstProbeWins(t *testing.T) {
 	}
 	inWorld(t, &world{handle: alsoMails}, func(t *testing.T, e *Engine) {
 		e.Scenario.Test.MoreProbes = []string{"exec:mails"}
-		r := run(t, e).expect(t, notSafe)
+		r := runEngine(t, e).expect(t, notSafe)
 		r.expectCauses(t, redone)
 		for _, f := range r.findings {
 			if f.Fails() != (f.Probe == "exec:mails") {
@@ -310,7 +310,7 @@ func TestEmptySecondProbeIsNamed(t *testing.T) {
 	inWorld(t, &world{handle: storeThenAck}, func(t *testing.T, e *Engine) {
 		e.Scenario.Test.MoreProbes = []string{"exec:nonesuch"}
 		const want = `the probe "exec:nonesuch" shows none of the messages`
-		if r := run(t, e).expect(t, assert.Inconclusive); len(r.findings) != 1 || r.findings[0].Reason != want {
+		if r := runEngine(t, e).expect(t, assert.Inconclusive); len(r.findings) != 1 || r.findings[0].Reason != want {
 			t.Errorf("the findings are %+v, want only %q", r.findings, want)
 		}
 	})
@@ -330,7 +330,7 @@ func TestBrokenProbeLeavesNoVerdict(t *testing.T) {
 			}
 			return read(ctx, p)
 		}
-		r := run(t, e).expect(t, assert.Inconclusive)
+		r := runEngine(t, e).expect(t, assert.Inconclusive)
 		if c := r.History.Course; c.Stage != history.Faults || r.findings[0].Outcome != evidence.Once {
 			t.Errorf("the stage is %s, and the baseline run is %s", c.Stage, r.findings[0].Outcome)
 		}

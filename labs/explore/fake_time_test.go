@@ -73,7 +73,7 @@ func TestTimeSkipsToASweeper(t *testing.T) {
 	inWorld(t, &world{start: c.every(7*time.Minute, finishMarked), handle: markThenWork}, func(t *testing.T, e *Engine) {
 		c.drive(e)
 		began := time.Now()
-		run(t, e).expect(t, safe)
+		runEngine(t, e).expect(t, safe)
 		if took := time.Since(began); took > time.Minute {
 			t.Errorf("the test has taken %s of real time", took)
 		}
@@ -84,7 +84,7 @@ func TestSweeperBeyondTheHorizonComesTooLate(t *testing.T) {
 	c := new(fakeTime)
 	inWorld(t, &world{start: c.every(time.Hour, finishMarked), handle: markThenWork}, func(t *testing.T, e *Engine) {
 		c.drive(e)
-		run(t, e).expect(t, notSafe).expectCauses(t, skipped)
+		runEngine(t, e).expect(t, notSafe).expectCauses(t, skipped)
 	})
 }
 
@@ -102,7 +102,7 @@ func TestNoTimeSkipsWhileTheProgramComputes(t *testing.T) {
 	})
 	inWorld(t, w, func(t *testing.T, e *Engine) {
 		c.drive(e)
-		run(t, e).expect(t, safe)
+		runEngine(t, e).expect(t, safe)
 		w.locked(func() {
 			if len(runs) == 0 || slices.Max(runs) > work {
 				t.Errorf("on the program's clock its job has taken %s, want %s each time", runs, work)

@@ -41,7 +41,7 @@ func TestLateSecondKillIsFollowedByARestart(t *testing.T) {
 				Name: fmt.Sprint("poll ", n+1), Halt: labs.Strike{Moment: labs.Moment{Before: "ack"}}, Then: labs.Moment{Before: "write polls", Nth: n + 1},
 			})
 		}
-		if trials := run(t, e).expect(t, safe).History.Trials; trials[1].Again == "" {
+		if trials := runEngine(t, e).expect(t, safe).History.Trials; trials[1].Again == "" {
 			t.Error("the second kill has not struck")
 		}
 	})
@@ -61,7 +61,7 @@ func TestProgramThatCannotWorkAgainIsStuck(t *testing.T) {
 	inWorld(t, w, func(t *testing.T, e *Engine) {
 		e.Setup = history.Setup{Replay: true}
 		e.Scenario.Test.Faults = []labs.Injection{{Halt: labs.Strike{Moment: labs.Moment{Before: "write cursor"}}}}
-		if f := run(t, e).expect(t, notSafe).findings[1]; f.Cause != crashLoop.word {
+		if f := runEngine(t, e).expect(t, notSafe).findings[1]; f.Cause != crashLoop.word {
 			t.Errorf("the finding is %+v", f)
 		}
 	})
@@ -76,7 +76,7 @@ func TestChangelogIsNotAwaited(t *testing.T) {
 		}
 	}
 	inWorld(t, w, func(t *testing.T, e *Engine) {
-		if c := run(t, e).expect(t, safe).History.Course; c.Ended.Sub(c.Started) > 10*time.Second {
+		if c := runEngine(t, e).expect(t, safe).History.Course; c.Ended.Sub(c.Started) > 10*time.Second {
 			t.Errorf("the test took %s", c.Ended.Sub(c.Started))
 		}
 	})
@@ -102,7 +102,7 @@ func TestConditionMustFailAlone(t *testing.T) {
 			inWorld(t, w, func(t *testing.T, e *Engine) {
 				e.Setup.Choice = history.Choice{Strict: []fault.Hazard{fault.Instances}, Only: []string{"sent twice", "during steady traffic"}}
 				e.Scenario.Settle = source.Duration(15 * time.Second)
-				run(t, e).expect(t, want)
+				runEngine(t, e).expect(t, want)
 			})
 		})
 	}

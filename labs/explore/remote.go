@@ -11,9 +11,9 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/internal/baseline"
-	"github.com/mqlab/mqlab/labs/explore/internal/sourcelines"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/run/baseline"
+	"github.com/mqlab/mqlab/labs/internal/run/sourcelines"
 	"github.com/mqlab/mqlab/labs/source"
 )
 

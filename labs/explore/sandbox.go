@@ -10,7 +10,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/internal/experiment"
+	"github.com/mqlab/mqlab/labs/internal/experiment"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/quickstart"
 	"github.com/mqlab/mqlab/labs/servers"

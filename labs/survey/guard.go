@@ -14,7 +14,7 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/harm"
+	"github.com/mqlab/mqlab/labs/internal/protect/harm"
 	"github.com/mqlab/mqlab/labs/internal/sent"
 	"github.com/mqlab/mqlab/labs/internal/store"
 	"github.com/mqlab/mqlab/labs/probe"

@@ -8,9 +8,9 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/units"
-	"github.com/mqlab/mqlab/labs/explore/internal/rest"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/records"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/internal/run/rest"
 )
 
 // ticksOfRest is the rest that ends a hold. The held request is open by design, so only the threads count.

@@ -1,0 +1,51 @@
+package compare
+
+import (
+	"slices"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/store"
+)
+
+// Counter is a key of Redis from which the program may take its IDs.
+type Counter struct {
+	Place
+	Key string
+	By  int64 // how far mqlab moves it
+}
+
+// Counters returns the keys whose latest value is a part of a new key's name.
+func Counters(o *Outcome) (counters []Counter) {
+	for _, p := range placesOf(o) {
+		for _, r := range o.Tables[p].After {
+			isString := o.Tables[p].Kind == labs.ProbeRedis && r.Key == r.Values["key"]
+			if isString && !r.Expires && o.hasKeyWith(r) {
+				counters = append(counters, Counter{Place: p, Key: r.Key})
+			}
+		}
+	}
+	return counters
+}
+
+func (o *Outcome) hasKeyWith(counter store.Row) bool {
+	for _, t := range o.Tables {
+		for _, r := range t.After {
+			if r.Key != counter.Key && slices.Contains(digitRun().FindAllString(r.Key, -1), counter.Values["value"]) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// Confirmed returns the counters whose move has renamed a key in a run.
+func Confirmed(moved []Counter, varied *Outcome) []Counter {
+	still := Counters(varied)
+	return slices.DeleteFunc(slices.Clone(moved), func(c Counter) bool {
+		return !slices.Contains(still, Counter{Place: c.Place, Key: c.Key})
+	})
+}
+
+func (n Noise) isCounter(r *row) bool {
+	return slices.ContainsFunc(n.counters, func(c Counter) bool { return c.Place == r.place && c.Key == r.Key })
+}

@@ -1,0 +1,130 @@
+package compare
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
+)
+
+// longestRow is in characters.
+const longestRow = 120
+
+var maskedToken = lazy.Regexp(`\x00\[[\d ]*\]`)
+
+// countsByMessage reports whether to count only the rows of r's message, instead of the whole table.
+func (c *comparison) countsByMessage(r *row) bool {
+	if r.mentions != nil {
+		return true
+	}
+	want := c.want.rows[r.place]
+	inReference := slices.ContainsFunc(want, func(o *row) bool { return o.owner == r.owner })
+	return inReference && allOwned(want, c.got.rows[r.place])
+}
+
+// counts returns how many rows like r the two runs have.
+func (c *comparison) counts(r *row) (want, got int) {
+	byMessage := c.countsByMessage(r)
+	count := func(s *state) (n int) {
+		for _, o := range s.rows[r.place] {
+			if !byMessage || o.owner == r.owner {
+				n++
+			}
+		}
+		return n
+	}
+	return count(c.want), count(c.got)
+}
+
+func (c *comparison) describeCount(r *row) string {
+	want, got := c.counts(r)
+	name := r.place.Name
+	isExtra := slices.Contains(c.got.rows[r.place], r)
+	kind := c.table(r.place).Kind
+	switch to := strings.TrimPrefix(name, history.EventsTo); {
+	case kind == labs.ProbeSent && isExtra:
+		return fmt.Sprintf("%s has got an event that it does not get without the fault%s", to, c.describeNews(r))
+	case kind == labs.ProbeSent:
+		return fmt.Sprintf("an event to %s is missing", to)
+	case want == got && !c.untouched(r):
+		return fmt.Sprintf("the content of %s is not the same as without the fault", name)
+	case kind == labs.ProbeMock:
+		return fmt.Sprintf("%s has carried out %s, not %d", name, footprint.Count(got, "request"), want)
+	case isExtra && c.untouched(r):
+		return fmt.Sprintf("%s still has %s that should be gone", name, footprint.Count(max(1, got-want), footprint.Noun(kind)))
+	case r.untouched:
+		return fmt.Sprintf("%s has lost %s that should have stayed", name, footprint.Count(max(1, want-got), footprint.Noun(kind)))
+	case got == 0:
+		return fmt.Sprintf("%s has no %s", name, footprint.Noun(kind))
+	}
+	return fmt.Sprintf("%s has %s, not %d", name, footprint.Count(got, footprint.Noun(kind)), want)
+}
+
+// describeNews says how an unexpected event differs from the usual one.
+func (c *comparison) describeNews(r *row) string {
+	if _, binary := r.Values[bytesColumn]; binary { // it has no fields to name
+		return ""
+	}
+	pairs, _, _ := pairUp([]*row{r}, c.want.rows[r.place])
+	for _, column := range slices.Sorted(maps.Keys(r.masked)) {
+		if pairs != nil && pairs[0][1].masked[column] != r.masked[column] {
+			usual, is := c.contrast(pairs[0][1], r, column)
+			return fmt.Sprintf(": %s is %s, not %s", column, is, usual)
+		}
+	}
+	return ""
+}
+
+// describeValue returns the text of a difference in a column, and its two values.
+func (c *comparison) describeValue(want, got *row, column string) (text, usual, is string) {
+	if column == bytesColumn {
+		return "the binary content of " + got.place.Name + " differs", "", ""
+	}
+	usual, is = c.contrast(want, got, column)
+	if text = fmt.Sprintf("%s is %s, not %s", firstSlot(got.place, column), is, usual); got.place.isEvents() {
+		return text, column + ": " + usual, column + ": " + is // the place does not name the field
+	}
+	return text, usual, is
+}
+
+func (c *comparison) contrast(want, got *row, column string) (usual, is string) {
+	shown := func(r *row) string {
+		value := r.Values[column]
+		if len(value) > footprint.LongestValue && want.masked[column] != got.masked[column] { // the cut must not land on the noise
+			value = maskedToken().ReplaceAllString(r.masked[column], "*")
+		}
+		return c.Hide(column, value)
+	}
+	return footprint.Contrast(shown(want), shown(got))
+}
+
+// describeRow returns the values of a row that come from its message, beginning with those that name it. Any other value
+// may be a copy of the user's data.
+func (c *comparison) describeRow(r *row) string {
+	var naming, others []string
+	_, binary := r.Values[bytesColumn]
+	for _, column := range slices.Sorted(maps.Keys(r.masked)) {
+		value := r.Values[column]
+		switch field := column + ": " + c.Hide(column, value); {
+		case column == bytesColumn, value == "", maskedToken().MatchString(r.masked[column]):
+		case r.owner != "" && strings.Contains(value, r.owner):
+			naming = append(naming, field)
+		case binary: // a stray word says nothing about the event
+		case strings.Contains(c.Message, value):
+			others = append(others, field)
+		}
+	}
+	text := []rune(strings.Join(append(naming, others...), ", "))
+	switch {
+	case len(text) == 0:
+		return ""
+	case len(text) > longestRow:
+		text = append(text[:longestRow], '…')
+	}
+	return "{" + string(text) + "}"
+}

@@ -1,0 +1,96 @@
+package compare
+
+import (
+	"slices"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
+	"github.com/mqlab/mqlab/labs/internal/store"
+)
+
+// LearnPath takes the looks along the way of a message without a fault, and the end of its run. A column that is
+// changed and then changed back, like stock that a timeout returns, shows only on the way.
+func (n Noise) LearnPath(looks []*Outcome, end *Outcome) Noise {
+	n.written, n.held = map[slot]bool{}, map[value]bool{}
+	for _, o := range append(slices.Clip(looks), end) {
+		for p := range o.Tables {
+			n.written[slot{Place: p}] = true
+		}
+		for _, r := range n.stateOf(o, o).all() {
+			for column, value := range r.Values {
+				n.held[valueOf(r, column)] = true
+				if r.writes(column, value) {
+					n.written[firstSlot(r.place, column)] = true
+				}
+			}
+		}
+	}
+	if len(looks) > 0 {
+		n.noteExpired(looks[len(looks)-1], end)
+	}
+	n.offsets = offsetsIn(end)
+	return n
+}
+
+func (r *row) writes(column, value string) bool {
+	if r.was != nil {
+		return value != r.was[column]
+	}
+	return !blank(value)
+}
+
+// noteExpired adds a gap for the shared keys that outlive the work on a message, but not the horizon.
+func (n *Noise) noteExpired(atRest, end *Outcome) {
+	for _, r := range n.stateOf(atRest, atRest).all() {
+		if _, lasts := end.Tables[r.place]; !lasts && r.Expires && r.owner == "" {
+			n.addGap(r.place.Name, "it expires while the program settles; a shorter --wait would compare it")
+		}
+	}
+}
+
+// offsetsIn finds the columns that have the last offset of each partition, or the next one. In a single partition, a
+// count of the messages would look the same.
+func offsetsIn(o *Outcome) map[slot]bool {
+	found := map[slot]bool{}
+	if len(slices.Compact(slices.Clone(o.Offsets))) < 2 {
+		return found
+	}
+	values := map[slot][]int64{}
+	for p, t := range o.Tables {
+		for _, r := range t.After {
+			for column, value := range r.Values {
+				if n, ok := serialOf(value); ok {
+					values[firstSlot(p, column)] = append(values[firstSlot(p, column)], n)
+				}
+			}
+		}
+	}
+	for s, all := range values {
+		beyond := slices.Max(all) - slices.Max(o.Offsets)
+		lacks := func(offset int64) bool { return !slices.Contains(all, offset+beyond) }
+		if (beyond == 0 || beyond == 1) && !slices.ContainsFunc(o.Offsets, lacks) {
+			found[s] = true
+		}
+	}
+	return found
+}
+
+// Work names the places in which a run differs from one without its messages.
+func (n Noise) Work(with, without *Outcome) (places []string) {
+	for _, d := range n.Compare(with, without, nil) {
+		places = append(places, d.at.Name)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(places)))
+}
+
+// Keeps returns a place that holds the body of a message although no message passes through it, such as a table of
+// dead letters, or "".
+func (n Noise) Keeps(o *Outcome, body string) string {
+	for _, p := range placesOf(o) {
+		holds := func(r store.Row) bool { return footprint.Holds(r, body) }
+		if stored := p.Store != "" || o.Tables[p].Kind == labs.ProbeFile; stored && !n.written[slot{Place: p}] && slices.ContainsFunc(o.Tables[p].After, holds) {
+			return p.Name
+		}
+	}
+	return ""
+}

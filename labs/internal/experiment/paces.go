@@ -1,0 +1,85 @@
+package experiment
+
+import (
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/run"
+	"github.com/mqlab/mqlab/labs/internal/run/wait"
+)
+
+// paces chooses how each run settles. Most runs take a few long skips, which can only show that nothing more happens.
+type paces struct {
+	mu        sync.Mutex
+	lastCrash string         // the name of the last crash on a message's path
+	counted   []fault.Hazard // have had their fault with small skips
+	stirred   []fault.Hazard // after their faults, long skips have changed what the program does; "" stands for no fault
+}
+
+// careful returns the pace at which a suspected failure is repeated.
+func careful(p wait.Pace) wait.Pace {
+	if p == wait.Long {
+		return wait.Usual
+	}
+	return p
+}
+
+// choose returns the pace of a fault that is about to begin. One fault of each hazard gets small skips, because a timer
+// may count its ticks. Of the crashes it is the last on the path, after which finished work comes again.
+func (p *paces) choose(f plan.Fault, setup *history.Setup) wait.Pace {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	hazard := f.Halt.Kind().Hazard
+	awaitsLastCrash := hazard == fault.Crash && p.lastCrash != "" && f.Name != p.lastCrash
+	switch {
+	case setup.Replay, setup.Choice.All:
+		return wait.Small
+	case awaitsLastCrash, slices.Contains(p.counted, hazard):
+		return wait.Long
+	}
+	p.counted = append(p.counted, hazard)
+	return wait.Small
+}
+
+// passOn gives the small skips of a fault that has not struck to the next fault of its hazard.
+func (p *paces) passOn(f plan.Fault) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.counted = slices.DeleteFunc(p.counted, func(h fault.Hazard) bool { return h == f.Halt.Kind().Hazard })
+	if f.Name == p.lastCrash {
+		p.lastCrash = ""
+	}
+}
+
+// quickest returns the pace Long, unless long skips are of no use after the faults of a hazard.
+func (p *paces) quickest(k run.Knowledge, hazard fault.Hazard) wait.Pace {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	stirred := slices.Contains(p.stirred, hazard) || slices.Contains(p.stirred, "")
+	if stirred || !k.Engine.Waiter.AllowsLongSkips() {
+		return wait.Usual
+	}
+	return wait.Long
+}
+
+// perform carries out a run at the pace of k. It falls back to the usual pace if long skips are of no use.
+func (p *paces) perform(k run.Knowledge, hazard fault.Hazard, run func(run.Knowledge) (*run.Result, error)) (*run.Result, error) {
+	if k.Pace == wait.Long && p.quickest(k, hazard) == wait.Long {
+		if result, err := run(k); !errors.Is(err, wait.ErrStirred) {
+			return result, err
+		}
+		p.noteStirred(hazard)
+	}
+	k.Pace = careful(k.Pace)
+	return run(k)
+}
+
+func (p *paces) noteStirred(hazard fault.Hazard) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.stirred = append(p.stirred, hazard)
+}

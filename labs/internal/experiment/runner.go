@@ -1,0 +1,246 @@
+package experiment
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/run"
+	"github.com/mqlab/mqlab/labs/internal/run/progress"
+)
+
+var errFailFast = errors.New(history.LeftOutByFailFast)
+
+// runner carries out the experiments side by side. They begin in the order of the calls to enqueue. A fault has a slot
+// only for its first run, so no world stands idle while it waits for a reference.
+type runner struct {
+	test    *Test
+	stop    context.CancelCauseFunc
+	slots   chan struct{} // has a token for each fault that may begin
+	worlds  int           // see grow
+	first   atomic.Pointer[entry]
+	last    *entry
+	running sync.WaitGroup
+	restart sync.Once
+	erased  []string // see history.State
+
+	mu         sync.Mutex
+	tally      tally
+	confirmed  []defect
+	stalled    []fault.Hazard
+	suspects   []*entry
+	failedFast bool
+}
+
+func newRunner(t *Test, stop context.CancelCauseFunc) *runner {
+	r := &runner{test: t, stop: stop, slots: make(chan struct{}, cap(t.pool.free)), worlds: t.pool.worlds, tally: tally{began: time.Now()}}
+	for range r.worlds {
+		r.slots <- struct{}{}
+	}
+	return r
+}
+
+// grow adds a world if all are in use. Only one goroutine may call it.
+func (r *runner) grow() {
+	if p := &r.test.pool; len(p.free) == 0 && r.worlds < cap(p.free) {
+		r.worlds++
+		p.give(nil)
+		r.slots <- struct{}{}
+	}
+}
+
+func (r *runner) with(f func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	f()
+}
+
+// expect sets the faults that the progress counts, unless more have been enqueued.
+func (r *runner) expect(faults []plan.Fault) { r.with(func() { r.tally.expected = faults }) }
+
+func (r *runner) enqueue(ctx context.Context, e *entry) {
+	e.previous = r.last
+	if r.first.CompareAndSwap(nil, e) {
+		r.running.Go(r.awaitBaseline)
+	}
+	if e.shorter == nil {
+		r.last = e
+		r.with(func() { r.tally.queued = append(r.tally.queued, e.fault) })
+	}
+	r.running.Go(func() {
+		defer close(e.done)
+		if e.shorter != nil && !r.mayOutlast(e.shorter) {
+			close(e.ran)
+			return
+		}
+		if e.previous != nil {
+			<-e.previous.begun
+		}
+		<-r.slots
+		r.awaitSuspects()
+		release := sync.OnceFunc(func() { r.slots <- struct{}{} })
+		defer release()
+		var once sync.Once
+		e.leave = func(run *run.Result) {
+			once.Do(func() {
+				e.run = run
+				close(e.ran)
+			})
+			if cap(r.slots) > 1 { // a single world is needed for the references
+				release()
+			}
+		}
+		defer e.leave(nil)
+		e.trial = r.carryOut(ctx, e)
+	})
+}
+
+// awaitFirst lets the first fault go ahead of other runs.
+func (r *runner) awaitFirst() {
+	if first := r.first.Load(); first != nil {
+		<-first.begun
+	}
+}
+
+// awaitBaseline ends the test if the baseline run has failed.
+func (r *runner) awaitBaseline() {
+	r.awaitFirst()
+	if err := r.test.awaitBaseline(); err != nil {
+		r.stop(err)
+	}
+}
+
+// mayOutlast waits for an outage, and reports whether a longer one can show more. It cannot if the program has given up
+// or has lost its message already.
+func (r *runner) mayOutlast(outage *entry) bool {
+	<-outage.done
+	t := outage.trial
+	if t == nil || t.run == nil || t.run.Sent == nil {
+		return true
+	}
+	return t.run.Retried && r.judge(t).Outcome != evidence.Lost
+}
+
+// carryOut runs a fault, and ends the test after an error. A fault that has met an obstacle gets it as its reason.
+func (r *runner) carryOut(ctx context.Context, e *entry) *trial {
+	why := r.begin(ctx, e.fault)
+	close(e.begun)
+	if why != "" {
+		return notTried(e.fault, why)
+	}
+	t, err := r.confirm(ctx, e)
+	if err == nil {
+		r.end(ctx, e, t)
+		if t.NotTried == "" && r.failed(t) {
+			r.afterFailure(ctx, e)
+		}
+		return t
+	}
+	r.stop(err)
+	cause := context.Cause(ctx)
+	if history.LeftOut(cause.Error()) {
+		return notTried(e.fault, cause.Error())
+	}
+	if o, blocked := errors.AsType[history.Obstacle](err); blocked && errors.Is(cause, err) {
+		return notTried(e.fault, o.Error())
+	}
+	return notTried(e.fault, history.EndedEarly)
+}
+
+// afterFailure finds the source lines at once, because the budget or the user may end the test. With --fail-fast, it
+// then awaits the faults before the failed one. They are simpler, and the finding must not depend on which experiment
+// is the quickest.
+func (r *runner) afterFailure(ctx context.Context, failed *entry) {
+	setup := &r.test.base.Setup
+	r.with(func() { r.failedFast = setup.Choice.FailFast })
+	if setup.Lines {
+		r.test.findLines(ctx, failed.known)
+	}
+	if !setup.Choice.FailFast {
+		return
+	}
+	for e := failed.previous; e != nil; e = e.previous {
+		<-e.done
+	}
+	r.stop(errFailFast)
+}
+
+// begin reports a fault, or returns why it is not tried. A stuck program would cost its whole patience each time.
+func (r *runner) begin(ctx context.Context, f plan.Fault) (notTried string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.failedFast {
+		return history.LeftOutByFailFast
+	}
+	if slices.Contains(r.stalled, f.Halt.Kind().Hazard) {
+		return history.AlreadyStuck
+	}
+	if ctx.Err() != nil {
+		return ""
+	}
+	r.tally.running = append(r.tally.running, f)
+	r.test.Progress(r.progress(progress.Injecting, f.Name))
+	return ""
+}
+
+// progress returns a report with the counts and the estimate. It needs the lock.
+func (r *runner) progress(phase progress.Phase, name string) progress.Progress {
+	now, references := time.Now(), &r.test.references
+	p := progress.Progress{Phase: phase, Name: name, Number: r.tally.begun(), Planned: r.tally.planned()}
+	if len(r.tally.ended) >= r.test.pool.worlds { // each world has ended a fault
+		p.Left = r.tally.left(now, int(references.begun.Load()), int(references.ended.Load()))
+	}
+	if !r.test.Deadline.IsZero() {
+		p.Left = min(p.Left, r.test.Deadline.Sub(now))
+	}
+	return p
+}
+
+func (r *runner) end(ctx context.Context, e *entry, t *trial) {
+	r.with(func() { r.tally.end(e.fault) })
+	if t.NotTried != "" {
+		return
+	}
+	f := r.judge(t)
+	if f.Fails() && f.Outcome == evidence.Lost {
+		r.restart.Do(func() { r.checkRestart(ctx) })
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if t.Stall != nil && (f.Fails() || t.FaultKind().Hazard.Condition() != "") {
+		r.stalled = append(r.stalled, t.FaultKind().Hazard)
+	}
+	draft, output := t.Trial, map[string]*launch.Tail{} // the receiver hides the secrets in place
+	draft.Experiment, draft.Timeline.Moments = nil, slices.Clone(draft.Timeline.Moments)
+	for step, tail := range t.output {
+		output[step] = new(slices.Clone(*tail))
+	}
+	r.test.Progress(progress.Progress{Phase: progress.Injected, Number: len(r.tally.ended), Finding: f, Final: true, Trial: &draft, Output: output})
+	if len(r.tally.running) > 0 {
+		r.test.Progress(r.progress(progress.Waiting, r.tally.awaited()))
+	}
+}
+
+func (r *runner) checkRestart(ctx context.Context) {
+	r.erased = r.test.references.erasedByRestart(ctx)
+	if r.erased != nil {
+		r.test.Progress(progress.Progress{Phase: progress.Warning, Name: history.ErasedByRestart(r.erased)})
+	}
+}
+
+func (r *runner) judge(t *trial) evidence.Finding {
+	return r.test.Judge(historyOf(r.test.base, r.test.trials[0], t))[1]
+}
+
+func (r *runner) failed(t *trial) bool {
+	f := r.judge(t)
+	return f.Fails()
+}

@@ -1,0 +1,17 @@
+package state
+
+import (
+	"testing"
+
+	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
+)
+
+func TestParkedMessageHasARecordBesideTheUsualOnes(t *testing.T) {
+	payments := footprint.Place{Store: "db", Name: "payments"}
+	for place, want := range map[footprint.Place]bool{payments: true, {Store: "db", Name: "parked"}: false, {Store: "unread"}: false} {
+		left := remains{places: []footprint.Place{payments, place}}
+		if got := left.onlyIn([]footprint.Place{payments}); got != want {
+			t.Errorf("with a record in %v: got %t", place, got)
+		}
+	}
+}

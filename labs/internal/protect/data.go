@@ -1,0 +1,68 @@
+package protect
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/mock"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/operation"
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/internal/protect/harm"
+	"github.com/mqlab/mqlab/labs/internal/run/clock"
+)
+
+// Data stops the program before a change that may damage the user's data.
+type Data struct {
+	Guard     *harm.Guard
+	Ledger    *ledger.Ledger
+	Fence     clock.Fence // may be nil
+	OwnBroker bool        // the broker ends with the test
+	RealTime  bool
+	Sandbox   harm.Sandbox // may be nil
+}
+
+// Temporary reports whether a server ends with the test.
+func (d *Data) Temporary(server string) bool {
+	if strings.HasPrefix(server, mock.Prefix) {
+		return true
+	}
+	return d.Fence != nil && d.Fence.Serves(server)
+}
+
+// Inspect kills the program if a change or a publish of an instance may do harm.
+func (d *Data) Inspect(ctx context.Context, i *ledger.Instance, m moment.Moment, data []byte, ops []operation.Operation) {
+	c := harm.Change{Moment: m, Data: data, Operations: ops}
+	switch m.Verb {
+	case moment.Send:
+		c.Temporary = d.Temporary(m.Target)
+	case moment.Publish:
+		c.Temporary = d.OwnBroker
+	}
+	d.Ledger.With(func(r *ledger.Records) {
+		if !d.RealTime && mayHideExpiry(c) {
+			r.Clocks.Opaque = m.Target
+		}
+		sent, atWork := len(r.Trials[0].Messages), i.Used && !i.Resting()
+		c.First, c.InHand = sent == 1 && atWork, i.InHand()
+		if i.Skewed {
+			c.Phase = harm.Ahead
+		} else if sent > 0 {
+			c.Phase = harm.Working
+		}
+	})
+	switch early, err := d.Guard.Check(ctx, c.In(d.Sandbox)); {
+	case err != nil:
+		d.Ledger.With(func(r *ledger.Records) { r.Forbid(err) })
+	case early != "":
+		d.Ledger.With(func(r *ledger.Records) { r.Avert(d.Guard.Older.Hide(early), i) })
+	}
+}
+
+func mayHideExpiry(c harm.Change) bool {
+	if c.Temporary || c.Log {
+		return false
+	}
+	return slices.ContainsFunc(c.Operations, operation.Operation.Opaque)
+}

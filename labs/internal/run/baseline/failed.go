@@ -1,0 +1,32 @@
+package baseline
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
+)
+
+// requireEffect ends a test whose first message has done nothing but get an error from a database. Further messages
+// would only take time, and a missing table is the usual cause.
+func requireEffect(first moment.Line) error {
+	first = first[max(0, slices.IndexFunc(first, moment.Moment.Arrives)):]
+	if slices.ContainsFunc(first, hasEffect) {
+		return nil
+	}
+	for _, m := range slices.Backward(first) {
+		if m.Failed {
+			return obstacle.Errorf("the first message has changed nothing, and %s has refused %q", m.Target, cmp.Or(m.Operation, m.Label()))
+		}
+	}
+	return nil
+}
+
+func hasEffect(m moment.Moment) bool {
+	if m.Failed || m.Unchanged {
+		return false
+	}
+	endsUnit := m.TakesEffect() && !m.InTransaction
+	return m.Works() && endsUnit
+}

@@ -1,0 +1,257 @@
+// Package baseline learns how the program works without a fault. The Profiler records its path and its pace, the
+// Learner what a message leaves behind, and the LineFinder the source lines of the path.
+package baseline
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/explore/sources"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
+	"github.com/mqlab/mqlab/labs/internal/inplace/state"
+	"github.com/mqlab/mqlab/labs/internal/run/clock"
+	"github.com/mqlab/mqlab/labs/internal/run/feed"
+	"github.com/mqlab/mqlab/labs/internal/run/instance"
+	"github.com/mqlab/mqlab/labs/internal/run/loop"
+	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
+	"github.com/mqlab/mqlab/labs/internal/run/output"
+	"github.com/mqlab/mqlab/labs/internal/run/progress"
+	"github.com/mqlab/mqlab/labs/internal/run/read"
+	"github.com/mqlab/mqlab/labs/internal/run/wait"
+)
+
+// Profiler measures the profile of the program.
+type Profiler struct {
+	Patience   time.Duration
+	Fence      clock.Fence
+	Hide       output.Filter
+	Profile    *history.Profile
+	Course     *history.Course
+	Progress   *progress.Reporter
+	Clock      *clock.Clock
+	Loop       *loop.Loop
+	Ledger     *ledger.Ledger
+	Source     sources.Source
+	Supervisor *instance.Supervisor
+	Prober     *state.Prober
+	Comparer   *state.Comparer
+	Totals     *state.Totals
+	Waiter     *wait.Waiter
+	Feeder     *feed.Feeder
+
+	trial      *ledger.Trial    // the baseline run
+	opening    footprint.Single // its first message
+	background background
+	single     bool // see RunSingle
+}
+
+// Run starts the program, and measures its first messages.
+func (p *Profiler) Run(ctx context.Context) error {
+	p.Progress.Report(progress.Progress{Phase: progress.Baseline})
+	defer p.explainWaits()()
+	p.trial = read.Trials(p.Ledger)[0]
+	if err := p.Supervisor.FirstStart(ctx, p.Patience); err != nil {
+		return err
+	}
+	subscribed, learned := p.Clock.Now(), p.Supervisor.LearnedPorts()
+	if err := cmp.Or(p.describeSource(ctx), p.Prober.CheckEarly(ctx)); err != nil {
+		return err
+	}
+	err := p.observeFirst(ctx)
+	switch {
+	case p.Supervisor.LearnedPorts() > learned: // mqlab has broken a connection to a second broker
+		return p.startOver(ctx)
+	case errors.Is(err, errRequest) && p.Supervisor.GuessPorts(): // a service has missed its broker
+		return p.startOver(ctx)
+	case !p.goesOn(err):
+		return p.explain(ctx, err)
+	}
+	if p.Profile.Source.DetachedAcks {
+		p.Profile.Rhythm = plan.RhythmOf(p.Profile, p.Prober.State().Uncommitted)
+	}
+	program := p.Supervisor.Latest().Process
+	p.Profile.Process.Graceful = program.Handles(p.Ledger.StopSignal)
+	p.Profile.Process.Forks = program.Forked(subscribed)
+	p.learnPolls(ctx)
+	if !p.Profile.Source.Jobs {
+		p.Profile.Lag = max(p.Profile.Lag, pollInterval(p.lineFrom(0)))
+	}
+	p.attribute()
+	return nil
+}
+
+// goesOn reports whether the latest step has worked.
+func (p *Profiler) goesOn(err error) bool { return err == nil && p.trial.Stall == nil }
+
+// describeSource notes how the program has set up its queue or its partitions.
+func (p *Profiler) describeSource(ctx context.Context) (err error) {
+	if cursor, ok := p.Source.(sources.Cursor); ok {
+		p.Profile.Rhythm.FromLatest = cursor.FromLatest()
+		used, all := cursor.Partitions()
+		p.Profile.Subscription.Partitions, p.Profile.Subscription.Unread = used, all-used
+	}
+	if source, ok := p.Source.(sources.Queue); ok {
+		_, err = p.Source.Pending(ctx)
+		q, sub := source.Queue(), &p.Profile.Subscription
+		sub.NoTimeout = q.NoTimeout
+		if q.DefaultLimit && !q.Forwards {
+			sub.DropsAfter = brokers.DefaultDeliveryLimit
+		}
+	}
+	return err
+}
+
+var errRequest = errors.New("a request has failed without any fault")
+
+// explain adds the program's last telling output to the error of a failed request.
+func (p *Profiler) explain(ctx context.Context, err error) error {
+	if !errors.Is(err, errRequest) {
+		return err
+	}
+	if stopped := p.Supervisor.Stop(ctx); stopped != nil { // the output is complete only now
+		return stopped
+	}
+	all := ledger.Read(p.Ledger, func(r *ledger.Records) []string {
+		return p.Hide.Errors(r.Instances[max(0, len(r.Instances)-timing.RecentStarts):])
+	})
+	if all != nil {
+		return obstacle.Errorf("%w; the program's last error: %s", err, all[len(all)-1])
+	}
+	return history.Obstacle{Err: err}
+}
+
+func (p *Profiler) startOver(ctx context.Context) error {
+	p.Supervisor.Latest().Process.Kill()
+	err := p.Supervisor.Reap(ctx)
+	p.Ledger.With((*ledger.Records).Forget)
+	p.Course.Stuck = false
+	if err != nil {
+		return err
+	}
+	return p.Run(ctx)
+}
+
+// meet sends what must precede the first batch, and returns the window for that batch.
+func (p *Profiler) meet(ctx context.Context, w timing.Window) (timing.Window, error) {
+	brief := w
+	brief.Missing = w.Complete
+	if p.Profile.Source.Jobs {
+		err := p.meetQueue(ctx, w)
+		if queue := p.Profile.Jobs.Server; queue != "" && !p.Fence.Serves(queue) {
+			p.Progress.Report(progress.Progress{Phase: progress.UsersQueue, Name: queue})
+		}
+		return brief, err // the first job has shown how long a job takes
+	}
+	line, err := p.open(ctx, brief) // the batch waits for late work
+	if i := slices.IndexFunc(line, moment.Moment.Works); i > 0 {
+		p.Profile.Cold = line[i].Time.Sub(line[0].Time)
+	}
+	return w, err
+}
+
+// meetQueue sends the first job, which shows the queue's server. Then it watches the resting worker,
+// whose polls are no part of a job.
+func (p *Profiler) meetQueue(ctx context.Context, w timing.Window) (err error) {
+	p.Waiter.Quiet(ctx, p.Patience, timing.FirstQuiet)
+	p.Profile.One, err = p.open(ctx, w)
+	if !p.goesOn(err) {
+		return err
+	}
+	p.Profile.One = trimEnd(p.Profile.One, isIncidental) // polls and acks cannot be told apart yet
+	p.Ledger.With((*ledger.Records).WatchWorker)
+	if _, err = p.Feeder.Await(ctx, timing.Window{Watch: true}, p.trial); err != nil {
+		return err
+	}
+	if ledger.Read(p.Ledger, (*ledger.Records).FollowUnnumbered) {
+		p.Profile.Jobs.Unnumbered = true
+		return p.meetQueue(ctx, w)
+	}
+	return nil
+}
+
+func isIncidental(m moment.Moment) bool { return m.Chore || m.Upkeep }
+
+// open sends the first message alone, and follows it through the stores. A burst could damage the data, and that
+// damage would then pass for the usual work.
+func (p *Profiler) open(ctx context.Context, w timing.Window) (moment.Line, error) {
+	lag := p.Profile.Lag
+	p.opening = footprint.Single{}
+	p.Comparer.Follow(&p.opening)
+	line, err := p.sample(ctx, 1, timing.Batch(p.Profile, w))
+	p.Comparer.Follow(nil)
+	p.Profile.Lag = lag // the looks have slowed this message down
+	if !p.goesOn(err) {
+		return line, err
+	}
+	after := p.Comparer.Look(ctx, true)
+	p.opening.Number, p.opening.Looks = read.Last(p.trial).Number, append(p.opening.Looks, after)
+	return line, cmp.Or(p.refused(), requireEffect(line))
+}
+
+// observe records the lines for several messages and for a single message. The single message
+// follows at once, so that it has to wait for a whole period of a polling worker.
+func (p *Profiler) observe(ctx context.Context, w timing.Window) (err error) {
+	p.Profile.Many, err = p.sample(ctx, timing.Several, timing.Batch(p.Profile, w))
+	if err = cmp.Or(err, p.refused()); !p.goesOn(err) {
+		return err
+	}
+	if !p.Prober.Done(p.trial) {
+		w.Missing = w.Complete // waiting once is enough
+	}
+	return p.observeOne(ctx, w)
+}
+
+func (p *Profiler) observeOne(ctx context.Context, w timing.Window) (err error) {
+	p.Profile.One, err = p.sample(ctx, 1, w)
+	if p.Profile.Source.Jobs {
+		jobs := &p.Profile.Jobs
+		jobs.Probed = p.Prober.Reads(jobs.Server, "") || p.Comparer.WorksOn(jobs.Server)
+		p.Profile.Lag = plan.AfterTheWork(p.Profile)
+		p.Ledger.With(func(r *ledger.Records) { jobs.Fetch = slices.Clone(r.Queue.Fetch) })
+	}
+	return cmp.Or(err, p.refused())
+}
+
+// refused returns an error if a request of the latest sample has failed.
+func (p *Profiler) refused() error {
+	if why := p.Feeder.Refusal(p.trial); why != "" {
+		return fmt.Errorf("%w: %s", errRequest, why)
+	}
+	return nil
+}
+
+// ObserveAgain records the lines of an instance that has recovered, like the instances that the
+// search will crash. By now the program has created its files, and a slow outbox has shown itself.
+func (p *Profiler) ObserveAgain(ctx context.Context) error {
+	w := timing.Armed(p.Profile)
+	if p.addEvents() {
+		w.Missing = p.Patience
+	} else if p.Prober.Done(p.trial) { // work that comes later than at first must still be a part of the line
+		w.Missing = max(w.Missing, timing.Baseline(p.Profile, p.Patience).Missing)
+	}
+	if err := p.WarmUp(ctx, w); !p.goesOn(err) {
+		return err
+	}
+	w.Least = 0 // the lines must show the real pauses
+	observe := p.observe
+	if p.Profile.Source.Jobs { // a batch of jobs always goes to a new instance
+		observe = p.observeOne
+	}
+	err := observe(ctx, w)
+	if p.goesOn(err) {
+		p.learnTimers(ctx, slices.Concat(p.Profile.One, p.Profile.Many))
+		p.learnPolls(ctx)
+	}
+	p.attribute()
+	return p.explain(ctx, err)
+}

@@ -1,0 +1,86 @@
+package record
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/steps"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/run/output"
+)
+
+// longestWork bounds the moments of a trial that a history keeps.
+const longestWork = 500
+
+// addRecoveries notes what the program did and printed in each fault that has shown a defect.
+func (rec *Recorder) addRecoveries(h *history.History) {
+	findings := rec.Judge(h)
+	for i, f := range findings {
+		if f.Defective() {
+			rec.AddRecovery(h, h.Exposing(findings, i))
+		}
+	}
+}
+
+// AddRecovery does so for a single trial.
+func (rec *Recorder) AddRecovery(h *history.History, trial int) {
+	if trial <= 0 {
+		return
+	}
+	rec.Ledger.With(func(r *ledger.Records) {
+		t, timeline := r.Trials[trial], &h.Trials[trial].Timeline
+		if before, after := rec.workOf(t); len(before)+len(after) <= longestWork {
+			timeline.Work, timeline.Recovery, timeline.Followed = before, after, true
+		}
+		timeline.Exception = new(launch.Tail(rec.Hide.Text(exceptionOf(t, r.Trials[0])))).Lines(1)
+	})
+}
+
+// workOf returns the moments that make up the steps before and after the strike. The struck moment ends the first line.
+func (rec *Recorder) workOf(t *ledger.Trial) (before, after moment.Line) {
+	struck, twin := -1, -1
+	if t.StruckBefore() && len(t.Line) > 0 {
+		struck, twin = len(t.Line)-1, t.HeldAt()
+	}
+	for i, m := range units.Attribute(slices.Concat(t.Line, t.Recovery), rec.Profile.Habits) {
+		if i == twin || i != struck && !steps.Noteworthy(m) {
+			continue
+		}
+		if m.Verb != moment.Send && !m.Commits() { // a new version of a file may hold older data
+			m.Text = ""
+		}
+		if i < len(t.Line) {
+			before = append(before, m)
+		} else {
+			after = append(after, m)
+		}
+	}
+	return before, after
+}
+
+// exceptionOf returns an error that the program has printed only since the strike. Unless the fault is itself an error,
+// nothing less than an exception counts.
+func exceptionOf(t, baseline *ledger.Trial) string {
+	reaction := string(t.Reaction)
+	usual := outputOf(baseline)
+	if earlier, _, found := strings.Cut(outputOf(t), reaction); found {
+		usual += earlier
+	}
+	exception, complaint := output.Errors(reaction, usual)
+	if kind := t.FaultKind(); exception == "" && (kind.Error != "" || kind.Spoils() || t.Stall != nil) {
+		return complaint
+	}
+	return exception
+}
+
+func outputOf(t *ledger.Trial) (text string) {
+	for _, step := range slices.Sorted(maps.Keys(t.Output)) {
+		text += string(*t.Output[step]) + "\n"
+	}
+	return text
+}
