@@ -242,14 +242,12 @@ func allowed() map[string][]string {
 		},
 		"mqlab/labs/explore": {
 			"mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/tracer",
-			"mqlab/gate/wire", "mqlab/internal/operation", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence",
-			"mqlab/labs/explore/ledger", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing", "mqlab/labs/history",
-			"mqlab/labs/internal/experiment", "mqlab/labs/internal/inplace", "mqlab/labs/internal/inplace/schedule",
-			"mqlab/labs/internal/inplace/state", "mqlab/labs/internal/protect", "mqlab/labs/internal/protect/harm",
-			"mqlab/labs/internal/protect/older", "mqlab/labs/internal/run", "mqlab/labs/internal/run/PART",
-			"mqlab/labs/internal/sandbox", "mqlab/labs/internal/sandbox/quickstart", "mqlab/labs/internal/sent",
-			"mqlab/labs/internal/store", "mqlab/labs/internal/store/connect", "mqlab/labs/internal/topology", "mqlab/labs/probe",
-			"mqlab/labs/propose", "mqlab/labs/servers", "mqlab/labs/source",
+			"mqlab/gate/wire", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence", "mqlab/labs/explore/sources",
+			"mqlab/labs/explore/timing", "mqlab/labs/history", "mqlab/labs/internal/agenda", "mqlab/labs/internal/experiment",
+			"mqlab/labs/internal/experiment/judge", "mqlab/labs/internal/inplace", "mqlab/labs/internal/inplace/state",
+			"mqlab/labs/internal/protect/harm", "mqlab/labs/internal/run", "mqlab/labs/internal/run/PART", "mqlab/labs/internal/sandbox",
+			"mqlab/labs/internal/sandbox/quickstart", "mqlab/labs/internal/sent", "mqlab/labs/internal/store/connect",
+			"mqlab/labs/internal/topology", "mqlab/labs/probe", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/labs/source",
 		},
 		"mqlab/internal/stacks": {"mqlab/gate/moment", "mqlab/gate/tracer"},
 
@@ -270,34 +268,36 @@ func allowed() map[string][]string {
 		},
 
 		// The private parts of the engine.
-		"mqlab/labs/internal/compare": {
-			"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/history", "mqlab/labs/internal/inplace/footprint",
-			"mqlab/labs/internal/store",
+		"mqlab/labs/internal/agenda": {
+			"mqlab/labs", "mqlab/labs/explore/plan", "mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history",
+			"mqlab/labs/internal/run",
 		},
+		"mqlab/labs/internal/compare": {"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/history", "mqlab/labs/internal/store"},
 		"mqlab/labs/internal/experiment": {
-			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/evidence",
-			"mqlab/labs/explore/ledger", "mqlab/labs/explore/plan", "mqlab/labs/explore/timing", "mqlab/labs/fault",
-			"mqlab/labs/history", "mqlab/labs/internal/compare", "mqlab/labs/internal/inplace/schedule", "mqlab/labs/internal/run",
-			"mqlab/labs/internal/run/PART", "mqlab/labs/internal/sandbox",
+			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/explore/plan",
+			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/internal/agenda",
+			"mqlab/labs/internal/experiment/judge", "mqlab/labs/internal/run", "mqlab/labs/internal/run/PART",
+			"mqlab/labs/internal/sandbox",
+		},
+		"mqlab/labs/internal/experiment/judge": {
+			"mqlab/gate/launch", "mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/evidence",
+			"mqlab/labs/explore/plan", "mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history",
+			"mqlab/labs/internal/compare", "mqlab/labs/internal/run", "mqlab/labs/internal/run/PART",
 		},
 		"mqlab/labs/internal/inplace": {
-			"mqlab/labs/evidence", "mqlab/labs/explore/ledger", "mqlab/labs/explore/plan", "mqlab/labs/explore/sources",
-			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/internal/inplace/state",
-			"mqlab/labs/internal/protect", "mqlab/labs/internal/run/PART",
+			"mqlab/gate/launch", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/explore/ledger",
+			"mqlab/labs/explore/plan", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing", "mqlab/labs/fault",
+			"mqlab/labs/history", "mqlab/labs/internal/agenda", "mqlab/labs/internal/inplace/footprint",
+			"mqlab/labs/internal/inplace/state", "mqlab/labs/internal/protect", "mqlab/labs/internal/run",
+			"mqlab/labs/internal/run/PART", "mqlab/labs/propose",
 		},
 		"mqlab/labs/internal/inplace/footprint": {
 			"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/history", "mqlab/labs/internal/store",
 		},
-		"mqlab/labs/internal/inplace/schedule": {
-			"mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/explore/ledger",
-			"mqlab/labs/explore/plan", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing", "mqlab/labs/fault",
-			"mqlab/labs/history", "mqlab/labs/internal/inplace", "mqlab/labs/internal/inplace/state", "mqlab/labs/internal/protect",
-			"mqlab/labs/internal/run/PART",
-		},
 		"mqlab/labs/internal/inplace/state": {
-			"mqlab/gate/mock", "mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units", "mqlab/labs",
-			"mqlab/labs/explore/ledger", "mqlab/labs/explore/timing", "mqlab/labs/history", "mqlab/labs/internal/inplace/footprint",
-			"mqlab/labs/internal/run/PART", "mqlab/labs/internal/store", "mqlab/labs/probe",
+			"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/explore/ledger",
+			"mqlab/labs/explore/timing", "mqlab/labs/history", "mqlab/labs/internal/compare", "mqlab/labs/internal/inplace/footprint",
+			"mqlab/labs/internal/run", "mqlab/labs/internal/run/PART", "mqlab/labs/internal/store", "mqlab/labs/probe",
 		},
 		"mqlab/labs/internal/protect": {
 			"mqlab/brokers", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/operation", "mqlab/labs",
@@ -310,19 +310,18 @@ func allowed() map[string][]string {
 		},
 		"mqlab/labs/internal/protect/older": {"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/probe"},
 		"mqlab/labs/internal/run": {
-			"mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/operation", "mqlab/labs",
-			"mqlab/labs/explore/ledger", "mqlab/labs/explore/plan", "mqlab/labs/explore/sources", "mqlab/labs/explore/timing",
-			"mqlab/labs/history", "mqlab/labs/internal/compare", "mqlab/labs/internal/inplace", "mqlab/labs/internal/inplace/schedule",
-			"mqlab/labs/internal/inplace/state", "mqlab/labs/internal/run/PART", "mqlab/labs/internal/sandbox",
-			"mqlab/labs/internal/store", "mqlab/labs/probe",
+			"mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/operation",
+			"mqlab/internal/units", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/explore/ledger", "mqlab/labs/explore/plan",
+			"mqlab/labs/explore/sources", "mqlab/labs/explore/timing", "mqlab/labs/history", "mqlab/labs/internal/compare",
+			"mqlab/labs/internal/protect", "mqlab/labs/internal/protect/harm", "mqlab/labs/internal/protect/older",
+			"mqlab/labs/internal/run/PART", "mqlab/labs/internal/store", "mqlab/labs/probe",
 		},
 		"mqlab/labs/internal/run/PART": {
 			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/operation",
 			"mqlab/internal/stacks", "mqlab/internal/steps", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/caller",
 			"mqlab/labs/evidence", "mqlab/labs/explore/ledger", "mqlab/labs/explore/plan", "mqlab/labs/explore/sources",
-			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/internal/inplace/footprint",
-			"mqlab/labs/internal/inplace/state", "mqlab/labs/internal/protect/older", "mqlab/labs/internal/run/PART",
-			"mqlab/labs/internal/store/connect", "mqlab/labs/probe",
+			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/internal/protect/older",
+			"mqlab/labs/internal/run/PART", "mqlab/labs/internal/store", "mqlab/labs/internal/store/connect", "mqlab/labs/probe",
 		},
 	}
 }

@@ -170,15 +170,25 @@ func (l *Launcher) Learned() int {
 	return l.router.Learned()
 }
 
-// Inherit takes over the ports at which the programs of a closed launcher have looked for their broker.
-func (l *Launcher) Inherit(from *Launcher) {
-	own := from.Ports()
+// BrokerPorts returns the ports at which the programs have looked for their broker, without those of the proxy.
+func (l *Launcher) BrokerPorts() (ports []uint16) {
+	own := l.Ports()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for port, use := range from.ports {
+	for port, use := range l.ports {
 		if use == forBroker && !slices.Contains(own, int(port)) {
-			l.ports[port] = use
+			ports = append(ports, port)
 		}
+	}
+	return ports
+}
+
+// ExpectBrokerAt takes the BrokerPorts of an earlier launcher.
+func (l *Launcher) ExpectBrokerAt(ports []uint16) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, port := range ports {
+		l.ports[port] = forBroker
 	}
 }
 

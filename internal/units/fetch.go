@@ -1,7 +1,6 @@
 package units
 
 import (
-	"maps"
 	"regexp"
 	"slices"
 )
@@ -79,9 +78,21 @@ func (j *Jobs) Find(data []byte) (found []string) {
 	return found
 }
 
-// Shared returns a set without any job, which still knows the tokens that several jobs have had.
-func (j *Jobs) Shared() Jobs {
-	shared := Jobs{owners: maps.Clone(j.owners), marks: map[string]int{}}
-	maps.DeleteFunc(shared.owners, func(_, job string) bool { return job != "" })
+// SharedTokens returns the tokens that several jobs have had.
+func (j *Jobs) SharedTokens() (shared []string) {
+	for token, owner := range j.owners {
+		if owner == "" {
+			shared = append(shared, token)
+		}
+	}
 	return shared
+}
+
+// JobsSharing returns a set without any job, in which some tokens identify none.
+func JobsSharing(shared []string) Jobs {
+	j := Jobs{owners: map[string]string{}, marks: map[string]int{}}
+	for _, token := range shared {
+		j.owners[token] = ""
+	}
+	return j
 }

@@ -85,5 +85,5 @@ func TestPublishStaysHeldWhileTheOnlyThreadWrites(t *testing.T) {
 		l, err := open(ctx, w)
 		return singleThreadLauncher{l}, err
 	}
-	judge(t, need(engine.Run(t.Context()))(t)).expectCauses(t, eventLost)
+	judgeResult(t, need(engine.Run(t.Context()))(t)).expectCauses(t, eventLost)
 }

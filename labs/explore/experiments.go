@@ -2,18 +2,24 @@ package explore
 
 import (
 	"context"
-	"slices"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
 	"sync/atomic"
 	"time"
+
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/agenda"
+	"github.com/mqlab/mqlab/labs/internal/experiment/judge"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/experiment"
-	"github.com/mqlab/mqlab/labs/internal/inplace/state"
 	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
-	"github.com/mqlab/mqlab/labs/probe"
 )
 
 // experiments reports whether each fault can get a world of its own. A container has no snapshots, and a server of
@@ -52,73 +58,34 @@ func (t *Test) experiment(ctx context.Context, box *sandbox.Sandbox, began time.
 	if err != nil {
 		return nil, err
 	}
-	d := &driver{test: *t, began: began}
-	x := experiment.Test{
-		World: run.World{Box: box, Drive: d.drive}, First: first, Failed: t.Failed, Judge: t.Judge,
-		Progress: t.Progress, Note: box.Say, Withhold: t.topology.Withhold,
+	shared, hide := new(run.Shared), t.Hide
+	if hide == nil {
+		hide = func(text string) string { return text }
 	}
-	if budget := t.Setup.Choice.Budget; budget > 0 {
-		x.Deadline = t.Began.Add(budget)
+	x := experiment.Test{
+		Sandbox: &privateWorld{Sandbox: box, test: *t, began: began, shared: shared}, Scenario: &t.Lab.Scenario, First: first,
+		Failed: t.Failed, Budget: agenda.NewBudget(timing.System{}, t.Setup.Choice.Budget, time.Since(t.Began)), Findings: t.Judge,
+		Filter: func() judge.Filter { return shared.Filter(hide) }, Withhold: t.topology.Withhold, Progress: t.Progress,
+	}
+	if t.Recording != nil {
+		x.Archive = judge.NewArchive()
 	}
 	result, err := x.Run(ctx)
 	if result == nil {
 		return nil, err
 	}
+	if t.Recording != nil {
+		err = errors.Join(err, json.NewEncoder(t.Recording).Encode(x.Archive))
+	}
 	return &Result{History: result.History, Output: result.Output, Clues: result.Clues}, err
 }
 
-// driver gives each run an engine.
-type driver struct {
-	test   Test
-	began  time.Time
-	probed state.ProbedFiles // by any run
-}
-
-// drive is the function of run.World.
-func (d *driver) drive(ctx context.Context, box *sandbox.Sandbox, earlier *run.Engine, use func(context.Context, *run.Engine) error) error {
-	t := d.test
-	if box.Brokers != nil {
-		t.Broker, t.Protocol = box.Broker()
+// JudgeAgain compares the experiments of a test anew, without running anything. It takes the test's history and what
+// Test.Recording has got, and returns the history that the present rules give. Only the same release can read a recording.
+func JudgeAgain(h *history.History, recording io.Reader, findings Judge) (*history.History, error) {
+	var archive judge.Archive
+	if err := json.NewDecoder(recording).Decode(&archive); err != nil {
+		return nil, fmt.Errorf("read the recording: %w", err)
 	}
-	measured := earlier != nil && earlier.Ledger.HasMessages()
-	t.Progress = func(p Progress) {
-		if p.Phase == Warning || p.Phase == Waiting {
-			d.test.Progress(p)
-		}
-	}
-	sc, around := t.inside(box, d.began)
-	compareFirst(sc.Test)
-	ctx, leave := box.Context(probe.NotingReads(ctx, d.probed.Add))
-	defer leave()
-	return around.serve(ctx, func(ctx context.Context) error {
-		e := t.engine(sc, around, sc.Test.Command, nil)
-		e.probed = &d.probed
-		if measured {
-			e.older, e.Earlier = earlier.Hide.Older, nil
-		}
-		p, err := e.assemble()
-		if err != nil {
-			return err
-		}
-		return use(ctx, p.forRun(e))
-	})
-}
-
-// compareFirst makes the comparison with a reference the first probe. The user's probes count on top of it.
-func compareFirst(test *labs.Test) {
-	const comparison = string(labs.ProbeState)
-	others := slices.Concat([]string{test.Probe}, test.MoreProbes)
-	test.Probe, test.MoreProbes = comparison, slices.DeleteFunc(others, func(text string) bool { return text == comparison })
-}
-
-func (p *parts) forRun(e *Engine) *run.Engine {
-	x := p.scheduler
-	x.World.Experiment, p.injector.FixedTraffic = true, true
-	return &run.Engine{
-		Scenario: e.Scenario, Setup: p.setup, Profile: p.profile, Course: p.course, Hide: p.hide, Ledger: p.ledger, Source: e.Source,
-		Clock: p.clock, Loop: p.loop, Supervisor: p.supervisor, Comparer: p.comparer, Prober: p.prober, Totals: p.totals,
-		Recorder: p.recorder, Waiter: p.waiter, Feeder: p.feeder, InPlace: x.World, Injector: p.injector,
-		Profiler: x.Profiler, Learner: x.Learner, Scheduler: x, Lines: p.lines,
-		Clues: p.clues, Close: func(ctx context.Context) { p.close(ctx) },
-	}
+	return archive.JudgeAgain(h, findings)
 }

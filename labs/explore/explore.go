@@ -1,11 +1,11 @@
 // Package explore is the engine of `mqlab test`. It injects faults into an unmodified program
 // and records a history, from which a judge can tell whether every message was handled once.
 //
-// Deliveries, lasting changes, publishes and acks form one ordered line of moments, and a
-// fault strikes before a moment of that line. The instance that recovers from a fault gets
-// the next fault. All messages are judged together, after a last look.
+// Deliveries, lasting changes, publishes and acks form one ordered line of moments, and a fault strikes before a moment
+// of that line. In the sandbox, each fault is an experiment in a world of its own, and is compared with a run without it.
+// In place, the instance that recovers from a fault gets the next one, and all messages are judged after a last look.
 //
-// This package only connects the parts in its internal folder, which docs/architecture.md lists. The engine prints
+// This package only connects the parts in labs/internal, which docs/architecture.md lists. The engine prints
 // nothing and writes no report.
 package explore
 
@@ -17,24 +17,22 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mqlab/mqlab/labs/internal/agenda"
+	"github.com/mqlab/mqlab/labs/internal/inplace"
+	"github.com/mqlab/mqlab/labs/internal/protect/harm"
+	"github.com/mqlab/mqlab/labs/internal/run"
+
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/caller"
 	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/inplace/state"
-	"github.com/mqlab/mqlab/labs/internal/protect/older"
-	"github.com/mqlab/mqlab/labs/internal/run/baseline"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
 	"github.com/mqlab/mqlab/labs/internal/run/instance"
 	"github.com/mqlab/mqlab/labs/internal/run/progress"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
-	"github.com/mqlab/mqlab/labs/internal/run/wait"
-	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/propose"
 )
 
@@ -71,12 +69,9 @@ type Engine struct {
 	// Hide replaces the secrets in a text before the text is cut or becomes a name. Hide may be nil.
 	Hide func(string) string
 
-	began   time.Time        // before the servers and their set-up; older files are the user's
-	state   string           // the state folder; empty in a container
-	older   *older.Catalog   // the copied texts, if an earlier run in the sandbox has read them
-	sandbox *sandbox.Sandbox // may be nil
-
-	probed *state.ProbedFiles // nil unless several runs share it
+	began   time.Time    // before the servers and their set-up; older files are the user's
+	state   string       // the state folder; empty in a container
+	sandbox harm.Sandbox // may be nil
 }
 
 // Judge returns a finding for each trial of a history, and may add further findings.
@@ -124,62 +119,25 @@ type Result struct {
 	evidence  propose.Evidence
 }
 
-// Run does the baseline run. Then it injects the faults that suit the program, or with
+// Run performs a test in place. It does the baseline run, and then injects the faults that suit the program, or with
 // Setup.Replay the faults of the scenario. If ctx ends, Run returns both an error and the result so far.
 func (e *Engine) Run(ctx context.Context) (*Result, error) {
-	p, err := e.assemble()
+	budget := agenda.NewBudget(e.Clock, e.Setup.Choice.Budget, e.Elapsed)
+	r, err := inplace.Run(ctx, e.environment(), inplace.Config{Failed: e.Failed, Budget: budget, Judge: e.Judge})
 	if err != nil {
 		return nil, err
 	}
-	limited, release := p.scheduler.Budget.Limit(ctx)
-	defer release()
-	h, err := p.scheduler.Run(limited)
-	finished := cmp.Or(err, limited.Err()) == nil
-	o, blocked := errors.AsType[history.Obstacle](err)
-	switch interrupted := limited.Err() != nil; {
-	case interrupted && p.course.Stage == history.Complete: // only the repetition is missing
-		h.Reproduction = nil
-	case interrupted:
-		p.course.Interrupted, p.course.OverBudget = true, ctx.Err() == nil
-		h = p.recorder.History()
-	case blocked:
-		p.course.Obstacle = o.Error()
-		h = p.recorder.History()
-	case err != nil:
-		p.close(limited)
-		return nil, err
-	}
-	result := &Result{History: h, Clues: p.clues(h)}
-	if baseline.WantsLines(h, e.Judge(h)) {
-		if finished {
-			h.Sites, h.NoLines = p.lines.Find(limited, h.Profile.One)
-		} else if limited.Err() != nil && ctx.Err() == nil {
-			h.NoLines = baseline.OutOfBudget
-		}
-	}
-	h.Course.Copies = p.close(limited)
-	h.Waits = wait.Explain(p.loop.Waits(), p.profile)
-	result.Output = p.recorder.Finish(h, e.Clock.Now())
-	p.ledger.With(func(r *ledger.Records) {
-		result.evidence = propose.Evidence{Leads: r.Leads, Numbers: read.Numbers(r.Trials[0].Messages)}
-	})
-	return result, interruption(ctx, h)
+	return &Result{History: r.History, Output: r.Output, Clues: r.Clues, evidence: r.Evidence}, interruption(ctx, r.History)
 }
 
-func (p *parts) clues(h *history.History) Clues {
-	c := p.supervisor.Clues(&h.Course)
-	if rows := p.prober.ForeignRows(); rows != nil {
-		c.Rows, c.Row = len(rows), rows[0]
+func (e *Engine) environment() run.Environment {
+	test := e.Scenario.Test
+	return run.Environment{
+		Scenario: e.Scenario, Setup: e.Setup, Source: e.Source, SentWord: e.SentWord, Open: e.Open, Command: e.Command,
+		Clock: e.Clock, Time: e.Time, Fence: e.Fence, Read: e.Read, Check: e.Check, Call: e.Call, Reserve: e.Reserve,
+		Earlier: e.Earlier, Progress: e.Progress, Hide: e.Hide, Began: e.began, State: e.state, Sandbox: e.sandbox,
+		HasServers: len(test.Servers) > 0 || e.sandbox != nil && !test.InContainer(),
 	}
-	return c
-}
-
-// close ends the program and all connections, and returns the copies of the older files that it has rewritten.
-func (p *parts) close(ctx context.Context) (copies map[string]string) {
-	p.client.Close()
-	p.supervisor.Close(ctx)
-	p.stores.Close()
-	return p.guard.Copies()
 }
 
 // interruption returns the error of a test whose context has ended, or nil.

@@ -44,7 +44,7 @@ func inWorld(t *testing.T, w *world, test func(*testing.T, *Engine)) {
 
 func runEngine(t *testing.T, e *Engine) *judged {
 	t.Helper()
-	return judge(t, need(e.Run(t.Context()))(t))
+	return judgeResult(t, need(e.Run(t.Context()))(t))
 }
 
 func (r *judged) failed() (faults []string) {

@@ -62,8 +62,8 @@ type judged struct {
 	findings []evidence.Finding
 }
 
-// judge judges a result, and checks that the saved history gives the same findings.
-func judge(t testing.TB, r *Result) *judged {
+// judgeResult judges a result, and checks that the saved history gives the same findings.
+func judgeResult(t testing.TB, r *Result) *judged {
 	t.Helper()
 	findings := assert.Findings(r.History)
 	for _, f := range findings {

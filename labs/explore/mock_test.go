@@ -9,6 +9,7 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/internal/run"
 )
 
 func newMockTest(t *testing.T, program, address string) *Test {
@@ -44,7 +45,7 @@ func TestProgramThatDistrustsTheMockIsToldSo(t *testing.T) {
 	}
 	// The program ends at every start, so the baseline run need not wait.
 	if c, waited := r.Clues, r.History.Trials[0].Stall.Waited; c.Exits == 0 || !strings.Contains(c.Errors[0], "x509") ||
-		waited >= patienceOf(&test.Lab.Scenario) {
+		waited >= run.Patience(&test.Lab.Scenario) {
 		t.Errorf("the baseline run has waited for %s, and the clues are %+v", waited, c)
 	}
 }

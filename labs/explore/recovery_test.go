@@ -135,7 +135,7 @@ func TestInterruptedTestIsJudged(t *testing.T) {
 				if err == nil || result == nil {
 					t.Fatalf("the result is %v, and the error %v", result, err)
 				}
-				r := judge(t, result).expect(t, c.verdict)
+				r := judgeResult(t, result).expect(t, c.verdict)
 				shown := slices.ContainsFunc(r.findings, func(f evidence.Finding) bool { return strings.Contains(f.String(), c.want) })
 				if cut := r.findings[len(r.History.Trials)-1]; !shown || cut.Outcome != evidence.NotTried {
 					t.Errorf("%q is shown: %t; the unfinished fault is %s", c.want, shown, cut.Outcome)

@@ -27,7 +27,7 @@ func delegated(t *testing.T, test *Test) *judged {
 			<-served //nolint:errcheck // the host has got the result or the failure
 		}, nil
 	}
-	return judge(t, need(test.delegate(t.Context()))(t))
+	return judgeResult(t, need(test.delegate(t.Context()))(t))
 }
 
 func TestChoicesReachTheContainer(t *testing.T) {

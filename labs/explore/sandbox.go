@@ -10,7 +10,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/experiment"
+	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/quickstart"
 	"github.com/mqlab/mqlab/labs/servers"
@@ -31,7 +31,7 @@ func (t *Test) performInSandbox(ctx context.Context, command []string, reserve f
 	}
 	defer func() { err = errors.Join(err, caches.Close()) }()
 	box, err := sandbox.Open(ctx, sandbox.Config{
-		Test: sc.Test, Seed: sc.Seed, Login: t.Protocol.Login, Patience: patienceOf(&sc), Brokers: t.brokers(), Caches: caches,
+		Test: sc.Test, Seed: sc.Seed, Login: t.Protocol.Login, Patience: run.Patience(&sc), Brokers: t.brokers(), Caches: caches,
 		Note: func(line string) { t.Progress(Progress{Phase: Sandboxed, Name: line}) },
 	})
 	if err != nil {
@@ -64,7 +64,7 @@ func (t *Test) shareSandbox(ctx context.Context, box *sandbox.Sandbox, began tim
 	if failed := box.Check(ctx); failed != nil || result == nil {
 		return nil, cmp.Or(failed, err)
 	}
-	result.History.State.Gaps = append(result.History.State.Gaps, experiment.Refusals(box)...)
+	result.History.State.Gaps = append(result.History.State.Gaps, refusals(box)...)
 	return result, err
 }
 

@@ -203,7 +203,7 @@ func TestPushToAClientIsAMoment(t *testing.T) {
 			defer client.Wait()
 			defer stop()
 			client.Go(func() { collect(ctx, address, test.State+"/ledger") })
-			r := judge(t, need(test.Run(ctx))(t))
+			r := judgeResult(t, need(test.Run(ctx))(t))
 			r.expectCauses(t, want)
 			others := func(m moment.Moment) bool { return m.Verb != moment.Push }
 			if pushes := slices.DeleteFunc(r.History.Profile.One, others); len(pushes) != 1 || len(r.History.Struck()) != 1 {

@@ -93,7 +93,7 @@ func newTest(t *testing.T, name string, env ...string) *Test {
 // expect runs a test and checks its verdict.
 func expect(t *testing.T, test *Test, verdict assert.Outcome) *judged {
 	t.Helper()
-	return judge(t, need(test.Run(t.Context()))(t)).expect(t, verdict)
+	return judgeResult(t, need(test.Run(t.Context()))(t)).expect(t, verdict)
 }
 
 // replay runs a test with the given faults.
@@ -103,7 +103,7 @@ func replay(t *testing.T, test *Test, halts ...labs.Strike) *judged {
 	for _, halt := range halts {
 		test.Lab.Scenario.Test.Faults = append(test.Lab.Scenario.Test.Faults, labs.Injection{Halt: halt})
 	}
-	r := judge(t, need(test.Run(t.Context()))(t))
+	r := judgeResult(t, need(test.Run(t.Context()))(t))
 	if len(r.findings) != 1+len(halts) {
 		t.Fatalf("the test has %d findings for %d faults", len(r.findings), len(halts))
 	}

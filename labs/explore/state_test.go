@@ -162,7 +162,7 @@ func TestCleanUpThatShowsOneLookLate(t *testing.T) {
 		}
 		return rows, err
 	}
-	judge(t, need(e.Run(t.Context()))(t)).expect(t, safe)
+	judgeResult(t, need(e.Run(t.Context()))(t)).expect(t, safe)
 }
 
 func (r *judged) expectReason(t testing.TB, part string) {

@@ -15,6 +15,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/caller"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/internal/store/connect"
 	"github.com/mqlab/mqlab/labs/probe"
@@ -55,9 +56,9 @@ func (s *surroundings) start(ctx context.Context, sc labs.Scenario, p wire.Proto
 	if broker.Provider == "url" { // the user has chosen this broker, so a set-up may use its management API
 		p.Beside = nil
 	}
-	err := s.Serve(ctx, &test, patienceOf(&sc))
+	err := s.Serve(ctx, &test, run.Patience(&sc))
 	if err == nil && test.Setup+sc.Seed != "" {
-		err = s.SetUp(ctx, &test, patienceOf(&sc), p, broker.Address.URL())
+		err = s.SetUp(ctx, &test, run.Patience(&sc), p, broker.Address.URL())
 	}
 	test.Env, sc.Test = slices.Concat(test.Env, s.Env()), &test
 	return probe.Through(ctx, s.Fence, s.Clock, s.Env()), &sc, err

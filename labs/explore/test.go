@@ -21,6 +21,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/sent"
 	"github.com/mqlab/mqlab/labs/internal/topology"
 	"github.com/mqlab/mqlab/labs/probe"
@@ -45,6 +46,8 @@ type Test struct {
 	Failed   []string            // as above
 	// Began is the time from which the budget counts. The default is the call to Run.
 	Began time.Time
+	// Recording gets the runs of a test with experiments, secrets included; see JudgeAgain. It may be nil.
+	Recording io.Writer
 
 	earlier  []string // see Engine
 	topology *topology.Memory
@@ -144,7 +147,7 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 	setup.Broker = t.Broker.Origin()
 	var launcher *launch.Launcher
 	supplier := t.topology.Supplier(sc, t.Driver, func() brokers.Address { return t.Broker.Origin().Address })
-	return &Engine{
+	e := &Engine{
 		Scenario: sc,
 		Setup:    setup,
 		Source: sources.OnBroker(sources.Config{
@@ -155,7 +158,7 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 			Clock:    clock,
 			Time:     around.Clock,
 			Fence:    around.Fence,
-			Patience: patienceOf(sc),
+			Patience: run.Patience(sc),
 			OwnsPort: func() bool { return launcher.Port() == t.Protocol.Port },
 			Waiting:  func() { t.Progress(Progress{Phase: AwaitingGroup}) },
 			Guessed:  t.guessed,
@@ -183,7 +186,6 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 		Fence:   around.Fence,
 		state:   t.State,
 		began:   around.began,
-		sandbox: around.sandbox,
 		Read: func(ctx context.Context, p labs.Probe) ([]string, error) {
 			if p.Kind == labs.ProbeMock {
 				return launcher.Mocked(p.Target), nil
@@ -202,4 +204,8 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 		Progress: t.Progress,
 		Hide:     t.Hide,
 	}
+	if around.sandbox != nil {
+		e.sandbox = around.sandbox
+	}
+	return e
 }

@@ -37,6 +37,9 @@ func New(c Config, matcher *probe.Matcher) *Ledger {
 	}
 	l := &Ledger{Config: c}
 	l.records = records.New(&l.Config, matcher, &l.mu)
+	if c.Known != nil {
+		records.Know(l.records, *c.Known)
+	}
 	return l
 }
 
@@ -51,10 +54,8 @@ func (l *Ledger) With(f func(*Records)) {
 	}
 }
 
-// Inherit takes over what the ledger of a finished run has learned about the program.
-func (l *Ledger) Inherit(from *Ledger) {
-	l.With(func(r *Records) { from.With(r.Inherit) })
-}
+// Knowledge returns what the ledger has learned about the program, for Config.Known of a later run.
+func (l *Ledger) Knowledge() Knowledge { return Read(l, records.KnowledgeOf) }
 
 // HasMessages reports whether a message has been sent.
 func (l *Ledger) HasMessages() bool {
@@ -78,6 +79,8 @@ func Read[T any](l *Ledger, f func(*Records) T) (result T) {
 type (
 	// Config is the part of a test that the ledger must know.
 	Config = records.Config
+	// Knowledge is what a ledger has learned about a program.
+	Knowledge = records.Knowledge
 	// Proxy is the proxy before the broker; see launch.Launcher.
 	Proxy = records.Proxy
 	// Records is the content of the ledger. Only With and Read lead to it.

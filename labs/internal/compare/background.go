@@ -4,11 +4,11 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // background holds what the program changes without any message, such as a heartbeat or a row for each start.
-type background map[Place][]habit
+type background map[TableID][]habit
 
 // habit is a row that the idle program adds or changes.
 type habit struct {
@@ -18,7 +18,7 @@ type habit struct {
 }
 
 // LearnBackground takes two runs without a message, of which one has had more starts and more time.
-func (n Noise) LearnBackground(plain, varied *Outcome) Noise {
+func (n Noise) LearnBackground(plain, varied *Changes) Noise {
 	found, a, b := background{}, n.stateOf(plain, varied), n.stateOf(varied, plain)
 	for p, rows := range b.rows {
 		for _, r := range rows {
@@ -33,10 +33,10 @@ func (n Noise) LearnBackground(plain, varied *Outcome) Noise {
 }
 
 // noteAmounts adds a gap for each amount that the idle program changes, because a message may change it too.
-func (n *Noise) noteAmounts(r *row, h habit, run *Outcome) {
+func (n *Noise) noteAmounts(r *row, h habit, run *Changes) {
 	for _, column := range h.varying {
 		value := r.Values[column]
-		_, isAmount := footprint.AmountOf(value)
+		_, isAmount := store.AmountOf(value)
 		_, isTime := timeOf(value, run.Began)
 		switch {
 		case h.key == "", !isAmount, isTime, run.namesProcess(value), n.Exempt(r.place, column):

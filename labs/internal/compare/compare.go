@@ -10,7 +10,7 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // Difference is a way in which a run differs from its reference.
@@ -43,16 +43,16 @@ const (
 type comparison struct {
 	Noise
 	want, got *state
-	seeded    map[Place][]*row
+	seeded    map[TableID][]*row
 	found     []Difference
 }
 
 // Compare lists how a run differs from its reference. seeded is the run with the seeds alone, and may be nil. It only
 // tells undone work from surplus work.
-func (n Noise) Compare(reference, got, seeded *Outcome) []Difference {
+func (n Noise) Compare(reference, got, seeded *Changes) []Difference {
 	c := &comparison{Noise: n, want: n.stateOf(reference, got), got: n.stateOf(got, reference)}
 	if seeded != nil {
-		c.seeded = n.stateOf(seeded, &Outcome{Numbers: got.Numbers}).rows
+		c.seeded = n.stateOf(seeded, &Changes{Numbers: got.Numbers}).rows
 	}
 	places := placesOf(reference, got)
 	for _, p := range places {
@@ -69,13 +69,13 @@ func (n Noise) Compare(reference, got, seeded *Outcome) []Difference {
 	return ordered(c.found)
 }
 
-func (c *comparison) isHarmed(p Place) bool {
-	return slices.ContainsFunc(c.found, func(d Difference) bool { return d.at.Place == p && d.Weight == Harmful })
+func (c *comparison) isHarmed(p TableID) bool {
+	return slices.ContainsFunc(c.found, func(d Difference) bool { return d.at.TableID == p && d.Weight == Harmful })
 }
 
 // Dropped lists the rows of the messages that have left work in one run without a fault, and no trace in another. It lists
 // nothing if the latter has no trace of any message.
-func (n Noise) Dropped(with, without *Outcome) []Difference {
+func (n Noise) Dropped(with, without *Changes) []Difference {
 	n.uneven = nil
 	c := &comparison{Noise: n, want: n.stateOf(with, without), got: n.stateOf(without, with)}
 	traced := ownersOf(c.got.all())
@@ -126,14 +126,14 @@ func ordered(found []Difference) []Difference {
 	})
 }
 
-func (c *comparison) table(p Place) Table {
+func (c *comparison) table(p TableID) Table {
 	if t, changed := c.got.Tables[p]; changed {
 		return t
 	}
 	return c.want.Tables[p]
 }
 
-func (c *comparison) compareRows(p Place) {
+func (c *comparison) compareRows(p TableID) {
 	t, want, got := c.table(p), c.want.rows[p], c.got.rows[p]
 	pairs, missing, extra := pairUp(unmatched(want, got, t.Repeats), unmatched(got, want, t.Repeats))
 	for _, pair := range pairs {
@@ -240,8 +240,7 @@ func (c *comparison) addValue(want, got *row, column string) {
 		was = seed.Values
 	}
 	d.Surplus, d.guessed = direction(want, got, was, column)
-	kind := c.table(got.place).Kind
-	stored := kind != labs.ProbeSent && kind != labs.ProbeMock
+	stored := c.table(got.place).isStored()
 	d.empty = blank(got.Values[column])
 	d.unusual = stored && !d.empty && !c.held[valueOf(got, column)]
 	d.counter, d.Times = c.isCounter(got), timesOf(was[column], want.Values[column], got.Values[column], want.mentions != nil)
@@ -253,9 +252,9 @@ func (c *comparison) addValue(want, got *row, column string) {
 
 // timesOf returns how often a message's own amount has been added, or 0 if that is unknown.
 func timesOf(was, want, got string, own bool) int {
-	from, _ := footprint.AmountOf(was)
-	usual, _ := footprint.AmountOf(want)
-	is, _ := footprint.AmountOf(got)
+	from, _ := store.AmountOf(was)
+	usual, _ := store.AmountOf(want)
+	is, _ := store.AmountOf(got)
 	if times := (is - from) / (usual - from); own && usual != from && times == math.Round(times) {
 		return int(times)
 	}
@@ -264,9 +263,9 @@ func timesOf(was, want, got string, own bool) int {
 
 // direction reports whether a value has gone further than in the reference. was is nil for a new row.
 func direction(want, got *row, was map[string]string, column string) (surplus, guessed bool) {
-	from, _ := footprint.AmountOf(was[column])
-	usual, isAmount := footprint.AmountOf(want.Values[column])
-	is, alsoAmount := footprint.AmountOf(got.Values[column])
+	from, _ := store.AmountOf(was[column])
+	usual, isAmount := store.AmountOf(want.Values[column])
+	is, alsoAmount := store.AmountOf(got.Values[column])
 	switch {
 	case was != nil && got.Values[column] == was[column]:
 		return false, false
@@ -293,7 +292,7 @@ func Beyond(with, without []Difference, unfinished []string) []Difference {
 	return slices.DeleteFunc(slices.Clone(with), func(d Difference) bool {
 		alike := func(o Difference) bool {
 			sameWay := o.Surplus == d.Surplus && o.Number == d.Number
-			return sameWay && o.at.Place == d.at.Place && (o.at.column == d.at.column || o.at.column == "" && !d.guessed)
+			return sameWay && o.at.TableID == d.at.TableID && (o.at.column == d.at.column || o.at.column == "" && !d.guessed)
 		}
 		inItsPlace := d.Number == "" && d.Whole && d.Times == 1 // a truncated message has lost its number
 		if inItsPlace || slices.Contains(unfinished, d.Number) {

@@ -9,25 +9,25 @@ import (
 
 // Counter is a key of Redis from which the program may take its IDs.
 type Counter struct {
-	Place
+	TableID
 	Key string
 	By  int64 // how far mqlab moves it
 }
 
 // Counters returns the keys whose latest value is a part of a new key's name.
-func Counters(o *Outcome) (counters []Counter) {
+func Counters(o *Changes) (counters []Counter) {
 	for _, p := range placesOf(o) {
 		for _, r := range o.Tables[p].After {
 			isString := o.Tables[p].Kind == labs.ProbeRedis && r.Key == r.Values["key"]
 			if isString && !r.Expires && o.hasKeyWith(r) {
-				counters = append(counters, Counter{Place: p, Key: r.Key})
+				counters = append(counters, Counter{TableID: p, Key: r.Key})
 			}
 		}
 	}
 	return counters
 }
 
-func (o *Outcome) hasKeyWith(counter store.Row) bool {
+func (o *Changes) hasKeyWith(counter store.Row) bool {
 	for _, t := range o.Tables {
 		for _, r := range t.After {
 			if r.Key != counter.Key && slices.Contains(digitRun().FindAllString(r.Key, -1), counter.Values["value"]) {
@@ -39,13 +39,13 @@ func (o *Outcome) hasKeyWith(counter store.Row) bool {
 }
 
 // Confirmed returns the counters whose move has renamed a key in a run.
-func Confirmed(moved []Counter, varied *Outcome) []Counter {
+func Confirmed(moved []Counter, varied *Changes) []Counter {
 	still := Counters(varied)
 	return slices.DeleteFunc(slices.Clone(moved), func(c Counter) bool {
-		return !slices.Contains(still, Counter{Place: c.Place, Key: c.Key})
+		return !slices.Contains(still, Counter{TableID: c.TableID, Key: c.Key})
 	})
 }
 
 func (n Noise) isCounter(r *row) bool {
-	return slices.ContainsFunc(n.counters, func(c Counter) bool { return c.Place == r.place && c.Key == r.Key })
+	return slices.ContainsFunc(n.counters, func(c Counter) bool { return c.TableID == r.place && c.Key == r.Key })
 }

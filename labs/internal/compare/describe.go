@@ -9,7 +9,7 @@ import (
 	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // longestRow is in characters.
@@ -54,15 +54,15 @@ func (c *comparison) describeCount(r *row) string {
 	case want == got && !c.untouched(r):
 		return fmt.Sprintf("the content of %s is not the same as without the fault", name)
 	case kind == labs.ProbeMock:
-		return fmt.Sprintf("%s has carried out %s, not %d", name, footprint.Count(got, "request"), want)
+		return fmt.Sprintf("%s has carried out %s, not %d", name, store.Count(got, "request"), want)
 	case isExtra && c.untouched(r):
-		return fmt.Sprintf("%s still has %s that should be gone", name, footprint.Count(max(1, got-want), footprint.Noun(kind)))
+		return fmt.Sprintf("%s still has %s that should be gone", name, store.Count(max(1, got-want), store.Noun(kind)))
 	case r.untouched:
-		return fmt.Sprintf("%s has lost %s that should have stayed", name, footprint.Count(max(1, want-got), footprint.Noun(kind)))
+		return fmt.Sprintf("%s has lost %s that should have stayed", name, store.Count(max(1, want-got), store.Noun(kind)))
 	case got == 0:
-		return fmt.Sprintf("%s has no %s", name, footprint.Noun(kind))
+		return fmt.Sprintf("%s has no %s", name, store.Noun(kind))
 	}
-	return fmt.Sprintf("%s has %s, not %d", name, footprint.Count(got, footprint.Noun(kind)), want)
+	return fmt.Sprintf("%s has %s, not %d", name, store.Count(got, store.Noun(kind)), want)
 }
 
 // describeNews says how an unexpected event differs from the usual one.
@@ -95,12 +95,12 @@ func (c *comparison) describeValue(want, got *row, column string) (text, usual, 
 func (c *comparison) contrast(want, got *row, column string) (usual, is string) {
 	shown := func(r *row) string {
 		value := r.Values[column]
-		if len(value) > footprint.LongestValue && want.masked[column] != got.masked[column] { // the cut must not land on the noise
+		if len(value) > store.LongestValue && want.masked[column] != got.masked[column] { // the cut must not land on the noise
 			value = maskedToken().ReplaceAllString(r.masked[column], "*")
 		}
 		return c.Hide(column, value)
 	}
-	return footprint.Contrast(shown(want), shown(got))
+	return store.Contrast(shown(want), shown(got))
 }
 
 // describeRow returns the values of a row that come from its message, beginning with those that name it. Any other value

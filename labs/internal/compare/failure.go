@@ -43,7 +43,7 @@ func OnlyRecords(with, without []Difference, failed []string) (_ []Difference, o
 func stateOfNewRow(row Difference, with []Difference) (state Difference, found bool) {
 	for _, d := range with {
 		switch {
-		case d.Number != row.Number, d.at.Place != row.at.Place:
+		case d.Number != row.Number, d.at.TableID != row.at.TableID:
 		case d.Weight == Bookkeeping, d.empty: // the text of an error, or a time of payment that is missing
 		case !d.unusual:
 			return state, false

@@ -7,7 +7,7 @@ import (
 
 // A mask must not swallow the work, so the checks of this file look at the masked tokens of rows that are otherwise equal.
 
-func (c *comparison) compareMasked(p Place) {
+func (c *comparison) compareMasked(p TableID) {
 	twins := byText(c.want.rows[p])
 	for _, r := range c.got.rows[p] {
 		if twins[r.text] != nil {
@@ -38,7 +38,7 @@ func (c *comparison) compareTimes(twins []*row, r *row) {
 			if r.untouched { // the time of the set-up must not pass for that of the work
 				return twin.times[i].value.Equal(t.value)
 			}
-			return sameDistance(twin.times[i].value, t.value, c.want.Outcome, c.got.Outcome)
+			return sameDistance(twin.times[i].value, t.value, c.want.Changes, c.got.Changes)
 		}
 		if !slices.ContainsFunc(twins, fits) {
 			c.addValue(twins[0], r, t.column)
@@ -73,7 +73,7 @@ func (c *comparison) compareLinks(twins []*row, r *row) {
 		broken := func(l link) bool {
 			lacks = l
 			rowExists := func(o *row) bool { return o.text == l.text }
-			return !slices.Contains(has, l) && slices.ContainsFunc(c.got.rows[l.slot.Place], rowExists)
+			return !slices.Contains(has, l) && slices.ContainsFunc(c.got.rows[l.slot.TableID], rowExists)
 		}
 		fits := func(twin *row) bool {
 			return i >= len(twin.ids) || !slices.ContainsFunc(c.want.linksOf(twin.ids[i], false), broken)
@@ -87,7 +87,7 @@ func (c *comparison) compareLinks(twins []*row, r *row) {
 }
 
 // compareDistinct finds a lost event that differs from the others only in what is masked, or not at all.
-func (c *comparison) compareDistinct(p Place, twins map[string][]*row) {
+func (c *comparison) compareDistinct(p TableID, twins map[string][]*row) {
 	counts := map[string]int{}
 	for _, r := range c.got.rows[p] {
 		counts[r.text]++

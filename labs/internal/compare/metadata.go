@@ -9,7 +9,7 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // Metadata is what an event says beside its body. Its type, for example, is often in a header or a tag.
@@ -38,7 +38,7 @@ func MetadataOf(to string, s message.Sample) Metadata {
 
 // eventAttribute is an attribute of the events in one place.
 type eventAttribute struct {
-	place Place
+	place TableID
 	attribute
 }
 
@@ -50,7 +50,7 @@ type sameBody struct {
 	want, got []*row
 }
 
-func groupByBody(p Place, want, got *state) (groups []sameBody) {
+func groupByBody(p TableID, want, got *state) (groups []sameBody) {
 	wanted, found := byText(want.rows[p]), byText(got.rows[p])
 	for _, text := range slices.Sorted(maps.Keys(found)) {
 		all := Metadata{}
@@ -85,7 +85,7 @@ func (s *state) wordsOf(value string) string {
 }
 
 // steadyMetadata returns a copy of n.steady, with what two runs without a fault show.
-func (n Noise) steadyMetadata(plain, varied *Outcome) map[eventAttribute]bool {
+func (n Noise) steadyMetadata(plain, varied *Changes) map[eventAttribute]bool {
 	steady, a, b := map[eventAttribute]bool{}, n.stateOf(plain, varied), n.stateOf(varied, plain)
 	maps.Copy(steady, n.steady)
 	for p := range a.rows {
@@ -99,7 +99,7 @@ func (n Noise) steadyMetadata(plain, varied *Outcome) map[eventAttribute]bool {
 }
 
 // compareMetadata finds the events whose bodies are right, but which say something else or are lost behind another event.
-func (c *comparison) compareMetadata(p Place) {
+func (c *comparison) compareMetadata(p TableID) {
 	for _, g := range groupByBody(p, c.want, c.got) {
 		if !c.steady[g.eventAttribute] || c.Exempt(p, g.name) {
 			continue
@@ -150,7 +150,7 @@ func onlyIn(a, b map[string]string) (values []string) {
 func (c *comparison) describeAttribute(g sameBody, missing, extra []string) Difference {
 	event, to := g.want[0], strings.TrimPrefix(g.place.Name, history.EventsTo)
 	contrast := func(want, got string) (_, _ string) {
-		return footprint.Contrast(c.showAttribute(g.name, want), c.showAttribute(g.name, got))
+		return store.Contrast(c.showAttribute(g.name, want), c.showAttribute(g.name, got))
 	}
 	switch {
 	case extra == nil:

@@ -14,7 +14,7 @@ import (
 
 // published returns a run with events that have the same body. Each word is an event, such as key=a,type=created.
 // $r is another word in each run.
-func published(n int, events string) *Outcome {
+func published(n int, events string) *Changes {
 	o := run(n)
 	for event := range strings.FieldsSeq(strings.ReplaceAll(events, "$r", strings.Repeat("x", n))) {
 		fields := map[string]string{}
@@ -27,7 +27,7 @@ func published(n int, events string) *Outcome {
 		s.Headers = slices.DeleteFunc(message.FieldsOf(fields), func(f message.Field) bool {
 			return slices.Contains([]string{"key", "tag", "to"}, f.Name)
 		})
-		o.Add(Place{Name: history.EventsTo + "out"}, Table{
+		o.Tables.Add(TableID{Name: history.EventsTo + "out"}, Table{
 			Kind: labs.ProbeSent, Repeats: true, After: []store.Row{RowOf([]byte(first))}, Metadata: []Metadata{MetadataOf(to, s)},
 		})
 	}
@@ -78,7 +78,7 @@ func TestAHeaderCanBeIgnoredByThePlaceOfItsDifference(t *testing.T) {
 	if found := n.Compare(plain, got, nil); len(found) != 1 || found[0].Place != "out.again" {
 		t.Errorf("the differences are %v", found)
 	}
-	n.Exempt = func(_ Place, column string) bool { return column == "again" }
+	n.Exempt = func(_ TableID, column string) bool { return column == "again" }
 	if found := n.Compare(plain, got, nil); found != nil {
 		t.Errorf("the ignored header gives %q", describe(found))
 	}

@@ -35,7 +35,7 @@ type mask struct {
 // Noise is what may differ between two runs. Its methods return a changed copy, so goroutines may share it.
 type Noise struct {
 	// Exempt reports whether the user lets a column differ.
-	Exempt func(p Place, column string) bool
+	Exempt func(p TableID, column string) bool
 	// Hide replaces the secrets and the texts of copied rows in a value.
 	Hide func(column, value string) string
 	// Message is the template of the messages.
@@ -65,7 +65,7 @@ type Variation struct {
 type sample struct{ plain, varied, key string }
 
 // Learn adds what differs between two runs of the same messages without a fault.
-func (n Noise) Learn(plain, varied *Outcome, v Variation) Noise {
+func (n Noise) Learn(plain, varied *Changes, v Variation) Noise {
 	if n.counters == nil {
 		n.counters = v.Counters
 	}
@@ -114,7 +114,7 @@ func (n *Noise) addGap(place, why string) {
 }
 
 // samples pairs the rows of two runs, and then their tokens.
-func (n Noise) samples(plain, varied *Outcome) map[slot][]sample {
+func (n Noise) samples(plain, varied *Changes) map[slot][]sample {
 	all, a, b := map[slot][]sample{}, n.stateOf(plain, plain), n.stateOf(varied, varied)
 	for p, rows := range a.rows {
 		pairs, _, _ := pairUp(rows, b.rows[p])
@@ -140,7 +140,7 @@ func addSamples(to map[slot][]sample, s slot, key string, plain, varied []token)
 	}
 }
 
-func classify(s slot, samples []sample, plain, varied *Outcome, sequences []int64) (_ kind, sequence int64) {
+func classify(s slot, samples []sample, plain, varied *Changes, sequences []int64) (_ kind, sequence int64) {
 	every := func(holds func(sample) bool) bool {
 		return !slices.ContainsFunc(samples, func(x sample) bool { return !holds(x) })
 	}
@@ -181,21 +181,21 @@ func shiftOf(samples []sample) int64 {
 	return slices.Min(varied) - slices.Min(plain)
 }
 
-func (o *Outcome) namesProcess(text string) bool {
+func (o *Changes) namesProcess(text string) bool {
 	return slices.ContainsFunc(digitRun().FindAllString(text, -1), func(number string) bool {
 		id, err := strconv.Atoi(number)
 		return err == nil && slices.Contains(o.Processes, id)
 	})
 }
 
-func (o *Outcome) isSession(text string) bool {
+func (o *Changes) isSession(text string) bool {
 	id, err := strconv.Atoi(text)
 	return err == nil && slices.Contains(o.Sessions, id)
 }
 
 // sameDistance reports whether two times may be equally far from the clock, at some moment of their runs. Two dates
 // may differ only if a day has ended in between, and likewise whole hours and minutes.
-func sameDistance(a, b time.Time, runOfA, runOfB *Outcome) bool {
+func sameDistance(a, b time.Time, runOfA, runOfB *Changes) bool {
 	const slack = 2 * time.Second
 	later := b.Sub(a)
 	_, local := runOfA.Began.Zone()

@@ -8,7 +8,7 @@ import (
 
 // Order returns the messages of a reference in the order that would explain another run, in which each seems to have
 // taken the place of another. That shows in a running balance, for example. The result is nil if there is no such order.
-func (n Noise) Order(reference, got *Outcome) (numbers []string) {
+func (n Noise) Order(reference, got *Changes) (numbers []string) {
 	places, taken := n.stateOf(reference, got).roles(), n.stateOf(got, reference).roles()
 	left := slices.Clone(reference.Numbers)
 	for _, number := range reference.Numbers {

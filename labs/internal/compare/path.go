@@ -2,19 +2,15 @@ package compare
 
 import (
 	"slices"
-
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
-	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // LearnPath takes the looks along the way of a message without a fault, and the end of its run. A column that is
 // changed and then changed back, like stock that a timeout returns, shows only on the way.
-func (n Noise) LearnPath(looks []*Outcome, end *Outcome) Noise {
+func (n Noise) LearnPath(looks []*Changes, end *Changes) Noise {
 	n.written, n.held = map[slot]bool{}, map[value]bool{}
 	for _, o := range append(slices.Clip(looks), end) {
 		for p := range o.Tables {
-			n.written[slot{Place: p}] = true
+			n.written[slot{TableID: p}] = true
 		}
 		for _, r := range n.stateOf(o, o).all() {
 			for column, value := range r.Values {
@@ -40,7 +36,7 @@ func (r *row) writes(column, value string) bool {
 }
 
 // noteExpired adds a gap for the shared keys that outlive the work on a message, but not the horizon.
-func (n *Noise) noteExpired(atRest, end *Outcome) {
+func (n *Noise) noteExpired(atRest, end *Changes) {
 	for _, r := range n.stateOf(atRest, atRest).all() {
 		if _, lasts := end.Tables[r.place]; !lasts && r.Expires && r.owner == "" {
 			n.addGap(r.place.Name, "it expires while the program settles; a shorter --wait would compare it")
@@ -50,7 +46,7 @@ func (n *Noise) noteExpired(atRest, end *Outcome) {
 
 // offsetsIn finds the columns that have the last offset of each partition, or the next one. In a single partition, a
 // count of the messages would look the same.
-func offsetsIn(o *Outcome) map[slot]bool {
+func offsetsIn(o *Changes) map[slot]bool {
 	found := map[slot]bool{}
 	if len(slices.Compact(slices.Clone(o.Offsets))) < 2 {
 		return found
@@ -76,21 +72,9 @@ func offsetsIn(o *Outcome) map[slot]bool {
 }
 
 // Work names the places in which a run differs from one without its messages.
-func (n Noise) Work(with, without *Outcome) (places []string) {
+func (n Noise) Work(with, without *Changes) (places []string) {
 	for _, d := range n.Compare(with, without, nil) {
 		places = append(places, d.at.Name)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(places)))
-}
-
-// Keeps returns a place that holds the body of a message although no message passes through it, such as a table of
-// dead letters, or "".
-func (n Noise) Keeps(o *Outcome, body string) string {
-	for _, p := range placesOf(o) {
-		holds := func(r store.Row) bool { return footprint.Holds(r, body) }
-		if stored := p.Store != "" || o.Tables[p].Kind == labs.ProbeFile; stored && !n.written[slot{Place: p}] && slices.ContainsFunc(o.Tables[p].After, holds) {
-			return p.Name
-		}
-	}
-	return ""
 }

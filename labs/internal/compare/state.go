@@ -9,14 +9,13 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
-	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
 	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // row is a row with its noise masked.
 type row struct {
 	store.Row
-	place     Place
+	place     TableID
 	metadata  Metadata
 	was       map[string]string // the values in the snapshot; nil for a new row
 	untouched bool              // the run has left it as it was, or as its seed has made it
@@ -37,7 +36,7 @@ type marked[T any] struct {
 
 // name returns the key of a row that stands for the same thing in each run, or "".
 func (r *row) name() string {
-	if _, isSerial := footprint.AmountOf(r.Key); isSerial {
+	if _, isSerial := store.AmountOf(r.Key); isSerial {
 		return ""
 	}
 	return moment.General(r.Key)
@@ -45,8 +44,8 @@ func (r *row) name() string {
 
 // state holds, as of the end of a run, each row that this run or another has changed.
 type state struct {
-	*Outcome
-	rows    map[Place][]*row
+	*Changes
+	rows    map[TableID][]*row
 	byID    map[string][]*row
 	numbers numberSet
 }
@@ -67,14 +66,14 @@ func (s *state) all() (rows []*row) {
 }
 
 // stateOf prepares a run for its comparison with another.
-func (n Noise) stateOf(o, other *Outcome) *state {
-	s := &state{Outcome: o, rows: map[Place][]*row{}, byID: map[string][]*row{}, numbers: numberSet{}}
+func (n Noise) stateOf(o, other *Changes) *state {
+	s := &state{Changes: o, rows: map[TableID][]*row{}, byID: map[string][]*row{}, numbers: numberSet{}}
 	m := masker{Noise: n, run: o, numbers: s.numbers, shifted: !slices.Equal(o.Offsets, other.Offsets)}
 	for _, number := range slices.Concat(o.Numbers, other.Numbers) {
 		s.numbers[number] = true
 	}
 	for _, p := range placesOf(o, other) {
-		if slices.Contains(n.uneven, slot{Place: p}) {
+		if slices.Contains(n.uneven, slot{TableID: p}) {
 			continue
 		}
 		for _, r := range rowsOf(p, o.Tables[p], other.Tables[p]) {
@@ -89,7 +88,7 @@ func (n Noise) stateOf(o, other *Outcome) *state {
 }
 
 // rowsOf returns the new and the changed rows of a table, and those that only the other run has changed or removed.
-func rowsOf(p Place, t, other Table) (rows []*row) {
+func rowsOf(p TableID, t, other Table) (rows []*row) {
 	was := map[string]map[string]string{}
 	for _, r := range t.Before {
 		was[r.Key] = r.Values
@@ -142,7 +141,7 @@ func ownersOf(rows []*row) (owners []string) {
 // masker applies the noise to the rows of a run.
 type masker struct {
 	Noise
-	run     *Outcome
+	run     *Changes
 	numbers numberSet
 	shifted bool // the topic has got other records than in the other run
 }

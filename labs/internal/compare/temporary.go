@@ -13,7 +13,7 @@ import (
 // without a fault, the program must remove such a file, or write the same at each start.
 func (c *comparison) isTemporary(r *row) bool {
 	switch {
-	case c.written[slot{Place: r.place}]:
+	case c.written[slot{TableID: r.place}]:
 		return true
 	case !c.isDraft(r.place.Name) && !c.comesWithAStart(r):
 		return false

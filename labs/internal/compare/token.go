@@ -8,7 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/lazy"
-	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // token is a word, a number or a time in a value.
@@ -47,12 +47,14 @@ func tokensOf(value string) (tokens []token) {
 // slot is the place of a token in a column. It counts from the last fixed word, so that it holds for each element of a
 // list, and so that the ID in a line of text can be masked without the amount beside it.
 type slot struct {
-	Place
+	TableID
 	column, after string
 	distance      int
 }
 
-func firstSlot(p Place, column string) slot { return slot{Place: p, column: moment.General(column)} }
+func firstSlot(p TableID, column string) slot {
+	return slot{TableID: p, column: moment.General(column)}
+}
 
 func (s slot) next(t token, masked bool) slot {
 	if masked || strings.ContainsAny(t.text, digits) {
@@ -67,7 +69,7 @@ const day = 24 * time.Hour
 
 // timeOf reads a date, or a Unix time in any usual unit. A time of day alone stands for the present.
 func timeOf(text string, now time.Time) (_ time.Time, ok bool) {
-	if n, isNumber := footprint.AmountOf(text); isNumber {
+	if n, isNumber := store.AmountOf(text); isNumber {
 		for _, unit := range []float64{1, 1e3, 1e6, 1e9} {
 			if seconds := n / unit; seconds > 1e9 && seconds < 5e9 {
 				return time.Unix(int64(seconds), 0), true
@@ -109,6 +111,6 @@ func looksGenerated(text string) bool {
 
 // blank reports whether a value is what a column has before anything is written to it.
 func blank(value string) bool {
-	n, isAmount := footprint.AmountOf(value)
+	n, isAmount := store.AmountOf(value)
 	return isAmount && n == 0 || slices.Contains([]string{"", "null", "false", "[]", "{}"}, value)
 }

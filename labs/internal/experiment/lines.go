@@ -26,9 +26,12 @@ func (t *Test) findLines(ctx context.Context, known run.Knowledge) {
 	}
 	if ctx.Err() == nil {
 		t.Progress(progress.Progress{Phase: progress.Locating})
-		_, err := t.pool.perform(ctx, known, run.FindLines(&l.Lines))
-		if err == nil && len(l.Samples) == 1 && known.Engine.Scenario.Supply() == 1 { // two samples must agree
-			_, err = t.pool.perform(ctx, known, run.FindLines(&l.Lines))
+		find := task{perform: func(ctx context.Context, w run.World) (run.Recording, error) {
+			return run.FindLines(ctx, w, known, &l.Lines)
+		}}
+		_, err := t.pool.perform(ctx, find)
+		if err == nil && len(l.Samples) == 1 && t.Scenario.Supply() == 1 { // two samples must agree
+			_, err = t.pool.perform(ctx, find)
 		}
 		if err != nil && l.Sites == nil {
 			l.WhyNone = "the extra run that finds them has failed: " + err.Error()

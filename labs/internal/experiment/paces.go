@@ -14,18 +14,21 @@ import (
 
 // paces chooses how each run settles. Most runs take a few long skips, which can only show that nothing more happens.
 type paces struct {
+	allowsLong bool // the program survives long skips
+
 	mu        sync.Mutex
 	lastCrash string         // the name of the last crash on a message's path
 	counted   []fault.Hazard // have had their fault with small skips
 	stirred   []fault.Hazard // after their faults, long skips have changed what the program does; "" stands for no fault
 }
 
-// careful returns the pace at which a suspected failure is repeated.
-func careful(p wait.Pace) wait.Pace {
-	if p == wait.Long {
-		return wait.Usual
+// expect takes the faults of the test before the first one begins.
+func (p *paces) expect(faults []plan.Fault) {
+	for _, f := range faults {
+		if f.Point > 0 {
+			p.lastCrash = f.Name
+		}
 	}
-	return p
 }
 
 // choose returns the pace of a fault that is about to begin. One fault of each hazard gets small skips, because a timer
@@ -56,26 +59,25 @@ func (p *paces) passOn(f plan.Fault) {
 }
 
 // quickest returns the pace Long, unless long skips are of no use after the faults of a hazard.
-func (p *paces) quickest(k run.Knowledge, hazard fault.Hazard) wait.Pace {
+func (p *paces) quickest(hazard fault.Hazard) wait.Pace {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	stirred := slices.Contains(p.stirred, hazard) || slices.Contains(p.stirred, "")
-	if stirred || !k.Engine.Waiter.AllowsLongSkips() {
+	if stirred || !p.allowsLong {
 		return wait.Usual
 	}
 	return wait.Long
 }
 
-// perform carries out a run at the pace of k. It falls back to the usual pace if long skips are of no use.
-func (p *paces) perform(k run.Knowledge, hazard fault.Hazard, run func(run.Knowledge) (*run.Result, error)) (*run.Result, error) {
-	if k.Pace == wait.Long && p.quickest(k, hazard) == wait.Long {
-		if result, err := run(k); !errors.Is(err, wait.ErrStirred) {
-			return result, err
+// perform carries out a run at a pace. It falls back to the usual pace if long skips are of no use.
+func (p *paces) perform(pace wait.Pace, hazard fault.Hazard, at func(wait.Pace) (run.Recording, error)) (run.Recording, error) {
+	if pace == wait.Long && p.quickest(hazard) == wait.Long {
+		if r, err := at(pace); !errors.Is(err, wait.ErrStirred) {
+			return r, err
 		}
 		p.noteStirred(hazard)
 	}
-	k.Pace = careful(k.Pace)
-	return run(k)
+	return at(pace.Careful())
 }
 
 func (p *paces) noteStirred(hazard fault.Hazard) {

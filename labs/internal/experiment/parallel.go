@@ -12,7 +12,6 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/internal/run"
 )
@@ -103,16 +102,15 @@ func whileIdle(ctx context.Context, period time.Duration, grow func()) {
 }
 
 // whyInTurns returns why two worlds could not be kept apart, or "".
-func whyInTurns(e *run.Engine, fixedPorts bool) string {
-	listens := ledger.Read(e.Ledger, func(r *ledger.Records) bool { return slices.ContainsFunc(r.Instances, (*ledger.Instance).Listens) })
-	switch broker := e.Setup.Broker; {
+func whyInTurns(sc *labs.Scenario, k run.Knowledge, fixedPorts bool) string {
+	switch broker := k.Setup.Broker; {
 	case broker.Product != brokers.NoProduct && !broker.Simulated():
 		return "each needs a real broker of its own; --broker simulated is much faster"
-	case len(e.Scenario.Test.Reach) > 0:
+	case len(sc.Test.Reach) > 0:
 		return "they share the servers of --reach"
 	case fixedPorts:
 		return "a command of --server listens on an address other than " + labs.PortPlaceholder
-	case listens && mayCallProgram(e.Scenario):
+	case k.Listens && mayCallProgram(sc):
 		return "a probe, a seed or --send may need the program on its usual port"
 	}
 	return ""

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/mqlab/mqlab/labs/internal/agenda"
+
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/plan"
@@ -23,6 +25,7 @@ var errFailFast = errors.New(history.LeftOutByFailFast)
 // only for its first run, so no world stands idle while it waits for a reference.
 type runner struct {
 	test    *Test
+	agenda  *agenda.Agenda
 	stop    context.CancelCauseFunc
 	slots   chan struct{} // has a token for each fault that may begin
 	worlds  int           // see grow
@@ -32,16 +35,15 @@ type runner struct {
 	restart sync.Once
 	erased  []string // see history.State
 
-	mu         sync.Mutex
-	tally      tally
-	confirmed  []defect
-	stalled    []fault.Hazard
-	suspects   []*entry
-	failedFast bool
+	mu        sync.Mutex
+	tally     tally
+	confirmed []defect
+	stalled   []fault.Hazard
+	suspects  []*entry
 }
 
-func newRunner(t *Test, stop context.CancelCauseFunc) *runner {
-	r := &runner{test: t, stop: stop, slots: make(chan struct{}, cap(t.pool.free)), worlds: t.pool.worlds, tally: tally{began: time.Now()}}
+func newRunner(t *Test, a *agenda.Agenda, stop context.CancelCauseFunc) *runner {
+	r := &runner{test: t, agenda: a, stop: stop, slots: make(chan struct{}, cap(t.pool.free)), worlds: t.pool.worlds, tally: tally{began: time.Now()}}
 	for range r.worlds {
 		r.slots <- struct{}{}
 	}
@@ -63,8 +65,15 @@ func (r *runner) with(f func()) {
 	f()
 }
 
-// expect sets the faults that the progress counts, unless more have been enqueued.
-func (r *runner) expect(faults []plan.Fault) { r.with(func() { r.tally.expected = faults }) }
+// expect takes the faults that the progress counts beside those that have been enqueued.
+func (r *runner) expect(faults []plan.Fault) {
+	r.with(func() {
+		r.tally.expected = slices.Concat(r.tally.queued, slices.DeleteFunc(slices.Clone(faults), isConditional))
+	})
+}
+
+// isConditional reports whether a fault runs only if another has shown that it is worth a try.
+func isConditional(f plan.Fault) bool { return f.Halt.Kind() == fault.ExtendedOutage }
 
 func (r *runner) enqueue(ctx context.Context, e *entry) {
 	e.previous = r.last
@@ -77,7 +86,7 @@ func (r *runner) enqueue(ctx context.Context, e *entry) {
 	}
 	r.running.Go(func() {
 		defer close(e.done)
-		if e.shorter != nil && !r.mayOutlast(e.shorter) {
+		if e.shorter != nil && !mayOutlast(e.shorter) {
 			close(e.ran)
 			return
 		}
@@ -89,16 +98,17 @@ func (r *runner) enqueue(ctx context.Context, e *entry) {
 		release := sync.OnceFunc(func() { r.slots <- struct{}{} })
 		defer release()
 		var once sync.Once
-		e.leave = func(run *run.Result) {
+		e.leave = func(first run.Recording) {
 			once.Do(func() {
-				e.run = run
+				e.first = first
+				e.first.Looks = nil // they hold the content of the stores
 				close(e.ran)
 			})
 			if cap(r.slots) > 1 { // a single world is needed for the references
 				release()
 			}
 		}
-		defer e.leave(nil)
+		defer e.leave(run.Recording{})
 		e.trial = r.carryOut(ctx, e)
 	})
 }
@@ -120,13 +130,13 @@ func (r *runner) awaitBaseline() {
 
 // mayOutlast waits for an outage, and reports whether a longer one can show more. It cannot if the program has given up
 // or has lost its message already.
-func (r *runner) mayOutlast(outage *entry) bool {
+func mayOutlast(outage *entry) bool {
 	<-outage.done
 	t := outage.trial
-	if t == nil || t.run == nil || t.run.Sent == nil {
+	if t == nil || t.got.Sent == nil {
 		return true
 	}
-	return t.run.Retried && r.judge(t).Outcome != evidence.Lost
+	return t.got.Retried && t.Result.Outcome != evidence.Lost
 }
 
 // carryOut runs a fault, and ends the test after an error. A fault that has met an obstacle gets it as its reason.
@@ -139,7 +149,7 @@ func (r *runner) carryOut(ctx context.Context, e *entry) *trial {
 	t, err := r.confirm(ctx, e)
 	if err == nil {
 		r.end(ctx, e, t)
-		if t.NotTried == "" && r.failed(t) {
+		if t.Result.Fails() {
 			r.afterFailure(ctx, e)
 		}
 		return t
@@ -159,8 +169,8 @@ func (r *runner) carryOut(ctx context.Context, e *entry) *trial {
 // then awaits the faults before the failed one. They are simpler, and the finding must not depend on which experiment
 // is the quickest.
 func (r *runner) afterFailure(ctx context.Context, failed *entry) {
-	setup := &r.test.base.Setup
-	r.with(func() { r.failedFast = setup.Choice.FailFast })
+	setup := &failed.known.Setup
+	r.agenda.NoteFailure()
 	if setup.Lines {
 		r.test.findLines(ctx, failed.known)
 	}
@@ -177,7 +187,7 @@ func (r *runner) afterFailure(ctx context.Context, failed *entry) {
 func (r *runner) begin(ctx context.Context, f plan.Fault) (notTried string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.failedFast {
+	if r.agenda.HasFailedFast() {
 		return history.LeftOutByFailFast
 	}
 	if slices.Contains(r.stalled, f.Halt.Kind().Hazard) {
@@ -198,29 +208,27 @@ func (r *runner) progress(phase progress.Phase, name string) progress.Progress {
 	if len(r.tally.ended) >= r.test.pool.worlds { // each world has ended a fault
 		p.Left = r.tally.left(now, int(references.begun.Load()), int(references.ended.Load()))
 	}
-	if !r.test.Deadline.IsZero() {
-		p.Left = min(p.Left, r.test.Deadline.Sub(now))
-	}
+	p.Left = r.test.Budget.Bound(p.Left)
 	return p
 }
 
 func (r *runner) end(ctx context.Context, e *entry, t *trial) {
 	r.with(func() { r.tally.end(e.fault) })
-	if t.NotTried != "" {
+	if t.Trial.NotTried != "" {
 		return
 	}
-	f := r.judge(t)
+	f := t.Result
 	if f.Fails() && f.Outcome == evidence.Lost {
 		r.restart.Do(func() { r.checkRestart(ctx) })
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if t.Stall != nil && (f.Fails() || t.FaultKind().Hazard.Condition() != "") {
-		r.stalled = append(r.stalled, t.FaultKind().Hazard)
+	if t.Trial.Stall != nil && (f.Fails() || t.Trial.FaultKind().Hazard.Condition() != "") {
+		r.stalled = append(r.stalled, t.Trial.FaultKind().Hazard)
 	}
 	draft, output := t.Trial, map[string]*launch.Tail{} // the receiver hides the secrets in place
 	draft.Experiment, draft.Timeline.Moments = nil, slices.Clone(draft.Timeline.Moments)
-	for step, tail := range t.output {
+	for step, tail := range t.Output {
 		output[step] = new(slices.Clone(*tail))
 	}
 	r.test.Progress(progress.Progress{Phase: progress.Injected, Number: len(r.tally.ended), Finding: f, Final: true, Trial: &draft, Output: output})
@@ -230,17 +238,8 @@ func (r *runner) end(ctx context.Context, e *entry, t *trial) {
 }
 
 func (r *runner) checkRestart(ctx context.Context) {
-	r.erased = r.test.references.erasedByRestart(ctx)
+	r.erased = r.test.judge.ErasedByRestart(r.test.reference(ctx))
 	if r.erased != nil {
 		r.test.Progress(progress.Progress{Phase: progress.Warning, Name: history.ErasedByRestart(r.erased)})
 	}
-}
-
-func (r *runner) judge(t *trial) evidence.Finding {
-	return r.test.Judge(historyOf(r.test.base, r.test.trials[0], t))[1]
-}
-
-func (r *runner) failed(t *trial) bool {
-	f := r.judge(t)
-	return f.Fails()
 }

@@ -16,23 +16,16 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/compare"
-	"github.com/mqlab/mqlab/labs/internal/inplace/state"
+	"github.com/mqlab/mqlab/labs/internal/run/probes"
 	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
-// findings is a look at the sandbox.
-type findings struct {
-	compare.Outcome
-	gaps   []history.Gap
-	exempt []string
-}
-
-// changes lists what the run has changed so far, without what is exempt.
-func (r *Run) changes(ctx context.Context) (f findings, _ error) {
+// look lists what the run has changed so far.
+func (r *running) look(ctx context.Context) (f Look, _ error) {
 	r.watch.looking.Lock()
 	defer r.watch.looking.Unlock()
-	d, err := r.box.Changes(ctx)
+	d, err := r.world.Changes(ctx)
 	if err != nil {
 		return f, err
 	}
@@ -40,21 +33,26 @@ func (r *Run) changes(ctx context.Context) (f findings, _ error) {
 	r.watch.with(func() {
 		f.Processes = slices.Collect(maps.Keys(r.watch.threads))
 		f.Files, f.Removed = slices.Collect(maps.Keys(r.watch.ever)), slices.Collect(maps.Keys(r.watch.removed))
+		f.Moved = slices.Clone(r.watch.moved)
 	})
-	r.Ledger.With(func(records *ledger.Records) { addTraffic(&f.Outcome, records) })
+	queue := store.Queue{Server: r.Profile.Jobs.Server}
+	r.Ledger.With(func(records *ledger.Records) {
+		addTraffic(&f.Changes, records)
+		queue.Fetch = records.Queue.Request
+	})
 	for _, c := range d.Changes {
-		r.addChange(&f, c)
+		r.addChange(&f, c, queue)
 	}
 	for _, u := range d.Unread {
 		isWork := u.Store != "" || r.watch.wrote(store.Family(u.Name))
 		if isWork && !r.ignores(u.Store, u.Name) {
-			f.gaps = append(f.gaps, history.Gap{Place: u.Name, Why: u.Err.Error(), Unread: true, Counts: len(r.Setup.Probes) == 1})
+			f.Gaps = append(f.Gaps, history.Gap{Place: u.Name, Why: u.Err.Error(), Unread: true, Counts: len(r.Setup.Probes) == 1})
 		}
 	}
 	return f, nil
 }
 
-func addTraffic(o *compare.Outcome, r *ledger.Records) {
+func addTraffic(o *compare.Changes, r *ledger.Records) {
 	messages := ledger.MessagesOf(r.Trials)
 	o.Numbers, o.Offsets = read.Numbers(messages), slices.Sorted(maps.Values(r.Contact.Offsets))
 	for _, i := range r.Instances {
@@ -65,31 +63,44 @@ func addTraffic(o *compare.Outcome, r *ledger.Records) {
 		row := compare.RowOf(wire.Unzipped(e.Body))
 		table := compare.Table{Kind: labs.ProbeSent, After: []store.Row{row}, Repeats: true, Retries: r.WasDelivered(e.Body)}
 		table.Metadata = []compare.Metadata{compare.MetadataOf(e.To, e.Sample)}
-		o.Add(compare.Place{Name: history.EventsTo + moment.General(e.To)}, table)
+		o.Tables.Add(compare.TableID{Name: history.EventsTo + moment.General(e.To)}, table)
 	}
 }
 
-func (r *Run) ignores(server, name string) bool {
+func (r *running) ignores(server, name string) bool {
 	test := r.Scenario.Test
 	return test.Exempts(name) || test.Exempts(server) || test.Ignores(cmp.Or(server, name))
 }
 
-func (r *Run) addChange(f *findings, c store.Change) {
+func (r *running) addChange(f *Look, c store.Change, queue store.Queue) {
 	t := c.After
-	place := compare.Place{Store: t.Store, Database: c.Database, Name: t.Name}
+	place := compare.TableID{Store: t.Store, Database: c.Database, Name: t.Name}
+	table := compare.Table{
+		Kind: t.Kind, Columns: t.Columns, Before: c.Before.Rows, After: t.Rows, InQueue: queue.Has(t), Repeats: probes.Name(r.Test.Events, t.Name),
+	}
 	switch isFile := t.Kind == labs.ProbeFile; {
 	case r.ignores(t.Store, t.Name):
+		f.Exempt.Add(place, table)
 	case t.Kind == labs.ProbeMock:
-		r.addCalls(&f.Outcome, t)
-	case r.Comparer.InQueue(t):
-		f.exempt = append(f.exempt, state.Namespace(t.Name))
-	case isFile && !r.watch.wrote(t.Name) && !namesAny(t.Rows, f.Numbers):
-	case isFile && moment.IsLog(t.Name) && r.Ledger.Probed(t.Name): // the probe knows which of its lines are work
+		r.addCalls(&f.Changes, t)
+	case table.InQueue:
+		f.Exempt.Add(place, table)
+		f.Queues = append(f.Queues, store.Namespace(t.Name))
+	case isFile && !r.isWork(t, f.Numbers):
+		return
 	case isFile && sharedBinary(c):
-		f.gaps = append(f.gaps, history.Gap{Place: t.Name, Why: "mqlab does not know its binary format", Probed: r.hasProbeFor(t.Name)})
+		f.Gaps = append(f.Gaps, history.Gap{Place: t.Name, Why: "mqlab does not know its binary format", Probed: r.hasProbeFor(t.Name)})
 	default:
-		f.Add(place, compare.Table{Kind: t.Kind, Before: c.Before.Rows, After: t.Rows, Repeats: r.Comparer.ListsEvents(t.Name)})
+		f.Tables.Add(place, table)
 	}
+}
+
+// isWork reports whether changed files are compared. If a probe reads a log, only that probe knows which lines are work.
+func (r *running) isWork(files store.Table, numbers []string) bool {
+	if moment.IsLog(files.Name) && r.Ledger.Probed(files.Name) {
+		return false
+	}
+	return r.watch.wrote(files.Name) || namesAny(files.Rows, numbers)
 }
 
 // sharedBinary reports whether a binary file holds the work of several messages, which its digest cannot tell apart.
@@ -106,7 +117,7 @@ func namesAny(files []store.Row, numbers []string) bool {
 }
 
 // addCalls gives each kind of request to a mock its own table. Of several PUTs to a URL, only the last one stays.
-func (r *Run) addCalls(o *compare.Outcome, calls store.Table) {
+func (r *running) addCalls(o *compare.Changes, calls store.Table) {
 	for i, call := range calls.Rows {
 		line := call.Values["line"]
 		method, _, _ := strings.Cut(line, " ")
@@ -120,17 +131,17 @@ func (r *Run) addCalls(o *compare.Outcome, calls store.Table) {
 			p, _ := labs.ParseProbe(text) // the lab has been checked
 			return p.Kind == labs.ProbeMock && mock.Selects(p.Target, calls.Name, line)
 		})
-		place := compare.Place{Store: calls.Store, Database: fmt.Sprint(method, isEvent), Name: calls.Name}
-		o.Add(place, compare.Table{Kind: labs.ProbeMock, After: []store.Row{row}, Repeats: isEvent})
+		place := compare.TableID{Store: calls.Store, Database: fmt.Sprint(method, isEvent), Name: calls.Name}
+		o.Tables.Add(place, compare.Table{Kind: labs.ProbeMock, After: []store.Row{row}, Repeats: isEvent})
 	}
 }
 
 // unseenServers returns a gap for each server on a message's path whose data mqlab cannot list.
-func (r *Run) unseenServers() (gaps []history.Gap) {
+func (r *running) unseenServers() (gaps []history.Gap) {
 	for _, m := range r.Profile.One {
 		switch {
 		case m.Verb != moment.Send, !m.Changes(), m.Datagram, m.Background, r.Profile.Bookkeeping(m):
-		case r.box.Lists(m.Target), r.ignores(m.Target, m.Target):
+		case r.world.Lists(m.Target), r.ignores(m.Target, m.Target):
 		default:
 			gaps = append(gaps, history.Gap{Place: m.Target, Why: "mqlab can list only the data of its own databases, such as that of --server redis", Probed: r.hasProbeFor(m.Target)})
 		}
@@ -139,7 +150,7 @@ func (r *Run) unseenServers() (gaps []history.Gap) {
 }
 
 // hasProbeFor reports whether a probe may read a file or a server. A command or a URL may read any.
-func (r *Run) hasProbeFor(target string) bool {
+func (r *running) hasProbeFor(target string) bool {
 	return r.Ledger.Probed(target) || slices.ContainsFunc(r.Setup.Probes, func(p history.Probe) bool {
 		return p.Kind == labs.ProbeCommand || p.Kind == labs.ProbeHTTP
 	})

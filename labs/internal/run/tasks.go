@@ -2,34 +2,36 @@ package run
 
 import (
 	"context"
-	"errors"
-	"slices"
 
 	"github.com/mqlab/mqlab/gate/moment"
-	"github.com/mqlab/mqlab/labs/explore/ledger"
-	"github.com/mqlab/mqlab/labs/explore/plan"
-	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/inject"
-	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
-	"github.com/mqlab/mqlab/labs/internal/run/progress"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
+	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
+// The runs of this file get to know the program, so they follow no script.
+
 // FirstStart lets the program do its start-up work, such as a migration, and stops it.
-func FirstStart(ctx context.Context, r *Run) error {
-	if err := r.Supervisor.FirstStart(ctx, r.Waiter.Patience); err != nil {
-		return err
-	}
-	r.Waiter.Quiet(ctx, timing.ShortPatience(r.Profile), timing.FirstQuiet)
-	return r.Waiter.Retire(ctx)
+func FirstStart(ctx context.Context, w World, k Knowledge) (learned Knowledge, r Recording, err error) {
+	r, err = perform(ctx, w, k, Sending(), &learned, func(r *running, ctx context.Context) error {
+		if err := r.Supervisor.FirstStart(ctx, r.Waiter.Patience); err != nil {
+			return err
+		}
+		r.Waiter.Quiet(ctx, timing.ShortPatience(r.Profile), timing.FirstQuiet)
+		return r.Waiter.Retire(ctx)
+	})
+	return learned, r, err
 }
 
 // Survey learns the program's pace, its timers and its events. It also learns a footprint, which only tells the waits
 // whether a message seems to be done.
-func Survey(ctx context.Context, r *Run) error {
-	steps := []func(context.Context) error{r.Profiler.Run, r.Learner.Watch, r.checkProbes, r.Profiler.LearnEvents, r.shortenPolls, r.Learner.StartAgain}
+func Survey(ctx context.Context, w World, k Knowledge) (learned Knowledge, r Recording, err error) {
+	r, err = perform(ctx, w, k, Sending(), &learned, (*running).survey)
+	return learned, r, err
+}
+
+func (r *running) survey(ctx context.Context) error {
+	steps := []func(context.Context) error{r.Profiler.Run, r.footprint.Watch, r.checkProbes, r.Profiler.LearnEvents, r.shortenPolls, r.footprint.StartAgain}
 	if r.Scenario.Supply() > 0 {
 		steps = []func(context.Context) error{r.shortenPolls, r.Profiler.RunSingle, r.checkProbes}
 	}
@@ -39,7 +41,7 @@ func Survey(ctx context.Context, r *Run) error {
 		}
 	}
 	if len(r.Setup.Probes) == 1 {
-		if err := r.Learner.RequireFinishedAttempt(); err != nil {
+		if err := r.Profiler.RequireFinishedAttempt(); err != nil {
 			return err
 		}
 	}
@@ -47,13 +49,13 @@ func Survey(ctx context.Context, r *Run) error {
 }
 
 // shortenPolls lasts for the rest of the run.
-func (r *Run) shortenPolls(context.Context) error {
+func (r *running) shortenPolls(context.Context) error {
 	r.Clock.ShortenPolls()
 	return nil
 }
 
 // checkProbes finds the probes that show the work only while the program is down, or after its next start.
-func (r *Run) checkProbes(ctx context.Context) error {
+func (r *running) checkProbes(ctx context.Context) error {
 	if r.Prober.Err() != nil {
 		if err := r.Prober.LookStopped(ctx); err != nil {
 			return err
@@ -62,33 +64,48 @@ func (r *Run) checkProbes(ctx context.Context) error {
 	if r.Prober.Done(r.faultless()) {
 		return nil
 	}
-	_, err := r.InPlace.LastLook(ctx, r.faultless())
+	_, err := r.Injector.LastLook(ctx, r.faultless())
 	r.Profile.Guesses.Deferred = r.Prober.Done(r.faultless())
 	return err
 }
 
 // Measure records the lines from which the faults are planned, in the state in which a fault meets the program. Its
 // batch is also the experiment with several messages at once.
-func Measure(ctx context.Context, r *Run) error {
-	if err := r.leadIn(ctx); err != nil {
-		return err
-	}
-	if err := r.Profiler.ObserveFresh(ctx); err != nil {
-		return err
-	}
-	r.Injector.End(r.faultless())
-	return r.conclude(ctx, false)
-}
-
-// Sample records the line of enough messages to show rare work.
-func Sample(size int) Task {
-	return func(ctx context.Context, r *Run) (err error) {
-		if err := r.leadIn(ctx); err != nil {
+func Measure(ctx context.Context, w World, k Knowledge, pace wait.Pace) (learned Knowledge, r Recording, err error) {
+	s := Sending()
+	s.Pace = pace
+	r, err = perform(ctx, w, k, s, &learned, func(r *running, ctx context.Context) error {
+		if err := r.warmUp(ctx); err != nil {
 			return err
 		}
-		r.result.Searched.Sample, err = r.Profiler.LargeSample(ctx, size)
+		if err := r.Profiler.ObserveFresh(ctx); err != nil {
+			return err
+		}
+		r.Injector.End(r.faultless())
+		err := r.conclude(ctx, false)
+		r.recording.Searched = r.Searched()
+		return err
+	})
+	return learned, r, err
+}
+
+// warmUp brings the program into the state in which a fault meets it.
+func (r *running) warmUp(ctx context.Context) error {
+	if err := r.start(ctx); err != nil {
 		return err
 	}
+	return r.leadIn(ctx, leadIn(r.known, r.Scenario.Supply()))
+}
+
+// Sample records the line of enough messages to show rare work, in Recording.Searched.
+func Sample(ctx context.Context, w World, k Knowledge, size int) (Recording, error) {
+	return perform(ctx, w, k, Sending(), nil, func(r *running, ctx context.Context) (err error) {
+		if err := r.warmUp(ctx); err != nil {
+			return err
+		}
+		r.recording.Searched.Sample, err = r.Profiler.LargeSample(ctx, size)
+		return err
+	})
 }
 
 // Lines is what FindLines has found so far.
@@ -98,114 +115,15 @@ type Lines struct {
 	Samples []moment.Line
 }
 
-// FindLines finds the source lines of a message's path.
-func FindLines(into *Lines) Task {
-	return func(ctx context.Context, r *Run) error {
+// FindLines looks for the source lines of a message's path, and adds its result to that of earlier calls.
+func FindLines(ctx context.Context, w World, k Knowledge, found *Lines) (Recording, error) {
+	return perform(ctx, w, k, Sending(), nil, func(r *running, ctx context.Context) error {
 		if err := r.start(ctx); err != nil {
 			return err
 		}
-		r.Lines.Samples = into.Samples
-		into.Sites, into.WhyNone = r.Lines.Find(ctx, r.Profile.One)
-		into.Samples = r.Lines.Samples
+		r.Lines.Samples = found.Samples
+		found.Sites, found.WhyNone = r.Lines.Find(ctx, r.Profile.One)
+		found.Samples = r.Lines.Samples
 		return nil
-	}
-}
-
-// Inject takes the program through a fault.
-func Inject(f plan.Fault) Task {
-	return func(ctx context.Context, r *Run) error {
-		r.InPlace.Relay(f)
-		if err := r.leadIn(ctx); err != nil {
-			return err
-		}
-		injected, err := r.Injector.Inject(ctx, f, progress.Progress{})
-		t := injected.Trial
-		if err != nil || t.NotTried != "" {
-			return err
-		}
-		if f.Point > 0 {
-			r.result.Class, r.result.Searched = r.Scheduler.Class(injected), r.Scheduler.Searched()
-		}
-		var restarted bool
-		r.Ledger.With(func(*ledger.Records) {
-			r.result.Retried = t.Stall == nil && inject.RetriedThroughout(t)
-			restarted = t.Timeline.Restart > 0 && !t.FaultKind().Doubles
-		})
-		// A start may finish what is left, or may show what the fault has damaged.
-		return r.conclude(ctx, !restarted || t.Unfinished)
-	}
-}
-
-// UnsteadyError is the obstacle of a program that has stalled although no fault had struck.
-type UnsteadyError struct {
-	CrashLoop string // see history.Stall
-}
-
-func (e UnsteadyError) Error() string { return e.Unwrap().Error() }
-
-func (e UnsteadyError) Unwrap() error {
-	if e.CrashLoop != "" {
-		return obstacle.Errorf("without any fault, the program ends at every restart: %s", e.CrashLoop)
-	}
-	return obstacle.Errorf("the program has not finished a message without any fault")
-}
-
-func (r *Run) start(ctx context.Context) error {
-	usual := r.Profile.Startup
-	err := r.Supervisor.FirstStart(ctx, timing.StarvedStart(r.Waiter.Patience))
-	r.Profile.Startup = max(r.Profile.Startup, usual)
-	if o, blocked := errors.AsType[history.Obstacle](err); blocked && r.Supervisor.Latest() != nil {
-		r.result.Unstarted = true
-		if last := read.Locked(r.Ledger, func() string { return r.Hide.LastLine(r.Supervisor.Latest()) }); last != "" {
-			return obstacle.Errorf("%w; its last line: %s", o.Err, last)
-		}
-	}
-	if err == nil && r.Scenario.Supply() == 1 { // no lead-in keeps the rest of the start out of the message's path
-		r.Waiter.Quiet(ctx, timing.ShortPatience(r.Profile), timing.LeastQuiet)
-	}
-	r.watch.begin()
-	return err
-}
-
-// leadIn starts the program and lets it finish a message, so that a fault has earlier work to lose.
-func (r *Run) leadIn(ctx context.Context) error {
-	if err := r.start(ctx); err != nil {
-		return err
-	}
-	if err := r.Totals.Open(ctx, r.Scenario.Test.Invariants); err != nil || r.Scenario.Supply() == 1 {
-		return err
-	}
-	if err := r.Profiler.WarmUp(ctx, timing.Armed(r.Profile)); err != nil {
-		return err
-	}
-	if stall := r.faultless().Stall; stall != nil {
-		return UnsteadyError{CrashLoop: stall.CrashLoop}
-	}
-	r.Comparer.Confirm(ctx, read.Last(r.faultless()))
-	if calibrator, ok := r.Source.(sources.Calibrator); ok {
-		return calibrator.Calibrate(ctx)
-	}
-	return nil
-}
-
-// conclude lets the program settle, and lists the changes.
-func (r *Run) conclude(ctx context.Context, restart bool) (err error) {
-	r.watch.settle()
-	if r.Course.Stuck {
-		return r.Prober.LookAtLast(ctx)
-	}
-	defer r.Waiter.SetPace(r.result.Pace)()
-	settle := r.InPlace.Settle
-	if restart || r.Profile.Guesses.Deferred {
-		settle = r.InPlace.LastLook
-	}
-	trials := slices.Clone(read.Trials(r.Ledger))
-	slices.Reverse(trials) // the first one gets the blame for a broken invariant
-	r.Course.Horizon, err = settle(ctx, trials...)
-	if err != nil || r.Course.Stuck {
-		return err
-	}
-	found, err := r.changes(ctx)
-	r.result.Outcome, r.result.Gaps, r.result.Exempt = &found.Outcome, append(found.gaps, r.unseenServers()...), found.exempt
-	return err
+	})
 }

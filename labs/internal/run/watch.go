@@ -18,12 +18,13 @@ type watch struct {
 	files     map[string]bool // the general names of those that the program has changed since its first start
 	ever      map[string]bool // the same, from the beginning of the run
 	removed   map[string]bool // or renamed, at any time
+	moved     []string        // the paths to which the program has renamed the file of a message
 	logs      map[string]bool
 	threads   map[int]bool
 	last      map[string]change // by the number of a message
 	settling  bool
 	following bool
-	looks     []*compare.Outcome
+	looks     []*compare.Changes
 
 	looking sync.Mutex // held during a look
 }
@@ -33,6 +34,8 @@ type change struct {
 	at      time.Time
 	skipped time.Duration
 }
+
+func newWatch() watch { return watch{ever: map[string]bool{}, removed: map[string]bool{}} }
 
 func (w *watch) with(f func()) {
 	w.mu.Lock()
@@ -46,10 +49,14 @@ func (w *watch) begin() {
 	})
 }
 
-func (w *watch) settle() { w.with(func() { w.settling = true }) }
+// settle keeps the late changes out of the times of the messages, until done is called.
+func (w *watch) settle() (done func()) {
+	w.with(func() { w.settling = true })
+	return func() { w.with(func() { w.settling = false }) }
+}
 
 // follow turns the looks before each change on or off, and returns those so far.
-func (w *watch) follow(on bool) (looks []*compare.Outcome) {
+func (w *watch) follow(on bool) (looks []*compare.Changes) {
 	w.with(func() { looks, w.looks, w.following = w.looks, nil, on })
 	return looks
 }
@@ -59,8 +66,8 @@ func (w *watch) lastChange(number string) (c change) {
 	return c
 }
 
-// note takes a change that the program is about to make.
-func (r *Run) note(ctx context.Context, m moment.Moment) {
+// Inspect takes a change that the program is about to make.
+func (r *running) Inspect(ctx context.Context, m moment.Moment) {
 	w, look := &r.watch, false
 	w.with(func() {
 		w.addFile(m)
@@ -74,8 +81,8 @@ func (r *Run) note(ctx context.Context, m moment.Moment) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, timing.LongWait) // the program may have locked a table
 	defer cancel()
-	if found, err := r.changes(ctx); err == nil {
-		w.with(func() { w.looks = append(w.looks, &found.Outcome) })
+	if found, err := r.look(ctx); err == nil {
+		w.with(func() { w.looks = append(w.looks, &found.Changes) })
 	}
 }
 
@@ -87,6 +94,9 @@ func (w *watch) addFile(m moment.Moment) {
 		w.removed[store.Family(m.Target)] = true
 	case "rename":
 		w.ever[store.Family(m.From)], w.removed[store.Family(m.From)] = true, true
+		if m.Numbers != nil {
+			w.moved = append(w.moved, m.Target)
+		}
 	}
 	w.ever[store.Family(m.Target)] = true
 }

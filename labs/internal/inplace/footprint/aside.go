@@ -21,8 +21,8 @@ type Message struct {
 func (f *Footprint) Aside(s Snapshot, m Message) string {
 	for _, p := range s.Places(m.Number) {
 		for _, row := range s[p].own[m.Number] {
-			whole := Holds(row, m.Body) || m.Moved(row.Key) || m.InQueue(p) || f.moved(s, p, m.Number)
-			if whole && f.usual(p) == nil {
+			whole := store.Holds(row, m.Body) || m.Moved(row.Key) || m.InQueue(p) || f.moved(s, p, m.Number)
+			if whole && f.usual[p] == nil {
 				return p.Name
 			}
 			if name := f.inQueue(s, p, row); name != "" && m.InQueue(p) {
@@ -33,40 +33,25 @@ func (f *Footprint) Aside(s Snapshot, m Message) string {
 	return ""
 }
 
-// usual returns the rows that a table has held for a message at any time of its way without a fault.
-func (f *Footprint) usual(p Place) (rows []store.Row) {
-	for _, single := range f.baseline.Singles {
-		for _, look := range append(slices.Clip(single.Looks), f.baseline.Settled) {
-			rows = append(rows, look[p].own[single.Number]...)
+// way returns the rows that each table has held for a message at any time without a fault, and the tables that were filled.
+func (b Baseline) way() (usual map[Place][]store.Row, filled map[Place]bool) {
+	usual, filled = map[Place][]store.Row{}, map[Place]bool{}
+	for _, single := range b.Singles {
+		for i, look := range append(slices.Clip(single.Looks), b.Settled) {
+			for p, t := range look {
+				usual[p] = append(usual[p], t.own[single.Number]...)
+				filled[p] = filled[p] || i < len(single.Looks) && len(t.Rows) > 0
+			}
 		}
 	}
-	return rows
-}
-
-// Holds reports whether a row has a body as a whole value, or spread over fields. A sentence that quotes it is a log line.
-func Holds(row store.Row, body string) bool {
-	var found []string
-	wanted := Words(body)
-	for column, value := range row.Values {
-		if strings.TrimSpace(value) == strings.TrimSpace(body) {
-			return body != ""
-		}
-		if within(Words(value), wanted) {
-			found = append(found, Words(column+" "+value)...)
-		}
-	}
-	return strings.ContainsAny(body, "{<=") && within(wanted, found)
-}
-
-func within(some, all []string) bool {
-	return !slices.ContainsFunc(some, func(word string) bool { return !slices.Contains(all, word) })
+	return usual, filled
 }
 
 // moved reports whether a table has all the columns of another, through which a message passes and which it has left.
 func (f *Footprint) moved(s Snapshot, to Place, number string) bool {
 	return slices.ContainsFunc(inOrder(s), func(from Place) bool {
 		t := s[from]
-		return len(t.Columns) > 1 && within(t.Columns, s[to].Columns) && t.own[number] == nil && f.parts[from] == nil && f.usual(from) != nil
+		return len(t.Columns) > 1 && store.Within(t.Columns, s[to].Columns) && t.own[number] == nil && f.parts[from] == nil && f.usual[from] != nil
 	})
 }
 
@@ -78,7 +63,7 @@ func (f *Footprint) inQueue(s Snapshot, p Place, record store.Row) string {
 	}
 	for _, column := range slices.Sorted(maps.Keys(record.Values)) {
 		states := map[string]bool{}
-		for _, row := range f.usual(p) {
+		for _, row := range f.usual[p] {
 			states[row.Values[column]] = true
 		}
 		value := record.Values[column]
@@ -95,10 +80,7 @@ func (f *Footprint) unusualList(s Snapshot, p Place, record store.Row) string {
 	key := record.Values["key"]
 	lists := func(row store.Row) bool { return row.Values["value"] == key[strings.LastIndexByte(key, ':')+1:] }
 	for _, list := range inOrder(s) {
-		filled := func(single Single) bool {
-			return slices.ContainsFunc(single.Looks, func(look Snapshot) bool { return len(look[list].Rows) > 0 })
-		}
-		if list.Store == p.Store && slices.ContainsFunc(s[list].shared, lists) && !slices.ContainsFunc(f.baseline.Singles, filled) {
+		if list.Store == p.Store && slices.ContainsFunc(s[list].shared, lists) && !f.filled[list] {
 			return list.Name
 		}
 	}

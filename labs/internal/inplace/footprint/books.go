@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // Closing describes the end of a period. A period is a fault, or some time without one.
@@ -45,7 +46,7 @@ func (t *Total) isPosition(value float64, c Closing) bool {
 	for p, other := range c.Snapshot {
 		highest := math.Inf(-1)
 		for _, row := range other.Rows {
-			if n, ok := AmountOf(row.Key); ok {
+			if n, ok := store.AmountOf(row.Key); ok {
 				highest = max(highest, n)
 			}
 		}
@@ -82,7 +83,7 @@ func (t *Total) Audit(periods []Period) (found map[int]history.Difference, gap *
 		}
 		d := history.Difference{Place: place, Text: t.tell(float64(expected)+off, expected), Surplus: off > 0, Tied: t.together || t.byValue}
 		if p.Faultless && !t.byValue && len(found) == 0 {
-			why := fmt.Sprintf("without any fault, %s %s for %s", t.name, moved(t.changes[i]*t.step), Count(p.Least, "message"))
+			why := fmt.Sprintf("without any fault, %s %s for %s", t.name, moved(t.changes[i]*t.step), store.Count(p.Least, "message"))
 			return nil, &history.Gap{Place: place, Why: why, Counts: d.Tied}
 		}
 		found[i] = d
@@ -136,9 +137,9 @@ func (t *Total) tell(steps float64, messages int) string {
 	case messages == 0:
 		return did + " although no message was done"
 	case steps < tolerance:
-		return fmt.Sprintf("%s for %s, and %s without a fault", did, Count(messages, "message"), moved(float64(messages)*t.step))
+		return fmt.Sprintf("%s for %s, and %s without a fault", did, store.Count(messages, "message"), moved(float64(messages)*t.step))
 	default:
-		return fmt.Sprintf("%s for %s, and by %s without a fault", did, Count(messages, "message"), usual)
+		return fmt.Sprintf("%s for %s, and by %s without a fault", did, store.Count(messages, "message"), usual)
 	}
 }
 

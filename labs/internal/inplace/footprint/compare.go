@@ -9,6 +9,7 @@ import (
 
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // mostDifferences bounds the differences of a message.
@@ -40,7 +41,7 @@ func (f *Footprint) Compare(s Snapshot, number string) (r Result) {
 	}
 	for _, p := range f.strays(s, number) {
 		if t := s[p]; t.Kind != labs.ProbeFile { // no program can remove its temporary files in a crash
-			text := fmt.Sprintf("%s has %s, and none without a fault", p.Name, Count(len(t.own[number]), Noun(t.Kind)))
+			text := fmt.Sprintf("%s has %s, and none without a fault", p.Name, store.Count(len(t.own[number]), store.Noun(t.Kind)))
 			r.Differences = append(r.Differences, history.Difference{Place: p.Name, Text: text, Surplus: true, Spare: true})
 		}
 	}
@@ -78,9 +79,9 @@ func (pt *part) begun(got trace) bool {
 func (f *Footprint) compareIn(s Snapshot, p Place, number string) (found []history.Difference, times int) {
 	pt, got := f.parts[p], s[p].traceOf(number)
 	if rows := got.rows + s.rows(number, pt.also); rows != pt.rows {
-		text := p.Name + " has " + Count(rows, Noun(pt.kind))
+		text := p.Name + " has " + store.Count(rows, store.Noun(pt.kind))
 		if pt.also != nil {
-			text = fmt.Sprintf("%s and %s together have %s", p.Name, pt.also[0].Name, Count(rows, Noun(pt.kind)))
+			text = fmt.Sprintf("%s and %s together have %s", p.Name, pt.also[0].Name, store.Count(rows, store.Noun(pt.kind)))
 		}
 		if rows > 0 {
 			text += fmt.Sprintf(", not %d", pt.rows)
@@ -99,7 +100,7 @@ func (f *Footprint) compareIn(s Snapshot, p Place, number string) (found []histo
 		}
 		times = repetitions(blank, usual, is)
 		d := history.Difference{Place: p.with(column), Surplus: times > 0, Spare: isNothing(usual) && isNothing(blank)}
-		d.Want, d.Got = Contrast(f.baseline.Hide(column, usual), f.baseline.Hide(column, is))
+		d.Want, d.Got = store.Contrast(f.baseline.Hide(column, usual), f.baseline.Hide(column, is))
 		d.Text = fmt.Sprintf("%s is %s, not %s", d.Place, d.Got, d.Want)
 		found = append(found, d)
 		least, most = min(least, times), max(most, times)
@@ -109,9 +110,9 @@ func (f *Footprint) compareIn(s Snapshot, p Place, number string) (found []histo
 
 // repetitions is timesOf for values. A text that differs is wrong, and never too much.
 func repetitions(blank, usual, is string) int {
-	from, _ := AmountOf(blank)
-	to, isAmount := AmountOf(usual)
-	if got, ok := AmountOf(is); ok && isAmount {
+	from, _ := store.AmountOf(blank)
+	to, isAmount := store.AmountOf(usual)
+	if got, ok := store.AmountOf(is); ok && isAmount {
 		return timesOf(from, to, got)
 	}
 	return 0

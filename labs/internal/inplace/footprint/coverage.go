@@ -50,12 +50,12 @@ func (f *Footprint) Cover(totals []*Total, uneven []history.Gap, queue string) *
 
 // passesThrough reports whether a message has a row in a table only during its work. Compare reports one that stays.
 func (f *Footprint) passesThrough(p Place) bool {
-	return f.usual(p) != nil && !f.free[p] && f.baseline.Settled[p].Kind != labs.ProbeFile
+	return f.usual[p] != nil && !f.free[p] && f.baseline.Settled[p].Kind != labs.ProbeFile
 }
 
 // listsMessages reports whether the footprint counts a message's mentions in a shared row.
 func (f *Footprint) listsMessages(p Place) bool {
-	return f.parts[p] != nil && slices.ContainsFunc(f.usual(p), func(row store.Row) bool { return row.Values == nil })
+	return f.parts[p] != nil && slices.ContainsFunc(f.usual[p], func(row store.Row) bool { return row.Values == nil })
 }
 
 // whyOwnUncompared returns why the rows with a message's number are not compared in a table, or "".
@@ -198,8 +198,8 @@ func (c *Coverage) Gaps(settled Snapshot) []history.Gap {
 		}
 		column, why := c.restored[p][i], "a message without a fault leaves it as it was, and the faults have not"
 		if column == "" {
-			rows := Noun(settled[p].Kind)
-			why = fmt.Sprintf("it has %s after the faults, and %s without them", Count(int(is[""]), rows), Count(int(was[""]), rows))
+			rows := store.Noun(settled[p].Kind)
+			why = fmt.Sprintf("it has %s after the faults, and %s without them", store.Count(int(is[""]), rows), store.Count(int(was[""]), rows))
 		}
 		gaps = append(gaps, history.Gap{Place: p.with(column), Why: why, Differs: true})
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // Event is the content of an event without its times, and with {n} in place of the message's number.
@@ -110,7 +111,7 @@ func (models Events) Differ(events Events, hide func(column, value string) strin
 }
 
 func (e Event) describe(usual Field, hide func(column, value string) string) string {
-	shown := func(f Field) string { return shortened(hide(f.Path, f.Value)) }
+	shown := func(f Field) string { return store.Shortened(hide(f.Path, f.Value)) }
 	if usual.Path == "" {
 		return fmt.Sprintf("an event lacks the word %q", shown(usual))
 	}

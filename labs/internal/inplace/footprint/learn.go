@@ -44,6 +44,8 @@ type Footprint struct {
 	parts    map[Place]*part
 	free     map[Place]bool // the tables that are not compared, or only as a part of another
 	shards   []Place
+	usual    map[Place][]store.Row // the rows that a table has held for a message at any time of its way
+	filled   map[Place]bool        // the tables that have had any row on that way
 }
 
 // part is the footprint in one table.
@@ -60,6 +62,7 @@ type part struct {
 // Learn returns the footprint.
 func Learn(b Baseline) *Footprint {
 	f := &Footprint{baseline: b, parts: map[Place]*part{}, free: map[Place]bool{}}
+	f.usual, f.filled = b.way()
 	var uneven []Place
 	for _, p := range inOrder(b.Settled) {
 		switch least, most := b.rows(p); {
@@ -84,7 +87,7 @@ func Learn(b Baseline) *Footprint {
 	}
 	for _, p := range uneven {
 		least, most := b.rows(p)
-		why := fmt.Sprintf("without any fault, a message leaves between %d and %s there", least, Count(most, Noun(b.Settled[p].Kind)))
+		why := fmt.Sprintf("without any fault, a message leaves between %d and %s there", least, store.Count(most, store.Noun(b.Settled[p].Kind)))
 		f.Uneven = append(f.Uneven, history.Gap{Place: p.Name, Why: why})
 	}
 	return f
@@ -155,8 +158,8 @@ func (b Baseline) unequalSeeds(p Place, pt *part) (gaps []history.Gap) {
 // step returns how much a message has changed an amount in its seeded row.
 func (s Single) step(p Place, column string) float64 {
 	seeded := s.Seeded[p].traceOf(s.Number).values[column]
-	from, wasAmount := AmountOf(seeded)
-	to, isAmount := AmountOf(s.after()[p].traceOf(s.Number).values[column])
+	from, wasAmount := store.AmountOf(seeded)
+	to, isAmount := store.AmountOf(s.after()[p].traceOf(s.Number).values[column])
 	if !wasAmount || !isAmount || isTime(seeded) {
 		return 0
 	}
@@ -189,7 +192,7 @@ func (f *Footprint) Drift(s Snapshot, number string) {
 		for _, column := range slices.Sorted(maps.Keys(pt.values)) {
 			is := got.values[column]
 			unfinished := func(row store.Row) bool { return row.Values[column] == is }
-			if f.Confirmed && got.rows == pt.rows && is != pt.values[column] && is != pt.blank.values[column] && !slices.ContainsFunc(f.usual(p), unfinished) {
+			if f.Confirmed && got.rows == pt.rows && is != pt.values[column] && is != pt.blank.values[column] && !slices.ContainsFunc(f.usual[p], unfinished) {
 				why := fmt.Sprintf("without any fault, it is %s for a later message, and %s for the first ones", f.shown(column, is), f.shown(column, pt.values[column]))
 				f.Uneven = append(f.Uneven, history.Gap{Place: p.with(column), Why: why})
 				delete(pt.values, column)
@@ -229,8 +232,12 @@ func (f *Footprint) Rows(s Snapshot, number string) int { return s.rows(number, 
 func (f *Footprint) Describe() (phrases []string) {
 	for _, p := range inOrder(f.parts) {
 		if pt := f.parts[p]; pt.begun(pt.trace) {
-			phrases = append(phrases, Count(pt.rows, Noun(pt.kind))+" in "+p.Name)
+			phrases = append(phrases, store.Count(pt.rows, store.Noun(pt.kind))+" in "+p.Name)
 		}
 	}
 	return phrases
+}
+
+func (f *Footprint) shown(column, value string) string {
+	return store.Shortened(f.baseline.Hide(column, value))
 }

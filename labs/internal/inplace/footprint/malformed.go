@@ -17,8 +17,8 @@ import (
 func (f *Footprint) Blank(before, after Snapshot, m Message) string {
 	for _, p := range inOrder(f.parts) {
 		for _, row := range slices.Concat(added(before[p].shared, after[p].shared), after[p].own[m.Number]) {
-			if column := f.parts[p].blankIn(row); column != "" && !Holds(row, m.Body) && !f.baseline.addsShared(p) {
-				return fmt.Sprintf("%s has a new %s without its %s", p.Name, Noun(after[p].Kind), column)
+			if column := f.parts[p].blankIn(row); column != "" && !store.Holds(row, m.Body) && !f.baseline.addsShared(p) {
+				return fmt.Sprintf("%s has a new %s without its %s", p.Name, store.Noun(after[p].Kind), column)
 			}
 		}
 	}

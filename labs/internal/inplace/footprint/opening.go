@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // Opening compares the very first message with the single messages that have followed the first burst. A race in that
@@ -30,7 +31,7 @@ func Opening(first Single, b Baseline, ties Ties) (gaps []history.Gap, lost []hi
 		gaps = append(gaps, history.Gap{Place: c.with(c.column), Why: why})
 		if steps := t.change(first.after(), b.Settled) / t.step; alike > 1 && steps > tolerance && steps < float64(alike)-tolerance {
 			text := fmt.Sprintf("%s %s for %s at once, and by %s for one alone",
-				t.name, moved(steps*t.step), Count(alike, "message"), decimal(math.Abs(t.step)))
+				t.name, moved(steps*t.step), store.Count(alike, "message"), decimal(math.Abs(t.step)))
 			lost = append(lost, history.Difference{Place: c.with(c.column), Text: text, Tied: true})
 		}
 	}
@@ -71,7 +72,7 @@ func (b Baseline) likeTheFirst(first Single) (count int) {
 		for _, column := range slices.Sorted(maps.Keys(values)) {
 			valueOf := func(number string) string { return t.traceOf(number).values[column] }
 			later := valueOf(b.last().Number)
-			if _, isAmount := AmountOf(later); isAmount || isTime(later) || later == values[column] || later != valueOf(b.Singles[0].Number) {
+			if _, isAmount := store.AmountOf(later); isAmount || isTime(later) || later == values[column] || later != valueOf(b.Singles[0].Number) {
 				continue
 			}
 			alike := slices.DeleteFunc(slices.Clone(b.Numbers), func(n string) bool { return valueOf(n) != values[column] })

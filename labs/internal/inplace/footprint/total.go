@@ -39,7 +39,7 @@ func (c cell) rowsIn(s Snapshot) []store.Row {
 func (c cell) amounts(s Snapshot, except map[string]bool) map[string]float64 {
 	all := map[string]float64{}
 	for _, row := range c.rowsIn(s) {
-		switch n, ok := AmountOf(row.Values[c.column]); {
+		switch n, ok := store.AmountOf(row.Values[c.column]); {
 		case c.column == "":
 			all[row.Key]++
 		case !ok, except[row.Key]:
@@ -201,7 +201,7 @@ func (s Single) changed(rows cell, grows bool) (cells []cell) {
 			continue
 		}
 		for column, value := range row.Values {
-			if _, ok := AmountOf(value); !ok || earlier[[3]string{row.Key, column, value}] || strings.Contains(value, s.Number) {
+			if _, ok := store.AmountOf(value); !ok || earlier[[3]string{row.Key, column, value}] || strings.Contains(value, s.Number) {
 				continue
 			}
 			c := cell{Place: rows.Place, pooled: rows.pooled, expiring: rows.expiring, column: column, key: moment.General(row.Key)}
@@ -232,7 +232,7 @@ func (s Single) together(t *Total, probed func(Place) bool) bool {
 func (c cell) nameIn(s Snapshot, hide func(column, value string) string) string {
 	switch t := s[c.Place]; {
 	case c.column == "":
-		return "the number of " + strings.TrimPrefix(Count(2, Noun(t.Kind)), "2 ") + " in " + c.Name
+		return "the number of " + strings.TrimPrefix(store.Count(2, store.Noun(t.Kind)), "2 ") + " in " + c.Name
 	case t.Kind == labs.ProbeRedis && c.column == "value":
 		return cmp.Or(c.key, c.Name)
 	case c.exact:

@@ -2,7 +2,6 @@ package state
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -12,15 +11,11 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
+	"github.com/mqlab/mqlab/labs/internal/run/probes"
 	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // This file lists what a test has compared and what it has not. Package assert decides what that means for the verdict.
-
-var afterNamespace = regexp.MustCompile(`([:.]).*`)
-
-// Namespace returns a pattern for the tables that share the beginning of a name, such as bull:*.
-func Namespace(name string) string { return afterNamespace.ReplaceAllString(name, "$1*") }
 
 // Account describes the footprint, and the places on a message's path that were not compared.
 func (c *Comparer) Account() (s history.State) {
@@ -40,7 +35,7 @@ func (c *Comparer) Account() (s history.State) {
 	}
 	for p := range c.now {
 		if c.inQueue(p) {
-			s.Exempt = append(s.Exempt, Namespace(p.Name))
+			s.Exempt = append(s.Exempt, store.Namespace(p.Name))
 		}
 	}
 	s.Exempt = slices.Compact(slices.Sorted(slices.Values(s.Exempt)))
@@ -54,7 +49,7 @@ func (c *Comparer) probeFills(gap history.Gap) bool {
 	if gap.Differs || gap.Counts {
 		return false
 	}
-	return names(c.Test.Probes(), footprint.Place{Name: gap.Place}) || c.Ledger.Probed(gap.Place)
+	return probes.Name(c.Test.Probes(), gap.Place) || c.Ledger.Probed(gap.Place)
 }
 
 // unreadGaps returns the places on a message's path that could not be read.

@@ -1,67 +1,47 @@
-// Package state reads what the messages have left. The Prober reads the user's probes, the Comparer holds each
-// message's rows against its footprint, and Totals follows what belongs to no single message.
+// Package state reads what the messages have left in the stores. The Comparer holds each message's rows against its
+// footprint, and Totals follows what belongs to no single message. That decides a test in place. In an experiment it only
+// tells the waits whether a message seems to be done.
 package state
 
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
-	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
+	"github.com/mqlab/mqlab/labs/internal/run"
+	"github.com/mqlab/mqlab/labs/internal/run/probes"
 	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // Comparer compares each message's rows with the footprint.
 type Comparer struct {
-	Reader  *Reader
-	Test    *labs.Test
-	Counts  bool // every difference counts, because the test has no probe
-	Clock   timing.Clock
-	Ledger  *ledger.Ledger
-	Profile *history.Profile
-	Course  *history.Course
+	*run.Parts
+	Reader *Reader
+	Counts bool // every difference counts, because the test has no probe
 
 	usual     *footprint.Footprint // nil until the baseline run has settled
-	baseline  *footprint.Baseline  // likewise
 	coverage  *footprint.Coverage  // likewise
 	gaps      []history.Gap        // that the baseline run has shown beside those two
 	encrypted []string             // see history.State
-	queue     footprint.Queue
+	queue     store.Queue
 	now       footprint.Snapshot
 	unread    []store.Unread
 	results   map[string]footprint.Result // by number
-	at        epoch                       // of now
-	retention retention
-	reading   time.Duration // in all looks
-}
-
-// epoch tells what has happened between two looks.
-type epoch struct {
-	strike string        // changes with each fault and each start
-	ahead  time.Duration // the skipped time
-}
-
-func epochOf(l *ledger.Ledger, c *history.Course) epoch {
-	return ledger.Read(l, func(r *ledger.Records) epoch {
-		return epoch{fmt.Sprint(r.Current.Index, r.Current.Where, len(r.Instances)), c.Ahead}
-	})
+	at        probes.Epoch                // of now
+	stages    map[int]stage               // by the number of finished parts
+	reading   time.Duration               // in all looks
 }
 
 // Expect takes the number of a message that is about to be sent.
-func (c *Comparer) Expect(number string) {
-	c.Reader.expect(number)
-	c.retention.latest, c.retention.sent = number, c.Course.Ahead
-}
+func (c *Comparer) Expect(number string) { c.Reader.expect(number) }
 
 // Follow gives a single message a look before each of the program's changes, until it is called with nil.
 func (c *Comparer) Follow(single *footprint.Single) { c.Reader.following.Store(single) }
@@ -77,7 +57,7 @@ func (c *Comparer) Look(ctx context.Context, thorough bool) footprint.Snapshot {
 	if ctx.Err() != nil {
 		return c.now
 	}
-	c.now, c.unread, c.at = now, unread, epochOf(c.Ledger, c.Course)
+	c.now, c.unread, c.at = now, unread, c.Prober.Epoch()
 	if c.usual == nil {
 		return now
 	}
@@ -89,17 +69,23 @@ func (c *Comparer) Look(ctx context.Context, thorough bool) footprint.Snapshot {
 	return now
 }
 
+// Refresh reads the tables that have changed before.
+func (c *Comparer) Refresh(ctx context.Context) { c.Look(ctx, false) }
+
+// Reading returns the time of all looks.
+func (c *Comparer) Reading() time.Duration { return c.reading }
+
 // mayHaveAged reports whether a clean-up, and not a fault, explains the rows that have vanished since a look.
-func (c *Comparer) mayHaveAged(earlier epoch, before footprint.Snapshot) bool {
-	latest := c.retention.latest
-	if c.retention.wiped(c.at.ahead, c.usual.Rows(before, latest), c.usual.Rows(c.now, latest)) {
+func (c *Comparer) mayHaveAged(earlier probes.Epoch, before footprint.Snapshot) bool {
+	latest := c.Prober.Retention.Latest
+	if c.Prober.Retention.Wiped(c.at.Ahead, c.usual.Rows(before, latest), c.usual.Rows(c.now, latest)) {
 		return false
 	}
 	// Beside a probe there is only one look for each fault, so a clean-up cannot be told from the fault.
-	if !c.Counts && c.at.ahead > earlier.ahead {
+	if !c.Counts && c.at.Ahead > earlier.Ahead {
 		return true
 	}
-	return c.at.strike == earlier.strike && !read.Recovering(c.Ledger)
+	return c.at.Strike == earlier.Strike && !read.Recovering(c.Ledger)
 }
 
 // HasStores reports whether the program has changed a database or a file.
@@ -113,9 +99,9 @@ func (c *Comparer) HasStores() bool {
 // HasRows reports whether a message is known to leave rows of its own.
 func (c *Comparer) HasRows() bool { return c.usual != nil && c.usual.Describe() != nil }
 
-// times returns how often each message has its footprint. While no rows can tell, a message counts once if the
+// Times returns how often each message has its footprint. While no rows can tell, a message counts once if the
 // program has worked on it or has acknowledged it.
-func (c *Comparer) times(r *ledger.Records) history.Counts {
+func (c *Comparer) Times(r *ledger.Records) history.Counts {
 	counts, hasRows := r.Touched(), c.HasRows()
 	for _, m := range ledger.MessagesOf(r.Trials) {
 		switch {
@@ -131,8 +117,8 @@ func (c *Comparer) times(r *ledger.Records) history.Counts {
 	return counts
 }
 
-// begun counts each message once that has a part of its footprint, if that matters for the verdict.
-func (c *Comparer) begun() history.Counts {
+// Begun counts each message once that has a part of its footprint, if that matters for the verdict.
+func (c *Comparer) Begun() history.Counts {
 	counts := history.Counts{}
 	for number, result := range c.results {
 		if result.Begun && c.Counts {
@@ -165,29 +151,11 @@ func (c *Comparer) Exempt(p footprint.Place, column string) bool {
 	if c.Test.Exempts(p.Name) || c.Test.Ignores(cmp.Or(p.Store, p.Name)) {
 		return true
 	}
-	return c.inQueue(p) || names(c.Test.Events, p)
+	return c.inQueue(p) || probes.Name(c.Test.Events, p.Name)
 }
 
-// names reports whether the text of some probes has the name of a table, or the beginning of a key or a path.
-func names(probes []string, p footprint.Place) bool {
-	var words []string
-	for _, text := range probes {
-		probe, _ := labs.ParseProbe(text) // the lab has been checked
-		words = append(words, footprint.Words(strings.ToLower(cmp.Or(probe.Query, probe.Target)))...)
-	}
-	name, _, _ := strings.Cut(strings.ToLower(p.Name), "#")
-	parts := footprint.Words(name)
-	return parts != nil && !slices.ContainsFunc(parts, func(part string) bool { return !slices.Contains(words, part) })
-}
-
-func (c *Comparer) inQueue(p footprint.Place) bool { return c.queue.Owns(c.now, p) }
-
-// InQueue reports whether a table holds the records of a job queue.
-func (c *Comparer) InQueue(t store.Table) bool { return c.queue.Has(t) }
-
-// ListsEvents reports whether --event names a table.
-func (c *Comparer) ListsEvents(table string) bool {
-	return names(c.Test.Events, footprint.Place{Name: table})
+func (c *Comparer) inQueue(p footprint.Place) bool {
+	return c.queue.Has(store.Table{Store: p.Store, Name: p.Name, Kind: c.now[p].Kind, References: c.now[p].References})
 }
 
 // Covers reports whether the comparison replaces the check for a missing write to a file or a server.
@@ -211,10 +179,19 @@ func (c *Comparer) Complete(evidence *history.Message, m *ledger.Message, finish
 	if !c.Counts {
 		evidence.Differences = slices.DeleteFunc(slices.Clone(result.Differences), c.usual.Ages)
 	}
-	if finished || evidence.Place.Name != "" {
-		return
+	if !finished && evidence.Place.Name == "" {
+		evidence.Place.Name = c.aside(m)
 	}
-	evidence.Place.Name = c.usual.Aside(c.now, footprint.Message{
+}
+
+// KeepsAside reports whether the program keeps an unfinished message in a store. It needs the lock.
+func (c *Comparer) KeepsAside(m *ledger.Message) bool {
+	_, known := c.results[m.Number]
+	return known && c.aside(m) != ""
+}
+
+func (c *Comparer) aside(m *ledger.Message) string {
+	return c.usual.Aside(c.now, footprint.Message{
 		Number:  m.Number,
 		Body:    cmp.Or(string(m.Body()), string(m.Parcel.Body)),
 		InQueue: c.inQueue,

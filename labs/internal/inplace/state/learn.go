@@ -7,46 +7,57 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 	"unicode"
 
-	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
+	"github.com/mqlab/mqlab/labs/internal/run/probes"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // FindQueue notes which records belong to a job queue. The first job must have come.
 func (c *Comparer) FindQueue() {
 	fetch := ledger.Read(c.Ledger, func(r *ledger.Records) []string { return r.Queue.Request })
-	c.queue = footprint.Queue{Server: c.Profile.Jobs.Server, Fetch: fetch}
+	c.queue = store.Queue{Server: c.Profile.Jobs.Server, Fetch: fetch}
 }
 
-// Outlived notes the skipped time that the rows of the baseline run have lasted.
-func (c *Comparer) Outlived(d time.Duration) { c.retention.lasted = d }
-
-// Learn decides how each place that a message changes is compared. opening is the very first message.
-func Learn(c *Comparer, t *Totals, sc *labs.Scenario, b footprint.Baseline, opening footprint.Single) {
-	ties := c.ties(sc, b.Numbers[len(b.Numbers)-1])
-	c.baseline, c.usual, c.results = &b, footprint.Learn(b), map[string]footprint.Result{}
+// learn decides how each place that a message changes is compared.
+func (l *Footprint) learn(b footprint.Baseline) {
+	c, t := l.Comparer, l.Totals
+	ties := c.ties(b.Numbers[len(b.Numbers)-1])
+	c.usual, c.results = footprint.Learn(b), map[string]footprint.Result{}
 	t.totals, t.uneven = footprint.Totals(b, ties)
 	if len(c.Profile.Next) > 0 {
 		t.totals = append(t.totals, footprint.Balanced(b, ties)...)
 	}
-	c.gaps, t.raced = footprint.Opening(opening, b, ties)
+	c.gaps, t.raced = footprint.Opening(l.opening, b, ties)
 	c.coverage = c.usual.Cover(t.totals, t.uneven, ties.Queue)
 	c.checkPath()
 }
 
-// Inherit takes over what the comparer of a finished run has learned.
-func (c *Comparer) Inherit(from *Comparer) {
-	c.queue, c.baseline, c.retention.lasted = from.queue, from.baseline, from.retention.lasted
-	if c.baseline == nil {
-		return
+// Save encodes what the comparer has learned, or returns nil.
+func (c *Comparer) Save() ([]byte, error) {
+	if c.usual == nil {
+		return nil, nil
 	}
-	c.usual, c.results = footprint.Learn(*c.baseline), map[string]footprint.Result{}
+	return c.usual.Save()
+}
+
+// Load takes the result of Save in an earlier run.
+func (c *Comparer) Load(data []byte) (err error) {
+	c.FindQueue()
+	if data == nil {
+		return nil
+	}
+	c.usual, err = footprint.Load(data, footprint.Baseline{Exempt: c.Exempt, Hide: c.Hide.Value})
+	if err != nil {
+		return err
+	}
+	c.results = map[string]footprint.Result{}
 	for _, p := range c.usual.Places() {
 		c.Reader.stores.Follow(p.Store, p.Name)
 	}
+	return nil
 }
 
 // Confirm holds the footprint against a message of a second instance, and reports whether it is confirmed.
@@ -65,8 +76,9 @@ func (c *Comparer) noteDrift(m *ledger.Message) {
 	}
 }
 
-func (c *Comparer) ties(sc *labs.Scenario, number string) footprint.Ties {
-	named := func(p footprint.Place) bool { return names(sc.Test.Probes(), p) }
+func (c *Comparer) ties(number string) footprint.Ties {
+	sc := c.Scenario
+	named := func(p footprint.Place) bool { return probes.Name(sc.Test.Probes(), p.Name) }
 	// A probe that names no table, such as a URL or a view, may read any.
 	readsAny := !slices.ContainsFunc(c.now.Places(number), named)
 	probed := func(p footprint.Place) bool {

@@ -29,15 +29,14 @@ type Reader struct {
 	renamed   sync.Map // the paths to which the program has moved a message's file
 }
 
-// NewReader returns a reader and its stores, which the caller must close.
-func NewReader(sc *labs.Scenario, probes []labs.Probe) (*Reader, *store.Stores) {
+func newReader(sc *labs.Scenario, probes []labs.Probe) *Reader {
 	r := &Reader{matcher: probe.NewMatcher(sc)}
 	r.stores = store.New(store.Config{
 		Env:      slices.Concat(os.Environ(), sc.Test.Env),
 		Probes:   probes,
 		Mentions: func(text string) bool { return r.matcher.Find([]byte(text)) != nil },
 	})
-	return r, r.stores
+	return r
 }
 
 func (r *Reader) expect(number string) {

@@ -18,31 +18,31 @@ type stage struct {
 }
 
 // showing describes a message as of the latest look. Like the other methods of this file, it needs the lock.
-func (p *Prober) showing(m *ledger.Message) string {
-	times := p.Times(m)
-	for i := len(times) - len(p.Test.Events); i < len(times); i++ {
+func (c *Comparer) showing(m *ledger.Message) string {
+	times := c.Prober.Times(m)
+	for i := len(times) - len(c.Test.Events); i < len(times); i++ {
 		times[i] = min(1, times[i]) // an event may repeat
 	}
 	return fmt.Sprint(times, m.Events())
 }
 
 // NoteStage learns from a life cycle that no fault has touched.
-func (p *Prober) NoteStage(m *ledger.Message) {
-	s, known := p.stages[m.Rest[0]]
-	s.shown, s.latest = p.showing(m), p.Comparer.Latest().Sample(m.Number)
+func (c *Comparer) NoteStage(m *ledger.Message) {
+	s, known := c.stages[m.Rest[0]]
+	s.shown, s.latest = c.showing(m), c.Latest().Sample(m.Number)
 	if !known {
 		s.first = s.latest
 	}
-	p.stages[m.Rest[0]] = s
+	c.stages[m.Rest[0]] = s
 }
 
 // atStage reports whether a life cycle looks as if exactly some of its parts were done.
-func (p *Prober) atStage(m *ledger.Message, done int) bool {
-	s := p.stages[done]
-	if s.shown != p.showing(m) {
+func (c *Comparer) atStage(m *ledger.Message, done int) bool {
+	s := c.stages[done]
+	if s.shown != c.showing(m) {
 		return false
 	}
-	return !p.Comparer.Counts || p.Comparer.resembles(m, s)
+	return !c.Counts || c.resembles(m, s)
 }
 
 func (c *Comparer) resembles(m *ledger.Message, s stage) bool {
@@ -51,24 +51,24 @@ func (c *Comparer) resembles(m *ledger.Message, s stage) bool {
 
 // forgotten reports whether the usual tables look as if a later message of a life cycle had never come, although the
 // program has acknowledged it.
-func (p *Prober) forgotten(m *ledger.Message) bool {
-	if !p.Comparer.HasRows() || slices.IsSorted(m.Sequence) {
+func (c *Comparer) forgotten(m *ledger.Message) bool {
+	if !c.HasRows() || slices.IsSorted(m.Sequence) {
 		return false
 	}
-	for _, s := range p.stages {
-		if p.Comparer.resembles(m, s) {
+	for _, s := range c.stages {
+		if c.resembles(m, s) {
 			return true
 		}
 	}
 	return false
 }
 
-// matchStages marks the life cycles that have ended early in a proper state.
-func (p *Prober) matchStages(r *ledger.Records) {
+// MarkHalfway marks the life cycles that have ended early in a proper state.
+func (c *Comparer) MarkHalfway(r *ledger.Records) {
 	for _, m := range ledger.MessagesOf(r.Trials) {
 		m.Halfway = false
 		if m.BrokenOff() {
-			m.Halfway = p.atStage(m, m.Parcel.Part) || p.atStage(m, m.Parcel.Part+1)
+			m.Halfway = c.atStage(m, m.Parcel.Part) || c.atStage(m, m.Parcel.Part+1)
 		}
 	}
 }

@@ -1,34 +1,26 @@
 package state
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
 	"time"
 
-	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
-	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
-	"github.com/mqlab/mqlab/labs/internal/run/output"
+	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
-// Totals follows what belongs to no single message: the shared totals and the invariants. They are read at the end of
-// each period, which is a fault or some time without one.
+// Totals follows the amounts that all messages share. Like the invariants, they are read at the end of each period.
 type Totals struct {
-	Prober   *Prober
+	*run.Parts
 	Comparer *Comparer
-	Ledger   *ledger.Ledger
-	Course   *history.Course
-	Hide     output.Filter
 
-	invariants []*invariant
-	totals     []*footprint.Total
-	uneven     []history.Gap
-	raced      []history.Difference // in the first burst
+	totals []*footprint.Total
+	uneven []history.Gap
+	raced  []history.Difference // in the first burst
 
 	periods []period
 	booked  map[*ledger.Message]bool // nil before the first period
@@ -49,21 +41,10 @@ func (b *Totals) Any() bool { return b.totals != nil }
 func (b *Totals) Uneven() []history.Gap { return b.uneven }
 
 // Open begins the first period. The program must have settled.
-func (b *Totals) Open(ctx context.Context, invariants []string) error {
+func (b *Totals) Open(ctx context.Context) error {
 	b.booked, b.ahead, b.others = map[*ledger.Message]bool{}, b.Course.Ahead, read.Contact(b.Ledger).Others
 	b.newMessages()
-	for _, text := range invariants {
-		p, _ := labs.ParseProbe(text) // the lab has been checked
-		rule := &invariant{probe: p, hide: b.Hide.Text}
-		b.invariants = append(b.invariants, rule)
-		if err := rule.check(ctx, b.Prober, 0); err != nil {
-			return history.Obstacle{Err: err}
-		}
-		if breach := rule.breach(0); breach != "" {
-			return obstacle.Errorf("an invariant is broken before the first fault: %s; if an earlier test has left that, repair the data", breach)
-		}
-	}
-	return nil
+	return b.Invariants.Open(ctx)
 }
 
 func (b *Totals) newMessages() (messages []*ledger.Message) {
@@ -75,9 +56,9 @@ func (b *Totals) newMessages() (messages []*ledger.Message) {
 	return messages
 }
 
-// Close ends a period for which a trial gets the blame. The result is an error if an invariant cannot be read at
+// EndPeriod ends a period for which a trial gets the blame. The result is an error if an invariant cannot be read at
 // the last look.
-func (b *Totals) Close(ctx context.Context, t *ledger.Trial, last bool) error {
+func (b *Totals) EndPeriod(ctx context.Context, t *ledger.Trial, last bool) error {
 	if b.booked == nil {
 		return nil
 	}
@@ -98,20 +79,7 @@ func (b *Totals) Close(ctx context.Context, t *ledger.Trial, last bool) error {
 	}
 	b.ahead, b.others = b.Course.Ahead, others
 	b.periods = append(b.periods, period{blamed: t.Index, faultless: faultless, messages: b.newMessages()})
-	unread := b.checkInvariants(ctx, t)
-	if !last || b.Course.Stuck {
-		return nil
-	}
-	return unread
-}
-
-func (b *Totals) checkInvariants(ctx context.Context, t *ledger.Trial) (unread error) {
-	for _, rule := range b.invariants {
-		if err := rule.check(ctx, b.Prober, t.Index); err != nil {
-			unread = history.Obstacle{Err: err}
-		}
-	}
-	return unread
+	return b.Invariants.EndPeriod(ctx, t, last)
 }
 
 // offsets returns the last offset and the next offset of each partition.
@@ -132,7 +100,7 @@ func (b *Totals) Acquit(t *ledger.Trial) {
 	}
 }
 
-// Complete adds the totals and the invariants to a history. It needs the lock.
+// Complete adds the totals to a history. It needs the lock.
 func (b *Totals) Complete(h *history.History) {
 	h.Trials[0].Totals = slices.Clone(b.raced)
 	addGap := func(gap history.Gap) {
@@ -158,11 +126,6 @@ func (b *Totals) Complete(h *history.History) {
 			t.Totals = append(t.Totals, found[i])
 		}
 	}
-	for _, rule := range b.invariants {
-		for i := range h.Trials {
-			h.Trials[i].Breach = cmp.Or(h.Trials[i].Breach, rule.breach(i))
-		}
-	}
 }
 
 // workIn returns how often the messages of a period may have changed a total. A message that is missing or duplicated
@@ -171,7 +134,7 @@ func (b *Totals) workIn(p period) footprint.Period {
 	sum, work := footprint.Period{Faultless: p.faultless}, b.Prober.Work()
 	unknown := b.Comparer.Counts && !b.Comparer.HasRows() // nothing shows whether a failed request has taken effect
 	for _, m := range p.messages {
-		times := b.Prober.rowsOf(m)
+		times := b.Prober.RowsOf(m)
 		attempts := max(1, times, m.Deliveries, m.Call.Attempts)
 		switch {
 		case work.Void(m) && !unknown:

@@ -12,25 +12,26 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
 	"github.com/mqlab/mqlab/labs/internal/run/read"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // AwaitsRealTime notes for each message whether it waits for a clock that does not skip, and reports whether any does.
 // polls says that the program's own clock is such a clock, and that the idle program queries its database.
-func (p *Prober) AwaitsRealTime(ctx context.Context, trials []*ledger.Trial, polls bool) (waits bool) {
-	p.Comparer.Look(ctx, false)
-	p.Ledger.With(func(r *ledger.Records) {
-		timersUntried := r.Clocks.Averted != "" && p.Profile.Process.Queries
+func (c *Comparer) AwaitsRealTime(ctx context.Context, trials []*ledger.Trial, polls bool) (waits bool) {
+	c.Look(ctx, false)
+	c.Ledger.With(func(r *ledger.Records) {
+		timersUntried := r.Clocks.Averted != "" && c.Profile.Process.Queries
 		var usual []footprint.Place
 		if faultless := r.Trials[0]; len(faultless.Messages) > 0 {
-			usual = p.Comparer.Latest().Places(read.Last(faultless).Number)
+			usual = c.Latest().Places(read.Last(faultless).Number)
 		}
 		for _, m := range ledger.MessagesOf(trials) {
 			m.Awaits = ""
-			left := p.Comparer.remainsOf(m, p.Finished(m))
+			left := c.remainsOf(m, c.Prober.Finished(m))
 			if len(left.open()) == 0 {
 				continue
 			}
-			if left.onlyIn(usual) && p.forgotten(m) {
+			if left.onlyIn(usual) && c.forgotten(m) {
 				continue
 			}
 			m.Awaits = left.swept(r.Clocks.Sweeps)
@@ -88,7 +89,7 @@ func (r remains) swept(sweeps []ledger.Sweep) string {
 
 func (r remains) sweptBy(s ledger.Sweep, p footprint.Place) (how string) {
 	table := strings.ToLower(p.Name[strings.LastIndexByte(p.Name, '.')+1:])
-	words := footprint.Words(strings.ToLower(s.Statement))
+	words := store.Words(strings.ToLower(s.Statement))
 	// To purge old rows is no way to finish work, unless such a row is a lock that a fault has left.
 	purges := slices.Index(words, "delete") == 0 && !slices.Contains(words, "returning")
 	mayBeLock := !r.finished && r.differs(p)

@@ -17,11 +17,11 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
-// background is what the program does without a message.
-type background struct {
-	line     moment.Line // of all watches
-	awaited  []string    // the kinds for which a watch has waited
-	periodic periodicJobs
+// Background is what the program does without a message.
+type Background struct {
+	Line     moment.Line // of all watches
+	Awaited  []string    // the kinds for which a watch has waited
+	Periodic periodicJobs
 }
 
 // learnPolls watches the idle program if anonymous units have followed the end of a message. The program must have
@@ -73,19 +73,19 @@ func writes(m moment.Moment) bool { return !m.Reads && !m.Unchanged }
 
 // watch waits until some moments have turned out to be habits. It waits only once for each kind.
 func (p *Profiler) watch(ctx context.Context, doubts moment.Line, limit time.Duration) {
-	b := &p.background
-	doubts = slices.DeleteFunc(p.withoutState(doubts), func(m moment.Moment) bool { return slices.Contains(b.awaited, units.Kind(m)) })
-	b.awaited = slices.AppendSeq(b.awaited, maps.Keys(units.Count(doubts)))
-	seen := len(p.lineFrom(0))
+	b := &p.Background
+	doubts = slices.DeleteFunc(p.withoutState(doubts), func(m moment.Moment) bool { return slices.Contains(b.Awaited, units.Kind(m)) })
+	b.Awaited = slices.AppendSeq(slices.Clip(b.Awaited), maps.Keys(units.Count(doubts)))
+	seen := len(p.LineFrom(0))
 	learn := func(more moment.Line) {
-		b.line, seen = append(b.line, more...), seen+len(more)
-		p.Profile.Habits = units.Habits(p.withoutState(b.line))
+		b.Line, seen = append(slices.Clip(b.Line), more...), seen+len(more)
+		p.Profile.Habits = units.Habits(p.withoutState(b.Line))
 		doubts = slices.DeleteFunc(doubts, units.Habitual(p.Profile.Habits))
 	}
 	learn(nil)
 	update := func(context.Context, loop.State) error {
 		mayLackAnswer := func(m moment.Moment) bool { return p.Clock.Since(m.Time) < timing.NextStep }
-		if more := slices.DeleteFunc(p.lineFrom(seen), mayLackAnswer); len(more) > 0 {
+		if more := slices.DeleteFunc(p.LineFrom(seen), mayLackAnswer); len(more) > 0 {
 			learn(more)
 		}
 		return nil
@@ -109,14 +109,15 @@ func (p *Profiler) watch(ctx context.Context, doubts moment.Line, limit time.Dur
 	_, _ = p.Loop.Run(ctx, loop.Goal{Why: "the polls of the idle program", Limit: limit, Update: update, Next: next})
 }
 
-func (p *Profiler) lineFrom(position int) moment.Line {
+// LineFrom returns the moments of the current trial since a position.
+func (p *Profiler) LineFrom(position int) moment.Line {
 	return ledger.Read(p.Ledger, func(r *ledger.Records) moment.Line { return slices.Clone(r.Current.Line[position:]) })
 }
 
-// attribute marks the background in the lines of the profile.
-func (p *Profiler) attribute() {
+// Attribute marks the background in the lines of the profile.
+func (p *Profiler) Attribute() {
 	one, many := units.Attribute(p.Profile.One, p.Profile.Habits), units.Attribute(p.Profile.Many, p.Profile.Habits)
-	p.Profile.One = units.Order(p.background.periodic.mark(one, 1))
+	p.Profile.One = units.Order(p.Background.Periodic.mark(one, 1))
 	p.Profile.Many = p.WithoutPeriodicJobs(many)
 	if p.Profile.Source.Jobs {
 		p.Profile.Lag = plan.AfterTheWork(p.Profile)
@@ -125,12 +126,12 @@ func (p *Profiler) attribute() {
 
 // WithoutPeriodicJobs marks the periodic jobs of a line as background.
 func (p *Profiler) WithoutPeriodicJobs(l moment.Line) moment.Line {
-	return p.background.periodic.mark(l, 0)
+	return p.Background.Periodic.mark(l, 0)
 }
 
-// learnPeriodicJobs takes the moments since a position, in which the program has had no message.
-func (p *Profiler) learnPeriodicJobs(position int) {
-	p.background.periodic = periodicJobsIn(p.lineFrom(position), p.Profile.Bookkeeping)
+// LearnPeriodicJobs takes the moments since a position, in which the program has had no message.
+func (p *Profiler) LearnPeriodicJobs(position int) {
+	p.Background.Periodic = periodicJobsIn(p.LineFrom(position), p.Profile.Bookkeeping)
 }
 
 // withoutState drops the changes to files that somebody reads. A crash can tear such a file, so it is never

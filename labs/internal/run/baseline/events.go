@@ -28,7 +28,7 @@ func (p *Profiler) addEvents() bool {
 	known := len(p.Profile.Events)
 	p.Ledger.With(func(*ledger.Records) {
 		var messages []*history.Message
-		for _, m := range p.trial.Messages {
+		for _, m := range p.Trial.Messages {
 			messages = append(messages, &m.Message)
 		}
 		p.Profile.Events = p.Profile.Events.With(messages)
@@ -39,7 +39,7 @@ func (p *Profiler) addEvents() bool {
 // learnUnmarked finds the events that mention no message. Unlike heartbeats, their number keeps
 // step with the number of messages.
 func (p *Profiler) learnUnmarked(ctx context.Context) error {
-	t, each := p.trial, history.Events{}
+	t, each := p.Trial, history.Events{}
 	outOfStep := func(to string, n int) bool { return t.Unmarked[to] != n*len(t.Messages) }
 	p.Ledger.With(func(*ledger.Records) {
 		for to, n := range t.Unmarked {

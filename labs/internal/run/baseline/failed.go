@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
+	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // requireEffect ends a test whose first message has done nothing but get an error from a database. Further messages
@@ -29,4 +31,13 @@ func hasEffect(m moment.Moment) bool {
 	}
 	endsUnit := m.TakesEffect() && !m.InTransaction
 	return m.Works() && endsUnit
+}
+
+// RequireFinishedAttempt keeps the remains of a failed attempt, such as a marker, from becoming the only measure of the work.
+func (p *Profiler) RequireFinishedAttempt() error {
+	if read.Any(p.Ledger, read.Trials(p.Ledger)[0].Messages, func(m *ledger.Message) bool { return !m.Aborted() }) {
+		return nil
+	}
+	return obstacle.Errorf("every message was rejected or redelivered after the program had begun to write, so its work may be unfinished; " +
+		"check --message and the program's errors, or add a --probe that lists the finished work")
 }

@@ -1,5 +1,5 @@
-// Package baseline learns how the program works without a fault. The Profiler records its path and its pace, the
-// Learner what a message leaves behind, and the LineFinder the source lines of the path.
+// Package baseline learns how the program works without a fault. The Profiler records its path and its pace, and the
+// LineFinder the source lines of the path.
 package baseline
 
 import (
@@ -17,18 +17,25 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/inplace/footprint"
-	"github.com/mqlab/mqlab/labs/internal/inplace/state"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
 	"github.com/mqlab/mqlab/labs/internal/run/feed"
 	"github.com/mqlab/mqlab/labs/internal/run/instance"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
 	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
 	"github.com/mqlab/mqlab/labs/internal/run/output"
+	"github.com/mqlab/mqlab/labs/internal/run/probes"
 	"github.com/mqlab/mqlab/labs/internal/run/progress"
 	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
+
+// Footprint is what the profiler needs of the program's stores.
+type Footprint interface {
+	// FollowFirst follows the very first message through the stores. send returns its number, or "" if it has failed.
+	FollowFirst(ctx context.Context, send func() (number string))
+	// WorksOn reports whether a server holds work that counts.
+	WorksOn(server string) bool
+}
 
 // Profiler measures the profile of the program.
 type Profiler struct {
@@ -43,23 +50,22 @@ type Profiler struct {
 	Ledger     *ledger.Ledger
 	Source     sources.Source
 	Supervisor *instance.Supervisor
-	Prober     *state.Prober
-	Comparer   *state.Comparer
-	Totals     *state.Totals
+	Prober     *probes.Prober
+	Footprint  Footprint
+	// EndPeriod is called after each sample; see inject.World.
+	EndPeriod  func(ctx context.Context, t *ledger.Trial, last bool) error
 	Waiter     *wait.Waiter
 	Feeder     *feed.Feeder
+	Trial      *ledger.Trial // the baseline run
+	Background Background
 
-	trial      *ledger.Trial    // the baseline run
-	opening    footprint.Single // its first message
-	background background
-	single     bool // see RunSingle
+	single bool // see RunSingle
 }
 
 // Run starts the program, and measures its first messages.
 func (p *Profiler) Run(ctx context.Context) error {
 	p.Progress.Report(progress.Progress{Phase: progress.Baseline})
 	defer p.explainWaits()()
-	p.trial = read.Trials(p.Ledger)[0]
 	if err := p.Supervisor.FirstStart(ctx, p.Patience); err != nil {
 		return err
 	}
@@ -73,8 +79,8 @@ func (p *Profiler) Run(ctx context.Context) error {
 		return p.startOver(ctx)
 	case errors.Is(err, errRequest) && p.Supervisor.GuessPorts(): // a service has missed its broker
 		return p.startOver(ctx)
-	case !p.goesOn(err):
-		return p.explain(ctx, err)
+	case !p.GoesOn(err):
+		return p.Explain(ctx, err)
 	}
 	if p.Profile.Source.DetachedAcks {
 		p.Profile.Rhythm = plan.RhythmOf(p.Profile, p.Prober.State().Uncommitted)
@@ -84,14 +90,14 @@ func (p *Profiler) Run(ctx context.Context) error {
 	p.Profile.Process.Forks = program.Forked(subscribed)
 	p.learnPolls(ctx)
 	if !p.Profile.Source.Jobs {
-		p.Profile.Lag = max(p.Profile.Lag, pollInterval(p.lineFrom(0)))
+		p.Profile.Lag = max(p.Profile.Lag, pollInterval(p.LineFrom(0)))
 	}
-	p.attribute()
+	p.Attribute()
 	return nil
 }
 
-// goesOn reports whether the latest step has worked.
-func (p *Profiler) goesOn(err error) bool { return err == nil && p.trial.Stall == nil }
+// GoesOn reports whether the latest step has worked.
+func (p *Profiler) GoesOn(err error) bool { return err == nil && p.Trial.Stall == nil }
 
 // describeSource notes how the program has set up its queue or its partitions.
 func (p *Profiler) describeSource(ctx context.Context) (err error) {
@@ -113,8 +119,8 @@ func (p *Profiler) describeSource(ctx context.Context) (err error) {
 
 var errRequest = errors.New("a request has failed without any fault")
 
-// explain adds the program's last telling output to the error of a failed request.
-func (p *Profiler) explain(ctx context.Context, err error) error {
+// Explain adds the program's last telling output to the error of a failed request.
+func (p *Profiler) Explain(ctx context.Context, err error) error {
 	if !errors.Is(err, errRequest) {
 		return err
 	}
@@ -164,12 +170,12 @@ func (p *Profiler) meet(ctx context.Context, w timing.Window) (timing.Window, er
 func (p *Profiler) meetQueue(ctx context.Context, w timing.Window) (err error) {
 	p.Waiter.Quiet(ctx, p.Patience, timing.FirstQuiet)
 	p.Profile.One, err = p.open(ctx, w)
-	if !p.goesOn(err) {
+	if !p.GoesOn(err) {
 		return err
 	}
 	p.Profile.One = trimEnd(p.Profile.One, isIncidental) // polls and acks cannot be told apart yet
 	p.Ledger.With((*ledger.Records).WatchWorker)
-	if _, err = p.Feeder.Await(ctx, timing.Window{Watch: true}, p.trial); err != nil {
+	if _, err = p.Feeder.Await(ctx, timing.Window{Watch: true}, p.Trial); err != nil {
 		return err
 	}
 	if ledger.Read(p.Ledger, (*ledger.Records).FollowUnnumbered) {
@@ -183,48 +189,50 @@ func isIncidental(m moment.Moment) bool { return m.Chore || m.Upkeep }
 
 // open sends the first message alone, and follows it through the stores. A burst could damage the data, and that
 // damage would then pass for the usual work.
-func (p *Profiler) open(ctx context.Context, w timing.Window) (moment.Line, error) {
+func (p *Profiler) open(ctx context.Context, w timing.Window) (line moment.Line, err error) {
 	lag := p.Profile.Lag
-	p.opening = footprint.Single{}
-	p.Comparer.Follow(&p.opening)
-	line, err := p.sample(ctx, 1, timing.Batch(p.Profile, w))
-	p.Comparer.Follow(nil)
+	p.Footprint.FollowFirst(ctx, func() string {
+		line, err = p.sample(ctx, 1, timing.Batch(p.Profile, w))
+		if !p.GoesOn(err) {
+			return ""
+		}
+		return read.Last(p.Trial).Number
+	})
 	p.Profile.Lag = lag // the looks have slowed this message down
-	if !p.goesOn(err) {
+	if !p.GoesOn(err) {
 		return line, err
 	}
-	after := p.Comparer.Look(ctx, true)
-	p.opening.Number, p.opening.Looks = read.Last(p.trial).Number, append(p.opening.Looks, after)
-	return line, cmp.Or(p.refused(), requireEffect(line))
+	return line, cmp.Or(p.Refused(), requireEffect(line))
 }
 
 // observe records the lines for several messages and for a single message. The single message
 // follows at once, so that it has to wait for a whole period of a polling worker.
 func (p *Profiler) observe(ctx context.Context, w timing.Window) (err error) {
 	p.Profile.Many, err = p.sample(ctx, timing.Several, timing.Batch(p.Profile, w))
-	if err = cmp.Or(err, p.refused()); !p.goesOn(err) {
+	if err = cmp.Or(err, p.Refused()); !p.GoesOn(err) {
 		return err
 	}
-	if !p.Prober.Done(p.trial) {
+	if !p.Prober.Done(p.Trial) {
 		w.Missing = w.Complete // waiting once is enough
 	}
-	return p.observeOne(ctx, w)
+	return p.ObserveOne(ctx, w)
 }
 
-func (p *Profiler) observeOne(ctx context.Context, w timing.Window) (err error) {
+// ObserveOne records the line of a single message.
+func (p *Profiler) ObserveOne(ctx context.Context, w timing.Window) (err error) {
 	p.Profile.One, err = p.sample(ctx, 1, w)
 	if p.Profile.Source.Jobs {
 		jobs := &p.Profile.Jobs
-		jobs.Probed = p.Prober.Reads(jobs.Server, "") || p.Comparer.WorksOn(jobs.Server)
+		jobs.Probed = p.Prober.Reads(jobs.Server, "") || p.Footprint.WorksOn(jobs.Server)
 		p.Profile.Lag = plan.AfterTheWork(p.Profile)
 		p.Ledger.With(func(r *ledger.Records) { jobs.Fetch = slices.Clone(r.Queue.Fetch) })
 	}
-	return cmp.Or(err, p.refused())
+	return cmp.Or(err, p.Refused())
 }
 
-// refused returns an error if a request of the latest sample has failed.
-func (p *Profiler) refused() error {
-	if why := p.Feeder.Refusal(p.trial); why != "" {
+// Refused returns an error if a request of the latest sample has failed.
+func (p *Profiler) Refused() error {
+	if why := p.Feeder.Refusal(p.Trial); why != "" {
 		return fmt.Errorf("%w: %s", errRequest, why)
 	}
 	return nil
@@ -236,22 +244,22 @@ func (p *Profiler) ObserveAgain(ctx context.Context) error {
 	w := timing.Armed(p.Profile)
 	if p.addEvents() {
 		w.Missing = p.Patience
-	} else if p.Prober.Done(p.trial) { // work that comes later than at first must still be a part of the line
+	} else if p.Prober.Done(p.Trial) { // work that comes later than at first must still be a part of the line
 		w.Missing = max(w.Missing, timing.Baseline(p.Profile, p.Patience).Missing)
 	}
-	if err := p.WarmUp(ctx, w); !p.goesOn(err) {
+	if err := p.WarmUp(ctx, w); !p.GoesOn(err) {
 		return err
 	}
 	w.Least = 0 // the lines must show the real pauses
 	observe := p.observe
 	if p.Profile.Source.Jobs { // a batch of jobs always goes to a new instance
-		observe = p.observeOne
+		observe = p.ObserveOne
 	}
 	err := observe(ctx, w)
-	if p.goesOn(err) {
+	if p.GoesOn(err) {
 		p.learnTimers(ctx, slices.Concat(p.Profile.One, p.Profile.Many))
 		p.learnPolls(ctx)
 	}
-	p.attribute()
-	return p.explain(ctx, err)
+	p.Attribute()
+	return p.Explain(ctx, err)
 }

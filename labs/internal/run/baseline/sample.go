@@ -34,8 +34,8 @@ func (p *Profiler) LargeSample(ctx context.Context, size int) (moment.Line, erro
 
 // sample adds messages to the baseline run and returns their line.
 func (p *Profiler) sample(ctx context.Context, count int, w timing.Window) (line moment.Line, err error) {
-	err = p.Feeder.Feed(ctx, p.trial, count, w)
-	if p.trial.Stall != nil {
+	err = p.Feeder.Feed(ctx, p.Trial, count, w)
+	if p.Trial.Stall != nil {
 		p.Course.Stuck = true
 	}
 	p.Ledger.With(func(r *ledger.Records) {
@@ -43,11 +43,11 @@ func (p *Profiler) sample(ctx context.Context, count int, w timing.Window) (line
 		known.Prefetch, known.AutoAck, known.Alone = sub.Prefetch, sub.Settled, sub.Alone
 		known.Transient, known.Vanishes, known.Revocable = sub.Transient, sub.Vanishes, sub.Revocable
 		known.Lease, known.Silence = sub.Lease, sub.Silence
-		if p.goesOn(err) && p.showsLags(count) {
+		if p.GoesOn(err) && p.showsLags(count) {
 			p.measureLags(r)
 		}
 		p.Profile.Process.Threads = r.Threads
-		line = plan.Seamless(p.trial.Line)
+		line = plan.Seamless(p.Trial.Line)
 	})
 	if p.Profile.Source.Jobs { // no ack ends the line, and a pool may log out much later
 		line = trimEnd(line, func(m moment.Moment) bool { return m.Upkeep })
@@ -56,7 +56,7 @@ func (p *Profiler) sample(ctx context.Context, count int, w timing.Window) (line
 		return line, err
 	}
 	p.Prober.CheckLogs(ctx, line)
-	return line, p.Totals.Close(ctx, p.trial, false)
+	return line, p.EndPeriod(ctx, p.Trial, false)
 }
 
 // trimEnd drops the moments at the end of a line that meet a condition.
@@ -76,7 +76,7 @@ func (p *Profiler) showsLags(count int) bool {
 
 // measureLags notes how far the commits lag behind the work, and the work behind the acks.
 func (p *Profiler) measureLags(r *ledger.Records) {
-	messages := p.trial.Messages
+	messages := p.Trial.Messages
 	firstSamples := len(messages) <= 1+timing.Several+1 && p.Course.Stage == history.Baseline // these wait for every commit
 	if p.Profile.Source.Commits && firstSamples {
 		if slices.ContainsFunc(messages, func(m *ledger.Message) bool { return m.Owed > 0 }) {
@@ -85,7 +85,7 @@ func (p *Profiler) measureLags(r *ledger.Records) {
 	}
 	last := slices.MaxFunc(messages, func(a, b *ledger.Message) int { return a.Settled.Compare(b.Settled) })
 	arrived := last.Deliveries > 0 || last.Call.Answered
-	if arrived && read.Last(p.trial).Owed == 0 {
+	if arrived && read.Last(p.Trial).Owed == 0 {
 		p.Profile.Lag = max(p.Profile.Lag, r.Moved.Sub(last.Settled), last.Away)
 	}
 }

@@ -10,9 +10,6 @@ import (
 // NoteSlowTimer notes that the work of each message waits for a slow timer.
 func (c *Clock) NoteSlowTimer() { c.slowTimer = true }
 
-// Inherit takes over what the clock of a finished run has learned.
-func (c *Clock) Inherit(from *Clock) { c.slowTimer = from.slowTimer }
-
 // NoteDeclinedJob notes that a worker has got a job again, and has left it undone.
 func (c *Clock) NoteDeclinedJob() { c.declined = true }
 

@@ -12,9 +12,9 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/inplace/state"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
+	"github.com/mqlab/mqlab/labs/internal/run/probes"
 	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/request"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
@@ -33,14 +33,14 @@ type Feeder struct {
 	Source   sources.Source
 	Profile  *history.Profile
 	Waiter   *wait.Waiter
-	Prober   *state.Prober
-	Comparer *state.Comparer
+	Prober   *probes.Prober
 	Client   *request.Client
 
 	took     time.Duration
 	seeded   func()
 	unseeded bool
 	oneLane  bool
+	parts    int // see LimitParts
 }
 
 // Took returns the time that the latest message took to send.
@@ -51,6 +51,9 @@ func (f *Feeder) SkipSeeds() { f.unseeded = true }
 
 // AfterSeeds sets a function that is called between a seed and its message. It may be nil.
 func (f *Feeder) AfterSeeds(seeded func()) { f.seeded = seeded }
+
+// LimitParts ends each further life cycle after some of its messages. 0 is no limit.
+func (f *Feeder) LimitParts(parts int) { f.parts = parts }
 
 // UseOneLane sends all further messages to the first partition.
 func (f *Feeder) UseOneLane() { f.oneLane = true }

@@ -2,6 +2,7 @@ package feed
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 
@@ -61,12 +62,13 @@ func (f *Feeder) add(t *ledger.Trial, lane int) (m *ledger.Message, err error) {
 		lane = 0
 	}
 	parts := f.Scenario.Cycle(number)
+	parts = parts[:cmp.Or(f.parts, len(parts))]
 	parts[0] = f.Scenario.WithSample(parts[0], number-f.First)
 	f.Ledger.With(func(r *ledger.Records) {
 		m = r.Sent(t, ledger.Parcel{Fixture: parts[0], Lane: lane}, f.SentWord, f.Profile.Source.Name)
 		m.Begin(parts, turnOf(t, 0))
 	})
-	f.Comparer.Expect(m.Number)
+	f.Prober.Expect(m.Number)
 	return m, nil
 }
 

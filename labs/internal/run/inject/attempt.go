@@ -23,9 +23,6 @@ type attempt struct {
 }
 
 func (a *attempt) run(ctx context.Context, f plan.Fault) error {
-	if err := a.Reference.Begin(ctx, a.trial); err != nil {
-		return err
-	}
 	if f.NewGroup {
 		if joined, err := a.joinAsNew(ctx); !joined {
 			return err
@@ -42,10 +39,7 @@ func (a *attempt) run(ctx context.Context, f plan.Fault) error {
 	if err := a.revive(ctx); err != nil {
 		return err
 	}
-	if err := a.World.Leave(ctx, a.trial); err != nil {
-		return err
-	}
-	return a.Reference.Compare(ctx, a.trial)
+	return a.World.Leave(ctx, a.trial)
 }
 
 // joinAsNew starts an instance whose group seems never to have committed. If the program cannot

@@ -88,13 +88,16 @@ func (a lasting) abandonedCall(ctx context.Context, st ledger.State, hang wait.T
 // accountedFor reports whether each of some messages is done, or has been given up in plain sight.
 func (a lasting) accountedFor(ctx context.Context, messages ...*ledger.Message) bool {
 	a.Prober.Look(ctx)
-	a.Comparer.Look(ctx, false)
+	a.Prober.Footprint.Refresh(ctx)
 	return ledger.Read(a.Ledger, func(r *ledger.Records) bool {
 		return !slices.ContainsFunc(messages, func(m *ledger.Message) bool {
 			if refused := m.Ending.Discarded() || m.Call.Failure != ""; refused {
 				return false
 			}
-			return !a.Prober.Finished(m) && a.Recorder.PlaceOf(r, m).Name == ""
+			if place, _ := a.Source.Locate(read.Trace(r, a.Profile, m)); place.Name != "" {
+				return false
+			}
+			return !a.Prober.Finished(m) && !a.Prober.Footprint.KeepsAside(m)
 		})
 	})
 }

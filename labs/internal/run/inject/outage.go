@@ -101,10 +101,15 @@ func (a lasting) stayAway(ctx context.Context) error {
 	return err
 }
 
+// CanExtend reports whether an extended outage would last longer than the user's, and could be skipped.
+func CanExtend(outage time.Duration, c clock.Facts) bool {
+	return outage < fault.ExtendedOutage.Lasts && c.Skips(clock.Outage)
+}
+
 // retriesForLong reports whether an extended outage can show more than the outage of a minute at the same place. That
 // is so if time skips, and if the program has lived through that minute and then finished its message.
 func (in *Injector) retriesForLong(f plan.Fault) bool {
-	if in.Outage >= fault.ExtendedOutage.Lasts || !in.Clock.Facts().Skips(clock.Outage) {
+	if !CanExtend(in.Outage, in.Clock.Facts()) {
 		return false
 	}
 	for _, t := range read.Trials(in.Ledger) {

@@ -49,7 +49,7 @@ func (s *Supervisor) FirstStart(ctx context.Context, patience time.Duration) err
 		if err := creator.Create(ctx); err != nil {
 			return err
 		}
-		creator, s.created = nil, true
+		creator, s.Known.NeedsQueue = nil, true
 	}
 }
 
@@ -129,7 +129,7 @@ func (f *firstStart) await(ctx context.Context) error {
 // Joining reports whether a start in the sandbox may be waiting for the next tick of its client, before it joins its
 // group. Each experiment would otherwise spend seconds there.
 func (s *Supervisor) Joining() bool {
-	return s.earlier != nil && s.Profile.Source.Coordinated && s.Connections() > s.connected
+	return s.Known.HasStarted && s.Profile.Source.Coordinated && s.Connections() > s.connected
 }
 
 // HurryJoin lets the timers of such a start skip, by less than the request timeouts of Kafka's clients.
@@ -186,7 +186,7 @@ func (f *firstStart) note(elapsed time.Duration, contact ledger.Contact) {
 	if !s.launcher.Distrusted() {
 		f.trusting = elapsed
 	}
-	if subscribedBefore := s.earlier != nil; subscribedBefore || contact.Elsewhere == "" {
+	if s.Known.HasStarted || contact.Elsewhere == "" {
 		f.onCourse = elapsed
 	}
 }

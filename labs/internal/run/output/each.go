@@ -34,12 +34,12 @@ func RunOf(messages, starts int, trials ...map[string]*launch.Tail) Run {
 
 // Failing returns a gap if the program reports an exception for every message. A handler that always fails halfway
 // leaves the same with and without a fault, and the faults never meet the rest of its work.
-func (f Filter) Failing(test *labs.Test, first Run, others ...Run) []history.Gap {
+func Failing(hide func(string) string, test *labs.Test, first Run, others ...Run) []history.Gap {
 	line := thrownForEach(first, others...)
 	if line == "" || test.Exempts(place) {
 		return nil
 	}
-	why := fmt.Sprintf("the program prints %.200q for every message, so it may do only a part of its work", f.Text(line))
+	why := fmt.Sprintf("the program prints %.200q for every message, so it may do only a part of its work", hide(line))
 	return []history.Gap{{Place: place, Why: why, Differs: true}}
 }
 

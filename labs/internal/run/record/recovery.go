@@ -17,17 +17,7 @@ import (
 // longestWork bounds the moments of a trial that a history keeps.
 const longestWork = 500
 
-// addRecoveries notes what the program did and printed in each fault that has shown a defect.
-func (rec *Recorder) addRecoveries(h *history.History) {
-	findings := rec.Judge(h)
-	for i, f := range findings {
-		if f.Defective() {
-			rec.AddRecovery(h, h.Exposing(findings, i))
-		}
-	}
-}
-
-// AddRecovery does so for a single trial.
+// AddRecovery notes what the program did and printed in a trial, for the explanation of a defect.
 func (rec *Recorder) AddRecovery(h *history.History, trial int) {
 	if trial <= 0 {
 		return

@@ -18,9 +18,9 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/inplace/state"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
 	"github.com/mqlab/mqlab/labs/internal/run/instance"
+	"github.com/mqlab/mqlab/labs/internal/run/probes"
 	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
@@ -35,7 +35,7 @@ type Client struct {
 	Ledger     *ledger.Ledger
 	Profile    *history.Profile
 	Supervisor *instance.Supervisor
-	Prober     *state.Prober
+	Prober     *probes.Prober
 
 	running  sync.WaitGroup
 	attempts []openCall

@@ -34,7 +34,7 @@ type finish struct {
 	jobs      jobWait
 	pacer     pacer
 	announced []string
-	paused    time.Duration // the sum of the silences that count for lateWork.pause
+	paused    time.Duration // the sum of the silences that count for lateWork.Pause
 }
 
 // exits counts how often the program has ended by itself.
@@ -117,7 +117,7 @@ func (f *finish) gather(st ledger.State, now loop.State, busy bool) outlook {
 		State:      st,
 		profile:    f.Profile,
 		window:     f.window,
-		lateWork:   f.lateWork,
+		lateWork:   f.Known.LateWork,
 		busy:       busy,
 		over:       f.retried != nil,
 		done:       f.done(),
@@ -205,11 +205,11 @@ func (f *finish) busy(ctx context.Context, st ledger.State) (bool, error) {
 func (f *finish) measurePause(st ledger.State) {
 	before := f.outlook
 	switch {
-	case !f.lateWork.hurried, f.lateWork.measured, before.busy, before.Moved.IsZero():
+	case !f.Known.LateWork.Hurried, f.Known.LateWork.Measured, before.busy, before.Moved.IsZero():
 		return
 	}
 	f.paused += st.Moved.Sub(before.Moved)
-	f.lateWork.pause = max(f.lateWork.pause, f.paused)
+	f.Known.LateWork.Pause = max(f.Known.LateWork.Pause, f.paused)
 }
 
 // announce tells the user what a long wait is for.

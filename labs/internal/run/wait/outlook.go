@@ -29,7 +29,7 @@ type outlook struct {
 	ledger.State
 	profile  *history.Profile
 	window   timing.Window
-	lateWork lateWork
+	lateWork LateWork
 
 	over         bool // a fault has struck, or the program has run out of time
 	busy         bool // the program has work, or is about to get some
@@ -75,7 +75,7 @@ func (o outlook) next(s loop.State) loop.Action {
 // A short skip then need not wait for the survey and the look.
 func (o outlook) awaitsNextPoll(s loop.State) bool {
 	switch {
-	case !o.lateWork.hurried, o.window.Least == 0, !o.Serving, !o.Subscribed, o.Holding, o.InHand:
+	case !o.lateWork.Hurried, o.window.Least == 0, !o.Serving, !o.Subscribed, o.Holding, o.InHand:
 		return false
 	case len(o.Owed)+len(o.Calling)+len(o.Failed)+o.Uncommitted > 0:
 		return false
@@ -110,7 +110,7 @@ func (o outlook) awaitSilence(s loop.State) loop.Action {
 // complete reports whether all awaited work is there. A fault's place on the path is awaited too, because a look may
 // miss the last steps of a program that works after its ack.
 func (o outlook) complete() bool {
-	awaitsPlace := o.Aiming && o.lateWork.hurried
+	awaitsPlace := o.Aiming && o.lateWork.Hurried
 	return o.done && !awaitsPlace
 }
 
@@ -118,8 +118,8 @@ func (o outlook) complete() bool {
 func (o outlook) silenceUntil(s loop.State, t time.Time) time.Duration {
 	silence := t.Sub(s.Silence.Began)
 	switch {
-	case !o.complete(), !o.lateWork.measured, o.window.Least == 0:
-	case silence >= o.window.RealSilence(o.profile, o.lateWork.pause):
+	case !o.complete(), !o.lateWork.Measured, o.window.Least == 0:
+	case silence >= o.window.RealSilence(o.profile, o.lateWork.Pause):
 		silence += s.Silence.Nudged
 	}
 	return silence + s.Silence.Skipped
@@ -146,7 +146,7 @@ func (o outlook) hurrySilence(s loop.State, need time.Duration) loop.Action {
 		if long {
 			return loop.Hurry(clock.NextTimer, timing.Hurry).After(timing.HurryEvery)
 		}
-	case o.lateWork.hurried && !o.InHand:
+	case o.lateWork.Hurried && !o.InHand:
 		return loop.Hurry(clock.NextTimer, timing.Nudge(timing.Armed(p).Complete))
 	}
 	return loop.Sleep()

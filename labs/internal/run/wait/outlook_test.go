@@ -40,7 +40,7 @@ func TestABusyProgramMayStillWorkOnARealMessage(t *testing.T) {
 func TestAFaultAwaitsItsPlaceOnTheWallClock(t *testing.T) {
 	moved, p := time.Now(), &history.Profile{Lag: time.Second}
 	now := loop.State{Now: moved.Add(timing.Promptly), Silence: loop.Silence{Began: moved, Real: timing.Promptly, Nudged: time.Minute}}
-	o := outlook{profile: p, window: timing.Armed(p), lateWork: lateWork{hurried: true, measured: true}, done: true, looked: now.Now}
+	o := outlook{profile: p, window: timing.Armed(p), lateWork: LateWork{Hurried: true, Measured: true}, done: true, looked: now.Now}
 	o.Moved = moved
 	for aiming, want := range map[bool]loop.Action{false: loop.Stop().AtRest(), true: loop.Sleep()} {
 		o.Aiming = aiming

@@ -24,6 +24,14 @@ const (
 	Long
 )
 
+// Careful returns the pace at which a suspected failure is repeated.
+func (p Pace) Careful() Pace {
+	if p == Long {
+		return Usual
+	}
+	return p
+}
+
 // ErrStirred ends a wait at the pace Long in which the program has worked on a message, has ended, or has connected to
 // its broker again. Real time might not have caused that, so the run must be repeated at another pace.
 var ErrStirred = errors.New("the program has reacted to a long skip")
@@ -36,7 +44,7 @@ func (w *Waiter) SetPace(p Pace) (restore func()) {
 }
 
 // AllowsLongSkips reports whether the pace Long can shorten a wait.
-func (w *Waiter) AllowsLongSkips() bool { return w.tolerated > 0 }
+func (k Knowledge) AllowsLongSkips() bool { return k.Tolerated > 0 }
 
 // LastWindow returns the window in which the program comes to rest before it settles.
 func (w *Waiter) LastWindow() timing.Window {
@@ -78,7 +86,7 @@ func (p *pacer) skip(usual, passed, silence time.Duration) time.Duration {
 	case w.pace == Small:
 		return timing.SmallSkip(usual, passed)
 	case w.pace == Long && w.Clock.Facts().InStep:
-		long := timing.LongSkip(w.Profile, usual, passed, silence, w.tolerated)
+		long := timing.LongSkip(w.Profile, usual, passed, silence, w.Known.Tolerated)
 		if long > usual && p.began.IsZero() {
 			p.began = w.Clock.Now()
 		}
@@ -106,18 +114,18 @@ func (w *Waiter) LearnLongestSkip(ctx context.Context) error {
 	case !w.Clock.Facts().InStep:
 		return nil
 	case w.Profile.Source.Jobs: // the usual skips of a worker have no bound either
-		w.tolerated = timing.SkippedWait
+		w.Known.Tolerated = timing.SkippedWait
 		return nil
 	}
 	longest, before := timing.LongestSkip(w.Profile, w.Clock.Horizon()), w.session()
-	w.tolerated = w.Stride(longest)
-	for w.tolerated < longest {
-		next := min(2*w.tolerated, longest)
+	w.Known.Tolerated = w.Stride(longest)
+	for w.Known.Tolerated < longest {
+		next := min(2*w.Known.Tolerated, longest)
 		// The short skips end a back-off, after which a client would connect again.
 		if err := w.skipEach(ctx, next, timing.Skip(0), timing.Skip(0)); err != nil || w.session() != before {
 			return err
 		}
-		w.tolerated = next
+		w.Known.Tolerated = next
 	}
 	return nil
 }

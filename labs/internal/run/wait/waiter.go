@@ -10,10 +10,10 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/inplace/state"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
 	"github.com/mqlab/mqlab/labs/internal/run/instance"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
+	"github.com/mqlab/mqlab/labs/internal/run/probes"
 	"github.com/mqlab/mqlab/labs/internal/run/progress"
 	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/request"
@@ -29,24 +29,29 @@ type Waiter struct {
 	Course     *history.Course
 	Progress   *progress.Reporter
 	Supervisor *instance.Supervisor
-	Prober     *state.Prober
+	Prober     *probes.Prober
 	Client     *request.Client
 	Patience   time.Duration // bounds the time without progress
 	// Unnumbered is set for real messages. No footprint shows whether their work is done.
 	Unnumbered bool
+	Known      Knowledge
 
-	pace      Pace
-	tolerated time.Duration // the longest skip that the program's clients survive; 0 if it is unknown
-	lateWork  lateWork
-	gaveUp    bool // a job has stayed away for a whole wait
+	pace   Pace
+	gaveUp bool // a job has stayed away for a whole wait
 }
 
-// lateWork says how skips of the timers affect the work that follows an ack. A timer on the wall clock does not react
+// Knowledge is what the waits have measured.
+type Knowledge struct {
+	Tolerated time.Duration // the longest skip that the program's clients survive; 0 if it is unknown
+	LateWork  LateWork
+}
+
+// LateWork says how skips of the timers affect the work that follows an ack. A timer on the wall clock does not react
 // to them, so they count as silence only once it is known how long the program can still pause in real time.
-type lateWork struct {
-	hurried  bool
-	measured bool
-	pause    time.Duration
+type LateWork struct {
+	Hurried  bool
+	Measured bool
+	Pause    time.Duration
 }
 
 // Await returns when an armed fault strikes, or when the program has subscribed, has finished every message and is
@@ -103,9 +108,6 @@ func (w *Waiter) Quiet(ctx context.Context, limit, quiet time.Duration) {
 	})
 }
 
-// Inherit takes over what the waiter of a finished run has measured.
-func (w *Waiter) Inherit(from *Waiter) { w.lateWork, w.tolerated = from.lateWork, from.tolerated }
-
 // LimitPatience shortens all further waits.
 func (w *Waiter) LimitPatience(d time.Duration) { w.Patience = min(w.Patience, d) }
 
@@ -117,7 +119,7 @@ func (w *Waiter) HurryLateWork(ctx context.Context, send func(context.Context, t
 	case !facts.Skips(clock.NextTimer), facts.SlowTimer, w.Profile.Lag <= timing.NextStep:
 		return nil
 	}
-	w.lateWork.hurried = true
+	w.Known.LateWork.Hurried = true
 	first := timing.Armed(w.Profile)
 	first.Complete = 0
 	for _, window := range []timing.Window{first, timing.Armed(w.Profile)} {
@@ -128,7 +130,7 @@ func (w *Waiter) HurryLateWork(ctx context.Context, send func(context.Context, t
 			return err
 		}
 	}
-	w.lateWork.measured = true
+	w.Known.LateWork.Measured = true
 	return nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 )
 
@@ -27,13 +28,34 @@ func NewQueue() Queue {
 	return Queue{chores: chores{polls: map[string]bool{}, idle: map[string]bool{}}}
 }
 
-// Learned returns the queue as another run of the same worker finds it.
-func (q *Queue) Learned() Queue {
-	return Queue{
-		Server: q.Server, JSON: q.JSON, Request: q.Request,
-		chores:     chores{maps.Clone(q.chores.polls), maps.Clone(q.chores.idle), q.chores.fetch},
-		unnumbered: unnumbered{fetch: q.unnumbered.fetch, scheduled: q.unnumbered.scheduled, jobs: q.unnumbered.jobs.Shared()},
+// Knowledge is what a run has learned about a worker and its queue. For the fields, see Queue, chores and unnumbered.
+type Knowledge struct {
+	Server       string
+	JSON         bool
+	Request      []string
+	Polls, Idle  map[string]bool
+	PollForJob   string
+	Unnumbered   units.Answer
+	Scheduled    []units.Answer
+	SharedTokens []string // see units.Jobs
+}
+
+// KnowledgeOf returns what a finished run has learned.
+func KnowledgeOf(q *Queue) Knowledge {
+	return Knowledge{
+		Server: q.Server, JSON: q.JSON, Request: q.Request, Polls: q.chores.polls, Idle: q.chores.idle, PollForJob: q.chores.fetch,
+		Unnumbered: q.unnumbered.fetch, Scheduled: q.unnumbered.scheduled, SharedTokens: q.unnumbered.jobs.SharedTokens(),
 	}
+}
+
+// Known returns the queue as another run of the same worker finds it.
+func Known(k Knowledge) Queue {
+	q := NewQueue()
+	q.Server, q.JSON, q.Request, q.chores.fetch = k.Server, k.JSON, k.Request, k.PollForJob
+	maps.Copy(q.chores.polls, k.Polls)
+	maps.Copy(q.chores.idle, k.Idle)
+	q.unnumbered = unnumbered{fetch: k.Unnumbered, scheduled: k.Scheduled, jobs: units.JobsSharing(k.SharedTokens)}
+	return q
 }
 
 // mayBeOn reports whether a server has the queue. Before the first job, any server may.

@@ -49,7 +49,9 @@ type Config struct {
 	StopSignal  syscall.Signal
 	KeepsLeads  bool
 	KeepsEvents bool
-	Keys        moment.Keys
+	// Known is the knowledge of an earlier run. It may be nil.
+	Known *Knowledge
+	Keys  moment.Keys
 	// Hide replaces the secrets in a text of the program. Hide may be nil.
 	Hide func(string) string
 	// HideOlder replaces the texts of older rows in a change. It may be nil.

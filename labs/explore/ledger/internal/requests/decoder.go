@@ -28,7 +28,7 @@ type Test struct {
 	InBaseline func() bool
 	Sent       func() int // counts the test's messages so far
 
-	inherited    bool
+	known        bool
 	latencies    map[string]latency    // by server
 	vocabularies map[string]vocabulary // by the kind of a statement
 }
@@ -40,9 +40,19 @@ type Decoder struct {
 	exchanges map[string]*exchange // by connection
 }
 
-// Inherit takes over what a finished test has learned. Its words are shared, so this test learns no further ones.
-func (t *Test) Inherit(from *Test) {
-	t.latencies, t.vocabularies, t.inherited = maps.Clone(from.latencies), from.vocabularies, true
+// Knowledge is what the baseline run has shown of a program's requests.
+type Knowledge struct {
+	Latencies    map[string]latency
+	Vocabularies map[string]vocabulary
+}
+
+// Knowledge returns what a finished test has learned.
+func (t *Test) Knowledge() Knowledge { return Knowledge{t.latencies, t.vocabularies} }
+
+// Know takes what another test has learned. Its words are shared, so this test learns no further ones.
+func (t *Test) Know(k Knowledge) {
+	t.latencies, t.vocabularies, t.known = map[string]latency{}, k.Vocabularies, true
+	maps.Copy(t.latencies, k.Latencies)
 }
 
 // NewDecoder returns the decoder for a new instance.
@@ -92,7 +102,7 @@ func (d *Decoder) Describe(m moment.Moment, data []byte) (moment.Moment, []opera
 	if !oneWay(m) && !m.Upkeep {
 		e.open = now
 	}
-	if d.test.InBaseline() && !d.test.inherited {
+	if d.test.InBaseline() && !d.test.known {
 		d.test.learnWords(m, ops)
 	}
 	return m, ops

@@ -11,8 +11,8 @@ import (
 
 // latency describes a server's slowest answers without a fault. An answer may come in pieces.
 type latency struct {
-	whole time.Duration // from a request to the last piece
-	rest  time.Duration // from the first piece to the last
+	Whole time.Duration // from a request to the last piece
+	Rest  time.Duration // from the first piece to the last
 }
 
 // timeAnswer notes a piece of an answer.
@@ -21,7 +21,7 @@ func (t *Test) timeAnswer(e *exchange) {
 	e.answered = cmp.Or(e.answered, now)
 	if t.InBaseline() && !e.open.IsZero() {
 		l := t.latencies[e.Target]
-		t.latencies[e.Target] = latency{max(l.whole, now.Sub(e.open)), max(l.rest, now.Sub(e.answered))}
+		t.latencies[e.Target] = latency{max(l.Whole, now.Sub(e.open)), max(l.Rest, now.Sub(e.answered))}
 	}
 }
 
@@ -29,9 +29,9 @@ func (t *Test) timeAnswer(e *exchange) {
 func (t *Test) awaits(e *exchange) bool {
 	l, measured := t.latencies[e.Target]
 	if e.answered.IsZero() {
-		return !measured || timing.Since(t.Clock, e.open) < timing.Overdue(l.whole)
+		return !measured || timing.Since(t.Clock, e.open) < timing.Overdue(l.Whole)
 	}
-	return timing.Since(t.Clock, e.answered) < timing.RestOfAnswer(l.rest)
+	return timing.Since(t.Clock, e.answered) < timing.RestOfAnswer(l.Rest)
 }
 
 // latestExcept returns the latest request of each connection, except for those to the server of a job queue,

@@ -15,8 +15,8 @@ import (
 // vocabulary holds the words in the writes of a kind, as of the baseline run. A program may record a failure in a
 // table of its usual work, and only a new word such as "failed" then tells the two writes apart.
 type vocabulary struct {
-	words  map[string]bool
-	steady int // the writes since the latest new word
+	Words  map[string]bool
+	Steady int // the writes since the latest new word
 }
 
 var word = regexp.MustCompile(`\pL{4,}`)
@@ -31,13 +31,13 @@ func wordsOf(ops []operation.Operation) (words []string) {
 
 // with returns the vocabulary after a further write.
 func (v vocabulary) with(words []string) vocabulary {
-	v.steady++
-	if v.words == nil {
-		v.words = map[string]bool{}
+	v.Steady++
+	if v.Words == nil {
+		v.Words = map[string]bool{}
 	}
 	for _, w := range words {
-		if !v.words[w] {
-			v.words[w], v.steady = true, 0
+		if !v.Words[w] {
+			v.Words[w], v.Steady = true, 0
 		}
 	}
 	return v
@@ -45,7 +45,7 @@ func (v vocabulary) with(words []string) vocabulary {
 
 // lacks reports whether a write has a new word. That means nothing if the usual writes have random words too.
 func (v vocabulary) lacks(words []string) bool {
-	return v.steady >= timing.Few && slices.ContainsFunc(words, func(w string) bool { return !v.words[w] })
+	return v.Steady >= timing.Few && slices.ContainsFunc(words, func(w string) bool { return !v.Words[w] })
 }
 
 func (t *Test) learnWords(m moment.Moment, ops []operation.Operation) {

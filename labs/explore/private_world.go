@@ -1,0 +1,88 @@
+package explore
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/experiment"
+	"github.com/mqlab/mqlab/labs/internal/inplace/state"
+	"github.com/mqlab/mqlab/labs/internal/run"
+	"github.com/mqlab/mqlab/labs/internal/sandbox"
+	"github.com/mqlab/mqlab/labs/probe"
+)
+
+// privateWorld is the experiment.Sandbox of a real program.
+type privateWorld struct {
+	*sandbox.Sandbox
+	test   Test
+	began  time.Time
+	shared *run.Shared
+}
+
+func (w *privateWorld) Enter(ctx context.Context, use func(context.Context, run.Environment) error) error {
+	t := w.test
+	if w.Brokers != nil {
+		t.Broker, t.Protocol = w.Broker()
+	}
+	t.Progress = func(p Progress) {
+		if p.Phase == Warning || p.Phase == Waiting {
+			w.test.Progress(p)
+		}
+	}
+	sc, around := t.inside(w.Sandbox, w.began)
+	compareFirst(sc.Test)
+	ctx, leave := w.Context(probe.NotingReads(ctx, w.shared.Probed.Add))
+	defer leave()
+	return around.serve(ctx, func(ctx context.Context) error {
+		env := t.engine(sc, around, sc.Test.Command, nil).environment()
+		env.Shared = w.shared
+		return use(ctx, env)
+	})
+}
+
+// compareFirst makes the comparison with a reference the first probe. The user's probes count on top of it.
+func compareFirst(test *labs.Test) {
+	const comparison = string(labs.ProbeState)
+	others := slices.Concat([]string{test.Probe}, test.MoreProbes)
+	test.Probe, test.MoreProbes = comparison, slices.DeleteFunc(others, func(text string) bool { return text == comparison })
+}
+
+func (*privateWorld) Footprint(p *run.Parts) run.Footprint { return state.New(p) }
+
+func (w *privateWorld) Ahead() time.Duration { return w.Clock().Ahead() }
+
+func (w *privateWorld) Save(ctx context.Context) (experiment.Snapshot, error) {
+	saved, err := w.Sandbox.Save(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return saved, nil
+}
+
+func (w *privateWorld) Restore(ctx context.Context, from experiment.Snapshot, later time.Duration) error {
+	return w.Sandbox.Restore(ctx, from.(*sandbox.Snapshot).Later(later))
+}
+
+func (w *privateWorld) Clone(ctx context.Context, from experiment.Snapshot, later time.Duration) (experiment.Sandbox, error) {
+	box, err := from.(*sandbox.Snapshot).Later(later).Open(ctx, w.Config)
+	if err != nil {
+		return nil, err
+	}
+	return &privateWorld{Sandbox: box, test: w.test, began: w.began, shared: w.shared}, nil
+}
+
+func (w *privateWorld) FillCaches()                        { w.Caches.Fill() }
+func (w *privateWorld) GiveUpCaches(lastWords string) bool { return w.Caches.GiveUpArchive(lastWords) }
+func (w *privateWorld) MovePorts(move bool)                { w.MovesPorts = move }
+func (w *privateWorld) Refusals() []history.Gap            { return refusals(w.Sandbox) }
+
+// refusals rules out SAFE for a program that was kept from a part of its work.
+func refusals(box *sandbox.Sandbox) (gaps []history.Gap) {
+	for _, place := range box.Refused() {
+		gaps = append(gaps, history.Gap{Place: place, Why: "the sandbox has refused it"})
+	}
+	return gaps
+}

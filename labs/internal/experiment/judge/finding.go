@@ -1,0 +1,138 @@
+package judge
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/compare"
+	"github.com/mqlab/mqlab/labs/internal/run"
+)
+
+// mostDifferences bounds the differences that a history keeps of a message, and of a trial.
+const mostDifferences = 4
+
+// finding joins the last trial of a run and its comparison.
+func (e *experiment) finding(c comparison) Finding {
+	h, end := e.got.History, e.got.End()
+	index := len(h.Trials) - 1
+	f := Finding{Trial: h.Trials[index], Gaps: c.gaps, Output: e.got.Output[index]}
+	if end != nil {
+		f.Gaps = WithGaps(end.Gaps, c.gaps)
+	}
+	t := &f.Trial
+	t.Span.LooksBefore, t.Span.LooksAfter, t.Breach = 0, 0, cmp.Or(t.Breach, h.Trials[0].Breach)
+	t.Experiment = &history.Experiment{Shown: shown(h), Order: h.Order}
+	if !c.noSteps {
+		t.Blank = e.madeUp()
+	}
+	own := f.share(c.differences, e.suspect(c.differences))
+	for _, m := range e.messages {
+		e.complete(&m, own[m.Number], c.expectation)
+		if m.Trial == index {
+			f.Messages = append(f.Messages, m)
+		} else {
+			t.Experiment.Earlier = append(t.Experiment.Earlier, m)
+		}
+	}
+	return f
+}
+
+// complete gives a message its differences.
+func (e *experiment) complete(m *history.Message, differences []compare.Difference, met expectation) {
+	m.Undone = slices.Contains(met.void, m.Number) || slices.Contains(met.unfinished, m.Number)
+	if stuck := e.got.End() == nil; stuck {
+		m.Undone = m.Malformed || m.Optional
+	}
+	if m.Malformed || differences == nil { // the attempts at a malformed message may repeat any step
+		m.Overshot = false
+		return
+	}
+	for _, d := range differences {
+		m.Differences = withDifference(m.Differences, d)
+	}
+	m.Begun = m.Optional || e.usual.HasWork(e.got.Changes(), m.Number)
+}
+
+// share keeps the differences that belong to the trial as a whole, and returns the others by their messages. A row or an
+// event without a number goes to the suspect.
+func (f *Finding) share(differences []compare.Difference, suspect string) map[string][]compare.Difference {
+	own, t := map[string][]compare.Difference{}, &f.Trial
+	for _, d := range differences {
+		if d.Weight == compare.Bookkeeping && !d.InCounter() && !causesError(t.FaultKind()) {
+			d.Weight = compare.Doubtful
+		}
+		if isSideEffect(d, differences[0]) {
+			continue
+		}
+		if d.Whole || d.Event() != "" {
+			d.Number = cmp.Or(d.Number, suspect)
+		}
+		switch {
+		case d.Weight == compare.Bookkeeping:
+			t.Experiment.Bookkeeping = withDifference(t.Experiment.Bookkeeping, d)
+		case d.Weight == compare.Doubtful:
+			why := fmt.Sprintf("after the fault %q, %s", t.Fault.Name, d.Text)
+			f.Gaps = WithGaps(f.Gaps, []history.Gap{{Place: d.Place, Why: why, Differs: true, Work: d.Record}})
+		case d.Number == "":
+			t.Totals = withDifference(t.Totals, d)
+		default:
+			own[d.Number] = append(own[d.Number], d)
+		}
+	}
+	return own
+}
+
+// isSideEffect reports whether a difference, such as a running balance, only follows from the clearest one.
+func isSideEffect(d, clearest compare.Difference) bool {
+	return d.Follows && !clearest.Follows && d.Weight == clearest.Weight
+}
+
+// suspect returns the message to which a row without a number belongs, or "" after a fault amid several messages.
+// It is the struck one, unless the rows with a number show that the fault has harmed only another message, or unless
+// there is too much work and only another message has been done again.
+func (e *experiment) suspect(differences []compare.Difference) string {
+	sent := e.got.Sent
+	struck := slices.IndexFunc(sent, func(m run.Sent) bool { return m.Struck })
+	if struck < 0 {
+		return ""
+	}
+	var harmed []string
+	for _, d := range differences {
+		if d.Number != "" && d.Weight == compare.Harmful && !d.Follows {
+			harmed = union(harmed, []string{d.Number})
+		}
+	}
+	redone := slices.DeleteFunc(slices.Clone(e.messages), func(m history.Message) bool { return m.Deliveries <= 1 || m.Work.Began == "" })
+	lacksWork := slices.ContainsFunc(differences, func(d compare.Difference) bool { return !d.Surplus })
+	switch {
+	case len(harmed) == 1:
+		return harmed[0]
+	case len(redone) == 1 && !lacksWork:
+		return redone[0].Number
+	}
+	return sent[struck].Number
+}
+
+// causesError reports whether a fault gives the program an error of which it may keep a record.
+func causesError(kind *fault.Kind) bool {
+	return kind.Error != "" || kind.Hazard == fault.Errors || kind.Hazard == fault.Connection
+}
+
+// withDifference keeps one difference for each place and direction.
+func withDifference(known []history.Difference, d compare.Difference) []history.Difference {
+	alike := 0
+	for i, other := range known {
+		switch {
+		case other.Surplus != d.Surplus, (other.Event() == "") != (d.Event() == ""):
+		case other.Place == d.Place, alike+1 == mostDifferences:
+			known[i].Times = max(other.Times, d.Times)
+			return known
+		default:
+			alike++
+		}
+	}
+	return append(known, d.Difference)
+}

@@ -1,0 +1,169 @@
+// Package judge compares the recording of an experiment with those of its references. It starts no program and reads no
+// store: whatever it needs to know, it asks for as the recording of a script. Saved recordings can therefore be judged
+// again, and give the same findings.
+package judge
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/compare"
+	"github.com/mqlab/mqlab/labs/internal/run"
+	"github.com/mqlab/mqlab/labs/internal/run/wait"
+)
+
+// Reference returns the recording of a script without a fault. It may be called from several goroutines, and often with
+// the same script. A script at the pace Long may be played at a slower one.
+type Reference func(run.Script) (run.Recording, error)
+
+// Rules is the part of a test that decides a comparison.
+type Rules struct {
+	First     int64    // the number of the first message
+	Supply    int      // see labs.Scenario.Supply
+	Templates string   // of the messages
+	Ignore    []string // see labs.Test
+	Seeded    bool
+	Sampled   bool
+	Ordered   bool
+}
+
+// RulesOf returns the rules of a scenario.
+func RulesOf(sc *labs.Scenario, first int64) Rules {
+	return Rules{
+		First: first, Supply: sc.Supply(), Templates: sc.Templates(), Ignore: sc.Test.Ignore,
+		Seeded: sc.Seed != "", Sampled: sc.Sampled(), Ordered: sc.Test.Ordered,
+	}
+}
+
+func (r Rules) test() *labs.Test { return &labs.Test{Ignore: r.Ignore} }
+
+// Filter hides secrets and copied texts; see output.Filter.
+type Filter interface {
+	Text(string) string
+	Value(column, value string) string
+}
+
+// Judge judges the experiments of one test. Call Learn first. Nothing changes a judge after that.
+type Judge struct {
+	Rules
+	Hide Filter
+	// Findings names the outcome and the cause of each trial; see assert.Findings.
+	Findings func(*history.History) []evidence.Finding
+
+	usual      compare.Usual
+	counters   []compare.Counter // that supply IDs
+	needsTicks bool
+	history    *history.History // has all that the trials share
+	baseline   Finding
+}
+
+// Finding is a judged experiment.
+type Finding struct {
+	Result   evidence.Finding
+	Trial    history.Trial
+	Messages []history.Message       // have their differences
+	Output   map[string]*launch.Tail // of the trial, by step
+	Gaps     []history.Gap           // the places that could not be compared
+}
+
+// NotTried returns the finding of a fault without a recording.
+func NotTried(f plan.Fault, why string) Finding {
+	return Finding{Trial: history.Trial{Fault: f.Injection, Kind: f.Halt.Kind().ID, Point: f.Point, NotTried: why}}
+}
+
+// Judge compares an experiment with its references.
+func (j *Judge) Judge(got run.Recording, reference Reference) (Finding, error) {
+	f, err := j.compare(got, reference)
+	if err != nil {
+		return f, err
+	}
+	return j.named(f), nil
+}
+
+// Differs reports whether the cheapest reference differs from an experiment. Judge then needs further ones.
+func (j *Judge) Differs(got run.Recording, reference Reference) (bool, error) {
+	if got.End() == nil {
+		return false, nil
+	}
+	e, err := j.examine(got, reference)
+	if err != nil {
+		return false, err
+	}
+	c, err := e.closestOfAll(wait.Long, false)
+	return len(c.differences) > 0, err
+}
+
+// Sporadic returns a failure that has not come again when its fault was repeated.
+func (j *Judge) Sporadic(f Finding) Finding {
+	f.Trial.Experiment = new(*f.Trial.Experiment)
+	f.Trial.Experiment.Sporadic = true
+	return j.named(f)
+}
+
+func (j *Judge) compare(got run.Recording, reference Reference) (Finding, error) {
+	e, err := j.examine(got, reference)
+	var c comparison
+	if err == nil && got.End() != nil {
+		c, err = e.compare()
+	}
+	if err != nil {
+		return Finding{}, err
+	}
+	return e.finding(c), nil
+}
+
+// named fills in the result of a fault.
+func (j *Judge) named(f Finding) Finding {
+	h := j.History(f)
+	h.Course.Stage = history.Complete // the experiment has had its own last look
+	f.Result = j.Findings(h)[1]
+	return f
+}
+
+// History returns the history of the baseline run and some faults.
+func (j *Judge) History(faults ...Finding) *history.History {
+	h := *j.history
+	h.Trials, h.Messages, h.Looks, h.Order = nil, nil, nil, nil
+	for i, f := range append([]Finding{j.baseline}, faults...) {
+		h.Trials = append(h.Trials, f.Trial)
+		for _, m := range f.Messages {
+			m.Trial = i
+			h.Messages = append(h.Messages, m)
+		}
+		if h.Setup.Choice.Counts(f.Trial.FaultKind(), &h.Profile) {
+			h.State.Gaps = WithGaps(h.State.Gaps, f.Gaps)
+		}
+	}
+	return &h
+}
+
+// together calls some functions at once, and returns the first error.
+func together(calls ...func() error) error {
+	var running sync.WaitGroup
+	errs := make([]error, len(calls))
+	for i, call := range calls {
+		running.Go(func() { errs[i] = call() })
+	}
+	running.Wait()
+	return cmp.Or(errs...)
+}
+
+func union[T cmp.Ordered](a, b []T) []T {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
+}
+
+// WithGaps adds the gaps in further places to a list.
+func WithGaps(gaps, more []history.Gap) []history.Gap {
+	for _, gap := range more {
+		if !slices.ContainsFunc(gaps, func(known history.Gap) bool { return known.Place == gap.Place }) {
+			gaps = append(slices.Clip(gaps), gap)
+		}
+	}
+	return gaps
+}

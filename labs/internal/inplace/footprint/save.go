@@ -1,0 +1,57 @@
+package footprint
+
+import (
+	"bytes"
+	"encoding/gob"
+	"fmt"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/store"
+)
+
+// saved is all that it takes to tell whether a message has its footprint.
+type saved struct {
+	Parts        map[Place]savedPart
+	Usual        map[Place][]store.Row
+	Free, Filled map[Place]bool
+}
+
+type savedPart struct {
+	Kind                labs.ProbeKind
+	Rows, BlankRows     int
+	Values, BlankValues map[string]string
+	Also                []Place
+	Unseen              map[string]bool
+}
+
+// Save encodes the footprint as it was learned, without what later messages have shown.
+func (f *Footprint) Save() ([]byte, error) {
+	learned := Learn(f.baseline)
+	s := saved{Parts: map[Place]savedPart{}, Usual: learned.usual, Free: learned.free, Filled: learned.filled}
+	for p, pt := range learned.parts {
+		s.Parts[p] = savedPart{
+			Kind: pt.kind, Rows: pt.rows, BlankRows: pt.blank.rows, Values: pt.values, BlankValues: pt.blank.values, Also: pt.also, Unseen: pt.unseen,
+		}
+	}
+	var data bytes.Buffer
+	if err := gob.NewEncoder(&data).Encode(s); err != nil {
+		return nil, fmt.Errorf("save the footprint: %w", err)
+	}
+	return data.Bytes(), nil
+}
+
+// Load decodes the result of Save. Of the baseline it needs only Exempt and Hide.
+func Load(data []byte, b Baseline) (*Footprint, error) {
+	s := saved{Free: map[Place]bool{}}
+	if err := gob.NewDecoder(bytes.NewReader(data)).Decode(&s); err != nil {
+		return nil, fmt.Errorf("load the footprint: %w", err)
+	}
+	f := &Footprint{baseline: b, parts: map[Place]*part{}, free: s.Free, usual: s.Usual, filled: s.Filled}
+	for p, pt := range s.Parts {
+		f.parts[p] = &part{
+			trace: trace{pt.Rows, pt.Values}, blank: trace{pt.BlankRows, pt.BlankValues},
+			kind: pt.Kind, also: pt.Also, unseen: pt.Unseen, reached: map[string]bool{},
+		}
+	}
+	return f, nil
+}

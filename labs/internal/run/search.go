@@ -1,0 +1,70 @@
+package run
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/internal/run/inject"
+	"github.com/mqlab/mqlab/labs/internal/run/read"
+)
+
+// This file has what the crashes of the search tell about further faults.
+
+// Searched is what the crashes of the search and a large sample have shown.
+type Searched struct {
+	Starts, Rewrites []moment.Line   // the changes of each complete start, and those about earlier messages
+	Recoveries       []plan.Recovery // from the harmless crashes
+	Sample           moment.Line
+	Messages         int // of the sample
+}
+
+// Searched returns what the starts and the crashes so far have shown, without a sample.
+func (p *Parts) Searched() (s Searched) {
+	p.Ledger.With(func(r *ledger.Records) {
+		for _, i := range r.Instances {
+			s.Rewrites = append(s.Rewrites, i.Rewrites)
+			if i.Subscriptions > 0 {
+				s.Starts = append(s.Starts, i.Startup)
+			}
+		}
+		for _, t := range r.Trials {
+			restarted := t.Point > 0 && t.Timeline.Restart > 0
+			if restarted && p.Prober.Work().Done([]*ledger.Trial{t}) {
+				s.Recoveries = append(s.Recoveries, p.recoveryOf(t, r.Instances[t.Timeline.Restart-1]))
+			}
+		}
+	})
+	return s
+}
+
+func (p *Parts) recoveryOf(t *ledger.Trial, next *ledger.Instance) plan.Recovery {
+	followUps := read.Numbers(t.Messages[t.Fed+1:])
+	line := slices.DeleteFunc(units.Without(t.Recovery, followUps), func(m moment.Moment) bool { return m.Instance != next.ID })
+	return plan.Recovery{
+		Fault:    plan.Fault{Injection: t.Fault, WarmUp: t.Fault.Halt.Nth > 1 || t.Fault.Halt.Size > 0},
+		Line:     p.Profiler.WithoutPeriodicJobs(line),
+		Point:    t.Point,
+		Starting: len(next.Startup),
+	}
+}
+
+// Class describes the result of a crash: the probes right after the crash and after the
+// recovery, and the files and servers that the next instance changed for the redelivery.
+func (p *Parts) Class(result inject.Result) string {
+	return read.Locked(p.Ledger, func() string {
+		t := result.Trial
+		if !t.Struck() {
+			return ""
+		}
+		changed := map[string]bool{}
+		for _, m := range t.Recovery[t.Recovery.Arrival()+1:].Steps() {
+			changed[m.Object()] = true
+		}
+		return fmt.Sprint(result.Left, p.Prober.Times(t.Messages[t.Fed]), slices.Sorted(maps.Keys(changed)))
+	})
+}
