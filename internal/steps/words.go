@@ -89,7 +89,7 @@ func Describe(unit moment.Line) string {
 	for i := range all {
 		all[i] = i
 	}
-	switch d, last := units.StepAt(unit, all), unit[len(unit)-1]; {
+	switch d, last := units.SummaryAt(unit, all), unit[len(unit)-1]; {
 	case last.Provisional:
 		return "write " + last.Database()
 	case units.InSQLite(last):

@@ -10,8 +10,8 @@ import (
 	"github.com/mqlab/mqlab/internal/operation"
 )
 
-// Step is a unit of a message's path, in words.
-type Step struct {
+// Summary describes a unit of a message's path in words.
+type Summary struct {
 	Kind  string `json:"kind" jsonschema:"such as transaction, request, mail, file, publish or ack"`
 	Text  string `json:"text,omitempty"`
 	Times int    `json:"times" jsonschema:"how often the unit comes in a row"`
@@ -20,14 +20,14 @@ type Step struct {
 }
 
 // Path describes the units of an attributed line that take effect.
-func Path(one moment.Line) (path []Step) {
+func Path(one moment.Line) (path []Summary) {
 	settled := false
 	for _, u := range Of(one) {
 		unit := u.Moments
 		if settled = settled && !unit[0].Arrives(); !slices.ContainsFunc(unit, moment.Moment.TakesEffect) {
 			continue
 		}
-		s := stepOf(unit)
+		s := summaryOf(unit)
 		s.Place = placeOf(unit)
 		s.Later, settled = settled && unit[0].Works(), unit[0].Settles()
 		if last := len(path) - 1; last >= 0 && path[last].Kind == s.Kind && path[last].Text == s.Text && path[last].Place == s.Place {
@@ -39,11 +39,11 @@ func Path(one moment.Line) (path []Step) {
 	return path
 }
 
-// StepAt describes the unit with some positions of a line.
-func StepAt(l moment.Line, unit []int) Step { return stepOf(pick(l, unit)) }
+// SummaryAt describes the unit with some positions of a line.
+func SummaryAt(l moment.Line, unit []int) Summary { return summaryOf(pick(l, unit)) }
 
-func stepOf(unit moment.Line) Step {
-	m, s := unit[len(unit)-1], Step{Kind: "request", Times: 1}
+func summaryOf(unit moment.Line) Summary {
+	m, s := unit[len(unit)-1], Summary{Kind: "request", Times: 1}
 	var names []string
 	for _, o := range unit {
 		if !o.Reads && !o.Rest && !o.Commits() && !slices.Contains(names, name(o)) {
@@ -115,7 +115,7 @@ func chore(m moment.Moment) string {
 }
 
 // Lines returns a path and its background as text.
-func Lines(path []Step, background []string) (lines []string) {
+func Lines(path []Summary, background []string) (lines []string) {
 	for i, s := range path {
 		line := fmt.Sprintf("%3d  %-11s  %s", i+1, s.Kind, s.Text)
 		if s.Times > 1 {
