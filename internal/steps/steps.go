@@ -66,6 +66,15 @@ func (s Step) Arrives() bool { return s.Last().Arrives() }
 // Works reports whether the step is a change or a publish.
 func (s Step) Works() bool { return s.Last().Works() && !s.Reads() }
 
+// Wrote reports whether the step is a change or a publish that has taken effect.
+func (s Step) Wrote() bool { return s.Works() && s.Result == Done }
+
+// Settles reports whether the step is an ack or an answer.
+func (s Step) Settles() bool { return s.Last().Settles() }
+
+// AtBroker reports whether the step goes to the broker, and not to a store.
+func (s Step) AtBroker() bool { return s.Store() == Broker }
+
 // Reads reports whether the step only queries.
 func (s Step) Reads() bool { return !slices.ContainsFunc(s.Moments, acts) }
 

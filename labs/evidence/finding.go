@@ -42,6 +42,23 @@ type Finding struct {
 	Probe       string    `json:"probe,omitempty" jsonschema:"the probe that shows the failure, if the test has several"`
 	Messages    []Handled `json:"messages,omitempty"`
 	Lab         string    `json:"lab,omitempty" jsonschema:"the file that repeats the fault"`
+	About       *About    `json:"about,omitempty" jsonschema:"what the reason names, as data"`
+}
+
+// About holds what the reason of a finding names, so that no program has to search that sentence.
+type About struct {
+	Differences []Difference `json:"differences,omitempty" jsonschema:"the differences that the reason states"`
+	Event       string       `json:"event,omitempty" jsonschema:"the destination of the event that is missing, repeated or transient"`
+	Call        string       `json:"call,omitempty" jsonschema:"the request or the mail that was repeated"`
+	Marker      string       `json:"marker,omitempty" jsonschema:"the table from which a later message deletes the duplicate marker"`
+	Place       string       `json:"place,omitempty" jsonschema:"for an observation: the place or the write that differs outside the probes"`
+	Quotes      []string     `json:"quotes,omitempty" jsonschema:"the steps, faults, errors and invariants that the reason quotes"`
+}
+
+// Difference identifies a way in which the stores differ from those of a run without the fault.
+type Difference struct {
+	Place string `json:"place"`
+	Text  string `json:"text"`
 }
 
 // Handled is the result for a single message.

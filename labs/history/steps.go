@@ -29,6 +29,11 @@ func (h *History) Harmed(trial int, f *evidence.Finding) *Message {
 	return nil
 }
 
+// StatedBy reports whether the reason of a finding states a difference.
+func (d Difference) StatedBy(f *evidence.Finding) bool {
+	return f.About != nil && slices.Contains(f.About.Differences, evidence.Difference{Place: d.Place, Text: d.Text})
+}
+
 // Sole returns the message at which a trial's fault was aimed, or nil if it had several.
 func (h *History) Sole(trial int) *Message {
 	t := &h.Trials[trial]
@@ -73,6 +78,9 @@ func (h *History) BaselineRace() (race [2]steps.Attempt, found bool) {
 
 // StruckBefore reports whether the fault has preceded a moment, instead of coming after one or by the clock.
 func (t *Trial) StruckBefore() bool { return strings.HasPrefix(t.Where, "before ") }
+
+// StruckAfterAck reports whether the last step before the fault was the ack or the answer.
+func (t *Trial) StruckAfterAck() bool { return t.After == TheAck || t.After == TheAnswer }
 
 func (t *Trial) fateOfStruck(p *Profile) steps.Fate {
 	switch kind := t.FaultKind(); {

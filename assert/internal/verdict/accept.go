@@ -12,27 +12,43 @@ import (
 // faults, and the file must still pass.
 
 // sameDefect returns the failures that show an accepted defect: they have its outcome, in its places, between its units.
-func sameDefect(views []*view, findings []evidence.Finding) (lines []string) {
-	h := views[0].History
+func sameDefect(views []*view, findings []finding) (lines []string) {
 	for i, f := range findings {
-		t := &h.Trials[i]
-		if !f.Fails() || t.Peers == nil || !slices.Contains(history.Tolerable(), f.Outcome) {
-			continue
-		}
-		places, race := harmed(views, i), isRace(views[0], i)
-		accepted := !race && acceptedUntried(h, t.Peers, f.Outcome)
-		for j, o := range findings {
-			if o.Tolerated != "--accept" || !hasFixedPlace(&h.Trials[j]) {
-				continue
-			}
-			alike := o.Outcome == f.Outcome && slices.Equal(h.Trials[j].Peers, t.Peers)
-			accepted = accepted || alike && isRace(views[0], j) == race && slices.Equal(harmed(views, j), places)
-		}
-		if accepted {
+		acceptable := f.Fails() && tolerable(f.Outcome)
+		if acceptable && showsAcceptedDefect(views, findings, i) {
 			lines = append(lines, history.Known(f.Fault, f.Outcome))
 		}
 	}
 	return lines
+}
+
+func showsAcceptedDefect(views []*view, findings []finding, trial int) bool {
+	h := views[0].History
+	t, outcome := &h.Trials[trial], findings[trial].Outcome
+	if t.Peers == nil {
+		return false
+	}
+	if !isRace(t) && acceptedUntried(h, t.Peers, outcome) {
+		return true
+	}
+	places := harmed(views, trial)
+	for i, known := range findings {
+		if known.Tolerated != "--accept" || known.Outcome != outcome {
+			continue
+		}
+		if standsFor(&h.Trials[i], t) && slices.Equal(harmed(views, i), places) {
+			return true
+		}
+	}
+	return false
+}
+
+// standsFor reports whether an accepted fault strikes between the same units as another, and in the same way.
+func standsFor(accepted, t *history.Trial) bool {
+	if !hasFixedPlace(accepted) {
+		return false
+	}
+	return slices.Equal(accepted.Peers, t.Peers) && isRace(accepted) == isRace(t)
 }
 
 // hasFixedPlace is false for a fault such as "amid six messages". After a change to the program it may strike at a
@@ -50,17 +66,19 @@ func acceptedUntried(h *history.History, names []string, o evidence.Outcome) boo
 }
 
 // isRace reports whether two handlers may have worked at once in a trial. A crash never excuses that.
-func isRace(v *view, trial int) bool {
-	t := &v.Trials[trial]
-	hazard := t.FaultKind().Hazard
-	return t.Overlapped || hazard == fault.Instances || hazard == fault.Slow || t.FaultKind() == fault.CutHeld
+func isRace(t *history.Trial) bool {
+	switch kind := t.FaultKind(); {
+	case kind.Hazard == fault.Instances, kind.Hazard == fault.Slow, kind == fault.CutHeld:
+		return true
+	}
+	return t.Overlapped
 }
 
 // harmed returns the probes, tables, totals and events in which a trial's messages are not as they should be.
 func harmed(views []*view, trial int) (places []string) {
 	for _, v := range views {
-		for _, m := range slices.Concat(v.erased[trial], v.own[trial], v.repeated[trial]) {
-			if c, _ := v.fate(trial, m); c == nil || c == eventRepeated {
+		for _, m := range v.affected(trial) {
+			if !v.diagnose(trial, m).harmful() {
 				continue
 			}
 			missing, _ := v.Profile.Events.Check(m)

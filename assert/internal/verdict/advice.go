@@ -9,28 +9,66 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/source"
 )
 
-// fitAdvice replaces the usual advice of each cause if the program's steps call for another, or already follow it.
-func fitAdvice(h *history.History, findings []evidence.Finding) {
-	table, check := units.Outbox(h.Profile.One), adviceOnCheck(h, findings)
-	for i := range findings {
-		f, trial := &findings[i], h.Exposing(findings, i)
-		if trial < 0 || !f.Outcome.Failed() {
+// advice says how to change the program.
+type advice struct {
+	usual     string // for any program
+	remedy    remedyKind
+	ignorable []string // the places that the user may exempt instead
+}
+
+// withFlags returns a text of the advice, followed by the flags that would exempt its places.
+func (a advice) withFlags(text string) string {
+	if a.ignorable == nil {
+		return text
+	}
+	var flags []string
+	for _, place := range a.ignorable {
+		flags = append(flags, "--ignore", place)
+	}
+	if text != "" {
+		text += "; "
+	}
+	return text + "if such a difference is harmless, add " + source.Shell(flags...)
+}
+
+// fitAdvice returns the findings with their advice. It replaces the usual advice of a cause if the program's steps call
+// for another, or already follow it.
+func fitAdvice(h *history.History, findings []finding) []evidence.Finding {
+	all := published(findings)
+	table, checks := units.Outbox(h.Profile.One), hasDuplicateCheck(h, all)
+	for i := range all {
+		f, a, trial := &all[i], findings[i].advice, h.Exposing(all, i)
+		var text string
+		switch {
+		case trial < 0, !f.Outcome.Failed():
+			text = a.usual
+		case a.remedy.proposesOutbox() && table != "":
+			text = adviceOnOutbox(&h.Trials[trial], &h.Profile, table)
+		case a.remedy == checkDuplicates && checks:
+			text = "the program recognizes a finished message after a crash just before the ack, but not after this fault; " +
+				"record the message in the same atomic step as the work, or make the work idempotent"
+		case a.remedy == asItIs:
+			text = a.usual
+		default:
+			text = remedyFor(h, trial, f).fit(a)
+		}
+		f.Advice = a.withFlags(text)
+	}
+	return all
+}
+
+// adviseOnWorkers names the platform's setting if only a signal to the child processes causes an outcome.
+func adviseOnWorkers(h *history.History, findings []finding) {
+	for i, f := range findings {
+		if h.Trials[i].FaultKind() != fault.TermGroup || !f.Outcome.Failed() {
 			continue
 		}
-		advice, flags, ignorable := strings.Cut("; "+f.Advice, orIgnore)
-		switch advice = strings.TrimPrefix(advice, "; "); {
-		case f.Cause == eventLost.word && table != "" && strings.Contains(advice, "an outbox"):
-			advice = adviceOnOutbox(&h.Trials[trial], &h.Profile, table)
-		case check != "" && (advice == redone.advice || advice == keyOfRequest):
-			advice = check
-		default:
-			advice = remedyFor(h, trial, f).fit(f.Cause, advice)
-		}
-		f.Advice = advice
-		if ignorable {
-			f.Advice = strings.TrimPrefix(advice+orIgnore+flags, "; ")
+		atAnyShutdown := func(o finding) bool { return o.Hazard == string(fault.Shutdown) && o.Outcome == f.Outcome }
+		if !slices.ContainsFunc(findings, atAnyShutdown) {
+			findings[i].advice = advice{usual: childStopped.advice}
 		}
 	}
 }
@@ -39,19 +77,31 @@ func fitAdvice(h *history.History, findings []evidence.Finding) {
 func adviceOnOutbox(t *history.Trial, p *history.Profile, table string) string {
 	relay := "remove or mark a row of " + table + " only after the broker has confirmed its event, and keep the row after an error"
 	handler := "insert the row into " + table + " in the same transaction as the change that calls for the event"
-	next, exact := t.Next()
-	like := slices.IndexFunc(p.One, func(m moment.Moment) bool { return !m.Background && units.Kind(m) == units.Kind(next) })
+	next, _ := t.Next()
 	operation := strings.ToLower(next.Operation)
-	fills := strings.Contains(operation, "insert into "+table)
 	switch {
-	case next.Verb == moment.Publish, t.FaultKind().Hazard == fault.Connection, exact && like >= 0 && p.One[like].Relayed:
+	case next.Verb == moment.Publish, t.FaultKind().Hazard == fault.Connection, struckRelay(t, p.One):
 		return relay
-	case !fills && slices.Contains(strings.Fields(operation), table):
-		return relay
-	case fills && !sharesTransaction(p.One, table):
+	case strings.Contains(operation, "insert into "+table):
+		if sharesTransaction(p.One, table) {
+			return ""
+		}
 		return handler
+	case slices.Contains(strings.Fields(operation), table):
+		return relay
 	}
 	return ""
+}
+
+// struckRelay reports whether a fault has preceded a step that the relay of an outbox makes.
+func struckRelay(t *history.Trial, one moment.Line) bool {
+	next, exact := t.Next()
+	for _, m := range one {
+		if !m.Background && units.Kind(m) == units.Kind(next) {
+			return exact && m.Relayed
+		}
+	}
+	return false
 }
 
 // sharesTransaction reports whether each insert into a table has another change in its transaction.
@@ -59,9 +109,12 @@ func sharesTransaction(one moment.Line, table string) bool {
 	for _, unit := range units.Of(one) {
 		inserts, others := false, false
 		for _, m := range unit.Moments {
-			verb, name := units.Table(m)
-			inserts = inserts || verb == "INSERT" && name == table
-			others = others || m.Changes() && name != table && !m.Commits()
+			switch verb, name := units.Table(m); {
+			case name == table:
+				inserts = inserts || verb == "INSERT"
+			case m.Changes() && !m.Commits():
+				others = true
+			}
 		}
 		if inserts && !others {
 			return false
@@ -70,22 +123,35 @@ func sharesTransaction(one moment.Line, table string) bool {
 	return true
 }
 
-// adviceOnCheck returns the advice for a duplicate if the program seems to have a duplicate check, and otherwise "".
-func adviceOnCheck(h *history.History, findings []evidence.Finding) string {
-	for i, t := range h.Trials {
-		lastWriteDone := t.Kind == fault.Kill.ID && t.Fault.Messages <= 1 && t.Before != nil && t.Before.Verb == moment.Ack
-		cameAgain := slices.ContainsFunc(h.Messages, func(m history.Message) bool { return m.Trial == i && m.Redelivered && m.Work.Began != "" })
-		if lastWriteDone && cameAgain && findings[i].Outcome == evidence.Once && finishes(h.Profile.One) {
-			return "the program recognizes a finished message after a crash just before the ack, but not after this fault; " +
-				"record the message in the same atomic step as the work, or make the work idempotent"
+// hasDuplicateCheck reports whether the program has recognized a finished message that came again after a crash.
+func hasDuplicateCheck(h *history.History, findings []evidence.Finding) bool {
+	if !finishes(h.Profile.One) {
+		return false
+	}
+	for _, m := range h.Messages {
+		if !crashedBeforeAck(&h.Trials[m.Trial]) || findings[m.Trial].Outcome != evidence.Once {
+			continue
+		}
+		if m.Redelivered && m.Work.Began != "" {
+			return true
 		}
 	}
-	return ""
+	return false
+}
+
+// crashedBeforeAck reports whether a trial has killed the program just before the ack of its only message.
+func crashedBeforeAck(t *history.Trial) bool {
+	if t.Kind != fault.Kill.ID || t.Fault.Messages > 1 {
+		return false
+	}
+	return t.Before != nil && t.Before.Verb == moment.Ack
 }
 
 // finishes reports whether a path has a single ack, and all of the handler's changes before it.
 func finishes(one moment.Line) bool {
 	ack := one.Index(moment.Ack)
-	later := func(m moment.Moment) bool { return m.Verb == moment.Ack || m.Changes() && !m.Relayed }
-	return ack >= 0 && !slices.ContainsFunc(one[ack+1:], later)
+	if ack < 0 || one[ack+1:].Index(moment.Ack) >= 0 {
+		return false
+	}
+	return !slices.ContainsFunc(one[ack+1:], func(m moment.Moment) bool { return m.Changes() && !m.Relayed })
 }

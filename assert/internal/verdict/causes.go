@@ -1,27 +1,6 @@
 package verdict
 
-import (
-	"strings"
-
-	"github.com/mqlab/mqlab/labs/evidence"
-)
-
-// cause is a reason why a message of a test was not handled exactly once.
-type cause struct {
-	word    string // for programs that read the report
-	outcome evidence.Outcome
-	reason  string // %s stands for a detail
-	advice  string
-}
-
-func (c *cause) explain(detail string) string { return strings.ReplaceAll(c.reason, "%s", detail) }
-
-// with returns the cause with another reason and advice.
-func (c *cause) with(reason, advice string) *cause {
-	variant := *c
-	variant.reason, variant.advice = reason, advice
-	return &variant
-}
+import "github.com/mqlab/mqlab/labs/evidence"
 
 // The words of the causes that reports treat specially.
 const (
@@ -35,9 +14,10 @@ var (
 		word:    "skipped",
 		outcome: evidence.Lost,
 		reason:  "its redelivery was acknowledged without the work",
+		remedy:  closeGap,
 	}
-	skippedAfter   = skipped.with("%s was its last write before the fault, and the redelivery was skipped", "")
-	skippedStep    = skipped.with("its redelivery was acknowledged without the step %s", "")
+	skippedAfter   = skipped.saying("%s was its last write before the fault, and the redelivery was skipped")
+	skippedStep    = skipped.saying("its redelivery was acknowledged without the step %s")
 	skippedInBatch = skipped.with("it came in a batch with messages that were already stored, and the batch's write did not store it",
 		"let the write of a batch go on after a duplicate, as an unordered insert or an upsert does")
 	skippedInStall = skipped.with("its redelivery was acknowledged while its first write was still stalled",
@@ -61,15 +41,17 @@ var (
 		advice:  "lock the data that you read and write back, or change the data in a single statement",
 	}
 	notShown = &cause{
-		word:    "not-shown",
-		outcome: evidence.Lost,
-		reason:  "acknowledged after a write for it, but missing from the probe",
+		word:     "not-shown",
+		outcome:  evidence.Lost,
+		reason:   "acknowledged after a write for it, but missing from the probe",
+		unprobed: "acknowledged after a write for it, but not done",
 	}
 	notShownInBatch = notShown.with(skippedInBatch.reason, skippedInBatch.advice)
 	ackedUndone     = &cause{
-		word:    "acked-undone",
-		outcome: evidence.Lost,
-		reason:  "acknowledged, but missing from the probe",
+		word:     "acked-undone",
+		outcome:  evidence.Lost,
+		reason:   "acknowledged, but missing from the probe",
+		unprobed: "acknowledged, but not done",
 	}
 	lostWithMalformed = &cause{
 		word:    "lost-with-malformed",
@@ -180,6 +162,7 @@ var (
 		outcome: evidence.Lost,
 		reason:  "the queue was deleted with its messages",
 		advice:  "declare the queue as durable, and neither auto-delete nor exclusive",
+		remedy:  keepQueue,
 	}
 	expired = &cause{
 		word:    "dropped",
@@ -198,12 +181,14 @@ var (
 		outcome: evidence.Lost,
 		reason:  "done earlier, but gone after this fault",
 		advice:  "replace stored data in a single step",
+		remedy:  replaceAtOnce,
 	}
 	eventLost = &cause{
 		word:    "event-lost",
 		outcome: evidence.Lost,
 		reason:  "its event was never published to %s",
 		advice:  "publish the event also when the message is already stored, or keep it in an outbox",
+		remedy:  publishAgain,
 	}
 	eventUnconfirmed = eventLost.with("its event was lost without notice, because the program asks for no confirms: %s",
 		"turn publisher confirms on, and wait for the confirm before you mark or acknowledge the message")
@@ -255,16 +240,16 @@ var (
 	}
 	halfGhost = ghost.with("a ghost event: its half message was committed, but its row is missing%s",
 		"commit a half message only if its row exists, also in the broker's check")
-	eventUnlisted        = eventLost.with("its event is missing from the event probe", eventLost.advice)
-	storedWithoutEvent   = eventLost.with("stored, but %s", outbox)
-	answeredWithoutEvent = eventLost.with("answered, but %s", outbox)
-	repeatedWithoutEvent = eventLost.with("repeated and answered, but %s", outbox)
-	answeredAfterError   = eventLost.with("answered as a success although %s", outbox)
-	requestEventInFlight = eventLost.with(eventInFlight.reason, outbox)
-	requestEventFailed   = eventLost.with("answered as a success although its event had failed: %s", outbox)
+	eventUnlisted        = eventLost.saying("its event is missing from the event probe")
+	storedWithoutEvent   = eventLost.with("stored, but %s", outbox).fitted(useOutbox)
+	answeredWithoutEvent = eventLost.with("answered, but %s", outbox).fitted(useOutbox)
+	repeatedWithoutEvent = eventLost.with("repeated and answered, but %s", outbox).fitted(useOutbox)
+	answeredAfterError   = eventLost.with("answered as a success although %s", outbox).fitted(useOutbox)
+	requestEventInFlight = eventLost.with(eventInFlight.reason, outbox).fitted(useOutbox)
+	requestEventFailed   = eventLost.with("answered as a success although its event had failed: %s", outbox).fitted(useOutbox)
 	eventNotRepeated     = eventLost.with("its event failed after the answer, and was not published again: %s",
 		"keep the event until the broker has confirmed it; if your relay tries again later, raise --settle")
-	requestUnconfirmed = eventLost.with(eventUnconfirmed.reason, "turn publisher confirms on; "+outbox)
+	requestUnconfirmed = eventLost.with(eventUnconfirmed.reason, "turn publisher confirms on; "+outbox).fitted(useOutbox)
 	halfUncommitted    = eventLost.with("stored, but its half message for %s was never committed",
 		"answer the broker's check from the database, and not from memory")
 )
@@ -276,12 +261,14 @@ var (
 		outcome: evidence.Duplicated,
 		reason:  "handled %s times",
 		advice:  "store the message's ID under a unique key in the same transaction as the work",
+		remedy:  checkDuplicates,
 	}
 	uncommitted = &cause{
 		word:    "uncommitted",
 		outcome: evidence.Duplicated,
 		reason:  "done before this fault but not committed, so handled %s times",
 		advice:  redone.advice,
+		remedy:  checkDuplicates,
 	}
 	offsetTooLow = &cause{
 		word:    "offset-too-low",
@@ -302,18 +289,21 @@ var (
 		outcome: evidence.Duplicated,
 		reason:  "two running instances have both worked on it, and it was handled %s times",
 		advice:  "let the database refuse the second copy, with a unique key or a lock around the check and the write",
+		remedy:  lockOut,
 	}
 	overran = &cause{
 		word:    "overran",
 		outcome: evidence.Duplicated,
 		reason:  "delivered again while its handler was held for %s times",
 		advice:  "let the database refuse the second copy with a unique key, or keep the lease longer than the slowest handler",
+		remedy:  extendLease,
 	}
 	copied = &cause{
 		word:    "copied",
 		outcome: evidence.Duplicated,
 		reason:  "two copies of the request were at work at once, and it was handled %s times",
 		advice:  raced.advice,
+		remedy:  lockOut,
 	}
 	retried = &cause{
 		word:    "retried",
@@ -322,9 +312,10 @@ var (
 		advice:  "repeat the duplicate check inside the retried transaction, because a failed request may have taken effect",
 	}
 	multiplied = &cause{
-		word:    "multiplied",
-		outcome: evidence.Duplicated,
-		reason:  "delivered once, but %s",
+		word:     "multiplied",
+		outcome:  evidence.Duplicated,
+		reason:   "delivered once, but in the probe %s",
+		unprobed: "delivered once, but done %s",
 	}
 	postRepeated = &cause{
 		word:    "post-repeated",
@@ -343,7 +334,7 @@ var (
 var mailRepeated = postRepeated.with("%s",
 	"SMTP cannot recognize a repeated mail; use a provider's API with an idempotency key, or accept it with --ignore-events")
 
-var eventListedTwice = eventRepeated.with("its event is in the event probe more than once", eventRepeated.advice)
+var eventListedTwice = eventRepeated.saying("its event is in the event probe more than once")
 
 // The causes of a stuck program.
 var (
@@ -352,6 +343,7 @@ var (
 		outcome: evidence.Stuck,
 		reason:  "every start ends: %s",
 		advice:  "handle what a crash leaves behind, such as an existing row or a stale lock",
+		remedy:  surviveLeftovers,
 	}
 	deaf = &cause{
 		word:    "not-consuming",
@@ -457,20 +449,23 @@ var (
 		outcome: evidence.Duplicated,
 		reason:  "%s",
 		advice:  "change the total only if the duplicate check has passed, and in the same transaction",
+		remedy:  changeOnce,
 	}
 	totalMissed = &cause{
 		word:    "total-missed",
 		outcome: evidence.Lost,
 		reason:  "%s",
 		advice:  "change the total in the same transaction as the rest of the work",
+		remedy:  closeGap,
 	}
-	totalOverwritten = overwritten.with("%s", overwritten.advice)
-	partMissing      = effectMissed.with("%s", "make all changes for a message in one transaction, or finish the rest when it comes again")
+	totalOverwritten = overwritten.saying("%s")
+	partMissing      = effectMissed.with("%s", "make all changes for a message in one transaction, or finish the rest when it comes again").fitted(closeGap)
 	leftOver         = &cause{
 		word:    "left-over",
 		outcome: evidence.Duplicated,
 		reason:  "%s",
 		advice:  "make that change in the same transaction as the work",
+		remedy:  changeOnce,
 	}
 	invariantBroken = &cause{
 		word:    "invariant",

@@ -12,11 +12,11 @@ import (
 // observer collects the failures that need no fault of their own.
 type observer struct {
 	*view
-	found []evidence.Finding
+	found []finding
 }
 
 // observations returns the findings of the hazards effects and broker. findings holds those of the trials.
-func observations(v *view, findings []evidence.Finding) []evidence.Finding {
+func observations(v *view, findings []finding) []finding {
 	o := &observer{view: v}
 	if o.wants(fault.Effects) {
 		for _, i := range v.BySimplicity() {
@@ -35,36 +35,45 @@ func observations(v *view, findings []evidence.Finding) []evidence.Finding {
 	return o.found
 }
 
+// wants reports whether to look for a hazard. A replay looks only for the one that its lab names.
 func (o *observer) wants(h fault.Hazard) bool {
-	return !o.Setup.Choice.Skips(h) && (!o.Setup.Replay || o.Setup.Choice.Insists(h))
+	if o.Setup.Choice.Skips(h) {
+		return false
+	}
+	return !o.Setup.Replay || o.Setup.Choice.Insists(h)
 }
 
 // add adds a finding, unless the same observation has been made before.
-func (o *observer) add(h fault.Hazard, f evidence.Finding, c *cause, detail string) {
-	if slices.ContainsFunc(o.found, func(earlier evidence.Finding) bool { return earlier.Fault == f.Fault }) {
+func (o *observer) add(h fault.Hazard, observed evidence.Finding, d *diagnosis) {
+	if slices.ContainsFunc(o.found, func(earlier finding) bool { return earlier.Fault == observed.Fault }) {
 		return
 	}
-	condition := h.Condition()
-	switch {
-	case o.Setup.Choice.Insists(h):
-		condition = ""
-	case c.word == bookkeeping.word:
-		condition = "the data beside the work may differ"
-	case h == fault.Effects && o.Setup.ComparesState():
-		condition = ""
-	}
+	f := finding{Finding: observed}
 	f.Hazard, f.Outcome = string(h), evidence.Once
-	o.blame(&f, c, detail, condition)
+	o.reportUnder(o.condition(h, d), &f, d)
 	f.Probe = ""
 	o.found = append(o.found, f)
 }
 
+// condition is conditionOf for an observation.
+func (o *observer) condition(h fault.Hazard, d *diagnosis) string {
+	switch {
+	case o.Setup.Choice.Insists(h):
+		return ""
+	case d.is(bookkeeping):
+		return "the data beside the work may differ"
+	case h == fault.Effects && o.Setup.ComparesState():
+		return ""
+	}
+	return h.Condition()
+}
+
 // effects looks at the work outside the probes, for the messages that a trial has left in order.
-func (o *observer) effects(trial int, judged evidence.Finding) {
+func (o *observer) effects(trial int, judged finding) {
 	name := o.Trials[trial].Fault.Name
 	var done []*history.Message
 	for _, m := range o.own[trial] {
-		if !slices.Contains(judged.With(evidence.Once), m.ID) || o.times[m.Number] == 0 {
+		if !slices.Contains(judged.With(evidence.Once), m.ID) || o.absent(m) {
 			continue
 		}
 		done = append(done, m)
@@ -73,57 +82,82 @@ func (o *observer) effects(trial int, judged evidence.Finding) {
 			return evidence.Finding{Fault: observation, ExposedBy: name, Messages: []evidence.Handled{handled}}
 		}
 		for _, write := range m.Work.Missed {
-			o.add(fault.Effects, about(missingWrite+write, evidence.Lost), effectMissed,
-				fmt.Sprintf("never done after the fault %q, although every message of the baseline run got it", name))
+			d := effectMissed.detailed(fmt.Sprintf("never done after the fault %q, although every message of the baseline run got it", name))
+			d.about.Place = write
+			o.add(fault.Effects, about(missingWrite+write, evidence.Lost), d.quotes(name))
 		}
-		if c, post, repeat := o.repeatedPost(m, func(p history.Post) bool { return !p.Probed }); post.Line != "" {
-			o.add(fault.Effects, about("repeated: "+post.Line, evidence.Duplicated), c,
-				fmt.Sprintf("%s after the fault %q", repeat, name))
+		if call := o.repeatedCall(m, func(p history.Post) bool { return !p.Probed }); call != nil {
+			d := call.diagnosis(call.cause, fmt.Sprintf("%s after the fault %q", call.how, name))
+			o.add(fault.Effects, about("repeated: "+call.Line, evidence.Duplicated), d.quotes(name))
 		}
 	}
 	o.differences(trial, done)
 }
 
-// repeatedPost returns a POST or a mail that a server has carried out more often for a message than in the
-// baseline run, and how the request was repeated. It considers only the selected requests.
-func (v *view) repeatedPost(m *history.Message, selected func(history.Post) bool) (c *cause, post history.Post, how string) {
-	for _, p := range m.Work.Posts {
-		usual := 1
-		if len(v.own[0]) > 0 {
-			usual = max(usual, distinctPosts(v.own[0][0], p))
-		}
-		switch times := distinctPosts(m, p); {
-		case times <= usual, !selected(p):
-		case p.Mail:
-			return mailRepeated, p, fmt.Sprintf("was sent %d times", times)
-		case p.Key == 0:
-			return postRepeated, p, fmt.Sprintf("was sent %d times without an idempotency key", times)
-		default:
-			return postRepeated, p, fmt.Sprintf("was sent with %d different idempotency keys", times)
+// differences reports the differences outside the probes that a trial has made. done holds the messages that are
+// once in each probe.
+func (o *observer) differences(trial int, done []*history.Message) {
+	if o.Setup.ComparesState() { // they belong to the finding of the trial
+		return
+	}
+	t := &o.Trials[trial]
+	when := fmt.Sprintf("after the fault %q, ", t.Fault.Name)
+	if trial == 0 {
+		when = "by the end of the test, "
+	}
+	add := func(c *cause, preface string, difference history.Difference, messages ...evidence.Handled) {
+		d := c.detailed(preface + difference.Text).states(difference).offerIgnore(difference)
+		d.about.Place = difference.Place
+		o.add(fault.Effects, evidence.Finding{Fault: differsIn + difference.Place, ExposedBy: t.Fault.Name, Messages: messages}, d)
+	}
+	for _, m := range done {
+		for _, d := range m.Differences {
+			if d.Surplus {
+				add(leftOver, when, d, evidence.Handled{ID: m.ID, Times: 1, Outcome: evidence.Duplicated})
+			} else if m.Work.Missed == nil { // otherwise the missing write has been reported
+				add(partMissing, when, d, evidence.Handled{ID: m.ID, Times: 1, Outcome: evidence.Lost})
+			}
 		}
 	}
-	return nil, history.Post{}, ""
+	for _, m := range o.own[trial] {
+		lack := slices.IndexFunc(m.Differences, func(d history.Difference) bool { return !d.Surplus })
+		if lack >= 0 && o.failedMidway(m) {
+			preface := when + "a failed request has left only a part of its work: "
+			add(partMissing, preface, m.Differences[lack], evidence.Handled{ID: m.ID, Outcome: evidence.Lost})
+		}
+	}
+	for _, d := range t.Totals {
+		if !d.Tied {
+			add(whyOff(t, d), when, d)
+		}
+	}
 }
 
-// distinctPosts counts the requests like p that a server cannot recognize as repetitions.
-func distinctPosts(m *history.Message, p history.Post) (count int) {
-	for i, o := range m.Work.Posts {
-		if o.Server == p.Server && o.Line == p.Line && (o.Key == 0 || !slices.Contains(m.Work.Posts[:i], o)) {
-			count++
-		}
+// failedMidway reports whether a request has failed for its sender after some of its work. A life cycle may end halfway.
+func (v *view) failedMidway(m *history.Message) bool { return m.Begun && !m.Halfway && v.void(m) }
+
+// bookkeeping reports the harmless-looking differences of an experiment whose work is all there.
+func (o *observer) bookkeeping(t *history.Trial, judged finding) {
+	if judged.Fails() {
+		return
 	}
-	return count
+	name := t.Fault.Name
+	for _, difference := range o.experiment.Bookkeeping {
+		d := bookkeeping.detailed(fmt.Sprintf("after the fault %q, all the work is there, but %s", name, difference.Text))
+		d.quotes(name).states(difference).offerIgnore(difference)
+		o.add(fault.Effects, evidence.Finding{Fault: "also changed: " + difference.Place, ExposedBy: name}, d)
+	}
 }
 
 // transients looks for the messages that a restart of the broker would remove.
 func (o *observer) transients() {
-	if source := o.Profile.Source; o.Profile.Subscription.Transient {
-		o.add(fault.Broker, evidence.Finding{Fault: "a queue that is not durable"}, transientQueue, source.Name)
+	if o.Profile.Subscription.Transient {
+		o.add(fault.Broker, evidence.Finding{Fault: "a queue that is not durable"}, transientQueue.quoting(o.Profile.Source.Name))
 	}
 	for _, m := range o.own[0] {
 		for _, p := range m.Published {
 			if to := p.Names[0]; p.Transient {
-				o.add(fault.Broker, evidence.Finding{Fault: "transient events to " + to}, transientEvent, to)
+				o.add(fault.Broker, evidence.Finding{Fault: "transient events to " + to}, transientEvent.forEvent(to))
 			}
 		}
 	}

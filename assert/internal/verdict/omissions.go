@@ -61,9 +61,17 @@ func with(names []string, name string) []string {
 // The beginnings of the names of the observations about work outside the probes.
 const differsIn, missingWrite = "differs: ", "missing: "
 
+// differingPlace returns the place of an observation about work outside the probes, or "".
 func differingPlace(f *evidence.Finding) string {
+	if f.About != nil {
+		return f.About.Place
+	}
+	if f.Hazard != string(fault.Effects) {
+		return ""
+	}
+	// In the parts of a split test that an earlier release has written, only the name has the place.
 	for _, prefix := range []string{differsIn, missingWrite} {
-		if place, found := strings.CutPrefix(f.Fault, prefix); found && f.Hazard == string(fault.Effects) {
+		if place, found := strings.CutPrefix(f.Fault, prefix); found {
 			return place
 		}
 	}
@@ -80,22 +88,4 @@ func wouldCount(h *history.History, f *evidence.Finding) bool {
 		return true
 	}
 	return h.Setup.Choice.Counts(&fault.Kind{Hazard: fault.Hazard(f.Hazard)}, &h.Profile)
-}
-
-// hiddenByTLS returns a finding for each fault that needs to read the requests to a database.
-func hiddenByTLS(h *history.History) (findings []evidence.Finding) {
-	c := &h.Setup.Choice
-	for _, server := range h.State.Encrypted {
-		add := func(name string, hazard fault.Hazard) {
-			if !c.Skips(hazard) && c.Selects(name) {
-				why := "the connection to " + server + " uses TLS; turn that off for the test"
-				findings = append(findings, evidence.Finding{Fault: name, Hazard: string(hazard), Outcome: evidence.NotTried, Reason: why})
-			}
-		}
-		add("deadlocks", fault.Errors)
-		if c.Insists(fault.Poison) && !h.Profile.Source.Requests {
-			add("a message that always fails", fault.Poison)
-		}
-	}
-	return findings
 }

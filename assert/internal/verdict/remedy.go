@@ -11,6 +11,25 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 )
 
+// remedyKind says what the usual advice of a cause asks for, and so how it can be fitted to a program.
+type remedyKind int
+
+const (
+	asItIs     remedyKind = iota // the usual advice fits every program
+	closeGap                     // between two steps of the work
+	changeOnce                   // for a total or another change beside the work
+	checkDuplicates
+	lockOut // another instance
+	replaceAtOnce
+	surviveLeftovers // of a crash
+	keepQueue
+	extendLease
+	publishAgain // on a redelivery, or else from an outbox
+	useOutbox
+)
+
+func (k remedyKind) proposesOutbox() bool { return k == publishAgain || k == useOutbox }
+
 // remedy finds the advice that fits the steps and the stores of a failure. A transaction, for example, is of no use
 // for an HTTP call.
 type remedy struct {
@@ -30,30 +49,46 @@ func remedyFor(h *history.History, trial int, f *evidence.Finding) remedy {
 	return r
 }
 
-// fit returns the advice for a finding, which has the usual advice of its cause.
-func (r remedy) fit(cause, usual string) string {
-	switch {
-	case cause == skipped.word && usual == "", usual == partMissing.advice, usual == totalMissed.advice:
+// fit returns the text of an advice for this failure.
+func (r remedy) fit(a advice) string {
+	switch a.remedy {
+	case closeGap:
 		return r.againstGap()
-	case usual == totalRepeated.advice, usual == leftOver.advice:
+	case changeOnce:
 		if r.trial.SideBySide() {
 			return r.againstRace()
 		}
-		return cmp.Or(r.againstRepetition(), usual)
-	case usual == redone.advice, usual == keyOfRequest:
-		return cmp.Or(r.againstRepetition(), usual)
-	case usual == raced.advice:
+		return cmp.Or(r.againstRepetition(), a.usual)
+	case checkDuplicates:
+		return cmp.Or(r.againstRepetition(), a.usual)
+	case lockOut:
 		return r.againstRace()
-	case usual == erased.advice, usual == crashLoop.advice && r.emptied():
+	case replaceAtOnce:
 		return r.againstErasure()
-	case usual == queueDeleted.advice:
+	case surviveLeftovers:
+		if r.emptied() {
+			return r.againstErasure()
+		}
+	case keepQueue:
 		return r.againstDeletion()
-	case usual == overran.advice && r.lease() != "":
-		return usual + " (the lease is now " + r.lease() + ")"
-	case usual == eventLost.advice && r.harmed != nil && r.harmed.Deliveries == 1 && r.trial.Timeline.Followed:
-		return outbox
+	case extendLease:
+		if lease := r.lease(); lease != "" {
+			return a.usual + " (the lease is now " + lease + ")"
+		}
+	case publishAgain:
+		if r.neverCameAgain() {
+			return outbox
+		}
 	}
-	return usual
+	return a.usual
+}
+
+// neverCameAgain reports whether the harmed message is known to have had no redelivery that could repair it.
+func (r remedy) neverCameAgain() bool {
+	if r.harmed == nil {
+		return false
+	}
+	return r.trial.Timeline.Followed && r.harmed.Deliveries == 1
 }
 
 // againstDeletion is for a queue that has gone with its program.
@@ -124,7 +159,8 @@ func elsewhere(first steps.Step, others []steps.Step) int {
 // together says how some steps can take effect as a whole, or returns "" if they cannot.
 func together(first steps.Step, others []steps.Step) string {
 	switch store := first.Store(); {
-	case elsewhere(first, others) >= 0:
+	case elsewhere(first, others) >= 0: // no transaction spans two databases
+		return ""
 	case store == steps.SQL && first.Last().Commits():
 		return "make these writes in one transaction, with a single commit at its end"
 	case store == steps.SQL:

@@ -171,7 +171,7 @@ func TestAQueueThatTheBrokerNamesNeedsAName(t *testing.T) {
 	r := remedy{profile: new(history.Profile), trial: new(history.Trial)}
 	for queue, want := range map[string]bool{"parcels": false, message.Alias(message.Route{Exchange: "parcels"}): true} {
 		r.profile.Source.Name = queue
-		if advice := r.fit(queueDeleted.word, queueDeleted.advice); strings.Contains(advice, "a fixed name") != want {
+		if advice := r.fit(advice{usual: queueDeleted.advice, remedy: queueDeleted.remedy}); strings.Contains(advice, "a fixed name") != want {
 			t.Errorf("%s: %s", queue, advice)
 		}
 	}

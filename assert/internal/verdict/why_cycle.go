@@ -35,20 +35,19 @@ var (
 )
 
 // whyDisordered returns how the order of its messages has changed the end of a life cycle, or nil.
-func (v *view) whyDisordered(m *history.Message) (c *cause, detail string) {
-	t := &v.Trials[m.Trial]
+func (v *view) whyDisordered(m *history.Message) *diagnosis {
 	shown := func(look history.Look) bool { return look.Probe == v.probe && look.Changed[m.Number] > 0 }
-	switch kind := t.FaultKind(); {
-	case m.Ending.Discarded(), m.Optional:
-	case kind == fault.Collide:
-		return collided, ""
+	switch {
+	case m.Ending.Discarded(), m.Optional: // that explains the result better than any order
+		return nil
+	case v.trialOf(m).FaultKind() == fault.Collide:
+		return collided.plain()
 	case slices.IsSorted(m.Sequence):
+		return nil
 	case slices.ContainsFunc(v.Looks, shown):
-		return undone, strconv.Itoa(m.Sequence[len(m.Sequence)-1])
-	default:
-		return outOfOrder, strings.ReplaceAll(strings.Trim(fmt.Sprint(m.Sequence), "[]"), " ", ", ")
+		return undone.detailed(strconv.Itoa(m.Sequence[len(m.Sequence)-1]))
 	}
-	return nil, ""
+	return outOfOrder.detailed(strings.ReplaceAll(strings.Trim(fmt.Sprint(m.Sequence), "[]"), " ", ", "))
 }
 
 // deletedMarker returns the table of a life cycle's first row, if the handler of a later message deletes that row.
@@ -58,7 +57,8 @@ func deletedMarker(one moment.Line) (table string) {
 		switch inserted, inserts := strings.CutPrefix(m.Operation, "INSERT INTO "); {
 		case m.Arrives():
 			arrivals++
-		case m.Numbers == nil, m.Relayed:
+		case m.Numbers == nil, m.Relayed: // not the handler's own row
+			continue
 		case inserts:
 			table = cmp.Or(table, inserted)
 		case m.Operation == "DELETE FROM "+table && arrivals > 1:

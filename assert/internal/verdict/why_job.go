@@ -1,7 +1,6 @@
 package verdict
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
@@ -28,46 +27,63 @@ func terse(d time.Duration) string {
 }
 
 // whyJobLost returns why a job lacks its work.
-func (v *view) whyJobLost(m *history.Message) (c *cause, detail string) {
-	t, w := &v.Trials[m.Trial], m.Work
-	during := occasion(t)
-	if m.Place.Name != "" {
-		return parked, m.Place.Name + during
+func (v *view) whyJobLost(m *history.Message) *diagnosis {
+	t := v.trialOf(m)
+	if isMoved(m) {
+		return parked.during(t, m.Place.Name)
 	}
-	if c, detail = v.whyConcluded(t, m); c != nil {
-		return c, detail
+	if d := v.whyConcluded(t, m); d != nil {
+		return d
 	}
 	waited := Waited(v.Profile.Clock)
-	unfinished := "fetched, and never finished" + during + "; mqlab waited for " + waited
-	switch {
-	case !v.outlasted():
-		return leased, "not done within " + waited
-	case m.Deliveries == 0:
-		return neverReturned, "no worker has read it, although later jobs have arrived; mqlab waited for " + waited
-	case w.Erred && t.FaultKind().Hazard == fault.Errors && !w.Orphaned, v.crashedTwice(t) && !v.inTheQueue(t):
-		return givenUp, unfinished
+	if !v.outlasted() {
+		return leased.detailed("not done within " + waited)
 	}
-	return neverReturned, unfinished
+	if m.Deliveries == 0 {
+		return neverReturned.detailed("no worker has read it, although later jobs have arrived; mqlab waited for " + waited)
+	}
+	c := neverReturned
+	if v.mayBeGivenUp(t, m) {
+		c = givenUp
+	}
+	d := c.during(t, "fetched, and never finished")
+	d.detail += "; mqlab waited for " + waited
+	return d
+}
+
+// mayBeGivenUp reports whether the queue had a reason to take a job for failed.
+func (v *view) mayBeGivenUp(t *history.Trial, m *history.Message) bool {
+	if v.crashedTwice(t) && !v.inTheQueue(t) {
+		return true
+	}
+	return t.FaultKind().Hazard == fault.Errors && m.Work.Erred && !m.Work.Orphaned
 }
 
 // whyConcluded is whyJobLost for a job that the worker has ended like a finished job. For any other job
 // the result is nil.
-func (v *view) whyConcluded(t *history.Trial, m *history.Message) (c *cause, detail string) {
+func (v *view) whyConcluded(t *history.Trial, m *history.Message) *diagnosis {
 	w, kind := m.Work, t.FaultKind()
-	switch acked := v.seesAck() && !w.Crowded; {
-	case !w.Concluded, !acked && !v.outlasted():
+	acked := v.seesAck() && !w.Crowded
+	mayComeBack := !acked && !v.outlasted()
+	switch {
+	case !w.Concluded, mayComeBack:
+		return nil
 	case m.Redelivered:
 		return v.whyRedeliveryFailed(m)
 	case w.Erred && kind == fault.KillWorker:
-		return workerLost, ""
-	case w.Erred && (acked || !w.Orphaned):
-		return errorSwallowed, kind.Error
-	case acked && !w.Orphaned:
-		return v.whyUndone(m), ""
-	case acked && kind.Hazard == fault.Crash:
-		return ackedEarly, ""
+		return workerLost.plain()
+	case w.Orphaned && !acked: // the worker may have died before it was through
+		return nil
+	case w.Erred:
+		return errorSwallowed.detailed(kind.Error)
+	case !acked:
+		return nil
+	case !w.Orphaned:
+		return v.whyUndone(m).plain()
+	case kind.Hazard == fault.Crash:
+		return ackedEarly.plain()
 	}
-	return nil, ""
+	return nil
 }
 
 // crashedTwice reports whether a fault has killed the worker of a job twice. A queue may give up on such
@@ -87,40 +103,24 @@ func (v *view) seesAck() bool {
 }
 
 // whyWorkerStalled returns why a worker has left a job in its queue.
-func (v *view) whyWorkerStalled(s *history.Stall) (c *cause, detail string) {
-	switch waited := s.Waited.Round(time.Second).String(); {
+func (v *view) whyWorkerStalled(s *history.Stall) *diagnosis {
+	switch {
 	case s.CrashLoop != "":
-		return crashLoop, s.CrashLoop
-	case s.Restarted || s.Unsubscribed:
-		return neverReady.with("the restarted worker has not talked to its queue within %s", ""), waited
+		return crashLoop.quoting(s.CrashLoop)
+	case s.Restarted, s.Unsubscribed:
+		return neverReady.saying("the restarted worker has not talked to its queue within %s").detailed(waitedFor(s))
 	case !v.outlasted():
-		return leased, "not fetched within " + Waited(v.Profile.Clock)
+		return leased.detailed("not fetched within " + Waited(v.Profile.Clock))
 	case s.Silent != "":
-		return disconnected, s.Silent
+		return disconnected.quoting(s.Silent)
 	}
-	return unfetched, Waited(v.Profile.Clock)
-}
-
-// slowCondition returns the condition that a slow handler has shown.
-func slowCondition(t *history.Trial, c *cause, p *history.Profile) string {
-	switch silence := p.Subscription.Silence; {
-	case t.Held == 0 && c == raced:
-		return fault.Slow.Condition() + " or the start of another instance"
-	case t.Held > 0 && p.Subscription.NoTimeout && silence > 0:
-		return "a handler blocks the client's heartbeats for less than " + terse(silence)
-	case t.Held == 0, p.Subscription.NoTimeout:
-		return fault.Slow.Condition()
-	case silence > 0 && silence < t.Held:
-		return fmt.Sprintf("a handler takes less than %s, or %s if it blocks the client's heartbeats", terse(t.Held), terse(silence))
-	case !p.Source.Jobs:
-		return "a handler takes less than " + terse(t.Held)
-	}
-	return "a job takes less than " + terse(t.Held)
+	return unfetched.detailed(Waited(v.Profile.Clock))
 }
 
 // unseenLease returns why a duplicate may still come after the test, or "".
 func (v *view) unseenLease() string {
-	if !v.Profile.Source.Jobs || v.outlasted() || v.Profile.Jobs.Lease > 0 {
+	leaseKnown := v.outlasted() || v.Profile.Jobs.Lease > 0
+	if !v.Profile.Source.Jobs || leaseKnown {
 		return ""
 	}
 	return "no job has come back within " + Waited(v.Profile.Clock) + ", so a lease may still bring a finished job back"

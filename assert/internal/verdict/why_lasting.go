@@ -3,7 +3,6 @@ package verdict
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
 	"time"
 
@@ -53,85 +52,89 @@ var (
 		"retry or exit when a connection fails at the start")
 	dismissed = hangs.with("the program has finished no message since the broker refused a commit",
 		"catch the error of a commit and poll again, or exit")
+	eventGivenUp   = eventLost.with("its event was never published to %s", "keep retrying an event until the broker has confirmed it")
 	failureEnds    = crashLoop.with("a message that always fails ends the program at every start: %s", setAside)
 	failureCircles = circles.with("a message that always fails was tried %s", setAside)
 	failureBlocks  = hangs.with("a message that always fails was neither acknowledged nor rejected for %s", setAside)
 )
 
-// whyTroubled returns the cause of a stall that the trouble of trial i explains, or nil.
-func (v *view) whyTroubled(i int) (c *cause, detail string) {
+// whyTroubled returns the diagnosis of a stall that the trouble of trial i explains, or nil.
+func (v *view) whyTroubled(i int) *diagnosis {
 	t := &v.Trials[i]
 	s, kind := t.Stall, t.FaultKind()
 	switch call, _ := t.Next(); {
-	case s.LastLook:
+	case s.LastLook: // the trouble was over by then
+		return nil
 	case s.Unanswered:
-		return noTimeout, call.Label() + " after " + terse(s.Waited)
+		return noTimeout.detailed(call.Label() + " after " + terse(s.Waited)).quotes(call.Label())
 	case s.Refuses:
-		return staysBroken, cmp.Or(kind.Error, "the fault")
+		return staysBroken.detailed(cmp.Or(kind.Error, "the fault"))
 	case s.UntilRestart:
-		return loopEnded, cmp.Or(kind.Error, "the fault")
+		return loopEnded.detailed(cmp.Or(kind.Error, "the fault"))
 	case kind.Trouble == fault.Rejection && t.Refusals > 0:
 		return whyFailureStays(t, v.malformed(i))
-	case s.CrashLoop == "" && t.Struck():
-		return whyNotConsuming(t), ""
+	case s.CrashLoop != "", !t.Struck():
+		return nil
 	}
-	return nil, ""
+	return whyNotConsuming(t)
 }
 
-// whyNotConsuming returns the cause for a running program that takes no messages since its trouble, or nil.
-func whyNotConsuming(t *history.Trial) *cause {
+// whyNotConsuming returns the diagnosis of a running program that takes no messages since its trouble, or nil.
+func whyNotConsuming(t *history.Trial) *diagnosis {
 	switch s, kind := t.Stall, t.FaultKind(); {
 	case t.StartedInOutage && s.Unsubscribed:
-		return failedStart
-	case s.Restarted:
-	case kind == fault.BrokerShutdown && s.Unsubscribed:
-		return closedByBroker
-	case kind == fault.Cancel && s.Unsubscribed:
-		return cancelled
+		return failedStart.plain()
+	case s.Restarted: // the running instance has not met the trouble
+		return nil
 	case kind == fault.RefuseCommit && s.Circling == nil:
-		return dismissed
+		return dismissed.plain()
+	case !s.Unsubscribed:
+		return nil
+	case kind == fault.BrokerShutdown:
+		return closedByBroker.plain()
+	case kind == fault.Cancel:
+		return cancelled.plain()
 	}
 	return nil
 }
 
-func whyFailureStays(t *history.Trial, bad *history.Message) (c *cause, detail string) {
+func whyFailureStays(t *history.Trial, bad *history.Message) *diagnosis {
 	s, blocking := t.Stall, ""
-	if slices.ContainsFunc(s.Owed, func(number string) bool { return bad == nil || number != bad.Number }) {
+	if owesOthers(s, bad) {
 		blocking = ", while other messages waited behind it"
 	}
+	blockedForLong := blocking != "" && t.Outage >= t.FaultKind().Lasts
 	switch waited := terse(max(s.Waited, t.Outage, time.Second).Round(time.Second)); {
 	case s.CrashLoop != "":
-		return failureEnds, s.CrashLoop
+		return failureEnds.quoting(s.CrashLoop)
 	case t.Refusals == 1 && s.Owed != nil:
-		return failureBlocks, waited + blocking
-	case t.Refusals >= history.ManyAttempts, blocking != "" && t.Outage >= t.FaultKind().Lasts:
-		return failureCircles, fmt.Sprintf("%d times in %s%s", t.Refusals, waited, blocking)
+		return failureBlocks.detailed(waited + blocking)
+	case t.Refusals >= history.ManyAttempts, blockedForLong:
+		return failureCircles.detailed(fmt.Sprintf("%d times in %s%s", t.Refusals, waited, blocking))
 	default:
-		return waiting.with("a message that always fails was still being retried after %s", ""), waited
+		return waiting.saying("a message that always fails was still being retried after %s").detailed(waited)
 	}
 }
 
-// whyDropped returns the cause of a loss that the trial's trouble or backlog explains, or nil.
-func (v *view) whyDropped(t *history.Trial, m *history.Message) (c *cause, detail string) {
-	switch kind := t.FaultKind(); {
-	case m.Work.StoredFirst:
-	case kind == fault.LongOutage && m.Work.Erred && t.Refusals > 0:
-		return gaveUp, terse(t.Outage.Round(time.Second))
-	case kind == fault.ExtendedOutage && m.Work.Erred && t.Refusals > 0:
-		return gaveUp, retriedFor(t)
-	case kind == fault.AlwaysFail:
-		return lostWithPoison, "acknowledged without its work,"
-	case kind == fault.Backlog && m.Work.Survived && !m.Redelivered:
-		return overflowed, strconv.Itoa(t.Fault.Meanwhile)
+// whyDropped returns the diagnosis of a loss that the trial's trouble or backlog explains, or nil.
+func whyDropped(t *history.Trial, m *history.Message) *diagnosis {
+	if m.Work.StoredFirst {
+		return nil
 	}
-	return nil, ""
+	refused := m.Work.Erred && t.Refusals > 0
+	neverInterrupted := m.Work.Survived && !m.Redelivered
+	switch kind := t.FaultKind(); {
+	case kind == fault.LongOutage && refused:
+		return gaveUp.detailed(terse(t.Outage.Round(time.Second)))
+	case kind == fault.ExtendedOutage && refused:
+		return gaveUp.detailed(retriedFor(t))
+	case kind == fault.AlwaysFail:
+		return lostWithPoison.detailed("acknowledged without its work,")
+	case kind == fault.Backlog && neverInterrupted:
+		return overflowed.detailed(strconv.Itoa(t.Fault.Meanwhile))
+	}
+	return nil
 }
 
 // retriedFor returns the time for which the program has kept trying in an extended outage.
 func retriedFor(t *history.Trial) string { return terse(max(time.Second, t.Retried)) }
-
-// eventGivenUp is the cause of an event that an extended outage has lost.
-func eventGivenUp(t *history.Trial, to string) (c *cause, detail string) {
-	return eventLost.with("its event was never published to %s", "keep retrying an event until the broker has confirmed it"),
-		to + " after an outage of " + retriedFor(t)
-}

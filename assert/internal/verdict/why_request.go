@@ -3,6 +3,7 @@ package verdict
 import (
 	"slices"
 
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -12,23 +13,37 @@ import (
 
 // void reports whether a message has failed for its sender, and is rightly missing.
 func (v *view) void(m *history.Message) bool {
-	if m.Halfway || m.Sequence != nil {
-		return m.Halfway
+	switch {
+	case m.Halfway:
+		return true
+	case m.Sequence != nil, !m.Optional:
+		return false
+	case !isRequest(m):
+		return v.absent(m)
 	}
-	if m.Call.Attempts == 0 {
-		return m.Optional && v.times[m.Number] == 0
-	}
-	rows, events := v.traces(m)
-	return m.Optional && !rows && !events
+	return !v.hasRow(m) && !v.hasEvent(m)
 }
 
-// traces reports whether any probe has a row of a message, and whether the message has an event.
-func (v *view) traces(m *history.Message) (rows, events bool) {
-	for i, times := range v.all {
-		shown, listsEvents := times[m.Number] > 0, v.Setup.Probes[i].Events
-		rows, events = rows || shown && !listsEvents, events || shown && listsEvents
+// hasRow reports whether any probe has a row of a message, or the stores have a part of its work.
+func (v *view) hasRow(m *history.Message) bool {
+	if m.Begun && v.Setup.ComparesState() {
+		return true
 	}
-	return rows || m.Begun && v.Setup.ComparesState(), events || v.Profile.Events.Any(m)
+	return slices.ContainsFunc(v.probesShowing(m), func(p history.Probe) bool { return !p.Events })
+}
+
+// hasEvent reports whether the proxy or a probe has seen an event of a message.
+func (v *view) hasEvent(m *history.Message) bool {
+	return v.Profile.Events.Any(m) || slices.ContainsFunc(v.probesShowing(m), func(p history.Probe) bool { return p.Events })
+}
+
+func (v *view) probesShowing(m *history.Message) (probes []history.Probe) {
+	for i, times := range v.all {
+		if times[m.Number] > 0 {
+			probes = append(probes, v.Setup.Probes[i])
+		}
+	}
+	return probes
 }
 
 // due returns the messages of a trial that need their events.
@@ -42,82 +57,101 @@ func (v *view) due(trial int) []*history.Message {
 // mayBeGhost returns a destination that may have got an event about a void request, or "". Such an
 // event mentions no message, and so looks like the repeated event of another request.
 func (v *view) mayBeGhost(m *history.Message) string {
-	if m.Call.Attempts == 0 {
+	if !isRequest(m) || !v.void(m) {
 		return ""
 	}
-	_, surplus := v.Profile.Unmarked.Compare(v.Trials[m.Trial].Unmarked, len(v.due(m.Trial)))
+	_, surplus := v.Profile.Unmarked.Compare(v.trialOf(m).Unmarked, len(v.due(m.Trial)))
 	return surplus
 }
 
 // whyRowless returns why a request lacks its row.
-func (v *view) whyRowless(m *history.Message) (c *cause, detail string) {
-	t, source := &v.Trials[m.Trial], v.Profile.Source
-	rows, events := v.traces(m)
-	missing, _ := v.checkEvents(m)
+func (v *view) whyRowless(m *history.Message) *diagnosis {
+	t, consumes := v.trialOf(m), !v.Profile.Source.OnlyRequests
+	if missing, _ := v.checkEvents(m); missing != "" {
+		if consumes { // the row may be the work of the event's consumer
+			return v.whyEventless(m, v.firstMissing(m, missing))
+		}
+		if t.FaultKind() == fault.ExtendedOutage { // the row may only say that the event is unsent
+			return v.whyEventless(m, missing)
+		}
+	}
+	notStored := m.Optional || !v.hasRow(m)
 	switch {
-	case !source.OnlyRequests && missing != "": // the row may be the work of the event's consumer
-		return v.whyEventless(m, v.firstMissing(m, missing))
-	case t.FaultKind() == fault.ExtendedOutage && missing != "": // the row may only say that the event is unsent
-		return v.whyEventless(m, missing)
-	case !source.OnlyRequests && !rows:
+	case consumes && !v.hasRow(m):
 		return v.whyLost(m)
-	case events && (m.Optional || !rows) && v.usesHalves():
-		return halfGhost, occasion(t)
-	case events && (m.Optional || !rows):
-		return ghost, occasion(t)
+	case notStored && v.hasEvent(m):
+		return v.whyGhost().during(t, "")
 	case m.Optional:
-		return halfDone, occasion(t)
+		return halfDone.during(t, "")
 	}
 	return v.whyAcked(t, m)
 }
 
+func (v *view) whyGhost() *cause {
+	if v.usesHalves() {
+		return halfGhost
+	}
+	return ghost
+}
+
 // whyEventless returns why a request lacks its event to a destination. An empty destination
 // stands for the event probe.
-func (v *view) whyEventless(m *history.Message, to string) (c *cause, detail string) {
-	t := &v.Trials[m.Trial]
+func (v *view) whyEventless(m *history.Message, to string) *diagnosis {
+	t := v.trialOf(m)
 	if s := t.Stall; s != nil && s.WaitsIn != "" {
-		return waiting, s.WaitsIn
+		return waiting.detailed(s.WaitsIn)
 	}
 	if t.FaultKind() == fault.ExtendedOutage && to != "" {
-		return eventGivenUp(t, to)
+		return eventGivenUp.detailed(to + " after an outage of " + retriedFor(t)).concerns(to)
 	}
-	for _, p := range slices.Backward(m.Unsent) {
-		switch failure := "publish to " + p.To + ", " + p.Why; {
-		case !slices.Contains(p.Names[:], to):
+	for _, p := range failedPublishes(m, to) {
+		switch {
 		case p.Half:
-			return halfUncommitted, p.To
+			return halfUncommitted.forEvent(p.To)
 		case p.Unconfirmed:
-			return requestUnconfirmed, failure
+			return requestUnconfirmed.afterFailure(p)
 		case t.FaultKind() == fault.OutageKill && m.Call.Answered:
-			return eventForgotten, p.To
+			return eventForgotten.forEvent(p.To)
 		case p.Late:
-			return eventNotRepeated, failure
+			return eventNotRepeated.afterFailure(p)
 		case m.Call.Answered && m.Call.Attempts == 1:
-			return requestEventFailed, failure
+			return requestEventFailed.afterFailure(p)
 		}
 	}
-	return v.whyNeverPublished(t, m, to)
+	return v.whyNeverPublished(t, m, to).concerns(to)
 }
 
 // whyNeverPublished is whyEventless if no failed publish explains the loss.
-func (v *view) whyNeverPublished(t *history.Trial, m *history.Message, to string) (c *cause, detail string) {
+func (v *view) whyNeverPublished(t *history.Trial, m *history.Message, to string) *diagnosis {
 	lack := "its event was never published to " + to
 	if to == "" {
 		lack = eventUnlisted.reason
 	}
 	switch {
 	case to != "" && v.usesHalves():
-		return halfUncommitted, to
-	case overtakenPublish(t, to) != "":
-		return requestEventInFlight, overtakenPublish(t, to)
+		return halfUncommitted.detailed(to)
+	case overtookPublish(t, to):
+		return requestEventInFlight.afterOvertaking(t, to)
 	case !m.Call.Answered:
-		return storedWithoutEvent, lack + occasion(t)
+		return v.endingWithEvent(storedWithoutEvent.during(t, lack), m, lastDestination(t, to))
 	case m.Call.Attempts > 1:
-		return repeatedWithoutEvent, lack
+		return v.endingWithEvent(repeatedWithoutEvent.detailed(lack), m, to)
 	case m.Work.Erred:
-		return answeredAfterError, t.FaultKind().Error + "; " + lack
+		return v.endingWithEvent(answeredAfterError.detailed(t.FaultKind().Error+"; "+lack), m, to)
 	}
-	return answeredWithoutEvent, lack + occasion(t)
+	return v.endingWithEvent(answeredWithoutEvent.during(t, lack), m, lastDestination(t, to))
+}
+
+// lastDestination returns the destination with which a reason ends that names an event and then the occasion, or "".
+func lastDestination(t *history.Trial, to string) string {
+	switch next, _ := t.Next(); {
+	case occasionOf(t).text == "":
+		return to
+	case occasionOf(t).gap == "", next.Verb != moment.Publish, next.Text != "":
+		return ""
+	default:
+		return next.Target
+	}
 }
 
 // usesHalves reports whether the events of the baseline run are half messages.
@@ -127,39 +161,45 @@ func (v *view) usesHalves() bool {
 	})
 }
 
-const keyOfRequest = "store the request's key under a unique key in the same transaction as the work"
-
-// worded returns a cause in the words of a service, if the program only answers requests.
-func (v *view) worded(c *cause) *cause {
+// worded puts a diagnosis into the words of a service, if the program only answers requests.
+func (v *view) worded(d *diagnosis) *diagnosis {
 	if v.Profile.Source.OnlyRequests {
-		return forRequests(c)
+		d.cause = forRequests(d.cause)
 	}
-	return c
+	return d
 }
 
 func forRequests(c *cause) *cause {
-	const (
-		skip   = "%s was its last write before the fault, and the repeated request was answered without the work"
-		answer = "answer only after the work is committed"
-	)
-	words, ok := map[*cause][2]string{
-		skipped:        {"the repeated request was answered without the work", ""},
-		skippedAfter:   {skip, ""},
-		skippedStep:    {"the repeated request was answered without the step %s", ""},
-		abandoned:      {"stored and answered, but never finished after a fault %s", abandoned.advice},
-		notShown:       {"answered after a write for it, but missing from the probe", ""},
-		ackedUndone:    {"answered, but missing from the probe", ""},
-		ackedEarly:     {"answered before its work was stored", answer},
-		ackedAtStop:    {"answered after %s although its work was not done", answer},
-		childStopped:   {"%s reached the child processes too, and unfinished work was answered", childStopped.advice},
-		workerLost:     {"answered although its worker process had died", answer},
-		errorSwallowed: {"answered as a success although %s", "after an error, roll back what marks the request as done, and report the failure"},
-		redone:         {redone.reason, keyOfRequest},
-		hangs:          {"the program runs but has answered no request for %s (--timeout)", ""},
-		neverReady:     {"the restarted program has not listened within %s", ""},
-	}[c]
-	if !ok {
-		return c
+	const answerLater = "answer only after the work is committed"
+	switch c {
+	case skipped:
+		return c.saying("the repeated request was answered without the work")
+	case skippedAfter:
+		return c.saying("%s was its last write before the fault, and the repeated request was answered without the work")
+	case skippedStep:
+		return c.saying("the repeated request was answered without the step %s")
+	case abandoned:
+		return c.saying("stored and answered, but never finished after a fault %s")
+	case notShown:
+		return c.saying("answered after a write for it, but missing from the probe").orUnprobed("answered after a write for it, but not done")
+	case ackedUndone:
+		return c.saying("answered, but missing from the probe").orUnprobed("answered, but not done")
+	case ackedEarly:
+		return c.with("answered before its work was stored", answerLater)
+	case ackedAtStop:
+		return c.with("answered after %s although its work was not done", answerLater)
+	case childStopped:
+		return c.saying("%s reached the child processes too, and unfinished work was answered")
+	case workerLost:
+		return c.with("answered although its worker process had died", answerLater)
+	case errorSwallowed:
+		return c.with("answered as a success although %s", "after an error, roll back what marks the request as done, and report the failure")
+	case redone:
+		return c.with(c.reason, "store the request's key under a unique key in the same transaction as the work").fitted(checkDuplicates)
+	case hangs:
+		return c.saying("the program runs but has answered no request for %s (--timeout)")
+	case neverReady:
+		return c.saying("the restarted program has not listened within %s")
 	}
-	return c.with(words[0], words[1])
+	return c
 }

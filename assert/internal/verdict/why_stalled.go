@@ -12,83 +12,97 @@ import (
 
 // whyStalled returns why the program has not come to rest in trial i, and the numbers of the
 // affected messages.
-func (v *view) whyStalled(i int) (c *cause, detail string, unfinished []string) {
+func (v *view) whyStalled(i int) (_ *diagnosis, unfinished []string) {
 	s := v.Trials[i].Stall
-	if c, detail = v.whyTroubled(i); c != nil {
-		return c, detail, s.Owed
+	if d := v.whyTroubled(i); d != nil {
+		return d, s.Owed
 	}
-	switch waited, bad := s.Waited.Round(time.Second).String(), v.malformed(i); {
-	case bad != nil && bad.Deliveries > 0 && v.Trials[i].FaultKind().Truncates:
-		c, detail = whyPoisoned(s, bad, waited)
-		return c, detail, append([]string{bad.Number}, s.Owed...)
-	case v.Profile.Source.Jobs:
-		c, detail = v.whyWorkerStalled(s)
-		return c, detail, s.Owed
+	if bad := v.truncated(i); bad != nil && bad.Deliveries > 0 {
+		return whyPoisoned(s, bad), append([]string{bad.Number}, s.Owed...)
 	}
-	return v.whyConsumerStalled(i)
+	if v.Profile.Source.Jobs {
+		return v.whyWorkerStalled(s), s.Owed
+	}
+	d := v.whyConsumerStalled(i)
+	if d.is(circles) {
+		return d, s.Circling
+	}
+	return d, s.Owed
 }
 
+// truncated returns the message that the fault of a trial has truncated, or nil.
+func (v *view) truncated(trial int) *history.Message {
+	if !v.Trials[trial].FaultKind().Truncates {
+		return nil
+	}
+	return v.malformed(trial)
+}
+
+func waitedFor(s *history.Stall) string { return s.Waited.Round(time.Second).String() }
+
 // whyConsumerStalled is whyStalled for a trial without a job queue and without a malformed message.
-func (v *view) whyConsumerStalled(i int) (c *cause, detail string, unfinished []string) {
+func (v *view) whyConsumerStalled(i int) *diagnosis {
 	s := v.Trials[i].Stall
-	switch waited := s.Waited.Round(time.Second).String(); {
+	owes := len(s.Owed) > 0
+	switch waited := waitedFor(s); {
 	case s.CrashLoop != "":
-		return crashLoop, s.CrashLoop, s.Owed
-	case s.Silent != "" && (len(s.Owed) > 0 || s.Failure != ""):
-		return disconnected, s.Silent, s.Owed
+		return crashLoop.quoting(s.CrashLoop)
+	case s.Silent != "" && (owes || s.Failure != ""):
+		return disconnected.quoting(s.Silent)
 	case s.Failure != "":
-		return refusing, waited + ", the last with " + s.Failure, s.Owed
+		return refusing.detailed(waited + ", the last with " + s.Failure).quotes(s.Failure)
 	case s.StaleTag():
-		return staleTag, s.Complaint, s.Owed
-	case s.Complaint != "" && len(s.Owed) > 0:
-		return objected, s.Complaint, s.Owed
+		return staleTag.quoting(s.Complaint)
+	case s.Complaint != "" && owes:
+		return objected.quoting(s.Complaint)
 	case s.Unsubscribed && s.Restarted: // any repeated delivery has gone to an earlier instance
-		return neverReady, waited, s.Owed
+		return neverReady.detailed(waited)
 	case len(s.Circling) > 0:
-		return circles, waited, s.Circling
+		return circles.detailed(waited)
 	case s.Unsubscribed:
-		return deaf, waited, s.Owed
-	case len(s.Owed) == 0:
-		return waiting, cmp.Or(s.WaitsIn, v.Profile.Source.Name), nil
+		return deaf.detailed(waited)
+	case !owes:
+		return waiting.detailed(cmp.Or(s.WaitsIn, v.Profile.Source.Name))
 	default:
-		return v.whyOwed(i), waited, s.Owed
+		return v.whyOwed(i).detailed(waited)
 	}
 }
 
 // whyOwed returns the cause for a running program that has left messages unfinished.
 func (v *view) whyOwed(i int) *cause {
-	kept := func(m *history.Message) bool {
-		return m.Work.Erred && m.Deliveries == 1 && slices.Contains(v.Trials[i].Stall.Owed, m.Number)
+	t := &v.Trials[i]
+	for _, m := range v.own[i] {
+		failedOnce := m.Work.Erred && m.Deliveries == 1
+		if failedOnce && slices.Contains(t.Stall.Owed, m.Number) {
+			return unanswered
+		}
 	}
-	if slices.ContainsFunc(v.own[i], kept) {
-		return unanswered
-	}
-	if t := &v.Trials[i]; t.Stall.EmptyHanded && t.Struck() && t.FaultKind().Hazard == fault.Connection {
+	wasCut := t.Struck() && t.FaultKind().Hazard == fault.Connection
+	if wasCut && t.Stall.EmptyHanded {
 		return hangs.with("the client has reconnected and subscribed again, but has taken none of the waiting messages for %s",
 			"ask for messages again after a reconnect, or exit when the connection breaks")
 	}
 	return hangs
 }
 
-// malformed returns the truncated or poisoned message of a trial, or nil.
-func (v *view) malformed(trial int) *history.Message {
-	if i := slices.IndexFunc(v.own[trial], func(m *history.Message) bool { return m.Malformed }); i >= 0 {
-		return v.own[trial][i]
-	}
-	return nil
-}
-
-func whyPoisoned(s *history.Stall, bad *history.Message, waited string) (c *cause, detail string) {
-	others := slices.ContainsFunc(s.Owed, func(number string) bool { return number != bad.Number })
+func whyPoisoned(s *history.Stall, bad *history.Message) *diagnosis {
 	switch {
 	case s.CrashLoop != "":
-		return poisonEnds, s.CrashLoop
+		return poisonEnds.quoting(s.CrashLoop)
 	case bad.Deliveries >= history.ManyAttempts:
-		return poisonCircles, strconv.Itoa(bad.Deliveries)
-	case others, s.Unsubscribed:
-		return poisonBlocks, waited
-	case bad.Deliveries == 1 && len(s.Owed) > 0 && !bad.Requeued:
-		return poisonKept, waited
+		return poisonCircles.detailed(strconv.Itoa(bad.Deliveries))
+	case owesOthers(s, bad), s.Unsubscribed:
+		return poisonBlocks.detailed(waitedFor(s))
+	case bad.Deliveries != 1, bad.Requeued, len(s.Owed) == 0:
+		return poisonRetried.detailed(waitedFor(s))
 	}
-	return poisonRetried, waited
+	return poisonKept.detailed(waitedFor(s))
+}
+
+// owesOthers reports whether a stalled program owes other messages than a malformed one, which may be nil.
+func owesOthers(s *history.Stall, bad *history.Message) bool {
+	if bad == nil {
+		return len(s.Owed) > 0
+	}
+	return slices.ContainsFunc(s.Owed, func(number string) bool { return number != bad.Number })
 }

@@ -1,0 +1,123 @@
+package verdict
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// This file decides which failures count for the verdict.
+
+// excuse says whether a cause is only a warning, and which flag or which condition makes it one.
+func (v *view) excuse(fault string, c *cause, condition string) (warning bool, flag, shownCondition string) {
+	if c.word == eventRepeated.word && v.eventsMayRepeat() {
+		return true, "", ""
+	}
+	if condition == "" {
+		flag = v.tolerates(fault, c.outcome)
+		if c == invariantBroken && flag != "--accept" { // --allow covers a breach only as the result of a failure that it allows
+			return false, "", ""
+		}
+		return flag != "", flag, ""
+	}
+	if !c.outcome.Failed() {
+		return true, "", ""
+	}
+	return true, "", condition
+}
+
+func (v *view) eventsMayRepeat() bool {
+	areTheWork := v.Setup.CountsEvents() || v.State.OnlyEvents
+	return !areTheWork || v.listsEvents()
+}
+
+// tolerates returns the flag by which an outcome does not count. No failure is tolerated before
+// the first fault.
+func (v *view) tolerates(fault string, o evidence.Outcome) string {
+	if v.Course.Stage == history.Baseline {
+		return ""
+	}
+	for _, t := range v.Trials {
+		if t.Fault.Name != fault {
+			continue
+		}
+		for _, name := range append(t.Fault.Names(), t.Covers...) {
+			if by := v.Setup.Choice.Tolerates(name, o); by != "" {
+				return by
+			}
+		}
+	}
+	return v.Setup.Choice.Tolerates(fault, o)
+}
+
+// conditionOf returns the condition under which a trial's failure does not occur, or "" if the
+// failure counts for the verdict.
+func (v *view) conditionOf(t *history.Trial, c *cause) string {
+	kind, choice := t.FaultKind(), &v.Setup.Choice
+	switch {
+	case v.Setup.Replay, !provoked(t), t.Unexcused != "":
+		return ""
+	case !choice.Counts(kind, &v.Profile):
+		return v.conditionOfKind(t, c)
+	case choice.Insists(kind.Hazard):
+		return ""
+	case c.word == discarded.word && invitesRejection(t):
+		return "a dead-letter exchange leads rejected messages to a queue"
+	case c.word == givenUp.word:
+		return "the queue keeps a failed job in a failed set or a dead-letter queue"
+	}
+	return ""
+}
+
+// provoked reports whether the fault can have caused the result of a trial. It has not caused a stall before the strike.
+// Nor has it caused one in the last look, unless it has left a truncated message behind.
+func provoked(t *history.Trial) bool {
+	if !t.Struck() {
+		return false
+	}
+	stalledLater := t.Stall != nil && t.Stall.LastLook
+	return !stalledLater || t.FaultKind().Truncates
+}
+
+// invitesRejection reports whether a fault that always counts has made the work fail or time out.
+func invitesRejection(t *history.Trial) bool {
+	kind := t.FaultKind()
+	if kind.Hazard.Condition() != "" {
+		return false
+	}
+	return kind.Error != "" || t.Stalled > 0
+}
+
+func (v *view) conditionOfKind(t *history.Trial, c *cause) string {
+	kind := t.FaultKind()
+	switch kind {
+	case fault.ExtendedOutage:
+		return "an outage is shorter than " + retriedFor(t)
+	case fault.Overrun:
+		return slowCondition(t, c, &v.Profile)
+	}
+	return cmp.Or(kind.Condition, kind.Hazard.Condition())
+}
+
+// slowCondition returns the condition that a slow handler has shown.
+func slowCondition(t *history.Trial, c *cause, p *history.Profile) string {
+	silence := p.Subscription.Silence
+	switch {
+	case t.Held == 0 && c == raced:
+		return fault.Slow.Condition() + " or the start of another instance"
+	case t.Held == 0:
+		return fault.Slow.Condition()
+	case p.Subscription.NoTimeout && silence > 0:
+		return "a handler blocks the client's heartbeats for less than " + terse(silence)
+	case p.Subscription.NoTimeout:
+		return fault.Slow.Condition()
+	case silence > 0 && silence < t.Held:
+		return fmt.Sprintf("a handler takes less than %s, or %s if it blocks the client's heartbeats", terse(t.Held), terse(silence))
+	case !p.Source.Jobs:
+		return "a handler takes less than " + terse(t.Held)
+	}
+	return "a job takes less than " + terse(t.Held)
+}
