@@ -1,13 +1,14 @@
 package assert
 
 import (
+	"github.com/mqlab/mqlab/assert/internal/blame"
 	"github.com/mqlab/mqlab/assert/internal/verdict"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// This file exports the judge of mqlab test, which is in internal/verdict.
+// This file exports the judge of mqlab test, which is in internal/verdict and internal/blame.
 
 // The words of the causes that reports treat specially.
 const (
@@ -22,6 +23,10 @@ type Omissions = verdict.Omissions
 // observations, and then a finding for each group of faults that the test could not try. While a test is running, the
 // findings are provisional.
 func Findings(h *history.History) []evidence.Finding { return verdict.Findings(h) }
+
+// Blame sets Finding.Blame for each of a history's findings that shows a defect. It takes longer than Findings, and is
+// more exact if the history has its source lines, so call it once when the test is over.
+func Blame(h *history.History, findings []evidence.Finding) { blame.Assign(h, findings) }
 
 // Verdict returns the outcome of a whole test.
 func Verdict(findings []evidence.Finding) Outcome { return verdict.Verdict(findings) }

@@ -119,6 +119,15 @@ func (c Comparison) unplaced(own int) (count int) {
 	return count
 }
 
+// Without returns the comparison without the steps that some instances have made after the fault.
+func (c Comparison) Without(instances []int) Comparison {
+	c.Own = slices.DeleteFunc(slices.Clone(c.Own), func(s Step) bool { return s.AfterFault && slices.Contains(instances, s.Instance()) })
+	if len(c.Own) == 0 {
+		c.Own = nil
+	}
+	return c
+}
+
 // Times counts how often the step that ends at a position of the path has taken effect.
 func (c Comparison) Times(at int) (times int) {
 	for _, s := range c.Own {

@@ -118,14 +118,15 @@ func key(unit moment.Line) string {
 func OfPath(path moment.Line) (all []Step) {
 	for _, u := range units.Of(path) {
 		s := Step{Unit: u, At: u.End()}
-		if lasts := slices.ContainsFunc(u.Moments, takesEffect); s.Arrives() || lasts && !s.Reads() {
+		if lasts := slices.ContainsFunc(u.Moments, Lasts); s.Arrives() || lasts && !s.Reads() {
 			all = append(all, s)
 		}
 	}
 	return all
 }
 
-func takesEffect(m moment.Moment) bool { return m.TakesEffect() && !m.InTransaction && !m.Chore }
+// Lasts reports whether a moment completes a piece of work.
+func Lasts(m moment.Moment) bool { return m.TakesEffect() && !m.InTransaction && !m.Chore }
 
 // Steps returns the steps for all messages, in the order in which they have ended.
 func (r Run) Steps() []Step { return attribute(r.unattributed(), r) }
@@ -138,7 +139,7 @@ func (r Run) unattributed() (all []Step) {
 	}
 	for _, u := range parts {
 		s := Step{Unit: u, At: None, AfterFault: u.End() >= strike, Struck: slices.Contains(u.Positions, struck)}
-		lasts := slices.ContainsFunc(u.Moments, takesEffect)
+		lasts := slices.ContainsFunc(u.Moments, Lasts)
 		switch {
 		case s.Struck && r.Last == Refused, refusedByServer(u.Moments):
 			s.Result = Failed
@@ -158,6 +159,12 @@ func (r Run) unattributed() (all []Step) {
 // refusedByServer reports whether the server has answered each change of a unit with an error.
 func refusedByServer(unit moment.Line) bool {
 	return slices.ContainsFunc(unit, acts) && !slices.ContainsFunc(unit, func(m moment.Moment) bool { return acts(m) && !m.Failed })
+}
+
+// Line returns the moments to which the positions of the steps refer.
+func (r Run) Line() moment.Line {
+	line, _, _ := r.line()
+	return line
 }
 
 // line joins the moments that have happened or failed. It also returns the position at which the fault has come, and

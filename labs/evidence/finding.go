@@ -43,6 +43,7 @@ type Finding struct {
 	Messages    []Handled `json:"messages,omitempty"`
 	Lab         string    `json:"lab,omitempty" jsonschema:"the file that repeats the fault"`
 	About       *About    `json:"about,omitempty" jsonschema:"what the reason names, as data"`
+	Blame       *Blame    `json:"blame,omitempty" jsonschema:"for a defect: the steps of the program that explain it"`
 }
 
 // About holds what the reason of a finding names, so that no program has to search that sentence.

@@ -34,6 +34,26 @@ func (d Difference) StatedBy(f *evidence.Finding) bool {
 	return f.About != nil && slices.Contains(f.About.Differences, evidence.Difference{Place: d.Place, Text: d.Text})
 }
 
+// DifferencesOf returns the differences that belong to a trial's finding.
+func (h *History) DifferencesOf(trial int, f *evidence.Finding) []Difference {
+	if f.Outcome == evidence.Stuck {
+		return nil
+	}
+	t := &h.Trials[trial]
+	all := slices.Clone(t.Totals)
+	if m := h.Harmed(trial, f); m != nil {
+		all = slices.Concat(m.Differences, all)
+	}
+	if f.ExposedBy == "" {
+		return all
+	}
+	if t.Experiment != nil {
+		all = append(all, t.Experiment.Bookkeeping...)
+	}
+	// An observation is about one place, and the trial may have another finding.
+	return slices.DeleteFunc(all, func(d Difference) bool { return !d.StatedBy(f) })
+}
+
 // Sole returns the message at which a trial's fault was aimed, or nil if it had several.
 func (h *History) Sole(trial int) *Message {
 	t := &h.Trials[trial]

@@ -29,7 +29,9 @@ type Test struct {
 
 // Judge judges the history of a test whose folder is dir.
 func Judge(h *history.History, l *labs.Lab, dir string) *Test {
-	return &Test{History: h, Lab: l, Dir: dir, Findings: assert.Findings(h)}
+	findings := assert.Findings(h)
+	assert.Blame(h, findings)
+	return &Test{History: h, Lab: l, Dir: dir, Findings: findings}
 }
 
 // Trial returns the trial of a finding. The trial is empty if the finding is about a group of untried faults.
@@ -91,7 +93,7 @@ func (t *Test) labWith(name string, faults []labs.Injection, strict ...string) s
 func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *report.Document {
 	h, test := t.History, t.Lab.Scenario.Test
 	var all []report.Run
-	stories := explain.Tell(h, t.Findings)
+	stories := explain.Stories(h, t.Findings)
 	for i, run := range runs {
 		found, record := assert.Found(run), run.Record
 		all = append(all, report.Run{

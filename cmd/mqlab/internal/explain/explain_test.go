@@ -7,8 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -51,6 +53,12 @@ func harm(h *history.History, kind *fault.Kind, work, recovery moment.Line, outc
 	return []evidence.Finding{{}, failure}
 }
 
+// tell blames and explains some findings, as a test does when it is over.
+func tell(h *history.History, findings []evidence.Finding) []*report.Story {
+	assert.Blame(h, findings)
+	return Stories(h, findings)
+}
+
 func textOf(s *report.Story) string {
 	text := fmt.Sprint(s.Title, " at ", s.Place)
 	for _, r := range s.Comparison.Rows {
@@ -82,8 +90,8 @@ func TestTheLineOfEachKindOfDefect(t *testing.T) {
 		trial := history.Trial{Kind: c.kind.ID, Where: "somewhere", Before: &h.Profile.One[c.before]}
 		trial.Fault.Messages = 6
 		h.Trials = []history.Trial{{}, trial}
-		failure := evidence.Finding{Outcome: c.outcome, Cause: c.cause, Reason: "see the table seen", Messages: []evidence.Handled{{ID: "m", Outcome: c.outcome}}}
-		s := Tell(h, []evidence.Finding{{}, failure})[1]
+		failure := evidence.Finding{Outcome: c.outcome, Cause: c.cause, About: &evidence.About{Marker: "seen"}, Messages: []evidence.Handled{{ID: "m", Outcome: c.outcome}}}
+		s := tell(h, []evidence.Finding{{}, failure})[1]
 		got := fmt.Sprint(s.Place)
 		for _, step := range s.Steps {
 			if !step.Gap {
@@ -112,7 +120,7 @@ func TestTheLineInALifeCycle(t *testing.T) {
 		trial.Fault.Messages, trial.Fault.Part = 6, 2
 		h.Trials = []history.Trial{{}, trial}
 		failure := evidence.Finding{Outcome: evidence.Lost, Cause: c.cause, Messages: []evidence.Handled{{ID: "m", Outcome: evidence.Lost}}}
-		if got := fmt.Sprint(Tell(h, []evidence.Finding{{}, failure})[1].Place); got != c.want {
+		if got := fmt.Sprint(tell(h, []evidence.Finding{{}, failure})[1].Place); got != c.want {
 			t.Errorf("%s: %s, want %s", c.cause, got, c.want)
 		}
 	}
@@ -129,7 +137,7 @@ func TestTheStepsAreThoseOfTheHarmedMessage(t *testing.T) {
 	trial.Timeline.Work, trial.Timeline.Recovery = slices.Concat(of("6", 1, 0, 1), of("7", 1, 0, 1), of("6", 1, 2, 3)), of("7", 2, 0, 3)
 	h.Trials = []history.Trial{{}, trial}
 	failure := evidence.Finding{Outcome: evidence.Lost, Cause: "event-lost", Messages: []evidence.Handled{{ID: "m", Outcome: evidence.Lost}}}
-	s := Tell(h, []evidence.Finding{{}, failure})[1]
+	s := tell(h, []evidence.Finding{{}, failure})[1]
 	got := textOf(s)
 	const want = `a crash between the write and the publish loses an event at a:1
 a:1|INSERT paid|INSERT paid
@@ -141,7 +149,7 @@ a:3|ack|ack`
 	}
 
 	h.Trials[1].Timeline = history.Timeline{} // as in the history of an earlier release
-	if s = Tell(h, []evidence.Finding{{}, failure})[1]; s.Comparison != nil || len(s.Steps) > 0 {
+	if s = tell(h, []evidence.Finding{{}, failure})[1]; s.Comparison != nil || len(s.Steps) > 0 {
 		t.Errorf("the steps of the other message are shown: %+v", s)
 	}
 }
@@ -176,7 +184,7 @@ a:1||INSERT paid (again)
 ||the message comes again
 ||and so on, for 3 rounds
 a:2|ack|`
-	if got := textOf(Tell(h, harm(h, fault.Kill, replay(h, "7", 1, 0, 1, 2), recovery, evidence.Stuck, "circles"))[1]); got != want {
+	if got := textOf(tell(h, harm(h, fault.Kill, replay(h, "7", 1, 0, 1, 2), recovery, evidence.Stuck, "circles"))[1]); got != want {
 		t.Errorf("the story is\n%s\nwant\n%s", got, want)
 	}
 }
@@ -184,7 +192,7 @@ a:2|ack|`
 func TestAMessageThatComesTooEarlyIsBlamedIfItHasChangedNothing(t *testing.T) {
 	h := historyOf("INSERT INTO paid; ack; delivery; UPDATE paid SET state; ack")
 	h.Profile.One[3].Within, h.Profile.One[5].Within, h.Messages[0].Sequence = "refunds", "refunds", []int{2, 1}
-	got := textOf(Tell(h, harm(h, fault.Swap, nil, replay(h, "7", 1, 3, 5, 0, 1, 2), evidence.Lost, "out-of-order"))[1])
+	got := textOf(tell(h, harm(h, fault.Swap, nil, replay(h, "7", 1, 3, 5, 0, 1, 2), evidence.Lost, "out-of-order"))[1])
 	if !strings.Contains(got, "leaves a wrong final state at a:4\n") || !strings.Contains(got, "gets message 2") {
 		t.Errorf("the story is\n%s", got)
 	}
@@ -194,7 +202,7 @@ func TestALateMessageIsBlamedIfItHasWrittenLast(t *testing.T) {
 	h := historyOf("UPDATE paid SET state; ack; delivery; UPDATE paid SET refund; ack")
 	h.Profile.One[3].Within, h.Profile.One[5].Within, h.Messages[0].Sequence = "refunds", "refunds", []int{2, 1}
 	h.Profile.One[3].Part, h.Profile.One[4].Part, h.Profile.One[5].Part = 1, 1, 1
-	s := Tell(h, harm(h, fault.Kill, nil, replay(h, "7", 1, 3, 4, 5, 0, 1, 2), evidence.Lost, "out-of-order"))[1]
+	s := tell(h, harm(h, fault.Kill, nil, replay(h, "7", 1, 3, 4, 5, 0, 1, 2), evidence.Lost, "out-of-order"))[1]
 	if fmt.Sprint(s.Place) != "a:1" {
 		t.Errorf("got %s", textOf(s))
 	}
@@ -213,7 +221,7 @@ func TestALateMessageIsBlamedInsideItsTransaction(t *testing.T) {
 		one[i].InTransaction = strings.HasPrefix(one[i].Operation, "UPDATE")
 	}
 	h.Messages[0].Sequence = []int{2, 1}
-	s := Tell(h, harm(h, fault.Kill, nil, replay(h, "7", 1, 4, 5, 6, 7, 0, 1, 2, 3), evidence.Lost, "out-of-order"))[1]
+	s := tell(h, harm(h, fault.Kill, nil, replay(h, "7", 1, 4, 5, 6, 7, 0, 1, 2, 3), evidence.Lost, "out-of-order"))[1]
 	if fmt.Sprint(s.Place) != "a:1" {
 		t.Errorf("got %s", textOf(s))
 	}
@@ -222,12 +230,12 @@ func TestALateMessageIsBlamedInsideItsTransaction(t *testing.T) {
 func TestABatchIsComparedWithItsMessagesOneByOne(t *testing.T) {
 	h := historyOf("UPDATE paid SET sum; ack")
 	h.Trials = []history.Trial{{Experiment: new(history.Experiment), Totals: []history.Difference{{Place: "paid.sum", Want: "6", Got: "4"}}}}
-	s := Tell(h, []evidence.Finding{{Fault: "baseline run", Outcome: evidence.Lost}})[0]
+	s := tell(h, []evidence.Finding{{Fault: "baseline run", Outcome: evidence.Lost}})[0]
 	if !strings.Contains(s.Title, "arrive together") || strings.Contains(s.DiffTitle(), "fault") {
 		t.Errorf("%s: %s", s.Title, s.DiffTitle())
 	}
 	h.Trials[0].Experiment.Erratic = true
-	if s = Tell(h, []evidence.Finding{{Fault: "baseline run", Outcome: evidence.Lost}})[0]; strings.Contains(s.Title+s.DiffTitle(), "together") {
+	if s = tell(h, []evidence.Finding{{Fault: "baseline run", Outcome: evidence.Lost}})[0]; strings.Contains(s.Title+s.DiffTitle(), "together") {
 		t.Errorf("two references are told as %s: %s", s.Title, s.DiffTitle())
 	}
 }
@@ -236,7 +244,7 @@ func TestALostUpdateIsBlamedAlthoughOtherTablesDifferToo(t *testing.T) {
 	h := historyOf("SELECT FROM credit; SELECT FROM debits; INSERT INTO debits; UPDATE credit SET sum; ack")
 	findings := harm(h, fault.Twin, nil, nil, evidence.Lost, "overwritten")
 	h.Trials[1].Totals = []history.Difference{{Place: "credit.sum"}, {Place: "debits"}}
-	if s := Tell(h, findings)[1]; fmt.Sprint(s.Place) != "a:1" {
+	if s := tell(h, findings)[1]; fmt.Sprint(s.Place) != "a:1" {
 		t.Errorf("the line is %s", s.Place)
 	}
 }
@@ -245,7 +253,7 @@ func TestAWriteThatHasOvertakenItsPublishIsBlamed(t *testing.T) {
 	h := historyOf("publish; DELETE FROM outbox; ack")
 	findings := harm(h, fault.Kill, replay(h, "7", 1, 0, 2, 1), nil, evidence.Lost, "event-lost")
 	h.Trials[1].After = h.Profile.One[2].Label()
-	if s := Tell(h, findings)[1]; fmt.Sprint(s.Place) != "a:2" {
+	if s := tell(h, findings)[1]; fmt.Sprint(s.Place) != "a:2" {
 		t.Errorf("got %s", textOf(s))
 	}
 }
@@ -275,7 +283,7 @@ func TestTheLineThatACausePointsTo(t *testing.T) {
 		if c.evidence != nil {
 			c.evidence(&h.Trials[1])
 		}
-		if got := fmt.Sprint(Tell(h, findings)[1].Place); got != c.want {
+		if got := fmt.Sprint(tell(h, findings)[1].Place); got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
 		}
 	}
@@ -287,7 +295,7 @@ func TestACommitThatEndsABlockGivesWayToItsStatement(t *testing.T) {
 		h.Profile.One[1].InTransaction, h.Profile.One[1].Unit, h.Profile.One[2].Unit = true, 1, 1
 		h.Sites[0].Frames[0].Line, h.Sites[1].Frames[0].Line = 4, line
 		findings := harm(h, fault.Kill, replay(h, "7", 1, 0, 1, 2, 3), nil, evidence.Lost, "event-lost")
-		if got := fmt.Sprint(Tell(h, findings)[1].Place); got != want {
+		if got := fmt.Sprint(tell(h, findings)[1].Place); got != want {
 			t.Errorf("for a commit in line %d, the line is %s, want %s", line, got, want)
 		}
 	}
@@ -297,7 +305,7 @@ func TestTheHandlerIsNotBlamedForTheDuplicateOfASweeper(t *testing.T) {
 	h := historyOf("INSERT INTO intents; ack")
 	sweep := moment.Line{{Verb: moment.Send, Operation: "INSERT INTO paid", Numbers: []string{"7"}, Instance: 2}}
 	for _, recovery := range []moment.Line{sweep, nil} { // the sweep may come when the fault is over
-		if s := Tell(h, harm(h, fault.Kill, replay(h, "7", 1, 0, 1, 2), recovery, evidence.Duplicated, "redone"))[1]; s.Place != nil {
+		if s := tell(h, harm(h, fault.Kill, replay(h, "7", 1, 0, 1, 2), recovery, evidence.Duplicated, "redone"))[1]; s.Place != nil {
 			t.Errorf("the line is %s", s.Place)
 		}
 	}
@@ -316,7 +324,7 @@ func TestTheTitleNamesTheFaultAndTheHarm(t *testing.T) {
 		"a crash between the write and the ack changes data beside the work": {fault.Kill, evidence.Duplicated, "bookkeeping"},
 	} {
 		h := historyOf("INSERT INTO paid; ack")
-		if got := Tell(h, harm(h, c.kind, replay(h, "7", 1, 0, 1, 2), nil, c.outcome, c.cause))[1].Title; got != want {
+		if got := tell(h, harm(h, c.kind, replay(h, "7", 1, 0, 1, 2), nil, c.outcome, c.cause))[1].Title; got != want {
 			t.Errorf("the title is %q, want %q", got, want)
 		}
 	}
@@ -325,7 +333,7 @@ func TestTheTitleNamesTheFaultAndTheHarm(t *testing.T) {
 func TestAJobThatIsDeletedFirstBlamesTheDeletion(t *testing.T) {
 	h := historyOf("DeleteMessage; INSERT INTO paid")
 	h.Profile.One[1].Chore, h.Messages[0].Work.Concluded = true, true
-	if got := fmt.Sprint(Tell(h, harm(h, fault.Kill, replay(h, "7", 1, 0, 2), nil, evidence.Lost, "never-returned"))[1].Place); got != "a:1" {
+	if got := fmt.Sprint(tell(h, harm(h, fault.Kill, replay(h, "7", 1, 0, 2), nil, evidence.Lost, "never-returned"))[1].Place); got != "a:1" {
 		t.Errorf("the line is %s", got)
 	}
 }
@@ -334,7 +342,7 @@ func TestTheGapAmidSeveralMessagesFollowsTheHarmedMessage(t *testing.T) {
 	h := historyOf("DELETE FROM deferred; publish; INSERT INTO paid")
 	findings := harm(h, fault.Kill, replay(h, "7", 1, 0, 1, 2), nil, evidence.Lost, "abandoned")
 	h.Trials[1].Fault.Messages, h.Trials[1].After, h.Profile.One[3].Title = 6, "INSERT INTO paid", "INSERT INTO paid"
-	if got := fmt.Sprint(Tell(h, findings)[1].Place); got != "a:1" {
+	if got := fmt.Sprint(tell(h, findings)[1].Place); got != "a:1" {
 		t.Errorf("the line is %s", got)
 	}
 }
@@ -342,7 +350,7 @@ func TestTheGapAmidSeveralMessagesFollowsTheHarmedMessage(t *testing.T) {
 func TestARaceThroughAFunctionBlamesTheCheck(t *testing.T) {
 	h := historyOf("SELECT FROM paid; CALL pay; ack")
 	work := slices.Concat(replay(h, "7", 1, 0, 1), replay(h, "7", 2, 0, 1, 2), replay(h, "7", 1, 2))
-	if got := fmt.Sprint(Tell(h, harm(h, fault.Twin, nil, work, evidence.Duplicated, "raced"))[1].Place); got != "a:1" {
+	if got := fmt.Sprint(tell(h, harm(h, fault.Twin, nil, work, evidence.Duplicated, "raced"))[1].Place); got != "a:1" {
 		t.Errorf("the line is %s", got)
 	}
 }
@@ -351,12 +359,14 @@ func TestTwoCopiesBlameTheCheckWhicheverTableDiffers(t *testing.T) {
 	for _, tables := range [][]string{{"carts", "paid"}, {"paid", "carts"}, {"paid"}} {
 		h := historyOf("SELECT FROM carts; INSERT INTO carts; INSERT INTO paid; ack")
 		findings := harm(h, fault.Copy, replay(h, "7", 1, 0, 1, 2), replay(h, "7", 1, 0, 1, 2, 3, 3), evidence.Duplicated, "copied")
+		about := new(evidence.About)
+		findings[1].About = about
 		for _, table := range tables {
 			d := history.Difference{Place: table, Text: table + " has 2 rows"}
 			h.Messages[0].Differences = append(h.Messages[0].Differences, d)
-			findings[1].Reason += d.Text
+			about.Differences = append(about.Differences, evidence.Difference{Place: d.Place, Text: d.Text})
 		}
-		if got := fmt.Sprint(Tell(h, findings)[1].Place); got != "a:1" {
+		if got := fmt.Sprint(tell(h, findings)[1].Place); got != "a:1" {
 			t.Errorf("with differences in %v, the line is %s", tables, got)
 		}
 	}
@@ -364,7 +374,7 @@ func TestTwoCopiesBlameTheCheckWhicheverTableDiffers(t *testing.T) {
 
 func TestAWriteOnABrokenConnectionIsASwallowedError(t *testing.T) {
 	h := historyOf("INSERT INTO paid; ack")
-	if got := Tell(h, harm(h, fault.IdleOutage, nil, nil, evidence.Lost, "not-shown"))[1].Family; got != "error-swallowed" {
+	if got := tell(h, harm(h, fault.IdleOutage, nil, nil, evidence.Lost, "not-shown"))[1].Family; got != "error-swallowed" {
 		t.Errorf("the family is %s", got)
 	}
 }
@@ -373,7 +383,7 @@ func TestTheRestartThatEndsAHangIsNotShown(t *testing.T) {
 	h := historyOf("POST /charges")
 	findings := harm(h, fault.NeverAnswer, replay(h, "7", 1, 0, 1), replay(h, "7", 2, 0, 1), evidence.Stuck, "no-timeout")
 	h.Trials[1].Stall = &history.Stall{Unanswered: true}
-	if got := textOf(Tell(h, findings)[1]); strings.Contains(got, "restart") || !strings.Contains(got, "(no answer)") {
+	if got := textOf(tell(h, findings)[1]); strings.Contains(got, "restart") || !strings.Contains(got, "(no answer)") {
 		t.Errorf("the story is\n%s", got)
 	}
 }
@@ -381,7 +391,45 @@ func TestTheRestartThatEndsAHangIsNotShown(t *testing.T) {
 func TestFaultsThatMarkTheSameLineShareAGap(t *testing.T) {
 	h := historyOf("ack; INSERT INTO paid")
 	h.Sites = h.Sites[1:] // the ack has no line
-	if s := Tell(h, harm(h, fault.Kill, replay(h, "7", 1, 0, 1, 2), nil, evidence.Lost, "acked-early"))[1]; !slices.Contains(s.Gaps, "lost at a:2") {
+	if s := tell(h, harm(h, fault.Kill, replay(h, "7", 1, 0, 1, 2), nil, evidence.Lost, "acked-early"))[1]; !slices.Contains(s.Gaps, "lost at a:2") {
 		t.Errorf("the line is %s, and the gaps are %q", s.Place, s.Gaps)
+	}
+}
+
+// The judge finds each cause here, so this also shows that it records the data that the line depends on.
+func TestRewordingAReasonDoesNotMoveTheLine(t *testing.T) {
+	for cause, c := range map[string]struct {
+		path   string
+		change func(*history.History)
+		want   string
+	}{
+		"marker-deleted": {"INSERT INTO seen; INSERT INTO paid; ack; delivery; DELETE FROM seen; ack", func(*history.History) {}, "a:5"},
+		"redone": {"INSERT INTO seen; INSERT INTO paid; INSERT INTO audit; ack", func(h *history.History) {
+			h.Setup.Probes[0] = history.Probe{Kind: labs.ProbeState}
+			h.Messages[0].Differences = []history.Difference{{Place: "audit", Text: "audit has 2 rows, not 1", Surplus: true}}
+		}, "a:3"},
+		"post-repeated": {"INSERT INTO seen; POST /charges; ack", func(h *history.History) {
+			post := history.Post{Line: "POST /charges", Probed: true}
+			h.Messages[0].Work.Posts = []history.Post{post, post}
+		}, "a:2"},
+		"event-lost": {"INSERT INTO paid; publish; ack", func(h *history.History) {
+			h.Profile.One[2].Target, h.Profile.Events, h.Looks[0].Changed["7"] = "shipping", history.Events{"shipping": 1}, 1
+			h.Messages[0].Unsent = []history.Publication{{To: "shipping", Names: history.NamesOf("shipping", false), Unconfirmed: true}}
+		}, "a:2"},
+	} {
+		h := historyOf(c.path)
+		h.Course.Stage, h.Messages[0].Deliveries, h.Looks = history.Faults, 2, []history.Look{{Changed: history.Counts{"7": 2}}}
+		h.Trials = []history.Trial{{}, {Kind: fault.Kill.ID, Where: "somewhere"}}
+		c.change(h)
+		findings := assert.Findings(h)
+		if findings[1].Cause != cause {
+			t.Fatalf("the finding is %+v, want %s", findings[1], cause)
+		}
+		for _, reason := range []string{findings[1].Reason, "it went wrong", "seen to be paid for nothing"} {
+			findings[1].Reason = reason
+			if got := fmt.Sprint(tell(h, findings)[1].Place); got != c.want {
+				t.Errorf("%s with the reason %q: the line is %s, want %s", cause, reason, got, c.want)
+			}
+		}
 	}
 }

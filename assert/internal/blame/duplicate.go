@@ -1,0 +1,67 @@
+package blame
+
+import (
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/steps"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/history"
+)
+
+// deletedMarker blames the deletion of a duplicate marker by a later message.
+func (q *inquiry) deletedMarker() (_ evidence.Blame, found bool) {
+	if !q.causeIs("marker-deleted") {
+		return evidence.Blame{}, false
+	}
+	for _, p := range units.Pairs(q.One, "INSERT", "DELETE") {
+		if names(q.mentioned(), p.Table) {
+			return between(statement(p.Second, evidence.RoleRemoved), evidence.GapRedelivery, statement(p.First, evidence.RoleRanAgain)), true
+		}
+	}
+	return evidence.Blame{}, false
+}
+
+// repeated returns the position of the write that has happened too often, or none.
+func (q *inquiry) repeated() int {
+	published := q.victim.Published
+	altered := slices.IndexFunc(published, func(p history.Publication) bool { return p.Altered && p.Read })
+	switch {
+	case !q.outcomeIs(evidence.Duplicated):
+		return none
+	case q.causeIs("new-id") && altered >= 0:
+		return q.Only(func(m moment.Moment) bool { return m.Verb == moment.Publish && m.Target == published[altered].To })
+	case q.causeIs("multiplied"): // the second write may come from code outside the path
+		return none
+	case q.causeIs("post-repeated"), q.family() == evidence.FamilyRacedCall:
+		return q.Only(q.isRepeatedCall)
+	}
+	if at := q.Only(q.damages); at != none {
+		return at
+	}
+	if writes := slices.DeleteFunc(q.steps.Repeated(), steps.Step.AtBroker); len(writes) == 1 {
+		return q.Head(writes[0].At)
+	}
+	return none
+}
+
+// repeatedElsewhere reports whether a duplicate comes from code that the path lacks, such as a sweeper.
+func (q *inquiry) repeatedElsewhere() bool {
+	if q.steps.Own == nil || q.comesLater() { // some of the steps are unknown
+		return false
+	}
+	return q.outcomeIs(evidence.Duplicated) && !q.steps.MayRepeat()
+}
+
+// isRepeatedCall reports whether a moment is the request or the mail that the finding is about.
+func (q *inquiry) isRepeatedCall(m moment.Moment) bool {
+	call := q.about.Call
+	if call == "" || !steps.Lasts(m) {
+		return false
+	}
+	if call != m.Operation && call != moment.General(m.Text) {
+		return false
+	}
+	return slices.ContainsFunc(q.victim.Work.Posts, func(p history.Post) bool { return p.Line == call && p.Server == m.Target })
+}

@@ -1,0 +1,86 @@
+package blame
+
+import (
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/steps"
+	"github.com/mqlab/mqlab/labs/evidence"
+)
+
+// step returns the step at a position, or nil for none.
+func step(at int, role evidence.Role) *evidence.Step {
+	if at == none {
+		return nil
+	}
+	return &evidence.Step{At: at, Role: role}
+}
+
+// statement is step for a single statement of a transaction.
+func statement(at int, role evidence.Role) *evidence.Step {
+	s := step(at, role)
+	if s != nil {
+		s.Statement = true
+	}
+	return s
+}
+
+// operation is statement, except that a commit stands for its whole transaction.
+func (q *inquiry) operation(at int, role evidence.Role) *evidence.Step {
+	if at != none && q.One[at].Commits() {
+		return step(at, role)
+	}
+	return statement(at, role)
+}
+
+// done returns a step that had been made when the fault came.
+func (q *inquiry) done(at int) *evidence.Step {
+	switch {
+	case at == none:
+		return nil
+	case q.One[at].Commits():
+		return step(at, evidence.RoleCommitted)
+	case !steps.Lasts(q.One[at]):
+		return statement(at, evidence.RoleSent)
+	}
+	return step(at, evidence.RoleDone)
+}
+
+// missing returns the first change of a left-out step that has a source line.
+func (q *inquiry) missing(s steps.Step) *evidence.Step {
+	for _, i := range s.Positions {
+		if m := q.One[i]; m.Changes() && len(m.Stack) > 0 {
+			return &evidence.Step{At: i, Role: evidence.RoleMissing, Statement: m.Verb == moment.Send}
+		}
+	}
+	return step(q.Head(s.At), evidence.RoleMissing)
+}
+
+// present returns the steps that are not nil.
+func present(all ...*evidence.Step) (list []evidence.Step) {
+	for _, s := range all {
+		if s != nil {
+			list = append(list, *s)
+		}
+	}
+	return list
+}
+
+// alone blames a single step, wherever the fault has struck.
+func alone(s *evidence.Step) evidence.Blame {
+	return evidence.Blame{Others: present(s), Suspects: present(s)}
+}
+
+// between blames the steps on both sides of a gap. Either may be nil.
+func between(before *evidence.Step, gap evidence.Gap, after *evidence.Step) evidence.Blame {
+	return evidence.Blame{Before: before, Gap: gap, After: after, Suspects: present(before, after)}
+}
+
+// with adds a further step, unless the blame already shows its position.
+func with(b evidence.Blame, s *evidence.Step) evidence.Blame {
+	shown := slices.Concat(present(b.Before, b.After), b.Others)
+	if !slices.ContainsFunc(shown, func(o evidence.Step) bool { return o.At == s.At }) {
+		b.Others = append(b.Others, *s)
+	}
+	return b
+}

@@ -1,0 +1,94 @@
+package blame
+
+import (
+	"slices"
+
+	"github.com/mqlab/mqlab/internal/steps"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
+)
+
+// strike blames the steps around the place of the fault.
+func (q *inquiry) strike() evidence.Blame {
+	switch at := q.Head(q.struck()); {
+	case at == none && q.trial.Again != "": // the second crash has struck code that only recovers
+		return evidence.Blame{}
+	case at == none, q.amidOthers():
+		return q.interruption()
+	case q.kind.Error == "":
+		return q.stop(at)
+	case q.kind.Survivable:
+		return between(q.done(at), evidence.GapError, nil)
+	default:
+		return q.failure(at)
+	}
+}
+
+// stop is strike for a fault without an error, such as a crash.
+func (q *inquiry) stop(at int) evidence.Blame {
+	next, role := at, evidence.RoleNext
+	if !steps.Lasts(q.One[at]) {
+		next = q.neighbour(at, 1)
+	}
+	if q.kind.Hazard == fault.Crash {
+		role = evidence.RoleNotReached
+	}
+	b := between(q.done(q.previous(at)), evidence.GapFault, step(next, role))
+	switch {
+	case b.Suspects == nil, b.Before == nil && q.outcomeIs(evidence.Duplicated): // a duplicate needs a step that was done
+		return evidence.Blame{}
+	case q.trial.Stalled > 0: // the code that has given up on the write is to blame, and not the usual ack after it
+		slices.Reverse(b.Suspects)
+	case b.Before == nil: // nothing had happened yet that could be at fault
+		b.Suspects = nil
+	}
+	return b
+}
+
+// failure is strike for a step that has failed in a program that lives on.
+func (q *inquiry) failure(at int) evidence.Blame {
+	var before, anyway *evidence.Step
+	if q.outcomeIs(evidence.Lost) {
+		anyway = step(q.onward(at), evidence.RoleDoneAnyway)
+	}
+	// If the program has mishandled the error, the previous step has no part in the defect.
+	if mishandled := anyway != nil || q.outcomeIs(evidence.Stuck) || q.family() == "error-swallowed"; !mishandled {
+		before = q.done(q.previous(at))
+	}
+	b := between(before, evidence.GapFailure, q.operation(at, evidence.RoleFailed))
+	b.Others = present(anyway)
+	return b
+}
+
+// onward returns the later step of the path with which the program has gone on after an error, or none.
+func (q *inquiry) onward(failed int) int {
+	for _, s := range q.steps.Own {
+		switch {
+		case !s.AfterFault, s.Struck, s.Result != steps.Done:
+			continue
+		case s.Arrives(), s.At <= slices.Max(q.Unit[failed]): // the program has tried again
+			return none
+		}
+		return q.Head(s.At)
+	}
+	return none
+}
+
+// interruption is strike for a message that has met the fault of another message. The gap follows its own last step.
+func (q *inquiry) interruption() evidence.Blame {
+	done := slices.DeleteFunc(q.steps.Finished(), func(s steps.Step) bool { return s.At == none })
+	next := slices.IndexFunc(q.steps.Path, func(p steps.Step) bool { return !p.Arrives() && !q.finished(p.At) })
+	if len(done) == 0 || next < 0 {
+		return evidence.Blame{}
+	}
+	last := done[len(done)-1]
+	if ack := slices.IndexFunc(done, steps.Step.Settles); ack >= 0 {
+		last = done[ack]
+	}
+	return between(q.done(q.Head(last.At)), evidence.GapFault, step(q.Head(q.steps.Path[next].At), evidence.RoleNotReached))
+}
+
+// finished reports whether the subject had finished a step of the path before the fault.
+func (q *inquiry) finished(at int) bool {
+	return slices.ContainsFunc(q.steps.Finished(), func(s steps.Step) bool { return s.At == at })
+}
