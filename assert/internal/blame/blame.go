@@ -97,7 +97,8 @@ func (q *inquiry) withConsequence(b evidence.Blame) evidence.Blame {
 		b.Suspects = slices.Insert(b.Suspects, 0, *ack)
 		return with(b, ack)
 	}
-	if again := q.operation(q.repeated(), evidence.RoleRanAgain); again != nil {
+	if at := q.repeated(); at != none {
+		again := q.operation(at, evidence.RoleRanAgain)
 		b.Suspects, b.Others = present(again), append(b.Others, *again)
 		return b
 	}

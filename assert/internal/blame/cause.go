@@ -11,24 +11,34 @@ import (
 
 // family names the cause. A missing duplicate check shows under several names, and so does an early ack.
 func (q *inquiry) family() string {
-	idleOutage := q.kind.WhenIdle && q.kind.Error != ""
-	switch {
-	case q.trial.Fault.Name != q.finding.Fault: // an observation is made only once
-		return q.finding.Fault
-	case q.causeIs("raced") && slices.ContainsFunc(q.One, q.isRepeatedCall):
-		return evidence.FamilyRacedCall
-	case q.causeIs("uncommitted", "raced", "overran", "copied"):
-		return "redone"
-	case q.causeIs("not-consuming") && q.trial.StartedInOutage: // the start needs a fix of its own
-		return "failed-start"
-	case q.causeIs("not-shown") && idleOutage: // the write has met a connection that the outage has broken
-		return "error-swallowed"
-	case q.causeIs("committed-early", "timer-commit"):
-		return "acked-early"
-	case q.causeIs("error-swallowed", "acked-at-stop", "acked-undone") && q.acksFirst():
-		return "acked-early"
+	f := q.finding
+	if q.trial.Fault.Name != f.Fault { // an observation is made only once
+		return f.Fault
 	}
-	return q.finding.Cause
+	switch f.Cause {
+	case "raced":
+		if slices.ContainsFunc(q.One, q.isRepeatedCall) {
+			return evidence.FamilyRacedCall
+		}
+		return "redone"
+	case "uncommitted", "overran", "copied":
+		return "redone"
+	case "not-consuming":
+		if q.trial.StartedInOutage { // the start needs a fix of its own
+			return "failed-start"
+		}
+	case "not-shown":
+		if q.kind.WhenIdle && q.kind.Error != "" { // the write has met a connection that the outage has broken
+			return "error-swallowed"
+		}
+	case "committed-early", "timer-commit":
+		return "acked-early"
+	case "error-swallowed", "acked-at-stop", "acked-undone":
+		if q.acksFirst() {
+			return "acked-early"
+		}
+	}
+	return f.Cause
 }
 
 // acksFirst reports whether the program settles a message before it has done anything.
@@ -52,15 +62,20 @@ func (q *inquiry) outsideThePath() bool {
 
 // impliedStep returns the step that the cause itself points to, wherever the fault has struck, or nil.
 func (q *inquiry) impliedStep() *evidence.Step {
-	switch missing := q.steps.Missing(); {
-	case q.stalledAtAck():
+	if q.stalledAtAck() {
 		return step(q.Only(moment.Moment.Settles), evidence.RoleFailed)
-	case q.causeIs("never-returned") && q.victim.Work.Concluded:
-		return statement(q.choreBeforeWork(), evidence.RoleDone)
-	case q.causeIs("transient-event"):
+	}
+	switch q.finding.Cause {
+	case "never-returned":
+		if q.victim.Work.Concluded {
+			return statement(q.choreBeforeWork(), evidence.RoleDone)
+		}
+	case "transient-event":
 		return step(q.publish(), evidence.RoleDone)
-	case q.causeIs("loop-ended", "lost-with-poison") && missing != nil:
-		return q.missing(missing[0])
+	case "loop-ended", "lost-with-poison":
+		if missing := q.steps.Missing(); missing != nil {
+			return q.missing(missing[0])
+		}
 	}
 	return nil
 }
@@ -85,7 +100,10 @@ func (q *inquiry) choreBeforeWork() int {
 
 // failedBatch returns the position of the write for several messages that should have stored a lost message after the fault.
 func (q *inquiry) failedBatch() int {
-	if !q.causeIs("skipped", "not-shown") || q.steps.Missing() != nil {
+	if !q.causeIs("skipped", "not-shown") {
+		return none
+	}
+	if q.steps.Missing() != nil { // a step that was left out explains the loss better
 		return none
 	}
 	for _, s := range q.steps.Own {
@@ -102,14 +120,17 @@ func (q *inquiry) publish() int {
 	if q.about.Event != "" {
 		destinations = append(destinations, q.about.Event)
 	}
-	for _, d := range slices.Concat(q.victim.Differences, q.trial.Totals) {
-		extra := d.Surplus && d.Whole
-		if !extra && d.StatedBy(q.finding) {
+	for _, d := range q.statedDifferences() {
+		if extra := d.Surplus && d.Whole; !extra {
 			destinations = append(destinations, d.Event())
 		}
 	}
-	return q.Only(func(m moment.Moment) bool {
-		goesThere := func(to string) bool { return beginsWith(to, moment.General(m.Target)) }
-		return m.Verb == moment.Publish && slices.ContainsFunc(destinations, goesThere)
+	return q.publishTo(func(target string) bool {
+		return slices.ContainsFunc(destinations, func(to string) bool { return beginsWith(to, moment.General(target)) })
 	})
+}
+
+// publishTo returns the position of the publish whose target matches, or none.
+func (q *inquiry) publishTo(matches func(target string) bool) int {
+	return q.Only(func(m moment.Moment) bool { return m.Verb == moment.Publish && matches(m.Target) })
 }

@@ -22,10 +22,8 @@ func (q *inquiry) damagedPlaces() string {
 		}
 		return strings.Join(places, " ")
 	}
-	for _, d := range slices.Concat(q.victim.Differences, q.trial.Totals) {
-		if d.StatedBy(q.finding) {
-			return d.Place
-		}
+	if stated := q.statedDifferences(); len(stated) > 0 {
+		return stated[0].Place
 	}
 	switch probes := q.history.Setup.Probes; {
 	case q.finding.Probe != "":
@@ -35,6 +33,12 @@ func (q *inquiry) damagedPlaces() string {
 	default:
 		return probes[0].Text
 	}
+}
+
+// statedDifferences returns those of the victim and of the trial that the finding is about.
+func (q *inquiry) statedDifferences() []history.Difference {
+	all := slices.Concat(q.victim.Differences, q.trial.Totals)
+	return slices.DeleteFunc(all, func(d history.Difference) bool { return !d.StatedBy(q.finding) })
 }
 
 // mentioned joins all names that the finding is about.
@@ -76,7 +80,10 @@ func (q *inquiry) mayDamage(s steps.Step) bool {
 
 // names reports whether a text has a name as a whole word.
 func names(text, name string) bool {
-	return name != "" && matches(`(^|\W)`+regexp.QuoteMeta(name), text)
+	if name == "" { // the moment has no table
+		return false
+	}
+	return matches(`(^|\W)`+regexp.QuoteMeta(name), text)
 }
 
 // beginsWith reports whether the first whole words of a text are a name.

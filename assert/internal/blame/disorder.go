@@ -23,8 +23,10 @@ func (q *inquiry) disorder() evidence.Blame {
 	sequence := q.victim.Sequence
 	late, end := sequence[len(sequence)-1], q.writeOf(slices.Max(sequence))
 	undo := statement(q.writeOf(late), evidence.RoleUndid)
-	overwritten := q.causeIs("erased") || q.writesAfter(end)
-	if undo == nil || !overwritten {
+	if undo == nil {
+		return evidence.Blame{}
+	}
+	if !q.causeIs("erased") && !q.writesAfter(end) { // nothing shows that the end was overwritten
 		return evidence.Blame{}
 	}
 	b := between(statement(end, evidence.RoleWrote), evidence.GapLateMessage, undo)

@@ -31,7 +31,7 @@ func (q *inquiry) repeated() int {
 	case !q.outcomeIs(evidence.Duplicated):
 		return none
 	case q.causeIs("new-id") && altered >= 0:
-		return q.Only(func(m moment.Moment) bool { return m.Verb == moment.Publish && m.Target == published[altered].To })
+		return q.publishTo(func(target string) bool { return target == published[altered].To })
 	case q.causeIs("multiplied"): // the second write may come from code outside the path
 		return none
 	case q.causeIs("post-repeated"), q.family() == evidence.FamilyRacedCall:
@@ -57,10 +57,10 @@ func (q *inquiry) repeatedElsewhere() bool {
 // isRepeatedCall reports whether a moment is the request or the mail that the finding is about.
 func (q *inquiry) isRepeatedCall(m moment.Moment) bool {
 	call := q.about.Call
-	if call == "" || !steps.Lasts(m) {
+	if call == "" {
 		return false
 	}
-	if call != m.Operation && call != moment.General(m.Text) {
+	if !steps.Lasts(m) || !slices.Contains([]string{m.Operation, moment.General(m.Text)}, call) {
 		return false
 	}
 	return slices.ContainsFunc(q.victim.Work.Posts, func(p history.Post) bool { return p.Line == call && p.Server == m.Target })

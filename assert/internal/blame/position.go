@@ -31,13 +31,12 @@ func (q *inquiry) struck() int {
 
 // struckAtWork reports whether the fault has come while a handler was at work.
 func (q *inquiry) struckAtWork() bool {
-	switch next, exact := q.trial.Next(); {
-	case q.trial.Fault.Halt.Starting, q.kind.Spoils(), q.kind.WhenIdle:
-		return false
-	case exact && next.Arrives():
+	switch {
+	case !q.trial.Struck(), q.trial.Fault.Halt.Starting, q.kind.Spoils(), q.kind.WhenIdle:
 		return false
 	}
-	return q.trial.Struck()
+	next, exact := q.trial.Next()
+	return !exact || !next.Arrives()
 }
 
 // isAmbiguous reports whether a struck moment may only look like one of the path. All transactions of SQLite look alike,
@@ -60,7 +59,10 @@ func (q *inquiry) resembles(m, struck moment.Moment) bool {
 // planned follows the path as the fault has followed its message.
 func (q *inquiry) planned() int {
 	f := q.trial.Fault
-	if f.Messages > 1 || q.trial.Again != "" {
+	if f.Messages > 1 { // the fault has counted the moments of all of them
+		return none
+	}
+	if q.trial.Again != "" { // the last strike came during the recovery
 		return none
 	}
 	reached := f.Halt.Place().Finder()
@@ -80,21 +82,32 @@ func (q *inquiry) planned() int {
 // previous returns the step that had taken effect when the fault came. A held step may have been overtaken.
 func (q *inquiry) previous(at int) int {
 	switch {
-	case q.family() == "acked-early", q.trial.Overtook && q.trial.StruckAfterAck():
+	case q.family() == "acked-early":
 		return q.ackBeside(at)
 	case q.trial.Overtook:
-		return q.lastBeforeFault()
+		return q.overtaker(at)
 	case q.causeIs("abandoned") && q.trial.Fault.Messages <= 1: // otherwise the last step may be that of another message
 		return q.lastBeforeFault()
 	}
 	if before := q.neighbour(at, -1); before != none {
 		return before
 	}
+	if q.One[at].Verb != moment.Publish {
+		return none
+	}
 	// A client's own thread may send an event later than on the path.
-	if last := q.lastBeforeFault(); q.One[at].Verb == moment.Publish && q.finished(last) {
+	if last := q.lastBeforeFault(); q.finished(last) {
 		return last
 	}
 	return none
+}
+
+// overtaker returns the step that has happened while the step at a position was held.
+func (q *inquiry) overtaker(held int) int {
+	if q.trial.StruckAfterAck() {
+		return q.ackBeside(held)
+	}
+	return q.lastBeforeFault()
 }
 
 // ackBeside returns the ack of the message to which a position belongs, unless that is the position itself.

@@ -67,8 +67,9 @@ func (q *inquiry) unguardedCheck() (_ evidence.Blame, found bool) {
 	proven := q.race != nil || q.causeIs("copied") // two copies meet within one instance
 	switch pairs := q.unguardedPairs(); len(pairs) {
 	case 0: // a function may hide the write
-		check := statement(q.Only(q.checks), evidence.RoleRead)
-		return alone(check), proven && check != nil
+		if check := statement(q.Only(q.checks), evidence.RoleRead); check != nil {
+			return alone(check), proven
+		}
 	case 1:
 		p := pairs[0]
 		b := between(statement(p.First, evidence.RoleRead), evidence.GapRival, statement(p.Second, evidence.RoleWrote))
@@ -100,9 +101,10 @@ func updates(m moment.Moment) bool {
 
 // checks reports whether a moment reads a table in which the finding shows, without a lock.
 func (q *inquiry) checks(m moment.Moment) bool {
-	if m.Upkeep || m.Locks() {
+	switch {
+	case !m.Reads, m.Upkeep, m.Locks():
 		return false
 	}
 	_, table := units.Table(m)
-	return m.Reads && q.isDamaged(table)
+	return q.isDamaged(table)
 }

@@ -27,7 +27,7 @@ func statement(at int, role evidence.Role) *evidence.Step {
 
 // operation is statement, except that a commit stands for its whole transaction.
 func (q *inquiry) operation(at int, role evidence.Role) *evidence.Step {
-	if at != none && q.One[at].Commits() {
+	if q.One[at].Commits() {
 		return step(at, role)
 	}
 	return statement(at, role)

@@ -11,9 +11,9 @@ import (
 // strike blames the steps around the place of the fault.
 func (q *inquiry) strike() evidence.Blame {
 	switch at := q.Head(q.struck()); {
-	case at == none && q.trial.Again != "": // the second crash has struck code that only recovers
-		return evidence.Blame{}
-	case at == none, q.amidOthers():
+	case at == none:
+		return q.strikeOffThePath()
+	case q.amidOthers():
 		return q.interruption()
 	case q.kind.Error == "":
 		return q.stop(at)
@@ -22,6 +22,14 @@ func (q *inquiry) strike() evidence.Blame {
 	default:
 		return q.failure(at)
 	}
+}
+
+// strikeOffThePath is strike for a fault whose place the path lacks.
+func (q *inquiry) strikeOffThePath() evidence.Blame {
+	if q.trial.Again != "" { // the second crash has struck code that only recovers
+		return evidence.Blame{}
+	}
+	return q.interruption()
 }
 
 // stop is strike for a fault without an error, such as a crash.
@@ -47,17 +55,17 @@ func (q *inquiry) stop(at int) evidence.Blame {
 
 // failure is strike for a step that has failed in a program that lives on.
 func (q *inquiry) failure(at int) evidence.Blame {
-	var before, anyway *evidence.Step
-	if q.outcomeIs(evidence.Lost) {
-		anyway = step(q.onward(at), evidence.RoleDoneAnyway)
-	}
+	failed := q.operation(at, evidence.RoleFailed)
 	// If the program has mishandled the error, the previous step has no part in the defect.
-	if mishandled := anyway != nil || q.outcomeIs(evidence.Stuck) || q.family() == "error-swallowed"; !mishandled {
-		before = q.done(q.previous(at))
+	mishandled := between(nil, evidence.GapFailure, failed)
+	if onward := q.onward(at); onward != none && q.outcomeIs(evidence.Lost) {
+		mishandled.Others = present(step(onward, evidence.RoleDoneAnyway))
+		return mishandled
 	}
-	b := between(before, evidence.GapFailure, q.operation(at, evidence.RoleFailed))
-	b.Others = present(anyway)
-	return b
+	if q.outcomeIs(evidence.Stuck) || q.family() == "error-swallowed" {
+		return mishandled
+	}
+	return between(q.done(q.previous(at)), evidence.GapFailure, failed)
 }
 
 // onward returns the later step of the path with which the program has gone on after an error, or none.
@@ -77,8 +85,11 @@ func (q *inquiry) onward(failed int) int {
 // interruption is strike for a message that has met the fault of another message. The gap follows its own last step.
 func (q *inquiry) interruption() evidence.Blame {
 	done := slices.DeleteFunc(q.steps.Finished(), func(s steps.Step) bool { return s.At == none })
+	if len(done) == 0 {
+		return evidence.Blame{}
+	}
 	next := slices.IndexFunc(q.steps.Path, func(p steps.Step) bool { return !p.Arrives() && !q.finished(p.At) })
-	if len(done) == 0 || next < 0 {
+	if next < 0 { // the fault has not interrupted this message
 		return evidence.Blame{}
 	}
 	last := done[len(done)-1]

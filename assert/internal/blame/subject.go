@@ -67,8 +67,10 @@ func (q *inquiry) rescuers(c steps.Comparison) (instances []int) {
 // mayHaveBorrowedEvent reports whether the subject's steps show an event that the finding misses. Amid several
 // messages, an event without a number may have been taken for that of another message.
 func (q *inquiry) mayHaveBorrowedEvent() bool {
-	guessed := len(q.history.Profile.Unmarked) > 0 && q.trial.Fault.Messages > 1
-	if !guessed || !q.causeIs("event-lost") {
+	if !q.causeIs("event-lost") {
+		return false
+	}
+	if guessed := len(q.history.Profile.Unmarked) > 0 && q.trial.Fault.Messages > 1; !guessed {
 		return false
 	}
 	return !slices.ContainsFunc(q.steps.Missing(), steps.Step.AtBroker)
@@ -87,8 +89,10 @@ func (q *inquiry) accountsForHarm() bool {
 
 // amidOthers reports whether the fault has struck at the work for another message than the subject.
 func (q *inquiry) amidOthers() bool {
-	several := q.trial.Fault.Messages > 1 || q.kind.Doubles
-	return several && !q.struckAtSubject()
+	if q.struckAtSubject() {
+		return false
+	}
+	return q.trial.Fault.Messages > 1 || q.kind.Doubles
 }
 
 // struckAtSubject reports whether the moment that the fault has preceded belongs to the subject.
@@ -105,7 +109,11 @@ func (q *inquiry) struckAtSubject() bool {
 }
 
 func writesFile(m moment.Moment) bool {
-	return m.Works() && !slices.Contains([]string{moment.Send, moment.Publish}, m.Verb)
+	switch m.Verb {
+	case moment.Send, moment.Publish:
+		return false
+	}
+	return m.Works()
 }
 
 // struckStep returns the index of the subject's step that the fault has preceded, or -1.

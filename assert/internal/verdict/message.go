@@ -32,7 +32,10 @@ func (v *view) setAside(m *history.Message) bool {
 	if m.Malformed {
 		return true
 	}
-	return isDeadLetter(m) && v.troubled(m) && v.unfinished(m)
+	if !isDeadLetter(m) {
+		return false
+	}
+	return v.troubled(m) && v.unfinished(m)
 }
 
 // troubled reports whether the fault has given the program a reason to give a message up.

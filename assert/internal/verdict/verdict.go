@@ -42,6 +42,14 @@ func Verdict(findings []evidence.Finding) Outcome {
 	return Held
 }
 
+// isExpectedRepeat reports whether a finding is only a repeated event, which needs no flag and no condition to be harmless.
+func isExpectedRepeat(f *evidence.Finding) bool {
+	if f.Cause != CauseEventRepeated {
+		return false
+	}
+	return f.Warning && f.Tolerated+f.Condition == ""
+}
+
 // Gravity orders findings from harmless to worst.
 func Gravity(f *evidence.Finding) int {
 	outcomes := []evidence.Outcome{
@@ -50,7 +58,7 @@ func Gravity(f *evidence.Finding) int {
 	}
 	rank, class := slices.Index(outcomes, f.Outcome), 3
 	switch {
-	case f.Outcome == evidence.Once, f.Cause == CauseEventRepeated && f.Warning && f.Tolerated+f.Condition == "":
+	case f.Outcome == evidence.Once, isExpectedRepeat(f):
 		rank, class = min(rank, 1), 0
 	case f.Tolerated != "":
 		class = 2

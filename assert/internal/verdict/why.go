@@ -28,7 +28,10 @@ func (v *view) diagnose(i int, m *history.Message) *diagnosis {
 // aimsAtLaterRequest reports whether a fault is aimed at a later part of a life cycle, and that part is a request.
 func (v *view) aimsAtLaterRequest(t *history.Trial) bool {
 	next := t.Fault.Part - 2 // the parts count from 1, and Next begins with the second
-	return next >= 0 && next < len(v.Profile.Next) && v.Profile.Next[next].Request
+	if next < 0 {
+		return false
+	}
+	return next < len(v.Profile.Next) && v.Profile.Next[next].Request
 }
 
 // whyNotOnce is diagnose without the differences in the stores.

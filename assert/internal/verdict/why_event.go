@@ -119,8 +119,11 @@ func (c *cause) afterOvertaking(t *history.Trial, to string) *diagnosis {
 
 // overtookPublish reports whether a step has overtaken a held publish to a destination.
 func overtookPublish(t *history.Trial, to string) bool {
+	if !t.Overtook {
+		return false
+	}
 	next, _ := t.Next()
-	return t.Overtook && next.Verb == moment.Publish && next.Target == to
+	return next.Verb == moment.Publish && next.Target == to
 }
 
 // publishesBeforeAck reports whether the handler itself publishes, and not the relay of an outbox.
