@@ -62,7 +62,7 @@ func allowed() map[string][]string {
 		"mqlab/labs/evidence":             {"mqlab/labs", "mqlab/labs/source", "mqlab/brokers", "mqlab/internal/jsonsize"},
 		"mqlab/labs/runner":               {"mqlab/labs", "mqlab/labs/evidence", "mqlab/gate", "mqlab/brokers", "mqlab/brokers/process"},
 		"mqlab/assert": {
-			"mqlab/assert/internal/verdict", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source",
+			"mqlab/assert/internal/blame", "mqlab/assert/internal/verdict", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source",
 		},
 		"mqlab/compose":                {"mqlab/brokers", "mqlab/brokers/process", "mqlab/brokers/standin"},
 		"mqlab/compose/database":       {"mqlab/internal/dbserver", "mqlab/brokers", "mqlab/brokers/process"},
@@ -188,6 +188,9 @@ func allowed() map[string][]string {
 		},
 		"mqlab/labs/explore/plan/internal/naming": {
 			"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/explore/plan/internal/choose", "mqlab/labs/explore/timing",
+		},
+		"mqlab/assert/internal/blame": {
+			"mqlab/gate/moment", "mqlab/internal/steps", "mqlab/internal/units", "mqlab/labs/evidence", "mqlab/labs/fault", "mqlab/labs/history",
 		},
 		"mqlab/assert/internal/verdict": {
 			"mqlab/internal/steps",
