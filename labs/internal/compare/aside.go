@@ -28,7 +28,7 @@ func (u Usual) Aside(got *Changes, number, body string) string {
 	all := got.all()
 	for _, p := range all.ids() {
 		for _, record := range got.recordsOf(all[p], number) {
-			isWhole := store.Holds(record, body) || slices.Contains(got.Moved, record.Key) || all[p].InQueue
+			isWhole := store.Holds(record, body) || slices.Contains(got.Moved, record.Values["path"]) || all[p].InQueue
 			if u.records(p) == nil && (isWhole || u.hasMovedTo(p, got, number)) {
 				return p.Name
 			}
