@@ -18,7 +18,7 @@ type handler struct {
 }
 
 // attribute gives each step its messages, and drops the steps that work on none, such as a migration.
-func attribute(all []Step, r Run) []Step {
+func attribute(all []Action, r Run) []Action {
 	usual, known, handlers := perArrival(r.Path), map[string]bool{}, map[int]*handler{}
 	for i, s := range all {
 		h := handlers[s.Instance()]
@@ -28,7 +28,7 @@ func attribute(all []Step, r Run) []Step {
 		}
 		all[i].Messages, all[i].doubtful = h.follow(s)
 	}
-	return slices.DeleteFunc(all, func(s Step) bool { return s.Messages == nil })
+	return slices.DeleteFunc(all, func(s Action) bool { return s.Messages == nil })
 }
 
 // perArrival counts how often each step follows a single arrival without a fault, at most.
@@ -45,7 +45,7 @@ func perArrival(path moment.Line) map[string]int {
 	return most
 }
 
-func (h *handler) follow(s Step) (messages []string, doubtful bool) {
+func (h *handler) follow(s Action) (messages []string, doubtful bool) {
 	mentioned := mentionsOf(s.Moments)
 	switch last := s.Last(); {
 	case last.Arrives():
@@ -75,7 +75,7 @@ func (h *handler) follow(s Step) (messages []string, doubtful bool) {
 
 // subjects returns the messages of a step that works. A request names its messages, but a file or a page of a database
 // also holds those that were stored earlier.
-func (h *handler) subjects(s Step, mentioned []string) (messages []string, doubtful bool) {
+func (h *handler) subjects(s Action, mentioned []string) (messages []string, doubtful bool) {
 	verb, k := s.Last().Verb, key(s.Moments)
 	if mentioned != nil && (verb == moment.Send || verb == moment.Publish) {
 		return mentioned, false

@@ -4,7 +4,7 @@ import "slices"
 
 // Comparison holds the steps for one message beside those of the path. Own is nil if they are unknown.
 type Comparison struct {
-	Path, Own []Step
+	Path, Own []Action
 }
 
 // Compare finds the steps of a run that work on a message in the path. It leaves out the queries that have succeeded.
@@ -37,8 +37,8 @@ type cursor struct {
 }
 
 // advance moves a cursor over an own step, which has the index n in the path.
-func (c Comparison) advance(at cursor, s Step, n int) cursor {
-	settles := slices.ContainsFunc(c.Path, func(p Step) bool { return p.Last().Settles() })
+func (c Comparison) advance(at cursor, s Action, n int) cursor {
+	settles := slices.ContainsFunc(c.Path, func(p Action) bool { return p.Last().Settles() })
 	switch ends := !s.Arrives() && !s.Last().Works(); {
 	case ends && len(at.open) > 1:
 		return cursor{next: at.open[1] + 1, open: at.open[1:]}
@@ -68,7 +68,7 @@ func (c Comparison) locate(own, next int) int {
 		if key(p.Moments) != k {
 			continue
 		}
-		if all = append(all, n); n >= next && !slices.ContainsFunc(c.Path[next:n], Step.Arrives) {
+		if all = append(all, n); n >= next && !slices.ContainsFunc(c.Path[next:n], Action.Arrives) {
 			ahead = append(ahead, n)
 		}
 	}
@@ -91,11 +91,11 @@ func (c Comparison) inTurn(own int, arrivals []int) int {
 	part := c.Own[own].Last().Part
 	sent := slices.DeleteFunc(arrivals, func(n int) bool {
 		usual := c.Path[n].Last().Part
-		comesLate := slices.ContainsFunc(c.Own[own:], func(s Step) bool { return s.Arrives() && s.Last().Part == usual })
+		comesLate := slices.ContainsFunc(c.Own[own:], func(s Action) bool { return s.Arrives() && s.Last().Part == usual })
 		return usual > part || usual < part && comesLate
 	})
 	for _, n := range sent {
-		if len(sent) == 1 || !slices.ContainsFunc(c.Own[:own], func(s Step) bool { return s.At == c.Path[n].At }) {
+		if len(sent) == 1 || !slices.ContainsFunc(c.Own[:own], func(s Action) bool { return s.At == c.Path[n].At }) {
 			return n
 		}
 	}
@@ -121,7 +121,7 @@ func (c Comparison) unplaced(own int) (count int) {
 
 // Without returns the comparison without the steps that some instances have made after the fault.
 func (c Comparison) Without(instances []int) Comparison {
-	c.Own = slices.DeleteFunc(slices.Clone(c.Own), func(s Step) bool { return s.AfterFault && slices.Contains(instances, s.Instance()) })
+	c.Own = slices.DeleteFunc(slices.Clone(c.Own), func(s Action) bool { return s.AfterFault && slices.Contains(instances, s.Instance()) })
 	if len(c.Own) == 0 {
 		c.Own = nil
 	}
@@ -139,13 +139,13 @@ func (c Comparison) Times(at int) (times int) {
 }
 
 // Missing returns the work of the path that the message has certainly not got.
-func (c Comparison) Missing() (missing []Step) {
+func (c Comparison) Missing() (missing []Action) {
 	for _, p := range c.Path {
-		mayBe := func(s Step) bool {
+		mayBe := func(s Action) bool {
 			caughtUp := p.Last().Relayed && s.At > p.At // a relay takes all waiting rows at once
 			return (s.At == None || caughtUp) && s.Result == Done && key(s.Moments) == key(p.Moments)
 		}
-		idle := func(s Step) bool { return s.At == p.At && s.Result == NoRow && p.Last().Unchanged }
+		idle := func(s Action) bool { return s.At == p.At && s.Result == NoRow && p.Last().Unchanged }
 		unseen := c.Own != nil && p.Works() && !refusedByServer(p.Moments) && c.Times(p.At) == 0
 		if unseen && !slices.ContainsFunc(c.Own, mayBe) && !slices.ContainsFunc(c.Own, idle) {
 			missing = append(missing, p)
@@ -155,8 +155,8 @@ func (c Comparison) Missing() (missing []Step) {
 }
 
 // PassedOver returns the first work of the path for an arrival that the program has settled without any change.
-func (c Comparison) PassedOver() (work Step, found bool) {
-	var arrival *Step
+func (c Comparison) PassedOver() (work Action, found bool) {
+	var arrival *Action
 	for _, s := range c.Own {
 		switch {
 		case s.Arrives():
@@ -164,12 +164,12 @@ func (c Comparison) PassedOver() (work Step, found bool) {
 		case s.Works() && s.Result != NoRow:
 			arrival = nil
 		case s.Last().Settles() && arrival != nil && arrival.At != None:
-			if i := slices.IndexFunc(c.Path, func(p Step) bool { return p.At > arrival.At && p.Works() }); i >= 0 {
+			if i := slices.IndexFunc(c.Path, func(p Action) bool { return p.At > arrival.At && p.Works() }); i >= 0 {
 				return c.Path[i], true
 			}
 		}
 	}
-	return Step{}, false
+	return Action{}, false
 }
 
 // MayRepeat reports whether a handler may have made a step twice. A change without a position counts if its instance
@@ -187,18 +187,18 @@ func (c Comparison) MayRepeat() bool {
 }
 
 // Repeated returns the work of the path that has taken effect more than once.
-func (c Comparison) Repeated() []Step {
-	return slices.DeleteFunc(slices.Clone(c.Path), func(p Step) bool { return !p.Works() || c.Times(p.At) < 2 })
+func (c Comparison) Repeated() []Action {
+	return slices.DeleteFunc(slices.Clone(c.Path), func(p Action) bool { return !p.Works() || c.Times(p.At) < 2 })
 }
 
 // Finished returns the steps that had taken effect when the fault came.
-func (c Comparison) Finished() []Step {
-	return slices.DeleteFunc(slices.Clone(c.Own), func(s Step) bool { return s.AfterFault || s.Result != Done || s.Arrives() })
+func (c Comparison) Finished() []Action {
+	return slices.DeleteFunc(slices.Clone(c.Own), func(s Action) bool { return s.AfterFault || s.Result != Done || s.Arrives() })
 }
 
 // Redelivery returns the steps from the message's first arrival after the fault on.
-func (c Comparison) Redelivery() []Step {
-	if i := slices.IndexFunc(c.Own, func(s Step) bool { return s.AfterFault && s.Arrives() }); i >= 0 {
+func (c Comparison) Redelivery() []Action {
+	if i := slices.IndexFunc(c.Own, func(s Action) bool { return s.AfterFault && s.Arrives() }); i >= 0 {
 		return c.Own[i:]
 	}
 	return nil

@@ -54,5 +54,5 @@ func attemptAt(l moment.Line, read, write int) Attempt {
 			unit.Positions, unit.Moments = append(unit.Positions, i), append(unit.Moments, m)
 		}
 	}
-	return Attempt{Steps: []Step{{Unit: unit}}}
+	return Attempt{Steps: []Action{{Unit: unit}}}
 }

@@ -44,8 +44,8 @@ const (
 	Uncommitted Result = "not committed"
 )
 
-// Step is a unit of a run.
-type Step struct {
+// Action is a step that a run has taken.
+type Action struct {
 	units.Unit
 	Messages   []string // the numbers of those that it works on
 	Result     Result
@@ -58,28 +58,28 @@ type Step struct {
 }
 
 // Instance returns the instance that has made the step.
-func (s Step) Instance() int { return s.Last().Instance }
+func (s Action) Instance() int { return s.Last().Instance }
 
 // Arrives reports whether the step is a delivery or a request.
-func (s Step) Arrives() bool { return s.Last().Arrives() }
+func (s Action) Arrives() bool { return s.Last().Arrives() }
 
 // Works reports whether the step is a change or a publish.
-func (s Step) Works() bool { return s.Last().Works() && !s.Reads() }
+func (s Action) Works() bool { return s.Last().Works() && !s.Reads() }
 
 // Wrote reports whether the step is a change or a publish that has taken effect.
-func (s Step) Wrote() bool { return s.Works() && s.Result == Done }
+func (s Action) Wrote() bool { return s.Works() && s.Result == Done }
 
 // Settles reports whether the step is an ack or an answer.
-func (s Step) Settles() bool { return s.Last().Settles() }
+func (s Action) Settles() bool { return s.Last().Settles() }
 
 // AtBroker reports whether the step goes to the broker, and not to a store.
-func (s Step) AtBroker() bool { return s.Store() == Broker }
+func (s Action) AtBroker() bool { return s.Store() == Broker }
 
 // Reads reports whether the step only queries.
-func (s Step) Reads() bool { return !slices.ContainsFunc(s.Moments, acts) }
+func (s Action) Reads() bool { return !slices.ContainsFunc(s.Moments, acts) }
 
 // About reports whether the step works on a message.
-func (s Step) About(number string) bool { return slices.Contains(s.Messages, number) }
+func (s Action) About(number string) bool { return slices.Contains(s.Messages, number) }
 
 // acts is false for a query, and for the commit of a transaction on a server, which is nothing by itself.
 func acts(m moment.Moment) bool { return !m.Reads && (m.Verb != moment.Send || !m.Commits()) }
@@ -115,9 +115,9 @@ func key(unit moment.Line) string {
 }
 
 // OfPath returns the steps of a path that take effect, and its arrivals.
-func OfPath(path moment.Line) (all []Step) {
+func OfPath(path moment.Line) (all []Action) {
 	for _, u := range units.Of(path) {
-		s := Step{Unit: u, At: u.End()}
+		s := Action{Unit: u, At: u.End()}
 		if lasts := slices.ContainsFunc(u.Moments, Lasts); s.Arrives() || lasts && !s.Reads() {
 			all = append(all, s)
 		}
@@ -129,16 +129,16 @@ func OfPath(path moment.Line) (all []Step) {
 func Lasts(m moment.Moment) bool { return m.TakesEffect() && !m.InTransaction && !m.Chore }
 
 // Steps returns the steps for all messages, in the order in which they have ended.
-func (r Run) Steps() []Step { return attribute(r.unattributed(), r) }
+func (r Run) Steps() []Action { return attribute(r.unattributed(), r) }
 
-func (r Run) unattributed() (all []Step) {
+func (r Run) unattributed() (all []Action) {
 	line, strike, struck := r.line()
 	parts := unitsOf(line)
 	if r.Last == Refused {
 		parts = withoutRollback(endingAt(parts, struck), line, struck)
 	}
 	for _, u := range parts {
-		s := Step{Unit: u, At: None, AfterFault: u.End() >= strike, Struck: slices.Contains(u.Positions, struck)}
+		s := Action{Unit: u, At: None, AfterFault: u.End() >= strike, Struck: slices.Contains(u.Positions, struck)}
 		lasts := slices.ContainsFunc(u.Moments, Lasts)
 		switch {
 		case s.Struck && r.Last == Refused, refusedByServer(u.Moments):

@@ -32,7 +32,7 @@ func lineOf(text string) (l moment.Line) {
 	return l
 }
 
-func positions(all []Step) (at []int) {
+func positions(all []Action) (at []int) {
 	for _, s := range all {
 		at = append(at, s.At)
 	}
@@ -116,10 +116,10 @@ func TestADelayedWriteComesAfterItsRival(t *testing.T) {
 		After:  lineOf("2 delivery 8; 2 SELECT:stock 8; 2 UPDATE:stock 8; 2 ack 8; 1 ack 7"),
 		Last:   Delayed,
 	}
-	if race, found := r.Race("", Step.Works); !found || race[0].Message != "7" || race[1].Message != "8" {
+	if race, found := r.Race("", Action.Works); !found || race[0].Message != "7" || race[1].Message != "8" {
 		t.Errorf("the race is between %q and %q", race[0].Message, race[1].Message)
 	}
-	if _, found := r.Race("5", Step.Works); found {
+	if _, found := r.Race("5", Action.Works); found {
 		t.Error("a message that was finished earlier has a rival")
 	}
 }
@@ -133,7 +133,7 @@ func TestACrashedInstanceIsNoRivalOfThoseThatTakeOverItsWork(t *testing.T) {
 	for i := range r.After {
 		r.After[i].Late = true
 	}
-	race, _ := r.Race("7", Step.Works)
+	race, _ := r.Race("7", Action.Works)
 	if got, want := fmt.Sprint(race[0].instance(), race[0].Steps, race[1].instance()), "2 [SELECT inbox UPDATE inbox] 3"; got != want {
 		t.Errorf("the race is %s, want %s", got, want)
 	}
@@ -142,7 +142,7 @@ func TestACrashedInstanceIsNoRivalOfThoseThatTakeOverItsWork(t *testing.T) {
 func TestARelayIsNoRivalForOtherData(t *testing.T) {
 	r := Run{After: lineOf("1 delivery 6; 1 UPDATE:stock 6; 2 publish 6; 1 ack 6; 1 publish 6; " +
 		"1 delivery 7; 2 delivery 8; 1 SELECT:stock 7; 2 SELECT:stock 8; 2 UPDATE:stock 8; 1 UPDATE:stock 7; 1 ack 7; 1 publish 7")}
-	race, _ := r.Race("", func(s Step) bool { return s.Store() == SQL })
+	race, _ := r.Race("", func(s Action) bool { return s.Store() == SQL })
 	if got, want := fmt.Sprint(race[0].Steps, " ", race[1].Message), "[delivery SELECT stock UPDATE stock ack] 8"; got != want {
 		t.Errorf("the race is %s, want %s", got, want)
 	}

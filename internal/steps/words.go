@@ -49,7 +49,7 @@ func StoreOf(m moment.Moment) Store {
 }
 
 // Store returns where the step goes.
-func (s Step) Store() Store { return StoreOf(s.Last()) }
+func (s Action) Store() Store { return StoreOf(s.Last()) }
 
 // Noun names the kind of a moment in a sentence, as in "the commit".
 func Noun(m moment.Moment) string {
@@ -71,16 +71,16 @@ func Noun(m moment.Moment) string {
 }
 
 // String describes the step, as in "INSERT orders, COMMIT".
-func (s Step) String() string { return Describe(s.Moments) }
+func (s Action) String() string { return Describe(s.Moments) }
 
 // Name quotes a step of the path in a sentence. Steps that read alike get their numbers, as in the names of faults.
-func (c Comparison) Name(step Step) string {
-	alike := slices.DeleteFunc(slices.Clone(c.Path), func(s Step) bool { return s.String() != step.String() })
+func (c Comparison) Name(step Action) string {
+	alike := slices.DeleteFunc(slices.Clone(c.Path), func(s Action) bool { return s.String() != step.String() })
 	name := `"` + step.String() + `"`
 	if len(alike) < 2 {
 		return name
 	}
-	return fmt.Sprintf("%s (no. %d)", name, 1+slices.IndexFunc(alike, func(s Step) bool { return s.At == step.At }))
+	return fmt.Sprintf("%s (no. %d)", name, 1+slices.IndexFunc(alike, func(s Action) bool { return s.At == step.At }))
 }
 
 // Describe names the changes of a unit, or the query of a unit without any.

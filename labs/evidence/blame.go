@@ -3,13 +3,13 @@ package evidence
 // Blame says which steps of the program explain a finding. A step is a position in the path of a message without a
 // fault, which a history has as Profile.One.
 type Blame struct {
-	Suspects []Step `json:"suspects,omitempty" jsonschema:"the steps whose code must change, the most likely first"`
-	Before   *Step  `json:"before,omitempty" jsonschema:"the step before the gap"`
-	Gap      Gap    `json:"gap,omitempty" jsonschema:"what has come between two steps: fault, error, failure, rival, redelivery or late message"`
-	After    *Step  `json:"after,omitempty" jsonschema:"the step after the gap"`
-	Others   []Step `json:"others,omitempty" jsonschema:"further steps that explain the finding"`
-	Table    string `json:"table,omitempty" jsonschema:"the table that a rival can change"`
-	Late     int    `json:"late,omitempty" jsonschema:"the message of a life cycle that has come late, from 1"`
+	Suspects []BlamedStep `json:"suspects,omitempty" jsonschema:"the steps whose code must change, the most likely first"`
+	Before   *BlamedStep  `json:"before,omitempty" jsonschema:"the step before the gap"`
+	Gap      Gap          `json:"gap,omitempty" jsonschema:"what has come between two steps: fault, error, failure, rival, redelivery or late message"`
+	After    *BlamedStep  `json:"after,omitempty" jsonschema:"the step after the gap"`
+	Others   []BlamedStep `json:"others,omitempty" jsonschema:"further steps that explain the finding"`
+	Table    string       `json:"table,omitempty" jsonschema:"the table that a rival can change"`
+	Late     int          `json:"late,omitempty" jsonschema:"the message of a life cycle that has come late, from 1"`
 
 	Family     string `json:"family,omitempty" jsonschema:"the same for the causes that one mistake can have"`
 	Repeated   bool   `json:"repeated,omitempty" jsonschema:"a single write is known to have happened too often"`
@@ -24,8 +24,8 @@ type Blame struct {
 // repetition after a crash.
 const FamilyRacedCall = "raced-call"
 
-// Step is a step of the path with its part in a finding.
-type Step struct {
+// BlamedStep is a step of the path with its part in a finding.
+type BlamedStep struct {
 	At        int  `json:"at" jsonschema:"the position in profile.one of the history"`
 	Role      Role `json:"role"`
 	Statement bool `json:"statement,omitempty" jsonschema:"only this statement is meant, and not its whole transaction"`

@@ -61,7 +61,7 @@ func (q *inquiry) outsideThePath() bool {
 }
 
 // impliedStep returns the step that the cause itself points to, wherever the fault has struck, or nil.
-func (q *inquiry) impliedStep() *evidence.Step {
+func (q *inquiry) impliedStep() *evidence.BlamedStep {
 	if q.stalledAtAck() {
 		return step(q.Only(moment.Moment.Settles), evidence.RoleFailed)
 	}

@@ -70,7 +70,7 @@ func (q *inquiry) damages(m moment.Moment) bool {
 }
 
 // mayDamage reports whether a step may have changed the data in which the finding shows.
-func (q *inquiry) mayDamage(s steps.Step) bool {
+func (q *inquiry) mayDamage(s steps.Action) bool {
 	if slices.ContainsFunc(q.One, q.damages) {
 		return slices.ContainsFunc(s.Moments, q.damages)
 	}

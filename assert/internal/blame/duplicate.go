@@ -40,7 +40,7 @@ func (q *inquiry) repeated() int {
 	if at := q.Only(q.damages); at != none {
 		return at
 	}
-	if writes := slices.DeleteFunc(q.steps.Repeated(), steps.Step.AtBroker); len(writes) == 1 {
+	if writes := slices.DeleteFunc(q.steps.Repeated(), steps.Action.AtBroker); len(writes) == 1 {
 		return q.Head(writes[0].At)
 	}
 	return none

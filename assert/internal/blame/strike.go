@@ -84,16 +84,16 @@ func (q *inquiry) onward(failed int) int {
 
 // interruption is strike for a message that has met the fault of another message. The gap follows its own last step.
 func (q *inquiry) interruption() evidence.Blame {
-	done := slices.DeleteFunc(q.steps.Finished(), func(s steps.Step) bool { return s.At == none })
+	done := slices.DeleteFunc(q.steps.Finished(), func(s steps.Action) bool { return s.At == none })
 	if len(done) == 0 {
 		return evidence.Blame{}
 	}
-	next := slices.IndexFunc(q.steps.Path, func(p steps.Step) bool { return !p.Arrives() && !q.finished(p.At) })
+	next := slices.IndexFunc(q.steps.Path, func(p steps.Action) bool { return !p.Arrives() && !q.finished(p.At) })
 	if next < 0 { // the fault has not interrupted this message
 		return evidence.Blame{}
 	}
 	last := done[len(done)-1]
-	if ack := slices.IndexFunc(done, steps.Step.Settles); ack >= 0 {
+	if ack := slices.IndexFunc(done, steps.Action.Settles); ack >= 0 {
 		last = done[ack]
 	}
 	return between(q.done(q.Head(last.At)), evidence.GapFault, step(q.Head(q.steps.Path[next].At), evidence.RoleNotReached))
@@ -101,5 +101,5 @@ func (q *inquiry) interruption() evidence.Blame {
 
 // finished reports whether the subject had finished a step of the path before the fault.
 func (q *inquiry) finished(at int) bool {
-	return slices.ContainsFunc(q.steps.Finished(), func(s steps.Step) bool { return s.At == at })
+	return slices.ContainsFunc(q.steps.Finished(), func(s steps.Action) bool { return s.At == at })
 }

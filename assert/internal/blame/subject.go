@@ -50,7 +50,7 @@ func (q *inquiry) follow(run steps.Run, m *history.Message) bool {
 // rescuers returns the instances whose steps would contradict the finding. To go on with the test, mqlab restarts a
 // stuck program, which may then finish the message.
 func (q *inquiry) rescuers(c steps.Comparison) (instances []int) {
-	if q.outcomeIs(evidence.Stuck) && slices.ContainsFunc(c.Redelivery(), steps.Step.Settles) {
+	if q.outcomeIs(evidence.Stuck) && slices.ContainsFunc(c.Redelivery(), steps.Action.Settles) {
 		instances = append(instances, c.Own[len(c.Own)-1].Instance())
 	}
 	if stall := q.trial.Stall; stall != nil && stall.Unanswered {
@@ -73,7 +73,7 @@ func (q *inquiry) mayHaveBorrowedEvent() bool {
 	if guessed := len(q.history.Profile.Unmarked) > 0 && q.trial.Fault.Messages > 1; !guessed {
 		return false
 	}
-	return !slices.ContainsFunc(q.steps.Missing(), steps.Step.AtBroker)
+	return !slices.ContainsFunc(q.steps.Missing(), steps.Action.AtBroker)
 }
 
 // accountsForHarm reports whether the subject's steps account for harm that belongs to no message of the fault.
@@ -118,7 +118,7 @@ func writesFile(m moment.Moment) bool {
 
 // struckStep returns the index of the subject's step that the fault has preceded, or -1.
 func (q *inquiry) struckStep() int {
-	return slices.IndexFunc(q.steps.Own, func(s steps.Step) bool { return s.Struck })
+	return slices.IndexFunc(q.steps.Own, func(s steps.Action) bool { return s.Struck })
 }
 
 // comesLater reports whether the subject was delivered once more when its fault was over.
@@ -126,7 +126,7 @@ func (q *inquiry) comesLater() bool {
 	if q.subject.Trial != q.index || q.outcomeIs(evidence.Stuck) {
 		return false
 	}
-	arrivals := slices.DeleteFunc(slices.Clone(q.steps.Own), func(s steps.Step) bool { return !s.Arrives() })
+	arrivals := slices.DeleteFunc(slices.Clone(q.steps.Own), func(s steps.Action) bool { return !s.Arrives() })
 	return q.subject.Deliveries > len(arrivals)
 }
 

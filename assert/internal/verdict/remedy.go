@@ -107,8 +107,8 @@ func (r remedy) lease() string {
 }
 
 // work returns the handler's changes and publishes without a fault.
-func (r remedy) work() []steps.Step {
-	return slices.DeleteFunc(slices.Clone(r.Path), func(s steps.Step) bool {
+func (r remedy) work() []steps.Action {
+	return slices.DeleteFunc(slices.Clone(r.Path), func(s steps.Action) bool {
 		return !s.Works() || s.Last().Relayed || r.profile.Bookkeeping(s.Last())
 	})
 }
@@ -122,9 +122,9 @@ func (r remedy) againstGap() string {
 	if r.Own == nil { // only an advice that suits every gap is safe
 		return together(work[0], work[1:])
 	}
-	missing := slices.DeleteFunc(r.Missing(), func(s steps.Step) bool { return s.Last().Relayed })
-	done := slices.DeleteFunc(work, func(s steps.Step) bool {
-		return slices.ContainsFunc(missing, func(m steps.Step) bool { return m.At == s.At })
+	missing := slices.DeleteFunc(r.Missing(), func(s steps.Action) bool { return s.Last().Relayed })
+	done := slices.DeleteFunc(work, func(s steps.Action) bool {
+		return slices.ContainsFunc(missing, func(m steps.Action) bool { return m.At == s.At })
 	})
 	if len(done) == 0 || len(missing) == 0 {
 		return ""
@@ -133,7 +133,7 @@ func (r remedy) againstGap() string {
 }
 
 // joining says how the missing steps can be tied to the first step, by which the program knows a message.
-func (r remedy) joining(first steps.Step, missing []steps.Step) string {
+func (r remedy) joining(first steps.Action, missing []steps.Action) string {
 	next := missing[max(0, elsewhere(first, missing))]
 	if !slices.Contains([]steps.Store{steps.Call, steps.Mail, steps.Broker}, next.Store()) {
 		reorder, atomic := "move the step "+r.Name(first)+" to the end, and make the steps before it safe to repeat", together(first, missing)
@@ -150,14 +150,14 @@ func (r remedy) joining(first steps.Step, missing []steps.Step) string {
 }
 
 // elsewhere returns the index of a step that goes to another database than the first step, or -1.
-func elsewhere(first steps.Step, others []steps.Step) int {
-	return slices.IndexFunc(others, func(s steps.Step) bool {
+func elsewhere(first steps.Action, others []steps.Action) int {
+	return slices.IndexFunc(others, func(s steps.Action) bool {
 		return s.Store() != first.Store() || s.Last().Database() != first.Last().Database()
 	})
 }
 
 // together says how some steps can take effect as a whole, or returns "" if they cannot.
-func together(first steps.Step, others []steps.Step) string {
+func together(first steps.Action, others []steps.Action) string {
 	switch store := first.Store(); {
 	case elsewhere(first, others) >= 0: // no transaction spans two databases
 		return ""
@@ -179,7 +179,7 @@ func (r remedy) againstRepetition() string {
 	if len(suspects) == 0 {
 		suspects = r.work()
 	}
-	if len(suspects) == 0 || slices.ContainsFunc(suspects, func(s steps.Step) bool { return s.Store() == steps.SQL }) {
+	if len(suspects) == 0 || slices.ContainsFunc(suspects, func(s steps.Action) bool { return s.Store() == steps.SQL }) {
 		return ""
 	}
 	stores := map[steps.Store]string{

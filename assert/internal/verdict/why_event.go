@@ -37,7 +37,7 @@ func (v *view) eventless(trial int, due []*history.Message) *history.Message {
 	}
 	run := v.Run(trial)
 	for _, m := range due {
-		if v.settledOnce(m) && slices.ContainsFunc(run.Compare(m.Number).Missing(), steps.Step.AtBroker) {
+		if v.settledOnce(m) && slices.ContainsFunc(run.Compare(m.Number).Missing(), steps.Action.AtBroker) {
 			return m
 		}
 	}

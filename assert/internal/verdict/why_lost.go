@@ -212,6 +212,6 @@ func (v *view) gapInLateWork(t *history.Trial, m *history.Message) string {
 // workedAfterAck reports whether the program has stored something for a message after its ack.
 func (v *view) workedAfterAck(m *history.Message) bool {
 	own := v.Run(m.Trial).Compare(m.Number).Own
-	ack := slices.IndexFunc(own, steps.Step.Settles)
-	return ack >= 0 && slices.ContainsFunc(own[ack:], steps.Step.Wrote)
+	ack := slices.IndexFunc(own, steps.Action.Settles)
+	return ack >= 0 && slices.ContainsFunc(own[ack:], steps.Action.Wrote)
 }

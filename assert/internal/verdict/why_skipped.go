@@ -27,10 +27,10 @@ func (v *view) whyRedeliveryFailed(m *history.Message) *diagnosis {
 }
 
 // surelyWrote is false under TLS, where a query looks the same as a write.
-func surelyWrote(s steps.Step) bool { return s.Wrote() && s.Last().Encrypted == 0 }
+func surelyWrote(s steps.Action) bool { return s.Wrote() && s.Last().Encrypted == 0 }
 
 func storedBeforeFault(got steps.Comparison) bool {
-	return slices.ContainsFunc(got.Finished(), steps.Step.Wrote)
+	return slices.ContainsFunc(got.Finished(), steps.Action.Wrote)
 }
 
 // whyWrittenInVain returns the cause for a lost message that has got all of its writes, some of them on its redelivery.

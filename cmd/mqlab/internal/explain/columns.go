@@ -32,7 +32,7 @@ func (d *defect) finishedEarlier() bool { return d.subject.Trial != d.index }
 // repeatsUnseen reports whether an earlier message was duplicated by writes that do not mention it. The columns would
 // show those writes as left out.
 func (d *defect) repeatsUnseen() bool {
-	if slices.ContainsFunc(d.steps.Own, steps.Step.Works) {
+	if slices.ContainsFunc(d.steps.Own, steps.Action.Works) {
 		return false
 	}
 	return d.finishedEarlier() && d.finding.Outcome == evidence.Duplicated
@@ -66,10 +66,10 @@ func (d *defect) rows() (rows []report.Row) {
 // faultsTurn counts the subject's steps that precede the fault. An error follows the step that it has hit.
 func (d *defect) faultsTurn() int {
 	own := d.steps.Own
-	if i := slices.IndexFunc(own, func(s steps.Step) bool { return s.Struck }); i >= 0 && d.kind.Error != "" {
+	if i := slices.IndexFunc(own, func(s steps.Action) bool { return s.Struck }); i >= 0 && d.kind.Error != "" {
 		return i + 1
 	}
-	if i := slices.IndexFunc(own, func(s steps.Step) bool { return s.AfterFault }); i >= 0 {
+	if i := slices.IndexFunc(own, func(s steps.Action) bool { return s.AfterFault }); i >= 0 {
 		return i
 	}
 	return len(own)
@@ -97,7 +97,7 @@ func (d *defect) pathRow(index int) []report.Row {
 		return nil
 	}
 	row := report.Row{Place: d.lineAt(s.At), Left: d.label(s)}
-	if slices.ContainsFunc(d.steps.Missing(), func(m steps.Step) bool { return m.At == s.At }) {
+	if slices.ContainsFunc(d.steps.Missing(), func(m steps.Action) bool { return m.At == s.At }) {
 		row.Right, row.Differs = "(left out)", true
 		if stalled := d.blame.Subject.Stalled; stalled != nil && slices.Contains(s.Positions, *stalled) {
 			row.Right = s.String() + " (stalled)"
@@ -134,12 +134,12 @@ func (d *defect) withOwn(rows []report.Row, r steps.Row) []report.Row {
 }
 
 // returns reports whether an arrival repeats an earlier one, in this fault or before it.
-func (d *defect) returns(arrival steps.Step, earlier []steps.Step) bool {
+func (d *defect) returns(arrival steps.Action, earlier []steps.Action) bool {
 	switch {
 	case len(earlier) == 0:
 		return d.finishedEarlier()
 	case arrival.At == none:
-		return slices.ContainsFunc(earlier, steps.Step.Arrives)
+		return slices.ContainsFunc(earlier, steps.Action.Arrives)
 	}
-	return slices.ContainsFunc(earlier, func(s steps.Step) bool { return s.Arrives() && s.At == arrival.At })
+	return slices.ContainsFunc(earlier, func(s steps.Action) bool { return s.Arrives() && s.At == arrival.At })
 }

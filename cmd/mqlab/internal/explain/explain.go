@@ -88,7 +88,7 @@ func (d *defect) story() *report.Story {
 	}
 	s.Notes = d.notes(s.Comparison)
 	if suspects := d.blame.Suspects; len(suspects) > 0 {
-		located := slices.IndexFunc(suspects, func(s evidence.Step) bool { return d.markedLine(s) != nil })
+		located := slices.IndexFunc(suspects, func(s evidence.BlamedStep) bool { return d.markedLine(s) != nil })
 		suspect := suspects[max(0, located)]
 		s.Place, s.Gaps = d.markedLine(suspect), d.gaps(suspect)
 	}
@@ -96,7 +96,7 @@ func (d *defect) story() *report.Story {
 }
 
 // gaps returns the texts by which a report recognizes the other faults that show the same defect.
-func (d *defect) gaps(suspect evidence.Step) []string {
+func (d *defect) gaps(suspect evidence.BlamedStep) []string {
 	atLine := fmt.Sprintf("%s at %s", d.finding.Outcome, d.identity(suspect))
 	if d.blame.Family == evidence.FamilyRacedCall {
 		atLine += " in a race"

@@ -13,7 +13,7 @@ import (
 // This file has the words in the columns.
 
 // returning describes a repeated arrival. A worker also reads a job that it will not run, as when it gives the job up.
-func (d *defect) returning(arrival steps.Step) string {
+func (d *defect) returning(arrival steps.Action) string {
 	if d.history.Profile.Source.Jobs {
 		return "a worker reads the job again"
 	}
@@ -21,7 +21,7 @@ func (d *defect) returning(arrival steps.Step) string {
 }
 
 // label describes a step in a column.
-func (d *defect) label(s steps.Step) string {
+func (d *defect) label(s steps.Action) string {
 	if s.Arrives() {
 		return "gets " + d.arriving(s)
 	}
@@ -29,7 +29,7 @@ func (d *defect) label(s steps.Step) string {
 }
 
 // arriving names what an arrival brings. If the path has several arrivals, they have numbers.
-func (d *defect) arriving(s steps.Step) string {
+func (d *defect) arriving(s steps.Action) string {
 	noun := "message"
 	if s.Last().Verb == moment.Call {
 		noun = "request"
@@ -60,7 +60,7 @@ func (d *defect) takeover(index int) string {
 }
 
 // remark says what is special about a step.
-func (d *defect) remark(s steps.Step, earlier []steps.Step) string {
+func (d *defect) remark(s steps.Action, earlier []steps.Action) string {
 	unanswered := s.Struck && d.kind.Hazard == fault.Hang
 	switch {
 	case s.Result == steps.Failed && unanswered:
@@ -89,7 +89,7 @@ func (d *defect) notKept(m moment.Moment) bool {
 }
 
 // doneBefore reports whether a step of the path had already taken effect, in this fault or before it.
-func (d *defect) doneBefore(s steps.Step, earlier []steps.Step) bool {
+func (d *defect) doneBefore(s steps.Action, earlier []steps.Action) bool {
 	if s.At == none {
 		return false
 	}
@@ -97,7 +97,7 @@ func (d *defect) doneBefore(s steps.Step, earlier []steps.Step) bool {
 }
 
 // batchSize counts the messages of a step that have arrived in this fault. A document may also list earlier ones.
-func (d *defect) batchSize(s steps.Step) (size int) {
+func (d *defect) batchSize(s steps.Action) (size int) {
 	var arrived []string
 	for _, m := range slices.Concat(d.trial.Timeline.Work, d.trial.Timeline.Recovery) {
 		if m.Arrives() {

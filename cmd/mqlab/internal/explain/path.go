@@ -32,7 +32,7 @@ func (p path) own(frames []moment.Frame) []moment.Frame {
 }
 
 // frames returns the frames of a step. If a commit has no line, the latest change of its transaction stands in.
-func (p path) frames(s evidence.Step) []moment.Frame {
+func (p path) frames(s evidence.BlamedStep) []moment.Frame {
 	own := p.One[s.At].Stack
 	if s.Statement || len(own) > 0 {
 		return own
@@ -54,7 +54,7 @@ func (p path) locatedChanges(at int) (positions []int) {
 }
 
 // line returns the source line of a step, or nil.
-func (p path) line(s evidence.Step) *moment.Frame {
+func (p path) line(s evidence.BlamedStep) *moment.Frame {
 	frames := p.own(p.frames(s))
 	if len(frames) == 0 || frames[0].Line == 0 {
 		return nil
@@ -67,24 +67,24 @@ func (p path) lineAt(at int) *moment.Frame {
 	if at == none {
 		return nil
 	}
-	return p.line(evidence.Step{At: p.Head(at)})
+	return p.line(evidence.BlamedStep{At: p.Head(at)})
 }
 
 // markedLine is line for a step that is to blame. A statement says more than its commit if the transaction has run again,
 // or if the commit only ends a block.
-func (p path) markedLine(s evidence.Step) *moment.Frame {
+func (p path) markedLine(s evidence.BlamedStep) *moment.Frame {
 	change := p.lastChange(s)
 	if change == none {
 		return p.line(s)
 	}
 	if s.Role == evidence.RoleRanAgain || p.encloses(s, change) {
-		return cmp.Or(p.line(evidence.Step{At: change, Statement: true}), p.line(s))
+		return cmp.Or(p.line(evidence.BlamedStep{At: change, Statement: true}), p.line(s))
 	}
 	return p.line(s)
 }
 
 // encloses reports whether a commit comes from the head of the block in which a statement stands.
-func (p path) encloses(commit evidence.Step, statement int) bool {
+func (p path) encloses(commit evidence.BlamedStep, statement int) bool {
 	head, inner := p.own(p.frames(commit)), p.own(p.One[statement].Stack)
 	if len(head) == 0 || head[0].File != inner[0].File {
 		return false
@@ -104,11 +104,11 @@ func (p path) lineOfStatement(m moment.Moment) *moment.Frame {
 	if at == none {
 		return nil
 	}
-	return p.line(evidence.Step{At: at, Statement: true})
+	return p.line(evidence.BlamedStep{At: at, Statement: true})
 }
 
 // identity is the same for steps from the same code.
-func (p path) identity(s evidence.Step) string {
+func (p path) identity(s evidence.BlamedStep) string {
 	if line := p.line(s); line != nil {
 		return line.String()
 	}
@@ -116,7 +116,7 @@ func (p path) identity(s evidence.Step) string {
 	return fmt.Sprintf("%s (no. %d)", moment.General(p.describe(s).Text), earlier+1)
 }
 
-func (p path) describe(s evidence.Step) report.Step {
+func (p path) describe(s evidence.BlamedStep) report.Step {
 	var unit moment.Line
 	for _, i := range p.Unit[s.At] {
 		unit = append(unit, p.One[i])
@@ -132,7 +132,7 @@ func (p path) describe(s evidence.Step) report.Step {
 }
 
 // lastChange returns the latest statement of a commit's transaction that the commit's own line does not show, or none.
-func (p path) lastChange(commit evidence.Step) int {
+func (p path) lastChange(commit evidence.BlamedStep) int {
 	if !p.One[commit.At].Commits() {
 		return none
 	}

@@ -78,7 +78,7 @@ func (d *defect) where() string {
 	return " between the " + first + " and the " + second
 }
 
-func (d *defect) noun(s *evidence.Step) string {
+func (d *defect) noun(s *evidence.BlamedStep) string {
 	if s == nil {
 		return ""
 	}

@@ -13,7 +13,7 @@ import (
 type Message struct {
 	Number, Body string
 	Moved        func(path string) bool // the program has renamed a file to this path
-	InQueue      func(Place) bool       // the table belongs to a job queue
+	InQueue      func(TableID) bool     // the table belongs to a job queue
 }
 
 // Aside returns the place in which the program keeps an unfinished message, or "". No message passes through
@@ -34,8 +34,8 @@ func (f *Footprint) Aside(s Snapshot, m Message) string {
 }
 
 // way returns the rows that each table has held for a message at any time without a fault, and the tables that were filled.
-func (b Baseline) way() (usual map[Place][]store.Row, filled map[Place]bool) {
-	usual, filled = map[Place][]store.Row{}, map[Place]bool{}
+func (b Baseline) way() (usual map[TableID][]store.Row, filled map[TableID]bool) {
+	usual, filled = map[TableID][]store.Row{}, map[TableID]bool{}
 	for _, single := range b.Singles {
 		for i, look := range append(slices.Clip(single.Looks), b.Settled) {
 			for p, t := range look {
@@ -48,8 +48,8 @@ func (b Baseline) way() (usual map[Place][]store.Row, filled map[Place]bool) {
 }
 
 // moved reports whether a table has all the columns of another, through which a message passes and which it has left.
-func (f *Footprint) moved(s Snapshot, to Place, number string) bool {
-	return slices.ContainsFunc(inOrder(s), func(from Place) bool {
+func (f *Footprint) moved(s Snapshot, to TableID, number string) bool {
+	return slices.ContainsFunc(inOrder(s), func(from TableID) bool {
 		t := s[from]
 		return len(t.Columns) > 1 && store.Within(t.Columns, s[to].Columns) && t.own[number] == nil && f.parts[from] == nil && f.usual[from] != nil
 	})
@@ -57,7 +57,7 @@ func (f *Footprint) moved(s Snapshot, to Place, number string) bool {
 
 // inQueue is Aside for the record of a job that stays where it is. The queue gives the record an unusual state,
 // or lists its ID in an unusual place.
-func (f *Footprint) inQueue(s Snapshot, p Place, record store.Row) string {
+func (f *Footprint) inQueue(s Snapshot, p TableID, record store.Row) string {
 	if s[p].Kind == labs.ProbeRedis {
 		return f.unusualList(s, p, record)
 	}
@@ -76,7 +76,7 @@ func (f *Footprint) inQueue(s Snapshot, p Place, record store.Row) string {
 }
 
 // unusualList returns a Redis key that lists the ID at the end of a record's key, and that was never filled without a fault.
-func (f *Footprint) unusualList(s Snapshot, p Place, record store.Row) string {
+func (f *Footprint) unusualList(s Snapshot, p TableID, record store.Row) string {
 	key := record.Values["key"]
 	lists := func(row store.Row) bool { return row.Values["value"] == key[strings.LastIndexByte(key, ':')+1:] }
 	for _, list := range inOrder(s) {

@@ -50,7 +50,7 @@ func (t *Total) isPosition(value float64, c Closing) bool {
 				highest = max(highest, n)
 			}
 		}
-		if highest == value && p != t.Place && !t.together {
+		if highest == value && p != t.TableID && !t.together {
 			return true
 		}
 	}

@@ -51,17 +51,17 @@ func (f *Footprint) Compare(s Snapshot, number string) (r Result) {
 
 // Ages reports whether a difference may be the work of a clean-up that no look has preceded.
 func (f *Footprint) Ages(d history.Difference) bool {
-	return !d.Surplus && slices.ContainsFunc(inOrder(f.parts), func(p Place) bool { return f.parts[p].ages && p.Name == d.Place })
+	return !d.Surplus && slices.ContainsFunc(inOrder(f.parts), func(p TableID) bool { return f.parts[p].ages && p.Name == d.Place })
 }
 
 // strays returns the tables in which a message has rows although other messages leave none.
-func (f *Footprint) strays(s Snapshot, number string) (places []Place) {
+func (f *Footprint) strays(s Snapshot, number string) (places []TableID) {
 	for p, t := range s {
 		if t.own[number] != nil && f.parts[p] == nil && !f.free[p] && !f.baseline.Exempt(p, "") {
 			places = append(places, p)
 		}
 	}
-	slices.SortFunc(places, func(a, b Place) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(places, func(a, b TableID) int { return cmp.Compare(a.Name, b.Name) })
 	return places
 }
 
@@ -76,7 +76,7 @@ func (pt *part) begun(got trace) bool {
 }
 
 // compareIn is Compare for one table.
-func (f *Footprint) compareIn(s Snapshot, p Place, number string) (found []history.Difference, times int) {
+func (f *Footprint) compareIn(s Snapshot, p TableID, number string) (found []history.Difference, times int) {
 	pt, got := f.parts[p], s[p].traceOf(number)
 	if rows := got.rows + s.rows(number, pt.also); rows != pt.rows {
 		text := p.Name + " has " + store.Count(rows, store.Noun(pt.kind))

@@ -17,9 +17,9 @@ import (
 // it began. Any other change is a gap.
 type Coverage struct {
 	baseline Baseline
-	compared map[Place]bool
-	restored map[Place][]string // the columns that are changed back; "" stands for the number of rows
-	gaps     map[Place]string
+	compared map[TableID]bool
+	restored map[TableID][]string // the columns that are changed back; "" stands for the number of rows
+	gaps     map[TableID]string
 	columns  []history.Gap // in the tables that are otherwise compared
 }
 
@@ -27,13 +27,13 @@ type Coverage struct {
 // gaps that are already known.
 func (f *Footprint) Cover(totals []*Total, uneven []history.Gap, queue string) *Coverage {
 	b := f.baseline
-	c := &Coverage{baseline: b, compared: map[Place]bool{}, restored: map[Place][]string{}, gaps: map[Place]string{}}
+	c := &Coverage{baseline: b, compared: map[TableID]bool{}, restored: map[TableID][]string{}, gaps: map[TableID]string{}}
 	for _, p := range b.changedPlaces() {
 		reported := func(g history.Gap) bool { return strings.HasPrefix(g.Place+".", p.Name+".") }
 		if b.Exempt(p, "") || slices.ContainsFunc(slices.Concat(uneven, f.Uneven), reported) {
 			continue
 		}
-		here := slices.DeleteFunc(slices.Clone(totals), func(t *Total) bool { return t.Place != p })
+		here := slices.DeleteFunc(slices.Clone(totals), func(t *Total) bool { return t.TableID != p })
 		why := f.whyOwnUncompared(p, len(here) > 0)
 		// A queue on Redis keeps its counters under any name.
 		if queueCounter := p.Store == queue && b.Settled[p].Kind == labs.ProbeRedis; !queueCounter && !b.Idle.changing(p) {
@@ -49,17 +49,17 @@ func (f *Footprint) Cover(totals []*Total, uneven []history.Gap, queue string) *
 }
 
 // passesThrough reports whether a message has a row in a table only during its work. Compare reports one that stays.
-func (f *Footprint) passesThrough(p Place) bool {
+func (f *Footprint) passesThrough(p TableID) bool {
 	return f.usual[p] != nil && !f.free[p] && f.baseline.Settled[p].Kind != labs.ProbeFile
 }
 
 // listsMessages reports whether the footprint counts a message's mentions in a shared row.
-func (f *Footprint) listsMessages(p Place) bool {
+func (f *Footprint) listsMessages(p TableID) bool {
 	return f.parts[p] != nil && slices.ContainsFunc(f.usual[p], func(row store.Row) bool { return row.Values == nil })
 }
 
 // whyOwnUncompared returns why the rows with a message's number are not compared in a table, or "".
-func (f *Footprint) whyOwnUncompared(p Place, hasTotal bool) string {
+func (f *Footprint) whyOwnUncompared(p TableID, hasTotal bool) string {
 	b := f.baseline
 	switch {
 	case b.Settled[p].fleeting[b.last().Number]:
@@ -68,7 +68,7 @@ func (f *Footprint) whyOwnUncompared(p Place, hasTotal bool) string {
 		return "the messages are spread over several tables, where mqlab only counts their rows"
 	case !f.free[p]:
 		return ""
-	case b.Idle.restless(facet{Place: p, own: true}):
+	case b.Idle.restless(facet{TableID: p, own: true}):
 		return "a message's rows there keep changing while the program is idle"
 	case !hasTotal:
 		return "each message overwrites what the previous one has left there"
@@ -78,7 +78,7 @@ func (f *Footprint) whyOwnUncompared(p Place, hasTotal bool) string {
 
 // coverShared notes what a message changes back in the rows without a number. It returns why a lasting change to those
 // rows is not compared, or "".
-func (c *Coverage) coverShared(p Place, totals []*Total, listsMessages bool) (why string) {
+func (c *Coverage) coverShared(p TableID, totals []*Total, listsMessages bool) (why string) {
 	b := c.baseline
 	for _, column := range b.last().changedColumns(p) {
 		lasts := func(s Single) bool { return content(s.before(), p)[column] != content(s.after(), p)[column] }
@@ -114,17 +114,17 @@ func (b Baseline) every(holds func(Single) bool) bool {
 }
 
 // temporaryFiles reports whether a family of files exists only during the work. A crash may rightly leave one behind.
-func (b Baseline) temporaryFiles(p Place) bool { return p.Store == "" && len(b.Settled[p].Rows) == 0 }
+func (b Baseline) temporaryFiles(p TableID) bool { return p.Store == "" && len(b.Settled[p].Rows) == 0 }
 
-func (b Baseline) changesExpiring(p Place) bool {
+func (b Baseline) changesExpiring(p TableID) bool {
 	return b.Settled[p].expiring != nil && b.every(func(s Single) bool {
 		return !maps.Equal(contentOf(s.before()[p].expiring), contentOf(s.after()[p].expiring))
 	})
 }
 
 // changedPlaces returns the tables in which anything has changed during a single message.
-func (b Baseline) changedPlaces() []Place {
-	changed := map[Place]bool{}
+func (b Baseline) changedPlaces() []TableID {
+	changed := map[TableID]bool{}
 	sameRow := func(a, b store.Row) bool { return maps.Equal(a.Values, b.Values) }
 	for _, s := range b.Singles {
 		for _, look := range s.Looks[1:] {
@@ -146,12 +146,12 @@ func (s Single) start() Snapshot {
 	return s.before()
 }
 
-func (s Single) seeds(p Place) bool {
+func (s Single) seeds(p TableID) bool {
 	return !maps.Equal(content(s.before(), p), content(s.start(), p))
 }
 
 // changedColumns returns the columns of the shared rows that have differed at any time of the work.
-func (s Single) changedColumns(p Place) []string {
+func (s Single) changedColumns(p TableID) []string {
 	start, changed := content(s.start(), p), map[string]bool{}
 	for _, look := range s.Looks[1:] {
 		now := content(look, p)
@@ -165,7 +165,7 @@ func (s Single) changedColumns(p Place) []string {
 }
 
 // content returns a checksum for each column of a table's shared rows, without the times. "" has their number.
-func content(s Snapshot, p Place) map[string]uint64 { return contentOf(s[p].shared) }
+func content(s Snapshot, p TableID) map[string]uint64 { return contentOf(s[p].shared) }
 
 func contentOf(rows []store.Row) map[string]uint64 {
 	facets, columns := map[facet]uint64{}, map[string]uint64{}
@@ -207,8 +207,8 @@ func (c *Coverage) Gaps(settled Snapshot) []history.Gap {
 }
 
 // Observed returns the tables in which mqlab has seen a message's changes, and could tell them from those of a timer.
-func (c *Coverage) Observed() []Place {
-	return slices.DeleteFunc(c.baseline.changedPlaces(), func(p Place) bool {
+func (c *Coverage) Observed() []TableID {
+	return slices.DeleteFunc(c.baseline.changedPlaces(), func(p TableID) bool {
 		return c.baseline.Idle.changing(p) && !c.compared[p] && c.gaps[p] == "" && !c.baseline.Exempt(p, "")
 	})
 }

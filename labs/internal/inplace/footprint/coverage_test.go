@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func anyTies() Ties { return Ties{Values: []float64{7}, Probed: func(Place) bool { return true }} }
+func anyTies() Ties { return Ties{Values: []float64{7}, Probed: func(TableID) bool { return true }} }
 
 func TestEveryChangeIsComparedOrAGap(t *testing.T) {
 	orders := func(n int, more ...string) []string { return append(after(n, "orders ref=m$"), more...) }

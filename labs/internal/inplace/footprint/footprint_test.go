@@ -55,7 +55,7 @@ func baselineOf(state func(n int) []string) Baseline {
 			{Number: "m2", Looks: []Snapshot{at(state(1)...), at(state(2)...)}},
 			{Number: "m3", Looks: []Snapshot{at(state(2)...), at(state(3)...)}},
 		},
-		Exempt: func(p Place, column string) bool { return p.with(column) == "orders.tries" },
+		Exempt: func(p TableID, column string) bool { return p.with(column) == "orders.tries" },
 		Hide:   func(_, value string) string { return strings.ReplaceAll(value, "hunter", "***") },
 	}
 }
@@ -131,7 +131,7 @@ func TestOldRowsMayMoveOrExpire(t *testing.T) {
 func TestAsideNeedsTheBodyInANewPlace(t *testing.T) {
 	b := baselineOf(func(n int) []string { return after(n, "orders ref=m$") })
 	b.Singles[1].Looks = slices.Insert(b.Singles[1].Looks, 1, at("inbox ref=m3 sum=25"))
-	m := Message{Number: "m5", Body: `{"ref": "m5", "sum": 25}`, Moved: func(string) bool { return false }, InQueue: func(Place) bool { return false }}
+	m := Message{Number: "m5", Body: `{"ref": "m5", "sum": 25}`, Moved: func(string) bool { return false }, InQueue: func(TableID) bool { return false }}
 	for row, want := range map[string]string{"later body.ref=m5 body.sum=25": "later", "dead text=m5": "", "errors line=dropping:{ref:m5,sum:25}": "", "inbox ref=m5 sum=25": ""} {
 		if got := Learn(b).Aside(at(row), m); got != want {
 			t.Errorf("%s: set aside in %q, want %q", row, got, want)
@@ -194,7 +194,7 @@ func TestIdleTellsLateWorkFromHeartbeats(t *testing.T) {
 	for i, status := range []string{"created", "created", "paid", "paid", "paid"} {
 		idle.Add(at("orders ref=m1 status="+status, fmt.Sprint("workers beats=", i)))
 	}
-	if late := idle.Late(func(Place, string) bool { return false }); late != 2 {
+	if late := idle.Late(func(TableID, string) bool { return false }); late != 2 {
 		t.Errorf("the last work came at look %d, want 2", late)
 	}
 }

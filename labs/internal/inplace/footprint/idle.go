@@ -10,7 +10,7 @@ import (
 
 // facet is a column of a table, or with an empty column the number of its rows.
 type facet struct {
-	Place
+	TableID
 	column string
 	own    bool // in the rows of the messages, and not in the shared rows
 }
@@ -29,14 +29,14 @@ type Idle struct {
 func (d *Idle) Add(s Snapshot) {
 	now := map[facet]uint64{}
 	for p, t := range s {
-		digest(now, facet{Place: p}, t.shared)
-		digest(now, facet{Place: p, own: true}, slices.Concat(slices.Collect(maps.Values(t.own))...))
+		digest(now, facet{TableID: p}, t.shared)
+		digest(now, facet{TableID: p, own: true}, slices.Concat(slices.Collect(maps.Values(t.own))...))
 	}
 	if d.changes == nil {
 		d.changes, d.latest = map[facet][]int{}, now
 	}
 	for f, sum := range now {
-		rows := facet{Place: f.Place, own: f.own}
+		rows := facet{TableID: f.TableID, own: f.own}
 		if cleanUp := now[rows] < d.latest[rows]; sum != d.latest[f] && !cleanUp {
 			d.changes[f] = append(d.changes[f], d.looks)
 		}
@@ -51,7 +51,7 @@ func digest(into map[facet]uint64, f facet, rows []store.Row) {
 			if !isTime(value) {
 				h := fnv.New64a()
 				h.Write([]byte(row.Key + "\x00" + value))
-				into[facet{f.Place, column, f.own}] += h.Sum64()
+				into[facet{f.TableID, column, f.own}] += h.Sum64()
 			}
 		}
 	}
@@ -64,14 +64,14 @@ func (d *Idle) restless(f facet) bool {
 }
 
 // changing reports whether a timer has changed a table's shared rows until the end.
-func (d *Idle) changing(p Place) bool {
+func (d *Idle) changing(p TableID) bool {
 	return !maps.Equal(content(d.before, p), content(d.after, p)) || !maps.Equal(contentOf(d.before[p].expiring), contentOf(d.after[p].expiring))
 }
 
 // Late returns the index of the last look that has shown late work, or 0.
-func (d *Idle) Late(exempt func(p Place, column string) bool) (look int) {
+func (d *Idle) Late(exempt func(p TableID, column string) bool) (look int) {
 	for f, looks := range d.changes {
-		if !d.restless(f) && !exempt(f.Place, "") && !exempt(f.Place, f.column) {
+		if !d.restless(f) && !exempt(f.TableID, "") && !exempt(f.TableID, f.column) {
 			look = max(look, slices.Max(looks))
 		}
 	}
@@ -79,8 +79,8 @@ func (d *Idle) Late(exempt func(p Place, column string) bool) (look int) {
 }
 
 // ticking returns the keys of the shared rows in which a column has changed until the end.
-func (d *Idle) ticking(p Place, column string) map[string]bool {
-	all, keys := cell{Place: p, column: column, whole: true}, map[string]bool{}
+func (d *Idle) ticking(p TableID, column string) map[string]bool {
+	all, keys := cell{TableID: p, column: column, whole: true}, map[string]bool{}
 	before := all.amounts(d.before, nil)
 	for key, n := range all.amounts(d.after, nil) {
 		keys[key] = n != before[key]

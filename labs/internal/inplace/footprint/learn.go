@@ -29,7 +29,7 @@ type Baseline struct {
 	Settled Snapshot
 	Idle    *Idle
 	// Exempt reports whether a column may differ, or with an empty column a whole table.
-	Exempt func(p Place, column string) bool
+	Exempt func(p TableID, column string) bool
 	// Hide replaces the secrets and the texts of older rows in a value before the value is cut.
 	Hide func(column, value string) string
 }
@@ -41,11 +41,11 @@ type Footprint struct {
 	Confirmed bool
 
 	baseline Baseline
-	parts    map[Place]*part
-	free     map[Place]bool // the tables that are not compared, or only as a part of another
-	shards   []Place
-	usual    map[Place][]store.Row // the rows that a table has held for a message at any time of its way
-	filled   map[Place]bool        // the tables that have had any row on that way
+	parts    map[TableID]*part
+	free     map[TableID]bool // the tables that are not compared, or only as a part of another
+	shards   []TableID
+	usual    map[TableID][]store.Row // the rows that a table has held for a message at any time of its way
+	filled   map[TableID]bool        // the tables that have had any row on that way
 }
 
 // part is the footprint in one table.
@@ -53,7 +53,7 @@ type part struct {
 	trace
 	kind    labs.ProbeKind
 	blank   trace           // before the work
-	also    []Place         // the other tables in which the rows may be
+	also    []TableID       // the other tables in which the rows may be
 	ages    bool            // the program removes or changes old rows
 	unseen  map[string]bool // the messages from before the first look at a large table
 	reached map[string]bool // the messages that have had this part, and whether they had it at the latest look
@@ -61,13 +61,13 @@ type part struct {
 
 // Learn returns the footprint.
 func Learn(b Baseline) *Footprint {
-	f := &Footprint{baseline: b, parts: map[Place]*part{}, free: map[Place]bool{}}
+	f := &Footprint{baseline: b, parts: map[TableID]*part{}, free: map[TableID]bool{}}
 	f.usual, f.filled = b.way()
-	var uneven []Place
+	var uneven []TableID
 	for _, p := range inOrder(b.Settled) {
 		switch least, most := b.rows(p); {
 		case most == 0 && b.Singles[0].Seeded[p].own[b.Singles[0].Number] == nil: // the work may be to remove a row
-		case b.Exempt(p, ""), b.Idle.restless(facet{Place: p, own: true}), least == 0 && b.pooled(p):
+		case b.Exempt(p, ""), b.Idle.restless(facet{TableID: p, own: true}), least == 0 && b.pooled(p):
 			f.free[p] = true
 		case least == most:
 			f.parts[p] = b.partIn(p)
@@ -94,7 +94,7 @@ func Learn(b Baseline) *Footprint {
 }
 
 // visible returns the messages whose rows a table shows.
-func (b Baseline) visible(p Place) []string {
+func (b Baseline) visible(p TableID) []string {
 	if b.Settled[p].Partial {
 		return b.Numbers[slices.Index(b.Numbers, b.Singles[0].Number):]
 	}
@@ -102,7 +102,7 @@ func (b Baseline) visible(p Place) []string {
 }
 
 // rows returns the range of the number of rows that a message has in some tables together.
-func (b Baseline) rows(places ...Place) (least, most int) {
+func (b Baseline) rows(places ...TableID) (least, most int) {
 	var counts []int
 	for _, number := range b.visible(places[0]) {
 		counts = append(counts, b.Settled.rows(number, places))
@@ -110,7 +110,7 @@ func (b Baseline) rows(places ...Place) (least, most int) {
 	return slices.Min(counts), slices.Max(counts)
 }
 
-func (s Snapshot) rows(number string, places []Place) (n int) {
+func (s Snapshot) rows(number string, places []TableID) (n int) {
 	for _, p := range places {
 		n += len(s[p].own[number])
 	}
@@ -118,13 +118,13 @@ func (s Snapshot) rows(number string, places []Place) (n int) {
 }
 
 // pooled reports whether each message takes over the row of an earlier one, as in a column last_order.
-func (b Baseline) pooled(p Place) bool {
+func (b Baseline) pooled(p TableID) bool {
 	return !slices.ContainsFunc(b.Singles, func(s Single) bool {
 		return s.after()[p].own[s.Number] == nil || len(s.after()[p].own) > len(s.before()[p].own)
 	})
 }
 
-func (b Baseline) partIn(p Place) *part {
+func (b Baseline) partIn(p TableID) *part {
 	t, single := b.Settled[p], b.Singles[0]
 	pt := &part{
 		trace: t.traceOf(single.Number), blank: single.Seeded[p].traceOf(single.Number), kind: t.Kind,
@@ -143,7 +143,7 @@ func (b Baseline) partIn(p Place) *part {
 
 // unequalSeeds returns the amounts that each message changes by the same step, but from another starting value.
 // They are the work, and yet no usual value can be learned for them.
-func (b Baseline) unequalSeeds(p Place, pt *part) (gaps []history.Gap) {
+func (b Baseline) unequalSeeds(p TableID, pt *part) (gaps []history.Gap) {
 	for _, column := range slices.Sorted(maps.Keys(pt.blank.values)) {
 		first, last := b.Singles[0].step(p, column), b.Singles[len(b.Singles)-1].step(p, column)
 		if _, compared := pt.values[column]; compared || first == 0 || !same(first, last) || b.Exempt(p, column) {
@@ -156,7 +156,7 @@ func (b Baseline) unequalSeeds(p Place, pt *part) (gaps []history.Gap) {
 }
 
 // step returns how much a message has changed an amount in its seeded row.
-func (s Single) step(p Place, column string) float64 {
+func (s Single) step(p TableID, column string) float64 {
 	seeded := s.Seeded[p].traceOf(s.Number).values[column]
 	from, wasAmount := store.AmountOf(seeded)
 	to, isAmount := store.AmountOf(s.after()[p].traceOf(s.Number).values[column])
@@ -213,7 +213,7 @@ func (f *Footprint) Age(s Snapshot, untouched []string, calm bool) {
 				continue
 			}
 			elsewhere := f.strays(s, number)
-			if len(elsewhere) == 1 && s.rows(number, slices.Concat(elsewhere, pt.also, []Place{p})) == pt.rows {
+			if len(elsewhere) == 1 && s.rows(number, slices.Concat(elsewhere, pt.also, []TableID{p})) == pt.rows {
 				pt.also, f.free[elsewhere[0]] = append(pt.also, elsewhere[0]), true
 			} else if calm && pt.reached[number] {
 				pt.ages = true
@@ -223,7 +223,7 @@ func (f *Footprint) Age(s Snapshot, untouched []string, calm bool) {
 }
 
 // Places returns the tables of the footprint.
-func (f *Footprint) Places() []Place { return inOrder(f.parts) }
+func (f *Footprint) Places() []TableID { return inOrder(f.parts) }
 
 // Rows counts a message's rows in the tables of the footprint.
 func (f *Footprint) Rows(s Snapshot, number string) int { return s.rows(number, inOrder(f.parts)) }

@@ -25,7 +25,7 @@ func (f *Footprint) Blank(before, after Snapshot, m Message) string {
 	return ""
 }
 
-func (b Baseline) addsShared(p Place) bool {
+func (b Baseline) addsShared(p TableID) bool {
 	return added(b.last().before()[p].shared, b.last().after()[p].shared) != nil
 }
 

@@ -1,7 +1,7 @@
 package footprint
 
 // Sample holds the rows of a life cycle that has not come to its end.
-type Sample map[Place]trace
+type Sample map[TableID]trace
 
 // Sample returns the rows of a message.
 func (s Snapshot) Sample(number string) Sample {

@@ -11,23 +11,23 @@ import (
 
 // saved is all that it takes to tell whether a message has its footprint.
 type saved struct {
-	Parts        map[Place]savedPart
-	Usual        map[Place][]store.Row
-	Free, Filled map[Place]bool
+	Parts        map[TableID]savedPart
+	Usual        map[TableID][]store.Row
+	Free, Filled map[TableID]bool
 }
 
 type savedPart struct {
 	Kind                labs.ProbeKind
 	Rows, BlankRows     int
 	Values, BlankValues map[string]string
-	Also                []Place
+	Also                []TableID
 	Unseen              map[string]bool
 }
 
 // Save encodes the footprint as it was learned, without what later messages have shown.
 func (f *Footprint) Save() ([]byte, error) {
 	learned := Learn(f.baseline)
-	s := saved{Parts: map[Place]savedPart{}, Usual: learned.usual, Free: learned.free, Filled: learned.filled}
+	s := saved{Parts: map[TableID]savedPart{}, Usual: learned.usual, Free: learned.free, Filled: learned.filled}
 	for p, pt := range learned.parts {
 		s.Parts[p] = savedPart{
 			Kind: pt.kind, Rows: pt.rows, BlankRows: pt.blank.rows, Values: pt.values, BlankValues: pt.blank.values, Also: pt.also, Unseen: pt.unseen,
@@ -42,11 +42,11 @@ func (f *Footprint) Save() ([]byte, error) {
 
 // Load decodes the result of Save. Of the baseline it needs only Exempt and Hide.
 func Load(data []byte, b Baseline) (*Footprint, error) {
-	s := saved{Free: map[Place]bool{}}
+	s := saved{Free: map[TableID]bool{}}
 	if err := gob.NewDecoder(bytes.NewReader(data)).Decode(&s); err != nil {
 		return nil, fmt.Errorf("load the footprint: %w", err)
 	}
-	f := &Footprint{baseline: b, parts: map[Place]*part{}, free: s.Free, usual: s.Usual, filled: s.Filled}
+	f := &Footprint{baseline: b, parts: map[TableID]*part{}, free: s.Free, usual: s.Usual, filled: s.Filled}
 	for p, pt := range s.Parts {
 		f.parts[p] = &part{
 			trace: trace{pt.Rows, pt.Values}, blank: trace{pt.BlankRows, pt.BlankValues},

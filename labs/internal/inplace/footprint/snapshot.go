@@ -12,19 +12,19 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
-// Place identifies a table.
-type Place struct{ Store, Name string }
+// TableID identifies a table.
+type TableID struct{ Store, Name string }
 
-func (p Place) with(column string) string { return strings.TrimSuffix(p.Name+"."+column, ".") }
+func (p TableID) with(column string) string { return strings.TrimSuffix(p.Name+"."+column, ".") }
 
-func inOrder[V any](m map[Place]V) []Place {
-	return slices.SortedFunc(maps.Keys(m), func(a, b Place) int {
+func inOrder[V any](m map[TableID]V) []TableID {
+	return slices.SortedFunc(maps.Keys(m), func(a, b TableID) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Store, b.Store))
 	})
 }
 
 // Snapshot is the content of the stores at one time, with each row assigned to its message.
-type Snapshot map[Place]table
+type Snapshot map[TableID]table
 
 type table struct {
 	store.Table
@@ -53,7 +53,7 @@ func Sort(tables []store.Table, mentions func(text string) map[string]int) Snaps
 				t.fleeting[number] = true
 			}
 		}
-		s[Place{t.Store, t.Name}] = t
+		s[TableID{t.Store, t.Name}] = t
 	}
 	for s.followReferences() {
 	}
@@ -75,7 +75,7 @@ func (t *table) add(row store.Row, times map[string]int) {
 func (s Snapshot) followReferences() (found bool) {
 	for _, from := range inOrder(s) {
 		for _, ref := range s[from].References {
-			to := Place{from.Store, ref.Table}
+			to := TableID{from.Store, ref.Table}
 			found = s.adopt(from, ref.Columns, s[to].owners(ref.To)) || found
 			// A merchant belongs to no message, even while a single message refers to it.
 			if owners := s[from].owners(ref.Columns); len(owners) > 1 && !slices.Contains(slices.Collect(maps.Values(owners)), "") {
@@ -102,7 +102,7 @@ func (t table) owners(columns []string) map[string]string {
 	return owners
 }
 
-func (s Snapshot) adopt(p Place, columns []string, owners map[string]string) bool {
+func (s Snapshot) adopt(p TableID, columns []string, owners map[string]string) bool {
 	t := s[p]
 	before := len(t.shared)
 	if before == 0 || len(owners) == 0 {
@@ -128,18 +128,18 @@ func valuesOf(row store.Row, columns []string) string {
 }
 
 // Places returns the tables in which a message has a row.
-func (s Snapshot) Places(number string) []Place {
-	return slices.DeleteFunc(inOrder(s), func(p Place) bool { return s[p].own[number] == nil })
+func (s Snapshot) Places(number string) []TableID {
+	return slices.DeleteFunc(inOrder(s), func(p TableID) bool { return s[p].own[number] == nil })
 }
 
 // Has reports whether a store was read. An empty name stands for any store.
 func (s Snapshot) Has(store string) bool {
-	return slices.ContainsFunc(inOrder(s), func(p Place) bool { return store == "" || p.Store == store })
+	return slices.ContainsFunc(inOrder(s), func(p TableID) bool { return store == "" || p.Store == store })
 }
 
 // Partial reports whether a table is too large to be read whole.
 func (s Snapshot) Partial() bool {
-	return slices.ContainsFunc(inOrder(s), func(p Place) bool { return s[p].Partial })
+	return slices.ContainsFunc(inOrder(s), func(p TableID) bool { return s[p].Partial })
 }
 
 // trace is what a message has in a table.

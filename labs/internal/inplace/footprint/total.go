@@ -16,7 +16,7 @@ import (
 
 // cell is a column in the shared rows with a key, or with an empty column the number of a table's shared rows.
 type cell struct {
-	Place
+	TableID
 	column   string
 	key      string // in its general form unless exact is set, so that the row for each day is the same cell
 	exact    bool
@@ -28,11 +28,11 @@ type cell struct {
 func (c cell) rowsIn(s Snapshot) []store.Row {
 	switch {
 	case c.expiring:
-		return s[c.Place].expiring
+		return s[c.TableID].expiring
 	case c.pooled:
-		return s[c.Place].Rows
+		return s[c.TableID].Rows
 	}
-	return s[c.Place].shared
+	return s[c.TableID].shared
 }
 
 // amounts returns the value of each row in the cell by its key, except for some keys.
@@ -85,9 +85,9 @@ type Total struct {
 
 // Ties says what makes a total a part of the work.
 type Ties struct {
-	Values []float64        // the numbers in a message
-	Probed func(Place) bool // the table holds the work
-	Queue  string           // the server of a job queue
+	Values []float64          // the numbers in a message
+	Probed func(TableID) bool // the table holds the work
+	Queue  string             // the server of a job queue
 }
 
 // Totals learns the shared totals from the single messages. The first period begins with the last of them.
@@ -96,7 +96,7 @@ func Totals(b Baseline, ties Ties) (totals []*Total, uneven []history.Gap) {
 	for _, c := range b.cells() {
 		t, first := b.totalOf(c, ties)
 		// Each message may go to another row, such as the account of its merchant.
-		if sum := (cell{Place: c.Place, column: c.column, pooled: c.pooled, expiring: c.expiring, whole: true}); (first == 0) != (t.step == 0) && c.column != "" {
+		if sum := (cell{TableID: c.TableID, column: c.column, pooled: c.pooled, expiring: c.expiring, whole: true}); (first == 0) != (t.step == 0) && c.column != "" {
 			if summed[sum] {
 				continue
 			}
@@ -137,7 +137,7 @@ func Balanced(b Baseline, ties Ties) (totals []*Total) {
 // totalOf returns a cell with the step of the last single message, and the step of the first.
 func (b Baseline) totalOf(c cell, ties Ties) (t *Total, first float64) {
 	last := b.Singles[len(b.Singles)-1]
-	t = &Total{cell: c, name: c.nameIn(last.after(), b.Hide), ticking: b.Idle.ticking(c.Place, c.column)}
+	t = &Total{cell: c, name: c.nameIn(last.after(), b.Hide), ticking: b.Idle.ticking(c.TableID, c.column)}
 	t.step, t.latest = t.change(last.before(), last.after()), c.amounts(b.Settled, t.ticking)
 	if c.column != "" {
 		t.byValue = slices.ContainsFunc(ties.Values, func(v float64) bool { return v != 0 && same(math.Abs(t.step), math.Abs(v)) })
@@ -155,7 +155,7 @@ func (t *Total) incidental(s Snapshot, ties Ties) bool {
 	if t.expiring && !t.together {
 		return true
 	}
-	return t.Store == ties.Queue && s[t.Place].Kind == labs.ProbeRedis && t.step == 1 && !t.together ||
+	return t.Store == ties.Queue && s[t.TableID].Kind == labs.ProbeRedis && t.step == 1 && !t.together ||
 		slices.ContainsFunc(slices.Collect(maps.Values(t.latest)), func(n float64) bool { return isTime(decimal(n)) })
 }
 
@@ -169,18 +169,18 @@ func (b Baseline) cells() []cell {
 	found := map[cell]bool{}
 	for _, s := range b.Singles {
 		for p := range s.after() {
-			rows := cell{Place: p, pooled: b.pooled(p)}
+			rows := cell{TableID: p, pooled: b.pooled(p)}
 			grows := len(rows.rowsIn(s.after())) != len(rows.rowsIn(s.before()))
 			if grows {
 				found[rows] = true
 			}
-			for _, c := range append(s.changed(rows, grows), s.changed(cell{Place: p, expiring: true}, false)...) {
+			for _, c := range append(s.changed(rows, grows), s.changed(cell{TableID: p, expiring: true}, false)...) {
 				found[c] = true
 			}
 		}
 	}
 	maps.DeleteFunc(found, func(c cell, _ bool) bool {
-		return b.Exempt(c.Place, "") || b.Exempt(c.Place, c.column) || b.Idle.restless(facet{Place: c.Place})
+		return b.Exempt(c.TableID, "") || b.Exempt(c.TableID, c.column) || b.Idle.restless(facet{TableID: c.TableID})
 	})
 	return slices.SortedFunc(maps.Keys(found), func(a, b cell) int {
 		return cmp.Or(cmp.Compare(a.with(a.column), b.with(b.column)), cmp.Compare(a.key, b.key))
@@ -204,7 +204,7 @@ func (s Single) changed(rows cell, grows bool) (cells []cell) {
 			if _, ok := store.AmountOf(value); !ok || earlier[[3]string{row.Key, column, value}] || strings.Contains(value, s.Number) {
 				continue
 			}
-			c := cell{Place: rows.Place, pooled: rows.pooled, expiring: rows.expiring, column: column, key: moment.General(row.Key)}
+			c := cell{TableID: rows.TableID, pooled: rows.pooled, expiring: rows.expiring, column: column, key: moment.General(row.Key)}
 			if grows || decimal(math.Abs(change(c.amounts(s.before(), nil), c.amounts(s.after(), nil)))) == "0" { // as in a transfer between two accounts
 				c.key, c.exact = row.Key, true
 			}
@@ -215,10 +215,10 @@ func (s Single) changed(rows cell, grows bool) (cells []cell) {
 }
 
 // together reports whether no look has come between the change of a total and a change of the message's probed rows.
-func (s Single) together(t *Total, probed func(Place) bool) bool {
+func (s Single) together(t *Total, probed func(TableID) bool) bool {
 	for i, after := range s.Looks[1:] {
 		before := s.Looks[i]
-		works := func(p Place) bool {
+		works := func(p TableID) bool {
 			was, is := before[p].traceOf(s.Number), after[p].traceOf(s.Number)
 			return p.Store == t.Store && probed(p) && (was.rows != is.rows || !maps.Equal(was.values, is.values))
 		}
@@ -230,7 +230,7 @@ func (s Single) together(t *Total, probed func(Place) bool) bool {
 }
 
 func (c cell) nameIn(s Snapshot, hide func(column, value string) string) string {
-	switch t := s[c.Place]; {
+	switch t := s[c.TableID]; {
 	case c.column == "":
 		return "the number of " + strings.TrimPrefix(store.Count(2, store.Noun(t.Kind)), "2 ") + " in " + c.Name
 	case t.Kind == labs.ProbeRedis && c.column == "value":

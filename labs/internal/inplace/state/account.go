@@ -56,7 +56,7 @@ func (c *Comparer) probeFills(gap history.Gap) bool {
 func (c *Comparer) unreadGaps() (gaps []history.Gap) {
 	for _, u := range c.unread {
 		changes := func(m moment.Moment) bool { return u.Store == "" || m.Database() == u.Store }
-		if slices.ContainsFunc(c.work(), changes) && !c.Exempt(footprint.Place{Store: u.Store, Name: u.Name}, "") {
+		if slices.ContainsFunc(c.work(), changes) && !c.Exempt(footprint.TableID{Store: u.Store, Name: u.Name}, "") {
 			why := strings.Join(strings.Fields(u.Err.Error()), " ")
 			gaps = append(gaps, history.Gap{Place: u.Name, Why: why, Unread: true, Counts: c.Counts && !u.Unnamed})
 		}
@@ -110,7 +110,7 @@ func (c *Comparer) excuses(target string, gap history.Gap) bool {
 	if unread || slices.Contains(c.gaps, gap) {
 		return true
 	}
-	return c.Test.Exempts(target) || c.Exempt(footprint.Place{Store: target, Name: gap.Place}, "")
+	return c.Test.Exempts(target) || c.Exempt(footprint.TableID{Store: target, Name: gap.Place}, "")
 }
 
 func (c *Comparer) noteEncrypted(m moment.Moment, kind labs.ProbeKind) {
@@ -124,9 +124,9 @@ func (c *Comparer) noteEncrypted(m moment.Moment, kind labs.ProbeKind) {
 }
 
 // unseenOnServer returns a gap if no look has shown what a request changes.
-func unseenOnServer(m moment.Moment, path moment.Line, observed []footprint.Place) history.Gap {
+func unseenOnServer(m moment.Moment, path moment.Line, observed []footprint.TableID) history.Gap {
 	verb, table := units.Table(m)
-	shows := func(p footprint.Place) bool {
+	shows := func(p footprint.TableID) bool {
 		return p.Store == m.Target && (table == "" || strings.HasSuffix("."+strings.ToLower(p.Name), "."+table))
 	}
 	// An outbox that is read from the database's log loses each row in the transaction that adds it.
@@ -140,8 +140,8 @@ func unseenOnServer(m moment.Moment, path moment.Line, observed []footprint.Plac
 	return history.Gap{Place: table, Why: fmt.Sprintf("each message runs %s on it, but mqlab cannot see what that changes", verb)}
 }
 
-func unseenServer(server string, observed []footprint.Place) history.Gap {
-	if slices.ContainsFunc(observed, func(p footprint.Place) bool { return p.Store == server }) {
+func unseenServer(server string, observed []footprint.TableID) history.Gap {
+	if slices.ContainsFunc(observed, func(p footprint.TableID) bool { return p.Store == server }) {
 		return history.Gap{}
 	}
 	return history.Gap{Place: server, Why: "it gets requests for each message, but mqlab sees no change in the database that it reads there"}

@@ -140,11 +140,11 @@ func (c *Comparer) WorksOn(server string) bool {
 		return false
 	}
 	first := read.Trials(c.Ledger)[0].Messages[0]
-	return slices.ContainsFunc(c.now.Places(first.Number), func(p footprint.Place) bool { return p.Store == server && !c.Exempt(p, "") })
+	return slices.ContainsFunc(c.now.Places(first.Number), func(p footprint.TableID) bool { return p.Store == server && !c.Exempt(p, "") })
 }
 
 // Exempt reports whether a column may differ, or with an empty column a whole table.
-func (c *Comparer) Exempt(p footprint.Place, column string) bool {
+func (c *Comparer) Exempt(p footprint.TableID, column string) bool {
 	if column != "" {
 		return c.Test.Exempts(p.Name + "." + column)
 	}
@@ -154,13 +154,13 @@ func (c *Comparer) Exempt(p footprint.Place, column string) bool {
 	return c.inQueue(p) || probes.Name(c.Test.Events, p.Name)
 }
 
-func (c *Comparer) inQueue(p footprint.Place) bool {
+func (c *Comparer) inQueue(p footprint.TableID) bool {
 	return c.queue.Has(store.Table{Store: p.Store, Name: p.Name, Kind: c.now[p].Kind, References: c.now[p].References})
 }
 
 // Covers reports whether the comparison replaces the check for a missing write to a file or a server.
 func (c *Comparer) Covers(target string) bool {
-	file := footprint.Place{Name: moment.General(target)}
+	file := footprint.TableID{Name: moment.General(target)}
 	for p := range c.now {
 		if p.Store == target || p == file {
 			return c.Counts || c.Test.Exempts(cmp.Or(p.Store, p.Name))

@@ -78,10 +78,10 @@ func (c *Comparer) noteDrift(m *ledger.Message) {
 
 func (c *Comparer) ties(number string) footprint.Ties {
 	sc := c.Scenario
-	named := func(p footprint.Place) bool { return probes.Name(sc.Test.Probes(), p.Name) }
+	named := func(p footprint.TableID) bool { return probes.Name(sc.Test.Probes(), p.Name) }
 	// A probe that names no table, such as a URL or a view, may read any.
 	readsAny := !slices.ContainsFunc(c.now.Places(number), named)
-	probed := func(p footprint.Place) bool {
+	probed := func(p footprint.TableID) bool {
 		if c.inQueue(p) {
 			return false
 		}

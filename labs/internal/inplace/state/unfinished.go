@@ -21,7 +21,7 @@ func (c *Comparer) AwaitsRealTime(ctx context.Context, trials []*ledger.Trial, p
 	c.Look(ctx, false)
 	c.Ledger.With(func(r *ledger.Records) {
 		timersUntried := r.Clocks.Averted != "" && c.Profile.Process.Queries
-		var usual []footprint.Place
+		var usual []footprint.TableID
 		if faultless := r.Trials[0]; len(faultless.Messages) > 0 {
 			usual = c.Latest().Places(read.Last(faultless).Number)
 		}
@@ -49,29 +49,29 @@ func (c *Comparer) AwaitsRealTime(ctx context.Context, trials []*ledger.Trial, p
 // remains is what the stores hold of a message at the horizon.
 type remains struct {
 	finished    bool
-	places      []footprint.Place // a place without a name is a server that mqlab cannot read
+	places      []footprint.TableID // a place without a name is a server that mqlab cannot read
 	differences []history.Difference
 }
 
 func (c *Comparer) remainsOf(m *ledger.Message, finished bool) remains {
 	left := remains{finished: finished, places: c.now.Places(m.Number), differences: c.results[m.Number].Differences}
 	if m.Work.Began != "" && !c.now.Has(m.Work.Server) { // the record may be anywhere on that server
-		left.places = append(left.places, footprint.Place{Store: m.Work.Server})
+		left.places = append(left.places, footprint.TableID{Store: m.Work.Server})
 	}
 	return left
 }
 
 // open returns the places of the records that a background job may take up.
-func (r remains) open() []footprint.Place {
-	return slices.DeleteFunc(slices.Clone(r.places), func(p footprint.Place) bool { return r.finished && !r.differs(p) })
+func (r remains) open() []footprint.TableID {
+	return slices.DeleteFunc(slices.Clone(r.places), func(p footprint.TableID) bool { return r.finished && !r.differs(p) })
 }
 
 // onlyIn reports whether a message has no record beside those in some places. A program may park a message elsewhere.
-func (r remains) onlyIn(places []footprint.Place) bool {
-	return !slices.ContainsFunc(r.places, func(p footprint.Place) bool { return !slices.Contains(places, p) })
+func (r remains) onlyIn(places []footprint.TableID) bool {
+	return !slices.ContainsFunc(r.places, func(p footprint.TableID) bool { return !slices.Contains(places, p) })
 }
 
-func (r remains) differs(p footprint.Place) bool {
+func (r remains) differs(p footprint.TableID) bool {
 	return slices.ContainsFunc(r.differences, func(d history.Difference) bool { return strings.HasPrefix(d.Place+".", p.Name+".") })
 }
 
@@ -87,7 +87,7 @@ func (r remains) swept(sweeps []ledger.Sweep) string {
 	return ""
 }
 
-func (r remains) sweptBy(s ledger.Sweep, p footprint.Place) (how string) {
+func (r remains) sweptBy(s ledger.Sweep, p footprint.TableID) (how string) {
 	table := strings.ToLower(p.Name[strings.LastIndexByte(p.Name, '.')+1:])
 	words := store.Words(strings.ToLower(s.Statement))
 	// To purge old rows is no way to finish work, unless such a row is a lock that a fault has left.

@@ -7,10 +7,10 @@ import (
 )
 
 func TestParkedMessageHasARecordBesideTheUsualOnes(t *testing.T) {
-	payments := footprint.Place{Store: "db", Name: "payments"}
-	for place, want := range map[footprint.Place]bool{payments: true, {Store: "db", Name: "parked"}: false, {Store: "unread"}: false} {
-		left := remains{places: []footprint.Place{payments, place}}
-		if got := left.onlyIn([]footprint.Place{payments}); got != want {
+	payments := footprint.TableID{Store: "db", Name: "payments"}
+	for place, want := range map[footprint.TableID]bool{payments: true, {Store: "db", Name: "parked"}: false, {Store: "unread"}: false} {
+		left := remains{places: []footprint.TableID{payments, place}}
+		if got := left.onlyIn([]footprint.TableID{payments}); got != want {
 			t.Errorf("with a record in %v: got %t", place, got)
 		}
 	}
