@@ -125,6 +125,12 @@ func (a *Address) UnmarshalText(b []byte) error {
 	return err
 }
 
+// MarshalBinary is MarshalText for encoding/gob.
+func (a Address) MarshalBinary() ([]byte, error) { return a.MarshalText() }
+
+// UnmarshalBinary is UnmarshalText for encoding/gob.
+func (a *Address) UnmarshalBinary(b []byte) error { return a.UnmarshalText(b) }
+
 // Locator is a driver that lists its broker's servers. A driver with a proxy must be a Locator.
 type Locator interface {
 	// Servers returns every HOST:PORT to which the driver or a program connects.

@@ -10,6 +10,7 @@ import (
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/run/runtest"
 )
 
 const (
@@ -30,7 +31,7 @@ func (r *judged) withReason(reason string) (faults []string) {
 func sorted(names []string) []string { return slices.Sorted(slices.Values(names)) }
 
 func TestEarlierFailuresChangeOnlyTheOrder(t *testing.T) {
-	inWorld(t, &world{handle: storeThenAck}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: runtest.StoreThenAck}, func(t *testing.T, e *Engine) {
 		usual := runEngine(t, e).withReason("")
 		failed := []string{"before the ack", "six messages, at a write after its ack", "on delivery"}
 		e.Failed = append([]string{"before write gone: order-#", "sent twice"}, failed...)
@@ -44,20 +45,20 @@ func TestEarlierFailuresChangeOnlyTheOrder(t *testing.T) {
 	})
 }
 
-func recoversOnce(p *fakeProcess, id string) {
-	if !p.has("begun", id) {
-		p.insert("begun", id)
-		p.insert("done", id)
-	} else if !p.has("done", id) && !p.has("mended", id) {
-		p.insert("mended", id)
-		p.insert("journal", id)
-		p.insert("done", id)
+func recoversOnce(p *runtest.Process, id string) {
+	if !p.Has("begun", id) {
+		p.Insert("begun", id)
+		p.Insert("done", id)
+	} else if !p.Has("done", id) && !p.Has("mended", id) {
+		p.Insert("mended", id)
+		p.Insert("journal", id)
+		p.Insert("done", id)
 	}
-	p.ack()
+	p.Ack()
 }
 
 func TestOnlyAddsTheCrashThatAFaultFollows(t *testing.T) {
-	inWorld(t, &world{handle: recoversOnce}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: recoversOnce}, func(t *testing.T, e *Engine) {
 		for _, name := range []string{inGap + ", then before write journal: order-#", "two recover from a kill " + inGap} {
 			e.Setup.Choice = history.Choice{Only: []string{" " + strings.ToUpper(name)}}
 			if got, want := runEngine(t, e).withReason(""), []string{inGap, name}; !slices.Equal(got, want) {
@@ -68,7 +69,7 @@ func TestOnlyAddsTheCrashThatAFaultFollows(t *testing.T) {
 }
 
 func TestFailedSecondKillFollowsItsCrash(t *testing.T) {
-	inWorld(t, &world{handle: recoversOnce}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: recoversOnce}, func(t *testing.T, e *Engine) {
 		e.Failed, e.Setup.Choice.FailFast = runEngine(t, e).expect(t, notSafe).failed(), true
 		want := []string{inGap, inGap + ", then before write journal: order-#"}
 		if got := runEngine(t, e).expect(t, notSafe).withReason(""); !slices.Equal(got, want) {
@@ -78,7 +79,7 @@ func TestFailedSecondKillFollowsItsCrash(t *testing.T) {
 }
 
 func TestFailFastEndsAtTheFirstFailure(t *testing.T) {
-	inWorld(t, &world{handle: markThenWork}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: runtest.MarkThenWork}, func(t *testing.T, e *Engine) {
 		e.Setup.Choice.FailFast = true
 		r := runEngine(t, e).expect(t, notSafe)
 		if got, want := r.withReason(""), []string{opening, "connection cut", inGap}; !slices.Equal(got, want) {
@@ -91,18 +92,18 @@ func TestFailFastEndsAtTheFirstFailure(t *testing.T) {
 }
 
 func TestFailFastGoesOnIfAMessageWasOnlyLate(t *testing.T) {
-	w := &world{}
-	w.handle = func(p *fakeProcess, id string) { // leaves a redelivery to the next start
-		if p.inHand.Redelivered == "" {
-			p.store("done", id)
+	w := &runtest.World{}
+	w.Handle = func(p *runtest.Process, id string) { // leaves a redelivery to the next start
+		if p.InHand.Redelivered == "" {
+			p.Store("done", id)
 		} else {
-			p.store("later", id)
+			p.Store("later", id)
 		}
-		p.ack()
+		p.Ack()
 	}
-	w.start = func(p *fakeProcess) {
-		for _, id := range w.rows("later") {
-			p.store("done", id)
+	w.Start = func(p *runtest.Process) {
+		for _, id := range w.Rows("later") {
+			p.Store("done", id)
 		}
 	}
 	inWorld(t, w, func(t *testing.T, e *Engine) {
@@ -120,22 +121,22 @@ func TestFailFastGoesOnIfAMessageWasOnlyLate(t *testing.T) {
 
 func TestBudgetEndsInTime(t *testing.T) {
 	for name, c := range map[string]struct {
-		handle          func(*fakeProcess, string)
+		handle          func(*runtest.Process, string)
 		budget          time.Duration
 		verdict         assert.Outcome
 		shortened, over bool
 	}{
-		"spent before the start": {storeThenAck, time.Second, assert.Inconclusive, false, true},
-		"in the baseline run":    {storeThenAck, 15 * time.Second, assert.Inconclusive, false, true},
-		"in the last look":       {markThenWork, 40 * time.Second, assert.Inconclusive, true, true},
+		"spent before the start": {runtest.StoreThenAck, time.Second, assert.Inconclusive, false, true},
+		"in the baseline run":    {runtest.StoreThenAck, 15 * time.Second, assert.Inconclusive, false, true},
+		"in the last look":       {runtest.MarkThenWork, 40 * time.Second, assert.Inconclusive, true, true},
 		"in a long fault":        {lockFor(time.Hour), 100 * time.Second, assert.Inconclusive, false, true},
-		"some faults":            {storeThenAck, 100 * time.Second, safe, true, false},
-		"a failure":              {markThenWork, 100 * time.Second, notSafe, true, false},
-		"all faults":             {storeThenAck, time.Hour, safe, false, false},
+		"some faults":            {runtest.StoreThenAck, 100 * time.Second, safe, true, false},
+		"a failure":              {runtest.MarkThenWork, 100 * time.Second, notSafe, true, false},
+		"all faults":             {runtest.StoreThenAck, time.Hour, safe, false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			slowStart := func(p *fakeProcess) { p.sleep(10 * time.Second) }
-			inWorld(t, &world{handle: c.handle, start: slowStart}, func(t *testing.T, e *Engine) {
+			slowStart := func(p *runtest.Process) { p.Sleep(10 * time.Second) }
+			inWorld(t, &runtest.World{Handle: c.handle, Start: slowStart}, func(t *testing.T, e *Engine) {
 				began := time.Now()
 				e.Setup.Choice.Budget, e.Elapsed = c.budget, time.Second
 				course := runEngine(t, e).expect(t, c.verdict).History.Course
@@ -151,7 +152,7 @@ func TestBudgetEndsInTime(t *testing.T) {
 }
 
 func TestPartsShareOnlyTheOpening(t *testing.T) {
-	inWorld(t, &world{handle: storeThenAck}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: runtest.StoreThenAck}, func(t *testing.T, e *Engine) {
 		want := append(runEngine(t, e).withReason(""), opening, opening)
 		var got []string
 		for i := range 3 {
@@ -165,7 +166,7 @@ func TestPartsShareOnlyTheOpening(t *testing.T) {
 }
 
 func TestProgressCountsTheFaultsThatRun(t *testing.T) {
-	inWorld(t, &world{handle: storeThenAck}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: runtest.StoreThenAck}, func(t *testing.T, e *Engine) {
 		var got [][2]int
 		e.Setup.Choice.Only, e.Progress = []string{"SIGTERM", "on delivery"}, func(p Progress) {
 			if p.Phase == Injecting {
@@ -179,21 +180,21 @@ func TestProgressCountsTheFaultsThatRun(t *testing.T) {
 }
 
 func TestEarlyStallHidesNoCrash(t *testing.T) {
-	var hanging atomic.Pointer[fakeProcess]
-	w := &world{}
-	w.start = func(p *fakeProcess) {
-		w.locked(func() {
-			if slices.ContainsFunc(w.running, func(o *fakeProcess) bool { return o != p && o.ctx.Err() == nil }) {
+	var hanging atomic.Pointer[runtest.Process]
+	w := &runtest.World{}
+	w.Start = func(p *runtest.Process) {
+		w.Locked(func() {
+			if slices.ContainsFunc(w.Running, func(o *runtest.Process) bool { return o != p && o.Ctx.Err() == nil }) {
 				hanging.Store(p)
 			}
 		})
 	}
-	w.handle = func(p *fakeProcess, id string) {
+	w.Handle = func(p *runtest.Process, id string) {
 		if hanging.Load() == p {
-			<-p.ctx.Done()
+			<-p.Ctx.Done()
 		}
-		p.insert("done", id)
-		p.ack()
+		p.Insert("done", id)
+		p.Ack()
 	}
 	inWorld(t, w, func(t *testing.T, e *Engine) {
 		want := []string{"another instance, during steady traffic", "before the ack"}

@@ -11,31 +11,30 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
-	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/run/runtest"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
 // These tests run the engine against a fake program in fake time, on any platform.
 
 // inWorld calls a test with an engine whose probe reads the table "done".
-func inWorld(t *testing.T, w *world, test func(*testing.T, *Engine)) {
+func inWorld(t *testing.T, w *runtest.World, test func(*testing.T, *Engine)) {
 	t.Helper()
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w.tables = map[string][]string{}
 		test(t, &Engine{
 			Scenario: &labs.Scenario{Message: "order-{n}", Test: &labs.Test{Probe: "exec:done", Wait: source.Duration(time.Second)}},
 			Setup:    history.Setup{Choice: history.Choice{Skip: beyondCrashes()}},
-			Source:   fakeSource{w},
+			Source:   w.Source(),
 			SentWord: "produced",
-			Open:     func(context.Context, wire.Watcher) (Launcher, error) { return fakeLauncher{world: w}, nil },
+			Open:     w.Open,
 			Clock:    timing.System{},
-			Read:     w.read,
-			Reserve:  w.reserve,
+			Read:     w.Read,
+			Reserve:  w.Reserve,
 			Judge:    assert.Findings,
 			Progress: func(Progress) {},
 		})
@@ -56,21 +55,8 @@ func (r *judged) failed() (faults []string) {
 	return faults
 }
 
-func storeThenAck(p *fakeProcess, id string) {
-	p.store("done", id)
-	p.ack()
-}
-
-func markThenWork(p *fakeProcess, id string) {
-	if !p.has("seen", id) {
-		p.insert("seen", id)
-		p.insert("done", id)
-	}
-	p.ack()
-}
-
 func TestEachFaultCostsOneStart(t *testing.T) {
-	inWorld(t, &world{handle: storeThenAck}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: runtest.StoreThenAck}, func(t *testing.T, e *Engine) {
 		r := runEngine(t, e).expect(t, safe)
 		r.expectCauses(t, none)
 		var faults []string
@@ -97,7 +83,7 @@ func TestEachFaultCostsOneStart(t *testing.T) {
 }
 
 func TestGapIsFoundAndRepeatedAlone(t *testing.T) {
-	inWorld(t, &world{handle: markThenWork}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: runtest.MarkThenWork}, func(t *testing.T, e *Engine) {
 		e.Setup.Choice.Only = []string{"before write", "before the ack"}
 		r := runEngine(t, e).expect(t, notSafe)
 		r.expectCauses(t, skipped)
@@ -112,15 +98,15 @@ func TestGapIsFoundAndRepeatedAlone(t *testing.T) {
 
 func TestFailureThatDoesNotReturnIsSporadic(t *testing.T) {
 	dropped := false
-	dropsOnce := func(p *fakeProcess, id string) {
-		if !dropped && p.inHand.Redelivered != "" && !p.has("done", id) {
+	dropsOnce := func(p *runtest.Process, id string) {
+		if !dropped && p.InHand.Redelivered != "" && !p.Has("done", id) {
 			dropped = true
-			p.ack()
+			p.Ack()
 			return
 		}
-		storeThenAck(p, id)
+		runtest.StoreThenAck(p, id)
 	}
-	inWorld(t, &world{handle: dropsOnce}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: dropsOnce}, func(t *testing.T, e *Engine) {
 		h := runEngine(t, e).expect(t, notSafe).History
 		if again := h.Reproduction; again == nil || !again.Sporadic || len(again.Faults) != len(h.Struck()) {
 			t.Errorf("the reproduction is %+v, want all faults", again)
@@ -130,14 +116,14 @@ func TestFailureThatDoesNotReturnIsSporadic(t *testing.T) {
 
 // A poll that backs off can be quick in the first instance, and slow in the one whose path the search follows.
 func TestPathHasWorkThatComesLaterThanAtFirst(t *testing.T) {
-	w := &world{
-		start: func(p *fakeProcess) { p.insert("starts", "") },
-		handle: func(p *fakeProcess, id string) {
-			p.ack()
-			if len(p.world.rows("starts")) > 2 {
-				time.AfterFunc(5*time.Second, func() { p.store("done", id) })
+	w := &runtest.World{
+		Start: func(p *runtest.Process) { p.Insert("starts", "") },
+		Handle: func(p *runtest.Process, id string) {
+			p.Ack()
+			if len(p.World.Rows("starts")) > 2 {
+				time.AfterFunc(5*time.Second, func() { p.Store("done", id) })
 			} else {
-				p.store("done", id)
+				p.Store("done", id)
 			}
 		},
 	}
@@ -151,16 +137,16 @@ func TestPathHasWorkThatComesLaterThanAtFirst(t *testing.T) {
 
 func TestLateWorkIsAwaited(t *testing.T) {
 	const lag = 5 * time.Second
-	w := &world{}
-	w.handle = func(p *fakeProcess, id string) {
-		p.store("inbox", id)
-		p.ack()
+	w := &runtest.World{}
+	w.Handle = func(p *runtest.Process, id string) {
+		p.Store("inbox", id)
+		p.Ack()
 	}
-	w.start = func(p *fakeProcess) {
+	w.Start = func(p *runtest.Process) {
 		go func() { // ends with the process
-			for p.sleep(lag) {
-				for _, id := range w.rows("inbox") {
-					p.store("done", id)
+			for p.Sleep(lag) {
+				for _, id := range w.Rows("inbox") {
+					p.Store("done", id)
 				}
 			}
 		}()
@@ -181,17 +167,17 @@ func TestARestartThatStillComputesGetsMoreTime(t *testing.T) {
 		takes    time.Duration
 		want     assert.Outcome
 	}{{true, 100 * time.Second, safe}, {false, 100 * time.Second, notSafe}, {true, time.Hour, notSafe}} {
-		start := func(p *fakeProcess) {
+		start := func(p *runtest.Process) {
 			recovers := false
-			p.world.locked(func() { recovers = len(p.world.queue) > 0 && p.world.queue[0].Redelivered != "" })
+			p.World.Locked(func() { recovers = len(p.World.Queue) > 0 && p.World.Queue[0].Redelivered != "" })
 			if recovers {
-				p.computes.Store(c.computes)
-				p.sleep(c.takes)
-				p.computes.Store(false)
+				p.Computes.Store(c.computes)
+				p.Sleep(c.takes)
+				p.Computes.Store(false)
 			}
 		}
 		t.Run(fmt.Sprint(c), func(t *testing.T) {
-			inWorld(t, &world{start: start, handle: storeThenAck}, func(t *testing.T, e *Engine) {
+			inWorld(t, &runtest.World{Start: start, Handle: runtest.StoreThenAck}, func(t *testing.T, e *Engine) {
 				e.Setup.Choice.Only = []string{"before the ack"}
 				runEngine(t, e).expect(t, c.want)
 			})
@@ -200,18 +186,18 @@ func TestARestartThatStillComputesGetsMoreTime(t *testing.T) {
 }
 
 func TestAckBeforeTheWorkIsLost(t *testing.T) {
-	ackThenStore := func(p *fakeProcess, id string) {
-		p.ack()
-		p.insert("done", id)
+	ackThenStore := func(p *runtest.Process, id string) {
+		p.Ack()
+		p.Insert("done", id)
 	}
-	inWorld(t, &world{handle: ackThenStore}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: ackThenStore}, func(t *testing.T, e *Engine) {
 		e.Setup.Choice.Only = []string{"after the ack"}
 		runEngine(t, e).expect(t, notSafe).expectCauses(t, ackedEarly)
 	})
 }
 
 func TestOnlyNamesTheFaultThatHasNotStruck(t *testing.T) {
-	inWorld(t, &world{handle: storeThenAck}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: runtest.StoreThenAck}, func(t *testing.T, e *Engine) {
 		e.Setup.Choice.Only = []string{"at a write after its ack"}
 		r := runEngine(t, e).expect(t, assert.Inconclusive)
 		const want = `"six messages, at a write after its ack" has not struck: the program has not reached its place`
@@ -222,22 +208,22 @@ func TestOnlyNamesTheFaultThatHasNotStruck(t *testing.T) {
 }
 
 // lockFor returns a handler whose lock outlives a crash.
-func lockFor(lease time.Duration) func(*fakeProcess, string) {
+func lockFor(lease time.Duration) func(*runtest.Process, string) {
 	var expires time.Time
-	return func(p *fakeProcess, id string) {
-		if !p.sleep(time.Until(expires)) {
+	return func(p *runtest.Process, id string) {
+		if !p.Sleep(time.Until(expires)) {
 			return
 		}
 		expires = time.Now().Add(lease)
-		if p.store("done", id); p.ctx.Err() == nil {
+		if p.Store("done", id); p.Ctx.Err() == nil {
 			expires = time.Time{}
 		}
-		p.ack()
+		p.Ack()
 	}
 }
 
 func TestLockOfAMinuteIsOutlasted(t *testing.T) {
-	inWorld(t, &world{handle: lockFor(time.Minute)}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: lockFor(time.Minute)}, func(t *testing.T, e *Engine) {
 		e.Setup.Choice.Only = []string{"before write"}
 		if c := runEngine(t, e).expect(t, safe).History.Course; c.Ended.Sub(c.Started) < time.Minute {
 			t.Errorf("the test took %s, so no crash has left the lock behind", c.Ended.Sub(c.Started))
@@ -246,7 +232,7 @@ func TestLockOfAMinuteIsOutlasted(t *testing.T) {
 }
 
 func TestStuckProgramGetsNoFurtherFault(t *testing.T) {
-	inWorld(t, &world{handle: lockFor(time.Hour)}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: lockFor(time.Hour)}, func(t *testing.T, e *Engine) {
 		e.Setup.Choice.Only = []string{"before write", "on delivery"}
 		r := runEngine(t, e).expect(t, notSafe)
 		r.expectCauses(t, hangs)
@@ -261,13 +247,13 @@ func TestStuckProgramGetsNoFurtherFault(t *testing.T) {
 }
 
 func TestCrashLoopBacksOff(t *testing.T) {
-	diesOfADuplicate := func(p *fakeProcess, id string) {
-		if p.has("done", id) {
-			p.kill()
+	diesOfADuplicate := func(p *runtest.Process, id string) {
+		if p.Has("done", id) {
+			p.Kill()
 		}
-		storeThenAck(p, id)
+		runtest.StoreThenAck(p, id)
 	}
-	inWorld(t, &world{handle: diesOfADuplicate}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: diesOfADuplicate}, func(t *testing.T, e *Engine) {
 		r := runEngine(t, e).expect(t, notSafe)
 		r.expectCauses(t, crashLoop)
 		if c := r.History.Course; float64(c.Starts) > c.Ended.Sub(c.Started).Seconds()+40 {
@@ -277,8 +263,8 @@ func TestCrashLoopBacksOff(t *testing.T) {
 }
 
 func TestIgnoredSIGTERMCostsTheGracePeriodOnce(t *testing.T) {
-	w := &world{handle: storeThenAck}
-	w.start = func(p *fakeProcess) { w.locked(func() { p.ignoresSignals = true }) }
+	w := &runtest.World{Handle: runtest.StoreThenAck}
+	w.Start = func(p *runtest.Process) { w.Locked(func() { p.IgnoresSignals = true }) }
 	inWorld(t, w, func(t *testing.T, e *Engine) {
 		e.Setup.Choice.Only = []string{"on delivery"}
 		h := runEngine(t, e).expect(t, safe).History
@@ -290,11 +276,11 @@ func TestIgnoredSIGTERMCostsTheGracePeriodOnce(t *testing.T) {
 }
 
 func TestWorstProbeWins(t *testing.T) {
-	alsoMails := func(p *fakeProcess, id string) {
-		p.insert("mails", id)
-		storeThenAck(p, id)
+	alsoMails := func(p *runtest.Process, id string) {
+		p.Insert("mails", id)
+		runtest.StoreThenAck(p, id)
 	}
-	inWorld(t, &world{handle: alsoMails}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: alsoMails}, func(t *testing.T, e *Engine) {
 		e.Scenario.Test.MoreProbes = []string{"exec:mails"}
 		r := runEngine(t, e).expect(t, notSafe)
 		r.expectCauses(t, redone)
@@ -307,7 +293,7 @@ func TestWorstProbeWins(t *testing.T) {
 }
 
 func TestEmptySecondProbeIsNamed(t *testing.T) {
-	inWorld(t, &world{handle: storeThenAck}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: runtest.StoreThenAck}, func(t *testing.T, e *Engine) {
 		e.Scenario.Test.MoreProbes = []string{"exec:nonesuch"}
 		const want = `the probe "exec:nonesuch" shows none of the messages`
 		if r := runEngine(t, e).expect(t, assert.Inconclusive); len(r.findings) != 1 || r.findings[0].Reason != want {
@@ -317,7 +303,7 @@ func TestEmptySecondProbeIsNamed(t *testing.T) {
 }
 
 func TestBrokenProbeLeavesNoVerdict(t *testing.T) {
-	inWorld(t, &world{handle: markThenWork}, func(t *testing.T, e *Engine) {
+	inWorld(t, &runtest.World{Handle: runtest.MarkThenWork}, func(t *testing.T, e *Engine) {
 		e.Progress = func(p Progress) {
 			if p.Phase == LastLook {
 				e.Read = nil
@@ -338,11 +324,11 @@ func TestBrokenProbeLeavesNoVerdict(t *testing.T) {
 }
 
 func TestDeadSourceIsAnErrorAndNoFinding(t *testing.T) {
-	w := &world{handle: storeThenAck}
+	w := &runtest.World{Handle: runtest.StoreThenAck}
 	inWorld(t, w, func(t *testing.T, e *Engine) {
 		e.Progress = func(p Progress) {
 			if p.Number == 3 {
-				w.locked(func() { w.err = errSourceDied })
+				w.Locked(func() { w.Failure = errSourceDied })
 			}
 		}
 		if _, err := e.Run(t.Context()); !errors.Is(err, errSourceDied) {
@@ -355,7 +341,7 @@ func TestDeadSourceIsAnErrorAndNoFinding(t *testing.T) {
 func TestInterruptionEndsEverything(t *testing.T) {
 	for delay := time.Duration(0); delay < 2*time.Second; delay += 97 * time.Millisecond {
 		t.Run(delay.String(), func(t *testing.T) {
-			inWorld(t, &world{handle: markThenWork}, func(t *testing.T, e *Engine) {
+			inWorld(t, &runtest.World{Handle: runtest.MarkThenWork}, func(t *testing.T, e *Engine) {
 				ctx, cancel := context.WithTimeout(t.Context(), delay)
 				defer cancel()
 				if _, err := e.Run(ctx); err == nil || !strings.HasPrefix(err.Error(), "interrupted") {
@@ -365,3 +351,5 @@ func TestInterruptionEndsEverything(t *testing.T) {
 		})
 	}
 }
+
+var errSourceDied = errors.New("the source has died")

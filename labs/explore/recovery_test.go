@@ -14,27 +14,19 @@ import (
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/run/runtest"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// inBackground calls f every so often until the process ends.
-func (p *fakeProcess) inBackground(period time.Duration, f func()) {
-	go func() {
-		for p.sleep(period) {
-			f()
-		}
-	}()
-}
-
 // The second kill aims at later and later polls, so that some fall into the slow probe at the end of a fault.
 func TestLateSecondKillIsFollowedByARestart(t *testing.T) {
-	w := &world{handle: storeThenAck}
-	w.start = func(p *fakeProcess) { p.inBackground(100*time.Millisecond, func() { p.insert("polls", "poll") }) }
+	w := &runtest.World{Handle: runtest.StoreThenAck}
+	w.Start = func(p *runtest.Process) { p.InBackground(100*time.Millisecond, func() { p.Insert("polls", "poll") }) }
 	inWorld(t, w, func(t *testing.T, e *Engine) {
 		e.Setup = history.Setup{Replay: true}
 		e.Read = func(ctx context.Context, p labs.Probe) ([]string, error) {
 			time.Sleep(300 * time.Millisecond)
-			return w.read(ctx, p)
+			return w.Read(ctx, p)
 		}
 		for n := range 12 {
 			e.Scenario.Test.Faults = append(e.Scenario.Test.Faults, labs.Injection{
@@ -49,14 +41,14 @@ func TestLateSecondKillIsFollowedByARestart(t *testing.T) {
 
 // The program rewrites its cursor after the ack, and dies of a torn cursor when it next needs it.
 func TestProgramThatCannotWorkAgainIsStuck(t *testing.T) {
-	w := &world{}
-	w.handle = func(p *fakeProcess, id string) {
-		if len(w.rows("truncated")) > len(w.rows("cursor")) {
-			p.kill()
+	w := &runtest.World{}
+	w.Handle = func(p *runtest.Process, id string) {
+		if len(w.Rows("truncated")) > len(w.Rows("cursor")) {
+			p.Kill()
 		}
-		storeThenAck(p, id)
-		p.insert("truncated", id)
-		p.insert("cursor", id)
+		runtest.StoreThenAck(p, id)
+		p.Insert("truncated", id)
+		p.Insert("cursor", id)
 	}
 	inWorld(t, w, func(t *testing.T, e *Engine) {
 		e.Setup = history.Setup{Replay: true}
@@ -68,11 +60,11 @@ func TestProgramThatCannotWorkAgainIsStuck(t *testing.T) {
 }
 
 func TestChangelogIsNotAwaited(t *testing.T) {
-	w, restored := &world{handle: storeThenAck}, 0
-	w.start = func(p *fakeProcess) {
-		for rows := w.rows("done"); restored < len(rows); restored++ {
+	w, restored := &runtest.World{Handle: runtest.StoreThenAck}, 0
+	w.Start = func(p *runtest.Process) {
+		for rows := w.Rows("done"); restored < len(rows); restored++ {
 			at := wire.Position{Partition: wire.Partition{Topic: "changelog"}, Offset: int64(restored)}
-			_ = p.options.Watcher.Delivered(p.ctx, &wire.Delivery{Body: []byte(rows[restored]), From: at.Topic, At: at, Groupless: true})
+			_ = p.Options.Watcher.Delivered(p.Ctx, &wire.Delivery{Body: []byte(rows[restored]), From: at.Topic, At: at, Groupless: true})
 		}
 	}
 	inWorld(t, w, func(t *testing.T, e *Engine) {
@@ -87,17 +79,17 @@ func TestChangelogIsNotAwaited(t *testing.T) {
 func TestConditionMustFailAlone(t *testing.T) {
 	for delay, want := range map[time.Duration]assert.Outcome{10 * time.Second: notSafe, time.Hour: safe} {
 		t.Run(delay.String(), func(t *testing.T) {
-			w := &world{}
-			w.handle = func(p *fakeProcess, id string) {
-				if !p.has("done", id) || p.inHand.Redelivered != "" {
-					storeThenAck(p, id)
+			w := &runtest.World{}
+			w.Handle = func(p *runtest.Process, id string) {
+				if !p.Has("done", id) || p.InHand.Redelivered != "" {
+					runtest.StoreThenAck(p, id)
 					return
 				}
-				w.locked(func() {
-					w.tables["done"] = slices.DeleteFunc(w.tables["done"], func(row string) bool { return row == id })
+				w.Locked(func() {
+					w.Tables["done"] = slices.DeleteFunc(w.Tables["done"], func(row string) bool { return row == id })
 				})
-				p.ack()
-				p.inBackground(delay, func() { p.store("done", id) })
+				p.Ack()
+				p.InBackground(delay, func() { p.Store("done", id) })
 			}
 			inWorld(t, w, func(t *testing.T, e *Engine) {
 				e.Setup.Choice = history.Choice{Strict: []fault.Hazard{fault.Instances}, Only: []string{"sent twice", "during steady traffic"}}
@@ -109,21 +101,21 @@ func TestConditionMustFailAlone(t *testing.T) {
 }
 
 func TestInterruptedTestIsJudged(t *testing.T) {
-	appends := func(p *fakeProcess, id string) {
-		p.insert("done", id)
-		p.ack()
+	appends := func(p *runtest.Process, id string) {
+		p.Insert("done", id)
+		p.Ack()
 	}
 	for name, c := range map[string]struct {
-		handle  func(*fakeProcess, string)
+		handle  func(*runtest.Process, string)
 		verdict assert.Outcome
 		want    string
 	}{
-		"right":     {storeThenAck, assert.Inconclusive, "once (provisional)"},
-		"missing":   {markThenWork, assert.Inconclusive, "missing so far"},
+		"right":     {runtest.StoreThenAck, assert.Inconclusive, "once (provisional)"},
+		"missing":   {runtest.MarkThenWork, assert.Inconclusive, "missing so far"},
 		"duplicate": {appends, notSafe, "handled 2 times (provisional)"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inWorld(t, &world{handle: c.handle}, func(t *testing.T, e *Engine) {
+			inWorld(t, &runtest.World{Handle: c.handle}, func(t *testing.T, e *Engine) {
 				ctx, cancel := context.WithCancel(t.Context())
 				defer cancel()
 				e.Progress = func(p Progress) {

@@ -2,7 +2,6 @@ package experiment
 
 import (
 	"context"
-	"sync"
 
 	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/run/baseline"
@@ -11,16 +10,16 @@ import (
 
 // lines is the result of the run that finds the source lines.
 type lines struct {
-	sync.Mutex
 	run.Lines
+	busy chan struct{} // a lock that suits fake time; see onceValues
 	done bool
 }
 
 // findLines performs that run, unless an earlier one has come to its end. The verdict stands without it.
 func (t *Test) findLines(ctx context.Context, known run.Knowledge) {
 	l := &t.lines
-	l.Lock()
-	defer l.Unlock()
+	l.busy <- struct{}{}
+	defer func() { <-l.busy }()
 	if l.done {
 		return
 	}

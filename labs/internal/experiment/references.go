@@ -37,7 +37,7 @@ func (r *references) play(ctx context.Context, s run.Script) (run.Recording, err
 			e.Messages = slices.DeleteFunc(e.Messages, func(m run.Message) bool { return m.SeedOnly })
 		})
 	}
-	once, _ := r.played.LoadOrStore(s.Key(), sync.OnceValues(func() (run.Recording, error) {
+	once, _ := r.played.LoadOrStore(s.Key(), onceValues(func() (run.Recording, error) {
 		r.begun.Add(1)
 		r.report()
 		defer r.end()

@@ -24,16 +24,16 @@ var errFailFast = errors.New(history.LeftOutByFailFast)
 // runner carries out the experiments side by side. They begin in the order of the calls to enqueue. A fault has a slot
 // only for its first run, so no world stands idle while it waits for a reference.
 type runner struct {
-	test    *Test
-	agenda  *agenda.Agenda
-	stop    context.CancelCauseFunc
-	slots   chan struct{} // has a token for each fault that may begin
-	worlds  int           // see grow
-	first   atomic.Pointer[entry]
-	last    *entry
-	running sync.WaitGroup
-	restart sync.Once
-	erased  []string // see history.State
+	test      *Test
+	agenda    *agenda.Agenda
+	stop      context.CancelCauseFunc
+	slots     chan struct{} // has a token for each fault that may begin
+	worlds    int           // see grow
+	first     atomic.Pointer[entry]
+	last      *entry
+	running   sync.WaitGroup
+	restarted atomic.Bool // checkRestart has begun
+	erased    []string    // see history.State
 
 	mu        sync.Mutex
 	tally     tally
@@ -218,8 +218,8 @@ func (r *runner) end(ctx context.Context, e *entry, t *trial) {
 		return
 	}
 	f := t.Result
-	if f.Fails() && f.Outcome == evidence.Lost {
-		r.restart.Do(func() { r.checkRestart(ctx) })
+	if f.Fails() && f.Outcome == evidence.Lost && !r.restarted.Swap(true) {
+		r.checkRestart(ctx)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()

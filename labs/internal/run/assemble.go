@@ -42,7 +42,7 @@ func (p *Parts) addProtection() {
 	data := &protect.Data{
 		Guard: p.guard, Ledger: p.Ledger, Fence: e.Fence, OwnBroker: !e.Setup.Broker.Adopted, RealTime: e.Time == nil, Sandbox: e.Sandbox,
 	}
-	if !p.known.Surveyed() { // the guard is about to read the older texts, which later runs then hide too
+	if !p.known.Surveyed() || e.Shared.older.Load() == nil { // the guard is about to read the older texts, which later runs then hide too
 		e.Shared.older.Store(p.guard.Older)
 	}
 	if !p.known.Surveyed() || len(p.Test.Reach) > 0 {

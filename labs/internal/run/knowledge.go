@@ -16,7 +16,8 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
-// Knowledge is what earlier runs have learned about the program. It is a plain value, which no run changes.
+// Knowledge is what earlier runs have learned about the program. It is a plain value, which no run changes. To save it, use
+// encoding/gob, because JSON leaves out some fields of a moment.
 type Knowledge struct {
 	First int64 // the number of the first message in every run
 

@@ -1,0 +1,258 @@
+package experiment
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"reflect"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/agenda"
+	"github.com/mqlab/mqlab/labs/internal/experiment/judge"
+	"github.com/mqlab/mqlab/labs/internal/run/progress"
+	"github.com/mqlab/mqlab/labs/internal/run/runtest"
+	"github.com/mqlab/mqlab/labs/source"
+)
+
+// These tests run whole tests of a fake program in fake time.
+
+// fakeSandbox needs no snapshot, because each run of a runtest.Private begins anew.
+type fakeSandbox struct{ runtest.Private }
+
+func (*fakeSandbox) Save(context.Context) (Snapshot, error) { return io.NopCloser(nil), nil }
+
+func (s *fakeSandbox) Clone(context.Context, Snapshot, time.Duration) (Sandbox, error) {
+	return &fakeSandbox{runtest.Private{Program: s.Program, Scenario: s.Scenario, Setup: s.Setup, Times: s.Times}}, nil
+}
+
+func (*fakeSandbox) Restore(context.Context, Snapshot, time.Duration) error { return nil }
+func (*fakeSandbox) Close() error                                           { return nil }
+func (*fakeSandbox) FillCaches()                                            {}
+func (*fakeSandbox) GiveUpCaches(string) bool                               { return false }
+func (*fakeSandbox) KeepCaches(context.Context, bool) error                 { return nil }
+func (*fakeSandbox) MovePorts(bool)                                         {}
+func (*fakeSandbox) HasFixedPorts() bool                                    { return false }
+func (*fakeSandbox) Refusals() []history.Gap                                { return nil }
+func (*fakeSandbox) Say(string, string)                                     {}
+
+type noFilter struct{}
+
+func (noFilter) Text(text string) string      { return text }
+func (noFilter) Value(_, value string) string { return value }
+
+// fakeTest is a test, and the sandbox in which it is about to run.
+type fakeTest struct {
+	Test
+	*fakeSandbox
+}
+
+// withProgram calls a test that tries crashes in two worlds.
+func withProgram(t *testing.T, handle func(*runtest.Process, string), test func(*testing.T, *fakeTest)) {
+	t.Helper()
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		box := &fakeSandbox{runtest.Private{
+			Program:  &runtest.World{Handle: handle},
+			Scenario: &labs.Scenario{Message: "order-{n}", Test: &labs.Test{Probe: string(labs.ProbeState)}},
+		}}
+		box.Setup.Choice = history.Choice{Parallel: 2, Skip: []fault.Hazard{
+			fault.Errors, fault.Instances, fault.Slow, fault.Resend, fault.Malformed, fault.Poison, fault.Hang, fault.Effects, fault.Broker,
+		}}
+		test(t, &fakeTest{fakeSandbox: box, Test: Test{
+			Sandbox: box, Scenario: box.Scenario, First: 500000001, Findings: assert.Findings,
+			Filter:   func() judge.Filter { return noFilter{} },
+			Withhold: func(string) func() { return nil }, Progress: func(progress.Progress) {},
+		}})
+	})
+}
+
+func (f *fakeTest) history(t *testing.T) *history.History {
+	t.Helper()
+	result, err := f.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return result.History
+}
+
+// failures returns the cause of each fault that has failed, by its name.
+func failures(h *history.History) map[string]string {
+	causes := map[string]string{}
+	for _, f := range assert.Findings(h) {
+		if f.Fails() {
+			causes[f.Fault] = f.Cause
+		}
+	}
+	return causes
+}
+
+func leftOut(h *history.History, why string) bool {
+	return slices.ContainsFunc(h.Trials, func(t history.Trial) bool { return t.NotTried == why })
+}
+
+const inTheGap = "before write done: order-#"
+
+func TestARightProgramPassesEveryExperiment(t *testing.T) {
+	withProgram(t, runtest.StoreThenAck, func(t *testing.T, f *fakeTest) {
+		h := f.history(t)
+		if outcome := assert.Verdict(assert.Findings(h)); outcome != assert.Held || len(h.Struck()) < 10 {
+			t.Errorf("the outcome of %d faults is %v: %v", len(h.Struck()), outcome, failures(h))
+		}
+	})
+}
+
+func TestTheComparisonFindsLostAndRepeatedWork(t *testing.T) {
+	for cause, c := range map[string]struct {
+		handle func(*runtest.Process, string)
+		fault  string
+	}{
+		"skipped": {runtest.MarkThenWork, inTheGap},
+		"redone":  {runtest.InsertThenAck, "before the ack"},
+	} {
+		t.Run(cause, func(t *testing.T) {
+			withProgram(t, c.handle, func(t *testing.T, f *fakeTest) {
+				if got := failures(f.history(t)); got[c.fault] != cause {
+					t.Errorf("the failures are %v", got)
+				}
+			})
+		})
+	}
+}
+
+func TestAWrongFootprintHidesNoLoss(t *testing.T) {
+	withProgram(t, runtest.MarkThenWork, func(t *testing.T, f *fakeTest) {
+		f.Times = func(*runtest.World, string) int { return 1 }
+		if got := failures(f.history(t)); got[inTheGap] != "skipped" {
+			t.Errorf("the failures are %v", got)
+		}
+	})
+}
+
+func TestAWrongFootprintAccusesNobody(t *testing.T) {
+	withProgram(t, runtest.StoreThenAck, func(t *testing.T, f *fakeTest) {
+		f.Times = func(*runtest.World, string) int { return 0 }
+		if h := f.history(t); len(failures(h)) > 0 || len(h.Struck()) == 0 {
+			t.Errorf("the failures of %d faults are %v", len(h.Struck()), failures(h))
+		}
+	})
+}
+
+func TestAMessageThatWasSetAsideIsNotLost(t *testing.T) {
+	parksWhatComesAgain := func(p *runtest.Process, id string) {
+		if p.InHand.Redelivered != "" && !p.Has("done", id) {
+			p.Store("parked", id)
+			p.Ack()
+			return
+		}
+		runtest.StoreThenAck(p, id)
+	}
+	withProgram(t, parksWhatComesAgain, func(t *testing.T, f *fakeTest) {
+		f.Setup.Choice.Only = []string{inTheGap}
+		h := f.history(t)
+		parked := slices.ContainsFunc(h.Messages, func(m history.Message) bool { return m.Place.Name == "parked" })
+		if outcome := assert.Findings(h)[1].Outcome; !parked || outcome == evidence.Lost {
+			t.Errorf("the outcome is %s, and the messages are %+v", outcome, h.Messages)
+		}
+	})
+}
+
+func TestAFailureThatDoesNotReturnIsSporadic(t *testing.T) {
+	var dropped atomic.Bool
+	dropsOnce := func(p *runtest.Process, id string) {
+		if p.InHand.Redelivered == "" || dropped.Swap(true) {
+			p.Store("done", id)
+		}
+		p.Ack()
+	}
+	withProgram(t, dropsOnce, func(t *testing.T, f *fakeTest) {
+		f.Setup.Choice.Only = []string{inTheGap}
+		if trial := f.history(t).Trials[1]; !trial.Experiment.Sporadic {
+			t.Errorf("the fault %q has the experiment %+v", trial.Fault.Name, trial.Experiment)
+		}
+	})
+}
+
+func TestFailFastEndsTheTestOnlyAfterAFailureThatCounts(t *testing.T) {
+	for name, allowed := range map[string][]string{"counts": nil, "allowed": {"duplicated"}} {
+		t.Run(name, func(t *testing.T) {
+			withProgram(t, runtest.InsertThenAck, func(t *testing.T, f *fakeTest) {
+				f.Setup.Choice.FailFast, f.Setup.Choice.Allow = true, allowed
+				if ended := leftOut(f.history(t), history.LeftOutByFailFast); ended != (allowed == nil) {
+					t.Errorf("the test has ended early: %t", ended)
+				}
+			})
+		})
+	}
+}
+
+func TestTheBudgetCutsTheFaultsOff(t *testing.T) {
+	const budget = time.Hour
+	slowAfterACrash := func(p *runtest.Process, id string) {
+		if p.InHand.Redelivered != "" {
+			p.Computes.Store(true)
+			p.Sleep(budget / 3)
+			p.Computes.Store(false)
+		}
+		runtest.StoreThenAck(p, id)
+	}
+	withProgram(t, slowAfterACrash, func(t *testing.T, f *fakeTest) {
+		f.Test.Scenario.Timeout, f.Budget = source.Duration(budget), agenda.NewBudget(timing.System{}, budget, 0)
+		began := time.Now()
+		h := f.history(t)
+		if took := time.Since(began); took > budget || !h.Course.Shortened || len(failures(h)) > 0 {
+			t.Errorf("after %s, the test is shortened: %t, with the failures %v", took, h.Course.Shortened, failures(h))
+		}
+	})
+}
+
+func TestADryRunOnlyForeseesTheFaults(t *testing.T) {
+	withProgram(t, runtest.StoreThenAck, func(t *testing.T, f *fakeTest) {
+		f.Setup.Choice.Dry = true
+		if h := f.history(t); len(h.Trials) != 1 || h.Course.Forecast == nil {
+			t.Errorf("there are %d trials, and the forecast is %v", len(h.Trials), h.Course.Forecast)
+		}
+	})
+}
+
+func TestAProgramWithoutWorkIsAnObstacle(t *testing.T) {
+	withProgram(t, func(p *runtest.Process, _ string) { p.Ack() }, func(t *testing.T, f *fakeTest) {
+		if h := f.history(t); !strings.Contains(h.Course.Obstacle, "changes nothing") || len(h.Struck()) > 0 {
+			t.Errorf("after %d faults, the obstacle is %q", len(h.Struck()), h.Course.Obstacle)
+		}
+	})
+}
+
+func TestAnArchiveGivesTheSameFindings(t *testing.T) {
+	withProgram(t, runtest.MarkThenWork, func(t *testing.T, f *fakeTest) {
+		f.Archive = judge.NewArchive()
+		h := f.history(t)
+		var saved judge.Archive
+		text, err := json.Marshal(f.Archive)
+		if err := errors.Join(err, json.Unmarshal(text, &saved)); err != nil {
+			t.Fatal(err)
+		}
+		again, err := saved.JudgeAgain(h, assert.Findings)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, want := assert.Findings(again), assert.Findings(h); !reflect.DeepEqual(got, want) {
+			t.Errorf("the findings are\n%+v, want\n%+v", got, want)
+		}
+		clear(saved.References)
+		if _, err := saved.JudgeAgain(h, assert.Findings); err == nil || !strings.Contains(err.Error(), "record this test again") {
+			t.Errorf("without the references, the error is %v", err)
+		}
+	})
+}

@@ -1,0 +1,66 @@
+package runtest
+
+import (
+	"context"
+	"sync"
+	"time"
+)
+
+// Clock is the clock of a world's programs.
+type Clock struct {
+	mu      sync.Mutex
+	ahead   time.Duration
+	skipped chan struct{} // closed by the next skip
+}
+
+// NewClock returns a clock that has not skipped yet.
+func NewClock() *Clock { return &Clock{skipped: make(chan struct{})} }
+
+func (c *Clock) Skip(d time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	close(c.skipped)
+	c.ahead, c.skipped = c.ahead+d, make(chan struct{})
+}
+
+func (*Clock) Idle() bool { return true }
+func (*Clock) Err() error { return nil }
+func (*Clock) Reset()     {}
+
+// Ahead returns the time that has skipped.
+func (c *Clock) Ahead() time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.ahead
+}
+
+// Now also returns a channel that the next skip closes.
+func (c *Clock) Now() (_ time.Time, skipped <-chan struct{}) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return time.Now().Add(c.ahead), c.skipped
+}
+
+// sleep reports whether ctx has outlived a pause.
+func (c *Clock) sleep(ctx context.Context, d time.Duration) bool {
+	now, skipped := c.Now()
+	for end := now.Add(d); now.Before(end) && ctx.Err() == nil; now, skipped = c.Now() {
+		select {
+		case <-ctx.Done():
+		case <-skipped:
+		case <-time.After(end.Sub(now)):
+		}
+	}
+	return ctx.Err() == nil
+}
+
+// Every gives each instance a timer, which ends with it.
+func (c *Clock) Every(d time.Duration, job func(*Process)) func(*Process) {
+	return func(p *Process) {
+		go func() {
+			for c.sleep(p.Ctx, d) {
+				job(p)
+			}
+		}()
+	}
+}
