@@ -28,39 +28,42 @@ var helpers = []string{
 // matches any product and PROTOCOL any protocol, so a new broker needs no entry. PART matches any part of a run.
 func allowed() map[string][]string {
 	return map[string][]string{
-		"mqlab/gate":                      {},
-		"mqlab/gate/wire":                 {},
-		"mqlab/gate/moment":               {"mqlab/internal/operation"},
-		"mqlab/gate/tunnel":               {},
-		"mqlab/gate/relay":                {"mqlab/internal/operation"},
-		"mqlab/gate/tracer":               {"mqlab/internal/confine", "mqlab/internal/decrypt", "mqlab/internal/operation", "mqlab/gate/tracer/internal/entry"},
-		"mqlab/gate/wire/wiretest":        {"mqlab/gate/wire"},
-		"mqlab/brokers":                   {},
-		"mqlab/brokers/process":           {},
-		"mqlab/brokers/brokertest":        {"mqlab/brokers"},
-		"mqlab/brokers/NAME":              {"mqlab/brokers", "mqlab/brokers/internal/simclock", "mqlab/brokers/wire/PROTOCOL"},
-		"mqlab/brokers/NAME/tap":          {"mqlab/gate/wire", "mqlab/brokers/wire/PROTOCOL"},
-		"mqlab/brokers/wire/PROTOCOL":     {},
-		"mqlab/brokers/standin":           {},
-		"mqlab/brokers/standin/PROTOCOL":  {"mqlab/brokers/standin", "mqlab/brokers/internal/simclock", "mqlab/brokers/wire/PROTOCOL"},
-		"mqlab/labs/sender":               {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire"},
-		"mqlab/gate/mock":                 {"mqlab/internal/operation", "mqlab/internal/textfile", "mqlab/gate/moment", "mqlab/gate/wire"},
-		"mqlab/labs/propose":              {"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/probe", "mqlab/gate/moment", "mqlab/gate/mock", "mqlab/internal/dotenv", "mqlab/labs/internal/store/connect", "mqlab/labs/internal/store/login", "mqlab/labs/internal/store/sqlitecopy"},
-		"mqlab/labs/survey":               {"mqlab/labs/internal/topology", "mqlab/labs/internal/sandbox", "mqlab/labs/servers", "mqlab/labs", "mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/wire", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/labs/probe", "mqlab/labs/internal/protect/harm", "mqlab/labs/internal/sent", "mqlab/labs/internal/store"},
-		"mqlab/labs/caller":               {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer"},
-		"mqlab/labs/servers":              {"mqlab/labs/internal/child", "mqlab/labs/internal/sandbox/database", "mqlab/internal/dbserver", "mqlab/internal/dotenv", "mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
-		"mqlab/docs/examples":             {},
-		"mqlab/docs/examples/payment":     {},
-		"mqlab/docs/examples/sms":         {},
-		"mqlab/internal/jsonsize":         {},
-		"mqlab/internal/dbserver":         {"mqlab/brokers/process"},
-		"mqlab/internal/short":            {},
-		"mqlab/cmd/mqlab/internal/corpus": {"mqlab/brokers/process", "mqlab/cmd/mqlab/report", "mqlab/labs/evidence", "mqlab/labs/history"},
-		"mqlab/expected":                  {},
-		"mqlab/labs":                      {"mqlab/gate", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/brokers", "mqlab/brokers/process", "mqlab/labs/fault", "mqlab/labs/source"},
-		"mqlab/labs/source":               {"mqlab/gate"},
-		"mqlab/labs/evidence":             {"mqlab/labs", "mqlab/labs/source", "mqlab/brokers", "mqlab/internal/jsonsize"},
-		"mqlab/labs/runner":               {"mqlab/labs", "mqlab/labs/evidence", "mqlab/gate", "mqlab/brokers", "mqlab/brokers/process"},
+		"mqlab/gate":                     {},
+		"mqlab/gate/wire":                {},
+		"mqlab/gate/moment":              {"mqlab/internal/operation"},
+		"mqlab/gate/tunnel":              {},
+		"mqlab/gate/relay":               {"mqlab/internal/operation"},
+		"mqlab/gate/tracer":              {"mqlab/internal/confine", "mqlab/internal/decrypt", "mqlab/internal/operation", "mqlab/gate/tracer/internal/entry"},
+		"mqlab/gate/wire/wiretest":       {"mqlab/gate/wire"},
+		"mqlab/brokers":                  {},
+		"mqlab/brokers/process":          {},
+		"mqlab/brokers/brokertest":       {"mqlab/brokers"},
+		"mqlab/brokers/NAME":             {"mqlab/brokers", "mqlab/brokers/internal/simclock", "mqlab/brokers/wire/PROTOCOL"},
+		"mqlab/brokers/NAME/tap":         {"mqlab/gate/wire", "mqlab/brokers/wire/PROTOCOL"},
+		"mqlab/brokers/wire/PROTOCOL":    {},
+		"mqlab/brokers/standin":          {},
+		"mqlab/brokers/standin/PROTOCOL": {"mqlab/brokers/standin", "mqlab/brokers/internal/simclock", "mqlab/brokers/wire/PROTOCOL"},
+		"mqlab/labs/sender":              {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire"},
+		"mqlab/gate/mock":                {"mqlab/internal/operation", "mqlab/internal/textfile", "mqlab/gate/moment", "mqlab/gate/wire"},
+		"mqlab/labs/propose":             {"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/probe", "mqlab/gate/moment", "mqlab/gate/mock", "mqlab/internal/dotenv", "mqlab/labs/internal/store/connect", "mqlab/labs/internal/store/login", "mqlab/labs/internal/store/sqlitecopy"},
+		"mqlab/labs/survey":              {"mqlab/labs/internal/topology", "mqlab/labs/internal/sandbox", "mqlab/labs/servers", "mqlab/labs", "mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/wire", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/labs/probe", "mqlab/labs/internal/protect/harm", "mqlab/labs/internal/sent", "mqlab/labs/internal/store"},
+		"mqlab/labs/caller":              {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer"},
+		"mqlab/labs/servers":             {"mqlab/labs/internal/child", "mqlab/labs/internal/sandbox/database", "mqlab/internal/dbserver", "mqlab/internal/dotenv", "mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
+		"mqlab/docs/examples":            {},
+		"mqlab/docs/examples/payment":    {},
+		"mqlab/docs/examples/sms":        {},
+		"mqlab/internal/jsonsize":        {},
+		"mqlab/internal/dbserver":        {"mqlab/brokers/process"},
+		"mqlab/internal/short":           {},
+		"mqlab/cmd/mqlab/internal/corpus": {
+			"mqlab/assert", "mqlab/brokers/process", "mqlab/cmd/mqlab/internal/exit", "mqlab/cmd/mqlab/report",
+			"mqlab/cmd/mqlab/testreport", "mqlab/labs/evidence", "mqlab/labs/explore", "mqlab/labs/history",
+		},
+		"mqlab/expected":      {},
+		"mqlab/labs":          {"mqlab/gate", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/brokers", "mqlab/brokers/process", "mqlab/labs/fault", "mqlab/labs/source"},
+		"mqlab/labs/source":   {"mqlab/gate"},
+		"mqlab/labs/evidence": {"mqlab/labs", "mqlab/labs/source", "mqlab/brokers", "mqlab/internal/jsonsize"},
+		"mqlab/labs/runner":   {"mqlab/labs", "mqlab/labs/evidence", "mqlab/gate", "mqlab/brokers", "mqlab/brokers/process"},
 		"mqlab/assert": {
 			"mqlab/assert/internal/blame", "mqlab/assert/internal/verdict", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source",
 		},
@@ -324,7 +327,8 @@ func allowed() map[string][]string {
 			"mqlab/internal/stacks", "mqlab/internal/steps", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/caller",
 			"mqlab/labs/evidence", "mqlab/labs/explore/ledger", "mqlab/labs/explore/plan", "mqlab/labs/explore/sources",
 			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/internal/protect/older",
-			"mqlab/labs/internal/run/PART", "mqlab/labs/internal/store", "mqlab/labs/internal/store/connect", "mqlab/labs/probe",
+			"mqlab/labs/internal/run", "mqlab/labs/internal/run/PART", "mqlab/labs/internal/store", "mqlab/labs/internal/store/connect",
+			"mqlab/labs/probe",
 		},
 	}
 }
@@ -398,7 +402,7 @@ func libraries() map[string][]string {
 		"mqlab/labs/internal/protect/harm":  {"golang.org/x/sys"},
 		"mqlab/labs/source":                 {yaml},
 		"mqlab/internal/textfile":           {"golang.org/x/text"},
-		"mqlab/cmd/mqlab/internal/corpus":   {yaml},
+		"mqlab/cmd/mqlab/internal/corpus":   {yaml, compress},
 
 		"mqlab/internal/decrypt":               {"golang.org/x/crypto/chacha20poly1305"},
 		"mqlab/labs/internal/sandbox/database": {pgx, redis, "go.mongodb.org/mongo-driver"},
@@ -472,6 +476,20 @@ func TestImports(t *testing.T) {
 	}
 	if len(seen) != len(allowed()) {
 		t.Errorf("found %d kinds of package, but the graph has %d", len(seen), len(allowed()))
+	}
+}
+
+// The judge of a test in place is frozen, so nothing may lead to it from the code that experiments need.
+func TestExperimentsNeedNothingOfATestInPlace(t *testing.T) {
+	const engine = "github.com/mqlab/mqlab/labs/internal/"
+	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", engine+"experiment/...", engine+"compare/...", engine+"run/...").Output()
+	if err != nil {
+		t.Fatalf("go list: %v", err)
+	}
+	for path := range strings.FieldsSeq(string(out)) {
+		if below(path, engine+"inplace") {
+			t.Errorf("an experiment depends on %s", path)
+		}
 	}
 }
 

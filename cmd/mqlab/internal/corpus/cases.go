@@ -32,6 +32,7 @@ type testCase struct {
 
 	name, folder string
 	known        *knownWrong
+	only         []string // the faults to record; nil if the case is not being recorded
 }
 
 // truth follows from a program's design. Conditions belongs to SAFE, and the other details to NOT SAFE.

@@ -23,6 +23,8 @@ var (
 	repeat = flag.Int("repeat", 1, "run each case `N` times")
 	list   = flag.Bool("list", false, "list the cases with their truths, and run nothing")
 	quick  = flag.Bool("quick", false, "run only the quick cases, in the sandbox")
+	direct = flag.Bool("in-place", false, "run the quick cases in place instead")
+	record = flag.Bool("record", false, "record the cases of "+faultsFile+" again")
 	again  = flag.Bool("again", false, "run the cases even if their results are remembered")
 	old    = flag.String("old", "", "time the cases in the sandbox, beside the executable at `PATH`")
 )
@@ -72,7 +74,7 @@ func command(patterns, flags []string) error {
 	if *old != "" {
 		return benchmark(ctx, r, *old, cases)
 	}
-	if whole := len(patterns) == 0 && !*quick && *repeat == 1; whole {
+	if whole := len(patterns) == 0 && !*quick && !*record && *repeat == 1; whole {
 		if r.memory, err = memoryOf(mqlab); err != nil {
 			return err
 		}
@@ -80,15 +82,15 @@ func command(patterns, flags []string) error {
 	return runAll(ctx, r, slices.Repeat(cases, *repeat))
 }
 
-// withSandbox adds --sandbox to mqlab's flags if -quick or -old needs it.
+// withSandbox adds --sandbox to mqlab's flags if -quick, -record or -old needs it.
 func withSandbox(flags []string) []string {
-	if needed := *quick || *old != ""; needed && !slices.Contains(flags, "--sandbox") {
+	if needed := *quick && !*direct || *record || *old != ""; needed && !slices.Contains(flags, "--sandbox") {
 		return append(flags, "--sandbox")
 	}
 	return flags
 }
 
-// chosen returns the cases that the patterns and -quick ask for.
+// chosen returns the cases that the patterns, -quick and -record ask for.
 func chosen(testdata string, patterns []string) ([]testCase, error) {
 	cases, err := load(os.DirFS(testdata))
 	if err != nil {
@@ -96,6 +98,11 @@ func chosen(testdata string, patterns []string) ([]testCase, error) {
 	}
 	if *quick {
 		cases = slices.DeleteFunc(cases, func(c testCase) bool { return !c.Quick })
+	}
+	if *record {
+		if cases, err = recorded(os.DirFS(testdata), cases); err != nil {
+			return nil, err
+		}
 	}
 	return choose(cases, patterns)
 }
@@ -164,6 +171,9 @@ func runOne(ctx context.Context, r runner, c testCase) (status, result) {
 	}
 	var said result
 	dir, err := os.MkdirTemp(*keep, c.name+".")
+	if err == nil {
+		dir, err = filepath.Abs(dir)
+	}
 	if err == nil {
 		said, err = r.result(ctx, c, dir)
 	}

@@ -67,7 +67,14 @@ func (r runner) run(ctx context.Context, c testCase, dir string) (result, error)
 		return result{}, err
 	}
 	defer log.Close() //nolint:errcheck // only the script writes
-	script := exec.CommandContext(ctx, "bash", append([]string{"-c", ". \"$TESTDATA/lib.sh\"\n" + c.Run, c.name}, r.flags...)...)
+	args := append([]string{"-c", ". \"$TESTDATA/lib.sh\"\n" + c.Run, c.name}, r.flags...)
+	for _, fault := range c.only {
+		args = append(args, "--only", fault)
+	}
+	if c.only != nil {
+		env = append(env, "MQLAB_RECORDING="+filepath.Join(dir, runsFile))
+	}
+	script := exec.CommandContext(ctx, "bash", args...)
 	script.Dir, script.Stdout, script.Stderr = dir, log, log
 	env = append(env, "TESTDATA="+r.testdata, "MQLAB="+r.mqlab, fmt.Sprint("LIMIT=", c.Limit.Seconds()))
 	script.Env = append(script.Environ(), env...)
@@ -79,7 +86,11 @@ func (r runner) run(ctx context.Context, c testCase, dir string) (result, error)
 	if err := saveCost(dir); err != nil {
 		return result{}, err
 	}
-	return readResult(os.DirFS(dir))
+	said, err := readResult(os.DirFS(dir))
+	if err != nil || c.only == nil {
+		return said, err
+	}
+	return r.record(c, dir, said)
 }
 
 func portVariables(names ...string) (env []string, err error) {
