@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs gofmt, golangci-lint, which includes go vet, actionlint, and ruff and mypy for the Python code.
 # MQLAB_TEST=full adds go vet for macOS and arm64, apidiff and govulncheck.
+# With packages as arguments, it runs only gofmt and golangci-lint, on those.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -12,11 +13,15 @@ tool() {
   "$path" "${@:2}"
 }
 govulncheck() { tool golang.org/x/vuln/cmd/govulncheck@v1.1.4 "$@"; }
+golangci() { tool github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run --allow-parallel-runners "$@"; }
 
-unformatted=$(gofmt -l .)
+unformatted=$(gofmt -l "${@:-.}")
 if [ -n "$unformatted" ]; then echo "gofmt would change: $unformatted" && exit 1; fi
-tool github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run --allow-parallel-runners \
-  ./... ./cmd/mqlab/internal/corpus/testdata/stock
+if [ $# -gt 0 ]; then
+  golangci "$@"
+  exit
+fi
+golangci ./... ./cmd/mqlab/internal/corpus/testdata/stock
 (
   stacks=$PWD/internal/stacks examples=$PWD/docs/examples/shop
   cd cmd/mqlab/internal/corpus/testdata
