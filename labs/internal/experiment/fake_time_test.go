@@ -198,7 +198,7 @@ func TestFailFastEndsTheTestOnlyAfterAFailureThatCounts(t *testing.T) {
 }
 
 func TestTheBudgetCutsTheFaultsOff(t *testing.T) {
-	const budget = time.Hour
+	const budget = 5 * time.Minute
 	slowAfterACrash := func(p *runtest.Process, id string) {
 		if p.InHand.Redelivered != "" {
 			p.Computes.Store(true)
