@@ -5,8 +5,6 @@ import (
 	"strings"
 )
 
-func (t *Test) sandboxed() bool { return t != nil && t.Sandbox }
-
 // RegistryCopy returns the URL of the schema registry among the copies, or "".
 func (t *Test) RegistryCopy() string {
 	for _, url := range t.Copies {

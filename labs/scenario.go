@@ -252,7 +252,7 @@ func actNames() []string { return append(texts(brokers.Acts()), Cut, Set, Rewind
 // OwnBroker reports whether the scenario needs a dedicated broker because a step acts on the
 // broker's process or settings.
 func (sc *Scenario) OwnBroker() bool {
-	return sc.Test.sandboxed() || sc.Test.restartsBroker() || slices.ContainsFunc(sc.Steps, func(s Step) bool {
+	return sc.Way() != InPlace || sc.Test.restartsBroker() || slices.ContainsFunc(sc.Steps, func(s Step) bool {
 		return s.Broker == Set || slices.Contains(brokers.Acts(), brokers.Act(s.Broker))
 	})
 }

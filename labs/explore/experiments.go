@@ -22,23 +22,19 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
 )
 
-// experiments reports whether each fault can get a world of its own. A container has no snapshots, and a server of
-// --reach keeps what a probe would count again in the next world.
-func (t *Test) experiments() bool {
-	sc := &t.Lab.Scenario
-	probed := sc.Test.Probe != string(labs.ProbeState) || len(sc.Test.Probes()) > 1
-	switch {
-	case sc.Test.InContainer(), t.Setup.Scout:
-		return false
-	case len(sc.Test.Reach) > 0 && (probed || sc.Jobs()) && sc.Supply() == 0:
-		return false
+// way is the scenario's way, as far as the engine can take it. A scout has only a baseline run.
+func (t *Test) way() labs.Way {
+	way := t.Lab.Scenario.Way()
+	hasBrokers := t.NewBroker != nil || t.Broker.Origin().Product == brokers.NoProduct
+	if way == labs.InExperiments && (!hasBrokers || t.Setup.Scout) {
+		return labs.InOneWorld
 	}
-	return t.NewBroker != nil || t.Broker.Origin().Product == brokers.NoProduct
+	return way
 }
 
 // brokers gives the first world the test's own broker, and each further run a new one.
 func (t *Test) brokers() *sandbox.Brokers {
-	if !t.experiments() || t.Broker.Origin().Product == brokers.NoProduct {
+	if t.way() != labs.InExperiments || t.Broker.Origin().Product == brokers.NoProduct {
 		return nil
 	}
 	var used atomic.Bool

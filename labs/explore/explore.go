@@ -136,7 +136,7 @@ func (e *Engine) environment() run.Environment {
 		Scenario: e.Scenario, Setup: e.Setup, Source: e.Source, SentWord: e.SentWord, Open: e.Open, Command: e.Command,
 		Clock: e.Clock, Time: e.Time, Fence: e.Fence, Read: e.Read, Check: e.Check, Call: e.Call, Reserve: e.Reserve,
 		Earlier: e.Earlier, Progress: e.Progress, Hide: e.Hide, Began: e.began, State: e.state, Sandbox: e.sandbox,
-		HasServers: len(test.Servers) > 0 || e.sandbox != nil && !test.InContainer(),
+		HasServers: len(test.Servers) > 0 || e.sandbox != nil && e.Scenario.Way().StartsStores(),
 	}
 }
 

@@ -24,7 +24,7 @@ func (t *Test) performInSandbox(ctx context.Context, command []string, reserve f
 	sc, began := t.Lab.Scenario, time.Now()
 	t.Progress = oneAtATime(t.Progress)
 	var caches *quickstart.Caches
-	if t.experiments() && !sc.Test.NoQuickStart {
+	if t.way() == labs.InExperiments && !sc.Test.NoQuickStart {
 		if caches, err = quickstart.New(); err != nil {
 			return nil, err
 		}
@@ -42,7 +42,7 @@ func (t *Test) performInSandbox(ctx context.Context, command []string, reserve f
 		return nil, err
 	}
 	var result *Result
-	if t.experiments() {
+	if t.way() == labs.InExperiments {
 		result, err = t.experiment(ctx, box, began, reserve)
 	} else {
 		result, err = t.shareSandbox(ctx, box, began, command, reserve)

@@ -76,7 +76,7 @@ func (t *Test) perform(ctx context.Context, command []string, reserve func(int64
 	t.topology, t.misses = new(topology.Memory), new(misses)
 	defer func() { t.addLearned(result) }()
 	freeport.ReserveMentioned(slices.Concat(command, os.Environ(), test.Env, test.Probes(), []string{test.Request})...)
-	if test.Sandbox {
+	if t.way() != labs.InPlace {
 		return t.performInSandbox(ctx, command, reserve)
 	}
 	around := surround(&t.Lab.Scenario)

@@ -73,7 +73,7 @@ func (p *Pool) attempt(
 // choicesFor lets auto stand for the simulated broker in the sandbox. Each experiment needs a new broker, and with a real
 // one, the experiments take turns.
 func (p *Pool) choicesFor(l *labs.Lab) []compose.Choice {
-	if test := l.Scenario.Test; test == nil || !test.Sandbox || test.InContainer() {
+	if !l.Scenario.Way().StartsStores() {
 		return p.Choices
 	}
 	return compose.PreferSimulated(p.Opener.Registry, p.Choices)
@@ -87,7 +87,7 @@ func (p *Pool) take(ctx context.Context, l *labs.Lab, exclude *runner.Runner) (r
 	}
 	if l.Scenario.OwnBroker() {
 		control, err := p.Opener.OpenOwn(ctx, l.Product, p.choicesFor(l))
-		if test := l.Scenario.Test; errors.Is(err, brokers.ErrNotOurs) && test != nil && test.Sandbox {
+		if errors.Is(err, brokers.ErrNotOurs) && l.Scenario.Way() != labs.InPlace {
 			return nil, nil, errors.New("the sandbox needs a broker of its own, and the broker was given as a URL; use --broker auto")
 		}
 		if err != nil {

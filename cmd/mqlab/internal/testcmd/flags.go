@@ -211,10 +211,8 @@ func (f *testFlags) complete() (err error) {
 	if err := f.readSamples(); err != nil {
 		return err
 	}
-	if len(f.probes) == 0 && len(f.mocks) > 0 && !f.experiments() {
-		f.probes = []string{string(labs.ProbeMock)}
-	} else if len(f.probes) == 0 {
-		f.probes = []string{string(labs.ProbeState)}
+	if len(f.probes) == 0 {
+		f.probes = []string{string(f.defaultProbe())}
 	}
 	f.Part = history.Part{Index: f.split.Index, Count: f.split.Count}
 	f.name = cmp.Or(f.name, f.defaultName())
@@ -238,11 +236,9 @@ func (f *testFlags) complete() (err error) {
 	return cmp.Or(l.Check(f.driver), checkProbes(&l.Scenario))
 }
 
-// lab returns the test that the flags describe, without faults.
-func (f *testFlags) lab() *labs.Lab {
-	product, name := f.driver.Name(), "test-"+f.name
+// scenario returns the part of the test that does not depend on the product.
+func (f *testFlags) scenario(probes []string) labs.Scenario {
 	sc := labs.Scenario{
-		Product: product,
 		Summary: "test of " + strings.Join(f.command, " "),
 		Send:    f.send,
 		Key:     f.key,
@@ -257,7 +253,7 @@ func (f *testFlags) lab() *labs.Lab {
 			Create:       f.create,
 			Route:        f.route,
 			Env:          f.env,
-			Probe:        f.probes[0],
+			Probe:        probes[0],
 			Events:       f.events,
 			Invariants:   f.invariants,
 			Ignore:       f.ignore,
@@ -283,12 +279,19 @@ func (f *testFlags) lab() *labs.Lab {
 			StopGrace:    source.Duration(f.grace),
 		},
 	}
-	if len(f.probes) > 1 { // an older mqlab refuses the key, even with an empty list
-		sc.Test.MoreProbes = f.probes[1:]
+	if len(probes) > 1 { // an older mqlab refuses the key, even with an empty list
+		sc.Test.MoreProbes = probes[1:]
 	}
 	sc.Test.Samples, _ = f.chosenSamples()
 	sc.SetMessage(f.message)
 	sc.Destination.Queue, sc.Destination.Topic = f.queue, f.topic
+	return sc
+}
+
+// lab returns the test that the flags describe, without faults.
+func (f *testFlags) lab() *labs.Lab {
+	product, name, sc := f.driver.Name(), "test-"+f.name, f.scenario(f.probes)
+	sc.Product = product
 	if key := "group"; f.group != "" {
 		if products.HasKey(f.driver, "consumer.subscription") {
 			key = "subscription"

@@ -13,6 +13,17 @@ import (
 var sqliteStatement = lazy.Regexp(`(?i)^[\s;\x{FEFF}]*($|--|/\*|(ALTER|ANALYZE|ATTACH|BEGIN|COMMIT|CREATE|DELETE|DETACH|DROP|END|EXPLAIN|` +
 	`INSERT|PRAGMA|REINDEX|RELEASE|REPLACE|ROLLBACK|SAVEPOINT|SELECT|UPDATE|VACUUM|VALUES|WITH)\b)`)
 
+// defaultProbe returns the probe of a test that names none. The calls to a mock need their own probe, unless an
+// experiment compares them with a reference.
+func (f *testFlags) defaultProbe() labs.ProbeKind {
+	sc := f.scenario([]string{string(labs.ProbeState)})
+	sc.SetMessage(labs.Placeholder) // @FILE and --replace are not read yet
+	if len(f.mocks) > 0 && sc.Way() != labs.InExperiments {
+		return labs.ProbeMock
+	}
+	return labs.ProbeState
+}
+
 // checkProbes refuses the probes and the seed that can never work. This is no part of a lab's check, because the saved
 // labs of such tests must still open.
 func checkProbes(sc *labs.Scenario) error {
