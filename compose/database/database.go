@@ -47,7 +47,7 @@ func Open(ctx context.Context, name, at, prefix string) (Database, error) {
 
 // Missing returns the reason why the named database cannot be started here, or "".
 func Missing(name string) string {
-	if name == "postgres" && dbserver.FindPostgres() == nil {
+	if name == "postgres" && dbserver.FindPostgres() == "" {
 		return "PostgreSQL is not installed (apt-get install postgresql)"
 	}
 	return ""

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"syscall"
 
@@ -21,15 +22,15 @@ func openPostgres(ctx context.Context, at, prefix string) (Database, error) {
 	if at != "" {
 		return Database{at, "a URL", func(ctx context.Context) error { return dropSchemas(ctx, at, prefix) }}, query(ctx, at, "SELECT 1")
 	}
-	pg := dbserver.FindPostgres()
-	if pg == nil {
+	programs := dbserver.FindPostgres()
+	if programs == "" {
 		return Database{}, errors.New("PostgreSQL is not installed")
 	}
 	dir, remove, err := tempdir.New()
 	if err != nil {
 		return Database{}, err
 	}
-	s, at, err := startPostgres(ctx, pg, dir)
+	s, at, err := startPostgres(ctx, programs, dir)
 	if err != nil {
 		return Database{}, errors.Join(err, remove())
 	}
@@ -39,7 +40,7 @@ func openPostgres(ctx context.Context, at, prefix string) (Database, error) {
 }
 
 // startPostgres returns a new server and its address.
-func startPostgres(ctx context.Context, pg *dbserver.Postgres, dir string) (*server, string, error) {
+func startPostgres(ctx context.Context, programs, dir string) (*server, string, error) {
 	owner, err := dbserver.Unprivileged(dir)
 	if err != nil {
 		return nil, "", fmt.Errorf("PostgreSQL refuses to run as root: %w", err)
@@ -49,7 +50,7 @@ func startPostgres(ctx context.Context, pg *dbserver.Postgres, dir string) (*ser
 		c.Dir, c.SysProcAttr = dir, &syscall.SysProcAttr{Credential: owner}
 		return c
 	}
-	if err := createCluster(ctx, command(pg.Init(dir, "mqlab"))); err != nil {
+	if err := createCluster(ctx, command(dbserver.InitPostgres(filepath.Join(programs, "initdb"), dir, "mqlab"))); err != nil {
 		return nil, "", err
 	}
 	port, err := freePort()
@@ -57,7 +58,8 @@ func startPostgres(ctx context.Context, pg *dbserver.Postgres, dir string) (*ser
 		return nil, "", err
 	}
 	at := "postgres://mqlab@127.0.0.1:" + port + "/postgres?sslmode=disable"
-	s, err := serve(ctx, command(pg.Serve(dir, port)), func(ctx context.Context) error { return query(ctx, at, "SELECT 1") })
+	words := dbserver.Postgres(filepath.Join(programs, "postgres"), dir, "-h", "127.0.0.1", "-p", port, "-k", "")
+	s, err := serve(ctx, command(words), func(ctx context.Context) error { return query(ctx, at, "SELECT 1") })
 	return s, at, err
 }
 

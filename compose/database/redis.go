@@ -30,7 +30,7 @@ func openRedis(ctx context.Context, at, prefix string) (Database, error) {
 		return Database{}, err
 	}
 	at = "redis://127.0.0.1:" + port
-	words := append(dbserver.Redis(program, port), "--dir", os.TempDir())
+	words := dbserver.Redis(program, os.TempDir(), "--bind", "127.0.0.1", "--port", port)
 	c := exec.Command(words[0], words[1:]...) //nolint:noctx // the server exits with the run
 	s, err := serve(ctx, c, func(ctx context.Context) error {
 		conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", "127.0.0.1:"+port)

@@ -7,9 +7,9 @@ import (
 	"sync"
 )
 
-// Redis returns the command of a Redis that listens on a local port and saves nothing.
-func Redis(program, port string) []string {
-	return []string{program, "--bind", "127.0.0.1", "--port", port, "--save", ""}
+// Redis returns the command of a Redis that saves into dir only when it is asked to. The options must say where it listens.
+func Redis(program, dir string, options ...string) []string {
+	return append([]string{program, "--dir", dir, "--save", ""}, options...)
 }
 
 // Redis cannot be told to accept both any password and none: without a password of its own it refuses AUTH,

@@ -2,6 +2,7 @@ package servers
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/url"
@@ -19,23 +20,28 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/sandbox/database"
 )
 
-// serveDatabase runs MySQL or MongoDB. Neither accepts every login by itself, so their clients pass through mqlab.
+// serveDatabase runs a database as the sandbox does. Its clients pass through mqlab, which accepts every login.
 func (g *Group) serveDatabase(ctx context.Context, wanted labs.Server, test *labs.Test) error {
+	kind, env := labs.ProbeKind(wanted.Name), g.environ(test)
+	if lacking := notInstalled[kind]; lacking != nil && database.Installed(ctx, kind) == nil {
+		return lacking
+	}
 	ln, err := g.listenFor(ctx, wanted.Port)
 	if err != nil {
 		return err
 	}
-	logins := &database.Logins{Variables: slices.Concat(dotenv.Read(), g.environ(test)), Login: g.Login}
-	for _, text := range test.Probes() {
-		if p, err := labs.ParseProbe(text); err == nil { // the engine reports a wrong probe
-			logins.Probes = append(logins.Probes, p)
+	d, accounts := &privateDatabase{port: wanted.Port, clock: g.Clock}, []database.Account{{}}
+	c := database.Config{
+		Kind: kind, Address: fmt.Sprint("localhost:", wanted.Port), Declared: true,
+		Settings: strings.Fields(wanted.Settings), Logins: g.logins(test), Owner: d,
+	}
+	if kind == labs.ProbePostgres {
+		g.env, accounts = append(g.env, unset([]string{"PGHOST=127.0.0.1"}, env)...), postgresAccounts(test, env)
+		if zone := valueOf(env, "TZ"); zone != "" {
+			c.Env = []string{"TZ=" + zone}
 		}
 	}
-	d := &privateDatabase{clock: g.Clock}
-	d.server = database.New(database.Config{
-		Kind: labs.ProbeKind(wanted.Name), Address: fmt.Sprint("localhost:", wanted.Port), Declared: true,
-		Settings: strings.Fields(wanted.Settings), Logins: logins, Owner: d,
-	})
+	d.server = database.New(c)
 	open, stop := context.WithCancel(context.WithoutCancel(ctx))
 	var accepting sync.WaitGroup
 	accepting.Go(func() { database.Accept(open, ln, func(c *database.Client) { d.server.Serve(open, c) }) })
@@ -47,11 +53,35 @@ func (g *Group) serveDatabase(ctx context.Context, wanted labs.Server, test *lab
 	if g.Fence != nil {
 		g.Fence.Lead(uint16(wanted.Port), uint16(ln.Addr().(*net.TCPAddr).Port))
 	}
-	return d.server.Prepare(ctx, database.Account{})
+	for _, a := range accounts {
+		if err := d.server.Prepare(ctx, a); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// notInstalled has advice that also suits macOS, where a test in place can run too.
+var notInstalled = map[labs.ProbeKind]error{
+	labs.ProbePostgres: missing("PostgreSQL", "apt install postgresql, or brew install postgresql"),
+	labs.ProbeRedis:    missing("redis-server", "apt install redis-server, or brew install redis"),
+}
+
+func (g *Group) logins(test *labs.Test) *database.Logins {
+	logins := &database.Logins{Variables: slices.Concat(dotenv.Read(), g.environ(test)), Login: g.Login}
+	for _, text := range test.Probes() {
+		if p, err := labs.ParseProbe(text); err == nil { // the engine reports a wrong probe
+			logins.Probes = append(logins.Probes, p)
+		}
+	}
+	return logins
 }
 
 // listenFor takes the port that programs expect, unless their connections can be led to another.
 func (g *Group) listenFor(ctx context.Context, port int) (net.Listener, error) {
+	if g.serves(port) {
+		return nil, inUse(port)
+	}
 	if g.Fence != nil && launch.Traceable() == nil {
 		return freeport.Listen(ctx)
 	}
@@ -64,6 +94,7 @@ func (g *Group) listenFor(ctx context.Context, port int) (net.Listener, error) {
 // privateDatabase is the database.Owner of a server outside a sandbox.
 type privateDatabase struct {
 	server  *database.Server
+	port    int // as programs know it
 	clock   *tracer.Clock
 	failure atomic.Pointer[error]
 }
@@ -88,7 +119,10 @@ func (*privateDatabase) LoggingIn(*url.URL)            {}
 
 func (d *privateDatabase) check() error {
 	if failure := d.failure.Load(); failure != nil {
-		return *failure
+		return fmt.Errorf("--server: %w", *failure)
 	}
-	return d.server.Check()
+	if err := d.server.Check(); err != nil {
+		return errors.Join(goneAway(d.port), err)
+	}
+	return nil
 }

@@ -1,48 +1,30 @@
 package servers
 
 import (
-	"bytes"
-	"fmt"
-	"os"
 	"os/user"
-	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 
-	"github.com/mqlab/mqlab/internal/dbserver"
 	"github.com/mqlab/mqlab/internal/dotenv"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/child"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/database"
 )
 
-// postgres runs a new cluster without TLS, which accepts any password. The cluster has a superuser and a
-// database named postgres, and another pair named like the user of this machine. It also has the users
-// and the databases that the test mentions; see accounts. The set-up can create more.
-func postgres(k kitchen) (recipe, error) {
-	pg := dbserver.FindPostgres()
-	if pg == nil {
-		return recipe{}, missing("PostgreSQL", "apt install postgresql, or brew install postgresql")
-	}
-	as, err := child.Unprivileged(k.dir)
-	if err != nil {
-		return recipe{}, fmt.Errorf("PostgreSQL refuses to run as root: %w", err)
-	}
-	texts := slices.Concat(k.env, k.test.Command, k.test.Probes(), []string{k.test.Setup}, dotenv.Mentions())
+// postgresAccounts returns the users and the databases that exist before their first login, so that a set-up can refer
+// to them: postgres, the user of this machine, and those that the test mentions.
+func postgresAccounts(test *labs.Test, env []string) (all []database.Account) {
+	texts := slices.Concat(env, test.Command, test.Probes(), []string{test.Setup}, dotenv.Mentions())
 	if me, err := user.Current(); err == nil {
 		texts = append(texts, "PGUSER="+me.Username)
 	}
-	pg.Settings = k.settings
-	return recipe{
-		command: as + child.Quote(pg.Init("data", "postgres")...) +
-			" && printf %s " + child.Quote(creation(accounts(texts))) + " | " + as + child.Quote(pg.Execute("data")...) +
-			" && exec " + as + child.Quote(pg.Serve("data", labs.PortPlaceholder)...),
-		env: []string{"PGHOST=127.0.0.1"},
-		ready: func() bool { // the port opens earlier
-			state, _ := os.ReadFile(filepath.Join(k.dir, "data", "postmaster.pid"))
-			return bytes.Contains(state, []byte("\nready"))
-		},
-	}, nil
+	users, databases := accounts(texts)
+	for _, name := range users {
+		all = append(all, database.Account{User: name})
+	}
+	for _, name := range append(databases, "postgres") {
+		all = append(all, database.Account{User: "postgres", Database: name})
+	}
+	return all
 }
 
 // accounts returns the users and the databases in texts: in an address such as postgres://shop@db/orders,
@@ -67,20 +49,8 @@ func accounts(texts []string) (users, databases []string) {
 	return novel(users), novel(databases)
 }
 
-// novel returns each name once, without the names that every cluster has.
+// novel returns each name once, without postgres.
 func novel(names []string) []string {
 	slices.Sort(names)
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" || name == "postgres" })
-}
-
-// creation returns a statement on each line.
-func creation(users, databases []string) string {
-	var sql strings.Builder
-	for _, name := range users {
-		fmt.Fprintf(&sql, "CREATE ROLE %q SUPERUSER LOGIN\n", name)
-	}
-	for _, name := range databases {
-		fmt.Fprintf(&sql, "CREATE DATABASE %q\n", name)
-	}
-	return sql.String()
 }

@@ -15,42 +15,37 @@ import (
 // recipe says how to run a server.
 type recipe struct {
 	command    string
-	env        []string    // for the programs, where the user has not set the variable
-	otherPorts []int       // these ports lead to the server too
-	ready      func() bool // nil if an open port suffices
-	anyLogin   bool        // see relayLogins
+	env        []string // for the programs, where the user has not set the variable
+	otherPorts []int    // these ports lead to the server too
 }
 
-// kitchen is what a short form may use.
-type kitchen struct {
-	dir      string // an empty folder, in which the command runs
-	port     int
-	env      []string
-	test     *labs.Test
-	settings []string // each NAME=VALUE
-}
-
-func (g *Group) recipeFor(s labs.Server, test *labs.Test) (r recipe, err error) {
-	write := map[string]func(kitchen) (recipe, error){"redis": redis, "postgres": postgres, "nats": nats, "sqs": sqs}[s.Name]
-	if write == nil {
+// recipeFor runs a short form in an empty folder.
+func (g *Group) recipeFor(s labs.Server, env []string) (r recipe, err error) {
+	switch s.Name {
+	case "nats":
+		r, err = nats()
+	case "sqs":
+		r, err = sqs(s.Port, env)
+	default:
 		return recipe{command: s.Command}, nil
 	}
-	if g.sandboxed() { // the folder must be among the sandbox's files, and the same after a restore
-		r, err = write(kitchen{port: s.Port, env: g.environ(test), test: test})
-		r.command = fmt.Sprintf(`dir="${TMPDIR:-/tmp}/mqlab-server-%s" && mkdir -p "$dir" && cd "$dir" && %s`, s.Name, r.command)
+	if err != nil {
 		return r, err
+	}
+	if g.sandboxed() { // the folder must be among the sandbox's files, and the same after a restore
+		r.command = fmt.Sprintf(`dir="${TMPDIR:-/tmp}/mqlab-server-%s" && mkdir -p "$dir" && cd "$dir" && %s`, s.Name, r.command)
+		return r, nil
 	}
 	dir, remove, err := tempdir.New()
 	if err != nil {
 		return r, fmt.Errorf("create a folder for %s: %w", s.Name, err)
 	}
 	g.cleanups = append(g.cleanups, func() { _ = remove() }) // the data is disposable
-	r, err = write(kitchen{dir: dir, port: s.Port, env: g.environ(test), test: test, settings: strings.Fields(s.Settings)})
 	r.command = "cd " + child.Quote(dir) + " && " + r.command
-	return r, err
+	return r, nil
 }
 
-func nats(kitchen) (recipe, error) {
+func nats() (recipe, error) {
 	path := installed("nats-server", "/usr/sbin/nats-server")
 	if path == "" {
 		return recipe{}, missing("nats-server", "apt install nats-server, or brew install nats-server")
@@ -58,18 +53,18 @@ func nats(kitchen) (recipe, error) {
 	return recipe{command: "exec " + child.Quote(path) + " --addr 127.0.0.1 --port {port} --jetstream --store_dir ."}, nil
 }
 
-func sqs(k kitchen) (recipe, error) {
+func sqs(port int, env []string) (recipe, error) {
 	const localStack = 4566
-	region := cmp.Or(valueOf(k.env, "AWS_REGION"), valueOf(k.env, "AWS_DEFAULT_REGION"), "us-east-1")
+	region := cmp.Or(valueOf(env, "AWS_REGION"), valueOf(env, "AWS_DEFAULT_REGION"), "us-east-1")
 	r := recipe{otherPorts: []int{localStack}, env: []string{
-		fmt.Sprintf("AWS_ENDPOINT_URL=http://127.0.0.1:%d", k.port), "AWS_REGION=" + region, "AWS_DEFAULT_REGION=" + region,
+		fmt.Sprintf("AWS_ENDPOINT_URL=http://127.0.0.1:%d", port), "AWS_REGION=" + region, "AWS_DEFAULT_REGION=" + region,
 		"AWS_ACCESS_KEY_ID=dummy", "AWS_SECRET_ACCESS_KEY=dummy", "AWS_EC2_METADATA_DISABLED=true",
 	}}
 	if path := installed("moto_server"); path != "" {
 		r.command = "exec " + child.Quote(path) + " --host 127.0.0.1 --port {port}"
 	} else if path := installed("elasticmq-server", "elasticmq"); path != "" {
 		r.command = fmt.Sprintf("JAVA_TOOL_OPTIONS='-Drest-sqs.bind-hostname=127.0.0.1 -Drest-sqs.bind-port={port} "+
-			"-Dnode-address.host=127.0.0.1 -Dnode-address.port=%d -Drest-stats.enabled=false' exec %s", k.port, child.Quote(path))
+			"-Dnode-address.host=127.0.0.1 -Dnode-address.port=%d -Drest-stats.enabled=false' exec %s", port, child.Quote(path))
 	} else {
 		return r, missing("moto_server", "pipx install 'moto[server]'")
 	}

@@ -145,7 +145,7 @@ func TestKilledTestLeavesNoServer(t *testing.T) {
 	t.Parallel()
 	const part = "SERVERS_PART"
 	if os.Getenv(part) != "" {
-		g, _ := onClock(t, labs.Test{Servers: []string{"redis"}})
+		g, _ := onClock(t, labs.Test{Servers: []string{"6379: exec redis-server --bind 127.0.0.1 --port {port} --save ''"}})
 		fmt.Println(g.servers[0].listen)
 		<-g.servers[0].Done
 	}
@@ -197,4 +197,30 @@ func TestRedisAcceptsAnyLogin(t *testing.T) {
 	t.Parallel()
 	_, ctx := onClock(t, labs.Test{Servers: []string{"redis"}})
 	expect(ctx, t, "exec: redis-cli AUTH pw; redis-cli AUTH app pw; redis-cli HELLO 2 AUTH app pw SETNAME x | head -1", "OK OK server")
+}
+
+func TestSetUpMayReferToAccountsBeforeTheirLogin(t *testing.T) {
+	t.Parallel()
+	_, ctx := onClock(t, labs.Test{Servers: []string{"postgres"}, Env: []string{"DB_USER=shop", "DB_NAME=orders", "TZ=Asia/Tokyo"},
+		Setup: `psql -U postgres -c 'GRANT ALL ON DATABASE orders TO shop'`})
+	expect(ctx, t, "postgres://shop@localhost/orders: SHOW timezone", "Asia/Tokyo")
+}
+
+func TestLogicalReplication(t *testing.T) {
+	t.Parallel()
+	g, ctx := onClock(t, labs.Test{Servers: []string{"postgres wal_level=logical"},
+		Setup: `pg_recvlogical -d postgres -S relay --create-slot && psql -d postgres -c "CREATE TABLE outbox AS SELECT 'order-1' AS id"`})
+	skip(t, g, time.Hour)
+	const end = `$(psql -d postgres -Atc 'SELECT pg_current_wal_lsn()')`
+	expect(ctx, t, "exec: pg_recvlogical -d postgres -S relay --start -n -E "+end+" -f - | grep -o order-1", "order-1")
+}
+
+func TestDatabaseKeepsItsPort(t *testing.T) {
+	t.Parallel()
+	g, _ := onClock(t, labs.Test{Servers: []string{"redis"}})
+	for _, second := range []string{"redis databases=3", "6379: redis-server --bind 127.0.0.1 --port {port}"} {
+		if err := g.Serve(t.Context(), &labs.Test{Servers: []string{second}}, time.Minute); err == nil || !strings.Contains(err.Error(), "port 6379 is in use") {
+			t.Errorf("%s: Serve returns %v", second, err)
+		}
+	}
 }

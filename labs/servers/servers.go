@@ -19,6 +19,7 @@ import (
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/child"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/database"
 )
 
 // pollEvery is the pause between two attempts to connect to a starting server.
@@ -93,11 +94,11 @@ func (g *Group) Serve(ctx context.Context, test *labs.Test, patience time.Durati
 
 // serve starts a server and waits until its port accepts connections.
 func (g *Group) serve(ctx context.Context, wanted labs.Server, test *labs.Test) (err error) {
-	if wanted.Name == "mysql" || wanted.Name == "mongodb" {
+	if database.UsualPort(labs.ProbeKind(wanted.Name)) != 0 {
 		return g.serveDatabase(ctx, wanted, test)
 	}
 	s := &server{port: wanted.Port, listen: wanted.Port}
-	if s.recipe, err = g.recipeFor(wanted, test); err != nil {
+	if s.recipe, err = g.recipeFor(wanted, g.environ(test)); err != nil {
 		return err
 	}
 	if strings.Contains(s.command, labs.PortPlaceholder) && g.Fence != nil && launch.Traceable() == nil {
@@ -107,14 +108,21 @@ func (g *Group) serve(ctx context.Context, wanted labs.Server, test *labs.Test) 
 		}
 		s.listen = ports[0]
 	}
-	if accepts(ctx, s.listen) || slices.ContainsFunc(g.servers, func(other *server) bool { return other.port == s.port }) {
+	if accepts(ctx, s.listen) || g.serves(s.port) {
 		return inUse(s.port)
 	}
 	if err := g.launch(ctx, s, g.environ(test)); err != nil {
 		return fmt.Errorf("start the server for port %d: %w", s.port, err)
 	}
 	g.servers, g.env = append(g.servers, s), append(g.env, unset(s.env, g.environ(test))...)
-	return g.lead(ctx, s)
+	g.lead(s)
+	return nil
+}
+
+// serves reports whether programs know one of the servers by a port.
+func (g *Group) serves(port int) bool {
+	return slices.ContainsFunc(g.servers, func(s *server) bool { return s.port == port }) ||
+		slices.ContainsFunc(g.databases, func(d *privateDatabase) bool { return d.port == port })
 }
 
 func inUse(port int) error {
@@ -124,19 +132,15 @@ func inUse(port int) error {
 func (g *Group) sandboxed() bool { return g.Fence != nil && g.Fence.Sandbox != nil }
 
 // lead makes the ports that programs expect end at a server.
-func (g *Group) lead(ctx context.Context, s *server) error {
+func (g *Group) lead(s *server) {
 	if g.Fence == nil {
-		return nil
+		return
 	}
 	for _, port := range slices.Concat(s.otherPorts, []int{s.port}) {
-		if port == s.port || !slices.ContainsFunc(g.servers, func(other *server) bool { return other.port == port }) {
+		if port == s.port || !g.serves(port) {
 			g.Fence.Lead(uint16(port), uint16(s.listen))
 		}
 	}
-	if s.anyLogin {
-		return g.relayLogins(ctx, s.listen)
-	}
-	return nil
 }
 
 // launch runs a server on the clock if that is possible, and otherwise in real time.
@@ -183,7 +187,7 @@ func (g *Group) launchTraced(ctx context.Context, s *server, command string, env
 	if s.Child, obstacle = child.SpawnTraced(command, t, done); obstacle != nil {
 		return obstacle, nil
 	}
-	if err = s.await(ctx); err == nil && s.ready == nil {
+	if err = s.await(ctx); err == nil {
 		g.awaitRest(ctx) // a server may open its port only to see that it is free, and close it again
 		err = s.await(ctx)
 	}
@@ -213,7 +217,7 @@ func (g *Group) awaitRest(ctx context.Context) {
 }
 
 func (s *server) await(ctx context.Context) (err error) {
-	for ended := s.Done; err == nil && (s.ready != nil && !s.ready() || !accepts(ctx, s.listen)); {
+	for ended := s.Done; err == nil && !accepts(ctx, s.listen); {
 		select {
 		case <-ended: // a command that succeeds may have left a daemon
 			ended, err = nil, s.Failure()
@@ -239,15 +243,19 @@ func accepts(ctx context.Context, port int) bool {
 func (g *Group) Check(ctx context.Context) error {
 	for _, d := range g.databases {
 		if err := d.check(); err != nil {
-			return fmt.Errorf("--server: %w", err)
+			return err
 		}
 	}
 	for _, s := range g.servers {
 		if !accepts(ctx, s.listen) && ctx.Err() == nil {
-			return errors.Join(fmt.Errorf("--server: the server for port %d has gone away during the test", s.port), s.ending())
+			return errors.Join(goneAway(s.port), s.ending())
 		}
 	}
 	return nil
+}
+
+func goneAway(port int) error {
+	return fmt.Errorf("--server: the server for port %d has gone away during the test", port)
 }
 
 // ending quotes a server whose port has closed. It may still be shutting down, or may have ended without an error.

@@ -83,7 +83,7 @@ func (r *redisServer) describe(ctx context.Context, a Account) (Version, error) 
 func (r *redisServer) create(context.Context) error { return os.Mkdir(r.data(), 0o700) }
 
 func (r *redisServer) command() []string {
-	command := []string{r.installation.Program, "--port", "0", "--unixsocket", r.socket(), "--dir", "data", "--save", ""}
+	command := dbserver.Redis(r.installation.Program, "data", "--port", "0", "--unixsocket", r.socket())
 	for _, option := range r.options() {
 		if name, value, _ := strings.Cut(option, "="); name != "--requirepass" { // every login works
 			command = append(command, name, value)
