@@ -108,3 +108,11 @@ func portOf(address string) uint16 {
 	port, _ := strconv.ParseUint(number, 10, 16)
 	return uint16(port)
 }
+
+func destinationOf(address string) tracer.Destination {
+	if isSocket(address) {
+		return tracer.Destination{Path: address}
+	}
+	addr, _ := netip.ParseAddrPort(strings.Replace(canonical(address), "localhost:", "127.0.0.1:", 1)) // a name is not local
+	return tracer.Destination{Addr: addr}
+}

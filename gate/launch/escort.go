@@ -39,7 +39,7 @@ func (f *Fence) Escort(t tracer.Options, run func(tracer.Options) (refusal, err 
 		switch {
 		case err == nil:
 			return nil
-		case refusal != nil && t.Route != nil && !f.sandboxed(): // sudo, for example, works only without the tracer
+		case refusal != nil && t.Route != nil && !f.site().needsTracer(): // sudo, for example, works only without the tracer
 			t.Route, t.Greet = nil, nil
 		case l.Learned() > learned:
 		case !f.Closed && l.Guess(): // behind a closed fence, a job queue takes the broker's place

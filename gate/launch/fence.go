@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/internal/confine"
 )
 
 // lookupTimeout bounds the search for the addresses of an allowed host.
@@ -68,8 +69,8 @@ func (f *Fence) Serve(address string) { f.note(&f.served, listener(address)) }
 
 // Leads reports whether a server listens on another port than programs expect.
 func (f *Fence) Leads() bool {
-	if f == nil || f.sandboxed() {
-		return f.sandboxed()
+	if always := f.site().needsTracer(); always || f == nil {
+		return always
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -108,7 +109,7 @@ func (f *Fence) Refused() []string {
 
 // Serves reports whether the target of a moment is one of mqlab's servers.
 func (f *Fence) Serves(target string) bool {
-	return f.runs(target) || f.sandboxed() && f.Sandbox.Serves(canonical(target))
+	return f.runs(target) || f.site().serves(target)
 }
 
 // runs reports whether a target is a server of Lead or Serve.
@@ -130,10 +131,7 @@ func (f *Fence) Way(address string) string {
 	if to, led := f.lead(address); led {
 		return to.String()
 	}
-	if f.sandboxed() {
-		return f.sandboxWay(address)
-	}
-	return ""
+	return f.site().way(address)
 }
 
 func (f *Fence) lead(address string) (to netip.AddrPort, led bool) {
@@ -145,6 +143,14 @@ func (f *Fence) lead(address string) (to netip.AddrPort, led bool) {
 	defer f.mu.Unlock()
 	way := f.leads[port]
 	return loopback(way), way != 0 && (way != port || !f.served[name])
+}
+
+// View returns the files as the programs behind the fence see them.
+func (f *Fence) View() confine.View { return f.site().view() }
+
+// Knows reports whether an address is allowed, or belongs to one of the programs or to a server of Lead or Serve.
+func (f *Fence) Knows(address string) bool {
+	return f.runs(address) || f.has(&f.allowed, canonical(address)) || f.owns(destinationOf(address))
 }
 
 // permits reports whether the fence knows a destination.

@@ -1,17 +1,11 @@
 package launch
 
 import (
-	"context"
 	"maps"
-	"net"
 	"slices"
-	"time"
 
 	"github.com/mqlab/mqlab/gate/tracer"
 )
-
-// knockTimeout is the time after which an address counts as unreachable.
-const knockTimeout = time.Second
 
 // Spare keeps Guess away from the ports of some addresses, such as the databases of the probes.
 func (r *router) Spare(addresses ...string) {
@@ -53,27 +47,6 @@ func (r *router) guessable(port uint16) bool {
 	return !r.found && r.ports[port] == unanswered && !r.spared[port]
 }
 
-// undecided reports whether the sandbox is still waiting to hear which server the clients of an address expect.
-func (l *Launcher) undecided(to tracer.Destination) bool {
-	f := l.Fence
-	return f.sandboxed() && !f.permits(to) && f.sandboxRoute(to).To.IsValid()
-}
-
-// answers reports whether the program's connect has succeeded. Most clients connect without blocking, so the
-// tracer does not see the result, and mqlab has to try the same address, unless it is the program's own.
-func (l *Launcher) answers(to tracer.Destination) bool {
-	if l.Fence.sandboxed() {
-		return l.Fence.permits(to) || l.Fence.sandboxRoute(to) == tracer.Route{}
-	}
-	if to.Name != "" || l.Fence != nil && l.Fence.Closed && !l.Fence.permits(to) {
-		return false
-	}
-	if l.Fence != nil && l.Fence.owns(to) {
-		return true // the program might accept our connection in place of its own
-	}
-	conn, err := (&net.Dialer{Timeout: knockTimeout}).DialContext(context.Background(), "tcp", to.Addr.String())
-	if err == nil {
-		conn.Close() //nolint:errcheck // nothing was written
-	}
-	return err == nil
-}
+// answers and undecided ask the fence anew each time, because it is set after Open.
+func (l *Launcher) answers(to tracer.Destination) bool   { return l.Fence.site().answers(to) }
+func (l *Launcher) undecided(to tracer.Destination) bool { return l.Fence.site().undecided(to) }

@@ -10,6 +10,7 @@ import (
 	"github.com/mqlab/mqlab/gate/relay"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/decrypt"
 	"github.com/mqlab/mqlab/internal/operation"
 )
 
@@ -28,9 +29,7 @@ type instance struct {
 }
 
 func (l *Launcher) newInstance(ctx context.Context, o Options) *instance {
-	if l.Fence.sandboxed() { // an overlay hides the user's sockets, so only the relay reaches them
-		o.Relay = slices.Concat(o.Relay, l.Fence.allowedSockets())
-	}
+	o.Relay = slices.Concat(o.Relay, l.Fence.site().hiddenSockets())
 	i := &instance{entrance: l.Entrance(o.Watcher), relay: relay.New(ctx, o.Relay)}
 	i.relay.Tamper, i.relay.Away = l.Tamper, o.Away
 	i.entrance.Follow(i.ended)
@@ -71,6 +70,25 @@ func (i *instance) change(thread int) tracer.Change {
 func (i *instance) silent(address string) bool {
 	return slices.Contains(i.relay.Ignored(), address) ||
 		slices.ContainsFunc(i.mocks, func(s *mock.Server) bool { return s.Ignores() && s.Listens(address) })
+}
+
+// stream returns the reader of a connection's TLS, or nil.
+func (i *instance) stream(connection string) *decrypt.Stream {
+	found, _ := i.streams.Load(connection)
+	s, _ := found.(*decrypt.Stream)
+	return s
+}
+
+// substitute replaces a request in the relay, or else where its TLS ends.
+func (i *instance) substitute(c tracer.Change, s operation.Substitute) bool {
+	stream := i.stream(c.Connection)
+	switch encrypted := stream.Encrypted(); {
+	case encrypted == nil:
+		return i.relay.Substitute(c.Relay, c.Data, s)
+	case s.Request == nil && s.Answer == nil:
+		return i.relay.Substitute(c.Relay, encrypted, s)
+	}
+	return stream.Substitute(s)
 }
 
 // traced is a Process, a Spoiler and a Disturber.

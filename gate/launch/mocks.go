@@ -48,8 +48,8 @@ func (l *Launcher) Mock(texts []string) error {
 		if err == nil {
 			err = l.trust.establish()
 		}
-		if err == nil && l.Fence.sandboxed() {
-			err = l.trust.adopt(l.Fence.Sandbox.Authority())
+		if err == nil {
+			err = l.Fence.site().shareAuthority(&l.trust)
 		}
 		if err != nil {
 			return fmt.Errorf("--mock: %w", err)
@@ -60,7 +60,7 @@ func (l *Launcher) Mock(texts []string) error {
 }
 
 // Mocked returns the requests that the mocks have carried out; see mock.Book.Rows.
-func (l *Launcher) Mocked(filter string) []string { return l.mockBook().Rows(filter) }
+func (l *Launcher) Mocked(filter string) []string { return l.Fence.site().book(l).Rows(filter) }
 
 // Unmocked returns why a program cannot use a mock, or nil.
 func (l *Launcher) Unmocked() error {
@@ -77,13 +77,21 @@ func (l *Launcher) Unmocked() error {
 	return nil
 }
 
+// mocks returns the launcher's own mocks, or else those that all commands of its site share.
+func (l *Launcher) mocks() []*mocked {
+	if l.mocked == nil {
+		return l.Fence.site().sharedMocks()
+	}
+	return l.mocked
+}
+
 // serveMocks opens the mocks of an instance, and leads its connections there.
 func (l *Launcher) serveMocks(ctx context.Context, t *tracer.Options, i *instance, o Options) error {
 	mocks := l.mocks()
 	if mocks == nil {
 		return nil
 	}
-	book := l.mockBook()
+	book := l.Fence.site().book(l)
 	if isHelper := o.Change == nil; isHelper {
 		book = &l.book
 	}

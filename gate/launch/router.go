@@ -177,3 +177,29 @@ func (r *router) portsFor(u use) []uint16 {
 	defer r.mu.Unlock()
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.ports)), func(port uint16) bool { return r.ports[port] != u })
 }
+
+// Learned counts the discoveries that call for a new start of the program: a connection has led to the wrong server
+// or has waited too long for the sandbox, or the program needs mqlab's CA file.
+func (l *Launcher) Learned() int { return l.Fence.site().setbacks() + l.router.Learned() }
+
+// BrokerPorts returns the ports at which the programs have looked for their broker, without those of the proxy.
+func (l *Launcher) BrokerPorts() (ports []uint16) {
+	own := l.Ports()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for port, use := range l.ports {
+		if use == forBroker && !slices.Contains(own, int(port)) {
+			ports = append(ports, port)
+		}
+	}
+	return ports
+}
+
+// ExpectBrokerAt takes the BrokerPorts of an earlier launcher.
+func (l *Launcher) ExpectBrokerAt(ports []uint16) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, port := range ports {
+		l.ports[port] = forBroker
+	}
+}

@@ -3,16 +3,15 @@ package launch
 import (
 	"context"
 	"maps"
-	"net/netip"
+	"net"
 	"slices"
-	"strings"
+	"time"
 
 	"github.com/mqlab/mqlab/gate/mock"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/internal/decrypt"
-	"github.com/mqlab/mqlab/internal/operation"
 )
 
 // Sandbox is the private world behind a closed fence. Only mqlab implements it, so it may get further methods.
@@ -37,31 +36,28 @@ type Sandbox interface {
 	Book() *mock.Book
 }
 
-func (f *Fence) sandboxed() bool { return f != nil && f.Sandbox != nil }
+// inSandbox is the site of a fence that has a Sandbox.
+type inSandbox struct{ fence *Fence }
 
-// View returns the files as the programs behind the fence see them.
-func (f *Fence) View() confine.View {
-	if !f.sandboxed() {
-		return confine.View{}
-	}
-	return f.Sandbox.View()
+func (inSandbox) needsTracer() bool               { return true }
+func (s inSandbox) view() confine.View            { return s.fence.Sandbox.View() }
+func (s inSandbox) serves(address string) bool    { return s.fence.Sandbox.Serves(canonical(address)) }
+func (s inSandbox) setbacks() int                 { return s.fence.Sandbox.Setbacks() }
+func (s inSandbox) shareAuthority(t *trust) error { return t.adopt(s.fence.Sandbox.Authority()) }
+func (s inSandbox) sharedMocks() []*mocked        { return s.fence.Broker.mocked }
+func (s inSandbox) book(*Launcher) *mock.Book     { return s.fence.Sandbox.Book() }
+
+func (s inSandbox) answers(to tracer.Destination) bool {
+	return s.fence.permits(to) || s.route(to) == tracer.Route{}
 }
 
-// Knows reports whether an address is allowed, or belongs to one of the programs or to a server of Lead or Serve.
-func (f *Fence) Knows(address string) bool {
-	return f.runs(address) || f.has(&f.allowed, canonical(address)) || f.owns(destinationOf(address))
+func (s inSandbox) undecided(to tracer.Destination) bool {
+	return !s.fence.permits(to) && s.route(to).To.IsValid()
 }
 
-func destinationOf(address string) tracer.Destination {
-	if isSocket(address) {
-		return tracer.Destination{Path: address}
-	}
-	addr, _ := netip.ParseAddrPort(strings.Replace(canonical(address), "localhost:", "127.0.0.1:", 1)) // a name is not local
-	return tracer.Destination{Addr: addr}
-}
-
-// sandboxWay is Way in a sandbox. A refused address leads to port 0, on which no socket can listen.
-func (f *Fence) sandboxWay(address string) string {
+// way leads a refused address to port 0, on which no socket can listen.
+func (s inSandbox) way(address string) string {
+	f := s.fence
 	if f.Knows(address) {
 		return ""
 	}
@@ -72,9 +68,8 @@ func (f *Fence) sandboxWay(address string) string {
 	return loopback(r.To.Port()).String()
 }
 
-// confine is enclose for a sandbox.
-func (l *Launcher) confine(t *tracer.Options, i *instance) {
-	f, toBroker, greetsBroker := l.Fence, t.Route, t.Greet
+func (s inSandbox) enclose(l *Launcher, t *tracer.Options, i *instance) {
+	f, toBroker, greetsBroker := s.fence, t.Route, t.Greet
 	f.Sandbox.Confine(t)
 	i.relay.Way = f.Way
 	t.Rules.MaySend = f.Knows
@@ -99,7 +94,7 @@ func (l *Launcher) confine(t *tracer.Options, i *instance) {
 				return r
 			}
 		}
-		return f.sandboxRoute(to)
+		return s.route(to)
 	}
 	t.RouteSocket = t.Route
 	t.Greet = func(to tracer.Destination, data []byte) bool {
@@ -120,7 +115,8 @@ func (l *Launcher) maySeekBroker(to tracer.Destination) bool {
 	return !l.protocol.Absent() || !f.permits(to)
 }
 
-func (f *Fence) sandboxRoute(to tracer.Destination) tracer.Route {
+func (s inSandbox) route(to tracer.Destination) tracer.Route {
+	f := s.fence
 	switch address := addressOf(to); {
 	case to.Path != "" && f.has(&f.allowed, nameOf(to)):
 		return tracer.Route{Server: nameOf(to)} // as the relay knows it
@@ -133,9 +129,9 @@ func (f *Fence) sandboxRoute(to tracer.Destination) tracer.Route {
 	}
 }
 
-// guideInside is Guide in a sandbox. The command gets the broker and the mocks of the fence's launcher.
-func (f *Fence) guideInside(ctx context.Context, t *tracer.Options) (done func()) {
-	l := f.Broker
+// guide gives the command the broker and the mocks of the fence's launcher.
+func (s inSandbox) guide(ctx context.Context, t *tracer.Options) (done func()) {
+	l := s.fence.Broker
 	i, bound := l.newInstance(ctx, Options{}), t.Bound
 	// Without the CA file or a mock, the command is confined all the same, and reports its own error.
 	if escorted := t.Route != nil; !escorted {
@@ -144,91 +140,35 @@ func (f *Fence) guideInside(ctx context.Context, t *tracer.Options) (done func()
 		}
 	}
 	t.Route, t.Greet = l.route, l.greet
-	if l.confine(t, i); bound != nil {
+	if s.enclose(l, t, i); bound != nil {
 		t.Bound = bound
 	}
 	_ = l.serveMocks(ctx, t, i, Options{})
 	return i.close
 }
 
-// trusting returns the command and the environment with which a program trusts mqlab's certificates.
-func (l *Launcher) trusting(command, env []string) (_, _ []string, err error) {
-	if l.Fence.sandboxed() {
-		if err := l.trust.adopt(l.Fence.Sandbox.Authority()); err != nil {
-			return nil, nil, err
-		}
-	}
-	return l.trust.apply(command, env)
-}
-
-// Learned counts the discoveries that call for a new start of the program: a connection has led to the wrong server
-// or has waited too long for the sandbox, or the program needs mqlab's CA file.
-func (l *Launcher) Learned() int {
-	if l.Fence.sandboxed() {
-		return l.Fence.Sandbox.Setbacks() + l.router.Learned()
-	}
-	return l.router.Learned()
-}
-
-// BrokerPorts returns the ports at which the programs have looked for their broker, without those of the proxy.
-func (l *Launcher) BrokerPorts() (ports []uint16) {
-	own := l.Ports()
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for port, use := range l.ports {
-		if use == forBroker && !slices.Contains(own, int(port)) {
-			ports = append(ports, port)
-		}
-	}
-	return ports
-}
-
-// ExpectBrokerAt takes the BrokerPorts of an earlier launcher.
-func (l *Launcher) ExpectBrokerAt(ports []uint16) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, port := range ports {
-		l.ports[port] = forBroker
-	}
-}
-
-// mockBook returns the book of the tested program.
-func (l *Launcher) mockBook() *mock.Book {
-	if l.Fence.sandboxed() {
-		return l.Fence.Sandbox.Book()
-	}
-	return &l.book
-}
-
-// stream returns the reader of a connection's TLS, or nil.
-func (i *instance) stream(connection string) *decrypt.Stream {
-	found, _ := i.streams.Load(connection)
-	s, _ := found.(*decrypt.Stream)
-	return s
-}
-
-// substitute replaces a request in the relay, or else where its TLS ends.
-func (i *instance) substitute(c tracer.Change, s operation.Substitute) bool {
-	stream := i.stream(c.Connection)
-	switch encrypted := stream.Encrypted(); {
-	case encrypted == nil:
-		return i.relay.Substitute(c.Relay, c.Data, s)
-	case s.Request == nil && s.Answer == nil:
-		return i.relay.Substitute(c.Relay, encrypted, s)
-	}
-	return stream.Substitute(s)
-}
-
-func (f *Fence) allowedSockets() []string {
+// hiddenSockets returns all allowed sockets, because an overlay hides them.
+func (s inSandbox) hiddenSockets() []string {
+	f := s.fence
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return slices.DeleteFunc(slices.Collect(maps.Keys(f.allowed)), func(address string) bool { return !isSocket(address) })
 }
 
-// mocks returns the launcher's own mocks, or else those that all commands in a sandbox share.
-func (l *Launcher) mocks() []*mocked {
-	if l.mocked == nil && l.Fence.sandboxed() {
-		return l.Fence.Broker.mocked
+// yields looks for a listener outside the sandbox. With SO_REUSEPORT, the user's own instance of the program would
+// otherwise get some of the test's requests.
+func (s inSandbox) yields(ctx context.Context, port uint16) bool {
+	f := s.fence
+	address := listener(loopback(port).String())
+	if !f.Sandbox.MovesPorts() {
+		conn, err := (&net.Dialer{Timeout: time.Second}).DialContext(ctx, "tcp", address)
+		if err != nil {
+			return false
+		}
+		_ = conn.Close() // nothing was written
 	}
-	return l.mocked
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	delete(f.own, address)
+	return true
 }

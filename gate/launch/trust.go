@@ -61,6 +61,14 @@ func (t *trust) Trusted() { t.accepted.Store(true) }
 // Distrusted reports whether the latest program has begun TLS handshakes without any success.
 func (l *Launcher) Distrusted() bool { return l.trust.asked.Load() && !l.trust.accepted.Load() }
 
+// trusting returns the command and the environment with which a program trusts mqlab's certificates.
+func (l *Launcher) trusting(command, env []string) (_, _ []string, err error) {
+	if err := l.Fence.site().shareAuthority(&l.trust); err != nil {
+		return nil, nil, err
+	}
+	return l.trust.apply(command, env)
+}
+
 // establish makes every start trust the authority.
 func (t *trust) establish() error {
 	t.mu.Lock()
