@@ -23,9 +23,9 @@ import (
 // guard protects the user's data during a survey, whose broker is as temporary as a test's.
 type guard struct {
 	*harm.Guard
-	stores  *store.Stores
-	fence   *launch.Fence
-	sandbox harm.Sandbox // may be nil
+	stores *store.Stores
+	fence  *launch.Fence
+	site   site
 
 	mu      sync.Mutex
 	stopped error
@@ -42,10 +42,7 @@ func (p Program) newGuard() *guard {
 			c.Probes = append(c.Probes, parsed)
 		}
 	}
-	g := &guard{stores: store.New(c), fence: p.Fence}
-	if p.sandbox != nil {
-		g.sandbox = p.sandbox
-	}
+	g := &guard{stores: store.New(c), fence: p.Fence, site: p.where()}
 	g.Guard = harm.New(harm.Config{
 		Began: time.Now(), Locate: g.stores.Locate, Disposable: p.Disposable, State: p.State, Warn: p.warn, Message: p.Message,
 		Ours: func(text string) bool { return earlier.Find([]byte(text)) != nil },
@@ -72,7 +69,7 @@ func (g *guard) start(ctx context.Context, l *launch.Launcher, o launch.Options)
 		defer g.mu.Unlock()
 		m, ops := namer.Describe(m, data)
 		g.stores.Note(m, data, ops, false)
-		if _, err := g.Check(ctx, harm.Change{Moment: m, Data: data, Operations: ops, Temporary: g.temporary(m)}.In(g.sandbox)); err != nil {
+		if _, err := g.Check(ctx, g.site.locate(harm.Change{Moment: m, Data: data, Operations: ops, Temporary: g.temporary(m)})); err != nil {
 			g.stopped = cmp.Or(g.stopped, err)
 			process.Kill()
 		}

@@ -2,7 +2,6 @@
 package survey
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,7 +14,6 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/internal/topology"
 )
 
@@ -46,7 +44,7 @@ type Program struct {
 		Note(format string, args ...any)
 	}
 
-	sandbox *sandbox.Sandbox // see World
+	site site // nil without a World
 }
 
 // Product returns the usual port of the first broker that the program tries to reach. none is the
@@ -113,7 +111,7 @@ func routesTo(ctx context.Context, d brokers.Driver, at brokers.Address, all []w
 }
 
 func (p Program) open(ctx context.Context, proto wire.Protocol, at *url.URL, w wire.Watcher) (*launch.Launcher, error) {
-	if p.Sandbox && p.sandbox == nil {
+	if p.Sandbox && p.site == nil {
 		return nil, errors.New("the test asks for a sandbox, and World.Start has not opened it")
 	}
 	if err := launch.CheckCommand(p.Command); err != nil {
@@ -123,10 +121,7 @@ func (p Program) open(ctx context.Context, proto wire.Protocol, at *url.URL, w w
 	if err != nil {
 		return nil, err
 	}
-	l.Fence = p.Fence
-	if p.sandbox != nil {
-		l.Clock = p.sandbox.Clock()
-	}
+	l.Fence, l.Clock = p.Fence, p.where().clock()
 	if err := l.Mock(p.Mocks); err != nil {
 		l.Close()
 		return nil, err
@@ -147,13 +142,7 @@ type quest struct {
 
 // run starts the program until the quest is done.
 func (p Program) run(ctx context.Context, l *launch.Launcher, g *guard, q quest) error {
-	if p.sandbox == nil {
-		return p.pursue(ctx, l, g, q)
-	}
-	inside, leave := p.sandbox.Context(ctx)
-	defer leave()
-	err := p.pursue(inside, l, g, q)
-	return cmp.Or(p.sandbox.Check(ctx), err)
+	return p.where().run(ctx, func(ctx context.Context) error { return p.pursue(ctx, l, g, q) })
 }
 
 func (p Program) pursue(ctx context.Context, l *launch.Launcher, g *guard, q quest) error {

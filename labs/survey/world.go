@@ -16,39 +16,37 @@ type World struct {
 	Login string
 	Note  func(line string)
 
-	group   servers.Group
-	sandbox *sandbox.Sandbox
+	site site // nil until Start
 }
 
 // Start starts the servers of a program, and puts it behind their fence. The caller must call Stop, also after an error.
-func (w *World) Start(ctx context.Context, p *Program) (err error) {
+func (w *World) Start(ctx context.Context, p *Program) error {
 	if !p.Sandbox {
-		w.group = servers.Group{Fence: new(launch.Fence), Login: w.Login}
-		err = w.group.Serve(ctx, p.Test, p.Patience)
-		p.Fence, p.Env = w.group.Fence, append(p.Env, w.group.Env()...)
+		group := &servers.Group{Fence: new(launch.Fence), Login: w.Login}
+		err := group.Serve(ctx, p.Test, p.Patience)
+		w.enter(p, inPlace{group}, group.Fence, group.Env())
 		return err
 	}
-	if w.sandbox, err = sandbox.Open(ctx, sandbox.Config{Test: p.Test, Login: w.Login, Patience: p.Patience, Note: w.Note}); err == nil {
-		p.Fence, p.Env, p.sandbox = w.sandbox.Fence, append(p.Env, w.sandbox.Env()...), w.sandbox
+	box, err := sandbox.Open(ctx, sandbox.Config{Test: p.Test, Login: w.Login, Patience: p.Patience, Note: w.Note})
+	if err == nil {
+		w.enter(p, inSandbox{box}, box.Fence, box.Env())
 	}
 	return err
 }
 
-// SetUp runs the program's set-up with a broker.
+func (w *World) enter(p *Program, s site, fence *launch.Fence, env []string) {
+	w.site, p.site, p.Fence, p.Env = s, s, fence, append(p.Env, env...)
+}
+
+// SetUp runs the program's set-up with a broker. Start must have succeeded.
 func (w *World) SetUp(ctx context.Context, p *Program, protocol wire.Protocol, broker *url.URL) error {
-	if w.sandbox == nil {
-		return w.group.SetUp(ctx, p.Test, p.Patience, protocol, broker)
-	}
-	if err := w.sandbox.Connect(ctx, protocol, broker); err != nil {
-		return err
-	}
-	return w.sandbox.SetUp(ctx)
+	return w.site.setUp(ctx, p, protocol, broker)
 }
 
 // Stop ends the servers and removes their data.
 func (w *World) Stop() (err error) {
-	if w.group.Stop(); w.sandbox != nil {
-		err, w.sandbox = w.sandbox.Close(), nil
+	if w.site != nil {
+		err, w.site = w.site.close(), nil
 	}
 	return err
 }
