@@ -20,6 +20,7 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/experiment"
 	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/quickstart"
 )
 
 // way is the scenario's way, as far as the engine can take it. A scout has only a baseline run.
@@ -32,9 +33,21 @@ func (t *Test) way() labs.Way {
 	return way
 }
 
+// performExperiments gives each fault a world of its own.
+func (t *Test) performExperiments(ctx context.Context, reserve func(int64) (int64, error)) (_ *Result, err error) {
+	began, c := time.Now(), sandbox.Config{Brokers: t.brokers()}
+	if !t.Lab.Scenario.Test.NoQuickStart {
+		if c.Caches, err = quickstart.New(); err != nil {
+			return nil, err
+		}
+	}
+	defer func() { err = errors.Join(err, c.Caches.Close()) }()
+	return t.withSandbox(ctx, c, func(box *sandbox.Sandbox) (*Result, error) { return t.experiment(ctx, box, began, reserve) })
+}
+
 // brokers gives the first world the test's own broker, and each further run a new one.
 func (t *Test) brokers() *sandbox.Brokers {
-	if t.way() != labs.InExperiments || t.Broker.Origin().Product == brokers.NoProduct {
+	if t.Broker.Origin().Product == brokers.NoProduct {
 		return nil
 	}
 	var used atomic.Bool

@@ -69,9 +69,10 @@ type Engine struct {
 	// Hide replaces the secrets in a text before the text is cut or becomes a name. Hide may be nil.
 	Hide func(string) string
 
-	began   time.Time    // before the servers and their set-up; older files are the user's
-	state   string       // the state folder; empty in a container
-	sandbox harm.Sandbox // may be nil
+	began     time.Time    // before the servers and their set-up; older files are the user's
+	state     string       // the state folder; empty in a container
+	sandbox   harm.Sandbox // may be nil
+	hasStores bool         // mqlab provides the files and the databases
 }
 
 // Judge returns a finding for each trial of a history, and may add further findings.
@@ -136,7 +137,7 @@ func (e *Engine) environment() run.Environment {
 		Scenario: e.Scenario, Setup: e.Setup, Source: e.Source, SentWord: e.SentWord, Open: e.Open, Command: e.Command,
 		Clock: e.Clock, Time: e.Time, Fence: e.Fence, Read: e.Read, Check: e.Check, Call: e.Call, Reserve: e.Reserve,
 		Earlier: e.Earlier, Progress: e.Progress, Hide: e.Hide, Began: e.began, State: e.state, Sandbox: e.sandbox,
-		HasServers: len(test.Servers) > 0 || e.sandbox != nil && e.Scenario.Way().StartsStores(),
+		HasServers: len(test.Servers) > 0 || e.hasStores,
 	}
 }
 

@@ -12,28 +12,19 @@ import (
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
-	"github.com/mqlab/mqlab/labs/internal/sandbox/quickstart"
 	"github.com/mqlab/mqlab/labs/servers"
 )
 
 // Sandboxed is the phase of a report about the sandbox. Progress.Name is a line for the user.
 const Sandboxed Phase = "sandbox"
 
-// performInSandbox is perform in a private world.
-func (t *Test) performInSandbox(ctx context.Context, command []string, reserve func(int64) (int64, error)) (_ *Result, err error) {
-	sc, began := t.Lab.Scenario, time.Now()
+// withSandbox calls use with a sandbox that is set up. c needs only its Brokers and Caches, which may be nil.
+func (t *Test) withSandbox(ctx context.Context, c sandbox.Config, use func(*sandbox.Sandbox) (*Result, error)) (_ *Result, err error) {
+	sc := t.Lab.Scenario
 	t.Progress = oneAtATime(t.Progress)
-	var caches *quickstart.Caches
-	if t.way() == labs.InExperiments && !sc.Test.NoQuickStart {
-		if caches, err = quickstart.New(); err != nil {
-			return nil, err
-		}
-	}
-	defer func() { err = errors.Join(err, caches.Close()) }()
-	box, err := sandbox.Open(ctx, sandbox.Config{
-		Test: sc.Test, Seed: sc.Seed, Login: t.Protocol.Login, Patience: run.Patience(&sc), Brokers: t.brokers(), Caches: caches,
-		Note: func(line string) { t.Progress(Progress{Phase: Sandboxed, Name: line}) },
-	})
+	c.Test, c.Seed, c.Login, c.Patience = sc.Test, sc.Seed, t.Protocol.Login, run.Patience(&sc)
+	c.Note = func(line string) { t.Progress(Progress{Phase: Sandboxed, Name: line}) }
+	box, err := sandbox.Open(ctx, c)
 	if err != nil {
 		return nil, err
 	}
@@ -41,12 +32,7 @@ func (t *Test) performInSandbox(ctx context.Context, command []string, reserve f
 	if err := t.setUp(ctx, box); err != nil {
 		return nil, err
 	}
-	var result *Result
-	if t.way() == labs.InExperiments {
-		result, err = t.experiment(ctx, box, began, reserve)
-	} else {
-		result, err = t.shareSandbox(ctx, box, began, command, reserve)
-	}
+	result, err := use(box)
 	if ctx.Err() == nil && result != nil {
 		box.MentionUnused()
 	} else if ctx.Err() != nil && len(sc.Test.Reach) == 0 {
@@ -55,23 +41,26 @@ func (t *Test) performInSandbox(ctx context.Context, command []string, reserve f
 	return result, err
 }
 
-// shareSandbox runs all faults in a single world, as a test in place does.
-func (t *Test) shareSandbox(ctx context.Context, box *sandbox.Sandbox, began time.Time, command []string, reserve func(int64) (int64, error)) (*Result, error) {
-	sc, around := t.inside(box, began)
-	ctx, leave := box.Context(ctx)
-	defer leave()
-	result, err := t.runEngine(ctx, sc, around, command, reserve)
-	if failed := box.Check(ctx); failed != nil || result == nil {
-		return nil, cmp.Or(failed, err)
-	}
-	result.History.State.Gaps = append(result.History.State.Gaps, refusals(box)...)
-	return result, err
+// performInOneWorld runs all faults in a single sandbox, as a test in place does.
+func (t *Test) performInOneWorld(ctx context.Context, command []string, reserve func(int64) (int64, error)) (*Result, error) {
+	began := time.Now()
+	return t.withSandbox(ctx, sandbox.Config{}, func(box *sandbox.Sandbox) (*Result, error) {
+		sc, around := t.inside(box, began)
+		ctx, leave := box.Context(ctx)
+		defer leave()
+		result, err := t.runEngine(ctx, sc, around, command, reserve)
+		if failed := box.Check(ctx); failed != nil || result == nil {
+			return nil, cmp.Or(failed, err)
+		}
+		result.History.State.Gaps = append(result.History.State.Gaps, refusals(box)...)
+		return result, err
+	})
 }
 
 // inside returns a copy of the scenario for a sandbox, and the surroundings of its program.
 func (t *Test) inside(box *sandbox.Sandbox, began time.Time) (*labs.Scenario, *surroundings) {
 	sc, test := t.Lab.Scenario, *t.Lab.Scenario.Test
-	around := &surroundings{Group: servers.Group{Fence: box.Fence}, began: began, sandbox: box}
+	around := &surroundings{Group: servers.Group{Fence: box.Fence}, began: began, check: box.Check, sandbox: box}
 	if !test.RealTime {
 		around.clock, around.Clock = box.Clock(), box.Clock()
 		around.skewed.Store(around.clock)

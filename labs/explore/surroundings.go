@@ -15,8 +15,8 @@ import (
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/caller"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/internal/protect/harm"
 	"github.com/mqlab/mqlab/labs/internal/run"
-	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/internal/store/connect"
 	"github.com/mqlab/mqlab/labs/probe"
 	"github.com/mqlab/mqlab/labs/servers"
@@ -28,13 +28,15 @@ type surroundings struct {
 	clock         *tracer.Clock                // of the program; nil for real time
 	skewed        atomic.Pointer[tracer.Clock] // the same once it has skipped, for the callers
 	began         time.Time
-	sandbox       *sandbox.Sandbox // takes the place of the group's servers; may be nil
-	launcher      *launch.Launcher // nil until the engine opens the proxy
+	check         func(context.Context) error // returns an error if a server or the sandbox has failed
+	sandbox       harm.Sandbox                // nil in place
+	launcher      *launch.Launcher            // nil until the engine opens the proxy
 }
 
 // surround prepares the surroundings of a scenario.
 func surround(sc *labs.Scenario) *surroundings {
 	s := &surroundings{Group: servers.Group{Fence: &launch.Fence{Closed: sc.Jobs()}}, began: time.Now()}
+	s.check = s.Check
 	if !sc.Test.RealTime {
 		s.clock = new(tracer.Clock)
 	}
@@ -64,14 +66,6 @@ func (s *surroundings) start(ctx context.Context, sc labs.Scenario, p wire.Proto
 	return probe.Through(ctx, s.Fence, s.Clock, s.Env()), &sc, err
 }
 
-// Check returns an error if a server or the sandbox has failed.
-func (s *surroundings) Check(ctx context.Context) error {
-	if s.sandbox != nil {
-		return s.sandbox.Check(ctx)
-	}
-	return s.Group.Check(ctx)
-}
-
 // serve calls f for as long as the servers run. The end of a server comes before any error of f.
 func (s *surroundings) serve(ctx context.Context, f func(context.Context) error) error {
 	ctx, release := connect.Keep(ctx)
@@ -79,7 +73,7 @@ func (s *surroundings) serve(ctx context.Context, f func(context.Context) error)
 	served, stop := s.whileServed(ctx)
 	err := f(served)
 	gone := stop()
-	return cmp.Or(s.Check(ctx), gone, err)
+	return cmp.Or(s.check(ctx), gone, err)
 }
 
 // whileServed returns a context that ends when a server has gone away. stop ends the watch, and returns
@@ -91,7 +85,7 @@ func (s *surroundings) whileServed(ctx context.Context) (_ context.Context, stop
 	watch.Go(func() {
 		defer cancel()
 		for ctx.Err() == nil {
-			if gone = s.Check(ctx); gone != nil {
+			if gone = s.check(ctx); gone != nil {
 				return
 			}
 			select {

@@ -76,9 +76,17 @@ func (t *Test) perform(ctx context.Context, command []string, reserve func(int64
 	t.topology, t.misses = new(topology.Memory), new(misses)
 	defer func() { t.addLearned(result) }()
 	freeport.ReserveMentioned(slices.Concat(command, os.Environ(), test.Env, test.Probes(), []string{test.Request})...)
-	if t.way() != labs.InPlace {
-		return t.performInSandbox(ctx, command, reserve)
+	switch t.way() {
+	case labs.InPlace:
+		return t.performInPlace(ctx, command, reserve)
+	case labs.InExperiments:
+		return t.performExperiments(ctx, reserve)
+	default:
+		return t.performInOneWorld(ctx, command, reserve)
 	}
+}
+
+func (t *Test) performInPlace(ctx context.Context, command []string, reserve func(int64) (int64, error)) (*Result, error) {
 	around := surround(&t.Lab.Scenario)
 	around.Login = t.Protocol.Login
 	defer around.Stop()
@@ -147,7 +155,7 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 	setup.Broker = t.Broker.Origin()
 	var launcher *launch.Launcher
 	supplier := t.topology.Supplier(sc, t.Driver, func() brokers.Address { return t.Broker.Origin().Address })
-	e := &Engine{
+	return &Engine{
 		Scenario: sc,
 		Setup:    setup,
 		Source: sources.OnBroker(sources.Config{
@@ -180,12 +188,14 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 			}
 			return launcher, nil
 		},
-		Command: command,
-		Clock:   clock,
-		Time:    around.time(),
-		Fence:   around.Fence,
-		state:   t.State,
-		began:   around.began,
+		Command:   command,
+		Clock:     clock,
+		Time:      around.time(),
+		Fence:     around.Fence,
+		state:     t.State,
+		began:     around.began,
+		sandbox:   around.sandbox,
+		hasStores: t.way().StartsStores(),
 		Read: func(ctx context.Context, p labs.Probe) ([]string, error) {
 			if p.Kind == labs.ProbeMock {
 				return launcher.Mocked(p.Target), nil
@@ -204,8 +214,4 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 		Progress: t.Progress,
 		Hide:     t.Hide,
 	}
-	if around.sandbox != nil {
-		e.sandbox = around.sandbox
-	}
-	return e
 }
