@@ -23,20 +23,28 @@ func readSQLite(ctx context.Context, p labs.Probe) ([]string, error) {
 // onSnapshot gives read the database itself only if a copy cannot be made.
 func onSnapshot[T any](ctx context.Context, p labs.Probe, read func(context.Context, labs.Probe) (T, error)) (none T, _ error) {
 	view := viewOf(ctx)
-	inSandbox := view != confine.View{} // SQLite would open the user's file
-	switch info, err := os.Stat(view.Path(p.Target)); {
-	case inSandbox && errors.Is(err, fs.ErrNotExist):
-		return none, fmt.Errorf("%w: there is no file %s", ErrNothingYet, p.Target)
-	case inSandbox:
-	case err != nil, info.IsDir(), info.Size() > largestSnapshot:
-		return read(ctx, p)
+	file := view.Path(p.Target)
+	info, err := os.Stat(file)
+	if inSandbox := view != (confine.View{}); inSandbox { // without a copy, SQLite would open the user's file
+		if errors.Is(err, fs.ErrNotExist) {
+			return none, fmt.Errorf("%w: there is no file %s", ErrNothingYet, p.Target)
+		}
+		return onCopy(ctx, p, file, read)
 	}
-	m := sqlitecopy.New(view.Path(p.Target))
+	if copiable := err == nil && !info.IsDir() && info.Size() <= largestSnapshot; copiable {
+		if result, err := onCopy(ctx, p, file, read); !errors.Is(err, sqlitecopy.ErrNoRoom) {
+			return result, err
+		}
+	}
+	return read(ctx, p)
+}
+
+func onCopy[T any](ctx context.Context, p labs.Probe, file string, read func(context.Context, labs.Probe) (T, error)) (none T, _ error) {
+	m := sqlitecopy.New(file)
 	defer m.Close()
-	if err := m.Update(ctx); err == nil {
-		p.Target = m.Path()
-	} else if inSandbox || !errors.Is(err, sqlitecopy.ErrNoRoom) {
+	if err := m.Update(ctx); err != nil {
 		return none, err
 	}
+	p.Target = m.Path()
 	return read(ctx, p)
 }
