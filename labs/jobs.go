@@ -22,6 +22,5 @@ func (c *checker) jobs(t *Test) {
 		isSocket := strings.HasPrefix(text, "/") || strings.HasPrefix(text, "@")
 		c.refuse(!isAddress && !isSocket && !variable.MatchString(text),
 			at, "reach: expected HOST:PORT, such as localhost:5432, or the path of a Unix socket, not %q", text)
-		c.refuse(!c.sc.Jobs() && !t.Sandbox, at, "reach requires send, and no queue or topic; a consumer of a broker may reach any server, except in the sandbox")
 	}
 }

@@ -70,7 +70,6 @@ func (c *checker) samples(t *Test) {
 	}
 	const at = "$.test.samples"
 	c.refuse(c.sc.template() != "" || len(t.Next) > 0, at, "samples cannot be combined with message, send, request or next")
-	c.refuse(!t.Sandbox || t.InContainer(), at, "samples require sandbox, without compose or image, because each fault needs a fresh copy of the stores")
 	for i := range t.Samples {
 		place, err := t.Samples[i].Check()
 		c.refuse(err != nil, fmt.Sprintf("%s[%d].%s", at, i, place), "%v", err)

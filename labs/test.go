@@ -223,7 +223,8 @@ func (c *checker) test(t *Test) {
 	c.samples(t)
 	c.servers(t)
 	c.jobs(t)
-	c.sandbox(t)
+	c.copies(t)
+	c.way(t)
 	c.mocks(t)
 	c.refuse(c.sc.Count != 0, "$.count", "count cannot be combined with test: set `messages` in each fault")
 	c.refuse(c.lab.Expected != source.File{},
