@@ -46,7 +46,7 @@ func allowed() map[string][]string {
 		"mqlab/labs/sender":              {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire"},
 		"mqlab/gate/mock":                {"mqlab/internal/operation", "mqlab/internal/textfile", "mqlab/gate/moment", "mqlab/gate/wire"},
 		"mqlab/labs/propose":             {"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/probe", "mqlab/gate/moment", "mqlab/gate/mock", "mqlab/internal/dotenv", "mqlab/labs/internal/store/connect", "mqlab/labs/internal/store/login", "mqlab/labs/internal/store/sqlitecopy"},
-		"mqlab/labs/survey":              {"mqlab/labs/internal/topology", "mqlab/labs/internal/sandbox", "mqlab/labs/servers", "mqlab/labs", "mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/wire", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/labs/probe", "mqlab/labs/internal/protect/harm", "mqlab/labs/internal/sent", "mqlab/labs/internal/store"},
+		"mqlab/labs/survey":              {"mqlab/gate/tracer", "mqlab/labs/internal/topology", "mqlab/labs/internal/sandbox", "mqlab/labs/servers", "mqlab/labs", "mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/wire", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/labs/probe", "mqlab/labs/internal/protect/harm", "mqlab/labs/internal/sent", "mqlab/labs/internal/store"},
 		"mqlab/labs/caller":              {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer"},
 		"mqlab/labs/servers":             {"mqlab/labs/internal/child", "mqlab/labs/internal/sandbox/database", "mqlab/internal/dotenv", "mqlab/labs", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/brokers/process"},
 		"mqlab/docs/examples":            {},
