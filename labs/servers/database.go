@@ -21,10 +21,16 @@ import (
 )
 
 // serveDatabase runs a database as the sandbox does. Its clients pass through mqlab, which accepts every login.
-func (g *Group) serveDatabase(ctx context.Context, wanted labs.Server, test *labs.Test) error {
+func (g *Group) serveDatabase(ctx context.Context, wanted labs.Server, test *labs.Test) (err error) {
 	kind, env := labs.ProbeKind(wanted.Name), g.environ(test)
 	if lacking := notInstalled[kind]; lacking != nil && database.Installed(ctx, kind) == nil {
 		return lacking
+	}
+	var secure handshake
+	if kind == labs.ProbePostgres {
+		if secure, err = postgresTLS(strings.Fields(wanted.Settings)); err != nil {
+			return err
+		}
 	}
 	ln, err := g.listenFor(ctx, wanted.Port)
 	if err != nil {
@@ -35,6 +41,9 @@ func (g *Group) serveDatabase(ctx context.Context, wanted labs.Server, test *lab
 		Kind: kind, Address: fmt.Sprint("localhost:", wanted.Port), Declared: true,
 		Settings: strings.Fields(wanted.Settings), Logins: g.logins(test), Owner: d,
 	}
+	if kind == labs.ProbeRedis { // in a cluster, it tells its clients where to connect
+		c.Settings = slices.Insert(c.Settings, 0, fmt.Sprint("cluster-announce-port=", wanted.Port))
+	}
 	if kind == labs.ProbePostgres {
 		g.env, accounts = append(g.env, unset([]string{"PGHOST=127.0.0.1"}, env)...), postgresAccounts(test, env)
 		if zone := valueOf(env, "TZ"); zone != "" {
@@ -44,7 +53,11 @@ func (g *Group) serveDatabase(ctx context.Context, wanted labs.Server, test *lab
 	d.server = database.New(c)
 	open, stop := context.WithCancel(context.WithoutCancel(ctx))
 	var accepting sync.WaitGroup
-	accepting.Go(func() { database.Accept(open, ln, func(c *database.Client) { d.server.Serve(open, c) }) })
+	serve := func(c *database.Client) {
+		c.Secure = secure
+		d.server.Serve(open, c)
+	}
+	accepting.Go(func() { database.Accept(open, ln, serve) })
 	g.databases, g.cleanups = append(g.databases, d), append(g.cleanups, func() {
 		stop()
 		accepting.Wait()
